@@ -189,6 +189,7 @@ func traits() []trait {
 			c.HeapShare, c.LeakMost = 0, c.Anon
 			c.Leak = c.Anon / (100 * 20 * 60)
 		}},
+		{"a task that only soaks see", func(s *specimen, r *rand.Rand) { first(s).Later = uniform(r, 0.2, 2) }},
 		{"need that drifts by 20% between hours", func(s *specimen, _ *rand.Rand) { s.service.Drift = 0.2 }},
 		{"slow dependency", func(s *specimen, _ *rand.Rand) {
 			s.service.Disturbed = 0.25

@@ -12,6 +12,7 @@ import (
 // Draws are the random part of one run: standard normal values. Zero is fresh replicas without noise.
 type Draws struct {
 	warm      bool // the replicas served an earlier run
+	long      bool // a minute or more
 	latency   float64
 	usage     float64
 	memory    []float64 // one per container
@@ -30,6 +31,7 @@ func (s *Service) draw(r *rand.Rand) Draws {
 // DrawLater is for a run in another hour, which nothing disturbs.
 func (s *Service) DrawLater(r *rand.Rand) Draws {
 	d := s.draw(r)
+	d.long = true
 	d.drift = s.Drift * (2*r.Float64() - 1)
 	return d
 }
@@ -78,6 +80,9 @@ func (s *Service) at(settings trial.Settings, d Draws, rate float64, leaked []fl
 		p.wanted = c.Usage * rate / s.Rate * math.Exp(d.usage*s.UsageNoise) * (1 + d.drift)
 		if !d.warm {
 			p.wanted *= 1 + c.Warming
+		}
+		if d.long {
+			p.wanted *= 1 + c.Later
 		}
 		p.wanted *= c.gcFactor(float64(set.MemoryLimit))
 		c.underMemoryLimit(p, float64(set.MemoryLimit), math.Exp(noise), leaked[i])
@@ -179,8 +184,10 @@ func (c *Container) starve(p *containerRun, limit, noise, leaked float64) {
 
 func bytesOf(x float64) *scenarios.Bytes { return new(scenarios.Bytes(x)) }
 
-// Quiet is a run without noise.
-func (s *Service) Quiet() Draws { return Draws{memory: make([]float64, len(s.Containers))} }
+// Quiet is a long run without noise.
+func (s *Service) Quiet() Draws {
+	return Draws{memory: make([]float64, len(s.Containers)), long: true}
+}
 
 // Passes says whether fresh replicas become Ready in time and serve every hit at the full rate with p99 below bound (seconds), also
 // once the memory that fills is full.

@@ -41,6 +41,7 @@ func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 	if fresh {
 		clear(r.leaked)
 	}
+	draws.long = step.Load(scenario).Duration() >= time.Minute
 	draws.warm, draws.disturbed = !fresh, r.service.Disturbed > 0 && r.random.Float64() < r.service.Disturbed
 	r.running = step.Settings
 	t := trialRun{service: &r.service, step: step, scenario: step.Load(scenario), draws: draws, fresh: fresh, leaked: r.leaked, start: r.elapsed}

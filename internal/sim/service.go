@@ -45,6 +45,8 @@ type Container struct {
 	// Warming is how much more CPU fresh replicas use, as a ratio: a runtime that compiles while it serves. It lasts for the whole
 	// trial.
 	Warming float64
+	// Later is how much more CPU it uses once it has run for a minute, as a ratio: a database that vacuums.
+	Later float64
 	// StartCPU is the CPU time until Ready, in seconds.
 	StartCPU float64
 	// Anon is anonymous memory at Service.Rate, File the file pages in constant use, Cache those read once: Anon + File is the
