@@ -19,6 +19,8 @@ RACE ?=
 # Where bench-load and bench-tuner save their rows, and which services `make oracle` runs (a,b,c); all if empty.
 OUT ?=
 SERVICES ?=
+# Which limits it sweeps (app/memory,db/cpu); all if empty.
+LIMITS ?=
 # Which seed of `make restore` or e2e-long to go on with, and a regular expression of the cases they play, or of the tests of e2e.
 SEED ?=
 ONLY ?=
@@ -121,7 +123,7 @@ comma = ,
 oracle: build ## twelve real services, or SERVICES=a,b: plimsoll tune, then a sweep for the least limits that pass; prints a table of all
 	@for name in $(or $(subst $(comma), ,$(SERVICES)),$(notdir $(patsubst %/,%,$(wildcard test/oracle/services/*/)))); do \
 	  test/oracle/services/$$name/install.sh || exit 1; done
-	$(GO) run ./test/oracle $(ORACLE) -services '$(SERVICES)'
+	$(GO) run ./test/oracle $(ORACLE) -services '$(SERVICES)' -limits '$(LIMITS)'
 
 oracle-soak: ORACLE = -soak
 oracle-soak: oracle ## one later soak of every service at the limits that plimsoll tune printed
@@ -166,11 +168,11 @@ test-v2: ## prove limits, OOM, throttling, delegation and clean-up on cgroup v2,
 	@test/need.sh qemu-system-x86_64 qemu-system-x86
 	$(GO) run ./test/vm
 
-oracle-v2: SERVICES = leak,webdis
+oracle-v2: SERVICES = mapped,leak
 oracle-v2: build ## two of the twelve services on cgroup v2, in the same VM
 	@test/need.sh qemu-system-x86_64 qemu-system-x86
 	@for name in $(subst $(comma), ,$(SERVICES)); do test/oracle/services/$$name/install.sh || exit 1; done
-	$(GO) run ./test/vm -services '$(SERVICES)'
+	$(GO) run ./test/vm -services '$(SERVICES)' -- -limits '$(LIMITS)'
 
 # What a cluster needs of the machine. Its programs are built once, into the user's cache directory: minutes, not seconds.
 cluster-needs:

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -20,24 +21,25 @@ func main() {
 	services := flag.String("services", "", "folders of test/oracle/services, separated by commas; all if empty")
 	capacities := flag.Bool("capacity", false, "compare \"plimsoll capacity\" instead of \"plimsoll tune\"")
 	later := flag.Bool("soak", false, "run one later soak of each service at the tuned limits")
-	rate := flag.Float64("rate", 0, "hits per second instead of those of the files")
+	limits := flag.String("limits", "", "sweep only these, such as app/memory,db/cpu; all if empty")
+	slower := flag.Int("slower", 1, "for a slow machine: divide the rates by this, and multiply the response times allowed")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
-	step := compareLimits
+	step := func(ctx context.Context, s *service, r *record) error { return compareLimits(ctx, s, r, *limits) }
 	if *capacities {
 		step = compareCapacity
 	} else if *later {
 		step = soakOnce
 	}
-	if err := run(ctx, *services, *rate, step); err != nil {
+	if err := run(ctx, *services, *slower, step); err != nil {
 		fmt.Fprintf(os.Stderr, "oracle: %v\n", err)
 		os.Exit(1)
 	}
 }
 
 // run takes one step with each service, and prints the tables of all that were ever run.
-func run(ctx context.Context, services string, rate float64, step func(context.Context, *service, *record) error) error {
+func run(ctx context.Context, services string, slower int, step func(context.Context, *service, *record) error) error {
 	all, err := filepath.Glob(scenarioFile("*"))
 	if err != nil {
 		return err
@@ -47,9 +49,9 @@ func run(ctx context.Context, services string, rate float64, step func(context.C
 	for _, file := range all {
 		name := filepath.Base(filepath.Dir(file))
 		r, err := recordOf(name)
-		if err == nil && ctx.Err() == nil && (services == "" || strings.Contains(","+services+",", ","+name+",")) {
+		if err == nil && ctx.Err() == nil && chosen(services, name) {
 			fmt.Printf("%s\n", name)
-			err = stepOf(ctx, rate, step, &r)
+			err = stepOf(ctx, slower, step, &r)
 		}
 		if err != nil {
 			failed = errors.Join(failed, fmt.Errorf("%s: %w", name, err))
@@ -60,8 +62,13 @@ func run(ctx context.Context, services string, rate float64, step func(context.C
 	return failed
 }
 
-func stepOf(ctx context.Context, rate float64, step func(context.Context, *service, *record) error, r *record) (err error) {
-	s, err := open(scenarioFile(r.Service), rate)
+// chosen says whether a list with commas has name. An empty one has all.
+func chosen(list, name string) bool {
+	return list == "" || slices.Contains(strings.Split(list, ","), name)
+}
+
+func stepOf(ctx context.Context, slower int, step func(context.Context, *service, *record) error, r *record) (err error) {
+	s, err := open(scenarioFile(r.Service), slower)
 	if err != nil {
 		return err
 	}
@@ -70,8 +77,12 @@ func stepOf(ctx context.Context, rate float64, step func(context.Context, *servi
 }
 
 // compareLimits tunes, and sweeps each limit. An interrupted run goes on, but within the hour: the machine's speed changes.
-func compareLimits(ctx context.Context, s *service, r *record) error {
-	if limits := trial.NewGoal(s.File).Limits; r.Tuned != nil && r.NoLimit == "" && len(r.Least) < len(limits) && time.Since(r.Tuned.At) > time.Hour {
+func compareLimits(ctx context.Context, s *service, r *record, only string) error {
+	limits := trial.NewGoal(s.File).Limits
+	toSweep := func(l trial.Searched) bool {
+		return chosen(only, l.Container+"/"+string(l.Resource)) && r.leastOf(l.Limit) == 0
+	}
+	if r.Tuned != nil && r.NoLimit == "" && slices.ContainsFunc(limits, toSweep) && time.Since(r.Tuned.At) > time.Hour {
 		r.Tuned, r.Least, r.Soaks = nil, nil, nil
 	}
 	if err := tuneOnce(ctx, s, r); err != nil {
@@ -86,7 +97,10 @@ func compareLimits(ctx context.Context, s *service, r *record) error {
 	if r.NoLimit != "" {
 		return nil
 	}
-	for _, limit := range trial.NewGoal(s.File).Limits[len(r.Least):] {
+	for _, limit := range limits {
+		if !toSweep(limit) {
+			continue
+		}
 		value, err := s.leastLimit(ctx, limit, r.needOf(limit))
 		if err != nil {
 			return err

@@ -19,7 +19,7 @@ type record struct {
 	Service    string        `json:"service"`
 	Machine    trial.Machine `json:"machine"`
 	FileSHA256 string        `json:"scenario_file_sha256"`
-	// Least limits by the sweep, in the order of the file. NoLimit says why nothing passes; then there are none.
+	// Least limits by the sweep. NoLimit says why nothing passes; then there are none.
 	Least    []least   `json:"least,omitempty"`
 	NoLimit  string    `json:"no_limit,omitempty"`
 	Tuned    *tuned    `json:"tuned,omitempty"`
@@ -47,6 +47,8 @@ type soak struct {
 	Passed bool      `json:"passed"`
 	Why    string    `json:"why,omitempty"`
 	Cores  float64   `json:"cores"`
+	// Failed shows what happened in each second, if it did not pass.
+	Failed *trial.Observation `json:"failed,omitempty"`
 }
 
 // cores that all containers used together, on average; 0: not known.

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/workload/local"
@@ -21,10 +22,11 @@ import (
 type service struct {
 	scenarios.File
 	local *local.Local
-	rate  float64 // instead of the file's, in hits per second; 0: the file's
+	// flags tell plimsoll how File differs from the one on disk.
+	flags []string
 }
 
-func open(path string, rate float64) (*service, error) {
+func open(path string, slower int) (*service, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return nil, err
@@ -33,11 +35,26 @@ func open(path string, rate float64) (*service, error) {
 	if err != nil {
 		return nil, err
 	}
-	if rate > 0 {
-		file = file.WithPeak(rate)
+	s := &service{File: file}
+	if slower > 1 {
+		s.slowDown(slower)
 	}
-	w, err := local.New(file, local.Options{})
-	return &service{File: file, local: w, rate: rate}, err
+	s.local, err = local.New(s.File, local.Options{})
+	return s, err
+}
+
+// slowDown fits the rates and SLOs to a machine that is so many times slower.
+func (s *service) slowDown(times int) {
+	rate := s.scenario(s.Tuning.Confirm).PeakRate() / float64(times)
+	s.File, s.flags = s.WithPeak(rate), []string{"--rate", fmt.Sprintf("%g/s", rate)}
+	for i := range s.SLOs {
+		slo := &s.SLOs[i]
+		if slo.Time > 0 {
+			slo.Time *= time.Duration(times)
+			slo.Text = fmt.Sprintf("p%.4g < %v", 100*slo.Quantile, slo.Time)
+		}
+		s.flags = append(s.flags, "--slo", slo.Text)
+	}
 }
 
 func (s *service) scenario(name string) scenarios.Scenario {

@@ -19,10 +19,7 @@ func tune(ctx context.Context, s *service, name string) (*tuned, error) {
 	if err := os.RemoveAll(dir); err != nil {
 		return nil, err // an older result would pass for this one's if the search ends without
 	}
-	args := []string{"tune", "-f", scenarioFile(name), "--report-dir", dir}
-	if s.rate > 0 {
-		args = append(args, "--rate", fmt.Sprintf("%g/s", s.rate))
-	}
+	args := append([]string{"tune", "-f", scenarioFile(name), "--report-dir", dir}, s.flags...)
 	cmd := exec.CommandContext(ctx, filepath.Join("bin", "plimsoll"), args...)
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // so that it ends the service
@@ -61,5 +58,11 @@ func (s *service) soakAgain(ctx context.Context, r trial.Result) (soak, error) {
 	now := soak{At: time.Now()}
 	pass, why, o, err := s.trial(ctx, r.Under(), s.scenario(s.Tuning.Confirm), false)
 	now.Passed, now.Why, now.Cores = pass, why, cores(o)
+	if !pass {
+		now.Failed = &o
+	}
+	if err == nil {
+		fmt.Printf("  later soak: %s\n", verdict(pass, why))
+	}
 	return now, err
 }

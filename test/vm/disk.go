@@ -21,18 +21,19 @@ import (
 // packages that the services of test/oracle need, of those that can be tuned in the VM.
 var packages = map[string][]string{
 	"leak":   {"webdis", "redis-server", "redis-tools"},
+	"mapped": {"groonga-bin"},
 	"webdis": {"webdis", "redis-server", "redis-tools"},
 }
 
-// whenSlow is a rate that an emulated processor can handle. It is some fifteen times slower.
-const whenSlow = "${PLIMSOLL_TEST_SLOW:+-rate 100}"
+// oracleScript tunes, sweeps and soaks once more. An emulated processor can handle neither the rates nor the SLOs of the files.
+const oracleScript = `set -- "$@" ${PLIMSOLL_TEST_SLOW:+-slower 8}; oracle "$@" && oracle -soak "$@"`
 
 // tuneTimeout is for one service: a sweep and a search.
-const tuneTimeout = 40 * time.Minute
+const tuneTimeout = time.Hour
 
 // buildDisk returns a disk on which the guest runs `make oracle` for these services: a file system of Debian's packages, the services
 // and their data. Files in memory would be charged to nobody, so a memory limit would mean nothing.
-func buildDisk(ctx context.Context, services []string) (string, error) {
+func buildDisk(ctx context.Context, services, flags []string) (string, error) {
 	tree, disk := filepath.Join(cache, "disk-tree"), filepath.Join(cache, "disk.img")
 	if err := os.RemoveAll(tree); err != nil {
 		return "", fmt.Errorf("clearing the disk: %w", err)
@@ -41,10 +42,11 @@ func buildDisk(ctx context.Context, services []string) (string, error) {
 	var jobs []job.Job
 	for _, service := range services {
 		if packages[service] == nil {
-			return "", fmt.Errorf("service %q can't run in the VM; allowed: leak, webdis", service)
+			return "", fmt.Errorf("service %q can't run in the VM; allowed: leak, mapped, webdis", service)
 		}
 		needs = append(needs, packages[service]...)
-		jobs = append(jobs, job.Job{Name: "oracle/" + service, Command: []string{"/bin/sh", "-c", "exec oracle -services " + service + " " + whenSlow}, Dir: "/src",
+		words := append([]string{"/bin/sh", "-c", oracleScript, "sh", "-services", service}, flags...)
+		jobs = append(jobs, job.Job{Name: "oracle/" + service, Command: words, Dir: "/src",
 			Env: []string{"PATH=/usr/bin:/bin", "TMPDIR=/var/tmp"}, Timeout: tuneTimeout})
 		data := filepath.Join(".cache/oracle", service)
 		if _, err := os.Stat(data); errors.Is(err, fs.ErrNotExist) {

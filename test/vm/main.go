@@ -25,7 +25,7 @@ func main() {
 		fmt.Printf("skipped: the VM needs Linux on amd64, this is %s on %s\n", runtime.GOOS, runtime.GOARCH)
 		return
 	}
-	services := flag.String("services", "", "tune these services of test/oracle instead, separated by commas")
+	services := flag.String("services", "", "tune these services of test/oracle instead, separated by commas; flags after -- are for the oracle")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
@@ -60,6 +60,6 @@ func prepare(ctx context.Context, services string) (system, error) {
 		return inMemory(image), err
 	}
 	names := strings.Split(services, ",")
-	disk, err := buildDisk(ctx, names)
+	disk, err := buildDisk(ctx, names, flag.Args())
 	return onDisk(disk, len(names)), err
 }
