@@ -15,37 +15,54 @@ import (
 const mostAdviceSoaks = 3
 
 // tryAdvice runs the soak once more if settings of the runtimes, such as a heap size, contradict the limits of result: with settings that
-// fit. They are advised only if that soak passed. In a cluster the environment is not known, and "plimsoll compat" says what it sees.
-// restore ends the workload of the search. The error is that of ending the other one.
+// fit. They are advised only if that soak passed. A local workload is started anew for it: restore ends the one of the search, and the
+// error is that of the new one.
 func (a *app) tryAdvice(ctx context.Context, o clusterOptions, b *testbed, restore func() error, result *trial.Result, v *view) error {
-	if b.file.Workload.Kind != scenarios.Local || !result.Verified {
+	if b.simulated || !result.Verified {
 		return nil
 	}
 	file, all := a.followed(b.file, result.Settings)
-	if len(all) == 0 {
-		return nil
+	if b.cluster != nil {
+		all = b.cluster.Advise(result.Settings)
 	}
 	left := b.goal.Tuning.MaxTime - b.goal.Scenario(b.goal.Tuning.Confirm).Duration()
 	for _, t := range v.trials {
 		left -= t.Elapsed
 	}
-	if left < 0 {
-		result.Warnings = append(result.Warnings, fmt.Sprintf("%s, and there was no time to test %s", all[0].Why, advised(all)))
-		return nil
+	switch {
+	case len(all) == 0:
+	case left < 0:
+		withhold(all, result, "The budget had no time left to test another value")
+	case b.cluster != nil && !b.cluster.FollowAdvice(all):
+		withhold(all, result, "Tune without --live to test another value on a copy")
+	case b.cluster != nil:
+		soakWith(ctx, all, b, result, v)
+	case restore() == nil:
+		with, err := a.open(ctx, file, o)
+		if err != nil {
+			return err
+		}
+		with.watch(v)
+		soakWith(ctx, all, with, result, v)
+		return with.close()
 	}
-	if restore() != nil {
-		return nil
+	return nil
+}
+
+// withhold warns of each setting, and advises no value.
+func withhold(all []trial.RuntimeAdvice, result *trial.Result, why string) {
+	for _, a := range all {
+		result.Warnings = append(result.Warnings, fmt.Sprintf("%s of %s: %s. %s", a.Setting, a.Container, a.Why, why))
 	}
-	with, err := a.open(ctx, file, o)
-	if err != nil {
-		return err
-	}
-	with.watch(v)
+}
+
+// soakWith adds the advice to result if b, which follows it, passes the soak.
+func soakWith(ctx context.Context, all []trial.RuntimeAdvice, b *testbed, result *trial.Result, v *view) {
 	step := trial.Step{Purpose: trial.Confirm, Settings: result.Under(), Scenario: b.goal.Tuning.Confirm, Fresh: true, Whole: true,
 		Reason: "settings of the runtimes contradict these limits: a soak with " + advised(all)}
 	why := "interrupted"
 	for n := 0; n < mostAdviceSoaks && ctx.Err() == nil; n++ {
-		t, err := trial.RunTrial(ctx, b.goal, step, len(v.trials)+1, with.runner, with.clock)
+		t, err := trial.RunTrial(ctx, b.goal, step, len(v.trials)+1, b.runner, b.clock)
 		if err != nil {
 			why = err.Error()
 			break
@@ -57,12 +74,11 @@ func (a *app) tryAdvice(ctx context.Context, o clusterOptions, b *testbed, resto
 		v.keep(fmt.Sprintf("     a soak with %s: %s", advised(all), t.Verdict.Judgement))
 		if t.Verdict.Judgement == trial.Pass {
 			result.Advice = all
-			return with.close()
+			return
 		}
 		break
 	}
-	result.Warnings = append(result.Warnings, fmt.Sprintf("%s: %s. A soak with %s did not pass (%s). Choose a value yourself, and tune again", all[0].Container, all[0].Why, advised(all), why))
-	return with.close()
+	withhold(all, result, fmt.Sprintf("A soak with %s did not pass (%s). Choose a value yourself, and tune again", advised(all), why))
 }
 
 // advised is like "GOMEMLIMIT 90MiB and -XX:MaxRAMPercentage=75".
@@ -81,7 +97,7 @@ func advised(all []trial.RuntimeAdvice) string {
 	return strings.Join(parts, " and ")
 }
 
-// followed returns the file with all advice followed.
+// followed returns the file of a local workload with all advice followed.
 func (a *app) followed(file scenarios.File, settings trial.Settings) (scenarios.File, []trial.RuntimeAdvice) {
 	var all []trial.RuntimeAdvice
 	file.Workload.Containers = slices.Clone(file.Workload.Containers)

@@ -10,6 +10,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/sim"
 	"github.com/plimsoll/plimsoll/internal/workload"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/local"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/observer"
@@ -28,6 +29,8 @@ type testbed struct {
 	clock func() time.Duration
 	// watch makes the runner report progress to v.
 	watch func(v *view)
+	// cluster is the workload, if it is in a cluster.
+	cluster *kube.Kube
 	// around is what may act on a workload in a cluster; nil elsewhere.
 	around []byte
 	// build identifies what a workload in a cluster runs, and nodes are those that its Pods ran on so far; nil elsewhere.

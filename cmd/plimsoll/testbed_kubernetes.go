@@ -162,6 +162,7 @@ func (r *clusterRun) testbed(ctx context.Context) (*testbed, error) {
 		runner:   sameVersion{&explaining{Runner: alarmed{runner, r}, run: r}, r},
 		clock:    func() time.Duration { return time.Since(began) },
 		watch:    func(v *view) { runner.Progress = v.progress },
+		cluster:  r.workload,
 		around:   r.app.around(ctx, r.client, r.workload.Original()),
 		warnings: append(warningsOf(r.missing), hiddenStalls(file.Traffic)...),
 		build:    r.workload.Build(),

@@ -8,6 +8,11 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
+// AdviceOn returns the advice on one container.
+func AdviceOn(container string, all []trial.RuntimeAdvice) []trial.RuntimeAdvice {
+	return slices.DeleteFunc(slices.Clone(all), func(a trial.RuntimeAdvice) bool { return a.Container != container })
+}
+
 // Follow returns the environment and command line of a container with all advice on it followed.
 func Follow(all []trial.RuntimeAdvice, env map[string]string, command []string) (map[string]string, []string) {
 	env, command = maps.Clone(env), slices.Clone(command)
@@ -21,6 +26,7 @@ func Follow(all []trial.RuntimeAdvice, env map[string]string, command []string) 
 		for name, text := range env {
 			env[name] = options.Replace(text)
 		}
+		command = slices.DeleteFunc(command, func(word string) bool { return word != "" && options.Replace(word) == "" })
 		for i, word := range command {
 			command[i] = options.Replace(word)
 			if i > 0 && command[i-1] == a.Setting && word == a.Now { // "-w", "16"
@@ -28,7 +34,7 @@ func Follow(all []trial.RuntimeAdvice, env map[string]string, command []string) 
 			}
 		}
 	}
-	return env, slices.DeleteFunc(command, func(word string) bool { return word == "" })
+	return env, command
 }
 
 // changed replaces an option in every way to write it.

@@ -27,6 +27,8 @@ type Measured struct {
 	Slow *Slow `json:"slow,omitempty"`
 	// all: Loads and Rise are already those of all replicas.
 	all bool
+	// advice passed a soak at Settings.
+	advice []trial.RuntimeAdvice
 	// Rise is the steepest planned rise, over all replicas.
 	Rise  float64 `json:"rise_hits_per_second_per_second"`
 	Loads Loads   `json:"loads"`
@@ -54,7 +56,7 @@ func FromTrials(f scenarios.File, trials []trial.Trial, result trial.Result) *Me
 	if len(result.Settings) == 0 {
 		return nil
 	}
-	m := &Measured{Settings: result.Settings, Replicas: max(1, f.Workload.Replicas), Loads: loadsOf(f.Scenarios), Rise: riseOf(f.Scenarios)}
+	m := &Measured{Settings: result.Settings, Replicas: max(1, f.Workload.Replicas), Loads: loadsOf(f.Scenarios), Rise: riseOf(f.Scenarios), advice: result.Advice}
 	for _, t := range trials {
 		if sameLimits(t.Step.Settings, result.Under()) {
 			m.add(t)

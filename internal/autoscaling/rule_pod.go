@@ -85,18 +85,23 @@ func patchResizePolicy(w Workload, c Container, r trial.Resource) *Patch {
 	return patchContainers(w, func(Container) object { return object{"resizePolicy": policy} }, c)
 }
 
-// runtimeSizes is R20.
+// runtimeSizes is R20. It names a value only if a soak has passed with it.
 func runtimeSizes(v view) []Finding {
 	var all []Finding
 	for _, c := range v.next {
 		for _, a := range Advise(trial.ContainerSettings{Container: c.Name, Resources: c.Resources}, c.Env, c.Command) {
 			f := Finding{Severity: Warning, Object: v.Workload.Ref, Field: fmt.Sprintf("spec.template.spec.containers[%s] %s", c.Name, a.Setting), Value: a.Now,
-				Why: "container " + c.Name + ": " + a.Why, Fix: "remove it"}
+				Why: "container " + c.Name + ": " + a.Why}
 			if f.Value == "" {
 				f.Value = "not set"
 			}
-			if a.Suggest != "" {
-				f.Fix = "set it to " + a.Suggest + ", and test it with plimsoll check"
+			switch {
+			case v.measured == nil || !slices.Contains(v.measured.advice, a):
+				f.Fix = "make it fit the limit; plimsoll tune tests a value on a copy, and advises it if it passes"
+			case a.Suggest == "":
+				f.Fix = "remove it; a soak passed without it"
+			default:
+				f.Fix = "set it to " + a.Suggest + "; a soak passed with that"
 				_, inEnv := c.Env[a.Setting]
 				if variable := a.Setting[0] >= 'A' && a.Setting[0] <= 'Z'; variable && (inEnv || a.Now == "") {
 					f.Patch = patchContainers(v.Workload, func(Container) object {

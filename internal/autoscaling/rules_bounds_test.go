@@ -265,11 +265,14 @@ func TestR20RuntimeSizes(t *testing.T) {
 		s.Workload.Containers[0].Env = map[string]string{key: value}
 		return s
 	}
+	untested, tested := derived(500, 500, 200*mi, 200*mi), derived(500, 500, 200*mi, 200*mi)
+	tested.advice = Advise(tested.Settings[0], map[string]string{"GOMEMLIMIT": "230MiB"}, nil)
 	checkRule(t, "R20", []ruleCase{
-		// 0.9 × 256 MiB = 230
-		{name: "beyond the limit", snapshot: with("GOMEMLIMIT", "256MiB"), severity: Warning, why: []string{"container app", "256Mi"}, patch: []string{"name: GOMEMLIMIT", "230MiB"}},
+		{name: "beyond the limit", snapshot: with("GOMEMLIMIT", "256MiB"), severity: Warning, why: []string{"container app", "256Mi"}},
 		{name: "at 95%", snapshot: with("GOMEMLIMIT", "243MiB")},
-		{name: "beyond the derived limit", snapshot: with("GOMEMLIMIT", "230MiB"), measured: derived(500, 500, 200*mi, 200*mi), severity: Warning, patch: []string{"180MiB"}},
+		{name: "beyond the derived limit", snapshot: with("GOMEMLIMIT", "230MiB"), measured: untested, severity: Warning},
+		// 0.9 × 200 MiB = 180
+		{name: "a tested value", snapshot: with("GOMEMLIMIT", "230MiB"), measured: tested, severity: Warning, patch: []string{"name: GOMEMLIMIT", "180MiB"}},
 		{name: "a heap by options", snapshot: with("JAVA_TOOL_OPTIONS", "-Xmx256m"), severity: Warning, why: []string{"exceed the memory limit of 256Mi"}},
 	})
 }

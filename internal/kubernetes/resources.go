@@ -72,3 +72,14 @@ func badQuantity(value any, path string) (string, string) {
 	}
 	return "", ""
 }
+
+// RuntimeSizes are the sizes that the variables of a container set for its language runtime, without other options.
+func RuntimeSizes(c corev1.Container) map[string]string {
+	sizes := map[string]string{}
+	for _, v := range c.Env {
+		if size := scenarios.RuntimeSize(v.Name, v.Value); size != "" {
+			sizes[v.Name] = size
+		}
+	}
+	return sizes
+}

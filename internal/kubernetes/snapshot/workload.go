@@ -11,7 +11,6 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -91,12 +90,7 @@ func containers(p corev1.PodSpec) []autoscaling.Container {
 func container(c corev1.Container, role autoscaling.Role) autoscaling.Container {
 	out := autoscaling.Container{
 		Name: c.Name, Role: role, Image: c.Image, Command: append(append([]string{}, c.Command...), c.Args...),
-		Resources: kubernetes.Resources(c.Resources), Liveness: probe(c.LivenessProbe), Startup: probe(c.StartupProbe), Env: map[string]string{},
-	}
-	for _, e := range c.Env {
-		if size := scenarios.RuntimeSize(e.Name, e.Value); size != "" {
-			out.Env[e.Name] = size
-		}
+		Resources: kubernetes.Resources(c.Resources), Liveness: probe(c.LivenessProbe), Startup: probe(c.StartupProbe), Env: kubernetes.RuntimeSizes(c),
 	}
 	for _, p := range c.ResizePolicy {
 		if p.RestartPolicy == corev1.RestartContainer {

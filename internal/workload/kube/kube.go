@@ -72,6 +72,8 @@ type Kube struct {
 	// copy is created by Begin; nil if none is tested. cramped: no node had the CPU for its Pod.
 	copy    *object
 	cramped bool
+	// advice is followed by the Pods of a copy.
+	advice []trial.RuntimeAdvice
 	// watchPeers is nil until SeePeers.
 	watchPeers PeerWatch
 	// used is the most that any live Pod was seen to use, as requests.

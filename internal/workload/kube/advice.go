@@ -1,0 +1,84 @@
+package kube
+
+import (
+	"maps"
+	"slices"
+
+	core "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// Advise returns the runtime settings in the Pod template, such as a heap size, that conflict with these limits.
+func (k *Kube) Advise(settings trial.Settings) []trial.RuntimeAdvice {
+	t, _ := k.live.template() // Open has read it
+	var all []trial.RuntimeAdvice
+	for _, c := range kubernetes.LongRunning(t.Spec) {
+		if limits, ok := settings.Of(c.Name); ok {
+			all = append(all, autoscaling.Advise(limits, kubernetes.RuntimeSizes(c), slices.Concat(c.Command, c.Args))...)
+		}
+	}
+	return all
+}
+
+// FollowAdvice makes the next Pods of a copy run with the advised settings. It returns false for a live workload, whose environment
+// is never changed.
+func (k *Kube) FollowAdvice(all []trial.RuntimeAdvice) bool {
+	if k.copy == nil {
+		return false
+	}
+	k.advice = all
+	return true
+}
+
+// writeAdvice records no original values, as a copy is deleted.
+func (k *Kube) writeAdvice(e *edit) error {
+	t, _ := k.live.template() // Open has read it
+	for _, c := range kubernetes.LongRunning(t.Spec) {
+		own := autoscaling.AdviceOn(c.Name, k.advice)
+		if len(own) == 0 {
+			continue
+		}
+		fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(new(followed(c, own)))
+		if err != nil {
+			return err
+		}
+		for _, name := range []string{"env", "command", "args"} {
+			if err := e.put(place{"spec", "template", "spec", listOf(t.Spec, c.Name), "[" + c.Name + "]", name}, fields[name], 0); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// followed keeps the order of variables, as one may refer to those before it.
+func followed(c core.Container, advice []trial.RuntimeAdvice) core.Container {
+	sizes, env := kubernetes.RuntimeSizes(c), map[string]string{}
+	for _, v := range c.Env {
+		if sizes[v.Name] != "" {
+			env[v.Name] = v.Value
+		}
+	}
+	env, words := autoscaling.Follow(advice, env, slices.Concat(c.Command, c.Args))
+	if len(c.Command) > 0 {
+		c.Command, c.Args = words, nil
+	} else {
+		c.Args = words
+	}
+	c.Env = slices.Clone(c.Env)
+	for _, name := range slices.Sorted(maps.Keys(env)) {
+		if !slices.ContainsFunc(c.Env, func(v core.EnvVar) bool { return v.Name == name }) {
+			c.Env = append(c.Env, core.EnvVar{Name: name})
+		}
+	}
+	for i, v := range c.Env {
+		if value, ok := env[v.Name]; ok {
+			c.Env[i] = core.EnvVar{Name: v.Name, Value: value}
+		}
+	}
+	return c
+}

@@ -1,0 +1,43 @@
+package kube
+
+import (
+	"reflect"
+	"testing"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+func TestAdviceIsFollowedOnlyOnACopy(t *testing.T) {
+	limits := trial.Settings{{Container: "app", Resources: scenarios.Resources{CPULimit: 500, MemoryLimit: 400 * scenarios.MiB}}}
+	for _, c := range []struct{ name, before, after string }{
+		{"it fits", `env: [{name: GOMEMLIMIT, value: 350MiB}]`, `env: [{name: GOMEMLIMIT, value: 350MiB}]`},
+		{"beside a secret",
+			`env: [{name: GOMEMLIMIT, value: 1GiB}, {name: A, valueFrom: {secretKeyRef: {name: a, key: b}}}], args: [-prefix, ""]`,
+			`env: [{name: GOMEMLIMIT, value: 360MiB}, {name: A, valueFrom: {secretKeyRef: {name: a, key: b}}}], args: [-prefix, ""]`},
+		{"a new variable", `env: [{name: GOGC, value: "off"}]`, `env: [{name: GOGC, value: "off"}, {name: GOMEMLIMIT, value: 360MiB}]`},
+		{"among other options",
+			`env: [{name: JAVA_TOOL_OPTIONS, value: "-Da=b -Xmx1g"}]`, `env: [{name: JAVA_TOOL_OPTIONS, value: "-Da=b -XX:MaxRAMPercentage=75.0"}]`},
+		{"the image's command", `args: [--max-old-space-size=900, a.js]`, `args: [--max-old-space-size=300, a.js]`},
+		{"command and arguments", `command: [gunicorn, -w], args: ["16", app]`, `command: [gunicorn, -w, "3", app]`},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			with := func(fields string) (o map[string]any) {
+				if err := yaml.Unmarshal([]byte("spec: {template: {spec: {containers: [{name: app, "+fields+"}]}}}"), &o); err != nil {
+					t.Fatal(err)
+				}
+				return o
+			}
+			live := object{unstructuredOf(with(c.before))}
+			for k, want := range map[*Kube]string{{live: live}: c.before, {live: live, copy: &live}: c.after} {
+				k.FollowAdvice(k.Advise(limits))
+				e := newEdit(live.Object)
+				if err := k.writeAdvice(e); err != nil || !reflect.DeepEqual(e.object, with(want)) {
+					t.Errorf("got %v, %v; want %s", e.object, err, want)
+				}
+			}
+		})
+	}
+}
