@@ -19,7 +19,7 @@ RACE ?=
 # Where bench-load and bench-tuner save their rows, and which services `make oracle` runs (a,b,c); all if empty.
 OUT ?=
 SERVICES ?=
-# Which limits it sweeps (app/memory,db/cpu); all if empty.
+# Which limits it sweeps (app/memory,db/cpu, or none); all if empty.
 LIMITS ?=
 # Which seed of `make restore` or e2e-long to go on with, and a regular expression of the cases they play, or of the tests of e2e.
 SEED ?=

@@ -21,7 +21,7 @@ func main() {
 	services := flag.String("services", "", "folders of test/oracle/services, separated by commas; all if empty")
 	capacities := flag.Bool("capacity", false, "compare \"plimsoll capacity\" instead of \"plimsoll tune\"")
 	later := flag.Bool("soak", false, "run one later soak of each service at the tuned limits")
-	limits := flag.String("limits", "", "sweep only these, such as app/memory,db/cpu; all if empty")
+	limits := flag.String("limits", "", "sweep only these, such as app/memory,db/cpu, or none; all if empty")
 	slower := flag.Int("slower", 1, "for a slow machine: divide the rates by this, and multiply the response times allowed")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
@@ -62,7 +62,7 @@ func run(ctx context.Context, services string, slower int, step func(context.Con
 	return failed
 }
 
-// chosen says whether a list with commas has name. An empty one has all.
+// chosen says whether name is in a comma-separated list. An empty list has all names.
 func chosen(list, name string) bool {
 	return list == "" || slices.Contains(strings.Split(list, ","), name)
 }
@@ -79,8 +79,12 @@ func stepOf(ctx context.Context, slower int, step func(context.Context, *service
 // compareLimits tunes, and sweeps each limit. An interrupted run goes on, but within the hour: the machine's speed changes.
 func compareLimits(ctx context.Context, s *service, r *record, only string) error {
 	limits := trial.NewGoal(s.File).Limits
+	named := func(l trial.Searched) bool { return chosen(only, l.Container+"/"+string(l.Resource)) }
+	if !slices.ContainsFunc(limits, named) && only != "none" {
+		return fmt.Errorf("-limits: it has none of %q; allowed: CONTAINER/cpu, CONTAINER/memory, none", only)
+	}
 	toSweep := func(l trial.Searched) bool {
-		return chosen(only, l.Container+"/"+string(l.Resource)) && r.leastOf(l.Limit) == 0
+		return named(l) && r.leastOf(l.Limit) == 0
 	}
 	if r.Tuned != nil && r.NoLimit == "" && slices.ContainsFunc(limits, toSweep) && time.Since(r.Tuned.At) > time.Hour {
 		r.Tuned, r.Least, r.Soaks = nil, nil, nil
