@@ -268,7 +268,7 @@ var runtimeVariables = map[string]*regexp.Regexp{
 	"NODE_OPTIONS":      regexp.MustCompile(`^--max[-_]old[-_]space[-_]size=[0-9]+$`),
 }
 
-var javaSize = regexp.MustCompile(`^(-Xmx[0-9]+[kKmMgGtT]?|-XX:MaxHeapSize=[0-9]+[kKmMgGtT]?|-XX:(Max|Min)RAMPercentage=[0-9.]+|-XX:ActiveProcessorCount=[0-9]+)$`)
+var javaSize = regexp.MustCompile(`^(-Xm[sx][0-9]+[kKmMgGtT]?|-XX:MaxHeapSize=[0-9]+[kKmMgGtT]?|-XX:(Max|Min)RAMPercentage=[0-9.]+|-XX:ActiveProcessorCount=[0-9]+)$`)
 
 // runtimeSizes include inherited variables, but no secrets.
 func (r *reader) runtimeSizes(c *Container) map[string]string {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,8 +16,7 @@ import (
 const mostAdviceSoaks = 3
 
 // tryAdvice runs the soak once more if settings of the runtimes, such as a heap size, contradict the limits of result: with settings that
-// fit. They are advised only if that soak passed. A local workload is started anew for it: restore ends the one of the search, and the
-// error is that of the new one.
+// fit. They are advised only if that soak passed. A local workload must start anew for it, so restore is called first.
 func (a *app) tryAdvice(ctx context.Context, o clusterOptions, b *testbed, restore func() error, result *trial.Result, v *view) error {
 	if b.simulated || !result.Verified {
 		return nil
@@ -25,26 +25,26 @@ func (a *app) tryAdvice(ctx context.Context, o clusterOptions, b *testbed, resto
 	if b.cluster != nil {
 		all = b.cluster.Advise(result.Settings)
 	}
-	left := b.goal.Tuning.MaxTime - b.goal.Scenario(b.goal.Tuning.Confirm).Duration()
+	left := v.goal.Tuning.MaxTime - b.goal.Scenario(b.goal.Tuning.Confirm).Duration()
 	for _, t := range v.trials {
 		left -= t.Elapsed
 	}
 	switch {
 	case len(all) == 0:
-	case left < 0:
-		withhold(all, result, "The budget had no time left to test another value")
-	case b.cluster != nil && !b.cluster.FollowAdvice(all):
+	case b.cluster != nil && o.Live:
 		withhold(all, result, "Tune without --live to test another value on a copy")
+	case left < 0:
+		withhold(all, result, "There was no time left to test another value: raise --max-time")
 	case b.cluster != nil:
-		soakWith(ctx, all, b, result, v)
+		b.cluster.FollowAdvice(all)
+		return soakWith(ctx, all, b, result, v)
 	case restore() == nil:
 		with, err := a.open(ctx, file, o)
 		if err != nil {
 			return err
 		}
 		with.watch(v)
-		soakWith(ctx, all, with, result, v)
-		return with.close()
+		return errors.Join(soakWith(ctx, all, with, result, v), with.close())
 	}
 	return nil
 }
@@ -56,29 +56,28 @@ func withhold(all []trial.RuntimeAdvice, result *trial.Result, why string) {
 	}
 }
 
-// soakWith adds the advice to result if b, which follows it, passes the soak.
-func soakWith(ctx context.Context, all []trial.RuntimeAdvice, b *testbed, result *trial.Result, v *view) {
+// soakWith adds the advice to result if b, which follows it, passes the soak. An error, such as an alarm or a deploy, ends the run.
+func soakWith(ctx context.Context, all []trial.RuntimeAdvice, b *testbed, result *trial.Result, v *view) error {
 	step := trial.Step{Purpose: trial.Confirm, Settings: result.Under(), Scenario: b.goal.Tuning.Confirm, Fresh: true, Whole: true,
 		Reason: "settings of the runtimes contradict these limits: a soak with " + advised(all)}
-	why := "interrupted"
-	for n := 0; n < mostAdviceSoaks && ctx.Err() == nil; n++ {
+	verdict := trial.Verdict{Judgement: trial.Inconclusive, Why: "interrupted"}
+	for n := 0; n < mostAdviceSoaks && verdict.Judgement == trial.Inconclusive && ctx.Err() == nil; n++ {
 		t, err := trial.RunTrial(ctx, b.goal, step, len(v.trials)+1, b.runner, b.clock)
 		if err != nil {
-			why = err.Error()
-			break
+			return fmt.Errorf("the soak with %s: %w", advised(all), err)
 		}
-		why = t.Verdict.Why
-		if t.Verdict.Judgement == trial.Inconclusive {
-			continue
-		}
-		v.keep(fmt.Sprintf("     a soak with %s: %s", advised(all), t.Verdict.Judgement))
-		if t.Verdict.Judgement == trial.Pass {
-			result.Advice = all
-			return
-		}
-		break
+		verdict = t.Verdict
 	}
-	withhold(all, result, fmt.Sprintf("A soak with %s did not pass (%s). Choose a value yourself, and tune again", advised(all), why))
+	v.keep(fmt.Sprintf("     a soak with %s: %s", advised(all), verdict.Judgement))
+	switch verdict.Judgement {
+	case trial.Pass:
+		result.Advice = all
+	case trial.Fail:
+		withhold(all, result, fmt.Sprintf("A soak with %s failed (%s). Choose a value yourself, and tune again", advised(all), verdict.Why))
+	default:
+		withhold(all, result, "Another value could not be tested: "+verdict.Why)
+	}
+	return nil
 }
 
 // advised is like "GOMEMLIMIT 90MiB and -XX:MaxRAMPercentage=75".

@@ -100,6 +100,10 @@ func (a *adviser) javaMemory() {
 	// Small is a share below the default heap of 96 MiB × 1.3: at 50%, memory below 250 MiB (set_heap_size in HotSpot's
 	// arguments.cpp).
 	small := func(percentage float64) bool { return a.memory*percentage/100 < 1.3*96*float64(scenarios.MiB) }
+	first := last(options, "-Xms")
+	if heap, ok := sizeIn(first); ok && heap > 0.85*a.memory {
+		a.add("-Xms", first, "", "the heap is never smaller than this, which leaves too little of the memory limit of %s")
+	}
 	if size := last(options, "-Xmx", "-XX:MaxHeapSize="); size != "" {
 		suggest := "-XX:MaxRAMPercentage=75.0"
 		if small(50) {

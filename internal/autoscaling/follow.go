@@ -39,7 +39,10 @@ func Follow(all []trial.RuntimeAdvice, env map[string]string, command []string) 
 
 // changed replaces an option in every way to write it.
 func changed(a trial.RuntimeAdvice) *strings.Replacer {
-	if a.Setting == "-Xmx" {
+	switch a.Setting {
+	case "-Xms":
+		return strings.NewReplacer("-Xms"+a.Now, a.Suggest)
+	case "-Xmx":
 		return strings.NewReplacer("-Xmx"+a.Now, a.Suggest, "-XX:MaxHeapSize="+a.Now, a.Suggest)
 	}
 	var pairs []string

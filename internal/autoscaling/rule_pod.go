@@ -97,7 +97,7 @@ func runtimeSizes(v view) []Finding {
 			}
 			switch {
 			case v.measured == nil || !slices.Contains(v.measured.advice, a):
-				f.Fix = "make it fit the limit; plimsoll tune tests a value on a copy, and advises it if it passes"
+				f.Fix = "choose a value that fits the limit; plimsoll tune names one if it passes a soak on a copy"
 			case a.Suggest == "":
 				f.Fix = "remove it; a soak passed without it"
 			default:

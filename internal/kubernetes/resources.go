@@ -81,5 +81,10 @@ func RuntimeSizes(c corev1.Container) map[string]string {
 			sizes[v.Name] = size
 		}
 	}
+	// GOGC=off is a problem only without GOMEMLIMIT, and one from elsewhere can't be read.
+	elsewhere := len(c.EnvFrom) > 0 || slices.ContainsFunc(c.Env, func(v corev1.EnvVar) bool { return v.Name == "GOMEMLIMIT" && v.ValueFrom != nil })
+	if elsewhere && sizes["GOGC"] == "off" {
+		delete(sizes, "GOGC")
+	}
 	return sizes
 }

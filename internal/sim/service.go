@@ -45,7 +45,7 @@ type Container struct {
 	// Warming is how much more CPU fresh replicas use, as a ratio: a runtime that compiles while it serves. It lasts for the whole
 	// trial.
 	Warming float64
-	// Later is how much more CPU it uses once it has run for a minute, as a ratio: a database that vacuums.
+	// Later is how much more CPU it uses in trials of a minute or more, as a ratio: a database that vacuums.
 	Later float64
 	// StartCPU is the CPU time until Ready, in seconds.
 	StartCPU float64

@@ -24,14 +24,11 @@ func (k *Kube) Advise(settings trial.Settings) []trial.RuntimeAdvice {
 	return all
 }
 
-// FollowAdvice makes the next Pods of a copy run with the advised settings. It returns false for a live workload, whose environment
-// is never changed.
-func (k *Kube) FollowAdvice(all []trial.RuntimeAdvice) bool {
-	if k.copy == nil {
-		return false
+// FollowAdvice makes the next Pods of a copy run with the advised settings. The environment of a live workload is never changed.
+func (k *Kube) FollowAdvice(all []trial.RuntimeAdvice) {
+	if k.copy != nil {
+		k.advice = all
 	}
-	k.advice = all
-	return true
 }
 
 // writeAdvice records no original values, as a copy is deleted.
@@ -59,7 +56,7 @@ func (k *Kube) writeAdvice(e *edit) error {
 func followed(c core.Container, advice []trial.RuntimeAdvice) core.Container {
 	sizes, env := kubernetes.RuntimeSizes(c), map[string]string{}
 	for _, v := range c.Env {
-		if sizes[v.Name] != "" {
+		if sizes[v.Name] != "" && v.ValueFrom == nil {
 			env[v.Name] = v.Value
 		}
 	}

@@ -249,9 +249,9 @@ func (k *Kube) cramp() bool {
 }
 
 // copyFails returns an error if the copy is not Ready with limits at which the live Pods are: it differs, and the trial
-// says nothing about limits. A kill for memory does: the live Pods would not start again either.
+// says nothing about limits. A kill for memory does: the live Pods would not start again either. So does a start with advised settings.
 func (k *Kube) copyFails() error {
-	if k.copy == nil || slices.ContainsFunc(k.file.Workload.Containers, func(c scenarios.Container) bool {
+	if k.copy == nil || len(k.advice) > 0 || slices.ContainsFunc(k.file.Workload.Containers, func(c scenarios.Container) bool {
 		now, _ := k.settings.Of(c.Name)
 		return below(now.CPULimit, c.Resources.CPULimit) || below(now.MemoryLimit, c.Resources.MemoryLimit)
 	}) {
