@@ -168,7 +168,7 @@ test-v2: ## prove limits, OOM, throttling, delegation and clean-up on cgroup v2,
 	@test/need.sh qemu-system-x86_64 qemu-system-x86
 	$(GO) run ./test/vm
 
-oracle-v2: SERVICES = mapped,leak
+oracle-v2: SERVICES = leak,webdis
 oracle-v2: build ## two of the twelve services on cgroup v2, in the same VM
 	@test/need.sh qemu-system-x86_64 qemu-system-x86
 	@for name in $(subst $(comma), ,$(SERVICES)); do test/oracle/services/$$name/install.sh || exit 1; done

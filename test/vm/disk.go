@@ -21,7 +21,6 @@ import (
 // packages that the services of test/oracle need, of those that can be tuned in the VM.
 var packages = map[string][]string{
 	"leak":   {"webdis", "redis-server", "redis-tools"},
-	"mapped": {"groonga-bin"},
 	"webdis": {"webdis", "redis-server", "redis-tools"},
 }
 
@@ -42,7 +41,7 @@ func buildDisk(ctx context.Context, services, flags []string) (string, error) {
 	var jobs []job.Job
 	for _, service := range services {
 		if packages[service] == nil {
-			return "", fmt.Errorf("service %q can't run in the VM; allowed: leak, mapped, webdis", service)
+			return "", fmt.Errorf("service %q can't run in the VM; allowed: leak, webdis", service)
 		}
 		needs = append(needs, packages[service]...)
 		words := append([]string{"/bin/sh", "-c", oracleScript, "sh", "-services", service}, flags...)
