@@ -13,7 +13,7 @@ import (
 
 // A GOMEMLIMIT that fits the new limit is advised after a Pod of the copy has run with it.
 func TestRuntimeAdviceIsTestedOnTheCopy(t *testing.T) {
-	s := newSite(t, "deploy/web", strings.Replace(workloadOf("Deployment", ""), "name: app,", "name: app, env: [{name: GOMEMLIMIT, value: 2GiB}],", 1))
+	s := newSite(t, "deploy/web", strings.Replace(workloadOf("Deployment", ""), "name: app,", "name: app, env: [{name: GOMEMLIMIT, value: 2GiB}],", 1)+withService)
 	args := s.swiftly(t)
 	s.write(t, file{Trials: 10, Rate: 60, Start: "ample", For: 5 * time.Second, SLOs: "[p90 < 4s]", Time: 10 * time.Minute,
 		Tuning: "limits: [memory], bounds: {cpu: {min: 50m, max: 1}, memory: {min: 60Mi, max: 64Mi}}"})
