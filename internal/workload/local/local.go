@@ -159,7 +159,13 @@ func (l *Local) stop(ctx context.Context) error {
 	}
 	var errs []error
 	for _, r := range l.replicas {
-		errs = append(errs, r.stop(ctx), r.remove())
+		err := r.stop(ctx)
+		for _, c := range r.containers {
+			if err == nil && ctx.Err() == nil {
+				c.group.reclaim()
+			}
+		}
+		errs = append(errs, err, r.remove())
 	}
 	l.replicas = nil
 	return errors.Join(errs...)

@@ -145,6 +145,37 @@ func TestEveryStartIsCold(t *testing.T) {
 	}
 }
 
+func TestLaterStartsPayForFilesThatAreNotMapped(t *testing.T) {
+	const size = 32 * scenarios.MiB
+	for role, cachedBefore := range map[string]bool{"script": false, "database": true} {
+		t.Run(role, func(t *testing.T) {
+			path := filepath.Join(t.TempDir(), "data")
+			if err := os.WriteFile(path, make([]byte, size), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			dropPages(path)
+			file := as(role)
+			c := &file.Workload.Containers[0]
+			c.Env = append(c.Env, scenarios.Variable{Name: "FILE", Value: scenarios.NewSecret(path)})
+			l := open(t, file)
+			mustBegin(t, l, 0, 0)
+			if *sample(t, l).File < size/2 {
+				t.Skip("temporary files live in memory here")
+			}
+			if cachedBefore { // this process pays for it now
+				dropPages(path)
+				if _, err := os.ReadFile(path); err != nil {
+					t.Fatal(err)
+				}
+			}
+			mustBegin(t, l, 0, 0)
+			if charged := *sample(t, l).File; charged < size/2 {
+				t.Errorf("the second start was charged %d bytes for a file of %d", charged, size)
+			}
+		})
+	}
+}
+
 func TestTwoAtOnce(t *testing.T) {
 	first := open(t, demo())
 	mustBegin(t, first, 300, 128*scenarios.MiB)

@@ -2,6 +2,7 @@ package local
 
 import (
 	"bufio"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -10,12 +11,12 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// rememberFiles notes the files that the running replicas have mapped.
+// rememberFiles notes the files that the running replicas have mapped or open.
 func (l *Local) rememberFiles() {
 	for _, r := range l.replicas {
 		for _, c := range r.containers {
 			for _, pid := range c.group.processes() {
-				for _, path := range mapped(pid) {
+				for _, path := range append(mapped(pid), opened(pid)...) {
 					l.files[path] = true
 				}
 			}
@@ -38,6 +39,27 @@ func (l *Local) evict() {
 	}
 	for path := range l.files {
 		dropPages(path)
+	}
+}
+
+// reclaim frees the page cache of a container that has ended. It holds the files that evict does not know, because they were read and
+// closed: scripts, templates, static pages. Removing the cgroup would leave them in memory, free of charge for the next trial.
+// The kernel counts their next read as a refault, which errs towards a larger limit.
+func (g *group) reclaim() {
+	path := filepath.Join(g.at.Memory, "memory.force_empty")
+	if g.at.Version == 2 {
+		path = filepath.Join(g.at.Unified, "memory.high") // memory.reclaim needs kernel 5.19
+	}
+	// Package os would set O_NONBLOCK, and then newer kernels do not reclaim.
+	fd, err := unix.Open(path, unix.O_WRONLY|unix.O_CLOEXEC, 0)
+	if err != nil {
+		return
+	}
+	defer unix.Close(fd)
+	for {
+		if _, err := unix.Write(fd, []byte("0")); !errors.Is(err, unix.EINTR) {
+			return
+		}
 	}
 }
 
@@ -68,6 +90,18 @@ func mapped(pid int) []string {
 		// address perms offset dev inode path
 		if _, path, found := strings.Cut(lines.Text(), "/"); found {
 			paths = append(paths, "/"+path)
+		}
+	}
+	return paths
+}
+
+// opened lists the files that a process has open, such as those of a database.
+func opened(pid int) []string {
+	links, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fd/*", pid))
+	var paths []string
+	for _, link := range links {
+		if path, err := os.Readlink(link); err == nil && filepath.IsAbs(path) { // not "socket:[7]"
+			paths = append(paths, path)
 		}
 	}
 	return paths

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"os"
@@ -36,6 +37,8 @@ func play(role string) int {
 		"run":      runWorkload,
 		"reread":   reread,
 		"readonce": readOnce,
+		"script":   func() int { return readFile(false) },
+		"database": func() int { return readFile(true) },
 	}
 	return roles[role]()
 }
@@ -115,6 +118,21 @@ func readOnce() int {
 	for i := range parts {
 		touch(pages[i*len(pages)/parts : (i+1)*len(pages)/parts])
 		time.Sleep((trial.StartSpan + 3*time.Second) / parts)
+	}
+	return serve(func(http.ResponseWriter, *http.Request) {})
+}
+
+// readFile reads its file without mapping it, and then listens.
+func readFile(keepOpen bool) int {
+	f, err := os.Open(os.Getenv("FILE"))
+	if err != nil {
+		fmt.Println(err)
+		return 1
+	}
+	defer f.Close()
+	_, _ = io.Copy(io.Discard, f)
+	if !keepOpen {
+		_ = f.Close()
 	}
 	return serve(func(http.ResponseWriter, *http.Request) {})
 }
