@@ -3,6 +3,7 @@ package judge
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -20,6 +21,9 @@ func Judge(slos []scenarios.SLO, o trial.Observation) (pass, known bool, why str
 	if o.NotBegun != "" {
 		return false, true, o.NotBegun
 	}
+	if collapsed(o) {
+		return false, true, "most hits timed out"
+	}
 	if len(o.Invalid) > 0 {
 		return false, false, o.Invalid[0].Text
 	}
@@ -36,6 +40,13 @@ func Judge(slos []scenarios.SLO, o trial.Observation) (pass, known bool, why str
 		}
 	}
 	return true, true, ""
+}
+
+// collapsed: the only doubt is a late generator, and that does not explain so many timeouts. A service that thrashes slows down the
+// whole machine, so a repeated trial would have the same doubt.
+func collapsed(o trial.Observation) bool {
+	other := func(d trial.Doubt) bool { return d.Kind != trial.GeneratorBound }
+	return o.Has(trial.GeneratorBound) && !slices.ContainsFunc(o.Invalid, other) && o.Load != nil && 2*o.Load.Outcomes["timeout"] > o.Load.Hits
 }
 
 // measured is in seconds, a ratio or a count.
