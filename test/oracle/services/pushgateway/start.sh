@@ -1,0 +1,2 @@
+#!/bin/sh
+exec prometheus-pushgateway --web.listen-address "127.0.0.1:$PORT" --persistence.file "" --log.level error
