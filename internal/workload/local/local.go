@@ -35,7 +35,7 @@ type Local struct {
 	settings trial.Settings
 	// generation numbers the sets of replicas, because each has its own cgroups.
 	generation int
-	// files that the workload had mapped, for evict.
+	// files that the workload had mapped or open, for evict.
 	files map[string]bool
 }
 
@@ -151,7 +151,7 @@ func (l *Local) prepare(number int, settings trial.Settings) (*replica, error) {
 	return newReplica(l.file, number, port, groups), nil
 }
 
-// stop ends all replicas at the same time and removes their cgroups.
+// stop ends all replicas at the same time, frees their page cache, and removes their cgroups.
 func (l *Local) stop(ctx context.Context) error {
 	l.rememberFiles()
 	for _, r := range l.replicas {
@@ -159,13 +159,16 @@ func (l *Local) stop(ctx context.Context) error {
 	}
 	var errs []error
 	for _, r := range l.replicas {
-		err := r.stop(ctx)
+		errs = append(errs, r.stop(ctx))
+	}
+	ended := errors.Join(errs...) == nil
+	for _, r := range l.replicas {
 		for _, c := range r.containers {
-			if err == nil && ctx.Err() == nil {
-				c.group.reclaim()
+			if ended {
+				c.group.reclaim(ctx)
 			}
 		}
-		errs = append(errs, err, r.remove())
+		errs = append(errs, r.remove())
 	}
 	l.replicas = nil
 	return errors.Join(errs...)

@@ -2,6 +2,7 @@ package local
 
 import (
 	"bufio"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -42,10 +43,10 @@ func (l *Local) evict() {
 	}
 }
 
-// reclaim frees the page cache of a container that has ended. It holds the files that evict does not know, because they were read and
+// reclaim frees the page cache of a container that has ended. That cache holds the files that evict does not know, because they were read and
 // closed: scripts, templates, static pages. Removing the cgroup would leave them in memory, free of charge for the next trial.
-// The kernel counts their next read as a refault, which errs towards a larger limit.
-func (g *group) reclaim() {
+// The kernel may count their next read as a refault. At the memory limit that can look like thrashing, which errs towards a larger limit.
+func (g *group) reclaim(ctx context.Context) {
 	path := filepath.Join(g.at.Memory, "memory.force_empty")
 	if g.at.Version == 2 {
 		path = filepath.Join(g.at.Unified, "memory.high") // memory.reclaim needs kernel 5.19
@@ -56,7 +57,7 @@ func (g *group) reclaim() {
 		return
 	}
 	defer unix.Close(fd)
-	for {
+	for ctx.Err() == nil {
 		if _, err := unix.Write(fd, []byte("0")); !errors.Is(err, unix.EINTR) {
 			return
 		}

@@ -35,7 +35,7 @@ func (*group) verify(scenarios.Resources) error { return unsupported{} }
 func (*group) spawn(*exec.Cmd) error            { return unsupported{} }
 func (*group) kill(context.Context) error       { return unsupported{} }
 func (*group) remove() error                    { return unsupported{} }
-func (*group) reclaim()                         {}
+func (*group) reclaim(context.Context)          {}
 func (*group) oomKills() *int64                 { return nil }
 
 // Ranges returns nil.
