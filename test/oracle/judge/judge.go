@@ -42,11 +42,15 @@ func Judge(slos []scenarios.SLO, o trial.Observation) (pass, known bool, why str
 	return true, true, ""
 }
 
-// collapsed: the only doubt is a late generator, and that does not explain so many timeouts. A service that thrashes slows down the
+// collapsed: most hits timed out at the memory limit, and the only doubt is a late generator. A service that thrashes slows down the
 // whole machine, so a repeated trial would have the same doubt.
 func collapsed(o trial.Observation) bool {
 	other := func(d trial.Doubt) bool { return d.Kind != trial.GeneratorBound }
-	return o.Has(trial.GeneratorBound) && !slices.ContainsFunc(o.Invalid, other) && o.Load != nil && 2*o.Load.Outcomes["timeout"] > o.Load.Hits
+	full := func(c trial.ContainerUse) bool {
+		return c.MemoryLimit > 0 && c.MemoryPeak != nil && *c.MemoryPeak >= c.MemoryLimit*98/100
+	}
+	return o.Has(trial.GeneratorBound) && !slices.ContainsFunc(o.Invalid, other) && slices.ContainsFunc(o.Containers, full) &&
+		o.Load != nil && 2*o.Load.Outcomes["timeout"] > o.Load.Hits
 }
 
 // measured is in seconds, a ratio or a count.
