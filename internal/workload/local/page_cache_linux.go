@@ -56,7 +56,7 @@ func (g *group) reclaim(ctx context.Context) {
 	if err != nil {
 		return
 	}
-	defer unix.Close(fd)
+	defer func() { _ = unix.Close(fd) }()
 	for ctx.Err() == nil {
 		if _, err := unix.Write(fd, []byte("0")); !errors.Is(err, unix.EINTR) {
 			return
