@@ -120,7 +120,7 @@ loadtest-compare: ## the shop loaded by each of these programs for COMPARE (1m),
 
 comma = ,
 # One service takes about ten minutes. What an earlier run has done is kept in .cache/oracle.
-oracle: build ## twelve real services, or SERVICES=a,b: plimsoll tune, then a sweep for the least limits that pass; prints a table of all
+oracle: build ## sixteen real services, or SERVICES=a,b: plimsoll tune, then a sweep for the least limits that pass; prints a table of all
 	@for name in $(or $(subst $(comma), ,$(SERVICES)),$(notdir $(patsubst %/,%,$(wildcard test/oracle/services/*/)))); do \
 	  test/oracle/services/$$name/install.sh || exit 1; done
 	$(GO) run ./test/oracle $(ORACLE) -services '$(SERVICES)' -limits '$(LIMITS)'
@@ -169,7 +169,7 @@ test-v2: ## prove limits, OOM, throttling, delegation and clean-up on cgroup v2,
 	$(GO) run ./test/vm
 
 oracle-v2: SERVICES = leak,webdis
-oracle-v2: build ## two of the twelve services on cgroup v2, in the same VM
+oracle-v2: build ## two of the oracle's services on cgroup v2, in the same VM
 	@test/need.sh qemu-system-x86_64 qemu-system-x86
 	@for name in $(subst $(comma), ,$(SERVICES)); do test/oracle/services/$$name/install.sh || exit 1; done
 	$(GO) run ./test/vm -services '$(SERVICES)' -- -limits '$(LIMITS)'
