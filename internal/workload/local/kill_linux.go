@@ -14,6 +14,9 @@ import (
 func (g *group) kill(stopping context.Context) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
+	if stopping.Err() != nil {
+		killSubtrees(g.folders)
+	}
 	began := time.Now()
 	held := func() bool {
 		return time.Since(began) < liftAfter || stopping.Err() == nil && time.Since(began) < giveUpAfter
@@ -30,6 +33,7 @@ func (g *group) kill(stopping context.Context) error {
 
 // endAll ends every process in folders that nobody will use again.
 func endAll(folders []string) error {
+	killSubtrees(folders)
 	if killAll(folders, within(liftAfter)) == nil {
 		return nil
 	}
@@ -40,12 +44,16 @@ func endAll(folders []string) error {
 	return nil
 }
 
-// killAll repeats until all processes have left, or goOn returns false.
-func killAll(folders []string, goOn func() bool) error {
+// killSubtrees kills all processes in and below folders at once, if the kernel can (5.14). Use it only if no restart follows:
+// some kernels, such as Debian's 6.1, also kill every process that spawnV2 starts there later.
+func killSubtrees(folders []string) {
 	for _, folder := range folders {
-		// Kills a whole subtree at once (kernel 5.14); elsewhere the loop below does it.
 		_ = writeIfExists(folder, "cgroup.kill", "1")
 	}
+}
+
+// killAll repeats until all processes have left, or goOn returns false.
+func killAll(folders []string, goOn func() bool) error {
 	return retry(goOn, func() error {
 		var left []int
 		for _, folder := range folders {
