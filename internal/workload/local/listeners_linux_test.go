@@ -3,6 +3,7 @@ package local
 import (
 	"net"
 	"net/netip"
+	"os/exec"
 	"strings"
 	"testing"
 	"time"
@@ -51,6 +52,9 @@ func TestListensOnAnotherPort(t *testing.T) {
 }
 
 func TestListensWhereItShould(t *testing.T) {
+	if _, err := exec.LookPath("sh"); err != nil {
+		t.Skip("there is no shell, as in the VM of make test-v2")
+	}
 	file := demo()
 	c := &file.Workload.Containers[0]
 	c.Env = []scenarios.Variable{{Name: "SERVER_PORT", Value: scenarios.NewSecret("${PORT}")}}
