@@ -119,12 +119,17 @@ func TestWatchedInACluster(t *testing.T) {
 	f := p.follow(t)
 	sidecar := p.container("proxy", nil, held)
 	sidecar.RestartPolicy = new(corev1.ContainerRestartPolicyAlways)
+	p.cluster.Victim(t)
+	parent := p.container("app", nil, nil)
+	parent.Image = kube.VictimImage
 	p.runPod(t, "burn", nil, p.container("app", burning, nil))
-	p.runPod(t, "oom-child", nil, p.container("app", []string{"-start-cpu", "0", "-child", "64MiB"}, nil))
+	p.runPod(t, "oom-child", nil, parent)
 	p.runPod(t, "oom-main", nil, p.container("app", nil, held))
 	p.runPod(t, "oom-sidecar", []corev1.Container{sidecar}, p.container("app", []string{"-start-cpu", "0"}, nil))
 	kube.Await(t, "the begin of every Pod", func(context.Context) bool { return len(f.targets()) == 5 && len(f.Ends()) >= 2 })
 	watch := observerkube.Start(observerkube.Reading{Source: throughServer(t, p.Config, p.Namespace), Metrics: p.metrics}, f.targets)
+	defer watch.Stop(t.Context())
+	p.killChild(t, watch, "oom-child")
 	began := time.Now()
 	wait(t, 70*time.Second)
 	series := watch.Stop(t.Context())
@@ -142,6 +147,24 @@ func TestWatchedInACluster(t *testing.T) {
 	}
 	if strings.Join(child, " ") != "oom-child" {
 		t.Errorf("children killed for memory while their parents lived on: %q, want the one of oom-child once", child)
+	}
+}
+
+// killChild makes a child process in the Pod run out of memory. It waits for a sample first: the kubelet does not count a kill in a
+// container that it has not found yet, and each container that dies at its start can delay that by 3 s.
+func (p place) killChild(t *testing.T, watch *observerkube.Watch, pod string) {
+	t.Helper()
+	kube.Await(t, "the first sample of "+pod, func(context.Context) bool {
+		return slices.ContainsFunc(watch.Series(), func(s observer.Series) bool { return s.Pod.Name == pod && len(s.Samples) > 0 })
+	})
+	pods := p.Typed.CoreV1().Pods(p.Namespace)
+	kube.Await(t, "an answer of "+pod, func(ctx context.Context) bool {
+		_, err := pods.ProxyGet("http", pod, "8080", "/ready", nil).DoRaw(ctx)
+		return err == nil
+	})
+	answer, err := pods.ProxyGet("http", pod, "8080", "/child", map[string]string{"mib": "64"}).DoRaw(t.Context())
+	if err != nil || !strings.Contains(string(answer), "signal: killed") {
+		t.Fatalf("%s answered %q, %v; want that its child was killed", pod, answer, err)
 	}
 }
 
