@@ -69,7 +69,10 @@ func (r record) laterSoaks() string {
 			why = append(why, s.Why)
 		}
 	}
-	text := fmt.Sprintf("%d of %d passed in %s", passed, len(r.Soaks), units.Time(r.Soaks[len(r.Soaks)-1].At.Sub(r.Soaks[0].At).Round(time.Minute)))
+	text := fmt.Sprintf("%d of %d passed", passed, len(r.Soaks))
+	if span := r.Soaks[len(r.Soaks)-1].At.Sub(r.Soaks[0].At).Round(time.Minute); span > 0 {
+		text += " in " + units.Time(span)
+	}
 	if least <= most {
 		text += fmt.Sprintf(", with %+.0f to %+.0f%% CPU for the same hits", (least-1)*100, (most-1)*100)
 	}
