@@ -30,12 +30,18 @@ func killed(r saved, container string, kind trial.KillKind) bool {
 	return len(r.Trials) > 0 && slices.ContainsFunc(r.Trials[0].Observation.Kills, func(k trial.Kill) bool { return k.Container == container && k.Kind == kind })
 }
 
+// killsWholeContainer is true on cgroup v2, where no process survives an OOM kill in its container.
+func killsWholeContainer() bool {
+	_, err := os.Stat("/sys/fs/cgroup/cgroup.controllers")
+	return err == nil
+}
+
 // Whatever of a Pod runs out of memory is named, and fails the trial.
 func TestOutOfMemory(t *testing.T) {
 	t.Parallel()
 	child := trial.OOMChild
-	if _, err := os.Stat("/sys/fs/cgroup/cgroup.controllers"); err == nil {
-		child = trial.OOMKill // there the kernel kills the whole container
+	if killsWholeContainer() {
+		child = trial.OOMKill
 	}
 	for _, c := range []struct {
 		name, manifests string

@@ -129,7 +129,11 @@ func TestWatchedInACluster(t *testing.T) {
 	kube.Await(t, "the begin of every Pod", func(context.Context) bool { return len(f.targets()) == 5 && len(f.Ends()) >= 2 })
 	watch := observerkube.Start(observerkube.Reading{Source: throughServer(t, p.Config, p.Namespace), Metrics: p.metrics}, f.targets)
 	defer watch.Stop(t.Context())
-	p.killChild(t, watch, "oom-child")
+	var want []string
+	if !killsWholeContainer() {
+		p.killChild(t, watch, "oom-child")
+		want = []string{"oom-child"}
+	}
 	began := time.Now()
 	wait(t, 70*time.Second)
 	series := watch.Stop(t.Context())
@@ -145,8 +149,8 @@ func TestWatchedInACluster(t *testing.T) {
 			child = append(child, series[k.Replica].Pod.Name)
 		}
 	}
-	if strings.Join(child, " ") != "oom-child" {
-		t.Errorf("children killed for memory while their parents lived on: %q, want the one of oom-child once", child)
+	if !slices.Equal(child, want) {
+		t.Errorf("children killed for memory while their parents lived on: %q, want %q", child, want)
 	}
 }
 
