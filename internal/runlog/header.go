@@ -9,12 +9,25 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// formatVersion of new logs. Older ones can be read, newer ones not.
-const formatVersion = 1
+// formatVersion of new records. Older ones can be read, newer ones not. docs/upgrade.md says which changes need a new number.
+const formatVersion = 2
 
-// Header is the first record: all that is needed to continue the search or to report on it.
+// Command is the command that wrote a log. It says what the trials were for.
+type Command string
+
+// The commands that write logs. A demo is a Tune.
+const (
+	Tune     Command = "tune"
+	Check    Command = "check"
+	Capacity Command = "capacity"
+)
+
+// Header is the first record: all that is needed to continue the run or to report on it.
 type Header struct {
-	Format   int       `json:"format_version"`
+	// Format is set by Create. In Contents it is that of the last record.
+	Format int `json:"format_version"`
+	// Command is Tune in a log that names none.
+	Command  Command   `json:"command"`
 	Plimsoll string    `json:"plimsoll_version"`
 	RunID    string    `json:"run_id"`
 	Started  time.Time `json:"started"`
@@ -35,11 +48,17 @@ type Header struct {
 // Contents are all that a log holds.
 type Contents struct {
 	Header Header
+	// Trials are those that the command decides on, numbered from 1.
 	Trials []trial.Trial
+	// Extra trials are no part of the search, such as a soak with advice for a runtime. They test the result of Trials, so only those
+	// after the last of Trials are here.
+	Extra []trial.Trial
 	// Result is the step that ended the search; nil if it has not ended, or went on.
 	Result *trial.Step
 	// Beside is the autoscaling.Coexistence as JSON; empty if that trial was not run, or if others came after it.
 	Beside []byte
+	// Report is the finished report.json; empty if the run did not get so far, or went on.
+	Report []byte
 	// Repair says what is wrong with the last record.
 	Repair *Repair
 }

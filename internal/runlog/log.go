@@ -16,6 +16,8 @@ type Log struct {
 	end     int64
 	records uint32
 	trials  int
+	// outdated is true until a log of an older format has been told that it goes on in today's.
+	outdated bool
 	// broken is why nothing more may be appended.
 	broken error
 }
@@ -60,6 +62,14 @@ func (l *Log) Append(tr trial.Trial) error {
 	return nil
 }
 
+// AppendExtra writes one of Contents.Extra. Its number is the caller's to choose.
+func (l *Log) AppendExtra(tr trial.Trial) error {
+	if err := l.append(payload{Extra: &tr}); err != nil {
+		return fmt.Errorf("append trial %d to %s: %w", tr.Number, l.file.Name(), err)
+	}
+	return nil
+}
+
 // AppendResult writes the step that ended the search. More trials may follow if the search is resumed.
 func (l *Log) AppendResult(step trial.Step) error {
 	if step.Result == nil {
@@ -82,7 +92,28 @@ func (l *Log) AppendBeside(verdict []byte) error {
 	return nil
 }
 
+// AppendReport writes Contents.Report. It is the last record of a run: whatever is appended later outdates it.
+func (l *Log) AppendReport(report []byte) error {
+	if len(report) == 0 {
+		return errors.New("append to run log: the report is empty")
+	}
+	if err := l.append(payload{Report: report}); err != nil {
+		return fmt.Errorf("append the report to %s: %w", l.file.Name(), err)
+	}
+	return nil
+}
+
 func (l *Log) append(p payload) error {
+	if l.outdated {
+		if err := l.write(payload{Format: formatVersion}); err != nil {
+			return err
+		}
+		l.outdated = false
+	}
+	return l.write(p)
+}
+
+func (l *Log) write(p payload) error {
 	if l.broken != nil {
 		return l.broken
 	}

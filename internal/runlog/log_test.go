@@ -258,3 +258,80 @@ func TestFutureFormat(t *testing.T) {
 		}
 	}
 }
+
+func TestExtraTrialsAndReport(t *testing.T) {
+	path, _ := written(t, fullTrial(1))
+	l, _, err := Resume(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	report := func() error { return l.AppendReport([]byte("{}")) }
+	for _, step := range []struct {
+		name          string
+		do            func() error
+		trials, extra int
+		report        string
+	}{
+		{"an extra trial", func() error { return l.AppendExtra(fullTrial(2)) }, 1, 1, ""},
+		{"the report", report, 1, 1, "{}"},
+		{"a second extra trial", func() error { return l.AppendExtra(fullTrial(3)) }, 1, 2, ""},
+		{"the report", report, 1, 2, "{}"},
+		{"a result", func() error { return l.AppendResult(resultStep) }, 1, 2, ""},
+		{"the report", report, 1, 2, "{}"},
+		{"a trial of the search", func() error { return l.Append(fullTrial(2)) }, 2, 0, ""},
+	} {
+		if err := step.do(); err != nil {
+			t.Fatalf("%s: %v", step.name, err)
+		}
+		c, err := Open(path)
+		if err != nil || len(c.Trials) != step.trials || len(c.Extra) != step.extra || string(c.Report) != step.report {
+			t.Errorf("after %s: %d trials, %d extra, report %q, error %v", step.name, len(c.Trials), len(c.Extra), c.Report, err)
+		}
+	}
+}
+
+// logOf writes these records, whatever they hold.
+func logOf(t *testing.T, records ...payload) (path string, b []byte) {
+	t.Helper()
+	for i, p := range records {
+		encoded, err := encode(p)
+		if err != nil {
+			t.Fatal(err)
+		}
+		record, err := frame(uint32(i), encoded)
+		if err != nil {
+			t.Fatal(err)
+		}
+		b = append(b, record...)
+	}
+	path = filepath.Join(t.TempDir(), "run.plimsoll")
+	if err := os.WriteFile(path, b, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path, b
+}
+
+func TestAnOlderLogGoesOnInTodaysFormat(t *testing.T) {
+	path, before := logOf(t, payload{Header: &Header{Format: 1}}, payload{Trial: &trial.Trial{Number: 1}})
+	for number := 2; number <= 3; number++ {
+		l, c, err := Resume(path)
+		if err != nil || c.Header.Command != Tune {
+			t.Fatalf("command %q, error %v; want tune", c.Header.Command, err)
+		}
+		if err := errors.Join(l.Append(trial.Trial{Number: number}), l.Close()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	c, err := Open(path)
+	if err != nil || len(c.Trials) != 3 || c.Header.Format != formatVersion {
+		t.Errorf("%d trials in format %d, error %v", len(c.Trials), c.Header.Format, err)
+	}
+	if after, _ := os.ReadFile(path); !strings.HasPrefix(string(after), string(before)) {
+		t.Error("the older records were changed")
+	}
+	path, _ = logOf(t, payload{Header: &Header{Format: 1}}, payload{Format: formatVersion + 1})
+	if _, err := Open(path); !errors.Is(err, errNewerFormat) {
+		t.Errorf("a log that a newer plimsoll resumed: %v", err)
+	}
+}

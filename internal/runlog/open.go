@@ -53,7 +53,7 @@ func (l *Log) recover() (Contents, error) {
 		}
 	}
 	payloads, _, err := split(b[:l.end])
-	l.records, l.trials = uint32(len(payloads)), len(c.Trials)
+	l.records, l.trials, l.outdated = uint32(len(payloads)), len(c.Trials), c.Header.Format < formatVersion
 	return c, err
 }
 

@@ -1,29 +1,27 @@
-// Package runlog saves each trial of a search in a file that is only appended to, so that a search can be resumed after a crash and
-// its reports drawn again.
+// Package runlog saves each trial of a run in a file that is only appended to, so that a search can be resumed after a crash and
+// reports can be drawn again.
 //
 // The file is a MessagePack stream of records, each an array of four:
 //
 //	number    uint32   0, 1, 2 …
 //	payload   uint32   CRC-32C of the payload
 //	head      uint32   CRC-32C of number, payload checksum and payload length, 4 bytes each, big-endian
-//	payload   bin32    a map with one key: "header" (record 0 only), "trial", "result" or "beside"
+//	payload   bin32    a map with one key: "header" (record 0 only), "trial", "extra", "result", "beside", "report" or "format_version"
 //
 // Numbers have their full width, so a head is always 21 bytes. Its own checksum tells a record that was cut short (the head is
 // whole, the payload is not) from damage in the middle of the file: a damaged record is dropped only if no later head follows.
-// Unknown keys are skipped, so fields can be added without a new format version.
+//
+// Unknown fields are skipped, so a field can be added without a new format version. A log that was begun in an older format stays
+// as it is when it is resumed: a record "format_version" says in which format it goes on.
 //
 // Secrets are never in the file: scenarios.File keeps them out of every encoding.
 package runlog
 
 import (
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"hash/crc32"
 	"math"
-
-	"github.com/plimsoll/plimsoll/internal/packed"
-	"github.com/plimsoll/plimsoll/trial"
 )
 
 // headSize is in bytes.
@@ -129,107 +127,4 @@ func record(b []byte, number uint32) (payload []byte, reason string) {
 		return nil, fmt.Sprintf("the payload of record %d does not match its checksum", number)
 	}
 	return payload, ""
-}
-
-// payload is one record; exactly one field is set.
-type payload struct {
-	Header *Header      `json:"header,omitempty"`
-	Trial  *trial.Trial `json:"trial,omitempty"`
-	Result *trial.Step  `json:"result,omitempty"`
-	Beside []byte       `json:"beside,omitempty"`
-}
-
-func encode(p payload) ([]byte, error) {
-	b, err := packed.Encode(p)
-	if err != nil {
-		return nil, fmt.Errorf("encode record: %w", err)
-	}
-	return b, nil
-}
-
-func decode(b []byte) (p payload, err error) {
-	if err := packed.Decode(b, &p); err != nil {
-		return payload{}, err
-	}
-	if set := count(p.Header != nil, p.Trial != nil, p.Result != nil, len(p.Beside) > 0); set != 1 {
-		return payload{}, fmt.Errorf("%d of header, trial, result and coexistence where one belongs", set)
-	}
-	if p.Header != nil {
-		p.Header.Started = p.Header.Started.UTC()
-	}
-	if p.Trial != nil {
-		p.Trial.Observation.Start = p.Trial.Observation.Start.UTC()
-	}
-	if p.Result != nil && p.Result.Result == nil {
-		return payload{}, errors.New("a result record without a result")
-	}
-	return p, nil
-}
-
-// checkVersion returns errNewerFormat for a newer format. It reads no other field, because those may have changed.
-func checkVersion(header []byte) error {
-	var v struct {
-		Header struct {
-			Format   int    `json:"format_version"`
-			Plimsoll string `json:"plimsoll_version"`
-		} `json:"header"`
-	}
-	if err := packed.Decode(header, &v); err != nil {
-		return err
-	}
-	if v.Header.Format > formatVersion {
-		return fmt.Errorf("%w: format %d by plimsoll %q; this one reads up to %d", errNewerFormat, v.Header.Format,
-			v.Header.Plimsoll, formatVersion)
-	}
-	return nil
-}
-
-func count(flags ...bool) int {
-	n := 0
-	for _, f := range flags {
-		if f {
-			n++
-		}
-	}
-	return n
-}
-
-// assemble decodes payloads, at least one. After an error, end is the index of the record that caused it.
-func assemble(payloads [][]byte) (c Contents, end int, err error) {
-	if err := checkVersion(payloads[0]); err != nil {
-		return c, 0, err
-	}
-	for i, b := range payloads {
-		p, err := decode(b)
-		if err != nil {
-			return c, i, err
-		}
-		if err := c.add(p, i); err != nil {
-			return c, i, err
-		}
-	}
-	return c, len(payloads), nil
-}
-
-// add checks that record i belongs there.
-func (c *Contents) add(p payload, i int) error {
-	switch {
-	case (p.Header != nil) != (i == 0):
-		return errors.New("a header that is not the first record, or a first record that is no header")
-	case p.Header != nil && p.Header.Format < 1:
-		return fmt.Errorf("format %d, which there never was", p.Header.Format)
-	case p.Header != nil:
-		c.Header = *p.Header
-	case p.Trial != nil && p.Trial.Number != len(c.Trials)+1:
-		return fmt.Errorf("trial %d where trial %d belongs", p.Trial.Number, len(c.Trials)+1)
-	case p.Trial != nil:
-		c.Trials, c.Result, c.Beside = append(c.Trials, *p.Trial), nil, nil
-	case len(p.Beside) > 0 && c.Result == nil:
-		return errors.New("a verdict on coexistence without a result before it")
-	case len(p.Beside) > 0:
-		c.Beside = p.Beside
-	default:
-		c.Result = p.Result
-	}
-	return nil
 }
