@@ -1,0 +1,30 @@
+package input
+
+import "fmt"
+
+// Limits of size, in bytes after unpacking. docs/files.md lists them for users.
+const (
+	MaxScenarioFile = 1 << 20
+	MaxDataFile     = 256 << 20 // also a body that a scenario file names
+	MaxManifests    = 64 << 20
+	MaxReport       = 64 << 20
+	MaxSmallFile    = 4 << 20 // a Pod template, a token, a certificate
+	// NoLimit is for a stream that is never held in memory. Its lines or entries need a limit instead.
+	NoLimit = 1<<63 - 2
+)
+
+// TooLargeError says that a file, or a part of it, is larger than its limit.
+type TooLargeError struct{ Limit int64 }
+
+func (e TooLargeError) Error() string {
+	size := fmt.Sprintf("%d bytes", e.Limit)
+	switch {
+	case e.Limit%(1<<30) == 0:
+		size = fmt.Sprintf("%d GiB", e.Limit>>30)
+	case e.Limit%(1<<20) == 0:
+		size = fmt.Sprintf("%d MiB", e.Limit>>20)
+	case e.Limit%(1<<10) == 0:
+		size = fmt.Sprintf("%d KiB", e.Limit>>10)
+	}
+	return "it is larger than the limit of " + size
+}
