@@ -26,7 +26,7 @@ func TestResults(t *testing.T) {
 		{"said nothing", "", false, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			r := follow(strings.NewReader(c.console), func() {})
+			r := follow(strings.NewReader(c.console))
 			var out strings.Builder
 			if err := r.print(&out); r.complete != c.complete || (err == nil) != c.failsNot {
 				t.Errorf("complete %v, %v, want %v and failure %v\n%s", r.complete, err, c.complete, !c.failsNot, out.String())
