@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 )
 
@@ -21,7 +22,7 @@ type component struct {
 
 // components of a cluster, in the order they start.
 func (p plan) components(self string) []component {
-	return append(p.controlPlane(), append(p.nodePrograms(), p.addOns(self)...)...)
+	return slices.Concat(p.controlPlane(), p.nodePrograms(), p.addOns(self), p.vmPrograms(self))
 }
 
 func (p plan) controlPlane() []component {
@@ -87,13 +88,25 @@ func (p plan) importImages(ctx context.Context) error {
 	for _, command := range [][]string{
 		{"go", "build", "-trimpath", "-ldflags=-s -w", "-o", program, "github.com/plimsoll/plimsoll/test/kube/pause"},
 		{"go", "run", "github.com/plimsoll/plimsoll/deploy/image", "-name", "localhost/pause:1", "-out", file, program},
-		{p.program("containerd", "ctr"), "-a", p.file("run/containerd/containerd.sock"), "-n", "k8s.io", "images", "import", file},
 	} {
 		cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 		cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
 		if out, err := cmd.CombinedOutput(); err != nil {
 			return fmt.Errorf("making the pause image: %s: %w\n%s", strings.Join(command, " "), err, tail(out, 1000))
 		}
+	}
+	return p.importImage(ctx, p.file("run/containerd/containerd.sock"), file)
+}
+
+// importImage loads an archive into the containerd at socket.
+func (p plan) importImage(ctx context.Context, socket, file string) error {
+	return execute(ctx, p.program("containerd", "ctr"), "-a", socket, "-n", "k8s.io", "images", "import", file)
+}
+
+// execute returns an error with the end of what the program printed.
+func execute(ctx context.Context, program string, args ...string) error {
+	if out, err := exec.CommandContext(ctx, program, args...).CombinedOutput(); err != nil {
+		return fmt.Errorf("%s %s: %w\n%s", program, strings.Join(args, " "), err, tail(out, 2000))
 	}
 	return nil
 }

@@ -3,9 +3,12 @@
 package main
 
 import (
+	"bytes"
 	"embed"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -17,9 +20,12 @@ import (
 //go:embed config
 var configs embed.FS
 
-// view is what the templates see.
+// view is what the templates see of a node.
 type view struct {
 	Name, Dir, Cgroup, Node, Pods, CNI string
+	// VM is true for the node in the virtual machine, which reaches everything through Gateway.
+	VM      bool
+	Gateway string
 }
 
 // configure writes every template into the cluster's folder, under its own name.
@@ -28,29 +34,26 @@ func configure(p plan) error {
 	if err != nil {
 		return err
 	}
-	v := view{Name: p.Name, Dir: p.Dir, Cgroup: p.Cgroup, Node: p.node(), Pods: p.pods(), CNI: cni}
-	all, err := template.ParseFS(configs, "config/*")
+	return view{Name: p.Name, Dir: p.Dir, Cgroup: p.Cgroup, Node: p.node(), Pods: p.pods(), CNI: cni}.write(configs, "config/*", p.Dir)
+}
+
+// write fills in the templates that match pattern, and writes them into a folder.
+func (v view) write(templates fs.FS, pattern, folder string) error {
+	all, err := template.ParseFS(templates, pattern)
 	if err != nil {
 		return fmt.Errorf("reading the configuration: %w", err)
 	}
-	if err := os.MkdirAll(p.file("cni"), 0o755); err != nil {
-		return err
-	}
 	for _, t := range all.Templates() {
-		to := p.file(t.Name())
+		to := filepath.Join(folder, t.Name())
 		if strings.HasSuffix(to, ".conflist") {
-			to = p.file("cni", t.Name()) // containerd reads every file of the folder
+			to = filepath.Join(folder, "cni", t.Name()) // containerd reads every file of the folder
 		}
-		f, err := os.Create(to)
-		if err != nil {
-			return err
-		}
-		err = t.Execute(f, v)
-		if cerr := f.Close(); err == nil {
-			err = cerr
-		}
-		if err != nil {
+		var text bytes.Buffer
+		if err := t.Execute(&text, v); err != nil {
 			return fmt.Errorf("writing %s: %w", to, err)
+		}
+		if err := errors.Join(os.MkdirAll(filepath.Dir(to), 0o755), os.WriteFile(to, text.Bytes(), 0o644)); err != nil {
+			return err
 		}
 	}
 	return nil

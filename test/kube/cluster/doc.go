@@ -7,6 +7,12 @@
 //	cluster down [-name N]    ends it and removes what is left of it, also after a kill -9
 //	cluster keep [-name N]    starts one that ends when standard input does; prints its description as one line of JSON
 //
+// # A second node
+//
+// With -vm, `up` and `keep` add a node like those of kubeadm and the managed clusters: Debian with systemd and cgroup v2, and the same
+// kubelet, containerd and runc with the systemd driver. It is a virtual machine, so it works whatever cgroups this machine has. Without
+// KVM it is emulated and many times slower. QEMU is one more component of the cluster; its console is in log/vm.log.
+//
 // # How it ends
 //
 // `cluster keep`, the keeper, locks the cluster's folder and starts `cluster init` in new PID, mount, network, IPC and UTS namespaces.

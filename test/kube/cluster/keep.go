@@ -35,6 +35,8 @@ type description struct {
 	Policies string `json:"policies"`
 	// Cgroup is its path in every hierarchy.
 	Cgroup string `json:"cgroup"`
+	// VM is nil in a cluster of one node.
+	VM *vmDescription `json:"vm,omitempty"`
 }
 
 // keep runs a cluster until standard input, ctx or its process 1 ends, and removes every trace of it.
@@ -163,6 +165,9 @@ func (p *plan) begin(ctx context.Context) (*exec.Cmd, error) {
 	if err == nil {
 		err = errors.Join(secure(*p), configure(*p))
 	}
+	if err == nil && p.VM {
+		p.QEMU, err = p.prepareVM(ctx)
+	}
 	if err == nil {
 		err = errors.Join(json.NewEncoder(start).Encode(p), start.Close())
 	}
@@ -175,7 +180,11 @@ func (p *plan) begin(ctx context.Context) (*exec.Cmd, error) {
 
 // ready waits for the API server and the node, applies the objects every cluster has, and describes the cluster.
 func (p plan) ready(ctx context.Context, pid int) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, 3*time.Minute)
+	patience := 3 * time.Minute
+	if p.VM {
+		patience = 15 * time.Minute // it may be emulated
+	}
+	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	if err := awaitServer(ctx, p.server()); err != nil {
 		return nil, err
@@ -194,20 +203,33 @@ func (p plan) ready(ctx context.Context, pid int) ([]byte, error) {
 	if err := p.importImages(ctx); err != nil {
 		return nil, err
 	}
-	for p.runKubectl(ctx, "wait", "--for=condition=Ready", "node/"+p.Name, "--timeout=60s") != nil {
-		if ctx.Err() != nil {
-			return nil, errors.New("the node is not ready after 3 minutes")
-		}
-		time.Sleep(100 * time.Millisecond) // kubectl can't wait for a node that the kubelet has not made yet
+	if err := p.awaitNode(ctx, p.Name); err != nil {
+		return nil, err
 	}
 	d := description{Name: p.Name, Dir: p.Dir, Kubeconfig: p.file("admin.conf"), Node: p.node(), Machine: p.machine(),
 		PID: pid, Kubectl: p.kubectl(), Ctr: p.program("containerd", "ctr"), Cgroup: p.Cgroup,
 		Policies: p.program("kube-network-policies", "kube-network-policies")}
+	if p.VM {
+		d.VM = &vmDescription{Node: p.vmName(), Containerd: p.vmContainerd()}
+		if err := errors.Join(p.awaitNode(ctx, d.VM.Node), p.importImage(ctx, d.VM.Containerd, p.file("pause.tar"))); err != nil {
+			return nil, err
+		}
+	}
 	text, err := json.Marshal(d)
 	if err != nil {
 		return nil, err
 	}
 	return text, os.WriteFile(p.file("cluster.json"), text, 0o644)
+}
+
+func (p plan) awaitNode(ctx context.Context, name string) error {
+	for p.runKubectl(ctx, "wait", "--for=condition=Ready", "node/"+name, "--timeout=60s") != nil {
+		if ctx.Err() != nil {
+			return fmt.Errorf("node %s is not ready: %w", name, ctx.Err())
+		}
+		time.Sleep(100 * time.Millisecond) // kubectl can't wait for a node that the kubelet has not made yet
+	}
+	return nil
 }
 
 func (p plan) runKubectl(ctx context.Context, args ...string) error {

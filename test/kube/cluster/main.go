@@ -36,6 +36,7 @@ func run(ctx context.Context, args []string) error {
 	}
 	flags := flag.NewFlagSet(args[0], flag.ContinueOnError)
 	name := flags.String("name", "", "name of the cluster (default: made from the folder of the repository)")
+	vm := flags.Bool("vm", false, "add a second node in a virtual machine, with systemd and cgroup v2")
 	if err := flags.Parse(args[1:]); err != nil {
 		return err
 	}
@@ -44,6 +45,8 @@ func run(ctx context.Context, args []string) error {
 		return boot(ctx)
 	case "custom-metrics":
 		return serveCustomMetrics(ctx)
+	case "forward":
+		return forward(flags.Arg(0), flags.Arg(1))
 	}
 	repository, err := findRepository(ctx)
 	if err != nil {
@@ -53,6 +56,7 @@ func run(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
+	p.VM = *vm
 	switch args[0] {
 	case "build":
 		return build(ctx, repository, order)

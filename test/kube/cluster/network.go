@@ -56,6 +56,11 @@ func (p plan) openNetwork(ctx context.Context) error {
 			return err
 		}
 	}
+	if p.VM {
+		if err := p.linkVM(ctx); err != nil {
+			return err
+		}
+	}
 	if err := os.WriteFile("/proc/sys/net/ipv4/ip_forward", []byte("1"), 0); err != nil {
 		return fmt.Errorf("letting packets through to Pods: %w", err)
 	}

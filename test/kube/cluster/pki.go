@@ -130,12 +130,14 @@ func secure(p plan) error {
 		"proxy":          {user: "system:kube-proxy", group: "system:node-proxier"},
 		"kubelet": {user: "system:node:" + p.Name, group: "system:nodes", addresses: []string{p.node()},
 			names: []string{p.Name}},
+		"vm-kubelet": {user: "system:node:" + p.vmName(), group: "system:nodes", addresses: []string{p.vmAddress()},
+			names: []string{p.vmName()}},
 	} {
 		if err := a.sign(name, who); err != nil {
 			return err
 		}
 	}
-	for _, user := range []string{"admin", "controllers", "scheduler", "proxy", "kubelet"} {
+	for _, user := range []string{"admin", "controllers", "scheduler", "proxy", "kubelet", "vm-kubelet"} {
 		if err := a.kubeconfig(p, user); err != nil {
 			return err
 		}

@@ -24,6 +24,9 @@ type plan struct {
 	Index int
 	// Programs is the folder of each set, by the name of its module below binaries/.
 	Programs map[string]string
+	// VM asks for a second node, in a virtual machine. QEMU is the command that runs it, once its disk is made.
+	VM   bool
+	QEMU []string
 }
 
 // ranges is how many clusters a machine has addresses for: /22 networks in 198.18.0.0/16.
@@ -57,7 +60,7 @@ func findRepository(ctx context.Context) (string, error) {
 	return filepath.Dir(file), nil
 }
 
-// address is in one of the three /24 of the cluster's range: 0 nodes, 1 Pods, 2 Services.
+// address is in one of the four /24 of the cluster's range: 0 the node, 1 its Pods, 2 Services, 3 the VM and its Pods.
 func (p plan) address(n, last int) string { return fmt.Sprintf("198.18.%d.%d", 4*p.Index+n, last) }
 
 func (p plan) node() string     { return p.address(0, 1) }

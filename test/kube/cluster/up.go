@@ -34,6 +34,9 @@ func up(ctx context.Context, repository string, p plan) error {
 	if err := json.Unmarshal(text, &d); err != nil {
 		return fmt.Errorf("reading cluster.json: %w", err)
 	}
+	if p.VM && d.VM == nil {
+		return fmt.Errorf("cluster %s is running without a VM: end it first, or choose another name", p.Name)
+	}
 	fmt.Printf(`cluster %s is ready. The machine has a route to its node, Pods and Services.
 
   export KUBECONFIG=%s
@@ -45,6 +48,12 @@ Load an image:                %s -a %s/run/containerd/containerd.sock -n k8s.io 
 Tests on it:                  PLIMSOLL_CLUSTER=%s go test ./test/e2e/kube
 End it:                       make cluster-down (go run ./test/kube/cluster down -name %s)
 `, d.Name, d.Kubeconfig, d.Kubectl, d.Dir, d.PID, d.Ctr, d.Dir, d.Name, d.Name)
+	if d.VM != nil {
+		fmt.Printf(`
+Node %s has systemd and cgroup v2, and takes the Pods that select it.
+Load an image there:          %s -a %s -n k8s.io images import FILE.tar
+`, d.VM.Node, d.Ctr, d.VM.Containerd)
+	}
 	return nil
 }
 
@@ -71,7 +80,7 @@ func startKeeper(ctx context.Context, p plan) error {
 	if err := os.Remove(complaints.Name()); err != nil {
 		return err
 	}
-	keeper := exec.Command(self, "keep", "-name", p.Name)
+	keeper := exec.Command(self, "keep", "-name", p.Name, "-vm="+strconv.FormatBool(p.VM))
 	keeper.Stdin, keeper.Stdout, keeper.Stderr, keeper.ExtraFiles = in, keeperOut, complaints, []*os.File{out}
 	keeper.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := keeper.Start(); err != nil {
