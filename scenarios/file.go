@@ -115,6 +115,8 @@ type Environment struct {
 	// Unset is called for each unset environment variable that a header, body or variable names; its value is then
 	// empty. nil: an unset variable is an error.
 	Unset func(Problem)
+	// Warn is called for what is accepted but may not be meant, and for what was left out or guessed; nil: nobody is told.
+	Warn func(Problem)
 	// ReadFile is like os.ReadFile; nil: files up to 256 MiB are read.
 	ReadFile func(path string) ([]byte, error)
 }

@@ -32,10 +32,7 @@ allowed. It starts nothing.`,
 			if len(args) == 1 {
 				path = args[0]
 			}
-			file, _, err := a.read(path, func(unset scenarios.Problem) {
-				unset.Text = "warning: " + unset.Text
-				a.notice(unset.String())
-			})
+			file, _, err := a.read(path, a.warn)
 			if err != nil {
 				return err
 			}
@@ -77,11 +74,16 @@ func (a *app) read(path string, unset func(scenarios.Problem)) (scenarios.File, 
 	if err != nil {
 		return scenarios.File{}, nil, usage(fmt.Errorf("scenario file: %w; \"plimsoll init\" writes one", err))
 	}
-	file, err := scenarios.Read(path, text, scenarios.Environment{Dir: filepath.Dir(path), LookupEnv: a.lookupEnv, Unset: unset})
+	file, err := scenarios.Read(path, text, scenarios.Environment{Dir: filepath.Dir(path), LookupEnv: a.lookupEnv, Unset: unset, Warn: a.warn})
 	if err != nil {
 		return scenarios.File{}, nil, usage(err)
 	}
 	return file, text, nil
+}
+
+func (a *app) warn(p scenarios.Problem) {
+	p.Text = "warning: " + p.Text
+	a.notice(p.String())
 }
 
 func newHeader(text []byte, b *testbed) runlog.Header {

@@ -7,7 +7,8 @@ const (
 	MaxScenarioFile = 1 << 20
 	MaxDataFile     = 256 << 20 // also a body that a scenario file names
 	MaxManifests    = 64 << 20
-	MaxReport       = 64 << 20
+	MaxReport       = 256 << 20
+	MaxRunLog       = 256 << 20
 	MaxSmallFile    = 4 << 20 // a Pod template, a token, a certificate
 	// NoLimit is for a stream that is never held in memory. Its lines or entries need a limit instead.
 	NoLimit = 1<<63 - 2
