@@ -51,7 +51,11 @@ func fill(text string, pairs ...string) []byte {
 }
 
 // Recorded traffic replaces what an Init function guesses: entries of traffic.hits and of scenarios, as YAML.
-type Recorded struct{ Hits, Load string }
+type Recorded struct {
+	Hits, Load string
+	// Assumed is what the recording does not tell; see Traffic.Assumed.
+	Assumed []string
+}
 
 var guessedTraffic = regexp.MustCompile(`(?s)(\ntraffic:.*\n  hits:)(.*?)(\n\n# How much is sent\..*?\nscenarios:\n)(.*?)(\n# What must hold\.)`)
 
@@ -65,8 +69,27 @@ func (r Recorded) In(file []byte) []byte {
 	if r.Load != "" {
 		load = r.Load
 	}
-	head := string(file[:m[0]]) + guessedAssumption.ReplaceAllLiteralString(part(1), "")
-	return []byte(head + "\n" + strings.TrimSuffix(r.Hits, "\n") + part(3) + load + part(5) + string(file[m[1]:]))
+	// Recorded hits are HTTP, even if a probe is gRPC.
+	traffic := strings.NewReplacer("\ntraffic:", "\ntraffic:"+assumption(r.Assumed), "\n  protocol: "+string(GRPCP), "\n  protocol: "+string(HTTP1)).
+		Replace(guessedAssumption.ReplaceAllLiteralString(part(1), ""))
+	return []byte(string(file[:m[0]]) + traffic + "\n" + strings.TrimSuffix(r.Hits, "\n") + part(3) + load + part(5) + string(file[m[1]:]))
+}
+
+func assumption(assumed []string) string {
+	if len(assumed) == 0 {
+		return ""
+	}
+	return "\n  # Plimsoll guessed this, and a guess is not your service's work. Set it below, then delete it here.\n  assumed: [" +
+		strings.Join(assumed, ", ") + "]"
+}
+
+// VariableFor names the environment variable that stands for a secret in a generated file: X_API_KEY for X-Api-Key.
+func VariableFor(name string) string {
+	name = strings.ToUpper(strings.Trim(noLabel.ReplaceAllLiteralString(strings.ToLower(name), "_"), "_"))
+	if !variableShape.MatchString(name) {
+		return "SECRET_" + name
+	}
+	return name
 }
 
 var noLabel = regexp.MustCompile(`[^a-z0-9]+`)
@@ -216,7 +239,7 @@ func GuessedSLOs() []string { return []string{"p99 < 200ms", "errors < 0.1%", "t
 
 // InitObject writes a commented scenario file for a workload in a cluster. If w has no port, the file asks for one.
 func InitObject(w Workload, g Guess) []byte {
-	var containers, slos, headers strings.Builder
+	var containers, slos, headers, secrets strings.Builder
 	for _, c := range w.Containers {
 		fmt.Fprintf(&containers, "\n    - name: %s", NameText(c.Name))
 	}
@@ -224,6 +247,10 @@ func InitObject(w Workload, g Guess) []byte {
 		fmt.Fprintf(&slos, "\n  - %s", strconv.Quote(s))
 	}
 	for _, h := range g.Headers {
+		if holdsSecret(h[0], h[1]) {
+			fmt.Fprintf(&secrets, "\n      # The probe sends a secret, which is not copied. If the hit needs it, add the header %s: {env: %s}", strconv.Quote(h[0]), VariableFor(h[0]))
+			continue
+		}
 		fmt.Fprintf(&headers, "\n        %s: %s", strconv.Quote(h[0]), strconv.Quote(h[1]))
 	}
 	port := "port: " + strconv.Itoa(w.Port)
@@ -242,18 +269,13 @@ func InitObject(w Workload, g Guess) []byte {
 		base = "\n  # The Pods expect TLS; the load is sent to their own addresses.\n  url: https://" + w.Object[strings.Index(w.Object, "/")+1:] +
 			"\n  tls: {skip_verify: true}"
 	}
-	assumed := ""
-	if len(g.Assumed) > 0 {
-		assumed = "\n  # Plimsoll guessed this, and a guess is not your service's work. Set it below, then delete it here.\n  assumed: [" +
-			strings.Join(g.Assumed, ", ") + "]"
-	}
 	source := ""
 	if g.Source != "" && slices.Contains(g.Assumed, AssumedPath) {
 		source = "\n    # From the " + g.Source + "."
 	}
 	return fill(initHead+initObject+initTuning, "TIME", "90m", "OBJECT", w.Object, "NAMESPACE", NameText(w.Namespace), "REPLICAS", strconv.Itoa(w.Replicas),
-		"PORT", port, "STARTUP", strconv.Itoa(min(max(2, int(math.Ceil(w.Startup.Minutes()))), 60)), "CONTAINERS", containers.String(), "BASE", base, "ASSUMED", assumed, "PROTOCOL", string(cmp.Or(g.Protocol, HTTP1)),
-		"SOURCE", source, "HIT", hit, "RATE", strconv.FormatFloat(g.Rate, 'f', -1, 64)+"/s", "SLOS", slos.String())
+		"PORT", port, "STARTUP", strconv.Itoa(min(max(2, int(math.Ceil(w.Startup.Minutes()))), 60)), "CONTAINERS", containers.String(), "BASE", base, "ASSUMED", assumption(g.Assumed), "PROTOCOL", string(cmp.Or(g.Protocol, HTTP1)),
+		"SOURCE", source, "HIT", hit+secrets.String(), "RATE", strconv.FormatFloat(g.Rate, 'f', -1, 64)+"/s", "SLOS", slos.String())
 }
 
 const initObject = `
