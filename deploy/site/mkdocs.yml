@@ -31,6 +31,7 @@ nav:
       - On kind: start-kind.md
       - Is it safe?: safety.md
       - Install: install.md
+      - Upgrade: upgrade.md
   - Your runtime:
       - Java: runtimes/java.md
       - Node.js: runtimes/nodejs.md
