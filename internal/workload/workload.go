@@ -34,8 +34,8 @@ type Instance struct {
 	observer.Target
 	// Address is host:port.
 	Address string
+	Started time.Time
 	// Restarts since the last Apply.
-	Started  time.Time
 	Restarts int
 	// Refusal is why the last readiness probe failed.
 	Refusal string
