@@ -13,7 +13,7 @@ import (
 )
 
 // Advise returns the runtime settings in the Pod template, such as a heap size, that conflict with these limits.
-func (k *Kube) Advise(settings trial.Settings) []trial.RuntimeAdvice {
+func (k *deployed) Advise(settings trial.Settings) []trial.RuntimeAdvice {
 	t, _ := k.live.template() // Open has read it
 	var all []trial.RuntimeAdvice
 	for _, c := range kubernetes.LongRunning(t.Spec) {
@@ -24,15 +24,11 @@ func (k *Kube) Advise(settings trial.Settings) []trial.RuntimeAdvice {
 	return all
 }
 
-// FollowAdvice makes the next Pods of a copy run with the advised settings. The environment of a live workload is never changed.
-func (k *Kube) FollowAdvice(all []trial.RuntimeAdvice) {
-	if k.copy != nil {
-		k.advice = all
-	}
-}
+// FollowAdvice makes the next Pods run with the advised settings.
+func (k *Copy) FollowAdvice(all []trial.RuntimeAdvice) { k.advice = all }
 
-// writeAdvice records no original values, as a copy is deleted.
-func (k *Kube) writeAdvice(e *edit) error {
+// adapt records no original values, as a copy is deleted.
+func (k *Copy) adapt(e *edit) error {
 	t, _ := k.live.template() // Open has read it
 	for _, c := range kubernetes.LongRunning(t.Spec) {
 		own := autoscaling.AdviceOn(c.Name, k.advice)

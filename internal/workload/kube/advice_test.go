@@ -35,10 +35,11 @@ func TestAdviceIsFollowedOnlyOnACopy(t *testing.T) {
 				return o
 			}
 			live := object{unstructuredOf(with(c.before))}
-			for k, want := range map[*Kube]string{{live: live}: c.before, {live: live, copy: &live}: c.after} {
-				k.FollowAdvice(k.Advise(limits))
+			k := &Copy{Kube: &Kube{deployed: deployed{live: live}}}
+			k.FollowAdvice(k.Advise(limits))
+			for s, want := range map[Subject]string{&Live{k.Kube}: c.before, k: c.after} {
 				e := newEdit(live.Object)
-				if err := k.writeAdvice(e); err != nil || !reflect.DeepEqual(e.object, with(want)) {
+				if err := s.adapt(e); err != nil || !reflect.DeepEqual(e.object, with(want)) {
 					t.Errorf("got %v, %v; want %s", e.object, err, want)
 				}
 			}

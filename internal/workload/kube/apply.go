@@ -21,7 +21,7 @@ const appliedBy = kubernetes.FieldManager + "-apply"
 // Apply writes the settings that goal derives for good, after agree has seen each change. It refuses an object that a run works
 // on or left changed, and one that somebody would revert.
 func Apply(ctx context.Context, c *kubernetes.Client, t Target, settings trial.Settings, goal trial.Goal, say func(string), agree func(changes []string) error) (err error) {
-	k := &Kube{client: c, target: t, original: t, objects: storeOf(c, t.Resource, t.Namespace), run: newRun(), options: Options{Notice: say}}
+	k := heldOf(c, t, Options{Notice: say})
 	err = k.acquire(ctx, kubernetes.Acquire)
 	if k.lease != nil {
 		defer func() { err = errors.Join(err, k.lease.Release(context.WithoutCancel(ctx))) }()

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	core "k8s.io/api/core/v1"
@@ -34,23 +33,15 @@ var errNotPlaced = errors.New("not scheduled")
 // cluster refuses whatever its limits are is an error.
 func (k *Kube) AwaitReady(ctx context.Context) (took time.Duration, ready bool, err error) {
 	if !k.kept {
-		ready, err = k.awaitRollout(ctx, k.mark)
-		if err != nil && ctx.Err() == nil && k.cramp() {
-			if err = k.replace(ctx, k.settings); err == nil {
-				ready, err = k.awaitRollout(ctx, k.mark)
-			}
-		}
+		ready, err = k.Subject.await(ctx)
 		if errors.Is(err, errNotPlaced) && !k.unplaced { // the next trial may have more luck
 			k.unplaced = true
 			k.doubts = []trial.Doubt{{Kind: trial.NodeDisturbed, Text: err.Error()}}
 			return 0, false, nil
 		}
-		if err == nil && !ready {
-			return 0, false, k.copyFails()
+		if err != nil || !ready {
+			return 0, false, err
 		}
-	}
-	if err != nil {
-		return 0, false, err
 	}
 	pods := of(k.watch.now().pods, k.mark)
 	replicas := make([]types.UID, len(pods))
@@ -66,8 +57,9 @@ func (k *Kube) AwaitReady(ctx context.Context) (took time.Duration, ready bool, 
 	return startup(pods), true, nil
 }
 
-// awaitRollout waits until the Pods with mark are Ready and all others are gone.
-func (k *Kube) awaitRollout(ctx context.Context, mark string) (ready bool, err error) {
+// awaitRollout waits until the newest Pods are Ready and all others are gone. While they have no place to run, giveUp may
+// end that early: it gets all Pods, why the cluster refuses one, if it does, and the error for having waited in vain.
+func (k *Kube) awaitRollout(ctx context.Context, giveUp func(pods []*core.Pod, why string, inVain error) error) (ready bool, err error) {
 	began, moved, unplaced := time.Now(), time.Now(), time.Now()
 	refusedSince, told := time.Now(), false
 	var before progress
@@ -76,8 +68,8 @@ func (k *Kube) awaitRollout(ctx context.Context, mark string) (ready bool, err e
 		if now.object.GetGeneration() < k.changed.GetGeneration() {
 			now.object = k.changed // a copy has no Pods before, and would be complete without any
 		}
-		s := progressOf(k.target, now.object, now.pods, mark)
-		mine := of(now.pods, mark)
+		s := progressOf(k.target, now.object, now.pods, k.mark)
+		mine := of(now.pods, k.mark)
 		if now.gone {
 			return false, fmt.Errorf("%s was deleted", k.target)
 		}
@@ -95,11 +87,12 @@ func (k *Kube) awaitRollout(ctx context.Context, mark string) (ready bool, err e
 			moved = time.Now()
 		}
 		waited := time.Since(unplaced)
-		if waited > placing && why != "" && k.copy == nil && !slices.ContainsFunc(now.pods, func(p *core.Pod) bool { return !podReady(p).IsZero() }) {
-			return false, fmt.Errorf("%s serves nobody, because its new Pods can't run: %s", k.target, why)
+		inVain := fmt.Errorf("%w after %v: %s", errNotPlaced, waited.Round(time.Second), waits)
+		if err := giveUp(now.pods, why, inVain); err != nil && waited > placing {
+			return false, err
 		}
-		if waited > patience || waited > placing && k.lacksCPU() {
-			return false, fmt.Errorf("%w after %v: %s", errNotPlaced, waited.Round(time.Second), waits)
+		if waited > patience {
+			return false, inVain
 		}
 		if waited > placing && !told {
 			told = true

@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"testing"
@@ -19,14 +20,14 @@ import (
 func TestWaitForANode(t *testing.T) {
 	for _, c := range []struct {
 		name, lacks string
-		copy        *object
+		copy        bool
 		old         string // Pods
 		want        time.Duration
 	}{
-		{"a copy", "Insufficient memory", &object{}, "", patience},
-		{"a copy with much CPU", "Insufficient cpu", &object{}, "", placing},
-		{"the object itself", "Insufficient cpu", nil, "o", patience},
-		{"the object itself, which has no other Pods", "Insufficient cpu", nil, "", placing},
+		{"a copy", "Insufficient memory", true, "", patience},
+		{"a copy with much CPU", "Insufficient cpu", true, "", placing},
+		{"the object itself", "Insufficient cpu", false, "o", patience},
+		{"the object itself, which has no other Pods", "Insufficient cpu", false, "", placing},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -34,14 +35,18 @@ func TestWaitForANode(t *testing.T) {
 				pod.Status.Conditions = []core.PodCondition{{Type: core.PodScheduled, Status: core.ConditionFalse, Message: c.lacks}}
 				o := object{unstructuredOf(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":1},"status":{"observedGeneration":1}}`))}
 				said := ""
-				k := &Kube{target: Target{kind: deployment, Object: "web"}, copy: c.copy, mark: "R-2", options: Options{Notice: func(text string) { said += text }},
-					watch: &watch{object: o, pods: map[types.UID]*core.Pod{"": pod}, changed: make(chan struct{})}}
+				k := &Kube{mark: "R-2", held: held{target: Target{kind: deployment, Object: "web"}, options: Options{Notice: func(text string) { said += text }},
+					watch: &watch{object: o, pods: map[types.UID]*core.Pod{"": pod}, changed: make(chan struct{})}}}
 				for _, p := range pods(c.old) {
 					k.watch.pods["old"] = p
 				}
 				began := time.Now()
-				ready, err := k.awaitRollout(t.Context(), "R-2")
-				ends := c.copy == nil && c.old == "" // at once, and not after another trial
+				await := (&Live{k}).await
+				if c.copy {
+					await = func(ctx context.Context) (bool, error) { return k.awaitRollout(ctx, (&Copy{Kube: k}).giveUp) }
+				}
+				ready, err := await(t.Context())
+				ends := !c.copy && c.old == "" // at once, and not after another trial
 				if waited := time.Since(began); ready || errors.Is(err, errNotPlaced) == ends || !strings.Contains(err.Error(), c.lacks) || waited < c.want || waited > c.want+2*secondLook {
 					t.Errorf("after %v: ready %v, %v", waited, ready, err)
 				}
@@ -64,7 +69,8 @@ func TestWaitForAnImage(t *testing.T) {
 				pod.Status.ContainerStatuses = []core.ContainerStatus{{Name: "app", State: core.ContainerState{Waiting: &core.ContainerStateWaiting{Reason: "ContainerCreating"}}}}
 				o := object{unstructuredOf(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":1},"status":{"observedGeneration":1}}`))}
 				w := &watch{object: o, pods: map[types.UID]*core.Pod{"": pod}, changed: make(chan struct{}), tracker: kube.NewTracker()}
-				k := &Kube{target: Target{kind: deployment, Object: "web"}, mark: "R-2", watch: w}
+				k := &Kube{held: held{target: Target{kind: deployment, Object: "web"}, watch: w}, mark: "R-2"}
+				k.Subject = &Live{k}
 				k.file.Workload.Startup = 10 * time.Second
 				began := time.Now()
 				if comes {

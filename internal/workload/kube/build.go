@@ -17,7 +17,7 @@ import (
 var ErrDeployed = errors.New("another version was deployed")
 
 // Build identifies what the Pods of the user's object ran when Open read it.
-func (k *Kube) Build() string { return buildOf(k.live) }
+func (k *deployed) Build() string { return buildOf(k.live) }
 
 // buildOf is the hash of the Pod template without what trials and restarts change.
 func buildOf(o object) string {
@@ -49,10 +49,10 @@ func buildOf(o object) string {
 
 // Redeployed returns ErrDeployed with what has changed since Open. An object that can't be read has not: the next trial
 // will tell.
-func (k *Kube) Redeployed(ctx context.Context) error {
+func (k *deployed) Redeployed(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, placing)
 	defer cancel()
-	o, err := storeOf(k.client, k.original.Resource, k.original.Namespace).read(ctx, k.original.Object)
+	o, err := k.original.store(k.cluster).read(ctx, k.original.Object)
 	if err != nil || buildOf(o) == buildOf(k.live) {
 		return nil
 	}

@@ -31,7 +31,7 @@ func (k *Kube) replace(ctx context.Context, settings trial.Settings) error {
 	if err != nil {
 		return fmt.Errorf("change %s: %w", k.target, err)
 	}
-	k.mark, k.changed = mark, o
+	k.mark, k.changed, k.settings = mark, o, slices.Clone(settings)
 	return k.replaceStuck(ctx, o)
 }
 
@@ -69,7 +69,7 @@ func (k *Kube) write(o object, e *edit, settings trial.Settings, mark string) er
 	if err := write(r, e, t.Spec, k.file.Workload.Containers, settings); err != nil {
 		return err
 	}
-	if err := k.writeAdvice(e); err != nil {
+	if err := k.Subject.adapt(e); err != nil {
 		return err
 	}
 	if err := r.set(e, markPlace, mark); err != nil {
@@ -105,7 +105,7 @@ func undisturbed() map[string]string {
 	return map[string]string{"cluster-autoscaler.kubernetes.io/safe-to-evict": "false", "karpenter.sh/do-not-disrupt": "true"}
 }
 
-func (k *Kube) newRecord(o object) *record {
+func (k *held) newRecord(o object) *record {
 	r := &record{Version: recordVersion, Run: k.run}
 	if k.watch != nil {
 		r.Unready = !progressOf(k.target, o, k.watch.now().pods, "").done()

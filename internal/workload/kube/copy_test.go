@@ -26,6 +26,14 @@ const database = `{"apiVersion":"apps/v1","kind":"StatefulSet","metadata":{"name
    "volumes":[{"name":"logs","persistentVolumeClaim":{"claimName":"logs"}},{"name":"config","configMap":{"name":"c"}}],
    "containers":[{"name":"app"}]}}}}`
 
+// copyIn is a copy of t that has read nothing yet.
+func copyIn(c *kubernetes.Client, t Target) *Copy {
+	made := Target{kind: deployment, Namespace: t.Namespace, Object: CopyName(t.Object)}
+	k := &Copy{Kube: &Kube{held: held{client: c, target: made, run: "R"}, deployed: deployed{cluster: c, original: t}}}
+	k.Subject = k
+	return k
+}
+
 func TestCopyOf(t *testing.T) {
 	o := object{unstructuredOf(parse(t, database))}
 	got := copyOf(Target{kind: statefulSet, Namespace: "n", Object: "db"}, o, map[string]string{"team": "a"}, false)
@@ -64,8 +72,8 @@ func TestCopyOfWhatGoesFirst(t *testing.T) {
 	o := object{unstructuredOf(parse(t, database))}
 	for priority, keeps := range map[int32]bool{-100: true, 0: false, 1000: false} {
 		pod := &core.Pod{ObjectMeta: meta.ObjectMeta{Name: "db-0", Namespace: "n", Labels: map[string]string{"app": "db"}}, Spec: core.PodSpec{Priority: &priority}}
-		k := &Kube{client: &kubernetes.Client{Typed: typed.NewSimpleClientset(pod)}, target: Target{kind: statefulSet, Namespace: "n", Object: "db"}}
-		made := copyOf(k.target, o, nil, k.goesFirst(t.Context(), o))
+		k := copyIn(&kubernetes.Client{Typed: typed.NewSimpleClientset(pod)}, Target{kind: statefulSet, Namespace: "n", Object: "db"})
+		made := copyOf(k.original, o, nil, k.goesFirst(t.Context(), o))
 		if class := made.text("spec", "template", "spec", "priorityClassName"); (class == "high") != keeps {
 			t.Errorf("priority %d: the copy has class %q", priority, class)
 		}
@@ -136,7 +144,7 @@ func TestCopyKeepsNoLivePodAway(t *testing.T) {
 	}}
 	for value, keeps := range map[string]bool{"web": false, "zone": false, "shop": true} {
 		apart.Labels = map[string]string{"app": "web", "name": value, "by": value}
-		k := &Kube{client: &kubernetes.Client{Typed: typed.NewSimpleClientset()}, target: Target{kind: deployment, Namespace: "n", Object: "web"}}
+		k := copyIn(&kubernetes.Client{Typed: typed.NewSimpleClientset()}, Target{kind: deployment, Namespace: "n", Object: "web"})
 		got := k.unselected(t.Context(), object{unstructuredOf(parse(t, `{"spec":{"selector":{"matchLabels":{"app":"web"}}}}`))}, apart)
 		if got["app"] != "web-plimsoll" || (got["name"] == value && got["by"] == value) != keeps {
 			t.Errorf("%s: labels %v", value, got)
@@ -200,10 +208,10 @@ func TestCopyFails(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			pod := pods("n")[0]
 			pod.Status = crashed(c.reason)
-			k := &Kube{copy: &object{}, mark: "R-2", settings: settingsOf("app", c.now), target: Target{kind: deployment, Object: "web-plimsoll"},
-				original: Target{kind: deployment, Object: "web"}, watch: &watch{pods: map[types.UID]*core.Pod{"": pod}},
-				file: scenarios.File{Workload: scenarios.Workload{Containers: []scenarios.Container{{Name: "app", Resources: live}}}}}
-			if err := k.copyFails(); (err != nil) != c.fails || err != nil && !strings.Contains(err.Error(), "Pod p0: container app: its readiness probe fails; it ended with exit code 1 (Error)") {
+			k := copyIn(nil, Target{kind: deployment, Object: "web"})
+			k.mark, k.settings, k.watch = "R-2", settingsOf("app", c.now), &watch{pods: map[types.UID]*core.Pod{"": pod}}
+			k.file.Workload.Containers = []scenarios.Container{{Name: "app", Resources: live}}
+			if err := k.fails(); (err != nil) != c.fails || err != nil && !strings.Contains(err.Error(), "Pod p0: container app: its readiness probe fails; it ended with exit code 1 (Error)") {
 				t.Errorf("%v", err)
 			}
 		})
@@ -214,10 +222,11 @@ func TestCopyFails(t *testing.T) {
 func TestCopyIsNotReadyWithoutPods(t *testing.T) {
 	made := object{unstructuredOf(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":0},"status":{"observedGeneration":1}}`))}
 	changed := object{unstructuredOf(parse(t, `{"metadata":{"generation":2},"spec":{"replicas":1},"status":{"observedGeneration":1}}`))}
-	k := &Kube{target: Target{kind: deployment, Object: "web-plimsoll"}, changed: changed, watch: &watch{object: made, changed: make(chan struct{})}}
+	k := copyIn(nil, Target{kind: deployment, Object: "web"})
+	k.mark, k.changed, k.watch = "R-1", changed, &watch{object: made, changed: make(chan struct{})}
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
 	defer cancel()
-	if ready, err := k.awaitRollout(ctx, "R-1"); ready || err == nil {
+	if ready, err := k.await(ctx); ready || err == nil {
 		t.Errorf("ready %v (%v)", ready, err)
 	}
 }

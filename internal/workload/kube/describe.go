@@ -17,7 +17,7 @@ import (
 // Describe returns the workload section of a scenario file for t, native sidecars first, and a guess at its traffic. A
 // port of 0 is unknown.
 func Describe(ctx context.Context, c *kubernetes.Client, t Target) (scenarios.Workload, scenarios.Guess, error) {
-	o, err := storeOf(c, t.Resource, t.Namespace).read(ctx, t.Object)
+	o, err := t.store(c).read(ctx, t.Object)
 	if err != nil {
 		return scenarios.Workload{}, scenarios.Guess{}, fmt.Errorf("read %s in namespace %s: %w", t, t.Namespace, err)
 	}
@@ -36,7 +36,7 @@ func Describe(ctx context.Context, c *kubernetes.Client, t Target) (scenarios.Wo
 	var g scenarios.Guess
 	w.Startup = longestStart(template.Spec)
 	w.Port, g = guess(template.Spec)
-	services, _ := (&Kube{client: c, target: t}).servicesOf(ctx, template) // without the right to see them the probe decides
+	services, _ := (&deployed{cluster: c, original: t}).servicesOf(ctx, template) // without the right to see them the probe decides
 	g.ServedPort = servedPort(template.Spec, services)
 	g.Rate = float64(scenarios.PodRate * w.Replicas)
 	return w, g, nil

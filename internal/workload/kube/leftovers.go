@@ -69,7 +69,7 @@ func Restore(ctx context.Context, c *kubernetes.Client, t Target, say func(strin
 }
 
 func restoreBy(ctx context.Context, by acquirer, c *kubernetes.Client, t Target, say func(string), also func(context.Context, Target) error) error {
-	k := &Kube{client: c, target: t, objects: storeOf(c, t.Resource, t.Namespace), run: newRun(), options: Options{Notice: say}}
+	k := heldOf(c, t, Options{Notice: say})
 	err := k.acquire(ctx, by)
 	if err == nil {
 		err = also(ctx, t)
@@ -98,7 +98,7 @@ func withCopies(ctx context.Context, c *kubernetes.Client, targets []Target) (al
 	all = slices.Clone(targets)
 	for _, t := range targets {
 		made := Target{kind: deployment, Namespace: t.Namespace, Object: CopyName(t.Object)}
-		o, readErr := storeOf(c, made.Resource, made.Namespace).read(ctx, made.Object)
+		o, readErr := made.store(c).read(ctx, made.Object)
 		switch {
 		case apierrors.IsNotFound(readErr):
 		case readErr != nil:

@@ -2,165 +2,87 @@ package kube
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
-	"strings"
+	"time"
 
 	core "k8s.io/api/core/v1"
-	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// livePods are the Pods of the user's own object, whether it or a copy is tested.
-func (k *Kube) livePods(ctx context.Context) ([]*core.Pod, error) {
-	selector, err := k.live.selector()
+// Live is the user's own object under test: its autoscalers are pinned, and it is restored at the end.
+type Live struct{ *Kube }
+
+func openLive(ctx context.Context, k *Kube, o object) (_ Subject, err error) {
+	if keeper := k.client.Keeper(ctx, o.Unstructured); keeper.Reverts && keeper.Name != "" && !k.options.Paused {
+		err = fmt.Errorf("%s: %s", k.target, keeper)
+	}
+	for _, why := range kubernetes.Untunable(o.Unstructured) {
+		err = errors.Join(err, fmt.Errorf("%s: %s", k.target, why))
+	}
+	return &Live{k}, err
+}
+
+func (k *Live) planned(ctx context.Context) (object, error) {
+	return k.objects.read(ctx, k.target.Object)
+}
+func (k *Live) reclaim(ctx context.Context) error              { return k.recoverEarlier(ctx) }
+func (k *Live) selected() []object                             { return []object{k.live} }
+func (k *Live) fitting(settings trial.Settings) trial.Settings { return settings }
+
+// Neither the environment nor the containers of Pods that serve users are ever changed.
+func (k *Live) adapt(*edit) error                                           { return nil }
+func (k *Live) peers(context.Context) func(from, to time.Time) []trial.Peer { return nil }
+
+func (k *Live) production(ctx context.Context) (*Production, error) {
+	return k.othersOf(ctx, &Production{})
+}
+
+func (k *Live) plan(ctx context.Context, p *Plan, check bool) error {
+	hidden, err := k.pinned(ctx, func(s scaler, scaled object) error {
+		scaled, err := original(scaled)
+		if err != nil {
+			return err
+		}
+		e := newEdit(scaled.Object)
+		if err := k.still(s, scaled, e); err != nil {
+			return err
+		}
+		return p.add(ctx, s.Name+" "+scaled.GetName(), storeOf(k.client, s.Resource, k.target.Namespace), scaled, e, check)
+	})
+	for _, name := range hidden {
+		k.say(fmt.Sprintf("this user may not see a %s: if %s has one, it may change the Pods during a trial", name, k.target))
+	}
+	return err
+}
+
+// room: the new Pods replace the old ones, and may have what these have. A rollout needs one more Pod.
+//
+// Example: 1 core is free beside 2 replicas of 1 core: (1 + 2)/3 = 1000m for a Pod, so no more.
+func (k *Live) room(free, pod int64) int64 {
+	replicas := int64(max(k.file.Workload.Replicas, 1))
+	return max((free+replicas*pod)/(replicas+1)-pod, 0)
+}
+
+func (k *Live) begin(ctx context.Context) error {
+	o, err := k.planned(ctx)
+	if err == nil {
+		err = k.follow(ctx, o)
+	}
 	if err != nil {
-		return nil, err
+		return err
 	}
-	list, err := k.podsOf(ctx, selector)
-	if err != nil {
-		return nil, err
-	}
-	var all []*core.Pod
-	for i := range list {
-		if k.original.owns(&list[i]) {
-			all = append(all, &list[i])
-		}
-	}
-	return all, nil
+	return k.pin(ctx)
 }
 
-// podsShown is how many Pods a message names.
-const podsShown = 3
-
-// Unready says why the live workload is not Ready; "" if it is. One Pod in ten may be missing: in a large workload one
-// always is. What a dead run left is restored first, so it does not count.
-func (k *Kube) Unready(ctx context.Context) (string, error) {
-	if r, err := recordOf(k.live.Object); err != nil || r != nil {
-		return "", err
-	}
-	pods, err := k.livePods(ctx)
-	if err != nil {
-		return "", err
-	}
-	return unready(k.original, k.live, pods), nil
-}
-
-func unready(t Target, o object, pods []*core.Pod) string {
-	s := progressOf(t, o, pods, "")
-	if s.Ready*10 >= s.Want*9 {
-		return ""
-	}
-	text := fmt.Sprintf("%s is not Ready: %d of %d Pods are", t, s.Ready, s.Want)
-	if why := kubernetes.PodsRefused(o.Unstructured); why != "" {
-		text += "\n  " + why
-	}
-	waiting := slices.DeleteFunc(of(pods, ""), func(p *core.Pod) bool { return !podReady(p).IsZero() })
-	for _, p := range waiting[:min(len(waiting), podsShown)] {
-		text += fmt.Sprintf("\n  Pod %s: %s", p.Name, whyUnready(p))
-	}
-	return text
-}
-
-// Live are the containers of Ready live Pods, of as many as will be tested. It fails if there is none.
-func (k *Kube) Live(ctx context.Context) ([]workload.Instance, error) {
-	pods, err := k.livePods(ctx)
-	if err != nil {
-		return nil, err
-	}
-	pods = slices.DeleteFunc(pods, func(p *core.Pod) bool { return p.DeletionTimestamp != nil || podReady(p).IsZero() })
-	if len(pods) == 0 {
-		return nil, fmt.Errorf("%s has no Pod that is Ready", k.original)
-	}
-	var all []workload.Instance
-	for i, p := range pods[:min(len(pods), max(k.file.Workload.Replicas, 1))] {
-		for _, c := range k.file.Workload.Containers {
-			all = append(all, k.running(i, p, c.Name))
+func (k *Live) await(ctx context.Context) (bool, error) {
+	return k.awaitRollout(ctx, func(pods []*core.Pod, why string, _ error) error {
+		if why == "" || slices.ContainsFunc(pods, func(p *core.Pod) bool { return !podReady(p).IsZero() }) {
+			return nil
 		}
-	}
-	return all, nil
-}
-
-// Barriers says what may keep a load from the live Pods.
-func (k *Kube) Barriers(ctx context.Context) []string {
-	pods, err := k.livePods(ctx)
-	if err != nil || len(pods) == 0 {
-		return nil
-	}
-	return kubernetes.Barriers(ctx, k.client, pods[0])
-}
-
-// whyUnready is the reason that kubectl shows, and how the container ended last.
-func whyUnready(p *core.Pod) string {
-	if c := kubernetes.Condition(p, core.PodScheduled, core.ConditionFalse); c != nil {
-		return kubernetes.Reason(c.Reason, c.Message)
-	}
-	var all []string
-	for _, s := range kubernetes.ContainerStatuses(p) {
-		if s.Ready || s.State.Terminated != nil && s.State.Terminated.ExitCode == 0 {
-			continue
-		}
-		text := "its readiness probe fails"
-		if w := s.State.Waiting; w != nil {
-			text = kubernetes.Reason(w.Reason, w.Message)
-		}
-		for _, t := range []*core.ContainerStateTerminated{s.State.Terminated, s.LastTerminationState.Terminated} {
-			if t != nil {
-				text += fmt.Sprintf("; it ended with exit code %d (%s)", t.ExitCode, t.Reason)
-				break
-			}
-		}
-		all = append(all, "container "+s.Name+": "+text)
-	}
-	if len(all) == 0 {
-		return "it is starting"
-	}
-	return strings.Join(all, ", ")
-}
-
-// Floors are the least requests and limits that the live Pods seem to need: the most that the metrics API ever showed,
-// else today's request. Either may be unknown.
-func (k *Kube) Floors(ctx context.Context) []trial.Range {
-	k.seeUse(ctx)
-	var all []trial.Range
-	for _, c := range k.file.Workload.Containers {
-		if !c.Tune {
-			continue
-		}
-		cpu, memory := int64(c.Resources.CPURequest), int64(c.Resources.MemoryRequest)
-		if u, ok := k.used.Of(c.Name); ok {
-			cpu, memory = int64(u.CPURequest), int64(u.MemoryRequest)
-		}
-		all = append(all, trial.Range{Container: c.Name, Resource: trial.CPU, Min: cpu}, trial.Range{Container: c.Name, Resource: trial.Memory, Min: memory})
-	}
-	return all
-}
-
-// seeUse raises k.used to what the live Pods use now.
-func (k *Kube) seeUse(ctx context.Context) {
-	pods, err := k.livePods(ctx)
-	if err != nil {
-		return
-	}
-	list, err := k.client.Metrics.MetricsV1beta1().PodMetricses(k.original.Namespace).List(ctx, meta.ListOptions{})
-	if err != nil {
-		return
-	}
-	for _, m := range list.Items {
-		if !slices.ContainsFunc(pods, func(p *core.Pod) bool { return p.Name == m.Name }) {
-			continue
-		}
-		for _, c := range m.Containers {
-			at := slices.IndexFunc(k.used, func(s trial.ContainerSettings) bool { return s.Container == c.Name })
-			if at < 0 {
-				at = len(k.used)
-				k.used = append(k.used, trial.ContainerSettings{Container: c.Name})
-			}
-			k.used[at].CPURequest = max(k.used[at].CPURequest, kubernetes.CPU(c.Usage))
-			k.used[at].MemoryRequest = max(k.used[at].MemoryRequest, kubernetes.Memory(c.Usage))
-		}
-	}
+		return fmt.Errorf("%s serves nobody, because its new Pods can't run: %s", k.target, why)
+	})
 }

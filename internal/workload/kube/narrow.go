@@ -62,7 +62,7 @@ func (k *Kube) Made(ctx context.Context, settings trial.Settings) trial.Settings
 
 // madeOf is the Pod that the cluster makes of settings, in a dry run.
 func (k *Kube) madeOf(ctx context.Context, settings trial.Settings) (*core.Pod, error) {
-	o, err := k.planned(ctx)
+	o, err := k.Subject.planned(ctx)
 	if err == nil {
 		o, err = original(o)
 	}

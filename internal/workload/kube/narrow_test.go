@@ -57,8 +57,8 @@ func TestMade(t *testing.T) {
 		r.Requests = core.ResourceList{core.ResourceCPU: quantity(250), core.ResourceMemory: r.Limits[core.ResourceMemory]}
 		return true, pod, nil
 	})
-	o := object{unstructuredOf(parse(t, befores["all there"]))}
-	k := &Kube{client: &kubernetes.Client{Typed: client}, target: Target{kind: deployment, Object: "web"}, copy: &o, run: "R"}
+	k := copyIn(&kubernetes.Client{Typed: client}, Target{kind: deployment, Object: "web"})
+	k.manifest = object{unstructuredOf(parse(t, befores["all there"]))}
 	k.file.Workload.Containers = []scenarios.Container{{Name: "app", Tune: true}}
 	of := func(request scenarios.MilliCPU) trial.Settings {
 		return trial.Settings{{Container: "app", Resources: scenarios.Resources{CPURequest: request, CPULimit: 500, MemoryRequest: 1 << 30, MemoryLimit: 1 << 30}}}

@@ -2,9 +2,11 @@ package kube
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	core "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -52,6 +54,57 @@ type store struct{ dynamic.ResourceInterface }
 
 func storeOf(c *kubernetes.Client, resource schema.GroupVersionResource, namespace string) store {
 	return store{c.Dynamic.Resource(resource).Namespace(namespace)}
+}
+
+func (t Target) store(c *kubernetes.Client) store { return storeOf(c, t.Resource, t.Namespace) }
+
+func listOfAll[L any](ctx context.Context, list func(context.Context, meta.ListOptions) (L, error)) (L, error) {
+	return listOfSome(ctx, list, "")
+}
+
+func listOfSome[L any](ctx context.Context, list func(context.Context, meta.ListOptions) (L, error), selector string) (found L, err error) {
+	err = kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
+		found, err = list(ctx, meta.ListOptions{LabelSelector: selector})
+		return err
+	})
+	return found, err
+}
+
+// create takes an object that is there already if it is ours: a reply may have been lost.
+func (s store) create(ctx context.Context, o object, ours func(object) bool, dryRun ...string) (made object, err error) {
+	err = kubernetes.Retry(ctx, func(ctx context.Context) error {
+		u, err := s.Create(ctx, &o.Unstructured, meta.CreateOptions{FieldManager: kubernetes.FieldManager, DryRun: dryRun})
+		if err == nil {
+			made = object{*u}
+		}
+		return err
+	})
+	if apierrors.IsAlreadyExists(err) {
+		if made, err = s.read(ctx, o.GetName()); err == nil && !ours(made) {
+			err = errors.New("another object has this name")
+		}
+	}
+	return made, err
+}
+
+// delete spares a new object of the same name. If o is gone already, that is no error.
+func (s store) delete(ctx context.Context, o object, how meta.DeletionPropagation) error {
+	err := kubernetes.Retry(ctx, func(ctx context.Context) error {
+		return s.Delete(ctx, o.GetName(), meta.DeleteOptions{PropagationPolicy: &how, Preconditions: &meta.Preconditions{UID: new(o.GetUID())}})
+	})
+	if apierrors.IsNotFound(err) {
+		return nil
+	}
+	return err
+}
+
+// try returns what patch would make of the object, in a dry run.
+func (s store) try(ctx context.Context, name string, patch []byte) (would *unstructured.Unstructured, err error) {
+	err = kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
+		would, err = s.Patch(ctx, name, types.JSONPatchType, patch, meta.PatchOptions{FieldManager: kubernetes.FieldManager, DryRun: []string{meta.DryRunAll}})
+		return err
+	})
+	return would, err
 }
 
 func (s store) read(ctx context.Context, name string) (o object, err error) {

@@ -72,12 +72,9 @@ func (s scaler) list(ctx context.Context, c *kubernetes.Client, namespace string
 	return all, nil
 }
 
-// pinned calls each for the autoscalers of the workload; a copy has none. hidden are the kinds that this user may not
+// pinned calls each for the autoscalers of the workload. hidden are the kinds that this user may not
 // see. HPAs must be visible.
-func (k *Kube) pinned(ctx context.Context, each func(scaler, object) error) (hidden []string, err error) {
-	if k.copy != nil {
-		return nil, nil
-	}
+func (k *Live) pinned(ctx context.Context, each func(scaler, object) error) (hidden []string, err error) {
 	for _, s := range scalers() {
 		all, err := s.list(ctx, k.client, k.target.Namespace)
 		if apierrors.IsForbidden(err) && !s.scales {
@@ -101,7 +98,7 @@ func (k *Kube) pinned(ctx context.Context, each func(scaler, object) error) (hid
 
 // pin stops every autoscaler of the workload. An HPA pinned at other replicas may change the workload before Plimsoll
 // does, so these are recorded first.
-func (k *Kube) pin(ctx context.Context) error {
+func (k *Live) pin(ctx context.Context) error {
 	_, err := k.pinned(ctx, func(s scaler, o object) error {
 		if s.scales && !k.target.OnEveryNode {
 			if err := k.noteReplicas(ctx); err != nil {
@@ -120,7 +117,7 @@ func (k *Kube) pin(ctx context.Context) error {
 }
 
 // noteReplicas records the replicas of the workload, now and wanted.
-func (k *Kube) noteReplicas(ctx context.Context) error {
+func (k *Live) noteReplicas(ctx context.Context) error {
 	_, err := k.objects.change(ctx, k.target.Object, func(o object, e *edit) error {
 		r, err := recordOf(o.Object)
 		if err != nil || r != nil {
@@ -138,7 +135,7 @@ func (k *Kube) noteReplicas(ctx context.Context) error {
 	return nil
 }
 
-func (k *Kube) still(s scaler, o object, e *edit) error {
+func (k *Live) still(s scaler, o object, e *edit) error {
 	r, err := recordOf(o.Object)
 	if err != nil {
 		return err

@@ -24,7 +24,7 @@ func TestAutoscalersThatNobodyMaySee(t *testing.T) {
 		return what != kubernetes.HPAs.GroupResource(), nil, apierrors.NewForbidden(what, "", nil)
 	})
 	served := &discovery.FakeDiscovery{Fake: &clienttesting.Fake{Resources: []*meta.APIResourceList{{GroupVersion: kubernetes.VPAs.GroupVersion().String()}}}}
-	k := &Kube{client: &kubernetes.Client{Dynamic: objects, Discovery: served}, target: Target{kind: deployment, Namespace: "shop", Object: "web"}}
+	k := &Live{&Kube{held: held{client: &kubernetes.Client{Dynamic: objects, Discovery: served}, target: Target{kind: deployment, Namespace: "shop", Object: "web"}}}}
 	hidden, err := k.pinned(t.Context(), nil)
 	if err != nil || !slices.Equal(hidden, []string{"VerticalPodAutoscaler"}) {
 		t.Errorf("hidden are %v (%v), want the kind that the cluster has", hidden, err)

@@ -8,9 +8,7 @@ import (
 
 	core "k8s.io/api/core/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -38,43 +36,27 @@ type PlannedChange struct{ Object, Text string }
 // change in a dry run. Without limits in the goal only settings are tried.
 func (k *Kube) Plan(ctx context.Context, goal trial.Goal, settings trial.Settings, check bool) (Plan, error) {
 	var plan Plan
-	o, err := k.planned(ctx)
+	o, err := k.Subject.planned(ctx)
 	if err != nil {
 		return plan, err
-	}
-	if k.copy != nil {
-		plan.Copy, plan.Stateful, check = k.target.String(), k.original.Name == statefulSet.Name, false
-		if err := k.makeCopy(ctx, meta.DryRunAll); err != nil {
-			return plan, err
-		}
 	}
 	template, err := k.live.template()
 	if err != nil {
 		return plan, err
 	}
-	plan.System, plan.Services = system(k.original, template), k.services(ctx, template)
+	plan.System = system(k.original, template)
+	services, _ := k.servicesOf(ctx, template) // none if this user may not see them
+	for _, s := range services {
+		plan.Services = append(plan.Services, "Service "+s.Name)
+	}
 	if r, err := recordOf(o.Object); err == nil && r != nil {
 		plan.Leftover, check = r.Run, false
 	}
 	if o, err = original(o); err != nil {
 		return plan, err
 	}
-	hidden, err := k.pinned(ctx, func(s scaler, scaled object) error {
-		scaled, err := original(scaled)
-		if err != nil {
-			return err
-		}
-		e := newEdit(scaled.Object)
-		if err := k.still(s, scaled, e); err != nil {
-			return err
-		}
-		return plan.add(ctx, s.Name+" "+scaled.GetName(), storeOf(k.client, s.Resource, k.target.Namespace), scaled, e, check)
-	})
-	if err != nil {
+	if err := k.Subject.plan(ctx, &plan, check); err != nil {
 		return plan, err
-	}
-	for _, name := range hidden {
-		k.say(fmt.Sprintf("this user may not see a %s: if %s has one, it may change the Pods during a trial", name, k.target))
 	}
 	e := newEdit(o.Object)
 	if err := k.write(o, e, settings, k.run+"-1"); err != nil {
@@ -83,7 +65,8 @@ func (k *Kube) Plan(ctx context.Context, goal trial.Goal, settings trial.Setting
 	if err := k.tryPod(ctx, object{unstructuredOf(e.object)}); err != nil {
 		return plan, err
 	}
-	if err := plan.add(ctx, k.target.String(), k.objects, o, e, check); err != nil {
+	// Only what exists can be patched.
+	if err := plan.add(ctx, k.target.String(), k.objects, o, e, check && o.GetUID() != ""); err != nil {
 		return plan, err
 	}
 	return plan, k.tryBounds(ctx, o, goal)
@@ -97,14 +80,6 @@ func system(t Target, template core.PodTemplateSpec) string {
 		return "its priority is " + class
 	}
 	return ""
-}
-
-// planned returns the object, or the copy to be made.
-func (k *Kube) planned(ctx context.Context) (object, error) {
-	if k.copy != nil {
-		return *k.copy, nil
-	}
-	return k.objects.read(ctx, k.target.Object)
 }
 
 // tryBounds checks now, not after an hour, that the cluster accepts the largest limits of the search.
@@ -150,23 +125,8 @@ func (p *Plan) add(ctx context.Context, name string, in store, o object, e *edit
 	if !check {
 		return nil
 	}
-	err = kubernetes.Retry(ctx, func(ctx context.Context) error {
-		_, err := in.Patch(ctx, o.GetName(), types.JSONPatchType, patch,
-			meta.PatchOptions{FieldManager: kubernetes.FieldManager, DryRun: []string{meta.DryRunAll}})
-		return err
-	})
-	if err != nil {
+	if _, err := in.try(ctx, o.GetName(), patch); err != nil {
 		return fmt.Errorf("the cluster would refuse to change %s: %w", name, err)
 	}
 	return nil
-}
-
-// services is empty if this user may not see them.
-func (k *Kube) services(ctx context.Context, t core.PodTemplateSpec) []string {
-	list, _ := k.servicesOf(ctx, t)
-	var all []string
-	for _, s := range list {
-		all = append(all, "Service "+s.Name)
-	}
-	return all
 }

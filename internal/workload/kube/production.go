@@ -7,7 +7,6 @@ import (
 	"time"
 
 	core "k8s.io/api/core/v1"
-	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -21,7 +20,9 @@ const lookEvery = time.Second
 type Production struct {
 	workload  *Kube
 	selectors []string
-	seen      map[types.UID]served
+	// fewer says how many Pods are missing, if one is gone. nil: others may go.
+	fewer func(context.Context) (string, error)
+	seen  map[types.UID]served
 }
 
 // served is how a Pod was when it was last seen well.
@@ -32,15 +33,19 @@ type served struct {
 }
 
 // Production knows only the original's Pods if this user may not see Services.
-func (k *Kube) Production(ctx context.Context) (*Production, error) {
-	p := &Production{workload: k, seen: map[types.UID]served{}}
-	if k.copy != nil {
-		selector, err := k.live.selector()
-		if err != nil {
-			return nil, err
-		}
-		p.selectors = append(p.selectors, selector)
+func (k *Kube) Production(ctx context.Context) (*Production, error) { return k.Subject.production(ctx) }
+
+func (k *Copy) production(ctx context.Context) (*Production, error) {
+	selector, err := k.live.selector()
+	if err != nil {
+		return nil, err
 	}
+	return k.othersOf(ctx, &Production{selectors: []string{selector}, fewer: k.fewer})
+}
+
+// othersOf adds the Pods of the workload's Services to p.
+func (k *Kube) othersOf(ctx context.Context, p *Production) (*Production, error) {
+	p.workload = k
 	template, err := k.live.template()
 	if err != nil {
 		return nil, err
@@ -92,7 +97,7 @@ func (p *Production) look(ctx context.Context) (why string, err error) {
 	}
 	for uid, was := range p.seen {
 		pod := now[uid]
-		if p.workload.copy == nil || !was.ready || pod != nil && pod.DeletionTimestamp == nil {
+		if p.fewer == nil || !was.ready || pod != nil && pod.DeletionTimestamp == nil {
 			continue
 		}
 		if few, err := p.fewer(ctx); few != "" || err != nil {
@@ -129,9 +134,8 @@ func restartsOf(pod *core.Pod) (n int32) {
 }
 
 // fewer says how many Pods are missing; "" if the original was scaled down.
-func (p *Production) fewer(ctx context.Context) (string, error) {
-	k := p.workload
-	o, err := storeOf(k.client, k.original.Resource, k.original.Namespace).read(ctx, k.original.Object)
+func (k *deployed) fewer(ctx context.Context) (string, error) {
+	o, err := k.original.store(k.cluster).read(ctx, k.original.Object)
 	if err != nil {
 		return "", err
 	}
@@ -144,16 +148,4 @@ func (p *Production) fewer(ctx context.Context) (string, error) {
 		return "", nil
 	}
 	return fmt.Sprintf(", and only %d of %d of %s are Ready", now.Ready, now.Want, k.original), nil
-}
-
-func (k *Kube) podsOf(ctx context.Context, selector string) ([]core.Pod, error) {
-	var list *core.PodList
-	err := kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
-		list, err = k.client.Typed.CoreV1().Pods(k.original.Namespace).List(ctx, meta.ListOptions{LabelSelector: selector})
-		return err
-	})
-	if err != nil {
-		return nil, fmt.Errorf("list Pods in namespace %s: %w", k.original.Namespace, err)
-	}
-	return list.Items, nil
 }

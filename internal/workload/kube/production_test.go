@@ -15,8 +15,8 @@ import (
 func TestEachSelectorIsListedOnce(t *testing.T) {
 	service := &core.Service{ObjectMeta: meta.ObjectMeta{Name: "web", Namespace: "shop"}, Spec: core.ServiceSpec{Selector: map[string]string{"app": "web"}}}
 	target := Target{kind: deployment, Namespace: "shop", Object: "web"}
-	k := &Kube{client: &kubernetes.Client{Typed: fake.NewSimpleClientset(service)}, target: target, original: target, copy: &object{},
-		live: object{unstructuredOf(parse(t, `{"spec":{"selector":{"matchLabels":{"app":"web"}},"template":{"metadata":{"labels":{"app":"web"}}}}}`))}}
+	k := copyIn(&kubernetes.Client{Typed: fake.NewSimpleClientset(service)}, target)
+	k.live = object{unstructuredOf(parse(t, `{"spec":{"selector":{"matchLabels":{"app":"web"}},"template":{"metadata":{"labels":{"app":"web"}}}}}`))}
 	p, err := k.Production(t.Context())
 	if err != nil || !slices.Equal(p.selectors, []string{"app=web"}) {
 		t.Errorf("selectors %v (%v)", p.selectors, err)

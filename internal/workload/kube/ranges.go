@@ -5,9 +5,7 @@ import (
 
 	core "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -30,18 +28,10 @@ func (k *Kube) Ranges(ctx context.Context) []trial.Range {
 	}
 	if list, err := listOfAll(ctx, k.client.Typed.CoreV1().ResourceQuotas(k.target.Namespace).List); err == nil {
 		for _, q := range list.Items {
-			all = append(all, underQuota(k.file.Workload, k.options, q)...)
+			all = append(all, k.underQuota(q)...)
 		}
 	}
 	return all
-}
-
-func listOfAll[L any](ctx context.Context, list func(context.Context, meta.ListOptions) (L, error)) (found L, err error) {
-	err = kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
-		found, err = list(ctx, meta.ListOptions{})
-		return err
-	})
-	return found, err
 }
 
 // rangesOf returns CPU in millicores and memory in bytes.
@@ -63,11 +53,10 @@ func largestNode(nodes []core.Node) []trial.Range {
 	return []trial.Range{cpu, memory}
 }
 
-// underQuota divides what a quota on limits leaves for each Pod among its tuned containers. A rollout needs room for
-// one more Pod. A quota with scopes may not count these Pods and is ignored.
-//
-// Example: 4 cores, 2 used by 2 replicas of 1 core, 1 beside them: (4 − 2 − 1 + 2)/3 = 1000m for a Pod.
-func underQuota(w scenarios.Workload, o Options, q core.ResourceQuota) []trial.Range {
+// underQuota divides what a quota on limits leaves for each Pod among its tuned containers. A quota with scopes may not
+// count these Pods and is ignored.
+func (k *Kube) underQuota(q core.ResourceQuota) []trial.Range {
+	w, o := k.file.Workload, k.options
 	if len(q.Spec.Scopes) > 0 || q.Spec.ScopeSelector != nil {
 		return nil
 	}
@@ -86,18 +75,14 @@ func underQuota(w scenarios.Workload, o Options, q core.ResourceQuota) []trial.R
 		if !ok {
 			continue
 		}
-		replicas, pod, tuned := int64(max(w.Replicas, 1)), int64(0), int64(0)
+		var pod, tuned int64
 		for _, c := range w.Containers {
 			pod += of.limit(c.Resources)
 			if c.Tune {
 				tuned++
 			}
 		}
-		free := of.value(hard) - of.value(q.Status.Used[of.name]) - of.value(of.own)
-		more := free - pod // a copy, of which there are never two
-		if !o.OnCopy {     // the new Pods replace the old ones, and may have what these have
-			more = max((free+replicas*pod)/(replicas+1)-pod, 0)
-		}
+		more := k.Subject.room(of.value(hard)-of.value(q.Status.Used[of.name])-of.value(of.own), pod)
 		for _, c := range w.Containers {
 			if most := of.limit(c.Resources) + more/max(tuned, 1); c.Tune && most > 0 {
 				all = append(all, trial.Range{Container: c.Name, Resource: of.r, Max: most})

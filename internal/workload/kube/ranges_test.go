@@ -45,7 +45,11 @@ func TestUnderQuota(t *testing.T) {
 			if c.want > 0 {
 				want = []trial.Range{{Container: "app", Resource: trial.CPU, Max: c.want}}
 			}
-			if diff := cmp.Diff(want, underQuota(w, c.options, c.quota)); diff != "" {
+			k := &Kube{held: held{options: c.options}, deployed: deployed{file: scenarios.File{Workload: w}}}
+			if k.Subject = (&Live{k}); c.options.OnCopy {
+				k.Subject = &Copy{Kube: k}
+			}
+			if diff := cmp.Diff(want, k.underQuota(c.quota)); diff != "" {
 				t.Error(diff)
 			}
 		})

@@ -258,3 +258,18 @@ func (r record) restore(e *edit, keep func(place) bool) ([]Difference, error) {
 	slices.Reverse(foreign)
 	return foreign, errors.Join(errs...)
 }
+
+// original returns the object without the changes of a run that did not restore it.
+func original(o object) (object, error) {
+	r, err := recordOf(o.Object)
+	if err != nil || r == nil {
+		return o, err
+	}
+	e := newEdit(o.Object)
+	_, err = r.restore(e, func(place) bool { return false })
+	if err == nil {
+		err = e.remove(place{"metadata", "annotations", recordAnnotation}, 0)
+	}
+	o.Object = e.object
+	return o, err
+}

@@ -126,7 +126,7 @@ func (k *Kube) templateWritten(o object, since time.Time) time.Time {
 
 // replaceStuck deletes Pods of older templates that are not Ready: a StatefulSet's controller waits for them forever
 // (https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/#forced-rollback).
-func (k *Kube) replaceStuck(ctx context.Context, o object) error {
+func (k *held) replaceStuck(ctx context.Context, o object) error {
 	if k.target.Name != statefulSet.Name || k.watch == nil {
 		return nil
 	}

@@ -7,11 +7,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-
-	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
-
-	"github.com/plimsoll/plimsoll/internal/kubernetes"
 )
 
 // AutoscalerPatch is a temporary merge patch of an autoscaler's spec.
@@ -25,22 +20,18 @@ var replicasPlace = place{"spec", "replicas"}
 
 // ReleaseAutoscalers lets the autoscalers change the replicas from now on. Close restores the rest, and the replicas
 // too.
-func (k *Kube) ReleaseAutoscalers(ctx context.Context) error {
-	if err := k.lease.Lost(); err != nil {
-		return err
-	}
-	ctx, cancel := k.options.patiently(ctx)
-	defer cancel()
-	if !k.target.OnEveryNode {
-		_, err := k.objects.change(ctx, k.target.Object, k.freeReplicas)
-		if err != nil {
-			return fmt.Errorf("leave the replicas of %s to its autoscalers: %w", k.target, err)
+func (k *Live) ReleaseAutoscalers(ctx context.Context) error {
+	return k.patiently(ctx, func(ctx context.Context) error {
+		if !k.target.OnEveryNode {
+			if _, err := k.objects.change(ctx, k.target.Object, k.freeReplicas); err != nil {
+				return fmt.Errorf("leave the replicas of %s to its autoscalers: %w", k.target, err)
+			}
 		}
-	}
-	return unpin(ctx, k.client, k.target, k.say)
+		return unpin(ctx, k.client, k.target, k.say)
+	})
 }
 
-func (k *Kube) freeReplicas(o object, e *edit) error {
+func (k *Live) freeReplicas(o object, e *edit) error {
 	r, err := recordOf(o.Object)
 	if err != nil {
 		return err
@@ -56,35 +47,32 @@ func (k *Kube) freeReplicas(o object, e *edit) error {
 }
 
 // PatchAutoscalers changes autoscalers after ReleaseAutoscalers, until Close. It fails if one does not exist.
-func (k *Kube) PatchAutoscalers(ctx context.Context, all []AutoscalerPatch) error {
-	if err := k.lease.Lost(); err != nil {
-		return err
-	}
-	ctx, cancel := k.options.patiently(ctx)
-	defer cancel()
-	for _, a := range all {
-		found := false
-		_, err := k.pinned(ctx, func(s scaler, o object) error {
-			if s.Name != a.Kind || o.GetName() != a.Name {
-				return nil
+func (k *Live) PatchAutoscalers(ctx context.Context, all []AutoscalerPatch) error {
+	return k.patiently(ctx, func(ctx context.Context) error {
+		for _, a := range all {
+			found := false
+			_, err := k.pinned(ctx, func(s scaler, o object) error {
+				if s.Name != a.Kind || o.GetName() != a.Name {
+					return nil
+				}
+				found = true
+				in := storeOf(k.client, s.Resource, k.target.Namespace)
+				_, err := in.change(ctx, a.Name, func(o object, e *edit) error { return k.patchAutoscaler(ctx, in, o, e, a.Spec) })
+				return err
+			})
+			if err == nil && !found {
+				err = errors.New("it does not exist, or another object manages it")
 			}
-			found = true
-			in := storeOf(k.client, s.Resource, k.target.Namespace)
-			_, err := in.change(ctx, a.Name, func(o object, e *edit) error { return k.patchAutoscaler(ctx, in, o, e, a.Spec) })
-			return err
-		})
-		if err == nil && !found {
-			err = errors.New("it does not exist, or another object manages it")
+			if err != nil {
+				return fmt.Errorf("change %s %s: %w", a.Kind, a.Name, err)
+			}
 		}
-		if err != nil {
-			return fmt.Errorf("change %s %s: %w", a.Kind, a.Name, err)
-		}
-	}
-	return nil
+		return nil
+	})
 }
 
 // patchAutoscaler uses a dry run to record the values as the API server normalizes them.
-func (k *Kube) patchAutoscaler(ctx context.Context, in store, o object, e *edit, spec map[string]any) error {
+func (k *Live) patchAutoscaler(ctx context.Context, in store, o object, e *edit, spec map[string]any) error {
 	r, err := recordOf(o.Object)
 	if err != nil {
 		return err
@@ -102,15 +90,7 @@ func (k *Kube) patchAutoscaler(ctx context.Context, in store, o object, e *edit,
 	if err != nil || patch == nil {
 		return err
 	}
-	var would object
-	err = kubernetes.Retry(ctx, func(ctx context.Context) error {
-		u, err := in.Patch(ctx, o.GetName(), types.JSONPatchType, patch,
-			meta.PatchOptions{FieldManager: kubernetes.FieldManager, DryRun: []string{meta.DryRunAll}})
-		if err == nil {
-			would = object{*u}
-		}
-		return err
-	})
+	would, err := in.try(ctx, o.GetName(), patch)
 	if err != nil {
 		return err
 	}

@@ -17,7 +17,7 @@ const rolesRead = 10 * time.Second
 
 // Close reports what others have changed, and leaves that as it is. An error means that the restored state is not
 // confirmed.
-func (k *Kube) Close(ctx context.Context) error {
+func (k *held) Close(ctx context.Context) error {
 	if k.lease == nil {
 		return nil
 	}
@@ -45,23 +45,17 @@ func (k *Kube) Close(ctx context.Context) error {
 	return err
 }
 
-func (k *Kube) endWatch() {
+func (k *held) endWatch() {
 	if k.watch != nil {
 		k.watch.end()
 		k.watch = nil
 	}
 }
 
-func (k *Kube) recoverEarlier(ctx context.Context) error {
+func (k *held) recoverEarlier(ctx context.Context) error {
 	o, err := k.objects.read(ctx, k.target.Object)
-	if apierrors.IsNotFound(err) && k.copy != nil {
-		return nil
-	}
 	if err != nil {
 		return err
-	}
-	if k.copy != nil && !isCopy(o) {
-		return fmt.Errorf("%s exists, and plimsoll did not make it", k.target)
 	}
 	if r, err := recordOf(o.Object); err != nil {
 		return err
@@ -72,7 +66,7 @@ func (k *Kube) recoverEarlier(ctx context.Context) error {
 }
 
 // restore works from any state that a run can leave. Each step can be repeated, and the record goes last.
-func (k *Kube) restore(ctx context.Context) error {
+func (k *held) restore(ctx context.Context) error {
 	if done, err := k.deleteCopy(ctx); done || err != nil {
 		return err
 	}
@@ -124,7 +118,7 @@ func (k *Kube) restore(ctx context.Context) error {
 // history is restored last: the controller cuts the revisions immediately.
 func history(p place) bool { return p.String() == "/spec/revisionHistoryLimit" }
 
-func (k *Kube) restoreFields(ctx context.Context) (object, error) {
+func (k *held) restoreFields(ctx context.Context) (object, error) {
 	var left []Difference
 	o, err := k.objects.change(ctx, k.target.Object, func(o object, e *edit) error {
 		r, err := recordOf(o.Object)
@@ -144,7 +138,7 @@ const replicaChecks = 3
 
 // awaitReplicas repeats awaitOriginal if the replicas change: after an outage of the API server an HPA's controller may
 // still act on the pinned HPA for a while.
-func (k *Kube) awaitReplicas(ctx context.Context, o object, unready bool) error {
+func (k *held) awaitReplicas(ctx context.Context, o object, unready bool) error {
 	for range replicaChecks {
 		if err := k.awaitOriginal(ctx, o, unready); err != nil {
 			return err
@@ -162,7 +156,7 @@ func (k *Kube) awaitReplicas(ctx context.Context, o object, unready bool) error 
 }
 
 // restoreReplicas undoes what the pinned HPA did after restoreFields.
-func (k *Kube) restoreReplicas(ctx context.Context) (object, error) {
+func (k *held) restoreReplicas(ctx context.Context) (object, error) {
 	return k.objects.change(ctx, k.target.Object, func(o object, e *edit) error {
 		r, err := recordOf(o.Object)
 		if err != nil || r == nil {
@@ -176,7 +170,7 @@ func (k *Kube) restoreReplicas(ctx context.Context) (object, error) {
 	})
 }
 
-func (k *Kube) finishRestore(ctx context.Context) error {
+func (k *held) finishRestore(ctx context.Context) error {
 	o, err := k.objects.change(ctx, k.target.Object, func(o object, e *edit) error {
 		r, err := recordOf(o.Object)
 		if err != nil || r == nil {
@@ -198,7 +192,7 @@ func (k *Kube) finishRestore(ctx context.Context) error {
 }
 
 // awaitObserved waits until the workload's controller has seen o.
-func (k *Kube) awaitObserved(ctx context.Context, o object) error {
+func (k *held) awaitObserved(ctx context.Context, o object) error {
 	if err := k.follow(ctx, o); err != nil {
 		return err
 	}
@@ -213,7 +207,7 @@ func (k *Kube) awaitObserved(ctx context.Context, o object) error {
 	}
 }
 
-func (k *Kube) follow(ctx context.Context, o object) (err error) {
+func (k *held) follow(ctx context.Context, o object) (err error) {
 	if k.watch == nil {
 		k.watch, err = startWatch(ctx, k.client, o, k.target)
 	}
@@ -221,7 +215,7 @@ func (k *Kube) follow(ctx context.Context, o object) (err error) {
 }
 
 // awaitOriginal waits until no Pod of a trial is left and, unless unready is true, the workload is Ready.
-func (k *Kube) awaitOriginal(ctx context.Context, o object, unready bool) error {
+func (k *held) awaitOriginal(ctx context.Context, o object, unready bool) error {
 	if err := k.follow(ctx, o); err != nil {
 		return err
 	}

@@ -6,22 +6,17 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 )
 
 // revisions returns the ReplicaSets or ControllerRevisions of o.
-func (k *Kube) revisions(ctx context.Context, o object) ([]object, error) {
+func (k *held) revisions(ctx context.Context, o object) ([]object, error) {
 	selector, err := o.selector()
 	if err != nil {
 		return nil, err
 	}
-	var list *unstructured.UnstructuredList
-	err = kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
-		list, err = storeOf(k.client, k.target.Revisions, k.target.Namespace).List(ctx, meta.ListOptions{LabelSelector: selector})
-		return err
-	})
+	list, err := listOfSome(ctx, storeOf(k.client, k.target.Revisions, k.target.Namespace).List, selector)
 	if err != nil {
 		return nil, fmt.Errorf("list %s: %w", k.target.Revisions.Resource, err)
 	}
@@ -39,7 +34,7 @@ func ofTrial(revision object) bool {
 }
 
 // deleteRevisions waits until the last Pods of Plimsoll's revisions are gone.
-func (k *Kube) deleteRevisions(ctx context.Context, o object) error {
+func (k *held) deleteRevisions(ctx context.Context, o object) error {
 	all, err := k.revisions(ctx, o)
 	if err != nil {
 		return err
@@ -69,7 +64,7 @@ func (k *Kube) deleteRevisions(ctx context.Context, o object) error {
 
 // emptyTrials scales down the ReplicaSets of trials. A Deployment whose original Pods do not become Ready would keep
 // them forever (kubernetes pkg/controller/deployment/rolling.go).
-func (k *Kube) emptyTrials(ctx context.Context, o object) error {
+func (k *held) emptyTrials(ctx context.Context, o object) error {
 	if k.target.Name != deployment.Name {
 		return nil
 	}
@@ -97,7 +92,7 @@ func (k *Kube) emptyTrials(ctx context.Context, o object) error {
 // cleanRevisions removes the record from the ReplicaSets, after the controller has seen o without it. Deployments copy
 // their annotations there and never remove them (copyDeploymentAnnotationsToReplicaSet), and `kubectl rollout undo`
 // copies them back.
-func (k *Kube) cleanRevisions(ctx context.Context, o object) error {
+func (k *held) cleanRevisions(ctx context.Context, o object) error {
 	if err := k.awaitObserved(ctx, o); err != nil {
 		return err
 	}

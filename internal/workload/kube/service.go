@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	core "k8s.io/api/core/v1"
-	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
@@ -74,14 +73,10 @@ func servedPort(spec core.PodSpec, services []core.Service) (port int) {
 }
 
 // servicesOf returns those that select Pods of t.
-func (k *Kube) servicesOf(ctx context.Context, t core.PodTemplateSpec) ([]core.Service, error) {
-	var list *core.ServiceList
-	err := kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
-		list, err = k.client.Typed.CoreV1().Services(k.target.Namespace).List(ctx, meta.ListOptions{})
-		return err
-	})
+func (k *deployed) servicesOf(ctx context.Context, t core.PodTemplateSpec) ([]core.Service, error) {
+	list, err := listOfAll(ctx, k.cluster.Typed.CoreV1().Services(k.original.Namespace).List)
 	if err != nil {
-		return nil, fmt.Errorf("list services in namespace %s: %w", k.target.Namespace, err)
+		return nil, fmt.Errorf("list services in namespace %s: %w", k.original.Namespace, err)
 	}
 	var all []core.Service
 	for _, s := range list.Items {

@@ -15,7 +15,7 @@ import (
 // MakeVPA holds the Lease of t until end, which deletes the VPA; after a crash, Restore and the next run do. The error
 // wraps kubernetes.ErrHeld if another run works on t. Always call end.
 func MakeVPA(ctx context.Context, c *kubernetes.Client, t Target, manifest unstructured.Unstructured, say func(string)) (end func(context.Context) error, err error) {
-	k := &Kube{client: c, target: t, objects: storeOf(c, t.Resource, t.Namespace), run: newRun(), options: Options{Notice: say}}
+	k := new(heldOf(c, t, Options{Notice: say}))
 	if err := k.acquire(ctx, kubernetes.Acquire); err != nil {
 		return k.Close, err
 	}
@@ -30,19 +30,8 @@ func MakeVPA(ctx context.Context, c *kubernetes.Client, t Target, manifest unstr
 	o.SetName(madeName(t))
 	o.SetNamespace(t.Namespace)
 	o.SetAnnotations(map[string]string{recordAnnotation: text})
-	in := storeOf(c, verticalPodAutoscaler().Resource, t.Namespace)
-	err = kubernetes.Retry(ctx, func(ctx context.Context) error {
-		_, err := in.Create(ctx, o, meta.CreateOptions{FieldManager: kubernetes.FieldManager})
-		return err
-	})
-	switch {
-	case apierrors.IsAlreadyExists(err):
-		// A reply may have been lost: is it ours?
-		var there object
-		if there, err = in.read(ctx, o.GetName()); err == nil && there.GetAnnotations()[recordAnnotation] != text {
-			err = errors.New("another run's has this name")
-		}
-	case apierrors.IsNotFound(err):
+	ours := func(there object) bool { return there.GetAnnotations()[recordAnnotation] == text }
+	if _, err = storeOf(c, kubernetes.VPAs, t.Namespace).create(ctx, object{*o}, ours); apierrors.IsNotFound(err) {
 		err = errors.New("the cluster has no VPA")
 	}
 	if err != nil {
@@ -59,11 +48,7 @@ func (s scaler) made(o object, r record, t Target) bool {
 }
 
 func (s scaler) drop(ctx context.Context, c *kubernetes.Client, o object) error {
-	uid := o.GetUID()
-	err := kubernetes.Retry(ctx, func(ctx context.Context) error {
-		return storeOf(c, s.Resource, o.GetNamespace()).Delete(ctx, o.GetName(), meta.DeleteOptions{Preconditions: &meta.Preconditions{UID: &uid}})
-	})
-	if err != nil && !apierrors.IsNotFound(err) {
+	if err := storeOf(c, s.Resource, o.GetNamespace()).delete(ctx, o, meta.DeletePropagationBackground); err != nil {
 		return fmt.Errorf("delete %s %s: %w", s.Name, o.GetName(), err)
 	}
 	return nil

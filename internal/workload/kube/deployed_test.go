@@ -69,7 +69,7 @@ func TestFloorsOutliveAFailedLook(t *testing.T) {
 		return true, &metricsv1.PodMetricsList{Items: []metricsv1.PodMetrics{{ObjectMeta: meta.ObjectMeta{Name: pod.Name},
 			Containers: []metricsv1.ContainerMetrics{{Name: "app", Usage: list("cpu", "70m", "memory", "30Mi")}}}}}, nil
 	})
-	k := &Kube{client: &kubernetes.Client{Typed: fake.NewSimpleClientset(pod), Metrics: usage}, original: Target{kind: deployment, Namespace: "shop", Object: "web"},
+	k := &deployed{cluster: &kubernetes.Client{Typed: fake.NewSimpleClientset(pod), Metrics: usage}, original: Target{kind: deployment, Namespace: "shop", Object: "web"},
 		live: object{unstructuredOf(parse(t, `{"spec":{"selector":{"matchLabels":{"app":"web"}}}}`))},
 		file: scenarios.File{Workload: scenarios.Workload{Containers: []scenarios.Container{{Name: "app", Tune: true, Resources: scenarios.Resources{CPURequest: 1000}}}}}}
 	for _, step := range []struct {

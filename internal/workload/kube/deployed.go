@@ -1,0 +1,253 @@
+package kube
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	core "k8s.io/api/core/v1"
+	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/workload"
+	"github.com/plimsoll/plimsoll/observer"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// deployed is the user's own object, which is only read here.
+type deployed struct {
+	cluster  *kubernetes.Client
+	original Target
+	// live is its state when Open read it.
+	live object
+	file scenarios.File
+	// used is the most that any live Pod was seen to use, as requests.
+	used trial.Settings
+}
+
+// File has the object's containers and current resources.
+func (k *deployed) File() scenarios.File { return k.file }
+
+// Original is the user's own object, of which Target may be a copy.
+func (k *deployed) Original() Target { return k.original }
+
+// complete adds the current resources, and the containers that the file does not name, which are not tuned.
+func complete(file scenarios.File, o object) (scenarios.File, error) {
+	t, err := o.template()
+	if err != nil {
+		return file, err
+	}
+	live := kubernetes.LongRunning(t.Spec)
+	named := slices.Clone(file.Workload.Containers)
+	for i, c := range named {
+		at := slices.IndexFunc(live, func(l core.Container) bool { return l.Name == c.Name })
+		if at < 0 {
+			return file, fmt.Errorf("workload.containers: %s has no container %q; it has %s", file.Workload.Object, c.Name, names(live))
+		}
+		named[i].Resources, named[i].Sidecar = kubernetes.Resources(live[at].Resources), kubernetes.IsSidecar(live[at])
+	}
+	for _, l := range live {
+		if !slices.ContainsFunc(named, func(c scenarios.Container) bool { return c.Name == l.Name }) {
+			named = append(named, scenarios.Container{Name: l.Name, Resources: kubernetes.Resources(l.Resources), Sidecar: kubernetes.IsSidecar(l)})
+		}
+	}
+	file.Workload.Containers = named
+	return file, nil
+}
+
+func names(containers []core.Container) []string {
+	var all []string
+	for _, c := range containers {
+		all = append(all, c.Name)
+	}
+	return all
+}
+
+// livePods are the Pods of the user's own object, whether it or a copy is tested.
+func (k *deployed) livePods(ctx context.Context) ([]*core.Pod, error) {
+	selector, err := k.live.selector()
+	if err != nil {
+		return nil, err
+	}
+	list, err := k.podsOf(ctx, selector)
+	if err != nil {
+		return nil, err
+	}
+	var all []*core.Pod
+	for i := range list {
+		if k.original.owns(&list[i]) {
+			all = append(all, &list[i])
+		}
+	}
+	return all, nil
+}
+
+// podsShown is how many Pods a message names.
+const podsShown = 3
+
+// Unready says why the live workload is not Ready; "" if it is. One Pod in ten may be missing: in a large workload one
+// always is. What a dead run left is restored first, so it does not count.
+func (k *deployed) Unready(ctx context.Context) (string, error) {
+	if r, err := recordOf(k.live.Object); err != nil || r != nil {
+		return "", err
+	}
+	pods, err := k.livePods(ctx)
+	if err != nil {
+		return "", err
+	}
+	return unready(k.original, k.live, pods), nil
+}
+
+func unready(t Target, o object, pods []*core.Pod) string {
+	s := progressOf(t, o, pods, "")
+	if s.Ready*10 >= s.Want*9 {
+		return ""
+	}
+	text := fmt.Sprintf("%s is not Ready: %d of %d Pods are", t, s.Ready, s.Want)
+	if why := kubernetes.PodsRefused(o.Unstructured); why != "" {
+		text += "\n  " + why
+	}
+	waiting := slices.DeleteFunc(of(pods, ""), func(p *core.Pod) bool { return !podReady(p).IsZero() })
+	for _, p := range waiting[:min(len(waiting), podsShown)] {
+		text += fmt.Sprintf("\n  Pod %s: %s", p.Name, whyUnready(p))
+	}
+	return text
+}
+
+// Live are the containers of Ready live Pods, of as many as will be tested. It fails if there is none.
+func (k *deployed) Live(ctx context.Context) ([]workload.Instance, error) {
+	pods, err := k.livePods(ctx)
+	if err != nil {
+		return nil, err
+	}
+	pods = slices.DeleteFunc(pods, func(p *core.Pod) bool { return p.DeletionTimestamp != nil || podReady(p).IsZero() })
+	if len(pods) == 0 {
+		return nil, fmt.Errorf("%s has no Pod that is Ready", k.original)
+	}
+	var all []workload.Instance
+	for i, p := range pods[:min(len(pods), max(k.file.Workload.Replicas, 1))] {
+		for _, c := range k.file.Workload.Containers {
+			all = append(all, k.running(i, p, c.Name))
+		}
+	}
+	return all, nil
+}
+
+// Barriers says what may keep a load from the live Pods.
+func (k *deployed) Barriers(ctx context.Context) []string {
+	pods, err := k.livePods(ctx)
+	if err != nil || len(pods) == 0 {
+		return nil
+	}
+	return kubernetes.Barriers(ctx, k.cluster, pods[0])
+}
+
+// whyUnready is the reason that kubectl shows, and how the container ended last.
+func whyUnready(p *core.Pod) string {
+	if c := kubernetes.Condition(p, core.PodScheduled, core.ConditionFalse); c != nil {
+		return kubernetes.Reason(c.Reason, c.Message)
+	}
+	var all []string
+	for _, s := range kubernetes.ContainerStatuses(p) {
+		if s.Ready || s.State.Terminated != nil && s.State.Terminated.ExitCode == 0 {
+			continue
+		}
+		text := "its readiness probe fails"
+		if w := s.State.Waiting; w != nil {
+			text = kubernetes.Reason(w.Reason, w.Message)
+		}
+		for _, t := range []*core.ContainerStateTerminated{s.State.Terminated, s.LastTerminationState.Terminated} {
+			if t != nil {
+				text += fmt.Sprintf("; it ended with exit code %d (%s)", t.ExitCode, t.Reason)
+				break
+			}
+		}
+		all = append(all, "container "+s.Name+": "+text)
+	}
+	if len(all) == 0 {
+		return "it is starting"
+	}
+	return strings.Join(all, ", ")
+}
+
+// Floors are the least requests and limits that the live Pods seem to need: the most that the metrics API ever showed,
+// else today's request. Either may be unknown.
+func (k *deployed) Floors(ctx context.Context) []trial.Range {
+	k.seeUse(ctx)
+	var all []trial.Range
+	for _, c := range k.file.Workload.Containers {
+		if !c.Tune {
+			continue
+		}
+		cpu, memory := int64(c.Resources.CPURequest), int64(c.Resources.MemoryRequest)
+		if u, ok := k.used.Of(c.Name); ok {
+			cpu, memory = int64(u.CPURequest), int64(u.MemoryRequest)
+		}
+		all = append(all, trial.Range{Container: c.Name, Resource: trial.CPU, Min: cpu}, trial.Range{Container: c.Name, Resource: trial.Memory, Min: memory})
+	}
+	return all
+}
+
+// seeUse raises k.used to what the live Pods use now.
+func (k *deployed) seeUse(ctx context.Context) {
+	pods, err := k.livePods(ctx)
+	if err != nil {
+		return
+	}
+	list, err := k.cluster.Metrics.MetricsV1beta1().PodMetricses(k.original.Namespace).List(ctx, meta.ListOptions{})
+	if err != nil {
+		return
+	}
+	for _, m := range list.Items {
+		if !slices.ContainsFunc(pods, func(p *core.Pod) bool { return p.Name == m.Name }) {
+			continue
+		}
+		for _, c := range m.Containers {
+			at := slices.IndexFunc(k.used, func(s trial.ContainerSettings) bool { return s.Container == c.Name })
+			if at < 0 {
+				at = len(k.used)
+				k.used = append(k.used, trial.ContainerSettings{Container: c.Name})
+			}
+			k.used[at].CPURequest = max(k.used[at].CPURequest, kubernetes.CPU(c.Usage))
+			k.used[at].MemoryRequest = max(k.used[at].MemoryRequest, kubernetes.Memory(c.Usage))
+		}
+	}
+}
+
+func (k *deployed) running(replica int, pod *core.Pod, container string) workload.Instance {
+	x := workload.Instance{Target: observer.Target{Container: container, Replica: replica, Pod: observer.Pod{
+		Namespace: k.original.Namespace, Name: pod.Name, UID: string(pod.UID), Node: pod.Spec.NodeName, NodeIP: pod.Status.HostIP}}}
+	if k.file.Workload.Port > 0 && pod.Status.PodIP != "" {
+		x.Address = hostPort(pod.Status.PodIP, k.file.Workload.Port)
+	}
+	for _, c := range kubernetes.LongRunning(pod.Spec) {
+		if c.Name == container {
+			limits := kubernetes.Resources(c.Resources)
+			x.Pod.CPULimit, x.Pod.MemoryLimit = &limits.CPULimit, &limits.MemoryLimit
+		}
+	}
+	for _, s := range kubernetes.ContainerStatuses(pod) {
+		if s.Name != container {
+			continue
+		}
+		if s.Resources != nil {
+			limits := kubernetes.Resources(*s.Resources)
+			x.Pod.CPULimit, x.Pod.MemoryLimit = &limits.CPULimit, &limits.MemoryLimit
+		}
+		x.Pod.ContainerID = kubernetes.ContainerID(s.ContainerID)
+		if s.State.Running != nil {
+			x.Started = s.State.Running.StartedAt.Time
+		}
+	}
+	return x
+}
+
+func (k *deployed) podsOf(ctx context.Context, selector string) ([]core.Pod, error) {
+	list, err := listOfSome(ctx, k.cluster.Typed.CoreV1().Pods(k.original.Namespace).List, selector)
+	if err != nil {
+		return nil, fmt.Errorf("list Pods in namespace %s: %w", k.original.Namespace, err)
+	}
+	return list.Items, nil
+}

@@ -1,0 +1,58 @@
+package kube
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+)
+
+// held is an object that a run may change while it holds its Lease, and that it restores.
+type held struct {
+	client  *kubernetes.Client
+	target  Target
+	objects store
+	options Options
+	run     string
+	lease   *kubernetes.Lease
+	watch   *watch
+}
+
+func heldOf(c *kubernetes.Client, t Target, options Options) held {
+	return held{client: c, target: t, objects: t.store(c), options: options, run: rand.Text()[:12]}
+}
+
+func (k *held) Run() string { return k.run }
+
+// Target is the object under test.
+func (k *held) Target() Target { return k.target }
+
+// acquirer is kubernetes.Acquire or Inherit.
+type acquirer func(ctx context.Context, c *kubernetes.Client, namespace, name, run string, waiting func(kubernetes.Holder)) (*kubernetes.Lease, error)
+
+func (k *held) acquire(ctx context.Context, by acquirer) (err error) {
+	k.lease, err = by(ctx, k.client, k.target.Namespace, k.target.lease(), k.run, func(h kubernetes.Holder) {
+		k.say(fmt.Sprintf("%s: %s holds the lease; waiting to see whether it is alive", k.target, h))
+	})
+	return err
+}
+
+func (k *held) say(text string) {
+	if k.options.Notice != nil {
+		k.options.Notice(text)
+	}
+}
+
+// patiently limits do to Options.Patience. Once the Lease is lost it does nothing.
+func (k *held) patiently(ctx context.Context, do func(context.Context) error) error {
+	if k.lease != nil && k.lease.Lost() != nil {
+		return k.lease.Lost()
+	}
+	if k.options.Patience <= 0 {
+		return do(ctx)
+	}
+	ctx, cancel := context.WithTimeout(ctx, k.options.Patience)
+	defer cancel()
+	return do(ctx)
+}
