@@ -70,10 +70,7 @@ func applied(o object, e *edit, settings trial.Settings, goal trial.Goal) ([]str
 	if err != nil {
 		return nil, err
 	}
-	now := trial.Settings{}
-	for _, c := range kubernetes.LongRunning(template.Spec) {
-		now = append(now, trial.ContainerSettings{Container: c.Name, Resources: kubernetes.Resources(c.Resources)})
-	}
+	now := settingsIn(template.Spec)
 	var changes []string
 	var containers []scenarios.Container
 	settings = slices.Clone(settings)

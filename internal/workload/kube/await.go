@@ -169,12 +169,7 @@ func (k *Kube) podDiffers(p *core.Pod, container string, want trial.ContainerSet
 		if goal.Open(trial.Settings{want}, trial.Limit{Container: container, Resource: trial.Memory}) {
 			want.MemoryRequest, want.MemoryLimit = got.MemoryRequest, got.MemoryLimit
 		}
-		for _, s := range kubernetes.ContainerStatuses(p) {
-			if s.Name == container {
-				return differs(want.Resources, c.Resources, s.Resources)
-			}
-		}
-		return differs(want.Resources, c.Resources, nil)
+		return differs(want.Resources, c.Resources, statusOf(p, container).Resources)
 	}
 	return "is not there"
 }

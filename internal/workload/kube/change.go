@@ -14,19 +14,11 @@ import (
 func (k *Kube) replace(ctx context.Context, settings trial.Settings) error {
 	k.trials++
 	mark := fmt.Sprintf("%s-%d", k.run, k.trials)
-	checked := false
 	o, err := k.objects.change(ctx, k.target.Object, func(o object, e *edit) error {
 		if markPlace.at(o.Object) == mark {
 			return nil // the reply to an earlier try was lost
 		}
-		if err := k.write(o, e, settings, mark); err != nil {
-			return err
-		}
-		if checked {
-			return nil
-		}
-		checked = true
-		return k.tryPod(ctx, object{unstructuredOf(e.object)})
+		return k.writeTried(ctx, o, e, settings, mark)
 	})
 	if err != nil {
 		return fmt.Errorf("change %s: %w", k.target, err)
@@ -42,6 +34,14 @@ const keptRevisions = 1000
 
 // defaultRevisions: k8s.io/kubernetes, pkg/apis/apps/v1/defaults.go
 const defaultRevisions = 10
+
+// writeTried also asks whether the cluster accepts the Pods.
+func (k *Kube) writeTried(ctx context.Context, o object, e *edit, settings trial.Settings, mark string) error {
+	if err := k.write(o, e, settings, mark); err != nil {
+		return err
+	}
+	return k.tryPod(ctx, object{unstructuredOf(e.object)})
+}
 
 func (k *Kube) write(o object, e *edit, settings trial.Settings, mark string) error {
 	r, err := recordOf(o.Object)

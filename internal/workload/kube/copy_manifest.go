@@ -75,9 +75,6 @@ func copyOf(t Target, o object, labels map[string]string, keepsPriority bool) ob
 	if annotations == nil {
 		annotations = map[string]any{}
 	}
-	for key, value := range undisturbed() {
-		annotations[key] = value
-	}
 	template["metadata"] = map[string]any{"labels": marked, "annotations": annotations}
 	return object{unstructuredOf(map[string]any{
 		"apiVersion": "apps/v1", "kind": deployment.Name,

@@ -72,16 +72,7 @@ func (k *deployed) livePods(ctx context.Context) ([]*core.Pod, error) {
 		return nil, err
 	}
 	list, err := k.podsOf(ctx, selector)
-	if err != nil {
-		return nil, err
-	}
-	var all []*core.Pod
-	for i := range list {
-		if k.original.owns(&list[i]) {
-			all = append(all, &list[i])
-		}
-	}
-	return all, nil
+	return slices.DeleteFunc(list, func(p *core.Pod) bool { return !k.original.owns(p) }), err
 }
 
 // podsShown is how many Pods a message names.
@@ -222,32 +213,27 @@ func (k *deployed) running(replica int, pod *core.Pod, container string) workloa
 	if k.file.Workload.Port > 0 && pod.Status.PodIP != "" {
 		x.Address = hostPort(pod.Status.PodIP, k.file.Workload.Port)
 	}
-	for _, c := range kubernetes.LongRunning(pod.Spec) {
-		if c.Name == container {
-			limits := kubernetes.Resources(c.Resources)
-			x.Pod.CPULimit, x.Pod.MemoryLimit = &limits.CPULimit, &limits.MemoryLimit
-		}
-	}
-	for _, s := range kubernetes.ContainerStatuses(pod) {
-		if s.Name != container {
-			continue
-		}
+	s := statusOf(pod, container)
+	if c, ok := settingsIn(pod.Spec).Of(container); ok {
 		if s.Resources != nil {
-			limits := kubernetes.Resources(*s.Resources)
-			x.Pod.CPULimit, x.Pod.MemoryLimit = &limits.CPULimit, &limits.MemoryLimit
+			c.Resources = kubernetes.Resources(*s.Resources)
 		}
-		x.Pod.ContainerID = kubernetes.ContainerID(s.ContainerID)
-		if s.State.Running != nil {
-			x.Started = s.State.Running.StartedAt.Time
-		}
+		x.Pod.CPULimit, x.Pod.MemoryLimit = &c.CPULimit, &c.MemoryLimit
+	}
+	x.Pod.ContainerID = kubernetes.ContainerID(s.ContainerID)
+	if s.State.Running != nil {
+		x.Started = s.State.Running.StartedAt.Time
 	}
 	return x
 }
 
-func (k *deployed) podsOf(ctx context.Context, selector string) ([]core.Pod, error) {
+func (k *deployed) podsOf(ctx context.Context, selector string) (all []*core.Pod, err error) {
 	list, err := listOfSome(ctx, k.cluster.Typed.CoreV1().Pods(k.original.Namespace).List, selector)
 	if err != nil {
 		return nil, fmt.Errorf("list Pods in namespace %s: %w", k.original.Namespace, err)
 	}
-	return list.Items, nil
+	for i := range list.Items {
+		all = append(all, &list.Items[i])
+	}
+	return all, nil
 }

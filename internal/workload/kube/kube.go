@@ -179,8 +179,7 @@ func (k *Kube) current() []*core.Pod {
 	}
 	var all []*core.Pod
 	for _, uid := range *replicas {
-		pod := &core.Pod{}
-		pod.UID = uid
+		pod := &core.Pod{ObjectMeta: meta.ObjectMeta{UID: uid}}
 		if at := slices.IndexFunc(now.pods, func(p *core.Pod) bool { return p.UID == uid }); at >= 0 {
 			pod = now.pods[at]
 		}
@@ -215,7 +214,7 @@ func (k *Kube) Exits() []workload.Exit {
 
 // Doubts are reasons why the trial says nothing about its settings.
 func (k *Kube) Doubts() []trial.Doubt {
-	all := slices.Clone(k.doubts)
+	all := slices.Concat(k.doubts, k.lasting)
 	for _, text := range k.watch.foreignChanges() {
 		all = append(all, trial.Doubt{Kind: trial.SettingsDiffer, Text: text})
 	}
@@ -223,7 +222,6 @@ func (k *Kube) Doubts() []trial.Doubt {
 		all = append(all, podDoubts(k.current())...)
 	}
 	all = append(all, k.watch.tracker.Doubts()...)
-	all = append(all, k.lasting...)
 	if err := k.lease.Lost(); err != nil {
 		all = append(all, trial.Doubt{Kind: trial.SettingsDiffer, Text: err.Error()})
 	}

@@ -18,13 +18,7 @@ import (
 func Leftovers(ctx context.Context, c *kubernetes.Client, namespace string) ([]Target, error) {
 	var all []Target
 	add := func(namespace, name string) {
-		t, err := ParseTarget(namespace, name)
-		for _, known := range all {
-			if known.String() == t.String() && known.Namespace == namespace {
-				return
-			}
-		}
-		if err == nil {
+		if t, err := ParseTarget(namespace, name); err == nil && !slices.Contains(all, t) {
 			all = append(all, t)
 		}
 	}

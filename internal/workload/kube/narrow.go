@@ -8,7 +8,6 @@ import (
 
 	core "k8s.io/api/core/v1"
 
-	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -51,10 +50,8 @@ func (k *Kube) Made(ctx context.Context, settings trial.Settings) trial.Settings
 	}
 	settings = slices.Clone(settings)
 	for i, s := range settings {
-		for _, c := range kubernetes.LongRunning(pod.Spec) {
-			if c.Name == s.Container && differs(s.Resources, c.Resources, nil) != "" {
-				settings[i].Resources = kubernetes.Resources(c.Resources)
-			}
+		if got, ok := settingsIn(pod.Spec).Of(s.Container); ok && got.Resources != requested(s.Resources) {
+			settings[i] = got
 		}
 	}
 	return settings
@@ -79,7 +76,7 @@ func (k *Kube) madeOf(ctx context.Context, settings trial.Settings) (*core.Pod, 
 
 // smallest has the least values of the search, as limits and requests.
 func smallest(goal trial.Goal) trial.Settings {
-	all := append(trial.Settings(nil), goal.Before...)
+	all := slices.Clone(goal.Before)
 	for _, l := range goal.Limits {
 		for i := range all {
 			switch c := &all[i]; {
@@ -96,10 +93,7 @@ func smallest(goal trial.Goal) trial.Settings {
 
 // raisedBy compares a Pod with what was asked for.
 func raisedBy(made *core.Pod, goal trial.Goal, asked trial.Settings) []trial.Range {
-	var got trial.Settings
-	for _, c := range kubernetes.LongRunning(made.Spec) {
-		got = append(got, trial.ContainerSettings{Container: c.Name, Resources: kubernetes.Resources(c.Resources)})
-	}
+	got := settingsIn(made.Spec)
 	var all []trial.Range
 	for _, c := range asked {
 		for _, r := range []trial.Resource{trial.CPU, trial.Memory} {

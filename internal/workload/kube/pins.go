@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -46,28 +47,20 @@ func verticalPodAutoscaler() scaler {
 
 // list returns none if the cluster lacks the kind. The API server calls that forbidden if no role grants it.
 func (s scaler) list(ctx context.Context, c *kubernetes.Client, namespace string) ([]object, error) {
-	var all []object
-	err := kubernetes.Retry(ctx, func(ctx context.Context) error {
-		found, err := c.Dynamic.Resource(s.Resource).Namespace(namespace).List(ctx, meta.ListOptions{})
-		if apierrors.IsForbidden(err) {
-			if _, absent := c.Discovery.ServerResourcesForGroupVersion(s.Resource.GroupVersion().String()); apierrors.IsNotFound(absent) {
-				return nil
-			}
-		}
-		if apierrors.IsNotFound(err) {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		all = nil
-		for _, u := range found.Items {
-			all = append(all, object{u})
-		}
-		return nil
-	})
+	found, err := listOfAll(ctx, storeOf(c, s.Resource, namespace).List)
+	absent := err
+	if apierrors.IsForbidden(err) {
+		_, absent = c.Discovery.ServerResourcesForGroupVersion(s.Resource.GroupVersion().String())
+	}
+	if apierrors.IsNotFound(absent) {
+		return nil, nil
+	}
 	if err != nil {
 		return nil, fmt.Errorf("list %ss in namespace %s: %w", s.Name, namespace, err)
+	}
+	var all []object
+	for _, u := range found.Items {
+		all = append(all, object{u})
 	}
 	return all, nil
 }
@@ -135,18 +128,20 @@ func (k *Live) noteReplicas(ctx context.Context) error {
 	return nil
 }
 
+// recordOn returns this run's record of an autoscaler, or a new one.
+func (k *Live) recordOn(autoscaler object) (*record, error) {
+	r, err := recordOf(autoscaler.Object)
+	if r != nil && r.Run != k.run {
+		err = fmt.Errorf("run %s changed it for %s", r.Run, r.For)
+	}
+	return cmp.Or(r, &record{Version: recordVersion, Run: k.run, For: k.target.String()}), err
+}
+
 func (k *Live) still(s scaler, o object, e *edit) error {
-	r, err := recordOf(o.Object)
-	if err != nil {
+	r, err := k.recordOn(o)
+	if err != nil || len(r.Fields) > 0 { // pinned already
 		return err
 	}
-	if r != nil && r.Run == k.run {
-		return nil
-	}
-	if r != nil {
-		return fmt.Errorf("run %s changed it for %s", r.Run, r.For)
-	}
-	r = &record{Version: recordVersion, Run: k.run, For: k.target.String()}
 	if err := s.pin(r, e, k.file.Workload.Replicas); err != nil || len(r.Fields) == 0 {
 		return err
 	}
@@ -180,17 +175,10 @@ func (s scaler) release(ctx context.Context, c *kubernetes.Client, o object, t T
 	if s.made(o, *r, t) {
 		return s.drop(ctx, c, o)
 	}
-	var foreign []Difference
-	_, err = storeOf(c, s.Resource, t.Namespace).change(ctx, o.GetName(), func(o object, e *edit) error {
-		r, err := recordOf(o.Object)
-		if err != nil || r == nil || r.For != t.String() {
-			return err
-		}
-		foreign, err = r.restore(e, func(place) bool { return false })
-		return err
-	})
+	in := storeOf(c, s.Resource, t.Namespace)
+	_, foreign, err := in.undo(ctx, o.GetName(), func(r record, _ place) bool { return r.For == t.String() })
 	if err == nil {
-		_, err = storeOf(c, s.Resource, t.Namespace).change(ctx, o.GetName(), forget)
+		_, err = in.change(ctx, o.GetName(), forget)
 	}
 	if apierrors.IsNotFound(err) {
 		return nil

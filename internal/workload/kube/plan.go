@@ -9,7 +9,6 @@ import (
 	core "k8s.io/api/core/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -59,10 +58,7 @@ func (k *Kube) Plan(ctx context.Context, goal trial.Goal, settings trial.Setting
 		return plan, err
 	}
 	e := newEdit(o.Object)
-	if err := k.write(o, e, settings, k.run+"-1"); err != nil {
-		return plan, err
-	}
-	if err := k.tryPod(ctx, object{unstructuredOf(e.object)}); err != nil {
+	if err := k.writeTried(ctx, o, e, settings, k.run+"-1"); err != nil {
 		return plan, err
 	}
 	// Only what exists can be patched.
@@ -87,11 +83,7 @@ func (k *Kube) tryBounds(ctx context.Context, o object, goal trial.Goal) error {
 	if len(goal.Limits) == 0 {
 		return nil
 	}
-	e := newEdit(o.Object)
-	if err := k.write(o, e, largest(goal), k.run+"-0"); err != nil {
-		return err
-	}
-	if err := k.tryPod(ctx, object{unstructuredOf(e.object)}); err != nil {
+	if err := k.writeTried(ctx, o, newEdit(o.Object), largest(goal), k.run+"-0"); err != nil {
 		return fmt.Errorf("with the largest limits of the search: %w", err)
 	}
 	return nil
@@ -99,19 +91,9 @@ func (k *Kube) tryBounds(ctx context.Context, o object, goal trial.Goal) error {
 
 // largest has the largest limits, and requests that the namespace allows with them.
 func largest(goal trial.Goal) trial.Settings {
-	most := slices.Clone(goal.Before)
-	for i := range most {
-		for _, l := range goal.Limits {
-			switch {
-			case l.Container != most[i].Container:
-			case l.Resource == trial.CPU:
-				most[i].CPULimit = scenarios.MilliCPU(l.Max)
-				most[i].CPURequest = min(most[i].CPURequest, most[i].CPULimit)
-			default:
-				most[i].MemoryLimit = scenarios.Bytes(l.Max)
-				most[i].MemoryRequest = min(most[i].MemoryRequest, most[i].MemoryLimit)
-			}
-		}
+	most := goal.Before
+	for _, l := range goal.Limits {
+		most = most.With(l.Limit, l.Max)
 	}
 	return goal.Allowed(most)
 }

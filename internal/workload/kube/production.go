@@ -84,8 +84,8 @@ func (p *Production) look(ctx context.Context) (why string, err error) {
 		if err != nil {
 			return "", err
 		}
-		for i := range pods {
-			if pod := &pods[i]; !p.workload.target.owns(pod) {
+		for _, pod := range pods {
+			if !p.workload.target.owns(pod) {
 				now[pod.UID] = pod
 			}
 		}

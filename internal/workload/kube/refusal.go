@@ -12,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/trial"
 )
 
 // tryPod asks whether the cluster accepts a Pod of o's template: LimitRanges, Pod Security and webhooks refuse Pods, not
@@ -54,12 +53,8 @@ func (k *Kube) dryPod(ctx context.Context, o object) (asked, made *core.Pod, err
 // changedPod says how the cluster changes the tuned containers of a new Pod, and who may do that.
 func (k *Kube) changedPod(ctx context.Context, asked core.PodSpec, made *core.Pod) error {
 	for _, c := range k.file.Workload.Containers {
-		for _, want := range kubernetes.LongRunning(asked) {
-			if want.Name != c.Name || !c.Tune {
-				continue
-			}
-			text := k.podDiffers(made, c.Name, trial.ContainerSettings{Container: c.Name, Resources: kubernetes.Resources(want.Resources)})
-			if text != "" {
+		if want, ok := settingsIn(asked).Of(c.Name); ok && c.Tune {
+			if text := k.podDiffers(made, c.Name, want); text != "" {
 				return fmt.Errorf("the cluster would change its Pods: container %s %s; %s%s. Exempt it from that, or set tuning.bounds to what is left as it is",
 					c.Name, text, suspect(made), k.webhooks(ctx))
 			}

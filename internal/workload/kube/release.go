@@ -73,15 +73,9 @@ func (k *Live) PatchAutoscalers(ctx context.Context, all []AutoscalerPatch) erro
 
 // patchAutoscaler uses a dry run to record the values as the API server normalizes them.
 func (k *Live) patchAutoscaler(ctx context.Context, in store, o object, e *edit, spec map[string]any) error {
-	r, err := recordOf(o.Object)
+	r, err := k.recordOn(o)
 	if err != nil {
 		return err
-	}
-	if r == nil {
-		r = &record{Version: recordVersion, Run: k.run, For: k.target.String()}
-	}
-	if r.Run != k.run {
-		return fmt.Errorf("run %s changed it for %s", r.Run, r.For)
 	}
 	if err := leaves(place{"spec"}, spec, func(p place, value any) error { return r.set(e, p, value) }); err != nil {
 		return err

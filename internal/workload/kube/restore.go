@@ -118,16 +118,20 @@ func (k *held) restore(ctx context.Context) error {
 // history is restored last: the controller cuts the revisions immediately.
 func history(p place) bool { return p.String() == "/spec/revisionHistoryLimit" }
 
-func (k *held) restoreFields(ctx context.Context) (object, error) {
-	var left []Difference
-	o, err := k.objects.change(ctx, k.target.Object, func(o object, e *edit) error {
+// undo restores the recorded fields that which selects, and returns those that somebody else has changed.
+func (s store) undo(ctx context.Context, name string, which func(record, place) bool) (after object, left []Difference, err error) {
+	after, err = s.change(ctx, name, func(o object, e *edit) error {
 		r, err := recordOf(o.Object)
-		if err != nil || r == nil {
-			return err
+		if err == nil && r != nil {
+			left, err = r.restore(e, func(p place) bool { return !which(*r, p) })
 		}
-		left, err = r.restore(e, history)
 		return err
 	})
+	return after, left, err
+}
+
+func (k *held) restoreFields(ctx context.Context) (object, error) {
+	o, left, err := k.objects.undo(ctx, k.target.Object, func(_ record, p place) bool { return !history(p) })
 	for _, d := range left {
 		k.say(fmt.Sprintf("%s: left as it is: %s", k.target, d))
 	}
@@ -155,30 +159,14 @@ func (k *held) awaitReplicas(ctx context.Context, o object, unready bool) error 
 	return k.awaitOriginal(ctx, o, unready)
 }
 
-// restoreReplicas undoes what the pinned HPA did after restoreFields.
+// restoreReplicas undoes what the pinned HPA did after restoreFields. Freed replicas stay as the autoscalers want them.
 func (k *held) restoreReplicas(ctx context.Context) (object, error) {
-	return k.objects.change(ctx, k.target.Object, func(o object, e *edit) error {
-		r, err := recordOf(o.Object)
-		if err != nil || r == nil {
-			return err
-		}
-		if r.freed(replicasPlace) {
-			return nil // the autoscalers want the replicas as they are
-		}
-		_, err = r.restore(e, func(p place) bool { return !slices.Equal(p, replicasPlace) })
-		return err
-	})
+	o, _, err := k.objects.undo(ctx, k.target.Object, func(r record, p place) bool { return slices.Equal(p, replicasPlace) && !r.freed(p) })
+	return o, err
 }
 
 func (k *held) finishRestore(ctx context.Context) error {
-	o, err := k.objects.change(ctx, k.target.Object, func(o object, e *edit) error {
-		r, err := recordOf(o.Object)
-		if err != nil || r == nil {
-			return err
-		}
-		_, err = r.restore(e, func(p place) bool { return !history(p) })
-		return err
-	})
+	o, _, err := k.objects.undo(ctx, k.target.Object, func(_ record, p place) bool { return history(p) })
 	if err == nil {
 		o, err = k.objects.change(ctx, k.target.Object, forget)
 	}

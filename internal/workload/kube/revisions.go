@@ -80,7 +80,7 @@ func (k *held) emptyTrials(ctx context.Context, o object) error {
 			continue
 		}
 		_, err := storeOf(k.client, k.target.Revisions, k.target.Namespace).change(ctx, revision.GetName(), func(_ object, e *edit) error {
-			return e.put(place{"spec", "replicas"}, int64(0), 0)
+			return e.put(replicasPlace, int64(0), 0)
 		})
 		if err != nil && !apierrors.IsNotFound(err) {
 			return fmt.Errorf("scale down %s %s: %w", revision.GetKind(), revision.GetName(), err)

@@ -167,3 +167,12 @@ func podReady(pod *core.Pod) time.Time {
 	}
 	return time.Time{}
 }
+
+// statusOf is empty until the kubelet reports one.
+func statusOf(pod *core.Pod, container string) (s core.ContainerStatus) {
+	all := kubernetes.ContainerStatuses(pod)
+	if at := slices.IndexFunc(all, func(s core.ContainerStatus) bool { return s.Name == container }); at >= 0 {
+		s = all[at]
+	}
+	return s
+}

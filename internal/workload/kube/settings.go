@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -60,15 +61,22 @@ func write(r *record, e *edit, spec core.PodSpec, tuned []scenarios.Container, s
 	return nil
 }
 
-// differs also compares with what the kubelet reports as in force; "" if all agree. A request that is not tuned equals
-// the limit.
+func settingsIn(spec core.PodSpec) (all trial.Settings) {
+	for _, c := range kubernetes.LongRunning(spec) {
+		all = append(all, trial.ContainerSettings{Container: c.Name, Resources: kubernetes.Resources(c.Resources)})
+	}
+	return all
+}
+
+// requested takes the limit for a request that is not set, as the API server does.
+func requested(r scenarios.Resources) scenarios.Resources {
+	r.CPURequest, r.MemoryRequest = cmp.Or(r.CPURequest, r.CPULimit), cmp.Or(r.MemoryRequest, r.MemoryLimit)
+	return r
+}
+
+// differs also compares with what the kubelet reports as in force; "" if all agree.
 func differs(want scenarios.Resources, spec core.ResourceRequirements, status *core.ResourceRequirements) string {
-	if want.CPURequest == 0 {
-		want.CPURequest = want.CPULimit
-	}
-	if want.MemoryRequest == 0 {
-		want.MemoryRequest = want.MemoryLimit
-	}
+	want = requested(want)
 	if got := kubernetes.Resources(spec); got != want {
 		return fmt.Sprintf("has %s, under test are %s", inWords(got), inWords(want))
 	}
