@@ -31,8 +31,12 @@ type Cluster struct {
 	Machine string
 	// Cgroup is the path of the cluster's cgroup in every hierarchy; "" on a cluster that was not started here.
 	Cgroup string
+	// VM is the name of the node with systemd and cgroup v2; "" in a cluster without it. It takes the Pods that select it.
+	VM string
 
 	dir, kubectl, ctr, policies string
+	// containerds are the sockets of the nodes; none on a cluster that was not started here.
+	containerds []string
 
 	// loaded are the images that tests of this process have loaded; loading guards it.
 	loading sync.Mutex
@@ -41,6 +45,9 @@ type Cluster struct {
 
 // Shared is the one cluster of a test program, started when the first test asks. The zero value is ready.
 type Shared struct {
+	// VM asks for a second node, in a virtual machine, if a cluster is started.
+	VM bool
+
 	mu      sync.Mutex
 	cluster *Cluster
 	// lacking is why no cluster can run here, failed why one did not start. Every test that asks gets the reason.
@@ -110,7 +117,7 @@ func (s *Shared) keep() {
 		return
 	}
 	defer func() { _ = os.Remove(program) }() // the keeper has a copy
-	keeper := exec.Command(program, "keep", "-name", fmt.Sprintf("test-%d", os.Getpid()))
+	keeper := exec.Command(program, "keep", "-name", fmt.Sprintf("test-%d", os.Getpid()), fmt.Sprint("-vm=", s.VM))
 	var complaints bytes.Buffer
 	keeper.Stderr = &complaints
 	in, err1 := keeper.StdinPipe()
@@ -138,6 +145,8 @@ func (s *Shared) keep() {
 // description is the keeper's, of a cluster.
 type description struct {
 	Dir, Kubeconfig, Machine, Kubectl, Ctr, Cgroup, Policies string
+
+	VM struct{ Node, Containerd string }
 }
 
 func describe(text []byte) (*Cluster, error) {
@@ -156,6 +165,13 @@ func connect(d description) (*Cluster, error) {
 	config.QPS = -1
 	clients, err1 := kubernetes.NewForConfig(config)
 	dynamic, err2 := dynamic.NewForConfig(config)
-	return &Cluster{Kubeconfig: d.Kubeconfig, Config: config, Clients: clients, Dynamic: dynamic,
+	var containerds []string
+	if d.Dir != "" {
+		containerds = append(containerds, filepath.Join(d.Dir, "run/containerd/containerd.sock"))
+	}
+	if d.VM.Containerd != "" {
+		containerds = append(containerds, d.VM.Containerd)
+	}
+	return &Cluster{Kubeconfig: d.Kubeconfig, Config: config, Clients: clients, Dynamic: dynamic, VM: d.VM.Node, containerds: containerds,
 		Machine: d.Machine, Cgroup: d.Cgroup, dir: d.Dir, kubectl: d.Kubectl, ctr: d.Ctr, policies: d.Policies, loaded: map[string]bool{}}, errors.Join(err1, err2)
 }

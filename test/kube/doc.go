@@ -27,6 +27,7 @@
 // # By hand
 //
 //	make cluster         # prints the KUBECONFIG to use
+//	make cluster VM=1    # the same with a second node, which has systemd and cgroup v2
 //	make cluster-down    # leaves nothing behind, also after a kill -9
 //
 // # Simulated controllers

@@ -80,18 +80,19 @@ func (c *Cluster) loadOnce(t *testing.T, image string, program func() string) {
 	if c.loaded[image] {
 		return
 	}
-	load := strings.Fields(os.Getenv("PLIMSOLL_LOAD"))
-	if c.ctr != "" {
-		load = []string{c.ctr, "-a", filepath.Join(c.dir, "run/containerd/containerd.sock"), "-n", "k8s.io", "images", "import"}
+	file := filepath.Join(t.TempDir(), "image.tar")
+	var loads [][]string
+	for _, socket := range c.containerds {
+		loads = append(loads, []string{c.ctr, "-a", socket, "-n", "k8s.io", "images", "import", file})
 	}
-	if len(load) == 0 {
+	if load := strings.Fields(os.Getenv("PLIMSOLL_LOAD")); len(loads) == 0 && len(load) > 0 {
+		loads = append(loads, append(load, file))
+	}
+	if len(loads) == 0 {
 		t.Skip("PLIMSOLL_LOAD does not say how the cluster of PLIMSOLL_KUBECONFIG gets an image")
 	}
-	file := filepath.Join(t.TempDir(), "image.tar")
-	for _, command := range [][]string{
-		{"go", "run", "github.com/plimsoll/plimsoll/deploy/image", "-name", image, "-out", file, program()},
-		append(load, file),
-	} {
+	pack := []string{"go", "run", "github.com/plimsoll/plimsoll/deploy/image", "-name", image, "-out", file, program()}
+	for _, command := range append([][]string{pack}, loads...) {
 		cmd := exec.CommandContext(t.Context(), command[0], command[1:]...)
 		cmd.Env = append(os.Environ(), "CGO_ENABLED=0") // as for the pause image, whose build is in the cache
 		if out, err := cmd.CombinedOutput(); err != nil {

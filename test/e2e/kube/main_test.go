@@ -18,6 +18,7 @@ var (
 var shared kube.Shared
 
 func TestMain(m *testing.M) {
+	flag.BoolVar(&shared.VM, "vm", false, "add the node with systemd and cgroup v2 to the cluster that is started: make e2e-v2")
 	flag.Parse()
 	code := m.Run()
 	shared.Close()

@@ -33,6 +33,7 @@ func main() {
 	flag.IntVar(&o.leakKiB, "leak-kib", 0, "memory to keep for every hit")
 	flag.Float64Var(&o.leakMiBps, "leak-mib-per-second", 0, "memory to take each second, hits or not")
 	flag.StringVar(&o.mapped, "map", "", "file to map and read, whole before serving and in places for every hit")
+	flag.IntVar(&o.writeMiB, "write-mib", 0, "write the file of -map first, of this size")
 	flag.DurationVar(&o.readyAfter, "ready-after", 0, "how long /ready answers 503")
 	flag.BoolVar(&o.neverReady, "never-ready", false, "/ready answers 503 for ever")
 	flag.DurationVar(&o.dieAfter, "die-after", 0, "after this long /alive answers 503; 0 is never")
@@ -46,6 +47,12 @@ func main() {
 	}
 	v := &victim{options: o, began: time.Now()}
 	v.keep(o.startMiB << 20)
+	if o.writeMiB > 0 {
+		if err := writeFile(o.mapped, o.writeMiB); err != nil {
+			fmt.Fprintln(os.Stderr, "victim: writing a file:", err)
+			os.Exit(1)
+		}
+	}
 	v.data = mapFile(o.mapped)
 	v.data.read(len(v.data) / pageSize)
 	if o.crashAfter > 0 {
@@ -60,6 +67,7 @@ func main() {
 type options struct {
 	listen, mapped                   string
 	startMiB, leakKiB, childMiB      int
+	writeMiB                         int
 	leakMiBps                        float64
 	readyAfter, dieAfter, crashAfter time.Duration
 	neverReady                       bool

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -14,6 +15,19 @@ const (
 	pageSize    = 4096
 	pagesPerHit = 100
 )
+
+// writeFile leaves few pages unwritten at a time: the kernel can't take those back, and would kill a container that has too many.
+func writeFile(name string, mib int) error {
+	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_SYNC, 0o644)
+	if err != nil {
+		return err
+	}
+	part := take(1 << 20)
+	for i := 0; i < mib && err == nil; i++ {
+		_, err = file.Write(part)
+	}
+	return errors.Join(err, file.Close())
+}
 
 // mapFile returns none without a name.
 func mapFile(name string) pages {

@@ -1,0 +1,128 @@
+package kube
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// The tests of `make e2e-v2`: the workload runs on the node with systemd and cgroup v2. That node may be emulated, so rates are low
+// and SLOs loose.
+
+// v2Site has one replica of the victim on that node. changes are pairs of old and new text of its manifest.
+func v2Site(t *testing.T, args string, changes ...string) site {
+	t.Helper()
+	if !shared.VM {
+		t.Skip("it needs the node with systemd and cgroup v2: make e2e-v2")
+	}
+	node := shared.Start(t).VM
+	if node == "" {
+		t.Fatal("the cluster has no node with systemd and cgroup v2; `make cluster VM=1` starts one that has")
+	}
+	changes = append(changes, "replicas: 2", "replicas: 1", "periodSeconds: 1", "periodSeconds: 2, timeoutSeconds: 5",
+		"containers: [", "nodeSelector: {kubernetes.io/hostname: "+node+"}, volumes: [{name: data, emptyDir: {}}], containers: [",
+		"name: app,", "name: app, volumeMounts: [{name: data, mountPath: /data}],")
+	s := newUnreadySite(t, "deploy/web", strings.NewReplacer(changes...).Replace(workloadOf("Deployment", args))+withService)
+	s.loadPlimsoll(t)
+	grantReader(t, s.Clients, s.ns, true)
+	s.Kubectl(t, "-n", s.ns, "rollout", "status", s.object, "--timeout=5m")
+	return s
+}
+
+// v2File judges for a minute, in which the kubelet has three samples.
+func v2File(f file) file {
+	f.Startup, f.Warmup, f.For, f.Time = 3*time.Minute, 5*time.Second, 62*time.Second, time.Hour
+	f.SLOs = "[p90 < 2s, errors < 1%]"
+	return f
+}
+
+// asUser runs a command on a copy, with the load and the counters from Jobs.
+func (s site) asUser(t *testing.T, command string, args ...string) (code int, printed string) {
+	t.Helper()
+	code, printed = s.run(t, slices.Concat([]string{command, s.object, "-f", "scenarios.yaml", "--yes",
+		"--load-from", "job", "--metrics", "reader", "--image", kube.PlimsollImage}, args)...)
+	t.Logf("%s ended with %d and printed:\n%s", command, code, printed)
+	return code, printed
+}
+
+// runc has systemd round a quota up to the next 10m. That is no reason to doubt a trial.
+func TestV2CheckOfARoundedQuota(t *testing.T) {
+	s := v2Site(t, "", `cpu: "1"`, "cpu: 725m")
+	counters := s.Kubectl(t, "get", "--raw", "/api/v1/nodes/"+s.VM+"/proxy/metrics/cadvisor")
+	if !slices.ContainsFunc(strings.Split(counters, "\n"), func(row string) bool {
+		return strings.HasPrefix(row, `container_spec_cpu_quota{container="app"`) && strings.Contains(row, s.ns) &&
+			strings.Contains(row, `id="/kubepods.slice/`) && strings.HasSuffix(row, "} 73000")
+	}) {
+		t.Fatalf("no cgroup of systemd has a quota of 730m: the node is not like theirs\n%s", counters)
+	}
+	s.write(t, v2File(file{Trials: 1}))
+	if code, printed := s.asUser(t, "check"); code != 0 || !strings.Contains(printed, "The limits hold") {
+		t.Errorf("code %d, want 0 and limits that hold", code)
+	}
+}
+
+// A search ends with confirmed values that people would write, and they pass a later check.
+func TestV2Tune(t *testing.T) {
+	s := v2Site(t, "-start-mib=40")
+	s.write(t, v2File(file{Trials: 20, Hit: "/?burn=15ms", Tuning: "bounds: {cpu: {min: 50m, max: 1}, memory: {min: 32Mi, max: 128Mi}}"}))
+	before := s.snapshot(t)
+	code, printed := s.asUser(t, "tune")
+	r := s.report(t, printed)
+	s.unchanged(t, before, printed)
+	if code != 0 || !r.Result.Verified {
+		t.Fatalf("code %d, want 0 and a confirmed result: %s", code, brief(r))
+	}
+	found, _ := r.Result.Settings.Of("app")
+	if found.CPULimit%10 != 0 || found.CPURequest%10 != 0 || found.MemoryLimit%scenarios.MiB != 0 || found.MemoryRequest%scenarios.MiB != 0 {
+		t.Errorf("%+v: want CPU in steps of 10m, and memory in whole Mi", found)
+	}
+	// 10 hits/s × 15 ms = 150m
+	if found.CPULimit < 150 || found.MemoryLimit < 40*scenarios.MiB {
+		t.Errorf("%+v: less than the 150m and 40Mi that it takes", found)
+	}
+	s.Kubectl(t, "-n", s.ns, "set", "resources", s.object,
+		fmt.Sprintf("--limits=cpu=%dm,memory=%d", found.CPULimit, found.MemoryLimit),
+		fmt.Sprintf("--requests=cpu=%dm,memory=%d", found.CPURequest, found.MemoryRequest))
+	s.Kubectl(t, "-n", s.ns, "rollout", "status", s.object, "--timeout=5m")
+	if code, _ := s.asUser(t, "check"); code != 0 {
+		t.Errorf("a check at these values ended with %d", code)
+	}
+}
+
+// At 305m and 30 ms a hit, a Pod serves no more than 10 hits/s: the search has to find a rate that fails.
+func TestV2Capacity(t *testing.T) {
+	s := v2Site(t, "", `cpu: "1"`, "cpu: 305m")
+	s.write(t, v2File(file{Trials: 1, Rate: 4, Hit: "/?burn=30ms"}))
+	code, printed := s.asUser(t, "capacity", "--max-rate", "20/s")
+	if code != 0 || strings.Contains(printed, "at least") {
+		t.Errorf("code %d, want 0 and a capacity below the highest rate", code)
+	}
+}
+
+// On cgroup v2 a child that runs out of memory takes the whole container with it, and the counter of kills too.
+func TestV2OutOfMemory(t *testing.T) {
+	s := v2Site(t, "")
+	s.write(t, v2File(file{Trials: 1, Start: "current", Rate: 1, Hit: "/child?mib=160"}))
+	_, printed := s.asUser(t, "tune")
+	r := s.report(t, printed)
+	if !killed(r, "app", trial.OOMKill) || r.Trials[0].Verdict.Mode != trial.OOM {
+		t.Errorf("want an OOM kill of app: %s", brief(r))
+	}
+}
+
+// The file that it reads does not fit into its limit. It is never killed, and quick enough for the SLOs.
+func TestV2Thrashing(t *testing.T) {
+	s := v2Site(t, "-map=/data/index, -write-mib=80", "memory: 128Mi", "memory: 64Mi")
+	s.write(t, v2File(file{Trials: 1, Start: "current"}))
+	_, printed := s.asUser(t, "tune")
+	r := s.report(t, printed)
+	if len(r.Trials) == 0 || r.Trials[0].Verdict.Mode != trial.Thrashing {
+		t.Errorf("want thrashing: %s", brief(r))
+	}
+}
