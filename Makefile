@@ -42,11 +42,11 @@ IMAGE ?= ghcr.io/plimsoll/plimsoll:$(subst +,-,$(VERSION))
 BUILD = CGO_ENABLED=0 $(GO) build -trimpath -ldflags '-buildid= -s -w -X main.buildVersion=$(VERSION)'
 
 # These tests start the programs of `make build`; without the variables each test builds its own.
-kill check-noise restore e2e e2e-long: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
-kill check-noise restore e2e e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
+kill check-noise restore e2e e2e-v2 e2e-long: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
+kill check-noise restore e2e e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
 
 .PHONY: help build demo test test-fresh lint platforms fuzz golden bench bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-soak oracle-capacity full-node kill check-noise screenshots restore test-v2 oracle-v2
-.PHONY: site examples cluster cluster-down cluster-needs e2e e2e-kind e2e-long image image-push release release-tools release-dry-run clean
+.PHONY: site examples cluster cluster-down cluster-needs vm-needs e2e e2e-v2 e2e-kind e2e-long image image-push release release-tools release-dry-run clean
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-15s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -181,8 +181,13 @@ cluster-needs:
 	test/need.sh ip iproute2 && test/need.sh nsenter util-linux && test/need.sh gcc gcc libc6-dev && \
 	{ pkg-config --exists libseccomp 2>/dev/null || test/need.sh libseccomp pkg-config libseccomp-dev; } && $(GO) run ./test/kube/cluster build
 
-cluster: cluster-needs ## a real single-node Kubernetes on this machine, as root; prints its KUBECONFIG and how to use it
-	$(GO) run ./test/kube/cluster up
+# What the second node needs: a virtual machine with systemd and cgroup v2.
+vm-needs:
+	@test/need.sh qemu-system-x86_64 qemu-system-x86 && test/need.sh mke2fs e2fsprogs && \
+	test/need.sh mmdebstrap mmdebstrap debian-archive-keyring
+
+cluster: cluster-needs $(if $(VM),vm-needs) ## a real Kubernetes on this machine, as root; prints how to use it. VM=1 adds the node of e2e-v2
+	$(GO) run ./test/kube/cluster up $(if $(VM),-vm)
 
 cluster-down: ## end it and remove every trace, also after a kill -9
 	$(GO) run ./test/kube/cluster down
@@ -191,6 +196,10 @@ e2e: build ## whole runs against a real cluster: one of its own, PLIMSOLL_CLUSTE
 	@if [ -z "$$PLIMSOLL_CLUSTER$$PLIMSOLL_KUBECONFIG" ]; then $(MAKE) cluster-needs; fi
 	@test/need.sh prometheus prometheus || true
 	$(GO) test -count=1 -v -timeout 40m -parallel 4 $(if $(ONLY),-run '$(ONLY)') ./test/e2e/kube
+
+e2e-v2: build ## check, tune and capacity on a second node with systemd and cgroup v2, in a VM that ends with them
+	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs vm-needs; fi
+	$(GO) test -count=1 -v -timeout 150m -run '$(or $(ONLY),^TestV2)' ./test/e2e/kube -args -vm
 
 e2e-kind: build .cache/bin/kind ## the same on a cluster of kind, with the Kubernetes of KIND_IMAGE; needs Docker and root
 	test/kube/kind.sh '$(KIND_IMAGE)'

@@ -1,5 +1,5 @@
 # What ci leaves out because it takes long: every fuzz target, 200 kills, every fault at every call, searches to their end, the
-# least limits without the tuner, the packages of a release, and the tests on a cluster with each Kubernetes that kind has.
+# least limits without the tuner, the packages of a release, a node with systemd and cgroup v2, and each Kubernetes that kind has.
 name: nightly
 on:
   schedule:
@@ -18,6 +18,7 @@ jobs:
           - {run: oracle, minutes: 240}
           - {run: examples, minutes: 60}
           - {run: e2e, minutes: 90}
+          - {run: e2e-v2, minutes: 180}
           - {run: restore, minutes: 120}
           - {run: e2e-long, minutes: 350}
           - {run: release-dry-run, minutes: 60}
