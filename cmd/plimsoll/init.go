@@ -18,7 +18,7 @@ import (
 )
 
 func (a *app) initCommand() *cobra.Command {
-	var out, host, from string
+	var out, host, installFrom, from string
 	kubectl := kubernetes.Flags()
 	c := &cobra.Command{
 		Use:   "init deploy/NAME | URL | -- COMMAND [ARGUMENT ...] | --ci github|gitlab [-- BUILD COMMAND]",
@@ -35,7 +35,8 @@ What it is for:
 
 With --ci it writes a pipeline that load-tests each pull request at the limits
 in scenarios.yaml, and comments what changed. After -- comes the command that
-builds the service.
+builds the service. The pipeline downloads this release of Plimsoll. If this is
+no release, it builds the same commit; --install-from says from where.
 
 With --from it takes hits, their shares and the rates from recorded traffic: an
 access log (common or combined format, or JSON lines) or a HAR file.`,
@@ -52,7 +53,7 @@ access log (common or combined format, or JSON lines) or a HAR file.`,
 		},
 		RunE: func(c *cobra.Command, args []string) error {
 			if host != "" {
-				text, err := a.initStage(host, args)
+				text, err := a.initStage(host, installFrom, args)
 				if err != nil {
 					return err
 				}
@@ -71,6 +72,7 @@ access log (common or combined format, or JSON lines) or a HAR file.`,
 		},
 	}
 	c.Flags().StringVar(&host, "ci", "", "write a pipeline for this `host` instead: "+strings.Join(ci.Stages(), ", "))
+	c.Flags().StringVar(&installFrom, "install-from", "", "with --ci: the pipeline gets Plimsoll from this Git `address`, or from a .tar.gz (a URL, or a path in your repository)")
 	c.Flags().StringVar(&from, "from", "", "take the traffic from this access log or HAR `file`")
 	c.Flags().StringVarP(&out, "output", "o", "-", "`file` to write, never overwritten; - is standard output")
 	kubectl.AddFlags(c.Flags())

@@ -1,15 +1,14 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
+	"runtime/debug"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/ci"
 )
-
-// firstRelease is what a pipeline installs if this program is no release.
-const firstRelease = "v0.1.0"
 
 // shellLine quotes words for a shell. A single word is a whole line already.
 func shellLine(words []string) string {
@@ -28,18 +27,40 @@ func shellLine(words []string) string {
 // plainWord needs no quotes in a shell.
 var plainWord = regexp.MustCompile(`^[A-Za-z0-9_@%+=:,./-]+$`)
 
-// initStage is a pipeline's file that installs this release. build is the command that builds the service.
-func (a *app) initStage(host string, build []string) ([]byte, error) {
-	install := version()
-	if !released(install) {
-		install = firstRelease
+// initStage is a pipeline's file that installs this version of Plimsoll. from is --install-from, build the command that builds the service.
+func (a *app) initStage(host, from string, build []string) ([]byte, error) {
+	install := ci.Install{From: from, Version: version()}
+	if !released(version()) {
+		install = ci.Install{From: cmp.Or(from, ci.Repository), Version: cmp.Or(stampedCommit(), commitIn(version()))}
 	}
 	text, ok := ci.Stage(host, install, shellLine(build))
 	if !ok {
 		return nil, usage(fmt.Errorf("--ci: %q given; allowed: %s", host, strings.Join(ci.Stages(), ", ")))
 	}
-	if install != version() {
-		a.notice(fmt.Sprintf("This plimsoll (%s) is not a release, so the file installs %s: see PLIMSOLL_VERSION in it.", version(), install))
+	if install.From != from {
+		a.notice(fmt.Sprintf("This plimsoll is not a release, so the stage builds %s of %s. If your clone is from elsewhere, "+
+			"give --install-from its Git address, or a built package.", cmp.Or(install.Version, "the default branch"), install.From))
 	}
 	return text, nil
+}
+
+// stampedCommit is the commit that Go has noted in this program; empty if it has noted none.
+func stampedCommit() string {
+	if info, ok := debug.ReadBuildInfo(); ok {
+		for _, s := range info.Settings {
+			if s.Key == "vcs.revision" {
+				return s.Value
+			}
+		}
+	}
+	return ""
+}
+
+// commitIn is the commit at the end of a version that "git describe" or "go install" has made; empty if there is none.
+func commitIn(version string) string {
+	found := regexp.MustCompile(`(?:^|-g?)([0-9a-f]{7,})(?:[-+]dirty)?$`).FindStringSubmatch(version)
+	if found == nil {
+		return ""
+	}
+	return found[1]
 }

@@ -13,8 +13,7 @@ concurrency:
   cancel-in-progress: true
 env:
   BUILD: @BUILD@ # builds what the command in scenarios.yaml starts
-  PLIMSOLL_VERSION: @VERSION@
-  PLIMSOLL_RELEASES: https://github.com/plimsoll/plimsoll/releases/download
+  @VARIABLES@
 jobs:
   limits:
     runs-on: ubuntu-24.04
@@ -28,6 +27,8 @@ jobs:
           persist-credentials: ${{ github.event_name == 'push' }}
       - name: Install Plimsoll
         run: |
+          rm -rf .plimsoll # of an earlier job, on a runner of your own
+          mkdir .plimsoll
           @INSTALL@
       - name: Load-test the service
         env:

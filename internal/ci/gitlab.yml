@@ -5,17 +5,18 @@
 # For the note, add the CI/CD variable GITLAB_TOKEN, a project or personal access token with the scope api. For the baseline, turn on
 # Settings > CI/CD > Job token permissions > Allow Git push requests to the repository. The stage works without either.
 limits:
-  image: buildpack-deps:bookworm # or any other that builds your service and has git and curl
+  image: @IMAGE@
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
     - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH # measures the baseline anew
   variables:
     BUILD: @BUILD@ # builds what the command in scenarios.yaml starts
-    PLIMSOLL_VERSION: @VERSION@
-    PLIMSOLL_RELEASES: https://github.com/plimsoll/plimsoll/releases/download
+    @VARIABLES@
     GIT_DEPTH: 0 # the commit before the change is needed too
   before_script:
     - |
+      rm -rf .plimsoll # of an earlier job, on a runner of your own
+      mkdir .plimsoll
       @INSTALL@
   script:
     - |

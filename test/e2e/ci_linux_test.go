@@ -24,6 +24,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
+	"github.com/plimsoll/plimsoll/internal/ci"
 	"github.com/plimsoll/plimsoll/test/built"
 )
 
@@ -102,7 +103,7 @@ type repository struct {
 	changes      int
 }
 
-// newRepository commits files and the stage that plimsoll writes for host; build is the command that builds the service.
+// newRepository commits files and the stage that a release of plimsoll writes for host; build is the command that builds the service.
 func newRepository(t *testing.T, host, build string, files map[string]string) *repository {
 	t.Helper()
 	r := &repository{work: t.TempDir(), origin: "file://" + t.TempDir()}
@@ -112,15 +113,23 @@ func newRepository(t *testing.T, host, build string, files map[string]string) *r
 	for name, text := range files {
 		r.write(t, name, text)
 	}
-	cmd := exec.Command(built.Program(t, "cmd/plimsoll"), "init", "--ci", host, "--", build)
-	stage, err := cmd.Output()
-	if err != nil {
-		t.Fatal(err)
-	}
+	stage, _ := ci.Stage(host, ci.Install{Version: "v0.1.0"}, build)
 	r.write(t, "stage.yml", string(stage))
 	r.commit(t, "the service")
 	r.git(t, "push", "-q", "origin", "main")
 	return r
+}
+
+// initStage replaces the stage on main by the one that the program under test writes, which gets Plimsoll from this address.
+func (r *repository) initStage(t *testing.T, host, from string) {
+	t.Helper()
+	stage, err := exec.Command(built.Program(t, "cmd/plimsoll"), "init", "--ci", host, "--install-from", from).Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.write(t, "stage.yml", string(stage))
+	r.commit(t, "another stage")
+	r.git(t, "push", "-q", "origin", "main")
 }
 
 func (r *repository) write(t *testing.T, name, text string) {
@@ -181,6 +190,8 @@ func (j *job) run(t *testing.T, shell []string, script string, env []string) {
 	cmd := exec.Command(shell[0], append(shell[1:], script)...)
 	cmd.Dir = j.dir
 	cmd.Env = append([]string{"PATH=" + stubbedPath(t), "HOME=" + os.Getenv("HOME")}, env...)
+	// Go's caches, so that a build downloads and compiles nothing again.
+	cmd.Env = append(cmd.Env, slices.DeleteFunc(os.Environ(), func(v string) bool { return !strings.HasPrefix(v, "GO") })...)
 	code, printed := finish(t, cmd)
 	j.printed += printed
 	if j.code == 0 {
@@ -349,9 +360,51 @@ func decode(t *testing.T, path string, into any) {
 // actionlint knows what GitHub accepts: keys, expressions, events, permissions.
 func TestActionlintAcceptsTheWorkflow(t *testing.T) {
 	r := newRepository(t, "github", `make "all the things"`, nil)
-	cmd := exec.Command("go", "tool", "-modfile=../tools/go.mod", "actionlint", filepath.Join(r.work, "stage.yml"))
-	if code, printed := finish(t, cmd); code != 0 {
-		t.Errorf("exit code %d\n%s", code, printed)
+	for _, from := range []string{"", ci.Repository + ".git", "tools/plimsoll.tar.gz"} {
+		if from != "" {
+			r.initStage(t, "github", from)
+		}
+		cmd := exec.Command("go", "tool", "-modfile=../tools/go.mod", "actionlint", filepath.Join(r.work, "stage.yml"))
+		if code, printed := finish(t, cmd); code != 0 {
+			t.Errorf("from %q: exit code %d\n%s", from, code, printed)
+		}
+	}
+}
+
+// A build that is no release has nothing to download. Its stage measures a baseline all the same.
+func TestStageWithoutARelease(t *testing.T) {
+	model, err := os.ReadFile("../../cmd/plimsoll/testdata/simulated.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	f := newForge(t)
+	for _, c := range []struct {
+		name, host, from string
+		run              func(*repository, *testing.T, *forge, string) job
+	}{
+		{"a Git address", "github", "../..", (*repository).github},
+		{"a package in the repository", "gitlab", "built package.tar.gz", (*repository).gitlab},
+		{"a package at a URL", "github", f.URL + "/v0.1.0/plimsoll_linux_" + runtime.GOARCH + ".tar.gz", (*repository).github},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			r := newRepository(t, c.host, "", map[string]string{"scenarios.yaml": string(model)})
+			switch c.from {
+			case "../..":
+				if _, err := os.Stat("../../.git"); err != nil {
+					t.Skip("needs Plimsoll's source as a Git repository")
+				}
+				source := t.TempDir()
+				git(t, c.from, "clone", "-q", "--bare", ".", source)
+				c.from = "file://" + source
+			case "built package.tar.gz":
+				r.write(t, c.from, string(f.archive))
+			}
+			r.initStage(t, c.host, c.from)
+			j := c.run(r, t, f, "push")
+			if j.code != 0 || !strings.Contains(r.git(t, "ls-remote", "origin"), "refs/heads/plimsoll-baseline") {
+				t.Errorf("no baseline; exit code %d\n%s", j.code, j.printed)
+			}
+		})
 	}
 }
 

@@ -1,0 +1,42 @@
+package ci
+
+import (
+	"cmp"
+	_ "embed"
+	"fmt"
+	"strings"
+)
+
+// Repository is the Git address of Plimsoll.
+const Repository = "https://github.com/plimsoll/plimsoll"
+
+var (
+	//go:embed install_release.sh
+	installRelease string
+	//go:embed install_git.sh
+	installGit string
+	//go:embed install_package.sh
+	installPackage string
+)
+
+// Install says where a stage gets Plimsoll from.
+type Install struct {
+	// From is a Git address, or the URL or the path in the user's repository of a .tar.gz that holds the program. Empty: a published release.
+	From string
+	// Version is the tag of the release, or the commit or tag to build. Empty: the default branch of From.
+	Version string
+}
+
+// steps are the script that leaves the program in .plimsoll/, its variables as lines of YAML, and an image that can run it.
+func (i Install) steps() (script, variables, image string) {
+	image = "buildpack-deps:bookworm # or any other that builds your service and has git and curl"
+	path, _, _ := strings.Cut(i.From, "?")
+	switch {
+	case i.From == "":
+		return installRelease, fmt.Sprintf("PLIMSOLL_VERSION: %s\nPLIMSOLL_RELEASES: %s/releases/download", i.Version, Repository), image
+	case !strings.HasSuffix(path, ".tar.gz"):
+		return installGit, fmt.Sprintf("PLIMSOLL_FROM: %q # a Git address\nPLIMSOLL_VERSION: %q # the commit, tag or branch to build", i.From, cmp.Or(i.Version, "HEAD")),
+			"golang:1.26-bookworm # or any other that builds your service and has git and Go"
+	}
+	return installPackage, fmt.Sprintf("PLIMSOLL_FROM: %q # a .tar.gz that holds plimsoll", i.From), image
+}
