@@ -21,7 +21,7 @@ type client interface {
 }
 
 // workerPool has a goroutine for each hit in flight, and one that hands out hits on schedule. It does what an eventLoop
-// can't: TLS, HTTP/2, gRPC, redirects, systems other than Linux.
+// can't: HTTP/2, gRPC, redirects, systems other than Linux.
 type workerPool struct {
 	*runState
 	client   client
