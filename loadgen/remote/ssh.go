@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/clock"
 	"github.com/plimsoll/plimsoll/internal/packed"
+	"github.com/plimsoll/plimsoll/internal/remoteload"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/loadgen/wire"
 )
@@ -55,7 +55,7 @@ func (h Host) Run(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error
 		return loadgen.Result{}, fmt.Errorf("ssh %s: %w", h.Name, err)
 	}
 	l := &load{
-		host: h, plan: plan, entries: wire.NewRowWriter(in),
+		Receiver: remoteload.Receiver{Plan: plan}, host: h, entries: wire.NewRowWriter(in),
 		asked: make(chan time.Time, 1), answered: make(chan struct{}, 1), ready: make(chan struct{}),
 	}
 	l.silence = time.AfterFunc(hostLost, func() { _ = ssh.Process.Kill() }) // it may have ended
@@ -74,7 +74,7 @@ func (h Host) Run(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error
 	close(l.answered)
 	steering.Wait()
 	_ = in.Close() // the agent ends then
-	if l.result == nil {
+	if l.Result == nil {
 		l.silence.Reset(endWithin)
 	} else {
 		_ = ssh.Process.Kill() // nothing more will come
@@ -84,26 +84,21 @@ func (h Host) Run(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error
 
 // load is one load on a host.
 type load struct {
+	remoteload.Receiver
 	host    Host
-	plan    loadgen.Plan
 	entries *wire.RowWriter
 	silence *time.Timer // kills ssh
 
 	// The agent answers each entry with its time: asked has when it was sent.
 	asked    chan time.Time
 	answered chan struct{}
-	clock    clock.Clock
 
-	ready  chan struct{} // closed when the agent asks when to begin
-	began  bool
-	parts  []wire.Part
-	result *loadgen.Result // nil: not complete
-	failed error           // the agent's own
+	ready chan struct{} // closed when the agent asks when to begin
 }
 
 func (l *load) steer(ctx context.Context, plan []byte) {
 	l.give(PlanName(1), plan)
-	if l.plan.Begin != nil {
+	if l.Plan.Begin != nil {
 		select {
 		case <-l.ready:
 		case <-ctx.Done():
@@ -112,9 +107,9 @@ func (l *load) steer(ctx context.Context, plan []byte) {
 	for range clockReadings {
 		l.give("", nil)
 	}
-	if l.plan.Begin != nil && ctx.Err() == nil {
-		if at, err := l.plan.Begin(ctx); err == nil {
-			offset, _, _ := l.clock.Offset()
+	if l.Plan.Begin != nil && ctx.Err() == nil {
+		if at, err := l.Plan.Begin(ctx); err == nil {
+			offset, _, _ := l.Clock.Offset()
 			text, _ := at.Add(offset).MarshalText() // the error is for years over 9999
 			l.give(BeginName(1), text)
 		}
@@ -147,46 +142,19 @@ func (l *load) message(content []byte) (done bool, err error) {
 	}
 	switch {
 	case m.Hello != nil && (m.Hello.Format != wire.Version || m.Hello.Plimsoll != l.host.Version):
-		l.failed = fmt.Errorf("it has plimsoll %q, and this is %q: install the same version there", m.Hello.Plimsoll, l.host.Version)
-		return true, nil
-	case m.Failed != nil:
-		l.failed = errors.New(m.Failed.Text)
+		l.Failed = fmt.Errorf("it has plimsoll %q, and this is %q: install the same version there", m.Hello.Plimsoll, l.host.Version)
 		return true, nil
 	case m.Tick != nil && m.Tick.Every == 0 && len(l.asked) > 0:
-		l.clock.Exchange(m.At, 0, <-l.asked, received)
+		l.Clock.Exchange(m.At, 0, <-l.asked, received)
 		l.answered <- struct{}{}
 	case m.Ready != nil:
 		close(l.ready)
-	case m.Began != nil && l.plan.Begin != nil && !l.began: // it knows when to begin
-		l.began = true
-	case m.Began != nil:
-		l.began = true
-		if l.plan.OnStart != nil {
-			l.plan.OnStart(l.here(*m.Began))
-		}
-	case m.Second != nil && l.plan.OnSecond != nil:
-		l.plan.OnSecond(*m.Second)
-	case m.Part != nil:
-		l.parts = append(l.parts, *m.Part)
-	case m.End != nil:
-		result, err := wire.Join(l.parts, *m.End)
-		l.result = &result
-		return true, err
 	}
-	return false, nil
-}
-
-// here converts from the host's clock to this machine's.
-func (l *load) here(at time.Time) time.Time {
-	offset, _, _ := l.clock.Offset()
-	return at.Add(-offset)
+	return l.Take(m)
 }
 
 func (l *load) finish(ctx context.Context, end error, said string) (loadgen.Result, error) {
-	place := &loadgen.Remote{Place: l.host.Name}
-	if offset, within, known := l.clock.Offset(); known {
-		place.ClockOffset, place.ClockWithin = &offset, &within
-	}
+	place := l.From(l.host.Name)
 	ended := "ssh ended"
 	if end != nil {
 		ended += " with " + end.Error()
@@ -195,18 +163,18 @@ func (l *load) finish(ctx context.Context, end error, said string) (loadgen.Resu
 		ended += ": " + said
 	}
 	switch {
-	case l.failed != nil:
-		return loadgen.Result{}, fmt.Errorf("load from %s: %w", l.host.Name, l.failed)
-	case l.result != nil:
-		r := *l.result
-		r.Started, r.Remote = l.here(r.Started), place
+	case l.Failed != nil:
+		return loadgen.Result{}, fmt.Errorf("load from %s: %w", l.host.Name, l.Failed)
+	case l.Result != nil:
+		r := *l.Result
+		r.Started, r.Remote = l.Here(r.Started), place
 		if !r.Complete && ctx.Err() == nil && len(r.Invalid) == 0 {
 			r.Invalid = []string{"it was told to end before its time"}
 		}
 		return r, nil
 	case ctx.Err() != nil:
 		return loadgen.Result{Started: time.Now(), Remote: place, Invalid: []string{"it was interrupted, and gave no result"}}, nil
-	case !l.began:
+	case l.Began.IsZero():
 		return loadgen.Result{}, fmt.Errorf("no load from %s: %s", l.host.Name, ended)
 	}
 	return loadgen.Result{Started: time.Now(), Remote: place, Invalid: []string{"it was lost: " + ended}}, nil

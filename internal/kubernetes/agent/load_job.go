@@ -13,6 +13,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/clock"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/remoteload"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/loadgen/remote"
 	"github.com/plimsoll/plimsoll/loadgen/wire"
@@ -144,7 +145,7 @@ func (j *place) load(ctx context.Context, plan loadgen.Plan) (loadgen.Result, er
 
 // run also says whether the Pod has taken the plan.
 func (j *place) run(ctx context.Context, plan loadgen.Plan, content []byte) (result loadgen.Result, taken bool, err error) {
-	l := &load{place: j, plan: plan, sent: time.Now(),
+	l := &load{place: j, Receiver: remoteload.Receiver{Plan: plan}, sent: time.Now(),
 		taken: make(chan struct{}), ready: make(chan struct{}), begun: make(chan struct{}), ending: make(chan struct{})}
 	if j.pod == nil {
 		err = j.start(ctx, map[string][]byte{remote.PlanName(1): content})
@@ -157,7 +158,7 @@ func (j *place) run(ctx context.Context, plan loadgen.Plan, content []byte) (res
 	case err == nil:
 		result, err = l.collect(ctx)
 	}
-	if l.result == nil { // nobody knows what the Pod does
+	if l.Result == nil { // nobody knows what the Pod does
 		err = cmp.Or(err, j.close())
 	}
 	return result, isClosed(l.taken), err
@@ -223,19 +224,14 @@ func (j *place) close() error {
 
 type load struct {
 	*place
-	plan loadgen.Plan
+	remoteload.Receiver
 	sent time.Time
 	// taken is closed when the Pod has the plan, ready when it asks when to begin, begun when it knows, ending when it was
 	// told to end.
 	taken, ready, begun, ending chan struct{}
 
-	clock clock.Clock
 	// ahead is how far the Pod's clock was taken to be ahead when it was told when to begin.
-	ahead  time.Duration
-	began  time.Time // of the schedule, by the Pod's clock; zero: not yet
-	parts  []wire.Part
-	result *loadgen.Result // nil: not complete
-	failed error           // the agent's own
+	ahead time.Duration
 }
 
 func (l *load) collect(ctx context.Context) (loadgen.Result, error) {
@@ -249,11 +245,11 @@ func (l *load) collect(ctx context.Context) (loadgen.Result, error) {
 	gaveUp := reading.Err() != nil
 	var result loadgen.Result
 	switch {
-	case l.failed != nil:
-		err = fmt.Errorf("load in %s: %w", l.pod.place, l.failed)
-	case l.result != nil:
+	case l.Failed != nil:
+		err = fmt.Errorf("load in %s: %w", l.pod.place, l.Failed)
+	case l.Result != nil:
 		result, err = l.finish(context.WithoutCancel(ctx), ctx.Err() != nil), nil
-	case err == nil && l.began.IsZero():
+	case err == nil && l.Began.IsZero():
 		err = fmt.Errorf("load in %s ended before it had begun: %s%s", l.pod.place, end, printed(log.other))
 	case err == nil:
 		result = l.lost(fmt.Sprintf("the load Pod was lost: %s%s", end, printed(log.other)))
@@ -279,42 +275,27 @@ func (l *load) message(ctx context.Context, content []byte) (done bool, err erro
 	}
 	switch {
 	case !isClosed(l.taken): // of the load before
+		return false, nil
 	case m.Hello != nil:
-		l.clock.Exchange(m.At, 0, l.sent, received)
+		l.Clock.Exchange(m.At, 0, l.sent, received)
 		if m.Hello.Format != wire.Version || m.Hello.Plimsoll != l.Version {
-			l.failed = fmt.Errorf("image %s holds plimsoll %q, this is %q: give the image of the same version by --image", l.Image, m.Hello.Plimsoll, l.Version)
+			l.Failed = fmt.Errorf("image %s holds plimsoll %q, this is %q: give the image of the same version by --image", l.Image, m.Hello.Plimsoll, l.Version)
 			return true, nil
 		}
-	case m.Failed != nil:
-		l.failed = errors.New(m.Failed.Text)
-		return true, nil
 	case m.Ready != nil:
 		l.readClock(ctx)
 		l.mu.Lock()
-		l.place.clock = l.clock
+		l.place.clock = l.Clock
 		l.mu.Unlock()
 		close(l.ready)
-	case m.Began != nil && l.plan.Begin != nil && !isClosed(l.begun): // it knows when to begin
-		l.began = *m.Began
+	case m.Began != nil && l.Plan.Begin != nil && !isClosed(l.begun): // it knows when to begin
 		close(l.begun)
 	case m.Began != nil:
-		l.began = *m.Began
 		l.readClock(ctx)
-		if l.plan.OnStart != nil {
-			l.plan.OnStart(l.here(l.began))
-		}
 	case m.Ending != nil:
 		close(l.ending)
-	case m.Second != nil && l.plan.OnSecond != nil:
-		l.plan.OnSecond(*m.Second)
-	case m.Part != nil:
-		l.parts = append(l.parts, *m.Part)
-	case m.End != nil:
-		result, err := wire.Join(l.parts, *m.End)
-		l.result = &result
-		return true, err
 	}
-	return false, nil
+	return l.Take(m)
 }
 
 // readClock reads the newest row a few times: each time in it narrows down the Pod's clock.
@@ -327,15 +308,9 @@ func (l *load) readClock(ctx context.Context) {
 		received := time.Now()
 		m, decodeErr := wire.DecodeMessage(content)
 		if err == nil && decodeErr == nil && m.Tick != nil {
-			l.clock.Exchange(m.At, m.Tick.Every, sent, received)
+			l.Clock.Exchange(m.At, m.Tick.Every, sent, received)
 		}
 	}
-}
-
-// here converts from the Pod's clock to this machine's.
-func (l *load) here(at time.Time) time.Time {
-	offset, _, _ := l.clock.Offset()
-	return at.Add(-offset)
 }
 
 // begin tells the Pod when to begin, once all are ready.
@@ -345,7 +320,7 @@ func (l *load) begin(ctx context.Context) {
 	case <-ctx.Done():
 		return
 	}
-	at, err := l.plan.Begin(ctx)
+	at, err := l.Plan.Begin(ctx)
 	if err != nil {
 		return // ctx is done
 	}
@@ -367,14 +342,14 @@ func (l *load) begin(ctx context.Context) {
 // finish reads the clock once more, now that this disturbs no load.
 func (l *load) finish(ctx context.Context, interrupted bool) loadgen.Result {
 	l.readClock(ctx)
-	r := *l.result
+	r := *l.Result
 	if !r.Complete && !interrupted {
 		r.Invalid = append(r.Invalid, "the load Pod was told to end before its time: it was deleted, evicted or preempted")
 	}
-	r.Started = l.here(r.Started)
+	r.Started = l.Here(r.Started)
 	r.Invalid = append(r.Invalid, l.pod.log.gaps...)
-	r.Remote = l.from()
-	if l.plan.Begin != nil && !l.began.IsZero() {
+	r.Remote = l.From(l.pod.place)
+	if l.Plan.Begin != nil && !l.Began.IsZero() {
 		r.Invalid = append(r.Invalid, l.beganApart()...)
 	}
 	clock := "can't be compared with this one"
@@ -393,7 +368,7 @@ func (l *load) finish(ctx context.Context, interrupted bool) loadgen.Result {
 func (l *load) beganApart() []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	offset, within, _ := l.clock.Offset()
+	offset, within, _ := l.Clock.Offset()
 	apart := (l.ahead - offset).Abs()
 	if apart <= within+clockMoved {
 		return nil
@@ -401,21 +376,13 @@ func (l *load) beganApart() []string {
 	return []string{fmt.Sprintf("it may have begun %v before or after the others, because its clock was changed or could not be compared well", apart.Round(time.Millisecond))}
 }
 
-func (l *load) from() *loadgen.Remote {
-	r := &loadgen.Remote{Place: l.pod.place}
-	if offset, within, known := l.clock.Offset(); known {
-		r.ClockOffset, r.ClockWithin = &offset, &within
-	}
-	return r
-}
-
 func (l *load) lost(why string) loadgen.Result {
 	r := loadgen.Result{Started: time.Now(), Invalid: []string{why}}
-	if !l.began.IsZero() {
-		r.Started = l.here(l.began)
+	if !l.Began.IsZero() {
+		r.Started = l.Here(l.Began)
 	}
 	if l.pod != nil && l.pod.place != "" {
-		r.Remote = l.from()
+		r.Remote = l.From(l.pod.place)
 	}
 	return r
 }

@@ -81,7 +81,7 @@ func (l *load) steer(loading, reading context.Context) {
 	if !p.press(loading, l.taken, takeWithin) && loading.Err() == nil {
 		return
 	}
-	if l.plan.Begin != nil {
+	if l.Plan.Begin != nil {
 		l.begin(loading)
 	}
 	<-loading.Done()
