@@ -5,9 +5,13 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"strings"
+	"slices"
+	"strconv"
 	"sync"
 	"time"
+
+	dto "github.com/prometheus/client_model/go"
+	"github.com/prometheus/common/expfmt"
 
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -55,19 +59,18 @@ func (m *Metrics) Progress(e session.Progress) {
 // Close ends the server.
 func (m *Metrics) Close() { _ = m.server.Close() }
 
-// write leaves out what is not known (https://prometheus.io/docs/instrumenting/exposition_formats/).
+// write leaves out what is not known.
 func write(w io.Writer, workload string, now session.Progress, failed int64) {
-	family := func(name, kind, help string) {
-		fmt.Fprintf(w, "# HELP plimsoll_%s %s\n# TYPE plimsoll_%s %s\n", name, help, name, kind)
+	family := func(name string, kind dto.MetricType, help string, samples ...*dto.Metric) {
+		// The errors are a family without samples, and a scraper that has gone.
+		_, _ = expfmt.MetricFamilyToText(w, &dto.MetricFamily{Name: new("plimsoll_" + name), Type: &kind, Help: &help,
+			Metric: slices.DeleteFunc(samples, func(m *dto.Metric) bool { return m.Gauge.Value == nil })})
 	}
-	labels := fmt.Sprintf("workload=%s,scenario=%s", quoted(workload), quoted(now.Step.Scenario))
-	sample := func(name, more string, value *float64) {
-		if value != nil {
-			fmt.Fprintf(w, "plimsoll_%s{%s%s} %g\n", name, labels, more, *value)
-		}
+	sample := func(value *float64, labels ...*dto.LabelPair) *dto.Metric {
+		return &dto.Metric{Label: append([]*dto.LabelPair{label("workload", workload), label("scenario", now.Step.Scenario)}, labels...),
+			Gauge: &dto.Gauge{Value: value}, Counter: &dto.Counter{Value: value}}
 	}
-	family("failed_hits_total", "counter", "Hits that failed.")
-	sample("failed_hits_total", "", new(float64(failed)))
+	family("failed_hits_total", dto.MetricType_COUNTER, "Hits that failed.", sample(new(float64(failed))))
 	s := now.Second
 	if s == nil {
 		return
@@ -81,12 +84,10 @@ func write(w io.Writer, workload string, now session.Progress, failed int64) {
 		{"throughput_hits_per_second", "Hits that succeeded in the last second.", s.Throughput},
 		{"hits_in_flight", "Hits without a reply yet.", float64(s.InFlight)},
 	} {
-		family(g.name, "gauge", g.help)
-		sample(g.name, "", &g.value)
+		family(g.name, dto.MetricType_GAUGE, g.help, sample(&g.value))
 	}
-	family("response_seconds", "gauge", "Response time of the hits that ended in the last second, from their planned start.")
-	sample("response_seconds", `,quantile="0.5"`, seconds(s.P50))
-	sample("response_seconds", `,quantile="0.99"`, seconds(s.P99))
+	family("response_seconds", dto.MetricType_GAUGE, "Response time of the hits that ended in the last second, from their planned start.",
+		sample(seconds(s.P50), label("quantile", "0.5")), sample(seconds(s.P99), label("quantile", "0.99")))
 	for _, g := range []struct {
 		name, help string
 		value      func(i int) *float64
@@ -98,18 +99,15 @@ func write(w io.Writer, workload string, now session.Progress, failed int64) {
 		{"container_memory_limit_bytes", "Memory limit under test.", func(i int) *float64 { return limit(float64(now.Containers[i].MemoryLimit)) }},
 		{"container_restarts", "Restarts in this trial.", func(i int) *float64 { return new(float64(s.Containers[i].Restarts)) }},
 	} {
-		family(g.name, "gauge", g.help)
-		for i := range min(len(s.Containers), len(now.Containers)) {
-			c := now.Containers[i]
-			sample(g.name, fmt.Sprintf(`,container=%s,replica="%d"`, quoted(c.Container), c.Replica), g.value(i))
+		var samples []*dto.Metric
+		for i, c := range now.Containers[:min(len(s.Containers), len(now.Containers))] {
+			samples = append(samples, sample(g.value(i), label("container", c.Container), label("replica", strconv.Itoa(c.Replica))))
 		}
+		family(g.name, dto.MetricType_GAUGE, g.help, samples...)
 	}
 }
 
-// quoted escapes the value of a label.
-func quoted(text string) string {
-	return `"` + strings.NewReplacer(`\`, `\\`, "\n", `\n`, `"`, `\"`).Replace(text) + `"`
-}
+func label(name, value string) *dto.LabelPair { return &dto.LabelPair{Name: &name, Value: &value} }
 
 func seconds(d *time.Duration) *float64 {
 	if d == nil {
