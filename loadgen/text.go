@@ -8,8 +8,8 @@ import (
 	"strings"
 	"text/tabwriter"
 	"time"
-	"unicode"
 
+	"github.com/plimsoll/plimsoll/internal/printable"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -19,7 +19,7 @@ func WriteText(w io.Writer, r Result) error {
 	if r.Hits == 0 {
 		b.WriteString("no hits were planned in the judged window: nothing was measured\n")
 		for _, reason := range r.Invalid {
-			fmt.Fprintf(&b, "%s\n", printable(reason))
+			fmt.Fprintf(&b, "%s\n", printable.Line(reason))
 		}
 	} else {
 		writeRates(&b, r)
@@ -31,7 +31,7 @@ func WriteText(w io.Writer, r Result) error {
 		writeValidity(&b, r)
 	}
 	for _, note := range r.Notes {
-		fmt.Fprintf(&b, "note: %s\n", printable(note))
+		fmt.Fprintf(&b, "note: %s\n", printable.Line(note))
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
@@ -99,7 +99,7 @@ func writeOutcomes(b *strings.Builder, r Result) {
 		}
 		fmt.Fprintf(table, "%s\t%s\t%s", strings.ReplaceAll(string(name), "_", " "), formatCount(n), formatShare(float64(n)/float64(r.Hits)))
 		if text := r.Errors[name]; text != "" {
-			fmt.Fprintf(table, "\tfirst: %s", printable(text))
+			fmt.Fprintf(table, "\tfirst: %s", printable.Line(text))
 		}
 		fmt.Fprintln(table)
 	}
@@ -116,12 +116,12 @@ func writeKinds(b *strings.Builder, r Result) {
 	for _, k := range r.Kinds {
 		n := sumOf(k.Outcomes)
 		if n == 0 {
-			fmt.Fprintf(table, "%s\t0\n", printable(k.Name))
+			fmt.Fprintf(table, "%s\t0\n", printable.Line(k.Name))
 			continue
 		}
 		p50, _ := k.Response.Quantile(0.5)
 		p99, _ := k.Response.Quantile(0.99)
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", printable(k.Name), formatCount(n), formatShare(float64(k.Outcomes[OK])/float64(n)),
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", printable.Line(k.Name), formatCount(n), formatShare(float64(k.Outcomes[OK])/float64(n)),
 			formatQuantile(p50), formatQuantile(p99))
 	}
 	table.Flush()
@@ -132,16 +132,16 @@ func writeReplies(b *strings.Builder, r Result) {
 	b.WriteString("\n")
 	for _, k := range r.Kinds {
 		if text := scenarios.StatusCounts(k.Statuses); text != "" {
-			fmt.Fprintf(b, "%s: %s\n", printable(k.Name), text)
+			fmt.Fprintf(b, "%s: %s\n", printable.Line(k.Name), text)
 		}
 		if len(r.Kinds) < 2 {
 			return // the outcomes have its first errors
 		}
 		if k.Unexpected != nil {
-			fmt.Fprintf(b, "  first unexpected reply: %s\n", printable(k.Unexpected.String()))
+			fmt.Fprintf(b, "  first unexpected reply: %s\n", printable.Line(k.Unexpected.String()))
 		}
 		if k.FirstError != "" {
-			fmt.Fprintf(b, "  first error: %s\n", printable(k.FirstError))
+			fmt.Fprintf(b, "  first error: %s\n", printable.Line(k.FirstError))
 		}
 	}
 }
@@ -163,13 +163,13 @@ func writeValidity(b *strings.Builder, r Result) {
 		fmt.Fprintf(b, ", %s a hit", formatTime(r.Generator.CPU/time.Duration(ended)))
 	}
 	if r.Remote != nil {
-		fmt.Fprintf(b, ", on %s", printable(r.Remote.Place))
+		fmt.Fprintf(b, ", on %s", printable.Line(r.Remote.Place))
 	}
 	b.WriteString("\n")
 	switch {
 	case len(r.Invalid) > 0:
 	case r.TooLittle != "":
-		fmt.Fprintf(b, "too little load: %s\n", printable(r.TooLittle))
+		fmt.Fprintf(b, "too little load: %s\n", printable.Line(r.TooLittle))
 		return
 	case r.Command != "":
 		b.WriteString("valid\n")
@@ -185,17 +185,6 @@ func writeValidity(b *strings.Builder, r Result) {
 	for _, reason := range r.Invalid {
 		fmt.Fprintf(b, "  %s\n", reason)
 	}
-}
-
-// printable replaces characters that a terminal or a table could take for a command: an error may quote what a server
-// sent.
-func printable(text string) string {
-	return strings.Map(func(r rune) rune {
-		if unicode.IsPrint(r) {
-			return r
-		}
-		return '?'
-	}, text)
 }
 
 func formatQuantile(q Quantile) string {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/printable"
 	"github.com/plimsoll/plimsoll/internal/units"
 )
 
@@ -207,7 +208,7 @@ func PatchCommand(m autoscaling.Patch, file string) string {
 	case autoscaling.Delete:
 		command = "kubectl delete " + target
 	}
-	if strings.ContainsFunc(command, dangerous) {
+	if strings.ContainsFunc(command, printable.Unsafe) {
 		return ""
 	}
 	return command

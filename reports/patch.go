@@ -10,6 +10,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
+	"github.com/plimsoll/plimsoll/internal/printable"
 	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -90,7 +91,7 @@ func Kubectl(r Run) (string, error) {
 	if r.File.Workload.Namespace != "" {
 		command += " -n " + shell(r.File.Workload.Namespace)
 	}
-	if strings.ContainsFunc(command, dangerous) {
+	if strings.ContainsFunc(command, printable.Unsafe) {
 		return "", fmt.Errorf("no kubectl command for %q: a name holds control characters", name)
 	}
 	return command, nil

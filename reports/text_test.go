@@ -15,6 +15,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/plimsoll/plimsoll/internal/printable"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -76,7 +77,7 @@ func trialLines(w io.Writer, r Run, style Style) error {
 
 func TestTextNeverActsOnTheTerminal(t *testing.T) {
 	for _, r := range string(render(t, screen, hostileRun())) + string(render(t, screen, hostileCheck())) {
-		if r != '\n' && dangerous(r) {
+		if r != '\n' && printable.Unsafe(r) {
 			t.Fatalf("%U reached the terminal", r)
 		}
 	}
