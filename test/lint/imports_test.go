@@ -13,6 +13,8 @@ var mayImport = map[string][]string{
 	"packed":               {},
 	"input":                {},
 	"clock":                {},
+	"printable":            {},
+	"remoteload":           {"clock", "loadgen", "loadgen/wire"},
 	"ci":                   {},
 	"recorded":             {"input", "scenarios"},
 	"trial/metric":         {},
@@ -30,10 +32,10 @@ var mayImport = map[string][]string{
 	"runlog":               {"input", "packed", "scenarios", "trial"},
 	"observer":             {"scenarios", "trial"},
 	"observer/kube":        {"scenarios", "trial", "kubernetes", "clock"},
-	"loadgen":              {"input", "packed", "scenarios", "loadgen/external"},
-	"loadgen/remote":       {"packed", "clock", "loadgen/wire"},
+	"loadgen":              {"printable", "units", "input", "packed", "scenarios", "loadgen/external"},
+	"loadgen/remote":       {"remoteload", "packed", "clock", "loadgen/wire"},
 	"kubernetes":           {"scenarios"},
-	"kubernetes/agent":     {"clock", "scenarios", "trial", "observer/connections", "loadgen", "loadgen/wire", "loadgen/remote"},
+	"kubernetes/agent":     {"remoteload", "clock", "scenarios", "trial", "observer/connections", "loadgen", "loadgen/wire", "loadgen/remote"},
 	"kubernetes/snapshot":  {"input", "scenarios", "trial", "autoscaling"},
 	"kubernetes/preflight": {"autoscaling"},
 	"scan":                 {"scenarios", "kubernetes", "observer/kube"},
@@ -44,7 +46,7 @@ var mayImport = map[string][]string{
 	"live":                 {"scenarios", "trial", "session", "reports"},
 	"screen":               {"scenarios", "units", "trial", "trial/metric", "tuner", "session", "watch", "reports"},
 	"session":              {"scenarios", "trial", "trial/metric", "autoscaling", "observer", "loadgen", "workload"},
-	"reports":              {"scenarios", "units", "trial", "trial/metric", "baseline", "autoscaling", "scan"},
+	"reports":              {"printable", "scenarios", "units", "trial", "trial/metric", "baseline", "autoscaling", "scan"},
 }
 
 // unrestricted folders may import everything, and nobody imports them.
