@@ -16,6 +16,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/loadgen/external"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -349,7 +350,7 @@ func (h *hitRows) doubt(r *Result, end external.End) {
 	case h.began.IsZero():
 		invalid("wrote no hit to the file that ${HITS} names, and ended%s", said(end))
 	case end.Ended.Sub(h.began) < planned-commandMayLack:
-		invalid("ended after %s of %s%s", formatTime(end.Ended.Sub(h.began)), formatTime(planned), said(end))
+		invalid("ended after %s of %s%s", units.Time(end.Ended.Sub(h.began)), units.Time(planned), said(end))
 	}
 	if h.reader != nil && h.reader.Unreadable > 0 {
 		invalid("wrote rows that can't be read, %s in all; the first: %v", formatCount(h.reader.Unreadable), h.reader.Problem)

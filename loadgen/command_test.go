@@ -118,7 +118,7 @@ func TestCommandThatDoesNotLoadAsPlanned(t *testing.T) {
 	for script, want := range map[string]string{
 		`echo no such plan; exit 3`:                          "sh wrote no hit to the file that ${HITS} names, and ended with exit status 3; it printed: no such plan",
 		`echo hello >"$HITS"`:                                "sh wrote rows that can't be read: the first line",
-		`{ head -n 1 "$ROWS"; date +%s.%N,0,1,a; } >"$HITS"`: "of 10.0 s",
+		`{ head -n 1 "$ROWS"; date +%s.%N,0,1,a; } >"$HITS"`: "of 10 s",
 	} {
 		r, err := Run(t.Context(), commandPlan(t, script, "start,duration,ok,name\n"))
 		if err != nil || !strings.Contains(strings.Join(r.Invalid, ""), want) {

@@ -18,6 +18,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -196,7 +197,7 @@ func (l *login) renew(ctx context.Context, i int) {
 	old := l.users[i].Load()
 	l.logInPatiently(ctx, i)
 	if age := time.Since(old.since); old.lifetime > 0 && age > max(old.lifetime, 2*l.every) { // the file may ask for log-ins too seldom
-		l.noteLate(fmt.Sprintf("a log-in was valid for %s, and the next one came after %s", formatTime(old.lifetime), formatTime(age)))
+		l.noteLate(fmt.Sprintf("a log-in was valid for %s, and the next one came after %s", units.Time(old.lifetime), units.Time(age)))
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -189,7 +190,7 @@ func (s *single) send(ctx context.Context, kind *hitKind, v values) (a Answer, r
 func whyNoReply(err error, after time.Duration) string {
 	var late net.Error
 	if errors.As(err, &late) && late.Timeout() {
-		return fmt.Sprintf("%v within %s", errNoReply, formatTime(after))
+		return fmt.Sprintf("%v within %s", errNoReply, units.Time(after))
 	}
 	if cause, is := err.(*url.Error); is { // its text repeats the address, which may hold a secret
 		err = cause.Err

@@ -3,6 +3,8 @@ package loadgen
 import (
 	"fmt"
 	"time"
+
+	"github.com/plimsoll/plimsoll/internal/units"
 )
 
 // Second holds the figures of one second of load.
@@ -307,7 +309,7 @@ func invalidReasons(plan Plan, r Result) []string {
 	add := func(format string, args ...any) { all = append(all, fmt.Sprintf(format, args...)) }
 	if lag, ok := r.Lag.Quantile(0.99); ok && lag.Time > maxLag(plan.TightestSLO) {
 		add("hits were sent late: lag p99 %s is above %s%s",
-			formatTime(lag.Time), formatTime(maxLag(plan.TightestSLO)), waitedForCPU(r.Generator))
+			units.Time(lag.Time), units.Time(maxLag(plan.TightestSLO)), waitedForCPU(r.Generator))
 	}
 	if n := r.Outcomes[Late]; float64(n) > maxLateRatio*float64(r.Hits) {
 		add("%s of %s hits were not sent because the generator was too late for them%s",
@@ -333,7 +335,7 @@ func waitedForCPU(g GeneratorUse) string {
 	if g.RunDelay == nil || *g.RunDelay < g.CPU/10 {
 		return ""
 	}
-	return fmt.Sprintf(" (its threads waited %s for a CPU and ran for %s)", formatTime(*g.RunDelay), formatTime(g.CPU))
+	return fmt.Sprintf(" (its threads waited %s for a CPU and ran for %s)", units.Time(*g.RunDelay), units.Time(g.CPU))
 }
 
 func sumOf(outcomes map[Outcome]int64) int64 {

@@ -34,14 +34,14 @@ func TestDoubts(t *testing.T) {
 		want   string // "" is valid
 	}{
 		{"fine", 0, func(*Result) {}, ""},
-		{"lag above 1 ms", 0, func(r *Result) { r.Lag = lagOf(1100 * time.Microsecond) }, "lag p99 1.10 ms is above 1.00 ms"},
+		{"lag above 1 ms", 0, func(r *Result) { r.Lag = lagOf(1100 * time.Microsecond) }, "lag p99 1.1 ms is above 1 ms"},
 		{"lag below 1 ms with a tight SLO", time.Millisecond, func(r *Result) { r.Lag = lagOf(900 * time.Microsecond) }, ""},
 		{"lag below a tenth of the SLO", 200 * time.Millisecond, func(r *Result) { r.Lag = lagOf(19 * time.Millisecond) }, ""},
 		{"lag above a tenth of the SLO", 200 * time.Millisecond, func(r *Result) { r.Lag = lagOf(21 * time.Millisecond) },
-			"lag p99 21.0 ms is above 20.0 ms"},
+			"lag p99 21 ms is above 20 ms"},
 		{"lag while waiting for a CPU", 0,
 			func(r *Result) { r.Lag, r.Generator.RunDelay = lagOf(2*time.Millisecond), new(3*time.Second) },
-			"its threads waited 3.00 s for a CPU and ran for 1.00 s"},
+			"its threads waited 3 s for a CPU and ran for 1 s"},
 		{"throttled", 0, func(r *Result) { r.Generator.ThrottledPeriods = new(int64(7)) }, "throttled by its own CPU quota in 7 of 600 periods"},
 		{"throttled once", 0, func(r *Result) { r.Generator.ThrottledPeriods = new(int64(1)) }, ""},
 		{"no quota", 0, func(r *Result) { r.Generator.Periods, r.Generator.ThrottledPeriods = nil, nil }, ""},
@@ -191,22 +191,11 @@ func TestResultJSON(t *testing.T) {
 
 func TestFormats(t *testing.T) {
 	for _, tt := range []struct{ got, want string }{
-		{formatTime(0), "0.00 µs"},
-		{formatTime(51_200), "51.2 µs"},
-		{formatTime(999_600), "1000 µs"},
-		{formatTime(9_996 * time.Microsecond), "10.0 ms"},
-		{formatTime(30 * time.Second), "30.0 s"},
-		{formatTime(5 * time.Minute), "5m0s"},
 		{formatCount(1_234_567), "1,234,567"},
 		{formatCount(-123), "-123"},
 		{formatCount(999), "999"},
 		{formatRate(99.96), "100.0"},
 		{formatRate(12345.6), "12,346"},
-		{formatShare(1), "100%"},
-		{formatShare(0.999999), ">99.99%"},
-		{formatShare(0.000001), "<0.01%"},
-		{formatShare(0), "0%"},
-		{formatShare(0.5), "50.00%"},
 	} {
 		if tt.got != tt.want {
 			t.Errorf("%q, want %q", tt.got, tt.want)

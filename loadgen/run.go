@@ -20,6 +20,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -114,7 +115,7 @@ func Run(ctx context.Context, plan Plan) (Result, error) {
 		r.LateLogin = *run.login.late.Load()
 	}
 	if ran.late > max(maxLateness, time.Duration(maxLateRatio*float64(plan.Scenario.Duration()))) {
-		r.Invalid = append(r.Invalid, "it began "+formatTime(ran.late)+" later than planned")
+		r.Invalid = append(r.Invalid, "it began "+units.Time(ran.late)+" later than planned")
 	}
 	if plan.Of > 1 && len(t.teardown) > 0 { // the others may still have hits in flight
 		wait(ctx, ran.ended+plan.Grace-run.now())

@@ -3,13 +3,13 @@ package loadgen
 import (
 	"fmt"
 	"io"
-	"slices"
 	"strconv"
 	"strings"
 	"text/tabwriter"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/printable"
+	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -38,9 +38,9 @@ func WriteText(w io.Writer, r Result) error {
 }
 
 func writeRates(b *strings.Builder, r Result) {
-	fmt.Fprintf(b, "%s hits planned in %s", formatCount(r.Hits), formatTime(r.Window))
+	fmt.Fprintf(b, "%s hits planned in %s", formatCount(r.Hits), units.Time(r.Window))
 	if r.Warmup > 0 {
-		fmt.Fprintf(b, ", after %s of warm-up", formatTime(r.Warmup))
+		fmt.Fprintf(b, ", after %s of warm-up", units.Time(r.Warmup))
 	}
 	if !r.Complete {
 		b.WriteString("; interrupted before the end")
@@ -56,7 +56,7 @@ func writeRates(b *strings.Builder, r Result) {
 	}
 	fmt.Fprintf(b, "offered %s hits/s, achieved %s, throughput %s", formatRate(r.Offered), formatRate(r.Achieved), formatRate(r.Throughput))
 	if r.Offered > 0 {
-		fmt.Fprintf(b, " (%s of offered)", formatShare(r.Throughput/r.Offered))
+		fmt.Fprintf(b, " (%s of offered)", units.Percent(r.Throughput/r.Offered))
 	}
 	fmt.Fprintf(b, "; at most %s in flight\n", formatCount(r.MaxInFlight))
 }
@@ -97,7 +97,7 @@ func writeOutcomes(b *strings.Builder, r Result) {
 		if n == 0 {
 			continue
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s", strings.ReplaceAll(string(name), "_", " "), formatCount(n), formatShare(float64(n)/float64(r.Hits)))
+		fmt.Fprintf(table, "%s\t%s\t%s", strings.ReplaceAll(string(name), "_", " "), formatCount(n), units.Percent(float64(n)/float64(r.Hits)))
 		if text := r.Errors[name]; text != "" {
 			fmt.Fprintf(table, "\tfirst: %s", printable.Line(text))
 		}
@@ -121,7 +121,7 @@ func writeKinds(b *strings.Builder, r Result) {
 		}
 		p50, _ := k.Response.Quantile(0.5)
 		p99, _ := k.Response.Quantile(0.99)
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", printable.Line(k.Name), formatCount(n), formatShare(float64(k.Outcomes[OK])/float64(n)),
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", printable.Line(k.Name), formatCount(n), units.Percent(float64(k.Outcomes[OK])/float64(n)),
 			formatQuantile(p50), formatQuantile(p99))
 	}
 	table.Flush()
@@ -158,9 +158,9 @@ func writeReplicas(b *strings.Builder, r Result) {
 }
 
 func writeValidity(b *strings.Builder, r Result) {
-	fmt.Fprintf(b, "\ngenerator: %s of CPU, %.2f cores", formatTime(r.Generator.CPU), r.Generator.Cores)
+	fmt.Fprintf(b, "\ngenerator: %s of CPU, %.2f cores", units.Time(r.Generator.CPU), r.Generator.Cores)
 	if ended := sumOf(r.Outcomes); ended > 0 {
-		fmt.Fprintf(b, ", %s a hit", formatTime(r.Generator.CPU/time.Duration(ended)))
+		fmt.Fprintf(b, ", %s a hit", units.Time(r.Generator.CPU/time.Duration(ended)))
 	}
 	if r.Remote != nil {
 		fmt.Fprintf(b, ", on %s", printable.Line(r.Remote.Place))
@@ -189,30 +189,9 @@ func writeValidity(b *strings.Builder, r Result) {
 
 func formatQuantile(q Quantile) string {
 	if q.AtLeast {
-		return "≥" + formatTime(q.Time)
+		return "≥" + units.Time(q.Time)
 	}
-	return formatTime(q.Time)
-}
-
-// formatTime writes three significant digits: 51.2 µs, 1.02 ms, 30.0 s, 5m0s.
-func formatTime(d time.Duration) string {
-	switch {
-	case d >= 100*time.Second:
-		return d.Round(time.Second).String()
-	case d >= time.Second:
-		return threeDigits(d.Seconds()) + " s"
-	case d >= time.Millisecond:
-		return threeDigits(float64(d)/1e6) + " ms"
-	}
-	return threeDigits(float64(d)/1e3) + " µs"
-}
-
-func threeDigits(x float64) string {
-	decimals := 2
-	for limit := 9.995; x >= limit && decimals > 0; limit *= 10 {
-		decimals--
-	}
-	return strconv.FormatFloat(x, 'f', decimals, 64)
+	return units.Time(q.Time)
 }
 
 func formatCount(n int64) string {
@@ -229,18 +208,4 @@ func formatRate(x float64) string {
 		return strconv.FormatFloat(x, 'f', 1, 64)
 	}
 	return formatCount(int64(x + 0.5))
-}
-
-// formatShare writes a ratio in percent. Only exactly all or nothing reads as 100% or 0%.
-func formatShare(ratio float64) string {
-	percent := strconv.FormatFloat(100*ratio, 'f', 2, 64)
-	switch {
-	case ratio < 1 && percent == "100.00":
-		percent = ">99.99"
-	case ratio > 0 && percent == "0.00":
-		percent = "<0.01"
-	case slices.Contains([]string{"100.00", "0.00"}, percent):
-		percent = strings.TrimSuffix(percent, ".00")
-	}
-	return percent + "%"
 }

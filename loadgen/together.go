@@ -8,6 +8,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/plimsoll/plimsoll/internal/units"
 )
 
 // Generator runs its part of a plan as Run does, here or on another machine. It asks Plan.Begin when to begin.
@@ -296,7 +298,7 @@ func (j *joint) compareFirstHits() {
 	first := slices.MinFunc(j.firstHits, time.Time.Compare)
 	for i, at := range j.firstHits {
 		if late := at.Sub(first); late > commandTail {
-			j.blame(i, "its first hit came "+formatTime(late)+" after that of another")
+			j.blame(i, "its first hit came "+units.Time(late)+" after that of another")
 		}
 	}
 }
@@ -325,7 +327,7 @@ func (j *joint) compareTimes() {
 			later = min(later, t.Time-usual[q])
 		}
 		if times != nil && later > maxLag(j.plan.TightestSLO) {
-			j.blame(i, "replies reach it "+formatTime(later)+" later than the others: its network is probably slow")
+			j.blame(i, "replies reach it "+units.Time(later)+" later than the others: its network is probably slow")
 		}
 	}
 }
