@@ -56,6 +56,8 @@ nav:
   - How it works:
       - The search: internals/tuner.md
       - Real services: internals/oracle.md
+      - Their capacity: internals/capacity.md
+      - A full node: internals/full-node.md
       - A run in a cluster: internals/cluster.md
       - The load: internals/load.md
       - The rules of compat: internals/compat.md
