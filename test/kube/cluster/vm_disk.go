@@ -17,14 +17,18 @@ import (
 // The VM's system is the same on every machine. Its C library must be no older than this machine's, which runc is linked to.
 const (
 	debianRelease  = "trixie"
-	debianPackages = "base-files,containernetworking-plugins,coreutils,dash,dbus,iproute2,kmod,libseccomp2,linux-image-cloud-amd64,mount," +
-		"systemd,util-linux"
+	debianPackages = "base-files,containernetworking-plugins,coreutils,dash,dbus,iproute2,kmod,liblzma5,libseccomp2," +
+		"linux-image-cloud-amd64,mount,systemd,util-linux"
 )
 
 // units are what systemd starts in the VM, as templates over a view.
 //
 //go:embed units
 var units embed.FS
+
+// needless services would take half of an emulated boot.
+var needless = []string{"ldconfig", "systemd-hwdb-update", "systemd-journal-catalog-update", "systemd-journal-flush",
+	"systemd-udev-trigger", "systemd-udevd"}
 
 // findDebian returns the folder with the VM's system, and its kernel. The first call unpacks them into the cache.
 func findDebian(ctx context.Context) (system, kernel string, err error) {
@@ -89,9 +93,13 @@ func (p plan) makeDisk(ctx context.Context, system, disk string) error {
 		v.write(configs, "config/*", filepath.Join(root, v.Dir)),
 		v.write(units, "units/*", filepath.Join(root, "etc/systemd/system")),
 		os.Mkdir(filepath.Join(root, v.Dir, "pki"), 0o700),
+		os.Remove(filepath.Join(root, "var/run")), os.Symlink("/run", filepath.Join(root, "var/run")),
 		// With an empty file, systemd makes up an ID and does not ask the questions of a first boot.
 		os.WriteFile(filepath.Join(root, "etc/machine-id"), nil, 0o644),
 		os.WriteFile(filepath.Join(root, "etc/hosts"), []byte("127.0.0.1 localhost\n"), 0o644))
+	for _, name := range needless {
+		err = errors.Join(err, os.Symlink(os.DevNull, filepath.Join(root, "etc/systemd/system", name+".service")))
+	}
 	if err != nil {
 		return fmt.Errorf("configuring the VM: %w", err)
 	}

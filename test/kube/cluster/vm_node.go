@@ -56,8 +56,9 @@ func (p plan) prepareVM(ctx context.Context) ([]string, error) {
 		Devices: append(devices, "-m", "2048",
 			"-netdev", "tap,id=net,script=no,downscript=no,ifname="+vmLink, "-device", "virtio-net-pci,netdev=net,romfile="),
 		// On a busy machine the kernel would take a pause for a faulty TSC, and change to a slow clock.
-		Options: options + " tsc=reliable init=/usr/lib/systemd/systemd net.ifnames=0 systemd.unit=node.target systemd.hostname=" + p.vmName() +
-			" systemd.journald.forward_to_console=1 modules_load=virtio_net,overlay,bridge,veth",
+		Options: options + " tsc=reliable init=/usr/lib/systemd/systemd systemd.unit=node.target systemd.hostname=" + p.vmName() +
+			" systemd.default_timeout_start_sec=600 systemd.show_status=0 systemd.journald.forward_to_console=1" +
+			" modules_load=virtio_net,overlay,bridge,veth",
 	}
 	return append([]string{program}, machine.Arguments()...), nil
 }

@@ -24,7 +24,7 @@ type Machine struct {
 // Arguments of Program.
 func (m Machine) Arguments() []string {
 	// An old processor is quicker to emulate: a new one has the kernel copy memory byte by byte, with "rep movsb".
-	arguments := []string{"-accel", "tcg,thread=multi", "-cpu", "Westmere"}
+	arguments := []string{"-accel", "tcg,thread=multi", "-cpu", "Westmere,+rdrand"}
 	if m.KVM {
 		arguments = []string{"-accel", "kvm", "-cpu", "host"}
 	}
