@@ -48,8 +48,11 @@ type Headroom struct {
 	Memory float64 `json:"memory_ratio"`
 }
 
+// DefaultHeadroom is that of a file that names none.
+func DefaultHeadroom() Headroom { return Headroom{CPU: 0.2, Memory: 0.2} }
+
 func defaultTuning() Tuning {
-	return Tuning{Start: Ample, QoS: Burstable, MaxTrials: 24, MaxTime: 30 * time.Minute, Headroom: Headroom{CPU: 0.2, Memory: 0.2}, Prices: DefaultPrices()}
+	return Tuning{Start: Ample, QoS: Burstable, MaxTrials: 24, MaxTime: 30 * time.Minute, Headroom: DefaultHeadroom(), Prices: DefaultPrices()}
 }
 
 // tuningDraft holds the values that end up outside Tuning, or in another form.
@@ -62,7 +65,7 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 	limits := list(&d.limits, 1, func(s *string) value { return scalar(s, choice("cpu", "memory")) })
 	limits.preset = func() string { return "[cpu, memory]" }
 	return []field{
-		{key: "start", value: scalar(&t.Start, choice(Ample, Current, Conservative)),
+		{key: "start", value: startValue(&t.Start),
 			doc: "Limits of the first trial: the upper bounds, those under resources, or 100m and 50Mi (or the nearest bound)."},
 		{key: "limits", value: limits, doc: "Which limits are searched."},
 		{key: "bounds", value: object(&d.bounds, "tuning.bounds", func() []field { return boundsFields(&d.bounds, "tuning.bounds") }),
@@ -85,6 +88,7 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 		{key: "confirm", value: scalar(&t.Confirm, name()), doc: "Scenario of the trial that confirms. Without it: the first soak, or else the first."},
 		{key: "prices", value: object(&t.Prices, "tuning.prices", func() []field { return pricesFields(&t.Prices) }),
 			doc: "What the cluster costs: reports tell how much of that the new limits save. The defaults are what StormForge's optimiser assumes ($17, $2–3); Akamas' assumes $29 and $3.20. Set your own."},
+		safetyField(),
 	}
 }
 

@@ -1,0 +1,39 @@
+package scenarios
+
+// What older files say. They are read, with a warning that names the new way.
+
+func (r *reader) deprecated(n node, text string) {
+	if r.env.Warn != nil {
+		r.env.Warn(Problem{r.file, n.Line, n.Column, n.path, text})
+	}
+}
+
+func safetyField() field {
+	v := scalar(new(float64), percent(0.51, 0.999))
+	read := v.read
+	v.read = func(r *reader, n node) bool {
+		r.deprecated(n, "has no effect any more; remove it. tuning.headroom says what is added to the need")
+		return read(r, n)
+	}
+	return field{key: "safety", value: v, doc: "Deprecated, and has no effect: use headroom."}
+}
+
+// startValue also takes "relaxed", the older name of Ample.
+func startValue(to *Start) value {
+	v := scalar(to, choice(Ample, Current, Conservative))
+	read, plain := v.read, v.schema
+	v.read = func(r *reader, n node) bool {
+		if n.Value != "relaxed" {
+			return read(r, n)
+		}
+		r.deprecated(n, "relaxed is now called ample")
+		*to = Ample
+		return true
+	}
+	v.schema = func() schema {
+		s := plain()
+		s["enum"] = []string{string(Ample), string(Current), string(Conservative), "relaxed"}
+		return s
+	}
+	return v
+}
