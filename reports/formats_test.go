@@ -19,7 +19,8 @@ import (
 
 // formats are the short ones, each with a golden file for each fixture.
 var formats = map[string]func(io.Writer, Run) error{"md": Markdown, "junit.xml": JUnit, "openmetrics": OpenMetrics, "patch.yaml": orReason(patch),
-	"kustomize.yaml": orReason(Kustomize), "helm.yaml": orReason(helmValues), "annotations": annotations, "gitlab.json": GitLabLoad}
+	"kustomize.yaml": orReason(Kustomize), "helm.yaml": orReason(helmValues), "annotations": annotations, "gitlab.json": GitLabLoad,
+	"csv": CSV, "name": Name}
 
 // orReason is a patch, or why there is none.
 func orReason(format func(io.Writer, Run) error) func(io.Writer, Run) error {

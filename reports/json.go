@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"bytes"
 	_ "embed" // schema.json
 	"encoding/json"
 	"io"
@@ -8,11 +9,12 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/baseline"
+	"github.com/plimsoll/plimsoll/internal/retired"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// SchemaVersion is the version of report.json. Within a version, fields are only added.
+// SchemaVersion is the version of report.json. Within a version, keys are only added: see docs/upgrade.md.
 const SchemaVersion = 1
 
 // Schema is the JSON Schema of report.json. A test generates it from the types.
@@ -62,7 +64,43 @@ func JSON(w io.Writer, r Run) error {
 	if r.Result != nil {
 		d.Result = r.Result.Result
 	}
-	return indented(w, d)
+	return withRetired(w, d, r.Retired.For(r.stored()), true)
+}
+
+// stored points to the parts of r that had other keys in older files.
+func (r *Run) stored() retired.Run {
+	s := retired.Run{File: &r.File, Goal: &r.Goal, Trials: r.Trials}
+	if r.Result != nil {
+		s.Result = r.Result.Result
+	}
+	if r.Compat != nil {
+		s.Findings = r.Compat.Findings
+	}
+	for _, a := range Answers(*r) {
+		s.Limits = append(s.Limits, retired.Line{Limit: trial.Limit{Container: a.Container, Resource: a.Resource},
+			IsLimit: a.Setting == "limit", Recommended: a.Recommended})
+	}
+	return s
+}
+
+// withRetired writes v with the keys of old, which older readers expect.
+func withRetired(w io.Writer, v, old any, escapeHTML bool) error {
+	var texts [2]bytes.Buffer
+	for i, value := range []any{v, old} {
+		e := json.NewEncoder(&texts[i])
+		e.SetEscapeHTML(escapeHTML)
+		if err := e.Encode(value); err != nil {
+			return err
+		}
+	}
+	merged, err := retired.Merge(texts[0].Bytes(), texts[1].Bytes())
+	if err != nil {
+		return err
+	}
+	e := json.NewEncoder(w)
+	e.SetEscapeHTML(false)
+	e.SetIndent("", "  ")
+	return e.Encode(merged)
 }
 
 func indented(w io.Writer, v any) error {

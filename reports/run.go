@@ -5,6 +5,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/baseline"
+	"github.com/plimsoll/plimsoll/internal/retired"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -34,6 +35,8 @@ type Run struct {
 	Compat *Compat
 	// Warnings were known before the first trial.
 	Warnings []string
+	// Retired are the values of an older file that have no field here; JSON writes them again.
+	Retired retired.Keys
 }
 
 // searches is true if the run looks for limits.

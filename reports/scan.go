@@ -18,7 +18,7 @@ func scanUnknown() []string {
 		"Without a load test it is not known what these workloads need under load, whether they leak, or where they break."}
 }
 
-// scanRows is the length of a table; ScanJSON has all workloads.
+// scanRows is the length of a table; ScanWide and ScanJSON have all workloads.
 const scanRows = 20
 
 // scanTable is one ranking. More is how many rows it leaves out.
@@ -28,8 +28,8 @@ type scanTable struct {
 	More int
 }
 
-// scanTables separates dangers by between.
-func scanTables(r scan.Ranking, between string) []scanTable {
+// scanTables have this many rows at most, and separate dangers by between.
+func scanTables(r scan.Ranking, rows int, between string) []scanTable {
 	spare := scanTable{Title: "Requested and not used, over all replicas", grid: grid{Head: []string{"Workload", "Replicas", "CPU", "Memory", "A month"}, Class: "amounts"}}
 	for _, row := range r.BySpare {
 		spare.Rows = append(spare.Rows, []string{workloadName(row), fmt.Sprint(row.Replicas),
@@ -47,8 +47,8 @@ func scanTables(r scan.Ranking, between string) []scanTable {
 	}
 	all := []scanTable{danger, spare}
 	for i := range all {
-		if n := len(all[i].Rows); n > scanRows {
-			all[i].Rows, all[i].More = all[i].Rows[:scanRows], n-scanRows
+		if n := len(all[i].Rows); n > rows {
+			all[i].Rows, all[i].More = all[i].Rows[:rows], n-rows
 		}
 	}
 	return all
@@ -126,16 +126,18 @@ func scanCommand(r scan.Ranking) string {
 }
 
 // Scan writes the first workloads of each ranking for a terminal.
-func Scan(w io.Writer, r scan.Ranking, style Style) error {
+func Scan(w io.Writer, r scan.Ranking, style Style) error { return scanText(w, r, style, scanRows) }
+
+func scanText(w io.Writer, r scan.Ranking, style Style, rows int) error {
 	var b strings.Builder
 	b.WriteString(style.apply(Strong, scanHeadline(r)) + "\n")
-	for _, t := range scanTables(r, "\n") {
+	for _, t := range scanTables(r, rows, "\n") {
 		if len(t.Rows) == 0 {
 			continue
 		}
 		b.WriteString("\n" + style.apply(Strong, t.Title) + "\n" + t.terminal(style))
 		if t.More > 0 {
-			fmt.Fprintf(&b, "and %d more: --output json\n", t.More)
+			fmt.Fprintf(&b, "and %d more: --output wide\n", t.More)
 		}
 	}
 	b.WriteString("\n")
@@ -160,7 +162,7 @@ func ScanJSON(w io.Writer, r scan.Ranking) error {
 func ScanMarkdown(w io.Writer, r scan.Ranking) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "## %s\n", markdown(scanHeadline(r)))
-	for _, t := range scanTables(r, "; ") {
+	for _, t := range scanTables(r, scanRows, "; ") {
 		if len(t.Rows) == 0 {
 			continue
 		}
@@ -195,7 +197,7 @@ func ScanHTML(w io.Writer, r scan.Ranking) error {
 		Tables                          []scanTable
 		Unread                          []string
 	}{assets, "Scan", r.Reading.At.UTC().Format(dateFormat), scanHeadline(r), scanTone(r), strings.Join(scanUnknown(), " "), scanCommand(r),
-		scanTables(r, "\n"), r.Reading.Unread})
+		scanTables(r, scanRows, "\n"), r.Reading.Unread})
 }
 
 // scanTone is never good: one reading does not prove that all is well.

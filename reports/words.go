@@ -1,12 +1,14 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/plimsoll/plimsoll/internal/retired"
 	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -70,7 +72,7 @@ func headline(r Run) string {
 		return capacityHeadline(*r.Capacity)
 	}
 	result, ok := r.ended()
-	text := named(outcomes, result.Outcome)
+	text := cmp.Or(retired.Outcomes()[result.Outcome], named(outcomes, result.Outcome))
 	switch {
 	case !ok:
 		return "The search has not ended"

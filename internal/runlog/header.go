@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/retired"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -59,6 +60,8 @@ type Contents struct {
 	Beside []byte
 	// Report is the finished report.json; empty if the run did not get so far, or went on.
 	Report []byte
+	// Retired are the values of an older log that today's types have no field for.
+	Retired retired.Keys
 	// Repair says what is wrong with the last record.
 	Repair *Repair
 }

@@ -3,14 +3,15 @@ package runlog
 import (
 	"errors"
 	"fmt"
-	"io"
 	"os"
+
+	"github.com/plimsoll/plimsoll/internal/input"
 )
 
 // Open reads the log at path without locking it. It returns ErrEmpty, errNewerFormat, a *damageError or a read error. A damaged last
 // record is no error: see Contents.Repair.
 func Open(path string) (Contents, error) {
-	b, err := os.ReadFile(path)
+	b, err := input.ReadBytes(path, nil, input.MaxRunLog)
 	if err != nil {
 		return Contents{}, fmt.Errorf("open run log: %w", err)
 	}
@@ -32,12 +33,14 @@ func Resume(path string) (*Log, Contents, error) {
 	if err != nil {
 		return nil, Contents{}, fmt.Errorf("resume run log %s: %w", path, errors.Join(err, l.Close()))
 	}
+	c.giveHeadroom()
+	c.Retired.Result = nil // the search gets a new result
 	return l, c, nil
 }
 
 // recover reads the file and finds the place to append at.
 func (l *Log) recover() (Contents, error) {
-	b, err := io.ReadAll(l.file)
+	b, err := input.ReadAll(l.file, input.MaxRunLog)
 	if err != nil {
 		return Contents{}, err
 	}

@@ -59,8 +59,8 @@ func count(flags ...bool) int {
 	return n
 }
 
-// formatOf returns the format of a header, or errNewerFormat. It reads no other field, because those may have changed.
-func formatOf(header []byte) (int, error) {
+// checkFormat returns errNewerFormat for a newer format. It reads no other field, because those may have changed.
+func checkFormat(header []byte) error {
 	var v struct {
 		Header struct {
 			Format   int    `json:"format_version"`
@@ -68,18 +68,18 @@ func formatOf(header []byte) (int, error) {
 		} `json:"header"`
 	}
 	if err := packed.Decode(header, &v); err != nil {
-		return 0, err
+		return err
 	}
 	if v.Header.Format > formatVersion {
-		return 0, fmt.Errorf("%w: format %d by plimsoll %q; this one reads up to %d", errNewerFormat, v.Header.Format,
+		return fmt.Errorf("%w: format %d by plimsoll %q; this one reads up to %d", errNewerFormat, v.Header.Format,
 			v.Header.Plimsoll, formatVersion)
 	}
-	return v.Header.Format, nil
+	return nil
 }
 
 // assemble decodes payloads, at least one. After an error, end is the index of the record that caused it.
 func assemble(payloads [][]byte) (c Contents, end int, err error) {
-	if _, err := formatOf(payloads[0]); err != nil {
+	if err := checkFormat(payloads[0]); err != nil {
 		return c, 0, err
 	}
 	for i, b := range payloads {
@@ -87,9 +87,15 @@ func assemble(payloads [][]byte) (c Contents, end int, err error) {
 		if err != nil {
 			return c, i, err
 		}
-		if err := c.add(p, i); err != nil {
+		if err = c.add(p, i); err == nil && c.Header.Format == 1 {
+			err = c.keepRetired(b)
+		}
+		if err != nil {
 			return c, i, err
 		}
+	}
+	if c.Header.Format == 1 {
+		c.upgrade()
 	}
 	return c, len(payloads), nil
 }
@@ -110,11 +116,14 @@ func (c *Contents) add(p payload, i int) error {
 	case p.Format != 0 && p.Format <= c.Header.Format:
 		return fmt.Errorf("format %d follows format %d, but a log can only go on in a newer one", p.Format, c.Header.Format)
 	case p.Format != 0:
+		c.upgrade()
+		c.giveHeadroom()
 		c.Header.Format = p.Format
 	case p.Trial != nil && p.Trial.Number != len(c.Trials)+1:
 		return fmt.Errorf("trial %d where trial %d belongs", p.Trial.Number, len(c.Trials)+1)
 	case p.Trial != nil:
 		c.Trials, c.Extra, c.Result, c.Beside, c.Report = append(c.Trials, *p.Trial), nil, nil, nil, nil
+		c.Retired.Result = nil
 	case p.Extra != nil:
 		c.Extra, c.Report = append(c.Extra, *p.Extra), nil
 	case len(p.Beside) > 0 && c.Result == nil:
@@ -124,7 +133,7 @@ func (c *Contents) add(p payload, i int) error {
 	case len(p.Report) > 0:
 		c.Report = p.Report
 	default:
-		c.Result, c.Report = p.Result, nil
+		c.Result, c.Report, c.Retired.Result = p.Result, nil, nil
 	}
 	return nil
 }

@@ -29,7 +29,8 @@ var mayImport = map[string][]string{
 	"baseline":             {"scenarios", "units", "trial", "trial/metric"},
 	"autoscaling":          {"scenarios", "units", "trial", "trial/metric"},
 	"sim":                  {"scenarios", "trial", "trial/metric"},
-	"runlog":               {"input", "packed", "scenarios", "trial"},
+	"retired":              {"scenarios", "trial", "trial/metric", "autoscaling"},
+	"runlog":               {"retired", "input", "packed", "scenarios", "trial"},
 	"observer":             {"scenarios", "trial"},
 	"observer/kube":        {"scenarios", "trial", "kubernetes", "clock"},
 	"loadgen":              {"printable", "units", "input", "packed", "scenarios", "loadgen/external"},
@@ -46,7 +47,7 @@ var mayImport = map[string][]string{
 	"live":                 {"scenarios", "trial", "session", "reports"},
 	"screen":               {"scenarios", "units", "trial", "trial/metric", "tuner", "session", "watch", "reports"},
 	"session":              {"scenarios", "trial", "trial/metric", "autoscaling", "observer", "loadgen", "workload"},
-	"reports":              {"printable", "scenarios", "units", "trial", "trial/metric", "baseline", "autoscaling", "scan"},
+	"reports":              {"printable", "scenarios", "units", "trial", "trial/metric", "baseline", "autoscaling", "scan", "retired"},
 }
 
 // unrestricted folders may import everything, and nobody imports them.

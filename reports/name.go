@@ -1,0 +1,39 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/scan"
+)
+
+// Name writes the workload as kubectl -o name does.
+func Name(w io.Writer, r Run) error {
+	workload := r.File.Workload
+	_, err := fmt.Fprintln(w, Clean(cmp.Or(workload.Object, fmt.Sprintf("%s/%s", workload.Kind, workload.Name))))
+	return err
+}
+
+// ScanName writes a line like "shop deployment/web" for each workload, the most wasteful first.
+func ScanName(w io.Writer, r scan.Ranking) error {
+	var b strings.Builder
+	for _, row := range r.BySpare {
+		b.WriteString(workloadName(row) + "\n")
+	}
+	_, err := io.WriteString(w, b.String())
+	return err
+}
+
+// FindingsName writes a line like "R3 horizontalpodautoscaler/web" for each finding.
+func FindingsName(w io.Writer, all []Compat) error {
+	var b strings.Builder
+	for _, c := range all {
+		for _, f := range c.Findings {
+			fmt.Fprintf(&b, "%s %s\n", f.Rule, Clean(strings.ToLower(f.Object.Kind)+"/"+f.Object.Name))
+		}
+	}
+	_, err := io.WriteString(w, b.String())
+	return err
+}

@@ -1,0 +1,45 @@
+package reports
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// ReadJSON reads a report.json of this or any earlier version. Run.Next and the reason of the last step are not in it.
+func ReadJSON(data []byte) (Run, error) {
+	var version struct {
+		Schema   int    `json:"schema_version"`
+		Plimsoll string `json:"plimsoll_version"`
+		RunID    any    `json:"run_id"`
+	}
+	switch err := json.Unmarshal(data, &version); {
+	case err != nil:
+		return Run{}, fmt.Errorf("it is not a report.json: %w", err)
+	case version.Schema > SchemaVersion:
+		return Run{}, fmt.Errorf("it has schema version %d, by plimsoll %q; this one reads up to %d, so upgrade it", version.Schema,
+			version.Plimsoll, SchemaVersion)
+	case version.Schema < 1 || version.RunID == nil:
+		return Run{}, errors.New("it is not a report.json: it has no schema_version or no run_id")
+	}
+	var d document
+	var r Run
+	if err := errors.Join(json.Unmarshal(data, &d), json.Unmarshal(data, &r.Retired)); err != nil {
+		return Run{}, fmt.Errorf("it is not a report.json: %w", err)
+	}
+	r.Version, r.RunID, r.Started, r.Simulated, r.Machine = d.Plimsoll, d.RunID, d.Started, d.Simulated, d.Machine
+	r.File, r.Goal, r.Trials, r.Check, r.Capacity = d.File, d.Goal, d.Trials, d.Check, d.Capacity
+	if d.Result != nil {
+		r.Result = &trial.Step{Reason: d.Result.Why, Result: d.Result}
+	}
+	if d.Compat != nil {
+		r.Compat = &d.Compat.Compat
+	}
+	r.Retired.Upgrade(r.stored())
+	implied := warnings(r)
+	r.Warnings = slices.DeleteFunc(d.Warnings, func(w string) bool { return slices.Contains(implied, w) })
+	return r, nil
+}

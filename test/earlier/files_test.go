@@ -1,0 +1,154 @@
+package earlier
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/plimsoll/plimsoll/internal/runlog"
+	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+	"github.com/plimsoll/plimsoll/trial/metric"
+)
+
+// values adds every value of a JSON document but null to all, by its path.
+func values(all map[string]any, path string, v any) map[string]any {
+	switch v := v.(type) {
+	case nil:
+	case map[string]any:
+		for key, item := range v {
+			values(all, path+"."+key, item)
+		}
+	case []any:
+		for i, item := range v {
+			values(all, fmt.Sprintf("%s[%d]", path, i), item)
+		}
+	default:
+		all[path] = v
+	}
+	return all
+}
+
+// reworded are sentences for people, and what docs/upgrade.md lists as changed. They must be there, and may differ.
+var reworded = regexp.MustCompile(`^\.(headline|saving\.text|limits\[\d+\]\.searched|(goal|scenario_file)\.tuning\.start)$`)
+
+// holdsAll fails if the report of run lacks or changes a value of the stored one. Keys at the top that begin with except are left out.
+func holdsAll(t *testing.T, stored []byte, run reports.Run, except ...string) {
+	t.Helper()
+	var today bytes.Buffer
+	var before, after any
+	if err := reports.JSON(&today, run); err != nil {
+		t.Fatal(err)
+	}
+	if json.Unmarshal(stored, &before) != nil || json.Unmarshal(today.Bytes(), &after) != nil {
+		t.Fatal("a report is no JSON")
+	}
+	for _, key := range except {
+		delete(before.(map[string]any), key)
+	}
+	now := values(map[string]any{}, "", after)
+	for path, was := range values(map[string]any{}, "", before) {
+		if is, found := now[path]; !found || is != was && !reworded.MatchString(path) {
+			t.Errorf("%s was %v, and is %v", path, was, is)
+		}
+	}
+	if err := reports.HTML(io.Discard, run); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestReportsOpenWhole(t *testing.T) {
+	for _, name := range RunsWith(t, "report.json") {
+		t.Run(name, func(t *testing.T) {
+			stored := Read(t, name, "report.json")
+			run, err := reports.ReadJSON(stored)
+			if err != nil {
+				t.Fatal(err)
+			}
+			holdsAll(t, stored, run)
+		})
+	}
+}
+
+func open(t *testing.T, name string) runlog.Contents {
+	t.Helper()
+	dir := t.TempDir()
+	Copy(t, name, dir, "run.plimsoll")
+	c, err := runlog.Open(filepath.Join(dir, "run.plimsoll"))
+	if err != nil || c.Repair != nil {
+		t.Fatalf("error %v, repair %v", err, c.Repair)
+	}
+	return c
+}
+
+// A log must give all that its own version reported of it. Findings are not stored in it: today's rules make them anew.
+func TestLogsOpenWhole(t *testing.T) {
+	for _, name := range RunsWith(t, "run.plimsoll") {
+		t.Run(name, func(t *testing.T) {
+			c := open(t, name)
+			h := c.Header
+			holdsAll(t, Read(t, name, "report.json"), reports.Run{Version: h.Plimsoll, RunID: h.RunID, Started: h.Started, Simulated: h.Simulated,
+				Machine: h.Machine, File: h.File, Goal: h.Goal, Trials: c.Trials, Result: c.Result, Retired: c.Retired}, "compat")
+		})
+	}
+}
+
+func TestOldValuesAreInTodaysFields(t *testing.T) {
+	e := open(t, "c28e9f3/tune").Result.Result.Evidence
+	// 342m / 1.0093 and 74Mi / 1.0939, rounded up.
+	if e[0].Need != 339 || e[0].Recommended != 342 || e[1].Need != 68<<20 || e[1].Recommended != 74<<20 {
+		t.Errorf("%+v", e)
+	}
+	leak := open(t, "c28e9f3/leak")
+	g := leak.Trials[len(leak.Trials)-1].Verdict.Growing(metric.MemoryUse)
+	if g == nil || int(*g.PerHour)>>20 != 526 && int(*g.PerHour)>>20 != 527 || leak.Header.Goal.Tuning.Start != scenarios.Ample {
+		t.Errorf("growth %+v, start %q; want 527Mi an hour, and ample", g, leak.Header.Goal.Tuning.Start)
+	}
+}
+
+func TestAResumedLogKeepsItsValues(t *testing.T) {
+	dir := t.TempDir()
+	Copy(t, "c28e9f3/tune", dir, "run.plimsoll")
+	path := filepath.Join(dir, "run.plimsoll")
+	l, c, err := runlog.Resume(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	if err := l.AppendExtra(trial.Trial{Number: 12}); err != nil {
+		t.Fatal(err)
+	}
+	again, err := runlog.Open(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []runlog.Contents{c, again} {
+		if c.Header.Goal.Tuning.Headroom != scenarios.DefaultHeadroom() || c.Result.Result.Evidence[0].Recommended != 342 || len(c.Trials[10].Verdict.Growth) != 3 {
+			t.Errorf("headroom %v, result %+v, growth %+v", c.Header.Goal.Tuning.Headroom, c.Result.Result, c.Trials[10].Verdict.Growth)
+		}
+	}
+	if now, _ := os.ReadFile(path); !bytes.HasPrefix(now, Read(t, "c28e9f3/tune", "run.plimsoll")) {
+		t.Error("the old records have changed")
+	}
+}
+
+func TestScenarioFilesAreRead(t *testing.T) {
+	for _, name := range RunsWith(t, "scenarios.yaml") {
+		var said []string
+		_, err := scenarios.Read("scenarios.yaml", Read(t, name, "scenarios.yaml"),
+			scenarios.Environment{Warn: func(p scenarios.Problem) { said = append(said, p.String()) }})
+		if err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+		if all := strings.Join(said, "\n"); name == "c28e9f3/leak" && (!strings.Contains(all, "tuning.headroom") || !strings.Contains(all, "ample")) {
+			t.Errorf("the warnings do not name the new way:\n%s", all)
+		}
+	}
+}
