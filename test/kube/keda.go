@@ -39,13 +39,7 @@ func (c *Cluster) KEDA(t *testing.T, namespace string) {
 	if c.Machine == "" {
 		t.Skip("this test brings its own KEDA, to a cluster of ours only")
 	}
-	build := exec.Command("go", "run", "github.com/plimsoll/plimsoll/test/kube/cluster", "keda")
-	build.Stderr = os.Stderr
-	out, err := build.Output()
-	if err != nil {
-		t.Fatalf("building KEDA: %v", err)
-	}
-	programs := strings.TrimSpace(string(out))
+	programs := build(t, "keda")
 	crds, err := filepath.Glob(filepath.Join(programs, "*.yaml"))
 	if err != nil || len(crds) == 0 {
 		t.Fatalf("%s has no CRDs: %v", programs, err)

@@ -94,8 +94,20 @@ func (c *Cluster) Needs(t *testing.T, group string) {
 	t.Skipf("the cluster of PLIMSOLL_KUBECONFIG does not serve %s", group)
 }
 
-// AwaitVPA waits until the VPA's admission controller works. It fills in a missing update policy, so a VPA made before would differ
-// after any change.
+// build builds a folder of test/kube/binaries unless that was done before, and returns the folder of its programs.
+func build(t *testing.T, set string) string {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), "go", "run", "github.com/plimsoll/plimsoll/test/kube/cluster", "build", set)
+	cmd.Stderr = os.Stderr
+	out, err := cmd.Output()
+	if err != nil {
+		t.Fatalf("building %s: %v", set, err)
+	}
+	return strings.TrimSpace(string(out))
+}
+
+// AwaitVPA starts the VPA's controllers, which stay, and waits until the admission controller works. That one fills in a missing
+// update policy, so a VPA made before would differ after any change. To build them takes some minutes the first time.
 func (c *Cluster) AwaitVPA(t *testing.T) {
 	t.Helper()
 	there := func(ctx context.Context) bool {
@@ -104,6 +116,12 @@ func (c *Cluster) AwaitVPA(t *testing.T) {
 	}
 	if c.dir == "" && !there(t.Context()) {
 		t.Skip("the cluster of PLIMSOLL_KUBECONFIG has no VPA")
+	}
+	if !there(t.Context()) {
+		build(t, "vpa")
+		for _, component := range []string{"vpa-recommender", "vpa-updater", "vpa-admission-controller"} {
+			_ = os.Remove(filepath.Join(c.dir, "held", component)) // gone already if another test was first
+		}
 	}
 	Await(t, "the admission controller of the VPA", there)
 }

@@ -138,7 +138,7 @@ func binaries(t *testing.T) (programs string, definitions []string) {
 		slices.SortFunc(found, func(a, b string) int { return modified(a).Compare(modified(b)) })
 		return found[len(found)-1]
 	}
-	return filepath.Dir(newest("kubernetes", "kube-apiserver")), []string{newest("vpa", "vpa-v1-crd-gen.yaml"),
+	return filepath.Dir(newest("kubernetes", "kube-apiserver")), []string{newest("crds", "vpa-v1-crd-gen.yaml"),
 		newest("crds", "keda.sh_scaledobjects.yaml"), newest("crds", "rollout-crd.yaml")}
 }
 

@@ -62,7 +62,7 @@ func newUnreadySite(t *testing.T, object, manifests string) site {
 	c.Victim(t)
 	s := site{c, c.Namespace(t, nil), t.TempDir(), object, ""}
 	s.user = grant(t, c.Clients, s.ns, preflight.Read, preflight.Nodes, preflight.Tune, preflight.Copy, preflight.Load, preflight.Reader)
-	if strings.Contains(manifests, "kind: VerticalPodAutoscaler") {
+	if strings.Contains(manifests, "kind: VerticalPodAutoscaler") && !testing.Short() { // short runs have the object without its controllers
 		c.AwaitVPA(t)
 	}
 	c.Apply(t, s.ns, manifests)

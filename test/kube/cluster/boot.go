@@ -32,7 +32,7 @@ func boot(ctx context.Context) error {
 	if err := p.ownFolders(); err != nil {
 		return err
 	}
-	s := supervisor{plan: p, running: map[int]component{}}
+	s := supervisor{plan: p, running: map[int]component{}, ended: map[string]component{}}
 	all := p.components(self)
 	for _, c := range all {
 		if c.early {
@@ -45,10 +45,14 @@ func boot(ctx context.Context) error {
 		return err
 	}
 	for _, c := range all {
-		if !c.early {
-			if err := s.start(c); err != nil {
-				return err
-			}
+		switch {
+		case c.onDemand:
+			err = s.hold(c)
+		case !c.early:
+			err = s.start(c)
+		}
+		if err != nil {
+			return err
 		}
 	}
 	return s.watch()
@@ -108,6 +112,13 @@ func awaitServer(ctx context.Context, server string) error {
 type supervisor struct {
 	plan    plan
 	running map[int]component
+	ended   map[string]component
+}
+
+// hold keeps a component from starting until a test takes its name out of the folder "held".
+func (s supervisor) hold(c component) error {
+	s.ended[c.name] = c
+	return errors.Join(os.MkdirAll(s.plan.file("held"), 0o755), os.WriteFile(s.plan.file("held", c.name), nil, 0o644))
 }
 
 // start writes the component's output to the cluster's log folder.
@@ -143,9 +154,8 @@ func (s supervisor) start(c component) error {
 // watch reaps every process that ends below process 1 and restarts components that end. A test stops one by its name in the folder
 // "held"; once stopped, the name is in "stopped" too.
 func (s supervisor) watch() error {
-	ended := map[string]component{}
 	for {
-		if err := s.reap(ended); err != nil {
+		if err := s.reap(); err != nil {
 			return err
 		}
 		for pid, c := range s.running {
@@ -153,7 +163,7 @@ func (s supervisor) watch() error {
 				_ = syscall.Kill(pid, syscall.SIGKILL) // it is reaped in the next round
 			}
 		}
-		for name, c := range ended {
+		for name, c := range s.ended {
 			mark := s.plan.file("stopped", name)
 			if s.isHeld(c) {
 				if err := errors.Join(os.MkdirAll(filepath.Dir(mark), 0o755), os.WriteFile(mark, nil, 0o644)); err != nil {
@@ -165,7 +175,7 @@ func (s supervisor) watch() error {
 				return err
 			}
 			_ = os.Remove(mark) // only one that was held has it
-			delete(ended, name)
+			delete(s.ended, name)
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
@@ -177,7 +187,7 @@ func (s supervisor) isHeld(c component) bool {
 }
 
 // reap collects the processes that have ended, and moves the components among them to ended.
-func (s supervisor) reap(ended map[string]component) error {
+func (s supervisor) reap() error {
 	for {
 		var status syscall.WaitStatus
 		pid, err := syscall.Wait4(-1, &status, syscall.WNOHANG, nil)
@@ -192,7 +202,7 @@ func (s supervisor) reap(ended map[string]component) error {
 		}
 		if c, ours := s.running[pid]; ours {
 			delete(s.running, pid)
-			ended[c.name] = c
+			s.ended[c.name] = c
 		}
 	}
 }

@@ -9,9 +9,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 )
@@ -30,7 +32,7 @@ type set struct {
 
 const binaries = "test/kube/binaries"
 
-// sets is all a cluster runs.
+// sets is all a cluster can run.
 var sets = map[string]set{
 	"kubernetes": {
 		packages: map[string]string{"hyperkube": "."},
@@ -52,7 +54,6 @@ var sets = map[string]set{
 			"updater":              "k8s.io/autoscaler/vertical-pod-autoscaler/pkg/updater",
 			"admission-controller": "k8s.io/autoscaler/vertical-pod-autoscaler/pkg/admission-controller",
 		},
-		files: []string{"k8s.io/autoscaler/vertical-pod-autoscaler:deploy/vpa-v1-crd-gen.yaml"},
 	},
 	"kube-network-policies": {packages: map[string]string{
 		"kube-network-policies": "sigs.k8s.io/kube-network-policies/cmd",
@@ -73,11 +74,12 @@ var sets = map[string]set{
 		"github.com/kedacore/keda/v2:config/crd/bases/keda.sh_scaledobjects.yaml",
 		"github.com/kedacore/keda/v2:config/crd/bases/keda.sh_triggerauthentications.yaml",
 		"github.com/argoproj/argo-rollouts:manifests/crds/rollout-crd.yaml",
+		"k8s.io/autoscaler/vertical-pod-autoscaler:deploy/vpa-v1-crd-gen.yaml",
 	}},
 }
 
-// order has the sets of every cluster. The longest first, so that a machine that can't build it says so at once.
-var order = []string{"kubernetes", "containerd", "runc", "metrics-server", "vpa", "kube-network-policies", "crds"}
+// order has the sets that every cluster needs. A test that needs another one builds it.
+var order = []string{"kubernetes", "containerd", "runc", "metrics-server", "crds"}
 
 func cacheDir() (string, error) {
 	dir, err := os.UserCacheDir()
@@ -87,24 +89,38 @@ func cacheDir() (string, error) {
 	return filepath.Join(dir, "plimsoll", "cluster"), nil
 }
 
-// findPrograms returns the folder of each set, and the sets that are not built yet. A folder's name is a hash of go.mod and go.sum.
+// findPrograms returns the folder of every set, built or not, and those of names that are not built yet. A folder's name is a hash
+// of go.mod and go.sum, or the version of conda-forge's Kubernetes.
 func findPrograms(repository string, names []string) (folders map[string]string, missing []string, err error) {
 	cache, err := cacheDir()
 	if err != nil {
 		return nil, nil, err
 	}
 	folders = map[string]string{}
-	for _, name := range names {
+	for name := range sets {
 		key, err := sources(filepath.Join(repository, binaries, name))
 		if err != nil {
 			return nil, nil, err
 		}
 		folders[name] = filepath.Join(cache, name+"-"+key)
-		if _, err := os.Stat(folders[name]); err != nil {
+	}
+	if version, required := condaVersion(); version != "" && (required || exists(condaFolder(cache, version))) {
+		folders["kubernetes"] = condaFolder(cache, version)
+	}
+	for _, name := range names {
+		if folders[name] == "" {
+			return nil, nil, fmt.Errorf("unknown set of programs %q, one of: %s", name, strings.Join(slices.Sorted(maps.Keys(sets)), ", "))
+		}
+		if !exists(folders[name]) {
 			missing = append(missing, name)
 		}
 	}
 	return folders, missing, nil
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
 }
 
 // build builds the missing ones of these sets, and names them on stderr.
@@ -126,6 +142,16 @@ func build(ctx context.Context, repository string, names []string) error {
 		return err
 	}
 	for _, name := range missing {
+		if version, required := condaVersion(); name == "kubernetes" && version != "" {
+			err := installKubernetes(ctx, version, condaFolder(cache, version))
+			if err == nil {
+				continue
+			}
+			if required {
+				return err
+			}
+			fmt.Fprintln(os.Stderr, "Kubernetes is built from its Go module:", err)
+		}
 		fmt.Fprintln(os.Stderr, "building", name, "(kept in "+folders[name]+")")
 		if err := sets[name].build(ctx, filepath.Join(repository, binaries, name), folders[name]); err != nil {
 			return fmt.Errorf("%w: building %s: %w", errUnable, name, err)
@@ -134,14 +160,18 @@ func build(ctx context.Context, repository string, names []string) error {
 	return nil
 }
 
-// buildKEDA prints the folder of its programs. Few tests need them, and they take ten minutes.
-func buildKEDA(ctx context.Context, repository string) error {
-	names := []string{"keda"}
+// buildAndPrint builds these sets and prints the folder of each. Without names it builds what every cluster needs.
+func buildAndPrint(ctx context.Context, repository string, names []string) error {
+	if len(names) == 0 {
+		return build(ctx, repository, order)
+	}
 	if err := build(ctx, repository, names); err != nil {
 		return err
 	}
 	folders, _, err := findPrograms(repository, names)
-	fmt.Println(folders["keda"])
+	for _, name := range names {
+		fmt.Println(folders[name])
+	}
 	return err
 }
 

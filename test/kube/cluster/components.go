@@ -18,6 +18,8 @@ type component struct {
 	command []string
 	// early starts before the API server answers.
 	early bool
+	// onDemand begins as held: a test builds its program and lets it start.
+	onDemand bool
 }
 
 // components of a cluster, in the order they start.
@@ -73,10 +75,10 @@ func (p plan) addOns(self string) []component {
 			"--cert-dir", p.file("metrics-server"), "--kubelet-insecure-tls", "--metric-resolution", "15s",
 			"--kubelet-request-timeout", "5s", "--kubelet-preferred-address-types", "InternalIP"}},
 		{name: "custom-metrics", command: []string{self, "custom-metrics"}},
-		{name: "vpa-recommender", command: []string{p.program("vpa", "recommender"), "--kubeconfig", admin, "--recommender-interval=15s"}},
-		{name: "vpa-updater", command: []string{p.program("vpa", "updater"), "--kubeconfig", admin, "--updater-interval=15s",
+		{name: "vpa-recommender", onDemand: true, command: []string{p.program("vpa", "recommender"), "--kubeconfig", admin, "--recommender-interval=15s"}},
+		{name: "vpa-updater", onDemand: true, command: []string{p.program("vpa", "updater"), "--kubeconfig", admin, "--updater-interval=15s",
 			"--use-admission-controller-status=false"}},
-		{name: "vpa-admission-controller", command: []string{p.program("vpa", "admission-controller"), "--kubeconfig", admin,
+		{name: "vpa-admission-controller", onDemand: true, command: []string{p.program("vpa", "admission-controller"), "--kubeconfig", admin,
 			"--client-ca-file", p.file("pki/ca.crt"), "--tls-cert-file", p.file("pki/webhook.crt"), "--tls-private-key", p.file("pki/webhook.key"),
 			"--register-webhook", "--register-by-url", "--webhook-address", "https://" + p.node(), "--webhook-port", "8000", "--port", "8000"}},
 	}

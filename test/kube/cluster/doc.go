@@ -1,8 +1,9 @@
 // Command cluster builds, starts and ends a real single-node Kubernetes on this machine: etcd, kube-apiserver, controller manager,
-// scheduler, kubelet, kube-proxy, containerd, runc, metrics-server, the VPA and an adapter of custom metrics, each built from its
-// Go module at a released version.
+// scheduler, kubelet, kube-proxy, containerd, runc, metrics-server, the VPA and an adapter of custom metrics. Each is built from its
+// Go module at a released version. With micromamba, Kubernetes and etcd come built from conda-forge; PLIMSOLL_KUBERNETES chooses
+// another version there, or "source". The VPA, KEDA and network policies are built and started when a test asks for them.
 //
-//	cluster build             builds what is not in the cache: 8 minutes on two cores the first time
+//	cluster build [SET...]    builds what every cluster needs, or these folders of test/kube/binaries, unless it is in the cache
 //	cluster up   [-name N]    starts one that stays until `cluster down`, and says how to use it
 //	cluster down [-name N]    ends it and removes what is left of it, also after a kill -9
 //	cluster keep [-name N]    starts one that ends when standard input does; prints its description as one line of JSON

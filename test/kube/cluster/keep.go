@@ -49,7 +49,7 @@ func keep(ctx context.Context, repository string, p plan) (err error) {
 		return err
 	}
 	if len(missing) > 0 {
-		return fmt.Errorf("%w: its programs are not built yet; `make cluster-needs` does it, in about 8 minutes", errUnable)
+		return fmt.Errorf("%w: its programs are not built yet; `make cluster-needs` does it", errUnable)
 	}
 	unlock, err := p.hold()
 	if err != nil {
@@ -189,8 +189,8 @@ func (p plan) ready(ctx context.Context, pid int) ([]byte, error) {
 	if err := awaitServer(ctx, p.server()); err != nil {
 		return nil, err
 	}
-	objects := []string{p.file("objects.yaml"), p.program("vpa", "vpa-v1-crd-gen.yaml")}
-	for _, name := range []string{"keda.sh_scaledobjects.yaml", "keda.sh_triggerauthentications.yaml", "rollout-crd.yaml"} {
+	objects := []string{p.file("objects.yaml")}
+	for _, name := range []string{"vpa-v1-crd-gen.yaml", "keda.sh_scaledobjects.yaml", "keda.sh_triggerauthentications.yaml", "rollout-crd.yaml"} {
 		objects = append(objects, p.program("crds", name))
 	}
 	args := []string{"apply", "--server-side", "--validate=false"}

@@ -59,9 +59,7 @@ func run(ctx context.Context, args []string) error {
 	p.VM = *vm
 	switch args[0] {
 	case "build":
-		return build(ctx, repository, order)
-	case "keda":
-		return buildKEDA(ctx, repository)
+		return buildAndPrint(ctx, repository, flags.Args())
 	case "up":
 		return up(ctx, repository, p)
 	case "keep":
