@@ -34,7 +34,7 @@ type Cluster struct {
 	// VM is the name of the node with systemd and cgroup v2; "" in a cluster without it. It takes the Pods that select it.
 	VM string
 
-	dir, kubectl, ctr, policies string
+	dir, kubectl, ctr string
 	// containerds are the sockets of the nodes; none on a cluster that was not started here.
 	containerds []string
 
@@ -144,7 +144,7 @@ func (s *Shared) keep() {
 
 // description is the keeper's, of a cluster.
 type description struct {
-	Dir, Kubeconfig, Machine, Kubectl, Ctr, Cgroup, Policies string
+	Dir, Kubeconfig, Machine, Kubectl, Ctr, Cgroup string
 
 	VM struct{ Node, Containerd string }
 }
@@ -173,5 +173,5 @@ func connect(d description) (*Cluster, error) {
 		containerds = append(containerds, d.VM.Containerd)
 	}
 	return &Cluster{Kubeconfig: d.Kubeconfig, Config: config, Clients: clients, Dynamic: dynamic, VM: d.VM.Node, containerds: containerds,
-		Machine: d.Machine, Cgroup: d.Cgroup, dir: d.Dir, kubectl: d.Kubectl, ctr: d.Ctr, policies: d.Policies, loaded: map[string]bool{}}, errors.Join(err1, err2)
+		Machine: d.Machine, Cgroup: d.Cgroup, dir: d.Dir, kubectl: d.Kubectl, ctr: d.Ctr, loaded: map[string]bool{}}, errors.Join(err1, err2)
 }

@@ -35,10 +35,10 @@ func (c *Cluster) Mesh(t *testing.T) {
 // Policies loads the image of kube-network-policies.
 func (c *Cluster) Policies(t *testing.T) {
 	t.Helper()
-	if c.policies == "" {
+	if c.dir == "" {
 		t.Skip("this test brings its own network policies, to a cluster of ours only")
 	}
-	c.loadOnce(t, PoliciesImage, func() string { return c.policies })
+	c.loadOnce(t, PoliciesImage, func() string { return filepath.Join(build(t, "kube-network-policies"), "kube-network-policies") })
 }
 
 func (c *Cluster) Demo(t *testing.T) {

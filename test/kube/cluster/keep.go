@@ -31,8 +31,6 @@ type description struct {
 	PID     int    `json:"pid"`
 	Kubectl string `json:"kubectl"`
 	Ctr     string `json:"ctr"`
-	// Policies is the program that enforces NetworkPolicies. A test that needs it runs it in a Pod.
-	Policies string `json:"policies"`
 	// Cgroup is its path in every hierarchy.
 	Cgroup string `json:"cgroup"`
 	// VM is nil in a cluster of one node.
@@ -207,8 +205,7 @@ func (p plan) ready(ctx context.Context, pid int) ([]byte, error) {
 		return nil, err
 	}
 	d := description{Name: p.Name, Dir: p.Dir, Kubeconfig: p.file("admin.conf"), Node: p.node(), Machine: p.machine(),
-		PID: pid, Kubectl: p.kubectl(), Ctr: p.program("containerd", "ctr"), Cgroup: p.Cgroup,
-		Policies: p.program("kube-network-policies", "kube-network-policies")}
+		PID: pid, Kubectl: p.kubectl(), Ctr: p.program("containerd", "ctr"), Cgroup: p.Cgroup}
 	if p.VM {
 		d.VM = &vmDescription{Node: p.vmName(), Containerd: p.vmContainerd()}
 		if err := errors.Join(p.awaitNode(ctx, d.VM.Node), p.importImage(ctx, d.VM.Containerd, p.file("pause.tar"))); err != nil {
