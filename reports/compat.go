@@ -1,7 +1,6 @@
 package reports
 
 import (
-	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
@@ -9,6 +8,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/printable"
+	"github.com/plimsoll/plimsoll/internal/retired"
 	"github.com/plimsoll/plimsoll/internal/units"
 )
 
@@ -44,10 +44,11 @@ type findingsDocument struct {
 
 // FindingsJSON writes {"schema_version": 1, "workloads": […]}.
 func FindingsJSON(w io.Writer, all []Compat) error {
-	e := json.NewEncoder(w)
-	e.SetEscapeHTML(false)
-	e.SetIndent("", "  ")
-	return e.Encode(findingsDocument{FindingsVersion, all})
+	var old []*retired.Compat
+	for _, c := range all {
+		old = append(old, new(retired.Compat).For(c.Findings))
+	}
+	return withRetired(w, findingsDocument{FindingsVersion, all}, map[string]any{"workloads": old}, false)
 }
 
 // FindingsText writes each finding with its reason and what to do, then what was not checked.
