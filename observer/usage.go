@@ -1,6 +1,7 @@
 package observer
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -14,7 +15,7 @@ import (
 func Use(series Series, from, to time.Time, fresh bool) (trial.ContainerUse, []string) {
 	u := trial.ContainerUse{
 		Container: series.Container, Replica: series.Replica, Source: series.Source, MetricsServer: metricsUse(series.Metrics, from, to),
-		MappedBeside: series.MappedBeside,
+		MappedBeside: series.MappedBeside, PodReceived: received(series.Network, from, to),
 	}
 	f := figures{target: series.Target}
 	f.kills(&u, series.Samples, fresh)
@@ -141,6 +142,19 @@ func metricsUse(samples []MetricsSample, from, to time.Time) *trial.MetricsUse {
 	return &u
 }
 
+// received is in bytes per second, between the first and the last sample inside the window; nil without two, or if the count fell.
+func received(samples []NetworkSample, from, to time.Time) *float64 {
+	inside := slices.DeleteFunc(slices.Clone(samples), func(s NetworkSample) bool { return s.At.Before(from) || s.At.After(to) })
+	if len(inside) < 2 || !slices.IsSortedFunc(inside, func(a, b NetworkSample) int { return cmp.Compare(a.Received, b.Received) }) {
+		return nil
+	}
+	first, last := inside[0], inside[len(inside)-1]
+	if !last.At.After(first.At) {
+		return nil
+	}
+	return new(float64(last.Received-first.Received) / last.At.Sub(first.At).Seconds())
+}
+
 type figures struct {
 	target   Target
 	problems []string
@@ -228,6 +242,7 @@ func (f *figures) memory(u *trial.ContainerUse, samples []Sample) {
 	u.MappedFile = largest(samples, func(s Sample) *scenarios.Bytes { return s.MappedFile })
 	f.require(u.WorkingSet != nil, nil, "working set")
 	u.Refaults, _ = increase(samples, func(s Sample) *int64 { return s.Refaults }, "refaults")
+	u.MajorFaults, _ = increase(samples, func(s Sample) *int64 { return s.MajorFaults }, "major faults")
 	u.LimitHits, _ = increase(samples, func(s Sample) *int64 { return s.LimitHits }, "limit hits")
 	u.MemoryStall, _ = rate(samples, func(s Sample) *time.Duration { return s.MemoryStall }, "memory pressure")
 }

@@ -58,7 +58,7 @@ type Sample struct {
 	// Peak since the cgroup was made, the others now. WorkingSet is usage − inactive file.
 	Usage, WorkingSet, Anon, File, MappedFile, Peak *scenarios.Bytes
 	// Cumulative.
-	OOMKills, LimitHits, Refaults *int64
+	OOMKills, LimitHits, Refaults, MajorFaults *int64
 	// PSI "some" totals, cumulative.
 	CPUStall, MemoryStall *time.Duration
 	// Limits as enforced now; 0: none.
@@ -98,6 +98,14 @@ type Series struct {
 	Metrics []MetricsSample
 	// MappedBeside is the most that another replica on this node has of mapped files; nil: not known.
 	MappedBeside *scenarios.Bytes
+	// Network is of the whole Pod, and has its own times; nil: not known.
+	Network []NetworkSample
+}
+
+// NetworkSample is what a Pod has received from the network since it started.
+type NetworkSample struct {
+	At       time.Time
+	Received scenarios.Bytes
 }
 
 // Watch samples targets once a second.

@@ -238,7 +238,7 @@ func firstText(b *strings.Builder, r Run, style Style) {
 				row[0] = ""
 			}
 			if !math.IsNaN(x.used) {
-				guess := x.RoundUp(max(x.used/usedOfNeed*(1+x.headroom), float64(floorOf(r.Goal, l))))
+				guess := r.Goal.Steps.RoundUp(x.Resource, max(x.used/usedOfNeed*(1+x.headroom), float64(floorOf(r.Goal, l))))
 				row[4], row[6] = x.Text(int64(math.Round(x.used))), "about "+x.Text(guess)
 				if request > 0 {
 					row[5] = units.Percent(x.used / float64(request))

@@ -37,13 +37,15 @@ func (j *judging) endFailure(k Kill) failure {
 	if k.At >= 0 {
 		when = "after " + units.Time(k.At)
 	}
+	limit := j.limitText(k.Container, Memory)
+	if k.Inferred != "" {
+		limit += " (inferred: the runtime reports only exit code 137, and " + k.Inferred + ")"
+	}
 	switch k.Kind {
 	case OOMAtStart:
-		return failure{OOMStart, j.limit(k.Container, Memory), fmt.Sprintf("%s was OOM-killed before it was Ready, at a memory limit of %s",
-			who, j.limitText(k.Container, Memory))}
+		return failure{OOMStart, j.limit(k.Container, Memory), fmt.Sprintf("%s was OOM-killed before it was Ready, at a memory limit of %s", who, limit)}
 	case OOMKill, OOMChild:
-		f := failure{OOM, j.limit(k.Container, Memory), fmt.Sprintf("%s was OOM-killed %s at a memory limit of %s",
-			who, when, j.limitText(k.Container, Memory))}
+		f := failure{OOM, j.limit(k.Container, Memory), fmt.Sprintf("%s was OOM-killed %s at a memory limit of %s", who, when, limit)}
 		if k.Kind == OOMChild {
 			f.mode, f.why = ChildOOM, "a child process of "+f.why
 		}
@@ -190,6 +192,8 @@ const (
 	nearMemory, reclaimMemory = 0.9, 0.75
 	// Pages read back per second. A database whose files are larger than its limit reads some hundreds, and is quick.
 	nearRefaults, fullRefaults = 100, 1000
+	// A major fault reads the pages around it too: at least this many, unless the program has turned read-ahead off.
+	pagesPerFault = 10
 )
 
 type nearLimit struct {
@@ -277,6 +281,7 @@ func thrashing(c ContainerUse, window time.Duration, refaults float64) (text str
 	rate(c.Refaults, refaults, " pages read back per second")
 	if c.Refaults == nil {
 		rate(c.LimitHits, 50, " allocations per second at the limit")
+		rate(c.MajorFaults, refaults/pagesPerFault, " major page faults per second")
 	}
 	if atLeast(c.MemoryStall, 0.1) {
 		signs = append(signs, units.Percent(*c.MemoryStall)+" of the time waiting for memory")
@@ -289,6 +294,14 @@ func thrashing(c ContainerUse, window time.Duration, refaults float64) (text str
 
 // atMemoryLimit includes the page cache.
 func atMemoryLimit(c ContainerUse) bool {
-	return atLeast(memoryOfLimit(c), nearMemory) ||
-		c.MemoryLimit > 0 && c.MemoryPeak != nil && float64(*c.MemoryPeak) >= 0.98*float64(c.MemoryLimit)
+	switch {
+	case c.MemoryLimit <= 0:
+		return false
+	case atLeast(memoryOfLimit(c), nearMemory):
+		return true
+	case c.MemoryPeak != nil:
+		return float64(*c.MemoryPeak) >= 0.98*float64(c.MemoryLimit)
+	}
+	// cgroup v2 has no peak before Linux 5.19. The sum leaves out the kernel's own memory.
+	return c.AnonPeak != nil && c.FilePeak != nil && float64(*c.AnonPeak+*c.FilePeak) >= nearMemory*float64(c.MemoryLimit)
 }

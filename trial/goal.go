@@ -15,8 +15,10 @@ type Goal struct {
 	// Limits to search, in the order container, CPU, memory.
 	Limits []Searched `json:"limits"`
 	// Ranges that requests must respect too.
-	Ranges   []Range `json:"ranges,omitempty"`
-	Replicas int     `json:"replicas"`
+	Ranges []Range `json:"ranges,omitempty"`
+	// Steps of the values that are tried and recommended; absent: every value.
+	Steps    Steps `json:"steps,omitzero"`
+	Replicas int   `json:"replicas"`
 	// SLOs by scenario name: those of the file, then the scenario's own.
 	SLOs   map[string][]scenarios.SLO `json:"slos"`
 	Tuning scenarios.Tuning           `json:"tuning"`
@@ -44,6 +46,9 @@ func NewGoal(f scenarios.File) Goal {
 		Scenarios: f.Scenarios,
 		Traffic:   f.Traffic.Digest(),
 	}
+	if f.Workload.Kind == scenarios.Kubernetes {
+		g.Steps = clusterSteps()
+	}
 	for _, s := range f.Scenarios {
 		g.SLOs[s.Name] = append(append([]scenarios.SLO{}, f.SLOs...), s.SLOs...)
 	}
@@ -53,10 +58,10 @@ func NewGoal(f scenarios.File) Goal {
 			continue
 		}
 		if f.Tuning.CPU {
-			g.Limits = append(g.Limits, Searched{Limit{c.Name, CPU}, int64(c.Bounds.CPUMin), int64(c.Bounds.CPUMax)})
+			g.Limits = append(g.Limits, g.Steps.narrowed(Searched{Limit{c.Name, CPU}, int64(c.Bounds.CPUMin), int64(c.Bounds.CPUMax)}))
 		}
 		if f.Tuning.Memory {
-			g.Limits = append(g.Limits, Searched{Limit{c.Name, Memory}, int64(c.Bounds.MemoryMin), int64(c.Bounds.MemoryMax)})
+			g.Limits = append(g.Limits, g.Steps.narrowed(Searched{Limit{c.Name, Memory}, int64(c.Bounds.MemoryMin), int64(c.Bounds.MemoryMax)}))
 		}
 	}
 	return g
@@ -120,6 +125,7 @@ func (g Goal) Within(ranges ...Range) (Goal, error) {
 					l.Limit, r.Resource.Text(r.Min), r.Resource.Text(r.Max))
 			}
 		}
+		*l = g.Steps.narrowed(*l)
 	}
 	return g, nil
 }
@@ -138,9 +144,9 @@ func (g Goal) Allowed(settings Settings) Settings {
 				continue
 			}
 			if r.Resource == CPU {
-				c.CPURequest = raisedRequest(r, c.CPURequest, c.CPULimit)
+				c.CPURequest = raisedRequest(g.Steps, r, c.CPURequest, c.CPULimit)
 			} else {
-				c.MemoryRequest = raisedRequest(r, c.MemoryRequest, c.MemoryLimit)
+				c.MemoryRequest = raisedRequest(g.Steps, r, c.MemoryRequest, c.MemoryLimit)
 			}
 		}
 	}
@@ -148,13 +154,16 @@ func (g Goal) Allowed(settings Settings) Settings {
 }
 
 // raisedRequest leaves a request of 0 alone: Kubernetes then takes the limit, or a default.
-func raisedRequest[T ~int64](r Range, request, limit T) T {
+func raisedRequest[T ~int64](steps Steps, r Range, request, limit T) T {
 	if request == 0 {
 		return 0
 	}
-	request = max(request, T(r.Min))
+	least := r.Min
 	if r.MaxRatio > 0 && limit > 0 {
-		request = max(request, T(math.Ceil(float64(limit)/r.MaxRatio)))
+		least = max(least, int64(math.Ceil(float64(limit)/r.MaxRatio)))
+	}
+	if request < T(least) {
+		request = T(steps.Up(r.Resource, least))
 	}
 	if limit > 0 {
 		request = min(request, limit)

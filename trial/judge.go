@@ -47,6 +47,7 @@ type judging struct {
 }
 
 func newJudging(goal Goal, step Step, o Observation) *judging {
+	o.Kills = inferOOM(goal, step, o)
 	return &judging{goal: goal, step: step, o: o, margins: measure(goal, step, o), near: nearLimits(o, scenarios.TightestSLO(goal.SLOs[step.Scenario]))}
 }
 
@@ -88,7 +89,7 @@ func (j *judging) voided() (Verdict, bool) {
 			if !j.o.NeverReady { // else a limit may have kept it from listening here
 				return mistaken(d)
 			}
-		case SettingsDiffer, NodeDisturbed:
+		case SettingsDiffer, NodeDisturbed, NotReached:
 			return inconclusive("%s", cmp.Or(d.Text, string(d.Kind)))
 		}
 	}

@@ -71,6 +71,7 @@ const (
 	SettingsDiffer  DoubtKind = "settings_differ"  // the replicas did not have the settings under test
 	NodeDisturbed   DoubtKind = "node_disturbed"   // node-wide OOM, pressure, eviction
 	RestartUnseen   DoubtKind = "restart_unseen"   // cause not known
+	NotReached      DoubtKind = "not_reached"      // the hits were answered, but not by the Pods under test
 	StoppedByUser   DoubtKind = "interrupted"      // or by a deadline
 	HitsRefused     DoubtKind = "hits_refused"     // before the load, for a mistake in the scenario file
 	Elsewhere       DoubtKind = "elsewhere"        // the service runs outside its limits, or listens on another port
@@ -206,9 +207,13 @@ type ContainerUse struct {
 	// Refaults are file pages read back after reclaim, LimitHits allocations that ran into the limit. Both high: thrashing.
 	Refaults  *int64 `json:"file_refaults"`
 	LimitHits *int64 `json:"memory_limit_hits"`
+	// MajorFaults had to wait for the disk to read code or a mapped file. They show thrashing where refaults are not counted.
+	MajorFaults *int64 `json:"major_faults,omitempty"`
 	// PSI "some" time over the window, 0–1; nil if the kernel has none.
 	MemoryStall *float64 `json:"memory_pressure_ratio"`
 	CPUStall    *float64 `json:"cpu_pressure_ratio"`
+	// PodReceived is the mean of what the Pod received from the network. Only in a cluster.
+	PodReceived *float64 `json:"pod_received_bytes_per_second,omitempty"`
 	// OOMKills and Restarts include the start-up.
 	OOMKills *int64 `json:"oom_kills"`
 	Restarts int    `json:"restarts"`
@@ -261,6 +266,8 @@ type Kill struct {
 	At time.Duration `json:"at_ns"`
 	// ExitCode is 128 + signal after a signal; nil: a child was killed, or not known.
 	ExitCode *int `json:"exit_code"`
+	// Inferred is the evidence for an OOM kill that neither the runtime nor a counter reported; empty: one of them did.
+	Inferred string `json:"inferred_from,omitempty"`
 	// Output holds the last 20 lines, oldest first.
 	Output []string `json:"output,omitempty"`
 }

@@ -54,6 +54,8 @@ type Step struct {
 	Fresh bool `json:"fresh_replicas"`
 	// Whole marks the soak at values that may be printed.
 	Whole bool `json:"run_whole"`
+	// KilledBefore names the containers that got a SIGKILL without a known cause in the trial before, at the same memory limit.
+	KilledBefore []string `json:"killed_before,omitempty"`
 	// Reason is one sentence.
 	Reason   string   `json:"reason"`
 	Warnings []string `json:"warnings,omitempty"`
@@ -173,6 +175,7 @@ func RunTrial(ctx context.Context, goal Goal, step Step, number int, runner Runn
 	if err != nil {
 		return Trial{}, fmt.Errorf("trial %d: %w", number, err)
 	}
+	observation.Kills = inferOOM(goal, step, observation)
 	trial := Trial{Number: number, Step: step, Observation: observation, Elapsed: clock() - began}
 	trial.Verdict = Judge(goal, step, observation)
 	return trial, nil
@@ -188,6 +191,9 @@ func RunAll(ctx context.Context, goal Goal, next func([]Trial) (step Step, more 
 		}
 		if !more {
 			return trials, nil
+		}
+		if n := len(trials); n > 0 {
+			step = step.After(trials[n-1])
 		}
 		t, err := RunTrial(ctx, goal, step, len(trials)+1, runner, clock)
 		if err != nil {

@@ -18,6 +18,7 @@ const (
 // bracket is what the trials say about one limit: low is too little, high is enough.
 type bracket struct {
 	trial.Searched
+	steps    trial.Steps
 	headroom float64
 	ample    int64 // its value while limits before it are searched
 	low      int64
@@ -42,15 +43,16 @@ type bracket struct {
 
 // newBracket guesses from usage with ample limits. Twice the CPU used is mostly enough. Memory: the working set holds pages and
 // garbage that can be reclaimed, so half of it may do. But it leaves out code and data that are mapped and were not read lately.
-func newBracket(l trial.Searched, headroom scenarios.Headroom, t *trial.Trial) bracket {
-	b := bracket{Searched: l, headroom: headroom.CPU, ample: t.Step.Settings.Limit(l.Limit)}
+func newBracket(l trial.Searched, goal trial.Goal, t *trial.Trial) bracket {
+	headroom := goal.Tuning.Headroom
+	b := bracket{Searched: l, steps: goal.Steps, headroom: headroom.CPU, ample: t.Step.Settings.Limit(l.Limit)}
 	b.low, b.high = l.Min, b.ample
 	cpu, memory := usageOf(t, l.Container)
 	switch {
 	case l.Resource == trial.CPU && cpu > 0:
-		b.low, b.high, b.lowIsUsage = trial.CPU.RoundUp(1.05*cpu), trial.CPU.RoundUp(2.2*cpu), true
+		b.low, b.high, b.lowIsUsage = b.steps.Down(trial.CPU, trial.CPU.RoundUp(1.05*cpu)), b.roundUp(2.2*cpu), true
 	case l.Resource == trial.Memory && memory > 0:
-		b.low, b.high = trial.Memory.RoundUp(0.5*memory), trial.Memory.RoundUp(1.06*max(memory, heldOf(t, l.Container)))
+		b.low, b.high = b.roundUp(0.5*memory), b.roundUp(1.06*max(memory, heldOf(t, l.Container)))
 	}
 	if l.Resource == trial.Memory {
 		b.headroom = headroom.Memory
@@ -62,10 +64,12 @@ func newBracket(l trial.Searched, headroom scenarios.Headroom, t *trial.Trial) b
 	return b
 }
 
+func (b *bracket) roundUp(x float64) int64 { return b.steps.RoundUp(b.Resource, x) }
+
 // widen the guess of a memory limit that was not tried yet: code that another process had read before is charged to a later trial.
 func (b *bracket) widen(t *trial.Trial) {
 	if held := heldOf(t, b.Container); b.Resource == trial.Memory && b.failed == nil && b.passed == nil {
-		b.high = min(max(b.high, trial.Memory.RoundUp(1.06*held)), b.ample)
+		b.high = min(max(b.high, b.roundUp(1.06*held)), b.ample)
 	}
 }
 
@@ -75,19 +79,19 @@ func (b *bracket) record(t *trial.Trial) {
 	if t.Verdict.Judgement == trial.Pass {
 		b.high, b.passed = value, t
 		if value <= b.low {
-			b.low, b.failed, b.lowIsUsage = max(b.Min, value/2), nil, false
+			b.low, b.failed, b.lowIsUsage = max(b.Min, b.steps.Down(b.Resource, value/2)), nil, false
 		}
 		return
 	}
 	b.low, b.failed = value, t
 	if value >= b.high {
-		b.high, b.passed = min(value*3/2+1, b.ample), nil
+		b.high, b.passed = min(b.steps.Up(b.Resource, value*3/2+1), b.ample), nil
 	}
 }
 
 // next is the value to try next: the middle, or an end that is only a guess; 0 if the limit is known within ratio.
 func (b *bracket) next(ratio float64) int64 {
-	middle := b.Resource.RoundUp(math.Sqrt(float64(b.low) * float64(b.high)))
+	middle := b.roundUp(math.Sqrt(float64(b.low) * float64(b.high)))
 	switch {
 	case b.earlier != nil && b.high == b.earlier.Need && b.failed != nil:
 		return 0 // the earlier result holds
@@ -108,8 +112,10 @@ func (b *bracket) recommended() int64 {
 	if b.earlier != nil && b.high == b.earlier.Need {
 		value, files = float64(b.earlier.Recommended), 0
 	}
-	value = max(value, float64(b.soakNeed)) * b.raised()
-	return min(max(b.Resource.RoundUp(value+files), b.Min), b.Max)
+	value = max(value, float64(b.soakNeed))
+	// Each raise adds a step at least: 24m and a quarter more both round up to 30m.
+	least := b.roundUp(value+files) + int64(b.raises)*b.steps.Of(b.Resource)
+	return min(max(b.roundUp(value*b.raised()+files), least, b.Min), b.Max)
 }
 
 // raised is a quarter more for the first raise, then half as much again, then twice as much: in a soak, a database may need three times as

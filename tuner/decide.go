@@ -120,7 +120,7 @@ func (s *search) repeat(last *trial.Trial) trial.Step {
 	case !s.fitsBudget(last.Step.Scenario, last.Step.Times, 0):
 		return s.end(outcome, s.budgetText()+"; the last trial could not be judged: "+why)
 	}
-	step := last.Step
+	step := last.Step.After(*last)
 	step.Reason = "the last trial could not be judged (" + why + "): once more"
 	return step
 }

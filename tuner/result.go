@@ -40,6 +40,7 @@ func (s *search) derived() trial.Step {
 	if edge := soak.Verdict.UsedUp; edge != "" {
 		r.Warnings = append(r.Warnings, edge+", and more is not allowed: raise tuning.bounds, or run more replicas")
 	}
+	r.Warnings = append(r.Warnings, trial.Caveats(*soak)...)
 	for _, g := range soak.Verdict.Growth {
 		if g.Trend == trial.Grows {
 			r.Warnings = append(r.Warnings, g.Why)
@@ -193,7 +194,7 @@ func (s *search) request(l trial.Limit, limit int64) int64 {
 	case used == 0 || l.Resource == trial.CPU || s.goal.Tuning.QoS == scenarios.Guaranteed:
 		return limit
 	}
-	return min(l.Resource.RoundUp(used), limit)
+	return min(s.goal.Steps.RoundUp(l.Resource, used), limit)
 }
 
 // medianUsage: one busy trial does not decide. The soak does not count.

@@ -92,7 +92,7 @@ func (s *search) readBegin(t *trial.Trial) {
 	}
 	s.firstPass = t
 	for _, l := range s.goal.Limits {
-		b := newBracket(l, s.goal.Tuning.Headroom, t)
+		b := newBracket(l, s.goal, t)
 		if t.Step.Soak() {
 			b.adopt(s.goal.Earlier, t)
 			s.soaks.passed = t

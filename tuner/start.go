@@ -44,9 +44,10 @@ func firstSettings(g trial.Goal) trial.Settings {
 		case scenarios.Conservative:
 			value = map[trial.Resource]int64{trial.CPU: int64(scenarios.ConservativeCPU), trial.Memory: int64(scenarios.ConservativeMemory)}[l.Resource]
 		}
+		value = g.Steps.Up(l.Resource, value)
 		for _, r := range g.Ranges {
 			if r.MaxRatio > 0 && r.Resource == l.Resource {
-				value = min(value, int64(r.MaxRatio*float64(max(s.Request(l.Limit), r.Min))))
+				value = min(value, g.Steps.Down(l.Resource, int64(r.MaxRatio*float64(max(s.Request(l.Limit), r.Min)))))
 			}
 		}
 		s = s.With(l.Limit, min(max(value, l.Min), l.Max))
@@ -64,10 +65,13 @@ func earlierSettings(g trial.Goal) trial.Settings {
 		c := &settings[i]
 		if then, ok := g.Earlier.Settings.Of(c.Container); ok {
 			c.CPURequest, c.MemoryRequest = then.CPURequest, then.MemoryRequest
+			if g.Derives(trial.Limit{Container: c.Container, Resource: trial.CPU}) {
+				c.CPURequest = scenarios.MilliCPU(g.Steps.Up(trial.CPU, int64(c.CPURequest)))
+			}
 		}
 	}
 	for _, l := range g.Limits {
-		value := g.Earlier.Under().Limit(l.Limit)
+		value := g.Steps.Up(l.Resource, g.Earlier.Under().Limit(l.Limit))
 		if value < l.Min || value > l.Max {
 			return nil
 		}
@@ -88,7 +92,7 @@ func (b *bracket) adopt(r *trial.Result, soak *trial.Trial) {
 		b.earlier, b.high, b.passed = &e, e.Need, soak
 		b.low, b.failed, b.lowIsUsage = b.Min, nil, false
 		if e.Below != nil {
-			b.low = max(b.Min, e.Below.Value)
+			b.low = max(b.Min, b.steps.Down(b.Resource, e.Below.Value))
 		}
 	}
 }

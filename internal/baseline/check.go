@@ -152,6 +152,7 @@ func Conclude(g Goal, trials []trial.Trial, stopped error) Check {
 		c.note("there was time for only %s; as a baseline they will show only larger changes", units.Count(len(trials), "trial"))
 	}
 	c.findGrowth(trials)
+	c.Notes = append(c.Notes, trial.Caveats(trials...)...)
 	doubt := cmp.Or(doubts...)
 	if whole := Comparable(trials); doubt == "" && len(whole) > 0 {
 		c.findTooLarge(g, whole)

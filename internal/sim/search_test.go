@@ -4,6 +4,7 @@ import (
 	"context"
 	"math/rand/v2"
 	"reflect"
+	"slices"
 	"testing"
 	"time"
 
@@ -60,6 +61,82 @@ func TestRandomSearches(t *testing.T) {
 			service.Containers[i].Usage *= 0.8 + r.Float64()/2
 		}
 		checkSearch(t, seed, goal, NewRunner(service, goal.Scenarios, r.Uint64()))
+	}
+}
+
+// systemdNode runs trials as a node with the systemd cgroup driver does: runc rounds each CPU quota up to the next 10m.
+type systemdNode struct{ *Runner }
+
+func (n systemdNode) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
+	step.Settings = slices.Clone(step.Settings)
+	for i := range step.Settings {
+		step.Settings[i].CPULimit = (step.Settings[i].CPULimit + 9) / 10 * 10
+	}
+	return n.Runner.RunTrial(ctx, step)
+}
+
+// In a cluster every trial runs with the limits that it names, and the result has values that people write, whatever the bounds,
+// a LimitRange and an earlier result are.
+func TestSearchesInAClusterKeepToSteps(t *testing.T) {
+	inSteps := func(seed uint64, what string, settings trial.Settings) {
+		for _, c := range settings {
+			if c.CPULimit%10 != 0 || c.CPURequest%10 != 0 || c.MemoryLimit%scenarios.MiB != 0 || c.MemoryRequest%scenarios.MiB != 0 {
+				t.Fatalf("seed %d: %s %+v", seed, what, c)
+			}
+		}
+	}
+	derived := 0
+	for seed := range uint64(150) {
+		r := rand.New(rand.NewPCG(seed, 3))
+		goal, service := randomSearch(r)
+		for i := range service.Containers {
+			service.Containers[i].Usage /= 1 + 30*r.Float64() // a step matters most to small values
+		}
+		if seed%3 == 0 {
+			_, before := searched(t, goal, NewRunner(service, goal.Scenarios, seed))
+			goal.Earlier = before.Result
+		}
+		goal.Steps = trial.NewGoal(scenarios.File{Workload: scenarios.Workload{Kind: scenarios.Kubernetes}}).Steps
+		goal, err := goal.Within(trial.Range{Resource: trial.CPU, Min: 1 + r.Int64N(40), Max: 3000 + r.Int64N(1000), MaxRatio: float64(r.IntN(2)) * 7},
+			trial.Range{Resource: trial.Memory, Min: 10e6, Max: 2e9})
+		if err != nil {
+			t.Fatal(err)
+		}
+		node := systemdNode{NewRunner(service, goal.Scenarios, seed)}
+		trials, step, err := tuner.Search(t.Context(), goal, nil, node, node.Elapsed, func(trial.Trial) error { return nil })
+		if err != nil {
+			t.Fatal(err)
+		}
+		for i := range trials {
+			checkStep(t, seed, goal, trials, i)
+			inSteps(seed, "tried", trials[i].Step.Settings)
+		}
+		inSteps(seed, "recommended", step.Result.Settings)
+		if step.Result.Verified {
+			derived++
+		}
+	}
+	if derived < 50 {
+		t.Errorf("only %d of 150 searches ended with confirmed values", derived)
+	}
+}
+
+// Steps cost no more than a step: the need is the least multiple of 10m that passes, also just above the usage.
+func TestSmallNeedsInACluster(t *testing.T) {
+	for usage := 21.0; usage < 90; usage++ {
+		f := file(0, 1)
+		f.Workload.Kind = scenarios.Kubernetes
+		node := systemdNode{New(f)}
+		node.service.Containers[0].Usage = usage
+		goal := trial.NewGoal(f)
+		_, step, err := tuner.Search(t.Context(), goal, nil, node, node.Elapsed, func(trial.Trial) error { return nil })
+		if err != nil || step.Result.Outcome != trial.Derived {
+			t.Fatalf("usage %.0fm: %v, %+v", usage, err, step.Result)
+		}
+		least, need := slowSearch(&node.service, goal, goal.Limits[0]), float64(step.Result.Evidence[0].Need)
+		if need < 0.99*least || need > max(1.1*least, least+10) {
+			t.Errorf("usage %.0fm: a need of %.0fm, the slow search says %.0fm", usage, need, least)
+		}
 	}
 }
 

@@ -48,6 +48,7 @@ func readV1(c observer.Cgroup) (observer.Sample, error) {
 		OOMKills:      field(fields(content(c.Memory, "memory.oom_control")), "oom_kill"),
 		LimitHits:     number(content(c.Memory, "memory.failcnt")),
 		Refaults:      field(memory, "total_workingset_refault_file", "total_workingset_refault"),
+		MajorFaults:   field(memory, "total_pgmajfault"),
 		CPULimit:      quotaV1(content(c.CPU, "cpu.cfs_quota_us"), content(c.CPU, "cpu.cfs_period_us")),
 		MemoryLimit:   limitV1(content(c.Memory, "memory.limit_in_bytes")),
 	}
@@ -76,6 +77,7 @@ func readV2(folder string) (observer.Sample, error) {
 		OOMKills:      field(events, "oom_kill"),
 		LimitHits:     field(events, "max"),
 		Refaults:      field(memory, "workingset_refault_file", "workingset_refault"),
+		MajorFaults:   field(memory, "pgmajfault"),
 		CPUStall:      stall(content(folder, "cpu.pressure")),
 		MemoryStall:   stall(content(folder, "memory.pressure")),
 		CPULimit:      quotaV2(content(folder, "cpu.max")),

@@ -33,6 +33,8 @@ type Row struct {
 	Started time.Time
 	// Taken is the sample's original time, which identifies it; zero until a source has translated At.
 	Taken time.Time
+	// Received from the network, cumulative. A row that has it is of a Pod's sandbox, and has nothing else.
+	Received *scenarios.Bytes
 	// Sample.At is when the sample was taken, not read.
 	observer.Sample
 }
@@ -59,8 +61,11 @@ type rowJSON struct {
 	Mapped     *scenarios.Bytes `json:"mapped,omitempty"`
 	Peak       *scenarios.Bytes `json:"peak,omitempty"`
 
+	Received *scenarios.Bytes `json:"received,omitempty"`
+
 	OOMKills    *int64              `json:"oom,omitempty"`
 	LimitHits   *int64              `json:"hits,omitempty"`
+	MajorFaults *int64              `json:"faults,omitempty"`
 	CPUStall    *time.Duration      `json:"cpu_psi,omitempty"`
 	MemoryStall *time.Duration      `json:"mem_psi,omitempty"`
 	CPULimit    *scenarios.MilliCPU `json:"cpu_limit,omitempty"`
@@ -73,8 +78,8 @@ func (r Row) MarshalJSON() ([]byte, error) {
 		Namespace: r.Namespace, Pod: r.Pod, UID: r.UID, Container: r.Container, ContainerID: r.ContainerID, Node: r.Node,
 		At: r.At.UnixMilli(), CPU: r.CPU, Periods: r.Periods, Throttled: r.ThrottledPeriods, ThrottledNs: r.ThrottledTime,
 		Usage: r.Usage, WorkingSet: r.WorkingSet, Anon: r.Anon, File: r.File, Mapped: r.MappedFile, Peak: r.Peak,
-		OOMKills: r.OOMKills, LimitHits: r.LimitHits, CPUStall: r.CPUStall, MemoryStall: r.MemoryStall,
-		CPULimit: r.CPULimit, MemoryLimit: r.MemoryLimit,
+		OOMKills: r.OOMKills, LimitHits: r.LimitHits, MajorFaults: r.MajorFaults, CPUStall: r.CPUStall, MemoryStall: r.MemoryStall,
+		CPULimit: r.CPULimit, MemoryLimit: r.MemoryLimit, Received: r.Received,
 	}
 	if !r.Started.IsZero() {
 		w.Started = r.Started.UnixMilli()
@@ -90,10 +95,11 @@ func (r *Row) UnmarshalJSON(data []byte) error {
 	}
 	*r = Row{
 		Namespace: w.Namespace, Pod: w.Pod, UID: w.UID, Container: w.Container, ContainerID: w.ContainerID, Node: w.Node,
+		Received: w.Received,
 		Sample: observer.Sample{
 			At: time.UnixMilli(w.At), CPU: w.CPU, Periods: w.Periods, ThrottledPeriods: w.Throttled, ThrottledTime: w.ThrottledNs,
 			Usage: w.Usage, WorkingSet: w.WorkingSet, Anon: w.Anon, File: w.File, MappedFile: w.Mapped, Peak: w.Peak,
-			OOMKills: w.OOMKills, LimitHits: w.LimitHits, CPUStall: w.CPUStall, MemoryStall: w.MemoryStall,
+			OOMKills: w.OOMKills, LimitHits: w.LimitHits, MajorFaults: w.MajorFaults, CPUStall: w.CPUStall, MemoryStall: w.MemoryStall,
 			CPULimit: w.CPULimit, MemoryLimit: w.MemoryLimit,
 		},
 	}
@@ -116,7 +122,7 @@ func (r Row) check() error {
 		"anonymous memory": negative(r.Anon), "file memory": negative(r.File), "mapped files": negative(r.MappedFile),
 		"memory peak": negative(r.Peak), "OOM kills": negative(r.OOMKills), "limit hits": negative(r.LimitHits),
 		"CPU pressure": negative(r.CPUStall), "memory pressure": negative(r.MemoryStall), "CPU limit": negative(r.CPULimit),
-		"memory limit": negative(r.MemoryLimit),
+		"memory limit": negative(r.MemoryLimit), "major faults": negative(r.MajorFaults), "received bytes": negative(r.Received),
 	} {
 		if below {
 			return fmt.Errorf("negative %s", name)
@@ -167,6 +173,7 @@ var series = map[string]setter{
 	// 0 before Linux 5.19 on version 2
 	"container_memory_max_usage_bytes": func(r *Row, v float64) { r.Peak = aboveZero(integer[scenarios.Bytes](v)) },
 	"container_memory_failcnt":         func(r *Row, v float64) { r.LimitHits = aboveZero(integer[int64](v)) }, // version 1
+	faultSeries:                        func(r *Row, v float64) { r.MajorFaults = integer[int64](v) },
 	// from 1.37, version 2
 	"container_memory_events_max_total":               func(r *Row, v float64) { r.LimitHits = integer[int64](v) },
 	"container_oom_events_total":                      func(r *Row, v float64) { r.OOMKills = integer[int64](v) },
@@ -174,9 +181,19 @@ var series = map[string]setter{
 	"container_pressure_memory_waiting_seconds_total": func(r *Row, v float64) { r.MemoryStall = seconds(v) },
 	"container_spec_memory_limit_bytes":               func(r *Row, v float64) { r.MemoryLimit = integer[scenarios.Bytes](v) },
 	"container_spec_cpu_quota":                        func(r *Row, v float64) { r.CPULimit = integer[scenarios.MilliCPU](v) }, // over the period below
+	networkSeries:                                     nil,
 	"container_spec_cpu_period":                       nil,
 	"container_start_time_seconds":                    func(r *Row, v float64) { r.Started = unix(v) },
 }
+
+// faultSeries counts minor and major faults, each for the cgroup alone and with its children.
+const faultSeries = "container_memory_failures_total"
+
+// networkSeries has a value for each interface of a Pod's sandbox.
+const networkSeries = "container_network_receive_bytes_total"
+
+// sandbox is the ContainerID of the rows with networkSeries.
+const sandbox = "sandbox"
 
 // These series are all 0 on a kernel without PSI.
 const pressureSeries = "container_pressure_"
@@ -203,12 +220,14 @@ type decoding struct {
 	wanted  Filter
 	rows    map[string]*Row
 	periods map[string]float64
+	// interfaces that are counted in a row
+	interfaces map[[2]string]bool
 	// some pressure was above 0
 	pressed bool
 }
 
 func newDecoding(wanted Filter) *decoding {
-	return &decoding{wanted: wanted, rows: map[string]*Row{}, periods: map[string]float64{}}
+	return &decoding{wanted: wanted, rows: map[string]*Row{}, periods: map[string]float64{}, interfaces: map[[2]string]bool{}}
 }
 
 func (d *decoding) line(text []byte) error {
@@ -254,6 +273,13 @@ func (d *decoding) value(name string, set setter, label map[string]string, value
 	if cpu := label["cpu"]; cpu != "" && cpu != "total" {
 		return
 	}
+	if name == faultSeries && (label["failure_type"] != "pgmajfault" || label["scope"] != "container") {
+		return
+	}
+	if name == networkSeries {
+		d.network(label, value, at)
+		return
+	}
 	if label["id"] != "/" && !d.wanted.wants(label["namespace"], label["pod"]) || label["container"] == "" && label["name"] != "" {
 		return // of another Pod, or a Pod's sandbox
 	}
@@ -277,6 +303,23 @@ func (d *decoding) value(name string, set setter, label map[string]string, value
 		}
 	}
 	set(row, value)
+}
+
+// network adds an interface to the row of its sandbox. CRI-O names that container POD; containerd gives it no name.
+func (d *decoding) network(label map[string]string, value float64, at time.Time) {
+	id, received := cgroupOf(label)+"/"+sandbox, integer[scenarios.Bytes](value)
+	one := [2]string{id, label["interface"]}
+	if c := label["container"]; c != "" && c != "POD" || label["pod"] == "" || !d.wanted.wants(label["namespace"], label["pod"]) ||
+		received == nil || d.interfaces[one] {
+		return
+	}
+	d.interfaces[one] = true
+	if row := d.rows[id]; row != nil {
+		*row.Received = min(*row.Received+*received, 1<<62)
+		return
+	}
+	d.rows[id] = &Row{Namespace: label["namespace"], Pod: label["pod"], UID: uidOf(label["id"]), ContainerID: sandbox, Received: received,
+		Sample: observer.Sample{At: at}}
 }
 
 // setUntimed needs a row for the cgroup.

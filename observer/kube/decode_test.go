@@ -3,12 +3,14 @@ package kube
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -155,4 +157,39 @@ func FuzzRow(f *testing.F) {
 			t.Fatalf("%s became %s", line, back)
 		}
 	})
+}
+
+// On cgroup v2 the count of limit hits stays 0. Network counters are those of the sandbox.
+func TestDecodeFaultsAndNetwork(t *testing.T) {
+	const pod = `namespace="w",pod="p",id="/kubepods.slice/kubepods-pod41e77a1f_03de_4337_a12b_8b0986c5106d.slice/cri-containerd-`
+	const app, pause = pod + `n.scope",container="c",name="n"`, pod + `s.scope",container="",name="s"`
+	var read readings
+	for i, received := range []string{"1000", "21000"} {
+		at := fmt.Sprintf(" %d\n", 1795729200000+i*10000)
+		rows, err := DecodeCadvisor(strings.NewReader(
+			`container_memory_failcnt{`+app+`} 0`+at+
+				`container_memory_failures_total{`+app+`,failure_type="pgmajfault",scope="container"} `+fmt.Sprint(7+500*i)+at+
+				`container_memory_failures_total{`+app+`,failure_type="pgmajfault",scope="hierarchy"} 9`+at+
+				`container_memory_failures_total{`+app+`,failure_type="pgfault",scope="container"} 90000`+at+
+				`container_network_receive_bytes_total{`+pause+`,interface="eth0"} `+received+at+
+				`container_network_receive_bytes_total{`+pause+`,interface="net1"} `+received+at+
+				`container_network_receive_bytes_total{id="/",interface="eth0"} 5`+at), Filter{Namespace: "w"})
+		if err != nil || len(rows) != 2 {
+			t.Fatalf("%v, %+v", err, rows)
+		}
+		text, _ := json.Marshal(rows) // as a reader Pod passes them on
+		rows = nil
+		if err := json.Unmarshal(text, &rows); err != nil {
+			t.Fatal(err)
+		}
+		for i := range rows {
+			rows[i].Taken = rows[i].At
+		}
+		read.add(rows, nil)
+	}
+	s := read.series(observer.Target{Container: "c", Pod: observer.Pod{Name: "p", UID: "41e77a1f-03de-4337-a12b-8b0986c5106d"}})
+	use, _ := observer.Use(s, time.UnixMilli(1795729200000), time.UnixMilli(1795729210000), true)
+	if use.LimitHits != nil || use.MajorFaults == nil || *use.MajorFaults != 500 || use.PodReceived == nil || *use.PodReceived != 4000 { // 2 × 20,000 in 10 s
+		t.Errorf("%+v", use)
+	}
 }

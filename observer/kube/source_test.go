@@ -215,10 +215,6 @@ func testCollect(t *testing.T, k *Kubelets, want []Row) {
 func TestManyKubelets(t *testing.T) {
 	var now, most atomic.Int32
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		n := now.Add(1)
-		defer now.Add(-1)
-		for old := most.Load(); n > old && !most.CompareAndSwap(old, n); old = most.Load() {
-		}
 		if strings.HasPrefix(r.URL.Path, "/gone") {
 			<-r.Context().Done()
 			return
@@ -228,6 +224,14 @@ func TestManyKubelets(t *testing.T) {
 	defer server.Close()
 	client := server.Client()
 	client.Timeout = 500 * time.Millisecond
+	next := client.Transport
+	client.Transport = roundTripper(func(r *http.Request) (*http.Response, error) { // the server notices late that a caller has left
+		n := now.Add(1)
+		defer now.Add(-1)
+		for old := most.Load(); n > old && !most.CompareAndSwap(old, n); old = most.Load() {
+		}
+		return next.RoundTrip(r)
+	})
 	k := &Kubelets{Title: "kubelet", Client: client, URL: func(node string) (string, error) { return server.URL + "/" + node, nil }}
 	var nodes []string
 	for i := range 300 {
@@ -329,3 +333,7 @@ func FuzzDecodePrometheus(f *testing.F) {
 		}
 	})
 }
+
+type roundTripper func(*http.Request) (*http.Response, error)
+
+func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }

@@ -245,10 +245,12 @@ func (s *readings) series(t observer.Target) observer.Series {
 	if s.note != "" {
 		out.Notes = append(out.Notes, s.note)
 	}
-	ofPod := s.rows[cgroup{pod: t.Pod.UID}]
-	if len(ofPod) == 0 {
-		ofPod = s.rows[cgroup{pod: t.Pod.Name}]
+	for _, r := range s.ofPod(t.Pod, sandbox) {
+		if r.Received != nil {
+			out.Network = append(out.Network, observer.NetworkSample{At: r.At, Received: *r.Received})
+		}
 	}
+	ofPod := s.ofPod(t.Pod, "")
 	for i, rows := range s.instances(t) {
 		if i > 0 {
 			out.Notes = append(out.Notes, fmt.Sprintf(
@@ -269,6 +271,14 @@ func (s *readings) series(t observer.Target) observer.Series {
 	out.Metrics = s.metrics[cgroup{pod: t.Pod.Name, container: t.Container}]
 	out.Doubts = s.nodeKills(t.Pod.Node)
 	return out
+}
+
+// ofPod returns the rows of a Pod's own cgroup, or of its sandbox. A source may know the Pod by its name only.
+func (s *readings) ofPod(p observer.Pod, id string) []Row {
+	if rows := s.rows[cgroup{pod: p.UID, id: id}]; len(rows) > 0 {
+		return rows
+	}
+	return s.rows[cgroup{pod: p.Name, id: id}]
 }
 
 // added is what controllers add to the name of an object for its Pods. Their hashes have no vowels.

@@ -1,0 +1,63 @@
+package trial
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+// onCgroupV2 is passing as a kubelet without pressure shows it: no refaults and no limit hits. It holds 94% of its 96Mi.
+func onCgroupV2() Observation {
+	o := passing()
+	c := &o.Containers[0]
+	c.Source, c.Refaults, c.LimitHits, c.MajorFaults, c.WorkingSet = "kubelet", nil, nil, new(int64(3)), new(90*scenarios.MiB)
+	return o
+}
+
+func TestMajorFaultsShowThrashing(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*ContainerUse)
+		want   Mode
+	}{
+		"a few faults":                  {func(*ContainerUse) {}, ""},
+		"200 a second":                  {func(c *ContainerUse) { c.MajorFaults = new(int64(2400)) }, Thrashing},
+		"far from the limit":            {func(c *ContainerUse) { c.MajorFaults, c.WorkingSet = new(int64(2400)), new(40*scenarios.MiB) }, ""},
+		"no page is read a second time": {func(c *ContainerUse) { c.MajorFaults, c.Refaults = new(int64(2400)), new(int64(0)) }, ""},
+		"page cache fills the limit, and the kernel has no peak": {func(c *ContainerUse) {
+			c.MajorFaults, c.WorkingSet, c.AnonPeak, c.FilePeak = new(int64(2400)), new(78*scenarios.MiB), new(70*scenarios.MiB), new(24*scenarios.MiB)
+		}, Thrashing},
+	} {
+		goal, step := probeGoal()
+		goal.Limits = []Searched{{Limit{"app", Memory}, 8 << 20, 2 << 30}}
+		o := onCgroupV2()
+		c.change(&o.Containers[0])
+		if v := Judge(goal, step, o); v.Mode != c.want || (v.Judgement == Pass) != (c.want == "") {
+			t.Errorf("%s: %s %s: %s", name, v.Judgement, v.Mode, v.Why)
+		}
+	}
+}
+
+func TestCaveats(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*ContainerUse, *ContainerSettings)
+		want   string
+	}{
+		"pressure is read":  {func(c *ContainerUse, _ *ContainerSettings) { c.MemoryStall = new(0.0) }, ""},
+		"only major faults": {func(*ContainerUse, *ContainerSettings) {}, "only for its code and mapped files"},
+		"no sign":           {func(c *ContainerUse, _ *ContainerSettings) { c.MajorFaults = nil }, "could not be seen"},
+		"memory to spare":   {func(c *ContainerUse, _ *ContainerSettings) { c.MajorFaults, c.WorkingSet = nil, new(40*scenarios.MiB) }, ""},
+		"a rounded quota": {func(c *ContainerUse, s *ContainerSettings) {
+			c.MemoryStall, s.CPULimit, c.CPULimit = new(0.0), 125, 130
+		},
+			"app ran with a CPU limit of 130m: its node rounds 125m up"},
+	} {
+		_, step := probeGoal()
+		one := Trial{Step: step, Observation: onCgroupV2(), Verdict: Verdict{Judgement: Pass}}
+		c.change(&one.Observation.Containers[0], &one.Step.Settings[0])
+		got := Caveats(one, one)
+		if len(got) != min(len(c.want), 1) || !strings.Contains(strings.Join(got, ""), c.want) {
+			t.Errorf("%s: %q", name, got)
+		}
+	}
+}
