@@ -1,26 +1,23 @@
-// Command image packs a static Go program as a container image, without a container engine. Beside the program the image holds
-// CA certificates and /tmp. It runs as a numeric user that is not root, so that the restricted Pod Security admits it.
+// Command image packs any static Go program as a container image. The release and the test cluster use it; users have "plimsoll image".
 //
 //	go run ./deploy/image -name localhost/plimsoll:v1 -out image.tar bin/plimsoll
 //	go run ./deploy/image -name ghcr.io/plimsoll/plimsoll:v1 -push amd64/plimsoll arm64/plimsoll
 //
-// The first writes an archive for `docker load`, `kind load image-archive` or `ctr -n k8s.io images import`. The second pushes
-// one image for all architectures, as the user that `docker login` knows, and prints its digest.
+// The first writes an archive. The second pushes one image for all architectures, and prints its digest.
 package main
 
 import (
+	"context"
 	"errors"
 	"flag"
 	"fmt"
 	"os"
+	"path/filepath"
 
-	"github.com/google/go-containerregistry/pkg/authn"
 	"github.com/google/go-containerregistry/pkg/name"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
-	"github.com/google/go-containerregistry/pkg/v1/empty"
-	"github.com/google/go-containerregistry/pkg/v1/mutate"
-	"github.com/google/go-containerregistry/pkg/v1/remote"
-	"github.com/google/go-containerregistry/pkg/v1/tarball"
+
+	"github.com/plimsoll/plimsoll/internal/image"
 )
 
 func main() {
@@ -34,8 +31,8 @@ func main() {
 	}
 }
 
-func run(reference, out string, push bool, programs []string) error {
-	if push == (out != "") || len(programs) == 0 || !push && len(programs) > 1 {
+func run(reference, out string, push bool, paths []string) error {
+	if push == (out != "") || len(paths) == 0 || !push && len(paths) > 1 {
 		return errors.New("give -out FILE and one program, or -push and a program for each architecture")
 	}
 	tag, err := name.NewTag(reference)
@@ -43,37 +40,27 @@ func run(reference, out string, push bool, programs []string) error {
 		return err
 	}
 	var images []v1.Image
-	for _, program := range programs {
-		image, err := pack(program)
+	for _, path := range paths {
+		program, err := image.ReadProgram(path)
 		if err != nil {
-			return fmt.Errorf("%s: %w", program, err)
+			return err
 		}
-		images = append(images, image)
+		packed, err := image.Pack(program, filepath.Base(path))
+		if err != nil {
+			return err
+		}
+		images = append(images, packed)
 	}
 	if push {
-		return pushAll(tag, images)
+		digest, err := image.Push(context.Background(), tag, images...)
+		if err == nil {
+			fmt.Println(tag.Digest(digest))
+		}
+		return err
 	}
-	if err := tarball.WriteToFile(out, tag, images[0]); err != nil {
+	if err := image.WriteArchive(out, tag, images[0]); err != nil {
 		return err
 	}
 	fmt.Println(out, "holds", reference)
 	return nil
-}
-
-// pushAll pushes one image for several architectures and prints its name with its digest.
-func pushAll(tag name.Tag, images []v1.Image) error {
-	all := v1.ImageIndex(empty.Index)
-	for _, image := range images {
-		config, err := image.ConfigFile()
-		if err != nil {
-			return err
-		}
-		all = mutate.AppendManifests(all, mutate.IndexAddendum{Add: image, Descriptor: v1.Descriptor{Platform: config.Platform()}})
-	}
-	if err := remote.WriteIndex(tag, all, remote.WithAuthFromKeychain(authn.DefaultKeychain)); err != nil {
-		return err
-	}
-	digest, err := all.Digest()
-	fmt.Println(tag.Digest(digest.String()))
-	return err
 }

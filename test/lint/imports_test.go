@@ -15,6 +15,7 @@ var mayImport = map[string][]string{
 	"clock":                {},
 	"printable":            {},
 	"remoteload":           {"clock", "loadgen", "loadgen/wire"},
+	"image":                {},
 	"ci":                   {},
 	"recorded":             {"input", "scenarios"},
 	"trial/metric":         {},

@@ -1,14 +1,16 @@
-package main
+// Package image packs a static Go program as a container image, without a container engine, and chooses the image for a run.
+//
+// Beside the program an image holds CA certificates and /tmp. It runs as a numeric user that is not root, so that the restricted
+// Pod Security Standard admits it.
+package image
 
 import (
 	"archive/tar"
 	"bytes"
-	"debug/buildinfo"
 	"encoding/pem"
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/empty"
@@ -17,25 +19,17 @@ import (
 	"golang.org/x/crypto/x509roots/fallback/bundle"
 )
 
-// pack makes the image of a program, for the architecture that it was built for. The same program gives the same bytes.
-func pack(program string) (v1.Image, error) {
-	info, err := buildinfo.ReadFile(program)
+// Pack makes the image that starts the program as /name, for the architecture that it was built for. The same program gives the same
+// bytes.
+func Pack(program Program, name string) (v1.Image, error) {
+	if why := program.unfit(); why != "" {
+		return nil, fmt.Errorf("%s can't run on a node: %s; build it with CGO_ENABLED=0 GOOS=linux", program.Path, why)
+	}
+	files, err := layer(program.Path, name)
 	if err != nil {
 		return nil, err
 	}
-	built := map[string]string{}
-	for _, s := range info.Settings {
-		built[s.Key] = s.Value
-	}
-	if built["GOOS"] != "linux" || built["CGO_ENABLED"] != "0" {
-		return nil, fmt.Errorf("an image needs a static program for Linux; build it with CGO_ENABLED=0 GOOS=linux, not CGO_ENABLED=%s GOOS=%s",
-			built["CGO_ENABLED"], built["GOOS"])
-	}
-	files, err := layer(program)
-	if err != nil {
-		return nil, err
-	}
-	content, err := tarball.LayerFromOpener(func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(files)), nil })
+	content, err := tarball.LayerFromOpener(func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(files)), nil }, tarball.WithCompressedCaching)
 	if err != nil {
 		return nil, err
 	}
@@ -47,16 +41,16 @@ func pack(program string) (v1.Image, error) {
 	if err != nil {
 		return nil, err
 	}
-	config.OS, config.Architecture = "linux", built["GOARCH"]
+	config.OS, config.Architecture = "linux", program.Arch
 	config.Config = v1.Config{
-		Entrypoint: []string{"/" + filepath.Base(program)}, User: "65532:65532",
-		Labels: map[string]string{"org.opencontainers.image.source": "https://" + info.Main.Path},
+		Entrypoint: []string{"/" + name}, User: "65532:65532",
+		Labels: map[string]string{"org.opencontainers.image.source": "https://" + program.Build.Main.Path},
 	}
 	return mutate.ConfigFile(image, config)
 }
 
 // layer is a tar of everything in the image, without times.
-func layer(program string) ([]byte, error) {
+func layer(program, name string) ([]byte, error) {
 	text, err := os.ReadFile(program)
 	if err != nil {
 		return nil, err
@@ -72,7 +66,7 @@ func layer(program string) ([]byte, error) {
 		text []byte
 	}{
 		{"etc/ssl/certs/ca-certificates.crt", 0o644, certificates()},
-		{filepath.Base(program), 0o755, text},
+		{name, 0o755, text},
 	} {
 		if err := w.WriteHeader(&tar.Header{Typeflag: tar.TypeReg, Name: file.name, Mode: file.mode, Size: int64(len(file.text))}); err != nil {
 			return nil, err
