@@ -2,19 +2,13 @@ package reports
 
 import (
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/printable"
-	"github.com/plimsoll/plimsoll/internal/retired"
 	"github.com/plimsoll/plimsoll/internal/units"
 )
-
-// FindingsVersion is the version of FindingsJSON and of "compat" in report.json. Within a version, fields are only
-// added.
-const FindingsVersion = 1
 
 // Compat is what was found about one workload and the autoscalers, budgets, ranges and quotas around it.
 type Compat struct {
@@ -23,61 +17,6 @@ type Compat struct {
 	Combination *autoscaling.Combination `json:"combination"`
 	// Coexistence is the verdict on the trial with the autoscalers; null if none was run.
 	Coexistence *autoscaling.Coexistence `json:"coexistence"`
-}
-
-type compatField struct {
-	SchemaVersion int `json:"schema_version"`
-	Compat
-}
-
-func newCompatField(c *Compat) *compatField {
-	if c == nil {
-		return nil
-	}
-	return &compatField{FindingsVersion, *c}
-}
-
-type findingsDocument struct {
-	SchemaVersion int      `json:"schema_version"`
-	Workloads     []Compat `json:"workloads"`
-}
-
-// FindingsJSON writes {"schema_version": 1, "workloads": […]}.
-func FindingsJSON(w io.Writer, all []Compat) error {
-	var old []*retired.Compat
-	for _, c := range all {
-		old = append(old, new(retired.Compat).For(c.Findings))
-	}
-	return withRetired(w, findingsDocument{FindingsVersion, all}, map[string]any{"workloads": old}, false)
-}
-
-// FindingsText writes each finding with its reason and what to do, then what was not checked.
-func FindingsText(w io.Writer, all []Compat, style Style) error {
-	var b strings.Builder
-	for i, c := range all {
-		if i > 0 {
-			b.WriteString("\n")
-		}
-		compatText(&b, c, style)
-	}
-	_, err := io.WriteString(w, b.String())
-	return err
-}
-
-func compatText(b *strings.Builder, c Compat, style Style) {
-	b.WriteString(style.apply(Strong, Clean(c.Workload.String())) + " with its autoscalers, budgets and quotas: " + tally(c.Report) + checkedRules(c.Report) + "\n")
-	for _, f := range c.Findings {
-		findingText(b, f, style)
-	}
-	if len(c.Findings) > 0 {
-		b.WriteString("  " + style.apply(Faint, c.Findings[0].Rule+" explained: "+c.Findings[0].Page()) + "\n")
-	}
-	important := c.Report
-	important.Unchecked = slices.DeleteFunc(slices.Clone(c.Unchecked), func(u autoscaling.Unchecked) bool { return !u.Matters })
-	for _, line := range uncheckedLines(important) {
-		b.WriteString("  " + style.apply(Faint, line) + "\n")
-	}
-	combinationText(b, c, style)
 }
 
 // checkedRules is empty if all were checked. The other formats say which were not, and why.
@@ -117,13 +56,6 @@ func tally(r autoscaling.Report) string {
 	return strings.Join(parts, ", ")
 }
 
-func findingText(b *strings.Builder, f autoscaling.Finding, style Style) {
-	role := map[autoscaling.Severity]Role{autoscaling.Error: Bad, autoscaling.Warning: Doubt, autoscaling.Info: Faint}[f.Severity]
-	fmt.Fprintf(b, "  %s %-3s  %s  %s: %s\n", style.apply(role, fmt.Sprintf("%-7s", f.Severity)), f.Rule, Clean(f.Object.String()), Clean(f.Field), Clean(f.Value))
-	fmt.Fprintf(b, "               %s\n", Clean(f.Why))
-	fmt.Fprintf(b, "               → %s\n", Clean(f.Fix))
-}
-
 // uncheckedLines has one line per reason.
 func uncheckedLines(r autoscaling.Report) []string {
 	var reasons []string
@@ -148,21 +80,6 @@ func uncheckedLines(r autoscaling.Report) []string {
 		lines = append(lines, line+Clean(why)+")")
 	}
 	return lines
-}
-
-func combinationText(b *strings.Builder, c Compat, style Style) {
-	if k := c.Combination; k != nil {
-		fmt.Fprintf(b, "  %s\n", style.apply(Strong, combinationLine(*k)))
-		for _, text := range append(combinationNotes(*k), k.Notes...) {
-			fmt.Fprintf(b, "    %s\n", Clean(text))
-		}
-	}
-	if x := c.Coexistence; x != nil {
-		fmt.Fprintf(b, "  %s\n", style.apply(Strong, "with its autoscalers: "+judgement(x.Judgement)))
-		for _, check := range x.Checks {
-			fmt.Fprintf(b, "    %s: %s: %s\n", check.Name, judgement(check.Judgement), Clean(check.Why))
-		}
-	}
 }
 
 func combinationLine(k autoscaling.Combination) string {
@@ -222,66 +139,6 @@ func WithCommand(m autoscaling.Patch) string {
 	}
 	return "# " + PatchCommand(m, "patch.yaml") + "\n" + m.YAML
 }
-
-// FindingsMarkdown writes findings for a merge request, with patches folded.
-func FindingsMarkdown(w io.Writer, all []Compat) error {
-	var b strings.Builder
-	for _, c := range all {
-		fmt.Fprintf(&b, "## %s: %s\n\n", markdown(c.Workload.String()), tally(c.Report))
-		findingsMarkdown(&b, c)
-	}
-	_, err := io.WriteString(w, b.String())
-	return err
-}
-
-// compatMarkdown takes one line if there is nothing to report.
-func compatMarkdown(b *strings.Builder, r Run) {
-	c := r.Compat
-	switch {
-	case c == nil:
-	case len(c.Findings) == 0 && !c.Inconclusive() && c.Combination == nil && c.Coexistence == nil:
-		fmt.Fprintf(b, "\nAutoscalers, budgets and quotas: %s%s\n", tally(c.Report), checkedRules(c.Report))
-	default:
-		fmt.Fprintf(b, "\n### Autoscalers, budgets and quotas: %s\n\n", tally(c.Report))
-		findingsMarkdown(b, *c)
-	}
-}
-
-func findingsMarkdown(b *strings.Builder, c Compat) {
-	if len(c.Findings) > 0 {
-		g := grid{Head: []string{"Severity", "Rule", "Object", "Found", "Why", "What to do"}}
-		for _, f := range c.Findings {
-			g.Rows = append(g.Rows, []string{string(f.Severity), f.Rule, f.Object.String(), f.Field + ": " + f.Value, f.Why, f.Fix})
-		}
-		text := g.markdown()
-		for _, f := range c.Findings {
-			text = strings.Replace(text, "| "+f.Rule+" |", "| ["+f.Rule+"]("+f.Page()+") |", 1)
-		}
-		b.WriteString(text + "\n")
-	}
-	for _, line := range uncheckedLines(c.Report) {
-		fmt.Fprintf(b, "- %s\n", markdown(line))
-	}
-	if k := c.Combination; k != nil {
-		fmt.Fprintf(b, "\n**%s**\n\n", markdown(combinationLine(*k)))
-		for _, text := range append(combinationNotes(*k), k.Notes...) {
-			fmt.Fprintf(b, "- %s\n", markdown(text))
-		}
-	}
-	if x := c.Coexistence; x != nil {
-		fmt.Fprintf(b, "\n**With its autoscalers: %s**\n\n", judgement(x.Judgement))
-		for _, check := range x.Checks {
-			fmt.Fprintf(b, "- %s: %s: %s\n", check.Name, judgement(check.Judgement), markdown(check.Why))
-		}
-	}
-	for i, m := range patchesOf(c) {
-		fmt.Fprintf(b, "\n<details><summary>%s</summary>\n\n```yaml\n# %s\n%s```\n\n</details>\n", markdown(m.Label), Clean(m.Command(i)), fenced(m.Patch.YAML))
-	}
-	b.WriteString("\n")
-}
-
-// fenced keeps text from ending its code block.
-func fenced(text string) string { return strings.ReplaceAll(text, "```", "` ` `") }
 
 type labelledPatch struct {
 	Label string

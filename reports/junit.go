@@ -5,11 +5,8 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/autoscaling"
-	"github.com/plimsoll/plimsoll/internal/baseline"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -145,29 +142,6 @@ func sloCase(class string, m trial.Margin, tr trial.Trial) testCase {
 	return c
 }
 
-// deciding is the last soak; without one the last trial that passed, or the last of all.
-func deciding(r Run) (trial.Trial, bool) {
-	return lastOf(r.Trials, func(t trial.Trial) bool { return t.Step.Soak() }, passed)
-}
-
-func passed(t trial.Trial) bool { return t.Verdict.Judgement == trial.Pass }
-
-// lastOf is the last trial that answers the first question with yes, else the second, and so on; else the last of all.
-// ok is false without trials.
-func lastOf(trials []trial.Trial, questions ...func(trial.Trial) bool) (t trial.Trial, ok bool) {
-	for _, is := range questions {
-		for _, t := range slices.Backward(trials) {
-			if is(t) {
-				return t, true
-			}
-		}
-	}
-	if len(trials) == 0 {
-		return t, false
-	}
-	return trials[len(trials)-1], true
-}
-
 func trialCases(r Run) []testCase {
 	var cases []testCase
 	for _, t := range r.Trials {
@@ -182,141 +156,6 @@ func trialCases(r Run) []testCase {
 			c.Skipped = &problem{Message: Clean(t.Verdict.Why)}
 		}
 		cases = append(cases, c)
-	}
-	return cases
-}
-
-// failedRule is the rule of the first error; empty: none.
-func failedRule(c baseline.Check) string {
-	for _, f := range c.Findings {
-		if f.Error {
-			return string(f.Rule)
-		}
-	}
-	return ""
-}
-
-// failedTrials leaves out a trial that failed if the same trial passed when repeated.
-func failedTrials(c baseline.Check) []int {
-	var all []int
-	for _, f := range c.Findings {
-		if f.Rule == baseline.Failed && f.Error {
-			all = append(all, f.Trials...)
-		}
-	}
-	return all
-}
-
-// checkSLOCases has the SLOs of the soak, then of the short scenario.
-func checkSLOCases(class string, r Run) []testCase {
-	var cases []testCase
-	for _, s := range []struct {
-		purpose  trial.Purpose
-		scenario string
-	}{{trial.Confirm, r.Goal.Tuning.Confirm}, {trial.Validate, r.Goal.Tuning.Probe}} {
-		trials := slices.DeleteFunc(slices.Clone(r.Trials), func(t trial.Trial) bool { return t.Step.Purpose != s.purpose })
-		cases = append(cases, scenarioCases(class, s.scenario, trials, r)...)
-	}
-	return cases
-}
-
-// scenarioCases skips the SLOs of a scenario that was not run.
-func scenarioCases(class, scenario string, trials []trial.Trial, r Run) []testCase {
-	var cases []testCase
-	if len(trials) == 0 {
-		for _, slo := range r.Goal.SLOs[scenario] {
-			cases = append(cases, testCase{Class: class + ".slo", Name: Clean(scenario + ": " + slo.Text), Time: seconds(0), Skipped: &problem{Message: "its scenario was not run"}})
-		}
-		return cases
-	}
-	// The last trial that failed for the check decides, or else the last that passed.
-	failed := failedTrials(*r.Check)
-	tr, _ := lastOf(trials, func(t trial.Trial) bool { return slices.Contains(failed, t.Number) }, passed)
-	for _, m := range tr.Verdict.Margins {
-		if !isSLO(m) {
-			continue
-		}
-		c := sloCase(class, m, tr)
-		c.Name = Clean(scenario) + ": " + c.Name
-		if why := sloDoubt(m, tr, trials); why != "" {
-			c.Output, c.Failure, c.Skipped = "", nil, &problem{Message: why}
-		}
-		cases = append(cases, c)
-	}
-	return cases
-}
-
-// sloDoubt says why an SLO that the deciding trial tr measured is neither met nor missed, given the other trials of its
-// scenario; empty: no doubt.
-func sloDoubt(m trial.Margin, tr trial.Trial, trials []trial.Trial) string {
-	if tr.Verdict.Judgement == trial.Inconclusive {
-		return fmt.Sprintf("trial %d can't be judged: %s", tr.Number, Clean(tr.Verdict.Why))
-	}
-	if m.Met == nil || !*m.Met {
-		return "" // not known, or missed in a trial that failed
-	}
-	for _, t := range trials {
-		missed := t.Verdict.Judgement == trial.Fail && slices.ContainsFunc(t.Verdict.Margins, func(o trial.Margin) bool {
-			return o.Name == m.Name && o.Container == m.Container && o.Replica == m.Replica && o.Met != nil && !*o.Met
-		})
-		if missed {
-			return fmt.Sprintf("missed in trial %d, met in trial %d: too noisy to tell", t.Number, tr.Number)
-		}
-	}
-	return ""
-}
-
-// restsOn are the trials behind the headline of a check: those of its first error, else all that did not pass, else
-// all.
-func restsOn(r Run) []int {
-	for _, f := range r.Check.Findings {
-		if f.Error {
-			return f.Trials
-		}
-	}
-	var all, open []int
-	for _, t := range r.Trials {
-		all = append(all, t.Number)
-		if t.Verdict.Judgement != trial.Pass {
-			open = append(open, t.Number)
-		}
-	}
-	if len(open) > 0 {
-		return open
-	}
-	return all
-}
-
-// compatCases has one case per rule. It fails if the rule found an error, and is skipped if the rule could not be
-// checked.
-func compatCases(class string, c Compat) []testCase {
-	var cases []testCase
-	for _, rule := range autoscaling.Rules() {
-		t := testCase{Class: class, Name: rule.ID + ": " + rule.Title, Time: seconds(0)}
-		var errors, others, unchecked []string
-		for _, f := range c.Findings {
-			text := Clean(f.Object.String() + ", " + f.Field + ": " + f.Value + ": " + f.Why + "; " + f.Fix)
-			switch {
-			case f.Rule != rule.ID:
-			case f.Severity == autoscaling.Error:
-				errors = append(errors, text)
-			default:
-				others = append(others, string(f.Severity)+": "+text)
-			}
-		}
-		for _, u := range c.Unchecked {
-			if u.Rule == rule.ID {
-				unchecked = append(unchecked, Clean(strings.TrimSpace(string(u.Kind)+" "+u.Why)))
-			}
-		}
-		t.Output = strings.Join(others, "\n")
-		switch {
-		case len(errors) > 0:
-			t.Failure = &problem{Message: errors[0], Type: rule.ID, Text: strings.Join(errors, "\n")}
-		case len(others) == 0 && len(unchecked) > 0:
-			t.Skipped = &problem{Message: strings.Join(unchecked, "; ")}
-		}
-		cases = append(cases, t)
 	}
 	return cases
 }

@@ -98,3 +98,6 @@ func markdown(text string) string { return markdownEscapes.Replace(Clean(text)) 
 
 var markdownEscapes = strings.NewReplacer("&", "&amp;", "::", "&#58;&#58;", "<", "&lt;", ">", "&gt;", "|", "&#124;", "`", "&#96;",
 	"*", "&#42;", "_", "&#95;", "[", "&#91;", "]", "&#93;", "\\", "&#92;", "~", "&#126;", "@", "&#64;", "#", "&#35;", "$", "&#36;")
+
+// fenced keeps text from ending its code block.
+func fenced(text string) string { return strings.ReplaceAll(text, "```", "` ` `") }

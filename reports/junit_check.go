@@ -1,0 +1,129 @@
+package reports
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/plimsoll/plimsoll/internal/baseline"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// failedRule is the rule of the first error; empty: none.
+func failedRule(c baseline.Check) string {
+	for _, f := range c.Findings {
+		if f.Error {
+			return string(f.Rule)
+		}
+	}
+	return ""
+}
+
+// failedTrials leaves out a trial that failed if the same trial passed when repeated.
+func failedTrials(c baseline.Check) []int {
+	var all []int
+	for _, f := range c.Findings {
+		if f.Rule == baseline.Failed && f.Error {
+			all = append(all, f.Trials...)
+		}
+	}
+	return all
+}
+
+// checkSLOCases has the SLOs of the soak, then of the short scenario.
+func checkSLOCases(class string, r Run) []testCase {
+	var cases []testCase
+	for _, s := range []struct {
+		purpose  trial.Purpose
+		scenario string
+	}{{trial.Confirm, r.Goal.Tuning.Confirm}, {trial.Validate, r.Goal.Tuning.Probe}} {
+		trials := slices.DeleteFunc(slices.Clone(r.Trials), func(t trial.Trial) bool { return t.Step.Purpose != s.purpose })
+		cases = append(cases, scenarioCases(class, s.scenario, trials, r)...)
+	}
+	return cases
+}
+
+// scenarioCases skips the SLOs of a scenario that was not run.
+func scenarioCases(class, scenario string, trials []trial.Trial, r Run) []testCase {
+	var cases []testCase
+	if len(trials) == 0 {
+		for _, slo := range r.Goal.SLOs[scenario] {
+			cases = append(cases, testCase{Class: class + ".slo", Name: Clean(scenario + ": " + slo.Text), Time: seconds(0), Skipped: &problem{Message: "its scenario was not run"}})
+		}
+		return cases
+	}
+	// The last trial that failed for the check decides, or else the last that passed.
+	failed := failedTrials(*r.Check)
+	tr, _ := lastOf(trials, func(t trial.Trial) bool { return slices.Contains(failed, t.Number) }, passed)
+	for _, m := range tr.Verdict.Margins {
+		if !isSLO(m) {
+			continue
+		}
+		c := sloCase(class, m, tr)
+		c.Name = Clean(scenario) + ": " + c.Name
+		if why := sloDoubt(m, tr, trials); why != "" {
+			c.Output, c.Failure, c.Skipped = "", nil, &problem{Message: why}
+		}
+		cases = append(cases, c)
+	}
+	return cases
+}
+
+// sloDoubt says why an SLO that the deciding trial tr measured is neither met nor missed, given the other trials of its
+// scenario; empty: no doubt.
+func sloDoubt(m trial.Margin, tr trial.Trial, trials []trial.Trial) string {
+	if tr.Verdict.Judgement == trial.Inconclusive {
+		return fmt.Sprintf("trial %d can't be judged: %s", tr.Number, Clean(tr.Verdict.Why))
+	}
+	if m.Met == nil || !*m.Met {
+		return "" // not known, or missed in a trial that failed
+	}
+	for _, t := range trials {
+		missed := t.Verdict.Judgement == trial.Fail && slices.ContainsFunc(t.Verdict.Margins, func(o trial.Margin) bool {
+			return o.Name == m.Name && o.Container == m.Container && o.Replica == m.Replica && o.Met != nil && !*o.Met
+		})
+		if missed {
+			return fmt.Sprintf("missed in trial %d, met in trial %d: too noisy to tell", t.Number, tr.Number)
+		}
+	}
+	return ""
+}
+
+// checkCases has a case for each finding, each rule that found nothing, and each difference. Errors and regressions
+// fail; rules that could not be judged are skipped.
+func checkCases(class string, c baseline.Check) []testCase {
+	var cases []testCase
+	for _, rule := range checkRules() {
+		if slices.ContainsFunc(c.Findings, func(f baseline.Finding) bool { return f.Rule == rule }) || rule == baseline.Growth {
+			continue // the soak may have been too short to show growth
+		}
+		one := testCase{Class: class + ".rule", Name: string(rule), Time: seconds(0), Output: "nothing found"}
+		switch {
+		case rule == baseline.Regression && len(c.Differences) == 0:
+			one.Output, one.Skipped = "", &problem{Message: "nothing to compare with"}
+		case c.Judgement == trial.Inconclusive:
+			one.Output, one.Skipped = "", &problem{Message: Clean(c.Why)}
+		}
+		cases = append(cases, one)
+	}
+	for _, f := range c.Findings {
+		if f.Rule == baseline.Regression {
+			continue // among the differences
+		}
+		one := testCase{Class: class + ".rule", Name: string(f.Rule), Time: seconds(0), Output: finding(f)}
+		if f.Container != "" {
+			one.Name += ": " + Clean(f.Container)
+		}
+		if f.Error {
+			one.Output, one.Failure = "", &problem{Message: finding(f), Type: string(f.Rule)}
+		}
+		cases = append(cases, one)
+	}
+	for _, d := range c.Differences {
+		one := testCase{Class: class + ".baseline", Name: Clean(d.Name()), Time: seconds(0), Output: Clean(d.String())}
+		if d.Worse {
+			one.Output, one.Failure = "", &problem{Message: Clean(d.String()), Type: string(baseline.Regression)}
+		}
+		cases = append(cases, one)
+	}
+	return cases
+}
