@@ -13,6 +13,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/baseline"
+	"github.com/plimsoll/plimsoll/internal/retired"
 )
 
 // generated is the JSON Schema of report.json, made from the types and their comments.
@@ -20,7 +21,7 @@ func generated(t *testing.T) []byte {
 	t.Helper()
 	r := generate.Reflector{AllowAdditionalProperties: true, Namer: definitionName}
 	const module = "github.com/plimsoll/plimsoll"
-	for _, folder := range []string{"scenarios", "trial", "tuner", "internal/autoscaling", "internal/baseline", "reports"} {
+	for _, folder := range []string{"scenarios", "trial", "tuner", "internal/autoscaling", "internal/baseline", "internal/retired", "reports"} {
 		if err := r.AddGoComments(module, "../"+folder, generate.WithFullComment()); err != nil {
 			t.Fatal(err)
 		}
@@ -35,6 +36,15 @@ func generated(t *testing.T) []byte {
 	schema.ID = "https://raw.githubusercontent.com/plimsoll/plimsoll/main/reports/schema.json"
 	schema.Title = "Plimsoll report"
 	nullable(reflect.TypeFor[document](), schema.Definitions, map[reflect.Type]bool{})
+	old := r.Reflect(retired.Keys{})
+	nullable(reflect.TypeFor[retired.Keys](), old.Definitions, map[reflect.Type]bool{})
+	for name, definition := range old.Definitions {
+		if strings.HasPrefix(name, "Deprecated") {
+			definition.Required = nil // reports of some versions lack them
+			schema.Definitions[name] = definition
+		}
+	}
+	schema.AllOf = []*generate.Schema{{Ref: old.Ref}}
 	b, err := json.MarshalIndent(schema, "", "  ")
 	if err != nil {
 		t.Fatal(err)
@@ -44,6 +54,9 @@ func generated(t *testing.T) []byte {
 
 // definitionName keeps the types apart that have the same name in two packages.
 func definitionName(t reflect.Type) string {
+	if t.PkgPath() == reflect.TypeFor[retired.Keys]().PkgPath() {
+		return "Deprecated" + t.Name()
+	}
 	switch t {
 	case reflect.TypeFor[baseline.Finding]():
 		return "CheckFinding"
