@@ -6,11 +6,12 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/capacity"
 	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-func capacityHeadline(c autoscaling.Capacity) string {
+func capacityHeadline(c capacity.Capacity) string {
 	switch {
 	case c.Judgement == trial.Inconclusive:
 		return "The capacity could not be measured"
@@ -62,7 +63,7 @@ func capacityWhy(r Run) []string {
 }
 
 // startsText also has what a probe and a VPA need to know. Only a new VPA has the boost.
-func startsText(s autoscaling.Starts, fit *autoscaling.Combination) string {
+func startsText(s capacity.Starts, fit *autoscaling.Combination) string {
 	text := "A fresh Pod is Ready after " + units.Time(s.All[0].Ready)
 	for _, more := range s.All[1:] {
 		text += fmt.Sprintf(", %s with %d× the CPU", units.Time(more.Ready), more.Factor)
@@ -91,7 +92,7 @@ func withSettings(all trial.Settings) string {
 	return ", with limits of " + strings.Join(parts, ", ")
 }
 
-func peakText(p autoscaling.PeakPods) string {
+func peakText(p capacity.PeakPods) string {
 	text := fmt.Sprintf("A peak of %s needs %s, or %d so that one may be lost", units.Rate(p.Hits), units.Count(p.Pods, "Pod"), p.OneLess)
 	if p.ZoneLess > 0 {
 		text += fmt.Sprintf(", or %d over %d zones so that one zone may be lost", p.ZoneLess, p.Zones)
@@ -225,7 +226,7 @@ func capacityFigures(r Run) ([]figure, rampData) {
 	}, d
 }
 
-func capacityLatency(c autoscaling.Capacity) string {
+func capacityLatency(c capacity.Capacity) string {
 	first, last := c.Points[0], c.Points[len(c.Points)-1]
 	if first.P99 == nil || last.P99 == nil {
 		return "The response times of some rates are not known."

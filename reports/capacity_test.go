@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/capacity"
 	"github.com/plimsoll/plimsoll/internal/sim"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -24,8 +25,8 @@ func capacityRun(t *testing.T) Run {
 		Traffic: scenarios.Traffic{Timeout: 2 * time.Second},
 		SLOs:    []scenarios.SLO{{Metric: metric.ResponseTime, Quantile: 0.99, Strict: true, Time: 100 * time.Millisecond, Text: "p99 < 100ms"}},
 	}
-	test := autoscaling.CapacityTest{Boosts: true}
-	f.Scenarios, test.Start = autoscaling.Rates(50, 5000, f, autoscaling.RateTime)
+	test := capacity.Search{Boosts: true}
+	f.Scenarios, test.Start = capacity.Rates(50, 5000, f, capacity.RateTime)
 	runner := sim.New(f)
 	test.Goal = trial.NewGoal(f)
 	trials, err := test.Run(t.Context(), runner, runner.Elapsed, func(trial.Trial) error { return nil })
@@ -49,7 +50,7 @@ func TestCapacityReports(t *testing.T) {
 			t.Errorf("the page lacks %q", part)
 		}
 	}
-	r.Capacity = &autoscaling.Capacity{Judgement: trial.Inconclusive, Why: "interrupted"}
+	r.Capacity = &capacity.Capacity{Judgement: trial.Inconclusive, Why: "interrupted"}
 	if text := render(t, HTML, r); !bytes.Contains(text, []byte("could not be measured")) {
 		t.Error("an interrupted run has no page")
 	}

@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/runtimes"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/trial/metric"
@@ -85,7 +85,7 @@ func searched(f scenarios.File, h *harbour) Run {
 	}
 	app := r.File.Workload.Containers[0]
 	limits, _ := last.Result.Settings.Of(app.Name)
-	last.Result.Advice = autoscaling.Advise(limits, app.Runtime, app.Command)
+	last.Result.Advice = runtimes.Advise(limits, app.Runtime, app.Command)
 	r.Trials, r.Result = trials, &last
 	return r
 }

@@ -7,8 +7,8 @@ import (
 	"io"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/baseline"
+	"github.com/plimsoll/plimsoll/internal/capacity"
 	"github.com/plimsoll/plimsoll/internal/retired"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -42,7 +42,7 @@ type document struct {
 	// Check is the result of a check; null for a search.
 	Check *baseline.Check `json:"check"`
 	// Capacity is the most that one Pod handles; null unless it was looked for.
-	Capacity *autoscaling.Capacity `json:"capacity"`
+	Capacity *capacity.Capacity `json:"capacity"`
 	// Saving by the recommended settings over all replicas; null: none recommended.
 	Saving *savingField `json:"saving"`
 	// Compat is what was found about autoscalers, budgets, ranges and quotas; null if the workload is in no cluster.

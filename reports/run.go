@@ -3,8 +3,8 @@ package reports
 import (
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/baseline"
+	"github.com/plimsoll/plimsoll/internal/capacity"
 	"github.com/plimsoll/plimsoll/internal/retired"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -28,7 +28,7 @@ type Run struct {
 	// Check is nil for a search.
 	Check *baseline.Check
 	// Capacity is nil unless the rate was raised until the workload failed.
-	Capacity *autoscaling.Capacity
+	Capacity *capacity.Capacity
 	// Next is set for a check that gives a first answer about a workload.
 	Next *Next
 	// Compat is nil if the workload is in no cluster.

@@ -21,7 +21,7 @@ func generated(t *testing.T) []byte {
 	t.Helper()
 	r := generate.Reflector{AllowAdditionalProperties: true, Namer: definitionName}
 	const module = "github.com/plimsoll/plimsoll"
-	for _, folder := range []string{"scenarios", "trial", "tuner", "internal/autoscaling", "internal/baseline", "internal/retired", "reports"} {
+	for _, folder := range []string{"scenarios", "trial", "tuner", "internal/autoscaling", "internal/capacity", "internal/baseline", "internal/retired", "reports"} {
 		if err := r.AddGoComments(module, "../"+folder, generate.WithFullComment()); err != nil {
 			t.Fatal(err)
 		}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/runtimes"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -103,13 +103,13 @@ func (a *app) followed(file scenarios.File, settings trial.Settings) (scenarios.
 	for i := range file.Workload.Containers {
 		c := &file.Workload.Containers[i]
 		limits, found := settings.Of(c.Name)
-		advice := autoscaling.Advise(limits, c.Runtime, c.Command)
+		advice := runtimes.Advise(limits, c.Runtime, c.Command)
 		if !found || len(advice) == 0 {
 			continue
 		}
 		all = append(all, advice...)
 		var env map[string]string
-		env, c.Command = autoscaling.Follow(advice, a.runtimeOptions(*c), c.Command)
+		env, c.Command = runtimes.Follow(advice, a.runtimeOptions(*c), c.Command)
 		c.Env = slices.Clone(c.Env)
 		for name, text := range env {
 			value := scenarios.NewSecret(text)

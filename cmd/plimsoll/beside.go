@@ -15,7 +15,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/runlog"
-	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/reports"
@@ -211,14 +211,14 @@ func (b besideTrial) rehearse(ctx context.Context, m autoscaling.Measured, t aut
 	}
 	target := b.workload.Target()
 	defer term.erase()
-	t, err = session.Beside{
+	t, err = runner.Beside{
 		Traffic: file.Traffic, Address: address, Scenario: scenario, SLOs: b.goal.SLOs[b.goal.Tuning.Confirm], Load: b.load,
 		Begin: r.StartReplicas, Rest: r.StartWait,
 		Look: func(ctx context.Context, events bool) (autoscaling.State, error) {
 			return snapshot.ReadState(ctx, b.client, target.Namespace, target.String(), events)
 		},
 		OnSecond: func(second loadgen.Second) {
-			term.live(time.Now(), fmt.Sprintf("beside  %s of %s  %s", second.At.Truncate(time.Second), scenario.Duration(), reports.LoadLine(session.SecondOf(second))))
+			term.live(time.Now(), fmt.Sprintf("beside  %s of %s  %s", second.At.Truncate(time.Second), scenario.Duration(), reports.LoadLine(runner.SecondOf(second))))
 		},
 	}.Run(ctx, t)
 	return t, errors.Join(err, b.workload.CheckUnchanged())

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/capacity"
 	"github.com/plimsoll/plimsoll/internal/runlog"
 	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/internal/workload/external"
@@ -177,11 +178,11 @@ func (a *app) capacity(ctx context.Context, o capacityOptions, args []string) er
 	if o.OnLatency && !slices.ContainsFunc(s.file.SLOs, isP99) {
 		return usage(errors.New("--latency-trigger needs an SLO on p99; add one, such as --slo 'p99 < 300ms'"))
 	}
-	least := autoscaling.RateTime
+	least := capacity.RateTime
 	if s.file.Workload.Kind == scenarios.Kubernetes {
 		least = shortest
 	}
-	s.file.Scenarios, start = autoscaling.Rates(first, most, s.file, least)
+	s.file.Scenarios, start = capacity.Rates(first, most, s.file, least)
 	b, err := a.openRates(ctx, s.file, o.Cluster)
 	if err != nil {
 		return err
@@ -235,7 +236,7 @@ func (a *app) openRates(ctx context.Context, file scenarios.File, o clusterOptio
 
 // climb runs the trials. Its report has only the rates that were tried.
 func (a *app) climb(ctx context.Context, o capacityOptions, s subject, b *testbed, start int) (reports.Run, error) {
-	test := autoscaling.CapacityTest{Goal: b.goal, Start: start, Boosts: !o.Cluster.Live}
+	test := capacity.Search{Goal: b.goal, Start: start, Boosts: !o.Cluster.Live}
 	if !b.simulated {
 		limited, cancel := context.WithTimeoutCause(ctx, o.Time, fmt.Errorf("the time ran out (--max-time %v)", o.Time))
 		defer cancel()

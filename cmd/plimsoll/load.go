@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/loadgen/remote"
 	"github.com/plimsoll/plimsoll/reports"
@@ -85,15 +85,15 @@ func (a *app) load(ctx context.Context, o loadOptions, args []string) error {
 	}
 	view.show("load on "+plan.Traffic.URL, 0, false)
 	plan.OnSecond = func(s loadgen.Second) {
-		second, planned := session.SecondOf(s), plan.Scenario.Duration()
-		view.progress(session.Progress{Step: trial.Step{Scenario: plan.Scenario.Name}, Phase: session.Loading, Planned: planned, Second: &second})
+		second, planned := runner.SecondOf(s), plan.Scenario.Duration()
+		view.progress(runner.Progress{Step: trial.Step{Scenario: plan.Scenario.Name}, Phase: runner.Loading, Planned: planned, Second: &second})
 	}
 	result, err := o.send(ctx, plan)
 	view.end()
 	if err != nil {
 		return err
 	}
-	margins, rest := trial.LoadMargins(slos, *session.LoadOf(result, slos))
+	margins, rest := trial.LoadMargins(slos, *runner.LoadOf(result, slos))
 	if err := errors.Join(a.writeLoad(o.Output, result, margins, rest), writeHDRLog(o.HDRLog, result)); err != nil {
 		return err
 	}

@@ -17,7 +17,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
-	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/observer/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -65,7 +65,7 @@ func (o metricsOptions) validate() error {
 }
 
 // worst answers the SLOs on queries; nil without any.
-func (o metricsOptions) worst(file scenarios.File) (session.Worst, error) {
+func (o metricsOptions) worst(file scenarios.File) (runner.QueryExtreme, error) {
 	slos := slices.Clone(file.SLOs)
 	for _, s := range file.Scenarios {
 		slos = append(slos, s.SLOs...)
@@ -84,7 +84,7 @@ func (o metricsOptions) worst(file scenarios.File) (session.Worst, error) {
 
 // watchers opens the source of counters for the Pods of the workload. close ends what it started.
 func (r *clusterRun) watchers(job readerJob, wanted kube.Filter) (
-	watch func(func() []observer.Target) session.Watching, close func(), err error,
+	watch func(func() []observer.Target) runner.Watching, close func(), err error,
 ) {
 	source, close, err := r.metrics.source(r.counters, r.client, job, wanted)
 	if err != nil {
@@ -95,7 +95,7 @@ func (r *clusterRun) watchers(job readerJob, wanted kube.Filter) (
 		name = source.Name()
 	}
 	r.app.notice("counters: " + name + r.countersWhy)
-	return func(targets func() []observer.Target) session.Watching {
+	return func(targets func() []observer.Target) runner.Watching {
 		return kube.Start(kube.Reading{Source: source, Metrics: askMetrics(r.client, wanted.Namespace)}, targets)
 	}, close, nil
 }

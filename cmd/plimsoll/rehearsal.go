@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -45,11 +45,11 @@ func (r *clusterRun) rehearse(ctx context.Context) error {
 	}
 	traffic := r.workload.File().Traffic
 	traffic.Hits, _ = r.harmless(traffic)
-	x := session.Rehearsal{Traffic: traffic, Instances: live, Load: r.send, Watch: r.watch, Say: func(text string) { r.app.notice("✓ " + text) }}
+	x := runner.Rehearsal{Traffic: traffic, Instances: live, Load: r.send, Watch: r.watch, Say: func(text string) { r.app.notice("✓ " + text) }}
 	if r.counters == metricsServer {
 		x.Watch = nil // the user chose it, although no trial can pass
 	}
-	if err = x.Run(ctx); errors.Is(err, session.ErrNoReply) {
+	if err = x.Run(ctx); errors.Is(err, runner.ErrNoReply) {
 		for _, barrier := range r.workload.Barriers(ctx) {
 			err = fmt.Errorf("%w\n  Likely: %s", err, barrier)
 		}
@@ -74,7 +74,7 @@ func (r *clusterRun) harmless(traffic scenarios.Traffic) (now, later []scenarios
 
 // trialLoad is the load of the trials. A broken instrument costs one trial and not the run. Hits that waited for the
 // copy are tried before its first load.
-func (r *clusterRun) trialLoad(traffic scenarios.Traffic) session.LoadFunc {
+func (r *clusterRun) trialLoad(traffic scenarios.Traffic) runner.LoadFunc {
 	_, waiting := r.harmless(traffic)
 	broken := func(err error) (loadgen.Result, error) {
 		return loadgen.Result{Started: time.Now(), Invalid: []string{err.Error()}}, nil
@@ -82,13 +82,13 @@ func (r *clusterRun) trialLoad(traffic scenarios.Traffic) session.LoadFunc {
 	return func(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
 		first := plan.Traffic
 		first.Hits, first.Command = waiting, nil
-		err := session.Hits(ctx, r.send, first, plan.Addresses, func(text string) { r.app.notice("✓ " + text) })
+		err := runner.Hits(ctx, r.send, first, plan.Addresses, func(text string) { r.app.notice("✓ " + text) })
 		switch {
 		case err == nil:
 			waiting = nil
-		case errors.Is(err, session.ErrUnexpected):
+		case errors.Is(err, runner.ErrUnexpected):
 			return loadgen.Result{}, err
-		case errors.Is(err, session.ErrNoReply): // the hit may have killed the copy: the trial judges that
+		case errors.Is(err, runner.ErrNoReply): // the hit may have killed the copy: the trial judges that
 			r.app.notice(err.Error())
 		default:
 			return broken(err)

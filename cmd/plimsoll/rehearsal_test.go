@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -51,7 +51,7 @@ func TestTrialLoad(t *testing.T) {
 		t.Errorf("sent %s; want %s", got, want)
 	}
 	answer.Expected = false
-	if _, err := r.trialLoad(traffic)(t.Context(), plan); !errors.Is(err, session.ErrUnexpected) {
+	if _, err := r.trialLoad(traffic)(t.Context(), plan); !errors.Is(err, runner.ErrUnexpected) {
 		t.Errorf("after an answer that is not expected: %v", err)
 	}
 	answer.Replied = false
@@ -73,7 +73,7 @@ func TestTrialLoad(t *testing.T) {
 
 // With --live, a rollout with too little memory harms users before there is any load: the trial ends then.
 func TestAlarmWhilePodsStart(t *testing.T) {
-	r := &clusterRun{alarms: []session.Alarm{func(context.Context) string { return "live Pod web-1 restarted" }}}
+	r := &clusterRun{alarms: []runner.Alarm{func(context.Context) string { return "live Pod web-1 restarted" }}}
 	starting := runnerFunc(func(ctx context.Context, _ trial.Step) (trial.Observation, error) {
 		<-ctx.Done()
 		return trial.Observation{}, nil

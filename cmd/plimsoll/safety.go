@@ -12,7 +12,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
-	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/observer/kube"
 )
 
@@ -91,7 +91,7 @@ func (r *clusterRun) watchProduction(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	r.alarms = []session.Alarm{production.Harmed}
+	r.alarms = []runner.Alarm{production.Harmed}
 	if r.safety.AbortWhen == "" {
 		return nil
 	}

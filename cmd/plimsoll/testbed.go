@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
-	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/sim"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
@@ -76,16 +76,16 @@ func (a *app) open(ctx context.Context, file scenarios.File, o clusterOptions) (
 }
 
 // testbedOf is for workloads that need no rights and no consent. read returns the counters of one container.
-func testbedOf(file scenarios.File, goal trial.Goal, w workload.Workload, read func(observer.Target) (observer.Sample, error), worst session.Worst) *testbed {
-	watch := func(targets func() []observer.Target) session.Watching { return observer.Start(targets(), read) }
-	runner := &session.Runner{Workload: w, File: file, Goal: goal, Watch: watch, Load: session.Rehearsed(loadgen.Run), Worst: worst}
+func testbedOf(file scenarios.File, goal trial.Goal, w workload.Workload, read func(observer.Target) (observer.Sample, error), worst runner.QueryExtreme) *testbed {
+	watch := func(targets func() []observer.Target) runner.Watching { return observer.Start(targets(), read) }
+	one := &runner.Runner{Workload: w, File: file, Goal: goal, Watch: watch, Load: runner.Rehearsed(loadgen.Run), QueryExtreme: worst}
 	began := time.Now()
 	return &testbed{
 		file:     file,
 		goal:     goal,
-		runner:   runner,
+		runner:   one,
 		clock:    func() time.Duration { return time.Since(began) },
-		watch:    func(v *view) { runner.Progress = v.progress },
+		watch:    func(v *view) { one.Progress = v.progress },
 		warnings: hiddenStalls(file.Traffic),
 		close: func() error {
 			ctx, cancel := context.WithTimeout(context.Background(), closeTime)

@@ -11,7 +11,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
-	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/observer"
@@ -40,13 +40,13 @@ type clusterRun struct {
 	// missing is what the result will lack.
 	missing []preflight.Missing
 	// send and watch are load and counters without any handling of errors.
-	send  session.LoadFunc
-	watch func(func() []observer.Target) session.Watching
+	send  runner.LoadFunc
+	watch func(func() []observer.Target) runner.Watching
 	peers *agent.Peers
 	// nodes are those that Pods under test ran on.
 	nodes []autoscaling.Node
 	// alarms end the trial in progress and the run.
-	alarms []session.Alarm
+	alarms []runner.Alarm
 	// guarded: there can be a guard; endGuard ends it, and is nil if there is none.
 	guarded  bool
 	endGuard func() error
@@ -154,14 +154,14 @@ func (r *clusterRun) testbed(ctx context.Context) (*testbed, error) {
 	}
 	r.send, r.watch = send, watch
 	load := r.trialLoad(file.Traffic)
-	runner := &session.Runner{Workload: r.workload, File: file, Goal: r.goal, Watch: watch, Load: load, Worst: worst}
+	one := &runner.Runner{Workload: r.workload, File: file, Goal: r.goal, Watch: watch, Load: load, QueryExtreme: worst}
 	began := time.Now()
 	b := &testbed{
 		file:     file,
 		goal:     r.goal,
-		runner:   sameVersion{&explaining{Runner: alarmed{runner, r}, run: r}, r},
+		runner:   sameVersion{&explaining{Runner: alarmed{one, r}, run: r}, r},
 		clock:    func() time.Duration { return time.Since(began) },
-		watch:    func(v *view) { runner.Progress = v.progress },
+		watch:    func(v *view) { one.Progress = v.progress },
 		cluster:  r.workload,
 		around:   r.app.around(ctx, r.client, r.workload.Original()),
 		warnings: append(warningsOf(r.missing), hiddenStalls(file.Traffic)...),
@@ -190,7 +190,7 @@ func (r *clusterRun) testbed(ctx context.Context) (*testbed, error) {
 	}
 	if r.beside.wanted() && r.Live {
 		stoppable := func(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
-			return session.Alarmed(load, r.alarms...)(ctx, plan)
+			return runner.Alarmed(load, r.alarms...)(ctx, plan)
 		}
 		b.beside = besideTrial{client: r.client, workload: r.workload, goal: r.goal, load: stoppable, options: r.beside, notice: r.app.notice,
 			toURL: file.Traffic.URL != "" && r.load.From != loadFromJob}.run
@@ -206,7 +206,7 @@ type alarmed struct {
 }
 
 func (a alarmed) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
-	return session.Alarmed(a.Runner.RunTrial, a.run.alarms...)(ctx, step)
+	return runner.Alarmed(a.Runner.RunTrial, a.run.alarms...)(ctx, step)
 }
 
 // sameVersion ends the run if another version is deployed, and remembers the nodes that Pods ran on.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/runlog"
 	"github.com/plimsoll/plimsoll/internal/screen"
-	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
@@ -91,7 +91,7 @@ func (v *view) ended(t trial.Trial) {
 	}
 }
 
-func (v *view) progress(p session.Progress) {
+func (v *view) progress(p runner.Progress) {
 	now := time.Now()
 	if page := v.app.followers.page; page != nil {
 		page.Progress(p)
@@ -116,7 +116,7 @@ func (v *view) progress(p session.Progress) {
 	v.live(now, line)
 }
 
-func useLine(p session.Progress) string {
+func useLine(p runner.Progress) string {
 	var b strings.Builder
 	for i, use := range p.Second.Containers {
 		if i < len(p.Containers) {

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -58,7 +58,7 @@ func TestServicesAnswer(t *testing.T) {
 				}
 			}
 			address := start(t, file.Workload.Containers[0], dir)
-			if err := session.Hits(t.Context(), loadgen.Run, file.Traffic, []string{address}, func(text string) { t.Log(text) }); err != nil {
+			if err := runner.Hits(t.Context(), loadgen.Run, file.Traffic, []string{address}, func(text string) { t.Log(text) }); err != nil {
 				t.Error(err)
 			}
 		})

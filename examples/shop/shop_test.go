@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -79,7 +79,7 @@ func rehearse(t *testing.T, address, old, changed string) error {
 	if err != nil {
 		return err
 	}
-	return session.Hits(t.Context(), loadgen.Run, file.Traffic, []string{address}, func(text string) { t.Log(text) })
+	return runner.Hits(t.Context(), loadgen.Run, file.Traffic, []string{address}, func(text string) { t.Log(text) })
 }
 
 func TestTheFileIsRight(t *testing.T) {

@@ -151,5 +151,5 @@ func scalerOf(s Snapshot, m *Measured, hits string) *Scaler {
 //
 // Both are within its bounds. Worked: 900 hits/s at 100 each, tolerance 0.1 → 9 to 10.
 func (s Scaler) expected(load float64) (fewest, most int) {
-	return replicasFor(load, s.Target*(1+s.Tolerance), s.Min, s.Max), replicasFor(load, s.Target*(1-s.Tolerance), s.Min, s.Max)
+	return ReplicasFor(load, s.Target*(1+s.Tolerance), s.Min, s.Max), ReplicasFor(load, s.Target*(1-s.Tolerance), s.Min, s.Max)
 }

@@ -126,10 +126,10 @@ func (c *Combination) setTarget(own []HPA, m *Measured) {
 	}
 	during, peak := m.Rise*c.Lead.Seconds(), math.MaxInt32
 	if hits := max(m.Loads.Peak, m.StatedPeak); hits > 0 {
-		peak = replicasFor(hits, c.Target, 1, math.MaxInt32)
+		peak = ReplicasFor(hits, c.Target, 1, math.MaxInt32)
 	}
 	needed := int(math.Ceil(during / (c.Limit * (1 - leastTarget*(1+hpaTolerance)))))
-	least := max(c.Min, needed, replicasFor(m.Loads.Minimum, c.Limit, 1, math.MaxInt32))
+	least := max(c.Min, needed, ReplicasFor(m.Loads.Minimum, c.Limit, 1, math.MaxInt32))
 	if least < peak {
 		c.Min, c.Target = least, targetHits(c.Limit, m.Rise, least, *c.Lead, hpaTolerance)
 		return
@@ -155,7 +155,7 @@ func (c *Combination) setBounds(own []HPA, now *int, m *Measured) {
 		if at.hits <= 0 {
 			continue
 		}
-		n := replicasFor(at.hits, c.Target, 1, math.MaxInt32)
+		n := ReplicasFor(at.hits, c.Target, 1, math.MaxInt32)
 		c.Replicas = append(c.Replicas, LoadReplicas{at.name, at.hits, n})
 		c.Max = max(c.Max, int(math.Ceil(spareReplicas*float64(n))))
 		if at.name == "minimum" && len(own) == 0 {

@@ -51,22 +51,28 @@ type Loads struct {
 	Peak    float64 `json:"peak_hits_per_second"`
 }
 
+// NewMeasured has the planned loads, and no trial yet.
+func NewMeasured(settings trial.Settings, replicas int, planned []scenarios.Scenario) *Measured {
+	return &Measured{Settings: settings, Replicas: replicas, Loads: loadsOf(planned), Rise: riseOf(planned)}
+}
+
 // FromTrials returns nil if nothing was derived.
 func FromTrials(f scenarios.File, trials []trial.Trial, result trial.Result) *Measured {
 	if len(result.Settings) == 0 {
 		return nil
 	}
-	m := &Measured{Settings: result.Settings, Replicas: max(1, f.Workload.Replicas), Loads: loadsOf(f.Scenarios), Rise: riseOf(f.Scenarios), advice: result.Advice}
+	m := NewMeasured(result.Settings, max(1, f.Workload.Replicas), f.Scenarios)
+	m.advice = result.Advice
 	for _, t := range trials {
 		if sameLimits(t.Step.Settings, result.Under()) {
-			m.add(t)
+			m.Add(t)
 		}
 	}
 	return m
 }
 
-// add a trial at the derived limits. Later ones win.
-func (m *Measured) add(t trial.Trial) {
+// Add a trial at the derived limits. Later ones win.
+func (m *Measured) Add(t trial.Trial) {
 	n := float64(m.Replicas)
 	if t.Observation.Startup != nil && t.Verdict.Judgement != trial.Inconclusive {
 		m.Startup = t.Observation.Startup
@@ -83,12 +89,13 @@ func (m *Measured) add(t trial.Trial) {
 	if q, ok := t.Observation.Load.Quantile(0.99); ok && !q.AtLeast {
 		m.P99 = new(q.Time)
 	}
-	if used, ok := cpuUsed(t.Observation.Containers); ok && *m.HitsPerPod > 0 {
+	if used, ok := CPUUsed(t.Observation.Containers); ok && *m.HitsPerPod > 0 {
 		m.CPUPerHit = new(used / n / *m.HitsPerPod)
 	}
 }
 
-func cpuUsed(all []trial.ContainerUse) (float64, bool) {
+// CPUUsed is the sum in cores; false if a part of it is not known.
+func CPUUsed(all []trial.ContainerUse) (float64, bool) {
 	sum := 0.0
 	for _, c := range all {
 		if c.CPU == nil {

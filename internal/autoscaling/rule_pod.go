@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/runtimes"
 	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -89,7 +90,7 @@ func patchResizePolicy(w Workload, c Container, r trial.Resource) *Patch {
 func runtimeSizes(v view) []Finding {
 	var all []Finding
 	for _, c := range v.next {
-		for _, a := range Advise(trial.ContainerSettings{Container: c.Name, Resources: c.Resources}, c.Env, c.Command) {
+		for _, a := range runtimes.Advise(trial.ContainerSettings{Container: c.Name, Resources: c.Resources}, c.Env, c.Command) {
 			f := Finding{Severity: Warning, Object: v.Workload.Ref, Field: fmt.Sprintf("spec.template.spec.containers[%s] %s", c.Name, a.Setting), Value: a.Now,
 				Why: "container " + c.Name + ": " + a.Why}
 			if f.Value == "" {

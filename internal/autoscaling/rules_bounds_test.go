@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/runtimes"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -266,7 +267,7 @@ func TestR20RuntimeSizes(t *testing.T) {
 		return s
 	}
 	untested, tested := derived(500, 500, 200*mi, 200*mi), derived(500, 500, 200*mi, 200*mi)
-	tested.advice = Advise(tested.Settings[0], map[string]string{"GOMEMLIMIT": "230MiB"}, nil)
+	tested.advice = runtimes.Advise(tested.Settings[0], map[string]string{"GOMEMLIMIT": "230MiB"}, nil)
 	checkRule(t, "R20", []ruleCase{
 		{name: "beyond the limit", snapshot: with("GOMEMLIMIT", "256MiB"), severity: Warning, why: []string{"container app", "256Mi"}},
 		{name: "at 95%", snapshot: with("GOMEMLIMIT", "243MiB")},

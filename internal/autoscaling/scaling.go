@@ -42,8 +42,8 @@ func desired(n int, u, t, tolerance float64) int {
 	return int(math.Ceil(float64(n)*ratio - 1e-9))
 }
 
-// replicasFor a load, each Pod taking target of it. Worked: 900 hits/s at 100 each → 9; at most 8 → 8.
-func replicasFor(load, target float64, least, most int) int {
+// ReplicasFor a load, each Pod taking target of it. Worked: 900 hits/s at 100 each → 9; at most 8 → 8.
+func ReplicasFor(load, target float64, least, most int) int {
 	return min(max(int(math.Ceil(load/target-1e-9)), least), most)
 }
 

@@ -52,10 +52,10 @@ func TestScalingArithmetic(t *testing.T) {
 	if got := movedReplicas(4, 500, 340, 0.1); got != 6 {
 		t.Errorf("MovedReplicas %d, want 6", got)
 	}
-	if got := replicasFor(900, 100, 1, 20); got != 9 {
+	if got := ReplicasFor(900, 100, 1, 20); got != 9 {
 		t.Errorf("ReplicasFor %d, want 9", got)
 	}
-	if got := replicasFor(900, 100, 1, 8); got != 8 {
+	if got := ReplicasFor(900, 100, 1, 8); got != 8 {
 		t.Errorf("ReplicasFor %d, want 8", got)
 	}
 	if got := leadTime(10 * time.Second); got != time.Minute {

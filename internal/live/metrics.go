@@ -13,7 +13,7 @@ import (
 	dto "github.com/prometheus/client_model/go"
 	"github.com/prometheus/common/expfmt"
 
-	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -23,7 +23,7 @@ type Metrics struct {
 	server   *http.Server
 
 	mu     sync.Mutex
-	now    session.Progress
+	now    runner.Progress
 	failed int64
 }
 
@@ -47,7 +47,7 @@ func NewMetrics(address, workload string) (*Metrics, error) {
 }
 
 // Progress takes what the running load does.
-func (m *Metrics) Progress(e session.Progress) {
+func (m *Metrics) Progress(e runner.Progress) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.now = e
@@ -60,7 +60,7 @@ func (m *Metrics) Progress(e session.Progress) {
 func (m *Metrics) Close() { _ = m.server.Close() }
 
 // write leaves out what is not known.
-func write(w io.Writer, workload string, now session.Progress, failed int64) {
+func write(w io.Writer, workload string, now runner.Progress, failed int64) {
 	family := func(name string, kind dto.MetricType, help string, samples ...*dto.Metric) {
 		// The errors are a family without samples, and a scraper that has gone.
 		_, _ = expfmt.MetricFamilyToText(w, &dto.MetricFamily{Name: new("plimsoll_" + name), Type: &kind, Help: &help,

@@ -13,14 +13,14 @@ import (
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
 
-	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 // A load with one container of which all is known, and one of which nothing is.
-func running() session.Progress {
-	return session.Progress{Step: trial.Step{Scenario: `a "quoted" name`}, Phase: session.Loading, Planned: time.Minute,
+func running() runner.Progress {
+	return runner.Progress{Step: trial.Step{Scenario: `a "quoted" name`}, Phase: runner.Loading, Planned: time.Minute,
 		Second: &trial.Second{At: time.Second, Offered: 200, Achieved: 200, Throughput: 198, Failed: 2, P50: new(3 * time.Millisecond), P99: new(12 * time.Millisecond), InFlight: 4,
 			Containers: []trial.ContainerSecond{{CPU: new(0.2), Throttled: new(0.1), Memory: new(64 * scenarios.MiB)}, {}}},
 		Containers: []trial.ContainerUse{{Container: "app", CPULimit: 500, MemoryLimit: 128 * scenarios.MiB}, {Container: "app", Replica: 1}},

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -74,10 +74,10 @@ func (p *Page) tell() {
 }
 
 // Progress takes what the running trial does.
-func (p *Page) Progress(e session.Progress) {
+func (p *Page) Progress(e runner.Progress) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if e.Phase == session.Starting {
+	if e.Phase == runner.Starting {
 		p.now = trial.Trial{Number: len(p.run.Trials) + 1, Step: e.Step}
 		p.now.Observation.Warmup = e.Step.Load(p.run.Goal.Scenario(e.Step.Scenario)).Warmup
 		p.number++

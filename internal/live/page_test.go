@@ -16,7 +16,7 @@ import (
 	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
 
-	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -32,12 +32,12 @@ func newPage(t *testing.T) *Page {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p.Progress(session.Progress{Step: step, Phase: session.Starting, Planned: time.Hour})
+	p.Progress(runner.Progress{Step: step, Phase: runner.Starting, Planned: time.Hour})
 	return p
 }
 
 // second is one of an hour of load.
-func second(i int) session.Progress {
+func second(i int) runner.Progress {
 	e := running()
 	s := *e.Second
 	s.At = time.Duration(i) * time.Second
@@ -182,7 +182,7 @@ func TestPageFillsItself(t *testing.T) {
 		t.Error("the page keeps what it was sent")
 	}
 	p.Ended(trial.Trial{Number: 1, Step: step, Verdict: trial.Verdict{Judgement: trial.Pass, Why: "every SLO met"}})
-	p.Progress(session.Progress{Step: step, Phase: session.Starting, Planned: time.Hour})
+	p.Progress(runner.Progress{Step: step, Phase: runner.Starting, Planned: time.Hour})
 	tabs[0].awaits(`document.querySelector("h1").textContent === "Trial 2 is running" && !!document.getElementById("trial-1")`)
 	tabs[1].awaits(`document.querySelector("h1").textContent === "Trial 2 is running"`)
 	time.Sleep(200 * time.Millisecond) // until both follow again

@@ -15,7 +15,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/watch"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -139,7 +139,7 @@ func TestWatch(t *testing.T) {
 
 // A terminal may become smaller than a screen needs, and large again.
 func TestSmallTerminal(t *testing.T) {
-	running := session.Progress{Step: trial.Step{Purpose: trial.Begin, Scenario: "short"}, Phase: session.Loading, Planned: time.Minute,
+	running := runner.Progress{Step: trial.Step{Purpose: trial.Begin, Scenario: "short"}, Phase: runner.Loading, Planned: time.Minute,
 		Second: &trial.Second{At: time.Second, Offered: 10, Containers: make([]trial.ContainerSecond, 9)}, Containers: make([]trial.ContainerUse, 9)}
 	for name, m := range map[string]tea.Model{"watch": NewWatch("shop"), "trials": Trials{Title: "tuning web", Searches: true}} {
 		for _, e := range []tea.Msg{reading(), press(tea.KeyEnter), Progress{noon, running}} {

@@ -11,7 +11,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"charm.land/lipgloss/v2"
 
-	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
@@ -24,7 +24,7 @@ type (
 	// Progress is what a running trial does at an instant.
 	Progress struct {
 		At time.Time
-		session.Progress
+		runner.Progress
 	}
 	// Notice is text for people.
 	Notice string
@@ -48,7 +48,7 @@ type Trials struct {
 
 	width, height int
 	began, at     time.Time
-	now           session.Progress
+	now           runner.Progress
 	seconds       []trial.Second
 	// uses are the newest known of each container: a kubelet has some only every 20 seconds.
 	uses   []trial.ContainerSecond
@@ -70,7 +70,7 @@ func (m Trials) Update(event tea.Msg) (tea.Model, tea.Cmd) {
 		m.notice = lines[0]
 	case trial.Trial:
 		m.Ended = append(slices.Clip(m.Ended), e)
-		m.began, m.now, m.seconds, m.uses = m.at, session.Progress{}, nil, nil
+		m.began, m.now, m.seconds, m.uses = m.at, runner.Progress{}, nil, nil
 	case Progress:
 		m.progress(e)
 	case tea.KeyPressMsg:

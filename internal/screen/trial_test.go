@@ -6,7 +6,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -31,10 +31,10 @@ func TestTrials(t *testing.T) {
 	}}
 	failed := trial.Trial{Number: 2, Step: probe(2000, 300), Observation: used, Verdict: trial.Verdict{Judgement: trial.Fail, Mode: trial.CPUPegged, Why: "p99 was 120 ms, allowed 50 ms", Culprit: &cpu}, Elapsed: time.Minute}
 
-	running := session.Progress{Step: probe(300, 360), Phase: session.Starting, Planned: time.Minute}
+	running := runner.Progress{Step: probe(300, 360), Phase: runner.Starting, Planned: time.Minute}
 	events := []tea.Msg{Progress{noon, running}, failed, Progress{noon, running}}
 	frames(t, "trials-starting", search, events...)
-	running.Phase = session.Loading
+	running.Phase = runner.Loading
 	running.Containers = []trial.ContainerUse{{Container: "app", CPULimit: 360, MemoryLimit: 512 * scenarios.MiB}, {Container: "app", Replica: 1, CPULimit: 360, MemoryLimit: 512 * scenarios.MiB}}
 	for i := range 40 {
 		share := float64(i+1) / 40

@@ -28,7 +28,9 @@ var mayImport = map[string][]string{
 	"trial":                {"scenarios", "units", "trial/metric"},
 	"tuner":                {"scenarios", "units", "trial", "trial/metric"},
 	"baseline":             {"scenarios", "units", "trial", "trial/metric"},
-	"autoscaling":          {"scenarios", "units", "trial", "trial/metric"},
+	"runtimes":             {"scenarios", "units", "trial"},
+	"autoscaling":          {"scenarios", "units", "trial", "trial/metric", "runtimes"},
+	"capacity":             {"scenarios", "units", "trial", "trial/metric", "autoscaling"},
 	"sim":                  {"scenarios", "trial", "trial/metric"},
 	"retired":              {"scenarios", "trial", "trial/metric", "autoscaling"},
 	"runlog":               {"retired", "input", "packed", "scenarios", "trial"},
@@ -43,12 +45,12 @@ var mayImport = map[string][]string{
 	"scan":                 {"scenarios", "kubernetes", "observer/kube"},
 	"workload":             {"trial", "observer"},
 	"workload/local":       {"scenarios", "trial", "observer", "observer/cgroup", "observer/connections"},
-	"workload/kube":        {"scenarios", "trial", "autoscaling", "observer", "observer/kube", "kubernetes"},
+	"workload/kube":        {"scenarios", "trial", "autoscaling", "runtimes", "observer", "observer/kube", "kubernetes"},
 	"watch":                {"scenarios", "units", "scan", "kubernetes", "observer", "observer/kube", "observer/cgroup", "workload/local"},
-	"live":                 {"scenarios", "trial", "session", "reports"},
-	"screen":               {"scenarios", "units", "trial", "trial/metric", "tuner", "session", "watch", "reports"},
-	"session":              {"scenarios", "trial", "trial/metric", "autoscaling", "observer", "loadgen", "workload"},
-	"reports":              {"printable", "scenarios", "units", "trial", "trial/metric", "baseline", "autoscaling", "scan", "retired"},
+	"live":                 {"scenarios", "trial", "session/event", "session/runner", "reports"},
+	"screen":               {"scenarios", "units", "trial", "trial/metric", "tuner", "session/runner", "watch", "reports"},
+	"session/runner":       {"scenarios", "trial", "trial/metric", "autoscaling", "observer", "loadgen", "workload"},
+	"reports":              {"printable", "scenarios", "units", "trial", "trial/metric", "baseline", "autoscaling", "capacity", "scan", "retired"},
 }
 
 // unrestricted folders may import everything, and nobody imports them.
@@ -61,7 +63,9 @@ var pure = map[string][]string{
 	"baseline":    {"context"}, // likewise
 	"units":       {},
 	"reports":     {},
-	"autoscaling": {"context"}, // likewise
+	"capacity":    {"context"}, // likewise
+	"autoscaling": {},
+	"runtimes":    {},
 }
 
 // impure are the packages of the standard library that pure ones may not import.

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/workload/local"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/observer"
@@ -67,9 +67,9 @@ func (s *service) trial(ctx context.Context, under trial.Settings, scenario scen
 	file := s.File
 	file.Scenarios = []scenarios.Scenario{scenario}
 	slos := append(slices.Clone(file.SLOs), scenario.SLOs...)
-	runner := session.Runner{
+	runner := runner.Runner{
 		Workload: s.local, File: file,
-		Watch: func(targets func() []observer.Target) session.Watching { return observer.Start(targets(), local.Read) },
+		Watch: func(targets func() []observer.Target) runner.Watching { return observer.Start(targets(), local.Read) },
 		Load: func(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
 			plan.TightestSLO = scenarios.TightestSLO(slos) // how late hits may be sent
 			return loadgen.Run(ctx, plan)

@@ -7,8 +7,8 @@ import (
 	core "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/runtimes"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -18,7 +18,7 @@ func (k *deployed) Advise(settings trial.Settings) []trial.RuntimeAdvice {
 	var all []trial.RuntimeAdvice
 	for _, c := range kubernetes.LongRunning(t.Spec) {
 		if limits, ok := settings.Of(c.Name); ok {
-			all = append(all, autoscaling.Advise(limits, kubernetes.RuntimeSizes(c), slices.Concat(c.Command, c.Args))...)
+			all = append(all, runtimes.Advise(limits, kubernetes.RuntimeSizes(c), slices.Concat(c.Command, c.Args))...)
 		}
 	}
 	return all
@@ -31,7 +31,7 @@ func (k *Copy) FollowAdvice(all []trial.RuntimeAdvice) { k.advice = all }
 func (k *Copy) adapt(e *edit) error {
 	t, _ := k.live.template() // Open has read it
 	for _, c := range kubernetes.LongRunning(t.Spec) {
-		own := autoscaling.AdviceOn(c.Name, k.advice)
+		own := runtimes.AdviceOn(c.Name, k.advice)
 		if len(own) == 0 {
 			continue
 		}
@@ -56,7 +56,7 @@ func followed(c core.Container, advice []trial.RuntimeAdvice) core.Container {
 			env[v.Name] = v.Value
 		}
 	}
-	env, words := autoscaling.Follow(advice, env, slices.Concat(c.Command, c.Args))
+	env, words := runtimes.Follow(advice, env, slices.Concat(c.Command, c.Args))
 	if len(c.Command) > 0 {
 		c.Command, c.Args = words, nil
 	} else {

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -36,9 +36,9 @@ func startWith(t *testing.T, role string) (o trial.Observation, v trial.Verdict,
 	file.Traffic = scenarios.Traffic{Protocol: scenarios.HTTP1, Timeout: time.Second, MaxInFlight: 10, Hits: []scenarios.Hit{{Name: "any", Method: "GET", Path: "/", Weight: 1}}}
 	file.Scenarios = []scenarios.Scenario{{Name: "short", Stages: []scenarios.Stage{{From: 10, To: 10, For: time.Second}}}}
 	l := open(t, file)
-	r := session.Runner{
+	r := runner.Runner{
 		Workload: l, File: file, Goal: trial.NewGoal(file), Load: loadgen.Run,
-		Watch: func(targets func() []observer.Target) session.Watching {
+		Watch: func(targets func() []observer.Target) runner.Watching {
 			return observer.Start(targets(), Read)
 		},
 	}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
-	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	workload "github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/observer"
 	observerkube "github.com/plimsoll/plimsoll/observer/kube"
@@ -25,7 +25,7 @@ import (
 // bench runs trials at chosen limits on the workload of a site, and has them judged by the oracle's judge: the tuner has no
 // part in it.
 type bench struct {
-	runner *session.Runner
+	runner *runner.Runner
 	probe  string
 	slos   []scenarios.SLO
 }
@@ -55,7 +55,7 @@ func (s site) bench(t *testing.T) *bench {
 		}
 	})
 	b := &bench{probe: file.Tuning.Probe, slos: file.SLOs}
-	b.runner = &session.Runner{Workload: k, File: file, Load: job.Run, Watch: func(targets func() []observer.Target) session.Watching {
+	b.runner = &runner.Runner{Workload: k, File: file, Load: job.Run, Watch: func(targets func() []observer.Target) runner.Watching {
 		return observerkube.Start(observerkube.Reading{Source: throughServer(t, client.Config, s.ns)}, targets)
 	}}
 	return b

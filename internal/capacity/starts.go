@@ -1,4 +1,4 @@
-package autoscaling
+package capacity
 
 import (
 	"fmt"
@@ -56,7 +56,7 @@ func startsOf(trials []trial.Trial) []PodStart {
 }
 
 // nextStart tries a long start again with twice and four times the CPU, not above the rate of the file: new Pods are slow.
-func (c CapacityTest) nextStart(trials []trial.Trial, held int) (trial.Step, bool) {
+func (c Search) nextStart(trials []trial.Trial, held int) (trial.Step, bool) {
 	starts := startsOf(trials)
 	last := trials[len(trials)-1]
 	if !c.Boosts || len(starts) == 0 || starts[0].Ready < longStart || last.Step.Purpose == trial.Boost && last.Verdict.Judgement != trial.Pass {
@@ -72,7 +72,7 @@ func (c CapacityTest) nextStart(trials []trial.Trial, held int) (trial.Step, boo
 }
 
 // boosted has factor times the CPU limits; ok is false if there are none, or if they may not be so large.
-func (c CapacityTest) boosted(factor int64) (settings trial.Settings, ok bool) {
+func (c Search) boosted(factor int64) (settings trial.Settings, ok bool) {
 	settings = c.Before
 	for _, s := range c.Before {
 		l := trial.Limit{Container: s.Container, Resource: trial.CPU}

@@ -1,4 +1,4 @@
-package session
+package runner
 
 import (
 	"cmp"
@@ -238,11 +238,11 @@ func (t *run) addLoad(o *trial.Observation) {
 
 func (t *run) addQueries(ctx context.Context, o *trial.Observation, from, to time.Time) {
 	for _, slo := range t.Goal.SLOs[t.step.Scenario] {
-		if slo.Query == "" || t.Worst == nil {
+		if slo.Query == "" || t.QueryExtreme == nil {
 			continue
 		}
 		result := trial.QueryResult{Text: slo.Text}
-		if value, err := t.Worst(ctx, slo.Query, slo.AtLeast, from, to); err != nil {
+		if value, err := t.QueryExtreme(ctx, slo.Query, slo.AtLeast, from, to); err != nil {
 			result.Unknown = err.Error()
 		} else {
 			result.Value = &value

@@ -1,4 +1,4 @@
-package autoscaling_test
+package capacity_test
 
 import (
 	"context"
@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/capacity"
 	"github.com/plimsoll/plimsoll/internal/sim"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -30,12 +30,12 @@ func capacityFile(cpu time.Duration, noise float64, seed uint64) scenarios.File 
 	return f
 }
 
-func capacityOf(t *testing.T, f scenarios.File, start, most float64) (autoscaling.Capacity, []trial.Trial) {
+func capacityOf(t *testing.T, f scenarios.File, start, most float64) (capacity.Capacity, []trial.Trial) {
 	t.Helper()
 	var first int
-	f.Scenarios, first = autoscaling.Rates(start, most, f, autoscaling.RateTime)
+	f.Scenarios, first = capacity.Rates(start, most, f, capacity.RateTime)
 	runner := sim.New(f)
-	test := autoscaling.CapacityTest{Goal: trial.NewGoal(f), Start: first, Boosts: true}
+	test := capacity.Search{Goal: trial.NewGoal(f), Start: first, Boosts: true}
 	trials, err := test.Run(t.Context(), runner, runner.Elapsed, func(trial.Trial) error { return nil })
 	if err != nil {
 		t.Fatal(err)
@@ -82,7 +82,7 @@ func TestCapacityOfSimulatedServices(t *testing.T) {
 				if *c.Hits > 1.1*want || *c.Hits < 0.8*want {
 					t.Errorf("capacity %.0f, by a sweep %.0f", *c.Hits, want)
 				}
-				if c.GaveWay != autoscaling.CPUGaveWay || len(trials) > 16 {
+				if c.GaveWay != capacity.CPUGaveWay || len(trials) > 16 {
 					t.Errorf("%s gave way (%s) after %d trials", c.GaveWay, c.Why, len(trials))
 				}
 			})
@@ -93,12 +93,12 @@ func TestCapacityOfSimulatedServices(t *testing.T) {
 // scripted answers each trial by its rate and by how often that was tried.
 type scripted func(rate float64, step trial.Step, times int) trial.Verdict
 
-func run(t *testing.T, start, most float64, script scripted) (autoscaling.Capacity, []trial.Trial) {
+func run(t *testing.T, start, most float64, script scripted) (capacity.Capacity, []trial.Trial) {
 	t.Helper()
 	f := capacityFile(time.Millisecond, 0, 1)
 	var first int
-	f.Scenarios, first = autoscaling.Rates(start, most, f, autoscaling.RateTime)
-	test := autoscaling.CapacityTest{Goal: trial.NewGoal(f), Start: first, Boosts: true}
+	f.Scenarios, first = capacity.Rates(start, most, f, capacity.RateTime)
+	test := capacity.Search{Goal: trial.NewGoal(f), Start: first, Boosts: true}
 	tried := map[string]int{}
 	var trials []trial.Trial
 	for range 40 {
@@ -117,7 +117,7 @@ func run(t *testing.T, start, most float64, script scripted) (autoscaling.Capaci
 		trials = append(trials, tr)
 	}
 	t.Fatal("no end after 40 trials")
-	return autoscaling.Capacity{}, nil
+	return capacity.Capacity{}, nil
 }
 
 func upTo(most float64) scripted {
@@ -226,7 +226,7 @@ func TestCapacitySearch(t *testing.T) {
 			}
 			return trial.Verdict{Judgement: trial.Pass}
 		})
-		if !near(c.Hits, 800) || c.GaveWay != autoscaling.GeneratorGaveWay || c.Breaks != nil {
+		if !near(c.Hits, 800) || c.GaveWay != capacity.GeneratorGaveWay || c.Breaks != nil {
 			t.Errorf("%+v", c)
 		}
 	})
@@ -243,9 +243,9 @@ func TestCapacitySearch(t *testing.T) {
 func TestCapacityStops(t *testing.T) {
 	f := capacityFile(time.Millisecond, 0, 1)
 	var first int
-	f.Scenarios, first = autoscaling.Rates(50, 5000, f, autoscaling.RateTime)
+	f.Scenarios, first = capacity.Rates(50, 5000, f, capacity.RateTime)
 	runner := sim.New(f)
-	test := autoscaling.CapacityTest{Goal: trial.NewGoal(f), Start: first, Boosts: true}
+	test := capacity.Search{Goal: trial.NewGoal(f), Start: first, Boosts: true}
 	ctx, stop := context.WithCancelCause(t.Context())
 	trials, err := test.Run(ctx, runner, runner.Elapsed, func(tr trial.Trial) error {
 		if tr.Number == 2 {
@@ -261,12 +261,12 @@ func TestCapacityStops(t *testing.T) {
 // p99 needs 500 hits, and a rate gets two minutes for them: 4.25/s.
 func TestRatesCanBeJudged(t *testing.T) {
 	file := capacityFile(time.Millisecond, 0, 1)
-	all, first := autoscaling.Rates(2, 100, file, autoscaling.RateTime)
+	all, first := capacity.Rates(2, 100, file, capacity.RateTime)
 	if least := all[0].PeakRate(); math.Abs(least-4.25) > 0.01 || first != 0 {
 		t.Errorf("from %v/s on, first %d", least, first)
 	}
 	file.Scenarios = []scenarios.Scenario{{Warmup: 25 * time.Second}, {Warmup: 5 * time.Second}}
-	if all, _ := autoscaling.Rates(2, 3, file, autoscaling.RateTime); all[len(all)-1].PeakRate() > 3.01 || all[0].Warmup != 25*time.Second {
+	if all, _ := capacity.Rates(2, 3, file, capacity.RateTime); all[len(all)-1].PeakRate() > 3.01 || all[0].Warmup != 25*time.Second {
 		t.Errorf("up to %v/s, though 3/s are allowed; warm-up %v", all[len(all)-1].PeakRate(), all[0].Warmup)
 	}
 }
@@ -274,20 +274,20 @@ func TestRatesCanBeJudged(t *testing.T) {
 // No limit explains the failure; the container may use two cores.
 func TestWhatGaveWayBesidesLimits(t *testing.T) {
 	f := capacityFile(time.Millisecond, 0, 1)
-	f.Scenarios, _ = autoscaling.Rates(50, 50, f, autoscaling.RateTime)
+	f.Scenarios, _ = capacity.Rates(50, 50, f, capacity.RateTime)
 	for _, test := range []struct {
 		cores float64
 		peers []trial.Peer
-		want  autoscaling.GaveWay
+		want  capacity.GaveWay
 	}{
-		{cores: 1, want: autoscaling.ThreadGaveWay},
-		{cores: 0.4, want: autoscaling.ElseGaveWay},
-		{cores: 0.4, peers: []trial.Peer{}, want: autoscaling.LockGaveWay},
-		{cores: 0.4, peers: []trial.Peer{{Address: "db:5432", Connections: 10, Waiting: 10}}, want: autoscaling.DependencyGaveWay},
+		{cores: 1, want: capacity.ThreadGaveWay},
+		{cores: 0.4, want: capacity.ElseGaveWay},
+		{cores: 0.4, peers: []trial.Peer{}, want: capacity.LockGaveWay},
+		{cores: 0.4, peers: []trial.Peer{{Address: "db:5432", Connections: 10, Waiting: 10}}, want: capacity.DependencyGaveWay},
 	} {
 		failed := trial.Trial{Step: trial.Step{Scenario: f.Scenarios[0].Name}, Verdict: trial.Verdict{Judgement: trial.Fail, Mode: trial.Saturation, Why: "p99 2 s of 100 ms"},
 			Observation: trial.Observation{Containers: []trial.ContainerUse{{Container: "app", CPU: &test.cores, CPULimit: 2000}}, Peers: test.peers}}
-		c := autoscaling.CapacityTest{Goal: trial.NewGoal(f)}.Conclude([]trial.Trial{failed, failed}, nil)
+		c := capacity.Search{Goal: trial.NewGoal(f)}.Conclude([]trial.Trial{failed, failed}, nil)
 		if c.GaveWay != test.want {
 			t.Errorf("%+v: %s gave way: %s", test, c.GaveWay, c.Why)
 		}
@@ -295,7 +295,7 @@ func TestWhatGaveWayBesidesLimits(t *testing.T) {
 }
 
 func TestPodsForPeak(t *testing.T) {
-	c := autoscaling.Capacity{Hits: new(340.0)}
+	c := capacity.Capacity{Hits: new(340.0)}
 	c.ForPeak(2000, 3)
 	if p := *c.Peak; p.Pods != 6 || p.OneLess != 7 || p.ZoneLess != 9 {
 		t.Errorf("%+v", p)

@@ -1,6 +1,6 @@
-// Package session runs one real trial: it applies settings, waits for readiness, runs load and observation side by
+// Package runner runs one real trial: it applies settings, waits for readiness, runs load and observation side by
 // side, and returns one Observation.
-package session
+package runner
 
 import (
 	"context"
@@ -24,16 +24,16 @@ type Runner struct {
 	// Watch may call targets at any time until it is stopped. They have the order of Workload.Instances.
 	Watch func(targets func() []observer.Target) Watching
 	Load  func(context.Context, loadgen.Plan) (loadgen.Result, error)
-	// Worst asks a Prometheus; nil: there is none.
-	Worst Worst
+	// QueryExtreme asks a Prometheus; nil: there is none.
+	QueryExtreme QueryExtreme
 	// Progress is called once a second and at each change of phase; may be nil.
 	Progress func(Progress)
 }
 
 var _ trial.Runner = (*Runner)(nil)
 
-// Worst returns the largest value that a query had between two times, or the smallest.
-type Worst func(ctx context.Context, query string, smallest bool, from, to time.Time) (float64, error)
+// QueryExtreme returns the largest value that a query had between two times, or the smallest.
+type QueryExtreme func(ctx context.Context, query string, smallest bool, from, to time.Time) (float64, error)
 
 // Watching reads counters until Stop.
 type Watching interface {

@@ -1,4 +1,4 @@
-package autoscaling
+package capacity
 
 import (
 	"context"
@@ -11,8 +11,8 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// CapacityTest raises the rate until the service fails, at the requests and limits that it has.
-type CapacityTest struct {
+// Search raises the rate until the service fails, at the requests and limits that it has.
+type Search struct {
 	// Goal has the rates to try as scenarios, ascending.
 	trial.Goal
 	// Start is the index of the first one.
@@ -68,7 +68,7 @@ func Rates(start, most float64, file scenarios.File, judged time.Duration) (all 
 }
 
 // Run runs and records the trials. Those before an error are returned with it.
-func (c CapacityTest) Run(ctx context.Context, runner trial.Runner, clock func() time.Duration, record trial.Recorder) ([]trial.Trial, error) {
+func (c Search) Run(ctx context.Context, runner trial.Runner, clock func() time.Duration, record trial.Recorder) ([]trial.Trial, error) {
 	return trial.RunAll(ctx, c.Goal, c.Next, runner, clock, record)
 }
 
@@ -94,7 +94,7 @@ type climb struct {
 	last     *trial.Trial
 }
 
-func (c CapacityTest) read(trials []trial.Trial) climb {
+func (c Search) read(trials []trial.Trial) climb {
 	up := climb{rungs: make([]rung, len(c.Scenarios)), highest: -1, lowest: len(c.Scenarios)}
 	for i := range trials {
 		t := &trials[i]
@@ -147,7 +147,7 @@ func (c CapacityTest) read(trials []trial.Trial) climb {
 	return up
 }
 
-func (c CapacityTest) index(scenario string) int {
+func (c Search) index(scenario string) int {
 	for i, s := range c.Scenarios {
 		if s.Name == scenario {
 			return i
@@ -157,7 +157,7 @@ func (c CapacityTest) index(scenario string) int {
 }
 
 // Next returns the trial after these; more is false at the end.
-func (c CapacityTest) Next(trials []trial.Trial) (trial.Step, bool) {
+func (c Search) Next(trials []trial.Trial) (trial.Step, bool) {
 	up := c.read(trials)
 	step, more := c.nextRate(up)
 	if held := up.held(); !more && held >= 0 {
@@ -178,7 +178,7 @@ func (u climb) held() int {
 
 // nextRate doubles the rate until it fails, halves the distance between what passed and what failed until that is small, and then holds a
 // rate just below.
-func (c CapacityTest) nextRate(up climb) (trial.Step, bool) {
+func (c Search) nextRate(up climb) (trial.Step, bool) {
 	top := len(c.Scenarios) - 1
 	if up.last == nil {
 		return c.step(up, c.Start, "the rate of the file")
@@ -225,7 +225,7 @@ func (c CapacityTest) nextRate(up climb) (trial.Step, bool) {
 
 // step keeps the replicas after a failure, as a runtime that compiles while it runs needs long to be warm. They finish the work left
 // behind at half the rate, or at that of the file if it is lower. If they go on failing, they may hang: then new ones are tried.
-func (c CapacityTest) step(up climb, at int, reason string) (trial.Step, bool) {
+func (c Search) step(up climb, at int, reason string) (trial.Step, bool) {
 	step := trial.Step{Purpose: trial.Rate, Settings: c.Before, Scenario: c.Scenarios[at].Name, Reason: reason,
 		Fresh: up.last == nil || len(up.last.Observation.Kills) > 0 || up.failures >= 3}
 	if up.last != nil && up.last.Verdict.Judgement == trial.Fail {
@@ -236,7 +236,7 @@ func (c CapacityTest) step(up climb, at int, reason string) (trial.Step, bool) {
 
 // hold is on fresh replicas first, without a warm-up: a new Pod gets its share at once. If it fails, the same replicas get a second chance,
 // as they are warm by then.
-func (c CapacityTest) hold(up climb, at int) (trial.Step, bool) {
+func (c Search) hold(up climb, at int) (trial.Step, bool) {
 	step, more := c.step(up, at, "just below the rates that fail, for longer and on fresh replicas")
 	switch {
 	case up.rungs[at].dropped > 0:

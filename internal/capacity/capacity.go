@@ -1,4 +1,5 @@
-package autoscaling
+// Package capacity finds the most hits that one Pod handles within its SLOs: it raises the rate until the service fails.
+package capacity
 
 import (
 	"cmp"
@@ -6,6 +7,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -34,7 +36,7 @@ type Capacity struct {
 	Peak     *PeakPods       `json:"peak"`     // null if no peak is known
 	Starts   *Starts         `json:"starts"`   // null if no start was measured
 	// Autoscalers that fit; null if no rate held for a minute.
-	Autoscalers *Combination `json:"autoscalers"`
+	Autoscalers *autoscaling.Combination `json:"autoscalers"`
 }
 
 // GaveWay is what a service ran out of first.
@@ -75,7 +77,7 @@ type PeakPods struct {
 }
 
 // Conclude reads the result from the trials. stopped is the error of Run.
-func (c CapacityTest) Conclude(trials []trial.Trial, stopped error) Capacity {
+func (c Search) Conclude(trials []trial.Trial, stopped error) Capacity {
 	up, n := c.read(trials), float64(max(c.Replicas, 1))
 	out := Capacity{Settings: c.Before, Replicas: max(c.Replicas, 1), Points: c.points(trials), Starts: concludeStarts(trials)}
 	at := up.highest
@@ -116,7 +118,7 @@ func (c CapacityTest) Conclude(trials []trial.Trial, stopped error) Capacity {
 
 const generatorBound = "the load generator could not send more, so the service may handle more"
 
-func (c CapacityTest) notMeasured(up climb, stopped error) string {
+func (c Search) notMeasured(up climb, stopped error) string {
 	switch {
 	case stopped != nil:
 		return stopped.Error()
@@ -131,7 +133,7 @@ func (c CapacityTest) notMeasured(up climb, stopped error) string {
 }
 
 // gaveWay explains the last failure at the lowest rate that failed.
-func (c CapacityTest) gaveWay(up climb, trials []trial.Trial) (GaveWay, string) {
+func (c Search) gaveWay(up climb, trials []trial.Trial) (GaveWay, string) {
 	if up.bound {
 		return GeneratorGaveWay, generatorBound
 	}
@@ -157,7 +159,7 @@ func (c CapacityTest) gaveWay(up climb, trials []trial.Trial) (GaveWay, string) 
 }
 
 // points has one for each rate, from its last judged trial.
-func (c CapacityTest) points(trials []trial.Trial) []CapacityPoint {
+func (c Search) points(trials []trial.Trial) []CapacityPoint {
 	all, n := []CapacityPoint{}, float64(max(c.Replicas, 1))
 	for _, s := range c.Scenarios {
 		var last *trial.Trial
@@ -177,7 +179,7 @@ func (c CapacityTest) points(trials []trial.Trial) []CapacityPoint {
 		if x, ok := load.Quantile(0.99); ok {
 			p.P99, p.AtLeast = &x.Time, x.AtLeast
 		}
-		if used, ok := cpuUsed(last.Observation.Containers); ok {
+		if used, ok := autoscaling.CPUUsed(last.Observation.Containers); ok {
 			p.CPU = new(used / n)
 		}
 		all = append(all, p)
@@ -190,7 +192,7 @@ func (c *Capacity) ForPeak(hits float64, zones int) {
 	if c.Hits == nil || hits <= 0 {
 		return
 	}
-	pods := replicasFor(hits, *c.Hits, 1, math.MaxInt32)
+	pods := autoscaling.ReplicasFor(hits, *c.Hits, 1, math.MaxInt32)
 	c.Peak = &PeakPods{Hits: hits, Pods: pods, OneLess: pods + 1}
 	if zones > 1 { // the Pods of the other zones must be enough
 		c.Peak.Zones, c.Peak.ZoneLess = zones, zones*int(math.Ceil(float64(pods)/float64(zones-1)))
@@ -199,11 +201,11 @@ func (c *Capacity) ForPeak(hits float64, zones int) {
 
 // Measured is what autoscalers need to know; nil if no rate passed. file has the loads that are planned. slow asks for a trigger on
 // response time too.
-func (c Capacity) Measured(file scenarios.File, trials []trial.Trial, slow bool) *Measured {
+func (c Capacity) Measured(file scenarios.File, trials []trial.Trial, slow bool) *autoscaling.Measured {
 	if c.Hits == nil {
 		return nil
 	}
-	m := &Measured{Settings: c.Settings, Replicas: c.Replicas, Loads: loadsOf(file.Scenarios), Rise: riseOf(file.Scenarios)}
+	m := autoscaling.NewMeasured(c.Settings, c.Replicas, file.Scenarios)
 	if c.Peak != nil {
 		m.StatedPeak = c.Peak.Hits
 	}
@@ -212,7 +214,7 @@ func (c Capacity) Measured(file scenarios.File, trials []trial.Trial, slow bool)
 			m.Startup = t.Observation.Startup
 		}
 		if t.Number == c.Trial {
-			m.add(t)
+			m.Add(t)
 		}
 	}
 	if c.Starts != nil {
@@ -221,7 +223,7 @@ func (c Capacity) Measured(file scenarios.File, trials []trial.Trial, slow bool)
 	m.HitsPerPod, m.Knee, m.KneeTrial = c.Hits, c.Hits, c.Trial
 	for _, slo := range file.SLOs {
 		if slow && slo.Metric == metric.ResponseTime && slo.Quantile == 0.99 && m.P99 != nil {
-			m.Slow = &Slow{SLO: slo.Time, Held: *m.P99}
+			m.Slow = &autoscaling.Slow{SLO: slo.Time, Held: *m.P99}
 		}
 	}
 	return m

@@ -1,4 +1,5 @@
-package autoscaling
+// Package runtimes says which settings of Go, the JVM, Node.js and forking servers contradict the limits of their container.
+package runtimes
 
 import (
 	"fmt"

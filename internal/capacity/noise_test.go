@@ -1,4 +1,4 @@
-package autoscaling_test
+package capacity_test
 
 import (
 	"math"
