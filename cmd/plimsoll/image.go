@@ -1,0 +1,86 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/plimsoll/plimsoll/internal/image"
+)
+
+type imageOptions struct {
+	Push, Archive string
+	Binaries      []string
+}
+
+func (a *app) imageCommand() *cobra.Command {
+	var o imageOptions
+	c := &cobra.Command{
+		Use:   "image",
+		Short: "Pack this program as the image for the Pods that a run makes",
+		Long: `Packs this program as a container image, without a container engine, and prints the name of the image.
+Later runs of this version use it without a flag. You need it if you built plimsoll yourself, or if your cluster
+pulls only from your own registry.
+
+It pushes as the user that "docker login" knows.`,
+		Example: `  plimsoll image --push registry.example.com/tools/plimsoll
+  plimsoll image -o plimsoll.tar && kind load image-archive plimsoll.tar
+  plimsoll image --push registry.example.com/tools/plimsoll --binary amd64/plimsoll --binary arm64/plimsoll`,
+		Args: cobra.NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error { return a.makeImage(c.Context(), o) },
+	}
+	f := c.Flags()
+	f.StringVar(&o.Push, "push", "", "push the image to `REGISTRY/NAME`; the tag is the version, unless you add one")
+	f.StringVarP(&o.Archive, "output", "o", "", "write the image to this `file`, for \"kind load image-archive\" or \"docker load\"")
+	f.StringArrayVar(&o.Binaries, "binary", nil, "pack this `file`, a static build of plimsoll for Linux; with --push, one for each architecture")
+	return c
+}
+
+func (a *app) makeImage(ctx context.Context, o imageOptions) error {
+	if (o.Push == "") == (o.Archive == "") {
+		return usage(errors.New("give either --push REGISTRY/NAME or -o FILE"))
+	}
+	target, err := image.ParseTarget(o.Push, version())
+	if o.Push != "" && err != nil {
+		return usage(fmt.Errorf("--push: %w", err))
+	}
+	running, err := image.Running()
+	if err != nil {
+		return err
+	}
+	own, err := image.PackOwn(running, o.Binaries...)
+	if err != nil {
+		return usage(err)
+	}
+	name, done := "", "Pushed the image"
+	if o.Push != "" {
+		name, err = own.Push(ctx, target)
+	} else {
+		name, err = own.Write(o.Archive, version())
+		err, done = usageOf(err), "Wrote the image"
+	}
+	if err != nil {
+		return err
+	}
+	a.notice(fmt.Sprintf("%s for %s nodes. %s", done, strings.Join(own.Architectures, " and "), rememberImage(name, own)))
+	if o.Archive != "" {
+		a.notice("Next: kind load image-archive " + o.Archive)
+	}
+	_, err = fmt.Fprintln(a.Out, name)
+	return err
+}
+
+// rememberImage returns a sentence on how runs get the image.
+func rememberImage(name string, own image.Own) string {
+	if own.Other != "" {
+		return fmt.Sprintf("It holds another version (%s), so runs of this one will not use it. Give it to that one with --image.", own.Other)
+	}
+	path, err := image.Remember(name, version())
+	if err != nil {
+		return fmt.Sprintf("Its name could not be saved (%v), so give it to each run with --image.", err)
+	}
+	return "Runs of this version will use it, until you delete " + path + "."
+}
