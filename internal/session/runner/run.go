@@ -302,8 +302,10 @@ func (t *run) differs(s observer.Series) string {
 	open := func(r trial.Resource) bool {
 		return t.Goal.Open(t.step.Settings, trial.Limit{Container: s.Container, Resource: r})
 	}
-	if in := last.CPULimit; in != nil && *in != want.CPULimit && !open(trial.CPU) {
-		parts = append(parts, fmt.Sprintf("its CPU limit was %v instead of %v", *in, want.CPULimit))
+	if in := last.CPULimit; in != nil && !open(trial.CPU) {
+		if text := trial.OtherCPULimit(want.CPULimit, *in); text != "" {
+			parts = append(parts, text)
+		}
 	}
 	if in := last.MemoryLimit; in != nil && !open(trial.Memory) && (*in > want.MemoryLimit+page || *in < want.MemoryLimit-page) {
 		parts = append(parts, fmt.Sprintf("its memory limit was %v instead of %v", *in, want.MemoryLimit))

@@ -351,3 +351,21 @@ func TestInterrupted(t *testing.T) {
 		t.Errorf("interrupted while applying: %v, %+v", err, o)
 	}
 }
+
+// Under the systemd cgroup driver runc rounds a quota up to the next 10m. Such a trial is judged, and says what was in force.
+func TestQuotaRoundedUpByTheNode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		step := trial.Step{Purpose: trial.Validate, Settings: settings.With(trial.Limit{Container: "app", Resource: trial.CPU}, 625), Scenario: shape.Name}
+		for inForce, void := range map[scenarios.MilliCPU]bool{630: false, 640: true, 620: true} {
+			f := &fake{sample: func(s *observer.Sample) { s.CPULimit = &inForce }}
+			o, err := f.runner().RunTrial(t.Context(), step)
+			if err != nil || o.Has(trial.SettingsDiffer) != void {
+				t.Errorf("%v in force: %v, %v", inForce, err, o.Invalid)
+			}
+			said := strings.Join(trial.Caveats(trial.Trial{Step: step, Observation: o}), "")
+			if strings.Contains(said, "ran with a CPU limit of 630m") == void {
+				t.Errorf("%v in force: %q", inForce, said)
+			}
+		}
+	})
+}
