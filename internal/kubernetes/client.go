@@ -2,8 +2,10 @@
 package kubernetes
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"net/http"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -52,14 +54,19 @@ func New(flags genericclioptions.RESTClientGetter) (*Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the namespace of the kubeconfig: %w", err)
 	}
-	c := &Client{Namespace: namespace, Config: config}
-	if c.Typed, err = kubernetes.NewForConfig(config); err != nil {
+	calls, err := rest.HTTPClientFor(config)
+	if err != nil {
 		return nil, fmt.Errorf("make a client: %w", err)
 	}
-	if c.Dynamic, err = dynamic.NewForConfig(config); err != nil {
+	calls = &http.Client{Transport: renewing{cmp.Or(calls.Transport, http.DefaultTransport)}, Timeout: calls.Timeout}
+	c := &Client{Namespace: namespace, Config: config}
+	if c.Typed, err = kubernetes.NewForConfigAndClient(config, calls); err != nil {
+		return nil, fmt.Errorf("make a client: %w", err)
+	}
+	if c.Dynamic, err = dynamic.NewForConfigAndClient(config, calls); err != nil {
 		return nil, fmt.Errorf("make a dynamic client: %w", err)
 	}
-	if c.Metrics, err = metrics.NewForConfig(config); err != nil {
+	if c.Metrics, err = metrics.NewForConfigAndClient(config, calls); err != nil {
 		return nil, fmt.Errorf("make a client of the metrics API: %w", err)
 	}
 	if c.Discovery, err = flags.ToDiscoveryClient(); err != nil {
