@@ -1,8 +1,11 @@
 package agent
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
+	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -20,8 +23,9 @@ const peersContainer = "plimsoll-connections"
 
 // Peers sees for whom Pods under test wait. It adds a container to each, which stays until the Pod is deleted.
 type Peers struct {
-	Client *kubernetes.Client
-	Image  string // with this version of plimsoll
+	Client   *kubernetes.Client
+	Image    string // with this version of plimsoll
+	Template PodTemplate
 
 	mu      sync.Mutex
 	seen    map[string][]connections.Moment // by Pod
@@ -52,12 +56,29 @@ func (p *Peers) Watch(ctx context.Context, namespace, pod string) func(from, to 
 	}
 }
 
+// container has the image and the user of Plimsoll's own Pods. An ephemeral one may have no resources.
+func (p *Peers) container() (corev1.Container, error) {
+	pod, err := p.Template.merge(corev1.PodTemplateSpec{Spec: restricted(corev1.Container{Image: p.Image, Args: []string{"agent", "connections"}})})
+	if err != nil {
+		return corev1.Container{}, err
+	}
+	at := slices.IndexFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == Container })
+	if at < 0 {
+		return corev1.Container{}, fmt.Errorf("the Pod template removes container %s", Container)
+	}
+	c := pod.Spec.Containers[at]
+	own, all := cmp.Or(c.SecurityContext, &corev1.SecurityContext{}), cmp.Or(pod.Spec.SecurityContext, &corev1.PodSecurityContext{})
+	own.RunAsNonRoot, own.RunAsUser = cmp.Or(own.RunAsNonRoot, all.RunAsNonRoot), cmp.Or(own.RunAsUser, all.RunAsUser)
+	own.SeccompProfile = cmp.Or(own.SeccompProfile, all.SeccompProfile)
+	return corev1.Container{Name: peersContainer, Image: c.Image, ImagePullPolicy: c.ImagePullPolicy, Args: c.Args,
+		TerminationMessagePolicy: c.TerminationMessagePolicy, SecurityContext: own}, nil
+}
+
 func (p *Peers) add(ctx context.Context, namespace, pod string) error {
-	spec := restricted(corev1.Container{Image: p.Image, Args: []string{"agent", "connections"}})
-	c := spec.Containers[0]
-	c.Name = peersContainer
-	c.SecurityContext.RunAsNonRoot, c.SecurityContext.RunAsUser = spec.SecurityContext.RunAsNonRoot, spec.SecurityContext.RunAsUser
-	c.SecurityContext.SeccompProfile = spec.SecurityContext.SeccompProfile
+	c, err := p.container()
+	if err != nil {
+		return err
+	}
 	ctx, cancel := context.WithTimeout(ctx, peersWithin)
 	defer cancel()
 	patch, err := json.Marshal(map[string]any{"spec": map[string]any{"ephemeralContainers": []corev1.Container{c}}})

@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"cmp"
 	"os"
 	"strings"
 	"testing"
@@ -73,5 +74,26 @@ func TestPodTemplateKeepsOwnLabels(t *testing.T) {
 	got, err := template.merge(corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{labelManaged: "plimsoll", "a": "b"}}})
 	if err != nil || got.Labels[labelManaged] != "plimsoll" || got.Labels["a"] != "" {
 		t.Errorf("%v: %v", err, got.Labels)
+	}
+}
+
+// OpenShift chooses the user itself, and refuses a container that names another.
+func TestTemplateAdaptsTheContainerThatSeesPeers(t *testing.T) {
+	for text, want := range map[string]int64{
+		"spec: {}": agentUser,
+		"spec: {securityContext: {runAsUser: null}}":                                                             0,
+		"spec: {containers: [{name: plimsoll, securityContext: {runAsUser: 7}, resources: {limits: {cpu: 1}}}]}": 7,
+	} {
+		template, err := ReadPodTemplate([]byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		c, err := (&Peers{Image: "i", Template: template}).container()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if s := c.SecurityContext; *cmp.Or(s.RunAsUser, new(int64)) != want || !*s.RunAsNonRoot || c.Resources.Limits != nil {
+			t.Errorf("%s: %+v", text, c)
+		}
 	}
 }
