@@ -99,6 +99,9 @@ metadata:
   labels: {app.kubernetes.io/part-of: plimsoll}
 rules:
 - {apiGroups: [apps], resources: [deployments], verbs: [create, delete]}
+# The copy's own Service, by which a service mesh routes to it. The copy owns it, so the cluster deletes both together.
+# May be left out; then the load goes to the address of the copy's Pod.
+- {apiGroups: [""], resources: [services], verbs: [create]}
 # The copy's Pod keeps the labels by which no budget selects it.
 - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list]}
 # If no limit explains why the copy fails, a container of Plimsoll's in its Pod sees for whom it waits; may be left out.

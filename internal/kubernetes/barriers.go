@@ -36,6 +36,12 @@ func Barriers(ctx context.Context, c *Client, pod *corev1.Pod) []string {
 	return all
 }
 
+// InMesh is true if the Pod has the proxy of a service mesh, or asks for one.
+func InMesh(pod *corev1.Pod) bool {
+	proxy, _ := mesh(pod)
+	return proxy != "" || pod.Labels["sidecar.istio.io/inject"] == "true" || pod.Annotations["linkerd.io/inject"] == "enabled"
+}
+
 // mesh names the proxy in the Pod, and what puts one into another Pod.
 func mesh(pod *corev1.Pod) (proxy, inject string) {
 	for _, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {

@@ -102,5 +102,8 @@ func (c *Client) Workload(ctx context.Context, namespace, object string) (unstru
 	if !IsWorkload(*w) {
 		return none, fmt.Errorf("%s is a %s: %w", object, w.GetKind(), ErrNoWorkload)
 	}
+	if err := c.FollowRef(ctx, w); err != nil {
+		return none, fmt.Errorf("%s: %w", object, err)
+	}
 	return *w, nil
 }

@@ -1,7 +1,9 @@
 package kubernetes
 
 import (
+	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -110,6 +112,11 @@ func Uncopied(t corev1.PodTemplateSpec) string {
 				return fmt.Sprintf("container %s takes port %d of its node (hostPort)", c.Name, p.HostPort)
 			}
 		}
+		for _, d := range c.VolumeDevices {
+			if !slices.ContainsFunc(spec.Volumes, func(v corev1.Volume) bool { return v.Name == d.Name && v.Ephemeral != nil }) {
+				return fmt.Sprintf("container %s uses claim %s as a block device (volumeDevices), for which no empty volume can stand in", c.Name, d.Name)
+			}
+		}
 		for _, m := range c.VolumeMounts {
 			if slices.ContainsFunc(spec.Volumes, func(v corev1.Volume) bool { return v.Name == m.Name && v.HostPath != nil }) && !m.ReadOnly {
 				return fmt.Sprintf("container %s writes to %s of its node (hostPath), and two would write there", c.Name, m.MountPath)
@@ -117,4 +124,36 @@ func Uncopied(t corev1.PodTemplateSpec) string {
 		}
 	}
 	return ""
+}
+
+// Unmeasurable says why trials of such Pods may have no verdict. The Pod alone does not prove it: its node decides.
+func Unmeasurable(spec corev1.PodSpec) []string {
+	var all []string
+	if class := spec.RuntimeClassName; class != nil && sandboxed.MatchString(*class) {
+		all = append(all, fmt.Sprintf("its Pods run in a sandbox (runtimeClassName: %s), where the kubelet may have no counters of containers. "+
+			"Then no trial can be judged: test a Deployment without runtimeClassName", *class))
+	}
+	if name := exclusive(spec); name != "" {
+		all = append(all, fmt.Sprintf("container %s asks for whole cores in a Guaranteed Pod. On a node with cpuManagerPolicy: static it gets "+
+			"cores of its own and no CPU quota, and a trial at such values can't be judged: use other nodes, or a CPU limit such as 990m", name))
+	}
+	return all
+}
+
+var sandboxed = regexp.MustCompile(`gvisor|runsc|kata`)
+
+// exclusive names a container that the static CPU manager would give cores of its own; "" if there is none.
+func exclusive(spec corev1.PodSpec) (name string) {
+	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
+		r := Resources(c.Resources)
+		if r.CPULimit == 0 || r.MemoryLimit == 0 || cmp.Or(r.CPURequest, r.CPULimit) != r.CPULimit || cmp.Or(r.MemoryRequest, r.MemoryLimit) != r.MemoryLimit {
+			return "" // not Guaranteed
+		}
+	}
+	for _, c := range LongRunning(spec) {
+		if CPU(c.Resources.Limits)%1000 == 0 {
+			name = c.Name
+		}
+	}
+	return name
 }

@@ -1,10 +1,12 @@
 package kubernetes
 
 import (
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/yaml"
 )
 
 func TestOwner(t *testing.T) {
@@ -24,6 +26,27 @@ func TestOwner(t *testing.T) {
 		}
 		if kind, name := Owner(pod); kind+" "+name != c.want {
 			t.Errorf("%s %s: %s %s, want %s", c.kind, c.name, kind, name, c.want)
+		}
+	}
+}
+
+func TestUnmeasurable(t *testing.T) {
+	const whole = `{name: app, resources: {limits: {cpu: "2", memory: 1Gi}}}`
+	for text, want := range map[string]string{
+		`containers: [` + whole + `]`: "container app asks for whole cores",
+		`containers: [` + whole + `, {name: proxy, resources: {limits: {cpu: 100m, memory: 64Mi}}}]`:    "container app asks for whole cores",
+		`{containers: [` + whole + `], initContainers: [{name: migrate}]}`:                              "",
+		`containers: [{name: app, resources: {limits: {cpu: 1500m, memory: 1Gi}}}]`:                     "",
+		`containers: [{name: app, resources: {limits: {cpu: "2", memory: 1Gi}, requests: {cpu: "1"}}}]`: "",
+		`{runtimeClassName: gvisor, containers: [{name: app}]}`:                                         "runtimeClassName: gvisor",
+		`{runtimeClassName: nvidia, containers: [{name: app}]}`:                                         "",
+	} {
+		var spec corev1.PodSpec
+		if err := yaml.UnmarshalStrict([]byte(text), &spec); err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(Unmeasurable(spec), "; "); !strings.Contains(got, want) || want == "" && got != "" {
+			t.Errorf("%s: %q, want %q", text, got, want)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -26,7 +27,8 @@ var rollouts = schema.GroupVersionResource{Group: "argoproj.io", Version: "v1alp
 const hashLabel = "rollouts-pod-template-hash"
 
 // PlayRollouts does what the controller of Argo Rollouts does, until the test ends: each Rollout gets a ReplicaSet of its template,
-// older ones are scaled down when it is Ready, and the status says so. Every Rollout has the canary strategy without steps.
+// older ones are scaled down when it is Ready, and the status says so. Every Rollout has the canary strategy without steps, and a
+// workloadRef names a Deployment.
 func (c *Cluster) PlayRollouts(t *testing.T, namespace string) {
 	t.Helper()
 	c.play(t, func(ctx context.Context) error {
@@ -69,6 +71,13 @@ func (c *Cluster) rollOut(ctx context.Context, r *unstructured.Unstructured) err
 	}
 	if err := json.Unmarshal(text, &spec); err != nil {
 		return fmt.Errorf("rollout %s: %w", r.GetName(), err)
+	}
+	if name, _, _ := unstructured.NestedString(r.Object, "spec", "workloadRef", "name"); name != "" {
+		from, err := c.Clients.AppsV1().Deployments(r.GetNamespace()).Get(ctx, name, metav1.GetOptions{})
+		if err != nil {
+			return err
+		}
+		spec.Template, spec.Selector = from.Spec.Template, cmp.Or(spec.Selector, from.Spec.Selector)
 	}
 	want := int32(1)
 	if spec.Replicas != nil {

@@ -101,12 +101,9 @@ func (j *agentJob) template(ctx context.Context, pod corev1.PodSpec) (corev1.Pod
 	}
 	labels := maps.Clone(j.labels)
 	labels["sidecar.istio.io/inject"] = "false" // unless the user's template says otherwise, few meshes need it
-	return j.adapt.merge(corev1.PodTemplateSpec{
-		ObjectMeta: metav1.ObjectMeta{Labels: labels, Annotations: map[string]string{
-			"linkerd.io/inject": "disabled", "cluster-autoscaler.kubernetes.io/safe-to-evict": "false", "karpenter.sh/do-not-disrupt": "true",
-		}},
-		Spec: pod,
-	})
+	annotations := map[string]string{"linkerd.io/inject": "disabled"}
+	maps.Copy(annotations, j.client.Undisturbed())
+	return j.adapt.merge(corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels, Annotations: annotations}, Spec: pod})
 }
 
 // remove works even if the run was cancelled.

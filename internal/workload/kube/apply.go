@@ -33,6 +33,15 @@ func Apply(ctx context.Context, c *kubernetes.Client, t Target, settings trial.S
 	if err != nil {
 		return fmt.Errorf("read %s in namespace %s: %w", t, t.Namespace, err)
 	}
+	switch kind, name := kubernetes.WorkloadRef(o.Unstructured); kind {
+	case "":
+	case deployment.Name:
+		holder := Target{kind: deployment, Namespace: t.Namespace, Object: name}
+		k.say(fmt.Sprintf("%s takes its Pod template from %s (spec.workloadRef), so the values go there", t, holder))
+		return Apply(ctx, c, holder, settings, goal, say, agree)
+	default:
+		return fmt.Errorf("%s takes its Pod template from %s %s (spec.workloadRef); write the values there", t, kind, name)
+	}
 	if r, err := recordOf(o.Object); err != nil || r != nil {
 		return errors.Join(err, fmt.Errorf("a run that ended early left %s changed; first: plimsoll restore %s -n %s", t, t, t.Namespace))
 	}
@@ -98,6 +107,10 @@ func applied(o object, e *edit, settings trial.Settings, goal trial.Goal) ([]str
 				}
 			}
 		}
+	}
+	for _, r := range overriding(template.Spec, containers, settings) {
+		was := trial.Settings{{Resources: podLevel(template.Spec)}}.Request(trial.Limit{Resource: r})
+		changes = append(changes, fmt.Sprintf("Pod %s request %s → the sum of its containers", r.Name(), r.Text(was)))
 	}
 	return changes, write(&record{}, e, template.Spec, containers, settings)
 }

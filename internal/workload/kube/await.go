@@ -79,6 +79,9 @@ func (k *Kube) awaitRollout(ctx context.Context, giveUp func(pods []*core.Pod, w
 		if s != before {
 			before, moved = s, time.Now()
 		}
+		if creating(mine) != "" && k.watch.unstartable(mine) {
+			return false, nil
+		}
 		why, hard := refused(mine)
 		waits := cmp.Or(why, creating(mine))
 		if waits == "" {

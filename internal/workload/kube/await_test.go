@@ -11,6 +11,7 @@ import (
 	core "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/observer/kube"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -104,4 +105,25 @@ func TestWaitForAnImage(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The kubelet tries again and again to make the sandbox, and only an Event says that memory is why.
+func TestSandboxWithoutMemory(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		pod := pods("n")[0]
+		pod.UID, pod.Spec.NodeName, pod.Spec.Containers, pod.Status.Conditions = "u", "node", []core.Container{{Name: "app"}}, nil
+		pod.Status.ContainerStatuses = []core.ContainerStatus{{Name: "app", State: core.ContainerState{Waiting: &core.ContainerStateWaiting{Reason: "ContainerCreating"}}}}
+		o := object{unstructuredOf(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":1},"status":{"observedGeneration":1}}`))}
+		w := &watch{object: o, pods: map[types.UID]*core.Pod{"u": pod}, changed: make(chan struct{}), tracker: kube.NewTracker()}
+		w.tracker.Pod(time.Now(), pod)
+		w.seeEvent(&core.Event{Reason: "FailedCreatePodSandBox", Message: "container init was OOM-killed (memory limit too low?)",
+			InvolvedObject: core.ObjectReference{Kind: "Pod", UID: "u"}}, false, false)
+		k := &Kube{held: held{target: Target{kind: deployment, Object: "web"}, watch: w}, mark: "R-2"}
+		k.Subject = &Live{k}
+		began := time.Now()
+		_, ready, err := k.AwaitReady(t.Context())
+		if exits := k.Exits(); ready || err != nil || time.Since(began) > placing || len(exits) != 1 || exits[0].Reason != workload.OOMKilled {
+			t.Errorf("after %v: ready %v, exits %+v, %v", time.Since(began), ready, exits, err)
+		}
+	})
 }

@@ -26,9 +26,8 @@ func buildOf(o object) string {
 		if notes, ok := metadata["annotations"].(map[string]any); ok {
 			delete(notes, trialAnnotation)
 			delete(notes, "kubectl.kubernetes.io/restartedAt")
-			for key := range undisturbed() {
-				delete(notes, key)
-			}
+			delete(notes, kubernetes.SafeToEvict)
+			delete(notes, kubernetes.DoNotDisrupt)
 			if len(notes) == 0 {
 				delete(metadata, "annotations")
 			}
@@ -52,7 +51,7 @@ func buildOf(o object) string {
 func (k *deployed) Redeployed(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, placing)
 	defer cancel()
-	o, err := k.original.store(k.cluster).read(ctx, k.original.Object)
+	o, err := k.read(ctx)
 	if err != nil || buildOf(o) == buildOf(k.live) {
 		return nil
 	}

@@ -2,13 +2,13 @@ package kube
 
 import (
 	"encoding/json"
-	"maps"
 	"testing"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
 )
 
 func TestBuildOf(t *testing.T) {
-	notes := maps.Clone(undisturbed())
-	notes[trialAnnotation] = "x-1"
+	notes := map[string]string{kubernetes.SafeToEvict: "false", kubernetes.DoNotDisrupt: "true", trialAnnotation: "x-1"}
 	ours, err := json.Marshal(notes)
 	if err != nil {
 		t.Fatal(err)

@@ -91,18 +91,13 @@ func (k *Kube) first(o object, e *edit, noted *record) (*record, error) {
 			return nil, err
 		}
 	}
-	for _, key := range slices.Sorted(maps.Keys(undisturbed())) {
-		if err := r.set(e, place{"spec", "template", "metadata", "annotations", key}, undisturbed()[key]); err != nil {
+	for _, key := range slices.Sorted(maps.Keys(k.undisturbed)) {
+		if err := r.set(e, place{"spec", "template", "metadata", "annotations", key}, k.undisturbed[key]); err != nil {
 			return nil, err
 		}
 	}
 	history := o.number(defaultRevisions, "spec", "revisionHistoryLimit") + keptRevisions
 	return r, r.set(e, place{"spec", "revisionHistoryLimit"}, history)
-}
-
-// undisturbed are annotations that keep node autoscalers from moving a Pod. Small requests invite them to.
-func undisturbed() map[string]string {
-	return map[string]string{"cluster-autoscaler.kubernetes.io/safe-to-evict": "false", "karpenter.sh/do-not-disrupt": "true"}
 }
 
 func (k *held) newRecord(o object) *record {

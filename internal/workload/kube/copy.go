@@ -25,6 +25,8 @@ type Copy struct {
 	// cramped: no node had the CPU for its Pod.
 	cramped bool
 	advice  []trial.RuntimeAdvice
+	// service is the name of its Service, and address that as host:port from Begin on; "" if it has none.
+	service, address string
 	// watchPeers is nil until SeePeers.
 	watchPeers PeerWatch
 }
@@ -41,6 +43,9 @@ func openCopy(ctx context.Context, k *Kube, o object) (Subject, error) {
 	c := &Copy{Kube: k}
 	c.manifest = copyOf(k.original, o, c.unselected(ctx, o, t), c.goesFirst(ctx, o))
 	k.held = heldOf(k.client, Target{kind: deployment, Namespace: k.original.Namespace, Object: c.manifest.GetName()}, k.options)
+	if k.options.FromInside && k.file.Workload.Port > 0 {
+		c.service = "plimsoll-copy-" + strings.ToLower(k.run)
+	}
 	return c, nil
 }
 
@@ -53,6 +58,7 @@ func (k *Copy) room(free, pod int64) int64 { return free - pod }
 func (k *Copy) plan(ctx context.Context, p *Plan, _ bool) error {
 	p.Copy, p.Stateful = k.target.String(), k.original.Name == statefulSet.Name
 	_, err := k.create(ctx, meta.DryRunAll)
+	p.CopyService = k.service
 	return err
 }
 
@@ -74,11 +80,13 @@ func (k *Copy) begin(ctx context.Context) error {
 	return k.follow(ctx, o)
 }
 
-func (k *Copy) create(ctx context.Context, dryRun ...string) (o object, err error) {
-	if o, err = k.objects.create(ctx, k.manifest, isCopy, dryRun...); err != nil {
-		err = fmt.Errorf("create %s: %w", k.target, err)
+func (k *Copy) create(ctx context.Context, dryRun ...string) (object, error) {
+	o, err := k.objects.create(ctx, k.manifest, isCopy, dryRun...)
+	if err != nil {
+		return o, fmt.Errorf("create %s: %w", k.target, err)
 	}
-	return o, err
+	k.createService(ctx, o, dryRun...)
+	return o, nil
 }
 
 // await lowers the CPU request if no node has room for it. The limits stay: on a busy node the live Pods go first, and
@@ -90,12 +98,15 @@ func (k *Copy) await(ctx context.Context) (bool, error) {
 		k.say(fmt.Sprintf("no node has room for the CPU request of the copy: it asks for %v from now on; its limits are those under test", crampedCPU))
 		k.lasting = append(k.lasting, trial.Doubt{Kind: trial.LittleCPU,
 			Text: fmt.Sprintf("its node may have had no CPU to spare: the copy asked for only %v, because no node has room for its CPU request", crampedCPU)})
-		if err = k.replace(ctx, k.fitting(k.settings)); err == nil {
+		if err = k.replace(ctx, k.admitted(ctx, k.fitting(k.settings))); err == nil {
 			ready, err = k.awaitRollout(ctx, k.giveUp)
 		}
 	}
 	if err == nil && !ready {
 		err = k.fails()
+	}
+	if ready {
+		err = k.awaitRoute(ctx)
 	}
 	return ready, err
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 )
 
-// A copy is tested instead of the workload: a Deployment of one Pod that no Service selects. Its annotation names the
-// original.
+// A copy is tested instead of the workload: a Deployment of one Pod that no live Service selects. Its annotation
+// names the original.
 const (
 	copyAnnotation = "plimsoll.dev/copy-of"
 	copyLabel      = "plimsoll.dev/copy"
@@ -60,11 +60,12 @@ func copyOf(t Target, o object, labels map[string]string, keepsPriority bool) ob
 		delete(pod, "preemptionPolicy") // that of the class
 	}
 	delete(pod, "priority")
+	delete(pod, "readinessGates") // no load balancer knows the copy
 	delete(pod, "topologySpreadConstraints")
 	if affinity, ok := pod["affinity"].(map[string]any); ok {
 		delete(affinity, "podAntiAffinity")
 	}
-	if volumes := emptied(pod["volumes"], place{"spec", "volumeClaimTemplates"}.at(o.Object)); len(volumes) > 0 {
+	if volumes := emptied(pod, claimsOf(o)); len(volumes) > 0 {
 		pod["volumes"] = volumes
 	}
 	marked := map[string]any{copyLabel: name}
@@ -97,22 +98,29 @@ func (k *Copy) goesFirst(ctx context.Context, o object) bool {
 	return err == nil && slices.ContainsFunc(pods.Items, func(p core.Pod) bool { return p.Spec.Priority != nil && *p.Spec.Priority < 0 })
 }
 
-// emptied replaces each claim by an empty volume, those of a StatefulSet's claim templates too.
-func emptied(volumes, claims any) []any {
+// emptied replaces each claim of pod by an empty volume, and adds one for each of claims. A block device can't be an emptyDir,
+// so its ephemeral volume stays: each Pod gets a new one.
+func emptied(pod map[string]any, claims []string) []any {
+	var spec core.PodSpec
+	_ = kubernetes.Convert(pod, &spec) // Open has read it
+	devices := map[any]bool{}
+	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
+		for _, d := range c.VolumeDevices {
+			devices[d.Name] = true
+		}
+	}
 	var all []any
 	empty := func(name any) { all = append(all, map[string]any{"name": name, "emptyDir": map[string]any{}}) }
-	list, _ := volumes.([]any)
+	list, _ := pod["volumes"].([]any)
 	for _, v := range list {
 		v, _ := v.(map[string]any)
-		if v["persistentVolumeClaim"] != nil || v["ephemeral"] != nil {
+		if v["persistentVolumeClaim"] != nil || v["ephemeral"] != nil && !devices[v["name"]] {
 			empty(v["name"])
 		} else {
 			all = append(all, v)
 		}
 	}
-	list, _ = claims.([]any)
-	for _, c := range list {
-		name := place{"metadata", "name"}.at(c.(map[string]any))
+	for _, name := range claims {
 		all = slices.DeleteFunc(all, func(v any) bool { return v.(map[string]any)["name"] == name })
 		empty(name)
 	}

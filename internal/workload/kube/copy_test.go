@@ -22,7 +22,7 @@ const database = `{"apiVersion":"apps/v1","kind":"StatefulSet","metadata":{"name
  "spec":{"replicas":9,"serviceName":"db","selector":{"matchLabels":{"app":"db"}},
   "volumeClaimTemplates":[{"metadata":{"name":"data"}}],
   "template":{"metadata":{"labels":{"app":"db"},"annotations":{"x":"y"}},"spec":{
-   "priorityClassName":"high","topologySpreadConstraints":[{}],"affinity":{"podAntiAffinity":{},"nodeAffinity":{}},
+   "readinessGates":[{"conditionType":"target-health.elbv2.k8s.aws/db"}],"priorityClassName":"high","topologySpreadConstraints":[{}],"affinity":{"podAntiAffinity":{},"nodeAffinity":{}},
    "volumes":[{"name":"logs","persistentVolumeClaim":{"claimName":"logs"}},{"name":"config","configMap":{"name":"c"}}],
    "containers":[{"name":"app"}]}}}}`
 
@@ -50,7 +50,7 @@ func TestCopyOf(t *testing.T) {
 		t.Errorf("the copy is %v", got.Object)
 	}
 	spec := template.Spec
-	if spec.PriorityClassName != "" || spec.TopologySpreadConstraints != nil || spec.Affinity.PodAntiAffinity != nil || spec.Affinity.NodeAffinity == nil {
+	if spec.PriorityClassName != "" || spec.ReadinessGates != nil || spec.TopologySpreadConstraints != nil || spec.Affinity.PodAntiAffinity != nil || spec.Affinity.NodeAffinity == nil {
 		t.Errorf("its Pod is %+v", spec)
 	}
 	for name, isEmpty := range map[string]bool{"logs": true, "config": false, "data": true} {
@@ -156,10 +156,11 @@ func TestNotCopied(t *testing.T) {
 	onNode := []core.Volume{{Name: "log", VolumeSource: core.VolumeSource{HostPath: &core.HostPathVolumeSource{Path: "/var/log"}}}}
 	container := func(c core.Container) []core.Container { return []core.Container{c} }
 	for want, spec := range map[string]core.PodSpec{
-		"":            {Volumes: onNode, Containers: container(core.Container{VolumeMounts: []core.VolumeMount{{Name: "log", ReadOnly: true}, {Name: "tmp"}}})},
-		"hostPath":    {Volumes: onNode, Containers: container(core.Container{VolumeMounts: []core.VolumeMount{{Name: "log"}}})},
-		"hostPort":    {Containers: container(core.Container{Ports: []core.ContainerPort{{HostPort: 80}}})},
-		"hostNetwork": {HostNetwork: true},
+		"":              {Volumes: onNode, Containers: container(core.Container{VolumeMounts: []core.VolumeMount{{Name: "log", ReadOnly: true}, {Name: "tmp"}}})},
+		"hostPath":      {Volumes: onNode, Containers: container(core.Container{VolumeMounts: []core.VolumeMount{{Name: "log"}}})},
+		"hostPort":      {Containers: container(core.Container{Ports: []core.ContainerPort{{HostPort: 80}}})},
+		"volumeDevices": {Containers: container(core.Container{VolumeDevices: []core.VolumeDevice{{Name: "data"}}})},
+		"hostNetwork":   {HostNetwork: true},
 	} {
 		if got := kubernetes.Uncopied(core.PodTemplateSpec{Spec: spec}); !strings.Contains(got, want) || want == "" && got != "" {
 			t.Errorf("%q, want %q", got, want)
@@ -228,5 +229,16 @@ func TestCopyIsNotReadyWithoutPods(t *testing.T) {
 	defer cancel()
 	if ready, err := k.await(ctx); ready || err == nil {
 		t.Errorf("ready %v (%v)", ready, err)
+	}
+}
+
+// The API server refuses an emptyDir as a block device.
+func TestCopyKeepsEphemeralDevices(t *testing.T) {
+	o := object{unstructuredOf(parse(t, `{"spec":{"template":{"spec":{"volumes":[{"name":"raw","ephemeral":{}},{"name":"tmp","ephemeral":{}}],
+ "containers":[{"name":"app","volumeDevices":[{"name":"raw","devicePath":"/dev/raw"}]}]}}}}`))}
+	before, _ := o.template()
+	got, err := copyOf(Target{kind: deployment, Object: "web"}, o, nil, false).template()
+	if why := kubernetes.Uncopied(before); why != "" || err != nil || got.Spec.Volumes[0].Ephemeral == nil || got.Spec.Volumes[1].EmptyDir == nil {
+		t.Errorf("volumes %+v (%s, %v)", got.Spec.Volumes, why, err)
 	}
 }

@@ -27,6 +27,18 @@ type deployed struct {
 	used trial.Settings
 }
 
+// read returns the user's object with its Pod template, which may be that of another object.
+func (k *deployed) read(ctx context.Context) (object, error) {
+	o, err := k.original.store(k.cluster).read(ctx, k.original.Object)
+	if err == nil {
+		err = k.cluster.FollowRef(ctx, &o.Unstructured)
+	}
+	if err != nil {
+		return o, fmt.Errorf("read %s in namespace %s: %w", k.original, k.original.Namespace, err)
+	}
+	return o, nil
+}
+
 // File has the object's containers and current resources.
 func (k *deployed) File() scenarios.File { return k.file }
 
@@ -47,6 +59,9 @@ func complete(file scenarios.File, o object) (scenarios.File, error) {
 			return file, fmt.Errorf("workload.containers: %s has no container %q; it has %s", file.Workload.Object, c.Name, names(live))
 		}
 		named[i].Resources, named[i].Sidecar = kubernetes.Resources(live[at].Resources), kubernetes.IsSidecar(live[at])
+		if c.Tune {
+			named[i].Resources = inherited(t.Spec, live[at])
+		}
 	}
 	for _, l := range live {
 		if !slices.ContainsFunc(named, func(c scenarios.Container) bool { return c.Name == l.Name }) {

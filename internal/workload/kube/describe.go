@@ -3,7 +3,6 @@ package kube
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -17,9 +16,10 @@ import (
 // Describe returns the workload section of a scenario file for t, native sidecars first, and a guess at its traffic. A
 // port of 0 is unknown.
 func Describe(ctx context.Context, c *kubernetes.Client, t Target) (scenarios.Workload, scenarios.Guess, error) {
-	o, err := t.store(c).read(ctx, t.Object)
+	k := &deployed{cluster: c, original: t}
+	o, err := k.read(ctx)
 	if err != nil {
-		return scenarios.Workload{}, scenarios.Guess{}, fmt.Errorf("read %s in namespace %s: %w", t, t.Namespace, err)
+		return scenarios.Workload{}, scenarios.Guess{}, err
 	}
 	template, err := o.template()
 	if err != nil {
@@ -36,7 +36,7 @@ func Describe(ctx context.Context, c *kubernetes.Client, t Target) (scenarios.Wo
 	var g scenarios.Guess
 	w.Startup = longestStart(template.Spec)
 	w.Port, g = guess(template.Spec)
-	services, _ := (&deployed{cluster: c, original: t}).servicesOf(ctx, template) // without the right to see them the probe decides
+	services, _ := k.servicesOf(ctx, template) // without the right to see them the probe decides
 	g.ServedPort = servedPort(template.Spec, services)
 	g.Rate = float64(scenarios.PodRate * w.Replicas)
 	return w, g, nil
@@ -107,9 +107,7 @@ func read(g *scenarios.Guess, spec core.PodSpec, p core.Probe) (port int) {
 	}
 	g.Path, g.HTTPS = "/"+strings.TrimPrefix(p.HTTPGet.Path, "/"), p.HTTPGet.Scheme == core.URISchemeHTTPS
 	for _, h := range p.HTTPGet.HTTPHeaders {
-		if name := strings.ToLower(h.Name); name != "authorization" && name != "cookie" { // secrets do not belong in a file
-			g.Headers = append(g.Headers, [2]string{h.Name, h.Value})
-		}
+		g.Headers = append(g.Headers, [2]string{h.Name, h.Value}) // InitObject leaves out the secret ones
 	}
 	return portOf(spec, p.HTTPGet.Port)
 }

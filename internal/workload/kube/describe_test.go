@@ -25,7 +25,7 @@ func TestGuess(t *testing.T) {
 		{"startup before liveness", `containers: [{name: a, startupProbe: {httpGet: {path: /s, port: 1}}, livenessProbe: {httpGet: {path: /l, port: 2}}}]`, "1 http/1.1 /s startup probe"},
 		{"gRPC", `containers: [{name: a, readinessProbe: {grpc: {port: 9000}}}]`, "9000 grpc grpc.health.v1.Health/Check readiness probe"},
 		{"TLS and headers", `containers: [{name: a, readinessProbe: {httpGet: {path: /, port: 8443, scheme: HTTPS, httpHeaders: [{name: Host, value: x}, {name: authorization, value: secret}]}}}]`,
-			"8443 http/1.1 / readiness probe TLS [[Host x]]"},
+			"8443 http/1.1 / readiness probe TLS [[Host x] [authorization secret]]"},
 		{"TCP", `containers: [{name: a, ports: [{containerPort: 1}], readinessProbe: {tcpSocket: {port: 6379}}}]`, "6379 http/1.1 / "},
 		{"the second container serves", `containers: [{name: proxy, ports: [{containerPort: 15001}]}, {name: a, readinessProbe: {httpGet: {path: /r, port: 8080}}}]`, "8080 http/1.1 /r readiness probe"},
 		{"a sidecar comes last", `{initContainers: [{name: s, restartPolicy: Always, readinessProbe: {httpGet: {path: /s, port: 1}}}], containers: [{name: a, readinessProbe: {httpGet: {path: /a, port: 2}}}]}`,

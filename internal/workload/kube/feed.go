@@ -95,7 +95,7 @@ func (w *watch) feeds(c *kubernetes.Client, selector string) (object, pods feed)
 		feed{source(func(o *meta.ListOptions) { o.LabelSelector = selector }, api.List, api.Watch), &core.Pod{}, w.seePod, false}
 }
 
-// extras explain why containers ended: Events of kills, and nodes short of memory.
+// extras explain why containers ended: Events of kills and of sandboxes that do not start, and nodes short of memory.
 func (w *watch) extras(c *kubernetes.Client) []feed {
 	api := c.Typed.CoreV1()
 	events := func(namespace, reason string) feed {
@@ -103,7 +103,7 @@ func (w *watch) extras(c *kubernetes.Client) []feed {
 		return feed{source(filter, api.Events(namespace).List, api.Events(namespace).Watch), &core.Event{}, w.seeEvent, true}
 	}
 	return []feed{
-		events(w.target.Namespace, "Killing"), events(meta.NamespaceDefault, "SystemOOM"),
+		events(w.target.Namespace, "Killing"), events(w.target.Namespace, "FailedCreatePodSandBox"), events(meta.NamespaceDefault, "SystemOOM"),
 		{source(func(*meta.ListOptions) {}, api.Nodes().List, api.Nodes().Watch), &core.Node{}, w.seeNode, false},
 	}
 }

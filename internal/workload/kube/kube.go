@@ -24,6 +24,8 @@ type Options struct {
 	Notice func(text string)
 	// OnCopy tests a copy of the object, which serves nobody and is deleted at the end.
 	OnCopy bool
+	// FromInside: the load comes from a Pod of the cluster, and so can reach a Service.
+	FromInside bool
 	// Paused: the user says that Argo CD or Flux reverts nothing now.
 	Paused bool
 	// Beside are the limits of the run's other Pods in the namespace, which its quotas count too.
@@ -37,6 +39,8 @@ type Kube struct {
 	held
 	deployed
 	Subject Subject
+	// undisturbed are annotations for the Pods under test.
+	undisturbed map[string]string
 
 	// trials counts the changes of the template; mark identifies the newest one and its Pods.
 	trials int
@@ -52,6 +56,8 @@ type Kube struct {
 	doubts, lasting []trial.Doubt
 	// unplaced: the last trial's Pods got no node, image or volume.
 	unplaced bool
+	// toldRaised: the user knows that the cluster changes requests.
+	toldRaised bool
 }
 
 var _ workload.Workload = (*Kube)(nil)
@@ -84,9 +90,9 @@ func Open(ctx context.Context, client *kubernetes.Client, file scenarios.File, o
 	if err != nil {
 		return nil, err
 	}
-	k := &Kube{held: heldOf(client, target, options), deployed: deployed{cluster: client, original: target}}
-	if k.live, err = k.objects.read(ctx, target.Object); err != nil {
-		return nil, fmt.Errorf("read %s in namespace %s: %w", target, target.Namespace, err)
+	k := &Kube{held: heldOf(client, target, options), deployed: deployed{cluster: client, original: target}, undisturbed: client.Undisturbed()}
+	if k.live, err = k.read(ctx); err != nil {
+		return nil, err
 	}
 	before, err := original(k.live)
 	if err != nil {
@@ -135,7 +141,7 @@ func (k *Kube) WatchPeers(ctx context.Context) func(from, to time.Time) []trial.
 // Apply replaces the Pods, unless they already have these settings and need not be fresh.
 func (k *Kube) Apply(ctx context.Context, settings trial.Settings, fresh bool) (restarted bool, err error) {
 	err = k.patiently(ctx, func(ctx context.Context) error {
-		settings = k.Subject.fitting(settings)
+		settings = k.admitted(ctx, k.Subject.fitting(settings))
 		k.kept = !fresh && k.keeps(settings)
 		k.doubts = nil
 		k.replicas.Store(nil)

@@ -57,6 +57,49 @@ func (k *Kube) Made(ctx context.Context, settings trial.Settings) trial.Settings
 	return settings
 }
 
+// admitted returns settings with requests at which the cluster leaves the limits as they are. GKE Autopilot raises requests
+// to keep CPU and memory in a ratio, and with them a limit that is lower. If there are no such requests, tryPod says why.
+func (k *Kube) admitted(ctx context.Context, settings trial.Settings) trial.Settings {
+	least := slices.Clone(settings)
+	for i, s := range least {
+		least[i].CPURequest, least[i].MemoryRequest = min(requested(s.Resources).CPURequest, 1), min(requested(s.Resources).MemoryRequest, scenarios.MiB)
+	}
+	for _, asked := range []trial.Settings{settings, least} {
+		made, err := k.madeOf(ctx, asked)
+		if err != nil {
+			break
+		}
+		got, ok := k.withRequestsOf(made, asked)
+		if ok && !slices.Equal(got, settings) && !k.toldRaised {
+			k.toldRaised = true
+			k.say(fmt.Sprintf("the cluster changes the requests of Pods, so trials run with requests that it allows; their limits are those under test; %s%s",
+				suspect(made), k.webhooks(ctx)))
+		}
+		if ok {
+			return got
+		}
+	}
+	return settings
+}
+
+// withRequestsOf takes over the requests that the cluster has raised. ok is false if it has changed more than that.
+func (k *Kube) withRequestsOf(made *core.Pod, asked trial.Settings) (_ trial.Settings, ok bool) {
+	asked = slices.Clone(asked)
+	for i, s := range asked {
+		if !slices.ContainsFunc(k.file.Workload.Containers, func(c scenarios.Container) bool { return c.Name == s.Container && c.Tune }) ||
+			k.podDiffers(made, s.Container, s) == "" {
+			continue
+		}
+		got, _ := settingsIn(made.Spec).Of(s.Container)
+		want := requested(s.Resources)
+		asked[i].CPURequest, asked[i].MemoryRequest = max(want.CPURequest, got.CPURequest), max(want.MemoryRequest, got.MemoryRequest)
+		if k.podDiffers(made, s.Container, asked[i]) != "" {
+			return nil, false
+		}
+	}
+	return asked, true
+}
+
 // madeOf is the Pod that the cluster makes of settings, in a dry run.
 func (k *Kube) madeOf(ctx context.Context, settings trial.Settings) (*core.Pod, error) {
 	o, err := k.Subject.planned(ctx)
@@ -67,7 +110,15 @@ func (k *Kube) madeOf(ctx context.Context, settings trial.Settings) (*core.Pod, 
 		return nil, err
 	}
 	e := newEdit(o.Object)
-	if err := k.write(o, e, settings, k.run+"-0"); err != nil {
+	r, err := k.first(o, e, &record{})
+	if err != nil {
+		return nil, err
+	}
+	t, err := o.template()
+	if err == nil {
+		err = write(r, e, t.Spec, k.file.Workload.Containers, settings)
+	}
+	if err != nil {
 		return nil, err
 	}
 	_, made, err := k.dryPod(ctx, object{unstructuredOf(e.object)})

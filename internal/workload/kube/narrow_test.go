@@ -67,3 +67,31 @@ func TestMade(t *testing.T) {
 		t.Errorf("%+v, want the request that a webhook raised", got)
 	}
 }
+
+// The cluster wants at least 50m, and at most 6.5 GiB for a core, as GKE Autopilot does. It raises limits to requests.
+func TestRequestsOutsideARatio(t *testing.T) {
+	client := fake.NewSimpleClientset()
+	client.PrependReactor("create", "pods", func(a clienttest.Action) (bool, runtime.Object, error) {
+		pod := a.(clienttest.CreateAction).GetObject().(*core.Pod).DeepCopy()
+		r := pod.Spec.Containers[0].Resources
+		cpu := max(kubernetes.CPU(r.Requests), 50, scenarios.MilliCPU(kubernetes.Memory(r.Requests)/scenarios.MiB*1000/6656))
+		r.Requests[core.ResourceCPU], r.Limits[core.ResourceCPU] = quantity(cpu), quantity(max(cpu, kubernetes.CPU(r.Limits)))
+		return true, pod, nil
+	})
+	k := copyIn(&kubernetes.Client{Typed: client}, Target{kind: deployment, Object: "web"})
+	k.manifest = object{unstructuredOf(parse(t, befores["all there"]))}
+	k.file.Workload.Containers = []scenarios.Container{{Name: "app", Tune: true}}
+	of := func(request, limit scenarios.MilliCPU, mib scenarios.Bytes) trial.Settings {
+		return settingsOf("app", scenarios.Resources{CPURequest: request, CPULimit: limit, MemoryRequest: mib << 20, MemoryLimit: 4 << 30})
+	}
+	for name, c := range map[string]struct{ asked, want trial.Settings }{
+		"within the ratio":       {of(500, 500, 1664), of(500, 500, 1664)},
+		"a request is raised":    {of(100, 500, 1664), of(250, 500, 1664)}, // 1664Mi/6.5Gi
+		"the limit would be too": {of(100, 100, 1664), of(50, 100, 1)},
+		"no request helps":       {of(20, 20, 1664), of(20, 20, 1664)},
+	} {
+		if got := k.admitted(t.Context(), c.asked); !slices.Equal(got, c.want) {
+			t.Errorf("%s: %+v, want %+v", name, got, c.want)
+		}
+	}
+}

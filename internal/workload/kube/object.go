@@ -35,6 +35,16 @@ func (o object) selector() (string, error) {
 	return selector.String(), nil
 }
 
+// claimsOf names the volumes for which each Pod of a StatefulSet gets a claim of its own.
+func claimsOf(o object) (names []string) {
+	list, _ := place{"spec", "volumeClaimTemplates"}.at(o.Object).([]any)
+	for _, c := range list {
+		c, _ := c.(map[string]any)
+		names = append(names, object{unstructuredOf(c)}.text("metadata", "name"))
+	}
+	return names
+}
+
 // number returns unset if there is no such integer.
 func (o object) number(unset int64, path ...string) int64 {
 	n, ok, err := unstructured.NestedInt64(o.Object, path...)

@@ -3,10 +3,12 @@ package kube
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
@@ -41,8 +43,31 @@ func scalers() []scaler {
 func verticalPodAutoscaler() scaler {
 	return scaler{"VerticalPodAutoscaler", kubernetes.VPAs, false,
 		func(r *record, e *edit, _ int) error {
-			return r.set(e, place{"spec", "updatePolicy", "updateMode"}, "Off")
+			return errors.Join(r.set(e, place{"spec", "updatePolicy", "updateMode"}, "Off"), unboost(r, e))
 		}}
+}
+
+// unboost keeps a VPA from giving Pods more CPU while they start, which it does in mode Off too. The boost is made neutral, not
+// removed: with its feature gate off, the VPA's webhook would refuse to take it back.
+func unboost(r *record, e *edit) (err error) {
+	list := place{"spec", "resourcePolicy", "containerPolicies"}
+	policies, _ := list.at(runtime.DeepCopyJSON(e.object)).([]any)
+	for _, field := range []string{"factor", "quantity"} {
+		neutral := map[string]any{"factor": int64(1), "quantity": "0"}[field]
+		if at := (place{"spec", "startupBoost", "cpu", field}); at.at(e.object) != nil {
+			err = errors.Join(err, r.set(e, at, neutral))
+		}
+		for _, p := range policies {
+			p, _ := p.(map[string]any)
+			if boost, _ := (place{"startupBoost", "cpu"}).at(p).(map[string]any); boost[field] != nil {
+				boost[field] = neutral
+			}
+		}
+	}
+	if policies != nil {
+		err = errors.Join(err, r.set(e, list, policies))
+	}
+	return err
 }
 
 // list returns none if the cluster lacks the kind. The API server calls that forbidden if no role grants it.

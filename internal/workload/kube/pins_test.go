@@ -1,7 +1,9 @@
 package kube
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -28,5 +30,19 @@ func TestAutoscalersThatNobodyMaySee(t *testing.T) {
 	hidden, err := k.pinned(t.Context(), nil)
 	if err != nil || !slices.Equal(hidden, []string{"VerticalPodAutoscaler"}) {
 		t.Errorf("hidden are %v (%v), want the kind that the cluster has", hidden, err)
+	}
+}
+
+func TestPinnedVPABoostsNoStart(t *testing.T) {
+	const boost = `"startupBoost":{"cpu":{"type":"Factor","factor":3}}`
+	vpa := parse(t, `{"metadata":{"name":"web"},"spec":{`+boost+`,"resourcePolicy":{"containerPolicies":[{"containerName":"app",`+boost+`}]}}}`)
+	e := newEdit(vpa)
+	err := (&Live{&Kube{held: held{run: "R"}}}).still(verticalPodAutoscaler(), object{unstructuredOf(vpa)}, e)
+	if err != nil || strings.Count(fmt.Sprint(e.object["spec"]), "factor:1 ") != 2 {
+		t.Errorf("pinned: %v (%v)", e.object["spec"], err)
+	}
+	restored, err := original(object{unstructuredOf(e.object)})
+	if got, want := fmt.Sprint(restored.Object["spec"]), fmt.Sprint(vpa["spec"]); err != nil || got != want {
+		t.Errorf("restored: %s (%v), want %s", got, err, want)
 	}
 }

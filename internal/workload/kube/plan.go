@@ -9,6 +9,7 @@ import (
 	core "k8s.io/api/core/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -22,6 +23,8 @@ type Plan struct {
 	Leftover string
 	// Copy is the name of the copy to be tested, e.g. deploy/web-plimsoll; may be empty.
 	Copy string
+	// CopyService is the name of the Service through which the copy gets the load; empty if it has none.
+	CopyService string
 	// Stateful: the copy is of a StatefulSet, whose Pods may form a cluster of their own.
 	Stateful bool
 	// System says why the cluster itself needs the workload; empty if it does not.
@@ -44,6 +47,9 @@ func (k *Kube) Plan(ctx context.Context, goal trial.Goal, settings trial.Setting
 		return plan, err
 	}
 	plan.System = system(k.original, template)
+	for _, why := range slices.Concat(kubernetes.Unmeasurable(template.Spec), podLevelNotes(template.Spec)) {
+		k.say(fmt.Sprintf("%s: %s", k.original, why))
+	}
 	services, _ := k.servicesOf(ctx, template) // none if this user may not see them
 	for _, s := range services {
 		plan.Services = append(plan.Services, "Service "+s.Name)
@@ -58,7 +64,7 @@ func (k *Kube) Plan(ctx context.Context, goal trial.Goal, settings trial.Setting
 		return plan, err
 	}
 	e := newEdit(o.Object)
-	if err := k.writeTried(ctx, o, e, settings, k.run+"-1"); err != nil {
+	if err := k.writeTried(ctx, o, e, k.admitted(ctx, settings), k.run+"-1"); err != nil {
 		return plan, err
 	}
 	// Only what exists can be patched.
@@ -83,7 +89,7 @@ func (k *Kube) tryBounds(ctx context.Context, o object, goal trial.Goal) error {
 	if len(goal.Limits) == 0 {
 		return nil
 	}
-	if err := k.writeTried(ctx, o, newEdit(o.Object), largest(goal), k.run+"-0"); err != nil {
+	if err := k.writeTried(ctx, o, newEdit(o.Object), k.admitted(ctx, largest(goal)), k.run+"-0"); err != nil {
 		return fmt.Errorf("with the largest limits of the search: %w", err)
 	}
 	return nil

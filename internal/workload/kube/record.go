@@ -74,7 +74,7 @@ func decodeRecord(text string) (record, error) {
 }
 
 var recorded = regexp.MustCompile(`^(/spec/(replicas|revisionHistoryLimit|minReplicas|maxReplicas|minReplicaCount|maxReplicaCount` +
-	`|updatePolicy/updateMode|metrics|triggers|resourcePolicy/containerPolicies` +
+	`|updatePolicy/updateMode|metrics|triggers|resourcePolicy/containerPolicies|startupBoost/cpu/(factor|quantity)|template/spec/resources/requests/(cpu|memory)` +
 	`|template/spec/(containers|initContainers)/\[[a-z0-9-]+\]/resources/(limits|requests)/(cpu|memory)` +
 	`|template/metadata/annotations/(plimsoll\.dev~1trial|karpenter\.sh~1do-not-disrupt|cluster-autoscaler\.kubernetes\.io~1safe-to-evict))|/metadata/annotations/autoscaling\.keda\.sh~1paused)$`)
 

@@ -3,6 +3,7 @@ package kube
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -39,6 +40,10 @@ func (k *Kube) dryPod(ctx context.Context, o object) (asked, made *core.Pod, err
 		return nil, nil, err
 	}
 	name := k.target.Object + "-try"
+	for _, claim := range claimsOf(o) { // the controller of a StatefulSet adds these
+		t.Spec.Volumes = append(slices.DeleteFunc(t.Spec.Volumes, func(v core.Volume) bool { return v.Name == claim }), core.Volume{Name: claim,
+			VolumeSource: core.VolumeSource{PersistentVolumeClaim: &core.PersistentVolumeClaimVolumeSource{ClaimName: claim + "-" + k.target.Object + "-0"}}})
+	}
 	owner := meta.OwnerReference{APIVersion: "apps/v1", Kind: "ReplicaSet", Name: name, UID: k.live.GetUID(), Controller: new(true)}
 	asked = &core.Pod{Spec: t.Spec, ObjectMeta: meta.ObjectMeta{GenerateName: name + "-", Labels: t.Labels, Annotations: t.Annotations,
 		OwnerReferences: []meta.OwnerReference{owner}}}

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -25,6 +26,16 @@ func (w *watch) foreignChanges() []string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return slices.Clone(w.foreign)
+}
+
+// unstartable is true if the memory limit of one of the Pods is too small for its sandbox: the kubelet would try forever.
+func (w *watch) unstartable(pods []*core.Pod) bool {
+	for _, e := range w.tracker.Ends() {
+		if e.Reason == observer.OOMKilled && slices.ContainsFunc(pods, func(p *core.Pod) bool { return string(p.UID) == e.Pod.UID && !created(p) }) {
+			return true
+		}
+	}
+	return false
 }
 
 // podDoubts returns a doubt for each Pod that ended for another reason than its containers.

@@ -80,7 +80,8 @@ func (p plan) addOns(self string) []component {
 			"--use-admission-controller-status=false"}},
 		{name: "vpa-admission-controller", onDemand: true, command: []string{p.program("vpa", "admission-controller"), "--kubeconfig", admin,
 			"--client-ca-file", p.file("pki/ca.crt"), "--tls-cert-file", p.file("pki/webhook.crt"), "--tls-private-key", p.file("pki/webhook.key"),
-			"--register-webhook", "--register-by-url", "--webhook-address", "https://" + p.node(), "--webhook-port", "8000", "--port", "8000"}},
+			"--register-webhook", "--register-by-url", "--webhook-address", "https://" + p.node(), "--webhook-port", "8000", "--port", "8000",
+			"--feature-gates=CPUStartupBoost=true"}},
 	}
 }
 

@@ -1,0 +1,86 @@
+package kube
+
+import (
+	"cmp"
+	"slices"
+
+	core "k8s.io/api/core/v1"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// A Pod may have requests and limits of its own (spec.resources). Its limits stay in force and bound the search. Its
+// requests count instead of those of its containers, so they go as soon as a container gets another request.
+
+func podLevel(spec core.PodSpec) scenarios.Resources {
+	return kubernetes.Resources(*cmp.Or(spec.Resources, &core.ResourceRequirements{}))
+}
+
+// inherited returns the resources of a container with the Pod's limits where it has none, as the kubelet enforces them. Then it
+// also needs a request, or the limit would be taken for one: a share of what the others leave of the Pod's.
+func inherited(spec core.PodSpec, c core.Container) scenarios.Resources {
+	r, pod, taken := kubernetes.Resources(c.Resources), requested(podLevel(spec)), requestsBeside(spec, c.Name)
+	containers := len(kubernetes.LongRunning(spec))
+	if r.CPULimit == 0 && pod.CPULimit > 0 {
+		r.CPULimit, r.CPURequest = pod.CPULimit, cmp.Or(r.CPURequest, max((pod.CPURequest-taken.CPURequest)/scenarios.MilliCPU(containers), 1))
+	}
+	if r.MemoryLimit == 0 && pod.MemoryLimit > 0 {
+		share := (pod.MemoryRequest - taken.MemoryRequest) / scenarios.Bytes(containers) / scenarios.MiB * scenarios.MiB
+		r.MemoryLimit, r.MemoryRequest = pod.MemoryLimit, cmp.Or(r.MemoryRequest, max(share, scenarios.MiB))
+	}
+	return r
+}
+
+// requestsBeside is the sum of the other containers' requests.
+func requestsBeside(spec core.PodSpec, container string) (sum scenarios.Resources) {
+	for _, c := range settingsIn(spec) {
+		if r := requested(c.Resources); c.Container != container {
+			sum.CPURequest, sum.MemoryRequest = sum.CPURequest+r.CPURequest, sum.MemoryRequest+r.MemoryRequest
+		}
+	}
+	return sum
+}
+
+// withinPod leaves room for the requests of the other containers: a result may request its limit, and the API server refuses
+// requests that add up to more than the Pod's limit.
+func withinPod(spec core.PodSpec) (all []trial.Range) {
+	pod := podLevel(spec)
+	for _, c := range kubernetes.LongRunning(spec) {
+		taken := requestsBeside(spec, c.Name)
+		if pod.CPULimit > 0 {
+			all = append(all, trial.Range{Container: c.Name, Resource: trial.CPU, Max: int64(max(pod.CPULimit-taken.CPURequest, 1))})
+		}
+		if pod.MemoryLimit > 0 {
+			all = append(all, trial.Range{Container: c.Name, Resource: trial.Memory, Max: int64(max(pod.MemoryLimit-taken.MemoryRequest, 1))})
+		}
+	}
+	return all
+}
+
+// overriding are the Pod's requests that would hide those of settings.
+func overriding(spec core.PodSpec, tuned []scenarios.Container, settings trial.Settings) (all []trial.Resource) {
+	pod, now := trial.Settings{{Resources: podLevel(spec)}}, settingsIn(spec)
+	for _, r := range []trial.Resource{trial.CPU, trial.Memory} {
+		if pod.Request(trial.Limit{Resource: r}) > 0 && slices.ContainsFunc(tuned, func(c scenarios.Container) bool {
+			l := trial.Limit{Container: c.Name, Resource: r}
+			return c.Tune && cmp.Or(settings.Request(l), settings.Limit(l)) != cmp.Or(now.Request(l), now.Limit(l))
+		}) {
+			all = append(all, r)
+		}
+	}
+	return all
+}
+
+func podLevelNotes(spec core.PodSpec) (all []string) {
+	pod := podLevel(spec)
+	if pod.CPULimit > 0 || pod.MemoryLimit > 0 {
+		all = append(all, "its Pods have limits of their own (spec.resources), so nothing above these is tried")
+	}
+	if pod.CPURequest > 0 || pod.MemoryRequest > 0 {
+		all = append(all, "its Pods have requests of their own (spec.resources), which count instead of those of their containers. "+
+			"Remove them when you take over new values, as the trials and \"plimsoll apply\" do")
+	}
+	return all
+}

@@ -1,0 +1,45 @@
+package kube
+
+import (
+	"reflect"
+	"slices"
+	"testing"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// sharing has a Pod of 1 core, of which a proxy requests 100m.
+const sharing = `{"metadata":{"name":"web"},"spec":{"template":{"spec":{
+ "resources":{"requests":{"cpu":"500m","memory":"200Mi"},"limits":{"cpu":"1","memory":"256Mi"}},
+ "containers":[{"name":"app"},{"name":"proxy","resources":{"requests":{"cpu":"100m"}}}]}}}}`
+
+func TestPodLevelLimitsBoundTheSearch(t *testing.T) {
+	template, _ := object{unstructuredOf(parse(t, sharing))}.template()
+	want := []trial.Range{{Container: "app", Resource: trial.CPU, Max: 900}, {Container: "app", Resource: trial.Memory, Max: 256 << 20}}
+	if got := withinPod(template.Spec); !slices.Equal(got[:2], want) {
+		t.Errorf("%+v, want %+v", got, want)
+	}
+	// (500m − 100m)/2 and 200Mi/2
+	if got := inherited(template.Spec, template.Spec.Containers[0]); got != (scenarios.Resources{CPURequest: 200, CPULimit: 1000, MemoryRequest: 100 << 20, MemoryLimit: 256 << 20}) {
+		t.Errorf("the container has %+v", got)
+	}
+}
+
+// Only the request of a resource that changes goes, and the record brings it back.
+func TestPodLevelRequestGoesAndReturns(t *testing.T) {
+	o := object{unstructuredOf(parse(t, sharing))}
+	template, _ := o.template()
+	r, e := &record{Version: recordVersion, Run: "R"}, newEdit(o.Object)
+	err := write(r, e, template.Spec, []scenarios.Container{{Name: "app", Tune: true}}, settingsOf("app", scenarios.Resources{CPURequest: 700, CPULimit: 700}))
+	changed := object{unstructuredOf(e.object)}
+	after, _ := changed.template()
+	if got := podLevel(after.Spec); err != nil || got != (scenarios.Resources{CPULimit: 1000, MemoryRequest: 200 << 20, MemoryLimit: 256 << 20}) {
+		t.Errorf("the Pod has %+v (%v)", got, err)
+	}
+	err = r.save(e)
+	restored, restoreErr := original(changed)
+	if err != nil || restoreErr != nil || !reflect.DeepEqual(restored.Object["spec"], o.Object["spec"]) {
+		t.Errorf("restored: %v (%v, %v)", restored.Object, err, restoreErr)
+	}
+}
