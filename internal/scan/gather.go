@@ -26,7 +26,7 @@ func gather(pods []corev1.Pod, used map[containerKey]usage, throttled map[contai
 			index[[3]string{p.Namespace, kind, name}] = i
 		}
 		all[i].Replicas++
-		for _, c := range p.Spec.Containers {
+		for _, c := range kubernetes.LongRunning(p.Spec) {
 			add(&all[i], p, c, used, throttled)
 		}
 	}
@@ -58,7 +58,7 @@ func add(w *Workload, p corev1.Pod, c corev1.Container, used map[containerKey]us
 	if ratio, ok := throttled[key]; ok && (to.Throttled == nil || ratio > *to.Throttled) {
 		to.Throttled = &ratio
 	}
-	for _, s := range p.Status.ContainerStatuses {
+	for _, s := range kubernetes.ContainerStatuses(&p) {
 		if s.Name != c.Name {
 			continue
 		}

@@ -13,6 +13,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/tools/pager"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/observer/kube"
@@ -55,7 +57,7 @@ type Container struct {
 // only the Pods can be read, Unread says so. It does not set Reading.At.
 func Read(ctx context.Context, c *kubernetes.Client, namespace string) (Reading, error) {
 	reading := Reading{Namespace: namespace, Unread: []string{}}
-	pods, err := c.Typed.CoreV1().Pods(namespace).List(ctx, metav1.ListOptions{})
+	pods, err := allPods(ctx, c.Typed.CoreV1().Pods(namespace).List)
 	if err != nil {
 		return reading, fmt.Errorf("list the Pods: %w", err)
 	}
@@ -70,12 +72,23 @@ func Read(ctx context.Context, c *kubernetes.Client, namespace string) (Reading,
 			}
 		}
 	}
-	throttled, unread := readNodes(ctx, nodesOf(pods.Items), func(ctx context.Context, node string) ([]byte, error) {
+	throttled, unread := readNodes(ctx, nodesOf(pods), func(ctx context.Context, node string) ([]byte, error) {
 		return c.Typed.CoreV1().RESTClient().Get().Resource("nodes").Name(node).SubResource("proxy").Suffix("metrics/cadvisor").DoRaw(ctx)
 	})
 	reading.Unread = append(reading.Unread, unread...)
-	reading.Workloads = gather(pods.Items, used, throttled)
+	reading.Workloads = gather(pods, used, throttled)
 	return reading, nil
+}
+
+// allPods lists in pages: one list of all Pods of a large cluster can take longer than the API server allows.
+func allPods(ctx context.Context, list func(context.Context, metav1.ListOptions) (*corev1.PodList, error)) ([]corev1.Pod, error) {
+	var all []corev1.Pod
+	pages := pager.New(func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) { return list(ctx, o) })
+	err := pages.EachListItem(ctx, metav1.ListOptions{}, func(pod runtime.Object) error {
+		all = append(all, *pod.(*corev1.Pod))
+		return nil
+	})
+	return all, err
 }
 
 type containerKey struct{ namespace, pod, container string }

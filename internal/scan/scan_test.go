@@ -68,6 +68,31 @@ func TestResourcesOfTheNewestPod(t *testing.T) {
 	}
 }
 
+// A native sidecar counts like any container, and an init container that ends does not.
+func TestNativeSidecar(t *testing.T) {
+	p := pod("web", metav1.OwnerReference{}, "")
+	p.Spec.InitContainers = []corev1.Container{{Name: "migrate"}, {Name: "proxy", RestartPolicy: new(corev1.ContainerRestartPolicyAlways)}}
+	p.Status.InitContainerStatuses = []corev1.ContainerStatus{{Name: "proxy", RestartCount: 2,
+		LastTerminationState: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "OOMKilled"}}}}
+	got := gather([]corev1.Pod{p}, nil, nil)[0].Containers
+	if len(got) != 2 || got[0].Name != "proxy" || got[0].OOMKills != 1 || got[0].Restarts != 2 || got[1].Name != "app" {
+		t.Errorf("%+v", got)
+	}
+}
+
+func TestPodsAreListedInPages(t *testing.T) {
+	next := map[string]string{"": "second", "second": "third"}
+	all, err := allPods(t.Context(), func(_ context.Context, o metav1.ListOptions) (*corev1.PodList, error) {
+		if o.Limit == 0 {
+			return nil, errors.New("the list timed out")
+		}
+		return &corev1.PodList{ListMeta: metav1.ListMeta{Continue: next[o.Continue]}, Items: []corev1.Pod{pod("on-"+o.Continue, metav1.OwnerReference{}, "")}}, nil
+	})
+	if err != nil || len(all) != 3 || all[2].Name != "on-third" {
+		t.Errorf("%v, %d Pods", err, len(all))
+	}
+}
+
 // periods is what a kubelet says of the CPU limits of a Pod and its container, and of one container without a limit.
 func periods(pod string, all, throttled int) []byte {
 	var text []byte
