@@ -15,7 +15,8 @@ import (
 const noResult = "## The load test did not finish\n\nThe log of the job says why."
 
 func (a *app) commentCommand() *cobra.Command {
-	return &cobra.Command{
+	var key string
+	c := &cobra.Command{
 		Use:   "comment FILE.md",
 		Short: "In a CI job: write a Markdown file as the job's one comment on the pull request",
 		Long: `Writes the file as a comment on the pull request or merge request that this job of GitHub Actions or GitLab CI runs for. It
@@ -34,11 +35,13 @@ It needs GITHUB_TOKEN (permission pull-requests: write) or GITLAB_TOKEN (a proje
 			if err != nil {
 				return usage(err)
 			}
-			err = ci.Comment(c.Context(), a.lookupEnv, string(text))
+			err = ci.Comment(c.Context(), a.lookupEnv, key, string(text))
 			if errors.Is(err, ci.ErrNoChange) {
 				return usage(fmt.Errorf("comment: %w", err))
 			}
 			return err
 		},
 	}
+	c.Flags().StringVar(&key, "key", "", "`name` of this comment, for jobs that share a name, as those of a matrix in GitHub Actions do")
+	return c
 }

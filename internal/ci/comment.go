@@ -2,6 +2,7 @@ package ci
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -9,6 +10,7 @@ import (
 	"io"
 	"net/http"
 	"regexp"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -33,41 +35,46 @@ var changeRef = regexp.MustCompile(`^refs/pull/(\d+)/`)
 // discussionOf reads the variables that the two hosts give to each job:
 // https://docs.github.com/en/actions/reference/workflows-and-actions/variables,
 // https://docs.gitlab.com/ci/variables/predefined_variables/
-func discussionOf(lookupEnv func(string) (string, bool)) (discussion, error) {
+func discussionOf(lookupEnv func(string) (string, bool), key string) (discussion, error) {
 	env := func(name string) string { value, _ := lookupEnv(name); return value }
 	if number := changeRef.FindStringSubmatch(env("GITHUB_REF")); number != nil {
 		issues := env("GITHUB_API_URL") + "/repos/" + env("GITHUB_REPOSITORY") + "/issues/"
 		return discussion{comments: issues + number[1] + "/comments", one: issues + "comments/", edit: http.MethodPatch,
-			key: "Authorization", token: "Bearer " + env("GITHUB_TOKEN"), mark: markOf(env("GITHUB_WORKFLOW") + "/" + env("GITHUB_JOB")),
+			key: "Authorization", token: "Bearer " + env("GITHUB_TOKEN"), mark: markOf(env("GITHUB_WORKFLOW")+"/"+env("GITHUB_JOB"), key),
 			job: env("GITHUB_SERVER_URL") + "/" + env("GITHUB_REPOSITORY") + "/actions/runs/" + env("GITHUB_RUN_ID")}, nil
 	}
 	if number := env("CI_MERGE_REQUEST_IID"); number != "" {
-		notes := env("CI_API_V4_URL") + "/projects/" + env("CI_PROJECT_ID") + "/merge_requests/" + number + "/notes"
+		project := cmp.Or(env("CI_MERGE_REQUEST_PROJECT_ID"), env("CI_PROJECT_ID")) // the pipeline may run in a fork
+		notes := env("CI_API_V4_URL") + "/projects/" + project + "/merge_requests/" + number + "/notes"
 		return discussion{comments: notes, one: notes + "/", edit: http.MethodPut, key: "PRIVATE-TOKEN", token: env("GITLAB_TOKEN"),
-			mark: markOf(env("CI_JOB_NAME")), job: env("CI_JOB_URL")}, nil
+			mark: markOf(env("CI_JOB_NAME"), key), job: env("CI_JOB_URL")}, nil
 	}
 	return discussion{}, ErrNoChange
 }
 
-// markOf is a line that Markdown does not show. Each job has its own comment.
-func markOf(job string) string {
+// markOf is a line that Markdown does not show. Each job has its own comment, and so has each key of a job.
+func markOf(job, key string) string {
+	if key != "" {
+		job += "/" + key
+	}
 	return "<!-- plimsoll " + strings.NewReplacer("-", "_", ">", "", "\n", "").Replace(job) + " -->"
 }
 
 // Comment writes Markdown, with a link to the job, as the one comment of this job on its pull request or merge request:
-// it changes the one that it wrote before.
-func Comment(ctx context.Context, lookupEnv func(string) (string, bool), markdown string) error {
-	d, err := discussionOf(lookupEnv)
+// it changes the one that it wrote before. key tells apart jobs of one name, as a matrix of GitHub has them; it may be empty.
+func Comment(ctx context.Context, lookupEnv func(string) (string, bool), key, markdown string) error {
+	d, err := discussionOf(lookupEnv, key)
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
 	defer cancel()
 	id, err := d.find(ctx)
 	if err != nil {
 		return fmt.Errorf("read the comments: %w", err)
 	}
-	body := map[string]string{"body": d.mark + "\n" + strings.TrimSpace(markdown) + "\n\n[Report and log](" + d.job + ")\n"}
+	head, foot := d.mark+"\n", "\n\n[Report and log]("+d.job+")\n"
+	body := map[string]string{"body": head + shortened(strings.TrimSpace(markdown), longestComment-len(head)-len(foot)) + foot}
 	method, url := http.MethodPost, d.comments
 	if id != "" {
 		method, url = d.edit, d.one+id
@@ -76,6 +83,32 @@ func Comment(ctx context.Context, lookupEnv func(string) (string, bool), markdow
 		return fmt.Errorf("write the comment: %w", err)
 	}
 	return nil
+}
+
+// longestComment is GitHub's limit. It counts characters, so this many bytes always fit.
+const longestComment = 65536
+
+// shortened keeps the first lines that fit into most bytes, closes the code block that they end in, and says that more follows.
+func shortened(markdown string, most int) string {
+	const more = "\n\nThis comment is cut short. The report has the rest."
+	if len(markdown) <= most {
+		return markdown
+	}
+	kept, fence := 0, ""
+	for line := range strings.Lines(markdown) {
+		open := fence
+		switch ticks := line[:len(line)-len(strings.TrimLeft(line, "`"))]; {
+		case fence == "" && len(ticks) >= 3:
+			open = ticks
+		case len(ticks) >= len(fence):
+			open = ""
+		}
+		if kept+len(line)+len(open)+len(more) > most {
+			break
+		}
+		kept, fence = kept+len(line), open
+	}
+	return markdown[:kept] + fence + more
 }
 
 // pageSize is the most that both hosts give.
@@ -102,35 +135,72 @@ func (d discussion) find(ctx context.Context) (string, error) {
 	}
 }
 
+// A call that meets a rate limit is repeated, unless the host asks for a longer pause.
+const (
+	retries      = 2
+	longestPause = 2 * time.Minute
+)
+
 // call sends one request, and reads the reply into into if that is not nil.
 func (d discussion) call(ctx context.Context, method, url string, body, into any) error {
+	for try := 0; ; try++ {
+		reply, text, err := d.send(ctx, method, url, body)
+		switch {
+		case err != nil:
+			return err
+		case reply.StatusCode < 300 && into == nil:
+			return nil
+		case reply.StatusCode < 300:
+			return json.Unmarshal(text, into)
+		}
+		pause, limited := rateLimit(reply)
+		if !limited || try == retries || pause > longestPause {
+			return fmt.Errorf("%s %s: %s: %.200s", method, url, reply.Status, text)
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(pause):
+		}
+	}
+}
+
+// rateLimit says whether a reply is a refusal for too many calls, and how long to wait. GitHub sends 403 or 429, GitLab 429.
+func rateLimit(reply *http.Response) (pause time.Duration, limited bool) {
+	if reply.StatusCode != http.StatusTooManyRequests && reply.StatusCode != http.StatusForbidden {
+		return 0, false
+	}
+	if seconds, err := strconv.ParseInt(reply.Header.Get("Retry-After"), 10, 32); err == nil {
+		return time.Duration(seconds) * time.Second, true
+	}
+	if reset, err := strconv.ParseInt(reply.Header.Get("X-RateLimit-Reset"), 10, 64); err == nil && reply.Header.Get("X-RateLimit-Remaining") == "0" {
+		return time.Until(time.Unix(reset, 0)), true
+	}
+	return time.Minute, reply.StatusCode == http.StatusTooManyRequests
+}
+
+func (d discussion) send(ctx context.Context, method, url string, body any) (*http.Response, []byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
 	var sent io.Reader
 	if body != nil {
 		text, err := json.Marshal(body)
 		if err != nil {
-			return err
+			return nil, nil, err
 		}
 		sent = bytes.NewReader(text)
 	}
 	request, err := http.NewRequestWithContext(ctx, method, url, sent)
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
 	request.Header.Set(d.key, d.token)
 	request.Header.Set("Content-Type", "application/json")
 	reply, err := http.DefaultClient.Do(request)
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
 	defer reply.Body.Close()
 	text, err := io.ReadAll(io.LimitReader(reply.Body, 64<<20))
-	switch {
-	case err != nil:
-		return err
-	case reply.StatusCode >= 300:
-		return fmt.Errorf("%s %s: %s: %.200s", method, url, reply.Status, text)
-	case into != nil:
-		return json.Unmarshal(text, into)
-	}
-	return nil
+	return reply, text, err
 }

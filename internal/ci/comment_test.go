@@ -16,12 +16,20 @@ type host struct {
 	comments []map[string]any
 	calls    []string
 	token    string
+	// limited is how many calls it refuses for their rate.
+	limited int
 }
 
 func (h *host) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.calls = append(h.calls, r.Method+" "+r.URL.Path)
 	if r.Header.Get("Authorization")+r.Header.Get("PRIVATE-TOKEN") != h.token {
 		http.Error(w, `{"message": "no access"}`, http.StatusForbidden)
+		return
+	}
+	if h.limited > 0 {
+		h.limited--
+		w.Header().Set("Retry-After", "0")
+		http.Error(w, `{"message": "secondary rate limit"}`, http.StatusForbidden)
 		return
 	}
 	var sent struct{ Body string }
@@ -56,7 +64,7 @@ func TestCommentIsUpdated(t *testing.T) {
 	}{
 		"github": {"Bearer t", map[string]string{"GITHUB_REF": "refs/pull/7/merge", "GITHUB_REPOSITORY": "o/r", "GITHUB_TOKEN": "t", "GITHUB_JOB": "limits"},
 			[]string{"POST /repos/o/r/issues/7/comments", "PATCH /repos/o/r/issues/comments/9007199254741113"}},
-		"gitlab": {"t", map[string]string{"CI_MERGE_REQUEST_IID": "7", "CI_PROJECT_ID": "3", "GITLAB_TOKEN": "t", "CI_JOB_NAME": "limits"},
+		"gitlab": {"t", map[string]string{"CI_MERGE_REQUEST_IID": "7", "CI_PROJECT_ID": "44", "CI_MERGE_REQUEST_PROJECT_ID": "3", "GITLAB_TOKEN": "t", "CI_JOB_NAME": "limits"},
 			[]string{"POST /projects/3/merge_requests/7/notes", "PUT /projects/3/merge_requests/7/notes/9007199254741113"}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -74,7 +82,7 @@ func TestCommentIsUpdated(t *testing.T) {
 				return value, ok
 			}
 			for _, text := range []string{"first", "second"} {
-				if err := Comment(t.Context(), env, text); err != nil {
+				if err := Comment(t.Context(), env, "", text); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -86,16 +94,34 @@ func TestCommentIsUpdated(t *testing.T) {
 				t.Errorf("%d comments, the last %q", len(h.comments), text)
 			}
 			c.env["GITHUB_JOB"], c.env["CI_JOB_NAME"] = "other", "other"
-			if err := Comment(t.Context(), env, "of another job"); err != nil || len(h.comments) != 122 {
+			if err := Comment(t.Context(), env, "", "of another job"); err != nil || len(h.comments) != 122 {
 				t.Errorf("another job: %d comments, %v", len(h.comments), err)
 			}
+			h.limited = 2
+			if err := Comment(t.Context(), env, "web", strings.Repeat("a long report\n", 9000)); err != nil || len(h.comments) != 123 {
+				t.Fatalf("another key, after a rate limit: %d comments, %v", len(h.comments), err)
+			}
+			if text := fmt.Sprint(h.comments[122]["body"]); len(text) > 65536 || !strings.Contains(text, "cut short") || !strings.Contains(text, "[Report and log]") {
+				t.Errorf("a long comment has %d bytes", len(text))
+			}
+			h.limited = 3
+			if err := Comment(t.Context(), env, "web", "again"); err == nil || !strings.Contains(err.Error(), "rate limit") {
+				t.Errorf("a rate limit that lasts: %v", err)
+			}
 			h.token = "another"
-			if err := Comment(t.Context(), env, "third"); err == nil || !strings.Contains(err.Error(), "403") {
+			if err := Comment(t.Context(), env, "", "third"); err == nil || !strings.Contains(err.Error(), "403") {
 				t.Errorf("without access: %v", err)
 			}
 		})
 	}
-	if err := Comment(t.Context(), func(string) (string, bool) { return "", false }, ""); !errors.Is(err, ErrNoChange) {
+	if err := Comment(t.Context(), func(string) (string, bool) { return "", false }, "", ""); !errors.Is(err, ErrNoChange) {
 		t.Errorf("outside of a pipeline: %v", err)
+	}
+}
+
+func TestShortenedClosesItsCodeBlock(t *testing.T) {
+	text := "```\nfirst\n```\n````yaml\n```\n" + strings.Repeat("line\n", 100) + "````"
+	if got := shortened(text, 120); len(got) > 120 || !strings.Contains(got, "line\n````\n\nThis comment is cut short") {
+		t.Errorf("%q", got)
 	}
 }
