@@ -21,6 +21,8 @@ traffic:
     # Rows as JMeter 3 and later writes them by itself, and at once.
     - -Jjmeter.save.saveservice.output_format=csv
     - -Jjmeter.save.saveservice.autoflush=true
+    # One row for a hit, and none for its redirects and embedded resources.
+    - -Jjmeter.save.saveservice.subresults=false
 scenarios:
   - {name: short, kind: soak, rate: 100/s, warmup: 3s, for: 13s}
   - {name: soak, kind: soak, rate: 100/s, warmup: 4s, for: 34s}

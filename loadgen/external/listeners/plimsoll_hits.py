@@ -12,6 +12,8 @@ write(["start", "duration", "ok", "name", "status", "error"])
 
 @events.request.add_listener
 def on_request(name, response_time, exception=None, response=None, start_time=None, **_):
+    if response_time is None:  # Locust allows an event without a time; it is no hit
+        return
     duration = response_time / 1000
     start = start_time or time.time() - duration
     status = getattr(response, "status_code", None) or ""
