@@ -104,11 +104,13 @@ func enable(folder string) error {
 	return write(folder, "cgroup.subtree_control", "+cpu +memory")
 }
 
-// noCPU is usual for ordinary users before systemd 252: https://github.com/systemd/systemd/pull/23887
+// noCPU is usual in the scope of a terminal, and for all of an ordinary user's scopes before systemd 252:
+// https://github.com/systemd/systemd/pull/23887
 type noCPU struct{}
 
 func (noCPU) Error() string {
-	return "this user may not limit CPU, which systemd allows from version 252 on: run plimsoll with sudo, " +
+	return "this user may not limit CPU here: put \"systemd-run --user --scope -p Delegate=yes\" before the command. " +
+		"Before systemd 252 that is not enough: run plimsoll with sudo, " +
 		"or put Delegate=cpu memory pids into the [Service] section of user@.service, and log in again"
 }
 
