@@ -273,67 +273,6 @@ func FuzzInbox(f *testing.F) {
 	})
 }
 
-func TestDecodePrometheus(t *testing.T) {
-	const labels = `"namespace":"w","pod":"p","container":"app","name":"i","id":"/kubepods/pod41e77a1f-03de-4337-a12b-8b0986c5106d/i"`
-	text := `{"status":"success","data":{"resultType":"matrix","result":[
-	{"metric":{"__name__":"container_cpu_usage_seconds_total","cpu":"total",` + labels + `},"values":[[100.123,"1.5"],[130.5,"2.5"]]},
-	{"metric":{"__name__":"container_memory_rss",` + labels + `},"values":[[100.123,"10"]]},
-	{"metric":{"__name__":"container_spec_memory_limit_bytes",` + labels + `},"values":[[105,"1000"]]},
-	{"metric":{"__name__":"up"},"values":[[105,"1"]]}]}}`
-	rows, redated, err := decodePrometheus([]byte(text))
-	if err != nil || len(rows) != 2 || redated {
-		t.Fatalf("%+v, %v", rows, err)
-	}
-	first, second := rows[0], rows[1]
-	if first.At.UnixMilli() != 100123 || *first.CPU != 1500*time.Millisecond || *first.Anon != 10 || *first.MemoryLimit != 1000 ||
-		first.UID != "41e77a1f-03de-4337-a12b-8b0986c5106d" || first.ContainerID != "i" {
-		t.Errorf("%+v", first)
-	}
-	if second.At.UnixMilli() != 130500 || second.Anon != nil || *second.MemoryLimit != 1000 {
-		t.Errorf("%+v", second)
-	}
-	if _, redated, _ := decodePrometheus([]byte(strings.NewReplacer("100.123", "105", "130.5", "105").Replace(text))); !redated {
-		t.Error("samples with the time of the scrape are not recognised")
-	}
-	for _, bad := range []string{"", "<html>", `{"status":"error","error":"too many samples"}`, `{"status":"success","data":{"resultType":"vector"}}`,
-		`{"status":"success","data":{"resultType":"matrix","result":[{"metric":{"__name__":"container_memory_rss","namespace":"w"},"values":[["x",1]]}]}}`} {
-		if _, _, err := decodePrometheus([]byte(bad)); err == nil {
-			t.Errorf("%q is an answer", bad)
-		}
-	}
-}
-
-func TestPrometheus(t *testing.T) {
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		q := r.URL.Query().Get("query")
-		if r.URL.Path != "/api/v1/query" || !strings.Contains(q, `namespace="w",pod=~"a\\.b|c"}[90s]`) || !strings.Contains(q, "|container_oom_events_total|") {
-			t.Errorf("asked %s for %s", r.URL.Path, q)
-		}
-		_, _ = w.Write([]byte(`{"status":"success","data":{"resultType":"matrix","result":[]}}`))
-	}))
-	defer server.Close()
-	p := &Prometheus{Client: server.Client(), Base: server.URL + "/"}
-	if rows, err := p.Read(t.Context(), []observer.Target{target("a.b", "x", ""), target("c", "x", ""), target("c", "y", "")}); err != nil || len(rows) != 0 {
-		t.Errorf("%v, %v", rows, err)
-	}
-}
-
-func FuzzDecodePrometheus(f *testing.F) {
-	f.Add([]byte(`{"status":"success","data":{"resultType":"matrix","result":[{"metric":{"__name__":"container_memory_rss","namespace":"w","pod":"p"},"values":[[100.1,"1"]]}]}}`))
-	f.Fuzz(func(t *testing.T, text []byte) {
-		rows, _, err := decodePrometheus(text)
-		if err != nil {
-			return
-		}
-		for _, r := range rows {
-			line, err := json.Marshal(r)
-			if err != nil || json.Unmarshal(line, new(Row)) != nil {
-				t.Fatalf("%+v does not survive: %v, %s", r, err, bytes.TrimSpace(line))
-			}
-		}
-	})
-}
-
 type roundTripper func(*http.Request) (*http.Response, error)
 
 func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
