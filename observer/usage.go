@@ -15,7 +15,7 @@ import (
 func Use(series Series, from, to time.Time, fresh bool) (trial.ContainerUse, []string) {
 	u := trial.ContainerUse{
 		Container: series.Container, Replica: series.Replica, Source: series.Source, MetricsServer: metricsUse(series.Metrics, from, to),
-		MappedBeside: series.MappedBeside, PodReceived: received(series.Network, from, to),
+		MappedBeside: series.MappedBeside, PodReceived: received(series.Network, from, to), KillsUncounted: series.KillsUncounted,
 	}
 	f := figures{target: series.Target}
 	f.kills(&u, series.Samples, fresh)
@@ -43,7 +43,7 @@ func Unread(series Series) []string {
 	s := series.Samples[len(series.Samples)-1]
 	var names []string
 	for name, known := range map[string]bool{
-		"CPU time": s.CPU != nil, "working set": s.WorkingSet != nil, "OOM kills": s.OOMKills != nil,
+		"CPU time": s.CPU != nil, "working set": s.WorkingSet != nil, "OOM kills": s.OOMKills != nil || series.KillsUncounted,
 		"CPU limit": s.CPULimit != nil, "memory limit": s.MemoryLimit != nil,
 		"throttled periods": s.ThrottledPeriods != nil || s.CPULimit != nil && *s.CPULimit == 0,
 	} {
@@ -176,7 +176,7 @@ func (f *figures) require(known bool, err error, name string) {
 func (f *figures) kills(u *trial.ContainerUse, samples []Sample, fresh bool) {
 	var err error
 	u.OOMKills, err = oomKills(samples, fresh)
-	f.require(u.OOMKills != nil, err, "OOM kills")
+	f.require(u.OOMKills != nil || u.KillsUncounted, err, "OOM kills")
 	if n := len(samples); n > 0 {
 		if samples[0].Instance == samples[n-1].Instance { // a dead one may have held more after its last sample
 			u.MemoryPeak = peakOf(samples[0], samples[n-1], fresh)

@@ -98,6 +98,8 @@ type Series struct {
 	Metrics []MetricsSample
 	// MappedBeside is the most that another replica on this node has of mapped files; nil: not known.
 	MappedBeside *scenarios.Bytes
+	// KillsUncounted: the source has no count of OOM kills, so only the status of the Pod shows them.
+	KillsUncounted bool
 	// Network is of the whole Pod, and has its own times; nil: not known.
 	Network []NetworkSample
 }

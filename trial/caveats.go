@@ -14,7 +14,7 @@ func Caveats(trials ...Trial) []string {
 		}
 		for _, c := range t.Observation.Containers {
 			set, _ := t.Step.Settings.Of(c.Container)
-			for _, text := range []string{roundedQuota(set, c), unseenThrashing(c)} {
+			for _, text := range []string{roundedQuota(set, c), unseenThrashing(c), uncountedKills(c)} {
 				if text != "" && !slices.Contains(all, text) {
 					all = append(all, text)
 				}
@@ -30,6 +30,14 @@ func roundedQuota(set ContainerSettings, c ContainerUse) string {
 	}
 	return fmt.Sprintf("%s ran with a CPU limit of %s: its node rounds %s up to the next 10m",
 		c.Container, CPU.Text(int64(c.CPULimit)), CPU.Text(int64(set.CPULimit)))
+}
+
+func uncountedKills(c ContainerUse) string {
+	if !c.KillsUncounted {
+		return ""
+	}
+	return c.Source + " has no container_oom_events_total: an OOM kill of a child process is seen only if it ends the container, " +
+		"as it does by default on cgroup v2"
 }
 
 // unseenThrashing is empty if the counters would have shown thrashing, as those of the local kernel do, or if memory was to spare.

@@ -47,6 +47,9 @@ func TestCaveats(t *testing.T) {
 		"only major faults": {func(*ContainerUse, *ContainerSettings) {}, "only for its code and mapped files"},
 		"no sign":           {func(c *ContainerUse, _ *ContainerSettings) { c.MajorFaults = nil }, "could not be seen"},
 		"memory to spare":   {func(c *ContainerUse, _ *ContainerSettings) { c.MajorFaults, c.WorkingSet = nil, new(40*scenarios.MiB) }, ""},
+		"no count of kills": {func(c *ContainerUse, _ *ContainerSettings) {
+			c.MemoryStall, c.OOMKills, c.KillsUncounted = new(0.0), nil, true
+		}, "child process"},
 		"a rounded quota": {func(c *ContainerUse, s *ContainerSettings) {
 			c.MemoryStall, s.CPULimit, c.CPULimit = new(0.0), 125, 130
 		},
@@ -59,5 +62,18 @@ func TestCaveats(t *testing.T) {
 		if len(got) != min(len(c.want), 1) || !strings.Contains(strings.Join(got, ""), c.want) {
 			t.Errorf("%s: %q", name, got)
 		}
+	}
+}
+
+func TestPodStatusStandsInForTheKillCount(t *testing.T) {
+	goal, step := probeGoal()
+	o := onCgroupV2()
+	o.Containers[0].OOMKills, o.Containers[0].KillsUncounted = nil, true
+	if v := Judge(goal, step, o); v.Judgement != Pass {
+		t.Errorf("without a kill: %s: %s", v.Judgement, v.Why)
+	}
+	o.Kills = []Kill{{Kind: OOMKill, Container: "app"}}
+	if v := Judge(goal, step, o); v.Mode != OOM {
+		t.Errorf("with one: %s: %s", v.Judgement, v.Why)
 	}
 }

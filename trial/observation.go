@@ -217,6 +217,8 @@ type ContainerUse struct {
 	// OOMKills and Restarts include the start-up.
 	OOMKills *int64 `json:"oom_kills"`
 	Restarts int    `json:"restarts"`
+	// KillsUncounted: the source has no count of OOM kills. The status of the Pod shows all but those of child processes.
+	KillsUncounted bool `json:"oom_kills_uncounted,omitempty"`
 	// Source of these figures; empty: the kernel beside Plimsoll.
 	Source string `json:"source,omitempty"`
 	// MetricsServer is usage by the metrics API of the cluster; nil if it had no sample in the window.

@@ -137,6 +137,8 @@ func readEnds(of metric.Name, o Observation) reading {
 		count := c.Restarts
 		switch {
 		case of == metric.Restarts:
+		case c.KillsUncounted:
+			count = 0
 		case c.OOMKills == nil:
 			count, r.atLeast, r.unknown = 0, true, "not measured for "+c.Container
 		default:

@@ -92,7 +92,7 @@ func (j *judging) stoodStill() (used string, ok bool) {
 		if c.MemoryLimit <= 0 {
 			ofMemory = new(0.0)
 		}
-		if ofCPU == nil || ofMemory == nil || c.OOMKills == nil || *c.OOMKills > 0 || c.Restarts > 0 {
+		if ofCPU == nil || ofMemory == nil || !c.KillsUncounted && (c.OOMKills == nil || *c.OOMKills > 0) || c.Restarts > 0 {
 			return "", false
 		}
 		cpu, memory = max(cpu, *ofCPU), max(memory, *ofMemory)

@@ -33,6 +33,11 @@ func (s *search) derived() trial.Step {
 		if b.raises > 0 {
 			r.Warnings = append(r.Warnings, fmt.Sprintf("%s got %s of headroom: with less, a trial failed that should have passed", b.Limit, units.Percent(float64(b.recommended()-b.files)/float64(b.high)-1)))
 		}
+		if b.Resource == trial.Memory && slices.ContainsFunc(soak.Observation.Containers, func(c trial.ContainerUse) bool {
+			return c.Container == b.Container && c.Source != "" && c.MappedFile == nil
+		}) {
+			r.Warnings = append(r.Warnings, fmt.Sprintf("%s has no room for the files that the first Pod on a new node reads: the counters lack container_memory_mapped_file", b.Limit))
+		}
 		if b.files > 0 && b.recommended() == b.Max {
 			r.Warnings = append(r.Warnings, fmt.Sprintf("%s is the largest allowed, and the first Pod on a new node may need more for the files it reads: raise tuning.bounds", b.Limit))
 		}

@@ -161,7 +161,7 @@ type setter func(r *Row, value float64)
 
 // https://github.com/google/cadvisor/blob/master/docs/storage/prometheus.md
 var series = map[string]setter{
-	"container_cpu_usage_seconds_total":         func(r *Row, v float64) { r.CPU = seconds(v) },
+	cpuSeries:                                   func(r *Row, v float64) { r.CPU = seconds(v) },
 	"container_cpu_cfs_periods_total":           func(r *Row, v float64) { r.Periods = integer[int64](v) },
 	"container_cpu_cfs_throttled_periods_total": func(r *Row, v float64) { r.ThrottledPeriods = integer[int64](v) },
 	"container_cpu_cfs_throttled_seconds_total": func(r *Row, v float64) { r.ThrottledTime = seconds(v) },
@@ -169,7 +169,7 @@ var series = map[string]setter{
 	"container_memory_working_set_bytes":        func(r *Row, v float64) { r.WorkingSet = integer[scenarios.Bytes](v) },
 	"container_memory_rss":                      func(r *Row, v float64) { r.Anon = integer[scenarios.Bytes](v) },
 	"container_memory_cache":                    func(r *Row, v float64) { r.File = integer[scenarios.Bytes](v) },
-	"container_memory_mapped_file":              func(r *Row, v float64) { r.MappedFile = integer[scenarios.Bytes](v) },
+	mappedSeries:                                func(r *Row, v float64) { r.MappedFile = integer[scenarios.Bytes](v) },
 	// 0 before Linux 5.19 on version 2
 	"container_memory_max_usage_bytes": func(r *Row, v float64) { r.Peak = aboveZero(integer[scenarios.Bytes](v)) },
 	"container_memory_failcnt":         func(r *Row, v float64) { r.LimitHits = aboveZero(integer[int64](v)) }, // version 1
@@ -185,6 +185,11 @@ var series = map[string]setter{
 	"container_spec_cpu_period":                       nil,
 	"container_start_time_seconds":                    func(r *Row, v float64) { r.Started = unix(v) },
 }
+
+const (
+	cpuSeries    = "container_cpu_usage_seconds_total"
+	mappedSeries = "container_memory_mapped_file"
+)
 
 // faultSeries counts minor and major faults, each for the cgroup alone and with its children.
 const faultSeries = "container_memory_failures_total"

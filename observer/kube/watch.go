@@ -267,6 +267,7 @@ func (s *readings) series(t observer.Target) observer.Series {
 			out.Samples = append(out.Samples, sample)
 		}
 	}
+	out.KillsUncounted = len(out.Samples) > 0 && !slices.ContainsFunc(out.Samples, func(s observer.Sample) bool { return s.OOMKills != nil })
 	out.MappedBeside = s.mappedBeside(t)
 	out.Metrics = s.metrics[cgroup{pod: t.Pod.Name, container: t.Container}]
 	out.Doubts = s.nodeKills(t.Pod.Node)
@@ -284,10 +285,13 @@ func (s *readings) ofPod(p observer.Pod, id string) []Row {
 // added is what controllers add to the name of an object for its Pods. Their hashes have no vowels.
 var added = regexp.MustCompile(`((-[b-df-hj-np-tv-xz2-9]+)?-[b-df-hj-np-tv-xz2-9]{5}|-[0-9]+)$`)
 
-// beside is true for a Pod of the same object, or of the object whose copy t is. A copy keeps 39 characters of its name at least.
+// keptOfName is how many characters of an object's name its copy keeps at least.
+const keptOfName = 39
+
+// beside is true for a Pod of the same object, or of the object whose copy t is.
 func beside(t observer.Target, pod string) bool {
 	object := added.ReplaceAllString(pod, "-")
-	return strings.HasPrefix(t.Pod.Name, object[:min(len(object), 39)])
+	return strings.HasPrefix(t.Pod.Name, object[:min(len(object), keptOfName)])
 }
 
 // mappedBeside is the most that another Pod on the node is charged for the files that t maps too; nil: not known.
