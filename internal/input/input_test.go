@@ -112,7 +112,7 @@ func TestErrorsNameFileAndCause(t *testing.T) {
 	if _, err := ReadText(Stdin, strings.NewReader(strings.Repeat("x", 1025)), 1024); !errors.As(err, &TooLargeError{}) || !strings.HasPrefix(err.Error(), "standard input: ") {
 		t.Errorf("a byte more: %v", err)
 	}
-	if _, err := Open("missing", nil, 1); !errors.Is(err, fs.ErrNotExist) || !strings.HasPrefix(err.Error(), "missing: ") {
+	if _, err := Open("missing", nil, 1); !errors.Is(err, fs.ErrNotExist) || !strings.HasPrefix(err.Error(), "open missing: ") {
 		t.Errorf("no file: %v", err)
 	}
 	if _, err := Open(".", nil, 1); err == nil || !strings.Contains(err.Error(), "folder") {

@@ -10,9 +10,13 @@ const (
 	MaxReport       = 256 << 20
 	MaxRunLog       = 256 << 20
 	MaxSmallFile    = 4 << 20 // a Pod template, a token, a certificate
+	MaxRow          = 1 << 20 // one row that another load test writes for a hit
 	// NoLimit is for a stream that is never held in memory. Its lines or entries need a limit instead.
 	NoLimit = 1<<63 - 2
 )
+
+// MaxDepth is the limit on the nesting of a manifest. Large definitions of custom resources have about 50 levels.
+const MaxDepth = 200
 
 // TooLargeError says that a file, or a part of it, is larger than its limit.
 type TooLargeError struct{ Limit int64 }

@@ -56,15 +56,24 @@ func ReadBytes(name string, stdin io.Reader, limit int64) ([]byte, error) {
 		return nil, named(name, err)
 	}
 	defer file.Close()
-	saved, err := ReadAll(file, limit)
+	size := int64(0)
+	if f, isFile := file.(*os.File); isFile {
+		if info, err := f.Stat(); err == nil {
+			size = min(info.Size(), limit)
+		}
+	}
+	saved, err := readAll(file, limit, int(size))
 	return saved, named(name, err)
 }
 
 // ReadAll is io.ReadAll that fails with TooLargeError after limit bytes, and has held no more than those.
-func ReadAll(r io.Reader, limit int64) ([]byte, error) {
+func ReadAll(r io.Reader, limit int64) ([]byte, error) { return readAll(r, limit, 0) }
+
+// readAll copies nothing if the size is as expected.
+func readAll(r io.Reader, limit int64, expected int) ([]byte, error) {
 	r = &limited{from: r, limit: limit}
 	var chunks [][]byte
-	for size := 4 << 10; ; size = min(2*size, 1<<20) {
+	for size := expected + 4<<10; ; size = min(2*size, 1<<20) {
 		chunk, n := make([]byte, size), 0
 		var err error
 		for n < size && err == nil {
@@ -73,6 +82,9 @@ func ReadAll(r io.Reader, limit int64) ([]byte, error) {
 			n += more
 		}
 		chunks = append(chunks, chunk[:n])
+		if errors.Is(err, io.EOF) && len(chunks) == 1 {
+			return chunks[0], nil
+		}
 		if errors.Is(err, io.EOF) {
 			return bytes.Join(chunks, nil), nil
 		}
@@ -146,7 +158,7 @@ func named(name string, err error) error {
 	}
 	var withPath *fs.PathError
 	if errors.As(err, &withPath) {
-		err = withPath.Err
+		return &fs.PathError{Op: "open", Path: Name(name), Err: withPath.Err}
 	}
 	return fmt.Errorf("%s: %w", Name(name), err)
 }

@@ -1,8 +1,11 @@
 package kubernetes
 
 import (
+	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -40,8 +43,33 @@ func Convert(o map[string]any, into any) error {
 		if path, value := badQuantity(o, ""); path != "" {
 			return fmt.Errorf("%s: %q is not a quantity; write it like 250m or 96Mi", path, value)
 		}
+		// The converter does not say which field is wrong; encoding/json does.
+		var wrong *json.UnmarshalTypeError
+		if text, _ := json.Marshal(o); errors.As(json.Unmarshal(text, into), &wrong) && wrong.Field != "" {
+			return TypeError{Field: wrong.Field, Given: wrong.Value, Wanted: jsonType(wrong.Type)}
+		}
 	}
 	return err
+}
+
+// TypeError is a field that holds the wrong type of JSON, such as "bool", "number", "string", "array" or "object".
+type TypeError struct{ Field, Given, Wanted string }
+
+func (e TypeError) Error() string {
+	words := strings.NewReplacer("bool", "true or false", "number", "a number", "integer", "a whole number", "string", "text", "array", "a list", "object", "a mapping")
+	return fmt.Sprintf("%s is read as %s, but must be %s", e.Field, words.Replace(e.Given), words.Replace(e.Wanted))
+}
+
+func jsonType(t reflect.Type) string {
+	switch t.Kind() {
+	case reflect.String, reflect.Bool:
+		return t.Kind().String()
+	case reflect.Slice:
+		return "array"
+	case reflect.Map, reflect.Struct:
+		return "object"
+	}
+	return "integer" // the API of Kubernetes has no other numbers
 }
 
 // amountKeys are the fields that hold amounts by resource.

@@ -148,13 +148,23 @@ func PodsRefused(o unstructured.Unstructured) string {
 	return ""
 }
 
-// Targets is true if the autoscaler works on that workload.
-func Targets(autoscaler unstructured.Unstructured, group, kind, name string) bool {
+// Target is the workload that an autoscaler names.
+func Target(autoscaler unstructured.Unstructured) (kind, name string) {
+	ref := targetRef(autoscaler)
+	return cmp.Or(ref["kind"], "Deployment"), ref["name"] // KEDA's default
+}
+
+func targetRef(autoscaler unstructured.Unstructured) map[string]string {
 	ref, _, _ := unstructured.NestedStringMap(autoscaler.Object, "spec", "scaleTargetRef")
 	if ref == nil {
 		ref, _, _ = unstructured.NestedStringMap(autoscaler.Object, "spec", "targetRef")
 	}
-	version, _ := schema.ParseGroupVersion(ref["apiVersion"])
-	kindOf := cmp.Or(ref["kind"], "Deployment") // KEDA's default
-	return kindOf == kind && ref["name"] == name && (version.Group == group || version.Group == "")
+	return ref
+}
+
+// Targets is true if the autoscaler works on that workload.
+func Targets(autoscaler unstructured.Unstructured, group, kind, name string) bool {
+	version, _ := schema.ParseGroupVersion(targetRef(autoscaler)["apiVersion"])
+	kindOf, nameOf := Target(autoscaler)
+	return kindOf == kind && nameOf == name && (version.Group == group || version.Group == "")
 }

@@ -7,6 +7,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
 	"sigs.k8s.io/yaml"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes/manifest"
 )
 
 // Container is the name of Plimsoll's container in each of its Pods.
@@ -18,6 +20,10 @@ type PodTemplate []byte
 
 // ReadPodTemplate reads a Pod in YAML, of which it needs only what is to be changed. A null removes a value.
 func ReadPodTemplate(text []byte) (PodTemplate, error) {
+	text, err := manifest.Single(text)
+	if err != nil {
+		return nil, err
+	}
 	var pod corev1.Pod
 	if err := yaml.UnmarshalStrict(text, &pod); err != nil {
 		return nil, err
@@ -30,7 +36,7 @@ func ReadPodTemplate(text []byte) (PodTemplate, error) {
 			return nil, fmt.Errorf("spec.containers: %q given, without an image; the container of Plimsoll's Pods is named %q", c.Name, Container)
 		}
 	}
-	return yaml.YAMLToJSON(text)
+	return text, nil
 }
 
 // merge keeps what Plimsoll finds its Pods by, and the account whose rights they need.

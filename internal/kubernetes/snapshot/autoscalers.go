@@ -188,7 +188,7 @@ func (t trigger) metric() (autoscaling.Metric, error) {
 	if m.Target == autoscaling.Utilization {
 		percent, err := strconv.Atoi(value)
 		if err != nil {
-			return m, fmt.Errorf("metadata.value: %q given; a whole number of percent is allowed", value)
+			return m, fmt.Errorf("metadata.value: %q is not a utilization; write the percentage as a whole number without %%, such as \"70\"", value)
 		}
 		m.Utilization = percent
 		return m, nil

@@ -1,4 +1,4 @@
-// Package snapshot makes the Snapshot that package autoscaling checks, from a cluster (Read) or from manifests (Documents,
+// Package snapshot makes the Snapshot that package autoscaling checks, from a cluster (Read) or from manifests (Checked,
 // FromObjects): both by the same conversion. What can't be read is listed in the snapshot, never taken for absent.
 package snapshot
 
@@ -18,11 +18,12 @@ import (
 // read, or is kubernetes.ErrNoWorkload.
 func FromObjects(objects []unstructured.Unstructured) ([]autoscaling.Snapshot, error) {
 	var all []autoscaling.Snapshot
+	x := newIndex(objects)
 	for _, o := range objects {
 		if !kubernetes.IsWorkload(o) {
 			continue
 		}
-		s, err := build(o, objects)
+		s, err := build(o, x.around(o))
 		if err != nil {
 			return nil, err
 		}
@@ -94,27 +95,47 @@ func in(o unstructured.Unstructured, err error) error {
 
 // add converts o if it concerns the workload.
 func (b builder) add(o unstructured.Unstructured) error {
-	switch group(o) + "/" + o.GetKind() {
-	case "autoscaling/HorizontalPodAutoscaler":
-		return b.hpa(o)
-	case "autoscaling.k8s.io/VerticalPodAutoscaler":
-		return b.vpa(o)
-	case "keda.sh/ScaledObject":
-		return b.scaledObject(o)
-	case "policy/PodDisruptionBudget":
-		return b.pdb(o)
-	case "v1/LimitRange":
-		return b.limitRange(o)
-	case "v1/ResourceQuota":
-		return b.quota(o)
-	case "v1/Pod":
-		return b.pod(o)
-	case "v1/Node":
-		return b.node(o)
-	case "admissionregistration.k8s.io/MutatingWebhookConfiguration":
-		return b.webhook(o)
+	if convert := converter(o); convert != nil {
+		return convert(b, o)
 	}
 	return nil
+}
+
+// converter is nil for objects that no rule looks at.
+func converter(o unstructured.Unstructured) func(builder, unstructured.Unstructured) error {
+	if usual, convert := knownKind(o.GetKind()); usual == group(o) {
+		return convert
+	}
+	return nil
+}
+
+// knownKind returns the group of a kind that may act on a workload, and what converts it; nil for other kinds.
+func knownKind(kind string) (group string, convert func(builder, unstructured.Unstructured) error) {
+	switch kind {
+	case "HorizontalPodAutoscaler":
+		return "autoscaling", builder.hpa
+	case "VerticalPodAutoscaler":
+		return "autoscaling.k8s.io", builder.vpa
+	case "ScaledObject":
+		return "keda.sh", builder.scaledObject
+	case "PodDisruptionBudget":
+		return "policy", builder.pdb
+	case "LimitRange":
+		return "v1", builder.limitRange
+	case "ResourceQuota":
+		return "v1", builder.quota
+	case "Pod":
+		return "v1", builder.pod
+	case "Node":
+		return "v1", builder.node
+	case "MutatingWebhookConfiguration":
+		return "admissionregistration.k8s.io", builder.webhook
+	}
+	return "", nil
+}
+
+func isAutoscaler(o unstructured.Unstructured) bool {
+	return converter(o) != nil && slices.Contains([]string{"HorizontalPodAutoscaler", "VerticalPodAutoscaler", "ScaledObject"}, o.GetKind())
 }
 
 // group of an object's API; "v1" for the core.

@@ -1,111 +1,125 @@
 package snapshot
 
 import (
-	"bytes"
-	"errors"
+	"cmp"
 	"fmt"
-	"regexp"
-	"strconv"
+	"maps"
+	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/yaml"
+
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/manifest"
+	"github.com/plimsoll/plimsoll/scenarios"
 )
 
-// Documents reads the objects of one file of YAML or JSON, in order: any number of documents, and the items of lists. The error
-// names the file, the number of the document and the line.
+// Documents reads objects that Plimsoll has written itself. The error names the file, the number of the document and the line.
 func Documents(file string, text []byte) ([]unstructured.Unstructured, error) {
+	set, err := manifest.Parse(file, text)
+	if err != nil {
+		return nil, err
+	}
 	var all []unstructured.Unstructured
-	for i, d := range split(text) {
-		objects, err := d.objects()
-		for i := 0; err == nil && i < len(objects); i++ {
-			err = readable(objects[i])
+	for _, o := range set.Objects {
+		if err := readable(o.Unstructured); err != nil {
+			return nil, o.Explain(err)
 		}
-		if err != nil {
-			return nil, fmt.Errorf("%s: document %d, line %d: %w", file, i+1, d.lineOf(err), err)
-		}
-		all = append(all, objects...)
+		all = append(all, o.Unstructured)
 	}
 	return all, nil
 }
 
-// document is the text of one, and the number of its first line in the file.
-type document struct {
-	text []byte
-	line int
+// Checked returns the objects of a user's manifests for FromObjects. The warnings are those of the set, and of objects that no rule
+// will see as their author meant them.
+func Checked(set manifest.Set) (objects []unstructured.Unstructured, warnings []string, err error) {
+	warnings = slices.Clone(set.Warnings)
+	warn := func(o manifest.Object, text string) {
+		warnings = append(warnings, fmt.Sprintf("%s: %s %s: %s", o.Place(), o.GetKind(), o.GetName(), text))
+	}
+	first := map[autoscaling.Ref]manifest.Object{}
+	for _, o := range set.Objects {
+		dropNulls(o.Object)
+		if why := unchecked(o.Unstructured); why != "" {
+			warn(o, "not checked: "+why)
+			continue
+		}
+		if err := readable(o.Unstructured); err != nil {
+			return nil, nil, o.Explain(err)
+		}
+		id := ref(o.Unstructured)
+		id.APIVersion = group(o.Unstructured)
+		if other, twice := first[id]; twice && id.Name != "" {
+			warn(o, "it is given twice, first in "+other.Place()+"; both are checked")
+		} else {
+			first[id] = o
+		}
+		for _, text := range tinyAmounts(o.Unstructured) {
+			warn(o, text)
+		}
+		objects = append(objects, o.Unstructured)
+	}
+	x := newIndex(objects)
+	for _, o := range set.Objects {
+		if kind, name := kubernetes.Target(o.Unstructured); isAutoscaler(o.Unstructured) && !x.hasTarget(o.Unstructured) {
+			warn(o, fmt.Sprintf("not checked: its target, %s %s, is not among these workloads", kind, name))
+		}
+	}
+	return objects, warnings, nil
 }
 
-// split cuts a stream at its "---" and "..." lines, and leaves out documents of comments and space.
-func split(text []byte) []document {
-	var all []document
-	current, empty := document{line: 1}, true
-	end := func(next document) {
-		if !empty {
-			all = append(all, current)
-		}
-		current, empty = next, len(next.text) == 0
-	}
-	number := 0
-	for line := range strings.Lines(string(text)) {
-		number++
-		mark := strings.TrimRight(line, " \t\r\n")
-		rest, starts := strings.CutPrefix(mark, "---")
-		switch {
-		case starts && rest != "" && strings.ContainsRune(" \t", rune(rest[0])): // content beside the mark
-			end(document{text: []byte(rest + "\n"), line: number})
-		case mark == "---", mark == "...":
-			end(document{line: number + 1})
-		default:
-			current.text = append(current.text, line...)
-			content := strings.TrimSpace(line)
-			empty = empty && (content == "" || content[0] == '#')
+// dropNulls does what the API server does with "replicas:" and other fields that a chart has left empty.
+func dropNulls(value any) {
+	switch v := value.(type) {
+	case map[string]any:
+		maps.DeleteFunc(v, func(_ string, below any) bool { dropNulls(below); return below == nil })
+	case []any:
+		for _, below := range v {
+			dropNulls(below)
 		}
 	}
-	end(document{})
-	return all
 }
 
-// objects that the document describes.
-func (d document) objects() ([]unstructured.Unstructured, error) {
-	text, err := yaml.YAMLToJSONStrict(d.text)
-	if err != nil {
-		if bytes.Contains(d.text, []byte("{{")) {
-			return nil, fmt.Errorf("%w; this looks like a Helm template: give the output of \"helm template\"", err)
-		}
-		return nil, err
+// unchecked says why an object of a kind that the rules know can't be given to them; empty: it can.
+func unchecked(o unstructured.Unstructured) string {
+	_, own, _ := unstructured.NestedFieldNoCopy(o.Object, "spec", "template")
+	if _, borrowed, _ := unstructured.NestedFieldNoCopy(o.Object, "spec", "workloadRef"); kubernetes.IsWorkload(o) && borrowed && !own {
+		return "it takes its Pods from another workload (spec.workloadRef)"
 	}
-	if string(text) == "null" {
-		return nil, nil
+	usual, _ := knownKind(o.GetKind())
+	if slices.Contains([]string{"Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"}, o.GetKind()) {
+		usual = "apps"
 	}
-	var o unstructured.Unstructured
-	if err := o.UnmarshalJSON(text); err != nil {
-		if text[0] != '{' {
-			return nil, errors.New("not a Kubernetes object: a mapping with apiVersion, kind and metadata is needed")
-		}
-		reason, _, _ := strings.Cut(err.Error(), " in '") // the object's whole text follows, which may hold secrets
-		return nil, fmt.Errorf("not a Kubernetes object: %s", strings.TrimSpace(reason))
+	// A group with a dot is that of a custom resource, whose kind may have any name.
+	if usual != "" && group(o) != usual && !strings.Contains(group(o), ".") {
+		return fmt.Sprintf("its apiVersion is %s, but this kind belongs to %s", o.GetAPIVersion(), usual)
 	}
-	if o.GetAPIVersion() == "" {
-		return nil, fmt.Errorf("not a Kubernetes object: a %s without apiVersion", o.GetKind())
-	}
-	if !o.IsList() {
-		return []unstructured.Unstructured{o}, nil
-	}
-	list, err := o.ToList()
-	if err != nil {
-		return nil, fmt.Errorf("a list that can't be read: %w", err)
-	}
-	return list.Items, nil
+	return ""
 }
 
-var lineNumber = regexp.MustCompile(`line (\d+)`)
-
-// lineOf the file that err names, else the first line of the document.
-func (d document) lineOf(err error) int {
-	if found := lineNumber.FindStringSubmatch(err.Error()); found != nil {
-		if n, err := strconv.Atoi(found[1]); err == nil {
-			return d.line + n - 1
+// tinyAmounts finds memory such as 256m, which Kubernetes takes for a quarter of a byte.
+func tinyAmounts(o unstructured.Unstructured) (found []string) {
+	if !kubernetes.IsWorkload(o) {
+		return nil
+	}
+	t, _ := kubernetes.PodTemplate(o) // it is readable
+	check := func(of string, r corev1.ResourceRequirements) {
+		for i, list := range []corev1.ResourceList{r.Requests, r.Limits} {
+			if q := list.Memory(); q.Sign() > 0 && q.Value() < int64(scenarios.MiB) {
+				remedy := "write a unit such as Mi"
+				if number, milli := strings.CutSuffix(q.String(), "m"); milli {
+					remedy = "did you mean " + number + "Mi?"
+				}
+				found = append(found, fmt.Sprintf("the memory %s of %s is %s, which is %g bytes; %s",
+					[]string{"request", "limit"}[i], of, q, float64(q.MilliValue())/1000, remedy))
+			}
 		}
 	}
-	return d.line
+	check("the Pod", *cmp.Or(t.Spec.Resources, &corev1.ResourceRequirements{}))
+	for _, c := range slices.Concat(t.Spec.InitContainers, t.Spec.Containers) {
+		check("container "+c.Name, c.Resources)
+	}
+	return found
 }

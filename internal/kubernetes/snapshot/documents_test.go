@@ -3,6 +3,8 @@ package snapshot
 import (
 	"strings"
 	"testing"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes/manifest"
 )
 
 func TestDocuments(t *testing.T) {
@@ -26,7 +28,7 @@ func TestDocuments(t *testing.T) {
 		{"no kind", "\n\na: 1\n", 0, "f: document 1, line 1: not a Kubernetes object"},
 		{"no apiVersion", "kind: Pod\n", 0, "a Pod without apiVersion"},
 		{"a list of nothing", "- 1\n", 0, "a mapping with apiVersion"},
-		{"a key twice", "kind: Pod\nkind: Pod\n", 0, "line 2"},
+		{"a key twice", one + "kind: ConfigMap\n", 1, ""},
 		{"Helm", "kind: {{ .Kind }}\n", 0, "helm template"},
 		{"a bad amount", "apiVersion: v1\nkind: ResourceQuota\nmetadata: {name: q}\nspec: {hard: {cpu: many}}\n", 0, `spec.hard.cpu: "many" is not a quantity`},
 	} {
@@ -56,7 +58,11 @@ func FuzzDocuments(f *testing.F) {
 		f.Add([]byte(seed))
 	}
 	f.Fuzz(func(t *testing.T, text []byte) {
-		objects, err := Documents("f", text)
+		set, err := manifest.Parse("f", text)
+		if err != nil {
+			return
+		}
+		objects, _, err := Checked(set)
 		if err != nil {
 			return
 		}

@@ -17,5 +17,7 @@ spec:
 ---
 apiVersion: v1
 kind: LimitRange
-kind: LimitRange
 metadata: {name: x}
+apiVersion: v1
+kind: ResourceQuota
+metadata: {name: q}
