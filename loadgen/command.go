@@ -244,7 +244,7 @@ func (h *hitRows) record(hit external.Hit) {
 	switch {
 	case outcome == outcomeOK:
 	case outcome.replied():
-		h.failures.noteReply(kind, outcome, status, nil, []byte(hit.Error))
+		h.failures.noteReply(kind, outcome, status, nil, replyBody{bytes: []byte(hit.Error)})
 	default:
 		h.failures.note(kind, outcome, errors.New(cmp.Or(hit.Error, "no reason was written")))
 	}

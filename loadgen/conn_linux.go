@@ -312,7 +312,7 @@ func (l *eventLoop) readEnd(c *conn) {
 }
 
 func (l *eventLoop) finish(c *conn, now time.Duration, gone bool) {
-	outcome := l.judgeReply(l.traffic, &c.hit, c.reply.status, c.reply.body.found(), c.reply.location, c.reply.start)
+	outcome := l.judgeReply(l.traffic, &c.hit, c.reply.status, c.reply.body.found(), c.reply.location, c.reply.body.kept(c.reply.start))
 	l.busy.remove(c)
 	c.replica.inFlight--
 	l.record(&c.hit, c.replica, outcome, now)

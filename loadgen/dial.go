@@ -9,11 +9,11 @@ import (
 	"net"
 	"net/netip"
 	"net/url"
-	"os"
 	"slices"
 	"sync/atomic"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -194,7 +194,7 @@ func newTLSConfig(t scenarios.Traffic, protocols ...string) (*tls.Config, error)
 		config.ServerName = u.Hostname()
 	}
 	if t.TLS.CAFile != "" {
-		pem, err := os.ReadFile(t.TLS.CAFile)
+		pem, err := input.ReadText(t.TLS.CAFile, nil, input.MaxSmallFile)
 		if err != nil {
 			return nil, fmt.Errorf("reading the CA certificates: %w", err)
 		}
@@ -209,12 +209,24 @@ func newTLSConfig(t scenarios.Traffic, protocols ...string) (*tls.Config, error)
 	case t.TLS.CertFile == "" || t.TLS.KeyFile == "":
 		return nil, errors.New("a client certificate needs both cert_file and key_file")
 	}
-	certificate, err := tls.LoadX509KeyPair(t.TLS.CertFile, t.TLS.KeyFile)
+	certificate, err := readKeyPair(t.TLS)
 	if err != nil {
 		return nil, fmt.Errorf("reading the client certificate: %w", err)
 	}
 	config.Certificates = []tls.Certificate{certificate}
 	return config, nil
+}
+
+func readKeyPair(t scenarios.TLS) (tls.Certificate, error) {
+	certificate, err := input.ReadText(t.CertFile, nil, input.MaxSmallFile)
+	if err != nil {
+		return tls.Certificate{}, err
+	}
+	key, err := input.ReadText(t.KeyFile, nil, input.MaxSmallFile)
+	if err != nil {
+		return tls.Certificate{}, err
+	}
+	return tls.X509KeyPair(certificate, key)
 }
 
 type tlsError struct{ err error }

@@ -67,7 +67,7 @@ func (run *runState) giveUpAt(now time.Duration) time.Duration {
 }
 
 // judgeReply notes an unexpected reply. It keeps neither location nor body.
-func (run *runState) judgeReply(t *traffic, hit *hitState, status int, found bool, location, body []byte) outcomeIndex {
+func (run *runState) judgeReply(t *traffic, hit *hitState, status int, found bool, location []byte, body replyBody) outcomeIndex {
 	hit.status = status
 	outcome := t.kinds[hit.kind].judge(status, found)
 	if outcome != outcomeOK {

@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
 	"path/filepath"
@@ -32,6 +33,7 @@ import (
 	"google.golang.org/protobuf/types/descriptorpb"
 	"google.golang.org/protobuf/types/dynamicpb"
 
+	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -130,7 +132,7 @@ func (c *grpcClient) call(ctx context.Context, w *worker, hit *hitState, replica
 		return 0, err
 	}
 	w.rendered = w.rendered[:0]
-	reply, err := c.exchange(ctx, w, request, hit, replica, func(piece []byte) { w.rendered = append(w.rendered, piece...) })
+	reply, err := c.exchange(ctx, w, request, hit, replica, func(_ coding, piece []byte) { w.rendered = append(w.rendered, piece...) })
 	if err != nil {
 		return 0, causeOr(ctx, err)
 	}
@@ -144,7 +146,7 @@ func (c *grpcClient) call(ctx context.Context, w *worker, hit *hitState, replica
 			return 0, err
 		}
 	}
-	return c.judgeReply(c.traffic, hit, status, found, nil, []byte(grpcMessage(reply))), nil
+	return c.judgeReply(c.traffic, hit, status, found, nil, replyBody{bytes: []byte(grpcMessage(reply))}), nil
 }
 
 func (c *grpcClient) request(hit *hitState) (*http.Request, error) {
@@ -307,7 +309,8 @@ func compileProtos(ctx context.Context, g *scenarios.GRPC) (func(protoreflect.Fu
 		}
 		names = append(names, name)
 	}
-	compiler := protocompile.Compiler{Resolver: protocompile.WithStandardImports(&protocompile.SourceResolver{ImportPaths: roots})}
+	open := func(path string) (io.ReadCloser, error) { return input.Open(path, nil, input.MaxSmallFile) }
+	compiler := protocompile.Compiler{Resolver: protocompile.WithStandardImports(&protocompile.SourceResolver{ImportPaths: roots, Accessor: open})}
 	files, err := compiler.Compile(ctx, names...)
 	if err != nil {
 		return nil, fmt.Errorf("reading the .proto files: %w", err)

@@ -68,7 +68,7 @@ func (c *http1Client) call(ctx context.Context, w *worker, hit *hitState, replic
 }
 
 func (c *http1Client) judge(hit *hitState, w *http1Conn) outcomeIndex {
-	return c.judgeReply(c.traffic, hit, w.reply.status, w.reply.body.found(), w.reply.location, w.reply.start)
+	return c.judgeReply(c.traffic, hit, w.reply.status, w.reply.body.found(), w.reply.location, w.reply.body.kept(w.reply.start))
 }
 
 // exchange prefers an idle connection.

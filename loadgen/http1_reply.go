@@ -253,6 +253,8 @@ func (r *replyReader) readField(line []byte) error {
 			r.closes = r.closes || isField(item, "close")
 			r.alive = r.alive || isField(item, "keep-alive")
 		}
+	case isField(name, "content-encoding"):
+		r.body.coding = codingOf(value)
 	case isField(name, "location"):
 		r.location = append(r.location[:0], bytes.TrimSpace(value)...)
 	}

@@ -67,7 +67,8 @@ func (c *http2Client) call(ctx context.Context, w *worker, hit *hitState, replic
 	search.restart()
 	for range maxRedirects + 1 {
 		w.start = w.start[:0]
-		reply, err := c.exchange(ctx, w, request, hit, replica, func(piece []byte) {
+		reply, err := c.exchange(ctx, w, request, hit, replica, func(c coding, piece []byte) {
+			search.coding = c
 			search.scan(piece)
 			w.start = append(w.start, piece[:min(len(piece), keptBody-len(w.start))]...)
 		})
@@ -75,7 +76,7 @@ func (c *http2Client) call(ctx context.Context, w *worker, hit *hitState, replic
 		case err != nil:
 			return 0, causeOr(ctx, err)
 		case !c.plan.Traffic.FollowRedirects || !isRedirect(reply.StatusCode) || reply.Header.Get("Location") == "":
-			return c.judgeReply(c.traffic, hit, reply.StatusCode, search.found(), []byte(reply.Header.Get("Location")), w.start), nil
+			return c.judgeReply(c.traffic, hit, reply.StatusCode, search.found(), []byte(reply.Header.Get("Location")), search.kept(w.start)), nil
 		}
 		next, err := redirected(request, reply.StatusCode, reply.Header.Get("Location"), body)
 		if err == nil && !sameHost(request.URL, next.URL) {
@@ -115,7 +116,7 @@ func withBody(request *http.Request, body []byte) *http.Request {
 
 // exchange repeats a hit once if the server says that it has not processed it (RFC 9113 8.7). take may not keep pieces
 // of the body.
-func (c *http2Client) exchange(ctx context.Context, w *worker, request *http.Request, hit *hitState, replica int, take func([]byte)) (*http.Response, error) {
+func (c *http2Client) exchange(ctx context.Context, w *worker, request *http.Request, hit *hitState, replica int, take func(coding, []byte)) (*http.Response, error) {
 	request = request.WithContext(ctx)
 	reply, err := c.exchangeOnce(ctx, w, request, hit, replica, take)
 	if err != nil && unprocessed(err) {
@@ -127,7 +128,7 @@ func (c *http2Client) exchange(ctx context.Context, w *worker, request *http.Req
 	return reply, err
 }
 
-func (c *http2Client) exchangeOnce(ctx context.Context, w *worker, request *http.Request, hit *hitState, replica int, take func([]byte)) (*http.Response, error) {
+func (c *http2Client) exchangeOnce(ctx context.Context, w *worker, request *http.Request, hit *hitState, replica int, take func(coding, []byte)) (*http.Response, error) {
 	pool := c.pools[replica]
 	conn, err := pool.take(ctx)
 	if err != nil {
@@ -145,9 +146,10 @@ func (c *http2Client) exchangeOnce(ctx context.Context, w *worker, request *http
 	if w.buffer == nil {
 		w.buffer = make([]byte, 16<<10)
 	}
+	packed := codingOf([]byte(reply.Header.Get("Content-Encoding")))
 	for {
 		n, err := reply.Body.Read(w.buffer)
-		take(w.buffer[:n])
+		take(packed, w.buffer[:n])
 		if err == io.EOF {
 			return reply, nil
 		}

@@ -254,11 +254,11 @@ func find(s scenarios.Saved, reply *http.Response, document any) (string, error)
 		return "", fmt.Errorf("without a header %s", s.Header)
 	case s.Cookie != "":
 		var others []string
-		for _, c := range reply.Cookies() {
+		for _, c := range slices.Backward(keptCookies(reply)) {
 			if c.Name == s.Cookie {
 				return c.Value, nil
 			}
-			others = append(others, c.Name)
+			others = slices.Insert(others, 0, c.Name)
 		}
 		return "", fmt.Errorf("without a cookie %s (its cookies: %s)", s.Cookie, strings.Join(others, ", "))
 	}
@@ -288,6 +288,22 @@ func find(s scenarios.Saved, reply *http.Response, document any) (string, error)
 	return "", fmt.Errorf("%s in its JSON is neither text nor a number", s.JSON)
 }
 
+// keptCookies are those of the reply that a browser keeps: a later one replaces or deletes one of the same name, domain and
+// path (RFC 6265 5.3).
+func keptCookies(reply *http.Response) (kept []*http.Cookie) {
+	now, err := http.ParseTime(reply.Header.Get("Date")) // the clocks may differ
+	if err != nil {
+		now = time.Now()
+	}
+	for _, c := range reply.Cookies() {
+		kept = slices.DeleteFunc(kept, func(old *http.Cookie) bool { return old.Name == c.Name && old.Domain == c.Domain && old.Path == c.Path })
+		if c.MaxAge > 0 || c.MaxAge == 0 && (c.Expires.IsZero() || c.Expires.After(now)) {
+			kept = append(kept, c)
+		}
+	}
+	return kept
+}
+
 // lifetime is expires_in of OAuth 2.0 (RFC 6749 5.1) or the least Max-Age of the saved cookies; 0: neither.
 func lifetime(reply *http.Response, document any, save []scenarios.Saved) time.Duration {
 	least := time.Duration(0)
@@ -296,7 +312,7 @@ func lifetime(reply *http.Response, document any, save []scenarios.Saved) time.D
 			least = time.Duration(seconds * float64(time.Second))
 		}
 	}
-	for _, c := range reply.Cookies() {
+	for _, c := range keptCookies(reply) {
 		saved := slices.ContainsFunc(save, func(s scenarios.Saved) bool { return s.Cookie == c.Name })
 		if age := time.Duration(c.MaxAge) * time.Second; saved && age > 0 && (least == 0 || age < least) {
 			least = age

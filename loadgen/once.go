@@ -175,11 +175,12 @@ func (s *single) send(ctx context.Context, kind *hitKind, v values) (a Answer, r
 		a.Got = whyNoReply(err, time.Since(began))
 		return a, nil, nil
 	}
-	text = unpacked(text)
+	came := replyBody{text, codingOf([]byte(reply.Header.Get("Content-Encoding")))}
+	text, _ = came.coding.unpacked(text, longestBody)
 	outcome := kind.judge(reply.StatusCode, bytes.Contains(text, []byte(kind.search.text)))
 	a.Replied, a.Status, a.Got, a.Expected = true, reply.StatusCode, strconv.Itoa(reply.StatusCode), outcome == outcomeOK
 	if !a.Expected {
-		a.Got = newReply(s.secrets(), reply.StatusCode, reply.Header.Get("Location"), text).String()
+		a.Got = newReply(s.secrets(), reply.StatusCode, reply.Header.Get("Location"), came).String()
 	}
 	if outcome == outcomeUnexpectedBody {
 		a.Got += fmt.Sprintf(", without %q in its body", kind.search.text)

@@ -3,9 +3,7 @@ package loadgen
 import (
 	"bytes"
 	"cmp"
-	"compress/gzip"
 	"fmt"
-	"io"
 	"strings"
 	"sync"
 	"unicode/utf8"
@@ -38,19 +36,19 @@ func (r Reply) String() string {
 // keptBody is how much of a body a Reply holds, in bytes.
 const keptBody = 200
 
-// unpacked is the text of a gzip stream, or of its beginning. Anything else stays as it is.
-func unpacked(body []byte) []byte {
-	r, err := gzip.NewReader(bytes.NewReader(body))
-	if err != nil {
-		return body
-	}
-	text, _ := io.ReadAll(io.LimitReader(r, longestBody)) // a beginning ends with an error
-	return text
+// replyBody is a body as it came, or its beginning.
+type replyBody struct {
+	bytes  []byte
+	coding coding
 }
 
-func newReply(secrets []string, status int, location string, body []byte) Reply {
-	body = unpacked(body)
-	return Reply{status, without(secrets, location), without(secrets, string(body[:min(len(body), keptBody)]))}
+func newReply(secrets []string, status int, location string, body replyBody) Reply {
+	text, unpacked := body.coding.unpacked(body.bytes, keptBody)
+	text = text[:min(len(text), keptBody)]
+	if body.coding != "" && !unpacked && (!utf8.Valid(text) || bytes.ContainsRune(text, 0)) {
+		text = fmt.Appendf(nil, "(a body with Content-Encoding %.40q that could not be unpacked)", body.coding)
+	}
+	return Reply{status, without(secrets, location), without(secrets, string(text))}
 }
 
 // failures keeps the first error of each outcome, and the first error and the first unexpected reply of each kind of hit.
@@ -80,7 +78,7 @@ func (f *failures) note(kind int, o outcomeIndex, err error) {
 }
 
 // noteReply takes an unexpected reply. It keeps neither location nor body.
-func (f *failures) noteReply(kind int, o outcomeIndex, status int, location, body []byte) {
+func (f *failures) noteReply(kind int, o outcomeIndex, status int, location []byte, body replyBody) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.first[o] != "" && f.kinds[kind].reply != nil {

@@ -85,7 +85,7 @@ func TestCompressedRepliesAreRead(t *testing.T) {
 		fmt.Fprintf(w, "error %d, ", i)
 	}
 	_ = w.Close()
-	if got := newReply(nil, 500, "", packed.Bytes()[:keptBody]).Body; !strings.HasPrefix(got, "error 0, error 1, ") {
+	if got := newReply(nil, 500, "", replyBody{bytes: packed.Bytes()[:keptBody]}).Body; !strings.HasPrefix(got, "error 0, error 1, ") {
 		t.Errorf("%q", got)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -20,7 +21,8 @@ type segment struct {
 	// text of a literal.
 	text string
 	// column of the data row, or of the log-in.
-	column int
+	column   int
+	function scenarios.Function
 	// seed of a random value, low the least number, and span how many there are.
 	seed    uint64
 	low     int64
@@ -51,6 +53,8 @@ type values struct {
 type vocabulary struct {
 	// columns of the hit's data.
 	columns, login []string
+	// users is the data of the log-in; nil: none.
+	users *scenarios.Data
 	// run is {{.run}}; unique makes UUIDs differ between runs.
 	run    string
 	unique uint64
@@ -67,36 +71,51 @@ func newRunID() (id RunID) {
 }
 
 func newVocabulary(t scenarios.Traffic, run RunID) *vocabulary {
-	return &vocabulary{login: t.Login.Names(), run: hex.EncodeToString(run[:4]), unique: binary.BigEndian.Uint64(run[4:]), seed: t.Seed}
+	n := &vocabulary{login: t.Login.Names(), run: hex.EncodeToString(run[:4]), unique: binary.BigEndian.Uint64(run[4:]), seed: t.Seed}
+	if t.Login != nil {
+		n.users = t.Login.Hit.Data
+	}
+	return n
 }
 
 func (n *vocabulary) parse(text string) (template, error) {
-	pieces, err := scenarios.ParseTemplate(text)
+	return n.compile(scenarios.ParseTemplate(text))
+}
+
+func (n *vocabulary) compile(pieces []scenarios.Piece, err error) (template, error) {
 	if err != nil {
 		return nil, err
 	}
+	columns, logins := positions(n.columns), positions(n.login)
 	var t template
+	var text strings.Builder // since the last segment
 	for _, p := range pieces {
 		s := segment{}
-		column, login := slices.Index(n.columns, p.Name), slices.Index(n.login, p.Name)
+		column, isColumn := columns[p.Name]
+		login, isLogin := logins[p.Name]
 		switch {
 		case p.Name == "":
-			t = t.withText(p.Text)
+			text.WriteString(p.Text)
 			continue
+		case p.Function == scenarios.Base64Decode && !isColumn:
+			return nil, fmt.Errorf("{{base64decode .%s}} needs a column of the hit's data", p.Name)
 		case p.Random() && p.Choices == nil:
 			n.seed = splitMix64(n.seed + 1)
 			s = segment{kind: randomNumber, seed: n.seed, low: p.Low, span: uint64(p.High-p.Low) + 1}
 		case p.Random():
 			n.seed = splitMix64(n.seed + 1)
-			s = segment{kind: randomChoice, seed: n.seed, choices: p.Choices, span: uint64(len(p.Choices))}
-		case column >= 0:
-			s = segment{kind: dataColumn, column: column}
-		case login >= 0:
-			s = segment{kind: loginValue, column: login}
+			s = segment{kind: randomChoice, seed: n.seed, span: uint64(len(p.Choices))}
+			for _, choice := range p.Choices {
+				s.choices = append(s.choices, string(p.Function.Append(nil, choice)))
+			}
+		case isColumn:
+			s = segment{kind: dataColumn, column: column, function: p.Function}
+		case isLogin:
+			s = segment{kind: loginValue, column: login, function: p.Function}
 		case p.Name == scenarios.HitNumber:
 			s.kind = hitNumber
 		case p.Name == scenarios.RunName:
-			t = t.withText(n.run)
+			text.WriteString(n.run)
 			continue
 		case p.Name == scenarios.UUID:
 			s = segment{kind: uniqueID, seed: n.unique}
@@ -105,9 +124,18 @@ func (n *vocabulary) parse(text string) (template, error) {
 		default:
 			return nil, fmt.Errorf("{{.%s}} is not known", p.Name)
 		}
-		t = append(t, s)
+		t = append(t.withText(text.String()), s)
+		text.Reset()
 	}
-	return t, nil
+	return t.withText(text.String()), nil
+}
+
+func positions(names []string) map[string]int {
+	at := make(map[string]int, len(names))
+	for i, name := range slices.Backward(names) {
+		at[name] = i
+	}
+	return at
 }
 
 func (t template) withText(text string) template {
@@ -137,10 +165,6 @@ func (t template) fixed() bool {
 	return !slices.ContainsFunc(t, func(s segment) bool { return s.kind != literal })
 }
 
-func (t template) uses(column int) bool {
-	return slices.ContainsFunc(t, func(s segment) bool { return s.kind == dataColumn && s.column == column })
-}
-
 // timeLayout has a fixed width, so that the length is known before the time.
 const timeLayout = "2006-01-02T15:04:05.000Z"
 
@@ -155,9 +179,9 @@ func (t template) append(dst []byte, v values) []byte {
 		case hitNumber:
 			dst = strconv.AppendInt(dst, v.number, 10)
 		case dataColumn:
-			dst = append(dst, v.row[s.column]...)
+			dst = s.function.Append(dst, v.row[s.column])
 		case loginValue:
-			dst = append(dst, v.login[s.column]...)
+			dst = s.function.Append(dst, v.login[s.column])
 		case uniqueID:
 			dst = appendUUID(dst, s.random(v), splitMix64(s.random(v)))
 		case currentTime:
@@ -201,9 +225,9 @@ func (t template) length(v values) int {
 		case hitNumber:
 			n += len(strconv.AppendInt(digits[:0], v.number, 10))
 		case dataColumn:
-			n += len(v.row[s.column])
+			n += s.function.Length(v.row[s.column])
 		case loginValue:
-			n += len(v.login[s.column])
+			n += s.function.Length(v.login[s.column])
 		case uniqueID:
 			n += uuidLength
 		case currentTime:

@@ -87,7 +87,7 @@ slos: [errors < 1%%]
 		`{{"{{"}}`: true, `{{ "{{" }} and {{"{{"}}`: true, `{{"{{"}}}}`: true, `{"a": {"b": "{{.id}}"}}`: true, "{{.id}}}": true,
 		"{{": false, "{{}}": false, "{{id}}": false, "{{.}}": false, "{{.id": false, "{{.id}": false, "{{.id} }": false,
 		"{{.id}}{{": false, "{{{.id}}}": false, "{{{{.id}}}}": false, "{{.a b}}": false, "{{.id b_2}}": false, "{{.a-b}}": false,
-		"{{.9}}": false, "{{.nope}}": false, "{{.ID}}": false, "{{.Hit}}": false, "{{hit}}": false, "{{ if .id }}": false,
+		"{{.9}}": false, "{{.nope}}": false, "{{.Hit}}": false, "{{hit}}": false, "{{ if .id }}": false,
 		"{{.hit | print}}": false, "{{\n.id}}": false, "{{\u00a0.id}}": false, "{{.\u00e4}}": false, `{{"{{"`: false,
 		`{{"{{".}}`: false, "{{.run}}{{.uuid}}{{.now}}": true, "{{random 1 6}}{{choice a|b c}}": true, "{{random 6 1}}": false, "{{random 1}}": false,
 		"{{choice}}": false, "{{.random}}": false, `{{"}}"}}`: false, `{{'{{'}}`: false, `{{"{{" "{{"}}`: false, "{{. id}}": false,

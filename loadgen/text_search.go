@@ -3,6 +3,7 @@ package loadgen
 import (
 	"bytes"
 	"compress/gzip"
+	"io"
 )
 
 // textSearch finds a text in a body that arrives in pieces. It unpacks a compressed body only if there is a text to
@@ -14,7 +15,8 @@ type textSearch struct {
 	begun bool
 	// tail is the end of what was searched, shorter than text.
 	tail []byte
-	// packed is all of a body that may be gzip; empty for others.
+	// coding is set before the first byte. packed is all of a body that has one or may be gzip; empty for others.
+	coding   coding
 	packed   []byte
 	unpacker *gzip.Reader
 }
@@ -25,6 +27,7 @@ func newTextSearch(text string) textSearch { return textSearch{text: text, seen:
 // lookFor begins anew with the same buffers.
 func (s *textSearch) lookFor(text string) {
 	s.text, s.seen, s.begun, s.tail, s.packed = text, text == "", false, s.tail[:0], s.packed[:0]
+	s.coding = ""
 }
 
 func (s *textSearch) restart() { s.lookFor(s.text) }
@@ -35,7 +38,7 @@ const gzipStart = 0x1f
 func (s *textSearch) scan(piece []byte) {
 	switch {
 	case s.seen || len(piece) == 0:
-	case len(s.packed) > 0 || !s.begun && piece[0] == gzipStart:
+	case len(s.packed) > 0 || !s.begun && (piece[0] == gzipStart || s.coding != ""):
 		s.packed = append(s.packed, piece...)
 	default:
 		s.search(piece)
@@ -58,22 +61,41 @@ func (s *textSearch) search(piece []byte) {
 func (s *textSearch) found() bool {
 	if !s.seen && len(s.packed) > 0 {
 		s.unpack()
-		s.packed = s.packed[:0]
 	}
 	return s.seen
 }
 
-func (s *textSearch) unpack() {
+// kept is the most that is known of the body, of which start is the beginning.
+func (s *textSearch) kept(start []byte) replyBody {
+	if len(s.packed) > 0 {
+		start = s.packed
+	}
+	return replyBody{start, s.coding}
+}
+
+// reader returns nil if the body can't be unpacked. It reuses that of gzip, the usual one.
+func (s *textSearch) reader() io.Reader {
+	if s.coding != "" {
+		return s.coding.reader(s.packed)
+	}
 	if s.unpacker == nil {
 		s.unpacker = new(gzip.Reader)
 	}
 	if s.unpacker.Reset(bytes.NewReader(s.packed)) != nil {
+		return nil
+	}
+	return s.unpacker
+}
+
+func (s *textSearch) unpack() {
+	text := s.reader()
+	if text == nil {
 		s.search(s.packed)
 		return
 	}
 	buffer := make([]byte, 16<<10)
 	for !s.seen {
-		n, err := s.unpacker.Read(buffer)
+		n, err := text.Read(buffer)
 		s.search(buffer[:n])
 		if err != nil { // the end, or damage: what is left does not have the text
 			return

@@ -1,6 +1,7 @@
 package loadgen
 
 import (
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"math"
@@ -24,7 +25,9 @@ type traffic struct {
 	// login is nil if there is none. known are the secrets of the scenario file.
 	login *login
 	known []string
-	seed  uint64
+	// escaped adds what templates make of secrets.
+	escaped func([]string) []string
+	seed    uint64
 	// cumulative[i] is the share of kinds 0 to i in all weights.
 	cumulative []float64
 	// rows counts data rows by kind, earlier the hits below next by kind. Kinds cycle through their rows over all
@@ -38,6 +41,11 @@ type traffic struct {
 // Check returns what Run would refuse about t.
 func Check(t scenarios.Traffic) error {
 	_, err := newTraffic(t)
+	if err == nil && t.Login != nil {
+		hit := t.Login.Hit
+		hit.Name, hit.Weight, t.Protocol = LoginName, 1, scenarios.HTTP1
+		_, err = newKinds(t, []scenarios.Hit{hit}, &vocabulary{})
+	}
 	return err
 }
 
@@ -50,7 +58,7 @@ func newTrafficOf(t scenarios.Traffic, run RunID) (*traffic, error) {
 	if err != nil {
 		return nil, err
 	}
-	made := &traffic{kinds: kinds, vocabulary: n, known: t.Secrets(), seed: t.Seed, earlier: make([]int, len(kinds))}
+	made := &traffic{kinds: kinds, vocabulary: n, known: t.Secrets(), escaped: t.Escaper(), seed: t.Seed, earlier: make([]int, len(kinds))}
 	if len(t.Setup) > 0 {
 		made.setup, err = newKinds(t, t.Setup, n)
 	}
@@ -141,7 +149,7 @@ func (t *traffic) values(kind, row int, k int64) values {
 }
 
 // secrets are to be removed from replies.
-func (t *traffic) secrets() []string { return append(t.login.taken(), t.known...) }
+func (t *traffic) secrets() []string { return append(t.escaped(t.login.taken()), t.known...) }
 
 // These headers are sent unless the scenario file gives others. Real clients take compressed replies, and compressing
 // costs the service CPU time.
@@ -271,7 +279,7 @@ func (h *hitKind) expect(status []int, protocol scenarios.Protocol) error {
 
 // parseTemplates refuses values that would break the framing of HTTP/1.1, so rendering need not check.
 func (h *hitKind) parseTemplates(hit scenarios.Hit, base *url.URL, n *vocabulary) (err error) {
-	if h.path, err = n.parse(target(base, hit.Path)); err != nil {
+	if h.path, err = n.compile(scenarios.ParsePath(target(base, hit.Path))); err != nil {
 		return fmt.Errorf("path: %w", err)
 	}
 	for _, segment := range h.path {
@@ -282,14 +290,20 @@ func (h *hitKind) parseTemplates(hit scenarios.Hit, base *url.URL, n *vocabulary
 	if h.body, err = n.parse(hit.Body.Reveal()); err != nil {
 		return fmt.Errorf("body: %w", err)
 	}
-	for i := range n.columns {
-		if err := h.checkColumn(hit.Data, i); err != nil {
-			return err
-		}
+	if err := checkBase64(h.body, hit.Data); err != nil {
+		return fmt.Errorf("body: %w", err)
 	}
 	for _, header := range hit.Headers {
+		if header.Value.Reveal() == "" && strings.EqualFold(header.Name, "Content-Type") {
+			continue // as with curl, this sends none
+		}
 		if err := h.addHeader(header, hit.Data, n); err != nil {
 			return fmt.Errorf("header %q: %w", header.Name, err)
+		}
+	}
+	if !h.hasHeader("Content-Type") {
+		if guessed := hit.ContentType(); guessed != "" {
+			h.headers = append(h.headers, headerTemplate{"Content-Type", template{}.withText(guessed)})
 		}
 	}
 	return nil
@@ -305,14 +319,13 @@ func target(base *url.URL, path string) string {
 // breaksTarget reports whether r would end the request target or its line.
 func breaksTarget(r rune) bool { return r <= ' ' || r == 0x7f }
 
-func (h *hitKind) checkColumn(data *scenarios.Data, column int) error {
-	if !h.path.uses(column) {
-		return nil
-	}
-	for n, row := range data.Rows {
-		if strings.ContainsFunc(row[column], breaksTarget) {
-			return fmt.Errorf("path: row %d of %s: the value of column %s has white space or a control character; write it as %%20 and so on",
-				n+1, data.File, data.Columns[column])
+func checkBase64(body template, data *scenarios.Data) error {
+	for _, s := range body {
+		for n := 0; s.function == scenarios.Base64Decode && n < len(data.Rows); n++ {
+			value := strings.TrimRight(data.Rows[n][s.column], "=")
+			if _, err := base64.RawStdEncoding.DecodeString(value); err != nil || strings.ContainsAny(value, "\r\n") {
+				return fmt.Errorf("row %d of %s: the value of column %s is not base64 in one line", n+1, data.File, data.Columns[s.column])
+			}
 		}
 	}
 	return nil
@@ -332,23 +345,29 @@ func (h *hitKind) addHeader(header scenarios.Variable, data *scenarios.Data, n *
 		return errors.New("cannot depend on the hit")
 	case name == "host":
 		h.host = string(value.append(nil, values{}))
-		return checkHeaderValue(value, data)
+		return checkHeaderValue(value, data, n.users)
 	}
 	h.headers = append(h.headers, headerTemplate{header.Name, value})
-	return checkHeaderValue(value, data)
+	return checkHeaderValue(value, data, n.users)
 }
 
 // checkHeaderValue quotes no value: it may be secret.
-func checkHeaderValue(value template, data *scenarios.Data) error {
+func checkHeaderValue(value template, own, users *scenarios.Data) error {
 	for _, segment := range value {
 		if segment.kind == literal && !httpguts.ValidHeaderFieldValue(segment.text) {
 			return errors.New("the value holds a line break or another control character")
 		}
-		if segment.kind != dataColumn {
+		data := own
+		switch {
+		case segment.function == scenarios.Base64Decode:
+			return errors.New("base64decode is only for a body")
+		case segment.kind == loginValue && users != nil && segment.column < len(users.Columns):
+			data = users
+		case segment.kind != dataColumn:
 			continue
 		}
 		for n, row := range data.Rows {
-			if !httpguts.ValidHeaderFieldValue(row[segment.column]) {
+			if !httpguts.ValidHeaderFieldValue(string(segment.function.Append(nil, row[segment.column]))) {
 				return fmt.Errorf("row %d of %s: the value of column %s holds a line break or another control character",
 					n+1, data.File, data.Columns[segment.column])
 			}

@@ -85,7 +85,6 @@ func TestTrafficRefusesWhatWouldBreakTheFraming(t *testing.T) {
 		{"no weight", "weight 0 must be above 0", "http://h", scenarios.Hit{}},
 		{"method", "is not an HTTP method", "http://h", scenarios.Hit{Weight: 1, Method: "GET /x"}},
 		{"path", "white space", "http://h", scenarios.Hit{Weight: 1, Path: "/a b"}},
-		{"path value", "row 2 of d.csv", "http://h", scenarios.Hit{Weight: 1, Path: "/{{.v}}", Data: rows("a b")}},
 		{"header name", "is not a header name", "http://h", scenarios.Hit{Weight: 1, Headers: []scenarios.Variable{secret("a b", "")}}},
 		{"header value", "line break", "http://h", scenarios.Hit{Weight: 1, Headers: []scenarios.Variable{secret("A", "token\r\nB: c")}}},
 		{"header row", "row 2 of d.csv", "http://h",

@@ -2,178 +2,236 @@ package scenarios
 
 import (
 	"bytes"
-	"encoding/csv"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
-	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"go.yaml.in/yaml/v4"
+	"golang.org/x/text/encoding/charmap"
+
+	"github.com/plimsoll/plimsoll/internal/input"
 )
 
-// maxDataProblems is per file: a wrong separator makes every line a problem.
-const maxDataProblems = 20
+type Data struct {
+	File    string
+	Columns []string
+	// Rows have one value per column.
+	Rows [][]string
+}
 
+// columnIndex is empty without data.
+func (d *Data) columnIndex() map[string]int {
+	index := map[string]int{}
+	for i := 0; d != nil && i < len(d.Columns); i++ {
+		index[d.Columns[i]] = i
+	}
+	return index
+}
+
+// Schemas of editors know no (?i).
+var (
+	dataFileShape  = regexp.MustCompile(`\.([cCtT][sS][vV]|[tT][xX][tT]|jsonl|JSONL|ndjson|NDJSON)(\.gz)?$`)
+	jsonLinesShape = regexp.MustCompile(`(?i)\.(jsonl|ndjson)(\.gz)?$`)
+)
+
+// dataValue only checks the name. readData reads the file, when the templates that need its columns are known.
 func dataValue(to **Data) value {
-	words := "the name of a .csv, .jsonl or .ndjson file"
+	words := "the name of a .csv, .tsv, .txt, .jsonl or .ndjson file"
 	return value{
 		to:     to,
 		words:  words,
-		schema: func() schema { return schema{"type": "string", "pattern": `\.(csv|jsonl|ndjson)$`} },
+		schema: func() schema { return schema{"type": "string", "pattern": dataFileShape.String()} },
 		read: func(r *reader, n node) bool {
-			if n.Kind != yaml.ScalarNode {
+			switch {
+			case n.Kind != yaml.ScalarNode:
 				return r.problem(n, "%s; %s is needed", describe(n), words)
-			}
-			parse, ok := map[string]func(string, []byte) (*Data, Errors){".csv": parseCSV, ".jsonl": parseJSONLines, ".ndjson": parseJSONLines}[filepath.Ext(n.Value)]
-			if !ok {
+			case !dataFileShape.MatchString(n.Value):
 				return r.problem(n, "%q is not %s", n.Value, words)
 			}
-			src, err := r.env.read(n.Value)
-			if err != nil {
-				return r.problem(n, "%s", err)
-			}
-			data, problems := parse(r.env.path(n.Value), src)
-			r.problems = append(r.problems, problems[:min(len(problems), maxDataProblems)]...)
-			if len(problems) > 0 {
-				return r.problem(n, "%s can't be used; its first problem is in line %d", n.Value, problems[0].Line)
-			}
-			*to = data
 			return true
 		},
 	}
 }
 
-// checkColumns quotes no name: without a header line they are data, perhaps secret.
-func checkColumns(file string, line int, columns []string) Errors {
-	var problems Errors
-	for i, c := range columns {
-		switch {
-		case !variableShape.MatchString(c):
-			problems = append(problems, Problem{File: file, Line: line, Text: fmt.Sprintf("the name of column %d has more than letters, digits and _ (is the header line missing?)", i+1)})
-		case c == HitNumber:
-			problems = append(problems, Problem{File: file, Line: line, Text: fmt.Sprintf("column %d is called %q, which stands for the number of the hit", i+1, c)})
-		case slices.Contains(columns[:i], c):
-			problems = append(problems, Problem{File: file, Line: line, Text: fmt.Sprintf("columns %d and %d have the same name", slices.Index(columns, c)+1, i+1)})
+// readAllData begins with the log-in, whose columns every hit may use.
+func (r *reader) readAllData(t *Traffic) {
+	all := t.AllHits()
+	var saved []string
+	if t.Login != nil {
+		saved = t.Login.Names()
+		wanted := namesIn(saved, &t.Login.Hit)
+		for _, h := range all {
+			if !r.given(&h.Data) {
+				wanted = append(wanted, namesIn(saved, h)...)
+			}
 		}
+		r.readData(&t.Login.Hit, wanted)
+		all, saved = all[:len(all)-1], t.Login.Names()
 	}
-	return problems
+	for _, h := range all {
+		r.readData(h, namesIn(saved, h))
+	}
 }
 
-// parseCSV reads comma-separated rows below a header line (RFC 4180).
-func parseCSV(file string, src []byte) (*Data, Errors) {
-	var problems Errors
-	complain := func(line int, format string, args ...any) {
-		problems = append(problems, Problem{File: file, Line: line, Text: fmt.Sprintf(format, args...)})
+// namesIn the templates of h that are neither built in nor known.
+func namesIn(known []string, h *Hit) []string {
+	var all []string
+	for _, text := range h.templates() {
+		names, _ := templateNames(text) // finishHit reports the error
+		all = append(all, names...)
 	}
-	if !utf8.Valid(src) {
-		complain(1, "not UTF-8 text")
-		return nil, problems
+	given := setOf(known)
+	return slices.DeleteFunc(all, func(name string) bool { return given[name] || slices.Contains(builtins, name) })
+}
+
+func (r *reader) readData(h *Hit, wanted []string) {
+	if !r.given(&h.Data) || !r.sound(&h.Data) {
+		return
 	}
-	in := csv.NewReader(bytes.NewReader(bytes.TrimPrefix(src, []byte("\ufeff"))))
-	in.FieldsPerRecord = -1
-	data := &Data{File: file}
-	for {
-		row, err := in.Read()
-		if errors.Is(err, io.EOF) {
+	n := r.at(&h.Data)
+	text, err := r.env.readText(n.Value, input.MaxDataFile)
+	if err != nil {
+		r.failed[&h.Data] = !r.problem(n, "%s", err)
+		return
+	}
+	d := parseData(r.env.path(n.Value), text, wanted)
+	if len(d.problems) > 0 {
+		r.problems = append(r.problems, d.problems...)
+		r.failed[&h.Data] = !r.problem(n, "%s can't be used; its first problem is in line %d", n.Value, d.problems[0].Line)
+		return
+	}
+	for _, note := range d.notes {
+		r.tell(note)
+	}
+	h.Data, r.doubtfulHeaders[d.data] = d.data, d.doubtful
+}
+
+// dataReader reads one data file.
+type dataReader struct {
+	data *Data
+	// wanted are the names that templates ask for.
+	wanted          []string
+	problems, notes Errors
+	// doubtful is true if the header may be a row of values, which no message may quote.
+	doubtful bool
+}
+
+func parseData(file string, text []byte, wanted []string) *dataReader {
+	d := &dataReader{data: &Data{File: file}, wanted: wanted}
+	if !utf8.Valid(text) {
+		line := firstLineNotUTF8(text)
+		// Western text hardly ever has bytes that happen to be UTF-8.
+		if bytes.ContainsFunc(text, func(c rune) bool { return c >= utf8.RuneSelf && c != utf8.RuneError }) {
+			d.problem(line, `this line is not UTF-8, and the file does not look like Windows-1252 either; save it as "CSV UTF-8"`)
+			return d
+		}
+		d.note(line, `this line is not UTF-8, so the file is read as Windows-1252; if its language is not Western European, save it as "CSV UTF-8"`)
+		text, _ = charmap.Windows1252.NewDecoder().Bytes(text) // every byte has a meaning there
+	}
+	if jsonLinesShape.MatchString(file) {
+		d.parseJSONLines(text)
+	} else {
+		d.parseCSV(text)
+	}
+	return d
+}
+
+func firstLineNotUTF8(text []byte) int {
+	line := 1
+	for len(text) > 0 {
+		c, size := utf8.DecodeRune(text)
+		if c == utf8.RuneError && size == 1 {
 			break
 		}
-		var broken *csv.ParseError
-		if errors.As(err, &broken) {
-			complain(broken.Line, "not CSV: %s", broken.Err)
-			break
+		if c == '\n' {
+			line++
 		}
-		line, _ := in.FieldPos(0)
-		switch {
-		case data.Columns == nil:
-			data.Columns = row
-			problems = append(problems, checkColumns(file, line, row)...)
-		case len(row) != len(data.Columns):
-			complain(line, "%d values; the header names %d columns", len(row), len(data.Columns))
-		default:
-			data.Rows = append(data.Rows, row)
-		}
+		text = text[size:]
 	}
-	if len(data.Rows) == 0 && len(problems) == 0 {
-		complain(1, "no rows; a header line and at least one row are needed")
-	}
-	return data, problems
+	return line
 }
 
-// parseJSONLines reads one JSON object per line. All have the keys of the first, with plain values.
-func parseJSONLines(file string, src []byte) (*Data, Errors) {
-	var problems Errors
-	data := &Data{File: file}
-	for i, line := range bytes.Split(bytes.TrimPrefix(src, []byte("\ufeff")), []byte("\n")) {
-		if len(bytes.TrimSpace(line)) == 0 {
+// maxDataProblems is per file: one mistake may make every line a problem.
+const maxDataProblems = 20
+
+func (d *dataReader) full() bool { return len(d.problems) >= maxDataProblems }
+
+func (d *dataReader) problem(line int, format string, args ...any) {
+	if !d.full() {
+		d.problems = append(d.problems, Problem{File: d.data.File, Line: line, Text: fmt.Sprintf(format, args...)})
+	}
+}
+
+func (d *dataReader) note(line int, format string, args ...any) {
+	d.notes = append(d.notes, Problem{File: d.data.File, Line: line, Text: fmt.Sprintf(format, args...)})
+}
+
+// setColumns names the columns so that templates can use them, and returns the positions of those that have a name.
+// It quotes no cell: without a header line they are data, perhaps secret.
+func (d *dataReader) setColumns(line int, cells []string) (kept []int) {
+	exact := map[string]bool{}
+	for _, cell := range cells {
+		exact[columnName(cell)] = true
+	}
+	spelt := map[string]string{} // by key, the wanted names that no column has to the letter
+	for _, name := range d.wanted {
+		if !exact[name] {
+			spelt[columnKey(name)] = name
+		}
+	}
+	first, wanted := map[string]int{}, setOf(d.wanted)
+	renamed, found := false, false
+	for i, cell := range cells {
+		name := columnName(cell)
+		if other, has := spelt[columnKey(cell)]; has && !wanted[name] {
+			name = other
+		}
+		switch before, double := first[name]; {
+		case name == "":
+			continue
+		case name == HitNumber:
+			d.problem(line, "column %d is called %q, which stands for the number of the hit", i+1, name)
+		case double && (wanted[name] || slices.Contains(builtins, name)):
+			d.problem(line, "columns %d and %d have the same name", before+1, i+1)
+		case double:
 			continue
 		}
-		names, values, err := jsonRow(line)
-		if err == nil && data.Columns == nil {
-			data.Columns = names
-			problems = append(problems, checkColumns(file, i+1, names)...)
-		}
-		var row []string
-		if err == nil {
-			row, err = inOrder(data.Columns, names, values)
-		}
-		if err != nil {
-			problems = append(problems, Problem{File: file, Line: i + 1, Text: err.Error()})
-			continue
-		}
-		data.Rows = append(data.Rows, row)
+		first[name] = i
+		kept, d.data.Columns = append(kept, i), append(d.data.Columns, name)
+		renamed, found = renamed || name != cell, found || wanted[name]
 	}
-	if len(data.Rows) == 0 && len(problems) == 0 {
-		problems = append(problems, Problem{File: file, Line: 1, Text: "no rows; at least one JSON object is needed"})
-	}
-	return data, problems
+	d.doubtful = renamed && !found
+	return kept
 }
 
-func jsonRow(line []byte) (names, values []string, err error) {
-	in := json.NewDecoder(bytes.NewReader(line))
-	in.UseNumber()
-	if token, err := in.Token(); err != nil || token != json.Delim('{') {
-		return nil, nil, errors.New("not a JSON object")
+func inName(c rune) bool { return unicode.IsLetter(c) || unicode.IsDigit(c) || unicode.IsMark(c) }
+
+// columnName turns "First Name" into First_Name, and "2nd try" into _2nd_try.
+func columnName(cell string) string {
+	name := strings.Join(strings.FieldsFunc(cell, func(c rune) bool { return !inName(c) && c != '_' }), "_")
+	if first, _ := utf8.DecodeRuneInString(name); name != "" && first != '_' && !unicode.IsLetter(first) {
+		return "_" + name
 	}
-	for in.More() {
-		key, err := in.Token()
-		if err != nil {
-			return nil, nil, fmt.Errorf("not JSON: %w", err)
-		}
-		val, err := in.Token()
-		if err != nil {
-			return nil, nil, fmt.Errorf("not JSON: %w", err)
-		}
-		name := key.(string) // the decoder accepts nothing else as a key
-		if _, nested := val.(json.Delim); nested || val == nil {
-			return nil, nil, fmt.Errorf("%q is not a text, number or boolean", name)
-		}
-		names, values = append(names, name), append(values, fmt.Sprint(val))
-	}
-	if _, err := in.Token(); err != nil {
-		return nil, nil, fmt.Errorf("not JSON: %w", err)
-	}
-	if in.More() {
-		return nil, nil, errors.New("more than one JSON value in the line")
-	}
-	return names, values, nil
+	return name
 }
 
-// inOrder sorts values by columns; names must be the same set.
-func inOrder(columns, names, values []string) ([]string, error) {
-	row := make([]string, len(columns))
-	for i, c := range columns {
-		j := slices.Index(names, c)
-		if j < 0 {
-			return nil, fmt.Errorf("%q is missing, which the first row has", c)
+// columnKey is equal for "First Name", first_name and firstName.
+func columnKey(name string) string {
+	return strings.Map(func(c rune) rune {
+		if !inName(c) {
+			return -1
 		}
-		row[i] = values[j]
+		return unicode.ToLower(c)
+	}, name)
+}
+
+func setOf(names []string) map[string]bool {
+	set := make(map[string]bool, len(names))
+	for _, name := range names {
+		set[name] = true
 	}
-	if len(names) != len(columns) {
-		return nil, fmt.Errorf("has the keys %s; the first row has %s", strings.Join(names, ", "), strings.Join(columns, ", "))
-	}
-	return row, nil
+	return set
 }

@@ -12,6 +12,7 @@ func TestTemplateColumns(t *testing.T) {
 		"{single} }} ok":                  nil,
 		"{{.id}}":                         {"id"},
 		"/a/{{ .id }}/{{.id}}/{{\t.b_2}}": {"id", "b_2"},
+		"{{json .ä}}{{ .b|form }}":        {"ä", "b"},
 		"{{.hit}}":                        nil,
 		`{{"{{"}} and {{ "{{" }}`:         nil,
 		`{"a": {"b": "{{.c}}"}}`:          {"c"},
@@ -21,7 +22,7 @@ func TestTemplateColumns(t *testing.T) {
 			t.Errorf("%q: %q, %v; want %q", text, got, err, want)
 		}
 	}
-	for _, text := range []string{"{{", "{{}}", "{{id}}", "{{.}}", "{{.a b}}", "{{.a", "{{.a}", "{{.a-b}}", "{{.9}}", "{{.a}}{{", "{{ if .a }}", "{{.ä}}", "{{\n.a}}", "{{{.a}}}"} {
+	for _, text := range []string{"{{", "{{}}", "{{id}}", "{{.}}", "{{.a b}}", "{{.a", "{{.a}", "{{.a-b}}", "{{.9}}", "{{.a}}{{", "{{ if .a }}", "{{json}}", "{{jsno .a}}", "{{json .a | form}}", "{{\n.a}}", "{{{.a}}}"} {
 		if got, err := templateNames(text); err == nil {
 			t.Errorf("%q is read, with %q", text, got)
 		}

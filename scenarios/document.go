@@ -10,17 +10,19 @@ import (
 
 	"go.yaml.in/yaml/v4"
 	"go.yaml.in/yaml/v4/plugin/loaderlimits"
+
+	"github.com/plimsoll/plimsoll/internal/input"
 )
 
-// maxSize is in bytes; nobody writes a file near it.
-const maxSize = 1 << 20
+const maxSize = input.MaxScenarioFile
 
 // maxDepth of nesting; the format needs 8.
 const maxDepth = 64
 
 func parseDocument(file string, src []byte) (*yaml.Node, Errors) {
-	if len(src) > maxSize {
-		return nil, Errors{{File: file, Text: fmt.Sprintf("%d bytes; a scenario file has at most %d", len(src), maxSize)}}
+	src, err := input.Decode(src, maxSize)
+	if err != nil {
+		return nil, Errors{{File: file, Line: 1, Column: 1, Text: err.Error()}}
 	}
 	if p, bad := unreadable(src); bad {
 		p.File = file
@@ -71,7 +73,7 @@ func syntaxProblem(file string, src []byte, err error) Problem {
 	return p
 }
 
-// unreadable finds the first forbidden character. Editors count line breaks other than LF and CR LF differently, so
+// unreadable finds the first forbidden character. Editors count line breaks other than LF differently, so
 // line numbers in messages would be wrong.
 func unreadable(src []byte) (Problem, bool) {
 	line, column := 1, 1
@@ -80,13 +82,11 @@ func unreadable(src []byte) (Problem, bool) {
 		p := Problem{Line: line, Column: column}
 		switch {
 		case r == utf8.RuneError && size <= 1:
-			p.Text = "not UTF-8 text"
+			p.Text = "not UTF-8 text; save the file as UTF-8"
 			return p, true
 		case r == '\n':
 			line, column = line+1, 0
-		case r == '\ufeff' && len(rest) == len(src):
-			column = 0
-		case r == '\r' && !bytes.HasPrefix(rest, []byte("\r\n")), !allowedRune(r):
+		case !allowedRune(r):
 			p.Text = fmt.Sprintf("the character %U, which may not stand in a scenario file", r)
 			return p, true
 		}
@@ -95,10 +95,10 @@ func unreadable(src []byte) (Problem, bool) {
 	return Problem{}, false
 }
 
-// allowedRune follows YAML 1.2, section 5.1, but allows no line breaks except CR and LF.
+// allowedRune follows YAML 1.2, section 5.1, but allows no line breaks except LF.
 func allowedRune(r rune) bool {
 	switch {
-	case r == '\t' || r == '\r':
+	case r == '\t':
 		return true
 	case r < ' ' || (r >= 0x7f && r < 0xa0), r == '\u2028', r == '\u2029', r == '\ufeff', r >= 0xfffe && r <= 0xffff:
 		return false

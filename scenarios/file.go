@@ -1,11 +1,14 @@
 package scenarios
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 
 	"go.yaml.in/yaml/v4"
+
+	"github.com/plimsoll/plimsoll/internal/input"
 )
 
 // File is a checked scenario file with all defaults filled in.
@@ -95,11 +98,10 @@ func Read(name string, src []byte, env Environment) (File, error) {
 // ReadFile reads the scenario file at path, with the environment of this process. The error is of type Errors if the
 // file is readable but wrong.
 func ReadFile(path string) (File, error) {
-	info, err := os.Stat(path)
-	if err == nil && info.Size() > maxSize {
-		return File{}, Errors{{File: path, Text: fmt.Sprintf("%d bytes; a scenario file has at most %d", info.Size(), maxSize)}}
+	src, err := input.ReadBytes(path, nil, maxSize)
+	if errors.As(err, &input.TooLargeError{}) {
+		return File{}, Errors{{File: path, Text: input.TooLargeError{Limit: maxSize}.Error()}}
 	}
-	src, err := os.ReadFile(path)
 	if err != nil {
 		return File{}, fmt.Errorf("read scenario file: %w", err)
 	}
@@ -121,22 +123,6 @@ type Environment struct {
 	ReadFile func(path string) ([]byte, error)
 }
 
-// maxDataSize is in bytes; data rows stay in memory.
-const maxDataSize = 256 << 20
-
-func readCapped(path string) ([]byte, error) {
-	info, err := os.Stat(path)
-	switch {
-	case err != nil:
-		return nil, err
-	case !info.Mode().IsRegular():
-		return nil, fmt.Errorf("%s is not a file", path)
-	case info.Size() > maxDataSize:
-		return nil, fmt.Errorf("%s has %d bytes; at most %d are read", path, info.Size(), maxDataSize)
-	}
-	return os.ReadFile(path)
-}
-
 func (e Environment) lookup(name string) (string, bool) {
 	if e.LookupEnv == nil {
 		return "", false
@@ -151,9 +137,25 @@ func (e Environment) path(path string) string {
 	return filepath.Join(e.Dir, path)
 }
 
-func (e Environment) read(path string) ([]byte, error) {
-	if e.ReadFile == nil {
-		return readCapped(e.path(path))
+func (e Environment) read(path string, limit int64) ([]byte, error) {
+	if e.ReadFile != nil {
+		return e.ReadFile(e.path(path))
 	}
-	return e.ReadFile(e.path(path))
+	// A pipe or a device may never end.
+	if info, err := os.Stat(e.path(path)); err == nil && !info.Mode().IsRegular() {
+		return nil, fmt.Errorf("%s is not a file", e.path(path))
+	}
+	return input.ReadBytes(e.path(path), nil, limit)
+}
+
+func (e Environment) readText(path string, limit int64) ([]byte, error) {
+	saved, err := e.read(path, limit)
+	if err != nil {
+		return nil, err
+	}
+	text, err := input.Decode(saved, limit)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", e.path(path), err)
+	}
+	return text, nil
 }

@@ -190,8 +190,6 @@ var (
 	decimalShape  = regexp.MustCompile(`^[0-9]+(\.[0-9]+)?$`)
 	rateShape     = regexp.MustCompile(`^[0-9]+(\.[0-9]+)?( *(/s|/m|/min))?$`)
 	percentShape  = regexp.MustCompile(`^[0-9]+(\.[0-9]+)? *%$`)
-	cpuShape      = regexp.MustCompile(`^[0-9]+(\.[0-9]+)?( *m)?$`)
-	memoryShape   = regexp.MustCompile(`^[0-9]+(\.[0-9]+)?( *(Ki|Mi|Gi|k|M|G))?$`)
 )
 
 var spaced = regexp.MustCompile(`([0-9]) +([A-Za-zµμ%/])`)
@@ -302,7 +300,7 @@ func percentText(ratio float64) string { return strconv.FormatFloat(ratio*100, '
 func cpu(low, high MilliCPU) form[MilliCPU] {
 	return form[MilliCPU]{
 		words:  fmt.Sprintf("an amount of CPU from %s to %s, such as 250m, 0.5 or 2", low, high),
-		schema: schema{"anyOf": []schema{{"type": "number", "exclusiveMinimum": 0}, {"type": "string", "pattern": cpuShape.String()}}},
+		schema: schema{"anyOf": []schema{{"type": "number", "exclusiveMinimum": 0}, {"type": "string", "pattern": quantityShape.String()}}},
 		text:   MilliCPU.String,
 		parse: func(n *yaml.Node) (MilliCPU, error) {
 			v, err := ParseMilliCPU(n.Value)
@@ -317,7 +315,7 @@ func cpu(low, high MilliCPU) form[MilliCPU] {
 func memory(low, high Bytes) form[Bytes] {
 	return form[Bytes]{
 		words:  fmt.Sprintf("an amount of memory from %s to %s, such as 96Mi or 1Gi", low, high),
-		schema: schema{"anyOf": []schema{{"type": "integer", "minimum": 0}, {"type": "string", "pattern": memoryShape.String()}}},
+		schema: schema{"anyOf": []schema{{"type": "number", "minimum": 0}, {"type": "string", "pattern": quantityShape.String()}}},
 		text:   Bytes.String,
 		parse: func(n *yaml.Node) (Bytes, error) {
 			v, err := ParseBytes(n.Value)

@@ -9,6 +9,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
+
+	"github.com/plimsoll/plimsoll/internal/input"
 )
 
 // FuzzRead: whatever the bytes are, Read gives either a File that keeps its promises, of a text that the schema accepts
@@ -42,6 +44,9 @@ func FuzzRead(f *testing.F) {
 func checkRead(t *testing.T, compiled *jsonschema.Schema, src []byte, env Environment) bool {
 	t.Helper()
 	file, err := Read("fuzz.yaml", src, env)
+	if text, err := input.Decode(src, maxSize); err == nil {
+		src = text
+	}
 	if err == nil {
 		checkInvariants(t, file)
 		if err := compiled.Validate(asEditor(t, src)); err != nil {
@@ -75,10 +80,13 @@ func exists(lines []string, p Problem) bool {
 
 func FuzzParseCSV(f *testing.F) {
 	f.Add([]byte("id,name\n1,\"a\nb\"\n"))
+	f.Add([]byte("sep=;\nTitle;\n;\n; ID ; Name\n;1;\xe9;\n"))
 	f.Add([]byte("\ufeffid\r\n1\r\n"))
 	f.Fuzz(func(t *testing.T, src []byte) {
-		data, problems := parseCSV("data.csv", src)
-		checkData(t, data, problems)
+		for _, wanted := range [][]string{nil, {"id", "name"}} {
+			d := parseData("data.csv", src, wanted)
+			checkData(t, d.data, d.problems)
+		}
 	})
 }
 
@@ -86,8 +94,8 @@ func FuzzParseJSONLines(f *testing.F) {
 	f.Add([]byte("{\"id\": 1, \"name\": \"a\"}\n\n{\"name\": true, \"id\": 2.50}\n"))
 	f.Add([]byte("{\"id\": 1} 2"))
 	f.Fuzz(func(t *testing.T, src []byte) {
-		data, problems := parseJSONLines("data.jsonl", src)
-		checkData(t, data, problems)
+		d := parseData("data.jsonl", src, []string{"id"})
+		checkData(t, d.data, d.problems)
 	})
 }
 

@@ -18,7 +18,7 @@ import (
 func InitURL(text string) []byte {
 	hit := "/"
 	if u, err := url.Parse(text); err == nil && u.Host != "" {
-		hit = u.RequestURI()
+		hit = PathOf(text)
 		text = u.Scheme + "://" + u.Host
 	}
 	base := "\n  # Where to send to; the paths of hits are added to it.\n  url: " + strconv.Quote(text)

@@ -66,7 +66,16 @@ func suggest(given string, allowed []string) string {
 	if word, ok := Nearest(given, allowed); ok {
 		return fmt.Sprintf("did you mean %q?", word)
 	}
-	return "allowed: " + strings.Join(allowed, ", ")
+	return "allowed: " + listed(allowed)
+}
+
+// listed keeps a message short if a data file has thousands of columns.
+func listed(names []string) string {
+	const most = 40
+	if len(names) > most {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+	}
+	return strings.Join(names, ", ")
 }
 
 // Nearest finds the allowed word that takes the fewest edits: at most one per three letters of given, and one for
@@ -79,6 +88,9 @@ func Nearest(given string, allowed []string) (string, bool) {
 	for _, a := range allowed {
 		if len(given) <= 3 && !strings.HasPrefix(a, strings.ToLower(given[:min(1, len(given))])) {
 			continue // a short word with another first letter is another word: gpu is not cpu
+		}
+		if len(a) > 2*len(given)+1 {
+			continue // too many edits, and they take long to count
 		}
 		if d := edits(strings.ToLower(given), a); d < best && d < len(a) {
 			best, word = d, a

@@ -1,11 +1,13 @@
 package scenarios
 
 import (
-	"errors"
 	"fmt"
 	"math"
+	"regexp"
 	"strconv"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/api/resource"
 )
 
 // MilliCPU is thousandths of a core: 250 is a quarter, "250m" in Kubernetes. 0 means "not set", never "unknown".
@@ -66,96 +68,56 @@ var byteUnits = []struct {
 	size   Bytes
 }{{"Gi", GiB}, {"Mi", MiB}, {"G", 1e9}, {"M", 1e6}, {"Ki", KiB}, {"k", 1e3}}
 
-// ParseMilliCPU reads thousandths of a core ("250m"), or cores with up to three decimals ("0.25", "2").
+// ParseMilliCPU reads a quantity of Kubernetes ("250m", "0.25", "2"), and rounds up to 1m as Kubernetes does.
 func ParseMilliCPU(text string) (MilliCPU, error) {
-	number, milli := strings.CutSuffix(joined(text), "m")
-	scale := int64(1000)
-	if milli {
-		scale = 1
-	}
-	value, err := scaled(number, scale)
-	switch {
-	case errors.Is(err, errTooFine):
-		return 0, fmt.Errorf("%q is finer than 1m, the smallest amount of CPU there is", text)
-	case err != nil:
+	q, ok := quantity(text, resource.Milli)
+	if !ok {
 		return 0, fmt.Errorf("%q is not an amount of CPU; write it like 250m, 0.5 or 2", text)
 	}
-	return MilliCPU(value), nil
+	return MilliCPU(q), nil
 }
 
-// ParseBytes reads a number with Ki, Mi or Gi ("96Mi"), with k, M or G (1M is 1000² bytes), or whole bytes.
+// ParseBytes reads a quantity of Kubernetes ("96Mi", "1.2Gi", "129e6"; 1M is 1000² bytes), and rounds up to a byte as Kubernetes does.
+// It refuses "256m", a quarter of a byte, which is never meant.
 func ParseBytes(text string) (Bytes, error) {
-	number, size := joined(text), Bytes(1)
-	for _, u := range byteUnits {
-		if n, ok := strings.CutSuffix(number, u.suffix); ok {
-			number, size = n, u.size
-		}
-	}
-	value, err := scaled(number, int64(size))
-	if err == nil {
-		return Bytes(value), nil
-	}
-	if errors.Is(err, errTooFine) {
-		return 0, fmt.Errorf("%q is not a whole number of bytes", text)
-	}
-	if meant, ok := binary(text); ok {
+	q, ok := quantity(text, 0)
+	meant, guessed := binary(text)
+	switch {
+	case ok && guessed && strings.HasSuffix(text, "m") && Bytes(q) < KiB:
+		return 0, fmt.Errorf("%q is in thousandths of a byte; did you mean %s?", text, meant)
+	case ok:
+		return Bytes(q), nil
+	case guessed && meant != text:
 		return 0, fmt.Errorf("%q has no unit of Kubernetes; did you mean %s?", text, meant)
 	}
 	return 0, fmt.Errorf("%q is not an amount of memory; write it like 96Mi, 1Gi or 64Ki", text)
 }
 
+// quantityShape is the grammar of Kubernetes, without negative amounts, and with a space allowed before the unit. The limits on
+// digits keep the arithmetic quick.
+var quantityShape = regexp.MustCompile(`^\+?([0-9]{1,40}(\.[0-9]{0,40})?|\.[0-9]{1,40})( *([KMGTPE]i|[numkMGTPE])|[eE][-+]?[0-9]{1,2})?$`)
+
+// quantity is text in units of 10^scale, rounded up; false if it is no quantity, or too large.
+func quantity(text string, scale resource.Scale) (int64, bool) {
+	if !quantityShape.MatchString(text) {
+		return 0, false
+	}
+	q, err := resource.ParseQuantity(strings.ReplaceAll(text, " ", ""))
+	if err != nil || q.Cmp(*resource.NewScaledQuantity(math.MaxInt64, scale)) >= 0 {
+		return 0, false
+	}
+	return q.ScaledValue(scale), true
+}
+
 // binary guesses what "100MB", "1g" or "64kb" means: 100Mi, 1Gi, 64Ki.
 func binary(text string) (string, bool) {
-	number := strings.TrimRight(text, "kKmMgGbBiI ")
+	number := strings.TrimRight(text, "kKmMgGtTbBiI ")
 	if _, err := decimal(number); err != nil || number == text {
 		return "", false
 	}
 	unit := strings.ToUpper(strings.TrimSpace(text[len(number):]))
-	if unit == "" || !strings.Contains("KMG", unit[:1]) {
+	if unit == "" || !strings.Contains("KMGT", unit[:1]) {
 		return "", false
 	}
 	return number + unit[:1] + "i", true
-}
-
-var (
-	errNoNumber = errors.New("not a number")
-	errTooFine  = errors.New("not whole")
-)
-
-// scaled is number × scale, exactly. number has digits and an optional fraction, no sign or exponent.
-func scaled(number string, scale int64) (int64, error) {
-	whole, fraction, hasFraction := strings.Cut(number, ".")
-	if !digits(whole) || (hasFraction && !digits(fraction)) || len(fraction) > 12 {
-		return 0, errNoNumber
-	}
-	w, err := strconv.ParseInt(whole, 10, 64)
-	if err != nil || w > math.MaxInt64/scale {
-		return 0, errNoNumber
-	}
-	sum := w * scale
-	// Floats would round. The fraction is rest/unit; scale × rest/unit must be whole.
-	unit, rest := int64(1), int64(0)
-	for _, digit := range fraction {
-		unit *= 10
-		rest = rest*10 + int64(digit-'0')
-	}
-	part, over := rest*(scale/gcd(scale, unit)), unit/gcd(scale, unit)
-	if part%over != 0 {
-		return 0, errTooFine
-	}
-	if sum > math.MaxInt64-part/over {
-		return 0, errNoNumber
-	}
-	return sum + part/over, nil
-}
-
-func digits(s string) bool {
-	return s != "" && strings.Trim(s, "0123456789") == ""
-}
-
-func gcd(a, b int64) int64 {
-	for b != 0 {
-		a, b = b, a%b
-	}
-	return a
 }

@@ -21,6 +21,11 @@ func TestMilliCPU(t *testing.T) {
 		{"1.5", 1500, "1500m"},
 		{"0.001", 1, "1m"},
 		{"1.500", 1500, "1500m"},
+		{".5", 500, "500m"},
+		{"+1.", 1000, "1"},
+		{"25e-2", 250, "250m"},
+		{"0.0001", 1, "1m"}, // rounded up
+		{"1500u", 2, "2m"},
 		{"0", 0, "0"},
 	}
 	for _, test := range tests {
@@ -29,7 +34,7 @@ func TestMilliCPU(t *testing.T) {
 			t.Errorf("%q: %d (%s), %v; want %d (%s)", test.text, int64(got), got, err, int64(test.want), test.prints)
 		}
 	}
-	for _, text := range []string{"", "m", "-1", "+1", "1e3", "0.0001", "0.5m", "1,5", "2 ", "0x10", "NaN", "1.", ".5", "9223372036854775807", strings.Repeat("9", 400)} {
+	for _, text := range []string{"", "m", "-1", "1e999999999", "1,5", "2 ", "0x10", "NaN", ".", "9223372036854775807", strings.Repeat("9", 400)} {
 		if got, err := ParseMilliCPU(text); err == nil {
 			t.Errorf("%q is read as %d", text, int64(got))
 		}
@@ -52,6 +57,10 @@ func TestBytes(t *testing.T) {
 		{"512M", 512_000_000, "512M"}, // 512 × 1000²
 		{"1.5G", 1_500_000_000, "1500M"},
 		{"5k", 5000, "5k"},
+		{"1.2Gi", 1288490189, "1288490189"},          // 1288490188.8, rounded up
+		{"1288490188800m", 1288490189, "1288490189"}, // as kubectl prints that
+		{"129e6", 129_000_000, "129M"},
+		{".5Ti", 512 << 30, "512Gi"},
 		{"96 Mi", 96 << 20, "96Mi"},
 		{"0", 0, "0"},
 		{"8589934591Gi", 8589934591 << 30, "8589934591Gi"}, // the most that fits
@@ -62,7 +71,7 @@ func TestBytes(t *testing.T) {
 			t.Errorf("%q: %d (%s), %v; want %d (%s)", test.text, int64(got), got, err, int64(test.want), test.prints)
 		}
 	}
-	for _, text := range []string{"", "Mi", "-1Mi", "1MB", "1m", "1mi", "1K", "1  M i", "9223372036854775807G", "1e3", "0.3", "1.3333Mi", "8589934592Gi", "1.Mi", "0.0000000000001Gi"} {
+	for _, text := range []string{"", "Mi", "-1Mi", "1MB", "1m", "1mi", "1K", "1  M i", "9223372036854775807G", "256m", "8589934592Gi", "1e19"} {
 		if got, err := ParseBytes(text); err == nil {
 			t.Errorf("%q is read as %d", text, int64(got))
 		}

@@ -183,7 +183,7 @@ func TestReadFileErrors(t *testing.T) {
 	if err := os.WriteFile(large, []byte("# "+strings.Repeat("x", maxSize)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := ReadFile(large); err == nil || !strings.Contains(err.Error(), "at most 1048576") {
+	if _, err := ReadFile(large); err == nil || !strings.Contains(err.Error(), "larger than the limit of 1 MiB") {
 		t.Errorf("a file over 1 MiB: %v", err)
 	}
 }

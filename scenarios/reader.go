@@ -53,16 +53,32 @@ type reader struct {
 	// places has where each variable was read from, by its address; failed has those that could not be read.
 	places map[any]node
 	failed map[any]bool
+	// doubtfulHeaders is true for data whose column names may be values.
+	doubtfulHeaders map[*Data]bool
+	// told are the warnings so far: several hits may share a data file.
+	told map[Problem]bool
 }
 
 func newReader(file string, env Environment) *reader {
-	return &reader{file: file, env: env, places: map[any]node{}, failed: map[any]bool{}}
+	return &reader{file: file, env: env, places: map[any]node{}, failed: map[any]bool{}, doubtfulHeaders: map[*Data]bool{}, told: map[Problem]bool{}}
 }
 
 // problem reports an error at n. It returns false, for the caller to return.
 func (r *reader) problem(n node, format string, args ...any) bool {
 	r.problems = append(r.problems, Problem{r.file, n.Line, n.Column, n.path, fmt.Sprintf(format, args...)})
 	return false
+}
+
+// warn tells of something at n that does not keep the file from being used.
+func (r *reader) warn(n node, format string, args ...any) {
+	r.tell(Problem{r.file, n.Line, n.Column, n.path, fmt.Sprintf(format, args...)})
+}
+
+func (r *reader) tell(p Problem) {
+	if r.env.Warn != nil && !r.told[p] {
+		r.told[p] = true
+		r.env.Warn(p)
+	}
 }
 
 func (r *reader) given(to any) bool {

@@ -39,9 +39,9 @@ func variantSchema(v variant) schema {
 	return s
 }
 
-func sourceSchema() schema {
+func sourceSchema(use sourceUse) schema {
 	var d sourceDraft
-	return schema{"anyOf": []schema{anyText().schema, objectSchema(sourceFields(&d))}}
+	return schema{"anyOf": []schema{anyText().schema, objectSchema(sourceFields(&d, use))}}
 }
 
 // Schema is a JSON Schema (draft-07) for editors. Only Read checks values against each other, and data files.
@@ -72,7 +72,7 @@ func Reference() []byte {
 	}
 	writeParts(&b, []part{{"The file", fileFields(newDraft())}}, &[]string{})
 	var d sourceDraft
-	writeParts(&b, []part{{"A source", sourceFields(&d)}}, &[]string{})
+	writeParts(&b, []part{{"A source", sourceFields(&d, forBody)}}, &[]string{})
 	b.WriteString(referenceTail)
 	return []byte(b.String())
 }
@@ -130,10 +130,11 @@ workload, ` + "`plimsoll validate FILE`" + ` finds its mistakes, and [scenarios.
 | ` + "`tuning.budget`" + ` | when to stop | ` + "`{time: 30m}`" + ` |
 
 Editors complete and check the file by its [schema](../scenarios/schema.json) if its first line is
-` + "`# yaml-language-server: $schema=https://raw.githubusercontent.com/plimsoll/plimsoll/main/scenarios/schema.json`" + `.
+` + "`# yaml-language-server: $schema=PATH/scenarios/schema.json`" + `, with the path of your clone of Plimsoll.
 
 The file is read strictly: an unknown key, a missing unit or a contradiction is an error with its line, and all of them are reported at once.
-It is one YAML document in UTF-8 of at most 1 MiB, without anchors, aliases, merge keys and tags.
+It is one YAML document without anchors, aliases, merge keys and tags; [Files](files.md) has its encodings and limits.
+Amounts of CPU and memory are written as in Kubernetes, and rounded up to 1m and to a byte.
 
 ## How values are written
 
@@ -174,7 +175,19 @@ Path, header values and body of a hit are templates:
 What a service creates often outlives a trial, so names that must be unique need ` + "`{{.run}}` or `{{.uuid}}`" + `. Random numbers and choices
 are the same in each trial, so that all trials are equal.
 
-Rows of data are taken in order, and over again. A column
-that is not in the data is an error when the file is read, and so is a row with more or fewer values than the first.
-Columns have names of letters, digits and _.
+A value is pasted in as it is; only in a path are its spaces and control characters escaped. If values may hold other characters that
+mean something there, put a function before the name. ` + "`plimsoll validate`" + ` warns of a column that needs one.
+
+| template | escapes for | ` + "`R&D \"2\"`" + ` becomes |
+|---|---|---|
+| ` + "`/files/{{urlpath .name}}` | one segment of a path | `R%26D%20%222%22`" + ` |
+| ` + "`/search?q={{urlquery .name}}` | a query | `R%26D+%222%22`" + ` |
+| ` + "`name={{form .name}}` | a form | `R%26D+%222%22`" + ` |
+| ` + "`{\"name\": \"{{json .name}}\"}` | a JSON string; you write the quotes | `R&D \\\"2\\\"`" + ` |
+| ` + "`{{raw .name}}` | nothing, without a warning: the values are escaped already | `R&D \"2\"`" + ` |
+
+` + "`{{.name | json}}` is the same as `{{json .name}}`. In a body, `{{base64decode .name}}`" + ` sends the bytes of a column in base64.
+` + "`body: {file: NAME, raw: true}`" + ` is no template: the file is sent byte for byte.
+
+Rows of [data](files.md#data-files) are taken in order, and over again. A column that is not in the data is an error when the file is read.
 `

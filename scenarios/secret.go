@@ -64,10 +64,11 @@ func (t Traffic) Secrets() []string {
 	for _, h := range t.AllHits() {
 		if h.Data != nil {
 			for i, c := range h.Data.Columns {
+				if !SecretName(c) {
+					continue
+				}
 				for _, row := range h.Data.Rows {
-					if sensitive(c) {
-						found = append(found, row[i])
-					}
+					found = append(found, row[i])
 				}
 			}
 		}
@@ -80,7 +81,35 @@ func (t Traffic) Secrets() []string {
 			found = append(found, secretParts(h.Body.Reveal(), h.Data)...)
 		}
 	}
-	return longestFirst(found)
+	return longestFirst(t.Escaper()(found))
+}
+
+// Escaper returns a function that adds to secrets what the functions of the templates make of them.
+func (t Traffic) Escaper() func(secrets []string) []string {
+	used := map[Function]bool{}
+	for _, h := range t.AllHits() {
+		pieces, _ := ParsePath(h.Path) // a wrong template is never sent
+		for _, text := range h.templates() {
+			more, _ := ParseTemplate(text)
+			pieces = append(pieces, more...)
+		}
+		for _, p := range pieces {
+			if p.Function != "" {
+				used[p.Function] = true
+			}
+		}
+	}
+	return func(secrets []string) []string {
+		var escaped []byte
+		for _, secret := range secrets {
+			for f := range used {
+				if escaped = f.Append(escaped[:0], secret); string(escaped) != secret {
+					secrets = append(secrets, string(escaped))
+				}
+			}
+		}
+		return secrets
+	}
 }
 
 func longestFirst(found []string) []string {
@@ -107,8 +136,9 @@ func secretParts(text string, data *Data) []string {
 	if err != nil || data == nil {
 		return parts
 	}
+	columns := data.columnIndex()
 	for _, n := range names {
-		if i := slices.Index(data.Columns, n); i >= 0 {
+		if i, has := columns[n]; has {
 			for _, row := range data.Rows {
 				parts = append(parts, row[i])
 			}

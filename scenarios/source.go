@@ -7,29 +7,31 @@ import (
 
 	"go.yaml.in/yaml/v4"
 	"golang.org/x/net/http/httpguts"
+
+	"github.com/plimsoll/plimsoll/internal/input"
 )
 
-// trimming says whether to cut off one line end, with which most files end.
-type trimming bool
+// sourceUse says what a source is read for.
+type sourceUse int
 
 const (
-	oneLine  trimming = true  // headers and variables
-	verbatim trimming = false // bodies
+	forLine sourceUse = iota // a header or a variable
+	forBody
 )
 
 const sourceWords = "text, or {env: NAME}, {file: PATH} or {value: TEXT}, each with secret: true to keep it out of every output"
 
 type sourceDraft struct {
 	env, file, value string
-	secret           bool
+	secret, raw      bool
 }
 
 // source never quotes the text in a message.
-func source(to *Secret, marked *bool, trim trimming) value {
+func source(to *Secret, marked *bool, use sourceUse) value {
 	return value{
 		to:     to,
 		words:  sourceWords,
-		schema: sourceSchema,
+		schema: func() schema { return sourceSchema(use) },
 		read: func(r *reader, n node) bool {
 			if n.Kind == yaml.ScalarNode {
 				*to = NewSecret(n.Value)
@@ -39,26 +41,33 @@ func source(to *Secret, marked *bool, trim trimming) value {
 				return r.problem(n, "%s; %s", describe(n), sourceWords)
 			}
 			var d sourceDraft
-			if !r.mapping(n, sourceFields(&d)) {
+			if !r.mapping(n, sourceFields(&d, use)) {
 				return false
 			}
-			text, ok := r.resolve(n, &d, trim)
+			text, ok := r.resolve(n, &d, use)
+			if d.raw {
+				text = Literal(text)
+			}
 			*to, *marked = NewSecret(text), d.secret || r.given(&d.env) && !r.given(&d.secret)
 			return ok
 		},
 	}
 }
 
-func sourceFields(d *sourceDraft) []field {
-	return []field{
+func sourceFields(d *sourceDraft, use sourceUse) []field {
+	fields := []field{
 		{key: "env", value: scalar(&d.env, matching("the name of an environment variable", variableShape)), doc: "Environment variable of plimsoll that holds it; one that is not set is an error, and a warning of `plimsoll validate`."},
 		{key: "file", value: scalar(&d.file, text()), doc: "File that holds it, relative to the scenario file. A final line end is removed, except from a body."},
 		{key: "value", value: scalar(&d.value, anyText()), doc: "The text itself."},
 		{key: "secret", value: scalar(&d.secret, yesNo()), doc: "true keeps it out of every output, wherever it turns up. Default: true for what comes from env."},
 	}
+	if use == forBody {
+		fields = append(fields, field{key: "raw", value: scalar(&d.raw, yesNo()), doc: "Only for a body: true sends it as it is, and not as a template."})
+	}
+	return fields
 }
 
-func (r *reader) resolve(n node, d *sourceDraft, trim trimming) (string, bool) {
+func (r *reader) resolve(n node, d *sourceDraft, use sourceUse) (string, bool) {
 	var places []any
 	for _, to := range []any{&d.env, &d.file, &d.value} {
 		if r.given(to) {
@@ -80,16 +89,25 @@ func (r *reader) resolve(n node, d *sourceDraft, trim trimming) (string, bool) {
 		}
 		return text, true
 	case &d.file:
-		text, err := r.env.read(d.file)
+		text, err := r.readSource(d, use)
 		if err != nil {
 			return "", r.problem(at, "%s", err)
 		}
-		if trim == oneLine {
-			return strings.TrimSuffix(strings.TrimSuffix(string(text), "\n"), "\r"), true
-		}
-		return string(text), true
+		return text, true
 	}
 	return d.value, true
+}
+
+func (r *reader) readSource(d *sourceDraft, use sourceUse) (string, error) {
+	if use == forLine {
+		text, err := r.env.readText(d.file, input.MaxSmallFile)
+		return strings.TrimSuffix(string(text), "\n"), err // most files end with one
+	}
+	saved, err := r.env.read(d.file, input.MaxDataFile)
+	if d.raw {
+		return string(saved), err
+	}
+	return BodyTemplate(saved), err
 }
 
 type naming struct {
@@ -119,7 +137,7 @@ func variables(to *[]Variable, names naming) value {
 		to:    to,
 		words: "a mapping from " + names.words + " to its value",
 		schema: func() schema {
-			return schema{"type": "object", "additionalProperties": sourceSchema()}
+			return schema{"type": "object", "additionalProperties": sourceSchema(forLine)}
 		},
 		read: func(r *reader, n node) bool {
 			if n.Kind != yaml.MappingNode {
@@ -149,26 +167,15 @@ func (r *reader) variable(to *Variable, n node, i int, names naming, lines map[s
 	}
 	lines[names.fold(key.Value)] = key.Line
 	to.Name = key.Value
-	ok := r.value(source(&to.Value, &to.Marked, oneLine), at)
+	ok := r.value(source(&to.Value, &to.Marked, forLine), at)
 	if ok && !names.text(to.Value.Reveal()) {
 		ok = r.problem(at, "its value holds a line end or a control character, which can't be sent")
 	}
-	to.Marked = to.Marked || sensitive(to.Name)
+	to.Marked = to.Marked || holdsSecret(to.Name, to.Value.Reveal())
 	return ok
 }
 
 // NewHeader marks the value as secret if its name says so, as in a scenario file.
-func NewHeader(name, value string) Variable { return Variable{name, NewSecret(value), sensitive(name)} }
-
-// sensitiveWords in the name of a header or variable mark its value as secret.
-var sensitiveWords = []string{"authorization", "cookie", "token", "secret", "password", "passwd", "credential", "apikey", "privatekey", "accesskey"}
-
-func sensitive(name string) bool {
-	plain := strings.ToLower(strings.NewReplacer("-", "", "_", "").Replace(name))
-	for _, word := range sensitiveWords {
-		if strings.Contains(plain, word) {
-			return true
-		}
-	}
-	return false
+func NewHeader(name, value string) Variable {
+	return Variable{name, NewSecret(value), holdsSecret(name, value)}
 }

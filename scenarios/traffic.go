@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/url"
 	"path/filepath"
@@ -118,11 +119,13 @@ type Hit struct {
 	BodyContains string `json:"expected_body_contains,omitempty"`
 }
 
-type Data struct {
-	File    string
-	Columns []string
-	// Rows have one value per column.
-	Rows [][]string
+// templates are its path, its body and the values of its headers.
+func (h *Hit) templates() []string {
+	all := []string{h.Path, h.Body.Reveal()}
+	for _, header := range h.Headers {
+		all = append(all, header.Value.Reveal())
+	}
+	return all
 }
 
 // Values of Traffic.Assumed.
@@ -224,8 +227,8 @@ func callFields(h *Hit) []field {
 		{key: "method", value: scalar(&h.Method, text()), doc: "HTTP method, or `package.Service/Method` for grpc (no default there)."},
 		{key: "path", value: scalar(&h.Path, text()), doc: "Path and query, a [template](#templates). Not for grpc."},
 		{key: "headers", value: variables(&h.Headers, headerNames), doc: "Header (or gRPC metadata) to text or to a source; values are templates. Those of Authorization, cookies and the like are secret without being marked."},
-		{key: "body", value: source(&h.Body, &h.BodyMarked, verbatim), doc: "Body, a template, as text or from a source; the message as JSON for grpc."},
-		{key: "data", value: dataValue(&h.Data), doc: "A file of rows to fill templates from, in order and over again: CSV with a header line (.csv), or JSON lines (.jsonl, .ndjson)."},
+		{key: "body", value: source(&h.Body, &h.BodyMarked, forBody), doc: "Body, a template, as text or from a source; the message as JSON for grpc. With `raw: true` in the source it is no template. JSON and forms get their Content-Type if the hit has none."},
+		{key: "data", value: dataValue(&h.Data), doc: "A file of rows to fill templates from, in order and over again: a table with a header line (.csv, .tsv, .txt), or JSON lines (.jsonl, .ndjson). See [data files](files.md#data-files)."},
 		{key: "expect", value: object(nil, "expect of a hit", func() []field { return expectFields(h) }), doc: "What counts as ok."},
 	}
 }
@@ -256,6 +259,22 @@ func CheckURL(text string) error {
 	return nil
 }
 
+// PathOf is the path and query of a URL as a template. The URL may lack its scheme.
+func PathOf(address string) string {
+	if !strings.Contains(address, "://") {
+		address = "http://" + address
+	}
+	_, rest, _ := strings.Cut(address, "://")
+	if i := strings.IndexAny(rest, "/?"); i >= 0 && action.MatchString(rest[i:]) { // net/url would escape the braces
+		path, _, _ := strings.Cut(rest[i:], "#")
+		return "/" + strings.TrimPrefix(path, "/")
+	}
+	if u, err := url.Parse(address); err == nil {
+		return u.RequestURI()
+	}
+	return "/"
+}
+
 var grpcMethod = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_.]*/[A-Za-z_][A-Za-z0-9_]*$`)
 
 // finishHit takes the names of the values that a log-in gives.
@@ -268,8 +287,15 @@ func (r *reader) finishHit(h *Hit, t *Traffic, login []string) {
 	} else {
 		r.checkHTTPHit(h)
 	}
+	if login != nil && !r.sound(&t.Login.Hit.Data) {
+		return // its columns are not known
+	}
 	template := func(to any, text string) {
-		if err := checkTemplate(text, h.Data, login); err != nil && r.given(to) && r.sound(to) {
+		err := r.checkTemplate(text, h.Data, t, login)
+		if to == &h.Body && errors.Is(err, ErrTemplate) {
+			err = fmt.Errorf("%w, and {file: NAME, raw: true} sends a body as it is", err)
+		}
+		if err != nil && r.given(to) && r.sound(to) {
 			r.problem(r.at(to), "%s", err)
 		}
 	}
@@ -278,6 +304,7 @@ func (r *reader) finishHit(h *Hit, t *Traffic, login []string) {
 	for i := range h.Headers {
 		template(&h.Headers[i].Value, h.Headers[i].Value.Reveal())
 	}
+	r.warnOfValues(h, t, login)
 }
 
 func (r *reader) checkGRPCHit(h *Hit) {

@@ -1,10 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,8 +16,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/runlog"
 	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -70,13 +75,22 @@ func (a *app) readFile(path string) (scenarios.File, []byte, error) { return a.r
 
 // read is readFile; unset, unless nil, gets each environment variable that is not set.
 func (a *app) read(path string, unset func(scenarios.Problem)) (scenarios.File, []byte, error) {
-	text, err := os.ReadFile(path)
-	if err != nil {
-		return scenarios.File{}, nil, usage(fmt.Errorf("scenario file: %w; \"plimsoll init\" writes one", err))
+	text, err := input.ReadBytes(path, a.In, input.MaxScenarioFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		err = fmt.Errorf("%w; \"plimsoll init\" writes one", err)
 	}
-	file, err := scenarios.Read(path, text, scenarios.Environment{Dir: filepath.Dir(path), LookupEnv: a.lookupEnv, Unset: unset, Warn: a.warn})
+	if err != nil {
+		return scenarios.File{}, nil, usage(fmt.Errorf("scenario file: %w", err))
+	}
+	file, err := scenarios.Read(input.Name(path), text, scenarios.Environment{Dir: filepath.Dir(path), LookupEnv: a.lookupEnv, Unset: unset, Warn: a.warn})
 	if err != nil {
 		return scenarios.File{}, nil, usage(err)
+	}
+	if t := file.Traffic; len(t.Hits) > 0 {
+		t.URL = cmp.Or(t.URL, "http://replica") // the workload will tell its addresses
+		if err := loadgen.Check(t); err != nil {
+			return scenarios.File{}, nil, usage(fmt.Errorf("%s: %w", input.Name(path), err))
+		}
 	}
 	return file, text, nil
 }

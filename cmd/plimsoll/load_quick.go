@@ -3,14 +3,15 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net/url"
-	"os"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
 
+	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -21,8 +22,17 @@ type quickHit struct {
 	Duration, Timeout time.Duration
 	Protocol, Method  string
 	Headers           []string
-	Body              string
-	Insecure          bool
+	// Body has the values of -d and --data-binary in their order.
+	Body     []bodyPart
+	Insecure bool
+	// stdin is for -d @-.
+	stdin io.Reader
+}
+
+// bodyPart is text, or @ and the name of a file.
+type bodyPart struct {
+	value string
+	raw   bool
 }
 
 func (q *quickHit) register(f *pflag.FlagSet) {
@@ -32,13 +42,17 @@ func (q *quickHit) register(f *pflag.FlagSet) {
 	f.StringVar(&q.Protocol, "protocol", string(scenarios.HTTP1), "without a file: http/1.1, http/2 or grpc; the path of a grpc URL is /package.Service/Method")
 	f.StringVarP(&q.Method, "method", "X", "", "without a file: HTTP `method` (default GET, or POST with a body)")
 	f.StringArrayVarP(&q.Headers, "header", "H", nil, "without a file: a header as `'Name: value'`; may be repeated")
-	f.StringVarP(&q.Body, "data", "d", "", "without a file: the `body`, or @FILE to read it from a file")
+	add := func(raw bool) func(string) error {
+		return func(value string) error { q.Body = append(q.Body, bodyPart{value, raw}); return nil }
+	}
+	f.FuncP("data", "d", "without a file: the `body`, a template, or @FILE to read it from a file; several are joined by &", add(false))
+	f.Func("data-binary", "without a file: like --data, but the `body` is sent as it is", add(true))
 	f.BoolVar(&q.Insecure, "insecure", false, "without a file: accept any certificate")
 }
 
 // given returns a flag of q that was set; empty: none.
 func (q *quickHit) given(f *pflag.FlagSet) string {
-	for _, name := range []string{"rate", "duration", "timeout", "protocol", "method", "header", "data", "insecure"} {
+	for _, name := range []string{"rate", "duration", "timeout", "protocol", "method", "header", "data", "data-binary", "insecure"} {
 		if f.Changed(name) {
 			return name
 		}
@@ -61,7 +75,7 @@ func (q *quickHit) file(address string) (scenarios.File, error) {
 	if err != nil {
 		return scenarios.File{}, err
 	}
-	hit, err := q.hit(u)
+	hit, err := q.hit(u, scenarios.PathOf(address))
 	if err != nil {
 		return scenarios.File{}, err
 	}
@@ -74,8 +88,8 @@ func (q *quickHit) file(address string) (scenarios.File, error) {
 	}}}, loadgen.Check(t)
 }
 
-func (q *quickHit) hit(u *url.URL) (scenarios.Hit, error) {
-	hit := scenarios.Hit{Name: "hit", Weight: 1, Method: q.Method, Path: u.RequestURI()}
+func (q *quickHit) hit(u *url.URL, path string) (scenarios.Hit, error) {
+	hit := scenarios.Hit{Name: "hit", Weight: 1, Method: q.Method, Path: path}
 	body, err := q.body()
 	if err != nil {
 		return hit, err
@@ -105,30 +119,34 @@ func (q *quickHit) hit(u *url.URL) (scenarios.Hit, error) {
 		hit.Method = "POST"
 	}
 	isType := func(v scenarios.Variable) bool { return strings.EqualFold(v.Name, "Content-Type") }
-	if body != "" && !slices.ContainsFunc(hit.Headers, isType) {
-		hit.Headers = append(hit.Headers, scenarios.NewHeader("Content-Type", contentType(body)))
+	if body != "" && hit.ContentType() == "" && !slices.ContainsFunc(hit.Headers, isType) { // curl calls every body a form
+		hit.Headers = append(hit.Headers, scenarios.NewHeader("Content-Type", scenarios.FormType))
 	}
 	return hit, nil
 }
 
+// body is a template.
 func (q *quickHit) body() (string, error) {
-	name, isFile := strings.CutPrefix(q.Body, "@")
-	if !isFile {
-		return q.Body, nil
+	var parts []string
+	for _, part := range q.Body {
+		text := part.value
+		if name, isFile := strings.CutPrefix(text, "@"); isFile {
+			saved, err := input.ReadBytes(name, q.stdin, input.MaxDataFile)
+			if err != nil {
+				return "", fmt.Errorf("--data: %w", err)
+			}
+			if text = string(saved); !part.raw {
+				text = scenarios.BodyTemplate(saved)
+			}
+		}
+		if part.raw {
+			text = scenarios.Literal(text)
+		} else if _, err := scenarios.ParseTemplate(text); errors.Is(err, scenarios.ErrTemplate) {
+			return "", fmt.Errorf("--data: %w, and --data-binary sends a body as it is", err)
+		}
+		parts = append(parts, text)
 	}
-	text, err := os.ReadFile(name)
-	if err != nil {
-		return "", fmt.Errorf("--data: %w", err)
-	}
-	return string(text), nil
-}
-
-// contentType tells JSON from a form. Templates need not be valid JSON yet.
-func contentType(body string) string {
-	if start := strings.TrimSpace(body); strings.HasPrefix(start, "{") || strings.HasPrefix(start, "[") {
-		return "application/json"
-	}
-	return "application/x-www-form-urlencoded"
+	return strings.Join(parts, "&"), nil
 }
 
 // parseTarget takes a URL with or without its scheme.

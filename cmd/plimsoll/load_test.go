@@ -72,11 +72,13 @@ func TestLoadQuickHit(t *testing.T) {
 		args []string
 		want hit
 	}{
-		"plain":  {nil, hit{method: "GET", path: "/a?b=c"}},
-		"form":   {[]string{"-d", "a=b"}, hit{"POST", "/a?b=c", "application/x-www-form-urlencoded", "", "a=b"}},
-		"file":   {[]string{"-X", "PUT", "-H", "Authorization: Bearer x", "-d", "@" + file}, hit{"PUT", "/a?b=c", "application/json", "Bearer x", `{"user": "u0"}`}},
-		"typed":  {[]string{"-d", "{}", "-H", "content-type: text/x"}, hit{"POST", "/a?b=c", "text/x", "", "{}"}},
-		"http/2": {[]string{"--protocol", "http/2", "--insecure", "--timeout", "5s"}, hit{method: "GET", path: "/a?b=c"}},
+		"plain":    {nil, hit{method: "GET", path: "/a?b=c"}},
+		"form":     {[]string{"-d", "a=b"}, hit{"POST", "/a?b=c", "application/x-www-form-urlencoded", "", "a=b"}},
+		"file":     {[]string{"-X", "PUT", "-H", "Authorization: Bearer x", "-d", "@" + file}, hit{"PUT", "/a?b=c", "application/json", "Bearer x", `{"user": "u0"}`}},
+		"twice":    {[]string{"-d", "a=1", "--data-binary", "b={{2}}", "-d", "c=3"}, hit{"POST", "/a?b=c", "application/x-www-form-urlencoded", "", "a=1&b={{2}}&c=3"}},
+		"as it is": {[]string{"--data-binary", "@" + file}, hit{"POST", "/a?b=c", "application/json", "", `{"user": "u{{.hit}}"}`}},
+		"typed":    {[]string{"-d", "{}", "-H", "content-type: text/x"}, hit{"POST", "/a?b=c", "text/x", "", "{}"}},
+		"http/2":   {[]string{"--protocol", "http/2", "--insecure", "--timeout", "5s"}, hit{method: "GET", path: "/a?b=c"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := make(chan hit, 1000)
@@ -109,17 +111,18 @@ func TestLoadQuickHit(t *testing.T) {
 func TestLoadUsage(t *testing.T) {
 	const url = "http://127.0.0.1:1/"
 	for says, args := range map[string][]string{
-		"--rate":                           {"--rate", "Inf", url},
-		"--timeout: 0s given":              {"--timeout", "0", url},
-		"--duration is for a load without": {"-f", "testdata/simulated.yaml", "--duration", "5s", url},
-		"--header is for a load without":   {"-f", "testdata/simulated.yaml", "-H", "A: b", url},
-		"allowed: http/1.1, http/2, grpc":  {"--protocol", "h2", url},
-		`"Authorization" has no colon`:     {"-H", "Authorization hunter2", url},
-		`"GE T" is not an HTTP method`:     {"-X", "GE T", url},
-		"--data: open ":                    {"-d", "@no-such-file", url},
-		"/package.Service/Method":          {"--protocol", "grpc", url},
-		"begin with http:// or https://":   {"ftp://127.0.0.1/"},
-		"user or password":                 {"http://me:hunter2@127.0.0.1:1/"},
+		"--rate":                              {"--rate", "Inf", url},
+		"--timeout: 0s given":                 {"--timeout", "0", url},
+		"--duration is for a load without":    {"-f", "testdata/simulated.yaml", "--duration", "5s", url},
+		"--header is for a load without":      {"-f", "testdata/simulated.yaml", "-H", "A: b", url},
+		"allowed: http/1.1, http/2, grpc":     {"--protocol", "h2", url},
+		`"Authorization" has no colon`:        {"-H", "Authorization hunter2", url},
+		`"GE T" is not an HTTP method`:        {"-X", "GE T", url},
+		"--data-binary sends a body as it is": {"-d", "Hello {{name}}", url},
+		"--data: open ":                       {"-d", "@no-such-file", url},
+		"/package.Service/Method":             {"--protocol", "grpc", url},
+		"begin with http:// or https://":      {"ftp://127.0.0.1/"},
+		"user or password":                    {"http://me:hunter2@127.0.0.1:1/"},
 	} {
 		got := plimsoll(t, nil, append([]string{"load"}, args...)...)
 		if got.Code != 2 || !strings.Contains(got.Err, says) || strings.Contains(got.Err, "hunter2") {

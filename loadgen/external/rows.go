@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/plimsoll/plimsoll/internal/input"
 )
 
 // Hit is one call that the program made.
@@ -74,6 +76,7 @@ func NewReader(from io.Reader) *Reader {
 // Next returns the next hit. The error is io.EOF at the end, that of the source, or that of an unknown first line.
 func (r *Reader) Next() (Hit, error) {
 	for {
+		r.from.rowStart = r.in.InputOffset()
 		row, err := r.in.Read()
 		var malformed *csv.ParseError
 		switch {
@@ -110,6 +113,9 @@ func (r *Reader) Next() (Hit, error) {
 var jtlColumns = []string{"timeStamp", "elapsed", "label", "responseCode", "responseMessage", "threadName", "dataType", "success"}
 
 func (r *Reader) recognize(row []string) error {
+	if len(row) > 0 {
+		row[0] = strings.TrimPrefix(row[0], "\ufeff") // .NET begins its text files so
+	}
 	if len(row) >= len(jtlColumns) && allDigits(row[0]) && allDigits(row[1]) && slices.Contains([]string{"true", "false"}, row[7]) {
 		r.header, r.format = append(slices.Clone(jtlColumns), make([]string, len(row)-len(jtlColumns))...), formats[0]
 		return nil
@@ -243,13 +249,17 @@ func (r *Reader) plain() (Hit, bool, error) {
 
 // counted knows whether its source ended within a line.
 type counted struct {
-	from  io.Reader
-	total int64
-	last  byte
-	over  bool
+	from io.Reader
+	// rowStart is the offset of the row that is being read.
+	total, rowStart int64
+	last            byte
+	over            bool
 }
 
 func (c *counted) Read(p []byte) (int, error) {
+	if c.total-c.rowStart > input.MaxRow {
+		return 0, fmt.Errorf("a row of its hits: %w; is a line end or a closing quote missing?", input.TooLargeError{Limit: input.MaxRow})
+	}
 	n, err := c.from.Read(p)
 	if n > 0 {
 		c.total, c.last = c.total+int64(n), p[n-1]

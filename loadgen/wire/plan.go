@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/packed"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -187,7 +188,7 @@ func readFiles(t scenarios.Traffic) ([]file, error) {
 		if path == "" {
 			continue
 		}
-		text, err := os.ReadFile(path)
+		text, err := input.ReadText(path, nil, input.MaxSmallFile)
 		if err != nil {
 			return nil, fmt.Errorf("read a file of the traffic: %w", err)
 		}
@@ -198,7 +199,7 @@ func readFiles(t scenarios.Traffic) ([]file, error) {
 			if err != nil || entry.IsDir() || !strings.HasSuffix(path, ".proto") {
 				return err
 			}
-			text, err := os.ReadFile(path)
+			text, err := input.ReadText(path, nil, input.MaxSmallFile)
 			if err != nil {
 				return err
 			}

@@ -1,0 +1,167 @@
+package scenarios
+
+import (
+	"bytes"
+	"encoding/csv"
+	"errors"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// headerWithin is the number of lines with text among which the header is looked for.
+const headerWithin = 20
+
+// header says where the table of a CSV file begins, and how it is written.
+type header struct {
+	// offset is in bytes; line counts from 1.
+	offset, line int
+	// titles is the number of lines with text above it.
+	titles    int
+	separator rune
+	cells     []string
+}
+
+// separatorLine is what Excel understands above a table.
+var separatorLine = regexp.MustCompile(`(?i)^"?sep=([,;\t|])"?\n`)
+
+// findHeader takes the first line and separator that give the most of the wanted names. If none gives any, it takes the
+// first line, unless that is a title above a line with several columns.
+func findHeader(text []byte, wanted []string) header {
+	separators, at := []rune{',', ';', '\t', '|'}, header{line: 1}
+	if found := separatorLine.FindSubmatch(text); found != nil {
+		separators, at.offset, at.line = []rune{rune(found[1][0])}, len(found[0]), 2
+	}
+	at.separator = separators[0]
+	keys := map[string]bool{}
+	for _, name := range wanted {
+		keys[columnKey(name)] = true
+	}
+	best, most, widest := at, 0, 0
+	for line := range bytes.Lines(text[at.offset:]) {
+		if len(bytes.Trim(line, ",;|\" \t\n")) > 0 {
+			for _, at.separator = range separators {
+				at.cells, _ = at.reader(text[:min(len(text), at.offset+4<<20)]).Read() // a title need not be CSV
+				named, found := countCells(at.cells, keys)
+				switch {
+				case found > most:
+					best, most = at, found
+				case most > 0:
+				case widest == 0, named > widest && (at.line == best.line || widest == 1 && !variableShape.MatchString(strings.Join(best.cells, ","))):
+					best, widest = at, max(named, 1)
+				}
+				if most > 0 && most == len(keys) {
+					return best
+				}
+			}
+			if at.titles++; at.titles == headerWithin {
+				break
+			}
+		}
+		at.offset, at.line = at.offset+len(line), at.line+1
+	}
+	return best
+}
+
+// countCells counts the cells with text, and the keys among them.
+func countCells(cells []string, keys map[string]bool) (named, found int) {
+	seen := map[string]bool{}
+	for _, cell := range cells {
+		if strings.TrimSpace(cell) != "" {
+			named++
+		}
+		if key := columnKey(cell); keys[key] {
+			seen[key] = true
+		}
+	}
+	return named, len(seen)
+}
+
+func (h header) reader(text []byte) *csv.Reader {
+	in := csv.NewReader(bytes.NewReader(text[h.offset:]))
+	in.Comma, in.FieldsPerRecord = h.separator, -1
+	in.TrimLeadingSpace = h.padded(text) && h.separator != '\t'
+	return in
+}
+
+// padded is true for a table that was typed with spaces beside its separators: "id, name".
+func (h header) padded(text []byte) bool {
+	line, _, _ := bytes.Cut(text[h.offset:], []byte("\n"))
+	inQuotes := false
+	for i, c := range line {
+		inQuotes = inQuotes != (c == '"')
+		if c == ' ' && !inQuotes && (i == 0 || i == len(line)-1 || rune(line[i-1]) == h.separator || rune(line[i+1]) == h.separator) {
+			return true
+		}
+	}
+	return false
+}
+
+// parseCSV reads the rows below a header line (RFC 4180), as spreadsheets save them.
+func (d *dataReader) parseCSV(text []byte) {
+	h := findHeader(text, d.wanted)
+	if h.titles > 0 {
+		d.note(h.line, "this line is taken for the header; the text above it is left out")
+	}
+	in, padded := h.reader(text), h.padded(text)
+	var names []string
+	var kept []int // the columns that have a name
+	var empty, repeated leftOut
+	for !d.full() {
+		row, err := in.Read()
+		var broken *csv.ParseError
+		if errors.As(err, &broken) {
+			d.problem(h.line-1+broken.Line, `not CSV: %s; put a value that holds a " in quotes, and write that " twice`, broken.Err)
+		}
+		if errors.Is(err, io.EOF) || broken != nil {
+			break
+		}
+		line, _ := in.FieldPos(0)
+		line += h.line - 1
+		for i := 0; padded && i < len(row); i++ {
+			row[i] = strings.TrimSpace(row[i])
+		}
+		switch {
+		case blank(row) && (len(names) != 1 || len(row) != 1 || row[0] != ""): // "" is how one column holds an empty value
+			empty.add(line)
+		case names == nil:
+			names, kept = row, d.setColumns(line, row)
+		case len(row) > 1 && slices.Equal(row, names):
+			repeated.add(line)
+		case len(kept) > 0 && len(row) <= kept[len(kept)-1]:
+			d.problem(line, "%d values; the header names %d columns", len(row), len(names))
+		case len(row) > len(names) && !blank(row[len(names):]):
+			d.problem(line, "%d values; the header names %d columns; put a value that holds %q in quotes", len(row), len(names), h.separator)
+		default:
+			for to, from := range kept {
+				row[to] = row[from]
+			}
+			d.data.Rows = append(d.data.Rows, row[:len(kept)])
+		}
+	}
+	d.noteLeftOut(empty, "empty rows")
+	d.noteLeftOut(repeated, "rows that repeat the header")
+	if len(d.data.Rows) == 0 && len(d.problems) == 0 {
+		d.problem(1, "no rows; a header line and at least one row are needed")
+	}
+}
+
+func blank(cells []string) bool {
+	return !slices.ContainsFunc(cells, func(cell string) bool { return strings.TrimSpace(cell) != "" })
+}
+
+// leftOut counts rows of one kind.
+type leftOut struct{ count, firstLine int }
+
+func (l *leftOut) add(line int) {
+	if l.count++; l.count == 1 {
+		l.firstLine = line
+	}
+}
+
+func (d *dataReader) noteLeftOut(rows leftOut, kind string) {
+	if rows.count > 0 {
+		d.note(rows.firstLine, "%s are left out: %d, the first in this line", kind, rows.count)
+	}
+}
