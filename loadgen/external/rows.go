@@ -209,7 +209,7 @@ func (r *Reader) jmeter() (Hit, bool, error) {
 // k6 stamps the end of a hit, and leaves the wait for a connection out of its duration. That has the next row.
 func (r *Reader) k6() (Hit, bool, error) {
 	metric := r.value("metric_name")
-	if metric != "http_req_duration" && metric != "http_req_blocked" {
+	if metric != "http_req_duration" && metric != "http_req_blocked" && metric != "grpc_req_duration" {
 		return Hit{}, false, nil
 	}
 	end, err := r.number("timestamp", time.Nanosecond)
@@ -219,6 +219,9 @@ func (r *Reader) k6() (Hit, bool, error) {
 	took, err2 := r.number("metric_value", time.Millisecond)
 	if err = errors.Join(err, err2); err != nil {
 		return Hit{}, false, err
+	}
+	if metric == "grpc_req_duration" { // one row; status 0 is OK
+		return Hit{Start: time.Unix(0, int64(end-took)), Took: took, OK: r.value("status") == "0", Name: r.value("name"), Status: r.value("status")}, true, nil
 	}
 	half := r.half
 	if metric == "http_req_duration" {

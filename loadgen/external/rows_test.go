@@ -63,6 +63,11 @@ func TestReader(t *testing.T) {
 			"1797529680363397 22ms true http://shop/work|200|",
 			"1797529681000000 0s false http://shop/work|0|dial: connection refused",
 		}},
+		{"k6 with gRPC", "metric_name,timestamp,metric_value,name,status\n" +
+			"grpc_req_duration,1797529680385397000,20.500000,/shop.Cart/Add,0\ngrpc_req_duration,1797529681000000000,1.000000,/shop.Cart/Add,14\n", []string{
+			"1797529680364897 20.5ms true /shop.Cart/Add|0|",
+			"1797529680999000 1ms false /shop.Cart/Add|14|",
+		}},
 		{"plain", plain, []string{
 			"1797529680385397 62.845ms true GET /work|200|",
 			"1797529680605389 77.803ms false GET /work|503|",
