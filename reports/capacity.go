@@ -119,29 +119,6 @@ func timeText(d *time.Duration) string {
 	return units.Time(*d)
 }
 
-func capacityText(b *strings.Builder, r Run, style Style) {
-	for _, line := range capacityWhy(r) {
-		b.WriteString(line + "\n")
-	}
-	if g := capacityGrid(r); len(g.Rows) > 0 {
-		for i, row := range g.Rows {
-			row[5] = style.apply(roleOf(r.Capacity.Points[i].Judgement), row[5])
-		}
-		b.WriteString("\n" + g.terminal(style))
-	}
-	if k := r.Capacity.Autoscalers; k != nil && k.OnCPU != nil {
-		fmt.Fprintf(b, "\n# an HPA for that; -o hpa-hits and -o keda write others\n%s", WithCommand(*k.OnCPU))
-	}
-	for _, note := range capacityNotes(r) {
-		b.WriteString("\n" + style.apply(Faint, "note: ") + Clean(note) + "\n")
-	}
-	if r.Compat != nil {
-		compatText(b, *r.Compat, style)
-	}
-	repliesText(b, r, style)
-	warningsText(b, r, style)
-}
-
 // capacityNotes say what the autoscalers can follow.
 func capacityNotes(r Run) []string {
 	k := r.Capacity.Autoscalers
@@ -152,25 +129,6 @@ func capacityNotes(r Run) []string {
 		return k.Notes
 	}
 	return append([]string{k.Predictive}, k.Notes...)
-}
-
-func capacityMarkdown(b *strings.Builder, r Run) {
-	fmt.Fprintf(b, "## %s: %s\n\n", markdown(title(r)), markdown(headline(r)))
-	simulatedMarkdown(b, r)
-	for _, line := range capacityWhy(r) {
-		b.WriteString(markdown(line) + "\n")
-	}
-	b.WriteString("\n" + capacityGrid(r).markdown())
-	for _, f := range autoscalers(r) {
-		fmt.Fprintf(b, "\n<details><summary>%s</summary>\n\n```yaml\n%s```\n</details>\n", markdown(f.Label), fenced(f.Value))
-	}
-	b.WriteString("\n")
-	for _, note := range capacityNotes(r) {
-		fmt.Fprintf(b, "- %s\n", markdown(note))
-	}
-	compatMarkdown(b, r)
-	circumstances(b, r)
-	warningsMarkdown(b, r)
 }
 
 // autoscalers are manifests that fit the capacity.
@@ -189,47 +147,4 @@ func autoscalers(r Run) []fact {
 		}
 	}
 	return all
-}
-
-func (p *page) addCapacity(r Run) {
-	if why := capacityWhy(r); len(why) > 0 {
-		p.Why, p.Known = why[0], append(why[1:], capacityNotes(r)...)
-	}
-	p.Unchanged = "All rates were tested at the current requests and limits."
-	p.Apply = autoscalers(r)
-	p.Deciding = links(r, r.Capacity.Trial)
-}
-
-// capacityFigures are the curves of throughput and response time over the rate.
-func capacityFigures(r Run) ([]figure, rampData) {
-	c := *r.Capacity
-	if len(c.Points) < 2 {
-		return nil, rampData{}
-	}
-	d, line := rampData{Bounds: responseBounds(r, r.Trials[0].Step.Scenario)}, rampLine{Name: "one Pod", Knee: column{}}
-	var numbers []int
-	for _, p := range c.Points {
-		d.Offered, line.Throughput = append(d.Offered, p.Offered), append(line.Throughput, p.Throughput)
-		line.P50, line.P99 = append(line.P50, milliseconds(p.P50)), append(line.P99, milliseconds(p.P99))
-		numbers = append(numbers, p.Trial)
-	}
-	sentence := "It kept up with every rate."
-	if c.Hits != nil && c.Breaks != nil {
-		line.Knee = column{*c.Hits, *c.Breaks}
-		sentence = fmt.Sprintf("One Pod holds %s, and fails at %s.", units.Rate(*c.Hits), units.Rate(*c.Breaks))
-	}
-	d.Trials = []rampLine{line}
-	table := capacityGrid(r)
-	return []figure{
-		{Kind: "ramp-throughput", Title: "Answered over offered hits per second", Sentence: sentence, Trials: links(r, numbers...), Table: table},
-		{Kind: "ramp-response", Title: "p50 and p99 over offered hits per second", Sentence: capacityLatency(c), Trials: links(r, numbers...), Table: table},
-	}, d
-}
-
-func capacityLatency(c capacity.Capacity) string {
-	first, last := c.Points[0], c.Points[len(c.Points)-1]
-	if first.P99 == nil || last.P99 == nil {
-		return "The response times of some rates are not known."
-	}
-	return fmt.Sprintf("p99 is %s at %s and %s at %s.", units.Time(*first.P99), units.Rate(first.Offered), units.Time(*last.P99), units.Rate(last.Offered))
 }
