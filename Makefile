@@ -8,20 +8,18 @@ SHELL := /bin/bash
 MAKEFLAGS += --no-print-directory
 
 GO ?= go
-# How long each fuzz target runs, how many kills `make kill` does and checks `make check-noise`, and what `make test` tests:
+# How long each fuzz target runs, how many kills `make kill` does and checks `make check-noise`, and what `make test`, `race` and `e2e` test:
 # for one package (PACKAGES=./tuner) it does nothing else.
 FUZZTIME ?= 30s
 KILLS ?= 200
 CHECKS ?= 30
 PACKAGES ?= ./...
-# -race: lint reads packages as the tests compile them, so that `make test` compiles nothing twice.
-RACE ?=
 # Where bench-load and bench-tuner save their rows, and which services `make oracle` runs (a,b,c); all if empty.
 OUT ?=
 SERVICES ?=
 # Which limits it sweeps (app/memory,db/cpu, or none); all if empty.
 LIMITS ?=
-# Which seed of `make restore` or e2e-long to go on with, and a regular expression of the cases they play, or of the tests of e2e.
+# Which seed of `make restore` or e2e-long to go on with, and a regular expression of the cases they play, or of the tests to run.
 SEED ?=
 ONLY ?=
 
@@ -42,10 +40,10 @@ IMAGE ?= ghcr.io/plimsoll/plimsoll:$(subst +,-,$(VERSION))
 BUILD = CGO_ENABLED=0 $(GO) build -trimpath -ldflags '-buildid= -s -w -X main.buildVersion=$(VERSION)'
 
 # These tests start the programs of `make build`; without the variables each test builds its own.
-kill check-noise restore e2e e2e-v2 e2e-long: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
-kill check-noise restore e2e e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
+kill check-noise restore e2e-v2 e2e-long: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
+kill check-noise restore e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
 
-.PHONY: help build demo test test-fresh lint platforms fuzz golden bench bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-soak oracle-capacity full-node kill check-noise screenshots restore test-v2 oracle-v2
+.PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-soak oracle-capacity full-node kill check-noise screenshots restore test-v2 oracle-v2
 .PHONY: site examples cluster cluster-down cluster-needs vm-needs e2e e2e-v2 e2e-kind e2e-long image image-push release release-tools release-dry-run clean
 
 help: ## print this list
@@ -59,19 +57,30 @@ build: ## bin/plimsoll, bin/kubectl-plimsoll (the same, as a kubectl plugin) and
 demo: build ## find the limits of the bundled demo service, on this machine, in about two minutes
 	bin/plimsoll demo
 
-test: ## lint and all tests; ends with what was left out and why. CI=true adds the whole suite on a cluster
-	@GO='$(GO)' test/all.sh $(PACKAGES)
+test: ## lint, unit tests and real runs on this machine. CI=true adds ten tests on a cluster
+	@GO='$(GO)' test/all.sh test $(PACKAGES)
+
+race: ## the unit tests with the race detector
+	@GO='$(GO)' test/all.sh race $(PACKAGES)
 
 test-fresh: ## make demo and make test in a clean clone of HEAD with empty caches, as on a new machine
 	@test/fresh.sh demo test
 
-lint: ## gofmt, go vet, staticcheck, ineffassign, errcheck, go.mod, and the rules on imports and links (test/lint)
+# As `make build` compiles, so that nothing is compiled twice.
+lint cluster cluster-needs: export CGO_ENABLED = 0
+lint cluster cluster-needs: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
+# The scripts in internal/ci are parts of one, without a first line of their own.
+SCRIPTS = .ci/run $(shell git ls-files '*.sh' ':!test/oracle' ':!internal/ci')
+SCRIPT_PARTS = $(shell git ls-files 'internal/ci/*.sh' ':!internal/ci/check.sh' ':!internal/ci/install_release.sh')
+
+lint: ## gofmt, go vet, staticcheck, ineffassign, errcheck, shellcheck, go.mod, and the rules on imports and links (test/lint)
 	@files=$$(gofmt -l $$($(GO) list -f '{{.Dir}}' ./...)); \
 	if [ -n "$$files" ]; then echo "not formatted, run gofmt -w on:"; echo "$$files"; exit 1; fi
-	$(GO) vet $(RACE) ./...
-	GOFLAGS="$$($(GO) env GOFLAGS) $(RACE)" $$($(GO) tool -n -modfile=test/tools/go.mod staticcheck) ./...
+	$(GO) vet ./...
+	$$($(GO) tool -n -modfile=test/tools/go.mod staticcheck) ./...
 	$$($(GO) tool -n -modfile=test/tools/go.mod ineffassign) ./...
 	$$($(GO) tool -n -modfile=test/tools/go.mod errcheck) -ignoretests -exclude test/tools/errcheck.txt ./...
+	@if test/need.sh shellcheck shellcheck; then shellcheck $(SCRIPTS) && shellcheck --shell=sh $(SCRIPT_PARTS); else [ "$$CI" != true ]; fi
 	$(GO) test -count=1 ./test/lint
 	@$(GO) mod tidy -diff >/dev/null || { echo "go.mod is not tidy, run: go mod tidy"; exit 1; }
 
@@ -192,16 +201,14 @@ cluster: cluster-needs $(if $(VM),vm-needs) ## a real Kubernetes on this machine
 cluster-down: ## end it and remove every trace, also after a kill -9
 	$(GO) run ./test/kube/cluster down
 
-e2e: build ## whole runs against a real cluster: one of its own, PLIMSOLL_CLUSTER=NAME or PLIMSOLL_KUBECONFIG=FILE (test/kube)
-	@if [ -z "$$PLIMSOLL_CLUSTER$$PLIMSOLL_KUBECONFIG" ]; then $(MAKE) cluster-needs; fi
-	@test/need.sh prometheus prometheus || true
-	$(GO) test -count=1 -v -timeout 40m -parallel 4 $(if $(ONLY),-run '$(ONLY)') ./test/e2e/kube
+e2e: ## all tests, also the slow ones; on a cluster of its own, PLIMSOLL_CLUSTER=NAME or PLIMSOLL_KUBECONFIG=FILE (test/kube)
+	@GO='$(GO)' test/all.sh e2e $(PACKAGES)
 
 e2e-v2: build ## check, tune and capacity on a second node with systemd and cgroup v2, in a VM that ends with them
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs vm-needs; fi
 	$(GO) test -count=1 -v -timeout 150m -run '$(or $(ONLY),^TestV2)' ./test/e2e/kube -args -vm
 
-e2e-kind: build .cache/bin/kind ## the same on a cluster of kind, with the Kubernetes of KIND_IMAGE; needs Docker and root
+e2e-kind: build .cache/bin/kind ## the tests of test/e2e/kube on a cluster of kind, with the Kubernetes of KIND_IMAGE; needs Docker and root
 	test/kube/kind.sh '$(KIND_IMAGE)'
 
 e2e-long: build ## whole searches on a real cluster, and 50 runs killed and restored: two hours on a quiet machine

@@ -1,94 +1,88 @@
 #!/bin/bash
-# all.sh PACKAGE...: what `make test` does. For ./... lint comes first, and a list of what was left out last. CI=true adds the race
-# detector and the whole suite on a cluster. GO is the go command.
+# all.sh TIER PACKAGE...: what `make test`, `make race` and `make e2e` do; CONTRIBUTING.md says what each holds. For ./... it installs
+# what the tests need. GO is the go command, ONLY a regular expression of tests, and MINUTES the time after which no test goes on.
 set -euo pipefail
-go=${GO:-go}
-listed=$($go list "$@")
+export GO=${GO:-go} ONLY=${ONLY:-} PLIMSOLL_TIER=$1
+shift
 whole=; if [ "$*" = ./... ]; then whole=yes; fi
+ci=; if [ "${CI:-}" = true ]; then ci=yes; fi
+most_busy=2 # skips for a busy machine; a run with more has measured too little
 
-# Tests that measure time or memory, or start plimsoll, which does: one package after another, so that none is the other's noise.
-alone='/(loadgen|internal/session|internal/workload/local|test/(docs|e2e|e2e/kube|kill|restore))$'
+# As make build compiles, so that lint, the tests and the cluster's programs share what they compile.
+GOFLAGS="$("$GO" env GOFLAGS) -trimpath"
+PACKAGES=$("$GO" list "$@")
+export CGO_ENABLED=0 GOFLAGS PACKAGES
 
-on_cluster='-short -run=TestKubeletReportsOOMKill|TestDryRunChangesNothing|TestCPUChangesWithoutRestart'
-short=-short # leaves out what takes minutes of real time
-if [ "${CI:-}" = true ]; then on_cluster='-timeout=50m -parallel=3' short=; fi
+# The race detector needs everything compiled once more. CI affords that for the concurrent code that does not import Kubernetes.
+export RACE='^$'
+minutes=80
+case $PLIMSOLL_TIER in
+test) if [ -n "$ci" ]; then RACE='/(loadgen(/.*)?|observer|internal/session/runner|internal/workload/local)$'; fi ;;
+race) RACE=. PACKAGES=$(grep -v /test/ <<<"$PACKAGES") ;; # those below test/ only start programs
+e2e) minutes=160 ;;
+esac
+export DEADLINE=$(($(date +%s) + 60 * ${MINUTES:-$minutes}))
 
-race=
-if [ "${CI:-}" = true ]; then
-  if [ -n "$whole" ]; then test/need.sh gcc gcc libc6-dev || true; fi
-  if [ "$($go env CGO_ENABLED)" = 1 ]; then race=-race; else echo 'WARNING: no C compiler, so the tests run without the race detector'; fi
-else # as make build compiles, so that nothing is compiled twice
-  export CGO_ENABLED=0 GOFLAGS="$($go env GOFLAGS) -trimpath"
-fi
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+failures=()
 
-lint= vet=
-if [ -n "$whole" ]; then
+# install_needs may fail for any of them: the tests that need it skip, and say why.
+install_needs() {
   test/need.sh chromium chromium || true
   test/need.sh tmux tmux || true
-  if [ "${CI:-}" = true ]; then
-    make cluster-needs || true
-    make loadtest-tools || true
+  if [ "$PLIMSOLL_TIER" = e2e ]; then
+    test/need.sh prometheus prometheus || true
     test/need.sh mkdocs mkdocs-material || true
+    make loadtest-tools || true
   fi
-  make lint RACE=$race || lint='FAIL: make lint, see above'
-  vet=-vet=off # it was part of lint
-fi
-if grep -qE "$alone" <<<"$listed" && make build >/dev/null; then # once for all tests that start them
-  export PLIMSOLL_BIN=$PWD/bin/plimsoll PLIMSOLL_DEMO_BIN=$PWD/bin/demoservice
-fi
-
-# measured tests one package. In CI, which shares its machine, what failed is tried once more, and standard error says so.
-measured() {
-  local events failed
-  events=$(mktemp)
-  if $go test $race -json "$@" </dev/null >"$events"; then
-    cat "$events"
-    return
-  fi
-  failed=$(sed -nE 's/.*"Action":"fail",.*"Test":"([^"\/]+).*/\1/p' "$events" | sort -u | paste -sd'|')
-  if [ "${CI:-}" != true ] || [ -z "$failed" ]; then
-    cat "$events"
-    return 1
-  fi
-  echo "TRIED AGAIN, see why it failed below: $failed" >&2
-  grep -E "\"Test\":\"($failed)[\"/]" "$events" | sed -nE 's/.*"Action":"output",.*"Output":"(.*)"\}/\1/p' | tail -n 200 >&2
-  grep -vE "\"Test\":\"($failed)[\"/]|\"Action\":\"fail\",\"Package\":\"[^\"]*\",\"Elapsed\"" "$events"
-  $go test $race -json "$@" -run "^($failed)\$" </dev/null
 }
 
-tests=0
-{
-  code=0
-  together=$(grep -vE "$alone" <<<"$listed") || true
-  if [ -n "$together" ]; then $go test $race $vet -json $together </dev/null || code=1; fi
-  for package in $(grep -E "$alone" <<<"$listed"); do
-    case $package in
-    */test/e2e/kube) flags="-count=1 $on_cluster" ;;
-    */test/e2e | */test/restore) flags="-count=1 $short" ;;
-    */test/* | */workload/local) flags=-count=1 ;; # a cached result would not see that a program it starts has changed
-    *) flags= ;;
-    esac
-    # Whole runs of the program take 15 minutes together in test/e2e.
-    measured $vet -timeout=30m $flags "$package" || code=1
-  done
-  exit $code
-} | $go tool -modfile=test/tools/go.mod gotestsum --format=pkgname-and-test-fails --format-icons=text --format-hide-empty-pkg --raw-command -- cat || tests=1
+wants_cluster() {
+  [ -z "${PLIMSOLL_CLUSTER:-}${PLIMSOLL_KUBECONFIG:-}" ] && grep -qE '/test/(docs|e2e/kube|restore)$' <<<"$PACKAGES" &&
+    { [ "$PLIMSOLL_TIER" = e2e ] || { [ -n "$ci" ] && [ "$(uname) $(id -u)" = 'Linux 0' ]; }; }
+}
 
-if [ -n "$whole" ]; then
-  echo
-  echo 'Not run here, as each takes its time:'
-  if [ "${CI:-}" != true ]; then
-    echo '  make e2e       all runs on a real cluster; at most three ran here'
-    echo '  CI=true make test  all of that, the race detector, and a CI stage that builds and loads a real service'
-  fi
-  cat <<'END'
-  make e2e-long  whole searches on a cluster, and 50 killed ones
-  make restore   a workload restored after every call and every fault; at most a sample of 15 s ran here
-  make kill      plimsoll killed 200 times; at most 20 times here
-  make fuzz      the fuzz targets with new inputs
-  make platforms what other systems compile
-  make release-dry-run  all packages of a release, installed and used
-END
+if [ -n "$whole" ]; then install_needs & fi
+if [ -n "$whole" ] || grep -qE '/test/(docs|e2e|e2e/kube|kill|restore)$' <<<"$PACKAGES"; then
+  make build # once for all tests that start them
+  export PLIMSOLL_BIN=$PWD/bin/plimsoll PLIMSOLL_DEMO_BIN=$PWD/bin/demoservice
 fi
-if [ -n "$lint" ]; then echo "$lint"; fi
-[ -z "$lint" ] && [ $tests = 0 ]
+wait
+if [ "$RACE" != '^$' ] && ! test/need.sh gcc gcc libc6-dev; then
+  if [ "$PLIMSOLL_TIER" = race ]; then exit 1; fi
+  echo 'WARNING: no C compiler, so the tests run without the race detector'
+  RACE='^$'
+fi
+if wants_cluster; then make cluster-needs || failures+=('make cluster-needs, see above'); fi
+if [ -n "$whole" ] && [ "$PLIMSOLL_TIER" = test ]; then make lint || failures+=('make lint, see above'); fi
+echo "The tests begin after $((SECONDS / 60)) min $((SECONDS % 60)) s."
+
+gotestsum() { "$GO" tool -modfile=test/tools/go.mod gotestsum "$@"; }
+flags=(--format=pkgname-and-test-fails --format-icons=text --format-hide-empty-pkg "--jsonfile=$work/events")
+if [ -n "$ci" ]; then # it shares its machine
+  flags+=(--rerun-fails=1 --rerun-fails-run-root-test --rerun-fails-abort-on-data-race "--rerun-fails-report=$work/again")
+fi
+# Its closing line is held back, to be the last of the run.
+exec 3>&2
+gotestsum "${flags[@]}" --raw-command -- test/events.sh | tee "$work/log" | sed -u '/^DONE /d' || failures+=('tests, see above')
+
+echo '=== The ten slowest tests'
+gotestsum tool slowest --jsonfile "$work/events" --threshold 1ns | sed -E 's|^[^ ]*/plimsoll/plimsoll/||' | awk '$2 !~ "/" && ++n <= 10'
+if [ -s "$work/again" ]; then
+  echo '=== Failed, and tried again'
+  cat "$work/again"
+fi
+if [ -n "$whole" ] && [ "$PLIMSOLL_TIER" = test ]; then
+  echo '=== Not run here'
+  if [ -z "$ci" ]; then echo 'CI=true make test  as root, it also builds a cluster for the ten tests that need one'; fi
+  echo 'make e2e           every test on a cluster, the tutorials, and the runs that take minutes'
+  echo 'make race          all unit tests with the race detector'
+  echo 'make help          lists the long proofs: e2e-long, e2e-v2, restore, kill, fuzz, oracle and others'
+fi
+busy=$(grep -cE '"Output":" *[a-z0-9_]+\.go:[0-9]+: the machine was too busy to measure:' "$work/events") || true
+if ((busy > most_busy)); then failures+=("$busy tests skipped because the machine was too busy; $most_busy may"); fi
+for failure in ${failures[@]+"${failures[@]}"}; do echo "FAIL: $failure"; done
+echo
+grep '^DONE ' "$work/log" | tail -n 1
+[ ${#failures[@]} = 0 ]

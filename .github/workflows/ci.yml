@@ -15,15 +15,19 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - {run: make test, minutes: 45}
+          # MINUTES ends a test that hangs, with its name, before the job's time is up.
+          - {run: make test MINUTES=40, minutes: 45}
+          - {run: make race MINUTES=40, minutes: 45}
           # As root every cgroup can be written, and a cluster started: its programs are built first.
-          - {run: "sudo --preserve-env=PATH,CI make test", minutes: 90}
-          - {run: "sudo --preserve-env=PATH make test-v2", minutes: 20}
+          - {run: "sudo --preserve-env=PATH,CI,XDG_CACHE_HOME make test MINUTES=80", minutes: 90, cluster: true}
+          - {run: "sudo --preserve-env=PATH,XDG_CACHE_HOME make test-v2", minutes: 20}
           - {run: make platforms, minutes: 20}
-          - {run: "sudo --preserve-env=PATH make demo", minutes: 15}
+          - {run: "sudo --preserve-env=PATH,XDG_CACHE_HOME make demo", minutes: 15}
     name: ${{ matrix.run }}
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ matrix.minutes }}
+    env:
+      XDG_CACHE_HOME: /var/tmp/cache # of Go and of the test cluster, for root too
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
@@ -31,4 +35,17 @@ jobs:
       - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
         with:
           go-version-file: go.mod
+          cache: false # it does not see what root compiles
+      - uses: actions/cache@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
+        with:
+          path: /var/tmp/cache/go-build
+          key: build-${{ strategy.job-index }}-${{ hashFiles('go.sum', 'test/tools/go.sum') }}
+          restore-keys: build-${{ strategy.job-index }}-
+      - uses: actions/cache@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
+        if: matrix.cluster
+        with:
+          path: /var/tmp/cache/plimsoll/cluster
+          key: cluster-${{ hashFiles('test/kube/binaries/**') }}
+          restore-keys: cluster-
       - run: ${{ matrix.run }}
+      - run: sudo chown -R "$USER" "$XDG_CACHE_HOME" # so that it can be saved

@@ -15,6 +15,9 @@ func Program(t testing.TB, source string) string {
 	t.Helper()
 	variables := map[string]string{"cmd/plimsoll": "PLIMSOLL_BIN", "demo": "PLIMSOLL_DEMO_BIN"}
 	if program := os.Getenv(variables[source]); program != "" {
+		if _, err := os.Stat(program); err != nil { // go test sees this too, and uses no cached result of another build
+			t.Fatalf("%s: %v", variables[source], err)
+		}
 		return program
 	}
 	program := filepath.Join(t.TempDir(), path.Base(source))

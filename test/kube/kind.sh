@@ -26,4 +26,4 @@ kubectl -n kube-system patch deployment metrics-server --type json \
   -p '[{"op": "add", "path": "/spec/template/spec/containers/0/args/-", "value": "--kubelet-insecure-tls"}]'
 kubectl -n kube-system rollout status deployment metrics-server --timeout 3m
 
-PLIMSOLL_KUBECONFIG=$KUBECONFIG PLIMSOLL_LOAD="kind load image-archive --name $name" make e2e
+PLIMSOLL_KUBECONFIG=$KUBECONFIG PLIMSOLL_LOAD="kind load image-archive --name $name" make e2e PACKAGES=./test/e2e/kube
