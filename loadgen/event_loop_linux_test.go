@@ -2,6 +2,7 @@ package loadgen
 
 import (
 	"bufio"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -15,6 +16,8 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/plimsoll/plimsoll/test/tier"
 )
 
 // TestLoopAllocatesNothing compares a long closed loop with a short one: the difference is what hits cost.
@@ -47,7 +50,7 @@ func TestLoopAllocatesNothing(t *testing.T) {
 	short, few := measure(50 * time.Millisecond)
 	long, many := measure(500 * time.Millisecond)
 	if many < few+1000 {
-		t.Skipf("the machine is too busy: %d hits", many)
+		tier.SkipBusy(t, fmt.Sprintf("%d hits", many))
 	}
 	// 200: for the runtime and the figures of each second, which take more in a longer time.
 	if more := float64(long) - float64(short); more > 200+0.01*float64(many-few) {

@@ -12,10 +12,12 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/tier"
 )
 
 // The load tests of examples/loadtests, unmodified, by the real programs.
 func TestRealTools(t *testing.T) {
+	tier.E2E(t)
 	const takes = 5 * time.Millisecond
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/work" {
@@ -37,7 +39,7 @@ func TestRealTools(t *testing.T) {
 				_, err = os.Stat(cache + "/jmeter") // Debian's JMeter opens no plan without it
 			}
 			if err != nil {
-				t.Skipf("%v; make loadtest-tools installs it, as CI does", err)
+				t.Skipf("%v; make loadtest-tools installs it, as make e2e does", err)
 			}
 			file, err := scenarios.ReadFile("../examples/loadtests/" + tool + ".yaml")
 			if err != nil {

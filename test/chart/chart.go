@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/plimsoll/plimsoll/test/tier"
 )
 
 // Render is the manifest of the chart web/ for a release, with the values of these files over its own, the last over the
@@ -19,6 +21,7 @@ func Render(t testing.TB, release string, values ...string) string {
 // RenderAt renders the chart in a folder.
 func RenderAt(t testing.TB, folder, release string, values ...string) string {
 	t.Helper()
+	tier.E2E(t) // to compile Helm takes minutes
 	folder, err := filepath.Abs(folder)
 	if err != nil {
 		t.Fatal(err)

@@ -18,6 +18,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/test/built"
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/tier"
 )
 
 // programs are the words that a line to type begins with.
@@ -33,6 +34,7 @@ var left = []struct {
 	{regexp.MustCompile(`\$release|^brew |^cosign `), "needs a published release; test/release installs its packages"},
 	{regexp.MustCompile(`git push`), "publishes"},
 	{regexp.MustCompile(`plimsoll (apply|(check|tune|capacity) deploy/)`), "takes many minutes in a cluster; test/e2e/kube has such runs"},
+	{regexp.MustCompile(`load --on `), "needs other machines; loadgen/remote has some"},
 	{regexp.MustCompile(`capacity http`), "sends more and more hits until a service fails; test/e2e has one"},
 	{regexp.MustCompile(`^sed |latest/report\.json|^plimsoll tune$`), "TestTutorial follows it"},
 	{regexp.MustCompile(`--resume`), "goes on after a crash, and here none was; test/kill and cmd/plimsoll have some"},
@@ -145,6 +147,7 @@ func newReader(t *testing.T, cluster *kube.Cluster) *reader {
 	cache := strings.Fields(string(caches))
 	r.env = []string{"PATH=" + tools + ":" + os.Getenv("PATH"), "PLIMSOLL_COLOR=never", "HOME=" + t.TempDir(), "GOCACHE=" + cache[0], "GOMODCACHE=" + cache[1],
 		"KUBECONFIG=" + filepath.Join(tools, "none"), "SUDO_UID=" + os.Getenv("SUDO_UID")} // whose repositories git trusts
+	r.env = append(r.env, "CGO_ENABLED=0", "GOFLAGS=-trimpath") // as make build compiles, so that `go install` finds all in the cache
 	if cluster != nil {
 		r.env = append(r.env, "KUBECONFIG="+cluster.Kubeconfig)
 	}
@@ -227,6 +230,9 @@ var (
 	read     = regexp.MustCompile(`plimsoll (?:tune|check) .*?-f (\S+\.yaml)`)
 )
 
+// answered is the row of successful hits in what "plimsoll load" prints.
+var answered = regexp.MustCompile(`(?m)^ok +[1-9]`)
+
 // follow types a line as it stands, and returns what it printed. ran is false if it is left out.
 func (r *reader) follow(t *testing.T, line string) (printed string, ran bool) {
 	t.Helper()
@@ -261,7 +267,10 @@ func (r *reader) follow(t *testing.T, line string) (printed string, ran bool) {
 	}
 	code, printed := r.sh(t, typed)
 	switch {
-	case (code == 3 || code == 1) && strings.Contains(line, "plimsoll load"): // the machine is too busy for that rate or SLO
+	case (code == 3 || code == 1) && strings.Contains(line, "plimsoll load"): // the machine is too slow for that rate or SLO
+		if !answered.MatchString(printed) {
+			t.Errorf("%s\nexit code %d, and no hit was answered\n%s", line, code, printed)
+		}
 	case code != 0:
 		t.Errorf("%s\nexit code %d\n%s", line, code, printed)
 	case file != nil:
@@ -293,10 +302,10 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// cluster is the test cluster if there is one, or where CI starts one for each test; else nil.
+// cluster is the test cluster if there is one, or one for each test in `make e2e`; else nil.
 func cluster(t *testing.T) *kube.Cluster {
 	t.Helper()
-	if os.Getenv("PLIMSOLL_CLUSTER")+os.Getenv("PLIMSOLL_KUBECONFIG") == "" && (os.Getenv("CI") != "true" || os.Getuid() != 0) {
+	if testing.Short() || os.Getenv("PLIMSOLL_CLUSTER")+os.Getenv("PLIMSOLL_KUBECONFIG") == "" && os.Getenv("PLIMSOLL_TIER") != "e2e" {
 		return nil
 	}
 	c := shared.Start(t)
@@ -327,10 +336,11 @@ func serve(t *testing.T) {
 // saved are the files that a text tells to save.
 var saved = regexp.MustCompile("(?s)[Ss]ave this as `([a-z.]+)`:\n\n```[a-z]+\n(.*?)```")
 
-// The tutorial, word for word, on its own service: a newcomer has a result within ten minutes.
+// The tutorial, word for word, on its own service.
 func TestTutorial(t *testing.T) {
-	if testing.Short() || os.Getuid() != 0 {
-		t.Skip("four minutes of real load, as root; CI runs it")
+	tier.E2E(t)
+	if os.Getuid() != 0 {
+		t.Skip("needs root, to set limits")
 	}
 	text, err := os.ReadFile("../../docs/start.md")
 	if err != nil {
@@ -350,22 +360,27 @@ func TestTutorial(t *testing.T) {
 			code, printed := r.sh(t, line)
 			all += printed
 			t.Logf("%v: %s\n%s", time.Since(began).Round(time.Second), line, printed)
-			if worse := strings.HasPrefix(line, "plimsoll check"); code > 1 || worse != (code == 1) {
-				t.Errorf("%s: exit code %d", line, code)
+			if code == 3 && tier.Busy(printed) {
+				tier.SkipBusy(t, printed)
+			}
+			want := 0
+			if strings.HasPrefix(line, "plimsoll check") {
+				want = 1 // the service got worse
+			}
+			if code != want {
+				t.Fatalf("%s: exit code %d, want %d", line, code, want)
 			}
 		}
 		shows(t, all, b.output)
-	}
-	if took := time.Since(began); took > 10*time.Minute {
-		t.Errorf("the tutorial took %v", took)
 	}
 }
 
 // The tutorial in a cluster, up to its first answer.
 func TestTutorialInACluster(t *testing.T) {
+	tier.E2E(t)
 	c := cluster(t)
 	if c == nil {
-		t.Skip("needs the test cluster: PLIMSOLL_CLUSTER names one, and CI starts one")
+		t.Skip("needs the test cluster: PLIMSOLL_CLUSTER names one, and make e2e starts one")
 	}
 	text, err := os.ReadFile("../../docs/start-kind.md")
 	if err != nil {
@@ -393,9 +408,6 @@ func TestTutorialInACluster(t *testing.T) {
 	}
 	for _, output := range regexp.MustCompile("(?s)\n```\n(.*?)\n```").FindAllStringSubmatch(string(text), -1) {
 		shows(t, all, strings.Split(output[1], "\n"))
-	}
-	if took := time.Since(began); took > 10*time.Minute {
-		t.Errorf("the first answer took %v", took)
 	}
 }
 

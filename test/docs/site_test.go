@@ -10,6 +10,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/plimsoll/plimsoll/test/tier"
 )
 
 var (
@@ -20,6 +22,7 @@ var (
 
 // Every link of the site leads to a page, and to a heading of it; and nothing is loaded from elsewhere.
 func TestSite(t *testing.T) {
+	tier.E2E(t)
 	mkdocs, err := exec.LookPath("mkdocs")
 	if err != nil {
 		t.Skip("mkdocs is missing: `make site` installs it")

@@ -9,6 +9,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/plimsoll/plimsoll/test/tier"
 )
 
 var checks = flag.Int("checks", 0, "how many checks of an unchanged service TestCheckNoise runs; 0 skips it")
@@ -17,13 +19,15 @@ var checks = flag.Int("checks", 0, "how many checks of an unchanged service Test
 func newBaseline(t *testing.T) (folder, string) {
 	t.Helper()
 	f := newFolder(t, "check.yaml")
+	var code int
+	var printed string
 	for range 3 {
-		code, printed := finish(t, f.plimsoll(t.Context(), "baseline", "check"))
+		code, printed = finish(t, f.plimsoll(t.Context(), "baseline", "check"))
 		switch code {
 		case 0:
 			return f, filepath.Join("baseline", "latest", "report.json")
 		case 3:
-			if !busy(printed) {
+			if !tier.Busy(printed) {
 				t.Fatalf("the baseline was not measured, and not for a busy machine:\n%s", printed)
 			}
 			t.Logf("no baseline yet:\n%s", printed)
@@ -31,37 +35,8 @@ func newBaseline(t *testing.T) (folder, string) {
 			t.Fatalf("the baseline: exit code %d\n%s", code, printed)
 		}
 	}
-	t.Skip("the machine is too busy to measure a baseline")
+	tier.SkipBusy(t, printed)
 	return "", ""
-}
-
-// busy says whether a check that measured nothing names what a busy machine does to it: the generator got no CPU, or the same
-// trial failed and passed. Whatever else keeps it from measuring is a fault of the check.
-func busy(printed string) bool {
-	for _, cause := range []string{"hits were sent late: lag p99", "the generator was too late for them", "the generator was throttled by its own CPU quota",
-		"the generator was out of CPU", "too noisy to tell"} {
-		if strings.Contains(printed, cause) {
-			return true
-		}
-	}
-	return false
-}
-
-func TestOnlyABusyMachineExcusesACheck(t *testing.T) {
-	for printed, want := range map[string]bool{
-		"The check could not be measured\nthe soak could not be judged: hits were sent late: lag p99 31 ms is above 10 ms":                                    true,
-		"the short scenario could not be judged: 40 of 800 hits were not sent because the generator was too late for them (its threads waited 3 s for a CPU)": true,
-		"trial 2 failed (p99 612 ms of 500 ms) and the same again passed: too noisy to tell":                                                                  true,
-		"":                                false,
-		"The check could not be measured": false,
-		"plimsoll: --baseline: report.json was measured under another load":          false,
-		"the soak could not be judged: container app: memory.peak could not be read": false,
-		"the soak could not be judged: it was interrupted":                           false,
-	} {
-		if busy(printed) != want {
-			t.Errorf("%q excuses: %v, want %v", printed, !want, want)
-		}
-	}
 }
 
 // expect runs a check against the baseline. On a machine that is busy with other things a check may be unable to measure,
@@ -69,8 +44,8 @@ func TestOnlyABusyMachineExcusesACheck(t *testing.T) {
 func (f folder) expect(t *testing.T, baseline string, code int, parts ...string) {
 	t.Helper()
 	got, printed := finish(t, f.plimsoll(t.Context(), "reports", "check", "--baseline", baseline))
-	if got == 3 && code != 3 && busy(printed) {
-		t.Skipf("the machine was too busy to measure:\n%s", printed)
+	if got == 3 && code != 3 && tier.Busy(printed) {
+		tier.SkipBusy(t, printed)
 	}
 	if got != code {
 		t.Errorf("exit code %d, want %d\n%s", got, code, printed)
@@ -96,8 +71,8 @@ func TestCheckAgainstABaseline(t *testing.T) {
 		{"a leak", "-leak-per-hit, 32KiB, ", 1, []string{"The check failed", "error: "}},
 	} {
 		t.Run(c.service, func(t *testing.T) {
-			if testing.Short() && c.code == 0 {
-				t.Skip("the others need the same baseline")
+			if c.service != "more CPU per hit" {
+				tier.E2E(t)
 			}
 			changed := strings.Replace(string(good), "-cache,", c.flags+"-cache,", 1)
 			if err := os.WriteFile(file, []byte(changed), 0o644); err != nil {
@@ -111,6 +86,7 @@ func TestCheckAgainstABaseline(t *testing.T) {
 // A service that prints its own secret and is killed with it in its last lines: the lines are in the report, the secret in no
 // output of the check.
 func TestCheckKeepsSecretsOfTheService(t *testing.T) {
+	t.Parallel() // nothing is measured
 	const planted = "planted-7f3a9c"
 	f := newFolder(t, "check.yaml")
 	f.replace(t, "80Mi", "16Mi", "command: [./demoservice, -cpu-per-hit, 2.6ms, -cache, 32MiB]",
@@ -154,6 +130,7 @@ func TestCheckKeepsSecretsOfTheService(t *testing.T) {
 
 // A generator that gets no CPU most of the time measures nothing, and says so.
 func TestCheckOfAStarvedGeneratorIsNotMeasured(t *testing.T) {
+	t.Parallel() // nothing is measured
 	f := newFolder(t, "check.yaml")
 	cmd := f.plimsoll(t.Context(), "reports", "check")
 	var printed strings.Builder
@@ -207,7 +184,7 @@ func TestCheckNoise(t *testing.T) {
 	for i := range *checks {
 		code, printed := finish(t, f.plimsoll(t.Context(), "reports", "check", "--baseline", baseline, "--quiet"))
 		codes[code]++
-		if code == 3 && !busy(printed) {
+		if code == 3 && !tier.Busy(printed) {
 			t.Errorf("check %d was not measured, and not for a busy machine", i+1)
 		}
 		if code != 0 {

@@ -26,6 +26,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/ci"
 	"github.com/plimsoll/plimsoll/test/built"
+	"github.com/plimsoll/plimsoll/test/tier"
 )
 
 var unchanged = flag.Int("unchanged", 2, "how many pull requests that change nothing the tests of the stage check")
@@ -482,9 +483,7 @@ func TestStageStaysGreen(t *testing.T) {
 // The stage with a service that is built, limited and loaded for real: a push makes the baseline, changes that do nothing stay
 // green, and one that makes each hit three times the work is red, with the figure in the comment.
 func TestStageOfARealService(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes four minutes of real time")
-	}
+	tier.E2E(t)
 	newFolder(t, "check.yaml") // skips if no cgroup can be written
 	files := map[string]string{"go.mod": "module example.com/signer\n\ngo 1.26\n"}
 	for _, name := range []string{"main.go", "scenarios.yaml"} {
@@ -497,8 +496,8 @@ func TestStageOfARealService(t *testing.T) {
 	f, r := newForge(t), newRepository(t, "github", "go build -o server .", files)
 	first := r.github(t, f, "push")
 	if !strings.Contains(r.git(t, "ls-remote", "origin"), "refs/heads/plimsoll-baseline") {
-		if first.code == 0 && busy(first.printed) {
-			t.Skipf("the machine is too busy to measure a baseline:\n%s", first.printed)
+		if first.code == 0 && tier.Busy(first.printed) {
+			tier.SkipBusy(t, first.printed)
 		}
 		t.Fatalf("no baseline; exit code %d\n%s", first.code, first.printed)
 	}
@@ -511,7 +510,7 @@ func TestStageOfARealService(t *testing.T) {
 			t.Errorf("unchanged, pull request %d: exit code %d\n%s\n%s", i+1, j.code, j.printed, f.comments[0])
 		case strings.Contains(f.comments[0], "the limits hold"):
 			green++
-		case busy(j.printed):
+		case tier.Busy(j.printed):
 			notMeasured++
 		default:
 			t.Errorf("unchanged, pull request %d was not measured, and not for a busy machine:\n%s", i+1, j.printed)
@@ -522,8 +521,8 @@ func TestStageOfARealService(t *testing.T) {
 
 	r.change(t, "main.go", strings.Replace(files["main.go"], "10_000", "30_000", 1))
 	j := r.github(t, f, "pull_request")
-	if j.code == 0 && busy(j.printed) {
-		t.Skipf("the machine was too busy to measure:\n%s", j.printed)
+	if j.code == 0 && tier.Busy(j.printed) {
+		tier.SkipBusy(t, j.printed)
 	}
 	if j.code != 1 {
 		t.Errorf("three times the work: exit code %d\n%s", j.code, j.printed)

@@ -17,6 +17,7 @@ const nobody = 65534
 // The binary alone runs the demo in an empty folder, twice, as a user who can't set limits: simulated, and said so at the start
 // and in the result.
 func TestDemoAsOrdinaryUser(t *testing.T) {
+	t.Parallel() // nothing is measured
 	if os.Getuid() != 0 {
 		t.Skip("only root can run a program as another user")
 	}
@@ -58,11 +59,7 @@ func TestExampleNeedsNoOtherProgram(t *testing.T) {
 		t.Fatal(err)
 	}
 	code, printed := finish(t, f.plimsoll(t.Context(), "reports", "tune", "--max-trials", "1"))
-	if code == 2 || code == 4 {
-		t.Fatalf("exit code %d\n%s", code, printed)
-	}
-	r := f.report(t, "reports")
-	if len(r.Trials) != 1 || r.Trials[0].Observation.Load == nil || r.Trials[0].Observation.Load.Outcomes["ok"] == 0 {
+	if r := f.shortSearch(t, 1, code, printed); r.Trials[0].Observation.Load == nil || r.Trials[0].Observation.Load.Outcomes["ok"] == 0 {
 		t.Errorf("no hit was answered:\n%s", printed)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/local"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/built"
+	"github.com/plimsoll/plimsoll/test/expect"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -85,6 +86,19 @@ func (f folder) report(t *testing.T, dir string) report {
 	if err := json.Unmarshal(text, &r); err != nil {
 		t.Fatal(err)
 	}
+	return r
+}
+
+// shortSearch reads the report of a search that had a budget of so many trials, and fails unless the search ran as it should.
+func (f folder) shortSearch(t *testing.T, trials, code int, printed string) report {
+	t.Helper()
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Logf("plimsoll printed:\n%s", printed)
+		}
+	})
+	r := f.report(t, "reports")
+	expect.ShortSearch(t, trials, code, r.Result, r.Trials)
 	return r
 }
 

@@ -5,10 +5,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/plimsoll/plimsoll/test/tier"
 )
 
 // If no limit explains a failure, the result says whether the service waits for another one or for itself.
 func TestWhatASlowServiceWaitsFor(t *testing.T) {
+	tier.E2E(t)
 	for what, want := range map[string]string{
 		"-lock, 20ms": "no limit explains it (a lock, a pool or a disk",
 		`-calls, "http://127.0.0.2:${PORT}/work"`: "no limit explains it (it waits for 127.0.0.2:",
@@ -24,8 +27,8 @@ func TestWhatASlowServiceWaitsFor(t *testing.T) {
 				t.Fatal(err)
 			}
 			code, printed := finish(t, f.plimsoll(t.Context(), "reports", "tune"))
-			if code == 3 && busy(printed) {
-				t.Skipf("the machine was too busy to measure:\n%s", printed)
+			if code == 3 && tier.Busy(printed) {
+				tier.SkipBusy(t, printed)
 			}
 			contains(t, printed, want)
 		})

@@ -6,12 +6,14 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/runlog"
+	"github.com/plimsoll/plimsoll/test/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -20,20 +22,14 @@ import (
 func TestTuneChangesOneLimitPerTrial(t *testing.T) {
 	f := newFolder(t, "two-containers.yaml")
 	code, printed := finish(t, f.plimsoll(t.Context(), "reports", "tune", "--max-trials", "4"))
-	if code == 2 || code == 4 {
-		t.Errorf("exit code %d, want one of a search that ran\n%s", code, printed)
-	}
+	r := f.shortSearch(t, 4, code, printed)
+	expectKillOfWeb(t, r)
 	contains(t, printed, "web memory", "CONTAINER", "report.html")
-	r := f.report(t, "reports")
-	if len(r.Trials) == 0 || len(r.Trials) > 4 {
-		t.Fatalf("%d trials in the report, want 1 to 4", len(r.Trials))
-	}
 	for i, tr := range r.Trials[1:] {
 		if n := changed(r.Trials[i].Step.Settings, tr.Step.Settings); n > 1 {
 			t.Errorf("trial %d changed %d limits", tr.Number, n)
 		}
 	}
-	expectKillOfWeb(t, r)
 	if _, err := os.Stat(filepath.Join(string(f), "reports", "latest", "report.html")); err != nil {
 		t.Error(err)
 	}
@@ -52,14 +48,15 @@ func expectKillOfWeb(t *testing.T, r report) {
 			}
 		}
 	}
-	if !judged {
-		t.Skipf("the machine was too busy to judge any trial: %s", r.Trials[0].Verdict.Why)
+	if !judged && tier.Busy(r.Trials[0].Verdict.Why) {
+		tier.SkipBusy(t, r.Trials[0].Verdict.Why)
 	}
 	t.Errorf("no kill of web was seen in %d trials; the first: %s", len(r.Trials), r.Trials[0].Verdict.Why)
 }
 
 // The first interrupt ends the trial and still reports; a resume runs it again and loses nothing.
 func TestInterruptReportsAndResumes(t *testing.T) {
+	t.Parallel() // nothing is measured
 	f := newFolder(t, "two-containers.yaml")
 	cmd := f.plimsoll(t.Context(), "reports", "tune")
 	var said bytes.Buffer
@@ -90,16 +87,14 @@ func TestInterruptReportsAndResumes(t *testing.T) {
 		t.Errorf("outcome %s after %d trials, want interrupted", r.Result.Outcome, len(r.Trials))
 	}
 	code, printed := finish(t, f.plimsoll(t.Context(), "reports", "tune", "--resume", "--max-trials", "3"))
-	if code == 2 || code == 4 {
-		t.Errorf("resume: exit code %d\n%s", code, printed)
-	}
-	if again := f.report(t, "reports"); len(again.Trials) < len(r.Trials) || again.Result.Outcome == trial.Interrupted {
-		t.Errorf("resumed search: outcome %s after %d trials", again.Result.Outcome, len(again.Trials))
+	if again := f.shortSearch(t, 3, code, printed); len(again.Trials) <= len(r.Trials) || !reflect.DeepEqual(again.Trials[0], r.Trials[0]) {
+		t.Errorf("the resumed search does not go on from the %d trials of before:\n%s", len(r.Trials), printed)
 	}
 }
 
 // A second interrupt quits at once.
 func TestSecondInterruptQuits(t *testing.T) {
+	t.Parallel() // nothing is measured
 	f := newFolder(t, "two-containers.yaml")
 	cmd := f.plimsoll(t.Context(), "reports", "tune")
 	pipe, err := cmd.StderrPipe()
@@ -122,9 +117,8 @@ func TestSecondInterruptQuits(t *testing.T) {
 		t.Errorf("exit code %d, want 4, or 3 where it had stopped before the second interrupt", code)
 	}
 	// The next start cleans up.
-	if code, printed := finish(t, f.plimsoll(t.Context(), "reports", "tune", "--max-trials", "1")); code == 2 || code == 4 {
-		t.Errorf("next start: exit code %d\n%s", code, printed)
-	}
+	code, printed := finish(t, f.plimsoll(t.Context(), "reports", "tune", "--max-trials", "1"))
+	f.shortSearch(t, 1, code, printed)
 }
 
 // A full disk is an error that loses no trial: the log stays whole.
@@ -154,12 +148,13 @@ func TestDiskFull(t *testing.T) {
 
 // A GOMEMLIMIT far above the limit that is found is pointed out after a soak with one that fits.
 func TestRuntimeAdviceIsTested(t *testing.T) {
+	tier.E2E(t)
 	f := newFolder(t, "two-containers.yaml")
 	f.replace(t, "command: [./demoservice]", "command: [./demoservice]\n      env: {GOMEMLIMIT: 2GiB}")
 	code, printed := finish(t, f.plimsoll(t.Context(), "reports", "tune", "--start", "ample"))
 	r := f.report(t, "reports")
-	if !r.Result.Verified {
-		t.Skipf("the machine was too busy for a result: %s", r.Result.Why)
+	if !r.Result.Verified && tier.Busy(printed) {
+		tier.SkipBusy(t, r.Result.Why)
 	}
 	if a := r.Result.Advice; code != 0 || len(a) != 1 || a[0].Setting != "GOMEMLIMIT" || a[0].Now != "2GiB" || a[0].Suggest == "" {
 		t.Errorf("code %d, advice %+v\n%s", code, a, printed)

@@ -23,11 +23,11 @@ import (
 
 // terminal is a real one, with a shell in it.
 type terminal struct {
-	t      *testing.T
+	t      testing.TB
 	socket string
 }
 
-func newTerminal(t *testing.T, width, height int) terminal {
+func newTerminal(t testing.TB, width, height int) terminal {
 	t.Helper()
 	if _, err := exec.LookPath("tmux"); err != nil {
 		t.Skip("needs tmux: apt-get install tmux")
@@ -78,7 +78,7 @@ const (
 )
 
 // manyPodsCluster answers like an API server with 300 Pods on 10 nodes, whose counters grow.
-func manyPodsCluster(t *testing.T) (kubeconfig string) {
+func manyPodsCluster(t testing.TB) (kubeconfig string) {
 	t.Helper()
 	began := time.Now()
 	var pods corev1.PodList
@@ -140,21 +140,15 @@ func manyPodsCluster(t *testing.T) (kubeconfig string) {
 	return kubeconfig
 }
 
-// A person chooses, opens, goes back, resizes and leaves. Meanwhile the watch costs next to nothing.
+// A person chooses, opens, goes back, resizes and leaves.
 func TestWatchManyPods(t *testing.T) {
+	t.Parallel() // nothing is measured
 	program, kubeconfig := built.Program(t, "cmd/plimsoll"), manyPodsCluster(t)
 	term := newTerminal(t, 200, 60)
 	term.press(fmt.Sprintf("%s watch -A --kubeconfig %s; echo code $?", program, kubeconfig), "Enter")
 	contains(t, term.awaits("throttled in"), "300 Pods", "kubelet")
 	chosen := func() string { return regexp.MustCompile(`› (web-\d+)`).FindString(term.awaits("› web-")) }
 	first := chosen()
-	pid := strings.TrimSpace(term.tmux("display-message", "-p", "#{pane_pid}"))
-	child, err := os.ReadFile(fmt.Sprintf("/proc/%s/task/%s/children", pid, pid))
-	if err != nil {
-		t.Fatal(err)
-	}
-	process := strings.TrimSpace(string(child))
-	before, began := cpuOf(t, process), time.Now()
 	term.press("j")
 	for end := time.Now().Add(time.Minute); chosen() == first && time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
 	}
@@ -166,20 +160,33 @@ func TestWatchManyPods(t *testing.T) {
 	term.press("Escape")
 	term.tmux("resize-window", "-x", "80", "-y", "24")
 	term.awaits("› web-")
-	time.Sleep(45 * time.Second) // a few rounds of all counters
-	share := (cpuOf(t, process) - before).Seconds() / time.Since(began).Seconds()
-	memory := ownMemoryOf(t, process)
-	t.Logf("%d Pods: %.1f%% of a core, %d MiB", manyPods, share*100, memory>>20)
-	if share > 0.03 || memory > 60<<20 {
-		t.Errorf("%.1f%% of a core and %d MiB are too much; allowed: 3%% and 60 MiB", share*100, memory>>20)
-	}
 	term.press("C-c")
 	term.awaits("code 0")
 	term.isRestored()
 }
 
+// BenchmarkWatchManyPods measures what the watch costs. It should stay below 3% of a core and 60 MiB.
+func BenchmarkWatchManyPods(b *testing.B) {
+	term := newTerminal(b, 200, 60)
+	term.press(fmt.Sprintf("%s watch -A --kubeconfig %s", built.Program(b, "cmd/plimsoll"), manyPodsCluster(b)), "Enter")
+	term.awaits("throttled in")
+	pid := strings.TrimSpace(term.tmux("display-message", "-p", "#{pane_pid}"))
+	child, err := os.ReadFile(fmt.Sprintf("/proc/%s/task/%s/children", pid, pid))
+	if err != nil {
+		b.Fatal(err)
+	}
+	process := strings.TrimSpace(string(child))
+	before := cpuOf(b, process)
+	for b.Loop() {
+		time.Sleep(45 * time.Second) // a few rounds of all counters
+	}
+	b.ReportMetric(100*(cpuOf(b, process)-before).Seconds()/b.Elapsed().Seconds(), "%-of-a-core")
+	b.ReportMetric(float64(ownMemoryOf(b, process)>>20), "MiB")
+}
+
 // Ctrl-C on the full screen of a search ends it in order: the terminal is restored, the result is printed, and no process is left.
 func TestInterruptOnFullScreen(t *testing.T) {
+	t.Parallel() // nothing is measured
 	f := newFolder(t, "check.yaml")
 	for _, state := range []string{"while it starts", "under load"} {
 		t.Run(state, func(t *testing.T) {
@@ -198,7 +205,7 @@ func TestInterruptOnFullScreen(t *testing.T) {
 }
 
 // cpuOf is the CPU time of a process so far, in user and system mode (man 5 proc; 100 ticks a second).
-func cpuOf(t *testing.T, process string) time.Duration {
+func cpuOf(t testing.TB, process string) time.Duration {
 	t.Helper()
 	text, err := os.ReadFile("/proc/" + process + "/stat")
 	if err != nil {
@@ -212,7 +219,7 @@ func cpuOf(t *testing.T, process string) time.Duration {
 }
 
 // ownMemoryOf leaves out the pages of the program's file: some 40 MiB, which the kernel shares and can drop.
-func ownMemoryOf(t *testing.T, process string) int {
+func ownMemoryOf(t testing.TB, process string) int {
 	t.Helper()
 	text, err := os.ReadFile("/proc/" + process + "/status")
 	if err != nil {

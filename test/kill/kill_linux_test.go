@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/runlog"
+	"github.com/plimsoll/plimsoll/test/expect"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -94,13 +95,14 @@ func (p place) expectKept(t *testing.T, before []trial.Trial) []trial.Trial {
 // expectGoesOn resumes the search for one more trial, and fails where it does not end with a result.
 func (p place) expectGoesOn(t *testing.T, before []trial.Trial) {
 	t.Helper()
-	p.finish(t, len(before)+1)
+	code := p.finish(t, len(before)+1)
 	p.expectKept(t, before)
 	contents, err := runlog.Open(p.log())
 	if err != nil {
 		t.Fatal(err)
 	}
 	if contents.Result == nil {
-		t.Errorf("the resumed search left no result after %d trials", len(contents.Trials))
+		t.Fatalf("the resumed search left no result after %d trials", len(contents.Trials))
 	}
+	expect.ShortSearch(t, len(before)+1, code, *contents.Result.Result, contents.Trials)
 }

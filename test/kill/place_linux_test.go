@@ -105,14 +105,16 @@ func (p place) startAgain(t *testing.T) {
 	}
 }
 
-// finish resumes the search until it has so many trials or comes to its end before. What it finds does not matter: on
-// a busy machine three trials in a row may be invalid.
-func (p place) finish(t *testing.T, trials int) {
+// finish resumes the search until it has so many trials or comes to its end before.
+func (p place) finish(t *testing.T, trials int) (code int) {
 	t.Helper()
-	out, err := p.tune("--max-trials", strconv.Itoa(trials)).CombinedOutput()
-	if exit := (*exec.ExitError)(nil); err != nil && (!errors.As(err, &exit) || (exit.ExitCode() != 1 && exit.ExitCode() != 3)) {
-		t.Fatalf("the resumed search ended with %v, want exit code 0, 1 or 3\n%s", err, out)
+	cmd := p.tune("--max-trials", strconv.Itoa(trials))
+	out, err := cmd.CombinedOutput()
+	if cmd.ProcessState == nil {
+		t.Fatal(err)
 	}
+	t.Logf("the resumed search printed:\n%s", out)
+	return cmd.ProcessState.ExitCode()
 }
 
 // processes are those that run a program of the folder.

@@ -8,6 +8,7 @@ import (
 	core "k8s.io/api/core/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/plimsoll/plimsoll/test/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -23,7 +24,7 @@ func TestRuntimeAdviceIsTestedOnTheCopy(t *testing.T) {
 	s.unchanged(t, before, printed)
 	r := s.report(t, printed)
 	if r.Result.Outcome == trial.NotMeasured && tooBusy(r) {
-		t.Skip("the machine was too busy to send the load in time: " + r.Result.Why)
+		tier.SkipBusy(t, r.Result.Why)
 	}
 	if a := r.Result.Advice; code != 0 || len(a) != 1 || a[0].Suggest != "57MiB" { // 90% of 64Mi
 		t.Errorf("code %d, advice %+v", code, a)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -73,7 +74,7 @@ func TestTunedOnCopyThenApplied(t *testing.T) {
 	s.unchanged(t, before, printed)
 	r := s.report(t, printed)
 	if r.Result.Outcome == trial.NotMeasured && tooBusy(r) {
-		t.Skip("the machine was too busy to send the load in time: " + r.Result.Why)
+		tier.SkipBusy(t, r.Result.Why)
 	}
 	if code != 0 || !r.Result.Verified || !strings.Contains(printed, "Next: plimsoll apply") {
 		t.Fatalf("code %d, want 0 and a confirmed result: %s\n%s", code, brief(r), printed)

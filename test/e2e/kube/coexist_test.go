@@ -204,7 +204,6 @@ func withoutReplicas(all []any) []any {
 // while the HPA that the trials suggest, on hits per second by the custom-metrics adapter, follows the load. Everything is put
 // back both times, by a user with the least rights.
 func TestCoexistence(t *testing.T) {
-	long(t)
 	s, user, derived := beside(t, besideThese)
 	before := s.snapshot(t)
 
@@ -264,7 +263,6 @@ func (s site) forget(t *testing.T, path string) {
 
 // Killed while the suggested autoscalers are in force, it leaves them changed; `plimsoll restore` undoes that.
 func TestKilledCoexistenceIsRestored(t *testing.T) {
-	long(t)
 	s, user, _ := beside(t, besideThese)
 	before := s.snapshot(t)
 	s.killOnce(t, "the suggested HPA and VPA, and derived Pods", func() bool {
@@ -281,12 +279,11 @@ func TestKilledCoexistenceIsRestored(t *testing.T) {
 // Where there is no VPA, one is made in Off mode for the comparison and deleted; by restore where the run was killed.
 func TestCompatWithVPA(t *testing.T) {
 	t.Parallel() // nothing is measured
-	long(t)
 	s, user, derived := beside(t, "")
 	before := s.snapshot(t)
 	args := []string{"compat", "deploy/web", "-n", s.ns, "--as", user, "--run", "plimsoll-report/2026-01-01-000000/run.plimsoll", "--with-vpa", "-o", "json"}
 	code, printed := s.run(t, args...)
-	if want := fmt.Sprintf("the VPA would request 250Mi for app; tested was a request of %v", derived.MemoryRequest); code == 3 || code == 4 || !strings.Contains(printed, want) {
+	if want := fmt.Sprintf("the VPA would request 250Mi for app; tested was a request of %v", derived.MemoryRequest); code != 0 || !strings.Contains(printed, want) {
 		t.Errorf("code %d, want %q in\n%s", code, want, printed)
 	}
 	s.unchanged(t, before, printed)

@@ -39,9 +39,8 @@ func TestCopies(t *testing.T) {
 			s.awaitReady(t)
 			before := s.snapshot(t)
 			code, printed := s.onCopy(t, "--allow", "stateful")
-			r := s.report(t, printed)
-			if code == 2 || code == 4 || len(r.Trials) != 1 || r.Trials[0].Observation.Load == nil {
-				t.Errorf("code %d, and a loaded trial is wanted:\n%s", code, printed)
+			if r := s.shortSearch(t, 1, code, printed); r.Trials[0].Observation.Load == nil {
+				t.Error("the trial had no load")
 			}
 			if c.name == "large deployment" && !strings.Contains(printed, "no node has room for the CPU request") {
 				t.Errorf("two Pods fit: the test tests nothing\n%s", printed)

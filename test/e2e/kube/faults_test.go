@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -56,6 +57,9 @@ func TestOutOfMemory(t *testing.T) {
 			[]string{"--metrics", "reader", "--image", kube.PlimsollImage}, "app", child},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			if c.name == "sidecar" {
+				tier.E2E(t)
+			}
 			t.Parallel() // a kill is a kill on a busy machine too
 			s := newSite(t, "deploy/web", c.manifests)
 			if c.args != nil {
@@ -208,9 +212,7 @@ func TestAPIServerAway(t *testing.T) {
 		time.Sleep(20 * time.Second)
 		start()
 	})
-	if code == 2 || code == 4 {
-		t.Errorf("code %d:\n%s", code, printed)
-	}
+	s.shortSearch(t, 1, code, printed)
 	kube.Await(t, "the API server", func(ctx context.Context) bool {
 		_, err := s.Clients.Discovery().ServerVersion()
 		return err == nil

@@ -48,8 +48,8 @@ func TestNetworkPolicy(t *testing.T) {
 		t.Errorf("kept out: code %d\n%s", code, printed)
 	}
 	s.Apply(t, s.ns, allowed)
-	_, printed = tune()
-	if trials := s.report(t, printed).Trials; len(trials) != 1 || trials[0].Observation.Load == nil || trials[0].Observation.Load.Throughput == 0 {
+	code, printed = tune()
+	if trials := s.shortSearch(t, 1, code, printed).Trials; trials[0].Observation.Load == nil || trials[0].Observation.Load.Throughput == 0 {
 		t.Errorf("let in: %+v\n%s", trials, printed)
 	}
 }
@@ -84,8 +84,8 @@ func TestStrictMesh(t *testing.T) {
 	if err := os.WriteFile(template, []byte("spec: {initContainers: "+meshed+"}\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	_, printed = tune("--pod-template", template)
-	if trials := s.report(t, printed).Trials; len(trials) != 1 || trials[0].Observation.Load == nil || trials[0].Observation.Load.Throughput == 0 {
+	code, printed = tune("--pod-template", template)
+	if trials := s.shortSearch(t, 1, code, printed).Trials; trials[0].Observation.Load == nil || trials[0].Observation.Load.Throughput == 0 {
 		t.Errorf("in the mesh: %+v\n%s", trials, printed)
 	}
 }

@@ -32,9 +32,7 @@ func TestLongKills(t *testing.T) {
 	began := time.Now()
 	code, printed := s.tune(t, args...)
 	lasts := time.Since(began)
-	if code == 2 || code == 4 {
-		t.Fatalf("a run that nobody kills ends with %d:\n%s", code, printed)
-	}
+	s.shortSearch(t, 2, code, printed)
 	t.Logf("a whole run takes %v", lasts.Round(time.Second))
 	s.unchanged(t, before, printed)
 	for i := range kills {

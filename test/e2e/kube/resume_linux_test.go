@@ -40,8 +40,8 @@ func TestNodeReplacedBeforeResume(t *testing.T) {
 	s.ReplaceNode(t)
 	s.awaitReady(t)
 	code, printed := s.run(t, append(args, "--resume")...)
-	r := s.report(t, printed)
-	if code == 2 || code == 4 || len(r.Trials) <= len(first) || !cmp.Equal(r.Trials[0].Step.Settings, first[0].Step.Settings) || r.Trials[len(first)].Observation.Load == nil {
+	r := s.shortSearch(t, 3, code, printed)
+	if len(r.Trials) <= len(first) || !cmp.Equal(r.Trials[0].Step.Settings, first[0].Step.Settings) || r.Trials[len(first)].Observation.Load == nil {
 		t.Errorf("code %d, and a loaded trial more than the %d of before is wanted: %s\n%s\nbefore:\n%s", code, len(first), brief(r), printed, out)
 	}
 	if strings.Contains(printed, "starts over") {

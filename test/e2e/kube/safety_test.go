@@ -17,6 +17,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/tier"
 )
 
 // generation counts the changes of the workload's spec.
@@ -104,6 +105,9 @@ func TestGuardRestores(t *testing.T) {
 		{"before it has its Lease", workloadOf("Deployment", ""), onCopy, []string{"jobs", "-o", "name"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			if c.name != "live" {
+				tier.E2E(t)
+			}
 			t.Parallel() // nothing is measured
 			s := newSite(t, "deploy/web", c.manifests)
 			s.loadPlimsoll(t)
@@ -222,7 +226,8 @@ func TestSetup(t *testing.T) {
 			t.Errorf("it does not say %q", text)
 		}
 	}
-	if strings.Contains(printed, "no guard") || code == 2 || code == 4 || t.Failed() {
-		t.Errorf("code %d:\n%s", code, printed)
+	if strings.Contains(printed, "no guard") {
+		t.Error("it ran without a guard")
 	}
+	s.shortSearch(t, 1, code, printed)
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
 	"github.com/plimsoll/plimsoll/test/built"
+	"github.com/plimsoll/plimsoll/test/expect"
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -176,6 +177,19 @@ func (s site) report(t *testing.T, printed string) saved {
 	if err != nil {
 		t.Fatalf("%v; plimsoll printed:\n%s", err, printed)
 	}
+	return r
+}
+
+// shortSearch reads the report of a search that had a budget of so many trials, and fails unless the search ran as it should.
+func (s site) shortSearch(t *testing.T, trials, code int, printed string) saved {
+	t.Helper()
+	r := s.report(t, printed)
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Logf("%s\nplimsoll printed:\n%s", brief(r), printed)
+		}
+	})
+	expect.ShortSearch(t, trials, code, r.Result, r.Trials)
 	return r
 }
 

@@ -16,7 +16,6 @@ import (
 // The tutorial's commands do no harm, whatever happens to them. See ../stranger.sh.
 func TestStranger(t *testing.T) {
 	t.Parallel() // nothing is measured
-	long(t)
 	c := shared.Start(t)
 	c.Victim(t)
 	program := built.Program(t, "cmd/plimsoll")

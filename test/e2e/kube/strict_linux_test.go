@@ -108,14 +108,14 @@ func TestStrictNamespace(t *testing.T) {
 	code, printed := s.run(t, "tune", "deploy/web", "--yes", "-n", s.ns, "-f", "scenarios.yaml", "--allow", "consumer", "--load-from", "job", "--metrics", "reader",
 		"--image", image, "--pod-template", template)
 	places := map[string]bool{}
-	for _, trial := range s.report(t, printed).Trials {
+	for _, trial := range s.shortSearch(t, 2, code, printed).Trials {
 		if trial.Observation.Load == nil || trial.Observation.Load.From == nil || trial.Observation.Load.Hits == 0 {
 			t.Errorf("a trial without a load: %+v", trial.Verdict)
 			continue
 		}
 		places[trial.Observation.Load.From.Where] = true
 	}
-	if code == 2 || code == 4 || len(places) != 1 || !strings.Contains(printed, "its Pod waits") || t.Failed() {
+	if len(places) != 1 || !strings.Contains(printed, "its Pod waits") || t.Failed() {
 		t.Errorf("code %d, loads from %v:\n%s", code, places, printed)
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/tier"
 )
 
 const autoscalers = `
@@ -35,14 +36,6 @@ kind: VerticalPodAutoscaler
 metadata: {name: web}
 spec: {targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}}
 `
-
-// long skips a test that takes long where -short asks for that.
-func long(t *testing.T) {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("it takes long; run it without -short")
-	}
-}
 
 // scaledByKEDA is a ScaledObject of KEDA's on the Deployment.
 const scaledByKEDA = `
@@ -67,6 +60,9 @@ func TestTunedAndRestored(t *testing.T) {
 		{"rollout", "rollout/web", workloadOf("Rollout", ""), (*kube.Cluster).PlayRollouts},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			if !strings.Contains(c.manifests, autoscalers) {
+				tier.E2E(t)
+			}
 			t.Parallel() // nothing is measured
 			s := newUnreadySite(t, c.object, c.manifests)
 			if c.play != nil {
@@ -79,11 +75,8 @@ func TestTunedAndRestored(t *testing.T) {
 			}
 			before := s.snapshot(t)
 			code, printed := s.tune(t)
-			if code == 2 || code == 4 {
-				t.Errorf("exit code %d", code)
-			}
-			if !strings.Contains(printed, "  2  ") {
-				t.Errorf("no second trial:\n%s", printed)
+			if r := s.shortSearch(t, 2, code, printed); len(r.Trials) != 2 {
+				t.Errorf("no second trial: %s", brief(r))
 			}
 			kube.Await(t, "all that controllers make", func(context.Context) bool { return len(s.snapshot(t)) >= len(before) })
 			s.unchanged(t, before, printed)
@@ -180,8 +173,9 @@ func TestNextRunRestores(t *testing.T) {
 	before := s.snapshot(t)
 	s.kill(t)
 	code, printed := s.tune(t)
-	if code == 4 || !strings.Contains(printed, "restoring it first") {
-		t.Errorf("the next run ended with %d:\n%s", code, printed)
+	s.shortSearch(t, 1, code, printed)
+	if !strings.Contains(printed, "restoring it first") {
+		t.Error("the next run does not say that it restores")
 	}
 	s.unchanged(t, before, printed)
 }
@@ -291,8 +285,9 @@ func TestManagedObjectIsRefused(t *testing.T) {
 	}
 	s.unchanged(t, before, printed)
 	code, printed = s.run(t, "tune", s.object, "-f", "scenarios.yaml", "--yes", "--allow", "consumer", "--max-trials", "1")
-	if code == 2 || code == 4 || !strings.Contains(printed, "deploy/web-plimsoll: one Pod") {
-		t.Errorf("on a copy: code %d:\n%s", code, printed)
+	s.shortSearch(t, 1, code, printed)
+	if !strings.Contains(printed, "deploy/web-plimsoll: one Pod") {
+		t.Error("it does not name the copy")
 	}
 	s.unchanged(t, before, printed)
 }

@@ -1,0 +1,31 @@
+// Package tier decides which tests a run leaves out. `make test` passes -short; `make e2e` does not.
+package tier
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+// E2E leaves a test to `make e2e`: it takes minutes of real time, or a program that takes minutes to get.
+func E2E(t testing.TB) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("make e2e runs it")
+	}
+}
+
+// SkipBusy skips a test that could not measure because the machine had too much else to do. test/all.sh counts these skips by their
+// first words, and fails a run that has many.
+func SkipBusy(t testing.TB, evidence string) {
+	t.Helper()
+	t.Skip("the machine was too busy to measure:\n" + evidence)
+}
+
+// Busy says whether plimsoll, which measured nothing, names what a busy machine does to it: the generator got no CPU, or the same
+// trial failed and passed. Whatever else keeps it from measuring is its own fault.
+func Busy(printed string) bool {
+	causes := []string{"hits were sent late: lag p99", "the generator was too late for them", "the generator was throttled by its own CPU quota",
+		"the generator was out of CPU", "too noisy to tell"}
+	return slices.ContainsFunc(causes, func(cause string) bool { return strings.Contains(printed, cause) })
+}
