@@ -1,0 +1,51 @@
+// Package fault gives errors a kind, so that a caller can act on one without reading its text.
+package fault
+
+import "errors"
+
+// Kind says what an error means for a run.
+type Kind int
+
+const (
+	// NotMeasured is the kind of every error that has no other: a broken instrument measured nothing.
+	NotMeasured Kind = iota
+	// Input is a mistake in a flag or a file.
+	Input
+	// Restore means that the workload may still be changed. It overrides the other kinds.
+	Restore
+)
+
+type (
+	inputError   struct{ error }
+	restoreError struct{ error }
+)
+
+func (e inputError) Unwrap() error   { return e.error }
+func (e restoreError) Unwrap() error { return e.error }
+
+// BadInput marks err as the user's mistake. nil stays nil.
+func BadInput(err error) error {
+	if err == nil {
+		return nil
+	}
+	return inputError{err}
+}
+
+// NotRestored marks err as the reason why something may be left changed. nil stays nil.
+func NotRestored(err error) error {
+	if err == nil {
+		return nil
+	}
+	return restoreError{err}
+}
+
+// KindOf looks at err and at all that it wraps or joins.
+func KindOf(err error) Kind {
+	switch {
+	case errors.As(err, new(restoreError)):
+		return Restore
+	case errors.As(err, new(inputError)):
+		return Input
+	}
+	return NotMeasured
+}

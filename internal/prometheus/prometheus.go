@@ -1,0 +1,91 @@
+// Package prometheus says how to reach the user's Prometheus.
+package prometheus
+
+import (
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/observer/kube"
+)
+
+// Timeout is enough for a query over all Pods of a large workload.
+const Timeout = 15 * time.Second
+
+// Config names a Prometheus, and files with what it asks for. Nothing of these files is ever printed.
+type Config struct {
+	// URL is empty if there is none.
+	URL                 string
+	TokenFile, UserFile string
+	Headers             []string
+}
+
+// Validate also reads the files. Every error is the user's.
+func (c Config) Validate() error {
+	if c.URL == "" {
+		if c.TokenFile != "" || c.UserFile != "" || len(c.Headers) > 0 {
+			return fault.BadInput(errors.New("--prometheus-token-file, --prometheus-user-file and --prometheus-header need --prometheus-url"))
+		}
+		return nil
+	}
+	if u, err := url.Parse(c.URL); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+		return fault.BadInput(fmt.Errorf("--prometheus-url: %q given; allowed: an http or https address", withoutPassword(c.URL)))
+	}
+	if c.TokenFile != "" && c.UserFile != "" {
+		return fault.BadInput(errors.New("--prometheus-token-file and --prometheus-user-file are given; one is allowed"))
+	}
+	_, err := c.headers()
+	return fault.BadInput(err)
+}
+
+// headers reads the files each time, since tokens are replaced.
+func (c Config) headers() (http.Header, error) {
+	all := http.Header{}
+	for _, h := range c.Headers {
+		name, value, ok := strings.Cut(h, ":")
+		if !ok || strings.TrimSpace(name) == "" {
+			return nil, errors.New("--prometheus-header: allowed: 'NAME: VALUE'") // what was given may be a secret
+		}
+		all.Add(strings.TrimSpace(name), strings.TrimSpace(value))
+	}
+	for _, x := range []struct {
+		flag, file, scheme string
+		encode             func([]byte) string
+	}{
+		{"token", c.TokenFile, "Bearer ", func(b []byte) string { return string(b) }},
+		{"user", c.UserFile, "Basic ", base64.StdEncoding.EncodeToString},
+	} {
+		if x.file == "" {
+			continue
+		}
+		text, err := input.ReadText(x.file, nil, input.MaxSmallFile)
+		if err != nil {
+			return nil, fmt.Errorf("--prometheus-%s-file: %w", x.flag, err)
+		}
+		all.Set("Authorization", x.scheme+x.encode([]byte(strings.TrimSpace(string(text)))))
+	}
+	return all, nil
+}
+
+// Client gives up on a query after timeout.
+func (c Config) Client(timeout time.Duration) *kube.Prometheus {
+	return &kube.Prometheus{Client: &http.Client{Timeout: timeout}, Base: c.URL, Headers: c.headers}
+}
+
+// withoutPassword also works for an address that can't be parsed.
+func withoutPassword(address string) string {
+	scheme, rest, ok := strings.Cut(address, "://")
+	if !ok {
+		scheme, rest = "", address
+	}
+	if at := strings.LastIndex(rest, "@"); at >= 0 {
+		rest = "xxxxx@" + rest[at+1:]
+	}
+	return strings.TrimPrefix(scheme+"://"+rest, "://")
+}
