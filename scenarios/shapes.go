@@ -122,12 +122,18 @@ func (f File) OnePod() File {
 	return f
 }
 
-// WithPeak scales all rates so that the largest is rate, in hits per second.
-func (f File) WithPeak(rate float64) File {
+// PeakRate is the largest rate of all scenarios, in hits per second.
+func (f File) PeakRate() float64 {
 	peak := 0.0
 	for _, s := range f.Scenarios {
 		peak = max(peak, s.PeakRate())
 	}
+	return peak
+}
+
+// WithPeak scales all rates so that the largest is rate, in hits per second.
+func (f File) WithPeak(rate float64) File {
+	peak := f.PeakRate()
 	if peak == 0 {
 		return f
 	}

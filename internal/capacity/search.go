@@ -67,6 +67,12 @@ func Rates(start, most float64, file scenarios.File, judged time.Duration) (all 
 	}
 }
 
+// Expect guesses how many trials a search needs, and the time of their loads: twice the rate three times, a failure with its repeat,
+// three halvings and the hold.
+func Expect(g trial.Goal) (trials int, load time.Duration) {
+	return 10, 10 * g.Scenarios[len(g.Scenarios)-1].Duration()
+}
+
 // Run runs and records the trials. Those before an error are returned with it.
 func (c Search) Run(ctx context.Context, runner trial.Runner, clock func() time.Duration, record trial.Recorder) ([]trial.Trial, error) {
 	return trial.RunAll(ctx, c.Goal, c.Next, runner, clock, record)
