@@ -22,6 +22,6 @@ func finding(f baseline.Finding) string {
 // Next is what to do after the first answer about a workload.
 type Next struct {
 	// Command finds tested values, in about Time.
-	Command string
-	Time    time.Duration
+	Command string        `json:"command"`
+	Time    time.Duration `json:"time_ns"`
 }

@@ -2,7 +2,7 @@ package reports
 
 import (
 	"bytes"
-	_ "embed" // schema.json
+	_ "embed"
 	"encoding/json"
 	"io"
 	"time"
@@ -52,6 +52,10 @@ type document struct {
 	Goal     trial.Goal     `json:"goal"`
 	// Trials in the order run.
 	Trials []trial.Trial `json:"trials"`
+	// Extra trials tested the result of a search with other settings of the runtimes, such as a heap size.
+	Extra []trial.Trial `json:"extra_trials,omitempty"`
+	// Next is the search that a first check suggests.
+	Next *Next `json:"next,omitempty"`
 }
 
 // JSON writes report.json, as schema.json describes.
@@ -60,6 +64,7 @@ func JSON(w io.Writer, r Run) error {
 		SchemaVersion: SchemaVersion, Plimsoll: r.Version, RunID: r.RunID, Started: r.Started.UTC(), Elapsed: r.elapsed(),
 		Simulated: r.Simulated, Machine: r.Machine, Headline: headline(r), Limits: Answers(r), Check: r.Check, Capacity: r.Capacity,
 		Saving: saving(r), Compat: newCompatField(r.Compat), Warnings: warnings(r), File: r.File, Goal: r.Goal, Trials: r.Trials,
+		Extra: r.Extra, Next: r.Next,
 	}
 	if r.Result != nil {
 		d.Result = r.Result.Result

@@ -9,7 +9,7 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// ReadJSON reads a report.json of this or any earlier version. Run.Next and the reason of the last step are not in it.
+// ReadJSON reads a report.json of this or any earlier version. The reason of the last step is not in it.
 func ReadJSON(data []byte) (Run, error) {
 	var version struct {
 		Schema   int    `json:"schema_version"`
@@ -32,6 +32,7 @@ func ReadJSON(data []byte) (Run, error) {
 	}
 	r.Version, r.RunID, r.Started, r.Simulated, r.Machine = d.Plimsoll, d.RunID, d.Started, d.Simulated, d.Machine
 	r.File, r.Goal, r.Trials, r.Check, r.Capacity = d.File, d.Goal, d.Trials, d.Check, d.Capacity
+	r.Extra, r.Next = d.Extra, d.Next
 	if d.Result != nil {
 		r.Result = &trial.Step{Reason: d.Result.Why, Result: d.Result}
 	}

@@ -23,6 +23,8 @@ type Run struct {
 	Goal      trial.Goal
 	// Trials in the order run, numbered from 1.
 	Trials []trial.Trial
+	// Extra trials tested the result of a search with other settings of the runtimes.
+	Extra []trial.Trial
 	// Result is the step that ended the search; nil: not ended, or a check.
 	Result *trial.Step
 	// Check is nil for a search.
