@@ -12,8 +12,8 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// Beside is a trial beside autoscalers, which may change replicas and Pods. It judges only the SLOs.
-type Beside struct {
+// Coexistence is a trial beside autoscalers, which may change replicas and Pods. It judges only the SLOs.
+type Coexistence struct {
 	Traffic scenarios.Traffic
 	// Address reaches all Pods, e.g. a Service's; empty: that of Traffic.URL.
 	Address string
@@ -31,14 +31,14 @@ type Beside struct {
 
 const (
 	lookEvery = 2 * time.Second
-	// besideConnection is the lifetime of a connection if the file gives none. A Service chooses a Pod for each
+	// connectionLifetime is the lifetime of a connection if the file gives none. A Service chooses a Pod for each
 	// connection: without new ones, new Pods get no hits and an HPA can't help.
-	besideConnection = time.Second
+	connectionLifetime = time.Second
 )
 
 // Run adds what it saw to t, which holds what should be. An error means a broken instrument; an interrupted load leaves
 // the SLOs inconclusive.
-func (b Beside) Run(ctx context.Context, t autoscaling.Trajectory) (autoscaling.Trajectory, error) {
+func (b Coexistence) Run(ctx context.Context, t autoscaling.Trajectory) (autoscaling.Trajectory, error) {
 	if err := b.rest(ctx); err != nil {
 		return t, err
 	}
@@ -46,7 +46,7 @@ func (b Beside) Run(ctx context.Context, t autoscaling.Trajectory) (autoscaling.
 	if err != nil {
 		return t, fmt.Errorf("look at the workload: %w", err)
 	}
-	w := &besideWatch{look: b.Look, seen: autoscaling.NewIncidents(first)}
+	w := &stateWatch{look: b.Look, seen: autoscaling.NewIncidents(first)}
 	looking, stop := context.WithCancel(ctx)
 	var group sync.WaitGroup
 	group.Go(func() { w.follow(looking) })
@@ -64,7 +64,7 @@ func (b Beside) Run(ctx context.Context, t autoscaling.Trajectory) (autoscaling.
 }
 
 // rest waits until there are no more than Begin replicas. A failed look is repeated.
-func (b Beside) rest(ctx context.Context) error {
+func (b Coexistence) rest(ctx context.Context) error {
 	over := time.NewTimer(b.Rest)
 	defer over.Stop()
 	next := time.NewTicker(lookEvery)
@@ -83,10 +83,10 @@ func (b Beside) rest(ctx context.Context) error {
 	}
 }
 
-func (b Beside) plan() loadgen.Plan {
+func (b Coexistence) plan() loadgen.Plan {
 	p := loadgen.Plan{Traffic: b.Traffic, Scenario: b.Scenario, TightestSLO: scenarios.TightestSLO(b.SLOs), Grace: b.Traffic.Timeout + drain, OnSecond: b.OnSecond}
 	if p.Traffic.ConnectionLifetime == 0 && p.Traffic.HitsPerConnection == 0 {
-		p.Traffic.ConnectionLifetime = besideConnection
+		p.Traffic.ConnectionLifetime = connectionLifetime
 	}
 	if b.Address != "" {
 		p.Addresses = []string{b.Address}
@@ -95,7 +95,7 @@ func (b Beside) plan() loadgen.Plan {
 }
 
 // place leaves out looks before and after the load.
-func (b Beside) place(t *autoscaling.Trajectory, w *besideWatch, result loadgen.Result) {
+func (b Coexistence) place(t *autoscaling.Trajectory, w *stateWatch, result loadgen.Result) {
 	t.End = b.Scenario.Duration()
 	if !result.Complete {
 		t.End = result.Warmup + result.Window
@@ -119,7 +119,7 @@ func (b Beside) place(t *autoscaling.Trajectory, w *besideWatch, result loadgen.
 }
 
 // judge judges the SLOs that hits can answer. A load that fell behind or was interrupted says nothing.
-func (b Beside) judge(result loadgen.Result) (trial.Judgement, string) {
+func (b Coexistence) judge(result loadgen.Result) (trial.Judgement, string) {
 	switch {
 	case len(result.Invalid) > 0:
 		return trial.Inconclusive, result.Invalid[0]
@@ -129,19 +129,19 @@ func (b Beside) judge(result loadgen.Result) (trial.Judgement, string) {
 	return trial.JudgeLoad(b.SLOs, *LoadOf(result, b.SLOs))
 }
 
-type besideWatch struct {
+type stateWatch struct {
 	look  func(context.Context, bool) (autoscaling.State, error)
 	seen  *autoscaling.Incidents
-	looks []besideLook
+	looks []stateReading
 }
 
-type besideLook struct {
+type stateReading struct {
 	at     time.Time
 	failed bool
 	sight  autoscaling.State
 }
 
-func (w *besideWatch) follow(ctx context.Context) {
+func (w *stateWatch) follow(ctx context.Context) {
 	next := time.NewTicker(lookEvery)
 	defer next.Stop()
 	for {
@@ -155,13 +155,13 @@ func (w *besideWatch) follow(ctx context.Context) {
 }
 
 // take drops a look that the end of the load cut off.
-func (w *besideWatch) take(ctx context.Context, events bool) {
+func (w *stateWatch) take(ctx context.Context, events bool) {
 	at := time.Now()
 	sight, err := w.look(ctx, events)
 	if err != nil && ctx.Err() != nil {
 		return
 	}
-	w.looks = append(w.looks, besideLook{at, err != nil, sight})
+	w.looks = append(w.looks, stateReading{at, err != nil, sight})
 	if err == nil {
 		w.seen.Add(sight)
 	} else if events {

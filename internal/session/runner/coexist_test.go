@@ -18,11 +18,11 @@ import (
 var besideShape = scenarios.Scenario{Name: "beside", Stages: []scenarios.Stage{
 	{From: 0, To: 100, For: 10 * time.Second}, {From: 100, To: 100, For: 20 * time.Second}}}
 
-// played is a Beside of a workload that has 3 replicas for 20 s and then 1, and under load goes to 4.
-func played(t *testing.T, plan *loadgen.Plan) *Beside {
+// played is a Coexistence of a workload that has 3 replicas for 20 s and then 1, and under load goes to 4.
+func played(t *testing.T, plan *loadgen.Plan) *Coexistence {
 	began := time.Now()
 	var loaded atomic.Pointer[time.Time]
-	return &Beside{
+	return &Coexistence{
 		Traffic: scenarios.Traffic{URL: ""}, Address: "10.0.0.1:80", Scenario: besideShape, Begin: 1, Rest: time.Minute,
 		Look: func(_ context.Context, events bool) (autoscaling.State, error) {
 			s := autoscaling.State{Desired: 1, Restarts: map[string]autoscaling.Event{}}
@@ -49,7 +49,7 @@ func played(t *testing.T, plan *loadgen.Plan) *Beside {
 }
 
 // It waits for the replicas to begin with, then looks every two seconds, on the time line of the load.
-func TestBeside(t *testing.T) {
+func TestCoexistence(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var plan loadgen.Plan
 		began := time.Now()
@@ -77,7 +77,7 @@ func TestBeside(t *testing.T) {
 }
 
 // What the file says of connections stands, a URL takes the place of the address, and a rest has an end.
-func TestBesidePlan(t *testing.T) {
+func TestCoexistencePlan(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var plan loadgen.Plan
 		b := played(t, &plan)
@@ -90,16 +90,16 @@ func TestBesidePlan(t *testing.T) {
 }
 
 // A load in doubt leaves the SLOs in doubt; looks that fail are counted; an instrument that breaks is an error.
-func TestBesideDoubts(t *testing.T) {
+func TestCoexistenceDoubts(t *testing.T) {
 	broken := errors.New("broken")
 	for _, c := range []struct {
 		name   string
-		change func(*Beside)
+		change func(*Coexistence)
 		want   trial.Judgement
 		missed bool
 		err    bool
 	}{
-		{"the generator fell behind", func(b *Beside) {
+		{"the generator fell behind", func(b *Coexistence) {
 			load := b.Load
 			b.Load = func(ctx context.Context, p loadgen.Plan) (loadgen.Result, error) {
 				r, err := load(ctx, p)
@@ -107,7 +107,7 @@ func TestBesideDoubts(t *testing.T) {
 				return r, err
 			}
 		}, trial.Inconclusive, false, false},
-		{"looks fail", func(b *Beside) {
+		{"looks fail", func(b *Coexistence) {
 			look, began := b.Look, time.Now()
 			b.Look = func(ctx context.Context, events bool) (autoscaling.State, error) {
 				if time.Since(began) > 40*time.Second {
@@ -116,7 +116,7 @@ func TestBesideDoubts(t *testing.T) {
 				return look(ctx, events)
 			}
 		}, trial.Pass, true, false},
-		{"the load can't run", func(b *Beside) {
+		{"the load can't run", func(b *Coexistence) {
 			b.Load = func(context.Context, loadgen.Plan) (loadgen.Result, error) { return loadgen.Result{}, broken }
 		}, "", false, true},
 	} {
@@ -135,7 +135,7 @@ func TestBesideDoubts(t *testing.T) {
 }
 
 // Interrupted, it says nothing of the SLOs.
-func TestBesideInterrupted(t *testing.T) {
+func TestCoexistenceInterrupted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 35*time.Second)
 		defer cancel()

@@ -1,0 +1,86 @@
+package session
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+
+	"github.com/plimsoll/plimsoll/internal/baseline"
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/runlog"
+	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// readBefore reads the file of another version of the workload; nil if not given. A workload in a cluster has
+// one version at a time.
+func (s *session) readBefore(path string, now scenarios.File) (*subject, error) {
+	if path == "" {
+		return nil, nil
+	}
+	if now.Workload.Kind == scenarios.Kubernetes {
+		s.tell.Notice("--before is not used: a workload in a cluster has one version at a time")
+		return nil, nil
+	}
+	file, text, err := s.files().Read(path)
+	if err != nil {
+		return nil, fmt.Errorf("--before: %w", err)
+	}
+	if file.Workload.Kind != now.Workload.Kind {
+		s.tell.Notice(fmt.Sprintf("--before is not used: %s has a workload of kind %s, and this file one of kind %s", path, file.Workload.Kind, now.Workload.Kind))
+		return nil, nil
+	}
+	return &subject{path: path, file: file, text: text}, nil
+}
+
+// needsBefore is true if a check compared nothing, or found only worse figures than the baseline's: that may be the
+// machine.
+func needsBefore(c baseline.Check) bool {
+	if c.Judgement == trial.Fail {
+		return c.Findings[0].Rule == baseline.Regression
+	}
+	return c.Judgement == trial.Pass && c.Differences == nil
+}
+
+// compareWithBefore measures the version before on this machine, and judges the trials of report against it alone. If it can't be
+// measured, the check is inconclusive. The error says that the workload may not be restored.
+func (c *check) compareWithBefore(ctx context.Context, r *run, report *reports.Run) error {
+	if how := baseline.OtherLoad(trial.NewGoal(c.before.file), report.Goal); how != "" {
+		report.Check.Why += "; the version before has another load, so nothing was compared: " + how
+		return nil
+	}
+	r.tell.Notice("now the version before, " + c.before.path)
+	goal := baseline.Goal{Goal: report.Goal, FailOnTooLarge: c.FailOnTooLarge, MaxTime: c.MaxTime}
+	was, err := r.session.run(ctx, *c.before, &checkBefore{check{CheckConfig: CheckConfig{MaxTime: c.MaxTime}}, r.folder})
+	if was != nil {
+		goal.Baseline = was.Report.Trials
+	}
+	if err != nil {
+		err = fmt.Errorf("the version before could not be measured: %w", err)
+	}
+	report.Check = new(baseline.Conclude(goal, report.Trials, err))
+	report.Check.Notes = append(report.Check.Notes, "compared with the version before, measured on the same machine right after this one")
+	if fault.KindOf(err) == fault.Restore {
+		return err
+	}
+	return nil
+}
+
+// checkBefore has its log in the folder of the check that compares with it.
+type checkBefore struct {
+	check
+	folder string
+}
+
+func (c *checkBefore) plan() plan {
+	p := c.check.plan()
+	p.before = true
+	return p
+}
+
+func (c *checkBefore) openLog(r *run) (err error) {
+	r.log, err = runlog.Create(filepath.Join(c.folder, runs.BeforeLogName), r.contents.Header)
+	return err
+}

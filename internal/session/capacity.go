@@ -1,0 +1,138 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/capacity"
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/runlog"
+	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/session/cluster"
+	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+	"github.com/plimsoll/plimsoll/trial/metric"
+)
+
+// CapacityConfig is for the search for the highest rate. Config.Rate is the first rate that is tried.
+type CapacityConfig struct {
+	Config
+	// MaxRate is the highest rate to try, and Peak one for which the number of Pods is wanted: in hits per second over all replicas.
+	// 0: not given.
+	MaxRate, Peak float64
+	// Zones is how many there are, of which one may be lost; 0: not asked for.
+	Zones int
+	// HitsMetric is the name of hits per second in the custom-metrics API; empty: the usual one.
+	HitsMetric string
+	// OnLatency lets a ScaledObject also add Pods if p99 nears its SLO.
+	OnLatency bool
+	// MaxTime limits all trials; 0: DefaultCapacityTime.
+	MaxTime time.Duration
+}
+
+// DefaultCapacityTime is twice what the trials take in a cluster.
+const DefaultCapacityTime = 40 * time.Minute
+
+// Capacity finds how many hits one Pod handles at its present limits. The result is nil if no trial could begin, and after a dry run.
+func Capacity(ctx context.Context, c CapacityConfig, ask Ask, listen event.Listener) (*Result, error) {
+	s := newSession(c.Config, ask, listen)
+	subject, err := s.readSubject(ctx)
+	if err != nil {
+		return nil, err
+	}
+	c.MaxTime, c.HitsMetric = cmp.Or(c.MaxTime, DefaultCapacityTime), cmp.Or(c.HitsMetric, autoscaling.HitsMetric)
+	climb := &climb{CapacityConfig: c, planned: subject.file}
+	if subject.raised > 0 { // Rate says only where to begin
+		climb.planned = subject.file.WithPeak(subject.file.PeakRate() / subject.raised)
+	}
+	if err := climb.setRates(&subject); err != nil {
+		return nil, fault.BadInput(err)
+	}
+	if err := c.Reports.Create(); err != nil {
+		return nil, err
+	}
+	return s.run(ctx, subject, climb)
+}
+
+type climb struct {
+	CapacityConfig
+	// planned has the loads that the workload is to get. start is the index of the first rate that is tried.
+	planned scenarios.File
+	start   int
+}
+
+// setRates replaces the scenarios of s by the rates to try.
+func (c *climb) setRates(s *subject) error {
+	file := &s.file
+	for _, probe := range file.Scenarios {
+		if probe.Name == file.Tuning.Probe { // the load that the rates stand for
+			file.SLOs = append(slices.Clone(file.SLOs), probe.SLOs...)
+		}
+	}
+	first, most := file.PeakRate(), c.MaxRate/float64(s.pods)
+	switch {
+	case first <= 0:
+		return errors.New("the file has no load; --rate says where to begin")
+	case c.Zones != 0 && (c.Zones < 2 || c.Peak == 0):
+		return errors.New("--zones needs --peak, and a number of 2 or more")
+	case c.OnLatency && !slices.ContainsFunc(file.SLOs, isP99):
+		return errors.New("--latency-trigger needs an SLO on p99; add one, such as --slo 'p99 < 300ms'")
+	case most == 0:
+		most = max(5000/float64(s.pods), 10*first)
+	}
+	window := capacity.RateTime
+	if file.Workload.Kind == scenarios.Kubernetes {
+		window = cluster.MinWindow
+	}
+	file.Scenarios, c.start = capacity.Rates(min(first, most), most, *file, window)
+	return nil
+}
+
+func isP99(slo scenarios.SLO) bool { return slo.Metric == metric.ResponseTime && slo.Quantile == 0.99 }
+
+func (c *climb) plan() plan {
+	return plan{command: runlog.Capacity, url: true, Trials: cluster.Trials{Budget: c.MaxTime, Expect: func(g trial.Goal) cluster.Estimate {
+		trials, load := capacity.Expect(g)
+		return cluster.Estimate{Trials: trials, Time: load + 2*cluster.RolloutTime} // most trials keep their Pods
+	}}}
+}
+
+func (c *climb) openLog(r *run) error { return r.newLog() }
+
+func (c *climb) runTrials(ctx context.Context, r *run) (Result, error) {
+	search := capacity.Search{Goal: r.bed.goal, Start: c.start, Boosts: !c.Cluster.Live}
+	trials, err := r.measure(ctx, c.MaxTime, search.Run)
+	found := search.Conclude(trials, err)
+	if found.Held { // only the start with more CPU was left
+		err = nil
+	}
+	found.ForPeak(c.Peak, c.Zones)
+	report := runs.CapacityReport(r.contents, &found)
+	report.Warnings = r.bed.warnings
+	file := r.bed.file
+	file.Scenarios = c.planned.Scenarios
+	if m := found.Measured(file, trials, c.OnLatency); m != nil && found.Held {
+		if r.bed.cluster != nil && !c.Cluster.Live { // a copy got its share
+			m = m.Over(r.subject.pods)
+		}
+		around := r.bed.snapshot()
+		found.Autoscalers = autoscaling.Combine(around, m, c.HitsMetric)
+		if report.Compat != nil {
+			report.Compat.Report = autoscaling.Evaluate(around, m)
+		}
+	}
+	return Result{Judgement: found.Judgement, Report: report}, err
+}
+
+// snapshot is what acts on the workload. Outside a cluster it is taken for a Deployment of the same name.
+func (b *testbed) snapshot() autoscaling.Snapshot {
+	if b.cluster != nil && b.cluster.Snapshot != nil {
+		return *b.cluster.Snapshot
+	}
+	return autoscaling.Snapshot{Workload: autoscaling.Workload{Ref: autoscaling.Ref{APIVersion: "apps/v1", Kind: "Deployment", Name: b.file.Workload.Name}}}
+}

@@ -1,0 +1,178 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/baseline"
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/runlog"
+	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/session/cluster"
+	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// CheckConfig is for trials at the limits that the workload has.
+type CheckConfig struct {
+	Config
+	// Baseline is the report.json of an earlier check or search, to compare with. OtherMachine allows one from another kind of machine.
+	Baseline     string
+	OtherMachine bool
+	// Before is the scenario file of the version before. That is measured too if no baseline fits, or if the baseline was better.
+	Before string
+	// FailOnTooLarge fails the check if a request or limit is far above what was used.
+	FailOnTooLarge bool
+	// MaxTime limits all trials; 0: DefaultCheckTime.
+	MaxTime time.Duration
+}
+
+// DefaultCheckTime is enough for the four trials of a generated file.
+const DefaultCheckTime = 10 * time.Minute
+
+// Check tests whether a workload holds its load at its present limits. The result is nil if no trial could begin, and after a dry run.
+func Check(ctx context.Context, c CheckConfig, ask Ask, listen event.Listener) (*Result, error) {
+	s := newSession(c.Config, ask, listen)
+	subject, err := s.readSubject(ctx)
+	if err != nil {
+		return nil, err
+	}
+	c.MaxTime = cmp.Or(c.MaxTime, DefaultCheckTime)
+	check := &check{CheckConfig: c, first: c.Object != "" && c.Baseline == ""}
+	if check.before, err = s.readBefore(c.Before, subject.file); err != nil {
+		return nil, err
+	}
+	if err := check.prepare(s, subject.file); err != nil {
+		return nil, err
+	}
+	return s.run(ctx, subject, check)
+}
+
+type check struct {
+	CheckConfig
+	// first: the user wants a first answer about an object.
+	first bool
+	// earlier is the baseline, and before the version before; nil: there is none.
+	earlier *reports.Run
+	before  *subject
+}
+
+// prepare does all that needs no workload, so that nothing is touched if it fails.
+func (c *check) prepare(s *session, file scenarios.File) error {
+	goal := trial.NewGoal(file)
+	if least := baseline.LeastTime(c.goal(goal)); c.MaxTime <= least {
+		return fault.BadInput(fmt.Errorf("--max-time: %v given, but the trials of this file need more than %v", c.MaxTime, least))
+	}
+	if c.Baseline != "" {
+		if file.Workload.Kind == scenarios.Kubernetes {
+			goal.Replicas = 0 // the object has them
+		}
+		earlier, err := runs.ReadBaseline(c.Baseline)
+		if c.earlier = &earlier; err == nil {
+			err = c.sameLoad(goal, file.Workload.Kind == scenarios.Simulated)
+		}
+		if err := c.dropBaseline(err, s.tell); err != nil {
+			return err
+		}
+	}
+	return c.Reports.Create()
+}
+
+// dropBaseline goes on without a baseline that does not fit, if the version before can take its place. Otherwise it returns why.
+func (c *check) dropBaseline(why error, tell event.Listener) error {
+	if why == nil {
+		return nil
+	}
+	why = fmt.Errorf("--baseline: %w", why)
+	if c.Before == "" {
+		return why
+	}
+	tell.Notice(why.Error() + "; nothing is compared with it")
+	c.earlier = nil
+	return nil
+}
+
+// sameLoad refuses a baseline that says nothing of a workload with this goal. Another load is not the user's mistake.
+func (c *check) sameLoad(goal trial.Goal, simulated bool) error {
+	if c.earlier.Simulated != simulated {
+		return fault.BadInput(fmt.Errorf("%s and this workload are not both simulated, or both real", c.Baseline))
+	}
+	if how := baseline.OtherLoad(c.earlier.Goal, goal); how != "" {
+		return fmt.Errorf("%s was measured under another load than this file has: %s; make a new one with \"plimsoll check\" without --baseline", c.Baseline, how)
+	}
+	return nil
+}
+
+// otherMachine says how the baseline's machine differs from that of b; empty if it doesn't, or that does not matter.
+func (c *check) otherMachine(b *testbed) string {
+	if c.earlier == nil || b.simulated || c.OtherMachine {
+		return ""
+	}
+	return baseline.OtherMachine(c.earlier.Machine, b.machine())
+}
+
+func (c *check) goal(g trial.Goal) baseline.Goal {
+	goal := baseline.Goal{Goal: g, FailOnTooLarge: c.FailOnTooLarge, MaxTime: c.MaxTime, First: c.first}
+	if c.earlier != nil {
+		goal.Baseline = runs.Comparable(*c.earlier)
+	}
+	return goal
+}
+
+func (c *check) plan() plan {
+	return plan{command: runlog.Check, Trials: cluster.Trials{Budget: c.MaxTime, Expect: func(g trial.Goal) cluster.Estimate {
+		trials, load := baseline.Expect(c.goal(g))
+		return cluster.Estimate{Trials: trials, Time: load + time.Duration(max(trials, 2))*cluster.RolloutTime}
+	}}}
+}
+
+func (c *check) openLog(r *run) error {
+	if c.earlier != nil {
+		err := c.sameLoad(r.bed.goal, r.bed.simulated)
+		if how := c.otherMachine(r.bed); err == nil && how != "" {
+			err = fmt.Errorf("%s was measured on another kind of machine: %s; measure one here, or compare them anyway with --allow-other-machine", c.Baseline, how)
+		}
+		if err := c.dropBaseline(err, r.tell); err != nil {
+			return err
+		}
+	}
+	return r.newLog()
+}
+
+// runTrials judges the trials even if an error ended them.
+func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
+	goal := c.goal(r.bed.goal)
+	trials, err := r.measure(ctx, c.MaxTime, func(ctx context.Context, runner trial.Runner, clock func() time.Duration, record trial.Recorder) ([]trial.Trial, error) {
+		return baseline.Run(ctx, goal, runner, clock, record)
+	})
+	if how := c.otherMachine(r.bed); how != "" { // known only now that Pods have run
+		err = errors.Join(err, fmt.Errorf("--baseline: the Pods ran on another kind of node: %s", how))
+	}
+	report := runs.ReportOf(r.contents)
+	report.Check = new(baseline.Conclude(goal, trials, err))
+	report.Check.Notes = append(report.Check.Notes, r.bed.warnings...)
+	if c.first {
+		report.Next = &reports.Next{Command: c.tuneCommand(r.subject), Time: expectSearch(r.bed.goal).Time}
+	}
+	if err == nil && c.before != nil && needsBefore(*report.Check) && r.bed.close() == nil {
+		err = c.compareWithBefore(ctx, r, &report)
+	}
+	return Result{Judgement: report.Check.Judgement, Report: report}, err
+}
+
+// tuneCommand is the search after a first answer: the same object, and the flags that its file lacks.
+func (c Config) tuneCommand(s subject) string {
+	command := "plimsoll tune " + c.Object + c.Cluster.Flags() + cluster.FlagText("--file", c.File)
+	if !s.unsaved {
+		command += cluster.FlagText("--path", c.Path) + cluster.FlagText("--rate", c.Rate)
+		for _, slo := range c.SLOs {
+			command += cluster.FlagText("--slo", slo)
+		}
+	}
+	return command
+}

@@ -1,0 +1,81 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/plimsoll/plimsoll/internal/image"
+	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+)
+
+// agentMargin is how long a forgotten Pod of Plimsoll's outlives the budget: the last trial may end later.
+const agentMargin = time.Hour
+
+// agentDeadline is how long the Pods that load, read and guard may live.
+func (r *Run) agentDeadline() time.Duration {
+	return max(r.Goal.Tuning.MaxTime, r.Trials.Budget) + agentMargin
+}
+
+func readPodTemplate(path string) (agent.PodTemplate, error) {
+	if path == "" {
+		return nil, nil
+	}
+	text, err := input.ReadText(path, nil, input.MaxSmallFile)
+	if err != nil {
+		return nil, fmt.Errorf("--pod-template: %w", err)
+	}
+	template, err := agent.ReadPodTemplate(text)
+	if err != nil {
+		return nil, fmt.Errorf("--pod-template: %s: %w", path, err)
+	}
+	return template, nil
+}
+
+// labelWorkload names the workload of a Job.
+const labelWorkload = "plimsoll.dev/workload"
+
+func agentLabels(t kube.Target) map[string]string {
+	name := t.Short + "-" + t.Object
+	return map[string]string{labelWorkload: strings.TrimRight(name[:min(len(name), 63)], "-.")}
+}
+
+// removeAgents deletes the Jobs of a dead run on t. Without the right to, it says that they end by their deadline.
+func (l Load) removeAgents(ctx context.Context, client *kubernetes.Client, t kube.Target, say func(string)) error {
+	err := agent.RemoveJobs(ctx, client, t.Namespace, agentLabels(t))
+	if l.in(t.Namespace) != t.Namespace {
+		err = errors.Join(err, agent.RemoveJobs(ctx, client, l.in(t.Namespace), agentLabels(t)))
+	}
+	if apierrors.IsForbidden(err) {
+		say("the Jobs of an earlier run, if there are any, end by themselves: " + err.Error())
+		return nil
+	}
+	return err
+}
+
+// removeEarlier deletes the Jobs of a dead run.
+func (r *Run) removeEarlier(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, r.restoreTimeout())
+	defer cancel()
+	if err := r.Load.removeAgents(ctx, r.client, r.workload.Target(), r.Tell.Notice); err != nil {
+		r.Tell.Notice(err.Error()) // they end by their deadline
+	}
+}
+
+// image is that of the Pods that load, read and guard.
+func (r Request) image() string { return image.Choose(r.Image, r.Version).Name }
+
+// checkImage fails if the run makes such Pods, and their image can't exist.
+func (r Request) checkImage(makesPods bool) error {
+	if err := image.Choose(r.Image, r.Version).Missing; err != nil && makesPods && !r.DryRun {
+		return fmt.Errorf("nothing was changed: %w", err)
+	}
+	return nil
+}

@@ -1,0 +1,156 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/loadgen"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// The values of Coexistence.Mode.
+const (
+	CoexistAsIs      = "as-is"
+	coexistSuggested = "suggested"
+	coexistOff       = "off"
+)
+
+// Coexistence sets the trial with autoscalers, after a search on the live object.
+type Coexistence struct {
+	// Mode says how the autoscalers are set; empty: there is no such trial.
+	Mode string
+	// Ramp and Hold are durations; 0: as long as the autoscalers need.
+	Ramp, Hold time.Duration
+	// Round is how often the VPA's updater acts.
+	Round time.Duration
+	// Hits is the name of hits per second in the custom-metrics API; empty: not given.
+	Hits string
+}
+
+func (c Coexistence) wanted() bool { return c.Mode == CoexistAsIs || c.Mode == coexistSuggested }
+
+func (c Coexistence) validate() error {
+	if c.Mode != "" && (c.Ramp < 0 || c.Hold < 0 || c.Round <= 0) {
+		return errors.New("--coexistence-ramp and --coexistence-hold must not be below 0, --vpa-round must be above 0")
+	}
+	return oneOf("--coexistence", c.Mode, CoexistAsIs, coexistSuggested, coexistOff)
+}
+
+// Coexists is true if a search is followed by the trial with autoscalers. They don't act on a copy.
+func (r *Run) Coexists() bool { return r.Live && r.Coexistence.wanted() }
+
+// Coexist runs the trial with autoscalers. It returns an inconclusive verdict if the trial can't run, and the
+// zero verdict if nothing acts on the workload.
+func (r *Run) Coexist(ctx context.Context, m autoscaling.Measured) autoscaling.Coexistence {
+	t := autoscaling.Trajectory{Derived: m.Settings}
+	acts, err := r.releaseAutoscalers(ctx, m, &t)
+	if err == nil && !acts {
+		return autoscaling.Coexistence{}
+	}
+	if err == nil {
+		t, err = r.loadAutoscaled(ctx, m, t)
+	}
+	if err != nil {
+		t.NotRun = err.Error()
+		if ctx.Err() != nil {
+			t.NotRun = "it was interrupted"
+		}
+	}
+	return autoscaling.JudgeCoexistence(t)
+}
+
+// releaseAutoscalers releases the autoscalers, changes them if asked to, and starts fresh Pods with the derived settings: they
+// show at once what a VPA does to a new Pod. acts is false if there is no autoscaler.
+func (r *Run) releaseAutoscalers(ctx context.Context, m autoscaling.Measured, t *autoscaling.Trajectory) (acts bool, err error) {
+	target := r.workload.Target()
+	s, err := snapshot.Read(ctx, r.client, target.Namespace, target.String())
+	if err != nil || len(s.HPAs)+len(s.VPAs)+len(s.ScaledObjects) == 0 {
+		return err != nil, err
+	}
+	if err := r.workload.Subject.(*kube.Live).ReleaseAutoscalers(ctx); err != nil {
+		return true, err
+	}
+	if s, err = snapshot.Read(ctx, r.client, target.Namespace, target.String()); err != nil || !autoscaling.Autoscaled(s) {
+		return err != nil, err
+	}
+	if r.Coexistence.Mode == coexistSuggested {
+		if t.Suggested, err = r.patchAutoscalers(ctx, s, m); err != nil {
+			return true, err
+		}
+	}
+	if _, err := r.workload.Apply(ctx, m.Settings, true); err != nil {
+		return true, fmt.Errorf("apply settings: %w", err)
+	}
+	_, ready, err := r.workload.AwaitReady(ctx)
+	if err == nil && !ready {
+		err = errors.New("a replica did not become Ready with the autoscalers")
+	}
+	return true, err
+}
+
+// patchAutoscalers applies the suggested patches of the autoscalers. If the name of hits per second was given, the HPA scales on
+// these.
+func (r *Run) patchAutoscalers(ctx context.Context, s autoscaling.Snapshot, m autoscaling.Measured) ([]autoscaling.Patch, error) {
+	var c *autoscaling.Combination
+	if r.Coexistence.Hits != "" {
+		c = autoscaling.Combine(s, &m, r.Coexistence.Hits)
+	}
+	patches := autoscaling.AutoscalerPatches(autoscaling.Evaluate(s, &m), c)
+	var all []kube.AutoscalerPatch
+	for _, patch := range patches {
+		objects, err := snapshot.Documents(patch.Object.String(), []byte(patch.YAML))
+		if err != nil {
+			return nil, err
+		}
+		for _, o := range objects {
+			spec, _ := o.Object["spec"].(map[string]any)
+			all = append(all, kube.AutoscalerPatch{Kind: patch.Object.Kind, Name: patch.Object.Name, Spec: spec})
+		}
+	}
+	return patches, r.workload.Subject.(*kube.Live).PatchAutoscalers(ctx, all)
+}
+
+// loadAutoscaled plans the load for the autoscalers as they are now, and runs it.
+func (r *Run) loadAutoscaled(ctx context.Context, m autoscaling.Measured, t autoscaling.Trajectory) (autoscaling.Trajectory, error) {
+	target := r.workload.Target()
+	s, err := snapshot.Read(ctx, r.client, target.Namespace, target.String())
+	if err != nil {
+		return t, err
+	}
+	o := r.Coexistence
+	plan := autoscaling.PlanCoexistence(s, m, autoscaling.CoexistenceOptions{Ramp: o.Ramp, Hold: o.Hold, Round: o.Round, Hits: cmp.Or(o.Hits, autoscaling.HitsMetric)})
+	t.Derived, t.Scaler, t.Round = plan.Derived, plan.Scaler, plan.Round
+	file := r.workload.File()
+	address := ""
+	if r.place != hereToURL {
+		var name string
+		if name, address, err = r.workload.ServiceAddress(ctx); err != nil {
+			return t, fmt.Errorf("no load reaches Pods that come later: %w, and it does not go to traffic.url", err)
+		}
+		r.Tell.Notice(fmt.Sprintf("the load with autoscalers goes to Service %s", name))
+	}
+	scenario := plan.Scenario(r.Goal.Scenario(r.Goal.Tuning.Confirm).Warmup)
+	r.Tell.Status(fmt.Sprintf("with its autoscalers (%s): from %.4g to %.4g hits/s in %v, then %v", o.Mode, plan.LeastRate, plan.HoldRate, plan.Ramp, plan.Hold))
+	if plan.StartWait > 0 {
+		r.Tell.Status(fmt.Sprintf("waiting until %d replicas are left, %v at most", plan.StartReplicas, plan.StartWait))
+	}
+	t, err = runner.Coexistence{
+		Traffic: file.Traffic, Address: address, Scenario: scenario, SLOs: r.Goal.SLOs[r.Goal.Tuning.Confirm],
+		Load:  runner.Alarmed(r.runner.Load, r.alarms...),
+		Begin: plan.StartReplicas, Rest: plan.StartWait,
+		Look: func(ctx context.Context, events bool) (autoscaling.State, error) {
+			return snapshot.ReadState(ctx, r.client, target.Namespace, target.String(), events)
+		},
+		OnSecond: func(second loadgen.Second) {
+			r.Tell.Progress(runner.Progress{Step: trial.Step{Scenario: "autoscalers"}, Phase: runner.Loading, Planned: scenario.Duration(), Second: new(runner.SecondOf(second))})
+		},
+	}.Run(ctx, t)
+	return t, errors.Join(err, r.workload.CheckUnchanged())
+}

@@ -1,0 +1,109 @@
+package cluster
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/cli-runtime/pkg/genericclioptions"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/prometheus"
+)
+
+// Config says how a run uses a cluster. The zero value tests a copy, in the cluster that kubectl would use.
+type Config struct {
+	// Kubectl names the cluster and the namespace; nil: as the kubeconfig does.
+	Kubectl *genericclioptions.ConfigFlags
+	// DryRun lets the cluster check the first changes, and stops.
+	DryRun bool
+	// Live changes the object itself, not a copy.
+	Live bool
+	// Allow names what is refused otherwise: refusals.go has the words.
+	Allow []string
+	// Image is for the Pods that a run makes; empty: that of this version. PodTemplate is a file that changes these Pods.
+	Image, PodTemplate string
+	Load               Load
+	// Counters is their source: reader, proxy, prometheus, metrics-server, or Auto.
+	Counters           string
+	KubeletInsecureTLS bool
+	// Setup makes what counters and guard need in the namespace, after asking.
+	Setup bool
+	// NoGuard leaves out the Pod that restores the workload if this run dies.
+	NoGuard bool
+	// AbortWhen is a PromQL condition that ends the run.
+	AbortWhen string
+	// RestoreTimeout limits restoring, and the wait for an API server that does not answer; 0: DefaultRestoreTimeout.
+	RestoreTimeout time.Duration
+	Coexistence    Coexistence
+}
+
+// Auto lets the run choose where the load runs or the counters come from. An empty text means the same.
+const Auto = "auto"
+
+// DefaultRestoreTimeout is several times what a rollout of a few replicas takes.
+const DefaultRestoreTimeout = 5 * time.Minute
+
+func (c Config) restoreTimeout() time.Duration {
+	return cmp.Or(c.RestoreTimeout, DefaultRestoreTimeout)
+}
+
+func (c Config) kubectl() *genericclioptions.ConfigFlags {
+	return cmp.Or(c.Kubectl, kubernetes.Flags())
+}
+
+// validate returns all mistakes.
+func (c Config) validate(p prometheus.Config) error {
+	all := []error{
+		oneOf("--metrics", c.Counters, Auto, fromReader, fromProxy, fromPrometheus, fromMetricsServer),
+		oneOf("--load-from", c.Load.From, Auto, loadFromHere, loadFromJob),
+		c.Coexistence.validate(),
+	}
+	for _, word := range c.Allow {
+		all = append(all, oneOf("--allow", word, allowConsumer, allowStateful, allowSystem, allowGitOps))
+	}
+	if c.Counters == fromPrometheus && p.URL == "" {
+		all = append(all, errors.New("--metrics prometheus needs --prometheus-url"))
+	}
+	if c.AbortWhen != "" && p.URL == "" {
+		all = append(all, errors.New("--abort-when needs --prometheus-url"))
+	}
+	return errors.Join(all...)
+}
+
+// oneOf also allows an empty text.
+func oneOf(flag, given string, allowed ...string) error {
+	if given == "" || slices.Contains(allowed, given) {
+		return nil
+	}
+	return fmt.Errorf("%s: %q given; allowed: %s", flag, given, strings.Join(allowed, ", "))
+}
+
+// ContextFlags are those with which a printed command reaches this cluster. Each begins with a space.
+func (c Config) ContextFlags() string {
+	return FlagText("--context", *c.kubectl().Context) + FlagText("--kubeconfig", *c.kubectl().KubeConfig)
+}
+
+// Flags are those with which a printed command runs as this one did. Each begins with a space.
+func (c Config) Flags() string {
+	text := ""
+	if namespace := *c.kubectl().Namespace; namespace != "" {
+		text = " -n " + namespace
+	}
+	text += c.ContextFlags() + FlagText("--pod-template", c.PodTemplate) + FlagText("--image", c.Image)
+	if c.KubeletInsecureTLS {
+		text += " --kubelet-insecure-tls"
+	}
+	return text
+}
+
+// FlagText is for a shell. It begins with a space, and is empty without a value.
+func FlagText(flag, value string) string {
+	if value == "" {
+		return ""
+	}
+	return " " + flag + " '" + strings.ReplaceAll(value, "'", `'\''`) + "'"
+}

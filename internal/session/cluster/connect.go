@@ -1,0 +1,53 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+// Connect fails within ten seconds if the server does not answer.
+func (c Config) Connect(ctx context.Context) (*kubernetes.Client, error) {
+	client, err := kubernetes.New(c.kubectl())
+	if err != nil {
+		return nil, fault.BadInput(err)
+	}
+	if err := client.Reach(ctx); err != nil {
+		return nil, err
+	}
+	return client, nil
+}
+
+// connectTo refuses a -n that differs from the namespace that a file names.
+func (c Config) connectTo(ctx context.Context, file, namespace string) (*kubernetes.Client, error) {
+	if given := *c.kubectl().Namespace; given != "" && namespace != "" && given != namespace {
+		return nil, fault.BadInput(fmt.Errorf("-n %s given, but %s is for namespace %s; leave out -n, or name another file", given, file, namespace))
+	}
+	return c.Connect(ctx)
+}
+
+// Namespace is that of objects that are named without one. No cluster is asked.
+func (c Config) Namespace() (string, error) {
+	client, err := kubernetes.New(c.kubectl())
+	if err != nil {
+		return "", err
+	}
+	return client.Namespace, nil
+}
+
+// Describe reads what a scenario file needs from an object, such as deploy/web.
+func (c Config) Describe(ctx context.Context, object string) (w scenarios.Workload, g scenarios.Guess, err error) {
+	client, err := c.Connect(ctx)
+	if err != nil {
+		return w, g, err
+	}
+	target, err := kube.ParseTarget(client.Namespace, object)
+	if err == nil {
+		w, g, err = kube.Describe(ctx, client, target)
+	}
+	return w, g, fault.BadInput(err)
+}

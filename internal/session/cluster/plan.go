@@ -1,0 +1,151 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
+	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/tuner"
+)
+
+// Estimate is the expected number of trials and their whole time.
+type Estimate struct {
+	Trials int
+	Time   time.Duration
+}
+
+// RolloutTime is what a trial with new Pods takes besides its load: Pods start, and kubelets show their last counters.
+const RolloutTime = 45 * time.Second
+
+func (e Estimate) String() string {
+	return fmt.Sprintf("about %.0f min, for %s", max(1, e.Time.Minutes()), units.Count(e.Trials, "trial"))
+}
+
+// confirm shows the plan and asks for agreement. It returns ErrDryRun after a dry run.
+func (r *Run) confirm(ctx context.Context) error {
+	goal, first := r.Goal, r.Goal.Before
+	if r.Trials.Search {
+		first = tuner.Decide(goal, nil).Settings
+	} else {
+		goal.Limits = nil
+	}
+	plan, err := r.workload.Plan(ctx, goal, first, r.DryRun)
+	if err != nil {
+		return err
+	}
+	if err := r.refusal(plan); err != nil {
+		return fault.BadInput(err)
+	}
+	if r.Live {
+		r.Tell.Notice(r.livePlan(plan))
+	} else {
+		r.Tell.Notice(copyPlan(r.workload.Original(), plan, r.workload.File(), r.Trials.Expect(r.Goal), r.missing, r.guarded))
+	}
+	switch {
+	case r.DryRun:
+		return ErrDryRun
+	case r.Again:
+		return nil
+	}
+	return r.Confirm(ctx)
+}
+
+// planLines are a word each, and what it is about.
+type planLines struct{ strings.Builder }
+
+func (b *planLines) line(word, format string, args ...any) {
+	fmt.Fprintf(b, "  %-8s "+format+"\n", append([]any{word}, args...)...)
+}
+
+func (b *planLines) lack(missing []preflight.Missing) {
+	for _, m := range missing {
+		b.line("missing", "%s", reports.Clean(m.What))
+		b.line("", "  %s", reports.Clean(m.Fix))
+	}
+}
+
+func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estimate, missing []preflight.Missing, guarded bool) string {
+	var b planLines
+	fmt.Fprintf(&b, "%s in namespace %s is not changed: plimsoll tests a copy of it\n", t, t.Namespace)
+	b.line("creates", "%s: one Pod that gets no live traffic, with empty volumes; and Pods for the load and for reading counters", plan.Copy)
+	if guarded {
+		b.line("", "and a guard: a small Pod that deletes the copy if this run dies")
+	}
+	b.line("sends", "%s", sent(file))
+	if assumed := file.Traffic.Assumed; len(assumed) > 0 {
+		b.line("", "the %s assumed, from the health check. For real work, give --path and --rate",
+			map[bool]string{true: strings.Join(assumed, " and ") + " are", false: strings.Join(assumed, "") + " is"}[len(assumed) > 1])
+	}
+	b.line("expects", "%s", sloText(file.SLOs))
+	b.line("shares", "the databases, queues and mail server of %s. What the hits do there is real", t)
+	b.line("takes", "%s; then it deletes everything that it created", estimate)
+	b.lack(missing)
+	if len(plan.Services) == 0 {
+		b.line("WARNING", "no Service is known to send to %s. If it takes its work from a queue, the copy takes real messages", t)
+	}
+	if plan.Stateful {
+		b.line("WARNING", "if the Pods of %s form a cluster, as those of Kafka or Elasticsearch do, the copy may join the live one", t)
+	}
+	return b.String()
+}
+
+// sent is one Pod's share of the load, e.g. "GET /healthz at 50/s".
+func sent(file scenarios.File) string {
+	var names []string
+	for _, h := range file.Traffic.Hits {
+		names = append(names, strings.TrimSpace(reports.Clean(h.Method+" "+h.Path)))
+	}
+	if most := 3; len(names) > most {
+		names = append(names[:most], fmt.Sprintf("%d more", len(names)-most))
+	}
+	return fmt.Sprintf("%s, at up to %s hits/s", strings.Join(names, ", "), units.Number(file.PeakRate()))
+}
+
+func sloText(all []scenarios.SLO) string {
+	var texts []string
+	for _, s := range all {
+		texts = append(texts, s.Text)
+	}
+	return strings.Join(texts, ", ")
+}
+
+// livePlan is for a run that changes the object itself.
+func (r *Run) livePlan(plan kube.Plan) string {
+	var b planLines
+	t := r.workload.Target()
+	fmt.Fprintf(&b, "%s in namespace %s itself will change (--live)\n", t, t.Namespace)
+	if plan.Leftover != "" {
+		b.line("first", "restores what run %s left changed", reports.Clean(plan.Leftover))
+	}
+	for _, c := range plan.Changes {
+		b.line("changes", "%s", c.Object)
+		for text := range strings.Lines(c.Text) {
+			b.line("", "  %s", reports.Clean(strings.TrimSuffix(text, "\n")))
+		}
+	}
+	b.line("sends", "%s", sent(r.workload.File()))
+	rollouts := ", each with a rollout"
+	if !r.Trials.Search {
+		rollouts = ""
+	}
+	b.line("takes", "%s%s; restoring takes up to %v more", r.Trials.Expect(r.Goal), rollouts, r.restoreTimeout())
+	if r.Coexistence.wanted() && len(plan.Changes) > 1 {
+		b.line("then", "runs one more trial with the autoscalers %s (--coexistence)",
+			map[string]string{CoexistAsIs: "as they are", coexistSuggested: "changed as plimsoll compat suggests"}[r.Coexistence.Mode])
+	}
+	b.line("restores", "everything: at the end, after a failure and on Ctrl-C.")
+	b.line("", "If the run is killed, the next run does, or: plimsoll restore %s -n %s", t, t.Namespace)
+	b.lack(r.missing)
+	if len(plan.Services) > 0 {
+		b.line("WARNING", "it gets live traffic through %s, and trials with low limits slow its Pods down or kill them;", strings.Join(plan.Services, ", "))
+		b.line("", "without --live, plimsoll tests a copy that gets none")
+	}
+	return b.String()
+}

@@ -1,0 +1,59 @@
+package cluster
+
+import (
+	"flag"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+var update = flag.Bool("update", false, "rewrite the golden files")
+
+// golden compares text with testdata/name, or rewrites it.
+func golden(t *testing.T, name, text string) {
+	t.Helper()
+	path := filepath.Join("testdata", name)
+	if *update {
+		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	want, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(string(want), text); diff != "" {
+		t.Errorf("%s differs (-want +got); -update rewrites it:\n%s", path, diff)
+	}
+}
+
+// guessed is a file as check and tune make it for deploy/web with three replicas.
+func guessed(t *testing.T) scenarios.File {
+	t.Helper()
+	text := scenarios.InitObject(scenarios.Workload{Object: "deploy/web", Namespace: "shop", Replicas: 3, Port: 8080, Containers: []scenarios.Container{{Name: "app"}}},
+		scenarios.Guess{Path: "/healthz", Rate: 150, SLOs: scenarios.GuessedSLOs(), Assumed: []string{scenarios.AssumedPath, scenarios.AssumedRate}})
+	file, err := scenarios.Read("web.plimsoll.yaml", text, scenarios.Environment{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return file.OnePod()
+}
+
+func TestCopyPlan(t *testing.T) {
+	file := guessed(t)
+	target, err := kube.ParseTarget("shop", "deploy/web")
+	if err != nil {
+		t.Fatal(err)
+	}
+	served, alone := kube.Plan{Copy: "deploy/web-plimsoll", Services: []string{"Service web"}}, kube.Plan{Copy: "deploy/web-plimsoll"}
+	golden(t, "plan-check.txt", copyPlan(target, served, file, Estimate{1, 4 * time.Minute}, nil, true))
+	file.Traffic.Assumed = nil
+	file.Traffic.Hits = append(file.Traffic.Hits, scenarios.Hit{Method: "POST", Path: "/orders"})
+	golden(t, "plan-tune.txt", copyPlan(target, alone, file, Estimate{10, 36 * time.Minute}, nil, false))
+}

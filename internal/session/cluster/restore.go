@@ -1,0 +1,48 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+)
+
+// Restore restores what killed runs left of objects; without any, of all in the namespace, or everywhere.
+func (c Config) Restore(ctx context.Context, objects []string, everywhere bool, say func(string)) error {
+	client, err := kubernetes.New(c.kubectl())
+	if err != nil {
+		return fault.BadInput(err)
+	}
+	if err := client.Reach(ctx); err != nil {
+		return fault.NotRestored(err)
+	}
+	ctx, cancel := context.WithTimeout(ctx, c.restoreTimeout())
+	defer cancel()
+	namespace := client.Namespace
+	if everywhere {
+		namespace = ""
+	}
+	var targets []kube.Target
+	for _, name := range objects {
+		t, err := kube.ParseTarget(client.Namespace, name)
+		if err != nil {
+			return fault.BadInput(err)
+		}
+		targets = append(targets, t)
+	}
+	if len(objects) == 0 {
+		if targets, err = kube.Leftovers(ctx, client, namespace); err != nil {
+			return fault.NotRestored(err)
+		}
+	}
+	if len(targets) == 0 {
+		say("nothing to restore")
+	}
+	also := func(ctx context.Context, t kube.Target) error { return c.Load.removeAgents(ctx, client, t, say) }
+	if err := kube.RestoreAll(ctx, client, targets, say, also); err != nil {
+		return fault.NotRestored(fmt.Errorf("not restored: %w\n  run again: plimsoll restore", err))
+	}
+	return nil
+}

@@ -1,0 +1,110 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/image"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+)
+
+// takeover is the safe order in which a run begins and ends.
+type takeover struct {
+	workload lifecycle
+	target   kube.Target
+	config   Config
+	image    string
+	notice   func(string)
+
+	// startGuard is nil if there can be no guard.
+	startGuard func(context.Context) (end func() error, err error)
+	// removeEarlier deletes the Jobs of a dead run.
+	removeEarlier       func(context.Context)
+	rehearse, setAlarms func(context.Context) error
+
+	// endGuard is nil while there is no guard.
+	endGuard func() error
+}
+
+// lifecycle is the part of a workload that takes the Lease, makes the first change, and restores.
+type lifecycle interface {
+	Reserve(context.Context) error
+	Begin(context.Context) error
+	Close(context.Context) error
+}
+
+// begin starts the guard, takes the Lease, tries all that trials need, and only then makes the first change. If a step fails, it
+// restores everything.
+func (t *takeover) begin(ctx context.Context) (err error) {
+	defer func() {
+		if err != nil {
+			err = errors.Join(err, t.end())
+		}
+	}()
+	if err := t.guard(ctx); err != nil {
+		return t.wrapSetupError(err)
+	}
+	if err := t.workload.Reserve(ctx); err != nil {
+		return err
+	}
+	t.removeEarlier(ctx) // this run holds the Lease, so no other is alive
+	if err := t.rehearse(ctx); err != nil {
+		return t.wrapSetupError(err)
+	}
+	if err := t.setAlarms(ctx); err != nil {
+		return t.wrapSetupError(err)
+	}
+	return t.workload.Begin(ctx)
+}
+
+// guard starts the guard, if possible. A copy may go without; a live object may not.
+func (t *takeover) guard(ctx context.Context) error {
+	if t.startGuard == nil {
+		return nil
+	}
+	end, err := t.startGuard(ctx)
+	switch {
+	case err == nil:
+		t.endGuard = end
+		return nil
+	case errors.Is(err, agent.ErrImage), ctx.Err() != nil: // the load needs the same image
+		return err
+	case t.config.Live:
+		return fmt.Errorf("%w\n  To run without a guard, add --guard=false", err)
+	}
+	t.notice(fmt.Sprintf("no guard: %v\n  If this run is killed, the copy stays until somebody runs: plimsoll restore -n %s", err, t.target.Namespace))
+	return nil
+}
+
+// end restores the workload, and then ends the guard. If restoring fails, the guard stays and tries again.
+func (t *takeover) end() error {
+	ctx, cancel := context.WithTimeout(context.Background(), t.config.restoreTimeout())
+	defer cancel()
+	if err := t.workload.Close(ctx); err != nil {
+		what := "%s in namespace %s, the copy that was tested, may still be there"
+		if t.config.Live {
+			what = "could not confirm that %s in namespace %s is restored"
+		}
+		return fault.NotRestored(fmt.Errorf(what+": %w\n  run: plimsoll restore %s -n %s%s",
+			t.target, t.target.Namespace, err, t.target, t.target.Namespace, t.config.ContextFlags()))
+	}
+	if t.endGuard != nil {
+		if err := t.endGuard(); err != nil {
+			t.notice(err.Error())
+		}
+	}
+	return nil
+}
+
+// wrapSetupError says that nothing was changed yet, and what to do if a Pod of Plimsoll's did not start.
+func (t *takeover) wrapSetupError(err error) error {
+	if errors.Is(err, agent.ErrImage) {
+		err = fmt.Errorf("%w\n%s", err, image.Advice(t.image))
+	} else if errors.Is(err, agent.ErrNotStarted) {
+		err = fmt.Errorf("%w\n  --pod-template FILE gives plimsoll's Pods what the cluster asks for, such as labels, limits or tolerations (docs/kubernetes.md)", err)
+	}
+	return fmt.Errorf("nothing was changed: %w", err)
+}

@@ -1,0 +1,75 @@
+package session
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/loadgen"
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+// Files reads scenario files. Every error is the user's.
+type Files struct {
+	// LookupEnv reads the variables that a file names. Stdin is for the file "-".
+	LookupEnv func(string) (string, bool)
+	Stdin     io.Reader
+	// Warn gets what is accepted, but may not be meant. With Lenient, that includes a variable that is not set.
+	Warn    func(text string)
+	Lenient bool
+}
+
+func (s *session) files() Files {
+	return Files{LookupEnv: s.LookupEnv, Stdin: s.Stdin, Warn: s.tell.Notice}
+}
+
+// Read also returns the text.
+func (f Files) Read(path string) (scenarios.File, []byte, error) {
+	text, err := input.ReadBytes(path, f.Stdin, input.MaxScenarioFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		err = fmt.Errorf("%w; \"plimsoll init\" writes one", err)
+	}
+	if err != nil {
+		return scenarios.File{}, nil, fault.BadInput(fmt.Errorf("scenario file: %w", err))
+	}
+	file, err := f.parse(path, text)
+	return file, text, err
+}
+
+func (f Files) parse(path string, text []byte) (scenarios.File, error) {
+	warn := func(p scenarios.Problem) {
+		p.Text = "warning: " + p.Text
+		f.Warn(p.String())
+	}
+	env := scenarios.Environment{Dir: filepath.Dir(path), LookupEnv: f.LookupEnv, Warn: warn}
+	if f.Lenient {
+		env.Unset = warn
+	}
+	file, err := scenarios.Read(input.Name(path), text, env)
+	if t := file.Traffic; err == nil && len(t.Hits) > 0 {
+		t.URL = cmp.Or(t.URL, "http://replica") // the workload will tell its addresses
+		if err = loadgen.Check(t); err != nil {
+			err = fmt.Errorf("%s: %w", input.Name(path), err)
+		}
+	}
+	return file, fault.BadInput(err)
+}
+
+// WriteNew writes a file, with its folder. It refuses to overwrite one.
+func WriteNew(path string, text []byte) error {
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return fault.BadInput(fmt.Errorf("write the file: %w", err))
+	}
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
+	if err != nil {
+		return fault.BadInput(fmt.Errorf("write the file: %w", err))
+	}
+	_, err = f.Write(text)
+	return errors.Join(err, f.Close())
+}

@@ -1,0 +1,82 @@
+package session
+
+import (
+	"bytes"
+	"crypto/rand"
+	"encoding/json"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/runlog"
+	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/reports"
+)
+
+func (r *run) newHeader(command runlog.Command) runlog.Header {
+	h := runlog.Header{
+		Command:    command,
+		Plimsoll:   r.Version,
+		RunID:      rand.Text()[:12],
+		Started:    time.Now().UTC(),
+		Simulated:  r.bed.simulated,
+		Machine:    r.bed.machine(),
+		File:       r.bed.file,
+		FileSHA256: r.subject.hash(),
+		Goal:       r.bed.goal,
+	}
+	if c := r.bed.cluster; c != nil {
+		h.Build = c.Build()
+		if c.Snapshot != nil {
+			h.Around, _ = json.Marshal(c.Snapshot) // if that fails, the report says that autoscalers are not known
+		}
+	}
+	return h
+}
+
+// newLog begins a log in a folder of its own.
+func (r *run) newLog() (err error) {
+	if r.folder, err = r.Reports.New(); err != nil {
+		return err
+	}
+	r.log, err = runlog.Create(filepath.Join(r.folder, runs.LogName), r.contents.Header)
+	return err
+}
+
+// writeLog is the listener that keeps the run log, and contents the same as the log.
+func (r *run) writeLog(e event.Event) error {
+	c := &r.contents
+	switch e := e.(type) {
+	case event.TrialEnded:
+		if e.Extra {
+			c.Extra = append(c.Extra, e.Trial)
+			return r.log.AppendExtra(e.Trial)
+		}
+		if err := r.log.Append(e.Trial); err != nil {
+			return err
+		}
+		c.Trials, c.Extra, c.Beside = append(slices.Clip(c.Trials), e.Trial), nil, nil // these were about other limits
+	case event.TrialsEnded:
+		if c.Result = e.Result; e.Result != nil {
+			return r.log.AppendResult(*e.Result)
+		}
+	case event.Coexisted:
+		text, err := json.Marshal(e.Verdict)
+		if err != nil {
+			return err
+		}
+		c.Beside = text
+		return r.log.AppendBeside(text)
+	case event.Finished:
+		if c.Header.Command == runlog.Tune {
+			return nil // its report follows from the records before
+		}
+		var report bytes.Buffer
+		if err := reports.JSON(&report, e.Report); err != nil {
+			return err
+		}
+		return r.log.AppendReport(report.Bytes())
+	}
+	return nil
+}

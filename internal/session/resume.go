@@ -1,0 +1,78 @@
+package session
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"path/filepath"
+
+	"github.com/plimsoll/plimsoll/internal/baseline"
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/runlog"
+	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// resume continues the log of an earlier search. It keeps the log's budget, unless the config gives another.
+func (c *search) resume(r *run) error {
+	path := filepath.Join(c.resumed, runs.LogName)
+	log, contents, err := runlog.Resume(path)
+	if err != nil {
+		return fault.BadInput(fmt.Errorf("--resume: %w", err))
+	}
+	if contents.Repair != nil {
+		r.tell.Notice(fmt.Sprintf("%s: %v", path, *contents.Repair))
+	}
+	if err = sameSearch(path, contents.Header, r.contents.Header); err == nil {
+		err = r.Reports.PointLatest(c.resumed)
+	}
+	if err != nil {
+		return errors.Join(err, log.Close())
+	}
+	goal := &contents.Header.Goal
+	goal.ResumedAt = len(contents.Trials)
+	goal.Tuning.MaxTrials, goal.Tuning.MaxTime = cmp.Or(c.MaxTrials, goal.Tuning.MaxTrials), cmp.Or(c.MaxTime, goal.Tuning.MaxTime)
+	r.folder, r.log, r.contents = c.resumed, log, contents
+	return nil
+}
+
+// sameSearch says why the trials of the log at path say nothing about this run.
+func sameSearch(path string, was, is runlog.Header) error {
+	refuse := func(format string, args ...any) error {
+		return fault.BadInput(fmt.Errorf("--resume: "+format, args...))
+	}
+	switch {
+	case was.Simulated != is.Simulated:
+		return refuse("one of %s and this run is simulated and the other is not; leave out --resume to start over", path)
+	case was.Build != "" && was.Build != is.Build:
+		return fmt.Errorf("--resume: %w since %s was begun; the search starts over", kube.ErrDeployed, path)
+	case was.Goal.Replicas != is.Goal.Replicas:
+		return refuse("%s was begun over %d replicas, and this run has %d; use --live as you did then, or leave out --resume to start over",
+			path, was.Goal.Replicas, is.Goal.Replicas)
+	case !was.Simulated && !baseline.SameKind(was.Machine, is.Machine):
+		return refuse("%s was begun on another kind of machine (%s) and its trials say nothing about this one; leave out --resume to start over",
+			path, baseline.MachineText(was.Machine))
+	}
+	return nil
+}
+
+// earlierResult reads the result of an earlier search from its report.json. It refuses a report that verified nothing or has other
+// containers.
+func earlierResult(path string, b *testbed) (*trial.Result, error) {
+	report, err := runs.ReadReport(path)
+	switch {
+	case err != nil:
+		return nil, err
+	case report.Simulated != b.simulated:
+		return nil, fmt.Errorf("%s and this workload are not both simulated, or both real", path)
+	case report.Result == nil || !report.Result.Result.Verified:
+		return nil, fmt.Errorf("%s has no limits that a soak confirmed; run without --from", path)
+	}
+	for _, c := range b.goal.Before {
+		if _, ok := report.Result.Result.Settings.Of(c.Container); !ok {
+			return nil, fmt.Errorf("%s has no container %q; run without --from", path, c.Container)
+		}
+	}
+	return report.Result.Result, nil
+}

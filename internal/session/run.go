@@ -1,0 +1,95 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/runlog"
+	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/session/cluster"
+	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// command is what differs between Tune, Check and Capacity.
+type command interface {
+	// plan says what the trials will do, before anything is touched.
+	plan() plan
+	// openLog refuses earlier results that don't fit the workload, and then makes or continues the log of r.
+	openLog(r *run) error
+	// runTrials returns a result even with an error: what was measured is reported.
+	runTrials(ctx context.Context, r *run) (Result, error)
+}
+
+type plan struct {
+	cluster.Trials
+	command runlog.Command
+	// url: the command can test a service that it only sends hits to.
+	url bool
+	// before: it measures the version before, within another run.
+	before bool
+}
+
+// run is a command on one workload, with its log.
+type run struct {
+	*session
+	subject subject
+	bed     *testbed
+	folder  string
+	log     *runlog.Log
+	// contents are what the log holds so far.
+	contents runlog.Contents
+}
+
+// run has no result if it ended before its first trial could begin.
+func (s *session) run(ctx context.Context, subject subject, c command) (*Result, error) {
+	bed, err := s.open(ctx, subject.file, c.plan())
+	if errors.Is(err, cluster.ErrDryRun) {
+		s.tell.Notice(err.Error())
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return s.runOn(ctx, bed, subject, c)
+}
+
+// runOn restores the workload on every way out.
+func (s *session) runOn(ctx context.Context, bed *testbed, subject subject, c command) (_ *Result, err error) {
+	defer func() { err = errors.Join(err, bed.close()) }()
+	subject.save(s.tell)
+	r, p := &run{session: s, subject: subject, bed: bed}, c.plan()
+	r.contents.Header = r.newHeader(p.command)
+	if err := c.openLog(r); err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, r.log.Close()) }()
+	budget := cmp.Or(p.Budget, r.contents.Header.Goal.Tuning.MaxTime)
+	if err := r.record(event.Began{Command: p.command, Report: runs.ReportOf(r.contents), Budget: budget, Before: p.before}); err != nil {
+		return nil, err
+	}
+	result, err := c.runTrials(ctx, r)
+	_ = bed.close() // before the listeners, which may wait; the deferred call returns the same error
+	result.Folder, result.File = r.folder, subject.path
+	return &result, errors.Join(err, r.record(event.Finished{Report: result.Report}))
+}
+
+// record tells an event that the log keeps. It is on the disk before any other listener hears of it.
+func (r *run) record(e event.Event) error { return event.All(r.writeLog, r.tell)(e) }
+
+// measure runs trials that change no limit, within budget. The error says why they ended early.
+func (r *run) measure(ctx context.Context, budget time.Duration, trials trialLoop) ([]trial.Trial, error) {
+	if !r.bed.simulated {
+		limited, cancel := context.WithTimeoutCause(ctx, budget, fmt.Errorf("the time ran out (--max-time %v)", budget))
+		defer cancel()
+		ctx = limited
+	}
+	all, err := trials(ctx, r.bed.runner, r.bed.clock, func(t trial.Trial) error { return r.record(event.TrialEnded{Trial: t}) })
+	r.contents.Header.Machine = r.bed.machine()
+	return all, errors.Join(err, r.record(event.TrialsEnded{}))
+}
+
+type trialLoop func(context.Context, trial.Runner, func() time.Duration, trial.Recorder) ([]trial.Trial, error)

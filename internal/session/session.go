@@ -1,0 +1,91 @@
+// Package session runs a whole command: Tune, Check or Capacity. Each takes a config, a way to ask the user and a listener for events,
+// and returns a result, or an error of a kind that package fault knows.
+//
+// All go through run.go: open the workload, begin a run log, run trials, restore. To add a command that runs trials, add a file like
+// check.go.
+package session
+
+import (
+	"context"
+	"errors"
+	"io"
+	"os"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/prometheus"
+	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/session/cluster"
+	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// Config says what to test, for every command. Empty fields keep what the scenario file says.
+type Config struct {
+	// File is the scenario file: by default scenarios.yaml, or NAME.plimsoll.yaml for an Object. Text, if given, is its content.
+	File string
+	Text []byte
+	// Object is a workload in a cluster, such as deploy/web. If it has no scenario file yet, the run writes one.
+	Object string
+	// URL is a running service, instead of a file. It holds no password.
+	URL string
+	// Path, Rate and SLOs replace those of the file. They are written as in the file.
+	Path, Rate string
+	SLOs       []string
+	// Model is tested instead of the workload, if it is set.
+	Model *scenarios.SimulatedService
+
+	// Reports gets a folder for the run, with its log.
+	Reports runs.Dir
+	// Version is that of this program.
+	Version string
+	// LookupEnv reads the variables that the scenario file names; nil: those of this process. Stdin is for the file "-".
+	LookupEnv func(string) (string, bool)
+	Stdin     io.Reader
+	// Yes agrees to the plan without asking.
+	Yes        bool
+	Prometheus prometheus.Config
+	Cluster    cluster.Config
+}
+
+// Ask returns nil if the user agrees to what the last notice said. A nil Ask agrees to nothing.
+type Ask func(context.Context) error
+
+// ErrNobodyToAsk is the answer if a plan needs agreement, and nobody can give it.
+var ErrNobodyToAsk = fault.BadInput(errors.New("this has to be confirmed, and there is no terminal to ask: add --yes"))
+
+// Result is what a run found. It comes with an error too, if that ended the trials early.
+type Result struct {
+	// Judgement is Pass if the answer was confirmed, Fail if the workload can't do what was asked, and else Inconclusive.
+	Judgement trial.Judgement
+	Report    reports.Run
+	// Folder holds the run log; File is the scenario file.
+	Folder, File string
+}
+
+// session is one call of a command.
+type session struct {
+	Config
+	ask  Ask
+	tell event.Listener
+	// again: the run starts over after a deploy.
+	again bool
+}
+
+func newSession(c Config, ask Ask, listen event.Listener) *session {
+	if c.LookupEnv == nil {
+		c.LookupEnv = os.LookupEnv
+	}
+	return &session{Config: c, ask: ask, tell: event.All(listen)}
+}
+
+func (s *session) confirm(ctx context.Context) error {
+	switch {
+	case s.Yes:
+		return nil
+	case s.ask == nil:
+		return ErrNobodyToAsk
+	}
+	return s.ask(ctx)
+}

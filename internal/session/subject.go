@@ -1,0 +1,201 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+// subject is a scenario file with the config over it.
+type subject struct {
+	path string
+	file scenarios.File
+	// text of file and flags identifies the run for --resume.
+	text []byte
+	// unsaved: the file was made for an object, and is not written yet.
+	unsaved bool
+	// pods that the load of the file is for. file has the share of one if a copy is tested.
+	pods int
+	// raised is --rate over the highest rate of the file; 0: not given.
+	raised float64
+}
+
+func (s subject) hash() string {
+	hash := sha256.Sum256(s.text)
+	return hex.EncodeToString(hash[:])
+}
+
+// readSubject reads the scenario file, or makes one for an object or a URL. A copy is one Pod, and gets its share of the load.
+func (s *session) readSubject(ctx context.Context) (subject, error) {
+	rate, slos, err := s.parse()
+	if err != nil {
+		return subject{}, fault.BadInput(err)
+	}
+	found, err := s.find(ctx, rate)
+	if err == nil && !found.unsaved {
+		err = fault.BadInput(s.override(&found, rate, slos))
+	}
+	if s.Model != nil {
+		found.file.Workload.Kind, found.file.Workload.Simulated = scenarios.Simulated, s.Model
+	}
+	found.pods = 1
+	if err == nil && found.file.Workload.Kind == scenarios.Kubernetes && !s.Cluster.Live {
+		found.pods = max(found.file.Workload.Replicas, 1)
+		found.file = found.file.OnePod()
+	}
+	return found, err
+}
+
+func (s *session) find(ctx context.Context, rate float64) (found subject, err error) {
+	found.path, found.text = cmp.Or(s.File, "scenarios.yaml"), s.Text
+	if _, name, _ := strings.Cut(s.Object, "/"); name != "" {
+		found.path = cmp.Or(s.File, name+".plimsoll.yaml")
+	}
+	switch _, missing := os.Stat(found.path); {
+	case s.URL != "":
+		found.path, found.text = "", scenarios.InitURL(s.URL)
+	case s.Text != nil:
+	case s.Object != "" && errors.Is(missing, fs.ErrNotExist):
+		if found.text, err = s.guess(ctx, found.path, rate); err != nil {
+			return found, fault.BadInput(err)
+		}
+		found.unsaved = true
+	default:
+		if found.file, found.text, err = s.files().Read(found.path); err != nil || s.Object == "" {
+			return found, err
+		}
+		if err := s.belongs(found); err != nil {
+			return found, fault.BadInput(err)
+		}
+		s.tell.Notice(found.path + " exists and says what to send. To start over, delete it")
+		return found, nil
+	}
+	found.file, err = s.files().parse(cmp.Or(found.path, s.URL), found.text)
+	return found, err
+}
+
+func (c Config) parse() (rate float64, slos []scenarios.SLO, err error) {
+	if c.Path != "" && !strings.HasPrefix(c.Path, "/") {
+		return 0, nil, fmt.Errorf("--path: %q given; write it like /orders?page=2", c.Path)
+	}
+	if c.Rate != "" {
+		if rate, err = scenarios.ParseRate(c.Rate); err != nil || rate <= 0 {
+			return 0, nil, fmt.Errorf("--rate: %q given; write it like 200/s or 90/m", c.Rate)
+		}
+	}
+	for _, line := range c.SLOs {
+		slo, err := scenarios.ParseSLO(line)
+		if err != nil {
+			return 0, nil, fmt.Errorf("--slo: %w", err)
+		}
+		slos = append(slos, slo)
+	}
+	return rate, slos, nil
+}
+
+// guess makes the scenario file from the object.
+func (c Config) guess(ctx context.Context, path string, rate float64) ([]byte, error) {
+	w, g, err := c.Cluster.Describe(ctx, c.Object)
+	if err != nil {
+		return nil, err
+	}
+	if c.Path != "" {
+		w.Port = cmp.Or(g.ServedPort, w.Port)
+	}
+	if w.Port == 0 {
+		return nil, fmt.Errorf("%s has no port that hits could go to: none of its containers names one, and no probe does; "+
+			"\"plimsoll init %s -o %s\" writes a file in which you can set it", c.Object, c.Object, path)
+	}
+	if c.Path != "" {
+		g.Path, g.Protocol, g.Source = c.Path, scenarios.HTTP1, ""
+		g.Assumed = without(g.Assumed, scenarios.AssumedPath)
+	}
+	if rate > 0 {
+		g.Rate = rate
+		g.Assumed = without(g.Assumed, scenarios.AssumedRate)
+	}
+	if len(c.SLOs) > 0 {
+		g.SLOs = c.SLOs
+	}
+	return scenarios.InitObject(w, g), nil
+}
+
+func without(all []string, one string) []string {
+	return slices.DeleteFunc(slices.Clone(all), func(s string) bool { return s == one })
+}
+
+// belongs refuses the file of another object. A file that was found by name may be of another namespace.
+func (c Config) belongs(s subject) error {
+	w := s.file.Workload
+	named, err := kube.ParseTarget("", c.Object)
+	if err != nil {
+		return err
+	}
+	if in, err := kube.ParseTarget("", w.Object); err != nil || in.String() != named.String() {
+		return fmt.Errorf("%s exists already, and is for %s; choose another file with --file", s.path, cmp.Or(w.Object, string(w.Kind)))
+	}
+	if c.File != "" || w.Namespace == "" {
+		return nil
+	}
+	namespace, err := c.Cluster.Namespace()
+	if err == nil && w.Namespace != namespace {
+		err = fmt.Errorf("%s exists already, and is for namespace %s, not %s; choose another file with --file", s.path, w.Namespace, namespace)
+	}
+	return err
+}
+
+// override puts Path, Rate and SLOs over the file. Only those that change it are added to the text, so that a file made by the
+// same flags is that of the same run, for --resume.
+func (c Config) override(s *subject, rate float64, slos []scenarios.SLO) error {
+	was, t := s.file, &s.file.Traffic
+	note := func(flag string, value any) {
+		if !reflect.DeepEqual(was, s.file) {
+			s.text = fmt.Appendf(s.text, "\n# %s %q\n", flag, value)
+		}
+		was = s.file
+	}
+	if c.Path != "" {
+		if len(t.Hits) != 1 || t.Protocol == scenarios.GRPCP {
+			return fmt.Errorf("--path replaces the path of a single HTTP hit, and %s has other traffic; change the path in the file", s.path)
+		}
+		t.Hits = slices.Clone(t.Hits)
+		t.Hits[0].Path, t.Assumed = c.Path, without(t.Assumed, scenarios.AssumedPath)
+		note("--path", c.Path)
+	}
+	if rate > 0 {
+		s.raised = rate / s.file.PeakRate()
+		s.file = s.file.WithPeak(rate)
+		s.file.Traffic.Assumed = without(s.file.Traffic.Assumed, scenarios.AssumedRate)
+		note("--rate", c.Rate)
+	}
+	if len(slos) > 0 {
+		s.file.SLOs = slos
+		note("--slo", c.SLOs)
+	}
+	return nil
+}
+
+// save writes the made file for the next run. Somebody may have written one since.
+func (s subject) save(tell event.Listener) {
+	if !s.unsaved {
+		return
+	}
+	if err := WriteNew(s.path, s.text); err != nil {
+		tell.Notice(err.Error())
+		return
+	}
+	tell.Notice("wrote " + s.path + ": the next run reads it")
+}

@@ -1,0 +1,163 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/runlog"
+	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/session/cluster"
+	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+	"github.com/plimsoll/plimsoll/tuner"
+)
+
+// TuneConfig is for a search. Zero Start, MaxTrials and MaxTime leave those of the file in force.
+type TuneConfig struct {
+	Config
+	// Resume continues the newest unfinished search of the same file.
+	Resume bool
+	Start  scenarios.Start
+	// From is the report.json of an earlier search, whose result is tested first.
+	From      string
+	MaxTrials int
+	MaxTime   time.Duration
+}
+
+// mostSearches limits how often a search starts over because another version was deployed.
+const mostSearches = 3
+
+// Tune finds the smallest limits that pass, and confirms them. The result is nil if no trial could begin, and after a dry run.
+func Tune(ctx context.Context, c TuneConfig, ask Ask, listen event.Listener) (*Result, error) {
+	s := newSession(c.Config, ask, listen)
+	subject, err := s.readSubject(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.override(&subject.file.Tuning); err != nil {
+		return nil, fault.BadInput(err)
+	}
+	search := &search{TuneConfig: c}
+	if c.Resume {
+		if search.resumed, err = c.Reports.Unfinished(subject.hash()); err != nil {
+			return nil, err
+		}
+	}
+	for searches := 1; ; searches++ {
+		result, err := s.run(ctx, subject, search)
+		if !errors.Is(err, kube.ErrDeployed) || fault.KindOf(err) == fault.Restore || searches == mostSearches {
+			return result, err
+		}
+		s.tell.Notice(fmt.Sprintf("%v\nThe search starts over: its trials say nothing about this version", err))
+		search.resumed, s.again, subject.unsaved = "", true, false
+	}
+}
+
+// override puts the config over the file's tuning section.
+func (c TuneConfig) override(t *scenarios.Tuning) error {
+	switch {
+	case c.Resume && (c.Start != "" || c.From != ""):
+		return errors.New("--resume continues a search as it was begun; leave out --start and --from, or --resume")
+	case !slices.Contains([]scenarios.Start{"", scenarios.Ample, scenarios.Current, scenarios.Conservative}, c.Start):
+		return fmt.Errorf("--start: %q given; allowed: ample, current, conservative", c.Start)
+	case c.MaxTrials < 0 || c.MaxTime < 0:
+		return errors.New("--max-trials and --max-time must be above 0")
+	}
+	t.Start, t.MaxTrials, t.MaxTime = cmp.Or(c.Start, t.Start), cmp.Or(c.MaxTrials, t.MaxTrials), cmp.Or(c.MaxTime, t.MaxTime)
+	return nil
+}
+
+type search struct {
+	TuneConfig
+	// resumed is the folder of the search that goes on; empty: a new one begins.
+	resumed string
+}
+
+func (c *search) plan() plan {
+	return plan{command: runlog.Tune, Trials: cluster.Trials{Search: true, Expect: expectSearch}}
+}
+
+func expectSearch(g trial.Goal) cluster.Estimate {
+	trials, load := tuner.Expect(g)
+	return cluster.Estimate{Trials: trials, Time: min(load+time.Duration(trials)*cluster.RolloutTime, g.Tuning.MaxTime)}
+}
+
+func (c *search) openLog(r *run) (err error) {
+	if c.From != "" {
+		if r.contents.Header.Goal.Earlier, err = earlierResult(c.From, r.bed); err != nil {
+			return fault.BadInput(fmt.Errorf("--from: %w", err))
+		}
+	}
+	if c.resumed != "" {
+		if err = c.resume(r); !errors.Is(err, kube.ErrDeployed) {
+			return err
+		}
+		r.tell.Notice(err.Error())
+	}
+	return r.newLog()
+}
+
+func (c *search) runTrials(ctx context.Context, r *run) (Result, error) {
+	goal := r.contents.Header.Goal
+	trials, last, err := tuner.Search(ctx, goal, r.contents.Trials, r.bed.runner, r.bed.clock, func(t trial.Trial) error {
+		next := tuner.Decide(goal, append(slices.Clip(r.contents.Trials), t))
+		return r.record(event.TrialEnded{Trial: t, Next: &next})
+	})
+	switch {
+	case last.Result != nil:
+	case ctx.Err() != nil:
+		last = tuner.Abandon(goal, trials, "interrupted")
+	default:
+		last = tuner.Abandon(goal, trials, err.Error())
+	}
+	if r.bed.cluster != nil {
+		r.bed.cluster.Raise(last.Result)
+	}
+	last.Result.Warnings = append(last.Result.Warnings, r.bed.warnings...)
+	err = errors.Join(err, r.tryAdvice(ctx, last.Result))
+	err = errors.Join(err, r.record(event.TrialsEnded{Result: &last}))
+	r.contents.Header.Machine = r.bed.machine()
+	judgement := judgeSearch(*last.Result)
+	if err == nil && judgement == trial.Pass {
+		judgement, err = r.coexist(ctx, *last.Result)
+	}
+	if err != nil {
+		judgement = trial.Inconclusive
+	}
+	return Result{Judgement: judgement, Report: runs.ReportOf(r.contents)}, err
+}
+
+func judgeSearch(r trial.Result) trial.Judgement {
+	switch {
+	case r.Verified:
+		return trial.Pass
+	case r.Outcome == trial.Infeasible, r.Outcome == trial.Unexplained:
+		return trial.Fail
+	}
+	return trial.Inconclusive
+}
+
+// coexist runs the trial with autoscalers at the confirmed result. It passes if there is none to run. A resumed search keeps its verdict,
+// unless that was doubtful.
+func (r *run) coexist(ctx context.Context, result trial.Result) (trial.Judgement, error) {
+	measured := autoscaling.FromTrials(r.contents.Header.File, r.contents.Trials, result)
+	if r.bed.cluster == nil || !r.bed.cluster.Coexists() || measured == nil {
+		return trial.Pass, nil
+	}
+	var verdict autoscaling.Coexistence
+	if json.Unmarshal(r.contents.Beside, &verdict) != nil || verdict.Judgement == trial.Inconclusive {
+		if verdict = r.bed.cluster.Coexist(ctx, *measured); verdict.Judgement == "" {
+			return trial.Pass, nil // no autoscaler
+		}
+	}
+	return verdict.Judgement, r.record(event.Coexisted{Verdict: verdict})
+}
