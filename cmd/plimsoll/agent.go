@@ -5,7 +5,6 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -66,9 +65,4 @@ func (a *app) agentLoadCommand() *cobra.Command {
 	c.Flags().StringVar(&plans, "plan", "", "directory that gets one plan after the other (default: standard input does)")
 	c.Flags().StringVar(&agent.Scratch, "scratch", "", "directory for the files that plans carry")
 	return c
-}
-
-// defaultImage is the image of this version. A tag may not hold the + of a changed module's version.
-func defaultImage() string {
-	return agent.DefaultRepository + ":" + strings.ReplaceAll(version(), "+", "-")
 }

@@ -4,16 +4,12 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
-	"io"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/trial"
+	"github.com/plimsoll/plimsoll/reports"
 )
 
 // changedModel writes the simulated scenario file with something replaced.
@@ -107,88 +103,6 @@ func TestCheckComparesWithTheVersionBefore(t *testing.T) {
 	}
 }
 
-// figuresOf runs a check of the simulated service as if it were a real one, which depends on its machine. It returns the error
-// with its exit code.
-func figuresOf(t *testing.T, dir string, o checkOptions) error {
-	t.Helper()
-	a := &app{streams: streams{Out: io.Discard, Err: io.Discard}, settings: settings{Color: "never"}, runDir: dir,
-		lookupEnv: func(string) (string, bool) { return "", false }}
-	file, text, err := a.readFile("testdata/simulated.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	b := openSimulated(file)
-	b.simulated = false
-	o.Time = 10 * time.Minute
-	var baseline *savedReport
-	if o.Baseline != "" {
-		r, err := readReport(o.Baseline)
-		if err != nil {
-			t.Fatal(err)
-		}
-		baseline = &r
-	}
-	run, err := a.runCheck(t.Context(), o, subject{text: text}, baseline, b)
-	if err != nil {
-		return err
-	}
-	return a.deliver(run, outputs{})
-}
-
-// A baseline of another kind of machine measures nothing, unless it is allowed; compare says the same.
-func TestBaselineOfAnotherMachine(t *testing.T) {
-	dir := t.TempDir()
-	here := filepath.Join(dir, "report.json")
-	if err := figuresOf(t, dir, checkOptions{}); err != nil {
-		t.Fatal(err)
-	}
-	text, err := os.ReadFile(here)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for name, change := range map[string]func(machine map[string]any){
-		"the same":        func(map[string]any) {},
-		"a newer kernel":  func(machine map[string]any) { machine["kernel"] = "9.9.9" },
-		"a processor":     func(machine map[string]any) { machine["cpu_model"] = "Another CPU" },
-		"a core more":     func(machine map[string]any) { machine["cores"] = 1 + machine["cores"].(float64) },
-		"not known":       func(machine map[string]any) { machine["cpu_model"] = "" },
-		"an architecture": func(machine map[string]any) { machine["arch"] = "another" },
-	} {
-		t.Run(name, func(t *testing.T) {
-			var report map[string]any
-			if err := json.Unmarshal(text, &report); err != nil {
-				t.Fatal(err)
-			}
-			change(report["machine"].(map[string]any))
-			changed, err := json.Marshal(report)
-			if err != nil {
-				t.Fatal(err)
-			}
-			there := filepath.Join(t.TempDir(), "baseline.json")
-			if err := os.WriteFile(there, changed, 0o644); err != nil {
-				t.Fatal(err)
-			}
-			want := exitNotMeasured
-			if name == "the same" || name == "a newer kernel" {
-				want = exitOK
-			}
-			err = figuresOf(t, t.TempDir(), checkOptions{Baseline: there})
-			if codeOf(err) != want || want != exitOK && !strings.Contains(textOf(err), "another kind of machine") {
-				t.Errorf("exit code %d, want %d: %v", codeOf(err), want, err)
-			}
-			if err := figuresOf(t, t.TempDir(), checkOptions{Baseline: there, OtherMachine: true}); err != nil {
-				t.Errorf("allowed: %v", err)
-			}
-			if got := plimsoll(t, nil, "compare", there, here); got.Code != int(want) {
-				t.Errorf("compare: %+v", got)
-			}
-			if got := plimsoll(t, nil, "compare", there, here, "--allow-other-machine"); got.Code != 0 {
-				t.Errorf("compare, allowed: %+v", got)
-			}
-		})
-	}
-}
-
 // A check that was interrupted passes nothing, and reports what it has; one whose baseline is missing opens no workload.
 func TestCheckCutShort(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
@@ -200,52 +114,14 @@ func TestCheckCutShort(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(dir, "latest", "report.json")); err != nil || code != 3 || !strings.Contains(out.String(), "it was interrupted") {
 		t.Errorf("exit code %d, %v\n%s%s", code, err, out.String(), errOut.String())
 	}
-	a := &app{settings: settings{ReportDir: filepath.Join(dir, "none")}}
-	file := scenarios.File{Workload: scenarios.Workload{Kind: scenarios.Kubernetes}}
-	for name, o := range map[string]checkOptions{
-		"no baseline": {Time: time.Hour, Baseline: filepath.Join(dir, "none.json")},
-		"a typo":      {Time: time.Hour, FailOn: []string{"to-large"}},
-		"no time":     {},
-	} {
-		if _, err := a.prepareCheck(o, subject{file: file}); codeOf(err) != exitUsage {
-			t.Errorf("%s: %v", name, err)
+	for _, flag := range []string{"--baseline=" + filepath.Join(dir, "none.json"), "--fail-on=to-large", "--max-time=1s"} {
+		if got := plimsoll(t, nil, "check", "-f", "testdata/simulated.yaml", "--report-dir", filepath.Join(dir, "none"), flag); got.Code != 2 {
+			t.Errorf("%s: %+v", flag, got)
 		}
 	}
 	if _, err := os.Stat(filepath.Join(dir, "none")); err == nil {
 		t.Error("the report directory was made for nothing")
 	}
-}
-
-// An instrument that breaks in the third trial costs neither the answer of the others nor their report.
-func TestCheckWithABrokenInstrument(t *testing.T) {
-	a := &app{streams: streams{Out: io.Discard, Err: io.Discard}, settings: settings{Color: "never"}, lookupEnv: func(string) (string, bool) { return "", false }}
-	file, text, err := a.readFile("testdata/simulated.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	b := openSimulated(file)
-	b.runner = &breaking{Runner: b.runner, after: 2}
-	run, err := a.runCheck(t.Context(), checkOptions{Time: time.Hour}, subject{text: text}, nil, b)
-	if err == nil || run.Check == nil || run.Check.Judgement != trial.Inconclusive || len(run.Trials) != 2 || !strings.Contains(run.Check.Why, "no space left") {
-		t.Errorf("%v: %+v", err, run.Check)
-	}
-	left := exitError{exitNotRestored, errors.New("left")}
-	if code := codeOf(errors.Join(judged(run.Check.Judgement), errors.Join(err, left), nil)); code != exitNotRestored {
-		t.Errorf("what is not restored has exit code %d", code)
-	}
-}
-
-// breaking is a runner that fails after some trials.
-type breaking struct {
-	trial.Runner
-	after int
-}
-
-func (b *breaking) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
-	if b.after--; b.after < 0 {
-		return trial.Observation{}, errors.New("no space left")
-	}
-	return b.Runner.RunTrial(ctx, step)
 }
 
 // What can't be written does not change the exit code of a search or a check, and a check writes no patch.
@@ -291,5 +167,28 @@ func TestOutputs(t *testing.T) {
 	}
 	if text, err := os.ReadFile(summary); err != nil || strings.Count(string(text), "## Limits found and confirmed") != 2 {
 		t.Errorf("the summary is not appended to: %v\n%s", err, text)
+	}
+}
+
+// Reports of different kinds of machine are compared only if that is allowed.
+func TestCompareAnotherMachine(t *testing.T) {
+	dir := t.TempDir()
+	plimsoll(t, nil, "check", "-f", "testdata/simulated.yaml", "--report-dir", dir)
+	on := func(cpu string) string {
+		report := savedIn(t, dir)
+		report.Simulated, report.Machine.CPU = false, cpu
+		path := filepath.Join(dir, cpu+".json")
+		if err := writeWhole(path, report, reports.JSON); err != nil {
+			t.Fatal(err)
+		}
+		return path
+	}
+	for _, c := range []struct {
+		args []string
+		code int
+	}{{[]string{on("a"), on("a")}, 0}, {[]string{on("a"), on("b")}, 3}, {[]string{on("a"), on("b"), "--allow-other-machine"}, 0}} {
+		if got := plimsoll(t, nil, append([]string{"compare"}, c.args...)...); got.Code != c.code {
+			t.Errorf("%v: %+v", c.args, got)
+		}
 	}
 }

@@ -4,142 +4,108 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
-	"github.com/plimsoll/plimsoll/trial"
-	"github.com/plimsoll/plimsoll/tuner"
+	"github.com/plimsoll/plimsoll/internal/live"
+	"github.com/plimsoll/plimsoll/internal/prometheus"
+	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/cluster"
 )
 
+// clusterOptions are the flags about a cluster that have another form than their field in cluster.Config.
 type clusterOptions struct {
-	kubectl *genericclioptions.ConfigFlags
-	// Yes agrees to the plan; DryRun is "server" or empty.
-	Yes    bool
-	DryRun string
-	// agreed: the user did, to the same plan before.
-	agreed bool
-	// Live changes the object itself, not a copy.
-	Live bool
-	// Allow names workloads that are refused otherwise.
-	Allow []string
-	// Image is for the Pods that this version of plimsoll makes.
-	Image string
-	// PodTemplate is a file that changes these Pods; template is its content.
-	PodTemplate string
-	template    agent.PodTemplate
-
-	load    loadPlaceOptions
-	metrics metricsOptions
-	beside  besideOptions
-	safety  safetyOptions
-	// RestoreTimeout limits restoring, and the wait for an API server that does not answer.
-	RestoreTimeout time.Duration
-	// first returns the settings of the first trial, for the plan; nil: those that a search begins with.
-	first func(trial.Goal) trial.Settings
-	// asIs: only the first settings are tried.
-	asIs    bool
-	expects func(trial.Goal) outlook
+	dryRun string
+	guard  bool
 }
 
-// connect fails within ten seconds if the server does not answer.
-func connect(ctx context.Context, kubectl *genericclioptions.ConfigFlags) (*kubernetes.Client, error) {
-	client, err := kubernetes.New(kubectl)
-	if err != nil {
-		return nil, usage(err)
-	}
-	if err := client.Reach(ctx); err != nil {
-		return nil, exitError{exitNotMeasured, err}
-	}
-	return client, nil
+// register binds the flags about a cluster to s.
+func (o *clusterOptions) register(f *pflag.FlagSet, s *session.Config) {
+	c := &s.Cluster
+	f.BoolVarP(&s.Yes, "yes", "y", false, "kubernetes: do what the plan says without asking")
+	f.StringVar(&o.dryRun, "dry-run", "", "kubernetes: with `server`, print the first changes, let the cluster check them, and stop")
+	f.BoolVar(&c.Live, "live", false, "kubernetes: test the workload itself, which may serve live traffic, instead of a copy")
+	f.StringSliceVar(&c.Allow, "allow", nil, "kubernetes: test `what` plimsoll would refuse: system (what the cluster itself needs) and, with --live, gitops (Argo CD or Flux manages it, and you have paused that); with --yes also consumer (a workload that no Service sends to) and stateful (a copy of a StatefulSet)")
+	f.StringVar(&c.Image, "image", "", "kubernetes: `image` of this version of plimsoll, for the Pods that it makes (default: the one that \"plimsoll image\" made, or that of the release)")
+	f.StringVar(&c.PodTemplate, "pod-template", "", "kubernetes: `file` with a Pod that is merged into each Pod that plimsoll makes: pull secrets, tolerations, labels, resources")
+	f.StringVar(&c.Counters, "metrics", cluster.Auto, "kubernetes: `source` of the counters: reader, prometheus, proxy, metrics-server, or auto: the best there is (docs/kubernetes.md)")
+	f.BoolVar(&c.KubeletInsecureTLS, "kubelet-insecure-tls", false, "kubernetes: do not check the certificates of the kubelets")
+	f.BoolVar(&c.Setup, "setup", false, "kubernetes: first create the ServiceAccounts and roles that a run needs; asks before it does")
+	f.BoolVar(&o.guard, "guard", true, "kubernetes: keep a small Pod in the cluster that restores everything if this run dies")
+	f.StringVar(&c.AbortWhen, "abort-when", "", "kubernetes: stop the load and restore everything as soon as this `PromQL` condition has a result, as an alert would fire; needs --prometheus-url")
+	registerPrometheus(f, &s.Prometheus)
+	registerLoadPlace(f, &c.Load)
+	registerRestore(f, c)
 }
 
-// sameNamespace refuses a -n that differs from the namespace in a file.
-func sameNamespace(kubectl *genericclioptions.ConfigFlags, file, namespace string) error {
-	if given := *kubectl.Namespace; given != "" && namespace != "" && given != namespace {
-		return usage(fmt.Errorf("-n %s given, but %s is for namespace %s; leave out -n, or name another file", given, file, namespace))
+func (o clusterOptions) complete(c *cluster.Config) error {
+	if o.dryRun != "" && o.dryRun != "server" {
+		return usage(fmt.Errorf("--dry-run: %q given; allowed: server", o.dryRun))
+	}
+	c.DryRun, c.NoGuard = o.dryRun != "", !o.guard
+	return validateRestore(*c)
+}
+
+func registerLoadPlace(f *pflag.FlagSet, l *cluster.Load) {
+	f.StringVar(&l.From, "load-from", cluster.Auto, "kubernetes: `where` the load runs: job (a Pod in the cluster), here, or auto: here if the file has a traffic.url")
+	f.UintVar(&l.Agents, "agents", 0, "kubernetes: `number` of Pods that share the load (default: as many as its rate needs)")
+	registerLoadNamespace(f, l)
+}
+
+func registerLoadNamespace(f *pflag.FlagSet, l *cluster.Load) {
+	f.StringVar(&l.Namespace, "load-namespace", "", "kubernetes: `namespace` of the load's Pods (default: that of the workload)")
+}
+
+// registerRestore adds the flags that restore has too, kubectl's among them.
+func registerRestore(f *pflag.FlagSet, c *cluster.Config) {
+	f.DurationVar(&c.RestoreTimeout, "restore-timeout", cluster.DefaultRestoreTimeout,
+		"kubernetes: how long restoring may take; a search also ends if the API server refuses every change for so long")
+	registerKubectl(f, c)
+}
+
+func validateRestore(c cluster.Config) error {
+	if c.RestoreTimeout <= 0 {
+		return usage(errors.New("--restore-timeout must be above 0"))
 	}
 	return nil
 }
 
-const (
-	allowConsumer = "consumer"
-	allowStateful = "stateful"
-	allowSystem   = "system"
-	allowGitOps   = "gitops"
-)
-
-// defaultRestoreTime is several times what a rollout of a few replicas takes.
-const defaultRestoreTime = 5 * time.Minute
-
-func (o *clusterOptions) register(f *pflag.FlagSet) {
-	f.BoolVarP(&o.Yes, "yes", "y", false, "kubernetes: do what the plan says without asking")
-	f.StringVar(&o.DryRun, "dry-run", "", "kubernetes: with `server`, print the first changes, let the cluster check them, and stop")
-	f.BoolVar(&o.Live, "live", false, "kubernetes: test the workload itself, which may serve live traffic, instead of a copy")
-	f.StringSliceVar(&o.Allow, "allow", nil, "kubernetes: test `what` plimsoll would refuse: system (what the cluster itself needs) and, with --live, gitops (Argo CD or Flux manages it, and you have paused that); with --yes also consumer (a workload that no Service sends to) and stateful (a copy of a StatefulSet)")
-	f.StringVar(&o.Image, "image", defaultImage(), "kubernetes: `image` of this version of plimsoll, for the Pods that it makes")
-	f.StringVar(&o.PodTemplate, "pod-template", "", "kubernetes: `file` with a Pod that is merged into each Pod that plimsoll makes: pull secrets, tolerations, labels, resources")
-	f.Lookup("image").DefValue = agent.DefaultRepository + ":VERSION" // the help is the same for every build
-	o.load.register(f)
-	o.metrics.register(f)
-	o.safety.register(f)
-	o.first = func(g trial.Goal) trial.Settings { return tuner.Decide(g, nil).Settings }
-	o.expects = searchOutlook
-	o.registerRestore(f)
-}
-
-// registerRestore adds the flags that restore has too, kubectl's among them.
-func (o *clusterOptions) registerRestore(f *pflag.FlagSet) {
-	f.DurationVar(&o.RestoreTimeout, "restore-timeout", defaultRestoreTime,
-		"kubernetes: how long restoring may take; a search also ends if the API server refuses every change for so long")
-	o.kubectl = kubernetes.Flags()
-	o.kubectl.AddFlags(f)
+func registerKubectl(f *pflag.FlagSet, c *cluster.Config) {
+	c.Kubectl = kubernetes.Flags()
+	c.Kubectl.AddFlags(f)
 	sameHelp(f)
 }
 
 // sameHelp hides the one default that is a path of the user's own.
 func sameHelp(f *pflag.FlagSet) { f.Lookup("cache-dir").DefValue = "$HOME/.kube/cache" }
 
-func (o *clusterOptions) validate() (err error) {
-	if o.template, err = readPodTemplate(o.PodTemplate); err != nil {
-		return usage(err)
-	}
-	if o.DryRun != "" && o.DryRun != "server" {
-		return usage(fmt.Errorf("--dry-run: %q given; allowed: server", o.DryRun))
-	}
-	for _, word := range o.Allow {
-		if all := []string{allowConsumer, allowStateful, allowSystem, allowGitOps}; !slices.Contains(all, word) {
-			return usage(fmt.Errorf("--allow: %q given; allowed: %s", word, strings.Join(all, ", ")))
-		}
-	}
-	return errors.Join(o.validateRestore(), o.metrics.validate(), o.safety.validate(o.metrics.PrometheusURL), o.beside.validate())
+func registerPrometheus(f *pflag.FlagSet, p *prometheus.Config) {
+	f.StringVar(&p.URL, "prometheus-url", "", "`address` of a Prometheus, for SLOs on queries and, if it scrapes the kubelets, for --metrics")
+	f.StringVar(&p.TokenFile, "prometheus-token-file", "", "`file` with a bearer token for it")
+	f.StringVar(&p.UserFile, "prometheus-user-file", "", "`file` with USER:PASSWORD for it")
+	f.StringArrayVar(&p.Headers, "prometheus-header", nil, "a `header` for it, such as 'X-Scope-OrgID: shop'; can be repeated")
 }
 
-func readPodTemplate(path string) (agent.PodTemplate, error) {
-	if path == "" {
-		return nil, nil
-	}
-	text, err := os.ReadFile(path)
-	if err != nil {
-		return nil, fmt.Errorf("--pod-template: %w", err)
-	}
-	template, err := agent.ReadPodTemplate(text)
-	if err != nil {
-		return nil, fmt.Errorf("--pod-template: %s: %w", path, err)
-	}
-	return template, nil
+func registerCoexistence(f *pflag.FlagSet, c *cluster.Coexistence) {
+	f.StringVar(&c.Mode, "coexistence", cluster.CoexistAsIs, "autoscalers: `how` they are set: as-is, suggested (as plimsoll compat suggests, restored afterwards), or off (no such trial)")
+	f.DurationVar(&c.Ramp, "coexistence-ramp", 0, "autoscalers: how long the load rises (default: time for each Pod that is needed to start)")
+	f.DurationVar(&c.Hold, "coexistence-hold", 0, "autoscalers: how long the load then stays the same (default: 3 rounds of the VPA's updater, and time for the HPA)")
+	f.DurationVar(&c.Round, "vpa-round", time.Minute, "autoscalers: how often the VPA's updater acts (its --updater-interval)")
+	f.StringVar(&c.Hits, "hits-metric", "", "autoscalers: `name` of hits per second in the custom-metrics API; with --coexistence suggested, the HPA scales on it")
 }
 
-// validateRestore checks only the flags of registerRestore: restore has no others.
-func (o clusterOptions) validateRestore() error {
-	if o.RestoreTimeout <= 0 {
-		return usage(errors.New("--restore-timeout must be above 0"))
+func connect(ctx context.Context, kubectl *genericclioptions.ConfigFlags) (*kubernetes.Client, error) {
+	return cluster.Config{Kubectl: kubectl}.Connect(ctx)
+}
+
+// request is for a command that works on a cluster without trials.
+func (a *app) request(c cluster.Config, yes bool) cluster.Request {
+	r := cluster.Request{Config: c, Version: version(), Confirm: a.ask, Tell: a.newView(&live.Servers{}).listen}
+	if yes {
+		r.Confirm = func(context.Context) error { return nil }
 	}
-	return nil
+	return r
 }

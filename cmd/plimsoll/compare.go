@@ -11,7 +11,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/plimsoll/plimsoll/internal/baseline"
+	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 func (a *app) compareCommand() *cobra.Command {
@@ -32,7 +34,7 @@ have no scenario in common.`,
 		Args: cobra.RangeArgs(1, 2),
 		RunE: func(_ *cobra.Command, args []string) error {
 			if len(args) == 1 {
-				latest, err := a.latest(reportName)
+				latest, err := a.reports().LatestReport(a.notice)
 				if err != nil {
 					return err
 				}
@@ -51,11 +53,11 @@ func (a *app) compare(before, after, format string, otherMachine bool) error {
 	if !ok {
 		return usage(fmt.Errorf("--output: %q given; allowed: %s", format, strings.Join(slices.Sorted(maps.Keys(a.compareFormats())), ", ")))
 	}
-	old, err := readReport(before)
+	old, err := runs.ReadBaseline(before)
 	if err != nil {
 		return err
 	}
-	now, err := readReport(after)
+	now, err := runs.ReadBaseline(after)
 	if err != nil {
 		return err
 	}
@@ -63,15 +65,15 @@ func (a *app) compare(before, after, format string, otherMachine bool) error {
 	case old.Simulated != now.Simulated:
 		return usage(errors.New("one of the two was simulated and the other measured"))
 	case baseline.OtherLoad(old.Goal, now.Goal) != "":
-		return exitError{exitNotMeasured, fmt.Errorf("the two were measured under different loads: %s", baseline.OtherLoad(old.Goal, now.Goal))}
-	case !old.Simulated && !otherMachine && otherKind(old.Machine, now.Machine) != "":
-		return exitError{exitNotMeasured, fmt.Errorf("the two were measured on different kinds of machine: %s; --allow-other-machine compares them",
-			otherKind(old.Machine, now.Machine))}
+		return fmt.Errorf("the two were measured under different loads: %s", baseline.OtherLoad(old.Goal, now.Goal))
+	case !old.Simulated && !otherMachine && baseline.OtherMachine(old.Machine, now.Machine) != "":
+		return fmt.Errorf("the two were measured on different kinds of machine: %s; --allow-other-machine compares them",
+			baseline.OtherMachine(old.Machine, now.Machine))
 	}
-	was, is := baseline.Of(old.Result, old.Trials), baseline.Of(now.Result, now.Trials)
+	was, is := runs.Comparable(old), runs.Comparable(now)
 	all := baseline.Compare(was, is)
 	if len(all.Differences) == 0 {
-		return exitError{exitNotMeasured, errors.New("the two have no complete trial of the same scenario")}
+		return errors.New("the two have no complete trial of the same scenario")
 	}
 	if err := write(a.Out, all.Differences); err != nil {
 		return err
@@ -81,9 +83,9 @@ func (a *app) compare(before, after, format string, otherMachine bool) error {
 	}
 	switch {
 	case slices.ContainsFunc(all.Differences, func(d baseline.Difference) bool { return d.Worse }):
-		return exitError{Code: exitMissed}
+		return judged(trial.Fail)
 	case len(all.Gone) > 0:
-		return exitError{exitNotMeasured, fmt.Errorf("container %s of %s is missing, so its figures are not compared", strings.Join(all.Gone, ", "), before)}
+		return fmt.Errorf("container %s of %s is missing, so its figures are not compared", strings.Join(all.Gone, ", "), before)
 	}
 	return nil
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -20,10 +19,11 @@ import (
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
-	"github.com/plimsoll/plimsoll/internal/runlog"
+	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/units"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 type compatOptions struct {
@@ -100,9 +100,12 @@ func (a *app) compat(ctx context.Context, o compatOptions, args []string) error 
 	if o.WithVPA && (o.Run == "" || len(o.Files) > 0) {
 		return usage(errors.New("--with-vpa compares what a search recommends with a VPA of the cluster: it needs --run, and no -f"))
 	}
-	measured, err := measuredBy(o.Run)
-	if err != nil {
-		return err
+	var measured *autoscaling.Measured
+	if o.Run != "" {
+		var err error
+		if measured, err = runs.ReadMeasured(o.Run); err != nil {
+			return err
+		}
 	}
 	snapshots, err := a.snapshots(ctx, o, args)
 	if err != nil {
@@ -114,63 +117,12 @@ func (a *app) compat(ctx context.Context, o compatOptions, args []string) error 
 	}
 	var withVPA error
 	if o.WithVPA && all[0].Combination != nil {
-		all[0].Combination.Compared, withVPA = a.compareWithVPA(ctx, o, args[0], snapshots[0], measured)
+		all[0].Combination.Compared, withVPA = cluster.Config{Kubectl: o.Flags}.CompareWithVPA(ctx, args[0], snapshots[0], measured, o.Wait, a.notice)
 	}
 	if err := a.writeFindings(o.Output, all); err != nil {
 		return errors.Join(withVPA, err)
 	}
 	return errors.Join(withVPA, compatError(all))
-}
-
-// measuredBy reads what a search derived; nil without a log. If it derived nothing, there is nothing to judge: an
-// error.
-func measuredBy(path string) (*autoscaling.Measured, error) {
-	if path == "" {
-		return nil, nil
-	}
-	contents, err := runlog.Open(path)
-	if err != nil {
-		return nil, usage(err)
-	}
-	if contents.Result == nil || contents.Result.Result == nil {
-		return nil, usage(fmt.Errorf("%s: the search has not ended; continue it with \"plimsoll tune --resume\"", path))
-	}
-	m := autoscaling.FromTrials(contents.Header.File, contents.Trials, *contents.Result.Result)
-	if m == nil {
-		return nil, usage(fmt.Errorf("%s: the search found no settings", path))
-	}
-	return m, nil
-}
-
-// around is what may act on a workload, as JSON for the run log; nil, with a notice, if it can't be read.
-func (a *app) around(ctx context.Context, c *kubernetes.Client, t kube.Target) []byte {
-	s, err := snapshot.Read(ctx, c, t.Namespace, t.String())
-	if err == nil {
-		var text []byte
-		if text, err = json.Marshal(s); err == nil {
-			return text
-		}
-	}
-	a.notice("autoscalers, budgets and quotas are not checked: " + err.Error())
-	return nil
-}
-
-// compatOf judges what acted on the workload of a run; nil if that is unknown.
-func compatOf(c runlog.Contents) *reports.Compat {
-	var s autoscaling.Snapshot
-	if len(c.Header.Around) == 0 || json.Unmarshal(c.Header.Around, &s) != nil {
-		return nil
-	}
-	var m *autoscaling.Measured
-	if c.Result != nil && c.Result.Result != nil {
-		m = autoscaling.FromTrials(c.Header.File, c.Trials, *c.Result.Result)
-	}
-	all := reports.Compat{Report: autoscaling.Evaluate(s, m), Combination: autoscaling.Combine(s, m, autoscaling.HitsMetric)}
-	var together autoscaling.Coexistence
-	if len(c.Beside) > 0 && json.Unmarshal(c.Beside, &together) == nil {
-		all.Coexistence = &together
-	}
-	return &all
 }
 
 // snapshots come from the manifests, else from the live workload.
@@ -287,12 +239,12 @@ func compatError(all []reports.Compat) error {
 	doubtful := false
 	for _, c := range all {
 		if c.Worst() == autoscaling.Error {
-			return exitError{exitMissed, nil}
+			return judged(trial.Fail)
 		}
 		doubtful = doubtful || c.Inconclusive()
 	}
 	if doubtful {
-		return exitError{exitNotMeasured, errors.New("not everything that matters could be read; see \"not fully checked\"")}
+		return errors.New("not everything that matters could be read; see \"not fully checked\"")
 	}
 	return nil
 }

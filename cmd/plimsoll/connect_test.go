@@ -40,7 +40,7 @@ func TestClusterIsGone(t *testing.T) {
 // A workload of one namespace is never changed by a command that names another.
 func TestOtherNamespace(t *testing.T) {
 	t.Chdir(t.TempDir())
-	const report = `{"schema_version": %d, "scenario_file": {"workload": {"kind": "kubernetes", "object": "deploy/web", "namespace": "shop"}},
+	const report = `{"schema_version": %d, "run_id": "a", "scenario_file": {"workload": {"kind": "kubernetes", "object": "deploy/web", "namespace": "shop"}},
   "goal": {}, "result": {"verified": true}}`
 	for path, text := range map[string]string{
 		"report.json": fmt.Sprintf(report, reports.SchemaVersion),

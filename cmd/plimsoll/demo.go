@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	example "github.com/plimsoll/plimsoll"
+	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/workload/local"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -32,21 +33,15 @@ https://github.com/plimsoll/plimsoll/blob/main/scenarios.yaml`,
 
 // demo is tune with the bundled file. Without a cgroup it measures a model of the service.
 func (a *app) demo(ctx context.Context) error {
-	file, err := scenarios.Read("scenarios.yaml", example.Scenarios, scenarios.Environment{LookupEnv: a.lookupEnv})
-	if err != nil {
+	var o sessionOptions
+	config := session.TuneConfig{Config: session.Config{Text: example.Scenarios}}
+	err := a.tune(ctx, &o, &config)
+	if !errors.Is(err, local.ErrNoCgroup) {
 		return err
 	}
-	b, err := a.open(ctx, file, clusterOptions{})
-	if errors.Is(err, local.ErrNoCgroup) {
-		a.notice(fmt.Sprintf("The demo service is simulated, because no limits can be set here:\n  %v", local.ErrNoCgroup))
-		file.Workload.Kind = scenarios.Simulated
-		file.Workload.Simulated = demoModel()
-		b, err = openSimulated(file), nil
-	}
-	if err != nil {
-		return err
-	}
-	return a.search(ctx, tuneOptions{}, subject{path: "scenarios.yaml", file: file, text: example.Scenarios}, b)
+	a.notice(fmt.Sprintf("The demo service is simulated, because no limits can be set here:\n  %v", local.ErrNoCgroup))
+	config.Model = demoModel()
+	return a.tune(ctx, &o, &config)
 }
 
 // demoModel has the needs of the demo service at its defaults; demo/demoservice has the arithmetic.

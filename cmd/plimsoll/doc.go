@@ -4,8 +4,8 @@
 //	plimsoll COMMAND --help   explains one
 //	plimsoll options          lists the flags that all take
 //
-// Results go to standard output, progress and errors to standard error. Each run of tune, check and demo has its own folder
-// in plimsoll-report (or --report-dir), with report.html and report.json; latest leads to the last one. A search also keeps
+// Results go to standard output, progress and errors to standard error. Each run of tune, check, capacity and demo has its own
+// folder in plimsoll-report (or --report-dir), with report.html and report.json; latest leads to the last one. It also keeps
 // run.plimsoll there: one record for each trial, on disk before the next begins.
 //
 // The tool's own settings (--report-dir, --color, --no-color, --quiet) come from flags, else from PLIMSOLL_REPORT_DIR

@@ -1,8 +1,10 @@
 package main
 
 import (
+	"errors"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -17,73 +19,42 @@ const (
 	exitNotRestored exitCode = 4 // restore not confirmed; overrides all others
 )
 
-// exitError decides the exit code. If Err is nil, nothing more is printed.
-type exitError struct {
-	Code exitCode
-	Err  error
-}
+// verdict ends a command whose output has said why it did not pass. As an error it prints nothing.
+type verdict trial.Judgement
 
-func (e exitError) Error() string {
-	if e.Err == nil {
-		return ""
+func (verdict) Error() string { return "" }
+
+// judged is nil for a pass.
+func judged(j trial.Judgement) error {
+	if j == trial.Pass {
+		return nil
 	}
-	return e.Err.Error()
+	return verdict(j)
 }
-
-func (e exitError) Unwrap() error { return e.Err }
 
 // usage marks err as the user's mistake.
-func usage(err error) error { return exitError{exitUsage, err} }
+func usage(err error) error { return fault.BadInput(err) }
 
-// codeOf returns the code of the first exitError in err; "not restored" overrides all. Without an exitError it is "not
-// measured", because a broken instrument measured nothing.
+// codeOf is the one place where an exit code is chosen.
 func codeOf(err error) exitCode {
-	if err == nil {
+	v, isJudged := errors.AsType[verdict](err)
+	switch kind := fault.KindOf(err); {
+	case err == nil:
 		return exitOK
-	}
-	decided := exitErrors(err)
-	for _, e := range decided {
-		if e.Code == exitNotRestored {
-			return exitNotRestored
-		}
-	}
-	if len(decided) > 0 {
-		return decided[0].Code
+	case kind == fault.Restore:
+		return exitNotRestored
+	case v == verdict(trial.Fail):
+		return exitMissed
+	case kind == fault.Input && !isJudged:
+		return exitUsage
 	}
 	return exitNotMeasured
 }
 
-// exitErrors are all in err, in the order in which they are printed.
-func exitErrors(err error) []exitError {
-	var all []exitError
-	switch e := err.(type) {
-	case exitError:
-		all = append(all, e)
-		all = append(all, exitErrors(e.Err)...)
-	case interface{ Unwrap() []error }:
-		for _, part := range e.Unwrap() {
-			all = append(all, exitErrors(part)...)
-		}
-	case interface{ Unwrap() error }:
-		all = exitErrors(e.Unwrap())
-	}
-	return all
-}
-
-// textOf leaves out the empty lines of silent exitErrors.
+// textOf leaves out the empty lines of verdicts.
 func textOf(err error) string {
 	if err == nil {
 		return ""
 	}
 	return strings.TrimSpace(err.Error())
-}
-
-func resultCode(r trial.Result) exitCode {
-	switch {
-	case r.Verified:
-		return exitOK
-	case r.Outcome == trial.Infeasible, r.Outcome == trial.Unexplained:
-		return exitMissed
-	}
-	return exitNotMeasured
 }

@@ -1,25 +1,16 @@
 package main
 
 import (
-	"cmp"
-	"crypto/rand"
-	"crypto/sha256"
-	"encoding/hex"
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/plimsoll/plimsoll/internal/input"
-	"github.com/plimsoll/plimsoll/internal/runlog"
+	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/units"
-	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -37,7 +28,9 @@ allowed. It starts nothing.`,
 			if len(args) == 1 {
 				path = args[0]
 			}
-			file, _, err := a.read(path, a.warn)
+			files := a.files()
+			files.Lenient = true
+			file, _, err := files.Read(path)
 			if err != nil {
 				return err
 			}
@@ -70,52 +63,8 @@ func takeFile(args []string, file *string) ([]string, error) {
 	return args, nil
 }
 
-// readFile also returns the text. Every error is the user's.
-func (a *app) readFile(path string) (scenarios.File, []byte, error) { return a.read(path, nil) }
-
-// read is readFile; unset, unless nil, gets each environment variable that is not set.
-func (a *app) read(path string, unset func(scenarios.Problem)) (scenarios.File, []byte, error) {
-	text, err := input.ReadBytes(path, a.In, input.MaxScenarioFile)
-	if errors.Is(err, fs.ErrNotExist) {
-		err = fmt.Errorf("%w; \"plimsoll init\" writes one", err)
-	}
-	if err != nil {
-		return scenarios.File{}, nil, usage(fmt.Errorf("scenario file: %w", err))
-	}
-	file, err := scenarios.Read(input.Name(path), text, scenarios.Environment{Dir: filepath.Dir(path), LookupEnv: a.lookupEnv, Unset: unset, Warn: a.warn})
-	if err != nil {
-		return scenarios.File{}, nil, usage(err)
-	}
-	if t := file.Traffic; len(t.Hits) > 0 {
-		t.URL = cmp.Or(t.URL, "http://replica") // the workload will tell its addresses
-		if err := loadgen.Check(t); err != nil {
-			return scenarios.File{}, nil, usage(fmt.Errorf("%s: %w", input.Name(path), err))
-		}
-	}
-	return file, text, nil
+func (a *app) files() session.Files {
+	return session.Files{LookupEnv: a.lookupEnv, Stdin: a.In, Warn: a.notice}
 }
 
-func (a *app) warn(p scenarios.Problem) {
-	p.Text = "warning: " + p.Text
-	a.notice(p.String())
-}
-
-func newHeader(text []byte, b *testbed) runlog.Header {
-	return runlog.Header{
-		Plimsoll:   version(),
-		RunID:      rand.Text()[:12],
-		Started:    time.Now().UTC(),
-		Simulated:  b.simulated,
-		Machine:    machineOf(b),
-		File:       b.file,
-		FileSHA256: hashOf(text),
-		Goal:       b.goal,
-		Around:     b.around,
-		Build:      b.build,
-	}
-}
-
-func hashOf(text []byte) string {
-	hash := sha256.Sum256(text)
-	return hex.EncodeToString(hash[:])
-}
+func (a *app) readFile(path string) (scenarios.File, []byte, error) { return a.files().Read(path) }

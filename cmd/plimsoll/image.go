@@ -60,7 +60,7 @@ func (a *app) makeImage(ctx context.Context, o imageOptions) error {
 		name, err = own.Push(ctx, target)
 	} else {
 		name, err = own.Write(o.Archive, version())
-		err, done = usageOf(err), "Wrote the image"
+		err, done = usage(err), "Wrote the image"
 	}
 	if err != nil {
 		return err

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -13,7 +12,8 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/ci"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -104,25 +104,10 @@ func (a *app) initText(ctx context.Context, kubectl *genericclioptions.ConfigFla
 		}
 		return scenarios.InitURL(args[0]), nil
 	case len(args) == 1 && strings.Contains(args[0], "/"):
-		w, g, err := describe(ctx, kubectl, args[0])
+		w, g, err := cluster.Config{Kubectl: kubectl}.Describe(ctx, args[0])
 		return scenarios.InitObject(w, g), err
 	}
 	return nil, usage(fmt.Errorf("init: %q given; allowed: a URL such as http://127.0.0.1:8080, an object such as deploy/web, or -- and a command", strings.Join(args, " ")))
-}
-
-func describe(ctx context.Context, kubectl *genericclioptions.ConfigFlags, name string) (w scenarios.Workload, g scenarios.Guess, err error) {
-	client, err := connect(ctx, kubectl)
-	if err != nil {
-		return w, g, err
-	}
-	target, err := kube.ParseTarget(client.Namespace, name)
-	if err != nil {
-		return w, g, usage(err)
-	}
-	if w, g, err = kube.Describe(ctx, client, target); err != nil {
-		return w, g, usage(err)
-	}
-	return w, g, nil
 }
 
 // writeNew refuses to overwrite a file; path "-" is standard output.
@@ -131,13 +116,5 @@ func (a *app) writeNew(path string, text []byte) error {
 		_, err := a.Out.Write(text)
 		return err
 	}
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		return usage(fmt.Errorf("write the file: %w", err))
-	}
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
-	if err != nil {
-		return usage(fmt.Errorf("write the file: %w", err))
-	}
-	_, err = f.Write(text)
-	return errors.Join(err, f.Close())
+	return session.WriteNew(path, text)
 }

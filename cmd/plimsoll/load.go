@@ -6,11 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/plimsoll/plimsoll/internal/live"
+	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/loadgen/remote"
@@ -26,8 +29,8 @@ type loadOptions struct {
 	Closed                         bool
 	SLOs                           []string
 	// On are hosts that send the load together; none: this one does.
-	On   []string
-	live liveOptions
+	On      []string
+	servers live.Servers
 }
 
 func (a *app) loadCommand() *cobra.Command {
@@ -67,7 +70,7 @@ Exits 1 if an SLO is missed, and 3 if the load did not go as planned.`,
 	f.StringArrayVar(&o.SLOs, "slo", nil, "an `SLO` such as \"p99 < 200ms\", in addition to those of the file; may be repeated")
 	f.StringVarP(&o.Output, "output", "o", "", "write the result as JSON to this `file`; - is standard output, instead of the summary")
 	f.StringSliceVar(&o.On, "on", nil, "`hosts` that send the load together, by ssh; this version of plimsoll has to be in their PATH")
-	o.live.registerListen(f)
+	registerListen(f, &o.servers)
 	f.StringVar(&o.HDRLog, "hdr-log", "", "write the response times to this `file` as an HdrHistogram log, for other tools")
 	return c
 }
@@ -77,16 +80,16 @@ func (a *app) load(ctx context.Context, o loadOptions, args []string) error {
 	if err != nil {
 		return usage(err)
 	}
-	view := newView(a, trial.Goal{SLOs: map[string][]scenarios.SLO{plan.Scenario.Name: slos}})
+	view := a.newView(&o.servers)
+	tell := event.All(o.servers.Listen, view.listen)
 	defer view.end()
-	defer a.unfollow()
-	if err := a.follow(o.live, reports.Run{File: scenarios.File{Workload: scenarios.Workload{Name: plan.Traffic.URL}}}); err != nil {
+	defer o.servers.Close(nil)
+	if err := tell(event.Began{Command: "load", Report: reports.Run{File: scenarios.File{Workload: scenarios.Workload{Name: plan.Traffic.URL}},
+		Goal: trial.Goal{SLOs: map[string][]scenarios.SLO{plan.Scenario.Name: slos}}}}); err != nil {
 		return err
 	}
-	view.show("load on "+plan.Traffic.URL, 0, false)
 	plan.OnSecond = func(s loadgen.Second) {
-		second, planned := runner.SecondOf(s), plan.Scenario.Duration()
-		view.progress(runner.Progress{Step: trial.Step{Scenario: plan.Scenario.Name}, Phase: runner.Loading, Planned: planned, Second: &second})
+		tell.Progress(runner.Progress{Step: trial.Step{Scenario: plan.Scenario.Name}, Phase: runner.Loading, Planned: plan.Scenario.Duration(), Second: new(runner.SecondOf(s))})
 	}
 	result, err := o.send(ctx, plan)
 	view.end()
@@ -97,7 +100,7 @@ func (a *app) load(ctx context.Context, o loadOptions, args []string) error {
 	if err := errors.Join(a.writeLoad(o.Output, result, margins, rest), writeHDRLog(o.HDRLog, result)); err != nil {
 		return err
 	}
-	return loadError(ctx, result, margins)
+	return judged(judgeLoad(ctx, result, margins))
 }
 
 func (o loadOptions) send(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
@@ -227,25 +230,15 @@ func writeHDRLog(file string, r loadgen.Result) error {
 	return errors.Join(loadgen.WriteHDRLog(f, r), f.Close())
 }
 
-// loadError is the exit code: an invalid or interrupted run says nothing about SLOs.
-func loadError(ctx context.Context, r loadgen.Result, margins []trial.Margin) error {
-	if ctx.Err() != nil || len(r.Invalid) > 0 {
-		return exitError{Code: exitNotMeasured}
+// judgeLoad: an invalid or interrupted load says nothing about SLOs.
+func judgeLoad(ctx context.Context, r loadgen.Result, margins []trial.Margin) trial.Judgement {
+	switch {
+	case ctx.Err() != nil || len(r.Invalid) > 0:
+		return trial.Inconclusive
+	case slices.ContainsFunc(margins, func(m trial.Margin) bool { return m.Met != nil && !*m.Met }):
+		return trial.Fail
+	case r.TooLittle != "" || slices.ContainsFunc(margins, func(m trial.Margin) bool { return m.Met == nil }):
+		return trial.Inconclusive
 	}
-	code := exitOK
-	if r.TooLittle != "" {
-		code = exitNotMeasured
-	}
-	for _, m := range margins {
-		switch {
-		case m.Met == nil && code == exitOK:
-			code = exitNotMeasured
-		case m.Met != nil && !*m.Met:
-			code = exitMissed
-		}
-	}
-	if code == exitOK {
-		return nil
-	}
-	return exitError{Code: code}
+	return trial.Pass
 }

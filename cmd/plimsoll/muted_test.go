@@ -43,10 +43,8 @@ func TestMute(t *testing.T) {
 func spoiltReport(t *testing.T, processor, container string) string {
 	t.Helper()
 	dir := t.TempDir()
-	if err := figuresOf(t, dir, checkOptions{}); err != nil {
-		t.Fatal(err)
-	}
-	path := filepath.Join(dir, "report.json")
+	plimsoll(t, nil, "check", "testdata/simulated.yaml", "--report-dir", dir)
+	path := filepath.Join(dir, "latest", "report.json")
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
@@ -59,7 +57,7 @@ func spoiltReport(t *testing.T, processor, container string) string {
 	if err := json.Unmarshal([]byte(strings.ReplaceAll(string(text), `"container": "app"`, `"container": `+string(quoted))), &report); err != nil {
 		t.Fatal(err)
 	}
-	report["machine"].(map[string]any)["cpu_model"] = processor
+	report["simulated"], report["machine"].(map[string]any)["cpu_model"] = false, processor
 	if text, err = json.Marshal(report); err != nil {
 		t.Fatal(err)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/reports"
 )
 
@@ -52,7 +53,7 @@ func (a *app) formats(helmPath string) map[string]format {
 		"helm-values":      func(w io.Writer, r reports.Run) error { return reports.HelmValues(w, r, helmPath) },
 		"load-performance": reports.GitLabLoad,
 		"annotations": func(w io.Writer, r reports.Run) error {
-			return reports.GitLabAnnotations(w, r, a.jobLink(filepath.Join(a.runDir, "report.html")))
+			return reports.GitLabAnnotations(w, r, a.jobLink(filepath.Join(a.runDir, runs.PageName)))
 		},
 	}
 	for name, pick := range autoscalerFormats() {
@@ -124,7 +125,7 @@ func (o outputs) validate() error {
 func (a *app) deliver(run reports.Run, o outputs) error {
 	formats := a.formats(o.HelmPath)
 	stdout, all := "table", []error{}
-	files := []string{"html=" + filepath.Join(a.runDir, "report.html"), "json=" + filepath.Join(a.runDir, reportName)}
+	files := []string{"html=" + filepath.Join(a.runDir, runs.PageName), "json=" + filepath.Join(a.runDir, runs.ReportName)}
 	for _, given := range o.Given {
 		if strings.Contains(given, "=") {
 			files = append(files, given)
@@ -144,7 +145,7 @@ func (a *app) deliver(run reports.Run, o outputs) error {
 		if stdout == "table" {
 			to = a.Out
 		}
-		fmt.Fprintf(to, "\nreport: %s\n", filepath.Join(a.runDir, "report.html"))
+		fmt.Fprintf(to, "\nreport: %s\n", filepath.Join(a.runDir, runs.PageName))
 	}
 	return errors.Join(append(all, a.tellGitHub(run, o.Annotate))...)
 }

@@ -5,12 +5,16 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/plimsoll/plimsoll/internal/runlog"
+	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/reports"
 )
 
@@ -18,11 +22,14 @@ func (a *app) reportCommand() *cobra.Command {
 	var o outputs
 	c := &cobra.Command{
 		Use:   "report [RUN]",
-		Short: "Print the result of a saved search again, in any format",
-		Long: `Prints the result of the latest search, or of RUN: the folder of a run, or its
-run.plimsoll. It also writes report.html and report.json there again. A search
-that was killed is reported as far as it got.`,
-		Example: `  plimsoll report                                       the latest search
+		Short: "Print the result of a saved run again, in any format",
+		Long: `Prints the result of the latest tune, check or capacity, or of RUN: the folder of
+a run, or its run.plimsoll. It also writes report.html and report.json there
+again. A run that was killed is reported as far as it got.
+
+A format that the latest run does not have comes from the newest run that has
+it: -o patch from the newest search, and -o hpa from the newest capacity.`,
+		Example: `  plimsoll report                                       the latest run
   plimsoll report plimsoll-report/2026-12-17-114700     an earlier one
   plimsoll report -o patch > patch.yaml                 what kubectl patch takes
   plimsoll report -o markdown -o junit=junit.xml`,
@@ -31,42 +38,48 @@ that was killed is reported as far as it got.`,
 			if err := o.validate(); err != nil {
 				return err
 			}
-			path, err := a.savedRun(args)
+			path, err := a.savedRun(args, o)
 			if err != nil {
 				return err
 			}
-			a.runDir = filepath.Dir(path)
-			contents, err := runlog.Open(path)
+			command, report, err := runs.ReadLog(path, a.notice)
 			if err != nil {
-				return usage(err)
+				return err
 			}
-			if contents.Repair != nil {
-				a.notice(fmt.Sprintf("%s: read without its last %d bytes: %s", path, contents.Repair.Dropped, contents.Repair.Reason))
+			if !slices.Contains(o.commands(), command) {
+				return usage(fmt.Errorf("--output: %s is the log of \"plimsoll %s\"; allowed: %s", path, command, strings.Join(formatsByCommand()[command], ", ")))
 			}
-			return a.deliver(reportRun(contents), o)
+			a.runDir = filepath.Dir(path)
+			return a.deliver(report, o)
 		},
 	}
-	o.register(c, formatNames())
+	o.register(c, slices.Sorted(maps.Keys(a.formats(""))))
 	return c
 }
 
-// savedRun is the named run log, or the one in the named folder, else the latest.
-func (a *app) savedRun(args []string) (string, error) {
+// savedRun is the named run log, or the one in the named folder, else the newest that has the outputs.
+func (a *app) savedRun(args []string, o outputs) (string, error) {
 	if len(args) == 0 {
-		return a.latest(logName)
+		return a.reports().LatestLog(a.notice, o.commands()...)
 	}
 	if info, err := os.Stat(args[0]); err == nil && info.IsDir() {
-		return filepath.Join(args[0], logName), nil
+		return filepath.Join(args[0], runs.LogName), nil
 	}
 	return args[0], nil
 }
 
-func reportRun(c runlog.Contents) reports.Run {
-	h := c.Header
-	return reports.Run{
-		Version: h.Plimsoll, RunID: h.RunID, Started: h.Started, Simulated: h.Simulated, Machine: h.Machine,
-		File: h.File, Goal: h.Goal, Trials: c.Trials, Result: c.Result, Compat: compatOf(c),
+func formatsByCommand() map[runlog.Command][]string {
+	return map[runlog.Command][]string{runlog.Tune: formatNames(), runlog.Check: checkFormats(), runlog.Capacity: capacityFormats()}
+}
+
+// commands are those whose results have all formats that are given.
+func (o outputs) commands() (all []runlog.Command) {
+	for command, formats := range formatsByCommand() {
+		if o.Allowed = formats; o.validate() == nil {
+			all = append(all, command)
+		}
 	}
+	return all
 }
 
 // writeWhole renames a finished file to path: nobody reads half a report.

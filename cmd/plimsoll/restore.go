@@ -1,17 +1,13 @@
 package main
 
 import (
-	"context"
-	"fmt"
-
 	"github.com/spf13/cobra"
 
-	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/session/cluster"
 )
 
 func (a *app) restoreCommand() *cobra.Command {
-	var o clusterOptions
+	var config cluster.Config
 	var everywhere bool
 	c := &cobra.Command{
 		Use:   "restore [deploy/NAME ...]",
@@ -26,51 +22,15 @@ does the same for that workload.`,
 		Example: `  plimsoll restore deploy/web -n shop
   plimsoll restore -A                   all namespaces`,
 		Args: cobra.ArbitraryArgs,
-		RunE: func(c *cobra.Command, args []string) error { return a.restore(c.Context(), o, everywhere, args) },
+		RunE: func(c *cobra.Command, args []string) error {
+			if err := validateRestore(config); err != nil {
+				return err
+			}
+			return config.Restore(c.Context(), args, everywhere, func(text string) { printLines(a.Out, text) })
+		},
 	}
-	o.registerRestore(c.Flags())
-	o.load.registerNamespace(c.Flags())
+	registerRestore(c.Flags(), &config)
+	registerLoadNamespace(c.Flags(), &config.Load)
 	c.Flags().BoolVarP(&everywhere, "all-namespaces", "A", false, "look in all namespaces")
 	return c
-}
-
-func (a *app) restore(ctx context.Context, o clusterOptions, everywhere bool, args []string) error {
-	if err := o.validateRestore(); err != nil {
-		return err
-	}
-	client, err := kubernetes.New(o.kubectl)
-	if err != nil {
-		return usage(err)
-	}
-	if err := client.Reach(ctx); err != nil {
-		return exitError{exitNotRestored, err}
-	}
-	ctx, cancel := context.WithTimeout(ctx, o.RestoreTimeout)
-	defer cancel()
-	namespace := client.Namespace
-	if everywhere {
-		namespace = ""
-	}
-	var targets []kube.Target
-	for _, name := range args {
-		t, err := kube.ParseTarget(client.Namespace, name)
-		if err != nil {
-			return usage(err)
-		}
-		targets = append(targets, t)
-	}
-	if len(args) == 0 {
-		if targets, err = kube.Leftovers(ctx, client, namespace); err != nil {
-			return exitError{exitNotRestored, err}
-		}
-	}
-	say := func(text string) { printLines(a.Out, text) }
-	if len(targets) == 0 {
-		say("nothing to restore")
-	}
-	also := func(ctx context.Context, t kube.Target) error { return o.load.removeAgents(ctx, client, t, say) }
-	if err := kube.RestoreAll(ctx, client, targets, say, also); err != nil {
-		return exitError{exitNotRestored, fmt.Errorf("not restored: %w\n  run again: plimsoll restore", err)}
-	}
-	return nil
 }

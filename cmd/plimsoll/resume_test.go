@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"os"
 	"path/filepath"
 	"strings"
@@ -12,6 +11,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/plimsoll/plimsoll/internal/runlog"
+	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -75,6 +76,12 @@ func cutLog(t *testing.T, trials int, more ...string) string {
 	if got := plimsoll(t, nil, append([]string{"tune", "-f", "testdata/simulated.yaml", "--report-dir", whole}, more...)...); got.Code != 0 {
 		t.Fatalf("%+v", got)
 	}
+	return cutAfter(t, whole, trials)
+}
+
+// cutAfter does so with the latest run in whole.
+func cutAfter(t *testing.T, whole string, trials int) string {
+	t.Helper()
 	contents, err := runlog.Open(filepath.Join(whole, "latest", "run.plimsoll"))
 	if err != nil {
 		t.Fatal(err)
@@ -185,21 +192,7 @@ func resultIn(t *testing.T, dir string) trial.Result {
 	if r.Result == nil {
 		t.Fatalf("the report in %s has no result", dir)
 	}
-	return *r.Result
-}
-
-// savedIn is the report.json of a folder.
-func savedIn(t *testing.T, dir string) savedReport {
-	t.Helper()
-	text, err := os.ReadFile(filepath.Join(dir, "latest", "report.json"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	var r savedReport
-	if err := json.Unmarshal(text, &r); err != nil {
-		t.Fatal(err)
-	}
-	return r
+	return *r.Result.Result
 }
 
 // A search whose budget was spent goes on where a resume gives it more, instead of taking what it had for the answer.
@@ -222,4 +215,14 @@ func TestResumeWithMoreBudgetGoesOn(t *testing.T) {
 	if len(contents.Trials) < 5 {
 		t.Errorf("%d trials: the resumed search did not search", len(contents.Trials))
 	}
+}
+
+// savedIn is the report.json of the latest run in dir.
+func savedIn(t *testing.T, dir string) reports.Run {
+	t.Helper()
+	r, err := runs.ReadReport(filepath.Join(dir, "latest", "report.json"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
 }

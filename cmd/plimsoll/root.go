@@ -18,8 +18,7 @@ type app struct {
 	lookupEnv func(string) (string, bool)
 	settings  settings
 	// runDir is the folder of this run, with its log and reports.
-	runDir    string
-	followers followers
+	runDir string
 }
 
 // run is the whole program: it runs the command in args and returns the exit code.

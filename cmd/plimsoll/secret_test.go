@@ -108,7 +108,7 @@ func TestSecretReachesNoOutputOfACheck(t *testing.T) {
 			if got.Code != c.code || !strings.Contains(got.Out+got.Err, c.says) {
 				t.Errorf("exit code %d, want %d\n%s%s", got.Code, c.code, got.Out, got.Err)
 			}
-			want := 3 + len(checkFormats()) // two reports, the summary and every format
+			want := 4 + len(checkFormats()) // two reports, the summary and every format
 			if c.code == 3 {
 				want = 0 // it ran nothing
 			}

@@ -112,3 +112,12 @@ func (t *terminal) style(role reports.Role, text string) string {
 	}
 	return style.Render(text)
 }
+
+// notice prints what the user has to know, also with --quiet.
+func (a *app) notice(text string) {
+	if a.stage != nil {
+		printLines(a.stage, text)
+		return
+	}
+	printLines(a.Err, text)
+}

@@ -7,8 +7,10 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/plimsoll/plimsoll/internal/live"
 	"github.com/plimsoll/plimsoll/internal/runlog"
 	"github.com/plimsoll/plimsoll/internal/screen"
+	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/reports"
@@ -16,28 +18,80 @@ import (
 	"github.com/plimsoll/plimsoll/tuner"
 )
 
-// view shows the trial in progress, on the whole terminal or in a live line, and keeps a line for every finished one.
+// view is the listener for the terminal. It shows the trial in progress, on the whole terminal or in a live line, and keeps a line for
+// every finished one.
 type view struct {
 	*terminal
-	app *app
+	app     *app
+	servers *live.Servers
 	// send is nil without a full screen.
-	send   func(tea.Msg)
-	goal   trial.Goal
-	trials []trial.Trial
-	began  time.Time
+	send func(tea.Msg)
+	goal trial.Goal
+	// ended counts the trials; began is when the last one ended.
+	ended int
+	began time.Time
 }
 
-func newView(a *app, goal trial.Goal) *view {
-	return &view{terminal: newTerminal(a.Err, a.settings, a.lookupEnv), app: a, goal: goal, began: time.Now()}
+func (a *app) newView(servers *live.Servers) *view {
+	return &view{terminal: newTerminal(a.Err, a.settings, a.lookupEnv), app: a, servers: servers}
+}
+
+func (v *view) listen(e event.Event) error {
+	switch e := e.(type) {
+	case event.Notice:
+		v.app.notice(e.Text)
+	case event.Status:
+		v.keep(e.Text)
+	case event.Began:
+		v.begin(e)
+	case event.Progress:
+		v.progress(e.Progress)
+	case event.TrialEnded:
+		if v.began = time.Now(); !e.Extra { // a Status sums those up
+			v.add(e.Trial, e.Next)
+		}
+	case event.TrialsEnded:
+		v.end()
+	case event.Coexisted:
+		v.keep(reports.TogetherLine(e.Verdict, v.style))
+	}
+	return nil
+}
+
+// begin also shows the trials that a resumed search has already.
+func (v *view) begin(e event.Began) {
+	r, name := e.Report, reports.Clean(e.Report.File.Workload.Name)
+	v.goal, v.ended = r.Goal, 0
+	if address := v.servers.URL(); address != "" && !e.Before {
+		v.app.notice("live report: " + address)
+	}
+	if r.Simulated {
+		v.keep(v.style(reports.Doubt, "SIMULATED: a model is measured, not a real service"))
+	}
+	model := screen.Trials{Budget: e.Budget, Ended: r.Trials}
+	switch e.Command {
+	case runlog.Tune:
+		v.keep(fmt.Sprintf("tuning %s: at most %s in %s", name, units.Count(r.Goal.Tuning.MaxTrials, "trial"), units.Time(e.Budget)))
+		model.Title, model.Searches = "tuning "+name, true
+	case runlog.Check:
+		v.keep(fmt.Sprintf("checking %s at its current limits", name))
+		model.Title = "checking " + name
+	case runlog.Capacity:
+		v.keep(fmt.Sprintf("raising the rate on %s until an SLO fails twice", name))
+		model.Title = "capacity of " + name
+	default:
+		model.Title = fmt.Sprintf("%s on %s", e.Command, name)
+	}
+	for i, t := range r.Trials {
+		v.add(t, new(tuner.Decide(r.Goal, r.Trials[:i+1])))
+	}
+	v.show(model)
 }
 
 // show puts up a full screen if it fits. From then on the lines are kept for its end.
-func (v *view) show(title string, budget time.Duration, searches bool) {
-	model := screen.Trials{Title: title, Goal: v.goal, Budget: budget, Searches: searches, Ended: v.trials}
-	if page := v.app.followers.page; page != nil {
-		model.Address = page.URL()
-	}
-	v.send = v.app.showTrials(model)
+func (v *view) show(model screen.Trials) {
+	model.Goal, model.Address = v.goal, v.servers.URL()
+	v.began, v.send = time.Now(), v.app.showTrials(model)
 	if v.send != nil {
 		v.out = shown{v.app.stage}
 	}
@@ -52,40 +106,9 @@ func (v *view) end() {
 	v.erase()
 }
 
-// begin also shows the trials that a resumed search has already.
-func (v *view) begin(c runlog.Contents) {
-	v.trials = c.Trials
-	if c.Header.Simulated {
-		v.keep(v.style(reports.Doubt, "SIMULATED: a model is measured, not a real service"))
-	}
-	w := c.Header.File.Workload
-	v.keep(fmt.Sprintf("tuning %s: at most %s in %s",
-		reports.Clean(w.Name), units.Count(v.goal.Tuning.MaxTrials, "trial"), units.Time(v.goal.Tuning.MaxTime)))
-	for i, t := range c.Trials {
-		next := tuner.Decide(v.goal, c.Trials[:i+1])
-		v.keep(reports.TrialLine(v.goal, t, &next, v.style))
-	}
-	v.show("tuning "+w.Name, v.goal.Tuning.MaxTime, true)
-}
-
-// record saves a finished trial and keeps its line. The next step is decided here and in the search: that takes less
-// than a millisecond and gives the same result.
-func (v *view) record(log *runlog.Log, t trial.Trial) error {
-	if err := log.Append(t); err != nil {
-		return err
-	}
-	v.trials = append(v.trials[:len(v.trials):len(v.trials)], t)
-	next := tuner.Decide(v.goal, v.trials)
-	v.keep(reports.TrialLine(v.goal, t, &next, v.style))
-	v.ended(t)
-	return nil
-}
-
-func (v *view) ended(t trial.Trial) {
-	v.began = time.Now()
-	if page := v.app.followers.page; page != nil {
-		page.Ended(t)
-	}
+func (v *view) add(t trial.Trial, next *trial.Step) {
+	v.ended++
+	v.keep(reports.TrialLine(v.goal, t, next, v.style))
 	if v.send != nil {
 		v.send(t)
 	}
@@ -93,17 +116,11 @@ func (v *view) ended(t trial.Trial) {
 
 func (v *view) progress(p runner.Progress) {
 	now := time.Now()
-	if page := v.app.followers.page; page != nil {
-		page.Progress(p)
-	}
-	if metrics := v.app.followers.metrics; metrics != nil {
-		metrics.Progress(p)
-	}
 	if v.send != nil {
 		v.send(screen.Progress{At: now, Progress: p})
 		return
 	}
-	line := fmt.Sprintf("%3d  %s  %s", len(v.trials)+1, reports.Clean(p.Step.Scenario), now.Sub(v.began).Truncate(time.Second))
+	line := fmt.Sprintf("%3d  %s  %s", v.ended+1, reports.Clean(p.Step.Scenario), now.Sub(v.began).Truncate(time.Second))
 	switch {
 	case p.Step.Purpose == "": // a load alone
 		line = fmt.Sprintf("%s  %s of %s  %s", reports.Clean(p.Step.Scenario), p.Second.At.Truncate(time.Second), p.Planned, reports.LoadLine(*p.Second))
@@ -124,30 +141,4 @@ func useLine(p runner.Progress) string {
 		}
 	}
 	return b.String()
-}
-
-func (v *view) beginCheck(h runlog.Header, budget time.Duration) {
-	if h.Simulated {
-		v.keep(v.style(reports.Doubt, "SIMULATED: a model is measured, not a real service"))
-	}
-	w := h.File.Workload
-	v.keep(fmt.Sprintf("checking %s at its current limits", reports.Clean(w.Name)))
-	v.show("checking "+w.Name, budget, false)
-}
-
-func (v *view) beginCapacity(h runlog.Header, budget time.Duration) {
-	if h.Simulated {
-		v.keep(v.style(reports.Doubt, "SIMULATED: a model is measured, not a real service"))
-	}
-	w := h.File.Workload
-	v.keep(fmt.Sprintf("raising the rate on %s until an SLO fails twice", reports.Clean(w.Name)))
-	v.show("capacity of "+w.Name, budget, false)
-}
-
-// recordCheck is for runs that change no limit.
-func (v *view) recordCheck(t trial.Trial) error {
-	v.trials = append(v.trials[:len(v.trials):len(v.trials)], t)
-	v.keep(reports.TrialLine(v.goal, t, nil, v.style))
-	v.ended(t)
-	return nil
 }

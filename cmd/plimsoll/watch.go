@@ -11,6 +11,8 @@ import (
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
+	"github.com/plimsoll/plimsoll/internal/prometheus"
 	"github.com/plimsoll/plimsoll/internal/screen"
 	"github.com/plimsoll/plimsoll/internal/watch"
 	"github.com/plimsoll/plimsoll/observer/kube"
@@ -19,7 +21,7 @@ import (
 type watchOptions struct {
 	kubectl       *genericclioptions.ConfigFlags
 	AllNamespaces bool
-	prometheusOptions
+	prometheus    prometheus.Config
 }
 
 func (a *app) watchCommand() *cobra.Command {
@@ -45,7 +47,7 @@ Without a terminal it prints one reading and ends.`,
 	o.kubectl.AddFlags(c.Flags())
 	sameHelp(c.Flags())
 	c.Flags().BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "all namespaces")
-	o.register(c.Flags())
+	registerPrometheus(c.Flags(), &o.prometheus)
 	c.Flags().Lookup("prometheus-url").Usage = "`address` of a Prometheus that scrapes the kubelets, if you may not read them"
 	return c
 }
@@ -78,10 +80,10 @@ func (o watchOptions) open(ctx context.Context, args []string) (follow, string, 
 	if pid, err := strconv.Atoi(object); err == nil {
 		return func(ctx context.Context, tell func(watch.Reading)) error { return watch.Local(ctx, pid, tell) }, "process " + object, nil
 	}
-	if o.AllNamespaces && (object != "" || o.PrometheusURL != "") {
+	if o.AllNamespaces && (object != "" || o.prometheus.URL != "") {
 		return nil, "", usage(errors.New("-A is for all workloads, by the kubelets or metrics-server; leave out the workload and --prometheus-url, or -A"))
 	}
-	if err := o.validate(); err != nil {
+	if err := o.prometheus.Validate(); err != nil {
 		return nil, "", err
 	}
 	client, err := connect(ctx, o.kubectl)
@@ -96,11 +98,11 @@ func (o watchOptions) open(ctx context.Context, args []string) (follow, string, 
 	case object != "":
 		title = object + " in " + title
 	}
-	if o.PrometheusURL != "" {
-		c.Source = o.client(kubeletTimeout)
+	if o.prometheus.URL != "" {
+		c.Source = o.prometheus.Client(prometheus.Timeout)
 		return c.Watch, title, nil
 	}
-	c.Source, err = proxied(client, kube.Filter{Namespace: c.Namespace, Series: watch.Series()})
+	c.Source, err = agent.ProxiedKubelets(client, kube.Filter{Namespace: c.Namespace, Series: watch.Series()})
 	return c.Watch, title, err
 }
 

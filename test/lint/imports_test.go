@@ -10,6 +10,7 @@ import (
 // mayImport lists what each package may import of ours, without "internal/". A folder inside it may import the same, unless it has
 // a row of its own, and always the packages that it lies in.
 var mayImport = map[string][]string{
+	"fault":                {},
 	"packed":               {},
 	"input":                {},
 	"clock":                {},
@@ -39,7 +40,7 @@ var mayImport = map[string][]string{
 	"loadgen":              {"printable", "units", "input", "packed", "scenarios", "loadgen/external"},
 	"loadgen/remote":       {"remoteload", "packed", "clock", "loadgen/wire"},
 	"kubernetes":           {"scenarios"},
-	"kubernetes/agent":     {"kubernetes/manifest", "remoteload", "clock", "scenarios", "trial", "observer/connections", "loadgen", "loadgen/wire", "loadgen/remote"},
+	"kubernetes/agent":     {"kubernetes/manifest", "remoteload", "clock", "scenarios", "trial", "observer", "observer/kube", "observer/connections", "loadgen", "loadgen/wire", "loadgen/remote"},
 	"kubernetes/manifest":  {"input"},
 	"kubernetes/snapshot":  {"kubernetes/manifest", "scenarios", "trial", "autoscaling"},
 	"kubernetes/preflight": {"autoscaling"},
@@ -48,13 +49,22 @@ var mayImport = map[string][]string{
 	"workload/local":       {"scenarios", "trial", "observer", "observer/cgroup", "observer/connections"},
 	"workload/kube":        {"scenarios", "trial", "autoscaling", "runtimes", "observer", "observer/kube", "kubernetes"},
 	"watch":                {"scenarios", "units", "scan", "kubernetes", "observer", "observer/kube", "observer/cgroup", "workload/local"},
-	"live":                 {"scenarios", "trial", "session/event", "session/runner", "reports"},
+	"live":                 {"fault", "scenarios", "trial", "session/event", "session/runner", "reports"},
 	"screen":               {"scenarios", "units", "trial", "trial/metric", "tuner", "session/runner", "watch", "reports"},
-	"session/runner":       {"scenarios", "trial", "trial/metric", "autoscaling", "observer", "loadgen", "workload"},
-	"reports":              {"printable", "scenarios", "units", "trial", "trial/metric", "baseline", "autoscaling", "capacity", "scan", "retired"},
+	"prometheus":           {"fault", "input", "observer/kube"},
+	"runs":                 {"fault", "input", "scenarios", "trial", "baseline", "autoscaling", "capacity", "runlog", "reports"},
+	"session": {"fault", "input", "scenarios", "units", "trial", "trial/metric", "tuner", "baseline", "capacity", "autoscaling", "runtimes", "sim",
+		"observer", "loadgen", "workload", "workload/local", "workload/kube", "workload/external", "prometheus", "runlog", "runs", "reports",
+		"session/cluster", "session/event", "session/runner"},
+	"session/cluster": {"deploy", "fault", "input", "image", "scenarios", "units", "trial", "tuner", "autoscaling", "observer", "observer/kube", "loadgen",
+		"workload/kube", "kubernetes", "kubernetes/agent", "kubernetes/manifest", "kubernetes/preflight", "kubernetes/snapshot", "prometheus", "runs", "reports",
+		"session/event", "session/runner"},
+	"session/event":  {"trial", "autoscaling", "runlog", "reports", "session/runner"},
+	"session/runner": {"scenarios", "trial", "trial/metric", "autoscaling", "observer", "loadgen", "workload"},
+	"reports":        {"printable", "scenarios", "units", "trial", "trial/metric", "baseline", "autoscaling", "capacity", "scan", "retired"},
 }
 
-// unrestricted folders may import everything, and nobody imports them.
+// unrestricted folders may import everything.
 var unrestricted = []string{"cmd", "deploy", "test", "bench"}
 
 // pure packages decide or render. They use no file, network, clock or random number, except what is listed.

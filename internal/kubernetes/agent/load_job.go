@@ -19,9 +19,6 @@ import (
 	"github.com/plimsoll/plimsoll/loadgen/wire"
 )
 
-// DefaultRepository holds the images of released versions, tagged with the version.
-const DefaultRepository = "ghcr.io/plimsoll/plimsoll"
-
 // LoadJob runs one load after the other in the same Pods, on the same nodes. They share each load. A Pod that is
 // lost, or that made a shared load invalid, is replaced for the next one. Close ends them. It is not safe for concurrent use.
 type LoadJob struct {

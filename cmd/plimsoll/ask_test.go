@@ -1,0 +1,24 @@
+package main
+
+import (
+	"context"
+	"io"
+	"strings"
+	"testing"
+)
+
+// Ctrl-C at the question quits, although nobody ends the line.
+func TestSaysYes(t *testing.T) {
+	for answer, want := range map[string]bool{"y\n": true, " YES\n": true, "n\n": false, "\n": false, "y": false} {
+		if a := (&app{streams: streams{In: strings.NewReader(answer)}}); a.saysYes(t.Context()) != want {
+			t.Errorf("%q: want %v", answer, want)
+		}
+	}
+	in, end := io.Pipe()
+	defer end.Close()
+	ctx, interrupt := context.WithCancel(t.Context())
+	interrupt()
+	if (&app{streams: streams{In: in}}).saysYes(ctx) {
+		t.Error("an interrupt is taken for a yes")
+	}
+}

@@ -1,0 +1,91 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/plimsoll/plimsoll/internal/live"
+	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/event"
+)
+
+// sessionOptions are the flags of every command that runs trials.
+type sessionOptions struct {
+	cluster clusterOptions
+	servers live.Servers
+	outputs outputs
+}
+
+// register binds the flags that say what to test to c.
+func (o *sessionOptions) register(command *cobra.Command, c *session.Config, formats []string) {
+	f := command.Flags()
+	f.StringVarP(&c.File, "file", "f", "", "the scenario `file` (default scenarios.yaml, or NAME.plimsoll.yaml for deploy/NAME)")
+	f.StringVar(&c.Path, "path", "", "`path` of the hits, instead of the one in the file or in the readiness probe")
+	f.StringVar(&c.Rate, "rate", "", "highest `rate` of hits over all replicas, such as 200/s, instead of the one in the file")
+	f.StringArrayVar(&c.SLOs, "slo", nil, "what must hold, such as `\"p99 < 200ms\"`, instead of the SLOs of the file; may be repeated")
+	f.BoolVar(&o.servers.Serve, "serve", false, "serve the report while it fills, to browsers on this machine; prints the address")
+	registerListen(f, &o.servers)
+	o.outputs.register(command, formats)
+	o.cluster.register(f, c)
+}
+
+func registerListen(f *pflag.FlagSet, s *live.Servers) {
+	f.StringVar(&s.Metrics, "listen", "", "serve the figures of the running load to Prometheus, at /metrics of this `address`, such as :9464")
+}
+
+// complete adds to c what the arguments and the flags without a field in it say.
+func (o *sessionOptions) complete(c *session.Config, args []string) error {
+	if err := cmp.Or(o.outputs.validate(), o.cluster.complete(&c.Cluster)); err != nil || len(args) == 0 {
+		return err
+	}
+	arg := args[0]
+	kind, name, named := strings.Cut(arg, "/")
+	switch {
+	case strings.Contains(arg, "://"):
+		if _, err := parseTarget(arg); err != nil {
+			return usage(err)
+		}
+		if c.URL = arg; c.File != "" {
+			return usage(fmt.Errorf("%q and --file %q given; write the URL into the file, as traffic.url", arg, c.File))
+		}
+	case !isFile(arg) && named && kind != "" && kind != "." && kind != ".." && !strings.Contains(name, "/"):
+		c.Object = arg
+	case c.File != "":
+		return usage(fmt.Errorf("%q and --file %q given; one file is needed", arg, c.File))
+	case !isFile(arg) && !strings.ContainsAny(arg, "/."):
+		return usage(fmt.Errorf("there is no file %q; if it is a workload in the cluster, write deploy/%s (or sts/, ds/, rollout/)", arg, arg))
+	default:
+		c.File = arg
+	}
+	return nil
+}
+
+// runSession completes c, calls run with the terminal and the browser as listeners, and delivers the result, even after an error.
+func (a *app) runSession(o *sessionOptions, c *session.Config, run func(event.Listener) (*session.Result, error)) error {
+	c.Reports, c.Version, c.LookupEnv, c.Stdin = a.reports(), version(), a.lookupEnv, a.In
+	view := a.newView(&o.servers)
+	result, err := run(event.All(o.servers.Listen, view.listen))
+	view.end()
+	if result == nil {
+		o.servers.Close(nil)
+		return err
+	}
+	a.runDir = result.Folder
+	err = errors.Join(judged(result.Judgement), err, a.deliver(result.Report, o.outputs.of(result.File)))
+	if text := afterTune(result.Report, c.Cluster); text != "" {
+		a.notice(text)
+	}
+	page, _ := os.ReadFile(filepath.Join(result.Folder, runs.PageName)) // deliver has said why there is none
+	o.servers.Close(page)
+	return err
+}
+
+func (a *app) reports() runs.Dir { return runs.Dir(a.settings.ReportDir) }
