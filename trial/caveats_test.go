@@ -21,7 +21,7 @@ func TestMajorFaultsShowThrashing(t *testing.T) {
 		want   Mode
 	}{
 		"a few faults":                  {func(*ContainerUse) {}, ""},
-		"200 a second":                  {func(c *ContainerUse) { c.MajorFaults = new(int64(2400)) }, Thrashing},
+		"13 a second":                   {func(c *ContainerUse) { c.MajorFaults = new(int64(156)) }, Thrashing},
 		"far from the limit":            {func(c *ContainerUse) { c.MajorFaults, c.WorkingSet = new(int64(2400)), new(40*scenarios.MiB) }, ""},
 		"no page is read a second time": {func(c *ContainerUse) { c.MajorFaults, c.Refaults = new(int64(2400)), new(int64(0)) }, ""},
 		"page cache fills the limit, and the kernel has no peak": {func(c *ContainerUse) {

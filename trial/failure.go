@@ -192,8 +192,9 @@ const (
 	nearMemory, reclaimMemory = 0.9, 0.75
 	// Pages read back per second. A database whose files are larger than its limit reads some hundreds, and is quick.
 	nearRefaults, fullRefaults = 100, 1000
-	// A major fault reads the pages around it too: at least this many, unless the program has turned read-ahead off.
-	pagesPerFault = 10
+	// A major fault reads the pages around it too. Measured on a Go service short of memory, with a read-ahead of 512 KiB: 55 to 88
+	// pages a fault. Counting more errs towards a larger limit.
+	pagesPerFault = 100
 )
 
 type nearLimit struct {
