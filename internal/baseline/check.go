@@ -285,8 +285,7 @@ func (c *Check) findTooLarge(g Goal, trials []trial.Trial) {
 	}
 }
 
-// MostUsed is the most that any replica used, starting included, in cores and bytes (page cache too); NaN if it is not known. A
-// start counts as a second at least: the clocks of nodes are no finer.
+// MostUsed is the most that any replica used, starting included, in cores and bytes (page cache too); NaN if it is not known.
 func MostUsed(trials []trial.Trial, container string) (cores, memory float64) {
 	started := false
 	for _, t := range trials {
@@ -294,7 +293,7 @@ func MostUsed(trials []trial.Trial, container string) (cores, memory float64) {
 			cores, memory = max(cores, known(c.CPUMax)), max(memory, known(c.WorkingSet))
 			if t.Observation.Fresh {
 				started = true
-				cores, memory = max(cores, known(c.StartupCPU)/max(1, known(t.Observation.Startup)/1e9)), max(memory, known(c.MemoryPeak))
+				cores, memory = max(cores, startingCores(t.Observation, c)), max(memory, known(c.MemoryPeak))
 			}
 		}
 	}
@@ -302,4 +301,14 @@ func MostUsed(trials []trial.Trial, container string) (cores, memory float64) {
 		return math.NaN(), math.NaN()
 	}
 	return cores, memory
+}
+
+// startingCores counts a start as a second at least: the clocks of nodes are no finer. Its CPU time includes the runtime's work before
+// the start, so the quotient may be above the limit, which the container can't have been.
+func startingCores(o trial.Observation, c trial.ContainerUse) float64 {
+	cores := known(c.StartupCPU) / max(1, known(o.Startup)/1e9)
+	if c.CPULimit > 0 {
+		return min(cores, float64(c.CPULimit)/1000)
+	}
+	return cores
 }

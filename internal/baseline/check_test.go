@@ -231,6 +231,18 @@ func TestCheckTooLargeKnowsTheStart(t *testing.T) {
 	}
 }
 
+func TestMostUsedIsNotAboveTheLimit(t *testing.T) {
+	for limit, want := range map[scenarios.MilliCPU]float64{0: 1.6, 2000: 1.6, 730: 0.73} {
+		tr := comparableTrial(1, "ramp", 1, 10)
+		o := &tr.Observation
+		o.Fresh, o.Startup = true, new(time.Second)
+		o.Containers[0].CPULimit, o.Containers[0].CPUMax, o.Containers[0].StartupCPU = limit, new(0.1), new(1.6)
+		if cores, _ := MostUsed([]trial.Trial{tr}, "app"); cores != want {
+			t.Errorf("with a limit of %v it used %g cores, want %g", limit, cores, want)
+		}
+	}
+}
+
 func TestOtherLoad(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(*trial.Goal)
