@@ -105,10 +105,11 @@ func TestV2Capacity(t *testing.T) {
 	}
 }
 
-// On cgroup v2 a child that runs out of memory takes the whole container with it, and the counter of kills too.
+// On cgroup v2 a child that runs out of memory takes the whole container with it, and the counter of kills too. One child fits,
+// so the rehearsal passes.
 func TestV2OutOfMemory(t *testing.T) {
 	s := v2Site(t, "")
-	s.write(t, v2File(file{Trials: 1, Start: "current", Rate: 1, Hit: "/child?mib=160"}))
+	s.write(t, v2File(file{Trials: 1, Start: "current", Rate: 3, Hit: "/child?mib=60"}))
 	_, printed := s.asUser(t, "tune")
 	r := s.report(t, printed)
 	if !killed(r, "app", trial.OOMKill) || r.Trials[0].Verdict.Mode != trial.OOM {
@@ -116,10 +117,10 @@ func TestV2OutOfMemory(t *testing.T) {
 	}
 }
 
-// The file that it reads does not fit into its limit. It is never killed, and quick enough for the SLOs.
+// Its file does not fit into its limit, so it reads about 2000 pages a second again. It is never killed, and meets the SLOs.
 func TestV2Thrashing(t *testing.T) {
-	s := v2Site(t, "-map=/data/index, -write-mib=80", "memory: 128Mi", "memory: 64Mi")
-	s.write(t, v2File(file{Trials: 1, Start: "current"}))
+	s := v2Site(t, "-map=/data/index, -write-mib=100", "memory: 128Mi", "memory: 40Mi")
+	s.write(t, v2File(file{Trials: 1, Start: "current", Rate: 20}))
 	_, printed := s.asUser(t, "tune")
 	r := s.report(t, printed)
 	if len(r.Trials) == 0 || r.Trials[0].Verdict.Mode != trial.Thrashing {
