@@ -98,8 +98,7 @@ func (r *Reader) Next() (Hit, error) {
 		case err != nil:
 			r.Unreadable++
 			if r.Problem == nil {
-				line, _ := r.in.FieldPos(0)
-				r.Problem = fmt.Errorf("line %d: %w", line, err)
+				r.Problem = fmt.Errorf("line %d: %w", r.line(malformed), err)
 			}
 		case whole && r.repeats(hit):
 			r.Repeated++
@@ -107,6 +106,15 @@ func (r *Reader) Next() (Hit, error) {
 			return hit, nil
 		}
 	}
+}
+
+// line is where the last row began. A malformed row may have no field to ask.
+func (r *Reader) line(malformed *csv.ParseError) int {
+	if malformed != nil {
+		return malformed.StartLine
+	}
+	line, _ := r.in.FieldPos(0)
+	return line
 }
 
 // jtlColumns come first in every row of JMeter, which names them only in a file that did not exist: never in a pipe.

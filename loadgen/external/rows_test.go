@@ -143,3 +143,14 @@ func FuzzReader(f *testing.F) {
 		}
 	})
 }
+
+// A load test may print anything between its rows.
+func TestStrayLine(t *testing.T) {
+	rows := strings.SplitAfter(plain, "\n")
+	for _, stray := range []string{`WARN: "x" failed`, `"x" failed`, `a,"b"c`, "done"} {
+		hits, r, err := read(rows[0] + rows[1] + stray + "\n" + rows[2])
+		if err != nil || len(hits) != 2 || r.Unreadable != 1 || !strings.HasPrefix(r.Problem.Error(), "line 3: ") {
+			t.Errorf("%s: %d hits, %d unreadable (%v), %v", stray, len(hits), r.Unreadable, r.Problem, err)
+		}
+	}
+}
