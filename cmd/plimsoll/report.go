@@ -1,10 +1,7 @@
 package main
 
 import (
-	"bytes"
-	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"os"
 	"path/filepath"
@@ -15,7 +12,6 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/runlog"
 	"github.com/plimsoll/plimsoll/internal/runs"
-	"github.com/plimsoll/plimsoll/reports"
 )
 
 func (a *app) reportCommand() *cobra.Command {
@@ -80,26 +76,4 @@ func (o outputs) commands() (all []runlog.Command) {
 		}
 	}
 	return all
-}
-
-// writeWhole renames a finished file to path: nobody reads half a report.
-func writeWhole(path string, run reports.Run, render func(io.Writer, reports.Run) error) error {
-	var b bytes.Buffer
-	if err := render(&b, run); err != nil {
-		return fmt.Errorf("render %s: %w", path, err)
-	}
-	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+"-*")
-	if err != nil {
-		return fmt.Errorf("write %s: %w", path, err)
-	}
-	_, err = f.Write(b.Bytes())
-	err = errors.Join(err, f.Chmod(0o644), f.Sync(), f.Close())
-	if err == nil {
-		err = os.Rename(f.Name(), path)
-	}
-	if err != nil {
-		os.Remove(f.Name()) // the failed write is reported
-		return fmt.Errorf("write %s: %w", path, err)
-	}
-	return nil
 }
