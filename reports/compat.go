@@ -84,7 +84,7 @@ func uncheckedLines(r autoscaling.Report) []string {
 
 func combinationLine(k autoscaling.Combination) string {
 	text := fmt.Sprintf("one Pod handles %s (%s)", units.Rate(k.Limit), Clean(k.From))
-	if k.OnQuery == nil { // nothing can scale a DaemonSet
+	if k.OnQuery == nil && k.OnHits == nil { // nothing can scale a DaemonSet
 		return text
 	}
 	if k.OnHits == nil {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -90,7 +91,7 @@ func capacityFormats() []string {
 }
 
 // writeAutoscaler is a format.
-func writeAutoscaler(pick func(autoscaling.Combination) *autoscaling.Patch) format {
+func writeAutoscaler(name string, pick func(autoscaling.Combination) *autoscaling.Patch) format {
 	return func(w io.Writer, r reports.Run) error {
 		if r.Capacity == nil || r.Capacity.Autoscalers == nil {
 			return errors.New("no rate held for a minute, so no autoscaler is suggested")
@@ -103,7 +104,9 @@ func writeAutoscaler(pick func(autoscaling.Combination) *autoscaling.Patch) form
 		case patch != nil:
 			_, err := io.WriteString(w, reports.WithCommand(*patch))
 			return err
-		case k.OnQuery == nil:
+		case name == "keda" && k.OnHits != nil:
+			return errors.New(strings.Join(k.Notes, "; ") + "; -o hpa keeps it")
+		case k.OnQuery == nil && k.OnHits == nil:
 			return errors.New("a DaemonSet has one Pod on each node, so no autoscaler can add any")
 		case k.OnHits == nil:
 			return errors.New("a ScaledObject scales it already, and a second HPA would conflict with it; -o keda changes the ScaledObject")

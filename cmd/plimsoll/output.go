@@ -57,7 +57,7 @@ func (a *app) formats(helmPath string) map[string]format {
 		},
 	}
 	for name, pick := range autoscalerFormats() {
-		all[name] = writeAutoscaler(pick)
+		all[name] = writeAutoscaler(name, pick)
 	}
 	return all
 }

@@ -29,7 +29,8 @@ type Combination struct {
 	FastestRise *float64       `json:"fastest_rise_hits_per_second_per_second"`
 	Predictive  string         `json:"predictive,omitempty"`
 
-	// OnHits and OnCPU are nil if KEDA scales the workload already; OnCPU also if the CPU time of a hit is not known.
+	// OnHits and OnCPU are nil if KEDA scales the workload already; OnCPU also if the CPU time of a hit is not known. OnQuery is nil if
+	// KEDA has no trigger for a metric of the present HPA.
 	OnHits   *Patch       `json:"hpa_on_hits"`
 	OnCPU    *Patch       `json:"hpa_on_cpu"`
 	OnQuery  *Patch       `json:"scaled_object"`
@@ -96,7 +97,10 @@ func (c *Combination) scaleOut(s Snapshot, m *Measured) {
 	if c.Lead != nil {
 		c.predict(m)
 	}
-	c.OnQuery = scaledObject(s, *c, m)
+	var lost string
+	if c.OnQuery, lost = scaledObject(s, *c, m); lost != "" {
+		c.Notes = append(c.Notes, fmt.Sprintf("no ScaledObject is suggested: it would take over the HPA, and lose its metric %s", lost))
+	}
 	if len(s.ScaledObjects) > 0 { // a second HPA would conflict with that of KEDA
 		return
 	}
@@ -194,10 +198,22 @@ func rateQuantity(x float64) string {
 	return strconv.FormatInt(int64(x), 10)
 }
 
-// hpaOn one metric.
+// replaces is true for the metrics whose place a suggested one takes: they measure the same load.
+func (c Combination) replaces(m Metric) bool {
+	return m.onResource() && m.Resource == trial.CPU || m.Type == PodsMetric && m.Name == c.Metric
+}
+
+// hpaOn a metric. An existing HPA keeps the metrics that measure something else.
 func hpaOn(s Snapshot, c Combination, metric object) *Patch {
-	spec := object{"minReplicas": c.Min, "maxReplicas": c.Max, "metrics": []any{metric}}
+	metrics := []any{metric}
+	spec := object{"minReplicas": c.Min, "maxReplicas": c.Max, "metrics": metrics}
 	if own := ownHPAs(s.HPAs); len(own) > 0 {
+		for _, m := range own[0].Metrics {
+			if !c.replaces(m) {
+				metrics = append(metrics, m.Written)
+			}
+		}
+		spec["metrics"] = metrics
 		return mergePatch(own[0].Ref, spec)
 	}
 	w := s.Workload

@@ -174,3 +174,28 @@ func TestCombineIsForAllPods(t *testing.T) {
 		}
 	}
 }
+
+// A suggestion takes the place of the metrics on CPU and hits, and loses no other.
+func TestSuggestionsKeepOtherMetrics(t *testing.T) {
+	m, s := derived(300, 400, 77*mi, 96*mi), app().hpa(trial.CPU, 50)
+	m.CPUPerHit = new(0.002)
+	s.HPAs[0].Metrics = append(s.HPAs[0].Metrics,
+		Metric{Type: ResourceMetric, Resource: trial.Memory, Target: Utilization, Utilization: 85, Written: object{"type": "Resource", "resource": object{"name": "memory"}}})
+	keda := Combine(s, m, HitsMetric).OnQuery.YAML
+	for _, part := range []string{"type: memory", `value: "85"`, `ignoreNullValues: "false"`} {
+		if !strings.Contains(keda, part) {
+			t.Errorf("the ScaledObject lacks %q:\n%s", part, keda)
+		}
+	}
+	s.HPAs[0].Metrics = append(s.HPAs[0].Metrics,
+		Metric{Type: ExternalMetric, Name: "queue_depth", Written: object{"type": "External", "external": object{"metric": object{"name": "queue_depth"}}}})
+	c := Combine(s, m, HitsMetric)
+	for _, p := range []*Patch{c.OnCPU, c.OnHits} {
+		if !strings.Contains(p.YAML, "queue_depth") || !strings.Contains(p.YAML, "name: memory") || strings.Contains(p.YAML, "averageUtilization: 50") {
+			t.Errorf("want the queue and memory, without the old target on CPU:\n%s", p.YAML)
+		}
+	}
+	if c.OnQuery != nil || !strings.Contains(strings.Join(c.Notes, " "), "lose its metric queue_depth") {
+		t.Errorf("KEDA can't take the queue over: %+v, %q", c.OnQuery, c.Notes)
+	}
+}

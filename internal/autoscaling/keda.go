@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // Slow is what a trigger on response time needs to know.
@@ -28,7 +29,8 @@ const (
 
 // scaledObject for KEDA scales on hits per second. Its second trigger, if there is one, is guarded: a p99 grows hardly at all until a
 // Pod is full, and it also grows if a database is slow. So it counts only while the Pods get more hits than the first trigger leaves them.
-func scaledObject(s Snapshot, c Combination, m *Measured) *Patch {
+// There is none if it would lose a metric of the HPA that it takes over; lost is the name of that.
+func scaledObject(s Snapshot, c Combination, m *Measured) (_ *Patch, lost string) {
 	w := s.Workload
 	pods := w.Name + "-[a-z0-9]+-[a-z0-9]{5}" // not those of NAME-admin
 	if w.Kind == "StatefulSet" {
@@ -42,8 +44,9 @@ func scaledObject(s Snapshot, c Combination, m *Measured) *Patch {
 	triggers := []object{prometheusTrigger("AverageValue", "sum("+hits+")", c.Target)}
 	if m.Slow != nil {
 		p99 := "histogram_quantile(0.99, sum by (le) (rate(http_request_duration_seconds_bucket" + selector + "[1m])))"
-		query := fmt.Sprintf("clamp_max(%s / %s, %s) and avg(%s) > %s", p99, strconv.FormatFloat(m.Slow.SLO.Seconds(), 'f', -1, 64),
-			units.Number(mostSlow*m.Slow.threshold()), hits, units.Number(c.Target*(1+hpaTolerance)))
+		// Pods that are not busy give 0. Only a lost series gives no result.
+		query := fmt.Sprintf("(clamp_max(%[1]s / %[2]s, %[3]s) and avg(%[4]s) > %[5]s) or 0 * (avg(%[4]s) <= %[5]s)", p99,
+			strconv.FormatFloat(m.Slow.SLO.Seconds(), 'f', -1, 64), units.Number(mostSlow*m.Slow.threshold()), hits, units.Number(c.Target*(1+hpaTolerance)))
 		triggers = append(triggers, prometheusTrigger("Value", query, m.Slow.threshold()))
 	}
 	spec := object{"minReplicaCount": c.Min, "maxReplicaCount": c.Max, "triggers": triggers}
@@ -54,15 +57,25 @@ func scaledObject(s Snapshot, c Combination, m *Measured) *Patch {
 			}
 		}
 		spec["triggers"] = triggers
-		return mergePatch(s.ScaledObjects[0].Ref, spec)
+		return mergePatch(s.ScaledObjects[0].Ref, spec), ""
 	}
 	spec["scaleTargetRef"] = object{"apiVersion": w.APIVersion, "kind": w.Kind, "name": w.Name}
 	metadata := object{}
 	if own := ownHPAs(s.HPAs); len(own) > 0 { // KEDA refuses a second one, but it can take this one over
 		metadata["annotations"] = object{"scaledobject.keda.sh/transfer-hpa-ownership": "true"}
 		spec["advanced"] = object{"horizontalPodAutoscalerConfig": object{"name": own[0].Name}}
+		for _, metric := range own[0].Metrics {
+			switch {
+			case c.replaces(metric):
+			case metric.onResource():
+				triggers = append(triggers, memoryTrigger(metric))
+			default:
+				return nil, metric.Name
+			}
+		}
+		spec["triggers"] = triggers
 	}
-	return newPatchWith(metadata, Create, Ref{"keda.sh/v1alpha1", "ScaledObject", w.Namespace, w.Name}, spec)
+	return newPatchWith(metadata, Create, Ref{"keda.sh/v1alpha1", "ScaledObject", w.Namespace, w.Name}, spec), ""
 }
 
 func sameQuery(a, b object) bool {
@@ -73,7 +86,19 @@ func sameQuery(a, b object) bool {
 	return query(a) != nil && query(a) == query(b)
 }
 
+func memoryTrigger(m Metric) object {
+	metadata := object{"value": quantity(trial.Memory, m.Average)}
+	if m.Target == Utilization {
+		metadata["value"] = strconv.Itoa(m.Utilization)
+	}
+	if m.Container != "" {
+		metadata["containerName"] = m.Container
+	}
+	return object{"type": "memory", "metricType": string(m.Target), "metadata": metadata}
+}
+
+// prometheusTrigger fails if its query has no result. KEDA would take that for 0, and scale in.
 func prometheusTrigger(metricType, query string, threshold float64) object {
 	return object{"type": "prometheus", "metricType": metricType, "metadata": object{
-		"serverAddress": prometheusAddress, "query": query, "threshold": units.Number(threshold)}}
+		"serverAddress": prometheusAddress, "query": query, "threshold": units.Number(threshold), "ignoreNullValues": "false"}}
 }
