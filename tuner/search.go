@@ -50,6 +50,7 @@ func newSearch(goal trial.Goal, trials []trial.Trial) *search {
 		t := &trials[i]
 		switch {
 		case t.Verdict.Judgement == trial.Inconclusive:
+		case t.Step.Purpose == "repeat": // an earlier version measured noise with it; it is no soak
 		case s.firstPass == nil:
 			s.readBegin(t)
 		case t.Step.Purpose == trial.Probe:
