@@ -23,6 +23,8 @@ type Rehearsal struct {
 	Load      LoadFunc
 	// Watch may be nil: counters are not tried.
 	Watch func(targets func() []observer.Target) Watching
+	// FallBack is told why the counters can't be read. It returns true if Watch has another source from now on. It may be nil.
+	FallBack func(why error) bool
 	// Say gets a line for each thing that works.
 	Say func(text string)
 }
@@ -42,7 +44,12 @@ func (r Rehearsal) Run(ctx context.Context) error {
 	var counted error
 	var counting sync.WaitGroup
 	if r.Watch != nil {
-		counting.Go(func() { counted = r.count(ctx) })
+		counting.Go(func() {
+			counted = r.count(ctx)
+			for counted != nil && ctx.Err() == nil && r.FallBack != nil && r.FallBack(counted) {
+				counted = r.count(ctx)
+			}
+		})
 	}
 	answered := Hits(ctx, r.Load, r.Traffic, addresses(r.Instances), r.Say)
 	if answered != nil {

@@ -112,6 +112,28 @@ func TestRehearsal(t *testing.T) {
 	}
 }
 
+func TestRehearsalFallsBackToAnotherSource(t *testing.T) {
+	works := observer.Series{Samples: []observer.Sample{{CPU: new(time.Second), WorkingSet: new(scenarios.MiB), OOMKills: new(int64(0)),
+		CPULimit: new(scenarios.MilliCPU(0)), MemoryLimit: new(scenarios.MiB)}}}
+	closed, down := observer.Series{Problems: []string{"port 10250 is closed"}}, observer.Series{Problems: []string{"Prometheus is down"}}
+	for want, sources := range map[string][]observer.Series{"<nil>": {closed, works}, "Prometheus is down": {closed, down}} {
+		synctest.Test(t, func(t *testing.T) {
+			var told []error
+			err := Rehearsal{
+				Instances: []workload.Instance{{}}, Say: func(string) {},
+				Watch: func(func() []observer.Target) Watching { return reading{time.Now(), 0, sources[0]} },
+				FallBack: func(why error) bool {
+					told, sources = append(told, why), sources[1:]
+					return len(sources) > 0
+				},
+			}.Run(t.Context())
+			if !strings.Contains(fmt.Sprint(err), want) || len(told) == 0 || !strings.Contains(told[0].Error(), "10250") {
+				t.Errorf("error %v, want %s; told %v", err, want, told)
+			}
+		})
+	}
+}
+
 // A log-in that gets no answer because the CPU limit is too low is a failure of that limit. If the service refuses it although it worked
 // before, nobody knows why.
 func TestNoLogInNoLoad(t *testing.T) {
