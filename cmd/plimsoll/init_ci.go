@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/ci"
+	"github.com/plimsoll/plimsoll/internal/image"
 )
 
 // shellLine quotes words for a shell. A single word is a whole line already.
@@ -30,7 +31,7 @@ var plainWord = regexp.MustCompile(`^[A-Za-z0-9_@%+=:,./-]+$`)
 // initStage is a pipeline's file that installs this version of Plimsoll. from is --install-from, build the command that builds the service.
 func (a *app) initStage(host, from string, build []string) ([]byte, error) {
 	install := ci.Install{From: from, Version: version()}
-	if !released(version()) {
+	if !image.Released(version()) {
 		install = ci.Install{From: cmp.Or(from, ci.Repository), Version: cmp.Or(stampedCommit(), commitIn(version()))}
 	}
 	text, ok := ci.Stage(host, install, shellLine(build))

@@ -2,11 +2,12 @@ package main
 
 import (
 	"fmt"
-	"regexp"
 	"runtime"
 	"runtime/debug"
 
 	"github.com/spf13/cobra"
+
+	"github.com/plimsoll/plimsoll/internal/image"
 )
 
 func (a *app) versionCommand() *cobra.Command {
@@ -23,7 +24,7 @@ func (a *app) versionCommand() *cobra.Command {
 
 func versionLine() string {
 	name := version()
-	if !released(name) {
+	if !image.Released(name) {
 		name += " (not a release)"
 	}
 	return fmt.Sprintf("plimsoll %s, %s, %s/%s", name, runtime.Version(), runtime.GOOS, runtime.GOARCH)
@@ -45,9 +46,4 @@ func version() string {
 		return info.Main.Version
 	}
 	return "development"
-}
-
-// released is true for the version of a tag. Only these have a published image, which defaultImage names.
-func released(version string) bool {
-	return regexp.MustCompile(`^v\d+\.\d+\.\d+(-(alpha|beta|rc)\.\d+)?$`).MatchString(version)
 }

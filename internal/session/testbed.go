@@ -142,7 +142,7 @@ func (s *session) queryExtreme(file scenarios.File) (runner.QueryExtreme, error)
 	case s.Prometheus.URL == "":
 		return nil, fmt.Errorf("the SLO %q needs --prometheus-url", slos[at].Text)
 	}
-	return s.Prometheus.Client(prometheus.Timeout).Worst, nil
+	return s.Prometheus.Client(prometheus.Timeout).QueryExtreme, nil
 }
 
 // hiddenStalls is a warning if another program measures the hits.
