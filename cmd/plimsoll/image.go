@@ -47,7 +47,7 @@ func (a *app) makeImage(ctx context.Context, o imageOptions) error {
 	if o.Push != "" && err != nil {
 		return usage(fmt.Errorf("--push: %w", err))
 	}
-	running, err := image.Running()
+	running, err := image.Running(version())
 	if err != nil {
 		return err
 	}

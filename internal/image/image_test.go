@@ -170,6 +170,7 @@ func TestHowToBuild(t *testing.T) {
 		"CGO_ENABLED=0 go install " + mainPackage + "@v0.2.0": howToBuild(Program{OS: "linux", Arch: "amd64", Build: downloaded}, ""),
 		"/bin/linux_arm64/plimsoll":                           howToBuild(Program{OS: "darwin", Arch: "arm64", Build: downloaded}, ""),
 		"go build -C '/home/a b/plimsoll' -o":                 howToBuild(Program{OS: "linux", Arch: "amd64", Build: checkedOut}, "/home/a b/plimsoll"),
+		"-X main.buildVersion=6b9b03f":                        howToBuild(Program{OS: "darwin", Arch: "arm64", Build: checkedOut, Version: "6b9b03f"}, ""),
 		"in the checkout":                                     howToBuild(Program{OS: "linux", Arch: "amd64", Build: checkedOut}, ""),
 	} {
 		if !strings.Contains(got, want) {

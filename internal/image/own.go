@@ -31,12 +31,14 @@ type Own struct {
 }
 
 // Running returns this program.
-func Running() (Program, error) {
+func Running(version string) (Program, error) {
 	path, err := os.Executable()
 	if err != nil {
 		return Program{}, fmt.Errorf("find the running program: %w", err)
 	}
-	return ReadProgram(path)
+	p, err := ReadProgram(path)
+	p.Version = version
+	return p, err
 }
 
 // PackOwn packs the builds of plimsoll at paths, or the running one if there are none. It refuses one that can't run on a node, and
@@ -73,9 +75,12 @@ func PackOwn(running Program, paths ...string) (Own, error) {
 func howToBuild(running Program, source string) string {
 	const then = "  Then run this command again"
 	cross := "CGO_ENABLED=0 GOOS=linux GOARCH=" + running.Arch
-	where, folder := " in the checkout", ""
+	where, flags := " in the checkout", ""
 	if source != "" {
-		where, folder = "", " -C '"+strings.ReplaceAll(source, "'", `'\''`)+"'"
+		where, flags = "", " -C '"+strings.ReplaceAll(source, "'", `'\''`)+"'"
+	}
+	if running.Version != running.Build.Main.Version { // the linker has set it, and a run refuses an image of another
+		flags += " -ldflags '-X main.buildVersion=" + running.Version + "'"
 	}
 	module, downloaded := mainPackage+"@"+running.Build.Main.Version, running.Build.Main.Sum != ""
 	switch {
@@ -86,7 +91,7 @@ func howToBuild(running Program, source string) string {
 			cross, module, then, running.Arch)
 	}
 	return fmt.Sprintf("  Build a static one%s, with the GOARCH of your nodes:\n    %s go build%s -o \"$HOME/plimsoll-linux\" ./cmd/plimsoll\n%s with --binary \"$HOME/plimsoll-linux\"",
-		where, cross, folder, then)
+		where, cross, flags, then)
 }
 
 // checkout is the folder that this program was built in; empty if it is gone, or the build left its paths out.

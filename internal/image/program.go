@@ -19,6 +19,8 @@ type Program struct {
 	// Dynamic: it needs a loader and libraries, which an image of ours does not hold.
 	Dynamic bool
 	Build   *debug.BuildInfo
+	// Version as the program prints it; known of the running one only.
+	Version string
 }
 
 // ReadProgram reads how the file at path was built.
