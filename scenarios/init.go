@@ -53,8 +53,8 @@ func fill(text string, pairs ...string) []byte {
 // Recorded traffic replaces what an Init function guesses: entries of traffic.hits and of scenarios, as YAML.
 type Recorded struct {
 	Hits, Load string
-	// Assumed is what the recording does not tell; see Traffic.Assumed.
-	Assumed []string
+	// AssumedPath and AssumedRate are true for what the recording does not tell; see Traffic.Assumed.
+	AssumedPath, AssumedRate bool
 }
 
 var guessedTraffic = regexp.MustCompile(`(?s)(\ntraffic:.*\n  hits:)(.*?)(\n\n# How much is sent\..*?\nscenarios:\n)(.*?)(\n# What must hold\.)`)
@@ -69,8 +69,15 @@ func (r Recorded) In(file []byte) []byte {
 	if r.Load != "" {
 		load = r.Load
 	}
+	var assumed []string
+	if r.AssumedPath {
+		assumed = append(assumed, AssumedPath)
+	}
+	if r.AssumedRate {
+		assumed = append(assumed, AssumedRate)
+	}
 	// Recorded hits are HTTP, even if a probe is gRPC.
-	traffic := strings.NewReplacer("\ntraffic:", "\ntraffic:"+assumption(r.Assumed), "\n  protocol: "+string(GRPCP), "\n  protocol: "+string(HTTP1)).
+	traffic := strings.NewReplacer("\ntraffic:", "\ntraffic:"+assumption(assumed), "\n  protocol: "+string(GRPCP), "\n  protocol: "+string(HTTP1)).
 		Replace(guessedAssumption.ReplaceAllLiteralString(part(1), ""))
 	return []byte(string(file[:m[0]]) + traffic + "\n" + strings.TrimSuffix(r.Hits, "\n") + part(3) + load + part(5) + string(file[m[1]:]))
 }

@@ -14,7 +14,7 @@ var (
 		"licensekey", "signingkey", "encryptionkey", "masterkey", "functionskey", "samlresponse", "codeverifier", "cardnumber",
 		"verificationcode", "recoverycode", "securitycode", "securityanswer", "accesscode", "resetcode", "devicecode", "authcode"}
 	// secretLastWords must end a name: X-Auth holds a secret, and AUTH_MODE does not.
-	secretLastWords = []string{"auth", "authentication", "oauth", "bearer", "jwt", "assertion", "session", "sess", "sid", "signature", "sig", "hmac",
+	secretLastWords = []string{"auth", "authentication", "oauth", "bearer", "jwt", "tkn", "assertion", "session", "sess", "sid", "signature", "sig", "hmac",
 		"csrf", "xsrf", "nonce", "pass", "pwd", "pw", "psw", "pswd", "pin", "otp", "totp", "mfa", "cvv", "cvc", "ssn", "creds",
 		"oldpass", "newpass", "userpass", "oldpwd", "newpwd", "userpwd"}
 	// fillerWords may follow one of secretLastWords, as in X-Auth-Key and pass_confirmation.

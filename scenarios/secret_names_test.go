@@ -35,7 +35,7 @@ func TestRecordedSaysWhatIsAssumed(t *testing.T) {
 	w := Workload{Object: "deploy/web", Namespace: "shop", Replicas: 1, Port: 8080, Containers: []Container{{Name: "app"}}}
 	probed := InitObject(w, Guess{Protocol: GRPCP, Path: "a.B/C", Rate: 1, SLOs: GuessedSLOs(), Assumed: []string{AssumedPath, AssumedRate}})
 	for _, text := range [][]byte{probed, InitURL("http://shop.example"), InitCommand([]string{"serve"}, "")} {
-		file, err := Read("init.yaml", Recorded{Hits: "    - name: a\n", Assumed: []string{AssumedRate}}.In(text), Environment{})
+		file, err := Read("init.yaml", Recorded{Hits: "    - name: a\n", AssumedRate: true}.In(text), Environment{})
 		if err != nil || strings.Join(file.Traffic.Assumed, " ") != AssumedRate || file.Traffic.Protocol != HTTP1 {
 			t.Errorf("%v: %+v", err, file.Traffic)
 		}
