@@ -12,13 +12,15 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/ci"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/recorded"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
 func (a *app) initCommand() *cobra.Command {
-	var out, host, installFrom, from string
+	var out, host, installFrom string
+	var from recordedOptions
 	kubectl := kubernetes.Flags()
 	c := &cobra.Command{
 		Use:   "init deploy/NAME | URL | -- COMMAND [ARGUMENT ...] | --ci github|gitlab [-- BUILD COMMAND]",
@@ -38,20 +40,24 @@ in scenarios.yaml, and comments what changed. After -- comes the command that
 builds the service. The pipeline downloads this release of Plimsoll. If this is
 no release, it builds the same commit; --install-from says from where.
 
-With --from it takes hits, their shares and the rates from recorded traffic: an
-access log (common or combined format, or JSON lines) or a HAR file.`,
+With --from it takes hits, their shares and the rates from access logs or HAR
+files, or hits alone from an OpenAPI document or curl commands. It says what it
+left out, guessed or changed.`,
 		Example: `  plimsoll init deploy/web -n shop -o web.yaml
   plimsoll init -o scenarios.yaml -- bin/myservice --listen '127.0.0.1:${PORT}'
   plimsoll init http://127.0.0.1:8080/ -o scenarios.yaml
   plimsoll init --from access.log http://127.0.0.1:8080 -o recorded.yaml
   plimsoll init --ci github -o .github/workflows/limits.yml -- make build`,
 		Args: func(c *cobra.Command, args []string) error {
-			if host != "" || from != "" {
+			if host != "" || len(from.files) > 0 {
 				return nil
 			}
 			return cobra.MinimumNArgs(1)(c, args)
 		},
 		RunE: func(c *cobra.Command, args []string) error {
+			if err := from.check(c.Flags()); err != nil {
+				return err
+			}
 			if host != "" {
 				text, err := a.initStage(host, installFrom, args)
 				if err != nil {
@@ -59,12 +65,18 @@ access log (common or combined format, or JSON lines) or a HAR file.`,
 				}
 				return a.writeNew(out, text)
 			}
-			if from != "" {
+			if len(from.files) > 0 {
 				return a.initRecorded(from, out, args, func(args []string) ([]byte, error) {
-					return a.initText(c.Context(), kubectl, c.ArgsLenAtDash() == 0, args, out)
+					return a.initText(c.Context(), kubectl, c.ArgsLenAtDash() == 0, args, out, func(path string) string { return path }) // its hit is replaced
 				})
 			}
-			text, err := a.initText(c.Context(), kubectl, c.ArgsLenAtDash() == 0, args, out)
+			text, err := a.initText(c.Context(), kubectl, c.ArgsLenAtDash() == 0, args, out, func(path string) string {
+				path, note := recorded.WithoutSecrets(path, from.NotSecret)
+				if note != "" {
+					a.notice(note)
+				}
+				return path
+			})
 			if err != nil {
 				return err
 			}
@@ -73,7 +85,7 @@ access log (common or combined format, or JSON lines) or a HAR file.`,
 	}
 	c.Flags().StringVar(&host, "ci", "", "write a pipeline for this `host` instead: "+strings.Join(ci.Stages(), ", "))
 	c.Flags().StringVar(&installFrom, "install-from", "", "with --ci: the pipeline gets Plimsoll from this Git `address`, or from a .tar.gz (a URL, or a path in your repository)")
-	c.Flags().StringVar(&from, "from", "", "take the traffic from this access log or HAR `file`")
+	from.addFlags(c.Flags())
 	c.Flags().StringVarP(&out, "output", "o", "-", "`file` to write, never overwritten; - is standard output")
 	kubectl.AddFlags(c.Flags())
 	sameHelp(c.Flags())
@@ -94,7 +106,9 @@ func wayBack(file string) string {
 	return filepath.ToSlash(way)
 }
 
-func (a *app) initText(ctx context.Context, kubectl *genericclioptions.ConfigFlags, isCommand bool, args []string, out string) ([]byte, error) {
+// initText passes the URL, or the path of a probe, through clean.
+func (a *app) initText(ctx context.Context, kubectl *genericclioptions.ConfigFlags, isCommand bool, args []string, out string,
+	clean func(string) string) ([]byte, error) {
 	switch {
 	case isCommand:
 		return scenarios.InitCommand(args, wayBack(out)), nil
@@ -102,9 +116,10 @@ func (a *app) initText(ctx context.Context, kubectl *genericclioptions.ConfigFla
 		if err := scenarios.CheckURL(args[0]); err != nil {
 			return nil, usage(err)
 		}
-		return scenarios.InitURL(args[0]), nil
+		return scenarios.InitURL(clean(args[0])), nil
 	case len(args) == 1 && strings.Contains(args[0], "/"):
 		w, g, err := cluster.Config{Kubectl: kubectl}.Describe(ctx, args[0])
+		g.Path = clean(g.Path)
 		return scenarios.InitObject(w, g), err
 	}
 	return nil, usage(fmt.Errorf("init: %q given; allowed: a URL such as http://127.0.0.1:8080, an object such as deploy/web, or -- and a command", strings.Join(args, " ")))

@@ -4,54 +4,115 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/spf13/pflag"
+
+	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/recorded"
 )
 
-// initRecorded writes a scenario file with the traffic in the file from, and its data files beside it. write returns the
+// recordedOptions are --from and the flags that go with it.
+type recordedOptions struct {
+	files []string
+	recorded.Options
+}
+
+func (o *recordedOptions) addFlags(flags *pflag.FlagSet) {
+	flags.StringArrayVar(&o.files, "from", nil, "take the traffic from this `file` or folder; - is standard input. Can be repeated")
+	flags.StringVar(&o.Host, "host", "", "with --from: take the calls to the host of this `name`, or \""+recorded.AllHosts+"\"")
+	flags.StringArrayVar(&o.Fields, "field", nil, "with --from: `part=name` of a field in a log, such as path=req.target. Can be repeated")
+	flags.StringVar(&o.Pattern, "pattern", "", "with --from: a `regexp` for the lines of a log, with groups such as (?P<path>\\S+)")
+	flags.BoolVar(&o.Writes, "writes", false, "with --from: also take POST, PUT, PATCH and DELETE of OpenAPI and curl")
+	flags.StringSliceVar(&o.NotSecret, "not-secret", nil, "keep the values of parameters, fields and headers with these `names`")
+}
+
+func (o *recordedOptions) check(flags *pflag.FlagSet) error {
+	for _, name := range []string{"host", "field", "pattern", "writes"} {
+		if flags.Changed(name) && len(o.files) == 0 {
+			return usage(fmt.Errorf("--%s needs --from", name))
+		}
+	}
+	return nil
+}
+
+// initRecorded writes a scenario file with the traffic that o names, and its data files beside it. write returns the
 // file for a subject without it.
-func (a *app) initRecorded(from, out string, subject []string, write func(subject []string) ([]byte, error)) error {
+func (a *app) initRecorded(o recordedOptions, out string, subject []string, write func(subject []string) ([]byte, error)) error {
 	if out == "-" {
 		return usage(errors.New("--from writes data files beside the scenario file; name it, as in -o scenarios.yaml"))
 	}
-	f, err := os.Open(from)
-	if err != nil {
-		return usage(fmt.Errorf("--from: %w", err))
+	if err := notThere(out); err != nil { // before a long log is read
+		return err
 	}
-	defer f.Close()
-	traffic, err := recorded.Read(f)
-	if err != nil {
-		return usage(fmt.Errorf("--from %s: %w", from, err))
+	if len(subject) == 1 && strings.Contains(subject[0], "://") {
+		o.URL = subject[0]
 	}
-	w := traffic.Write(strings.TrimSuffix(filepath.Base(out), filepath.Ext(out)))
-	switch {
+	traffic, err := recorded.Read(o.files, a.In, o.Options)
+	if err != nil {
+		return usage(err)
+	}
+	w, err := traffic.Write(strings.TrimSuffix(filepath.Base(out), filepath.Ext(out)))
+	if err != nil {
+		return usage(err)
+	}
+	switch u, wrong := url.Parse(o.URL); {
+	case wrong == nil && strings.Trim(u.Path, "/") != "":
+		w.Notes = append(w.Notes, "the path of the URL is not used; if all hits lie below it, add it to traffic.url")
 	case len(subject) > 0:
 	case w.URL == "":
-		return usage(fmt.Errorf("%s does not say where to send the traffic; add a URL, deploy/NAME, or -- and a command", from))
+		return usage(errors.New("the recording does not say where to send the traffic; add a URL, deploy/NAME, or -- and a command"))
 	default:
 		subject = []string{w.URL}
+		w.Notes = append(w.Notes, "the load will go to "+w.URL+"; if that is production, change traffic.url")
 	}
 	text, err := write(subject)
 	if err != nil {
 		return err
 	}
-	if err := a.writeNew(out, w.In(text)); err != nil {
-		return err
+	if text = w.In(text); len(text) > input.MaxScenarioFile {
+		return usage(fmt.Errorf("%s is not written: %w; give fewer calls", out, input.TooLargeError{Limit: input.MaxScenarioFile}))
 	}
-	for _, name := range slices.Sorted(maps.Keys(w.Files)) {
-		if err := a.writeNew(filepath.Join(filepath.Dir(out), name), w.Files[name]); err != nil {
-			return err
-		}
+	files := map[string][]byte{out: text}
+	for name, content := range w.Files {
+		files[filepath.Join(filepath.Dir(out), name)] = content
+	}
+	if err := a.writeAllNew(files); err != nil {
+		return err
 	}
 	for _, note := range w.Notes {
 		a.notice(note)
 	}
 	if len(w.Variables) > 0 {
-		a.notice("secrets are not in the file; set these variables before a run: " + strings.Join(w.Variables, ", "))
+		a.notice("variables stand for the secrets that were found; set these before a run: " + strings.Join(w.Variables, ", "))
+	}
+	a.notice("paths, queries and bodies may still hold personal data, or a secret under an unusual name; read the files before you commit them")
+	return nil
+}
+
+// writeAllNew writes nothing if one of the files is there already.
+func (a *app) writeAllNew(files map[string][]byte) error {
+	paths := slices.Sorted(maps.Keys(files))
+	for _, path := range paths {
+		if err := notThere(path); err != nil {
+			return err
+		}
+	}
+	for _, path := range paths {
+		if err := a.writeNew(path, files[path]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func notThere(path string) error {
+	if _, err := os.Lstat(path); err == nil {
+		return usage(fmt.Errorf("%s exists, and is never overwritten; delete it, or name another file with -o", path))
 	}
 	return nil
 }

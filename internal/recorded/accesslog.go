@@ -3,242 +3,160 @@ package recorded
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"math"
-	"net/url"
-	"strconv"
+	"path/filepath"
 	"strings"
-	"time"
+
+	"github.com/plimsoll/plimsoll/internal/input"
 )
 
-const formats = "the common or combined format of nginx and Apache, JSON lines, or HAR"
+// log reads one access log. Each line may have another format, as the output of a Pod mixes them.
+type log struct {
+	traffic *Traffic
+	clock   clock
+	table   *table // nil: no line has named columns
+	fields  []field
 
-// Read reads a log or a HAR file. The error says which line is wrong if none can be read.
-func Read(in io.Reader) (*Traffic, error) {
-	b := bufio.NewReaderSize(in, 1<<20)
-	start, _ := b.Peek(4 << 10)
-	if isHAR(start) {
-		return readHAR(b)
-	}
-	t := newTraffic(false)
-	var first error
+	calls, unreadable int64
+	// problem is that of the first line that gave no call, or of the first with fields.
+	problem error
+	// held are the first calls, until it is known whether this log has statuses.
+	held                 []call
+	decided, hasStatuses bool
+}
+
+func newLog(t *Traffic) *log { return &log{traffic: t} }
+
+func (l *log) readLines(in *bufio.Reader) error {
 	for n := int64(1); ; n++ {
-		line, err := b.ReadSlice('\n')
-		tooLong := errors.Is(err, bufio.ErrBufferFull)
-		for errors.Is(err, bufio.ErrBufferFull) {
-			_, err = b.ReadSlice('\n')
+		line, err := in.ReadSlice('\n')
+		if errors.Is(err, bufio.ErrBufferFull) {
+			if l.calls == 0 { // it is no log, and may have no end
+				return fmt.Errorf("line %d: %w", n, input.TooLargeError{Limit: maxLine})
+			}
+			l.refuse(n, errors.New("is over 1 MiB long"))
+			for line = nil; errors.Is(err, bufio.ErrBufferFull); {
+				_, err = in.ReadSlice('\n')
+			}
 		}
-		if line = bytes.TrimSpace(line); len(line) > 0 {
-			c, wrong := readLine(line)
-			if tooLong {
-				wrong = errors.New("is over 1 MiB long")
-			}
-			if wrong == nil {
-				t.add(c)
-			} else if t.unreadable++; first == nil {
-				first, t.firstUnreadable = fmt.Errorf("line %d %w", n, wrong), n
-			}
+		// A log that was emptied while it was open begins with zeros.
+		if line = bytes.TrimRight(bytes.TrimLeft(line, "\x00 "), " \t\r\n"); len(line) > 0 {
+			l.take(n, string(line))
 		}
 		if err == io.EOF {
-			break
+			return l.end()
 		}
 		if err != nil {
-			return nil, err
+			return fmt.Errorf("line %d: %w", n, err)
 		}
+	}
+}
+
+// readEntries reads JSON objects that span lines, in arrays or one after the other.
+func (l *log) readEntries(from io.Reader, inArray bool) error {
+	in, n := newStream(from), int64(0)
+	one := func() error {
+		n++
+		var object json.RawMessage
+		err := in.Decode(&object)
+		if err == nil && len(object) > maxLine {
+			l.refuse(n, errors.New("is over 1 MiB long"))
+		} else if err == nil {
+			l.take(n, string(object))
+		}
+		return err
+	}
+	read := one
+	if inArray {
+		read = func() error { return eachElement(in, one) }
+	}
+	if err := eachValue(in, read); err != nil {
+		return fmt.Errorf("JSON entry %d: %w", max(n, 1), err)
+	}
+	return l.end()
+}
+
+func (l *log) take(n int64, line string) {
+	if line[0] == '#' && l.traffic.pattern == nil {
+		l.table = cmp.Or(l.traffic.fields.tableOf(line), l.table)
+		return
+	}
+	var c call
+	format, err := l.readLine(&c, line, 0)
+	if err != nil {
+		if l.calls == 0 && l.table == nil && n <= 20 && line[0] != '{' {
+			if l.table = l.traffic.fields.tableOf(line); l.table != nil {
+				return
+			}
+		}
+		l.refuse(n, err)
+		return
+	}
+	l.calls++
+	l.traffic.formats.add(format)
+	if l.decided {
+		l.add(c)
+	} else if l.held = append(l.held, c); len(l.held) == 1000 || len(line) > 4*maxTarget {
+		l.decide()
+	}
+}
+
+func (l *log) refuse(n int64, err error) {
+	l.unreadable++
+	if l.problem == nil || errors.As(err, &missingField{}) && !errors.As(l.problem, &missingField{}) && l.calls == 0 {
+		l.problem = fmt.Errorf("line %d %w", n, err)
+	}
+}
+
+// decide finds out whether a call without a status is usual in this log. If not, it is the line that announces a call, or
+// a message about one.
+func (l *log) decide() {
+	without := 0
+	for _, c := range l.held {
+		if c.status == 0 {
+			without++
+		}
+	}
+	l.decided, l.hasStatuses = true, without*10 <= len(l.held)*9
+	for _, c := range l.held {
+		l.add(c)
+	}
+	l.held = nil
+}
+
+func (l *log) add(c call) {
+	switch {
+	case c.status == 0 && l.hasStatuses:
+		c.leftOut, c.unsent = withoutStatus, true
+	case c.writes():
+		c.leftOut = noBodies
+	case c.status == 0:
+		c.remark(noStatus, "")
+	}
+	c.headers = nil
+	l.traffic.add(c)
+}
+
+func (l *log) end() error {
+	if !l.decided {
+		l.decide()
 	}
 	switch {
-	case t.calls == 0 && first != nil:
-		return nil, fmt.Errorf("no call in it can be read: %w; it has to be in %s", first, formats)
-	case t.calls == 0:
-		return nil, fmt.Errorf("it is empty; it has to be in %s", formats)
-	case t.kept == 0:
-		return nil, fmt.Errorf("of its %d calls none can be sent again: %d failed, and %d change something (a log has no bodies)", t.calls, t.failed, t.unsafe)
+	case l.calls == 0 && l.problem == nil:
+		return noCallError{errors.New("it is empty")}
+	case l.calls == 0 && (l.traffic.pattern != nil || errors.As(l.problem, &missingField{})):
+		return noCallError{fmt.Errorf("no call can be read: %w", l.problem)}
+	case l.calls == 0:
+		return noCallError{fmt.Errorf("no call can be read: %w. Give an access log, a HAR file, an OpenAPI document or curl commands. "+
+			"For a log in a format of your own, describe a line, as in --pattern %s", l.problem, patternExample)}
+	case l.problem != nil:
+		l.traffic.unreadable.total += l.unreadable
+		first, _, _ := strings.Cut(l.problem.Error(), ";")
+		l.traffic.unreadable.name(fmt.Sprintf("%s (%s)", filepath.Base(l.traffic.file), first), 1)
 	}
-	return t, nil
-}
-
-func readLine(line []byte) (call, error) {
-	if line[0] == '{' {
-		return readJSONLine(line)
-	}
-	return readCommon(string(line))
-}
-
-// readCommon reads `host ident user [time] "GET /path HTTP/1.1" status …`. What stands before the time and after the
-// status does not matter.
-func readCommon(line string) (c call, err error) {
-	_, rest, hasTime := strings.Cut(line, " [")
-	when, rest, hasEnd := strings.Cut(rest, "] \"")
-	if !hasTime || !hasEnd {
-		return c, errors.New("has no [time] \"request\"")
-	}
-	if c.at, err = time.Parse("02/Jan/2006:15:04:05 -0700", when); err != nil {
-		return c, fmt.Errorf("has the time %q; wanted is one like 02/Jan/2006:15:04:05 -0700", when)
-	}
-	end := closingQuote(rest)
-	if end < 0 {
-		return c, errors.New("has a request without an end")
-	}
-	if err := c.readRequest(unescape(rest[:end])); err != nil {
-		return c, err
-	}
-	status, _, _ := strings.Cut(strings.TrimSpace(rest[end+1:]), " ")
-	if c.status, err = strconv.Atoi(status); err != nil {
-		return c, fmt.Errorf("has the status %q", status)
-	}
-	return c, nil
-}
-
-func closingQuote(text string) int {
-	for i := 0; i < len(text); i++ {
-		switch text[i] {
-		case '\\':
-			i++
-		case '"':
-			return i
-		}
-	}
-	return -1
-}
-
-// unescape undoes \xHH of nginx and Apache, and \" and \\ of Apache.
-func unescape(text string) string {
-	if !strings.Contains(text, `\`) {
-		return text
-	}
-	var b strings.Builder
-	for i := 0; i < len(text); i++ {
-		if text[i] != '\\' || i+1 == len(text) {
-			b.WriteByte(text[i])
-			continue
-		}
-		if i+3 < len(text) && text[i+1] == 'x' {
-			if n, err := strconv.ParseUint(text[i+2:i+4], 16, 8); err == nil {
-				b.WriteByte(byte(n))
-				i += 3
-				continue
-			}
-		}
-		i++
-		b.WriteByte(text[i])
-	}
-	return b.String()
-}
-
-// readRequest reads "GET /path HTTP/1.1".
-func (c *call) readRequest(line string) error {
-	method, rest, _ := strings.Cut(line, " ")
-	target := rest
-	if i := strings.LastIndex(rest, " HTTP/"); i >= 0 {
-		target = rest[:i]
-	}
-	return c.setTarget(method, target)
-}
-
-func (c *call) setTarget(method, target string) error {
-	if method == "" || strings.ContainsFunc(method, func(r rune) bool { return r < 'A' || r > 'Z' }) {
-		return fmt.Errorf("has %q in place of an HTTP method", method)
-	}
-	if u, err := url.Parse(target); err == nil && u.Host != "" && strings.Contains(target, "://") { // sent to a proxy
-		c.origin, target = u.Scheme+"://"+u.Host, u.RequestURI()
-	}
-	target, _, _ = strings.Cut(target, "#")
-	if !strings.HasPrefix(target, "/") {
-		return fmt.Errorf("has %q in place of a path", target)
-	}
-	c.method, c.target = method, escapeTarget(target)
 	return nil
-}
-
-// escapeTarget writes what may not stand in a request line as %HH.
-func escapeTarget(target string) string {
-	var b strings.Builder
-	for i := 0; i < len(target); i++ {
-		if c := target[i]; c <= ' ' || c >= 0x7f || c == '"' || c == '<' || c == '>' {
-			fmt.Fprintf(&b, "%%%02X", c)
-		} else {
-			b.WriteByte(c)
-		}
-	}
-	return b.String()
-}
-
-// Names of the fields in JSON logs, in lower case, without _, - and @, and without the objects they lie in.
-var (
-	requestFields = []string{"request", "requestline"} // "GET /path HTTP/1.1"
-	methodFields  = []string{"method", "requestmethod", "httpmethod", "verb"}
-	targetFields  = []string{"requesturi", "uri", "path", "requestpath", "urlpath", "url", "httppath"}
-	statusFields  = []string{"status", "statuscode", "responsecode", "downstreamstatus", "httpstatus", "responsestatus"}
-	timeFields    = []string{"timeiso8601", "timestamp", "time", "ts", "starttime", "msec", "timelocal", "datetime"}
-)
-
-func readJSONLine(line []byte) (c call, err error) {
-	in := json.NewDecoder(bytes.NewReader(line))
-	in.UseNumber()
-	var top map[string]any
-	if err := in.Decode(&top); err != nil {
-		return c, errors.New("is not a JSON object")
-	}
-	fields := map[string]string{}
-	flatten(top, fields)
-	get := func(names []string) string {
-		for _, name := range names {
-			if fields[name] != "" {
-				return fields[name]
-			}
-		}
-		return ""
-	}
-	if request := get(requestFields); request != "" {
-		err = c.readRequest(request)
-	} else {
-		err = c.setTarget(get(methodFields), get(targetFields))
-	}
-	if err != nil {
-		return c, err
-	}
-	c.status, _ = strconv.Atoi(get(statusFields))
-	c.at = readTime(get(timeFields))
-	return c, nil
-}
-
-// flatten keeps the outermost of fields with the same name.
-func flatten(object map[string]any, to map[string]string) {
-	for name, v := range object {
-		switch v.(type) {
-		case string, json.Number:
-			to[strings.ToLower(strings.NewReplacer("_", "", "-", "", "@", "").Replace(name))] = fmt.Sprint(v)
-		}
-	}
-	for _, v := range object {
-		if inner, is := v.(map[string]any); is {
-			below := map[string]string{}
-			flatten(inner, below)
-			for name, value := range below {
-				if to[name] == "" {
-					to[name] = value
-				}
-			}
-		}
-	}
-}
-
-// readTime takes RFC 3339, the common format, and seconds or milliseconds since 1970. The zero time: not known.
-func readTime(text string) time.Time {
-	for _, layout := range []string{time.RFC3339Nano, "02/Jan/2006:15:04:05 -0700", "2006-01-02T15:04:05.999999999Z0700"} {
-		if at, err := time.Parse(layout, text); err == nil {
-			return at
-		}
-	}
-	seconds, err := strconv.ParseFloat(text, 64)
-	if err != nil || math.IsNaN(seconds) || seconds < 1e8 || seconds > 1e14 {
-		return time.Time{}
-	}
-	if seconds > 1e11 {
-		seconds /= 1000
-	}
-	return time.UnixMicro(int64(seconds * 1e6))
 }

@@ -1,152 +1,233 @@
 package recorded
 
 import (
+	"cmp"
+	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"mime"
+	"net/http"
 	"net/url"
-	"regexp"
 	"slices"
+	"strconv"
 	"strings"
-	"time"
+
+	"github.com/plimsoll/plimsoll/internal/input"
 )
 
-var harStart = regexp.MustCompile(`^(?:\xef\xbb\xbf)?\s*\{\s*"log"\s*:\s*\{`)
-
-func isHAR(start []byte) bool { return harStart.Match(start) }
-
-// harEntry is what is needed of an entry (HAR 1.2).
+// harEntry is what is needed of an entry (HAR 1.2). Names that begin with _ are those of browsers.
 type harEntry struct {
-	Started time.Time `json:"startedDateTime"`
-	Request struct {
-		Method  string `json:"method"`
-		URL     string `json:"url"`
-		Headers []struct {
-			Name  string `json:"name"`
-			Value string `json:"value"`
-		} `json:"headers"`
-		Post struct {
-			Type string `json:"mimeType"`
-			Text string `json:"text"`
-		} `json:"postData"`
+	Started   loose `json:"startedDateTime"`
+	FromCache loose `json:"_fromCache"`
+	FetchType loose `json:"_fetchType"`
+	Request   struct {
+		Method   loose     `json:"method"`
+		URL      loose     `json:"url"`
+		Headers  []harPair `json:"headers"`
+		Post     harBody   `json:"postData"`
+		BodySize loose     `json:"bodySize"`
 	} `json:"request"`
 	Response struct {
-		Status int `json:"status"`
+		Status     loose `json:"status"`
+		StatusText loose `json:"statusText"`
+		Content    struct {
+			Type loose `json:"mimeType"`
+			Size loose `json:"size"`
+		} `json:"content"`
+		BodySize     loose `json:"bodySize"`
+		TransferSize loose `json:"_transferSize"`
+		FromCache    loose `json:"fromDiskCache"`
 	} `json:"response"`
 }
 
-// readHAR holds one entry at a time.
-func readHAR(r io.Reader) (*Traffic, error) {
-	in := json.NewDecoder(skipMark(r))
-	t := newTraffic(true)
-	err := eachMember(in, func(name string) error {
-		if name != "log" {
-			return skip(in)
-		}
-		return eachMember(in, func(name string) error {
-			if name != "entries" {
-				return skip(in)
-			}
-			return eachEntry(in, t)
-		})
-	})
-	switch {
-	case err != nil:
-		return nil, fmt.Errorf("not a HAR file: %w", err)
-	case t.kept == 0:
-		return nil, fmt.Errorf("none of its %d calls succeeded", t.calls)
-	}
-	return t, nil
+type harBody struct {
+	Type     loose     `json:"mimeType"`
+	Text     loose     `json:"text"`
+	Encoding loose     `json:"encoding"`
+	Params   []harPair `json:"params"`
 }
 
-// skipMark leaves out a byte order mark, which some browsers write.
-func skipMark(r io.Reader) io.Reader {
-	b, is := r.(interface {
-		io.Reader
-		Peek(int) ([]byte, error)
-		Discard(int) (int, error)
-	})
-	if !is {
-		return r
-	}
-	if start, _ := b.Peek(3); string(start) == "\ufeff" {
-		_, _ = b.Discard(3)
-	}
-	return b
+type harPair struct {
+	Name     loose `json:"name"`
+	Value    loose `json:"value"`
+	FileName loose `json:"fileName"`
+	Type     loose `json:"contentType"`
 }
 
-func eachMember(in *json.Decoder, read func(name string) error) error {
-	if err := expect(in, '{'); err != nil {
-		return err
-	}
-	for in.More() {
-		name, err := in.Token()
-		if err != nil {
-			return err
-		}
-		if err := read(fmt.Sprint(name)); err != nil {
-			return err
-		}
-	}
-	return expect(in, '}')
-}
+// loose is any JSON value as text, since the programs that write HAR do not agree on types. null and false are empty.
+type loose string
 
-func eachEntry(in *json.Decoder, t *Traffic) error {
-	if err := expect(in, '['); err != nil {
-		return err
+func (l *loose) UnmarshalJSON(text []byte) error {
+	if text[0] == '"' {
+		return json.Unmarshal(text, (*string)(l))
 	}
-	for in.More() {
-		var e harEntry
-		if err := in.Decode(&e); err != nil {
-			return err
-		}
-		if c, ok := e.call(); ok {
-			t.add(c)
-		}
-	}
-	return expect(in, ']')
-}
-
-func expect(in *json.Decoder, want json.Delim) error {
-	switch got, err := in.Token(); {
-	case err == io.EOF:
-		return io.ErrUnexpectedEOF
-	case err != nil:
-		return err
-	case got != want:
-		return fmt.Errorf("%v instead of %v", got, want)
+	if *l = loose(text); *l == "null" || *l == "false" {
+		*l = ""
 	}
 	return nil
 }
 
-func skip(in *json.Decoder) error {
-	var ignored json.RawMessage
-	return in.Decode(&ignored)
+func (l loose) positive() bool {
+	n, err := strconv.ParseFloat(string(l), 64)
+	return err == nil && n > 0
 }
 
-// call returns false for what is no HTTP call, such as a data: URL or one that the browser cancelled.
-func (e *harEntry) call() (call, bool) {
-	u, err := url.Parse(e.Request.URL)
-	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" || e.Response.Status == 0 {
-		return call{}, false
+// Clues to the host of the page, the best first.
+const (
+	pageTitle = iota // Chrome's is the URL
+	pageDocument
+	pageReferer
+	pageFirstData
+	pageFirstCall
+	pageClues
+)
+
+// readHAR holds one entry at a time.
+func (t *Traffic) readHAR(r io.Reader) error {
+	in, n := newStream(r), 0
+	var times clock
+	entry := func() error {
+		n++
+		var e harEntry
+		if err := in.Decode(&e); err != nil {
+			return fmt.Errorf("entry %d: %w", n, err)
+		}
+		t.addEntry(&e, &times)
+		return nil
 	}
-	c := call{at: e.Started, origin: u.Scheme + "://" + u.Host, status: e.Response.Status, body: e.Request.Post.Text}
+	page := func() error {
+		var p struct{ Title loose }
+		err := in.Decode(&p)
+		t.clue(pageTitle, string(p.Title))
+		return err
+	}
+	inLog := func(name string) error {
+		switch name {
+		case "entries":
+			return eachElement(in, entry)
+		case "pages":
+			return eachElement(in, page)
+		}
+		return skip(in)
+	}
+	err := eachValue(in, func() error {
+		return eachMember(in, func(name string) error {
+			if name != "log" {
+				return skip(in)
+			}
+			return eachMember(in, inLog)
+		})
+	})
+	switch {
+	case errors.As(err, &input.TooLargeError{}):
+		return fmt.Errorf("%w; save the HAR file without the content of replies", err)
+	case errors.Is(err, io.ErrUnexpectedEOF):
+		return fmt.Errorf("the HAR file is cut off at entry %d; save it again", max(n, 1))
+	case err != nil:
+		return fmt.Errorf("the HAR file is damaged: %w", err)
+	}
+	return nil
+}
+
+func (t *Traffic) clue(rank int, address string) {
+	if t.pages[rank] == "" && strings.HasPrefix(address, "http") && strings.Contains(address, "://") {
+		t.pages[rank] = address
+	}
+}
+
+func (t *Traffic) addEntry(e *harEntry, times *clock) {
+	c := call{at: times.read(string(e.Started)), status: readStatus(string(e.Response.Status))}
+	if err := c.setTarget(string(e.Request.Method), string(e.Request.URL)); err != nil {
+		scheme, _, _ := strings.Cut(string(e.Request.URL), ":")
+		t.calls++
+		t.remarks.of(notHTTP).add(cmp.Or(scheme[:min(len(scheme), 16)], "no URL"))
+		return
+	}
 	for _, h := range e.Request.Headers {
-		twice := slices.ContainsFunc(c.headers, func(other header) bool { return strings.EqualFold(other.name, h.Name) })
-		if isOwn(h.Name) && !twice {
-			c.headers = append(c.headers, header{h.Name, strings.TrimSpace(h.Value)})
+		switch name := strings.ToLower(string(h.Name)); name {
+		case "host":
+		case "referer", "user-agent":
+			t.clue(pageReferer, string(h.Value))
+			c.remark(headersLeftOut, name)
+		default:
+			c.addHeader(header{name: string(h.Name), value: string(h.Value)})
 		}
 	}
-	isType := func(h header) bool { return strings.EqualFold(h.name, "Content-Type") }
-	if e.Request.Post.Type != "" && !slices.ContainsFunc(c.headers, isType) {
-		c.headers = append(c.headers, header{"Content-Type", e.Request.Post.Type})
+	c.defaultHeader("Content-Type", string(e.Request.Post.Type))
+	if !e.Request.Post.putInto(&c) || c.body == "" && c.writes() && e.Request.BodySize.positive() {
+		c.leftOut = bodyMissing
 	}
-	return c, c.setTarget(e.Request.Method, u.RequestURI()) == nil
+	reply := strings.ToLower(string(e.Response.Content.Type))
+	switch {
+	case e.neverSent(c.status):
+		c.leftOut, c.unsent = cached, true
+	case strings.HasPrefix(reply, "text/event-stream") && !c.writes():
+		c.leftOut = upgraded
+	case c.status == 0:
+		c.remark(noStatus, "")
+	}
+	t.clue(pageFirstCall, c.origin)
+	if strings.Contains(reply, "html") && c.status == http.StatusOK && c.method == http.MethodGet && (c.header("accept") == nil || strings.Contains(c.header("accept").value, "html")) {
+		t.clue(pageDocument, c.origin)
+	}
+	if strings.Contains(reply, "json") {
+		t.clue(pageFirstData, c.origin)
+	}
+	t.add(c)
 }
 
-// isOwn reports whether a header is the application's. The others are those of the browser, the connection and caches.
-func isOwn(name string) bool {
-	name = strings.ToLower(name)
-	return slices.Contains([]string{"accept", "accept-language", "authorization", "content-type", "cookie", "origin"}, name) ||
-		strings.HasPrefix(name, "x-") || isSecret(name)
+// neverSent knows the marks of Chrome and Safari. Others write only that a reply with content took no bytes.
+func (e *harEntry) neverSent(status int) bool {
+	r := e.Response
+	tookNothing := !r.TransferSize.positive() && (r.TransferSize == "0" || r.BodySize == "0")
+	return status != http.StatusNotModified && (e.FromCache != "" || r.FromCache != "" || r.StatusText == "Internal Redirect" ||
+		slices.Contains([]loose{"Memory Cache", "Disk Cache", "Service Worker"}, e.FetchType) ||
+		status == http.StatusOK && r.Content.Size.positive() && tookNothing && e.Request.Method == http.MethodGet)
+}
+
+// putInto sets the body of c, and reports whether the file has all of it.
+func (b harBody) putInto(c *call) bool {
+	var kind string
+	var parameters map[string]string
+	if h := c.header("Content-Type"); h != nil {
+		kind, parameters, _ = mime.ParseMediaType(h.value) // without a type it is a form
+	}
+	switch {
+	case b.Text != "" && strings.EqualFold(string(b.Encoding), "base64"):
+		body, err := base64.RawStdEncoding.DecodeString(strings.TrimRight(string(b.Text), "=\r\n"))
+		c.body = string(body)
+		return err == nil
+	case b.Text != "" || len(b.Params) == 0:
+		c.body = string(b.Text)
+		// Browsers leave out the content of an uploaded file, or spoil the bytes that are not text.
+		return !slices.ContainsFunc(b.Params, func(p harPair) bool { return p.Value == "(binary)" }) &&
+			(!strings.Contains(c.body, "\ufffd") || strings.Contains(kind, "json") || strings.HasPrefix(kind, "text/"))
+	case strings.HasPrefix(kind, "multipart/"):
+		var form []formPart
+		for _, p := range b.Params {
+			if p.FileName != "" && p.Value == "" || p.Value == "(binary)" {
+				return false
+			}
+			form = append(form, formPart{string(p.Name), string(p.Value), string(p.FileName), string(p.Type)})
+		}
+		c.setMultipart(form, parameters["boundary"])
+		return true
+	}
+	var pairs []string
+	for _, p := range b.Params {
+		pairs = append(pairs, escapeOnce(string(p.Name))+"="+escapeOnce(string(p.Value)))
+	}
+	c.body = strings.Join(pairs, "&")
+	c.defaultHeader("Content-Type", formType)
+	return true
+}
+
+// escapeOnce leaves a text alone that is escaped already, as Chrome writes parameters.
+func escapeOnce(text string) string {
+	if plain, err := url.QueryUnescape(text); err == nil && strings.Contains(text, "%") && url.QueryEscape(plain) == text {
+		return text
+	}
+	return url.QueryEscape(text)
 }

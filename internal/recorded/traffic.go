@@ -1,211 +1,231 @@
-// Package recorded turns traffic that was recorded, in the log of a server or in a HAR file, into the traffic of a
-// scenario file.
 package recorded
 
 import (
 	"cmp"
+	"fmt"
 	"math/rand/v2"
-	"net/url"
+	"net/http"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
-	"time"
 )
-
-// call is one request of a recording.
-type call struct {
-	at     time.Time // zero: not known
-	method string
-	// origin such as https://shop.example; empty: not known.
-	origin string
-	// target is the path with the query, as sent.
-	target string
-	// status is 0 if it is not known.
-	status  int
-	headers []header
-	body    string
-}
-
-type header struct{ name, value string }
 
 // Traffic is what was recorded, grouped. Its memory does not grow with the length of a log.
 type Traffic struct {
-	kinds map[string]*kind
-	rates rates
-	// calls are all that were read; they are kept, failed (status 4xx and 5xx) or unsafe (not to be repeated without their
-	// body).
-	calls, kept, failed, unsafe int64
-	// unreadable lines, and the number of the first.
-	unreadable, firstUnreadable int64
-	hasBodies                   bool
-	random                      *rand.Rand
+	options Options
+	fields  *fieldNames
+	pattern *regexp.Regexp // nil: none
+	secrets *secrets
+	// file is the one that is being read, for messages.
+	file string
+	// described is true for OpenAPI and curl, which tell no shares or rates.
+	described bool
+
+	calls int64
+	hosts map[string]*host
+	// pages are the hosts that a HAR file may be about, the most likely first.
+	pages [pageClues]string
+	// remarks that concern no host.
+	remarks remarks
+	// formats of logs, by their calls; unreadable lines, by the first of each file; files without a call; other programs in a script.
+	formats, unreadable, empty, notCurl counted
+	firstEmpty                          error
+
+	random *rand.Rand
+	// below is the most that the draw of a sampled row may be; it falls when memory runs short.
+	below float64
+	// kindBytes and rowBytes are held by all kinds and by their samples.
+	kindBytes, rowBytes int
+	// interval is the time in seconds that a host's rates count together; intervals are those of all hosts.
+	interval  uint32
+	intervals int
 }
 
 // kind is a group of calls whose paths differ only in ids.
 type kind struct {
-	method, origin string
-	// segments of the path; "" stands for an id.
-	segments []string
-	calls    int64
-	statuses map[int]bool
-	headers  []header // of the first call
-	// sample holds up to maxRows calls, chosen at random, so that what is often asked for is often in it.
-	sample []row
+	method, name string
+	// shape is the path with anID in place of each id; empty: any path.
+	shape      string
+	secretBody bool
+	calls      int64
+	statuses   []int
+	sample
 }
 
-type row struct{ target, body string }
-
 const (
-	maxRows  = 1000
-	maxKinds = 10_000
+	anID         = "\x00"
+	maxKindBytes = 24 << 20
 )
 
-func newTraffic(hasBodies bool) *Traffic {
-	return &Traffic{kinds: map[string]*kind{}, hasBodies: hasBodies, random: rand.New(rand.NewPCG(1, 1)), rates: newRates()}
+func newTraffic(o Options) (*Traffic, error) {
+	t := &Traffic{options: o, secrets: newSecrets(o.NotSecret), hosts: map[string]*host{}, remarks: remarks{},
+		random: rand.New(rand.NewPCG(1, 1)), below: 1, interval: 1}
+	var err error
+	if t.fields, err = newFieldNames(o.Fields); err != nil {
+		return nil, err
+	}
+	if o.Pattern != "" {
+		t.pattern, err = userPattern(o.Pattern)
+	}
+	return t, err
 }
 
 func (t *Traffic) add(c call) {
 	t.calls++
-	t.rates.add(c.at)
+	h := t.hostOf(&c)
+	if h == nil {
+		t.remarks.of(otherHosts).add(c.host)
+		return
+	}
+	if len(c.target) > maxTarget || len(c.body) > maxBody {
+		c.leftOut, c.target = tooLarge, c.target[:min(len(c.target), 100)]
+	}
+	t.secrets.cleanTarget(&c)
+	h.calls++
+	if !c.unsent && !t.described {
+		t.count(h, &c)
+	}
+	var k *kind
 	switch {
+	case c.unsent:
+	case c.status == noReply:
+		h.remarks.of(failed).add("no reply")
+		return
 	case c.status >= 400:
-		t.failed++
+		h.remarks.of(failed).add("status " + strconv.Itoa(c.status))
 		return
-	case !t.hasBodies && !slices.Contains([]string{"GET", "HEAD", "OPTIONS"}, c.method):
-		t.unsafe++
-		return
-	}
-	t.kept++
-	k := t.kindOf(c)
-	k.calls++
-	if c.status >= 100 {
-		k.statuses[c.status] = true
-	}
-	r := row{cleanTarget(c.target), c.body}
-	if len(k.sample) < maxRows {
-		k.sample = append(k.sample, r)
-	} else if i := t.random.Int64N(k.calls); i < maxRows { // Vitter's algorithm R: each call has the same chance
-		k.sample[i] = r
-	}
-}
-
-func (t *Traffic) kindOf(c call) *kind {
-	path, _, _ := strings.Cut(c.target, "?")
-	segments := strings.Split(strings.TrimPrefix(path, "/"), "/")
-	for i, s := range segments {
-		if isID(s) {
-			segments[i] = ""
-		}
-	}
-	key := c.method + " " + c.origin + " " + strings.Join(segments, "/")
-	k := t.kinds[key]
-	if k == nil && len(t.kinds) >= maxKinds {
-		key, segments = c.method+" "+c.origin, nil
-		k = t.kinds[key]
+	case c.status == http.StatusSwitchingProtocols || c.method == http.MethodConnect:
+		c.leftOut = upgraded
+	case t.described && c.writes() && !t.options.Writes:
+		c.leftOut = writesOff
+	case c.leftOut == "":
+		t.secrets.cleanRest(&c)
+		k = t.kindOf(h, &c)
 	}
 	if k == nil {
-		k = &kind{method: c.method, origin: c.origin, segments: segments, statuses: map[int]bool{}, headers: c.headers}
-		t.kinds[key] = k
+		h.remarks.of(cmp.Or(c.leftOut, tooMany)).add(label(c.method, shapeOf(c.target)))
+		return
 	}
-	return k
+	h.keep(&c)
+	k.calls++
+	if c.status >= 200 && !slices.Contains(k.statuses, c.status) {
+		k.statuses = append(k.statuses, c.status)
+	}
+	t.offer(k, &c)
 }
 
-var (
-	hexID = regexp.MustCompile(`^[0-9a-fA-F-]{8,}$`)
-	token = regexp.MustCompile(`^[0-9A-Za-z_=-]{16,}$`)
+// kindOf is nil if there is no room for one more kind, and c can't join the others.
+func (t *Traffic) kindOf(h *host, c *call) *kind {
+	k := kind{method: c.method, name: c.name, shape: shapeOf(c.target), secretBody: c.secretBody}
+	if c.name != "" {
+		k.shape, _, _ = strings.Cut(c.target, "?")
+	}
+	if h.kinds[k.key()] == nil && t.kindBytes > maxKindBytes {
+		if !k.joinsOthers() {
+			return nil
+		}
+		k.shape = ""
+	}
+	key := k.key()
+	if h.kinds[key] == nil {
+		made := k
+		made.method, made.sample = strings.Clone(k.method), sample{first: rowOf(c), below: t.below}
+		h.kinds[key] = &made
+		t.kindBytes += 300 + 2*len(key) + made.first.size()
+	}
+	return h.kinds[key]
+}
+
+func (k *kind) key() string {
+	return k.method + " " + k.shape + " " + k.name + " " + strconv.FormatBool(k.secretBody)
+}
+
+// joinsOthers reports whether k may share a hit with other rare kinds. A write needs its own, so that a user can delete it.
+func (k *kind) joinsOthers() bool { return isRead(k.method) && k.name == "" && !k.secretBody }
+
+func label(method, shape string) string {
+	return fmt.Sprintf("%s %s", method, strings.ReplaceAll(shape, anID, "{id}"))
+}
+
+func shapeOf(target string) string {
+	path, _, _ := strings.Cut(target, "?")
+	segments := strings.Split(path, "/")
+	for i, s := range segments {
+		if isID(s) {
+			segments[i] = anID
+		}
+	}
+	return strings.Join(segments, "/")
+}
+
+// isID reports whether a segment names one thing of many: a number, a UUID or hash, or a long token.
+func isID(s string) bool {
+	digits := count(s, '0', '9')
+	hex := digits + count(s, 'a', 'f') + count(s, 'A', 'F') + strings.Count(s, "-")
+	return digits > 0 && (digits == len(s) || len(s) >= 8 && hex == len(s)) ||
+		digits > 2 && len(s) >= 16 && !strings.ContainsFunc(s, func(r rune) bool { return !isAlphanumeric(r) && !strings.ContainsRune("_=-", r) })
+}
+
+func count(s string, from, to byte) (n int) {
+	for i := range len(s) {
+		if from <= s[i] && s[i] <= to {
+			n++
+		}
+	}
+	return n
+}
+
+// mostJoined is how many kinds of hit a person still reads. mostHits is what a scenario file has room for.
+const (
+	mostJoined = 20
+	mostHits   = 1000
 )
 
-// isID reports whether a segment names one thing of many: a number, a UUID or hash, or a long token. An empty segment
-// is written like one.
-func isID(s string) bool {
-	digits := strings.Count(strings.Map(func(r rune) rune {
-		if '0' <= r && r <= '9' {
-			return '0'
-		}
-		return 'x'
-	}, s), "0")
-	return digits == len(s) || digits > 0 && hexID.MatchString(s) || digits > 2 && token.MatchString(s)
-}
-
-// cleanTarget replaces the values of secret parameters.
-func cleanTarget(target string) string {
-	path, query, has := strings.Cut(target, "?")
-	if !has {
-		return target
-	}
-	pairs := strings.Split(query, "&")
-	for i, pair := range pairs {
-		name, _, _ := strings.Cut(pair, "=")
-		if plain, err := url.QueryUnescape(name); err != nil || isSecret(plain) {
-			pairs[i] = name + "=removed"
+// hitsOf returns the kinds of the hosts, the busiest first. Rare ones are joined into one for each method.
+func (t *Traffic) hitsOf(hosts []*host, said remarks) []*kind {
+	alike := map[string][]*kind{}
+	for _, h := range hosts {
+		for key, k := range h.kinds {
+			alike[key] = append(alike[key], k)
 		}
 	}
-	return path + "?" + strings.Join(pairs, "&")
-}
-
-// busiest returns the kinds of the origin with the most calls, those with the most calls first. Beyond most, calls
-// without a body are joined into one kind per method, and others are left out.
-func (t *Traffic) busiest(most int) (kinds []*kind, origin string) {
-	calls := map[string]int64{}
-	for _, k := range t.kinds {
-		calls[k.origin] += k.calls
+	var all []*kind
+	for _, same := range alike {
+		all = append(all, join(same, same[0].shape))
 	}
-	for name, n := range calls {
-		if n > calls[origin] || n == calls[origin] && name < origin {
-			origin = name
-		}
-	}
-	for _, k := range t.kinds {
-		if k.origin == origin {
-			kinds = append(kinds, k)
-		}
-	}
-	slices.SortFunc(kinds, func(a, b *kind) int {
-		return cmp.Or(cmp.Compare(b.calls, a.calls), cmp.Compare(a.method, b.method), slices.Compare(a.segments, b.segments))
+	slices.SortFunc(all, func(a, b *kind) int {
+		return cmp.Or(cmp.Compare(b.calls, a.calls), cmp.Compare(a.first.order, b.first.order))
 	})
-	if len(kinds) <= most {
-		return kinds, origin
-	}
-	others := map[string]*kind{}
-	for _, k := range kinds[most:] {
-		o := others[k.method]
-		if o == nil {
-			o = &kind{method: k.method, origin: origin, statuses: map[int]bool{}, headers: k.headers}
-			others[k.method] = o
-		}
-		o.join(k)
-	}
-	kinds = kinds[:most]
-	for _, method := range []string{"GET", "HEAD", "OPTIONS"} {
-		if o := others[method]; o != nil {
-			kinds = append(kinds, o)
+	var hits []*kind
+	others := map[string][]*kind{}
+	for _, k := range all {
+		switch {
+		case k.shape == "" || len(hits) >= mostJoined && k.joinsOthers() && !t.described:
+			others[k.method] = append(others[k.method], k)
+		case len(hits) < mostHits:
+			hits = append(hits, k)
+		default:
+			said.of(tooMany).total += k.calls
+			said.of(tooMany).name(label(k.method, k.shape), k.calls)
 		}
 	}
-	return kinds, origin
+	for _, method := range []string{http.MethodGet, http.MethodHead, http.MethodOptions} {
+		if rare := others[method]; rare != nil {
+			hits = append(hits, join(rare, ""))
+		}
+	}
+	return hits
 }
 
-// join adds the calls of other, and keeps the share of each in the sample.
-func (k *kind) join(other *kind) {
-	rows := other.sample
-	if all := k.calls + other.calls; all > maxRows {
-		k.sample = every(k.sample, int(maxRows*k.calls/all))
-		rows = every(rows, max(1, int(maxRows*other.calls/all)))
+func join(kinds []*kind, shape string) *kind {
+	first := kinds[0]
+	sum := &kind{method: first.method, name: first.name, shape: shape, secretBody: first.secretBody, sample: sample{first: first.first, below: 1}}
+	for _, k := range kinds {
+		sum.calls += k.calls
+		sum.statuses = append(sum.statuses, k.statuses...)
+		sum.rows, sum.below = append(sum.rows, k.rows...), min(sum.below, k.below)
 	}
-	k.sample = append(k.sample, rows...)
-	k.calls += other.calls
-	for status := range other.statuses {
-		k.statuses[status] = true
-	}
-}
-
-// every returns n rows, evenly spaced, or all if there are fewer.
-func every(rows []row, n int) []row {
-	if n >= len(rows) {
-		return rows
-	}
-	chosen := make([]row, n)
-	for i := range chosen {
-		chosen[i] = rows[i*len(rows)/n]
-	}
-	return chosen
+	sum.lower(sum.below)
+	return sum
 }

@@ -1,0 +1,118 @@
+package recorded
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/base64"
+	"encoding/xml"
+	"net/url"
+	"strings"
+	"testing"
+	"unicode/utf8"
+)
+
+// madeUp is the secret of these tests, and madeUpJWT is made of it.
+const (
+	madeUp    = "MADEUP0123456789"
+	madeUpJWT = "eyJ" + madeUp + ".e30." + madeUp
+)
+
+func TestNoSecretOfABodyIsWritten(t *testing.T) {
+	var packed bytes.Buffer
+	w := gzip.NewWriter(&packed)
+	if _, err := w.Write([]byte(`{"password": "` + madeUp + `"}`)); err != nil || w.Close() != nil {
+		t.Fatal(err)
+	}
+	for _, body := range []string{
+		"user%5Bname%5D=ann&user%5Bpassword%5D=@", "username=ann&password1=@", "pw=%26@", "note=two words&pwd=@", multipartOf("b1", "password", "@"),
+		multipartOf("b1", "data", `{"token": "@"}`), strings.TrimSuffix(multipartOf("b1", "pass", "@"), "--\r\n"),
+		"<Login><Password>@</Password></Login>", `<a xmlns:w="u"><w:Password Type="t"><![CDATA[@]]></w:Password></a>`, `<a secret="@"/>`,
+		`<field name="password" value="@"/>`, "<member><name>pass</name><value><string>@</string></value></member>",
+		`{"pass":"@"}`, `{"pas\u0073word": "@"}`, `[{"a": {"userPwd": ["@"]}}]`, `[{"name": "password", "value": "@"}]`, `{"credentials": {"a": "@"}}`,
+		`{"query": "mutation { logIn(name: \"a\", password: \"@\") }"}`, `{"inner": "{\"apiKey\":\"@\"}"}`, `{"a": 1}` + "\n" + `{"secret": "@"}`,
+		"data=" + url.QueryEscape(`{"otp": "@"}`), "name: ann\npassword: @\n", `{"a": "` + madeUpJWT + `"}`, `{"db": "postgres://ann:@@db/x"}`,
+		"state=" + base64.URLEncoding.EncodeToString([]byte(`{"token":"`+madeUp+`"}`)), "\x82\xa8password\xb0@", packed.String(),
+	} {
+		if body != packed.String() {
+			body = strings.Replace(strings.Replace(body, "%40", madeUp, 1), "@", madeUp, 1)
+		}
+		r := initFrom(t, Options{}, har(postBase64("/a", body), post("/a", "text/plain", "harmless")))
+		if strings.Contains(r.everything(), madeUp) || len(r.Files) > 0 || strings.Join(r.Variables, " ") != "BODY_POST_A" || !strings.Contains(r.Hits, "harmless") {
+			t.Errorf("%q gives\n%s", body, r.Hits)
+		}
+	}
+}
+
+func TestHarmlessBodiesStay(t *testing.T) {
+	for _, body := range []string{`{"max_tokens": 256, "key": "color", "author": "ann", "pageToken": "", "auth": null}`, "item=7&passengers=2", "<a><name>tea</name></a>", "Basic things"} {
+		if got := initFrom(t, Options{}, har(post("/a", "text/plain", body))).sent(t)[0].body; got != body {
+			t.Errorf("%q became %q", body, got)
+		}
+	}
+}
+
+func TestNoSecretOfAHeaderIsWritten(t *testing.T) {
+	for name, value := range map[string]string{"X-JWT-Assertion": madeUp, "X-Auth": madeUp, "X-Auth-Key": madeUp, "Cookie": "a=" + madeUp, "X-Shop-Key": madeUp,
+		"X-Who": madeUpJWT, "X-Odd": madeUp + madeUp, "X-Next": "/a?token=" + madeUp, "X-Pass-On": "Bearer " + madeUp} {
+		r := initFrom(t, Options{}, har(harCall("GET", "http://shop.test/", `, "headers": [{"name": "`+name+`", "value": "`+value+`"}, {"name": "Tenant", "value": "a"}]`, "", "")))
+		if strings.Contains(r.everything(), madeUp) || len(r.Variables) != 1 || r.sent(t)[0].headers["tenant"] != "a" {
+			t.Errorf("%s gives\n%s", name, r.Hits)
+		}
+	}
+}
+
+func TestSecretsInTargets(t *testing.T) {
+	for _, c := range []struct{ target, want, note string }{
+		{"/cart;jsessionid=" + madeUp + ";v=2/x", "/cart;v=2/x", "removed: jsessionid"},
+		{"/go?next=%2Fa%3Ftoken%3D" + madeUp + "&a=1", "/go?next=removed&a=1", "removed: next"},
+		{"/go?next=%252Fa%253Ftoken%253D" + madeUp, "/go?next=removed", "removed: next"},
+		{"/a?x=1;api_key=" + madeUp, "/a?x=removed", "removed: x"},
+		{"/a?user%5Bpassword%5D=" + madeUp + "&code=" + madeUp, "/a?user%5Bpassword%5D=removed&code=removed", "removed: code, user[password]"},
+		{"/a?" + madeUpJWT, "/a?removed", "a token"},
+		{"/f/" + madeUpJWT, "/f/removed", "a token after /f"},
+		{"/reset/MQ/" + madeUp, "/reset/MQ/removed", "removed: reset"},
+		{"/find?email=ann%2Ba%40example.test", "/find?email=someone%40example.com", "e-mail address in their path or query, which is now someone@example.com: email"},
+		{"/users/ann@example.test/logo@2x.png", "/users/someone@example.com/logo@2x.png", "after /users"},
+		{"/p?code=A17&key=color&max_tokens=5", "/p?code=A17&key=color&max_tokens=5", "could mean a secret: code, key, max_tokens"},
+		{"/p?code=SAVE2026", "/p?code=removed", "removed: code. --not-secret NAME keeps one"},
+		{"/p?pageToken=Cg4", "/p?pageToken=Cg4", ""},
+		{"/presets/a/1920x392x0x412x1920", "/presets/a/1920x392x0x412x1920", ""},
+		{"/auth/realms/shop/sessions/12345678", "/auth/realms/shop/sessions/12345678", ""},
+	} {
+		r := initFrom(t, Options{NotSecret: []string{"PAGETOKEN"}}, common(0, "GET "+c.target, 200)+common(0, "POST "+c.target, 200))
+		r.wantRequests(t, "GET "+c.want)
+		r.wantNotes(t, c.note)
+		if strings.Contains(strings.ToUpper(r.everything()), madeUp) {
+			t.Errorf("%s gives\n%s", c.target, r.everything())
+		}
+	}
+	if got, note := WithoutSecrets("http://shop.test?a=1&token="+madeUp, nil); got != "http://shop.test?a=1&token=removed" || !strings.Contains(note, "token") {
+		t.Errorf("%s: %s", got, note)
+	}
+}
+
+// FuzzSecrets checks that a password is found in every encoding, whatever it and the field before it hold.
+func FuzzSecrets(f *testing.F) {
+	f.Add("ann", "a&b")
+	f.Add("<\"{%", "\r\n--")
+	f.Fuzz(func(t *testing.T, other, password string) {
+		if !utf8.ValidString(other+password) || strings.Contains(other+password, "b1") {
+			t.Skip()
+		}
+		password = madeUp + password
+		inXML := func(text string) string {
+			var b strings.Builder
+			_ = xml.EscapeText(&b, []byte(text)) // to memory
+			return b.String()
+		}
+		inJSON := jsonText(map[string]string{"a": other, "password": password})
+		for _, body := range []string{inJSON, jsonText([]string{inJSON}), url.Values{"a": {other}, "password": {password}}.Encode(), url.Values{"a": {inJSON}}.Encode(),
+			"<l><a>" + inXML(other) + "</a><password>" + inXML(password) + "</password></l>",
+			strings.TrimSuffix(multipartOf("b1", "a", other), "--b1--\r\n") + multipartOf("b1", "password", password)} {
+			c := call{method: "POST", target: "/", body: body}
+			if newSecrets(nil).cleanRest(&c); c.body != "" {
+				t.Errorf("the password stays in %q", body)
+			}
+		}
+	})
+}

@@ -1,0 +1,253 @@
+package recorded
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/base64"
+	"encoding/csv"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+// hit writes one entry of traffic.hits. What differs between its rows becomes a column of a data file.
+type hit struct {
+	kind *kind
+	name string
+	rows []row
+	file *Written
+	said remarks
+
+	columns []string
+	values  [][]string // by column, then by row
+}
+
+// longestInlineBody keeps the scenario file readable.
+const longestInlineBody = 1 << 10
+
+func (h *hit) text(percent float64, prefix string) string {
+	var b strings.Builder
+	line := func(key, value string) {
+		if value != "" {
+			fmt.Fprintf(&b, "      %s: %s\n", key, value)
+		}
+	}
+	fmt.Fprintf(&b, "    - name: %s\n", scenarios.NameText(h.name))
+	line("weight", short(max(0.01, percent)))
+	line("method", scenarios.NameText(h.kind.method))
+	line("path", strconv.Quote(h.path()))
+	inPath, stem := len(h.columns), prefix+"-"+h.name
+	line("body", h.body(stem+".body"))
+	if headers := h.headers(); headers != "" {
+		b.WriteString("      headers:" + headers + "\n")
+	}
+	switch {
+	case len(h.columns) > inPath: // CSV does not keep the line ends of a body
+		line("data", h.addFile(stem+".jsonl", h.jsonLines()))
+	case inPath > 0:
+		line("data", h.addFile(stem+".csv", h.csv()))
+	}
+	line("expect", h.kind.expected())
+	return b.String()
+}
+
+var noName = regexp.MustCompile(`[^a-z0-9]+`)
+
+// slug joins the words of text, and cuts the result to a length that fits into names.
+func slug(text, joint string) string {
+	plain := strings.Trim(noName.ReplaceAllLiteralString(strings.ToLower(text), joint), joint)
+	return strings.Trim(plain[:min(len(plain), 50)], joint)
+}
+
+func (k *kind) hitName(taken map[string]bool) string {
+	words := cmp.Or(k.shape, "others")
+	if strings.HasSuffix(words, anID) {
+		words += " id"
+	}
+	if k.method != http.MethodGet {
+		words = k.method + " " + words
+	}
+	plain := cmp.Or(slug(cmp.Or(k.name, words), "-"), "root")
+	name := plain
+	for n := 2; taken[name]; n++ {
+		name = plain + "-" + strconv.Itoa(n)
+	}
+	taken[name] = true
+	return name
+}
+
+// template returns the value itself if all rows have the same, and else the action for a new column.
+func (h *hit) template(column string, value func(row) string) string {
+	if h.same(value) {
+		return scenarios.Literal(value(h.rows[0]))
+	}
+	return "{{." + h.addColumn(column, value) + "}}"
+}
+
+func (h *hit) same(value func(row) string) bool {
+	first := value(h.rows[0])
+	return !slices.ContainsFunc(h.rows, func(r row) bool { return value(r) != first })
+}
+
+func (h *hit) addColumn(name string, value func(row) string) string {
+	if slices.Contains(h.columns, name) {
+		name += "_" + strconv.Itoa(len(h.columns)+1)
+	}
+	values := make([]string, len(h.rows))
+	for i, r := range h.rows {
+		values[i] = value(r)
+	}
+	h.columns, h.values = append(h.columns, name), append(h.values, values)
+	return name
+}
+
+func (h *hit) path() string {
+	segments := strings.Split(h.kind.shape, "/")
+	if h.kind.shape == "" || len(segments) > 50 {
+		return "/" + h.template("path", func(r row) string { return r.target[1:] })
+	}
+	before := ""
+	for i, s := range segments {
+		if s != anID {
+			segments[i], before = scenarios.Literal(s), strings.TrimLeft(slug(s, "_"), "0123456789_")
+			continue
+		}
+		segments[i] = h.template(strings.TrimPrefix(before+"_id", "_"), func(r row) string {
+			path, _, _ := strings.Cut(r.target, "?")
+			return strings.Split(path, "/")[i]
+		})
+	}
+	path := strings.Join(segments, "/")
+	if start, has := strings.CutSuffix(path, "{"); has { // it would run into the action
+		path = start + "%7B"
+	}
+	return path + h.template("query", func(r row) string { return r.target[strings.IndexByte(r.target+"?", '?'):] })
+}
+
+func (h *hit) body(file string) string {
+	body := func(r row) string { return r.body }
+	binary := slices.ContainsFunc(h.rows, func(r row) bool { return !utf8.ValidString(r.body) })
+	switch first := h.rows[0].body; {
+	case h.kind.secretBody:
+		return "{env: " + h.variable("BODY_"+h.name) + ", secret: true}"
+	case !h.same(body) && binary:
+		return `"{{base64decode .` + h.addColumn("body", func(r row) string { return base64.StdEncoding.EncodeToString([]byte(r.body)) }) + `}}"`
+	case !h.same(body):
+		return strconv.Quote(h.template("body", body))
+	case binary || len(first) > longestInlineBody:
+		return "{file: " + h.addFile(file, []byte(first)) + ", raw: true}"
+	case first != "":
+		return strconv.Quote(scenarios.Literal(first))
+	}
+	return ""
+}
+
+func (h *hit) headers() string {
+	all := h.usualHeaders()
+	var b strings.Builder
+	for _, one := range all {
+		var value string
+		if one.secret {
+			value = "{env: " + h.variable(one.name) + "}"
+		} else {
+			value = strconv.Quote(h.template("header_"+slug(one.name, "_"), func(r row) string { return cmp.Or(findHeader(r.headers, one.name), &one).value }))
+		}
+		fmt.Fprintf(&b, "\n        %s: %s", strconv.Quote(one.name), value)
+	}
+	for _, r := range h.rows {
+		var changed []remarkOn
+		for _, one := range slices.Concat(all, r.headers) {
+			if findHeader(all, one.name) == nil || findHeader(r.headers, one.name) == nil {
+				changed = append(changed, remarkOn{headersChanged, strings.ToLower(one.name)})
+			}
+		}
+		h.said.add(changed, max(1, h.kind.calls/int64(len(h.rows)))) // each row stands for as many calls
+	}
+	return b.String()
+}
+
+// usualHeaders are those that half of the rows have, and those without which some would fail: secrets, and the type of the body.
+func (h *hit) usualHeaders() (all []header) {
+	rows := map[string]int{}
+	for _, r := range h.rows {
+		for _, one := range r.headers {
+			rows[strings.ToLower(one.name)]++
+			if known := findHeader(all, one.name); known != nil {
+				known.secret = known.secret || one.secret
+			} else if len(all) < 200 {
+				all = append(all, one)
+			}
+		}
+	}
+	return slices.DeleteFunc(all, func(one header) bool {
+		name := strings.ToLower(one.name)
+		return 2*rows[name] < len(h.rows) && !one.secret && name != "content-type"
+	})
+}
+
+func (h *hit) variable(name string) string {
+	name = scenarios.VariableFor(name)
+	h.file.Variables = append(h.file.Variables, name)
+	return name
+}
+
+func (h *hit) addFile(name string, content []byte) string {
+	h.file.Files[name] = content
+	return strconv.Quote(name)
+}
+
+// numberRows adds a column if a row has no value at all, as such rows are skipped.
+func (h *hit) numberRows() {
+	for i := range h.rows {
+		if !slices.ContainsFunc(h.values, func(column []string) bool { return strings.TrimSpace(column[i]) != "" }) {
+			h.addColumn("call", func(r row) string { return strconv.FormatInt(r.order, 10) })
+			return
+		}
+	}
+}
+
+func (h *hit) csv() []byte {
+	h.numberRows()
+	records := [][]string{h.columns}
+	for i := range h.rows {
+		var record []string
+		for _, column := range h.values {
+			record = append(record, column[i])
+		}
+		records = append(records, record)
+	}
+	var b bytes.Buffer
+	_ = csv.NewWriter(&b).WriteAll(records) // to memory
+	return b.Bytes()
+}
+
+func (h *hit) jsonLines() []byte {
+	h.numberRows()
+	var b bytes.Buffer
+	out := json.NewEncoder(&b)
+	out.SetEscapeHTML(false)
+	for i := range h.rows {
+		object := map[string]string{}
+		for j, name := range h.columns {
+			object[name] = h.values[j][i]
+		}
+		_ = out.Encode(object) // texts, to memory
+	}
+	return b.Bytes()
+}
+
+// expected lists the status codes if a redirect is among them; 2xx and 304 are ok without a list.
+func (k *kind) expected() string {
+	codes := slices.Compact(slices.Sorted(slices.Values(append([]int{http.StatusOK}, k.statuses...))))
+	if !slices.ContainsFunc(codes, func(c int) bool { return c >= 300 && c != http.StatusNotModified }) {
+		return ""
+	}
+	return "{status: " + strings.ReplaceAll(fmt.Sprint(codes), " ", ", ") + "}"
+}
