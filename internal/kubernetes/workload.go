@@ -76,8 +76,8 @@ func Untunable(o unstructured.Unstructured) []string {
 	if n, _, _ := unstructured.NestedInt64(o.Object, "spec", "updateStrategy", "rollingUpdate", "partition"); n > 0 {
 		no("its partition of %d keeps Pods on the old template; set it to 0", n)
 	}
-	if name := text("spec", "workloadRef", "name"); name != "" {
-		no("its Pod template is that of %s %s (spec.workloadRef); only a Rollout with a template of its own can be tuned", text("spec", "workloadRef", "kind"), name)
+	if kind, name := WorkloadRef(o); name != "" {
+		no("its Pod template is that of %s %s (spec.workloadRef); without --live a copy is tested", kind, name)
 	}
 	if at := holds(o); at != "" {
 		no("its rollouts wait at spec.strategy.%s, and so would every trial; without --live a copy is tested", at)

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
 	"sigs.k8s.io/yaml"
 
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/manifest"
 )
 
@@ -37,6 +38,12 @@ func ReadPodTemplate(text []byte) (PodTemplate, error) {
 		}
 	}
 	return text, nil
+}
+
+// InMesh is true if it puts Plimsoll's Pods into a service mesh.
+func (t PodTemplate) InMesh() bool {
+	var pod corev1.Pod
+	return json.Unmarshal(t, &pod) == nil && kubernetes.InMesh(&pod)
 }
 
 // merge keeps what Plimsoll finds its Pods by, and the account whose rights they need.

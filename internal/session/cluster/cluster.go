@@ -5,6 +5,7 @@
 //	plan.go      what the user agrees to
 //	takeover.go  the safe order: guard, Lease, rehearsal, first change; and restoring
 //	trial.go     one trial, under the alarms of alarms.go
+//	reach.go     that the load reaches a copy
 package cluster
 
 import (
@@ -67,6 +68,8 @@ type Run struct {
 
 	client   *kubernetes.Client
 	workload *kube.Kube
+	// copy is the Subject of workload; nil with Live.
+	copy     *kube.Copy
 	template agent.PodTemplate
 	place    place
 	// counters is their source, and countersWhy what was passed over for it.
@@ -86,6 +89,8 @@ type Run struct {
 	endInstruments func()
 	alarms         []runner.Alarm
 	peers          peerWatcher
+	// unreached are the last trials in a row whose load did not reach the copy.
+	unreached []trial.Doubt
 	// nodes are those that Pods under test ran on.
 	nodes []autoscaling.Node
 }
@@ -159,8 +164,8 @@ func (r *Run) prepareInstruments() error {
 	if err != nil {
 		return fault.BadInput(err)
 	}
-	r.send, r.peers.agent = send, &agent.Peers{Client: r.client, Image: r.image()}
-	r.runner = &runner.Runner{Workload: r.workload, File: file, Goal: r.Goal, Watch: watch, Load: r.trialLoad(file.Traffic),
+	r.send, r.peers.agent = send, &agent.Peers{Client: r.client, Image: r.image(), Template: r.template}
+	r.runner = &runner.Runner{Workload: r.workload, File: file, Goal: r.Goal, Watch: watch, Load: r.throughService(r.trialLoad(file.Traffic)),
 		QueryExtreme: r.Trials.QueryExtreme, Progress: r.Tell.Progress}
 	r.endInstruments = func() {
 		if err := job.Close(); err != nil {
@@ -184,9 +189,7 @@ func (r *Run) Advise(settings trial.Settings) []trial.RuntimeAdvice {
 }
 
 // FollowAdvice changes the Pods of a copy in all later trials. It is not for a Live run.
-func (r *Run) FollowAdvice(all []trial.RuntimeAdvice) {
-	r.workload.Subject.(*kube.Copy).FollowAdvice(all)
-}
+func (r *Run) FollowAdvice(all []trial.RuntimeAdvice) { r.copy.FollowAdvice(all) }
 
 func (r *Run) readSnapshot(ctx context.Context, t kube.Target) (*autoscaling.Snapshot, error) {
 	s, err := snapshot.Read(ctx, r.client, t.Namespace, t.String())

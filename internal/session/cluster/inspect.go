@@ -40,10 +40,15 @@ func (r *Run) inspect(ctx context.Context, file scenarios.File) (err error) {
 		return err
 	}
 	options := kube.Options{OnCopy: !r.Live, Paused: slices.Contains(r.Allow, allowGitOps), Patience: r.restoreTimeout(), Notice: r.Tell.Notice}
+	options.FromInside = r.place == inJob || r.client.Inside()
 	if r.Load.in(namespace) == namespace {
 		options.Beside = agent.AtMost(r.Load.size(file))
 	}
 	if r.workload, err = kube.Open(ctx, r.client, file, options); err != nil {
+		return fault.BadInput(err)
+	}
+	r.copy, _ = r.workload.Subject.(*kube.Copy)
+	if err := r.uncopyable(r.workload.Original(), r.workload.Template()); err != nil {
 		return fault.BadInput(err)
 	}
 	if err := r.awaitReady(ctx); err != nil {

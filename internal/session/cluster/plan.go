@@ -75,6 +75,9 @@ func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estim
 	var b planLines
 	fmt.Fprintf(&b, "%s in namespace %s is not changed: plimsoll tests a copy of it\n", t, t.Namespace)
 	b.line("creates", "%s: one Pod that gets no live traffic, with empty volumes; and Pods for the load and for reading counters", plan.Copy)
+	if plan.CopyService != "" {
+		b.line("", "and Service %s, through which the copy gets the load", plan.CopyService)
+	}
 	if guarded {
 		b.line("", "and a guard: a small Pod that deletes the copy if this run dies")
 	}

@@ -5,6 +5,9 @@ import (
 	"fmt"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 )
 
@@ -16,8 +19,15 @@ const (
 	allowGitOps   = "gitops"
 )
 
-// refusal says why a workload may not be copied or changed without Allow; nil if it may. What no flag allows, such as a copy that would
-// write to its node, is refused when kube.Open reads the workload.
+// uncopyable says why a workload with such Pods may not be copied, whatever Allow says; nil if it may.
+func (r Request) uncopyable(t kube.Target, pod corev1.PodTemplateSpec) error {
+	if why := kubernetes.Uncopied(pod); why != "" && !r.Live { // preflight reports the same
+		return fmt.Errorf("a copy of %s would not work: %s; --live tests the object itself", t, why)
+	}
+	return nil
+}
+
+// refusal says why a workload may not be copied or changed without Allow; nil if it may.
 func (r Request) refusal(plan kube.Plan) error {
 	switch {
 	case plan.System != "" && !slices.Contains(r.Allow, allowSystem):

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 )
 
@@ -32,5 +34,14 @@ func TestRefusal(t *testing.T) {
 				t.Errorf("%v, want %q", err, c.says)
 			}
 		})
+	}
+}
+
+func TestUncopyable(t *testing.T) {
+	pod := corev1.PodTemplateSpec{Spec: corev1.PodSpec{HostNetwork: true}}
+	for _, live := range []bool{false, true} {
+		if err := (Request{Config: Config{Live: live}}).uncopyable(kube.Target{}, pod); (err == nil) != live {
+			t.Errorf("live %v: %v", live, err)
+		}
 	}
 }

@@ -3,19 +3,23 @@ package cluster
 import (
 	"cmp"
 	"context"
+	"fmt"
 
 	"github.com/plimsoll/plimsoll/internal/session/runner"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 // RunTrial implements trial.Runner. The error is kube.ErrDeployed if another version was deployed.
 func (r *Run) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
-	if c, isCopy := r.workload.Subject.(*kube.Copy); isCopy {
-		c.SeePeers(r.peers.watchFor(step))
+	if len(r.unreached) >= mostUnreached {
+		return trial.Observation{}, fmt.Errorf("the load does not reach the copy, and may go to the live Pods: %s\n  %s", r.unreached[0].Text, r.reachAdvice())
+	}
+	if r.copy != nil {
+		r.copy.SeePeers(r.peers.watchFor(step))
 	}
 	o, err := r.runUnderAlarms(ctx, step)
-	if err == nil {
+	if err == nil && r.copy != nil {
+		r.checkReached(&o)
 		r.peers.add(r.Goal, step, o)
 	}
 	r.addNodes(ctx)

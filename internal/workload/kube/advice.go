@@ -14,7 +14,7 @@ import (
 
 // Advise returns the runtime settings in the Pod template, such as a heap size, that conflict with these limits.
 func (k *deployed) Advise(settings trial.Settings) []trial.RuntimeAdvice {
-	t, _ := k.live.template() // Open has read it
+	t := k.Template()
 	var all []trial.RuntimeAdvice
 	for _, c := range kubernetes.LongRunning(t.Spec) {
 		if limits, ok := settings.Of(c.Name); ok {
@@ -29,7 +29,7 @@ func (k *Copy) FollowAdvice(all []trial.RuntimeAdvice) { k.advice = all }
 
 // adapt records no original values, as a copy is deleted.
 func (k *Copy) adapt(e *edit) error {
-	t, _ := k.live.template() // Open has read it
+	t := k.Template()
 	for _, c := range kubernetes.LongRunning(t.Spec) {
 		own := runtimes.AdviceOn(c.Name, k.advice)
 		if len(own) == 0 {

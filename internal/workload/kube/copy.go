@@ -33,15 +33,8 @@ type Copy struct {
 
 // openCopy makes a copy of o the target of k.
 func openCopy(ctx context.Context, k *Kube, o object) (Subject, error) {
-	t, err := o.template()
-	if err != nil {
-		return nil, err
-	}
-	if why := kubernetes.Uncopied(t); why != "" {
-		return nil, fmt.Errorf("a copy of %s would not work: %s; --live tests the object itself", k.original, why)
-	}
 	c := &Copy{Kube: k}
-	c.manifest = copyOf(k.original, o, c.unselected(ctx, o, t), c.goesFirst(ctx, o))
+	c.manifest = copyOf(k.original, o, c.unselected(ctx, o, k.Template()), c.goesFirst(ctx, o))
 	k.held = heldOf(k.client, Target{kind: deployment, Namespace: k.original.Namespace, Object: c.manifest.GetName()}, k.options)
 	if k.options.FromInside && k.file.Workload.Port > 0 {
 		c.service = "plimsoll-copy-" + strings.ToLower(k.run)

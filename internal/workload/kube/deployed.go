@@ -42,6 +42,12 @@ func (k *deployed) read(ctx context.Context) (object, error) {
 // File has the object's containers and current resources.
 func (k *deployed) File() scenarios.File { return k.file }
 
+// Template is that of its Pods when Open read it.
+func (k *deployed) Template() core.PodTemplateSpec {
+	t, _ := k.live.template() // Open has checked it
+	return t
+}
+
 // Original is the user's own object, of which Target may be a copy.
 func (k *deployed) Original() Target { return k.original }
 

@@ -24,7 +24,7 @@ type Options struct {
 	Notice func(text string)
 	// OnCopy tests a copy of the object, which serves nobody and is deleted at the end.
 	OnCopy bool
-	// FromInside: the load comes from a Pod of the cluster, and so can reach a Service.
+	// FromInside: the load comes from a Pod of the cluster, so a copy gets a Service for it.
 	FromInside bool
 	// Paused: the user says that Argo CD or Flux reverts nothing now.
 	Paused bool

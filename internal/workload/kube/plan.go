@@ -42,10 +42,7 @@ func (k *Kube) Plan(ctx context.Context, goal trial.Goal, settings trial.Setting
 	if err != nil {
 		return plan, err
 	}
-	template, err := k.live.template()
-	if err != nil {
-		return plan, err
-	}
+	template := k.Template()
 	plan.System = system(k.original, template)
 	for _, why := range slices.Concat(kubernetes.Unmeasurable(template.Spec), podLevelNotes(template.Spec)) {
 		k.say(fmt.Sprintf("%s: %s", k.original, why))

@@ -46,17 +46,13 @@ func (k *Copy) production(ctx context.Context) (*Production, error) {
 // othersOf adds the Pods of the workload's Services to p.
 func (k *Kube) othersOf(ctx context.Context, p *Production) (*Production, error) {
 	p.workload = k
-	template, err := k.live.template()
-	if err != nil {
-		return nil, err
-	}
-	services, _ := k.servicesOf(ctx, template) // see above
+	services, _ := k.servicesOf(ctx, k.Template()) // none if this user may not see them
 	for _, s := range services {
 		p.selectors = append(p.selectors, labels.SelectorFromSet(s.Spec.Selector).String())
 	}
 	slices.Sort(p.selectors)
 	p.selectors = slices.Compact(p.selectors) // most Services select what the original does
-	_, err = p.look(ctx)
+	_, err := p.look(ctx)
 	return p, err
 }
 

@@ -13,7 +13,7 @@ import (
 // Ranges come from the Pod's own limits, LimitRanges, ResourceQuotas and the largest node. What this user may not read is
 // left out; the API server refuses what exceeds it.
 func (k *Kube) Ranges(ctx context.Context) []trial.Range {
-	t, _ := k.live.template() // Open has read it
+	t := k.Template()
 	all := withinPod(t.Spec)
 	if list, err := listOfAll(ctx, k.client.Typed.CoreV1().LimitRanges(k.target.Namespace).List); err == nil {
 		for _, l := range list.Items {

@@ -1,0 +1,45 @@
+package cluster
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+func TestNoSignOfLoad(t *testing.T) {
+	steady := slices.Repeat([]trial.Second{{Throughput: 100}}, 60)
+	spike := slices.Concat(slices.Repeat([]trial.Second{{Throughput: 1}}, 50), slices.Repeat([]trial.Second{{Throughput: 5000}}, 10))
+	for name, c := range map[string]struct {
+		seconds         []trial.Second
+		protocol        scenarios.Protocol
+		received, cores *float64
+		kills           []trial.Kill
+		says            string
+	}{
+		"loaded":                                {seconds: steady, received: new(20000.0), cores: new(0.01)},
+		"a JVM that only its probe calls":       {seconds: steady, received: new(500.0), cores: new(0.003), says: "received only 500 bytes/s"},
+		"small frames":                          {seconds: steady, protocol: scenarios.GRPCP, received: new(3000.0), cores: new(0.01)},
+		"idle, by a source without the network": {seconds: steady, cores: new(0.00005), says: "no CPU"},
+		"nothing is known":                      {seconds: steady},
+		"the samples miss a spike":              {seconds: spike, received: new(700.0), cores: new(0.001)},
+		"killed":                                {seconds: steady, received: new(0.0), cores: new(0.0), kills: []trial.Kill{{}}},
+		"no load":                               {received: new(0.0), cores: new(0.0)},
+	} {
+		o := trial.Observation{Seconds: c.seconds, Kills: c.kills, Containers: []trial.ContainerUse{{PodReceived: c.received, CPU: c.cores}}}
+		if got := noSignOfLoad(o, cmp.Or(c.protocol, scenarios.HTTP1)); !strings.Contains(got, c.says) || c.says == "" && got != "" {
+			t.Errorf("%s: %q, want %q", name, got, c.says)
+		}
+	}
+}
+
+// From within a mesh, a hit to the address of a live Pod may be refused although the copy's Service works.
+func TestNoHitOfAMeshGoesToLivePods(t *testing.T) {
+	r := &Run{template: []byte(`{"metadata":{"labels":{"sidecar.istio.io/inject":"true"}}}`)}
+	if now, later := r.harmless(scenarios.Traffic{Hits: []scenarios.Hit{{Method: "GET"}}}); len(now) != 0 || len(later) != 1 {
+		t.Errorf("now %v, later %v", now, later)
+	}
+}
