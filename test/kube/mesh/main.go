@@ -1,11 +1,12 @@
 //go:build linux
 
-// Command mesh stands in for the proxy of a service mesh with strict mutual TLS: it lets in only connections of its own
-// kind, and makes those that leave its Pod. As with Istio's CNI plugin, the node redirects the connections to it, and then
-// tells it so.
+// Command mesh stands in for the proxy of Istio with strict mutual TLS: it lets in only connections of its own kind, and
+// routes those that leave its Pod as route.go says. As with Istio's CNI plugin, the node redirects the connections to it.
+// Then the test, as the control plane, tells it the Services.
 package main
 
 import (
+	"bufio"
 	"crypto/ed25519"
 	"crypto/rand"
 	"crypto/tls"
@@ -16,6 +17,7 @@ import (
 	"log"
 	"math/big"
 	"net"
+	"net/http"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -24,9 +26,9 @@ import (
 const (
 	outbound = ":15001"
 	inbound  = ":15006"
-	told     = ":15020" // the redirections are in force
+	told     = ":15020" // POST a []service in JSON, once the redirections are in force
 	ready    = ":15021"
-	service  = "127.0.0.1:8080"
+	own      = "127.0.0.1:8080"
 
 	originalDestination = 80 // SO_ORIGINAL_DST (linux/netfilter_ipv4.h)
 )
@@ -37,27 +39,28 @@ func main() {
 		log.Fatal(err)
 	}
 	go serve(inbound, func(in net.Conn) (net.Conn, net.Conn, error) {
-		to, err := net.Dial("tcp", service)
+		to, err := net.Dial("tcp", own)
 		return tls.Server(in, settings), to, err
 	})
+	known := &services{first: make(chan struct{})}
 	go serve(outbound, func(in net.Conn) (net.Conn, net.Conn, error) {
 		address, err := original(in)
 		if err != nil {
 			return in, nil, err
 		}
-		to, err := tls.Dial("tcp", address, settings)
-		if err != nil {
-			return in, nil, err
+		peeking := peeked{in, bufio.NewReader(in)}
+		var to net.Conn
+		if endpoint, matched := known.route(address, peeking.host); matched {
+			to, err = tls.Dial("tcp", endpoint, settings)
+		} else {
+			to, err = net.Dial("tcp", address)
 		}
-		return in, to, nil
+		return peeking, to, err
 	})
-	listener, err := net.Listen("tcp", told)
-	if err == nil {
-		_, err = listener.Accept()
-	}
-	if err != nil {
-		log.Fatal(err)
-	}
+	go func() {
+		log.Fatal((&http.Server{Addr: told, Handler: known, ReadHeaderTimeout: time.Minute}).ListenAndServe())
+	}()
+	<-known.first
 	serve(ready, func(in net.Conn) (net.Conn, net.Conn, error) { return in, nil, errors.New("a probe") })
 }
 
