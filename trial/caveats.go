@@ -3,6 +3,7 @@ package trial
 import (
 	"fmt"
 	"slices"
+	"time"
 )
 
 // Caveats say what a reader of these trials has to know about their nodes. Each comes once.
@@ -14,7 +15,7 @@ func Caveats(trials ...Trial) []string {
 		}
 		for _, c := range t.Observation.Containers {
 			set, _ := t.Step.Settings.Of(c.Container)
-			for _, text := range []string{roundedQuota(set, c), unseenThrashing(c), uncountedKills(c)} {
+			for _, text := range []string{roundedQuota(set, c), possibleThrashing(c, t.Observation.Window), uncountedKills(c)} {
 				if text != "" && !slices.Contains(all, text) {
 					all = append(all, text)
 				}
@@ -40,17 +41,21 @@ func uncountedKills(c ContainerUse) string {
 		"as it does by default on cgroup v2"
 }
 
-// unseenThrashing is empty if the counters would have shown thrashing, as those of the local kernel do, or if memory was to spare.
-func unseenThrashing(c ContainerUse) string {
+// possibleThrashing is empty if the counters rule it out or prove it, as those of the local kernel do, or if memory was to spare.
+func possibleThrashing(c ContainerUse, window time.Duration) string {
+	_, proven := thrashing(c, window, fullRefaults)
 	switch {
-	case c.Source == "" || c.Refaults != nil || c.LimitHits != nil || c.MemoryStall != nil || !atLeast(memoryOfLimit(c), reclaimMemory):
+	case proven || c.Source == "" || c.Refaults != nil || !filled(c) && !atLeast(memoryOfLimit(c), reclaimMemory):
+		return ""
+	case filled(c) && often(c.MajorFaults, window, nearRefaults/pagesPerFault):
+		return c.Container + " filled its memory limit, and kept reading code or mapped files from the disk: more memory may make it faster"
+	case c.LimitHits != nil || c.MemoryStall != nil:
 		return ""
 	case c.MajorFaults == nil:
 		return fmt.Sprintf("whether %s was thrashing near its memory limit could not be seen: the counters have no major faults, "+
 			"limit hits or memory pressure", c.Container)
-	case atMemoryLimit(c):
-		return fmt.Sprintf("%s filled its memory limit, and thrashing could be seen only for its code and mapped files: "+
-			"the node reports no memory pressure", c.Container)
+	case filled(c):
+		return c.Container + " filled its memory limit, and thrashing could be seen only for its code and mapped files: the node reports no memory pressure"
 	}
 	return ""
 }

@@ -24,6 +24,9 @@ func TestMajorFaultsShowThrashing(t *testing.T) {
 		"13 a second":                   {func(c *ContainerUse) { c.MajorFaults = new(int64(156)) }, Thrashing},
 		"far from the limit":            {func(c *ContainerUse) { c.MajorFaults, c.WorkingSet = new(int64(2400)), new(40*scenarios.MiB) }, ""},
 		"no page is read a second time": {func(c *ContainerUse) { c.MajorFaults, c.Refaults = new(int64(2400)), new(int64(0)) }, ""},
+		"a mapped file of 2.5 times the limit, as a real node showed it": {func(c *ContainerUse) {
+			c.MajorFaults, c.WorkingSet, c.MemoryPeak, c.MemoryStall = new(int64(16*12)), new(50*scenarios.MiB), new(92*scenarios.MiB), new(0.06)
+		}, Thrashing},
 		"page cache fills the limit, and the kernel has no peak": {func(c *ContainerUse) {
 			c.MajorFaults, c.WorkingSet, c.AnonPeak, c.FilePeak = new(int64(2400)), new(78*scenarios.MiB), new(70*scenarios.MiB), new(24*scenarios.MiB)
 		}, Thrashing},
@@ -43,10 +46,11 @@ func TestCaveats(t *testing.T) {
 		change func(*ContainerUse, *ContainerSettings)
 		want   string
 	}{
-		"pressure is read":  {func(c *ContainerUse, _ *ContainerSettings) { c.MemoryStall = new(0.0) }, ""},
-		"only major faults": {func(*ContainerUse, *ContainerSettings) {}, "only for its code and mapped files"},
-		"no sign":           {func(c *ContainerUse, _ *ContainerSettings) { c.MajorFaults = nil }, "could not be seen"},
-		"memory to spare":   {func(c *ContainerUse, _ *ContainerSettings) { c.MajorFaults, c.WorkingSet = nil, new(40*scenarios.MiB) }, ""},
+		"pressure is read":      {func(c *ContainerUse, _ *ContainerSettings) { c.MemoryStall = new(0.0) }, ""},
+		"three faults a second": {func(c *ContainerUse, _ *ContainerSettings) { c.MemoryStall, c.MajorFaults = new(0.014), new(int64(36)) }, "kept reading"},
+		"only major faults":     {func(*ContainerUse, *ContainerSettings) {}, "only for its code and mapped files"},
+		"no sign":               {func(c *ContainerUse, _ *ContainerSettings) { c.MajorFaults = nil }, "could not be seen"},
+		"memory to spare":       {func(c *ContainerUse, _ *ContainerSettings) { c.MajorFaults, c.WorkingSet = nil, new(40*scenarios.MiB) }, ""},
 		"no count of kills": {func(c *ContainerUse, _ *ContainerSettings) {
 			c.MemoryStall, c.OOMKills, c.KillsUncounted = new(0.0), nil, true
 		}, "child process"},

@@ -190,11 +190,6 @@ const (
 	nearCPU, fullCPU             = 0.85, 0.95 // the same for mean usage over the limit
 	// The kernel reclaims pages from nearMemory of the limit on; from reclaimMemory if memory with page cache has reached it.
 	nearMemory, reclaimMemory = 0.9, 0.75
-	// Pages read back per second. A database whose files are larger than its limit reads some hundreds, and is quick.
-	nearRefaults, fullRefaults = 100, 1000
-	// A major fault reads the pages around it too. Measured on a Go service short of memory, with a read-ahead of 512 KiB: 55 to 88
-	// pages a fault. Counting more errs towards a larger limit.
-	pagesPerFault = 100
 )
 
 type nearLimit struct {
@@ -264,45 +259,4 @@ func atLeast(value *float64, least float64) bool { return value != nil && *value
 func heldText(c ContainerUse) string {
 	return fmt.Sprintf("%s held %s of its memory limit of %s",
 		c.Container, units.Percent(*memoryOfLimit(c)), Memory.Text(int64(c.MemoryLimit)))
-}
-
-// thrashing says whether a container is just short of memory: nothing is killed, but its pages are reclaimed and read back again
-// and again. With enough memory files are read once; a few hundred KiB short, it is thousands of pages a second.
-func thrashing(c ContainerUse, window time.Duration, refaults float64) (text string, ok bool) {
-	if !atLeast(memoryOfLimit(c), reclaimMemory) || !atMemoryLimit(c) {
-		return "", false
-	}
-	var signs []string
-	rate := func(n *int64, least float64, what string) {
-		// A few pages in a short window prove nothing: it counts as 10 s.
-		if n != nil && float64(*n)/max(window.Seconds(), 10) >= least {
-			signs = append(signs, units.Number(float64(*n)/cmp.Or(window.Seconds(), 10))+what)
-		}
-	}
-	rate(c.Refaults, refaults, " pages read back per second")
-	if c.Refaults == nil {
-		rate(c.LimitHits, 50, " allocations per second at the limit")
-		rate(c.MajorFaults, refaults/pagesPerFault, " major page faults per second")
-	}
-	if atLeast(c.MemoryStall, 0.1) {
-		signs = append(signs, units.Percent(*c.MemoryStall)+" of the time waiting for memory")
-	}
-	if len(signs) == 0 {
-		return "", false
-	}
-	return heldText(c) + " with " + strings.Join(signs, " and "), true
-}
-
-// atMemoryLimit includes the page cache.
-func atMemoryLimit(c ContainerUse) bool {
-	switch {
-	case c.MemoryLimit <= 0:
-		return false
-	case atLeast(memoryOfLimit(c), nearMemory):
-		return true
-	case c.MemoryPeak != nil:
-		return float64(*c.MemoryPeak) >= 0.98*float64(c.MemoryLimit)
-	}
-	// cgroup v2 has no peak before Linux 5.19. The sum leaves out the kernel's own memory.
-	return c.AnonPeak != nil && c.FilePeak != nil && float64(*c.AnonPeak+*c.FilePeak) >= nearMemory*float64(c.MemoryLimit)
 }
