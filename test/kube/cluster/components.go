@@ -30,7 +30,9 @@ func (p plan) components(self string) []component {
 func (p plan) controlPlane() []component {
 	return []component{
 		{name: "containerd", early: true, command: []string{p.program("containerd", "containerd"), "-c", p.file("containerd.toml")}},
-		{name: "etcd", early: true, command: []string{p.program("kubernetes", "etcd"), "--data-dir", p.file("etcd"), "--unsafe-no-fsync"}},
+		// Without notices of progress, the API server loses its watches of quiet kinds at each compaction of an old etcd.
+		{name: "etcd", early: true, command: []string{p.program("kubernetes", "etcd"), "--data-dir", p.file("etcd"), "--unsafe-no-fsync",
+			"--experimental-watch-progress-notify-interval=5s"}},
 		{name: "kube-apiserver", early: true, command: []string{p.program("kubernetes", "kube-apiserver"),
 			"--etcd-servers", "http://127.0.0.1:2379", "--service-cluster-ip-range", p.services(),
 			"--advertise-address", p.node(), "--authorization-mode", "Node,RBAC", "--allow-privileged",
