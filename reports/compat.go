@@ -126,6 +126,7 @@ func PatchCommand(m autoscaling.Patch, file string) string {
 	case autoscaling.Delete:
 		command = "kubectl delete " + target
 	}
+	command += contextFlag(m.Context)
 	if strings.ContainsFunc(command, printable.Unsafe) {
 		return ""
 	}
@@ -169,4 +170,12 @@ func patchesOf(c Compat) []labelledPatch {
 		add("a VPA that keeps to what was recommended", k.VPA)
 	}
 	return all
+}
+
+// contextFlag begins with a space, and is empty if no context is known.
+func contextFlag(name string) string {
+	if name == "" {
+		return ""
+	}
+	return " --context " + shell(name)
 }

@@ -33,6 +33,8 @@ type document struct {
 	// Simulated is true if a model was measured, not a real service.
 	Simulated bool          `json:"simulated"`
 	Machine   trial.Machine `json:"machine"`
+	// Origin is the object in a cluster that was tested.
+	Origin *trial.Origin `json:"origin,omitempty"`
 	// Headline says how the search ended.
 	Headline string `json:"headline"`
 	// Limits are CPU request and limit, memory request and limit of each container.
@@ -64,7 +66,7 @@ func JSON(w io.Writer, r Run) error {
 		SchemaVersion: SchemaVersion, Plimsoll: r.Version, RunID: r.RunID, Started: r.Started.UTC(), Elapsed: r.elapsed(),
 		Simulated: r.Simulated, Machine: r.Machine, Headline: headline(r), Limits: Answers(r), Check: r.Check, Capacity: r.Capacity,
 		Saving: saving(r), Compat: newCompatField(r.Compat), Warnings: warnings(r), File: r.File, Goal: r.Goal, Trials: r.Trials,
-		Extra: r.Extra, Next: r.Next,
+		Origin: r.Origin, Extra: r.Extra, Next: r.Next,
 	}
 	if r.Result != nil {
 		d.Result = r.Result.Result

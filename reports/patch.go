@@ -91,6 +91,9 @@ func Kubectl(r Run) (string, error) {
 	if r.File.Workload.Namespace != "" {
 		command += " -n " + shell(r.File.Workload.Namespace)
 	}
+	if r.Origin != nil {
+		command += contextFlag(r.Origin.Context)
+	}
 	if strings.ContainsFunc(command, printable.Unsafe) {
 		return "", fmt.Errorf("no kubectl command for %q: a name holds control characters", name)
 	}

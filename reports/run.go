@@ -19,8 +19,10 @@ type Run struct {
 	// Simulated is true if no real service was measured; every format says so.
 	Simulated bool
 	Machine   trial.Machine
-	File      scenarios.File
-	Goal      trial.Goal
+	// Origin is nil outside a cluster, and in older reports.
+	Origin *trial.Origin
+	File   scenarios.File
+	Goal   trial.Goal
 	// Trials in the order run, numbered from 1.
 	Trials []trial.Trial
 	// Extra trials tested the result of a search with other settings of the runtimes.

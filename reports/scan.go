@@ -119,7 +119,7 @@ func scanCommand(r scan.Ranking) string {
 	for _, row := range append(append([]scan.Row{}, r.ByDanger...), r.BySpare...) {
 		kind := strings.ToLower(row.Kind)
 		if _, ok := kinds[kind]; ok {
-			return fmt.Sprintf("plimsoll check %s -n %s", shell(kind+"/"+Clean(row.Name)), shell(Clean(row.Namespace)))
+			return fmt.Sprintf("plimsoll check %s -n %s", shell(kind+"/"+Clean(row.Name)), shell(Clean(row.Namespace))) + contextFlag(Clean(r.Reading.Context))
 		}
 	}
 	return ""

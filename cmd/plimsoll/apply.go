@@ -1,29 +1,42 @@
 package main
 
 import (
+	"errors"
 	"path/filepath"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/plimsoll/plimsoll/internal/runlog"
 	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 func (a *app) applyCommand() *cobra.Command {
-	var yes bool
+	var yes, wait bool
+	var timeout time.Duration
 	var config cluster.Config
 	c := &cobra.Command{
 		Use:   "apply [REPORT.json]",
 		Short: "Put the requests and limits that a tune found on the workload in the cluster",
-		Long: `Shows how the requests and limits of the workload would change, asks, and changes them.
+		Long: `Shows how the requests and limits of the workload would change, asks, and changes them. Then it follows the
+rollout, and undoes it if the new Pods do not become Ready.
 
 It takes the latest search, unless you name a report. A soak must have confirmed the values, with traffic that you
-have set: a health check does less than your service.`,
+have set: a health check does less than your service. It also refuses a result that does not fit the workload as it is
+now: one of another cluster or image, one older than 30 days, or one that conflicts with an autoscaler or a heap size.
+
+Exit codes: 0 changed · 1 the new Pods failed, and it was undone · 3 nothing was changed · 4 it could not be undone.`,
 		Example: `  plimsoll apply
-  plimsoll apply plimsoll-report/2026-12-17-114700/report.json --yes`,
+  plimsoll apply plimsoll-report/2026-12-17-114700/report.json --yes
+  plimsoll apply --context production --allow cluster     what was tested in staging`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
+			if timeout <= 0 {
+				return usage(errors.New("--timeout must be above 0; --wait=false does not follow the rollout"))
+			}
 			if len(args) == 0 {
 				search, err := a.reports().LatestLog(a.notice, runlog.Tune)
 				if err != nil {
@@ -31,10 +44,20 @@ have set: a health check does less than your service.`,
 				}
 				args = []string{filepath.Join(filepath.Dir(search), runs.ReportName)}
 			}
-			return cluster.Apply(c.Context(), a.request(config, yes), args[0])
+			if !wait {
+				timeout = 0
+			}
+			err := cluster.Apply(c.Context(), a.request(config, yes), args[0], timeout)
+			if errors.Is(err, kube.ErrUndone) {
+				return errors.Join(judged(trial.Fail), err)
+			}
+			return err
 		},
 	}
 	c.Flags().BoolVarP(&yes, "yes", "y", false, "do it without asking")
+	c.Flags().StringSliceVar(&config.Allow, "allow", nil, "apply although `what` does not fit: cluster (also another namespace), image, age, resources, autoscalers, heap")
+	c.Flags().BoolVar(&wait, "wait", true, "follow the rollout, and undo it if it fails")
+	c.Flags().DurationVar(&timeout, "timeout", cluster.DefaultRolloutTimeout, "how long the rollout may make no progress before it is undone")
 	registerKubectl(c.Flags(), &config)
 	return c
 }

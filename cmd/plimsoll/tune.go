@@ -61,5 +61,5 @@ func afterTune(r reports.Run, c cluster.Config) string {
 	if settings, _ := cluster.Applicable(r, ""); len(settings) == 0 {
 		return ""
 	}
-	return "Next: plimsoll apply" + c.ContextFlags() + "   puts them on " + r.File.Workload.Object + "; plimsoll report -o patch, kustomize or helm-values writes them for its manifest"
+	return "Next: plimsoll apply" + c.ContextFlags(r.File.Workload.Namespace) + "   puts them on " + r.File.Workload.Object + "; plimsoll report -o patch, kustomize or helm-values writes them for its manifest"
 }

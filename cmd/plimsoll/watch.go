@@ -61,7 +61,9 @@ func (a *app) watch(ctx context.Context, o watchOptions, args []string) error {
 		return err
 	}
 	if fits(a.Out, a.lookupEnv) {
-		return a.fullScreen(ctx, a.Out, screen.NewWatch(title), func(ctx context.Context, send func(any)) error {
+		model := screen.NewWatch(title)
+		model.ContextFlags = kubernetes.ContextOf(o.kubectl).Flags("")
+		return a.fullScreen(ctx, a.Out, model, func(ctx context.Context, send func(any)) error {
 			return follow(ctx, func(r watch.Reading) { send(r) })
 		})
 	}

@@ -84,6 +84,7 @@ func Combine(s Snapshot, m *Measured, hits string) *Combination {
 	}
 	c.VPA = vpaFor(s, m)
 	c.Compared = Compare(s, m)
+	s.setContext(c.OnHits, c.OnCPU, c.OnQuery, c.VPA)
 	return &c
 }
 

@@ -18,6 +18,17 @@ type Patch struct {
 	Object Ref    `json:"object"`
 	How    How    `json:"how"`
 	YAML   string `json:"yaml"`
+	// Context is that of the kubeconfig in which Object was read; empty if it is from a manifest.
+	Context string `json:"context,omitempty"`
+}
+
+// setContext names the cluster of s in the patches that are not nil.
+func (s Snapshot) setContext(patches ...*Patch) {
+	for _, p := range patches {
+		if p != nil && s.Origin != nil {
+			p.Context = s.Origin.Context
+		}
+	}
 }
 
 // How says which kubectl command applies a patch.
@@ -41,7 +52,7 @@ func newPatchWith(metadata object, how How, r Ref, spec object) *Patch {
 		metadata["namespace"] = r.Namespace
 	}
 	text, _ := yaml.Marshal(object{"apiVersion": r.APIVersion, "kind": r.Kind, "metadata": metadata, "spec": spec}) // plain JSON: can't fail
-	return &Patch{r, how, string(text)}
+	return &Patch{Object: r, How: how, YAML: string(text)}
 }
 
 func mergePatch(r Ref, spec object) *Patch { return newPatch(MergePatch, r, spec) }

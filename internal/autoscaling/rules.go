@@ -119,6 +119,7 @@ func Evaluate(s Snapshot, measured *Measured) Report {
 		}
 		for _, f := range rule.check(v) {
 			f.Rule = rule.ID
+			s.setContext(f.Patch)
 			r.Findings = append(r.Findings, f)
 		}
 	}

@@ -13,7 +13,8 @@ import (
 // unless Unread names the kind.
 type Snapshot struct {
 	Workload      Workload
-	Pods          []Pod // that have not ended
+	Origin        *trial.Origin // nil: from manifests, or from an older log
+	Pods          []Pod         // that have not ended
 	HPAs          []HPA
 	VPAs          []VPA
 	ScaledObjects []ScaledObject

@@ -31,7 +31,8 @@ const (
 )
 
 type Client struct {
-	Namespace string       // of the flags, else of the kubeconfig's context
+	Namespace string // of the flags, else of the kubeconfig's context
+	Context   Context
 	Config    *rest.Config // of the other fields; change only a copy
 	Typed     kubernetes.Interface
 	Dynamic   dynamic.Interface
@@ -60,6 +61,9 @@ func New(flags genericclioptions.RESTClientGetter) (*Client, error) {
 	}
 	calls = &http.Client{Transport: renewing{cmp.Or(calls.Transport, http.DefaultTransport)}, Timeout: calls.Timeout}
 	c := &Client{Namespace: namespace, Config: config}
+	if named, ok := flags.(*genericclioptions.ConfigFlags); ok {
+		c.Context = ContextOf(named)
+	}
 	if c.Typed, err = kubernetes.NewForConfigAndClient(config, calls); err != nil {
 		return nil, fmt.Errorf("make a client: %w", err)
 	}

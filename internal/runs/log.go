@@ -21,7 +21,7 @@ func ReportOf(c runlog.Contents) reports.Run {
 	h := c.Header
 	return reports.Run{
 		Version: h.Plimsoll, RunID: h.RunID, Started: h.Started, Simulated: h.Simulated, Machine: h.Machine,
-		File: h.File, Goal: h.Goal, Trials: c.Trials, Extra: c.Extra, Result: c.Result, Compat: compatOf(c), Retired: c.Retired,
+		File: h.File, Goal: h.Goal, Trials: c.Trials, Extra: c.Extra, Result: c.Result, Compat: compatOf(c), Origin: originOf(c), Retired: c.Retired,
 	}
 }
 
@@ -94,4 +94,13 @@ func ReadMeasured(path string) (*autoscaling.Measured, error) {
 		return nil, fault.BadInput(fmt.Errorf("%s: the search found no settings", path))
 	}
 	return m, nil
+}
+
+// originOf is nil if the log does not say what was tested.
+func originOf(c runlog.Contents) *trial.Origin {
+	var s struct{ Origin *trial.Origin }
+	if json.Unmarshal(c.Header.Around, &s) != nil {
+		return nil
+	}
+	return s.Origin
 }

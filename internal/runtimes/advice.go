@@ -4,6 +4,7 @@ package runtimes
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -32,6 +33,20 @@ func Advise(c trial.ContainerSettings, env map[string]string, command []string) 
 	return a.found
 }
 
+// Overflowing returns the advice on settings with which a runtime may outgrow the memory limit.
+func Overflowing(c trial.ContainerSettings, env map[string]string, command []string) []trial.RuntimeAdvice {
+	c.CPULimit = 0 // no advice on threads
+	return slices.DeleteFunc(Advise(c, env, command), func(a trial.RuntimeAdvice) bool {
+		bytes, ok := goSize(a.Now)
+		return a.Setting == "GOMEMLIMIT" && ok && bytes < 0.5*float64(c.MemoryLimit)
+	})
+}
+
+// goSize reads 512MiB.
+func goSize(s string) (bytes float64, ok bool) {
+	return sizeIn(strings.TrimSuffix(strings.TrimSuffix(s, "B"), "i"))
+}
+
 type adviser struct {
 	c      trial.ContainerSettings
 	env    map[string]string
@@ -51,7 +66,7 @@ func (a *adviser) add(setting, now, suggest, why string) {
 // limit for the rest.
 func (a *adviser) goMemory() {
 	now, suggest := a.env["GOMEMLIMIT"], a.share(0.9)+"MiB"
-	bytes, ok := sizeIn(strings.TrimSuffix(strings.TrimSuffix(now, "B"), "i"))
+	bytes, ok := goSize(now)
 	switch {
 	case ok && bytes > 0.95*a.memory:
 		a.add("GOMEMLIMIT", now, suggest, "the heap may grow past the memory limit of %s before the garbage collector runs")

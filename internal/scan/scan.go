@@ -24,7 +24,8 @@ import (
 // Reading is what was read from a cluster.
 type Reading struct {
 	At        time.Time  `json:"at"`
-	Namespace string     `json:"namespace"` // empty: all
+	Namespace string     `json:"namespace"`         // empty: all
+	Context   string     `json:"context,omitempty"` // of the kubeconfig
 	Workloads []Workload `json:"workloads"`
 	Unread    []string   `json:"unread"` // and why
 }
@@ -56,7 +57,7 @@ type Container struct {
 // Read reads the Pods of a namespace, or of all if it is empty, with usage from metrics-server and throttling from the kubelets. If
 // only the Pods can be read, Unread says so. It does not set Reading.At.
 func Read(ctx context.Context, c *kubernetes.Client, namespace string) (Reading, error) {
-	reading := Reading{Namespace: namespace, Unread: []string{}}
+	reading := Reading{Namespace: namespace, Context: c.Context.Name, Unread: []string{}}
 	pods, err := allPods(ctx, c.Typed.CoreV1().Pods(namespace).List)
 	if err != nil {
 		return reading, fmt.Errorf("list the Pods: %w", err)

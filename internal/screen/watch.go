@@ -19,7 +19,9 @@ import (
 // Watch lists containers by danger. It takes a watch.Reading as an event.
 type Watch struct {
 	// title is like "deploy/web in shop".
-	title         string
+	title string
+	// ContextFlags end a copied command, so that it reaches the cluster that is watched.
+	ContextFlags  string
 	width, height int
 	reading       watch.Reading
 	table         table.Model
@@ -60,7 +62,7 @@ func (w Watch) Update(event tea.Msg) (tea.Model, tea.Cmd) {
 		case key.Matches(e, quitKey):
 			return w, tea.Quit
 		case key.Matches(e, copyKey) && next(chosen) != "":
-			w.copied = next(chosen)
+			w.copied = next(chosen) + w.ContextFlags
 			return w, tea.SetClipboard(w.copied)
 		case w.open && key.Matches(e, backKey):
 			w.open = false

@@ -9,6 +9,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/baseline"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/runlog"
 	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
@@ -157,7 +158,7 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 	report.Check = new(baseline.Conclude(goal, trials, err))
 	report.Check.Notes = append(report.Check.Notes, r.bed.warnings...)
 	if c.first {
-		report.Next = &reports.Next{Command: c.tuneCommand(r.subject), Time: expectSearch(r.bed.goal).Time}
+		report.Next = &reports.Next{Command: c.tuneCommand(r.subject, r.bed.file.Workload.Namespace), Time: expectSearch(r.bed.goal).Time}
 	}
 	if err == nil && c.before != nil && needsBefore(*report.Check) && r.bed.close() == nil {
 		err = c.compareWithBefore(ctx, r, &report)
@@ -166,12 +167,12 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 }
 
 // tuneCommand is the search after a first answer: the same object, and the flags that its file lacks.
-func (c Config) tuneCommand(s subject) string {
-	command := "plimsoll tune " + c.Object + c.Cluster.Flags() + cluster.FlagText("--file", c.File)
+func (c Config) tuneCommand(s subject, namespace string) string {
+	command := "plimsoll tune " + c.Object + c.Cluster.Flags(namespace) + kubernetes.FlagText("--file", c.File)
 	if !s.unsaved {
-		command += cluster.FlagText("--path", c.Path) + cluster.FlagText("--rate", c.Rate)
+		command += kubernetes.FlagText("--path", c.Path) + kubernetes.FlagText("--rate", c.Rate)
 		for _, slo := range c.SLOs {
-			command += cluster.FlagText("--slo", slo)
+			command += kubernetes.FlagText("--slo", slo)
 		}
 	}
 	return command

@@ -119,14 +119,14 @@ func TestFirstAnswerIsQuick(t *testing.T) {
 // The search that a first answer suggests reaches the same cluster, and sends the same hits.
 func TestTuneCommand(t *testing.T) {
 	c := Config{Object: "deploy/web", Path: "/a?b='c'", SLOs: []string{"p99 < 1s"}, Cluster: cluster.Config{Kubectl: kubernetes.Flags()}}
-	*c.Cluster.Kubectl.Namespace = "shop"
-	if got, want := c.tuneCommand(subject{}), `plimsoll tune deploy/web -n shop --path '/a?b='\''c'\''' --slo 'p99 < 1s'`; got != want {
+	*c.Cluster.Kubectl.Context = "prod"
+	if got, want := c.tuneCommand(subject{}, "shop"), `plimsoll tune deploy/web -n shop --context 'prod' --path '/a?b='\''c'\''' --slo 'p99 < 1s'`; got != want {
 		t.Errorf("%s, want %s", got, want)
 	}
 	*c.Cluster.Kubectl.Context, *c.Cluster.Kubectl.KubeConfig, c.File = "test", "~/k", "web.yaml"
 	c.Cluster.Image, c.Cluster.KubeletInsecureTLS = "registry.shop/plimsoll:1", true
 	const want = "plimsoll tune deploy/web -n shop --context 'test' --kubeconfig '~/k' --image 'registry.shop/plimsoll:1' --kubelet-insecure-tls --file 'web.yaml'"
-	if got := c.tuneCommand(subject{unsaved: true}); got != want { // its new file has path and SLO
+	if got := c.tuneCommand(subject{unsaved: true}, "shop"); got != want { // its new file has path and SLO
 		t.Errorf("%s, want %s", got, want)
 	}
 }

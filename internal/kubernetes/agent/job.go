@@ -118,8 +118,8 @@ func (j *agentJob) remove() error {
 			return nil
 		}
 		if ctx.Err() != nil || apierrors.IsForbidden(err) {
-			return fmt.Errorf("job %s/%s could not be deleted; it ends by itself, or run: kubectl -n %s delete job %s: %w",
-				j.namespace, j.name, j.namespace, j.name, err)
+			return fmt.Errorf("job %s/%s could not be deleted; it ends by itself, or run: kubectl delete job %s%s: %w",
+				j.namespace, j.name, j.name, j.client.Context.Flags(j.namespace), err)
 		}
 		sleep(ctx, retryAfter)
 	}

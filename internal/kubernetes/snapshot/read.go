@@ -15,6 +15,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // listed is what Read lists.
@@ -57,6 +58,10 @@ func Read(ctx context.Context, c *kubernetes.Client, namespace, object string) (
 	s, err := build(w, objects)
 	if err != nil {
 		return s, err
+	}
+	s.Origin = &trial.Origin{Server: c.Config.Host, Context: c.Context.Name, UID: string(w.GetUID()), Images: map[string]string{}}
+	for _, container := range s.Workload.Containers {
+		s.Origin.Images[container.Name] = container.Image
 	}
 	keep(&s.Workload, c.Keeper(ctx, w))
 	version, err := c.Discovery.ServerVersion()

@@ -1,12 +1,17 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/reports"
@@ -14,8 +19,17 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// Apply puts the result of the search in the report at path on its workload, after asking.
-func Apply(ctx context.Context, r Request, path string) error {
+// DefaultRolloutTimeout is the progress deadline of a Deployment.
+const DefaultRolloutTimeout = 10 * time.Minute
+
+// Apply puts the result of the search in the report at path on its workload. It refuses a result that does not fit, unless r.Allow
+// names the reason, and asks. It undoes the change if the rollout makes no progress for so long as patience; 0: it does not wait.
+func Apply(ctx context.Context, r Request, path string, patience time.Duration) error {
+	for _, word := range r.Allow {
+		if err := oneOf("--allow", word, allowCluster, allowImage, allowAge, allowResources, allowAutoscalers, allowHeap); err != nil {
+			return fault.BadInput(err)
+		}
+	}
 	report, err := runs.ReadReport(path)
 	if err != nil {
 		return err
@@ -24,29 +38,51 @@ func Apply(ctx context.Context, r Request, path string) error {
 	if err != nil {
 		return err
 	}
-	client, err := r.connectTo(ctx, path, report.File.Workload.Namespace)
+	namespace := report.File.Workload.Namespace
+	if slices.Contains(r.Allow, allowCluster) {
+		namespace = cmp.Or(*r.kubectl().Namespace, namespace)
+	}
+	if given := *r.kubectl().Namespace; given != "" && namespace != "" && given != namespace {
+		return fault.BadInput(fmt.Errorf("-n %s given, but %s is for namespace %s; leave out -n, or add --allow cluster", given, path, namespace))
+	}
+	client, err := r.Connect(ctx)
 	if err != nil {
 		return err
 	}
-	t, err := kube.ParseTarget(report.File.Workload.Namespace, report.File.Workload.Object)
+	t, err := kube.ParseTarget(cmp.Or(namespace, client.Namespace), report.File.Workload.Object)
 	if err != nil {
 		return fault.BadInput(err)
 	}
-	changed := false
-	err = kube.Apply(ctx, client, t, settings, report.Goal, r.Tell.Notice, func(changes []string) error {
-		changed = true
-		r.Tell.Notice(reports.Clean(fmt.Sprintf("%s in namespace %s of the cluster at %s gets new Pods with", t, t.Namespace, client.Config.Host)) + "\n  " + strings.Join(changes, "\n  "))
-		return r.Confirm(ctx)
-	})
+	flags, undo := client.Context.Flags(t.Namespace), ""
+	err = kube.Apply(ctx, client, t, kube.Applying{Settings: settings, Goal: report.Goal, Patience: patience, Say: r.Tell.Notice,
+		Agree: func(changed kube.Target, now trial.Settings, changes []string) error {
+			s, err := snapshot.Read(ctx, client, t.Namespace, t.String())
+			if err != nil {
+				return err
+			}
+			fit := fitOf(report, settings, s, now, time.Now())
+			r.Tell.Notice(fmt.Sprintf("%s in namespace %s of the cluster at %s gets new Pods with\n  %s%s", changed, t.Namespace, client.Config.Host,
+				strings.Join(changes, "\n  "), fit.text(r.Allow)))
+			if words := fit.words(); slices.ContainsFunc(words, func(w string) bool { return !slices.Contains(r.Allow, w) }) {
+				return fmt.Errorf("nothing was changed: the result does not fit this workload. Tune it again, or apply it anyway:\n  plimsoll apply%s%s --allow %s",
+					kubernetes.FlagText("", path)[1:], flags, strings.Join(words, ","))
+			}
+			if err := r.Confirm(ctx); err != nil {
+				return err
+			}
+			undo = fmt.Sprintf("kubectl rollout undo %s%s", changed, flags)
+			return nil
+		}})
 	switch {
+	case err != nil && undo != "" && !errors.Is(err, kube.ErrUndone):
+		return fmt.Errorf("%w\n  If it has the new values, this undoes them: %s", err, undo)
 	case err != nil:
 		return err
-	case !changed:
+	case undo == "":
 		r.Tell.Notice(fmt.Sprintf("%s has these requests and limits already", t))
 	default:
-		r.Tell.Notice(fmt.Sprintf("Changed. To follow it:  kubectl -n %s rollout status %s\nTo undo it:            kubectl -n %s rollout undo %s\n"+
-			"Write the same values into its manifest, or the next deploy reverts them: plimsoll report -o patch, kustomize or helm-values",
-			t.Namespace, t, t.Namespace, t))
+		r.Tell.Notice("Changed. To undo it: " + undo + "\n" +
+			"Write the same values into its manifest, or the next deploy reverts them: plimsoll report -o patch, kustomize or helm-values")
 	}
 	return nil
 }

@@ -82,28 +82,16 @@ func oneOf(flag, given string, allowed ...string) error {
 	return fmt.Errorf("%s: %q given; allowed: %s", flag, given, strings.Join(allowed, ", "))
 }
 
-// ContextFlags are those with which a printed command reaches this cluster. Each begins with a space.
-func (c Config) ContextFlags() string {
-	return FlagText("--context", *c.kubectl().Context) + FlagText("--kubeconfig", *c.kubectl().KubeConfig)
+// ContextFlags are those with which a printed command reaches this cluster and namespace. Each begins with a space.
+func (c Config) ContextFlags(namespace string) string {
+	return kubernetes.ContextOf(c.kubectl()).Flags(namespace)
 }
 
 // Flags are those with which a printed command runs as this one did. Each begins with a space.
-func (c Config) Flags() string {
-	text := ""
-	if namespace := *c.kubectl().Namespace; namespace != "" {
-		text = " -n " + namespace
-	}
-	text += c.ContextFlags() + FlagText("--pod-template", c.PodTemplate) + FlagText("--image", c.Image)
+func (c Config) Flags(namespace string) string {
+	text := c.ContextFlags(namespace) + kubernetes.FlagText("--pod-template", c.PodTemplate) + kubernetes.FlagText("--image", c.Image)
 	if c.KubeletInsecureTLS {
 		text += " --kubelet-insecure-tls"
 	}
 	return text
-}
-
-// FlagText is for a shell. It begins with a space, and is empty without a value.
-func FlagText(flag, value string) string {
-	if value == "" {
-		return ""
-	}
-	return " " + flag + " '" + strings.ReplaceAll(value, "'", `'\''`) + "'"
 }

@@ -30,7 +30,7 @@ func (r *Run) inspect(ctx context.Context, file scenarios.File) (err error) {
 	}
 	why := r.whyNoGuard(ctx, namespace)
 	if r.guarded = why == ""; !r.guarded {
-		r.Tell.Notice(fmt.Sprintf("no guard: %s\n  If this run is killed, nothing is restored until somebody runs: plimsoll restore -n %s", why, namespace))
+		r.Tell.Notice(fmt.Sprintf("no guard: %s\n  If this run is killed, nothing is restored until somebody runs: plimsoll restore%s", why, r.client.Context.Flags(namespace)))
 	}
 	r.place = r.Load.place(file.Traffic, r.Live, r.client.Inside())
 	if err := r.checkImage(r.guarded || r.counters == fromReader || r.place == inJob); err != nil {

@@ -144,7 +144,7 @@ func (r *Run) livePlan(plan kube.Plan) string {
 			map[string]string{CoexistAsIs: "as they are", coexistSuggested: "changed as plimsoll compat suggests"}[r.Coexistence.Mode])
 	}
 	b.line("restores", "everything: at the end, after a failure and on Ctrl-C.")
-	b.line("", "If the run is killed, the next run does, or: plimsoll restore %s -n %s", t, t.Namespace)
+	b.line("", "If the run is killed, the next run does, or: plimsoll restore %s%s", t, r.client.Context.Flags(t.Namespace))
 	b.lack(r.missing)
 	if len(plan.Services) > 0 {
 		b.line("WARNING", "it gets live traffic through %s, and trials with low limits slow its Pods down or kill them;", strings.Join(plan.Services, ", "))

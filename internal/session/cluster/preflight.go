@@ -44,7 +44,7 @@ func (r *Run) checkRights(ctx context.Context, w scenarios.Workload) ([]prefligh
 	}
 	if len(blocks) > 0 {
 		return nil, fmt.Errorf("you lack rights in namespace %s; nothing was changed\n  %s\n"+
-			"  plimsoll preflight %s -n %s shows all of them", w.Namespace, strings.Join(blocks, "\n  "), w.Object, w.Namespace)
+			"  plimsoll preflight %s%s shows all of them", w.Namespace, strings.Join(blocks, "\n  "), w.Object, r.client.Context.Flags(w.Namespace))
 	}
 	if r.Counters == fromReader && !report.Answers(preflight.Reader) {
 		return nil, fault.BadInput(errors.New("--metrics reader: " + report.Lacking(preflight.Reader) + "; nothing was changed"))

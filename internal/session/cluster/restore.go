@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
@@ -20,9 +21,9 @@ func (c Config) Restore(ctx context.Context, objects []string, everywhere bool, 
 	}
 	ctx, cancel := context.WithTimeout(ctx, c.restoreTimeout())
 	defer cancel()
-	namespace := client.Namespace
+	namespace, where, again := client.Namespace, "namespace "+client.Namespace, client.Context.Flags(client.Namespace)
 	if everywhere {
-		namespace = ""
+		namespace, where, again = "", "any namespace", " -A"+again
 	}
 	var targets []kube.Target
 	for _, name := range objects {
@@ -38,11 +39,11 @@ func (c Config) Restore(ctx context.Context, objects []string, everywhere bool, 
 		}
 	}
 	if len(targets) == 0 {
-		say("nothing to restore")
+		say(fmt.Sprintf("nothing to restore in %s of the cluster at %s", where, client.Config.Host))
 	}
 	also := func(ctx context.Context, t kube.Target) error { return c.Load.removeAgents(ctx, client, t, say) }
 	if err := kube.RestoreAll(ctx, client, targets, say, also); err != nil {
-		return fault.NotRestored(fmt.Errorf("not restored: %w\n  run again: plimsoll restore", err))
+		return fault.NotRestored(fmt.Errorf("not restored in the cluster at %s: %w\n  run again: %s%s", client.Config.Host, err, strings.Join(append([]string{"plimsoll restore"}, objects...), " "), again))
 	}
 	return nil
 }

@@ -75,7 +75,7 @@ func (t *takeover) guard(ctx context.Context) error {
 	case t.config.Live:
 		return fmt.Errorf("%w\n  To run without a guard, add --guard=false", err)
 	}
-	t.notice(fmt.Sprintf("no guard: %v\n  If this run is killed, the copy stays until somebody runs: plimsoll restore -n %s", err, t.target.Namespace))
+	t.notice(fmt.Sprintf("no guard: %v\n  If this run is killed, the copy stays until somebody runs: plimsoll restore%s", err, t.config.ContextFlags(t.target.Namespace)))
 	return nil
 }
 
@@ -88,8 +88,8 @@ func (t *takeover) end() error {
 		if t.config.Live {
 			what = "could not confirm that %s in namespace %s is restored"
 		}
-		return fault.NotRestored(fmt.Errorf(what+": %w\n  run: plimsoll restore %s -n %s%s",
-			t.target, t.target.Namespace, err, t.target, t.target.Namespace, t.config.ContextFlags()))
+		return fault.NotRestored(fmt.Errorf(what+": %w\n  run: plimsoll restore %s%s",
+			t.target, t.target.Namespace, err, t.target, t.config.ContextFlags(t.target.Namespace)))
 	}
 	if t.endGuard != nil {
 		if err := t.endGuard(); err != nil {

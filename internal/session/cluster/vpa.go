@@ -43,7 +43,7 @@ func (c Config) CompareWithVPA(ctx context.Context, object string, s autoscaling
 	limit, cancel := context.WithTimeout(context.Background(), c.restoreTimeout())
 	defer cancel()
 	if ended := end(limit); ended != nil && !errors.Is(ended, kubernetes.ErrHeld) {
-		err = errors.Join(err, fault.NotRestored(fmt.Errorf("could not confirm that the VPA is deleted: %w\n  run: plimsoll restore %s -n %s", ended, target, target.Namespace)))
+		err = errors.Join(err, fault.NotRestored(fmt.Errorf("could not confirm that the VPA is deleted: %w\n  run: plimsoll restore %s%s", ended, target, client.Context.Flags(target.Namespace))))
 	}
 	return compared, err
 }

@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
@@ -18,10 +20,21 @@ import (
 // appliedBy owns the fields that Apply writes: unlike those of a run, they stay.
 const appliedBy = kubernetes.FieldManager + "-apply"
 
-// Apply writes the settings that goal derives for good, after agree has seen each change. It refuses an object that a run works
-// on or left changed, and one that somebody would revert.
-func Apply(ctx context.Context, c *kubernetes.Client, t Target, settings trial.Settings, goal trial.Goal, say func(string), agree func(changes []string) error) (err error) {
-	k := heldOf(c, t, Options{Notice: say})
+// Applying is a result on its way to a workload.
+type Applying struct {
+	// Settings are written as far as Goal derives them.
+	Settings trial.Settings
+	Goal     trial.Goal
+	// Agree sees the object that changes, what its containers have now, and each change as text. It is not called if nothing would change.
+	Agree func(t Target, now trial.Settings, changes []string) error
+	// Patience is how long the rollout may make no progress before it is undone; 0: it is not followed.
+	Patience time.Duration
+	Say      func(string)
+}
+
+// Apply writes the settings for good. It refuses an object that a run works on or left changed, and one that somebody would revert.
+func Apply(ctx context.Context, c *kubernetes.Client, t Target, a Applying) (err error) {
+	k := heldOf(c, t, Options{Notice: a.Say})
 	err = k.acquire(ctx, kubernetes.Acquire)
 	if k.lease != nil {
 		defer func() { err = errors.Join(err, k.lease.Release(context.WithoutCancel(ctx))) }()
@@ -38,18 +51,18 @@ func Apply(ctx context.Context, c *kubernetes.Client, t Target, settings trial.S
 	case deployment.Name:
 		holder := Target{kind: deployment, Namespace: t.Namespace, Object: name}
 		k.say(fmt.Sprintf("%s takes its Pod template from %s (spec.workloadRef), so the values go there", t, holder))
-		return Apply(ctx, c, holder, settings, goal, say, agree)
+		return Apply(ctx, c, holder, a)
 	default:
 		return fmt.Errorf("%s takes its Pod template from %s %s (spec.workloadRef); write the values there", t, kind, name)
 	}
 	if r, err := recordOf(o.Object); err != nil || r != nil {
-		return errors.Join(err, fmt.Errorf("a run that ended early left %s changed; first: plimsoll restore %s -n %s", t, t, t.Namespace))
+		return errors.Join(err, fmt.Errorf("a run that ended early left %s changed; first: plimsoll restore %s%s", t, t, c.Context.Flags(t.Namespace)))
 	}
 	if by := kubernetes.ManagedBy(&o); by != "" {
 		return fmt.Errorf("%s manages %s and would revert this; write the values where it takes them from: plimsoll report -o kustomize, helm-values or patch", by, t)
 	}
 	e := newEdit(o.Object)
-	changes, err := applied(o, e, settings, goal)
+	changes, err := applied(o, e, a.Settings, a.Goal)
 	if err != nil {
 		return err
 	}
@@ -67,10 +80,19 @@ func Apply(ctx context.Context, c *kubernetes.Client, t Target, settings trial.S
 	if err := send(meta.DryRunAll); err != nil {
 		return fmt.Errorf("the cluster would refuse to change %s: %w", t, err)
 	}
-	if err := agree(changes); err != nil {
+	template, _ := o.template() // applied has read it
+	var now trial.Settings
+	for _, container := range kubernetes.LongRunning(template.Spec) {
+		now = append(now, trial.ContainerSettings{Container: container.Name, Resources: inherited(template.Spec, container)})
+	}
+	if err := a.Agree(t, now, changes); err != nil {
 		return err
 	}
-	return send()
+	if a.Patience == 0 {
+		return send()
+	}
+	r := change{deployed: deployed{cluster: c, original: t, live: o}, objects: k.objects, after: object{unstructured.Unstructured{Object: e.object}}, Applying: a}
+	return r.follow(ctx, func() error { return send() })
 }
 
 // applied returns each change as text: "app CPU limit 500m → 280m".

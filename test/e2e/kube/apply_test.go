@@ -1,7 +1,8 @@
 package kube
 
 import (
-	"encoding/json"
+	"bytes"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -20,47 +21,69 @@ import (
 func TestApplyCommand(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
-	report := func(assumed []string, verified bool) {
-		t.Helper()
-		settings := trial.Settings{{Container: "app", Resources: scenarios.Resources{CPURequest: 50, CPULimit: 600, MemoryRequest: 60 << 20, MemoryLimit: 90 << 20}}}
-		text, err := json.Marshal(map[string]any{
-			"schema_version": reports.SchemaVersion,
-			"scenario_file": scenarios.File{Workload: scenarios.Workload{Kind: scenarios.Kubernetes, Object: s.object, Namespace: s.ns},
-				Traffic: scenarios.Traffic{Assumed: assumed}},
-			"goal":   trial.Goal{Before: settings, Limits: []trial.Searched{{Limit: trial.Limit{Container: "app", Resource: trial.CPU}}, {Limit: trial.Limit{Container: "app", Resource: trial.Memory}}}},
-			"result": trial.Result{Outcome: trial.Derived, Verified: verified, Settings: settings},
-		})
-		if err == nil {
-			err = os.WriteFile(filepath.Join(s.dir, "found.json"), text, 0o600)
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	apply := func(code int, says string, flags ...string) {
-		t.Helper()
-		if got, printed := s.run(t, append([]string{"apply", "found.json"}, flags...)...); got != code || !strings.Contains(printed, says) {
-			t.Errorf("code %d, want %d and %q:\n%s", got, code, says, printed)
-		}
-	}
 	before := s.snapshot(t)
-	report([]string{scenarios.AssumedPath}, true)
-	apply(3, "plimsoll assumed", "--yes")
-	report(nil, false)
-	apply(3, "no limits that a soak confirmed", "--yes")
-	report(nil, true)
-	apply(2, "app CPU limit 1000m → 600m") // nobody says yes
+	s.found(t, 90, func(r *reports.Run) { r.File.Traffic.Assumed = []string{scenarios.AssumedPath} })
+	s.apply(t, 3, "plimsoll assumed", "--yes")
+	s.found(t, 90, func(r *reports.Run) { r.Result.Result.Verified = false })
+	s.apply(t, 3, "no limits that a soak confirmed", "--yes")
+	s.found(t, 90, func(r *reports.Run) { r.Origin = &trial.Origin{Server: "https://staging", UID: "1"} })
+	s.apply(t, 3, "--allow cluster", "--yes")
+	s.apply(t, 2, "app CPU limit 1000m → 600m", "--allow", "cluster") // nobody says yes
 	s.unchanged(t, before, "")
-	apply(0, "app memory request none → 60Mi", "--yes")
+	s.apply(t, 0, "app memory request none → 60Mi", "--yes", "--allow", "cluster")
 	const want = `{"limits":{"cpu":"600m","memory":"90Mi"},"requests":{"cpu":"50m","memory":"60Mi"}}`
 	if got := s.Kubectl(t, "-n", s.ns, "get", s.object, "-o", "jsonpath={.spec.template.spec.containers[0].resources}"); got != want {
 		t.Errorf("resources are %s, want %s", got, want)
 	}
-	apply(0, "already", "--yes")
+	s.apply(t, 0, "already", "--yes")
 	s.Kubectl(t, "-n", s.ns, "label", s.object, "argocd.argoproj.io/instance=shop")
-	apply(3, "Argo CD manages deploy/web", "--yes")
+	s.apply(t, 3, "Argo CD manages deploy/web", "--yes")
 	s.Kubectl(t, "-n", s.ns, "annotate", s.object, `plimsoll.dev/record={"version":1,"run":"dead","fields":[]}`)
-	apply(3, "plimsoll restore deploy/web", "--yes")
+	s.apply(t, 3, "plimsoll restore deploy/web", "--yes")
+}
+
+// found writes found.json: a confirmed search that gives the workload so many Mi.
+func (s site) found(t *testing.T, memory scenarios.Bytes, change func(*reports.Run)) {
+	t.Helper()
+	settings := trial.Settings{{Container: "app", Resources: scenarios.Resources{CPURequest: 50, CPULimit: 600, MemoryRequest: min(memory, 60) << 20, MemoryLimit: memory << 20}}}
+	r := reports.Run{RunID: "found", Started: time.Now(),
+		File:   scenarios.File{Workload: scenarios.Workload{Kind: scenarios.Kubernetes, Object: s.object, Namespace: s.ns}},
+		Goal:   trial.Goal{Limits: []trial.Searched{{Limit: trial.Limit{Container: "app", Resource: trial.CPU}}, {Limit: trial.Limit{Container: "app", Resource: trial.Memory}}}},
+		Result: &trial.Step{Result: &trial.Result{Outcome: trial.Derived, Verified: true, Settings: settings}},
+	}
+	change(&r)
+	var text bytes.Buffer
+	if err := errors.Join(reports.JSON(&text, r), os.WriteFile(filepath.Join(s.dir, "found.json"), text.Bytes(), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (s site) apply(t *testing.T, code int, says string, flags ...string) {
+	t.Helper()
+	if got, printed := s.run(t, append([]string{"apply", "found.json"}, flags...)...); got != code || !strings.Contains(printed, says) {
+		t.Errorf("code %d, want %d and %q:\n%s", got, code, says, printed)
+	}
+}
+
+// With a memory limit at which no Pod starts, the workload gets its own back, and works again.
+func TestApplyIsUndone(t *testing.T) {
+	t.Parallel()
+	for object, kind := range map[string]string{"deploy/web": "Deployment", "sts/web": "StatefulSet"} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			s := newSite(t, object, workloadOf(kind, ""))
+			resources := func() string {
+				return s.Kubectl(t, "-n", s.ns, "get", s.object, "-o", "jsonpath={.spec.template.spec.containers[0].resources}")
+			}
+			before := resources()
+			s.found(t, 1, func(*reports.Run) {})
+			s.apply(t, 1, "the change was undone, because", "--yes", "--timeout", "20s")
+			if got := resources(); got != before {
+				t.Errorf("resources are %s, want %s", got, before)
+			}
+			s.awaitReady(t)
+		})
+	}
 }
 
 // The three commands of the guide, with a shorter load: what was found on a copy ends on the workload.

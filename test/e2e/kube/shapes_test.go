@@ -2,10 +2,7 @@ package kube
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -53,20 +50,8 @@ func (s site) loadedTrial(t *testing.T, code int, printed string) trial.Trial {
 // applyFound runs plimsoll apply with a confirmed result for container app.
 func (s site) applyFound(t *testing.T, r scenarios.Resources) (printed string) {
 	t.Helper()
-	settings := trial.Settings{{Container: "app", Resources: r}}
-	text, err := json.Marshal(map[string]any{
-		"schema_version": reports.SchemaVersion,
-		"scenario_file":  scenarios.File{Workload: scenarios.Workload{Kind: scenarios.Kubernetes, Object: s.object, Namespace: s.ns}},
-		"goal":           trial.Goal{Before: settings, Limits: []trial.Searched{{Limit: trial.Limit{Container: "app", Resource: trial.CPU}}, {Limit: trial.Limit{Container: "app", Resource: trial.Memory}}}},
-		"result":         trial.Result{Outcome: trial.Derived, Verified: true, Settings: settings},
-	})
-	if err == nil {
-		err = os.WriteFile(filepath.Join(s.dir, "found.json"), text, 0o600)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	code, printed := s.run(t, "apply", "found.json", "--yes")
+	s.found(t, 0, func(report *reports.Run) { report.Result.Result.Settings[0].Resources = r })
+	code, printed := s.run(t, "apply", "found.json", "--yes", "--wait=false")
 	if code != 0 {
 		t.Fatalf("apply: code %d\n%s", code, printed)
 	}
