@@ -41,6 +41,18 @@ func TestFirstAnswer(t *testing.T) {
 	}
 }
 
+// A kubelet seldom tells what a start used. What the load used is an answer all the same.
+func TestFirstAnswerWithoutTheStart(t *testing.T) {
+	r := firstRun(t, 512<<20)
+	replicas := r.Trials[0].Observation.Containers
+	for i := range replicas {
+		replicas[i].StartupCPU, replicas[i].CPUMax = nil, new(0.123)
+	}
+	if text := string(render(t, textOnly, r)); !strings.Contains(text, " 123m ") || !strings.Contains(text, "requests: {cpu: ") {
+		t.Errorf("want the 123m that it used under load, and a guess:\n%s", text)
+	}
+}
+
 // Every format for people says that the traffic was a guess, and none has a command or values that look ready for production.
 func TestAssumedTraffic(t *testing.T) {
 	first := firstRun(t, 512<<20)

@@ -59,6 +59,9 @@ func firstText(b *strings.Builder, r Run, style Style) {
 			continue
 		}
 		cores, memory := baseline.MostUsed(r.Trials, s.Container)
+		if math.IsNaN(cores) { // a kubelet seldom has a sample of the instant at which a Pod became Ready
+			cores = baseline.MostCoresUnderLoad(r.Trials, s.Container)
+		}
 		var requests []string
 		for _, x := range []struct {
 			trial.Resource

@@ -303,6 +303,20 @@ func MostUsed(trials []trial.Trial, container string) (cores, memory float64) {
 	return cores, memory
 }
 
+// MostCoresUnderLoad leaves the start out; NaN if it is not known.
+func MostCoresUnderLoad(trials []trial.Trial, container string) float64 {
+	var cores []float64
+	for _, t := range trials {
+		for _, c := range replicas(t.Observation, container) {
+			cores = append(cores, known(c.CPUMax))
+		}
+	}
+	if len(cores) == 0 {
+		return math.NaN()
+	}
+	return slices.Max(cores)
+}
+
 // startingCores counts a start as a second at least: the clocks of nodes are no finer. Its CPU time includes the runtime's work before
 // the start, so the quotient may be above the limit, which the container can't have been.
 func startingCores(o trial.Observation, c trial.ContainerUse) float64 {
