@@ -74,6 +74,8 @@ type Run struct {
 	place    place
 	// counters is their source, and countersWhy what was passed over for it.
 	counters, countersWhy string
+	// countersFallBack changes to the next source that auto allows; false: there is none.
+	countersFallBack func(why error) bool
 	// missing is what the result will lack.
 	missing []preflight.Missing
 	// guarded: the namespace has what a guard needs.

@@ -67,6 +67,15 @@ func (r *Run) openCounters() (watch func(func() []observer.Target) runner.Watchi
 		name = reading.Source.Name()
 	}
 	r.Tell.Notice("counters: " + name + r.countersWhy)
+	r.countersFallBack = func(why error) bool {
+		if cmp.Or(r.Counters, Auto) != Auto || r.counters != fromReader || r.Prometheus.URL == "" {
+			return false
+		}
+		end()
+		r.counters, reading.Source = fromPrometheus, r.Prometheus.Client(prometheus.Timeout)
+		r.Tell.Notice(fmt.Sprintf("counters: Prometheus, because with the reader %v", why))
+		return true
+	}
 	return func(targets func() []observer.Target) runner.Watching { return kubelets.Start(reading, targets) }, end, nil
 }
 

@@ -21,6 +21,7 @@ func (r *Run) rehearse(ctx context.Context) error {
 	traffic := r.workload.File().Traffic
 	traffic.Hits, _ = r.harmless(traffic)
 	x := runner.Rehearsal{Traffic: traffic, Instances: live, Load: r.send, Watch: r.runner.Watch, Say: func(text string) { r.Tell.Notice("✓ " + text) }}
+	x.FallBack = r.countersFallBack
 	if r.counters == fromMetricsServer {
 		x.Watch = nil // the user chose it, although no trial can pass
 	}
