@@ -81,6 +81,21 @@ func (c *Cluster) loadOnce(t *testing.T, image string, program func() string) {
 		return
 	}
 	file := filepath.Join(t.TempDir(), "image.tar")
+	loads := c.loads(t, file)
+	runAll(t, []string{"go", "run", "github.com/plimsoll/plimsoll/deploy/image", "-name", image, "-out", file, program()})
+	runAll(t, loads...)
+	c.loaded[image] = true
+}
+
+// LoadArchive does what "kind load image-archive" does.
+func (c *Cluster) LoadArchive(t *testing.T, file string) {
+	t.Helper()
+	runAll(t, c.loads(t, file)...)
+}
+
+// loads returns the commands that put an archive on every node.
+func (c *Cluster) loads(t *testing.T, file string) [][]string {
+	t.Helper()
 	var loads [][]string
 	for _, socket := range c.containerds {
 		loads = append(loads, []string{c.ctr, "-a", socket, "-n", "k8s.io", "images", "import", file})
@@ -91,13 +106,16 @@ func (c *Cluster) loadOnce(t *testing.T, image string, program func() string) {
 	if len(loads) == 0 {
 		t.Skip("PLIMSOLL_LOAD does not say how the cluster of PLIMSOLL_KUBECONFIG gets an image")
 	}
-	pack := []string{"go", "run", "github.com/plimsoll/plimsoll/deploy/image", "-name", image, "-out", file, program()}
-	for _, command := range append([][]string{pack}, loads...) {
+	return loads
+}
+
+func runAll(t *testing.T, commands ...[]string) {
+	t.Helper()
+	for _, command := range commands {
 		cmd := exec.CommandContext(t.Context(), command[0], command[1:]...)
 		cmd.Env = append(os.Environ(), "CGO_ENABLED=0") // as for the pause image, whose build is in the cache
 		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Fatalf("loading %s: %s: %v\n%s", image, strings.Join(command, " "), err, out)
+			t.Fatalf("%s: %v\n%s", strings.Join(command, " "), err, out)
 		}
 	}
-	c.loaded[image] = true
 }
