@@ -87,7 +87,7 @@ func (f *fieldNames) meanings(name string) []meaning {
 func (l *log) pick(fields []field) (e entry) {
 	var ranks [parts]int
 	for _, f := range fields {
-		if f.value == "" || f.value == "-" {
+		if f.value = strings.TrimSpace(f.value); f.value == "" || f.value == "-" {
 			continue
 		}
 		for _, m := range l.traffic.fields.meanings(f.name) {

@@ -52,7 +52,7 @@ func tooMuch() map[string]io.Reader {
 		"it is larger than the limit of 32 MiB":                         endless("openapi: 3.0.0\n", "#\n"),
 		"it is larger than the limit of 4 MiB":                          endless("curl a\n", "#\n"),
 		"more than 200 levels":                                          strings.NewReader(`{"openapi": "3.0.0", "a": ` + strings.Repeat("[", 300) + strings.Repeat("]", 300) + "}"),
-		"more than 1000000 values":                                      strings.NewReader(aliases),
+		"more than a million values":                                    strings.NewReader(aliases),
 		"nested too deeply":                                             strings.NewReader("curl " + strings.Repeat("$(a ", 1e6)),
 		"its variables make it more than 16 MiB":                        strings.NewReader("curl a\nA=x\n" + strings.Repeat("A=$A$A\n", 99)),
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,26 +15,31 @@ func (l *log) readLine(c *call, line string, depth int) (name string, err error)
 	if strings.Contains(line, "\x1b") {
 		line = colours.ReplaceAllLiteralString(line, "")
 	}
-	whole := line
 	m := prefix.FindStringSubmatch(line[:min(len(line), 400)])
+	bare := line[len(m[0]):]
 	switch {
 	case l.traffic.pattern != nil:
 		own := []format{{name: "that of --pattern", pattern: l.traffic.pattern}}
-		if name, err = l.readText(c, line[len(m[0]):], own); err != nil {
-			name, err = l.readText(c, line, own)
+		if name, err = l.readText(c, line, own); err != nil {
+			name, err = l.readText(c, bare, own)
 		}
 		if errors.Is(err, errNoFormat) {
 			err = errors.New("does not match --pattern")
 		}
 	case l.table != nil && depth == 0:
-		if l.fields, err = l.table.appendRow(l.fields[:0], whole); err != nil && m[0] != "" {
-			l.fields, err = l.table.appendRow(l.fields[:0], line[len(m[0]):])
+		if l.fields, err = l.table.appendRow(l.fields[:0], line); err != nil && m[0] != "" {
+			l.fields, err = l.table.appendRow(l.fields[:0], bare)
 		}
 		if err == nil {
 			name, err = l.readFields(c, l.table.format, depth)
 		}
+		if err != nil && l.calls == 0 { // a message may have looked like a header line
+			if other, wrong := l.readUnknown(c, bare, depth); wrong == nil {
+				name, err, l.table = other, nil, nil
+			}
+		}
 	default:
-		name, err = l.readUnknown(c, line[len(m[0]):], depth)
+		name, err = l.readUnknown(c, bare, depth)
 	}
 	if err == nil && c.at.IsZero() {
 		c.at = l.clock.read(m[1])
@@ -131,7 +137,7 @@ func (e missingField) Error() string {
 		return fmt.Sprintf("has no field %s; its fields are %s", e.given, strings.Join(names, ", "))
 	}
 	return fmt.Sprintf("has no field that holds a %s; its fields are %s. Name it with --field %s=NAME, or describe the line with --pattern",
-		what, cmp.Or(strings.Join(names, ", "), "none"), what)
+		what+map[part]string{partPath: " such as /items", partMethod: " such as GET"}[e.part], cmp.Or(strings.Join(names, ", "), "none"), what)
 }
 
 func (l *log) readFields(c *call, name string, depth int) (string, error) {
@@ -209,15 +215,13 @@ func (l *log) setTime(c *call, e entry) {
 
 // readStatus takes 200, "200 OK" and 200.0. It returns 0 for what is no status.
 func readStatus(text string) int {
-	if end := strings.IndexAny(text, " .,"); end > 0 {
-		text = text[:end]
-	}
-	switch status, err := strconv.Atoi(text); {
+	text, _, _ = strings.Cut(text, " ")
+	switch status, err := strconv.ParseFloat(strings.Replace(text, ",", ".", 1), 64); {
 	case err != nil:
 	case status == 0 || status == -1:
 		return noReply
-	case 100 <= status && status <= 599:
-		return status
+	case 100 <= status && status <= 599 && status == math.Trunc(status):
+		return int(status)
 	}
 	return 0
 }

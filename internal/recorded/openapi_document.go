@@ -18,16 +18,21 @@ import (
 	"github.com/plimsoll/plimsoll/internal/input"
 )
 
-// maxValues bounds what YAML's aliases make of a document, with the files that it refers to.
-const maxValues = 1_000_000
+// maxRepeated bounds the values that YAML's aliases add to a document.
+const maxRepeated = 1_000_000
 
-var errTooDeep = fmt.Errorf("it has more than %d levels, or more than %d values", maxNesting, maxValues)
+var (
+	errTooDeep  = fmt.Errorf("it has more than %d levels", maxNesting)
+	errRepeated = errors.New("its aliases repeat more than a million values")
+)
 
 // document is an OpenAPI document while it is loaded.
 type document struct {
 	// bytes and values that it may still take.
 	bytes  int64
 	values int
+	// referred are the files that it refers to, as JSON. The library asks for one again at each reference.
+	referred map[string][]byte
 }
 
 // loadOpenAPI reads Swagger 2.0 and OpenAPI 3. It follows references to other files, and none to the network.
@@ -41,7 +46,7 @@ func loadOpenAPI(from io.Reader, path string) (doc *openapi3.T, err error) {
 	if err != nil {
 		return nil, err
 	}
-	d := document{bytes: maxOpenAPI - int64(len(text)), values: maxValues}
+	d := document{bytes: maxOpenAPI - int64(len(text)), values: maxRepeated, referred: map[string][]byte{}}
 	value, err := d.decode(text)
 	top, isObject := value.(map[string]any)
 	if err != nil {
@@ -62,15 +67,10 @@ func loadOpenAPI(from io.Reader, path string) (doc *openapi3.T, err error) {
 	}
 	loader, here := openapi3.NewLoader(), &url.URL{Path: filepath.ToSlash(path)}
 	loader.ReadFromURIFunc = d.readReferred
-	if top["swagger"] == nil {
-		doc = new(openapi3.T)
-		if err = json.Unmarshal(text, doc); err == nil {
-			err = loader.ResolveRefsIn(doc, here)
-		}
-	} else if old := new(openapi2.T); json.Unmarshal(text, old) != nil {
-		err = json.Unmarshal(text, old)
-	} else if doc, err = openapi2conv.ToV3WithLoader(old, loader, here); err == nil && len(doc.Servers) == 0 {
-		doc.Servers = openapi3.Servers{{URL: old.BasePath}}
+	if top["swagger"] != nil {
+		doc, err = fromSwagger(text, loader, here)
+	} else if err = json.Unmarshal(text, &doc); err == nil {
+		err = loader.ResolveRefsIn(doc, here)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("it can't be read as OpenAPI: %s", printable(err.Error()))
@@ -78,9 +78,24 @@ func loadOpenAPI(from io.Reader, path string) (doc *openapi3.T, err error) {
 	return doc, nil
 }
 
+func fromSwagger(text []byte, loader *openapi3.Loader, here *url.URL) (*openapi3.T, error) {
+	var old openapi2.T
+	if err := json.Unmarshal(text, &old); err != nil {
+		return nil, err
+	}
+	doc, err := openapi2conv.ToV3WithLoader(&old, loader, here)
+	if err == nil && len(doc.Servers) == 0 { // without a host, the library drops the base path
+		doc.Servers = openapi3.Servers{{URL: old.BasePath}}
+	}
+	return doc, err
+}
+
 func (d *document) readReferred(_ *openapi3.Loader, at *url.URL) ([]byte, error) {
 	if at.Host != "" || at.Scheme != "" {
 		return nil, fmt.Errorf("it refers to %s, and nothing is fetched; save that file, and refer to it by its path", at.Redacted())
+	}
+	if known := d.referred[at.Path]; known != nil {
+		return known, nil
 	}
 	text, err := input.ReadText(filepath.FromSlash(at.Path), nil, maxOpenAPI)
 	if d.bytes -= int64(len(text)); d.bytes < 0 {
@@ -93,7 +108,8 @@ func (d *document) readReferred(_ *openapi3.Loader, at *url.URL) ([]byte, error)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", at.Path, err)
 	}
-	return json.Marshal(value)
+	d.referred[at.Path], err = json.Marshal(value)
+	return d.referred[at.Path], err
 }
 
 // decode reads JSON or YAML into what encoding/json can write.
@@ -104,7 +120,7 @@ func (d *document) decode(text []byte) (value any, err error) {
 		if err := in.Decode(&value); err != nil {
 			return nil, err
 		}
-		return value, d.measure(value, 0)
+		return value, checkDepth(value, 0)
 	}
 	in := yaml.NewDecoder(bytes.NewReader(text))
 	var root, next yaml.Node
@@ -114,11 +130,12 @@ func (d *document) decode(text []byte) (value any, err error) {
 	if err := in.Decode(&next); err != io.EOF && (err != nil || len(next.Content) > 0 && next.Content[0].Tag != "!!null") {
 		return nil, errors.New("it has more than one YAML document; give each a file of its own")
 	}
+	d.values += len(text) // more than it has without aliases
 	return d.plain(&root, 0)
 }
 
-func (d *document) measure(value any, depth int) (err error) {
-	if d.values--; d.values < 0 || depth > maxNesting {
+func checkDepth(value any, depth int) (err error) {
+	if depth > maxNesting {
 		return errTooDeep
 	}
 	list, _ := value.([]any)
@@ -127,17 +144,18 @@ func (d *document) measure(value any, depth int) (err error) {
 		list = append(list, inner)
 	}
 	for i := 0; i < len(list) && err == nil; i++ {
-		err = d.measure(list[i], depth+1)
+		err = checkDepth(list[i], depth+1)
 	}
 	return err
 }
 
 // plain keeps dates and the keys of mappings as they are written.
 func (d *document) plain(n *yaml.Node, depth int) (any, error) {
-	if d.values -= 1 + len(n.Value)/100; d.values < 0 || depth > maxNesting {
+	switch d.values -= 1 + len(n.Value)/100; {
+	case d.values < 0:
+		return nil, errRepeated
+	case depth > maxNesting:
 		return nil, errTooDeep
-	}
-	switch {
 	case n.Kind == yaml.AliasNode:
 		return d.plain(n.Alias, depth+1)
 	case n.Kind == yaml.DocumentNode && len(n.Content) > 0:

@@ -94,6 +94,9 @@ func (t *Traffic) writeLoad(w *Written, hosts []*host, taken int64) []string {
 func (t *Traffic) unread() (notes []string) {
 	if t.unreadable.total > 0 {
 		notes = append(notes, fmt.Sprintf("no call can be read in %s; the first is %s", plural(t.unreadable.total, "line"), &t.unreadable))
+		if t.unreadable.total > t.calls {
+			notes[0] += ". That is most lines: if they are calls, describe them with --field or --pattern"
+		}
 	}
 	if t.notCurl.total > 0 {
 		notes = append(notes, fmt.Sprintf("only curl is read, and not %s: %s", plural(t.notCurl.total, "other command"), &t.notCurl))
