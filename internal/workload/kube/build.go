@@ -33,6 +33,11 @@ func buildOf(o object) string {
 			}
 		}
 	}
+	if pod, ok := (place{"spec", "resources"}).at(template).(map[string]any); ok {
+		if delete(pod, "requests"); len(pod) == 0 {
+			delete(template["spec"].(map[string]any), "resources")
+		}
+	}
 	for _, list := range []string{"initContainers", "containers"} {
 		containers, _ := place{"spec", list}.at(template).([]any)
 		for _, c := range containers {

@@ -38,3 +38,13 @@ func TestBuildOf(t *testing.T) {
 		}
 	}
 }
+
+// Trials remove the requests of the whole Pod, which is no deploy.
+func TestBuildWithoutPodLevelRequests(t *testing.T) {
+	of := func(resources string) string {
+		return buildOf(object{unstructuredOf(parse(t, `{"spec":{"template":{"spec":{`+resources+`"containers":[{"name":"app"}]}}}}`))})
+	}
+	if of(`"resources":{"requests":{"cpu":"1"},"limits":{"cpu":"2"}},`) != of(`"resources":{"limits":{"cpu":"2"}},`) || of(`"resources":{"requests":{"cpu":"1"}},`) != of("") {
+		t.Error("it is taken for another build")
+	}
+}
