@@ -28,7 +28,8 @@ It takes the latest search, unless you name a report. A soak must have confirmed
 have set: a health check does less than your service. It also refuses a result that does not fit the workload as it is
 now: one of another cluster or image, one older than 30 days, or one that conflicts with an autoscaler or a heap size.
 
-Exit codes: 0 changed · 1 the new Pods failed, and it was undone · 3 nothing was changed · 4 it could not be undone.`,
+Exit codes: 0 changed · 1 the new Pods failed, and it was undone · 3 nothing was changed, or the end of the
+rollout is not known · 4 it could not be undone.`,
 		Example: `  plimsoll apply
   plimsoll apply plimsoll-report/2026-12-17-114700/report.json --yes
   plimsoll apply --context production --allow cluster     what was tested in staging`,

@@ -65,7 +65,7 @@ func Apply(ctx context.Context, r Request, path string, patience time.Duration) 
 				strings.Join(changes, "\n  "), fit.text(r.Allow)))
 			if words := fit.words(); slices.ContainsFunc(words, func(w string) bool { return !slices.Contains(r.Allow, w) }) {
 				return fmt.Errorf("nothing was changed: the result does not fit this workload. Tune it again, or apply it anyway:\n  plimsoll apply%s%s --allow %s",
-					kubernetes.FlagText("", path)[1:], flags, strings.Join(words, ","))
+					kubernetes.FlagText("", path)[1:], flags, strings.Join(slices.Compact(slices.Sorted(slices.Values(append(words, r.Allow...)))), ","))
 			}
 			if err := r.Confirm(ctx); err != nil {
 				return err

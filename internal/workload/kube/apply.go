@@ -33,11 +33,17 @@ type Applying struct {
 }
 
 // Apply writes the settings for good. It refuses an object that a run works on or left changed, and one that somebody would revert.
-func Apply(ctx context.Context, c *kubernetes.Client, t Target, a Applying) (err error) {
+func Apply(ctx context.Context, c *kubernetes.Client, t Target, a Applying) error {
 	k := heldOf(c, t, Options{Notice: a.Say})
-	err = k.acquire(ctx, kubernetes.Acquire)
+	err := k.acquire(ctx, kubernetes.Acquire)
 	if k.lease != nil {
-		defer func() { err = errors.Join(err, k.lease.Release(context.WithoutCancel(ctx))) }()
+		defer func() {
+			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTime)
+			defer cancel()
+			if err := k.lease.Release(ctx); err != nil {
+				k.say(err.Error()) // it expires by itself
+			}
+		}()
 	}
 	if err != nil {
 		return err
@@ -50,7 +56,8 @@ func Apply(ctx context.Context, c *kubernetes.Client, t Target, a Applying) (err
 	case "":
 	case deployment.Name:
 		holder := Target{kind: deployment, Namespace: t.Namespace, Object: name}
-		k.say(fmt.Sprintf("%s takes its Pod template from %s (spec.workloadRef), so the values go there", t, holder))
+		k.say(fmt.Sprintf("%s takes its Pod template from %s (spec.workloadRef), so the values go there. Its rollout is not followed", t, holder))
+		a.Patience = 0
 		return Apply(ctx, c, holder, a)
 	default:
 		return fmt.Errorf("%s takes its Pod template from %s %s (spec.workloadRef); write the values there", t, kind, name)

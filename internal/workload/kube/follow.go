@@ -12,7 +12,6 @@ import (
 	core "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
@@ -27,8 +26,8 @@ type change struct {
 	Applying
 	objects store
 	after   object
-	// old are the Pods from before.
-	old map[types.UID]bool
+	// old are the revisions of the Pods from before.
+	old map[string]bool
 }
 
 // follow calls send, waits until the new Pods are Ready, and undoes the change if they fail. An interrupt leaves the change in place.
@@ -41,16 +40,16 @@ func (c *change) follow(ctx context.Context, send func() error) error {
 		c.Say(fmt.Sprintf("the rollout of %s is not followed: %s", c.original, cmp.Or(strings.Join(held, "; "), fmt.Sprint(unread))))
 		return nil
 	}
-	c.old = map[types.UID]bool{}
+	c.old = map[string]bool{}
 	for _, p := range pods {
-		c.old[p.UID] = true
+		c.old[revisionOf(p)] = true
 	}
 	c.Say(fmt.Sprintf("following the rollout of %s; it is undone if the new Pods do not become Ready", c.original))
 	why, err := c.await(ctx)
 	if why == "" {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), undoTime)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTime)
 	defer cancel()
 	if err := c.undo(ctx); err != nil {
 		return fault.NotRestored(fmt.Errorf("%s, and the change could not be undone: %w", why, err))
@@ -59,7 +58,8 @@ func (c *change) follow(ctx context.Context, send func() error) error {
 }
 
 const (
-	undoTime = time.Minute
+	// callTime limits what calls the API server again and again until it answers.
+	callTime = time.Minute
 	// steadyTime is how long all new Pods must stay Ready: without a readiness probe, a Pod is Ready until it is killed.
 	steadyTime = 10 * time.Second
 )
@@ -85,15 +85,16 @@ func (c *change) await(ctx context.Context) (why string, err error) {
 			c.Say(fmt.Sprintf("somebody else changed %s; that rollout is not followed", c.original))
 			return "", nil
 		}
-		fresh := slices.DeleteFunc(slices.Clone(pods), func(p *core.Pod) bool { return c.old[p.UID] })
+		running := of(pods, "") // a Pod that takes long to end is not the fault of the change
+		fresh := slices.DeleteFunc(slices.Clone(running), func(p *core.Pod) bool { return c.old[revisionOf(p)] })
 		now := progressOf(c.original, o, fresh, "")
-		now.Old += len(of(pods, "")) - len(of(fresh, ""))
+		now.Old = len(running) - len(fresh)
 		if now.Ready > best.Ready {
 			best, moved = now, time.Now()
 		}
-		switch crashing := failing(of(fresh, ""), nil, 0, time.Now()); {
-		case crashing != "":
-			return crashing, nil
+		switch why := crashing(fresh); {
+		case why != "":
+			return why, nil
 		case !now.done():
 			unsteady = time.Now()
 		case time.Since(unsteady) > steadyTime:
@@ -105,7 +106,29 @@ func (c *change) await(ctx context.Context) (why string, err error) {
 	}
 }
 
+// revisionOf is the same for all Pods of one template, whichever controller made them.
+func revisionOf(p *core.Pod) string {
+	return cmp.Or(p.Labels["pod-template-hash"], p.Labels["controller-revision-hash"], p.Labels["rollouts-pod-template-hash"], string(p.UID))
+}
+
+// crashing also looks at Pods that are Ready at the moment; "" if none crashes.
+func crashing(pods []*core.Pod) string {
+	for _, p := range pods {
+		for _, s := range kubernetes.ContainerStatuses(p) {
+			if last := s.LastTerminationState.Terminated; last != nil && last.Reason == "OOMKilled" {
+				return fmt.Sprintf("container %s of Pod %s was OOM-killed", s.Name, p.Name)
+			}
+			if s.RestartCount >= crashes {
+				return fmt.Sprintf("container %s of Pod %s ended %d times", s.Name, p.Name, s.RestartCount)
+			}
+		}
+	}
+	return ""
+}
+
 func (c *change) look(ctx context.Context) (object, []*core.Pod, error) {
+	ctx, cancel := context.WithTimeout(ctx, callTime)
+	defer cancel()
 	o, err := c.objects.read(ctx, c.original.Object)
 	if err != nil {
 		return o, nil, err
@@ -118,7 +141,7 @@ func (c *change) look(ctx context.Context) (object, []*core.Pod, error) {
 func (c *change) superseded(o object) bool {
 	now, err := o.template()
 	wrote, _ := c.after.template() // Apply has read it
-	return err != nil || buildOf(o) != buildOf(c.live) || !slices.Equal(settingsIn(now.Spec), settingsIn(wrote.Spec))
+	return err != nil || buildOf(o) != buildOf(c.after) || !slices.Equal(settingsIn(now.Spec), settingsIn(wrote.Spec))
 }
 
 // undo writes the earlier resources back. A StatefulSet waits for a Pod that is not Ready forever, so those are deleted.
@@ -146,7 +169,7 @@ func (c *change) undo(ctx context.Context) error {
 		o, pods, err = c.look(ctx)
 	}
 	for _, p := range of(pods, "") {
-		if !c.old[p.UID] && podReady(p).IsZero() {
+		if !c.old[revisionOf(p)] && podReady(p).IsZero() {
 			err = errors.Join(err, deletePod(ctx, c.cluster, p))
 		}
 	}
