@@ -52,10 +52,12 @@ func Tune(ctx context.Context, c TuneConfig, ask Ask, listen event.Listener) (*R
 			return nil, err
 		}
 	}
+	var last *Result
 	for searches := 1; ; searches++ {
 		result, err := s.run(ctx, subject, search)
+		last = cmp.Or(result, last) // what was measured is reported, also if the next search can't begin
 		if !errors.Is(err, kube.ErrDeployed) || fault.KindOf(err) == fault.Restore || searches == mostSearches {
-			return result, err
+			return last, err
 		}
 		s.tell.Notice(fmt.Sprintf("%v\nThe search starts over: its trials say nothing about this version", err))
 		search.resumed, s.again, subject.unsaved = "", true, false
