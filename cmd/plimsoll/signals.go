@@ -7,6 +7,7 @@ import (
 	"os/signal"
 	"sync"
 	"syscall"
+	"time"
 )
 
 // interruptible returns a context that Ctrl-C, SIGTERM or closing the terminal cancels: the command stops gracefully and reports. A closed
@@ -39,15 +40,21 @@ func interruptible(errOut *stage) (context.Context, func()) {
 	}
 }
 
-// awaitQuit calls stop for each signal, and returns true at the second Ctrl-C. Other signals come twice without anybody asking for that: a
+// leastKeyPause is shorter than a person needs to press Ctrl-C twice.
+const leastKeyPause = 50 * time.Millisecond
+
+// awaitQuit calls stop for each signal, and returns true at the second Ctrl-C. Signals also come twice without anybody asking for that: a
 // closed terminal sends SIGHUP by the shell and by the kernel, and timeout(1) signals the process and its group.
 func awaitQuit(signals <-chan os.Signal, stop func()) bool {
-	interrupted := false
+	var first time.Time
 	for s := range signals {
-		if s == os.Interrupt && interrupted {
+		switch {
+		case s != os.Interrupt:
+		case first.IsZero():
+			first = time.Now()
+		case time.Since(first) > leastKeyPause:
 			return true
 		}
-		interrupted = interrupted || s == os.Interrupt
 		stop()
 	}
 	return false
