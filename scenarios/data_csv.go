@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/csv"
 	"errors"
 	"io"
@@ -108,6 +109,7 @@ func (d *dataReader) parseCSV(text []byte) {
 	var names []string
 	var kept []int // the columns that have a name
 	var empty, repeated leftOut
+	firstLine, lastLine := 0, 0
 	for !d.full() {
 		row, err := in.Read()
 		var broken *csv.ParseError
@@ -138,6 +140,15 @@ func (d *dataReader) parseCSV(text []byte) {
 				row[to] = row[from]
 			}
 			d.data.Rows = append(d.data.Rows, row[:len(kept)])
+			firstLine, lastLine = cmp.Or(firstLine, line), line
+		}
+	}
+	if rows := d.data.Rows; len(rows) > 2 && len(kept) > 1 {
+		if unlike(rows[0], rows[1:len(rows)-1]) {
+			d.note(firstLine, "this row is unlike the others, and is sent like them; if it holds units, delete it")
+		}
+		if last := rows[len(rows)-1]; unlike(last, rows[1:len(rows)-1]) || totalLabel.MatchString(last[0]) {
+			d.note(lastLine, "this row is unlike the others, and is sent like them; if it holds totals, delete it")
 		}
 	}
 	d.noteLeftOut(empty, "empty rows")
@@ -145,6 +156,24 @@ func (d *dataReader) parseCSV(text []byte) {
 	if len(d.data.Rows) == 0 && len(d.problems) == 0 {
 		d.problem(1, "no rows; a header line and at least one row are needed")
 	}
+}
+
+var (
+	totalLabel  = regexp.MustCompile(`(?i)^((grand |sub)?totals?|sum):?$`)
+	numberShape = regexp.MustCompile(`^[-+]?[0-9][0-9.,]*$`)
+)
+
+// unlike is true if row has an empty cell, and text in a column where all others have a number.
+func unlike(row []string, others [][]string) bool {
+	if !slices.Contains(row, "") {
+		return false
+	}
+	for i, cell := range row {
+		if cell != "" && !numberShape.MatchString(cell) && !slices.ContainsFunc(others, func(other []string) bool { return !numberShape.MatchString(other[i]) }) {
+			return true
+		}
+	}
+	return false
 }
 
 func blank(cells []string) bool {

@@ -184,3 +184,17 @@ func TestSourcesAsTheyAreSaved(t *testing.T) {
 		t.Error(diff)
 	}
 }
+
+func TestRowsOfUnitsAndTotalsAreNamed(t *testing.T) {
+	for text, want := range map[string]string{
+		"id,price\n,$\n1,2.5\n2,3\n":           "d.csv:2: this row is unlike the others",
+		"id,price\na,2.5\nb,3\nTotal,5.5\n":    "d.csv:4: this row is unlike the others",
+		"id,a,price\n1,x,2\n2,y,3\nSumme,,5\n": "d.csv:4: this row is unlike the others",
+		"id,price\n1,\n2,3\n3,\n":              "",
+	} {
+		traffic, got, err := readTraffic("hits: [{name: a, path: '/{{.id}}', data: d.csv}]", map[string]string{"d.csv": text})
+		if err != nil || len(traffic.Hits[0].Data.Rows) != 3 || !strings.HasPrefix(got, want) || (got == "") != (want == "") {
+			t.Errorf("%q: %q, %v", text, got, err)
+		}
+	}
+}
