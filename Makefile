@@ -43,7 +43,7 @@ BUILD = CGO_ENABLED=0 $(GO) build -trimpath -ldflags '-buildid= -s -w -X main.bu
 kill check-noise restore e2e-v2 e2e-long: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
 kill check-noise restore e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
 
-.PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-soak oracle-capacity full-node kill check-noise screenshots restore test-v2 oracle-v2
+.PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-soak oracle-capacity full-node kill check-noise screenshots restore test-v2 oracle-v2
 .PHONY: site examples cluster cluster-down cluster-needs vm-needs e2e e2e-v2 e2e-kind e2e-long image image-push release release-tools release-dry-run clean
 
 help: ## print this list
@@ -112,6 +112,9 @@ bench-load: build $(PEERS:%=.cache/bin/%) ## the load generator beside wrk, vege
 # A peer that can't be built costs its own rows only.
 .cache/bin/%:
 	GOBIN='$(CURDIR)/.cache/bin' $(GO) install $($*) || true
+
+bench-files: build ## how reading grows with the size of a file, and what refusing one costs
+	$(GO) run ./bench/files
 
 bench-tuner: ## the tuner on a fleet of simulated services; rows to OUT
 	$(GO) run ./bench/tuner $(if $(OUT),-out '$(OUT)')

@@ -11,6 +11,8 @@ const (
 	MaxRunLog       = 256 << 20
 	MaxSmallFile    = 4 << 20 // a Pod template, a token, a certificate
 	MaxRow          = 1 << 20 // one row that another load test writes for a hit
+	// MaxPipe is for whatever is read whole from a pipe: its size shows only when that much is in memory.
+	MaxPipe = 48 << 20
 	// NoLimit is for a stream that is never held in memory. Its lines or entries need a limit instead.
 	NoLimit = 1<<63 - 2
 )

@@ -56,13 +56,16 @@ func ReadBytes(name string, stdin io.Reader, limit int64) ([]byte, error) {
 		return nil, named(name, err)
 	}
 	defer file.Close()
-	size := int64(0)
 	if f, isFile := file.(*os.File); isFile {
-		if info, err := f.Stat(); err == nil {
-			size = min(info.Size(), limit)
+		if info, err := f.Stat(); err == nil && info.Mode().IsRegular() {
+			saved, err := readAll(file, limit, int(min(info.Size(), limit)))
+			return saved, named(name, err)
 		}
 	}
-	saved, err := readAll(file, limit, int(size))
+	saved, err := ReadAll(file, min(limit, MaxPipe))
+	if limit > MaxPipe && errors.As(err, &TooLargeError{}) {
+		err = fmt.Errorf("%w for a pipe; save it as a file", err)
+	}
 	return saved, named(name, err)
 }
 
