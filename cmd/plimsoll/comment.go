@@ -4,11 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 
 	"github.com/spf13/cobra"
 
 	"github.com/plimsoll/plimsoll/internal/ci"
+	"github.com/plimsoll/plimsoll/internal/input"
 )
 
 // noResult is the comment if the check wrote none.
@@ -28,7 +28,7 @@ It needs GITHUB_TOKEN (permission pull-requests: write) or GITLAB_TOKEN (a proje
   plimsoll comment comment.md`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			text, err := os.ReadFile(args[0])
+			text, err := input.ReadText(args[0], a.In, input.MaxSmallFile)
 			if errors.Is(err, fs.ErrNotExist) {
 				text, err = []byte(noResult), nil
 			}

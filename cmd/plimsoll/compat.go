@@ -4,20 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"io/fs"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/manifest"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
@@ -135,13 +131,16 @@ func (a *app) snapshots(ctx context.Context, o compatOptions, args []string) ([]
 		s, err := snapshot.Read(ctx, client, client.Namespace, args[0])
 		return []autoscaling.Snapshot{s}, err
 	}
-	var objects []unstructured.Unstructured
-	for _, name := range o.Files {
-		some, err := a.manifests(name)
-		if err != nil {
-			return nil, usage(err)
-		}
-		objects = append(objects, some...)
+	set, err := manifest.Read(o.Files, a.In)
+	if err != nil {
+		return nil, usage(err)
+	}
+	objects, warnings, err := snapshot.Checked(set)
+	if err != nil {
+		return nil, usage(err)
+	}
+	for _, warning := range warnings {
+		a.notice("warning: " + warning)
 	}
 	all, err := snapshot.FromObjects(objects)
 	if err != nil {
@@ -169,59 +168,6 @@ func named(r autoscaling.Ref, text string) bool {
 		kind = long
 	}
 	return name == r.Name && strings.TrimSuffix(kind, "s") == strings.TrimSuffix(strings.ToLower(r.Kind), "s")
-}
-
-// manifests reads a file, a directory in the order of names, or standard input.
-func (a *app) manifests(name string) ([]unstructured.Unstructured, error) {
-	if name == "-" {
-		text, err := io.ReadAll(a.In)
-		if err != nil {
-			return nil, fmt.Errorf("standard input: %w", err)
-		}
-		return snapshot.Documents("standard input", text)
-	}
-	names, err := manifestFiles(name)
-	if err != nil {
-		return nil, err
-	}
-	var all []unstructured.Unstructured
-	for _, name := range names {
-		text, err := os.ReadFile(name)
-		if err != nil {
-			return nil, err
-		}
-		some, err := snapshot.Documents(name, text)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, some...)
-	}
-	return all, nil
-}
-
-// manifestFiles skips the directories below a directory, as kubectl does.
-func manifestFiles(name string) ([]string, error) {
-	info, err := os.Stat(name)
-	if err != nil {
-		return nil, err
-	}
-	if !info.IsDir() {
-		return []string{name}, nil
-	}
-	entries, err := fs.ReadDir(os.DirFS(name), ".")
-	if err != nil {
-		return nil, err
-	}
-	var names []string
-	for _, e := range entries {
-		if !e.IsDir() && slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(e.Name())) {
-			names = append(names, filepath.Join(name, e.Name()))
-		}
-	}
-	if len(names) == 0 {
-		return nil, fmt.Errorf("%s: no .yaml, .yml or .json file in it", name)
-	}
-	return names, nil
 }
 
 func (a *app) writeFindings(format string, all []reports.Compat) error {

@@ -157,6 +157,7 @@ func (a *app) loadFile(o loadOptions, args []string) (scenarios.File, error) {
 	case len(args) == 0:
 		return file, errors.New("load: give a URL or a scenario file")
 	default:
+		o.Quick.stdin = a.In
 		return o.Quick.file(args[0])
 	}
 	if len(args) == 1 {

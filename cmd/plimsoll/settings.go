@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -9,6 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/viper"
+
+	"github.com/plimsoll/plimsoll/internal/input"
 )
 
 // settings are the tool's own. Flags override PLIMSOLL_*, then the settings file, then defaults.
@@ -97,11 +100,14 @@ func readSettingsFile(v *viper.Viper, given string, lookupEnv func(string) (stri
 	if path == "" {
 		return nil
 	}
-	file := viper.New()
-	file.SetConfigFile(path)
-	file.SetConfigType("yaml")
-	if err := file.ReadInConfig(); err != nil {
+	text, err := input.ReadText(path, nil, input.MaxScenarioFile)
+	if err != nil {
 		return fmt.Errorf("settings file: %w", err)
+	}
+	file := viper.New()
+	file.SetConfigType("yaml")
+	if err := file.ReadConfig(bytes.NewReader(text)); err != nil {
+		return fmt.Errorf("settings file %s: %w", path, err)
 	}
 	for _, key := range file.AllKeys() {
 		if !slices.Contains(settingsKeys(), key) {
