@@ -60,6 +60,7 @@ nav:
       - Their capacity: internals/capacity.md
       - A full node: internals/full-node.md
       - A run in a cluster: internals/cluster.md
+      - The nodes that were tried: internals/nodes.md
       - The load: internals/load.md
       - The rules of compat: internals/compat.md
       - Restoring: internals/reliability.md

@@ -21,6 +21,7 @@ func v2Site(t *testing.T, args string, changes ...string) site {
 	if !shared.VM {
 		t.Skip("it needs the node with systemd and cgroup v2: make e2e-v2")
 	}
+	t.Parallel() // make e2e-v2 runs two at a time, one for each processor of the node
 	node := shared.Start(t).VM
 	if node == "" {
 		t.Fatal("the cluster has no node with systemd and cgroup v2; `make cluster VM=1` starts one that has")
@@ -67,6 +68,39 @@ func TestV2CheckOfARoundedQuota(t *testing.T) {
 	}
 }
 
+// On cgroup v2 a child that runs out of memory takes the whole container with it, and the counter of kills too. One child fits,
+// so the rehearsal passes.
+func TestV2OutOfMemory(t *testing.T) {
+	s := v2Site(t, "")
+	s.write(t, v2File(file{Trials: 1, Start: "current", Rate: 3, Hit: "/child?mib=60"}))
+	_, printed := s.asUser(t, "tune")
+	r := s.report(t, printed)
+	if !killed(r, "app", trial.OOMKill) || r.Trials[0].Verdict.Mode != trial.OOM {
+		t.Errorf("want an OOM kill of app: %s", brief(r))
+	}
+}
+
+// Its file does not fit into its limit, so it reads about 2000 pages a second again. It is never killed, and meets the SLOs.
+func TestV2Thrashing(t *testing.T) {
+	s := v2Site(t, "-map=/data/index, -write-mib=100", "memory: 128Mi", "memory: 40Mi")
+	s.write(t, v2File(file{Trials: 1, Start: "current", Rate: 20}))
+	_, printed := s.asUser(t, "tune")
+	r := s.report(t, printed)
+	if len(r.Trials) == 0 || r.Trials[0].Verdict.Mode != trial.Thrashing {
+		t.Errorf("want thrashing: %s", brief(r))
+	}
+}
+
+// At 305m and 30 ms a hit, a Pod serves no more than 10 hits/s: the search has to find a rate that fails.
+func TestV2Capacity(t *testing.T) {
+	s := v2Site(t, "", `cpu: "1"`, "cpu: 305m")
+	s.write(t, v2File(file{Trials: 1, Rate: 6, Hit: "/?burn=30ms"}))
+	code, printed := s.asUser(t, "capacity", "--max-rate", "20/s")
+	if code != 0 || strings.Contains(printed, "at least") {
+		t.Errorf("code %d, want 0 and a capacity below the highest rate", code)
+	}
+}
+
 // A search ends with confirmed values that people would write, and they pass a later check.
 func TestV2Tune(t *testing.T) {
 	s := v2Site(t, "-start-mib=40")
@@ -92,38 +126,5 @@ func TestV2Tune(t *testing.T) {
 	s.Kubectl(t, "-n", s.ns, "rollout", "status", s.object, "--timeout=5m")
 	if code, _ := s.asUser(t, "check"); code != 0 {
 		t.Errorf("a check at these values ended with %d", code)
-	}
-}
-
-// At 305m and 30 ms a hit, a Pod serves no more than 10 hits/s: the search has to find a rate that fails.
-func TestV2Capacity(t *testing.T) {
-	s := v2Site(t, "", `cpu: "1"`, "cpu: 305m")
-	s.write(t, v2File(file{Trials: 1, Rate: 4, Hit: "/?burn=30ms"}))
-	code, printed := s.asUser(t, "capacity", "--max-rate", "20/s")
-	if code != 0 || strings.Contains(printed, "at least") {
-		t.Errorf("code %d, want 0 and a capacity below the highest rate", code)
-	}
-}
-
-// On cgroup v2 a child that runs out of memory takes the whole container with it, and the counter of kills too. One child fits,
-// so the rehearsal passes.
-func TestV2OutOfMemory(t *testing.T) {
-	s := v2Site(t, "")
-	s.write(t, v2File(file{Trials: 1, Start: "current", Rate: 3, Hit: "/child?mib=60"}))
-	_, printed := s.asUser(t, "tune")
-	r := s.report(t, printed)
-	if !killed(r, "app", trial.OOMKill) || r.Trials[0].Verdict.Mode != trial.OOM {
-		t.Errorf("want an OOM kill of app: %s", brief(r))
-	}
-}
-
-// Its file does not fit into its limit, so it reads about 2000 pages a second again. It is never killed, and meets the SLOs.
-func TestV2Thrashing(t *testing.T) {
-	s := v2Site(t, "-map=/data/index, -write-mib=100", "memory: 128Mi", "memory: 40Mi")
-	s.write(t, v2File(file{Trials: 1, Start: "current", Rate: 20}))
-	_, printed := s.asUser(t, "tune")
-	r := s.report(t, printed)
-	if len(r.Trials) == 0 || r.Trials[0].Verdict.Mode != trial.Thrashing {
-		t.Errorf("want thrashing: %s", brief(r))
 	}
 }
