@@ -209,7 +209,7 @@ e2e: ## all tests, also the slow ones; on a cluster of its own, PLIMSOLL_CLUSTER
 
 e2e-v2: build ## check, tune and capacity on a second node with systemd and cgroup v2, in a VM that ends with them
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs vm-needs; fi
-	$(GO) test -count=1 -v -timeout 150m -run '$(or $(ONLY),^TestV2)' ./test/e2e/kube -args -vm
+	$(GO) test -count=1 -v -timeout 150m -parallel 2 -run '$(or $(ONLY),^TestV2)' ./test/e2e/kube -args -vm
 
 e2e-kind: build .cache/bin/kind ## the tests of test/e2e/kube on a cluster of kind, with the Kubernetes of KIND_IMAGE; needs Docker and root
 	test/kube/kind.sh '$(KIND_IMAGE)'
