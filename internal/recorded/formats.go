@@ -57,6 +57,16 @@ var looseFormats = []format{
 // prefix is what kubectl logs (--prefix, --timestamps), a container runtime or Compose put before a line.
 var prefix = regexp.MustCompile(`^(?:\[pod/[^\]]+\] |[\w.-]+ +\| )?(?:(\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d)) (?:std(?:out|err) [FP] )?)?`)
 
+// cutPrefix returns the line without its prefix, and the time in that.
+func cutPrefix(line string) (bare, at string) {
+	head := line[:min(len(line), 400)]
+	if !strings.HasPrefix(head, "[pod/") && strings.IndexByte(head, '-') != len("2026") && !strings.Contains(head, " | ") { // far faster than the pattern
+		return line, ""
+	}
+	m := prefix.FindStringSubmatch(head)
+	return line[len(m[0]):], m[1]
+}
+
 // colours are those of a terminal.
 var colours = regexp.MustCompile("\x1b\\[[\\d;]*m")
 

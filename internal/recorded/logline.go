@@ -15,8 +15,7 @@ func (l *log) readLine(c *call, line string, depth int) (name string, err error)
 	if strings.Contains(line, "\x1b") {
 		line = colours.ReplaceAllLiteralString(line, "")
 	}
-	m := prefix.FindStringSubmatch(line[:min(len(line), 400)])
-	bare := line[len(m[0]):]
+	bare, prefixTime := cutPrefix(line)
 	switch {
 	case l.traffic.pattern != nil:
 		own := []format{{name: "that of --pattern", pattern: l.traffic.pattern}}
@@ -27,7 +26,7 @@ func (l *log) readLine(c *call, line string, depth int) (name string, err error)
 			err = errors.New("does not match --pattern")
 		}
 	case l.table != nil && depth == 0:
-		if l.fields, err = l.table.appendRow(l.fields[:0], line); err != nil && m[0] != "" {
+		if l.fields, err = l.table.appendRow(l.fields[:0], line); err != nil && bare != line {
 			l.fields, err = l.table.appendRow(l.fields[:0], bare)
 		}
 		if err == nil {
@@ -42,7 +41,7 @@ func (l *log) readLine(c *call, line string, depth int) (name string, err error)
 		name, err = l.readUnknown(c, bare, depth)
 	}
 	if err == nil && c.at.IsZero() {
-		c.at = l.clock.read(m[1])
+		c.at = l.clock.read(prefixTime)
 	}
 	return name, err
 }

@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// maxIntervals are those of 12 days of one host, at a second each. Beyond that, intervals double in length.
-const maxIntervals = 1 << 20
+// maxIntervals are those of 6 days of one host, at a second each. Beyond that, intervals double in length.
+const maxIntervals = 1 << 19
 
 // count adds a call to the rates of its host.
 func (t *Traffic) count(h *host, c *call) {

@@ -33,7 +33,7 @@ func rowOf(c *call) row {
 }
 
 func (r row) size() int {
-	size := 128 + len(r.target) + len(r.body)
+	size := 200 + len(r.target) + len(r.body)
 	for _, h := range r.headers {
 		size += 48 + len(h.name) + len(h.value)
 	}

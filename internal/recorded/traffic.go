@@ -132,7 +132,7 @@ func (t *Traffic) kindOf(h *host, c *call) *kind {
 		made := k
 		made.method, made.sample = strings.Clone(k.method), sample{first: rowOf(c), below: t.below}
 		h.kinds[key] = &made
-		t.kindBytes += 300 + 2*len(key) + made.first.size()
+		t.kindBytes += 1000 + 2*len(key) + made.first.size() // with what Write needs to sort and join it
 	}
 	return h.kinds[key]
 }
