@@ -46,6 +46,7 @@ nav:
       - How much one Pod can handle: capacity.md
       - See it live: watch.md
       - Load alone: load.md
+      - Files: files.md
       - Traffic from logs: recorded.md
       - In a pipeline: ci.md
       - Autoscalers and quotas: compat.md
