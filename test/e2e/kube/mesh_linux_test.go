@@ -11,7 +11,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -103,21 +102,21 @@ func (s site) tuneByJob(t *testing.T, args ...string) (code int, printed string)
 	return s.run(t, append([]string{"tune", s.object, "--yes", "-f", "scenarios.yaml", "--load-from", "job", "--image", kube.PlimsollImage}, args...)...)
 }
 
-// liveHits is how many hits the live Pods have had. This machine asks from the node's address, which no proxy stops.
+// liveHits is how many hits the live Pods have had. The API server asks from the node's address, which no proxy stops.
 func (s site) liveHits(t *testing.T) (sum int) {
 	t.Helper()
 	for _, pod := range s.pods(t) {
-		kube.Await(t, "the hits of "+pod.Name, func(ctx context.Context) bool {
-			text, known := victimMetric(ctx, pod.Status.PodIP, "hits_total")
-			n, err := strconv.Atoi(text)
-			sum += n
-			return known && err == nil
-		})
+		_, rest, _ := strings.Cut(s.Kubectl(t, "get", "--raw", "/api/v1/namespaces/"+s.ns+"/pods/"+pod.Name+":8080/proxy/metrics"), "\nhits_total ")
+		var n int
+		if _, err := fmt.Sscan(rest, &n); err != nil {
+			t.Fatalf("the hits of %s: %v", pod.Name, err)
+		}
+		sum += n
 	}
 	return sum
 }
 
-// playControlPlane redirects the connections of each Pod to its proxy, and from then on tells that the Services.
+// playControlPlane redirects the connections of each Pod to its proxy, and from then on tells that each change of the Services.
 func (s site) playControlPlane(t *testing.T) {
 	t.Helper()
 	var proxies sync.Map
@@ -125,17 +124,20 @@ func (s site) playControlPlane(t *testing.T) {
 	ctx, stop := context.WithCancel(context.WithoutCancel(t.Context()))
 	var telling sync.WaitGroup
 	telling.Go(func() {
+		told := map[string]string{}
 		for client := (http.Client{Timeout: time.Second}); ctx.Err() == nil; time.Sleep(200 * time.Millisecond) {
 			pods, err := s.Clients.CoreV1().Pods(s.ns).List(ctx, metav1.ListOptions{})
 			services, err2 := s.Clients.CoreV1().Services(s.ns).List(ctx, metav1.ListOptions{})
 			if err != nil || err2 != nil {
 				continue
 			}
+			now := string(routes(services.Items, pods.Items))
 			for _, pod := range pods.Items {
-				if _, ok := proxies.Load(pod.Name); !ok || pod.Status.PodIP == "" || pod.DeletionTimestamp != nil {
+				if _, ok := proxies.Load(pod.Name); !ok || told[pod.Name] == now || pod.Status.PodIP == "" || pod.DeletionTimestamp != nil {
 					continue
 				}
-				if reply, err := client.Post("http://"+pod.Status.PodIP+":15020", "application/json", bytes.NewReader(routes(services.Items, pods.Items))); err == nil {
+				if reply, err := client.Post("http://"+pod.Status.PodIP+":15020", "application/json", strings.NewReader(now)); err == nil {
+					told[pod.Name] = now
 					_ = reply.Body.Close()
 				}
 			}
