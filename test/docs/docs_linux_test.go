@@ -22,7 +22,7 @@ import (
 )
 
 // programs are the words that a line to type begins with.
-var programs = regexp.MustCompile(`^(sudo |\S*/)?(plimsoll|kubectl|make|brew|helm|docker|curl|tar|apt|apt-get|dpkg|cp|mkdir|cd|git|go|sed|systemd-run|gh|cosign)\b`)
+var programs = regexp.MustCompile(`^(sudo |CGO_ENABLED=0 |\S*/)?(plimsoll|kubectl|make|brew|helm|docker|curl|tar|apt|apt-get|dpkg|cp|mkdir|cd|git|go|sed|systemd-run|gh|cosign)\b`)
 
 // left are the lines that do not run here. One that is in no text any more fails the test.
 var left = []struct {
@@ -165,7 +165,7 @@ func (r *reader) settle(t *testing.T, text string) {
 	t.Helper()
 	home := t.TempDir()
 	r.dir = home
-	if strings.Contains(text, "\n    make ") {
+	if strings.Contains(text, "\n    make ") || strings.Contains(text, "go install ./") {
 		// Without its remote: a line that pushes must not reach the repository under test.
 		if code, printed := r.sh(t, "git clone -q --depth 1 file://"+repository(t)+" work && git -C work remote remove origin"); code != 0 {
 			t.Fatal(printed)
