@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/test/built"
+	"github.com/plimsoll/plimsoll/test/tier"
 )
 
 // nobody is a user without rights on every Linux.
@@ -60,6 +61,9 @@ func TestExampleNeedsNoOtherProgram(t *testing.T) {
 	}
 	code, printed := finish(t, f.plimsoll(t.Context(), "reports", "tune", "--max-trials", "1"))
 	if r := f.shortSearch(t, 1, code, printed); r.Trials[0].Observation.Load == nil || r.Trials[0].Observation.Load.Outcomes["ok"] == 0 {
-		t.Errorf("no hit was answered:\n%s", printed)
+		if tier.Busy(printed) {
+			tier.SkipBusy(t, printed)
+		}
+		t.Error("no hit was answered")
 	}
 }

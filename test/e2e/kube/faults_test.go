@@ -40,9 +40,9 @@ func killsWholeContainer() bool {
 // Whatever of a Pod runs out of memory is named, and fails the trial.
 func TestOutOfMemory(t *testing.T) {
 	t.Parallel()
-	child := trial.OOMChild
-	if killsWholeContainer() {
-		child = trial.OOMKill
+	child, children := trial.OOMChild, file{Hit: "/child?mib=160", Rate: 1, For: 6 * time.Second}
+	if killsWholeContainer() { // one child has to fit, or the first hit before the run would end the container
+		child, children.Hit, children.Rate = trial.OOMKill, "/child?mib=60", 3
 	}
 	for _, c := range []struct {
 		name, manifests string
@@ -53,7 +53,7 @@ func TestOutOfMemory(t *testing.T) {
 	}{
 		{"main process", workloadOf("Deployment", ""), file{Hit: "/eat?mib=20", For: 6 * time.Second}, nil, "app", trial.OOMKill},
 		{"sidecar", withSidecar(), file{Containers: "[{name: app}, {name: proxy}]", For: 10 * time.Second}, nil, "proxy", trial.OOMKill},
-		{"child process", workloadOf("Deployment", ""), file{Hit: "/child?mib=160", Rate: 1, For: 6 * time.Second},
+		{"child process", workloadOf("Deployment", ""), children,
 			[]string{"--metrics", "reader", "--image", kube.PlimsollImage}, "app", child},
 	} {
 		t.Run(c.name, func(t *testing.T) {
