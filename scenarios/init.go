@@ -26,14 +26,18 @@ func InitURL(text string) []byte {
 }
 
 // InitCommand writes a commented scenario file for a service that command starts in directory, seen from the file; empty: its own.
-// command has at least one word.
+// command has at least one word. Its passwords and tokens become variables of the environment.
 func InitCommand(command []string, directory string) []byte {
+	command, secrets := withoutSecrets(command)
 	quoted := make([]string, len(command))
 	for i, word := range command {
 		quoted[i] = strconv.Quote(word)
 	}
 	if directory != "" {
 		directory = "\n      directory: " + strconv.Quote(directory)
+	}
+	if len(secrets) > 0 {
+		directory += "\n      # Passwords and tokens are not in this file. Set " + strings.Join(secrets, ", ") + " in the environment."
 	}
 	text := initHead + initLocal + initTraffic + initLoad + "  - throttled < 10%\n" + initTuning
 	return fill(text, "TIME", "30m", "BASE", "", "PATH", "/", "NAME", NameText(labelFor(command)), "COMMAND", strings.Join(quoted, ", "), "DIRECTORY", directory)
