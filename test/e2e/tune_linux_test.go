@@ -3,6 +3,7 @@ package e2e
 import (
 	"bufio"
 	"bytes"
+	"errors"
 	"io"
 	"os"
 	"path/filepath"
@@ -107,7 +108,8 @@ func TestSecondInterruptQuits(t *testing.T) {
 	lines := bufio.NewScanner(pipe)
 	for lines.Scan() {
 		if strings.HasPrefix(lines.Text(), "tuning ") || strings.HasPrefix(lines.Text(), "stopping: ") {
-			if err := cmd.Process.Signal(os.Interrupt); err != nil {
+			time.Sleep(60 * time.Millisecond) // two in one instant count as one
+			if err := cmd.Process.Signal(os.Interrupt); err != nil && !errors.Is(err, os.ErrProcessDone) {
 				t.Fatal(err)
 			}
 		}
