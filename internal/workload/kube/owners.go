@@ -123,6 +123,10 @@ func returnOwnership(e *edit, r record) {
 		e.add("test", path+"/fieldsV1", fields)
 		fields = runtime.DeepCopyJSON(fields)
 		for _, p := range lost[owner] {
+			// The API server drops a map that has lost its last key. Whoever wrote it by an update owned the map itself too.
+			if in := p[:len(p)-1]; m["operation"] == "Update" && slices.Equal(in, podRequestsPlace) && !owns(fields, in) {
+				own(fields, in)
+			}
 			own(fields, p)
 		}
 		e.add("add", path+"/fieldsV1", fields)

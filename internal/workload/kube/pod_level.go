@@ -14,6 +14,8 @@ import (
 // A Pod may have requests and limits of its own (spec.resources). Its limits stay in force and bound the search. Its
 // requests count instead of those of its containers, so they go as soon as a container gets another request.
 
+var podRequestsPlace = place{"spec", "template", "spec", "resources", "requests"}
+
 func podLevel(spec core.PodSpec) scenarios.Resources {
 	return kubernetes.Resources(*cmp.Or(spec.Resources, &core.ResourceRequirements{}))
 }

@@ -59,7 +59,7 @@ func write(r *record, e *edit, spec core.PodSpec, tuned []scenarios.Container, s
 		}
 	}
 	for _, of := range overriding(spec, tuned, settings) {
-		if err := r.set(e, place{"spec", "template", "spec", "resources", "requests", string(of)}, nil); err != nil {
+		if err := r.set(e, append(slices.Clone(podRequestsPlace), string(of)), nil); err != nil {
 			return err
 		}
 	}
