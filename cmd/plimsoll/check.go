@@ -56,5 +56,6 @@ could not be measured, or the baseline is from another kind of machine or anothe
 	f.BoolVar(&config.OtherMachine, "allow-other-machine", false, "compare although the baseline was measured on another kind of machine")
 	f.DurationVar(&config.MaxTime, "max-time", session.DefaultCheckTime, "time limit for all trials")
 	o.register(c, &config.Config, checkFormats())
+	a.oldClusterFlags(c, &config.Config)
 	return c
 }

@@ -93,6 +93,6 @@ func (a *app) compare(before, after, format string, otherMachine bool) error {
 func (a *app) compareFormats() map[string]func(io.Writer, []baseline.Difference) error {
 	return map[string]func(io.Writer, []baseline.Difference) error{
 		"table": func(w io.Writer, all []baseline.Difference) error { return printed(a, w, all, reports.Differences) },
-		"json":  reports.DifferencesJSON, "markdown": reports.DifferencesMarkdown,
+		"json":  reports.DifferencesJSON, "yaml": reports.AsYAML(reports.DifferencesJSON), "markdown": reports.DifferencesMarkdown,
 	}
 }

@@ -37,7 +37,7 @@ type compatOptions struct {
 }
 
 // compatOutputs has the default first.
-func compatOutputs() []string { return []string{"table", "json", "markdown"} }
+func compatOutputs() []string { return []string{"table", "wide", "json", "yaml", "markdown", "name"} }
 
 func (a *app) compatCommand() *cobra.Command {
 	o := compatOptions{Flags: kubernetes.Flags()}
@@ -174,6 +174,12 @@ func (a *app) writeFindings(format string, all []reports.Compat) error {
 	switch format {
 	case "json":
 		return reports.FindingsJSON(a.Out, all)
+	case "yaml":
+		return reports.AsYAML(reports.FindingsJSON)(a.Out, all)
+	case "name":
+		return reports.FindingsName(a.Out, all)
+	case "wide":
+		return reports.FindingsWide(a.Out, all, newTerminal(a.Out, a.settings, a.lookupEnv).style)
 	case "markdown":
 		return reports.FindingsMarkdown(a.Out, all)
 	}

@@ -15,7 +15,9 @@ import (
 )
 
 func (a *app) demoCommand() *cobra.Command {
-	return &cobra.Command{
+	var o sessionOptions
+	var config session.TuneConfig
+	c := &cobra.Command{
 		Use:   "demo",
 		Short: "See it work on a bundled service, in two minutes",
 		Long: `Starts a small HTTP service on this machine, tests it under load, and ends with
@@ -27,21 +29,27 @@ https://github.com/plimsoll/plimsoll/blob/main/scenarios.yaml`,
 		Example: `  plimsoll demo
   systemd-run --user --scope -p Delegate=yes plimsoll demo   real limits without root`,
 		Args: cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error { return a.demo(c.Context()) },
+		RunE: func(c *cobra.Command, _ []string) error { return a.demo(c.Context(), &o, &config) },
 	}
+	a.oldDemoFlags(c, &o, &config)
+	return c
 }
 
 // demo is tune with the bundled file. Without a cgroup it measures a model of the service.
-func (a *app) demo(ctx context.Context) error {
-	var o sessionOptions
-	config := session.TuneConfig{Config: session.Config{Text: example.Scenarios}}
-	err := a.tune(ctx, &o, &config)
+func (a *app) demo(ctx context.Context, o *sessionOptions, config *session.TuneConfig) error {
+	if err := o.outputs.validate(); err != nil {
+		return err
+	}
+	if config.File == "" {
+		config.Text = example.Scenarios
+	}
+	err := a.tune(ctx, o, config)
 	if !errors.Is(err, local.ErrNoCgroup) {
 		return err
 	}
 	a.notice(fmt.Sprintf("The demo service is simulated, because no limits can be set here:\n  %v", local.ErrNoCgroup))
 	config.Model = demoModel()
-	return a.tune(ctx, &o, &config)
+	return a.tune(ctx, o, config)
 }
 
 // demoModel has the needs of the demo service at its defaults; demo/demoservice has the arithmetic.

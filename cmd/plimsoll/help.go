@@ -138,7 +138,11 @@ func flagError(c *cobra.Command, err error) error {
 	hint := ""
 	if unknown := (*pflag.NotExistError)(nil); errors.As(err, &unknown) && unknown.GetSpecifiedShortnames() == "" {
 		var names []string
-		c.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
+		c.Flags().VisitAll(func(f *pflag.Flag) {
+			if !f.Hidden {
+				names = append(names, f.Name)
+			}
+		})
 		hint = meant("--", unknown.GetSpecifiedName(), names)
 	}
 	return usage(fmt.Errorf("%w%s; see %q", err, hint, c.CommandPath()+" --help"))

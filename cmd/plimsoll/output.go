@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -10,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/reports"
@@ -27,14 +28,14 @@ type outputs struct {
 	Allowed []string
 }
 
-func (o *outputs) register(c *cobra.Command, allowed []string) {
+func (o *outputs) register(f *pflag.FlagSet, allowed []string) {
 	o.Allowed = allowed
-	c.Flags().StringArrayVarP(&o.Given, "output", "o", nil,
+	f.StringArrayVarP(&o.Given, "output", "o", nil,
 		"`FORMAT` for standard output or FORMAT=FILE, also several times: "+strings.Join(allowed, ", "))
 	if !slices.Contains(allowed, "helm-values") {
 		return
 	}
-	c.Flags().StringVar(&o.HelmPath, "helm-path", "resources", "`keys`, joined by dots, under which helm-values has the resources; {container} is the container's name")
+	f.StringVar(&o.HelmPath, "helm-path", "resources", "`keys`, joined by dots, under which helm-values has the resources; {container} is the container's name")
 }
 
 func (o outputs) of(file string) outputs {
@@ -48,7 +49,9 @@ type format func(io.Writer, reports.Run) error
 func (a *app) formats(helmPath string) map[string]format {
 	all := map[string]format{
 		"table": func(w io.Writer, r reports.Run) error { return printed(a, w, r, reports.Text) },
-		"json":  reports.JSON, "markdown": reports.Markdown, "html": reports.HTML, "junit": reports.JUnit, "openmetrics": reports.OpenMetrics,
+		"wide":  func(w io.Writer, r reports.Run) error { return printed(a, w, r, reports.Wide) },
+		"yaml":  reports.AsYAML(reports.JSON), "name": reports.Name, "csv": reports.CSV,
+		"json": reports.JSON, "markdown": reports.Markdown, "html": reports.HTML, "junit": reports.JUnit, "openmetrics": reports.OpenMetrics,
 		"patch": reports.Patch, "kubectl": writeCommand, "kustomize": reports.Kustomize,
 		"helm-values":      func(w io.Writer, r reports.Run) error { return reports.HelmValues(w, r, helmPath) },
 		"load-performance": reports.GitLabLoad,
@@ -120,12 +123,12 @@ func (o outputs) validate() error {
 	return nil
 }
 
-// deliver writes the result to standard output, report.html and report.json into the folder of the run, the files asked
-// for, and the summary for GitHub Actions. If one fails, the others are still written.
-func (a *app) deliver(run reports.Run, o outputs) error {
+// deliver writes the result to standard output, saves it in the folder of the run, and writes the files asked for and the summary for
+// GitHub Actions. If one fails, the others are still written.
+func (a *app) deliver(run reports.Run, o outputs, save func(folder string, run reports.Run) error) error {
 	formats := a.formats(o.HelmPath)
 	stdout, all := "table", []error{}
-	files := []string{"html=" + filepath.Join(a.runDir, runs.PageName), "json=" + filepath.Join(a.runDir, runs.ReportName)}
+	var files []string
 	for _, given := range o.Given {
 		if strings.Contains(given, "=") {
 			files = append(files, given)
@@ -136,18 +139,28 @@ func (a *app) deliver(run reports.Run, o outputs) error {
 	if err := formats[stdout](a.Out, run); err != nil {
 		all = append(all, fmt.Errorf("print the result: %w", err))
 	}
+	all = append(all, save(a.runDir, run))
 	for _, f := range files {
 		name, path, _ := strings.Cut(f, "=")
 		all = append(all, writeWhole(path, run, formats[name]))
 	}
 	if !a.settings.Quiet && errors.Join(all...) == nil {
 		to := a.Err
-		if stdout == "table" {
+		if stdout == "table" || stdout == "wide" {
 			to = a.Out
 		}
 		fmt.Fprintf(to, "\nreport: %s\n", filepath.Join(a.runDir, runs.PageName))
 	}
 	return errors.Join(append(all, a.tellGitHub(run, o.Annotate))...)
+}
+
+// writeWhole renders a report before it touches path.
+func writeWhole(path string, run reports.Run, render func(io.Writer, reports.Run) error) error {
+	var b bytes.Buffer
+	if err := render(&b, run); err != nil {
+		return fmt.Errorf("render %s: %w", path, err)
+	}
+	return runs.WriteFile(path, b.Bytes())
 }
 
 func (a *app) tellGitHub(run reports.Run, file string) error {

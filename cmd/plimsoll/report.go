@@ -12,6 +12,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/runlog"
 	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/reports"
 )
 
 func (a *app) reportCommand() *cobra.Command {
@@ -38,6 +39,7 @@ it: -o patch from the newest search, and -o hpa from the newest capacity.`,
 			if err != nil {
 				return err
 			}
+			path = runs.OriginalLog(path)
 			command, report, err := runs.ReadLog(path, a.notice)
 			if err != nil {
 				return err
@@ -46,10 +48,10 @@ it: -o patch from the newest search, and -o hpa from the newest capacity.`,
 				return usage(fmt.Errorf("--output: %s is the log of \"plimsoll %s\"; allowed: %s", path, command, strings.Join(formatsByCommand()[command], ", ")))
 			}
 			a.runDir = filepath.Dir(path)
-			return a.deliver(report, o)
+			return a.deliver(report, o, func(folder string, run reports.Run) error { return runs.SaveAgain(folder, run, a.notice) })
 		},
 	}
-	o.register(c, slices.Sorted(maps.Keys(a.formats(""))))
+	o.register(c.Flags(), slices.Sorted(maps.Keys(a.formats(""))))
 	return c
 }
 

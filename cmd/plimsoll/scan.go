@@ -52,7 +52,9 @@ kubelets. It names what it may not read.`,
 func (a *app) scanFormats() map[string]func(io.Writer, scan.Ranking) error {
 	return map[string]func(io.Writer, scan.Ranking) error{
 		"table": func(w io.Writer, r scan.Ranking) error { return printed(a, w, r, reports.Scan) },
-		"json":  reports.ScanJSON, "markdown": reports.ScanMarkdown, "html": reports.ScanHTML,
+		"wide":  func(w io.Writer, r scan.Ranking) error { return printed(a, w, r, reports.ScanWide) },
+		"yaml":  reports.AsYAML(reports.ScanJSON), "name": reports.ScanName,
+		"json": reports.ScanJSON, "markdown": reports.ScanMarkdown, "html": reports.ScanHTML,
 	}
 }
 

@@ -75,8 +75,8 @@ func TestSecretReachesNoOutput(t *testing.T) {
 	if got.Code != 0 {
 		t.Fatalf("exit code %d\n%s%s", got.Code, got.Out, got.Err)
 	}
-	if n, want := holdsNoSecret(t, got, dir), 4+len(formats); n != want {
-		t.Errorf("%d files were written, want %d: the log, two reports, the summary and every format", n, want)
+	if n, want := holdsNoSecret(t, got, dir), 7+len(formats); n != want {
+		t.Errorf("%d files were written, want %d: the log and two reports in two places, the summary and every format", n, want)
 	}
 }
 
@@ -108,7 +108,7 @@ func TestSecretReachesNoOutputOfACheck(t *testing.T) {
 			if got.Code != c.code || !strings.Contains(got.Out+got.Err, c.says) {
 				t.Errorf("exit code %d, want %d\n%s%s", got.Code, c.code, got.Out, got.Err)
 			}
-			want := 4 + len(checkFormats()) // two reports, the summary and every format
+			want := 7 + len(checkFormats()) // the log and two reports in two places, the summary and every format
 			if c.code == 3 {
 				want = 0 // it ran nothing
 			}

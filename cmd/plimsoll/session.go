@@ -33,7 +33,7 @@ func (o *sessionOptions) register(command *cobra.Command, c *session.Config, for
 	f.StringArrayVar(&c.SLOs, "slo", nil, "what must hold, such as `\"p99 < 200ms\"`, instead of the SLOs of the file; may be repeated")
 	f.BoolVar(&o.servers.Serve, "serve", false, "serve the report while it fills, to browsers on this machine; prints the address")
 	registerListen(f, &o.servers)
-	o.outputs.register(command, formats)
+	o.outputs.register(f, formats)
 	o.cluster.register(f, c)
 }
 
@@ -79,7 +79,7 @@ func (a *app) runSession(o *sessionOptions, c *session.Config, run func(event.Li
 		return err
 	}
 	a.runDir = result.Folder
-	err = errors.Join(judged(result.Judgement), err, a.deliver(result.Report, o.outputs.of(result.File)))
+	err = errors.Join(judged(result.Judgement), err, a.deliver(result.Report, o.outputs.of(result.File), c.Reports.Save))
 	if text := afterTune(result.Report, c.Cluster); text != "" {
 		a.notice(text)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
@@ -40,14 +41,21 @@ Every trial is saved as it ends. After a crash or Ctrl-C, "plimsoll tune --resum
 		},
 	}
 	f := c.Flags()
+	registerSearch(f, &config)
+	o.register(c, &config.Config, formatNames())
+	registerCoexistence(f, &config.Cluster.Coexistence)
+	a.oldApplyFlag(c, &config)
+	a.oldSearchFlags(c, &config)
+	a.oldClusterFlags(c, &config.Config)
+	return c
+}
+
+func registerSearch(f *pflag.FlagSet, config *session.TuneConfig) {
 	f.BoolVar(&config.Resume, "resume", false, "continue the latest unfinished search")
 	f.StringVar(&config.From, "from", "", "`report.json` of an earlier search: tests whether its result still holds, in two or three trials")
 	f.StringVar((*string)(&config.Start), "start", "", "`limits` of the first trial: ample, current or conservative (default: as in the file)")
 	f.IntVar(&config.MaxTrials, "max-trials", 0, "largest number of trials (default: as in the file)")
 	f.DurationVar(&config.MaxTime, "max-time", 0, "time limit for all trials (default: as in the file)")
-	o.register(c, &config.Config, formatNames())
-	registerCoexistence(f, &config.Cluster.Coexistence)
-	return c
 }
 
 func (a *app) tune(ctx context.Context, o *sessionOptions, config *session.TuneConfig) error {

@@ -17,7 +17,7 @@ import (
 )
 
 // Dir has a folder for each run, named for its start in UTC, so that names sort by time. "latest" links to the run that was worked on
-// last.
+// last, and top.go keeps its files at the top too.
 type Dir string
 
 // The files of a run. BeforeLogName has the trials of the version before, which a check may measure too.
@@ -43,7 +43,10 @@ func (d Dir) New() (folder string, err error) {
 	if err := d.Create(); err != nil {
 		return "", err
 	}
-	began := filepath.Join(string(d), time.Now().UTC().Format("2006-01-02-150405"))
+	if err := d.keepTop(); err != nil {
+		return "", fault.BadInput(fmt.Errorf("--report-dir: %w", err))
+	}
+	began := d.folderAt(time.Now())
 	folder = began
 	err = os.Mkdir(folder, 0o755)
 	for n := 2; errors.Is(err, os.ErrExist); n++ { // another run began in the same second
@@ -54,6 +57,10 @@ func (d Dir) New() (folder string, err error) {
 		return "", fault.BadInput(fmt.Errorf("--report-dir: %w", err))
 	}
 	return folder, d.PointLatest(folder)
+}
+
+func (d Dir) folderAt(began time.Time) string {
+	return filepath.Join(string(d), began.UTC().Format("2006-01-02-150405"))
 }
 
 // PointLatest links "latest" to folder. Few users of Windows may make links: there it is a file with the name.
@@ -78,7 +85,7 @@ func (d Dir) pathsOf(file string) []string {
 	var found []string
 	for _, e := range slices.Backward(entries) {
 		path := filepath.Join(string(d), e.Name(), file)
-		if _, err := os.Stat(path); err == nil && e.IsDir() && e.Name() != latestName {
+		if e.IsDir() && e.Name() != latestName && exists(path) {
 			found = append(found, path)
 		}
 	}
@@ -98,16 +105,32 @@ func (d Dir) LatestLog(say func(string), commands ...runlog.Command) (string, er
 	}, say)
 }
 
-func (d Dir) latest(file string, fits func(path string) bool, say func(string)) (string, error) {
-	run := latestName
-	if name, err := os.ReadFile(filepath.Join(string(d), latestName)); err == nil { // no link, but a file with the name
-		run = strings.TrimSpace(string(name))
+// latestFolder is the directory itself if it has no folders for runs, as earlier versions left it.
+func (d Dir) latestFolder() string {
+	latest := filepath.Join(string(d), latestName)
+	if name, err := os.ReadFile(latest); err == nil { // no link, but a file with the name
+		return filepath.Join(string(d), strings.TrimSpace(string(name)))
 	}
-	path := filepath.Join(string(d), run, file)
-	if _, err := os.Stat(path); err == nil && fits(path) {
+	if !exists(latest) {
+		return string(d)
+	}
+	return latest
+}
+
+func (d Dir) isLatest(folder string) bool {
+	latest, err := os.Stat(d.latestFolder())
+	other, otherErr := os.Stat(folder)
+	return err == nil && otherErr == nil && os.SameFile(latest, other) && d.latestFolder() != string(d)
+}
+
+func (d Dir) latest(file string, fits func(path string) bool, say func(string)) (string, error) {
+	if path := filepath.Join(d.latestFolder(), file); exists(path) && fits(path) {
 		return path, nil
 	}
 	all := d.pathsOf(file)
+	if top := filepath.Join(string(d), file); exists(top) {
+		all = append(all, top)
+	}
 	if i := slices.IndexFunc(all, fits); i >= 0 {
 		say("the latest run has none; this is from " + filepath.Dir(all[i]))
 		return all[i], nil
@@ -121,6 +144,9 @@ func (d Dir) latest(file string, fits func(path string) bool, say func(string)) 
 // Unfinished is the folder of the newest unfinished search of the scenario file with this hash. If all have ended, it is that of the
 // newest, which may go further with a larger budget.
 func (d Dir) Unfinished(hash string) (folder string, err error) {
+	if err := d.keepTop(); err != nil {
+		return "", fault.BadInput(fmt.Errorf("--resume: %w", err))
+	}
 	for _, path := range d.pathsOf(LogName) {
 		contents, err := runlog.Open(path)
 		if err != nil || contents.Header.Command != runlog.Tune || contents.Header.FileSHA256 != hash {

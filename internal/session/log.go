@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/rand"
 	"encoding/json"
+	"fmt"
 	"path/filepath"
 	"slices"
 	"time"
@@ -40,8 +41,17 @@ func (r *run) newLog() (err error) {
 	if r.folder, err = r.Reports.New(); err != nil {
 		return err
 	}
-	r.log, err = runlog.Create(filepath.Join(r.folder, runs.LogName), r.contents.Header)
+	if r.log, err = runlog.Create(filepath.Join(r.folder, runs.LogName), r.contents.Header); err == nil {
+		r.showLog()
+	}
 	return err
+}
+
+// showLog may fail, as Windows does while another run writes the log at the top. That is no reason to end this run.
+func (r *run) showLog() {
+	if err := r.Reports.ShowLog(r.folder, r.contents.Header.Command); err != nil {
+		r.tell.Notice(fmt.Sprintf("warning: the log of this run is only in %s: %v", r.folder, err))
+	}
 }
 
 // writeLog is the listener that keeps the run log, and contents the same as the log.

@@ -34,6 +34,7 @@ func (c *search) resume(r *run) error {
 	goal.ResumedAt = len(contents.Trials)
 	goal.Tuning.MaxTrials, goal.Tuning.MaxTime = cmp.Or(c.MaxTrials, goal.Tuning.MaxTrials), cmp.Or(c.MaxTime, goal.Tuning.MaxTime)
 	r.folder, r.log, r.contents = c.resumed, log, contents
+	r.showLog()
 	return nil
 }
 

@@ -1,31 +1,22 @@
-package main
+package runs
 
 import (
-	"bytes"
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
-
-	"github.com/plimsoll/plimsoll/reports"
 )
 
-// writeWhole renders a report before it touches path.
-func writeWhole(path string, run reports.Run, render func(io.Writer, reports.Run) error) error {
-	var b bytes.Buffer
-	if err := render(&b, run); err != nil {
-		return fmt.Errorf("render %s: %w", path, err)
-	}
-	if err := writeFile(path, b.Bytes()); err != nil {
+// WriteFile renames a finished file to path, with the mode that path had: nobody reads half a report. A pipe, a device or a link stays
+// what it is, and gets the text as from a shell.
+func WriteFile(path string, text []byte) error {
+	if err := writeFile(path, text); err != nil {
 		return fmt.Errorf("write %s: %w", path, err)
 	}
 	return nil
 }
 
-// writeFile renames a finished file to path, with the mode that path had: nobody reads half a report. A pipe, a device or a link stays
-// what it is, and gets the text as from a shell.
 func writeFile(path string, text []byte) error {
 	was, err := os.Lstat(path)
 	if err == nil && !was.Mode().IsRegular() {

@@ -1,0 +1,164 @@
+package main
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/test/earlier"
+)
+
+// inEarlierFolder goes to a new folder with the scenario file of c28e9f3, and these files of its search in plimsoll-report.
+func inEarlierFolder(t *testing.T, files ...string) {
+	t.Chdir(t.TempDir())
+	earlier.Copy(t, "c28e9f3/tune", ".", "scenarios.yaml")
+	earlier.Copy(t, "c28e9f3/tune", "plimsoll-report", files...)
+}
+
+// typed runs a command line, which has to succeed.
+func typed(t *testing.T, line string) ran {
+	t.Helper()
+	got := plimsoll(t, nil, strings.Fields(line)...)
+	if got.Code != 0 {
+		t.Fatalf("plimsoll %s: exit code %d\n%s%s", line, got.Code, got.Out, got.Err)
+	}
+	return got
+}
+
+func stored(t *testing.T, path string) []byte {
+	t.Helper()
+	data, err := os.ReadFile(filepath.Join("plimsoll-report", path))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return data
+}
+
+// kept fails unless some file in the folder of a run begins with data.
+func kept(t *testing.T, what string, data []byte) {
+	t.Helper()
+	paths, _ := filepath.Glob("plimsoll-report/2*/*")
+	for _, path := range paths {
+		if now, _ := os.ReadFile(path); bytes.HasPrefix(now, data) {
+			return
+		}
+	}
+	t.Errorf("%s is in none of %v", what, paths)
+}
+
+func TestDeprecatedFlagsNameTheNewWay(t *testing.T) {
+	inEarlierFolder(t)
+	for line, newWays := range map[string][]string{
+		"check -f scenarios.yaml --on-copy --in-place=false":                         {"--live", "--in-place is deprecated"},
+		"tune -f scenarios.yaml --on-copy --in-place --overwrite --start relaxed":    {"--live", "a folder of its own", "--start ample"},
+		"tune -f scenarios.yaml --apply":                                             {`"plimsoll apply"`},
+		"demo -f scenarios.yaml --max-trials 20 --max-time 20m --helm-path a -o csv": {`--file is deprecated: "plimsoll tune"`, "--output is"},
+	} {
+		got, help := typed(t, line), typed(t, strings.Fields(line)[0]+" --help")
+		for _, newWay := range newWays {
+			if !strings.Contains(got.Err, newWay) || strings.Contains(got.Out, "deprecated") {
+				t.Errorf("%s: standard error, and no other, should say %q:\n%s", line, newWay, got.Err)
+			}
+		}
+		for _, flag := range []string{"--on-copy", "--in-place", "--overwrite", "--apply"} {
+			if strings.Contains(help.Out, flag) {
+				t.Errorf("%s: the help has %s", line, flag)
+			}
+		}
+	}
+	if got := typed(t, "demo --file scenarios.yaml --resume -o name"); got.Out != "simulated/web\n" {
+		t.Errorf("demo printed %q", got.Out)
+	}
+	for _, line := range []string{"tune --resume --overwrite", "check --on-copy --live", "tune --apply --coexistence suggested"} {
+		if got := plimsoll(t, nil, strings.Fields(line)...); got.Code != 2 || !strings.Contains(got.Err, "exclude each other") {
+			t.Errorf("%s: %+v", line, got)
+		}
+	}
+}
+
+func TestReportOfAnEarlierFolder(t *testing.T) {
+	inEarlierFolder(t, runs.LogName, runs.ReportName)
+	for line, want := range map[string]string{
+		"report":                              "339m         342m",
+		"report plimsoll-report/run.plimsoll": "68Mi         74Mi",
+		"report -o wide":                      " 11  confirming soak",
+		"report -o yaml":                      "    derived: 342\n",
+		"report -o name":                      "simulated/web\n",
+		"report -o csv":                       "app,CPU limit,1000,342,\"trials 1–3, 8–11\",100m: CPU pegged (trial 2)\n",
+		"report -o openmetrics":               `setting="limit",stage="derived"} 0.342`,
+		"compare plimsoll-report/report.json plimsoll-report/report.json -o yaml": "- metric: p50 response time\n",
+	} {
+		if got := typed(t, line); !strings.Contains(got.Out, want) || strings.Contains(got.Err, "stays as it is") {
+			t.Errorf("%s: want %q in\n%s%s", line, want, got.Out, got.Err)
+		}
+	}
+	if report := string(stored(t, runs.ReportName)); !strings.Contains(report, `"recommended": 342`) || !strings.Contains(report, `"sigma_ln": 0.042`) {
+		t.Error("report.json lacks today's keys, or the old values")
+	}
+}
+
+func TestAFullerReportIsNotReplaced(t *testing.T) {
+	for why, report := range map[string][]byte{
+		"another run": earlier.Read(t, "c28e9f3/check", runs.ReportName),
+		".advice[0]":  bytes.Replace(earlier.Read(t, "c28e9f3/tune", runs.ReportName), []byte(`"advice": null`), []byte(`"advice": [{"why": "x"}]`), 1),
+	} {
+		inEarlierFolder(t, runs.LogName)
+		if err := os.WriteFile("plimsoll-report/report.json", report, 0o644); err != nil {
+			t.Fatal(err)
+		}
+		if got := typed(t, "report"); !strings.Contains(got.Err, why) || !bytes.Equal(stored(t, runs.ReportName), report) {
+			t.Errorf("report.json was replaced, or %q is not said:\n%s", why, got.Err)
+		}
+		typed(t, "tune --resume")
+		kept(t, "the report before --resume", report)
+	}
+}
+
+func TestResumeInAnEarlierFolder(t *testing.T) {
+	inEarlierFolder(t)
+	log := earlier.Read(t, "c28e9f3/tune", runs.LogName)
+	if err := os.WriteFile("plimsoll-report/run.plimsoll", log[:len(log)/2], 0o644); err != nil { // killed in the middle
+		t.Fatal(err)
+	}
+	if got := typed(t, "tune -f scenarios.yaml --resume"); !strings.Contains(got.Out, "Limits found and confirmed") {
+		t.Errorf("%+v", got)
+	}
+	if now := stored(t, runs.LogName); !bytes.HasPrefix(now, log[:len(log)/3]) || !bytes.Equal(now, stored(t, "latest/"+runs.LogName)) {
+		t.Error("the log at the top is not the earlier one, continued")
+	}
+	answer := regexp.MustCompile(`(?s)"headline".*"scenario_file"`)
+	saved := answer.FindString(string(stored(t, runs.ReportName)))
+	if got := typed(t, "report -o json"); saved == "" || answer.FindString(got.Out) != saved || !strings.Contains(got.Out, "EO3QNSG5BJR5") {
+		t.Error("the log does not give the report of the resumed search")
+	}
+}
+
+func TestPathsAtTheTopLeadToTheNewestRun(t *testing.T) {
+	inEarlierFolder(t, runs.LogName, runs.ReportName)
+	newest := func(files ...string) {
+		t.Helper()
+		for _, file := range files {
+			info, err := os.Lstat("plimsoll-report/" + file)
+			if err != nil || !info.Mode().IsRegular() || !bytes.Equal(stored(t, file), stored(t, "latest/"+file)) {
+				t.Errorf("%s is not a file with that of the newest run: %v", file, err)
+			}
+		}
+	}
+	typed(t, "tune --from plimsoll-report/report.json")
+	newest(runs.LogName, runs.ReportName, runs.PageName)
+	kept(t, "the earlier log", earlier.Read(t, "c28e9f3/tune", runs.LogName))
+	kept(t, "the earlier report", earlier.Read(t, "c28e9f3/tune", runs.ReportName))
+	search := stored(t, runs.LogName)
+
+	earlier.Copy(t, "c28e9f3/check", ".", runs.ReportName)
+	typed(t, "check --baseline report.json")
+	typed(t, "report plimsoll-report/run.plimsoll -o helm-values")
+	newest(runs.ReportName, runs.PageName)
+	if folders, _ := filepath.Glob("plimsoll-report/2*"); len(folders) != 3 || !bytes.Equal(stored(t, runs.LogName), search) {
+		t.Errorf("want a folder for each of three runs, and the log of the search at the top: %v", folders)
+	}
+}
