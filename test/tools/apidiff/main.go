@@ -28,20 +28,15 @@ var public = []string{"./loadgen", "./observer", "./scenarios", "./trial", "./tr
 
 func main() {
 	write := flag.Bool("write", false, "save today's API instead of comparing it")
-	race := flag.Bool("race", false, "read the packages as tests with the race detector compile them, so that none is compiled twice")
 	flag.Parse()
-	config := &packages.Config{Mode: packages.NeedName | packages.NeedTypes, Dir: flag.Arg(0)}
-	if *race {
-		config.BuildFlags = []string{"-race"}
-	}
-	if err := run(config, *write); err != nil {
+	if err := run(flag.Arg(0), *write); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
 }
 
-func run(config *packages.Config, write bool) error {
-	all, err := packages.Load(config, public...)
+func run(repository string, write bool) error {
+	all, err := packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedTypes, Dir: repository}, public...)
 	if err != nil {
 		return err
 	}
