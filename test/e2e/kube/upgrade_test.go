@@ -63,19 +63,21 @@ func (s site) putObjects(t *testing.T, recorded, existing string) {
 		if err := o.UnmarshalJSON([]byte(strings.NewReplacer(renamed...).Replace(string(text)))); err != nil {
 			t.Fatal(err)
 		}
-		uid, verb := string(o.GetUID()), "create"
-		if strings.Contains(existing, strings.ToLower(o.GroupVersionKind().GroupKind().String())+"/"+o.GetName()+"\n") {
-			verb = "replace"
-			o.SetResourceVersion(s.Kubectl(t, "-n", s.ns, "get", o.GetKind(), o.GetName(), "-o", "jsonpath={.metadata.resourceVersion}"))
-		}
+		uid, path := string(o.GetUID()), filepath.Join(t.TempDir(), "object.json")
 		o.SetUID("")
 		if o.GetKind() == "Job" { // a guard that ran would restore by itself
 			spec := o.Object["spec"].(map[string]any)
 			spec["suspend"], spec["manualSelector"] = true, true
 		}
-		path := filepath.Join(t.TempDir(), "object.json")
-		writeJSON(t, path, o.Object)
-		renamed = append(renamed, uid, s.Kubectl(t, "-n", s.ns, verb, "-f", path, "--field-manager", "plimsoll", "-o", "jsonpath={.metadata.uid}"))
+		var content any = o.Object
+		command := []string{"create", "-f", path}
+		if strings.Contains(existing, strings.ToLower(o.GroupVersionKind().GroupKind().String())+"/"+o.GetName()+"\n") {
+			command = []string{"patch", o.GetKind(), o.GetName(), "--type", "json", "--patch-file", path}
+			content = []map[string]any{{"op": "add", "path": "/spec", "value": o.Object["spec"]},
+				{"op": "add", "path": "/metadata/annotations", "value": o.GetAnnotations()}}
+		}
+		writeJSON(t, path, content)
+		renamed = append(renamed, uid, s.Kubectl(t, append(command, "-n", s.ns, "--field-manager", "plimsoll", "-o", "jsonpath={.metadata.uid}")...))
 	}
 }
 
