@@ -33,6 +33,7 @@ const (
 type Client struct {
 	Namespace string // of the flags, else of the kubeconfig's context
 	Context   Context
+	Server    string       // its address
 	Config    *rest.Config // of the other fields; change only a copy
 	Typed     kubernetes.Interface
 	Dynamic   dynamic.Interface
@@ -60,7 +61,7 @@ func New(flags genericclioptions.RESTClientGetter) (*Client, error) {
 		return nil, fmt.Errorf("make a client: %w", err)
 	}
 	calls = &http.Client{Transport: renewing{cmp.Or(calls.Transport, http.DefaultTransport)}, Timeout: calls.Timeout}
-	c := &Client{Namespace: namespace, Config: config}
+	c := &Client{Namespace: namespace, Config: config, Server: config.Host}
 	if named, ok := flags.(*genericclioptions.ConfigFlags); ok {
 		c.Context = ContextOf(named)
 	}

@@ -59,7 +59,7 @@ func Read(ctx context.Context, c *kubernetes.Client, namespace, object string) (
 	if err != nil {
 		return s, err
 	}
-	s.Origin = &trial.Origin{Server: c.Config.Host, Context: c.Context.Name, UID: string(w.GetUID()), Images: map[string]string{}}
+	s.Origin = &trial.Origin{Server: c.Server, Context: c.Context.Name, UID: string(w.GetUID()), Images: map[string]string{}}
 	for _, container := range s.Workload.Containers {
 		s.Origin.Images[container.Name] = container.Image
 	}

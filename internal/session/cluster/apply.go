@@ -61,7 +61,7 @@ func Apply(ctx context.Context, r Request, path string, patience time.Duration) 
 				return err
 			}
 			fit := fitOf(report, settings, s, now, time.Now())
-			r.Tell.Notice(fmt.Sprintf("%s in namespace %s of the cluster at %s gets new Pods with\n  %s%s", changed, t.Namespace, client.Config.Host,
+			r.Tell.Notice(fmt.Sprintf("%s in namespace %s of the cluster at %s gets new Pods with\n  %s%s", changed, t.Namespace, client.Server,
 				strings.Join(changes, "\n  "), fit.text(r.Allow)))
 			if words := fit.words(); slices.ContainsFunc(words, func(w string) bool { return !slices.Contains(r.Allow, w) }) {
 				return fmt.Errorf("nothing was changed: the result does not fit this workload. Tune it again, or apply it anyway:\n  plimsoll apply%s%s --allow %s",

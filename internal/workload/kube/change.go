@@ -52,7 +52,7 @@ func (k *Kube) write(o object, e *edit, settings trial.Settings, mark string) er
 	case r == nil && k.mark != "":
 		return errors.New("somebody removed plimsoll's record from it; its original values are lost")
 	case r != nil && r.Run != k.run:
-		return fmt.Errorf("run %s changed it; end that run, or \"plimsoll restore %s -n %s\" restores it", r.Run, k.target, k.target.Namespace)
+		return fmt.Errorf("run %s changed it; end that run, or \"plimsoll restore %s%s\" restores it", r.Run, k.target, k.client.Context.Flags(k.target.Namespace))
 	case k.mark == "":
 		if r, err = k.first(o, e, r); err != nil {
 			return err
