@@ -6,10 +6,8 @@ import (
 	"time"
 
 	core "k8s.io/api/core/v1"
-	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/test/tier"
-	"github.com/plimsoll/plimsoll/trial"
 )
 
 // A GOMEMLIMIT that fits the new limit is advised after a Pod of the copy has run with it.
@@ -23,7 +21,7 @@ func TestRuntimeAdviceIsTestedOnTheCopy(t *testing.T) {
 	t.Logf("it printed:\n%s", printed)
 	s.unchanged(t, before, printed)
 	r := s.report(t, printed)
-	if r.Result.Outcome == trial.NotMeasured && tooBusy(r) {
+	if !r.Result.Verified && tooBusy(r) {
 		tier.SkipBusy(t, r.Result.Why)
 	}
 	if a := r.Result.Advice; code != 0 || len(a) != 1 || a[0].Suggest != "57MiB" { // 90% of 64Mi
@@ -37,7 +35,7 @@ func TestRuntimeAdviceIsTestedOnTheCopy(t *testing.T) {
 // watchEnvironment collects the variables of running Pods, as NAME=value, until end is called.
 func (s site) watchEnvironment(t *testing.T) (end func() map[string]bool) {
 	t.Helper()
-	w, err := s.Clients.CoreV1().Pods(s.ns).Watch(t.Context(), meta.ListOptions{})
+	w, err := s.Clients.CoreV1().Pods(s.ns).Watch(t.Context(), fromCache)
 	if err != nil {
 		t.Fatal(err)
 	}

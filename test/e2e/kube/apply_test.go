@@ -96,7 +96,7 @@ func TestTunedOnCopyThenApplied(t *testing.T) {
 	code, printed := s.run(t, append([]string{"tune", s.object, "-f", "scenarios.yaml", "--yes"}, args...)...)
 	s.unchanged(t, before, printed)
 	r := s.report(t, printed)
-	if r.Result.Outcome == trial.NotMeasured && tooBusy(r) {
+	if !r.Result.Verified && tooBusy(r) {
 		tier.SkipBusy(t, r.Result.Why)
 	}
 	if code != 0 || !r.Result.Verified || !strings.Contains(printed, "Next: plimsoll apply") {

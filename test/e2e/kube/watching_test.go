@@ -59,7 +59,7 @@ type followed struct {
 func (p place) follow(t *testing.T) *followed {
 	t.Helper()
 	f := &followed{Tracker: observerkube.NewTracker(), pods: map[string]*corev1.Pod{}}
-	w, err := p.Typed.CoreV1().Pods(p.Namespace).Watch(t.Context(), metav1.ListOptions{})
+	w, err := p.Typed.CoreV1().Pods(p.Namespace).Watch(t.Context(), fromCache)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -255,3 +255,6 @@ func TestNodesForbidden(t *testing.T) {
 		t.Errorf("notes %q say nothing of the metrics API", notes)
 	}
 }
+
+// fromCache begins a watch at whatever the API server has. To begin at the newest state, it needs a newer etcd than conda-forge has.
+var fromCache = metav1.ListOptions{ResourceVersion: "0"}
