@@ -39,7 +39,7 @@ rollout is not known · 4 it could not be undone.`,
 				return usage(errors.New("--timeout must be above 0; --wait=false does not follow the rollout"))
 			}
 			if len(args) == 0 {
-				search, err := a.reports().LatestLog(a.notice, runlog.Tune)
+				search, err := a.reports().LatestLog(a.notice, func(c runlog.Command) bool { return c == runlog.Tune })
 				if err != nil {
 					return err
 				}

@@ -44,8 +44,8 @@ it: -o patch from the newest search, and -o hpa from the newest capacity.`,
 			if err != nil {
 				return err
 			}
-			if !slices.Contains(o.commands(), command) {
-				return usage(fmt.Errorf("--output: %s is the log of \"plimsoll %s\"; allowed: %s", path, command, strings.Join(formatsByCommand()[command], ", ")))
+			if !o.fit(command) {
+				return usage(fmt.Errorf("--output: %s is the log of \"plimsoll %s\"; allowed: %s", path, command, strings.Join(formatsOf(command), ", ")))
 			}
 			a.runDir = filepath.Dir(path)
 			return a.deliver(report, o, func(folder string, run reports.Run) error { return runs.SaveAgain(folder, run, a.notice) })
@@ -58,7 +58,7 @@ it: -o patch from the newest search, and -o hpa from the newest capacity.`,
 // savedRun is the named run log, or the one in the named folder, else the newest that has the outputs.
 func (a *app) savedRun(args []string, o outputs) (string, error) {
 	if len(args) == 0 {
-		return a.reports().LatestLog(a.notice, o.commands()...)
+		return a.reports().LatestLog(a.notice, o.fit)
 	}
 	if info, err := os.Stat(args[0]); err == nil && info.IsDir() {
 		return filepath.Join(args[0], runs.LogName), nil
@@ -66,16 +66,18 @@ func (a *app) savedRun(args []string, o outputs) (string, error) {
 	return args[0], nil
 }
 
-func formatsByCommand() map[runlog.Command][]string {
-	return map[runlog.Command][]string{runlog.Tune: formatNames(), runlog.Check: checkFormats(), runlog.Capacity: capacityFormats()}
+func formatsOf(command runlog.Command) []string {
+	switch command {
+	case runlog.Tune:
+		return formatNames()
+	case runlog.Capacity:
+		return capacityFormats()
+	}
+	return checkFormats()
 }
 
-// commands are those whose results have all formats that are given.
-func (o outputs) commands() (all []runlog.Command) {
-	for command, formats := range formatsByCommand() {
-		if o.Allowed = formats; o.validate() == nil {
-			all = append(all, command)
-		}
-	}
-	return all
+// fit is true if the results of command have all formats that are given.
+func (o outputs) fit(command runlog.Command) bool {
+	o.Allowed = formatsOf(command)
+	return o.validate() == nil
 }

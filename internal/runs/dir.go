@@ -97,11 +97,11 @@ func (d Dir) LatestReport(say func(string)) (string, error) {
 	return d.latest(ReportName, func(string) bool { return true }, say)
 }
 
-// LatestLog is the path of the latest run's log, or of the newest that one of commands wrote. Then it says so.
-func (d Dir) LatestLog(say func(string), commands ...runlog.Command) (string, error) {
+// LatestLog is the path of the latest run's log, or of the newest whose command fits. Then it says so.
+func (d Dir) LatestLog(say func(string), fits func(runlog.Command) bool) (string, error) {
 	return d.latest(LogName, func(path string) bool {
 		contents, err := runlog.Open(path)
-		return err != nil || slices.Contains(commands, contents.Header.Command) // the user has to learn of a damaged log
+		return err != nil || fits(contents.Header.Command) // the user has to learn of a damaged log
 	}, say)
 }
 
