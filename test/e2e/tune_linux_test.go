@@ -162,4 +162,8 @@ func TestRuntimeAdviceIsTested(t *testing.T) {
 		t.Errorf("code %d, advice %+v\n%s", code, a, printed)
 	}
 	contains(t, printed, "a soak with GOMEMLIMIT", "a soak passed with these settings, at these limits")
+	log, err := runlog.Open(filepath.Join(string(f), "reports", "latest", "run.plimsoll"))
+	if err != nil || len(log.Extra) == 0 || log.Extra[len(log.Extra)-1].Verdict.Judgement != trial.Pass {
+		t.Errorf("the run log lacks that soak: %d extra trials, %v", len(log.Extra), err)
+	}
 }
