@@ -28,7 +28,7 @@ func (o *clusterOptions) register(f *pflag.FlagSet, s *session.Config) {
 	f.BoolVarP(&s.Yes, "yes", "y", false, "kubernetes: do what the plan says without asking")
 	f.StringVar(&o.dryRun, "dry-run", "", "kubernetes: with `server`, print the first changes, let the cluster check them, and stop")
 	f.BoolVar(&c.Live, "live", false, "kubernetes: test the workload itself, which may serve live traffic, instead of a copy")
-	f.StringSliceVar(&c.Allow, "allow", nil, "kubernetes: test `what` plimsoll would refuse: system (what the cluster itself needs) and, with --live, gitops (Argo CD or Flux manages it, and you have paused that); with --yes also consumer (a workload that no Service sends to) and stateful (a copy of a StatefulSet)")
+	f.StringSliceVar(&c.Allow, "allow", nil, "kubernetes: test `what` plimsoll would refuse: system (what the cluster itself needs), volumes (a copy that can write to live data), registry (a copy that registers itself) and, with --live, gitops (Argo CD or Flux manages it, and you have paused that); with --yes also consumer (a workload that no Service sends to) and stateful (a copy of a StatefulSet)")
 	f.StringVar(&c.Image, "image", "", "kubernetes: `image` of this version of plimsoll, for the Pods that it makes (default: the one that \"plimsoll image\" made, or that of the release)")
 	f.StringVar(&c.PodTemplate, "pod-template", "", "kubernetes: `file` with a Pod that is merged into each Pod that plimsoll makes: pull secrets, tolerations, labels, resources")
 	f.StringVar(&c.Counters, "metrics", cluster.Auto, "kubernetes: `source` of the counters: reader, prometheus, proxy, metrics-server, or auto: the best there is (docs/kubernetes.md)")

@@ -63,7 +63,7 @@ func (c Config) validate(p prometheus.Config) error {
 		c.Coexistence.validate(),
 	}
 	for _, word := range c.Allow {
-		all = append(all, oneOf("--allow", word, allowConsumer, allowStateful, allowSystem, allowGitOps))
+		all = append(all, oneOf("--allow", word, allowConsumer, allowStateful, allowSystem, allowGitOps, allowVolumes, allowRegistry))
 	}
 	if c.Counters == fromPrometheus && p.URL == "" {
 		all = append(all, errors.New("--metrics prometheus needs --prometheus-url"))

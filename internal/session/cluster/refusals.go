@@ -3,7 +3,10 @@ package cluster
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"regexp"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -17,14 +20,72 @@ const (
 	allowStateful = "stateful"
 	allowSystem   = "system"
 	allowGitOps   = "gitops"
+	allowVolumes  = "volumes"
+	allowRegistry = "registry"
 )
 
-// uncopyable says why a workload with such Pods may not be copied, whatever Allow says; nil if it may.
+// uncopyable says why a workload with such Pods may not be copied; nil if it may. It warns of what the user has allowed.
 func (r Request) uncopyable(t kube.Target, pod corev1.PodTemplateSpec) error {
-	if why := kubernetes.Uncopied(pod); why != "" && !r.Live { // preflight reports the same
+	if r.Live {
+		return nil
+	}
+	if why := kubernetes.Uncopied(pod); why != "" { // preflight reports the same
 		return fmt.Errorf("a copy of %s would not work: %s; --live tests the object itself", t, why)
 	}
+	for _, risk := range []struct{ word, why string }{{allowVolumes, sharedVolumes(pod.Spec)}, {allowRegistry, registration(pod)}} {
+		switch {
+		case risk.why == "":
+		case slices.Contains(r.Allow, risk.word):
+			r.Tell.Notice("WARNING: the copy is not isolated: " + risk.why)
+		default:
+			return fmt.Errorf("a copy of %s would not be isolated: %s; to test it anyway, add --allow %s", t, risk.why, risk.word)
+		}
+	}
 	return nil
+}
+
+// sharedVolumes says to which live data a copy could write; "" if to none. A kind of volume that is not listed here counts as shared.
+func sharedVolumes(spec corev1.PodSpec) string {
+	var names []string
+	for _, v := range spec.Volumes {
+		harmless := v.VolumeSource == corev1.VolumeSource{} || v.EmptyDir != nil || v.ConfigMap != nil || v.Secret != nil || v.DownwardAPI != nil ||
+			v.Projected != nil || v.Image != nil ||
+			v.PersistentVolumeClaim != nil || v.Ephemeral != nil || // the copy gets empty ones
+			v.NFS != nil && v.NFS.ReadOnly || v.CSI != nil && v.CSI.ReadOnly != nil && *v.CSI.ReadOnly
+		written := slices.ContainsFunc(slices.Concat(spec.InitContainers, spec.Containers), func(c corev1.Container) bool {
+			return slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == v.Name && !m.ReadOnly })
+		})
+		if written && !harmless {
+			names = append(names, v.Name)
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return "it can write to volume " + strings.Join(names, ", ") + " of the live Pods, and trials kill it on purpose"
+}
+
+// registries matches the settings with which a service announces itself to its callers.
+var registries = regexp.MustCompile(`(?i)eureka[._](client|instance|server|ur[il])|(consul|nacos|zookeeper)[._]discovery|nacos[._](server|addr)|` +
+	`dubbo[._]registry|consul_http_addr|consul\.hashicorp\.com/connect-inject=true`)
+
+// registration says why users could reach a copy without a Service; "" if the Pod shows no sign of that. It can't see what a ConfigMap or
+// the image sets.
+func registration(pod corev1.PodTemplateSpec) string {
+	var settings []string
+	for _, key := range slices.Sorted(maps.Keys(pod.Annotations)) {
+		settings = append(settings, key+"="+pod.Annotations[key])
+	}
+	for _, c := range kubernetes.LongRunning(pod.Spec) {
+		settings = slices.Concat(settings, c.Command, c.Args)
+		for _, v := range c.Env {
+			settings = append(settings, v.Name+"="+v.Value)
+		}
+	}
+	if sign := registries.FindString(strings.Join(settings, "\n")); sign != "" { // never a value, which may be a secret
+		return fmt.Sprintf("it may register itself (%s), and then gets live traffic", sign)
+	}
+	return ""
 }
 
 // refusal says why a workload may not be copied or changed without Allow; nil if it may.

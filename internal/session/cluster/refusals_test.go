@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 )
 
@@ -42,6 +43,43 @@ func TestUncopyable(t *testing.T) {
 	for _, live := range []bool{false, true} {
 		if err := (Request{Config: Config{Live: live}}).uncopyable(kube.Target{}, pod); (err == nil) != live {
 			t.Errorf("live %v: %v", live, err)
+		}
+	}
+}
+
+// A copy that could write to live data, or get live traffic, needs --allow; then the run warns of it.
+func TestCopyIsIsolated(t *testing.T) {
+	mounts := func(source corev1.VolumeSource, readOnly bool) corev1.PodSpec {
+		return corev1.PodSpec{Volumes: []corev1.Volume{{Name: "data", VolumeSource: source}},
+			Containers: []corev1.Container{{VolumeMounts: []corev1.VolumeMount{{Name: "data", ReadOnly: readOnly}}}}}
+	}
+	sets := func(name, value string) corev1.PodSpec {
+		return corev1.PodSpec{Containers: []corev1.Container{{Env: []corev1.EnvVar{{Name: name, Value: value}}}}}
+	}
+	for name, c := range map[string]struct {
+		spec  corev1.PodSpec
+		needs string
+	}{
+		"NFS":                  {mounts(corev1.VolumeSource{NFS: &corev1.NFSVolumeSource{}}, false), allowVolumes},
+		"a bucket":             {mounts(corev1.VolumeSource{CSI: &corev1.CSIVolumeSource{}}, false), allowVolumes},
+		"any other kind":       {mounts(corev1.VolumeSource{ISCSI: &corev1.ISCSIVolumeSource{}}, false), allowVolumes},
+		"mounted read-only":    {mounts(corev1.VolumeSource{NFS: &corev1.NFSVolumeSource{}}, true), ""},
+		"a store of secrets":   {mounts(corev1.VolumeSource{CSI: &corev1.CSIVolumeSource{ReadOnly: new(true)}}, false), ""},
+		"a claim":              {mounts(corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{}}, false), ""},
+		"Eureka":               {sets("EUREKA_CLIENT_SERVICEURL_DEFAULTZONE", "http://me:FAKE@eureka"), allowRegistry},
+		"Nacos, by an option":  {sets("JAVA_OPTS", "-Dspring.cloud.nacos.discovery.server-addr=FAKE"), allowRegistry},
+		"Consul":               {sets("CONSUL_HTTP_ADDR", "FAKE:8500"), allowRegistry},
+		"a Service of its own": {sets("CONSULTING_URL", "http://eureka-shop"), ""},
+	} {
+		said := ""
+		r := Request{Tell: func(e event.Event) error { said += e.(event.Notice).Text; return nil }}
+		err := r.uncopyable(kube.Target{}, corev1.PodTemplateSpec{Spec: c.spec})
+		if (err == nil) != (c.needs == "") || err != nil && (!strings.HasSuffix(err.Error(), "--allow "+c.needs) || strings.Contains(err.Error(), "FAKE")) {
+			t.Errorf("%s: %v, want it to need %q", name, err, c.needs)
+		}
+		r.Allow = []string{c.needs}
+		if err := r.uncopyable(kube.Target{}, corev1.PodTemplateSpec{Spec: c.spec}); err != nil || (said == "") != (c.needs == "") {
+			t.Errorf("%s, allowed: %v, and it says %q", name, err, said)
 		}
 	}
 }
