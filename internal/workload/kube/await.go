@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	core "k8s.io/api/core/v1"
@@ -26,7 +27,8 @@ const (
 	secondLook = 2 * time.Second
 )
 
-// errNotPlaced: a Pod got no node, image or volume in time, which says nothing of its limits.
+// errNotPlaced: a Pod got no node, image or volume in time, or the one before it did not end. That says
+// nothing of its limits.
 var errNotPlaced = errors.New("not scheduled")
 
 // AwaitReady also checks the resources of the running Pods. ready is false if a Pod took too long. A Pod that the
@@ -119,6 +121,9 @@ func (k *Kube) awaitRollout(ctx context.Context, giveUp func(pods []*core.Pod, w
 			return false, refusal
 		}
 		if time.Since(moved) > standstill+k.file.Workload.Startup {
+			if i := slices.IndexFunc(now.pods, func(p *core.Pod) bool { return p.DeletionTimestamp != nil }); i >= 0 {
+				return false, fmt.Errorf("%w: Pod %s is deleted, but its node does not end it", errNotPlaced, now.pods[i].Name)
+			}
 			return false, fmt.Errorf("the rollout of %s makes no progress: %s", k.target, s)
 		}
 		if err := now.wait(ctx, secondLook); err != nil {

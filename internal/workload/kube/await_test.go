@@ -107,6 +107,25 @@ func TestWaitForAnImage(t *testing.T) {
 	}
 }
 
+// A node may need minutes to end a Pod that is short of memory. That costs one trial, not the run.
+func TestOldPodThatDoesNotEnd(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		old := &core.Pod{}
+		old.Name, old.DeletionTimestamp = "web-1", new(old.CreationTimestamp)
+		o := object{unstructuredOf(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":0},"status":{"observedGeneration":1}}`))}
+		w := &watch{object: o, pods: map[types.UID]*core.Pod{"": old}, changed: make(chan struct{}), tracker: kube.NewTracker()}
+		k := &Kube{held: held{target: Target{kind: deployment, Object: "web"}, watch: w}, mark: "R-2"}
+		k.Subject = &Live{k}
+		_, ready, err := k.AwaitReady(t.Context())
+		if err != nil || ready || len(k.doubts) != 1 || !strings.Contains(k.doubts[0].Text, "Pod web-1 is deleted") {
+			t.Fatalf("ready %v, %v; doubts %v", ready, err, k.doubts)
+		}
+		if _, _, err := k.AwaitReady(t.Context()); !errors.Is(err, errNotPlaced) {
+			t.Errorf("the second time: %v", err)
+		}
+	})
+}
+
 // The kubelet tries again and again to make the sandbox, and only an Event says that memory is why.
 func TestSandboxWithoutMemory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
