@@ -49,7 +49,7 @@ func possibleThrashing(c ContainerUse, window time.Duration) string {
 		return ""
 	case filled(c) && often(c.MajorFaults, window, nearRefaults/pagesPerFault):
 		return c.Container + " filled its memory limit, and kept reading code or mapped files from the disk: more memory may make it faster"
-	case c.LimitHits != nil || c.MemoryStall != nil:
+	case c.MemoryStall != nil, c.LimitHits != nil && atLeast(memoryOfLimit(c), reclaimMemory): // below that, limit hits are ordinary reads
 		return ""
 	case c.MajorFaults == nil:
 		return fmt.Sprintf("whether %s was thrashing near its memory limit could not be seen: the counters have no major faults, "+

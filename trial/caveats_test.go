@@ -3,6 +3,7 @@ package trial
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -79,5 +80,18 @@ func TestPodStatusStandsInForTheKillCount(t *testing.T) {
 	o.Kills = []Kill{{Kind: OOMKill, Container: "app"}}
 	if v := Judge(goal, step, o); v.Mode != OOM {
 		t.Errorf("with one: %s: %s", v.Judgement, v.Why)
+	}
+}
+
+// Files that are read again and again fill the limit with page cache, and stay out of the working set.
+func TestThrashingOutsideTheWorkingSet(t *testing.T) {
+	c := ContainerUse{Container: "app", Source: "kubelet", MemoryLimit: 100 << 20, WorkingSet: new(scenarios.Bytes(50 << 20)),
+		MemoryPeak: new(scenarios.Bytes(99 << 20)), MajorFaults: new(int64(0)), LimitHits: new(int64(9000))}
+	if text := possibleThrashing(c, time.Minute); !strings.Contains(text, "reports no memory pressure") {
+		t.Errorf("without pressure it says %q", text)
+	}
+	c.MemoryStall = new(0.4)
+	if text, seen := thrashing(c, time.Minute, fullRefaults); !seen {
+		t.Errorf("with 40%% of pressure it sees nothing: %q", text)
 	}
 }

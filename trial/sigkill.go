@@ -58,7 +58,7 @@ func oomEvidence(goal Goal, step Step, o Observation, k Kill) string {
 	if held := memoryOfLimit(o.Containers[at]); atLeast(held, nearMemory) {
 		return fmt.Sprintf("it held %s of that limit", units.Percent(*held))
 	}
-	if !slices.ContainsFunc(goal.Limits, func(s Searched) bool { return s.Limit == l && limit < s.Max }) {
+	if limit == goal.Before.Limit(l) || !slices.ContainsFunc(goal.Limits, func(s Searched) bool { return s.Limit == l && limit < s.Max }) { // not lowered
 		return ""
 	}
 	times := 0

@@ -35,7 +35,7 @@ func thrashing(c ContainerUse, window time.Duration, refaults float64) (text str
 	if c.Refaults == nil && filled(c) {
 		rate(c.MajorFaults, refaults/pagesPerFault, " major page faults per second")
 	}
-	if held && atLeast(c.MemoryStall, 0.1) {
+	if (held || c.Refaults == nil && filled(c)) && atLeast(c.MemoryStall, 0.1) {
 		signs = append(signs, units.Percent(*c.MemoryStall)+" of the time waiting for memory")
 	}
 	switch {

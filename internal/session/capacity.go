@@ -113,7 +113,7 @@ func (c *climb) runTrials(ctx context.Context, r *run) (Result, error) {
 	}
 	found.ForPeak(c.Peak, c.Zones)
 	report := runs.CapacityReport(r.contents, &found)
-	report.Warnings = r.bed.warnings
+	report.Warnings = slices.Concat(r.bed.warnings, trial.Caveats(trials...))
 	file := r.bed.file
 	file.Scenarios = c.planned.Scenarios
 	if m := found.Measured(file, trials, c.OnLatency); m != nil && found.Held {
