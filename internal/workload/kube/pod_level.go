@@ -45,17 +45,18 @@ func requestsBeside(spec core.PodSpec, container string) (sum scenarios.Resource
 	return sum
 }
 
-// withinPod leaves room for the requests of the other containers: a result may request its limit, and the API server refuses
-// requests that add up to more than the Pod's limit.
-func withinPod(spec core.PodSpec) (all []trial.Range) {
-	pod := podLevel(spec)
+// withinPod shares what the Pod's limit leaves above all requests among so many tuned containers: a result may request its limit, and the
+// API server refuses requests that add up to more than the Pod's limit.
+func withinPod(spec core.PodSpec, tuned int64) (all []trial.Range) {
+	pod, taken := podLevel(spec), requestsBeside(spec, "")
+	share := func(own, free int64) int64 { return max(own+free/max(tuned, 1), 1) }
 	for _, c := range kubernetes.LongRunning(spec) {
-		taken := requestsBeside(spec, c.Name)
+		own := requested(kubernetes.Resources(c.Resources))
 		if pod.CPULimit > 0 {
-			all = append(all, trial.Range{Container: c.Name, Resource: trial.CPU, Max: int64(max(pod.CPULimit-taken.CPURequest, 1))})
+			all = append(all, trial.Range{Container: c.Name, Resource: trial.CPU, Max: share(int64(own.CPURequest), int64(pod.CPULimit-taken.CPURequest))})
 		}
 		if pod.MemoryLimit > 0 {
-			all = append(all, trial.Range{Container: c.Name, Resource: trial.Memory, Max: int64(max(pod.MemoryLimit-taken.MemoryRequest, 1))})
+			all = append(all, trial.Range{Container: c.Name, Resource: trial.Memory, Max: share(int64(own.MemoryRequest), int64(pod.MemoryLimit-taken.MemoryRequest))})
 		}
 	}
 	return all

@@ -17,7 +17,10 @@ const sharing = `{"metadata":{"name":"web"},"spec":{"template":{"spec":{
 func TestPodLevelLimitsBoundTheSearch(t *testing.T) {
 	template, _ := object{unstructuredOf(parse(t, sharing))}.template()
 	want := []trial.Range{{Container: "app", Resource: trial.CPU, Max: 900}, {Container: "app", Resource: trial.Memory, Max: 256 << 20}}
-	if got := withinPod(template.Spec); !slices.Equal(got[:2], want) {
+	if shared := withinPod(template.Spec, 2); shared[0].Max+shared[2].Max > int64(podLevel(template.Spec).CPULimit) {
+		t.Errorf("two tuned containers may request more than the Pod's limit: %+v", shared)
+	}
+	if got := withinPod(template.Spec, 1); !slices.Equal(got[:2], want) {
 		t.Errorf("%+v, want %+v", got, want)
 	}
 	// (500m − 100m)/2 and 200Mi/2

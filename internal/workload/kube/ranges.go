@@ -2,6 +2,7 @@ package kube
 
 import (
 	"context"
+	"slices"
 
 	core "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -14,7 +15,8 @@ import (
 // left out; the API server refuses what exceeds it.
 func (k *Kube) Ranges(ctx context.Context) []trial.Range {
 	t := k.Template()
-	all := withinPod(t.Spec)
+	tuned := slices.DeleteFunc(slices.Clone(k.file.Workload.Containers), func(c scenarios.Container) bool { return !c.Tune })
+	all := withinPod(t.Spec, int64(len(tuned)))
 	if list, err := listOfAll(ctx, k.client.Typed.CoreV1().LimitRanges(k.target.Namespace).List); err == nil {
 		for _, l := range list.Items {
 			for _, item := range l.Spec.Limits {
