@@ -12,6 +12,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"sync"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
@@ -93,6 +94,7 @@ type Run struct {
 	peers          peerWatcher
 	// unreached are the last trials in a row whose load did not reach the copy.
 	unreached []trial.Doubt
+	sayUnseen sync.Once
 	// nodes are those that Pods under test ran on.
 	nodes []autoscaling.Node
 }

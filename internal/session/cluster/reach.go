@@ -34,6 +34,11 @@ func (r *Run) checkReached(o *trial.Observation) {
 	why := noSignOfLoad(*o, r.File().Traffic.Protocol)
 	if why == "" {
 		r.unreached = nil
+		if o.Load != nil && len(o.Invalid)+len(o.Kills) == 0 && len(o.Containers) > 0 && o.Containers[0].PodReceived == nil {
+			const unseen = "whether the load reached the copy could not be checked: the counters lack container_network_receive_bytes_total"
+			o.Notes = append(o.Notes, unseen)
+			r.sayUnseen.Do(func() { r.Tell.Notice("warning: " + unseen) })
+		}
 		return
 	}
 	doubt := trial.Doubt{Kind: trial.NotReached, Text: why}
