@@ -9,8 +9,8 @@ import (
 var (
 	// namedValue is --name=value or NAME=value.
 	namedValue = regexp.MustCompile(`(?s)^(-*[\w.-]+)=(.+)$`)
-	// urlPassword has what comes before the password of a URL, and the password.
-	urlPassword = regexp.MustCompile(`(://[^/:@\s]*:)([^/@\s]+)@`)
+	// urlPassword has what comes before the password of a URL or of MySQL's user:password@tcp(host), the password, and what follows.
+	urlPassword = regexp.MustCompile(`(://[^/:@\s]*:)([^/@\s]+)(@)|(\w:)([^/@\s]+)(@(?:tcp|unix)\()`)
 	// aboutSecret ends the name of a setting that says where a secret is or how it is used, such as --token-file.
 	aboutSecret = []string{"file", "path", "dir", "url", "name", "ttl", "timeout", "length", "size", "type", "tokens"}
 )
@@ -35,8 +35,8 @@ func withoutSecrets(command []string) (words, names []string) {
 			word = pair[1] + "=" + variable(pair[1])
 		case i > 0 && isFlag(command[i-1]) && !strings.HasPrefix(word, "-") && secret(command[i-1], word):
 			word = variable(command[i-1])
-		case url != nil && !strings.Contains(url[2], "${"):
-			word = strings.Replace(word, url[0], url[1]+variable("url password")+"@", 1)
+		case url != nil && !strings.Contains(url[0], "${"):
+			word = strings.Replace(word, url[0], url[1]+url[4]+variable("url password")+url[3]+url[6], 1)
 		}
 		words = append(words, word)
 	}

@@ -92,14 +92,21 @@ func jsonFields(name string, value any, yield yieldField) bool {
 	case nil:
 		return true
 	case []any:
+		if len(v) == 2 { // ["password", …]
+			if inner, isText := v[0].(string); isText && v[1] != nil && !yield(inner, "…") {
+				return false
+			}
+		}
 		return !slices.ContainsFunc(v, func(element any) bool { return !jsonFields(name, element, yield) })
 	case map[string]any:
 		if len(v) > 0 && !yield(name, "…") { // "credentials": {…}
 			return false
 		}
-		for _, key := range slices.Sorted(maps.Keys(v)) {
+		keys := slices.Sorted(maps.Keys(v))
+		hasValue := slices.ContainsFunc(keys, func(key string) bool { return strings.EqualFold(key, "value") && v[key] != nil })
+		for _, key := range keys {
 			inner, isText := v[key].(string)
-			if isText && v["value"] != nil && slices.Contains([]string{"name", "key", "id", "field", "type"}, key) { // {"name": "password", "value": …}
+			if isText && hasValue && slices.Contains([]string{"name", "key", "id", "field", "type"}, strings.ToLower(key)) { // {"name": "password", "value": …}
 				if !yield(inner, "…") {
 					return false
 				}

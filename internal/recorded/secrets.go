@@ -80,6 +80,7 @@ func (s *secrets) named(c *call, name, value string) bool {
 		harmless = len(value) < 4 || len(value) <= 12 && count(value, 'a', 'z') == len(value)
 	case s.secretName(name):
 		harmless = strings.Contains(lower, "tokens") && len(value) <= 7 && count(value, '0', '9') == len(value) // a count
+	case strings.HasSuffix(lower, "key") && looksRandom(value, 16): // consumer_key, and not sort_key
 	default:
 		return false
 	}
@@ -97,6 +98,8 @@ var tokens = []struct {
 	{[]string{"eyJ"}, regexp.MustCompile(`eyJ[\w-]{6,}\.[\w-]*\.`)},
 	{[]string{"earer ", "Basic "}, regexp.MustCompile(`\b(?:[Bb]earer|Basic) [\w.~+/=-]*[\d=][\w.~+/=-]*`)},
 	{[]string{"PRIVATE KEY"}, regexp.MustCompile(`-----BEGIN [A-Z ]*PRIVATE KEY`)},
+	{[]string{":AA"}, regexp.MustCompile(`\d{6,}:AA[\w-]{20,}`)},         // a bot of Telegram
+	{[]string{"(S(", "(F("}, regexp.MustCompile(`\([SF]\([\w-]{16,}\)`)}, // a session of ASP.NET without cookies
 	{[]string{"@"}, regexp.MustCompile(`://[^/\s:@"]*:[^/\s@"]+@`)},
 	{[]string{"ghp_", "gho_", "ghs_", "ghu_", "github_pat_", "glpat-", "xox", "sk_", "rk_", "sk-", "AKIA", "ASIA", "AIza"},
 		regexp.MustCompile(`\b(?:(?:gh[posu]_|github_pat_|glpat-|xox[abprs]-|[sr]k_(?:live|test)_|AIza)[\w-]{12,}|sk-(?:[a-z\d]+-){0,2}\w{20,}|A[KS]IA[A-Z\d]{16})`)},
@@ -182,6 +185,8 @@ func (s *secrets) cleanPath(c *call, path string) string {
 		link := ""
 		if looksRandom(plain, 16) {
 			link = s.linkAmong(segments[max(0, i-3):i])
+		} else if len(plain) >= 15 && !strings.ContainsFunc(plain, func(r rune) bool { return !isAlphanumeric(r) }) { // only letters, or only digits
+			link = s.linkAmong(segments[max(0, i-1):i])
 		}
 		switch {
 		case link != "":
@@ -243,7 +248,7 @@ func (s *secrets) cleanQuery(c *call, query string) string {
 }
 
 var (
-	logInPath = regexp.MustCompile(`(?i)(?:log_?-?[io]n|sign_?-?in|authenticate|password|token)$`)
+	logInPath = regexp.MustCompile(`(?i)(?:log_?-?[io]n|sign_?-?in|authenticate|password|token|sessions?)(?:\.\w{2,6})?$`)
 	// tracing headers look random, and are no secret.
 	tracing = regexp.MustCompile(`(?i)(?:request|correlation|trace|span|tenant)[-_.]?id$|idempotency|version$|^(?:content-|accept|origin$|host$|referer$|soapaction$)`)
 )

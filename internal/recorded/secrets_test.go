@@ -27,6 +27,7 @@ func TestNoSecretOfABodyIsWritten(t *testing.T) {
 		"user%5Bname%5D=ann&user%5Bpassword%5D=@", "username=ann&password1=@", "pw=%26@", "note=two words&pwd=@", multipartOf("b1", "password", "@"),
 		multipartOf("b1", "data", `{"token": "@"}`), strings.TrimSuffix(multipartOf("b1", "pass", "@"), "--\r\n"),
 		"<Login><Password>@</Password></Login>", `<a xmlns:w="u"><w:Password Type="t"><![CDATA[@]]></w:Password></a>`, `<a secret="@"/>`,
+		`{"Name": "password", "Value": "@"}`, `[["user", "ann"], ["password", "@"]]`,
 		`<field name="password" value="@"/>`, "<member><name>pass</name><value><string>@</string></value></member>",
 		`{"pass":"@"}`, `{"pas\u0073word": "@"}`, `[{"a": {"userPwd": ["@"]}}]`, `[{"name": "password", "value": "@"}]`, `{"credentials": {"a": "@"}}`,
 		`{"query": "mutation { logIn(name: \"a\", password: \"@\") }"}`, `{"inner": "{\"apiKey\":\"@\"}"}`, `{"a": 1}` + "\n" + `{"secret": "@"}`,
@@ -39,6 +40,15 @@ func TestNoSecretOfABodyIsWritten(t *testing.T) {
 		r := initFrom(t, Options{}, har(postBase64("/a", body), post("/a", "text/plain", "harmless")))
 		if strings.Contains(r.everything(), madeUp) || len(r.Files) > 0 || strings.Join(r.Variables, " ") != "BODY_POST_A" || !strings.Contains(r.Hits, "harmless") {
 			t.Errorf("%q gives\n%s", body, r.Hits)
+		}
+	}
+}
+
+// The fields of a log-in may have any names.
+func TestNoBodyOfALogInIsWritten(t *testing.T) {
+	for _, path := range []string{"/login/", "/login.php", "/api/sessions"} {
+		if r := initFrom(t, Options{}, har(post(path, "text/plain", "u=ann&p="+madeUp))); strings.Contains(r.everything(), madeUp) {
+			t.Errorf("%s gives\n%s", path, r.Hits)
 		}
 	}
 }
@@ -76,6 +86,11 @@ func TestSecretsInTargets(t *testing.T) {
 		{"/p?code=A17&key=color&max_tokens=5", "/p?code=A17&key=color&max_tokens=5", "could mean a secret: code, key, max_tokens"},
 		{"/p?code=SAVE2026", "/p?code=removed", "removed: code. --not-secret NAME keeps one"},
 		{"/p?pageToken=Cg4", "/p?pageToken=Cg4", ""},
+		{"/a?consumer_key=" + madeUp + madeUp + "&sort_key=price", "/a?consumer_key=removed&sort_key=price", "removed: consumer_key"},
+		{"/bot123456789:AAH" + madeUp + madeUp + "/getMe", "/removed/getMe", "a token"},
+		{"/(S(" + madeUp + madeUp + "))/p.aspx", "/removed/p.aspx", "a token"},
+		{"/reset-password/abcdefghijklmnopqrstu", "/reset-password/removed", "removed: reset-password"},
+		{"/api/token/123456789012345", "/api/token/removed", "removed: token"},
 		{"/presets/a/1920x392x0x412x1920", "/presets/a/1920x392x0x412x1920", ""},
 		{"/auth/realms/shop/sessions/12345678", "/auth/realms/shop/sessions/12345678", ""},
 	} {
