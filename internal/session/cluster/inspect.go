@@ -33,10 +33,10 @@ func (r *Run) inspect(ctx context.Context, file scenarios.File) (err error) {
 		r.Tell.Notice(fmt.Sprintf("no guard: %s\n  If this run is killed, nothing is restored until somebody runs: plimsoll restore%s", why, r.client.Context.Flags(namespace)))
 	}
 	r.place = r.Load.place(file.Traffic, r.Live, r.client.Inside())
-	if err := r.checkImage(r.guarded || r.counters == fromReader || r.place == inJob); err != nil {
+	if r.missing, err = r.checkRights(ctx, file.Workload); err != nil {
 		return err
 	}
-	if r.missing, err = r.checkRights(ctx, file.Workload); err != nil {
+	if err := r.checkImage(r.guarded || r.counters == fromReader || r.place == inJob); err != nil {
 		return err
 	}
 	options := kube.Options{OnCopy: !r.Live, Paused: slices.Contains(r.Allow, allowGitOps), Patience: r.restoreTimeout(), Notice: r.Tell.Notice}
