@@ -35,8 +35,8 @@ jobs:
           BEFORE: ${{ github.event_name == 'pull_request' && 'HEAD^1' || '' }}
         run: |
           @CHECK@
-          if [ $code = 3 ]; then code=0; fi # not measured: a warning. Delete this line to make it an error
-          exit $code
+          if [ "$code" = 3 ]; then code=0; fi # not measured: a warning. Delete this line to make it an error
+          exit "$code"
       - name: Comment
         if: ${{ !cancelled() && github.event_name == 'pull_request' }}
         continue-on-error: true # a pull request from a fork may not comment
