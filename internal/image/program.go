@@ -43,9 +43,8 @@ func ReadProgram(path string) (Program, error) {
 	if err != nil {
 		return Program{}, fmt.Errorf("read %s: %w", path, err)
 	}
-	defer file.Close()
 	p.Dynamic = slices.ContainsFunc(file.Progs, func(segment *elf.Prog) bool { return segment.Type == elf.PT_INTERP })
-	return p, nil
+	return p, file.Close()
 }
 
 func setting(info *debug.BuildInfo, key string) string {

@@ -145,12 +145,12 @@ func (k Keys) Upgrade(r Run) {
 }
 
 // upgrade takes as the need what the old search estimated: the derived value without its margin.
-func (old *Result) upgrade(r *trial.Result) {
-	if old == nil || r == nil {
+func (stored *Result) upgrade(r *trial.Result) {
+	if stored == nil || r == nil {
 		return
 	}
 	for i := range r.Evidence {
-		e, was := &r.Evidence[i], at(old.Evidence, i)
+		e, was := &r.Evidence[i], at(stored.Evidence, i)
 		if e.Recommended != 0 || was.Derived == 0 {
 			continue
 		}
@@ -161,18 +161,18 @@ func (old *Result) upgrade(r *trial.Result) {
 	}
 }
 
-func (old Verdict) upgrade(v *trial.Verdict) {
+func (stored Verdict) upgrade(v *trial.Verdict) {
 	if v.Suspects == nil && v.Culprit != nil {
 		v.Suspects = []trial.Limit{*v.Culprit}
 	}
 	if v.Growth != nil {
 		return
 	}
-	for _, l := range old.Leaks {
+	for _, l := range stored.Leaks {
 		v.Growth = append(v.Growth, trial.Growth{Metric: metric.MemoryUse, Container: l.Container, Replica: l.Replica, Trend: l.Growth,
 			PerHour: times(l.Slope, 3600), TimeToLimit: l.TimeToOOM, Why: l.Why})
 	}
-	for _, c := range old.Creeps {
+	for _, c := range stored.Creeps {
 		v.Growth = append(v.Growth, trial.Growth{Metric: c.Metric, Container: c.Container, Replica: c.Replica, Trend: c.Growth,
 			TimeToLimit: c.TimeToBound, Why: c.Why})
 	}
