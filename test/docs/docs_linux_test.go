@@ -30,6 +30,7 @@ var left = []struct {
 	why  string
 }{
 	{regexp.MustCompile(`^make (test|release)`), "runs by itself"},
+	{regexp.MustCompile(`^make cluster`), "starts or ends the clusters of this machine; make e2e-v2 does both"},
 	{regexp.MustCompile(`^make demo|^plimsoll demo`), "takes minutes; test/e2e and CI run it"},
 	{regexp.MustCompile(`\$release|^brew |^cosign `), "needs a published release; test/release installs its packages"},
 	{regexp.MustCompile(`git push`), "publishes"},

@@ -111,8 +111,8 @@ func TestCheckKeepsSecretsOfTheService(t *testing.T) {
 		}
 		written = append(written, files...)
 	}
-	if len(written) != 10 {
-		t.Errorf("%d files, want 10: %v", len(written), written)
+	if len(written) != 11 { // with the run log
+		t.Errorf("%d files, want 11: %v", len(written), written)
 	}
 	for _, file := range written {
 		content, err := os.ReadFile(file)
