@@ -4,6 +4,7 @@
 # restarted; no object changed, none left behind.
 #
 #   stranger.sh prepare   the namespace "shop" with a Deployment "web" and its Service, and the rights
+#   stranger.sh image     plimsoll.tar, the image of plimsoll
 #   stranger.sh missing   the image of plimsoll can't be pulled: the page's check ends, and names it
 #   stranger.sh kills     the page's commands are killed KILLS (3) times at random instants, and nobody runs restore
 #   stranger.sh whole     the page's check, to its end
@@ -86,6 +87,8 @@ typed() {
   KUBECONFIG=$PWD/stranger.kubeconfig script -qec "$1" typescript <<< y > /dev/null && code=0 || code=$?
   tr -d '\r' < typescript
 }
+
+image() { plimsoll image -o plimsoll.tar; }
 
 missing() {
   typed "$(commands 'plimsoll check')"

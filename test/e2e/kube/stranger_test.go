@@ -4,12 +4,11 @@ import (
 	"context"
 	"fmt"
 	"os/exec"
-	"strings"
+	"path/filepath"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/plimsoll/plimsoll/test/built"
 	"github.com/plimsoll/plimsoll/test/kube"
 )
 
@@ -18,7 +17,6 @@ func TestStranger(t *testing.T) {
 	t.Parallel() // nothing is measured
 	c := shared.Start(t)
 	c.Victim(t)
-	program := built.Program(t, "cmd/plimsoll")
 	work := t.TempDir()
 	t.Cleanup(func() {
 		ctx := context.Background()
@@ -30,7 +28,7 @@ func TestStranger(t *testing.T) {
 	do := func(step string) {
 		t.Helper()
 		cmd := exec.CommandContext(t.Context(), "../stranger.sh", step)
-		cmd.Env = append(c.Environment(), "WORK="+work, "WEB="+kube.VictimImage, fmt.Sprint("KILLS=", *strangerKills))
+		cmd.Env = append(c.Environment(), "WORK="+work, "XDG_CONFIG_HOME="+work, "WEB="+kube.VictimImage, fmt.Sprint("KILLS=", *strangerKills))
 		out, err := cmd.CombinedOutput()
 		t.Logf("%s:\n%s", step, out)
 		if err != nil {
@@ -38,8 +36,9 @@ func TestStranger(t *testing.T) {
 		}
 	}
 	do("prepare")
+	do("image")
 	do("missing") // nobody has loaded it yet
-	c.PlimsollAs(t, program, "ghcr.io/plimsoll/plimsoll:"+strings.ReplaceAll(versionOf(t, program), "+", "-"))
+	c.LoadArchive(t, filepath.Join(work, "plimsoll.tar"))
 	do("kills")
 	if *longRuns {
 		do("whole")
