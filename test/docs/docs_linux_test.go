@@ -34,6 +34,7 @@ var left = []struct {
 	{regexp.MustCompile(`^make demo|^plimsoll demo`), "takes minutes; test/e2e and CI run it"},
 	{regexp.MustCompile(`\$release|^brew |^cosign `), "needs a published release; test/release installs its packages"},
 	{regexp.MustCompile(`git push`), "publishes"},
+	{regexp.MustCompile(`image --push|kind load`), "needs a registry or kind; internal/image and test/e2e/kube have such runs"},
 	{regexp.MustCompile(`plimsoll (apply|(check|tune|capacity) deploy/)`), "takes many minutes in a cluster; test/e2e/kube has such runs"},
 	{regexp.MustCompile(`load --on `), "needs other machines; loadgen/remote has some"},
 	{regexp.MustCompile(`capacity http`), "sends more and more hits until a service fails; test/e2e has one"},
