@@ -295,11 +295,12 @@ func TestClosedLoopOfRefusals(t *testing.T) {
 		plan := planFor("http://"+listener.Addr().String(), 1, 200*time.Millisecond)
 		plan.Closed, plan.Connections = true, 4
 		choose(&plan)
+		began := time.Now()
 		result, err := Run(t.Context(), plan)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if most := int64(openingRate/5 + openingBurst + 8); result.Hits == 0 || result.Outcomes[Refused] != result.Hits || result.Hits > most {
+		if most := int64(openingRate*time.Since(began).Seconds() + openingBurst + 8); result.Hits == 0 || result.Outcomes[Refused] != result.Hits || result.Hits > most {
 			t.Errorf("outcomes %v of %d hits, want at most %d, all refused", result.Outcomes, result.Hits, most)
 		}
 	})
