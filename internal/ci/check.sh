@@ -13,10 +13,10 @@ if [ -n "$BEFORE" ]; then
   # commit before the change on this machine too, and compares with that.
   git fetch -q --depth 1 origin plimsoll-baseline && git show FETCH_HEAD:baseline.json >.plimsoll/baseline.json || echo "There is no baseline yet."
   # If there was no file yet, or a broken one, today's serves both versions.
-  against="--baseline .plimsoll/baseline.json --before .plimsoll/before/scenarios.yaml"
+  set -- --baseline .plimsoll/baseline.json --before .plimsoll/before/scenarios.yaml
   usable() { .plimsoll/plimsoll validate .plimsoll/before/scenarios.yaml >/dev/null 2>&1; }
-  usable || { cp scenarios.yaml .plimsoll/before && usable; } || against= # it needs files that the commit before the change does not have
-  check $against -o markdown=.plimsoll/comment.md || code=$?
+  usable || { cp scenarios.yaml .plimsoll/before && usable; } || set -- # it needs files that the commit before the change does not have
+  check "$@" -o markdown=.plimsoll/comment.md || code=$?
 else
   # The default branch: measure a new baseline, and commit it to a branch of its own.
   check -o json=.plimsoll/baseline.json || code=$?
