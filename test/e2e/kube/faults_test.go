@@ -41,7 +41,7 @@ func killsWholeContainer() bool {
 func TestOutOfMemory(t *testing.T) {
 	t.Parallel()
 	child, children := trial.OOMChild, file{Hit: "/child?mib=160", Rate: 1, For: 40 * time.Second} // a kubelet may sample every 20 s
-	if killsWholeContainer() { // one child has to fit, or the first hit before the run would end the container
+	if killsWholeContainer() {                                                                     // one child has to fit, or the first hit before the run would end the container
 		child, children.Hit, children.Rate = trial.OOMKill, "/child?mib=60", 3
 	}
 	for _, c := range []struct {
