@@ -40,8 +40,9 @@ func killsWholeContainer() bool {
 // Whatever of a Pod runs out of memory is named, and fails the trial.
 func TestOutOfMemory(t *testing.T) {
 	t.Parallel()
-	child, children := trial.OOMChild, file{Hit: "/child?mib=160", Rate: 1, For: 40 * time.Second} // a kubelet may sample every 20 s
-	if killsWholeContainer() {                                                                     // one child has to fit, or the first hit before the run would end the container
+	// A kubelet may sample only every 20 s.
+	child, children := trial.OOMChild, file{Hit: "/child?mib=160", Rate: 1, For: 40 * time.Second}
+	if killsWholeContainer() { // one child has to fit, or the first hit before the run would end the container
 		child, children.Hit, children.Rate = trial.OOMKill, "/child?mib=60", 3
 	}
 	for _, c := range []struct {
