@@ -1,4 +1,4 @@
-// Package prometheus says how to reach the user's Prometheus.
+// Package prometheus says how to reach the user's Prometheus, and reads long histories from it.
 package prometheus
 
 import (

@@ -52,6 +52,7 @@ var mayImport = map[string][]string{
 	"live":                 {"fault", "scenarios", "trial", "session/event", "session/runner", "reports"},
 	"screen":               {"scenarios", "units", "trial", "trial/metric", "tuner", "session/runner", "watch", "reports"},
 	"prometheus":           {"fault", "input", "observer/kube"},
+	"production":           {"prometheus", "scenarios", "units", "trial", "trial/metric"},
 	"runs":                 {"fault", "input", "retired", "units", "scenarios", "trial", "baseline", "autoscaling", "capacity", "runlog", "reports"},
 	"session": {"fault", "input", "scenarios", "units", "trial", "trial/metric", "tuner", "baseline", "capacity", "autoscaling", "runtimes", "sim",
 		"observer", "loadgen", "workload", "workload/local", "workload/kube", "workload/external", "kubernetes", "prometheus", "runlog", "runs", "reports",

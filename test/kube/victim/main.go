@@ -11,7 +11,7 @@
 //	/orders      the same as /
 //	/account     302 to /login, as for somebody who has not signed in
 //	/metrics     hits_per_second over the last 10 s, hits_total, and what most services have: http_requests_total and
-//	             http_request_duration_seconds
+//	             http_request_duration_seconds; by route, as OpenTelemetry names it: http_server_request_duration_seconds
 package main
 
 import (
@@ -45,7 +45,7 @@ func main() {
 		time.Sleep(time.Second)
 		return
 	}
-	v := &victim{options: o, began: time.Now()}
+	v := &victim{options: o, began: time.Now(), routes: map[string]*times{}}
 	v.keep(o.startMiB << 20)
 	if o.writeMiB > 0 {
 		if err := writeFile(o.mapped, o.writeMiB); err != nil {
@@ -85,6 +85,7 @@ type victim struct {
 	second [16]int64
 	total  int
 	times  times
+	routes map[string]*times
 }
 
 func (v *victim) handler() http.Handler {
@@ -106,7 +107,13 @@ func (v *victim) handler() http.Handler {
 		v.mu.Lock()
 		defer v.mu.Unlock()
 		fmt.Fprintf(w, "# TYPE hits_total counter\nhits_total %d\n", v.total)
-		v.times.write(w)
+		fmt.Fprintf(w, "# TYPE http_requests_total counter\nhttp_requests_total %d\n", v.times.count())
+		fmt.Fprintln(w, "# TYPE http_request_duration_seconds histogram")
+		v.times.write(w, "http_request_duration_seconds", "")
+		fmt.Fprintln(w, "# TYPE http_server_request_duration_seconds histogram")
+		for labels, t := range v.routes {
+			t.write(w, "http_server_request_duration_seconds", labels)
+		}
 	})
 	return mux
 }
@@ -132,6 +139,11 @@ func (v *victim) hit(w http.ResponseWriter, r *http.Request) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.times.add(time.Since(began))
+	labels := fmt.Sprintf(`http_request_method=%q,http_route=%q,http_response_status_code="200",`, r.Method, r.URL.Path)
+	if v.routes[labels] == nil {
+		v.routes[labels] = &times{}
+	}
+	v.routes[labels].add(time.Since(began))
 }
 
 func (v *victim) probe(good func() bool) http.HandlerFunc {

@@ -25,9 +25,15 @@ func (t *times) add(d time.Duration) {
 	t.sum += d
 }
 
-// write writes them as Prometheus reads them.
-func (t *times) write(w io.Writer) {
-	fmt.Fprintln(w, "# TYPE http_request_duration_seconds histogram")
+func (t *times) count() (total int) {
+	for _, n := range t.within {
+		total += n
+	}
+	return total
+}
+
+// write writes them as Prometheus reads them. Each of the labels ends with a comma.
+func (t *times) write(w io.Writer, name, labels string) {
 	total := 0
 	for i, n := range t.within {
 		total += n
@@ -35,8 +41,10 @@ func (t *times) write(w io.Writer) {
 		if i < len(bounds) {
 			bound = fmt.Sprint(bounds[i])
 		}
-		fmt.Fprintf(w, "http_request_duration_seconds_bucket{le=%q} %d\n", bound, total)
+		fmt.Fprintf(w, "%s_bucket{%sle=%q} %d\n", name, labels, bound, total)
 	}
-	fmt.Fprintf(w, "http_request_duration_seconds_sum %g\nhttp_request_duration_seconds_count %d\n", t.sum.Seconds(), total)
-	fmt.Fprintf(w, "# TYPE http_requests_total counter\nhttp_requests_total %d\n", total)
+	if labels != "" {
+		labels = "{" + labels + "}"
+	}
+	fmt.Fprintf(w, "%s_sum%s %g\n%s_count%s %d\n", name, labels, t.sum.Seconds(), name, labels, total)
 }
