@@ -1,0 +1,181 @@
+package trial
+
+import (
+	"slices"
+	"time"
+)
+
+// Outcome is how a search ended.
+type Outcome string
+
+// These values are in report.json: never change them.
+const (
+	Derived      Outcome = "derived"           // confirmed by a soak
+	NotConfirmed Outcome = "not_confirmed"     // values found, but no soak passed at them
+	BudgetSpent  Outcome = "budget_spent"      // the budget ended first: values larger than needed
+	Infeasible   Outcome = "infeasible"        // it fails with the largest limits allowed
+	Unexplained  Outcome = "no_limit_explains" // it fails far from every limit: a lock, a dependency
+	NotMeasured  Outcome = "not_measured"      // trials stayed inconclusive
+	Interrupted  Outcome = "interrupted"       // by a person
+)
+
+// Result ends a search.
+type Result struct {
+	Outcome Outcome `json:"outcome"`
+	Why     string  `json:"why"`
+	// Settings recommended, requests included; nil if the workload never passed.
+	Settings Settings `json:"settings,omitempty"`
+	// Autoscalers must change together with Settings; empty: they work as they are.
+	Autoscalers []AutoscalerChange `json:"autoscalers,omitempty"`
+	// Conflicts are the errors of the rules of compat that remain with Settings and Autoscalers.
+	Conflicts []Conflict `json:"conflicts,omitempty"`
+	// Tested is Settings with the CPU request as limit, if Settings have no CPU limit or a larger one; else nil. A Pod on a full node
+	// gets its request and no more.
+	Tested Settings `json:"tested,omitempty"`
+	// Verified: every scenario passed on fresh replicas at exactly these Settings, and the soak at Tested too.
+	Verified bool `json:"verified"`
+	// Covered says what Settings were tested with, NotCovered what is untested.
+	Covered    string `json:"covered,omitempty"`
+	NotCovered string `json:"not_covered,omitempty"`
+	// Startup, Recovery and ScaleOut are what the confirming trials showed; nil: not measured.
+	Startup  *Startup  `json:"startup,omitempty"`
+	Recovery *Recovery `json:"recovery,omitempty"`
+	ScaleOut *ScaleOut `json:"scale_out,omitempty"`
+	// Evidence in the order container, CPU, memory.
+	Evidence []Evidence `json:"evidence,omitempty"`
+	// Advice passed a soak of its own, with Settings and all of it followed.
+	Advice   []RuntimeAdvice `json:"advice,omitempty"`
+	Warnings []string        `json:"warnings,omitempty"`
+}
+
+// AutoscalerChange is what an HPA, a ScaledObject or a VPA needs to work with the settings of a result.
+type AutoscalerChange struct {
+	APIVersion string `json:"api_version"`
+	Kind       string `json:"kind"`
+	Namespace  string `json:"namespace,omitempty"`
+	Name       string `json:"name"`
+	// Values that change, for people and for editors of manifests.
+	Values []ChangedValue `json:"values"`
+	// Patch is a JSON merge patch in YAML that names its object. A list in it replaces the whole list.
+	Patch string `json:"patch"`
+}
+
+// ChangedValue is one field of an autoscaler.
+type ChangedValue struct {
+	// Name is like "CPU target" or "app minAllowed.memory".
+	Name string `json:"name"`
+	// Field is like spec.metrics[0].resource.target.averageUtilization, or spec.resourcePolicy.containerPolicies[app].minAllowed.cpu:
+	// a number is an index, a word the containerName of an entry that may not exist yet.
+	Field string `json:"field"`
+	// From and To as in YAML: "79", "250m", "[memory]". From is empty if the field is not set.
+	From string `json:"from,omitempty"`
+	To   string `json:"to"`
+}
+
+// Conflict is an error that the values of a result do not cure.
+type Conflict struct {
+	Rule string `json:"rule"`
+	Text string `json:"text"`
+	// New: the workload does not have it with its present values.
+	New bool `json:"new"`
+}
+
+// Breaks is true if the values would bring an error that the workload does not have now.
+func (r Result) Breaks() bool {
+	return slices.ContainsFunc(r.Conflicts, func(c Conflict) bool { return c.New })
+}
+
+// Startup is the time until Ready.
+type Startup struct {
+	// Took with the settings of the result, Ample with ample limits, Allowed by the scenario file. 0: not known.
+	Took    time.Duration `json:"took_ns"`
+	Ample   time.Duration `json:"ample_ns,omitempty"`
+	Allowed time.Duration `json:"allowed_ns,omitempty"`
+}
+
+// Recovery is how a workload got over a burst.
+type Recovery struct {
+	Trial int `json:"trial"`
+	// Rate and Length of the burst.
+	Rate   float64       `json:"burst_hits_per_second"`
+	Length time.Duration `json:"burst_ns"`
+	// Took from the end of the burst until hits were answered as before it, in whole seconds.
+	Took time.Duration `json:"took_ns"`
+}
+
+// ScaleOut is the trial that shows how late an HPA may act. Rates are of one Pod.
+type ScaleOut struct {
+	Trial int `json:"trial"`
+	// Held is the rate of the trial. The HPA has to act at Acts or earlier: the rest is what the load rises until a new Pod is Ready.
+	Held float64 `json:"held_hits_per_second"`
+	Acts float64 `json:"acts_hits_per_second"`
+}
+
+// RuntimeAdvice is one setting of a language runtime that contradicts a derived limit.
+type RuntimeAdvice struct {
+	Container string `json:"container"`
+	// Setting as written: "GOMEMLIMIT", "-Xmx".
+	Setting string `json:"setting"`
+	// Now is its value; empty: not set.
+	Now string `json:"now,omitempty"`
+	// Suggest is the value to set; empty: remove it.
+	Suggest string `json:"suggest,omitempty"`
+	// Why in one clause.
+	Why string `json:"why"`
+}
+
+// Under are the settings with the CPU requests as limits, as the search tried them.
+func (r Result) Under() Settings {
+	if r.Tested != nil {
+		return r.Tested
+	}
+	return r.Settings
+}
+
+// At are the trials at the limits of Settings. Earlier versions ran none if there was no CPU limit: then those at Tested.
+func (r Result) At(trials []Trial) []Trial {
+	at := func(settings Settings) []Trial {
+		return slices.DeleteFunc(slices.Clone(trials), func(t Trial) bool { return !t.Step.Settings.SameLimits(settings) })
+	}
+	if all := at(r.Settings); len(all) > 0 {
+		return all
+	}
+	return at(r.Under())
+}
+
+// Evidence is what a recommended limit rests on.
+type Evidence struct {
+	Limit
+	// Need is the least value that passed, in millicores or bytes; 0 if none below ample limits did.
+	Need int64 `json:"need"`
+	// Recommended is Need plus headroom, or a CPU limit that leaves room above that. 0 is "not set".
+	Recommended int64 `json:"recommended"`
+	Request     int64 `json:"request"`
+	// LeastSafe is the least limit that a soak confirmed, if Recommended is larger or not set.
+	LeastSafe int64 `json:"least_safe_limit,omitempty"`
+	// Trials of this limit, by number; Passed is the one at Need, 0 if none.
+	Trials []int `json:"trials"`
+	Passed int   `json:"passed_trial"`
+	// Below is the largest value that failed.
+	Below *Below `json:"failure_below,omitempty"`
+	// Soak is the largest value at which a soak or another confirming trial failed; it may be above Need.
+	Soak          *Below `json:"soak_failure,omitempty"`
+	LimitReason   string `json:"limit_reason"`
+	RequestReason string `json:"request_reason"`
+}
+
+// Below is the largest value of a limit that failed.
+type Below struct {
+	Value int64  `json:"value"`
+	Trial int    `json:"trial"`
+	Mode  Mode   `json:"mode"`
+	Text  string `json:"text"`
+}
+
+// SameLimits ignores requests, which do not affect what a trial measures.
+func (s Settings) SameLimits(other Settings) bool {
+	return len(s) == len(other) && !slices.ContainsFunc(s, func(c ContainerSettings) bool {
+		o, ok := other.Of(c.Container)
+		return !ok || o.CPULimit != c.CPULimit || o.MemoryLimit != c.MemoryLimit
+	})
+}
