@@ -79,6 +79,9 @@ func (g Goal) Scenario(name string) scenarios.Scenario {
 
 // Load that the step runs.
 func (s Step) Load(scenario scenarios.Scenario) scenarios.Scenario {
+	if s.Rate > 0 {
+		scenario.Stages = []scenarios.Stage{{From: s.Rate / 2, To: s.Rate, For: scenario.Warmup}, {From: s.Rate, To: s.Rate, For: s.For}}
+	}
 	return scenario.Repeated(s.Times).WarmedAt(s.WarmUp)
 }
 

@@ -47,6 +47,7 @@ type judging struct {
 }
 
 func newJudging(goal Goal, step Step, o Observation) *judging {
+	goal.Replicas = cmp.Or(step.Replicas, goal.Replicas)
 	o.Kills = inferOOM(goal, step, o)
 	return &judging{goal: goal, step: step, o: o, margins: measure(goal, step, o), near: nearLimits(o, scenarios.TightestSLO(goal.SLOs[step.Scenario]))}
 }

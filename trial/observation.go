@@ -42,6 +42,9 @@ type Observation struct {
 	Queries []QueryResult `json:"queries,omitempty"`
 	// Peers that the workload called in the window, the busiest first; absent if nobody could see them.
 	Peers []Peer `json:"peers,omitzero"`
+	// Busy is how much of its CPU the fullest machine with a replica used in the window, 0–1. In a cluster only the Pods under test count.
+	// Absent unless the step names its replicas.
+	Busy *float64 `json:"machine_busy_ratio,omitempty"`
 	// Seconds of load, warm-up included.
 	Seconds []Second `json:"seconds,omitempty"`
 	// Invalid holds every reason why this trial can't be judged.

@@ -32,6 +32,8 @@ type Result struct {
 	// Tested is Settings with the CPU request as limit, if Settings have no CPU limit or a larger one; else nil. A Pod on a full node
 	// gets its request and no more.
 	Tested Settings `json:"tested,omitempty"`
+	// Replicas that Settings need for the peak; 0: the number of replicas is no part of the result.
+	Replicas int `json:"replicas,omitempty"`
 	// Verified: every scenario passed on fresh replicas at exactly these Settings, and the soak at Tested too.
 	Verified bool `json:"verified"`
 	// Covered says what Settings were tested with, NotCovered what is untested.
@@ -41,6 +43,12 @@ type Result struct {
 	Startup  *Startup  `json:"startup,omitempty"`
 	Recovery *Recovery `json:"recovery,omitempty"`
 	ScaleOut *ScaleOut `json:"scale_out,omitempty"`
+	// Production compares the result with the live workload; absent without a Prometheus.
+	Production *Production `json:"production,omitempty"`
+	// Machine is that of the nodes which ran the trials; absent outside a cluster.
+	Machine *Machine `json:"machine,omitempty"`
+	// Drift is absent if no two trials could be compared.
+	Drift *Drift `json:"drift,omitempty"`
 	// Evidence in the order container, CPU, memory.
 	Evidence []Evidence `json:"evidence,omitempty"`
 	// Advice passed a soak of its own, with Settings and all of it followed.

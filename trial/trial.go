@@ -48,6 +48,12 @@ type Step struct {
 	// Scenario by name, run Times times in a row; 0 is once.
 	Scenario string `json:"scenario"`
 	Times    int    `json:"times,omitempty"`
+	// Rate replaces the stages of the scenario: it rises from half of this during the warm-up, and then stays for For. In hits per second
+	// over all replicas; 0: the scenario runs as it is.
+	Rate float64       `json:"rate_hits_per_second,omitempty"`
+	For  time.Duration `json:"for_ns,omitempty"`
+	// Replicas to run; 0: those of the goal.
+	Replicas int `json:"replicas,omitempty"`
 	// WarmUp is the rate at which the replicas warm up first, in hits per second. 0: they get the scenario at once.
 	WarmUp float64 `json:"warm_up_hits_per_second,omitempty"`
 	// Fresh asks for new replicas even if the settings need none.

@@ -1,6 +1,7 @@
 package autoscaling
 
 import (
+	"cmp"
 	"math"
 	"time"
 
@@ -63,6 +64,9 @@ func FromTrials(f scenarios.File, trials []trial.Trial, result trial.Result) *Me
 	}
 	m := NewMeasured(result.Settings, max(1, f.Workload.Replicas), f.Scenarios)
 	m.advice = result.Advice
+	if result.Replicas > 0 {
+		m.Replicas, m.all = result.Replicas, true
+	}
 	for _, t := range trials {
 		if sameLimits(t.Step.Settings, result.Under()) {
 			m.Add(t)
@@ -73,7 +77,7 @@ func FromTrials(f scenarios.File, trials []trial.Trial, result trial.Result) *Me
 
 // Add a trial at the derived limits. Later ones win.
 func (m *Measured) Add(t trial.Trial) {
-	n := float64(m.Replicas)
+	n := float64(cmp.Or(t.Step.Replicas, m.Replicas))
 	if t.Observation.Startup != nil && t.Verdict.Judgement != trial.Inconclusive {
 		m.Startup = t.Observation.Startup
 	}

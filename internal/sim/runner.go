@@ -38,6 +38,9 @@ func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 	}
 	draws := r.service.draw(r.random)
 	fresh := step.Fresh || !slices.Equal(r.running, step.Settings)
+	if step.Replicas > 0 && step.Replicas != r.service.Replicas {
+		r.service.Replicas, fresh = step.Replicas, true
+	}
 	if fresh {
 		clear(r.leaked)
 	}
