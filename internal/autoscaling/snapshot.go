@@ -250,6 +250,8 @@ type HPA struct {
 	Current                    int      // replicas; 0: not known
 	Inactive                   string   // why it does not scale, by its status
 	MadeBy                     *Ref     // the ScaledObject that made it
+	// Behavior is nil if it has none. The controller then uses another algorithm than with an empty one.
+	Behavior *Behavior `json:",omitempty"`
 }
 
 func (h HPA) tolerance() float64 {

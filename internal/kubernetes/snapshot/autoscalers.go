@@ -38,9 +38,7 @@ func (b builder) hpa(o unstructured.Unstructured) error {
 			out.MadeBy = &autoscaling.Ref{APIVersion: owner.APIVersion, Kind: owner.Kind, Namespace: h.Namespace, Name: owner.Name}
 		}
 	}
-	if behavior := h.Spec.Behavior; behavior != nil {
-		out.UpTolerance, out.DownTolerance = tolerance(behavior.ScaleUp), tolerance(behavior.ScaleDown)
-	}
+	setBehavior(&out, h.Spec.Behavior)
 	for _, c := range h.Status.Conditions {
 		if c.Type == autoscalingv2.ScalingActive && c.Status == "False" {
 			out.Inactive = c.Message
@@ -72,6 +70,36 @@ func fromV1(o unstructured.Unstructured) unstructured.Unstructured {
 	}
 	unstructured.RemoveNestedField(o.Object, "status")
 	return o
+}
+
+func setBehavior(h *autoscaling.HPA, b *autoscalingv2.HorizontalPodAutoscalerBehavior) {
+	if b != nil {
+		h.UpTolerance, h.DownTolerance = tolerance(b.ScaleUp), tolerance(b.ScaleDown)
+		h.Behavior = &autoscaling.Behavior{Up: rules(b.ScaleUp, autoscaling.DefaultBehavior().Up), Down: rules(b.ScaleDown, autoscaling.DefaultBehavior().Down)}
+	}
+}
+
+// rules has the defaults for what r leaves out.
+func rules(r *autoscalingv2.HPAScalingRules, out autoscaling.ScalingRules) autoscaling.ScalingRules {
+	if r == nil {
+		return out
+	}
+	if r.StabilizationWindowSeconds != nil {
+		out.Window = int(*r.StabilizationWindowSeconds)
+	}
+	if r.SelectPolicy != nil {
+		out.Select = string(*r.SelectPolicy)
+	}
+	if r.Tolerance != nil {
+		out.Tolerance = r.Tolerance.String()
+	}
+	if len(r.Policies) > 0 {
+		out.Policies = nil
+	}
+	for _, p := range r.Policies {
+		out.Policies = append(out.Policies, autoscaling.ScalingPolicy{Type: string(p.Type), Value: int(p.Value), Period: int(p.PeriodSeconds)})
+	}
+	return out
 }
 
 func tolerance(r *autoscalingv2.HPAScalingRules) *float64 {
@@ -127,7 +155,8 @@ type scaledObject struct {
 		Triggers        []trigger `json:"triggers"`
 		Advanced        struct {
 			Config struct {
-				Name string `json:"name"`
+				Name     string                                         `json:"name"`
+				Behavior *autoscalingv2.HorizontalPodAutoscalerBehavior `json:"behavior"`
 			} `json:"horizontalPodAutoscalerConfig"`
 		} `json:"advanced"`
 	} `json:"spec"`
@@ -152,6 +181,7 @@ func (b builder) scaledObject(o unstructured.Unstructured) error {
 	}
 	out := autoscaling.ScaledObject{Ref: ref(o), HPAName: cmp.Or(k.Status.HPAName, k.Spec.Advanced.Config.Name, "keda-hpa-"+o.GetName())}
 	out.HPA = autoscaling.HPA{Ref: out.Ref, Min: 1, Max: 100}
+	setBehavior(&out.HPA, k.Spec.Advanced.Config.Behavior)
 	if k.Spec.MinReplicaCount != nil {
 		out.HPA.Min = max(1, int(*k.Spec.MinReplicaCount)) // KEDA itself scales from 1 to 0
 	}
