@@ -32,6 +32,8 @@ var mayImport = map[string][]string{
 	"runtimes":             {"scenarios", "units", "trial"},
 	"autoscaling":          {"scenarios", "units", "trial", "trial/metric", "runtimes"},
 	"capacity":             {"scenarios", "units", "trial", "trial/metric", "autoscaling"},
+	"autoscaling/replay":   {"scenarios", "units", "trial", "capacity"},
+	"history":              {"fault", "input", "units", "autoscaling", "autoscaling/replay", "recorded", "prometheus", "production"},
 	"sim":                  {"scenarios", "trial", "trial/metric"},
 	"retired":              {"scenarios", "trial", "trial/metric", "autoscaling"},
 	"runlog":               {"retired", "input", "packed", "scenarios", "trial"},
@@ -53,7 +55,7 @@ var mayImport = map[string][]string{
 	"screen":               {"scenarios", "units", "trial", "trial/metric", "tuner", "session/runner", "watch", "reports"},
 	"prometheus":           {"fault", "input", "observer/kube"},
 	"production":           {"prometheus", "scenarios", "units", "trial", "trial/metric"},
-	"runs":                 {"fault", "input", "retired", "units", "scenarios", "trial", "baseline", "autoscaling", "capacity", "runlog", "reports"},
+	"runs":                 {"fault", "input", "retired", "units", "scenarios", "trial", "baseline", "autoscaling", "autoscaling/replay", "capacity", "runlog", "reports"},
 	"session": {"fault", "input", "scenarios", "units", "trial", "trial/metric", "tuner", "baseline", "capacity", "autoscaling", "runtimes", "sim",
 		"observer", "loadgen", "workload", "workload/local", "workload/kube", "workload/external", "kubernetes", "prometheus", "runlog", "runs", "reports",
 		"session/cluster", "session/event", "session/runner"},
@@ -62,7 +64,7 @@ var mayImport = map[string][]string{
 		"session/event", "session/runner"},
 	"session/event":  {"trial", "autoscaling", "runlog", "reports", "session/runner"},
 	"session/runner": {"scenarios", "trial", "trial/metric", "autoscaling", "observer", "loadgen", "workload"},
-	"reports":        {"printable", "scenarios", "units", "trial", "trial/metric", "baseline", "autoscaling", "capacity", "scan", "retired"},
+	"reports":        {"printable", "scenarios", "units", "trial", "trial/metric", "baseline", "autoscaling", "autoscaling/replay", "capacity", "scan", "retired"},
 }
 
 // unrestricted folders may import everything.

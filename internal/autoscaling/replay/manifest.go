@@ -1,0 +1,73 @@
+package replay
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
+)
+
+// manifest changes the autoscaler h, which was read as present, to s. Metrics that were not played stay as they are.
+func (c Config) manifest(h autoscaling.HPA, present, s Settings) (*autoscaling.Patch, error) {
+	h.Min, h.Max, h.Behavior = s.Min, s.Max, s.Behavior
+	takeOver := s.Forecast() != nil && !h.ByKEDA()
+	var metrics []autoscaling.Metric
+	for i, written := range h.Metrics {
+		played := func(m Metric) bool { return m.index == i && m.Kind != Ahead }
+		if slices.ContainsFunc(present.Metrics, func(m Metric) bool { return m.index == i && m.Kind == Ahead }) {
+			continue
+		}
+		at := slices.IndexFunc(s.Metrics, played)
+		if at >= 0 && s.Metrics[at].reactive() {
+			written = written.WithTarget(s.Metrics[at].Target)
+		}
+		if takeOver {
+			var ok bool
+			if written, ok = written.AsTrigger(); !ok && at >= 0 && s.Metrics[at].Kind == Total {
+				written = autoscaling.RateTrigger(c.Address, c.Query, s.Metrics[at].Target)
+			} else if !ok {
+				return nil, fmt.Errorf("a ScaledObject would take over the HPA, and lose its metric %s", written.Name)
+			}
+		}
+		metrics = append(metrics, written)
+	}
+	for _, m := range s.Metrics {
+		if m.Forecast != nil {
+			metrics = append(metrics, c.trigger(m, h, present))
+		}
+	}
+	if h.Metrics = metrics; takeOver {
+		return c.Snapshot.TakenOver(h), nil
+	}
+	return c.Snapshot.Rewritten(h), nil
+}
+
+// trigger asks the Prometheus of the reactive trigger if there is one, with its credentials and its query.
+func (c Config) trigger(m Metric, h autoscaling.HPA, present Settings) autoscaling.Metric {
+	t := autoscaling.RateTrigger(c.Address, m.Forecast.Query(c.Query), m.Target)
+	if reactive := rateTrigger(h, present); reactive != nil {
+		metadata, _ := reactive["metadata"].(map[string]any) // it has a query
+		metadata = maps.Clone(metadata)
+		query := strings.TrimSpace(text(reactive, "metadata", "query"))
+		if strings.Contains(query, "#") { // it may end with a comment
+			query += "\n"
+		}
+		metadata["query"], metadata["threshold"] = m.Forecast.Query("sum("+query+")"), text(t.Written, "metadata", "threshold")
+		t.Written = maps.Clone(reactive)
+		t.Written["metadata"] = metadata
+	}
+	t.Written["name"] = triggerPrefix + string(m.Forecast.Method)
+	return t
+}
+
+// rateTrigger is the trigger of h that asks Prometheus for the rate of all Pods; nil if it has none.
+func rateTrigger(h autoscaling.HPA, present Settings) map[string]any {
+	for _, m := range present.Metrics {
+		if written := h.Metrics[m.index].Written; m.Kind == Total && written["type"] == "prometheus" {
+			return written
+		}
+	}
+	return nil
+}

@@ -1,0 +1,196 @@
+package replay
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/robfig/cron/v3"
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// errOther is a metric that does not follow from the rate.
+var errOther = errors.New("it does not follow from the rate")
+
+// settingsOf reads an autoscaler. Its notes name the metrics that are left out. hits names a metric or a trigger that is the rate.
+func (w *world) settingsOf(h autoscaling.HPA, hits string) (s Settings, notes []string, err error) {
+	s = Settings{Min: max(h.Min, 1), Max: h.Max, Behavior: h.Behavior,
+		UpTolerance: *cmp.Or(h.UpTolerance, new(autoscaling.DefaultTolerance)), DownTolerance: *cmp.Or(h.DownTolerance, new(autoscaling.DefaultTolerance))}
+	if err := s.validate(); err != nil {
+		return s, nil, fmt.Errorf("%s: %w", h.Ref, err)
+	}
+	var others []string
+	for i, written := range h.Metrics {
+		m, err := w.metricOf(written, h.ByKEDA(), hits)
+		name := cmp.Or(text(written.Written, "name"), written.Name, string(written.Resource))
+		switch {
+		case errors.Is(err, errOther):
+			others = append(others, name)
+		case err != nil:
+			return s, nil, fmt.Errorf("%s, metric %s: %w", h.Ref, name, err)
+		case !(m.Target > 0):
+			return s, nil, fmt.Errorf("%s, metric %s: its target must be a number above 0", h.Ref, name)
+		default:
+			m.index = i
+			s.Metrics = append(s.Metrics, m)
+		}
+	}
+	const remedy = "if one of them is hits per second, name it with --hits-metric"
+	if len(s.Metrics) == 0 {
+		return s, nil, fmt.Errorf("%s has no metric that follows from the rate, only: %s; %s", h.Ref, strings.Join(others, ", "), remedy)
+	}
+	if len(others) > 0 {
+		notes = append(notes, fmt.Sprintf("these metrics of %s are not played, and may add Pods: %s; %s", h.Ref, strings.Join(others, ", "), remedy))
+	}
+	return s, notes, nil
+}
+
+// mostReplicas is the most Pods that a cluster may have.
+const mostReplicas = 150_000
+
+// validate refuses what the API server would.
+func (s Settings) validate() error {
+	if s.Max < s.Min || s.Max > mostReplicas {
+		return fmt.Errorf("its maximum is %d replicas; allowed: %d to %d", s.Max, s.Min, mostReplicas)
+	}
+	if s.Behavior == nil {
+		return nil
+	}
+	for _, r := range []autoscaling.ScalingRules{s.Behavior.Up, s.Behavior.Down} {
+		if r.Window < 0 || r.Window > 3600 || r.Select != "Max" && r.Select != "Min" && r.Select != "Disabled" {
+			return fmt.Errorf("behavior: a window of %d s and selectPolicy %q given; allowed: 0 to 3600, and Max, Min or Disabled", r.Window, r.Select)
+		}
+		for _, p := range r.Policies {
+			if p.Period < 1 || p.Period > 1800 || p.Value < 1 || p.Type != "Pods" && p.Type != "Percent" {
+				return fmt.Errorf("behavior: a policy of %d %q in %d s given; allowed: 1 or more Pods or Percent in 1 to 1800 s", p.Value, p.Type, p.Period)
+			}
+		}
+	}
+	return nil
+}
+
+var (
+	likeHits   = regexp.MustCompile(`(?i)request|hits|rps|qps|_rq_`)
+	unlikeHits = regexp.MustCompile(`(?i)quantile|latency|_bucket|_sum\b|duration_seconds$|error|queue|pending|flight|active|concurren|per_minute|increase\(|resource_requests`)
+)
+
+func isHits(name, hits string) bool {
+	return hits != "" && name == hits || likeHits.MatchString(name) && !unlikeHits.MatchString(name)
+}
+
+func (w *world) metricOf(m autoscaling.Metric, trigger bool, hits string) (Metric, error) {
+	switch {
+	case m.Resource == trial.CPU:
+		return w.pod.onCPU(m)
+	case trigger:
+		return w.triggerOf(m.Written, hits)
+	case m.Resource != "" || !isHits(m.Name, hits):
+		return Metric{}, errOther
+	}
+	kind, key := Total, "averageValue"
+	if m.Type == autoscaling.PodsMetric {
+		kind = PerPod
+	} else if m.Target == autoscaling.Value {
+		kind, key = TotalValue, "value"
+	}
+	target, _ := resource.ParseQuantity(text(m.Written, m.Source(), "target", key)) // a missing one is 0, which is refused
+	return onHits(kind, float64(target.MilliValue())/1000), nil
+}
+
+func (w *world) triggerOf(t map[string]any, hits string) (Metric, error) {
+	if t["type"] == "cron" {
+		return w.schedule(t)
+	}
+	query := strings.TrimSpace(text(t, "metadata", "query"))
+	threshold, _ := strconv.ParseFloat(text(t, "metadata", "threshold"), 64) // a wrong one is 0, which is refused
+	if f, ok := forecastOf(text(t, "name"), query); ok {
+		return w.ahead(f, threshold), nil
+	}
+	switch named := hits != "" && (hits == text(t, "name") || hits == t["type"]); {
+	case !named && (t["type"] != "prometheus" || !isHits(query, "")):
+		return Metric{}, errOther
+	case t["metricType"] != string(autoscaling.Value):
+		return onHits(Total, threshold), nil
+	case strings.HasPrefix(query, "avg"):
+		return onHits(MeanValue, threshold), nil
+	}
+	return onHits(TotalValue, threshold), nil
+}
+
+// onCPU caps the CPU at the limits, above which a Pod can't show that it is overloaded.
+func (p Pod) onCPU(written autoscaling.Metric) (Metric, error) {
+	if p.perHit == 0 {
+		return Metric{}, errors.New("the CPU time of a hit is not known; give a report of \"plimsoll capacity\" on the workload with --capacity")
+	}
+	var share, request, limit float64
+	for _, c := range p.containers {
+		if written.Container != "" && written.Container != c.name {
+			continue
+		}
+		if c.request == 0 && written.Target == autoscaling.Utilization {
+			return Metric{}, fmt.Errorf("the container %s has no CPU request, so the autoscaler can't work out a utilization; set one", c.name)
+		}
+		share, request, limit = share+c.share, request+c.request, limit+cmp.Or(c.limit, math.Inf(1))
+	}
+	if share == 0 {
+		return Metric{}, errors.New("\"plimsoll capacity\" saw no CPU time of the containers that it names; run that on this workload")
+	}
+	m, unit := Metric{Kind: Millicores, Target: float64(written.Average)}, 1.0
+	if written.Target == autoscaling.Utilization {
+		m, unit = Metric{Kind: Utilization, Target: float64(written.Utilization)}, 100/request
+	}
+	m.idle, m.perHit, m.most = p.idle*share*unit, p.perHit*share*unit, limit*unit
+	return m, nil
+}
+
+// schedule is KEDA's cron trigger: it asks for its replicas while the next end comes before the next start.
+func (w *world) schedule(t map[string]any) (Metric, error) {
+	zone, noZone := time.LoadLocation(text(t, "metadata", "timezone"))
+	parser := cron.NewParser(cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow)
+	var times [2]cron.Schedule
+	for i, key := range []string{"start", "end"} {
+		line := text(t, "metadata", key)
+		if len(strings.Fields(line)) != 5 { // the parser panics on a lone "TZ=UTC"
+			return Metric{}, fmt.Errorf("%s: %q given; write five fields, such as \"0 8 * * 1-5\"", key, line)
+		}
+		var err error
+		if times[i], err = parser.Parse(strings.Join(strings.Fields(line), " ")); err != nil {
+			return Metric{}, fmt.Errorf("%s: %w", key, err)
+		}
+	}
+	replicas, noNumber := strconv.Atoi(text(t, "metadata", "desiredReplicas"))
+	if err := cmp.Or(noZone, noNumber); err != nil {
+		return Metric{}, fmt.Errorf("timezone or desiredReplicas: %w", err)
+	}
+	m := Metric{Kind: Cron, Target: 1, values: make([]float64, w.n)}
+	var next [2]time.Time
+	for i := range m.values {
+		now := w.at(i).In(zone)
+		for j := range next {
+			if i == 0 || !next[j].IsZero() && !next[j].After(now) { // zero: never
+				next[j] = times[j].Next(now)
+			}
+		}
+		if !next[0].Before(next[1]) {
+			m.values[i] = float64(replicas)
+		}
+	}
+	return m, nil
+}
+
+// text is the string at path; empty if there is none.
+func text(o map[string]any, path ...string) string {
+	for _, key := range path[:len(path)-1] {
+		o, _ = o[key].(map[string]any)
+	}
+	s, _ := o[path[len(path)-1]].(string)
+	return s
+}

@@ -1,0 +1,59 @@
+package replay
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/units"
+)
+
+// note says each thing once.
+func (r *Result) note(notes ...string) {
+	for _, n := range notes {
+		if !slices.Contains(r.Notes, n) {
+			r.Notes = append(r.Notes, n)
+		}
+	}
+}
+
+// historyNotes name what the history can't show.
+func (r *Result) historyNotes() []string {
+	h := r.History
+	notes := []string{fmt.Sprintf("a history holds only the hits that were served, and its means over %s hide shorter bursts", units.Time(h.Step))}
+	if h.Step > r.Lead {
+		notes = append(notes, "its steps are longer than the lead time, so the replay draws a smooth load between them, and finds too little risk")
+	}
+	if h.Gaps > 0 {
+		notes = append(notes, fmt.Sprintf("it has %s of %s in all, which count in no figure", units.Count(h.Gaps, "gap"), units.Time(time.Duration(h.GapMinutes*float64(time.Minute)))))
+	}
+	for at := h.From; ; {
+		if _, at = at.ZoneBounds(); at.IsZero() || at.After(h.To) {
+			return notes
+		}
+		notes = append(notes, fmt.Sprintf("the clocks of %s changed on %s; the replay counts real time, so a season is an hour off for one period after that, as it is in Prometheus",
+			at.Location(), at.Format(time.DateOnly)))
+	}
+}
+
+// suggestionNotes say what to look at before the suggestion is applied. ownQuery: the forecast is built on a trigger that works already.
+func (r *Result) suggestionNotes(ownQuery bool) {
+	s := r.Suggested.Settings
+	if !r.Suggested.Later.within(r.Bound) {
+		r.note("the suggested settings miss the bound too on the later days")
+	}
+	if s.Min < r.Present.Settings.Min {
+		r.note("the suggested minimum is lower than yours; if you need more Pods to survive the loss of a node or a zone, give --min-replicas")
+	}
+	f := s.Forecast()
+	if f == nil {
+		return
+	}
+	if !ownQuery {
+		r.note("the ScaledObject needs KEDA; check that KEDA reaches its serverAddress, and that its query answers with your rate")
+	}
+	if period := f.Method.period(); period > 0 {
+		r.note(fmt.Sprintf("Prometheus has to keep more than %s for this forecast; without that, and for as long after a change to or from daylight saving time, "+
+			"count on the reactive trigger alone", units.Count(int(period/day), "day")))
+	}
+}

@@ -1,0 +1,37 @@
+package recorded
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+)
+
+// Counts are the calls to one service over time.
+type Counts struct {
+	// Calls by the second since 1970 at which their interval begins. Intervals without a call are left out.
+	Calls map[int64]int64
+	// Interval is in seconds.
+	Interval int64
+	// Notes say what was left out.
+	Notes []string
+}
+
+// Counts has every call that the service got, also those that failed. It takes the same host as Write.
+func (t *Traffic) Counts() (Counts, error) {
+	chosen, err := t.choose()
+	if err != nil {
+		return Counts{}, err
+	}
+	l := t.timelineOf(chosen.hosts)
+	if len(l.starts) == 0 {
+		return Counts{}, errors.New("no call has a time that can be read; say where it stands with --field time=NAME or --pattern")
+	}
+	c := Counts{Calls: l.calls, Interval: l.interval, Notes: t.unread()}
+	if chosen.main != nil && len(chosen.hosts) < len(t.hosts) {
+		c.Notes = append(c.Notes, "only the calls to "+printable(chosen.main.name)+" count, "+chosen.why+"; --host takes others")
+	}
+	if most := slices.MaxFunc(chosen.hosts, func(a, b *host) int { return cmp.Compare(a.untimed, b.untimed) }); most.untimed > 0 {
+		c.Notes = append(c.Notes, "no time can be read in "+plural(most.untimed, "call")+", so the rate is too low")
+	}
+	return c, nil
+}
