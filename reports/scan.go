@@ -45,7 +45,7 @@ func scanTables(r scan.Ranking, rows int, between string) []scanTable {
 		}
 		danger.Rows = append(danger.Rows, []string{workloadName(row), fmt.Sprint(row.Replicas), strings.Join(texts, between)})
 	}
-	all := []scanTable{danger, spare}
+	all := []scanTable{danger, spare, vpaTable(r)}
 	for i := range all {
 		if n := len(all[i].Rows); n > rows {
 			all[i].Rows, all[i].More = all[i].Rows[:rows], n-rows
@@ -144,6 +144,9 @@ func scanText(w io.Writer, r scan.Ranking, style Style, rows int) error {
 	for _, u := range r.Reading.Unread {
 		b.WriteString(style.apply(Doubt, "not read: ") + Clean(u) + "\n")
 	}
+	if text := vpaHint(r); text != "" {
+		b.WriteString(text + "\n")
+	}
 	b.WriteString(strings.Join(scanUnknown(), "\n") + "\n" + scanNext(r) + "\n")
 	_, err := io.WriteString(w, b.String())
 	return err
@@ -174,6 +177,9 @@ func ScanMarkdown(w io.Writer, r scan.Ranking) error {
 	for _, u := range r.Reading.Unread {
 		fmt.Fprintf(&b, "\n> **Not read:** %s\n", markdown(u))
 	}
+	if text := vpaHint(r); text != "" {
+		fmt.Fprintf(&b, "\n%s\n", markdown(text))
+	}
 	fmt.Fprintf(&b, "\n%s\n\n%s\n", strings.Join(scanUnknown(), " "), markdown(scanNext(r)))
 	_, err := io.WriteString(w, b.String())
 	return err
@@ -193,10 +199,10 @@ func ScanHTML(w io.Writer, r scan.Ranking) error {
 		inlined
 		Title, Subtitle, Headline, Tone string
 		Unknown                         string
-		Command                         string
+		Command, VPAHint                string
 		Tables                          []scanTable
 		Unread                          []string
-	}{assets, "Scan", r.Reading.At.UTC().Format(dateFormat), scanHeadline(r), scanTone(r), strings.Join(scanUnknown(), " "), scanCommand(r),
+	}{assets, "Scan", r.Reading.At.UTC().Format(dateFormat), scanHeadline(r), scanTone(r), strings.Join(scanUnknown(), " "), scanCommand(r), vpaHint(r),
 		scanTables(r, scanRows, "\n"), r.Reading.Unread})
 }
 

@@ -35,11 +35,15 @@ func (a *app) scanCommand() *cobra.Command {
 danger: OOM-killed, near the memory limit, throttled, without limits or requests. It
 reads everything once and changes nothing.
 
+It shows what VPAs recommend beside usage. -o vpa prints a VPA in mode Off for each
+workload that has none: such a VPA gathers data, and changes no Pod.
+
 It needs the right to list Pods. Usage comes from metrics-server, throttling from the
 kubelets. It names what it may not read.`,
 		Example: `  plimsoll scan -n shop              one namespace
   plimsoll scan -A                   the whole cluster
-  plimsoll scan -A -o html > scan.html`,
+  plimsoll scan -A -o html > scan.html
+  plimsoll scan -n shop -o vpa > vpas.yaml`,
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return a.scan(c.Context(), o) },
 	}
@@ -54,7 +58,7 @@ func (a *app) scanFormats() map[string]func(io.Writer, scan.Ranking) error {
 		"table": func(w io.Writer, r scan.Ranking) error { return printed(a, w, r, reports.Scan) },
 		"wide":  func(w io.Writer, r scan.Ranking) error { return printed(a, w, r, reports.ScanWide) },
 		"yaml":  reports.AsYAML(reports.ScanJSON), "name": reports.ScanName,
-		"json": reports.ScanJSON, "markdown": reports.ScanMarkdown, "html": reports.ScanHTML,
+		"json": reports.ScanJSON, "markdown": reports.ScanMarkdown, "html": reports.ScanHTML, "vpa": reports.ScanVPAs,
 	}
 }
 

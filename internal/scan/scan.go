@@ -28,6 +28,9 @@ type Reading struct {
 	Context   string     `json:"context,omitempty"` // of the kubeconfig
 	Workloads []Workload `json:"workloads"`
 	Unread    []string   `json:"unread"` // and why
+	// VPAs are nil if they could not be listed, or if the cluster has no such kind: VPANotInstalled.
+	VPAs            []VPA `json:"vpas,omitzero"`
+	VPANotInstalled bool  `json:"vpa_not_installed,omitempty"`
 }
 
 // Workload is a controller with its running Pods, or a Pod without one.
@@ -47,6 +50,9 @@ type Container struct {
 	// Usage of the busiest replica: CPU over metrics-server's window, memory as working set.
 	UsedCPU    *scenarios.MilliCPU `json:"used_cpu_millicores"`
 	UsedMemory *scenarios.Bytes    `json:"used_memory_bytes"`
+	// The requests that a VPA recommends, its target; nil: none does.
+	VPACPU    *scenarios.MilliCPU `json:"vpa_cpu_millicores,omitempty"`
+	VPAMemory *scenarios.Bytes    `json:"vpa_memory_bytes,omitempty"`
 	// Throttled periods over periods since the start, of the worst replica; nil without a CPU limit too.
 	Throttled   *float64   `json:"throttled_ratio"`
 	OOMKills    int        `json:"oom_killed_replicas"` // when they last ended
@@ -54,9 +60,19 @@ type Container struct {
 	Restarts    int        `json:"restarts"` // of all replicas
 }
 
-// Read reads the Pods of a namespace, or of all if it is empty, with usage from metrics-server and throttling from the kubelets. If
-// only the Pods can be read, Unread says so. It does not set Reading.At.
+// Read reads the Pods of a namespace, or of all if it is empty, with usage from metrics-server, throttling from the kubelets, and
+// the VPAs. If only the Pods can be read, Unread says so. It does not set Reading.At.
 func Read(ctx context.Context, c *kubernetes.Client, namespace string) (Reading, error) {
+	return read(ctx, c, namespace, nodesOf)
+}
+
+// ReadWaste is Read without throttling: it asks no kubelet.
+func ReadWaste(ctx context.Context, c *kubernetes.Client, namespace string) (Reading, error) {
+	return read(ctx, c, namespace, func([]corev1.Pod) []string { return nil })
+}
+
+// read asks the kubelets of the nodes that asked returns.
+func read(ctx context.Context, c *kubernetes.Client, namespace string, asked func([]corev1.Pod) []string) (Reading, error) {
 	reading := Reading{Namespace: namespace, Context: c.Context.Name, Unread: []string{}}
 	pods, err := allPods(ctx, c.Typed.CoreV1().Pods(namespace).List)
 	if err != nil {
@@ -73,11 +89,12 @@ func Read(ctx context.Context, c *kubernetes.Client, namespace string) (Reading,
 			}
 		}
 	}
-	throttled, unread := readNodes(ctx, nodesOf(pods), func(ctx context.Context, node string) ([]byte, error) {
+	throttled, unread := readNodes(ctx, asked(pods), func(ctx context.Context, node string) ([]byte, error) {
 		return c.Typed.CoreV1().RESTClient().Get().Resource("nodes").Name(node).SubResource("proxy").Suffix("metrics/cadvisor").DoRaw(ctx)
 	})
 	reading.Unread = append(reading.Unread, unread...)
 	reading.Workloads = gather(pods, used, throttled)
+	reading.readVPAs(ctx, c)
 	return reading, nil
 }
 

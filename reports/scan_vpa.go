@@ -1,0 +1,75 @@
+package reports
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"go.yaml.in/yaml/v4"
+
+	"github.com/plimsoll/plimsoll/internal/scan"
+	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// vpaTable has the containers of the workloads that have a VPA, the most wasteful first.
+func vpaTable(r scan.Ranking) scanTable {
+	t := scanTable{Title: "What VPAs recommend, for one replica", grid: grid{Class: "amounts",
+		Head: []string{"Container", "CPU request", "Used", "VPA", "Memory request", "Used", "VPA"}}}
+	withVPA := map[[3]string][]scan.Container{}
+	for _, w := range r.Reading.Workloads {
+		if r.Reading.HasVPA(w) {
+			withVPA[[3]string{w.Namespace, w.Kind, w.Name}] = w.Containers
+		}
+	}
+	for _, row := range r.BySpare {
+		for _, c := range withVPA[[3]string{row.Namespace, row.Kind, row.Name}] {
+			t.Rows = append(t.Rows, []string{workloadName(row) + " " + Clean(c.Name),
+				trial.CPU.Text(int64(c.CPURequest)), orUnknown(c.UsedCPU, millicores), orUnknown(c.VPACPU, millicores),
+				trial.Memory.Text(int64(c.MemoryRequest)), orUnknown(c.UsedMemory, units.Memory), orUnknown(c.VPAMemory, units.Memory)})
+		}
+	}
+	return t
+}
+
+// millicores may be 0, unlike a setting.
+func millicores(m scenarios.MilliCPU) string { return units.Cores(m.Cores()) }
+
+// vpaHint is empty unless the cluster could gather more recommendations.
+func vpaHint(r scan.Ranking) string {
+	missing := len(r.Reading.MissingVPAs())
+	if r.Reading.VPAs == nil || missing == 0 {
+		return ""
+	}
+	return fmt.Sprintf("No VPA gathers data on %s; --output vpa prints VPAs in mode Off, which change no Pod.", units.Count(missing, "workload"))
+}
+
+// ScanVPAs writes a VerticalPodAutoscaler in mode Off for each workload that has none.
+func ScanVPAs(w io.Writer, r scan.Ranking) error {
+	var b strings.Builder
+	missing := r.Reading.MissingVPAs()
+	switch {
+	case r.Reading.VPANotInstalled:
+		b.WriteString("# This cluster has no VerticalPodAutoscaler. Install it before you apply these.\n")
+	case r.Reading.VPAs == nil:
+		return errors.New("it is not known which workloads have a VPA: that takes the right to list verticalpodautoscalers. \"plimsoll scan\" says what failed")
+	case len(missing) == 0:
+		b.WriteString("# No running workload lacks a VPA.\n")
+	}
+	for _, v := range missing {
+		b.WriteString("---\n")
+		e := yaml.NewEncoder(&b)
+		e.SetIndent(2)
+		err := e.Encode(map[string]any{"apiVersion": "autoscaling.k8s.io/v1", "kind": "VerticalPodAutoscaler",
+			"metadata": map[string]string{"name": v.Name, "namespace": v.Namespace},
+			"spec": map[string]any{"updatePolicy": map[string]string{"updateMode": "Off"},
+				"targetRef": map[string]string{"apiVersion": v.TargetVersion(), "kind": v.TargetKind, "name": v.TargetName}}})
+		if err = errors.Join(err, e.Close()); err != nil {
+			return fmt.Errorf("write a VPA: %w", err)
+		}
+	}
+	_, err := io.WriteString(w, b.String())
+	return err
+}
