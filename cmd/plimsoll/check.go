@@ -1,11 +1,13 @@
 package main
 
 import (
+	"context"
 	"fmt"
 
 	"github.com/spf13/cobra"
 
 	"github.com/plimsoll/plimsoll/internal/baseline"
+	"github.com/plimsoll/plimsoll/internal/fleet"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 )
@@ -15,7 +17,7 @@ func (a *app) checkCommand() *cobra.Command {
 	var config session.CheckConfig
 	var failOn []string
 	c := &cobra.Command{
-		Use:   "check [deploy/NAME | FILE]",
+		Use:   "check [deploy/NAME | FILE | FOLDER]",
 		Short: "Test whether a workload still holds its load at its present limits",
 		Long: `Tests whether a workload holds its load at the requests and limits that it has. It changes none of them.
 
@@ -36,11 +38,6 @@ could not be measured, or the baseline is from another kind of machine or anothe
   plimsoll check -f scenarios.yaml --before ../main/scenarios.yaml   is my branch slower than main?`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			for _, rule := range failOn {
-				if config.FailOnTooLarge = true; rule != string(baseline.TooLarge) {
-					return usage(fmt.Errorf("--fail-on: %q given; allowed: %s", rule, baseline.TooLarge))
-				}
-			}
 			if err := o.complete(&config.Config, args); err != nil {
 				return err
 			}
@@ -56,6 +53,17 @@ could not be measured, or the baseline is from another kind of machine or anothe
 	f.BoolVar(&config.OtherMachine, "allow-other-machine", false, "compare although the baseline was measured on another kind of machine")
 	f.DurationVar(&config.MaxTime, "max-time", session.DefaultCheckTime, "time limit for all trials")
 	o.register(c, &config.Config, checkFormats())
+	a.takeFleets(c, &o, &config.Config, func(ctx context.Context, which fleet.Config, listen event.Listener) (*fleet.Result, error) {
+		return fleet.Check(ctx, which, config, a.ask, listen)
+	})
+	before(c, func() error {
+		for _, rule := range failOn {
+			if config.FailOnTooLarge = true; rule != string(baseline.TooLarge) {
+				return usage(fmt.Errorf("--fail-on: %q given; allowed: %s", rule, baseline.TooLarge))
+			}
+		}
+		return nil
+	})
 	a.oldClusterFlags(c, &config.Config)
 	return c
 }

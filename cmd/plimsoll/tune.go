@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/plimsoll/plimsoll/internal/fleet"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
@@ -16,7 +17,7 @@ func (a *app) tuneCommand() *cobra.Command {
 	var o sessionOptions
 	var config session.TuneConfig
 	c := &cobra.Command{
-		Use:   "tune [deploy/NAME | FILE]",
+		Use:   "tune [deploy/NAME | FILE | FOLDER]",
 		Short: "Find the CPU and memory limits that a workload needs",
 		Long: `Finds the smallest CPU and memory limits that pass, and adds 20%.
 
@@ -31,7 +32,8 @@ Every trial is saved as it ends. After a crash or Ctrl-C, "plimsoll tune --resum
   plimsoll tune -f scenarios.yaml
   plimsoll tune -f scenarios.yaml --start current      begin with the limits in the file
   plimsoll tune -f scenarios.yaml --resume             continue after a crash
-  plimsoll tune -f scenarios.yaml --from old.json      is an earlier result still right?`,
+  plimsoll tune -f scenarios.yaml --from old.json      is an earlier result still right?
+  plimsoll tune -l team=shop --max-time 6h             several workloads, in one night`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := o.complete(&config.Config, args); err != nil {
@@ -44,6 +46,9 @@ Every trial is saved as it ends. After a crash or Ctrl-C, "plimsoll tune --resum
 	registerSearch(f, &config)
 	o.register(c, &config.Config, formatNames())
 	registerCoexistence(f, &config.Cluster.Coexistence)
+	a.takeFleets(c, &o, &config.Config, func(ctx context.Context, which fleet.Config, listen event.Listener) (*fleet.Result, error) {
+		return fleet.Tune(ctx, which, config, a.ask, listen)
+	})
 	a.oldApplyFlag(c, &config)
 	a.oldSearchFlags(c, &config)
 	a.oldClusterFlags(c, &config.Config)

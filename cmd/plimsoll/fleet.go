@@ -1,0 +1,133 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/plimsoll/plimsoll/internal/fleet"
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+const fleetHelp = `
+
+With a folder of scenario files, or with -l, it takes several workloads: the most wasteful first, all within --max-time.
+One failure does not stop the others, --resume goes on, and one report has a row for each (docs/fleet.md).`
+
+// takeFleets lets c take a folder or a selector, for which it calls run instead of its own RunE.
+func (a *app) takeFleets(c *cobra.Command, o *sessionOptions, each *session.Config, run func(context.Context, fleet.Config, event.Listener) (*fleet.Result, error)) {
+	var config fleet.Config
+	f, single := c.Flags(), c.RunE
+	c.Long += fleetHelp
+	f.StringVarP(&config.Selector, "selector", "l", "", "test the workloads of the namespace that have these `labels`, such as team=shop")
+	onlyFleetsResume := f.Lookup("resume") == nil
+	if onlyFleetsResume {
+		f.Bool("resume", false, "with a folder or -l: go on with the workloads that the latest such run has not finished")
+	}
+	c.RunE = func(c *cobra.Command, args []string) error {
+		named := slices.DeleteFunc(append([]string{each.File}, args...), func(name string) bool { return name == "" })
+		config.Resume, _ = f.GetBool("resume") // it exists
+		switch isFleet := slices.ContainsFunc(named, isFolder) || f.Changed("selector"); {
+		case !isFleet && config.Resume && onlyFleetsResume:
+			return usage(errors.New("--resume goes on with several workloads; name their folder or -l, or leave it out"))
+		case !isFleet:
+			return single(c, args)
+		case f.Changed("selector") && config.Selector == "":
+			return usage(errors.New("--selector is empty; write it like team=shop"))
+		case len(named) > 1 || len(named) == 1 && !isFolder(named[0]):
+			return usage(fmt.Errorf("%s given; several workloads are named by one folder of scenario files, by -l, or by both", strings.Join(named, " and ")))
+		case len(named) == 1:
+			config.Folder = named[0]
+		}
+		for _, name := range []string{"path", "rate", "baseline", "before", "from", "apply"} {
+			if f.Changed(name) {
+				return usage(fmt.Errorf("--%s is for one workload; leave it out, or name one file", name))
+			}
+		}
+		if f.Changed("max-time") {
+			config.MaxTime, _ = f.GetDuration("max-time") // it exists
+		}
+		o.outputs.Allowed = slices.Sorted(maps.Keys(a.fleetFormats()))
+		if err := o.complete(each, nil); err != nil {
+			return err
+		}
+		return a.runFleet(o, each, func(listen event.Listener) (*fleet.Result, error) { return run(c.Context(), config, listen) })
+	}
+}
+
+func isFolder(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
+}
+
+func (a *app) fleetFormats() map[string]func(io.Writer, reports.Fleet) error {
+	return map[string]func(io.Writer, reports.Fleet) error{
+		"table": func(w io.Writer, f reports.Fleet) error { return printed(a, w, f, reports.FleetText) },
+		"json":  reports.FleetJSON, "yaml": reports.AsYAML(reports.FleetJSON), "markdown": reports.FleetMarkdown, "html": reports.FleetHTML,
+	}
+}
+
+// runFleet is runSession for a fleet.
+func (a *app) runFleet(o *sessionOptions, each *session.Config, run func(event.Listener) (*fleet.Result, error)) error {
+	each.Reports, each.Version, each.LookupEnv = a.reports(), version(), a.lookupEnv
+	view := a.newView(&o.servers)
+	result, err := run(event.All(o.servers.Listen, view.listen))
+	view.end()
+	o.servers.Close([]byte("The run has ended. The terminal names its report."))
+	if result == nil {
+		return err
+	}
+	report := result.Report
+	accepted := each.Cluster.DryRun && report.Count(reports.FleetError) == 0
+	if j := report.Judgement(); j == trial.Fail || err == nil && !accepted {
+		err = errors.Join(judged(j), err)
+	}
+	view.keep("")
+	err = errors.Join(err, a.deliverFleet(report, o.outputs))
+	if result.Dir == "" {
+		return err
+	}
+	a.notice("report: " + filepath.Join(result.Dir, fleet.PageName))
+	if len(fleet.Confirmed(report, result.Dir)) > 0 {
+		a.notice("Next: plimsoll apply" + kubernetes.FlagText("", filepath.Join(result.Dir, fleet.ReportName))[1:] +
+			" --to . --pull-request   in your Git checkout, opens a pull request for each workload")
+	}
+	if fleet.Unfinished(report) {
+		a.notice("The same command with --resume goes on with the workloads that are not finished.")
+	}
+	return err
+}
+
+// deliverFleet writes all outputs, also if one fails.
+func (a *app) deliverFleet(report reports.Fleet, o outputs) (err error) {
+	formats, stdout := a.fleetFormats(), ""
+	for _, given := range o.Given {
+		name, path, toFile := strings.Cut(given, "=")
+		if !toFile {
+			stdout = name
+			continue
+		}
+		var b bytes.Buffer
+		failed := formats[name](&b, report)
+		if failed == nil {
+			failed = runs.WriteFile(path, b.Bytes())
+		}
+		err = errors.Join(err, failed)
+	}
+	return errors.Join(err, formats[cmp.Or(stdout, "table")](a.Out, report))
+}

@@ -1,0 +1,28 @@
+package kube
+
+import (
+	"context"
+	"fmt"
+
+	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+)
+
+// Select lists the workloads of a namespace whose own labels match selector. Copies under test are left out.
+func Select(ctx context.Context, c *kubernetes.Client, namespace, selector string) ([]Target, error) {
+	var all []Target
+	for _, k := range []kind{deployment, statefulSet, daemonSet, rollout} {
+		list, err := c.Dynamic.Resource(k.Resource).Namespace(namespace).List(ctx, meta.ListOptions{LabelSelector: selector + ",!" + copyLabel})
+		if c.Lacks(k.Resource, err) {
+			continue
+		}
+		if err != nil {
+			return nil, fmt.Errorf("list the %s of namespace %s: %w", k.Resource.Resource, namespace, err)
+		}
+		for _, o := range list.Items {
+			all = append(all, Target{kind: k, Namespace: namespace, Object: o.GetName()})
+		}
+	}
+	return all, nil
+}

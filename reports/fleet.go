@@ -1,0 +1,203 @@
+package reports
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/scan"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// fleetFormat is the number of the shape of fleet.json.
+const fleetFormat = 1
+
+// Fleet is one check or tune of several workloads, finished or not.
+type Fleet struct {
+	// Version is that of the program. Command is "check" or "tune".
+	Version string    `json:"plimsoll"`
+	Command string    `json:"command"`
+	Started time.Time `json:"started"`
+	// Folder has the scenario files. Selector chooses among the workloads of Namespace; both are empty without -l.
+	Folder    string `json:"folder"`
+	Selector  string `json:"selector"`
+	Namespace string `json:"namespace"`
+	// Budget and Spent are those of the last call: a resumed run has a budget of its own. Budget is 0 if none was given.
+	Budget time.Duration `json:"budget_ns"`
+	Spent  time.Duration `json:"spent_ns"`
+	// Rows have the most wasteful workload first.
+	Rows []FleetRow `json:"workloads"`
+	// Unread says what the rows lack, and why.
+	Unread []string `json:"unread"`
+}
+
+// FleetState says how far a workload of a fleet has come.
+type FleetState string
+
+// These values are in fleet.json: never change them.
+const (
+	FleetPassed       FleetState = "passed"        // its limits hold, or were found and confirmed
+	FleetFailed       FleetState = "failed"        // it can't do what its file asks
+	FleetNotConfirmed FleetState = "not_confirmed" // its trials gave no answer
+	FleetError        FleetState = "error"         // a bad file, a refusal, a broken instrument
+	FleetWaiting      FleetState = "waiting"       // the time or the run ended first
+	FleetNotTested    FleetState = "not_tested"    // nobody has said what its traffic is
+)
+
+// FleetRow is one workload of a fleet.
+type FleetRow struct {
+	// Namespace is empty outside a cluster. Kind is that of the object, or else that of the scenario file's workload.
+	Namespace string `json:"namespace"`
+	Kind      string `json:"kind"`
+	Name      string `json:"name"`
+	// File is the scenario file; empty: it has none. Digest stands for all that its trials depend on.
+	File   string `json:"file"`
+	Digest string `json:"digest"`
+	// Replicas are those that run, or else those of the file.
+	Replicas   int              `json:"replicas"`
+	Containers []FleetContainer `json:"containers"`
+	Prices     scenarios.Prices `json:"prices"`
+	// Spare is the price of what is requested and not used, as in a scan. Saving is what the tested requests cost less than the present
+	// ones; below 0 they cost more. Both are for a month and all replicas; nil: not known.
+	Spare  *float64 `json:"spare_cost_month"`
+	Saving *float64 `json:"saving_month"`
+
+	State FleetState `json:"state"`
+	Why   string     `json:"why"`
+	// Done: a resumed run leaves it as it is.
+	Done bool `json:"done"`
+	// Runs is the report directory of this workload, within the folder of the fleet; empty until its trials have begun.
+	Runs string `json:"runs"`
+	// Reported: Runs has report.json and report.html of this result.
+	Reported  bool `json:"reported"`
+	Trials    int  `json:"trials"`
+	Simulated bool `json:"simulated"`
+}
+
+// FleetContainer has what one replica requests and uses, and what a VPA recommends. nil is "not known".
+type FleetContainer struct {
+	Name       string              `json:"name"`
+	Requested  scenarios.Resources `json:"requested"`
+	UsedCPU    *scenarios.MilliCPU `json:"used_cpu_millicores"`
+	UsedMemory *scenarios.Bytes    `json:"used_memory_bytes"`
+	VPACPU     *scenarios.MilliCPU `json:"vpa_cpu_millicores"`
+	VPAMemory  *scenarios.Bytes    `json:"vpa_memory_bytes"`
+	// Tested are the settings at which a soak or a check passed.
+	Tested *scenarios.Resources `json:"tested"`
+}
+
+// Workload is like "shop deployment/web".
+func (r FleetRow) Workload() string {
+	return strings.TrimSpace(Clean(fmt.Sprintf("%s %s/%s", r.Namespace, strings.ToLower(r.Kind), r.Name)))
+}
+
+// SetScanned takes over what a scan found of the workload. Prices must be set.
+func (r *FleetRow) SetScanned(w scan.Workload) {
+	r.Replicas, r.Containers = w.Replicas, nil
+	for _, c := range w.Containers {
+		r.Containers = append(r.Containers, FleetContainer{Name: c.Name, Requested: c.Resources,
+			UsedCPU: c.UsedCPU, UsedMemory: c.UsedMemory, VPACPU: c.VPACPU, VPAMemory: c.VPAMemory})
+	}
+	if r.Prices.Core > 0 || r.Prices.GiB > 0 {
+		r.Spare = scan.Rank(scan.Reading{Workloads: []scan.Workload{w}}, r.Prices).BySpare[0].Month
+	}
+}
+
+// SetRun takes over what a run of the workload found. Values that did not pass are not shown as tested.
+func (r *FleetRow) SetRun(run Run) {
+	result, _ := run.ended()
+	r.Trials, r.Simulated, r.Why = len(run.Trials), run.Simulated, result.Why
+	var tested trial.Settings
+	switch {
+	case result.Verified:
+		tested = result.Settings
+	case run.Check != nil:
+		if r.Why = run.Check.Why; run.Check.Judgement == trial.Pass {
+			tested = run.Goal.Before
+		}
+	}
+	if run.Compat != nil && run.Compat.Coexistence != nil && run.Compat.Coexistence.Judgement != trial.Pass {
+		r.Why = TogetherLine(*run.Compat.Coexistence, nil)
+	}
+	if r.Containers = slices.Clone(r.Containers); len(r.Containers) == 0 { // no Pod runs
+		for _, c := range run.Goal.Before {
+			r.Containers = append(r.Containers, FleetContainer{Name: c.Container, Requested: c.Resources})
+		}
+	}
+	for i := range r.Containers {
+		if c, ok := tested.Of(r.Containers[i].Name); ok {
+			r.Containers[i].Tested = &c.Resources
+		}
+	}
+	if tested == nil || run.Check != nil {
+		return
+	}
+	before, after := r.settings()
+	if s := save(before, after, r.Replicas, r.Prices); s.Before.Month != nil && s.After.Month != nil {
+		r.Saving = new(math.Round(100*(*s.Before.Month-*s.After.Month)) / 100)
+	}
+}
+
+// settings of one replica. A container that was not tested, such as an injected one, stays as it is.
+func (r FleetRow) settings() (requested, tested trial.Settings) {
+	for _, c := range r.Containers {
+		requested = append(requested, trial.ContainerSettings{Container: c.Name, Resources: c.Requested})
+		tested = append(tested, trial.ContainerSettings{Container: c.Name, Resources: *cmp.Or(c.Tested, &c.Requested)})
+	}
+	return requested, tested
+}
+
+// Count is the number of rows in that state.
+func (f Fleet) Count(state FleetState) (n int) {
+	for _, r := range f.Rows {
+		if r.State == state {
+			n++
+		}
+	}
+	return n
+}
+
+// Judgement is Pass if every workload with real traffic passed, and there was one.
+func (f Fleet) Judgement() trial.Judgement {
+	switch passed := f.Count(FleetPassed); {
+	case f.Count(FleetFailed) > 0:
+		return trial.Fail
+	case passed > 0 && passed+f.Count(FleetNotTested) == len(f.Rows):
+		return trial.Pass
+	}
+	return trial.Inconclusive
+}
+
+type storedFleet struct {
+	Format int `json:"fleet_format"`
+	Fleet
+}
+
+// FleetJSON writes fleet.json.
+func FleetJSON(w io.Writer, f Fleet) error { return indented(w, storedFleet{fleetFormat, f}) }
+
+// ErrNoFleet means that a text is not the report of a fleet.
+var ErrNoFleet = errors.New("it is not the report of a fleet")
+
+// ReadFleet reads what FleetJSON wrote.
+func ReadFleet(text []byte) (Fleet, error) {
+	var head struct {
+		Format int `json:"fleet_format"`
+	}
+	if err := json.Unmarshal(text, &head); err != nil || head.Format == 0 {
+		return Fleet{}, ErrNoFleet
+	}
+	if head.Format > fleetFormat {
+		return Fleet{}, fmt.Errorf("it has format %d, and this version reads %d; upgrade plimsoll", head.Format, fleetFormat)
+	}
+	var f Fleet
+	err := json.Unmarshal(text, &f)
+	return f, err
+}

@@ -1,0 +1,237 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"html/template"
+	"io"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+const fleetLegend = "Amounts are CPU and memory of one replica; Tested has the requests that passed. Used is one reading of the busiest live replica, not its peak. " +
+	"Money is for a month and all replicas."
+
+// fleetLine is a row as people read it. Link is empty if the workload has no report.
+type fleetLine struct {
+	Workload, Result, Tone, Why, Link string
+	Amounts                           []string
+}
+
+func fleetHead() []string {
+	return []string{"Replicas", "Requested", "Used", "VPA", "Tested", "Not used", "Saves"}
+}
+
+// fleetLines put between between CPU and memory.
+func fleetLines(f Fleet, between string) []fleetLine {
+	var all []fleetLine
+	for _, r := range f.Rows {
+		requested, tested := r.settings()
+		if !slices.ContainsFunc(r.Containers, func(c FleetContainer) bool { return c.Tested != nil }) {
+			tested = nil
+		}
+		line := fleetLine{Workload: r.Workload(), Result: f.word(r.State), Tone: r.State.tone(), Why: Clean(r.Why), Amounts: []string{
+			fmt.Sprint(r.Replicas), podRequests(requested, between),
+			podSum(r, between, func(c FleetContainer) (*scenarios.MilliCPU, *scenarios.Bytes) { return c.UsedCPU, c.UsedMemory }),
+			podSum(r, between, func(c FleetContainer) (*scenarios.MilliCPU, *scenarios.Bytes) { return c.VPACPU, c.VPAMemory }),
+			podRequests(tested, between), signedMoney(r.Spare, r.Prices), signedMoney(r.Saving, r.Prices)}}
+		if r.Reported {
+			line.Link = "./" + r.Runs + "/report.html"
+		}
+		all = append(all, line)
+	}
+	return all
+}
+
+// noFigure stands in a cell whose figure is not known.
+const noFigure = "–"
+
+func podRequests(s trial.Settings, between string) string {
+	if len(s) == 0 {
+		return noFigure
+	}
+	var cpu, memory int64
+	for _, c := range s {
+		cpu += setAside(s, trial.Limit{Container: c.Container, Resource: trial.CPU})
+		memory += setAside(s, trial.Limit{Container: c.Container, Resource: trial.Memory})
+	}
+	return trial.CPU.Text(cpu) + between + trial.Memory.Text(memory)
+}
+
+// podSum adds up the containers. If only some have a figure, the sum is a lower bound, and says so.
+func podSum(r FleetRow, between string, of func(FleetContainer) (*scenarios.MilliCPU, *scenarios.Bytes)) string {
+	var cpus []*scenarios.MilliCPU
+	var memories []*scenarios.Bytes
+	for _, c := range r.Containers {
+		cpu, memory := of(c)
+		cpus, memories = append(cpus, cpu), append(memories, memory)
+	}
+	cpu, memory := knownSum(cpus, millicores), knownSum(memories, units.Memory)
+	if cpu == noFigure && memory == noFigure {
+		return noFigure
+	}
+	return cpu + between + memory
+}
+
+func knownSum[T scenarios.MilliCPU | scenarios.Bytes](all []*T, text func(T) string) string {
+	sum, known := T(0), 0
+	for _, x := range all {
+		if x != nil {
+			sum, known = sum+*x, known+1
+		}
+	}
+	switch known {
+	case 0:
+		return noFigure
+	case len(all):
+		return text(sum)
+	}
+	return "≥" + text(sum)
+}
+
+func signedMoney(amount *float64, p scenarios.Prices) string {
+	switch {
+	case amount == nil:
+		return noFigure
+	case *amount < 0:
+		return "−" + money(-*amount, p)
+	}
+	return money(*amount, p)
+}
+
+func (f Fleet) word(s FleetState) string {
+	switch {
+	case s != FleetPassed:
+		return Clean(strings.ReplaceAll(string(s), "_", " "))
+	case f.Command == "tune":
+		return "confirmed"
+	}
+	return "passed"
+}
+
+func (s FleetState) tone() string {
+	return cmp.Or(map[FleetState]string{FleetPassed: "good", FleetFailed: "bad", FleetError: "bad"}[s], "doubt")
+}
+
+// fleetHeadline is like "5 workloads: 3 confirmed, 2 not tested".
+func fleetHeadline(f Fleet) string {
+	var counts []string
+	for _, s := range []FleetState{FleetPassed, FleetFailed, FleetNotConfirmed, FleetError, FleetWaiting, FleetNotTested} {
+		switch n := f.Count(s); {
+		case n > 0 && s == FleetError:
+			counts = append(counts, units.Count(n, "error"))
+		case n > 0:
+			counts = append(counts, fmt.Sprintf("%d %s", n, f.word(s)))
+		}
+	}
+	return units.Count(len(f.Rows), "workload") + ": " + strings.Join(counts, ", ")
+}
+
+// fleetSaving has a sentence for each currency; empty if no saving is known.
+func fleetSaving(f Fleet) string {
+	sums := map[string]float64{}
+	for _, r := range f.Rows {
+		if r.Saving != nil {
+			sums[r.Prices.Currency] += *r.Saving
+		}
+	}
+	var all []string
+	for _, currency := range slices.Sorted(maps.Keys(sums)) {
+		format := "The tested requests save %s a month."
+		if sums[currency] < 0 {
+			format = "The tested requests cost %s a month more."
+		}
+		all = append(all, Clean(fmt.Sprintf(format, money(math.Abs(sums[currency]), scenarios.Prices{Currency: currency}))))
+	}
+	return strings.Join(all, " ")
+}
+
+func fleetWarnings(f Fleet) []string {
+	var all []string
+	if slices.ContainsFunc(f.Rows, func(r FleetRow) bool { return r.Simulated }) {
+		all = append(all, simulatedText)
+	}
+	for _, u := range f.Unread {
+		all = append(all, "Not read: "+Clean(u))
+	}
+	return all
+}
+
+func fleetTime(f Fleet) string {
+	if f.Budget == 0 {
+		return units.Time(f.Spent)
+	}
+	return fmt.Sprintf("%s of a budget of %s", units.Time(f.Spent), units.Time(f.Budget))
+}
+
+func fleetGrid(f Fleet) grid {
+	g := grid{Head: slices.Concat([]string{"Workload"}, fleetHead(), []string{"Result"}), Class: "amounts"}
+	for _, line := range fleetLines(f, " ") {
+		for i := range line.Amounts {
+			line.Amounts[i] = Clean(line.Amounts[i]) // a currency is the user's text
+		}
+		g.Rows = append(g.Rows, slices.Concat([]string{line.Workload}, line.Amounts, []string{line.Result}))
+	}
+	return g
+}
+
+// fleetReasons say why each workload that is not finished with a pass is not.
+func fleetReasons(f Fleet) []string {
+	var all []string
+	for _, r := range f.Rows {
+		if r.State != FleetPassed || !r.Done {
+			all = append(all, fmt.Sprintf("%s: %s: %s", r.Workload(), f.word(r.State), Clean(strings.Join(strings.Fields(r.Why), " "))))
+		}
+	}
+	return all
+}
+
+// FleetText writes a fleet for a terminal.
+func FleetText(w io.Writer, f Fleet, style Style) error {
+	var b strings.Builder
+	fmt.Fprintf(&b, "%s · %s\n\n%s%s\n", style.apply(Strong, fleetHeadline(f)), fleetTime(f), fleetGrid(f).terminal(style), style.apply(Faint, fleetLegend))
+	if text := fleetSaving(f); text != "" {
+		b.WriteString("\n" + text + "\n")
+	}
+	if lines := append(fleetReasons(f), fleetWarnings(f)...); len(lines) > 0 {
+		b.WriteString("\n" + strings.Join(lines, "\n") + "\n")
+	}
+	_, err := io.WriteString(w, b.String())
+	return err
+}
+
+// FleetMarkdown writes a fleet for an issue, or the summary of a pipeline.
+func FleetMarkdown(w io.Writer, f Fleet) error {
+	var b strings.Builder
+	fmt.Fprintf(&b, "## %s\n\n%s\n%s\n\n", markdown(fleetHeadline(f)), fleetGrid(f).markdown(), markdown(strings.TrimSpace(fleetSaving(f)+" "+fleetLegend)))
+	for _, line := range append(fleetReasons(f), fleetWarnings(f)...) {
+		b.WriteString("- " + markdown(line) + "\n")
+	}
+	_, err := io.WriteString(w, b.String())
+	return err
+}
+
+// FleetHTML writes a page that needs no script and no network. Its links lead to the report of each workload, from the fleet's folder.
+func FleetHTML(w io.Writer, f Fleet) error {
+	t, err := template.ParseFS(assets, "page/*.html")
+	if err != nil {
+		return fmt.Errorf("render the fleet: %w", err)
+	}
+	assets, err := inline()
+	if err != nil {
+		return fmt.Errorf("render the fleet: %w", err)
+	}
+	return t.ExecuteTemplate(w, "fleet.html", struct {
+		inlined
+		Title, Subtitle, Headline, Tone, Saving, Legend string
+		Warnings, Head                                  []string
+		Lines                                           []fleetLine
+	}{assets, "Fleet " + f.Command, f.Started.UTC().Format(dateFormat) + " · " + fleetTime(f), fleetHeadline(f), tone(f.Judgement()), fleetSaving(f), fleetLegend,
+		fleetWarnings(f), fleetHead(), fleetLines(f, "\n")})
+}
