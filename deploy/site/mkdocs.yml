@@ -44,6 +44,7 @@ nav:
       - In a cluster: kubernetes.md
       - Why these values?: values.md
       - How much one Pod can handle: capacity.md
+      - Many workloads: fleet.md
       - See it live: watch.md
       - Load alone: load.md
       - Files: files.md
