@@ -62,6 +62,8 @@ var mayImport = map[string][]string{
 	"session/cluster": {"deploy", "fault", "input", "image", "scenarios", "units", "trial", "tuner", "autoscaling", "runtimes", "observer", "observer/kube", "loadgen",
 		"workload/kube", "kubernetes", "kubernetes/agent", "kubernetes/manifest", "kubernetes/preflight", "kubernetes/snapshot", "prometheus", "runs", "reports",
 		"session/event", "session/runner"},
+	"fleet": {"fault", "input", "scenarios", "units", "trial", "baseline", "scan", "kubernetes", "workload/kube", "runlog", "runs", "reports",
+		"session", "session/cluster", "session/event"},
 	"session/event":  {"trial", "autoscaling", "runlog", "reports", "session/runner"},
 	"session/runner": {"scenarios", "trial", "trial/metric", "autoscaling", "observer", "loadgen", "workload"},
 	"reports":        {"printable", "scenarios", "units", "trial", "trial/metric", "baseline", "autoscaling", "autoscaling/replay", "capacity", "scan", "retired"},
