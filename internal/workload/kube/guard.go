@@ -36,7 +36,7 @@ const (
 func (g Guard) Watch(ctx context.Context) error {
 	held, err := g.await(ctx)
 	for err == nil && held {
-		err = restoreBy(ctx, kubernetes.Inherit, g.Client, g.Target, func(string) {}, g.Also)
+		err = restoreBy(ctx, g.inherit, g.Client, g.Target, func(string) {}, g.Also)
 		switch {
 		case err == nil:
 			g.Say(fmt.Sprintf("restored %s: its run had died", g.Target))
@@ -54,6 +54,16 @@ func (g Guard) Watch(ctx context.Context) error {
 	return err
 }
 
+// heir is the name under which the guard holds the Lease. If its Pod is restarted, the next one knows the Lease by it.
+func (g Guard) heir() string { return "guard-of-" + g.Run }
+
+func (g Guard) inherit(ctx context.Context, c *kubernetes.Client, namespace, name, run string, waiting func(kubernetes.Holder)) (*kubernetes.Lease, error) {
+	if g.Run != "" {
+		run = g.heir()
+	}
+	return kubernetes.Inherit(ctx, c, namespace, name, run, waiting)
+}
+
 // await waits until the run holds the Lease; held is false if it never does.
 func (g Guard) await(ctx context.Context) (held bool, err error) {
 	told := false
@@ -68,7 +78,7 @@ func (g Guard) await(ctx context.Context) (held bool, err error) {
 				return false, err
 			}
 		}
-		if held && (g.Run == "" || h.Run == g.Run) || told && g.Run == "" {
+		if held && (g.Run == "" || h.Run == g.Run || h.Run == g.heir()) || told && g.Run == "" {
 			return held, nil
 		}
 		if err := pause(ctx); err != nil {
