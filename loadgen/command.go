@@ -16,6 +16,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/redact"
 	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/loadgen/external"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -36,7 +37,7 @@ const (
 )
 
 // runCommand has a program send the hits, and records the rows that it writes about them.
-func runCommand(ctx context.Context, plan Plan) (Result, error) {
+func runCommand(ctx context.Context, plan Plan, secrets *redact.Filter) (Result, error) {
 	command, err := newCommand(plan)
 	if err != nil {
 		return Result{}, err
@@ -52,12 +53,12 @@ func runCommand(ctx context.Context, plan Plan) (Result, error) {
 		}
 	}
 	if plan.Uncounted {
-		return runUncounted(ctx, plan, command)
+		return runUncounted(ctx, plan, command, secrets)
 	}
 	plan.Closed, plan.Traffic.Hits = true, nil // no schedule that it was late for
 	running, end := context.WithCancel(ctx)
 	defer end()
-	rows := &hitRows{plan: plan, recorder: newRecorder(plan), failures: failures{secrets: plan.Traffic.Secrets}}
+	rows := &hitRows{plan: plan, recorder: newRecorder(plan), failures: failures{secrets: func() *redact.Filter { return secrets }}}
 	tooLate := time.AfterFunc(commandStart, end)
 	defer tooLate.Stop()
 	before := readProcessCounters()
@@ -71,7 +72,7 @@ func runCommand(ctx context.Context, plan Plan) (Result, error) {
 }
 
 // runUncounted has a program make work of any kind. The window is the time that it runs.
-func runUncounted(ctx context.Context, plan Plan, command external.Command) (Result, error) {
+func runUncounted(ctx context.Context, plan Plan, command external.Command, secrets *redact.Filter) (Result, error) {
 	running, end := context.WithTimeout(ctx, plan.Scenario.Duration()+2*commandTail+plan.Grace)
 	defer end()
 	r := Result{Started: time.Now(), Warmup: plan.Scenario.Warmup, ClosedLoop: true, Uncounted: true, Command: filepath.Base(command.Words[0])}
@@ -89,9 +90,9 @@ func runUncounted(ctx context.Context, plan Plan, command external.Command) (Res
 	switch {
 	case !r.Complete || running.Err() != nil: // ended by us
 	case ended.How != "":
-		r.Invalid = []string{r.Command + " ended" + said(ended)}
+		r.Invalid = []string{r.Command + " ended" + said(ended, secrets)}
 	case r.Window == 0:
-		r.Invalid = []string{r.Command + " ended within the warm-up" + said(ended)}
+		r.Invalid = []string{r.Command + " ended within the warm-up" + said(ended, secrets)}
 	}
 	return r, nil
 }
@@ -117,13 +118,14 @@ func tellSeconds(ctx context.Context, began time.Time, plan Plan) {
 }
 
 // said is how a command ended, and its last output.
-func said(end external.End) string {
+func said(end external.End, secrets *redact.Filter) string {
 	text := ""
 	if end.How != "" {
 		text = " with " + end.How
 	}
-	if len(end.Output) > 0 {
-		text += "; it printed: " + strings.Join(end.Output, " | ")
+	before := "; it printed: "
+	for _, line := range end.Output {
+		text, before = text+before+secrets.Foreign(line), " | "
 	}
 	return text
 }
@@ -321,7 +323,7 @@ func (h *hitRows) result(ctx context.Context, end external.End, before processCo
 		ran.ended = min(h.newest, r.end)
 	}
 	for _, name := range h.kinds {
-		h.plan.Traffic.Hits = append(h.plan.Traffic.Hits, scenarios.Hit{Name: name})
+		h.plan.Traffic.Hits = append(h.plan.Traffic.Hits, scenarios.Hit{Name: h.failures.secrets().Foreign(name)})
 	}
 	for _, replies := range r.statuses {
 		delete(replies, 0) // no status was written
@@ -346,14 +348,14 @@ func (h *hitRows) doubt(r *Result, end external.End) {
 	}
 	switch planned := h.plan.Scenario.Duration(); {
 	case end.Unknown != nil:
-		invalid("wrote rows that can't be read: %v", end.Unknown)
+		invalid("wrote rows that can't be read: %s", h.failures.secrets().Foreign(end.Unknown.Error()))
 	case h.began.IsZero():
-		invalid("wrote no hit to the file that ${HITS} names, and ended%s", said(end))
+		invalid("wrote no hit to the file that ${HITS} names, and ended%s", said(end, h.failures.secrets()))
 	case end.Ended.Sub(h.began) < planned-commandMayLack:
-		invalid("ended after %s of %s%s", units.Time(end.Ended.Sub(h.began)), units.Time(planned), said(end))
+		invalid("ended after %s of %s%s", units.Time(end.Ended.Sub(h.began)), units.Time(planned), said(end, h.failures.secrets()))
 	}
 	if h.reader != nil && h.reader.Unreadable > 0 {
-		invalid("wrote rows that can't be read, %s in all; the first: %v", formatCount(h.reader.Unreadable), h.reader.Problem)
+		invalid("wrote rows that can't be read, %s in all; the first: %v", formatCount(h.reader.Unreadable), h.failures.secrets().Foreign(fmt.Sprint(h.reader.Problem)))
 	}
 }
 

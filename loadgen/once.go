@@ -15,6 +15,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/redact"
 	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -126,10 +127,10 @@ func (h *hitKind) writes() bool {
 type single struct {
 	home    *url.URL
 	client  *http.Client
-	secrets func() []string
+	secrets func() *redact.Filter
 }
 
-func newSingle(plan Plan, secrets func() []string) (*single, error) {
+func newSingle(plan Plan, secrets func() *redact.Filter) (*single, error) {
 	home, err := url.Parse(plan.Traffic.URL)
 	if err != nil {
 		return nil, err
@@ -160,7 +161,7 @@ func (s *single) send(ctx context.Context, kind *hitKind, v values) (a Answer, r
 	a = Answer{Hit: kind.name, Sent: without(s.secrets(), kind.method+" "+string(kind.path.append(nil, v)))}
 	request, body, err := parseHit(kind.append(nil, v))
 	if err != nil {
-		a.Got = err.Error()
+		a.Got = s.secrets().Foreign(err.Error())
 		return a, nil, nil
 	}
 	request.RequestURI = ""
@@ -172,7 +173,7 @@ func (s *single) send(ctx context.Context, kind *hitKind, v values) (a Answer, r
 		text, err = io.ReadAll(io.LimitReader(reply.Body, longestBody))
 	}
 	if err != nil {
-		a.Got = whyNoReply(err, time.Since(began))
+		a.Got = s.secrets().Foreign(whyNoReply(err, time.Since(began)))
 		return a, nil, nil
 	}
 	came := replyBody{text, codingOf([]byte(reply.Header.Get("Content-Encoding")))}

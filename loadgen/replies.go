@@ -8,6 +8,7 @@ import (
 	"sync"
 	"unicode/utf8"
 
+	"github.com/plimsoll/plimsoll/internal/redact"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -42,7 +43,7 @@ type replyBody struct {
 	coding coding
 }
 
-func newReply(secrets []string, status int, location string, body replyBody) Reply {
+func newReply(secrets *redact.Filter, status int, location string, body replyBody) Reply {
 	text, unpacked := body.coding.unpacked(body.bytes, keptBody)
 	text = text[:min(len(text), keptBody)]
 	if body.coding != "" && !unpacked && (!utf8.Valid(text) || bytes.ContainsRune(text, 0)) {
@@ -56,7 +57,7 @@ type failures struct {
 	mu      sync.Mutex
 	first   [outcomeCount]string
 	kinds   []kindFailures
-	secrets func() []string // removed from replies
+	secrets func() *redact.Filter
 }
 
 type kindFailures struct {
@@ -72,7 +73,7 @@ func (f *failures) note(kind int, o outcomeIndex, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.first[o] == "" || f.kinds[kind].err == "" {
-		text := err.Error()
+		text := f.secrets().Foreign(err.Error())
 		f.first[o], f.kinds[kind].err = cmp.Or(f.first[o], text), cmp.Or(f.kinds[kind].err, text)
 	}
 }
@@ -103,18 +104,9 @@ func (f *failures) addTo(r *Result) {
 	}
 }
 
-// without replaces secrets in text, also one that the end of text cuts off, and what is not UTF-8.
-func without(secrets []string, text string) string {
-	const least = 4 // bytes of a secret that may tell something
-	for _, secret := range secrets {
-		text = strings.ReplaceAll(text, secret, hiddenText)
-		for n := min(len(secret)-1, len(text)); n >= least; n-- {
-			if strings.HasSuffix(text, secret[:n]) {
-				text = text[:len(text)-n] + hiddenText
-				break
-			}
-		}
-	}
+// without replaces secrets in text, and what is not UTF-8.
+func without(secrets *redact.Filter, text string) string {
+	text = secrets.Foreign(text)
 	for len(text) > 0 { // the cut may have split a character
 		if r, size := utf8.DecodeLastRuneInString(text); r != utf8.RuneError || size != 1 {
 			break
@@ -123,5 +115,3 @@ func without(secrets []string, text string) string {
 	}
 	return strings.ToValidUTF8(text, "?")
 }
-
-var hiddenText = fmt.Sprint(scenarios.Secret{})

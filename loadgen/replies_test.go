@@ -12,6 +12,7 @@ import (
 
 	"google.golang.org/grpc/codes"
 
+	"github.com/plimsoll/plimsoll/internal/redact"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -91,7 +92,7 @@ func TestCompressedRepliesAreRead(t *testing.T) {
 }
 
 func TestSecretsAreCutOut(t *testing.T) {
-	secrets := []string{"abcdefghij", "abcd"}
+	secrets := redact.New([]string{"abcdefghij", "abcd"})
 	for text, want := range map[string]string{
 		"a=abcdefghij b=abcd": "a=(secret) b=(secret)",
 		"token abcdefg":       "token (secret)", // cut off by the end of what is kept

@@ -20,6 +20,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/redact"
 	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -60,8 +61,14 @@ type Plan struct {
 // Run sends the plan's hits and returns what came of them. If ctx is cancelled, hits in flight get at most a second
 // more, and Complete is false. The error is for an invalid plan and a broken instrument; a failing service is a Result.
 func Run(ctx context.Context, plan Plan) (Result, error) {
+	secrets := redact.New(plan.Traffic.Secrets())
+	r, err := runLoad(ctx, plan, secrets)
+	return redact.Value(secrets, r), secrets.Error(err)
+}
+
+func runLoad(ctx context.Context, plan Plan, secrets *redact.Filter) (Result, error) {
 	if len(plan.Traffic.Command) > 0 {
-		r, err := runCommand(ctx, plan)
+		r, err := runCommand(ctx, plan, secrets)
 		if err != nil {
 			return Result{}, fmt.Errorf("traffic.command: %w", err)
 		}

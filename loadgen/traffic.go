@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/net/http/httpguts"
 
+	"github.com/plimsoll/plimsoll/internal/redact"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -24,7 +25,7 @@ type traffic struct {
 	vocabulary      *vocabulary
 	// login is nil if there is none. known are the secrets of the scenario file.
 	login *login
-	known []string
+	known *redact.Filter
 	// escaped adds what templates make of secrets.
 	escaped func([]string) []string
 	seed    uint64
@@ -58,7 +59,7 @@ func newTrafficOf(t scenarios.Traffic, run RunID) (*traffic, error) {
 	if err != nil {
 		return nil, err
 	}
-	made := &traffic{kinds: kinds, vocabulary: n, known: t.Secrets(), escaped: t.Escaper(), seed: t.Seed, earlier: make([]int, len(kinds))}
+	made := &traffic{kinds: kinds, vocabulary: n, known: redact.New(t.Secrets()), escaped: t.Escaper(), seed: t.Seed, earlier: make([]int, len(kinds))}
 	if len(t.Setup) > 0 {
 		made.setup, err = newKinds(t, t.Setup, n)
 	}
@@ -149,7 +150,7 @@ func (t *traffic) values(kind, row int, k int64) values {
 }
 
 // secrets are to be removed from replies.
-func (t *traffic) secrets() []string { return append(t.escaped(t.login.taken()), t.known...) }
+func (t *traffic) secrets() *redact.Filter { return t.known.With(t.escaped(t.login.taken())) }
 
 // These headers are sent unless the scenario file gives others. Real clients take compressed replies, and compressing
 // costs the service CPU time.

@@ -40,28 +40,20 @@ func (s Secret) MarshalText() ([]byte, error) { return []byte(hidden), nil }
 const leastSecret = 4
 
 // Secrets are the texts to remove from all output, longest first: marked variables, headers and bodies, and parts of
-// them such as the token after "Bearer", cookie values and data columns.
+// them such as the token after "Bearer", cookie values and data columns; and the parameters, fields and flags whose names say so.
 func (f File) Secrets() []string {
-	var found []string
+	found := secretsInPatch(f.Workload.CopyPatch)
 	for _, c := range f.Workload.Containers {
-		for _, v := range c.Env {
-			if v.Marked {
-				found = append(found, v.Value.Reveal())
-			}
-		}
+		found = slices.Concat(found, secretsInVariables(c.Env), secretsInCommand(c.Command))
 	}
 	return longestFirst(append(found, f.Traffic.Secrets()...))
 }
 
 // Secrets are those of File.Secrets that belong to the load.
 func (t Traffic) Secrets() []string {
-	var found []string
-	for _, v := range t.Env {
-		if v.Marked {
-			found = append(found, v.Value.Reveal())
-		}
-	}
+	found := slices.Concat(secretsInVariables(t.Env), secretsInCommand(t.Command), secretsInURL(t.URL, nil))
 	for _, h := range t.AllHits() {
+		found = append(append(found, secretsInURL(h.Path, h.Data)...), secretsInBody(h)...)
 		if h.Data != nil {
 			for i, c := range h.Data.Columns {
 				if !SecretName(c) {

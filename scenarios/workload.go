@@ -38,6 +38,8 @@ type Workload struct {
 	Startup time.Duration `json:"startup_ns"`
 	// StopGrace is the time from SIGTERM to SIGKILL.
 	StopGrace time.Duration `json:"stop_grace_ns"`
+	// CopyPatch is a strategic merge patch, in JSON, of the Pod template of the copy; empty: none. It may hold passwords.
+	CopyPatch Secret `json:"-" msgpack:"-"`
 	// Simulated is the model; nil for other kinds.
 	Simulated *SimulatedService `json:"simulated,omitempty"`
 }
@@ -162,6 +164,8 @@ func workloadVariants(w *Workload) []variant {
 			replicas,
 			{key: "port", value: scalar(&w.Port, whole(1, 65535)), doc: "Port of the Pods that serves the traffic; needed unless traffic.url is given."},
 			containers("The containers whose limits are searched, or left alone with `tune: false`.", clusterContainer), startup,
+			{key: "copy_patch", value: copyPatch(&w.CopyPatch),
+				doc: "Changes the Pod of the copy, as `kubectl patch` would: other variables, other Secrets, or a database of its own. `--live` refuses a file with it."},
 		}},
 		{"simulated", "a queueing model in virtual time; never a claim about a real service", []field{
 			kind, named, replicas,

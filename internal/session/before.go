@@ -32,6 +32,7 @@ func (s *session) readBefore(path string, now scenarios.File) (*subject, error) 
 		s.tell.Notice(fmt.Sprintf("--before is not used: %s has a workload of kind %s, and this file one of kind %s", path, file.Workload.Kind, now.Workload.Kind))
 		return nil, nil
 	}
+	s.secrets = s.secrets.With(file.Secrets())
 	return &subject{path: path, file: file, text: text}, nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/redact"
 	"github.com/plimsoll/plimsoll/internal/runlog"
 	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
@@ -45,7 +46,8 @@ type run struct {
 }
 
 // run has no result if it ended before its first trial could begin.
-func (s *session) run(ctx context.Context, subject subject, c command) (*Result, error) {
+func (s *session) run(ctx context.Context, subject subject, c command) (result *Result, err error) {
+	defer func() { result, err = redact.Value(s.secrets, result), s.secrets.Error(err) }()
 	bed, err := s.open(ctx, subject.file, c.plan())
 	if errors.Is(err, cluster.ErrDryRun) {
 		s.tell.Notice(err.Error())
@@ -63,6 +65,7 @@ func (s *session) runOn(ctx context.Context, bed *testbed, subject subject, c co
 	subject.save(s.tell)
 	r, p := &run{session: s, subject: subject, bed: bed}, c.plan()
 	r.contents.Header = r.newHeader(p.command)
+	r.contents.Header.File = redact.Value(s.secrets, r.contents.Header.File)
 	if err := c.openLog(r); err != nil {
 		return nil, err
 	}
@@ -78,7 +81,7 @@ func (s *session) runOn(ctx context.Context, bed *testbed, subject subject, c co
 }
 
 // record tells an event that the log keeps. It is on the disk before any other listener hears of it.
-func (r *run) record(e event.Event) error { return event.All(r.writeLog, r.tell)(e) }
+func (r *run) record(e event.Event) error { return event.All(r.filtered(r.writeLog), r.tell)(e) }
 
 // measure runs trials that change no limit, within budget. The error says why they ended early.
 func (r *run) measure(ctx context.Context, budget time.Duration, trials trialLoop) ([]trial.Trial, error) {

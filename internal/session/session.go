@@ -13,6 +13,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/prometheus"
+	"github.com/plimsoll/plimsoll/internal/redact"
 	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
@@ -69,6 +70,8 @@ type session struct {
 	Config
 	ask  Ask
 	tell event.Listener
+	// secrets filters all that leaves the session: events, the log, the result and the error. It is set before anything runs.
+	secrets *redact.Filter
 	// again: the run starts over after a deploy.
 	again bool
 }
@@ -77,7 +80,13 @@ func newSession(c Config, ask Ask, listen event.Listener) *session {
 	if c.LookupEnv == nil {
 		c.LookupEnv = os.LookupEnv
 	}
-	return &session{Config: c, ask: ask, tell: event.All(listen)}
+	s := &session{Config: c, ask: ask}
+	s.tell = s.filtered(event.All(listen))
+	return s
+}
+
+func (s *session) filtered(listen event.Listener) event.Listener {
+	return func(e event.Event) error { return listen(redact.Value(s.secrets, e)) }
 }
 
 func (s *session) confirm(ctx context.Context) error {

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/redact"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -51,7 +52,7 @@ func (s *session) readSubject(ctx context.Context) (subject, error) {
 	if s.Model != nil {
 		found.file.Workload.Kind, found.file.Workload.Simulated = scenarios.Simulated, s.Model
 	}
-	found.pods = 1
+	s.secrets, found.pods = redact.New(found.file.Secrets()), 1
 	if err == nil && found.file.Workload.Kind == scenarios.Kubernetes && !s.Cluster.Live {
 		found.pods = max(found.file.Workload.Replicas, 1)
 		found.file = found.file.OnePod()

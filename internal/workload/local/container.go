@@ -13,6 +13,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/redact"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -31,7 +32,7 @@ type container struct {
 	port    int
 	grace   time.Duration
 	group   *group
-	secrets []string
+	secrets *redact.Filter
 }
 
 // backOff is the pause after that many ends in a row: 0, 1 s, 2 s, 4 s, … 30 s.

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/redact"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -44,7 +45,7 @@ func TestReasonFor(t *testing.T) {
 }
 
 func TestOutputKeepsTheLastLines(t *testing.T) {
-	out := &output{secrets: []string{"hunter22"}}
+	out := &output{secrets: redact.New([]string{"hunter22"})}
 	out.readFrom(strings.NewReader(strings.Repeat("line\n", 50) + "hunter22 \xff\r\n" + strings.Repeat("é", 50_000) + "\nno newline"))
 	got := out.last()
 	if len(got) != keptLines {
@@ -61,7 +62,7 @@ func TestOutputKeepsTheLastLines(t *testing.T) {
 
 // A secret of several lines is kept out of each of them.
 func TestOutputHidesSecretsOfSeveralLines(t *testing.T) {
-	out := &output{secrets: lineSecrets([]string{"-----KEY-----\nMIIEpAIB\n}\n"})}
+	out := &output{secrets: redact.New([]string{"-----KEY-----\nMIIEpAIB\n}\n"})}
 	out.readFrom(strings.NewReader("read MIIEpAIB\nend }\n"))
 	if got := out.last(); got[0] != "read (secret)" || got[1] != "end }" {
 		t.Errorf("%q", got)

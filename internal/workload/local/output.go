@@ -2,11 +2,11 @@ package local
 
 import (
 	"bufio"
-	"cmp"
 	"io"
-	"slices"
 	"strings"
 	"sync"
+
+	"github.com/plimsoll/plimsoll/internal/redact"
 )
 
 const (
@@ -14,31 +14,14 @@ const (
 	keptLines = 20
 	// keptBytes of a line; the rest is cut off.
 	keptBytes = 512
-	// leastSecret is the shortest line of a secret, in bytes, that is kept out: a brace tells nothing.
-	leastSecret = 4
 )
 
 // output keeps the last lines that a container wrote.
 type output struct {
-	// secrets are replaced by "(secret)"; longest first.
-	secrets []string
+	secrets *redact.Filter
 
 	mu    sync.Mutex
 	lines []string
-}
-
-// lineSecrets are single lines, longest first: output shows a key of several lines one by one.
-func lineSecrets(secrets []string) []string {
-	var all []string
-	for _, secret := range secrets {
-		for line := range strings.Lines(secret) {
-			if line = strings.TrimSpace(line); len(line) >= leastSecret {
-				all = append(all, line)
-			}
-		}
-	}
-	slices.SortFunc(all, func(a, b string) int { return cmp.Or(cmp.Compare(len(b), len(a)), cmp.Compare(a, b)) })
-	return slices.Compact(all)
 }
 
 // readFrom needs little memory, whatever r returns.
@@ -60,9 +43,7 @@ func (o *output) readFrom(r io.Reader) {
 
 func (o *output) keep(line string) {
 	line = strings.ToValidUTF8(strings.TrimRight(line, "\r\n"), "�")
-	for _, secret := range o.secrets {
-		line = strings.ReplaceAll(line, secret, "(secret)")
-	}
+	line = o.secrets.Foreign(line)
 	if len(line) > keptBytes {
 		line = strings.ToValidUTF8(line[:keptBytes], "") + "…"
 	}

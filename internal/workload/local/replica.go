@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/redact"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -36,7 +37,7 @@ type replica struct {
 func newReplica(file scenarios.File, number, port int, groups []*group) *replica {
 	r := &replica{number: number, probe: file.Workload.Readiness, scheme: file.Traffic.Scheme(), done: make(chan struct{}),
 		address: net.JoinHostPort(host, strconv.Itoa(port))}
-	secrets := lineSecrets(file.Secrets())
+	secrets := redact.New(file.Secrets())
 	for i, spec := range file.Workload.Containers {
 		r.containers = append(r.containers, &container{spec: spec, port: port, grace: file.Workload.StopGrace,
 			group: groups[i], secrets: secrets})
