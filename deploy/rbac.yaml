@@ -31,7 +31,8 @@
 # all that these and the namespace's Secrets open. Grant plimsoll-tune, -load and -reader to people who have that trust anyway;
 # --load-namespace keeps the load's Job in a namespace of its own.
 #
-# plimsoll-tune can be narrowed to one workload: put its name into resourceNames of the rule that patches Deployments.
+# plimsoll-tune can be narrowed to one workload: put NAME and NAME-plimsoll, its copy, into resourceNames of a rule that patches
+# Deployments. copy-only.yaml has a role that tests a copy and can't change the workload.
 # Nothing here grants nodes/proxy, which lets its holder run commands in every container of a node.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -58,6 +59,8 @@ rules:
 # watch: a node that runs short of memory during a trial makes it doubtful.
 - {apiGroups: [""], resources: [nodes], verbs: [get, list, watch]}
 - {apiGroups: [admissionregistration.k8s.io], resources: [mutatingwebhookconfigurations], verbs: [get, list]}
+# Whether a policy of another namespace, such as a database's, treats a copy like its original; may be left out.
+- {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [list]}
 # Whether Argo CD or Flux would revert a change of the workload itself, or is paused; may be left out.
 - {apiGroups: [argoproj.io], resources: [applications], verbs: [list]}
 - {apiGroups: [kustomize.toolkit.fluxcd.io], resources: [kustomizations], verbs: [get]}

@@ -54,7 +54,31 @@ func about(rules []Rule, q Question) []Rule {
 			r.Verbs = slices.DeleteFunc(slices.Clone(r.Verbs), func(verb string) bool { return verb == "patch" })
 			all = append(all, patch)
 		}
-		if len(r.Resources) > 0 {
+		if len(r.Resources) > 0 && len(r.Verbs) > 0 {
+			all = append(all, r)
+		}
+	}
+	return all
+}
+
+// forCopy narrows the rules of m to what a run on a copy needs: it changes and deletes nothing but the copy and its Lease.
+func forCopy(m Mode, q Question) []Rule {
+	if q.CopyLease == "" || m != Tune && m != Copy {
+		return Rules(m)
+	}
+	changes := func(verb string) bool { return verb == "patch" || verb == "update" || verb == "delete" }
+	var all []Rule
+	for _, r := range Rules(m) {
+		own := r
+		own.Resources, own.name = r.Resources[:1], map[string]string{"deployments": q.Name, "leases": q.CopyLease}[r.Resources[0]]
+		own.Verbs = slices.DeleteFunc(slices.Clone(r.Verbs), func(verb string) bool { return !changes(verb) })
+		if own.name != "" {
+			all = append(all, own)
+		}
+		if !r.Seldom {
+			r.Verbs = slices.DeleteFunc(slices.Clone(r.Verbs), changes)
+		}
+		if len(r.Verbs) > 0 {
 			all = append(all, r)
 		}
 	}

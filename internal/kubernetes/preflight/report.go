@@ -16,6 +16,7 @@ type Question struct {
 	Pods           labels.Selector // nil: all of the namespace
 	Needed         []Mode          // what other modes lack does not block the run
 	Resource, Name string          // e.g. deployments, web; empty: every workload
+	CopyLease      string          // Name is a copy, with this Lease; empty: it is the workload itself
 	LoadNamespace  string          // empty: Namespace
 	ReaderAccount  string          // the ServiceAccount of the reader's Pod
 	Now            time.Time
@@ -65,7 +66,7 @@ func Run(ctx context.Context, c *kubernetes.Client, q Question) (Report, error) 
 		if m == Load && q.LoadNamespace != "" {
 			namespace = q.LoadNamespace
 		}
-		r.Access = append(r.Access, ask(ctx, c, about(Rules(m), q), m, namespace, groups)...)
+		r.Access = append(r.Access, ask(ctx, c, about(forCopy(m, q), q), m, namespace, groups)...)
 	}
 	r.readNodes(ctx, c)
 	r.Sources = append(r.Sources, readerSource(ctx, c, q, r.granted(Reader, false)), metricsServer(ctx, c, q, groups))

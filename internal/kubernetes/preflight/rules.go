@@ -63,6 +63,8 @@ func Rules(m Mode) []Rule {
 			{Group: "admissionregistration.k8s.io", Resources: []string{"mutatingwebhookconfigurations"}, Verbs: look, Cluster: true,
 				Gives: "webhooks that change Pods", Optional: true},
 			{Group: "argoproj.io", Resources: []string{"applications"}, Verbs: []string{"list"}, Cluster: true, Gives: "whether Argo CD would revert a trial", Optional: true},
+			{Group: "networking.k8s.io", Resources: []string{"networkpolicies"}, Verbs: []string{"list"}, Cluster: true,
+				Gives: "network policies of other namespaces that treat a copy differently", Optional: true, Seldom: true},
 			{Group: "kustomize.toolkit.fluxcd.io", Resources: []string{"kustomizations"}, Verbs: []string{"get"}, Cluster: true, Gives: "whether Flux would revert a trial", Optional: true},
 			{Group: "helm.toolkit.fluxcd.io", Resources: []string{"helmreleases"}, Verbs: []string{"get"}, Cluster: true, Gives: "whether Flux would revert a trial", Optional: true},
 		}

@@ -81,6 +81,8 @@ type Run struct {
 	missing []preflight.Missing
 	// guarded: the namespace has what a guard needs.
 	guarded bool
+	// patched: the scenario file changes the copy's Pod.
+	patched bool
 	// floors is nil if the traffic is the user's own.
 	floors *floors
 

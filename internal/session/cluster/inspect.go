@@ -17,6 +17,9 @@ import (
 // inspect finds out what there is and what the run may do. It changes nothing, apart from a set-up that the user asked for.
 func (r *Run) inspect(ctx context.Context, file scenarios.File) (err error) {
 	namespace := file.Workload.Namespace
+	if r.patched = isPatched(file); r.patched && r.Live {
+		return fault.BadInput(errors.New("--live tests no copy, so the hits would do to the live data what workload.copy_patch keeps from it; leave out one of the two"))
+	}
 	if r.Setup && !r.DryRun && !r.Again {
 		if err := r.checkImage(true); err != nil {
 			return err
@@ -47,9 +50,10 @@ func (r *Run) inspect(ctx context.Context, file scenarios.File) (err error) {
 	if r.workload, err = kube.Open(ctx, r.client, file, options); err != nil {
 		return fault.BadInput(err)
 	}
-	r.copy, _ = r.workload.Subject.(*kube.Copy)
-	if err := r.uncopyable(r.workload.Original(), r.workload.Template()); err != nil {
-		return fault.BadInput(err)
+	if r.copy, _ = r.workload.Subject.(*kube.Copy); r.copy != nil {
+		if err := r.uncopyable(r.workload.Original(), r.copy.Pod()); err != nil {
+			return fault.BadInput(err)
+		}
 	}
 	if err := r.awaitReady(ctx); err != nil {
 		return err
@@ -57,6 +61,8 @@ func (r *Run) inspect(ctx context.Context, file scenarios.File) (err error) {
 	r.Goal, err = r.readGoal(ctx)
 	return fault.BadInput(err)
 }
+
+func isPatched(file scenarios.File) bool { return file.Workload.CopyPatch.Reveal() != "" }
 
 // readGoal is the goal of the file, within what the cluster allows.
 func (r *Run) readGoal(ctx context.Context) (trial.Goal, error) {

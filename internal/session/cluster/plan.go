@@ -87,9 +87,26 @@ func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estim
 			map[bool]string{true: strings.Join(assumed, " and ") + " are", false: strings.Join(assumed, "") + " is"}[len(assumed) > 1])
 	}
 	b.line("expects", "%s", sloText(file.SLOs))
-	b.line("shares", "the databases, queues and mail server of %s. What the hits do there is real", t)
+	but := ""
+	if isPatched(file) {
+		but = ", unless the patch names others"
+		b.line("patches", "the copy's Pod as workload.copy_patch says")
+		for _, text := range plan.Patched {
+			b.line("", "  %s", reports.Clean(text))
+		}
+	}
+	b.line("shares", "the databases, queues and mail server of %s%s. What the hits do there is real", t, but)
 	b.line("takes", "%s; then it deletes everything that it created", estimate)
 	b.lack(missing)
+	if plan.Unseen != "" {
+		b.line("unknown", "whether %s treat the copy, which has other labels, like the live Pods: you may not list them", plan.Unseen)
+	}
+	for _, policy := range plan.Policies {
+		b.line("WARNING", "%s", policy)
+	}
+	if len(plan.Policies) > 0 {
+		b.line("", "the copy has the label plimsoll.dev/copy; a policy can name it by that (docs/safety.md)")
+	}
 	if len(plan.Services) == 0 {
 		b.line("WARNING", "no Service is known to send to %s. If it takes its work from a queue, the copy takes real messages", t)
 	}

@@ -28,8 +28,7 @@ func (r *Run) checkRights(ctx context.Context, w scenarios.Workload) ([]prefligh
 		q.Needed = append(q.Needed, preflight.Proxy)
 	}
 	if !r.Live {
-		q.Needed = append(q.Needed, preflight.Copy)
-		q.Resource, q.Name = "deployments", kube.CopyName(q.Name)
+		q = onCopy(q)
 	}
 	report, err := preflight.Run(ctx, r.client, q)
 	if err != nil {
@@ -50,6 +49,13 @@ func (r *Run) checkRights(ctx context.Context, w scenarios.Workload) ([]prefligh
 		return nil, fault.BadInput(errors.New("--metrics reader: " + report.Lacking(preflight.Reader) + "; nothing was changed"))
 	}
 	return missing, nil
+}
+
+// onCopy asks for the rights to change the copy, and not the workload.
+func onCopy(q preflight.Question) preflight.Question {
+	q.Needed = append(slices.Clone(q.Needed), preflight.Copy)
+	q.Resource, q.Name, q.CopyLease = "deployments", kube.CopyName(q.Name), kube.CopyLease(q.Name)
+	return q
 }
 
 // concerns is true for what this run needs or would use.
@@ -86,6 +92,11 @@ func (r *Run) Warnings() []string {
 	for _, m := range r.missing {
 		all = append(all, fmt.Sprintf("this result lacks %s; to get it: %s", m.What, strings.TrimSpace(m.Fix)))
 	}
+	if r.copy != nil {
+		for _, policy := range r.copy.Policies() {
+			all = append(all, policy+": the copy may have done other work than they do")
+		}
+	}
 	return all
 }
 
@@ -106,6 +117,12 @@ func Preflight(ctx context.Context, request Request, file scenarios.File) (prefl
 	report, err := preflight.Run(ctx, r.client, r.question(w))
 	if err != nil {
 		return report, err
+	}
+	if w.Object != "" && !report.Ready() {
+		if narrow, err := preflight.Run(ctx, r.client, onCopy(r.question(w))); err == nil && narrow.Ready() {
+			report = narrow
+			r.Tell.Notice("your rights are enough to test a copy, and not for --live")
+		}
 	}
 	if w.Object != "" {
 		s, err := snapshot.Read(ctx, r.client, w.Namespace, w.Object)

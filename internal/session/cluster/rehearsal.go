@@ -35,11 +35,12 @@ func (r *Run) rehearse(ctx context.Context) error {
 
 // harmless splits the hits into those that may go to Pods that serve users, and the others. Pods under test get all
 // hits anyway. If a copy is tested, one GET is no more to live Pods than a readiness probe; what may write waits for
-// the copy. So does all that comes from within a mesh, which may refuse a hit to the address of a Pod.
+// the copy. So does all that comes from within a mesh, which may refuse a hit to the address of a Pod, and all that is meant for a
+// patched copy, whose database is not the live one.
 func (r *Run) harmless(traffic scenarios.Traffic) (now, later []scenarios.Hit) {
 	around := traffic.Login != nil || len(traffic.Setup)+len(traffic.Teardown) > 0 // these may write too
 	for _, h := range traffic.Hits {
-		if r.Live || !around && !r.template.InMesh() && traffic.Protocol != scenarios.GRPCP && slices.Contains([]string{"", "GET", "HEAD"}, h.Method) {
+		if r.Live || !around && !r.patched && !r.template.InMesh() && traffic.Protocol != scenarios.GRPCP && slices.Contains([]string{"", "GET", "HEAD"}, h.Method) {
 			now = append(now, h)
 		} else {
 			later = append(later, h)

@@ -15,6 +15,9 @@ func (r *Run) RunTrial(ctx context.Context, step trial.Step) (trial.Observation,
 		return trial.Observation{}, fmt.Errorf("the load does not reach the copy, and may go to the live Pods: %s\n  %s", r.unreached[0].Text, r.reachAdvice())
 	}
 	if r.copy != nil {
+		if err := r.copy.Exposed(ctx); err != nil {
+			return trial.Observation{}, err
+		}
 		r.copy.SeePeers(r.peers.watchFor(step))
 	}
 	o, err := r.runUnderAlarms(ctx, step)

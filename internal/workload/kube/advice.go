@@ -29,7 +29,7 @@ func (k *Copy) FollowAdvice(all []trial.RuntimeAdvice) { k.advice = all }
 
 // adapt records no original values, as a copy is deleted.
 func (k *Copy) adapt(e *edit) error {
-	t := k.Template()
+	t := k.Pod()
 	for _, c := range kubernetes.LongRunning(t.Spec) {
 		own := runtimes.AdviceOn(c.Name, k.advice)
 		if len(own) == 0 {

@@ -35,7 +35,7 @@ func TestAdviceIsFollowedOnlyOnACopy(t *testing.T) {
 				return o
 			}
 			live := object{unstructuredOf(with(c.before))}
-			k := &Copy{Kube: &Kube{deployed: deployed{live: live}}}
+			k := &Copy{Kube: &Kube{deployed: deployed{live: live}}, manifest: live}
 			k.FollowAdvice(k.Advise(limits))
 			for s, want := range map[Subject]string{&Live{k.Kube}: c.before, k: c.after} {
 				e := newEdit(live.Object)

@@ -29,17 +29,32 @@ type Copy struct {
 	service, address string
 	// watchPeers is nil until SeePeers.
 	watchPeers PeerWatch
+	policies   policies
+	// patched is what workload.copy_patch changes, a line each.
+	patched []string
 }
 
 // openCopy makes a copy of o the target of k.
 func openCopy(ctx context.Context, k *Kube, o object) (Subject, error) {
 	c := &Copy{Kube: k}
+	c.policies = c.readPolicies(ctx)
 	c.manifest = copyOf(k.original, o, c.unselected(ctx, o, k.Template()), c.goesFirst(ctx, o))
+	if patch := k.file.Workload.CopyPatch.Reveal(); patch != "" {
+		if err := c.patch(patch); err != nil {
+			return nil, fmt.Errorf("workload.copy_patch: %w", err)
+		}
+	}
 	k.held = heldOf(k.client, Target{kind: deployment, Namespace: k.original.Namespace, Object: c.manifest.GetName()}, k.options)
 	if k.options.FromInside && k.file.Workload.Port > 0 {
 		c.service = "plimsoll-copy-" + strings.ToLower(k.run)
 	}
 	return c, nil
+}
+
+// Pod is the template of the copy's Pod, before any trial.
+func (k *Copy) Pod() core.PodTemplateSpec {
+	t, _ := k.manifest.template() // Open has checked it
+	return t
 }
 
 func (k *Copy) planned(context.Context) (object, error) { return k.manifest, nil }
@@ -50,6 +65,10 @@ func (k *Copy) room(free, pod int64) int64 { return free - pod }
 
 func (k *Copy) plan(ctx context.Context, p *Plan, _ bool) error {
 	p.Copy, p.Stateful = k.target.String(), k.original.Name == statefulSet.Name
+	p.Patched, p.Policies, p.Unseen = k.patched, k.Policies(), k.policies.unseen
+	if err := k.Exposed(ctx); err != nil {
+		return err
+	}
 	_, err := k.create(ctx, meta.DryRunAll)
 	p.CopyService = k.service
 	return err
@@ -146,6 +165,9 @@ func (k *Copy) fails() error {
 	}
 	if strings.Contains(text, "OOMKilled") {
 		return nil
+	}
+	for _, policy := range k.Policies() {
+		text += "\n  Likely: " + policy
 	}
 	return fmt.Errorf("%s does not become Ready, although %s is: it may need longer (workload.startup is %v), the data of its volumes, or a name of its own; --live tests %s itself%s",
 		k.target, k.original, k.file.Workload.Startup, k.original, text)

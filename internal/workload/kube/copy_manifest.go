@@ -44,6 +44,11 @@ func CopyName(object string) string {
 	return object + copySuffix
 }
 
+// CopyLease is the name of the Lease that a run on a copy of object holds.
+func CopyLease(object string) string {
+	return Target{kind: deployment, Object: CopyName(object)}.lease()
+}
+
 func (t Target) PodPrefix() string {
 	prefix := t.Object + "-"
 	return prefix[:min(len(prefix), podPrefix)]
@@ -158,7 +163,7 @@ func (k *Copy) unselected(ctx context.Context, o object, t core.PodTemplateSpec)
 			selectors = append(selectors, s)
 		}
 	}
-	return renamed(t.Labels, selectors, CopyName(k.original.Object))
+	return renamed(t.Labels, selectors, k.policies.needed(t.Labels), CopyName(k.original.Object))
 }
 
 // apartFrom selects the Pods that the scheduler keeps apart from, or spreads with, those of spec.
@@ -178,8 +183,8 @@ func apartFrom(spec core.PodSpec) []*meta.LabelSelector {
 }
 
 // renamed changes as few labels as possible until no selector matches: network policies and workload identity need the
-// others.
-func renamed(all map[string]string, selectors []labels.Selector, value string) labels.Set {
+// others. It changes a needed one only if no other will do.
+func renamed(all map[string]string, selectors []labels.Selector, needed map[string]bool, value string) labels.Set {
 	out := labels.Set(maps.Clone(all))
 	for {
 		uses := map[string]int{}
@@ -195,7 +200,11 @@ func renamed(all map[string]string, selectors []labels.Selector, value string) l
 		if len(uses) == 0 {
 			return out
 		}
-		key := slices.MinFunc(slices.Sorted(maps.Keys(uses)), func(a, b string) int { return uses[b] - uses[a] })
+		keys := slices.Sorted(maps.Keys(uses))
+		if free := slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return needed[key] }); len(free) > 0 {
+			keys = free
+		}
+		key := slices.MinFunc(keys, func(a, b string) int { return uses[b] - uses[a] })
 		if out[key] == value {
 			delete(out, key)
 		} else {

@@ -124,7 +124,7 @@ func TestRenamedLabels(t *testing.T) {
 				}
 				selectors = append(selectors, s)
 			}
-			got := renamed(map[string]string{"app": "web", "instance": "shop", "team": "a"}, selectors, "COPY")
+			got := renamed(map[string]string{"app": "web", "instance": "shop", "team": "a"}, selectors, nil, "COPY")
 			if got.String() != c.want {
 				t.Errorf("%s, want %s", got, c.want)
 			}

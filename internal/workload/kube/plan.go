@@ -25,6 +25,11 @@ type Plan struct {
 	Copy string
 	// CopyService is the name of the Service through which the copy gets the load; empty if it has none.
 	CopyService string
+	// Patched is what the scenario file changes in the copy's Pod, a line each.
+	Patched []string
+	// Policies are the NetworkPolicies that treat the copy differently, and Unseen says which could not be read.
+	Policies []string
+	Unseen   string
 	// Stateful: the copy is of a StatefulSet, whose Pods may form a cluster of their own.
 	Stateful bool
 	// System says why the cluster itself needs the workload; empty if it does not.

@@ -72,16 +72,16 @@ spec:
         securityContext: {runAsUser: 0, capabilities: {add: [NET_ADMIN]}}
 `
 
-// enforcePolicies has kube-network-policies decide on each new connection to port 8080. Its own rules send the packets to it by
+// startEnforcer has kube-network-policies decide on each new connection to port 8080. Its own rules send the packets to it by
 // nftables' queue, which not every kernel has; here iptables does.
-func (s site) enforcePolicies(t *testing.T) {
+func (s site) startEnforcer(t *testing.T) {
 	t.Helper()
 	s.Policies(t)
 	ns := s.Namespace(t, nil)
 	binding := "policies-" + ns
 	s.Kubectl(t, "create", "clusterrolebinding", binding, "--clusterrole=view", "--serviceaccount="+ns+":policies")
 	t.Cleanup(func() { s.Kubectl(t, "delete", "clusterrolebinding", binding) })
-	s.Apply(t, ns, enforcer)
+	s.Apply(t, ns, enforcer+"      nodeSelector: {kubernetes.io/hostname: "+s.pods(t)[0].Spec.NodeName+"}\n")
 	network := s.NodeNetwork(t)
 	rule := func(change string) {
 		command := "iptables -t mangle " + change + " POSTROUTING -p tcp --dport 8080 -m conntrack --ctstate NEW -m owner ! --uid-owner 0 -j NFQUEUE --queue-num 100 --queue-bypass"
@@ -91,6 +91,12 @@ func (s site) enforcePolicies(t *testing.T) {
 	}
 	rule("-A")
 	t.Cleanup(func() { rule("-D") })
+}
+
+// enforcePolicies waits until the workload's first Pod can't be reached.
+func (s site) enforcePolicies(t *testing.T) {
+	t.Helper()
+	s.startEnforcer(t)
 	kube.Await(t, "the policies in force", func(ctx context.Context) bool {
 		c, err := (&net.Dialer{Timeout: time.Second}).DialContext(ctx, "tcp", s.pods(t)[0].Status.PodIP+":8080")
 		if err == nil {

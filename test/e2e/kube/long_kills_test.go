@@ -1,41 +1,64 @@
 package kube
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
 	"testing"
 	"time"
 
+	"github.com/plimsoll/plimsoll/test/built"
 	"github.com/plimsoll/plimsoll/test/kube"
 )
 
-// kills is how many runs TestLongKills kills.
-const kills = 50
+// kills is how many runs a test kills, in so many namespaces side by side.
+const kills, lanes = 50, 5
 
-// Whole runs, with autoscalers pinned and a Job for the load, are killed at random instants; after one restore, or after
-// the next run, everything is as it was, and no Job, Lease or annotation is left.
-func TestLongKills(t *testing.T) {
+// Whole runs on a copy, with its Service, a guard and a Job for the load, are killed at random instants; after one restore, or after
+// the next run, everything is as it was, and nothing of the run is left.
+func TestLongKills(t *testing.T) { killRuns(t, "deploy/web", "-f", "scenarios.yaml") }
+
+// The same with --live, which pins the autoscalers.
+func TestLongLiveKills(t *testing.T) { killRuns(t) }
+
+func killRuns(t *testing.T, subject ...string) {
 	whole(t)
-	from := *seed
-	if from == 0 {
-		from = time.Now().UnixNano()
-	}
+	from := cmp.Or(*seed, time.Now().UnixNano())
 	t.Logf("seed %d; go on with it by: -args -long -seed=%d", from, from)
-	chance := rand.New(rand.NewPCG(uint64(from), 0))
-	s := newSite(t, "deploy/web", workloadOf("Deployment", "")+autoscalers)
-	s.loadPlimsoll(t)
-	grantReader(t, s.Clients, s.ns, true)
-	s.write(t, file{Trials: 2})
+	const image = kube.PlimsollImage + "-killed"
+	shared.Start(t).PlimsollAs(t, built.Program(t, "cmd/plimsoll"), image)
+	args := slices.Concat(subject, []string{"--load-from", "job", "--image", image, "--metrics", "metrics-server"})
+	var running sync.WaitGroup
+	for lane := range lanes { // not t.Parallel: they mostly wait, so the number of cores is no limit
+		running.Go(func() {
+			t.Run(fmt.Sprint("namespace ", lane+1), func(t *testing.T) { killInTurn(t, rand.New(rand.NewPCG(uint64(from), uint64(lane))), args) })
+		})
+	}
+	running.Wait()
+}
+
+func killInTurn(t *testing.T, chance *rand.Rand, args []string) {
+	// Small requests, and autoscalers that leave them alone: a live Pod that is evicted ends a run.
+	s := newSite(t, "deploy/web", strings.NewReplacer("cpu: 100m", "cpu: 20m", "averageUtilization: 80", "averageUtilization: 4000",
+		"name: web}}\n", "name: web}, updatePolicy: {updateMode: Initial}, resourcePolicy: {containerPolicies: [{containerName: '*', mode: 'Off'}]}}\n",
+	).Replace(workloadOf("Deployment", "")+withService+autoscalers))
+	s.grantGuard(t)
+	s.write(t, file{Trials: 2, Rate: 2, Start: "current", Startup: time.Minute})
+	args = slices.Concat(args, s.smallAgents(t))
 	before := s.snapshot(t)
-	args := []string{"--load-from", "job", "--image", kube.PlimsollImage, "--metrics", "metrics-server"}
 	began := time.Now()
-	code, printed := s.tune(t, args...)
+	code, printed := s.run(t, slices.Concat([]string{"tune"}, args, []string{"--yes"})...)
 	lasts := time.Since(began)
 	s.shortSearch(t, 2, code, printed)
 	t.Logf("a whole run takes %v", lasts.Round(time.Second))
 	s.unchanged(t, before, printed)
-	for i := range kills {
+	for i := range kills / lanes {
 		after := time.Duration(chance.Int64N(int64(lasts)))
 		if !t.Run(fmt.Sprintf("%d, after %v", i+1, after.Round(time.Millisecond)), func(t *testing.T) { s.killAt(t, after, i%4 == 3, before, args) }) {
 			break // what one leaves would be found by all that follow
@@ -43,9 +66,19 @@ func TestLongKills(t *testing.T) {
 	}
 }
 
+// smallAgents are flags that put the Pods of a run beside the workload, with little CPU reserved: several runs share that node.
+func (s site) smallAgents(t *testing.T) []string {
+	t.Helper()
+	text := "spec: {nodeSelector: {kubernetes.io/hostname: " + s.pods(t)[0].Spec.NodeName + "}, containers: [{name: plimsoll, resources: {requests: {cpu: 20m}}}]}"
+	if err := os.WriteFile(filepath.Join(s.dir, "agents.yaml"), []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	return []string{"--pod-template", "agents.yaml"}
+}
+
 // killAt kills a run after that long, and has `plimsoll restore` or the next run undo what it left.
 func (s site) killAt(t *testing.T, after time.Duration, next bool, before map[string]any, args []string) {
-	cmd, said := s.command(t, append([]string{"tune", "--yes"}, args...)...)
+	cmd, said := s.command(t, slices.Concat([]string{"tune"}, args, []string{"--yes"})...)
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -62,9 +95,10 @@ func (s site) killAt(t *testing.T, after time.Duration, next bool, before map[st
 	}
 	_ = cmd.Process.Kill() // an error where it has ended
 	<-ended
+	t.Logf("it left %q", strings.Fields(s.Kubectl(t, "-n", s.ns, "get", "deploy,jobs,leases", "-o", "name")))
 	code, printed := 0, ""
 	if next {
-		code, printed = s.tune(t, append(args, "--max-trials", "1")...)
+		code, printed = s.run(t, slices.Concat([]string{"tune"}, args, []string{"--yes", "--max-trials", "1"})...)
 	} else {
 		code, printed = s.run(t, "restore", "-n", s.ns)
 	}
@@ -73,7 +107,8 @@ func (s site) killAt(t *testing.T, after time.Duration, next bool, before map[st
 	}
 	s.awaitReady(t)
 	kube.Await(t, "the end of the Pods of every Job", func(context.Context) bool {
-		return s.Kubectl(t, "-n", s.ns, "get", "pods,secrets", "-l", "app.kubernetes.io/managed-by=plimsoll", "-o", "name") == ""
+		return s.Kubectl(t, "-n", s.ns, "get", "jobs,pods,secrets", "-l", "app.kubernetes.io/managed-by=plimsoll", "-o", "name")+
+			s.Kubectl(t, "-n", s.ns, "get", "pods,services,replicasets", "-l", "plimsoll.dev/copy", "-o", "name") == ""
 	})
 	s.unchanged(t, before, "(the run that was killed)\n"+said.String()+"\n(the one that restored)\n"+printed)
 }

@@ -13,7 +13,7 @@ func (s site) snapshot(t *testing.T) map[string]any {
 	t.Helper()
 	all := map[string]any{}
 	text := s.Kubectl(t, "-n", s.ns, "get", "-o", "json", "--show-managed-fields",
-		"deploy,sts,ds,hpa,vpa,scaledobjects.keda.sh,rollouts.argoproj.io,leases,jobs")
+		"deploy,sts,ds,hpa,vpa,scaledobjects.keda.sh,rollouts.argoproj.io,leases,jobs,services")
 	var list struct{ Items []map[string]any }
 	if err := json.Unmarshal([]byte(text), &list); err != nil {
 		t.Fatal(err)

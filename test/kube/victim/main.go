@@ -7,6 +7,7 @@
 //	/alive       503 once -die-after has passed: a liveness probe then kills the container
 //	/eat?mib=64  takes memory and keeps it
 //	/child?mib=64  a child process takes memory; the child, not process 1, is what the kernel kills
+//	/dial?to=10.0.0.1:8080  502 unless it can connect to that Pod within a second
 //	/crash       ends the process with exit code 3
 //	/orders      the same as /
 //	/account     302 to /login, as for somebody who has not signed in
@@ -17,7 +18,9 @@ package main
 import (
 	"flag"
 	"fmt"
+	"net"
 	"net/http"
+	"net/netip"
 	"os"
 	"os/exec"
 	"runtime"
@@ -98,6 +101,7 @@ func (v *victim) handler() http.Handler {
 		fmt.Fprintln(w, "eaten")
 	})
 	mux.HandleFunc("/child", child)
+	mux.HandleFunc("/dial", dial)
 	mux.HandleFunc("/orders", v.hit)
 	mux.HandleFunc("/work", v.hit)
 	mux.Handle("/account", http.RedirectHandler("/login", http.StatusFound))
@@ -227,3 +231,17 @@ func number(r *http.Request, name string) int {
 }
 
 func crash() { os.Exit(3) }
+
+func dial(w http.ResponseWriter, r *http.Request) {
+	to, err := netip.ParseAddrPort(r.URL.Query().Get("to"))
+	if err != nil || !to.Addr().IsPrivate() && !netip.MustParsePrefix("198.18.0.0/15").Contains(to.Addr()) {
+		http.Error(w, "to: the address of a Pod, and a port", http.StatusBadRequest)
+		return
+	}
+	c, err := net.DialTimeout("tcp", to.String(), time.Second)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusBadGateway)
+		return
+	}
+	_ = c.Close() // nothing was written
+}

@@ -1,0 +1,152 @@
+package kube
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	core "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/json"
+	"k8s.io/apimachinery/pkg/util/strategicpatch"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+// patch applies workload.copy_patch to the manifest. Containers that it adds stay out of the file, and so out of the result.
+func (k *Copy) patch(text string) error {
+	before := k.Pod()
+	spec := k.manifest.Object["spec"].(map[string]any)
+	template, err := patched(spec["template"].(map[string]any), text)
+	if err != nil {
+		return err
+	}
+	spec["template"] = template
+	after := k.Pod()
+	if after.Labels[copyLabel] != before.Labels[copyLabel] {
+		return fmt.Errorf("it changes the label %s, by which plimsoll knows the copy", copyLabel)
+	}
+	var left []scenarios.Container
+	for _, c := range k.file.Workload.Containers {
+		was, _ := containerOf(before.Spec, c.Name)
+		is, there := containerOf(after.Spec, c.Name)
+		switch {
+		case c.Tune && (!there || is.Image != was.Image):
+			return fmt.Errorf("it removes container %s or changes its image, so its limits would not be those of %s; give it `tune: false`", c.Name, k.original)
+		case there && !equality.Semantic.DeepEqual(is.Resources, was.Resources):
+			return fmt.Errorf("it changes the resources of container %s, which trials set; use its `bounds`", c.Name)
+		case there:
+			left = append(left, c)
+		}
+	}
+	k.file.Workload.Containers, k.patched = left, patchLines(before.Spec, after.Spec)
+	return nil
+}
+
+// patched merges as kubectl patch does, but a variable or a volume of the patch replaces that of its name whatever its source was.
+func patched(template map[string]any, text string) (map[string]any, error) {
+	var patch map[string]any
+	if err := json.Unmarshal([]byte(text), &patch); err != nil {
+		return nil, err
+	}
+	for _, c := range slices.Concat(entries(patch, "spec", "initContainers"), entries(patch, "spec", "containers")) {
+		for _, v := range entries(c, "env") {
+			for has, lacks := range map[string]string{"value": "valueFrom", "valueFrom": "value"} {
+				if v[has] != nil && v[lacks] == nil {
+					v[lacks] = nil
+				}
+			}
+		}
+	}
+	for _, v := range entries(patch, "spec", "volumes") {
+		for _, old := range entries(template, "spec", "volumes") {
+			if name, _ := old["name"].(string); v["name"] == name {
+				clear(old)
+				old["name"] = name
+			}
+		}
+	}
+	merged, err := strategicpatch.StrategicMergeMapPatch(template, patch, core.PodTemplateSpec{})
+	if err != nil && strings.Contains(err.Error(), "merge key") { // it would quote the entry, which may hold a password
+		err = errors.New("an entry of a list lacks its name, mountPath or containerPort")
+	}
+	if err != nil {
+		return nil, err
+	}
+	if text, err := json.Marshal(merged); err != nil {
+		return nil, err
+	} else if err := json.Unmarshal(text, &core.PodTemplateSpec{}); err != nil { // it names the field of a wrong type
+		return nil, err
+	}
+	// A field that only a newer cluster knows may be in the template, but a misspelt one must not be in the patch.
+	unknown := func(t map[string]any) (all []string) {
+		if e, is := runtime.AsStrictDecodingError(runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(t, &core.PodTemplateSpec{}, true)); is {
+			for _, err := range e.Errors() {
+				all = append(all, err.Error())
+			}
+		}
+		return slices.DeleteFunc(all, func(text string) bool { return strings.Contains(text, "$") }) // $patch and its like
+	}
+	var own map[string]any
+	_ = json.Unmarshal([]byte(text), &own) // as above; merging has changed patch
+	if all := unknown(own); len(all) > 0 {
+		return nil, errors.New(strings.Join(all, ", "))
+	}
+	return merged, nil
+}
+
+// entries are the mappings of the list at a place.
+func entries(in map[string]any, at ...string) (all []map[string]any) {
+	list, _ := place(at).at(in).([]any)
+	for _, e := range list {
+		if e, ok := e.(map[string]any); ok {
+			all = append(all, e)
+		}
+	}
+	return all
+}
+
+func containerOf(spec core.PodSpec, name string) (core.Container, bool) {
+	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
+		if c.Name == name {
+			return c, true
+		}
+	}
+	return core.Container{}, false
+}
+
+// patchLines tell a variable that is replaced from one that is added: a misspelt name would leave the live database in place.
+// They hold no values.
+func patchLines(before, after core.PodSpec) (all []string) {
+	for _, c := range slices.Concat(after.InitContainers, after.Containers) {
+		was, there := containerOf(before, c.Name)
+		if !there {
+			all = append(all, fmt.Sprintf("adds container %s, which is not tuned", c.Name))
+			continue
+		}
+		for _, v := range c.Env {
+			if at := slices.IndexFunc(was.Env, func(old core.EnvVar) bool { return old.Name == v.Name }); at < 0 {
+				all = append(all, fmt.Sprintf("adds variable %s to container %s", v.Name, c.Name))
+			} else if !equality.Semantic.DeepEqual(was.Env[at], v) {
+				all = append(all, fmt.Sprintf("replaces variable %s of container %s", v.Name, c.Name))
+			}
+		}
+		if !equality.Semantic.DeepEqual(was.EnvFrom, c.EnvFrom) {
+			all = append(all, "replaces envFrom of container "+c.Name)
+		}
+	}
+	for _, c := range kubernetes.LongRunning(before) {
+		if _, there := containerOf(after, c.Name); !there {
+			all = append(all, "removes container "+c.Name)
+		}
+	}
+	for _, v := range after.Volumes {
+		if !slices.ContainsFunc(before.Volumes, func(old core.Volume) bool { return equality.Semantic.DeepEqual(old, v) }) {
+			all = append(all, "sets volume "+v.Name)
+		}
+	}
+	return all
+}

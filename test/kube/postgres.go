@@ -1,0 +1,54 @@
+package kube
+
+import (
+	"compress/gzip"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/google/go-containerregistry/pkg/name"
+	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1/empty"
+	"github.com/google/go-containerregistry/pkg/v1/mutate"
+	"github.com/google/go-containerregistry/pkg/v1/tarball"
+
+	"github.com/plimsoll/plimsoll/internal/image"
+	"github.com/plimsoll/plimsoll/test/built"
+)
+
+// PostgresImage starts an empty PostgreSQL, or with the command /orders the service of test/kube/orders.
+const PostgresImage = "localhost/postgres:1"
+
+// Postgres loads that image, which is made of Debian's package.
+func (c *Cluster) Postgres(t *testing.T) {
+	t.Helper()
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	top, err := exec.CommandContext(t.Context(), "go", "list", "-m", "-f", "{{.Dir}}").Output()
+	must(err)
+	tests := filepath.Join(strings.TrimSpace(string(top)), "test")
+	install := exec.CommandContext(t.Context(), tests+"/oracle/services/quiet-install.sh", "pg_ctlcluster", "postgresql")
+	install.Dir = filepath.Dir(tests)
+	if out, err := install.CombinedOutput(); err != nil {
+		t.Skipf("no PostgreSQL: %s", out)
+	}
+	root, dir := t.TempDir(), t.TempDir()
+	runAll(t, []string{"cp", built.Program(t, "test/kube/orders"), root}, []string{tests + "/kube/postgres.sh", root}, []string{"tar", "-C", root, "-cf", dir + "/files.tar", "."})
+	files, err := tarball.LayerFromFile(dir+"/files.tar", tarball.WithCompressionLevel(gzip.NoCompression))
+	must(err)
+	packed, err := mutate.ConfigFile(empty.Image, &v1.ConfigFile{OS: "linux", Architecture: runtime.GOARCH, RootFS: v1.RootFS{Type: "layers"},
+		Config: v1.Config{Entrypoint: []string{"/postgres.sh"}, User: "999:999", Env: []string{"PATH=/usr/bin:/bin"}}})
+	must(err)
+	packed, err = mutate.AppendLayers(packed, files)
+	must(err)
+	tag, err := name.NewTag(PostgresImage)
+	must(err)
+	must(image.WriteArchive(dir+"/image.tar", tag, packed))
+	c.LoadArchive(t, dir+"/image.tar")
+}
