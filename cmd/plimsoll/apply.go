@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/plimsoll/plimsoll/internal/gitops"
 	"github.com/plimsoll/plimsoll/internal/runlog"
 	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
@@ -18,9 +19,10 @@ func (a *app) applyCommand() *cobra.Command {
 	var yes, wait bool
 	var timeout time.Duration
 	var config cluster.Config
+	var to gitops.Config
 	c := &cobra.Command{
-		Use:   "apply [REPORT.json]",
-		Short: "Put the requests and limits that a tune found on the workload in the cluster",
+		Use:   "apply [REPORT.json...]",
+		Short: "Put the requests and limits that a tune found on the workload, in the cluster or in Git",
 		Long: `Shows how the requests and limits of the workload would change, asks, and changes them. Then it follows the
 rollout, and undoes it if the new Pods do not become Ready.
 
@@ -28,13 +30,21 @@ It takes the latest search, unless you name a report. A soak must have confirmed
 have set: a health check does less than your service. It also refuses a result that does not fit the workload as it is
 now: one of another cluster or image, one older than 30 days, or one that conflicts with an autoscaler or a heap size.
 
+With --to it edits a Git checkout instead, and needs no cluster: plain manifests, a Kustomize overlay, Helm values, a Flux
+HelmRelease or an Argo CD Application. It renders before and after, and refuses if anything else differs.
+
 Exit codes: 0 changed · 1 the new Pods failed, and it was undone · 3 nothing was changed, or the end of the
 rollout is not known · 4 it could not be undone.`,
 		Example: `  plimsoll apply
   plimsoll apply plimsoll-report/2026-12-17-114700/report.json --yes
-  plimsoll apply --context production --allow cluster     what was tested in staging`,
-		Args: cobra.MaximumNArgs(1),
+  plimsoll apply --context production --allow cluster     what was tested in staging
+  plimsoll apply --to ../deploy/overlays/prod --dry-run
+  plimsoll apply --to ../deploy --pull-request`,
+		Args: cobra.ArbitraryArgs,
 		RunE: func(c *cobra.Command, args []string) error {
+			if err := checkApplyTo(c, to, args); err != nil {
+				return usage(err)
+			}
 			if timeout <= 0 {
 				return usage(errors.New("--timeout must be above 0; --wait=false does not follow the rollout"))
 			}
@@ -44,6 +54,9 @@ rollout is not known · 4 it could not be undone.`,
 					return err
 				}
 				args = []string{filepath.Join(filepath.Dir(search), runs.ReportName)}
+			}
+			if to.Allow = config.Allow; to.Path != "" {
+				return a.applyTo(c, to, args)
 			}
 			if !wait {
 				timeout = 0
@@ -59,6 +72,7 @@ rollout is not known · 4 it could not be undone.`,
 	c.Flags().StringSliceVar(&config.Allow, "allow", nil, "apply although `what` does not fit: cluster (also another namespace), image, age, resources, autoscalers, heap")
 	c.Flags().BoolVar(&wait, "wait", true, "follow the rollout, and undo it if it fails")
 	c.Flags().DurationVar(&timeout, "timeout", cluster.DefaultRolloutTimeout, "how long the rollout may make no progress before it is undone")
+	registerApplyTo(c.Flags(), &to)
 	registerKubectl(c.Flags(), &config)
 	return c
 }

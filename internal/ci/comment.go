@@ -1,16 +1,13 @@
 package ci
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"regexp"
-	"strconv"
 	"strings"
 	"time"
 )
@@ -20,11 +17,10 @@ var ErrNoChange = errors.New("this is not a job of GitHub Actions or GitLab CI f
 
 // discussion is where the comments on a change are, and how one is written.
 type discussion struct {
+	api
 	comments string // lists them, and takes a new one
 	one      string // with an ID, one of them
 	edit     string // the method that changes one
-	key      string // the header that has the token
-	token    string
 	mark     string // the first line of our comment: finds it again
 	job      string // the page of the job
 }
@@ -40,13 +36,13 @@ func discussionOf(lookupEnv func(string) (string, bool), key string) (discussion
 	if number := changeRef.FindStringSubmatch(env("GITHUB_REF")); number != nil {
 		issues := env("GITHUB_API_URL") + "/repos/" + env("GITHUB_REPOSITORY") + "/issues/"
 		return discussion{comments: issues + number[1] + "/comments", one: issues + "comments/", edit: http.MethodPatch,
-			key: "Authorization", token: "Bearer " + env("GITHUB_TOKEN"), mark: markOf(env("GITHUB_WORKFLOW")+"/"+env("GITHUB_JOB"), key),
+			api: gitHub(env("GITHUB_TOKEN")), mark: markOf(env("GITHUB_WORKFLOW")+"/"+env("GITHUB_JOB"), key),
 			job: env("GITHUB_SERVER_URL") + "/" + env("GITHUB_REPOSITORY") + "/actions/runs/" + env("GITHUB_RUN_ID")}, nil
 	}
 	if number := env("CI_MERGE_REQUEST_IID"); number != "" {
 		project := cmp.Or(env("CI_MERGE_REQUEST_PROJECT_ID"), env("CI_PROJECT_ID")) // the pipeline may run in a fork
 		notes := env("CI_API_V4_URL") + "/projects/" + project + "/merge_requests/" + number + "/notes"
-		return discussion{comments: notes, one: notes + "/", edit: http.MethodPut, key: "PRIVATE-TOKEN", token: env("GITLAB_TOKEN"),
+		return discussion{comments: notes, one: notes + "/", edit: http.MethodPut, api: gitLab(env("GITLAB_TOKEN")),
 			mark: markOf(env("CI_JOB_NAME"), key), job: env("CI_JOB_URL")}, nil
 	}
 	return discussion{}, ErrNoChange
@@ -111,96 +107,12 @@ func shortened(markdown string, most int) string {
 	return markdown[:kept] + fence + more
 }
 
-// pageSize is the most that both hosts give.
-const pageSize = 100
-
 // find returns the ID of the comment with our mark; "" if there is none.
 func (d discussion) find(ctx context.Context) (string, error) {
-	for page := 1; ; page++ {
-		var all []struct {
-			ID   json.Number `json:"id"`
-			Body string      `json:"body"`
-		}
-		if err := d.call(ctx, http.MethodGet, fmt.Sprintf("%s?per_page=%d&page=%d", d.comments, pageSize, page), nil, &all); err != nil {
-			return "", err
-		}
-		for _, c := range all {
-			if strings.HasPrefix(c.Body, d.mark) {
-				return c.ID.String(), nil
-			}
-		}
-		if len(all) < pageSize {
-			return "", nil
-		}
+	type comment struct {
+		ID   json.Number `json:"id"`
+		Body string      `json:"body"`
 	}
-}
-
-// A call that meets a rate limit is repeated, unless the host asks for a longer pause.
-const (
-	retries      = 2
-	longestPause = 2 * time.Minute
-)
-
-// call sends one request, and reads the reply into into if that is not nil.
-func (d discussion) call(ctx context.Context, method, url string, body, into any) error {
-	for try := 0; ; try++ {
-		reply, text, err := d.send(ctx, method, url, body)
-		switch {
-		case err != nil:
-			return err
-		case reply.StatusCode < 300 && into == nil:
-			return nil
-		case reply.StatusCode < 300:
-			return json.Unmarshal(text, into)
-		}
-		pause, limited := rateLimit(reply)
-		if !limited || try == retries || pause > longestPause {
-			return fmt.Errorf("%s %s: %s: %.200s", method, url, reply.Status, text)
-		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(pause):
-		}
-	}
-}
-
-// rateLimit says whether a reply is a refusal for too many calls, and how long to wait. GitHub sends 403 or 429, GitLab 429.
-func rateLimit(reply *http.Response) (pause time.Duration, limited bool) {
-	if reply.StatusCode != http.StatusTooManyRequests && reply.StatusCode != http.StatusForbidden {
-		return 0, false
-	}
-	if seconds, err := strconv.ParseInt(reply.Header.Get("Retry-After"), 10, 32); err == nil {
-		return time.Duration(seconds) * time.Second, true
-	}
-	if reset, err := strconv.ParseInt(reply.Header.Get("X-RateLimit-Reset"), 10, 64); err == nil && reply.Header.Get("X-RateLimit-Remaining") == "0" {
-		return time.Until(time.Unix(reset, 0)), true
-	}
-	return time.Minute, reply.StatusCode == http.StatusTooManyRequests
-}
-
-func (d discussion) send(ctx context.Context, method, url string, body any) (*http.Response, []byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, time.Minute)
-	defer cancel()
-	var sent io.Reader
-	if body != nil {
-		text, err := json.Marshal(body)
-		if err != nil {
-			return nil, nil, err
-		}
-		sent = bytes.NewReader(text)
-	}
-	request, err := http.NewRequestWithContext(ctx, method, url, sent)
-	if err != nil {
-		return nil, nil, err
-	}
-	request.Header.Set(d.key, d.token)
-	request.Header.Set("Content-Type", "application/json")
-	reply, err := http.DefaultClient.Do(request)
-	if err != nil {
-		return nil, nil, err
-	}
-	defer reply.Body.Close()
-	text, err := io.ReadAll(io.LimitReader(reply.Body, 64<<20))
-	return reply, text, err
+	found, err := first(ctx, d.api, d.comments+"?", func(c comment) bool { return strings.HasPrefix(c.Body, d.mark) })
+	return found.ID.String(), err
 }

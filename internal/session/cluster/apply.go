@@ -25,10 +25,8 @@ const DefaultRolloutTimeout = 10 * time.Minute
 // Apply puts the result of the search in the report at path on its workload. It refuses a result that does not fit, unless r.Allow
 // names the reason, and asks. It undoes the change if the rollout makes no progress for so long as patience; 0: it does not wait.
 func Apply(ctx context.Context, r Request, path string, patience time.Duration) error {
-	for _, word := range r.Allow {
-		if err := oneOf("--allow", word, allowCluster, allowImage, allowAge, allowResources, allowAutoscalers, allowHeap); err != nil {
-			return fault.BadInput(err)
-		}
+	if err := CheckAllowed(r.Allow); err != nil {
+		return fault.BadInput(err)
 	}
 	report, err := runs.ReadReport(path)
 	if err != nil {
@@ -102,4 +100,14 @@ func Applicable(r reports.Run, path string) (trial.Settings, error) {
 	return slices.DeleteFunc(slices.Clone(r.Result.Result.Settings), func(s trial.ContainerSettings) bool {
 		return !slices.ContainsFunc(r.Goal.Limits, func(l trial.Searched) bool { return l.Container == s.Container })
 	}), nil
+}
+
+// CheckAllowed returns an error for a word that "apply --allow" does not know.
+func CheckAllowed(words []string) error {
+	for _, word := range words {
+		if err := oneOf("--allow", word, allowCluster, allowImage, allowAge, allowResources, allowAutoscalers, allowHeap); err != nil {
+			return err
+		}
+	}
+	return nil
 }

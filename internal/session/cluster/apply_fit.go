@@ -23,8 +23,8 @@ const (
 	allowHeap        = "heap"
 )
 
-// maxAge is that of a result: traffic and data change, also if the image does not.
-const maxAge = 30 * 24 * time.Hour
+// MaxAge is that of a result: traffic and data change, also if the image does not.
+const MaxAge = 30 * 24 * time.Hour
 
 // fit is what speaks against a result on a workload.
 type fit struct {
@@ -50,7 +50,7 @@ func fitOf(report reports.Run, settings trial.Settings, s autoscaling.Snapshot, 
 	switch age := today.Sub(report.Started); {
 	case report.Started.IsZero():
 		f.warn("the report does not say when the search ran")
-	case age > maxAge:
+	case age > MaxAge:
 		f.refuse(allowAge, "the search ran %.0f days ago, on %s", age.Hours()/24, report.Started.Format(time.DateOnly))
 	}
 	if f.compareOrigin(report.Origin, *s.Origin, report.File.Workload.Namespace == s.Workload.Namespace) {

@@ -1,0 +1,46 @@
+package main
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/plimsoll/plimsoll/internal/gitops"
+)
+
+func registerApplyTo(flags *pflag.FlagSet, to *gitops.Config) {
+	flags.StringVar(&to.Path, "to", "", "edit the Git checkout in this `folder`, or one file of it, instead of the cluster")
+	flags.BoolVar(&to.DryRun, "dry-run", false, "with --to: print the diff, and change nothing")
+	flags.BoolVar(&to.PullRequest, "pull-request", false, "with --to: push a branch and open a pull request, and leave the checkout as it is")
+	flags.StringVar(&to.Remote, "remote", "origin", "the Git `remote` of a pull request")
+	flags.StringVar(&to.Base, "base", "", "the `branch` that a pull request is for (default: that of the remote)")
+	flags.Float64Var(&to.Noise, "noise", gitops.DefaultNoise, "open no pull request if each value changes by less than this `percent`")
+	flags.StringVar(&to.Chart, "chart", "", "with --to: the `folder` of the Helm chart, if the checkout does not have it")
+	flags.StringArrayVar(&to.Values, "values", nil, "with --to: a `file` of Helm values; repeat it as for helm")
+	flags.StringVar(&to.Release, "release", "", "with --to: the `name` of the Helm release, if that of the workload does not tell it")
+}
+
+// checkApplyTo refuses flags that would have no effect: above all --dry-run on a cluster.
+func checkApplyTo(c *cobra.Command, to gitops.Config, args []string) error {
+	for _, name := range []string{"to", "dry-run", "pull-request", "chart", "values", "release"} {
+		if c.Flags().Changed(name) && to.Path == "" {
+			return fmt.Errorf("--%s needs --to with a folder", name)
+		}
+	}
+	for _, name := range []string{"remote", "base", "noise"} {
+		if c.Flags().Changed(name) && !to.PullRequest {
+			return fmt.Errorf("--%s needs --pull-request", name)
+		}
+	}
+	if len(args) > 1 && to.Path == "" {
+		return fmt.Errorf("%d reports need --to; a cluster gets one at a time", len(args))
+	}
+	return nil
+}
+
+func (a *app) applyTo(c *cobra.Command, to gitops.Config, reports []string) error {
+	to.Namespace = c.Flags().Lookup("namespace").Value.String()
+	to.LookupEnv, to.Out, to.Say = a.lookupEnv, a.Out, a.notice
+	return gitops.Apply(c.Context(), to, reports)
+}

@@ -1,0 +1,115 @@
+package ci
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"regexp"
+	"strings"
+	"time"
+)
+
+// Project is a repository on GitHub or GitLab that takes pull requests.
+type Project struct {
+	api
+	onGitLab bool
+	pulls    string
+}
+
+// scpLike is git@host:path.
+var scpLike = regexp.MustCompile(`^(?:[^/@]+@)?([^/:]{2,}):([^/].*)$`)
+
+// ProjectOf finds the API for the address of a Git remote. github.com and gitlab.com are known by their names; for another
+// server, or a remote that is a folder, the variables of a CI job say where it is.
+func ProjectOf(remote string, lookupEnv func(string) (string, bool)) (Project, error) {
+	env := func(name string) string { value, _ := lookupEnv(name); return value }
+	var server, path string
+	if m := scpLike.FindStringSubmatch(remote); m != nil {
+		server, path = m[1], m[2]
+	} else if u, err := url.Parse(remote); err == nil && u.Host != "" {
+		server, path = u.Hostname(), u.Path
+	}
+	path = strings.TrimSuffix(strings.Trim(path, "/"), ".git")
+	hub, lab := env("GITHUB_API_URL"), env("CI_API_V4_URL")
+	switch server {
+	case "github.com", "ssh.github.com":
+		hub, lab = "https://api.github.com", ""
+	case "gitlab.com", "altssh.gitlab.com":
+		hub, lab = "", "https://gitlab.com/api/v4"
+	}
+	switch {
+	case hub != "" && cmp.Or(path, env("GITHUB_REPOSITORY")) != "":
+		token := cmp.Or(env("GITHUB_TOKEN"), env("GH_TOKEN"))
+		if token == "" {
+			return Project{}, errors.New("set GITHUB_TOKEN to a token that may write pull requests")
+		}
+		return Project{gitHub(token), false, strings.TrimSuffix(hub, "/") + "/repos/" + cmp.Or(path, env("GITHUB_REPOSITORY")) + "/pulls"}, nil
+	case lab != "" && cmp.Or(path, env("CI_PROJECT_ID")) != "":
+		if env("GITLAB_TOKEN") == "" {
+			return Project{}, errors.New("set GITLAB_TOKEN to a token with the scope api")
+		}
+		return Project{gitLab(env("GITLAB_TOKEN")), true,
+			strings.TrimSuffix(lab, "/") + "/projects/" + url.PathEscape(cmp.Or(path, env("CI_PROJECT_ID"))) + "/merge_requests"}, nil
+	}
+	return Project{}, fmt.Errorf("the remote is on %s, whose API is not known; set GITHUB_API_URL or CI_API_V4_URL, "+
+		"and for a folder also GITHUB_REPOSITORY or CI_PROJECT_ID", cmp.Or(server, "this machine"))
+}
+
+// PullRequest asks to merge Branch into Base. Body is Markdown.
+type PullRequest struct{ Branch, Base, Title, Body string }
+
+// pull is a pull request of GitHub, or a merge request of GitLab.
+type pull struct {
+	Number json.Number `json:"number"`
+	URL    string      `json:"html_url"`
+	Head   side        `json:"head"`
+	Base   side        `json:"base"`
+
+	IID           json.Number `json:"iid"`
+	WebURL        string      `json:"web_url"`
+	SourceBranch  string      `json:"source_branch"`
+	SourceProject json.Number `json:"source_project_id"`
+	TargetProject json.Number `json:"target_project_id"`
+}
+
+type side struct {
+	Ref  string `json:"ref"`
+	Repo struct {
+		ID json.Number `json:"id"`
+	} `json:"repo"`
+}
+
+// Propose opens the pull request, or updates the one that is open for its branch. It returns the address of its page.
+func (r Project) Propose(ctx context.Context, p PullRequest) (page string, updated bool, err error) {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Minute)
+	defer cancel()
+	body := shortened(p.Body, longestComment)
+	query, edit, branchKey := "?state=open&", http.MethodPatch, "head"
+	fields := map[string]string{"title": p.Title, "body": body, "base": p.Base}
+	if r.onGitLab {
+		query, edit, branchKey = "?state=opened&source_branch="+url.QueryEscape(p.Branch)+"&", http.MethodPut, "source_branch"
+		fields = map[string]string{"title": p.Title, "description": body, "target_branch": p.Base}
+	}
+	// A fork may have a branch of the same name.
+	open, err := first(ctx, r.api, r.pulls+query, func(o pull) bool {
+		return cmp.Or(o.Head.Ref, o.SourceBranch) == p.Branch && o.Head.Repo == o.Base.Repo && o.SourceProject == o.TargetProject
+	})
+	if err != nil {
+		return "", false, fmt.Errorf("read the pull requests: %w", err)
+	}
+	number := cmp.Or(open.Number, open.IID).String()
+	if number != "" {
+		err = r.call(ctx, edit, r.pulls+"/"+number, fields, &open)
+	} else {
+		fields[branchKey] = p.Branch
+		err = r.call(ctx, http.MethodPost, r.pulls, fields, &open)
+	}
+	if err != nil {
+		return "", false, fmt.Errorf("write the pull request: %w", err)
+	}
+	return cmp.Or(open.URL, open.WebURL), number != "", nil
+}
