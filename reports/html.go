@@ -154,7 +154,7 @@ func newPage(r Run) (page, error) {
 	result, _ := r.ended()
 	p := page{
 		inlined: assets, Title: title(r), Subtitle: subtitle(r), Headline: headline(r), Why: sentence(result.Why),
-		Tone: outcomeTone(r), Facts: facts(r), Warnings: warnings(r), Cards: cards(r), Saved: saved(r), Advice: advices(r),
+		Tone: outcomeTone(r), Facts: append(facts(r), surroundingFacts(r)...), Warnings: warnings(r), Cards: cards(r), Saved: saved(r), Advice: advices(r),
 		Answers: answerGrid(r), Apply: applications(r), Failures: failures(r), Setting: setting(r), Compat: newCompatView(r.Compat),
 	}
 	if t, ok := deciding(r); ok {

@@ -45,6 +45,8 @@ type document struct {
 	Check *baseline.Check `json:"check"`
 	// Capacity is the most that one Pod handles; null unless it was looked for.
 	Capacity *capacity.Capacity `json:"capacity"`
+	// Production compares the run with the live workload; absent without a Prometheus.
+	Production *trial.Production `json:"production,omitempty"`
 	// Saving by the recommended settings over all replicas; null: none recommended.
 	Saving *savingField `json:"saving"`
 	// Compat is what was found about autoscalers, budgets, ranges and quotas; null if the workload is in no cluster.
@@ -64,7 +66,7 @@ type document struct {
 func JSON(w io.Writer, r Run) error {
 	d := document{
 		SchemaVersion: SchemaVersion, Plimsoll: r.Version, RunID: r.RunID, Started: r.Started.UTC(), Elapsed: r.elapsed(),
-		Simulated: r.Simulated, Machine: r.Machine, Headline: headline(r), Limits: Answers(r), Check: r.Check, Capacity: r.Capacity,
+		Simulated: r.Simulated, Machine: r.machine(), Production: r.production(), Headline: headline(r), Limits: Answers(r), Check: r.Check, Capacity: r.Capacity,
 		Saving: saving(r), Compat: newCompatField(r.Compat), Warnings: warnings(r), File: r.File, Goal: r.Goal, Trials: r.Trials,
 		Origin: r.Origin, Extra: r.Extra, Next: r.Next,
 	}

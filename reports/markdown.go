@@ -36,6 +36,9 @@ func circumstances(b *strings.Builder, r Run) {
 	for _, text := range replies(r) {
 		fmt.Fprintf(b, "\nReplies to %s\n", markdown(text))
 	}
+	for _, line := range surroundings(r) {
+		fmt.Fprintf(b, "\n%s\n", markdown(line))
+	}
 	if text := measuredFrom(r); text != "" {
 		fmt.Fprintf(b, "\n%s\n", markdown(text))
 	}

@@ -37,6 +37,8 @@ type Run struct {
 	Next *Next
 	// Compat is nil if the workload is in no cluster.
 	Compat *Compat
+	// Production compares a run other than a search with the live workload; nil without a Prometheus.
+	Production *trial.Production
 	// Warnings were known before the first trial.
 	Warnings []string
 	// Retired are the values of an older file that have no field here; JSON writes them again.

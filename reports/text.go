@@ -94,6 +94,9 @@ func repliesText(b *strings.Builder, r Run, style Style) {
 }
 
 func warningsText(b *strings.Builder, r Run, style Style) {
+	for _, line := range surroundings(r) {
+		b.WriteString(Clean(line) + "\n")
+	}
 	for _, warning := range warnings(r) {
 		b.WriteString(style.apply(Doubt, "warning: ") + Clean(warning) + "\n")
 	}

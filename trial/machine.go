@@ -12,4 +12,8 @@ type Machine struct {
 	Memory scenarios.Bytes `json:"memory_bytes"`
 	// Cgroup is 1 or 2.
 	Cgroup int `json:"cgroup_version"`
+	// Processor and NodeKind are those of the nodes of a cluster that ran the Pods under test; several are joined by commas. A kind is
+	// the instance type, or else architecture and cores.
+	Processor string `json:"node_processor,omitempty"`
+	NodeKind  string `json:"node_kind,omitempty"`
 }

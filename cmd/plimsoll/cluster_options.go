@@ -36,7 +36,9 @@ func (o *clusterOptions) register(f *pflag.FlagSet, s *session.Config) {
 	f.BoolVar(&c.Setup, "setup", false, "kubernetes: first create the ServiceAccounts and roles that a run needs; asks before it does")
 	f.BoolVar(&o.guard, "guard", true, "kubernetes: keep a small Pod in the cluster that restores everything if this run dies")
 	f.StringVar(&c.AbortWhen, "abort-when", "", "kubernetes: stop the load and restore everything as soon as this `PromQL` condition has a result, as an alert would fire; needs --prometheus-url")
-	registerPrometheus(f, &s.Prometheus)
+	f.StringToStringVar(&c.NodeSelector, "node-selector", nil, "kubernetes: test the copy on nodes with this `label=value`, such as node.kubernetes.io/instance-type=m7i.large; can be repeated")
+	registerHistory(f, s)
+	f.BoolVar(&s.Uncompared, "ignore-production", false, "kubernetes: with --prometheus-url, neither compare the result with production nor keep it above what that has used")
 	registerLoadPlace(f, &c.Load)
 	registerRestore(f, c)
 }
@@ -83,7 +85,7 @@ func registerKubectl(f *pflag.FlagSet, c *cluster.Config) {
 func sameHelp(f *pflag.FlagSet) { f.Lookup("cache-dir").DefValue = "$HOME/.kube/cache" }
 
 func registerPrometheus(f *pflag.FlagSet, p *prometheus.Config) {
-	f.StringVar(&p.URL, "prometheus-url", "", "`address` of a Prometheus, for SLOs on queries and, if it scrapes the kubelets, for --metrics")
+	f.StringVar(&p.URL, "prometheus-url", "", "`address` of a Prometheus, for production's history, for SLOs on queries and, if it scrapes the kubelets, for --metrics")
 	f.StringVar(&p.TokenFile, "prometheus-token-file", "", "`file` with a bearer token for it")
 	f.StringVar(&p.UserFile, "prometheus-user-file", "", "`file` with USER:PASSWORD for it")
 	f.StringArrayVar(&p.Headers, "prometheus-header", nil, "a `header` for it, such as 'X-Scope-OrgID: shop'; can be repeated")

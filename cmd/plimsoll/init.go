@@ -2,13 +2,13 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"k8s.io/cli-runtime/pkg/genericclioptions"
 
 	"github.com/plimsoll/plimsoll/internal/ci"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
@@ -22,6 +22,7 @@ func (a *app) initCommand() *cobra.Command {
 	var out, host, installFrom string
 	var from recordedOptions
 	kubectl := kubernetes.Flags()
+	config := session.Config{Cluster: cluster.Config{Kubectl: kubectl}}
 	c := &cobra.Command{
 		Use:   "init deploy/NAME | URL | -- COMMAND [ARGUMENT ...] | --ci github|gitlab [-- BUILD COMMAND]",
 		Short: "Write a scenario file for a workload, a command or a URL",
@@ -39,6 +40,9 @@ With --ci it writes a pipeline that load-tests each pull request at the limits
 in scenarios.yaml, and comments what changed. After -- comes the command that
 builds the service. The pipeline downloads this release of Plimsoll. If this is
 no release, it builds the same commit; --install-from says from where.
+
+With --prometheus-url it takes a workload's peak rate of the last two weeks,
+and its mix of routes if the metrics have one.
 
 With --from it takes hits, their shares and the rates from access logs or HAR
 files, or hits alone from an OpenAPI document or curl commands. It says what it
@@ -58,6 +62,9 @@ left out, guessed or changed.`,
 			if err := from.check(c.Flags()); err != nil {
 				return err
 			}
+			if err := checkHistory(config, len(args) == 1 && c.ArgsLenAtDash() != 0 && !strings.Contains(args[0], "://") && host == "" && len(from.files) == 0); err != nil {
+				return err
+			}
 			if host != "" {
 				text, err := a.initStage(host, installFrom, args)
 				if err != nil {
@@ -67,10 +74,10 @@ left out, guessed or changed.`,
 			}
 			if len(from.files) > 0 {
 				return a.initRecorded(from, out, args, func(args []string) ([]byte, error) {
-					return a.initText(c.Context(), kubectl, c.ArgsLenAtDash() == 0, args, out, func(path string) string { return path }) // its hit is replaced
+					return a.initText(c.Context(), config, c.ArgsLenAtDash() == 0, args, out, func(path string) string { return path }) // its hit is replaced
 				})
 			}
-			text, err := a.initText(c.Context(), kubectl, c.ArgsLenAtDash() == 0, args, out, func(path string) string {
+			text, err := a.initText(c.Context(), config, c.ArgsLenAtDash() == 0, args, out, func(path string) string {
 				path, note := recorded.WithoutSecrets(path, from.NotSecret)
 				if note != "" {
 					a.notice(note)
@@ -87,9 +94,21 @@ left out, guessed or changed.`,
 	c.Flags().StringVar(&installFrom, "install-from", "", "with --ci: the pipeline gets Plimsoll from this Git `address`, or from a .tar.gz (a URL, or a path in your repository)")
 	from.addFlags(c.Flags())
 	c.Flags().StringVarP(&out, "output", "o", "-", "`file` to write, never overwritten; - is standard output")
+	registerHistory(c.Flags(), &config)
 	kubectl.AddFlags(c.Flags())
 	sameHelp(c.Flags())
 	return c
+}
+
+// checkHistory refuses the flags of a Prometheus unless the file is for an object alone.
+func checkHistory(c session.Config, object bool) error {
+	switch {
+	case c.Prometheus.URL != "" && !object:
+		return usage(errors.New("--prometheus-url is for a workload such as deploy/web, without --from and --ci"))
+	case c.Prometheus.URL == "" && c.RateQuery != "":
+		return usage(errors.New("--rate-query needs --prometheus-url"))
+	}
+	return c.Prometheus.Validate()
 }
 
 // wayBack leads from the folder of a file to this one, as commands run in the folder of theirs; empty if it is the same.
@@ -107,7 +126,7 @@ func wayBack(file string) string {
 }
 
 // initText passes the URL, or the path of a probe, through clean.
-func (a *app) initText(ctx context.Context, kubectl *genericclioptions.ConfigFlags, isCommand bool, args []string, out string,
+func (a *app) initText(ctx context.Context, config session.Config, isCommand bool, args []string, out string,
 	clean func(string) string) ([]byte, error) {
 	switch {
 	case isCommand:
@@ -118,9 +137,15 @@ func (a *app) initText(ctx context.Context, kubectl *genericclioptions.ConfigFla
 		}
 		return scenarios.InitURL(clean(args[0])), nil
 	case len(args) == 1 && strings.Contains(args[0], "/"):
-		w, g, err := cluster.Config{Kubectl: kubectl}.Describe(ctx, args[0])
-		g.Path = clean(g.Path)
-		return scenarios.InitObject(w, g), err
+		w, g, err := config.Cluster.Describe(ctx, args[0])
+		if g.Path = clean(g.Path); err != nil || config.Prometheus.URL == "" {
+			return scenarios.InitObject(w, g), err
+		}
+		text, notes, err := session.InitFromProduction(ctx, config, w, g)
+		for _, note := range notes {
+			a.notice(note)
+		}
+		return text, err
 	}
 	return nil, usage(fmt.Errorf("init: %q given; allowed: a URL such as http://127.0.0.1:8080, an object such as deploy/web, or -- and a command", strings.Join(args, " ")))
 }

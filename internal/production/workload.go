@@ -60,7 +60,8 @@ func (w Workload) servicePattern() string {
 	return strings.Join(quoted, "|")
 }
 
-// PodsQuery counts the Pods whose containers run. It needs only the kubelets' series.
+// PodsQuery counts the Pods whose containers run. It needs only the kubelets' series. These have times of their own, so Prometheus
+// would show the last sample of a deleted Pod for five more minutes.
 func (w Workload) PodsQuery() string {
-	return "count(count by (pod) (container_memory_working_set_bytes{" + w.containers() + "}))"
+	return "count(count by (pod) (last_over_time(container_memory_working_set_bytes{" + w.containers() + "}[2m])))"
 }

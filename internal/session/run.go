@@ -43,6 +43,8 @@ type run struct {
 	log     *runlog.Log
 	// contents are what the log holds so far.
 	contents runlog.Contents
+	// past is nil unless a Prometheus knows the live workload.
+	past *past
 }
 
 // run has no result if it ended before its first trial could begin.
@@ -64,6 +66,7 @@ func (s *session) runOn(ctx context.Context, bed *testbed, subject subject, c co
 	defer func() { err = errors.Join(err, bed.close()) }()
 	subject.save(s.tell)
 	r, p := &run{session: s, subject: subject, bed: bed}, c.plan()
+	r.readPast(ctx, p)
 	r.contents.Header = r.newHeader(p.command)
 	r.contents.Header.File = redact.Value(s.secrets, r.contents.Header.File)
 	if err := c.openLog(r); err != nil {
@@ -75,6 +78,9 @@ func (s *session) runOn(ctx context.Context, bed *testbed, subject subject, c co
 		return nil, err
 	}
 	result, err := c.runTrials(ctx, r)
+	if bed.cluster != nil && result.Report.Result == nil && !p.before {
+		r.surveyOther(ctx, &result)
+	}
 	_ = bed.close() // before the listeners, which may wait; the deferred call returns the same error
 	result.Folder, result.File = r.folder, subject.path
 	return &result, errors.Join(err, r.record(event.Finished{Report: result.Report}))

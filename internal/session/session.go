@@ -34,6 +34,10 @@ type Config struct {
 	// Path, Rate and SLOs replace those of the file. They are written as in the file.
 	Path, Rate string
 	SLOs       []string
+	// RateQuery is PromQL for the hits per second of the live workload; empty: a known metric is looked for.
+	RateQuery string
+	// Uncompared leaves out the comparison with production, although there is a Prometheus.
+	Uncompared bool
 	// Model is tested instead of the workload, if it is set.
 	Model *scenarios.SimulatedService
 

@@ -46,6 +46,9 @@ func (s *session) readSubject(ctx context.Context) (subject, error) {
 		return subject{}, fault.BadInput(err)
 	}
 	found, err := s.find(ctx, rate)
+	if err == nil && !found.unsaved && s.Rate == ProductionRate {
+		rate, found.file.Workload.Replicas, err = s.productionRate(ctx, found.file.Workload)
+	}
 	if err == nil && !found.unsaved {
 		err = fault.BadInput(s.override(&found, rate, slos))
 	}
@@ -61,10 +64,7 @@ func (s *session) readSubject(ctx context.Context) (subject, error) {
 }
 
 func (s *session) find(ctx context.Context, rate float64) (found subject, err error) {
-	found.path, found.text = cmp.Or(s.File, "scenarios.yaml"), s.Text
-	if _, name, _ := strings.Cut(s.Object, "/"); name != "" {
-		found.path = cmp.Or(s.File, name+".plimsoll.yaml")
-	}
+	found.path, found.text = s.defaultFile(), s.Text
 	switch _, missing := os.Stat(found.path); {
 	case s.URL != "":
 		found.path, found.text = "", scenarios.InitURL(s.URL)
@@ -88,14 +88,25 @@ func (s *session) find(ctx context.Context, rate float64) (found subject, err er
 	return found, err
 }
 
+// defaultFile is File, or the one that is meant without it.
+func (c Config) defaultFile() string {
+	if _, name, _ := strings.Cut(c.Object, "/"); name != "" {
+		return cmp.Or(c.File, name+".plimsoll.yaml")
+	}
+	return cmp.Or(c.File, "scenarios.yaml")
+}
+
 func (c Config) parse() (rate float64, slos []scenarios.SLO, err error) {
 	if c.Path != "" && !strings.HasPrefix(c.Path, "/") {
 		return 0, nil, fmt.Errorf("--path: %q given; write it like /orders?page=2", c.Path)
 	}
-	if c.Rate != "" {
+	if c.Rate != "" && c.Rate != ProductionRate {
 		if rate, err = scenarios.ParseRate(c.Rate); err != nil || rate <= 0 {
-			return 0, nil, fmt.Errorf("--rate: %q given; write it like 200/s or 90/m", c.Rate)
+			return 0, nil, fmt.Errorf("--rate: %q given; write it like 200/s or 90/m, or \"production\"", c.Rate)
 		}
+	}
+	if c.RateQuery != "" && c.Prometheus.URL == "" {
+		return 0, nil, errors.New("--rate-query needs --prometheus-url")
 	}
 	for _, line := range c.SLOs {
 		slo, err := scenarios.ParseSLO(line)
@@ -108,7 +119,8 @@ func (c Config) parse() (rate float64, slos []scenarios.SLO, err error) {
 }
 
 // guess makes the scenario file from the object.
-func (c Config) guess(ctx context.Context, path string, rate float64) ([]byte, error) {
+func (s *session) guess(ctx context.Context, path string, rate float64) ([]byte, error) {
+	c := s.Config
 	w, g, err := c.Cluster.Describe(ctx, c.Object)
 	if err != nil {
 		return nil, err
@@ -123,6 +135,11 @@ func (c Config) guess(ctx context.Context, path string, rate float64) ([]byte, e
 	if c.Path != "" {
 		g.Path, g.Protocol, g.Source = c.Path, scenarios.HTTP1, ""
 		g.Assumed = without(g.Assumed, scenarios.AssumedPath)
+	}
+	if c.Rate == ProductionRate {
+		if rate, w.Replicas, err = s.productionRate(ctx, w); err != nil {
+			return nil, err
+		}
 	}
 	if rate > 0 {
 		g.Rate = rate

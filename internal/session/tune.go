@@ -124,6 +124,7 @@ func (c *search) runTrials(ctx context.Context, r *run) (Result, error) {
 	if r.bed.cluster != nil {
 		r.bed.cluster.Raise(last.Result)
 	}
+	r.surveySearch(ctx, trials, last.Result)
 	last.Result.Warnings = append(last.Result.Warnings, r.bed.warnings...)
 	err = errors.Join(err, r.tryAdvice(ctx, last.Result))
 	err = errors.Join(err, r.record(event.TrialsEnded{Result: &last}))

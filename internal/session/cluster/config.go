@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -22,6 +23,8 @@ type Config struct {
 	DryRun bool
 	// Live changes the object itself, not a copy.
 	Live bool
+	// NodeSelector are labels of the nodes that the copy may run on.
+	NodeSelector map[string]string
 	// Allow names what is refused otherwise: refusals.go has the words.
 	Allow []string
 	// Image is for the Pods that a run makes; empty: that of this version. PodTemplate is a file that changes these Pods.
@@ -61,6 +64,7 @@ func (c Config) validate(p prometheus.Config) error {
 		oneOf("--metrics", c.Counters, Auto, fromReader, fromProxy, fromPrometheus, fromMetricsServer),
 		oneOf("--load-from", c.Load.From, Auto, loadFromHere, loadFromJob),
 		c.Coexistence.validate(),
+		c.validateNodeSelector(),
 	}
 	for _, word := range c.Allow {
 		all = append(all, oneOf("--allow", word, allowConsumer, allowStateful, allowSystem, allowGitOps, allowVolumes, allowRegistry))
@@ -90,6 +94,9 @@ func (c Config) ContextFlags(namespace string) string {
 // Flags are those with which a printed command runs as this one did. Each begins with a space.
 func (c Config) Flags(namespace string) string {
 	text := c.ContextFlags(namespace) + kubernetes.FlagText("--pod-template", c.PodTemplate) + kubernetes.FlagText("--image", c.Image)
+	for _, key := range slices.Sorted(maps.Keys(c.NodeSelector)) {
+		text += kubernetes.FlagText("--node-selector", key+"="+c.NodeSelector[key])
+	}
 	if c.KubeletInsecureTLS {
 		text += " --kubelet-insecure-tls"
 	}

@@ -51,6 +51,7 @@ func (r *Run) inspect(ctx context.Context, file scenarios.File) (err error) {
 		return fault.BadInput(err)
 	}
 	if r.copy, _ = r.workload.Subject.(*kube.Copy); r.copy != nil {
+		r.copy.OnNodes(r.NodeSelector)
 		if err := r.uncopyable(r.workload.Original(), r.copy.Pod()); err != nil {
 			return fault.BadInput(err)
 		}

@@ -1,0 +1,106 @@
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/plimsoll/plimsoll/internal/live"
+	"github.com/plimsoll/plimsoll/internal/runlog"
+	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/session"
+)
+
+func (a *app) verifyCommand() *cobra.Command {
+	var config session.VerifyConfig
+	var since, format string
+	c := &cobra.Command{
+		Use:   "verify [REPORT.json | deploy/NAME]",
+		Short: "Say whether new requests and limits hold in production",
+		Long: `Compares production before and after the last change of a workload's requests and limits: OOM kills, restarts,
+throttling, the SLOs, CPU per hit, replicas and money. It reads the cluster and Prometheus, and changes nothing.
+
+It takes the latest search, unless you name a report, and prints what that predicted. With deploy/NAME it needs no
+search, and takes SLOs and prices from the scenario file if there is one.
+
+Exit codes: 0 it holds · 1 undo it; the command is printed · 3 too early to tell, or not known.`,
+		Example: `  plimsoll verify --prometheus-url http://127.0.0.1:9090
+  plimsoll verify deploy/web -n shop --prometheus-url http://127.0.0.1:9090 -o json`,
+		Args: cobra.MaximumNArgs(1),
+		RunE: func(c *cobra.Command, args []string) (err error) {
+			if format != "table" && format != "json" {
+				return usage(fmt.Errorf("--output: %q given; allowed: table, json", format))
+			}
+			if config.Since, err = parseSince(since); err != nil {
+				return usage(err)
+			}
+			if err := a.whatToVerify(&config, args); err != nil {
+				return err
+			}
+			config.LookupEnv, config.Stdin = a.lookupEnv, a.In
+			v, err := session.Verify(c.Context(), config, a.newView(&live.Servers{}).listen)
+			if err != nil {
+				return err
+			}
+			if format == "json" {
+				e := json.NewEncoder(a.Out)
+				e.SetIndent("", "  ")
+				e.SetEscapeHTML(false)
+				err = e.Encode(v)
+			} else {
+				_, err = io.WriteString(a.Out, v.Text())
+			}
+			if err != nil {
+				return err
+			}
+			return judged(v.Judgement())
+		},
+	}
+	f := c.Flags()
+	f.StringVarP(&config.File, "file", "f", "", "with deploy/NAME: the scenario `file` (default NAME.plimsoll.yaml, if it exists)")
+	f.StringVar(&since, "since", "", "`time` of the change, such as 2026-12-17T11:47:00Z or 26h (default: as the revisions of the workload say)")
+	f.StringVarP(&format, "output", "o", "table", "`format`: table, json")
+	registerHistory(f, &config.Config)
+	registerKubectl(f, &config.Cluster)
+	return c
+}
+
+// registerHistory adds the flags that reach production's history.
+func registerHistory(f *pflag.FlagSet, c *session.Config) {
+	registerPrometheus(f, &c.Prometheus)
+	f.StringVar(&c.RateQuery, "rate-query", "", "`PromQL` for the workload's hits per second, if it has no metric of OpenTelemetry, Istio, Linkerd or ingress-nginx; keep the labels pod, route and method if you have them")
+}
+
+func (a *app) whatToVerify(c *session.VerifyConfig, args []string) error {
+	switch {
+	case len(args) == 1 && !isFile(args[0]) && filepath.Ext(args[0]) != ".json":
+		c.Object = args[0]
+		return nil
+	case c.File != "":
+		return usage(errors.New("--file is for a workload such as deploy/web; a report has its own scenario file"))
+	case len(args) == 1:
+		c.Report = args[0]
+		return nil
+	}
+	search, err := a.reports().LatestLog(a.notice, func(c runlog.Command) bool { return c == runlog.Tune })
+	c.Report = filepath.Join(filepath.Dir(search), runs.ReportName)
+	return err
+}
+
+// parseSince is zero for an empty text.
+func parseSince(text string) (time.Time, error) {
+	if ago, err := time.ParseDuration(text); err == nil && ago > 0 {
+		return time.Now().Add(-ago), nil
+	}
+	at, err := time.Parse(time.RFC3339, text)
+	if err != nil && text != "" {
+		return at, fmt.Errorf("--since: %q given; write it like 2026-12-17T11:47:00Z, or like 26h for so long ago", text)
+	}
+	return at, nil
+}

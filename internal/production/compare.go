@@ -1,0 +1,247 @@
+package production
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// Test is a run that is compared with production.
+type Test struct {
+	Goal   trial.Goal
+	Trials []trial.Trial
+	// Result is nil unless the run was a search.
+	Result *trial.Result
+	// NodeKinds are those that its Pods ran on; none: not known.
+	NodeKinds []string
+	// Covered is the share of production's hits whose routes it sends to; nil: not known.
+	Covered *float64
+}
+
+// Floors are what production has used at this rate for one Pod, as the least values of requests and limits.
+func (u Usage) Floors(rate float64) []trial.Range {
+	var all []trial.Range
+	for _, g := range u.Groups {
+		cores, memory := g.usedAt(rate)
+		for resource, used := range map[trial.Resource]float64{trial.CPU: 1000 * cores, trial.Memory: memory} {
+			at := slices.IndexFunc(all, func(r trial.Range) bool { return r.Container == g.Container && r.Resource == resource })
+			switch {
+			case !(used > 0):
+			case at < 0:
+				all = append(all, trial.Range{Container: g.Container, Resource: resource, Min: int64(math.Ceil(used))})
+			default:
+				all[at].Min = max(all[at].Min, int64(math.Ceil(used)))
+			}
+		}
+	}
+	slices.SortFunc(all, func(a, b trial.Range) int {
+		return cmp.Or(cmp.Compare(a.Container, b.Container), cmp.Compare(a.Resource, b.Resource))
+	})
+	return all
+}
+
+// leastGap is the difference in cores that is too small to matter, as that of an idle sidecar.
+const leastGap = 0.005
+
+// Compare says what a hit costs in production and in the test.
+func (u Usage) Compare(t Test) *trial.Production {
+	p := &trial.Production{Source: u.Peak.Source, From: u.Peak.Since, To: u.To, Peak: u.Peak.Rate}
+	if len(u.Groups) == 0 {
+		p.Lines = []string{"not compared: Prometheus has no CPU usage of the present image. It has to scrape the kubelets, and Pods must have run for 10 minutes"}
+		return p
+	}
+	chosen, ok := u.likest(t.Trials)
+	if !ok {
+		p.Lines = []string{"not compared: no trial tells what a hit costs"}
+		return p
+	}
+	for _, g := range u.Groups {
+		if rate, cores, ok := chosen.PodUse(g.Container); ok {
+			p.Trial, p.Rate = chosen.Number, rate
+			p.Costs = append(p.Costs, g.cost(chosen, rate, cores))
+		}
+	}
+	for _, c := range p.Costs {
+		p.Lines = append(p.Lines, costText(c, p.Rate))
+	}
+	dearer := slices.ContainsFunc(p.Costs, func(c trial.Cost) bool { return c.Dearer })
+	if t.Result != nil && t.Result.Settings != nil {
+		if scaled := t.scaled(p.Costs); dearer || !slices.Equal(scaled, t.Result.Settings) {
+			p.Computed, dearer = scaled, true
+		}
+	}
+	if dearer {
+		var why string
+		p.Cause, why = t.cause(p.Costs)
+		p.Lines = append(p.Lines, "it costs more than the noise explains. The likelier cause is the "+string(p.Cause)+": "+why)
+		p.Lines = append(p.Lines, computedText(p)...)
+	}
+	return p
+}
+
+// likest is the trial to compare: one that passed if there is one, then a soak, then the nearest to production's rate, then the last.
+func (u Usage) likest(trials []trial.Trial) (best trial.Trial, ok bool) {
+	least := math.Inf(1)
+	for _, t := range trials {
+		for _, g := range u.Groups {
+			rate, _, usable := t.PodUse(g.Container)
+			if !usable {
+				continue
+			}
+			distance := math.Round(10 * math.Abs(math.Log(rate/(g.Fit.meanRate+g.Fit.spread))))
+			if !t.Step.Soak() {
+				distance += 1e3
+			}
+			if t.Verdict.Judgement != trial.Pass {
+				distance += 1e6
+			}
+			if distance <= least {
+				best, least, ok = t, distance, true
+			}
+			break
+		}
+	}
+	return best, ok
+}
+
+func (g Group) cost(t trial.Trial, rate, cores float64) trial.Cost {
+	c := trial.Cost{Container: g.Container, NodeKind: g.NodeKind, Idle: g.Fit.Idle, PerHit: g.Fit.PerHit, Samples: g.Fit.Samples,
+		CPU: g.Fit.At(rate), TestCPU: cores, Noise: g.Fit.noise(rate)}
+	c.Dearer = c.CPU > cores*(1+c.Noise) && c.CPU > cores+leastGap
+	if _, memory := g.usedAt(rate); memory > 0 {
+		c.Memory = new(scenarios.Bytes(memory))
+	}
+	for _, use := range t.Observation.Containers {
+		if use.Container == g.Container && use.WorkingSet != nil && (c.TestMemory == nil || *use.WorkingSet > *c.TestMemory) {
+			c.TestMemory = use.WorkingSet
+		}
+	}
+	return c
+}
+
+// wellCovered is the share of production's hits above which missing routes are an unlikely cause.
+const wellCovered = 0.8
+
+// cause rests on this: what differs on the same kind of node is the traffic.
+func (t Test) cause(costs []trial.Cost) (trial.Difference, string) {
+	var alike, dearerAlike bool
+	var others []string
+	for _, c := range costs {
+		switch tested := slices.Contains(t.NodeKinds, c.NodeKind); {
+		case tested:
+			alike, dearerAlike = true, dearerAlike || c.Dearer
+		case c.Dearer && c.NodeKind != "" && !slices.Contains(others, c.NodeKind):
+			others = append(others, c.NodeKind)
+		}
+	}
+	mix := "Send hits that are more like production's"
+	if t.Covered != nil {
+		mix = fmt.Sprintf("The routes of the file get %s of production's hits; compare their shares, values and data", units.Percent(*t.Covered))
+	}
+	switch {
+	case !slices.ContainsFunc(costs, func(c trial.Cost) bool { return c.Dearer }):
+		return trial.ByTraffic, "the live Pods hold more memory, from other hits or from a longer life. " + mix
+	case dearerAlike:
+		return trial.ByTraffic, "hits cost more on the kind of node that was tested. " + mix
+	case alike:
+		return trial.ByNode, "on the kind that was tested they cost the same. Test on " + cmp.Or(strings.Join(others, " or "), "the other kinds") + " with --node-selector"
+	case len(others) == 0 || len(t.NodeKinds) == 0:
+		return trial.ByTraffic, "no difference between the nodes is known. " + mix
+	case t.Covered != nil && *t.Covered < wellCovered:
+		return trial.ByTraffic, "the nodes differ too, but routes are missing. " + mix
+	}
+	return trial.ByNode, "no live Pod ran on the kind that was tested. Test on " + strings.Join(others, " or ") + " with --node-selector"
+}
+
+// burstRoom is how much more than its mean use a container needs, where the search could not find that out.
+const burstRoom = 1.25
+
+// scaled gives production the room over its use that the test had, for CPU where it is dearer. Memory gets its headroom where production
+// holds more than the noise explains. No value falls.
+func (t Test) scaled(costs []trial.Cost) trial.Settings {
+	out, headroom := slices.Clone(t.Result.Settings), t.Goal.Tuning.Headroom
+	for _, c := range costs {
+		at := slices.IndexFunc(out, func(s trial.ContainerSettings) bool { return s.Container == c.Container })
+		if at < 0 {
+			continue
+		}
+		was, now := t.Result.Settings[at], &out[at]
+		if l := (trial.Limit{Container: c.Container, Resource: trial.CPU}); c.Dearer && t.Goal.Derives(l) {
+			scale := func(value scenarios.MilliCPU) scenarios.MilliCPU {
+				room := float64(value) / c.TestCPU
+				if t.atFloor(l) { // then the value does not follow from the test's use
+					room = min(room, 1000*burstRoom*(1+headroom.CPU))
+				}
+				return scenarios.MilliCPU(t.Goal.Steps.RoundUp(trial.CPU, room*c.CPU))
+			}
+			if was.CPURequest > 0 {
+				now.CPURequest = max(now.CPURequest, scale(was.CPURequest))
+			}
+			if was.CPULimit > 0 {
+				now.CPULimit = max(now.CPULimit, scale(was.CPULimit))
+			}
+		}
+		if c.Memory == nil || c.TestMemory == nil || !t.Goal.Derives(trial.Limit{Container: c.Container, Resource: trial.Memory}) {
+			continue
+		}
+		wanted := float64(*c.Memory) * (1 + headroom.Memory)
+		if float64(*c.Memory) > float64(*c.TestMemory)*(1+leastNoise) && was.MemoryLimit > 0 && wanted > float64(was.MemoryLimit)*1.05 {
+			now.MemoryLimit = max(now.MemoryLimit, scenarios.Bytes(t.Goal.Steps.RoundUp(trial.Memory, wanted)))
+			if was.MemoryRequest == was.MemoryLimit {
+				now.MemoryRequest = now.MemoryLimit
+			}
+		}
+	}
+	return out
+}
+
+// atFloor is true if the search ended at the least value that it may try.
+func (t Test) atFloor(l trial.Limit) bool {
+	for _, e := range t.Result.Evidence {
+		for _, s := range t.Goal.Limits {
+			if e.Limit == l && s.Limit == l {
+				return float64(e.Need) <= 1.15*float64(s.Min)
+			}
+		}
+	}
+	return true
+}
+
+func seconds(s float64) string { return units.Time(time.Duration(s * float64(time.Second))) }
+
+func costText(c trial.Cost, rate float64) string {
+	memory := func(b *scenarios.Bytes) string {
+		if b == nil {
+			return "not known"
+		}
+		return units.Memory(*b)
+	}
+	return fmt.Sprintf("%s on %s: a hit costs %s of CPU in production and %s here (at %s a Pod; noise %s). Memory is %s in production and %s here",
+		c.Container, cmp.Or(c.NodeKind, "nodes of an unknown kind"), seconds(c.CPU/rate), seconds(c.TestCPU/rate), units.Rate(rate), units.Percent(c.Noise),
+		memory(c.Memory), memory(c.TestMemory))
+}
+
+func computedText(p *trial.Production) []string {
+	const mark = "scaled to production (computed, not tested): "
+	var lines []string
+	for _, s := range p.Computed {
+		if slices.ContainsFunc(p.Costs, func(c trial.Cost) bool { return c.Container == s.Container }) {
+			lines = append(lines, fmt.Sprintf("%s%s: CPU request %s, limit %s; memory request %s, limit %s", mark, s.Container,
+				trial.CPU.Text(int64(s.CPURequest)), trial.CPU.Text(int64(s.CPULimit)), trial.Memory.Text(int64(s.MemoryRequest)), trial.Memory.Text(int64(s.MemoryLimit))))
+		}
+	}
+	for _, c := range p.Costs {
+		if p.Computed == nil && c.Dearer {
+			lines = append(lines, fmt.Sprintf("%s%s uses %s instead of %s, so %s of the test are worth %s of production's hits", mark, c.Container,
+				units.Cores(c.CPU), units.Cores(c.TestCPU), units.Rate(p.Rate), units.Rate(p.Rate*c.TestCPU/c.CPU)))
+		}
+	}
+	return lines
+}

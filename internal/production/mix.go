@@ -1,0 +1,145 @@
+package production
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/prometheus"
+	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+// Route is one kind of hit in production.
+type Route struct {
+	// Method is empty if the metric has none. Path is as the metric has it, such as /orders/{id}; empty for hits without a route.
+	Method, Path string
+	// Share of all hits, 0–1.
+	Share float64
+}
+
+// Mix are the routes, the busiest first.
+type Mix []Route
+
+// Mix reads the shares of the routes, without probes and scrapes. It is nil if the metric has no routes.
+func (r *Reader) Mix(ctx context.Context) (Mix, error) {
+	s := r.source
+	if s.route == "" {
+		return nil, nil
+	}
+	s.counter = cmp.Or(s.routeCounter, s.counter)
+	span := prometheus.Last(r.span.To.Sub(r.span.From), r.span.To, r.span.Step)
+	if span.Len() > 1000 && s.query == "" { // the user's query has a window of its own
+		span = prometheus.Last(span.To.Sub(span.From), span.To, 12*span.Step)
+	}
+	all, err := r.history(ctx, s.rateBy(Window(span.Step), s.route, s.method), span)
+	if err != nil {
+		return nil, err
+	}
+	var mix Mix
+	total := 0.0
+	for _, series := range all {
+		route := Route{Method: strings.ToUpper(series.Labels[s.method]), Path: series.Labels[s.route]}
+		if method, path, ok := strings.Cut(route.Path, " /"); ok && methodShape.MatchString(method) { // Linkerd's names, and Go's patterns
+			route.Method, route.Path = method, "/"+path
+		}
+		for _, v := range series.Values {
+			if v > 0 {
+				route.Share += v
+			}
+		}
+		if probe := route.Path == "/metrics" || route.Path != "/" && slices.Contains(r.Probes, route.Path); !probe && route.Share > 0 {
+			mix, total = append(mix, route), total+route.Share
+		}
+	}
+	if !slices.ContainsFunc(mix, func(r Route) bool { return r.Path != "" }) {
+		return nil, nil
+	}
+	for i := range mix {
+		mix[i].Share /= total
+	}
+	slices.SortFunc(mix, func(a, b Route) int {
+		return cmp.Or(cmp.Compare(b.Share, a.Share), cmp.Compare(a.String(), b.String()))
+	})
+	return mix, nil
+}
+
+func (r Route) String() string {
+	return strings.TrimSpace(r.Method + " " + cmp.Or(r.Path, "(no route)"))
+}
+
+// name is one that a hit may have: get-orders-id.
+func (r Route) name() string {
+	name := strings.Trim(notInName.ReplaceAllString(strings.ToLower(r.String()), "-"), "-")
+	return cmp.Or(name[:min(len(name), 58)], "root")
+}
+
+var (
+	notInName   = regexp.MustCompile(`[^a-z0-9]+`)
+	methodShape = regexp.MustCompile(`^[A-Z]+$`)
+	// plainPath has none of the ways in which frameworks write a parameter: {id}, :id, <int:id>, [id], *, or a regular expression.
+	plainPath = regexp.MustCompile(`^/[\pL\pN/._~@,=-]*$`)
+)
+
+// lacks says what a route needs before it can be sent; empty: nothing.
+func (r Route) lacks() string {
+	switch {
+	case !strings.HasPrefix(r.Path, "/"):
+		return "needs a path"
+	case r.Method != "" && r.Method != "GET" && r.Method != "HEAD":
+		return "may write, and needs a body"
+	case !plainPath.MatchString(r.Path):
+		return "needs values"
+	}
+	return ""
+}
+
+// mostRoutes of a file, and of those that are named as missing.
+const mostRoutes = 50
+
+// Hits are the entries of traffic.hits, as YAML, and the share of production's hits that they cover. Routes that can't be sent as they
+// are stand in comments, and missing names them.
+func (m Mix) Hits() (hits string, covered float64, missing []string) {
+	var sent, left strings.Builder
+	names := map[string]bool{}
+	for _, r := range m[:min(len(m), mostRoutes)] {
+		name := r.name()
+		for n := 2; names[name]; n++ {
+			name = fmt.Sprintf("%s-%d", r.name(), n)
+		}
+		names[name] = true
+		entry := fmt.Sprintf("- {name: %q, method: %q, path: %q, weight: %d}", name, cmp.Or(r.Method, "GET"), r.Path, max(1, int(math.Round(1000*r.Share))))
+		if why := r.lacks(); why != "" {
+			fmt.Fprintf(&left, "    # %s of the hits; %s:\n    # %s\n", units.Percent(r.Share), why, entry)
+			missing = append(missing, fmt.Sprintf("%s (%s) %s", strconv.Quote(r.String()), units.Percent(r.Share), why))
+			continue
+		}
+		fmt.Fprintf(&sent, "    %s\n", entry)
+		covered += r.Share
+	}
+	return sent.String() + left.String(), min(math.Round(covered*1e6)/1e6, 1), missing
+}
+
+var parameter = regexp.MustCompile(`\{[^/]*\}|<[^/]*>|\[[^/]*\]|:[^/]+|\*+`)
+
+// Covered is the share of production's hits whose routes some of these hits go to.
+func (m Mix) Covered(hits []scenarios.Hit) (share float64) {
+	for _, r := range m {
+		parts := parameter.Split(r.Path, -1)
+		for i := range parts {
+			parts[i] = regexp.QuoteMeta(parts[i])
+		}
+		shape, err := regexp.Compile("^" + strings.Join(parts, "[^/]*") + `(\?|$)`)
+		if err == nil && slices.ContainsFunc(hits, func(h scenarios.Hit) bool {
+			return (r.Method == "" || r.Method == cmp.Or(h.Method, "GET")) && shape.MatchString(h.Path)
+		}) {
+			share += r.Share
+		}
+	}
+	return min(math.Round(share*1e6)/1e6, 1)
+}

@@ -1,0 +1,189 @@
+package session
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/production"
+	"github.com/plimsoll/plimsoll/internal/runlog"
+	"github.com/plimsoll/plimsoll/internal/session/cluster"
+	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// ProductionRate as Config.Rate takes the peak of the live workload.
+const ProductionRate = "production"
+
+// historyTime limits all queries for the history of a workload.
+const historyTime = 5 * time.Minute
+
+// openHistory is for a workload in a cluster, and needs a Prometheus.
+func (c Config) openHistory(ctx context.Context, w scenarios.Workload) (*production.Reader, error) {
+	if err := c.Prometheus.Validate(); err != nil {
+		return nil, err
+	}
+	d, err := c.Cluster.ReadDeployed(ctx, w)
+	if err != nil {
+		return nil, err
+	}
+	return production.Open(ctx, c.Prometheus.History(), d.Live, c.RateQuery, time.Now())
+}
+
+// InitFromProduction writes the scenario file of an object with the peak rate and the routes that Prometheus knows. The notes are
+// for the user.
+func InitFromProduction(ctx context.Context, c Config, w scenarios.Workload, g scenarios.Guess) (text []byte, notes []string, err error) {
+	ctx, cancel := context.WithTimeout(ctx, historyTime)
+	defer cancel()
+	history, err := c.openHistory(ctx, w)
+	if err != nil {
+		return nil, nil, err
+	}
+	return history.ScenarioFile(ctx, w, g)
+}
+
+// productionRate is the peak of w, and the number of Pods that share it.
+func (s *session) productionRate(ctx context.Context, w scenarios.Workload) (rate float64, replicas int, err error) {
+	if w.Kind != scenarios.Kubernetes || s.Prometheus.URL == "" {
+		return 0, 0, fault.BadInput(errors.New("--rate production needs a workload in a cluster, and --prometheus-url"))
+	}
+	ctx, cancel := context.WithTimeout(ctx, historyTime)
+	defer cancel()
+	history, err := s.openHistory(ctx, w)
+	if err != nil {
+		return 0, 0, fmt.Errorf("--rate production: %w", err)
+	}
+	peak, err := history.Peak(ctx)
+	if err != nil {
+		return 0, 0, fmt.Errorf("--rate production: %w", err)
+	}
+	if replicas = w.Replicas; !s.Cluster.Live {
+		replicas = history.Sharing(peak, replicas)
+	}
+	s.tell.Notice(fmt.Sprintf("%s: this run tests %s for %s", peak, units.Rate(peak.Tested()), units.Count(max(replicas, 1), "replica")))
+	return peak.Tested(), replicas, nil
+}
+
+// past is what production has done until the run began.
+type past struct {
+	usage production.Usage
+	// covered is the share of its hits whose routes the run sends to; nil: not known.
+	covered *float64
+	// raise lifts a result to what production has used.
+	raise func(*trial.Result)
+}
+
+// readPast reads it before the first trial, whose load would be part of the history with --live. If it can't, the run goes on, and says so.
+func (r *run) readPast(ctx context.Context, p plan) {
+	b := r.bed
+	if b.cluster == nil || r.Prometheus.URL == "" || r.Uncompared || p.before {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, historyTime)
+	defer cancel()
+	found := &past{raise: func(*trial.Result) {}}
+	history, err := r.openHistory(ctx, b.file.Workload)
+	if err == nil {
+		found.usage, err = history.Usage(ctx)
+	}
+	if err != nil {
+		b.warnings = append(b.warnings, "not compared with production: "+err.Error())
+		return
+	}
+	if mix, err := history.Mix(ctx); err == nil && mix != nil && len(b.file.Traffic.Hits) > 0 {
+		found.covered = new(mix.Covered(b.file.Traffic.Hits))
+	}
+	r.past = found
+	rate, peak := b.file.PeakRate(), found.usage.Peak
+	if all := rate * float64(r.subject.pods); p.command != runlog.Capacity && all < 0.9*peak.Rate {
+		text := fmt.Sprintf("%s, and this run sends %s at most; --rate production tests the peak", peak, units.Rate(all))
+		r.tell.Notice(text)
+		b.warnings = append(b.warnings, text)
+	}
+	if p.Search {
+		goal, raise, err := cluster.Within(b.goal, found.usage.Floors(rate/float64(max(b.goal.Replicas, 1))))
+		if found.raise = raise; err == nil {
+			b.goal = goal
+		}
+	}
+}
+
+// surroundings are what a result says of its machine and of production.
+type surroundings struct {
+	machine    trial.Machine
+	production *trial.Production
+	warnings   []string
+}
+
+// survey is for a run in a cluster, after its trials. result is nil unless it was a search.
+func (r *run) survey(ctx context.Context, trials []trial.Trial, result *trial.Result) surroundings {
+	c := r.bed.cluster
+	s := surroundings{machine: c.Machine()}
+	if len(trials) == 0 {
+		return s
+	}
+	s.machine.NodeKind, s.machine.Processor = strings.Join(c.TestedKinds(), ", "), c.Processors(ctx)
+	if text := c.UntestedKinds(ctx); text != "" {
+		s.warnings = append(s.warnings, text)
+	}
+	if r.past != nil {
+		s.production = r.past.usage.Compare(production.Test{Goal: r.contents.Header.Goal, Trials: trials, Result: result, NodeKinds: c.TestedKinds(), Covered: r.past.covered})
+	}
+	return s
+}
+
+// dearer says why a result is not confirmed; "" if production costs no more than the test.
+func (s surroundings) dearer() string {
+	if s.production == nil || s.production.Cause == "" {
+		return ""
+	}
+	return fmt.Sprintf("the trials passed, but production costs more than they did, probably because of the %s", s.production.Cause)
+}
+
+// surveySearch adds drift, machine and production to the result of a search.
+func (r *run) surveySearch(ctx context.Context, trials []trial.Trial, result *trial.Result) {
+	if r.bed.simulated {
+		return
+	}
+	goal := r.contents.Header.Goal
+	result.Drift = trial.DriftOf(trials, goal.Before)
+	if d := result.Drift; d != nil && d.Ratio() > goal.Tuning.Headroom.CPU && goal.Derives(trial.Limit{Container: d.Container, Resource: trial.CPU}) {
+		result.Warnings = append(result.Warnings, fmt.Sprintf("the same hits cost %s %s more CPU in trial %d than in trial %d, which is more than the headroom of %s: "+
+			"the machine or the service is not steady; raise tuning.headroom.cpu to be safe", d.Container, units.Percent(d.Ratio()), d.MostTrial, d.LeastTrial, units.Percent(goal.Tuning.Headroom.CPU)))
+	}
+	if r.bed.cluster == nil {
+		return
+	}
+	if r.past != nil {
+		r.past.raise(result)
+	}
+	s := r.survey(ctx, trials, result)
+	result.Machine, result.Production, result.Warnings = &s.machine, s.production, append(result.Warnings, s.warnings...)
+	if why := s.dearer(); why != "" && result.Verified {
+		result.Verified, result.Outcome, result.Why, result.Covered, result.NotCovered = false, trial.NotConfirmed, why, "", ""
+	}
+}
+
+// surveyOther does the same for the other commands.
+func (r *run) surveyOther(ctx context.Context, result *Result) {
+	report := &result.Report
+	s := r.survey(ctx, report.Trials, nil)
+	report.Machine.NodeKind, report.Machine.Processor = s.machine.NodeKind, s.machine.Processor
+	report.Production, report.Warnings = s.production, slices.Concat(report.Warnings, s.warnings)
+	why := s.dearer()
+	if why == "" || result.Judgement != trial.Pass {
+		return
+	}
+	result.Judgement = trial.Inconclusive
+	if c := report.Check; c != nil {
+		c.Judgement, c.Why = trial.Inconclusive, why
+	}
+	if c := report.Capacity; c != nil {
+		c.Judgement, c.Why = trial.Inconclusive, why
+	}
+}

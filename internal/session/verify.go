@@ -1,0 +1,121 @@
+package session
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/production"
+	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// VerifyConfig is for a look at production after its requests or limits have changed.
+type VerifyConfig struct {
+	Config
+	// Report is the report.json of the search, which has the workload, the SLOs and the prediction. Without it, Object names the workload.
+	Report string
+	// Since is the time of the change; zero: the revisions of the workload tell it.
+	Since time.Time
+}
+
+// Verify says whether the last change of a workload's requests and limits holds in production. It only reads.
+func Verify(ctx context.Context, c VerifyConfig, listen event.Listener) (v production.Verification, err error) {
+	now := time.Now()
+	switch {
+	case c.Prometheus.URL == "":
+		return v, fault.BadInput(errors.New("verify reads production's history, and needs --prometheus-url"))
+	case c.Since.After(now):
+		return v, fault.BadInput(fmt.Errorf("--since: %s has not come yet", c.Since.Format(time.RFC3339)))
+	}
+	if err := c.Prometheus.Validate(); err != nil {
+		return v, err
+	}
+	report, err := c.searched(listen)
+	if err != nil {
+		return v, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, historyTime)
+	defer cancel()
+	d, err := c.Cluster.ReadDeployed(ctx, report.File.Workload)
+	if err != nil {
+		return v, err
+	}
+	change, err := d.LastChange(ctx, c.Since, report.Goal.Before)
+	if err != nil {
+		return v, err
+	}
+	var notes []string
+	predicted := prediction(report)
+	if predicted != nil && !has(change.After, report) {
+		if change.At.Before(report.Started) {
+			return v, fmt.Errorf("%s has not changed since the search of %s; \"plimsoll apply\" puts its values on it, and \"plimsoll verify %[1]s\" "+
+				"looks at the change before", report.File.Workload.Object, c.Report)
+		}
+		notes = append(notes, "the workload has other requests or limits than the search recommended, for which the prediction is")
+	}
+	v, err = production.Verify(ctx, c.Prometheus.History(), d.Live, c.RateQuery, change, report.File, predicted, now)
+	v.Notes = append(v.Notes, notes...)
+	return v, err
+}
+
+// searched is the report, or one that has only the scenario file of the object.
+func (c VerifyConfig) searched(listen event.Listener) (reports.Run, error) {
+	if c.Report == "" {
+		s := newSession(c.Config, nil, listen)
+		path := c.defaultFile()
+		if _, missing := os.Stat(path); c.File == "" && errors.Is(missing, fs.ErrNotExist) {
+			return c.withoutFile(), nil
+		}
+		files := s.files()
+		files.Lenient = true // no hit is sent, so none of their secrets is needed
+		file, _, err := files.Read(path)
+		if err == nil {
+			err = fault.BadInput(c.belongs(subject{path: path, file: file}))
+		}
+		return reports.Run{File: file}, err
+	}
+	report, err := runs.ReadReport(c.Report)
+	if err == nil && (report.Simulated || report.File.Workload.Kind != scenarios.Kubernetes) {
+		err = fault.BadInput(fmt.Errorf("%s is not about a workload in a cluster", c.Report))
+	}
+	return report, err
+}
+
+// withoutFile has the prices of a generated file, and no SLOs: nobody has said what the service owes.
+func (c VerifyConfig) withoutFile() reports.Run {
+	return reports.Run{File: scenarios.File{Workload: scenarios.Workload{Kind: scenarios.Kubernetes, Object: c.Object},
+		Tuning: scenarios.Tuning{Prices: scenarios.DefaultPrices()}}}
+}
+
+// has is true if the searched containers have the recommended values.
+func has(now trial.Settings, r reports.Run) bool {
+	return !slices.ContainsFunc(r.Goal.Limits, func(l trial.Searched) bool {
+		want := r.Result.Result.Settings
+		return now.Limit(l.Limit) != want.Limit(l.Limit) || now.Request(l.Limit) != want.Request(l.Limit)
+	})
+}
+
+// prediction is nil unless a search recommended values.
+func prediction(r reports.Run) *production.Prediction {
+	if r.Result == nil || r.Result.Result == nil || r.Result.Result.Settings == nil {
+		return nil
+	}
+	p := &production.Prediction{Pods: max(r.Goal.Replicas, 1)}
+	for _, t := range r.Trials {
+		if t.Verdict.Judgement == trial.Pass && (t.Step.Soak() || !p.Soak.Step.Soak()) {
+			p.Soak = t
+		}
+	}
+	prices := r.File.Tuning.Prices
+	p.Saving = float64(p.Pods) * (production.Price(r.Goal.Before, prices) - production.Price(r.Result.Result.Settings, prices))
+	return p
+}

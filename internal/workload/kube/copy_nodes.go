@@ -1,0 +1,18 @@
+package kube
+
+// OnNodes puts the copy on nodes with these labels. They replace the same keys of the original's node selector. It is called before Begin.
+func (k *Copy) OnNodes(labels map[string]string) {
+	pod, _ := place{"spec", "template", "spec"}.at(k.manifest.Object).(map[string]any)
+	if len(labels) == 0 || pod == nil {
+		return
+	}
+	selector, _ := pod["nodeSelector"].(map[string]any)
+	if selector == nil {
+		selector = map[string]any{}
+	}
+	for key, value := range labels {
+		selector[key] = value
+	}
+	pod["nodeSelector"] = selector
+	delete(pod, "nodeName")
+}

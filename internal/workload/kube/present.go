@@ -1,0 +1,111 @@
+package kube
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	core "k8s.io/api/core/v1"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// Present is the user's object as it runs now.
+type Present struct {
+	Target
+	Template core.PodTemplateSpec
+	Pods     []*core.Pod
+	// Services send to its Pods; none if this user may not see them.
+	Services []string
+
+	client *kubernetes.Client
+	live   object
+}
+
+// ReadPresent changes nothing.
+func ReadPresent(ctx context.Context, c *kubernetes.Client, t Target) (p Present, err error) {
+	k := &deployed{cluster: c, original: t}
+	if k.live, err = k.read(ctx); err != nil {
+		return p, err
+	}
+	p = Present{Target: t, client: c, live: k.live}
+	if p.Template, err = k.live.template(); err != nil {
+		return p, err
+	}
+	services, _ := k.servicesOf(ctx, p.Template)
+	for _, s := range services {
+		p.Services = append(p.Services, s.Name)
+	}
+	p.Pods, err = k.livePods(ctx)
+	return p, err
+}
+
+// Settings are the requests and limits of its Pod template.
+func (p Present) Settings() trial.Settings { return settingsOfPod(p.Template.Spec) }
+
+func settingsOfPod(spec core.PodSpec) (all trial.Settings) {
+	for _, c := range kubernetes.LongRunning(spec) {
+		all = append(all, trial.ContainerSettings{Container: c.Name, Resources: kubernetes.Resources(c.Resources)})
+	}
+	return all
+}
+
+// LastChange finds among its revisions when it got its present requests and limits, and which it had before. before is nil if no
+// revision that is kept has others.
+func (p Present) LastChange(ctx context.Context) (at time.Time, before trial.Settings, err error) {
+	k := heldOf(p.client, p.Target, Options{})
+	all, err := k.revisions(ctx, p.live)
+	if err != nil {
+		return at, nil, fmt.Errorf("%s: %w", p.Target, err)
+	}
+	all = slices.DeleteFunc(all, ofTrial)
+	slices.SortFunc(all, func(a, b object) int { return cmp.Compare(revisionNumber(b), revisionNumber(a)) })
+	for _, revision := range all {
+		template := revision
+		if data, ok := revision.Object["data"].(map[string]any); ok { // a ControllerRevision
+			template = object{unstructuredOf(data)}
+		}
+		var spec core.PodSpec
+		raw, _ := place{"spec", "template", "spec"}.at(template.Object).(map[string]any)
+		if err := kubernetes.Convert(raw, &spec); err != nil {
+			return at, nil, fmt.Errorf("%s %s: %w", revision.GetKind(), revision.GetName(), err)
+		}
+		made := revision.GetCreationTimestamp().Time
+		if settings := settingsOfPod(spec); !slices.Equal(settings, p.Settings()) {
+			if at.Before(made) { // a rollback uses an old revision again
+				at = p.oldestPod()
+			}
+			return at, settings, nil
+		}
+		at = made
+	}
+	return at, nil, nil
+}
+
+// oldestPod is when the first Pod with the present requests and limits was made; now if there is none.
+func (p Present) oldestPod() time.Time {
+	oldest := time.Now()
+	for _, pod := range p.Pods {
+		own := settingsOfPod(pod.Spec)
+		differs := func(want trial.ContainerSettings) bool {
+			has, _ := own.Of(want.Container)
+			return want.CPULimit != 0 && has.CPULimit != want.CPULimit || want.MemoryLimit != 0 && has.MemoryLimit != want.MemoryLimit
+		}
+		if made := pod.CreationTimestamp.Time; made.Before(oldest) && !slices.ContainsFunc(p.Settings(), differs) {
+			oldest = made
+		}
+	}
+	return oldest
+}
+
+func revisionNumber(o object) int64 {
+	notes := o.GetAnnotations()
+	if n, err := strconv.ParseInt(cmp.Or(notes["deployment.kubernetes.io/revision"], notes["rollout.argoproj.io/revision"]), 10, 64); err == nil {
+		return n
+	}
+	return o.number(0, "revision")
+}
