@@ -21,6 +21,7 @@ const (
 	Tune     Command = "tune"
 	Check    Command = "check"
 	Capacity Command = "capacity"
+	Envelope Command = "envelope"
 )
 
 // Header is the first record: all that is needed to continue the run or to report on it.
@@ -42,6 +43,8 @@ type Header struct {
 	Goal       trial.Goal     `json:"goal"`
 	// Around is the autoscaling.Snapshot before the first change, as JSON; empty outside a cluster, or if it could not be read.
 	Around []byte `json:"around,omitempty"`
+	// Plan is the envelope.Plan as JSON; empty for other commands.
+	Plan []byte `json:"plan,omitempty"`
 	// Build identifies what the Pods run; empty outside a cluster.
 	Build string `json:"build,omitempty"`
 }

@@ -30,6 +30,12 @@ type Workload interface {
 	Close(ctx context.Context) error
 }
 
+// Scaler is a Workload whose number of replicas may change from trial to trial.
+type Scaler interface {
+	// Scale takes effect with the next Apply.
+	Scale(replicas int) error
+}
+
 type Instance struct {
 	observer.Target
 	// Address is host:port.

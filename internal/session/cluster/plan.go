@@ -19,6 +19,9 @@ import (
 type Estimate struct {
 	Trials int
 	Time   time.Duration
+	// Pods is the most that a copy gets; 0: one. Dependencies says in a sentence what load they will get; it may be empty.
+	Pods         int
+	Dependencies string
 }
 
 // RolloutTime is what a trial with new Pods takes besides its load: Pods start, and kubelets show their last counters.
@@ -74,7 +77,11 @@ func (b *planLines) lack(missing []preflight.Missing) {
 func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estimate, missing []preflight.Missing, guarded bool) string {
 	var b planLines
 	fmt.Fprintf(&b, "%s in namespace %s is not changed: plimsoll tests a copy of it\n", t, t.Namespace)
-	b.line("creates", "%s: one Pod that gets no live traffic, with empty volumes; and Pods for the load and for reading counters", plan.Copy)
+	pods := "one Pod that gets"
+	if estimate.Pods > 1 {
+		pods = fmt.Sprintf("up to %d Pods, spread over the nodes, that get", estimate.Pods)
+	}
+	b.line("creates", "%s: %s no live traffic, with empty volumes; and Pods for the load and for reading counters", plan.Copy, pods)
 	if plan.CopyService != "" {
 		b.line("", "and Service %s, through which the copy gets the load", plan.CopyService)
 	}
@@ -96,6 +103,9 @@ func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estim
 		}
 	}
 	b.line("shares", "the databases, queues and mail server of %s%s. What the hits do there is real", t, but)
+	if estimate.Dependencies != "" {
+		b.line("", "%s", estimate.Dependencies)
+	}
 	b.line("takes", "%s; then it deletes everything that it created", estimate)
 	b.lack(missing)
 	if plan.Unseen != "" {

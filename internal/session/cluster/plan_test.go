@@ -52,8 +52,8 @@ func TestCopyPlan(t *testing.T) {
 		t.Fatal(err)
 	}
 	served, alone := kube.Plan{Copy: "deploy/web-plimsoll", Services: []string{"Service web"}}, kube.Plan{Copy: "deploy/web-plimsoll"}
-	golden(t, "plan-check.txt", copyPlan(target, served, file, Estimate{1, 4 * time.Minute}, nil, true))
+	golden(t, "plan-check.txt", copyPlan(target, served, file, Estimate{Trials: 1, Time: 4 * time.Minute}, nil, true))
 	file.Traffic.Assumed = nil
 	file.Traffic.Hits = append(file.Traffic.Hits, scenarios.Hit{Method: "POST", Path: "/orders"})
-	golden(t, "plan-tune.txt", copyPlan(target, alone, file, Estimate{10, 36 * time.Minute}, nil, false))
+	golden(t, "plan-tune.txt", copyPlan(target, alone, file, Estimate{Trials: 10, Time: 36 * time.Minute}, nil, false))
 }

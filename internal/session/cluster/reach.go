@@ -16,15 +16,22 @@ import (
 
 // throughService sends the load of a copy to its Service, if it has one. The Host header stays as it would be without:
 // a service may accept only the address of its Pod.
+//
+// A Service spreads connections by chance, and the fullest Pod would decide the trial. So several Pods get their shares directly,
+// unless a mesh needs the Service: then there are many connections.
 func (r *Run) throughService(load runner.LoadFunc) runner.LoadFunc {
 	return func(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
-		if r.copy != nil && r.copy.Address() != "" && len(plan.Addresses) > 0 {
+		pods := len(plan.Addresses)
+		if r.copy != nil && r.copy.Address() != "" && (pods == 1 || pods > 1 && (r.template.InMesh() || r.copy.Injected())) {
 			plan.Traffic.URL = cmp.Or(plan.Traffic.URL, plan.Traffic.Scheme()+"://"+plan.Addresses[0])
-			plan.Addresses = []string{r.copy.Address()}
+			plan.Addresses = slices.Repeat([]string{r.copy.Address()}, 1+(pods-1)*connectionsPerPod)
 		}
 		return load(ctx, plan)
 	}
 }
+
+// connectionsPerPod leave each Pod within about a fifth of its share.
+const connectionsPerPod = 32
 
 // mostUnreached trials in a row end the run: somebody else gets their load.
 const mostUnreached = 2
@@ -71,7 +78,8 @@ func noSignOfLoad(o trial.Observation, protocol scenarios.Protocol) string {
 	if protocol == scenarios.HTTP1 {
 		least = leastBytes
 	}
-	if received := o.Containers[0].PodReceived; received != nil && *received < rate*least {
+	pods := float64(o.Containers[len(o.Containers)-1].Replica + 1)
+	if received := o.Containers[0].PodReceived; received != nil && *received < rate/pods*least {
 		return fmt.Sprintf("%s hits/s were answered, but the copy received only %.0f bytes/s", units.Number(rate), *received)
 	}
 	cores := 0.0

@@ -71,6 +71,9 @@ func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 	}
 	scenario = step.Load(scenario)
 	r.tell(Progress{Step: step, Phase: Starting, Planned: scenario.Duration()})
+	if err := r.scale(step.Replicas); err != nil {
+		return trial.Observation{}, err
+	}
 	began := time.Now()
 	fresh, err := r.Workload.Apply(ctx, step.Settings, step.Fresh)
 	if err != nil {
@@ -101,6 +104,18 @@ func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 	}
 	r.tell(Progress{Step: step, Phase: Closing, Planned: scenario.Duration()})
 	return t.observation(ctx), nil
+}
+
+// scale does nothing for 0 replicas.
+func (r *Runner) scale(replicas int) error {
+	scaler, ok := r.Workload.(workload.Scaler)
+	switch {
+	case replicas == 0:
+		return nil
+	case !ok:
+		return errors.New("the number of replicas of this workload can't be changed")
+	}
+	return scaler.Scale(replicas)
 }
 
 func (r *Runner) scenario(name string) (scenarios.Scenario, error) {

@@ -25,6 +25,8 @@ type Applying struct {
 	// Settings are written as far as Goal derives them.
 	Settings trial.Settings
 	Goal     trial.Goal
+	// Replicas are written too; 0: they stay.
+	Replicas int
 	// Agree sees the object that changes, what its containers have now, and each change as text. It is not called if nothing would change.
 	Agree func(t Target, now trial.Settings, changes []string) error
 	// Patience is how long the rollout may make no progress before it is undone; 0: it is not followed.
@@ -57,6 +59,9 @@ func Apply(ctx context.Context, c *kubernetes.Client, t Target, a Applying) erro
 	case deployment.Name:
 		holder := Target{kind: deployment, Namespace: t.Namespace, Object: name}
 		k.say(fmt.Sprintf("%s takes its Pod template from %s (spec.workloadRef), so the values go there. Its rollout is not followed", t, holder))
+		if a.Replicas > 0 {
+			return fmt.Errorf("%s takes its Pod template from %s (spec.workloadRef), and the result has replicas too; write both yourself: plimsoll report", t, holder)
+		}
 		a.Patience = 0
 		return Apply(ctx, c, holder, a)
 	default:
@@ -73,6 +78,11 @@ func Apply(ctx context.Context, c *kubernetes.Client, t Target, a Applying) erro
 	if err != nil {
 		return err
 	}
+	scaled, fewer, err := a.applyReplicas(o, e)
+	if err != nil {
+		return err
+	}
+	changes = append(changes, scaled...)
 	patch, err := e.patch()
 	if err != nil || patch == nil {
 		return err
@@ -99,7 +109,10 @@ func Apply(ctx context.Context, c *kubernetes.Client, t Target, a Applying) erro
 		return send()
 	}
 	r := change{deployed: deployed{cluster: c, original: t, live: o}, objects: k.objects, after: object{unstructured.Unstructured{Object: e.object}}, Applying: a}
-	return r.follow(ctx, func() error { return send() })
+	if err := r.follow(ctx, func() error { return send() }); err != nil || !fewer {
+		return err
+	}
+	return k.setReplicas(ctx, a.Replicas)
 }
 
 // applied returns each change as text: "app CPU limit 500m → 280m".

@@ -69,6 +69,9 @@ func (k *Kube) write(o object, e *edit, settings trial.Settings, mark string) er
 	if err := write(r, e, t.Spec, k.file.Workload.Containers, settings); err != nil {
 		return err
 	}
+	if err := k.writeScale(r, e); err != nil {
+		return err
+	}
 	if err := k.Subject.adapt(e); err != nil {
 		return err
 	}

@@ -151,6 +151,9 @@ func (c *change) undo(ctx context.Context) error {
 	for _, s := range c.Settings {
 		places = append(places, place{"spec", "template", "spec", listOf(was.Spec, s.Container), "[" + s.Container + "]", "resources"})
 	}
+	if c.Replicas > 0 {
+		places = append(places, replicasPlace)
+	}
 	_, err := c.objects.change(ctx, c.original.Object, func(_ object, e *edit) (err error) {
 		for _, p := range places {
 			err = errors.Join(err, e.put(p, p.at(c.live.Object), 0))

@@ -52,6 +52,8 @@ type Kube struct {
 	// replicas are the Pods of the trial; nil until all are Ready. Atomic because Instances is called while AwaitReady
 	// waits.
 	replicas atomic.Pointer[[]types.UID]
+	// scaled is the number of Pods that the next trials want; 0: that of the file.
+	scaled int
 	// doubts are about this trial, lasting about all from now on.
 	doubts, lasting []trial.Doubt
 	// unplaced: the last trial's Pods got no node, image or volume.
@@ -158,7 +160,7 @@ func (k *Kube) Apply(ctx context.Context, settings trial.Settings, fresh bool) (
 func (k *Kube) keeps(settings trial.Settings) bool {
 	now, before := k.watch.now(), k.replicas.Load()
 	pods := of(now.pods, k.mark)
-	return before != nil && len(pods) == len(*before) && slices.Equal(k.settings, settings) &&
+	return before != nil && len(pods) == len(*before) && len(pods) == cmp.Or(k.scaled, len(pods)) && slices.Equal(k.settings, settings) &&
 		!slices.ContainsFunc(pods, func(p *core.Pod) bool { return restartsOf(p) > 0 || !slices.Contains(*before, p.UID) }) &&
 		progressOf(k.target, now.object, now.pods, k.mark).done() && len(foreign(now.object, now.gone)) == 0 && len(k.readBack(pods)) == 0
 }

@@ -98,7 +98,13 @@ func (l *Local) keeps(settings trial.Settings) bool {
 			return false
 		}
 	}
-	return len(l.replicas) > 0 && slices.Equal(l.settings, settings)
+	return len(l.replicas) == l.file.Workload.Replicas && slices.Equal(l.settings, settings)
+}
+
+// Scale implements workload.Scaler.
+func (l *Local) Scale(replicas int) error {
+	l.file.Workload.Replicas = replicas
+	return nil
 }
 
 func (l *Local) replace(ctx context.Context, settings trial.Settings) error {
