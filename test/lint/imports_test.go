@@ -35,6 +35,7 @@ var mayImport = map[string][]string{
 	"runtimes":             {"scenarios", "units", "trial"},
 	"autoscaling":          {"scenarios", "units", "trial", "trial/metric", "runtimes"},
 	"capacity":             {"scenarios", "units", "trial", "trial/metric", "autoscaling"},
+	"envelope":             {"scenarios", "units", "trial", "autoscaling", "capacity"},
 	"autoscaling/replay":   {"scenarios", "units", "trial", "capacity"},
 	"history":              {"fault", "input", "units", "autoscaling", "autoscaling/replay", "recorded", "prometheus", "production"},
 	"sim":                  {"scenarios", "trial", "trial/metric"},
@@ -58,8 +59,8 @@ var mayImport = map[string][]string{
 	"screen":               {"scenarios", "units", "trial", "trial/metric", "tuner", "session/runner", "watch", "reports"},
 	"prometheus":           {"fault", "input", "observer/kube"},
 	"production":           {"prometheus", "scenarios", "units", "trial", "trial/metric"},
-	"runs":                 {"fault", "input", "retired", "units", "scenarios", "trial", "baseline", "autoscaling", "autoscaling/replay", "capacity", "runlog", "reports"},
-	"session": {"fault", "input", "scenarios", "units", "trial", "trial/metric", "tuner", "baseline", "capacity", "autoscaling", "runtimes", "sim",
+	"runs":                 {"fault", "input", "retired", "units", "scenarios", "trial", "baseline", "autoscaling", "autoscaling/replay", "capacity", "envelope", "runlog", "reports"},
+	"session": {"fault", "input", "scenarios", "units", "trial", "trial/metric", "tuner", "baseline", "capacity", "envelope", "autoscaling", "runtimes", "sim",
 		"observer", "loadgen", "workload", "workload/local", "workload/kube", "workload/external", "kubernetes", "prometheus", "runlog", "runs", "reports",
 		"session/cluster", "session/event", "session/runner"},
 	"session/cluster": {"deploy", "fault", "input", "image", "scenarios", "units", "trial", "tuner", "autoscaling", "runtimes", "observer", "observer/kube", "loadgen",
@@ -69,7 +70,7 @@ var mayImport = map[string][]string{
 		"session", "session/cluster", "session/event"},
 	"session/event":  {"trial", "autoscaling", "runlog", "reports", "session/runner"},
 	"session/runner": {"scenarios", "trial", "trial/metric", "autoscaling", "observer", "loadgen", "workload"},
-	"reports":        {"printable", "scenarios", "units", "trial", "trial/metric", "baseline", "autoscaling", "autoscaling/replay", "capacity", "scan", "retired"},
+	"reports":        {"printable", "scenarios", "units", "trial", "trial/metric", "baseline", "autoscaling", "autoscaling/replay", "capacity", "envelope", "scan", "retired"},
 }
 
 // unrestricted folders may import everything.
@@ -83,6 +84,7 @@ var pure = map[string][]string{
 	"units":       {},
 	"reports":     {},
 	"capacity":    {"context"}, // likewise
+	"envelope":    {"context"}, // likewise
 	"autoscaling": {},
 	"runtimes":    {},
 }
