@@ -42,6 +42,7 @@ nav:
       - .NET: runtimes/dotnet.md
   - Use:
       - In a cluster: kubernetes.md
+      - Like production?: production.md
       - Why these values?: values.md
       - How much one Pod can handle: capacity.md
       - Many workloads: fleet.md
