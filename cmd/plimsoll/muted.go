@@ -5,13 +5,14 @@ import (
 	"io"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/redact"
 	"github.com/plimsoll/plimsoll/reports"
 )
 
 // printLines prints text that others may have written, e.g. an API server: it shows control characters instead of
-// sending them to the terminal. Tabs become spaces.
+// sending them to the terminal. Tabs become spaces. Without a scenario file, secrets are known only by their names.
 func printLines(w io.Writer, text string) {
-	for line := range strings.Lines(text) {
+	for line := range strings.Lines(redact.New(nil).Text(text)) {
 		line = strings.ReplaceAll(strings.TrimRight(line, "\r\n"), "\t", "    ")
 		fmt.Fprintln(w, reports.Clean(line))
 	}

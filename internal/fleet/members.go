@@ -16,6 +16,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/redact"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/reports"
@@ -50,7 +51,7 @@ func objectID(namespace, kind, name string) id {
 }
 
 func (m *member) refuse(mistake error) {
-	m.mistake, m.row.State, m.row.Why = fault.BadInput(mistake), reports.FleetError, mistake.Error()
+	m.mistake, m.row.State, m.row.Why = fault.BadInput(mistake), reports.FleetError, redact.New(nil).Text(mistake.Error())
 }
 
 // gather finds the members, puts them in order, and gives the report a row for each.

@@ -3,6 +3,7 @@ package redact
 
 import (
 	"encoding/base64"
+	"encoding/json"
 	"net/url"
 	"regexp"
 	"slices"
@@ -36,6 +37,12 @@ func (f *Filter) With(secrets []string) *Filter {
 	var forms []string
 	for _, secret := range secrets {
 		forms = append(forms, inBase64(secret)...)
+		if strings.ContainsAny(secret, `%+\`) { // the file has it as it is sent, and the service decodes it
+			fromURL, _ := url.QueryUnescape(secret)
+			var fromJSON string
+			_ = json.Unmarshal([]byte(`"`+secret+`"`), &fromJSON) // empty if it is none
+			forms = append(append(forms, inBase64(fromURL)...), inBase64(fromJSON)...)
+		}
 		for _, v := range viewsOf(secret) {
 			forms = append(forms, v.text)
 		}

@@ -6,7 +6,8 @@ import (
 )
 
 // identifiers are the fields by which records refer to each other, and digests. A password may be "postgres", like a container.
-var identifiers = []string{"Name", "Container", "Scenario", "Probe", "Confirm", "Object", "Namespace", "Image", "Histogram"}
+var identifiers = []string{"Name", "Container", "Scenario", "Probe", "Confirm", "Object", "Namespace", "Image", "Images", "Server", "Context", "UID",
+	"Kind", "Field", "Histogram"}
 
 // Value returns v with Text applied to every exported string in it, so that a new field is filtered without anybody thinking of it.
 // It changes nothing that v points to. Keys of maps, identifiers and named string types, which are enumerations, stay.
@@ -48,7 +49,7 @@ func (f *Filter) value(v reflect.Value) (out reflect.Value, changed bool) {
 func (f *Filter) fields(v reflect.Value) (out reflect.Value) {
 	for i := range v.NumField() {
 		field := v.Type().Field(i)
-		if !field.IsExported() || field.Tag == `json:"-" msgpack:"-"` || field.Type.Kind() == reflect.String && slices.Contains(identifiers, field.Name) {
+		if !field.IsExported() || field.Tag == `json:"-" msgpack:"-"` || isText(field.Type) && slices.Contains(identifiers, field.Name) {
 			continue
 		}
 		if inner, changed := f.value(v.Field(i)); changed {
@@ -60,6 +61,10 @@ func (f *Filter) fields(v reflect.Value) (out reflect.Value) {
 		}
 	}
 	return out
+}
+
+func isText(t reflect.Type) bool {
+	return t.Kind() == reflect.String || t == reflect.TypeFor[map[string]string]()
 }
 
 func (f *Filter) elements(v reflect.Value) (out reflect.Value) {

@@ -67,7 +67,7 @@ var mayImport = map[string][]string{
 	"session/cluster": {"deploy", "fault", "input", "image", "scenarios", "units", "trial", "tuner", "autoscaling", "runtimes", "observer", "observer/kube", "loadgen",
 		"workload/kube", "kubernetes", "kubernetes/agent", "kubernetes/manifest", "kubernetes/preflight", "kubernetes/snapshot", "prometheus", "runs", "reports",
 		"session/event", "session/runner"},
-	"fleet": {"fault", "input", "scenarios", "units", "trial", "baseline", "scan", "kubernetes", "workload/kube", "runlog", "runs", "reports",
+	"fleet": {"redact", "fault", "input", "scenarios", "units", "trial", "baseline", "scan", "kubernetes", "workload/kube", "runlog", "runs", "reports",
 		"session", "session/cluster", "session/event"},
 	"session/event":  {"trial", "autoscaling", "runlog", "reports", "session/runner"},
 	"session/runner": {"scenarios", "trial", "trial/metric", "autoscaling", "observer", "loadgen", "workload"},
