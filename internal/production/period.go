@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/prometheus"
@@ -86,11 +87,15 @@ func increase(all []prometheus.Series) float64 {
 // larger is the larger of what is known.
 func larger(a, b float64) float64 { return quantile([]float64{a, b}, 1) }
 
-// restarts are counted by kube-state-metrics. Without it, a container that started again has another start time.
+// restarts are counted by kube-state-metrics. Without it, a container that started again has another start time. The Pods of a
+// StatefulSet keep their names, so only the UID in the path of the cgroup tells a new Pod from a restart.
 func (p *period) restarts(ctx context.Context) float64 {
-	starts := p.series(ctx, "max by (pod,container) (container_start_time_seconds{"+p.containers()+"})")
+	starts := p.series(ctx, `max by (pod,uid,container) (label_replace(container_start_time_seconds{`+p.containers()+`}, "uid", "$1", "id", ".*pod([0-9a-f_-]{36}).*"))`)
 	seen := math.NaN()
 	for _, s := range starts {
+		if s.Labels["uid"] == "" && strings.EqualFold(p.Kind, "StatefulSet") {
+			continue
+		}
 		seen = larger(seen, 0)
 		last := s.Values[0]
 		for _, v := range s.Values {
