@@ -65,7 +65,9 @@ func (u Usage) Compare(t Test) *trial.Production {
 	for _, g := range u.Groups {
 		if rate, cores, ok := chosen.PodUse(g.Container); ok {
 			p.Trial, p.Rate = chosen.Number, rate
-			p.Costs = append(p.Costs, g.cost(chosen, rate, cores))
+			c := g.cost(chosen, rate, cores)
+			c.Dearer = c.Dearer && t.Goal.Derives(trial.Limit{Container: g.Container, Resource: trial.CPU}) // a mesh's proxy is not ours to size
+			p.Costs = append(p.Costs, c)
 		}
 	}
 	for _, c := range p.Costs {
@@ -173,7 +175,7 @@ func (t Test) scaled(costs []trial.Cost) trial.Settings {
 			continue
 		}
 		was, now := t.Result.Settings[at], &out[at]
-		if l := (trial.Limit{Container: c.Container, Resource: trial.CPU}); c.Dearer && t.Goal.Derives(l) {
+		if l := (trial.Limit{Container: c.Container, Resource: trial.CPU}); c.Dearer {
 			scale := func(value scenarios.MilliCPU) scenarios.MilliCPU {
 				room := float64(value) / c.TestCPU
 				if t.atFloor(l) { // then the value does not follow from the test's use

@@ -65,6 +65,14 @@ func TestCompare(t *testing.T) {
 	}
 }
 
+func TestContainerThatIsNotTunedDecidesNothing(t *testing.T) {
+	test := searchOf(200, 0.81)
+	test.Goal.Limits = nil
+	if p := (Usage{Groups: []Group{groupOf("fast", 0.008, 100)}}).Compare(test); p.Cause != "" || len(p.Lines) != 1 {
+		t.Errorf("%+v", p)
+	}
+}
+
 func TestMoreMemoryGetsItsHeadroom(t *testing.T) {
 	g := groupOf("fast", 0.004, 100)
 	g.samples[0].memory = 200 << 20

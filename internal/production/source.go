@@ -46,8 +46,8 @@ func (w Workload) sources() []Source {
 	}
 	return []Source{
 		otel("pod", w.Pods()), // scraped
-		otel("k8s_pod_name", w.podsBy("k8s_namespace_name", "k8s_pod_name")), // pushed, with the attributes of the resource as labels
-		otel("", prometheus.Is("job", w.Namespace+"/"+w.Name)),               // pushed: service.namespace/service.name
+		otel("k8s_pod_name", w.podsBy("k8s_namespace_name", "k8s_pod_name")),                 // pushed, with the attributes of the resource as labels
+		otel("", prometheus.Is("job", w.Namespace+"/"+w.Name)+`,instance!~".*-plimsoll-.*"`), // pushed: service.namespace/service.name, which a copy has too
 		// Both ends of a call report it.
 		{Name: "Istio", counter: "istio_requests_total", pod: "pod", route: "request_operation", method: "request_method", failed: `response_code=~"5.."`,
 			matchers: `reporter="destination",` + prometheus.Is("destination_workload_namespace", w.Namespace) + "," + prometheus.Is("destination_workload", w.Name),

@@ -122,14 +122,16 @@ func Verify(ctx context.Context, history prometheus.History, live Live, query st
 	v := Verification{Changed: c.At.UTC(), Undo: c.Undo, Why: []string{}, Notes: []string{},
 		Before: [2]time.Time{before.span.From.UTC(), before.span.To.UTC()}, After: [2]time.Time{from.UTC(), now.UTC()}}
 	v.addKills(ctx, before, whole, c, predicted)
-	v.addBounds(ctx, before, after, file, predicted)
+	unjudged := v.addBounds(ctx, before, after, file, predicted)
 	pods := v.addUse(ctx, before, after, predicted)
 	peak := v.add("peak rate", "hits_per_second", quantile(earlier.rates(ctx), 1), quantile(alike.rates(ctx), 1), predicted.peak())
 	if err := cmp.Or(earlier.err, before.err, whole.err, after.err, alike.err); err != nil {
 		return v, err
 	}
 	v.Saved = saved(c, pods, file.Tuning.Prices, predicted, now)
-	v.judge(now.Sub(c.At), peak, pods, missing)
+	if v.judge(now.Sub(c.At), peak, pods, missing); v.Verdict == Holds && len(unjudged) > 0 {
+		v.Why = append(v.Why, "not judged, because Prometheus has no such figure: "+strings.Join(unjudged, ", "))
+	}
 	return v, nil
 }
 
@@ -190,8 +192,8 @@ func (v *Verification) addKills(ctx context.Context, before, after *period, c Ch
 // defaultThrottled bounds throttling if no SLO does. It is that of a generated file.
 const defaultThrottled = 0.1
 
-// addBounds adds throttling and the SLOs.
-func (v *Verification) addBounds(ctx context.Context, before, after *period, file scenarios.File, predicted *Prediction) {
+// addBounds adds throttling and the SLOs, and returns those that it can't judge.
+func (v *Verification) addBounds(ctx context.Context, before, after *period, file scenarios.File, predicted *Prediction) (unjudged []string) {
 	slos := slices.Clone(file.SLOs)
 	for _, s := range file.Scenarios {
 		if s.Name == file.Tuning.Confirm {
@@ -220,8 +222,8 @@ func (v *Verification) addBounds(ctx context.Context, before, after *period, fil
 		}
 		v.add(slo.Text, unit, was, is, predicted.slo(slo))
 		switch {
-		case math.IsNaN(is) && slo.Metric != metric.ThrottledRatio:
-			v.Notes = append(v.Notes, fmt.Sprintf("%q is not judged: Prometheus has no such figure", slo.Text))
+		case math.IsNaN(is):
+			unjudged = append(unjudged, slo.Text)
 		case !misses(slo, is):
 		case !misses(slo, was) || slo.AtLeast && is*notablyWorse < was || !slo.AtLeast && is > was*notablyWorse:
 			v.blame()
@@ -229,6 +231,7 @@ func (v *Verification) addBounds(ctx context.Context, before, after *period, fil
 			v.Notes = append(v.Notes, fmt.Sprintf("%q is missed, as it was before the change", slo.Text))
 		}
 	}
+	return unjudged
 }
 
 // misses is false for a value that is not known.
