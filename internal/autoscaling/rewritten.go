@@ -23,7 +23,7 @@ func (s Snapshot) Scaler() (HPA, bool) {
 // ByKEDA is true if h stands for a ScaledObject, whose metrics are written as triggers.
 func (h HPA) ByKEDA() bool { return h.Kind == "ScaledObject" }
 
-// Rewritten is the patch that gives the autoscaler h its bounds, behavior and metrics.
+// Rewritten is the patch that gives the autoscaler h its bounds, behavior and metrics. A ScaledObject keeps its minimum if Min is 0.
 func (s Snapshot) Rewritten(h HPA) *Patch {
 	spec := object{"minReplicas": h.Min, "maxReplicas": h.Max, "metrics": written(h)}
 	if h.Behavior != nil {
@@ -50,6 +50,9 @@ func (s Snapshot) TakenOver(h HPA) *Patch {
 
 func kedaSpec(h HPA, config object) object {
 	spec := object{"minReplicaCount": h.Min, "maxReplicaCount": h.Max, "triggers": written(h)}
+	if h.Min == 0 {
+		delete(spec, "minReplicaCount")
+	}
 	if h.Behavior != nil {
 		config["behavior"] = h.Behavior
 	}

@@ -252,6 +252,8 @@ type HPA struct {
 	MadeBy                     *Ref     // the ScaledObject that made it
 	// Behavior is nil if it has none. The controller then uses another algorithm than with an empty one.
 	Behavior *Behavior `json:",omitempty"`
+	// Formula is that of KEDA's scalingModifiers, which replaces the targets of the triggers.
+	Formula string `json:",omitempty"`
 }
 
 func (h HPA) tolerance() float64 {

@@ -75,7 +75,7 @@ func (t Table) parse(text []byte, onlyReplicas bool) (h replay.History, err erro
 	if err != nil {
 		return h, err
 	}
-	h.Rate, notes, err = rates(values, t.Unit, s.name(rate)+" "+s.suffix, notes)
+	h.Rate, notes, err = rates(values, t.Unit, s.name(rate)+" "+s.units.cell(rate)+" "+s.suffix, notes)
 	h.Notes = append(h.Notes, notes...)
 	return h, err
 }
@@ -84,6 +84,7 @@ func (t Table) parse(text []byte, onlyReplicas bool) (h replay.History, err erro
 type sheet struct {
 	separator rune
 	header    []string // empty if it has none
+	units     row      // below the header; likewise
 	rows      []row
 	when      when
 	// suffix is the unit after the last number that was read.
@@ -134,13 +135,19 @@ func split(text []byte) (sheet, error) {
 	return best, nil
 }
 
-// findHeader takes the last row above the numbers that has names in two columns, or in one if that of the time has none. Rows between
-// the two have a time, but no value yet.
+var unitCell = regexp.MustCompile(`(?i)^(|-|\(.*\)|\[.*\]|.*/(s|sec|m|min)|utc|m?s)$`)
+
+// findHeader takes the last row above the numbers that has names. Rows between the two have units, or a time but no value yet.
 func (s *sheet) findHeader(above []row) {
 	for _, r := range slices.Backward(above) {
-		if _, timed := (&clock{zone: time.UTC}).read(s.when.text(r)); !timed && len(r.cells) > 1 && !strings.HasPrefix(r.cells[0], "sep=") {
+		_, timed := (&clock{zone: time.UTC}).read(s.when.text(r))
+		switch {
+		case timed || len(r.cells) < 2:
+		case slices.ContainsFunc(r.cells, func(c string) bool { return !unitCell.MatchString(c) }):
 			s.header = r.cells
 			return
+		default:
+			s.units = r
 		}
 	}
 }

@@ -45,7 +45,10 @@ func (c Config) Validate() error {
 	return errors.Join(fault.BadInput(c.Table.validate()), c.Prometheus.Validate())
 }
 
-// Read also returns a query for the rate that a ScaledObject can use. If the rate is from a file, that is a guess unless the user gave one.
+// GuessesQuery is true if the rate is from a file, and the user gave no query for it.
+func (c Config) GuessesQuery() bool { return c.RateQuery == "" && (c.CSV != "" || len(c.Logs) > 0) }
+
+// Read also returns a query for the rate that a ScaledObject can use.
 func (c Config) Read(ctx context.Context, w autoscaling.Ref, stdin io.Reader, now time.Time) (h replay.History, query string, err error) {
 	live := production.Workload{Namespace: w.Namespace, Kind: w.Kind, Name: w.Name}
 	switch {

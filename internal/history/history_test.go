@@ -34,6 +34,7 @@ var saved = map[string]string{
 	"newest on top": "rps|when\n30|2026-03-13T13:01:00+01:00\n1.2005e3|2026-03-13T13:00:00.000+0100\n",
 	"milliseconds":  "id,timestamp,requests per minute\n1,1773403200000,72030\n2,1773403260000,1800\n",
 	"serial dates":  "time,RequestCount\n46094.5,72030\n46094.50069444,1800\n",
+	"row of units":  "time,load\nUTC,1/min\n1773403200,72030\n1773403260,1800\n",
 	"two exports":   "time,rate\n13 Mar 2026 12:00,1200.5\ntime,rate\n13 Mar 2026 12:00,1200.5\n\"Mar 13, 2026 12:01\",30\n13 Mar 2026 12:02,NaN\n",
 }
 

@@ -12,6 +12,9 @@ import (
 // manifest changes the autoscaler h, which was read as present, to s. Metrics that were not played stay as they are.
 func (c Config) manifest(h autoscaling.HPA, present, s Settings) (*autoscaling.Patch, error) {
 	h.Min, h.Max, h.Behavior = s.Min, s.Max, s.Behavior
+	if h.ByKEDA() && s.Min == present.Min { // its 1 may stand for scaling to zero
+		h.Min = 0
+	}
 	takeOver := s.Forecast() != nil && !h.ByKEDA()
 	var metrics []autoscaling.Metric
 	for i, written := range h.Metrics {
@@ -26,6 +29,9 @@ func (c Config) manifest(h autoscaling.HPA, present, s Settings) (*autoscaling.P
 		if takeOver {
 			var ok bool
 			if written, ok = written.AsTrigger(); !ok && at >= 0 && s.Metrics[at].Kind == Total {
+				if c.QueryGuessed { // a wrong one would never scale out
+					return nil, fmt.Errorf("KEDA needs a query in place of the metric %s; give the PromQL for your hits per second with --rate-query", written.Name)
+				}
 				written = autoscaling.RateTrigger(c.Address, c.Query, s.Metrics[at].Target)
 			} else if !ok {
 				return nil, fmt.Errorf("a ScaledObject would take over the HPA, and lose its metric %s", written.Name)

@@ -27,6 +27,9 @@ func (w *world) settingsOf(h autoscaling.HPA, hits string) (s Settings, notes []
 	if err := s.validate(); err != nil {
 		return s, nil, fmt.Errorf("%s: %w", h.Ref, err)
 	}
+	if h.Formula != "" {
+		return s, nil, fmt.Errorf("%s scales by the formula of its scalingModifiers, which can't be played; give a copy without it with -f", h.Ref)
+	}
 	var others []string
 	for i, written := range h.Metrics {
 		m, err := w.metricOf(written, h.ByKEDA(), hits)

@@ -25,7 +25,7 @@ func (r *Result) historyNotes() []string {
 		notes = append(notes, "its steps are longer than the lead time, so the replay draws a smooth load between them, and finds too little risk")
 	}
 	if h.Gaps > 0 {
-		notes = append(notes, fmt.Sprintf("it has %s of %s in all, which count in no figure", units.Count(h.Gaps, "gap"), units.Time(time.Duration(h.GapMinutes*float64(time.Minute)))))
+		notes = append(notes, fmt.Sprintf("it has %s of %s in all; no figure counts that time", units.Count(h.Gaps, "gap"), units.Time(time.Duration(h.GapMinutes*float64(time.Minute)))))
 	}
 	for at := h.From; ; {
 		if _, at = at.ZoneBounds(); at.IsZero() || at.After(h.To) {

@@ -102,8 +102,8 @@ func TestWithPrometheus(t *testing.T) {
 		for i, v := range got {
 			worst = max(worst, math.Abs(v-want[len(want)-len(got)+i]))
 		}
-		// Before Prometheus 3, a range includes its beginning.
-		if t.Logf("%s differs by %.2f hits/s at most", method, worst); !(worst < 20) {
+		// Before Prometheus 3, a range includes its beginning, and the rate moves by up to 21 from one sample to the next.
+		if t.Logf("%s differs by %.2f hits/s at most", method, worst); !(worst < 21) {
 			t.Errorf("%s is not what the replay computes", f.Query(query))
 		}
 		if empty := ask(f.Query("sum(absent_metric)"), prometheus.Instant(end)); empty[0] != 0 {

@@ -34,6 +34,7 @@ type Config struct {
 	HitsMetric string
 	// Query, "sum(…)", gives the rate at the Prometheus of Address, for a new ScaledObject.
 	Address, Query string
+	QueryGuessed   bool
 }
 
 // Result of a replay.
@@ -73,6 +74,11 @@ const (
 // Run replays the present autoscaler, checks that against the real replicas, and then searches. Every error is the user's.
 func Run(c Config) (Result, error) {
 	h, ok := c.Snapshot.Scaler()
+	for _, u := range c.Snapshot.Unread {
+		if !ok && (u.Kind == autoscaling.HPAs || u.Kind == autoscaling.ScaledObjects) {
+			return Result{}, fmt.Errorf("the autoscaler can't be read: %s; give its manifest with -f", u.Why)
+		}
+	}
 	if !ok {
 		return Result{}, fmt.Errorf("no HPA or ScaledObject scales %s; give one with -f, such as \"plimsoll capacity -o hpa\" writes", c.Snapshot.Workload.Ref)
 	}
@@ -192,18 +198,20 @@ func (c Config) advise(r *Result, s *search, h autoscaling.HPA) {
 		return cmp.Or(cmp.Compare(beyond(a), beyond(b)), cmp.Compare(a.Later.PodHours, b.Later.PodHours))
 	})
 	r.Advice = "keep the present settings: on the later days, the best of the search were not clearly safer or cheaper"
+	unwritten := ""
 	for _, best := range append(winners, reactive[0]) {
 		if !s.improves(best.Later, *r.Present.Later) {
 			continue
 		}
 		var err error
 		if r.Manifest, err = c.manifest(h, present, best.Settings); err != nil {
-			r.note("no forecast is suggested: " + err.Error())
+			unwritten = ". A forecast is better, but can't be written: " + err.Error()
 			continue
 		}
 		r.Suggested, _ = s.rehearse(best.Settings, s.split, false)
 		r.Advice = "change to " + best.Settings.String()
 		r.suggestionNotes(rateTrigger(h, present) != nil)
-		return
+		break
 	}
+	r.Advice += unwritten
 }

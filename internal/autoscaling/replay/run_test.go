@@ -69,6 +69,19 @@ func TestASeasonWinsOnOfficeHours(t *testing.T) {
 	}
 }
 
+func TestAGuessedQueryReplacesNoMetric(t *testing.T) {
+	c := configOf(4, time.Minute, office)
+	c.QueryGuessed, c.Snapshot.HPAs[0].Metrics = true, []autoscaling.Metric{
+		autoscaling.Metric{Type: autoscaling.PodsMetric, Name: "hits", Target: autoscaling.AverageValue}.WithTarget(80)}
+	if r := run(t, c); !strings.Contains(r.Advice, "--rate-query") || r.Manifest.Object.Kind != "HorizontalPodAutoscaler" {
+		t.Errorf("%s: %+v", r.Advice, r.Manifest)
+	}
+	c.Snapshot.HPAs[0].Formula = "a + b"
+	if _, err := Run(c); err == nil || !strings.Contains(err.Error(), "scalingModifiers") {
+		t.Errorf("a formula: %v", err)
+	}
+}
+
 func TestNoForecastWinsOnNoise(t *testing.T) {
 	r := run(t, configOf(6, time.Minute, noise))
 	if slices.ContainsFunc(r.Forecasts, func(c Comparison) bool { return c.Wins }) || r.Suggested == nil || r.Manifest.Object.Kind != "HorizontalPodAutoscaler" {

@@ -111,7 +111,8 @@ func (s *search) reactive(present Settings) []Candidate {
 	return best
 }
 
-// minimums are the lowest that is allowed, the present one, and what carries half, nine tenths and all of the earlier time.
+// minimums are the lowest that is allowed, the present one, what carries half, nine tenths and all of the earlier time, and the
+// middle between half and all.
 func (s *search) minimums(present int) []int {
 	rates := slices.DeleteFunc(slices.Clone(s.load[:s.split]), math.IsNaN)
 	slices.Sort(rates)
@@ -119,6 +120,7 @@ func (s *search) minimums(present int) []int {
 	for _, q := range []float64{0.5, 0.9, 1} {
 		all = append(all, ceil(rates[int(q*float64(len(rates)-1))]/s.pod.Capacity))
 	}
+	all = append(all, (all[2]+all[4]+1)/2)
 	for i, n := range all {
 		all[i] = min(max(n, s.base.Min), s.base.Max)
 	}

@@ -158,6 +158,9 @@ type scaledObject struct {
 				Name     string                                         `json:"name"`
 				Behavior *autoscalingv2.HorizontalPodAutoscalerBehavior `json:"behavior"`
 			} `json:"horizontalPodAutoscalerConfig"`
+			Modifiers struct {
+				Formula string `json:"formula"`
+			} `json:"scalingModifiers"`
 		} `json:"advanced"`
 	} `json:"spec"`
 	Status struct {
@@ -180,7 +183,7 @@ func (b builder) scaledObject(o unstructured.Unstructured) error {
 		return err
 	}
 	out := autoscaling.ScaledObject{Ref: ref(o), HPAName: cmp.Or(k.Status.HPAName, k.Spec.Advanced.Config.Name, "keda-hpa-"+o.GetName())}
-	out.HPA = autoscaling.HPA{Ref: out.Ref, Min: 1, Max: 100}
+	out.HPA = autoscaling.HPA{Ref: out.Ref, Min: 1, Max: 100, Formula: k.Spec.Advanced.Modifiers.Formula}
 	setBehavior(&out.HPA, k.Spec.Advanced.Config.Behavior)
 	if k.Spec.MinReplicaCount != nil {
 		out.HPA.Min = max(1, int(*k.Spec.MinReplicaCount)) // KEDA itself scales from 1 to 0
