@@ -46,6 +46,7 @@ nav:
       - Why these values?: values.md
       - How much one Pod can handle: capacity.md
       - Many workloads: fleet.md
+      - Rehearse the autoscaler: replay.md
       - See it live: watch.md
       - Load alone: load.md
       - Files: files.md
@@ -61,6 +62,7 @@ nav:
       - The search: internals/tuner.md
       - Real services: internals/oracle.md
       - Their capacity: internals/capacity.md
+      - The replay: internals/replay.md
       - A full node: internals/full-node.md
       - A run in a cluster: internals/cluster.md
       - The nodes that were tried: internals/nodes.md

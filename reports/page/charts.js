@@ -324,5 +324,5 @@ const charts = (() => {
       {scales: {x: {time: false}, y: {range: () => [0, top]}}, hooks: {drawClear: [shadeHold(d, c)]}})};
   }
 
-  return {"beside-replicas": besideReplicas, "beside-request": besideRequest, chain, "ramp-throughput": rampThroughput, "ramp-response": rampResponse, distribution, hits, response, cpu, memory, skew};
+  return {parts: {options, line, dashed, unit, mark}, "beside-replicas": besideReplicas, "beside-request": besideRequest, chain, "ramp-throughput": rampThroughput, "ramp-response": rampResponse, distribution, hits, response, cpu, memory, skew};
 })();

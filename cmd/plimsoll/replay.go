@@ -1,0 +1,231 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/url"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+	_ "time/tzdata" // Windows and our image have no zones
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+	"k8s.io/cli-runtime/pkg/genericclioptions"
+
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/autoscaling/replay"
+	"github.com/plimsoll/plimsoll/internal/history"
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/manifest"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
+	"github.com/plimsoll/plimsoll/internal/redact"
+	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/reports"
+)
+
+type replayOptions struct {
+	replay.Config
+	history         history.Config
+	files, proposed []string
+	capacity        string
+	// perPod, since and zone are parsed into the configs.
+	perPod, since, zone string
+	outputs             outputs
+	kubectl             *genericclioptions.ConfigFlags
+}
+
+func (a *app) replayCommand() *cobra.Command {
+	o := replayOptions{kubectl: kubernetes.Flags()}
+	o.kubectl.CacheDir = nil // its default is the user's own
+	c := &cobra.Command{
+		Use:   "replay [deploy/NAME]",
+		Short: "Play an HPA or ScaledObject over past traffic, and find better settings",
+		Long: `Plays the HPA or ScaledObject of a workload over a history of its rate, in virtual time. It takes what one Pod can
+handle, and how long it needs to start, from the last "plimsoll capacity". It changes nothing in the cluster.
+
+It reports minutes over capacity, hits at risk, Pod-hours, money and flapping, and checks itself against the real
+replicas. It then chooses cheaper or safer settings on the earlier days, judges them on the later ones, and says
+whether a forecast beats them.
+
+Exits 1 if the autoscaler is over capacity for longer than --max-over; with --proposed, if that one is, and for
+longer than the present one. Exits 3 if the replay does not match the real replicas.`,
+		Example: `  plimsoll replay deploy/web --prometheus-url "$PROMETHEUS"
+  plimsoll replay deploy/web --csv rate.csv -o manifest > autoscaler.yaml
+  plimsoll replay deploy/web --log access.log --proposed hpa.yaml`,
+		Args: cobra.MaximumNArgs(1),
+		RunE: func(c *cobra.Command, args []string) error {
+			if err := o.complete(c.Flags()); err != nil {
+				return err
+			}
+			return a.replay(c.Context(), o, args)
+		},
+	}
+	o.register(c.Flags())
+	return c
+}
+
+func (o *replayOptions) register(f *pflag.FlagSet) {
+	h := &o.history
+	f.StringArrayVarP(&o.files, "filename", "f", nil, "take the autoscaler from this `file` or directory of manifests, not from the cluster; can be repeated")
+	f.StringArrayVar(&o.proposed, "proposed", nil, "also play the autoscaler in this `file`, and let it decide the exit code")
+	f.DurationVar(&o.Bound, "max-over", 2*time.Minute, "time over capacity that is allowed in a day, on average")
+	f.IntVar(&o.Min, "min-replicas", 0, "lowest minimum that may be suggested (default 2, or the present one if that is less)")
+	f.IntVar(&o.Max, "max-replicas", 0, "maximum of the suggested settings (default: the present one)")
+	f.StringVar(&o.HitsMetric, "hits-metric", "", "`name` of the metric or trigger that is hits per second, if its name does not show that")
+	o.outputs.register(f, []string{"html", "json", "manifest", "table"})
+
+	registerPrometheus(f, &h.Prometheus)
+	f.Lookup("prometheus-url").Usage = "`address` of a Prometheus with the history"
+	f.StringVar(&h.RateQuery, "rate-query", "", "`PromQL` for hits per second, for the history and for a new ScaledObject (default: the usual metrics)")
+	f.StringVar(&h.ReplicasQuery, "replicas-query", "", "`PromQL` for the real replicas (default: kube-state-metrics, else the kubelets' series)")
+	f.StringVar(&o.Address, "keda-prometheus-url", "", "`address` at which KEDA reaches Prometheus, for a new ScaledObject (default: that of the Prometheus operator)")
+	f.StringVar(&o.since, "since", "", "take only the last `time` of the history, such as 14d (default: 30d of Prometheus, all of a file)")
+	f.StringVar(&h.CSV, "csv", "", "`file` with times and rates, and perhaps a column \"replicas\"; - is standard input")
+	f.StringVar(&h.ReplicasCSV, "replicas-csv", "", "`file` with times and the real replicas")
+	f.StringVar(&h.Table.Column, "column", "", "with --csv: `name` or number of the column with the rate")
+	f.StringVar(&h.Table.Unit, "unit", "", "with --csv: `what` its values are: "+strings.Join(history.Units(), ", ")+" (default: by the name of the column)")
+	f.StringVar(&h.Table.Decimal, "decimal", "", "with --csv: the decimal `mark`, if the numbers leave doubt")
+	f.StringVar(&o.zone, "timezone", "", "`zone` of the report, and of times in a CSV file that name none, such as Europe/Berlin (default UTC)")
+	f.StringArrayVar(&h.Logs, "log", nil, "access log with the history: a `file` or folder; can be repeated")
+	f.StringVar(&h.Log.Host, "host", "", "with --log: count the calls to the host of this `name`, or \"all\"")
+	f.StringArrayVar(&h.Log.Fields, "field", nil, "with --log: `part=name` of a field, such as time=ts; can be repeated")
+	f.StringVar(&h.Log.Pattern, "pattern", "", "with --log: a `regexp` for its lines, as for init")
+
+	f.StringVar(&o.capacity, "capacity", "", "`report.json` of \"plimsoll capacity\" (default: the newest on this workload, unless --per-pod is given)")
+	f.StringVar(&o.perPod, "per-pod", "", "`rate` that one Pod can handle, such as 200/s (default: as measured)")
+	o.Stated.Start = f.Duration("start", 0, "time until a new Pod is Ready (default: as measured)")
+	o.Stated.WarmUp = f.Duration("warm-up", 0, "time for which a Ready Pod handles less (default 1m if a fresh Pod was measured to be slow)")
+	o.Stated.NodeWait = f.Duration("node-wait", 0, "time that a Pod waits for a new node (default: the nodes have room)")
+	f.DurationVar(&o.Stated.MetricDelay, "metric-delay", autoscaling.DefaultMetricDelay, "age of the metrics that the autoscaler reads")
+	f.DurationVar(&o.Sync, "sync-period", autoscaling.DefaultSync, "time between two rounds of the HPA controller")
+	o.kubectl.AddFlags(f)
+}
+
+func (o *replayOptions) complete(f *pflag.FlagSet) (err error) {
+	for name, value := range map[string]**time.Duration{"start": &o.Stated.Start, "warm-up": &o.Stated.WarmUp, "node-wait": &o.Stated.NodeWait} {
+		if !f.Changed(name) {
+			*value = nil
+		}
+	}
+	if o.zone != "" {
+		if o.Zone, err = time.LoadLocation(o.zone); err != nil {
+			return usage(fmt.Errorf("--timezone: %q given; write it like Europe/Berlin or UTC", o.zone))
+		}
+		o.history.Table.Zone = o.Zone
+	}
+	if o.since != "" {
+		o.history.Since, err = time.ParseDuration(o.since)
+		if days, wrong := strconv.ParseFloat(strings.TrimSuffix(o.since, "d"), 64); wrong == nil && strings.HasSuffix(o.since, "d") {
+			o.history.Since, err = time.Duration(min(days, 1000)*24*float64(time.Hour)), nil
+		}
+		if err != nil || o.history.Since < time.Minute || o.history.Since > 400*24*time.Hour {
+			return usage(fmt.Errorf("--since: %q given; write it like 14d or 36h, up to 400d", o.since))
+		}
+	}
+	if u, err := url.Parse(o.Address); o.Address != "" && (err != nil || u.Host == "" || u.User != nil) {
+		return usage(errors.New("--keda-prometheus-url: allowed: an address such as http://prometheus.monitoring:9090, without a password; KEDA takes that from a TriggerAuthentication"))
+	}
+	o.QueryGuessed = o.history.GuessesQuery()
+	return cmp.Or(parseRate("--per-pod", o.perPod, &o.Stated.Capacity), o.outputs.validate(), o.history.Validate())
+}
+
+func (a *app) replay(ctx context.Context, o replayOptions, args []string) (err error) {
+	switch {
+	case len(o.files) > 0:
+		o.Snapshot, err = a.scaledIn(o.files, args)
+		o.Snapshot.Workload.Namespace = cmp.Or(o.Snapshot.Workload.Namespace, *o.kubectl.Namespace)
+	case len(args) == 0 || isFile(args[0]):
+		err = usage(errors.New(`name a workload ("deploy/web"), or give its autoscaler with -f`))
+	default:
+		var all []autoscaling.Snapshot
+		if all, err = a.snapshots(ctx, compatOptions{Flags: o.kubectl}, args); err == nil {
+			o.Snapshot = all[0]
+		}
+	}
+	if err != nil {
+		return err
+	}
+	w := o.Snapshot.Workload.Ref
+	if len(o.proposed) > 0 {
+		proposed, err := a.scaledIn(o.proposed, []string{w.Name})
+		if err != nil {
+			return err
+		}
+		h, _ := proposed.Scaler() // scaledIn found one
+		o.Proposed = &h
+	}
+	if o.capacity != "" || o.perPod == "" {
+		if o.Measured, err = a.reports().ReadCapacity(o.capacity, w.Name, a.notice); err != nil {
+			return err
+		}
+	}
+	if o.History, o.Query, err = o.history.Read(ctx, w, a.In, time.Now()); err != nil {
+		return err
+	}
+	result, err := replay.Run(o.Config)
+	if err != nil {
+		return usage(err)
+	}
+	return errors.Join(a.deliverReplay(result, o.outputs), judged(result.Judgement))
+}
+
+// scaledIn is the one workload that an autoscaler in the files scales, or the one that args names.
+func (a *app) scaledIn(files, args []string) (autoscaling.Snapshot, error) {
+	set, err := manifest.Read(files, a.In)
+	if err != nil {
+		return autoscaling.Snapshot{}, usage(err)
+	}
+	all, err := snapshot.Scaled(set)
+	if err != nil {
+		return autoscaling.Snapshot{}, usage(err)
+	}
+	all = slices.DeleteFunc(all, func(s autoscaling.Snapshot) bool { return len(args) > 0 && !named(s.Workload.Ref, args[0]) })
+	switch where := strings.Join(files, ", "); {
+	case len(all) == 0:
+		return autoscaling.Snapshot{}, usage(fmt.Errorf("%s: no HPA or ScaledObject there scales %s; give the whole manifest, with its scaleTargetRef", where, cmp.Or(strings.Join(args, ""), "a workload")))
+	case len(all) > 1:
+		return autoscaling.Snapshot{}, usage(fmt.Errorf("%s: %s and %s both have an autoscaler; name one, as in deploy/NAME", where, all[0].Workload.Ref, all[1].Workload.Ref))
+	}
+	return all[0], nil
+}
+
+// deliverReplay prints the result, saves the page and the JSON in the report directory, and writes the files that are asked for.
+func (a *app) deliverReplay(r replay.Result, o outputs) error {
+	whole := r
+	r.Manifest = redact.Value(redact.New(nil), r.Manifest) // the user's triggers may hold passwords, which only the manifest itself needs
+	formats := map[string]func(io.Writer, replay.Result) error{"html": reports.ReplayHTML, "json": reports.ReplayJSON,
+		"manifest": func(w io.Writer, _ replay.Result) error { return reports.ReplayManifest(w, whole) },
+		"table":    func(w io.Writer, r replay.Result) error { return printed(a, w, r, reports.ReplayText) }}
+	page := filepath.Join(a.settings.ReportDir, runs.ReplayPageName)
+	all, stdout := []error{a.reports().Create()}, "table"
+	for _, given := range append([]string{"html=" + page, "json=" + filepath.Join(a.settings.ReportDir, runs.ReplayName)}, o.Given...) {
+		name, path, toFile := strings.Cut(given, "=")
+		var b bytes.Buffer
+		if name == "manifest" && r.Manifest == nil { // the format does not change the exit code
+			a.notice("no manifest is written: " + r.Advice)
+			if !toFile {
+				stdout = ""
+			}
+		} else if !toFile {
+			stdout = name
+		} else if err := formats[name](&b, r); err != nil {
+			all = append(all, err)
+		} else {
+			all = append(all, runs.WriteFile(path, b.Bytes()))
+		}
+	}
+	if stdout != "" {
+		all = append(all, formats[stdout](a.Out, r))
+	}
+	if errors.Join(all...) == nil {
+		a.notice("report: " + page)
+	}
+	return errors.Join(all...)
+}

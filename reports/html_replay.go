@@ -1,0 +1,146 @@
+package reports
+
+import (
+	"fmt"
+	"html/template"
+	"io"
+	"math"
+
+	"github.com/plimsoll/plimsoll/internal/autoscaling/replay"
+	"github.com/plimsoll/plimsoll/internal/units"
+)
+
+type replayPage struct {
+	inlined
+	Title, Subtitle, Headline, Tone string
+	Setting, Check, Advice          string
+	Outcomes, Forecasts             grid
+	Manifest                        *copyable
+	Rehearsals                      []rehearsalView
+	// Lead, Verdict and Cost are empty if nothing was searched.
+	Lead, Verdict string
+	Cost          *figure
+	Notes         []string
+	Data          template.JS
+}
+
+type rehearsalView struct {
+	Name, Settings string
+	Figures        []figure
+}
+
+type replayData struct {
+	// T and Split are in seconds since 1970.
+	T     []int64                  `json:"t"`
+	Split *int64                   `json:"split"`
+	Zone  string                   `json:"zone"`
+	Lines map[string]rehearsalData `json:"lines"`
+	// Costs are by the kind of settings, and Bound is the minutes that the later days allow.
+	Costs map[string][][2]float64 `json:"costs"`
+	Bound float64                 `json:"bound"`
+}
+
+type rehearsalData struct {
+	Load     column `json:"load"`
+	Capacity column `json:"capacity"`
+	Replicas column `json:"replicas"`
+	Real     column `json:"real"`
+	Over     column `json:"over"`
+}
+
+// ReplayHTML writes the page of a replay, which needs no network.
+func ReplayHTML(w io.Writer, r replay.Result) error {
+	p := replayPage{Title: Clean(r.Workload.String()), Subtitle: "replay", Headline: replayHeadline(r), Tone: tone(r.Judgement), Setting: replaySetting(r),
+		Check: replayCheck(r), Advice: sentence(Clean(r.Advice)), Outcomes: outcomeGrid(r), Manifest: copied(r.Manifest)}
+	for _, note := range r.Notes {
+		p.Notes = append(p.Notes, Clean(note))
+	}
+	d := replayData{Zone: r.History.From.Location().String(), Lines: map[string]rehearsalData{}}
+	for _, m := range r.Present.Timeline {
+		d.T = append(d.T, m.At.Unix())
+	}
+	for _, x := range rehearsals(r) {
+		p.Rehearsals, d.Lines[x.name] = append(p.Rehearsals, viewOf(x)), linesOfRehearsal(x.Timeline)
+	}
+	if r.Reactive != nil {
+		p.Lead, p.Forecasts, p.Verdict = forecastLead(r), forecastGrid(r), forecastVerdict(r)
+		d.Split, d.Bound = new(r.History.Split.Unix()), r.Bound.Minutes()*r.Reactive.Later.Days
+		p.Cost, d.Costs = costFigure(r)
+	}
+	t, err := template.ParseFS(assets, "page/*.html")
+	if err == nil {
+		p.inlined, err = inline("replay.js")
+	}
+	if n := len(p.Scripts); err == nil { // report.js begins to draw, so it comes last
+		p.Scripts[n-2], p.Scripts[n-1] = p.Scripts[n-1], p.Scripts[n-2]
+		p.Data, err = packed(d)
+	}
+	if err == nil {
+		err = t.ExecuteTemplate(w, "replay.html", p)
+	}
+	if err != nil {
+		return fmt.Errorf("render the replay: %w", err)
+	}
+	return nil
+}
+
+func viewOf(x namedRehearsal) rehearsalView {
+	longest := grid{Head: []string{"Longest times over capacity", "For", "Load", "Capacity"}, Class: "amounts"}
+	for _, o := range x.Longest {
+		longest.Rows = append(longest.Rows, []string{o.From.Format(minuteFormat), minutesText(o.Minutes), units.Rate(o.Load), units.Rate(o.Capacity)})
+	}
+	replicas := grid{Head: []string{"Time", "Replicas"}, Class: "amounts"}
+	for i := 0; i < len(x.Timeline); i += len(x.Timeline)/50 + 1 {
+		if m := x.Timeline[i]; m.Replicas != nil {
+			replicas.Rows = append(replicas.Rows, []string{m.At.Format(minuteFormat), units.Number(*m.Replicas)})
+		}
+	}
+	over := "The load is never over the capacity."
+	if x.Whole.MinutesOver > 0 {
+		over = fmt.Sprintf("Red marks the %s in which the load is over the capacity.", minutesText(x.Whole.MinutesOver))
+	}
+	return rehearsalView{x.name, x.Settings.String(), []figure{
+		{Kind: "replay-load", Key: x.name, Title: "Load and capacity", Sentence: over, Table: longest},
+		{Kind: "replay-replicas", Key: x.name, Title: "Replicas", Table: replicas,
+			Sentence: fmt.Sprintf("%s and %s.", units.Count(x.Whole.Changes, "change"), units.Count(x.Whole.Flaps, "flap"))},
+	}}
+}
+
+func linesOfRehearsal(timeline []replay.Moment) (d rehearsalData) {
+	add := func(to *column, value *float64) {
+		if value == nil {
+			value = new(math.NaN())
+		}
+		*to = append(*to, *value)
+	}
+	for _, m := range timeline {
+		add(&d.Load, m.Load)
+		add(&d.Capacity, m.Capacity)
+		add(&d.Replicas, m.Replicas)
+		add(&d.Real, m.Real)
+		add(&d.Over, &m.MinutesOver)
+	}
+	return d
+}
+
+// costFigure has a point of Pod-hours and minutes over capacity for all settings that were played.
+func costFigure(r replay.Result) (*figure, map[string][][2]float64) {
+	points := map[string][][2]float64{}
+	table := grid{Head: []string{"Settings", "Pod-hours", "Minutes over"}}
+	add := func(kind string, s replay.Settings, o replay.Outcome) {
+		points[kind] = append(points[kind], [2]float64{math.Round(100*o.PodHours) / 100, o.MinutesOver})
+		table.Rows = append(table.Rows, []string{kind + ": " + s.String(), units.Number(o.PodHours), units.Number(o.MinutesOver)})
+	}
+	for _, x := range rehearsals(r) {
+		add(x.name, x.Settings, *x.Later)
+	}
+	for _, c := range r.Candidates {
+		if c.Settings.Forecast() != nil {
+			add("with a forecast", c.Settings, c.Later)
+		} else {
+			add("reactive", c.Settings, c.Later)
+		}
+	}
+	return &figure{Kind: "replay-cost", Title: "Minutes over capacity against Pod-hours", Table: table,
+		Sentence: fmt.Sprintf("%s on the later days. Lower is safer, and further left is cheaper.", units.Count(len(r.Candidates), "candidate"))}, points
+}

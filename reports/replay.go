@@ -1,0 +1,168 @@
+package reports
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/autoscaling/replay"
+	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// replayVersion is that of ReplayJSON. Within a version, fields are only added.
+const replayVersion = 1
+
+// ReplayJSON has all that the page shows.
+func ReplayJSON(w io.Writer, r replay.Result) error {
+	out := json.NewEncoder(w)
+	out.SetIndent("", "  ")
+	return out.Encode(struct {
+		SchemaVersion int `json:"schema_version"`
+		replay.Result
+	}{replayVersion, r})
+}
+
+// ReplayManifest writes the suggested HPA or ScaledObject, or nothing if there is none.
+func ReplayManifest(w io.Writer, r replay.Result) error {
+	if r.Manifest == nil {
+		return nil
+	}
+	_, err := io.WriteString(w, WithCommand(*r.Manifest))
+	return err
+}
+
+// ReplayText writes a replay for a terminal.
+func ReplayText(w io.Writer, r replay.Result, style Style) error {
+	var b strings.Builder
+	fmt.Fprintf(&b, "%s\n%s\n\n%s\n\n", style.apply(roleOf(r.Judgement), replayHeadline(r)), replaySetting(r), replayCheck(r))
+	b.WriteString(outcomeGrid(r).terminal(style) + "\n")
+	for _, x := range rehearsals(r) {
+		fmt.Fprintf(&b, "%s: %s\n", x.name, x.Settings)
+	}
+	if r.Reactive != nil {
+		fmt.Fprintf(&b, "\n%s\n%s%s\n", forecastLead(r), forecastGrid(r).terminal(style), forecastVerdict(r))
+	}
+	fmt.Fprintf(&b, "\n%s\n", style.apply(Strong, sentence(Clean(r.Advice))))
+	if r.Manifest != nil {
+		b.WriteString("-o manifest writes it.\n")
+	}
+	b.WriteString("\n")
+	for _, note := range r.Notes {
+		b.WriteString(style.apply(Faint, "note: "+Clean(note)) + "\n")
+	}
+	_, err := io.WriteString(w, b.String())
+	return err
+}
+
+func minutesText(minutes float64) string {
+	if minutes == 0 {
+		return "0 min"
+	}
+	return units.Time(time.Duration(minutes * float64(time.Minute)).Round(time.Second))
+}
+
+func replayHeadline(r replay.Result) string {
+	if r.Judgement == trial.Inconclusive {
+		return "The replay does not match what really happened"
+	}
+	who, whole := "The present autoscaler", cmp.Or(r.Proposed, r.Present).Whole
+	if r.Proposed != nil {
+		who = "The proposed autoscaler"
+	}
+	switch {
+	case whole.MinutesOver == 0:
+		return who + " is never over capacity"
+	case whole.Days < 1:
+		return fmt.Sprintf("%s is over capacity for %s of %s", who, minutesText(whole.MinutesOver), minutesText(whole.Days*24*60))
+	}
+	return fmt.Sprintf("%s is over capacity for %s a day", who, minutesText(whole.MinutesOver/whole.Days))
+}
+
+const minuteFormat = "2006-01-02 15:04 MST"
+
+func replaySetting(r replay.Result) string {
+	h := r.History
+	return fmt.Sprintf("%s a day are allowed. %s was played from %s to %s, with a peak of %s. One Pod %s; metrics are %s old.", minutesText(r.Bound.Minutes()),
+		Clean(r.Autoscaler.String()), h.From.Format(minuteFormat), h.To.Format(minuteFormat), units.Rate(h.Peak), r.Pod, units.Time(r.Pod.MetricDelay))
+}
+
+func replayCheck(r replay.Result) string {
+	c := r.Check
+	if c == nil {
+		return "Not checked: the real replicas of that time are not known. Give them with --replicas-csv or --replicas-query."
+	}
+	return fmt.Sprintf("Checked against %s hours of the real replicas: the replay is off by %.2f Pods on average, or %s (up to %s is accepted).",
+		units.Number(c.Hours), c.Pods, units.Percent(c.Error), units.Percent(replay.LargeError))
+}
+
+type namedRehearsal struct {
+	name string
+	*replay.Rehearsal
+}
+
+func rehearsals(r replay.Result) (all []namedRehearsal) {
+	for _, x := range []namedRehearsal{{"present", r.Present}, {"proposed", r.Proposed}, {"suggested", r.Suggested}} {
+		if x.Rehearsal != nil {
+			all = append(all, x)
+		}
+	}
+	return all
+}
+
+// outcomeGrid also has the later days alone, since the suggested settings were fitted to the others.
+func outcomeGrid(r replay.Result) grid {
+	g := grid{Head: []string{"Settings", "Days", "Minutes over", "Hits at risk", "Pod-hours", "Money", "Changes", "Flaps"}, Class: "amounts"}
+	add := func(name string, o replay.Outcome) {
+		money := unknown
+		if o.Money != nil {
+			money = fmt.Sprintf("%s %.2f", Clean(r.Pod.Currency), *o.Money)
+		}
+		g.Rows = append(g.Rows, []string{name, units.Number(o.Days), units.Number(o.MinutesOver), fmt.Sprintf("%.0f", o.HitsAtRisk), units.Number(o.PodHours),
+			money, fmt.Sprint(o.Changes), fmt.Sprint(o.Flaps)})
+	}
+	for _, x := range rehearsals(r) {
+		add(x.name, x.Whole)
+	}
+	if r.Reactive != nil {
+		for _, x := range rehearsals(r) {
+			add(x.name+", later days", *x.Later)
+		}
+	}
+	return g
+}
+
+func forecastLead(r replay.Result) string {
+	return fmt.Sprintf("Forecasts look %s ahead. All settings were chosen on the days before %s; these figures are of the days after that.",
+		units.Time(r.Lead), r.History.Split.Format(minuteFormat))
+}
+
+func forecastGrid(r replay.Result) grid {
+	best := r.Reactive.Later
+	g := grid{Head: []string{"Forecast", "Pod-hours", "Minutes over", "Reactive, as costly", "Verdict"},
+		Rows: [][]string{{"none (best reactive)", units.Number(best.PodHours), units.Number(best.MinutesOver), "", ""}}}
+	for _, f := range r.Forecasts {
+		row := []string{string(f.Method), "", "", "", f.Why}
+		if f.Best != nil {
+			row[1], row[2], row[3] = units.Number(f.Best.Later.PodHours), units.Number(f.Best.Later.MinutesOver), units.Number(f.Reactive.MinutesOver)
+		}
+		g.Rows = append(g.Rows, row)
+	}
+	return g
+}
+
+func forecastVerdict(r replay.Result) string {
+	var winners []string
+	for _, f := range r.Forecasts {
+		if f.Wins {
+			winners = append(winners, string(f.Method))
+		}
+	}
+	if len(winners) == 0 {
+		return "No forecast beats the best reactive settings on days that it has not seen."
+	}
+	return "On days that they have not seen, these beat the best reactive settings: " + strings.Join(winners, ", ") + "."
+}
