@@ -134,10 +134,10 @@ func capacityNotes(r Run) []string {
 // autoscalers are manifests that fit the capacity.
 func autoscalers(r Run) []fact {
 	var all []fact
-	if r.Capacity == nil || r.Capacity.Autoscalers == nil || r.Simulated {
+	k := r.Autoscalers()
+	if k == nil || r.Simulated {
 		return nil
 	}
-	k := r.Capacity.Autoscalers
 	for _, m := range []struct {
 		label string
 		patch *autoscaling.Patch

@@ -113,6 +113,8 @@ type page struct {
 	Failures     []failure
 	Trials       []trialView
 	Setting      []fact
+	// Envelope is nil for other runs.
+	Envelope *envelopeView
 	// Compat is nil if the workload is in no cluster.
 	Compat *compatView
 	// Data of the charts over all trials; Charted is true if there are any charts.
@@ -170,10 +172,13 @@ func newPage(r Run) (page, error) {
 	if r.searches() {
 		p.Chain, data.Chain = chain(r)
 	}
-	if r.Capacity != nil {
+	switch {
+	case r.Envelope != nil:
+		p.addEnvelope(r)
+	case r.Capacity != nil:
 		p.addCapacity(r)
 		p.Ramp, data.Ramp = capacityFigures(r)
-	} else {
+	default:
 		p.Ramp, data.Ramp = ramp(r)
 		p.Distribution, data.Distribution = distribution(r)
 	}
@@ -210,6 +215,7 @@ func subtitle(r Run) string {
 		parts = append(parts, fmt.Sprintf("%s workload", r.File.Workload.Kind))
 	}
 	switch n := r.Goal.Replicas; {
+	case r.Envelope != nil:
 	case n == 1:
 		parts = append(parts, "1 replica")
 	case n > 1:

@@ -9,6 +9,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/baseline"
 	"github.com/plimsoll/plimsoll/internal/capacity"
+	"github.com/plimsoll/plimsoll/internal/envelope"
 	"github.com/plimsoll/plimsoll/internal/retired"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -47,6 +48,8 @@ type document struct {
 	Capacity *capacity.Capacity `json:"capacity"`
 	// Production compares the run with the live workload; absent without a Prometheus.
 	Production *trial.Production `json:"production,omitempty"`
+	// Envelope is which replicas and sizes carry which rates; absent unless it was looked for.
+	Envelope *envelope.Envelope `json:"envelope,omitempty"`
 	// Saving by the recommended settings over all replicas; null: none recommended.
 	Saving *savingField `json:"saving"`
 	// Compat is what was found about autoscalers, budgets, ranges and quotas; null if the workload is in no cluster.
@@ -68,7 +71,7 @@ func JSON(w io.Writer, r Run) error {
 		SchemaVersion: SchemaVersion, Plimsoll: r.Version, RunID: r.RunID, Started: r.Started.UTC(), Elapsed: r.elapsed(),
 		Simulated: r.Simulated, Machine: r.machine(), Production: r.production(), Headline: headline(r), Limits: Answers(r), Check: r.Check, Capacity: r.Capacity,
 		Saving: saving(r), Compat: newCompatField(r.Compat), Warnings: warnings(r), File: r.File, Goal: r.Goal, Trials: r.Trials,
-		Origin: r.Origin, Extra: r.Extra, Next: r.Next,
+		Origin: r.Origin, Extra: r.Extra, Next: r.Next, Envelope: r.Envelope,
 	}
 	if r.Result != nil {
 		d.Result = r.Result.Result

@@ -17,6 +17,8 @@ func Markdown(w io.Writer, r Run) error {
 	switch {
 	case r.Check != nil:
 		checkMarkdown(&b, r)
+	case r.Envelope != nil:
+		envelopeMarkdown(&b, r)
 	case r.Capacity != nil:
 		capacityMarkdown(&b, r)
 	default:

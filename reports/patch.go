@@ -57,7 +57,11 @@ func patchOf(r Run) (containers []patched, body map[string]any, err error) {
 	if len(containers) == 0 {
 		return nil, nil, ErrNothingFound
 	}
-	return containers, map[string]any{"spec": map[string]any{"template": map[string]any{"spec": lists}}}, nil
+	spec := map[string]any{"template": map[string]any{"spec": lists}}
+	if n := r.Replicas(); n > 0 {
+		spec["replicas"] = n
+	}
+	return containers, map[string]any{"spec": spec}, nil
 }
 
 // Patch writes a strategic-merge patch for `kubectl patch --patch-file`.
@@ -216,6 +220,9 @@ func manifest(r Run) string {
 		note += ", not for production: the traffic was assumed"
 	}
 	var b strings.Builder
+	if n := r.Replicas(); n > 0 {
+		fmt.Fprintf(&b, "replicas: %d\n", n)
+	}
 	for _, c := range containers {
 		fmt.Fprintf(&b, "resources: # %s%s\n", Clean(c.Name), note)
 		for _, kind := range []struct {

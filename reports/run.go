@@ -5,6 +5,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/baseline"
 	"github.com/plimsoll/plimsoll/internal/capacity"
+	"github.com/plimsoll/plimsoll/internal/envelope"
 	"github.com/plimsoll/plimsoll/internal/retired"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -33,6 +34,8 @@ type Run struct {
 	Check *baseline.Check
 	// Capacity is nil unless the rate was raised until the workload failed.
 	Capacity *capacity.Capacity
+	// Envelope is nil unless replicas and sizes were searched. Then Result is its point for the peak.
+	Envelope *envelope.Envelope
 	// Next is set for a check that gives a first answer about a workload.
 	Next *Next
 	// Compat is nil if the workload is in no cluster.
@@ -46,7 +49,7 @@ type Run struct {
 }
 
 // searches is true if the run looks for limits.
-func (r Run) searches() bool { return r.Check == nil && r.Capacity == nil }
+func (r Run) searches() bool { return r.Check == nil && r.Capacity == nil && r.Envelope == nil }
 
 // ended returns false if the search has not ended.
 func (r Run) ended() (result trial.Result, ok bool) {

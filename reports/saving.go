@@ -15,7 +15,7 @@ import (
 // saving is nil if nothing is recommended.
 func saving(r Run) *savingField {
 	result, _ := r.ended()
-	if len(result.Settings) == 0 {
+	if len(result.Settings) == 0 || r.Envelope != nil { // which has other replicas, and its own prices
 		return nil
 	}
 	return new(save(r.Goal.Before, result.Settings, r.Goal.Replicas, r.Goal.Tuning.Prices))

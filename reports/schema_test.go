@@ -21,7 +21,7 @@ func generated(t *testing.T) []byte {
 	t.Helper()
 	r := generate.Reflector{AllowAdditionalProperties: true, Namer: definitionName}
 	const module = "github.com/plimsoll/plimsoll"
-	for _, folder := range []string{"scenarios", "trial", "tuner", "internal/autoscaling", "internal/capacity", "internal/baseline", "internal/retired", "reports"} {
+	for _, folder := range []string{"scenarios", "trial", "tuner", "internal/autoscaling", "internal/capacity", "internal/envelope", "internal/baseline", "internal/retired", "reports"} {
 		if err := r.AddGoComments(module, "../"+folder, generate.WithFullComment()); err != nil {
 			t.Fatal(err)
 		}
@@ -56,6 +56,9 @@ func generated(t *testing.T) []byte {
 func definitionName(t reflect.Type) string {
 	if t.PkgPath() == reflect.TypeFor[retired.Keys]().PkgPath() {
 		return "Deprecated" + t.Name()
+	}
+	if strings.HasSuffix(t.PkgPath(), "/envelope") && t.Name() != "Envelope" {
+		return "Envelope" + t.Name()
 	}
 	switch t {
 	case reflect.TypeFor[baseline.Finding]():

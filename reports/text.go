@@ -48,6 +48,8 @@ func Text(w io.Writer, r Run, style Style) error {
 	switch {
 	case r.Check != nil:
 		checkText(&b, r, style)
+	case r.Envelope != nil:
+		envelopeText(&b, r, style)
 	case r.Capacity != nil:
 		capacityText(&b, r, style)
 	default:

@@ -68,6 +68,9 @@ func headline(r Run) string {
 	if r.Check != nil {
 		return named(checked, r.Check.Judgement)
 	}
+	if r.Envelope != nil {
+		return envelopeHeadline(*r.Envelope)
+	}
 	if r.Capacity != nil {
 		return capacityHeadline(*r.Capacity)
 	}
@@ -107,6 +110,8 @@ func StepText(g trial.Goal, s trial.Step) string { return what(g, s) }
 func what(g trial.Goal, s trial.Step) string {
 	c := s.Change
 	switch {
+	case s.Replicas > 0 && s.Rate > 0:
+		return envelopeStep(g, s)
 	case s.Purpose == trial.Begin && s.Whole:
 		return "soak at the limits found earlier"
 	case s.Purpose == trial.Begin && g.AllAtMax(s.Settings):

@@ -93,13 +93,13 @@ func capacityFormats() []string {
 // writeAutoscaler is a format.
 func writeAutoscaler(name string, pick func(autoscaling.Combination) *autoscaling.Patch) format {
 	return func(w io.Writer, r reports.Run) error {
-		if r.Capacity == nil || r.Capacity.Autoscalers == nil {
+		if r.Autoscalers() == nil {
 			return errors.New("no rate held for a minute, so no autoscaler is suggested")
 		}
 		if slices.Contains(r.File.Traffic.Assumed, scenarios.AssumedPath) {
 			return errors.New("no autoscaler is written: the hits went to the health check, which does less than the service; run it again with --path")
 		}
-		k := *r.Capacity.Autoscalers
+		k := *r.Autoscalers()
 		switch patch := pick(k); {
 		case patch != nil:
 			_, err := io.WriteString(w, reports.WithCommand(*patch))

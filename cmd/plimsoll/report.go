@@ -70,6 +70,8 @@ func formatsOf(command runlog.Command) []string {
 	switch command {
 	case runlog.Tune:
 		return formatNames()
+	case runlog.Envelope:
+		return envelopeFormats()
 	case runlog.Capacity:
 		return capacityFormats()
 	}

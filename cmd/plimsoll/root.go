@@ -76,7 +76,7 @@ func (a *app) rootCommand() *cobra.Command {
 			root.AddCommand(c)
 		}
 	}
-	add("Start here", a.scanCommand(), a.watchCommand(), a.checkCommand(), a.tuneCommand(), a.applyCommand(), a.verifyCommand(), a.capacityCommand())
+	add("Start here", a.scanCommand(), a.watchCommand(), a.checkCommand(), a.tuneCommand(), a.applyCommand(), a.verifyCommand(), a.capacityCommand(), a.envelopeCommand())
 	add("Scenario files", a.initCommand(), a.validateCommand())
 	add("Results", a.reportCommand(), a.compareCommand(), a.commentCommand())
 	add("Clusters", a.preflightCommand(), a.compatCommand(), a.imageCommand(), a.restoreCommand())

@@ -79,11 +79,18 @@ func (v *view) begin(e event.Began) {
 	case runlog.Capacity:
 		v.keep(fmt.Sprintf("raising the rate on %s until an SLO fails twice", name))
 		model.Title = "capacity of " + name
+	case runlog.Envelope:
+		v.keep(fmt.Sprintf("measuring the envelope of %s, in %s at most", name, units.Time(e.Budget)))
+		model.Title = "envelope of " + name
 	default:
 		model.Title = fmt.Sprintf("%s on %s", e.Command, name)
 	}
 	for i, t := range r.Trials {
-		v.add(t, new(tuner.Decide(r.Goal, r.Trials[:i+1])))
+		var next *trial.Step
+		if model.Searches {
+			next = new(tuner.Decide(r.Goal, r.Trials[:i+1]))
+		}
+		v.add(t, next)
 	}
 	v.show(model)
 }
@@ -120,7 +127,11 @@ func (v *view) progress(p runner.Progress) {
 		v.send(screen.Progress{At: now, Progress: p})
 		return
 	}
-	line := fmt.Sprintf("%3d  %s  %s", v.ended+1, reports.Clean(p.Step.Scenario), now.Sub(v.began).Truncate(time.Second))
+	name := reports.Clean(p.Step.Scenario)
+	if p.Step.Rate > 0 {
+		name = reports.StepText(v.goal, p.Step)
+	}
+	line := fmt.Sprintf("%3d  %s  %s", v.ended+1, name, now.Sub(v.began).Truncate(time.Second))
 	switch {
 	case p.Step.Purpose == "": // a load alone
 		line = fmt.Sprintf("%s  %s of %s  %s", reports.Clean(p.Step.Scenario), p.Second.At.Truncate(time.Second), p.Planned, reports.LoadLine(*p.Second))

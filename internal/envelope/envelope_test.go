@@ -188,3 +188,12 @@ func TestAServiceThatNeverPassesFails(t *testing.T) {
 		t.Errorf("%s: %s", found.Judgement, found.Why)
 	}
 }
+
+func TestALeakIsNotConfirmed(t *testing.T) {
+	search := searchFor(t, 600)
+	found, trials := plain().run(t, search)
+	trials[found.Trial-1].Verdict.Growth = []trial.Growth{{Metric: "memory", Trend: trial.Grows, Why: "app grows"}}
+	if found, result := search.Conclude(trials, nil); result.Verified || found.Judgement != trial.Inconclusive || !strings.Contains(found.Why, "app grows") {
+		t.Errorf("%s: %+v", found.Judgement, result)
+	}
+}

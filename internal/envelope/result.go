@@ -129,6 +129,9 @@ func (s Search) Conclude(trials []trial.Trial, stopped error) (Envelope, trial.R
 	result.Why = e.Why
 	if e.Judgement == trial.Pass {
 		s.confirmed(&result, trials[e.Trial-1])
+		if c := e.AtPeak().Choice; c != nil && c.OneLess != nil && !*c.OneLess {
+			result.Warnings = append(result.Warnings, "with one Pod less, as during a rollout or a drain, the rest do not carry the peak; --headroom buys more")
+		}
 	}
 	return *e, result
 }
@@ -148,6 +151,8 @@ func (w *walk) judge(stopped error) (trial.Judgement, trial.Outcome, string) {
 	switch c := e.Ceiling; {
 	case e.Trial > 0:
 		return trial.Pass, trial.Derived, ""
+	case w.leak != "":
+		return trial.Inconclusive, trial.NotConfirmed, "the soak passed, but " + w.leak
 	case w.stuck != "":
 		return trial.Inconclusive, trial.NotMeasured, w.stuck
 	case !w.ended && stopped != nil:

@@ -60,6 +60,8 @@ type walk struct {
 	next  *trial.Step
 	stuck string
 	ended bool
+	// leak is why a soak that passed confirms nothing.
+	leak string
 }
 
 func (s Search) walk(trials []trial.Trial) *walk {
@@ -361,7 +363,9 @@ func (w *walk) confirm() bool {
 		}
 		switch {
 		case passes(t):
-			w.found.Trial = t.Number
+			if w.leak = leakOf(t); w.leak == "" {
+				w.found.Trial = t.Number
+			}
 			return true
 		case w.lackedMemory(t):
 			w.found.MemoryFactor, reason = w.found.MemoryFactor*moreMemory, "the soak lacked memory: half as much again"
@@ -375,6 +379,16 @@ func (w *walk) confirm() bool {
 		}
 	}
 	return true
+}
+
+// leakOf is empty unless the use of a container was seen to grow.
+func leakOf(t trial.Trial) string {
+	for _, g := range t.Verdict.Growth {
+		if g.Trend == trial.Grows && !g.Metric.OfHits() {
+			return g.Why
+		}
+	}
+	return ""
 }
 
 // repeatFirst measures the first point again: a machine or a database may have changed meanwhile.

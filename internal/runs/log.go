@@ -53,6 +53,8 @@ func ReadLog(path string, say func(string)) (runlog.Command, reports.Run, error)
 		}
 	case c.Header.Command == runlog.Check:
 		report.Check = new(baseline.Conclude(baseline.Goal{Goal: c.Header.Goal}, c.Trials, unended))
+	case c.Header.Command == runlog.Envelope:
+		report, err = unendedEnvelope(c, unended)
 	case c.Header.Command == runlog.Capacity:
 		report = CapacityReport(c, new(capacity.Search{Goal: c.Header.Goal}.Conclude(c.Trials, unended)))
 	}

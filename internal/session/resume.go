@@ -16,7 +16,17 @@ import (
 
 // resume continues the log of an earlier search. It keeps the log's budget, unless the config gives another.
 func (c *search) resume(r *run) error {
-	path := filepath.Join(c.resumed, runs.LogName)
+	if err := r.resumeLog(c.resumed); err != nil {
+		return err
+	}
+	t := &r.contents.Header.Goal.Tuning
+	t.MaxTrials, t.MaxTime = cmp.Or(c.MaxTrials, t.MaxTrials), cmp.Or(c.MaxTime, t.MaxTime)
+	return nil
+}
+
+// resumeLog continues the log in folder, if its trials are about this workload.
+func (r *run) resumeLog(folder string) error {
+	path := filepath.Join(folder, runs.LogName)
 	log, contents, err := runlog.Resume(path)
 	if err != nil {
 		return fault.BadInput(fmt.Errorf("--resume: %w", err))
@@ -25,15 +35,13 @@ func (c *search) resume(r *run) error {
 		r.tell.Notice(fmt.Sprintf("%s: %v", path, *contents.Repair))
 	}
 	if err = sameSearch(path, contents.Header, r.contents.Header); err == nil {
-		err = r.Reports.PointLatest(c.resumed)
+		err = r.Reports.PointLatest(folder)
 	}
 	if err != nil {
 		return errors.Join(err, log.Close())
 	}
-	goal := &contents.Header.Goal
-	goal.ResumedAt = len(contents.Trials)
-	goal.Tuning.MaxTrials, goal.Tuning.MaxTime = cmp.Or(c.MaxTrials, goal.Tuning.MaxTrials), cmp.Or(c.MaxTime, goal.Tuning.MaxTime)
-	r.folder, r.log, r.contents = c.resumed, log, contents
+	contents.Header.Goal.ResumedAt = len(contents.Trials)
+	r.folder, r.log, r.contents = folder, log, contents
 	r.showLog()
 	return nil
 }

@@ -52,7 +52,7 @@ func Apply(ctx context.Context, r Request, path string, patience time.Duration) 
 		return fault.BadInput(err)
 	}
 	flags, undo := client.Context.Flags(t.Namespace), ""
-	err = kube.Apply(ctx, client, t, kube.Applying{Settings: settings, Goal: report.Goal, Patience: patience, Say: r.Tell.Notice,
+	err = kube.Apply(ctx, client, t, kube.Applying{Settings: settings, Goal: report.Goal, Replicas: report.Replicas(), Patience: patience, Say: r.Tell.Notice,
 		Agree: func(changed kube.Target, now trial.Settings, changes []string) error {
 			s, err := snapshot.Read(ctx, client, t.Namespace, t.String())
 			if err != nil {
@@ -69,6 +69,9 @@ func Apply(ctx context.Context, r Request, path string, patience time.Duration) 
 				return err
 			}
 			undo = fmt.Sprintf("kubectl rollout undo %s%s", changed, flags)
+			if was := s.Workload.Replicas; was != nil && report.Replicas() > 0 && *was != report.Replicas() {
+				undo = fmt.Sprintf("kubectl scale %s --replicas %d%s && %s", changed, *was, flags, undo)
+			}
 			return nil
 		}})
 	switch {

@@ -62,6 +62,7 @@ func fitOf(report reports.Run, settings trial.Settings, s autoscaling.Snapshot, 
 		}
 	}
 	f.checkAutoscalers(report, s)
+	f.checkReplicas(report, s)
 	for _, c := range s.Workload.Containers {
 		limits, _ := settings.Of(c.Name)
 		if !report.Goal.Derives(trial.Limit{Container: c.Name, Resource: trial.Memory}) {

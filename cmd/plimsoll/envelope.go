@@ -1,0 +1,90 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/plimsoll/plimsoll/internal/envelope"
+	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+func (a *app) envelopeCommand() *cobra.Command {
+	var o sessionOptions
+	var config session.EnvelopeConfig
+	var peak, maxRate, headroom string
+	var sizes []string
+	plan := &config.Plan
+	c := &cobra.Command{
+		Use:   "envelope [deploy/NAME | FILE]",
+		Short: "Find the cheapest number and size of Pods for a peak",
+		Long: `Few large Pods or many small ones? It measures what one Pod handles at several CPU sizes, and what 2, 4 and more
+Pods handle together, and computes the points between. In a cluster it loads a copy that gets no live traffic.
+
+For the peak, and for half and twice that, it prints the cheapest replicas, CPU and memory, whether they hold with one
+Pod or one zone less, and what gives way first. It tests one computed point, prints the error, and soaks the answer.
+
+Exits 1 if the Pods can't reach the peak together, and 3 if no point for it was confirmed.`,
+		Example: `  plimsoll envelope deploy/web --path /orders --peak 2000/s
+  plimsoll envelope deploy/web --peak 2000/s --resume           continue after Ctrl-C or the budget
+  plimsoll envelope -f scenarios.yaml --cpu 250m,500m,1 --max-replicas 4`,
+		Args: cobra.MaximumNArgs(1),
+		RunE: func(c *cobra.Command, args []string) error {
+			err := cmp.Or(o.complete(&config.Config, args), parseRate("--peak", peak, &plan.Peak), parseRate("--max-rate", maxRate, &plan.MaxRate),
+				parseHeadroom(headroom, &plan.Headroom), parseSizes(sizes, &plan.CPUs))
+			if err != nil {
+				return err
+			}
+			return a.runSession(&o, &config.Config, func(listen event.Listener) (*session.Result, error) {
+				return session.Envelope(c.Context(), config, a.ask, listen)
+			})
+		},
+	}
+	f := c.Flags()
+	f.StringVar(&peak, "peak", "", "`rate` that all Pods together must carry, such as 2000/s (default: the highest of the file)")
+	f.StringVar(&maxRate, "max-rate", "", "highest `rate` to send, which the dependencies get too (default: four times the peak)")
+	f.StringSliceVar(&sizes, "cpu", nil, "CPU `sizes` to measure (default: 100m,250m,500m,1,1500m,2,2500m and that of today, as far as allowed)")
+	f.IntVar(&plan.MaxReplicas, "max-replicas", 0, "largest `number` of Pods to run (default: 8, or the replicas of today if they are more)")
+	f.StringVar(&plan.Container, "container", "", "`name` of the container whose size changes (default: the first that is tuned)")
+	f.IntVar(&plan.Zones, "zones", envelope.DefaultZones, "`number` of zones, of which one may be lost")
+	f.StringVar(&headroom, "headroom", units.Percent(envelope.DefaultHeadroom), "`percent` that a point must handle above its rate")
+	f.DurationVar(&plan.Budget, "max-time", 0, "time limit for all trials (default: 20m, or 90m in a cluster)")
+	f.BoolVar(&config.Resume, "resume", false, "continue the latest envelope of this file, with the same flags")
+	o.register(c, &config.Config, envelopeFormats())
+	f.Lookup("rate").Usage = "the same as --peak: a `rate` over all replicas"
+	f.Lookup("live").Hidden = true // it is refused, with the reason
+	return c
+}
+
+func parseHeadroom(text string, ratio *float64) error {
+	number, isPercent := strings.CutSuffix(text, "%")
+	percent, err := strconv.ParseFloat(number, 64)
+	if err != nil || !isPercent {
+		return usage(fmt.Errorf("--headroom: %q given; write it like 10%%", text))
+	}
+	*ratio = percent / 100
+	return nil
+}
+
+func parseSizes(texts []string, sizes *[]scenarios.MilliCPU) error {
+	for _, text := range texts {
+		cpu, err := scenarios.ParseMilliCPU(strings.TrimSpace(text))
+		if err != nil {
+			return usage(fmt.Errorf("--cpu: %q given; write it like 250m,500m,1,1500m", text))
+		}
+		*sizes = append(*sizes, cpu)
+	}
+	return nil
+}
+
+// envelopeFormats are ascending: those of a capacity, and what changes a manifest.
+func envelopeFormats() []string {
+	return slices.Sorted(slices.Values(append(capacityFormats(), "patch", "kubectl", "kustomize", "helm-values", "yaml")))
+}
