@@ -64,7 +64,7 @@ func Apply(ctx context.Context, c Config, paths []string) error {
 		r, err := c.read(path)
 		if err == nil {
 			if err = deliver(ctx, r); err != nil {
-				err = fmt.Errorf("nothing was changed for %s: %w", r.want, err)
+				err = fmt.Errorf("%s is left as it was: %w", r.want, err)
 			}
 		}
 		if failures = append(failures, err); ctx.Err() != nil {

@@ -36,6 +36,8 @@ func changed(objects []object, changes []change) []object {
 	return objects
 }
 
+func replicas() yamledit.Path { return yamledit.Keys("spec.replicas") }
+
 // containerPath is nil if the workload has no such container.
 func containerPath(workload any, name string) yamledit.Path {
 	for _, list := range []string{"containers", "initContainers"} {
@@ -73,6 +75,9 @@ func (s *search) changes(workload object, rendered []object) ([][]change, error)
 		if err := s.changeContainer(&c, settings); err != nil {
 			return nil, err
 		}
+	}
+	if s.want.Replicas > 0 {
+		c.set("replicas", replicas(), s.want.Replicas, nil)
 	}
 	steps := c.steps
 	for _, scaler := range s.want.Autoscalers {

@@ -122,7 +122,7 @@ func (c *checkout) read(path string, want Want) {
 		c.kustomizations[filepath.Dir(path)] = kustomizationOf(path, fields)
 		return
 	}
-	if mayBeValues && err == nil && (fields["apiVersion"] == nil || fields["metadata"] == nil && fields["items"] == nil) {
+	if mayBeValues && (fields["apiVersion"] == nil || fields["metadata"] == nil && fields["items"] == nil) {
 		c.values[path] = slices.Collect(maps.Keys(fields))
 		return
 	}

@@ -58,6 +58,10 @@ func (s *search) find() (*unit, object, error) {
 		return nil, object{}, fmt.Errorf("nothing in %s renders %s of namespace %s; for a chart, --chart, --values and --release say how it is installed%s",
 			s.name(s.where.Path), s.want, s.want.Namespace, lines(notes))
 	}
+	if by := s.deploying(found); len(by) > 1 {
+		return nil, object{}, fmt.Errorf("%s is deployed by both %s and %s, so another environment would change; give the workload an overlay of its own",
+			s.describe(found, workload), by[0].by, by[1].by)
+	}
 	for _, d := range s.deploying(found) {
 		if strings.Contains(d.patches, "resources") {
 			return nil, object{}, fmt.Errorf("%s patches resources after %s is rendered; change them there by hand", d.by, s.describe(found, workload))
@@ -107,9 +111,13 @@ func (s *search) likely(u *unit) bool {
 
 // renderFirst renders a unit with those of its releases that may have the workload, and finds the name of a chart's release.
 func (s *search) renderFirst(u *unit) ([]object, error) {
+	opened := map[id]bool{}
 	u.opens = func(r *release) bool {
-		return (r.namespace == "" || r.namespace == s.want.Namespace) && (r.remote == nil || strings.Contains(s.want.Name, r.name) ||
-			strings.Contains(s.want.Name, filepath.Base(r.remote[0])) || strings.Contains(text(r.carrier.value), s.want.Name))
+		key := id{r.carrier.String(), r.folder, text(r.remote)}
+		if _, known := opened[key]; !known {
+			opened[key] = s.mayHave(r)
+		}
+		return opened[key]
 	}
 	rendered, err := s.render(u, nil)
 	if err != nil || u.chart == nil || u.chart.name != anyRelease {
@@ -142,6 +150,20 @@ func (s *search) renderFirst(u *unit) ([]object, error) {
 	}
 	u.chart.name = anyRelease
 	return nil, nil
+}
+
+// mayHave is true of a release whose names suggest the workload. Of the others, only charts in the checkout are tried.
+func (s *search) mayHave(r *release) bool {
+	switch {
+	case r.namespace != "" && s.want.Namespace != "" && r.namespace != s.want.Namespace:
+		return false
+	case strings.Contains(s.want.Name, r.name), strings.Contains(text(r.carrier.value), s.want.Name):
+		return true
+	case r.remote != nil:
+		return strings.Contains(s.want.Name, filepath.Base(r.remote[0]))
+	}
+	rendered, _, _ := s.template(r, nil, nil) // a broken release of another name must not stop this one
+	return slices.ContainsFunc(rendered, func(o object) bool { return s.is(o, s.want.Kind, s.want.Name) })
 }
 
 // is tells whether o may be an object of the workload's namespace.

@@ -2,6 +2,7 @@ package sources
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -68,7 +69,7 @@ func build(u *unit, e edits) ([]any, error) {
 	options := krusty.MakeDefaultOptions()
 	options.LoadRestrictions = types.LoadRestrictionsNone // as Flux has it
 	if u.overlay.fields["helmCharts"] != nil {
-		return nil, fmt.Errorf("it has helmCharts, which Kustomize would download into the checkout; name their values with --to and --chart")
+		return nil, errors.New("it has helmCharts, which Kustomize would download into the checkout; name their values with --to and --chart")
 	}
 	built, err := krusty.MakeKustomizer(options).Run(editedDisk{filesys.MakeFsOnDisk(), e}, u.path)
 	if err != nil {
@@ -168,6 +169,13 @@ func (s *search) overlayWays(u *unit, e edits, c change, now any) (ways []way, e
 	slices.SortStableFunc(pieces, func(a, b piece) int { return depth(b) - depth(a) })
 	add := func(at spot, p yamledit.Path, value any) {
 		ways = append(ways, func() (edits, error) { return s.set(e, at, p, value) })
+	}
+	for _, k := range own {
+		for i, entry := range list(k.fields, "replicas") {
+			if slices.Equal(c.path, replicas()) && strings.Contains(c.of.name, word(entry, "name")) {
+				add(spot{file: k.file}, yamledit.Path{"replicas", i, "count"}, c.value)
+			}
+		}
 	}
 	operation := operationFor(indexed, now, c.value)
 	removes := c.value == yamledit.Removed{}

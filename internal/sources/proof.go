@@ -49,7 +49,7 @@ func (s *search) prove(u *unit, e edits, changes []change) (others int, err erro
 		return e[path] != nil || path != "" && e[filepath.Join(path, "values.yaml")] != nil && isChart(path)
 	}
 	touched := func(r *release) bool {
-		return r.remote == nil && edited(r.folder) || slices.ContainsFunc(r.layers, func(l layer) bool { return edited(l.file) || edited(l.holder.at.file) })
+		return r.remote == nil && edited(r.folder) || slices.ContainsFunc(r.layers, func(l layer) bool { return edited(l.file) || l.holder.kind == "ConfigMap" && edited(l.holder.at.file) })
 	}
 	for _, env := range s.environments {
 		other := *env

@@ -27,6 +27,8 @@ type Want struct {
 	Limits      []trial.Limit
 	Advice      []trial.RuntimeAdvice
 	Autoscalers []trial.AutoscalerChange
+	// Replicas are those that Settings were tested with; 0: they stay.
+	Replicas int
 	// Images by container tell charts apart whose release has no known name; may be nil.
 	Images map[string]string
 	// AllowHeap accepts a heap above the memory limit, AllowAutoscalers an autoscaler that the checkout lacks.

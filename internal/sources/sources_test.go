@@ -171,6 +171,10 @@ func TestManifests(t *testing.T) {
 			diff: "prod/kustomization.yaml " + strings.Replace(patchHead, "+requests:", "+requests: +cpu: 250m", 1)[:len(patchHead)-2] + "+cpu: null +memory: 96Mi"},
 		{name: "the autoscaler of the base", files: with(overlays, "base/web.yaml", web+"---\n"+hpa), want: wholeSet, diff: "prod/kustomization.yaml " + patchHead +
 			" +env: +- name: GOMEMLIMIT +value: 86MiB +- target: +kind: HorizontalPodAutoscaler +name: web +patch: | +- op: replace +path: /spec/metrics/1/resource/target/averageUtilization +value: 79"},
+		{name: "replicas", files: with(overlays, "base/web.yaml", web+strings.ReplaceAll(limited, "1Gi", "96Mi"), "prod/kustomization.yaml", prod+"replicas: [{name: web, count: 2}]\n"),
+			want: func(w *Want) { w.Replicas = 5 }, diff: "prod/kustomization.yaml -replicas: [{name: web, count: 2}] +replicas: [{name: web, count: 5}]"},
+		{name: "two clusters", files: with(overlays, "a.yaml", "kind: Kustomization\nmetadata: {name: a}\nspec: {path: prod}\n---\nkind: Kustomization\nmetadata: {name: b}\nspec: {path: prod}\n"),
+			refusal: "both Kustomization a and Kustomization b"},
 		{name: "a shared base", files: overlays, to: "base", refusal: "a base of others…prod…test"},
 		{name: "Flux patches it later", files: with(overlays, "flux.yaml", "kind: Kustomization\nmetadata: {name: apps}\nspec: {path: ./prod, patches: [{patch: resources}]}\n"),
 			refusal: "Kustomization apps patches resources"},
@@ -202,6 +206,7 @@ func TestHelm(t *testing.T) {
 		{name: "defaults that an environment reads", files: with(aChart, "chart/values-prod.yaml", "target: 1\n"), to: "chart/values.yaml", refusal: "values-prod.yaml…reads the same file"},
 		{name: "a key with another effect", files: with(aChart, "chart/templates/more.yaml", "kind: ConfigMap\napiVersion: v1\nmetadata: {name: c}\ndata: {a: {{ toJson .Values.server | quote }} }\n"),
 			refusal: "ConfigMap shop/c: data.a"},
+		{name: "values under git-crypt", files: with(aChart, "chart/values-prod.yaml", "\x00GITCRYPT\x00\x01"), refusal: "values-prod.yaml is encrypted"},
 		{name: "another image", files: aChart, want: func(w *Want) { w.Images = map[string]string{"app": "shop/cart:1"} }, refusal: "has the image web:1"},
 		{name: "Argo CD, a parameter beats a file", files: with(aChart, "chart/prod.yaml", values, "app.yaml",
 			application+"    helm:\n      valueFiles: [prod.yaml]\n      parameters:\n      - name: server.size.limits.memory\n        value: 2Gi\n"),

@@ -33,7 +33,9 @@ func (c *checkout) deployments() (all []deployment) {
 		all = append(all, deployment{word(by, "kind") + " " + word(by, "metadata.name"), filepath.Join(c.root, path), namespace, text(patches)})
 	}
 	for _, k := range c.all("Kustomization") {
-		add(k, word(k, "spec.path"), word(k, "spec.targetNamespace"), get(k, "spec.patches"))
+		if path := word(k, "spec.path"); path != "" {
+			add(k, path, word(k, "spec.targetNamespace"), get(k, "spec.patches"))
+		}
 	}
 	for _, app := range c.all("Application") {
 		for _, p := range sourcePaths(app) {
@@ -178,7 +180,9 @@ func (s *search) takenCharts() map[string]bool {
 		taken[d.folder] = true
 	}
 	for _, r := range s.all("HelmRelease") {
-		taken[filepath.Join(s.root, word(r, "spec.chart.spec.chart"))] = word(r, "spec.chart.spec.sourceRef.kind") != "HelmRepository"
+		if word(r, "spec.chart.spec.sourceRef.kind") == "GitRepository" {
+			taken[filepath.Join(s.root, word(r, "spec.chart.spec.chart"))] = true
+		}
 	}
 	for _, chart := range s.charts {
 		documents, _ := edits(nil).documents(filepath.Join(chart, "Chart.yaml")) // helm says what is wrong with it

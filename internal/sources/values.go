@@ -124,7 +124,9 @@ func (s *search) setValue(u *unit, e edits, done []change, c change) (edits, err
 		}
 		name := strings.ToLower(text(p[len(p)-1]))
 		add := func(key yamledit.Path, value any) {
-			if strings.Contains(strings.ToLower(c.name), "cpu") == strings.Contains(strings.ToLower(key.String()), "cpu") {
+			if !slices.ContainsFunc([]string{"cpu", "replica"}, func(hint string) bool {
+				return strings.Contains(strings.ToLower(c.name), hint) != strings.Contains(strings.ToLower(key.String()), hint)
+			}) {
 				likely = append(likely, []assignment{{key, value}})
 			} else {
 				others = append(others, []assignment{{key, value}})
@@ -209,6 +211,9 @@ func (l layer) values(e edits) any {
 // chart are among them only if nothing overrides them.
 func (s *search) writable(r *release, e edits, try []assignment) []layer {
 	layers := slices.DeleteFunc(slices.Clone(r.layers), func(l layer) bool { return l.key != "" || l.inChart })
+	if r.carrier.kind == "" && len(layers) > 0 { // nothing tells who else installs with the earlier files
+		return layers[len(layers)-1:]
+	}
 	if defaults := filepath.Join(r.folder, "values.yaml"); r.remote == nil && within(s.root, defaults) && exists(defaults) &&
 		!slices.ContainsFunc(layers, func(l layer) bool { return l.file != "" || l.values(e) != nil }) {
 		layers = append(layers, layer{file: defaults})
