@@ -15,6 +15,7 @@ func registerApplyTo(flags *pflag.FlagSet, to *gitops.Config) {
 	flags.BoolVar(&to.PullRequest, "pull-request", false, "with --to: push a branch and open a pull request, and leave the checkout as it is")
 	flags.StringVar(&to.Remote, "remote", "origin", "the Git `remote` of a pull request")
 	flags.StringVar(&to.Base, "base", "", "the `branch` that a pull request is for (default: that of the remote)")
+	flags.StringVar(&to.BranchPrefix, "branch-prefix", "plimsoll", "the branch of a pull request is `prefix`/NAMESPACE/KIND-NAME")
 	flags.Float64Var(&to.Noise, "noise", gitops.DefaultNoise, "open no pull request if each value changes by less than this `percent`")
 	flags.StringVar(&to.Chart, "chart", "", "with --to: the `folder` of the Helm chart, if the checkout does not have it")
 	flags.StringArrayVar(&to.Values, "values", nil, "with --to: a `file` of Helm values; repeat it as for helm")
@@ -28,7 +29,7 @@ func checkApplyTo(c *cobra.Command, to gitops.Config, args []string) error {
 			return fmt.Errorf("--%s needs --to with a folder", name)
 		}
 	}
-	for _, name := range []string{"remote", "base", "noise"} {
+	for _, name := range []string{"remote", "base", "branch-prefix", "noise"} {
 		if c.Flags().Changed(name) && !to.PullRequest {
 			return fmt.Errorf("--%s needs --pull-request", name)
 		}

@@ -13,8 +13,11 @@ import (
 	"github.com/plimsoll/plimsoll/internal/sources"
 )
 
-// trailer marks our commits, which the next one may replace.
-const trailer = "Plimsoll-Run"
+// Trailers of our commits say which environment one is for, and show whether somebody has amended it.
+const (
+	placeTrailer = "\nPlimsoll-Place: "
+	treeTrailer  = "\nPlimsoll-Tree: "
+)
 
 // repository runs the user's git with an index of its own. It never changes their index, files, HEAD or branches.
 type repository struct{ root, index, remote string }
@@ -88,8 +91,8 @@ func (r repository) tree(ctx context.Context, commit string, files []sources.Fil
 	return r.git(ctx, nil, "write-tree")
 }
 
-// push makes a branch of the remote one commit on top of base. It replaces only commits of ours.
-func (r repository) push(ctx context.Context, branch, base, message string, files []sources.File) error {
+// push makes a branch of the remote one commit on top of base. It replaces only a commit of ours for the same place.
+func (r repository) push(ctx context.Context, branch, base, message, place string, files []sources.File) error {
 	tree, err := r.tree(ctx, base, files)
 	if err != nil {
 		return err
@@ -99,7 +102,8 @@ func (r repository) push(ctx context.Context, branch, base, message string, file
 		return err
 	}
 	if old != "" {
-		if was, err := r.git(ctx, nil, "rev-parse", old+"^{tree}"); err != nil || was == tree {
+		was, err := r.git(ctx, nil, "rev-parse", old+"^{tree}")
+		if err != nil || was == tree {
 			return err
 		}
 		// Our branch has one commit, so its last one tells; a shallow clone knows no more.
@@ -107,15 +111,19 @@ func (r repository) push(ctx context.Context, branch, base, message string, file
 		if err != nil {
 			return err
 		}
-		if _, unmerged := r.git(ctx, nil, "merge-base", "--is-ancestor", old, base); unmerged != nil && !strings.Contains(last, "\n"+trailer+": ") {
+		switch _, unmerged := r.git(ctx, nil, "merge-base", "--is-ancestor", old, base); {
+		case unmerged == nil:
+		case !strings.Contains(last, treeTrailer+was):
 			return fmt.Errorf("the branch %s has commits of others; merge or delete it", branch)
+		case !strings.Contains(last, placeTrailer+place+"\n"):
+			return fmt.Errorf("the branch %s is for another environment or base; give this one its own --branch-prefix", branch)
 		}
 	}
 	args := []string{"commit-tree", tree, "-p", base}
 	if signs, _ := r.git(ctx, nil, "config", "--bool", "commit.gpgSign"); signs == "true" { // not set is an error
 		args = append(args, "-S")
 	}
-	commit, err := r.git(ctx, []byte(message), args...)
+	commit, err := r.git(ctx, []byte(message+"\n"+placeTrailer+place+treeTrailer+tree+"\n"), args...)
 	if err != nil {
 		return err
 	}

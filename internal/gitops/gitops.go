@@ -36,6 +36,8 @@ type Config struct {
 	PullRequest bool
 	// Base is the branch to merge into; empty: the default branch of Remote.
 	Remote, Base string
+	// BranchPrefix is followed by /NAMESPACE/KIND-NAME.
+	BranchPrefix string
 	// Noise in percent: no pull request is opened if all values change by less.
 	Noise float64
 
@@ -129,7 +131,10 @@ func (c Config) read(path string) (result, error) {
 		return result{}, fmt.Errorf("the values of %s conflict with an autoscaler, as \"plimsoll report\" shows; change that, or add --allow autoscalers", path)
 	}
 	want := sources.Want{Kind: t.Name, Namespace: t.Namespace, Name: t.Object, Settings: settings, Advice: found.Advice,
-		Autoscalers: found.Autoscalers, AllowHeap: allows("heap"), AllowAutoscalers: allows("autoscalers")}
+		Autoscalers: found.Autoscalers, Allow: c.Allow}
+	if !allows("cluster") {
+		want.Before = report.Goal.Before
+	}
 	for _, searched := range report.Goal.Limits {
 		want.Limits = append(want.Limits, searched.Limit)
 	}

@@ -59,7 +59,7 @@ type clone struct {
 func cloneOf(t *testing.T) *clone {
 	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
 	c := &clone{T: t, bare: t.TempDir()}
-	c.Config = Config{Where: sources.Where{Path: t.TempDir()}, Remote: "origin", Noise: DefaultNoise, Out: &c.out, Say: func(s string) { c.said.WriteString(s + "\n") }}
+	c.Config = Config{Where: sources.Where{Path: t.TempDir()}, Remote: "origin", BranchPrefix: "plimsoll", Noise: DefaultNoise, Out: &c.out, Say: func(s string) { c.said.WriteString(s + "\n") }}
 	c.write("web.yaml", manifest)
 	for _, line := range []string{"init -q --bare -b main " + c.bare, "init -q -b main", "config user.name Test", "config user.email test@example.com",
 		"remote add origin " + c.bare, "add .", "commit -qm first", "push -q origin main"} {
@@ -137,7 +137,13 @@ func TestPullRequest(t *testing.T) {
 				t.Errorf("the user's work was\n%s\nand is\n%s", before, after)
 			}
 
-			c.git("commit -qam mine")
+			c.git("push -q origin main:test")
+			other := c.Config
+			other.Base = "test"
+			if err := Apply(t.Context(), other, []string{reportOf(t, "web", 200)}); err == nil || !strings.Contains(err.Error(), "--branch-prefix") {
+				t.Errorf("another base took the branch: %v", err)
+			}
+			c.git("commit -qa -C origin/" + branch) // as if amended
 			c.git("push -qf origin HEAD:refs/heads/" + branch)
 			if err := Apply(t.Context(), c.Config, []string{reportOf(t, "web", 200)}); err == nil || !strings.Contains(err.Error(), "commits of others") {
 				t.Errorf("a commit of the user was not kept: %v", err)

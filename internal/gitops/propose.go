@@ -83,20 +83,21 @@ func (p *proposer) propose(ctx context.Context, r result) error {
 	case len(e.Files) == 0:
 		return nil
 	case withinNoise(e.Values, p.Noise):
-		p.Say(fmt.Sprintf("No pull request: each value changes by less than %g%%, which is within the noise of a search.", p.Noise))
+		p.Say(fmt.Sprintf("No pull request: each value changes by less than %g%%, which is within the noise of a search. "+
+			"One that is open stays as it is.", p.Noise))
 		return nil
 	case p.DryRun:
 		_, err = io.WriteString(p.Out, e.Diff())
 		return err
 	}
 	w := r.want
-	request := ci.PullRequest{Base: p.Base, Branch: fmt.Sprintf("plimsoll/%s/%s-%s", cmp.Or(w.Namespace, "default"), strings.ToLower(w.Kind), w.Name),
+	request := ci.PullRequest{Base: p.Base, Branch: fmt.Sprintf("%s/%s/%s-%s", p.BranchPrefix, cmp.Or(w.Namespace, "default"), strings.ToLower(w.Kind), w.Name),
 		Title: reports.Clean(fmt.Sprintf("Set tested resources for %s in %s", w, cmp.Or(w.Namespace, "default")))}
 	if request.Body, err = description(r, e); err != nil {
 		return err
 	}
-	message := fmt.Sprintf("%s\n\n%s\n\n%s: %s\n", request.Title, strings.Join(changes(e), "\n"), trailer, cmp.Or(reports.Clean(r.report.RunID), "unknown"))
-	if err := p.repository.push(ctx, request.Branch, p.commit, message, e.Files); err != nil {
+	message := request.Title + "\n\n" + strings.Join(changes(e), "\n")
+	if err := p.repository.push(ctx, request.Branch, p.commit, message, reports.Clean(e.Place+" on "+p.Base), e.Files); err != nil {
 		return err
 	}
 	page, updated, err := p.host.Propose(ctx, request)

@@ -84,10 +84,9 @@ func (s *search) changes(workload object, rendered []object) ([][]change, error)
 		found := slices.DeleteFunc(slices.Clone(rendered), func(o object) bool { return !s.is(o, scaler.Kind, scaler.Name) })
 		if len(found) != 1 {
 			missing := fmt.Sprintf("%s %s must change with the requests, but is rendered %d times here", scaler.Kind, scaler.Name, len(found))
-			if !s.want.AllowAutoscalers {
-				return nil, fmt.Errorf("%s; add it, or change it by hand and give --allow autoscalers", missing)
+			if err := s.misfit("autoscalers", missing, "add it, or change it by hand and"); err != nil {
+				return nil, err
 			}
-			s.warnings = append(s.warnings, missing)
 			continue
 		}
 		c := changer{object: found[0]}
@@ -114,16 +113,25 @@ func (s *search) changeContainer(c *changer, settings trial.ContainerSettings) e
 			searched = append(searched, r)
 		}
 	}
-	amounts := map[string]map[trial.Resource]fmt.Stringer{
-		"request": {trial.CPU: settings.CPURequest, trial.Memory: settings.MemoryRequest},
-		"limit":   {trial.CPU: settings.CPULimit, trial.Memory: settings.MemoryLimit}}
+	began, known := s.want.Before.Of(name)
 	for _, bound := range []string{"request", "limit"} {
 		for _, r := range searched {
-			var value any = amounts[bound][r].String()
+			var value any = amount(settings, bound, r)
 			if sameAmount(value, 0) {
 				value = yamledit.Removed{}
 			}
-			c.set(fmt.Sprintf("%s %s %s", name, r.Name(), bound), resources.To(bound+"s", string(r)), value, resources)
+			field, p := fmt.Sprintf("%s %s %s", name, r.Name(), bound), resources.To(bound+"s", string(r))
+			now := p.Get(before)
+			if now == nil && bound == "request" && !sameAmount(amount(began, bound, r), 0) { // the cluster fills it in
+				now = resources.To("limits", string(r)).Get(before)
+			}
+			if known && !sameAmount(p.Get(before), value) && !sameAmount(cmp.Or(text(now), "0"), amount(began, bound, r)) {
+				why := fmt.Sprintf("%s was %s when the search began, and is %s here", field, amount(began, bound, r), cmp.Or(text(now), "not set"))
+				if err := s.misfit("resources", why, "tune again, or"); err != nil {
+					return err
+				}
+			}
+			c.set(field, p, value, resources)
 		}
 	}
 	for _, r := range searched { // a request of the whole Pod would hide the new one
@@ -137,12 +145,32 @@ func (s *search) changeContainer(c *changer, settings trial.ContainerSettings) e
 		}
 	}
 	env, command := runtimeOf(container.Get(c.value))
-	if over := runtimes.Overflowing(settings, env, command); len(over) > 0 && slices.Contains(searched, trial.Memory) && !s.want.AllowHeap {
-		return fmt.Errorf("%s of container %s is %s: %s; change it, or give --allow heap", over[0].Setting, name, cmp.Or(over[0].Now, "not set"), over[0].Why)
+	if over := runtimes.Overflowing(settings, env, command); len(over) > 0 && slices.Contains(searched, trial.Memory) {
+		why := fmt.Sprintf("%s of container %s is %s: %s", over[0].Setting, name, cmp.Or(over[0].Now, "not set"), over[0].Why)
+		if err := s.misfit("heap", why, "change it, or"); err != nil {
+			return err
+		}
 	}
 	if was, is := s.want.Images[name], word(container.Get(c.value), "image"); was != "" && was != is {
-		s.warnings = append(s.warnings, fmt.Sprintf("container %s was tested with %s, and the checkout has %s", name, was, is))
+		return s.misfit("image", fmt.Sprintf("container %s was tested with %s, and has %s here", name, was, is), "tune again, or")
 	}
+	return nil
+}
+
+// amount is a "request" or a "limit".
+func amount(s trial.ContainerSettings, bound string, r trial.Resource) string {
+	if r == trial.CPU {
+		return map[string]fmt.Stringer{"request": s.CPURequest, "limit": s.CPULimit}[bound].String()
+	}
+	return map[string]fmt.Stringer{"request": s.MemoryRequest, "limit": s.MemoryLimit}[bound].String()
+}
+
+// misfit is an error, or a warning if the user allows its word.
+func (s *search) misfit(word, why, remedy string) error {
+	if !slices.Contains(s.want.Allow, word) {
+		return fmt.Errorf("%s; %s add --allow %s", why, remedy, word)
+	}
+	s.warnings = append(s.warnings, why)
 	return nil
 }
 

@@ -26,6 +26,8 @@ type checkout struct {
 	heads map[string][]head
 	// values are the top keys of files that may be Helm values.
 	values map[string][]string
+	// generators are files that install charts in ways that are not read: ApplicationSets and Helmfiles.
+	generators []string
 	// unread are files that may hold the workload, each with the reason.
 	unread map[string]string
 }
@@ -38,10 +40,11 @@ type head struct {
 
 var (
 	// matters spares the parsing of most files.
-	matters  = regexp.MustCompile(`^(Deployment|StatefulSet|DaemonSet|Rollout|HorizontalPodAutoscaler|VerticalPodAutoscaler|ScaledObject|ConfigMap|List)$`)
-	deploys  = regexp.MustCompile(`^(HelmRelease|HelmRepository|OCIRepository|Kustomization|Application)$`)
-	kindWord = regexp.MustCompile(`kind["']? *: *["']?(\w+)`)
-	sealed   = regexp.MustCompile(`ENC\[AES256_GCM,`)
+	matters    = regexp.MustCompile(`^(Deployment|StatefulSet|DaemonSet|Rollout|HorizontalPodAutoscaler|VerticalPodAutoscaler|ScaledObject|ConfigMap|List)$`)
+	deploys    = regexp.MustCompile(`^(HelmRelease|HelmRepository|OCIRepository|Kustomization|Application)$`)
+	kindWord   = regexp.MustCompile(`kind["']? *: *["']?(\w+)`)
+	apiVersion = regexp.MustCompile(`(?m)^["']?apiVersion`)
+	sealed     = regexp.MustCompile(`ENC\[AES256_GCM,`)
 )
 
 // encrypted knows SOPS, git-crypt and Ansible Vault.
@@ -68,6 +71,8 @@ func readCheckout(ctx context.Context, root string, want Want) (*checkout, error
 			return fs.SkipDir
 		case entry.IsDir() && isChart(filepath.Dir(path)) && slices.Contains([]string{"templates", "charts", "crds", "ci", "tests"}, entry.Name()):
 			return fs.SkipDir
+		case strings.HasPrefix(entry.Name(), "helmfile."):
+			c.generators = append(c.generators, path)
 		case entry.Name() == "Chart.yaml":
 			c.charts = append(c.charts, filepath.Dir(path))
 		case entry.Type().IsRegular() && (entry.Name() == "Kustomization" || slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(path)))):
@@ -106,8 +111,12 @@ func (c *checkout) read(path string, want Want) {
 	}
 	name := filepath.Base(path)
 	isKustomization := name == "kustomization.yaml" || name == "kustomization.yml" || name == "Kustomization"
-	mayBeValues := filepath.Ext(name) != ".json" && (strings.Contains(strings.ToLower(c.name(path)), "values") || isChart(filepath.Dir(path)))
-	if !isKustomization && !mayBeValues && !slices.ContainsFunc(kindWord.FindAllSubmatch(text, -1), func(m [][]byte) bool { return matters.Match(m[1]) || deploys.Match(m[1]) }) {
+	mayBeValues := filepath.Ext(name) != ".json" && (!apiVersion.Match(text) || strings.Contains(name, "values"))
+	kinds := kindWord.FindAllSubmatch(text, -1)
+	if slices.ContainsFunc(kinds, func(m [][]byte) bool { return string(m[1]) == "ApplicationSet" }) {
+		c.generators = append(c.generators, path)
+	}
+	if !isKustomization && !mayBeValues && !slices.ContainsFunc(kinds, func(m [][]byte) bool { return matters.Match(m[1]) || deploys.Match(m[1]) }) {
 		return
 	}
 	documents, err := yamledit.Read(text)
@@ -122,7 +131,7 @@ func (c *checkout) read(path string, want Want) {
 		c.kustomizations[filepath.Dir(path)] = kustomizationOf(path, fields)
 		return
 	}
-	if mayBeValues && (fields["apiVersion"] == nil || fields["metadata"] == nil && fields["items"] == nil) {
+	if mayBeValues && fields["metadata"] == nil && fields["items"] == nil && len(objectsIn(path, documents[1:])) == 0 {
 		c.values[path] = slices.Collect(maps.Keys(fields))
 		return
 	}

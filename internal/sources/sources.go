@@ -29,10 +29,12 @@ type Want struct {
 	Autoscalers []trial.AutoscalerChange
 	// Replicas are those that Settings were tested with; 0: they stay.
 	Replicas int
-	// Images by container tell charts apart whose release has no known name; may be nil.
+	// Images by container are those that were tested; may be nil.
 	Images map[string]string
-	// AllowHeap accepts a heap above the memory limit, AllowAutoscalers an autoscaler that the checkout lacks.
-	AllowHeap, AllowAutoscalers bool
+	// Before are the values that the search began with; nil if they were those of another environment.
+	Before trial.Settings
+	// Allow has the words of "apply --allow" for what may not fit: image, resources, heap, autoscalers.
+	Allow []string
 }
 
 func (w Want) String() string { return w.Kind + " " + w.Name }
@@ -102,20 +104,35 @@ func Plan(ctx context.Context, want Want, where Where) (Edit, error) {
 		return Edit{}, fmt.Errorf("%s: %w", edit.Place, cmp.Or(ctx.Err(), err))
 	}
 	for _, c := range slices.Concat(steps...) {
-		edit.Values = append(edit.Values, Value{c.name, text(c.old), text(c.value)})
+		from, to := yamledit.Difference(text(c.old), text(c.value)) // other options in the same text may be secret
+		edit.Values = append(edit.Values, Value{c.name, from, to})
 	}
 	for _, path := range slices.Sorted(maps.Keys(e)) {
 		before, err := edits(nil).read(path)
 		if err != nil {
 			return Edit{}, err
 		}
-		if !within(s.root, path) {
-			return Edit{}, fmt.Errorf("%s would have to change, which lies outside of %s", path, s.root)
+		if err := s.mayChange(path); err != nil {
+			return Edit{}, err
 		}
 		edit.Files = append(edit.Files, File{filepath.ToSlash(s.name(path)), before, e[path]})
 	}
 	edit.Warnings = s.warnings
 	return edit, nil
+}
+
+// mayChange refuses a file whose other readers the proof does not know.
+func (s *search) mayChange(path string) error {
+	switch target, _ := filepath.EvalSymlinks(path); { // it was read
+	case !within(s.root, path):
+		return fmt.Errorf("%s would have to change, which lies outside of %s", path, s.root)
+	case target != path:
+		return fmt.Errorf("%s would have to change, which is a link to %s; change it by hand", s.name(path), s.name(target))
+	case isDefaults(path) && path != s.where.Path && len(s.generators) > 0:
+		return fmt.Errorf("%s would have to change, and %s may install that chart in other environments; "+
+			"name the values of this one with --to, or that file if it serves no other", s.name(path), s.name(s.generators[0]))
+	}
+	return nil
 }
 
 // write makes the edits for all steps. A value that an alias repeats waits until the others have replaced that alias.

@@ -158,6 +158,9 @@ func TestManifests(t *testing.T) {
 		{name: "none", files: files{"broken.yaml": web + "\t]", "secret.yaml": "\x00GITCRYPT\x00"}, refusal: "nothing in .…broken.yaml…secret.yaml: it is encrypted"},
 		{name: "encrypted", files: files{"web.yaml": web + "sops: {mac: 'ENC[AES256_GCM,data:x]'}\n"}, refusal: "web.yaml is encrypted"},
 		{name: "no autoscaler", files: files{"web.yaml": web}, want: wholeSet, refusal: "HorizontalPodAutoscaler web must change"},
+		{name: "changed since the search", files: files{"web.yaml": web + limited}, refusal: "was 96Mi when the search began, and is 1Gi here…--allow resources",
+			want: func(w *Want) { w.Before = w.Settings }},
+		{name: "another tag", files: files{"web.yaml": web}, want: func(w *Want) { w.Images = map[string]string{"app": "web:2"} }, refusal: "--allow image"},
 		{name: "a heap that is too large", files: files{"web.yaml": web + "        args: [-Xmx1g]\n"}, refusal: "--allow heap"},
 
 		{name: "a new patch", files: overlays, diff: "prod/kustomization.yaml " + patchHead},
@@ -207,6 +210,8 @@ func TestHelm(t *testing.T) {
 		{name: "a key with another effect", files: with(aChart, "chart/templates/more.yaml", "kind: ConfigMap\napiVersion: v1\nmetadata: {name: c}\ndata: {a: {{ toJson .Values.server | quote }} }\n"),
 			refusal: "ConfigMap shop/c: data.a"},
 		{name: "values under git-crypt", files: with(aChart, "chart/values-prod.yaml", "\x00GITCRYPT\x00\x01"), refusal: "values-prod.yaml is encrypted"},
+		{name: "an ApplicationSet", files: with(aChart, "set.yaml", "apiVersion: v1\nkind: ApplicationSet\n"), refusal: "set.yaml may install that chart"},
+		{name: "values that may be another chart's", files: with(aChart, "envs/prod.yaml", values), refusal: "2 places…envs/prod.yaml…chart/values.yaml"},
 		{name: "another image", files: aChart, want: func(w *Want) { w.Images = map[string]string{"app": "shop/cart:1"} }, refusal: "has the image web:1"},
 		{name: "Argo CD, a parameter beats a file", files: with(aChart, "chart/prod.yaml", values, "app.yaml",
 			application+"    helm:\n      valueFiles: [prod.yaml]\n      parameters:\n      - name: server.size.limits.memory\n        value: 2Gi\n"),

@@ -144,16 +144,18 @@ func (s *search) chartUnits(used map[string]bool) (all []*unit) {
 		if taken[chart] && !within(chart, s.where.Path) && len(s.where.Values) == 0 {
 			continue
 		}
-		n := len(all)
+		alone := true
 		for _, file := range slices.Sorted(maps.Keys(s.values)) {
 			if !used[file] && !slices.Contains(given, file) && s.fits(file, chart) {
 				add(chart, file)
+				// A file elsewhere may be for another chart, unless its path names this one. Then the user has to choose.
+				alone = alone && filepath.Dir(file) != chart && !strings.Contains(s.name(file), filepath.Base(chart))
 			}
 		}
 		switch {
 		case len(given) > 0 && (len(charts) == 1 || s.fits(given[len(given)-1], chart)):
 			add(chart, given...)
-		case len(all) == n || s.where.Path == defaults:
+		case alone || s.where.Path == defaults:
 			add(chart)
 		}
 	}

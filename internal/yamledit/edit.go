@@ -61,6 +61,9 @@ func set(text string, document int, p Path, value any) (string, error) {
 	if _, steps := p.Follow(want[document]); steps < len(p) && value == (Removed{}) {
 		return text, nil
 	}
+	if value != (Removed{}) {
+		value = nodeOf(nil, value)
+	}
 	outer, meant := p, value
 	if at := slices.Index(p, any(Inside{})); at >= 0 {
 		if inner, ok := p[:at].Get(want[document]).(string); ok {

@@ -36,6 +36,7 @@ func TestSet(t *testing.T) {
 		{"a word of a folded text", "a: >-\n  -Xmx1g\n  -Da=b\nb: 1\n", Path{"a"}, "-Xmx2g -Da=b", "a: >-\n  -Xmx2g\n  -Da=b\nb: 1\n"},
 		{"in a quoted string", `v: "r:\n  limits:\n    cpu: 5m\n"`, Path{"v", Inside{}}.To(cpu...), "1m", `v: "r:\n  limits:\n    cpu: 1m\n"`},
 		{"a new patch", "a: 1\n", Path{"patches", Append{}}, Fields{"patch", Embedded{Fields{"kind", "X"}}}, "a: 1\npatches:\n- patch: |\n    kind: X\n"},
+		{"a new patch, with indented lists", "a:\n  - 1\n", Path{"p"}, Embedded{Fields{"b", []any{1}}}, "a:\n  - 1\np: |\n  b:\n    - 1\n"},
 		{"byte order mark", "\ufeffa: 1\r\n", Path{"a"}, 2, "\ufeffa: 2\r\n"},
 		{"UTF-16", "\xff\xfea\x00:\x00 \x001\x00", Path{"a"}, 2, "\xff\xfea\x00:\x00 \x002\x00"},
 	} {

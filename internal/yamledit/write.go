@@ -204,6 +204,7 @@ func (s style) block(n *yaml.Node, column int) (lines []string) {
 func (s style) under(n *yaml.Node, column int) (header string, lines []string) {
 	switch n.Kind {
 	case yaml.ScalarNode:
+		n.Value = strings.Join(s.block(n.Content[0], 0), "\n") + "\n" // what Set expects to read
 		return " |", s.block(n.Content[0], column+s.indent)
 	case yaml.SequenceNode:
 		return "", s.block(n, column+s.dash)
