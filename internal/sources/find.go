@@ -85,6 +85,9 @@ func (s *search) asked(u *unit) bool {
 	if given := s.givenValues(); len(given) > 0 {
 		return u.chart != nil && u.path == given[len(given)-1]
 	}
+	if s.kustomizations[s.where.Path] != nil && s.where.Path != s.root && u.path != s.where.Path { // the user named an overlay
+		return false
+	}
 	if !within(s.where.Path, u.path) && (u.overlay == nil || u.overlay.file != s.where.Path) {
 		return false
 	}
