@@ -34,13 +34,14 @@ type Forecast struct {
 	Window time.Duration `json:"window_ns,omitempty"`
 }
 
-// newForecast fits a trend to three steps of the history at least: between two samples the replay draws a straight line, which a shorter
-// trend would foresee exactly.
-func newForecast(m Method, lead, step time.Duration) Forecast {
-	if m == Trend {
-		return Forecast{m, lead, max(2*lead, 3*step, time.Minute)}
+// variants has a quick trend and a calm one. Both are fitted to three steps of the history at least: between two samples the replay draws
+// a straight line, which a shorter trend would foresee exactly.
+func (m Method) variants(lead, step time.Duration) []Forecast {
+	if m != Trend {
+		return []Forecast{{Method: m, Lead: lead}}
 	}
-	return Forecast{Method: m, Lead: lead}
+	least := max(3*step, time.Minute)
+	return slices.Compact([]Forecast{{m, lead, max((lead / 2).Round(time.Second), least)}, {m, lead, max(2*lead, least)}})
 }
 
 // Query is the forecast in PromQL, of a query "sum(…)" for the rate. Without data it answers 0, which adds no Pod and holds none.

@@ -134,7 +134,7 @@ func TestAForecastOnlyAddsPodsAndReadsNoFuture(t *testing.T) {
 	reactive.Min, reactive.Max, reactive.UpTolerance, reactive.DownTolerance = 2, 12, 0, 0
 	_, alone := w.rehearse(reactive, 0, false)
 	for _, method := range methods() {
-		f, both := newForecast(method, 2*time.Minute, round), reactive
+		f, both := method.variants(2*time.Minute, round)[0], reactive
 		both.Metrics = []Metric{reactive.Metrics[0], w.ahead(f, 70)}
 		_, with := w.rehearse(both, 0, false)
 		for i, n := range with.replicas {

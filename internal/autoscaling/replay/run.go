@@ -184,7 +184,7 @@ func (c Config) advise(r *Result, s *search, h autoscaling.HPA) {
 	r.Reactive = new(reactive[0])
 	var winners []Candidate
 	for _, method := range methods() {
-		compared := s.compare(newForecast(method, r.Lead, r.History.Step), reactive)
+		compared := s.compare(method.variants(r.Lead, r.History.Step), reactive)
 		if r.Forecasts = append(r.Forecasts, compared); compared.Wins {
 			winners = append(winners, *compared.Best)
 		}

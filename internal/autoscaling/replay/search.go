@@ -194,14 +194,19 @@ func (s *search) atPodHours(hours float64, reactive []Candidate) Outcome {
 	}).Later
 }
 
-// compare judges one forecast on the later days.
-func (s *search) compare(f Forecast, reactive []Candidate) Comparison {
+// compare chooses among the variants of one method on the earlier days, and judges the best on the later ones.
+func (s *search) compare(variants []Forecast, reactive []Candidate) Comparison {
+	f := variants[0]
 	c := Comparison{Method: f.Method}
 	if from := s.ticks(f.Method.period()); from > 0 && (from >= s.split || known(s.load[from:s.split]) < s.ticks(min(f.Method.period(), 2*day))) {
 		c.Why = "the history is too short"
 		return c
 	}
-	c.Best = new(s.predictive(f, reactive))
+	for _, f := range variants {
+		if best := s.predictive(f, reactive); c.Best == nil || cheaper(best, *c.Best) < 0 {
+			c.Best = &best
+		}
+	}
 	later := c.Best.Later
 	c.Reactive = new(s.atPodHours(later.PodHours, reactive))
 	switch {
