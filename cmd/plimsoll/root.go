@@ -10,7 +10,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/plimsoll/plimsoll/internal/redact"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -36,7 +35,7 @@ func run(ctx context.Context, args []string, s streams, lookupEnv func(string) (
 		if mistakes := (scenarios.Errors)(nil); !errors.As(err, &mistakes) { // these begin with file and line, for editors
 			text = "plimsoll: " + text
 		}
-		printLines(s.Err, redact.New(nil).Text(text)) // a mistake may quote a URL before its file is read
+		printLines(s.Err, text)
 	}
 	return int(codeOf(err))
 }
