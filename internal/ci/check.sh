@@ -8,6 +8,8 @@ if [ -n "$BEFORE" ]; then
 fi
 sh -ec "$BUILD" # last, so that whatever a build installs is today's
 code=0
+mkdir -p plimsoll-report # the next job gets this folder
+rm -f plimsoll-report/comment.md plimsoll-report/baseline.json
 if [ -n "$BEFORE" ]; then
   # A change: compare it with the baseline. If that is of another kind of machine, or says "worse", Plimsoll measures the
   # commit before the change on this machine too, and compares with that.
@@ -16,14 +18,10 @@ if [ -n "$BEFORE" ]; then
   set -- --baseline .plimsoll/baseline.json --before .plimsoll/before/scenarios.yaml
   usable() { .plimsoll/plimsoll validate .plimsoll/before/scenarios.yaml >/dev/null 2>&1; }
   usable || { cp scenarios.yaml .plimsoll/before && usable; } || set -- # it needs files that the commit before the change does not have
-  check "$@" -o markdown=.plimsoll/comment.md || code=$?
+  check "$@" -o markdown=plimsoll-report/comment.md || code=$?
 else
-  # The default branch: measure a new baseline, and commit it to a branch of its own.
+  # The default branch: measure a new baseline.
   check -o json=.plimsoll/baseline.json || code=$?
-  if [ $code = 0 ]; then
-    tree=$(printf '100644 blob %s\tbaseline.json\n' "$(git hash-object -w .plimsoll/baseline.json)" | git mktree)
-    commit=$(git -c user.name=plimsoll -c user.email=plimsoll@localhost commit-tree -m "Baseline of $(git rev-parse HEAD)" "$tree")
-    git push -qf origin "$commit:refs/heads/plimsoll-baseline" || echo "The baseline can't be pushed: this job may not write to the repository."
-  fi
+  if [ $code = 0 ]; then cp .plimsoll/baseline.json plimsoll-report; fi
 fi
 test -z "$sudo" || sudo chown -R "$(id -u)" . # what root wrote

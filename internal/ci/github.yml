@@ -6,8 +6,7 @@ on:
   push:
     branches: [main, master] # measures the baseline anew
 permissions:
-  contents: write # to commit the baseline, to the branch plimsoll-baseline
-  pull-requests: write # to comment
+  contents: read # all that the job gets which builds and runs your code
 concurrency:
   group: limits-${{ github.ref }}
   cancel-in-progress: true
@@ -22,9 +21,6 @@ jobs:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
           fetch-depth: 2 # a pull request is checked out merged: the first parent is what it changes
-          # The checkout of a pull request keeps no token. In a private repository it can't read the baseline then, and is compared with
-          # the commit before it.
-          persist-credentials: ${{ github.event_name == 'push' }}
       - name: Install Plimsoll
         run: |
           rm -rf .plimsoll # of an earlier job, on a runner of your own
@@ -37,14 +33,55 @@ jobs:
           @CHECK@
           if [ "$code" = 3 ]; then code=0; fi # not measured: a warning. Delete this line to make it an error
           exit "$code"
-      - name: Comment
-        if: ${{ !cancelled() && github.event_name == 'pull_request' }}
-        continue-on-error: true # a pull request from a fork may not comment
-        env:
-          GITHUB_TOKEN: ${{ github.token }}
-        run: .plimsoll/plimsoll comment .plimsoll/comment.md
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         if: always()
         with:
           name: plimsoll-report
           path: plimsoll-report
+  # These two jobs may write, so they build and run nothing of yours.
+  comment:
+    needs: limits
+    if: ${{ !cancelled() && github.event_name == 'pull_request' }}
+    permissions:
+      contents: read
+      pull-requests: write
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+        continue-on-error: true # there is none if the build failed
+        with:
+          name: plimsoll-report
+          path: plimsoll-report
+      - name: Install Plimsoll
+        run: |
+          rm -rf .plimsoll
+          mkdir .plimsoll
+          @INSTALL@
+      - name: Comment
+        continue-on-error: true # a pull request from a fork may not comment
+        env:
+          GITHUB_TOKEN: ${{ github.token }}
+        run: .plimsoll/plimsoll comment plimsoll-report/comment.md
+  baseline:
+    needs: limits
+    if: ${{ github.event_name == 'push' }}
+    permissions:
+      contents: write
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+        continue-on-error: true # there is none if nothing could be measured
+        with:
+          name: plimsoll-report
+          path: plimsoll-report
+      - name: Commit the baseline to a branch of its own
+        env:
+          REMOTE: origin
+        run: |
+          @BASELINE@

@@ -2,8 +2,8 @@
 # changed. Written by "plimsoll init --ci gitlab"; see https://github.com/plimsoll/plimsoll/blob/main/docs/ci.md
 #
 # The runner must let the job write cgroups: in its config.toml, privileged = true for the Docker executor.
-# For the note, add the CI/CD variable GITLAB_TOKEN, a project or personal access token with the scope api. For the baseline, turn on
-# Settings > CI/CD > Job token permissions > Allow Git push requests to the repository. The stage works without either.
+# For the note and the baseline, add the CI/CD variable GITLAB_TOKEN, a project access token with the scope api. Set its environment scope
+# to plimsoll-publish, so that no job which builds your code gets it. The stage works without it.
 limits:
   image: @IMAGE@
   rules:
@@ -20,11 +20,10 @@ limits:
       @INSTALL@
   script:
     - |
+      if [ -n "$GITLAB_TOKEN" ]; then echo "WARNING: your build can read GITLAB_TOKEN. Set its environment scope to plimsoll-publish."; fi
       BEFORE=${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}
       @CHECK@
       exit $code
-  after_script:
-    - if [ -n "$CI_MERGE_REQUEST_IID" ] && [ -n "$GITLAB_TOKEN" ]; then .plimsoll/plimsoll comment .plimsoll/comment.md; fi
   allow_failure:
     exit_codes: 3 # not measured: a warning. Delete these two lines to make it an error
   artifacts:
@@ -33,3 +32,29 @@ limits:
     paths: [plimsoll-report/]
     reports:
       junit: .plimsoll/junit.xml
+
+# This job has the token, so it builds and runs nothing of yours.
+limits-publish:
+  image: @IMAGE@
+  needs: [limits]
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event" || $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+      when: always
+  inherit: {default: [tags]}
+  environment: {name: plimsoll-publish, action: prepare}
+  variables:
+    @VARIABLES@
+  script:
+    - |
+      if [ -z "$GITLAB_TOKEN" ]; then echo "There is no GITLAB_TOKEN: no note, and no baseline."; exit 0; fi
+      find . -path './plimsoll-report*' -type l -delete # a link could lead to the token
+      if [ -z "$CI_MERGE_REQUEST_IID" ]; then
+        REMOTE="${CI_PROJECT_URL%%://*}://plimsoll:$GITLAB_TOKEN@${CI_PROJECT_URL#*://}.git"
+        @BASELINE@
+        exit 0
+      fi
+      rm -rf .plimsoll
+      mkdir .plimsoll
+      @INSTALL@
+      .plimsoll/plimsoll comment plimsoll-report/comment.md
+  allow_failure: true

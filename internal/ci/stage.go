@@ -17,6 +17,9 @@ var gitlab string
 //go:embed check.sh
 var check string
 
+//go:embed baseline.sh
+var baseline string
+
 // Stage is the pipeline's file for a host of Stages.
 // build is a shell command that builds the service, "" if there is nothing to build. false if the host is none of Stages.
 func Stage(host string, install Install, build string) (text []byte, ok bool) {
@@ -30,7 +33,7 @@ func Stage(host string, install Install, build string) (text []byte, ok bool) {
 	script, variables, image := install.steps()
 	template = marker.ReplaceAllStringFunc(template, func(line string) string {
 		indent, name, _ := strings.Cut(line, "@")
-		lines := map[string]string{"VARIABLES@": variables, "INSTALL@": script, "CHECK@": check}[name]
+		lines := map[string]string{"VARIABLES@": variables, "INSTALL@": script, "CHECK@": check, "BASELINE@": baseline}[name]
 		return indent + strings.ReplaceAll(strings.TrimSpace(lines), "\n", "\n"+indent)
 	})
 	return []byte(strings.NewReplacer("@BUILD@", strconv.Quote(build), "@IMAGE@", image).Replace(template)), ok
@@ -40,4 +43,4 @@ func Stage(host string, install Install, build string) (text []byte, ok bool) {
 func Stages() []string { return []string{"github", "gitlab"} }
 
 // marker is a line that stands for several.
-var marker = regexp.MustCompile(`(?m)^ *@(VARIABLES|INSTALL|CHECK)@$`)
+var marker = regexp.MustCompile(`(?m)^ *@(VARIABLES|INSTALL|CHECK|BASELINE)@$`)

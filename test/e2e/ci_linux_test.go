@@ -3,6 +3,7 @@ package e2e
 import (
 	"archive/tar"
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"crypto/sha256"
 	"encoding/json"
@@ -10,6 +11,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -107,7 +109,7 @@ type repository struct {
 // newRepository commits files and the stage that a release of plimsoll writes for host; build is the command that builds the service.
 func newRepository(t *testing.T, host, build string, files map[string]string) *repository {
 	t.Helper()
-	r := &repository{work: t.TempDir(), origin: "file://" + t.TempDir()}
+	r := &repository{work: t.TempDir(), origin: "file://" + t.TempDir() + "/signer.git"}
 	r.git(t, "init", "-q", "--bare", strings.TrimPrefix(r.origin, "file://"))
 	r.git(t, "init", "-q", "-b", "main")
 	r.git(t, "remote", "add", "origin", r.origin)
@@ -231,9 +233,11 @@ type workflow struct {
 	}
 	Env  map[string]string
 	Jobs map[string]struct {
-		RunsOn  string `yaml:"runs-on"`
-		Timeout int    `yaml:"timeout-minutes"`
-		Steps   []struct {
+		Needs, If   string
+		Permissions map[string]string
+		RunsOn      string `yaml:"runs-on"`
+		Timeout     int    `yaml:"timeout-minutes"`
+		Steps       []struct {
 			Name, Uses, Run, If string
 			With, Env           map[string]string
 			Continue            bool `yaml:"continue-on-error"`
@@ -241,22 +245,61 @@ type workflow struct {
 	}
 }
 
-// github runs the steps of the workflow for an event, "push" to main or "pull_request", in a fresh checkout.
+// github runs the jobs of the workflow for an event, "push" to main or "pull_request".
 func (r *repository) github(t *testing.T, f *forge, event string) job {
 	t.Helper()
 	var w workflow
 	decode(t, filepath.Join(r.work, "stage.yml"), &w)
+	if w.Jobs["limits"].Permissions != nil || !maps.Equal(w.Permissions, map[string]string{"contents": "read"}) {
+		t.Errorf("the job that measures may %v, %v", w.Permissions, w.Jobs["limits"].Permissions)
+	}
+	j := r.githubJob(t, f, w, "limits", event, "")
+	for name, next := range w.Jobs {
+		runs, known := map[string]bool{"": false, "${{ github.event_name == 'push' }}": event == "push" && j.code == 0,
+			"${{ !cancelled() && github.event_name == 'pull_request' }}": event == "pull_request"}[next.If]
+		if !known || name != "limits" && next.Needs != "limits" {
+			t.Fatalf("job %s: when does it run?", name)
+		}
+		if runs {
+			j.add(t, r.githubJob(t, f, w, name, event, j.dir))
+		}
+	}
+	return j
+}
+
+// add takes in a job that has a token to write with. It must not fail, and must not have built anything.
+func (j *job) add(t *testing.T, next job) {
+	t.Helper()
+	if j.printed += next.printed; next.code != 0 || strings.Contains(next.printed, building) {
+		t.Errorf("the job with the token: exit code %d\n%s", next.code, next.printed)
+	}
+}
+
+// building is what a build of these tests prints.
+const building = "the project's own code runs"
+
+// download copies the reports of the job that ran in a folder.
+func (j *job) download(t *testing.T, from string) {
+	t.Helper()
+	j.run(t, []string{"sh", "-c"}, `if [ -e "$FROM" ]; then cp -R "$FROM" .; fi`, []string{"FROM=" + filepath.Join(from, "plimsoll-report")})
+}
+
+// githubJob runs the steps of one job in a fresh checkout. measured is the folder of the job before.
+func (r *repository) githubJob(t *testing.T, f *forge, w workflow, id, event, measured string) job {
+	t.Helper()
 	ref := map[string]string{"push": "refs/heads/main", "pull_request": "refs/pull/7/merge"}[event]
 	before := map[string]string{"pull_request": "HEAD^1"}[event]
 	// What the runner makes of each expression; one that is not here fails the test.
-	expressions := map[string]string{"${{ github.event_name == 'pull_request' && 'HEAD^1' || '' }}": before, "${{ github.token }}": "a-token"}
+	expressions := map[string]string{"${{ github.event_name == 'pull_request' && 'HEAD^1' || '' }}": before, "${{ github.token }}": "may-only-read"}
+	if w.Jobs[id].Permissions["pull-requests"] == "write" {
+		expressions["${{ github.token }}"] = "a-token"
+	}
 	conditions := map[string]func(job) bool{
 		"":         func(j job) bool { return j.code == 0 },
 		"always()": func(job) bool { return true },
-		"${{ !cancelled() && github.event_name == 'pull_request' }}": func(job) bool { return event == "pull_request" },
 	}
 	j := job{dir: t.TempDir()}
-	for _, step := range w.Jobs["limits"].Steps {
+	for _, step := range w.Jobs[id].Steps {
 		condition, known := conditions[step.If]
 		if !known {
 			t.Fatalf("step %q: what does %q mean?", step.Name, step.If)
@@ -268,13 +311,18 @@ func (r *repository) github(t *testing.T, f *forge, event string) job {
 		case "actions/checkout":
 			git(t, j.dir, "init", "-q")
 			git(t, j.dir, "remote", "add", "origin", r.origin)
-			git(t, j.dir, "fetch", "-q", "--depth", step.With["fetch-depth"], "origin", ref)
+			git(t, j.dir, "fetch", "-q", "--depth", cmp.Or(step.With["fetch-depth"], "1"), "origin", ref)
 			git(t, j.dir, "checkout", "-q", "FETCH_HEAD")
+			if w.Jobs[id].Permissions["contents"] != "write" {
+				git(t, j.dir, "remote", "set-url", "--push", "origin", "file:///may-only-read")
+			}
+		case "actions/download-artifact":
+			j.download(t, measured)
 		case "actions/upload-artifact":
 			j.keeps(t, step.With["path"])
 		case "":
 			env := []string{"GITHUB_ACTIONS=true", "GITHUB_STEP_SUMMARY=" + filepath.Join(j.dir, ".git", "summary"), "GITHUB_REF=" + ref,
-				"GITHUB_REPOSITORY=us/signer", "GITHUB_API_URL=" + f.URL, "GITHUB_SERVER_URL=https://github.com", "GITHUB_RUN_ID=5", "GITHUB_JOB=limits"}
+				"GITHUB_REPOSITORY=us/signer", "GITHUB_API_URL=" + f.URL, "GITHUB_SERVER_URL=https://github.com", "GITHUB_RUN_ID=5", "GITHUB_JOB=" + id}
 			for _, variables := range []map[string]string{w.Env, step.Env} {
 				for name, value := range variables {
 					if strings.Contains(value, "${{") {
@@ -293,7 +341,7 @@ func (r *repository) github(t *testing.T, f *forge, event string) job {
 	return j
 }
 
-// pipeline is a file of GitLab CI with one job, as far as ours uses it; another key is an error.
+// pipeline is a file of GitLab CI as far as ours uses it; another key is an error.
 type pipeline struct {
 	Limits struct {
 		Image     string
@@ -301,7 +349,6 @@ type pipeline struct {
 		Variables map[string]string
 		Before    []string `yaml:"before_script"`
 		Script    []string
-		After     []string `yaml:"after_script"`
 		Allow     struct {
 			Codes int `yaml:"exit_codes"`
 		} `yaml:"allow_failure"`
@@ -313,30 +360,45 @@ type pipeline struct {
 			Reports map[string]string
 		}
 	}
+	Publish struct {
+		Image       string
+		Needs       []string
+		Rules       []struct{ If, When string }
+		Inherit     struct{ Default []string }
+		Environment struct{ Name, Action string }
+		Variables   map[string]string
+		Script      []string
+		Allow       bool `yaml:"allow_failure"`
+	} `yaml:"limits-publish"`
 }
 
-// gitlab runs the job for "push" to main or "merge_request_event", in a fresh clone.
+// gitlab runs the jobs for "push" to main or "merge_request_event", each in a fresh clone. Only one has the environment of the token.
 func (r *repository) gitlab(t *testing.T, f *forge, event string) job {
 	t.Helper()
 	var p pipeline
 	decode(t, filepath.Join(r.work, "stage.yml"), &p)
 	j := job{dir: t.TempDir()}
-	env := []string{"GITLAB_TOKEN=a-token", "CI_API_V4_URL=" + f.URL, "CI_PROJECT_ID=3", "CI_JOB_NAME=limits", "CI_JOB_URL=https://gitlab.com/us/signer/-/jobs/5"}
+	env := []string{"CI_PROJECT_URL=" + strings.TrimSuffix(r.origin, ".git"), "CI_API_V4_URL=" + f.URL, "CI_PROJECT_ID=3", "CI_JOB_NAME=limits", "CI_JOB_URL=https://gitlab.com/us/signer/-/jobs/5"}
 	branch := "main"
 	if event == "merge_request_event" {
 		branch = "change"
 		env = append(env, "CI_MERGE_REQUEST_IID=7", "CI_MERGE_REQUEST_DIFF_BASE_SHA="+r.git(t, "merge-base", "main", "change"))
 	}
-	for name, value := range p.Limits.Variables {
-		env = append(env, name+"="+value)
+	run := func(j *job, variables map[string]string, script []string, more ...string) {
+		for name, value := range variables {
+			more = append(more, name+"="+strings.ReplaceAll(value, "$$", "$"))
+		}
+		j.run(t, []string{"sh", "-e", "-c"}, strings.Join(script, "\n"), slices.Concat(env, more, []string{"PLIMSOLL_RELEASES=" + f.URL}))
 	}
-	env = append(env, "PLIMSOLL_RELEASES="+f.URL)
-	git(t, j.dir, "clone", "-q", "-b", branch, r.origin, ".")
-	// The runner puts the two together, and runs after_script whatever became of them: https://docs.gitlab.com/ci/yaml/#after_script
-	j.run(t, []string{"sh", "-e", "-c"}, strings.Join(append(p.Limits.Before, p.Limits.Script...), "\n"), env)
-	after := job{dir: j.dir}
-	after.run(t, []string{"sh", "-e", "-c"}, strings.Join(p.Limits.After, "\n"), env)
-	j.printed += after.printed
+	publish := job{dir: t.TempDir()}
+	for _, dir := range []string{j.dir, publish.dir} {
+		git(t, dir, "clone", "-q", "-b", branch, r.origin, ".")
+		git(t, dir, "remote", "set-url", "--push", "origin", "file:///may-only-read")
+	}
+	run(&j, p.Limits.Variables, append(p.Limits.Before, p.Limits.Script...))
+	publish.download(t, j.dir)
+	run(&publish, p.Publish.Variables, p.Publish.Script, "GITLAB_TOKEN=a-token")
+	j.add(t, publish)
 	j.keeps(t, append(p.Limits.Artifacts.Paths, p.Limits.Artifacts.Reports["junit"])...)
 	if j.code == p.Limits.Allow.Codes {
 		j.code = 0
@@ -419,7 +481,7 @@ func TestStage(t *testing.T) {
 	model := string(text)
 	for host, run := range map[string]func(*repository, *testing.T, *forge, string) job{"github": (*repository).github, "gitlab": (*repository).gitlab} {
 		t.Run(host, func(t *testing.T) {
-			f, r := newForge(t), newRepository(t, host, "test -e scenarios.yaml", map[string]string{"scenarios.yaml": model})
+			f, r := newForge(t), newRepository(t, host, `test -z "$GITHUB_TOKEN$GITLAB_TOKEN"; echo "`+building+`"`, map[string]string{"scenarios.yaml": model})
 			change := map[string]string{"github": "pull_request", "gitlab": "merge_request_event"}[host]
 			for _, step := range []struct {
 				name, file, event string
@@ -441,7 +503,7 @@ func TestStage(t *testing.T) {
 				if j.code != step.code {
 					t.Errorf("%s: exit code %d, want %d\n%s", step.name, j.code, step.code, j.printed)
 				}
-				contains(t, j.printed, step.printed)
+				contains(t, j.printed, step.printed, building)
 				if len(f.comments) > 0 {
 					contains(t, f.comments[0], step.comment, "[Report and log](https://git")
 				}
