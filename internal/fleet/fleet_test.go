@@ -247,3 +247,17 @@ func TestNotRestoredIsAnError(t *testing.T) {
 		}
 	}
 }
+
+func TestLater(t *testing.T) {
+	p := newPlace(t, map[string]string{"search": "", "fleet/1/fleet.json": `{"fleet_format": 1, "command": "tune"}`,
+		"fleet/2/fleet.json": `{"fleet_format": 1, "command": "check"}`})
+	search, tuned := filepath.Join(p.folder, "search"), filepath.Join(p.folder, "fleet", "1", ReportName)
+	for age, want := range map[time.Duration]string{time.Hour: tuned, -time.Hour: ""} {
+		if err := os.Chtimes(search, time.Time{}, time.Now().Add(-age)); err != nil {
+			t.Fatal(err)
+		}
+		if got := Later(runs.Dir(p.folder), search); got != want {
+			t.Errorf("after a search of the age %v: %q, want %q", age, got, want)
+		}
+	}
+}

@@ -21,8 +21,20 @@ const (
 	PageName   = "fleet.html"
 )
 
-// dir has a folder for each run of a fleet. It is apart from single runs, so that "the latest search" is never one of many.
-func (r *run) dir() runs.Dir { return runs.Dir(filepath.Join(string(r.each.Reports), "fleet")) }
+// within is the part of a report directory that has a folder for each run of a fleet. It is apart from single runs, so that "the
+// latest search" is never one of many.
+func within(d runs.Dir) runs.Dir { return runs.Dir(filepath.Join(string(d), "fleet")) }
+
+// folders are those of all fleets of a report directory, the newest first.
+func folders(d runs.Dir) (all []string) {
+	entries, _ := os.ReadDir(string(within(d))) // no directory: no runs
+	for _, e := range slices.Backward(entries) {
+		if e.IsDir() {
+			all = append(all, filepath.Join(string(within(d)), e.Name()))
+		}
+	}
+	return all
+}
 
 // open makes the folder, or makes that of a resumed run the latest. A dry run saves nothing.
 func (r *run) open() (err error) {
@@ -31,9 +43,9 @@ func (r *run) open() (err error) {
 		r.Dir = ""
 		return nil
 	case r.Dir != "":
-		return r.dir().PointLatest(r.Dir)
+		return within(r.each.Reports).PointLatest(r.Dir)
 	}
-	r.Dir, err = r.dir().New()
+	r.Dir, err = within(r.each.Reports).New()
 	return err
 }
 
@@ -50,12 +62,10 @@ func (r *run) save() error {
 
 // resume finds the newest run over the same workloads, and takes over its row for each whose file is still the same.
 func (r *run) resume() error {
-	entries, _ := os.ReadDir(string(r.dir())) // no directory: no runs
-	for _, e := range slices.Backward(entries) {
-		folder := filepath.Join(string(r.dir()), e.Name())
+	for _, folder := range folders(r.each.Reports) {
 		was, err := read(filepath.Join(folder, ReportName))
 		switch is := r.Report; {
-		case !e.IsDir() || errors.Is(err, os.ErrNotExist):
+		case errors.Is(err, os.ErrNotExist):
 		case err != nil:
 			r.tell.Notice("warning: --resume passes over a run: " + err.Error())
 		case was.Command == is.Command && was.Folder == is.Folder && was.Selector == is.Selector && was.Namespace == is.Namespace:
@@ -68,7 +78,7 @@ func (r *run) resume() error {
 			return nil
 		}
 	}
-	return fault.BadInput(fmt.Errorf("--resume: %s has no %s of these workloads; name them as you did then, or leave out --resume to start one", r.dir(), r.command))
+	return fault.BadInput(fmt.Errorf("--resume: %s has no %s of these workloads; name them as you did then, or leave out --resume to start one", within(r.each.Reports), r.command))
 }
 
 func read(path string) (reports.Fleet, error) {
@@ -113,4 +123,24 @@ func Confirmed(f reports.Fleet, folder string) (paths []string) {
 		}
 	}
 	return paths
+}
+
+// Later returns the fleet.json of the newest tune of a fleet in d, if that was worked on after the file at search; else "". search
+// may be empty.
+func Later(d runs.Dir, search string) string {
+	for _, folder := range folders(d) {
+		path := filepath.Join(folder, ReportName)
+		if f, err := read(path); err == nil && f.Command != string(runlog.Tune) {
+			continue
+		}
+		info, err := os.Stat(path)
+		if err != nil {
+			continue
+		}
+		if single, err := os.Stat(search); err == nil && !info.ModTime().After(single.ModTime()) {
+			return ""
+		}
+		return path
+	}
+	return ""
 }
