@@ -28,8 +28,7 @@ func fleetHead() []string {
 	return []string{"Replicas", "Requested", "Used", "VPA", "Tested", "Not used", "Saves"}
 }
 
-// fleetLines put between between CPU and memory.
-func fleetLines(f Fleet, between string) []fleetLine {
+func fleetLines(f Fleet) []fleetLine {
 	var all []fleetLine
 	for _, r := range f.Rows {
 		requested, tested := r.settings()
@@ -37,10 +36,10 @@ func fleetLines(f Fleet, between string) []fleetLine {
 			tested = nil
 		}
 		line := fleetLine{Workload: r.Workload(), Result: f.word(r.State), Tone: r.State.tone(), Why: Clean(r.Why), Amounts: []string{
-			fmt.Sprint(r.Replicas), podRequests(requested, between),
-			podSum(r, between, func(c FleetContainer) (*scenarios.MilliCPU, *scenarios.Bytes) { return c.UsedCPU, c.UsedMemory }),
-			podSum(r, between, func(c FleetContainer) (*scenarios.MilliCPU, *scenarios.Bytes) { return c.VPACPU, c.VPAMemory }),
-			podRequests(tested, between), signedMoney(r.Spare, r.Prices), signedMoney(r.Saving, r.Prices)}}
+			fmt.Sprint(r.Replicas), podRequests(requested),
+			podSum(r, func(c FleetContainer) (*scenarios.MilliCPU, *scenarios.Bytes) { return c.UsedCPU, c.UsedMemory }),
+			podSum(r, func(c FleetContainer) (*scenarios.MilliCPU, *scenarios.Bytes) { return c.VPACPU, c.VPAMemory }),
+			podRequests(tested), signedMoney(r.Spare, r.Prices), signedMoney(r.Saving, r.Prices)}}
 		if r.Reported {
 			line.Link = "./" + r.Runs + "/report.html"
 		}
@@ -52,7 +51,7 @@ func fleetLines(f Fleet, between string) []fleetLine {
 // noFigure stands in a cell whose figure is not known.
 const noFigure = "–"
 
-func podRequests(s trial.Settings, between string) string {
+func podRequests(s trial.Settings) string {
 	if len(s) == 0 {
 		return noFigure
 	}
@@ -61,11 +60,11 @@ func podRequests(s trial.Settings, between string) string {
 		cpu += setAside(s, trial.Limit{Container: c.Container, Resource: trial.CPU})
 		memory += setAside(s, trial.Limit{Container: c.Container, Resource: trial.Memory})
 	}
-	return trial.CPU.Text(cpu) + between + trial.Memory.Text(memory)
+	return trial.CPU.Text(cpu) + " " + trial.Memory.Text(memory)
 }
 
 // podSum adds up the containers. If only some have a figure, the sum is a lower bound, and says so.
-func podSum(r FleetRow, between string, of func(FleetContainer) (*scenarios.MilliCPU, *scenarios.Bytes)) string {
+func podSum(r FleetRow, of func(FleetContainer) (*scenarios.MilliCPU, *scenarios.Bytes)) string {
 	var cpus []*scenarios.MilliCPU
 	var memories []*scenarios.Bytes
 	for _, c := range r.Containers {
@@ -76,7 +75,7 @@ func podSum(r FleetRow, between string, of func(FleetContainer) (*scenarios.Mill
 	if cpu == noFigure && memory == noFigure {
 		return noFigure
 	}
-	return cpu + between + memory
+	return cpu + " " + memory
 }
 
 func knownSum[T scenarios.MilliCPU | scenarios.Bytes](all []*T, text func(T) string) string {
@@ -172,7 +171,7 @@ func fleetTime(f Fleet) string {
 
 func fleetGrid(f Fleet) grid {
 	g := grid{Head: slices.Concat([]string{"Workload"}, fleetHead(), []string{"Result"}), Class: "amounts"}
-	for _, line := range fleetLines(f, " ") {
+	for _, line := range fleetLines(f) {
 		for i := range line.Amounts {
 			line.Amounts[i] = Clean(line.Amounts[i]) // a currency is the user's text
 		}
@@ -233,5 +232,5 @@ func FleetHTML(w io.Writer, f Fleet) error {
 		Warnings, Head                                  []string
 		Lines                                           []fleetLine
 	}{assets, "Fleet " + f.Command, f.Started.UTC().Format(dateFormat) + " · " + fleetTime(f), fleetHeadline(f), tone(f.Judgement()), fleetSaving(f), fleetLegend,
-		fleetWarnings(f), fleetHead(), fleetLines(f, "\n")})
+		fleetWarnings(f), fleetHead(), fleetLines(f)})
 }

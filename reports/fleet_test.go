@@ -50,7 +50,7 @@ func TestFleet(t *testing.T) {
 			golden(t, "fleet."+suffix, b.Bytes())
 			continue
 		}
-		for _, part := range []string{`href="./web-1/report.html"`, "700m\n256Mi", "200m\n128Mi", "271m\n250Mi", "300m\n192Mi", "$278", "no real traffic"} {
+		for _, part := range []string{`href="./web-1/report.html"`, "700m 256Mi", "200m 128Mi", "271m 250Mi", "300m 192Mi", "$278", "no real traffic"} {
 			if !strings.Contains(b.String(), part) {
 				t.Errorf("the page lacks %q", part)
 			}

@@ -2,14 +2,12 @@ package main
 
 import (
 	"errors"
-	"path/filepath"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/plimsoll/plimsoll/internal/fleet"
 	"github.com/plimsoll/plimsoll/internal/gitops"
-	"github.com/plimsoll/plimsoll/internal/runlog"
-	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/trial"
@@ -31,7 +29,8 @@ have set: a health check does less than your service. It also refuses a result t
 now: one of another cluster or image, one older than 30 days, or one that conflicts with an autoscaler or a heap size.
 
 With --to it edits a Git checkout instead, and needs no cluster: plain manifests, a Kustomize overlay, Helm values, a Flux
-HelmRelease or an Argo CD Application. It renders before and after, and refuses if anything else differs.
+HelmRelease or an Argo CD Application. It renders before and after, and refuses if anything else differs. After a tune of
+several workloads, or given its fleet.json, it takes each that was confirmed.
 
 Exit codes: 0 changed · 1 the new Pods failed, and it was undone · 3 nothing was changed, or the end of the
 rollout is not known · 4 it could not be undone.`,
@@ -48,12 +47,12 @@ rollout is not known · 4 it could not be undone.`,
 			if timeout <= 0 {
 				return usage(errors.New("--timeout must be above 0; --wait=false does not follow the rollout"))
 			}
-			if len(args) == 0 {
-				search, err := a.reports().LatestLog(a.notice, func(c runlog.Command) bool { return c == runlog.Tune })
-				if err != nil {
-					return err
-				}
-				args = []string{filepath.Join(filepath.Dir(search), runs.ReportName)}
+			args, err := fleet.Searches(a.reports(), args, a.notice)
+			if err != nil {
+				return err
+			}
+			if err := checkApplyTo(c, to, args); err != nil { // a fleet has several
+				return usage(err)
 			}
 			if to.Allow = config.Allow; to.Path != "" {
 				return a.applyTo(c, to, args)
@@ -61,7 +60,7 @@ rollout is not known · 4 it could not be undone.`,
 			if !wait {
 				timeout = 0
 			}
-			err := cluster.Apply(c.Context(), a.request(config, yes), args[0], timeout)
+			err = cluster.Apply(c.Context(), a.request(config, yes), args[0], timeout)
 			if errors.Is(err, kube.ErrUndone) {
 				return errors.Join(judged(trial.Fail), err)
 			}

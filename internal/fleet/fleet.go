@@ -5,6 +5,7 @@
 //	fleet.go    the loop; one failure does not end it
 //	turn.go     the session of one workload, and its share of the time
 //	store.go    the folder of a fleet, from which a run resumes
+//	searches.go what "apply" takes from it
 package fleet
 
 import (

@@ -197,10 +197,10 @@ func TestCheck(t *testing.T) {
 	if c := r.Report.Rows[1].Containers[0]; c.Tested == nil || *c.Tested != c.Requested {
 		t.Errorf("%+v", c)
 	}
-	if _, isFleet, err := Reports(r.Dir); !isFleet || err == nil {
+	if _, isFleet, err := reportsOf(r.Dir); !isFleet || err == nil {
 		t.Errorf("a check has something to apply: %v", err)
 	}
-	if _, isFleet, err := Reports(filepath.Join(r.Dir, r.Report.Rows[1].Runs, runs.ReportName)); isFleet || err != nil {
+	if _, isFleet, err := reportsOf(filepath.Join(r.Dir, r.Report.Rows[1].Runs, runs.ReportName)); isFleet || err != nil {
 		t.Errorf("the report of one workload is taken for a fleet: %v", err)
 	}
 }
@@ -256,7 +256,7 @@ func TestLater(t *testing.T) {
 		if err := os.Chtimes(search, time.Time{}, time.Now().Add(-age)); err != nil {
 			t.Fatal(err)
 		}
-		if got := Later(runs.Dir(p.folder), search); got != want {
+		if got := later(runs.Dir(p.folder), search); got != want {
 			t.Errorf("after a search of the age %v: %q, want %q", age, got, want)
 		}
 	}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
-	"github.com/plimsoll/plimsoll/internal/runlog"
 	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/reports"
 )
@@ -91,56 +90,4 @@ func read(path string) (reports.Fleet, error) {
 		return f, fmt.Errorf("%s: %w", path, err)
 	}
 	return f, nil
-}
-
-// Reports returns the report.json of each confirmed search of the fleet whose fleet.json, or folder, is path. ok is false if path is
-// something else.
-func Reports(path string) (paths []string, ok bool, err error) {
-	if info, err := os.Stat(path); err == nil && info.IsDir() {
-		path = filepath.Join(path, ReportName)
-	}
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
-		return nil, false, nil
-	}
-	f, err := read(path)
-	switch {
-	case errors.Is(err, reports.ErrNoFleet) && filepath.Base(path) != ReportName:
-		return nil, false, nil
-	case err != nil:
-		return nil, true, fault.BadInput(err)
-	}
-	if paths = Confirmed(f, filepath.Dir(path)); len(paths) == 0 {
-		return nil, true, fmt.Errorf("%s has no workload in a cluster whose limits \"plimsoll tune\" confirmed, so nothing is applied", path)
-	}
-	return paths, true, nil
-}
-
-// Confirmed are the reports of the searches that confirmed limits for a workload in a cluster. folder is that of f.
-func Confirmed(f reports.Fleet, folder string) (paths []string) {
-	for _, row := range f.Rows {
-		if f.Command == string(runlog.Tune) && row.State == reports.FleetPassed && row.Namespace != "" && filepath.IsLocal(row.Runs) {
-			paths = append(paths, filepath.Join(folder, row.Runs, runs.ReportName))
-		}
-	}
-	return paths
-}
-
-// Later returns the fleet.json of the newest tune of a fleet in d, if that was worked on after the file at search; else "". search
-// may be empty.
-func Later(d runs.Dir, search string) string {
-	for _, folder := range folders(d) {
-		path := filepath.Join(folder, ReportName)
-		if f, err := read(path); err == nil && f.Command != string(runlog.Tune) {
-			continue
-		}
-		info, err := os.Stat(path)
-		if err != nil {
-			continue
-		}
-		if single, err := os.Stat(search); err == nil && !info.ModTime().After(single.ModTime()) {
-			return ""
-		}
-		return path
-	}
-	return ""
 }
