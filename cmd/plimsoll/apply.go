@@ -24,7 +24,7 @@ func (a *app) applyCommand() *cobra.Command {
 		Long: `Shows how the requests and limits of the workload would change, asks, and changes them. Then it follows the
 rollout, and undoes it if the new Pods do not become Ready.
 
-It takes the latest search, unless you name a report. A soak must have confirmed the values, with traffic that you
+It takes the latest tune or envelope, unless you name a report. A soak must have confirmed the values, with traffic that you
 have set: a health check does less than your service. It also refuses a result that does not fit the workload as it is
 now: one of another cluster or image, one older than 30 days, or one that conflicts with an autoscaler or a heap size.
 

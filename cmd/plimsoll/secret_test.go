@@ -171,7 +171,11 @@ func TestSecretReachesNoOutputOfAScan(t *testing.T) {
 			}
 			for format := range (&app{}).scanFormats() {
 				got := plimsoll(t, nil, "scan", "--kubeconfig", kubeconfig, "-n", "shop", "-o", format)
-				if got.Code != c.code || !strings.Contains(got.Out+got.Err, c.says) {
+				want := c
+				if format == "vpa" && c.code == 0 { // the server refuses the list of VPAs
+					want.code, want.says = 3, "which workloads have a VPA"
+				}
+				if got.Code != want.code || !strings.Contains(got.Out+got.Err, want.says) {
 					t.Errorf("%s: %+v", format, got)
 				}
 				if strings.Contains(got.Out+got.Err, planted) {

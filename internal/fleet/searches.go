@@ -12,11 +12,11 @@ import (
 	"github.com/plimsoll/plimsoll/reports"
 )
 
-// Searches are the reports to apply. A fleet among named stands for its confirmed searches. Without names it takes the latest tune in d,
-// of one workload or of a fleet.
+// Searches are the reports to apply. A fleet among named stands for its confirmed searches. Without names it takes the latest tune or
+// envelope in d, of one workload or of a fleet.
 func Searches(d runs.Dir, named []string, say func(string)) (all []string, err error) {
 	if len(named) == 0 {
-		isSearch := func(c runlog.Command) bool { return c == runlog.Tune }
+		isSearch := func(c runlog.Command) bool { return c == runlog.Tune || c == runlog.Envelope }
 		search, _ := d.LatestLog(func(string) {}, isSearch) // a fleet may be all there is
 		path := later(d, search)
 		if path == "" {
