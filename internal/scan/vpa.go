@@ -63,7 +63,7 @@ func (r *Reading) readVPAs(ctx context.Context, c *kubernetes.Client) {
 	switch {
 	case err == nil:
 		r.addVPAs(list.Items)
-	case c.Lacks(kubernetes.VPAs, err):
+	case c.Lacks(ctx, kubernetes.VPAs, err):
 		r.VPANotInstalled = true
 	default:
 		r.Unread = append(r.Unread, fmt.Sprintf("recommendations: the VPAs could not be listed: %v", err))

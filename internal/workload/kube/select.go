@@ -14,7 +14,7 @@ func Select(ctx context.Context, c *kubernetes.Client, namespace, selector strin
 	var all []Target
 	for _, k := range []kind{deployment, statefulSet, daemonSet, rollout} {
 		list, err := c.Dynamic.Resource(k.Resource).Namespace(namespace).List(ctx, meta.ListOptions{LabelSelector: selector + ",!" + copyLabel})
-		if c.Lacks(k.Resource, err) {
+		if c.Lacks(ctx, k.Resource, err) {
 			continue
 		}
 		if err != nil {
