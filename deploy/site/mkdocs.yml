@@ -51,6 +51,7 @@ nav:
       - Load alone: load.md
       - Files: files.md
       - Traffic from logs: recorded.md
+      - The result in Git: git.md
       - In a pipeline: ci.md
       - Autoscalers and quotas: compat.md
   - Look up:

@@ -131,7 +131,7 @@ func (c Config) read(path string) (result, error) {
 		return result{}, fmt.Errorf("the values of %s conflict with an autoscaler, as \"plimsoll report\" shows; change that, or add --allow autoscalers", path)
 	}
 	want := sources.Want{Kind: t.Name, Namespace: t.Namespace, Name: t.Object, Settings: settings, Advice: found.Advice,
-		Autoscalers: found.Autoscalers, Replicas: found.Replicas, Allow: c.Allow}
+		Autoscalers: found.Autoscalers, Replicas: report.Replicas(), Allow: c.Allow}
 	if !allows("cluster") {
 		want.Before = report.Goal.Before
 	}

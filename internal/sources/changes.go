@@ -76,7 +76,7 @@ func (s *search) changes(workload object, rendered []object) ([][]change, error)
 			return nil, err
 		}
 	}
-	if s.want.Replicas > 0 && !slices.ContainsFunc(rendered, func(o object) bool { return word(o.value, "spec.scaleTargetRef.name") == s.want.Name }) {
+	if s.want.Replicas > 0 {
 		c.set("replicas", replicas(), s.want.Replicas, nil)
 	}
 	steps := c.steps

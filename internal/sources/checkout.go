@@ -101,7 +101,10 @@ func RootOf(path string) string {
 }
 
 func (c *checkout) read(path string, want Want) {
-	text, err := input.ReadText(path, nil, input.MaxManifests)
+	text, err := edits(nil).read(path)
+	if err == nil && !encrypted(text) {
+		text, err = input.Decode(text, input.MaxManifests)
+	}
 	if err != nil {
 		c.unread[path] = err.Error()
 		return
