@@ -45,6 +45,7 @@ nav:
       - Like production?: production.md
       - Why these values?: values.md
       - How much one Pod can handle: capacity.md
+      - Few large Pods or many small ones: envelope.md
       - Many workloads: fleet.md
       - Rehearse the autoscaler: replay.md
       - See it live: watch.md
@@ -63,6 +64,7 @@ nav:
       - The search: internals/tuner.md
       - Real services: internals/oracle.md
       - Their capacity: internals/capacity.md
+      - Their envelope: internals/envelope.md
       - The replay: internals/replay.md
       - A full node: internals/full-node.md
       - A run in a cluster: internals/cluster.md

@@ -212,12 +212,14 @@ func threeDigits(x float64) float64 {
 	return rounded
 }
 
-// rateStep keeps the replicas if it can. Those with work left from a failure first get half the rate.
+// rateStep keeps the replicas if it can. Those with work left from a failure first get half the rate. Those that go on failing
+// may have queued work for minutes, and are replaced.
 func (w *walk) rateStep(shape Shape, rate float64, reason string) trial.Step {
 	step := trial.Step{Purpose: trial.Rate, Scenario: ScenarioName, Settings: w.settings(shape.CPU, w.memory), Replicas: shape.Replicas,
 		Rate: rate, For: w.window(w.Plan.Window, rate), Reason: reason}
 	last := w.last
-	step.Fresh = last == nil || len(last.Observation.Kills) > 0 || last.Step.Replicas != step.Replicas || !slices.Equal(last.Step.Settings, step.Settings)
+	step.Fresh = last == nil || w.unwell >= 2 || len(last.Observation.Kills) > 0 ||
+		last.Step.Replicas != step.Replicas || !slices.Equal(last.Step.Settings, step.Settings)
 	if !step.Fresh && last.Verdict.Judgement == trial.Fail {
 		step.WarmUp = rate / 2
 	}

@@ -53,6 +53,8 @@ type walk struct {
 	read  int
 	last  *trial.Trial
 	spent time.Duration
+	// unwell counts the last trials in a row that did not pass.
+	unwell int
 	// memory is the limit while points are measured.
 	memory scenarios.Bytes
 	found  Envelope
@@ -82,6 +84,9 @@ func (w *walk) try(step trial.Step) (_ trial.Trial, ok bool) {
 			continue
 		}
 		w.last, w.spent = &w.trials[w.read], w.spent+t.Elapsed
+		if w.unwell++; t.Verdict.Judgement == trial.Pass {
+			w.unwell = 0
+		}
 		switch {
 		case t.Verdict.Judgement != trial.Inconclusive:
 		case t.Observation.Has(trial.GeneratorBound) || t.Observation.Has(trial.LittleCPU):
@@ -115,6 +120,9 @@ func (w *walk) late(share float64) bool { return float64(w.spent) > share*float6
 func (w *walk) skip(shape Shape, why string) {
 	w.found.Skipped = append(w.found.Skipped, Skipped{shape, why})
 }
+
+// ampleReach times the peak leaves room for the headroom and some loss. Below it a larger size is measured even if time is short.
+const ampleReach = 1.5
 
 const noTime = "the budget had no time left for it"
 
@@ -172,7 +180,7 @@ func (w *walk) guessSize(cpu scenarios.MilliCPU) (guess float64, skip string) {
 		near = w.found.Sizes[0]
 	}
 	switch {
-	case len(w.found.Sizes) >= 2 && w.late(sizesShare):
+	case len(w.found.Sizes) >= 2 && w.late(sizesShare) && (smaller || near.Hits != nil && w.reach(near) > ampleReach*w.Plan.Peak):
 		return 0, noTime
 	case near.Hits == nil && smaller:
 		return 0, "a larger Pod passed no rate"

@@ -124,9 +124,6 @@ func (c Config) read(path string) (result, error) {
 		return result{}, fault.BadInput(fmt.Errorf("-n %s given, but %s is for namespace %s; leave out -n, or add --allow cluster", t.Namespace, path, w.Namespace))
 	case !report.Started.IsZero() && age > cluster.MaxAge && !allows("age"):
 		return result{}, fmt.Errorf("the search of %s ran %.0f days ago; tune again, or add --allow age", path, age.Hours()/24)
-	case report.Replicas() > 0 && report.Replicas() != report.Envelope.Plan.Today && !allows("resources"):
-		return result{}, fmt.Errorf("the values of %s are for %s, and only resources are written here; set spec.replicas yourself and add --allow resources, "+
-			"or use \"plimsoll report -o kustomize\"", path, units.Count(report.Replicas(), "replica"))
 	case found.Breaks() && !allows("autoscalers"):
 		return result{}, fmt.Errorf("the values of %s conflict with an autoscaler, as \"plimsoll report\" shows; change that, or add --allow autoscalers", path)
 	}

@@ -189,6 +189,10 @@ func (c *survey) runTrials(ctx context.Context, r *run) (Result, error) {
 	found, result := c.search.Conclude(trials, err)
 	if r.bed.cluster != nil && result.Verified {
 		r.bed.cluster.Raise(&result)
+		r.surveySearch(ctx, trials[found.Trial-1:found.Trial], &result) // the other trials are of other Pods
+		if !result.Verified {
+			found.Judgement, found.Why = trial.Inconclusive, result.Why
+		}
 	}
 	m := found.Measured(result, trials, c.planned)
 	around := r.bed.snapshot()
@@ -198,11 +202,7 @@ func (c *survey) runTrials(ctx context.Context, r *run) (Result, error) {
 	if report.Compat != nil && m != nil {
 		report.Compat.Report = autoscaling.Evaluate(around, m)
 	}
-	judgement := found.Judgement
-	if judgement == trial.Pass && !result.Verified {
-		judgement = trial.Inconclusive
-	}
-	return Result{Judgement: judgement, Report: report}, err
+	return Result{Judgement: found.Judgement, Report: report}, err
 }
 
 func sizesText(all []scenarios.MilliCPU) string {

@@ -35,7 +35,7 @@ var left = []struct {
 	{regexp.MustCompile(`\$release|^brew |^cosign `), "needs a published release; test/release installs its packages"},
 	{regexp.MustCompile(`git push`), "publishes"},
 	{regexp.MustCompile(`image --push|kind load`), "needs a registry or kind; internal/image and test/e2e/kube have such runs"},
-	{regexp.MustCompile(`plimsoll (apply|(check|tune|capacity) deploy/)`), "takes many minutes in a cluster; test/e2e/kube has such runs"},
+	{regexp.MustCompile(`plimsoll (apply|(check|tune|capacity|envelope) deploy/)`), "takes many minutes in a cluster; test/e2e/kube has such runs"},
 	{regexp.MustCompile(`plimsoll (check|tune) (-l |load-tests/)`), "needs several workloads and their files; internal/fleet and test/e2e/kube have such runs"},
 	{regexp.MustCompile(`plimsoll (verify|init) .*--prometheus-url`), "needs the history of a Prometheus; internal/production and test/e2e/kube have one"},
 	{regexp.MustCompile(`^plimsoll replay `), "needs a measured capacity and days of traffic; cmd/plimsoll and internal/autoscaling/replay have some"},

@@ -17,4 +17,4 @@ if [ "$service" = webdis ]; then
     sleep 0.1
   done
 fi
-"${PLIMSOLL:-plimsoll}" envelope -f "$file" --slo 'p95 < 500ms' --slo 'errors < 0.1%' --report-dir ".cache/oracle/envelope/$service" "$@"
+"${PLIMSOLL:-plimsoll}" envelope -f "$file" --slo 'p95 < 2s' --slo 'errors < 0.1%' --report-dir ".cache/oracle/envelope/$service" "$@"

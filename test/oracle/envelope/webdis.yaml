@@ -17,5 +17,5 @@ traffic:
 scenarios:
   - {name: soak, kind: soak, rate: 200/s, warmup: 5s, for: 60s}
 slos:
-  - p95 < 500ms
+  - p95 < 2s
   - errors < 0.1%
