@@ -163,13 +163,7 @@ func (r *run) surveySearch(ctx context.Context, trials []trial.Trial, result *tr
 		r.past.raise(result)
 	}
 	s := r.survey(ctx, trials, result)
-	result.Warnings = append(result.Warnings, s.warnings...)
-	s.addTo(result)
-}
-
-// addTo takes the confirmation from a result if production costs more.
-func (s surroundings) addTo(result *trial.Result) {
-	result.Machine, result.Production = &s.machine, s.production
+	result.Machine, result.Production, result.Warnings = &s.machine, s.production, append(result.Warnings, s.warnings...)
 	if why := s.dearer(); why != "" && result.Verified {
 		result.Verified, result.Outcome, result.Why, result.Covered, result.NotCovered = false, trial.NotConfirmed, why, "", ""
 	}
@@ -181,9 +175,6 @@ func (r *run) surveyOther(ctx context.Context, result *Result) {
 	s := r.survey(ctx, report.Trials, nil)
 	report.Machine.NodeKind, report.Machine.Processor = s.machine.NodeKind, s.machine.Processor
 	report.Production, report.Warnings = s.production, slices.Concat(report.Warnings, s.warnings)
-	if report.Result != nil && report.Result.Result != nil {
-		s.addTo(report.Result.Result)
-	}
 	why := s.dearer()
 	if why == "" || result.Judgement != trial.Pass {
 		return
