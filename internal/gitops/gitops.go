@@ -129,6 +129,9 @@ func (c Config) read(path string) (result, error) {
 	}
 	want := sources.Want{Kind: t.Name, Namespace: t.Namespace, Name: t.Object, Settings: settings, Advice: found.Advice,
 		Autoscalers: found.Autoscalers, Replicas: report.Replicas(), Allow: c.Allow}
+	if found.Replicas > 0 && want.Replicas == 0 {
+		found.Warnings = append(found.Warnings, fmt.Sprintf("the peak needs %s of this size, and their number is not written", units.Count(found.Replicas, "Pod")))
+	}
 	if !allows("cluster") {
 		want.Before = report.Goal.Before
 	}
