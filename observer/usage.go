@@ -217,6 +217,8 @@ func (f *figures) cpu(u *trial.ContainerUse, samples []Sample) {
 		u.CPUP95, u.CPUMax = rates(samples)
 	}
 	u.CPUStall, _ = rate(samples, func(s Sample) *time.Duration { return s.CPUStall }, "CPU pressure")
+	u.CPUWait, u.MachineCores = waitOf(samples), samples[0].MachineCores
+	u.MachineCPU, _ = rate(samples, func(s Sample) *time.Duration { return s.MachineCPU }, "CPU time of the machine")
 	if u.CPULimit == 0 {
 		return // no throttling, or limits has reported it
 	}
@@ -233,6 +235,17 @@ func (f *figures) cpu(u *trial.ContainerUse, samples []Sample) {
 	if pod, own := share(throttled, all), u.ThrottledRatio(); own != nil && pod != nil && *pod > *own {
 		u.Periods, u.ThrottledPeriods = all, throttled // the Pod's quota is the tighter one
 	}
+}
+
+// waitOf leaves out the intervals in which the sum fell because a thread ended.
+func waitOf(samples []Sample) *float64 {
+	var sum, span time.Duration
+	for i, now := range samples[1:] {
+		if before := samples[i]; before.CPUWait != nil && now.CPUWait != nil && *now.CPUWait >= *before.CPUWait {
+			sum, span = sum+*now.CPUWait-*before.CPUWait, span+now.At.Sub(before.At)
+		}
+	}
+	return ratio(&sum, span)
 }
 
 func (f *figures) memory(u *trial.ContainerUse, samples []Sample) {

@@ -61,6 +61,11 @@ type Sample struct {
 	OOMKills, LimitHits, Refaults, MajorFaults *int64
 	// PSI "some" totals, cumulative.
 	CPUStall, MemoryStall *time.Duration
+	// CPUWait is how long the present threads have waited for a CPU. It falls when one ends.
+	CPUWait *time.Duration
+	// MachineCPU is the CPU time of the whole machine or node, cumulative. MachineCores is 0 if it is not known.
+	MachineCPU   *time.Duration
+	MachineCores int
 	// Limits as enforced now; 0: none.
 	CPULimit    *scenarios.MilliCPU
 	MemoryLimit *scenarios.Bytes

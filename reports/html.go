@@ -95,6 +95,8 @@ type page struct {
 	Cards    []card
 	Saved    string
 	Advice   []string
+	// Set is what belongs to the recommended values, Conflicts the errors that remain with them.
+	Set, Conflicts []string
 	// Known is what a capacity says beside Why, a sentence each; its figures then come before the trials.
 	Known   []string
 	Answers grid
@@ -157,7 +159,7 @@ func newPage(r Run) (page, error) {
 	p := page{
 		inlined: assets, Title: title(r), Subtitle: subtitle(r), Headline: headline(r), Why: sentence(result.Why),
 		Tone: outcomeTone(r), Facts: append(facts(r), surroundingFacts(r)...), Warnings: warnings(r), Cards: cards(r), Saved: saved(r), Advice: advices(r),
-		Answers: answerGrid(r), Apply: applications(r), Failures: failures(r), Setting: setting(r), Compat: newCompatView(r.Compat),
+		Set: setLines(r), Conflicts: conflicts(r), Answers: answerGrid(r), Apply: applications(r), Failures: failures(r), Setting: setting(r), Compat: newCompatView(r.Compat),
 	}
 	if t, ok := deciding(r); ok {
 		p.Deciding = []link{linkTo(t)}
@@ -235,6 +237,8 @@ func outcomeTone(r Run) string {
 		return tone(r.Check.Judgement)
 	case r.Capacity != nil:
 		return tone(r.Capacity.Judgement)
+	case result.Breaks():
+		return "bad"
 	case result.Verified:
 		return "good"
 	case result.Outcome == trial.Infeasible, result.Outcome == trial.Unexplained:
@@ -357,8 +361,9 @@ func cards(r Run) []card {
 		if a.Need != nil {
 			c.Need = a.Resource.Text(*a.Need)
 		}
-		if request := answers[i-1]; *a.Recommended == 0 && request.Recommended != nil { // tested as a limit, recommended as a request
+		if request := answers[i-1]; a.Resource == trial.CPU && request.Recommended != nil && *a.Recommended != *request.Recommended { // tested as a limit, recommended as a request
 			c.Name, c.Value, c.Change, c.Was = request.name(), a.Resource.Text(*request.Recommended), request.change(), a.Resource.Text(request.Before)
+			c.Reason = "CPU limit " + a.Resource.Text(*a.Recommended) + ": " + c.Reason
 		}
 		if b := a.worst(); b != nil {
 			c.FailedTrial = links(r, b.Trial)
@@ -375,6 +380,10 @@ func applications(r Run) []fact {
 		return nil
 	}
 	all := []fact{{Label: "For your manifest", Value: text}}
+	result, _ := r.ended()
+	for _, c := range result.Autoscalers {
+		all = append(all, fact{Label: "And for " + Clean(c.Kind+" "+c.Name), Value: c.Patch})
+	}
 	if command, err := Kubectl(r); err == nil {
 		all = append(all, fact{Label: "Or as a command", Value: command})
 	}

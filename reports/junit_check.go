@@ -29,7 +29,7 @@ func failedTrials(c baseline.Check) []int {
 	return all
 }
 
-// checkSLOCases has the SLOs of the soak, then of the short scenario.
+// checkSLOCases has the SLOs of the soak, then of the short scenario, then of the others.
 func checkSLOCases(class string, r Run) []testCase {
 	var cases []testCase
 	for _, s := range []struct {
@@ -38,6 +38,10 @@ func checkSLOCases(class string, r Run) []testCase {
 	}{{trial.Confirm, r.Goal.Tuning.Confirm}, {trial.Validate, r.Goal.Tuning.Probe}} {
 		trials := slices.DeleteFunc(slices.Clone(r.Trials), func(t trial.Trial) bool { return t.Step.Purpose != s.purpose })
 		cases = append(cases, scenarioCases(class, s.scenario, trials, r)...)
+	}
+	for _, s := range r.Goal.Further() {
+		trials := slices.DeleteFunc(slices.Clone(r.Trials), func(t trial.Trial) bool { return t.Step.Scenario != s.Name })
+		cases = append(cases, scenarioCases(class, s.Name, trials, r)...)
 	}
 	return cases
 }

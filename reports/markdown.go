@@ -68,6 +68,12 @@ func searchMarkdown(b *strings.Builder, r Run) {
 	if text := manifest(r); text != "" {
 		fmt.Fprintf(b, "\n```yaml\n%s```\n", fenced(text))
 	}
+	for _, text := range conflicts(r) {
+		fmt.Fprintf(b, "\n> **Error:** %s\n", markdown(text))
+	}
+	for _, text := range setLines(r) {
+		fmt.Fprintf(b, "\n%s\n", markdown(text))
+	}
 	if text := saved(r); text != "" {
 		fmt.Fprintf(b, "\n%s\n", markdown(text))
 	}

@@ -91,13 +91,12 @@ func Kubectl(r Run) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("write patch: %w", err)
 	}
-	command := fmt.Sprintf("kubectl patch %s --type strategic -p %s", shell(strings.ToLower(kind)+"/"+name), shell(string(b)))
-	if r.File.Workload.Namespace != "" {
-		command += " -n " + shell(r.File.Workload.Namespace)
+	commands, err := autoscalerCommands(r) // first: a VPA would change the new Pods
+	if err != nil {
+		return "", err
 	}
-	if r.Origin != nil {
-		command += contextFlag(r.Origin.Context)
-	}
+	command := strings.Join(append(commands,
+		fmt.Sprintf("kubectl patch %s --type strategic -p %s%s", shell(strings.ToLower(kind)+"/"+name), shell(string(b)), whereFlags(r))), " && ")
 	if strings.ContainsFunc(command, printable.Unsafe) {
 		return "", fmt.Errorf("no kubectl command for %q: a name holds control characters", name)
 	}
@@ -120,8 +119,15 @@ func Kustomize(w io.Writer, r Run) error {
 	if err != nil {
 		return err
 	}
-	return writePatch(w, r, map[string]any{"apiVersion": "kustomize.config.k8s.io/v1alpha1", "kind": "Component",
-		"patches": []map[string]any{{"target": map[string]string{"kind": kind, "name": name}, "patch": text}}})
+	if _, err := autoscalerCommands(r); err != nil {
+		return err
+	}
+	patches := []map[string]any{{"target": map[string]string{"kind": kind, "name": name}, "patch": text}}
+	result, _ := r.ended()
+	for _, c := range result.Autoscalers {
+		patches = append(patches, map[string]any{"target": map[string]string{"kind": c.Kind, "name": c.Name}, "patch": c.Patch})
+	}
+	return writePatch(w, r, map[string]any{"apiVersion": "kustomize.config.k8s.io/v1alpha1", "kind": "Component", "patches": patches})
 }
 
 // HelmContainer stands for a container's name in the path of Helm values.
@@ -190,6 +196,13 @@ func writePatch(w io.Writer, r Run, v any) error {
 	}
 	if text := assumed(r); text != "" {
 		note += "# " + Clean(sentence(text)) + "\n"
+	}
+	result, _ := r.ended()
+	for _, c := range result.Autoscalers {
+		note += "# These values go with " + ChangeText(c) + ".\n"
+	}
+	for _, text := range conflicts(r) {
+		note += "# Error: " + sentence(text) + "\n"
 	}
 	_, err = fmt.Fprintf(w, "%s# Plimsoll %s, %s: %s.\n%s", note, Clean(r.Version), units.Count(len(r.Trials), "trial"), headline(r), text)
 	return err

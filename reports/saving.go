@@ -18,7 +18,7 @@ func saving(r Run) *savingField {
 	if len(result.Settings) == 0 || r.Envelope != nil { // which has other replicas, and its own prices
 		return nil
 	}
-	return new(save(r.Goal.Before, result.Settings, r.Goal.Replicas, r.Goal.Tuning.Prices))
+	return new(save(r.Goal.Before, result.Settings, cmp.Or(r.Goal.Pods, r.Goal.Replicas), r.Goal.Tuning.Prices))
 }
 
 func saved(r Run) string {

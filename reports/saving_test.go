@@ -42,7 +42,7 @@ func TestSkew(t *testing.T) {
 
 func TestSoakSaysHowMemoryGrew(t *testing.T) {
 	r := fixtureRun()
-	soak := r.Trials[len(r.Trials)-1]
+	soak, _ := deciding(r)
 	if text := growthSentence(soak.Verdict, metric.MemoryUse, "app"); text != " Too short to rule out a memory leak of app: soak for 5 minutes or more." {
 		t.Errorf("%q", text)
 	}

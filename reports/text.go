@@ -73,7 +73,11 @@ func searchText(b *strings.Builder, r Run, style Style) {
 		}
 		b.WriteString("\n" + g.terminal(style))
 	}
-	for _, text := range []string{manifest(r), Clean(saved(r))} {
+	errors := ""
+	for _, text := range conflicts(r) {
+		errors += style.apply(Bad, "error: ") + text + "\n"
+	}
+	for _, text := range []string{manifest(r), errors, strings.Join(setLines(r), "\n"), Clean(saved(r))} {
 		if text != "" {
 			b.WriteString("\n" + strings.TrimSuffix(text, "\n") + "\n")
 		}

@@ -16,6 +16,7 @@ import (
 // modes follow "failed: ".
 var modes = map[trial.Mode]string{
 	trial.CPUPegged:       "CPU pegged",
+	trial.Throttled:       "throttled",
 	trial.Errors:          "errors",
 	trial.HighLatency:     "slow",
 	trial.DroppedHits:     "hits dropped",
@@ -79,6 +80,8 @@ func headline(r Run) string {
 	switch {
 	case !ok:
 		return "The search has not ended"
+	case result.Verified && result.Breaks():
+		return "Limits found, but they conflict with what is around the workload"
 	case result.Outcome == trial.Derived, result.Outcome == trial.NotConfirmed:
 		return text
 	case result.Settings == nil:
@@ -128,6 +131,12 @@ func what(g trial.Goal, s trial.Step) string {
 		return "short scenario"
 	case s.Purpose == trial.Confirm:
 		return "confirming soak"
+	case s.Purpose == trial.Shape:
+		return "scenario " + Clean(s.Scenario)
+	case s.Purpose == trial.Quota:
+		return "soak with requests as limits"
+	case s.Purpose == trial.Scaling:
+		return "load at which the HPA acts"
 	case s.Purpose == trial.Rate:
 		return Clean(s.Scenario)
 	case s.Purpose == trial.Hold:

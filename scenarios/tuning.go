@@ -23,6 +23,7 @@ const (
 	Guaranteed QoS = "guaranteed"   // request = limit
 	Burstable  QoS = "burstable"    // CPU as above; the memory request is the usage measured at the stated load, ≤ limit
 	NoCPULimit QoS = "no-cpu-limit" // as burstable, and the CPU that was tested is a request without a limit
+	Keep       QoS = "keep"         // each container keeps its kind of values: Guaranteed, no CPU limit, or a CPU limit above the request
 )
 
 type Tuning struct {
@@ -31,7 +32,7 @@ type Tuning struct {
 	CPU    bool `json:"cpu"`
 	Memory bool `json:"memory"`
 	QoS    QoS  `json:"qos"`
-	// MaxTrials and MaxTime include the confirming soak; both > 0.
+	// MaxTrials includes the confirming soak, MaxTime all trials; both > 0.
 	MaxTrials int           `json:"max_trials"`
 	MaxTime   time.Duration `json:"max_time_ns"`
 	// Headroom is added to the least limits that passed.
@@ -70,12 +71,12 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 		{key: "limits", value: limits, doc: "Which limits are searched."},
 		{key: "bounds", value: object(&d.bounds, "tuning.bounds", func() []field { return boundsFields(&d.bounds, "tuning.bounds") }),
 			doc: "The smallest and largest limits to try, for every container without bounds of its own."},
-		{key: "qos", value: scalar(&t.QoS, choice(Guaranteed, Burstable, NoCPULimit)),
-			doc: "guaranteed: request = limit. burstable: the same for CPU; the memory request is the usage that was measured. no-cpu-limit: as burstable, and the CPU that was tested becomes a request without a limit."},
+		{key: "qos", value: scalar(&t.QoS, choice(Guaranteed, Burstable, NoCPULimit, Keep)),
+			doc: "guaranteed: request = limit. burstable: the same for CPU; the memory request is the usage that was measured. no-cpu-limit: as burstable, and the CPU that was tested becomes a request without a limit. keep: a Guaranteed Pod stays so, a CPU request without a limit gets none, a CPU limit above the request keeps room above it; otherwise as burstable."},
 		{key: "budget", value: object(nil, "tuning.budget", func() []field {
 			return []field{
-				{key: "trials", value: scalar(&t.MaxTrials, whole(1, 1000)), doc: "The most trials, confirming soak included."},
-				{key: "time", value: scalar(&t.MaxTime, duration(time.Second, longest)), doc: "The most time, confirming soak included."},
+				{key: "trials", value: scalar(&t.MaxTrials, whole(1, 1000)), doc: "The most trials that search or soak. Those that confirm the other scenarios, a burst and an HPA come on top."},
+				{key: "time", value: scalar(&t.MaxTime, duration(time.Second, longest)), doc: "The most time, the trials that confirm included."},
 			}
 		}), doc: "What the search may spend."},
 		{key: "headroom", value: object(nil, "tuning.headroom", func() []field {

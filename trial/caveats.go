@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/plimsoll/plimsoll/internal/units"
 )
 
-// Caveats say what a reader of these trials has to know about their nodes. Each comes once.
+// Caveats say what a reader of these trials has to know about their nodes and their hits. Each comes once.
 func Caveats(trials ...Trial) []string {
 	var all []string
 	for _, t := range trials {
@@ -20,6 +22,34 @@ func Caveats(trials ...Trial) []string {
 					all = append(all, text)
 				}
 			}
+		}
+	}
+	return append(all, rareKinds(trials)...)
+}
+
+// fewHits of a kind show too little of what it costs.
+const fewHits = 20
+
+// rareKinds names the kinds of hit that SLOs over all hits say nothing about.
+func rareKinds(trials []Trial) (all []string) {
+	var kinds []KindLoad
+	for _, t := range trials {
+		if t.Verdict.Judgement != Pass || t.Step.Purpose == Burst || t.Observation.Load == nil || len(t.Observation.Load.Kinds) < 2 {
+			continue
+		}
+		for i, k := range t.Observation.Load.Kinds {
+			if i == len(kinds) {
+				kinds = append(kinds, KindLoad{Name: k.Name})
+			}
+			kinds[i].Hits, kinds[i].OK = kinds[i].Hits+k.Hits, kinds[i].OK+k.OK
+		}
+	}
+	for _, k := range kinds {
+		switch {
+		case 2*k.OK < k.Hits:
+			all = append(all, fmt.Sprintf("%d of %s of kind %q failed, and the SLOs forgive that because it is rare", k.Hits-k.OK, units.Count(k.Hits, "hit"), k.Name))
+		case k.Hits < fewHits:
+			all = append(all, fmt.Sprintf("kind %q got only %s, so it is hardly tested: raise its weight, or soak for longer", k.Name, units.Count(k.Hits, "hit")))
 		}
 	}
 	return all

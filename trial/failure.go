@@ -163,8 +163,13 @@ func (j *judging) symptom(missed []scenarios.SLO) Mode {
 				return Errors
 			}
 			return DroppedHits
-		case metric.ThrottledRatio, metric.CPUUse:
+		case metric.CPUUse:
 			return CPUPegged
+		case metric.ThrottledRatio:
+			if slices.ContainsFunc(j.o.Containers, func(c ContainerUse) bool { return c.CPULimit > 0 && cpuMode(c) == CPUPegged }) {
+				return CPUPegged
+			}
+			return Throttled
 		case metric.MemoryUse:
 			return MemoryHigh
 		case metric.ResponseTime: // below
@@ -213,7 +218,7 @@ func nearLimits(o Observation, slow time.Duration) []nearLimit {
 		}
 		near := nearLimit{Limit: Limit{c.Container, CPU}}
 		if atLeast(throttled, fullThrottled) || atLeast(cpu, fullCPU) {
-			near.mode = CPUPegged
+			near.mode = cpuMode(c)
 		}
 		limit := CPU.Text(int64(c.CPULimit))
 		burst := throttledWhenSlow(o, i, slow)
@@ -236,6 +241,14 @@ func nearLimits(o Observation, slow time.Duration) []nearLimit {
 	}
 	slices.SortStableFunc(all, func(a, b nearLimit) int { return cmp.Compare(b.weight, a.weight) })
 	return all
+}
+
+// cpuMode names a failure for a CPU limit.
+func cpuMode(c ContainerUse) Mode {
+	if used := cpuOfLimit(c); used != nil && *used < nearCPU {
+		return Throttled
+	}
+	return CPUPegged
 }
 
 // throttledWhenSlow is the throttled ratio of the seconds with a p99 above slow: a short burst of work hardly shows in the whole trial.

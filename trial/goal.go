@@ -1,9 +1,11 @@
 package trial
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -19,6 +21,16 @@ type Goal struct {
 	// Steps of the values that are tried and recommended; absent: every value.
 	Steps    Steps `json:"steps,omitzero"`
 	Replicas int   `json:"replicas"`
+	// Pods that the workload has in its cluster, also if a copy of one is tested.
+	Pods int `json:"workload_replicas,omitempty"`
+	// Startup is how long a replica may take to become Ready; 0: not known.
+	Startup time.Duration `json:"startup_ns,omitempty"`
+	// Shaped: the load can take shapes that the file does not have, such as a burst. That of another program can't.
+	Shaped bool `json:"shaped_load,omitempty"`
+	// DefaultCPULimit is what a LimitRange gives a container without a CPU limit; 0: none.
+	DefaultCPULimit scenarios.MilliCPU `json:"default_cpu_limit_millicores,omitempty"`
+	// Scalers are the targets of autoscalers on CPU.
+	Scalers []Scaler `json:"scalers,omitempty"`
 	// SLOs by scenario name: those of the file, then the scenario's own.
 	SLOs   map[string][]scenarios.SLO `json:"slos"`
 	Tuning scenarios.Tuning           `json:"tuning"`
@@ -29,6 +41,18 @@ type Goal struct {
 	Traffic string `json:"traffic_sha256,omitempty"`
 	// Earlier is an earlier result for this workload, where this search begins.
 	Earlier *Result `json:"earlier,omitempty"`
+}
+
+// Scaler is a target of an HPA on CPU.
+type Scaler struct {
+	// Container that it measures; empty: all.
+	Container string `json:"container,omitempty"`
+	// It adds a Pod above Utilization, a ratio of the request, or above Average. Both include its tolerance, and one is 0.
+	Utilization float64            `json:"utilization_ratio,omitempty"`
+	Average     scenarios.MilliCPU `json:"average_millicores,omitempty"`
+	// Delay until it has made a Pod. Meanwhile the load of each Pod grows by Rise every second.
+	Delay time.Duration `json:"delay_ns"`
+	Rise  float64       `json:"rise_hits_per_second_per_second,omitempty"`
 }
 
 // Searched is one limit to search between Min and Max, both included.
@@ -45,6 +69,8 @@ func NewGoal(f scenarios.File) Goal {
 		Tuning:    f.Tuning,
 		Scenarios: f.Scenarios,
 		Traffic:   f.Traffic.Digest(),
+		Startup:   f.Workload.Startup,
+		Shaped:    len(f.Traffic.Command) == 0,
 	}
 	if f.Workload.Kind == scenarios.Kubernetes {
 		g.Steps = clusterSteps()
@@ -77,10 +103,21 @@ func (g Goal) Scenario(name string) scenarios.Scenario {
 	return scenarios.Scenario{}
 }
 
+// Further are the scenarios that neither search nor soak, the heaviest first.
+func (g Goal) Further() []scenarios.Scenario {
+	all := slices.DeleteFunc(slices.Clone(g.Scenarios), func(s scenarios.Scenario) bool { return s.Name == g.Tuning.Probe || s.Name == g.Tuning.Confirm })
+	slices.SortStableFunc(all, func(a, b scenarios.Scenario) int { return cmp.Compare(b.PeakRate(), a.PeakRate()) })
+	return all
+}
+
 // Load that the step runs.
 func (s Step) Load(scenario scenarios.Scenario) scenarios.Scenario {
+	if s.Purpose == Burst {
+		return withBurst(scenario, s.Rate)
+	}
 	if s.Rate > 0 {
-		scenario.Stages = []scenarios.Stage{{From: s.Rate / 2, To: s.Rate, For: scenario.Warmup}, {From: s.Rate, To: s.Rate, For: s.For}}
+		scenario.Stages = slices.DeleteFunc([]scenarios.Stage{{From: s.Rate / 2, To: s.Rate, For: scenario.Warmup}, {From: s.Rate, To: s.Rate, For: s.For}},
+			func(stage scenarios.Stage) bool { return stage.For == 0 })
 	}
 	return scenario.Repeated(s.Times).WarmedAt(s.WarmUp)
 }

@@ -14,19 +14,22 @@ import (
 // Judge says whether a trial passed, by what margin, and how it failed. The first of these that applies decides:
 //
 //  1. Other settings were tested, or the node interfered: inconclusive.
-//  2. A container was killed, crashed or never became Ready: failed, whatever else is in doubt.
+//  2. A container was killed, crashed or never became Ready: failed, whatever else is in doubt. So did one that thrashed and made the
+//     generator late. A burst in which none was has passed if the workload recovered.
 //  3. Any other doubt: inconclusive. Without one, a service that failed at the log-in before the load has failed.
 //  4. An SLO was missed: failed. A trial that ended early failed only if its rest could not have saved the SLO. Inconclusive if a
 //     replica had to request little CPU, or the load was too little, and no limit is near; or if the service refused the hits.
 //  5. A value that an SLO needs is unknown: inconclusive.
 //  6. A limit was used up although every SLO was met: failed. It may not hold tomorrow.
 //  7. The load was too little: inconclusive.
+//
+// A failure on a machine whose CPUs others took is inconclusive.
 func Judge(goal Goal, step Step, o Observation) Verdict {
 	j := newJudging(goal, step, o)
 	if step.Soak() {
 		j.growth = growthOf(goal, step, o, j.margins)
 	}
-	v := j.verdict()
+	v := j.excused(j.verdict())
 	v.Growth = j.growth
 	if v.Judgement == Fail {
 		v.Suspects = j.suspects(v.Culprit)
@@ -54,7 +57,7 @@ func newJudging(goal Goal, step Step, o Observation) *judging {
 
 func (j *judging) verdict() Verdict {
 	for _, ask := range []func() (Verdict, bool){
-		j.voided, j.killed, j.neverReady, j.doubted, j.endedEarly, j.missed, j.usedUp, j.littleLoad,
+		j.voided, j.killed, j.neverReady, j.thrashed, j.recovered, j.doubted, j.endedEarly, j.missed, j.usedUp, j.littleLoad,
 	} {
 		if v, answered := ask(); answered {
 			return v
@@ -123,6 +126,22 @@ func (j *judging) killed() (Verdict, bool) {
 		}
 	}
 	return Verdict{}, false
+}
+
+// thrashed fails a trial whose only doubt is a late generator: reading pages back slows the whole machine, and would again.
+func (j *judging) thrashed() (Verdict, bool) {
+	other := func(d Doubt) bool {
+		return d.Kind != GeneratorBound && d.Kind != LittleCPU && d.Kind != LittleLoad && d.Kind != TooShort
+	}
+	if len(j.near) == 0 || j.near[0].mode != Thrashing || !j.o.Has(GeneratorBound) || slices.ContainsFunc(j.o.Invalid, other) || !j.mayGrow(j.near[0].Limit) {
+		return Verdict{}, false
+	}
+	return fail(failure{Thrashing, &j.near[0].Limit, j.near[0].text + "; the load generator was late too"})
+}
+
+// mayGrow: the limit is searched, and below its upper bound.
+func (j *judging) mayGrow(limit Limit) bool {
+	return slices.ContainsFunc(j.goal.Limits, func(l Searched) bool { return l.Limit == limit && j.step.Settings.Limit(limit) < l.Max })
 }
 
 // doubted ignores that a trial was short if it ended early because it was lost.
@@ -204,9 +223,7 @@ func (j *judging) failedBy(missed []scenarios.SLO, why string) (Verdict, bool) {
 // usedUp ignores a limit at its upper bound: see usedUpAtMax.
 func (j *judging) usedUp() (Verdict, bool) {
 	for _, near := range j.near {
-		if near.mode != "" && slices.ContainsFunc(j.goal.Limits, func(l Searched) bool {
-			return l.Limit == near.Limit && j.step.Settings.Limit(l.Limit) < l.Max
-		}) {
+		if near.mode != "" && j.mayGrow(near.Limit) {
 			return fail(failure{near.mode, &near.Limit, "every SLO met, but " + near.text})
 		}
 	}

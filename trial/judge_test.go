@@ -46,7 +46,7 @@ func TestJudge(t *testing.T) {
 		culprit Resource
 	}{
 		{"all met", func(o *Observation) {}, Pass, "", ""},
-		{"throttled", func(o *Observation) { o.Containers[0].ThrottledPeriods = new(int64(110)) }, Fail, CPUPegged, CPU},
+		{"throttled", func(o *Observation) { o.Containers[0].ThrottledPeriods = new(int64(110)) }, Fail, Throttled, CPU},
 		{"OOM", func(o *Observation) { o.Kills = []Kill{{Kind: OOMKill, Container: "app", At: time.Second}} }, Fail, OOM, Memory},
 		{"unknown OOM count", func(o *Observation) { o.Containers[0].OOMKills = nil }, Inconclusive, "", ""},
 		{"slow, no limit near", func(o *Observation) {

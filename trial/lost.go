@@ -27,7 +27,7 @@ func Lost(goal Goal, step Step, soFar Observation) (why string, killed bool) {
 func (j *judging) lost() (slo scenarios.SLO, why string) {
 	plan := j.step.Load(j.goal.Scenario(j.step.Scenario))
 	hits := mostHits(plan)
-	for _, slo := range j.goal.SLOs[j.step.Scenario] {
+	for _, slo := range j.goal.slos(j.step) {
 		count, forgiven, what := int64(0), math.Inf(1), ""
 		switch slo.Metric {
 		case metric.ErrorRatio:

@@ -26,7 +26,7 @@ func (m sloMargin) missed() bool { return m.slo != nil && m.Met != nil && !*m.Me
 // measure compares an observation with every SLO, then with every limit. Unless an SLO says otherwise, no OOM kill and no restart
 // is allowed.
 func measure(goal Goal, step Step, o Observation) []sloMargin {
-	slos := slices.Clone(goal.SLOs[step.Scenario])
+	slos := slices.Clone(goal.slos(step))
 	names := func(m metric.Name) bool {
 		return slices.ContainsFunc(slos, func(s scenarios.SLO) bool { return s.Metric == m })
 	}

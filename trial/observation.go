@@ -215,6 +215,11 @@ type ContainerUse struct {
 	// PSI "some" time over the window, 0–1; nil if the kernel has none.
 	MemoryStall *float64 `json:"memory_pressure_ratio"`
 	CPUStall    *float64 `json:"cpu_pressure_ratio"`
+	// CPUWait is how long its threads waited for a CPU, in seconds a second; only where there is no CPUStall.
+	CPUWait *float64 `json:"cpu_wait_ratio,omitempty"`
+	// MachineCPU is the mean usage of the whole machine or node, which has MachineCores.
+	MachineCPU   *float64 `json:"machine_cpu_cores,omitempty"`
+	MachineCores int      `json:"machine_cores,omitempty"`
 	// PodReceived is the mean of what the Pod received from the network. Only in a cluster.
 	PodReceived *float64 `json:"pod_received_bytes_per_second,omitempty"`
 	// OOMKills and Restarts include the start-up.

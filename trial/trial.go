@@ -37,6 +37,10 @@ const (
 	Rate     Purpose = "rate"     // the load of a capacity test: one rate
 	Hold     Purpose = "hold"     // a rate just below those that fail, for longer
 	Boost    Purpose = "boost"    // a start with more CPU
+	Shape    Purpose = "scenario" // another scenario of the file, at the values to be printed or in force
+	Quota    Purpose = "quota"    // the soak with the CPU requests as limits, as on a full node
+	Burst    Purpose = "burst"    // a short burst, from which the workload has to recover
+	Scaling  Purpose = "scaling"  // the load that a Pod has before an HPA's new Pod is Ready
 )
 
 // Step is one trial to run, or the end of the search if Result is set.
@@ -49,7 +53,7 @@ type Step struct {
 	Scenario string `json:"scenario"`
 	Times    int    `json:"times,omitempty"`
 	// Rate replaces the stages of the scenario: it rises from half of this during the warm-up, and then stays for For. In hits per second
-	// over all replicas; 0: the scenario runs as it is.
+	// over all replicas; 0: the scenario runs as it is. For a Burst it is the rate before and after.
 	Rate float64       `json:"rate_hits_per_second,omitempty"`
 	For  time.Duration `json:"for_ns,omitempty"`
 	// Replicas to run; 0: those of the goal.

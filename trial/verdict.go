@@ -24,6 +24,7 @@ type Mode string
 
 const (
 	CPUPegged       Mode = "cpu_pegged"       // usage at the CPU limit, throttled
+	Throttled       Mode = "throttled"        // bursts use up the quota, and the mean usage is well below the limit
 	Errors          Mode = "errors"           // unexpected replies
 	HighLatency     Mode = "high_latency"     // slow throughout
 	DroppedHits     Mode = "dropped_hits"     // refused, dropped, unfinished

@@ -30,9 +30,11 @@ type bracket struct {
 	// retry is a value that failed with no limit near. It is tried again before that counts.
 	retry int64
 	// raises is how often a trial that should have passed asked for more. soakNeed is the memory that a soak with ample memory used,
-	// with headroom; 1: it showed nothing.
+	// or the CPU for a heavier scenario, with headroom; 1: it showed nothing.
 	raises   int
 	soakNeed int64
+	// room is the least CPU limit above the request, after one failed.
+	room int64
 	// sized: the container needs more memory than it held with ample limits, as a heap does that is sized by the limit.
 	sized bool
 	// files is memory for mapped files that the first Pod on a node needs, and the one that passed did not.
@@ -116,6 +118,21 @@ func (b *bracket) recommended() int64 {
 	// Each raise adds a step at least: 24m and a quarter more both round up to 30m.
 	least := b.roundUp(value+files) + int64(b.raises)*b.steps.Of(b.Resource)
 	return min(max(b.roundUp(value*b.raised()+files), least, b.Min), b.Max)
+}
+
+// raise follows a failed trial at the recommended values. Its load was that many times the one for which the need is known.
+func (b *bracket) raise(t *trial.Trial, heavier float64) {
+	limit, need := t.Step.Settings.Limit(b.Limit), int64(float64(b.high)*heavier*(1+b.headroom))
+	switch {
+	case b.Resource == trial.Memory:
+		b.raises++
+	case limit > t.Step.Settings.Request(b.Limit):
+		b.room = min(b.roundUp(float64(max(need, limit*3/2))), b.Max)
+	case heavier > fineRatio && need > limit:
+		b.soakNeed, b.raises = need, 0
+	default:
+		b.raises++
+	}
 }
 
 // raised is a quarter more for the first raise, then half as much again, then twice as much: in a soak, a database may need three times as

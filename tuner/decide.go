@@ -3,6 +3,7 @@ package tuner
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -15,7 +16,9 @@ import (
 //  1. One trial with ample limits shows what the workload uses.
 //  2. Each limit in turn is bisected between the largest value that failed and the least that passed, to about 10%.
 //  3. Headroom is added to the least that passed.
-//  4. A soak on fresh replicas confirms exactly these values. If it fails, the limit that was hit goes up.
+//  4. A soak on fresh replicas confirms exactly these values. So do every other scenario and a burst. If one fails, the limit that was
+//     hit goes up.
+//  5. With an HPA, one trial shows how late it may act.
 //
 // A trial tries one limit. Those found before it are at their recommended values, the others are ample.
 func Decide(goal trial.Goal, trials []trial.Trial) trial.Step {
@@ -32,16 +35,22 @@ const (
 )
 
 func (s *search) next() trial.Step {
-	if n := len(s.trials); n > 0 && s.trials[n-1].Verdict.Judgement == trial.Inconclusive {
+	if n := len(s.trials); n > 0 && s.trials[n-1].Verdict.Judgement == trial.Inconclusive && s.trials[n-1].Step.Purpose != trial.Scaling {
 		return s.repeat(&s.trials[n-1])
 	}
 	if s.firstPass == nil {
 		return s.begin()
 	}
-	if len(s.suspects) > 0 && s.fitsBudget(s.goal.Tuning.Probe, 1, 1) {
+	short := trial.Step{Purpose: trial.Validate, Settings: s.firstPass.Step.Settings, Scenario: s.goal.Tuning.Probe, Fresh: true,
+		Reason: "the soak passes at the limits found earlier; does the short scenario?"}
+	if s.firstPass.Step.Soak() && s.passed(short) == nil && s.fitsBudget(short, false) {
+		return short
+	}
+	probe := trial.Step{Purpose: trial.Probe, Scenario: s.goal.Tuning.Probe}
+	if len(s.suspects) > 0 && s.fitsBudget(probe, true) {
 		return s.raiseSuspect()
 	}
-	if i, value := s.unsettled(); value > 0 && s.fitsBudget(s.goal.Tuning.Probe, 1, 1) {
+	if i, value := s.unsettled(); value > 0 && s.fitsBudget(probe, true) {
 		return s.probe(i, value)
 	}
 	return s.confirm()
@@ -56,7 +65,7 @@ func (s *search) unsettled() (i int, value int64) {
 		}
 	}
 	ratio := fineRatio
-	if s.goal.Tuning.MaxTrials-len(s.trials)-1 < 3*open {
+	if s.goal.Tuning.MaxTrials-Counted(s.trials)-1 < 3*open {
 		ratio = coarseRatio
 	}
 	for i := range s.limits {
@@ -80,7 +89,7 @@ func (s *search) begin() trial.Step {
 		step.Reason = fmt.Sprintf("%s limits, to see what the workload uses: %s", s.goal.Tuning.Start, s.textOf(step.Settings))
 	case s.ampleFailures >= maxAmpleFailures:
 		return s.failsWithAmple(last.Verdict)
-	case !s.fitsBudget(step.Scenario, 1, 0):
+	case !s.fitsBudget(step, false):
 		return s.end(trial.BudgetSpent, s.budgetText()+" and nothing passed; the last trial: "+last.Verdict.Why)
 	case s.ampleFailures == 0:
 		step.Reason = last.Verdict.Why + ": now with ample limits"
@@ -117,7 +126,7 @@ func (s *search) repeat(last *trial.Trial) trial.Step {
 		return s.end(outcome, strings.TrimSuffix(why, ".")+". "+strings.TrimSuffix(last.Verdict.Fix, "."))
 	case row >= maxInconclusive:
 		return s.end(outcome, fmt.Sprintf("%d trials in a row could not be judged; the last: %s", row, why))
-	case !s.fitsBudget(last.Step.Scenario, last.Step.Times, 0):
+	case !s.fitsBudget(last.Step, false):
 		return s.end(outcome, s.budgetText()+"; the last trial could not be judged: "+why)
 	}
 	step := last.Step.After(*last)
@@ -153,8 +162,8 @@ func (s *search) withChange(step trial.Step, l trial.Limit, value int64) trial.S
 	return step
 }
 
-// fitsBudget says whether the budget allows a scenario, run that many times, and that many soaks after it.
-func (s *search) fitsBudget(scenario string, times, soaks int) bool {
+// fitsBudget says whether the budget allows a step, and then the confirming trials if asked.
+func (s *search) fitsBudget(step trial.Step, thenConfirm bool) bool {
 	var spent, overhead time.Duration
 	for i := range s.trials {
 		t := &s.trials[i]
@@ -163,9 +172,32 @@ func (s *search) fitsBudget(scenario string, times, soaks int) bool {
 			overhead = max(overhead, t.Elapsed-t.Observation.Planned)
 		}
 	}
-	length := time.Duration(max(1, times))*s.goal.Scenario(scenario).Duration() + overhead
-	length += time.Duration(soaks) * (s.goal.Scenario(s.goal.Tuning.Confirm).Duration() + overhead)
-	return len(s.trials)+1+soaks <= s.goal.Tuning.MaxTrials && spent+length <= s.goal.Tuning.MaxTime
+	steps := []trial.Step{step}
+	if thenConfirm {
+		steps = append(steps, confirmingOf(s.goal)...)
+	}
+	count := Counted(s.trials)
+	for _, step := range steps {
+		if spent += lengthOf(s.goal, step) + overhead; !onTop(step) {
+			count++
+		}
+	}
+	return count <= s.goal.Tuning.MaxTrials && spent <= s.goal.Tuning.MaxTime
+}
+
+// onTop of the number of trials that the budget allows are those that confirm besides the soak: how many there are depends on the file.
+func onTop(step trial.Step) bool {
+	return slices.Contains([]trial.Purpose{trial.Validate, trial.Shape, trial.Quota, trial.Burst, trial.Scaling}, step.Purpose)
+}
+
+// Counted is how many of the trials count against the budget's number.
+func Counted(trials []trial.Trial) (n int) {
+	for i := range trials {
+		if !onTop(trials[i].Step) {
+			n++
+		}
+	}
+	return n
 }
 
 func (s *search) budgetText() string {

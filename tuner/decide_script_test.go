@@ -19,7 +19,8 @@ var update = flag.Bool("update", false, "rewrite the golden files")
 // TestDecideScripts runs testdata/decide: one file for each behaviour.
 //
 //	search key=value …   begins a search with SLOs p99 < 50ms and errors < 0.1%; the answer is the first step
-//	trial key=value …    what was seen of that step; the answer is the verdict and the next step
+//	trial key=value …    what was seen of that step; the answer is the verdict and the next step. Without keys it also plays
+//	                     the short trials that confirm
 //	rest key=value …     plays trials up to the soak, or to the end: one line each, then the next step
 //
 // Containers need 300m (and use 240m) and 60Mi, unless "search" says "NAME.cpu=…" or "NAME.memory=…". With less CPU p99 is
@@ -61,6 +62,12 @@ func (p *play) answer(command string, fields map[string]string) (string, error) 
 		return "", fmt.Errorf("the search has ended: %s", p.step.Result.Why)
 	case command == "trial":
 		line, err := p.trial(fields)
+		for err == nil && p.step.Result == nil && onTop(p.step) && len(fields) == 0 {
+			name := fmt.Sprintf("%s %s", p.step.Purpose, p.step.Scenario)
+			var more string
+			more, err = p.trial(nil)
+			line += "\nthen " + name + ": " + strings.SplitN(more, ":", 2)[0]
+		}
 		return line + "\n" + stepText(p.step), err
 	case command == "rest":
 		return p.rest(fields)
@@ -147,7 +154,7 @@ func (p *play) search(fields map[string]string) (string, error) {
 		}
 	}
 	p.goal = trial.NewGoal(f)
-	p.goal.Earlier = earlier
+	p.goal.Earlier, p.goal.Shaped = earlier, false // internal/sim has the tests of bursts
 	p.step = Decide(p.goal, nil)
 	return stepText(p.step), nil
 }

@@ -7,8 +7,22 @@ import (
 )
 
 // Expect guesses how many trials a search needs within its budget, and the time of their loads: one with ample limits, four for each
-// limit, and the soak.
+// limit, and those that confirm.
 func Expect(g trial.Goal) (trials int, load time.Duration) {
+	confirming := confirmingOf(g)
+	for _, step := range confirming {
+		load += lengthOf(g, step)
+	}
 	probes := min(1+4*len(g.Limits), g.Tuning.MaxTrials-1)
-	return probes + 1, time.Duration(probes)*g.Scenario(g.Tuning.Probe).Duration() + g.Scenario(g.Tuning.Confirm).Duration()
+	return probes + len(confirming), load + time.Duration(probes)*g.Scenario(g.Tuning.Probe).Duration()
+}
+
+// confirmingOf a goal are the trials that it needs at least after the search, without their settings.
+func confirmingOf(g trial.Goal) []trial.Step {
+	before, after := proofsOf(g)
+	return append(append(before, trial.Step{Purpose: trial.Confirm, Scenario: g.Tuning.Confirm}), after...)
+}
+
+func lengthOf(g trial.Goal, step trial.Step) time.Duration {
+	return step.Load(g.Scenario(step.Scenario)).Duration()
 }

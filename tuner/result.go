@@ -1,6 +1,7 @@
 package tuner
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -12,11 +13,7 @@ import (
 
 func (s *search) derived() trial.Step {
 	soak := s.soaks.passed
-	limited := ""
-	if s.goal.Tuning.QoS == scenarios.NoCPULimit {
-		limited = ", with the CPU requests as limits"
-	}
-	why := fmt.Sprintf("the soak of trial %d passed at exactly these values%s, on fresh replicas", soak.Number, limited)
+	why := fmt.Sprintf("every scenario passed at exactly these values, on fresh replicas; the soak is trial %d", soak.Number)
 	outcome := trial.Derived
 	if i, value := s.unsettled(); value > 0 {
 		b := &s.limits[i]
@@ -25,8 +22,16 @@ func (s *search) derived() trial.Step {
 	}
 	step := s.end(outcome, why)
 	r := step.Result
-	r.Settings, r.Verified = s.requested(soak.Step.Settings), true
-	s.dropCPULimits(r)
+	r.Verified, r.ScaleOut = true, s.scaleOut()
+	for _, t := range r.At(s.trials) {
+		if t.Step.Purpose == trial.Burst && t.Verdict.Judgement == trial.Pass {
+			r.Recovery = trial.RecoveryOf(s.goal, t)
+		}
+	}
+	var slow string
+	if r.Startup, slow = s.startup(); slow != "" {
+		r.Warnings = append(r.Warnings, slow)
+	}
 	r.Covered, r.NotCovered = s.covered(soak)
 	for i := range s.limits {
 		b := &s.limits[i]
@@ -37,6 +42,9 @@ func (s *search) derived() trial.Step {
 			return c.Container == b.Container && c.Source != "" && c.MappedFile == nil
 		}) {
 			r.Warnings = append(r.Warnings, fmt.Sprintf("%s has no room for the files that the first Pod on a new node reads: the counters lack container_memory_mapped_file", b.Limit))
+		}
+		if s.goal.Tuning.QoS == scenarios.NoCPULimit && b.Resource == trial.CPU && s.goal.DefaultCPULimit > 0 {
+			r.Warnings = append(r.Warnings, b.Container+" has a CPU limit after all: a LimitRange would give it one")
 		}
 		if b.files > 0 && b.recommended() == b.Max {
 			r.Warnings = append(r.Warnings, fmt.Sprintf("%s is the largest allowed, and the first Pod on a new node may need more for the files it reads: raise tuning.bounds", b.Limit))
@@ -58,30 +66,36 @@ func (s *search) derived() trial.Step {
 func (s *search) end(outcome trial.Outcome, why string) trial.Step {
 	r := &trial.Result{Outcome: outcome, Why: why}
 	if s.firstPass != nil {
-		r.Settings = s.withRequests(s.values())
-		r.Evidence = s.evidence(r.Settings)
-		s.dropCPULimits(r)
+		r.Settings = s.printed()
+		r.Evidence = s.evidence(s.quotas(), r.Settings)
+		if !r.Settings.SameLimits(s.quotas()) {
+			r.Tested = s.quotas()
+		}
 	}
 	return trial.Step{Reason: why, Result: r}
 }
 
-// dropCPULimits keeps the CPU that was tested as a request only, if the user wants no CPU limits.
-func (s *search) dropCPULimits(r *trial.Result) {
-	if s.goal.Tuning.QoS != scenarios.NoCPULimit {
-		return
+// slowerStart is how much longer than with ample limits a start may take, and nearAllowed how much of its time, without a warning.
+const slowerStart, nearAllowed = 5 * time.Second, 0.7
+
+// startup is nil if the soak did not measure it. It takes the start with the CPU requests as limits, if there was one.
+func (s *search) startup() (start *trial.Startup, warning string) {
+	t := cmp.Or(s.passed(trial.Step{Scenario: s.goal.Tuning.Confirm, Settings: s.quotas()}), s.soaks.passed)
+	if t.Observation.Startup == nil {
+		return nil, ""
 	}
-	r.Tested = r.Settings
-	for i := range r.Evidence {
-		if e := &r.Evidence[i]; e.Resource == trial.CPU {
-			e.Recommended = 0
-		}
+	start = &trial.Startup{Took: *t.Observation.Startup, Allowed: s.goal.Startup}
+	if first := s.firstPass; first.Observation.Startup != nil && s.goal.AllAtMax(first.Step.Settings) {
+		start.Ample = *first.Observation.Startup
 	}
-	r.Settings = slices.Clone(r.Settings)
-	for i := range r.Settings {
-		if c := &r.Settings[i]; s.bracketOf(trial.Limit{Container: c.Container, Resource: trial.CPU}) != nil {
-			c.CPULimit = 0
-		}
+	switch {
+	case start.Allowed > 0 && float64(start.Took) > nearAllowed*float64(start.Allowed):
+		warning = fmt.Sprintf("a start takes %s of the %s allowed, and a busy node is slower: raise the CPU, or the time that its probes allow",
+			units.Time(start.Took), units.Time(start.Allowed))
+	case start.Ample > 0 && start.Took > 2*start.Ample+slowerStart:
+		warning = fmt.Sprintf("a start takes %s instead of %s, so rollouts and new replicas take longer", units.Time(start.Took), units.Time(start.Ample))
 	}
+	return start, warning
 }
 
 // Abandon ends a search from outside, with the safest values known.
@@ -91,7 +105,7 @@ func Abandon(goal trial.Goal, trials []trial.Trial, why string) trial.Step {
 	return step
 }
 
-func (s *search) evidence(settings trial.Settings) []trial.Evidence {
+func (s *search) evidence(settings, printed trial.Settings) []trial.Evidence {
 	var all []trial.Evidence
 	for i := range s.limits {
 		b := &s.limits[i]
@@ -107,15 +121,20 @@ func (s *search) evidence(settings trial.Settings) []trial.Evidence {
 		}
 		for j := range s.trials {
 			t := &s.trials[j]
-			if t == s.firstPass || t.Step.Change != nil && t.Step.Change.Limit == b.Limit || t.Step.Soak() {
+			confirms := t.Step.Soak() || t.Step.Purpose == trial.Shape || t.Step.Purpose == trial.Quota || t.Step.Purpose == trial.Burst
+			if t == s.firstPass || t.Step.Change != nil && t.Step.Change.Limit == b.Limit || confirms {
 				e.Trials = append(e.Trials, t.Number)
 			}
 			value := t.Step.Settings.Limit(b.Limit)
-			if t.Step.Soak() && t.Verdict.Culprit != nil && *t.Verdict.Culprit == b.Limit && (e.Soak == nil || value > e.Soak.Value) {
+			if confirms && t.Verdict.Culprit != nil && *t.Verdict.Culprit == b.Limit && value <= e.Recommended && (e.Soak == nil || value > e.Soak.Value) {
 				e.Soak = failureAt(t, value)
 			}
 		}
 		e.LimitReason = b.reason(e)
+		if limit := printed.Limit(b.Limit); limit != e.Recommended {
+			e.LeastSafe, e.Recommended = e.Recommended, limit
+			e.LimitReason = fmt.Sprintf("a lower limit would save nothing, and leave less room for bursts. The least safe one is %s: %s", b.Resource.Text(e.LeastSafe), e.LimitReason)
+		}
 		all = append(all, e)
 	}
 	return all
@@ -147,7 +166,7 @@ func (b *bracket) reason(e trial.Evidence) string {
 	}
 	switch {
 	case e.Soak != nil:
-		text += fmt.Sprintf(", because %s failed in the soak of trial %d", b.Resource.Text(e.Soak.Value), e.Soak.Trial)
+		text += fmt.Sprintf(", because %s failed in the confirming trial %d", b.Resource.Text(e.Soak.Value), e.Soak.Trial)
 	case b.raises > 0 || b.soakNeed > 1:
 		text += ", as longer trials needed more"
 	}
@@ -156,84 +175,11 @@ func (b *bracket) reason(e trial.Evidence) string {
 
 func (s *search) covered(t *trial.Trial) (covered, not string) {
 	length := (t.Observation.Window + t.Observation.Warmup).Round(time.Second)
-	rate := s.goal.Scenario(t.Step.Scenario).PeakRate()
-	return fmt.Sprintf("%s at up to %s hits/s on fresh replicas", units.Time(length), units.Number(rate)),
-		fmt.Sprintf("other traffic, more than %s hits/s, longer than %s, other times of day, other kinds of nodes", units.Number(rate), units.Time(length))
-}
-
-// withRequests sets requests. The CPU request is the limit that was tested, because a Pod on a full node gets its request and no more.
-// The memory request is the usage at the stated load, which the scheduler should count; under guaranteed it is the limit. If usage is
-// not known, the request is the limit, as in Kubernetes.
-func (s *search) withRequests(settings trial.Settings) trial.Settings {
-	out := append(trial.Settings(nil), settings...)
-	for i := range out {
-		c := &out[i]
-		if s.goal.Derives(trial.Limit{Container: c.Container, Resource: trial.CPU}) {
-			c.CPURequest = scenarios.MilliCPU(s.request(trial.Limit{Container: c.Container, Resource: trial.CPU}, int64(c.CPULimit)))
-		}
-		if s.goal.Derives(trial.Limit{Container: c.Container, Resource: trial.Memory}) {
-			c.MemoryRequest = scenarios.Bytes(s.request(trial.Limit{Container: c.Container, Resource: trial.Memory}, int64(c.MemoryLimit)))
+	covered = fmt.Sprintf("%s at up to %s hits/s on fresh replicas", units.Time(length), units.Number(s.goal.Scenario(t.Step.Scenario).PeakRate()))
+	for _, other := range s.goal.Scenarios {
+		if other.Name != t.Step.Scenario {
+			covered += fmt.Sprintf("; scenario %s at up to %s hits/s", other.Name, units.Number(other.PeakRate()))
 		}
 	}
-	return s.goal.Allowed(out)
-}
-
-// requested has requests that follow from its limits: a soak may have raised one alone, and an earlier report may have other requests.
-func (s *search) requested(settings trial.Settings) trial.Settings {
-	out := slices.Clone(settings)
-	for i := range out {
-		c := &out[i]
-		if s.goal.Derives(trial.Limit{Container: c.Container, Resource: trial.CPU}) {
-			c.CPURequest = c.CPULimit
-		}
-		if s.goal.Tuning.QoS == scenarios.Guaranteed && s.goal.Derives(trial.Limit{Container: c.Container, Resource: trial.Memory}) {
-			c.MemoryRequest = c.MemoryLimit
-		}
-	}
-	return out
-}
-
-func (s *search) request(l trial.Limit, limit int64) int64 {
-	used := s.medianUsage(l)
-	switch {
-	case used == 0 || l.Resource == trial.CPU || s.goal.Tuning.QoS == scenarios.Guaranteed:
-		return limit
-	}
-	return min(s.goal.Steps.RoundUp(l.Resource, used), limit)
-}
-
-// medianUsage: one busy trial does not decide. The soak does not count.
-func (s *search) medianUsage(l trial.Limit) float64 {
-	var all []float64
-	for i := range s.trials {
-		t := &s.trials[i]
-		if t.Verdict.Judgement != trial.Pass || t.Step.Purpose == trial.Confirm {
-			continue
-		}
-		cpu, memory := usageOf(t, l.Container)
-		if l.Resource == trial.Memory {
-			cpu = memory
-		}
-		if cpu > 0 {
-			all = append(all, cpu)
-		}
-	}
-	if len(all) == 0 {
-		return 0
-	}
-	slices.Sort(all)
-	return all[len(all)/2]
-}
-
-func (s *search) requestReason(l trial.Limit, settings trial.Settings) string {
-	request := l.Resource.Text(settings.Request(l))
-	switch {
-	case l.Resource == trial.CPU:
-		return request + ": the CPU that was tested; on a full node a Pod gets no more than its request"
-	case s.goal.Tuning.QoS == scenarios.Guaranteed:
-		return request + ": equal to the limit (guaranteed)"
-	case s.medianUsage(l) == 0:
-		return request + ": the limit, because usage is not known"
-	}
-	return fmt.Sprintf("%s: the usage at the stated load", request)
+	return covered, fmt.Sprintf("other traffic, more than %s hits/s, longer than %s, other times of day, other kinds of nodes", units.Number(s.peakRate()), units.Time(length))
 }

@@ -42,6 +42,7 @@ type search struct {
 	failedProbe *trial.Trial
 	suspects    []trial.Limit
 	soaks       soaks
+	proofs      proofs
 }
 
 func newSearch(goal trial.Goal, trials []trial.Trial) *search {
@@ -53,6 +54,11 @@ func newSearch(goal trial.Goal, trials []trial.Trial) *search {
 		case t.Step.Purpose == "repeat": // an earlier version measured noise with it; it is no soak
 		case s.firstPass == nil:
 			s.readBegin(t)
+		case t.Step.Purpose == trial.Validate && t.Verdict.Judgement == trial.Fail: // an earlier result no longer holds: the search begins anew
+			*s = search{goal: goal, trials: trials}
+		case t.Step.Purpose == trial.Validate, t.Step.Purpose == trial.Scaling:
+		case t.Step.Purpose == trial.Shape, t.Step.Purpose == trial.Quota, t.Step.Purpose == trial.Burst:
+			s.readProof(t)
 		case t.Step.Purpose == trial.Probe:
 			s.readProbe(t)
 		case t.Step.Purpose == trial.Room && len(s.suspects) > 0:

@@ -34,6 +34,7 @@ func (s *search) readSoak(t *trial.Trial) {
 	k.longest = max(k.longest, t.Step.Times)
 	if t.Verdict.Judgement == trial.Pass {
 		k.passed, k.unexplained = t, 0
+		k.leaking = t.Step.Times > 1 && t.Verdict.Growing(metric.MemoryUse) != nil
 		return
 	}
 	k.passed, k.failed = nil, k.failed+1
@@ -47,7 +48,7 @@ func (s *search) readSoak(t *trial.Trial) {
 	case s.filledUp(t) && !s.takesAllMemory(b) && (b.soakNeed == 0 || t.Step.Times > 1):
 		k.filling = b
 	default:
-		b.raises++
+		b.raise(t, 1)
 	}
 }
 
@@ -65,7 +66,7 @@ func (s *search) readAmpleSoak(t *trial.Trial) {
 		case grows && !passed:
 			k.leaking = true
 		case grows && t.Step.Times > 1: // a leak: this limit lasts longest
-			b.soakNeed, k.passed = b.Max, t
+			b.soakNeed, k.leaking = b.Max, true
 		case need > failed && len(t.Observation.Kills) == 0:
 			b.soakNeed, b.raises = need, 0
 		default:
@@ -123,53 +124,63 @@ func (s *search) takesAllMemory(b *bracket) bool {
 	return memory > 1.5*float64(b.high)
 }
 
-// confirm returns the soak at the recommended values, or the result.
-func (s *search) confirm() trial.Step {
+// soak returns the next soak, or the end of a search that none can confirm. open is false once one has passed at the recommended values.
+func (s *search) soak() (step trial.Step, open bool) {
 	k, soak := &s.soaks, s.goal.Tuning.Confirm
-	settings := s.withRequests(s.values())
-	step := s.step(trial.Confirm, soak, "every limit is settled: a soak on fresh replicas at exactly "+s.textOf(settings))
+	settings := s.printed()
+	step = s.step(trial.Confirm, soak, "every limit is settled: a soak on fresh replicas at exactly "+s.textOf(settings))
 	step.Settings, step.Whole, step.Times = settings, true, k.longest
+	long := trial.Step{Scenario: soak, Times: longSoakTimes}
 	switch {
+	case k.leaking:
+		return s.end(trial.NotConfirmed, "memory grows all the time, and a larger limit would only delay the kill: "+s.leak()), true
 	case k.passed != nil && s.sameLimits(k.passed.Step.Settings, settings):
-		if grows := k.passed.Verdict.Growing(metric.MemoryUse); grows != nil && k.passed.Step.Times <= 1 && s.fitsBudget(soak, longSoakTimes, 0) {
+		if grows := k.passed.Verdict.Growing(metric.MemoryUse); grows != nil && k.passed.Step.Times <= 1 && s.fitsBudget(long, false) {
 			step.Settings, step.Times = k.passed.Step.Settings, longSoakTimes
 			step.Reason = fmt.Sprintf("%s: does it stop? The same soak, %d times as long", grows.Why, longSoakTimes)
-			return step
+			return step, true
 		}
-		return s.derived()
+		return step, false
 	case k.ampleFailed && s.last().Verdict.Culprit != nil:
-		return s.end(trial.NotConfirmed, "short trials pass, the soak fails even with the largest limits allowed: "+s.last().Verdict.Why)
+		return s.end(trial.NotConfirmed, "short trials pass, the soak fails even with the largest limits allowed: "+s.last().Verdict.Why), true
 	case k.ampleFailed:
 		_, why := s.last().Blocked()
-		return s.end(trial.NotConfirmed, fmt.Sprintf("short trials pass, the soak fails with ample limits too, and no limit explains it (%s): %s", why, s.last().Verdict.Why))
-	case k.leaking:
-		return s.end(trial.NotConfirmed, "memory grows all the time, and a larger limit would only delay the kill: "+s.last().Verdict.Why)
+		return s.end(trial.NotConfirmed, fmt.Sprintf("short trials pass, the soak fails with ample limits too, and no limit explains it (%s): %s", why, s.last().Verdict.Why)), true
 	case k.failed >= maxFailedSoaks:
-		return s.end(trial.NotConfirmed, fmt.Sprintf("%d soaks failed; the last: %s", k.failed, s.last().Verdict.Why))
-	case !s.fitsBudget(soak, k.longest, 0):
-		return s.end(trial.BudgetSpent, s.budgetText()+" before a soak could confirm the values")
-	case k.failed == 0:
-		return step
+		return s.end(trial.NotConfirmed, fmt.Sprintf("%d soaks failed; the last: %s", k.failed, s.last().Verdict.Why)), true
+	case !s.fitsBudget(step, false):
+		return s.end(trial.BudgetSpent, s.budgetText()+" before a soak could confirm the values"), true
+	case k.failed == 0, !s.last().Step.Soak() && k.filling == nil && k.unexplained == 0:
+		return step, true
 	case k.filling != nil:
 		step.Purpose, step.Reason = trial.Room, s.last().Verdict.Why+": how much does it need in the end? The soak with ample memory"
-		if k.filling.soakNeed > 0 && s.fitsBudget(soak, longSoakTimes, 1) {
+		if k.filling.soakNeed > 0 && s.fitsBudget(long, true) {
 			step.Times = longSoakTimes
 		}
-		return s.withChange(step, k.filling.Limit, k.filling.Max)
+		return s.withChange(step, k.filling.Limit, k.filling.Max), true
 	case k.unexplained > 1:
 		step.Purpose, step.Settings = trial.Room, ampleSettings(s.goal)
 		step.Reason = s.last().Verdict.Why + ": is it a limit at all? The soak with ample limits"
-		return step
+		return step, true
 	case k.unexplained == 1:
 		step.Reason = s.last().Verdict.Why + ": the same soak once more, to be sure"
-		return step
+		return step, true
 	}
 	why := s.last().Verdict.Why
 	if s.last().Step.Purpose == trial.Room && s.last().Verdict.Judgement == trial.Pass {
 		why = "with ample limits the soak passes"
 	}
 	step.Reason = why + ": now with " + s.textOf(settings)
-	return step
+	return step, true
+}
+
+// leak is what the last trial showed of it.
+func (s *search) leak() string {
+	v := s.last().Verdict
+	if grows := v.Growing(metric.MemoryUse); grows != nil && v.Judgement == trial.Pass {
+		return grows.Why
+	}
+	return v.Why
 }
 
 func (s *search) sameLimits(a, b trial.Settings) bool {

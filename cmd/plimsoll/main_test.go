@@ -229,7 +229,7 @@ func TestTuneFromEarlier(t *testing.T) {
 	}
 	earlier := filepath.Join(dir, "first", "latest", "report.json")
 	second := tune("second", "--from", earlier)
-	if second.Code != 0 || !strings.Contains(second.Out, "3 trials") {
+	if second.Code != 0 || !strings.Contains(second.Out, "5 trials") {
 		t.Errorf("exit code %d\n%s%s", second.Code, second.Out, second.Err)
 	}
 	if bad := tune("third", "--from", "testdata/simulated.yaml"); bad.Code != 2 {

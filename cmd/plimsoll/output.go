@@ -144,6 +144,12 @@ func (a *app) deliver(run reports.Run, o outputs, save func(folder string, run r
 		name, path, _ := strings.Cut(f, "=")
 		all = append(all, writeWhole(path, run, formats[name]))
 	}
+	oneObject := func(given string) bool {
+		return strings.HasPrefix(given, "patch") || strings.HasPrefix(given, "helm-values")
+	}
+	if text := reports.BesidePatch(run); text != "" && slices.ContainsFunc(o.Given, oneObject) {
+		fmt.Fprintln(a.Err, text)
+	}
 	if !a.settings.Quiet && errors.Join(all...) == nil {
 		to := a.Err
 		if stdout == "table" || stdout == "wide" {

@@ -21,8 +21,8 @@ func (a *app) tuneCommand() *cobra.Command {
 		Short: "Find the CPU and memory limits that a workload needs",
 		Long: `Finds the smallest CPU and memory limits that pass, and adds 20%.
 
-Each trial loads the workload with one limit changed, and watches response times, OOM kills and throttling. The
-last trial is a longer one on fresh replicas, at exactly the limits that are printed.
+Each trial loads the workload with one limit changed, and watches response times, OOM kills and throttling. Then
+every scenario and a short burst run on fresh replicas, at exactly the limits that are printed.
 
 With deploy/NAME (also sts, ds, rollout) it tests a copy that gets no live traffic, and deletes it at the end.
 
@@ -57,7 +57,7 @@ Every trial is saved as it ends. After a crash or Ctrl-C, "plimsoll tune --resum
 
 func registerSearch(f *pflag.FlagSet, config *session.TuneConfig) {
 	f.BoolVar(&config.Resume, "resume", false, "continue the latest unfinished search")
-	f.StringVar(&config.From, "from", "", "`report.json` of an earlier search: tests whether its result still holds, in two or three trials")
+	f.StringVar(&config.From, "from", "", "`report.json` of an earlier search: tests whether its result still holds, in a few trials")
 	f.StringVar((*string)(&config.Start), "start", "", "`limits` of the first trial: ample, current or conservative (default: as in the file)")
 	f.IntVar(&config.MaxTrials, "max-trials", 0, "largest number of trials (default: as in the file)")
 	f.DurationVar(&config.MaxTime, "max-time", 0, "time limit for all trials (default: as in the file)")
@@ -71,7 +71,7 @@ func (a *app) tune(ctx context.Context, o *sessionOptions, config *session.TuneC
 
 // afterTune says how to use the result of a search in a cluster; "" if there is none, for which the report has the reason.
 func afterTune(r reports.Run, c cluster.Config) string {
-	if settings, _ := cluster.Applicable(r, ""); len(settings) == 0 {
+	if settings, _ := cluster.Applicable(r, ""); len(settings) == 0 || r.Result.Result.Breaks() {
 		return ""
 	}
 	return "Next: plimsoll apply" + c.ContextFlags(r.File.Workload.Namespace) + "   puts them on " + r.File.Workload.Object + "; plimsoll report -o patch, kustomize or helm-values writes them for its manifest"

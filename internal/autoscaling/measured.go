@@ -3,6 +3,7 @@ package autoscaling
 import (
 	"cmp"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -13,7 +14,7 @@ import (
 type Measured struct {
 	Settings trial.Settings `json:"settings"`
 	Replicas int            `json:"replicas"` // under test
-	// HitsPerPod, CPUPerHit (core-seconds, all containers) and P99 are of Trial, the last that passed at Settings.
+	// HitsPerPod, CPUPerHit (core-seconds, all containers) and P99 are of Trial, which passed at Settings: the one for an HPA, else the soak.
 	HitsPerPod *float64       `json:"hits_per_second_per_pod"`
 	CPUPerHit  *float64       `json:"cpu_seconds_per_hit"`
 	P99        *time.Duration `json:"p99_ns"`
@@ -30,6 +31,9 @@ type Measured struct {
 	all bool
 	// advice passed a soak at Settings.
 	advice []trial.RuntimeAdvice
+	// use is of Trial. scaleOut is set if that is the one which shows how late an HPA may act.
+	use      []trial.ContainerUse
+	scaleOut *trial.ScaleOut
 	// Rise is the steepest planned rise, over all replicas.
 	Rise  float64 `json:"rise_hits_per_second_per_second"`
 	Loads Loads   `json:"loads"`
@@ -63,16 +67,35 @@ func FromTrials(f scenarios.File, trials []trial.Trial, result trial.Result) *Me
 		return nil
 	}
 	m := NewMeasured(result.Settings, max(1, f.Workload.Replicas), f.Scenarios)
-	m.advice = result.Advice
+	m.advice, m.scaleOut = result.Advice, result.ScaleOut
 	if result.Replicas > 0 {
 		m.Replicas, m.all = result.Replicas, true
 	}
-	for _, t := range trials {
-		if sameLimits(t.Step.Settings, result.Under()) {
-			m.Add(t)
+	for _, t := range trials { // a start with less CPU was no faster
+		if t.Observation.Startup != nil && t.Verdict.Judgement != trial.Inconclusive && noMoreCPU(t.Step.Settings, result.Settings) {
+			m.Startup = t.Observation.Startup
+		}
+	}
+	at := result.At(trials)
+	for _, wanted := range []func(trial.Trial) bool{
+		func(t trial.Trial) bool { return t.Step.Purpose != trial.Burst && t.Step.Purpose != trial.Scaling },
+		func(t trial.Trial) bool { return t.Step.Soak() },
+		func(t trial.Trial) bool { return result.ScaleOut != nil && t.Number == result.ScaleOut.Trial },
+	} {
+		for _, t := range at {
+			if wanted(t) {
+				m.Add(t)
+			}
 		}
 	}
 	return m
+}
+
+func noMoreCPU(tried, than trial.Settings) bool {
+	return !slices.ContainsFunc(than, func(c trial.ContainerSettings) bool {
+		t, _ := tried.Of(c.Container)
+		return c.CPULimit > 0 && (t.CPULimit == 0 || t.CPULimit > c.CPULimit)
+	})
 }
 
 // Add a trial at the derived limits. Later ones win.
@@ -87,7 +110,7 @@ func (m *Measured) Add(t trial.Trial) {
 	if t.Verdict.Judgement != trial.Pass || t.Observation.Load == nil {
 		return
 	}
-	m.Trial = t.Number
+	m.Trial, m.use = t.Number, t.Observation.Containers
 	m.HitsPerPod = new(t.Observation.Load.Throughput / n)
 	m.P99, m.CPUPerHit = nil, nil
 	if q, ok := t.Observation.Load.Quantile(0.99); ok && !q.AtLeast {
@@ -110,15 +133,20 @@ func CPUUsed(all []trial.ContainerUse) (float64, bool) {
 	return sum, len(all) > 0
 }
 
-// sameLimits ignores requests, which do not affect what a trial measures.
-func sameLimits(a, b trial.Settings) bool {
-	for _, c := range b {
-		t, ok := a.Of(c.Container)
-		if !ok || t.CPULimit != c.CPULimit || t.MemoryLimit != c.MemoryLimit {
-			return false
+// used is the mean of a Pod in Trial, of the containers that the metric counts, in millicores or bytes.
+func (m *Measured) used(by Metric) (sum float64, known bool) {
+	for _, c := range m.use {
+		switch {
+		case !by.counts(c.Container):
+		case by.Resource == trial.CPU && c.CPU != nil:
+			sum += *c.CPU * 1000
+		case by.Resource == trial.Memory && c.WorkingSet != nil:
+			sum += float64(*c.WorkingSet)
+		default:
+			return 0, false
 		}
 	}
-	return len(a) == len(b)
+	return sum / float64(m.Replicas), sum > 0
 }
 
 // loadsOf takes the least rate above 0, the mean of the soaks (or of all), and the largest.

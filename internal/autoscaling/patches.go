@@ -145,6 +145,10 @@ func (v view) patchHPA(h HPA) *Patch {
 	if !changed || len(metrics) == 0 {
 		return nil
 	}
+	return patchMetrics(h, metrics)
+}
+
+func patchMetrics(h HPA, metrics []any) *Patch {
 	if h.Kind == "ScaledObject" {
 		return mergePatch(h.Ref, object{"triggers": metrics})
 	}
@@ -216,12 +220,11 @@ func (v view) narrowed(m Metric) Metric {
 func (v view) patchVPA(a VPA) *Patch {
 	var changes []object
 	for _, c := range v.next {
-		if !a.controls(c, trial.CPU) && !a.controls(c, trial.Memory) {
+		controlled, free := v.freeFor(a, c)
+		if len(controlled) == 0 {
 			continue
 		}
 		policy := boundedPolicy(c.Name, c.Resources, v.vpaContainers())
-		controlled := slices.DeleteFunc(slices.Clone(both), func(r trial.Resource) bool { return !a.controls(c, r) })
-		free := slices.DeleteFunc(slices.Clone(controlled), func(r trial.Resource) bool { return v.scaledOn(c, r) })
 		switch {
 		case len(free) == 0:
 			policy["mode"] = string(Off)
@@ -239,6 +242,12 @@ func (v view) patchVPA(a VPA) *Patch {
 	return patchPolicies(a, changes)
 }
 
+// freeFor returns the resources of c that the VPA controls, and those of them that no HPA measures by.
+func (v view) freeFor(a VPA, c Container) (controlled, free []trial.Resource) {
+	controlled = slices.DeleteFunc(slices.Clone(both), func(r trial.Resource) bool { return !a.controls(c, r) })
+	return controlled, slices.DeleteFunc(slices.Clone(controlled), func(r trial.Resource) bool { return v.scaledOn(c, r) })
+}
+
 // scaledOn is true if an HPA divides by this request.
 func (v view) scaledOn(c Container, r trial.Resource) bool {
 	return slices.ContainsFunc(v.scalers, func(h HPA) bool {
@@ -246,18 +255,23 @@ func (v view) scaledOn(c Container, r trial.Resource) bool {
 	})
 }
 
-// boundedPolicy keeps the VPA's requests between request and limit. If a request is below the recommender's floor it is also
+// boundsOf keeps the VPA's requests between request and limit. If a request is below the recommender's floor it is also
 // maxAllowed, or the floor would raise it.
-func boundedPolicy(container string, r scenarios.Resources, containers int) object {
-	most := Amounts{max(r.CPULimit, r.CPURequest), max(r.MemoryLimit, r.MemoryRequest)}
+func boundsOf(r scenarios.Resources, containers int) (least, most Amounts) {
+	most = Amounts{max(r.CPULimit, r.CPURequest), max(r.MemoryLimit, r.MemoryRequest)}
 	if int64(r.CPURequest) < vpaFloor(trial.CPU, containers) {
 		most.CPU = r.CPURequest
 	}
 	if int64(r.MemoryRequest) < vpaFloor(trial.Memory, containers) {
 		most.Memory = r.MemoryRequest
 	}
+	return Amounts{r.CPURequest, r.MemoryRequest}, most
+}
+
+func boundedPolicy(container string, r scenarios.Resources, containers int) object {
+	least, most := boundsOf(r, containers)
 	policy := object{"containerName": container, "controlledValues": "RequestsOnly"}
-	for name, bound := range map[string]object{"minAllowed": quantities(Amounts{r.CPURequest, r.MemoryRequest}), "maxAllowed": quantities(most)} {
+	for name, bound := range map[string]object{"minAllowed": quantities(least), "maxAllowed": quantities(most)} {
 		if len(bound) > 0 {
 			policy[name] = bound
 		}

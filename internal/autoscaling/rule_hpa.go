@@ -192,7 +192,7 @@ func movedScaleOut(v view) []Finding {
 		before, _, _ := v.counted(m, v.now)
 		after, _, _ := v.counted(m, v.next)
 		// An HPA ignores changes within its tolerance.
-		if m.Target != Utilization || before == 0 || after == 0 || math.Abs(float64(before)/float64(after)-1) <= h.tolerance() {
+		if m.Target != Utilization || slices.Contains(v.fitted, h.Ref) || before == 0 || after == 0 || math.Abs(float64(before)/float64(after)-1) <= h.tolerance() {
 			return
 		}
 		r, point := m.Resource, int64(m.Utilization)*before/100
@@ -256,12 +256,13 @@ func lateScaleOut(v view) []Finding {
 
 // whyTooLate says why an HPA with this target, in hits per second and Pod, acts too late; "" if it does not.
 func (v view) whyTooLate(h HPA, target float64) string {
-	limit, acts, end := *v.measured.maxHits(), target*(1+h.tolerance()), "was tested up to"
+	limit, acts := *v.measured.maxHits(), target*(1+h.tolerance())
+	end := "was tested up to %s hits/s: whether the SLOs hold until it scales is not known"
 	if v.measured.Knee != nil {
-		end = "keeps up to"
+		end = "keeps up to %s hits/s: the SLOs are missed before it scales"
 	}
-	if acts > limit {
-		return fmt.Sprintf("%s adds a Pod at %s hits/s per Pod, and a Pod %s %s hits/s: the SLOs are missed before it scales", h.Ref, units.Number(acts), end, units.Number(limit))
+	if acts > limit*(1+1e-9) {
+		return fmt.Sprintf("%s adds a Pod at %s hits/s per Pod, and a Pod "+end, h.Ref, units.Number(acts), units.Number(limit))
 	}
 	if v.measured.Startup == nil || v.measured.Rise == 0 {
 		return ""

@@ -116,7 +116,7 @@ func runtimeSizes(v view) []Finding {
 	return all
 }
 
-// startup is the slowest start at the new CPU limits, and how that is known.
+// startup is the slowest start, and how that is known. It is never scaled by the CPU limit: most of a start may be waiting.
 func (v view) startup(c Container) (took time.Duration, from string, ok bool) {
 	if v.measured != nil && v.measured.Startup != nil {
 		return *v.measured.Startup, "measured in the trials", true
@@ -126,10 +126,8 @@ func (v view) startup(c Container) (took time.Duration, from string, ok bool) {
 			took, ok = max(took, *p.Startup), true
 		}
 	}
-	now, _ := find(v.now, c.Name)
-	before, after := int64(now.Resources.CPULimit), int64(c.Resources.CPULimit)
-	if slower := startupAt(took, before, after); slower > took {
-		return slower, fmt.Sprintf("at most: %s of the Pods now, times %s ÷ %s of CPU limit", units.Time(took), trial.CPU.Text(before), trial.CPU.Text(after)), ok
+	if now, _ := find(v.now, c.Name); c.Resources.CPULimit != now.Resources.CPULimit {
+		return took, "of the Pods now; no start was measured at the new CPU limit", ok
 	}
 	return took, "of the Pods now", ok
 }

@@ -56,6 +56,7 @@ func (v view) movable(a VPA, c Container) []string {
 		}
 		request := requestOf(c.Resources, r)
 		switch least := p.Min.of(r); {
+		case request == 0 && v.derived(c.Name): // the trials found nothing here that it could overwrite
 		case request == 0:
 			all = append(all, r.Name()+" request")
 		case least == 0:

@@ -104,9 +104,11 @@ func (r Report) Inconclusive() bool {
 }
 
 // Evaluate checks every rule, on the derived settings if there are any.
-func Evaluate(s Snapshot, measured *Measured) Report {
+func Evaluate(s Snapshot, measured *Measured) Report { return newView(s, measured).evaluate() }
+
+func (v view) evaluate() Report {
+	s, measured := v.Snapshot, v.measured
 	r := Report{Workload: s.Workload.Ref, Unread: s.Unread, Derived: measured != nil}
-	v := newView(s, measured)
 	for _, rule := range Rules() {
 		for _, u := range s.Unread {
 			if slices.Contains(rule.needs, u.Kind) {

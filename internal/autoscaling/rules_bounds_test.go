@@ -295,8 +295,7 @@ func TestR21StartupBudget(t *testing.T) {
 		{name: "tight", snapshot: with(nil, thirty), measured: at(22), severity: Info, why: []string{"73%"}},
 		{name: "enough", snapshot: with(nil, thirty), measured: at(21)},
 		{name: "a startup probe holds liveness back", snapshot: with(&Probe{Period: time.Second, Failures: 1}, thirty), measured: at(20)},
-		// 10 s × 500m ÷ 125m = 40 s
-		{name: "slower at a lower limit", snapshot: booted, measured: &Measured{Settings: derived(125, 125, 256*mi, 256*mi).Settings}, severity: Warning, why: []string{"takes 40 s", "10 s of the Pods now, times 500m ÷ 125m"}},
+		{name: "nothing is claimed of a limit that was not tried", snapshot: booted, measured: &Measured{Settings: derived(125, 125, 256*mi, 256*mi).Settings}},
 		{name: "no probe", snapshot: with(nil, nil), measured: at(300)},
 	})
 }

@@ -109,14 +109,6 @@ func fastestRise(limit, target float64, n int, lead time.Duration, tolerance flo
 	return max(0, float64(n)*(limit-target*(1+tolerance))/lead.Seconds())
 }
 
-// startupAt another CPU limit, at most: as if all of it were CPU work. Worked: 10 s at 1000m → 40 s at 250m.
-func startupAt(startup time.Duration, before, after int64) time.Duration {
-	if before == 0 || after == 0 || after >= before {
-		return startup
-	}
-	return time.Duration(float64(startup) * float64(before) / float64(after))
-}
-
 // podsOn empty nodes. Worked: 2 nodes of 2000m, Pods of 600m → 3 each, 6.
 func podsOn(nodes []Node, cpu, memory int64) int {
 	total := 0

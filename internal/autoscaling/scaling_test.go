@@ -67,12 +67,6 @@ func TestScalingArithmetic(t *testing.T) {
 	if got := fastestRise(100, 95, 2, time.Minute, 0.1); got != 0 {
 		t.Errorf("a target beyond the limit follows %v, want nothing", got)
 	}
-	if got := startupAt(10*time.Second, 1000, 250); got != 40*time.Second {
-		t.Errorf("BootAt %v, want 40s", got)
-	}
-	if got := startupAt(10*time.Second, 250, 1000); got != 10*time.Second {
-		t.Errorf("BootAt with more CPU %v, want 10s", got)
-	}
 }
 
 func TestShareRoundsUp(t *testing.T) {

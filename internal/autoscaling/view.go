@@ -17,6 +17,8 @@ type view struct {
 	now, next []Container
 	// scalers has the ScaledObject instead of an HPA made by KEDA, which reverts changes of its HPAs.
 	scalers []HPA
+	// fitted are the scalers whose targets were chosen for next.
+	fitted []Ref
 }
 
 func newView(s Snapshot, m *Measured) view {

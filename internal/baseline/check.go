@@ -61,7 +61,38 @@ const (
 )
 
 // next returns the next trial of a check; ok is false if none is needed or there is no time. The trials so far took elapsed.
-func next(g Goal, trials []trial.Trial, elapsed time.Duration) (step trial.Step, ok bool) {
+func next(g Goal, trials []trial.Trial, elapsed time.Duration) (trial.Step, bool) {
+	own, further := split(trials)
+	step, ok := nextOfTwo(g, own, elapsed)
+	if g.First || len(own) < 2 || settled(trials) {
+		return step, ok
+	}
+	// Each further scenario runs once before the two are repeated, and again unless it passed.
+	for _, scenario := range g.Further() {
+		ran := further[scenario.Name]
+		if (len(ran) == 0 || len(ran) == 1 && ran[0].Verdict.Judgement != trial.Pass) && elapsed+scenario.Duration() <= g.MaxTime {
+			return trial.Step{Purpose: trial.Shape, Settings: g.Before, Scenario: scenario.Name, Fresh: true, Whole: true,
+				Reason: "scenario " + scenario.Name + " at the current limits"}, true
+		}
+	}
+	return step, ok
+}
+
+// split returns the trials of the soak and the short scenario, and the others by their scenario.
+func split(trials []trial.Trial) (own []trial.Trial, further map[string][]trial.Trial) {
+	further = map[string][]trial.Trial{}
+	for _, t := range trials {
+		if t.Step.Purpose == trial.Shape {
+			further[t.Step.Scenario] = append(further[t.Step.Scenario], t)
+		} else {
+			own = append(own, t)
+		}
+	}
+	return own, further
+}
+
+// nextOfTwo takes turns with the soak and the short scenario.
+func nextOfTwo(g Goal, trials []trial.Trial, elapsed time.Duration) (step trial.Step, ok bool) {
 	n := len(trials)
 	if g.First {
 		again := n == 1 && trials[0].Verdict.Judgement == trial.Inconclusive && trials[0].Verdict.Fix == "" && elapsed+trials[0].Elapsed <= g.MaxTime
@@ -136,6 +167,7 @@ func LeastTime(g Goal) time.Duration {
 func Conclude(g Goal, trials []trial.Trial, stopped error) Check {
 	c := Check{Findings: []Finding{}, Notes: []string{}}
 	var doubts []string // "" is none
+	trials, further := split(trials)
 	if stopped != nil {
 		doubts = append(doubts, stopped.Error())
 	}
@@ -143,6 +175,13 @@ func Conclude(g Goal, trials []trial.Trial, stopped error) Check {
 		doubts = append(doubts, c.judge(trials, trial.Confirm, "the soak"))
 	}
 	doubts = append(doubts, c.judge(trials, trial.Validate, "the short scenario"))
+	for _, scenario := range g.Further() {
+		if g.First {
+			c.note("scenario %s was not run: a first answer has only the short one", scenario.Name)
+		} else {
+			doubts = append(doubts, c.judge(further[scenario.Name], trial.Shape, "scenario "+scenario.Name))
+		}
+	}
 	if why := undecided(g, trials); !g.First && why != "" && len(trials) < mostTrials && !settled(trials) {
 		doubts = append(doubts, "there was no time left for the trials that would decide: "+why)
 	}
@@ -200,6 +239,9 @@ func (c *Check) judge(trials []trial.Trial, purpose trial.Purpose, name string) 
 		if last.Culprit != nil {
 			container = last.Culprit.Container
 		}
+		if purpose == trial.Shape {
+			last.Why = name + ": " + last.Why
+		}
 		c.find(Failed, true, container, last.Why, failed)
 	case len(failed) > 0:
 		return fmt.Sprintf("trial %d failed (%s), but the same trial also passed: too noisy to tell", failed[0].Number, failed[0].Verdict.Why)
@@ -220,8 +262,14 @@ func (c *Check) compare(g Goal, trials []trial.Trial) (doubt string) {
 		return "the baseline has no complete trial of the same scenarios to compare with"
 	}
 	var smallest []string
+	starved := ""
+	for _, t := range now {
+		starved = cmp.Or(starved, t.Observation.Starved())
+	}
 	for _, d := range all.Differences {
-		if d.Worse {
+		if d.Worse && starved != "" && d.Metric != "working set" {
+			doubt = fmt.Sprintf("%s, so this may not be the service's fault: %s", starved, d)
+		} else if d.Worse {
 			c.find(Regression, true, d.Container, d.String(), now)
 		}
 		if slices.Contains([]string{"p99 response time", "CPU per hit", "working set"}, d.Metric) {
@@ -243,7 +291,7 @@ func (c *Check) compare(g Goal, trials []trial.Trial) (doubt string) {
 	if len(all.Gone) > 0 {
 		return fmt.Sprintf("container %s of the baseline no longer exists, so its figures are not compared; make a new baseline", strings.Join(all.Gone, ", "))
 	}
-	return ""
+	return doubt
 }
 
 // findGrowth judges the last soak.

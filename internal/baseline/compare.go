@@ -62,11 +62,12 @@ func Of(result *trial.Result, trials []trial.Trial) []trial.Trial {
 	if len(trials) == 0 {
 		return nil
 	}
-	at := trials[len(trials)-1].Step.Settings
+	at := trial.Result{Settings: trials[len(trials)-1].Step.Settings}
 	if result != nil && len(result.Settings) > 0 {
-		at = result.Under()
+		at = *result
 	}
-	return slices.DeleteFunc(slices.Clone(trials), func(t trial.Trial) bool { return !slices.EqualFunc(t.Step.Settings, at, sameLimits) })
+	// A load of another shape than its scenario's compares with nothing.
+	return slices.DeleteFunc(at.At(trials), func(t trial.Trial) bool { return t.Step.Purpose == trial.Burst || t.Step.Purpose == trial.Scaling })
 }
 
 func sameLimits(a, b trial.ContainerSettings) bool {

@@ -72,6 +72,9 @@ func compatOf(c runlog.Contents) *reports.Compat {
 		m = autoscaling.FromTrials(c.Header.File, c.Trials, *c.Result.Result)
 	}
 	all := reports.Compat{Report: autoscaling.Evaluate(s, m), Combination: autoscaling.Combine(s, m, autoscaling.HitsMetric)}
+	if m != nil && len(c.Result.Result.Autoscalers) > 0 {
+		all.Report = autoscaling.Fit(s, m).Report
+	}
 	var together autoscaling.Coexistence
 	if len(c.Beside) > 0 && json.Unmarshal(c.Beside, &together) == nil {
 		all.Coexistence = &together

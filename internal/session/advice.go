@@ -59,7 +59,7 @@ func withhold(all []trial.RuntimeAdvice, result *trial.Result, why string) {
 
 // soakWith adds the advice to result if b, which follows it, passes the soak. An error, such as an alarm or a deploy, ends the run.
 func (r *run) soakWith(ctx context.Context, all []trial.RuntimeAdvice, b *testbed, result *trial.Result) error {
-	step := trial.Step{Purpose: trial.Confirm, Settings: result.Under(), Scenario: b.goal.Tuning.Confirm, Fresh: true, Whole: true,
+	step := trial.Step{Purpose: trial.Confirm, Settings: result.Settings, Scenario: b.goal.Tuning.Confirm, Fresh: true, Whole: true,
 		Reason: "settings of the runtimes contradict these limits: a soak with " + advised(all)}
 	verdict := trial.Verdict{Judgement: trial.Inconclusive, Why: "interrupted"}
 	for n := 0; n < mostAdviceSoaks && verdict.Judgement == trial.Inconclusive && ctx.Err() == nil; n++ {

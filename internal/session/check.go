@@ -44,7 +44,7 @@ func Check(ctx context.Context, c CheckConfig, ask Ask, listen event.Listener) (
 		return nil, err
 	}
 	c.MaxTime = cmp.Or(c.MaxTime, DefaultCheckTime)
-	check := &check{CheckConfig: c, first: c.Object != "" && c.Baseline == ""}
+	check := &check{CheckConfig: c, pods: subject.pods, first: c.Object != "" && c.Baseline == ""}
 	if check.before, err = s.readBefore(c.Before, subject.file); err != nil {
 		return nil, err
 	}
@@ -58,6 +58,8 @@ type check struct {
 	CheckConfig
 	// first: the user wants a first answer about an object.
 	first bool
+	// pods share the load of the file.
+	pods int
 	// earlier is the baseline, and before the version before; nil: there is none.
 	earlier *reports.Run
 	before  *subject
@@ -126,7 +128,7 @@ func (c *check) goal(g trial.Goal) baseline.Goal {
 }
 
 func (c *check) plan() plan {
-	return plan{command: runlog.Check, Trials: cluster.Trials{Budget: c.MaxTime, Expect: func(g trial.Goal) cluster.Estimate {
+	return plan{command: runlog.Check, Trials: cluster.Trials{Budget: c.MaxTime, Replicas: c.pods, Expect: func(g trial.Goal) cluster.Estimate {
 		trials, load := baseline.Expect(c.goal(g))
 		return cluster.Estimate{Trials: trials, Time: load + time.Duration(max(trials, 2))*cluster.RolloutTime}
 	}}}

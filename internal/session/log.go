@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/runlog"
 	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session/event"
@@ -28,8 +29,11 @@ func (r *run) newHeader(command runlog.Command) runlog.Header {
 		Goal:       r.bed.goal,
 	}
 	if c := r.bed.cluster; c != nil {
-		h.Build = c.Build()
+		h.Build, h.Goal.Pods = c.Build(), c.Replicas()
 		if c.Snapshot != nil {
+			if command == runlog.Tune {
+				h.Goal = autoscaling.WithScalers(h.Goal, *c.Snapshot)
+			}
 			h.Around, _ = json.Marshal(c.Snapshot) // if that fails, the report says that autoscalers are not known
 		}
 	}

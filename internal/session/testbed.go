@@ -77,7 +77,7 @@ func (s *session) openLocal(ctx context.Context, file scenarios.File, p plan) (*
 	if err != nil {
 		return nil, errors.Join(err, w.Close(ctx))
 	}
-	return s.loadedFromHere(file, goal, w, local.Read, p), nil
+	return s.loadedFromHere(file, goal, w, local.ReadWithMachine, p), nil
 }
 
 // openURL asks first: a rising load ends when the service fails.
@@ -97,8 +97,12 @@ func (s *session) openCluster(ctx context.Context, file scenarios.File, p plan) 
 	if err != nil {
 		return nil, err
 	}
+	warnings := append(c.Warnings(), hiddenStalls(file.Traffic)...)
+	if text := c.StaleReplicas(); text != "" {
+		warnings = append(warnings, text)
+	}
 	return &testbed{file: c.File(), goal: c.Goal, runner: c, clock: stopwatch(), machine: c.Machine, cluster: c,
-		warnings: append(c.Warnings(), hiddenStalls(file.Traffic)...), close: sync.OnceValue(c.Close)}, nil
+		warnings: warnings, close: sync.OnceValue(c.Close)}, nil
 }
 
 // closeTime limits restoring on this machine: several times the grace that a replica has to stop.

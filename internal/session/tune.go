@@ -46,7 +46,7 @@ func Tune(ctx context.Context, c TuneConfig, ask Ask, listen event.Listener) (*R
 	if err := c.override(&subject.file.Tuning); err != nil {
 		return nil, fault.BadInput(err)
 	}
-	search := &search{TuneConfig: c}
+	search := &search{TuneConfig: c, pods: subject.pods}
 	if c.Resume {
 		if search.resumed, err = c.Reports.Unfinished(subject.hash()); err != nil {
 			return nil, err
@@ -82,10 +82,12 @@ type search struct {
 	TuneConfig
 	// resumed is the folder of the search that goes on; empty: a new one begins.
 	resumed string
+	// pods share the load of the file.
+	pods int
 }
 
 func (c *search) plan() plan {
-	return plan{command: runlog.Tune, Trials: cluster.Trials{Search: true, Expect: expectSearch}}
+	return plan{command: runlog.Tune, Trials: cluster.Trials{Search: true, Replicas: c.pods, Expect: expectSearch}}
 }
 
 func expectSearch(g trial.Goal) cluster.Estimate {
@@ -125,6 +127,7 @@ func (c *search) runTrials(ctx context.Context, r *run) (Result, error) {
 		r.bed.cluster.Raise(last.Result)
 	}
 	r.surveySearch(ctx, trials, last.Result)
+	r.fitAutoscalers(last.Result)
 	last.Result.Warnings = append(last.Result.Warnings, r.bed.warnings...)
 	err = errors.Join(err, r.tryAdvice(ctx, last.Result))
 	err = errors.Join(err, r.record(event.TrialsEnded{Result: &last}))
@@ -139,8 +142,23 @@ func (c *search) runTrials(ctx context.Context, r *run) (Result, error) {
 	return Result{Judgement: judgement, Report: runs.ReportOf(r.contents)}, err
 }
 
+// fitAutoscalers completes the result with what its autoscalers need, as they were when the search began.
+func (r *run) fitAutoscalers(result *trial.Result) {
+	var around autoscaling.Snapshot
+	measured := autoscaling.FromTrials(r.contents.Header.File, r.contents.Trials, *result)
+	if measured != nil && json.Unmarshal(r.contents.Header.Around, &around) == nil {
+		set := autoscaling.Fit(around, measured)
+		result.Autoscalers, result.Conflicts = set.Changes, set.Conflicts
+		if s := result.ScaleOut; s != nil && len(set.Changes) > 0 && s.Acts <= measured.Loads.Typical/float64(measured.Replicas) {
+			result.Warnings = append(result.Warnings, "no trial covers a later scale-out, so the HPA may keep more Pods at the stated load than the saving counts")
+		}
+	}
+}
+
 func judgeSearch(r trial.Result) trial.Judgement {
 	switch {
+	case r.Verified && r.Breaks():
+		return trial.Fail
 	case r.Verified:
 		return trial.Pass
 	case r.Outcome == trial.Infeasible, r.Outcome == trial.Unexplained:

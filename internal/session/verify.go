@@ -109,7 +109,7 @@ func prediction(r reports.Run) *production.Prediction {
 	if r.Result == nil || r.Result.Result == nil || r.Result.Result.Settings == nil {
 		return nil
 	}
-	p := &production.Prediction{Pods: max(r.Goal.Replicas, 1)}
+	p := &production.Prediction{Pods: max(r.Goal.Pods, r.Goal.Replicas, 1)}
 	for _, t := range r.Trials {
 		if t.Verdict.Judgement == trial.Pass && (t.Step.Soak() || !p.Soak.Step.Soak()) {
 			p.Soak = t
@@ -117,5 +117,8 @@ func prediction(r reports.Run) *production.Prediction {
 	}
 	prices := r.File.Tuning.Prices
 	p.Saving = float64(p.Pods) * (production.Price(r.Goal.Before, prices) - production.Price(r.Result.Result.Settings, prices))
+	if n := r.Result.Result.Replicas; n > 0 {
+		p.Saving, p.Pods = p.Saving+float64(p.Pods-n)*production.Price(r.Result.Result.Settings, prices), n
+	}
 	return p
 }

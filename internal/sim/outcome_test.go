@@ -17,7 +17,7 @@ func TestOutcomes(t *testing.T) {
 		want   trial.Outcome
 	}{
 		{"ordinary", func(*scenarios.File, *Service) {}, trial.Derived},
-		{"leaks faster than a soak lasts", func(_ *scenarios.File, s *Service) { s.Containers[0].Leak = 8 << 10 }, trial.Derived},
+		{"leaks faster than a soak lasts", func(_ *scenarios.File, s *Service) { s.Containers[0].Leak = 8 << 10 }, trial.NotConfirmed},
 		{"leaks slowly", func(_ *scenarios.File, s *Service) { s.Containers[0].Leak = 500 }, trial.Derived},
 		{"a lock saturates below the load", func(_ *scenarios.File, s *Service) { s.LockAt = 120 }, trial.Unexplained},
 		{"needs more CPU than allowed", func(f *scenarios.File, _ *Service) { f.Workload.Containers[0].Bounds.CPUMax = 200 }, trial.Infeasible},
@@ -48,7 +48,7 @@ func TestOutcomes(t *testing.T) {
 	}
 }
 
-// A search from a result of the same service takes a soak and one trial for each limit.
+// A search from a result of the same service takes a soak and one trial for each limit, besides the short ones that confirm.
 func TestWarmStart(t *testing.T) {
 	f := file(0.02, 5)
 	goal := trial.NewGoal(f)
@@ -58,7 +58,7 @@ func TestWarmStart(t *testing.T) {
 	}
 	goal.Earlier = first.Result
 	trials, again := searched(t, goal, New(f))
-	if len(trials) != 3 || again.Result.Outcome != trial.Derived || !again.Result.Verified {
+	if tuner.Counted(trials) != 3 || again.Result.Outcome != trial.Derived || !again.Result.Verified {
 		for _, x := range trials {
 			t.Logf("%d %s %v %s | %s %s", x.Number, x.Step.Purpose, x.Step.Settings, x.Step.Reason, x.Verdict.Judgement, x.Verdict.Why)
 		}

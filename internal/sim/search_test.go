@@ -144,7 +144,7 @@ func TestSmallNeedsInACluster(t *testing.T) {
 func checkSearch(t *testing.T, seed uint64, goal trial.Goal, runner *Runner) *trial.Result {
 	t.Helper()
 	trials, step := searched(t, goal, runner)
-	if len(trials) > goal.Tuning.MaxTrials || runner.Elapsed() > goal.Tuning.MaxTime+time.Minute {
+	if tuner.Counted(trials) > goal.Tuning.MaxTrials || runner.Elapsed() > goal.Tuning.MaxTime+time.Minute {
 		t.Fatalf("seed %d: %d trials in %s exceed the budget", seed, len(trials), runner.Elapsed())
 	}
 	for i := range trials {
@@ -155,7 +155,7 @@ func checkSearch(t *testing.T, seed uint64, goal trial.Goal, runner *Runner) *tr
 	}
 	last := trials[len(trials)-1]
 	if step.Result.Verified && last.Step.Purpose == trial.Confirm && last.Verdict.Judgement == trial.Pass &&
-		!reflect.DeepEqual(step.Result.Under(), last.Step.Settings) {
+		!step.Result.Settings.SameLimits(last.Step.Settings) {
 		t.Fatalf("seed %d: printed %v, confirmed %v", seed, step.Result.Under(), last.Step.Settings)
 	}
 	for _, c := range step.Result.Settings {
@@ -206,7 +206,7 @@ func checkStep(t *testing.T, seed uint64, goal trial.Goal, trials []trial.Trial,
 		t.Fatalf("seed %d: step %d has no reason", seed, i+1)
 	}
 	for _, l := range goal.Limits {
-		if now := value(step.Settings, l.Limit); now < l.Min || now > l.Max {
+		if now := value(step.Settings, l.Limit); now < l.Min && (now > 0 || goal.Tuning.QoS != scenarios.NoCPULimit) || now > l.Max {
 			t.Fatalf("seed %d: step %d: %v = %d is out of %d–%d", seed, i+1, l.Limit, now, l.Min, l.Max)
 		}
 	}

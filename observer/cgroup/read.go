@@ -26,6 +26,15 @@ func Read(c observer.Cgroup) (observer.Sample, error) {
 	return observer.Sample{}, fmt.Errorf("read counters: no cgroup (version %d)", c.Version)
 }
 
+// ReadWithMachine adds how full this machine is, and how long the container has waited for it.
+func ReadWithMachine(c observer.Cgroup) (observer.Sample, error) {
+	s, err := Read(c)
+	if s.MachineCPU, s.MachineCores = machineCPU(content("/proc", "stat")); c.Version == 1 {
+		s.CPUWait = waited(c.CPU)
+	}
+	return s, err
+}
+
 func readV1(c observer.Cgroup) (observer.Sample, error) {
 	for _, folder := range []string{c.CPU, c.CPUAcct, c.Memory} {
 		if _, err := os.Stat(folder); err != nil {

@@ -264,6 +264,7 @@ func (s *readings) series(t observer.Target) observer.Series {
 			if p := nearest(ofPod, r.At); p != nil {
 				sample.PodPeriods, sample.PodThrottledPeriods = p.Periods, p.ThrottledPeriods
 			}
+			sample.MachineCPU = cpuAt(s.rows[cgroup{node: t.Pod.Node}], r.At)
 			out.Samples = append(out.Samples, sample)
 		}
 	}
@@ -337,6 +338,20 @@ func (s *readings) nodeKills(node string) []trial.Doubt {
 		return nil
 	}
 	return []trial.Doubt{{Kind: trial.NodeDisturbed, Text: fmt.Sprintf("node %s ran out of memory %d times", node, *last-*first)}}
+}
+
+// cpuAt is the CPU time of a cgroup at an instant, on the line through the two samples around it or nearest to it; nil: not known.
+func cpuAt(rows []Row, at time.Time) *time.Duration {
+	if len(rows) < 2 {
+		return nil
+	}
+	i, _ := slices.BinarySearchFunc(rows, at, func(r Row, at time.Time) int { return r.At.Compare(at) })
+	i = min(max(i, 1), len(rows)-1)
+	a, b := rows[i-1], rows[i]
+	if a.CPU == nil || b.CPU == nil || !b.At.After(a.At) {
+		return nil
+	}
+	return new(*a.CPU + time.Duration(float64(*b.CPU-*a.CPU)*at.Sub(a.At).Seconds()/b.At.Sub(a.At).Seconds()))
 }
 
 func nearest(rows []Row, at time.Time) *Row {

@@ -1,8 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="plimsoll harbour" tests="37" failures="4" skipped="3" time="637.000">
-  <testsuite name="plimsoll harbour outcome" tests="5" failures="0" skipped="0" time="637.000" timestamp="2026-03-14T09:26:53">
+<testsuites name="plimsoll harbour" tests="39" failures="4" skipped="3" time="763.000">
+  <testsuite name="plimsoll harbour outcome" tests="5" failures="0" skipped="0" time="763.000" timestamp="2026-03-14T09:26:53">
     <testcase classname="plimsoll.harbour" name="outcome" time="0.000">
-      <system-out>the soak of trial 10 passed at exactly these values, on fresh replicas</system-out>
+      <system-out>every scenario passed at exactly these values, on fresh replicas; the soak is trial 10</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.slo" name="p99 &lt; 200ms" time="93.000">
       <system-out>102 ms, allowed 200 ms (trial 10)</system-out>
@@ -17,7 +17,7 @@
       <system-out>0, allowed 0 (trial 10)</system-out>
     </testcase>
   </testsuite>
-  <testsuite name="plimsoll harbour trials" tests="10" failures="0" skipped="1" time="637.000" timestamp="2026-03-14T09:26:53">
+  <testsuite name="plimsoll harbour trials" tests="12" failures="0" skipped="1" time="763.000" timestamp="2026-03-14T09:26:53">
     <testcase classname="plimsoll.harbour.trials" name="trial 1: ample limits" time="63.000">
       <system-out>passed: every SLO met; closest: p99 37 ms of 200 ms</system-out>
     </testcase>
@@ -49,8 +49,14 @@
     <testcase classname="plimsoll.harbour.trials" name="trial 10: confirming soak" time="93.000">
       <system-out>passed: every SLO met; closest: p99 102 ms of 200 ms; too short to rule out a memory leak of app: soak for 5 minutes or more</system-out>
     </testcase>
+    <testcase classname="plimsoll.harbour.trials" name="trial 11: scenario ramp" time="63.000">
+      <system-out>passed: every SLO met; closest: p99 97.4 ms of 200 ms</system-out>
+    </testcase>
+    <testcase classname="plimsoll.harbour.trials" name="trial 12: burst" time="63.000">
+      <system-out>passed: it recovered at once after a burst of 400 hits/s for 5 s</system-out>
+    </testcase>
   </testsuite>
-  <testsuite name="plimsoll harbour compat" tests="22" failures="4" skipped="2" time="637.000" timestamp="2026-03-14T09:26:53">
+  <testsuite name="plimsoll harbour compat" tests="22" failures="4" skipped="2" time="763.000" timestamp="2026-03-14T09:26:53">
     <testcase classname="plimsoll.harbour.compat" name="R1: an HPA and a VPA on the same resource" time="0.000">
       <failure message="HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m, spec.metrics[0].resource.target.averageUtilization: 100: HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m scales on CPU utilization, and VerticalPodAutoscaler web changes the request of app: at a target of 100% each change multiplies the replicas by 0.87, down to minReplicas 2, while the request rises (only targets from 79% to 97% are stable); take CPU from the VPA for these containers, or scale on hits per second instead" type="R1">HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m, spec.metrics[0].resource.target.averageUtilization: 100: HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m scales on CPU utilization, and VerticalPodAutoscaler web changes the request of app: at a target of 100% each change multiplies the replicas by 0.87, down to minReplicas 2, while the request rises (only targets from 79% to 97% are stable); take CPU from the VPA for these containers, or scale on hits per second instead</failure>
     </testcase>
@@ -62,7 +68,7 @@
       <system-out>warning: HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m, spec.metrics[0].resource.target.averageUtilization: 100: the CPU request changes from 500m to 340m, so the same load asks for 1.47 times the replicas (2 → 3 at minReplicas; 8 → 12 at maxReplicas, capped at 8), and scaling begins at 340m per Pod instead of 500m; set the target to 80%, which is the most that a Pod can handle; 147% would keep the scale-out point; or use an average value of 500m, which does not depend on the request</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.compat" name="R5: an HPA that scales too late" time="0.000">
-      <system-out>warning: HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m, spec.metrics[0].resource.target.averageUtilization: 100: HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m adds a Pod at 125 hits/s per Pod, and a Pod was tested up to 100 hits/s: the SLOs are missed before it scales; scale out earlier: lower the target, or raise minReplicas</system-out>
+      <system-out>warning: HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m, spec.metrics[0].resource.target.averageUtilization: 100: HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m adds a Pod at 125 hits/s per Pod, and a Pod was tested up to 100 hits/s: whether the SLOs hold until it scales is not known; scale out earlier: lower the target, or raise minReplicas</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.compat" name="R6: a request that the HPA needs is missing" time="0.000"></testcase>
     <testcase classname="plimsoll.harbour.compat" name="R7: replica bounds against quota, nodes and the VPA" time="0.000">

@@ -1,4 +1,4 @@
-# Plimsoll v0.1.0, 10 trials: Limits found and confirmed.
+# Plimsoll v0.1.0, 12 trials: Limits found and confirmed.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:
@@ -15,7 +15,7 @@ patches:
                 resources:
                   requests:
                     cpu: 306m
-                    memory: 101Mi
+                    memory: 91Mi
                   limits:
                     cpu: 306m
                     memory: 101Mi

@@ -1,4 +1,4 @@
-# Plimsoll v0.1.0, 10 trials: Limits found and confirmed.
+# Plimsoll v0.1.0, 12 trials: Limits found and confirmed.
 spec:
   template:
     spec:
@@ -7,8 +7,8 @@ spec:
           resources:
             requests:
               cpu: 306m
-              memory: 101Mi
+              memory: 91Mi
             limits:
               cpu: 306m
               memory: 101Mi
-# kubectl patch deployment/harbour --type strategic -p '{"spec":{"template":{"spec":{"containers":[{"name":"app","resources":{"requests":{"cpu":"306m","memory":"101Mi"},"limits":{"cpu":"306m","memory":"101Mi"}}}]}}}}' -n sea
+# kubectl patch deployment/harbour --type strategic -p '{"spec":{"template":{"spec":{"containers":[{"name":"app","resources":{"requests":{"cpu":"306m","memory":"91Mi"},"limits":{"cpu":"306m","memory":"101Mi"}}}]}}}}' -n sea

@@ -1,10 +1,10 @@
-# Plimsoll v0.1.0, 10 trials: Limits found and confirmed.
+# Plimsoll v0.1.0, 12 trials: Limits found and confirmed.
 charts:
   app:
     resources:
       requests:
         cpu: 306m
-        memory: 101Mi
+        memory: 91Mi
       limits:
         cpu: 306m
         memory: 101Mi

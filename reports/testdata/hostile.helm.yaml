@@ -4,7 +4,7 @@ charts:
   : resources:
       requests:
         cpu: 306m
-        memory: 101Mi
+        memory: 91Mi
       limits:
         cpu: 306m
         memory: 101Mi

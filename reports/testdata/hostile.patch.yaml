@@ -7,7 +7,7 @@ spec:
           resources:
             requests:
               cpu: 306m
-              memory: 101Mi
+              memory: 91Mi
             limits:
               cpu: 306m
               memory: 101Mi

@@ -1,8 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="plimsoll harbour" tests="15" failures="0" skipped="1" time="637.000">
-  <testsuite name="plimsoll harbour outcome" tests="5" failures="0" skipped="0" time="637.000" timestamp="2026-03-14T09:26:53">
+<testsuites name="plimsoll harbour" tests="17" failures="0" skipped="1" time="763.000">
+  <testsuite name="plimsoll harbour outcome" tests="5" failures="0" skipped="0" time="763.000" timestamp="2026-03-14T09:26:53">
     <testcase classname="plimsoll.harbour" name="outcome" time="0.000">
-      <system-out>SIMULATED: a model was measured, not a real service. Do not use these limits. the soak of trial 10 passed at exactly these values, on fresh replicas</system-out>
+      <system-out>SIMULATED: a model was measured, not a real service. Do not use these limits. every scenario passed at exactly these values, on fresh replicas; the soak is trial 10</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.slo" name="p99 &lt; 200ms" time="93.000">
       <system-out>102 ms, allowed 200 ms (trial 10)</system-out>
@@ -17,7 +17,7 @@
       <system-out>0, allowed 0 (trial 10)</system-out>
     </testcase>
   </testsuite>
-  <testsuite name="plimsoll harbour trials" tests="10" failures="0" skipped="1" time="637.000" timestamp="2026-03-14T09:26:53">
+  <testsuite name="plimsoll harbour trials" tests="12" failures="0" skipped="1" time="763.000" timestamp="2026-03-14T09:26:53">
     <testcase classname="plimsoll.harbour.trials" name="trial 1: ample limits" time="63.000">
       <system-out>passed: every SLO met; closest: p99 37 ms of 200 ms</system-out>
     </testcase>
@@ -48,6 +48,12 @@
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 10: confirming soak" time="93.000">
       <system-out>passed: every SLO met; closest: p99 102 ms of 200 ms; too short to rule out a memory leak of app: soak for 5 minutes or more</system-out>
+    </testcase>
+    <testcase classname="plimsoll.harbour.trials" name="trial 11: scenario ramp" time="63.000">
+      <system-out>passed: every SLO met; closest: p99 97.4 ms of 200 ms</system-out>
+    </testcase>
+    <testcase classname="plimsoll.harbour.trials" name="trial 12: burst" time="63.000">
+      <system-out>passed: it recovered at once after a burst of 400 hits/s for 5 s</system-out>
     </testcase>
   </testsuite>
 </testsuites>

@@ -1,5 +1,5 @@
 # SIMULATED: a model was measured, not a real service. Do not use these limits.
-# Plimsoll v0.1.0, 10 trials: Limits found and confirmed.
+# Plimsoll v0.1.0, 12 trials: Limits found and confirmed.
 spec:
   template:
     spec:
@@ -8,7 +8,7 @@ spec:
           resources:
             requests:
               cpu: 306m
-              memory: 101Mi
+              memory: 91Mi
             limits:
               cpu: 306m
               memory: 101Mi

@@ -79,8 +79,9 @@ tuning:
     memory: {min: 16Mi, max: 4Gi}
   # Added to the least limits that passed.
   headroom: {cpu: 20%, memory: 20%}
-  # guaranteed: request = limit. burstable: the memory request is the usage that was measured. no-cpu-limit: as burstable, without a CPU limit.
-  qos: burstable
+  # keep: a Guaranteed Pod stays so, a CPU request without a limit gets none, and a CPU limit above the request keeps its room.
+  # Or one for all containers: guaranteed, burstable, no-cpu-limit.
+  qos: keep
   budget:
     trials: 24
     time: 30m

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/trial"
+	"github.com/plimsoll/plimsoll/tuner"
 )
 
 // ShortSearch ends the test unless a search with a budget of a few trials ran as it should. Whether so few are enough for a result
@@ -23,7 +24,7 @@ func ShortSearch(t testing.TB, budget, code int, result trial.Result, trials []t
 	if code != want {
 		t.Fatalf("exit code %d, want %d for a search that ended as %q: %s", code, want, result.Outcome, result.Why)
 	}
-	if len(trials) == 0 || len(trials) > budget {
+	if len(trials) == 0 || tuner.Counted(trials) > budget {
 		t.Fatalf("%d trials, want 1 to %d: %s", len(trials), budget, result.Why)
 	}
 	for _, one := range trials {

@@ -57,7 +57,7 @@ func (s *stage) tune(limit time.Duration) []string {
 	if s.workload == onCopy {
 		return append(args, "--allow", "consumer", "--load-from", "here")
 	}
-	return append(args, "--live")
+	return append(args, "--live", "--allow", "scale-down")
 }
 
 func (s *stage) restoreArgs() []string {

@@ -51,31 +51,18 @@ func Apply(ctx context.Context, r Request, path string, patience time.Duration) 
 	if err != nil {
 		return fault.BadInput(err)
 	}
-	flags, undo := client.Context.Flags(t.Namespace), ""
+	a := applying{Request: r, client: client, target: t, path: path, report: report, settings: settings}
 	err = kube.Apply(ctx, client, t, kube.Applying{Settings: settings, Goal: report.Goal, Replicas: report.Replicas(), Patience: patience, Say: r.Tell.Notice,
 		Agree: func(changed kube.Target, now trial.Settings, changes []string) error {
-			s, err := snapshot.Read(ctx, client, t.Namespace, t.String())
-			if err != nil {
-				return err
-			}
-			fit := fitOf(report, settings, s, now, time.Now())
-			r.Tell.Notice(fmt.Sprintf("%s in namespace %s of the cluster at %s gets new Pods with\n  %s%s", changed, t.Namespace, client.Server,
-				strings.Join(changes, "\n  "), fit.text(r.Allow)))
-			if words := fit.words(); slices.ContainsFunc(words, func(w string) bool { return !slices.Contains(r.Allow, w) }) {
-				return fmt.Errorf("nothing was changed: the result does not fit this workload. Tune it again, or apply it anyway:\n  plimsoll apply%s%s --allow %s",
-					kubernetes.FlagText("", path)[1:], flags, strings.Join(slices.Compact(slices.Sorted(slices.Values(append(words, r.Allow...)))), ","))
-			}
-			if err := r.Confirm(ctx); err != nil {
-				return err
-			}
-			undo = fmt.Sprintf("kubectl rollout undo %s%s", changed, flags)
-			if was := s.Workload.Replicas; was != nil && report.Replicas() > 0 && *was != report.Replicas() {
-				undo = fmt.Sprintf("kubectl scale %s --replicas %d%s && %s", changed, *was, flags, undo)
-			}
-			return nil
+			return a.agree(ctx, changed, now, changes)
 		}})
-	switch {
-	case err != nil && undo != "" && !errors.Is(err, kube.ErrUndone):
+	if err == nil && a.undo == nil && len(report.Result.Result.Autoscalers) > 0 { // the workload has its values, its autoscalers may not
+		err = a.agree(ctx, t, report.Goal.Before, nil)
+	}
+	switch undo := strings.Join(a.undo, "\n  and: "); {
+	case errors.Is(err, kube.ErrUndone):
+		return errors.Join(err, fault.NotRestored(a.autoscalers.Undo(ctx)))
+	case err != nil && undo != "":
 		return fmt.Errorf("%w\n  If it has the new values, this undoes them: %s", err, undo)
 	case err != nil:
 		return err
@@ -85,6 +72,64 @@ func Apply(ctx context.Context, r Request, path string, patience time.Duration) 
 		r.Tell.Notice("Changed. To undo it: " + undo + "\n" +
 			"Write the same values into its manifest, or the next deploy reverts them: plimsoll report -o patch, kustomize or helm-values")
 	}
+	return nil
+}
+
+// applying is a result on its way to a workload and its autoscalers.
+type applying struct {
+	Request
+	client   *kubernetes.Client
+	target   kube.Target
+	path     string
+	report   reports.Run
+	settings trial.Settings
+	// autoscalers were changed, and the commands of undo take everything back; nil: nothing was agreed to.
+	autoscalers kube.Autoscalers
+	undo        []string
+}
+
+// agree shows the changes and asks. Then it changes the autoscalers, before the workload: a VPA would change the new Pods.
+func (a *applying) agree(ctx context.Context, changed kube.Target, now trial.Settings, changes []string) error {
+	t, flags := a.target, a.client.Context.Flags(a.target.Namespace)
+	s, err := snapshot.Read(ctx, a.client, t.Namespace, t.String())
+	if err != nil {
+		return err
+	}
+	fit := fitOf(a.report, a.settings, s, now, time.Now())
+	var undo []string
+	what := "keeps its Pods, and gets"
+	if len(changes) > 0 {
+		what, undo = "gets new Pods with", []string{fmt.Sprintf("kubectl rollout undo %s%s", changed, flags)}
+	}
+	if was := s.Workload.Replicas; was != nil && a.report.Replicas() > 0 && *was != a.report.Replicas() {
+		undo = slices.Insert(undo, 0, fmt.Sprintf("kubectl scale %s --replicas %d%s", changed, *was, flags))
+	}
+	for _, c := range fit.autoscalers {
+		changes = append(changes, reports.ChangeText(c))
+	}
+	if len(changes) == 0 {
+		return nil
+	}
+	a.Tell.Notice(fmt.Sprintf("%s in namespace %s of the cluster at %s %s\n  %s%s", changed, t.Namespace, a.client.Server, what,
+		strings.Join(changes, "\n  "), fit.text(a.Allow)))
+	if words := fit.words(); slices.ContainsFunc(words, func(w string) bool { return !slices.Contains(a.Allow, w) }) {
+		return fmt.Errorf("nothing was changed: the result does not fit this workload. Tune it again, or apply it anyway:\n  plimsoll apply%s%s --allow %s",
+			kubernetes.FlagText("", a.path)[1:], flags, strings.Join(slices.Compact(slices.Sorted(slices.Values(append(words, a.Allow...)))), ","))
+	}
+	autoscalers, err := kube.PrepareAutoscalers(ctx, a.client, t.Namespace, fit.autoscalers)
+	if err != nil {
+		return fmt.Errorf("nothing was changed: %w", err)
+	}
+	if err := a.Confirm(ctx); err != nil {
+		return err
+	}
+	if err := autoscalers.Apply(ctx); err != nil {
+		return err
+	}
+	for _, command := range autoscalers.UndoCommands() {
+		undo = append(undo, command+flags)
+	}
+	a.autoscalers, a.undo = autoscalers, undo
 	return nil
 }
 

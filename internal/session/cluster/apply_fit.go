@@ -30,6 +30,8 @@ const MaxAge = 30 * 24 * time.Hour
 type fit struct {
 	warnings   []string
 	mismatches []mismatch
+	// autoscalers change together with the workload.
+	autoscalers []trial.AutoscalerChange
 }
 
 // mismatch stops Apply, unless the user allows its word.
@@ -100,11 +102,14 @@ func (f *fit) compareOrigin(was *trial.Origin, is trial.Origin, sameNamespace bo
 // result's fault. Heap settings, R20, are judged apart.
 func (f *fit) checkAutoscalers(report reports.Run, s autoscaling.Snapshot) {
 	before := autoscaling.Evaluate(s, nil).Findings
-	after := autoscaling.Evaluate(s, autoscaling.FromTrials(report.File, report.Trials, *report.Result.Result))
+	measured := autoscaling.FromTrials(report.File, report.Trials, *report.Result.Result)
+	after := autoscaling.Evaluate(s, measured)
+	if len(report.Result.Result.Autoscalers) > 0 { // fitted anew: a patch repeats whole lists, which may have changed since
+		set := autoscaling.Fit(s, measured)
+		after, f.autoscalers = set.Report, set.Changes
+	}
 	for _, found := range after.Findings {
-		old := slices.ContainsFunc(before, func(b autoscaling.Finding) bool {
-			return b.Rule == found.Rule && b.Object == found.Object && b.Field == found.Field && b.Severity == found.Severity
-		})
+		old := slices.ContainsFunc(before, found.Same)
 		switch text := fmt.Sprintf("%s, %s: %s", found.Rule, found.Object, found.Why); {
 		case found.Severity == autoscaling.Info, found.Rule == "R20":
 		case found.Severity == autoscaling.Error && !old:

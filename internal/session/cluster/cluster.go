@@ -52,6 +52,8 @@ type Request struct {
 type Trials struct {
 	// Search: the trials change limits. Otherwise they test those that the workload has.
 	Search bool
+	// Replicas share the load of the scenario file, of which a copy gets the part of one; 0: not known.
+	Replicas int
 	// Expect estimates the trials of a goal, for the plan.
 	Expect func(trial.Goal) Estimate
 	// Budget limits all trials; 0: that of the scenario file does.

@@ -67,7 +67,7 @@ func (c Config) validate(p prometheus.Config) error {
 		c.validateNodeSelector(),
 	}
 	for _, word := range c.Allow {
-		all = append(all, oneOf("--allow", word, allowConsumer, allowStateful, allowSystem, allowGitOps, allowVolumes, allowRegistry))
+		all = append(all, oneOf("--allow", word, allowConsumer, allowStateful, allowSystem, allowGitOps, allowVolumes, allowRegistry, allowScaleDown))
 	}
 	if c.Counters == fromPrometheus && p.URL == "" {
 		all = append(all, errors.New("--metrics prometheus needs --prometheus-url"))

@@ -56,6 +56,9 @@ func (r *Run) inspect(ctx context.Context, file scenarios.File) (err error) {
 			return fault.BadInput(err)
 		}
 	}
+	if err := r.checkReplicas(); err != nil {
+		return fault.BadInput(err)
+	}
 	if err := r.awaitReady(ctx); err != nil {
 		return err
 	}

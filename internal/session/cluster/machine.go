@@ -34,6 +34,16 @@ func (r *Run) addNodes(ctx context.Context) {
 	}
 }
 
+// addCores says how many CPUs the node of each container has: its counters say only how many were in use.
+func (r *Run) addCores(o *trial.Observation) {
+	instances := r.workload.Instances()
+	for i := range min(len(o.Containers), len(instances)) {
+		if at := slices.IndexFunc(r.nodes, func(n autoscaling.Node) bool { return n.Name == instances[i].Pod.Node }); at >= 0 {
+			o.Containers[i].MachineCores = machineOfNodes(r.nodes[at : at+1]).Cores
+		}
+	}
+}
+
 // machineOfNodes combines nodes: all instance types as the processor, and the smallest
 // node's cores and memory. If one node has no known type, the processor is unknown.
 func machineOfNodes(nodes []autoscaling.Node) trial.Machine {

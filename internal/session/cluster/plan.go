@@ -12,6 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/tuner"
 )
 
@@ -50,6 +51,10 @@ func (r *Run) confirm(ctx context.Context) error {
 		r.Tell.Notice(r.livePlan(plan))
 	} else {
 		r.Tell.Notice(copyPlan(r.workload.Original(), plan, r.workload.File(), r.Trials.Expect(r.Goal), r.missing, r.guarded))
+	}
+	if r.Trials.Search && r.Goal.Shaped {
+		r.Tell.Notice(fmt.Sprintf("To confirm the values it sends a burst of some seconds at %d times the soak's rate. With an HPA on CPU, a short trial has up to %d times the highest rate",
+			trial.BurstFactor, tuner.MostScaling))
 	}
 	switch {
 	case r.DryRun:

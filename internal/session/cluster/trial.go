@@ -26,6 +26,7 @@ func (r *Run) RunTrial(ctx context.Context, step trial.Step) (trial.Observation,
 		r.peers.add(r.Goal, step, o)
 	}
 	r.addNodes(ctx)
+	r.addCores(&o)
 	if r.floors != nil {
 		r.floors.add(r.workload.Floors(ctx))
 	}

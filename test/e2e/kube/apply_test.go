@@ -113,7 +113,8 @@ func TestTunedOnCopyThenApplied(t *testing.T) {
 	s.awaitReady(t)
 }
 
-// tooBusy is true if the load generator got too little of the CPU for the newest trial to be judged.
+// tooBusy is true if the load generator or the service got too little of the CPU for the newest trial to be judged.
 func tooBusy(r saved) bool {
-	return slices.ContainsFunc(r.Trials[len(r.Trials)-1].Observation.Invalid, func(d trial.Doubt) bool { return d.Kind == trial.GeneratorBound })
+	o := r.Trials[len(r.Trials)-1].Observation
+	return o.Starved() != "" || slices.ContainsFunc(o.Invalid, func(d trial.Doubt) bool { return d.Kind == trial.GeneratorBound })
 }

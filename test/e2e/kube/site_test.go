@@ -135,6 +135,9 @@ func (s site) command(t *testing.T, args ...string) (*exec.Cmd, *strings.Builder
 	if args[0] == "tune" && strings.HasPrefix(args[1], "-") {
 		args = append(args, "--live")
 	}
+	if slices.Contains(args, "--live") { // most files have one replica, and their workloads two
+		args = append(args, "--allow", "scale-down")
+	}
 	if args[0] == "tune" && !slices.Contains(args, "--metrics") && !slices.Contains(args, "--prometheus-url") { // nor about its counters
 		args = append(args, "--metrics", "metrics-server")
 	}

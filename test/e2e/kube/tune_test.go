@@ -75,7 +75,7 @@ func TestTunedAndRestored(t *testing.T) {
 			}
 			before := s.snapshot(t)
 			code, printed := s.tune(t)
-			if r := s.shortSearch(t, 2, code, printed); len(r.Trials) != 2 {
+			if r := s.shortSearch(t, 2, code, printed); len(r.Trials) < 2 {
 				t.Errorf("no second trial: %s", brief(r))
 			}
 			kube.Await(t, "all that controllers make", func(context.Context) bool { return len(s.snapshot(t)) >= len(before) })

@@ -1,0 +1,108 @@
+package kube
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/yaml"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// Autoscalers are changes that the cluster would accept.
+type Autoscalers []autoscalerChange
+
+// autoscalerChange has two merge patches.
+type autoscalerChange struct {
+	trial.AutoscalerChange
+	in       store
+	do, undo []byte
+}
+
+// PrepareAutoscalers changes nothing. It refuses an autoscaler that somebody would revert.
+func PrepareAutoscalers(ctx context.Context, c *kubernetes.Client, namespace string, changes []trial.AutoscalerChange) (Autoscalers, error) {
+	var all Autoscalers
+	for _, change := range changes {
+		one, err := prepareAutoscaler(ctx, c, namespace, change)
+		if err != nil {
+			return nil, fmt.Errorf("%s %s has to change with these values: %w", change.Kind, change.Name, err)
+		}
+		all = append(all, one)
+	}
+	return all, nil
+}
+
+func prepareAutoscaler(ctx context.Context, c *kubernetes.Client, namespace string, change trial.AutoscalerChange) (autoscalerChange, error) {
+	one := autoscalerChange{AutoscalerChange: change}
+	i := slices.IndexFunc(scalers(), func(s scaler) bool { return s.Name == change.Kind })
+	if i < 0 {
+		return one, errors.New("it is no autoscaler")
+	}
+	one.in = storeOf(c, scalers()[i].Resource, namespace)
+	o, err := one.in.read(ctx, change.Name)
+	if err != nil {
+		return one, err
+	}
+	if by := kubernetes.ManagedBy(&o); by != "" {
+		return one, fmt.Errorf("%s manages it and would revert that; write the values where it takes them from: plimsoll report -o kustomize", by)
+	}
+	var patch struct{ Spec map[string]any }
+	if err := yaml.Unmarshal([]byte(change.Patch), &patch); err != nil {
+		return one, err
+	}
+	before := map[string]any{}
+	for key := range patch.Spec {
+		before[key] = place{"spec", key}.at(o.Object)
+	}
+	// Both are plain JSON: this can't fail.
+	one.do, _ = json.Marshal(map[string]any{"spec": patch.Spec})
+	one.undo, _ = json.Marshal(map[string]any{"spec": before})
+	return one, one.send(ctx, one.do, meta.DryRunAll)
+}
+
+func (a autoscalerChange) send(ctx context.Context, patch []byte, dryRun ...string) error {
+	return kubernetes.Retry(ctx, func(ctx context.Context) error {
+		_, err := a.in.Patch(ctx, a.Name, types.MergePatchType, patch, meta.PatchOptions{FieldManager: appliedBy, DryRun: dryRun})
+		return err
+	})
+}
+
+// Apply makes all changes, or none.
+func (all Autoscalers) Apply(ctx context.Context) error {
+	for i, a := range all {
+		if err := a.send(ctx, a.do); err != nil {
+			return errors.Join(fmt.Errorf("change %s %s: %w", a.Kind, a.Name, err), all[:i+1].Undo(ctx))
+		}
+	}
+	return nil
+}
+
+// Undo also works after ctx is cancelled.
+func (all Autoscalers) Undo(ctx context.Context) (err error) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTime)
+	defer cancel()
+	for _, a := range all {
+		if failed := a.send(ctx, a.undo); failed != nil {
+			err = errors.Join(err, fmt.Errorf("%s %s may still be changed: %w; to undo that: %s", a.Kind, a.Name, failed, a.undoCommand()))
+		}
+	}
+	return err
+}
+
+// UndoCommands lack the flags for context and namespace.
+func (all Autoscalers) UndoCommands() (commands []string) {
+	for _, a := range all {
+		commands = append(commands, a.undoCommand())
+	}
+	return commands
+}
+
+func (a autoscalerChange) undoCommand() string {
+	return fmt.Sprintf("kubectl patch %s/%s --type merge%s", a.Kind, a.Name, kubernetes.FlagText("-p", string(a.undo)))
+}

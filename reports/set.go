@@ -1,0 +1,115 @@
+package reports
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"go.yaml.in/yaml/v4"
+
+	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// ChangeText is like "HorizontalPodAutoscaler web: CPU target in % 99 → 79".
+func ChangeText(c trial.AutoscalerChange) string {
+	var values []string
+	for _, v := range c.Values {
+		if v.From == "" {
+			values = append(values, v.Name+" "+v.To)
+		} else {
+			values = append(values, v.Name+" "+v.From+" → "+v.To)
+		}
+	}
+	return Clean(c.Kind + " " + c.Name + ": " + strings.Join(values, ", "))
+}
+
+// setLines are what belongs to the recommended values, a sentence each: the changes of autoscalers, and what the confirming trials showed.
+func setLines(r Run) (all []string) {
+	result, _ := r.ended()
+	for _, c := range result.Autoscalers {
+		all = append(all, "Change with them "+ChangeText(c)+".")
+	}
+	for _, e := range result.Evidence {
+		if e.LeastSafe > 0 && result.Verified {
+			all = append(all, fmt.Sprintf("The least safe %s is %s; a limit that low would save nothing.", limitName(e.Limit), e.Resource.Text(e.LeastSafe)))
+		}
+	}
+	if s := result.ScaleOut; s != nil {
+		text := fmt.Sprintf("A Pod held its SLOs at %s (trial %d)", units.Rate(s.Held), s.Trial)
+		if s.Acts < s.Held {
+			text += fmt.Sprintf(": the HPA has to act by %s, as the load rises until a new Pod is Ready.", units.Rate(s.Acts))
+		} else {
+			text += ": the HPA has to act by then."
+		}
+		all = append(all, text)
+	}
+	if result.Recovery != nil {
+		all = append(all, sentence(fmt.Sprintf("%s (trial %d)", result.Recovery, result.Recovery.Trial)))
+	}
+	if s := result.Startup; s != nil && s.Ample > 0 {
+		all = append(all, fmt.Sprintf("A start took %s, and %s with ample limits.", units.Time(s.Took), units.Time(s.Ample)))
+	}
+	return all
+}
+
+// conflicts are the errors that remain with the recommended values.
+func conflicts(r Run) (all []string) {
+	result, _ := r.ended()
+	for _, c := range result.Conflicts {
+		when := "as before"
+		if c.New {
+			when = "with these values"
+		}
+		all = append(all, Clean(fmt.Sprintf("%s, %s: %s", c.Rule, when, c.Text)))
+	}
+	return all
+}
+
+// autoscalerCommands apply the changes of autoscalers.
+func autoscalerCommands(r Run) ([]string, error) {
+	result, _ := r.ended()
+	var all []string
+	for _, c := range result.Autoscalers {
+		if strings.Contains(c.Patch, fmt.Sprint(scenarios.Secret{})) {
+			return nil, fmt.Errorf("%s %s holds a secret, which the report hides, so there is no patch for it; \"plimsoll apply\" can change it", Clean(c.Kind), Clean(c.Name))
+		}
+		var patch struct {
+			Spec map[string]any `yaml:"spec" json:"spec"`
+		}
+		if err := yaml.Unmarshal([]byte(c.Patch), &patch); err != nil {
+			return nil, fmt.Errorf("the patch of %s %s: %w", Clean(c.Kind), Clean(c.Name), err)
+		}
+		text, err := json.Marshal(patch)
+		if err != nil {
+			return nil, fmt.Errorf("the patch of %s %s: %w", Clean(c.Kind), Clean(c.Name), err)
+		}
+		all = append(all, fmt.Sprintf("kubectl patch %s --type merge -p %s%s", shell(strings.ToLower(c.Kind)+"/"+c.Name), shell(string(text)), whereFlags(r)))
+	}
+	return all, nil
+}
+
+// whereFlags lead kubectl to the workload's namespace and cluster. Each begins with a space.
+func whereFlags(r Run) (flags string) {
+	if r.File.Workload.Namespace != "" {
+		flags += " -n " + shell(r.File.Workload.Namespace)
+	}
+	if r.Origin != nil {
+		flags += contextFlag(r.Origin.Context)
+	}
+	return flags
+}
+
+// BesidePatch names what Patch and HelmValues, which are for one object, leave out of the recommended set; empty: nothing.
+func BesidePatch(r Run) string {
+	result, _ := r.ended()
+	var lines []string
+	commands, _ := autoscalerCommands(r) // without them the values are still named
+	for i, c := range result.Autoscalers {
+		if lines = append(lines, "These values need a change of "+ChangeText(c)); i < len(commands) {
+			lines = append(lines, "  "+Clean(commands[i]))
+		}
+	}
+	return strings.Join(lines, "\n")
+}

@@ -1,0 +1,136 @@
+package tuner
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// maxRaises for failed proofs end the search.
+const maxRaises = 6
+
+// proofs is what the confirming trials besides the soak have shown.
+type proofs struct {
+	// failed is the last one, if it failed; row counts how often it did at the same values.
+	failed *trial.Trial
+	row    int
+	raises int
+	// stuck: it fails, and no limit can be raised for it.
+	stuck bool
+}
+
+// proofsOf a goal lack their settings. The further scenarios come before the soak: they are the likeliest to ask for more.
+func proofsOf(g trial.Goal) (before, after []trial.Step) {
+	for _, scenario := range g.Further() {
+		before = append(before, trial.Step{Purpose: trial.Shape, Scenario: scenario.Name, Reason: "scenario " + scenario.Name})
+	}
+	if slices.ContainsFunc(g.Before, func(c trial.ContainerSettings) bool { return hasRoom(g, c.Container) }) {
+		after = append(after, trial.Step{Purpose: trial.Quota, Scenario: g.Tuning.Confirm, Reason: "a Pod on a full node gets only its request: the soak"})
+	}
+	if g.Tuning.Probe != g.Tuning.Confirm {
+		after = append(after, trial.Step{Purpose: trial.Shape, Scenario: g.Tuning.Probe, Reason: "scenario " + g.Tuning.Probe})
+	}
+	if rate := g.Scenario(g.Tuning.Confirm).PeakRate(); g.Shaped && rate > 0 {
+		after = append(after, trial.Step{Purpose: trial.Burst, Scenario: g.Tuning.Probe, Rate: rate, Reason: "does it recover from a burst? One"})
+	}
+	return before, after
+}
+
+// confirm returns the next trial at the recommended values, or the result. Every scenario has to pass at exactly these values, so after a
+// raise all run again, the one that failed first.
+func (s *search) confirm() trial.Step {
+	before, after := proofsOf(s.goal)
+	switch p := s.proofs; {
+	case p.stuck && p.failed.Verdict.Culprit != nil:
+		return s.end(trial.NotConfirmed, proofName(p.failed.Step)+" fails even with the largest limits allowed: "+p.failed.Verdict.Why)
+	case p.stuck:
+		return s.end(trial.NotConfirmed, proofName(p.failed.Step)+" fails, and no limit explains it: "+p.failed.Verdict.Why)
+	case p.raises > maxRaises:
+		return s.end(trial.NotConfirmed, fmt.Sprintf("limits were raised %d times, and %s still fails: %s", maxRaises, proofName(p.failed.Step), p.failed.Verdict.Why))
+	case p.failed != nil:
+		step := p.failed.Step
+		step.Reason, step.KilledBefore = p.failed.Verdict.Why+": once more", nil
+		before = []trial.Step{step}
+	case s.soaks.failed > 0:
+		before, after = nil, append(before, after...)
+	}
+	if step, open := s.unproven(before); open {
+		return step
+	}
+	if step, open := s.soak(); open {
+		return step
+	}
+	if step, open := s.unproven(after); open {
+		return step
+	}
+	if step, open := s.scaling(); open {
+		return step
+	}
+	return s.derived()
+}
+
+// unproven returns the first of steps that has not passed at the recommended values.
+func (s *search) unproven(steps []trial.Step) (trial.Step, bool) {
+	for _, step := range steps {
+		if step.Settings, step.Fresh = s.printed(), true; step.Purpose == trial.Quota {
+			step.Settings = s.quotas()
+		}
+		if s.passed(step) != nil {
+			continue
+		}
+		if !s.fitsBudget(step, false) {
+			return s.end(trial.BudgetSpent, fmt.Sprintf("%s before %s could confirm the values", s.budgetText(), proofName(step))), true
+		}
+		step.Reason += " at exactly " + s.textOf(step.Settings)
+		return step, true
+	}
+	return trial.Step{}, false
+}
+
+// passed returns the last trial with the load and the limits of step, if it passed.
+func (s *search) passed(step trial.Step) *trial.Trial {
+	for i := range slices.Backward(s.trials) {
+		t := &s.trials[i]
+		if t.Verdict.Judgement == trial.Inconclusive || !sameLoad(t.Step, step) || !s.sameLimits(t.Step.Settings, step.Settings) {
+			continue
+		}
+		if t.Verdict.Judgement == trial.Pass {
+			return t
+		}
+		break
+	}
+	return nil
+}
+
+func sameLoad(a, b trial.Step) bool {
+	return a.Scenario == b.Scenario && a.Rate == b.Rate && (a.Purpose == trial.Burst) == (b.Purpose == trial.Burst)
+}
+
+func proofName(step trial.Step) string {
+	switch step.Purpose {
+	case trial.Burst:
+		return "the burst"
+	case trial.Quota:
+		return "the soak with the CPU requests as limits"
+	}
+	return "scenario " + step.Scenario
+}
+
+// readProof repeats a failure before it raises a limit, unless a kill or a heavier load explains it: one slow trial may be chance.
+func (s *search) readProof(t *trial.Trial) {
+	p := &s.proofs
+	if t.Verdict.Judgement == trial.Pass {
+		p.failed, p.row = nil, 0
+		return
+	}
+	p.failed, p.row = t, p.row+1
+	heavier := s.goal.Scenario(t.Step.Scenario).PeakRate() / s.goal.Scenario(s.goal.Tuning.Probe).PeakRate()
+	switch b := s.toRaise(t); {
+	case b == nil:
+		p.stuck = p.row >= maxAmpleFailures
+	case p.row > 1 || len(t.Observation.Kills) > 0 || heavier > fineRatio:
+		b.raise(t, heavier)
+		p.row, p.raises = 0, p.raises+1
+	}
+}

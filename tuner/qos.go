@@ -1,0 +1,125 @@
+package tuner
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// guaranteed: every request is to equal its limit. A missing request is the limit, as in Kubernetes.
+func guaranteed(g trial.Goal) bool {
+	return g.Tuning.QoS == scenarios.Guaranteed || g.Tuning.QoS == scenarios.Keep && !slices.ContainsFunc(g.Before, func(c trial.ContainerSettings) bool {
+		return c.CPULimit == 0 || c.MemoryLimit == 0 || cmp.Or(c.CPURequest, c.CPULimit) != c.CPULimit || cmp.Or(c.MemoryRequest, c.MemoryLimit) != c.MemoryLimit
+	})
+}
+
+// hasRoom: the CPU limit of the container is to be above its request, or not set.
+func hasRoom(g trial.Goal, container string) bool {
+	c, _ := g.Before.Of(container)
+	return g.Derives(trial.Limit{Container: container, Resource: trial.CPU}) &&
+		(g.Tuning.QoS == scenarios.NoCPULimit || g.Tuning.QoS == scenarios.Keep && c.CPURequest > 0 && (c.CPULimit == 0 || c.CPULimit > c.CPURequest))
+}
+
+// quotas are the values with each CPU request as its limit: a Pod on a full node gets its request and no more.
+func (s *search) quotas() trial.Settings { return s.withRequests(s.values()) }
+
+// printed are the values to recommend.
+func (s *search) printed() trial.Settings {
+	settings := s.quotas()
+	for i := range settings {
+		if c := &settings[i]; hasRoom(s.goal, c.Container) {
+			c.CPULimit = scenarios.MilliCPU(s.cpuLimit(s.bracketOf(trial.Limit{Container: c.Container, Resource: trial.CPU}), int64(c.CPURequest)))
+		}
+	}
+	return settings
+}
+
+// mostRoom is the most that a CPU limit is raised to, in times of a request that has grown.
+const mostRoom = 2
+
+// cpuLimit is never lower than before, as far as the cluster allows: that would save nothing. If a LimitRange has a default, there can't be none.
+func (s *search) cpuLimit(b *bracket, request int64) int64 {
+	before, _ := s.goal.Before.Of(b.Container)
+	limit := int64(s.goal.DefaultCPULimit)
+	if s.goal.Tuning.QoS == scenarios.Keep {
+		limit = cmp.Or(int64(before.CPULimit), limit)
+	}
+	if limit == 0 {
+		return 0
+	}
+	room := float64(mostRoom)
+	if before.CPURequest > 0 && limit > int64(before.CPURequest) {
+		room = min(room, float64(limit)/float64(before.CPURequest))
+	}
+	limit = max(limit, b.roundUp(room*float64(request)), b.room)
+	for _, r := range s.goal.Ranges {
+		if r.Resource != trial.CPU || r.Container != "" && r.Container != b.Container {
+			continue
+		}
+		if r.Max > 0 {
+			limit = min(limit, r.Max)
+		}
+		if r.MaxRatio > 0 {
+			limit = min(limit, int64(r.MaxRatio*float64(request)))
+		}
+	}
+	return max(s.goal.Steps.Down(trial.CPU, limit), request)
+}
+
+// withRequests sets requests. The CPU request is the limit that was tested. The memory request is the usage at the stated load, which the
+// scheduler should count; under guaranteed it is the limit. If usage is not known, the request is the limit, as in Kubernetes.
+func (s *search) withRequests(settings trial.Settings) trial.Settings {
+	out := slices.Clone(settings)
+	for i := range out {
+		c := &out[i]
+		if s.goal.Derives(trial.Limit{Container: c.Container, Resource: trial.CPU}) {
+			c.CPURequest = c.CPULimit
+		}
+		if s.goal.Derives(trial.Limit{Container: c.Container, Resource: trial.Memory}) {
+			c.MemoryRequest = c.MemoryLimit
+			if used, _ := s.memoryUsed(c.Container); used > 0 && !guaranteed(s.goal) {
+				c.MemoryRequest = min(scenarios.Bytes(s.goal.Steps.RoundUp(trial.Memory, used)), c.MemoryLimit)
+			}
+		}
+	}
+	return s.goal.Allowed(out)
+}
+
+// memoryUsed is the working set of the last soak that passed: a cache may fill only there. Before one has, it is the median of the short
+// trials, and soak is 0.
+func (s *search) memoryUsed(container string) (used float64, soak int) {
+	var all []float64
+	for i := range slices.Backward(s.trials) {
+		t := &s.trials[i]
+		switch _, memory := usageOf(t, container); {
+		case t.Verdict.Judgement != trial.Pass || memory == 0:
+		case t.Step.Soak():
+			return memory, t.Number
+		default:
+			all = append(all, memory)
+		}
+	}
+	if len(all) == 0 {
+		return 0, 0
+	}
+	slices.Sort(all)
+	return all[len(all)/2], 0
+}
+
+func (s *search) requestReason(l trial.Limit, settings trial.Settings) string {
+	request := l.Resource.Text(settings.Request(l))
+	switch used, soak := s.memoryUsed(l.Container); {
+	case l.Resource == trial.CPU:
+		return request + ": the CPU that was tested; on a full node a Pod gets no more than its request"
+	case guaranteed(s.goal):
+		return request + ": equal to the limit (guaranteed)"
+	case used == 0:
+		return request + ": the limit, because usage is not known"
+	case soak > 0:
+		return fmt.Sprintf("%s: the usage in the soak of trial %d", request, soak)
+	}
+	return request + ": the usage in short trials"
+}
