@@ -194,15 +194,23 @@ func (c *survey) runTrials(ctx context.Context, r *run) (Result, error) {
 			found.Judgement, found.Why = trial.Inconclusive, result.Why
 		}
 	}
+	judgement := found.Judgement
 	m := found.Measured(result, trials, c.planned)
 	around := r.bed.snapshot()
 	found.Autoscalers, found.ScaledBy = autoscaling.Combine(around, m, autoscaling.HitsMetric), cluster.ScaledBy(around)
+	var set autoscaling.Set
+	if m != nil && r.bed.cluster != nil {
+		set = autoscaling.Fit(around, m)
+		if result.Autoscalers, result.Conflicts = set.Changes, set.Conflicts; result.Verified && result.Breaks() {
+			judgement = trial.Fail
+		}
+	}
 	report := runs.EnvelopeReport(r.contents, found, result)
 	report.Warnings = r.bed.warnings
 	if report.Compat != nil && m != nil {
-		report.Compat.Report = autoscaling.Evaluate(around, m)
+		report.Compat.Report = set.Report
 	}
-	return Result{Judgement: found.Judgement, Report: report}, err
+	return Result{Judgement: judgement, Report: report}, err
 }
 
 func sizesText(all []scenarios.MilliCPU) string {
