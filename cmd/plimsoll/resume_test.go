@@ -14,6 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
+	"github.com/plimsoll/plimsoll/tuner"
 )
 
 // A budget given as a flag holds for the resumed search too, until another is given; the log goes on without a gap.
@@ -33,13 +34,14 @@ func TestResumeKeepsBudget(t *testing.T) {
 	}
 }
 
+// trialsIn are those that count against the budget.
 func trialsIn(t *testing.T, dir string) int {
 	t.Helper()
 	contents, err := runlog.Open(filepath.Join(dir, "latest", "run.plimsoll"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return len(contents.Trials)
+	return tuner.Counted(contents.Trials)
 }
 
 // --resume goes on with the newest unfinished search of the same file: not with one that has an answer, not with that of
