@@ -78,7 +78,7 @@ func Apply(ctx context.Context, c *kubernetes.Client, t Target, a Applying) erro
 	if err != nil {
 		return err
 	}
-	if len(e.ops) == 0 { // only the replicas may change, and that is no rollout
+	if len(changes) == 0 { // only the replicas may change, and that is no rollout
 		a.Patience = 0
 	}
 	scaled, fewer, err := a.applyReplicas(o, e)
