@@ -1,7 +1,6 @@
 package earlier
 
 import (
-	"reflect"
 	"slices"
 	"testing"
 
@@ -12,7 +11,8 @@ import (
 	"github.com/plimsoll/plimsoll/tuner"
 )
 
-// goOn continues a simulated search after these trials. It fails the test if a result is confirmed without a soak at its values.
+// goOn continues a simulated search after these trials. It fails the test if a result is confirmed without a soak at its limits.
+// The memory request follows from that soak.
 func goOn(t *testing.T, c runlog.Contents, before []trial.Trial) trial.Result {
 	t.Helper()
 	goal, runner := c.Header.Goal, sim.New(c.Header.File)
@@ -22,7 +22,7 @@ func goOn(t *testing.T, c runlog.Contents, before []trial.Trial) trial.Result {
 		t.Fatal(err)
 	}
 	soaked := slices.ContainsFunc(all, func(tr trial.Trial) bool {
-		return tr.Step.Soak() && tr.Verdict.Judgement == trial.Pass && reflect.DeepEqual(tr.Step.Settings, last.Result.Under())
+		return tr.Step.Soak() && tr.Verdict.Judgement == trial.Pass && tr.Step.Settings.SameLimits(last.Result.Settings)
 	})
 	if last.Result.Verified && !soaked {
 		t.Errorf("after %d trials: %v is confirmed, but no soak passed at it", len(before), last.Result.Settings)
