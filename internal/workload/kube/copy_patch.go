@@ -48,6 +48,10 @@ func (k *Copy) patch(text string) error {
 
 // patched merges as kubectl patch does, but a variable or a volume of the patch replaces that of its name whatever its source was.
 func patched(template map[string]any, text string) (map[string]any, error) {
+	// This names the field of a wrong type. Merging would panic at a name that is a list.
+	if err := json.Unmarshal([]byte(text), &core.PodTemplateSpec{}); err != nil {
+		return nil, err
+	}
 	var patch map[string]any
 	if err := json.Unmarshal([]byte(text), &patch); err != nil {
 		return nil, err
@@ -74,11 +78,6 @@ func patched(template map[string]any, text string) (map[string]any, error) {
 		err = errors.New("an entry of a list lacks its name, mountPath or containerPort")
 	}
 	if err != nil {
-		return nil, err
-	}
-	if text, err := json.Marshal(merged); err != nil {
-		return nil, err
-	} else if err := json.Unmarshal(text, &core.PodTemplateSpec{}); err != nil { // it names the field of a wrong type
 		return nil, err
 	}
 	// A field that only a newer cluster knows may be in the template, but a misspelt one must not be in the patch.
