@@ -79,7 +79,7 @@ func TestLiveDoesNotScaleDownUnasked(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "")+withService)
 	s.write(t, file{Trials: 1})
-	if code, printed := s.run(t, "tune", "--yes", "--dry-run"); code != 0 || !strings.Contains(printed, "among 1 replica, and deploy/web has 2") {
+	if code, printed := s.run(t, "tune", "--yes", "--dry-run=server"); code != 0 || !strings.Contains(printed, "among 1 replica, and deploy/web has 2") {
 		t.Errorf("allowed: code %d\n%s", code, printed)
 	}
 	if code, printed := s.run(t, "tune", "scenarios.yaml", "--yes", "--live=true"); code != 2 || !strings.Contains(printed, "--allow scale-down") {
