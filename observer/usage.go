@@ -122,6 +122,27 @@ func Second(series Series, t time.Time) trial.ContainerSecond {
 	}
 }
 
+// Latest is like Second, but takes the newest sample of a source whose samples arrive late, unless that is overdue.
+func Latest(series Series, t time.Time) trial.ContainerSecond {
+	if n := len(series.Samples); n > 0 && series.Source != "" {
+		if newest := series.Samples[n-1].At; newest.Before(t) && t.Sub(newest) <= series.Every+maxGap {
+			t = newest
+		}
+	}
+	return Second(series, t)
+}
+
+// page is the largest unit to which a kernel rounds memory limits; most use 4 KiB.
+const page = 64 * scenarios.KiB
+
+// OtherMemoryLimit says how the limit in force differs from the one that was set; "" if it does not.
+func OtherMemoryLimit(limit, inForce scenarios.Bytes) string {
+	if inForce > limit+page || inForce < limit-page {
+		return fmt.Sprintf("its memory limit was %v instead of %v", inForce, limit)
+	}
+	return ""
+}
+
 // Readings count if their own windows lie within this one.
 func metricsUse(samples []MetricsSample, from, to time.Time) *trial.MetricsUse {
 	var u trial.MetricsUse

@@ -105,6 +105,8 @@ type Series struct {
 	MappedBeside *scenarios.Bytes
 	// KillsUncounted: the source has no count of OOM kills, so only the status of the Pod shows them.
 	KillsUncounted bool
+	// Ended counts the instances that the source saw end. Only a sidecar in their Pod does.
+	Ended int
 	// Network is of the whole Pod, and has its own times; nil: not known.
 	Network []NetworkSample
 }

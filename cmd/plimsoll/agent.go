@@ -22,10 +22,10 @@ func (a *app) agentCommand() *cobra.Command {
 		Hidden: true,
 		Args:   cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			return usage(errors.New("agent: which one? demo, load, read, guard, connections, processor"))
+			return usage(errors.New("agent: which one? demo, load, sidecar, read, guard, connections, processor"))
 		},
 	}
-	c.AddCommand(a.agentDemoCommand(), a.agentLoadCommand(), a.agentReadCommand(), a.agentGuardCommand(), a.agentConnectionsCommand(), a.agentProcessorCommand(), &cobra.Command{
+	c.AddCommand(a.agentDemoCommand(), a.agentLoadCommand(), a.agentSidecarCommand(), a.agentReadCommand(), a.agentGuardCommand(), a.agentConnectionsCommand(), a.agentProcessorCommand(), &cobra.Command{
 		Use:   "install DIR",
 		Short: "Copy this program into a directory, for the image of a team's own load test",
 		Args:  cobra.ExactArgs(1),

@@ -31,7 +31,7 @@ func (o *clusterOptions) register(f *pflag.FlagSet, s *session.Config) {
 	f.StringSliceVar(&c.Allow, "allow", nil, "kubernetes: test `what` plimsoll would refuse: system (what the cluster itself needs), volumes (a copy that can write to live data), registry (a copy that registers itself) and, with --live, gitops (Argo CD or Flux manages it, and you have paused that) and scale-down (the file has fewer replicas than the workload); with --yes also consumer (a workload that no Service sends to) and stateful (a copy of a StatefulSet)")
 	f.StringVar(&c.Image, "image", "", "kubernetes: `image` of this version of plimsoll, for the Pods that it makes (default: the one that \"plimsoll image\" made, or that of the release)")
 	f.StringVar(&c.PodTemplate, "pod-template", "", "kubernetes: `file` with a Pod that is merged into each Pod that plimsoll makes: pull secrets, tolerations, labels, resources")
-	f.StringVar(&c.Counters, "metrics", cluster.Auto, "kubernetes: `source` of the counters: reader, prometheus, proxy, metrics-server, or auto: the best there is (docs/kubernetes.md)")
+	f.StringVar(&c.Counters, "metrics", cluster.Auto, "kubernetes: `source` of the counters: sidecar, reader, prometheus, proxy, metrics-server, or auto: the best there is (docs/kubernetes.md)")
 	f.BoolVar(&c.KubeletInsecureTLS, "kubelet-insecure-tls", false, "kubernetes: do not check the certificates of the kubelets")
 	f.BoolVar(&c.Setup, "setup", false, "kubernetes: first create the ServiceAccounts and roles that a run needs; asks before it does")
 	f.BoolVar(&o.guard, "guard", true, "kubernetes: keep a small Pod in the cluster that restores everything if this run dies")

@@ -1,7 +1,6 @@
 package kubernetes
 
 import (
-	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -34,15 +33,16 @@ func IsSidecar(c corev1.Container) bool {
 	return c.RestartPolicy != nil && *c.RestartPolicy == corev1.ContainerRestartPolicyAlways
 }
 
-// LongRunning are the containers that run beside each other: native sidecars first.
+// LongRunning are the containers that run beside each other: native sidecars first. Plimsoll's own are left out.
 func LongRunning(spec corev1.PodSpec) []corev1.Container {
-	sidecars := slices.DeleteFunc(slices.Clone(spec.InitContainers), func(c corev1.Container) bool { return !IsSidecar(c) })
+	sidecars := slices.DeleteFunc(slices.Clone(spec.InitContainers), func(c corev1.Container) bool { return !IsSidecar(c) || IsCountersSidecar(c.Name) })
 	return append(sidecars, spec.Containers...)
 }
 
-// ContainerStatuses has init containers first.
+// ContainerStatuses has init containers first. Plimsoll's own sidecars are left out.
 func ContainerStatuses(p *corev1.Pod) []corev1.ContainerStatus {
-	return slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses)
+	all := slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses)
+	return slices.DeleteFunc(all, func(s corev1.ContainerStatus) bool { return IsCountersSidecar(s.Name) })
 }
 
 // ContainerID returns "0123" for "containerd://0123".
@@ -144,11 +144,8 @@ var sandboxed = regexp.MustCompile(`gvisor|runsc|kata`)
 
 // exclusive names a container that the static CPU manager would give cores of its own; "" if there is none.
 func exclusive(spec corev1.PodSpec) (name string) {
-	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
-		r := Resources(c.Resources)
-		if r.CPULimit == 0 || r.MemoryLimit == 0 || cmp.Or(r.CPURequest, r.CPULimit) != r.CPULimit || cmp.Or(r.MemoryRequest, r.MemoryLimit) != r.MemoryLimit {
-			return "" // not Guaranteed
-		}
+	if QoS(spec) != corev1.PodQOSGuaranteed {
+		return ""
 	}
 	for _, c := range LongRunning(spec) {
 		if CPU(c.Resources.Limits)%1000 == 0 {

@@ -86,7 +86,7 @@ func (c *climb) setRates(s *subject) error {
 		most = max(5000/float64(s.pods), 10*first)
 	}
 	window := capacity.RateTime
-	if file.Workload.Kind == scenarios.Kubernetes {
+	if file.Workload.Kind == scenarios.Kubernetes && !c.Cluster.ShortTrials() {
 		window = cluster.MinWindow
 	}
 	file.Scenarios, c.start = capacity.Rates(min(first, most), most, *file, window)
@@ -96,7 +96,7 @@ func (c *climb) setRates(s *subject) error {
 func isP99(slo scenarios.SLO) bool { return slo.Metric == metric.ResponseTime && slo.Quantile == 0.99 }
 
 func (c *climb) plan() plan {
-	return plan{command: runlog.Capacity, url: true, Trials: cluster.Trials{Budget: c.MaxTime, Expect: func(g trial.Goal) cluster.Estimate {
+	return plan{command: runlog.Capacity, url: true, Trials: cluster.Trials{Budget: c.MaxTime, Stretch: true, Expect: func(g trial.Goal) cluster.Estimate {
 		trials, load := capacity.Expect(g)
 		return cluster.Estimate{Trials: trials, Time: load + 2*cluster.RolloutTime} // most trials keep their Pods
 	}}}

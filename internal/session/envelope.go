@@ -120,7 +120,10 @@ func (c *survey) complete(s *subject) error {
 	budget, warmup := DefaultEnvelopeTime, leastEnvelopeWarmup
 	switch kind := file.Workload.Kind; kind {
 	case scenarios.Kubernetes:
-		p.Window, budget = cluster.MinWindow, DefaultClusterEnvelopeTime
+		budget = DefaultClusterEnvelopeTime
+		if !c.Cluster.ShortTrials() {
+			p.Window = cluster.MinWindow
+		}
 	case scenarios.Local:
 		p.Room = scenarios.MilliCPU(runtime.NumCPU()) * localRoom
 	}
@@ -141,7 +144,7 @@ func (c *survey) complete(s *subject) error {
 }
 
 func (c *survey) plan() plan {
-	return plan{command: runlog.Envelope, Trials: cluster.Trials{Budget: c.Plan.Budget,
+	return plan{command: runlog.Envelope, Trials: cluster.Trials{Budget: c.Plan.Budget, Stretch: true,
 		Expect: func(g trial.Goal) cluster.Estimate {
 			fitted, _ := c.Plan.Fitted(g) // openLog reports the error
 			trials := fitted.Expect()

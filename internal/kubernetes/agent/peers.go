@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"fmt"
-	"slices"
 	"sync"
 	"time"
 
@@ -58,16 +56,11 @@ func (p *Peers) Watch(ctx context.Context, namespace, pod string) func(from, to 
 
 // container has the image and the user of Plimsoll's own Pods. An ephemeral one may have no resources.
 func (p *Peers) container() (corev1.Container, error) {
-	pod, err := p.Template.merge(corev1.PodTemplateSpec{Spec: restricted(corev1.Container{Image: p.Image, Args: []string{"agent", "connections"}})})
+	c, pod, err := p.Template.ownContainer(corev1.Container{Image: p.Image, Args: []string{"agent", "connections"}})
 	if err != nil {
 		return corev1.Container{}, err
 	}
-	at := slices.IndexFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == Container })
-	if at < 0 {
-		return corev1.Container{}, fmt.Errorf("the Pod template removes container %s", Container)
-	}
-	c := pod.Spec.Containers[at]
-	own, all := cmp.Or(c.SecurityContext, &corev1.SecurityContext{}), cmp.Or(pod.Spec.SecurityContext, &corev1.PodSecurityContext{})
+	own, all := cmp.Or(c.SecurityContext, &corev1.SecurityContext{}), cmp.Or(pod.SecurityContext, &corev1.PodSecurityContext{})
 	own.RunAsNonRoot, own.RunAsUser = cmp.Or(own.RunAsNonRoot, all.RunAsNonRoot), cmp.Or(own.RunAsUser, all.RunAsUser)
 	own.SeccompProfile = cmp.Or(own.SeccompProfile, all.SeccompProfile)
 	return corev1.Container{Name: peersContainer, Image: c.Image, ImagePullPolicy: c.ImagePullPolicy, Args: c.Args,

@@ -3,6 +3,7 @@ package agent
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
@@ -44,6 +45,19 @@ func ReadPodTemplate(text []byte) (PodTemplate, error) {
 func (t PodTemplate) InMesh() bool {
 	var pod corev1.Pod
 	return json.Unmarshal(t, &pod) == nil && kubernetes.InMesh(&pod)
+}
+
+// ownContainer is c as a Pod of Plimsoll's would have it, and that Pod.
+func (t PodTemplate) ownContainer(c corev1.Container) (corev1.Container, corev1.PodSpec, error) {
+	pod, err := t.merge(corev1.PodTemplateSpec{Spec: restricted(c)})
+	if err != nil {
+		return c, pod.Spec, err
+	}
+	at := slices.IndexFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == Container })
+	if at < 0 {
+		return c, pod.Spec, fmt.Errorf("the Pod template removes container %s", Container)
+	}
+	return pod.Spec.Containers[at], pod.Spec, nil
 }
 
 // merge keeps what Plimsoll finds its Pods by, and the account whose rights they need.

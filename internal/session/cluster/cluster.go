@@ -5,6 +5,7 @@
 //	plan.go      what the user agrees to
 //	takeover.go  the safe order: guard, Lease, rehearsal, first change; and restoring
 //	trial.go     one trial, under the alarms of alarms.go
+//	counters.go  where the counters come from; sidecar.go the usual source
 //	reach.go     that the load reaches a copy
 package cluster
 
@@ -25,6 +26,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -56,6 +58,8 @@ type Trials struct {
 	Replicas int
 	// Expect estimates the trials of a goal, for the plan.
 	Expect func(trial.Goal) Estimate
+	// Stretch: the command chose the lengths by Config.ShortTrials. They grow if the counters come from elsewhere after all.
+	Stretch bool
 	// Budget limits all trials; 0: that of the scenario file does.
 	Budget time.Duration
 	// QueryExtreme answers the SLOs on queries; nil if there are none.
@@ -77,8 +81,10 @@ type Run struct {
 	place    place
 	// counters is their source, and countersWhy what was passed over for it.
 	counters, countersWhy string
-	// countersFallBack changes to the next source that auto allows; false: there is none.
-	countersFallBack func(why error) bool
+	// watch reads that source, and endCounters ends what it started.
+	watch       func(targets func() []observer.Target) runner.Watching
+	endCounters func()
+	sidecars    sidecars
 	// missing is what the result will lack.
 	missing []preflight.Missing
 	// guarded: the namespace has what a guard needs.
@@ -165,24 +171,17 @@ func (r *Run) prepareInstruments() error {
 		return fault.BadInput(err)
 	}
 	r.Tell.Notice("load: " + from)
-	if text := tooShort(file.Scenarios); text != "" {
-		r.Tell.Notice(text)
-	}
-	watch, endCounters, err := r.openCounters()
-	if err != nil {
-		return fault.BadInput(err)
-	}
 	r.send, r.peers.agent = send, &agent.Peers{Client: r.client, Image: r.image(), Template: r.template}
-	r.runner = &runner.Runner{Workload: r.workload, File: file, Goal: r.Goal, Watch: watch, Load: r.throughService(r.trialLoad(file.Traffic)),
+	r.runner = &runner.Runner{Workload: underTest{r.workload, r}, File: file, Goal: r.Goal, Watch: r.watchCounters, Load: r.throughService(r.trialLoad(file.Traffic)),
 		QueryExtreme: r.Trials.QueryExtreme, Progress: r.Tell.Progress}
 	r.endInstruments = func() {
 		if err := job.Close(); err != nil {
 			r.Tell.Notice(err.Error())
 		}
 		r.peers.agent.Close()
-		endCounters()
+		r.endCounters()
 	}
-	return nil
+	return fault.BadInput(r.openCounters())
 }
 
 // File is the scenario file, completed from the workload.

@@ -30,7 +30,7 @@ type Config struct {
 	// Image is for the Pods that a run makes; empty: that of this version. PodTemplate is a file that changes these Pods.
 	Image, PodTemplate string
 	Load               Load
-	// Counters is their source: reader, proxy, prometheus, metrics-server, or Auto.
+	// Counters is their source: sidecar, reader, proxy, prometheus, metrics-server, or Auto.
 	Counters           string
 	KubeletInsecureTLS bool
 	// Setup makes what counters and guard need in the namespace, after asking.
@@ -61,7 +61,7 @@ func (c Config) kubectl() *genericclioptions.ConfigFlags {
 // validate returns all mistakes.
 func (c Config) validate(p prometheus.Config) error {
 	all := []error{
-		oneOf("--metrics", c.Counters, Auto, fromReader, fromProxy, fromPrometheus, fromMetricsServer),
+		oneOf("--metrics", c.Counters, Auto, fromSidecar, fromReader, fromProxy, fromPrometheus, fromMetricsServer),
 		oneOf("--load-from", c.Load.From, Auto, loadFromHere, loadFromJob),
 		c.Coexistence.validate(),
 		c.validateNodeSelector(),
@@ -71,6 +71,9 @@ func (c Config) validate(p prometheus.Config) error {
 	}
 	if c.Counters == fromPrometheus && p.URL == "" {
 		all = append(all, errors.New("--metrics prometheus needs --prometheus-url"))
+	}
+	if c.Counters == fromSidecar && c.Live {
+		all = append(all, errors.New("--metrics sidecar joins the Pod of a copy, and --live makes none; leave out one of them"))
 	}
 	if c.AbortWhen != "" && p.URL == "" {
 		all = append(all, errors.New("--abort-when needs --prometheus-url"))

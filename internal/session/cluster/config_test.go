@@ -15,7 +15,7 @@ func TestValidate(t *testing.T) {
 	}{
 		{},
 		{Config{Counters: "prometheus"}, prometheus.Config{URL: "http://prometheus:9090"}, ""},
-		{Config: Config{Counters: "cadvisor"}, want: `--metrics: "cadvisor" given; allowed: auto, reader, proxy, prometheus, metrics-server`},
+		{Config: Config{Counters: "cadvisor"}, want: `--metrics: "cadvisor" given; allowed: auto, sidecar, reader, proxy, prometheus, metrics-server`},
 		{Config: Config{Counters: "prometheus"}, want: "--metrics prometheus needs --prometheus-url"},
 		{Config: Config{AbortWhen: "up == 0"}, want: "--abort-when needs --prometheus-url"},
 		{Config: Config{Load: Load{From: "there"}}, want: `--load-from: "there" given; allowed: auto, here, job`},

@@ -39,7 +39,7 @@ func (r *Run) inspect(ctx context.Context, file scenarios.File) (err error) {
 	if r.missing, err = r.checkRights(ctx, file.Workload); err != nil {
 		return err
 	}
-	if err := r.checkImage(r.guarded || r.counters == fromReader || r.place == inJob); err != nil {
+	if err := r.checkImage(r.guarded || r.countersNeedImage() || r.place == inJob); err != nil {
 		return err
 	}
 	options := kube.Options{OnCopy: !r.Live, Paused: slices.Contains(r.Allow, allowGitOps), Patience: r.restoreTimeout(), Notice: r.Tell.Notice}
@@ -60,6 +60,9 @@ func (r *Run) inspect(ctx context.Context, file scenarios.File) (err error) {
 		return fault.BadInput(err)
 	}
 	if err := r.awaitReady(ctx); err != nil {
+		return err
+	}
+	if err := r.addSidecars(ctx); err != nil {
 		return err
 	}
 	r.Goal, err = r.readGoal(ctx)

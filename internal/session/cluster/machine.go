@@ -34,11 +34,11 @@ func (r *Run) addNodes(ctx context.Context) {
 	}
 }
 
-// addCores says how many CPUs the node of each container has: its counters say only how many were in use.
+// addCores says how many CPUs the node of each container has: the counters of a kubelet say only how many were in use.
 func (r *Run) addCores(o *trial.Observation) {
 	instances := r.workload.Instances()
 	for i := range min(len(o.Containers), len(instances)) {
-		if at := slices.IndexFunc(r.nodes, func(n autoscaling.Node) bool { return n.Name == instances[i].Pod.Node }); at >= 0 {
+		if at := slices.IndexFunc(r.nodes, func(n autoscaling.Node) bool { return n.Name == instances[i].Pod.Node }); at >= 0 && o.Containers[i].MachineCores == 0 {
 			o.Containers[i].MachineCores = machineOfNodes(r.nodes[at : at+1]).Cores
 		}
 	}

@@ -96,7 +96,7 @@ const mostProcessors = 3
 // Processors are the models of the nodes that run the Pods under test. A Pod of Plimsoll's reads them there, so they are not known to a
 // run that makes no such Pods.
 func (r *Run) Processors(ctx context.Context) string {
-	if !r.guarded && r.counters != fromReader && r.place != inJob {
+	if !r.guarded && !r.countersNeedImage() && r.place != inJob {
 		return ""
 	}
 	t := r.workload.Target()

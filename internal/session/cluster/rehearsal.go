@@ -22,8 +22,8 @@ func (r *Run) rehearse(ctx context.Context) error {
 	traffic.Hits, _ = r.harmless(traffic)
 	x := runner.Rehearsal{Traffic: traffic, Instances: live, Load: r.send, Watch: r.runner.Watch, Say: func(text string) { r.Tell.Notice("✓ " + text) }}
 	x.FallBack = r.countersFallBack
-	if r.counters == fromMetricsServer {
-		x.Watch = nil // the user chose it, although no trial can pass
+	if r.counters == fromMetricsServer || r.counters == fromSidecar {
+		x.Watch = nil // the user chose the first, although no trial can pass; the live Pods have no sidecar
 	}
 	if err = x.Run(ctx); errors.Is(err, runner.ErrNoReply) {
 		for _, barrier := range r.workload.Barriers(ctx) {

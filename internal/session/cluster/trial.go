@@ -18,9 +18,8 @@ func (r *Run) RunTrial(ctx context.Context, step trial.Step) (trial.Observation,
 		if err := r.copy.Exposed(ctx); err != nil {
 			return trial.Observation{}, err
 		}
-		r.copy.SeePeers(r.peers.watchFor(step))
 	}
-	o, err := r.runUnderAlarms(ctx, step)
+	o, err := r.runWithSidecars(ctx, step)
 	if err == nil && r.copy != nil {
 		r.checkReached(&o)
 		r.peers.add(r.Goal, step, o)
@@ -35,5 +34,8 @@ func (r *Run) RunTrial(ctx context.Context, step trial.Step) (trial.Observation,
 
 // runUnderAlarms ends also while Pods are replaced: with Live a limit that is too low harms users before there is any load.
 func (r *Run) runUnderAlarms(ctx context.Context, step trial.Step) (trial.Observation, error) {
+	if r.copy != nil {
+		r.copy.SeePeers(r.watchPeers(step))
+	}
 	return runner.Alarmed(r.runner.RunTrial, r.alarms...)(ctx, step)
 }

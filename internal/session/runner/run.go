@@ -22,7 +22,9 @@ type run struct {
 	*Runner
 	step     trial.Step
 	scenario scenarios.Scenario
-	watch    Watching
+	// stretched: the scenario is longer than the step says.
+	stretched bool
+	watch     Watching
 	// fresh: every replica was started for this trial.
 	fresh   bool
 	applied time.Time
@@ -107,7 +109,7 @@ func (t *run) second(s loadgen.Second) {
 	row := SecondOf(s)
 	instances := t.Workload.Instances()
 	for i, series := range t.watch.Series() {
-		c := observer.Second(series, t.loadBegan.Add(s.At))
+		c := observer.Latest(series, t.loadBegan.Add(s.At))
 		if i < len(instances) {
 			c.Restarts = instances[i].Restarts
 		}
@@ -131,12 +133,12 @@ func (t *run) limits(instances []workload.Instance) []trial.ContainerUse {
 
 // whyLost says why the trial may end early; "" if it goes on. Only the counters tell which limit causes a missed SLO,
 // and a kubelet may take half a minute to show them: a trial that ended earlier would say nothing. A kill needs no such
-// evidence.
+// evidence. The SLOs of a stretched trial allow more than its goal knows.
 func (t *run) whyLost() string {
 	o := t.soFar()
 	why, killed := trial.Lost(t.Goal, t.step, o)
 	unread := func(d trial.Doubt) bool { return d.Kind == trial.CountersMissing }
-	if !killed && slices.ContainsFunc(o.Invalid, unread) {
+	if !killed && (t.stretched || slices.ContainsFunc(o.Invalid, unread)) {
 		return ""
 	}
 	return why
@@ -155,7 +157,8 @@ func (t *run) soFar() trial.Observation {
 func (t *run) observation(ctx context.Context) trial.Observation {
 	interrupted := ctx.Err() != nil
 	closing := time.Now()
-	series := t.watch.Stop(ctx)
+	series := t.lastSeries(ctx)
+	unexplained := t.awaitExits(ctx, series)
 	o := t.base()
 	if waited := time.Since(closing); waited >= time.Second {
 		o.Closing = waited
@@ -180,7 +183,7 @@ func (t *run) observation(ctx context.Context) trial.Observation {
 			t.addQueries(ctx, &o, began, began.Add(o.Window))
 		}
 	}
-	o.Invalid = append(o.Invalid, t.Workload.Doubts()...)
+	o.Invalid = slices.Concat(o.Invalid, t.Workload.Doubts(), unexplained)
 	if interrupted {
 		o.Invalid = append(o.Invalid, trial.Doubt{Kind: trial.StoppedByUser, Text: trial.Interruption(ctx)})
 	}
@@ -191,7 +194,7 @@ func (t *run) observation(ctx context.Context) trial.Observation {
 func (t *run) filled(series []observer.Series) []trial.Second {
 	rows := slices.Clone(t.seconds)
 	for i, s := range series {
-		if s.Every == 0 {
+		if s.Every == 0 && s.Source == "" {
 			continue
 		}
 		for j := range rows {
@@ -287,33 +290,30 @@ func (t *run) addContainers(o *trial.Observation, series []observer.Series, from
 	o.Kills = observer.Classify(ends(t.Workload.Exits()), series, t.fresh, o.Start)
 }
 
-// page is the largest unit to which a kernel rounds memory limits; most use 4 KiB.
-const page = 64 * scenarios.KiB
-
 // differs compares the limits in force with those under test; "" if they agree. A limit that could not be read is a
-// missing counter instead.
+// missing counter instead. Every sample of a sidecar must have them; the first ones of a kubelet may be from before the trial.
 func (t *run) differs(s observer.Series) string {
-	if len(s.Samples) == 0 {
-		return ""
+	samples := s.Samples
+	if s.Every > 0 || s.Source == "" {
+		samples = samples[max(len(samples)-1, 0):]
 	}
-	last := s.Samples[len(s.Samples)-1]
 	want, _ := t.step.Settings.Of(s.Container)
-	var parts []string
 	open := func(r trial.Resource) bool {
 		return t.Goal.Open(t.step.Settings, trial.Limit{Container: s.Container, Resource: r})
 	}
-	if in := last.CPULimit; in != nil && !open(trial.CPU) {
-		if text := trial.OtherCPULimit(want.CPULimit, *in); text != "" {
-			parts = append(parts, text)
+	for _, sample := range samples {
+		var cpu, memory string
+		if in := sample.CPULimit; in != nil && !open(trial.CPU) {
+			cpu = trial.OtherCPULimit(want.CPULimit, *in)
+		}
+		if in := sample.MemoryLimit; in != nil && !open(trial.Memory) {
+			memory = observer.OtherMemoryLimit(want.MemoryLimit, *in)
+		}
+		if text := strings.Trim(cpu+", "+memory, ", "); text != "" {
+			return fmt.Sprintf("container %s of replica %d: %s", s.Container, s.Replica, text)
 		}
 	}
-	if in := last.MemoryLimit; in != nil && !open(trial.Memory) && (*in > want.MemoryLimit+page || *in < want.MemoryLimit-page) {
-		parts = append(parts, fmt.Sprintf("its memory limit was %v instead of %v", *in, want.MemoryLimit))
-	}
-	if len(parts) == 0 {
-		return ""
-	}
-	return fmt.Sprintf("container %s of replica %d: %s", s.Container, s.Replica, strings.Join(parts, ", "))
+	return ""
 }
 
 func ends(exits []workload.Exit) []observer.End {

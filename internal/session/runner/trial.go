@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -26,6 +27,8 @@ type Runner struct {
 	Load  func(context.Context, loadgen.Plan) (loadgen.Result, error)
 	// QueryExtreme asks a Prometheus; nil: there is none.
 	QueryExtreme QueryExtreme
+	// LeastWindow makes shorter loads stay in their last stage until so much is judged; 0: none is changed.
+	LeastWindow time.Duration
 	// Progress is called once a second and at each change of phase; may be nil.
 	Progress func(Progress)
 }
@@ -69,7 +72,7 @@ func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 	if err != nil {
 		return trial.Observation{}, err
 	}
-	scenario = step.Load(scenario)
+	scenario, stretched := stretch(step.Load(scenario), r.LeastWindow)
 	r.tell(Progress{Step: step, Phase: Starting, Planned: scenario.Duration()})
 	if err := r.scale(step.Replicas); err != nil {
 		return trial.Observation{}, err
@@ -82,7 +85,7 @@ func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 		}
 		return trial.Observation{}, fmt.Errorf("apply settings: %w", err)
 	}
-	t := &run{Runner: r, step: step, scenario: scenario, fresh: fresh, applied: time.Now()}
+	t := &run{Runner: r, step: step, scenario: scenario, stretched: stretched, fresh: fresh, applied: time.Now()}
 	t.watch = r.Watch(r.targets)
 	defer t.watch.Stop(ctx)
 	startup, ready, err := t.awaitReady(ctx)
@@ -104,6 +107,17 @@ func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 	}
 	r.tell(Progress{Step: step, Phase: Closing, Planned: scenario.Duration()})
 	return t.observation(ctx), nil
+}
+
+// stretch is false if s is judged for long enough.
+func stretch(s scenarios.Scenario, window time.Duration) (scenarios.Scenario, bool) {
+	lacking := window - (s.Duration() - s.Warmup)
+	if lacking <= 0 || len(s.Stages) == 0 {
+		return s, false
+	}
+	s.Stages = slices.Clone(s.Stages)
+	s.Stages[len(s.Stages)-1].For += lacking
+	return s, true
 }
 
 // scale does nothing for 0 replicas.

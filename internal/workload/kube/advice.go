@@ -45,7 +45,7 @@ func (k *Copy) adapt(e *edit) error {
 			}
 		}
 	}
-	return nil
+	return k.writeSidecars(e)
 }
 
 // followed keeps the order of variables, as one may refer to those before it.

@@ -30,6 +30,7 @@ type Copy struct {
 	// watchPeers is nil until SeePeers.
 	watchPeers PeerWatch
 	policies   policies
+	sidecars   Sidecars
 	// patched is what workload.copy_patch changes, a line each.
 	patched []string
 }

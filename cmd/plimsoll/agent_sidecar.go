@@ -1,0 +1,22 @@
+package main
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/plimsoll/plimsoll/internal/sidecar"
+	"github.com/plimsoll/plimsoll/loadgen/wire"
+)
+
+func (a *app) agentSidecarCommand() *cobra.Command {
+	var network bool
+	c := &cobra.Command{
+		Use:   "sidecar CONTAINER...",
+		Short: "Write the counters of other containers of this Pod to standard output, once a second",
+		Args:  cobra.MinimumNArgs(1),
+		RunE: func(c *cobra.Command, containers []string) error {
+			return sidecar.Run(c.Context(), containers, network, wire.NewRowWriter(unmuted(a.Out)).Write)
+		},
+	}
+	c.Flags().BoolVar(&network, "network", false, "also write what the Pod has received, and the connections that it has opened")
+	return c
+}

@@ -1,0 +1,43 @@
+package sidecar
+
+import (
+	"context"
+	"encoding/json"
+	"time"
+
+	"github.com/plimsoll/plimsoll/observer/connections"
+)
+
+// mostConnections of a row keep the log small.
+const mostConnections = 1000
+
+// Run emits a row about these containers every second, until ctx is done. With network, the rows also say what the Pod has received and
+// which connections it has opened.
+func Run(ctx context.Context, containers []string, network bool, emit func(row []byte) error) error {
+	p := newPod("/proc", containers)
+	defer p.close()
+	began, tick := time.Now(), time.NewTicker(time.Second)
+	defer tick.Stop()
+	for {
+		r := row{Readings: p.read(began)}
+		if network {
+			r.Received = p.proc.received()
+			if all, err := connections.Opened(); err == nil {
+				r.Connections = append([]connections.Connection{}, all[:min(len(all), mostConnections)]...)
+			}
+		}
+		r.Written = time.Since(began)
+		text, err := json.Marshal(r)
+		if err == nil {
+			err = emit(text)
+		}
+		if err != nil {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-tick.C:
+		}
+	}
+}

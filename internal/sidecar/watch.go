@@ -1,0 +1,82 @@
+package sidecar
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/plimsoll/plimsoll/observer"
+)
+
+// look is how often those who wait for a row or for a Pod look at what is in memory.
+const look = 50 * time.Millisecond
+
+// lastRowWithin is for a log whose connection broke. Otherwise the next row comes within a second.
+const lastRowWithin = 20 * time.Second
+
+// Watch has the counters of one trial.
+type Watch struct {
+	logs    *Logs
+	targets func() []observer.Target
+	stop    context.CancelFunc
+	done    chan struct{}
+	once    sync.Once
+	last    []observer.Series
+}
+
+// Watch begins a trial. It has all samples of new Pods, and those from now on of Pods that were kept.
+func (l *Logs) Watch(targets func() []observer.Target) *Watch {
+	l.mu.Lock()
+	for _, g := range l.logs {
+		g.forget()
+	}
+	l.mu.Unlock()
+	ctx, stop := context.WithCancel(context.Background())
+	w := &Watch{logs: l, targets: targets, stop: stop, done: make(chan struct{})}
+	go func() {
+		defer close(w.done)
+		for l.follow(targets()); pause(ctx, 4*look); {
+			l.follow(targets())
+		}
+	}()
+	return w
+}
+
+// pause is false if ctx is done.
+func pause(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(d):
+		return true
+	}
+}
+
+// Series has the order of the targets.
+func (w *Watch) Series() []observer.Series {
+	var all []observer.Series
+	for _, t := range w.targets() {
+		all = append(all, w.logs.series(t))
+	}
+	return all
+}
+
+// Stop waits for the next row of each sidecar that has written any, as long as ctx allows. Further calls return the same.
+func (w *Watch) Stop(ctx context.Context) []observer.Series {
+	w.once.Do(func() {
+		end := time.Now()
+		ctx, cancel := context.WithTimeout(ctx, lastRowWithin)
+		defer cancel()
+		behind := func(t observer.Target) bool {
+			heard := w.logs.heard(t)
+			return t.Pod.ContainerID != "" && !heard.IsZero() && heard.Before(end)
+		}
+		for slices.ContainsFunc(w.targets(), behind) && pause(ctx, look) {
+		}
+		w.stop()
+		<-w.done
+		w.last = w.Series()
+	})
+	return w.last
+}
