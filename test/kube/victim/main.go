@@ -42,7 +42,17 @@ func main() {
 	flag.DurationVar(&o.dieAfter, "die-after", 0, "after this long /alive answers 503; 0 is never")
 	flag.DurationVar(&o.crashAfter, "crash-after", 0, "after this long the process ends with exit code 3; 0 is never")
 	flag.IntVar(&o.childMiB, "child-mib", 0, "be a child that takes this much memory and ends")
+	firstProcess := flag.Bool("first-process", false, "end with exit code 100 unless it is PID 1, as s6-overlay does")
+	user := flag.Int("user", 0, "if it starts as root, go on as this user and group")
 	flag.Parse()
+	if *firstProcess && os.Getpid() != 1 {
+		fmt.Fprintln(os.Stderr, "victim: can only run as PID 1")
+		os.Exit(100)
+	}
+	if *user > 0 && os.Getuid() == 0 {
+		fmt.Fprintln(os.Stderr, "victim:", become(*user))
+		os.Exit(1)
+	}
 	if o.childMiB > 0 {
 		take(o.childMiB << 20)
 		time.Sleep(time.Second)
