@@ -40,6 +40,8 @@ type Client struct {
 	Metrics   metrics.Interface
 	Discovery discovery.DiscoveryInterface
 	Mapper    meta.RESTMapper
+	// Owners are those of the Jobs that a run makes, by namespace. They are set before its first Job.
+	Owners map[string][]metav1.OwnerReference
 }
 
 // Flags are kubectl's. Without them and a kubeconfig, New uses its own Pod's account.

@@ -1,6 +1,7 @@
 package kubernetes
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -11,6 +12,7 @@ import (
 	coordination "k8s.io/api/coordination/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	typed "k8s.io/client-go/kubernetes/typed/coordination/v1"
 )
 
@@ -39,16 +41,20 @@ func (h Holder) String() string { return fmt.Sprintf("run %s, process %d on %s",
 
 // Lease keeps other runs off an object. It is renewed until Release or Stop.
 type Lease struct {
-	leases typed.LeaseInterface
-	name   string
-	holder Holder
-	stop   context.CancelFunc
-	done   chan struct{}
-	unsure bool // it may exist or not: no reply came
-	heir   bool // takes over a Lease, but creates none
+	leases          typed.LeaseInterface
+	namespace, name string
+	holder          Holder
+	stop            context.CancelFunc
+	done            chan struct{}
+	unsure          bool    // it may exist or not: no reply came
+	heir            bool    // takes over a Lease, but creates none
+	expiry          *expiry // nil without a Deadline
 
 	mu   sync.Mutex
 	lost error
+	// owner is the Job that the Lease is known to have.
+	owner timer
+	uid   types.UID
 }
 
 // Unsure: Acquire failed, and this run or another may hold the Lease. Only release it.
@@ -58,25 +64,31 @@ func (l *Lease) Unsure() bool { return l.unsure }
 // the Lease in time, by this process's monotonic clock. waiting is called before such a wait. The error wraps ErrHeld
 // if the holder is alive. A Lease beside an error is Unsure.
 func Acquire(ctx context.Context, c *Client, namespace, name, run string, waiting func(Holder)) (*Lease, error) {
-	return acquire(ctx, c, namespace, name, run, waiting, false)
+	return newLease(c, namespace, name, run).acquire(ctx, waiting)
 }
 
 // Inherit is Acquire for the Lease of a dead run; ErrReleased if there is none.
 func Inherit(ctx context.Context, c *Client, namespace, name, run string, waiting func(Holder)) (*Lease, error) {
-	return acquire(ctx, c, namespace, name, run, waiting, true)
+	l := newLease(c, namespace, name, run)
+	l.heir = true
+	return l.acquire(ctx, waiting)
 }
 
-func acquire(ctx context.Context, c *Client, namespace, name, run string, waiting func(Holder), heir bool) (*Lease, error) {
-	l := &Lease{leases: c.Typed.CoordinationV1().Leases(namespace), name: name, holder: thisProcess(run), done: make(chan struct{}), unsure: true, heir: heir}
+func newLease(c *Client, namespace, name, run string) *Lease {
+	return &Lease{leases: c.Typed.CoordinationV1().Leases(namespace), namespace: namespace, name: name, holder: thisProcess(run), done: make(chan struct{}), unsure: true}
+}
+
+func (l *Lease) acquire(ctx context.Context, waiting func(Holder)) (*Lease, error) {
+	l.expiry.renew(ctx)
 	err := Retry(ctx, l.create)
-	if heir || apierrors.IsAlreadyExists(err) {
+	if l.heir || apierrors.IsAlreadyExists(err) {
 		err = l.takeOver(ctx, waiting)
 	}
-	if heir && apierrors.IsNotFound(err) {
+	if l.heir && apierrors.IsNotFound(err) {
 		err = ErrReleased
 	}
 	if err != nil {
-		err = fmt.Errorf("acquire lease %s/%s: %w", namespace, name, err)
+		err = fmt.Errorf("acquire lease %s/%s: %w", l.namespace, l.name, err)
 		if !l.unsure || errors.Is(err, ErrHeld) || errors.Is(err, ErrReleased) || apierrors.IsForbidden(err) || apierrors.IsNotFound(err) || apierrors.IsInvalid(err) {
 			return nil, err
 		}
@@ -95,16 +107,35 @@ func (l *Lease) create(ctx context.Context) error {
 	if l.heir {
 		return ErrReleased
 	}
-	_, err := l.leases.Create(ctx, l.object(nil), meta.CreateOptions{FieldManager: FieldManager})
+	return l.write(ctx, l.object(nil), true)
+}
+
+// write creates or updates the Lease. Its owner is the newest Job of this run's Deadline, and never that of another run.
+func (l *Lease) write(ctx context.Context, lease *coordination.Lease, create bool) (err error) {
+	owner := l.expiry.current()
+	lease.OwnerReferences = owner.owners
+	if create {
+		lease, err = l.leases.Create(ctx, lease, meta.CreateOptions{FieldManager: FieldManager})
+	} else {
+		lease, err = l.leases.Update(ctx, lease, meta.UpdateOptions{FieldManager: FieldManager})
+	}
+	if err == nil {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.owner, l.uid = owner, lease.UID
+	}
 	return err
 }
 
 func (l *Lease) takeOver(ctx context.Context, waiting func(Holder)) error {
 	seen, err := l.get(ctx)
+	if apierrors.IsNotFound(err) {
+		return l.put(ctx, nil)
+	}
 	if err != nil {
 		return err
 	}
-	if h := holderOf(seen); h.Run == l.holder.Run || h.ended() {
+	if h := holderOf(seen); seen.DeletionTimestamp == nil && (h.Run == l.holder.Run || h.ended()) {
 		return l.put(ctx, seen)
 	}
 	l.unsure = false
@@ -130,6 +161,9 @@ func (l *Lease) takeOver(ctx context.Context, waiting func(Holder)) error {
 		if err != nil {
 			return err
 		}
+		if now.DeletionTimestamp != nil { // its deadline has passed, and it is about to go
+			continue
+		}
 		if now.ResourceVersion != seen.ResourceVersion {
 			h := holderOf(now)
 			return fmt.Errorf("%w: %s", ErrHeld, h)
@@ -149,11 +183,12 @@ func (l *Lease) get(ctx context.Context) (found *coordination.Lease, err error) 
 // put replaces only the Lease that was seen.
 func (l *Lease) put(ctx context.Context, seen *coordination.Lease) error {
 	l.unsure = true
+	l.expiry.renew(ctx)
 	return Retry(ctx, func(ctx context.Context) error {
 		if seen == nil {
 			return l.create(ctx)
 		}
-		_, err := l.leases.Update(ctx, l.object(seen), meta.UpdateOptions{FieldManager: FieldManager})
+		err := l.write(ctx, l.object(seen), false)
 		if !apierrors.IsConflict(err) {
 			return err
 		}
@@ -165,7 +200,10 @@ func (l *Lease) put(ctx context.Context, seen *coordination.Lease) error {
 		if h := holderOf(now); err == nil && h != l.holder {
 			return fmt.Errorf("%w: %s%w", ErrHeld, h, ErrPermanent)
 		}
-		return err // nil if it is this run's: the reply to an earlier try was lost
+		if err == nil { // it is this run's: the reply to an earlier try was lost
+			l.uid = now.UID
+		}
+		return err
 	})
 }
 
@@ -202,22 +240,41 @@ func (l *Lease) keep(ctx context.Context) {
 			return
 		case <-tick.C:
 		}
-		one, cancel := context.WithTimeout(ctx, leaseTime/3)
-		now, err := l.leases.Get(one, l.name, meta.GetOptions{})
-		if err == nil && holderOf(now) == l.holder {
-			renewed := now.DeepCopy()
-			at := meta.NowMicro()
-			renewed.Spec.RenewTime = &at
-			_, err = l.leases.Update(one, renewed, meta.UpdateOptions{FieldManager: FieldManager})
-		} else if err == nil {
-			h := holderOf(now)
-			l.lose(fmt.Errorf("%w: %s took the lease over", ErrHeld, h))
+		if l.Lost() != nil {
+			return
 		}
-		cancel()
-		if apierrors.IsNotFound(err) {
-			l.lose(errors.New("somebody deleted the lease " + l.name))
+		l.expiry.renew(ctx)
+		if err := l.renew(ctx); ctx.Err() == nil {
+			l.expiry.warn(l.owner, err)
 		}
 	}
+}
+
+func (l *Lease) renew(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, 2*leaseTime/3)
+	defer cancel()
+	err := Retry(ctx, func(ctx context.Context) error {
+		now, err := l.leases.Get(ctx, l.name, meta.GetOptions{})
+		if err != nil {
+			return err
+		}
+		if h := holderOf(now); h != l.holder {
+			return fmt.Errorf("%w: %s took the lease over%w", ErrHeld, h, ErrPermanent)
+		}
+		now.Spec.RenewTime = new(meta.NowMicro())
+		return l.write(ctx, now, false)
+	})
+	switch {
+	case err == nil:
+		_ = l.expiry.sweep(ctx, l.owner.owners) // the next renewal tries again
+	case errors.Is(err, ErrHeld):
+		l.lose(err)
+	case apierrors.IsNotFound(err):
+		l.lose(cmp.Or(l.Lapsed(), errors.New("somebody deleted the lease "+l.name)))
+	default:
+		return err
+	}
+	return nil
 }
 
 func (l *Lease) lose(err error) {
@@ -260,10 +317,10 @@ func (l *Lease) Release(ctx context.Context) error {
 	if err != nil && !apierrors.IsNotFound(err) {
 		return fmt.Errorf("delete lease %s: %w", l.name, err)
 	}
-	return nil
+	return l.expiry.sweep(ctx, nil)
 }
 
-// Stop lets the Lease run out: the object is not restored yet.
+// Stop lets the Lease, and its Deadline, run out: the object is not restored yet.
 func (l *Lease) Stop() {
 	l.stop()
 	<-l.done

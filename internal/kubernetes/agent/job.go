@@ -68,7 +68,7 @@ func (j *agentJob) create(ctx context.Context, pod corev1.PodSpec, deadline time
 		return err
 	}
 	job, err := j.client.Typed.BatchV1().Jobs(j.namespace).Create(ctx, &batchv1.Job{
-		ObjectMeta: metav1.ObjectMeta{Name: j.name, Labels: j.labels},
+		ObjectMeta: metav1.ObjectMeta{Name: j.name, Labels: j.labels, OwnerReferences: j.client.Owners[j.namespace]},
 		Spec: batchv1.JobSpec{
 			BackoffLimit:            new(j.retries),
 			ActiveDeadlineSeconds:   new(int64((j.within + deadline).Seconds())),
@@ -216,15 +216,15 @@ func (j *agentJob) refused(ctx context.Context, spec corev1.PodSpec) error {
 	return err
 }
 
-// RemoveJobs deletes the load and reader Jobs of a dead run, which would go on until their deadline. A guard ends by
-// itself.
-func RemoveJobs(ctx context.Context, c *kubernetes.Client, namespace string, labels map[string]string) error {
+// RemoveJobs deletes the Jobs of a dead run, which would go on until their deadline. It spares the DeadlineJob of run, and a
+// guard, which ends by itself.
+func RemoveJobs(ctx context.Context, c *kubernetes.Client, namespace string, labels map[string]string, run string) error {
 	all := maps.Clone(labels)
 	all[labelManaged] = kubernetes.FieldManager
 	var jobs *batchv1.JobList
 	err := kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
 		jobs, err = c.Typed.BatchV1().Jobs(namespace).List(ctx, metav1.ListOptions{
-			LabelSelector: fields.Set(all).String() + "," + labelComponent + "!=" + guard})
+			LabelSelector: fields.Set(all).String() + "," + labelComponent + "!=" + guard + "," + labelRun + "!=" + run})
 		return err
 	})
 	if err != nil {

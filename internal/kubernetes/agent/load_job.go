@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/internal/clock"
@@ -51,6 +52,8 @@ type LoadJob struct {
 type place struct {
 	*LoadJob
 	pod *loadPod // nil: there is none
+	// single: this user may not give a Pod another plan, so each load has a Pod of its own.
+	single bool
 	// clock of the Pod when it was ready for the newest load.
 	clock clock.Clock
 }
@@ -72,9 +75,7 @@ const (
 // Run returns the result with times by this machine's clock, also if ctx is cancelled. A Pod that never starts is an
 // error; a Pod that is lost later gives an invalid result.
 func (j *LoadJob) Run(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
-	for len(j.places) < max(j.Size.Pods, 1) {
-		j.places = append(j.places, &place{LoadJob: j})
-	}
+	j.fill()
 	if plan.Once {
 		return j.once(ctx, plan)
 	}
@@ -100,6 +101,23 @@ func (j *LoadJob) Run(ctx context.Context, plan loadgen.Plan) (loadgen.Result, e
 		result.Notes = append(result.Notes, problem.Error())
 	}
 	return result, err
+}
+
+func (j *LoadJob) fill() {
+	for len(j.places) < max(j.Size.Pods, 1) {
+		j.places = append(j.places, &place{LoadJob: j})
+	}
+}
+
+// Prepare makes the Jobs that the next load lacks, and does not wait: their Pods start while the Pods under test do. What fails
+// here is tried again by Run, which reports it.
+func (j *LoadJob) Prepare(ctx context.Context) {
+	j.fill()
+	for _, p := range j.places {
+		if p.pod == nil && !p.single && p.create(ctx, map[string][]byte{}) != nil {
+			_ = p.close() // it ends by its deadline
+		}
+	}
 }
 
 // once sends one hit of each kind from the first Pod. The others start too: if the cluster has no room for them, nothing
@@ -134,7 +152,7 @@ func (j *place) load(ctx context.Context, plan loadgen.Plan) (loadgen.Result, er
 	}
 	used := j.pod != nil
 	result, taken, err := j.run(ctx, plan, content)
-	if used && !taken && ctx.Err() == nil { // the Pod was lost since the last load
+	if used && !taken && ctx.Err() == nil && !errors.Is(err, ErrNotStarted) { // the Pod was lost since the last load
 		result, _, err = j.run(ctx, plan, content)
 	}
 	return result, err
@@ -146,8 +164,10 @@ func (j *place) run(ctx context.Context, plan loadgen.Plan, content []byte) (res
 		taken: make(chan struct{}), ready: make(chan struct{}), begun: make(chan struct{}), ending: make(chan struct{})}
 	if j.pod == nil {
 		err = j.start(ctx, map[string][]byte{remote.PlanName(1): content})
+	} else if err = j.pod.give(ctx, content); err == nil {
+		err = j.awaitPod(ctx)
 	} else {
-		err = j.pod.give(ctx, content)
+		j.single = apierrors.IsForbidden(err)
 	}
 	switch {
 	case ctx.Err() != nil:
@@ -155,7 +175,7 @@ func (j *place) run(ctx context.Context, plan loadgen.Plan, content []byte) (res
 	case err == nil:
 		result, err = l.collect(ctx)
 	}
-	if l.Result == nil { // nobody knows what the Pod does
+	if l.Result == nil || j.pod.removed { // nobody knows what the Pod does, or it ends
 		err = cmp.Or(err, j.close())
 	}
 	return result, isClosed(l.taken), err
@@ -163,18 +183,23 @@ func (j *place) run(ctx context.Context, plan loadgen.Plan, content []byte) (res
 
 // startIdle starts the Pod unless there is one. It waits for its first plan.
 func (j *place) startIdle(ctx context.Context) error {
-	if j.pod != nil {
-		return nil
-	}
-	err := j.start(ctx, map[string][]byte{})
-	if err != nil {
+	if err := j.start(ctx, map[string][]byte{}); err != nil {
 		return errors.Join(err, j.close())
 	}
 	return nil
 }
 
-// start makes the Pod. entries hold its first plan, or nothing.
+// start makes the Pod unless there is one, and waits for it. entries hold its first plan, or nothing.
 func (j *place) start(ctx context.Context, entries map[string][]byte) error {
+	if j.pod == nil {
+		if err := j.create(ctx, entries); err != nil {
+			return err
+		}
+	}
+	return j.awaitPod(ctx)
+}
+
+func (j *place) create(ctx context.Context, entries map[string][]byte) error {
 	job := newAgentJob(j.Client, j.Namespace, "load", j.Labels, j.Template, j.Waits)
 	job.within = cmp.Or(j.StartWithin, StartWithin)
 	j.pod = &loadPod{agentJob: job, loads: len(entries)}
@@ -182,9 +207,17 @@ func (j *place) start(ctx context.Context, entries map[string][]byte) error {
 	if err != nil {
 		return fmt.Errorf("start a load Job in namespace %s: %w", j.Namespace, err)
 	}
-	pod, err := job.awaitStart(ctx)
+	return nil
+}
+
+// awaitPod returns at once if the Pod is known to have started.
+func (j *place) awaitPod(ctx context.Context) error {
+	if j.pod.log != nil {
+		return nil
+	}
+	pod, err := j.pod.awaitStart(ctx)
 	if err != nil {
-		return fmt.Errorf("load Job %s/%s: %w", j.Namespace, job.name, err)
+		return fmt.Errorf("load Job %s/%s: %w", j.Namespace, j.pod.name, err)
 	}
 	j.pod.place = placeOf(pod)
 	j.pod.log = &podLog{client: j.Client, namespace: pod.Namespace, pod: pod.Name, silent: loadSilent, lost: loadLost}

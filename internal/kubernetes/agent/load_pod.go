@@ -27,6 +27,8 @@ type loadPod struct {
 	loads int // that it was given
 	// pressed counts how often it was changed.
 	pressed int
+	// removed: its Job was deleted to end a load.
+	removed bool
 }
 
 // The kubelet writes a changed Secret into the volume when the Pod changes, which takes a second, and else once a minute.
@@ -89,6 +91,7 @@ func (l *load) steer(loading, reading context.Context) {
 		return
 	}
 	if p.write(reading, map[string][]byte{remote.StopName(p.loads): {}}) != nil || !p.press(reading, l.ending, tellWithin) {
+		p.removed = true
 		_ = p.remove() // SIGTERM: the agent ends the load and writes its result
 	}
 	sleep(reading, endWithin)

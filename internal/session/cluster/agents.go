@@ -47,11 +47,14 @@ func agentLabels(t kube.Target) map[string]string {
 	return map[string]string{labelWorkload: strings.TrimRight(name[:min(len(name), 63)], "-.")}
 }
 
-// removeAgents deletes the Jobs of a dead run on t. Without the right to, it says that they end by their deadline.
-func (l Load) removeAgents(ctx context.Context, client *kubernetes.Client, t kube.Target, say func(string)) error {
-	err := agent.RemoveJobs(ctx, client, t.Namespace, agentLabels(t))
+// noRun is the name of no run.
+const noRun = "none"
+
+// removeAgents deletes the Jobs of a dead run on t, and spares those of run. Without the right to, it says that they end by their deadline.
+func (l Load) removeAgents(ctx context.Context, client *kubernetes.Client, t kube.Target, run string, say func(string)) error {
+	err := agent.RemoveJobs(ctx, client, t.Namespace, agentLabels(t), run)
 	if l.in(t.Namespace) != t.Namespace {
-		err = errors.Join(err, agent.RemoveJobs(ctx, client, l.in(t.Namespace), agentLabels(t)))
+		err = errors.Join(err, agent.RemoveJobs(ctx, client, l.in(t.Namespace), agentLabels(t), run))
 	}
 	if apierrors.IsForbidden(err) {
 		say("the Jobs of an earlier run, if there are any, end by themselves: " + err.Error())
@@ -64,7 +67,7 @@ func (l Load) removeAgents(ctx context.Context, client *kubernetes.Client, t kub
 func (r *Run) removeEarlier(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, r.restoreTimeout())
 	defer cancel()
-	if err := r.Load.removeAgents(ctx, r.client, r.workload.Target(), r.Tell.Notice); err != nil {
+	if err := r.Load.removeAgents(ctx, r.client, r.workload.Target(), r.workload.Run(), r.Tell.Notice); err != nil {
 		r.Tell.Notice(err.Error()) // they end by their deadline
 	}
 }

@@ -4,6 +4,7 @@
 //	refusals.go  which workloads may not be copied or changed
 //	plan.go      what the user agrees to
 //	takeover.go  the safe order: guard, Lease, rehearsal, first change; and restoring
+//	deadline.go  how the cluster removes a copy if the run dies
 //	trial.go     one trial, under the alarms of alarms.go
 //	counters.go  where the counters come from; sidecar.go the usual source
 //	reach.go     that the load reaches a copy
@@ -87,7 +88,7 @@ type Run struct {
 	sidecars    sidecars
 	// missing is what the result will lack.
 	missing []preflight.Missing
-	// guarded: the namespace has what a guard needs.
+	// guarded: the cluster cleans up if this run dies.
 	guarded bool
 	// patched: the scenario file changes the copy's Pod.
 	patched bool
@@ -98,6 +99,8 @@ type Run struct {
 	runner   *runner.Runner
 	// send is the load without any handling of errors.
 	send runner.LoadFunc
+	// job sends it, if the place is inJob.
+	job *agent.LoadJob
 	// endInstruments ends the Pods that load and observe.
 	endInstruments func()
 	alarms         []runner.Alarm
@@ -132,7 +135,9 @@ func Open(ctx context.Context, request Request, file scenarios.File) (*Run, erro
 		workload: r.workload, target: r.workload.Target(), config: r.Config, image: r.image(), notice: r.Tell.Notice,
 		removeEarlier: r.removeEarlier, rehearse: r.rehearse, setAlarms: r.setAlarms,
 	}
-	if r.guarded {
+	if r.copy != nil {
+		r.takeover.workload = &expiring{Kube: r.workload, run: r}
+	} else if r.guarded {
 		r.takeover.startGuard = r.guardJob().Start
 	}
 	if err := r.takeover.begin(ctx); err != nil {
@@ -172,6 +177,7 @@ func (r *Run) prepareInstruments() error {
 	}
 	r.Tell.Notice("load: " + from)
 	r.send, r.peers.agent = send, &agent.Peers{Client: r.client, Image: r.image(), Template: r.template}
+	r.job = job
 	r.runner = &runner.Runner{Workload: underTest{r.workload, r}, File: file, Goal: r.Goal, Watch: r.watchCounters, Load: r.throughService(r.trialLoad(file.Traffic)),
 		QueryExtreme: r.Trials.QueryExtreme, Progress: r.Tell.Progress}
 	r.endInstruments = func() {

@@ -10,10 +10,13 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 )
 
-// whyNoGuard is empty if there can be a guard.
+// whyNoGuard is empty if the cluster cleans up after this run, should it die: a guard restores a live object, and a deadline removes a copy.
 func (r *Run) whyNoGuard(ctx context.Context, namespace string) string {
 	if r.NoGuard {
 		return "--guard=false"
+	}
+	if !r.Live {
+		return ""
 	}
 	return r.whyNoAccount(ctx, namespace, agent.GuardAccount)
 }
@@ -37,7 +40,7 @@ func (c Config) Guard(ctx context.Context, object, run string, watching func() e
 	}
 	guard := kube.Guard{
 		Client: client, Target: target, Run: run, Say: say, Watching: watching,
-		Also: func(ctx context.Context, t kube.Target) error { return c.Load.removeAgents(ctx, client, t, say) },
+		Also: func(ctx context.Context, t kube.Target) error { return c.Load.removeAgents(ctx, client, t, noRun, say) },
 	}
 	if err := guard.Watch(ctx); !errors.Is(err, context.Canceled) {
 		return fault.NotRestored(err)

@@ -19,7 +19,7 @@ type takeover struct {
 	image    string
 	notice   func(string)
 
-	// startGuard is nil if there can be no guard.
+	// startGuard is nil without a guard, which only a live object has.
 	startGuard func(context.Context) (end func() error, err error)
 	// removeEarlier deletes the Jobs of a dead run.
 	removeEarlier       func(context.Context)
@@ -60,7 +60,7 @@ func (t *takeover) begin(ctx context.Context) (err error) {
 	return t.workload.Begin(ctx)
 }
 
-// guard starts the guard, if possible. A copy may go without; a live object may not.
+// guard starts the guard, if there is to be one.
 func (t *takeover) guard(ctx context.Context) error {
 	if t.startGuard == nil {
 		return nil
@@ -69,14 +69,10 @@ func (t *takeover) guard(ctx context.Context) error {
 	switch {
 	case err == nil:
 		t.endGuard = end
-		return nil
-	case errors.Is(err, agent.ErrImage), ctx.Err() != nil: // the load needs the same image
-		return err
-	case t.config.Live:
-		return fmt.Errorf("%w\n  To run without a guard, add --guard=false", err)
+	case !errors.Is(err, agent.ErrImage) && ctx.Err() == nil: // the load needs the same image
+		err = fmt.Errorf("%w\n  To run without a guard, add --guard=false", err)
 	}
-	t.notice(fmt.Sprintf("no guard: %v\n  If this run is killed, the copy stays until somebody runs: plimsoll restore%s", err, t.config.ContextFlags(t.target.Namespace)))
-	return nil
+	return err
 }
 
 // end restores the workload, and then ends the guard. If restoring fails, the guard stays and tries again.

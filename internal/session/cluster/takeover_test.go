@@ -56,11 +56,9 @@ func TestSafeOrder(t *testing.T) {
 		fails      map[string]error
 		want, says string
 	}{
-		"a copy":                     {want: whole},
 		"the live object":            {live: true, want: whole},
-		"a copy goes without guard":  {fails: map[string]error{"guard": broken}, want: "guard lease clean rehearse alarms change restore", says: "no guard: broken"},
-		"the live object does not":   {true, map[string]error{"guard": broken}, "guard restore", "--guard=false"},
-		"the load has no image then": {false, map[string]error{"guard": agent.ErrImage}, "guard restore", "plimsoll image"},
+		"the guard does not start":   {true, map[string]error{"guard": broken}, "guard restore", "--guard=false"},
+		"the load has no image then": {true, map[string]error{"guard": agent.ErrImage}, "guard restore", "plimsoll image"},
 		"another run has the Lease":  {true, map[string]error{"lease": broken}, "guard lease restore unguard", "broken"},
 		"the rehearsal fails":        {true, map[string]error{"rehearse": broken}, "guard lease clean rehearse restore unguard", "nothing was changed: broken"},
 		"an alarm is on already":     {true, map[string]error{"alarms": broken}, "guard lease clean rehearse alarms restore unguard", "nothing was changed: broken"},
@@ -89,12 +87,12 @@ func TestSafeOrder(t *testing.T) {
 	}
 }
 
-// Ctrl-C ends the steps, and not the restoring. It is no reason to test a copy without its guard.
+// Ctrl-C ends the steps, and not the restoring.
 func TestInterruptedTakeoverRestores(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	interrupt()
 	s := &steps{fails: map[string]error{"guard": ctx.Err()}}
-	err := s.takeover(t, false).begin(ctx)
+	err := s.takeover(t, true).begin(ctx)
 	if got := strings.Join(s.done, " "); got != "guard restore" || err == nil || fault.KindOf(err) == fault.Restore {
 		t.Errorf("did %s: %v", got, err)
 	}

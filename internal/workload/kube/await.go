@@ -12,7 +12,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
+	"github.com/plimsoll/plimsoll/trial/metric"
 )
 
 const (
@@ -103,7 +105,7 @@ func (k *Kube) awaitRollout(ctx context.Context, giveUp func(pods []*core.Pod, w
 			told = true
 			k.say(fmt.Sprintf("%s waits, for up to %v: %s", k.target, patience, waits))
 		}
-		if failing(mine, now.started, k.file.Workload.Startup, time.Now()) != "" {
+		if failing(mine, now.started, k.file.Workload.Startup, time.Now()) != "" || hopeless(mine) && !k.mayRestart() {
 			if why != "" { // the limits are not the cause
 				return false, fmt.Errorf("%s can't run: %s", k.target, why)
 			}
@@ -130,6 +132,18 @@ func (k *Kube) awaitRollout(ctx context.Context, giveUp func(pods []*core.Pod, w
 			return false, errors.Join(err, fmt.Errorf("%s", s))
 		}
 	}
+}
+
+// mayRestart is true if an SLO allows restarts or OOM kills.
+func (k *Kube) mayRestart() bool {
+	for _, slos := range trial.NewGoal(k.file).SLOs {
+		if slices.ContainsFunc(slos, func(s scenarios.SLO) bool {
+			return (s.Metric == metric.Restarts || s.Metric == metric.OOMKills) && s.Value >= 1
+		}) {
+			return true
+		}
+	}
+	return false
 }
 
 // wait returns at the next change, after limit at the latest.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	core "k8s.io/api/core/v1"
@@ -40,6 +41,7 @@ func openCopy(ctx context.Context, k *Kube, o object) (Subject, error) {
 	c := &Copy{Kube: k}
 	c.policies = c.readPolicies(ctx)
 	c.manifest = copyOf(k.original, o, c.unselected(ctx, o, k.Template()), c.goesFirst(ctx, o))
+	endAtOnce(c.manifest)
 	if patch := k.file.Workload.CopyPatch.Reveal(); patch != "" {
 		if err := c.patch(patch); err != nil {
 			return nil, fmt.Errorf("workload.copy_patch: %w", err)
@@ -85,7 +87,14 @@ func (k *Copy) reclaim(ctx context.Context) error {
 	return k.recoverEarlier(ctx)
 }
 
+// Expire makes the cluster delete the copy, and all else that has its Owner, if this run dies. It is called before Reserve.
+func (k *Copy) Expire(d kubernetes.Deadline) { k.reserve = d.Acquire }
+
+// Owner is the Lease. It is known after Reserve.
+func (k *Copy) Owner() []meta.OwnerReference { return []meta.OwnerReference{k.lease.Owner()} }
+
 func (k *Copy) begin(ctx context.Context) error {
+	k.manifest.SetOwnerReferences(k.Owner())
 	o, err := k.create(ctx)
 	if err != nil {
 		return err
@@ -105,6 +114,11 @@ func (k *Copy) create(ctx context.Context, dryRun ...string) (object, error) {
 // await lowers the CPU request if no node has room for it. The limits stay: on a busy node the live Pods go first, and
 // the copy's result is on the safe side.
 func (k *Copy) await(ctx context.Context) (bool, error) {
+	starting, started := context.WithCancel(ctx)
+	var hastening sync.WaitGroup
+	hastening.Go(func() { k.hasten(starting) })
+	defer hastening.Wait()
+	defer started()
 	ready, err := k.awaitRollout(ctx, k.giveUp)
 	if err != nil && ctx.Err() == nil && k.giveUp(k.watch.now().pods, "", err) != nil {
 		k.cramped = true
@@ -186,14 +200,32 @@ func (k *held) deleteCopy(ctx context.Context) (done bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	for err = k.objects.delete(ctx, o, meta.DeletePropagationForeground); err == nil; {
-		if err := (scene{}).wait(ctx, time.Second/2); err != nil {
-			return true, fmt.Errorf("wait for the deletion of %s: %w", k.target, err)
+	if err := k.objects.delete(ctx, o, meta.DeletePropagationForeground); err != nil {
+		return true, fmt.Errorf("delete %s: %w", k.target, err)
+	}
+	began := time.Now()
+	for err == nil {
+		if err = (scene{}).wait(ctx, time.Second/4); err == nil {
+			_, err = k.objects.read(ctx, k.target.Object)
 		}
-		_, err = k.objects.read(ctx, k.target.Object)
 	}
-	if apierrors.IsNotFound(err) {
+	switch deadline, limited := ctx.Deadline(); {
+	case apierrors.IsNotFound(err):
 		return true, nil
+	case ctx.Err() != nil, limited && time.Until(deadline) < time.Second: // client-go then blames its rate limiter
+		return true, fmt.Errorf("%s is deleted, but after %v the cluster has not yet ended %s; it goes on with that by itself. --restore-timeout waits longer",
+			k.target, time.Since(began).Round(time.Second), k.lingering())
 	}
-	return true, fmt.Errorf("delete %s: %w", k.target, err)
+	return true, fmt.Errorf("%s is deleted, but whether its Pods have ended can't be read: %w", k.target, err)
+}
+
+// lingering names the Pods that are still there, as far as they are known.
+func (k *held) lingering() string {
+	var names []string
+	if k.watch != nil {
+		for _, p := range k.watch.now().pods {
+			names = append(names, fmt.Sprintf("Pod %s on node %s", p.Name, p.Spec.NodeName))
+		}
+	}
+	return cmp.Or(strings.Join(names, ", "), "all that belongs to it")
 }

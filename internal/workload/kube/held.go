@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
@@ -17,10 +18,12 @@ type held struct {
 	run     string
 	lease   *kubernetes.Lease
 	watch   *watch
+	// reserve takes the Lease for a run's trials.
+	reserve acquirer
 }
 
 func heldOf(c *kubernetes.Client, t Target, options Options) held {
-	return held{client: c, target: t, objects: t.store(c), options: options, run: rand.Text()[:12]}
+	return held{client: c, target: t, objects: t.store(c), options: options, run: rand.Text()[:12], reserve: kubernetes.Acquire}
 }
 
 func (k *held) Run() string { return k.run }
@@ -36,6 +39,14 @@ func (k *held) acquire(ctx context.Context, by acquirer) (err error) {
 		k.say(fmt.Sprintf("%s: %s holds the lease; waiting to see whether it is alive", k.target, h))
 	})
 	return err
+}
+
+// Explained is err, unless the cluster has taken this run for dead, which is then the cause.
+func (k *held) Explained(err error) error {
+	if err == nil || k.lease == nil {
+		return err
+	}
+	return cmp.Or(k.lease.Lapsed(), err)
 }
 
 func (k *held) say(text string) {

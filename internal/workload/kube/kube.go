@@ -116,7 +116,7 @@ func Open(ctx context.Context, client *kubernetes.Client, file scenarios.File, o
 // Reserve takes the Lease and restores what an earlier run left changed. Call Close even if it fails.
 func (k *Kube) Reserve(ctx context.Context) error {
 	return k.patiently(ctx, func(ctx context.Context) error {
-		if err := k.acquire(ctx, kubernetes.Acquire); err != nil {
+		if err := k.acquire(ctx, k.reserve); err != nil {
 			return err
 		}
 		return k.Subject.reclaim(ctx)

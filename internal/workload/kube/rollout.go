@@ -80,6 +80,24 @@ func of(pods []*core.Pod, mark string) []*core.Pod {
 // crashes of a container before its Pod is Ready until the trial gives up
 const crashes = 3
 
+// hopeless is true once a container that is not Ready was OOM-killed, or has ended twice. The trial is lost then, and the kubelet
+// would wait 10 and 20 seconds before the next starts.
+func hopeless(pods []*core.Pod) bool {
+	for _, p := range pods {
+		for _, s := range kubernetes.ContainerStatuses(p) {
+			end, last := s.State.Terminated, s.LastTerminationState.Terminated
+			if s.State.Waiting != nil {
+				end = last
+			}
+			killed := end != nil && end.Reason == "OOMKilled" || last != nil && last.Reason == "OOMKilled"
+			if !s.Ready && (killed || s.RestartCount > 1 || s.RestartCount == 1 && end != nil && end.ExitCode != 0) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // created is true once no container waits for its node or its image. Before the Pod is initialized one that runs is
 // enough: the others wait for it.
 func created(p *core.Pod) bool {
