@@ -89,7 +89,7 @@ func (e *expiry) renew(ctx context.Context) {
 			e.Say("the cluster cleans up again if this run dies")
 		}
 		e.dropped = false
-	case e.newest.owners == nil || e.newest.age() > dropAfter:
+	case e.newest.owners == nil || e.newest.age() > dropAfter && !e.warned: // else the Lease can't be written either
 		e.newest = timer{since: began}
 		if !e.dropped && ctx.Err() == nil {
 			e.Say(fmt.Sprintf("if this run is killed, what it made stays until the next run or \"plimsoll restore\": no Job with a deadline could be made: %v", err))

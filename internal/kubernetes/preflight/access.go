@@ -26,6 +26,7 @@ type Access struct {
 	Unknown   string   `json:"unknown,omitempty"` // why the cluster could not be asked
 	Absent    bool     `json:"absent,omitempty"`  // the cluster has no such API to grant
 	Seldom    bool     `json:"seldom,omitempty"`  // only some failures need it
+	shows     string
 }
 
 func (a Access) Granted() bool { return len(a.Denied) == 0 && a.Unknown == "" }
@@ -90,7 +91,7 @@ func ask(ctx context.Context, c *kubernetes.Client, rules []Rule, m Mode, namesp
 	var asking sync.WaitGroup
 	for i, rule := range rules {
 		a := &all[i]
-		*a = Access{Mode: m, Rule: rule.String(), Gives: rule.Gives, Required: !rule.Optional, Seldom: rule.Seldom}
+		*a = Access{Mode: m, Rule: rule.String(), Gives: rule.Gives, Required: !rule.Optional, Seldom: rule.Seldom, shows: rule.Shows}
 		if !rule.Cluster {
 			a.Namespace = namespace
 		}

@@ -48,6 +48,8 @@ type Missing struct {
 	Mode   Mode   `json:"mode"`
 	Fix    string `json:"fix"` // the missing RBAC rule, or what else to do
 	Blocks bool   `json:"blocks"`
+	// Unknown is what this user may not read, such as "nodes", if a run on a copy lacks no more than that.
+	Unknown string `json:"-"`
 }
 
 // Run returns an error if the cluster does not answer. Other gaps are in the Report.
@@ -69,7 +71,7 @@ func Run(ctx context.Context, c *kubernetes.Client, q Question) (Report, error) 
 		r.Access = append(r.Access, ask(ctx, c, about(forCopy(m, q), q), m, namespace, groups)...)
 	}
 	r.readNodes(ctx, c)
-	r.Sources = append(r.Sources, readerSource(ctx, c, q, r.granted(Reader, false)), metricsServer(ctx, c, q, groups))
+	r.Sources = append(r.Sources, r.sidecarSource(), readerSource(ctx, c, q, r.granted(Reader, false)), metricsServer(ctx, c, q, groups))
 	return r, nil
 }
 
@@ -104,7 +106,7 @@ func (r Report) Missing() []Missing {
 		case needs(a.Mode) && (a.Required || a.Mode == Proxy):
 			blocks = append(blocks, Missing{What: a.Gives, Mode: a.Mode, Fix: a.fix(), Blocks: true})
 		default:
-			rest = append(rest, Missing{What: fmt.Sprintf("%s (%s)", a.Gives, a.Mode), Mode: a.Mode, Fix: a.fix()})
+			rest = append(rest, Missing{What: fmt.Sprintf("%s (%s)", a.Gives, a.Mode), Mode: a.Mode, Fix: a.fix(), Unknown: a.shows})
 		}
 	}
 	for _, s := range r.Sources {

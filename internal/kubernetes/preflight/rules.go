@@ -33,6 +33,7 @@ type Rule struct {
 	Gives     string // what the result lacks without it
 	Optional  bool   // the mode works without it
 	Seldom    bool   // only some failures need it, so most results lack nothing
+	Shows     string // what is unknown without it, in a word or two; empty if it is not only about knowing
 	name      string // of the one object; empty: any
 }
 
@@ -59,14 +60,14 @@ func Rules(m Mode) []Rule {
 		}
 	case Nodes:
 		return []Rule{
-			{Resources: []string{"nodes"}, Verbs: follow, Cluster: true, Gives: "sizes and versions of the nodes, and whether one is short of memory", Optional: true},
+			{Resources: []string{"nodes"}, Verbs: follow, Cluster: true, Gives: "sizes and versions of the nodes, and whether one is short of memory", Optional: true, Shows: "nodes"},
 			{Group: "admissionregistration.k8s.io", Resources: []string{"mutatingwebhookconfigurations"}, Verbs: look, Cluster: true,
-				Gives: "webhooks that change Pods", Optional: true},
-			{Group: "argoproj.io", Resources: []string{"applications"}, Verbs: []string{"list"}, Cluster: true, Gives: "whether Argo CD would revert a trial", Optional: true},
+				Gives: "webhooks that change Pods", Optional: true, Shows: "webhooks"},
+			{Group: "argoproj.io", Resources: []string{"applications"}, Verbs: []string{"list"}, Cluster: true, Gives: "whether Argo CD would revert a trial", Optional: true, Shows: "Argo CD"},
 			{Group: "networking.k8s.io", Resources: []string{"networkpolicies"}, Verbs: []string{"list"}, Cluster: true,
 				Gives: "network policies of other namespaces that treat a copy differently", Optional: true, Seldom: true},
-			{Group: "kustomize.toolkit.fluxcd.io", Resources: []string{"kustomizations"}, Verbs: []string{"get"}, Cluster: true, Gives: "whether Flux would revert a trial", Optional: true},
-			{Group: "helm.toolkit.fluxcd.io", Resources: []string{"helmreleases"}, Verbs: []string{"get"}, Cluster: true, Gives: "whether Flux would revert a trial", Optional: true},
+			{Group: "kustomize.toolkit.fluxcd.io", Resources: []string{"kustomizations"}, Verbs: []string{"get"}, Cluster: true, Gives: "whether Flux would revert a trial", Optional: true, Shows: "Flux"},
+			{Group: "helm.toolkit.fluxcd.io", Resources: []string{"helmreleases"}, Verbs: []string{"get"}, Cluster: true, Gives: "whether Flux would revert a trial", Optional: true, Shows: "Flux"},
 		}
 	case Tune:
 		return tuneRules(follow)
@@ -107,8 +108,8 @@ func tuneRules(follow []string) []Rule {
 		{Group: "networking.k8s.io", Resources: []string{"networkpolicies"}, Verbs: []string{"list"}, Gives: "the reason if a network policy stops the load", Optional: true},
 		{Group: "autoscaling", Resources: []string{"horizontalpodautoscalers"}, Verbs: []string{"get", "list", "patch"}, Gives: "an HPA that does not scale during the search"},
 		{Group: "autoscaling.k8s.io", Resources: []string{"verticalpodautoscalers"}, Verbs: []string{"get", "list", "patch"},
-			Gives: "a VPA that changes nothing during the search", Optional: true},
-		{Group: "keda.sh", Resources: []string{"scaledobjects"}, Verbs: []string{"get", "list", "patch"}, Gives: "KEDA that does not scale during the search", Optional: true},
+			Gives: "a VPA that changes nothing during the search", Optional: true, Shows: "VPAs"},
+		{Group: "keda.sh", Resources: []string{"scaledobjects"}, Verbs: []string{"get", "list", "patch"}, Gives: "KEDA that does not scale during the search", Optional: true, Shows: "KEDA"},
 		{Group: "coordination.k8s.io", Resources: []string{"leases"}, Verbs: []string{"get", "list", "create", "update", "delete"}, Gives: "protection from a second run on the same workload"},
 		{Group: "metrics.k8s.io", Resources: []string{"pods"}, Verbs: []string{"get", "list"}, Gives: "usage by metrics-server", Optional: true},
 	}

@@ -3,6 +3,7 @@ package preflight
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -55,13 +56,22 @@ func metricsServer(ctx context.Context, c *kubernetes.Client, q Question, groups
 	return s
 }
 
+// sidecarSource needs only the log of the copy's Pod. Whether it can read that Pod's cgroups shows when it runs.
+func (r Report) sidecarSource() Source {
+	s := Source{Name: "cgroups, by a sidecar in the copy", Mode: Copy, Detail: "this user may not read the logs of Pods"}
+	if s.Answers = !slices.ContainsFunc(r.Access, func(a Access) bool { return a.Mode == Copy && slices.Contains(a.Denied, "get pods/log") }); s.Answers {
+		s.Detail = "may run; it measures every second"
+	}
+	return s
+}
+
 // readerSource does not start the reader's Pod; it says whether it could run.
 func readerSource(ctx context.Context, c *kubernetes.Client, q Question, granted bool) Source {
 	s := Source{
 		Name:  "kubelets, by a reader Pod",
 		Mode:  Reader,
-		Lacks: "throttling, memory peaks, child OOM kills and pressure: without them no CPU limit can be verified",
-		Fix:   fmt.Sprintf("kubectl apply -f deploy/rbac.yaml (ServiceAccount %s in namespace %s, with nodes/metrics)", q.ReaderAccount, q.Namespace),
+		Lacks: "counters for --live, and for a copy whose cgroups the sidecar can't read",
+		Fix:   fmt.Sprintf("an administrator runs: plimsoll preflight --setup (ServiceAccount %s in namespace %s, with nodes/metrics)", q.ReaderAccount, q.Namespace),
 	}
 	if !granted {
 		s.Detail = "this user may not run it in namespace " + q.Namespace

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -48,7 +49,27 @@ func (r *Run) checkRights(ctx context.Context, w scenarios.Workload) ([]prefligh
 	if r.Counters == fromReader && !report.Answers(preflight.Reader) {
 		return nil, fault.BadInput(errors.New("--metrics reader: " + report.Lacking(preflight.Reader) + "; nothing was changed"))
 	}
+	if !r.Live {
+		missing = withUnknown(missing)
+	}
 	return missing, nil
+}
+
+// withUnknown makes one entry of all that this user may not read. That is usual with the rights of one namespace.
+func withUnknown(all []preflight.Missing) (rest []preflight.Missing) {
+	var names []string
+	for _, m := range all {
+		if m.Unknown == "" {
+			rest = append(rest, m)
+		} else if !slices.Contains(names, m.Unknown) {
+			names = append(names, m.Unknown)
+		}
+	}
+	if len(names) == 0 {
+		return rest
+	}
+	text := strings.Join(names, ", ")
+	return append(rest, preflight.Missing{Mode: preflight.Nodes, Unknown: text, What: text + ": you may not read them, and the test of a copy goes without"})
 }
 
 // onCopy asks for the rights to change the copy, and not the workload.
@@ -90,6 +111,10 @@ func (r *Run) question(w scenarios.Workload) preflight.Question {
 func (r *Run) Warnings() []string {
 	var all []string
 	for _, m := range r.missing {
+		if m.Fix == "" {
+			all = append(all, "unknown, because you may not read them: "+m.Unknown)
+			continue
+		}
 		all = append(all, fmt.Sprintf("this result lacks %s; to get it: %s", m.What, strings.TrimSpace(m.Fix)))
 	}
 	if r.copy != nil {
@@ -118,10 +143,10 @@ func Preflight(ctx context.Context, request Request, file scenarios.File) (prefl
 	if err != nil {
 		return report, err
 	}
-	if w.Object != "" && !report.Ready() {
+	if !report.Ready() {
 		if narrow, err := preflight.Run(ctx, r.client, onCopy(r.question(w))); err == nil && narrow.Ready() {
 			report = narrow
-			r.Tell.Notice("your rights are enough to test a copy, and not for --live")
+			r.Tell.Notice("your rights are enough to test a copy, and not for --live on " + cmp.Or(w.Object, "every kind of workload"))
 		}
 	}
 	if w.Object != "" {

@@ -83,7 +83,7 @@ func (r *Run) setUp(ctx context.Context, namespace string) error {
 	all = slices.DeleteFunc(all, func(o unstructured.Unstructured) bool {
 		return o.GetKind() == "ClusterRole" && o.GetName() != reader.role && o.GetName() != guard.role
 	})
-	text := fmt.Sprintf("Set-up for namespace %s: a reader of the kubelets' counters, and a guard that restores workloads", namespace)
+	text := fmt.Sprintf("Set-up for namespace %s: a reader of the kubelets' counters, and a guard that restores workloads after --live", namespace)
 	for _, o := range all {
 		text += fmt.Sprintf("\n  creates  %s %s", o.GetKind(), o.GetName())
 	}
