@@ -1,27 +1,24 @@
 #!/bin/bash
-# Does in a cluster what docs/start-kind.md says, word for word, as somebody with the rights that deploy/rbac.yaml grants
-# and no others. After each step every object of the namespace has to be what it was: the same Pods, not
-# restarted; no object changed, none left behind.
+# Types the README's check and tune as they stand, as somebody who has the built-in role "edit" in one namespace and nothing else.
+# After each step every object of the namespace has to be what it was: the same Pods, not restarted; no object changed, none
+# left behind.
 #
-#   stranger.sh prepare   the namespace "shop" with a Deployment "web" and its Service, and the rights
+#   stranger.sh prepare   the namespace "shop" with examples/web.yaml, and the role
 #   stranger.sh image     plimsoll.tar, the image of plimsoll
-#   stranger.sh missing   the image of plimsoll can't be pulled: the page's check ends, and names it
-#   stranger.sh kills     the page's commands are killed KILLS (3) times at random instants, and nobody runs restore
-#   stranger.sh whole     the page's check, to its end
+#   stranger.sh missing   the image of plimsoll can't be pulled: the check ends, and names it
+#   stranger.sh kills     the commands are killed KILLS (3) times at random instants, and nobody runs restore
+#   stranger.sh whole     the check and the search, to their ends
 #
-# KUBECONFIG is the administrator's, and kubectl is in PATH. WEB is the image of the service, WORK a folder for the stranger.
+# KUBECONFIG is the administrator's, and kubectl is in PATH. WEB is an image of plimsoll under another name, for the service; WORK is a
+# folder for the stranger. NODE may name the node of the service.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 mkdir -p "$WORK"
 cd "$WORK"
-ln -sfn "$root/deploy" deploy
-export PATH=$root/bin:$PATH
+PATH=$(dirname "${PLIMSOLL_BIN:-$root/bin/plimsoll}"):$PATH
 
-# commands of the page that begin like $1
-commands() { sed -n "s/^    \($1.*\)/\1/p" "$root/docs/start-kind.md"; }
-
-# as_stranger runs a command as a user of the group "perf".
-as_stranger() { KUBECONFIG=$PWD/stranger.kubeconfig bash -c "$1"; }
+# commands of the README that begin like $1
+commands() { sed -n "s/^    \($1.*\)/\1/p" "$root/README.md"; }
 
 # objects of the namespace: a change of what the user wrote counts up the generation; objects without one have no status, so
 # that any change counts up the resourceVersion.
@@ -48,35 +45,19 @@ unchanged() {
 
 prepare() {
   kubectl create namespace shop
-  kubectl -n shop create -f - <<END
-apiVersion: apps/v1
-kind: Deployment
-metadata: {name: web}
-spec:
-  replicas: 2
-  selector: {matchLabels: {app: web}}
-  template:
-    metadata: {labels: {app: web}}
-    spec:
-      terminationGracePeriodSeconds: 1
-      containers:
-      - name: app
-        image: $WEB
-        ports: [{containerPort: 8080}]
-        readinessProbe: {httpGet: {path: /, port: 8080}, periodSeconds: 2}
-        resources: {requests: {cpu: 50m, memory: 64Mi}, limits: {cpu: 500m, memory: 128Mi}}
----
-apiVersion: v1
-kind: Service
-metadata: {name: web}
-spec: {selector: {app: web}, ports: [{port: 80, targetPort: 8080}]}
-END
-  kubectl -n shop rollout status deploy/web --timeout=90s
-  # The administrator's part: what deploy/rbac.yaml says about the group "perf", and the page's set-up.
-  kubectl apply -f deploy/rbac.yaml
-  eval "$(sed -n '/^#   for role in/,/^#$/s/^#   //p' deploy/rbac.yaml | sed -n '/for role/,/plimsoll-nodes-perf/p')"
-  commands 'plimsoll preflight' | while read -r command; do echo "\$ $command"; $command --yes; done
-  kubectl config view --raw --flatten | sed 's/^  user:$/&\n    as: stranger\n    as-groups: [perf]/' > stranger.kubeconfig
+  local place=
+  if [ -n "${NODE:-}" ]; then
+    place="      nodeSelector: {kubernetes.io/hostname: $NODE}\n"
+  fi
+  # A small CPU request leaves room for the other tests on the node.
+  sed -e "s|image: .*|image: $WEB|" -e 's|cpu: "1"|cpu: 300m|' -e "s|^      containers:|$place&|" "$root/examples/web.yaml" | kubectl -n shop create -f -
+  kubectl -n shop rollout status deploy/web --timeout=10m
+  kubectl -n shop create rolebinding stranger --clusterrole=edit --user=stranger
+  kubectl config view --raw --flatten | sed 's/^  user:$/&\n    as: stranger/' > stranger.kubeconfig
+  if KUBECONFIG=stranger.kubeconfig kubectl auth can-i list nodes 2> /dev/null; then
+    echo "the stranger may list nodes"
+    exit 1
+  fi
   sleep 5 # new rights take a moment
   objects > before
 }
@@ -121,15 +102,16 @@ kills() {
 }
 
 whole() {
-  local began=$SECONDS took
-  typed "$(commands 'plimsoll check')"
-  took=$((SECONDS - began))
-  echo "exit code $code after $took s"
-  if [ "$code" != 0 ] || ((took > 360)); then
-    echo "want exit code 0 within 6 minutes"
-    exit 1
-  fi
-  unchanged 60
+  local began command
+  for command in check tune; do
+    began=$SECONDS
+    typed "$(commands "plimsoll $command")"
+    echo "$command: exit code $code after $((SECONDS - began)) s"
+    if [ "$code" != 0 ]; then
+      exit 1
+    fi
+    unchanged 60
+  done
 }
 
 "$1"

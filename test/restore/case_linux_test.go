@@ -11,6 +11,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // trouble is one case: a search on a workload, what is done to it, and who puts back what it left.
@@ -45,7 +47,7 @@ type healer string
 const (
 	byCommand healer = "" // `plimsoll restore`
 	byNext    healer = "the next run"
-	byGuard   healer = "the guard" // as it runs in its Pod
+	byGuard   healer = "the guard" // as it runs in its Pod; for a copy, the deadline
 )
 
 // inTurn is the healer of a case by its number.
@@ -102,6 +104,9 @@ func (s *stage) play(ctx context.Context, p program, c trouble) (r result, err e
 		}
 	}
 	r.Healed = true
+	if c.By == byGuard && strings.Contains(e.said, "no Job with a deadline") { // it has said that it needs the command
+		c.By = byCommand
+	}
 	r.Bad, err = s.heal(ctx, p, c.By, edit.want)
 	return r, err
 }
@@ -141,6 +146,9 @@ func (s *stage) startArmed(ctx context.Context, p program, c trouble, edit *edit
 
 // heal has another process restore what is left, and returns what it did wrong.
 func (s *stage) heal(ctx context.Context, p program, by healer, want snapshot) ([]string, error) {
+	if by == byGuard && s.workload == onCopy {
+		return s.healByDeadline(ctx, want)
+	}
 	args := s.restoreArgs()
 	switch by {
 	case byNext:
@@ -158,6 +166,16 @@ func (s *stage) heal(ctx context.Context, p program, by healer, want snapshot) (
 	}
 	e, err := s.ending(ctx, code, run.said.String(), want)
 	return judgeHeal(e, by != byNext), err
+}
+
+// healByDeadline deletes the Jobs, as their controllers do at the deadline, and leaves the rest to the garbage collector.
+func (s *stage) healByDeadline(ctx context.Context, want snapshot) ([]string, error) {
+	err := s.typed.BatchV1().Jobs(s.namespace).DeleteCollection(ctx, metav1.DeleteOptions{PropagationPolicy: new(metav1.DeletePropagationForeground)}, metav1.ListOptions{})
+	if err != nil {
+		return nil, err
+	}
+	e, err := s.ending(ctx, 0, "(the deadline has passed)", want)
+	return judgeHeal(e, true), err
 }
 
 // ending compares the namespace with what should be there, as soon as it is the same, at the latest when the controllers

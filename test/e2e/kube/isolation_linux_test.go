@@ -51,15 +51,14 @@ func TestRoleForCopiesOnly(t *testing.T) {
 	}
 	s.user = "tester"
 	s.Apply(t, s.ns, strings.ReplaceAll(string(role), "WORKLOAD", "web"))
-	s.Kubectl(t, "-n", s.ns, "create", "serviceaccount", "plimsoll-guard")
-	s.Kubectl(t, "-n", s.ns, "create", "rolebinding", "tester", "--role=plimsoll-copy-of-web", "--user=tester", "--serviceaccount="+s.ns+":plimsoll-guard")
+	s.Kubectl(t, "-n", s.ns, "create", "rolebinding", "tester", "--role=plimsoll-copy-of-web", "--user=tester")
 	before := s.snapshot(t)
 	if code, printed := s.run(t, "preflight", "deploy/web", "-n", s.ns); code != 0 || !strings.Contains(printed, "enough to test a copy") {
 		t.Errorf("preflight: code %d\n%s", code, printed)
 	}
 	code, printed := s.onCopy(t, append(s.smallAgents(t), "--load-from", "job", "--image", kube.PlimsollImage)...)
-	if r := s.shortSearch(t, 1, code, printed); r.Trials[0].Observation.Load == nil || strings.Contains(printed, "no guard") {
-		t.Error("the trial had no load, or no guard")
+	if r := s.shortSearch(t, 1, code, printed); r.Trials[0].Observation.Load == nil || strings.Contains(printed, "no Job with a deadline") {
+		t.Error("the trial had no load, or no deadline")
 	}
 	if code, printed := s.tune(t); code != 3 || !strings.Contains(printed, "you lack rights") {
 		t.Errorf("--live: code %d\n%s", code, printed)

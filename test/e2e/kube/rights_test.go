@@ -40,6 +40,14 @@ func grant(t *testing.T, c clientset.Interface, namespace string, modes ...prefl
 	return user
 }
 
+// asEditor is s for a user who has the built-in role edit in its namespace, and nothing else.
+func (s site) asEditor(t *testing.T) site {
+	t.Helper()
+	s.user = "editor"
+	s.Kubectl(t, "-n", s.ns, "create", "rolebinding", s.user, "--clusterrole=edit", "--user="+s.user)
+	return s
+}
+
 // grantReader makes the ServiceAccount that reads the kubelets, with its right where allowed is true.
 func grantReader(t *testing.T, c clientset.Interface, namespace string, allowed bool) {
 	t.Helper()

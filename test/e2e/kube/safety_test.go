@@ -86,10 +86,17 @@ func TestNothingIsTouched(t *testing.T) {
 	}
 }
 
+// leftOfRuns names what runs have made and a snapshot does not show.
+func (s site) leftOfRuns(t *testing.T) string {
+	t.Helper()
+	return s.Kubectl(t, "-n", s.ns, "get", "jobs,pods,secrets", "-l", "app.kubernetes.io/managed-by=plimsoll", "-o", "name") +
+		s.Kubectl(t, "-n", s.ns, "get", "pods,services,replicasets", "-l", "plimsoll.dev/copy", "-o", "name")
+}
+
 // restoredWithin is how long a cluster may stay changed after its run has died.
 const restoredWithin = 90 * time.Second
 
-// Nobody has to be awake: a run that is killed is restored by the guard in the cluster.
+// Nobody has to be awake: after a run that is killed, the guard restores a live object, and a deadline removes a copy.
 func TestGuardRestores(t *testing.T) {
 	t.Parallel() // nothing is measured
 	onCopy := []string{"tune", "deploy/web", "-f", "scenarios.yaml", "--allow", "consumer"}
@@ -101,7 +108,8 @@ func TestGuardRestores(t *testing.T) {
 		once []string
 	}{
 		{"live", workloadOf("Deployment", "") + autoscalers, []string{"tune", "--live"}, trialBegun},
-		{"copy", workloadOf("Deployment", ""), onCopy, trialBegun},
+		{"copy, with the roles of rbac.yaml", workloadOf("Deployment", ""), onCopy, trialBegun},
+		{"copy, with the role edit", workloadOf("Deployment", ""), onCopy, trialBegun},
 		{"before it has its Lease", workloadOf("Deployment", ""), onCopy, []string{"jobs", "-o", "name"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -111,7 +119,11 @@ func TestGuardRestores(t *testing.T) {
 			t.Parallel() // nothing is measured
 			s := newSite(t, "deploy/web", c.manifests)
 			s.loadPlimsoll(t)
-			s.grantGuard(t)
+			if c.name == "live" {
+				s.grantGuard(t)
+			} else if strings.HasSuffix(c.name, "edit") {
+				s = s.asEditor(t)
+			}
 			s.write(t, file{Trials: 3, For: time.Minute, Time: 10 * time.Minute})
 			before := s.snapshot(t)
 			cmd, out := s.command(t, append(c.args, "-n", s.ns, "--yes", "--load-from", "job", "--image", kube.PlimsollImage)...)
@@ -134,7 +146,7 @@ func TestGuardRestores(t *testing.T) {
 			diff := "not looked at"
 			for diff != "" && time.Since(killed) < restoredWithin {
 				time.Sleep(time.Second)
-				diff = cmp.Diff(before, s.snapshot(t))
+				diff = cmp.Diff(before, s.snapshot(t)) + s.leftOfRuns(t)
 			}
 			if diff != "" {
 				t.Errorf("not restored %v after the kill (-before +after):\n%s\nplimsoll printed:\n%s\nthe Pods:\n%s", restoredWithin, diff, out,

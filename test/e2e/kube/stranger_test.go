@@ -9,26 +9,24 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/plimsoll/plimsoll/test/built"
 	"github.com/plimsoll/plimsoll/test/kube"
 )
 
-// The tutorial's commands do no harm, whatever happens to them. See ../stranger.sh.
+// The README's commands need only the role edit, and do no harm whatever happens to them. See ../stranger.sh.
 func TestStranger(t *testing.T) {
 	t.Parallel() // nothing is measured
 	c := shared.Start(t)
-	c.Victim(t)
+	program := built.Program(t, "cmd/plimsoll")
+	c.Plimsoll(t, program)
 	work := t.TempDir()
 	t.Cleanup(func() {
-		ctx := context.Background()
-		_ = c.Clients.CoreV1().Namespaces().Delete(ctx, "shop", metav1.DeleteOptions{})
-		for _, name := range []string{"plimsoll-nodes-perf", "plimsoll-kubelets-shop"} {
-			_ = c.Clients.RbacV1().ClusterRoleBindings().Delete(ctx, name, metav1.DeleteOptions{})
-		}
+		_ = c.Clients.CoreV1().Namespaces().Delete(context.Background(), "shop", metav1.DeleteOptions{})
 	})
 	do := func(step string) {
 		t.Helper()
 		cmd := exec.CommandContext(t.Context(), "../stranger.sh", step)
-		cmd.Env = append(c.Environment(), "WORK="+work, "XDG_CONFIG_HOME="+work, "WEB="+kube.VictimImage, fmt.Sprint("KILLS=", *strangerKills))
+		cmd.Env = append(c.Environment(), "WORK="+work, "XDG_CONFIG_HOME="+work, "PLIMSOLL_BIN="+program, "WEB="+kube.PlimsollImage, fmt.Sprint("KILLS=", *strangerKills))
 		out, err := cmd.CombinedOutput()
 		t.Logf("%s:\n%s", step, out)
 		if err != nil {
