@@ -6,8 +6,8 @@
 #
 # The copy of a workload whose name has more than 48 characters has a shorter one, which the plan shows.
 #
-# Whoever may create Pods can run them as any ServiceAccount of the namespace. So bind the ServiceAccount plimsoll-guard to this
-# Role too, and not to the ClusterRole plimsoll-guard, which may change workloads.
+# Whoever may create Pods can run them as any ServiceAccount of the namespace. A copy needs no guard, so do not bind the ServiceAccount
+# plimsoll-guard there to the ClusterRole of that name, which may change workloads.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

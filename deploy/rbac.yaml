@@ -1,4 +1,5 @@
 # Least privilege for each way in which Plimsoll works on a cluster. `plimsoll preflight` says which of it is granted.
+# Who has the built-in role "edit" in a namespace needs none of this to test a copy there.
 #
 #   plimsoll-read     compat and scan: look, change nothing
 #   plimsoll-nodes    what plimsoll-read cannot see from within a namespace: nodes, webhooks, and what Argo CD and Flux do
@@ -8,7 +9,7 @@
 #   plimsoll-load     run the load in a Job (in the workload's namespace, or that of --load-namespace)
 #   plimsoll-reader   read the kubelets' counters in a Job; for the user who starts it
 #   plimsoll-kubelets what that Job's ServiceAccount may do: read metrics of nodes, and nothing else
-#   plimsoll-guard    what the ServiceAccount of the guard may do: restore a workload whose run died
+#   plimsoll-guard    what the ServiceAccount of the guard may do: restore a workload whose run with --live died
 #
 # Apply it as a cluster administrator:
 #
@@ -25,7 +26,7 @@
 #   kubectl -n shop create serviceaccount plimsoll-guard
 #   kubectl -n shop create rolebinding plimsoll-guard --clusterrole=plimsoll-guard --serviceaccount=shop:plimsoll-guard
 #
-# "plimsoll tune --setup" does the last four by itself, after asking.
+# "plimsoll tune --setup" does the last four by itself, after asking. They are for --live, and for Pods that the sidecar can't read.
 #
 # Whoever may patch workloads or create Jobs in a namespace can run any image there, as any of its ServiceAccounts, and so reach
 # all that these and the namespace's Secrets open. Grant plimsoll-tune, -load and -reader to people who have that trust anyway;
