@@ -113,10 +113,15 @@ func (c *check) sameLoad(goal trial.Goal, simulated bool) error {
 
 // otherMachine says how the baseline's machine differs from that of b; empty if it doesn't, or that does not matter.
 func (c *check) otherMachine(b *testbed) string {
-	if c.earlier == nil || b.simulated || c.OtherMachine {
+	if c.earlier == nil || b.simulated || c.OtherMachine || c.nodesUnknown(b) {
 		return ""
 	}
 	return baseline.OtherMachine(c.earlier.Machine, b.machine())
+}
+
+// nodesUnknown is true if both ran in a cluster, and one of the two users may not read nodes.
+func (c *check) nodesUnknown(b *testbed) bool {
+	return c.earlier != nil && b.cluster != nil && c.earlier.Machine.Kernel == "" && (c.earlier.Machine.Cores == 0 || b.machine().Cores == 0)
 }
 
 func (c *check) goal(g trial.Goal) baseline.Goal {
@@ -159,6 +164,9 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 	report := runs.ReportOf(r.contents)
 	report.Check = new(baseline.Conclude(goal, trials, err))
 	report.Check.Notes = append(report.Check.Notes, r.bed.warnings...)
+	if c.nodesUnknown(r.bed) {
+		report.Check.Notes = append(report.Check.Notes, "whether the baseline ran on the same kind of node is unknown, without the right to read nodes; --node-selector chooses one kind")
+	}
 	if c.first {
 		report.Next = &reports.Next{Command: c.tuneCommand(r.subject, r.bed.file.Workload.Namespace), Time: expectSearch(r.bed.goal).Time}
 	}

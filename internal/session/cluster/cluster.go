@@ -88,7 +88,7 @@ type Run struct {
 	sidecars    sidecars
 	// missing is what the result will lack.
 	missing []preflight.Missing
-	// guarded: the cluster cleans up if this run dies.
+	// guarded: the object is live, and the namespace has what a guard needs.
 	guarded bool
 	// patched: the scenario file changes the copy's Pod.
 	patched bool

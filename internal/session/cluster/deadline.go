@@ -23,7 +23,7 @@ type expiring struct {
 
 func (e *expiring) Reserve(ctx context.Context) error {
 	r, home := e.run, e.Target().Namespace
-	if r.guarded {
+	if !r.NoGuard {
 		deadline, err := r.deadline(ctx, home)
 		if err != nil {
 			return err
@@ -34,7 +34,7 @@ func (e *expiring) Reserve(ctx context.Context) error {
 		return err
 	}
 	r.client.Owners = map[string][]metav1.OwnerReference{home: r.copy.Owner()}
-	if away := r.Load.in(home); away != home && r.guarded && r.place == inJob {
+	if away := r.Load.in(home); away != home && !r.NoGuard && r.place == inJob {
 		if err := e.reserveAway(ctx, away); err != nil {
 			r.Tell.Notice(fmt.Sprintf("if this run is killed, its load in namespace %s goes on to the end of the trial, and its Job stays for up to %v: %v",
 				away, r.agentDeadline(), err))

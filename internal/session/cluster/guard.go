@@ -10,7 +10,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 )
 
-// whyNoGuard is empty if the cluster cleans up after this run, should it die: a guard restores a live object, and a deadline removes a copy.
+// whyNoGuard is empty if there can be a guard. A copy needs none: it has a deadline.
 func (r *Run) whyNoGuard(ctx context.Context, namespace string) string {
 	if r.NoGuard {
 		return "--guard=false"

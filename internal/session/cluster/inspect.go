@@ -32,7 +32,7 @@ func (r *Run) inspect(ctx context.Context, file scenarios.File) (err error) {
 		return err
 	}
 	why := r.whyNoGuard(ctx, namespace)
-	if r.guarded = why == ""; !r.guarded {
+	if r.guarded = r.Live && why == ""; why != "" {
 		r.Tell.Notice(fmt.Sprintf("no guard: %s\n  If this run is killed, nothing is restored until somebody runs: plimsoll restore%s", why, r.client.Context.Flags(namespace)))
 	}
 	r.place = r.Load.place(file.Traffic, r.Live, r.client.Inside())

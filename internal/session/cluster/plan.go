@@ -50,7 +50,7 @@ func (r *Run) confirm(ctx context.Context) error {
 	if r.Live {
 		r.Tell.Notice(r.livePlan(plan))
 	} else {
-		r.Tell.Notice(copyPlan(r.workload.Original(), plan, r.workload.File(), r.Trials.Expect(r.Goal), r.missing, r.guarded))
+		r.Tell.Notice(copyPlan(r.workload.Original(), plan, r.workload.File(), r.Trials.Expect(r.Goal), r.missing, !r.NoGuard))
 	}
 	if r.Trials.Search && r.Goal.Shaped {
 		r.Tell.Notice(fmt.Sprintf("To confirm the values it sends a burst of some seconds at %d times the soak's rate. With an HPA on CPU, a short trial has up to %d times the highest rate",
@@ -74,12 +74,16 @@ func (b *planLines) line(word, format string, args ...any) {
 
 func (b *planLines) lack(missing []preflight.Missing) {
 	for _, m := range missing {
+		if m.Fix == "" {
+			b.line("unknown", "%s", reports.Clean(m.What))
+			continue
+		}
 		b.line("missing", "%s", reports.Clean(m.What))
 		b.line("", "  %s", reports.Clean(m.Fix))
 	}
 }
 
-func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estimate, missing []preflight.Missing, guarded bool) string {
+func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estimate, missing []preflight.Missing, expires bool) string {
 	var b planLines
 	fmt.Fprintf(&b, "%s in namespace %s is not changed: plimsoll tests a copy of it\n", t, t.Namespace)
 	pods := "one Pod that gets"
@@ -90,8 +94,8 @@ func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estim
 	if plan.CopyService != "" {
 		b.line("", "and Service %s, through which the copy gets the load", plan.CopyService)
 	}
-	if guarded {
-		b.line("", "and a guard: a small Pod that deletes the copy if this run dies")
+	if expires {
+		b.line("", "and a Job without Pods, whose deadline makes the cluster remove all this if the run dies")
 	}
 	b.line("sends", "%s", sent(file))
 	if assumed := file.Traffic.Assumed; len(assumed) > 0 {

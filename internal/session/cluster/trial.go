@@ -16,8 +16,11 @@ func (r *Run) RunTrial(ctx context.Context, step trial.Step) (trial.Observation,
 	}
 	if r.copy != nil {
 		if err := r.copy.Exposed(ctx); err != nil {
-			return trial.Observation{}, err
+			return trial.Observation{}, r.workload.Explained(err)
 		}
+	}
+	if r.place == inJob {
+		r.job.Prepare(ctx)
 	}
 	o, err := r.runWithSidecars(ctx, step)
 	if err == nil && r.copy != nil {
@@ -29,7 +32,7 @@ func (r *Run) RunTrial(ctx context.Context, step trial.Step) (trial.Observation,
 	if r.floors != nil {
 		r.floors.add(r.workload.Floors(ctx))
 	}
-	return o, cmp.Or(r.workload.Redeployed(ctx), err) // a deploy may be why there is an error
+	return o, r.workload.Explained(cmp.Or(r.workload.Redeployed(ctx), err)) // a deploy may be why there is an error
 }
 
 // runUnderAlarms ends also while Pods are replaced: with Live a limit that is too low harms users before there is any load.
