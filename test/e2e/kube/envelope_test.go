@@ -22,10 +22,9 @@ func TestLongEnvelope(t *testing.T) {
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "")+withService)
 	s.write(t, file{Trials: 1, Replicas: 2, Hit: "/?burn=5ms", Rate: 20, SLOs: "[p90 < 2s]"})
 	s.loadPlimsoll(t)
-	grantReader(t, s.Clients, s.ns, true)
 	before := s.snapshot(t)
 	code, printed := s.run(t, "envelope", "deploy/web", "-f", "scenarios.yaml", "--yes", "--cpu", "100m,200m", "--max-replicas", "2", "--max-rate", "24/s",
-		"--metrics", "reader", "--image", kube.PlimsollImage, "-o", "hpa=hpa.yaml", "-o", "patch=patch.yaml")
+		"--image", kube.PlimsollImage, "-o", "hpa=hpa.yaml", "-o", "patch=patch.yaml")
 	t.Log(printed)
 	s.unchanged(t, before, printed)
 	r := s.report(t, printed)

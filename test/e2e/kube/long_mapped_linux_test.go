@@ -19,14 +19,7 @@ import (
 // pays for it, so the memory limit has to hold it.
 func TestLongMappedFileOnAWarmNode(t *testing.T) {
 	whole(t)
-	const size = 300 * scenarios.MiB
-	folder := unreadFile(t, int(size))
-	manifests := strings.NewReplacer(
-		"terminationGracePeriodSeconds: 1,", "terminationGracePeriodSeconds: 1, volumes: [{name: data, hostPath: {path: "+folder+"}}],",
-		"name: app,", "name: app, volumeMounts: [{name: data, mountPath: /data, readOnly: true}],",
-		"memory: 128Mi", "memory: 512Mi").Replace(workloadOf("Deployment", "-map, /data/index"))
-	s := newSite(t, "deploy/web", manifests+withService)
-	s.loadPlimsoll(t)
+	s := warmSite(t)
 	grantReader(t, s.Clients, s.ns, true)
 	s.write(t, file{Trials: 12, Rate: 40, Startup: 40 * time.Second, Warmup: 5 * time.Second, For: 62 * time.Second, Time: 20 * time.Minute,
 		Tuning: "bounds: {cpu: {min: 400m, max: 1}, memory: {min: 128Mi, max: 1Gi}}"})
@@ -40,9 +33,38 @@ func TestLongMappedFileOnAWarmNode(t *testing.T) {
 			reason = e.LimitReason
 		}
 	}
-	if code != 0 || limit < int64(size) || !strings.Contains(reason, "for files that the first Pod on a node has to read") {
-		t.Errorf("code %d; a limit of %s, and a file of %v: %s", code, trial.Memory.Text(limit), size, reason)
+	if code != 0 || limit < int64(mappedSize) || !strings.Contains(reason, "for files that the first Pod on a node has to read") {
+		t.Errorf("code %d; a limit of %s, and a file of %v: %s", code, trial.Memory.Text(limit), mappedSize, reason)
 	}
+}
+
+// A sidecar sees no live Pod, but it sees what the copy maps without paying for it.
+func TestSidecarSeesFilesThatOthersPayFor(t *testing.T) {
+	s := warmSite(t)
+	s.write(t, file{Trials: 1, Start: "current", Startup: time.Minute, Tuning: "bounds: {memory: {min: 128Mi, max: 1Gi}}"})
+	_, printed, _ := s.auto(t, "tune")
+	r := s.report(t, printed)
+	if len(r.Trials) == 0 {
+		t.Fatal("no trial ran")
+	}
+	if c := r.Trials[0].Observation.Containers[0]; c.MappedBeside == nil || *c.MappedBeside < mappedSize || *c.MappedFile > mappedSize/2 {
+		t.Errorf("want a file of %v that the copy is not charged for: %+v", mappedSize, c)
+	}
+}
+
+const mappedSize = 300 * scenarios.MiB
+
+// warmSite has live Pods that have read a file of mappedSize.
+func warmSite(t *testing.T) site {
+	t.Helper()
+	folder := unreadFile(t, int(mappedSize))
+	manifests := strings.NewReplacer(
+		"terminationGracePeriodSeconds: 1,", "terminationGracePeriodSeconds: 1, volumes: [{name: data, hostPath: {path: "+folder+"}}],",
+		"name: app,", "name: app, volumeMounts: [{name: data, mountPath: /data, readOnly: true}],",
+		"memory: 128Mi", "memory: 512Mi").Replace(workloadOf("Deployment", "-map, /data/index"))
+	s := newSite(t, "deploy/web", manifests+withService)
+	s.loadPlimsoll(t)
+	return s
 }
 
 // unreadFile writes a file "index" that is not in the page cache, and returns its folder.

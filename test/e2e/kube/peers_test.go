@@ -25,18 +25,23 @@ metadata: {name: %[1]s}
 spec: {selector: {app: %[1]s}, ports: [{port: 80, targetPort: 8080}]}
 `
 
-// A copy that waits for another service says so: a container in its Pod sees the connections. It is gone with the copy.
+// A copy that waits for another service says so: its sidecar sees the connections, or else an ephemeral container. Either is gone with the copy.
 func TestCopyNamesItsDependency(t *testing.T) {
 	t.Parallel()
+	t.Run("sidecar", func(t *testing.T) { namesItsDependency(t, "sidecar", 15*time.Second) })
+	t.Run("reader", func(t *testing.T) { namesItsDependency(t, "reader", 45*time.Second) })
+}
+
+func namesItsDependency(t *testing.T, source string, judged time.Duration) {
 	s := newUnreadySite(t, "deploy/web", fmt.Sprintf(callerOf, "db", "-lock, 50ms")+fmt.Sprintf(callerOf, "web", "-calls, http://$(DB_SERVICE_HOST)/work"))
 	s.loadPlimsoll(t)
 	s.awaitReady(t)
 	s.Kubectl(t, "-n", s.ns, "rollout", "status", "deploy/db", "--timeout=90s")
-	s.write(t, file{Trials: 4, Hit: "/work", Rate: 40, Warmup: 3 * time.Second, For: 45 * time.Second, Start: "ample",
+	s.write(t, file{Trials: 4, Hit: "/work", Rate: 40, Warmup: 3 * time.Second, For: judged, Start: "ample",
 		Tuning: "bounds: {cpu: {min: 50m, max: 1}, memory: {min: 64Mi, max: 256Mi}}"})
 	grantReader(t, s.Clients, s.ns, true)
 	before := s.snapshot(t)
-	code, printed := s.run(t, "tune", "deploy/web", "-f", "scenarios.yaml", "--yes", "--load-from", "here", "--metrics", "reader", "--image", kube.PlimsollImage)
+	code, printed := s.run(t, "tune", "deploy/web", "-f", "scenarios.yaml", "--yes", "--load-from", "here", "--metrics", source, "--image", kube.PlimsollImage)
 	if !strings.Contains(printed, "it waits for db:80") {
 		t.Errorf("code %d, and the dependency is not named:\n%s", code, printed)
 	}

@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"testing"
@@ -35,18 +36,18 @@ func v2Site(t *testing.T, args string, changes ...string) site {
 	return s
 }
 
-// v2File judges for a minute, in which the kubelet has three samples.
+// v2File judges for half a minute, unless f says how long.
 func v2File(f file) file {
-	f.Startup, f.Warmup, f.For, f.Time = 3*time.Minute, 5*time.Second, 62*time.Second, time.Hour
+	f.Startup, f.Warmup, f.For, f.Time = 3*time.Minute, 5*time.Second, cmp.Or(f.For, 30*time.Second), time.Hour
 	f.SLOs = "[p90 < 2s, errors < 1%]"
 	return f
 }
 
-// asUser runs a command on a copy, with the load and the counters from Jobs.
+// asUser runs a command on a copy, with the load from a Job. The counters come from the sidecar and from nowhere else, unless args say so.
 func (s site) asUser(t *testing.T, command string, args ...string) (code int, printed string) {
 	t.Helper()
 	code, printed = s.run(t, slices.Concat([]string{command, s.object, "-f", "scenarios.yaml", "--yes",
-		"--load-from", "job", "--metrics", "reader", "--image", kube.PlimsollImage}, args)...)
+		"--load-from", "job", "--metrics", "sidecar", "--image", kube.PlimsollImage}, args)...)
 	t.Logf("%s ended with %d and printed:\n%s", command, code, printed)
 	return code, printed
 }
@@ -62,8 +63,12 @@ func TestV2CheckOfARoundedQuota(t *testing.T) {
 		t.Fatalf("no cgroup of systemd has a quota of 730m: the node is not like theirs\n%s", counters)
 	}
 	s.write(t, v2File(file{Trials: 1}))
-	if code, printed := s.asUser(t, "check"); code != 0 || !strings.Contains(printed, "The limits hold") {
-		t.Errorf("code %d, want 0 and limits that hold", code)
+	code, printed := s.asUser(t, "check")
+	if code != 0 || !strings.Contains(printed, "The limits hold") {
+		t.Fatalf("code %d, want 0 and limits that hold", code)
+	}
+	if c := s.report(t, printed).Trials[0].Observation.Containers[0]; c.CPULimit != 730 || c.Refaults == nil {
+		t.Errorf("want a quota of 730m, and refaults: %+v", c)
 	}
 }
 
@@ -80,10 +85,15 @@ func TestV2OutOfMemory(t *testing.T) {
 }
 
 // Its file does not fit into its limit, so it reads about 2000 pages a second again. It is never killed, and meets the SLOs.
-func TestV2Thrashing(t *testing.T) {
+func TestV2Thrashing(t *testing.T) { thrashing(t, 0, "sidecar") }
+
+// In a minute the kubelet has three samples.
+func TestV2ThrashingByKubelet(t *testing.T) { thrashing(t, 62*time.Second, "reader") }
+
+func thrashing(t *testing.T, judged time.Duration, source string) {
 	s := v2Site(t, "-map=/data/index, -write-mib=100", "memory: 128Mi", "memory: 40Mi")
-	s.write(t, v2File(file{Trials: 1, Start: "current", Rate: 20}))
-	_, printed := s.asUser(t, "tune")
+	s.write(t, v2File(file{Trials: 1, Start: "current", Rate: 20, For: judged}))
+	_, printed := s.asUser(t, "tune", "--metrics", source)
 	r := s.report(t, printed)
 	if len(r.Trials) == 0 || r.Trials[0].Verdict.Mode != trial.Thrashing {
 		t.Errorf("want thrashing: %s", brief(r))
