@@ -8,15 +8,15 @@ import (
 )
 
 func (a *app) agentSidecarCommand() *cobra.Command {
-	var network bool
+	var connections bool
 	c := &cobra.Command{
 		Use:   "sidecar CONTAINER...",
 		Short: "Write the counters of other containers of this Pod to standard output, once a second",
 		Args:  cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, containers []string) error {
-			return sidecar.Run(c.Context(), containers, network, wire.NewRowWriter(unmuted(a.Out)).Write)
+			return sidecar.Run(c.Context(), containers, connections, wire.NewRowWriter(unmuted(a.Out)).Write)
 		},
 	}
-	c.Flags().BoolVar(&network, "network", false, "also write what the Pod has received, and the connections that it has opened")
+	c.Flags().BoolVar(&connections, "connections", false, "also write the connections that the Pod has opened")
 	return c
 }

@@ -11,17 +11,16 @@ import (
 // mostConnections of a row keep the log small.
 const mostConnections = 1000
 
-// Run emits a row about these containers every second, until ctx is done. With network, the rows also say what the Pod has received and
-// which connections it has opened.
-func Run(ctx context.Context, containers []string, network bool, emit func(row []byte) error) error {
+// Run emits a row about these containers every second, until ctx is done. With opened, the rows also have the connections that the Pod
+// has opened.
+func Run(ctx context.Context, containers []string, opened bool, emit func(row []byte) error) error {
 	p := newPod("/proc", containers)
 	defer p.close()
 	began, tick := time.Now(), time.NewTicker(time.Second)
 	defer tick.Stop()
 	for {
-		r := row{Readings: p.read(began)}
-		if network {
-			r.Received = p.proc.received()
+		r := row{Readings: p.read(began), Received: p.proc.received()}
+		if opened {
 			if all, err := connections.Opened(); err == nil {
 				r.Connections = append([]connections.Connection{}, all[:min(len(all), mostConnections)]...)
 			}

@@ -27,7 +27,7 @@ type Sidecars struct {
 // SidecarSet is what a Pod gets.
 type SidecarSet struct {
 	Containers []corev1.Container
-	// Of names the sidecar that reads a container. That of the first container also reads the network.
+	// Of names the sidecar that reads a container. That of the first container also reads the connections.
 	Of map[string]string
 	// PullSecrets are those of the Pod template.
 	PullSecrets []corev1.LocalObjectReference
@@ -55,7 +55,7 @@ func (s Sidecars) For(ctx context.Context, spec corev1.PodSpec, names []string, 
 			at = len(set.Containers)
 			set.Containers = append(set.Containers, corev1.Container{
 				Name: kubernetes.CountersSidecar(at), Image: own.Image, ImagePullPolicy: own.ImagePullPolicy,
-				Args:          []string{"agent", "sidecar", fmt.Sprintf("--network=%t", at == 0)},
+				Args:          []string{"agent", "sidecar", fmt.Sprintf("--connections=%t", at == 0)},
 				Env:           []corev1.EnvVar{{Name: "GOMAXPROCS", Value: "1"}},
 				RestartPolicy: new(corev1.ContainerRestartPolicyAlways), TerminationMessagePolicy: own.TerminationMessagePolicy,
 				Resources: fit(sidecarNeeds(), ranges), SecurityContext: security,

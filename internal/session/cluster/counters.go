@@ -57,13 +57,11 @@ func (r *Run) withoutSidecar(ctx context.Context, namespace, why string) error {
 		r.counters, r.countersWhy = fromPrometheus, "; no reader: "+missing+r.countersWhy
 	case r.DryRun:
 		r.counters = fromMetricsServer
+	case r.runner != nil: // the run has begun, and its report has one line for this
+		return fmt.Errorf("no further trial could pass, because the counters can't be read; no sidecar: %s; no reader: %s. Or give --prometheus-url", why, missing)
 	default:
-		begin := "no trial could pass, so nothing was started: CPU throttling and kills can't be read"
-		if r.runner != nil {
-			begin = "no trial could pass, so the run ends: CPU throttling and kills can't be read"
-		}
-		return fmt.Errorf("%s: %s\n  No sidecar reads them either: %s\n"+
-			"  Or give --prometheus-url. To create it by hand, as an administrator of the cluster:\n%s", begin, missing, why, readerCommands(namespace))
+		return fmt.Errorf("no trial could pass, so nothing was started: CPU throttling and kills can't be read: %s\n  No sidecar reads them either: %s\n"+
+			"  Or give --prometheus-url. To create the ServiceAccount by hand, as an administrator of the cluster:\n%s", missing, why, readerCommands(namespace))
 	}
 	return nil
 }

@@ -90,7 +90,7 @@ func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estim
 	if estimate.Pods > 1 {
 		pods = fmt.Sprintf("up to %d Pods, spread over the nodes, that get", estimate.Pods)
 	}
-	b.line("creates", "%s: %s no live traffic, with empty volumes; and Pods for the load and for reading counters", plan.Copy, pods)
+	b.line("creates", "%s: %s no live traffic, with empty volumes; a sidecar or a Pod that reads its counters; and Pods for the load", plan.Copy, pods)
 	if plan.CopyService != "" {
 		b.line("", "and Service %s, through which the copy gets the load", plan.CopyService)
 	}

@@ -33,7 +33,7 @@ type sidecars struct {
 	stale bool
 	// harmless: the service has started beside them, or failed without them too.
 	harmless bool
-	// worked: they have read a whole trial.
+	// worked: they have read a Pod.
 	worked bool
 	// learned is how often the users were corrected; failed, how many trials in a row they spoiled.
 	learned, failed int
@@ -154,7 +154,8 @@ func (u underTest) AwaitReady(ctx context.Context) (time.Duration, bool, error) 
 	if ready && err == nil {
 		r.sidecars.harmless = true
 		err = r.sidecars.logs.AwaitReadable(waiting, r.targets)
-	} else if err == nil && !r.sidecars.worked { // only counters tell why it is not Ready
+		r.sidecars.worked = r.sidecars.worked || err == nil
+	} else if err == nil { // only counters tell why it is not Ready
 		err = r.sidecars.logs.Denied(r.targets())
 	}
 	end(nil)
@@ -198,7 +199,7 @@ func (r *Run) runWithSidecars(ctx context.Context, step trial.Step) (trial.Obser
 		case err == nil && r.copy.SidecarTrouble() != "":
 			why = r.mendSidecars(ctx, &sidecar.Unreadable{Why: r.copy.SidecarTrouble()})
 		default:
-			s.failed, s.worked = 0, s.worked || o.Window > 0 && !o.NeverReady
+			s.failed, s.stale = 0, o.Has(trial.CountersMissing) // new Pods show whether the sidecars still work
 			return o, err
 		}
 		if s.stale = true; why != "" {
@@ -226,10 +227,13 @@ func (r *Run) mendSidecars(ctx context.Context, u *sidecar.Unreadable) (why stri
 	return u.Why
 }
 
+// codeKilled is SIGKILL, which may be an OOM kill.
+const codeKilled = 137
+
 // crashed says how a container ended by itself before it was Ready; "" if none did.
 func (r *Run) crashed() string {
 	for _, e := range r.workload.Exits() {
-		if e.BeforeReady && (e.Reason == observer.ExitedError || e.Reason == observer.Completed) && e.Code != 137 { // SIGKILL
+		if e.BeforeReady && (e.Reason == observer.ExitedError || e.Reason == observer.Completed) && e.Code != codeKilled {
 			return fmt.Sprintf("container %s ends with exit code %d", e.Container, e.Code)
 		}
 	}
