@@ -24,14 +24,10 @@ const PostgresImage = "localhost/postgres:1"
 // Postgres loads that image, which is made of Debian's package.
 func (c *Cluster) Postgres(t *testing.T) {
 	t.Helper()
-	must := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 	top, err := exec.CommandContext(t.Context(), "go", "list", "-m", "-f", "{{.Dir}}").Output()
-	must(err)
+	if err != nil {
+		t.Fatal(err)
+	}
 	tests := filepath.Join(strings.TrimSpace(string(top)), "test")
 	install := exec.CommandContext(t.Context(), tests+"/oracle/services/quiet-install.sh", "pg_ctlcluster", "postgresql")
 	install.Dir = filepath.Dir(tests)
@@ -40,15 +36,28 @@ func (c *Cluster) Postgres(t *testing.T) {
 	}
 	root, dir := t.TempDir(), t.TempDir()
 	runAll(t, []string{"cp", built.Program(t, "test/kube/orders"), root}, []string{tests + "/kube/postgres.sh", root}, []string{"tar", "-C", root, "-cf", dir + "/files.tar", "."})
-	files, err := tarball.LayerFromFile(dir+"/files.tar", tarball.WithCompressionLevel(gzip.NoCompression))
+	c.LoadFiles(t, PostgresImage, dir+"/files.tar", "999:999", "/postgres.sh")
+}
+
+// LoadFiles loads an image whose root file system is a tar file.
+func (c *Cluster) LoadFiles(t *testing.T, as, tar, user string, entrypoint ...string) {
+	t.Helper()
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	files, err := tarball.LayerFromFile(tar, tarball.WithCompressionLevel(gzip.NoCompression))
 	must(err)
 	packed, err := mutate.ConfigFile(empty.Image, &v1.ConfigFile{OS: "linux", Architecture: runtime.GOARCH, RootFS: v1.RootFS{Type: "layers"},
-		Config: v1.Config{Entrypoint: []string{"/postgres.sh"}, User: "999:999", Env: []string{"PATH=/usr/bin:/bin"}}})
+		Config: v1.Config{Entrypoint: entrypoint, User: user, Env: []string{"PATH=/usr/bin:/bin"}}})
 	must(err)
 	packed, err = mutate.AppendLayers(packed, files)
 	must(err)
-	tag, err := name.NewTag(PostgresImage)
+	tag, err := name.NewTag(as)
 	must(err)
-	must(image.WriteArchive(dir+"/image.tar", tag, packed))
-	c.LoadArchive(t, dir+"/image.tar")
+	archive := filepath.Join(t.TempDir(), "image.tar")
+	must(image.WriteArchive(archive, tag, packed))
+	c.LoadArchive(t, archive)
 }

@@ -1,2 +1,2 @@
 #!/bin/sh
-exec prometheus-pushgateway --web.listen-address "127.0.0.1:$PORT" --persistence.file "" --log.level error
+exec prometheus-pushgateway --web.listen-address "${ADDRESS:-127.0.0.1}:$PORT" --persistence.file "" --log.level error

@@ -5,6 +5,6 @@ set -eu
 export CATALINA_HOME=/usr/share/tomcat10 CATALINA_BASE="$dir" CATALINA_OPTS=-XX:MaxRAMPercentage=60
 mkdir -p "$dir/conf/Catalina/localhost" "$dir/logs" "$dir/temp" "$dir/webapps" "$dir/work"
 cp "$CATALINA_HOME"/etc/* "$dir/conf"
-sed -i "s/port=\"8080\"/address=\"127.0.0.1\" port=\"$PORT\"/" "$dir/conf/server.xml"
+sed -i "s/port=\"8080\"/address=\"${ADDRESS:-127.0.0.1}\" port=\"$PORT\"/" "$dir/conf/server.xml"
 cp /etc/tomcat10/Catalina/localhost/examples.xml "$dir/conf/Catalina/localhost"
 exec "$CATALINA_HOME/bin/catalina.sh" run

@@ -3,7 +3,7 @@
 set -euo pipefail
 . ../fresh-dir.sh
 cat >"$dir/webdis.json" <<CONF
-{"http_host": "127.0.0.1", "http_port": $PORT, "redis_host": "127.0.0.2", "redis_port": $PORT,
+{"http_host": "${ADDRESS:-127.0.0.1}", "http_port": $PORT, "redis_host": "127.0.0.2", "redis_port": $PORT,
  "threads": 2, "pool_size": 10, "daemonize": false, "verbosity": 0, "logfile": "/dev/stderr"}
 CONF
 # Webdis answers with status 200 whatever Redis says, so a probe can't tell that Redis still reads its data.

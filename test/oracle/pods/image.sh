@@ -1,0 +1,37 @@
+#!/bin/bash
+# image.sh SERVICE FILE: writes the root file system of a service's image to the tar FILE. It holds a shell, the service's folder and
+# data, and what its image.txt lists of this machine, with the libraries that they need. Run it at the top of the repository.
+set -euo pipefail
+service=$1
+root=$(mktemp -d)
+trap 'rm -rf "$root"' EXIT
+mkdir -p "$root"/{etc,tmp,usr/{bin,sbin,lib,lib64}}
+ln -s usr/{bin,sbin,lib,lib64} "$root"
+
+# add copies files and folders. Links stay links, because programs find their home by them; what they lead to is added too.
+add() {
+  local path link
+  for path; do
+    path=$(realpath "$(dirname "$path")")/$(basename "$path")
+    if [ ! -e "$path" ] || [ -e "$root$path" ] || [ -L "$root$path" ]; then continue; fi
+    cp -a --parents "$path" "$root"
+    while read -r link; do
+      add "$(cd "$(dirname "$link")" && realpath -ms "$(readlink "$link")")"
+    done < <(find "$path" -type l ! -xtype l)
+  done
+}
+
+if grep -qx /usr/bin/java "test/oracle/services/$service/image.txt"; then
+  java=$(realpath /usr/bin/java)
+  add "${java%/bin/java}"/{bin,conf,lib,release}
+fi
+# shellcheck disable=SC2046 # the list has patterns
+add /usr/bin/{sh,bash,cat,chmod,cp,dirname,env,expr,ls,mkdir,mktemp,rm,sed,sleep,tty,uname,which} $(cat "test/oracle/services/$service/image.txt")
+mapfile -t libraries < <(find "$root" -type f \( -perm -u+x -o -name '*.so*' \) -printf '/%P\0' | xargs -0 ldd 2>/dev/null | grep -oP '/\S+(?= \(0x)' | sort -u)
+add "${libraries[@]}"
+cp -a --parents test/oracle/services/{fresh-dir.sh,"$service"} "$root"
+if [ -d ".cache/oracle/$service" ]; then cp -a --parents ".cache/oracle/$service" "$root"; fi
+echo 'service:x:1000:1000::/tmp:/bin/sh' >"$root/etc/passwd"
+chmod -R a+rX "$root"
+chmod 1777 "$root/tmp"
+tar -C "$root" -cf "$2" .

@@ -1,0 +1,122 @@
+package pods
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/kube"
+)
+
+// top of the repository, seen from this package.
+const top = "../../.."
+
+// service is a folder of test/oracle/services that has an image.txt.
+type service struct {
+	name string
+	// rate in hits per second is lower than in its file, so that several fit on two cores.
+	rate int
+	// long: the reference is a search with the kubelet's counters and long trials. Otherwise it is a search on this machine.
+	long bool
+}
+
+var services = []service{
+	{"tomcat", 100, true},
+	{"pushgateway", 50, true},
+	{"webdis", 500, false},
+	{"httpbin", 150, false},
+	{"prometheus", 50, false},
+	{"caddy", 50, false},
+}
+
+func (s service) file() string {
+	return filepath.Join(top, "test/oracle/services", s.name, "scenarios.yaml")
+}
+
+func (s service) read(t *testing.T) scenarios.File {
+	text, err := os.ReadFile(s.file())
+	must(t, err)
+	file, err := scenarios.Read(s.file(), text, scenarios.Environment{Dir: filepath.Dir(s.file()), LookupEnv: os.LookupEnv})
+	must(t, err)
+	return file
+}
+
+func (s service) image() string { return "localhost/oracle-" + s.name + ":1" }
+
+// deploy makes deploy/web in a new namespace. Its containers have no CPU values, so that a search has one soak.
+func (s service) deploy(t *testing.T, c *kube.Cluster) (namespace string) {
+	files := filepath.Join(t.TempDir(), "files.tar")
+	pack := exec.CommandContext(t.Context(), "test/oracle/pods/image.sh", s.name, files)
+	pack.Dir = top
+	if out, err := pack.CombinedOutput(); err != nil {
+		t.Fatalf("image of %s: %v\n%s", s.name, err, out)
+	}
+	c.LoadFiles(t, s.image(), files, "1000:1000")
+
+	w := s.read(t).Workload
+	var containers strings.Builder
+	for i, container := range w.Containers {
+		fmt.Fprintf(&containers, `
+      - name: %s
+        image: %s
+        command: [%s]
+        workingDir: /test/oracle/services/%s
+        env: [{name: PORT, value: "8080"}, {name: ADDRESS, valueFrom: {fieldRef: {fieldPath: status.podIP}}}]
+        resources: {requests: {memory: 128Mi}, limits: {memory: 512Mi}}`, container.Name, s.image(), strings.Join(container.Command, ", "), s.name)
+		if i == 0 {
+			fmt.Fprintf(&containers, `
+        ports: [{containerPort: 8080}]
+        readinessProbe: {httpGet: {path: %s, port: 8080}, periodSeconds: 2}`, w.Readiness.HTTPPath)
+		}
+	}
+	namespace = c.Namespace(t, nil)
+	c.Apply(t, namespace, `
+apiVersion: v1
+kind: Service
+metadata: {name: web}
+spec: {selector: {app: web}, ports: [{port: 80, targetPort: 8080}]}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web}
+spec:
+  selector: {matchLabels: {app: web}}
+  strategy: {type: Recreate}
+  template:
+    metadata: {labels: {app: web}}
+    spec:
+      containers:`+containers.String())
+	c.Kubectl(t, "-n", namespace, "create", "rolebinding", developer, "--clusterrole=edit", "--user="+developer)
+	c.Kubectl(t, "-n", namespace, "rollout", "status", "deploy/web", "--timeout=3m")
+	return namespace
+}
+
+// complete gives a generated file the service's traffic, SLOs and bounds, as its owner would, and then the keys of more.
+func (s service) complete(t *testing.T, generated, more string) {
+	read := func(path string) (keys map[string]any) {
+		text, err := os.ReadFile(path)
+		must(t, err)
+		must(t, yaml.Unmarshal(text, &keys))
+		return keys
+	}
+	file, own := read(generated), read(s.file())
+	file["traffic"], file["slos"] = own["traffic"], own["slos"]
+	file["tuning"].(map[string]any)["bounds"] = own["tuning"].(map[string]any)["bounds"]
+	must(t, yaml.Unmarshal([]byte(more), &file))
+	text, err := yaml.Marshal(file)
+	must(t, err)
+	must(t, os.WriteFile(generated, text, 0o644))
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
