@@ -40,10 +40,10 @@ IMAGE ?= ghcr.io/plimsoll/plimsoll:$(subst +,-,$(VERSION))
 BUILD = CGO_ENABLED=0 $(GO) build -trimpath -ldflags '-buildid= -s -w -X main.buildVersion=$(VERSION)'
 
 # These tests start the programs of `make build`; without the variables each test builds its own.
-kill check-noise restore e2e-v2 e2e-long: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
+kill check-noise restore e2e-v2 e2e-long oracle-pods: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
 kill check-noise restore e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
 
-.PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-soak oracle-capacity full-node kill check-noise screenshots restore test-v2 oracle-v2
+.PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-pods oracle-soak oracle-capacity full-node kill check-noise screenshots restore test-v2 oracle-v2
 .PHONY: site examples cluster cluster-down cluster-needs vm-needs e2e e2e-v2 e2e-kind e2e-long image image-push release release-tools release-dry-run clean
 
 help: ## print this list
@@ -70,7 +70,7 @@ test-fresh: ## make demo and make test in a clean clone of HEAD with empty cache
 lint cluster cluster-needs: export CGO_ENABLED = 0
 lint cluster cluster-needs: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 # The scripts in internal/ci are parts of one, without a first line of their own.
-SCRIPTS = .ci/run $(shell git ls-files '*.sh' ':!test/oracle' ':!internal/ci')
+SCRIPTS = .ci/run $(shell git ls-files '*.sh' ':!test/oracle/services' ':!test/oracle/envelope' ':!internal/ci')
 SCRIPT_PARTS = $(shell git ls-files 'internal/ci/*.sh' ':!internal/ci/check.sh' ':!internal/ci/install_release.sh')
 
 lint: ## gofmt, go vet, staticcheck, ineffassign, errcheck, shellcheck, apidiff, go.mod, and the rules on imports and links (test/lint)
@@ -140,6 +140,12 @@ oracle: build ## sixteen real services, or SERVICES=a,b: plimsoll tune, then a s
 
 oracle-soak: ORACLE = -soak
 oracle-soak: oracle ## one later soak of every service at the limits that plimsoll tune printed
+
+# What an earlier run has done is kept in .cache/oracle/pods. Three services run side by side.
+oracle-pods: build ## six of the services as Pods, or SERVICES=a,b: how long check and tune take in a cluster, and how good the values are
+	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
+	@for list in test/oracle/services/*/image.txt; do $$(dirname $$list)/install.sh || exit 1; done
+	$(GO) test -count=1 -v -timeout 5h -parallel 3 ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/pods' -services='$(SERVICES)'
 
 oracle-capacity: ORACLE = -capacity
 oracle-capacity: oracle ## plimsoll capacity, then a sweep for the highest rate that passes

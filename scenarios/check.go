@@ -163,7 +163,9 @@ func (r *reader) finishShape(s *shapeDraft) {
 		return
 	}
 	x := &s.scenario
-	x.Stages = s.stages()
+	if x.Stages = s.stages(); !r.openLengths(s) {
+		return
+	}
 	total := x.Duration()
 	switch {
 	case x.Kind == Spike && s.at+s.length > s.total:

@@ -39,8 +39,8 @@ func InitCommand(command []string, directory string) []byte {
 	if len(secrets) > 0 {
 		directory += "\n      # Passwords and tokens are not in this file. Set " + strings.Join(secrets, ", ") + " in the environment."
 	}
-	text := initHead + initLocal + initTraffic + initLoad + "  - throttled < 10%\n" + initTuning
-	return fill(text, "TIME", "30m", "BASE", "", "PATH", "/", "NAME", NameText(labelFor(command)), "COMMAND", strings.Join(quoted, ", "), "DIRECTORY", directory)
+	text := initHead + initLocal + initTraffic + initLocalLoad + "  - throttled < 10%\n" + initTuning
+	return fill(text, "TIME", "30m", "RATE", "50/s", "BASE", "", "PATH", "/", "NAME", NameText(labelFor(command)), "COMMAND", strings.Join(quoted, ", "), "DIRECTORY", directory)
 }
 
 // fill replaces each @KEY@ of text in one pass, so that values are not searched for keys. Values must be YAML:
@@ -190,12 +190,36 @@ scenarios:
     rate: 50/s
     warmup: 10s
     for: 2m
+` + initSLOs
 
+const initSLOs = `
 # What must hold. Kills for memory and restarts fail a trial even without a line here.
 slos:
   - p99 < 200ms
   - errors < 0.1%
 `
+
+const initFitted = `scenarios:
+  # Short: one for each limit that is tried. It begins with the whole rate, as a new Pod gets its share at once. The warm-up is
+  # not judged on latency. auto: the first trial shows how long the service warms up, and how many hits the SLOs need. A length
+  # such as 30s is kept.
+  - name: short
+    kind: ramp
+    from: @RATE@
+    warmup: auto
+    stages:
+      - {to: @RATE@, for: auto}
+  # Long and steady: confirms, and looks for leaks. auto is two minutes after the warm-up; half an hour or more finds slow leaks.
+  - name: soak
+    kind: soak
+    rate: @RATE@
+    warmup: auto
+    for: auto
+`
+
+const initLocalLoad = `
+# How much is sent. Set the rates to what one run of your service has to carry, over all replicas.
+` + initFitted + initSLOs
 
 const initTuning = `
 # What Plimsoll may change, and what it may spend on it.
@@ -324,23 +348,7 @@ traffic:@BASE@@ASSUMED@
       # expect: {status: [200]}
 
 # How much is sent. Set the rates to what your service has to carry at its peak, over all replicas.
-scenarios:
-  # Short: one for each limit that is tried. The warm-up is not judged on latency. A kubelet reads counters every 10 to 20
-  # seconds, and heaps and caches take their time to fill: shorter ones tell little. It begins with the whole rate, as a new Pod
-  # gets its share at once.
-  - name: short
-    kind: ramp
-    from: @RATE@
-    warmup: 30s
-    stages:
-      - {to: @RATE@, for: 2m30s}
-  # Long and steady: confirms, and looks for leaks. Half an hour or more finds slow ones.
-  - name: soak
-    kind: soak
-    rate: @RATE@
-    warmup: 1m
-    for: 6m
-
+` + initFitted + `
 # What must hold. Kills for memory and restarts fail a trial even without a line here.
 slos:@SLOS@
 `

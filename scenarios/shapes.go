@@ -25,6 +25,9 @@ type Scenario struct {
 	// Stages in order, at least one, whatever the kind.
 	Stages []Stage `json:"stages"`
 	SLOs   []SLO   `json:"slos,omitempty"`
+	// AutoWarmup and AutoLength: the file leaves the warm-up, or the length of the last stage, to Plimsoll.
+	AutoWarmup bool `json:"auto_warmup,omitempty"`
+	AutoLength bool `json:"auto_length,omitempty"`
 }
 
 // Stage is a piece of the load shape. Rates are in hits per second over all replicas.
@@ -181,7 +184,7 @@ func scenarioVariants(s *shapeDraft) []variant {
 		fields := []field{
 			must(field{key: "name", value: scalar(&x.Name, name()), doc: "What reports call it."}),
 			must(field{key: "kind", value: scalar(&x.Kind, choice(Ramp, Soak, Steps, Spike, Sine)), doc: "The kind of shape; it decides which keys there are."}),
-			{key: "warmup", value: scalar(&x.Warmup, duration(0, longest)), doc: "The first part of it, not judged on latency, throttling and usage; kills and restarts count."},
+			{key: "warmup", value: scalar(&x.Warmup, durationOrAuto(0, longest)), doc: "The first part of it, not judged on latency, throttling and usage; kills and restarts count. auto: as long as the first trial shows that the service needs."},
 		}
 		return append(append(fields, own...), field{key: "slos", value: list(&x.SLOs, 1, sloValue), doc: "What must hold in this scenario, in addition to the SLOs of the file."})
 	}
@@ -191,7 +194,8 @@ func scenarioVariants(s *shapeDraft) []variant {
 			must(field{key: "stages", value: ofK6(list(&s.legs, 1, legValue)), doc: "The rates it goes to, one after the other, each in a straight line."}),
 		)},
 		{"soak", "steady and long: leaks, saturation, confirmation", kind(
-			must(field{key: "rate", value: hits(&s.rate), doc: "The rate, which stays the same."}), length,
+			must(field{key: "rate", value: hits(&s.rate), doc: "The rate, which stays the same."}),
+			must(field{key: "for", value: scalar(&s.length, durationOrAuto(minStage, longest)), doc: "How long it lasts, warm-up included. auto: two minutes after the warm-up, or more if the SLOs need more hits."}),
 		)},
 		{"steps", "a staircase of rates, each held", kind(
 			must(field{key: "from", value: hits(&s.from), doc: "The rate of the first step."}),
@@ -220,7 +224,7 @@ func legValue(l *leg) value {
 	return object(l, "an entry of stages", func() []field {
 		return []field{
 			must(field{key: "to", value: scalar(&l.to, rate()), doc: "The rate at its end."}),
-			must(field{key: "for", value: scalar(&l.length, duration(minStage, longest)), doc: "How long it takes to get there; the same rate as before holds it."}),
+			must(field{key: "for", value: scalar(&l.length, durationOrAuto(minStage, longest)), doc: "How long it takes to get there; the same rate as before holds it. auto, in the last stage: until the warm-up is over and the SLOs have enough hits."}),
 		}
 	})
 }

@@ -37,6 +37,8 @@ type Goal struct {
 	// ResumedAt is the number of trials at the last resume. Doubtful ones before that no longer count.
 	ResumedAt int                  `json:"resumed_at,omitempty"`
 	Scenarios []scenarios.Scenario `json:"scenarios"`
+	// LeastWindow is the judged time that the source of the counters needs; 0: any.
+	LeastWindow time.Duration `json:"least_window_ns,omitempty"`
 	// Traffic is the digest of what is sent.
 	Traffic string `json:"traffic_sha256,omitempty"`
 	// Earlier is an earlier result for this workload, where this search begins.
@@ -112,6 +114,9 @@ func (g Goal) Further() []scenarios.Scenario {
 
 // Load that the step runs.
 func (s Step) Load(scenario scenarios.Scenario) scenarios.Scenario {
+	if s.Lengths != nil {
+		scenario = scenario.Lasting(s.Lengths.Warmup, s.Lengths.Window)
+	}
 	if s.Purpose == Burst {
 		return withBurst(scenario, s.Rate)
 	}

@@ -51,6 +51,8 @@ type Observation struct {
 	Invalid []Doubt `json:"invalid,omitempty"`
 	// Closing is how long the last counters took to arrive after the load.
 	Closing time.Duration `json:"closing_ns,omitempty"`
+	// LeastWindow is the judged time that the source of the counters needs from now on; 0: any.
+	LeastWindow time.Duration `json:"least_window_ns,omitempty"`
 	// Notes are warnings; they don't make the trial invalid.
 	Notes []string `json:"notes,omitempty"`
 }

@@ -52,6 +52,8 @@ type Step struct {
 	// Scenario by name, run Times times in a row; 0 is once.
 	Scenario string `json:"scenario"`
 	Times    int    `json:"times,omitempty"`
+	// Lengths are for a scenario that leaves them open.
+	Lengths *Lengths `json:"lengths,omitempty"`
 	// Rate replaces the stages of the scenario: it rises from half of this during the warm-up, and then stays for For. In hits per second
 	// over all replicas; 0: the scenario runs as it is. For a Burst it is the rate before and after.
 	Rate float64       `json:"rate_hits_per_second,omitempty"`

@@ -13,7 +13,7 @@ import (
 
 // Decide returns the next step of a search, or its result. The same trials always give the same step.
 //
-//  1. One trial with ample limits shows what the workload uses.
+//  1. One trial with ample limits shows what the workload uses, and how long trials have to be if the file leaves that open.
 //  2. Each limit in turn is bisected between the largest value that failed and the least that passed, to about 10%.
 //  3. Headroom is added to the least that passed.
 //  4. A soak on fresh replicas confirms exactly these values. So do every other scenario and a burst. If one fails, the limit that was
@@ -22,7 +22,8 @@ import (
 //
 // A trial tries one limit. Those found before it are at their recommended values, the others are ample.
 func Decide(goal trial.Goal, trials []trial.Trial) trial.Step {
-	step := newSearch(goal, trials).next()
+	s := newSearch(goal, trials)
+	step := s.goal.Timed(s.next())
 	step.Settings = goal.Allowed(step.Settings)
 	return step
 }

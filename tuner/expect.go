@@ -7,14 +7,14 @@ import (
 )
 
 // Expect guesses how many trials a search needs within its budget, and the time of their loads: one with ample limits, four for each
-// limit, and those that confirm.
+// limit, and those that confirm. Only the first is not fitted to the service.
 func Expect(g trial.Goal) (trials int, load time.Duration) {
 	confirming := confirmingOf(g)
 	for _, step := range confirming {
 		load += lengthOf(g, step)
 	}
 	probes := min(1+4*len(g.Limits), g.Tuning.MaxTrials-1)
-	return probes + len(confirming), load + time.Duration(probes)*g.Scenario(g.Tuning.Probe).Duration()
+	return probes + len(confirming), load + g.Fitted(nil).Scenario(g.Tuning.Probe).Duration() + time.Duration(probes-1)*g.Scenario(g.Tuning.Probe).Duration()
 }
 
 // confirmingOf a goal are the trials that it needs at least after the search, without their settings.
@@ -24,5 +24,5 @@ func confirmingOf(g trial.Goal) []trial.Step {
 }
 
 func lengthOf(g trial.Goal, step trial.Step) time.Duration {
-	return step.Load(g.Scenario(step.Scenario)).Duration()
+	return g.Timed(step).Load(g.Scenario(step.Scenario)).Duration()
 }

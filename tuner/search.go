@@ -46,6 +46,7 @@ type search struct {
 }
 
 func newSearch(goal trial.Goal, trials []trial.Trial) *search {
+	goal = goal.Fitted(trials)
 	s := &search{goal: goal, trials: trials}
 	for i := range trials {
 		t := &trials[i]

@@ -120,7 +120,7 @@ func (a *app) loadPlan(o loadOptions, args []string) (loadgen.Plan, []scenarios.
 	if err != nil {
 		return loadgen.Plan{}, nil, err
 	}
-	scenario, err := pick(file.Scenarios, o.Scenario)
+	scenario, err := pick(trial.NewGoal(file).Fitted(nil).Scenarios, o.Scenario)
 	if err != nil {
 		return loadgen.Plan{}, nil, err
 	}

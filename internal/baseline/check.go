@@ -62,6 +62,31 @@ const (
 
 // next returns the next trial of a check; ok is false if none is needed or there is no time. The trials so far took elapsed.
 func next(g Goal, trials []trial.Trial, elapsed time.Duration) (trial.Step, bool) {
+	g.Goal = g.fitted(trials)
+	cold := g.beganCold(trials) && (len(trials) > 1 || elapsed+LeastTime(g) <= g.MaxTime)
+	if cold {
+		trials = trials[1:]
+	}
+	step, ok := nextStep(g, trials, elapsed)
+	if cold && len(trials) == 0 {
+		step.Reason += ", after a longer warm-up"
+	}
+	return g.Timed(step), ok
+}
+
+// fitted has the open lengths that the trials ask for. What is compared has to be alike, so a scenario keeps the lengths that it had in the
+// baseline, or when it passed.
+func (g Goal) fitted(trials []trial.Trial) trial.Goal {
+	passed := slices.DeleteFunc(slices.Clone(trials), func(t trial.Trial) bool { return t.Verdict.Judgement != trial.Pass })
+	return g.Fitted(trials).AsRun(g.Baseline).AsRun(passed)
+}
+
+// beganCold: the first trial failed, maybe only because the service had not warmed up. It does not count once it was repeated.
+func (g Goal) beganCold(trials []trial.Trial) bool {
+	return g.Baseline == nil && len(trials) > 0 && g.Cold(trials[0])
+}
+
+func nextStep(g Goal, trials []trial.Trial, elapsed time.Duration) (trial.Step, bool) {
 	own, further := split(trials)
 	step, ok := nextOfTwo(g, own, elapsed)
 	if g.First || len(own) < 2 || settled(trials) {
@@ -167,6 +192,10 @@ func LeastTime(g Goal) time.Duration {
 func Conclude(g Goal, trials []trial.Trial, stopped error) Check {
 	c := Check{Findings: []Finding{}, Notes: []string{}}
 	var doubts []string // "" is none
+	if len(trials) > 1 && g.beganCold(trials) {
+		c.note("trial 1 failed after a warm-up of %s, and was repeated with a longer one: %s", units.Time(trials[0].Observation.Warmup), trials[0].Verdict.Why)
+		trials = trials[1:]
+	}
 	trials, further := split(trials)
 	if stopped != nil {
 		doubts = append(doubts, stopped.Error())

@@ -74,10 +74,13 @@ func sameLimits(a, b trial.ContainerSettings) bool {
 	return a.Container == b.Container && a.CPULimit == b.CPULimit && a.MemoryLimit == b.MemoryLimit
 }
 
-// OtherLoad says how the loads of two checks differ; empty if they do not.
+// OtherLoad says how the loads of two checks differ; empty if they do not. Lengths that b leaves open will be those of a.
 func OtherLoad(a, b trial.Goal) string {
 	for _, name := range []string{b.Tuning.Probe, b.Tuning.Confirm} {
 		x, y := a.Scenario(name), b.Scenario(name)
+		if len(x.Stages) > 0 {
+			y = y.Lasting(x.Lengths())
+		}
 		if x.Warmup != y.Warmup || !slices.Equal(x.Stages, y.Stages) {
 			return fmt.Sprintf("scenario %s is not the same in both", name)
 		}

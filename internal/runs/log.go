@@ -19,6 +19,10 @@ import (
 // ReportOf has the trials of a log, and the result if it is that of a search.
 func ReportOf(c runlog.Contents) reports.Run {
 	h := c.Header
+	if slices.ContainsFunc(h.Goal.Scenarios, scenarios.Scenario.Open) {
+		h.Goal = h.Goal.Fitted(c.Trials).AsRun(c.Trials)
+		h.File.Scenarios = h.Goal.Scenarios
+	}
 	return reports.Run{
 		Version: h.Plimsoll, RunID: h.RunID, Started: h.Started, Simulated: h.Simulated, Machine: h.Machine,
 		File: h.File, Goal: h.Goal, Trials: c.Trials, Extra: c.Extra, Result: c.Result, Compat: compatOf(c), Origin: originOf(c), Retired: c.Retired,

@@ -27,7 +27,7 @@ func (r *run) tryAdvice(ctx context.Context, result *trial.Result) error {
 	if b.cluster != nil {
 		all = b.cluster.Advise(result.Settings)
 	}
-	left := r.contents.Header.Goal.Tuning.MaxTime - b.goal.Scenario(b.goal.Tuning.Confirm).Duration()
+	left := r.contents.Header.Goal.Tuning.MaxTime - b.goal.Fitted(r.contents.Trials).Scenario(b.goal.Tuning.Confirm).Duration()
 	for _, t := range r.contents.Trials {
 		left -= t.Elapsed
 	}
@@ -61,6 +61,7 @@ func withhold(all []trial.RuntimeAdvice, result *trial.Result, why string) {
 func (r *run) soakWith(ctx context.Context, all []trial.RuntimeAdvice, b *testbed, result *trial.Result) error {
 	step := trial.Step{Purpose: trial.Confirm, Settings: result.Settings, Scenario: b.goal.Tuning.Confirm, Fresh: true, Whole: true,
 		Reason: "settings of the runtimes contradict these limits: a soak with " + advised(all)}
+	step = b.goal.Fitted(r.contents.Trials).Timed(step)
 	verdict := trial.Verdict{Judgement: trial.Inconclusive, Why: "interrupted"}
 	for n := 0; n < mostAdviceSoaks && verdict.Judgement == trial.Inconclusive && ctx.Err() == nil; n++ {
 		t, err := trial.RunTrial(ctx, b.goal, step, len(r.contents.Trials)+len(r.contents.Extra)+1, b.runner, b.clock)

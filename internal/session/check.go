@@ -135,7 +135,7 @@ func (c *check) goal(g trial.Goal) baseline.Goal {
 func (c *check) plan() plan {
 	return plan{command: runlog.Check, Trials: cluster.Trials{Budget: c.MaxTime, Replicas: c.pods, Expect: func(g trial.Goal) cluster.Estimate {
 		trials, load := baseline.Expect(c.goal(g))
-		return cluster.Estimate{Trials: trials, Time: load + time.Duration(max(trials, 2))*cluster.RolloutTime}
+		return cluster.Estimate{Trials: trials, Time: load + time.Duration(trials)*cluster.AroundTrial(g)}
 	}}}
 }
 
@@ -168,7 +168,7 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 		report.Check.Notes = append(report.Check.Notes, "whether the baseline ran on the same kind of node is unknown, without the right to read nodes; --node-selector chooses one kind")
 	}
 	if c.first {
-		report.Next = &reports.Next{Command: c.tuneCommand(r.subject, r.bed.file.Workload.Namespace), Time: expectSearch(r.bed.goal).Time}
+		report.Next = &reports.Next{Command: c.tuneCommand(r.subject, r.bed.file.Workload.Namespace), Time: expectSearch(r.bed.goal.Fitted(trials)).Time}
 	}
 	if err == nil && c.before != nil && needsBefore(*report.Check) && r.bed.close() == nil {
 		err = c.compareWithBefore(ctx, r, &report)

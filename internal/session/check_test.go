@@ -103,7 +103,7 @@ func (b *breaking) RunTrial(ctx context.Context, step trial.Step) (trial.Observa
 	return b.Runner.RunTrial(ctx, step)
 }
 
-// A first answer is promised within 6 minutes: a trial that is doubtful is repeated only beyond it.
+// A first answer is promised within 90 s, of which setting up and the start of the service take a third.
 func TestFirstAnswerIsQuick(t *testing.T) {
 	text := scenarios.InitObject(scenarios.Workload{Object: "deploy/web", Namespace: "shop", Replicas: 3, Port: 8080, Containers: []scenarios.Container{{Name: "app"}}},
 		scenarios.Guess{Path: "/healthz", Rate: 150, SLOs: scenarios.GuessedSLOs()})
@@ -111,7 +111,7 @@ func TestFirstAnswerIsQuick(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if e := (&check{first: true}).plan().Expect(trial.NewGoal(file.OnePod())); e.Trials != 1 || e.Time > 5*time.Minute {
+	if e := (&check{first: true}).plan().Expect(trial.NewGoal(file.OnePod())); e.Trials != 1 || e.Time > time.Minute {
 		t.Errorf("%d trials in %v", e.Trials, e.Time)
 	}
 }

@@ -19,6 +19,7 @@ func (c *search) resume(r *run) error {
 	if err := r.resumeLog(c.resumed); err != nil {
 		return err
 	}
+	r.contents.Header.Goal.LeastWindow = r.bed.goal.LeastWindow // the counters may have another source now
 	t := &r.contents.Header.Goal.Tuning
 	t.MaxTrials, t.MaxTime = cmp.Or(c.MaxTrials, t.MaxTrials), cmp.Or(c.MaxTime, t.MaxTime)
 	return nil

@@ -92,7 +92,7 @@ func (c *search) plan() plan {
 
 func expectSearch(g trial.Goal) cluster.Estimate {
 	trials, load := tuner.Expect(g)
-	return cluster.Estimate{Trials: trials, Time: min(load+time.Duration(trials)*cluster.RolloutTime, g.Tuning.MaxTime)}
+	return cluster.Estimate{Trials: trials, Time: min(load+time.Duration(trials)*cluster.AroundTrial(g), g.Tuning.MaxTime)}
 }
 
 func (c *search) openLog(r *run) (err error) {
@@ -114,7 +114,13 @@ func (c *search) runTrials(ctx context.Context, r *run) (Result, error) {
 	goal := r.contents.Header.Goal
 	trials, last, err := tuner.Search(ctx, goal, r.contents.Trials, r.bed.runner, r.bed.clock, func(t trial.Trial) error {
 		next := tuner.Decide(goal, append(slices.Clip(r.contents.Trials), t))
-		return r.record(event.TrialEnded{Trial: t, Next: &next})
+		if err := r.record(event.TrialEnded{Trial: t, Next: &next}); err != nil {
+			return err
+		}
+		if text := fittedText(goal, r.contents.Trials); text != "" {
+			r.tell.Notice(text)
+		}
+		return nil
 	})
 	switch {
 	case last.Result != nil:

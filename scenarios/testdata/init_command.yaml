@@ -48,19 +48,20 @@ traffic:
 # How much is sent. Set the rates to what one run of your service has to carry, over all replicas.
 scenarios:
   # Short: one for each limit that is tried. It begins with the whole rate, as a new Pod gets its share at once. The warm-up is
-  # not judged on latency.
+  # not judged on latency. auto: the first trial shows how long the service warms up, and how many hits the SLOs need. A length
+  # such as 30s is kept.
   - name: short
     kind: ramp
     from: 50/s
-    warmup: 5s
+    warmup: auto
     stages:
-      - {to: 50/s, for: 20s}
-  # Long and steady: confirms, and looks for leaks. Half an hour or more finds slow ones.
+      - {to: 50/s, for: auto}
+  # Long and steady: confirms, and looks for leaks. auto is two minutes after the warm-up; half an hour or more finds slow leaks.
   - name: soak
     kind: soak
     rate: 50/s
-    warmup: 10s
-    for: 2m
+    warmup: auto
+    for: auto
 
 # What must hold. Kills for memory and restarts fail a trial even without a line here.
 slos:

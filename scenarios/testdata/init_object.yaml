@@ -43,21 +43,21 @@ traffic:
 
 # How much is sent. Set the rates to what your service has to carry at its peak, over all replicas.
 scenarios:
-  # Short: one for each limit that is tried. The warm-up is not judged on latency. A kubelet reads counters every 10 to 20
-  # seconds, and heaps and caches take their time to fill: shorter ones tell little. It begins with the whole rate, as a new Pod
-  # gets its share at once.
+  # Short: one for each limit that is tried. It begins with the whole rate, as a new Pod gets its share at once. The warm-up is
+  # not judged on latency. auto: the first trial shows how long the service warms up, and how many hits the SLOs need. A length
+  # such as 30s is kept.
   - name: short
     kind: ramp
     from: 150/s
-    warmup: 30s
+    warmup: auto
     stages:
-      - {to: 150/s, for: 2m30s}
-  # Long and steady: confirms, and looks for leaks. Half an hour or more finds slow ones.
+      - {to: 150/s, for: auto}
+  # Long and steady: confirms, and looks for leaks. auto is two minutes after the warm-up; half an hour or more finds slow leaks.
   - name: soak
     kind: soak
     rate: 150/s
-    warmup: 1m
-    for: 6m
+    warmup: auto
+    for: auto
 
 # What must hold. Kills for memory and restarts fail a trial even without a line here.
 slos:

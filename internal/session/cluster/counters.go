@@ -162,7 +162,7 @@ func (c Config) ShortTrials() bool {
 func tooShort(all []scenarios.Scenario) string {
 	var names []string
 	for _, s := range all {
-		if s.Duration()-s.Warmup < MinWindow {
+		if s.Duration()-s.Warmup < MinWindow && !s.AutoLength {
 			names = append(names, s.Name)
 		}
 	}

@@ -66,6 +66,7 @@ func (r *Run) inspect(ctx context.Context, file scenarios.File) (err error) {
 		return err
 	}
 	r.Goal, err = r.readGoal(ctx)
+	r.Goal.LeastWindow = r.LeastWindow()
 	return fault.BadInput(err)
 }
 

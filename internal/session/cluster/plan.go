@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
@@ -15,22 +14,6 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/tuner"
 )
-
-// Estimate is the expected number of trials and their whole time.
-type Estimate struct {
-	Trials int
-	Time   time.Duration
-	// Pods is the most that a copy gets; 0: one. Dependencies says in a sentence what load they will get; it may be empty.
-	Pods         int
-	Dependencies string
-}
-
-// RolloutTime is what a trial with new Pods takes besides its load: Pods start, and kubelets show their last counters.
-const RolloutTime = 45 * time.Second
-
-func (e Estimate) String() string {
-	return fmt.Sprintf("about %.0f min, for %s", max(1, e.Time.Minutes()), units.Count(e.Trials, "trial"))
-}
 
 // confirm shows the plan and asks for agreement. It returns ErrDryRun after a dry run.
 func (r *Run) confirm(ctx context.Context) error {
@@ -50,7 +33,7 @@ func (r *Run) confirm(ctx context.Context) error {
 	if r.Live {
 		r.Tell.Notice(r.livePlan(plan))
 	} else {
-		r.Tell.Notice(copyPlan(r.workload.Original(), plan, r.workload.File(), r.Trials.Expect(r.Goal), r.missing, !r.NoGuard))
+		r.Tell.Notice(copyPlan(r.workload.Original(), plan, r.workload.File(), r.estimate(plan), r.missing, !r.NoGuard))
 	}
 	if r.Trials.Search && r.Goal.Shaped {
 		r.Tell.Notice(fmt.Sprintf("To confirm the values it sends a burst of some seconds at %d times the soak's rate. With an HPA on CPU, a short trial has up to %d times the highest rate",
@@ -174,7 +157,7 @@ func (r *Run) livePlan(plan kube.Plan) string {
 	if !r.Trials.Search {
 		rollouts = ""
 	}
-	b.line("takes", "%s%s; restoring takes up to %v more", r.Trials.Expect(r.Goal), rollouts, r.restoreTimeout())
+	b.line("takes", "%s%s; restoring takes up to %v more", r.estimate(plan), rollouts, r.restoreTimeout())
 	if r.Coexistence.wanted() && len(plan.Changes) > 1 {
 		b.line("then", "runs one more trial with the autoscalers %s (--coexistence)",
 			map[string]string{CoexistAsIs: "as they are", coexistSuggested: "changed as plimsoll compat suggests"}[r.Coexistence.Mode])

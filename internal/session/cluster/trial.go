@@ -27,6 +27,7 @@ func (r *Run) RunTrial(ctx context.Context, step trial.Step) (trial.Observation,
 		r.checkReached(&o)
 		r.peers.add(r.Goal, step, o)
 	}
+	o.LeastWindow = r.LeastWindow()
 	r.addNodes(ctx)
 	r.addCores(&o)
 	if r.floors != nil {

@@ -5,11 +5,13 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	core "k8s.io/api/core/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/runtimes"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -34,6 +36,9 @@ type Plan struct {
 	Stateful bool
 	// System says why the cluster itself needs the workload; empty if it does not.
 	System string
+	// Startup is how long the quickest live Pod took to become Ready; 0: not known. JVM: a container seems to run one.
+	Startup time.Duration
+	JVM     bool
 }
 
 // PlannedChange has one line for each field.
@@ -48,7 +53,7 @@ func (k *Kube) Plan(ctx context.Context, goal trial.Goal, settings trial.Setting
 		return plan, err
 	}
 	template := k.Template()
-	plan.System = system(k.original, template)
+	plan.System, plan.Startup, plan.JVM = system(k.original, template), k.liveStartup(ctx), slices.ContainsFunc(template.Spec.Containers, looksLikeJVM)
 	for _, why := range slices.Concat(kubernetes.Unmeasurable(template.Spec), podLevelNotes(template.Spec)) {
 		k.say(fmt.Sprintf("%s: %s", k.original, why))
 	}
@@ -74,6 +79,25 @@ func (k *Kube) Plan(ctx context.Context, goal trial.Goal, settings trial.Setting
 		return plan, err
 	}
 	return plan, k.tryBounds(ctx, o, goal)
+}
+
+// liveStartup takes the quickest Pod: one that has failed a probe since became Ready again much later. So may that one have.
+func (k *Kube) liveStartup(ctx context.Context) (quickest time.Duration) {
+	pods, _ := k.livePods(ctx) // the estimate can do without
+	for _, p := range pods {
+		if took := startup([]*core.Pod{p}); took > 0 && took <= k.file.Workload.Startup && (quickest == 0 || took < quickest) {
+			quickest = took
+		}
+	}
+	return quickest
+}
+
+func looksLikeJVM(c core.Container) bool {
+	texts := slices.Concat([]string{c.Image}, c.Command, c.Args)
+	for _, v := range c.Env {
+		texts = append(texts, v.Name)
+	}
+	return runtimes.LooksLikeJVM(texts...)
 }
 
 func system(t Target, template core.PodTemplateSpec) string {

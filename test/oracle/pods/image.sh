@@ -14,7 +14,8 @@ add() {
   for path; do
     path=$(realpath "$(dirname "$path")")/$(basename "$path")
     if [ ! -e "$path" ] || [ -e "$root$path" ] || [ -L "$root$path" ]; then continue; fi
-    cp -a --parents "$path" "$root"
+    mkdir -p "$root$(dirname "$path")"
+    cp -a "$path" "$root$path"
     while read -r link; do
       add "$(cd "$(dirname "$link")" && realpath -ms "$(readlink "$link")")"
     done < <(find "$path" -type l ! -xtype l)

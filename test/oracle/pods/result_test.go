@@ -9,7 +9,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"strconv"
 	"testing"
 	"time"
 
@@ -40,7 +39,7 @@ func (s service) result(t *testing.T, step string) (r *result) {
 	return r
 }
 
-var planned = regexp.MustCompile(`takes +about (\d+) min`)
+var planned = regexp.MustCompile(`takes +about (\d+) (m|s)`)
 
 // measure runs plimsoll in dir and saves the result, unless it was interrupted.
 func measure(t *testing.T, cmd *exec.Cmd, dir string) {
@@ -56,8 +55,8 @@ func measure(t *testing.T, cmd *exec.Cmd, dir string) {
 	text, err := os.ReadFile(printed.Name())
 	must(t, err)
 	if m := planned.FindSubmatch(text); m != nil {
-		minutes, _ := strconv.Atoi(string(m[1]))
-		r.Estimate = time.Duration(minutes) * time.Minute
+		r.Estimate, err = time.ParseDuration(string(m[1]) + string(m[2]))
+		must(t, err)
 	}
 	report, err := os.ReadFile(filepath.Join(dir, "plimsoll-report", "latest", "report.json"))
 	if err == nil {

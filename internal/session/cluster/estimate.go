@@ -1,0 +1,62 @@
+package cluster
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// Estimate is the expected number of trials and their whole time.
+type Estimate struct {
+	Trials int
+	Time   time.Duration
+	// Pods is the most that a copy gets; 0: one. Dependencies says in a sentence what load they will get; it may be empty.
+	Pods         int
+	Dependencies string
+}
+
+const (
+	// RolloutTime is what a trial with new Pods takes besides its load if kubelets have to show their last counters.
+	RolloutTime = 45 * time.Second
+	// replaceTime is the same with counters every second, and without the service's own start.
+	replaceTime = 7 * time.Second
+	// setUpTime is before the first trial and after the last.
+	setUpTime = 15 * time.Second
+	// The warm-up that the plan counts on, before the first trial shows it.
+	usualWarmup, jvmWarmup = 5 * time.Second, 35 * time.Second
+)
+
+// AroundTrial is what a trial with new Pods takes besides its load and the service's own start.
+func AroundTrial(g trial.Goal) time.Duration {
+	if g.LeastWindow >= MinWindow {
+		return RolloutTime
+	}
+	return replaceTime
+}
+
+// estimate adds what the live Pods tell to what the command expects.
+func (r *Run) estimate(plan kube.Plan) Estimate {
+	warmup := usualWarmup
+	if plan.JVM {
+		warmup = jvmWarmup
+	}
+	e := r.Trials.Expect(r.Goal.Warming(warmup))
+	e.Time += setUpTime
+	if r.Trials.Search {
+		e.Time = min(e.Time+time.Duration(e.Trials)*plan.Startup, r.Goal.Tuning.MaxTime)
+	} else {
+		e.Time += plan.Startup
+	}
+	return e
+}
+
+func (e Estimate) String() string {
+	length := fmt.Sprintf("%.0f min", e.Time.Minutes())
+	if e.Time < 3*time.Minute { // half a minute matters
+		length = fmt.Sprintf("%.0f s", e.Time.Round(10*time.Second).Seconds())
+	}
+	return fmt.Sprintf("about %s, for %s", length, units.Count(e.Trials, "trial"))
+}

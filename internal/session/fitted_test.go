@@ -1,0 +1,128 @@
+package session
+
+import (
+	"context"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+const openFile = `
+workload:
+  kind: simulated
+  name: model
+  containers: [{name: app, resources: {limits: {cpu: "1", memory: 512Mi}}}]
+  simulated: {cpu_per_hit: 1.3ms, memory_base: 40Mi, seed: 7}
+traffic: {hits: [{name: work, path: /work}]}
+scenarios:
+  - {name: short, kind: ramp, from: 200/s, warmup: auto, stages: [{to: 200/s, for: auto}]}
+  - {name: soak, kind: soak, rate: 200/s, warmup: auto, for: auto}
+slos: [p99 < 500ms, throttled < 10%]
+tuning: {budget: {time: 2h}}
+`
+
+// edited changes what a runner observes.
+type edited struct {
+	trial.Runner
+	edit func(*trial.Observation)
+}
+
+func (e edited) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
+	o, err := e.Runner.RunTrial(ctx, step)
+	e.edit(&o)
+	return o, err
+}
+
+func plannedOf(trials []trial.Trial, scenario string) (seconds []int) {
+	for _, t := range trials {
+		if t.Step.Scenario == scenario {
+			seconds = append(seconds, int(t.Observation.Planned/time.Second))
+		}
+	}
+	return slices.Compact(seconds)
+}
+
+// A search keeps its lengths when it is resumed, and its report has them.
+func TestSearchIsFitted(t *testing.T) {
+	config := TuneConfig{Config: Config{Text: []byte(openFile), Reports: runs.Dir(t.TempDir())}}
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	told := ""
+	_, _ = Tune(ctx, config, nil, func(e event.Event) error {
+		if n, ok := e.(event.Notice); ok {
+			told += n.Text
+		}
+		if ended, ok := e.(event.TrialEnded); ok && ended.Trial.Number == 3 {
+			interrupt()
+		}
+		return nil
+	})
+	config.Resume = true
+	result, err := Tune(t.Context(), config, nil, func(event.Event) error { return nil })
+	if err != nil || result.Judgement != trial.Pass || result.Report.Goal.ResumedAt != 3 {
+		t.Fatalf("%v: %+v", err, result)
+	}
+	if !strings.Contains(told, "short warms up for 3 s and is judged for 12 s") {
+		t.Errorf("it told: %s", told)
+	}
+	_, saved, err := runs.ReadLog(filepath.Join(result.Folder, runs.LogName), nil)
+	if short, soak := plannedOf(saved.Trials, "short"), plannedOf(saved.Trials, "soak"); err != nil || !slices.Equal(short, []int{40, 15}) || !slices.Equal(soak, []int{123}) {
+		t.Fatalf("%v: short trials of %v s, soaks of %v s", err, short, soak)
+	}
+	if got := saved.File.Scenarios[0].Duration(); got != 15*time.Second {
+		t.Errorf("the report says %v", got)
+	}
+
+	// As a baseline, it gives a check its lengths.
+	checked, err := checkOn(t, CheckConfig{Config: Config{Text: []byte(openFile)}}, func(*testbed) {})
+	if err != nil || !slices.Equal(plannedOf(checked.Report.Trials, "soak"), []int{140}) {
+		t.Fatalf("%v: without a baseline: %v", err, plannedOf(checked.Report.Trials, "soak"))
+	}
+	c := &check{CheckConfig: CheckConfig{MaxTime: time.Hour}, earlier: &saved}
+	s := newSession(Config{Text: []byte(openFile), Reports: runs.Dir(t.TempDir())}, nil, nil)
+	subject, err := s.readSubject(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	checked, err = s.run(t.Context(), subject, c)
+	if err != nil || !slices.Equal(plannedOf(checked.Report.Trials, "soak"), []int{123}) || len(checked.Report.Check.Differences) == 0 {
+		t.Errorf("%v: with a baseline: %+v", err, checked)
+	}
+}
+
+// After a run has fallen back to the kubelet, its trials are long enough for that.
+func TestTrialsGrowWithSlowCounters(t *testing.T) {
+	first := true
+	result, err := checkOn(t, CheckConfig{Config: Config{Text: []byte(openFile)}}, func(b *testbed) {
+		b.runner = edited{b.runner, func(o *trial.Observation) {
+			if o.LeastWindow = time.Minute; first {
+				o.Invalid, first = []trial.Doubt{{Kind: trial.CountersMissing}}, false
+			}
+		}}
+	})
+	if short := plannedOf(result.Report.Trials, "short"); err != nil || !slices.Equal(short, []int{90}) {
+		t.Errorf("%v: short trials of %v s", err, short)
+	}
+}
+
+// A service that is short of CPU only while it warms up does not fail a check.
+func TestColdTrialIsRepeated(t *testing.T) {
+	for warmsUp, want := range map[time.Duration]trial.Judgement{45 * time.Second: trial.Pass, time.Hour: trial.Fail} {
+		result, err := checkOn(t, CheckConfig{Config: Config{Text: []byte(openFile)}}, func(b *testbed) {
+			b.runner = edited{b.runner, func(o *trial.Observation) {
+				if c := &o.Containers[0]; o.Fresh && o.Warmup < warmsUp {
+					c.CPU, c.ThrottledPeriods = new(1.0), c.Periods
+				}
+			}}
+		})
+		if err != nil || result.Judgement != want || result.Report.Trials[1].Observation.Warmup != time.Minute {
+			t.Errorf("warm after %v: %v: %+v", warmsUp, err, result.Report.Check)
+		}
+	}
+}
