@@ -60,7 +60,7 @@ func Apply(ctx context.Context, r Request, path string, patience time.Duration) 
 		err = a.agree(ctx, t, report.Goal.Before, nil)
 	}
 	switch undo := strings.Join(a.undo, "\n  and: "); {
-	case errors.Is(err, kube.ErrUndone):
+	case errors.Is(err, kube.ErrUndone), errors.Is(err, kube.ErrUnchanged):
 		return errors.Join(err, fault.NotRestored(a.autoscalers.Undo(ctx)))
 	case err != nil && undo != "":
 		return fmt.Errorf("%w\n  If it has the new values, this undoes them: %s", err, undo)

@@ -20,6 +20,9 @@ import (
 // appliedBy owns the fields that Apply writes: unlike those of a run, they stay.
 const appliedBy = kubernetes.FieldManager + "-apply"
 
+// ErrUnchanged means that the cluster refused the patch of the workload after it had accepted its dry run.
+var ErrUnchanged = errors.New("the workload was not changed")
+
 // Applying is a result on its way to a workload.
 type Applying struct {
 	// Settings are written as far as Goal derives them.
@@ -108,11 +111,19 @@ func Apply(ctx context.Context, c *kubernetes.Client, t Target, a Applying) erro
 	if err := a.Agree(t, now, changes); err != nil {
 		return err
 	}
+	commit := func() error {
+		err := send()
+		var status apierrors.APIStatus
+		if errors.As(err, &status) && status.Status().Code/100 == 4 { // after any other error the patch may have arrived
+			return fmt.Errorf("%w: %w", ErrUnchanged, err)
+		}
+		return err
+	}
 	if a.Patience == 0 {
-		return send()
+		return commit()
 	}
 	r := change{deployed: deployed{cluster: c, original: t, live: o}, objects: k.objects, after: object{unstructured.Unstructured{Object: e.object}}, Applying: a}
-	if err := r.follow(ctx, func() error { return send() }); err != nil || !fewer {
+	if err := r.follow(ctx, commit); err != nil || !fewer {
 		return err
 	}
 	return k.setReplicas(ctx, a.Replicas)

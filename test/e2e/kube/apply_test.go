@@ -2,6 +2,7 @@ package kube
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -11,8 +12,12 @@ import (
 	"testing"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -83,6 +88,51 @@ func TestApplyIsUndone(t *testing.T) {
 			}
 			s.awaitReady(t)
 		})
+	}
+}
+
+// frozen refuses every change of a Deployment in one namespace, but not its dry run.
+const frozen = `
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: %[1]s}
+spec:
+  matchConstraints: {resourceRules: [{apiGroups: [apps], apiVersions: [v1], operations: [UPDATE], resources: [deployments]}]}
+  validations: [{expression: "request.dryRun", message: "deployments are frozen"}]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: %[1]s}
+spec: {policyName: %[1]s, validationActions: [Deny], matchResources: {namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: %[1]s}}}}
+`
+
+// The HPA changes first. If the workload then keeps its values, the HPA gets its target back.
+func TestARefusedApplyLeavesTheHPAAsItWas(t *testing.T) {
+	tier.E2E(t)
+	t.Parallel()
+	s := newSite(t, "deploy/web", workloadOf("Deployment", "")+withCPUScaler)
+	s.Apply(t, s.ns, fmt.Sprintf(frozen, s.ns))
+	t.Cleanup(func() {
+		policies := s.Clients.AdmissionregistrationV1()
+		if err := errors.Join(policies.ValidatingAdmissionPolicyBindings().Delete(context.Background(), s.ns, metav1.DeleteOptions{}),
+			policies.ValidatingAdmissionPolicies().Delete(context.Background(), s.ns, metav1.DeleteOptions{})); err != nil {
+			t.Error(err)
+		}
+	})
+	kube.Await(t, "the policy", func(ctx context.Context) bool {
+		_, err := s.Clients.AppsV1().Deployments(s.ns).Patch(ctx, "web", types.MergePatchType, []byte("{}"), metav1.PatchOptions{})
+		return err != nil
+	})
+	s.found(t, 90, func(r *reports.Run) {
+		r.Result.Result.Settings[0].CPULimit = 60 // 200% of the request is out of reach
+		r.Result.Result.Autoscalers = []trial.AutoscalerChange{{Kind: "HorizontalPodAutoscaler", Name: "web"}}
+	})
+	code, printed := s.run(t, "apply", "found.json", "--yes", "--allow", "autoscalers")
+	if code != 3 || !strings.Contains(printed, "CPU target") || !strings.Contains(printed, "the workload was not changed") {
+		t.Errorf("code %d, want 3, a change of the HPA and a refusal:\n%s", code, printed)
+	}
+	if target := s.Kubectl(t, "-n", s.ns, "get", "hpa/web", "-o", "jsonpath={.spec.metrics[0].resource.target.averageUtilization}"); target != "200" {
+		t.Errorf("the HPA's target is %s, want 200:\n%s", target, printed)
 	}
 }
 
