@@ -111,7 +111,7 @@ func tuneRules(follow []string) []Rule {
 			Gives: "a VPA that changes nothing during the search", Optional: true, Shows: "VPAs"},
 		{Group: "keda.sh", Resources: []string{"scaledobjects"}, Verbs: []string{"get", "list", "patch"}, Gives: "KEDA that does not scale during the search", Optional: true, Shows: "KEDA"},
 		{Group: "coordination.k8s.io", Resources: []string{"leases"}, Verbs: []string{"get", "list", "create", "update", "delete"}, Gives: "protection from a second run on the same workload"},
-		{Group: "metrics.k8s.io", Resources: []string{"pods"}, Verbs: []string{"get", "list"}, Gives: "usage by metrics-server", Optional: true},
+		{Group: "metrics.k8s.io", Resources: []string{"pods"}, Verbs: []string{"get", "list"}, Gives: "usage by metrics-server", Optional: true, Shows: "metrics-server"},
 	}
 }
 

@@ -45,10 +45,10 @@ func (k *Copy) createService(ctx context.Context, owner object, dryRun ...string
 // routedWithin is how long kube-proxy and a mesh get to learn the address of a new Pod. No API says when they have.
 const routedWithin = 3 * time.Second
 
+// awaitRoute counts from the moment when the Pod got its address, so most of that time passes while it starts.
 func (k *Copy) awaitRoute(ctx context.Context) error {
-	now := k.watch.now()
-	if pods := of(now.pods, k.mark); k.address != "" && len(pods) > 0 {
-		return scene{}.wait(ctx, time.Until(now.started[pods[0].UID].Add(routedWithin)))
+	if k.address == "" {
+		return nil
 	}
-	return nil
+	return scene{}.wait(ctx, time.Until(k.watch.now().addressed.Add(routedWithin)))
 }

@@ -30,6 +30,8 @@ type watch struct {
 	pods   map[types.UID]*core.Pod
 	// started: when a Pod was first seen with its containers, by this machine's clock
 	started map[types.UID]time.Time
+	// addressed: when a Pod was last seen with a new address
+	addressed time.Time
 	// foreign are changes by others since the last forget, each once.
 	foreign []string
 	changed chan struct{}
@@ -39,9 +41,10 @@ type watch struct {
 type scene struct {
 	object object
 	// gone: the object was deleted; object is its last state.
-	gone    bool
-	pods    []*core.Pod
-	started map[types.UID]time.Time
+	gone      bool
+	pods      []*core.Pod
+	started   map[types.UID]time.Time
+	addressed time.Time
 	// changed is closed at the next change.
 	changed <-chan struct{}
 }
@@ -107,6 +110,9 @@ func (w *watch) seePod(x any, gone, stale bool) {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	if was := w.pods[pod.UID]; pod.Status.PodIP != "" && (was == nil || was.Status.PodIP != pod.Status.PodIP) {
+		w.addressed = time.Now()
+	}
 	w.pods[pod.UID] = pod
 	if _, known := w.started[pod.UID]; !created(pod) {
 		delete(w.started, pod.UID)
@@ -173,7 +179,7 @@ func (w *watch) now() scene {
 	pods := slices.SortedFunc(maps.Values(w.pods), func(a, b *core.Pod) int {
 		return cmp.Or(cmp.Compare(len(a.Name), len(b.Name)), cmp.Compare(a.Name, b.Name))
 	})
-	return scene{object: w.object, gone: w.gone, pods: pods, started: maps.Clone(w.started), changed: w.changed}
+	return scene{object: w.object, gone: w.gone, pods: pods, started: maps.Clone(w.started), addressed: w.addressed, changed: w.changed}
 }
 
 // forget starts a new trial with the Pods for which belongs is true.
