@@ -37,7 +37,7 @@ Exit codes: 0 a run can do all it needs · 1 it cannot, see "missing" · 2 a wro
 or a mistake in a file · 3 the cluster does not answer.`,
 		Example: `  plimsoll preflight deploy/web -n shop
   plimsoll preflight scenarios.yaml -o json
-  plimsoll preflight -n shop --setup    once for a namespace, as an administrator`,
+  plimsoll preflight -n shop --setup    for --live: once for a namespace, as an administrator`,
 		Args: cobra.MaximumNArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			args, err := takeFile(args, &o.File)
@@ -50,7 +50,7 @@ or a mistake in a file · 3 the cluster does not answer.`,
 	f := c.Flags()
 	f.StringVarP(&o.File, "file", "f", "", "scenario `file` of a workload in a cluster")
 	f.StringVarP(&o.Output, "output", "o", "table", "`format`: table or json")
-	f.BoolVar(&o.Setup, "setup", false, "create the ServiceAccounts and roles that a run needs; asks before it does")
+	f.BoolVar(&o.Setup, "setup", false, "create the ServiceAccounts and roles that --live and --metrics reader need; asks before it does")
 	f.BoolVarP(&o.Yes, "yes", "y", false, "do not ask")
 	f.StringVar(&o.Image, "image", "", "`image` for the Pods of a run (default: the one that \"plimsoll image\" made, or that of the release)")
 	f.StringVar(&o.PodTemplate, "pod-template", "", "`file` with a Pod that is merged into the Pods of a run")
