@@ -1,6 +1,7 @@
 package pods
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"os"
 	"os/exec"
@@ -47,19 +48,34 @@ func (s service) read(t *testing.T) scenarios.File {
 	return file
 }
 
-func (s service) image() string { return "localhost/oracle-" + s.name + ":1" }
-
-// deploy makes deploy/web in a new namespace. Its containers have no CPU values, so that a search has one soak.
-func (s service) deploy(t *testing.T, c *kube.Cluster) (namespace string) {
+// loadImage makes the image, unless the node has it from an earlier run.
+func (s service) loadImage(t *testing.T, c *kube.Cluster) (image string) {
+	const script = "test/oracle/pods/image.sh"
+	sources, err := filepath.Glob(filepath.Join(filepath.Dir(s.file()), "*"))
+	must(t, err)
+	hash := sha256.New()
+	for _, path := range append(sources, filepath.Join(top, script)) {
+		text, err := os.ReadFile(path)
+		must(t, err)
+		hash.Write(text)
+	}
+	image = fmt.Sprintf("localhost/oracle-%s:%.6x", s.name, hash.Sum(nil))
+	if strings.Contains(c.Kubectl(t, "get", "nodes", "-o", "jsonpath={..images}"), image) {
+		return image
+	}
 	files := filepath.Join(t.TempDir(), "files.tar")
-	pack := exec.CommandContext(t.Context(), "test/oracle/pods/image.sh", s.name, files)
+	pack := exec.CommandContext(t.Context(), script, s.name, files)
 	pack.Dir = top
 	if out, err := pack.CombinedOutput(); err != nil {
 		t.Fatalf("image of %s: %v\n%s", s.name, err, out)
 	}
-	c.LoadFiles(t, s.image(), files, "1000:1000")
+	c.LoadFiles(t, image, files, "1000:1000")
+	return image
+}
 
-	w := s.read(t).Workload
+// deploy makes deploy/web in a new namespace. Its containers have no CPU values, so that a search has one soak.
+func (s service) deploy(t *testing.T, c *kube.Cluster) (namespace string) {
+	image, w := s.loadImage(t, c), s.read(t).Workload
 	var containers strings.Builder
 	for i, container := range w.Containers {
 		fmt.Fprintf(&containers, `
@@ -68,7 +84,7 @@ func (s service) deploy(t *testing.T, c *kube.Cluster) (namespace string) {
         command: [%s]
         workingDir: /test/oracle/services/%s
         env: [{name: PORT, value: "8080"}, {name: ADDRESS, valueFrom: {fieldRef: {fieldPath: status.podIP}}}]
-        resources: {requests: {memory: 128Mi}, limits: {memory: 512Mi}}`, container.Name, s.image(), strings.Join(container.Command, ", "), s.name)
+        resources: {requests: {memory: 128Mi}, limits: {memory: 512Mi}}`, container.Name, image, strings.Join(container.Command, ", "), s.name)
 		if i == 0 {
 			fmt.Fprintf(&containers, `
         ports: [{containerPort: 8080}]
@@ -93,7 +109,7 @@ spec:
     spec:
       containers:`+containers.String())
 	c.Kubectl(t, "-n", namespace, "create", "rolebinding", developer, "--clusterrole=edit", "--user="+developer)
-	c.Kubectl(t, "-n", namespace, "rollout", "status", "deploy/web", "--timeout=3m")
+	c.Kubectl(t, "-n", namespace, "rollout", "status", "deploy/web", "--timeout=5m")
 	return namespace
 }
 
