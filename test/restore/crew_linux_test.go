@@ -78,7 +78,7 @@ func (c *crew) playSeries(t *testing.T, stages map[string]*stage, s series) erro
 func (c *crew) playOne(t *testing.T, stages map[string]*stage, one trouble) (result, error) {
 	s := stages[one.Workload]
 	if s == nil {
-		s = &stage{world: c.world, workload: one.Workload, dir: t.TempDir(), proxy: newProxy(t, c.world.control.config(userToken)), patience: controllersTime}
+		s = &stage{world: c.world, workload: one.Workload, dir: t.TempDir(), proxy: newProxy(t, c.world.control.Config(userToken)), patience: controllersTime}
 		if err := s.build(t.Context()); err != nil {
 			return result{}, err
 		}

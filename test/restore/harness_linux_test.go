@@ -74,7 +74,7 @@ func harnessFinds(t *testing.T, w *world) {
 
 // playAlone plays one case on a stage of its own. Its error is one of the test itself.
 func playAlone(t *testing.T, w *world, p program, c trouble, patience time.Duration) ([]string, error) {
-	s := &stage{world: w, workload: c.Workload, dir: t.TempDir(), proxy: newProxy(t, w.control.config(userToken)), patience: patience}
+	s := &stage{world: w, workload: c.Workload, dir: t.TempDir(), proxy: newProxy(t, w.control.Config(userToken)), patience: patience}
 	if err := s.build(t.Context()); err != nil {
 		return nil, err
 	}

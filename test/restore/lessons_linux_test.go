@@ -103,7 +103,7 @@ func learned(t *testing.T, w *world, p program, calls map[string][]string) {
 	for _, l := range lessons() {
 		t.Run(l.name, func(t *testing.T) {
 			if l.test != nil {
-				s := &stage{world: w, workload: complete, dir: t.TempDir(), proxy: newProxy(t, w.control.config(userToken)), patience: controllersTime}
+				s := &stage{world: w, workload: complete, dir: t.TempDir(), proxy: newProxy(t, w.control.Config(userToken)), patience: controllersTime}
 				if err := s.build(t.Context()); err != nil {
 					t.Fatal(err)
 				}

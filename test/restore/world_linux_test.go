@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"path/filepath"
-	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -19,11 +17,18 @@ import (
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/kubernetes"
+
+	"github.com/plimsoll/plimsoll/test/controlplane"
 )
+
+const userToken = controlplane.UserToken
+
+// The controllers that make Pods, and the one that deletes what a copy leaves.
+const controllers = "deployment-controller,replicaset-controller,statefulset-controller,daemonset-controller,garbage-collector-controller"
 
 // world is a control plane with everything in it that a run needs.
 type world struct {
-	control *control
+	control *controlplane.Plane
 	typed   kubernetes.Interface
 	dynamic dynamic.Interface
 	camera  camera
@@ -37,9 +42,10 @@ type world struct {
 // newWorld starts one, or skips where there are no programs to start.
 func newWorld(t *testing.T) *world {
 	t.Helper()
-	programs, definitions := binaries(t)
-	w := &world{control: newControl(t, programs), dir: t.TempDir()}
-	config := w.control.config(adminToken)
+	definitions := []string{controlplane.Built(t, "crds", "vpa-v1-crd-gen.yaml"), controlplane.Built(t, "crds", "keda.sh_scaledobjects.yaml"),
+		controlplane.Built(t, "crds", "rollout-crd.yaml")}
+	w := &world{control: controlplane.Start(t), dir: t.TempDir()}
+	config := w.control.Config(controlplane.AdminToken)
 	var err error
 	quick := *config
 	quick.ContentType = runtime.ContentTypeProtobuf
@@ -62,7 +68,7 @@ func newWorld(t *testing.T) *world {
 	if w.camera, err = newCamera(w.dynamic, cluster); err != nil {
 		t.Fatal(err)
 	}
-	w.control.startControllers(t)
+	w.control.StartControllers(t, controllers)
 	w.player = newPlayer(t, w.typed)
 	newOperators(t, w.dynamic)
 	w.outside = newOutside(t, w.player)
@@ -122,26 +128,6 @@ func (w *world) defineOne(ctx context.Context, definition *unstructured.Unstruct
 	})
 }
 
-// binaries are the folder of the Kubernetes programs and the files with the custom resource definitions, as
-// test/kube/cluster builds and keeps them. It skips where that was not done.
-func binaries(t *testing.T) (programs string, definitions []string) {
-	t.Helper()
-	cache, err := os.UserCacheDir()
-	if err != nil {
-		t.Fatal(err)
-	}
-	newest := func(set, file string) string {
-		found, err := filepath.Glob(filepath.Join(cache, "plimsoll/cluster", set+"-*", file))
-		if err != nil || len(found) == 0 {
-			t.Skipf("no %s in %s: `make cluster-needs` builds it", file, cache)
-		}
-		slices.SortFunc(found, func(a, b string) int { return modified(a).Compare(modified(b)) })
-		return found[len(found)-1]
-	}
-	return filepath.Dir(newest("kubernetes", "kube-apiserver")), []string{newest("crds", "vpa-v1-crd-gen.yaml"),
-		newest("crds", "keda.sh_scaledobjects.yaml"), newest("crds", "rollout-crd.yaml")}
-}
-
 // modified is when a file was last written; the zero time where it is not there.
 func modified(path string) time.Time {
 	info, err := os.Stat(path)
@@ -157,7 +143,7 @@ const roles = `
 - name: controllers
   rules:
   - {apiGroups: ["*"], resources: ["*"], verbs: [get, list, watch]}
-  - {apiGroups: [apps], resources: ["*"], verbs: ["*"]}
+  - {apiGroups: [apps, batch, coordination.k8s.io], resources: ["*"], verbs: ["*"]}
   - {apiGroups: [""], resources: [pods, pods/status], verbs: ["*"]}
 `
 
