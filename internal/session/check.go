@@ -25,6 +25,8 @@ type CheckConfig struct {
 	// Baseline is the report.json of an earlier check or search, to compare with. OtherMachine allows one from another kind of machine.
 	Baseline     string
 	OtherMachine bool
+	// BaselineIfItFits goes on without a baseline of another load or machine, instead of refusing it.
+	BaselineIfItFits bool
 	// Before is the scenario file of the version before. That is measured too if no baseline fits, or if the baseline was better.
 	Before string
 	// FailOnTooLarge fails the check if a request or limit is far above what was used.
@@ -92,7 +94,7 @@ func (c *check) dropBaseline(why error, tell event.Listener) error {
 		return nil
 	}
 	why = fmt.Errorf("--baseline: %w", why)
-	if c.Before == "" {
+	if c.Before == "" && !c.BaselineIfItFits {
 		return why
 	}
 	tell.Notice(why.Error() + "; nothing is compared with it")
@@ -158,7 +160,10 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 	trials, err := r.measure(ctx, c.MaxTime, func(ctx context.Context, runner trial.Runner, clock func() time.Duration, record trial.Recorder) ([]trial.Trial, error) {
 		return baseline.Run(ctx, goal, runner, clock, record)
 	})
-	if how := c.otherMachine(r.bed); how != "" { // known only now that Pods have run
+	if how := c.otherMachine(r.bed); how != "" && c.BaselineIfItFits { // known only now that Pods have run
+		goal.Baseline = nil
+		r.tell.Notice("--baseline: the Pods ran on another kind of node, so nothing is compared with it: " + how)
+	} else if how != "" {
 		err = errors.Join(err, fmt.Errorf("--baseline: the Pods ran on another kind of node: %s", how))
 	}
 	report := runs.ReportOf(r.contents)
