@@ -22,7 +22,7 @@ func (a *app) agentCommand() *cobra.Command {
 		Hidden: true,
 		Args:   cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			return usage(errors.New("agent: which one? demo, load, sidecar, read, guard, connections, processor"))
+			return usage(errors.New("agent: which one? demo, load, sidecar, read, guard, connections, processor, run"))
 		},
 	}
 	c.AddCommand(a.agentDemoCommand(), a.agentLoadCommand(), a.agentSidecarCommand(), a.agentReadCommand(), a.agentGuardCommand(), a.agentConnectionsCommand(), a.agentProcessorCommand(), &cobra.Command{
@@ -31,6 +31,7 @@ func (a *app) agentCommand() *cobra.Command {
 		Args:  cobra.ExactArgs(1),
 		RunE:  func(_ *cobra.Command, args []string) error { return agent.Install(args[0]) },
 	})
+	c.AddCommand(a.agentRunCommands()...)
 	return c
 }
 

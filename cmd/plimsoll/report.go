@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"os"
@@ -10,19 +11,25 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/plimsoll/plimsoll/internal/operator/archive"
 	"github.com/plimsoll/plimsoll/internal/runlog"
 	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/reports"
 )
 
 func (a *app) reportCommand() *cobra.Command {
 	var o outputs
+	var kubectl cluster.Config
 	c := &cobra.Command{
 		Use:   "report [RUN]",
 		Short: "Print the result of a saved run again, in any format",
 		Long: `Prints the result of the latest tune, check or capacity, or of RUN: the folder of
 a run, or its run.plimsoll. It also writes report.html and report.json there
 again. A run that was killed is reported as far as it got.
+
+With run/NAME it fetches the report of a LoadTestRun from the cluster, and
+writes it into a new folder.
 
 A format that the latest run does not have comes from the newest run that has
 it: -o patch from the newest search, and -o hpa from the newest capacity.`,
@@ -31,9 +38,12 @@ it: -o patch from the newest search, and -o hpa from the newest capacity.`,
   plimsoll report -o patch > patch.yaml                 what kubectl patch takes
   plimsoll report -o markdown -o junit=junit.xml`,
 		Args: cobra.MaximumNArgs(1),
-		RunE: func(_ *cobra.Command, args []string) error {
+		RunE: func(c *cobra.Command, args []string) error {
 			if err := o.validate(); err != nil {
 				return err
+			}
+			if name := loadTestRun(args); name != "" {
+				return a.reportFromCluster(c.Context(), kubectl, name, o)
 			}
 			path, err := a.savedRun(args, o)
 			if err != nil {
@@ -52,7 +62,35 @@ it: -o patch from the newest search, and -o hpa from the newest capacity.`,
 		},
 	}
 	o.register(c.Flags(), slices.Sorted(maps.Keys(a.formats(""))))
+	registerKubectl(c.Flags(), &kubectl)
 	return c
+}
+
+// loadTestRun is the name in run/NAME, or as kubectl prints it; "" for anything else, and for a path that exists.
+func loadTestRun(args []string) string {
+	if len(args) == 0 {
+		return ""
+	}
+	kind, name, _ := strings.Cut(args[0], "/")
+	if _, err := os.Stat(args[0]); err == nil || strings.Contains(name, "/") || !slices.Contains([]string{"run", "ltr", "loadtestrun", "loadtestrun.plimsoll.dev"}, kind) {
+		return ""
+	}
+	return name
+}
+
+func (a *app) reportFromCluster(ctx context.Context, kubectl cluster.Config, name string, o outputs) error {
+	client, err := kubectl.Connect(ctx)
+	if err != nil {
+		return err
+	}
+	report, err := archive.Report(ctx, client, name)
+	if err != nil {
+		return err
+	}
+	if a.runDir, err = a.reports().New(); err != nil {
+		return err
+	}
+	return a.deliver(report, o, a.reports().Save)
 }
 
 // savedRun is the named run log, or the one in the named folder, else the newest that has the outputs.

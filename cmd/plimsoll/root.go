@@ -78,7 +78,7 @@ func (a *app) rootCommand() *cobra.Command {
 	add("Start here", a.scanCommand(), a.watchCommand(), a.checkCommand(), a.tuneCommand(), a.applyCommand(), a.verifyCommand(), a.capacityCommand(), a.envelopeCommand())
 	add("Scenario files", a.initCommand(), a.validateCommand())
 	add("Results", a.reportCommand(), a.compareCommand(), a.commentCommand())
-	add("Clusters", a.preflightCommand(), a.compatCommand(), a.replayCommand(), a.imageCommand(), a.restoreCommand())
+	add("Clusters", a.preflightCommand(), a.compatCommand(), a.replayCommand(), a.imageCommand(), a.restoreCommand(), a.operatorCommand())
 	add("More", a.demoCommand(), a.loadCommand(), a.versionCommand())
 	root.AddCommand(a.agentCommand(), a.optionsCommand())
 	return root

@@ -7,3 +7,20 @@ namespaces: []
 
 # What they may do there; rbac.yaml says what each role is for.
 roles: [read, tune, copy, vpa, load, reader]
+
+# The operator runs LoadTests: docs/operator.md. Each of the namespaces above gets the ServiceAccount of runs.
+operator:
+  enabled: false
+  # true: it serves every namespace that has that account. false: only those above, and it has no right elsewhere.
+  allNamespaces: false
+  # The image of this version. Empty: that of the release.
+  image: ""
+  # The most runs at once.
+  maxRuns: 3
+  # What tests may use that is refused otherwise, such as files or addresses.
+  allow: []
+  # A Pod that is merged into the Pods of runs. The operator's own takes imagePullSecrets, nodeSelector and tolerations from it.
+  podTemplate: {}
+  resources:
+    requests: {cpu: 50m, memory: 128Mi}
+    limits: {memory: 512Mi}

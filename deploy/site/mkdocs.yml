@@ -47,6 +47,8 @@ nav:
       - How much one Pod can handle: capacity.md
       - Few large Pods or many small ones: envelope.md
       - Many workloads: fleet.md
+      - The operator: operator.md
+      - Gate a rollout: gates.md
       - Rehearse the autoscaler: replay.md
       - See it live: watch.md
       - Load alone: load.md
@@ -71,6 +73,7 @@ nav:
       - The nodes that were tried: internals/nodes.md
       - The load: internals/load.md
       - The rules of compat: internals/compat.md
+      - The operator: internals/operator.md
       - Restoring: internals/reliability.md
       - Releasing: internals/release.md
       - Decisions: adr/README.md

@@ -33,6 +33,7 @@ var left = []struct {
 	{regexp.MustCompile(`^make cluster`), "starts or ends the clusters of this machine; make e2e-v2 does both"},
 	{regexp.MustCompile(`^make demo|^plimsoll demo`), "takes minutes; test/e2e and CI run it"},
 	{regexp.MustCompile(`\$release|^brew |^cosign `), "needs a published release; test/release installs its packages"},
+	{regexp.MustCompile(`operator|loadtest(/|runs)|plimsoll-(run|gate)|\$SLOWER`), "installs the operator, or needs it; TestOperatorByTheDocs and the tests of the gates in test/e2e/kube follow it"},
 	{regexp.MustCompile(`git push`), "publishes"},
 	{regexp.MustCompile(`image --push|kind load`), "needs a registry or kind; internal/image and test/e2e/kube have such runs"},
 	{regexp.MustCompile(`plimsoll (apply|(check|tune|capacity|envelope) deploy/)`), "takes many minutes in a cluster; test/e2e/kube has such runs"},

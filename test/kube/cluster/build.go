@@ -70,6 +70,19 @@ var sets = map[string]set{
 			"github.com/kedacore/keda/v2:config/crd/bases/keda.sh_scaledjobs.yaml",
 		},
 	},
+	"argo-rollouts": {
+		packages: map[string]string{"rollouts-controller": "github.com/argoproj/argo-rollouts/cmd/rollouts-controller"},
+		files: []string{
+			"github.com/argoproj/argo-rollouts:manifests/crds/analysis-run-crd.yaml",
+			"github.com/argoproj/argo-rollouts:manifests/crds/analysis-template-crd.yaml",
+			"github.com/argoproj/argo-rollouts:manifests/crds/cluster-analysis-template-crd.yaml",
+			"github.com/argoproj/argo-rollouts:manifests/crds/experiment-crd.yaml",
+		},
+	},
+	"flagger": {
+		packages: map[string]string{"flagger": "github.com/fluxcd/flagger/cmd/flagger"},
+		files:    []string{"github.com/fluxcd/flagger:artifacts/flagger/crd.yaml"},
+	},
 	"crds": {files: []string{
 		"github.com/kedacore/keda/v2:config/crd/bases/keda.sh_scaledobjects.yaml",
 		"github.com/kedacore/keda/v2:config/crd/bases/keda.sh_triggerauthentications.yaml",

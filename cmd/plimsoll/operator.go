@@ -1,0 +1,96 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"strings"
+
+	"github.com/go-logr/logr"
+	"github.com/spf13/cobra"
+
+	"github.com/plimsoll/plimsoll/internal/image"
+	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
+	"github.com/plimsoll/plimsoll/internal/live"
+	"github.com/plimsoll/plimsoll/internal/operator"
+	"github.com/plimsoll/plimsoll/internal/operator/api"
+	"github.com/plimsoll/plimsoll/internal/operator/pod"
+	"github.com/plimsoll/plimsoll/internal/operator/policy"
+	"github.com/plimsoll/plimsoll/internal/session/cluster"
+)
+
+func (a *app) operatorCommand() *cobra.Command {
+	var config operator.Config
+	var kubectl cluster.Config
+	var template string
+	c := &cobra.Command{
+		Use:   "operator",
+		Short: "Run the LoadTests that teams declare in a cluster",
+		Long: `Runs the LoadTests of a cluster: on a schedule, for each new image, as a gate of a rollout, or when a person
+creates a LoadTestRun. Each run is a Job that tests a copy of the workload.
+
+The chart or deploy/operator.yaml starts it in the cluster: docs/operator.md.`,
+		Args: cobra.NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error {
+			chosen := image.Choose(config.Image, version())
+			if chosen.Missing != nil {
+				return usage(chosen.Missing)
+			}
+			if template != "" {
+				text, err := input.ReadText(template, a.In, input.MaxSmallFile)
+				if err == nil {
+					config.PodTemplate, err = agent.ReadPodTemplate(text)
+				}
+				if err != nil {
+					return usage(fmt.Errorf("--pod-template: %w", err))
+				}
+			}
+			client, err := connect(c.Context(), kubectl.Kubectl)
+			if err != nil {
+				return err
+			}
+			config.Image, config.Log = chosen.Name, logr.FromSlogHandler(slog.NewTextHandler(a.Err, nil))
+			return operator.Run(c.Context(), client, config)
+		},
+	}
+	f := c.Flags()
+	f.StringSliceVar(&config.Namespaces, "namespaces", nil, "serve only these `namespaces` (default: all)")
+	f.IntVar(&config.MaxRuns, "max-runs", 3, "the most runs at once")
+	f.StringSliceVar((*[]string)(&config.Allow), "allow", nil, "let tests use `what` is refused otherwise: "+strings.Join(policy.Words(), ", "))
+	f.StringVar(&config.Image, "image", "", "`image` of this version of plimsoll, for the Pods of runs (default: that of the release)")
+	f.StringVar(&template, "pod-template", "", "`file` with a Pod that is merged into each Pod of a run: pull secrets, tolerations, labels, resources")
+	f.StringVar(&config.Listen, "listen", ":8080", "`address` of the gates and of /metrics")
+	registerKubectl(f, &kubectl)
+	before(c, func() error {
+		if f.Changed("namespace") {
+			return usage(fmt.Errorf("-n would not keep the operator to a namespace; write --namespaces %s", *kubectl.Kubectl.Namespace))
+		}
+		return nil
+	})
+	return c
+}
+
+// agentRunCommands are the containers of a LoadTestRun's Pod.
+func (a *app) agentRunCommands() []*cobra.Command {
+	command := func(name, short string, do func(*pod.Pod, context.Context) error) *cobra.Command {
+		p := &pod.Pod{Version: version(), LookupEnv: a.lookupEnv}
+		c := &cobra.Command{Use: name + " ORDER", Short: short, Args: cobra.ExactArgs(1), RunE: func(c *cobra.Command, args []string) error {
+			if err := json.Unmarshal([]byte(args[0]), &p.Order); err != nil {
+				return usage(fmt.Errorf("the order of the operator: %w", err))
+			}
+			view := a.newView(&live.Servers{})
+			defer view.end()
+			p.Log = view.listen
+			return do(p, c.Context())
+		}}
+		c.Flags().StringVar(&p.Shared, "shared", api.Shared, "directory that the containers share")
+		return c
+	}
+	return []*cobra.Command{
+		command("run", "Run the session of a LoadTestRun", (*pod.Pod).Run),
+		command("propose", "Open the pull request of a LoadTestRun", (*pod.Pod).Propose),
+		command("finish", "Tell the operator of that pull request", (*pod.Pod).Finish),
+	}
+}

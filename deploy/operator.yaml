@@ -1,0 +1,320 @@
+# The operator, for all namespaces: docs/operator.md. operator.sh writes this file from the chart.
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: plimsoll
+  labels: {pod-security.kubernetes.io/enforce: restricted}
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: loadtests.plimsoll.dev
+  labels: {app.kubernetes.io/part-of: plimsoll}
+spec:
+  group: plimsoll.dev
+  scope: Namespaced
+  names: {kind: LoadTest, plural: loadtests, singular: loadtest, shortNames: [lt], categories: [plimsoll]}
+  versions:
+  - name: v1alpha1
+    served: true
+    storage: true
+    subresources: {status: {}}
+    additionalPrinterColumns:
+    - {name: Workload, type: string, jsonPath: .spec.workload}
+    - {name: Mode, type: string, jsonPath: .spec.mode}
+    - {name: Valid, type: string, jsonPath: '.status.conditions[?(@.type=="Valid")].status'}
+    - {name: Verdict, type: string, jsonPath: .status.lastVerdict}
+    - {name: Last, type: date, jsonPath: .status.lastEnded}
+    - {name: Next, type: string, jsonPath: .status.nextRun}
+    - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
+    - {name: Message, type: string, priority: 1, jsonPath: '.status.conditions[?(@.type=="Valid")].message'}
+    schema:
+      openAPIV3Schema:
+        description: A load test of one workload, and what starts it.
+        type: object
+        required: [spec]
+        properties:
+          spec:
+            type: object
+            required: [workload, configMap]
+            x-kubernetes-validations:
+            - {rule: "!has(self.pullRequest) || self.mode == 'tune'", message: "pullRequest needs mode: tune"}
+            - {rule: "!has(self.timeZone) || has(self.schedule)", message: timeZone needs a schedule}
+            properties:
+              workload:
+                description: What is tested, in this namespace, such as deploy/web, sts/db, ds/agent or rollout/web. A run tests a copy of it.
+                type: string
+                maxLength: 261
+                pattern: '^(deploy|sts|ds|rollout)/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$'
+              configMap:
+                description: The ConfigMap with the scenario file, under the key scenarios.yaml.
+                type: string
+                maxLength: 253
+                pattern: '^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$'
+              mode: {description: The command of a run., type: string, enum: [check, tune, capacity], default: check}
+              maxMinutes:
+                description: The time for the trials of a run. Without it, 10 for check, 40 for capacity and 90 for tune, or the budget of its file if that is less.
+                type: integer
+                minimum: 1
+                maximum: 1440
+              schedule: {description: 'When it runs, as in a CronJob, such as "0 2 * * *".', type: string, maxLength: 200}
+              timeZone: {description: 'That of the schedule, such as Europe/Berlin. Without it, UTC.', type: string, maxLength: 64}
+              onNewImage: {description: It runs when the workload has rolled out other images than those it last saw., type: boolean}
+              groups:
+                description: What this test shares with others, such as a database. Two tests with the same group never run at once, in whichever namespaces they are.
+                type: array
+                maxItems: 16
+                items: {type: string, maxLength: 63, pattern: '^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$'}
+              history: {description: How many runs are kept. The last good check stays too., type: integer, minimum: 1, maximum: 100, default: 10}
+              allow:
+                description: As --allow of a run. The administrator has to allow each word too.
+                type: array
+                maxItems: 4
+                items: {type: string, enum: [consumer, stateful, volumes, registry]}
+              gate:
+                description: Lets Argo Rollouts or Flagger start this test.
+                type: object
+                required: [tokenSHA256]
+                properties:
+                  tokenSHA256: {description: The SHA-256 of the token that the caller has to send., type: string, pattern: '^[0-9a-f]{64}$'}
+                  notMeasured: {description: What a run that measured nothing means for the rollout., type: string, enum: [fail, pass, wait], default: fail}
+              pullRequest:
+                description: Ends a tune with a pull request. The Secret plimsoll-git has the token.
+                type: object
+                required: [image, repository]
+                properties:
+                  image: {description: 'An image with git, and with helm if the workload comes from a chart.', type: string, minLength: 1, maxLength: 512}
+                  repository: {description: The address to clone., type: string, maxLength: 512, pattern: '^https?://[^@\s]+$'}
+                  path: {description: 'The folder or file to edit, as for apply --to. Without it, the whole repository.', type: string, maxLength: 512}
+                  base: {description: 'The branch to merge into. Without it, the default one.', type: string, maxLength: 255}
+                  chart: {description: 'The folder of the Helm chart, in the repository.', type: string, maxLength: 512}
+                  values: {description: 'Files of Helm values, in the repository.', type: array, maxItems: 16, items: {type: string, maxLength: 512}}
+                  release: {description: The name of the Helm release., type: string, maxLength: 53}
+          status:
+            type: object
+            properties:
+              nextRun: {description: When the schedule starts the next run., type: string, format: date-time}
+              images: {description: The images that onNewImage saw last., type: array, items: {type: string}}
+              imagesSeen: {description: How often it saw new ones., type: integer}
+              lastRun: {description: The run that ended last., type: string}
+              lastVerdict: {description: Its verdict., type: string}
+              lastEnded: {description: When it ended., type: string, format: date-time}
+              conditions:
+                description: Valid has the mistakes of the test and its file. Passed is that of the last run that passed or failed.
+                type: array
+                x-kubernetes-list-type: map
+                x-kubernetes-list-map-keys: [type]
+                items:
+                  type: object
+                  required: [type, status]
+                  properties:
+                    type: {type: string}
+                    status: {type: string}
+                    reason: {type: string}
+                    message: {type: string}
+                    observedGeneration: {type: integer}
+                    lastTransitionTime: {type: string, format: date-time}
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: loadtestruns.plimsoll.dev
+  labels: {app.kubernetes.io/part-of: plimsoll}
+spec:
+  group: plimsoll.dev
+  scope: Namespaced
+  names: {kind: LoadTestRun, plural: loadtestruns, singular: loadtestrun, shortNames: [ltr], categories: [plimsoll]}
+  versions:
+  - name: v1alpha1
+    served: true
+    storage: true
+    subresources: {status: {}}
+    additionalPrinterColumns:
+    - {name: Test, type: string, jsonPath: .spec.loadTest}
+    - {name: Trigger, type: string, jsonPath: .spec.trigger}
+    - {name: Phase, type: string, jsonPath: .status.phase}
+    - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
+    - {name: Message, type: string, jsonPath: .status.message}
+    - {name: Images, type: string, priority: 1, jsonPath: .status.images}
+    schema:
+      openAPIV3Schema:
+        description: One run of a LoadTest. Deleting it stops the run, and removes its report.
+        type: object
+        required: [spec]
+        properties:
+          spec:
+            type: object
+            required: [loadTest]
+            x-kubernetes-validations:
+            - {rule: self == oldSelf, message: a run can't be changed; create another}
+            properties:
+              loadTest: {description: 'The test, in this namespace.', type: string, maxLength: 253, pattern: '^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$'}
+              trigger: {description: What made the run., type: string, enum: [Person, Schedule, NewImage, Gate], default: Person}
+              templateHash: {description: Set by a gate. The run is refused if the workload has another Pod template when it starts., type: string, maxLength: 64}
+          status:
+            type: object
+            properties:
+              phase: {description: 'Queued, Running, or the verdict: Passed, Failed, NotMeasured or Refused.', type: string}
+              message: {description: 'What it waits for, what it does, or why it has this verdict.', type: string}
+              mode: {description: That of the test when the run started., type: string}
+              images: {description: Those that were tested., type: array, items: {type: string}}
+              trials: {description: How many have ended., type: integer}
+              values:
+                description: The requests and limits that a tune found, or that were tested.
+                type: array
+                items:
+                  type: object
+                  properties:
+                    container: {type: string}
+                    cpuRequest: {type: string}
+                    cpuLimit: {type: string}
+                    memoryRequest: {type: string}
+                    memoryLimit: {type: string}
+              hitsPerSecond: {description: What one Pod handles; for capacity., type: string}
+              baseline: {description: The last good check when the run started. It is compared with that if load and kind of node are the same., type: string}
+              report: {description: The ConfigMap that "plimsoll report run/NAME" reads., type: string}
+              pullRequest: {description: 'Its address, or why there is none.', type: string}
+              job: {description: The Job. It is deleted when the run ends., type: string}
+              jobUID: {type: string}
+              started: {type: string, format: date-time}
+              ended: {type: string, format: date-time}
+              conditions:
+                description: Finished is true with any verdict. Passed is unknown unless the run passed or failed.
+                type: array
+                x-kubernetes-list-type: map
+                x-kubernetes-list-map-keys: [type]
+                items:
+                  type: object
+                  required: [type, status]
+                  properties:
+                    type: {type: string}
+                    status: {type: string}
+                    reason: {type: string}
+                    message: {type: string}
+                    observedGeneration: {type: integer}
+                    lastTransitionTime: {type: string, format: date-time}
+---
+# The operator. It has no rule for Secrets and changes no workload. But whoever may create Jobs in a namespace can run any image there,
+# as any of its ServiceAccounts and with any of its Secrets: docs/operator.md says what follows from that.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: plimsoll-operator
+  labels: {app.kubernetes.io/part-of: plimsoll}
+rules:
+- {apiGroups: [plimsoll.dev], resources: [loadtests], verbs: [get, list, watch]}
+- {apiGroups: [plimsoll.dev], resources: [loadtestruns], verbs: [get, list, watch, create, patch, delete]}
+- {apiGroups: [plimsoll.dev], resources: [loadtests/status, loadtestruns/status], verbs: [update]}
+- {apiGroups: [batch], resources: [jobs], verbs: [list, watch, create, patch, delete]}
+- {apiGroups: [events.k8s.io], resources: [events], verbs: [create, patch]}
+- {apiGroups: [""], resources: [configmaps], verbs: [get, list, watch]}
+- {apiGroups: [""], resources: [serviceaccounts], resourceNames: [plimsoll-run], verbs: [get, list, watch]}
+- {apiGroups: [apps], resources: [deployments, statefulsets, daemonsets], verbs: [get, list, watch]}
+- {apiGroups: [argoproj.io], resources: [rollouts], verbs: [get, list, watch]}
+---
+# A run, as the ServiceAccount plimsoll-run of its namespace. RBAC can't keep it to copies; the operator's program does.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: plimsoll-run
+  labels: {app.kubernetes.io/part-of: plimsoll}
+rules:
+# The copy, the load, and the Lease.
+- {apiGroups: [apps], resources: [deployments], verbs: [create, patch, delete]}
+- {apiGroups: [""], resources: [services], verbs: [create]}
+- {apiGroups: [""], resources: [pods, secrets], verbs: [create, patch]}
+- {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, list, create, update, delete]}
+- {apiGroups: [batch], resources: [jobs], verbs: [get, list, create, patch, delete]}
+# Its Job owns them. OpenShift asks for this right.
+- {apiGroups: [batch], resources: [jobs/finalizers], verbs: [update]}
+# The scenario file, and the reports.
+- {apiGroups: [""], resources: [configmaps], verbs: [get, create]}
+# What it reads.
+- {apiGroups: [apps], resources: [deployments, statefulsets, daemonsets, replicasets], verbs: [get, list, watch]}
+- {apiGroups: [argoproj.io], resources: [rollouts], verbs: [get, list, watch]}
+- {apiGroups: [""], resources: [pods, events], verbs: [get, list, watch]}
+- {apiGroups: [""], resources: [pods/log, serviceaccounts], verbs: [get]}
+- {apiGroups: [""], resources: [services, limitranges, resourcequotas], verbs: [get, list]}
+- {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [list]}
+- {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, list]}
+- {apiGroups: [autoscaling], resources: [horizontalpodautoscalers], verbs: [get, list]}
+- {apiGroups: [autoscaling.k8s.io], resources: [verticalpodautoscalers], verbs: [get, list]}
+- {apiGroups: [keda.sh], resources: [scaledobjects], verbs: [get, list]}
+- {apiGroups: [metrics.k8s.io], resources: [pods], verbs: [get, list]}
+---
+# Whoever may edit a namespace may declare and start tests there. Only the operator writes a status.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: plimsoll-loadtests-edit
+  labels: {app.kubernetes.io/part-of: plimsoll, rbac.authorization.k8s.io/aggregate-to-edit: "true"}
+rules:
+- {apiGroups: [plimsoll.dev], resources: [loadtests, loadtestruns], verbs: [get, list, watch, create, update, patch, delete, deletecollection]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: plimsoll-loadtests-view
+  labels: {app.kubernetes.io/part-of: plimsoll, rbac.authorization.k8s.io/aggregate-to-view: "true"}
+rules:
+- {apiGroups: [plimsoll.dev], resources: [loadtests, loadtestruns], verbs: [get, list, watch]}
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: plimsoll-operator
+  namespace: plimsoll
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: plimsoll-operator
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: plimsoll-operator}
+subjects:
+- {kind: ServiceAccount, name: plimsoll-operator, namespace: plimsoll}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: plimsoll-operator
+  namespace: plimsoll
+  labels: {app.kubernetes.io/name: plimsoll-operator}
+spec:
+  selector: {app.kubernetes.io/name: plimsoll-operator}
+  ports: [{name: http, port: 80, targetPort: http}]
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: plimsoll-operator
+  namespace: plimsoll
+spec:
+  strategy: {type: Recreate} # two with different flags would disagree about what is allowed
+  selector:
+    matchLabels: {app.kubernetes.io/name: plimsoll-operator}
+  template:
+    metadata:
+      labels: {app.kubernetes.io/name: plimsoll-operator}
+      annotations:
+        prometheus.io/scrape: "true"
+        prometheus.io/port: "8080"
+    spec:
+      serviceAccountName: plimsoll-operator
+      securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
+      containers:
+      - name: plimsoll
+        image: ghcr.io/plimsoll/plimsoll:v0.1.0
+        args:
+        - operator
+        - --image=ghcr.io/plimsoll/plimsoll:v0.1.0
+        - --max-runs=3
+        ports: [{name: http, containerPort: 8080}]
+        readinessProbe: {httpGet: {path: /healthz, port: http}}
+        resources:
+          limits:
+            memory: 512Mi
+          requests:
+            cpu: 50m
+            memory: 128Mi
+        securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+

@@ -1,0 +1,55 @@
+package api
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+)
+
+// Deployed is a workload as it is now.
+type Deployed struct {
+	Containers, Images []string
+	TemplateHash       string
+	// RolledOut: all its Pods are of this template, and Ready.
+	RolledOut bool
+}
+
+// ReadWorkload reads the workload of a test.
+func (s TestSpec) ReadWorkload(ctx context.Context, c *kubernetes.Client, namespace string) (d Deployed, err error) {
+	t, err := kube.ParseTarget(namespace, s.Workload)
+	if err != nil {
+		return d, err
+	}
+	o, err := c.Dynamic.Resource(t.Resource).Namespace(namespace).Get(ctx, t.Object, metav1.GetOptions{})
+	if err == nil {
+		err = c.FollowRef(ctx, o)
+	}
+	if err != nil {
+		return d, fmt.Errorf("read %s: %w", s.Workload, err)
+	}
+	template, _, _ := unstructured.NestedMap(o.Object, "spec", "template")
+	text, err := json.Marshal(template)
+	d.TemplateHash = Hash(string(text))
+	for _, list := range []string{"initContainers", "containers"} {
+		containers, _, _ := unstructured.NestedSlice(template, "spec", list)
+		for _, container := range containers {
+			fields, _ := container.(map[string]any)
+			d.Containers, d.Images = append(d.Containers, fmt.Sprint(fields["name"])), append(d.Images, fmt.Sprint(fields["image"]))
+		}
+	}
+	status, _, _ := unstructured.NestedMap(o.Object, "status")
+	all, updated, ready := status["replicas"], status["updatedReplicas"], status["readyReplicas"]
+	if t.OnEveryNode {
+		all, updated, ready = status["desiredNumberScheduled"], status["updatedNumberScheduled"], status["numberReady"]
+	}
+	observed := fmt.Sprint(status["observedGeneration"]) == fmt.Sprint(o.GetGeneration()) // a Rollout has it as text
+	count, _ := all.(int64)
+	d.RolledOut = observed && count > 0 && updated == all && ready == all
+	return d, err
+}

@@ -1,0 +1,80 @@
+package policy
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// rule is for some keys of a mapping in the scenario file. A key that no rule names is refused, so that a new one has to be judged.
+type rule struct {
+	// in matches the path of the mapping, without the numbers of lists.
+	in, keys string
+	// needs is the administrator's word; "" if none is needed.
+	needs string
+}
+
+const (
+	hit    = `traffic\.(hits|setup|teardown|login)`
+	source = `(` + hit + `\.(body|headers\.\*)|(traffic|workload\.containers)\.env\.\*)`
+	bounds = `(tuning|workload\.containers)\.bounds`
+	slos   = `(scenarios\.)?slos`
+	// never is no word that the administrator can give.
+	never = "never"
+)
+
+func rules() []rule {
+	return []rule{
+		{``, "version workload traffic scenarios slos tuning", ""},
+		{`workload`, "kind object namespace name replicas port containers startup", ""},
+		{`workload`, "copy_patch", Patches},
+		{`workload`, "readiness stop_grace simulated", Local},
+		{`workload\.containers`, "name resources tune bounds", ""},
+		{`workload\.containers`, "command directory env", Local},
+		{`workload\.containers\.resources`, "requests limits", ""},
+		{`workload\.containers\.resources\.(requests|limits)|` + bounds + `|tuning\.headroom`, "cpu memory", ""},
+		{bounds + `\.(cpu|memory)`, "min max", ""},
+		{`workload\.readiness`, "http interval timeout liveness_failures", ""},
+		{`workload\.simulated`, "cpu_per_hit base_service startup_cpu memory_base memory_per_hit memory_cache memory_leak_per_hit noise seed", ""},
+		{`traffic`, "assumed protocol timeout connections max_in_flight arrivals seed hits_per_connection connection_lifetime tls grpc hits login setup teardown", ""},
+		{`traffic`, "url follow_redirects", Addresses},
+		{`traffic`, "command env image", Commands},
+		{`traffic\.tls`, "server_name skip_verify", ""},
+		{`traffic\.tls`, "ca_file cert_file key_file", Files},
+		{`traffic\.grpc`, "proto_files import_paths", Files},
+		{`traffic\.login`, "save every", ""},
+		{`traffic\.login`, "url", Addresses},
+		{`traffic\.login\.save`, "name json header cookie", ""},
+		{hit, "name weight method path headers body expect", ""},
+		{hit, "data", Files},
+		{hit + `\.expect`, "status body_contains", ""},
+		{source, "value secret raw", ""},
+		{source, "file", Files},
+		{source, "env", Environment},
+		{`scenarios`, "name kind warmup slos from to stages rate for steps each base peak at total mean amplitude period", ""},
+		{`scenarios\.stages`, "to for", ""},
+		{slos, "query", never},
+		{slos, "below above", ""},
+		{`tuning`, "start limits bounds qos budget headroom probe confirm prices safety", ""},
+		{`tuning\.budget`, "trials time", ""},
+		{`tuning\.prices`, "cpu memory currency node", ""},
+		{`tuning\.prices\.node`, "cpu memory pods", ""},
+	}
+}
+
+// judge returns the word that a key needs, and the path of its value. The names of headers and variables are the user's own.
+func judge(in, key string) (needs, path string, known bool) {
+	switch {
+	case strings.HasSuffix(in, ".headers") && strings.EqualFold(key, "Host"): // a mesh routes by it
+		return Addresses, in + ".*", true
+	case strings.HasSuffix(in, ".headers"), in == "traffic.env", in == "workload.containers.env":
+		return "", in + ".*", true
+	}
+	path = strings.TrimPrefix(in+"."+key, ".")
+	for _, r := range rules() {
+		if slices.Contains(strings.Fields(r.keys), key) && regexp.MustCompile(`^(`+r.in+`)$`).MatchString(in) {
+			return r.needs, path, true
+		}
+	}
+	return "", path, false
+}

@@ -1,0 +1,159 @@
+// Package policy says what a LoadTest and its scenario file may ask for. The operator asks it to show mistakes at once. The Pod of a
+// run asks it again, about the very bytes that it then runs, so nothing is won by changing the ConfigMap in between.
+package policy
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v4"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/operator/api"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/loadgen"
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+// What the administrator can allow.
+const (
+	Local        = "local"
+	Commands     = "commands"
+	Addresses    = "addresses"
+	Files        = "files"
+	Environment  = "environment"
+	Patches      = "patches"
+	PullRequests = "pull-requests"
+)
+
+// Words are all of them, and those of a test's spec.allow.
+func Words() []string {
+	return []string{Local, Commands, Addresses, Files, Environment, Patches, PullRequests, "consumer", "stateful", "volumes", "registry"}
+}
+
+// FileName is the key of the scenario file. It is fixed, so that no mistake quotes a ConfigMap that is for something else.
+const FileName = "scenarios.yaml"
+
+// Allowed are the words that the administrator has given.
+type Allowed []string
+
+// FilesOf are the entries of a ConfigMap.
+func FilesOf(m *corev1.ConfigMap) map[string][]byte {
+	files := map[string][]byte{}
+	maps.Copy(files, m.BinaryData)
+	for name, text := range m.Data {
+		files[name] = []byte(text)
+	}
+	return files
+}
+
+// Check returns the scenario file, or all mistakes and all that is refused. It reads no file and no variable of this process.
+func (a Allowed) Check(namespace string, test api.TestSpec, files map[string][]byte) (scenarios.File, error) {
+	text, found := files[FileName]
+	if !found {
+		return scenarios.File{}, fmt.Errorf("ConfigMap %s has no key %s; create it with --from-file=%[2]s=FILE", test.ConfigMap, FileName)
+	}
+	file, mistakes := scenarios.Read(FileName, text, scenarios.Environment{Unset: func(scenarios.Problem) {}, ReadFile: func(path string) ([]byte, error) {
+		if content, found := files[path]; found {
+			return content, nil
+		}
+		return nil, fmt.Errorf("%s: %w in ConfigMap %s", path, fs.ErrNotExist, test.ConfigMap)
+	}})
+	w := walk{allowed: a, files: files, valid: mistakes == nil}
+	var document yaml.Node
+	text, err := input.Decode(text, input.MaxScenarioFile)
+	if err == nil {
+		err = yaml.Unmarshal(text, &document)
+	}
+	w.node("", &document)
+	all := append(w.refusals, cmp.Or(mistakes, err))
+	if mistakes == nil {
+		all = append(all, a.workload(namespace, test.Workload, file.Workload))
+	}
+	if t := file.Traffic; len(t.Hits) > 0 {
+		t.URL = cmp.Or(t.URL, "http://replica") // the copy will tell its address
+		all = append(all, loadgen.Check(t))
+	}
+	for _, word := range test.Allow {
+		all = append(all, a.need("spec.allow", word))
+	}
+	if test.PullRequest.Image != "" {
+		all = append(all, a.need("spec.pullRequest", PullRequests))
+	}
+	return file, errors.Join(all...)
+}
+
+func (a Allowed) need(what, word string) error {
+	switch {
+	case word == never:
+		return fmt.Errorf("%s is refused: a run of the operator has no Prometheus", what)
+	case word == "" || slices.Contains(a, word):
+		return nil
+	}
+	return fmt.Errorf("%s is refused; the administrator can allow it with \"plimsoll operator --allow %s\"", what, word)
+}
+
+// workload keeps a run to the object that the queue knows of.
+func (a Allowed) workload(namespace, named string, w scenarios.Workload) error {
+	if what := FileName + ": workload.kind " + string(w.Kind); w.Kind == scenarios.External {
+		return a.need(what, Addresses)
+	} else if w.Kind != scenarios.Kubernetes {
+		return a.need(what, Local)
+	}
+	if w.Namespace != "" && w.Namespace != namespace {
+		return fmt.Errorf("%s: workload.namespace is %s, and a test stays in its own namespace, %s; delete the key", FileName, w.Namespace, namespace)
+	}
+	want, err := kube.ParseTarget("", named)
+	if in, other := kube.ParseTarget("", w.Object); err != nil || other != nil || in.String() != want.String() {
+		return fmt.Errorf("%s: workload.object is %s, and spec.workload is %s; make them the same", FileName, w.Object, named)
+	}
+	return nil
+}
+
+type walk struct {
+	allowed Allowed
+	files   map[string][]byte
+	// valid: the reader found no mistake. Otherwise it has named unknown keys and missing files itself.
+	valid    bool
+	refusals []error
+}
+
+func (w *walk) node(in string, n *yaml.Node) {
+	if n.Kind != yaml.MappingNode {
+		for _, entry := range n.Content {
+			w.node(in, entry)
+		}
+		return
+	}
+	for pair := range slices.Chunk(n.Content, 2) {
+		key, value := pair[0], pair[len(pair)-1]
+		needs, path, known := judge(in, key.Value)
+		what := fmt.Sprintf("%s:%d: %s", FileName, key.Line, strings.TrimPrefix(in+"."+key.Value, "."))
+		switch err := w.allowed.need(what, needs); {
+		case !known && w.valid:
+			w.refusals = append(w.refusals, fmt.Errorf("%s is refused: the operator does not know this key", what))
+		case err != nil && (key.Value != "follow_redirects" || value.Value != "false"):
+			w.refusals = append(w.refusals, err)
+		case needs == Files && w.valid:
+			w.ownFiles(what, value)
+		case known && needs != Patches: // a patch has the keys of a Pod
+			w.node(path, value)
+		}
+	}
+}
+
+// ownFiles refuses any file but those of the ConfigMap: the Pod also has the token of its ServiceAccount.
+func (w *walk) ownFiles(what string, n *yaml.Node) {
+	for _, entry := range n.Content {
+		w.ownFiles(what, entry)
+	}
+	if _, found := w.files[n.Value]; n.Kind == yaml.ScalarNode && !found && n.Value != "." {
+		w.refusals = append(w.refusals, fmt.Errorf("%s: %q is no key of the ConfigMap, and a run reads no other file", what, n.Value))
+	}
+}
