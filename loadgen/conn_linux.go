@@ -3,11 +3,12 @@ package loadgen
 import (
 	"net/netip"
 	"time"
+	"unsafe"
 
 	"golang.org/x/sys/unix"
 )
 
-// conn is a slot for connections of an event loop, with the hit in flight.
+// conn is a slot for connections of an event loop.
 type conn struct {
 	fd int
 	// slot indexes eventLoop.conns. Each connection in a slot has another generation, so that late events of earlier
@@ -15,17 +16,39 @@ type conn struct {
 	slot, generation int32
 	phase            phase
 	replica          *replica
-	prev, next       *conn
+	link             link[conn]
 
 	opened, idleSince time.Duration
-	// hits sent on it, the one in flight included.
+	// hits sent on it, those in flight included.
 	hits int
+	// unsent is what the kernel has not taken yet. queued is memory for it.
+	unsent, queued []byte
+	secure         *secureConn // nil: in the clear, or not ready
 
+	// For HTTP/1.1: the hit in flight.
 	hit      hitState
 	reply    replyReader
-	unsent   []byte
 	rendered []byte
-	secure   *secureConn // nil: in the clear, or not ready
+	// For HTTP/2.
+	shared *sharedConn
+}
+
+// queue adds a copy of b to what is to be sent.
+func (c *conn) queue(b []byte) {
+	if c.secure != nil {
+		_, _ = c.secure.tls.Write(b) // fails only after an error of a read, which has closed c
+	} else {
+		c.queueRaw(b)
+	}
+}
+
+func (c *conn) queueRaw(b []byte) {
+	if len(c.unsent) == 0 {
+		c.unsent = c.queued[:0]
+	}
+	if c.unsent = append(c.unsent, b...); cap(c.unsent) > cap(c.queued) {
+		c.queued = c.unsent
+	}
 }
 
 type phase uint8
@@ -80,37 +103,6 @@ func socketAddress(address netip.AddrPort) unix.Sockaddr {
 	return &unix.SockaddrInet6{Port: int(address.Port()), Addr: ip.As16()}
 }
 
-type connList struct {
-	first, last *conn
-	length      int
-}
-
-func (l *connList) push(c *conn) {
-	c.prev, c.next = l.last, nil
-	if l.last != nil {
-		l.last.next = c
-	} else {
-		l.first = c
-	}
-	l.last = c
-	l.length++
-}
-
-func (l *connList) remove(c *conn) {
-	if c.prev != nil {
-		c.prev.next = c.next
-	} else {
-		l.first = c.next
-	}
-	if c.next != nil {
-		c.next.prev = c.prev
-	} else {
-		l.last = c.prev
-	}
-	c.prev, c.next = nil, nil
-	l.length--
-}
-
 func (l *eventLoop) open(r *replica) (c *conn, connected bool, err error) {
 	if l.handshakes != nil {
 		c = l.slot(r, -1)
@@ -134,7 +126,8 @@ func (l *eventLoop) open(r *replica) (c *conn, connected bool, err error) {
 	}
 	c = l.slot(r, fd)
 	if err := l.poll.add(fd, c.slot, c.generation); err != nil {
-		l.drop(c)
+		r.open--
+		l.release(c)
 		return nil, false, err
 	}
 	return c, connected, nil
@@ -148,47 +141,20 @@ func (l *eventLoop) slot(r *replica, fd int) *conn {
 	c := l.conns[l.free[len(l.free)-1]]
 	l.free = l.free[:len(l.free)-1]
 	c.fd, c.replica, c.opened, c.hits = fd, r, l.now(), 0
-	c.idleSince = c.opened
-	c.reply.reset(false) // of the last connection here; freeWorkers looks at it during the handshake
+	c.phase, c.idleSince = connecting, c.opened
 	r.open++
 	return c
 }
 
-// drop closes c, which must have no hit in flight.
-func (l *eventLoop) drop(c *conn) {
-	switch c.phase {
-	case idle:
-		c.replica.idle.remove(c)
-		l.forget(c)
-	case leaving:
-		l.leaving.remove(c)
-	default:
-		l.forget(c)
-	}
+// release closes c and frees its slot.
+func (l *eventLoop) release(c *conn) {
 	if c.fd >= 0 { // else its handshake goes on
 		_ = unix.Close(c.fd)
 	}
-	c.fd, c.phase, c.secure = -1, closed, nil
+	c.fd, c.phase, c.secure, c.shared, c.unsent = -1, closed, nil, nil, nil
 	c.generation++
 	l.free = append(l.free, c.slot)
 }
-
-func (l *eventLoop) forget(c *conn) {
-	c.replica.open--
-	if l.closed != nil && c.phase != closed {
-		l.closed.toOpen++
-	}
-}
-
-// leave lets the server close first. Else the connection would block a port of the generator for a minute (TIME_WAIT).
-func (l *eventLoop) leave(c *conn, now time.Duration) {
-	l.forget(c)
-	c.phase, c.idleSince = leaving, now
-	l.leaving.push(c)
-}
-
-// longestLeave is how long a server may take to close.
-const longestLeave = time.Second
 
 func (l *eventLoop) close() {
 	for _, c := range l.conns {
@@ -211,10 +177,10 @@ func (l *eventLoop) handle(e *unix.EpollEvent) {
 		return
 	case wakeupSlot:
 		if l.cancelled.Load() {
-			l.interrupt()
+			l.interrupt(l.now())
 		}
 		if l.handshakes != nil {
-			l.secure()
+			l.takeHandshakes()
 		}
 		return
 	}
@@ -224,136 +190,73 @@ func (l *eventLoop) handle(e *unix.EpollEvent) {
 	}
 	if c.phase == connecting {
 		if err := connectError(c.fd); err != nil {
-			l.broken(c, err)
+			l.protocol.broken(c, err)
 			return
 		}
 		if e.Events&unix.EPOLLOUT == 0 {
 			return
 		}
-		l.send(c)
+		l.protocol.connected(c)
 	} else if e.Events&unix.EPOLLOUT != 0 && len(c.unsent) > 0 {
 		l.write(c)
 	}
 	if e.Events&(unix.EPOLLIN|goneEvents) != 0 && c.phase != closed && c.generation == e.Pad {
 		l.read(c, e.Events&goneEvents != 0)
 	}
-	if l.more && l.closed == nil && l.now() >= l.next.planned { // a due hit does not wait for the other events
-		l.offer()
+}
+
+// write leaves the rest to epoll if the kernel does not take everything.
+func (l *eventLoop) write(c *conn) {
+	for len(c.unsent) > 0 {
+		n, err := transfer(unix.SYS_SENDTO, c.fd, c.unsent)
+		switch err {
+		case 0:
+			c.unsent = c.unsent[n:]
+		case unix.EINTR:
+		case unix.EAGAIN:
+			return
+		default:
+			// The server may have refused the rest with a reply.
+			generation := c.generation
+			if l.read(c, true); c.generation == generation {
+				l.protocol.broken(c, err)
+			}
+			return
+		}
 	}
+}
+
+// transfer sends or receives. The socket never blocks, so Go's scheduler need not know; and read and write would pass
+// through the kernel's checks for files.
+func transfer(call uintptr, fd int, b []byte) (int, unix.Errno) {
+	n, _, err := unix.RawSyscall6(call, uintptr(fd), uintptr(unsafe.Pointer(&b[0])), uintptr(len(b)), unix.MSG_NOSIGNAL, 0, 0)
+	return int(n), err
 }
 
 // gone is true if the server has closed c.
 func (l *eventLoop) read(c *conn, gone bool) {
 	for {
-		n, err := unix.Read(c.fd, l.buffer)
+		n, err := transfer(unix.SYS_RECVFROM, c.fd, l.buffer)
 		switch {
 		case err == unix.EAGAIN:
 			return
 		case err == unix.EINTR:
 			continue
-		case err != nil:
-			l.broken(c, err)
+		case err != 0:
+			l.protocol.broken(c, err)
 			return
 		case n == 0:
-			l.readEnd(c)
+			l.protocol.broken(c, errGone)
 			return
 		}
 		more := false
 		if c.secure != nil {
 			more = l.takeSecure(c, l.buffer[:n], gone)
 		} else {
-			more = l.take(c, l.buffer[:n], gone)
+			more = l.protocol.take(c, l.buffer[:n], gone)
 		}
 		if !more || n < len(l.buffer) && !gone {
 			return
 		}
 	}
-}
-
-// take returns false if there is nothing more to read.
-func (l *eventLoop) take(c *conn, b []byte, gone bool) bool {
-	now := l.now()
-	if c.phase != busy { // bytes that nobody asked for
-		l.drop(c)
-		return false
-	}
-	if c.hit.firstByte == notSent {
-		c.hit.firstByte = now
-	}
-	used, done, err := c.reply.feed(b)
-	if err == nil && used < len(b) {
-		err = errTooLong
-	}
-	if err != nil {
-		l.broken(c, err)
-		return false
-	}
-	if done {
-		l.finish(c, now, gone)
-		return false
-	}
-	return true
-}
-
-func (l *eventLoop) readEnd(c *conn) {
-	if c.phase != busy {
-		l.drop(c)
-		return
-	}
-	if !c.reply.begun() {
-		l.broken(c, errGone)
-		return
-	}
-	if err := c.reply.end(); err != nil {
-		l.broken(c, err)
-		return
-	}
-	l.finish(c, l.now(), true)
-}
-
-func (l *eventLoop) finish(c *conn, now time.Duration, gone bool) {
-	outcome := l.judgeReply(l.traffic, &c.hit, c.reply.status, c.reply.body.found(), c.reply.location, c.reply.body.kept(c.reply.start))
-	l.busy.remove(c)
-	c.replica.inFlight--
-	l.record(&c.hit, c.replica, outcome, now)
-	r := c.replica
-	switch {
-	case c.reply.closes && !gone && len(c.unsent) == 0:
-		l.leave(c, now)
-	case gone || len(c.unsent) > 0 || connectionExpired(&l.plan.Traffic, c.hits, now-c.opened):
-		l.drop(c)
-	}
-	if c.phase != busy {
-		if l.closed != nil && l.more { // at once: the server copes with as many connections
-			l.closed.toOpen--
-			r.inFlight++
-			l.beginNew(r, l.nextHit(now))
-		}
-		return
-	}
-	if l.closed != nil && l.more {
-		c.idleSince = now
-		l.sendNext(c)
-		return
-	}
-	c.phase, c.idleSince = idle, now
-	c.replica.idle.push(c)
-}
-
-// broken ends the hit on c, if there is one, after an error of c.
-func (l *eventLoop) broken(c *conn, err error) {
-	if c.phase == idle || c.phase == leaving {
-		l.drop(c)
-		return
-	}
-	if closedWhileIdle(err, c.hit.sent-c.idleSince) && !c.reply.begun() && l.traffic.kinds[c.hit.kind].repeatable {
-		hit, r := c.hit, c.replica
-		l.busy.remove(c)
-		l.drop(c)
-		l.beginNew(r, hit) // on a new connection, so at most once
-		return
-	}
-	outcome := outcomeOf(err)
-	l.failures.note(c.hit.kind, outcome, err)
-	l.abandon(c, outcome, l.now())
 }

@@ -13,6 +13,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/net/http2"
+
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -154,11 +156,29 @@ func (d dialer) dial(ctx context.Context, address netip.AddrPort) (net.Conn, err
 		return conn, nil
 	}
 	secured := tls.Client(conn, d.tls)
-	if err := secured.HandshakeContext(ctx); err != nil {
+	if err := handshake(ctx, secured, d.tls); err != nil {
 		_ = conn.Close()
-		return nil, causeOr(ctx, &tlsError{err})
+		return nil, causeOr(ctx, err)
 	}
 	return secured, nil
+}
+
+// protocolName is that of the traffic in a handshake (ALPN).
+func protocolName(t scenarios.Traffic) string {
+	if multiplexed(t) {
+		return http2.NextProtoTLS
+	}
+	return "http/1.1"
+}
+
+func handshake(ctx context.Context, conn *tls.Conn, config *tls.Config) error {
+	if err := conn.HandshakeContext(ctx); err != nil {
+		return &tlsError{err}
+	}
+	if slices.Contains(config.NextProtos, http2.NextProtoTLS) && conn.ConnectionState().NegotiatedProtocol != http2.NextProtoTLS {
+		return &tlsError{errors.New("the server does not speak HTTP/2")}
+	}
+	return nil
 }
 
 // causeOr returns why ctx ended, or err if it has not.

@@ -55,17 +55,6 @@ func (run *runState) scheme() string {
 
 func (run *runState) now() time.Duration { return time.Since(run.began) }
 
-// maxLateness is how late a hit may be sent. Later ones are dropped: after a pause of the generator they would be a
-// peak that nobody planned.
-const maxLateness = 10 * time.Millisecond
-
-// interruptedGrace replaces a longer Plan.Grace if the run is cancelled.
-const interruptedGrace = time.Second
-
-func (run *runState) giveUpAt(now time.Duration) time.Duration {
-	return now + min(run.plan.Grace, interruptedGrace)
-}
-
 // judgeReply notes an unexpected reply. It keeps neither location nor body.
 func (run *runState) judgeReply(t *traffic, hit *hitState, status int, found bool, location []byte, body replyBody) outcomeIndex {
 	hit.status = status
@@ -79,6 +68,7 @@ func (run *runState) judgeReply(t *traffic, hit *hitState, status int, found boo
 type hitState struct {
 	number           int64 // from 0, over all engines
 	kind, row, stage int
+	replica          int // indexes Plan.Addresses
 	status           int // of the reply
 	// Times since the run began. sent is when the kernel got the first byte, or the order to connect: what comes after
 	// is the server's time.
@@ -107,10 +97,14 @@ func (run *runState) opensMore(replica, open int, idle time.Duration) bool {
 		wanted = share(run.plan.Connections, replica, len(run.endpoints))
 	}
 	if wanted == 0 { // some HTTP/1.1 servers give a worker to each connection, idle or not: only hits at the same time need more
-		multiplexed := run.plan.Traffic.Protocol == scenarios.HTTP2 || run.plan.Traffic.Protocol == scenarios.GRPCP
-		return multiplexed && open < scenarios.DefaultConnections && idle < leastUse
+		return multiplexed(run.plan.Traffic) && open < scenarios.DefaultConnections && idle < leastUse
 	}
 	return open < wanted
+}
+
+// multiplexed is true if a connection carries several hits at a time.
+func multiplexed(t scenarios.Traffic) bool {
+	return t.Protocol == scenarios.HTTP2 || t.Protocol == scenarios.GRPCP
 }
 
 func connectionExpired(t *scenarios.Traffic, hits int, age time.Duration) bool {
@@ -127,9 +121,9 @@ func closedWhileIdle(err error, idle time.Duration) bool {
 	return idle >= minIdleForRetry && outcomeOf(err) == outcomeReset
 }
 
-func (h *hitState) ended(outcome outcomeIndex, replica int, done time.Duration) hitRecord {
+func (h *hitState) ended(outcome outcomeIndex, done time.Duration) hitRecord {
 	return hitRecord{
-		kind: h.kind, replica: replica, stage: h.stage, outcome: outcome, status: h.status,
+		kind: h.kind, replica: h.replica, stage: h.stage, outcome: outcome, status: h.status,
 		planned: h.planned, sent: h.sent, firstByte: h.firstByte, done: done,
 	}
 }

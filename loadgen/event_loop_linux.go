@@ -12,51 +12,55 @@ import (
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
-// eventLoop sends HTTP/1.1 hits over its own sockets, on one goroutine. It shares nothing with other loops, and a hit allocates nothing.
+// eventLoop sends hits over its own sockets, on one goroutine. It shares nothing with other loops, and a hit allocates nothing.
 type eventLoop struct {
-	*runState
+	dispatcher
+	protocol protocol
 	poll     *poll
-	recorder *recorder
-	traffic  *traffic
-	schedule *schedule
 	replicas []replica
 	// conns by slot; free lists the unused slots.
 	conns []*conn
 	free  []int32
-	// busy connections in the order of their hits, and so of their timeouts.
-	busy connList
-	// leaving connections in the order of their last replies.
-	leaving     connList
-	next        hitState
-	more        bool
-	nextReplica int
-	maxInFlight int
-	// connections to keep open to each replica; 0: as many as hits need.
-	connections int
-	// end of the schedule, or the interruption. Hits in flight are given up at deadline.
-	end, deadline time.Duration
-	interrupted   bool
+	// part is its number among the loops of the run.
+	part int
 	// paused is how long a closed loop had nothing to read or send.
 	paused    time.Duration
 	cancelled atomic.Bool
-	nextTick  time.Duration
 	buffer    []byte
 	// handshakes is nil in the clear. plain is what came over TLS.
 	handshakes *handshakes
 	plain      []byte
-	// closed is nil in an open loop.
-	closed *closedLoop
+	// toBegin is how many hits a closed loop lacks: at first, and after failures. The next may begin at beginAt.
+	toBegin int
+	opening *rate.Limiter
+	beginAt time.Duration
+}
+
+// protocol puts the hits of an event loop on connections, and reads their replies.
+type protocol interface {
+	// begin sends hit, at the latest in flush.
+	begin(hit hitState)
+	flush()
+	connected(c *conn)
+	// take gets what has arrived, and returns false if there is nothing more to read. gone: the server has closed c.
+	take(c *conn, b []byte, gone bool) bool
+	// broken closes c and ends its hits. err is errGone if the server has closed it.
+	broken(c *conn, err error)
+	// oldest is the hit in flight that began first, or nil. giveUp ends it.
+	oldest() *hitState
+	giveUp(err error, now time.Duration)
+	// tick comes once a second.
+	tick(now time.Duration)
 }
 
 type replica struct {
 	*endpoint
 	// index in Plan.Addresses.
 	index int
-	idle  connList
-	// open counts its connections.
+	// usable connections may get a hit. The one that was not used for longest comes first.
+	usable list[conn]
+	// open counts its connections, without those that are on their way out.
 	open int
-	// share is its part of maxInFlight, which it has whatever the others do.
-	inFlight, share int
 	// sockets are the addresses in resolved for the kernel.
 	resolved   *resolved
 	sockets    []unix.Sockaddr
@@ -65,256 +69,95 @@ type replica struct {
 
 func (l *eventLoop) run() error {
 	defer func() { l.recorder.finish(l.now()) }()
-	l.advance()
+	var nextTick time.Duration
 	for {
 		l.offer()
 		now := l.now()
 		l.expire(now)
-		if now >= l.nextTick {
+		if now >= nextTick {
 			l.recorder.tick(now)
-			for c := l.leaving.first; c != nil && now-c.idleSince >= longestLeave; c = l.leaving.first {
-				l.drop(c)
-			}
-			l.freeWorkers(now)
-			l.nextTick = now.Truncate(time.Second) + time.Second
+			l.protocol.tick(now)
+			nextTick = now.Truncate(time.Second) + time.Second
 		}
 		if l.finished(now) {
 			return nil
 		}
-		events, err := l.poll.wait(now, l.nextInstant())
+		events, err := l.poll.wait(now, l.wakeAt(now))
 		if err != nil {
 			return err
 		}
-		if l.closed != nil {
+		if l.plan.Closed {
 			l.paused += l.now() - now
 		}
 		for i := range events {
+			if i > 0 { // a due hit does not wait for the other events
+				l.offer()
+			}
 			l.handle(&events[i])
 		}
 	}
 }
 
-func (l *eventLoop) advance() {
-	if l.closed != nil {
-		l.more = true
-		return
-	}
-	at, stage, ok := l.schedule.next()
-	l.more = ok
-	if ok {
-		number := l.schedule.hit()
-		kind, row := l.traffic.pick(number)
-		l.next = hitState{number: number, kind: kind, row: row, stage: stage, planned: at}
-	}
-}
-
 func (l *eventLoop) offer() {
-	if l.closed != nil {
+	for hit, ok := l.due(); ok; hit, ok = l.due() {
+		l.protocol.begin(hit)
+	}
+	if l.toBegin > 0 {
 		l.offerClosed()
-	} else {
-		l.offerPlanned()
 	}
+	l.protocol.flush()
 }
 
-func (l *eventLoop) offerPlanned() {
-	for l.more {
-		now := l.now()
-		if now < l.next.planned {
+// offerClosed begins the hits that are missing, those of one connection at a time.
+func (l *eventLoop) offerClosed() {
+	for now := l.now(); l.toBegin > 0 && now >= l.beginAt; now = l.now() {
+		if !l.opening.AllowN(l.began.Add(now), 1) {
+			l.beginAt = now + time.Second/openingRate
 			return
 		}
-		hit := l.next
-		l.advance()
-		l.recorder.plan(hit.planned, hit.stage)
-		r := &l.replicas[l.nextReplica%len(l.replicas)]
-		l.nextReplica++
-		switch {
-		case now-hit.planned > maxLateness:
-			hit.sent = now
-			l.record(&hit, r, outcomeLate, now)
-		case r.inFlight >= r.share && l.busy.length >= l.maxInFlight:
-			hit.sent = notSent
-			l.record(&hit, r, outcomeDropped, now)
-		default:
-			hit.sent = now
-			l.begin(r, hit)
-		}
-	}
-}
-
-func (l *eventLoop) begin(r *replica, hit hitState) {
-	r.inFlight++
-	l.recorder.start(hit.planned)
-	for c := r.idle.first; c != nil; c = r.idle.first {
-		if connectionExpired(&l.plan.Traffic, c.hits, hit.sent-c.opened) {
-			l.drop(c)
-			continue
-		}
-		if r.open < l.connections {
-			break
-		}
-		r.idle.remove(c)
-		c.hit = hit
-		l.busy.push(c)
-		l.send(c)
-		return
-	}
-	l.beginNew(r, hit)
-}
-
-// openAll opens the connections that the file asks for, before the first hit, in longestOpening at most. If one fails, a hit opens it.
-func (l *eventLoop) openAll(ctx context.Context) {
-	// A timer is no finer than a millisecond, so many connections come in groups.
-	group := 1 + l.connections*len(l.replicas)*l.loops/int(longestOpening/openingPause)
-	for i := range l.replicas {
-		r := &l.replicas[i]
-		for n := range l.connections {
-			if n%group == group-1 {
-				select {
-				case <-time.After(openingPause):
-				case <-ctx.Done():
-					return
-				}
+		replica := l.turn()
+		for range min(l.toBegin, l.plan.Streams) {
+			l.toBegin--
+			if hit, ok := l.follow(replica, now); ok {
+				l.protocol.begin(hit)
 			}
-			c, _, err := l.open(r)
-			if err != nil {
-				break
-			}
-			c.phase, c.opened, c.idleSince = idle, 0, 0
-			r.idle.push(c)
 		}
 	}
 }
 
-// freeWorkers closes idle connections while a hit waits on a new one: a server that gives a worker to each connection
-// would not answer it before.
-func (l *eventLoop) freeWorkers(now time.Duration) {
-	for c := l.busy.first; c != nil && now-c.hit.sent >= longestLeave; c = c.next {
-		for c.hits <= 1 && !c.reply.begun() && c.replica.idle.first != nil {
-			l.drop(c.replica.idle.first)
-		}
+// fail ends a hit that got no valid reply.
+func (l *eventLoop) fail(hit *hitState, err error, now time.Duration) {
+	l.recordError(hit, err, now)
+	if l.plan.Closed {
+		l.toBegin++
 	}
-}
-
-func (l *eventLoop) beginNew(r *replica, hit hitState) {
-	c, connected, err := l.open(r)
-	if err != nil {
-		l.fail(r, &hit, err)
-		return
-	}
-	c.hit, c.phase = hit, connecting
-	l.busy.push(c)
-	if connected {
-		l.send(c)
-	}
-}
-
-// fail ends a hit that got no connection.
-func (l *eventLoop) fail(r *replica, hit *hitState, err error) {
-	outcome := outcomeOf(err)
-	l.failures.note(hit.kind, outcome, err)
-	r.inFlight--
-	if l.closed != nil {
-		l.closed.toOpen++
-	}
-	hit.firstByte = notSent
-	l.record(hit, r, outcome, l.now())
-}
-
-func (l *eventLoop) send(c *conn) {
-	c.phase = busy
-	c.hits++
-	c.hit.firstByte = notSent
-	kind := &l.traffic.kinds[c.hit.kind]
-	c.reply.reset(kind.headOnly)
-	c.reply.body.lookFor(kind.search.text)
-	rendered := kind.static
-	if rendered == nil {
-		c.rendered = l.traffic.render(c.hit.kind, c.hit.row, c.hit.number, c.rendered[:0])
-		rendered = c.rendered
-	}
-	if c.unsent = rendered; c.secure != nil {
-		c.unsent = nil
-		_, _ = c.secure.tls.Write(rendered) // fails only after an error of a read, which has closed c
-	}
-	l.write(c)
-}
-
-// write leaves the rest to epoll if the kernel does not take everything.
-func (l *eventLoop) write(c *conn) {
-	for len(c.unsent) > 0 {
-		n, err := unix.Write(c.fd, c.unsent)
-		switch err {
-		case nil:
-			c.unsent = c.unsent[n:]
-		case unix.EINTR:
-		case unix.EAGAIN:
-			return
-		default:
-			// The server may have refused the rest of the body with a reply.
-			generation := c.generation
-			l.read(c, true)
-			if c.generation == generation && c.phase == busy {
-				l.broken(c, err)
-			}
-			return
-		}
-	}
-}
-
-func (l *eventLoop) record(hit *hitState, r *replica, outcome outcomeIndex, now time.Duration) {
-	l.recorder.record(hit.ended(outcome, r.index, now))
 }
 
 func (l *eventLoop) expire(now time.Duration) {
-	for c := l.busy.first; c != nil && now-c.hit.sent >= l.timeout; c = l.busy.first {
-		l.failures.note(c.hit.kind, outcomeTimeout, l.timedOut)
-		l.abandon(c, outcomeTimeout, now)
+	for hit := l.protocol.oldest(); hit != nil; hit = l.protocol.oldest() {
+		switch {
+		case now-hit.sent >= l.timeout:
+			l.protocol.giveUp(l.timedOut, now)
+		case now >= l.deadline:
+			l.protocol.giveUp(errGraceOver, now)
+		default:
+			l.protocol.flush()
+			return
+		}
 	}
-	for c := l.busy.first; c != nil && now >= l.deadline; c = l.busy.first {
-		l.failures.note(c.hit.kind, outcomeUnfinished, errGraceOver)
-		l.abandon(c, outcomeUnfinished, now)
-	}
+	l.protocol.flush()
 }
 
-// abandon closes c, since the reply may still come.
-func (l *eventLoop) abandon(c *conn, outcome outcomeIndex, now time.Duration) {
-	l.busy.remove(c)
-	c.replica.inFlight--
-	l.record(&c.hit, c.replica, outcome, now)
-	l.drop(c)
-}
-
-// nextInstant is when the loop must run without an event.
-func (l *eventLoop) nextInstant() time.Duration {
-	at := l.nextTick
-	switch {
-	case l.more && l.closed != nil:
-		at = min(at, l.end, l.closed.nextOpening())
-	case l.more:
-		at = min(at, l.next.planned)
-	case l.busy.length == 0:
-		at = min(at, l.end)
-	default:
-		at = min(at, l.deadline)
+// wakeAt is when the loop must run without an event.
+func (l *eventLoop) wakeAt(now time.Duration) time.Duration {
+	at := l.nextInstant(now)
+	if l.toBegin > 0 {
+		at = min(at, l.beginAt)
 	}
-	if c := l.busy.first; c != nil && l.timeout != never {
-		at = min(at, c.hit.sent+l.timeout)
+	if hit := l.protocol.oldest(); hit != nil && l.timeout != never {
+		at = min(at, hit.sent+l.timeout)
 	}
 	return at
-}
-
-func (l *eventLoop) finished(now time.Duration) bool {
-	return !l.more && l.busy.length == 0 && now >= l.end
-}
-
-func (l *eventLoop) interrupt() {
-	now := l.now()
-	l.interrupted = l.interrupted || now < l.end || l.busy.length > 0
-	l.deadline = min(l.deadline, l.giveUpAt(now))
-	if now < l.end {
-		l.more, l.end = false, now
-		l.recorder.stopAt(now)
-	}
 }
 
 func (l *eventLoop) stop() {
@@ -322,99 +165,47 @@ func (l *eventLoop) stop() {
 	l.poll.wake()
 }
 
-type closedLoop struct {
-	// toOpen connections are missing. The next may be opened at openAt.
-	toOpen  int
-	opening *rate.Limiter
-	openAt  time.Duration
-	// step keeps the numbers of several loops and generators apart.
-	number, step int64
-	stages       stageClock
+func (l *eventLoop) over() ending { return ending{l.end, l.interrupted, l.end - l.paused} }
+
+// usesLoops: redirects need a library.
+func usesLoops(plan Plan) bool {
+	return (plan.Traffic.Protocol == scenarios.HTTP1 || multiplexed(plan.Traffic)) && !plan.Traffic.FollowRedirects
 }
 
-func (c *closedLoop) nextOpening() time.Duration {
-	if c.toOpen > 0 {
-		return c.openAt
+func newEngines(ctx context.Context, run *runState, t *traffic, recorders []*recorder) ([]engine, error) {
+	if !usesLoops(run.plan) {
+		return newWorkerPools(ctx, run, t, recorders)
 	}
-	return never
-}
-
-// offerClosed opens missing connections, each with its first hit.
-func (l *eventLoop) offerClosed() {
-	c := l.closed
-	now := l.now()
-	if now >= l.end {
-		l.more = false
+	methods, err := newGRPCMethods(ctx, run, t)
+	if err != nil {
+		return nil, err
 	}
-	for l.more && c.toOpen > 0 && now >= c.openAt {
-		if !c.opening.AllowN(l.began.Add(now), 1) {
-			c.openAt = now + time.Second/openingRate
-			return
-		}
-		c.toOpen--
-		r := &l.replicas[l.nextReplica%len(l.replicas)]
-		l.nextReplica++
-		r.inFlight++
-		l.beginNew(r, l.nextHit(now))
-		now = l.now()
-	}
-}
-
-func (l *eventLoop) nextHit(now time.Duration) hitState {
-	c := l.closed
-	kind, row := l.traffic.pick(c.number)
-	hit := hitState{number: c.number, kind: kind, row: row, stage: c.stages.at(now), planned: now, sent: now}
-	c.number += c.step
-	l.recorder.plan(now, hit.stage)
-	l.recorder.start(now)
-	return hit
-}
-
-func (l *eventLoop) sendNext(c *conn) {
-	c.hit = l.nextHit(l.now())
-	c.replica.inFlight++
-	l.busy.push(c)
-	l.send(c)
-}
-
-func newEventLoops(ctx context.Context, run *runState, t *traffic, recorders []*recorder) ([]*eventLoop, error) {
-	loops := make([]*eventLoop, 0, len(recorders))
+	var loops []engine
 	for i, r := range recorders {
-		l, err := newEventLoop(ctx, run, t.clone(), r, i)
+		l, err := newEventLoop(run, t.clone(), r, i)
 		if err != nil {
-			for _, l := range loops {
-				l.close()
-			}
+			closeAll(loops)
 			return nil, err
+		}
+		if multiplexed(run.plan.Traffic) {
+			l.protocol = newHTTP2Loop(l, methods)
+		} else {
+			l.protocol = newHTTP1Loop(ctx, l)
 		}
 		loops = append(loops, l)
 	}
 	return loops, nil
 }
 
-func newEventLoop(ctx context.Context, run *runState, t *traffic, r *recorder, part int) (*eventLoop, error) {
+// newEventLoop leaves protocol to the caller.
+func newEventLoop(run *runState, t *traffic, r *recorder, part int) (*eventLoop, error) {
 	p, err := newPoll(run.loops < runtime.GOMAXPROCS(0))
 	if err != nil {
 		return nil, err
 	}
-	s := &run.plan.Scenario
-	number, of := run.place(part)
-	l := &eventLoop{
-		runState:    run,
-		poll:        p,
-		recorder:    r,
-		traffic:     t,
-		schedule:    newSchedule(*s, run.plan.Traffic.Arrivals, run.plan.Traffic.Seed).share(number, of),
-		replicas:    make([]replica, len(run.endpoints)),
-		nextReplica: number,
-		maxInFlight: share(run.plan.Traffic.MaxInFlight, part, run.loops),
-		connections: share(run.plan.Traffic.Connections, part, run.loops),
-		end:         s.Duration(),
-		deadline:    s.Duration() + run.plan.Grace,
-		buffer:      make([]byte, 64<<10),
-	}
+	l := &eventLoop{dispatcher: newDispatcher(run, t, r, part), poll: p, part: part, buffer: make([]byte, 64<<10)}
 	for i, e := range run.endpoints {
-		l.replicas[i] = replica{endpoint: e, index: i, share: share(run.plan.Traffic.MaxInFlight, part*len(run.endpoints)+i, run.loops*len(run.endpoints))}
+		l.replicas = append(l.replicas, replica{endpoint: e, index: i})
 	}
 	if run.secure {
 		l.plain = make([]byte, 0, len(l.buffer))
@@ -424,39 +215,8 @@ func newEventLoop(ctx context.Context, run *runState, t *traffic, r *recorder, p
 		}
 	}
 	if run.plan.Closed {
-		l.closed = &closedLoop{
-			toOpen:  share(run.plan.Connections, part, run.loops),
-			opening: rate.NewLimiter(rate.Limit(openingRate/run.loops), openingBurst),
-			number:  int64(number),
-			step:    int64(of),
-			stages:  newStageClock(s.Stages),
-		}
-	} else if !run.secure {
-		l.openAll(ctx)
+		l.toBegin = share(run.plan.Connections, part, run.loops) * run.plan.Streams
+		l.opening = rate.NewLimiter(rate.Limit(openingRate/run.loops), openingBurst)
 	}
 	return l, nil
 }
-
-// usesLoops: the others need a library.
-func usesLoops(plan Plan) bool {
-	return plan.Traffic.Protocol == scenarios.HTTP1 && !plan.Traffic.FollowRedirects
-}
-
-func newEngines(ctx context.Context, run *runState, t *traffic, recorders []*recorder) ([]engine, error) {
-	if !usesLoops(run.plan) {
-		return newWorkerPools(ctx, run, t, recorders)
-	}
-	loops, err := newEventLoops(ctx, run, t, recorders)
-	if err != nil {
-		return nil, err
-	}
-	o := make([]engine, len(loops))
-	for i, l := range loops {
-		o[i] = l
-	}
-	return o, nil
-}
-
-var _ engine = (*eventLoop)(nil)
-
-func (l *eventLoop) over() ending { return ending{l.end, l.interrupted, l.end - l.paused} }

@@ -57,24 +57,42 @@ func newGRPCClient(ctx context.Context, run *runState, t *traffic) (*grpcClient,
 	if err != nil {
 		return nil, err
 	}
-	methods, err := findMethods(ctx, run, t.kinds, streams.dialer.tls)
+	methods, err := newGRPCMethods(ctx, run, t)
 	if err != nil {
 		return nil, err
 	}
-	c := &grpcClient{http2Client: streams}
-	for i, method := range methods {
-		m, err := newGRPCMethod(t, i, method)
-		if err != nil {
-			return nil, fmt.Errorf("hit %q: %w", t.kinds[i].name, err)
-		}
-		c.methods = append(c.methods, m)
-	}
+	c := &grpcClient{streams, methods}
 	for i, header := range c.headers {
 		if header != nil {
 			c.headers[i] = grpcHeader(header)
 		}
 	}
 	return c, nil
+}
+
+// newGRPCMethods returns one for each kind of hit, or nil if the traffic is not gRPC.
+func newGRPCMethods(ctx context.Context, run *runState, t *traffic) (all []grpcMethod, err error) {
+	if run.plan.Traffic.Protocol != scenarios.GRPCP {
+		return nil, nil
+	}
+	var secure *tls.Config
+	if run.secure {
+		if secure, err = newTLSConfig(run.plan.Traffic, protocolName(run.plan.Traffic)); err != nil {
+			return nil, err
+		}
+	}
+	methods, err := findMethods(ctx, run, t.kinds, secure)
+	if err != nil {
+		return nil, err
+	}
+	for i, method := range methods {
+		m, err := newGRPCMethod(t, i, method)
+		if err != nil {
+			return nil, fmt.Errorf("hit %q: %w", t.kinds[i].name, err)
+		}
+		all = append(all, m)
+	}
+	return all, nil
 }
 
 // newGRPCMethod encodes every row of data, to find a bad one before the run.
@@ -95,8 +113,10 @@ func newGRPCMethod(t *traffic, kind int, method protoreflect.MethodDescriptor) (
 	return m, nil
 }
 
+const grpcContentType = "application/grpc+proto"
+
 func grpcHeader(header http.Header) http.Header {
-	header.Set("Content-Type", "application/grpc+proto")
+	header.Set("Content-Type", grpcContentType)
 	header.Set("Te", "trailers")
 	header.Del("Accept-Encoding") // messages are compressed one by one, if at all
 	return header
@@ -126,27 +146,42 @@ func placeIn(err error) string {
 	return ""
 }
 
-func (c *grpcClient) call(ctx context.Context, w *worker, hit *hitState, replica int) (outcomeIndex, error) {
+func (c *grpcClient) call(ctx context.Context, w *worker, hit *hitState) (outcomeIndex, error) {
 	request, err := c.request(hit)
 	if err != nil {
 		return 0, err
 	}
 	w.rendered = w.rendered[:0]
-	reply, err := c.exchange(ctx, w, request, hit, replica, func(_ coding, piece []byte) { w.rendered = append(w.rendered, piece...) })
+	reply, err := c.exchange(ctx, w, request, hit, func(_ coding, piece []byte) { w.rendered = append(w.rendered, piece...) })
 	if err != nil {
 		return 0, causeOr(ctx, err)
 	}
-	status, err := grpcStatus(reply)
+	field := func(name string) string { return cmp.Or(reply.Trailer.Get(name), reply.Header.Get(name)) }
+	return c.judgeCall(c.traffic, hit, &c.methods[hit.kind], grpcReply{reply.StatusCode, field("Grpc-Status"), field("Grpc-Message"), w.rendered, int64(len(w.rendered))})
+}
+
+// grpcReply has status and message from the trailers. Without a body they are in the header.
+type grpcReply struct {
+	httpStatus      int
+	status, message string
+	// body may be only the beginning of size bytes, unless it has to be searched.
+	body []byte
+	size int64
+}
+
+func (run *runState) judgeCall(t *traffic, hit *hitState, method *grpcMethod, reply grpcReply) (outcomeIndex, error) {
+	status, err := reply.code()
+	found := true
+	if err == nil && status == int(codes.OK) {
+		found, err = method.check(reply.body, reply.size)
+	}
 	if err != nil {
 		return 0, err
 	}
-	found := true
-	if status == int(codes.OK) {
-		if found, err = c.methods[hit.kind].check(w.rendered); err != nil {
-			return 0, err
-		}
+	if plain, err := url.PathUnescape(reply.message); err == nil {
+		reply.message = plain
 	}
-	return c.judgeReply(c.traffic, hit, status, found, nil, replyBody{bytes: []byte(grpcMessage(reply))}), nil
+	return run.judgeReply(t, hit, status, found, nil, replyBody{bytes: []byte(reply.message)}), nil
 }
 
 func (c *grpcClient) request(hit *hitState) (*http.Request, error) {
@@ -166,22 +201,17 @@ func (c *grpcClient) request(hit *hitState) (*http.Request, error) {
 	return withBody(&http.Request{Method: http.MethodPost, URL: u, Host: kind.host, Header: header, ContentLength: int64(len(frame))}, frame), nil
 }
 
-// grpcStatus returns 0 (OK) to 16. Without a message the status is in the header. A proxy's HTTP status is mapped as in
-// gRPC's http-grpc-status-mapping.md.
-func grpcStatus(reply *http.Response) (int, error) {
-	text := reply.Trailer.Get("Grpc-Status")
-	if text == "" {
-		text = reply.Header.Get("Grpc-Status")
-	}
-	if text != "" {
-		status, err := strconv.Atoi(text)
+// code returns 0 (OK) to 16. A proxy's HTTP status is mapped as in gRPC's http-grpc-status-mapping.md.
+func (r grpcReply) code() (int, error) {
+	if r.status != "" {
+		status, err := strconv.Atoi(r.status)
 		if err != nil {
-			return 0, fmt.Errorf("no status: %q", text)
+			return 0, fmt.Errorf("no status: %q", r.status)
 		}
 		return status, nil
 	}
 	code := codes.Unknown
-	switch reply.StatusCode {
+	switch r.httpStatus {
 	case http.StatusOK:
 		return 0, errors.New("the reply has no grpc-status")
 	case http.StatusBadRequest:
@@ -198,16 +228,8 @@ func grpcStatus(reply *http.Response) (int, error) {
 	return int(code), nil
 }
 
-func grpcMessage(reply *http.Response) string {
-	text := cmp.Or(reply.Trailer.Get("Grpc-Message"), reply.Header.Get("Grpc-Message"))
-	if plain, err := url.PathUnescape(text); err == nil {
-		return plain
-	}
-	return text
-}
-
-func (m *grpcMethod) check(body []byte) (bool, error) {
-	if len(body) < 5 || int64(binary.BigEndian.Uint32(body[1:])) != int64(len(body)-5) {
+func (m *grpcMethod) check(body []byte, size int64) (bool, error) {
+	if len(body) < 5 || int64(binary.BigEndian.Uint32(body[1:])) != size-5 {
 		return false, errors.New("the reply is not one gRPC message")
 	}
 	if body[0] != 0 {

@@ -48,7 +48,8 @@ func newHTTP1Client(run *runState, t *traffic) (*http1Client, error) {
 	return c, nil
 }
 
-func (c *http1Client) call(ctx context.Context, w *worker, hit *hitState, replica int) (outcomeIndex, error) {
+func (c *http1Client) call(ctx context.Context, w *worker, hit *hitState) (outcomeIndex, error) {
+	replica := hit.replica
 	kind := &c.traffic.kinds[hit.kind]
 	rendered := kind.static
 	if rendered == nil {

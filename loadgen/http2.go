@@ -3,7 +3,6 @@ package loadgen
 import (
 	"bytes"
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -60,14 +59,14 @@ func (h *hitKind) header(v values) http.Header {
 	return header
 }
 
-func (c *http2Client) call(ctx context.Context, w *worker, hit *hitState, replica int) (outcomeIndex, error) {
+func (c *http2Client) call(ctx context.Context, w *worker, hit *hitState) (outcomeIndex, error) {
 	kind := &c.traffic.kinds[hit.kind]
 	request, body := c.request(hit)
 	search := kind.search
 	search.restart()
 	for range maxRedirects + 1 {
 		w.start = w.start[:0]
-		reply, err := c.exchange(ctx, w, request, hit, replica, func(c coding, piece []byte) {
+		reply, err := c.exchange(ctx, w, request, hit, func(c coding, piece []byte) {
 			search.coding = c
 			search.scan(piece)
 			w.start = append(w.start, piece[:min(len(piece), keptBody-len(w.start))]...)
@@ -116,20 +115,20 @@ func withBody(request *http.Request, body []byte) *http.Request {
 
 // exchange repeats a hit once if the server says that it has not processed it (RFC 9113 8.7). take may not keep pieces
 // of the body.
-func (c *http2Client) exchange(ctx context.Context, w *worker, request *http.Request, hit *hitState, replica int, take func(coding, []byte)) (*http.Response, error) {
+func (c *http2Client) exchange(ctx context.Context, w *worker, request *http.Request, hit *hitState, take func(coding, []byte)) (*http.Response, error) {
 	request = request.WithContext(ctx)
-	reply, err := c.exchangeOnce(ctx, w, request, hit, replica, take)
+	reply, err := c.exchangeOnce(ctx, w, request, hit, take)
 	if err != nil && unprocessed(err) {
 		if request.GetBody != nil {
 			request.Body, _ = request.GetBody()
 		}
-		reply, err = c.exchangeOnce(ctx, w, request, hit, replica, take)
+		reply, err = c.exchangeOnce(ctx, w, request, hit, take)
 	}
 	return reply, err
 }
 
-func (c *http2Client) exchangeOnce(ctx context.Context, w *worker, request *http.Request, hit *hitState, replica int, take func(coding, []byte)) (*http.Response, error) {
-	pool := c.pools[replica]
+func (c *http2Client) exchangeOnce(ctx context.Context, w *worker, request *http.Request, hit *hitState, take func(coding, []byte)) (*http.Response, error) {
+	pool := c.pools[hit.replica]
 	conn, err := pool.take(ctx)
 	if err != nil {
 		return nil, err
@@ -167,13 +166,15 @@ func (c *http2Client) close() {
 
 var _ client = (*http2Client)(nil)
 
+var errGoneAway = errors.New("the server did not take the hit, and sent a graceful shutdown GOAWAY")
+
 func unprocessed(err error) bool {
 	var stream http2.StreamError
 	if errors.As(err, &stream) {
 		return stream.Code == http2.ErrCodeRefusedStream
 	}
 	// The library has no exported names for these.
-	return strings.Contains(err.Error(), "graceful shutdown GOAWAY") || strings.Contains(err.Error(), "client conn not usable")
+	return err == errGoneAway || strings.Contains(err.Error(), "graceful shutdown GOAWAY") || strings.Contains(err.Error(), "client conn not usable")
 }
 
 func isHTTP2Reset(err error) bool {
@@ -190,9 +191,9 @@ type http2Pool struct {
 	dialer    dialer
 	transport *http.Transport
 
-	mu      sync.Mutex   // guards what follows
-	conns   []*http2Conn // the one that was not used for longest comes first
-	opening *opening     // nil if none is being opened
+	mu      sync.Mutex    // guards what follows
+	conns   []*pooledConn // the one that was not used for longest comes first
+	opening *opening      // nil if none is being opened
 }
 
 func newHTTP2Pool(run *runState, replica int, dialer dialer) *http2Pool {
@@ -207,7 +208,7 @@ func newHTTP2Pool(run *runState, replica int, dialer dialer) *http2Pool {
 	return p
 }
 
-type http2Conn struct {
+type pooledConn struct {
 	streams *http.ClientConn
 	opened  time.Duration
 	// The pool's mu guards these. No more hits may use a closing connection.
@@ -223,7 +224,7 @@ type opening struct {
 }
 
 // take reserves a stream for one hit.
-func (p *http2Pool) take(ctx context.Context) (*http2Conn, error) {
+func (p *http2Pool) take(ctx context.Context) (*pooledConn, error) {
 	mayOpen := true
 	for {
 		conn, o, isOpener := p.reserve(mayOpen)
@@ -249,7 +250,7 @@ func (p *http2Pool) take(ctx context.Context) (*http2Conn, error) {
 
 // reserve returns a connection with room, or else the one being opened, by the caller if isOpener is true. If mayOpen is
 // false, the caller opens one only if none has room.
-func (p *http2Pool) reserve(mayOpen bool) (conn *http2Conn, o *opening, isOpener bool) {
+func (p *http2Pool) reserve(mayOpen bool) (conn *pooledConn, o *opening, isOpener bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.conns = slices.DeleteFunc(p.conns, p.retire)
@@ -271,7 +272,7 @@ func (p *http2Pool) reserve(mayOpen bool) (conn *http2Conn, o *opening, isOpener
 }
 
 // retire reports whether conn may get no more hits. p.mu is held.
-func (p *http2Pool) retire(conn *http2Conn) bool {
+func (p *http2Pool) retire(conn *pooledConn) bool {
 	// Without hits in flight and without room, it is being closed after a GOAWAY.
 	dead := conn.streams.Err() != nil || conn.inFlight == 0 && conn.streams.Available() == 0
 	if !dead && !connectionExpired(&p.plan.Traffic, conn.hits, p.now()-conn.opened) {
@@ -282,13 +283,13 @@ func (p *http2Pool) retire(conn *http2Conn) bool {
 	return true
 }
 
-func (c *http2Conn) closeIfDone() {
+func (c *pooledConn) closeIfDone() {
 	if c.closing && c.inFlight == 0 {
 		_ = c.streams.Close()
 	}
 }
 
-func (p *http2Pool) release(conn *http2Conn) {
+func (p *http2Pool) release(conn *pooledConn) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	conn.inFlight--
@@ -306,12 +307,12 @@ func (p *http2Pool) open(ctx context.Context, o *opening) {
 	close(o.done)
 }
 
-func (p *http2Pool) connect(ctx context.Context) (*http2Conn, error) {
+func (p *http2Pool) connect(ctx context.Context) (*pooledConn, error) {
 	streams, err := p.transport.NewClientConn(ctx, p.scheme(), p.plan.Addresses[0])
 	if err != nil {
 		return nil, err
 	}
-	return &http2Conn{streams: streams, opened: p.now()}, nil
+	return &pooledConn{streams: streams, opened: p.now()}, nil
 }
 
 func (p *http2Pool) dial(ctx context.Context) (net.Conn, error) {
@@ -319,15 +320,7 @@ func (p *http2Pool) dial(ctx context.Context) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	conn, err := p.dialer.dial(ctx, address)
-	if err != nil {
-		return nil, err
-	}
-	if secured, ok := conn.(*tls.Conn); ok && secured.ConnectionState().NegotiatedProtocol != http2.NextProtoTLS {
-		_ = conn.Close()
-		return nil, &tlsError{errors.New("the server does not speak HTTP/2")}
-	}
-	return conn, nil
+	return p.dialer.dial(ctx, address)
 }
 
 func (p *http2Pool) close() {

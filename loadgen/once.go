@@ -235,7 +235,7 @@ func onceClient(plan Plan, home *url.URL) (_ *http.Client, err error) {
 
 // callOnce makes hit i over gRPC, by a load of one hit. Its error is for a plan that can't be run.
 func callOnce(ctx context.Context, plan Plan, i int) (Answer, error) {
-	plan.Once, plan.Closed, plan.OnStart, plan.OnSecond = false, false, nil, nil
+	plan.Once, plan.Closed, plan.Streams, plan.OnStart, plan.OnSecond = false, false, 0, nil, nil
 	plan.Traffic.Hits = plan.Traffic.Hits[i : i+1]
 	plan.Traffic.Timeout = max(plan.Traffic.Timeout, onceWithin)
 	plan.Addresses, plan.Grace = plan.Addresses[:1], plan.Traffic.Timeout

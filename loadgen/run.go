@@ -38,6 +38,8 @@ type Plan struct {
 	// Closed ignores the scenario's rates: each of Connections sends its next hit when the previous one has ended.
 	Closed      bool
 	Connections int
+	// Streams is how many hits each connection of a closed loop has in flight, over HTTP/2 and gRPC. 0: one.
+	Streams int
 	// Once sends one hit of each kind and no load: the Result has Answers and no figures. Scenario is not used.
 	Once bool
 	// Part and Of share one schedule between several generators: this one sends hits Part, Part + Of, Part + 2·Of and so
@@ -189,9 +191,12 @@ func completePlan(plan Plan) (Plan, error) {
 		return plan, fmt.Errorf("max_in_flight is %d; it must be at least 1", plan.Traffic.MaxInFlight)
 	case plan.Closed && plan.Connections < 1:
 		return plan, fmt.Errorf("%d connections; a closed loop needs at least 1", plan.Connections)
+	case plan.Streams < 0 || plan.Streams > 1 && !(plan.Closed && multiplexed(plan.Traffic)):
+		return plan, fmt.Errorf("%d streams; only a closed loop over HTTP/2 or gRPC can have more than 1", plan.Streams)
 	case plan.Traffic.URL == "" && len(plan.Addresses) == 0:
 		return plan, errors.New("neither a URL nor an address to send to")
 	}
+	plan.Streams = max(plan.Streams, 1)
 	if plan.Traffic.URL == "" {
 		plan.Traffic.URL = plan.Traffic.Scheme() + "://" + plan.Addresses[0]
 	}
@@ -255,6 +260,9 @@ func loopsFor(plan Plan) int {
 	}
 	wanted := int(math.Ceil(plan.Scenario.PeakRate() / each))
 	most := plan.Traffic.MaxInFlight / len(plan.Addresses) // each loop needs room for a hit to each replica
+	if multiplexed(plan.Traffic) && plan.Traffic.Connections > 0 {
+		most = min(most, plan.Traffic.Connections)
+	}
 	if plan.Closed {
 		wanted, most = plan.Connections/connectionsPerLoop, plan.Connections
 	}

@@ -21,7 +21,6 @@ type secureConn struct {
 	// owner is nil during the handshake. What is encrypted becomes its unsent.
 	owner   *conn
 	arrived []byte // not decrypted yet
-	buffer  []byte // of unsent
 }
 
 // errNothingArrived leaves tls.Conn usable, because it is temporary.
@@ -47,11 +46,7 @@ func (s *secureConn) Write(b []byte) (int, error) {
 	if s.owner == nil {
 		return s.Conn.Write(b)
 	}
-	if len(s.owner.unsent) == 0 {
-		s.owner.unsent = s.buffer[:0]
-	}
-	s.owner.unsent = append(s.owner.unsent, b...)
-	s.buffer = s.owner.unsent
+	s.owner.queueRaw(b)
 	return len(b), nil
 }
 
@@ -95,7 +90,7 @@ type secured struct {
 }
 
 func newHandshakes(run *runState, p *poll) (*handshakes, error) {
-	config, err := newTLSConfig(run.plan.Traffic, "http/1.1")
+	config, err := newTLSConfig(run.plan.Traffic, protocolName(run.plan.Traffic))
 	if err != nil {
 		return nil, err
 	}
@@ -132,8 +127,8 @@ func (h *handshakes) connect(ctx context.Context, r *replica) (fd int, s *secure
 	defer plain.Close() // the loop has a descriptor of its own
 	s = &secureConn{Conn: plain}
 	s.tls = tls.Client(s, h.dialers[r.index].tls)
-	if err := s.tls.HandshakeContext(ctx); err != nil {
-		return -1, nil, &tlsError{err}
+	if err := handshake(ctx, s.tls, h.dialers[r.index].tls); err != nil {
+		return -1, nil, err
 	}
 	raw, err := plain.(syscall.Conn).SyscallConn()
 	if err != nil {
@@ -163,24 +158,24 @@ func (h *handshakes) close() {
 	}
 }
 
-// secure sends the hits that waited for handshakes.
-func (l *eventLoop) secure() {
+// takeHandshakes sends the hits that waited for handshakes.
+func (l *eventLoop) takeHandshakes() {
 	for _, s := range l.handshakes.take() {
 		c := l.conns[s.slot]
 		late := c.generation != s.generation
 		switch {
 		case s.err != nil && !late:
-			l.broken(c, s.err)
+			l.protocol.broken(c, s.err)
 		case s.err != nil:
 		case late:
 			_ = unix.Close(s.fd)
 		default:
 			c.fd, c.secure, s.conn.owner = s.fd, s.conn, c
 			if err := l.poll.add(c.fd, c.slot, c.generation); err != nil {
-				l.broken(c, err)
+				l.protocol.broken(c, err)
 				continue
 			}
-			l.send(c)
+			l.protocol.connected(c)
 		}
 	}
 }
@@ -192,7 +187,7 @@ func (l *eventLoop) takeSecure(c *conn, arrived []byte, gone bool) bool {
 	l.plain = plain[:0]
 	more := true
 	if len(plain) > 0 { // first: the server may have refused the rest of the body with it
-		more = l.take(c, plain, gone || err != nil)
+		more = l.protocol.take(c, plain, gone || err != nil)
 	}
 	if c.generation == generation && len(c.unsent) > 0 { // an answer of the protocol itself
 		l.write(c)
@@ -201,9 +196,9 @@ func (l *eventLoop) takeSecure(c *conn, arrived []byte, gone bool) bool {
 	switch {
 	case err == nil || c.generation != generation:
 	case errors.Is(err, io.EOF):
-		l.readEnd(c)
+		l.protocol.broken(c, errGone)
 	default:
-		l.broken(c, err)
+		l.protocol.broken(c, err)
 	}
 	return more && err == nil
 }

@@ -15,44 +15,24 @@ import (
 type client interface {
 	// call sets firstByte of hit. Soon after ctx is done it returns ctx's cause. After a reply the error is nil,
 	// expected or not.
-	call(ctx context.Context, w *worker, hit *hitState, replica int) (outcomeIndex, error)
+	call(ctx context.Context, w *worker, hit *hitState) (outcomeIndex, error)
 	// close must not be called during a call.
 	close()
 }
 
 // workerPool has a goroutine for each hit in flight, and one that hands out hits on schedule. It does what an eventLoop
-// can't: HTTP/2, gRPC, redirects, systems other than Linux.
+// can't: redirects, and systems other than Linux.
 type workerPool struct {
-	*runState
-	client   client
-	traffic  *traffic
-	schedule *schedule
-	pacer    pacer
-	workers  sync.WaitGroup
-	// next is the next hit of the schedule if more is true. Only run uses them.
-	next        hitState
-	more        bool
-	nextReplica int
-	maxInFlight int
-	// As in eventLoop.
-	end, deadline time.Duration
-	interrupted   bool
+	client  client
+	pacer   pacer
+	workers sync.WaitGroup
 
-	// mu guards what follows.
-	mu          sync.Mutex
-	recorder    *recorder
-	replicas    []replicaLoad
-	inFlight    int
+	mu sync.Mutex // guards what follows
+	dispatcher
 	idle        []*worker
 	cancelled   bool
 	stopWorkers bool
-	// Only for a closed loop: the number of its next hit, and how many engines share the numbers.
-	number, of int64
-	stages     stageClock
 }
-
-// replicaLoad: as in eventLoop's replica.
-type replicaLoad struct{ inFlight, share int }
 
 func newClient(ctx context.Context, run *runState, t *traffic) (client, error) {
 	switch run.plan.Traffic.Protocol {
@@ -94,19 +74,7 @@ func closeAll(engines []engine) {
 
 // newWorkerPool owns client and p.
 func newWorkerPool(run *runState, t *traffic, r *recorder, part int, client client, p pacer) *workerPool {
-	number, of := run.place(part)
-	c := &workerPool{
-		runState: run, client: client, traffic: t, pacer: p, recorder: r, nextReplica: number, number: int64(number), of: int64(of),
-		schedule: newSchedule(run.plan.Scenario, run.plan.Traffic.Arrivals, run.plan.Traffic.Seed).share(number, of),
-		replicas: make([]replicaLoad, len(run.endpoints)), maxInFlight: share(run.plan.Traffic.MaxInFlight, part, run.loops),
-		end:      run.plan.Scenario.Duration(),
-		deadline: run.plan.Scenario.Duration() + run.plan.Grace,
-		stages:   newStageClock(run.plan.Scenario.Stages),
-	}
-	for i := range c.replicas {
-		c.replicas[i].share = share(run.plan.Traffic.MaxInFlight, part*len(c.replicas)+i, run.loops*len(c.replicas))
-	}
-	return c
+	return &workerPool{dispatcher: newDispatcher(run, t, r, part), client: client, pacer: p}
 }
 
 func (c *workerPool) run() error {
@@ -114,8 +82,6 @@ func (c *workerPool) run() error {
 	defer func() { c.recorder.finish(c.now()) }()
 	if c.plan.Closed {
 		c.startClosed(ctx)
-	} else {
-		c.advance()
 	}
 	for {
 		until, over := c.step(ctx)
@@ -129,89 +95,39 @@ func (c *workerPool) run() error {
 	return nil
 }
 
-func (c *workerPool) advance() {
-	at, stage, ok := c.schedule.next()
-	c.more = ok
-	if ok {
-		number := c.schedule.hit()
-		kind, row := c.traffic.pick(number)
-		c.next = hitState{number: number, kind: kind, row: row, stage: stage, planned: at}
-	}
-}
-
 // step returns when it must run again.
 func (c *workerPool) step(ctx context.Context) (until time.Duration, over bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if c.cancelled {
+		c.interrupt(c.now())
+	}
+	for hit, ok := c.due(); ok; hit, ok = c.due() {
+		c.assign(ctx, hit)
+	}
 	now := c.now()
-	if c.cancelled && !c.interrupted {
-		c.interrupt(now)
-	}
-	for c.more && c.next.planned <= now {
-		hit := c.next
-		c.advance()
-		c.offer(ctx, hit, now)
-		now = c.now()
-	}
 	c.recorder.tick(now)
-	if now >= c.end && (c.inFlight == 0 || now >= c.deadline) {
-		c.stopWorkers = true
-		for _, w := range c.idle {
-			close(w.hits)
-		}
-		c.idle = nil
-		return 0, true
+	if !c.finished(now) {
+		return c.nextInstant(now), false
 	}
-	until = now.Truncate(time.Second) + time.Second
-	switch {
-	case c.more:
-		until = min(until, c.next.planned)
-	case now < c.end:
-		until = min(until, c.end)
-	default:
-		until = min(until, c.deadline)
+	c.stopWorkers = true
+	for _, w := range c.idle {
+		close(w.hits)
 	}
-	return until, false
+	c.idle = nil
+	return 0, true
 }
 
-// interrupt needs c.mu.
-func (c *workerPool) interrupt(now time.Duration) {
-	c.interrupted = now < c.end || c.inFlight > 0
-	c.deadline = min(c.deadline, c.giveUpAt(now))
-	if now < c.end {
-		c.more, c.end = false, now
-		c.recorder.stopAt(now)
-	}
-}
-
-// offer needs c.mu. It drops hits that are late or over the cap.
-func (c *workerPool) offer(ctx context.Context, hit hitState, now time.Duration) {
-	c.recorder.plan(hit.planned, hit.stage)
-	replica := c.nextReplica % len(c.replicas)
-	c.nextReplica++
-	r := &c.replicas[replica]
-	hit.firstByte = notSent
-	switch {
-	case now-hit.planned > maxLateness:
-		hit.sent = now
-		c.recorder.record(hit.ended(outcomeLate, replica, now))
-		return
-	case r.inFlight >= r.share && c.inFlight >= c.maxInFlight:
-		hit.sent = notSent
-		c.recorder.record(hit.ended(outcomeDropped, replica, now))
-		return
-	}
-	r.inFlight++
-	c.inFlight++
-	c.recorder.start(hit.planned)
+// assign needs c.mu.
+func (c *workerPool) assign(ctx context.Context, hit hitState) {
 	if n := len(c.idle); n > 0 {
 		w := c.idle[n-1]
 		c.idle = c.idle[:n-1]
-		w.hits <- assignment{hit, replica} // never blocks: an idle worker has an empty channel
+		w.hits <- hit // never blocks: an idle worker has an empty channel
 		return
 	}
-	w := &worker{hits: make(chan assignment, 1)}
-	w.hits <- assignment{hit, replica}
+	w := &worker{hits: make(chan hitState, 1)}
+	w.hits <- hit
 	c.workers.Go(func() { c.work(ctx, w) })
 }
 
@@ -232,20 +148,15 @@ func (c *workerPool) close() {
 var _ engine = (*workerPool)(nil)
 
 type worker struct {
-	hits     chan assignment
+	hits     chan hitState
 	rendered []byte
 	// buffer for reading HTTP/2 bodies; start is what a Reply keeps of one.
 	buffer, start []byte
 }
 
-type assignment struct {
-	hit     hitState
-	replica int
-}
-
 func (c *workerPool) work(ctx context.Context, w *worker) {
-	for a := range w.hits {
-		_ = c.perform(ctx, w, &a.hit, a.replica) // recorded
+	for hit := range w.hits {
+		_ = c.perform(ctx, w, &hit) // recorded
 		if !c.rest(w) {
 			return
 		}
@@ -263,24 +174,23 @@ func (c *workerPool) rest(w *worker) bool {
 	return true
 }
 
-func (c *workerPool) perform(ctx context.Context, w *worker, hit *hitState, replica int) error {
+func (c *workerPool) perform(ctx context.Context, w *worker, hit *hitState) error {
 	if c.timeout != never {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeoutCause(ctx, c.timeout, c.timedOut)
 		defer cancel()
 	}
 	hit.sent = c.now()
-	outcome, err := c.client.call(ctx, w, hit, replica)
+	outcome, err := c.client.call(ctx, w, hit)
 	done := cmp.Or(hit.done, c.now()) // before the lock, which is not the server's fault
-	if err != nil {
-		outcome = outcomeOf(err)
-		c.failures.note(hit.kind, outcome, err)
-	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.recorder.record(hit.ended(outcome, replica, done))
-	c.replicas[replica].inFlight--
-	if c.inFlight--; c.inFlight == 0 && c.now() >= c.end {
+	if err != nil {
+		c.recordError(hit, err, done)
+	} else {
+		c.record(hit, outcome, done)
+	}
+	if c.finished(c.now()) {
 		c.pacer.interrupt()
 	}
 	return err
@@ -288,11 +198,11 @@ func (c *workerPool) perform(ctx context.Context, w *worker, hit *hitState, repl
 
 func (c *workerPool) startClosed(ctx context.Context) {
 	opening := rate.NewLimiter(openingRate, openingBurst)
-	for i := range c.plan.Connections {
+	for i := range c.plan.Connections * max(c.plan.Streams, 1) {
 		c.workers.Go(func() {
 			w := &worker{}
 			for opening.Wait(ctx) == nil { // again after each failure, which costs a connection
-				if !c.workClosed(ctx, w, i%len(c.replicas)) {
+				if !c.workClosed(ctx, w, i%c.plan.Connections%len(c.endpoints)) {
 					return
 				}
 			}
@@ -307,7 +217,7 @@ func (c *workerPool) workClosed(ctx context.Context, w *worker, replica int) boo
 		if !ok {
 			return false
 		}
-		if c.perform(ctx, w, &hit, replica) != nil {
+		if c.perform(ctx, w, &hit) != nil {
 			return true
 		}
 	}
@@ -316,18 +226,10 @@ func (c *workerPool) workClosed(ctx context.Context, w *worker, replica int) boo
 func (c *workerPool) nextClosed(replica int) (hit hitState, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	now := c.now()
-	if c.cancelled || now >= c.end {
+	if c.cancelled {
 		return hit, false
 	}
-	kind, row := c.traffic.pick(c.number)
-	hit = hitState{number: c.number, kind: kind, row: row, stage: c.stages.at(now), planned: now, firstByte: notSent}
-	c.number += c.of
-	c.recorder.plan(now, hit.stage)
-	c.recorder.start(now)
-	c.inFlight++
-	c.replicas[replica].inFlight++
-	return hit, true
+	return c.follow(replica, c.now())
 }
 
 type pacer interface {

@@ -14,8 +14,8 @@ import (
 // callFunc is a client in memory.
 type callFunc func(ctx context.Context, hit *hitState, replica int) (outcomeIndex, error)
 
-func (f callFunc) call(ctx context.Context, _ *worker, hit *hitState, replica int) (outcomeIndex, error) {
-	return f(ctx, hit, replica)
+func (f callFunc) call(ctx context.Context, _ *worker, hit *hitState) (outcomeIndex, error) {
+	return f(ctx, hit, hit.replica)
 }
 func (callFunc) close() {}
 

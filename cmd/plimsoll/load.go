@@ -25,7 +25,7 @@ import (
 type loadOptions struct {
 	File, Scenario, Output, HDRLog string
 	Quick                          quickHit
-	Connections                    int
+	Connections, Streams           int
 	Closed                         bool
 	SLOs                           []string
 	// On are hosts that send the load together; none: this one does.
@@ -67,6 +67,7 @@ Exits 1 if an SLO is missed, and 3 if the load did not go as planned.`,
 	o.Quick.register(f)
 	f.BoolVar(&o.Closed, "closed", false, "closed loop: each connection sends its next hit as soon as the last has ended")
 	f.IntVar(&o.Connections, "connections", 0, "connections that hits are spread over (default: as many as hits need at the same time)")
+	f.IntVar(&o.Streams, "streams", 1, "with --closed over http/2 or grpc: hits in flight on each connection")
 	f.StringArrayVar(&o.SLOs, "slo", nil, "an `SLO` such as \"p99 < 200ms\", in addition to those of the file; may be repeated")
 	f.StringVarP(&o.Output, "output", "o", "", "write the result as JSON to this `file`; - is standard output, instead of the summary")
 	f.StringSliceVar(&o.On, "on", nil, "`hosts` that send the load together, by ssh; this version of plimsoll has to be in their PATH")
@@ -134,11 +135,15 @@ func (a *app) loadPlan(o loadOptions, args []string) (loadgen.Plan, []scenarios.
 	}
 	plan := loadgen.Plan{
 		Traffic: file.Traffic, Scenario: scenario, TightestSLO: scenarios.TightestSLO(slos),
-		Closed: o.Closed, Connections: o.Connections, Grace: file.Traffic.Timeout + time.Second,
+		Closed: o.Closed, Connections: o.Connections, Streams: o.Streams, Grace: file.Traffic.Timeout + time.Second,
 	}
 	switch {
 	case o.Closed && o.Connections < 1:
 		return plan, nil, errors.New("--closed needs --connections, 1 or more")
+	case o.Streams < 1 || o.Streams > 1000:
+		return plan, nil, fmt.Errorf("--streams: %d given; allowed: 1 to 1000", o.Streams)
+	case o.Streams > 1 && (!o.Closed || plan.Traffic.Protocol == scenarios.HTTP1):
+		return plan, nil, errors.New("--streams needs --closed, and the protocol http/2 or grpc")
 	case !o.Closed && o.Connections > 0:
 		plan.Traffic.Connections = o.Connections
 	}

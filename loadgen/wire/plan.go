@@ -33,6 +33,7 @@ type plan struct {
 	TightestSLO time.Duration      `json:"tightest_slo_ns"`
 	Closed      bool               `json:"closed"`
 	Connections int                `json:"connections"`
+	Streams     int                `json:"streams"`
 	Once        bool               `json:"once"`
 	Part        int                `json:"part"`
 	Of          int                `json:"of"`
@@ -78,7 +79,7 @@ func hidden(all []header) []scenarios.Variable {
 func EncodePlan(p loadgen.Plan, version string) ([]byte, error) {
 	out := plan{
 		Format: Version, Plimsoll: version, Traffic: p.Traffic, Scenario: p.Scenario, Addresses: p.Addresses,
-		TightestSLO: p.TightestSLO, Closed: p.Closed, Connections: p.Connections, Once: p.Once, Grace: p.Grace,
+		TightestSLO: p.TightestSLO, Closed: p.Closed, Connections: p.Connections, Streams: p.Streams, Once: p.Once, Grace: p.Grace,
 		Uncounted: p.Uncounted, Env: revealed(p.Traffic.Env), Part: p.Part, Of: p.Of, Run: p.Run,
 	}
 	for _, h := range p.Traffic.AllHits() {
@@ -114,7 +115,7 @@ func DecodePlan(b []byte, version, dir string) (loadgen.Plan, error) {
 	}
 	p := loadgen.Plan{
 		Traffic: in.Traffic, Scenario: in.Scenario, Addresses: in.Addresses, TightestSLO: in.TightestSLO,
-		Closed: in.Closed, Connections: in.Connections, Once: in.Once, Grace: in.Grace,
+		Closed: in.Closed, Connections: in.Connections, Streams: in.Streams, Once: in.Once, Grace: in.Grace,
 		Uncounted: in.Uncounted, Part: in.Part, Of: in.Of, Run: in.Run,
 	}
 	p.Traffic.Env = hidden(in.Env)

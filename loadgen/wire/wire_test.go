@@ -55,7 +55,7 @@ func examplePlan(t testing.TB) loadgen.Plan {
 			Stages: []scenarios.Stage{{From: 1, To: 100, For: time.Minute}, {From: 5, To: 5, Amplitude: 2, Period: time.Second, For: time.Second}},
 		},
 		Addresses: []string{"10.0.0.1:80", "10.0.0.2:80"}, TightestSLO: 20 * time.Millisecond,
-		Closed: true, Connections: 3, Once: true, Grace: 4 * time.Second, Part: 1, Of: 4, Run: loadgen.RunID{7},
+		Closed: true, Connections: 3, Streams: 2, Once: true, Grace: 4 * time.Second, Part: 1, Of: 4, Run: loadgen.RunID{7},
 	}
 }
 
