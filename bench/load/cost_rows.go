@@ -6,14 +6,26 @@ import (
 	"os"
 )
 
-// closedRows compares the CPU cost of a hit as fast as hits go with that of wrk.
+// closedRows compares the CPU cost of a hit as fast as hits go with that of wrk, and with the floor.
 func (b bench) closedRows(ctx context.Context) []row {
 	plimsoll, wrk, _, _ := tools()
 	var rows []row
 	for _, connections := range []int{32, 256} {
 		name := fmt.Sprintf("CPU per hit, closed loop, %d connections", connections)
-		costs := b.alternate(ctx, job{url: b.url, length: b.length, connections: connections}, plimsoll, wrk)
-		rows = append(rows, compared(name, costs[0], costs[1], 1.15))
+		costs := b.alternate(ctx, job{url: b.url, length: b.closedLength, connections: connections}, plimsoll, wrk, tool{"the floor", runFloor})
+		rows = append(rows, compared(name, costs[0], costs[1], 0.8), compared(name, costs[0], costs[2], 1.2))
+	}
+	return rows
+}
+
+// streamRows does the same over HTTP/2 in the clear, with h2load.
+func (b bench) streamRows(ctx context.Context) []row {
+	plimsoll, _, _, _ := tools()
+	var rows []row
+	for _, streams := range []int{1, 32} {
+		j := job{url: b.urlHTTP2, length: b.closedLength, connections: 32, streams: streams, protocol: http2}
+		costs := b.alternate(ctx, j, plimsoll, tool{"h2load", runH2load})
+		rows = append(rows, compared(fmt.Sprintf("CPU per hit, HTTP/2, closed loop, 32 connections, streams on each: %d", streams), costs[0], costs[1], 1))
 	}
 	return rows
 }
@@ -28,8 +40,8 @@ func (b bench) openRows(ctx context.Context) []row {
 	var rows []row
 	for _, connections := range []int{32, 256} {
 		name := fmt.Sprintf("CPU per hit, open loop, 5,000/s, %d connections", connections)
-		costs := b.alternate(ctx, job{url: b.url, rate: 5000, length: b.length, connections: connections}, plimsoll, vegeta, bombardier)
-		for i, most := range []float64{1. / 3, 0} { // of vegeta, bombardier
+		costs := b.alternate(ctx, job{url: b.url, rate: 5000, length: b.length, connections: connections}, plimsoll, vegeta, bombardier, tool{"the floor", runFloor})
+		for i, most := range []float64{1. / 3, 0, 0} { // of vegeta, bombardier, the floor
 			rows = append(rows, compared(name, costs[0], costs[1+i], most).ifMissed(whyOpenCosts))
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// nginxSettings are complete; %[1]s is a folder of its own, %[2]s the address.
+// nginxSettings are complete; %[1]s is a folder of its own, %[2]s the address, %[3]s that for HTTP/2.
 const nginxSettings = `daemon off;
 worker_processes 1;
 pid %[1]s/pid;
@@ -24,6 +24,7 @@ http {
   keepalive_requests 1000000000;
   server {
     listen %[2]s backlog=16384;
+    listen %[3]s backlog=16384 http2;
     location / { return 200 "the quick brown fox jumps over the lazy dog\n"; }
   }
 }
@@ -31,9 +32,9 @@ http {
 
 // server is a running nginx.
 type server struct {
-	url string
-	cmd *exec.Cmd
-	dir string
+	url, urlHTTP2 string
+	cmd           *exec.Cmd
+	dir           string
 }
 
 // startNginx starts nginx on a free port of loopback and returns when it accepts.
@@ -46,17 +47,21 @@ func startNginx(ctx context.Context) (*server, error) {
 	if err != nil {
 		return nil, err
 	}
+	second, err := freeAddress()
+	if err != nil {
+		return nil, err
+	}
 	dir, err := os.MkdirTemp("", "bench-load-nginx-")
 	if err != nil {
 		return nil, fmt.Errorf("make a folder for nginx: %w", err)
 	}
-	settings := fmt.Sprintf(nginxSettings, dir, address)
+	settings := fmt.Sprintf(nginxSettings, dir, address, second)
 	fmt.Printf("nginx settings:\n%s\n", settings)
 	file := filepath.Join(dir, "nginx.conf")
 	if err := os.WriteFile(file, []byte(settings), 0o600); err != nil {
 		return nil, fmt.Errorf("write the settings of nginx: %w", err)
 	}
-	s := &server{url: "http://" + address + "/", dir: dir, cmd: exec.Command(program, "-p", dir, "-c", file)}
+	s := &server{url: "http://" + address + "/", urlHTTP2: "http://" + second + "/", dir: dir, cmd: exec.Command(program, "-p", dir, "-c", file)}
 	s.cmd.Stderr = os.Stderr
 	if err := s.cmd.Start(); err != nil {
 		os.RemoveAll(dir)

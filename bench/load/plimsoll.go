@@ -21,7 +21,7 @@ func runPlimsoll(ctx context.Context, scratch string, j job) (used, loadgen.Resu
 	if j.rate > 0 {
 		args = append(args, "--rate", rate(j))
 	} else {
-		args = append(args, "--closed")
+		args = append(args, "--closed", "--streams", strconv.Itoa(max(j.streams, 1)))
 	}
 	url := j.url
 	if j.protocol != "" {

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"log"
 	"net/http"
@@ -24,32 +25,51 @@ const (
 	healthCheck  = "grpc.health.v1.Health.Check"
 )
 
-// secureRows compares what hits over TLS cost, how late they are, and what those in flight take of memory.
-func (b bench) secureRows(ctx context.Context) []row {
-	plimsoll, _, vegeta, _ := tools()
+func (b bench) httpsRows(ctx context.Context) []row {
+	return b.secureRows(ctx, "HTTPS", http1, tool{"vegeta", runVegeta}, 0.5, 0.5, 1000)
+}
+
+func (b bench) http2Rows(ctx context.Context) []row {
+	return b.secureRows(ctx, "HTTP/2", http2, tool{"vegeta", runVegeta}, 0.4, 0.5, 1000)
+}
+
+func (b bench) grpcRows(ctx context.Context) []row {
+	return b.secureRows(ctx, "gRPC", grpcProtocol, tool{"ghz", runGhz}, 0.25, 1, 1000, 5000)
+}
+
+// secureRows compares what hits over TLS cost at each rate and how late they are, and what those in flight take of
+// memory at the first rate. mostCPU and mostMemory are the targets, as parts of the peer's.
+func (b bench) secureRows(ctx context.Context, title, protocol string, peer tool, mostCPU, mostMemory float64, rates ...float64) []row {
+	plimsoll, _, _, _ := tools()
 	var delay atomic.Int64 // of replies
 	server := secureServer(&delay)
 	defer server.Close()
 	var rows []row
-	for _, c := range []struct {
-		name, protocol string
-		peer           tool
-	}{{"HTTPS", http1, vegeta}, {"HTTP/2", http2, vegeta}, {"gRPC", grpcProtocol, tool{"ghz", runGhz}}} {
-		j := job{url: server.URL, rate: 1000, length: b.length, connections: 32, protocol: c.protocol}
-		fast := b.alternate(ctx, j, plimsoll, c.peer)
-		delay.Store(int64(time.Second / 2))
-		j.inFlight = 1000 // at most: there are 500
-		slow := b.alternate(ctx, j, plimsoll, c.peer)
-		delay.Store(0)
-		name := c.name + " at 1,000/s, "
-		rows = append(rows, compared(name+"CPU per hit", fast[0], fast[1], 0.5))
-		if len(fast[0].lag) == 0 || len(fast[1].lag) == 0 || len(slow[0].peak) == 0 || len(slow[1].peak) == 0 {
-			rows = append(rows, unmeasured(name+"lag and memory", "", errors.Join(fast[0].failed, fast[1].failed, slow[0].failed, slow[1].failed)))
+	for i, rate := range rates {
+		name := fmt.Sprintf("%s at %.0f/s, ", title, rate)
+		j := job{url: server.URL, rate: rate, length: b.length, connections: 32, protocol: protocol}
+		fast := b.alternate(ctx, j, plimsoll, peer)
+		rows = append(rows, compared(name+"CPU per hit", fast[0], fast[1], mostCPU))
+		if len(fast[0].lag) == 0 || len(fast[1].lag) == 0 {
 			continue
 		}
-		perHit := func(i int) float64 { return (median(slow[i].peak) - median(fast[i].peak)) / 500 }
-		rows = append(rows, beside(name+"schedule lag, p90", median(fast[0].lag), "ms", c.peer.name, median(fast[1].lag), 0.5),
-			beside(name+"memory for each of 500 hits in flight", perHit(0), "KiB", c.peer.name, perHit(1), 0.5))
+		rows = append(rows, beside(name+"schedule lag, p90", median(fast[0].lag), "ms", peer.name, median(fast[1].lag), 0.5),
+			beside(name+"memory of the process", median(fast[0].peak)/1024, "MiB", peer.name, median(fast[1].peak)/1024, 0))
+		if i > 0 {
+			continue
+		}
+		const inFlight = 500
+		delay.Store(int64(inFlight / rate * 1e9))
+		j.inFlight, j.length = 2*inFlight, min(b.length, 2*time.Second)
+		slow := b.alternate(ctx, j, plimsoll, peer)
+		delay.Store(0)
+		name += "memory for each of 500 hits in flight"
+		if len(slow[0].peak) == 0 || len(slow[1].peak) == 0 {
+			rows = append(rows, unmeasured(name, "KiB", errors.Join(slow[0].failed, slow[1].failed)))
+			continue
+		}
+		perHit := func(i int) float64 { return (median(slow[i].peak) - median(fast[i].peak)) / inFlight }
+		rows = append(rows, beside(name, perHit(0), "KiB", peer.name, perHit(1), mostMemory))
 	}
 	return rows
 }

@@ -22,7 +22,9 @@ type job struct {
 	rate        float64
 	length      time.Duration
 	connections int
-	// protocol over TLS, to a server whose certificate nobody knows; empty: HTTP/1.1 in the clear.
+	// streams on each connection of a closed loop; 0: one.
+	streams int
+	// protocol; empty: HTTP/1.1. Nobody knows the certificate of an https server.
 	protocol string
 	// inFlight is how many hits may be waiting at once; 0: as many as connections.
 	inFlight int
@@ -81,9 +83,52 @@ func runWrk(ctx context.Context, _ string, j job) (cost, error) {
 	if err != nil {
 		return cost{}, err
 	}
-	found := regexp.MustCompile(`(\d+) requests in`).FindSubmatch(u.output)
+	return counted(u, `(\d+) requests in`, j)
+}
+
+func runH2load(ctx context.Context, _ string, j job) (cost, error) {
+	u, err := run(ctx, nil, "h2load", "-t", "1", "-c", strconv.Itoa(j.connections), "-m", strconv.Itoa(j.streams), "-D", seconds(j.length),
+		"-H", "accept-encoding: gzip", j.url)
+	if err != nil {
+		return cost{}, err
+	}
+	return counted(u, `(\d+) succeeded`, j)
+}
+
+// floorCommand makes this program the floor, so that its CPU time is that of a process too.
+const floorCommand = "floor"
+
+func runFloor(ctx context.Context, _ string, j job) (cost, error) {
+	self, err := os.Executable()
+	if err != nil {
+		return cost{}, err
+	}
+	u, err := run(ctx, nil, self, floorCommand, j.url, strconv.Itoa(j.connections), rate(j), strconv.FormatInt(int64(j.length), 10))
+	if err != nil {
+		return cost{}, err
+	}
+	return counted(u, `(\d+) replies`, j)
+}
+
+func floorMain(args []string) {
+	var j job
+	var hits int64
+	_, err := fmt.Sscan(strings.Join(args, " "), &j.url, &j.connections, &j.rate, &j.length)
+	if err == nil {
+		hits, err = floor(j)
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+	fmt.Println(hits, "replies")
+}
+
+// counted takes the number of hits from what a tool printed.
+func counted(u used, pattern string, j job) (cost, error) {
+	found := regexp.MustCompile(pattern).FindSubmatch(u.output)
 	if found == nil {
-		return cost{}, fmt.Errorf("wrk printed no count: %s", lastLine(string(u.output)))
+		return cost{}, fmt.Errorf("it printed no count: %s", lastLine(string(u.output)))
 	}
 	hits, err := strconv.ParseInt(string(found[1]), 10, 64)
 	if err != nil {
@@ -156,15 +201,15 @@ func runBombardier(ctx context.Context, _ string, j job) (cost, error) {
 	if err != nil {
 		return cost{}, err
 	}
-	var counted struct {
+	var told struct {
 		Result struct {
 			OK int64 `json:"req2xx"`
 		} `json:"result"`
 	}
-	if err := json.Unmarshal(u.output, &counted); err != nil {
+	if err := json.Unmarshal(u.output, &told); err != nil {
 		return cost{}, fmt.Errorf("read bombardier's result: %w", err)
 	}
-	return checked(u, counted.Result.OK, j)
+	return checked(u, told.Result.OK, j)
 }
 
 func installed(name string) string { return filepath.Join(".cache", "bin", name) }
