@@ -73,8 +73,6 @@ type hitState struct {
 	// Times since the run began. sent is when the kernel got the first byte, or the order to connect: what comes after
 	// is the server's time.
 	planned, sent, firstByte time.Duration
-	// done is 0 unless the client of a workerPool knows it better than the pool.
-	done time.Duration
 }
 
 // place is the number of an engine and how many there are, over all generators of the load.

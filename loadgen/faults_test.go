@@ -190,8 +190,14 @@ func TestFaultsHaveOutcomes(t *testing.T) {
 					if test.want == Timeout {
 						plan.Traffic.Timeout = 50 * time.Millisecond
 					}
-					choose(&plan)
-					wantAll(t, plan, test.want, test.says)
+					says := test.says
+					if choose(&plan); !usesLoops(plan) && test.want == Protocol {
+						if says == "longer" {
+							t.Skip("net/http takes the reply as long as it says, and closes the connection")
+						}
+						says = "" // it has words of its own
+					}
+					wantAll(t, plan, test.want, says)
 				})
 			})
 		}

@@ -40,7 +40,7 @@ import (
 // grpcClient does its own framing (github.com/grpc/grpc, PROTOCOL-HTTP2.md). grpc-go would hide connections, failures
 // and replicas behind its balancing and backoff.
 type grpcClient struct {
-	*http2Client
+	*libraryClient
 	methods []grpcMethod
 }
 
@@ -53,7 +53,7 @@ type grpcMethod struct {
 }
 
 func newGRPCClient(ctx context.Context, run *runState, t *traffic) (*grpcClient, error) {
-	streams, err := newHTTP2Client(run, t)
+	streams, err := newLibraryClient(run, t)
 	if err != nil {
 		return nil, err
 	}
@@ -152,7 +152,7 @@ func (c *grpcClient) call(ctx context.Context, w *worker, hit *hitState) (outcom
 		return 0, err
 	}
 	w.rendered = w.rendered[:0]
-	reply, err := c.exchange(ctx, w, request, hit, func(_ coding, piece []byte) { w.rendered = append(w.rendered, piece...) })
+	reply, err := c.exchange(ctx, w, c.pools[hit.replica], request, hit, func(_ coding, piece []byte) { w.rendered = append(w.rendered, piece...) })
 	if err != nil {
 		return 0, causeOr(ctx, err)
 	}

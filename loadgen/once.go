@@ -1,6 +1,7 @@
 package loadgen
 
 import (
+	"bufio"
 	"bytes"
 	"cmp"
 	"context"
@@ -189,6 +190,18 @@ func (s *single) send(ctx context.Context, kind *hitKind, v values) (a Answer, r
 	return a, reply, text
 }
 
+func parseHit(rendered []byte) (*http.Request, []byte, error) {
+	r, err := http.ReadRequest(bufio.NewReader(bytes.NewReader(rendered)))
+	if err != nil {
+		return nil, nil, fmt.Errorf("reading the hit: %w", err)
+	}
+	body, err := io.ReadAll(r.Body)
+	if err != nil {
+		return nil, nil, fmt.Errorf("reading the hit: %w", err)
+	}
+	return r, body, nil
+}
+
 func whyNoReply(err error, after time.Duration) string {
 	var late net.Error
 	if errors.As(err, &late) && late.Timeout() {
@@ -215,7 +228,7 @@ func onceClient(plan Plan, home *url.URL) (_ *http.Client, err error) {
 			return nil, err
 		}
 	}
-	base := net.JoinHostPort(home.Hostname(), cmp.Or(home.Port(), defaultPort(home.Scheme)))
+	base := hostAndPort(home)
 	transport := &http.Transport{
 		TLSClientConfig: secure, Protocols: protocols, DisableCompression: true,
 		IdleConnTimeout: time.Second, // an open connection may hold a worker of the service

@@ -13,7 +13,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"net"
 	"net/url"
 	"runtime"
 	"strings"
@@ -207,11 +206,7 @@ func completePlan(plan Plan) (Plan, error) {
 	if err != nil {
 		return plan, err
 	}
-	port := u.Port()
-	if port == "" {
-		port = defaultPort(u.Scheme)
-	}
-	plan.Addresses = []string{net.JoinHostPort(u.Hostname(), port)}
+	plan.Addresses = []string{hostAndPort(u)}
 	return plan, nil
 }
 

@@ -1,7 +1,6 @@
 package loadgen
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"sync"
@@ -36,10 +35,8 @@ type workerPool struct {
 
 func newClient(ctx context.Context, run *runState, t *traffic) (client, error) {
 	switch run.plan.Traffic.Protocol {
-	case scenarios.HTTP1, "":
-		return newHTTP1Client(run, t)
-	case scenarios.HTTP2:
-		return newHTTP2Client(run, t)
+	case scenarios.HTTP1, scenarios.HTTP2, "":
+		return newLibraryClient(run, t)
 	case scenarios.GRPCP:
 		return newGRPCClient(ctx, run, t)
 	}
@@ -150,7 +147,7 @@ var _ engine = (*workerPool)(nil)
 type worker struct {
 	hits     chan hitState
 	rendered []byte
-	// buffer for reading HTTP/2 bodies; start is what a Reply keeps of one.
+	// buffer for reading bodies; start is what a Reply keeps of one.
 	buffer, start []byte
 }
 
@@ -182,7 +179,7 @@ func (c *workerPool) perform(ctx context.Context, w *worker, hit *hitState) erro
 	}
 	hit.sent = c.now()
 	outcome, err := c.client.call(ctx, w, hit)
-	done := cmp.Or(hit.done, c.now()) // before the lock, which is not the server's fault
+	done := c.now() // before the lock, which is not the server's fault
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if err != nil {

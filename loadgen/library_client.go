@@ -1,0 +1,209 @@
+package loadgen
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"golang.org/x/net/http2"
+)
+
+// libraryClient sends HTTP/1.1 and HTTP/2 through net/http.
+type libraryClient struct {
+	*runState
+	traffic *traffic
+	pools   []*connPool // by replica
+	// headers by kind; nil if they depend on the hit.
+	headers []http.Header
+}
+
+func newLibraryClient(run *runState, t *traffic) (_ *libraryClient, err error) {
+	c := &libraryClient{runState: run, traffic: t, headers: make([]http.Header, len(t.kinds))}
+	var d dialer
+	if run.secure {
+		if d.tls, err = newTLSConfig(run.plan.Traffic, protocolName(run.plan.Traffic)); err != nil {
+			return nil, err
+		}
+	}
+	for i, e := range run.endpoints {
+		c.pools = append(c.pools, newConnPool(run, i, e, d.forReplica()))
+	}
+	for i := range t.kinds {
+		if kind := &t.kinds[i]; !slices.ContainsFunc(kind.headers, func(h headerTemplate) bool { return !h.value.fixed() }) {
+			c.headers[i] = kind.header(values{})
+		}
+	}
+	return c, nil
+}
+
+// header leaves out Host.
+func (h *hitKind) header(v values) http.Header {
+	header := http.Header{"User-Agent": {userAgent}, "Accept-Encoding": {acceptEncoding}}
+	given := http.Header{}
+	for _, line := range h.headers {
+		given.Add(line.name, string(line.value.append(nil, v)))
+	}
+	for name, values := range given {
+		header[name] = values
+	}
+	return header
+}
+
+// call follows redirects if it should. All of them are one hit with one timeout.
+func (c *libraryClient) call(ctx context.Context, w *worker, hit *hitState) (outcomeIndex, error) {
+	kind := &c.traffic.kinds[hit.kind]
+	request, body := c.request(hit)
+	home, search := request.URL, kind.search
+	search.restart()
+	for range maxRedirects + 1 {
+		pool := c.pools[hit.replica]
+		if !sameHost(request.URL, home) {
+			var err error
+			if multiplexed(c.plan.Traffic) {
+				return 0, fmt.Errorf("redirected to another host, %s, which is not followed over HTTP/2", request.URL.Host)
+			} else if pool, err = newForeignPool(ctx, c.runState, request.URL); err != nil {
+				return 0, err
+			}
+			defer pool.close()
+		}
+		w.start = w.start[:0]
+		reply, err := c.exchange(ctx, w, pool, request, hit, func(c coding, piece []byte) {
+			search.coding = c
+			search.scan(piece)
+			w.start = append(w.start, piece[:min(len(piece), keptBody-len(w.start))]...)
+		})
+		switch {
+		case err != nil:
+			return 0, causeOr(ctx, err)
+		case !c.plan.Traffic.FollowRedirects || !isRedirect(reply.StatusCode) || reply.Header.Get("Location") == "":
+			return c.judgeReply(c.traffic, hit, reply.StatusCode, search.found(), []byte(reply.Header.Get("Location")), search.kept(w.start)), nil
+		}
+		if request, err = redirected(request, reply.StatusCode, reply.Header.Get("Location"), body); err != nil {
+			return 0, err
+		}
+		search.restart()
+	}
+	return 0, errRedirects
+}
+
+func (c *libraryClient) request(hit *hitState) (*http.Request, []byte) {
+	kind := &c.traffic.kinds[hit.kind]
+	v := c.traffic.values(hit.kind, hit.row, hit.number)
+	header := c.headers[hit.kind]
+	if header == nil {
+		header = kind.header(v)
+	}
+	// net/http would escape a Path again. It takes an Opaque that begins with "//" for a host and a path.
+	u := &url.URL{Scheme: c.scheme(), Host: kind.host, Opaque: string(kind.path.append(nil, v))}
+	if strings.HasPrefix(u.Opaque, "//") {
+		u.Opaque = "//" + kind.host + u.Opaque
+	}
+	body := kind.body.append(nil, v)
+	request := &http.Request{Method: kind.method, URL: u, Host: kind.host, Header: header, ContentLength: int64(len(body))}
+	return withBody(request, body), body
+}
+
+func withBody(request *http.Request, body []byte) *http.Request {
+	if len(body) > 0 {
+		request.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(body)), nil }
+		request.Body, _ = request.GetBody()
+	}
+	return request
+}
+
+// exchange repeats a hit once if the server says that it has not processed it (RFC 9113 8.7), or if closedWhileIdle allows
+// it. take may not keep pieces of the body.
+func (c *libraryClient) exchange(ctx context.Context, w *worker, pool *connPool, request *http.Request, hit *hitState, take func(coding, []byte)) (*http.Response, error) {
+	request = request.WithContext(ctx)
+	for repeated := false; ; repeated = true {
+		conn, err := pool.take(ctx, repeated)
+		if err != nil {
+			return nil, err
+		}
+		shared, began := multiplexed(c.plan.Traffic), c.now()
+		reply, err := conn.RoundTrip(request)
+		if err == nil {
+			err = c.read(w, reply, hit, take)
+		}
+		again := false
+		switch {
+		case err == nil:
+		case shared:
+			again = reply == nil && unprocessed(err)
+		default:
+			err = http1Error(err)
+			again = reply == nil && closedWhileIdle(err, began-conn.used) && c.traffic.kinds[hit.kind].repeatable
+		}
+		if pool.release(conn); !again || repeated {
+			return reply, err
+		}
+		if request = request.Clone(ctx); request.GetBody != nil { // the library may still be reading the first
+			request.Body, _ = request.GetBody()
+		}
+	}
+}
+
+func (c *libraryClient) read(w *worker, reply *http.Response, hit *hitState, take func(coding, []byte)) (err error) {
+	defer reply.Body.Close()
+	if hit.firstByte == notSent {
+		hit.firstByte = c.now()
+	}
+	if reply.StatusCode == http.StatusSwitchingProtocols { // what follows is not HTTP
+		return nil
+	}
+	if w.buffer == nil {
+		w.buffer = make([]byte, 16<<10)
+	}
+	packed := codingOf([]byte(reply.Header.Get("Content-Encoding")))
+	for err == nil {
+		var n int
+		n, err = reply.Body.Read(w.buffer)
+		take(packed, w.buffer[:n])
+	}
+	if err == io.EOF {
+		return nil
+	}
+	return err
+}
+
+// http1Error is what the event loop says in place of err.
+func http1Error(err error) error {
+	switch text := err.Error(); {
+	case errors.Is(err, io.ErrUnexpectedEOF):
+		return errTruncated
+	case errors.Is(err, io.EOF) || strings.Contains(text, "server closed idle connection") || strings.Contains(text, "connection is unavailable"):
+		return errGone
+	}
+	return err
+}
+
+func (c *libraryClient) close() {
+	for _, pool := range c.pools {
+		pool.close()
+	}
+}
+
+var _ client = (*libraryClient)(nil)
+
+var errGoneAway = errors.New("the server did not take the hit, and sent a graceful shutdown GOAWAY")
+
+func unprocessed(err error) bool {
+	var stream http2.StreamError
+	if errors.As(err, &stream) {
+		return stream.Code == http2.ErrCodeRefusedStream
+	}
+	// The library has no exported names for these.
+	return err == errGoneAway || strings.Contains(err.Error(), "graceful shutdown GOAWAY") || strings.Contains(err.Error(), "client conn not usable")
+}
+
+func isHTTP2Reset(err error) bool {
+	var stream http2.StreamError
+	return errors.As(err, &stream) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) ||
+		strings.Contains(err.Error(), "GOAWAY")
+}

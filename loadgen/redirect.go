@@ -1,0 +1,61 @@
+package loadgen
+
+import (
+	"cmp"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"strings"
+)
+
+const maxRedirects = 10
+
+var errRedirects = fmt.Errorf("redirected more than %d times", maxRedirects)
+
+func isRedirect(status int) bool {
+	switch status {
+	case http.StatusMovedPermanently, http.StatusFound, http.StatusSeeOther, http.StatusTemporaryRedirect, http.StatusPermanentRedirect:
+		return true
+	}
+	return false
+}
+
+// redirected follows RFC 9110 15.4: the next hit is a GET without a body, except after 307 and 308. Credentials do not
+// go to another host.
+func redirected(from *http.Request, status int, location string, body []byte) (*http.Request, error) {
+	base := from.URL
+	if base.Opaque != "" { // which is no base for a relative location
+		path, _, _ := strings.Cut(strings.TrimPrefix(base.Opaque, "//"+base.Host), "?")
+		base = &url.URL{Scheme: base.Scheme, Host: base.Host, Path: path, RawPath: path}
+		if plain, err := url.PathUnescape(path); err == nil {
+			base.Path = plain
+		}
+	}
+	to, err := base.Parse(location)
+	if err != nil || to.Host == "" || to.Scheme != "http" && to.Scheme != "https" {
+		return nil, fmt.Errorf("redirected to %q, which is not an http address", location)
+	}
+	next := &http.Request{Method: from.Method, URL: to, Host: to.Host, Header: from.Header.Clone()}
+	if status == http.StatusTemporaryRedirect || status == http.StatusPermanentRedirect {
+		next.ContentLength = int64(len(body))
+		next = withBody(next, body)
+	} else {
+		if next.Method != http.MethodHead {
+			next.Method = http.MethodGet
+		}
+		next.Header.Del("Content-Type")
+	}
+	if !sameHost(from.URL, to) {
+		for _, name := range []string{"Authorization", "Cookie", "Proxy-Authorization"} {
+			next.Header.Del(name)
+		}
+	}
+	return next, nil
+}
+
+func sameHost(a, b *url.URL) bool { return a.Scheme == b.Scheme && strings.EqualFold(a.Host, b.Host) }
+
+func hostAndPort(u *url.URL) string {
+	return net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), defaultPort(u.Scheme)))
+}
