@@ -60,8 +60,8 @@ func (p *poll) add(fd int, slot, generation int32) error {
 	return unix.EpollCtl(p.epoll, unix.EPOLL_CTL_ADD, fd, &e)
 }
 
-// wait returns the events, or none at the instant until.
-func (p *poll) wait(now, until time.Duration) ([]unix.EpollEvent, error) {
+// wait returns the events, or none at the instant until. It is expected to take no longer than likely.
+func (p *poll) wait(now, until, likely time.Duration) ([]unix.EpollEvent, error) {
 	timeout := -1
 	switch {
 	case until <= now:
@@ -73,7 +73,7 @@ func (p *poll) wait(now, until time.Duration) ([]unix.EpollEvent, error) {
 		}
 		p.armed = until
 	}
-	n, err := p.sleep(timeout, until-now)
+	n, err := p.sleep(timeout, min(until-now, likely))
 	if err != nil && err != unix.EINTR {
 		return nil, fmt.Errorf("waiting for connections: %w", err)
 	}
@@ -85,8 +85,8 @@ func (p *poll) wait(now, until time.Duration) ([]unix.EpollEvent, error) {
 // the signal for preemption ends the sleep.
 const shortSleep = 2 * time.Millisecond
 
-func (p *poll) sleep(timeout int, longest time.Duration) (int, error) {
-	if longest > shortSleep || !p.spare {
+func (p *poll) sleep(timeout int, likely time.Duration) (int, error) {
+	if likely > shortSleep || !p.spare {
 		return unix.EpollWait(p.epoll, p.events[:], timeout)
 	}
 	n, _, errno := unix.RawSyscall6(unix.SYS_EPOLL_PWAIT, uintptr(p.epoll), uintptr(unsafe.Pointer(&p.events[0])), uintptr(len(p.events)), uintptr(timeout), 0, 0)

@@ -69,7 +69,7 @@ type replica struct {
 
 func (l *eventLoop) run() error {
 	defer func() { l.recorder.finish(l.now()) }()
-	var nextTick time.Duration
+	nextTick, lastWait := time.Duration(0), never
 	for {
 		l.offer()
 		now := l.now()
@@ -82,12 +82,13 @@ func (l *eventLoop) run() error {
 		if l.finished(now) {
 			return nil
 		}
-		events, err := l.poll.wait(now, l.wakeAt(now))
+		events, err := l.poll.wait(now, l.wakeAt(now), lastWait)
 		if err != nil {
 			return err
 		}
-		if l.plan.Closed {
-			l.paused += l.now() - now
+		if l.plan.Closed { // it has no next instant that would tell how long it sleeps
+			lastWait = l.now() - now
+			l.paused += lastWait
 		}
 		for i := range events {
 			if i > 0 { // a due hit does not wait for the other events

@@ -86,7 +86,7 @@ func grpcPlan(url, service string) Plan {
 	return plan
 }
 
-func writeProto(t *testing.T) string {
+func writeProto(t testing.TB) string {
 	file := filepath.Join(t.TempDir(), "health.proto")
 	if err := os.WriteFile(file, []byte(healthProto), 0o600); err != nil {
 		t.Fatal(err)

@@ -289,6 +289,11 @@ func TestRedirects(t *testing.T) {
 	mux.HandleFunc("/away", func(w http.ResponseWriter, r *http.Request) {
 		http.Redirect(w, r, away.URL+"/", http.StatusFound)
 	})
+	mux.HandleFunc("/deep/down", func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Location", "beside")
+		w.WriteHeader(http.StatusFound)
+	})
+	mux.HandleFunc("/deep/beside", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "beside") })
 	mux.HandleFunc("/circle", func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, "/circle", http.StatusFound) })
 	mux.HandleFunc("/nowhere", func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Location", "gopher://hole")
@@ -300,11 +305,12 @@ func TestRedirects(t *testing.T) {
 		outcome        Outcome
 		contains, says string
 	}{
-		"/other":   {OK, "there", ""},
-		"/same":    {OK, "text", ""},
-		"/away":    {OK, "elsewhere", ""},
-		"/circle":  {Protocol, "", "redirected more than 10 times"},
-		"/nowhere": {Protocol, "", "gopher"},
+		"/other":          {OK, "there", ""},
+		"/same":           {OK, "text", ""},
+		"/deep/down?a=/b": {OK, "beside", ""},
+		"/away":           {OK, "elsewhere", ""},
+		"/circle":         {Protocol, "", "redirected more than 10 times"},
+		"/nowhere":        {Protocol, "", "gopher"},
 	} {
 		t.Run(path, func(t *testing.T) {
 			checkLeaks(t)

@@ -1,13 +1,16 @@
 package loadgen
 
 import (
+	"bufio"
 	"bytes"
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"net"
 	"net/url"
 	"reflect"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -180,6 +183,137 @@ func TestHTTP2HitAllocatesNothing(t *testing.T) {
 			if n := testing.AllocsPerRun(1000, func() { s.values.number++; hitOver(c, s, frames.Bytes()) }); n != 0 || found != 1003 {
 				t.Errorf("%s, %s: %v allocations for a hit, %d hits ok", name, path, n, found)
 			}
+		}
+	}
+}
+
+// serveFixedStreams is serveFixed for HTTP/2. Its replies pass for those of gRPC.
+func serveFixedStreams(l net.Listener) {
+	for {
+		c, err := l.Accept()
+		if err != nil {
+			return
+		}
+		go func() {
+			defer c.Close()
+			var out bytes.Buffer
+			in := bufio.NewReader(c)
+			s := newScript(&out, in)
+			head, trailers, message := []byte{0x88}, []byte("\x00\x0bgrpc-status\x010"), []byte("\x00\x00\x00\x00\x02\x08\x01")
+			in.Discard(len(http2.ClientPreface))
+			s.WriteSettings()
+			s.WriteWindowUpdate(0, 1<<30)
+			for h, err := s.ReadFrameHeader(); err == nil; h, err = s.ReadFrameHeader() {
+				if in.Discard(int(h.Length)); h.Type == http2.FrameHeaders {
+					s.WriteHeaders(http2.HeadersFrameParam{StreamID: h.StreamID, BlockFragment: head, EndHeaders: true})
+					s.WriteData(h.StreamID, false, message)
+					s.WriteHeaders(http2.HeadersFrameParam{StreamID: h.StreamID, BlockFragment: trailers, EndHeaders: true, EndStream: true})
+					out.WriteTo(c)
+				}
+			}
+		}()
+	}
+}
+
+// BenchmarkHTTP2Hit and BenchmarkGRPCHit are as BenchmarkHTTP1Hit.
+func BenchmarkHTTP2Hit(b *testing.B) {
+	for b.Loop() {
+		b.ReportMetric(mallocsPerHit(b, serveFixedStreams, func(p *Plan) { p.Traffic.Protocol = scenarios.HTTP2 }), "allocs/hit")
+	}
+}
+
+func BenchmarkGRPCHit(b *testing.B) {
+	for b.Loop() {
+		b.ReportMetric(mallocsPerHit(b, serveFixedStreams, func(p *Plan) {
+			p.Traffic.Protocol, p.Traffic.Hits = scenarios.GRPCP, grpcPlan("", "a").Traffic.Hits
+			p.Traffic.Hits[0].BodyContains, p.Traffic.GRPC = "SERVING", &scenarios.GRPC{ProtoFiles: []string{writeProto(b)}}
+		}), "allocs/hit")
+	}
+}
+
+// A server does everything wrong at random. Each hit has one outcome all the same, none is processed twice, and none is
+// ok unless it was answered.
+func TestEveryHitCountsOnce(t *testing.T) {
+	for name, change := range map[string]func(Plan) Plan{
+		"open":   func(p Plan) Plan { return p },
+		"closed": func(p Plan) Plan { return together(p, 3, 8) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			checkLeaks(t)
+			var mu sync.Mutex
+			processed, answered, random := map[string]int{}, int64(0), rand.New(rand.NewPCG(3, 4))
+			url := rawServer(t, func(conn net.Conn) {
+				io.ReadFull(conn, make([]byte, len(http2.ClientPreface)))
+				s := newScript(conn, conn)
+				s.ReadMetaHeaders = hpack.NewDecoder(tableSize, nil)
+				s.WriteSettings(http2.Setting{ID: http2.SettingMaxConcurrentStreams, Val: 6})
+				gone := false
+				for frame, err := s.ReadFrame(); err == nil; frame, err = s.ReadFrame() {
+					f, is := frame.(*http2.MetaHeadersFrame)
+					if !is || gone {
+						continue
+					}
+					mu.Lock()
+					fate := random.IntN(40)
+					if fate >= 2 {
+						processed[f.PseudoValue("path")]++
+					}
+					if fate >= 5 {
+						answered++
+					}
+					mu.Unlock()
+					switch last := s.id; fate {
+					case 0:
+						s.WriteRSTStream(f.StreamID, http2.ErrCodeRefusedStream)
+					case 1:
+						gone = s.WriteGoAway(min(last, f.StreamID-1), http2.ErrCodeNo, nil) == nil
+					case 2:
+						return
+					case 3:
+						s.WriteRSTStream(f.StreamID, http2.ErrCodeInternal)
+					case 4: // no reply
+					default:
+						s.id = f.StreamID
+						s.ok().data(true, "")
+					}
+				}
+			})
+			plan := shortPlan(url, scenarios.Hit{Path: "/{{.hit}}"})
+			plan.Traffic.Connections, plan.Traffic.HitsPerConnection, plan.Traffic.Timeout = 3, 25, 40*time.Millisecond
+			plan.Scenario.Stages[0] = scenarios.Stage{From: 4000, To: 4000, For: 300 * time.Millisecond}
+			var last Second
+			plan.OnSecond = func(s Second) { last = s }
+			r, err := Run(t.Context(), change(plan))
+			mu.Lock()
+			defer mu.Unlock()
+			if err != nil || sumOf(r.Outcomes) != r.Hits || last.InFlight != 0 || r.Outcomes[OK] > answered || r.Outcomes[Unfinished]+r.Outcomes[Protocol] > 0 {
+				t.Errorf("outcomes %v of %d hits, %d answered, %d left in flight; %v, %v", r.Outcomes, r.Hits, answered, last.InFlight, r.Errors, err)
+			}
+			for path, times := range processed {
+				if times > 1 {
+					t.Errorf("hit %s was processed %d times", path, times)
+				}
+			}
+			t.Log(r.Outcomes)
+		})
+	}
+}
+
+// The time that a refused hit has lost is part of its response time and of its service time.
+func TestRepeatedHitKeepsItsStamps(t *testing.T) {
+	const delay = 30 * time.Millisecond
+	url := rawServer(t, scripted(func(s *script) {
+		if s.id%4 == 3 {
+			s.ok().data(true, "")
+			return
+		}
+		time.Sleep(delay)
+		s.WriteRSTStream(s.id, http2.ErrCodeRefusedStream)
+	}))
+	r := wantAll(t, together(shortPlan(url, scenarios.Hit{}), 1, 1), OK, "")
+	for name, d := range map[string]Distribution{"response": r.Response, "service": r.Service, "first byte": r.Wait} {
+		if least := quantile(t, d, 0); least < delay {
+			t.Errorf("%s: %v, want at least %v", name, least, delay)
 		}
 	}
 }

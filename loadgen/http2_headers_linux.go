@@ -29,6 +29,8 @@ type http2Request struct {
 	// text is searched in the bytes of the reply's body, of which so many are kept.
 	text string
 	kept int
+	// passed is the latest message of gRPC that had what the file expects.
+	passed []byte
 }
 
 func newHTTP2Request(kind *hitKind, scheme string, method *grpcMethod) http2Request {

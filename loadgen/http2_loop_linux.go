@@ -1,6 +1,7 @@
 package loadgen
 
 import (
+	"bytes"
 	"math"
 	"slices"
 	"time"
@@ -219,10 +220,19 @@ func (l *http2Loop) ended(c *sharedConn, s *stream, err error, now time.Duration
 }
 
 func (l *http2Loop) judge(s *stream) (outcomeIndex, error) {
-	if method := s.request.method; method != nil {
-		return l.judgeCall(l.traffic, &s.hit, method, grpcReply{s.head.status, s.head.grpcStatus, s.head.grpcMessage, s.start, s.received})
+	r := s.request
+	if r.method == nil {
+		return l.judgeReply(l.traffic, &s.hit, s.head.status, s.search.found(), []byte(s.head.location), s.search.kept(s.start)), nil
 	}
-	return l.judgeReply(l.traffic, &s.hit, s.head.status, s.search.found(), []byte(s.head.location), s.search.kept(s.start)), nil
+	method := *r.method
+	if len(r.passed) > 0 && bytes.Equal(s.start, r.passed) { // to decode it again would cost more than the rest of the hit
+		method.contains = nil
+	}
+	outcome, err := l.judgeCall(l.traffic, &s.hit, &method, grpcReply{s.head.status, s.head.grpcStatus, s.head.grpcMessage, s.start, s.received})
+	if err == nil && outcome == outcomeOK && s.hit.status == 0 && len(method.contains) > 0 {
+		r.passed = append(r.passed[:0], s.start...)
+	}
+	return outcome, err
 }
 
 // end is for a stream without a valid reply, which no connection holds.

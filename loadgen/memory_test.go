@@ -58,15 +58,16 @@ func mallocsOf(t testing.TB, plan Plan) (hits int64, mallocs uint64) {
 }
 
 // mallocsPerHit is what each further hit allocates: of two runs the second makes more hits with the same set-up.
-func mallocsPerHit(t testing.TB) float64 {
+func mallocsPerHit(t testing.TB, serve func(net.Listener), change func(*Plan)) float64 {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	go serveFixed(l) // ends when l is closed and the runs have closed their connections
+	go serve(l) // ends when l is closed and the runs have closed their connections
 	plan := planFor("http://"+l.Addr().String(), 0, 0)
 	plan.Closed, plan.Connections = true, 8
+	change(&plan)
 	last := struct {
 		hits    int64
 		mallocs uint64
@@ -84,7 +85,7 @@ func mallocsPerHit(t testing.TB) float64 {
 // BenchmarkHTTP1Hit counts over the whole path (traffic, connection, parser, recorder, seconds), for `make bench-load`.
 func BenchmarkHTTP1Hit(b *testing.B) {
 	for b.Loop() {
-		b.ReportMetric(mallocsPerHit(b), "allocs/hit")
+		b.ReportMetric(mallocsPerHit(b, serveFixed, func(*Plan) {}), "allocs/hit")
 	}
 }
 

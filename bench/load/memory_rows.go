@@ -26,14 +26,19 @@ func (b bench) memoryRows(ctx context.Context) []row {
 // allocationRows counts allocations on the path of a hit, by the benchmark of package loadgen. The runtime itself and the
 // figures of each second allocate a little whatever the rate, so none is less than one for a hundred hits.
 func (b bench) allocationRows(ctx context.Context) []row {
-	const name = "allocations per hit, HTTP/1.1"
-	figures, err := benchmark(ctx, "./loadgen", "BenchmarkHTTP1Hit")
-	if err != nil {
-		return []row{unmeasured(name, "", err)}
+	var rows []row
+	for _, protocol := range []string{"HTTP1", "HTTP2", "GRPC"} {
+		name := "allocations per hit in the clear, " + protocol
+		figures, err := benchmark(ctx, "./loadgen", "Benchmark"+protocol+"Hit")
+		if err != nil {
+			rows = append(rows, unmeasured(name, "", err))
+			continue
+		}
+		// Whole allocations, as go test -benchmem counts them.
+		rows = append(rows, atMost(name, math.Floor(max(figures["allocs/hit"], 0)), "", 0).because(
+			fmt.Sprintf("%.4f in all: what is left is once a second, not per hit", figures["allocs/hit"])))
 	}
-	// Whole allocations, as go test -benchmem counts them.
-	return []row{atMost(name, math.Floor(figures["allocs/hit"]), "", 0).because(
-		fmt.Sprintf("%.4f in all: what is left is once a second, not per hit", figures["allocs/hit"]))}
+	return rows
 }
 
 // benchmark runs a Go benchmark and returns its figures by unit.
