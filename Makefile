@@ -105,9 +105,10 @@ golden: ## rewrite the golden files (-update); read the diff before you commit i
 bench: ## all Go benchmarks
 	$(GO) test -run '^$$' -bench . -benchmem ./...
 
-bench-load: build $(PEERS:%=.cache/bin/%) ## the load generator beside wrk, vegeta, bombardier and ghz; rows to OUT
+bench-load: build $(PEERS:%=.cache/bin/%) ## the load generator beside wrk, h2load, vegeta, bombardier and ghz; rows to OUT
 	@test/need.sh nginx nginx || true
 	@test/need.sh wrk wrk || true
+	@test/need.sh h2load nghttp2-client || true
 	$(GO) run ./bench/load $(if $(OUT),-out '$(OUT)')
 
 # A peer that can't be built costs its own rows only.

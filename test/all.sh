@@ -33,6 +33,8 @@ install_needs() {
   test/need.sh tmux tmux || true
   if [ "$PLIMSOLL_TIER" = e2e ]; then
     test/need.sh prometheus prometheus || true
+    PATH=$PATH:/usr/sbin test/oracle/services/quiet-install.sh nginx nginx || true
+    PATH=$PATH:/usr/sbin test/need.sh nghttpd nghttp2-server || true
     test/need.sh mkdocs mkdocs-material || true
     make loadtest-tools || true
   fi

@@ -19,7 +19,8 @@ import (
 func readerNeeds() corev1.ResourceRequirements { return needs("20m", "100m", "64Mi", "128Mi") }
 func guardNeeds() corev1.ResourceRequirements  { return needs("10m", "100m", "48Mi", "128Mi") }
 
-// Hits a second that one large load Pod sends in time (docs/internals/load.md): HTTP/1.1 in the clear and over TLS, and everything else.
+// Hits a second that one large load Pod sends in time (docs/internals/load.md): HTTP/1.1 and HTTP/2 in the clear; the same over TLS, and
+// gRPC, whose servers want a second write for each call; and what the event loop does not send.
 const (
 	mostPlain  = 20000
 	mostSecure = 10000
@@ -37,9 +38,9 @@ type LoadSize struct {
 func SizeFor(t scenarios.Traffic, rate float64, pods int) LoadSize {
 	most := float64(mostPlain)
 	switch {
-	case t.Protocol != scenarios.HTTP1 || t.FollowRedirects || len(t.Command) > 0:
+	case t.FollowRedirects || len(t.Command) > 0:
 		most = mostOthers
-	case strings.HasPrefix(t.URL, "https:"):
+	case strings.HasPrefix(t.URL, "https:") || t.Protocol == scenarios.GRPCP:
 		most = mostSecure
 	}
 	if pods == 0 {

@@ -76,7 +76,9 @@ func TestSizeOfALoad(t *testing.T) {
 	}{
 		{plain, 0, 0, LoadSize{1, false}}, {plain, 5000, 0, LoadSize{1, false}}, {plain, 20000, 0, LoadSize{1, true}}, {plain, 20001, 0, LoadSize{2, true}},
 		{plain, 20000, 4, LoadSize{4, false}}, {secure, 2500, 0, LoadSize{1, false}}, {secure, 20000, 0, LoadSize{2, true}},
-		{scenarios.Traffic{Protocol: scenarios.GRPCP}, 1251, 0, LoadSize{1, true}}, {scenarios.Traffic{Protocol: scenarios.GRPCP}, 5001, 0, LoadSize{2, true}},
+		{scenarios.Traffic{Protocol: scenarios.GRPCP}, 2501, 0, LoadSize{1, true}}, {scenarios.Traffic{Protocol: scenarios.GRPCP}, 10001, 0, LoadSize{2, true}},
+		{scenarios.Traffic{Protocol: scenarios.GRPCP}, 10000, 0, LoadSize{1, true}}, {scenarios.Traffic{Protocol: scenarios.HTTP2}, 20000, 0, LoadSize{1, true}},
+		{scenarios.Traffic{Protocol: scenarios.HTTP2, FollowRedirects: true}, 5001, 0, LoadSize{2, true}},
 		{scenarios.Traffic{Protocol: scenarios.HTTP1, Command: []string{"k6"}}, 1e6, 0, LoadSize{1, true}},
 	} {
 		if got := SizeFor(c.traffic, c.rate, c.pods); got != c.want {
