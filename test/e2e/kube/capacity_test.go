@@ -21,7 +21,11 @@ func capacityFrom(t *testing.T, source string) {
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "")+withService)
 	s.write(t, file{Trials: 1, Replicas: 2})
 	s.loadPlimsoll(t)
-	grantReader(t, s.Clients, s.ns, true)
+	if source == "reader" {
+		grantReader(t, s.Clients, s.ns, true)
+	} else {
+		s = s.asEditor(t)
+	}
 	before := s.snapshot(t)
 	code, printed := s.run(t, "capacity", "deploy/web", "-f", "scenarios.yaml", "--yes", "--slo", "p90 < 900ms", "--rate", "40/s", "--max-rate", "25/s",
 		"--load-from", "here", "--metrics", source, "--image", kube.PlimsollImage,
