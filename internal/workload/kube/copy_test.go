@@ -2,16 +2,21 @@ package kube
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	core "k8s.io/api/core/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/dynamic/fake"
 	typed "k8s.io/client-go/kubernetes/fake"
+	clienttesting "k8s.io/client-go/testing"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -230,6 +235,28 @@ func TestCopyIsNotReadyWithoutPods(t *testing.T) {
 	if ready, err := k.await(ctx); ready || err == nil {
 		t.Errorf("ready %v (%v)", ready, err)
 	}
+}
+
+// client-go blames its rate limiter if a call can't end before the deadline. The cause is a node that takes its time.
+func TestSlowDeletionNamesThePod(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		made := copyOf(Target{kind: deployment, Namespace: "shop", Object: "web"}, object{unstructuredOf(parse(t, database))}, nil, false)
+		cluster := fake.NewSimpleDynamicClient(runtime.NewScheme(), &made.Unstructured)
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		cluster.PrependReactor("*", "*", func(a clienttesting.Action) (bool, runtime.Object, error) {
+			if end, _ := ctx.Deadline(); time.Until(end) < time.Second {
+				return true, nil, errors.New("client rate limiter Wait returned an error")
+			}
+			return a.GetVerb() == "delete", nil, nil
+		})
+		k := heldOf(&kubernetes.Client{Dynamic: cluster}, Target{kind: deployment, Namespace: "shop", Object: made.GetName()}, Options{})
+		k.watch = &watch{pods: map[types.UID]*core.Pod{"": {ObjectMeta: meta.ObjectMeta{Name: "web-plimsoll-1"}, Spec: core.PodSpec{NodeName: "slow"}}}}
+		const want = "deploy/web-plimsoll is deleted, but after 1m0s the cluster has not yet ended Pod web-plimsoll-1 on node slow;"
+		if _, err := k.deleteCopy(ctx); err == nil || !strings.HasPrefix(err.Error(), want) {
+			t.Errorf("%v\nwant %s", err, want)
+		}
+	})
 }
 
 // The API server refuses an emptyDir as a block device.
