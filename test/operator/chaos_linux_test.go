@@ -35,8 +35,9 @@ type standIn struct {
 	// starts counts the Jobs that each run has had resumed; told is the verdict that it got.
 	starts map[string]int
 	told   map[string]api.Phase
-	events int
-	most   int
+	// steps counts what operators did: Jobs that were created, resumed or deleted.
+	steps int
+	most  int
 	// ended are the instants of verdicts, freed those at which Jobs were gone, and started those at which Jobs were resumed.
 	ended, freed, started []time.Time
 }
@@ -49,7 +50,10 @@ func (w *world) standIn(claimsOf func(run string) []string, takes func() time.Du
 		s.Lock()
 		defer s.Unlock()
 		job := object.(*batchv1.Job)
-		if s.events++; *job.Spec.Suspend || s.active[string(job.UID)] != nil {
+		if *job.Spec.Suspend || s.active[string(job.UID)] == nil || job.DeletionTimestamp != nil && len(job.Finalizers) > 0 {
+			s.steps++
+		}
+		if *job.Spec.Suspend || s.active[string(job.UID)] != nil {
 			return
 		}
 		run := job.OwnerReferences[0].Name
@@ -91,10 +95,10 @@ func (w *world) standIn(claimsOf func(run string) []string, takes func() time.Du
 	return s
 }
 
-func (s *standIn) count() (events, starts int) {
+func (s *standIn) count() (steps, starts int) {
 	s.Lock()
 	defer s.Unlock()
-	return s.events, len(s.starts)
+	return s.steps, len(s.starts)
 }
 
 // verify waits until so many runs have ended, each once, with the verdict that it was told.
@@ -154,30 +158,43 @@ func TestChaos(t *testing.T) {
 		round++
 	}
 	acts := func() { // a kill while it starts or rests would prove little
-		before, _ := s.count()
 		work()
+		before, _ := s.count()
 		for began := time.Now(); time.Since(began) < time.Minute; time.Sleep(time.Millisecond) {
-			if events, _ := s.count(); events > before {
+			if steps, _ := s.count(); steps > before+random.IntN(2) {
 				break
 			}
 		}
 		time.Sleep(time.Duration(random.Float64() * random.Float64() * float64(300*time.Millisecond)))
 	}
+	cut := 0
 	for range kills {
 		acts()
 		operator.kill()
+		var jobs batchv1.JobList
+		if w.must(w.List(t.Context(), &jobs)); slices.ContainsFunc(jobs.Items, func(j batchv1.Job) bool { return *j.Spec.Suspend }) {
+			cut++
+		}
 		operator = w.startOperator()
 	}
+	_, killed := s.count()
+	t.Logf("%d runs started between the kills; %d kills came between the creation of a Job and its start", killed, cut)
 	acts()
 	w.plane.StopServer()
 	time.Sleep(time.Minute)
 	w.plane.StartServer(t)
-	acts()
+	_, away := s.count()
+	for _, starts := s.count(); starts == away && round < rounds; _, starts = s.count() { // the same operator goes on
+		acts()
+	}
+	_, before := s.count()
 	w.startOperator()
 	for round < rounds {
 		work()
 	}
-	_, before := s.count()
+	if before == away {
+		t.Error("no run started after the outage")
+	}
 	w.verify(s, 2*rounds)
 	t.Logf("%d runs; %d of them started with two operators", 2*rounds, 2*rounds-before)
 	w.run("delete", "loadtests", "--all", "--wait=false")

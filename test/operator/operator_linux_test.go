@@ -130,7 +130,8 @@ func queue(w *world) {
 		return ""
 	})
 	w.awaitRun("r6", api.Queued, "waits for a free place")
-	w.run("create", "quota", "none", "--hard=count/jobs.batch=0") // no controller has counted, so it refuses all
+	w.run("create", "quota", "none", "--hard=count/jobs.batch=0")
+	w.run("patch", "quota/none", "--subresource=status", "-p", `{"status":{"hard":{"count/jobs.batch":"0"},"used":{"count/jobs.batch":"0"}}}`) // as its controller would
 	w.end("r5", api.Passed)
 	w.awaitRun("r6", api.NotMeasured, "the cluster refuses its Job")
 	w.run("delete", "quota/none")
