@@ -59,6 +59,7 @@ func TestFitted(t *testing.T) {
 		"its heap fills for 30 s":   {"50/s", p99, []Trial{firstTrial(flat(0.1), until(30, 50, 200), flat(2))}, 18, 12},
 		"noise and trifles": {"50/s", p99, []Trial{firstTrial(func(s float64) float64 { return 0.1 + 0.03*math.Sin(s) },
 			func(s float64) float64 { return 8 + s/8 }, until(20, 9, 2))}, 3, 12},
+		"a stall":                           {"50/s", p99, []Trial{firstTrial(flat(0.1), flat(20), func(s float64) float64 { return map[float64]float64{3: 200, 4: 90}[s] + 2 })}, 3, 12},
 		"near its SLO":                      {"50/s", p99, changed(func(t *Trial) { t.Verdict.Margins = []Margin{{Metric: metric.ResponseTime, Ratio: new(0.7)}} }), 3, 23},
 		"the kubelet":                       {"50/s", p99, changed(func(t *Trial) { t.Observation.LeastWindow = time.Minute }), 30, 60},
 		"short of CPU":                      {"50/s", p99, changed(func(t *Trial) { t.Verdict = Verdict{Judgement: Fail, Culprit: &Limit{"app", CPU}} }), 60, 20},

@@ -17,7 +17,7 @@ const (
 	warmFactor = 1.5
 	// Less than these is no warm-up, however little the service uses.
 	noticeableCores, noticeableMemory = 0.02, float64(8 * scenarios.MiB)
-	// calmRun is how many seconds are taken together, so that one pause of a compiler is not the end of its work.
+	// calmRun is how many seconds are taken together, so that a pause of a compiler does not end a warm-up, and a stall does not prolong it.
 	calmRun = 5
 )
 
@@ -47,7 +47,8 @@ func warmUpOf(o Observation, slo time.Duration) (w warmUp) {
 	return w
 }
 
-// settles returns the beginning of the first calmRun seconds whose mean is near the median of the last quarter; 0 if too few are known.
+// settles returns the middle of the first calmRun seconds whose median is near that of the last quarter; 0 if these are the first, or if
+// too few are known.
 func settles(o Observation, read func(Second) (float64, bool), near func(now, end float64) bool) time.Duration {
 	var at []time.Duration
 	var values []float64
@@ -61,12 +62,12 @@ func settles(o Observation, read func(Second) (float64, bool), near func(now, en
 	}
 	end := median(values[len(values)*3/4:])
 	for i := range len(values) - calmRun + 1 {
-		sum := 0.0
-		for _, v := range values[i : i+calmRun] {
-			sum += v
-		}
-		if near(sum/calmRun, end) {
-			return at[i] - at[0]
+		switch {
+		case !near(median(values[i:i+calmRun]), end):
+		case i == 0:
+			return 0
+		default:
+			return at[i+calmRun/2] - at[0]
 		}
 	}
 	return at[len(at)-1]

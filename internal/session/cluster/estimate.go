@@ -22,7 +22,7 @@ const (
 	// RolloutTime is what a trial with new Pods takes besides its load if kubelets have to show their last counters.
 	RolloutTime = 45 * time.Second
 	// replaceTime is the same with counters every second, and without the service's own start.
-	replaceTime = 7 * time.Second
+	replaceTime = 8 * time.Second
 	// setUpTime is before the first trial and after the last.
 	setUpTime = 15 * time.Second
 	// The warm-up that the plan counts on, before the first trial shows it.

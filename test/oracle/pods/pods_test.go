@@ -85,7 +85,7 @@ func (b *bench) step(name string, prepare func(dir string) []string) {
 	dir := b.folder(name)
 	must(b.t, os.RemoveAll(dir))
 	must(b.t, os.CopyFS(dir, os.DirFS(filepath.Dir(b.file())))) // the bodies of its hits
-	cmd := exec.CommandContext(b.t.Context(), b.program, append(prepare(dir), "--rate", fmt.Sprintf("%d/s", b.rate))...)
+	cmd := exec.CommandContext(b.t.Context(), b.program, append(prepare(dir), b.flags()...)...)
 	measure(b.t, cmd, dir)
 }
 
@@ -137,7 +137,7 @@ func (s service) soakVerdict(t *testing.T) string {
 	if r == nil || len(r.Trials) == 0 {
 		return ""
 	}
-	switch pass, known, why := judge.Judge(s.read(t).SLOs, r.Trials[len(r.Trials)-1].Observation); {
+	switch pass, known, why := judge.Judge(r.Goal.SLOs["soak"], r.Trials[len(r.Trials)-1].Observation); {
 	case pass:
 		return "passed"
 	case known:

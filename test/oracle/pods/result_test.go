@@ -23,6 +23,7 @@ type result struct {
 	// Load is the mean of the machine's load average.
 	Load float64 `json:"machine_load"`
 
+	Goal   trial.Goal    `json:"goal"`
 	Result trial.Result  `json:"result"`
 	Trials []trial.Trial `json:"trials"`
 }

@@ -23,17 +23,24 @@ type service struct {
 	name string
 	// rate in hits per second is lower than in its file, so that several fit on two cores.
 	rate int
+	// slo on response times leaves time to wait for a CPU beside the others. The lowest rates have too few hits for p99.
+	slo string
 	// long: the reference is a search with the kubelet's counters and long trials. Otherwise it is a search on this machine.
 	long bool
 }
 
 var services = []service{
-	{"tomcat", 100, true},
-	{"pushgateway", 50, true},
-	{"webdis", 500, false},
-	{"httpbin", 150, false},
-	{"prometheus", 50, false},
-	{"caddy", 50, false},
+	{"tomcat", 100, "p99 < 200ms", true},
+	{"pushgateway", 20, "p95 < 500ms", true},
+	{"webdis", 300, "p99 < 500ms", false},
+	{"httpbin", 75, "p99 < 500ms", false},
+	{"prometheus", 20, "p95 < 500ms", false},
+	{"caddy", 15, "p95 < 500ms", false},
+}
+
+// flags replace the rate and the SLOs of a file.
+func (s service) flags() []string {
+	return []string{"--rate", fmt.Sprintf("%d/s", s.rate), "--slo", s.slo, "--slo", "errors < 0.1%"}
 }
 
 func (s service) file() string {
@@ -113,7 +120,7 @@ spec:
 	return namespace
 }
 
-// complete gives a generated file the service's traffic, SLOs and bounds, as its owner would, and then the keys of more.
+// complete gives a generated file the service's traffic and bounds, as its owner would, and then the keys of more.
 func (s service) complete(t *testing.T, generated, more string) {
 	read := func(path string) (keys map[string]any) {
 		text, err := os.ReadFile(path)
@@ -122,7 +129,7 @@ func (s service) complete(t *testing.T, generated, more string) {
 		return keys
 	}
 	file, own := read(generated), read(s.file())
-	file["traffic"], file["slos"] = own["traffic"], own["slos"]
+	file["traffic"] = own["traffic"]
 	file["tuning"].(map[string]any)["bounds"] = own["tuning"].(map[string]any)["bounds"]
 	must(t, yaml.Unmarshal([]byte(more), &file))
 	text, err := yaml.Marshal(file)
