@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	// deadlineTime leaves the cluster 25 of the promised 90 seconds to end the Pods.
-	deadlineTime = 65 * time.Second
+	// deadlineTime leaves the cluster 30 of the promised 90 seconds to end the Pods.
+	deadlineTime = 60 * time.Second
 	// A Job is replaced at the first renewal of the Lease after replaceAfter. After dropAfter, no owner is better than that one.
 	replaceAfter = 15 * time.Second
 	dropAfter    = 35 * time.Second

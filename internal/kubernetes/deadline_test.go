@@ -78,7 +78,7 @@ func TestDeadlineMovesOn(t *testing.T) {
 				born[jobs[0].Name] = time.Now()
 			}
 			spec := jobs[0].Spec
-			if age := time.Since(born[jobs[0].Name]); age > 20*time.Second || *spec.Parallelism != 0 || *spec.ActiveDeadlineSeconds != 65 || *spec.TTLSecondsAfterFinished != 0 {
+			if age := time.Since(born[jobs[0].Name]); age > 20*time.Second || *spec.Parallelism != 0 || *spec.ActiveDeadlineSeconds != 60 || *spec.TTLSecondsAfterFinished != 0 {
 				t.Fatalf("the Job is %v old: %v", age, &spec)
 			}
 			time.Sleep(time.Second)

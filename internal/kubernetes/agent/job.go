@@ -26,6 +26,9 @@ const (
 	labelJob       = "batch.kubernetes.io/job-name"
 )
 
+// LabelNamespace names that of a Job's workload: loads of several namespaces may run in one. Jobs of earlier versions lack it.
+const LabelNamespace = "plimsoll.dev/namespace"
+
 // Selector finds the Jobs, Secrets and Pods of all agents.
 const Selector = labelManaged + "=" + kubernetes.FieldManager + "," + labelComponent
 
@@ -221,6 +224,7 @@ func (j *agentJob) refused(ctx context.Context, spec corev1.PodSpec) error {
 func RemoveJobs(ctx context.Context, c *kubernetes.Client, namespace string, labels map[string]string, run string) error {
 	all := maps.Clone(labels)
 	all[labelManaged] = kubernetes.FieldManager
+	delete(all, LabelNamespace)
 	var jobs *batchv1.JobList
 	err := kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
 		jobs, err = c.Typed.BatchV1().Jobs(namespace).List(ctx, metav1.ListOptions{
@@ -232,6 +236,9 @@ func RemoveJobs(ctx context.Context, c *kubernetes.Client, namespace string, lab
 	}
 	var problems []error
 	for _, job := range jobs.Items {
+		if of := job.Labels[LabelNamespace]; of != "" && of != labels[LabelNamespace] {
+			continue
+		}
 		earlier := &agentJob{client: c, namespace: namespace, name: job.Name}
 		problems = append(problems, earlier.remove())
 	}

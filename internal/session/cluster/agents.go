@@ -44,7 +44,7 @@ const labelWorkload = "plimsoll.dev/workload"
 
 func agentLabels(t kube.Target) map[string]string {
 	name := t.Short + "-" + t.Object
-	return map[string]string{labelWorkload: strings.TrimRight(name[:min(len(name), 63)], "-.")}
+	return map[string]string{labelWorkload: strings.TrimRight(name[:min(len(name), 63)], "-."), agent.LabelNamespace: t.Namespace}
 }
 
 // noRun is the name of no run.

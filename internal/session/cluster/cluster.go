@@ -101,6 +101,8 @@ type Run struct {
 	send runner.LoadFunc
 	// job sends it, if the place is inJob.
 	job *agent.LoadJob
+	// away owns its Jobs if they are in another namespace, since no owner reaches there; may be nil.
+	away *kubernetes.Lease
 	// endInstruments ends the Pods that load and observe.
 	endInstruments func()
 	alarms         []runner.Alarm

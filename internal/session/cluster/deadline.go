@@ -17,8 +17,6 @@ import (
 type expiring struct {
 	*kube.Kube
 	run *Run
-	// away owns the load's Jobs in another namespace, since no owner reaches there; may be nil.
-	away *kubernetes.Lease
 }
 
 func (e *expiring) Reserve(ctx context.Context) error {
@@ -49,20 +47,31 @@ func (e *expiring) reserveAway(ctx context.Context, namespace string) error {
 	defer cancel()
 	deadline, err := r.deadline(ctx, namespace)
 	if err == nil {
-		e.away, err = deadline.Acquire(ctx, r.client, namespace, "plimsoll-load-"+strings.ToLower(e.Run()), e.Run(), nil)
+		r.away, err = deadline.Acquire(ctx, r.client, namespace, "plimsoll-load-"+strings.ToLower(e.Run()), e.Run(), nil)
 	}
 	if err == nil {
-		r.client.Owners[namespace] = []metav1.OwnerReference{e.away.Owner()}
+		r.client.Owners[namespace] = []metav1.OwnerReference{r.away.Owner()}
 	}
 	return err
 }
 
 func (e *expiring) Close(ctx context.Context) error {
 	err := e.Kube.Close(ctx)
-	if e.away != nil {
-		_ = e.away.Release(ctx) // it ends by its deadline
+	if e.run.away != nil {
+		_ = e.run.away.Release(ctx) // it ends by its deadline
 	}
 	return err
+}
+
+// prepareLoad starts the load's Pods, if there are none, beside those of the next trial.
+func (r *Run) prepareLoad(ctx context.Context) error {
+	if r.away != nil && r.away.Lost() != nil { // the cluster would delete each new Job
+		return fmt.Errorf("the load can't run in namespace %s any more: %w", r.Load.Namespace, r.away.Lost())
+	}
+	if r.place == inJob {
+		r.job.Prepare(ctx)
+	}
+	return nil
 }
 
 func (r *Run) deadline(ctx context.Context, namespace string) (kubernetes.Deadline, error) {

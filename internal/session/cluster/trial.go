@@ -19,8 +19,8 @@ func (r *Run) RunTrial(ctx context.Context, step trial.Step) (trial.Observation,
 			return trial.Observation{}, r.workload.Explained(err)
 		}
 	}
-	if r.place == inJob {
-		r.job.Prepare(ctx)
+	if err := r.prepareLoad(ctx); err != nil {
+		return trial.Observation{}, err
 	}
 	o, err := r.runWithSidecars(ctx, step)
 	if err == nil && r.copy != nil {

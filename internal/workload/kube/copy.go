@@ -99,6 +99,7 @@ func (k *Copy) begin(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	k.made = o.GetUID()
 	return k.follow(ctx, o)
 }
 
@@ -199,6 +200,9 @@ func (k *held) deleteCopy(ctx context.Context) (done bool, err error) {
 	}
 	if err != nil {
 		return false, err
+	}
+	if k.made != "" && o.GetUID() != k.made {
+		return true, nil // this run was taken for dead, and the next one has a copy of the same name
 	}
 	if err := k.objects.delete(ctx, o, meta.DeletePropagationForeground); err != nil {
 		return true, fmt.Errorf("delete %s: %w", k.target, err)

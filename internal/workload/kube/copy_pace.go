@@ -52,8 +52,11 @@ func (k *Copy) hasten(ctx context.Context) {
 }
 
 // awaitsProbe is true if a container has started and only its readiness probe, which is asked less than once a second, has not passed.
+// A probe that has to pass several times in a row means a span of time, and is not hastened.
 func awaitsProbe(p *core.Pod) bool {
-	return p.DeletionTimestamp == nil && created(p) && slices.ContainsFunc(kubernetes.LongRunning(p.Spec), func(c core.Container) bool {
+	all := kubernetes.LongRunning(p.Spec)
+	repeated := slices.ContainsFunc(all, func(c core.Container) bool { return c.ReadinessProbe != nil && c.ReadinessProbe.SuccessThreshold > 1 })
+	return !repeated && p.DeletionTimestamp == nil && created(p) && slices.ContainsFunc(all, func(c core.Container) bool {
 		s := statusOf(p, c.Name)
 		return c.ReadinessProbe != nil && c.ReadinessProbe.PeriodSeconds > 1 && s.Started != nil && *s.Started && !s.Ready
 	})

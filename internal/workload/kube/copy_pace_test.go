@@ -53,3 +53,15 @@ func TestHopeless(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlySimpleProbesAreHastened(t *testing.T) {
+	for threshold, want := range map[int32]bool{1: true, 3: false} {
+		p := &core.Pod{
+			Spec:   core.PodSpec{Containers: []core.Container{{Name: "app", ReadinessProbe: &core.Probe{PeriodSeconds: 10, SuccessThreshold: threshold}}}},
+			Status: core.PodStatus{ContainerStatuses: []core.ContainerStatus{{Name: "app", Started: new(true)}}},
+		}
+		if got := awaitsProbe(p); got != want {
+			t.Errorf("successThreshold %d: %v", threshold, got)
+		}
+	}
+}

@@ -237,6 +237,21 @@ func TestCopyIsNotReadyWithoutPods(t *testing.T) {
 	}
 }
 
+// A run that wakes up after its deadline leaves the copy of the next run alone.
+func TestOnlyTheOwnCopyIsDeleted(t *testing.T) {
+	for made, stays := range map[types.UID]bool{"earlier": true, "this": false} {
+		there := copyOf(Target{kind: deployment, Namespace: "shop", Object: "web"}, object{unstructuredOf(parse(t, database))}, nil, false)
+		there.SetUID("this")
+		k := heldOf(&kubernetes.Client{Dynamic: fake.NewSimpleDynamicClient(runtime.NewScheme(), &there.Unstructured)},
+			Target{kind: deployment, Namespace: "shop", Object: there.GetName()}, Options{})
+		k.made = made
+		done, err := k.deleteCopy(t.Context())
+		if _, gone := k.objects.read(t.Context(), there.GetName()); !done || err != nil || (gone == nil) != stays {
+			t.Errorf("it made %q: done %v (%v), and then %v", made, done, err, gone)
+		}
+	}
+}
+
 // client-go blames its rate limiter if a call can't end before the deadline. The cause is a node that takes its time.
 func TestSlowDeletionNamesThePod(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

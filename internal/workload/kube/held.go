@@ -6,6 +6,8 @@ import (
 	"crypto/rand"
 	"fmt"
 
+	"k8s.io/apimachinery/pkg/types"
+
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 )
 
@@ -18,6 +20,8 @@ type held struct {
 	run     string
 	lease   *kubernetes.Lease
 	watch   *watch
+	// made is the copy that this run has created; "" before that.
+	made types.UID
 	// reserve takes the Lease for a run's trials.
 	reserve acquirer
 }
