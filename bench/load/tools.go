@@ -73,7 +73,7 @@ func checked(u used, hits int64, j job) (cost, error) {
 		return cost{}, errors.New("it made no hits")
 	}
 	if planned := j.rate * j.length.Seconds(); float64(hits) < 0.95*planned {
-		return cost{}, fmt.Errorf("it made %d of %.0f hits", hits, planned)
+		return cost{}, fmt.Errorf("it made %d of %.0f hits, at %.1f µs each", hits, planned, cost{used: u, hits: hits}.perHit())
 	}
 	return cost{u, hits, math.NaN()}, nil
 }
