@@ -89,7 +89,7 @@ func decodeAlike(t *testing.T, blocks [][]byte) {
 			wantErr = plain.Close()
 		}
 		got, err := ours.decode(block)
-		if (err == nil) != (wantErr == nil) || err == nil && fmt.Sprint(*got) != fmt.Sprint(want) {
+		if (err == nil) != (wantErr == nil) || err == nil && !reflect.DeepEqual(*got, want) {
 			t.Fatalf("block %d, %x: %+v, %v; want %+v, %v", i, block, got, err, want, wantErr)
 		}
 		if err != nil {

@@ -272,6 +272,27 @@ func TestSilentConnectionAlike(t *testing.T) {
 	}
 }
 
+// The handshake of the second connection hangs. Only the hit that opened it waits, since the first one has room.
+func TestSlowHandshakeAlike(t *testing.T) {
+	serve := scripted(func(s *script) { s.ok().data(true, "") })
+	config := &tls.Config{Certificates: secureServer(t, nil, nil).TLS.Certificates, NextProtos: []string{http2.NextProtoTLS}}
+	for _, library := range []bool{false, true} {
+		var connections atomic.Int64
+		url := rawServer(t, func(conn net.Conn) {
+			if connections.Add(1) == 1 {
+				serve(tls.Server(conn, config))
+			}
+			silent(conn)
+		})
+		plan := shortPlan(strings.Replace(url, "http", "https", 1), scenarios.Hit{})
+		plan.Traffic.FollowRedirects, plan.Traffic.Connections, plan.Grace = library, 2, 500*time.Millisecond
+		plan.Scenario.Stages[0].For = 400 * time.Millisecond
+		if r, err := Run(t.Context(), plan); err != nil || r.Outcomes[OK]+r.Outcomes[Late] < r.Hits-1 {
+			t.Errorf("library: %v; outcomes %v, %v", library, r.Outcomes, err)
+		}
+	}
+}
+
 // The server gets the same requests from both, whatever their templates are.
 func TestRequestsAlike(t *testing.T) {
 	checkLeaks(t)

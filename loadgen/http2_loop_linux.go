@@ -56,10 +56,16 @@ func newHTTP2Loop(loop *eventLoop, methods []grpcMethod) *http2Loop {
 	return l
 }
 
-func (l *http2Loop) begin(hit hitState) { l.beginOn(l.pools[hit.replica].batch, hit, false) }
+func (l *http2Loop) begin(hit hitState) {
+	c := l.pools[hit.replica].batch
+	if c != nil && (len(c.waiting) == 0 || len(c.waiting) >= longestBatch || c.socket.phase == connecting) {
+		c = nil
+	}
+	l.beginOn(c, hit)
+}
 
-// beginOn prefers c if it has a batch that is not full, or if again is true.
-func (l *http2Loop) beginOn(c *sharedConn, hit hitState, again bool) {
+// beginOn prefers c, which may be nil.
+func (l *http2Loop) beginOn(c *sharedConn, hit hitState) {
 	if len(l.unused) == 0 {
 		l.unused = append(l.unused, &stream{})
 	}
@@ -69,10 +75,10 @@ func (l *http2Loop) beginOn(c *sharedConn, hit hitState, again bool) {
 	s.values = l.traffic.values(hit.kind, hit.row, hit.number)
 	l.streams.push(&s.link, s)
 	if err := s.renderBody(); err != nil {
-		l.end(s, err, hit.sent)
+		l.failStream(s, err, hit.sent)
 		return
 	}
-	if c == nil || !again && (len(c.waiting) == 0 || len(c.waiting) >= longestBatch) || !l.hasRoom(c, hit.sent) {
+	if c == nil || !l.hasRoom(c, hit.sent) {
 		c = l.choose(&l.replicas[hit.replica], hit.sent, false)
 	}
 	l.place(s, c, true)
@@ -115,7 +121,7 @@ func (l *http2Loop) place(s *stream, c *sharedConn, first bool) {
 	if c == nil {
 		socket, _, err := l.open(r) // epoll reports also one that is ready at once
 		if err != nil {
-			l.end(s, err, l.now())
+			l.failStream(s, err, l.now())
 			return
 		}
 		c = &sharedConn{socket: socket}
@@ -209,13 +215,13 @@ func (l *http2Loop) ended(c *sharedConn, s *stream, err error, now time.Duration
 		outcome, err = l.judge(s)
 	}
 	if err != nil {
-		l.end(s, err, now)
+		l.failStream(s, err, now)
 		return
 	}
 	l.record(&s.hit, outcome, now)
 	l.forget(s)
 	if hit, ok := l.follow(s.hit.replica, now); ok {
-		l.beginOn(c, hit, true)
+		l.beginOn(c, hit)
 	}
 }
 
@@ -235,8 +241,8 @@ func (l *http2Loop) judge(s *stream) (outcomeIndex, error) {
 	return outcome, err
 }
 
-// end is for a stream without a valid reply, which no connection holds.
-func (l *http2Loop) end(s *stream, err error, now time.Duration) {
+// failStream is for a stream without a valid reply, which no connection holds.
+func (l *http2Loop) failStream(s *stream, err error, now time.Duration) {
 	l.fail(&s.hit, err, now)
 	l.forget(s)
 }
@@ -253,7 +259,7 @@ func (l *http2Loop) broken(socket *conn, err error) {
 		failed, c.waiting = c.waiting, nil
 	}
 	for _, s := range failed {
-		l.end(s, c.cause(err), now)
+		l.failStream(s, c.cause(err), now)
 	}
 	c.streams = nil
 	l.drop(c)
@@ -274,7 +280,7 @@ func (l *http2Loop) giveUp(err error, now time.Duration) {
 	} else {
 		c.cancel(s)
 	}
-	l.end(s, err, now)
+	l.failStream(s, err, now)
 	l.change(c)
 	switch {
 	case c.socket.phase == connecting: // the kernel tries again ever more rarely, so the other hits get a new one
