@@ -109,6 +109,41 @@ func TestSidecarReads(t *testing.T) {
 	}
 }
 
+// A search begins at the most that the cluster allows, and the sidecar still fits.
+func TestSidecarLeavesRoom(t *testing.T) {
+	t.Parallel()
+	const (
+		quota = `{apiVersion: v1, kind: ResourceQuota, metadata: {name: all}, spec: {hard: {limits.cpu: "3", limits.memory: 1Gi}}}
+---
+{apiVersion: v1, kind: LimitRange, metadata: {name: least}, spec: {limits: [{type: Container, min: {cpu: 50m, memory: 96Mi}}]}}`
+		proxy = "initContainers: [{name: proxy, restartPolicy: Always, image: " + kube.VictimImage + `, args: ["-listen=:9090"], resources: {limits: {cpu: 100m, memory: 96Mi}}}], containers: [`
+	)
+	for name, c := range map[string]struct{ pod, containers, beside string }{
+		"a quota and a native sidecar": {proxy, "[{name: proxy}, {name: app}]", "---\n" + quota},
+		"requests of the Pod":          {`resources: {requests: {cpu: 200m, memory: 200Mi}, limits: {cpu: "1", memory: 256Mi}}, containers: [`, "[{name: app}]", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := sidecarSite(t, "", "containers: [", c.pod)
+			if c.beside != "" {
+				s.Apply(t, s.ns, c.beside)
+				kube.Await(t, "the usage of the quota", func(context.Context) bool {
+					return s.Kubectl(t, "-n", s.ns, "get", "quota", "-o", "jsonpath={.items[0].status.used}") != ""
+				})
+			}
+			s.write(t, file{Trials: 2, Start: "ample", Containers: c.containers, For: 5 * time.Second, Startup: time.Minute, Time: 20 * time.Minute,
+				SLOs: "[p50 < 900ms]", Tuning: "bounds: {cpu: {min: 50m, max: 4}, memory: {min: 96Mi, max: 4Gi}}"})
+			_, printed, _ := s.auto(t, "tune")
+			r := s.report(t, printed)
+			if len(r.Trials) < 2 {
+				t.Fatalf("want two trials: %s", brief(r))
+			}
+			for _, x := range r.Trials {
+				readBySidecar(t, x, strings.Count(c.containers, "name"))
+			}
+		})
+	}
+}
+
 // The whole container dies, and its cgroup with it. The trial ends long before its load would.
 func TestSidecarSeesAnOOMKill(t *testing.T) {
 	t.Parallel()
