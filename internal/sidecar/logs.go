@@ -164,7 +164,11 @@ func (l *Logs) heard(t observer.Target) time.Time {
 	return g.began.Add(g.rows[len(g.rows)-1].Written)
 }
 
-// Peers sums up the connections of t's Pod between two times. ready is before the load: what waited then is idle.
+// leastRows say something about connections.
+const leastRows = 3
+
+// Peers sums up the connections of t's Pod between two times. ready is before the load: what waited then is idle. For a trial that
+// was lost in its first seconds, the end of the warm-up counts too.
 func (l *Logs) Peers(t observer.Target, ready, from, to time.Time) []trial.Peer {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -179,6 +183,9 @@ func (l *Logs) Peers(t observer.Target, ready, from, to time.Time) []trial.Peer 
 			seen = seen[:0]
 		}
 		seen = append(seen, m)
+	}
+	if n := len(seen); n > leastRows && seen[n-leastRows].At.Before(from) {
+		from = seen[n-leastRows].At
 	}
 	return connections.Peers(seen, from, to)
 }

@@ -70,6 +70,41 @@ func TestTwoTrialsOnOnePod(t *testing.T) {
 	})
 }
 
+func TestPeersOfATrialThatIsLostAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := logsOf(t, func(second int, r *row) {
+			r.Connections = []connections.Connection{{Inode: 1, Waiting: second > 3, Sent: uint32(second), Received: uint32(second)}}
+		})
+		defer l.Watch(targets).Stop(t.Context())
+		ready := time.Now().Add(time.Millisecond)
+		time.Sleep(4500 * time.Millisecond)
+		if peers := l.Peers(targets()[0], ready, ready.Add(3*time.Second), ready.Add(time.Minute)); len(peers) != 1 || peers[0].Waiting != 1 {
+			t.Errorf("%+v", peers)
+		}
+	})
+}
+
+// A container without a probe is Ready for a moment, and is killed between two rows. Its Pod says so 10 s later.
+func TestKilledBeforeItWasSeen(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := logsOf(t, func(_ int, r *row) { r.Readings[0] = reading{Container: "app", Problem: outOfSight} })
+		defer l.Watch(targets).Stop(t.Context())
+		told := time.Now().Add(10 * time.Second)
+		running := func() []observer.Target {
+			if time.Now().After(told) {
+				return nil
+			}
+			return targets()
+		}
+		if err := l.AwaitReadable(t.Context(), running); err != nil {
+			t.Error(err)
+		}
+		if err := l.AwaitReadable(t.Context(), targets); err == nil {
+			t.Error("a container that stays out of sight is readable")
+		}
+	})
+}
+
 func TestAwaitReadable(t *testing.T) {
 	denied := reading{Container: "app", Problem: "it runs as another user, 7:8", RunsAs: &User{7, 8}}
 	for name, c := range map[string]struct {

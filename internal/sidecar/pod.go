@@ -101,9 +101,11 @@ func processesOf(c observer.Cgroup) []string {
 	return strings.Fields(content(filepath.Join(c.Unified+c.Memory, "cgroup.procs"))) // one of the two is empty
 }
 
+const outOfSight = "none of its processes is in sight"
+
 // find opens the cgroup through the first process that lets it, or says in r why none does.
 func (p *pod) find(c *container, pids []string, r *reading) {
-	r.Problem = "none of its processes is in sight"
+	r.Problem = outOfSight
 	for _, pid := range pids {
 		err := c.open(p.proc, pid)
 		if err == nil {

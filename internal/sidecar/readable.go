@@ -24,10 +24,12 @@ const (
 	firstRowWithin = 3 * time.Minute
 	// steadyFor is how long a problem must last after the Pod is Ready: a starting container has the runtime's user for a moment.
 	steadyFor = 3 * time.Second
+	// unseenFor is the same for a container without processes. It may have ended between two rows, and a kubelet takes time to say so.
+	unseenFor = time.Minute
 )
 
 // AwaitReadable returns once every target has a sample with its own limits. Call it when their Pods are Ready, during a Watch. A container
-// that was read and has ended is for the trial to judge. The error is *Unreadable, unless ctx is done.
+// that has ended is for the trial to judge: targets leaves it out once its Pod says so. The error is *Unreadable, unless ctx is done.
 func (l *Logs) AwaitReadable(ctx context.Context, targets func() []observer.Target) error {
 	for ready := time.Now(); ; {
 		var whys []string
@@ -97,7 +99,7 @@ func (l *Logs) whyUnread(t observer.Target, ready time.Time) (why string, runsAs
 		return s.Problems[0], nil, true
 	}
 	last := g.rows[len(g.rows)-1]
-	if g.began.Add(last.Written).Sub(ready) < steadyFor {
+	if lasted := g.began.Add(last.Written).Sub(ready); lasted < steadyFor || lasted < unseenFor && s.Problems[0] == outOfSight {
 		return "", nil, false
 	}
 	return s.Problems[0], last.of(t.Container).RunsAs, true

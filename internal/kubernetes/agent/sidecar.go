@@ -35,6 +35,9 @@ type SidecarSet struct {
 
 func sidecarNeeds() corev1.ResourceRequirements { return needs("20m", "100m", "32Mi", "64Mi") }
 
+// ReaderLimits are those of the Pod that sidecars make needless.
+func ReaderLimits() corev1.ResourceList { return readerNeeds().Limits }
+
 // For returns the sidecars that read the containers with these names, each of which runs as its user. Containers with the same user and
 // privileges share one.
 func (s Sidecars) For(ctx context.Context, spec corev1.PodSpec, names []string, users map[string]sidecar.User) (SidecarSet, error) {

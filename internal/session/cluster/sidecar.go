@@ -15,6 +15,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/sidecar"
+	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/observer"
 	kubelets "github.com/plimsoll/plimsoll/observer/kube"
@@ -54,7 +55,7 @@ func (r *Run) addSidecars(ctx context.Context) error {
 	why := kubernetes.Unwatchable(spec, r.containerNames())
 	switch {
 	case why != "":
-	case r.copy.SharesPodLimit():
+	case r.copy.SharesPodLimit(r.Trials.Search || r.Trials.Stretch): // capacity and envelope raise limits too
 		why = "the containers share a limit of the whole Pod (spec.resources), whose cgroup it can't see"
 	case !s.agent.MayFollow(ctx):
 		why = "you may not read the logs of Pods (get pods/log)"
@@ -65,7 +66,7 @@ func (r *Run) addSidecars(ctx context.Context) error {
 		r.copy.SetSidecars(kube.Sidecars{})
 		return r.withoutSidecar(ctx, namespace, why)
 	}
-	r.copy.ReserveForSidecars()
+	r.copy.ReserveForSidecars(agent.ReaderLimits())
 	return nil
 }
 
@@ -152,9 +153,9 @@ func (u underTest) AwaitReady(ctx context.Context) (time.Duration, bool, error) 
 	})
 	startup, ready, err := u.Kube.AwaitReady(waiting)
 	if ready && err == nil {
-		r.sidecars.harmless = true
-		err = r.sidecars.logs.AwaitReadable(waiting, r.targets)
-		r.sidecars.worked = r.sidecars.worked || err == nil
+		err = r.sidecars.logs.AwaitReadable(waiting, r.neverEnded)
+		r.sidecars.harmless = r.sidecars.harmless || r.crashed() == "" // without a probe, it may have been Ready for a moment
+		r.sidecars.worked = r.sidecars.worked || err == nil && len(r.workload.Exits()) == 0
 	} else if err == nil { // only counters tell why it is not Ready
 		err = r.sidecars.logs.Denied(r.targets())
 	}
@@ -171,6 +172,14 @@ func (r *Run) targets() (all []observer.Target) {
 		all = append(all, i.Target)
 	}
 	return all
+}
+
+// neverEnded are the targets whose containers have not ended in this trial.
+func (r *Run) neverEnded() []observer.Target {
+	exits := r.workload.Exits()
+	return slices.DeleteFunc(r.targets(), func(t observer.Target) bool {
+		return slices.ContainsFunc(exits, func(e workload.Exit) bool { return e.Container == t.Container && e.Replica == t.Replica })
+	})
 }
 
 const (
@@ -230,10 +239,10 @@ func (r *Run) mendSidecars(ctx context.Context, u *sidecar.Unreadable) (why stri
 // codeKilled is SIGKILL, which may be an OOM kill.
 const codeKilled = 137
 
-// crashed says how a container ended by itself before it was Ready; "" if none did.
+// crashed says how a container ended by itself; "" if none did.
 func (r *Run) crashed() string {
 	for _, e := range r.workload.Exits() {
-		if e.BeforeReady && (e.Reason == observer.ExitedError || e.Reason == observer.Completed) && e.Code != codeKilled {
+		if (e.Reason == observer.ExitedError || e.Reason == observer.Completed) && e.Code != codeKilled {
 			return fmt.Sprintf("container %s ends with exit code %d", e.Container, e.Code)
 		}
 	}

@@ -34,7 +34,7 @@ func (t *run) awaitExits(ctx context.Context, series []observer.Series) []trial.
 		at := slices.IndexFunc(series, func(s observer.Series) bool {
 			return s.Ended > 0 && !slices.ContainsFunc(t.Workload.Exits(), func(e workload.Exit) bool { return e.Container == s.Container && e.Replica == s.Replica })
 		})
-		if at < 0 || len(t.Workload.Doubts()) > 0 {
+		if at < 0 || slices.ContainsFunc(t.Workload.Doubts(), func(d trial.Doubt) bool { return d.Kind == trial.NodeDisturbed }) { // its Pod may be gone
 			return nil
 		}
 		select {

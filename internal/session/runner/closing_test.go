@@ -68,6 +68,10 @@ func TestEndIsAwaited(t *testing.T) {
 		if len(o.Kills) != 1 || o.Kills[0].Kind != trial.OOMKill || len(o.Invalid) > 0 {
 			t.Errorf("kills %+v, doubts %v", o.Kills, o.Invalid)
 		}
+		cramped := &fake{killed: time.Now().Add(shape.Duration() + 5*time.Second), doubts: []trial.Doubt{{Kind: trial.LittleCPU}}}
+		if o := cramped.runFrom(t, remote{ended: 1}, 0); len(o.Kills) != 1 {
+			t.Errorf("with a doubt that voids no pass: kills %+v", o.Kills)
+		}
 		if o := (&fake{}).runFrom(t, remote{ended: 1}, 0); !slices.Equal(kinds(o), []trial.DoubtKind{trial.RestartUnseen}) {
 			t.Errorf("never explained: doubts %v", o.Invalid)
 		}

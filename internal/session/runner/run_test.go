@@ -31,6 +31,7 @@ type fake struct {
 	sample func(*observer.Sample)
 	// address is where it serves; empty: nowhere.
 	address string
+	doubts  []trial.Doubt
 }
 
 func (f *fake) Apply(ctx context.Context, _ trial.Settings, _ bool) (bool, error) {
@@ -59,7 +60,7 @@ func (f *fake) Exits() []workload.Exit {
 	return []workload.Exit{{Container: "app", At: f.killed, Reason: workload.OOMKilled, Code: 137}}
 }
 
-func (f *fake) Doubts() []trial.Doubt { return nil }
+func (f *fake) Doubts() []trial.Doubt { return f.doubts }
 
 func (f *fake) WatchPeers(context.Context) func(from, to time.Time) []trial.Peer { return nil }
 

@@ -13,6 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // Sidecars are native sidecars of Plimsoll's in the copy's Pod, which see the processes of its other containers. The zero value is none.
@@ -59,9 +61,16 @@ func added(list, more core.ResourceList, names ...core.ResourceName) core.Resour
 	return sum
 }
 
-// ReserveForSidecars leaves them room in the quotas, which bound the search.
-func (k *Copy) ReserveForSidecars() {
-	k.options.Beside = added(k.options.Beside, k.sidecars.limits(), core.ResourceCPU, core.ResourceMemory)
+// ReserveForSidecars leaves them room in the quotas, which bound the search. They take the place of unused, a part of Options.Beside.
+func (k *Copy) ReserveForSidecars(unused core.ResourceList) {
+	for name, more := range k.sidecars.limits() {
+		if _, reserved := k.options.Beside[name]; reserved {
+			more.Sub(unused[name])
+		}
+		if more.Sign() > 0 {
+			k.options.Beside = added(k.options.Beside, core.ResourceList{name: more}, name)
+		}
+	}
 }
 
 // writeSidecars makes the template have the present sidecars, and no earlier ones. They start before all other containers.
@@ -132,15 +141,28 @@ func withSidecars(now, plain core.PodSpec, s Sidecars) core.PodSpec {
 	return now
 }
 
-// SharesPodLimit is true if a limit of the whole Pod can be reached before those of its containers. Only a kubelet would see that.
-func (k *Copy) SharesPodLimit() bool {
+// SharesPodLimit is true if a limit of the whole Pod can be reached before those of its containers. Only a kubelet would see that. With
+// raised, trials may give the tuned containers as much as the Pod allows.
+func (k *Copy) SharesPodLimit(raised bool) bool {
 	spec := k.Pod().Spec
-	left := podLevel(spec)
-	for _, c := range kubernetes.LongRunning(spec) {
-		r := inherited(spec, c)
-		left.CPULimit, left.MemoryLimit = left.CPULimit-r.CPULimit, left.MemoryLimit-r.MemoryLimit
+	tuned := slices.DeleteFunc(slices.Clone(k.file.Workload.Containers), func(c scenarios.Container) bool { return !c.Tune || !raised })
+	pod, ranges := trial.Settings{{Resources: podLevel(spec)}}, withinPod(spec, int64(len(tuned)))
+	for _, resource := range []trial.Resource{trial.CPU, trial.Memory} {
+		var sum int64
+		for _, c := range kubernetes.LongRunning(spec) {
+			most := trial.Settings{{Resources: inherited(spec, c)}}.Limit(trial.Limit{Resource: resource})
+			for _, r := range ranges {
+				if r.Container == c.Name && r.Resource == resource && slices.ContainsFunc(tuned, func(t scenarios.Container) bool { return t.Name == c.Name }) {
+					most = max(most, r.Max)
+				}
+			}
+			sum += most
+		}
+		if limit := pod.Limit(trial.Limit{Resource: resource}); limit > 0 && sum > limit {
+			return true
+		}
 	}
-	return podLevel(spec).CPULimit > 0 && left.CPULimit < 0 || podLevel(spec).MemoryLimit > 0 && left.MemoryLimit < 0
+	return false
 }
 
 // SidecarsRefused asks in dry runs what the cluster has against the sidecars; "" if nothing. What it has against the copy itself is left to

@@ -2,6 +2,7 @@ package kube
 
 import (
 	"reflect"
+	"slices"
 	"testing"
 
 	core "k8s.io/api/core/v1"
@@ -18,7 +19,7 @@ func copyWithPod(t *testing.T, spec string) *Copy {
 	if err := yaml.Unmarshal([]byte("{apiVersion: apps/v1, kind: Deployment, spec: {template: {spec: "+spec+"}}}"), &manifest); err != nil {
 		t.Fatal(err)
 	}
-	return &Copy{manifest: object{unstructuredOf(manifest)}}
+	return &Copy{Kube: &Kube{}, manifest: object{unstructuredOf(manifest)}}
 }
 
 func oneSidecar() Sidecars {
@@ -69,8 +70,32 @@ func TestSharesPodLimit(t *testing.T) {
 		"{resources: {limits: {memory: 128Mi}}, containers: [{name: a, " + half + "}, {name: b}]}":      true,
 		"{resources: {limits: {memory: 128Mi}}, containers: [{name: a, " + half + "}, {" + half + "}]}": false,
 	} {
-		if got := copyWithPod(t, spec).SharesPodLimit(); got != want {
+		if got := copyWithPod(t, spec).SharesPodLimit(false); got != want {
 			t.Errorf("%s: %v", spec, got)
+		}
+	}
+}
+
+// The search may give a all that b does not request, and b may use more than that.
+func TestSharesPodLimitInASearch(t *testing.T) {
+	for request, want := range map[string]bool{"16Mi": true, "64Mi": false} {
+		k := copyWithPod(t, "{resources: {limits: {memory: 256Mi}}, containers: [{name: a, resources: {limits: {memory: 64Mi}}},"+
+			"{name: b, resources: {requests: {memory: "+request+"}, limits: {memory: 64Mi}}}]}")
+		k.file.Workload.Containers = []scenarios.Container{{Name: "a", Tune: true}, {Name: "b"}}
+		if k.SharesPodLimit(false) || k.SharesPodLimit(true) != want {
+			t.Errorf("b requests %s: shared in a search: %v", request, k.SharesPodLimit(true))
+		}
+	}
+}
+
+func TestSidecarsTakeTheRoomOfTheReader(t *testing.T) {
+	one := oneSidecar().Containers[0]
+	for sidecars, want := range map[int]scenarios.MilliCPU{1: 1100, 2: 1200} {
+		k := copyWithPod(t, "{}")
+		k.options.Beside = core.ResourceList{core.ResourceCPU: resource.MustParse("1100m")}
+		k.SetSidecars(Sidecars{Containers: slices.Repeat([]core.Container{one}, sidecars)})
+		if k.ReserveForSidecars(one.Resources.Limits); kubernetes.CPU(k.options.Beside) != want {
+			t.Errorf("%d sidecars: %v, want %v", sidecars, kubernetes.CPU(k.options.Beside), want)
 		}
 	}
 }

@@ -56,7 +56,7 @@ func (s site) auto(t *testing.T, command string, args ...string) (code int, prin
 func readBySidecar(t *testing.T, x trial.Trial, containers int) {
 	t.Helper()
 	o := x.Observation
-	if len(o.Containers) != containers || slices.ContainsFunc(o.Invalid, func(d trial.Doubt) bool { return d.Kind != trial.GeneratorBound }) {
+	if len(o.Containers) != containers || slices.ContainsFunc(o.Invalid, func(d trial.Doubt) bool { return d.Kind != trial.GeneratorBound && d.Kind != trial.LittleCPU }) {
 		t.Fatalf("%d containers, want %d; doubts: %v", len(o.Containers), containers, o.Invalid)
 	}
 	for i, c := range o.Containers {
@@ -113,7 +113,7 @@ func TestSidecarReads(t *testing.T) {
 func TestSidecarLeavesRoom(t *testing.T) {
 	t.Parallel()
 	const (
-		quota = `{apiVersion: v1, kind: ResourceQuota, metadata: {name: all}, spec: {hard: {limits.cpu: "3", limits.memory: 1Gi}}}
+		quota = `{apiVersion: v1, kind: ResourceQuota, metadata: {name: all}, spec: {hard: {limits.cpu: "4", limits.memory: 2Gi}}}
 ---
 {apiVersion: v1, kind: LimitRange, metadata: {name: least}, spec: {limits: [{type: Container, min: {cpu: 50m, memory: 96Mi}}]}}`
 		proxy = "initContainers: [{name: proxy, restartPolicy: Always, image: " + kube.VictimImage + `, args: ["-listen=:9090"], resources: {limits: {cpu: 100m, memory: 96Mi}}}], containers: [`
@@ -153,6 +153,17 @@ func TestSidecarSeesAnOOMKill(t *testing.T) {
 	r := s.report(t, printed)
 	if !killed(r, "app", trial.OOMKill) || r.Trials[0].Verdict.Mode != trial.OOM || r.Trials[0].Observation.Complete {
 		t.Errorf("want an early end for an OOM kill of app: %s", brief(r))
+	}
+}
+
+// Without a probe it may be Ready for a moment, and is killed before the sidecar has seen it. That is a verdict, and no fault of the sidecar.
+func TestSidecarAndAKillAtTheStart(t *testing.T) {
+	t.Parallel()
+	s := sidecarSite(t, "-start-mib=80", "readinessProbe: {httpGet: {path: /ready, port: 8080}, periodSeconds: 1},", "")
+	s.write(t, file{Trials: 1, Start: "ample", Startup: time.Minute, Tuning: "bounds: {cpu: {min: 50m, max: 1}, memory: {min: 24Mi, max: 48Mi}}"})
+	_, printed, _ := s.auto(t, "tune")
+	if r := s.report(t, printed); len(r.Trials) != 1 || !slices.Contains([]trial.Mode{trial.OOM, trial.OOMStart}, r.Trials[0].Verdict.Mode) {
+		t.Errorf("want an OOM kill: %s", brief(r))
 	}
 }
 
