@@ -19,12 +19,12 @@ const (
 func (s Scenario) Open() bool { return s.AutoWarmup || s.AutoLength }
 
 // Lasting sets the lengths that are open: the warm-up, and the judged time after it. The last stage lasts window at least. A warm-up
-// takes half of a given length at most.
+// takes half of a given length at most, and leaves the highest rate to be judged.
 func (s Scenario) Lasting(warmup, window time.Duration) Scenario {
 	if s.AutoWarmup {
-		s.Warmup = warmup
+		s.Warmup = min(warmup, s.passingPeak())
 		if !s.AutoLength {
-			s.Warmup = min(warmup, s.Duration()/2)
+			s.Warmup = min(s.Warmup, s.Duration()/2)
 		}
 	}
 	if s.AutoLength && len(s.Stages) > 0 {
@@ -33,6 +33,21 @@ func (s Scenario) Lasting(warmup, window time.Duration) Scenario {
 		last.For = window + max(s.Warmup-(s.Duration()-last.For), 0)
 	}
 	return s
+}
+
+// passingPeak is when the stage begins that reaches the highest rate; longest if the scenario ends at that rate.
+func (s Scenario) passingPeak() (at time.Duration) {
+	peak := s.PeakRate()
+	if n := len(s.Stages); n == 0 || s.Stages[n-1].To+s.Stages[n-1].Amplitude == peak {
+		return longest
+	}
+	for _, stage := range s.Stages {
+		if max(stage.From, stage.To) == peak {
+			break
+		}
+		at += stage.For
+	}
+	return at
 }
 
 // Lengths are what Lasting takes to give s.

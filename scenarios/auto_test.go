@@ -17,6 +17,8 @@ func TestAuto(t *testing.T) {
 		"kind: soak, rate: 1/s, warmup: auto, for: 30s":                                 {15, 30, 15, 30},
 		"kind: soak, rate: 1/s, warmup: 5s, for: 30s":                                   {5, 30, 5, 30},
 		"kind: ramp, warmup: auto, stages: [{to: 1/s, for: 30s}, {to: 1/s, for: auto}]": {20, 50, 50, 62},
+		"kind: spike, warmup: auto, base: 1/s, peak: 9/s, at: 10s, for: 5s, total: 2m":  {10, 120, 10, 120},
+		"kind: ramp, warmup: auto, stages: [{to: 9/s, for: 5s}, {to: 1/s, for: auto}]":  {0, 25, 0, 17},
 		"kind: steps, warmup: auto, from: 1/s, to: 2/s, steps: 2, each: 1m":             {20, 120, 50, 120},
 	} {
 		file, err := read(scenario)

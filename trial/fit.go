@@ -88,7 +88,12 @@ func (g Goal) Cold(t Trial) bool {
 	if v.Judgement != Fail || !s.AutoWarmup || !o.Fresh || o.Load == nil || len(o.Kills) > 0 || s.Lasting(coldWarmup, 0).Warmup <= o.Warmup {
 		return false
 	}
-	return v.Culprit != nil && v.Culprit.Resource == CPU || warmUpOf(o, scenarios.TightestSLO(g.SLOs[s.Name])).busy > o.Warmup/2
+	return v.Culprit != nil && v.Culprit.Resource == CPU || g.Outlasts(t, o.Warmup)
+}
+
+// Outlasts is true if t shows that the service is not surely warm after such a warm-up.
+func (g Goal) Outlasts(t Trial, warmup time.Duration) bool {
+	return slowerAtLimit*warmUpOf(t.Observation, scenarios.TightestSLO(g.SLOs[t.Step.Scenario])).busy.Seconds() > warmup.Seconds()
 }
 
 // AsRun gives each open scenario the lengths of its last trial among these, if it has one.

@@ -63,7 +63,7 @@ const (
 // next returns the next trial of a check; ok is false if none is needed or there is no time. The trials so far took elapsed.
 func next(g Goal, trials []trial.Trial, elapsed time.Duration) (trial.Step, bool) {
 	g.Goal = g.fitted(trials)
-	cold := g.beganCold(trials) && (len(trials) > 1 || elapsed+LeastTime(g) <= g.MaxTime)
+	cold := g.beganCold(trials) && (repeatedLonger(trials) || len(trials) == 1 && elapsed+LeastTime(g) <= g.MaxTime)
 	if cold {
 		trials = trials[1:]
 	}
@@ -81,9 +81,18 @@ func (g Goal) fitted(trials []trial.Trial) trial.Goal {
 	return g.Fitted(trials).AsRun(g.Baseline).AsRun(passed)
 }
 
-// beganCold: the first trial failed, maybe only because the service had not warmed up. It does not count once it was repeated.
+// beganCold: the first trial failed, maybe only because the service had not warmed up.
 func (g Goal) beganCold(trials []trial.Trial) bool {
 	return g.Baseline == nil && len(trials) > 0 && g.Cold(trials[0])
+}
+
+func repeatedLonger(trials []trial.Trial) bool {
+	return len(trials) > 1 && trials[1].Step.Scenario == trials[0].Step.Scenario && trials[1].Observation.Warmup > trials[0].Observation.Warmup
+}
+
+// excusesFirst: the first trial does not count, because its repeat shows that the service was still warming up then.
+func (g Goal) excusesFirst(trials []trial.Trial) bool {
+	return g.beganCold(trials) && repeatedLonger(trials) && g.Outlasts(trials[1], trials[0].Observation.Warmup)
 }
 
 func nextStep(g Goal, trials []trial.Trial, elapsed time.Duration) (trial.Step, bool) {
@@ -192,8 +201,8 @@ func LeastTime(g Goal) time.Duration {
 func Conclude(g Goal, trials []trial.Trial, stopped error) Check {
 	c := Check{Findings: []Finding{}, Notes: []string{}}
 	var doubts []string // "" is none
-	if len(trials) > 1 && g.beganCold(trials) {
-		c.note("trial 1 failed after a warm-up of %s, and was repeated with a longer one: %s", units.Time(trials[0].Observation.Warmup), trials[0].Verdict.Why)
+	if g.excusesFirst(trials) {
+		c.note("trial 1 does not count: the service needs a longer warm-up than %s (%s)", units.Time(trials[0].Observation.Warmup), trials[0].Verdict.Why)
 		trials = trials[1:]
 	}
 	trials, further := split(trials)

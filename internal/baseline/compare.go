@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -67,7 +68,13 @@ func Of(result *trial.Result, trials []trial.Trial) []trial.Trial {
 		at = *result
 	}
 	// A load of another shape than its scenario's compares with nothing.
-	return slices.DeleteFunc(at.At(trials), func(t trial.Trial) bool { return t.Step.Purpose == trial.Burst || t.Step.Purpose == trial.Scaling })
+	all := slices.DeleteFunc(at.At(trials), func(t trial.Trial) bool { return t.Step.Purpose == trial.Burst || t.Step.Purpose == trial.Scaling })
+	// Nor does one that ran before its lengths were fitted.
+	last := map[string]*trial.Lengths{}
+	for _, t := range all {
+		last[t.Step.Scenario] = t.Step.Lengths
+	}
+	return slices.DeleteFunc(all, func(t trial.Trial) bool { return !reflect.DeepEqual(t.Step.Lengths, last[t.Step.Scenario]) })
 }
 
 func sameLimits(a, b trial.ContainerSettings) bool {
@@ -121,8 +128,16 @@ func Compare(before, after []trial.Trial) Comparison {
 			c.Notes = append(c.Notes, "container "+x.Container+" is not in the baseline, so it is not compared")
 		}
 	}
+	c.Notes = append(c.Notes, otherLengths(before, after)...)
+	otherCounters := sourceOf(was) != sourceOf(is)
+	if otherCounters {
+		c.Notes = append(c.Notes, "the baseline's counters have another source, which sees other peaks, so the working set is not compared; make a new baseline")
+	}
 	var shifts []shift
 	for _, r := range read(is) {
+		if otherCounters && r.Metric == "working set" {
+			continue
+		}
 		old, unused := values(r.Figure, before)
 		now, bounds := values(r.Figure, after)
 		if s := shiftOf(r, old, now, bounds); s.weight > 0 {
@@ -135,6 +150,25 @@ func Compare(before, after []trial.Trial) Comparison {
 		c.Differences = append(c.Differences, s.difference(FalseAlarms/float64(len(shifts))))
 	}
 	return c
+}
+
+func sourceOf(t trial.Trial) string {
+	if len(t.Observation.Containers) == 0 {
+		return ""
+	}
+	return t.Observation.Containers[0].Source
+}
+
+// otherLengths has a note if the counters needed a longer trial than the baseline had.
+func otherLengths(before, after []trial.Trial) []string {
+	for _, was := range before {
+		for _, is := range after {
+			if a, b := was.Step.Lengths, is.Step.Lengths; was.Step.Scenario == is.Step.Scenario && a != nil && b != nil && a.Window != b.Window {
+				return []string{fmt.Sprintf("scenario %s was judged for %v, and in the baseline for %v: a longer trial sees more peaks", is.Step.Scenario, b.Window, a.Window)}
+			}
+		}
+	}
+	return nil
 }
 
 // shift is how one figure differs between two sets of trials, by a t test over all scenarios:

@@ -260,3 +260,21 @@ func TestCompareLeavesOut(t *testing.T) {
 		}
 	}
 }
+
+// A sidecar sees peaks of memory that a kubelet misses.
+func TestCompareAcrossSourcesOfCounters(t *testing.T) {
+	now := fourTrials()
+	for i := range now {
+		c := &now[i].Observation.Containers[0]
+		c.Source, c.WorkingSet = "sidecar", new(160*scenarios.MiB)
+	}
+	got := Compare(fourTrials(), now)
+	for _, d := range got.Differences {
+		if d.Worse {
+			t.Errorf("worse: %s", d)
+		}
+	}
+	if len(got.Notes) != 1 || len(got.Differences) == 0 {
+		t.Errorf("%+v", got)
+	}
+}

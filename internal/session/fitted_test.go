@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/baseline"
 	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/trial"
@@ -111,18 +112,40 @@ func TestTrialsGrowWithSlowCounters(t *testing.T) {
 	}
 }
 
-// A service that is short of CPU only while it warms up does not fail a check.
+// A failure is excused only by a repeat that shows the service warming up.
 func TestColdTrialIsRepeated(t *testing.T) {
-	for warmsUp, want := range map[time.Duration]trial.Judgement{45 * time.Second: trial.Pass, time.Hour: trial.Fail} {
+	for name, c := range map[string]struct {
+		// A fresh replica is throttled if its warm-up is shorter than fails, and needs more CPU until busy.
+		fails, busy time.Duration
+		want        trial.Judgement
+	}{
+		"it warms up":          {45 * time.Second, 45 * time.Second, trial.Pass},
+		"it is on the edge":    {45 * time.Second, 0, trial.Inconclusive},
+		"its limit is too low": {time.Hour, 0, trial.Fail},
+	} {
 		result, err := checkOn(t, CheckConfig{Config: Config{Text: []byte(openFile)}}, func(b *testbed) {
 			b.runner = edited{b.runner, func(o *trial.Observation) {
-				if c := &o.Containers[0]; o.Fresh && o.Warmup < warmsUp {
-					c.CPU, c.ThrottledPeriods = new(1.0), c.Periods
+				if use := &o.Containers[0]; o.Fresh && o.Warmup < c.fails {
+					use.CPU, use.ThrottledPeriods = new(1.0), use.Periods
+				}
+				for _, s := range o.Seconds {
+					if o.Fresh && s.At <= c.busy {
+						s.Containers[0].CPU = new(1.0)
+					}
 				}
 			}}
 		})
-		if err != nil || result.Judgement != want || result.Report.Trials[1].Observation.Warmup != time.Minute {
-			t.Errorf("warm after %v: %v: %+v", warmsUp, err, result.Report.Check)
+		if err != nil || result.Judgement != c.want || result.Report.Trials[1].Observation.Warmup != time.Minute {
+			t.Errorf("%s: %v: %+v", name, err, result.Report.Check)
+		}
+		// Without its repeat, the failure stands.
+		r := result.Report
+		short := slices.IndexFunc(r.Trials, func(t trial.Trial) bool { return t.Step.Scenario == "short" })
+		if got := baseline.Conclude(baseline.Goal{Goal: r.Goal}, []trial.Trial{r.Trials[0], r.Trials[short]}, nil); got.Judgement != trial.Fail {
+			t.Errorf("%s, not repeated: %+v", name, got)
+		}
+		if first := runs.Comparable(r)[0]; first.Number == 1 {
+			t.Errorf("%s: a baseline has the cold trial", name)
 		}
 	}
 }
