@@ -73,7 +73,7 @@ func mallocsPerHit(t testing.TB, serve func(net.Listener), change func(*Plan)) f
 		mallocs uint64
 	}{}
 	perHit := 0.0
-	for _, length := range []time.Duration{200 * time.Millisecond, 900 * time.Millisecond} {
+	for _, length := range []time.Duration{50 * time.Millisecond, 200 * time.Millisecond, 900 * time.Millisecond} { // the first run also sets up packages
 		plan.Scenario.Stages = []scenarios.Stage{{For: length}}
 		hits, mallocs := mallocsOf(t, plan)
 		perHit = (float64(mallocs) - float64(last.mallocs)) / float64(hits-last.hits)

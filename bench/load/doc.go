@@ -8,6 +8,10 @@
 // so that a machine that warms up or is shared favours none. CPU is what wait4 reports of the whole process, start-up
 // included. The floor is this program again, as a loop that only writes and reads. Nothing else should run on the machine.
 //
+// For the cost of all protocols in under four minutes:
+//
+//	go run ./bench/load -runs 3 -closed-length 2s -only closed,streams,http2,grpc
+//
 // The table goes to standard output, the rows as a JSON array to -out. The exit code is 0 whether or not targets are
 // met, and 1 where something could not be measured at all.
 package main
