@@ -39,6 +39,7 @@ spec:
             required: [workload, configMap]
             x-kubernetes-validations:
             - {rule: "!has(self.pullRequest) || self.mode == 'tune'", message: "pullRequest needs mode: tune"}
+            - {rule: "!has(self.gate) || self.mode == 'check'", message: "gate needs mode: check"}
             - {rule: "!has(self.timeZone) || has(self.schedule)", message: timeZone needs a schedule}
             properties:
               workload:
@@ -57,7 +58,7 @@ spec:
                 type: integer
                 minimum: 1
                 maximum: 1440
-              schedule: {description: 'When it runs, as in a CronJob, such as "0 2 * * *".', type: string, maxLength: 200}
+              schedule: {description: 'When it runs, as in a CronJob, such as "0 4 * * *".', type: string, maxLength: 200}
               timeZone: {description: 'That of the schedule, such as Europe/Berlin. Without it, UTC.', type: string, maxLength: 64}
               onNewImage: {description: It runs when the workload has rolled out other images than those it last saw., type: boolean}
               groups:
@@ -225,8 +226,9 @@ rules:
 - {apiGroups: [""], resources: [pods, secrets], verbs: [create, patch]}
 - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, list, create, update, delete]}
 - {apiGroups: [batch], resources: [jobs], verbs: [get, list, create, patch, delete]}
-# Its Job owns them. OpenShift asks for this right.
+# Its Job owns them. OpenShift asks for these rights.
 - {apiGroups: [batch], resources: [jobs/finalizers], verbs: [update]}
+- {apiGroups: [coordination.k8s.io], resources: [leases/finalizers], verbs: [update]}
 # The scenario file, and the reports.
 - {apiGroups: [""], resources: [configmaps], verbs: [get, create]}
 # What it reads.

@@ -23,7 +23,7 @@ spec:
   workload: deploy/web
   configMap: web-scenarios
   mode: check
-  schedule: "0 2 * * *"
+  schedule: "0 4 * * *"
   timeZone: Europe/Berlin
   onNewImage: true
   groups: [orders-db]

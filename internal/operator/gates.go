@@ -92,8 +92,16 @@ func (o *operator) answer(ctx context.Context, q question, starts bool) (answer,
 	}
 	run := newRun(test, byGate, q.Checksum, deployed.TemplateHash)
 	run.Spec.TemplateHash = deployed.TemplateHash
-	if err := o.Get(ctx, client.ObjectKeyFromObject(run), run); !apierrors.IsNotFound(err) {
-		return answerOf(run, test.Spec.Gate), err
+	found := &api.LoadTestRun{}
+	switch err := o.Get(ctx, client.ObjectKeyFromObject(run), found); {
+	case apierrors.IsNotFound(err):
+	case err != nil:
+		return answer{}, err
+	case found.Spec != run.Spec || found.Status.Message == api.Superseded: // it says nothing about this template
+		err := o.Delete(ctx, found, client.Preconditions{UID: &found.UID})
+		return answer{Answer: wait, Why: "this revision gets a new run"}, client.IgnoreNotFound(err)
+	default:
+		return answerOf(found, test.Spec.Gate), nil
 	}
 	runs, err := o.runsOf(ctx, test)
 	if err != nil || !starts || waits(runs, byGate) { // no caller can fill the queue

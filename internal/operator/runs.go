@@ -3,7 +3,6 @@ package operator
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"time"
 
@@ -82,7 +81,7 @@ func (o *operator) follow(ctx context.Context, run *api.LoadTestRun, job *batchv
 			return err
 		}
 	}
-	if job == nil || string(job.UID) != run.Status.JobUID { // as a lost Pod: the next one finds a verdict that was stored
+	if job == nil || string(job.UID) != run.Status.JobUID { // as a lost Pod
 		return o.set(ctx, run, api.Result{Phase: api.Queued, Message: "its Job was deleted, so it gets another"})
 	}
 	if result := resultOf(job, run.Status, time.Now()); !equality.Semantic.DeepEqual(result, run.Status.Result) {
@@ -96,8 +95,7 @@ func (o *operator) follow(ctx context.Context, run *api.LoadTestRun, job *batchv
 
 // resultOf is what the Pod has told, or why it will tell no more.
 func resultOf(job *batchv1.Job, s api.RunStatus, now time.Time) api.Result {
-	var told api.Told
-	heard := json.Unmarshal([]byte(job.Annotations[api.ToldAnnotation]), &told) == nil
+	told, heard := api.ToldTo(job)
 	if !heard {
 		told = api.Told{Result: s.Result}
 	}
@@ -145,13 +143,14 @@ func (o *operator) set(ctx context.Context, run *api.LoadTestRun, r api.Result) 
 	return err
 }
 
-// removeIfEnded deletes a Job once its verdict is in the run. The cluster deletes that of a deleted run.
+// removeIfEnded deletes a Job once its verdict is in the run. That of a deleted run goes too, even if somebody's finalizer keeps the run.
 func (o *operator) removeIfEnded(ctx context.Context, job *batchv1.Job) error {
 	owner, run := runOf(job), &api.LoadTestRun{}
 	if owner.UID == "" || job.DeletionTimestamp != nil {
 		return nil
 	}
-	if err := o.Get(ctx, client.ObjectKey{Namespace: job.Namespace, Name: owner.Name}, run); err != nil || run.UID != owner.UID || !run.Status.Phase.Ended() {
+	if err := o.Get(ctx, client.ObjectKey{Namespace: job.Namespace, Name: owner.Name}, run); err != nil || run.UID != owner.UID ||
+		!run.Status.Phase.Ended() && run.DeletionTimestamp == nil {
 		return err
 	}
 	return o.Delete(ctx, job, client.Preconditions{UID: &job.UID}, client.PropagationPolicy(metav1.DeletePropagationForeground))

@@ -72,7 +72,7 @@ func (o *operator) updateTest(ctx context.Context, request reconcile.Request) (n
 // inspect asks the API server, not the cache. Mistakes are the user's; err says that the check could not be made.
 func (o *operator) inspect(ctx context.Context, test *api.LoadTest) (deployed api.Deployed, mistakes, err error) {
 	note := func(problem error, remedy string) {
-		if apierrors.IsNotFound(problem) {
+		if apierrors.IsNotFound(problem) || apierrors.IsForbidden(problem) {
 			mistakes = errors.Join(mistakes, fmt.Errorf("%w; %s", problem, remedy))
 		} else {
 			err = errors.Join(err, problem)
@@ -94,7 +94,7 @@ func (o *operator) inspect(ctx context.Context, test *api.LoadTest) (deployed ap
 			err = errors.Join(err, problem)
 		}
 		deployed, problem = test.Spec.ReadWorkload(ctx, o.cluster, test.Namespace)
-		note(problem, "spec.workload names one in the namespace of the test")
+		note(problem, "spec.workload has to be in the namespace of the test, and a workloadRef has to name a Deployment")
 		for _, c := range file.Workload.Containers {
 			if problem == nil && !slices.Contains(deployed.Containers, c.Name) {
 				mistakes = errors.Join(mistakes, fmt.Errorf("%s: workload.containers: %s has no container %q; it has %s",

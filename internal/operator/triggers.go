@@ -32,11 +32,11 @@ func nextRun(s api.TestSpec, after time.Time) (next metav1.Time, err error) {
 		return next, fmt.Errorf("spec.timeZone: %q given; write it like Europe/Berlin", s.TimeZone)
 	}
 	if strings.Contains(s.Schedule, "TZ") || strings.Contains(s.Schedule, "@every") {
-		return next, fmt.Errorf("spec.schedule: %q given; write it like \"0 2 * * *\", and the zone in spec.timeZone", s.Schedule)
+		return next, fmt.Errorf("spec.schedule: %q given; write it like \"0 4 * * *\", and the zone in spec.timeZone", s.Schedule)
 	}
 	schedule, err := cron.ParseStandard(s.Schedule)
 	if err != nil {
-		return next, fmt.Errorf("spec.schedule: %w; write it like \"0 2 * * *\"", err)
+		return next, fmt.Errorf("spec.schedule: %w; write it like \"0 4 * * *\"", err)
 	}
 	if next.Time = schedule.Next(after.In(zone)); next.IsZero() {
 		return next, fmt.Errorf("spec.schedule: %q names a day that never comes", s.Schedule)

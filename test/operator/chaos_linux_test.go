@@ -206,10 +206,23 @@ func BenchmarkThousandTests(b *testing.B) {
 	const tests, idleFor = 1000, 30 * time.Second
 	w := newWorld(b)
 	s := w.standIn(func(run string) []string { return []string{run} }, func() time.Duration { return rand.N(200 * time.Millisecond) })
-	due := time.Now().UTC().Add(3 * time.Minute).Truncate(time.Minute)
-	for n := range tests {
-		w.declare(fmt.Sprint("t", n), fmt.Sprint("w", n), api.TestSpec{Schedule: due.Format("4 15 2 1 *")})
+	each := func(do func(name string)) {
+		var all sync.WaitGroup
+		for first := range 10 {
+			all.Go(func() {
+				for n := first; n < tests; n += 10 {
+					do(fmt.Sprint("t", n))
+				}
+			})
+		}
+		all.Wait()
 	}
+	began := time.Now()
+	each(func(name string) { w.deploy(name, "web:1"); w.setFile(name, file(name)) })
+	due := time.Now().UTC().Add(time.Since(began) + time.Minute).Truncate(time.Minute)
+	each(func(name string) {
+		w.must(w.Create(b.Context(), &api.LoadTest{ObjectMeta: named(name), Spec: api.TestSpec{Workload: "deploy/" + name, ConfigMap: name, Schedule: due.Format("4 15 2 1 *")}}))
+	})
 	if time.Now().After(due) {
 		b.Fatal("the tests were not all there when they were due")
 	}

@@ -53,9 +53,10 @@ func schema(w *world) {
 	for spec, want := range map[string]string{
 		"mode: envelope":            "Unsupported value",
 		"serviceAccountName: other": "unknown field",
-		"timeZone: UTC":             "timeZone needs a schedule",
-		"allow: [system]":           "Unsupported value",
-		"groups: ['a,b']":           "should match",
+		"mode: tune, gate: {tokenSHA256: " + strings.Repeat("a", 64) + "}": "needs mode: check",
+		"timeZone: UTC":   "timeZone needs a schedule",
+		"allow: [system]": "Unsupported value",
+		"groups: ['a,b']": "should match",
 		"pullRequest: {image: a, repository: 'https://git.example/a'}":        "needs mode: tune",
 		"mode: tune, pullRequest: {image: a, repository: 'ext::some helper'}": "should match",
 	} {
@@ -120,8 +121,10 @@ func queue(w *world) {
 	w.end("r1", api.Failed)
 	w.awaitRun("r2", api.Running, "")
 	w.awaitRun("r4", api.Running, "")
-	w.run("delete", "loadtestrun/r4")
+	w.run("patch", "loadtestrun/r4", "--type=merge", "-p", `{"metadata":{"finalizers":["example.com/other"]}}`)
+	w.run("delete", "loadtestrun/r4", "--wait=false")
 	first := w.awaitRun("r5", api.Running, "")
+	w.run("patch", "loadtestrun/r4", "--type=merge", "-p", `{"metadata":{"finalizers":null}}`)
 	w.run("delete", "job/"+first.Status.Job)
 	w.await(func() string {
 		if w.awaitRun("r5", api.Running, "").Status.JobUID == first.Status.JobUID {
@@ -264,14 +267,16 @@ func gates(w *world) {
 		w.run("patch", "loadtest/gated", "--type=merge", "-p", `{"spec":{"gate":{"notMeasured":"`+choice+`"}}}`)
 		expect("b", choice)
 	}
-	job := w.awaitRun(expect("c", "wait"), api.Running, "").Status.Job
+	old := w.awaitRun(expect("c", "wait"), api.Running, "")
 	w.deploy("gated", "web:3")
-	w.pod(job)
-	w.deploy("gated", "web:2")
-	w.awaitRun(expect("c", "fail"), api.Refused, "another Pod template")
+	w.pod(old.Status.Job)
+	w.awaitRun(old.Name, api.Refused, "another Pod template")
 	if n := len(w.runs()); n != 4 {
 		w.Errorf("%d runs for 4 revisions", n)
 	}
+	w.deploy("gated", "web:2") // back again, and still untested
+	w.end(expect("c", "wait"), api.Passed)
+	expect("c", "pass")
 }
 
 // sessions runs the real command of the Pod, on a simulated service.
@@ -301,17 +306,15 @@ func sessions(w *world) {
 		w.Errorf("%+v", s)
 	}
 
-	// A verdict stands, although its Job is lost before the operator sees it and the service is well again.
+	// A verdict stands, although the Pod is lost before the operator sees it, and the service is well again.
 	job := start("slower", api.Check)
 	operator.kill()
 	w.setFile("model", strings.Replace(model, "1.3ms", "2ms", 1))
 	w.pod(job)
-	w.run("delete", "job/"+job, "--cascade=foreground")
 	w.setFile("model", model)
-	w.startOperator("--allow=local")
-	w.run("wait", "job/"+job, "--for=create", "--timeout=5m")
 	w.pod(job)
-	w.awaitRun("slower", api.Failed, "CPU")
+	w.startOperator("--allow=local")
+	w.awaitRun("slower", api.Failed, "CPU per hit")
 
 	w.setFile("model", strings.ReplaceAll(model, "200/s", "150/s"))
 	w.pod(start("other-load", api.Check))

@@ -30,8 +30,9 @@ rules:
 - {apiGroups: [""], resources: [pods, secrets], verbs: [create, patch]}
 - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, list, create, update, delete]}
 - {apiGroups: [batch], resources: [jobs], verbs: [get, list, create, patch, delete]}
-# Its Job owns them. OpenShift asks for this right.
+# Its Job owns them. OpenShift asks for these rights.
 - {apiGroups: [batch], resources: [jobs/finalizers], verbs: [update]}
+- {apiGroups: [coordination.k8s.io], resources: [leases/finalizers], verbs: [update]}
 # The scenario file, and the reports.
 - {apiGroups: [""], resources: [configmaps], verbs: [get, create]}
 # What it reads.

@@ -3,6 +3,7 @@ package api
 import (
 	"cmp"
 	"crypto/sha256"
+	"encoding/json"
 	"fmt"
 	"strings"
 	"time"
@@ -46,6 +47,15 @@ type Told struct {
 	// Proposing is when it had its verdict and went on to a pull request; zero before and after.
 	Proposing time.Time `json:"proposing,omitzero"`
 }
+
+// ToldTo reads that annotation. heard is false without one.
+func ToldTo(job metav1.Object) (told Told, heard bool) {
+	heard = json.Unmarshal([]byte(job.GetAnnotations()[ToldAnnotation]), &told) == nil
+	return told, heard
+}
+
+// Superseded is the message of a run whose Pod template is gone.
+const Superseded = "the workload has got another Pod template since the gate asked for this run"
 
 // MaxTime limits the trials of a run.
 func (s TestSpec) MaxTime() time.Duration {

@@ -1,16 +1,13 @@
-// Package archive keeps the result and the report of a run in ConfigMaps that the run owns, so that they outlast its Pod.
+// Package archive keeps the report of a run in ConfigMaps that the run owns, so that it outlasts its Pod.
 package archive
 
 import (
 	"bytes"
 	"compress/gzip"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -27,84 +24,59 @@ const (
 	partSize  = 900 << 10 // a ConfigMap holds 1 MiB
 	mostParts = 16
 
-	resultKey = "result.json"
-	partKey   = "report.json.gz"
-	moreKey   = "more" // the names of the ConfigMaps with the rest
+	partKey = "report.json.gz"
+	nextKey = "next" // the ConfigMap with the next part
 )
 
-// Place is the first ConfigMap of a run.
-type Place struct {
-	Client          *kubernetes.Client
-	Namespace, Name string
+// Archive is that of a namespace.
+type Archive struct {
+	Client    *kubernetes.Client
+	Namespace string
 }
 
-// Save writes the first ConfigMap last: if that exists, all is there. report is a report.json, or empty.
-func (p Place) Save(ctx context.Context, owner metav1.OwnerReference, result api.Result, report []byte) error {
+// Save returns the name of the first ConfigMap. Names follow from the content, so nobody can take one beforehand.
+func (a Archive) Save(ctx context.Context, run metav1.OwnerReference, prefix string, report []byte) (name string, err error) {
 	var packed bytes.Buffer
 	w := gzip.NewWriter(&packed)
-	_, err := w.Write(report)
-	text, other := json.Marshal(result)
-	if err := errors.Join(err, other, w.Close()); err != nil {
-		return err
+	if _, err := w.Write(report); errors.Join(err, w.Close()) != nil || packed.Len() > mostParts*partSize {
+		return "", fmt.Errorf("it is larger than %d MiB, packed", mostParts*partSize>>20)
 	}
-	parts := slices.Collect(slices.Chunk(packed.Bytes(), partSize))
-	if len(parts) > mostParts {
-		return fmt.Errorf("it is larger than %d MiB, packed", mostParts*partSize>>20)
-	}
-	create := func(name string, part []byte, data map[string]string) error {
-		return kubernetes.Retry(ctx, func(ctx context.Context) error {
-			_, err := p.Client.Typed.CoreV1().ConfigMaps(p.Namespace).Create(ctx, &corev1.ConfigMap{
-				ObjectMeta: metav1.ObjectMeta{Name: name, OwnerReferences: []metav1.OwnerReference{owner}},
-				Immutable:  new(true), Data: data, BinaryData: map[string][]byte{partKey: part},
-			}, metav1.CreateOptions{FieldManager: kubernetes.FieldManager})
-			if apierrors.IsAlreadyExists(err) { // the reply to an earlier try was lost
-				return nil
-			}
-			return err
-		})
-	}
-	var more []string
-	for _, part := range parts[1:] {
-		name := p.Name + "-" + api.Hash(string(part))
-		if err := create(name, part, nil); err != nil {
-			return err
+	for _, part := range slices.Backward(slices.Collect(slices.Chunk(packed.Bytes(), partSize))) {
+		m := &corev1.ConfigMap{
+			ObjectMeta: metav1.ObjectMeta{Name: prefix + "-" + api.Hash(name, string(part)), OwnerReferences: []metav1.OwnerReference{run}},
+			Immutable:  new(true), Data: map[string]string{nextKey: name}, BinaryData: map[string][]byte{partKey: part},
 		}
-		more = append(more, name)
+		if err := kubernetes.Retry(ctx, func(ctx context.Context) error {
+			_, err := a.Client.Typed.CoreV1().ConfigMaps(a.Namespace).Create(ctx, m, metav1.CreateOptions{FieldManager: kubernetes.FieldManager})
+			return err
+		}); err != nil && !apierrors.IsAlreadyExists(err) { // it exists if the reply to an earlier try was lost
+			return "", err
+		}
+		name = m.Name
 	}
-	return create(p.Name, parts[0], map[string]string{resultKey: string(text), moreKey: strings.Join(more, " ")})
+	return name, nil
 }
 
-// Load returns what Save got.
-func (p Place) Load(ctx context.Context) (result api.Result, report []byte, err error) {
+// Load returns the report.json that Save got.
+func (a Archive) Load(ctx context.Context, name string) ([]byte, error) {
 	var packed bytes.Buffer
-	get := func(name string) (m *corev1.ConfigMap, err error) {
-		err = kubernetes.Retry(ctx, func(ctx context.Context) error {
-			m, err = p.Client.Typed.CoreV1().ConfigMaps(p.Namespace).Get(ctx, name, metav1.GetOptions{})
+	for next, parts := name, 0; next != "" && parts < mostParts; parts++ {
+		if err := kubernetes.Retry(ctx, func(ctx context.Context) error {
+			m, err := a.Client.Typed.CoreV1().ConfigMaps(a.Namespace).Get(ctx, next, metav1.GetOptions{})
+			if err == nil {
+				packed.Write(m.BinaryData[partKey])
+				next = m.Data[nextKey]
+			}
 			return err
-		})
-		if err == nil {
-			packed.Write(m.BinaryData[partKey])
+		}); err != nil {
+			return nil, err
 		}
-		return m, err
 	}
-	first, err := get(p.Name)
+	report, err := input.Decode(packed.Bytes(), input.MaxReport)
 	if err != nil {
-		return result, nil, err
+		return nil, fmt.Errorf("ConfigMap %s holds no report: %w", name, err)
 	}
-	more := strings.Fields(first.Data[moreKey])
-	for _, name := range more[:min(len(more), mostParts)] {
-		if _, err := get(name); err != nil {
-			return result, nil, err
-		}
-	}
-	r, err := gzip.NewReader(&packed)
-	if err == nil {
-		report, err = io.ReadAll(io.LimitReader(r, input.MaxReport))
-	}
-	if err := errors.Join(err, json.Unmarshal([]byte(first.Data[resultKey]), &result)); err != nil {
-		return result, nil, fmt.Errorf("ConfigMap %s holds no report: %w", p.Name, err)
-	}
-	return result, report, nil
+	return report, nil
 }
 
 // Report is that of a LoadTestRun in the namespace of c.
@@ -120,7 +92,7 @@ func Report(ctx context.Context, c *kubernetes.Client, name string) (reports.Run
 	if run.Status.Report == "" {
 		return reports.Run{}, fmt.Errorf("run/%s has no report. It is %s: %s", name, run.Status.Phase, run.Status.Message)
 	}
-	_, text, err := Place{c, c.Namespace, run.Status.Report}.Load(ctx)
+	text, err := Archive{c, c.Namespace}.Load(ctx, run.Status.Report)
 	if err != nil {
 		return reports.Run{}, fmt.Errorf("read the report of run/%s: %w", name, err)
 	}

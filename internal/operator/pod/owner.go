@@ -14,8 +14,8 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// ownedBy gives the Job to each new object that has no owner: the copy, the Lease, the Jobs of the load. So the cluster removes
-// them with the Job, also if this Pod was killed, and the Job keeps its place in the queue until they are gone.
+// ownedBy gives the Job to each new object that has no owner, such as the Lease, which owns the copy and the Jobs of the load. So the
+// cluster removes them with the Job, also if this Pod was killed, and the Job keeps its place in the queue until they are gone.
 func ownedBy(job metav1.Object) func(*rest.Config) *rest.Config {
 	return func(c *rest.Config) *rest.Config {
 		c.ContentType = runtime.ContentTypeJSON
@@ -30,7 +30,9 @@ type owning struct {
 }
 
 func (o owning) RoundTrip(r *http.Request) (*http.Response, error) {
-	if r.Method != http.MethodPost || !strings.HasSuffix(path.Dir(r.URL.Path), "/namespaces/"+o.job.GetNamespace()) {
+	namespace := "/namespaces/" + o.job.GetNamespace()
+	creates, renews := r.Method == http.MethodPost && strings.HasSuffix(path.Dir(r.URL.Path), namespace), r.Method == http.MethodPut && strings.HasSuffix(path.Dir(r.URL.Path), namespace+"/leases")
+	if !creates && !renews {
 		return o.next.RoundTrip(r)
 	}
 	var object unstructured.Unstructured
@@ -38,9 +40,13 @@ func (o owning) RoundTrip(r *http.Request) (*http.Response, error) {
 	if err := errors.Join(err, r.Body.Close(), object.UnmarshalJSON(body)); err != nil {
 		return nil, err
 	}
-	if len(object.GetOwnerReferences()) == 0 {
-		object.SetOwnerReferences([]metav1.OwnerReference{{APIVersion: "batch/v1", Kind: "Job", Name: o.job.GetName(), UID: o.job.GetUID(), BlockOwnerDeletion: new(true)}})
+	owners := object.GetOwnerReferences()
+	if len(owners) == 0 {
+		owners = []metav1.OwnerReference{{APIVersion: "batch/v1", Kind: "Job", Name: o.job.GetName(), UID: o.job.GetUID(), BlockOwnerDeletion: new(true)}}
+	} else if owners[0].Kind == "Lease" {
+		owners[0].BlockOwnerDeletion = new(true)
 	}
+	object.SetOwnerReferences(owners)
 	if body, err = object.MarshalJSON(); err != nil {
 		return nil, err
 	}

@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"time"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
@@ -35,7 +34,8 @@ type Pod struct {
 	// Shared is the folder that api.Shared names.
 	Shared string
 
-	client *kubernetes.Client
+	client  *kubernetes.Client
+	archive archive.Archive
 }
 
 // saveWithin outlasts a restart of the API server.
@@ -43,24 +43,22 @@ const saveWithin = 5 * time.Minute
 
 // Run returns nil once it has told a verdict, whichever. After an error the Job starts another Pod.
 func (p *Pod) Run(ctx context.Context) error {
-	if err := p.connect(); err != nil {
-		return err
-	}
-	result, report, err := p.place().Load(ctx) // an earlier Pod may have been lost after its verdict
-	if apierrors.IsNotFound(err) {
-		result, report, err = p.measure(ctx)
+	job, told, err := p.connect(ctx)
+	if err == nil && !told.Phase.Ended() { // else an earlier Pod was lost after its verdict
+		told.Result, err = p.measure(ctx, job)
 	}
 	if err != nil {
 		return err
 	}
-	told := api.Told{Result: result}
-	if p.Test.PullRequest.Image != "" && result.Phase == api.Passed {
-		told.Proposing = time.Now()
-		if err := os.WriteFile(filepath.Join(p.Shared, runs.ReportName), report, 0o644); err != nil {
-			return err
-		}
+	if p.Test.PullRequest.Image == "" || told.Phase != api.Passed || told.Report == "" {
+		return p.tell(context.WithoutCancel(ctx), told)
 	}
-	return p.tell(context.WithoutCancel(ctx), told)
+	told.Proposing = time.Now()
+	if err := p.tell(context.WithoutCancel(ctx), told); err != nil {
+		return err
+	}
+	report, err := p.archive.Load(ctx, told.Report)
+	return cmp.Or(err, os.WriteFile(filepath.Join(p.Shared, runs.ReportName), report, 0o644))
 }
 
 func (p *Pod) kubectl() *genericclioptions.ConfigFlags {
@@ -69,43 +67,42 @@ func (p *Pod) kubectl() *genericclioptions.ConfigFlags {
 	return flags
 }
 
-func (p *Pod) connect() (err error) {
-	p.client, err = kubernetes.New(p.kubectl())
-	return err
-}
-
-func (p *Pod) place() archive.Place {
-	return archive.Place{Client: p.client, Namespace: p.Namespace, Name: p.Job}
-}
-
-// measure runs the session and stores what it found.
-func (p *Pod) measure(ctx context.Context) (api.Result, []byte, error) {
-	var job metav1.Object
-	if err := kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
+// connect returns the Job, and what was told to it so far.
+func (p *Pod) connect(ctx context.Context) (job metav1.Object, told api.Told, err error) {
+	if p.client, err = kubernetes.New(p.kubectl()); err != nil {
+		return nil, told, err
+	}
+	p.archive = archive.Archive{Client: p.client, Namespace: p.Namespace}
+	if err = kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
 		job, err = p.client.Typed.BatchV1().Jobs(p.Namespace).Get(ctx, p.Job, metav1.GetOptions{})
 		return err
-	}); err != nil {
-		return api.Result{}, nil, err
+	}); err == nil {
+		told, _ = api.ToldTo(job)
 	}
-	if told := (api.Told{}); json.Unmarshal([]byte(job.GetAnnotations()[api.ToldAnnotation]), &told) == nil && told.Phase.Ended() {
-		return told.Result, nil, nil // it could not be stored
-	}
+	return job, told, err
+}
+
+// measure runs the session and stores its report.
+func (p *Pod) measure(ctx context.Context, job metav1.Object) (api.Result, error) {
 	progress := p.newProgress(ctx)
 	found, err := p.session(ctx, job, progress)
-	result := verdict(progress.end(), found, err)
+	result := p.verdict(progress.end(), found, err)
 	if ctx.Err() != nil && result.Phase != api.Failed {
-		return result, nil, errors.New("the Pod was stopped before its verdict")
+		return result, errors.New("the Pod was stopped before its verdict")
 	}
-	var report bytes.Buffer
-	if err = nil; found != nil {
-		result.Report, err = p.Job, reports.JSON(&report, found.Report)
+	if found == nil {
+		return result, nil
 	}
 	saving, cancel := context.WithTimeout(context.WithoutCancel(ctx), saveWithin)
 	defer cancel()
-	if err = cmp.Or(err, p.place().Save(saving, p.Order.Run, result, report.Bytes())); err != nil {
-		result.Report, result.Message = "", fmt.Sprintf("%s; the report could not be stored: %v", result.Message, err)
+	var report bytes.Buffer
+	if err = reports.JSON(&report, found.Report); err == nil {
+		result.Report, err = p.archive.Save(saving, p.Order.Run, p.Job, report.Bytes())
 	}
-	return result, report.Bytes(), nil
+	if err != nil {
+		result.Message += fmt.Sprintf("; the report could not be stored: %v", err)
+	}
+	return result, nil
 }
 
 func (p *Pod) tell(ctx context.Context, told api.Told) error {

@@ -75,13 +75,13 @@ func (p *Pod) Finish(ctx context.Context) error {
 		return err
 	}
 	outcome, err := io.ReadAll(io.LimitReader(f, api.MessageSize))
-	if err := errors.Join(err, f.Close(), p.connect()); err != nil {
+	if err := errors.Join(err, f.Close()); err != nil {
 		return err
 	}
-	result, _, err := p.place().Load(ctx)
+	_, told, err := p.connect(ctx)
 	if err != nil {
 		return err
 	}
-	result.PullRequest = string(outcome)
-	return p.tell(ctx, api.Told{Result: result})
+	told.PullRequest = string(outcome)
+	return p.tell(ctx, api.Told{Result: told.Result})
 }

@@ -3,6 +3,7 @@ package pod
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -11,7 +12,9 @@ import (
 	"github.com/plimsoll/plimsoll/internal/operator/api"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -70,9 +73,11 @@ func (g *progress) end() api.Result {
 }
 
 // verdict completes r with what the session returned.
-func verdict(r api.Result, found *session.Result, err error) api.Result {
+func (p *Pod) verdict(r api.Result, found *session.Result, err error) api.Result {
 	r.Phase, r.Message = api.NotMeasured, ""
 	switch {
+	case p.TemplateHash != "" && (errors.Is(err, kube.ErrCopyUnready) || errors.Is(err, runner.ErrUnexpected)):
+		r.Phase = api.Failed // no gate may take a version that does not start, or answers wrongly, for one that was not measured
 	case found == nil && fault.KindOf(err) == fault.Input:
 		r.Phase = api.Refused
 	case found == nil:
@@ -87,6 +92,7 @@ func verdict(r api.Result, found *session.Result, err error) api.Result {
 	if err != nil && !strings.Contains(r.Message, err.Error()) {
 		r.Message = strings.TrimSpace(r.Message + "\n" + err.Error())
 	}
+	r.Message = strings.ReplaceAll(r.Message, "add --allow ", "add to spec.allow: ")
 	return r
 }
 

@@ -3,7 +3,6 @@ package pod
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 
@@ -22,7 +21,8 @@ import (
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
-// session reads the ConfigMap once, checks it, and runs it on a copy. All that it creates belongs to job.
+// session reads the ConfigMap once, checks it, and runs it on a copy. All that it creates belongs to job, so it
+// needs no deadline of its own, and outlasts an API server that is away.
 func (p *Pod) session(ctx context.Context, job metav1.Object, progress *progress) (*session.Result, error) {
 	dir, err := os.MkdirTemp("", "plimsoll-run-")
 	if err != nil {
@@ -42,7 +42,7 @@ func (p *Pod) session(ctx context.Context, job metav1.Object, progress *progress
 		File: filepath.Join(dir, "files", policy.FileName), Reports: runs.Dir(filepath.Join(dir, "reports")), Version: p.Version, Yes: true,
 		LookupEnv: func(name string) (string, bool) { return p.LookupEnv(api.ValuesPrefix + name) },
 		Cluster: cluster.Config{Kubectl: p.kubectl().WithWrapConfigFn(ownedBy(job)), Allow: p.Test.Allow, Image: p.Image,
-			Load: cluster.Load{From: "job"}},
+			OnlyCopy: true, Load: cluster.Load{From: "job"}, NoGuard: true},
 	}
 	if p.PodTemplate != nil {
 		c.Cluster.PodTemplate = filepath.Join(dir, "pod.json")
@@ -55,13 +55,12 @@ func (p *Pod) session(ctx context.Context, job metav1.Object, progress *progress
 	case api.Tune:
 		return session.Tune(ctx, session.TuneConfig{Config: c, MaxTime: min(limit, file.Tuning.MaxTime)}, nil, listen)
 	case api.Capacity:
-		return session.Capacity(ctx, session.CapacityConfig{Config: c, MaxTime: limit}, nil, listen)
+		return session.Capacity(ctx, session.CapacityConfig{Config: c, MaxTime: limit, MaxRate: policy.Allowed(p.Allowed).MaxRate()}, nil, listen)
 	}
 	check := session.CheckConfig{Config: c, MaxTime: limit, BaselineIfItFits: true}
 	if p.Baseline != "" {
-		earlier := p.place()
-		earlier.Name, check.Baseline = p.Baseline, filepath.Join(dir, "the last good check")
-		_, report, err := earlier.Load(ctx)
+		check.Baseline = filepath.Join(dir, "the last good check")
+		report, err := p.archive.Load(ctx, p.Baseline)
 		if apierrors.IsNotFound(err) { // deleted meanwhile
 			check.Baseline = ""
 		} else if err := errors.Join(err, os.WriteFile(check.Baseline, report, 0o600)); err != nil {
@@ -100,7 +99,7 @@ func (p *Pod) images(ctx context.Context) ([]string, error) {
 		return err
 	})
 	if err == nil && p.TemplateHash != "" && p.TemplateHash != now.TemplateHash {
-		err = fmt.Errorf("%s has got another Pod template since the gate asked for this run", p.Test.Workload)
+		err = errors.New(api.Superseded)
 	}
 	return now.Images, fault.BadInput(err)
 }

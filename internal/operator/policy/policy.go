@@ -14,11 +14,13 @@ import (
 	"go.yaml.in/yaml/v4"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/plimsoll/plimsoll/internal/baseline"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/operator/api"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // What the administrator can allow.
@@ -30,15 +32,19 @@ const (
 	Environment  = "environment"
 	Patches      = "patches"
 	PullRequests = "pull-requests"
+	HighRates    = "high-rates"
 )
 
 // Words are all of them, and those of a test's spec.allow.
 func Words() []string {
-	return []string{Local, Commands, Addresses, Files, Environment, Patches, PullRequests, "consumer", "stateful", "volumes", "registry"}
+	return []string{Local, Commands, Addresses, Files, Environment, Patches, PullRequests, HighRates, "consumer", "stateful", "volumes", "registry"}
 }
 
 // FileName is the key of the scenario file. It is fixed, so that no mistake quotes a ConfigMap that is for something else.
 const FileName = "scenarios.yaml"
+
+// maxUnpacked limits the files that a scenario file names: the operator reads those of all tests.
+const maxUnpacked = 4 << 20
 
 // Allowed are the words that the administrator has given.
 type Allowed []string
@@ -59,11 +65,18 @@ func (a Allowed) Check(namespace string, test api.TestSpec, files map[string][]b
 	if !found {
 		return scenarios.File{}, fmt.Errorf("ConfigMap %s has no key %s; create it with --from-file=%[2]s=FILE", test.ConfigMap, FileName)
 	}
+	left := int64(maxUnpacked)
 	file, mistakes := scenarios.Read(FileName, text, scenarios.Environment{Unset: func(scenarios.Problem) {}, ReadFile: func(path string) ([]byte, error) {
-		if content, found := files[path]; found {
-			return content, nil
+		content, found := files[path]
+		if !found {
+			return nil, fmt.Errorf("%s: %w in ConfigMap %s", path, fs.ErrNotExist, test.ConfigMap)
 		}
-		return nil, fmt.Errorf("%s: %w in ConfigMap %s", path, fs.ErrNotExist, test.ConfigMap)
+		unpacked, err := input.Decode(content, max(left, 0))
+		if left -= int64(max(len(unpacked), len(content))); errors.As(err, &input.TooLargeError{}) {
+			left = 0
+			return nil, fmt.Errorf("%s: the files of a test may have %d MiB in all, unpacked", path, maxUnpacked>>20)
+		}
+		return content, nil
 	}})
 	w := walk{allowed: a, files: files, valid: mistakes == nil}
 	var document yaml.Node
@@ -74,7 +87,7 @@ func (a Allowed) Check(namespace string, test api.TestSpec, files map[string][]b
 	w.node("", &document)
 	all := append(w.refusals, cmp.Or(mistakes, err))
 	if mistakes == nil {
-		all = append(all, a.workload(namespace, test.Workload, file.Workload))
+		all = append(all, a.workload(namespace, test.Workload, file.Workload), a.load(test, file))
 	}
 	if t := file.Traffic; len(t.Hits) > 0 {
 		t.URL = cmp.Or(t.URL, "http://replica") // the copy will tell its address
@@ -97,6 +110,28 @@ func (a Allowed) need(what, word string) error {
 		return nil
 	}
 	return fmt.Errorf("%s is refused; the administrator can allow it with \"plimsoll operator --allow %s\"", what, word)
+}
+
+// MaxRate is the most hits a second that a test may send; 0: no limit. Each load Pod asks for CPU by the rate.
+func (a Allowed) MaxRate() float64 {
+	if slices.Contains(a, HighRates) {
+		return 0
+	}
+	return 20000
+}
+
+// load has what a session would refuse only after the wait, and the limit on the rate.
+func (a Allowed) load(test api.TestSpec, file scenarios.File) (err error) {
+	if most := a.MaxRate(); most > 0 && file.PeakRate() > most {
+		err = a.need(fmt.Sprintf("%s: a rate above %g/s", FileName, most), HighRates)
+	}
+	if least := baseline.LeastTime(baseline.Goal{Goal: trial.NewGoal(file)}); test.Mode == api.Check && least >= test.MaxTime() {
+		err = errors.Join(err, fmt.Errorf("spec.maxMinutes: a check of this file needs more than %v, and has %v", least, test.MaxTime()))
+	}
+	if strings.HasPrefix(test.Workload, "sts/") && !slices.Contains(test.Allow, "stateful") {
+		err = errors.Join(err, errors.New("a copy of a StatefulSet may join the cluster of its live Pods; to test it anyway, add to spec.allow: stateful"))
+	}
+	return err
 }
 
 // workload keeps a run to the object that the queue knows of.

@@ -1,6 +1,8 @@
 package policy
 
 import (
+	"bytes"
+	"compress/gzip"
 	"encoding/json"
 	"os"
 	"strings"
@@ -16,8 +18,13 @@ slos: [p99 < 500ms]
 `
 
 func check(allowed Allowed, text string, test api.TestSpec) error {
-	test.Workload, test.ConfigMap = "deploy/web", "files"
-	_, err := allowed.Check("shop", test, map[string][]byte{FileName: []byte(text), "users.csv": []byte("name\nann\n"), "ca.pem": nil, "a.proto": nil})
+	test.Workload, test.ConfigMap, test.Mode = "deploy/web", "files", api.Check
+	var packed bytes.Buffer
+	if w := gzip.NewWriter(&packed); strings.Contains(text, "packed.csv") {
+		_, _ = w.Write(bytes.Repeat([]byte("a\n"), maxUnpacked))
+		_ = w.Close()
+	}
+	_, err := allowed.Check("shop", test, map[string][]byte{FileName: []byte(text), "users.csv": []byte("name\nann\n"), "packed.csv": packed.Bytes(), "ca.pem": nil, "a.proto": nil})
 	return err
 }
 
@@ -39,6 +46,7 @@ func TestRefusedUnlessAllowed(t *testing.T) {
 		{Files, traffic, traffic + "tls: {ca_file: ca.pem}, "},
 		{Environment, hit, hit + ", headers: {Authorization: {env: TOKEN}}"},
 		{Environment, traffic, traffic + "teardown: [{headers: {file: {env: TOKEN}}}], "},
+		{HighRates, "20/s", "30000/s"},
 		{Patches, port, port + ", copy_patch: {spec: {serviceAccountName: other}}"},
 	} {
 		text := strings.Replace(plain, c.was, c.is, 1)
@@ -74,6 +82,8 @@ func TestRefusedAlways(t *testing.T) {
 		{"p99 < 500ms", "{query: up, below: 1}", "no Prometheus"},
 		{"traffic: {", "traffic: {<<: {url: 'http://other.example'}, ", "merge"},
 		{"rate: 20/s", "rate: fast", "scenarios.yaml:3"},
+		{"path: /work", "data: packed.csv", "4 MiB in all"},
+		{"45s", "6m", "spec.maxMinutes"},
 		{plain, "", "nothing in it"},
 	} {
 		if err := check(Words(), strings.Replace(plain, c.was, c.is, 1), api.TestSpec{}); err == nil || !strings.Contains(err.Error(), c.want) {

@@ -23,6 +23,8 @@ type Config struct {
 	DryRun bool
 	// Live changes the object itself, not a copy.
 	Live bool
+	// OnlyCopy sends no hit to the live Pods, not even a GET to try the load.
+	OnlyCopy bool
 	// NodeSelector are labels of the nodes that the copy may run on.
 	NodeSelector map[string]string
 	// Allow names what is refused otherwise: refusals.go has the words.

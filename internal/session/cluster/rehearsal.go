@@ -19,7 +19,9 @@ func (r *Run) rehearse(ctx context.Context) error {
 		return err
 	}
 	traffic := r.workload.File().Traffic
-	traffic.Hits, _ = r.harmless(traffic)
+	if traffic.Hits, _ = r.harmless(traffic); r.OnlyCopy {
+		traffic.Command = nil
+	}
 	x := runner.Rehearsal{Traffic: traffic, Instances: live, Load: r.send, Watch: r.runner.Watch, Say: func(text string) { r.Tell.Notice("✓ " + text) }}
 	x.FallBack = r.countersFallBack
 	if r.counters == fromMetricsServer || r.counters == fromSidecar {
@@ -40,7 +42,7 @@ func (r *Run) rehearse(ctx context.Context) error {
 func (r *Run) harmless(traffic scenarios.Traffic) (now, later []scenarios.Hit) {
 	around := traffic.Login != nil || len(traffic.Setup)+len(traffic.Teardown) > 0 // these may write too
 	for _, h := range traffic.Hits {
-		if r.Live || !around && !r.patched && !r.template.InMesh() && traffic.Protocol != scenarios.GRPCP && slices.Contains([]string{"", "GET", "HEAD"}, h.Method) {
+		if r.Live || !r.OnlyCopy && !around && !r.patched && !r.template.InMesh() && traffic.Protocol != scenarios.GRPCP && slices.Contains([]string{"", "GET", "HEAD"}, h.Method) {
 			now = append(now, h)
 		} else {
 			later = append(later, h)

@@ -3,6 +3,7 @@ package kube
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -164,6 +165,9 @@ func (k *Copy) fitting(settings trial.Settings) trial.Settings {
 	return settings
 }
 
+// ErrCopyUnready is part of the error of fails.
+var ErrCopyUnready = errors.New("does not become Ready")
+
 // fails returns an error if the copy is not Ready with limits at which the live Pods are: it differs, and the trial
 // says nothing about limits. A kill for memory does: the live Pods would not start again either. So does a start with advised settings.
 func (k *Copy) fails() error {
@@ -185,8 +189,8 @@ func (k *Copy) fails() error {
 	for _, policy := range k.Policies() {
 		text += "\n  Likely: " + policy
 	}
-	return fmt.Errorf("%s does not become Ready, although %s is: it may need longer (workload.startup is %v), the data of its volumes, or a name of its own; --live tests %s itself%s",
-		k.target, k.original, k.file.Workload.Startup, k.original, text)
+	return fmt.Errorf("%s %w, although %s is: it may need longer (workload.startup is %v), the data of its volumes, or a name of its own; --live tests %s itself%s",
+		k.target, ErrCopyUnready, k.original, k.file.Workload.Startup, k.original, text)
 }
 
 // below compares limits; 0 is no limit.

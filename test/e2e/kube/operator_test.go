@@ -37,7 +37,7 @@ const webPod = `
         env: [{name: PORT, value: "8080"}]
         ports: [{containerPort: 8080}]
         readinessProbe: {httpGet: {path: /healthz, port: 8080}, periodSeconds: 2, timeoutSeconds: 5}
-        resources: {requests: {cpu: 50m, memory: 64Mi}, limits: {cpu: 500m, memory: 192Mi}}
+        resources: {requests: {cpu: 150m, memory: 64Mi}, limits: {cpu: 150m, memory: 192Mi}}
         securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
 `
 
@@ -61,10 +61,10 @@ func newManual(t *testing.T) manual {
 	must(t, err)
 	packed, err := image.Pack(demo, "web")
 	must(t, err)
-	for tag, flags := range map[string][]string{quickImage: nil, slowerImage: {"-lock=80ms"}} { // which lets 12 hits a second pass
+	for tag, flags := range map[string][]string{quickImage: nil, slowerImage: {"-cpu-per-hit=30ms"}} { // 600m at 20 hits a second
 		file, err := packed.ConfigFile()
 		must(t, err)
-		file.Config.Entrypoint = append([]string{"/web", "-host=0.0.0.0", "-cache=8MiB"}, flags...)
+		file.Config.Entrypoint = append([]string{"/web", "-host=0.0.0.0", "-cache=8MiB", "-cpu-per-hit=200us"}, flags...)
 		version, err := mutate.Config(packed, file.Config)
 		must(t, err)
 		must(t, image.WriteArchive(filepath.Join(tools, "web.tar"), name.MustParseReference(quickImage).Context().Tag(tag[strings.Index(tag, ":")+1:]), version))
