@@ -15,7 +15,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/sidecar"
-	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/observer"
 	kubelets "github.com/plimsoll/plimsoll/observer/kube"
@@ -176,10 +175,11 @@ func (r *Run) targets() (all []observer.Target) {
 
 // neverEnded are the targets whose containers have not ended in this trial.
 func (r *Run) neverEnded() []observer.Target {
-	exits := r.workload.Exits()
-	return slices.DeleteFunc(r.targets(), func(t observer.Target) bool {
-		return slices.ContainsFunc(exits, func(e workload.Exit) bool { return e.Container == t.Container && e.Replica == t.Replica })
-	})
+	all := r.targets()
+	for _, e := range r.workload.Exits() {
+		all = slices.DeleteFunc(all, func(t observer.Target) bool { return t.Container == e.Container && t.Replica == e.Replica })
+	}
+	return all
 }
 
 const (
