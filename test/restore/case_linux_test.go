@@ -174,7 +174,9 @@ func (s *stage) healByDeadline(ctx context.Context, want snapshot) ([]string, er
 	if err != nil {
 		return nil, err
 	}
-	e, err := s.ending(ctx, 0, "(the deadline has passed)", want)
+	patient := *s
+	patient.patience = time.Minute // the collector goes through five owners, one after the other
+	e, err := patient.ending(ctx, 0, "(the deadline has passed)", want)
 	return judgeHeal(e, true), err
 }
 
