@@ -41,12 +41,12 @@ install_needs() {
 }
 
 wants_cluster() {
-  [ -z "${PLIMSOLL_CLUSTER:-}${PLIMSOLL_KUBECONFIG:-}" ] && grep -qE '/test/(docs|e2e/kube|restore)$' <<<"$PACKAGES" &&
+  [ -z "${PLIMSOLL_CLUSTER:-}${PLIMSOLL_KUBECONFIG:-}" ] && grep -qE '/test/(docs|e2e/kube|operator|restore)$' <<<"$PACKAGES" &&
     { [ "$PLIMSOLL_TIER" = e2e ] || { [ -n "$ci" ] && [ "$(uname) $(id -u)" = 'Linux 0' ]; }; }
 }
 
 if [ -n "$whole" ]; then install_needs & fi
-if [ -n "$whole" ] || grep -qE '/test/(docs|e2e|e2e/kube|kill|restore)$' <<<"$PACKAGES"; then
+if [ -n "$whole" ] || grep -qE '/test/(docs|e2e|e2e/kube|kill|operator|restore)$' <<<"$PACKAGES"; then
   make build # once for all tests that start them
   export PLIMSOLL_BIN=$PWD/bin/plimsoll PLIMSOLL_DEMO_BIN=$PWD/bin/demoservice
 fi
