@@ -24,6 +24,8 @@ import (
 
 var seed = flag.Uint64("seed", 0, "of the instants at which the operator is killed; 0: one by the clock")
 
+var ends = flag.Int("ends", 1000, "how many runs of the benchmark end; the others stay in the queue")
+
 const places = 3
 
 // standIn plays the Pods of all Jobs, and sees from the order of their events whether a limit is ever exceeded. It knows the claims
@@ -205,7 +207,13 @@ func TestChaos(t *testing.T) {
 func BenchmarkThousandTests(b *testing.B) {
 	const tests, idleFor = 1000, 30 * time.Second
 	w := newWorld(b)
-	s := w.standIn(func(run string) []string { return []string{run} }, func() time.Duration { return rand.N(200 * time.Millisecond) })
+	left := *ends
+	s := w.standIn(func(run string) []string { return []string{run} }, func() time.Duration {
+		if left--; left < 0 {
+			return 24 * time.Hour
+		}
+		return rand.N(200 * time.Millisecond)
+	})
 	each := func(do func(name string)) {
 		var all sync.WaitGroup
 		for first := range 10 {
@@ -227,10 +235,17 @@ func BenchmarkThousandTests(b *testing.B) {
 		b.Fatal("the tests were not all there when they were due")
 	}
 	operator := w.startOperator()
-	for _, starts := s.count(); starts < tests && time.Since(due) < 30*time.Minute; _, starts = s.count() {
-		time.Sleep(time.Second)
+	w.await(func() string {
+		time.Sleep(5 * time.Second) // a list of all runs is no small call
+		_, starts := s.count()
+		if shown := slices.DeleteFunc(w.runs(), func(r api.LoadTestRun) bool { return r.Status.Phase == "" }); len(shown) < tests || starts < min(tests, *ends+places) {
+			return fmt.Sprintf("%d runs have a status, and %d have started", len(shown), starts)
+		}
+		return ""
+	})
+	if *ends >= tests {
+		w.verify(s, tests)
 	}
-	w.verify(s, tests)
 	b.ReportMetric(time.Since(due).Seconds(), "s/all")
 	time.Sleep(5 * time.Second)
 	cpu := w.cpuOf(operator)

@@ -115,12 +115,14 @@ func (w *world) startOperator(flags ...string) process {
 	return process{cmd.Process.Pid, "http://" + l.Addr().String(), kill}
 }
 
-// await repeats done until that returns "", and ends the test with its last words after five minutes.
+// await repeats done until that returns "", and ends the test if its words stay the same for five minutes.
 func (w *world) await(done func() string) {
 	w.Helper()
-	for began := time.Now(); ; time.Sleep(100 * time.Millisecond) {
+	for began, last := time.Now(), ""; ; time.Sleep(200 * time.Millisecond) {
 		if lacks := done(); lacks == "" {
 			return
+		} else if lacks != last {
+			began, last = time.Now(), lacks
 		} else if time.Since(began) > 5*time.Minute {
 			w.Fatal(lacks)
 		}
