@@ -42,7 +42,7 @@ func (s service) result(t *testing.T, step string) (r *result) {
 
 var planned = regexp.MustCompile(`takes +about (\d+) (m|s)`)
 
-// measure runs plimsoll in dir and saves the result, unless it was interrupted.
+// measure runs plimsoll in dir and saves the result, unless it was interrupted or the machine let it judge nothing.
 func measure(t *testing.T, cmd *exec.Cmd, dir string) {
 	printed, err := os.Create(filepath.Join(dir, "printed.txt"))
 	must(t, err)
@@ -63,8 +63,9 @@ func measure(t *testing.T, cmd *exec.Cmd, dir string) {
 	if err == nil {
 		err = json.Unmarshal(report, &r)
 	}
-	if err != nil || len(r.Trials) == 0 || r.Trials[len(r.Trials)-1].Observation.Has(trial.StoppedByUser) {
-		t.Fatalf("%v: %v\n%s", cmd.Args, errors.Join(ended, err), text)
+	if err != nil || len(r.Trials) == 0 || r.Trials[len(r.Trials)-1].Verdict.Judgement == trial.Inconclusive {
+		t.Errorf("%v: %v\n%s", cmd.Args, errors.Join(ended, err), text)
+		return
 	}
 	saved, err := json.Marshal(r)
 	must(t, err)
