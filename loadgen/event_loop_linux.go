@@ -99,8 +99,15 @@ func (l *eventLoop) run() error {
 	}
 }
 
+// mostInARow is how many due hits begin before the loop writes and reads. A loop that has fallen behind always has another due.
+const mostInARow = 32
+
 func (l *eventLoop) offer() {
-	for hit, ok := l.due(); ok; hit, ok = l.due() {
+	for range mostInARow {
+		hit, ok := l.due()
+		if !ok {
+			break
+		}
 		l.protocol.begin(hit)
 	}
 	if l.toBegin > 0 {

@@ -17,6 +17,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/tier"
 )
 
@@ -204,6 +205,11 @@ func TestLoopsFor(t *testing.T) {
 	secure.Addresses = make([]string, 1)
 	if got := loopsFor(secure); got != min(2, cores) {
 		t.Errorf("%d loops for %d hits/s over TLS", got, hitsPerLoop)
+	}
+	decoded := planFor("http://127.0.0.1", 2*decodedHitsPerLoop, time.Second)
+	decoded.Addresses, decoded.Traffic.Protocol, decoded.Traffic.Hits[0].BodyContains = make([]string, 1), scenarios.HTTP2, "ok"
+	if got := loopsFor(decoded); got != min(2, cores) {
+		t.Errorf("%d loops for replies that are decoded", got)
 	}
 }
 

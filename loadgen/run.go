@@ -241,7 +241,8 @@ func newRunState(ctx context.Context, plan Plan, t *traffic) (*runState, error) 
 const (
 	hitsPerLoop        = 10_000
 	secureHitsPerLoop  = 5_000
-	connectionsPerLoop = 64 // of a closed loop
+	decodedHitsPerLoop = 200 // while it decodes one reply, the others wait
+	connectionsPerLoop = 64  // of a closed loop
 )
 
 // loopsFor is how many event loops share the schedule: as many as it needs, on a core each. Goroutines spread over the cores by themselves.
@@ -250,7 +251,10 @@ func loopsFor(plan Plan) int {
 		return 1
 	}
 	each := float64(hitsPerLoop)
-	if strings.HasPrefix(plan.Traffic.URL, "https:") {
+	switch {
+	case plan.Traffic.Decodes():
+		each = decodedHitsPerLoop
+	case strings.HasPrefix(plan.Traffic.URL, "https:"):
 		each = secureHitsPerLoop
 	}
 	wanted := int(math.Ceil(plan.Scenario.PeakRate() / each))

@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -97,6 +98,14 @@ type TLS struct {
 type GRPC struct {
 	ProtoFiles  []string `json:"proto_files,omitempty"`
 	ImportPaths []string `json:"import_paths,omitempty"`
+}
+
+// Decodes is true if hits over HTTP/2 or gRPC may cost much more than their sending: a reply is unpacked to look into it, or a message
+// is encoded for each call.
+func (t Traffic) Decodes() bool {
+	return (t.Protocol == HTTP2 || t.Protocol == GRPCP) && slices.ContainsFunc(t.Hits, func(h Hit) bool {
+		return h.BodyContains != "" || t.Protocol == GRPCP && strings.Contains(h.Body.Reveal(), "{{")
+	})
 }
 
 // Hit is one kind of call. Path, header values and body are templates: see ParseTemplate.

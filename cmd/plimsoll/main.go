@@ -2,6 +2,7 @@ package main
 
 import (
 	"io"
+	"log"
 	"os"
 
 	"github.com/go-logr/logr"
@@ -10,6 +11,7 @@ import (
 
 func main() {
 	klog.SetLogger(logr.Discard()) // a lost connection is no news; its effect is in the trial
+	log.SetOutput(io.Discard)      // net/http logs what a server sends beyond its reply, which may hold secrets
 	stage := &stage{to: os.Stderr}
 	ctx, stop := interruptible(stage)
 	code := run(ctx, os.Args[1:], streams{In: os.Stdin, Out: os.Stdout, Err: os.Stderr, stage: stage}, os.LookupEnv)

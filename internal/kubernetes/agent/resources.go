@@ -20,7 +20,7 @@ func readerNeeds() corev1.ResourceRequirements { return needs("20m", "100m", "64
 func guardNeeds() corev1.ResourceRequirements  { return needs("10m", "100m", "48Mi", "128Mi") }
 
 // Hits a second that one large load Pod sends in time (docs/internals/load.md): HTTP/1.1 and HTTP/2 in the clear; the same over TLS, and
-// gRPC, whose servers want a second write for each call; and what the event loop does not send.
+// gRPC, whose servers want a second write for each call; and what the event loop does not send, or has to decode.
 const (
 	mostPlain  = 20000
 	mostSecure = 10000
@@ -38,7 +38,7 @@ type LoadSize struct {
 func SizeFor(t scenarios.Traffic, rate float64, pods int) LoadSize {
 	most := float64(mostPlain)
 	switch {
-	case t.FollowRedirects || len(t.Command) > 0:
+	case t.FollowRedirects || len(t.Command) > 0 || t.Decodes():
 		most = mostOthers
 	case strings.HasPrefix(t.URL, "https:") || t.Protocol == scenarios.GRPCP:
 		most = mostSecure

@@ -79,6 +79,7 @@ func TestSizeOfALoad(t *testing.T) {
 		{scenarios.Traffic{Protocol: scenarios.GRPCP}, 2501, 0, LoadSize{1, true}}, {scenarios.Traffic{Protocol: scenarios.GRPCP}, 10001, 0, LoadSize{2, true}},
 		{scenarios.Traffic{Protocol: scenarios.GRPCP}, 10000, 0, LoadSize{1, true}}, {scenarios.Traffic{Protocol: scenarios.HTTP2}, 20000, 0, LoadSize{1, true}},
 		{scenarios.Traffic{Protocol: scenarios.HTTP2, FollowRedirects: true}, 5001, 0, LoadSize{2, true}},
+		{scenarios.Traffic{Protocol: scenarios.GRPCP, Hits: []scenarios.Hit{{BodyContains: "ok"}}}, 5001, 0, LoadSize{2, true}},
 		{scenarios.Traffic{Protocol: scenarios.HTTP1, Command: []string{"k6"}}, 1e6, 0, LoadSize{1, true}},
 	} {
 		if got := SizeFor(c.traffic, c.rate, c.pods); got != c.want {
