@@ -46,7 +46,18 @@ type http2Conn struct {
 	pinged      bool
 	// closing is true if no stream may begin.
 	closing bool
-	goAway  *http2.GoAwayError
+	goAway  *goAwayError
+}
+
+// goAwayError is what a server said when it ended a connection.
+type goAwayError struct {
+	last  uint32
+	code  http2.ErrCode
+	debug string
+}
+
+func (e goAwayError) Error() string {
+	return fmt.Sprintf("the server sent GOAWAY with %v after stream %d, and closed the connection: %q", e.code, e.last, e.debug)
 }
 
 // stream is a hit over HTTP/2. It is used again, with its buffers.
@@ -417,13 +428,13 @@ func (c *http2Conn) readSettings(f *http2.SettingsFrame) error {
 
 // readGoAway ends the streams that the server will not process.
 func (c *http2Conn) readGoAway(f *http2.GoAwayFrame, now time.Duration) {
-	before := cmp.Or(c.goAway, &http2.GoAwayError{})
+	before := cmp.Or(c.goAway, &goAwayError{})
 	c.closing = true
-	c.goAway = &http2.GoAwayError{LastStreamID: f.LastStreamID, ErrCode: cmp.Or(before.ErrCode, f.ErrCode), DebugData: cmp.Or(before.DebugData, string(f.DebugData()))}
+	c.goAway = &goAwayError{last: f.LastStreamID, code: cmp.Or(before.code, f.ErrCode), debug: cmp.Or(before.debug, string(f.DebugData()))}
 	for _, s := range slices.Clone(c.streams) {
 		switch {
 		case s.id <= f.LastStreamID:
-		case s.id == 1 && c.goAway.ErrCode != http2.ErrCodeNo: // the next connection would be refused too
+		case s.id == 1 && c.goAway.code != http2.ErrCodeNo: // the next connection would be refused too
 			c.end(s, *c.goAway, now)
 		default:
 			c.end(s, errGoneAway, now)
