@@ -133,7 +133,8 @@ func TestGeneratorsShareALoad(t *testing.T) {
 				t.Errorf("%s came %d times", path, n)
 			}
 		}
-		if len(runs) != 3 || int64(len(got)) != 2+r.Outcomes[OK] {
+		// On a busy machine, a hit may arrive and get no reply within the grace.
+		if unanswered := int64(len(got)) - 2 - r.Outcomes[OK]; len(runs) != 3 || unanswered < 0 || unanswered > r.Outcomes[Unfinished] {
 			t.Errorf("%d different hits of %d, of %d runs", len(got)-2, r.Outcomes[OK], len(runs)-2)
 		}
 	})

@@ -76,7 +76,9 @@ func TestV2CheckOfARoundedQuota(t *testing.T) {
 // so the rehearsal passes.
 func TestV2OutOfMemory(t *testing.T) {
 	s := v2Site(t, "")
-	s.write(t, v2File(file{Trials: 1, Start: "current", Rate: 3, Hit: "/child?mib=60"}))
+	f := v2File(file{Trials: 1, Start: "current", Rate: 3, Hit: "/child?mib=60"})
+	f.SLOs, f.For = "[errors < 99%]", time.Minute // slow replies come before the kill, and must not end the trial
+	s.write(t, f)
 	_, printed := s.asUser(t, "tune")
 	r := s.report(t, printed)
 	if !killed(r, "app", trial.OOMKill) || r.Trials[0].Verdict.Mode != trial.OOM {
