@@ -257,6 +257,7 @@ func TestEveryHitCountsOnce(t *testing.T) {
 					fate := random.IntN(40)
 					if fate >= 2 {
 						processed[f.PseudoValue("path")]++
+						s.id = f.StreamID // a GOAWAY has to cover it, also if it gets no reply
 					}
 					if fate >= 5 {
 						answered++
@@ -273,7 +274,6 @@ func TestEveryHitCountsOnce(t *testing.T) {
 						s.WriteRSTStream(f.StreamID, http2.ErrCodeInternal)
 					case 4: // no reply
 					default:
-						s.id = f.StreamID
 						s.ok().data(true, "")
 					}
 				}
