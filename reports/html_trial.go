@@ -94,7 +94,7 @@ func trialFacts(t trial.Trial) []fact {
 		all = append(all, fact{"Load", "none", "a replica was never Ready"})
 	}
 	if o.Startup != nil {
-		all = append(all, fact{"Start-up", units.Time(*o.Startup), "slowest replica"})
+		all = append(all, fact{"Start-up", units.Startup(*o.Startup), "slowest replica"})
 	}
 	switch {
 	case o.Window > 0 && o.NeverReady:

@@ -273,7 +273,7 @@ func (v view) whyTooLate(h HPA, target float64) string {
 		return ""
 	}
 	return fmt.Sprintf("%s adds a Pod at %s hits/s per Pod, and it serves %s later (metric %s, sync %s, start %s): with %s it can follow a rise of %s hits/s each second, and the load rises by %s",
-		h.Ref, units.Number(acts), units.Time(lead), units.Time(metricsAge), units.Time(hpaSync), units.Time(*v.measured.Startup), units.Count(v.measured.Replicas, "Pod"), units.Number(fastest), units.Number(v.measured.Rise))
+		h.Ref, units.Number(acts), units.Time(lead), units.Time(metricsAge), units.Time(hpaSync), units.Startup(*v.measured.Startup), units.Count(v.measured.Replicas, "Pod"), units.Number(fastest), units.Number(v.measured.Rise))
 }
 
 // missingRequest is R6.

@@ -65,6 +65,14 @@ func Time(d time.Duration) string {
 	return twoUnits(int(math.Round(d.Minutes())), "h", "min")
 }
 
+// Startup writes how long a start took. Kubernetes counts that in whole seconds, so a quick one comes as 0.
+func Startup(d time.Duration) string {
+	if d == 0 {
+		return "under 1 s"
+	}
+	return Time(d)
+}
+
 // twoUnits writes n of the small unit: "3 min 20 s", "5 min".
 func twoUnits(n int, large, small string) string {
 	if n%60 == 0 {

@@ -39,6 +39,8 @@ func TestUnits(t *testing.T) {
 		{Time(5 * time.Minute), "5 min"},
 		{Time(59*time.Minute + 59600*time.Millisecond), "1 h"},
 		{Time(65 * time.Minute), "1 h 05 min"},
+		{Startup(0), "under 1 s"},
+		{Startup(2 * time.Second), "2 s"},
 		{Rate(199.6), "200/s"},
 		{Rate(0.5), "0.5/s"},
 		{Cores(0.2431), "243m"},
