@@ -111,7 +111,7 @@ func (r Report) Missing() []Missing {
 	}
 	for _, s := range r.Sources {
 		if !s.Answers && s.Lacks != "" {
-			rest = append(rest, Missing{What: s.Lacks, Mode: s.Mode, Fix: s.Fix})
+			rest = append(rest, Missing{What: s.Lacks, Mode: s.Mode, Fix: s.Fix, Unknown: s.unknown})
 		}
 	}
 	return append(blocks, rest...)

@@ -6,9 +6,12 @@ import (
 	"testing"
 
 	authorization "k8s.io/api/authorization/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
+	metricsfake "k8s.io/metrics/pkg/client/clientset/versioned/fake"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
@@ -24,6 +27,17 @@ func asking(allowed func(authorization.ResourceAttributes) (bool, error)) *kuber
 		return true, review, err
 	})
 	return &kubernetes.Client{Typed: typed}
+}
+
+func TestForbiddenMetricsAreUnknown(t *testing.T) {
+	for refusal, want := range map[error]string{apierrors.NewForbidden(schema.GroupResource{}, "", nil): "metrics-server", errors.New("timeout"): ""} {
+		server := metricsfake.NewSimpleClientset()
+		server.PrependReactor("list", "*", func(clienttesting.Action) (bool, runtime.Object, error) { return true, nil, refusal })
+		missing := Report{Sources: []Source{metricsServer(t.Context(), &kubernetes.Client{Metrics: server}, Question{}, nil)}}.Missing()
+		if len(missing) != 1 || missing[0].Unknown != want {
+			t.Errorf("%v: %+v", refusal, missing)
+		}
+	}
 }
 
 // What is denied is named to the verb, with the rule that would grant just that.

@@ -23,6 +23,8 @@ type Source struct {
 	Detail  string         `json:"detail"`                         // what it measures, or why it does not answer
 	Lacks   string         `json:"lacks,omitempty"`                // what the result lacks if it does not answer
 	Fix     string         `json:"fix,omitempty"`
+	// unknown is its name if this user may not ask it.
+	unknown string
 }
 
 func metricsServer(ctx context.Context, c *kubernetes.Client, q Question, groups map[string]bool) Source {
@@ -42,7 +44,9 @@ func metricsServer(ctx context.Context, c *kubernetes.Client, q Question, groups
 	}
 	list, err := c.Metrics.MetricsV1beta1().PodMetricses(q.Namespace).List(ctx, metav1.ListOptions{LabelSelector: pods.String()})
 	if err != nil {
-		s.Detail = err.Error()
+		if s.Detail = err.Error(); apierrors.IsForbidden(err) {
+			s.unknown = s.Name
+		}
 		return s
 	}
 	s.Answers = true
