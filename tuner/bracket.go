@@ -147,10 +147,14 @@ func (b *bracket) readFiles(trials []trial.Trial) {
 	if b.Resource != trial.Memory || b.passed == nil {
 		return
 	}
-	var most scenarios.Bytes
+	var most, covered scenarios.Bytes
 	for i := range trials {
-		own, beside := mappedInCluster(&trials[i], b.Container)
-		most = max(most, own, beside)
+		if trials[i].Step.Purpose == trial.Confirm { // a longer trial touches a few more pages, which are not worth another soak
+			covered = scenarios.Bytes(float64(b.high) * b.headroom)
+		}
+		if own, beside := mappedInCluster(&trials[i], b.Container); max(own, beside) > most+covered {
+			most = max(own, beside)
+		}
 	}
 	own, _ := mappedInCluster(b.passed, b.Container)
 	b.files = int64(max(most-own, 0))

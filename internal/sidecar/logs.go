@@ -117,10 +117,6 @@ func (l *Logs) logOf(t observer.Target) *log {
 	return &log{}
 }
 
-// ownFiles is how much a program and its libraries may map without being charged: the runtime has read those when it unpacked the image.
-// More than that is taken for data that another Pod has read first, and that the first Pod on a new node will pay for.
-const ownFiles = 64 * scenarios.MiB
-
 func (l *Logs) series(t observer.Target) observer.Series {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -140,7 +136,7 @@ func (l *Logs) series(t observer.Target) observer.Series {
 			s.Network = append(s.Network, observer.NetworkSample{At: g.began.Add(r.Written), Received: *r.Received})
 		}
 	}
-	if mapped > charged+ownFiles {
+	if mapped > charged { // also its program: after a reboot, the first Pod on a node pays for that
 		s.MappedBeside = &mapped
 	}
 	s.Ended = last.Ended - g.endedBefore[t.Container]

@@ -42,7 +42,7 @@ func logsOf(t *testing.T, change func(second int, r *row)) *Logs {
 func TestTwoTrialsOnOnePod(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := logsOf(t, func(second int, r *row) {
-			r.Readings[0].Ended, r.Readings[0].Mapped = min(second/5, 1), scenarios.Bytes(second/20)*300*scenarios.MiB
+			r.Readings[0].Ended, r.Readings[0].Mapped = min(second/5, 1), scenarios.Bytes(second/20)*30*scenarios.MiB
 			r.Connections = []connections.Connection{{Inode: 1, Waiting: second > 4, Sent: uint32(second), Received: uint32(second)}}
 		})
 		for i, want := range []struct {
