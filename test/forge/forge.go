@@ -1,5 +1,5 @@
 // Package forge stands in for the pull requests of GitHub and the merge requests of GitLab, on loopback. It follows their REST
-// APIs as far as Plimsoll uses them: tokens, pages, rate limits, and one open request for a branch.
+// APIs as far as Plimsoll uses them: tokens, pages, rate limits, and one open request for a branch. git itself serves the repository.
 package forge
 
 import (
@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"net/http/cgi"
 	"net/http/httptest"
 	"os/exec"
 	"slices"
@@ -32,6 +33,9 @@ const (
 	// limitedEvery: each call with such a number meets the rate limit.
 	limitedEvery = 4
 )
+
+// Repository is the path to clone.
+const Repository = "/shop/deploy.git"
 
 // Pull is an open request.
 type Pull struct {
@@ -65,6 +69,7 @@ func Start(t testing.TB, kind Kind, bare string) *Forge {
 	mux.HandleFunc("GET "+pulls, f.guarded(f.list))
 	mux.HandleFunc("POST "+pulls, f.guarded(f.write))
 	mux.HandleFunc(edit+pulls+"/{number}", f.guarded(f.write))
+	mux.HandleFunc(Repository+"/", f.serveGit)
 	server := httptest.NewServer(mux)
 	t.Cleanup(server.Close)
 	f.url = server.URL
@@ -73,6 +78,21 @@ func Start(t testing.TB, kind Kind, bare string) *Forge {
 		f.Env = map[string]string{"GITHUB_API_URL": "", "CI_API_V4_URL": f.url + "/api/v4", "CI_PROJECT_ID": "shop/deploy", "GITLAB_TOKEN": token}
 	}
 	return f
+}
+
+// URL is the address of the API and of Repository.
+func (f *Forge) URL() string { return f.url }
+
+// serveGit wants the token as the password.
+func (f *Forge) serveGit(w http.ResponseWriter, r *http.Request) {
+	if _, password, _ := r.BasicAuth(); password != token {
+		w.Header().Set("WWW-Authenticate", "Basic")
+		w.WriteHeader(http.StatusUnauthorized)
+		return
+	}
+	backend := cgi.Handler{Root: Repository, Path: "/usr/bin/env", Args: []string{"git", "http-backend"},
+		Env: []string{"GIT_PROJECT_ROOT=" + f.bare, "GIT_HTTP_EXPORT_ALL=1", "REMOTE_USER=a"}}
+	backend.ServeHTTP(w, r)
 }
 
 // Pulls are those that were opened here.

@@ -3,7 +3,6 @@ package pod
 import (
 	"io"
 	"net/http"
-	"net/http/cgi"
 	"net/http/httptest"
 	"os"
 	"os/exec"
@@ -61,7 +60,6 @@ spec:
       - {name: app, image: web, resources: {requests: {memory: 1000Mi}, limits: {memory: 1000Mi}}}
 `
 
-// The repository is served by git itself, over HTTP, and wants the token.
 func TestTuneEndsAsPullRequest(t *testing.T) {
 	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
 	root, work := t.TempDir(), t.TempDir()
@@ -81,18 +79,6 @@ func TestTuneEndsAsPullRequest(t *testing.T) {
 	for name, value := range host.Env {
 		t.Setenv(name, value)
 	}
-	program, err := exec.LookPath("git")
-	must(t, err)
-	backend := &cgi.Handler{Path: program, Args: []string{"http-backend"}, Env: []string{"GIT_PROJECT_ROOT=" + root, "GIT_HTTP_EXPORT_ALL=1", "REMOTE_USER=a"}}
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if _, password, _ := r.BasicAuth(); password != host.Env["GITHUB_TOKEN"] {
-			w.Header().Set("WWW-Authenticate", "Basic")
-			w.WriteHeader(http.StatusUnauthorized)
-			return
-		}
-		backend.ServeHTTP(w, r)
-	}))
-	defer server.Close()
 
 	settings := func(n scenarios.Bytes) trial.Settings {
 		return trial.Settings{{Container: "app", Resources: scenarios.Resources{MemoryRequest: n * scenarios.MiB, MemoryLimit: n * scenarios.MiB}}}
@@ -105,7 +91,7 @@ func TestTuneEndsAsPullRequest(t *testing.T) {
 	p := Pod{Shared: t.TempDir(), LookupEnv: os.LookupEnv, Log: event.All()}
 	must(t, os.WriteFile(filepath.Join(p.Shared, runs.ReportName), []byte(report.String()), 0o600))
 	outcome := func(repository string) string {
-		p.Test.PullRequest = api.PullRequest{Repository: server.URL + repository}
+		p.Test.PullRequest = api.PullRequest{Repository: host.URL() + repository}
 		must(t, p.Propose(t.Context()))
 		text, err := os.ReadFile(filepath.Join(p.Shared, proposalName))
 		must(t, err)
@@ -114,7 +100,7 @@ func TestTuneEndsAsPullRequest(t *testing.T) {
 	if got := outcome("/shop/none.git"); !strings.HasPrefix(got, "not opened: git clone") {
 		t.Error(got)
 	}
-	if got := outcome("/shop/deploy.git"); !strings.HasPrefix(got, "http") || len(host.Pulls()) != 1 {
+	if got := outcome(forge.Repository); !strings.HasPrefix(got, "http") || len(host.Pulls()) != 1 {
 		t.Fatal(got, host.Pulls())
 	}
 	if got := git("--git-dir " + bare + " show " + host.Pulls()[0].Branch + ":web.yaml"); got != strings.ReplaceAll(manifest, "1000Mi", "200Mi") {

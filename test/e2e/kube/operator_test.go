@@ -105,15 +105,22 @@ func section(t *testing.T, page, heading string) string {
 func (m manual) follow(t *testing.T, page, heading, only string) (printed string) {
 	t.Helper()
 	for _, line := range regexp.MustCompile(`(?m)^    ((?:kubectl|plimsoll|sed) .*`+only+`.*)$`).FindAllStringSubmatch(section(t, page, heading), -1) {
-		cmd := exec.Command("bash", "-o", "pipefail", "-c", strings.ReplaceAll(line[1], "shop", m.namespace))
-		cmd.Dir, cmd.Env = "../../..", m.env
-		out, err := cmd.CombinedOutput()
-		t.Logf("$ %s\n%s", line[1], out)
-		if printed += string(out); err != nil {
-			t.Fatalf("%v\n%s", err, m.kubectl(t, "describe", "plimsoll"))
-		}
+		printed += m.shell(t, line[1])
 	}
 	return printed
+}
+
+// shell types one line.
+func (m manual) shell(t *testing.T, line string) string {
+	t.Helper()
+	cmd := exec.Command("bash", "-o", "pipefail", "-c", strings.ReplaceAll(line, "shop", m.namespace))
+	cmd.Dir, cmd.Env = "../../..", m.env
+	out, err := cmd.CombinedOutput()
+	t.Logf("$ %s\n%s", line, out)
+	if err != nil {
+		t.Fatalf("%v\n%s", err, m.kubectl(t, "describe", "plimsoll"))
+	}
+	return string(out)
 }
 
 func (m manual) kubectl(t *testing.T, args ...string) string {
@@ -176,9 +183,9 @@ func TestOperatorByTheDocs(t *testing.T) {
 	m.awaitOnly(t, theirs)
 }
 
-// yamlOf is the first block of YAML in a section of gates.md.
-func yamlOf(t *testing.T, heading string) string {
-	_, text, _ := strings.Cut(section(t, "gates.md", heading), "```yaml\n")
+// yamlOf is the first block of YAML in a section.
+func yamlOf(t *testing.T, page, heading string) string {
+	_, text, _ := strings.Cut(section(t, page, heading), "```yaml\n")
 	text, _, _ = strings.Cut(text, "```")
 	return text
 }
@@ -192,7 +199,7 @@ workload: {kind: kubernetes, object: %s, port: 8080, containers: [{name: app}]}
 traffic: {hits: [{name: work, path: /work}], timeout: 3s}
 scenarios: [{name: soak, kind: soak, rate: 20/s, warmup: 2s, for: 15s}]
 slos: [p99 < 1s, errors < 5%%]`, workload))
-	m.Apply(t, m.namespace, strings.NewReplacer("THE-SHA-256", `"`+sum+`"`, "rollout/web", workload).Replace(yamlOf(t, "Gate a rollout")))
+	m.Apply(t, m.namespace, strings.NewReplacer("THE-SHA-256", `"`+sum+`"`, "rollout/web", workload).Replace(yamlOf(t, "gates.md", "Gate a rollout")))
 	return m.kubectl(t, "get", "secret/plimsoll-gate", "-o", "go-template={{.data.token | base64decode}}")
 }
 
@@ -227,7 +234,7 @@ func TestLongGates(t *testing.T) {
 		m.declareGate(t, "rollout/web")
 		m.follow(t, "gates.md", "Argo Rollouts", "")
 		m.kubectl(t, "patch", "analysistemplate/plimsoll", "--type=json", "-p", `[{"op":"replace","path":"/spec/args/4/value","value":"http://`+address+`"}]`)
-		m.Apply(t, m.namespace, "apiVersion: argoproj.io/v1alpha1\nkind: Rollout\nmetadata: {name: web}\nspec:"+webPod+yamlOf(t, "Argo Rollouts")+webService)
+		m.Apply(t, m.namespace, "apiVersion: argoproj.io/v1alpha1\nkind: Rollout\nmetadata: {name: web}\nspec:"+webPod+yamlOf(t, "gates.md", "Argo Rollouts")+webService)
 		m.awaitField(t, "rollout/web", ".status.phase", "Healthy")
 		m.kubectl(t, "patch", "rollout/web", "--type=json", "-p", changed)
 		m.awaitField(t, "rollout/web", ".status.phase", "Progressing")
@@ -244,7 +251,7 @@ func TestLongGates(t *testing.T) {
 	t.Run("Flagger", func(t *testing.T) {
 		m := begin(t)
 		m.Flagger(t, m.namespace)
-		hooks := strings.NewReplacer("THE-TOKEN", `"`+m.declareGate(t, "deploy/web")+`"`, "plimsoll-operator.plimsoll", address).Replace(yamlOf(t, "Flagger"))
+		hooks := strings.NewReplacer("THE-TOKEN", `"`+m.declareGate(t, "deploy/web")+`"`, "plimsoll-operator.plimsoll", address).Replace(yamlOf(t, "gates.md", "Flagger"))
 		m.Apply(t, m.namespace, webDeployment+`---
 apiVersion: networking.k8s.io/v1
 kind: Ingress
