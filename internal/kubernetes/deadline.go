@@ -36,7 +36,7 @@ type Deadline struct {
 // Acquire is as the function of that name. If the cluster refuses the Job, the Lease has no deadline.
 func (d Deadline) Acquire(ctx context.Context, c *Client, namespace, name, run string, waiting func(Holder)) (*Lease, error) {
 	l := newLease(c, namespace, name, run)
-	l.expiry = &expiry{Deadline: d, jobs: c.Typed.BatchV1().Jobs(namespace)}
+	l.expiry = &expiry{Deadline: d, jobs: c.Typed.BatchV1().Jobs(namespace), restore: "plimsoll restore" + c.Context.Flags(namespace)}
 	held, err := l.acquire(ctx, waiting)
 	if held == nil {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTime)
@@ -50,6 +50,8 @@ func (d Deadline) Acquire(ctx context.Context, c *Client, namespace, name, run s
 type expiry struct {
 	Deadline
 	jobs typed.JobInterface
+	// restore is the command that removes what stays without a deadline.
+	restore string
 	// newest is the Job that is to own the Lease.
 	newest timer
 	// made are the names of all Jobs that may exist.
@@ -92,7 +94,7 @@ func (e *expiry) renew(ctx context.Context) {
 	case e.newest.owners == nil || e.newest.age() > dropAfter && !e.warned: // else the Lease can't be written either
 		e.newest = timer{since: began}
 		if !e.dropped && ctx.Err() == nil {
-			e.Say(fmt.Sprintf("if this run is killed, what it made stays until the next run or \"plimsoll restore\": no Job with a deadline could be made: %v", err))
+			e.Say(fmt.Sprintf("if this run is killed, what it made stays until the next run or \"%s\": no Job with a deadline could be made: %v", e.restore, err))
 		}
 		e.dropped = true
 	}
@@ -162,6 +164,19 @@ func (l *Lease) Lapsed() error {
 	}
 	return fmt.Errorf("%w: the run did not reach it for over %v. This machine may have slept, or lost its connection. "+
 		"Run the command again; with --guard=false the cluster waits for ever", ErrLapsed, deadlineTime-2*leaseTime/3)
+}
+
+// AwaitLapse says why once the cluster has deleted the Lease at its deadline, or returns "" once ctx is done.
+func (l *Lease) AwaitLapse(ctx context.Context) string {
+	select {
+	case <-ctx.Done():
+	case <-l.done:
+		if lost := l.Lost(); errors.Is(lost, ErrLapsed) {
+			return lost.Error()
+		}
+		<-ctx.Done()
+	}
+	return ""
 }
 
 // Owner makes an object go when the Lease goes.

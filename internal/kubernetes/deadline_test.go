@@ -123,7 +123,9 @@ func TestDeadlinePasses(t *testing.T) {
 		if err := e.Typed.CoordinationV1().Leases("shop").Delete(t.Context(), "web", meta.DeleteOptions{}); err != nil {
 			t.Fatal(err)
 		}
-		time.Sleep(leaseTime)
+		if why := e.lease.AwaitLapse(t.Context()); !strings.Contains(why, "for dead") {
+			t.Errorf("the alarm says %q", why)
+		}
 		if err := e.lease.Lost(); !errors.Is(err, ErrLapsed) || len(e.said) > 0 {
 			t.Errorf("lost: %v, with %d more notices", err, len(e.said))
 		}

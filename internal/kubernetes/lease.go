@@ -234,14 +234,11 @@ func (l *Lease) keep(ctx context.Context) {
 	defer close(l.done)
 	tick := time.NewTicker(leaseTime / 3)
 	defer tick.Stop()
-	for {
+	for l.Lost() == nil {
 		select {
 		case <-ctx.Done():
 			return
 		case <-tick.C:
-		}
-		if l.Lost() != nil {
-			return
 		}
 		l.expiry.renew(ctx)
 		if err := l.renew(ctx); ctx.Err() == nil {

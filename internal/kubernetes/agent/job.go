@@ -155,6 +155,9 @@ func (j *agentJob) awaitPod(ctx context.Context) (*corev1.Pod, error) {
 				return pod, nil
 			}
 			waiting = "its Pod waits: " + cmp.Or(text, "its container is being created")
+			if pod.DeletionTimestamp != nil && j.retries == 0 { // no other follows
+				return nil, errors.New("its Pod was deleted before it started")
+			}
 			if !stuck {
 				stuckSince = time.Time{}
 			} else if stuckSince.IsZero() {

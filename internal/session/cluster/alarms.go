@@ -13,13 +13,13 @@ import (
 // unanswered is how long --abort-when may stay unknown: a user who asked for protection must have it.
 const unanswered = 30 * time.Second
 
-// setAlarms watches the live Pods, and the condition of AbortWhen. It fails if the condition can't be read or is true already.
+// setAlarms watches the live Pods, the Lease, and the condition of AbortWhen. It fails if the condition can't be read or is true already.
 func (r *Run) setAlarms(ctx context.Context) error {
 	production, err := r.workload.Production(ctx)
 	if err != nil {
 		return err
 	}
-	r.alarms = []runner.Alarm{production.Harmed}
+	r.alarms = []runner.Alarm{production.Harmed, r.workload.AwaitLapse}
 	if r.AbortWhen == "" {
 		return nil
 	}

@@ -53,6 +53,9 @@ func (k *held) Explained(err error) error {
 	return cmp.Or(k.lease.Lapsed(), err)
 }
 
+// AwaitLapse is an alarm: without it, a run that wakes up would wait for Pods that the cluster has removed.
+func (k *held) AwaitLapse(ctx context.Context) string { return k.lease.AwaitLapse(ctx) }
+
 func (k *held) say(text string) {
 	if k.options.Notice != nil {
 		k.options.Notice(text)
