@@ -108,7 +108,7 @@ func resultOf(job *batchv1.Job, s api.RunStatus, now time.Time) api.Result {
 	}
 	switch {
 	case !heard && !suspended(job) && now.Sub(s.Started.Time) > stuckAfter:
-		lost = fmt.Sprintf("its Pod did not start within %v; \"kubectl get events\" says why", stuckAfter)
+		lost = fmt.Sprintf("its Pod did not start within %v; the events of namespace %s say why", stuckAfter, job.Namespace)
 	case !told.Proposing.IsZero() && now.Sub(told.Proposing) > stuckAfter:
 		lost = fmt.Sprintf("the container of spec.pullRequest.image did not end within %v", stuckAfter)
 	}

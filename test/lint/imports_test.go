@@ -70,9 +70,9 @@ var mayImport = map[string][]string{
 		"session/event", "session/runner"},
 	"fleet": {"redact", "fault", "input", "scenarios", "units", "trial", "baseline", "scan", "kubernetes", "workload/kube", "runlog", "runs", "reports",
 		"session", "session/cluster", "session/event"},
-	"operator": {"fault", "input", "scenarios", "units", "trial", "baseline", "loadgen", "kubernetes", "kubernetes/agent", "workload/kube", "reports",
+	"operator": {"redact", "fault", "input", "scenarios", "units", "trial", "baseline", "loadgen", "kubernetes", "kubernetes/agent", "workload/kube", "reports",
 		"operator/api", "operator/policy"}, // no session: it decides nothing about a trial
-	"operator/pod": {"fault", "scenarios", "units", "trial", "kubernetes", "workload/kube", "session/runner", "sources", "gitops", "runs", "reports", "session", "session/cluster", "session/event",
+	"operator/pod": {"redact", "fault", "scenarios", "units", "trial", "kubernetes", "workload/kube", "session/runner", "sources", "gitops", "runs", "reports", "session", "session/cluster", "session/event",
 		"operator/api", "operator/policy", "operator/archive"},
 	"session/event":  {"trial", "autoscaling", "runlog", "reports", "session/runner"},
 	"session/runner": {"scenarios", "trial", "trial/metric", "autoscaling", "observer", "loadgen", "workload"},

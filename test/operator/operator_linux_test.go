@@ -86,6 +86,11 @@ func mistakes(w *world) {
 	w.awaitRun("waits", api.Queued, "free place")
 	w.setFile("new", strings.Replace(file("new"), "20/s", "fast", 1))
 	w.awaitRun("waits", api.Refused, "scenarios.yaml:3:")
+	w.setFile("new", strings.Replace(file("new"), "path: /", "path: orders?token=planted-in-a-mistake&to=/", 1))
+	w.awaitCondition("new", "Valid", "False", "orders?token=")
+	if text := w.run("describe", "loadtest/new"); strings.Contains(text, "planted") {
+		w.Errorf("a secret shows:\n%s", text)
+	}
 	w.setFile("new", strings.Replace(file("new"), "name: app", "name: main", 1))
 	w.awaitCondition("new", "Valid", "False", `has no container "main"; it has app`)
 	w.ask("stray", "none")

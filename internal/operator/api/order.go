@@ -9,6 +9,8 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/plimsoll/plimsoll/internal/redact"
 )
 
 // What a namespace sets aside for runs. No field can name another ServiceAccount or Secret.
@@ -70,9 +72,9 @@ func Hash(parts ...any) string {
 // MessageSize is the most bytes of a message in a status.
 const MessageSize = 4000
 
-// Clip shortens a text to so many bytes.
+// Clip makes a text fit for a status or an event: it hides secrets, and shortens it to so many bytes.
 func Clip(text string, size int) string {
-	if len(text) <= size {
+	if text = redact.New(nil).Text(text); len(text) <= size {
 		return text
 	}
 	return strings.ToValidUTF8(text[:size-len("…")], "") + "…"

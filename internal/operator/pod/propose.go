@@ -14,6 +14,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/gitops"
 	"github.com/plimsoll/plimsoll/internal/operator/api"
+	"github.com/plimsoll/plimsoll/internal/redact"
 	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/sources"
 )
@@ -31,6 +32,13 @@ func (p *Pod) Propose(ctx context.Context) error {
 	if err != nil {
 		outcome = "not opened: " + err.Error()
 	}
+	var tokens []string
+	for _, name := range []string{"GITHUB_TOKEN", "GH_TOKEN", "GITLAB_TOKEN"} {
+		if token, _ := p.LookupEnv(name); token != "" {
+			tokens = append(tokens, token)
+		}
+	}
+	outcome = redact.New(tokens).Foreign(outcome) // git repeats what its server says
 	return cmp.Or(ctx.Err(), os.WriteFile(filepath.Join(p.Shared, proposalName), []byte(outcome), 0o644))
 }
 
