@@ -103,6 +103,8 @@ metadata:
   labels: {app.kubernetes.io/part-of: plimsoll}
 rules:
 - {apiGroups: [apps], resources: [deployments], verbs: [create, delete]}
+# A Job without Pods, at whose deadline the cluster removes the copy of a killed run; may be left out.
+- {apiGroups: [batch], resources: [jobs], verbs: [create, list, delete]}
 # The copy's own Service, by which a service mesh routes to it. The copy owns it, so the cluster deletes both together.
 # May be left out; then the load goes to the address of the copy's Pod.
 - {apiGroups: [""], resources: [services], verbs: [create]}

@@ -24,6 +24,9 @@ const (
 // Modes are those of a user, in the order of the table.
 func Modes() []Mode { return []Mode{Read, Nodes, Tune, Copy, VPA, Load, Reader, Proxy} }
 
+// CleanUp is what the Job with the deadline gives.
+const CleanUp = "the removal of the copy by the cluster if the run is killed"
+
 // Rule is what a mode needs of one API group.
 type Rule struct {
 	Group     string
@@ -74,6 +77,7 @@ func Rules(m Mode) []Rule {
 	case Copy:
 		return []Rule{
 			{Group: "apps", Resources: []string{"deployments"}, Verbs: []string{"create", "delete"}, Gives: "a copy to test, and its removal"},
+			{Group: "batch", Resources: []string{"jobs"}, Verbs: []string{"create", "list", "delete"}, Gives: CleanUp, Optional: true},
 			{Resources: []string{"services"}, Verbs: []string{"create"}, Gives: "a Service for the copy, without which a service mesh does not route to it", Optional: true, Seldom: true},
 			{Group: "policy", Resources: []string{"poddisruptionbudgets"}, Verbs: []string{"list"}, Gives: "the labels of the copy's Pod, by which network policies know it", Optional: true},
 			{Resources: []string{"pods/ephemeralcontainers"}, Verbs: []string{"patch"}, Gives: "the name of a slow dependency", Optional: true, Seldom: true},

@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
@@ -33,7 +34,8 @@ func (r *Run) confirm(ctx context.Context) error {
 	if r.Live {
 		r.Tell.Notice(r.livePlan(plan))
 	} else {
-		r.Tell.Notice(copyPlan(r.workload.Original(), plan, r.workload.File(), r.estimate(plan), r.missing, !r.NoGuard))
+		refused := slices.ContainsFunc(r.missing, func(m preflight.Missing) bool { return strings.HasPrefix(m.What, preflight.CleanUp) })
+		r.Tell.Notice(copyPlan(r.workload.Original(), plan, r.workload.File(), r.estimate(plan), r.missing, !r.NoGuard && !refused))
 	}
 	if r.Trials.Search && r.Goal.Shaped {
 		r.Tell.Notice(fmt.Sprintf("To confirm the values it sends a burst of some seconds at %d times the soak's rate. With an HPA on CPU, a short trial has up to %d times the highest rate",
