@@ -216,6 +216,9 @@ func (r *Run) runWithSidecars(ctx context.Context, step trial.Step) (trial.Obser
 				return trial.Observation{}, err
 			}
 		}
+		if err := r.copy.Exposed(ctx); err != nil { // as before each trial
+			return trial.Observation{}, err
+		}
 	}
 	return r.runUnderAlarms(ctx, step)
 }
