@@ -168,7 +168,8 @@ func (r *run) choose(ctx context.Context, client *kubernetes.Client) error {
 		return err
 	}
 	if len(targets) == 0 {
-		return fault.BadInput(fmt.Errorf("no workload in namespace %s has the labels %s; \"kubectl get deploy,sts,ds --show-labels\" shows theirs", client.Namespace, r.Selector))
+		return fault.BadInput(fmt.Errorf("no workload in namespace %s has the labels %s; \"kubectl get deploy,sts,ds --show-labels%s\" shows theirs",
+			client.Namespace, r.Selector, client.Context.Flags(client.Namespace)))
 	}
 	var all []member
 	for _, t := range targets {

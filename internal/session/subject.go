@@ -130,7 +130,7 @@ func (s *session) guess(ctx context.Context, path string, rate float64) ([]byte,
 	}
 	if w.Port == 0 {
 		return nil, fmt.Errorf("%s has no port that hits could go to: none of its containers names one, and no probe does; "+
-			"\"plimsoll init %s -o %s\" writes a file in which you can set it", c.Object, c.Object, path)
+			"\"plimsoll init %s%s -o %s\" writes a file in which you can set it", c.Object, c.Object, c.Cluster.ContextFlags(w.Namespace), path)
 	}
 	if c.Path != "" {
 		g.Path, g.Protocol, g.Source = c.Path, scenarios.HTTP1, ""

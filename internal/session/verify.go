@@ -57,8 +57,8 @@ func Verify(ctx context.Context, c VerifyConfig, listen event.Listener) (v produ
 	predicted := prediction(report)
 	if predicted != nil && !has(change.After, report) {
 		if change.At.Before(report.Started) {
-			return v, fmt.Errorf("%s has not changed since the search of %s; \"plimsoll apply\" puts its values on it, and \"plimsoll verify %[1]s\" "+
-				"looks at the change before", report.File.Workload.Object, c.Report)
+			return v, fmt.Errorf("%s has not changed since the search of %s; \"plimsoll apply%s\" puts its values on it, and \"plimsoll verify %[1]s%[3]s\" "+
+				"looks at the change before", report.File.Workload.Object, c.Report, c.Cluster.ContextFlags(report.File.Workload.Namespace))
 		}
 		notes = append(notes, "the workload has other requests or limits than the search recommended, for which the prediction is")
 	}

@@ -75,7 +75,7 @@ func readerSource(ctx context.Context, c *kubernetes.Client, q Question, granted
 		Name:  "kubelets, by a reader Pod",
 		Mode:  Reader,
 		Lacks: "counters for --live, and for a copy whose cgroups the sidecar can't read",
-		Fix:   fmt.Sprintf("an administrator runs: plimsoll preflight --setup (ServiceAccount %s in namespace %s, with nodes/metrics)", q.ReaderAccount, q.Namespace),
+		Fix:   fmt.Sprintf("an administrator runs: plimsoll preflight --setup%s (ServiceAccount %s, with nodes/metrics)", c.Context.Flags(q.Namespace), q.ReaderAccount),
 	}
 	if !granted {
 		s.Detail = "this user may not run it in namespace " + q.Namespace

@@ -126,10 +126,7 @@ func (a *applying) agree(ctx context.Context, changed kube.Target, now trial.Set
 	if err := autoscalers.Apply(ctx); err != nil {
 		return err
 	}
-	for _, command := range autoscalers.UndoCommands() {
-		undo = append(undo, command+flags)
-	}
-	a.autoscalers, a.undo = autoscalers, undo
+	a.autoscalers, a.undo = autoscalers, append(undo, autoscalers.UndoCommands()...)
 	return nil
 }
 

@@ -61,7 +61,7 @@ func (r *Run) withoutSidecar(ctx context.Context, namespace, why string) error {
 		return fmt.Errorf("no further trial could pass, because the counters can't be read; no sidecar: %s; no reader: %s. Or give --prometheus-url", why, missing)
 	default:
 		return fmt.Errorf("no trial could pass, so nothing was started: CPU throttling and kills can't be read: %s\n  No sidecar reads them either: %s\n"+
-			"  Or give --prometheus-url. To create the ServiceAccount by hand, as an administrator of the cluster:\n%s", missing, why, readerCommands(namespace))
+			"  Or give --prometheus-url. To create the ServiceAccount by hand, as an administrator of the cluster:\n%s", missing, why, readerCommands(r.client.Context, namespace))
 	}
 	return nil
 }

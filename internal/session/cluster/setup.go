@@ -54,11 +54,11 @@ subjects: [{kind: ServiceAccount, name: %[1]s, namespace: %[2]q}]
 }
 
 // readerCommands set up the reader by hand.
-func readerCommands(namespace string) string {
+func readerCommands(c kubernetes.Context, namespace string) string {
 	a := readerAccount()
-	return fmt.Sprintf(`    kubectl create clusterrole %[3]s --verb=get --resource=nodes/metrics
-    kubectl -n %[1]s create serviceaccount %[2]s
-    kubectl create clusterrolebinding %[4]s --clusterrole=%[3]s --serviceaccount=%[1]s:%[2]s`, namespace, a.name, a.role, a.binding(namespace))
+	return fmt.Sprintf(`    kubectl create clusterrole %[3]s --verb=get --resource=nodes/metrics%[5]s
+    kubectl -n %[1]s create serviceaccount %[2]s%[5]s
+    kubectl create clusterrolebinding %[4]s --clusterrole=%[3]s --serviceaccount=%[1]s:%[2]s%[5]s`, namespace, a.name, a.role, a.binding(namespace), c.Flags(""))
 }
 
 // whyNoAccount is empty if the namespace has the ServiceAccount.

@@ -23,6 +23,8 @@ type autoscalerChange struct {
 	trial.AutoscalerChange
 	in       store
 	do, undo []byte
+	// flags lead a printed command to its context and namespace.
+	flags string
 }
 
 // PrepareAutoscalers changes nothing. It refuses an autoscaler that somebody would revert.
@@ -39,7 +41,7 @@ func PrepareAutoscalers(ctx context.Context, c *kubernetes.Client, namespace str
 }
 
 func prepareAutoscaler(ctx context.Context, c *kubernetes.Client, namespace string, change trial.AutoscalerChange) (autoscalerChange, error) {
-	one := autoscalerChange{AutoscalerChange: change}
+	one := autoscalerChange{AutoscalerChange: change, flags: c.Context.Flags(namespace)}
 	i := slices.IndexFunc(scalers(), func(s scaler) bool { return s.Name == change.Kind })
 	if i < 0 {
 		return one, errors.New("it is no autoscaler")
@@ -95,7 +97,7 @@ func (all Autoscalers) Undo(ctx context.Context) (err error) {
 	return err
 }
 
-// UndoCommands lack the flags for context and namespace.
+// UndoCommands do what Undo does.
 func (all Autoscalers) UndoCommands() (commands []string) {
 	for _, a := range all {
 		commands = append(commands, a.undoCommand())
@@ -104,5 +106,5 @@ func (all Autoscalers) UndoCommands() (commands []string) {
 }
 
 func (a autoscalerChange) undoCommand() string {
-	return fmt.Sprintf("kubectl patch %s/%s --type merge%s", a.Kind, a.Name, kubernetes.FlagText("-p", string(a.undo)))
+	return fmt.Sprintf("kubectl patch %s/%s --type merge%s%s", a.Kind, a.Name, kubernetes.FlagText("-p", string(a.undo)), a.flags)
 }
