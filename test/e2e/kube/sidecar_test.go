@@ -109,6 +109,19 @@ func TestSidecarReads(t *testing.T) {
 	}
 }
 
+// metrics-server is the cross-check, also with only the role edit. A trial has to last for two of its readings.
+func TestSidecarAgreesWithMetricsServer(t *testing.T) {
+	t.Parallel()
+	s := sidecarSite(t, "").asEditor(t)
+	s.write(t, file{Trials: 1, Rate: 100, For: time.Minute, Soak: time.Minute})
+	_, printed, _ := s.auto(t, "check")
+	x := s.report(t, printed).Trials[0]
+	readBySidecar(t, x, 1)
+	if c := x.Observation.Containers[0]; c.MetricsServer == nil || c.MetricsServer.CPU < *c.CPU/2 || c.MetricsServer.CPU > *c.CPU*2 {
+		t.Errorf("the sidecar read %v cores, and metrics-server %+v", *c.CPU, c.MetricsServer)
+	}
+}
+
 // A search begins at the most that the cluster allows, and the sidecar still fits.
 func TestSidecarLeavesRoom(t *testing.T) {
 	t.Parallel()
