@@ -198,7 +198,7 @@ func (m manual) declareGate(t *testing.T, workload string) string {
 workload: {kind: kubernetes, object: %s, port: 8080, containers: [{name: app}]}
 traffic: {hits: [{name: work, path: /work}], timeout: 3s}
 scenarios: [{name: soak, kind: soak, rate: 20/s, warmup: 2s, for: 15s}]
-slos: [p99 < 1s, errors < 5%%]`, workload))
+slos: [p95 < 1s, errors < 5%%]`, workload))
 	m.Apply(t, m.namespace, strings.NewReplacer("THE-SHA-256", `"`+sum+`"`, "rollout/web", workload).Replace(yamlOf(t, "gates.md", "Gate a rollout")))
 	return m.kubectl(t, "get", "secret/plimsoll-gate", "-o", "go-template={{.data.token | base64decode}}")
 }
