@@ -110,6 +110,11 @@ func (b *bench) laterSoak(dir string, printed trial.Settings) []string {
 			fmt.Sprintf("--requests=cpu=%v,memory=%v", c.CPURequest, c.MemoryRequest), fmt.Sprintf("--limits=cpu=%v,memory=%v", c.CPULimit, c.MemoryLimit))
 	}
 	b.cluster.Kubectl(b.t, "-n", b.namespace, "rollout", "status", "deploy/web", "--timeout=5m")
+	live := strings.TrimSpace(b.cluster.Kubectl(b.t, "-n", b.namespace, "get", "pods", "-l", "app=web", "-o", "name"))
+	for _, c := range printed { // the live Pod is idle, and the node needs its room for the copies
+		b.cluster.Kubectl(b.t, "-n", b.namespace, "patch", live, "--subresource=resize",
+			"-p", fmt.Sprintf(`{"spec":{"containers":[{"name":%q,"resources":{"requests":{"cpu":"10m"}}}]}}`, c.Container))
+	}
 	return args
 }
 

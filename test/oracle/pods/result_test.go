@@ -63,7 +63,7 @@ func measure(t *testing.T, cmd *exec.Cmd, dir string) {
 	if err == nil {
 		err = json.Unmarshal(report, &r)
 	}
-	if err != nil || len(r.Trials) == 0 || r.Trials[len(r.Trials)-1].Verdict.Judgement == trial.Inconclusive {
+	if err != nil || len(r.Trials) == 0 || r.Result.Outcome == trial.Interrupted || r.Trials[len(r.Trials)-1].Verdict.Judgement == trial.Inconclusive {
 		t.Errorf("%v: %v\n%s", cmd.Args, errors.Join(ended, err), text)
 		return
 	}
