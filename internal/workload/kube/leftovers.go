@@ -24,7 +24,7 @@ func Leftovers(ctx context.Context, c *kubernetes.Client, namespace string) ([]T
 	}
 	for _, k := range []kind{deployment, statefulSet, daemonSet, rollout} {
 		found, err := scaler{Name: k.Name, Resource: k.Resource}.list(ctx, c, namespace)
-		if err != nil {
+		if err != nil && (k.Name != rollout.Name || !apierrors.IsForbidden(err)) { // the role edit may lack Rollouts; a Lease still shows a run on one
 			return nil, err
 		}
 		for _, o := range found {
