@@ -1,17 +1,20 @@
 package kube
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-containerregistry/pkg/name"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/internal/image"
 	"github.com/plimsoll/plimsoll/test/built"
@@ -244,7 +247,7 @@ func TestLongGates(t *testing.T) {
 		m.awaitField(t, "rollout/web", ".status.abort", "true")
 		verdicts(t, m)
 		hash := m.kubectl(t, "get", "rollout/web", "-o", "jsonpath={.status.currentPodHash}")
-		if events := m.kubectl(t, "get", "events", "-o", "name"); strings.Contains(events, "web-"+hash+"-") {
+		if events := m.kubectl(t, "get", "events", "--field-selector=involvedObject.kind=Pod", "-o", "name"); strings.Contains(events, "web-"+hash+"-") {
 			t.Errorf("the slower version had a Pod:\n%s", events)
 		}
 	})
@@ -272,15 +275,32 @@ spec:
     stepWeight: 50
 `+hooks)
 		m.awaitField(t, "canary/web", ".status.phase", "Initialized")
+		weights := m.watchWeights(t)
 		m.kubectl(t, "patch", "deploy/web", "--type=json", "-p", changed)
 		m.kubectl(t, "wait", "loadtest/web", "--for=jsonpath={.status.lastVerdict}", "--timeout=10m")
 		m.awaitField(t, "canary/web", ".status.phase", "Succeeded")
 		m.kubectl(t, "patch", "deploy/web", "--type=json", "-p", slower)
 		m.awaitField(t, "canary/web", ".status.phase", "Failed")
 		verdicts(t, m)
-		events := m.kubectl(t, "get", "events", "--field-selector=involvedObject.kind=Canary", "-o", `jsonpath={range .items[*]}{.count} {.message}{"\n"}{end}`)
-		if shifts := regexp.MustCompile(`(?m)^.*canary weight 50$`).FindAllString(events, -1); len(shifts) != 1 || !strings.HasPrefix(shifts[0], "1 ") {
-			t.Errorf("only the first version should have got traffic:\n%s", events)
+		if got := weights(); got != "0 50 0" {
+			t.Errorf("the canary had the weights %q; only the first version should have got traffic", got)
 		}
 	})
+}
+
+// watchWeights follows the share of traffic that Flagger gives the canary. Its events would not do: it drops them when there are many.
+func (m manual) watchWeights(t *testing.T) (end func() string) {
+	ingresses, err := m.Clients.NetworkingV1().Ingresses(m.namespace).Watch(t.Context(), metav1.ListOptions{FieldSelector: "metadata.name=web-canary", ResourceVersion: "0"})
+	must(t, err)
+	seen := make(chan string, 1)
+	go func() {
+		weights := []string{"0"}
+		for e := range ingresses.ResultChan() {
+			if i, ok := e.Object.(metav1.Object); ok {
+				weights = append(weights, cmp.Or(i.GetAnnotations()["nginx.ingress.kubernetes.io/canary-weight"], "0"))
+			}
+		}
+		seen <- strings.Join(slices.Compact(weights), " ")
+	}()
+	return func() string { ingresses.Stop(); return <-seen }
 }
