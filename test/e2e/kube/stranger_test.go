@@ -14,6 +14,7 @@ import (
 )
 
 // The README's commands need only the role edit, and do no harm whatever happens to them. See ../stranger.sh.
+// With -vm the service runs on the node with systemd and cgroup v2: make e2e-v2 ONLY=TestStranger.
 func TestStranger(t *testing.T) {
 	t.Parallel() // nothing is measured
 	c := shared.Start(t)
@@ -27,6 +28,9 @@ func TestStranger(t *testing.T) {
 		t.Helper()
 		cmd := exec.CommandContext(t.Context(), "../stranger.sh", step)
 		cmd.Env = append(c.Environment(), "WORK="+work, "XDG_CONFIG_HOME="+work, "PLIMSOLL_BIN="+program, "WEB="+kube.PlimsollImage, fmt.Sprint("KILLS=", *strangerKills))
+		if shared.VM {
+			cmd.Env = append(cmd.Env, "NODE="+c.VM)
+		}
 		out, err := cmd.CombinedOutput()
 		t.Logf("%s:\n%s", step, out)
 		if err != nil {
@@ -38,7 +42,7 @@ func TestStranger(t *testing.T) {
 	do("missing") // nobody has loaded it yet
 	c.LoadArchive(t, filepath.Join(work, "plimsoll.tar"))
 	do("kills")
-	if *longRuns {
+	if *longRuns || shared.VM {
 		do("whole")
 	}
 }
