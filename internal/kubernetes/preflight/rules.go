@@ -77,7 +77,8 @@ func Rules(m Mode) []Rule {
 	case Copy:
 		return []Rule{
 			{Group: "apps", Resources: []string{"deployments"}, Verbs: []string{"create", "delete"}, Gives: "a copy to test, and its removal"},
-			{Group: "batch", Resources: []string{"jobs"}, Verbs: []string{"create", "list", "delete"}, Gives: CleanUp, Optional: true},
+			{Group: "batch", Resources: []string{"jobs"}, Verbs: []string{"create"}, Gives: CleanUp, Optional: true},
+			{Group: "batch", Resources: []string{"jobs"}, Verbs: []string{"list", "delete"}, Gives: "the removal of that Job before its deadline", Optional: true, Seldom: true},
 			{Resources: []string{"services"}, Verbs: []string{"create"}, Gives: "a Service for the copy, without which a service mesh does not route to it", Optional: true, Seldom: true},
 			{Group: "policy", Resources: []string{"poddisruptionbudgets"}, Verbs: []string{"list"}, Gives: "the labels of the copy's Pod, by which network policies know it", Optional: true},
 			{Resources: []string{"pods/ephemeralcontainers"}, Verbs: []string{"patch"}, Gives: "the name of a slow dependency", Optional: true, Seldom: true},

@@ -34,8 +34,7 @@ func (r *Run) confirm(ctx context.Context) error {
 	if r.Live {
 		r.Tell.Notice(r.livePlan(plan))
 	} else {
-		refused := slices.ContainsFunc(r.missing, func(m preflight.Missing) bool { return strings.HasPrefix(m.What, preflight.CleanUp) })
-		r.Tell.Notice(copyPlan(r.workload.Original(), plan, r.workload.File(), r.estimate(plan), r.missing, !r.NoGuard && !refused))
+		r.Tell.Notice(copyPlan(r.workload.Original(), plan, r.workload.File(), r.estimate(plan), r.missing, !r.NoGuard && !slices.ContainsFunc(r.missing, isCleanUp)))
 	}
 	if r.Trials.Search && r.Goal.Shaped {
 		r.Tell.Notice(fmt.Sprintf("To confirm the values it sends a burst of some seconds at %d times the soak's rate. With an HPA on CPU, a short trial has up to %d times the highest rate",

@@ -81,6 +81,9 @@ func onCopy(q preflight.Question) preflight.Question {
 
 // concerns is true for what this run needs or would use.
 func (r *Run) concerns(m preflight.Missing, needed []preflight.Mode) bool {
+	if r.NoGuard && isCleanUp(m) {
+		return false
+	}
 	switch m.Mode {
 	case preflight.Nodes:
 		return true
@@ -89,6 +92,8 @@ func (r *Run) concerns(m preflight.Missing, needed []preflight.Mode) bool {
 	}
 	return slices.Contains(needed, m.Mode)
 }
+
+func isCleanUp(m preflight.Missing) bool { return strings.HasPrefix(m.What, preflight.CleanUp) }
 
 // question asks for what every run on w needs.
 func (r *Run) question(w scenarios.Workload) preflight.Question {
