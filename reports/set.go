@@ -49,7 +49,7 @@ func setLines(r Run) (all []string) {
 		all = append(all, sentence(fmt.Sprintf("%s (trial %d)", result.Recovery, result.Recovery.Trial)))
 	}
 	if s := result.Startup; s != nil && s.Ample > 0 {
-		all = append(all, fmt.Sprintf("A start took %s, and %s with ample limits.", units.Startup(s.Took), units.Startup(s.Ample)))
+		all = append(all, fmt.Sprintf("A start took %s, and %s with ample limits.", units.Startup(s.Took), units.Time(s.Ample)))
 	}
 	return all
 }

@@ -93,7 +93,7 @@ func (s *search) startup() (start *trial.Startup, warning string) {
 		warning = fmt.Sprintf("a start takes %s of the %s allowed, and a busy node is slower: raise the CPU, or the time that its probes allow",
 			units.Time(start.Took), units.Time(start.Allowed))
 	case start.Ample > 0 && start.Took > 2*start.Ample+slowerStart:
-		warning = fmt.Sprintf("a start takes %s instead of %s, so rollouts and new replicas take longer", units.Time(start.Took), units.Startup(start.Ample))
+		warning = fmt.Sprintf("a start takes %s instead of %s, so rollouts and new replicas take longer", units.Time(start.Took), units.Time(start.Ample))
 	}
 	return start, warning
 }
