@@ -10,7 +10,8 @@
 #   stranger.sh whole     the check and the search, to their ends
 #
 # KUBECONFIG is the administrator's, and kubectl is in PATH. WEB is an image of plimsoll under another name, for the service; WORK is a
-# folder for the stranger. NODE may name the node of the service.
+# folder for the stranger. NODE may name the node of the service. That one is emulated, and 100 hits/s take a whole core of it, so the
+# check gets a lower rate and looser SLOs there.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 mkdir -p "$WORK"
@@ -102,10 +103,14 @@ kills() {
 }
 
 whole() {
-  local began command
+  local began command line
   for command in check tune; do
     began=$SECONDS
-    typed "$(commands "plimsoll $command")"
+    line=$(commands "plimsoll $command")
+    if [ -n "${NODE:-}" ]; then
+      line=${line/100\/s/"10/s --slo 'p90 < 1s' --slo 'errors < 2%'"}
+    fi
+    typed "$line"
     echo "$command: exit code $code after $((SECONDS - began)) s"
     if [ "$code" != 0 ]; then
       exit 1
