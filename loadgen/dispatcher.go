@@ -28,9 +28,11 @@ type dispatcher struct {
 // replicaLoad: share is the replica's part of maxInFlight, which it has whatever the others do.
 type replicaLoad struct{ inFlight, share int }
 
-// maxLateness is how late a hit may be sent. Later ones are dropped: after a pause of the generator they would be a
-// peak that nobody planned.
-const maxLateness = 10 * time.Millisecond
+// maxLateness is how late a hit may be sent: 10 to 100 ms, the more the looser the SLOs are. Later ones are dropped: after a pause of the
+// generator they would be a peak that nobody planned.
+func maxLateness(tightest time.Duration) time.Duration {
+	return min(max(10*time.Millisecond, maxLag(tightest)), 100*time.Millisecond)
+}
 
 // interruptedGrace replaces a longer Plan.Grace if the run is cancelled.
 const interruptedGrace = time.Second
@@ -86,7 +88,7 @@ func (d *dispatcher) due() (hit hitState, ok bool) {
 		hit.replica, hit.sent = d.turn(), now
 		d.recorder.plan(hit.planned, hit.stage)
 		switch load := d.loads[hit.replica]; {
-		case now-hit.planned > maxLateness:
+		case now-hit.planned > maxLateness(d.plan.TightestSLO):
 			d.recorder.record(hit.ended(outcomeLate, now))
 		case load.inFlight >= load.share && d.inFlight >= d.maxInFlight:
 			hit.sent = notSent

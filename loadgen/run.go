@@ -129,7 +129,7 @@ func runLoad(ctx context.Context, plan Plan, secrets *redact.Filter) (Result, er
 	if run.login != nil && run.login.late.Load() != nil {
 		r.LateLogin = *run.login.late.Load()
 	}
-	if ran.late > max(maxLateness, time.Duration(maxLateRatio*float64(plan.Scenario.Duration()))) {
+	if ran.late > max(maxLateness(plan.TightestSLO), time.Duration(maxLateRatio*float64(plan.Scenario.Duration()))) {
 		r.Invalid = append(r.Invalid, "it began "+units.Time(ran.late)+" later than planned")
 	}
 	if plan.Of > 1 && len(t.teardown) > 0 { // the others may still have hits in flight
