@@ -129,6 +129,8 @@ func what(g trial.Goal, s trial.Step) string {
 		return fmt.Sprintf("%s %s → %s", limitName(c.Limit), c.Resource.Text(c.From), c.Resource.Text(c.To))
 	case s.Purpose == trial.Validate:
 		return "short scenario"
+	case s.Purpose == trial.Confirm && len(s.TightHeaps) > 0:
+		return "soak with a tight heap"
 	case s.Purpose == trial.Confirm:
 		return "confirming soak"
 	case s.Purpose == trial.Shape:

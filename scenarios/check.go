@@ -218,7 +218,7 @@ func (r *reader) finishTuning(d *draft) {
 	t := &d.Tuning
 	t.CPU, t.Memory = slices.Contains(d.tuning.limits, "cpu"), slices.Contains(d.tuning.limits, "memory")
 	if t.QoS == NoCPULimit && !t.CPU && r.sound(&t.QoS, &d.tuning.limits) {
-		r.problem(r.at(&t.QoS), "the CPU request of no-cpu-limit is found by testing it as a limit; add cpu to tuning.limits, or choose burstable")
+		r.problem(r.at(&t.QoS), "no-cpu-limit derives a CPU request; add cpu to tuning.limits, or choose burstable")
 	}
 	r.checkBounds(&d.tuning.bounds)
 	r.chooseScenarios(d)

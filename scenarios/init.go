@@ -236,6 +236,9 @@ tuning:
   # keep: a Guaranteed Pod stays so, a CPU request without a limit gets none, and a CPU limit above the request keeps its room.
   # Or one for all containers: guaranteed, burstable, no-cpu-limit.
   qos: keep
+  # Where the CPU limit is above the request or not set. warm: the request is what the warm service uses, plus headroom.
+  # If your nodes never have CPU to spare, write full-node: the request is then tested as a limit, and is often twice as large.
+  cpu_request: warm
   budget:
     trials: 24
     time: @TIME@

@@ -147,7 +147,7 @@ scenarios: [{name: s, kind: soak, rate: 90/m, for: 1m}, {name: r, kind: steps, f
 			{Name: "r", Kind: Steps, Stages: []Stage{{From: 10, To: 10, For: 5 * time.Second}, {From: 20, To: 20, For: 5 * time.Second}, {From: 30, To: 30, For: 5 * time.Second}}},
 		},
 		SLOs: []SLO{{Metric: metric.ResponseTime, Quantile: 0.999, Strict: true, Time: time.Second, Text: "p99.9 < 1s"}},
-		Tuning: Tuning{Start: Ample, CPU: true, Memory: true, QoS: Burstable, MaxTrials: 24, MaxTime: 30 * time.Minute,
+		Tuning: Tuning{Start: Ample, CPU: true, Memory: true, QoS: Burstable, CPURequest: WarmUsage, MaxTrials: 24, MaxTime: 30 * time.Minute,
 			Headroom: Headroom{CPU: 0.2, Memory: 0.2}, Probe: "r", Confirm: "s", Prices: DefaultPrices()},
 	}
 	if diff := cmp.Diff(want, f, cmp.Comparer(Secret.Equal)); diff != "" {

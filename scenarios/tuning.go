@@ -22,8 +22,17 @@ type QoS string
 const (
 	Guaranteed QoS = "guaranteed"   // request = limit
 	Burstable  QoS = "burstable"    // CPU as above; the memory request is the usage measured at the stated load, ≤ limit
-	NoCPULimit QoS = "no-cpu-limit" // as burstable, and the CPU that was tested is a request without a limit
+	NoCPULimit QoS = "no-cpu-limit" // as burstable, with a CPU request and no CPU limit
 	Keep       QoS = "keep"         // each container keeps its kind of values: Guaranteed, no CPU limit, or a CPU limit above the request
+)
+
+// CPURequest says how the CPU request is found if the limit is above it, or not set.
+type CPURequest string
+
+// The ways to find a CPU request. Results of earlier versions have none, which means FullNode.
+const (
+	WarmUsage CPURequest = "warm"      // what the warm service uses at the peak rate, plus headroom
+	FullNode  CPURequest = "full-node" // the least CPU limit at which a new Pod passes, plus headroom
 )
 
 type Tuning struct {
@@ -32,6 +41,8 @@ type Tuning struct {
 	CPU    bool `json:"cpu"`
 	Memory bool `json:"memory"`
 	QoS    QoS  `json:"qos"`
+	// CPURequest matters only where QoS leaves the CPU limit above the request, or sets none.
+	CPURequest CPURequest `json:"cpu_request,omitempty"`
 	// MaxTrials includes the confirming soak, MaxTime all trials; both > 0.
 	MaxTrials int           `json:"max_trials"`
 	MaxTime   time.Duration `json:"max_time_ns"`
@@ -53,7 +64,7 @@ type Headroom struct {
 func DefaultHeadroom() Headroom { return Headroom{CPU: 0.2, Memory: 0.2} }
 
 func defaultTuning() Tuning {
-	return Tuning{Start: Ample, QoS: Burstable, MaxTrials: 24, MaxTime: 30 * time.Minute, Headroom: DefaultHeadroom(), Prices: DefaultPrices()}
+	return Tuning{Start: Ample, QoS: Burstable, CPURequest: WarmUsage, MaxTrials: 24, MaxTime: 30 * time.Minute, Headroom: DefaultHeadroom(), Prices: DefaultPrices()}
 }
 
 // tuningDraft holds the values that end up outside Tuning, or in another form.
@@ -72,7 +83,9 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 		{key: "bounds", value: object(&d.bounds, "tuning.bounds", func() []field { return boundsFields(&d.bounds, "tuning.bounds") }),
 			doc: "The smallest and largest limits to try, for every container without bounds of its own."},
 		{key: "qos", value: scalar(&t.QoS, choice(Guaranteed, Burstable, NoCPULimit, Keep)),
-			doc: "guaranteed: request = limit. burstable: the same for CPU; the memory request is the usage that was measured. no-cpu-limit: as burstable, and the CPU that was tested becomes a request without a limit. keep: a Guaranteed Pod stays so, a CPU request without a limit gets none, a CPU limit above the request keeps room above it; otherwise as burstable."},
+			doc: "guaranteed: request = limit. burstable: the same for CPU; the memory request is the usage that was measured. no-cpu-limit: as burstable, with a CPU request and no CPU limit. keep: a Guaranteed Pod stays so, a CPU request without a limit gets none, a CPU limit above the request keeps room above it; otherwise as burstable."},
+		{key: "cpu_request", value: scalar(&t.CPURequest, choice(WarmUsage, FullNode)),
+			doc: "How the CPU request is found where qos leaves the CPU limit above it, or sets none. warm: what the warm service uses at the peak rate. full-node: the least CPU with which a new Pod passes, for nodes that never have CPU to spare."},
 		{key: "budget", value: object(nil, "tuning.budget", func() []field {
 			return []field{
 				{key: "trials", value: scalar(&t.MaxTrials, whole(1, 1000)), doc: "The most trials that search or soak. Those that confirm the other scenarios, a burst and an HPA come on top."},
@@ -81,7 +94,7 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 		}), doc: "What the search may spend."},
 		{key: "headroom", value: object(nil, "tuning.headroom", func() []field {
 			return []field{
-				{key: "cpu", value: scalar(&t.Headroom.CPU, percent(0, 2)), doc: "Added to the least CPU limit that passed."},
+				{key: "cpu", value: scalar(&t.Headroom.CPU, percent(0, 2)), doc: "Added to the least CPU limit that passed, or to the CPU that the warm service uses."},
 				{key: "memory", value: scalar(&t.Headroom.Memory, percent(0, 2)), doc: "Added to the least memory limit that passed."},
 			}
 		}), doc: "What is added to the need. It grows by itself if a trial at the recommended value fails."},

@@ -31,7 +31,7 @@ type Goal struct {
 	DefaultCPULimit scenarios.MilliCPU `json:"default_cpu_limit_millicores,omitempty"`
 	// Scalers are the targets of autoscalers on CPU.
 	Scalers []Scaler `json:"scalers,omitempty"`
-	// Heaps whose ceiling is known. FillsHeaps: the workload obeys Step.FullHeaps.
+	// Heaps whose ceiling is known. FillsHeaps: the workload obeys Step.FullHeaps and Step.TightHeaps.
 	Heaps      []Heap `json:"heaps,omitempty"`
 	FillsHeaps bool   `json:"fills_heaps,omitempty"`
 	// SLOs by scenario name: those of the file, then the scenario's own.

@@ -181,6 +181,8 @@ type Evidence struct {
 	Request     int64 `json:"request"`
 	// LeastSafe is the least limit that a soak confirmed, if Recommended is larger or not set.
 	LeastSafe int64 `json:"least_safe_limit,omitempty"`
+	// Warm is the usage that a CPU request follows; nil if the request was tested as a limit.
+	Warm *WarmUse `json:"warm_usage,omitempty"`
 	// Trials of this limit, by number; Passed is the one at Need, 0 if none.
 	Trials []int `json:"trials"`
 	Passed int   `json:"passed_trial"`

@@ -70,6 +70,8 @@ type Step struct {
 	Fresh bool `json:"fresh_replicas"`
 	// FullHeaps names the containers in which a JVM, if there is one, touches its whole heap at the start. Other programs run as always.
 	FullHeaps []string `json:"full_heaps,omitempty"`
+	// TightHeaps names those in which a JVM lets its heap grow only as far as its live data needs, so that garbage hides no plateau.
+	TightHeaps []string `json:"tight_heaps,omitempty"`
 	// Whole marks the soak at values that may be printed.
 	Whole bool `json:"run_whole"`
 	// KilledBefore names the containers that got a SIGKILL without a known cause in the trial before, at the same memory limit.

@@ -35,6 +35,8 @@ type bracket struct {
 	soakNeed int64
 	// room is the least CPU limit above the request, after one failed.
 	room int64
+	// warm: this CPU limit is not searched. It stays at high, 0 for none, unless a trial fails for it. The request follows usage.
+	warm bool
 	// sized: the container needs more memory than it held with ample limits, as a heap does that is sized by the limit.
 	sized bool
 	// files is memory for mapped files that the first Pod on a node needs, and the one that passed did not.
@@ -107,6 +109,8 @@ func (b *bracket) record(t *trial.Trial) {
 func (b *bracket) next(ratio float64) int64 {
 	middle := b.roundUp(math.Sqrt(float64(b.low) * float64(b.high)))
 	switch {
+	case b.warm:
+		return 0
 	case b.plateau >= float64(b.high):
 		return 0 // a short trial can't undercut what a long one has shown
 	case b.earlier != nil && b.high == b.earlier.Need && b.failed != nil:
@@ -124,6 +128,9 @@ func (b *bracket) next(ratio float64) int64 {
 }
 
 func (b *bracket) recommended() int64 {
+	if b.warm {
+		return b.keptLimit()
+	}
 	limit, _ := b.roomForHeap(b.withHeadroom())
 	return limit
 }
@@ -149,6 +156,8 @@ func (b *bracket) raise(t *trial.Trial, heavier float64) {
 	switch {
 	case b.Resource == trial.Memory:
 		b.raises++
+	case b.warm:
+		b.room = b.roundUp(float64(limit) * max(1.5, heavier))
 	case limit > t.Step.Settings.Request(b.Limit):
 		b.room = min(b.roundUp(float64(max(need, limit*3/2))), b.Max)
 	case heavier > fineRatio && need > limit:

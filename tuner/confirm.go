@@ -25,7 +25,7 @@ func proofsOf(g trial.Goal) (before, after []trial.Step) {
 	for _, scenario := range g.Further() {
 		before = append(before, trial.Step{Purpose: trial.Shape, Scenario: scenario.Name, Reason: "scenario " + scenario.Name})
 	}
-	if slices.ContainsFunc(g.Before, func(c trial.ContainerSettings) bool { return hasRoom(g, c.Container) }) {
+	if slices.ContainsFunc(g.Before, func(c trial.ContainerSettings) bool { return needsQuota(g, c.Container) }) {
 		after = append(after, trial.Step{Purpose: trial.Quota, Scenario: g.Tuning.Confirm, Reason: "a Pod on a full node gets only its request: the soak"})
 	}
 	if g.Tuning.Probe != g.Tuning.Confirm {

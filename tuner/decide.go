@@ -24,7 +24,7 @@ import (
 func Decide(goal trial.Goal, trials []trial.Trial) trial.Step {
 	s := newSearch(goal, trials)
 	step := s.settling(s.goal.Timed(s.next()))
-	step.FullHeaps = s.fullHeaps(step)
+	step.FullHeaps, step.TightHeaps = s.fullHeaps(step), s.tightHeaps(step)
 	step.Settings = goal.Allowed(step.Settings)
 	return step
 }
@@ -140,7 +140,9 @@ func (s *search) probe(i int, value int64) trial.Step {
 	l := &s.limits[i]
 	step := s.step(trial.Probe, s.goal.Tuning.Probe, fmt.Sprintf("%s: %s", l.Limit, l.text()))
 	for j := i + 1; j < len(s.limits); j++ {
-		step.Settings = step.Settings.With(s.limits[j].Limit, s.limits[j].ample)
+		if later := &s.limits[j]; !later.warm {
+			step.Settings = step.Settings.With(later.Limit, later.ample)
+		}
 	}
 	return s.withChange(step, l.Limit, value)
 }

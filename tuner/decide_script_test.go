@@ -133,6 +133,14 @@ func (p *play) search(fields map[string]string) (string, error) {
 		switch key {
 		case "qos":
 			f.Tuning.QoS = scenarios.QoS(value)
+		case "cpu_request":
+			f.Tuning.CPURequest = scenarios.CPURequest(value)
+		case "request":
+			f.Workload.Containers[0].Resources.CPURequest = scenarios.MilliCPU(n)
+		case "limit":
+			f.Workload.Containers[0].Resources.CPULimit = scenarios.MilliCPU(n)
+		case "peak":
+			f.Scenarios = append(f.Scenarios, scenarios.Scenario{Name: "peak", Stages: []scenarios.Stage{{From: float64(n), To: float64(n), For: time.Minute}}})
 		case "start":
 			f.Tuning.Start = scenarios.Start(value)
 		case "trials":
@@ -268,6 +276,9 @@ func stepText(s trial.Step) string {
 	if s.Result != nil {
 		for _, e := range s.Result.Evidence {
 			text += fmt.Sprintf("\n  %s: %s", e.Limit, e.LimitReason)
+			if e.Warm != nil {
+				text += "\n    request " + e.RequestReason
+			}
 		}
 		for _, w := range s.Result.Warnings {
 			text += "\n  warning: " + w

@@ -7,13 +7,19 @@ import (
 )
 
 // Expect guesses how many trials a search needs within its budget, and the time of their loads: one with ample limits, four for each
-// limit, and those that confirm. Only the first is not fitted to the service.
+// limit that is searched, and those that confirm. Only the first is not fitted to the service.
 func Expect(g trial.Goal) (trials int, load time.Duration) {
 	confirming := confirmingOf(g)
 	for _, step := range confirming {
 		load += lengthOf(g, step)
 	}
-	probes := min(1+4*len(g.Limits), g.Tuning.MaxTrials-1)
+	probes := 1
+	for _, l := range g.Limits {
+		if l.Resource == trial.Memory || !isWarm(g, l.Container) {
+			probes += 4
+		}
+	}
+	probes = min(probes, max(g.Tuning.MaxTrials-1, 1))
 	return probes + len(confirming), load + g.Fitted(nil).Scenario(g.Tuning.Probe).Duration() + time.Duration(probes-1)*g.Scenario(g.Tuning.Probe).Duration()
 }
 

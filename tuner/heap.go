@@ -7,8 +7,8 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// fullHeaps are the containers whose JVM, if they have one, fills its heap at the start of step: a heap fills sooner or later. A soak runs
-// as production does, since a full heap would hide what grows in it.
+// fullHeaps are the containers whose JVM, if they have one, fills its heap at the start of step: a heap fills sooner or later. Not in a soak:
+// a full heap would hide what grows in it.
 func (s *search) fullHeaps(step trial.Step) (containers []string) {
 	for i := range s.limits {
 		b := &s.limits[i]
@@ -22,6 +22,31 @@ func (s *search) fullHeaps(step trial.Step) (containers []string) {
 		}
 	}
 	return containers
+}
+
+// tightHeaps are the containers whose JVM keeps its heap small while step waits for the plateau. Otherwise garbage touches new pages for an
+// hour after the live data has stopped growing, which looks like a leak.
+func (s *search) tightHeaps(step trial.Step) (containers []string) {
+	for _, l := range s.goal.Limits {
+		heap, _ := s.goal.HeapOf(l.Container)
+		jvm := heap.Fillable && s.goal.FillsHeaps
+		if b := s.bracketOf(l.Limit); b != nil {
+			jvm = b.filled()
+		}
+		if jvm && l.Resource == trial.Memory && step.Settle != nil {
+			containers = append(containers, l.Container)
+		}
+	}
+	return containers
+}
+
+// looseHeap is a heap of which 60% is live, as by default, over one of which 90% is.
+const looseHeap = 1.5
+
+// loosened is the memory that a JVM will use in production if it used that much with a tight heap.
+func (b *bracket) loosened(tight float64) float64 {
+	rest, _ := b.besideHeap()
+	return max(tight, rest+min(looseHeap*(tight-rest), b.ceiling(b.recommended())))
 }
 
 // readJVMs learns of a JVM that neither image nor command line showed. Its flags are not known either, and its default gives the smallest

@@ -23,14 +23,19 @@ func hasRoom(g trial.Goal, container string) bool {
 		(g.Tuning.QoS == scenarios.NoCPULimit || g.Tuning.QoS == scenarios.Keep && c.CPURequest > 0 && (c.CPULimit == 0 || c.CPULimit > c.CPURequest))
 }
 
-// quotas are the values with each CPU request as its limit: a Pod on a full node gets its request and no more.
+// needsQuota: the CPU request of a container with room is found by testing it as a limit.
+func needsQuota(g trial.Goal, container string) bool {
+	return hasRoom(g, container) && g.Tuning.CPURequest != scenarios.WarmUsage
+}
+
+// quotas are the values with each CPU request that needs a quota as its limit: a Pod on a full node gets its request and no more.
 func (s *search) quotas() trial.Settings { return s.withRequests(s.values()) }
 
 // printed are the values to recommend.
 func (s *search) printed() trial.Settings {
 	settings := s.quotas()
 	for i := range settings {
-		if c := &settings[i]; hasRoom(s.goal, c.Container) {
+		if c := &settings[i]; needsQuota(s.goal, c.Container) {
 			c.CPULimit = scenarios.MilliCPU(s.cpuLimit(s.bracketOf(trial.Limit{Container: c.Container, Resource: trial.CPU}), int64(c.CPURequest)))
 		}
 	}
@@ -69,20 +74,25 @@ func (s *search) cpuLimit(b *bracket, request int64) int64 {
 	return max(s.goal.Steps.Down(trial.CPU, limit), request)
 }
 
-// withRequests sets requests. The CPU request is the limit that was tested. The memory request is the usage at the stated load, which the
-// scheduler should count, and half the headroom: another Pod settles a little higher. Under guaranteed it is the limit.
-// If usage is not known, the request is the limit, as in Kubernetes.
+// leastMargin above the usage is one step of a small heap: Go's grows by 4Mi.
+const leastMargin = float64(4 * scenarios.MiB)
+
+// withRequests sets requests. The CPU request is the limit that was tested, or what the warm service uses. The memory request is the usage
+// at the stated load, which the scheduler should count, and half the headroom: another Pod settles a little higher. Forked workers will
+// copy what they share. Under guaranteed the request is the limit, and so it is if usage is not known, as in Kubernetes.
 func (s *search) withRequests(settings trial.Settings) trial.Settings {
 	out := slices.Clone(settings)
 	for i := range out {
 		c := &out[i]
-		if s.goal.Derives(trial.Limit{Container: c.Container, Resource: trial.CPU}) {
+		if b := s.bracketOf(trial.Limit{Container: c.Container, Resource: trial.CPU}); b != nil && b.warm {
+			c.CPURequest = s.warmRequest(b, c.CPULimit)
+		} else if b != nil {
 			c.CPURequest = c.CPULimit
 		}
 		if s.goal.Derives(trial.Limit{Container: c.Container, Resource: trial.Memory}) {
 			c.MemoryRequest = c.MemoryLimit
 			if used, _ := s.memoryUsed(c.Container); used > 0 && !guaranteed(s.goal) {
-				used *= 1 + s.goal.Tuning.Headroom.Memory/2
+				used += max(used*s.goal.Tuning.Headroom.Memory/2, leastMargin) + float64(s.bracketOf(trial.Limit{Container: c.Container, Resource: trial.Memory}).shared)
 				c.MemoryRequest = min(scenarios.Bytes(s.goal.Steps.RoundUp(trial.Memory, used)), c.MemoryLimit)
 			}
 		}
@@ -91,42 +101,63 @@ func (s *search) withRequests(settings trial.Settings) trial.Settings {
 }
 
 // memoryUsed is the working set of the last soak that passed, or of the one that showed the plateau if that is larger. Before one has
-// passed, it is the median of the short trials, and soak is 0.
-func (s *search) memoryUsed(container string) (used float64, soak int) {
+// passed, it is the median of the short trials, and soak is nil.
+func (s *search) memoryUsed(container string) (used float64, soak *trial.Trial) {
 	var all []float64
 	for i := range slices.Backward(s.trials) {
 		t := &s.trials[i]
-		switch _, memory := usageOf(t, container); {
+		switch memory := s.memoryIn(t, container); {
 		case t.Verdict.Judgement != trial.Pass || memory == 0, len(t.Step.FullHeaps) > 0:
 		case t.Step.Soak():
 			if p := s.memory.plateau; p != nil {
-				if _, settled := usageOf(p, container); settled > memory {
-					return settled, p.Number
+				if settled := s.memoryIn(p, container); settled > memory {
+					return settled, p
 				}
 			}
-			return memory, t.Number
+			return memory, t
 		default:
 			all = append(all, memory)
 		}
 	}
 	if len(all) == 0 {
-		return 0, 0
+		return 0, nil
 	}
 	slices.Sort(all)
-	return all[len(all)/2], 0
+	return all[len(all)/2], nil
+}
+
+// memoryIn is the working set of a trial, as it would be with the heap of production.
+func (s *search) memoryIn(t *trial.Trial, container string) float64 {
+	_, used := usageOf(t, container)
+	if b := s.bracketOf(trial.Limit{Container: container, Resource: trial.Memory}); used > 0 && b.heap != nil && slices.Contains(t.Step.TightHeaps, container) {
+		return b.loosened(used)
+	}
+	return used
 }
 
 func (s *search) requestReason(l trial.Limit, settings trial.Settings) string {
 	request := l.Resource.Text(settings.Request(l))
-	switch used, soak := s.memoryUsed(l.Container); {
+	b := s.bracketOf(l)
+	switch {
+	case b.warm:
+		return request + ": " + s.warmReason(b)
 	case l.Resource == trial.CPU:
 		return request + ": the CPU that was tested; on a full node a Pod gets no more than its request"
 	case guaranteed(s.goal):
 		return request + ": equal to the limit (guaranteed)"
+	}
+	used, soak := s.memoryUsed(l.Container)
+	usage := "the usage in short trials"
+	switch {
 	case used == 0:
 		return request + ": the limit, because usage is not known"
-	case soak > 0:
-		return fmt.Sprintf("%s: the usage in the soak of trial %d, and half the headroom", request, soak)
+	case soak != nil && slices.Contains(soak.Step.TightHeaps, l.Container):
+		usage = fmt.Sprintf("the usage in the soak of trial %d, the garbage that a JVM keeps by default", soak.Number)
+	case soak != nil:
+		usage = fmt.Sprintf("the usage in the soak of trial %d", soak.Number)
 	}
-	return request + ": the usage in short trials, and half the headroom"
+	if b.shared > 0 {
+		usage += ", the pages that its workers will copy"
+	}
+	return request + ": " + usage + ", and half the headroom"
 }

@@ -35,7 +35,7 @@ func (s *search) derived() trial.Step {
 	r.Covered, r.NotCovered = s.covered(soak)
 	for i := range s.limits {
 		b := &s.limits[i]
-		if b.raises > 0 {
+		if b.raises > 0 && !b.warm {
 			r.Warnings = append(r.Warnings, fmt.Sprintf("%s got %s of headroom: with less, a trial failed that should have passed", b.Limit, units.Percent(float64(b.recommended()-b.files-b.shared)/float64(b.high)-1)))
 		}
 		if b.Resource == trial.Memory && slices.ContainsFunc(soak.Observation.Containers, func(c trial.ContainerUse) bool {
@@ -114,7 +114,7 @@ func (s *search) evidence(settings, printed trial.Settings) []trial.Evidence {
 	for i := range s.limits {
 		b := &s.limits[i]
 		e := trial.Evidence{Limit: b.Limit, Recommended: settings.Limit(b.Limit), Request: settings.Request(b.Limit), RequestReason: s.requestReason(b.Limit, settings)}
-		if b.passed != nil && b.high < b.ample {
+		if b.passed != nil && b.high < b.ample && !b.warm {
 			e.Need = b.high
 			if b.passed.Step.Settings.Limit(b.Limit) == b.high { // otherwise an earlier search found it
 				e.Passed = b.passed.Number
@@ -134,7 +134,9 @@ func (s *search) evidence(settings, printed trial.Settings) []trial.Evidence {
 				e.Soak = failureAt(t, value)
 			}
 		}
-		e.LimitReason = b.reason(e)
+		if e.LimitReason = b.reason(e); b.warm {
+			e.LimitReason, e.Warm = s.keptReason(b, e), s.warmUse(b.Container)
+		}
 		if limit := printed.Limit(b.Limit); limit != e.Recommended {
 			e.LeastSafe, e.Recommended = e.Recommended, limit
 			e.LimitReason = fmt.Sprintf("a lower limit would save nothing, and leave less room for bursts. The least safe one is %s: %s", b.Resource.Text(e.LeastSafe), e.LimitReason)

@@ -103,7 +103,9 @@ func (s *search) readBegin(t *trial.Trial) {
 	s.firstPass = t
 	for _, l := range s.goal.Limits {
 		b := newBracket(l, s.goal, t)
-		if t.Step.Soak() {
+		if l.Resource == trial.CPU && isWarm(s.goal, l.Container) {
+			s.keepLimit(&b, t)
+		} else if t.Step.Soak() {
 			b.adopt(s.goal.Earlier, t)
 		}
 		s.limits = append(s.limits, b)
@@ -197,7 +199,7 @@ func (s *search) readRoom(t *trial.Trial) {
 func (s *search) values() trial.Settings {
 	settings := base(s.goal)
 	for i := range s.limits {
-		settings = settings.With(s.limits[i].Limit, s.limits[i].recommended())
+		settings = s.limits[i].set(settings, s.limits[i].recommended())
 	}
 	return settings
 }

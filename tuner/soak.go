@@ -31,7 +31,7 @@ func (s *search) readSoak(t *trial.Trial) {
 		s.readAmpleSoak(t)
 	case t.Verdict.Judgement == trial.Pass:
 		k.passed, k.unexplained = nil, 0
-		if s.readMemory(t) {
+		if s.readMemory(t) && len(t.Step.TightHeaps) == 0 { // only a soak that runs as production does confirms
 			k.passed = t
 		}
 	default:
@@ -128,6 +128,9 @@ func (s *search) soak() (step trial.Step, open bool) {
 	settings := s.printed()
 	step = s.step(trial.Confirm, s.goal.Tuning.Confirm, "every limit is settled: a soak on fresh replicas at exactly "+s.textOf(settings))
 	step.Settings, step.Whole = settings, true
+	if len(s.tightHeaps(s.settling(s.goal.Timed(step)))) > 0 {
+		step.Reason = "how much live data does the JVM keep? A soak with a heap that grows only as far as it must, at " + s.textOf(settings)
+	}
 	switch {
 	case m.growing && s.hasMoreTime(m.last) && s.fitsBudget(step, false):
 		step = m.last.Step

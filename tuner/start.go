@@ -71,6 +71,10 @@ func earlierSettings(g trial.Goal) trial.Settings {
 		}
 	}
 	for _, l := range g.Limits {
+		if l.Resource == trial.CPU && isWarm(g, l.Container) {
+			settings = withCPULimit(settings, l.Container, g.Earlier.Settings.Limit(l.Limit))
+			continue
+		}
 		value := g.Steps.Up(l.Resource, g.Earlier.Under().Limit(l.Limit))
 		if value < l.Min || value > l.Max {
 			return nil

@@ -61,3 +61,34 @@ func (p Program) heapOptions() []string {
 
 // FillNotice is what a JVM prints first if FillVariable is set.
 const FillNotice = "Picked up " + FillVariable
+
+// tightOptions make a heap grow only once 90% of it is live after a collection; the default is 60%. A JVM refuses a maximum below the
+// minimum, so that is set too, to its default.
+const tightOptions = "-XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=70"
+
+// HeapChanges name the containers whose JVM does not run as in production: see trial.Step.FullHeaps and TightHeaps.
+type HeapChanges struct{ Full, Tight []string }
+
+// Any is true if a container is named.
+func (h HeapChanges) Any() bool { return len(h.Full)+len(h.Tight) > 0 }
+
+// Has is true if this container is named.
+func (h HeapChanges) Has(container string) bool {
+	return slices.Contains(h.Full, container) || slices.Contains(h.Tight, container)
+}
+
+// Equal is true if both name the same containers.
+func (h HeapChanges) Equal(other HeapChanges) bool {
+	return slices.Equal(h.Full, other.Full) && slices.Equal(h.Tight, other.Tight)
+}
+
+// Options are for the end of FillVariable; "" if the container runs as always.
+func (h HeapChanges) Options(container string, p Program, limit scenarios.Bytes) string {
+	switch {
+	case slices.Contains(h.Full, container) && limit > 0: // without a limit, the heap is a share of the machine
+		return p.FillOptions(limit)
+	case slices.Contains(h.Tight, container):
+		return tightOptions
+	}
+	return ""
+}

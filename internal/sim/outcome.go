@@ -12,14 +12,14 @@ import (
 
 // Draws are the random part of one run: standard normal values. Zero is fresh replicas without noise.
 type Draws struct {
-	warm      bool // the replicas served an earlier run
-	long      bool // a minute or more
-	latency   float64
-	usage     float64
-	memory    []float64 // one per container
-	disturbed bool
-	fullHeaps []string // as trial.Step has them
-	drift     float64  // of CPU usage in another hour, as a ratio
+	warm                  bool // the replicas served an earlier run
+	long                  bool // a minute or more
+	latency               float64
+	usage                 float64
+	memory                []float64 // one per container
+	disturbed             bool
+	fullHeaps, tightHeaps []string // as trial.Step has them
+	drift                 float64  // of CPU usage in another hour, as a ratio
 }
 
 func (s *Service) draw(r *rand.Rand) Draws {
@@ -88,7 +88,7 @@ func (s *Service) at(settings trial.Settings, d Draws, rate float64, leaked []fl
 			p.wanted *= 1 + c.Later
 		}
 		if c.BesideHeap > 0 {
-			c.asJVM(p, float64(set.MemoryLimit), math.Exp(noise), leaked[i], slices.Contains(d.fullHeaps, c.Name))
+			c.asJVM(p, float64(set.MemoryLimit), math.Exp(noise), leaked[i], d)
 		} else {
 			p.wanted *= c.gcFactor(float64(set.MemoryLimit), float64(c.Anon))
 			c.underMemoryLimit(p, float64(set.MemoryLimit), math.Exp(noise), leaked[i])
@@ -176,14 +176,17 @@ func (c *Container) underMemoryLimit(p *containerRun, limit, noise, leaked float
 	p.mapped = min(p.mapped, p.file)
 }
 
-// asJVM sets the same for a heap that holds the live data and the leak. It has touched half as much again as is live, or all of itself if it
-// is full. Without a limit it has a share of 16Gi.
-func (c *Container) asJVM(p *containerRun, limit, noise, leaked float64, full bool) {
+// asJVM sets the same for a heap that holds the live data and the leak. It has touched half as much again as is live, a tenth more if it
+// is tight, or all of itself if it is full. Without a limit it has a share of 16Gi.
+func (c *Container) asJVM(p *containerRun, limit, noise, leaked float64, d Draws) {
 	limit = cmp.Or(limit, float64(16*scenarios.GiB))
 	live, heap := float64(c.Anon)*noise+leaked, float64(trial.Heap{Share: c.HeapShare, SmallShare: c.SmallHeapShare}.Ceiling(scenarios.Bytes(limit)))
 	touched := min(1.5*live, heap)
-	if full {
+	switch {
+	case slices.Contains(d.fullHeaps, c.Name):
 		touched = heap
+	case slices.Contains(d.tightHeaps, c.Name):
+		touched = min(1.1*live, heap)
 	}
 	p.wanted *= c.gcFactor(heap/c.HeapShare, live)
 	switch p.anon = touched + float64(c.BesideHeap)*noise; {

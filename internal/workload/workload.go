@@ -6,6 +6,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/runtimes"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -36,11 +37,11 @@ type Scaler interface {
 	Scale(replicas int) error
 }
 
-// HeapFiller is a Workload that obeys trial.Step.FullHeaps.
-type HeapFiller interface {
-	// FillHeaps takes effect with the next Apply, which replaces replicas that were started otherwise.
-	FillHeaps(containers []string) error
-	// JVMs are those of the containers in which a JVM has said since then that it obeys. It lacks any whose output can't be read.
+// HeapChanger is a Workload that obeys trial.Step.FullHeaps and TightHeaps.
+type HeapChanger interface {
+	// ChangeHeaps takes effect with the next Apply, which replaces replicas that were started otherwise.
+	ChangeHeaps(runtimes.HeapChanges) error
+	// JVMs are those of the containers with a full heap in which a JVM has said since then that it obeys. It lacks any whose output can't be read.
 	JVMs(ctx context.Context) []string
 }
 

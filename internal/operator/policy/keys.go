@@ -56,7 +56,7 @@ func rules() []rule {
 		{`scenarios\.stages`, "to for", ""},
 		{slos, "query", never},
 		{slos, "below above", ""},
-		{`tuning`, "start limits bounds qos budget headroom probe confirm prices safety", ""},
+		{`tuning`, "start limits bounds qos cpu_request budget headroom probe confirm prices safety", ""},
 		{`tuning\.budget`, "trials time", ""},
 		{`tuning\.prices`, "cpu memory currency node", ""},
 		{`tuning\.prices\.node`, "cpu memory pods", ""},

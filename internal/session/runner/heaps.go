@@ -4,24 +4,27 @@ import (
 	"context"
 	"errors"
 
+	"github.com/plimsoll/plimsoll/internal/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
-// fillHeaps also passes on an empty list, which ends what an earlier step asked for.
-func (r *Runner) fillHeaps(containers []string) error {
-	if filler, ok := r.Workload.(workload.HeapFiller); ok {
-		return filler.FillHeaps(containers)
+// changeHeaps also passes on that there is no change, which ends what an earlier step asked for.
+func (r *Runner) changeHeaps(step trial.Step) error {
+	changes := runtimes.HeapChanges{Full: step.FullHeaps, Tight: step.TightHeaps}
+	if changer, ok := r.Workload.(workload.HeapChanger); ok {
+		return changer.ChangeHeaps(changes)
 	}
-	if len(containers) > 0 {
-		return errors.New("this workload can't start with full heaps")
+	if changes.Any() {
+		return errors.New("the heaps of this workload can't be changed")
 	}
 	return nil
 }
 
 // jvms is empty unless the step fills heaps.
 func (t *run) jvms(ctx context.Context) []string {
-	if filler, ok := t.Workload.(workload.HeapFiller); ok && len(t.step.FullHeaps) > 0 {
-		return filler.JVMs(ctx)
+	if changer, ok := t.Workload.(workload.HeapChanger); ok && len(t.step.FullHeaps) > 0 {
+		return changer.JVMs(ctx)
 	}
 	return nil
 }

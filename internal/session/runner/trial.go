@@ -76,7 +76,7 @@ func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 	}
 	scenario, stretched := stretch(step.Load(scenario), r.LeastWindow)
 	r.tell(Progress{Step: step, Phase: Starting, Planned: scenario.Duration()})
-	if err := errors.Join(r.scale(step.Replicas), r.fillHeaps(step.FullHeaps)); err != nil {
+	if err := errors.Join(r.scale(step.Replicas), r.changeHeaps(step)); err != nil {
 		return trial.Observation{}, err
 	}
 	began := time.Now()

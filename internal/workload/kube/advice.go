@@ -37,15 +37,15 @@ func (k *Copy) adapt(e *edit) error {
 	for _, c := range kubernetes.LongRunning(t.Spec) {
 		own := runtimes.AdviceOn(c.Name, k.advice)
 		limits, _ := settingsIn(now.Spec).Of(c.Name)
-		fills := slices.Contains(k.toFill, c.Name) && limits.MemoryLimit > 0 // without a limit, the heap is a share of the node
-		if len(own) == 0 && !fills && !slices.Contains(k.filled, c.Name) {
+		options := k.nextHeaps.Options(c.Name, programOf(followed(c, own)), limits.MemoryLimit)
+		if len(own) == 0 && options == "" && !k.heaps.Has(c.Name) {
 			continue
 		}
 		if len(own) > 0 {
 			c = followed(c, own)
 		}
-		if fills {
-			c.Env = withJavaOptions(c, programOf(c).FillOptions(limits.MemoryLimit))
+		if options != "" {
+			c.Env = withJavaOptions(c, options)
 		}
 		fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&c)
 		if err != nil {

@@ -23,7 +23,7 @@ func (k *Kube) replace(ctx context.Context, settings trial.Settings) error {
 	if err != nil {
 		return fmt.Errorf("change %s: %w", k.target, err)
 	}
-	k.mark, k.changed, k.settings, k.filled = mark, o, slices.Clone(settings), k.toFill
+	k.mark, k.changed, k.settings, k.heaps = mark, o, slices.Clone(settings), k.nextHeaps
 	return k.replaceStuck(ctx, o)
 }
 

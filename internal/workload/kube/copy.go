@@ -175,7 +175,7 @@ var ErrCopyUnready = errors.New("does not become Ready")
 // says nothing about limits. A kill for memory does: the live Pods would not start again either. So does a start with advised settings,
 // or with full heaps if the copy has started before.
 func (k *Copy) fails() error {
-	if len(k.advice) > 0 || k.started && len(k.filled) > 0 || slices.ContainsFunc(k.file.Workload.Containers, func(c scenarios.Container) bool {
+	if len(k.advice) > 0 || k.started && k.heaps.Any() || slices.ContainsFunc(k.file.Workload.Containers, func(c scenarios.Container) bool {
 		now, _ := k.settings.Of(c.Name)
 		return below(now.CPULimit, c.Resources.CPULimit) || below(now.MemoryLimit, c.Resources.MemoryLimit)
 	}) {

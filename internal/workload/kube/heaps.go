@@ -15,7 +15,7 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-var _ workload.HeapFiller = (*Kube)(nil)
+var _ workload.HeapChanger = (*Kube)(nil)
 
 // Heaps are those of the user's own Pods whose ceiling is known.
 func (k *deployed) Heaps() (all []trial.Heap) {
@@ -27,12 +27,12 @@ func (k *deployed) Heaps() (all []trial.Heap) {
 	return all
 }
 
-// FillHeaps implements workload.HeapFiller.
-func (k *Kube) FillHeaps(containers []string) error {
-	if len(containers) > 0 && !k.options.OnCopy {
-		return errors.New("only a copy starts with full heaps; leave out --live")
+// ChangeHeaps implements workload.HeapChanger.
+func (k *Kube) ChangeHeaps(changes runtimes.HeapChanges) error {
+	if changes.Any() && !k.options.OnCopy {
+		return errors.New("only the heaps of a copy are changed; leave out --live")
 	}
-	k.toFill = slices.Clone(containers)
+	k.nextHeaps = changes
 	return nil
 }
 
@@ -42,7 +42,7 @@ const (
 	logWithin    = 5 * time.Second
 )
 
-// JVMs implements workload.HeapFiller. Nothing of the logs is kept.
+// JVMs implements workload.HeapChanger. Nothing of the logs is kept.
 func (k *Kube) JVMs(ctx context.Context) []string {
 	pods := k.current()
 	if len(pods) == 0 {
@@ -50,7 +50,7 @@ func (k *Kube) JVMs(ctx context.Context) []string {
 	}
 	ctx, cancel := context.WithTimeout(ctx, logWithin)
 	defer cancel()
-	return slices.DeleteFunc(slices.Clone(k.filled), func(container string) bool {
+	return slices.DeleteFunc(slices.Clone(k.heaps.Full), func(container string) bool {
 		options := &core.PodLogOptions{Container: container, LimitBytes: new(int64(logBeginning))}
 		log, err := k.cluster.Typed.CoreV1().Pods(pods[0].Namespace).GetLogs(pods[0].Name, options).DoRaw(ctx)
 		return err != nil || !strings.Contains(string(log), runtimes.FillNotice)

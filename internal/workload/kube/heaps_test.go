@@ -33,7 +33,7 @@ func TestFullHeapsKeepTheOptionsOfThePod(t *testing.T) {
 			}
 			live := object{unstructuredOf(with(c.before))}
 			k := &Copy{Kube: &Kube{deployed: deployed{live: live}}, manifest: live}
-			if k.FillHeaps([]string{"app"}) == nil {
+			if k.ChangeHeaps(runtimes.HeapChanges{Full: []string{"app"}}) == nil {
 				t.Error("a live workload would fill its heaps")
 			}
 			k.options.OnCopy = true
@@ -42,13 +42,13 @@ func TestFullHeapsKeepTheOptionsOfThePod(t *testing.T) {
 				full []string
 				want string
 			}{{[]string{"app"}, c.after}, {[]string{"app"}, c.after}, {nil, c.before}} {
-				if err := k.FillHeaps(step.full); err != nil {
+				if err := k.ChangeHeaps(runtimes.HeapChanges{Full: step.full}); err != nil {
 					t.Fatal(err)
 				}
 				if err := k.adapt(e); err != nil || !reflect.DeepEqual(e.object, with(step.want)) {
 					t.Errorf("got %v, %v; want %s", e.object, err, step.want)
 				}
-				k.filled = k.toFill
+				k.heaps = k.nextHeaps
 			}
 		})
 	}

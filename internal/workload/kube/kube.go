@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -54,8 +55,8 @@ type Kube struct {
 	replicas atomic.Pointer[[]types.UID]
 	// scaled is the number of Pods that the next trials want; 0: that of the file.
 	scaled int
-	// toFill are the containers whose heaps the next Pods fill, filled those of the newest change.
-	toFill, filled []string
+	// nextHeaps are those of the next Pods, heaps those of the newest change.
+	nextHeaps, heaps runtimes.HeapChanges
 	// doubts are about this trial, lasting about all from now on.
 	doubts, lasting []trial.Doubt
 	// unplaced: the last trial's Pods got no node, image or volume.
@@ -146,7 +147,7 @@ func (k *Kube) WatchPeers(ctx context.Context) func(from, to time.Time) []trial.
 func (k *Kube) Apply(ctx context.Context, settings trial.Settings, fresh bool) (restarted bool, err error) {
 	err = k.patiently(ctx, func(ctx context.Context) error {
 		settings = k.admitted(ctx, k.Subject.fitting(settings))
-		k.kept = !fresh && slices.Equal(k.filled, k.toFill) && k.keeps(settings)
+		k.kept = !fresh && k.heaps.Equal(k.nextHeaps) && k.keeps(settings)
 		k.doubts = nil
 		k.replicas.Store(nil)
 		k.watch.forget(func(p *core.Pod) bool { return p.Annotations[trialAnnotation] == k.mark })

@@ -12,7 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-var _ workload.HeapFiller = (*Local)(nil)
+var _ workload.HeapChanger = (*Local)(nil)
 
 // Heaps are those whose ceiling is known.
 func (l *Local) Heaps() (all []trial.Heap) {
@@ -24,17 +24,17 @@ func (l *Local) Heaps() (all []trial.Heap) {
 	return all
 }
 
-// FillHeaps implements workload.HeapFiller.
-func (l *Local) FillHeaps(containers []string) error {
-	l.toFill = slices.Clone(containers)
+// ChangeHeaps implements workload.HeapChanger.
+func (l *Local) ChangeHeaps(changes runtimes.HeapChanges) error {
+	l.nextHeaps = changes
 	return nil
 }
 
-// JVMs implements workload.HeapFiller.
+// JVMs implements workload.HeapChanger.
 func (l *Local) JVMs(context.Context) (all []string) {
 	for _, r := range l.replicas {
 		for _, c := range r.containers {
-			if c.jvm.Load() && slices.Contains(l.filled, c.spec.Name) && !slices.Contains(all, c.spec.Name) {
+			if c.jvm.Load() && slices.Contains(l.heaps.Full, c.spec.Name) && !slices.Contains(all, c.spec.Name) {
 				all = append(all, c.spec.Name)
 			}
 		}
@@ -42,21 +42,22 @@ func (l *Local) JVMs(context.Context) (all []string) {
 	return all
 }
 
-// withFullHeaps is the file by which the next replicas start.
-func (l *Local) withFullHeaps(settings trial.Settings) scenarios.File {
+// withChangedHeaps is the file by which the next replicas start.
+func (l *Local) withChangedHeaps(settings trial.Settings) scenarios.File {
 	file := l.file
 	file.Workload.Containers = slices.Clone(file.Workload.Containers)
 	for i, c := range file.Workload.Containers {
 		want, _ := settings.Of(c.Name)
-		if !slices.Contains(l.toFill, c.Name) || want.MemoryLimit == 0 { // without a limit, the heap is a share of the machine
+		p := programOf(c)
+		more := l.nextHeaps.Options(c.Name, p, want.MemoryLimit)
+		if more == "" {
 			continue
 		}
-		p := programOf(c)
 		own, set := p.Env[runtimes.FillVariable]
 		if !set {
 			own = p.Inherited[runtimes.FillVariable]
 		}
-		options := strings.TrimSpace(own + " " + p.FillOptions(want.MemoryLimit))
+		options := strings.TrimSpace(own + " " + more)
 		file.Workload.Containers[i].Env = append(slices.Clip(c.Env), scenarios.Variable{Name: runtimes.FillVariable, Value: scenarios.NewSecret(options)})
 	}
 	return file

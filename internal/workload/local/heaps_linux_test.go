@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/plimsoll/plimsoll/internal/runtimes"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -46,7 +47,7 @@ func TestAJVMStartsWithAFullHeap(t *testing.T) {
 				t.Errorf("heaps %+v", heaps)
 			}
 			for _, full := range [][]string{{"app"}, nil} {
-				if err := l.FillHeaps(full); err != nil {
+				if err := l.ChangeHeaps(runtimes.HeapChanges{Full: full}); err != nil {
 					t.Fatal(err)
 				}
 				if restarted, err := l.Apply(t.Context(), limits(0, limit), false); err != nil || !restarted {

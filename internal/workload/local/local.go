@@ -12,6 +12,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/observer/cgroup"
@@ -37,8 +38,8 @@ type Local struct {
 	generation int
 	// files that the workload had mapped or open, for evict.
 	files map[string]bool
-	// toFill are the containers whose heaps the next replicas fill, filled those of the present ones.
-	toFill, filled []string
+	// nextHeaps are those of the next replicas, heaps those of the present ones.
+	nextHeaps, heaps runtimes.HeapChanges
 }
 
 var _ workload.Workload = (*Local)(nil)
@@ -100,7 +101,7 @@ func (l *Local) keeps(settings trial.Settings) bool {
 			return false
 		}
 	}
-	return len(l.replicas) == l.file.Workload.Replicas && slices.Equal(l.settings, settings) && slices.Equal(l.filled, l.toFill)
+	return len(l.replicas) == l.file.Workload.Replicas && slices.Equal(l.settings, settings) && l.heaps.Equal(l.nextHeaps)
 }
 
 // Scale implements workload.Scaler.
@@ -128,7 +129,7 @@ func (l *Local) replace(ctx context.Context, settings trial.Settings) error {
 			return err
 		}
 	}
-	l.settings, l.filled = slices.Clone(settings), l.toFill
+	l.settings, l.heaps = slices.Clone(settings), l.nextHeaps
 	return nil
 }
 
@@ -156,7 +157,7 @@ func (l *Local) prepare(number int, settings trial.Settings) (*replica, error) {
 			return nil, fmt.Errorf("limit container %s of replica %d: %w", c.Name, number, err)
 		}
 	}
-	return newReplica(l.withFullHeaps(settings), number, port, groups), nil
+	return newReplica(l.withChangedHeaps(settings), number, port, groups), nil
 }
 
 // stop ends all replicas at the same time, frees their page cache, and removes their cgroups.

@@ -21,7 +21,7 @@ func TestFullHeapsKeepOptionsFromElsewhere(t *testing.T) {
 			file.Workload.Replicas = 1
 			k := takeWith(t, s.client(t), file, workload.Options{OnCopy: true})
 			for _, full := range [][]string{{"app"}, nil} {
-				if err := k.FillHeaps(full); err != nil {
+				if err := k.ChangeHeaps(runtimes.HeapChanges{Full: full}); err != nil {
 					t.Fatal(err)
 				}
 				apply(t, k, 400, false)

@@ -1,0 +1,97 @@
+package trial
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+)
+
+// WarmUse is the CPU that a container used at the end of a trial, in cores.
+type WarmUse struct {
+	Trial int `json:"trial"`
+	// Mean and P95 are of the busiest replica. P95 is of the means over 15 s, as metrics-server reports them.
+	Mean float64 `json:"mean_cores"`
+	P95  float64 `json:"p95_cores"`
+	// AtPeak is P95 at the highest rate of the file. It is more if another scenario is heavier than the trial was.
+	AtPeak float64 `json:"at_peak_cores"`
+}
+
+const (
+	// usageWindow is the resolution of metrics-server.
+	usageWindow = 15 * time.Second
+	// sameRate is what the mean of a short Poisson load may differ from its plan by.
+	sameRate = 1.15
+)
+
+// WarmUseOf takes the end of the constant load of t, on which the trial was judged to have settled. peak is the highest rate that the
+// request has to serve. The result is nil if the usage is not known.
+func WarmUseOf(goal Goal, t Trial, container string, peak float64) (busiest *WarmUse) {
+	o, load := t.Observation, t.Step.Load(goal.Scenario(t.Step.Scenario))
+	from, to := constantPart(load, t.Step.Settle != nil)
+	for i, c := range o.Containers {
+		if c.Container != container || c.CPU == nil {
+			continue
+		}
+		use, rate := WarmUse{Trial: t.Number, Mean: *c.CPU, P95: *c.CPU}, peak
+		if o.Load != nil {
+			rate = o.Load.Offered
+		}
+		if cpu := usageOf(o, i, false).between(from, to); len(cpu.at) >= leastSamples {
+			cpu = cpu.last(0.25)
+			windows := cpu.means(usageWindow)
+			slices.Sort(windows)
+			use.Mean, use.P95 = mean(cpu.values), windows[int(math.Ceil(0.95*float64(len(windows))))-1]
+			rate = offered(o, cpu.at[0], cpu.at[len(cpu.at)-1])
+		}
+		if use.AtPeak = use.P95; rate > 0 && peak > sameRate*rate {
+			use.AtPeak *= peak / rate
+		}
+		if busiest == nil || use.AtPeak > busiest.AtPeak {
+			busiest = &use
+		}
+	}
+	return busiest
+}
+
+// String is like "it used 145m when warm (p95 in trial 7)".
+func (u WarmUse) String() string {
+	text := fmt.Sprintf("it used %s when warm (p95 in trial %d)", coresText(u.P95), u.Trial)
+	if u.AtPeak > u.P95 {
+		text += ", which is " + coresText(u.AtPeak) + " at the peak rate"
+	}
+	return text
+}
+
+func coresText(cores float64) string { return CPU.Text(max(int64(math.Round(cores*1000)), 1)) }
+
+// usageOf is the CPU of the container at that index, in cores.
+func usageOf(o Observation, container int, withWarmup bool) (c course) {
+	for _, s := range o.Seconds {
+		if (withWarmup || !s.Warmup) && container < len(s.Containers) && s.Containers[container].CPU != nil {
+			c.at, c.values = append(c.at, s.At.Hours()), append(c.values, *s.Containers[container].CPU)
+		}
+	}
+	return c
+}
+
+// offered is the mean rate between two times in hours, both included.
+func offered(o Observation, from, to float64) float64 {
+	var rates []float64
+	for _, s := range o.Seconds {
+		if at := s.At.Hours(); at >= from && at <= to {
+			rates = append(rates, s.Offered)
+		}
+	}
+	return mean(rates)
+}
+
+// means divides the course into equal parts of window or a little more; one part if it is shorter.
+func (c course) means(window time.Duration) []float64 {
+	n := min(max(int(math.Round(c.hours()*3600)/window.Seconds()), 1), len(c.at))
+	all := make([]float64, n)
+	for b := range all {
+		all[b] = mean(c.values[b*len(c.at)/n : (b+1)*len(c.at)/n])
+	}
+	return all
+}
