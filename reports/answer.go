@@ -2,7 +2,6 @@ package reports
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -30,6 +29,8 @@ type Answer struct {
 	Below  *trial.Below `json:"failure_below"`
 	Soak   *trial.Below `json:"soak_failure"`
 	Reason string       `json:"reason"`
+	// kept: a CPU limit that was not bisected, because its request follows usage.
+	kept bool
 }
 
 // Answers returns CPU request and limit, then memory request and limit, of each container in the order of the goal.
@@ -52,7 +53,7 @@ func Answers(r Run) []Answer {
 					a.Recommended = new(of(result.Settings, limit))
 				}
 				if setting == "limit" {
-					a.Searched = slices.ContainsFunc(r.Goal.Limits, func(s trial.Searched) bool { return s.Limit == limit })
+					a.Searched, a.kept = r.Goal.Derives(limit), e.Warm != nil
 					a.Below, a.Soak, a.Reason = e.Below, e.Soak, e.LimitReason
 					if e.Need > 0 {
 						a.Need = &e.Need
@@ -134,6 +135,8 @@ func (a Answer) failed() string {
 	switch {
 	case !a.Searched || a.Recommended == nil:
 		return ""
+	case b == nil && a.kept:
+		return "not searched"
 	case b == nil && a.Need == nil:
 		return "nothing lower was tried"
 	case b == nil && a.Resource == trial.CPU:

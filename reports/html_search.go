@@ -39,7 +39,7 @@ func chain(r Run) ([]figure, chainData) {
 	}
 	var figures []figure
 	for _, a := range Answers(r) {
-		if !a.Searched || len(r.Trials) == 0 {
+		if !a.Searched || a.kept && a.worst() == nil || len(r.Trials) == 0 {
 			continue
 		}
 		limit := trial.Limit{Container: a.Container, Resource: a.Resource}

@@ -18,7 +18,10 @@ func saving(r Run) *savingField {
 	if len(result.Settings) == 0 || r.Envelope != nil { // which has other replicas, and its own prices
 		return nil
 	}
-	return new(save(r.Goal.Before, result.Settings, cmp.Or(r.Goal.Pods, r.Goal.Replicas), r.Goal.Tuning.Prices))
+	pods := cmp.Or(r.Goal.Pods, r.Goal.Replicas)
+	s := save(r.Goal.Before, result.Settings, *cmp.Or(result.Kept, &trial.KeptPods{Before: pods, After: pods}), r.Goal.Tuning.Prices)
+	s.Text += whyDearer(r, s)
+	return &s
 }
 
 func saved(r Run) string {
@@ -63,10 +66,12 @@ func priceFact(p scenarios.Prices) (f fact, ok bool) {
 
 // savingField compares the recommended requests with those before, over all replicas.
 type savingField struct {
-	Replicas int      `json:"replicas"`
-	Before   reserved `json:"before"`
-	After    reserved `json:"after"`
-	Text     string   `json:"text"`
+	// Replicas are those with the recommended values. ReplicasBefore differ if an HPA keeps another number with today's.
+	Replicas       int      `json:"replicas"`
+	ReplicasBefore int      `json:"replicas_before,omitempty"`
+	Before         reserved `json:"before"`
+	After          reserved `json:"after"`
+	Text           string   `json:"text"`
 }
 
 // reserved is the sum of the requests of all replicas. null: not known.
@@ -86,8 +91,8 @@ type reserved struct {
 //	whole nodes     = ⌈replicas / Pods per node⌉, Pods per node = ⌊min(node CPU / CPU, node memory / memory, Pods)⌋
 //
 // 40 replicas of 1000m and 1Gi at $17 and $2.50 are 40 cores and 40 GiB for $780. Nodes of 3900m hold 3 each: 14 nodes.
-func save(before, after trial.Settings, replicas int, p scenarios.Prices) savingField {
-	s := savingField{Replicas: replicas}
+func save(before, after trial.Settings, pods trial.KeptPods, p scenarios.Prices) savingField {
+	s := savingField{Replicas: pods.After, ReplicasBefore: pods.Before}
 	var changes, missing []string
 	for _, r := range []trial.Resource{trial.CPU, trial.Memory} {
 		var was, is int64
@@ -98,7 +103,7 @@ func save(before, after trial.Settings, replicas int, p scenarios.Prices) saving
 			if (a == 0) != (b == 0) {
 				known, missing = false, append(missing, l.Resource.Name()+" of "+c.Container)
 			}
-			was, is = was+a*int64(replicas), is+b*int64(replicas)
+			was, is = was+a*int64(pods.Before), is+b*int64(pods.After)
 		}
 		switch {
 		case !known || was == 0:
@@ -110,8 +115,8 @@ func save(before, after trial.Settings, replicas int, p scenarios.Prices) saving
 			changes = changed(changes, float64(was)/float64(scenarios.GiB), float64(is)/float64(scenarios.GiB), "GiB")
 		}
 	}
-	s.Before.count(replicas, p)
-	s.After.count(replicas, p)
+	s.Before.count(pods.Before, p)
+	s.After.count(pods.After, p)
 	if s.Before.CPU != nil || s.Before.Memory != nil {
 		change := cmp.Or(strings.Join(changes, ", "), "reserves as much as before")
 		for _, verb := range []string{"saves", "needs"} {
@@ -119,7 +124,11 @@ func save(before, after trial.Settings, replicas int, p scenarios.Prices) saving
 				change = strings.Replace(change, ", "+verb, " and", 1)
 			}
 		}
-		s.Text = "In requests, this " + change + " over " + units.Count(int64(replicas), "replica") + s.priceText(p) + s.nodesText() + "."
+		over := units.Count(pods.After, "replica")
+		if pods.Before != pods.After {
+			over = fmt.Sprintf("the %s that the HPA will keep instead of %d", over, pods.Before)
+		}
+		s.Text = "In requests, this " + change + " over " + over + s.priceText(p) + s.nodesText() + "."
 	}
 	if len(missing) > 0 {
 		s.Text += fmt.Sprintf(" Not compared: %s, because no request or limit was set.", strings.Join(missing, ", "))

@@ -67,7 +67,7 @@ func pod(cpu scenarios.MilliCPU, memory scenarios.Bytes) trial.Settings {
 // The worked values of save.
 func TestSave(t *testing.T) {
 	p := scenarios.DefaultPrices()
-	s := save(pod(1000, scenarios.GiB), pod(500, 512*scenarios.MiB), 40, p)
+	s := save(pod(1000, scenarios.GiB), pod(500, 512*scenarios.MiB), trial.KeptPods{Before: 40, After: 40}, p)
 	if *s.Before.CPU != 40000 || *s.After.CPU != 20000 || *s.Before.Memory != 40*scenarios.GiB || *s.After.Memory != 20*scenarios.GiB {
 		t.Errorf("%+v", s)
 	}
@@ -113,14 +113,14 @@ func TestSaveText(t *testing.T) {
 		{"larger than a node", pod(8000, gib), pod(500, gib), 1, scenarios.Prices{NodeCPU: 4000, NodeMemory: 4 * gib, NodePods: 10},
 			"In requests, this saves 7.5 of 8 cores over 1 replica."},
 	} {
-		if got := save(c.before, c.after, c.replicas, c.prices).Text; got != c.want {
+		if got := save(c.before, c.after, trial.KeptPods{Before: c.replicas, After: c.replicas}, c.prices).Text; got != c.want {
 			t.Errorf("%s:\n%s, want\n%s", c.name, got, c.want)
 		}
 	}
 }
 
 func TestWhatWasNotSetIsUnknown(t *testing.T) {
-	s := save(trial.Settings{{Container: "app"}}, pod(500, scenarios.GiB), 2, scenarios.DefaultPrices())
+	s := save(trial.Settings{{Container: "app"}}, pod(500, scenarios.GiB), trial.KeptPods{Before: 2, After: 2}, scenarios.DefaultPrices())
 	if s.Before != (reserved{}) || s.After != (reserved{}) {
 		t.Errorf("nothing set before is no saving: %+v", s)
 	}

@@ -32,6 +32,9 @@ func setLines(r Run) (all []string) {
 		all = append(all, "Change with them "+ChangeText(c)+".")
 	}
 	for _, e := range result.Evidence {
+		if e.Warm != nil && result.Verified {
+			all = append(all, Clean(fmt.Sprintf("The CPU request of %s is %s. It was not tested as a limit.", e.Container, e.RequestReason)))
+		}
 		if e.LeastSafe > 0 && result.Verified {
 			all = append(all, fmt.Sprintf("The least safe %s is %s; a limit that low would save nothing.", limitName(e.Limit), e.Resource.Text(e.LeastSafe)))
 		}
@@ -51,7 +54,7 @@ func setLines(r Run) (all []string) {
 	if s := result.Startup; s != nil && s.Ample > 0 {
 		all = append(all, fmt.Sprintf("A start took %s, and %s with ample limits.", units.Startup(s.Took), units.Time(s.Ample)))
 	}
-	return all
+	return append(all, coldLines(r)...)
 }
 
 // conflicts are the errors that remain with the recommended values.

@@ -4,7 +4,9 @@ import (
 	"io"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -37,4 +39,28 @@ func TestOutputsCarryTheWholeSet(t *testing.T) {
 	if !strings.Contains(BesidePatch(r), command) || saving(r).Replicas != 40 {
 		t.Errorf("beside the patch: %s\nsaving: %+v", BesidePatch(r), saving(r))
 	}
+}
+
+func TestAResultSaysWhyItCostsMoreAndWhatAStartTakes(t *testing.T) {
+	cpu := trial.Limit{Container: "app", Resource: trial.CPU}
+	result := &trial.Result{Verified: true, Settings: pod(180, 64<<20), Kept: &trial.KeptPods{Before: 2, After: 2},
+		Evidence: []trial.Evidence{{Limit: cpu, Warm: &trial.WarmUse{AtPeak: 0.15}}},
+		Cold: []trial.ColdUse{{Container: "app", Starting: 1.2, Ready: 7 * time.Second, Warming: 0.6, WarmAfter: time.Minute,
+			Boost: &trial.StartBoost{Factor: 7, ProbePeriod: 5 * time.Second, ProbeFailures: 19}}}}
+	r := Run{Goal: trial.Goal{Before: pod(100, 128<<20), Tuning: scenarios.Tuning{Prices: scenarios.DefaultPrices()}}, Result: &trial.Step{Result: result}}
+	says := func(wants ...string) {
+		t.Helper()
+		text := strings.Join(append(setLines(r), saved(r)), "\n")
+		for _, want := range wants {
+			if !strings.Contains(text, want) {
+				t.Errorf("%q is not in\n%s", want, text)
+			}
+		}
+	}
+	says("It costs more because app needs 150m of CPU at the peak rate, when warm, and requests 100m today.", "factor: 7, durationSeconds: 60",
+		"percentageIncrease: {value: 600}, fixedDuration: {unit: Seconds, value: 67}", "failureThreshold: 19")
+	result.Kept.After, result.Settings = 5, pod(90, 64<<20)
+	says("the 5 replicas that the HPA will keep instead of 2", "It costs more because the HPA will keep 5 Pods")
+	result.Settings, result.Evidence[0], result.Cold[0].WarmRequest = pod(580, 64<<20), trial.Evidence{Limit: cpu, Below: &trial.Below{Value: 450, Trial: 4}}, 180
+	says("because app failed with 450m of CPU in trial 4", "a request of 180m might do instead of 580m, and save $34 a month. That was not tested.")
 }

@@ -1,6 +1,10 @@
 package trial
 
-import "math"
+import (
+	"math"
+	"slices"
+	"time"
+)
 
 // PodUse is the rate of one Pod in a trial, and the mean CPU of one of its containers in cores. ok is false if the trial does not tell
 // what a hit costs: the hits were not all answered by the Pods under test, or these were killed.
@@ -45,19 +49,18 @@ func (d Drift) Ratio() float64 { return d.Most/d.Least - 1 }
 // leastDrifting is the CPU, in cores, below which counters are too coarse to show a drift.
 const leastDrifting = 0.01
 
-// DriftOf returns the largest drift of any container; nil if no two trials can be compared. Those can that passed, with the same
-// scenario and rate, both on fresh replicas or both on warm ones.
+// DriftOf returns the largest drift of any container; nil if no two trials can be compared. Those can that passed far from
+// every limit, at the same rate, and were alike.
 func DriftOf(trials []Trial, containers Settings) (largest *Drift) {
 	for _, c := range containers {
 		for _, a := range trials {
 			rateA, coresA, ok := a.PodUse(c.Container)
-			if !ok || a.Verdict.Judgement != Pass || coresA < leastDrifting {
+			if !ok || a.Verdict.Judgement != Pass || coresA < leastDrifting || len(nearLimits(a.Observation, 0)) > 0 {
 				continue
 			}
 			for _, b := range trials {
 				rateB, coresB, ok := b.PodUse(c.Container)
-				if !ok || b.Number == a.Number || b.Verdict.Judgement != Pass || b.Step.Scenario != a.Step.Scenario ||
-					b.Observation.Fresh != a.Observation.Fresh || math.Abs(rateB/rateA-1) > 0.05 {
+				if !ok || b.Number == a.Number || b.Verdict.Judgement != Pass || math.Abs(rateB/rateA-1) > 0.05 || !alike(a, b, c.Container) || len(nearLimits(b.Observation, 0)) > 0 {
 					continue
 				}
 				d := Drift{c.Container, coresA / rateA, coresB / rateB, a.Number, b.Number}
@@ -68,4 +71,13 @@ func DriftOf(trials []Trial, containers Settings) (largest *Drift) {
 		}
 	}
 	return largest
+}
+
+// alike is true if only the machine can explain why a hit cost more in one trial. A garbage collector works harder in less memory, and a
+// service gets faster the longer it has run.
+func alike(a, b Trial, container string) bool {
+	memory, x, y := Limit{container, Memory}, a.Observation, b.Observation
+	return a.Step.Scenario == b.Step.Scenario && x.Fresh == y.Fresh && a.Step.Settings.Limit(memory) == b.Step.Settings.Limit(memory) &&
+		slices.Equal(a.Step.FullHeaps, b.Step.FullHeaps) && slices.Equal(a.Step.TightHeaps, b.Step.TightHeaps) &&
+		(x.Warmup-y.Warmup).Abs() <= time.Second && (x.Window-y.Window).Abs() <= x.Window/10
 }

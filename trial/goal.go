@@ -55,6 +55,9 @@ type Scaler struct {
 	// It adds a Pod above Utilization, a ratio of the request, or above Average. Both include its tolerance, and one is 0.
 	Utilization float64            `json:"utilization_ratio,omitempty"`
 	Average     scenarios.MilliCPU `json:"average_millicores,omitempty"`
+	Tolerance   float64            `json:"tolerance_ratio,omitempty"`
+	// Window is the part of Delay for which it waits on purpose.
+	Window time.Duration `json:"window_ns,omitempty"`
 	// Delay until it has made a Pod. Meanwhile the load of each Pod grows by Rise every second.
 	Delay time.Duration `json:"delay_ns"`
 	Rise  float64       `json:"rise_hits_per_second_per_second,omitempty"`

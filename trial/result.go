@@ -29,12 +29,12 @@ type Result struct {
 	Autoscalers []AutoscalerChange `json:"autoscalers,omitempty"`
 	// Conflicts are the errors of the rules of compat that remain with Settings and Autoscalers.
 	Conflicts []Conflict `json:"conflicts,omitempty"`
-	// Tested is Settings with the CPU request as limit, if Settings have no CPU limit or a larger one; else nil. A Pod on a full node
+	// Tested is Settings with the CPU request as limit, if that is how a request below the limit was found; else nil. A Pod on a full node
 	// gets its request and no more.
 	Tested Settings `json:"tested,omitempty"`
 	// Replicas that Settings need for the peak; 0: the number of replicas is no part of the result.
 	Replicas int `json:"replicas,omitempty"`
-	// Verified: every scenario passed on fresh replicas at exactly these Settings, and the soak at Tested too.
+	// Verified: every scenario passed on fresh replicas at exactly these limits, and the soak at Tested too.
 	Verified bool `json:"verified"`
 	// Covered says what Settings were tested with, NotCovered what is untested.
 	Covered    string `json:"covered,omitempty"`
@@ -45,6 +45,10 @@ type Result struct {
 	Startup  *Startup  `json:"startup,omitempty"`
 	Recovery *Recovery `json:"recovery,omitempty"`
 	ScaleOut *ScaleOut `json:"scale_out,omitempty"`
+	// Cold is what the start of each container took in the soak, if its CPU is derived.
+	Cold []ColdUse `json:"cold_usage,omitempty"`
+	// Kept is absent without an HPA on CPU.
+	Kept *KeptPods `json:"pods_at_stated_load,omitempty"`
 	// Production compares the result with the live workload; absent without a Prometheus.
 	Production *Production `json:"production,omitempty"`
 	// Machine is that of the nodes which ran the trials; absent outside a cluster.
@@ -137,6 +141,12 @@ type ScaleOut struct {
 	// Held is the rate of the trial. The HPA has to act at Acts or earlier: the rest is what the load rises until a new Pod is Ready.
 	Held float64 `json:"held_hits_per_second"`
 	Acts float64 `json:"acts_hits_per_second"`
+}
+
+// KeptPods is how many Pods an HPA keeps at the stated load: with today's values, and with those of the result.
+type KeptPods struct {
+	Before int `json:"before"`
+	After  int `json:"after"`
 }
 
 // RuntimeAdvice is one setting of a language runtime that contradicts a derived limit.

@@ -30,6 +30,8 @@ type Unsettled struct {
 	PerHour float64 `json:"per_hour"`
 	// Steady is false if the figure only varied too much to rule growth out.
 	Steady bool `json:"steady"`
+	// InHeap: the memory looks flat, but not for so long that data which grows inside a JVM's heap would have shown.
+	InHeap bool `json:"may_grow_in_heap,omitempty"`
 	// Limit of the memory; 0: none.
 	Limit scenarios.Bytes `json:"memory_limit_bytes,omitempty"`
 }
@@ -44,6 +46,8 @@ const (
 	steadyHorizon = 3 * time.Hour
 	// A trend is taken from the last quarter of a trial, and from leastSpan at least.
 	leastSpan = 2 * time.Minute
+	// A tight heap still has a tenth to spare, in which data may grow unseen for some minutes.
+	tightSpan = 5 * time.Minute
 	// In less than leastWritten every service that warms up looks like a leak. A trial that can't go on must last that long to show one.
 	leastWritten = 50 * time.Second
 	// leastHeadroom lets memory settle that has less than this share of room left, as a page cache or a greedy heap does.
@@ -145,10 +149,16 @@ func UnsettledIn(goal Goal, step Step, o Observation) (all []Unsettled) {
 		if u.Steady && step.Settle == nil && memory.hours() < leastWritten.Hours() {
 			u.Steady = false
 		}
-		if at := slices.IndexFunc(goal.Limits, func(l Searched) bool { return l.Limit == Limit{c.Container, Memory} }); sizing && at >= 0 {
-			add(u, memory.staysWithin(u.headroom(goal.Tuning.Headroom.Memory, goal.Limits[at].Min)))
-		} else {
+		at := slices.IndexFunc(goal.Limits, func(l Searched) bool { return l.Limit == Limit{c.Container, Memory} })
+		if !sizing || at < 0 {
 			add(u, !u.aboutToFill())
+			continue
+		}
+		room := u.headroom(goal.Tuning.Headroom.Memory, goal.Limits[at].Min)
+		add(u, memory.staysWithin(room))
+		if slices.Contains(step.TightHeaps, c.Container) {
+			u.InHeap = true
+			add(u, memory.staysLevel(room))
 		}
 	}
 	for i, c := range o.Containers {
@@ -197,6 +207,8 @@ func (u Unsettled) String() string {
 	switch {
 	case u.Level == 0:
 		return "there are too few samples of " + g.name()
+	case u.InHeap:
+		return g.name() + " has not been level for long enough to rule out that data grows inside its heap"
 	case u.Metric == metric.CPUUse && u.PerHour < 0:
 		return g.name() + " is still falling"
 	case u.Metric == metric.CPUUse:
@@ -267,6 +279,18 @@ func (c course) staysWithin(room float64) bool {
 	return slices.ContainsFunc([]float64{0.25, 0.5, 1}, func(share float64) bool {
 		slope, doubt := c.last(share).slope()
 		return slope+doubt <= allowed
+	})
+}
+
+// staysLevel is true if the figure has changed by less than room an hour for tightSpan or more. A fall counts too: a tight heap shrinks
+// after the start, which would hide a rise.
+func (c course) staysLevel(room float64) bool {
+	if len(c.at) < leastSamples || c.hours() < tightSpan.Hours() {
+		return false
+	}
+	return slices.ContainsFunc([]float64{0.25, 0.5, 1}, func(share float64) bool {
+		slope, doubt := c.last(max(share, tightSpan.Hours()/c.hours())).slope()
+		return math.Abs(slope)+doubt <= room/horizon.Hours()
 	})
 }
 

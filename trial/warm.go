@@ -13,6 +13,8 @@ type WarmUse struct {
 	// Mean and P95 are of the busiest replica. P95 is of the means over 15 s, as metrics-server reports them.
 	Mean float64 `json:"mean_cores"`
 	P95  float64 `json:"p95_cores"`
+	// Rate of all replicas under test meanwhile; 0: not known.
+	Rate float64 `json:"hits_per_second"`
 	// AtPeak is P95 at the highest rate of the file. It is more if another scenario is heavier than the trial was.
 	AtPeak float64 `json:"at_peak_cores"`
 }
@@ -33,19 +35,19 @@ func WarmUseOf(goal Goal, t Trial, container string, peak float64) (busiest *War
 		if c.Container != container || c.CPU == nil {
 			continue
 		}
-		use, rate := WarmUse{Trial: t.Number, Mean: *c.CPU, P95: *c.CPU}, peak
+		use := WarmUse{Trial: t.Number, Mean: *c.CPU, P95: *c.CPU}
 		if o.Load != nil {
-			rate = o.Load.Offered
+			use.Rate = o.Load.Offered
 		}
 		if cpu := usageOf(o, i, false).between(from, to); len(cpu.at) >= leastSamples {
 			cpu = cpu.last(0.25)
 			windows := cpu.means(usageWindow)
 			slices.Sort(windows)
 			use.Mean, use.P95 = mean(cpu.values), windows[int(math.Ceil(0.95*float64(len(windows))))-1]
-			rate = offered(o, cpu.at[0], cpu.at[len(cpu.at)-1])
+			use.Rate = offered(o, cpu.at[0], cpu.at[len(cpu.at)-1])
 		}
-		if use.AtPeak = use.P95; rate > 0 && peak > sameRate*rate {
-			use.AtPeak *= peak / rate
+		if use.AtPeak = use.P95; use.Rate > 0 && peak > sameRate*use.Rate {
+			use.AtPeak *= peak / use.Rate
 		}
 		if busiest == nil || use.AtPeak > busiest.AtPeak {
 			busiest = &use

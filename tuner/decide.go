@@ -172,6 +172,9 @@ func (s *search) fitsBudget(step trial.Step, thenConfirm bool) bool {
 	steps := []trial.Step{step}
 	if thenConfirm {
 		steps = append(steps, confirmingOf(s.goal)...)
+		if s.goal.MayGoOn(s.goal.Tuning.Confirm) && slices.ContainsFunc(s.limits, func(b bracket) bool { return b.filled() }) { // the soak with a tight heap
+			steps = append(steps, trial.Step{Purpose: trial.Confirm, Scenario: s.goal.Tuning.Confirm})
+		}
 	}
 	count := Counted(s.trials)
 	for _, step := range steps {

@@ -43,8 +43,21 @@ func (s *search) tightHeaps(step trial.Step) (containers []string) {
 // looseHeap is a heap of which 60% is live, as by default, over one of which 90% is.
 const looseHeap = 1.5
 
-// loosened is the memory that a JVM will use in production if it used that much with a tight heap.
-func (b *bracket) loosened(tight float64) float64 {
+// looseLevel is what a soak held, with the room in its heap that a collector needs.
+func (b *bracket) looseLevel(soak *trial.Trial) float64 {
+	level := levelOf(soak, b.Container)
+	if rest, _ := b.besideHeap(); slices.Contains(soak.Step.TightHeaps, b.Container) {
+		return max(level, rest+looseHeap*(level-rest))
+	}
+	return level
+}
+
+// loosened is the memory that a JVM will use in production if it used that much with a tight heap. If its flags are not known, neither is
+// what it holds beside the heap: all counts as heap.
+func (s *search) loosened(b *bracket, tight float64) float64 {
+	if _, known := s.goal.HeapOf(b.Container); !known {
+		return looseHeap * tight
+	}
 	rest, _ := b.besideHeap()
 	return max(tight, rest+min(looseHeap*(tight-rest), b.ceiling(b.recommended())))
 }
@@ -96,7 +109,7 @@ func (b *bracket) hidesGrowth(soak *trial.Trial) bool {
 
 // heapFor is the least limit from least on whose heap has room for what a soak with ample memory held.
 func (b *bracket) heapFor(ample *trial.Trial, least int64) int64 {
-	for least < b.Max && b.withFullHeap(least) < levelOf(ample, b.Container) {
+	for least < b.Max && b.withFullHeap(least) < b.looseLevel(ample) {
 		least = b.roundUp(1.02 * float64(least))
 	}
 	return least

@@ -62,7 +62,7 @@ func (s *search) plateauHolds(settings trial.Settings) bool {
 		case b.Resource != trial.Memory || limit >= t.Step.Settings.Limit(b.Limit):
 			return false
 		case b.sizesHeap():
-			return b.withFullHeap(limit) < levelOf(t, b.Container)
+			return b.withFullHeap(limit) < b.looseLevel(t)
 		}
 		return !b.ranOut
 	})

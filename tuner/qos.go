@@ -36,7 +36,7 @@ func (s *search) printed() trial.Settings {
 	settings := s.quotas()
 	for i := range settings {
 		if c := &settings[i]; needsQuota(s.goal, c.Container) {
-			c.CPULimit = scenarios.MilliCPU(s.cpuLimit(s.bracketOf(trial.Limit{Container: c.Container, Resource: trial.CPU}), int64(c.CPURequest)))
+			c.CPULimit = scenarios.MilliCPU(cpuLimit(s.goal, s.bracketOf(trial.Limit{Container: c.Container, Resource: trial.CPU}), int64(c.CPURequest)))
 		}
 	}
 	return settings
@@ -46,10 +46,10 @@ func (s *search) printed() trial.Settings {
 const mostRoom = 2
 
 // cpuLimit is never lower than before, as far as the cluster allows: that would save nothing. If a LimitRange has a default, there can't be none.
-func (s *search) cpuLimit(b *bracket, request int64) int64 {
-	before, _ := s.goal.Before.Of(b.Container)
-	limit := int64(s.goal.DefaultCPULimit)
-	if s.goal.Tuning.QoS == scenarios.Keep {
+func cpuLimit(g trial.Goal, b *bracket, request int64) int64 {
+	before, _ := g.Before.Of(b.Container)
+	limit := int64(g.DefaultCPULimit)
+	if g.Tuning.QoS == scenarios.Keep {
 		limit = cmp.Or(int64(before.CPULimit), limit)
 	}
 	if limit == 0 {
@@ -60,18 +60,18 @@ func (s *search) cpuLimit(b *bracket, request int64) int64 {
 		room = min(room, float64(limit)/float64(before.CPURequest))
 	}
 	limit = max(limit, b.roundUp(room*float64(request)), b.room)
-	for _, r := range s.goal.Ranges {
+	for _, r := range g.Ranges {
 		if r.Resource != trial.CPU || r.Container != "" && r.Container != b.Container {
 			continue
 		}
 		if r.Max > 0 {
 			limit = min(limit, r.Max)
 		}
-		if r.MaxRatio > 0 {
+		if r.MaxRatio > 0 && request > 0 {
 			limit = min(limit, int64(r.MaxRatio*float64(request)))
 		}
 	}
-	return max(s.goal.Steps.Down(trial.CPU, limit), request)
+	return max(g.Steps.Down(trial.CPU, limit), request)
 }
 
 // leastMargin above the usage is one step of a small heap: Go's grows by 4Mi.
@@ -130,7 +130,7 @@ func (s *search) memoryUsed(container string) (used float64, soak *trial.Trial) 
 func (s *search) memoryIn(t *trial.Trial, container string) float64 {
 	_, used := usageOf(t, container)
 	if b := s.bracketOf(trial.Limit{Container: container, Resource: trial.Memory}); used > 0 && b.heap != nil && slices.Contains(t.Step.TightHeaps, container) {
-		return b.loosened(used)
+		return s.loosened(b, used)
 	}
 	return used
 }

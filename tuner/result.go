@@ -22,7 +22,10 @@ func (s *search) derived() trial.Step {
 	}
 	step := s.end(outcome, why)
 	r := step.Result
-	r.Verified, r.ScaleOut = true, s.scaleOut()
+	r.Verified, r.ScaleOut, r.Cold = true, s.scaleOut(), s.coldUses(r.Settings)
+	if s.scaled().unknown() {
+		r.Warnings = append(r.Warnings, "the HPA's target is not changed and not tested: no trial at the load at which it acts could be judged. Tune again when the cluster is quiet")
+	}
 	for _, t := range r.At(s.trials) {
 		if t.Step.Purpose == trial.Burst && t.Verdict.Judgement == trial.Pass {
 			r.Recovery = trial.RecoveryOf(s.goal, t)

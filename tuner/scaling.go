@@ -3,6 +3,7 @@ package tuner
 import (
 	"fmt"
 	"math"
+	"time"
 
 	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/trial"
@@ -15,18 +16,21 @@ const (
 	scalingMargin = 1.1
 	// maxScalings may fail. Then the soak has to do.
 	maxScalings = 2
+	// maxDoubtfulScalings are repeated. They say nothing about the service.
+	maxDoubtfulScalings = 3
 )
 
 // scaling returns a trial at the load at which an HPA acts, plus what the load rises until its new Pod is Ready. A failure raises no limit:
 // the next trial is lighter, and the HPA will have to act earlier.
 func (s *search) scaling() (step trial.Step, open bool) {
-	shown, failed := s.scaled()
-	if len(s.goal.Scalers) == 0 || !s.goal.Shaped || shown != s.soaks.passed || failed >= maxScalings || shown.Observation.Load == nil {
+	tried := s.scaled()
+	shown := tried.shown
+	if len(s.goal.Scalers) == 0 || !s.goal.Shaped || shown != s.soaks.passed || tried.failed >= maxScalings || tried.doubtful >= maxDoubtfulScalings || shown.Observation.Load == nil {
 		return step, false
 	}
 	held := shown.Observation.Load.Throughput
 	rate := min(s.rateOfScalers(shown), s.mostRate(shown))
-	if failed > 0 {
+	if tried.failed > 0 {
 		rate = math.Sqrt(rate * held)
 	}
 	probe := s.goal.Scenario(s.goal.Tuning.Probe)
@@ -35,30 +39,52 @@ func (s *search) scaling() (step trial.Step, open bool) {
 	return step, rate > 1.02*held && s.fitsBudget(step, false)
 }
 
-// scaled returns the trial with the most load that an HPA can rely on, and how many heavier ones did not pass.
-func (s *search) scaled() (shown *trial.Trial, failed int) {
-	shown, printed := s.soaks.passed, s.printed()
+// scalings are what the trials for an HPA have shown.
+type scalings struct {
+	// shown has the most load that an HPA can rely on. The others are counts of heavier trials.
+	shown            *trial.Trial
+	failed, doubtful int
+}
+
+// unknown: trials ran, and none could be judged.
+func (s scalings) unknown() bool {
+	return s.doubtful > 0 && s.failed == 0 && s.shown.Step.Purpose != trial.Scaling
+}
+
+func (s *search) scaled() scalings {
+	all, printed := scalings{shown: s.soaks.passed}, s.printed()
 	for i := range s.trials {
 		switch t := &s.trials[i]; {
 		case t.Step.Purpose != trial.Scaling || !s.sameLimits(t.Step.Settings, printed) || t.Observation.Has(trial.StoppedByUser):
 		case t.Verdict.Judgement == trial.Pass:
-			shown = t
+			all.shown = t
+		case t.Verdict.Judgement == trial.Fail:
+			all.failed++
 		default:
-			failed++
+			all.doubtful++
 		}
 	}
-	return shown, failed
+	return all
 }
 
-// rateOfScalers is what the present targets ask the replicas to hold, by the CPU that each hit took in the soak.
+// rateOfScalers is what the targets ask the replicas to hold, by the CPU that each hit took in the soak. A target below what a warm Pod
+// uses will be raised to that, so that the HPA keeps no more Pods than the stated load needs.
 func (s *search) rateOfScalers(soak *trial.Trial) (rate float64) {
 	for _, scaler := range s.goal.Scalers {
-		used, point := 0.0, float64(scaler.Average)
+		used, busiest, warm, point := 0.0, 0.0, false, float64(scaler.Average)
 		for _, c := range s.printed() {
-			if scaler.Container == "" || scaler.Container == c.Container {
-				cpu, _ := usageOf(soak, c.Container)
-				used, point = used+cpu, point+scaler.Utilization*float64(c.CPURequest)
+			if scaler.Container != "" && scaler.Container != c.Container {
+				continue
 			}
+			mean, _ := usageOf(soak, c.Container)
+			p95 := mean
+			if use := s.warmUse(c.Container); use != nil && isWarm(s.goal, c.Container) {
+				mean, p95, warm = use.Mean*1000, use.P95*1000, true
+			}
+			used, busiest, point = used+mean, busiest+p95, point+scaler.Utilization*float64(c.CPURequest)
+		}
+		if warm {
+			point = max(point, busiest*(1+scaler.Tolerance))
 		}
 		if used > 0 {
 			acts := soak.Observation.Load.Throughput * point / used
@@ -71,8 +97,14 @@ func (s *search) rateOfScalers(soak *trial.Trial) (rate float64) {
 // rise is what the load of all replicas grows by until a new Pod is Ready. No more than a doubling is counted: no target is early enough for
 // the ramp of a load test.
 func (s *search) rise(soak *trial.Trial) (rise float64) {
+	var warming time.Duration // the HPA will wait that long, or cold Pods would drive it up
+	for _, c := range s.coldUses(s.printed()) {
+		if isWarm(s.goal, c.Container) {
+			warming = max(warming, c.WarmAfter)
+		}
+	}
 	for _, scaler := range s.goal.Scalers {
-		lead := scaler.Delay
+		lead := scaler.Delay + max(warming-scaler.Window, 0)
 		if soak.Observation.Startup != nil {
 			lead += *soak.Observation.Startup
 		}
@@ -95,10 +127,11 @@ func (s *search) mostRate(soak *trial.Trial) float64 {
 	return most
 }
 
-// scaleOut is nil without an HPA on CPU.
+// scaleOut is nil without an HPA on CPU, and if its trials could not be judged: they must not lower a target.
 func (s *search) scaleOut() *trial.ScaleOut {
-	t, _ := s.scaled()
-	if len(s.goal.Scalers) == 0 || t.Observation.Load == nil {
+	tried := s.scaled()
+	t := tried.shown
+	if len(s.goal.Scalers) == 0 || tried.unknown() || t.Observation.Load == nil {
 		return nil
 	}
 	held, n := t.Observation.Load.Throughput, float64(max(s.goal.Replicas, 1))

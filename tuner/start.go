@@ -72,7 +72,11 @@ func earlierSettings(g trial.Goal) trial.Settings {
 	}
 	for _, l := range g.Limits {
 		if l.Resource == trial.CPU && isWarm(g, l.Container) {
-			settings = withCPULimit(settings, l.Container, g.Earlier.Settings.Limit(l.Limit))
+			limit := cpuLimit(g, &bracket{Searched: l, steps: g.Steps}, 0) // today's is never lowered
+			if limit > 0 {
+				limit = max(limit, g.Earlier.Settings.Limit(l.Limit))
+			}
+			settings = withCPULimit(settings, l.Container, limit)
 			continue
 		}
 		value := g.Steps.Up(l.Resource, g.Earlier.Under().Limit(l.Limit))

@@ -19,12 +19,13 @@ func isWarm(g trial.Goal, container string) bool {
 func (s *search) keepLimit(b *bracket, first *trial.Trial) {
 	used, _ := usageOf(first, b.Container)
 	need := b.roundUp(used * (1 + b.headroom))
-	b.warm, b.high = true, s.cpuLimit(b, 0)
+	b.warm, b.high = true, cpuLimit(s.goal, b, 0)
 	switch {
-	case first.Step.Soak(): // the limit of an earlier result has just passed
-		b.high = first.Step.Settings.Limit(b.Limit)
-	case b.high > 0 && need > b.high:
-		b.high = max(b.high, min(s.cpuLimit(b, need), b.Max))
+	case b.high == 0:
+	case first.Step.Soak(): // that of an earlier result, if it is larger
+		b.high = max(b.high, first.Step.Settings.Limit(b.Limit))
+	case need > b.high:
+		b.high = max(b.high, min(cpuLimit(s.goal, b, need), b.Max))
 	}
 }
 
@@ -58,17 +59,53 @@ func withCPULimit(settings trial.Settings, container string, value int64) trial.
 	return settings
 }
 
-// warmUse is from the soak that showed the plateau, because a later one is too short to warm up. Without one it is from the last soak
-// that passed, or else from the first trial. nil: not known.
-func (s *search) warmUse(container string) *trial.WarmUse {
+// warmest is the soak that showed the plateau, because a later one is too short to warm up. Without one it is the last soak that passed,
+// or else the first trial.
+func (s *search) warmest() trial.Trial {
 	t := s.firstPass
 	for i := range s.trials {
 		if soak := &s.trials[i]; soak.Step.Soak() && soak.Verdict.Judgement == trial.Pass {
 			t = soak
 		}
 	}
-	return trial.WarmUseOf(s.goal, *cmp.Or(s.memory.plateau, t), container, s.peakRate())
+	return *cmp.Or(s.memory.plateau, t)
 }
+
+// warmUse is nil if it is not known.
+func (s *search) warmUse(container string) *trial.WarmUse {
+	return trial.WarmUseOf(s.goal, s.warmest(), container, s.peakRate())
+}
+
+// coldUses are the starts of the containers whose CPU is derived. A soak must have passed.
+func (s *search) coldUses(printed trial.Settings) (all []trial.ColdUse) {
+	for i := range s.limits {
+		b := &s.limits[i]
+		warm := s.warmUse(b.Container)
+		if b.Resource != trial.CPU || warm == nil {
+			continue
+		}
+		cold := trial.ColdUseOf(s.warmest(), b.Container, *warm)
+		if cold == nil {
+			continue
+		}
+		if start := trial.ColdUseOf(*s.soaks.passed, b.Container, *warm); start != nil { // a tight heap slows a start down
+			cold.Starting, cold.Ready = start.Starting, start.Ready
+		}
+		switch request, less := printed.Request(b.Limit), s.warmRequest(b, 0); {
+		case b.warm:
+			cold.Boost = cold.BoostFor(scenarios.MilliCPU(request).Cores())
+		case cold.WarmAfter > 0 && float64(request) > worthBoosting*float64(less): // otherwise it is not the start that needs the request
+			if cold.Boost = cold.BoostFor(less.Cores()); cold.Boost != nil {
+				cold.WarmRequest = int64(less)
+			}
+		}
+		all = append(all, *cold)
+	}
+	return all
+}
+
+// worthBoosting is a request that was tested as a limit over that of the warm service.
+const worthBoosting = 1.5
 
 // A request is no quota, so it needs no step of 10m. That would give a service that uses 9m twice as much.
 const leastCPURequest, smallCPURequest, smallStep = 10, 100, 5

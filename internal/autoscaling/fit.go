@@ -3,6 +3,7 @@ package autoscaling
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -18,7 +19,8 @@ func WithScalers(g trial.Goal, s Snapshot) trial.Goal {
 		if m.Resource != trial.CPU {
 			return
 		}
-		scaler := trial.Scaler{Container: m.Container, Delay: leadTime(0), Rise: riseOf(g.Scenarios) / float64(max(g.Replicas, 1))}
+		scaler := trial.Scaler{Container: m.Container, Tolerance: h.tolerance(), Window: h.upWindow(), Delay: leadTime(0) + h.upWindow(),
+			Rise: riseOf(g.Scenarios) / float64(max(g.Replicas, 1))}
 		if m.Target == Utilization {
 			scaler.Utilization = float64(m.Utilization) / 100 * (1 + h.tolerance())
 		} else {
@@ -37,8 +39,8 @@ type Set struct {
 	Report    Report
 }
 
-// Fit changes only what has to change: a target that usage can't reach or that no trial has shown to be early enough, and a VPA that
-// would undo the settings.
+// Fit changes only what has to change: a target that usage can't reach, that no trial has shown to be early enough, or that would keep
+// more Pods than the stated load needs; an HPA that cold Pods would drive up; and a VPA that would undo the settings.
 func Fit(s Snapshot, m *Measured) Set {
 	var set Set
 	v := newView(s, m)
@@ -100,7 +102,21 @@ func (v view) fitHPA(h HPA) (HPA, trial.AutoscalerChange) {
 		}
 		written = append(written, h.Metrics[i].Written)
 	}
-	return h, changeOf(patchMetrics(h, written), values)
+	spec := object{}
+	if len(values) > 0 {
+		spec = metricsSpec(h, written)
+	}
+	if window, was := v.coldWindow(h), int(h.upWindow().Seconds()); window > was {
+		behavior := *cmp.Or(h.Behavior, new(DefaultBehavior()))
+		behavior.Up.Window, h.Behavior = window, &behavior
+		field, change := "behavior.scaleUp.stabilizationWindowSeconds", object{"behavior": object{"scaleUp": object{"stabilizationWindowSeconds": window}}}
+		if h.ByKEDA() {
+			field, change = "advanced.horizontalPodAutoscalerConfig."+field, object{"advanced": object{"horizontalPodAutoscalerConfig": change}}
+		}
+		maps.Copy(spec, change)
+		values = append(values, trial.ChangedValue{Name: "seconds to wait before it adds Pods", Field: "spec." + field, From: strconv.Itoa(was), To: strconv.Itoa(window)})
+	}
+	return h, changeOf(mergePatch(h.Ref, spec), values)
 }
 
 func (m Metric) value() string {
@@ -110,7 +126,8 @@ func (m Metric) value() string {
 	return strconv.Itoa(m.Utilization)
 }
 
-// fitMetric lowers a target on CPU to what a trial has shown. A target on memory follows its request, which is now what a Pod uses.
+// fitMetric raises a target on CPU to what a warm Pod uses at the stated load, and lowers it to what a trial has shown. A target
+// on memory follows its request, which is now what a Pod uses.
 func (v view) fitMetric(h HPA, m Metric) Metric {
 	request, limit, missing := v.counted(m, v.next)
 	if !m.onResource() || m.Target == Value || m.Target == Utilization && (len(missing) > 0 || request == 0) {
@@ -134,14 +151,30 @@ func (v view) fitMetric(h HPA, m Metric) Metric {
 			return m // more Pods would hold no less each, so the HPA would add them without end
 		}
 	case v.measured.scaleOut != nil:
-		most := used * v.measured.scaleOut.Acts / v.measured.scaleOut.Held / (1 + tolerance)
+		least, most := v.targetRange(h, m, used, limit)
 		if m.Target == AverageValue {
-			fitted.Average = max(1, min(fitted.Average, int64(most)))
+			fitted.Average = max(1, min(max(fitted.Average, int64(math.Ceil(least))), int64(most)))
 		} else {
-			fitted.Utilization = max(1, min(fitted.Utilization, int(math.Floor(100*most/float64(request)))))
+			fitted.Utilization = max(1, min(max(fitted.Utilization, int(math.Ceil(100*least/float64(request)))), int(math.Floor(100*most/float64(request)))))
 		}
 	}
 	return fitted
+}
+
+// targetRange is in millicores. Below least the HPA keeps more Pods than the stated load needs; above most it acts later than a trial has
+// covered. used is of that trial.
+func (v view) targetRange(h HPA, m Metric, used float64, limit int64) (least, most float64) {
+	stated, shown := v.measured.atStatedLoad(m), v.measured.scaleOut
+	if stated.perHit > 0 { // the Pods of the trial were cold
+		used = min(used, stated.perHit*shown.Held)
+	}
+	if stated.warm {
+		least = stated.p95
+	}
+	if limit > 0 {
+		least = min(least, float64(reachableAverage(limit, h.tolerance())))
+	}
+	return least, used * shown.Acts / shown.Held / (1 + h.tolerance())
 }
 
 // fitVPA returns a as patchVPA leaves it.

@@ -34,6 +34,9 @@ type Measured struct {
 	// use is of Trial. scaleOut is set if that is the one which shows how late an HPA may act.
 	use      []trial.ContainerUse
 	scaleOut *trial.ScaleOut
+	// stated is the CPU at the stated load, and cold that of new Pods whose request follows it.
+	stated []statedUse
+	cold   []trial.ColdUse
 	// Rise is the steepest planned rise, over all replicas.
 	Rise  float64 `json:"rise_hits_per_second_per_second"`
 	Loads Loads   `json:"loads"`
@@ -77,6 +80,10 @@ func FromTrials(f scenarios.File, trials []trial.Trial, result trial.Result) *Me
 		}
 	}
 	at := result.At(trials)
+	m.stated = statedUses(result, at, max(1, f.Workload.Replicas))
+	m.cold = slices.DeleteFunc(slices.Clone(result.Cold), func(c trial.ColdUse) bool {
+		return !m.atStatedLoad(Metric{Type: ContainerResourceMetric, Container: c.Container}).warm
+	})
 	for _, wanted := range []func(trial.Trial) bool{
 		func(t trial.Trial) bool { return t.Step.Purpose != trial.Burst && t.Step.Purpose != trial.Scaling },
 		func(t trial.Trial) bool { return t.Step.Soak() },

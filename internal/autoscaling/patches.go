@@ -148,11 +148,13 @@ func (v view) patchHPA(h HPA) *Patch {
 	return patchMetrics(h, metrics)
 }
 
-func patchMetrics(h HPA, metrics []any) *Patch {
+func patchMetrics(h HPA, metrics []any) *Patch { return mergePatch(h.Ref, metricsSpec(h, metrics)) }
+
+func metricsSpec(h HPA, metrics []any) object {
 	if h.Kind == "ScaledObject" {
-		return mergePatch(h.Ref, object{"triggers": metrics})
+		return object{"triggers": metrics}
 	}
-	return mergePatch(h.Ref, object{"metrics": metrics})
+	return object{"metrics": metrics}
 }
 
 func (m Metric) write(kind string) object {

@@ -267,13 +267,13 @@ func (v view) whyTooLate(h HPA, target float64) string {
 	if v.measured.Startup == nil || v.measured.Rise == 0 {
 		return ""
 	}
-	lead := leadTime(*v.measured.Startup)
+	lead := leadTime(*v.measured.Startup) + h.upWindow()
 	fastest := fastestRise(limit, target, v.measured.Replicas, lead, h.tolerance())
 	if v.measured.Rise <= fastest*(1+1e-9) {
 		return ""
 	}
 	return fmt.Sprintf("%s adds a Pod at %s hits/s per Pod, and it serves %s later (metric %s, sync %s, start %s): with %s it can follow a rise of %s hits/s each second, and the load rises by %s",
-		h.Ref, units.Number(acts), units.Time(lead), units.Time(metricsAge), units.Time(hpaSync), units.Startup(*v.measured.Startup), units.Count(v.measured.Replicas, "Pod"), units.Number(fastest), units.Number(v.measured.Rise))
+		h.Ref, units.Number(acts), units.Time(lead), units.Time(metricsAge), units.Time(hpaSync+h.upWindow()), units.Startup(*v.measured.Startup), units.Count(v.measured.Replicas, "Pod"), units.Number(fastest), units.Number(v.measured.Rise))
 }
 
 // missingRequest is R6.

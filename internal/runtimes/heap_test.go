@@ -58,3 +58,20 @@ func TestFillOptionsKeepAnXmsThatIsTheCeiling(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheSerialCollectorShrinksATightHeap(t *testing.T) {
+	tight := HeapChanges{Tight: []string{"app"}}
+	for _, c := range []struct {
+		option  string
+		limit   scenarios.Bytes
+		shrinks bool
+	}{{"-server", 650, true}, {"-XX:+UseG1GC", 650, false}, {"-server", 4096, false}, {"-XX:+UseSerialGC", 4096, true}} {
+		p := Program{Command: []string{"java", c.option, "A"}}
+		if got := tight.Options("app", p, c.limit*scenarios.MiB); !strings.Contains(got, "MinHeapFreeRatio=10") || strings.Contains(got, "MaxHeapFreeRatio=10") != c.shrinks {
+			t.Errorf("%+v: %s", c, got)
+		}
+		if got := tight.Options("other", p, c.limit*scenarios.MiB); got != "" {
+			t.Errorf("another container gets %s", got)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package runtimes
 import (
 	"cmp"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -62,9 +63,21 @@ func (p Program) heapOptions() []string {
 // FillNotice is what a JVM prints first if FillVariable is set.
 const FillNotice = "Picked up " + FillVariable
 
-// tightOptions make a heap grow only once 90% of it is live after a collection; the default is 60%. A JVM refuses a maximum below the
-// minimum, so that is set too, to its default.
-const tightOptions = "-XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=70"
+// serialBelow is the memory limit below which HotSpot takes the serial collector by default.
+const serialBelow = 1792 * scenarios.MiB
+
+var otherCollector = regexp.MustCompile(`^-XX:\+Use(G1|Parallel|ParallelOld|ConcMarkSweep|Z|Shenandoah)GC$`)
+
+// tightOptions make a heap grow only once 90% of it is live after a collection; the default is 60%. The serial collector also gives back
+// at once what a start has left behind, in which growth could hide. The others would shrink and grow all the time, so they keep their
+// default. It is written out because a JVM refuses a maximum below the minimum.
+func (p Program) tightOptions(limit scenarios.Bytes) string {
+	options := p.heapOptions()
+	if slices.Contains(options, "-XX:+UseSerialGC") || limit > 0 && limit < serialBelow && !slices.ContainsFunc(options, otherCollector.MatchString) {
+		return "-XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=10 -XX:+IgnoreUnrecognizedVMOptions -XX:-ShrinkHeapInSteps" // Java 8 lacks the last
+	}
+	return "-XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=70"
+}
 
 // HeapChanges name the containers whose JVM does not run as in production: see trial.Step.FullHeaps and TightHeaps.
 type HeapChanges struct{ Full, Tight []string }
@@ -88,7 +101,7 @@ func (h HeapChanges) Options(container string, p Program, limit scenarios.Bytes)
 	case slices.Contains(h.Full, container) && limit > 0: // without a limit, the heap is a share of the machine
 		return p.FillOptions(limit)
 	case slices.Contains(h.Tight, container):
-		return tightOptions
+		return p.tightOptions(limit)
 	}
 	return ""
 }

@@ -269,6 +269,8 @@ func (m Trials) found() []string {
 	for _, e := range tuner.Abandon(m.Goal, m.Ended, "").Result.Evidence {
 		text := reports.Clean(e.Limit.String()) + " "
 		switch {
+		case e.Warm != nil:
+			continue // it is not searched
 		case e.Below != nil && e.Need > 0:
 			text += fmt.Sprintf("%s fails, %s passes", e.Resource.Text(e.Below.Value), e.Resource.Text(e.Need))
 		case e.Need > 0:

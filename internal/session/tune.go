@@ -187,8 +187,8 @@ func (r *run) fitAutoscalers(result *trial.Result) {
 	if measured != nil && json.Unmarshal(r.contents.Header.Around, &around) == nil {
 		set := autoscaling.Fit(around, measured)
 		result.Autoscalers, result.Conflicts = set.Changes, set.Conflicts
-		if s := result.ScaleOut; s != nil && len(set.Changes) > 0 && s.Acts <= measured.Loads.Typical/float64(measured.Replicas) {
-			result.Warnings = append(result.Warnings, "no trial covers a later scale-out, so the HPA may keep more Pods at the stated load than the saving counts")
+		if goal := r.contents.Header.Goal; result.Verified {
+			result.Kept = autoscaling.KeptPods(around, measured, max(r.subject.pods, 1)*goal.Replicas)
 		}
 	}
 }

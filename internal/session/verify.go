@@ -117,6 +117,9 @@ func prediction(r reports.Run) *production.Prediction {
 	}
 	prices := r.File.Tuning.Prices
 	p.Saving = float64(p.Pods) * (production.Price(r.Goal.Before, prices) - production.Price(r.Result.Result.Settings, prices))
+	if k := r.Result.Result.Kept; k != nil {
+		p.Pods, p.Saving = k.After, float64(k.Before)*production.Price(r.Goal.Before, prices)-float64(k.After)*production.Price(r.Result.Result.Settings, prices)
+	}
 	if n := r.Result.Result.Replicas; n > 0 {
 		p.Saving, p.Pods = p.Saving+float64(p.Pods-n)*production.Price(r.Result.Result.Settings, prices), n
 	}

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"context"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -11,6 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
+	"github.com/plimsoll/plimsoll/tuner"
 )
 
 // A result with exit code 0 meets its SLOs in every scenario and at the load at which its HPA acts, and brings no error of the rules.
@@ -96,6 +98,7 @@ func randomFile(r *rand.Rand) scenarios.File {
 			{{From: peak / 2, To: peak / 2, Amplitude: peak / 2, Period: 10 * time.Second, For: 20 * time.Second}},
 		}[r.IntN(3)]})
 	}
+	f.Tuning.CPURequest = []scenarios.CPURequest{scenarios.WarmUsage, scenarios.FullNode}[r.IntN(2)]
 	return f
 }
 
@@ -202,5 +205,34 @@ func TestASlowStartIsAWarning(t *testing.T) {
 	_, step := searched(t, trial.NewGoal(f), New(f))
 	if r := step.Result; !strings.Contains(strings.Join(r.Warnings, "\n"), "of the 30 s allowed") || r.Startup.Ample != 4*time.Second {
 		t.Errorf("%+v, warnings %q", r.Startup, r.Warnings)
+	}
+}
+
+// lateAtScaling is a machine on which the load generator can't keep up with the trial for the HPA.
+type lateAtScaling struct{ *Runner }
+
+func (r lateAtScaling) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
+	o, err := r.Runner.RunTrial(ctx, step)
+	if step.Purpose == trial.Scaling {
+		o.Invalid = append(o.Invalid, trial.Doubt{Kind: trial.GeneratorBound})
+	}
+	return o, err
+}
+
+func TestAnInconclusiveTrialLowersNoTarget(t *testing.T) {
+	f := file(0, 0)
+	f.Tuning.QoS, f.Tuning.CPURequest = scenarios.Keep, scenarios.WarmUsage
+	f.Workload.Containers[0].Resources = scenarios.Resources{CPURequest: 100, CPULimit: 2000}
+	around := autoscaling.Snapshot{
+		Workload: autoscaling.Workload{Containers: []autoscaling.Container{{Name: "app", Role: autoscaling.App, Resources: f.Workload.Containers[0].Resources}}},
+		HPAs: []autoscaling.HPA{{Min: 2, Max: 4, Metrics: []autoscaling.Metric{
+			{Type: autoscaling.ResourceMetric, Resource: trial.CPU, Target: autoscaling.Utilization, Utilization: 99}}}}}
+	r := lateAtScaling{New(f)}
+	trials, step, err := tuner.Search(t.Context(), autoscaling.WithScalers(trial.NewGoal(f), around), nil, r, r.Elapsed, func(trial.Trial) error { return nil })
+	if err != nil || !step.Result.Verified || !strings.Contains(strings.Join(step.Result.Warnings, "\n"), "not changed and not tested") {
+		t.Fatalf("%v: %+v", err, step.Result)
+	}
+	if changes := autoscaling.Fit(around, autoscaling.FromTrials(f, trials, *step.Result)).Changes; len(changes) > 0 {
+		t.Errorf("%+v", changes)
 	}
 }

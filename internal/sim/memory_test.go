@@ -94,7 +94,7 @@ func TestTheLimitCoversAFullHeap(t *testing.T) {
 	r.Goal.Heaps = []trial.Heap{{Container: "app", Share: 0.75, SmallShare: 0.5, Fillable: true}}
 	trials, step := searched(t, r.Goal, r)
 	soaks := slices.DeleteFunc(trials, func(t trial.Trial) bool { return !t.Step.Soak() })
-	if !step.Result.Verified || step.Result.Settings[0].MemoryLimit < 440*scenarios.MiB || len(soaks) != 1 {
+	if !step.Result.Verified || step.Result.Settings[0].MemoryLimit < 440*scenarios.MiB || len(soaks) != 2 { // one with a tight heap
 		t.Errorf("a small JVM, %d soaks: %+v: %s", len(soaks), step.Result.Settings, step.Result.Why)
 	}
 	r = openSoak(func(*Container) {})

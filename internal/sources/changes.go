@@ -234,11 +234,14 @@ func (c *changer) changeAutoscaler(scaler trial.AutoscalerChange) error {
 		if err != nil || len(to) == 0 {
 			return fmt.Errorf("the report has no valid value for %s", name)
 		}
+		if strings.HasPrefix(v.Field, "spec.behavior.") && word(c.value, "apiVersion") == "autoscaling/v1" {
+			return fmt.Errorf("%s must become %s, but autoscaling/v1 has no behavior; write it as autoscaling/v2", name, v.To)
+		}
 		p, value := c.pathOf(name, v.Field, patch[0]), to[0]
 		if p == nil {
 			return fmt.Errorf("%s must become %s, but the checkout has no such metric; tune what the checkout deploys", name, v.To)
 		}
-		if _, isText := p.Get(c.value).(string); isText || scaler.Kind == "ScaledObject" {
+		if _, isText := p.Get(c.value).(string); isText || strings.HasPrefix(v.Field, "spec.triggers") {
 			value = text(value)
 		}
 		c.set(name, p, value, nil)

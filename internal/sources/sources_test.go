@@ -87,6 +87,11 @@ func wholeSet(w *Want) {
 		Values: []trial.ChangedValue{{Name: "CPU target", Field: "spec.metrics[0].resource.target.averageUtilization", From: "50", To: "79"}}}}
 }
 
+func coldWindow(w *Want) {
+	w.Autoscalers = []trial.AutoscalerChange{{Kind: "HorizontalPodAutoscaler", Name: "web", Patch: "spec: {}",
+		Values: []trial.ChangedValue{{Name: "window", Field: "spec.behavior.scaleUp.stabilizationWindowSeconds", From: "0", To: "120"}}}}
+}
+
 type example struct {
 	name  string
 	files files
@@ -149,6 +154,10 @@ func TestManifests(t *testing.T) {
 			w.Autoscalers = []trial.AutoscalerChange{{Kind: "VerticalPodAutoscaler", Name: "web", Patch: "spec: {resourcePolicy: {containerPolicies: [{containerName: app, minAllowed: {cpu: 250m}}]}}",
 				Values: []trial.ChangedValue{{Field: "spec.resourcePolicy.containerPolicies[app].minAllowed.cpu", To: "250m"}}}}
 		}, diff: "vpa.yaml +resourcePolicy: +containerPolicies: +- containerName: app +minAllowed: +cpu: 250m web.yaml " + both},
+		{name: "a window for cold Pods", files: files{"web.yaml": web + limited, "hpa.yaml": hpa}, want: coldWindow,
+			diff: "hpa.yaml +behavior: +scaleUp: +stabilizationWindowSeconds: 120 web.yaml " + both},
+		{name: "an HPA that can't have one", files: files{"web.yaml": web + limited, "hpa.yaml": strings.Replace(hpa, "/v2", "/v1", 1)}, want: coldWindow,
+			refusal: "autoscaling/v1 has no behavior"},
 		{name: "limits repeat requests", files: files{"web.yaml": web + "        resources:\n          requests: &r {memory: 1Gi}\n          limits: *r\n"},
 			diff: "web.yaml -requests: &r {memory: 1Gi} -limits: *r +requests: &r {memory: 96Mi} +limits: {memory: 96Mi}"},
 		{name: "another container repeats them", files: files{"web.yaml": web + "        resources: &r {limits: {memory: 1Gi}}\n      - {name: b, resources: *r}\n"},

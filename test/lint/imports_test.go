@@ -53,7 +53,7 @@ var mayImport = map[string][]string{
 	"kubernetes/snapshot":  {"kubernetes/manifest", "scenarios", "trial", "autoscaling"},
 	"kubernetes/preflight": {"autoscaling"},
 	"scan":                 {"scenarios", "kubernetes", "observer/kube"},
-	"workload":             {"trial", "observer"},
+	"workload":             {"trial", "observer", "runtimes"},
 	"workload/local":       {"redact", "scenarios", "trial", "runtimes", "observer", "observer/cgroup", "observer/connections"},
 	"workload/kube":        {"fault", "scenarios", "trial", "trial/metric", "autoscaling", "runtimes", "observer", "observer/kube", "kubernetes"},
 	"watch":                {"scenarios", "units", "scan", "kubernetes", "observer", "observer/kube", "observer/cgroup", "workload/local"},
@@ -75,7 +75,7 @@ var mayImport = map[string][]string{
 	"operator/pod": {"redact", "fault", "scenarios", "units", "trial", "kubernetes", "workload/kube", "session/runner", "sources", "gitops", "runs", "reports", "session", "session/cluster", "session/event",
 		"operator/api", "operator/policy", "operator/archive"},
 	"session/event":  {"trial", "autoscaling", "runlog", "reports", "session/runner"},
-	"session/runner": {"scenarios", "trial", "trial/metric", "autoscaling", "observer", "loadgen", "workload"},
+	"session/runner": {"scenarios", "trial", "trial/metric", "runtimes", "autoscaling", "observer", "loadgen", "workload"},
 	"reports":        {"printable", "scenarios", "units", "trial", "trial/metric", "baseline", "autoscaling", "autoscaling/replay", "capacity", "envelope", "scan", "retired"},
 }
 

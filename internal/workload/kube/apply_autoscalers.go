@@ -58,14 +58,24 @@ func prepareAutoscaler(ctx context.Context, c *kubernetes.Client, namespace stri
 	if err := yaml.Unmarshal([]byte(change.Patch), &patch); err != nil {
 		return one, err
 	}
-	before := map[string]any{}
-	for key := range patch.Spec {
-		before[key] = place{"spec", key}.at(o.Object)
-	}
 	// Both are plain JSON: this can't fail.
 	one.do, _ = json.Marshal(map[string]any{"spec": patch.Spec})
-	one.undo, _ = json.Marshal(map[string]any{"spec": before})
+	one.undo, _ = json.Marshal(map[string]any{"spec": inverse(patch.Spec, place{"spec"}.at(o.Object))})
 	return one, one.send(ctx, one.do, meta.DryRunAll)
+}
+
+// inverse is the merge patch that undoes patch on an object that has was.
+func inverse(patch, was any) any {
+	changes, merged := patch.(map[string]any)
+	fields, existed := was.(map[string]any)
+	if !merged || !existed {
+		return was
+	}
+	undo := map[string]any{}
+	for key, change := range changes {
+		undo[key] = inverse(change, fields[key])
+	}
+	return undo
 }
 
 func (a autoscalerChange) send(ctx context.Context, patch []byte, dryRun ...string) error {
