@@ -40,10 +40,10 @@ IMAGE ?= ghcr.io/plimsoll/plimsoll:$(subst +,-,$(VERSION))
 BUILD = CGO_ENABLED=0 $(GO) build -trimpath -ldflags '-buildid= -s -w -X main.buildVersion=$(VERSION)'
 
 # These tests start the programs of `make build`; without the variables each test builds its own.
-kill check-noise restore e2e-v2 e2e-long oracle-pods hold: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
+kill check-noise restore e2e-v2 e2e-long oracle-pods hold compare: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
 kill check-noise restore e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
 
-.PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-pods hold oracle-soak oracle-capacity full-node kill check-noise screenshots restore test-v2 oracle-v2
+.PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-pods hold compare oracle-soak oracle-capacity full-node kill check-noise screenshots restore test-v2 oracle-v2
 .PHONY: site examples cluster cluster-down cluster-needs vm-needs e2e e2e-v2 e2e-kind e2e-long image image-push release release-tools release-dry-run clean
 
 help: ## print this list
@@ -67,8 +67,8 @@ test-fresh: ## make demo and make test in a clean clone of HEAD with empty cache
 	@test/fresh.sh demo test
 
 # As `make build` compiles, so that nothing is compiled twice.
-lint cluster cluster-needs hold: export CGO_ENABLED = 0
-lint cluster cluster-needs hold: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
+lint cluster cluster-needs hold compare: export CGO_ENABLED = 0
+lint cluster cluster-needs hold compare: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 # The scripts in internal/ci are parts of one, without a first line of their own.
 SCRIPTS = .ci/run $(shell git ls-files '*.sh' ':!test/oracle/services' ':!test/oracle/envelope' ':!internal/ci')
 SCRIPT_PARTS = $(shell git ls-files 'internal/ci/*.sh' ':!internal/ci/check.sh' ':!internal/ci/install_release.sh')
@@ -157,6 +157,12 @@ hold: build ## tune and apply six services in a cluster, or SERVICES=a,b; then e
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
 	@$(call install,tomcat nodejs radicale httpbin pushgateway caddy)
 	$(GO) test -count=1 -v -timeout 12h -parallel 6 -run TestHold ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/hold' -services='$(SERVICES)' -hold='$(HOLD)'
+
+# Its steps are kept beside those of hold.
+compare: build ## after make hold: our values, KRR's and the VPA's each carry the load for COMPARE (15m) on a busy node, TOGETHER (1) sets at a time
+	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
+	$(GO) test -count=1 -v -timeout 12h -parallel 25 -run TestCompare ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/hold' -services='$(SERVICES)' -hold='$(HOLD)' \
+		-compare='$(or $(COMPARE),15m)' -together='$(or $(TOGETHER),1)'
 
 oracle-capacity: ORACLE = -capacity
 oracle-capacity: oracle ## plimsoll capacity, then a sweep for the highest rate that passes

@@ -13,11 +13,9 @@ import (
 
 // writeHoldTable writes all that is known, also of services that another run has proven.
 func writeHoldTable(t *testing.T, w io.Writer) {
-	row := func(cells ...string) { fmt.Fprintf(w, "| %s |\n", strings.Join(cells, " | ")) }
 	head := []string{"service", "hits/s", "`tune`", "exit code", "load judged for", "held", "restarts", "OOM kills", "SLOs", "memory: most used / request / limit",
 		"CPU: mean / p95 / request", "machine's load, mean / most: tune; apply; hold"}
-	row(head...)
-	fmt.Fprintln(w, strings.Repeat("|---", len(head))+"|")
+	writeHead(w, head...)
 	for _, h := range heldServices {
 		cells := make([]string, 0, len(head))
 		tuned, hold := h.result(t, "tune"), h.result(t, "hold")
@@ -34,21 +32,29 @@ func writeHoldTable(t *testing.T, w io.Writer) {
 				loads = append(loads, fmt.Sprintf("%.1f / %.1f", r.Load, r.MostLoad))
 			}
 		}
-		row(append(cells[:len(head)-1], strings.Join(loads, "; "))...)
+		writeRow(w, append(cells[:len(head)-1], strings.Join(loads, "; "))...)
 	}
 }
 
-func (r *result) holdCells() []string {
-	held := "yes"
+func (r *result) heldText() string {
 	if faults := r.faults(); len(faults) > 0 {
-		held = "**no**: " + strings.Join(faults, "; ")
+		return "**no**: " + strings.Join(faults, "; ")
 	}
-	var slos, memory, cpu []string
+	return "yes"
+}
+
+func (r *result) slosText() string {
+	var slos []string
 	for _, m := range r.Hold.Load.Margins {
 		if m.Value != nil {
 			slos = append(slos, m.Name+": "+m.Text(*m.Value))
 		}
 	}
+	return strings.Join(slos, "; ")
+}
+
+func (r *result) holdCells() []string {
+	var memory, cpu []string
 	var restarts, kills int64
 	for _, u := range r.Hold.Containers {
 		restarts, kills = restarts+int64(u.Restarts), kills+u.kills()
@@ -69,6 +75,6 @@ func (r *result) holdCells() []string {
 		memory = append(memory, fmt.Sprintf("%s%s / %v / %v", name, most, u.Applied.MemoryRequest, u.Applied.MemoryLimit))
 		cpu = append(cpu, fmt.Sprintf("%s%s / %v%s", name, used, u.Applied.CPURequest, lowered))
 	}
-	return []string{units.Time(r.Hold.Load.Window.Round(time.Second)), held, fmt.Sprint(restarts), fmt.Sprint(kills),
-		strings.Join(slos, "; "), strings.Join(memory, "; "), strings.Join(cpu, "; ")}
+	return []string{units.Time(r.Hold.Load.Window.Round(time.Second)), r.heldText(), fmt.Sprint(restarts), fmt.Sprint(kills),
+		r.slosText(), strings.Join(memory, "; "), strings.Join(cpu, "; ")}
 }

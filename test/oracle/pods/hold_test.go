@@ -26,7 +26,7 @@ var length = flag.Duration("hold", 0, "how long a live Pod carries the tested lo
 type held struct {
 	service
 	owned
-	// hits replace the traffic of its file.
+	// hits replace the traffic of its file. More keys of the traffic may follow them.
 	hits string
 }
 
@@ -51,24 +51,42 @@ func TestHold(t *testing.T) {
 	if *state == "" || *length == 0 {
 		t.Skip("it takes hours: make hold")
 	}
+	t.Cleanup(func() { writeHoldTable(t, os.Stdout) })
+	start := newProofs(t)
+	for i, h := range chosenServices(t) {
+		t.Run(h.name, func(t *testing.T) {
+			t.Parallel()
+			p := start(t, h, "hold")
+			if p.due("tune") {
+				p.wait(time.Duration(i) * searchesApart)
+			}
+			p.prove()
+		})
+	}
+}
+
+// searchesApart keeps the short trials of one service, which start Pods all the time, from those of the next.
+const searchesApart = 3 * time.Minute
+
+func chosenServices(t *testing.T) []held {
 	for name := range strings.SplitSeq(*names, ",") {
 		if name != "" && !slices.ContainsFunc(heldServices, func(h held) bool { return h.name == name }) {
 			t.Fatalf("-services: %q is not among those of hold_test.go", name)
 		}
 	}
-	t.Cleanup(func() { writeHoldTable(t, os.Stdout) })
+	return slices.DeleteFunc(slices.Clone(heldServices), func(h held) bool { return !chosen(*names, h.name) })
+}
+
+// starter returns a proof whose namespace begins with purpose.
+type starter func(t *testing.T, h held, purpose string) *proof
+
+// newProofs share one program, and end with an interrupt.
+func newProofs(t *testing.T) starter {
 	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt, syscall.SIGTERM)
 	t.Cleanup(stop)
 	program := keep(t, built.Program(t, "cmd/plimsoll"))
-	for _, h := range heldServices {
-		if !chosen(*names, h.name) {
-			continue
-		}
-		t.Run(h.name, func(t *testing.T) {
-			t.Parallel()
-			p := &proof{bench: bench{service: h.service, t: t, program: program}, owned: h.owned, hits: h.hits, ctx: ctx}
-			p.prove()
-		})
+	return func(t *testing.T, h held, purpose string) *proof {
+		return &proof{bench: bench{service: h.service, t: t, program: program, namespace: purpose + "-" + h.name}, owned: h.owned, hits: h.hits, ctx: ctx}
 	}
 }
 
@@ -93,12 +111,13 @@ type proof struct {
 func (p *proof) prove() {
 	t := p.t
 	if *steps != "" && p.due("check") { // a quick way to see that a service works
-		p.search("check")
+		p.search("check", "check")
 	}
 	if p.due("tune") {
-		must(t, os.RemoveAll(p.folder("apply"))) // they were of other values
-		must(t, os.RemoveAll(p.folder("hold")))
-		p.search("tune")
+		for _, step := range []string{"apply", "hold", "ours", "krr", "vpa"} { // they were of other values
+			must(t, os.RemoveAll(p.folder(step)))
+		}
+		p.search("tune", "tune")
 	}
 	tuned := p.result(t, "tune")
 	if tuned == nil {
@@ -108,10 +127,10 @@ func (p *proof) prove() {
 		t.Fatalf("tune ended with exit code %d: %s", tuned.Exit, tuned.Result.Why)
 	}
 	if p.due("apply") || p.due("hold") { // each run has a new Deployment
-		p.apply()
+		p.apply("tune", "apply")
 	}
 	if p.due("hold") {
-		p.hold(tuned)
+		p.hold("hold", tuned.Result.Settings)
 	}
 	if r := p.result(t, "hold"); r != nil {
 		if faults := r.faults(); len(faults) > 0 {
@@ -122,12 +141,21 @@ func (p *proof) prove() {
 
 func (p *proof) due(step string) bool { return chosen(*steps, step) && p.result(p.t, step) == nil }
 
+// wait is part of what is tested, such as the time at which a rollout comes.
+func (p *proof) wait(length time.Duration) {
+	select {
+	case <-p.ctx.Done():
+		p.t.Fatal(p.ctx.Err())
+	case <-time.After(length):
+	}
+}
+
 // begin deploys the service, once, and returns the folder of the step.
 func (p *proof) begin(step string) (dir string) {
 	t := p.t
 	must(t, p.ctx.Err())
 	if p.cluster == nil {
-		p.cluster, p.namespace = shared.Start(t), holdPrefix+p.name
+		p.cluster = shared.Start(t)
 		p.loadProgram()
 		remove := func() {
 			p.cluster.Kubectl(t, "delete", "namespace", p.namespace, "--ignore-not-found", "--timeout=5m")
@@ -135,7 +163,9 @@ func (p *proof) begin(step string) (dir string) {
 		remove() // that of a run that was killed
 		p.cluster.Kubectl(t, "create", "namespace", p.namespace)
 		t.Cleanup(remove)
-		t.Cleanup(every(time.Second, p.makeRoom))
+		if strings.HasPrefix(p.namespace, holdPrefix) {
+			t.Cleanup(every(time.Second, p.makeRoom))
+		}
 		p.deploy(t, p.cluster, p.namespace, p.owned)
 	}
 	t.Logf("%s %s: %s", time.Now().Format(time.TimeOnly), p.name, step)
@@ -144,15 +174,19 @@ func (p *proof) begin(step string) (dir string) {
 
 // plimsoll ends the test if it is interrupted, so that the step is run again.
 func (p *proof) plimsoll(dir string, args ...string) (result, []byte) {
-	command := slices.Concat(ahead(), []string{p.program}, args)
-	r, printed := run(p.t, exec.CommandContext(p.ctx, command[0], command[1:]...), dir)
+	r, printed := run(p.t, p.command(args...), dir)
 	must(p.t, p.ctx.Err())
 	p.t.Logf("%s %s: %s ended with exit code %d", time.Now().Format(time.TimeOnly), p.name, args[0], r.Exit)
 	return r, printed
 }
 
+func (p *proof) command(args ...string) *exec.Cmd {
+	command := slices.Concat(ahead(), []string{p.program}, args)
+	return exec.CommandContext(p.ctx, command[0], command[1:]...)
+}
+
 // ahead is a command that gives a program real-time priority; nil where that is not allowed. The load generator shares the node's
-// cores, and drops hits that are 10 ms late. So it goes first, at the services' expense. nice does not reach beyond an autogroup.
+// cores, and drops hits that are late. So it goes first, at the services' expense. nice does not reach beyond an autogroup.
 func ahead() []string {
 	if exec.Command("chrt", "--rr", "1", "true").Run() != nil {
 		return nil
@@ -165,8 +199,8 @@ func (p *proof) asDeveloper(args ...string) []string {
 }
 
 // search runs check or tune. Of the generated file only the traffic, the rate and two SLOs change.
-func (p *proof) search(command string) {
-	t, dir := p.t, p.begin(command)
+func (p *proof) search(command, step string) {
+	t, dir := p.t, p.begin(step)
 	path := p.generate(dir)
 	file := readKeys(t, path)
 	file["traffic"] = readKeys(t, p.file())["traffic"]
@@ -183,10 +217,10 @@ func (p *proof) search(command string) {
 	r.save(t, dir)
 }
 
-func (p *proof) apply() {
-	dir := p.begin("apply")
+func (p *proof) apply(searched, step string) {
+	dir := p.begin(step)
 	// A cluster that ended with an earlier run had another address.
-	r, printed := p.plimsoll(dir, p.asDeveloper("apply", reportIn(p.folder("tune")), "--allow", "cluster")...)
+	r, printed := p.plimsoll(dir, p.asDeveloper("apply", reportIn(p.folder(searched)), "--allow", "cluster")...)
 	if r.Exit != 0 {
 		p.t.Fatalf("apply ended with exit code %d\n%s", r.Exit, printed)
 	}
@@ -195,30 +229,53 @@ func (p *proof) apply() {
 
 // hold sends the tested traffic to the live Pod. SLOs are judged after the warm-up that the search's last soak had; kills count from
 // the Pod's start.
-func (p *proof) hold(tuned *result) {
-	t, dir := p.t, p.begin("hold")
+func (p *proof) hold(step string, settings trial.Settings) {
+	t, dir := p.t, p.begin(step)
 	var warmup time.Duration
-	for _, tried := range tuned.Trials {
+	for _, tried := range p.result(t, "tune").Trials {
 		if tried.Step.Purpose == trial.Confirm && tried.Step.Scenario == "soak" {
 			warmup = tried.Observation.Warmup.Round(time.Second)
 		}
 	}
-	tested := readKeys(t, filepath.Join(p.folder("tune"), generated))
-	tested["tuning"] = map[string]any{"budget": map[string]any{"time": (3**length + time.Hour).String()}} // a file must leave time for a search
-	writeKeys(t, filepath.Join(dir, generated), tested,
-		fmt.Sprintf("scenarios: [{name: hold, kind: soak, rate: %d/s, warmup: %v, for: %v}]", p.rate, warmup, warmup+*length))
-
-	w := watchLive(t, p.cluster, p.livePod(), tuned.Result.Settings, filepath.Join(dir, "use.csv"))
-	r, printed := p.plimsoll(dir, "load", "-f", generated, "-o", "load.json", "http://"+w.pod.Status.PodIP+":8080")
+	rate := float64(p.rate)
+	if step == "half" {
+		rate /= 2
+	}
+	p.writeLoad(dir, "tune", "uniform", fmt.Sprintf("{name: hold, kind: soak, rate: %v/s, warmup: %v, for: %v}", rate, warmup, warmup+*length))
+	w := watchLive(t, p.cluster, p.livePod(), settings, filepath.Join(dir, "use.csv"))
+	r := p.startLoad(dir, "http://"+w.pod.Status.PodIP+":8080")()
 	r.Hold = w.end(warmup)
+	p.finish(r, dir)
+}
+
+// writeLoad gives dir the file of a search, with another scenario.
+func (p *proof) writeLoad(dir, searched, arrivals, scenario string) {
+	tested := readKeys(p.t, filepath.Join(p.folder(searched), generated))
+	tested["tuning"] = map[string]any{"budget": map[string]any{"time": "100h"}} // a file must leave time for a search
+	tested["traffic"].(map[string]any)["arrivals"] = arrivals
+	writeKeys(p.t, filepath.Join(dir, generated), tested, "scenarios: ["+scenario+"]")
+}
+
+// startLoad sends the load of the file in dir.
+func (p *proof) startLoad(dir, url string) (ended func() result) {
+	wait := launch(p.t, p.command("load", "-f", generated, "-o", "load.json", url), dir)
+	return func() result {
+		r, _ := wait()
+		must(p.t, p.ctx.Err())
+		return r
+	}
+}
+
+// finish adds what the load has written to r.Hold, and saves r.
+func (p *proof) finish(r result, dir string) {
 	text, err := os.ReadFile(filepath.Join(dir, "load.json"))
 	if err == nil {
 		err = json.Unmarshal(text, &r.Hold.Load)
 	}
 	if err != nil || !r.Hold.Load.Complete && !r.Hold.killed() {
-		t.Fatalf("the load did not run to its end: %v\n%s", err, printed)
+		p.t.Fatalf("the load did not run to its end: %v; see printed.txt in %s", err, dir)
 	}
-	r.save(t, dir)
+	r.save(p.t, dir)
 }
 
 func (p *proof) livePod() (name string) {

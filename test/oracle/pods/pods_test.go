@@ -20,7 +20,7 @@ import (
 var (
 	state = flag.String("state", "", "folder for the results; a step that has one there is not run again. Empty: nothing runs")
 	names = flag.String("services", "", "services, separated by commas; all if empty")
-	steps = flag.String("steps", "", "of reference, check, tune and soak, or of check, tune, apply and hold, separated by commas; all if empty")
+	steps = flag.String("steps", "", "steps, as their folders are named, separated by commas; all if empty")
 )
 
 var shared kube.Shared

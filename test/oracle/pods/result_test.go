@@ -27,6 +27,9 @@ type result struct {
 	MostLoad float64 `json:"machine_load_max"`
 	// Hold is nil in other steps.
 	Hold *holding `json:"hold,omitempty"`
+	// Busy is the share of the machine's CPU that was in use beside a neighbour.
+	Busy     float64   `json:"busy_ratio,omitempty"`
+	Rollouts *rollouts `json:"rollouts,omitempty"`
 
 	Goal   trial.Goal    `json:"goal"`
 	Result trial.Result  `json:"result"`
@@ -58,25 +61,29 @@ func measure(t *testing.T, cmd *exec.Cmd, dir string) {
 }
 
 // run runs plimsoll in dir, and keeps there what it prints.
-func run(t *testing.T, cmd *exec.Cmd, dir string) (r result, printed []byte) {
+func run(t *testing.T, cmd *exec.Cmd, dir string) (result, []byte) { return launch(t, cmd, dir)() }
+
+// launch is run without the wait.
+func launch(t *testing.T, cmd *exec.Cmd, dir string) (wait func() (r result, printed []byte)) {
 	out, err := os.Create(filepath.Join(dir, "printed.txt"))
 	must(t, err)
-	defer out.Close()
 	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, out, out
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // so that it cleans up
-	must(t, cmd.Start())
+	must(t, errors.Join(cmd.Start(), out.Close()))
 	began, load := time.Now(), watchLoad()
-	_ = cmd.Wait() // the exit code tells
-	r = result{Took: time.Since(began), Exit: cmd.ProcessState.ExitCode()}
-	r.Load, r.MostLoad = load()
+	return func() (r result, printed []byte) {
+		_ = cmd.Wait() // the exit code tells
+		r = result{Took: time.Since(began), Exit: cmd.ProcessState.ExitCode()}
+		r.Load, r.MostLoad = load()
 
-	printed, err = os.ReadFile(out.Name())
-	must(t, err)
-	if m := planned.FindSubmatch(printed); m != nil {
-		r.Estimate, err = time.ParseDuration(string(m[1]) + string(m[2]))
+		printed, err = os.ReadFile(out.Name())
 		must(t, err)
+		if m := planned.FindSubmatch(printed); m != nil {
+			r.Estimate, err = time.ParseDuration(string(m[1]) + string(m[2]))
+			must(t, err)
+		}
+		return r, printed
 	}
-	return r, printed
 }
 
 func reportIn(dir string) string {

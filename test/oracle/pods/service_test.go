@@ -86,12 +86,15 @@ type owned struct {
 	resources string
 	// env are more entries, each after a comma. command replaces that of the service's file.
 	env, command string
+	// rolling: a new Pod is Ready before the old one ends. Otherwise the node never has to hold both.
+	rolling bool
 }
 
 // deploy makes deploy/web, and lets the developer edit the namespace.
 func (s service) deploy(t *testing.T, c *kube.Cluster, namespace string, own owned) {
 	image, w := s.loadImage(t, c), s.read(t).Workload
 	var containers strings.Builder
+	strategy := "Recreate"
 	for i, container := range w.Containers {
 		fmt.Fprintf(&containers, `
       - name: %s
@@ -105,6 +108,10 @@ func (s service) deploy(t *testing.T, c *kube.Cluster, namespace string, own own
         ports: [{containerPort: 8080}]
         readinessProbe: {httpGet: {path: %s, port: 8080}, periodSeconds: 2}`, w.Readiness.HTTPPath)
 		}
+		if own.rolling {
+			strategy = "RollingUpdate"
+			containers.WriteString("\n        lifecycle: {preStop: {sleep: {seconds: 5}}}") // until the Service has let go of it
+		}
 	}
 	c.Apply(t, namespace, `
 apiVersion: v1
@@ -117,7 +124,7 @@ kind: Deployment
 metadata: {name: web}
 spec:
   selector: {matchLabels: {app: web}}
-  strategy: {type: Recreate}
+  strategy: {type: `+strategy+`}
   template:
     metadata: {labels: {app: web}}
     spec:
