@@ -133,7 +133,7 @@ func (s *search) warmReason(b *bracket) string {
 func (s *search) keptReason(b *bracket, e trial.Evidence) string {
 	switch before := s.goal.Before.Limit(b.Limit); {
 	case e.Recommended == 0:
-		return "none, so that a start or a burst may use what the node has to spare"
+		return "without a limit, a start or a burst may use what the node has to spare"
 	case e.Soak != nil:
 		return fmt.Sprintf("raised, because %s failed in trial %d", b.Resource.Text(e.Soak.Value), e.Soak.Trial)
 	case before == 0 || s.goal.Tuning.QoS == scenarios.NoCPULimit:
