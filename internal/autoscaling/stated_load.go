@@ -14,8 +14,8 @@ type statedUse struct {
 	mean, p95 float64
 	// perHit is the mean over the rate of one Pod; 0: not known.
 	perHit float64
-	// warm: its request follows this usage.
-	warm bool
+	// known: the usage was measured. warm: the request follows it.
+	known, warm bool
 }
 
 // statedUses are from the soak that the requests follow, or else from the last that passed at the values of the result.
@@ -24,12 +24,12 @@ func statedUses(result trial.Result, at []trial.Trial, replicas int) (all []stat
 		use := statedUse{container: c.Container}
 		for _, t := range at {
 			if _, cores, known := t.PodUse(c.Container); known && t.Step.Soak() && t.Verdict.Judgement == trial.Pass {
-				use.mean, use.p95 = cores*1000, cores*1000
+				use.mean, use.p95, use.known = cores*1000, cores*1000, true
 			}
 		}
 		for _, e := range result.Evidence {
 			if w := e.Warm; w != nil && e.Container == c.Container {
-				use.mean, use.p95, use.warm = w.Mean*1000, w.P95*1000, true
+				use.mean, use.p95, use.known, use.warm = w.Mean*1000, w.P95*1000, true, true
 				if w.Rate > 0 {
 					use.perHit = use.mean / w.Rate * float64(replicas)
 				}
@@ -41,10 +41,14 @@ func statedUses(result trial.Result, at []trial.Trial, replicas int) (all []stat
 }
 
 // atStatedLoad sums the containers that a metric counts. The sum is warm if one of them is, and has no perHit if one has none.
+// It is empty if the usage of one is not known.
 func (m *Measured) atStatedLoad(by Metric) (sum statedUse) {
 	perHit := true
 	for _, u := range m.stated {
 		if by.counts(u.container) {
+			if !u.known {
+				return statedUse{}
+			}
 			sum.mean, sum.p95, sum.perHit, sum.warm = sum.mean+u.mean, sum.p95+u.p95, sum.perHit+u.perHit, sum.warm || u.warm
 			perHit = perHit && u.perHit > 0
 		}

@@ -11,7 +11,7 @@ import (
 // warmed uses 150m at the stated 100 hits/s, and has held its SLOs at held.
 func warmed(held float64) *Measured {
 	m := derived(200, 0, 256*mi, 256*mi)
-	m.Replicas, m.stated = 1, []statedUse{{container: "app", mean: 150, p95: 160, perHit: 1.5, warm: true}}
+	m.Replicas, m.stated = 1, []statedUse{{container: "app", mean: 150, p95: 160, perHit: 1.5, known: true, warm: true}}
 	m.use, m.scaleOut = []trial.ContainerUse{{Container: "app", CPU: new(0.5)}}, &trial.ScaleOut{Held: held, Acts: held} // its Pod was cold
 	return m
 }
@@ -33,6 +33,14 @@ func TestTheHPAKeepsNoMorePodsThanTheStatedLoadNeeds(t *testing.T) {
 		if kept := KeptPods(s, c.m, 4); target != c.target || *kept != (trial.KeptPods{Before: 3, After: c.pods}) {
 			t.Errorf("%s: target %q, %+v", name, target, kept)
 		}
+	}
+}
+
+func TestAContainerOfUnknownUsageIsNotIdle(t *testing.T) {
+	m := warmed(130)
+	m.stated = append(m.stated, statedUse{container: "proxy"})
+	if kept := KeptPods(app().hpa(trial.CPU, 50), m, 4); kept != nil {
+		t.Errorf("%+v", kept)
 	}
 }
 
