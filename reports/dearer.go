@@ -55,7 +55,7 @@ func needOf(r Run, e trial.Evidence, before int64) string {
 	case e.Resource == trial.Memory && used > 0 && e.Request < e.Recommended:
 		return fmt.Sprintf("%s used %s of memory in the soak, which is %s with room for what it will still touch", e.Container, units.Memory(used), e.Resource.Text(e.Request))
 	case failed != nil && failed.Value < before:
-		return fmt.Sprintf("%s failed with %s of %s in trial %d, needs %s with headroom", e.Container, e.Resource.Text(failed.Value), e.Resource.Name(), failed.Trial, e.Resource.Text(e.Request))
+		return fmt.Sprintf("%s failed with %s of %s in trial %d, so it needs %s with headroom", e.Container, e.Resource.Text(failed.Value), e.Resource.Name(), failed.Trial, e.Resource.Text(e.Request))
 	case failed != nil:
 		return fmt.Sprintf("%s failed with %s of %s in trial %d", e.Container, e.Resource.Text(failed.Value), e.Resource.Name(), failed.Trial)
 	}

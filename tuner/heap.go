@@ -24,8 +24,8 @@ func (s *search) fullHeaps(step trial.Step) (containers []string) {
 	return containers
 }
 
-// tightHeaps are the containers whose JVM keeps its heap small while step waits for the plateau. Otherwise garbage touches new pages for an
-// hour after the live data has stopped growing, which looks like a leak.
+// tightHeaps are the containers whose JVM keeps its heap small while step waits for the plateau. Otherwise garbage touches new pages long
+// after the live data has stopped growing, which looks like a leak.
 func (s *search) tightHeaps(step trial.Step) (containers []string) {
 	for _, l := range s.goal.Limits {
 		heap, _ := s.goal.HeapOf(l.Container)

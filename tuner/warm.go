@@ -104,7 +104,7 @@ func (s *search) coldUses(printed trial.Settings) (all []trial.ColdUse) {
 	return all
 }
 
-// worthBoosting is a request that was tested as a limit over that of the warm service.
+// A boost is mentioned if the request is more than worthBoosting times that of the warm service.
 const worthBoosting = 1.5
 
 // A request is no quota, so it needs no step of 10m. That would give a service that uses 9m twice as much.

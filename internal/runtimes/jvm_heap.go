@@ -69,7 +69,7 @@ const serialBelow = 1792 * scenarios.MiB
 var otherCollector = regexp.MustCompile(`^-XX:\+Use(G1|Parallel|ParallelOld|ConcMarkSweep|Z|Shenandoah)GC$`)
 
 // tightOptions make a heap grow only once 90% of it is live after a collection; the default is 60%. The serial collector also gives back
-// at once what a start has left behind, in which growth could hide. The others would shrink and grow all the time, so they keep their
+// at once what a start has left behind, in which growth could hide. The others might shrink and grow all the time, so they keep their
 // default. It is written out because a JVM refuses a maximum below the minimum.
 func (p Program) tightOptions(limit scenarios.Bytes) string {
 	options := p.heapOptions()
