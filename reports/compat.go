@@ -7,6 +7,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/printable"
+	"github.com/plimsoll/plimsoll/internal/shell"
 	"github.com/plimsoll/plimsoll/internal/units"
 )
 
@@ -111,18 +112,18 @@ func combinationNotes(k autoscaling.Combination) []string {
 // PatchCommand is the kubectl command that applies a patch saved as file. Users paste it, so it is empty if a name has
 // control characters.
 func PatchCommand(m autoscaling.Patch, file string) string {
-	target := strings.ToLower(m.Object.Kind) + " " + shell(m.Object.Name)
+	target := strings.ToLower(m.Object.Kind) + " " + shell.Word(m.Object.Name)
 	if m.Object.Namespace != "" {
-		target += " -n " + shell(m.Object.Namespace)
+		target += " -n " + shell.Word(m.Object.Namespace)
 	}
 	var command string
 	switch m.How {
 	case autoscaling.StrategicPatch:
-		command = "kubectl patch " + target + " --patch-file " + shell(file)
+		command = "kubectl patch " + target + " --patch-file " + shell.Word(file)
 	case autoscaling.MergePatch:
-		command = "kubectl patch " + target + " --type merge --patch-file " + shell(file)
+		command = "kubectl patch " + target + " --type merge --patch-file " + shell.Word(file)
 	case autoscaling.Create:
-		command = "kubectl create -f " + shell(file)
+		command = "kubectl create -f " + shell.Word(file)
 	case autoscaling.Delete:
 		command = "kubectl delete " + target
 	}
@@ -177,5 +178,5 @@ func contextFlag(name string) string {
 	if name == "" {
 		return ""
 	}
-	return " --context " + shell(name)
+	return " --context " + shell.Word(name)
 }

@@ -11,6 +11,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/plimsoll/plimsoll/internal/printable"
+	"github.com/plimsoll/plimsoll/internal/shell"
 	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -96,7 +97,7 @@ func Kubectl(r Run) (string, error) {
 		return "", err
 	}
 	command := strings.Join(append(commands,
-		fmt.Sprintf("kubectl patch %s --type strategic -p %s%s", shell(strings.ToLower(kind)+"/"+name), shell(string(b)), whereFlags(r))), " && ")
+		fmt.Sprintf("kubectl patch %s --type strategic -p %s%s", shell.Word(strings.ToLower(kind)+"/"+name), shell.Word(string(b)), whereFlags(r))), " && ")
 	if strings.ContainsFunc(command, printable.Unsafe) {
 		return "", fmt.Errorf("no kubectl command for %q: a name holds control characters", name)
 	}
@@ -271,13 +272,4 @@ func change[T interface {
 	} else if before > 0 {
 		values[resource] = nil
 	}
-}
-
-// shell quotes text as one word of a POSIX shell.
-func shell(text string) string {
-	plain := strings.Trim(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-./_") == ""
-	if plain && text != "" && !strings.HasPrefix(text, "-") {
-		return text
-	}
-	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }

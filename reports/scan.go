@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/scan"
+	"github.com/plimsoll/plimsoll/internal/shell"
 	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -119,7 +120,7 @@ func scanCommand(r scan.Ranking) string {
 	for _, row := range append(append([]scan.Row{}, r.ByDanger...), r.BySpare...) {
 		kind := strings.ToLower(row.Kind)
 		if _, ok := kinds[kind]; ok {
-			return fmt.Sprintf("plimsoll check %s -n %s", shell(kind+"/"+Clean(row.Name)), shell(Clean(row.Namespace))) + contextFlag(Clean(r.Reading.Context))
+			return fmt.Sprintf("plimsoll check %s -n %s", shell.Word(kind+"/"+Clean(row.Name)), shell.Word(Clean(row.Namespace))) + contextFlag(Clean(r.Reading.Context))
 		}
 	}
 	return ""

@@ -7,6 +7,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
+	"github.com/plimsoll/plimsoll/internal/shell"
 	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -88,7 +89,7 @@ func autoscalerCommands(r Run) ([]string, error) {
 		if err != nil {
 			return nil, fmt.Errorf("the patch of %s %s: %w", Clean(c.Kind), Clean(c.Name), err)
 		}
-		all = append(all, fmt.Sprintf("kubectl patch %s --type merge -p %s%s", shell(strings.ToLower(c.Kind)+"/"+c.Name), shell(string(text)), whereFlags(r)))
+		all = append(all, fmt.Sprintf("kubectl patch %s --type merge -p %s%s", shell.Word(strings.ToLower(c.Kind)+"/"+c.Name), shell.Word(string(text)), whereFlags(r)))
 	}
 	return all, nil
 }
@@ -96,7 +97,7 @@ func autoscalerCommands(r Run) ([]string, error) {
 // whereFlags lead kubectl to the workload's namespace and cluster. Each begins with a space.
 func whereFlags(r Run) (flags string) {
 	if r.File.Workload.Namespace != "" {
-		flags += " -n " + shell(r.File.Workload.Namespace)
+		flags += " -n " + shell.Word(r.File.Workload.Namespace)
 	}
 	if r.Origin != nil {
 		flags += contextFlag(r.Origin.Context)

@@ -16,10 +16,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/plimsoll/plimsoll/internal/fleet"
-	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/shell"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -104,7 +104,7 @@ func (a *app) runFleet(o *sessionOptions, each *session.Config, run func(event.L
 	}
 	a.notice("report: " + filepath.Join(result.Dir, fleet.PageName))
 	if len(fleet.Confirmed(report, result.Dir)) > 0 {
-		a.notice("Next: plimsoll apply" + kubernetes.FlagText("", filepath.Join(result.Dir, fleet.ReportName))[1:] +
+		a.notice("Next: plimsoll apply" + shell.Flag("", filepath.Join(result.Dir, fleet.ReportName))[1:] +
 			" --to . --pull-request   in your Git checkout, opens a pull request for each workload")
 	}
 	if fleet.Unfinished(report) {

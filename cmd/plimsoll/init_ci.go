@@ -9,6 +9,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/ci"
 	"github.com/plimsoll/plimsoll/internal/image"
+	"github.com/plimsoll/plimsoll/internal/shell"
 )
 
 // shellLine quotes words for a shell. A single word is a whole line already.
@@ -18,15 +19,10 @@ func shellLine(words []string) string {
 	}
 	quoted := make([]string, len(words))
 	for i, word := range words {
-		if quoted[i] = word; !plainWord.MatchString(word) {
-			quoted[i] = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
-		}
+		quoted[i] = shell.Word(word)
 	}
 	return strings.Join(quoted, " ")
 }
-
-// plainWord needs no quotes in a shell.
-var plainWord = regexp.MustCompile(`^[A-Za-z0-9_@%+=:,./-]+$`)
 
 // initStage is a pipeline's file that installs this version of Plimsoll. from is --install-from, build the command that builds the service.
 func (a *app) initStage(host, from string, build []string) ([]byte, error) {

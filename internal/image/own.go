@@ -12,6 +12,8 @@ import (
 
 	"github.com/google/go-containerregistry/pkg/name"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
+
+	"github.com/plimsoll/plimsoll/internal/shell"
 )
 
 // mainPackage is plimsoll's.
@@ -77,7 +79,7 @@ func howToBuild(running Program, source string) string {
 	cross := "CGO_ENABLED=0 GOOS=linux GOARCH=" + running.Arch
 	where, flags := " in the checkout", ""
 	if source != "" {
-		where, flags = "", " -C '"+strings.ReplaceAll(source, "'", `'\''`)+"'"
+		where, flags = "", shell.Flag("-C", source)
 	}
 	if running.Version != running.Build.Main.Version { // the linker has set it, and a run refuses an image of another
 		flags += " -ldflags '-X main.buildVersion=" + running.Version + "'"

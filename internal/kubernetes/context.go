@@ -1,9 +1,9 @@
 package kubernetes
 
 import (
-	"strings"
-
 	"k8s.io/cli-runtime/pkg/genericclioptions"
+
+	"github.com/plimsoll/plimsoll/internal/shell"
 )
 
 // Context is how a command line reaches a cluster.
@@ -25,17 +25,9 @@ func ContextOf(flags *genericclioptions.ConfigFlags) Context {
 // Flags end a printed command for kubectl or plimsoll, so that it reaches the same place whatever is current when it is pasted. Each begins
 // with a space.
 func (c Context) Flags(namespace string) string {
-	text := FlagText("--context", c.Name) + FlagText("--kubeconfig", c.Kubeconfig)
+	text := shell.Flag("--context", c.Name) + shell.Flag("--kubeconfig", c.Kubeconfig)
 	if namespace == "" {
 		return text
 	}
 	return " -n " + namespace + text
-}
-
-// FlagText is for a shell. It begins with a space, and is empty without a value.
-func FlagText(flag, value string) string {
-	if value == "" {
-		return ""
-	}
-	return " " + flag + " '" + strings.ReplaceAll(value, "'", `'\''`) + "'"
 }

@@ -9,11 +9,11 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/baseline"
 	"github.com/plimsoll/plimsoll/internal/fault"
-	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/runlog"
 	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/shell"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -183,11 +183,11 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 
 // tuneCommand is the search after a first answer: the same object, and the flags that its file lacks.
 func (c Config) tuneCommand(s subject, namespace string) string {
-	command := "plimsoll tune " + c.Object + c.Cluster.Flags(namespace) + kubernetes.FlagText("--file", c.File)
+	command := "plimsoll tune " + c.Object + c.Cluster.Flags(namespace) + shell.Flag("--file", c.File)
 	if !s.unsaved {
-		command += kubernetes.FlagText("--path", c.Path) + kubernetes.FlagText("--rate", c.Rate)
+		command += shell.Flag("--path", c.Path) + shell.Flag("--rate", c.Rate)
 		for _, slo := range c.SLOs {
-			command += kubernetes.FlagText("--slo", slo)
+			command += shell.Flag("--slo", slo)
 		}
 	}
 	return command

@@ -13,6 +13,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/shell"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -113,8 +114,8 @@ func (a *applying) agree(ctx context.Context, changed kube.Target, now trial.Set
 	a.Tell.Notice(fmt.Sprintf("%s in namespace %s of the cluster at %s %s\n  %s%s", changed, t.Namespace, a.client.Server, what,
 		strings.Join(changes, "\n  "), fit.text(a.Allow)))
 	if words := fit.words(); slices.ContainsFunc(words, func(w string) bool { return !slices.Contains(a.Allow, w) }) {
-		return fmt.Errorf("nothing was changed: the result does not fit this workload. Tune it again, or apply it anyway:\n  plimsoll apply%s%s --allow %s",
-			kubernetes.FlagText("", a.path)[1:], flags, strings.Join(slices.Compact(slices.Sorted(slices.Values(append(words, a.Allow...)))), ","))
+		return fmt.Errorf("nothing was changed: the result does not fit this workload. Tune it again, or apply it anyway:\n  plimsoll apply %s%s --allow %s",
+			shell.Quote(a.path), flags, strings.Join(slices.Compact(slices.Sorted(slices.Values(append(words, a.Allow...)))), ","))
 	}
 	autoscalers, err := kube.PrepareAutoscalers(ctx, a.client, t.Namespace, fit.autoscalers)
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/prometheus"
+	"github.com/plimsoll/plimsoll/internal/shell"
 )
 
 // Config says how a run uses a cluster. The zero value tests a copy, in the cluster that kubectl would use.
@@ -98,9 +99,9 @@ func (c Config) ContextFlags(namespace string) string {
 
 // Flags are those with which a printed command runs as this one did. Each begins with a space.
 func (c Config) Flags(namespace string) string {
-	text := c.ContextFlags(namespace) + kubernetes.FlagText("--pod-template", c.PodTemplate) + kubernetes.FlagText("--image", c.Image)
+	text := c.ContextFlags(namespace) + shell.Flag("--pod-template", c.PodTemplate) + shell.Flag("--image", c.Image)
 	for _, key := range slices.Sorted(maps.Keys(c.NodeSelector)) {
-		text += kubernetes.FlagText("--node-selector", key+"="+c.NodeSelector[key])
+		text += shell.Flag("--node-selector", key+"="+c.NodeSelector[key])
 	}
 	if c.KubeletInsecureTLS {
 		text += " --kubelet-insecure-tls"

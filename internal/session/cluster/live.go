@@ -17,6 +17,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/production"
+	"github.com/plimsoll/plimsoll/internal/shell"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -130,7 +131,7 @@ func (d Deployed) undoCommand(before trial.Settings) string {
 		}
 	}
 	text, _ := json.Marshal(patch) // maps and texts
-	return fmt.Sprintf("kubectl patch %s%s --type=json%s", d.present.Target, d.flags, kubernetes.FlagText("-p", string(text)))
+	return fmt.Sprintf("kubectl patch %s%s --type=json%s", d.present.Target, d.flags, shell.Flag("-p", string(text)))
 }
 
 // withAmounts leaves other resources as they are. 0 is "not set".

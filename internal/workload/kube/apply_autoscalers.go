@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/shell"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -116,5 +117,5 @@ func (all Autoscalers) UndoCommands() (commands []string) {
 }
 
 func (a autoscalerChange) undoCommand() string {
-	return fmt.Sprintf("kubectl patch %s/%s --type merge%s%s", a.Kind, a.Name, kubernetes.FlagText("-p", string(a.undo)), a.flags)
+	return fmt.Sprintf("kubectl patch %s/%s --type merge%s%s", a.Kind, a.Name, shell.Flag("-p", string(a.undo)), a.flags)
 }

@@ -1,0 +1,25 @@
+// Package shell writes the commands that Plimsoll prints, so that a POSIX shell reads every value as one word.
+package shell
+
+import "strings"
+
+// Quote always puts text between quotes.
+func Quote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
+
+// Word quotes text if a shell would read it otherwise.
+func Word(text string) string {
+	if text == "" || strings.Trim(text, plain) != "" {
+		return Quote(text)
+	}
+	return text
+}
+
+const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_@%+=:,./-"
+
+// Flag begins with a space. It is empty without a value.
+func Flag(name, value string) string {
+	if value == "" {
+		return ""
+	}
+	return " " + name + " " + Quote(value)
+}
