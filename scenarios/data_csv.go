@@ -1,7 +1,6 @@
 package scenarios
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/csv"
 	"errors"
@@ -9,58 +8,35 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/input"
 )
 
 // headerWithin is the number of lines with text among which the header is looked for.
 const headerWithin = 20
 
-// header says where the table of a CSV file begins, and how it is written.
-type header struct {
-	// offset is in bytes; line counts from 1.
-	offset, line int
-	// titles is the number of lines with text above it.
-	titles    int
-	separator rune
-	cells     []string
-}
-
-// separatorLine is what Excel understands above a table.
-var separatorLine = regexp.MustCompile(`(?i)^"?sep=([,;\t|])"?\n`)
-
 // findHeader takes the first line and separator that give the most of the wanted names. If none gives any, it takes the
 // first line, unless that is a title above a line with several columns.
-func findHeader(text []byte, wanted []string) header {
-	separators, at := []rune{',', ';', '\t', '|'}, header{line: 1}
-	if found := separatorLine.FindSubmatch(text); found != nil {
-		separators, at.offset, at.line = []rune{rune(found[1][0])}, len(found[0]), 2
-	}
-	at.separator = separators[0]
+func findHeader(text []byte, wanted []string) input.TableStart {
 	keys := map[string]bool{}
 	for _, name := range wanted {
 		keys[columnKey(name)] = true
 	}
-	best, most, widest := at, 0, 0
-	for line := range bytes.Lines(text[at.offset:]) {
-		if len(bytes.Trim(line, ",;|\" \t\n")) > 0 {
-			for _, at.separator = range separators {
-				at.cells, _ = at.reader(text[:min(len(text), at.offset+4<<20)]).Read() // a title need not be CSV
-				named, found := countCells(at.cells, keys)
-				switch {
-				case found > most:
-					best, most = at, found
-				case most > 0:
-				case widest == 0, named > widest && (at.line == best.line || widest == 1 && !variableShape.MatchString(strings.Join(best.cells, ","))):
-					best, widest = at, max(named, 1)
-				}
-				if most > 0 && most == len(keys) {
-					return best
-				}
-			}
-			if at.titles++; at.titles == headerWithin {
-				break
-			}
+	best, most, widest := input.TableStart{Offset: len(text), Line: 1, Separator: ','}, 0, 0
+	var bestCells []string
+	for at := range input.TableStarts(text, headerWithin) {
+		cells, _ := at.Reader(text[:min(len(text), at.Offset+4<<20)]).Read() // a title need not be CSV
+		named, found := countCells(cells, keys)
+		switch {
+		case found > most:
+			best, most = at, found
+		case most > 0:
+		case widest == 0, named > widest && (at.Line == best.Line || widest == 1 && !variableShape.MatchString(strings.Join(bestCells, ","))):
+			best, bestCells, widest = at, cells, max(named, 1)
 		}
-		at.offset, at.line = at.offset+len(line), at.line+1
+		if most > 0 && most == len(keys) {
+			break
+		}
 	}
 	return best
 }
@@ -79,33 +55,13 @@ func countCells(cells []string, keys map[string]bool) (named, found int) {
 	return named, len(seen)
 }
 
-func (h header) reader(text []byte) *csv.Reader {
-	in := csv.NewReader(bytes.NewReader(text[h.offset:]))
-	in.Comma, in.FieldsPerRecord = h.separator, -1
-	in.TrimLeadingSpace = h.padded(text) && h.separator != '\t'
-	return in
-}
-
-// padded is true for a table that was typed with spaces beside its separators: "id, name".
-func (h header) padded(text []byte) bool {
-	line, _, _ := bytes.Cut(text[h.offset:], []byte("\n"))
-	inQuotes := false
-	for i, c := range line {
-		inQuotes = inQuotes != (c == '"')
-		if c == ' ' && !inQuotes && (i == 0 || i == len(line)-1 || rune(line[i-1]) == h.separator || rune(line[i+1]) == h.separator) {
-			return true
-		}
-	}
-	return false
-}
-
 // parseCSV reads the rows below a header line (RFC 4180), as spreadsheets save them.
 func (d *dataReader) parseCSV(text []byte) {
 	h := findHeader(text, d.wanted)
-	if h.titles > 0 {
-		d.note(h.line, "this line is taken for the header; the text above it is left out")
+	if h.Titles > 0 {
+		d.note(h.Line, "this line is taken for the header; the text above it is left out")
 	}
-	in, padded := h.reader(text), h.padded(text)
+	in, padded := h.Reader(text), h.Padded(text)
 	var names []string
 	var kept []int // the columns that have a name
 	var empty, repeated leftOut
@@ -114,13 +70,13 @@ func (d *dataReader) parseCSV(text []byte) {
 		row, err := in.Read()
 		var broken *csv.ParseError
 		if errors.As(err, &broken) {
-			d.problem(h.line-1+broken.Line, `not CSV: %s; put a value that holds a " in quotes, and write that " twice`, broken.Err)
+			d.problem(h.Line-1+broken.Line, `not CSV: %s; put a value that holds a " in quotes, and write that " twice`, broken.Err)
 		}
 		if errors.Is(err, io.EOF) || broken != nil {
 			break
 		}
 		line, _ := in.FieldPos(0)
-		line += h.line - 1
+		line += h.Line - 1
 		for i := 0; padded && i < len(row); i++ {
 			row[i] = strings.TrimSpace(row[i])
 		}
@@ -134,7 +90,7 @@ func (d *dataReader) parseCSV(text []byte) {
 		case len(kept) > 0 && len(row) <= kept[len(kept)-1]:
 			d.problem(line, "%d values; the header names %d columns", len(row), len(names))
 		case len(row) > len(names) && !blank(row[len(names):]):
-			d.problem(line, "%d values; the header names %d columns; put a value that holds %q in quotes", len(row), len(names), h.separator)
+			d.problem(line, "%d values; the header names %d columns; put a value that holds %q in quotes", len(row), len(names), h.Separator)
 		default:
 			for to, from := range kept {
 				row[to] = row[from]

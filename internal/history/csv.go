@@ -1,9 +1,7 @@
 package history
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/csv"
 	"fmt"
 	"io"
 	"regexp"
@@ -107,20 +105,21 @@ func (r row) cell(i int) string {
 // headLines is how far down a table may begin.
 const headLines = 50
 
-// split takes the separator with which most of the first lines have a time and a number. A comma comes last, as it may be part of a number.
+// split takes the separator with which most of the first lines have a time and a number. A comma loses a tie, as it may be part of a number.
 func split(text []byte) (sheet, error) {
 	var best sheet
+	var start input.TableStart
 	most := 0
-	for _, separator := range "\t;|," {
-		head, _ := rowsOf(text, separator, headLines) // with the right one, the error comes again
-		if n := len(slices.DeleteFunc(head, func(r row) bool { _, ok := findWhen(r.cells); return !ok })); n > most {
-			best.separator, most = separator, n
+	for at := range input.TableStarts(text, 1) {
+		head, _ := rowsOf(text, at, headLines) // with the right one, the error comes again
+		if n := len(slices.DeleteFunc(head, func(r row) bool { _, ok := findWhen(r.cells); return !ok })); n > most || n == most && best.separator == ',' {
+			start, best.separator, most = at, at.Separator, n
 		}
 	}
 	if most == 0 {
 		return best, fmt.Errorf("none of its first %d lines has a time and a number; write rows such as \"2026-03-01 12:00:00,250\"", headLines)
 	}
-	rows, err := rowsOf(text, best.separator, len(text))
+	rows, err := rowsOf(text, start, len(text))
 	if err != nil {
 		return best, err
 	}
@@ -140,7 +139,7 @@ var unitCell = regexp.MustCompile(`(?i)^(|-|\(.*\)|\[.*\]|.*/(s|sec|m|min)|utc|m
 // findHeader takes the last row above the numbers that has names. Rows between the two have units, or a time but no value yet.
 func (s *sheet) findHeader(above []row) {
 	for _, r := range slices.Backward(above) {
-		_, timed := (&clock{zone: time.UTC}).read(s.when.text(r))
+		_, timed := (&input.Times{Table: true}).Read(s.when.text(r))
 		switch {
 		case timed || len(r.cells) < 2:
 		case slices.ContainsFunc(r.cells, func(c string) bool { return !unitCell.MatchString(c) }):
@@ -153,9 +152,9 @@ func (s *sheet) findHeader(above []row) {
 }
 
 // rowsOf leaves out empty rows, and empty cells at the end of a row.
-func rowsOf(text []byte, separator rune, most int) (rows []row, err error) {
-	r := csv.NewReader(bytes.NewReader(text))
-	r.Comma, r.FieldsPerRecord, r.LazyQuotes, r.TrimLeadingSpace = separator, -1, true, separator != '\t'
+func rowsOf(text []byte, start input.TableStart, most int) (rows []row, err error) {
+	r := start.Reader(text)
+	r.LazyQuotes, r.TrimLeadingSpace = true, start.Separator != '\t'
 	for len(rows) < most {
 		cells, err := r.Read()
 		if err == io.EOF {
@@ -164,6 +163,7 @@ func rowsOf(text []byte, separator rune, most int) (rows []row, err error) {
 			return rows, err
 		}
 		line, _ := r.FieldPos(0)
+		line += start.Line - 1
 		for i, c := range cells {
 			cells[i] = strings.Trim(strings.TrimSpace(c), `"'=`)
 			if strings.Count(c, "\n") > 2 {
