@@ -15,16 +15,16 @@ func differenceLegend() []string {
 }
 
 // Differences writes a table like benchstat's: before, after, the change with its noise, p and n.
-func Differences(w io.Writer, all []baseline.Difference, style Style) error {
+func Differences(w io.Writer, all []Difference, style Style) error {
 	_, err := io.WriteString(w, differenceTable(all, style)+strings.Join(differenceLegend(), "\n")+"\n")
 	return err
 }
 
 // DifferencesJSON writes an array in base units.
-func DifferencesJSON(w io.Writer, all []baseline.Difference) error { return indented(w, all) }
+func DifferencesJSON(w io.Writer, all []Difference) error { return indented(w, all) }
 
 // DifferencesMarkdown writes the table for a merge request.
-func DifferencesMarkdown(w io.Writer, all []baseline.Difference) error {
+func DifferencesMarkdown(w io.Writer, all []Difference) error {
 	_, err := io.WriteString(w, differenceGrid(all).markdown()+"\n"+markdown(strings.Join(differenceLegend(), " "))+"\n")
 	return err
 }

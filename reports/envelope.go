@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/capacity"
 	"github.com/plimsoll/plimsoll/internal/envelope"
 	"github.com/plimsoll/plimsoll/internal/units"
@@ -278,7 +277,7 @@ func envelopeStep(g trial.Goal, s trial.Step) string {
 }
 
 // Autoscalers are those that fit a capacity or an envelope; nil if there are none.
-func (r Run) Autoscalers() *autoscaling.Combination {
+func (r Run) Autoscalers() *Combination {
 	switch {
 	case r.Capacity != nil:
 		return r.Capacity.Autoscalers

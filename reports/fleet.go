@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/scan"
+	"github.com/plimsoll/plimsoll/internal/ranking"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -99,14 +99,14 @@ func (r FleetRow) Workload() string {
 }
 
 // SetScanned takes over what a scan found of the workload. Prices must be set.
-func (r *FleetRow) SetScanned(w scan.Workload) {
+func (r *FleetRow) SetScanned(w ScannedWorkload) {
 	r.Replicas, r.Containers = w.Replicas, nil
 	for _, c := range w.Containers {
 		r.Containers = append(r.Containers, FleetContainer{Name: c.Name, Requested: c.Resources,
 			UsedCPU: c.UsedCPU, UsedMemory: c.UsedMemory, VPACPU: c.VPACPU, VPAMemory: c.VPAMemory})
 	}
 	if r.Prices.Core > 0 || r.Prices.GiB > 0 {
-		r.Spare = scan.Rank(scan.Reading{Workloads: []scan.Workload{w}}, r.Prices).BySpare[0].Month
+		r.Spare = ranking.Rank(ranking.Reading{Workloads: []ranking.Workload{w}}, r.Prices).BySpare[0].Month
 	}
 }
 

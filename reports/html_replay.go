@@ -49,7 +49,7 @@ type rehearsalData struct {
 }
 
 // ReplayHTML writes the page of a replay, which needs no network.
-func ReplayHTML(w io.Writer, r replay.Result) error {
+func ReplayHTML(w io.Writer, r Replay) error {
 	p := replayPage{Title: Clean(r.Workload.String()), Subtitle: "replay", Headline: replayHeadline(r), Tone: tone(r.Judgement), Setting: replaySetting(r),
 		Check: replayCheck(r), Advice: sentence(Clean(r.Advice)), Outcomes: outcomeGrid(r), Manifest: copied(r.Manifest)}
 	for _, note := range r.Notes {

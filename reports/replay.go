@@ -17,7 +17,7 @@ import (
 const replayVersion = 1
 
 // ReplayJSON has all that the page shows.
-func ReplayJSON(w io.Writer, r replay.Result) error {
+func ReplayJSON(w io.Writer, r Replay) error {
 	out := json.NewEncoder(w)
 	out.SetIndent("", "  ")
 	return out.Encode(struct {
@@ -27,7 +27,7 @@ func ReplayJSON(w io.Writer, r replay.Result) error {
 }
 
 // ReplayManifest writes the suggested HPA or ScaledObject, or nothing if there is none.
-func ReplayManifest(w io.Writer, r replay.Result) error {
+func ReplayManifest(w io.Writer, r Replay) error {
 	if r.Manifest == nil {
 		return nil
 	}
@@ -36,7 +36,7 @@ func ReplayManifest(w io.Writer, r replay.Result) error {
 }
 
 // ReplayText writes a replay for a terminal.
-func ReplayText(w io.Writer, r replay.Result, style Style) error {
+func ReplayText(w io.Writer, r Replay, style Style) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s\n%s\n\n%s\n\n", style.apply(roleOf(r.Judgement), replayHeadline(r)), replaySetting(r), replayCheck(r))
 	b.WriteString(outcomeGrid(r).terminal(style) + "\n")

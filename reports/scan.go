@@ -7,7 +7,7 @@ import (
 	"math"
 	"strings"
 
-	"github.com/plimsoll/plimsoll/internal/scan"
+	"github.com/plimsoll/plimsoll/internal/ranking"
 	"github.com/plimsoll/plimsoll/internal/shell"
 	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -30,7 +30,7 @@ type scanTable struct {
 }
 
 // scanTables have this many rows at most, and separate dangers by between.
-func scanTables(r scan.Ranking, rows int, between string) []scanTable {
+func scanTables(r ranking.Ranking, rows int, between string) []scanTable {
 	spare := scanTable{Title: "Requested and not used, over all replicas", grid: grid{Head: []string{"Workload", "Replicas", "CPU", "Memory", "A month"}, Class: "amounts"}}
 	for _, row := range r.BySpare {
 		spare.Rows = append(spare.Rows, []string{workloadName(row), fmt.Sprint(row.Replicas),
@@ -64,11 +64,11 @@ func spareMemory(b scenarios.Bytes) string {
 	return units.Number(float64(b)/float64(scenarios.GiB)) + " GiB"
 }
 
-func workloadName(r scan.Row) string {
+func workloadName(r ranking.Row) string {
 	return Clean(fmt.Sprintf("%s %s/%s", r.Namespace, strings.ToLower(r.Kind), r.Name))
 }
 
-func scanHeadline(r scan.Ranking) string {
+func scanHeadline(r ranking.Ranking) string {
 	where := "all namespaces"
 	if r.Reading.Namespace != "" {
 		where = "namespace " + Clean(r.Reading.Namespace)
@@ -81,7 +81,7 @@ func scanHeadline(r scan.Ranking) string {
 }
 
 // scanWaste adds up what is known of all workloads; empty if that is nothing.
-func scanWaste(r scan.Ranking) string {
+func scanWaste(r ranking.Ranking) string {
 	var cpu scenarios.MilliCPU
 	var memory scenarios.Bytes
 	month := 0.0
@@ -107,7 +107,7 @@ func scanWaste(r scan.Ranking) string {
 }
 
 // scanNext says how to go on.
-func scanNext(r scan.Ranking) string {
+func scanNext(r ranking.Ranking) string {
 	command := scanCommand(r)
 	if command == "" {
 		return "Nothing here is a Deployment, StatefulSet or DaemonSet that could be load-tested."
@@ -116,8 +116,8 @@ func scanNext(r scan.Ranking) string {
 }
 
 // scanCommand tests the first workload that can be load-tested; empty if there is none.
-func scanCommand(r scan.Ranking) string {
-	for _, row := range append(append([]scan.Row{}, r.ByDanger...), r.BySpare...) {
+func scanCommand(r ranking.Ranking) string {
+	for _, row := range append(append([]ranking.Row{}, r.ByDanger...), r.BySpare...) {
 		kind := strings.ToLower(row.Kind)
 		if _, ok := kinds[kind]; ok {
 			return fmt.Sprintf("plimsoll check %s -n %s", shell.Word(kind+"/"+Clean(row.Name)), shell.Word(Clean(row.Namespace))) + contextFlag(Clean(r.Reading.Context))
@@ -127,9 +127,9 @@ func scanCommand(r scan.Ranking) string {
 }
 
 // Scan writes the first workloads of each ranking for a terminal.
-func Scan(w io.Writer, r scan.Ranking, style Style) error { return scanText(w, r, style, scanRows) }
+func Scan(w io.Writer, r Ranking, style Style) error { return scanText(w, r, style, scanRows) }
 
-func scanText(w io.Writer, r scan.Ranking, style Style, rows int) error {
+func scanText(w io.Writer, r ranking.Ranking, style Style, rows int) error {
 	var b strings.Builder
 	b.WriteString(style.apply(Strong, scanHeadline(r)) + "\n")
 	for _, t := range scanTables(r, rows, "\n") {
@@ -154,16 +154,16 @@ func scanText(w io.Writer, r scan.Ranking, style Style, rows int) error {
 }
 
 // ScanJSON writes the whole ranking.
-func ScanJSON(w io.Writer, r scan.Ranking) error {
+func ScanJSON(w io.Writer, r Ranking) error {
 	return indented(w, struct {
-		scan.Ranking
+		ranking.Ranking
 		Unknown string `json:"not_known"`
 		Next    string `json:"next"`
 	}{r, strings.Join(scanUnknown(), " "), scanNext(r)})
 }
 
 // ScanMarkdown writes a ranking for a merge request or an issue.
-func ScanMarkdown(w io.Writer, r scan.Ranking) error {
+func ScanMarkdown(w io.Writer, r Ranking) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "## %s\n", markdown(scanHeadline(r)))
 	for _, t := range scanTables(r, scanRows, "; ") {
@@ -187,7 +187,7 @@ func ScanMarkdown(w io.Writer, r scan.Ranking) error {
 }
 
 // ScanHTML writes a page that needs no script and no network.
-func ScanHTML(w io.Writer, r scan.Ranking) error {
+func ScanHTML(w io.Writer, r Ranking) error {
 	t, err := template.ParseFS(assets, "page/*.html")
 	if err != nil {
 		return fmt.Errorf("render the scan: %w", err)
@@ -208,7 +208,7 @@ func ScanHTML(w io.Writer, r scan.Ranking) error {
 }
 
 // scanTone is never good: one reading does not prove that all is well.
-func scanTone(r scan.Ranking) string {
+func scanTone(r ranking.Ranking) string {
 	if len(r.ByDanger) > 0 {
 		return "bad"
 	}

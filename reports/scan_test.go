@@ -9,32 +9,32 @@ import (
 	"testing"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/scan"
+	"github.com/plimsoll/plimsoll/internal/ranking"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
 // scanned is a ranking of a workload with much to spare, one that was killed, and one that is not known.
-func scanned(spoiled bool) scan.Ranking {
+func scanned(spoiled bool) ranking.Ranking {
 	const mib = scenarios.MiB
 	set := func(cpu scenarios.MilliCPU, memory scenarios.Bytes) scenarios.Resources {
 		return scenarios.Resources{CPURequest: cpu, CPULimit: cpu, MemoryRequest: memory, MemoryLimit: memory}
 	}
-	reading := scan.Reading{At: began, Namespace: "shop", Unread: []string{"throttling on node a: forbidden"}, Workloads: []scan.Workload{
-		{Namespace: "shop", Kind: "Deployment", Name: "web", Replicas: 40, Containers: []scan.Container{{Name: "app", Resources: set(700, 256*mib),
+	reading := ranking.Reading{At: began, Namespace: "shop", Unread: []string{"throttling on node a: forbidden"}, Workloads: []ranking.Workload{
+		{Namespace: "shop", Kind: "Deployment", Name: "web", Replicas: 40, Containers: []ranking.Container{{Name: "app", Resources: set(700, 256*mib),
 			UsedCPU: new(scenarios.MilliCPU(200)), UsedMemory: new(128 * mib)}}},
-		{Namespace: "shop", Kind: "StatefulSet", Name: "db", Replicas: 1, Containers: []scan.Container{{Name: "db", Resources: set(500, 512*mib),
+		{Namespace: "shop", Kind: "StatefulSet", Name: "db", Replicas: 1, Containers: []ranking.Container{{Name: "db", Resources: set(500, 512*mib),
 			UsedCPU: new(scenarios.MilliCPU(600)), UsedMemory: new(500 * mib), OOMKills: 1, LastOOMKill: new(began.Add(-3 * time.Hour)), Restarts: 4, Throttled: new(0.31)}}},
-		{Namespace: "shop", Kind: "Job", Name: "import", Replicas: 1, Containers: []scan.Container{{Name: "run"}}},
+		{Namespace: "shop", Kind: "Job", Name: "import", Replicas: 1, Containers: []ranking.Container{{Name: "run"}}},
 	}}
 	if spoiled {
 		spoil(reflect.ValueOf(&reading).Elem())
 	}
-	return scan.Rank(reading, scenarios.DefaultPrices())
+	return ranking.Rank(reading, scenarios.DefaultPrices())
 }
 
-func scanFormats() map[string]func(io.Writer, scan.Ranking) error {
-	return map[string]func(io.Writer, scan.Ranking) error{"json": ScanJSON, "md": ScanMarkdown, "html": ScanHTML,
-		"txt": func(w io.Writer, r scan.Ranking) error { return Scan(w, r, nil) }}
+func scanFormats() map[string]func(io.Writer, ranking.Ranking) error {
+	return map[string]func(io.Writer, ranking.Ranking) error{"json": ScanJSON, "md": ScanMarkdown, "html": ScanHTML,
+		"txt": func(w io.Writer, r ranking.Ranking) error { return Scan(w, r, nil) }}
 }
 
 func TestScan(t *testing.T) {

@@ -8,17 +8,17 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/plimsoll/plimsoll/internal/scan"
+	"github.com/plimsoll/plimsoll/internal/ranking"
 	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 // vpaTable has the containers of the workloads that have a VPA, the most wasteful first.
-func vpaTable(r scan.Ranking) scanTable {
+func vpaTable(r ranking.Ranking) scanTable {
 	t := scanTable{Title: "What VPAs recommend, for one replica", grid: grid{Class: "amounts",
 		Head: []string{"Container", "CPU request", "Used", "VPA", "Memory request", "Used", "VPA"}}}
-	withVPA := map[[3]string][]scan.Container{}
+	withVPA := map[[3]string][]ranking.Container{}
 	for _, w := range r.Reading.Workloads {
 		if r.Reading.HasVPA(w) {
 			withVPA[[3]string{w.Namespace, w.Kind, w.Name}] = w.Containers
@@ -38,7 +38,7 @@ func vpaTable(r scan.Ranking) scanTable {
 func millicores(m scenarios.MilliCPU) string { return units.Cores(m.Cores()) }
 
 // vpaHint is empty unless the cluster could gather more recommendations.
-func vpaHint(r scan.Ranking) string {
+func vpaHint(r ranking.Ranking) string {
 	missing := len(r.Reading.MissingVPAs())
 	if r.Reading.VPAs == nil || missing == 0 {
 		return ""
@@ -47,7 +47,7 @@ func vpaHint(r scan.Ranking) string {
 }
 
 // ScanVPAs writes a VerticalPodAutoscaler in mode Off for each workload that has none.
-func ScanVPAs(w io.Writer, r scan.Ranking) error {
+func ScanVPAs(w io.Writer, r Ranking) error {
 	var b strings.Builder
 	missing := r.Reading.MissingVPAs()
 	switch {

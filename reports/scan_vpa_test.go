@@ -5,13 +5,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/plimsoll/plimsoll/internal/scan"
+	"github.com/plimsoll/plimsoll/internal/ranking"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
-func scannedWithVPA() scan.Ranking {
+func scannedWithVPA() ranking.Ranking {
 	r := scanned(false)
-	r.Reading.VPAs = []scan.VPA{{Namespace: "shop", Name: "web", TargetKind: "Deployment", TargetName: "web"}}
+	r.Reading.VPAs = []ranking.VPA{{Namespace: "shop", Name: "web", TargetKind: "Deployment", TargetName: "web"}}
 	c := &r.Reading.Workloads[0].Containers[0]
 	c.VPACPU, c.VPAMemory = new(scenarios.MilliCPU(271)), new(250*scenarios.MiB)
 	return r

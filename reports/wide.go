@@ -4,8 +4,6 @@ import (
 	"io"
 	"math"
 	"strings"
-
-	"github.com/plimsoll/plimsoll/internal/scan"
 )
 
 // Wide writes a line for each trial, and then what Text does.
@@ -25,6 +23,6 @@ func Wide(w io.Writer, r Run, style Style) error {
 }
 
 // ScanWide writes what Scan does, with all workloads.
-func ScanWide(w io.Writer, r scan.Ranking, style Style) error {
+func ScanWide(w io.Writer, r Ranking, style Style) error {
 	return scanText(w, r, style, math.MaxInt)
 }

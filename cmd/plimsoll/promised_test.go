@@ -20,7 +20,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/plimsoll/plimsoll/internal/live"
-	"github.com/plimsoll/plimsoll/internal/scan"
+	"github.com/plimsoll/plimsoll/internal/ranking"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -91,7 +91,7 @@ func (o offer) files(t *testing.T) {
 		o.add("key settings .%s", key)
 	}
 	schemas := map[string][]byte{"scenario": scenarios.Schema(), "report": []byte(reports.Schema)}
-	for name, of := range map[string]reflect.Type{"scan": reflect.TypeFor[scan.Ranking](), "load": reflect.TypeFor[loadReport]()} {
+	for name, of := range map[string]reflect.Type{"scan": reflect.TypeFor[ranking.Ranking](), "load": reflect.TypeFor[loadReport]()} {
 		schemas[name], _ = json.Marshal((&jsonschema.Reflector{DoNotReference: true}).ReflectFromType(of))
 	}
 	for name, text := range schemas {

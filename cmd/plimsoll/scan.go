@@ -13,6 +13,7 @@ import (
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/ranking"
 	"github.com/plimsoll/plimsoll/internal/scan"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -53,10 +54,10 @@ kubelets. It names what it may not read.`,
 	return c
 }
 
-func (a *app) scanFormats() map[string]func(io.Writer, scan.Ranking) error {
-	return map[string]func(io.Writer, scan.Ranking) error{
-		"table": func(w io.Writer, r scan.Ranking) error { return printed(a, w, r, reports.Scan) },
-		"wide":  func(w io.Writer, r scan.Ranking) error { return printed(a, w, r, reports.ScanWide) },
+func (a *app) scanFormats() map[string]func(io.Writer, ranking.Ranking) error {
+	return map[string]func(io.Writer, ranking.Ranking) error{
+		"table": func(w io.Writer, r ranking.Ranking) error { return printed(a, w, r, reports.Scan) },
+		"wide":  func(w io.Writer, r ranking.Ranking) error { return printed(a, w, r, reports.ScanWide) },
 		"yaml":  reports.AsYAML(reports.ScanJSON), "name": reports.ScanName,
 		"json": reports.ScanJSON, "markdown": reports.ScanMarkdown, "html": reports.ScanHTML, "vpa": reports.ScanVPAs,
 	}
@@ -82,5 +83,5 @@ func (a *app) scan(ctx context.Context, o scanOptions) error {
 		return err
 	}
 	reading.At = time.Now().UTC()
-	return write(a.Out, scan.Rank(reading, scenarios.DefaultPrices()))
+	return write(a.Out, ranking.Rank(reading, scenarios.DefaultPrices()))
 }

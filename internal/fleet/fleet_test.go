@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/ranking"
 	"github.com/plimsoll/plimsoll/internal/runs"
-	"github.com/plimsoll/plimsoll/internal/scan"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/reports"
@@ -213,12 +213,12 @@ func object(name, file string) member {
 func TestOrderIsThatOfAScan(t *testing.T) {
 	r := run{members: []member{object("deploy/stopped", "a"), object("deploy/unknown", "b"), object("deploy/small", "c"), object("sts/many", "d"), object("deploy/large", "e")}}
 	r.nameObjects("shop")
-	running := func(kind, name string, replicas int, request scenarios.MilliCPU, used *scenarios.MilliCPU) scan.Workload {
-		return scan.Workload{Namespace: "shop", Kind: kind, Name: name, Replicas: replicas,
-			Containers: []scan.Container{{Name: "app", Resources: scenarios.Resources{CPURequest: request}, UsedCPU: used, UsedMemory: new(scenarios.MiB)}}}
+	running := func(kind, name string, replicas int, request scenarios.MilliCPU, used *scenarios.MilliCPU) ranking.Workload {
+		return ranking.Workload{Namespace: "shop", Kind: kind, Name: name, Replicas: replicas,
+			Containers: []ranking.Container{{Name: "app", Resources: scenarios.Resources{CPURequest: request}, UsedCPU: used, UsedMemory: new(scenarios.MiB)}}}
 	}
 	used := new(scenarios.MilliCPU(100))
-	sortByWaste(r.members, []scan.Workload{running("Deployment", "unknown", 1, 9000, nil), running("Deployment", "small", 1, 200, used),
+	sortByWaste(r.members, []ranking.Workload{running("Deployment", "unknown", 1, 9000, nil), running("Deployment", "small", 1, 200, used),
 		running("Deployment", "large", 1, 2000, used), running("StatefulSet", "many", 40, 200, used), running("Deployment", "stranger", 1, 9000, used)})
 	var got []string
 	for _, m := range r.members {

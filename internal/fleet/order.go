@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/ranking"
 	"github.com/plimsoll/plimsoll/internal/scan"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -18,7 +19,7 @@ const scanTime = 2 * time.Minute
 func (r *run) order(ctx context.Context, client *kubernetes.Client) {
 	ctx, cancel := context.WithTimeout(ctx, scanTime)
 	defer cancel()
-	var workloads []scan.Workload
+	var workloads []ranking.Workload
 	scanned := map[string]bool{"": true} // outside a cluster
 	for _, m := range r.members {
 		namespace := m.row.Namespace
@@ -36,12 +37,12 @@ func (r *run) order(ctx context.Context, client *kubernetes.Client) {
 }
 
 // sortByWaste gives members the order of a scan, and what it found. Those of which no Pod runs come last.
-func sortByWaste(members []member, workloads []scan.Workload) {
-	found, places := map[id]scan.Workload{}, map[id]int{}
+func sortByWaste(members []member, workloads []ranking.Workload) {
+	found, places := map[id]ranking.Workload{}, map[id]int{}
 	for _, w := range workloads {
 		found[objectID(w.Namespace, w.Kind, w.Name)] = w
 	}
-	for i, row := range scan.Rank(scan.Reading{Workloads: workloads}, scenarios.DefaultPrices()).BySpare {
+	for i, row := range ranking.Rank(ranking.Reading{Workloads: workloads}, scenarios.DefaultPrices()).BySpare {
 		places[objectID(row.Namespace, row.Kind, row.Name)] = i - len(workloads) // before 0, the place of all others
 	}
 	for i := range members {

@@ -7,14 +7,15 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/ranking"
 )
 
 // gather groups running Pods by workload, sorted by namespace, kind and name. The newest Pod has the resources that count in a
 // rollout.
-func gather(pods []corev1.Pod, used map[containerKey]usage, throttled map[containerKey]float64) []Workload {
+func gather(pods []corev1.Pod, used map[containerKey]usage, throttled map[containerKey]float64) []ranking.Workload {
 	pods = slices.Clone(pods)
 	slices.SortStableFunc(pods, func(a, b corev1.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
-	all, index := []Workload{}, map[[3]string]int{}
+	all, index := []ranking.Workload{}, map[[3]string]int{}
 	for _, p := range pods {
 		if p.Status.Phase != corev1.PodRunning || p.DeletionTimestamp != nil {
 			continue
@@ -22,7 +23,7 @@ func gather(pods []corev1.Pod, used map[containerKey]usage, throttled map[contai
 		kind, name := kubernetes.Owner(&p)
 		i, known := index[[3]string{p.Namespace, kind, name}]
 		if !known {
-			i, all = len(all), append(all, Workload{Namespace: p.Namespace, Kind: kind, Name: name})
+			i, all = len(all), append(all, ranking.Workload{Namespace: p.Namespace, Kind: kind, Name: name})
 			index[[3]string{p.Namespace, kind, name}] = i
 		}
 		all[i].Replicas++
@@ -30,19 +31,19 @@ func gather(pods []corev1.Pod, used map[containerKey]usage, throttled map[contai
 			add(&all[i], p, c, used, throttled)
 		}
 	}
-	slices.SortFunc(all, func(a, b Workload) int {
+	slices.SortFunc(all, func(a, b ranking.Workload) int {
 		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name))
 	})
 	return all
 }
 
-func add(w *Workload, p corev1.Pod, c corev1.Container, used map[containerKey]usage, throttled map[containerKey]float64) {
+func add(w *ranking.Workload, p corev1.Pod, c corev1.Container, used map[containerKey]usage, throttled map[containerKey]float64) {
 	key := containerKey{p.Namespace, p.Name, c.Name}
-	i := slices.IndexFunc(w.Containers, func(x Container) bool { return x.Name == c.Name })
+	i := slices.IndexFunc(w.Containers, func(x ranking.Container) bool { return x.Name == c.Name })
 	u, known := used[key]
 	if i < 0 {
 		i = len(w.Containers)
-		w.Containers = append(w.Containers, Container{Name: c.Name})
+		w.Containers = append(w.Containers, ranking.Container{Name: c.Name})
 		if known {
 			w.Containers[i].UsedCPU, w.Containers[i].UsedMemory = new(u.cpu), new(u.memory)
 		}

@@ -1,4 +1,4 @@
-// Package scan reads the Pods of a cluster once and ranks their workloads: by what they request and do not use, and by danger.
+// Package scan reads the Pods of a cluster once for package ranking.
 package scan
 
 import (
@@ -17,63 +17,25 @@ import (
 	"k8s.io/client-go/tools/pager"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/ranking"
 	"github.com/plimsoll/plimsoll/observer/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
-// Reading is what was read from a cluster.
-type Reading struct {
-	At        time.Time  `json:"at"`
-	Namespace string     `json:"namespace"`         // empty: all
-	Context   string     `json:"context,omitempty"` // of the kubeconfig
-	Workloads []Workload `json:"workloads"`
-	Unread    []string   `json:"unread"` // and why
-	// VPAs are nil if they could not be listed, or if the cluster has no such kind: VPANotInstalled.
-	VPAs            []VPA `json:"vpas,omitzero"`
-	VPANotInstalled bool  `json:"vpa_not_installed,omitempty"`
-}
-
-// Workload is a controller with its running Pods, or a Pod without one.
-type Workload struct {
-	Namespace  string      `json:"namespace"`
-	Kind       string      `json:"kind"`
-	Name       string      `json:"name"`
-	Replicas   int         `json:"replicas"` // running Pods
-	Containers []Container `json:"containers"`
-}
-
-// Container is one container over all Pods of a workload. nil is "not known".
-type Container struct {
-	Name string `json:"name"`
-	// Resources of the newest Pod; 0 is "not set".
-	scenarios.Resources
-	// Usage of the busiest replica: CPU over metrics-server's window, memory as working set.
-	UsedCPU    *scenarios.MilliCPU `json:"used_cpu_millicores"`
-	UsedMemory *scenarios.Bytes    `json:"used_memory_bytes"`
-	// The requests that a VPA recommends, its target; nil: none does.
-	VPACPU    *scenarios.MilliCPU `json:"vpa_cpu_millicores,omitempty"`
-	VPAMemory *scenarios.Bytes    `json:"vpa_memory_bytes,omitempty"`
-	// Throttled periods over periods since the start, of the worst replica; nil without a CPU limit too.
-	Throttled   *float64   `json:"throttled_ratio"`
-	OOMKills    int        `json:"oom_killed_replicas"` // when they last ended
-	LastOOMKill *time.Time `json:"last_oom_kill"`
-	Restarts    int        `json:"restarts"` // of all replicas
-}
-
 // Read reads the Pods of a namespace, or of all if it is empty, with usage from metrics-server, throttling from the kubelets, and
 // the VPAs. If only the Pods can be read, Unread says so. It does not set Reading.At.
-func Read(ctx context.Context, c *kubernetes.Client, namespace string) (Reading, error) {
+func Read(ctx context.Context, c *kubernetes.Client, namespace string) (ranking.Reading, error) {
 	return read(ctx, c, namespace, nodesOf)
 }
 
 // ReadWaste is Read without throttling: it asks no kubelet.
-func ReadWaste(ctx context.Context, c *kubernetes.Client, namespace string) (Reading, error) {
+func ReadWaste(ctx context.Context, c *kubernetes.Client, namespace string) (ranking.Reading, error) {
 	return read(ctx, c, namespace, func([]corev1.Pod) []string { return nil })
 }
 
 // read asks the kubelets of the nodes that asked returns.
-func read(ctx context.Context, c *kubernetes.Client, namespace string, asked func([]corev1.Pod) []string) (Reading, error) {
-	reading := Reading{Namespace: namespace, Context: c.Context.Name, Unread: []string{}}
+func read(ctx context.Context, c *kubernetes.Client, namespace string, asked func([]corev1.Pod) []string) (ranking.Reading, error) {
+	reading := ranking.Reading{Namespace: namespace, Context: c.Context.Name, Unread: []string{}}
 	pods, err := allPods(ctx, c.Typed.CoreV1().Pods(namespace).List)
 	if err != nil {
 		return reading, fmt.Errorf("list the Pods: %w", err)
@@ -94,7 +56,7 @@ func read(ctx context.Context, c *kubernetes.Client, namespace string, asked fun
 	})
 	reading.Unread = append(reading.Unread, unread...)
 	reading.Workloads = gather(pods, used, throttled)
-	reading.readVPAs(ctx, c)
+	readVPAs(ctx, c, &reading)
 	return reading, nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/plimsoll/plimsoll/internal/ranking"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -20,20 +21,20 @@ func vpa(name, kind, workload string, target map[string]any) unstructured.Unstru
 	}}
 }
 
-func running(namespace, kind, name string) Workload {
-	return Workload{Namespace: namespace, Kind: kind, Name: name, Containers: []Container{{Name: "app"}}}
+func running(namespace, kind, name string) ranking.Workload {
+	return ranking.Workload{Namespace: namespace, Kind: kind, Name: name, Containers: []ranking.Container{{Name: "app"}}}
 }
 
 func TestRecommendationsGoToTheirContainers(t *testing.T) {
-	r := Reading{Workloads: []Workload{running("shop", "Deployment", "web"), running("shop", "StatefulSet", "web"), running("other", "Deployment", "web"),
+	r := ranking.Reading{Workloads: []ranking.Workload{running("shop", "Deployment", "web"), running("shop", "StatefulSet", "web"), running("other", "Deployment", "web"),
 		running("shop", "Deployment", "odd")}}
-	r.addVPAs([]unstructured.Unstructured{
+	addVPAs(&r, []unstructured.Unstructured{
 		vpa("a", "Deployment", "web", map[string]any{"cpu": "25m", "memory": "262144k"}),
 		vpa("b", "Deployment", "web", map[string]any{"cpu": "11m"}),
 		vpa("c", "StatefulSet", "web", map[string]any{"memory": "64Mi"}),
 		vpa("d", "Deployment", "odd", map[string]any{"cpu": "much"}),
 	})
-	want := []Container{{Name: "app", VPACPU: new(scenarios.MilliCPU(25)), VPAMemory: new(250 * scenarios.MiB)},
+	want := []ranking.Container{{Name: "app", VPACPU: new(scenarios.MilliCPU(25)), VPAMemory: new(250 * scenarios.MiB)},
 		{Name: "app", VPAMemory: new(64 * scenarios.MiB)}, {Name: "app"}, {Name: "app"}}
 	for i, w := range r.Workloads {
 		if diff := cmp.Diff(want[i], w.Containers[0]); diff != "" {
@@ -46,10 +47,10 @@ func TestRecommendationsGoToTheirContainers(t *testing.T) {
 }
 
 func TestMissingVPAsReplaceNone(t *testing.T) {
-	r := Reading{Workloads: []Workload{running("shop", "Deployment", "api"), running("shop", "Deployment", "web"), running("shop", "Job", "import"),
+	r := ranking.Reading{Workloads: []ranking.Workload{running("shop", "Deployment", "api"), running("shop", "Deployment", "web"), running("shop", "Job", "import"),
 		running("shop", "Rollout", "web"), running("other", "Deployment", "api")}}
-	r.addVPAs([]unstructured.Unstructured{vpa("web", "Deployment", "api", nil)})
-	want := []VPA{{"shop", "web-2", "Deployment", "web"}, {"shop", "web-3", "Rollout", "web"}, {"other", "api", "Deployment", "api"}}
+	addVPAs(&r, []unstructured.Unstructured{vpa("web", "Deployment", "api", nil)})
+	want := []ranking.VPA{{Namespace: "shop", Name: "web-2", TargetKind: "Deployment", TargetName: "web"}, {Namespace: "shop", Name: "web-3", TargetKind: "Rollout", TargetName: "web"}, {Namespace: "other", Name: "api", TargetKind: "Deployment", TargetName: "api"}}
 	if diff := cmp.Diff(want, r.MissingVPAs()); diff != "" {
 		t.Error(diff)
 	}

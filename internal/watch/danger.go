@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/scan"
+	"github.com/plimsoll/plimsoll/internal/ranking"
 	"github.com/plimsoll/plimsoll/internal/units"
 )
 
@@ -45,9 +45,9 @@ func dangerOf(c Container, at time.Time) Danger {
 		return Danger{Restarted, c.State}
 	case ended:
 		return Danger{Restarted, c.Ended.Text + " " + ago(at, c.Ended.At)}
-	case now.Memory != nil && c.MemoryLimit > 0 && float64(*now.Memory) >= scan.NearLimit*float64(c.MemoryLimit):
+	case now.Memory != nil && c.MemoryLimit > 0 && float64(*now.Memory) >= ranking.NearLimit*float64(c.MemoryLimit):
 		return Danger{Near, "memory at " + units.Percent(float64(*now.Memory)/float64(c.MemoryLimit)) + " of its limit"}
-	case now.Throttled != nil && *now.Throttled >= scan.MuchThrottled:
+	case now.Throttled != nil && *now.Throttled >= ranking.MuchThrottled:
 		return Danger{Slowed, "throttled in " + units.Percent(*now.Throttled) + " of its periods"}
 	case c.OfOthers != nil && *c.OfOthers >= uneven:
 		return Danger{Uneven, fmt.Sprintf("%.1f× the CPU of the other replicas", *c.OfOthers)}
