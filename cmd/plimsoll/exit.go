@@ -56,5 +56,5 @@ func textOf(err error) string {
 	if err == nil {
 		return ""
 	}
-	return strings.TrimSpace(err.Error())
+	return strings.TrimSpace(fault.Message(err))
 }

@@ -97,7 +97,7 @@ func calledAs(path string) string {
 func usageArgs(check cobra.PositionalArgs) cobra.PositionalArgs {
 	return func(c *cobra.Command, args []string) error {
 		if err := check(c, args); err != nil {
-			if strings.HasPrefix(err.Error(), "unknown command") { // cobra's words for any argument
+			if len(args) > 0 && check(c, args[:1]) != nil && check(c, nil) == nil { // cobra would call it an unknown command
 				err = fmt.Errorf("%s takes no argument, and %q is given", c.CommandPath(), args[0])
 			}
 			return usage(fmt.Errorf("%w; see %q", err, c.CommandPath()+" --help"))

@@ -1,4 +1,4 @@
-// Package fault gives errors a kind, so that a caller can act on one without reading its text.
+// Package fault gives errors a kind and a remedy where they arise, so that no caller has to read their text.
 package fault
 
 import "errors"

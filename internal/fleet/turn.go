@@ -152,7 +152,7 @@ func conclude(row *reports.FleetRow, result *session.Result, err error, cut, sto
 	case restored && short && result.Judgement == trial.Inconclusive:
 		row.State, row.Why = reports.FleetWaiting, "the time of the fleet was too short for its trials"
 	case err != nil && (!restored || result == nil || result.Judgement != trial.Fail):
-		row.State, row.Why = reports.FleetError, err.Error()
+		row.State, row.Why = reports.FleetError, fault.Message(err)
 	case result == nil:
 		row.State, row.Why = reports.FleetNotTested, "dry run: the cluster would accept its changes"
 	case result.Judgement == trial.Fail:

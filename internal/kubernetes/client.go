@@ -18,6 +18,8 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 	metrics "k8s.io/metrics/pkg/client/clientset/versioned"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
 )
 
 // FieldManager owns the fields that Plimsoll writes.
@@ -51,16 +53,16 @@ func Flags() *genericclioptions.ConfigFlags { return genericclioptions.NewConfig
 func New(flags genericclioptions.RESTClientGetter) (*Client, error) {
 	config, err := flags.ToRESTConfig()
 	if err != nil {
-		return nil, fmt.Errorf("read the kubeconfig: %w", err)
+		return nil, fault.BadInput(fmt.Errorf("read the kubeconfig: %w", err))
 	}
 	config.QPS, config.Burst, config.UserAgent = callsPerSecond, callsBurst, FieldManager
 	namespace, _, err := flags.ToRawKubeConfigLoader().Namespace()
 	if err != nil {
-		return nil, fmt.Errorf("read the namespace of the kubeconfig: %w", err)
+		return nil, fault.BadInput(fmt.Errorf("read the namespace of the kubeconfig: %w", err))
 	}
 	calls, err := rest.HTTPClientFor(config)
-	if err != nil {
-		return nil, fmt.Errorf("make a client: %w", err)
+	if err != nil { // it reads the certificates that the kubeconfig names
+		return nil, fault.BadInput(fmt.Errorf("make a client: %w", err))
 	}
 	calls = &http.Client{Transport: renewing{cmp.Or(calls.Transport, http.DefaultTransport)}, Timeout: calls.Timeout}
 	c := &Client{Namespace: namespace, Config: config, Server: config.Host}

@@ -155,7 +155,7 @@ func (l *log) end() error {
 			"For a log in a format of your own, describe a line, as in --pattern %s", l.problem, patternExample)}
 	case l.problem != nil:
 		l.traffic.unreadable.total += l.unreadable
-		first, _, _ := strings.Cut(l.problem.Error(), ";")
+		first, _, _ := strings.Cut(l.problem.Error(), ";") // a warning has no room for the list of fields
 		l.traffic.unreadable.name(fmt.Sprintf("%s (%s)", filepath.Base(l.traffic.file), first), 1)
 	}
 	return nil

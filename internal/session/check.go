@@ -71,7 +71,7 @@ type check struct {
 func (c *check) prepare(s *session, file scenarios.File) error {
 	goal := trial.NewGoal(file)
 	if least := baseline.LeastTime(c.goal(goal)); c.MaxTime <= least {
-		return fault.BadInput(fmt.Errorf("--max-time: %v given, but the trials of this file need more than %v", c.MaxTime, least))
+		return fault.WithRemedy(fault.BadInput(fmt.Errorf("the time limit is %v, but the trials of this file need more than %v", c.MaxTime, least)), moreTime())
 	}
 	if c.Baseline != "" {
 		if file.Workload.Kind == scenarios.Kubernetes {

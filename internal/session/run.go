@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/redact"
 	"github.com/plimsoll/plimsoll/internal/runlog"
 	"github.com/plimsoll/plimsoll/internal/runs"
@@ -104,3 +105,5 @@ func (r *run) measure(ctx context.Context, budget time.Duration, trials trialLoo
 }
 
 type trialLoop func(context.Context, trial.Runner, func() time.Duration, trial.Recorder) ([]trial.Trial, error)
+
+func moreTime() fault.Remedy { return fault.Remedy{Flag: "--max-time", Text: "; raise --max-time"} }

@@ -71,7 +71,7 @@ func (s *session) find(ctx context.Context, rate float64) (found subject, err er
 	case s.Text != nil:
 	case s.Object != "" && errors.Is(missing, fs.ErrNotExist):
 		if found.text, err = s.guess(ctx, found.path, rate); err != nil {
-			return found, fault.BadInput(err)
+			return found, err
 		}
 		found.unsaved = true
 	default:
@@ -129,8 +129,8 @@ func (s *session) guess(ctx context.Context, path string, rate float64) ([]byte,
 		w.Port = cmp.Or(g.ServedPort, w.Port)
 	}
 	if w.Port == 0 {
-		return nil, fmt.Errorf("%s has no port that hits could go to: none of its containers names one, and no probe does; "+
-			"\"plimsoll init %s%s -o %s\" writes a file in which you can set it", c.Object, c.Object, c.Cluster.ContextFlags(w.Namespace), path)
+		return nil, fault.BadInput(fmt.Errorf("%s has no port that hits could go to: none of its containers names one, and no probe does; "+
+			"\"plimsoll init %s%s -o %s\" writes a file in which you can set it", c.Object, c.Object, c.Cluster.ContextFlags(w.Namespace), path))
 	}
 	if c.Path != "" {
 		g.Path, g.Protocol, g.Source = c.Path, scenarios.HTTP1, ""

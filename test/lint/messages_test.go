@@ -1,37 +1,37 @@
 package lint
 
 import (
-	"os"
-	"path/filepath"
-	"regexp"
+	"go/ast"
+	"go/types"
+	"slices"
 	"strings"
 	"testing"
 )
 
-// People search docs/troubleshooting.md for the message that they see, so each of its headings has to be in the program.
-func TestTroubleshootingHasRealMessages(t *testing.T) {
-	page, err := os.ReadFile(filepath.Join(root, "docs/troubleshooting.md"))
-	if err != nil {
-		t.Fatal(err)
+// foreignWords are the files that may look into the text of an error, because its library or server tells the cause in no other way.
+func foreignWords() []string {
+	return []string{
+		"internal/kubernetes/errors.go",        // the API server
+		"internal/workload/kube/copy_patch.go", // strategicpatch
+		"loadgen/library_client.go",            // net/http
 	}
-	var program strings.Builder
-	for _, name := range paths(t, ".go") {
-		if strings.HasSuffix(name, "_test.go") {
+}
+
+// A message may be reworded at any time. Give the error a kind, a type or a sentinel instead.
+func TestNoDecisionByAMessage(t *testing.T) {
+	for _, f := range sources(t) {
+		if f.test || slices.Contains([]string{"test", "bench"}, topFolder(f.dir)) || slices.Contains(foreignWords(), f.path) {
 			continue
 		}
-		text, err := os.ReadFile(filepath.Join(root, name))
-		if err != nil {
-			t.Fatal(err)
-		}
-		program.Write(text)
-	}
-	messages := regexp.MustCompile("(?m)^### `(.+)`$").FindAllStringSubmatch(string(page), -1)
-	if len(messages) < 10 {
-		t.Fatalf("%d messages", len(messages))
-	}
-	for _, m := range messages {
-		if !strings.Contains(program.String(), m[1]) {
-			t.Errorf("docs/troubleshooting.md explains %q, which plimsoll does not say", m[1])
-		}
+		ast.Inspect(f.syntax, func(n ast.Node) bool {
+			call, ok := n.(*ast.CallExpr)
+			if !ok || !slices.Contains([]string{"strings.Contains", "strings.HasPrefix", "strings.HasSuffix"}, types.ExprString(call.Fun)) {
+				return true
+			}
+			if strings.HasSuffix(types.ExprString(call.Args[0]), ".Error()") {
+				t.Errorf("%s decides by the text of an error", f.at(call.Pos()))
+			}
+			return true
+		})
 	}
 }

@@ -216,7 +216,7 @@ func (j *agentJob) refused(ctx context.Context, spec corev1.PodSpec) error {
 	// Policies refuse Pods without an owner. This one does not exist, which nobody checks.
 	pod.OwnerReferences = []metav1.OwnerReference{{APIVersion: "batch/v1", Kind: "Job", Name: j.name, UID: "00000000-0000-0000-0000-000000000000"}}
 	_, err = j.client.Typed.CoreV1().Pods(j.namespace).Create(ctx, pod, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}, FieldManager: kubernetes.FieldManager})
-	if apierrors.IsForbidden(err) && strings.Contains(err.Error(), "cannot create resource") {
+	if kubernetes.MayNotCreate(err) {
 		return nil
 	}
 	return err

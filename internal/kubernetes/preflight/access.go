@@ -27,6 +27,7 @@ type Access struct {
 	Absent    bool     `json:"absent,omitempty"`  // the cluster has no such API to grant
 	Seldom    bool     `json:"seldom,omitempty"`  // only some failures need it
 	shows     string
+	cleanUp   bool
 }
 
 func (a Access) Granted() bool { return len(a.Denied) == 0 && a.Unknown == "" }
@@ -91,7 +92,7 @@ func ask(ctx context.Context, c *kubernetes.Client, rules []Rule, m Mode, namesp
 	var asking sync.WaitGroup
 	for i, rule := range rules {
 		a := &all[i]
-		*a = Access{Mode: m, Rule: rule.String(), Gives: rule.Gives, Required: !rule.Optional, Seldom: rule.Seldom, shows: rule.Shows}
+		*a = Access{Mode: m, Rule: rule.String(), Gives: rule.Gives, Required: !rule.Optional, Seldom: rule.Seldom, shows: rule.Shows, cleanUp: rule.cleanUp}
 		if !rule.Cluster {
 			a.Namespace = namespace
 		}

@@ -50,6 +50,8 @@ type Missing struct {
 	Blocks bool   `json:"blocks"`
 	// Unknown is what this user may not read, such as "nodes", if a run on a copy lacks no more than that.
 	Unknown string `json:"-"`
+	// CleanUp: without it, the cluster does not remove the copy of a run that was killed.
+	CleanUp bool `json:"-"`
 }
 
 // Run returns an error if the cluster does not answer. Other gaps are in the Report.
@@ -106,7 +108,7 @@ func (r Report) Missing() []Missing {
 		case needs(a.Mode) && (a.Required || a.Mode == Proxy):
 			blocks = append(blocks, Missing{What: a.Gives, Mode: a.Mode, Fix: a.fix(), Blocks: true})
 		default:
-			rest = append(rest, Missing{What: fmt.Sprintf("%s (%s)", a.Gives, a.Mode), Mode: a.Mode, Fix: a.fix(), Unknown: a.shows})
+			rest = append(rest, Missing{What: fmt.Sprintf("%s (%s)", a.Gives, a.Mode), Mode: a.Mode, Fix: a.fix(), Unknown: a.shows, CleanUp: a.cleanUp})
 		}
 	}
 	for _, s := range r.Sources {

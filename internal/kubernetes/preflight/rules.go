@@ -24,9 +24,6 @@ const (
 // Modes are those of a user, in the order of the table.
 func Modes() []Mode { return []Mode{Read, Nodes, Tune, Copy, VPA, Load, Reader, Proxy} }
 
-// CleanUp is what the Job with the deadline gives.
-const CleanUp = "the removal of the copy by the cluster if the run is killed"
-
 // Rule is what a mode needs of one API group.
 type Rule struct {
 	Group     string
@@ -37,6 +34,7 @@ type Rule struct {
 	Optional  bool   // the mode works without it
 	Seldom    bool   // only some failures need it, so most results lack nothing
 	Shows     string // what is unknown without it, in a word or two; empty if it is not only about knowing
+	cleanUp   bool   // it is for the Job with the deadline
 	name      string // of the one object; empty: any
 }
 
@@ -77,7 +75,7 @@ func Rules(m Mode) []Rule {
 	case Copy:
 		return []Rule{
 			{Group: "apps", Resources: []string{"deployments"}, Verbs: []string{"create", "delete"}, Gives: "a copy to test, and its removal"},
-			{Group: "batch", Resources: []string{"jobs"}, Verbs: []string{"create"}, Gives: CleanUp, Optional: true},
+			{Group: "batch", Resources: []string{"jobs"}, Verbs: []string{"create"}, Gives: "the removal of the copy by the cluster if the run is killed", Optional: true, cleanUp: true},
 			{Group: "batch", Resources: []string{"jobs"}, Verbs: []string{"list", "delete"}, Gives: "the removal of that Job before its deadline", Optional: true, Seldom: true},
 			{Resources: []string{"services"}, Verbs: []string{"create"}, Gives: "a Service for the copy, without which a service mesh does not route to it", Optional: true, Seldom: true},
 			{Group: "policy", Resources: []string{"poddisruptionbudgets"}, Verbs: []string{"list"}, Gives: "the labels of the copy's Pod, by which network policies know it", Optional: true},

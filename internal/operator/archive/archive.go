@@ -13,7 +13,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/operator/api"
@@ -87,7 +86,7 @@ func Report(ctx context.Context, c *kubernetes.Client, name string) (reports.Run
 		err = kubernetes.Convert(o.Object, &run)
 	}
 	if err != nil {
-		return reports.Run{}, fault.BadInput(fmt.Errorf("read run/%s in namespace %s: %w", name, c.Namespace, err))
+		return reports.Run{}, fmt.Errorf("read run/%s in namespace %s: %w", name, c.Namespace, kubernetes.Classified(err))
 	}
 	if run.Status.Report == "" {
 		return reports.Run{}, fmt.Errorf("run/%s has no report. It is %s: %s", name, run.Status.Phase, run.Status.Message)

@@ -91,11 +91,27 @@ func (p *Pod) verdict(r api.Result, found *session.Result, err error) api.Result
 	if found != nil {
 		describe(&r, found.Report)
 	}
-	if err != nil && !strings.Contains(r.Message, err.Error()) {
-		r.Message = strings.TrimSpace(r.Message + "\n" + err.Error())
+	if err != nil {
+		before, after, said := strings.Cut(r.Message, err.Error()) // a report that an error has cut short gives it as its reason
+		if !said {
+			before += "\n"
+		}
+		r.Message = strings.TrimSpace(before + fault.MessageWith(err, inSpec) + after)
 	}
-	r.Message = strings.ReplaceAll(r.Message, "add --allow ", "add to spec.allow: ")
 	return r
+}
+
+// inSpec words a remedy for the owner of a LoadTest. It is empty if a LoadTest has nothing like the flag.
+func inSpec(r fault.Remedy) string {
+	switch r.Flag {
+	case "--allow":
+		return "; to test it anyway, add to spec.allow: " + r.Value
+	case "--max-time":
+		return "; raise spec.maxMinutes"
+	case "--image", "--pod-template":
+		return "; the operator's own " + r.Flag + " sets this for all tests"
+	}
+	return ""
 }
 
 func describe(r *api.Result, report reports.Run) {

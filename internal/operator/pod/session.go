@@ -80,7 +80,7 @@ func (p *Pod) writeFiles(ctx context.Context, dir string) (scenarios.File, error
 		m, err = p.client.Typed.CoreV1().ConfigMaps(p.Namespace).Get(ctx, p.Test.ConfigMap, metav1.GetOptions{})
 		return err
 	}); err != nil {
-		return scenarios.File{}, fault.BadInput(err)
+		return scenarios.File{}, kubernetes.Classified(err)
 	}
 	files := policy.FilesOf(m)
 	file, err := policy.Allowed(p.Allowed).Check(p.Namespace, p.Test, files)
@@ -102,7 +102,7 @@ func (p *Pod) images(ctx context.Context) ([]string, error) {
 		return err
 	})
 	if err == nil && p.TemplateHash != "" && p.TemplateHash != now.TemplateHash {
-		err = errors.New(api.Superseded)
+		err = fault.BadInput(errors.New(api.Superseded))
 	}
-	return now.Images, fault.BadInput(err)
+	return now.Images, kubernetes.Classified(err)
 }

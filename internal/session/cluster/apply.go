@@ -50,7 +50,7 @@ func Apply(ctx context.Context, r Request, path string, patience time.Duration) 
 	}
 	t, err := kube.ParseTarget(cmp.Or(namespace, client.Namespace), report.File.Workload.Object)
 	if err != nil {
-		return fault.BadInput(err)
+		return err
 	}
 	a := applying{Request: r, client: client, target: t, path: path, report: report, settings: settings}
 	err = kube.Apply(ctx, client, t, kube.Applying{Settings: settings, Goal: report.Goal, Replicas: report.Replicas(), Patience: patience, Say: r.Tell.Notice,

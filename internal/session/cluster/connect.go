@@ -14,7 +14,7 @@ import (
 func (c Config) Connect(ctx context.Context) (*kubernetes.Client, error) {
 	client, err := kubernetes.New(c.kubectl())
 	if err != nil {
-		return nil, fault.BadInput(err)
+		return nil, err
 	}
 	if err := client.Reach(ctx); err != nil {
 		return nil, err
@@ -49,5 +49,5 @@ func (c Config) Describe(ctx context.Context, object string) (w scenarios.Worklo
 	if err == nil {
 		w, g, err = kube.Describe(ctx, client, target)
 	}
-	return w, g, fault.BadInput(err)
+	return w, g, err
 }

@@ -32,11 +32,11 @@ func (r *Run) guardJob() *agent.GuardJob {
 func (c Config) Guard(ctx context.Context, object, run string, watching func() error, say func(string)) error {
 	client, err := kubernetes.New(c.kubectl())
 	if err != nil {
-		return fault.BadInput(err)
+		return err
 	}
 	target, err := kube.ParseTarget(client.Namespace, object)
 	if err != nil {
-		return fault.BadInput(err)
+		return err
 	}
 	guard := kube.Guard{
 		Client: client, Target: target, Run: run, Say: say, Watching: watching,

@@ -48,7 +48,7 @@ func (r *Run) inspect(ctx context.Context, file scenarios.File) (err error) {
 		options.Beside = agent.AtMost(r.Load.size(file))
 	}
 	if r.workload, err = kube.Open(ctx, r.client, file, options); err != nil {
-		return fault.BadInput(err)
+		return err
 	}
 	if r.copy, _ = r.workload.Subject.(*kube.Copy); r.copy != nil {
 		r.copy.OnNodes(r.NodeSelector)

@@ -13,7 +13,6 @@ import (
 	core "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/production"
@@ -42,7 +41,7 @@ func (c Config) ReadDeployed(ctx context.Context, w scenarios.Workload) (d Deplo
 		d.present, err = kube.ReadPresent(ctx, client, t)
 	}
 	if err != nil {
-		return d, fault.BadInput(err)
+		return d, err
 	}
 	d.flags = client.Context.Flags(t.Namespace)
 	d.Workload = production.Workload{Namespace: t.Namespace, Kind: t.Name, Name: t.Object, Services: d.present.Services}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
 	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
@@ -29,7 +28,7 @@ func (r *Run) confirm(ctx context.Context) error {
 		return err
 	}
 	if err := r.refusal(plan); err != nil {
-		return fault.BadInput(err)
+		return err
 	}
 	if r.Live {
 		r.Tell.Notice(r.livePlan(plan))

@@ -93,7 +93,7 @@ func (r *Run) concerns(m preflight.Missing, needed []preflight.Mode) bool {
 	return slices.Contains(needed, m.Mode)
 }
 
-func isCleanUp(m preflight.Missing) bool { return strings.HasPrefix(m.What, preflight.CleanUp) }
+func isCleanUp(m preflight.Missing) bool { return m.CleanUp }
 
 // question asks for what every run on w needs.
 func (r *Run) question(w scenarios.Workload) preflight.Question {

@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 )
@@ -30,7 +31,8 @@ func (r Request) uncopyable(t kube.Target, pod corev1.PodTemplateSpec) error {
 		return nil
 	}
 	if why := kubernetes.Uncopied(pod); why != "" { // preflight reports the same
-		return fmt.Errorf("a copy of %s would not work: %s; --live tests the object itself", t, why)
+		return fault.WithRemedy(fault.BadInput(fmt.Errorf("a copy of %s would not work: %s", t, why)),
+			fault.Remedy{Flag: "--live", Text: "; --live tests the object itself"})
 	}
 	for _, risk := range []struct{ word, why string }{{allowVolumes, sharedVolumes(pod.Spec)}, {allowRegistry, registration(pod)}} {
 		switch {
@@ -38,7 +40,7 @@ func (r Request) uncopyable(t kube.Target, pod corev1.PodTemplateSpec) error {
 		case slices.Contains(r.Allow, risk.word):
 			r.Tell.Notice("WARNING: the copy is not isolated: " + risk.why)
 		default:
-			return fmt.Errorf("a copy of %s would not be isolated: %s; to test it anyway, add --allow %s", t, risk.why, risk.word)
+			return refuse(risk.word, fmt.Sprintf("a copy of %s would not be isolated: %s", t, risk.why))
 		}
 	}
 	return nil
@@ -92,13 +94,16 @@ func registration(pod corev1.PodTemplateSpec) string {
 func (r Request) refusal(plan kube.Plan) error {
 	switch {
 	case plan.System != "" && !slices.Contains(r.Allow, allowSystem):
-		return fmt.Errorf("the cluster itself needs this workload: %s; to test it anyway, add --allow system", plan.System)
+		return refuse(allowSystem, "the cluster itself needs this workload: "+plan.System)
 	case plan.Copy != "" && len(plan.Services) == 0 && r.Unattended && !slices.Contains(r.Allow, allowConsumer):
-		return errors.New("no Service is known to send to this workload, so it may take its work from a queue, and a copy would take real messages: " +
-			"to test it anyway, add --allow consumer")
+		return refuse(allowConsumer, "no Service is known to send to this workload, so it may take its work from a queue, and a copy would take real messages")
 	case plan.Stateful && r.Unattended && !slices.Contains(r.Allow, allowStateful):
-		return errors.New("the Pods of a StatefulSet may form a cluster, as those of a database do, and a copy may join the live one: " +
-			"to test it anyway, add --allow stateful")
+		return refuse(allowStateful, "the Pods of a StatefulSet may form a cluster, as those of a database do, and a copy may join the live one")
 	}
 	return nil
+}
+
+// refuse is the error for what the user may allow with word.
+func refuse(word, why string) error {
+	return fault.WithRemedy(fault.BadInput(errors.New(why)), fault.Allow("to test it anyway,", word))
 }

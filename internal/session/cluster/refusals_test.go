@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 )
@@ -31,7 +32,7 @@ func TestRefusal(t *testing.T) {
 		{"system is allowed", Request{Config: Config{Allow: []string{allowSystem}}}, system, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if err := c.refusal(c.plan); (err == nil) != (c.says == "") || err != nil && !strings.Contains(err.Error(), c.says) {
+			if err := c.refusal(c.plan); (err == nil) != (c.says == "") || err != nil && !strings.Contains(fault.Message(err), c.says) {
 				t.Errorf("%v, want %q", err, c.says)
 			}
 		})
@@ -74,7 +75,7 @@ func TestCopyIsIsolated(t *testing.T) {
 		said := ""
 		r := Request{Tell: func(e event.Event) error { said += e.(event.Notice).Text; return nil }}
 		err := r.uncopyable(kube.Target{}, corev1.PodTemplateSpec{Spec: c.spec})
-		if (err == nil) != (c.needs == "") || err != nil && (!strings.HasSuffix(err.Error(), "--allow "+c.needs) || strings.Contains(err.Error(), "FAKE")) {
+		if (err == nil) != (c.needs == "") || err != nil && (!strings.HasSuffix(fault.Message(err), "--allow "+c.needs) || strings.Contains(fault.Message(err), "FAKE")) {
 			t.Errorf("%s: %v, want it to need %q", name, err, c.needs)
 		}
 		r.Allow = []string{c.needs}

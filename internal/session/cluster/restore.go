@@ -14,7 +14,7 @@ import (
 func (c Config) Restore(ctx context.Context, objects []string, everywhere bool, say func(string)) error {
 	client, err := kubernetes.New(c.kubectl())
 	if err != nil {
-		return fault.BadInput(err)
+		return err
 	}
 	if err := client.Reach(ctx); err != nil {
 		return fault.NotRestored(err)
@@ -29,7 +29,7 @@ func (c Config) Restore(ctx context.Context, objects []string, everywhere bool, 
 	for _, name := range objects {
 		t, err := kube.ParseTarget(client.Namespace, name)
 		if err != nil {
-			return fault.BadInput(err)
+			return err
 		}
 		targets = append(targets, t)
 	}

@@ -70,7 +70,7 @@ func (t *takeover) guard(ctx context.Context) error {
 	case err == nil:
 		t.endGuard = end
 	case !errors.Is(err, agent.ErrImage) && ctx.Err() == nil: // the load needs the same image
-		err = fmt.Errorf("%w\n  To run without a guard, add --guard=false", err)
+		err = fault.WithRemedy(err, fault.Remedy{Flag: "--guard", Text: "\n  To run without a guard, add --guard=false"})
 	}
 	return err
 }
@@ -98,9 +98,10 @@ func (t *takeover) end() error {
 // wrapSetupError says that nothing was changed yet, and what to do if a Pod of Plimsoll's did not start.
 func (t *takeover) wrapSetupError(err error) error {
 	if errors.Is(err, agent.ErrImage) {
-		err = fmt.Errorf("%w\n%s", err, image.Advice(t.image))
+		err = fault.WithRemedy(err, fault.Remedy{Flag: "--image", Text: "\n" + image.Advice(t.image)})
 	} else if errors.Is(err, agent.ErrNotStarted) {
-		err = fmt.Errorf("%w\n  --pod-template FILE gives plimsoll's Pods what the cluster asks for, such as labels, limits or tolerations (docs/kubernetes.md)", err)
+		err = fault.WithRemedy(err, fault.Remedy{Flag: "--pod-template",
+			Text: "\n  --pod-template FILE gives plimsoll's Pods what the cluster asks for, such as labels, limits or tolerations (docs/kubernetes.md)"})
 	}
 	return fmt.Errorf("nothing was changed: %w", err)
 }

@@ -77,7 +77,7 @@ func TestSafeOrder(t *testing.T) {
 			if got := strings.Join(s.done, " "); got != c.want {
 				t.Errorf("did  %s\nwant %s", got, c.want)
 			}
-			if said := fmt.Sprint(err, s.notices); !strings.Contains(said, c.says) || c.says == "" && err != nil {
+			if said := fmt.Sprint(fault.Message(cmp.Or(err, errors.New(""))), s.notices); !strings.Contains(said, c.says) || c.says == "" && err != nil {
 				t.Errorf("said %s, want %q", said, c.says)
 			}
 			if left := fault.KindOf(err) == fault.Restore; left != (c.fails["restore"] != nil) {

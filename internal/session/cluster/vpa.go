@@ -25,11 +25,11 @@ func (c Config) CompareWithVPA(ctx context.Context, object string, s autoscaling
 	}
 	client, err := kubernetes.New(c.kubectl())
 	if err != nil {
-		return nil, fault.BadInput(err)
+		return nil, err
 	}
 	target, err := kube.ParseTarget(client.Namespace, object)
 	if err != nil {
-		return nil, fault.BadInput(err)
+		return nil, err
 	}
 	manifest, err := snapshot.Documents("a VPA", []byte(autoscaling.OffVPA(s.Workload.Ref, nil, nil).YAML))
 	if err != nil {

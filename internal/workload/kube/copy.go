@@ -14,6 +14,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -47,7 +48,7 @@ func openCopy(ctx context.Context, k *Kube, o object) (Subject, error) {
 	endAtOnce(c.manifest)
 	if patch := k.file.Workload.CopyPatch.Reveal(); patch != "" {
 		if err := c.patch(patch); err != nil {
-			return nil, fmt.Errorf("workload.copy_patch: %w", err)
+			return nil, fault.BadInput(fmt.Errorf("workload.copy_patch: %w", err))
 		}
 	}
 	k.held = heldOf(k.client, Target{kind: deployment, Namespace: k.original.Namespace, Object: c.manifest.GetName()}, k.options)
@@ -184,17 +185,26 @@ func (k *Copy) fails() error {
 	text := ""
 	for _, p := range of(k.watch.now().pods, k.mark) {
 		if podReady(p).IsZero() {
+			if wasOOMKilled(p) {
+				return nil
+			}
 			text += fmt.Sprintf("\n  Pod %s: %s", p.Name, whyUnready(p))
 		}
-	}
-	if strings.Contains(text, "OOMKilled") {
-		return nil
 	}
 	for _, policy := range k.Policies() {
 		text += "\n  Likely: " + policy
 	}
-	return fmt.Errorf("%s %w, although %s is: it may need longer (workload.startup is %v), the data of its volumes, or a name of its own; --live tests %s itself%s",
-		k.target, ErrCopyUnready, k.original, k.file.Workload.Startup, k.original, text)
+	cause := fault.WithRemedy(fmt.Errorf("%s %w, although %s is: it may need longer (workload.startup is %v), the data of its volumes, or a name of its own",
+		k.target, ErrCopyUnready, k.original, k.file.Workload.Startup), fault.Remedy{Flag: "--live", Text: fmt.Sprintf("; --live tests %s itself", k.original)})
+	return fmt.Errorf("%w%s", cause, text)
+}
+
+// wasOOMKilled is true if a container that is not Ready last ended so.
+func wasOOMKilled(p *core.Pod) bool {
+	return slices.ContainsFunc(kubernetes.ContainerStatuses(p), func(s core.ContainerStatus) bool {
+		ended := cmp.Or(s.State.Terminated, s.LastTerminationState.Terminated)
+		return !s.Ready && ended != nil && ended.Reason == "OOMKilled"
+	})
 }
 
 // below compares limits; 0 is no limit.
@@ -225,8 +235,8 @@ func (k *held) deleteCopy(ctx context.Context) (done bool, err error) {
 	case apierrors.IsNotFound(err):
 		return true, nil
 	case ctx.Err() != nil, limited && time.Until(deadline) < time.Second: // client-go then blames its rate limiter
-		return true, fmt.Errorf("%s is deleted, but after %v the cluster has not yet ended %s; it goes on with that by itself. --restore-timeout waits longer",
-			k.target, time.Since(began).Round(time.Second), k.lingering())
+		return true, fault.WithRemedy(fmt.Errorf("%s is deleted, but after %v the cluster has not yet ended %s; it goes on with that by itself",
+			k.target, time.Since(began).Round(time.Second), k.lingering()), fault.Remedy{Flag: "--restore-timeout", Text: ". --restore-timeout waits longer"})
 	}
 	return true, fmt.Errorf("%s is deleted, but whether its Pods have ended can't be read: %w", k.target, err)
 }

@@ -183,7 +183,7 @@ func (k *Copy) SidecarsRefused(ctx context.Context) string {
 	}
 	refuses := func(o object) error {
 		_, _, err := k.dryPod(ctx, o)
-		if (apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)) && !strings.Contains(err.Error(), "exceeded quota") {
+		if (apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)) && !kubernetes.OverQuota(err) {
 			return err
 		}
 		return nil

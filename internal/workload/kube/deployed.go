@@ -8,6 +8,7 @@ import (
 
 	core "k8s.io/api/core/v1"
 
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/observer"
@@ -33,7 +34,7 @@ func (k *deployed) read(ctx context.Context) (object, error) {
 		err = k.cluster.FollowRef(ctx, &o.Unstructured)
 	}
 	if err != nil {
-		return o, fmt.Errorf("read %s in namespace %s: %w", k.original, k.original.Namespace, err)
+		return o, fmt.Errorf("read %s in namespace %s: %w", k.original, k.original.Namespace, kubernetes.Classified(err))
 	}
 	return o, nil
 }
@@ -61,7 +62,7 @@ func complete(file scenarios.File, o object) (scenarios.File, error) {
 	for i, c := range named {
 		at := slices.IndexFunc(live, func(l core.Container) bool { return l.Name == c.Name })
 		if at < 0 {
-			return file, fmt.Errorf("workload.containers: %s has no container %q; it has %s", file.Workload.Object, c.Name, names(live))
+			return file, fault.BadInput(fmt.Errorf("workload.containers: %s has no container %q; it has %s", file.Workload.Object, c.Name, names(live)))
 		}
 		named[i].Resources, named[i].Sidecar = kubernetes.Resources(live[at].Resources), kubernetes.IsSidecar(live[at])
 		if c.Tune {

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
 )
 
 type kind struct {
@@ -50,8 +52,8 @@ func ParseTarget(namespace, text string) (Target, error) {
 	word, name, ok := strings.Cut(text, "/")
 	k, known := kinds()[strings.ToLower(word)]
 	if !ok || !known || name == "" {
-		return Target{}, fmt.Errorf("%q is not a workload; use one of %s, then /NAME", text,
-			strings.Join(slices.Sorted(maps.Keys(kinds())), "/, ")+"/")
+		return Target{}, fault.BadInput(fmt.Errorf("%q is not a workload; use one of %s, then /NAME", text,
+			strings.Join(slices.Sorted(maps.Keys(kinds())), "/, ")+"/"))
 	}
 	return Target{kind: k, Namespace: namespace, Object: name}, nil
 }

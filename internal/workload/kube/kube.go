@@ -13,6 +13,7 @@ import (
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload"
@@ -101,7 +102,7 @@ func Open(ctx context.Context, client *kubernetes.Client, file scenarios.File, o
 	}
 	before, err := original(k.live)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", target, err)
+		return nil, fault.BadInput(fmt.Errorf("%s: %w", target, err))
 	}
 	if k.file, err = complete(file, before); err != nil {
 		return nil, err

@@ -9,6 +9,7 @@ import (
 
 	core "k8s.io/api/core/v1"
 
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -23,7 +24,7 @@ func openLive(ctx context.Context, k *Kube, o object) (_ Subject, err error) {
 	for _, why := range kubernetes.Untunable(o.Unstructured) {
 		err = errors.Join(err, fmt.Errorf("%s: %s", k.target, why))
 	}
-	return &Live{k}, err
+	return &Live{k}, fault.BadInput(err)
 }
 
 func (k *Live) planned(ctx context.Context) (object, error) {

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/dynamic"
 
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 )
 
@@ -22,7 +23,7 @@ type object struct{ unstructured.Unstructured }
 func (o object) template() (core.PodTemplateSpec, error) {
 	t, err := kubernetes.PodTemplate(o.Unstructured)
 	if err != nil {
-		return t, fmt.Errorf("read the Pod template of %s: %w", o.GetName(), err)
+		return t, fault.BadInput(fmt.Errorf("read the Pod template of %s: %w", o.GetName(), err))
 	}
 	return t, nil
 }

@@ -41,7 +41,7 @@ func ReadPresent(ctx context.Context, c *kubernetes.Client, t Target) (p Present
 		p.Services = append(p.Services, s.Name)
 	}
 	p.Pods, err = k.livePods(ctx)
-	return p, err
+	return p, kubernetes.Classified(err)
 }
 
 // Settings are the requests and limits of its Pod template.

@@ -23,9 +23,9 @@ func (k *Kube) tryPod(ctx context.Context, o object) error {
 	switch {
 	case err == nil:
 		return k.changedPod(ctx, asked.Spec, made)
-	case apierrors.IsForbidden(err) && strings.Contains(err.Error(), "cannot create resource"):
+	case kubernetes.MayNotCreate(err):
 		return nil // this user may create no Pods; the rollout will tell
-	case apierrors.IsForbidden(err) && strings.Contains(err.Error(), "exceeded quota"):
+	case kubernetes.OverQuota(err):
 		return nil
 	case apierrors.IsForbidden(err), apierrors.IsInvalid(err):
 		return fmt.Errorf("the cluster would refuse its Pods: %w; set tuning.bounds to what is allowed", err)

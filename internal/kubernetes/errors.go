@@ -1,0 +1,30 @@
+package kubernetes
+
+import (
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+)
+
+// Classified marks the error of a call as the user's mistake if the API server has understood the call and said no. An API server
+// that is away or overloaded is nobody's mistake, and neither is an interrupt.
+func Classified(err error) error {
+	if apierrors.IsNotFound(err) || apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) {
+		return fault.BadInput(err)
+	}
+	return err
+}
+
+// The API server gives one reason, Forbidden, for a missing right, a full quota and a policy. Only its words tell them apart.
+
+// MayNotCreate is true if the user lacks the right to create the object.
+func MayNotCreate(err error) bool {
+	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), "cannot create resource")
+}
+
+// OverQuota is true if a ResourceQuota has no room for the object.
+func OverQuota(err error) bool {
+	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), "exceeded quota")
+}
