@@ -45,7 +45,7 @@ func (r *Run) inspect(ctx context.Context, file scenarios.File) (err error) {
 	options := kube.Options{OnCopy: !r.Live, Paused: slices.Contains(r.Allow, allowGitOps), Patience: r.restoreTimeout(), Notice: r.Tell.Notice}
 	options.FromInside = r.place == inJob || r.client.Inside()
 	if r.Load.in(namespace) == namespace {
-		options.Beside = agent.AtMost(r.Load.size(file))
+		options.OtherPods = agent.AtMost(r.Load.size(file))
 	}
 	if r.workload, err = kube.Open(ctx, r.client, file, options); err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/runtimes"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -28,9 +29,9 @@ func (k *deployed) Advise(settings trial.Settings) []trial.RuntimeAdvice {
 func (k *Copy) FollowAdvice(all []trial.RuntimeAdvice) { k.advice = all }
 
 // adapt records no original values, as a copy is deleted.
-func (k *Copy) adapt(e *edit) error {
+func (k *Copy) adapt(e *objects.Edit) error {
 	t := k.Pod()
-	now, err := object{unstructuredOf(e.object)}.template()
+	now, err := objects.Of(e.Object).Template()
 	if err != nil {
 		return err
 	}
@@ -52,7 +53,7 @@ func (k *Copy) adapt(e *edit) error {
 			return err
 		}
 		for _, name := range []string{"env", "command", "args"} {
-			if err := e.put(place{"spec", "template", "spec", listOf(t.Spec, c.Name), "[" + c.Name + "]", name}, fields[name], 0); err != nil {
+			if err := e.Put(objects.Path{"spec", "template", "spec", listOf(t.Spec, c.Name), "[" + c.Name + "]", name}, fields[name], 0); err != nil {
 				return err
 			}
 		}

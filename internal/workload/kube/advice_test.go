@@ -6,6 +6,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -34,13 +35,13 @@ func TestAdviceIsFollowedOnlyOnACopy(t *testing.T) {
 				}
 				return o
 			}
-			live := object{unstructuredOf(with(c.before))}
+			live := objects.Of(with(c.before))
 			k := &Copy{Kube: &Kube{deployed: deployed{live: live}}, manifest: live}
 			k.FollowAdvice(k.Advise(limits))
 			for s, want := range map[Subject]string{&Live{k.Kube}: c.before, k: c.after} {
-				e := newEdit(live.Object)
-				if err := s.adapt(e); err != nil || !reflect.DeepEqual(e.object, with(want)) {
-					t.Errorf("got %v, %v; want %s", e.object, err, want)
+				e := objects.NewEdit(live.Object)
+				if err := s.adapt(e); err != nil || !reflect.DeepEqual(e.Object, with(want)) {
+					t.Errorf("got %v, %v; want %s", e.Object, err, want)
 				}
 			}
 		})

@@ -9,10 +9,10 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -53,7 +53,7 @@ func Apply(ctx context.Context, c *kubernetes.Client, t Target, a Applying) erro
 	if err != nil {
 		return err
 	}
-	o, err := k.objects.read(ctx, t.Object)
+	o, err := k.objects.Read(ctx, t.Object)
 	if err != nil {
 		return fmt.Errorf("read %s in namespace %s: %w", t, t.Namespace, err)
 	}
@@ -76,7 +76,7 @@ func Apply(ctx context.Context, c *kubernetes.Client, t Target, a Applying) erro
 	if by := kubernetes.ManagedBy(&o); by != "" {
 		return fmt.Errorf("%s manages %s and would revert this; write the values where it takes them from: plimsoll report -o kustomize, helm-values or patch", by, t)
 	}
-	e := newEdit(o.Object)
+	e := objects.NewEdit(o.Object)
 	changes, err := applied(o, e, a.Settings, a.Goal)
 	if err != nil {
 		return err
@@ -89,7 +89,7 @@ func Apply(ctx context.Context, c *kubernetes.Client, t Target, a Applying) erro
 		return err
 	}
 	changes = append(changes, scaled...)
-	patch, err := e.patch()
+	patch, err := e.Patch()
 	if err != nil || patch == nil {
 		return err
 	}
@@ -103,7 +103,7 @@ func Apply(ctx context.Context, c *kubernetes.Client, t Target, a Applying) erro
 	if err := send(meta.DryRunAll); err != nil {
 		return fmt.Errorf("the cluster would refuse to change %s: %w", t, err)
 	}
-	template, _ := o.template() // applied has read it
+	template, _ := o.Template() // applied has read it
 	var now trial.Settings
 	for _, container := range kubernetes.LongRunning(template.Spec) {
 		now = append(now, trial.ContainerSettings{Container: container.Name, Resources: inherited(template.Spec, container)})
@@ -122,7 +122,7 @@ func Apply(ctx context.Context, c *kubernetes.Client, t Target, a Applying) erro
 	if a.Patience == 0 {
 		return commit()
 	}
-	r := change{deployed: deployed{cluster: c, original: t, live: o}, objects: k.objects, after: object{unstructured.Unstructured{Object: e.object}}, Applying: a}
+	r := change{deployed: deployed{cluster: c, original: t, live: o}, objects: k.objects, after: objects.Of(e.Object), Applying: a}
 	if err := r.follow(ctx, commit); err != nil || !fewer {
 		return err
 	}
@@ -130,8 +130,8 @@ func Apply(ctx context.Context, c *kubernetes.Client, t Target, a Applying) erro
 }
 
 // applied returns each change as text: "app CPU limit 500m → 280m".
-func applied(o object, e *edit, settings trial.Settings, goal trial.Goal) ([]string, error) {
-	template, err := o.template()
+func applied(o objects.Object, e *objects.Edit, settings trial.Settings, goal trial.Goal) ([]string, error) {
+	template, err := o.Template()
 	if err != nil {
 		return nil, err
 	}

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/shell"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -22,7 +23,7 @@ type Autoscalers []autoscalerChange
 // autoscalerChange has two merge patches.
 type autoscalerChange struct {
 	trial.AutoscalerChange
-	in       store
+	in       objects.Store
 	do, undo []byte
 	// flags lead a printed command to its context and namespace.
 	flags string
@@ -47,8 +48,8 @@ func prepareAutoscaler(ctx context.Context, c *kubernetes.Client, namespace stri
 	if i < 0 {
 		return one, errors.New("it is no autoscaler")
 	}
-	one.in = storeOf(c, scalers()[i].Resource, namespace)
-	o, err := one.in.read(ctx, change.Name)
+	one.in = objects.StoreOf(c, scalers()[i].Resource, namespace)
+	o, err := one.in.Read(ctx, change.Name)
 	if err != nil {
 		return one, err
 	}
@@ -61,7 +62,7 @@ func prepareAutoscaler(ctx context.Context, c *kubernetes.Client, namespace stri
 	}
 	// Both are plain JSON: this can't fail.
 	one.do, _ = json.Marshal(map[string]any{"spec": patch.Spec})
-	one.undo, _ = json.Marshal(map[string]any{"spec": inverse(patch.Spec, place{"spec"}.at(o.Object))})
+	one.undo, _ = json.Marshal(map[string]any{"spec": inverse(patch.Spec, objects.Path{"spec"}.At(o.Object))})
 	return one, one.send(ctx, one.do, meta.DryRunAll)
 }
 

@@ -18,15 +18,15 @@ import (
 )
 
 const (
-	// standstill limits a rollout without progress.
-	standstill = 2 * time.Minute
-	// patience is for a node, an image or a volume: a new node takes minutes. After placing the user is told.
-	patience = 5 * time.Minute
-	placing  = 10 * time.Second
-	// hiccup is how long a cluster may refuse Pods before that counts: webhooks and kubelets' caches have their moments.
-	hiccup = 30 * time.Second
-	// secondLook is how often to look at what no watch shows.
-	secondLook = 2 * time.Second
+	// stalledAfter limits a rollout without progress.
+	stalledAfter = 2 * time.Minute
+	// scheduledWithin is for a node, an image or a volume: a new node takes minutes. After waitToldAfter the user is told.
+	scheduledWithin = 5 * time.Minute
+	waitToldAfter   = 10 * time.Second
+	// refusalCountsAfter is how long a cluster may refuse Pods before that counts: webhooks and kubelets' caches have their moments.
+	refusalCountsAfter = 30 * time.Second
+	// pollInterval is how often to look at what no watch shows.
+	pollInterval = 2 * time.Second
 )
 
 // errNotPlaced: a Pod got no node, image or volume in time, or the one before it did not end. That says
@@ -95,15 +95,15 @@ func (k *Kube) awaitRollout(ctx context.Context, giveUp func(pods []*core.Pod, w
 		}
 		waited := time.Since(unplaced)
 		inVain := fmt.Errorf("%w after %v: %s", errNotPlaced, waited.Round(time.Second), waits)
-		if err := giveUp(now.pods, why, inVain); err != nil && waited > placing {
+		if err := giveUp(now.pods, why, inVain); err != nil && waited > waitToldAfter {
 			return false, err
 		}
-		if waited > patience {
+		if waited > scheduledWithin {
 			return false, inVain
 		}
-		if waited > placing && !told {
+		if waited > waitToldAfter && !told {
 			told = true
-			k.say(fmt.Sprintf("%s waits, for up to %v: %s", k.target, patience, waits))
+			k.say(fmt.Sprintf("%s waits, for up to %v: %s", k.target, scheduledWithin, waits))
 		}
 		if failing(mine, now.started, k.file.Workload.Startup, time.Now()) != "" || hopeless(mine) && !k.mayRestart() {
 			if why != "" { // the limits are not the cause
@@ -114,21 +114,21 @@ func (k *Kube) awaitRollout(ctx context.Context, giveUp func(pods []*core.Pod, w
 		refusal := error(nil)
 		if hard {
 			refusal = fmt.Errorf("%s can't run: %s", k.target, why)
-		} else if s.New < s.Want && time.Since(began) > secondLook {
+		} else if s.New < s.Want && time.Since(began) > pollInterval {
 			refusal = k.refusal(ctx, began)
 		}
 		if refusal == nil {
 			refusedSince = time.Now()
-		} else if time.Since(refusedSince) > hiccup {
+		} else if time.Since(refusedSince) > refusalCountsAfter {
 			return false, refusal
 		}
-		if time.Since(moved) > standstill+k.file.Workload.Startup {
+		if time.Since(moved) > stalledAfter+k.file.Workload.Startup {
 			if i := slices.IndexFunc(now.pods, func(p *core.Pod) bool { return p.DeletionTimestamp != nil }); i >= 0 {
 				return false, fmt.Errorf("%w: Pod %s is deleted, but its node does not end it", errNotPlaced, now.pods[i].Name)
 			}
 			return false, fmt.Errorf("the rollout of %s makes no progress: %s", k.target, s)
 		}
-		if err := now.wait(ctx, secondLook); err != nil {
+		if err := now.wait(ctx, pollInterval); err != nil {
 			return false, errors.Join(err, fmt.Errorf("%s", s))
 		}
 	}

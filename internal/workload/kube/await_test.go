@@ -11,6 +11,7 @@ import (
 	core "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/observer/kube"
 	"github.com/plimsoll/plimsoll/trial"
@@ -25,16 +26,16 @@ func TestWaitForANode(t *testing.T) {
 		old         string // Pods
 		want        time.Duration
 	}{
-		{"a copy", "Insufficient memory", true, "", patience},
-		{"a copy with much CPU", "Insufficient cpu", true, "", placing},
-		{"the object itself", "Insufficient cpu", false, "o", patience},
-		{"the object itself, which has no other Pods", "Insufficient cpu", false, "", placing},
+		{"a copy", "Insufficient memory", true, "", scheduledWithin},
+		{"a copy with much CPU", "Insufficient cpu", true, "", waitToldAfter},
+		{"the object itself", "Insufficient cpu", false, "o", scheduledWithin},
+		{"the object itself, which has no other Pods", "Insufficient cpu", false, "", waitToldAfter},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				pod := pods("n")[0]
 				pod.Status.Conditions = []core.PodCondition{{Type: core.PodScheduled, Status: core.ConditionFalse, Message: c.lacks}}
-				o := object{unstructuredOf(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":1},"status":{"observedGeneration":1}}`))}
+				o := objects.Of(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":1},"status":{"observedGeneration":1}}`))
 				said := ""
 				k := &Kube{mark: "R-2", held: held{target: Target{kind: deployment, Object: "web"}, options: Options{Notice: func(text string) { said += text }},
 					watch: &watch{object: o, pods: map[types.UID]*core.Pod{"": pod}, changed: make(chan struct{})}}}
@@ -48,10 +49,10 @@ func TestWaitForANode(t *testing.T) {
 				}
 				ready, err := await(t.Context())
 				ends := !c.copy && c.old == "" // at once, and not after another trial
-				if waited := time.Since(began); ready || errors.Is(err, errNotPlaced) == ends || !strings.Contains(err.Error(), c.lacks) || waited < c.want || waited > c.want+2*secondLook {
+				if waited := time.Since(began); ready || errors.Is(err, errNotPlaced) == ends || !strings.Contains(err.Error(), c.lacks) || waited < c.want || waited > c.want+2*pollInterval {
 					t.Errorf("after %v: ready %v, %v", waited, ready, err)
 				}
-				if told := strings.Contains(said, c.lacks); told != (c.want == patience) {
+				if told := strings.Contains(said, c.lacks); told != (c.want == scheduledWithin) {
 					t.Errorf("it said %q", said)
 				}
 			})
@@ -68,14 +69,14 @@ func TestWaitForAnImage(t *testing.T) {
 				pod.Spec.NodeName = "node"
 				pod.Status.Conditions = nil
 				pod.Status.ContainerStatuses = []core.ContainerStatus{{Name: "app", State: core.ContainerState{Waiting: &core.ContainerStateWaiting{Reason: "ContainerCreating"}}}}
-				o := object{unstructuredOf(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":1},"status":{"observedGeneration":1}}`))}
+				o := objects.Of(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":1},"status":{"observedGeneration":1}}`))
 				w := &watch{object: o, pods: map[types.UID]*core.Pod{"": pod}, changed: make(chan struct{}), tracker: kube.NewTracker()}
 				k := &Kube{held: held{target: Target{kind: deployment, Object: "web"}, watch: w}, mark: "R-2"}
 				k.Subject = &Live{k}
 				k.file.Workload.Startup = 10 * time.Second
 				began := time.Now()
 				if comes {
-					time.AfterFunc(patience-time.Minute, func() {
+					time.AfterFunc(scheduledWithin-time.Minute, func() {
 						running := pod.DeepCopy()
 						running.Status.ContainerStatuses[0].State = core.ContainerState{Running: &core.ContainerStateRunning{}}
 						running.Status.Conditions = []core.PodCondition{{Type: core.PodReady, Status: core.ConditionTrue}}
@@ -93,7 +94,7 @@ func TestWaitForAnImage(t *testing.T) {
 					})
 				}
 				_, ready, err := k.AwaitReady(t.Context())
-				if err != nil || ready != comes || time.Since(began) < patience-time.Minute {
+				if err != nil || ready != comes || time.Since(began) < scheduledWithin-time.Minute {
 					t.Fatalf("after %v: ready %v, %v", time.Since(began), ready, err)
 				}
 				if !comes && (len(k.doubts) != 1 || k.doubts[0].Kind != trial.NodeDisturbed) {
@@ -112,7 +113,7 @@ func TestOldPodThatDoesNotEnd(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		old := &core.Pod{}
 		old.Name, old.DeletionTimestamp = "web-1", new(old.CreationTimestamp)
-		o := object{unstructuredOf(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":0},"status":{"observedGeneration":1}}`))}
+		o := objects.Of(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":0},"status":{"observedGeneration":1}}`))
 		w := &watch{object: o, pods: map[types.UID]*core.Pod{"": old}, changed: make(chan struct{}), tracker: kube.NewTracker()}
 		k := &Kube{held: held{target: Target{kind: deployment, Object: "web"}, watch: w}, mark: "R-2"}
 		k.Subject = &Live{k}
@@ -132,7 +133,7 @@ func TestSandboxWithoutMemory(t *testing.T) {
 		pod := pods("n")[0]
 		pod.UID, pod.Spec.NodeName, pod.Spec.Containers, pod.Status.Conditions = "u", "node", []core.Container{{Name: "app"}}, nil
 		pod.Status.ContainerStatuses = []core.ContainerStatus{{Name: "app", State: core.ContainerState{Waiting: &core.ContainerStateWaiting{Reason: "ContainerCreating"}}}}
-		o := object{unstructuredOf(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":1},"status":{"observedGeneration":1}}`))}
+		o := objects.Of(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":1},"status":{"observedGeneration":1}}`))
 		w := &watch{object: o, pods: map[types.UID]*core.Pod{"u": pod}, changed: make(chan struct{}), tracker: kube.NewTracker()}
 		w.tracker.Pod(time.Now(), pod)
 		w.seeEvent(&core.Event{Reason: "FailedCreatePodSandBox", Message: "container init was OOM-killed (memory limit too low?)",
@@ -141,7 +142,7 @@ func TestSandboxWithoutMemory(t *testing.T) {
 		k.Subject = &Live{k}
 		began := time.Now()
 		_, ready, err := k.AwaitReady(t.Context())
-		if exits := k.Exits(); ready || err != nil || time.Since(began) > placing || len(exits) != 1 || exits[0].Reason != workload.OOMKilled {
+		if exits := k.Exits(); ready || err != nil || time.Since(began) > waitToldAfter || len(exits) != 1 || exits[0].Reason != workload.OOMKilled {
 			t.Errorf("after %v: ready %v, exits %+v, %v", time.Since(began), ready, exits, err)
 		}
 	})

@@ -7,10 +7,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"time"
 
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 // ErrDeployed means that earlier trials say nothing of what the Pods run now.
@@ -20,8 +22,8 @@ var ErrDeployed = errors.New("another version was deployed")
 func (k *deployed) Build() string { return buildOf(k.live) }
 
 // buildOf is the hash of the Pod template without what trials and restarts change.
-func buildOf(o object) string {
-	template, _ := place{"spec", "template"}.at(runtime.DeepCopyJSON(o.Object)).(map[string]any)
+func buildOf(o objects.Object) string {
+	template, _ := objects.Path{"spec", "template"}.At(runtime.DeepCopyJSON(o.Object)).(map[string]any)
 	if metadata, ok := template["metadata"].(map[string]any); ok {
 		if notes, ok := metadata["annotations"].(map[string]any); ok {
 			delete(notes, trialAnnotation)
@@ -33,13 +35,13 @@ func buildOf(o object) string {
 			}
 		}
 	}
-	if pod, ok := (place{"spec", "resources"}).at(template).(map[string]any); ok {
+	if pod, ok := (objects.Path{"spec", "resources"}).At(template).(map[string]any); ok {
 		if delete(pod, "requests"); len(pod) == 0 {
 			delete(template["spec"].(map[string]any), "resources")
 		}
 	}
 	for _, list := range []string{"initContainers", "containers"} {
-		containers, _ := place{"spec", list}.at(template).([]any)
+		containers, _ := objects.Path{"spec", list}.At(template).([]any)
 		for _, c := range containers {
 			if c, ok := c.(map[string]any); ok {
 				delete(c, "resources")
@@ -54,15 +56,15 @@ func buildOf(o object) string {
 // Redeployed returns ErrDeployed with what has changed since Open. An object that can't be read has not: the next trial
 // will tell.
 func (k *deployed) Redeployed(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, placing)
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	o, err := k.read(ctx)
 	if err != nil || buildOf(o) == buildOf(k.live) {
 		return nil
 	}
 	how := "its Pod template is not the same"
-	now, err1 := o.template()
-	before, err2 := k.live.template()
+	now, err1 := o.Template()
+	before, err2 := k.live.Template()
 	if errors.Join(err1, err2) == nil {
 		for _, c := range kubernetes.LongRunning(now.Spec) {
 			for _, was := range kubernetes.LongRunning(before.Spec) {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 func TestBuildOf(t *testing.T) {
@@ -14,7 +15,7 @@ func TestBuildOf(t *testing.T) {
 		t.Fatal(err)
 	}
 	of := func(metadata, container string) string {
-		var o object
+		var o objects.Object
 		text := `{"apiVersion":"apps/v1","kind":"Deployment","metadata":{"name":"web"},"spec":{"replicas":2,"template":{"metadata":` + metadata +
 			`,"spec":{"containers":[{"name":"app",` + container + `}]}}}}`
 		if err := o.UnmarshalJSON([]byte(text)); err != nil {
@@ -42,7 +43,7 @@ func TestBuildOf(t *testing.T) {
 // Trials remove the requests of the whole Pod, which is no deploy.
 func TestBuildWithoutPodLevelRequests(t *testing.T) {
 	of := func(resources string) string {
-		return buildOf(object{unstructuredOf(parse(t, `{"spec":{"template":{"spec":{`+resources+`"containers":[{"name":"app"}]}}}}`))})
+		return buildOf(objects.Of(parse(t, `{"spec":{"template":{"spec":{`+resources+`"containers":[{"name":"app"}]}}}}`)))
 	}
 	if of(`"resources":{"requests":{"cpu":"1"},"limits":{"cpu":"2"}},`) != of(`"resources":{"limits":{"cpu":"2"}},`) || of(`"resources":{"requests":{"cpu":"1"}},`) != of("") {
 		t.Error("it is taken for another build")

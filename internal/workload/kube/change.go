@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -14,8 +15,8 @@ import (
 func (k *Kube) replace(ctx context.Context, settings trial.Settings) error {
 	k.trials++
 	mark := fmt.Sprintf("%s-%d", k.run, k.trials)
-	o, err := k.objects.change(ctx, k.target.Object, func(o object, e *edit) error {
-		if markPlace.at(o.Object) == mark {
+	o, err := k.objects.Change(ctx, k.target.Object, func(o objects.Object, e *objects.Edit) error {
+		if markPath.At(o.Object) == mark {
 			return nil // the reply to an earlier try was lost
 		}
 		return k.writeTried(ctx, o, e, settings, mark)
@@ -27,7 +28,7 @@ func (k *Kube) replace(ctx context.Context, settings trial.Settings) error {
 	return k.replaceStuck(ctx, o)
 }
 
-var markPlace = place{"spec", "template", "metadata", "annotations", trialAnnotation}
+var markPath = objects.Path{"spec", "template", "metadata", "annotations", trialAnnotation}
 
 // keptRevisions more are kept during a search, so that the user's revisions survive.
 const keptRevisions = 1000
@@ -36,14 +37,14 @@ const keptRevisions = 1000
 const defaultRevisions = 10
 
 // writeTried also asks whether the cluster accepts the Pods.
-func (k *Kube) writeTried(ctx context.Context, o object, e *edit, settings trial.Settings, mark string) error {
+func (k *Kube) writeTried(ctx context.Context, o objects.Object, e *objects.Edit, settings trial.Settings, mark string) error {
 	if err := k.write(o, e, settings, mark); err != nil {
 		return err
 	}
-	return k.tryPod(ctx, object{unstructuredOf(e.object)})
+	return k.tryPod(ctx, objects.Of(e.Object))
 }
 
-func (k *Kube) write(o object, e *edit, settings trial.Settings, mark string) error {
+func (k *Kube) write(o objects.Object, e *objects.Edit, settings trial.Settings, mark string) error {
 	r, err := recordOf(o.Object)
 	if err != nil {
 		return err
@@ -62,7 +63,7 @@ func (k *Kube) write(o object, e *edit, settings trial.Settings, mark string) er
 			return fmt.Errorf("somebody else changed it: %v", all)
 		}
 	}
-	t, err := o.template()
+	t, err := o.Template()
 	if err != nil {
 		return err
 	}
@@ -75,7 +76,7 @@ func (k *Kube) write(o object, e *edit, settings trial.Settings, mark string) er
 	if err := k.Subject.adapt(e); err != nil {
 		return err
 	}
-	if err := r.set(e, markPlace, mark); err != nil {
+	if err := r.set(e, markPath, mark); err != nil {
 		return err
 	}
 	return r.save(e)
@@ -83,27 +84,27 @@ func (k *Kube) write(o object, e *edit, settings trial.Settings, mark string) er
 
 // first records the object and makes the changes that last for the whole search. noted is the record from before the
 // autoscalers were pinned, or nil.
-func (k *Kube) first(o object, e *edit, noted *record) (*record, error) {
+func (k *Kube) first(o objects.Object, e *objects.Edit, noted *record) (*record, error) {
 	r := noted
 	if r == nil {
 		r = k.newRecord(o)
 	}
-	if !k.target.OnEveryNode && !r.freed(replicasPlace) {
-		r.renew(e, replicasPlace)
-		if err := r.set(e, replicasPlace, int64(k.file.Workload.Replicas)); err != nil {
+	if !k.target.OnEveryNode && !r.freed(replicasPath) {
+		r.renew(e, replicasPath)
+		if err := r.set(e, replicasPath, int64(k.file.Workload.Replicas)); err != nil {
 			return nil, err
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(k.undisturbed)) {
-		if err := r.set(e, place{"spec", "template", "metadata", "annotations", key}, k.undisturbed[key]); err != nil {
+		if err := r.set(e, objects.Path{"spec", "template", "metadata", "annotations", key}, k.undisturbed[key]); err != nil {
 			return nil, err
 		}
 	}
-	history := o.number(defaultRevisions, "spec", "revisionHistoryLimit") + keptRevisions
-	return r, r.set(e, place{"spec", "revisionHistoryLimit"}, history)
+	history := o.Number(defaultRevisions, "spec", "revisionHistoryLimit") + keptRevisions
+	return r, r.set(e, objects.Path{"spec", "revisionHistoryLimit"}, history)
 }
 
-func (k *held) newRecord(o object) *record {
+func (k *held) newRecord(o objects.Object) *record {
 	r := &record{Version: recordVersion, Run: k.run}
 	if k.watch != nil {
 		r.Unready = !progressOf(k.target, o, k.watch.now().pods, "").done()

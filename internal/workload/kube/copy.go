@@ -16,6 +16,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -24,7 +25,7 @@ import (
 type Copy struct {
 	*Kube
 	// manifest is created by Begin.
-	manifest object
+	manifest objects.Object
 	// cramped: no node had the CPU for its Pod.
 	cramped bool
 	// started: a Pod of it has been Ready.
@@ -41,7 +42,7 @@ type Copy struct {
 }
 
 // openCopy makes a copy of o the target of k.
-func openCopy(ctx context.Context, k *Kube, o object) (Subject, error) {
+func openCopy(ctx context.Context, k *Kube, o objects.Object) (Subject, error) {
 	c := &Copy{Kube: k}
 	c.policies = c.readPolicies(ctx)
 	c.manifest = copyOf(k.original, o, c.unselected(ctx, o, k.Template()), c.goesFirst(ctx, o))
@@ -60,12 +61,12 @@ func openCopy(ctx context.Context, k *Kube, o object) (Subject, error) {
 
 // Pod is the template of the copy's Pod, before any trial.
 func (k *Copy) Pod() core.PodTemplateSpec {
-	t, _ := k.manifest.template() // Open has checked it
+	t, _ := k.manifest.Template() // Open has checked it
 	return t
 }
 
-func (k *Copy) planned(context.Context) (object, error) { return k.manifest, nil }
-func (k *Copy) selected() []object                      { return []object{k.manifest, k.live} }
+func (k *Copy) planned(context.Context) (objects.Object, error) { return k.manifest, nil }
+func (k *Copy) selected() []objects.Object                      { return []objects.Object{k.manifest, k.live} }
 
 // room: the copy has one Pod, and never two at once.
 func (k *Copy) room(free, pod int64) int64 { return free - pod }
@@ -82,7 +83,7 @@ func (k *Copy) plan(ctx context.Context, p *Plan, _ bool) error {
 }
 
 func (k *Copy) reclaim(ctx context.Context) error {
-	switch o, err := k.objects.read(ctx, k.target.Object); {
+	switch o, err := k.objects.Read(ctx, k.target.Object); {
 	case apierrors.IsNotFound(err):
 		return nil
 	case err == nil && !isCopy(o):
@@ -107,8 +108,8 @@ func (k *Copy) begin(ctx context.Context) error {
 	return k.follow(ctx, o)
 }
 
-func (k *Copy) create(ctx context.Context, dryRun ...string) (object, error) {
-	o, err := k.objects.create(ctx, k.manifest, isCopy, dryRun...)
+func (k *Copy) create(ctx context.Context, dryRun ...string) (objects.Object, error) {
+	o, err := k.objects.Create(ctx, k.manifest, isCopy, dryRun...)
 	if err != nil {
 		return o, fmt.Errorf("create %s: %w", k.target, err)
 	}
@@ -212,7 +213,7 @@ func below[T ~int64](a, b T) bool { return a != 0 && (b == 0 || a < b) }
 
 // deleteCopy also waits until the Pods are gone; done is false if the object is no copy.
 func (k *held) deleteCopy(ctx context.Context) (done bool, err error) {
-	o, err := k.objects.read(ctx, k.target.Object)
+	o, err := k.objects.Read(ctx, k.target.Object)
 	if apierrors.IsNotFound(err) || err == nil && !isCopy(o) {
 		return false, nil
 	}
@@ -222,13 +223,13 @@ func (k *held) deleteCopy(ctx context.Context) (done bool, err error) {
 	if k.made != "" && o.GetUID() != k.made {
 		return true, nil // this run was taken for dead, and the next one has a copy of the same name
 	}
-	if err := k.objects.delete(ctx, o, meta.DeletePropagationForeground); err != nil {
+	if err := k.objects.Delete(ctx, o, meta.DeletePropagationForeground); err != nil {
 		return true, fmt.Errorf("delete %s: %w", k.target, err)
 	}
 	began := time.Now()
 	for err == nil {
 		if err = (scene{}).wait(ctx, time.Second/4); err == nil {
-			_, err = k.objects.read(ctx, k.target.Object)
+			_, err = k.objects.Read(ctx, k.target.Object)
 		}
 	}
 	switch deadline, limited := ctx.Deadline(); {

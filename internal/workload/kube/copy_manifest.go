@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 // A copy is tested instead of the workload: a Deployment of one Pod that no live Service selects. Its annotation
@@ -27,7 +28,7 @@ const (
 const copySuffix = "-plimsoll"
 
 // isCopy is false under another name: somebody may have saved a copy to keep it.
-func isCopy(o object) bool {
+func isCopy(o objects.Object) bool {
 	_, of, ok := strings.Cut(o.GetAnnotations()[copyAnnotation], "/")
 	return ok && o.GetName() == CopyName(of)
 }
@@ -56,9 +57,9 @@ func (t Target) PodPrefix() string {
 
 // copyOf returns o as a Deployment with these labels on its Pod. It has no Pods at first, and never two at once. It
 // gets empty volumes instead of claims and no priority over other Pods, and may run on the node of the original.
-func copyOf(t Target, o object, labels map[string]string, keepsPriority bool) object {
+func copyOf(t Target, o objects.Object, labels map[string]string, keepsPriority bool) objects.Object {
 	name := CopyName(t.Object)
-	template, _ := place{"spec", "template"}.at(runtime.DeepCopyJSON(o.Object)).(map[string]any)
+	template, _ := objects.Path{"spec", "template"}.At(runtime.DeepCopyJSON(o.Object)).(map[string]any)
 	pod, _ := template["spec"].(map[string]any)
 	if !keepsPriority {
 		delete(pod, "priorityClassName")
@@ -77,12 +78,12 @@ func copyOf(t Target, o object, labels map[string]string, keepsPriority bool) ob
 	for key, value := range labels {
 		marked[key] = value
 	}
-	annotations, _ := place{"metadata", "annotations"}.at(template).(map[string]any)
+	annotations, _ := objects.Path{"metadata", "annotations"}.At(template).(map[string]any)
 	if annotations == nil {
 		annotations = map[string]any{}
 	}
 	template["metadata"] = map[string]any{"labels": marked, "annotations": annotations}
-	return object{unstructuredOf(map[string]any{
+	return objects.Of(map[string]any{
 		"apiVersion": "apps/v1", "kind": deployment.Name,
 		"metadata": map[string]any{"name": name, "namespace": t.Namespace,
 			"labels": map[string]any{copyLabel: name}, "annotations": map[string]any{copyAnnotation: t.String()}},
@@ -90,11 +91,11 @@ func copyOf(t Target, o object, labels map[string]string, keepsPriority bool) ob
 			"replicas": int64(0), "strategy": map[string]any{"type": "Recreate"},
 			"selector": map[string]any{"matchLabels": map[string]any{copyLabel: name}}, "template": template,
 		},
-	})}
+	})
 }
 
 // goesFirst says whether the Pods of o have a lower priority than the usual one. A copy without it could evict them.
-func (k *Copy) goesFirst(ctx context.Context, o object) bool {
+func (k *Copy) goesFirst(ctx context.Context, o objects.Object) bool {
 	own, err := kubernetes.PodSelector(o.Unstructured)
 	if err != nil {
 		return false
@@ -134,15 +135,15 @@ func emptied(pod map[string]any, claims []string) []any {
 
 // unselected returns Pod labels by which no Service, PodDisruptionBudget or o itself selects the copy, and that keep no
 // live Pods off its node. There are none if the selectors can't be read.
-func (k *Copy) unselected(ctx context.Context, o object, t core.PodTemplateSpec) map[string]string {
+func (k *Copy) unselected(ctx context.Context, o objects.Object, t core.PodTemplateSpec) map[string]string {
 	own, err := kubernetes.PodSelector(o.Unstructured)
 	var services *core.ServiceList
 	var budgets *policy.PodDisruptionBudgetList
 	if err == nil {
-		services, err = listOfAll(ctx, k.client.Typed.CoreV1().Services(k.original.Namespace).List)
+		services, err = objects.ListAll(ctx, k.client.Typed.CoreV1().Services(k.original.Namespace).List)
 	}
 	if err == nil {
-		budgets, err = listOfAll(ctx, k.client.Typed.PolicyV1().PodDisruptionBudgets(k.original.Namespace).List)
+		budgets, err = objects.ListAll(ctx, k.client.Typed.PolicyV1().PodDisruptionBudgets(k.original.Namespace).List)
 	}
 	if err != nil {
 		k.say("the copy's Pod gets no labels, so network policies may not know it: " + err.Error())
@@ -211,4 +212,14 @@ func renamed(all map[string]string, selectors []labels.Selector, needed map[stri
 			out[key] = value
 		}
 	}
+}
+
+// claimsOf names the volumes for which each Pod of a StatefulSet gets a claim of its own.
+func claimsOf(o objects.Object) (names []string) {
+	list, _ := objects.Path{"spec", "volumeClaimTemplates"}.At(o.Object).([]any)
+	for _, c := range list {
+		c, _ := c.(map[string]any)
+		names = append(names, objects.Of(c).Text("metadata", "name"))
+	}
+	return names
 }

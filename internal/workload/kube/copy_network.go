@@ -11,6 +11,8 @@ import (
 	networking "k8s.io/api/networking/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 // Exposed fails if a Service that is not the copy's own selects its Pod. Somebody may make or change one at any time.
@@ -43,10 +45,10 @@ type policies struct {
 // readPolicies looks beyond the namespace, where a database often is.
 func (k *Copy) readPolicies(ctx context.Context) policies {
 	p, api := policies{namespace: k.original.Namespace}, k.client.Typed.NetworkingV1()
-	list, err := listOfAll(ctx, api.NetworkPolicies(meta.NamespaceAll).List)
+	list, err := objects.ListAll(ctx, api.NetworkPolicies(meta.NamespaceAll).List)
 	if err != nil {
 		p.unseen = "NetworkPolicies of other namespaces"
-		list, err = listOfAll(ctx, api.NetworkPolicies(p.namespace).List)
+		list, err = objects.ListAll(ctx, api.NetworkPolicies(p.namespace).List)
 	}
 	if err != nil {
 		p.unseen = "NetworkPolicies"

@@ -1,8 +1,10 @@
 package kube
 
+import "github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+
 // OnNodes puts the copy on nodes with these labels. They replace the same keys of the original's node selector. It is called before Begin.
 func (k *Copy) OnNodes(labels map[string]string) {
-	pod, _ := place{"spec", "template", "spec"}.at(k.manifest.Object).(map[string]any)
+	pod, _ := objects.Path{"spec", "template", "spec"}.At(k.manifest.Object).(map[string]any)
 	if len(labels) == 0 || pod == nil {
 		return
 	}

@@ -12,12 +12,13 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 // endAtOnce takes preStop and the grace period from the Pod of a copy, which has no users to drain. With 0 seconds the Pod would
 // be gone from the API while it still ran beside the next one.
-func endAtOnce(manifest object) {
-	pod, _ := place{"spec", "template", "spec"}.at(manifest.Object).(map[string]any)
+func endAtOnce(manifest objects.Object) {
+	pod, _ := objects.Path{"spec", "template", "spec"}.At(manifest.Object).(map[string]any)
 	if pod == nil {
 		return
 	}
@@ -25,7 +26,7 @@ func endAtOnce(manifest object) {
 	for _, list := range []string{"initContainers", "containers"} {
 		containers, _ := pod[list].([]any)
 		for _, c := range containers {
-			if hooks, ok := (place{"lifecycle"}).at(c.(map[string]any)).(map[string]any); ok {
+			if hooks, ok := (objects.Path{"lifecycle"}).At(c.(map[string]any)).(map[string]any); ok {
 				delete(hooks, "preStop")
 			}
 		}

@@ -5,6 +5,8 @@ import (
 
 	core "k8s.io/api/core/v1"
 	"sigs.k8s.io/yaml"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 func TestCopyEndsAtOnceAndKeepsItsProbes(t *testing.T) {
@@ -15,9 +17,9 @@ func TestCopyEndsAtOnceAndKeepsItsProbes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := object{unstructuredOf(manifest)}
+	o := objects.Of(manifest)
 	endAtOnce(o)
-	pod, err := o.template()
+	pod, err := o.Template()
 	if err != nil || *pod.Spec.TerminationGracePeriodSeconds != 1 {
 		t.Fatalf("%v: %v", err, &pod.Spec)
 	}

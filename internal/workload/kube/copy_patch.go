@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -99,7 +100,7 @@ func patched(template map[string]any, text string) (map[string]any, error) {
 
 // entries are the mappings of the list at a place.
 func entries(in map[string]any, at ...string) (all []map[string]any) {
-	list, _ := place(at).at(in).([]any)
+	list, _ := objects.Path(at).At(in).([]any)
 	for _, e := range list {
 		if e, ok := e.(map[string]any); ok {
 			all = append(all, e)

@@ -7,6 +7,7 @@ import (
 
 	core "k8s.io/api/core/v1"
 
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -21,9 +22,9 @@ slos: [p99 < 1s]`), scenarios.Environment{})
 		return nil, err
 	}
 	k := copyIn(nil, Target{kind: deployment, Object: "web"})
-	k.file, k.live = file, object{unstructuredOf(parse(t, `{"spec":{"template":{"spec":{"volumes":[{"name":"files","nfs":{"server":"s","path":"/"}}],
+	k.file, k.live = file, objects.Of(parse(t, `{"spec":{"template":{"spec":{"volumes":[{"name":"files","nfs":{"server":"s","path":"/"}}],
 	 "initContainers":[{"name":"migrate"}],
-	 "containers":[{"name":"app","image":"web","env":[{"name":"URL","valueFrom":{"secretKeyRef":{"name":"live","key":"url"}}},{"name":"KEY","value":"live"}]},{"name":"proxy"}]}}}}`))}
+	 "containers":[{"name":"app","image":"web","env":[{"name":"URL","valueFrom":{"secretKeyRef":{"name":"live","key":"url"}}},{"name":"KEY","value":"live"}]},{"name":"proxy"}]}}}}`))
 	k.manifest = copyOf(k.original, k.live, nil, false)
 	return k, k.patch(file.Workload.CopyPatch.Reveal())
 }

@@ -7,6 +7,8 @@ import (
 
 	core "k8s.io/api/core/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 // Address is host:port of the copy's own Service; "" before Begin, and if it has none.
@@ -15,10 +17,10 @@ func (k *Copy) Address() string { return k.address }
 // serviceOf returns a Service that sends to the Pod of the copy, and that the cluster deletes with it. It names no protocol: Istio
 // would route a port that is named for HTTP by the Host header, which may be that of the live Service. It sends to a Pod that is
 // not Ready too, so that a trial sees how the Pod answers.
-func serviceOf(owner object, name string, port int) object {
-	s := object{unstructuredOf(map[string]any{"apiVersion": "v1", "kind": "Service", "spec": map[string]any{
+func serviceOf(owner objects.Object, name string, port int) objects.Object {
+	s := objects.Of(map[string]any{"apiVersion": "v1", "kind": "Service", "spec": map[string]any{
 		"selector": map[string]any{copyLabel: owner.GetName()}, "ports": []any{map[string]any{"port": int64(port)}}, "publishNotReadyAddresses": true,
-	}})}
+	}})
 	s.SetName(name)
 	s.SetLabels(map[string]string{copyLabel: owner.GetName()})
 	s.SetOwnerReferences([]meta.OwnerReference{{APIVersion: apps.String(), Kind: deployment.Name, Name: owner.GetName(), UID: owner.GetUID()}})
@@ -26,14 +28,14 @@ func serviceOf(owner object, name string, port int) object {
 }
 
 // createService goes on without one if the cluster refuses it: outside a mesh the Pod's address does as well.
-func (k *Copy) createService(ctx context.Context, owner object, dryRun ...string) {
+func (k *Copy) createService(ctx context.Context, owner objects.Object, dryRun ...string) {
 	if k.service == "" {
 		return
 	}
-	services := storeOf(k.client, core.SchemeGroupVersion.WithResource("services"), k.target.Namespace)
-	s, err := services.create(ctx, serviceOf(owner, k.service, k.file.Workload.Port), func(object) bool { return true }, dryRun...) // the name has the run
+	services := objects.StoreOf(k.client, core.SchemeGroupVersion.WithResource("services"), k.target.Namespace)
+	s, err := services.Create(ctx, serviceOf(owner, k.service, k.file.Workload.Port), func(objects.Object) bool { return true }, dryRun...) // the name has the run
 	if err == nil && len(dryRun) == 0 {
-		k.address = hostPort(s.text("spec", "clusterIP"), k.file.Workload.Port)
+		k.address = hostPort(s.Text("spec", "clusterIP"), k.file.Workload.Port)
 	}
 	if err != nil {
 		k.service = ""

@@ -14,6 +14,7 @@ import (
 	clienttest "k8s.io/client-go/testing"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 // Roles of earlier releases may create no Service.
@@ -30,7 +31,7 @@ func TestCopyService(t *testing.T) {
 		})
 		k, said := copyIn(&kubernetes.Client{Dynamic: cluster}, Target{kind: deployment, Namespace: "n", Object: "web"}), ""
 		k.service, k.file.Workload.Port, k.options.Notice = "plimsoll-copy-r", 8080, func(text string) { said += text }
-		owner := object{unstructuredOf(parse(t, `{"metadata":{"name":"web-plimsoll","uid":"7"}}`))}
+		owner := objects.Of(parse(t, `{"metadata":{"name":"web-plimsoll","uid":"7"}}`))
 		if k.createService(t.Context(), owner, meta.DryRunAll); k.Address() != "" {
 			t.Errorf("a dry run gave the address %s", k.Address())
 		}

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -61,28 +62,28 @@ func added(list, more core.ResourceList, names ...core.ResourceName) core.Resour
 	return sum
 }
 
-// ReserveForSidecars leaves them room in the quotas, which bound the search. They take the place of unused, a part of Options.Beside.
+// ReserveForSidecars leaves them room in the quotas, which bound the search. They take the place of unused, a part of Options.OtherPods.
 func (k *Copy) ReserveForSidecars(unused core.ResourceList) {
 	for name, more := range k.sidecars.limits() {
-		if _, reserved := k.options.Beside[name]; reserved {
+		if _, reserved := k.options.OtherPods[name]; reserved {
 			more.Sub(unused[name])
 		}
 		if more.Sign() > 0 {
-			k.options.Beside = added(k.options.Beside, core.ResourceList{name: more}, name)
+			k.options.OtherPods = added(k.options.OtherPods, core.ResourceList{name: more}, name)
 		}
 	}
 }
 
 // writeSidecars makes the template have the present sidecars, and no earlier ones. They start before all other containers.
-func (k *Copy) writeSidecars(e *edit) error {
-	t, err := object{unstructuredOf(e.object)}.template()
+func (k *Copy) writeSidecars(e *objects.Edit) error {
+	t, err := objects.Of(e.Object).Template()
 	if err != nil {
 		return err
 	}
 	if len(k.sidecars.Containers) == 0 && !slices.ContainsFunc(t.Spec.InitContainers, isCountersSidecar) {
 		return nil
 	}
-	at := func(name string) place { return place{"spec", "template", "spec", name} }
+	at := func(name string) objects.Path { return objects.Path{"spec", "template", "spec", name} }
 	spec := withSidecars(t.Spec, k.Pod().Spec, k.sidecars)
 	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&spec)
 	if err != nil {
@@ -90,12 +91,12 @@ func (k *Copy) writeSidecars(e *edit) error {
 	}
 	// The workload's own init containers may have fields that this program does not know.
 	list, _ := fields["initContainers"].([]any)
-	own, _ := at("initContainers").at(e.object).([]any)
+	own, _ := at("initContainers").At(e.Object).([]any)
 	if own = own[len(own)-(len(list)-len(k.sidecars.Containers)):]; len(list) > 0 {
 		fields["initContainers"] = slices.Concat(list[:len(k.sidecars.Containers)], own)
 	}
 	for _, name := range []string{"initContainers", "shareProcessNamespace", "imagePullSecrets", "resources"} {
-		if err := e.put(at(name), fields[name], 0); err != nil {
+		if err := e.Put(at(name), fields[name], 0); err != nil {
 			return err
 		}
 	}
@@ -168,20 +169,20 @@ func (k *Copy) SharesPodLimit(raised bool) bool {
 // SidecarsRefused asks in dry runs what the cluster has against the sidecars; "" if nothing. What it has against the copy itself is left to
 // the plan.
 func (k *Copy) SidecarsRefused(ctx context.Context) string {
-	e := newEdit(k.manifest.Object)
+	e := objects.NewEdit(k.manifest.Object)
 	if err := k.writeSidecars(e); err != nil {
 		return err.Error()
 	}
-	with := object{unstructuredOf(e.object)}
+	with := objects.Of(e.Object)
 	with.SetName("")
 	with.SetGenerateName(k.manifest.GetName() + "-") // an earlier run may have left its copy
-	if made, err := k.objects.create(ctx, with, isCopy, meta.DryRunAll); err == nil {
-		t, _ := made.template()
+	if made, err := k.objects.Create(ctx, with, isCopy, meta.DryRunAll); err == nil {
+		t, _ := made.Template()
 		if slices.ContainsFunc(t.Spec.InitContainers, func(c core.Container) bool { return isCountersSidecar(c) && !kubernetes.IsSidecar(c) }) {
 			return "this cluster has no native sidecars, which came with Kubernetes 1.29"
 		}
 	}
-	refuses := func(o object) error {
+	refuses := func(o objects.Object) error {
 		_, _, err := k.dryPod(ctx, o)
 		if (apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)) && !kubernetes.OverQuota(err) {
 			return err

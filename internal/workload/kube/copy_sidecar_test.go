@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -19,7 +20,7 @@ func copyWithPod(t *testing.T, spec string) *Copy {
 	if err := yaml.Unmarshal([]byte("{apiVersion: apps/v1, kind: Deployment, spec: {template: {spec: "+spec+"}}}"), &manifest); err != nil {
 		t.Fatal(err)
 	}
-	return &Copy{Kube: &Kube{}, manifest: object{unstructuredOf(manifest)}}
+	return &Copy{Kube: &Kube{}, manifest: objects.Of(manifest)}
 }
 
 func oneSidecar() Sidecars {
@@ -44,20 +45,20 @@ func TestSidecarsComeAndGo(t *testing.T) {
 	} {
 		k := copyWithPod(t, spec)
 		k.SetSidecars(oneSidecar())
-		e := newEdit(k.manifest.Object)
+		e := objects.NewEdit(k.manifest.Object)
 		for range 2 { // trials
 			if err := k.writeSidecars(e); err != nil {
 				t.Fatal(err)
 			}
 		}
-		got, _ := object{unstructuredOf(e.object)}.template()
+		got, _ := objects.Of(e.Object).Template()
 		if pod := got.Spec; kubernetes.QoS(pod) != want.class || podLevel(pod) != want.pod || !*pod.ShareProcessNamespace || len(pod.ImagePullSecrets) != 1 ||
 			len(pod.InitContainers) != len(k.Pod().Spec.InitContainers)+1 || !isCountersSidecar(pod.InitContainers[0]) || len(kubernetes.LongRunning(pod)) != 1 {
-			t.Errorf("%s became %v", spec, e.object)
+			t.Errorf("%s became %v", spec, e.Object)
 		}
 		k.SetSidecars(Sidecars{})
-		if err := k.writeSidecars(e); err != nil || !reflect.DeepEqual(e.object, k.manifest.Object) {
-			t.Errorf("%s is %v without them (%v)", spec, e.object, err)
+		if err := k.writeSidecars(e); err != nil || !reflect.DeepEqual(e.Object, k.manifest.Object) {
+			t.Errorf("%s is %v without them (%v)", spec, e.Object, err)
 		}
 	}
 }
@@ -92,10 +93,10 @@ func TestSidecarsTakeTheRoomOfTheReader(t *testing.T) {
 	one := oneSidecar().Containers[0]
 	for sidecars, want := range map[int]scenarios.MilliCPU{1: 1100, 2: 1200} {
 		k := copyWithPod(t, "{}")
-		k.options.Beside = core.ResourceList{core.ResourceCPU: resource.MustParse("1100m")}
+		k.options.OtherPods = core.ResourceList{core.ResourceCPU: resource.MustParse("1100m")}
 		k.SetSidecars(Sidecars{Containers: slices.Repeat([]core.Container{one}, sidecars)})
-		if k.ReserveForSidecars(one.Resources.Limits); kubernetes.CPU(k.options.Beside) != want {
-			t.Errorf("%d sidecars: %v, want %v", sidecars, kubernetes.CPU(k.options.Beside), want)
+		if k.ReserveForSidecars(one.Resources.Limits); kubernetes.CPU(k.options.OtherPods) != want {
+			t.Errorf("%d sidecars: %v, want %v", sidecars, kubernetes.CPU(k.options.OtherPods), want)
 		}
 	}
 }

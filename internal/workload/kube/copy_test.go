@@ -19,6 +19,7 @@ import (
 	clienttesting "k8s.io/client-go/testing"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -40,18 +41,18 @@ func copyIn(c *kubernetes.Client, t Target) *Copy {
 }
 
 func TestCopyOf(t *testing.T) {
-	o := object{unstructuredOf(parse(t, database))}
+	o := objects.Of(parse(t, database))
 	got := copyOf(Target{kind: statefulSet, Namespace: "n", Object: "db"}, o, map[string]string{"team": "a"}, false)
-	selector, err := got.selector()
+	selector, err := got.Selector()
 	if err != nil || selector != copyLabel+"=db-plimsoll" {
 		t.Errorf("selector %s (%v)", selector, err)
 	}
-	template, err := got.template()
+	template, err := got.Template()
 	if err != nil || !maps.Equal(template.Labels, map[string]string{copyLabel: "db-plimsoll", "team": "a"}) || template.Annotations["x"] != "y" {
 		t.Errorf("labels %v, annotations %v (%v)", template.Labels, template.Annotations, err)
 	}
 	if got.GetKind() != "Deployment" || got.GetName() != "db-plimsoll" || kubernetes.ManagedBy(&got) != "" ||
-		got.number(9, "spec", "replicas") != 0 || got.text("spec", "strategy", "type") != "Recreate" {
+		got.Number(9, "spec", "replicas") != 0 || got.Text("spec", "strategy", "type") != "Recreate" {
 		t.Errorf("the copy is %v", got.Object)
 	}
 	spec := template.Spec
@@ -67,19 +68,19 @@ func TestCopyOf(t *testing.T) {
 			t.Errorf("volume %s, empty %v, is not among %+v", name, isEmpty, spec.Volumes)
 		}
 	}
-	if text := o.text("spec", "template", "spec", "priorityClassName"); text != "high" {
+	if text := o.Text("spec", "template", "spec", "priorityClassName"); text != "high" {
 		t.Error("the object itself was changed")
 	}
 }
 
 // Live Pods that may be evicted for others must not be evicted for their copy.
 func TestCopyOfWhatGoesFirst(t *testing.T) {
-	o := object{unstructuredOf(parse(t, database))}
+	o := objects.Of(parse(t, database))
 	for priority, keeps := range map[int32]bool{-100: true, 0: false, 1000: false} {
 		pod := &core.Pod{ObjectMeta: meta.ObjectMeta{Name: "db-0", Namespace: "n", Labels: map[string]string{"app": "db"}}, Spec: core.PodSpec{Priority: &priority}}
 		k := copyIn(&kubernetes.Client{Typed: typed.NewSimpleClientset(pod)}, Target{kind: statefulSet, Namespace: "n", Object: "db"})
 		made := copyOf(k.original, o, nil, k.goesFirst(t.Context(), o))
-		if class := made.text("spec", "template", "spec", "priorityClassName"); (class == "high") != keeps {
+		if class := made.Text("spec", "template", "spec", "priorityClassName"); (class == "high") != keeps {
 			t.Errorf("priority %d: the copy has class %q", priority, class)
 		}
 	}
@@ -97,7 +98,7 @@ func TestIsCopy(t *testing.T) {
 		{"web-small", "deploy/web", false},
 		{"web-plimsoll", "", false},
 	} {
-		var o object
+		var o objects.Object
 		o.SetName(c.name)
 		o.SetAnnotations(map[string]string{copyAnnotation: c.of})
 		if got := isCopy(o); got != c.want {
@@ -150,7 +151,7 @@ func TestCopyKeepsNoLivePodAway(t *testing.T) {
 	for value, keeps := range map[string]bool{"web": false, "zone": false, "shop": true} {
 		apart.Labels = map[string]string{"app": "web", "name": value, "by": value}
 		k := copyIn(&kubernetes.Client{Typed: typed.NewSimpleClientset()}, Target{kind: deployment, Namespace: "n", Object: "web"})
-		got := k.unselected(t.Context(), object{unstructuredOf(parse(t, `{"spec":{"selector":{"matchLabels":{"app":"web"}}}}`))}, apart)
+		got := k.unselected(t.Context(), objects.Of(parse(t, `{"spec":{"selector":{"matchLabels":{"app":"web"}}}}`)), apart)
 		if got["app"] != "web-plimsoll" || (got["name"] == value && got["by"] == value) != keeps {
 			t.Errorf("%s: labels %v", value, got)
 		}
@@ -226,8 +227,8 @@ func TestCopyFails(t *testing.T) {
 
 // A copy has no Pods at first. That is no rollout that is complete, although the watch still shows the object as it was made.
 func TestCopyIsNotReadyWithoutPods(t *testing.T) {
-	made := object{unstructuredOf(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":0},"status":{"observedGeneration":1}}`))}
-	changed := object{unstructuredOf(parse(t, `{"metadata":{"generation":2},"spec":{"replicas":1},"status":{"observedGeneration":1}}`))}
+	made := objects.Of(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":0},"status":{"observedGeneration":1}}`))
+	changed := objects.Of(parse(t, `{"metadata":{"generation":2},"spec":{"replicas":1},"status":{"observedGeneration":1}}`))
 	k := copyIn(nil, Target{kind: deployment, Object: "web"})
 	k.mark, k.changed, k.watch = "R-1", changed, &watch{object: made, changed: make(chan struct{})}
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
@@ -240,13 +241,13 @@ func TestCopyIsNotReadyWithoutPods(t *testing.T) {
 // A run that wakes up after its deadline leaves the copy of the next run alone.
 func TestOnlyTheOwnCopyIsDeleted(t *testing.T) {
 	for made, stays := range map[types.UID]bool{"earlier": true, "this": false} {
-		there := copyOf(Target{kind: deployment, Namespace: "shop", Object: "web"}, object{unstructuredOf(parse(t, database))}, nil, false)
+		there := copyOf(Target{kind: deployment, Namespace: "shop", Object: "web"}, objects.Of(parse(t, database)), nil, false)
 		there.SetUID("this")
 		k := heldOf(&kubernetes.Client{Dynamic: fake.NewSimpleDynamicClient(runtime.NewScheme(), &there.Unstructured)},
 			Target{kind: deployment, Namespace: "shop", Object: there.GetName()}, Options{})
 		k.made = made
 		done, err := k.deleteCopy(t.Context())
-		if _, gone := k.objects.read(t.Context(), there.GetName()); !done || err != nil || (gone == nil) != stays {
+		if _, gone := k.objects.Read(t.Context(), there.GetName()); !done || err != nil || (gone == nil) != stays {
 			t.Errorf("it made %q: done %v (%v), and then %v", made, done, err, gone)
 		}
 	}
@@ -255,7 +256,7 @@ func TestOnlyTheOwnCopyIsDeleted(t *testing.T) {
 // client-go blames its rate limiter if a call can't end before the deadline. The cause is a node that takes its time.
 func TestSlowDeletionNamesThePod(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		made := copyOf(Target{kind: deployment, Namespace: "shop", Object: "web"}, object{unstructuredOf(parse(t, database))}, nil, false)
+		made := copyOf(Target{kind: deployment, Namespace: "shop", Object: "web"}, objects.Of(parse(t, database)), nil, false)
 		cluster := fake.NewSimpleDynamicClient(runtime.NewScheme(), &made.Unstructured)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
@@ -276,10 +277,10 @@ func TestSlowDeletionNamesThePod(t *testing.T) {
 
 // The API server refuses an emptyDir as a block device.
 func TestCopyKeepsEphemeralDevices(t *testing.T) {
-	o := object{unstructuredOf(parse(t, `{"spec":{"template":{"spec":{"volumes":[{"name":"raw","ephemeral":{}},{"name":"tmp","ephemeral":{}}],
- "containers":[{"name":"app","volumeDevices":[{"name":"raw","devicePath":"/dev/raw"}]}]}}}}`))}
-	before, _ := o.template()
-	got, err := copyOf(Target{kind: deployment, Object: "web"}, o, nil, false).template()
+	o := objects.Of(parse(t, `{"spec":{"template":{"spec":{"volumes":[{"name":"raw","ephemeral":{}},{"name":"tmp","ephemeral":{}}],
+ "containers":[{"name":"app","volumeDevices":[{"name":"raw","devicePath":"/dev/raw"}]}]}}}}`))
+	before, _ := o.Template()
+	got, err := copyOf(Target{kind: deployment, Object: "web"}, o, nil, false).Template()
 	if why := kubernetes.Uncopied(before); why != "" || err != nil || got.Spec.Volumes[0].Ephemeral == nil || got.Spec.Volumes[1].EmptyDir == nil {
 		t.Errorf("volumes %+v (%s, %v)", got.Spec.Volumes, why, err)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -21,15 +22,15 @@ type deployed struct {
 	cluster  *kubernetes.Client
 	original Target
 	// live is its state when Open read it.
-	live object
+	live objects.Object
 	file scenarios.File
 	// used is the most that any live Pod was seen to use, as requests.
 	used trial.Settings
 }
 
 // read returns the user's object with its Pod template, which may be that of another object.
-func (k *deployed) read(ctx context.Context) (object, error) {
-	o, err := k.original.store(k.cluster).read(ctx, k.original.Object)
+func (k *deployed) read(ctx context.Context) (objects.Object, error) {
+	o, err := k.original.Store(k.cluster).Read(ctx, k.original.Object)
 	if err == nil {
 		err = k.cluster.FollowRef(ctx, &o.Unstructured)
 	}
@@ -44,7 +45,7 @@ func (k *deployed) File() scenarios.File { return k.file }
 
 // Template is that of its Pods when Open read it.
 func (k *deployed) Template() core.PodTemplateSpec {
-	t, _ := k.live.template() // Open has checked it
+	t, _ := k.live.Template() // Open has checked it
 	return t
 }
 
@@ -52,8 +53,8 @@ func (k *deployed) Template() core.PodTemplateSpec {
 func (k *deployed) Original() Target { return k.original }
 
 // complete adds the current resources, and the containers that the file does not name, which are not tuned.
-func complete(file scenarios.File, o object) (scenarios.File, error) {
-	t, err := o.template()
+func complete(file scenarios.File, o objects.Object) (scenarios.File, error) {
+	t, err := o.Template()
 	if err != nil {
 		return file, err
 	}
@@ -88,7 +89,7 @@ func names(containers []core.Container) []string {
 
 // livePods are the Pods of the user's own object, whether it or a copy is tested.
 func (k *deployed) livePods(ctx context.Context) ([]*core.Pod, error) {
-	selector, err := k.live.selector()
+	selector, err := k.live.Selector()
 	if err != nil {
 		return nil, err
 	}
@@ -112,7 +113,7 @@ func (k *deployed) Unready(ctx context.Context) (string, error) {
 	return unready(k.original, k.live, pods), nil
 }
 
-func unready(t Target, o object, pods []*core.Pod) string {
+func unready(t Target, o objects.Object, pods []*core.Pod) string {
 	s := progressOf(t, o, pods, "")
 	if s.Ready*10 >= s.Want*9 {
 		return ""
@@ -239,7 +240,7 @@ func (k *deployed) running(replica int, pod *core.Pod, container string) workloa
 }
 
 func (k *deployed) podsOf(ctx context.Context, selector string) (all []*core.Pod, err error) {
-	list, err := listOfSome(ctx, k.cluster.Typed.CoreV1().Pods(k.original.Namespace).List, selector)
+	list, err := objects.ListSome(ctx, k.cluster.Typed.CoreV1().Pods(k.original.Namespace).List, selector)
 	if err != nil {
 		return nil, fmt.Errorf("list Pods in namespace %s: %w", k.original.Namespace, err)
 	}

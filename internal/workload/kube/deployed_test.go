@@ -14,6 +14,7 @@ import (
 	metrics "k8s.io/metrics/pkg/client/clientset/versioned/fake"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -47,7 +48,7 @@ func TestUnready(t *testing.T) {
 					p.ObjectMeta = meta.ObjectMeta{Name: "p"}
 				}
 			}
-			o := object{unstructuredOf(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":`+c.replicas+`},"status":{"observedGeneration":1}}`))}
+			o := objects.Of(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":`+c.replicas+`},"status":{"observedGeneration":1}}`))
 			if got := unready(Target{kind: deployment, Object: "web"}, o, all); got != c.want {
 				t.Errorf("got  %q\nwant %q", got, c.want)
 			}
@@ -70,7 +71,7 @@ func TestFloorsOutliveAFailedLook(t *testing.T) {
 			Containers: []metricsv1.ContainerMetrics{{Name: "app", Usage: list("cpu", "70m", "memory", "30Mi")}}}}}, nil
 	})
 	k := &deployed{cluster: &kubernetes.Client{Typed: fake.NewSimpleClientset(pod), Metrics: usage}, original: Target{kind: deployment, Namespace: "shop", Object: "web"},
-		live: object{unstructuredOf(parse(t, `{"spec":{"selector":{"matchLabels":{"app":"web"}}}}`))},
+		live: objects.Of(parse(t, `{"spec":{"selector":{"matchLabels":{"app":"web"}}}}`)),
 		file: scenarios.File{Workload: scenarios.Workload{Containers: []scenarios.Container{{Name: "app", Tune: true, Resources: scenarios.Resources{CPURequest: 1000}}}}}}
 	for _, step := range []struct {
 		fails bool

@@ -21,13 +21,13 @@ func Describe(ctx context.Context, c *kubernetes.Client, t Target) (scenarios.Wo
 	if err != nil {
 		return scenarios.Workload{}, scenarios.Guess{}, err
 	}
-	template, err := o.template()
+	template, err := o.Template()
 	if err != nil {
 		return scenarios.Workload{}, scenarios.Guess{}, err
 	}
-	w := scenarios.Workload{Kind: scenarios.Kubernetes, Object: t.String(), Namespace: t.Namespace, Replicas: int(o.number(1, "spec", "replicas"))}
+	w := scenarios.Workload{Kind: scenarios.Kubernetes, Object: t.String(), Namespace: t.Namespace, Replicas: int(o.Number(1, "spec", "replicas"))}
 	if t.OnEveryNode {
-		w.Replicas = int(o.number(1, "status", "desiredNumberScheduled"))
+		w.Replicas = int(o.Number(1, "status", "desiredNumberScheduled"))
 	}
 	w.Replicas = max(w.Replicas, 1)
 	for _, x := range kubernetes.LongRunning(template.Spec) {

@@ -13,6 +13,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 type feed struct {
@@ -90,8 +91,8 @@ func source[L runtime.Object](filter func(*meta.ListOptions), list func(context.
 // feeds are the required watches.
 func (w *watch) feeds(c *kubernetes.Client, selector string) (object, pods feed) {
 	named := fields.OneTermEqualSelector("metadata.name", w.target.Object).String()
-	objects, api := storeOf(c, w.target.Resource, w.target.Namespace), c.Typed.CoreV1().Pods(w.target.Namespace)
-	return feed{source(func(o *meta.ListOptions) { o.FieldSelector = named }, objects.List, objects.Watch), &unstructured.Unstructured{}, w.seeObject, false},
+	store, api := objects.StoreOf(c, w.target.Resource, w.target.Namespace), c.Typed.CoreV1().Pods(w.target.Namespace)
+	return feed{source(func(o *meta.ListOptions) { o.FieldSelector = named }, store.List, store.Watch), &unstructured.Unstructured{}, w.seeObject, false},
 		feed{source(func(o *meta.ListOptions) { o.LabelSelector = selector }, api.List, api.Watch), &core.Pod{}, w.seePod, false}
 }
 

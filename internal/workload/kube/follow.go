@@ -15,6 +15,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 // ErrUndone means that the new Pods did not become Ready, and that the workload has its earlier requests and limits again.
@@ -24,8 +25,8 @@ var ErrUndone = errors.New("the change was undone")
 type change struct {
 	deployed
 	Applying
-	objects store
-	after   object
+	objects objects.Store
+	after   objects.Object
 	// old are the revisions of the Pods from before.
 	old map[string]bool
 }
@@ -126,10 +127,10 @@ func crashing(pods []*core.Pod) string {
 	return ""
 }
 
-func (c *change) look(ctx context.Context) (object, []*core.Pod, error) {
+func (c *change) look(ctx context.Context) (objects.Object, []*core.Pod, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTime)
 	defer cancel()
-	o, err := c.objects.read(ctx, c.original.Object)
+	o, err := c.objects.Read(ctx, c.original.Object)
 	if err != nil {
 		return o, nil, err
 	}
@@ -138,25 +139,25 @@ func (c *change) look(ctx context.Context) (object, []*core.Pod, error) {
 }
 
 // superseded is true if o has another version or other resources than Apply wrote.
-func (c *change) superseded(o object) bool {
-	now, err := o.template()
-	wrote, _ := c.after.template() // Apply has read it
+func (c *change) superseded(o objects.Object) bool {
+	now, err := o.Template()
+	wrote, _ := c.after.Template() // Apply has read it
 	return err != nil || buildOf(o) != buildOf(c.after) || !slices.Equal(settingsIn(now.Spec), settingsIn(wrote.Spec))
 }
 
 // undo writes the earlier resources back. A StatefulSet waits for a Pod that is not Ready forever, so those are deleted.
 func (c *change) undo(ctx context.Context) error {
-	was, _ := c.live.template()
-	places := []place{{"spec", "template", "spec", "resources"}}
+	was, _ := c.live.Template()
+	places := []objects.Path{{"spec", "template", "spec", "resources"}}
 	for _, s := range c.Settings {
-		places = append(places, place{"spec", "template", "spec", listOf(was.Spec, s.Container), "[" + s.Container + "]", "resources"})
+		places = append(places, objects.Path{"spec", "template", "spec", listOf(was.Spec, s.Container), "[" + s.Container + "]", "resources"})
 	}
 	if c.Replicas > 0 {
-		places = append(places, replicasPlace)
+		places = append(places, replicasPath)
 	}
-	_, err := c.objects.change(ctx, c.original.Object, func(_ object, e *edit) (err error) {
+	_, err := c.objects.Change(ctx, c.original.Object, func(_ objects.Object, e *objects.Edit) (err error) {
 		for _, p := range places {
-			err = errors.Join(err, e.put(p, p.at(c.live.Object), 0))
+			err = errors.Join(err, e.Put(p, p.At(c.live.Object), 0))
 		}
 		return err
 	})
@@ -166,7 +167,7 @@ func (c *change) undo(ctx context.Context) error {
 	o, pods, err := c.look(ctx)
 	for err == nil && !progressOf(c.original, o, nil, "").Observed { // or a Pod would come back as it is
 		select {
-		case <-time.After(secondLook):
+		case <-time.After(pollInterval):
 		case <-ctx.Done():
 		}
 		o, pods, err = c.look(ctx)

@@ -12,13 +12,14 @@ import (
 	typed "k8s.io/client-go/kubernetes/fake"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 // A guard that is restarted after it took the Lease of its dead run goes on restoring.
 func TestRestartedGuardResumes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		web := Target{kind: deployment, Namespace: "n", Object: "web"}
-		made := copyOf(web, object{unstructuredOf(parse(t, database))}, nil, false)
+		made := copyOf(web, objects.Of(parse(t, database)), nil, false)
 		c := &kubernetes.Client{Typed: typed.NewSimpleClientset(),
 			Dynamic: dynamic.NewSimpleDynamicClientWithCustomListKinds(runtime.NewScheme(), map[schema.GroupVersionResource]string{}, &made.Unstructured)}
 		g := Guard{Client: c, Target: Target{kind: deployment, Namespace: "n", Object: made.GetName()}, Run: "R",
@@ -36,7 +37,7 @@ func TestRestartedGuardResumes(t *testing.T) {
 
 		err = g.Watch(t.Context())
 		_, held, leaseErr := kubernetes.HolderOf(t.Context(), c, "n", g.Target.lease())
-		if _, gone := g.Target.store(c).read(t.Context(), made.GetName()); gone == nil || held || errors.Join(err, leaseErr) != nil {
+		if _, gone := g.Target.Store(c).Read(t.Context(), made.GetName()); gone == nil || held || errors.Join(err, leaseErr) != nil {
 			t.Errorf("the copy is left: %v, the Lease: %v (%v, %v)", gone == nil, held, err, leaseErr)
 		}
 	})

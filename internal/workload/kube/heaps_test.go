@@ -7,6 +7,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/runtimes"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -31,13 +32,13 @@ func TestFullHeapsKeepTheOptionsOfThePod(t *testing.T) {
 				}
 				return o
 			}
-			live := object{unstructuredOf(with(c.before))}
+			live := objects.Of(with(c.before))
 			k := &Copy{Kube: &Kube{deployed: deployed{live: live}}, manifest: live}
 			if k.ChangeHeaps(runtimes.HeapChanges{Full: []string{"app"}}) == nil {
 				t.Error("a live workload would fill its heaps")
 			}
 			k.options.OnCopy = true
-			e := newEdit(live.Object)
+			e := objects.NewEdit(live.Object)
 			for _, step := range []struct {
 				full []string
 				want string
@@ -45,8 +46,8 @@ func TestFullHeapsKeepTheOptionsOfThePod(t *testing.T) {
 				if err := k.ChangeHeaps(runtimes.HeapChanges{Full: step.full}); err != nil {
 					t.Fatal(err)
 				}
-				if err := k.adapt(e); err != nil || !reflect.DeepEqual(e.object, with(step.want)) {
-					t.Errorf("got %v, %v; want %s", e.object, err, step.want)
+				if err := k.adapt(e); err != nil || !reflect.DeepEqual(e.Object, with(step.want)) {
+					t.Errorf("got %v, %v; want %s", e.Object, err, step.want)
 				}
 				k.heaps = k.nextHeaps
 			}

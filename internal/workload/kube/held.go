@@ -9,13 +9,14 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 // held is an object that a run may change while it holds its Lease, and that it restores.
 type held struct {
 	client  *kubernetes.Client
 	target  Target
-	objects store
+	objects objects.Store
 	options Options
 	run     string
 	lease   *kubernetes.Lease
@@ -27,7 +28,7 @@ type held struct {
 }
 
 func heldOf(c *kubernetes.Client, t Target, options Options) held {
-	return held{client: c, target: t, objects: t.store(c), options: options, run: rand.Text()[:12], reserve: kubernetes.Acquire}
+	return held{client: c, target: t, objects: t.Store(c), options: options, run: rand.Text()[:12], reserve: kubernetes.Acquire}
 }
 
 func (k *held) Run() string { return k.run }

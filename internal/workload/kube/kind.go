@@ -9,6 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 type kind struct {
@@ -63,3 +65,8 @@ func (t Target) String() string { return t.Short + "/" + t.Object }
 
 // lease is the name of the Lease that keeps other runs away.
 func (t Target) lease() string { return "plimsoll-" + t.Short + "-" + t.Object }
+
+// Store holds the objects of its kind and namespace.
+func (t Target) Store(c *kubernetes.Client) objects.Store {
+	return objects.StoreOf(c, t.Resource, t.Namespace)
+}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -30,8 +31,8 @@ type Options struct {
 	FromInside bool
 	// Paused: the user says that Argo CD or Flux reverts nothing now.
 	Paused bool
-	// Beside are the limits of the run's other Pods in the namespace, which its quotas count too.
-	Beside core.ResourceList
+	// OtherPods are the limits of the run's other Pods in the namespace, which its quotas count too.
+	OtherPods core.ResourceList
 	// Patience limits Begin and Apply, e.g. if the API server does not answer. 0: no limit.
 	Patience time.Duration
 }
@@ -48,7 +49,7 @@ type Kube struct {
 	trials int
 	mark   string
 	// changed is the object after the newest change; the watch may not have seen it yet.
-	changed  object
+	changed  objects.Object
 	settings trial.Settings
 	kept     bool // the Pods are those of the trial before
 	// replicas are the Pods of the trial; nil until all are Ready. Atomic because Instances is called while AwaitReady
@@ -71,7 +72,7 @@ var _ workload.Workload = (*Kube)(nil)
 // Subject is a *Copy of the user's object, or the *Live object itself. It does what differs between the two.
 type Subject interface {
 	// planned is the object as the first trial will find it.
-	planned(ctx context.Context) (object, error)
+	planned(ctx context.Context) (objects.Object, error)
 	// plan adds what begin will do. With check, the cluster validates it.
 	plan(ctx context.Context, p *Plan, check bool) error
 	// room is how much a Pod may grow if a quota has so much free.
@@ -81,11 +82,11 @@ type Subject interface {
 	begin(ctx context.Context) error
 	// fitting returns the settings that the Pods get, and adapt adds what else they get.
 	fitting(trial.Settings) trial.Settings
-	adapt(*edit) error
+	adapt(*objects.Edit) error
 	// await waits for the Pods of the newest change.
 	await(ctx context.Context) (ready bool, err error)
 	// selected are the objects whose Pods are under test or serve users.
-	selected() []object
+	selected() []objects.Object
 	production(ctx context.Context) (*Production, error)
 	peers(ctx context.Context) func(from, to time.Time) []trial.Peer
 }

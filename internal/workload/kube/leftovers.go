@@ -92,7 +92,7 @@ func withCopies(ctx context.Context, c *kubernetes.Client, targets []Target) (al
 	all = slices.Clone(targets)
 	for _, t := range targets {
 		made := Target{kind: deployment, Namespace: t.Namespace, Object: CopyName(t.Object)}
-		o, readErr := made.store(c).read(ctx, made.Object)
+		o, readErr := made.Store(c).Read(ctx, made.Object)
 		switch {
 		case apierrors.IsNotFound(readErr):
 		case readErr != nil:

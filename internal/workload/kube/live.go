@@ -11,13 +11,14 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 // Live is the user's own object under test: its autoscalers are pinned, and it is restored at the end.
 type Live struct{ *Kube }
 
-func openLive(ctx context.Context, k *Kube, o object) (_ Subject, err error) {
+func openLive(ctx context.Context, k *Kube, o objects.Object) (_ Subject, err error) {
 	if keeper := k.client.Keeper(ctx, o.Unstructured); keeper.Reverts && keeper.Name != "" && !k.options.Paused {
 		err = fmt.Errorf("%s: %s", k.target, keeper)
 	}
@@ -27,15 +28,15 @@ func openLive(ctx context.Context, k *Kube, o object) (_ Subject, err error) {
 	return &Live{k}, fault.BadInput(err)
 }
 
-func (k *Live) planned(ctx context.Context) (object, error) {
-	return k.objects.read(ctx, k.target.Object)
+func (k *Live) planned(ctx context.Context) (objects.Object, error) {
+	return k.objects.Read(ctx, k.target.Object)
 }
 func (k *Live) reclaim(ctx context.Context) error              { return k.recoverEarlier(ctx) }
-func (k *Live) selected() []object                             { return []object{k.live} }
+func (k *Live) selected() []objects.Object                     { return []objects.Object{k.live} }
 func (k *Live) fitting(settings trial.Settings) trial.Settings { return settings }
 
 // Neither the environment nor the containers of Pods that serve users are ever changed.
-func (k *Live) adapt(*edit) error                                           { return nil }
+func (k *Live) adapt(*objects.Edit) error                                   { return nil }
 func (k *Live) peers(context.Context) func(from, to time.Time) []trial.Peer { return nil }
 
 func (k *Live) production(ctx context.Context) (*Production, error) {
@@ -43,16 +44,16 @@ func (k *Live) production(ctx context.Context) (*Production, error) {
 }
 
 func (k *Live) plan(ctx context.Context, p *Plan, check bool) error {
-	hidden, err := k.pinned(ctx, func(s scaler, scaled object) error {
+	hidden, err := k.pinned(ctx, func(s scaler, scaled objects.Object) error {
 		scaled, err := original(scaled)
 		if err != nil {
 			return err
 		}
-		e := newEdit(scaled.Object)
+		e := objects.NewEdit(scaled.Object)
 		if err := k.still(s, scaled, e); err != nil {
 			return err
 		}
-		return p.add(ctx, s.Name+" "+scaled.GetName(), storeOf(k.client, s.Resource, k.target.Namespace), scaled, e, check)
+		return p.add(ctx, s.Name+" "+scaled.GetName(), objects.StoreOf(k.client, s.Resource, k.target.Namespace), scaled, e, check)
 	})
 	for _, name := range hidden {
 		k.say(fmt.Sprintf("this user may not see a %s: if %s has one, it may change the Pods during a trial", name, k.target))

@@ -8,6 +8,7 @@ import (
 
 	core "k8s.io/api/core/v1"
 
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -109,19 +110,19 @@ func (k *Kube) madeOf(ctx context.Context, settings trial.Settings) (*core.Pod, 
 	if err != nil {
 		return nil, err
 	}
-	e := newEdit(o.Object)
+	e := objects.NewEdit(o.Object)
 	r, err := k.first(o, e, &record{})
 	if err != nil {
 		return nil, err
 	}
-	t, err := o.template()
+	t, err := o.Template()
 	if err == nil {
 		err = write(r, e, t.Spec, k.file.Workload.Containers, settings)
 	}
 	if err != nil {
 		return nil, err
 	}
-	_, made, err := k.dryPod(ctx, object{unstructuredOf(e.object)})
+	_, made, err := k.dryPod(ctx, objects.Of(e.Object))
 	return made, err
 }
 

@@ -11,6 +11,7 @@ import (
 	clienttest "k8s.io/client-go/testing"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -58,7 +59,7 @@ func TestMade(t *testing.T) {
 		return true, pod, nil
 	})
 	k := copyIn(&kubernetes.Client{Typed: client}, Target{kind: deployment, Object: "web"})
-	k.manifest = object{unstructuredOf(parse(t, befores["all there"]))}
+	k.manifest = objects.Of(parse(t, befores["all there"]))
 	k.file.Workload.Containers = []scenarios.Container{{Name: "app", Tune: true}}
 	of := func(request scenarios.MilliCPU) trial.Settings {
 		return trial.Settings{{Container: "app", Resources: scenarios.Resources{CPURequest: request, CPULimit: 500, MemoryRequest: 1 << 30, MemoryLimit: 1 << 30}}}
@@ -79,7 +80,7 @@ func TestRequestsOutsideARatio(t *testing.T) {
 		return true, pod, nil
 	})
 	k := copyIn(&kubernetes.Client{Typed: client}, Target{kind: deployment, Object: "web"})
-	k.manifest = object{unstructuredOf(parse(t, befores["all there"]))}
+	k.manifest = objects.Of(parse(t, befores["all there"]))
 	k.file.Workload.Containers = []scenarios.Container{{Name: "app", Tune: true}}
 	of := func(request, limit scenarios.MilliCPU, mib scenarios.Bytes) trial.Settings {
 		return settingsOf("app", scenarios.Resources{CPURequest: request, CPULimit: limit, MemoryRequest: mib << 20, MemoryLimit: 4 << 30})

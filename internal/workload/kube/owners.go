@@ -12,10 +12,11 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 // changedBy returns who wrote the value at p last; "" if unknown.
-func changedBy(object map[string]any, p place) string {
+func changedBy(object map[string]any, p objects.Path) string {
 	u := unstructured.Unstructured{Object: object}
 	for _, m := range u.GetManagedFields() {
 		if m.FieldsV1 == nil || m.Manager == kubernetes.FieldManager {
@@ -44,7 +45,7 @@ func ownerName(operation, subresource, manager any) string {
 
 // owners are the managers that own p. Writing a field takes it from them. Restoring returns it, so that their next
 // apply works as before.
-func owners(object map[string]any, p place) []string {
+func owners(object map[string]any, p objects.Path) []string {
 	var all []string
 	u := unstructured.Unstructured{Object: object}
 	for _, m := range u.GetManagedFields() {
@@ -60,10 +61,10 @@ func owners(object map[string]any, p place) []string {
 }
 
 // fieldNames is p as in managed fields (structured-merge-diff, fieldpath/serialize-pe.go).
-func fieldNames(p place) []string {
+func fieldNames(p objects.Path) []string {
 	var all []string
 	for _, k := range p {
-		if e, listed := entry(k); listed {
+		if e, listed := objects.Entry(k); listed {
 			quoted, _ := json.Marshal(map[string]string{"name": e})
 			all = append(all, "k:"+string(quoted))
 		} else {
@@ -73,7 +74,7 @@ func fieldNames(p place) []string {
 	return all
 }
 
-func owns(fields map[string]any, p place) bool {
+func owns(fields map[string]any, p objects.Path) bool {
 	for _, name := range fieldNames(p) {
 		next, ok := fields[name].(map[string]any)
 		if !ok {
@@ -85,7 +86,7 @@ func owns(fields map[string]any, p place) bool {
 }
 
 // own adds p to fields. An owned field without children gets "." for itself when it gets some.
-func own(fields map[string]any, p place) {
+func own(fields map[string]any, p objects.Path) {
 	there := true
 	for i, name := range fieldNames(p) {
 		if i > 0 && len(fields) == 0 && there {
@@ -100,17 +101,17 @@ func own(fields map[string]any, p place) {
 	}
 }
 
-func returnOwnership(e *edit, r record) {
-	lost := map[string][]place{}
+func returnOwnership(e *objects.Edit, r record) {
+	lost := map[string][]objects.Path{}
 	for _, f := range r.Fields {
-		if f.Was == nil || !reflect.DeepEqual(f.At.at(e.object), f.Was) {
+		if f.Was == nil || !reflect.DeepEqual(f.At.At(e.Object), f.Was) {
 			continue
 		}
 		for _, owner := range f.Owners {
 			lost[owner] = append(lost[owner], f.At)
 		}
 	}
-	list, _ := place{"metadata", "managedFields"}.at(e.object).([]any)
+	list, _ := objects.Path{"metadata", "managedFields"}.At(e.Object).([]any)
 	for i, entry := range list {
 		m, _ := entry.(map[string]any)
 		owner := ownerName(m["operation"], m["subresource"], m["manager"])
@@ -119,24 +120,24 @@ func returnOwnership(e *edit, r record) {
 			continue
 		}
 		path := fmt.Sprintf("/metadata/managedFields/%d", i)
-		e.add("test", path+"/manager", m["manager"])
-		e.add("test", path+"/fieldsV1", fields)
+		e.Add("test", path+"/manager", m["manager"])
+		e.Add("test", path+"/fieldsV1", fields)
 		fields = runtime.DeepCopyJSON(fields)
 		for _, p := range lost[owner] {
 			// The API server drops a map that has lost its last key. Whoever wrote it by an update owned the map itself too.
-			if in := p[:len(p)-1]; m["operation"] == "Update" && slices.Equal(in, podRequestsPlace) && !owns(fields, in) {
+			if in := p[:len(p)-1]; m["operation"] == "Update" && slices.Equal(in, podRequestsPath) && !owns(fields, in) {
 				own(fields, in)
 			}
 			own(fields, p)
 		}
-		e.add("add", path+"/fieldsV1", fields)
+		e.Add("add", path+"/fieldsV1", fields)
 		delete(lost, owner)
 	}
-	e.appendOwners(lost)
+	appendOwners(e, lost)
 }
 
 // appendOwners recreates the entries of managers that owned nothing but what Plimsoll changed.
-func (e *edit) appendOwners(lost map[string][]place) {
+func appendOwners(e *objects.Edit, lost map[string][]objects.Path) {
 	for _, owner := range slices.Sorted(maps.Keys(lost)) {
 		operation, manager, _ := strings.Cut(owner, " ")
 		fields := map[string]any{}
@@ -144,19 +145,19 @@ func (e *edit) appendOwners(lost map[string][]place) {
 			own(fields, p)
 		}
 		added := map[string]any{
-			"manager": manager, "apiVersion": e.object["apiVersion"], "fieldsType": "FieldsV1", "fieldsV1": fields,
+			"manager": manager, "apiVersion": e.Object["apiVersion"], "fieldsType": "FieldsV1", "fieldsV1": fields,
 		}
 		if how, subresource, ok := strings.Cut(operation, "/"); ok {
 			operation, added["subresource"] = how, subresource
 		}
 		added["operation"] = operation
-		e.add("add", "/metadata/managedFields/-", added)
+		e.Add("add", "/metadata/managedFields/-", added)
 	}
 }
 
 // disown removes Plimsoll from the managed fields.
-func disown(e *edit) {
-	list, _ := place{"metadata", "managedFields"}.at(e.object).([]any)
+func disown(e *objects.Edit) {
+	list, _ := objects.Path{"metadata", "managedFields"}.At(e.Object).([]any)
 	removed := 0
 	for i, entry := range list {
 		m, _ := entry.(map[string]any)
@@ -164,8 +165,8 @@ func disown(e *edit) {
 			continue
 		}
 		path := fmt.Sprintf("/metadata/managedFields/%d", i-removed)
-		e.add("test", path+"/manager", kubernetes.FieldManager)
-		e.add("remove", path, nil)
+		e.Add("test", path+"/manager", kubernetes.FieldManager)
+		e.Add("remove", path, nil)
 		removed++
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"reflect"
 	"testing"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 // An object that three managers share: one applied it, one scaled it, one owns nothing that is changed.
@@ -23,9 +25,9 @@ func TestOwnersGetTheirFieldsBack(t *testing.T) {
 	object := parse(t, shared)
 	r, _ := changeAll(t, object)
 	for _, want := range []struct {
-		at     place
+		at     objects.Path
 		owners []string
-	}{{place{"spec", "replicas"}, []string{"Update/scale kubectl"}}, {at("limits", "cpu"), []string{"Apply kubectl"}}, {at("requests", "memory"), nil}} {
+	}{{objects.Path{"spec", "replicas"}, []string{"Update/scale kubectl"}}, {at("limits", "cpu"), []string{"Apply kubectl"}}, {at("requests", "memory"), nil}} {
 		for _, f := range r.Fields {
 			if f.At.String() == want.at.String() && !reflect.DeepEqual(f.Owners, want.owners) {
 				t.Errorf("%s was owned by %v, want %v", f.At, f.Owners, want.owners)
@@ -34,10 +36,10 @@ func TestOwnersGetTheirFieldsBack(t *testing.T) {
 	}
 	after := parse(t, shared)
 	after["metadata"].(map[string]any)["managedFields"] = parse(t, `{"x":`+taken+`}`)["x"]
-	e := newEdit(after)
+	e := objects.NewEdit(after)
 	returnOwnership(e, r)
 	disown(e)
-	patch, err := e.patch()
+	patch, err := e.Patch()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,7 +61,7 @@ func TestOwnersGetTheirFieldsBack(t *testing.T) {
 				t.Errorf("who applied it owns %v", fields)
 			}
 		case "Update/scale kubectl":
-			if !owns(fields, place{"spec", "replicas"}) {
+			if !owns(fields, objects.Path{"spec", "replicas"}) {
 				t.Errorf("who scaled it owns %v", fields)
 			}
 		case "Update other":

@@ -8,6 +8,7 @@ import (
 
 	core "k8s.io/api/core/v1"
 
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -42,7 +43,7 @@ func (k *Copy) named(ctx context.Context, all []trial.Peer) []trial.Peer {
 	if len(all) == 0 {
 		return all
 	}
-	services, err := listOfAll(ctx, k.client.Typed.CoreV1().Services(k.target.Namespace).List)
+	services, err := objects.ListAll(ctx, k.client.Typed.CoreV1().Services(k.target.Namespace).List)
 	if err != nil {
 		return all
 	}

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 type scaler struct {
@@ -20,21 +21,21 @@ type scaler struct {
 	// scales: a pinned one sets spec.replicas of the workload.
 	scales bool
 	// pin stops it from changing anything. If it controls the replicas, they stay at replicas.
-	pin func(r *record, e *edit, replicas int) error
+	pin func(r *record, e *objects.Edit, replicas int) error
 }
 
 func scalers() []scaler {
 	return []scaler{
 		{"ScaledObject", kubernetes.ScaledObjects, false,
-			func(r *record, e *edit, _ int) error {
-				return r.set(e, place{"metadata", "annotations", "autoscaling.keda.sh/paused"}, "true")
+			func(r *record, e *objects.Edit, _ int) error {
+				return r.set(e, objects.Path{"metadata", "annotations", "autoscaling.keda.sh/paused"}, "true")
 			}},
 		{"HorizontalPodAutoscaler", kubernetes.HPAs, true,
-			func(r *record, e *edit, replicas int) error {
-				if err := r.set(e, place{"spec", "minReplicas"}, int64(replicas)); err != nil {
+			func(r *record, e *objects.Edit, replicas int) error {
+				if err := r.set(e, objects.Path{"spec", "minReplicas"}, int64(replicas)); err != nil {
 					return err
 				}
-				return r.set(e, place{"spec", "maxReplicas"}, int64(replicas))
+				return r.set(e, objects.Path{"spec", "maxReplicas"}, int64(replicas))
 			}},
 		verticalPodAutoscaler(),
 	}
@@ -42,24 +43,24 @@ func scalers() []scaler {
 
 func verticalPodAutoscaler() scaler {
 	return scaler{"VerticalPodAutoscaler", kubernetes.VPAs, false,
-		func(r *record, e *edit, _ int) error {
-			return errors.Join(r.set(e, place{"spec", "updatePolicy", "updateMode"}, "Off"), unboost(r, e))
+		func(r *record, e *objects.Edit, _ int) error {
+			return errors.Join(r.set(e, objects.Path{"spec", "updatePolicy", "updateMode"}, "Off"), unboost(r, e))
 		}}
 }
 
 // unboost keeps a VPA from giving Pods more CPU while they start, which it does in mode Off too. The boost is made neutral, not
 // removed: with its feature gate off, the VPA's webhook would refuse to take it back.
-func unboost(r *record, e *edit) (err error) {
-	list := place{"spec", "resourcePolicy", "containerPolicies"}
-	policies, _ := list.at(runtime.DeepCopyJSON(e.object)).([]any)
+func unboost(r *record, e *objects.Edit) (err error) {
+	list := objects.Path{"spec", "resourcePolicy", "containerPolicies"}
+	policies, _ := list.At(runtime.DeepCopyJSON(e.Object)).([]any)
 	for _, field := range []string{"factor", "quantity"} {
 		neutral := map[string]any{"factor": int64(1), "quantity": "0"}[field]
-		if at := (place{"spec", "startupBoost", "cpu", field}); at.at(e.object) != nil {
+		if at := (objects.Path{"spec", "startupBoost", "cpu", field}); at.At(e.Object) != nil {
 			err = errors.Join(err, r.set(e, at, neutral))
 		}
 		for _, p := range policies {
 			p, _ := p.(map[string]any)
-			if boost, _ := (place{"startupBoost", "cpu"}).at(p).(map[string]any); boost[field] != nil {
+			if boost, _ := (objects.Path{"startupBoost", "cpu"}).At(p).(map[string]any); boost[field] != nil {
 				boost[field] = neutral
 			}
 		}
@@ -71,8 +72,8 @@ func unboost(r *record, e *edit) (err error) {
 }
 
 // list returns none if the cluster lacks the kind. The API server calls that forbidden if no role grants it.
-func (s scaler) list(ctx context.Context, c *kubernetes.Client, namespace string) ([]object, error) {
-	found, err := listOfAll(ctx, storeOf(c, s.Resource, namespace).List)
+func (s scaler) list(ctx context.Context, c *kubernetes.Client, namespace string) ([]objects.Object, error) {
+	found, err := objects.ListAll(ctx, objects.StoreOf(c, s.Resource, namespace).List)
 	absent := err
 	if apierrors.IsForbidden(err) {
 		_, absent = c.Discovery.ServerResourcesForGroupVersion(s.Resource.GroupVersion().String())
@@ -83,16 +84,16 @@ func (s scaler) list(ctx context.Context, c *kubernetes.Client, namespace string
 	if err != nil {
 		return nil, fmt.Errorf("list %ss in namespace %s: %w", s.Name, namespace, err)
 	}
-	var all []object
+	var all []objects.Object
 	for _, u := range found.Items {
-		all = append(all, object{u})
+		all = append(all, objects.Of(u.Object))
 	}
 	return all, nil
 }
 
 // pinned calls each for the autoscalers of the workload. hidden are the kinds that this user may not
 // see. HPAs must be visible.
-func (k *Live) pinned(ctx context.Context, each func(scaler, object) error) (hidden []string, err error) {
+func (k *Live) pinned(ctx context.Context, each func(scaler, objects.Object) error) (hidden []string, err error) {
 	for _, s := range scalers() {
 		all, err := s.list(ctx, k.client, k.target.Namespace)
 		if apierrors.IsForbidden(err) && !s.scales {
@@ -117,13 +118,13 @@ func (k *Live) pinned(ctx context.Context, each func(scaler, object) error) (hid
 // pin stops every autoscaler of the workload. An HPA pinned at other replicas may change the workload before Plimsoll
 // does, so these are recorded first.
 func (k *Live) pin(ctx context.Context) error {
-	_, err := k.pinned(ctx, func(s scaler, o object) error {
+	_, err := k.pinned(ctx, func(s scaler, o objects.Object) error {
 		if s.scales && !k.target.OnEveryNode {
 			if err := k.noteReplicas(ctx); err != nil {
 				return err
 			}
 		}
-		_, err := storeOf(k.client, s.Resource, k.target.Namespace).change(ctx, o.GetName(), func(o object, e *edit) error {
+		_, err := objects.StoreOf(k.client, s.Resource, k.target.Namespace).Change(ctx, o.GetName(), func(o objects.Object, e *objects.Edit) error {
 			return k.still(s, o, e)
 		})
 		if err != nil && !apierrors.IsNotFound(err) {
@@ -136,13 +137,13 @@ func (k *Live) pin(ctx context.Context) error {
 
 // noteReplicas records the replicas of the workload, now and wanted.
 func (k *Live) noteReplicas(ctx context.Context) error {
-	_, err := k.objects.change(ctx, k.target.Object, func(o object, e *edit) error {
+	_, err := k.objects.Change(ctx, k.target.Object, func(o objects.Object, e *objects.Edit) error {
 		r, err := recordOf(o.Object)
 		if err != nil || r != nil {
 			return err // this run's own: an earlier one's has been restored
 		}
 		r = k.newRecord(o)
-		if r.note(e, replicasPlace, int64(k.file.Workload.Replicas)); len(r.Fields) == 0 {
+		if r.note(e, replicasPath, int64(k.file.Workload.Replicas)); len(r.Fields) == 0 {
 			return nil
 		}
 		return r.save(e)
@@ -154,7 +155,7 @@ func (k *Live) noteReplicas(ctx context.Context) error {
 }
 
 // recordOn returns this run's record of an autoscaler, or a new one.
-func (k *Live) recordOn(autoscaler object) (*record, error) {
+func (k *Live) recordOn(autoscaler objects.Object) (*record, error) {
 	r, err := recordOf(autoscaler.Object)
 	if r != nil && r.Run != k.run {
 		err = fmt.Errorf("run %s changed it for %s", r.Run, r.For)
@@ -162,7 +163,7 @@ func (k *Live) recordOn(autoscaler object) (*record, error) {
 	return cmp.Or(r, &record{Version: recordVersion, Run: k.run, For: k.target.String()}), err
 }
 
-func (k *Live) still(s scaler, o object, e *edit) error {
+func (k *Live) still(s scaler, o objects.Object, e *objects.Edit) error {
 	r, err := k.recordOn(o)
 	if err != nil || len(r.Fields) > 0 { // pinned already
 		return err
@@ -192,7 +193,7 @@ func unpin(ctx context.Context, c *kubernetes.Client, t Target, say func(string)
 	return nil
 }
 
-func (s scaler) release(ctx context.Context, c *kubernetes.Client, o object, t Target, say func(string)) error {
+func (s scaler) release(ctx context.Context, c *kubernetes.Client, o objects.Object, t Target, say func(string)) error {
 	r, err := recordOf(o.Object)
 	if err != nil || r == nil || r.For != t.String() {
 		return err
@@ -200,10 +201,10 @@ func (s scaler) release(ctx context.Context, c *kubernetes.Client, o object, t T
 	if s.made(o, *r, t) {
 		return s.drop(ctx, c, o)
 	}
-	in := storeOf(c, s.Resource, t.Namespace)
-	_, foreign, err := in.undo(ctx, o.GetName(), func(r record, _ place) bool { return r.For == t.String() })
+	in := objects.StoreOf(c, s.Resource, t.Namespace)
+	_, foreign, err := undo(ctx, in, o.GetName(), func(r record, _ objects.Path) bool { return r.For == t.String() })
 	if err == nil {
-		_, err = in.change(ctx, o.GetName(), forget)
+		_, err = in.Change(ctx, o.GetName(), forget)
 	}
 	if apierrors.IsNotFound(err) {
 		return nil
@@ -219,12 +220,12 @@ func (s scaler) release(ctx context.Context, c *kubernetes.Client, o object, t T
 
 // forget removes the record and Plimsoll's field ownership. That needs its own patch: the sender of a patch owns the
 // values it changes.
-func forget(o object, e *edit) error {
+func forget(o objects.Object, e *objects.Edit) error {
 	r, err := recordOf(o.Object)
 	if err != nil || r == nil {
 		return err
 	}
-	if err := e.remove(place{"metadata", "annotations", recordAnnotation}, 0); err != nil {
+	if err := e.Remove(objects.Path{"metadata", "annotations", recordAnnotation}, 0); err != nil {
 		return err
 	}
 	returnOwnership(e, *r)

@@ -15,18 +15,19 @@ import (
 	clienttesting "k8s.io/client-go/testing"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 // The ClusterRole admin grants no VPA and no ScaledObject, whether the cluster has the kind or not.
 func TestAutoscalersThatNobodyMaySee(t *testing.T) {
-	objects := fake.NewSimpleDynamicClientWithCustomListKinds(runtime.NewScheme(), map[schema.GroupVersionResource]string{
+	dynamic := fake.NewSimpleDynamicClientWithCustomListKinds(runtime.NewScheme(), map[schema.GroupVersionResource]string{
 		kubernetes.HPAs: "HorizontalPodAutoscalerList", kubernetes.VPAs: "VerticalPodAutoscalerList", kubernetes.ScaledObjects: "ScaledObjectList"})
-	objects.PrependReactor("list", "*", func(a clienttesting.Action) (bool, runtime.Object, error) {
+	dynamic.PrependReactor("list", "*", func(a clienttesting.Action) (bool, runtime.Object, error) {
 		what := a.GetResource().GroupResource()
 		return what != kubernetes.HPAs.GroupResource(), nil, apierrors.NewForbidden(what, "", nil)
 	})
 	served := &discovery.FakeDiscovery{Fake: &clienttesting.Fake{Resources: []*meta.APIResourceList{{GroupVersion: kubernetes.VPAs.GroupVersion().String()}}}}
-	k := &Live{&Kube{held: held{client: &kubernetes.Client{Dynamic: objects, Discovery: served}, target: Target{kind: deployment, Namespace: "shop", Object: "web"}}}}
+	k := &Live{&Kube{held: held{client: &kubernetes.Client{Dynamic: dynamic, Discovery: served}, target: Target{kind: deployment, Namespace: "shop", Object: "web"}}}}
 	hidden, err := k.pinned(t.Context(), nil)
 	if err != nil || !slices.Equal(hidden, []string{"VerticalPodAutoscaler"}) {
 		t.Errorf("hidden are %v (%v), want the kind that the cluster has", hidden, err)
@@ -36,12 +37,12 @@ func TestAutoscalersThatNobodyMaySee(t *testing.T) {
 func TestPinnedVPABoostsNoStart(t *testing.T) {
 	const boost = `"startupBoost":{"cpu":{"type":"Factor","factor":3}}`
 	vpa := parse(t, `{"metadata":{"name":"web"},"spec":{`+boost+`,"resourcePolicy":{"containerPolicies":[{"containerName":"app",`+boost+`}]}}}`)
-	e := newEdit(vpa)
-	err := (&Live{&Kube{held: held{run: "R"}}}).still(verticalPodAutoscaler(), object{unstructuredOf(vpa)}, e)
-	if err != nil || strings.Count(fmt.Sprint(e.object["spec"]), "factor:1 ") != 2 {
-		t.Errorf("pinned: %v (%v)", e.object["spec"], err)
+	e := objects.NewEdit(vpa)
+	err := (&Live{&Kube{held: held{run: "R"}}}).still(verticalPodAutoscaler(), objects.Of(vpa), e)
+	if err != nil || strings.Count(fmt.Sprint(e.Object["spec"]), "factor:1 ") != 2 {
+		t.Errorf("pinned: %v (%v)", e.Object["spec"], err)
 	}
-	restored, err := original(object{unstructuredOf(e.object)})
+	restored, err := original(objects.Of(e.Object))
 	if got, want := fmt.Sprint(restored.Object["spec"]), fmt.Sprint(vpa["spec"]); err != nil || got != want {
 		t.Errorf("restored: %s (%v), want %s", got, err, want)
 	}

@@ -2,6 +2,7 @@ package kube
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/runtimes"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -70,7 +72,7 @@ func (k *Kube) Plan(ctx context.Context, goal trial.Goal, settings trial.Setting
 	if err := k.Subject.plan(ctx, &plan, check); err != nil {
 		return plan, err
 	}
-	e := newEdit(o.Object)
+	e := objects.NewEdit(o.Object)
 	if err := k.writeTried(ctx, o, e, k.admitted(ctx, settings), k.run+"-1"); err != nil {
 		return plan, err
 	}
@@ -111,11 +113,11 @@ func system(t Target, template core.PodTemplateSpec) string {
 }
 
 // tryBounds checks now, not after an hour, that the cluster accepts the largest limits of the search.
-func (k *Kube) tryBounds(ctx context.Context, o object, goal trial.Goal) error {
+func (k *Kube) tryBounds(ctx context.Context, o objects.Object, goal trial.Goal) error {
 	if len(goal.Limits) == 0 {
 		return nil
 	}
-	if err := k.writeTried(ctx, o, newEdit(o.Object), k.admitted(ctx, largest(goal)), k.run+"-0"); err != nil {
+	if err := k.writeTried(ctx, o, objects.NewEdit(o.Object), k.admitted(ctx, largest(goal)), k.run+"-0"); err != nil {
 		return fmt.Errorf("with the largest limits of the search: %w", err)
 	}
 	return nil
@@ -130,17 +132,36 @@ func largest(goal trial.Goal) trial.Settings {
 	return goal.Allowed(most)
 }
 
-func (p *Plan) add(ctx context.Context, name string, in store, o object, e *edit, check bool) error {
-	patch, err := e.patch()
+func (p *Plan) add(ctx context.Context, name string, in objects.Store, o objects.Object, e *objects.Edit, check bool) error {
+	patch, err := e.Patch()
 	if err != nil || patch == nil {
 		return err
 	}
-	p.Changes = append(p.Changes, PlannedChange{name, e.String()})
+	p.Changes = append(p.Changes, PlannedChange{name, changesText(e)})
 	if !check {
 		return nil
 	}
-	if _, err := in.try(ctx, o.GetName(), patch); err != nil {
+	if _, err := in.Try(ctx, o.GetName(), patch); err != nil {
 		return fmt.Errorf("the cluster would refuse to change %s: %w", name, err)
 	}
 	return nil
+}
+
+// changesText has one change per line.
+func changesText(e *objects.Edit) string {
+	var b strings.Builder
+	for _, o := range e.Ops {
+		switch o.Op {
+		case "add":
+			if o.Path == (objects.Path{"metadata", "annotations", recordAnnotation}).String() || o.Path == "/metadata/annotations" {
+				fmt.Fprintf(&b, "record the original values in annotation %s\n", recordAnnotation)
+				continue
+			}
+			text, _ := json.Marshal(o.Value)
+			fmt.Fprintf(&b, "set    %s to %s\n", o.Path, text)
+		case "remove":
+			fmt.Fprintf(&b, "remove %s\n", o.Path)
+		}
+	}
+	return b.String()
 }

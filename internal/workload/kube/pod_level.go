@@ -7,6 +7,7 @@ import (
 	core "k8s.io/api/core/v1"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -14,7 +15,7 @@ import (
 // A Pod may have requests and limits of its own (spec.resources). Its limits stay in force and bound the search. Its
 // requests count instead of those of its containers, so they go as soon as a container gets another request.
 
-var podRequestsPlace = place{"spec", "template", "spec", "resources", "requests"}
+var podRequestsPath = objects.Path{"spec", "template", "spec", "resources", "requests"}
 
 func podLevel(spec core.PodSpec) scenarios.Resources {
 	return kubernetes.Resources(*cmp.Or(spec.Resources, &core.ResourceRequirements{}))

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -15,7 +16,7 @@ const sharing = `{"metadata":{"name":"web"},"spec":{"template":{"spec":{
  "containers":[{"name":"app"},{"name":"proxy","resources":{"requests":{"cpu":"100m"}}}]}}}}`
 
 func TestPodLevelLimitsBoundTheSearch(t *testing.T) {
-	template, _ := object{unstructuredOf(parse(t, sharing))}.template()
+	template, _ := objects.Of(parse(t, sharing)).Template()
 	want := []trial.Range{{Container: "app", Resource: trial.CPU, Max: 900}, {Container: "app", Resource: trial.Memory, Max: 256 << 20}}
 	if shared := withinPod(template.Spec, 2); shared[0].Max+shared[2].Max > int64(podLevel(template.Spec).CPULimit) {
 		t.Errorf("two tuned containers may request more than the Pod's limit: %+v", shared)
@@ -31,12 +32,12 @@ func TestPodLevelLimitsBoundTheSearch(t *testing.T) {
 
 // Only the request of a resource that changes goes, and the record brings it back.
 func TestPodLevelRequestGoesAndReturns(t *testing.T) {
-	o := object{unstructuredOf(parse(t, sharing))}
-	template, _ := o.template()
-	r, e := &record{Version: recordVersion, Run: "R"}, newEdit(o.Object)
+	o := objects.Of(parse(t, sharing))
+	template, _ := o.Template()
+	r, e := &record{Version: recordVersion, Run: "R"}, objects.NewEdit(o.Object)
 	err := write(r, e, template.Spec, []scenarios.Container{{Name: "app", Tune: true}}, settingsOf("app", scenarios.Resources{CPURequest: 700, CPULimit: 700}))
-	changed := object{unstructuredOf(e.object)}
-	after, _ := changed.template()
+	changed := objects.Of(e.Object)
+	after, _ := changed.Template()
 	if got := podLevel(after.Spec); err != nil || got != (scenarios.Resources{CPULimit: 1000, MemoryRequest: 200 << 20, MemoryLimit: 256 << 20}) {
 		t.Errorf("the Pod has %+v (%v)", got, err)
 	}

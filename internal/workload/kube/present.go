@@ -11,6 +11,7 @@ import (
 	core "k8s.io/api/core/v1"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -23,7 +24,7 @@ type Present struct {
 	Services []string
 
 	client *kubernetes.Client
-	live   object
+	live   objects.Object
 }
 
 // ReadPresent changes nothing.
@@ -33,7 +34,7 @@ func ReadPresent(ctx context.Context, c *kubernetes.Client, t Target) (p Present
 		return p, err
 	}
 	p = Present{Target: t, client: c, live: k.live}
-	if p.Template, err = k.live.template(); err != nil {
+	if p.Template, err = k.live.Template(); err != nil {
 		return p, err
 	}
 	services, _ := k.servicesOf(ctx, p.Template)
@@ -45,14 +46,7 @@ func ReadPresent(ctx context.Context, c *kubernetes.Client, t Target) (p Present
 }
 
 // Settings are the requests and limits of its Pod template.
-func (p Present) Settings() trial.Settings { return settingsOfPod(p.Template.Spec) }
-
-func settingsOfPod(spec core.PodSpec) (all trial.Settings) {
-	for _, c := range kubernetes.LongRunning(spec) {
-		all = append(all, trial.ContainerSettings{Container: c.Name, Resources: kubernetes.Resources(c.Resources)})
-	}
-	return all
-}
+func (p Present) Settings() trial.Settings { return settingsIn(p.Template.Spec) }
 
 // LastChange finds among its revisions when it got its present requests and limits, and which it had before. before is nil if no
 // revision that is kept has others.
@@ -63,19 +57,19 @@ func (p Present) LastChange(ctx context.Context) (at time.Time, before trial.Set
 		return at, nil, fmt.Errorf("%s: %w", p.Target, err)
 	}
 	all = slices.DeleteFunc(all, ofTrial)
-	slices.SortFunc(all, func(a, b object) int { return cmp.Compare(revisionNumber(b), revisionNumber(a)) })
+	slices.SortFunc(all, func(a, b objects.Object) int { return cmp.Compare(revisionNumber(b), revisionNumber(a)) })
 	for _, revision := range all {
 		template := revision
 		if data, ok := revision.Object["data"].(map[string]any); ok { // a ControllerRevision
-			template = object{unstructuredOf(data)}
+			template = objects.Of(data)
 		}
 		var spec core.PodSpec
-		raw, _ := place{"spec", "template", "spec"}.at(template.Object).(map[string]any)
+		raw, _ := objects.Path{"spec", "template", "spec"}.At(template.Object).(map[string]any)
 		if err := kubernetes.Convert(raw, &spec); err != nil {
 			return at, nil, fmt.Errorf("%s %s: %w", revision.GetKind(), revision.GetName(), err)
 		}
 		made := revision.GetCreationTimestamp().Time
-		if settings := settingsOfPod(spec); !slices.Equal(settings, p.Settings()) {
+		if settings := settingsIn(spec); !slices.Equal(settings, p.Settings()) {
 			if at.Before(made) { // a rollback uses an old revision again
 				at = p.oldestPod()
 			}
@@ -90,7 +84,7 @@ func (p Present) LastChange(ctx context.Context) (at time.Time, before trial.Set
 func (p Present) oldestPod() time.Time {
 	oldest := time.Now()
 	for _, pod := range p.Pods {
-		own := settingsOfPod(pod.Spec)
+		own := settingsIn(pod.Spec)
 		differs := func(want trial.ContainerSettings) bool {
 			has, _ := own.Of(want.Container)
 			return want.CPULimit != 0 && has.CPULimit != want.CPULimit || want.MemoryLimit != 0 && has.MemoryLimit != want.MemoryLimit
@@ -102,10 +96,10 @@ func (p Present) oldestPod() time.Time {
 	return oldest
 }
 
-func revisionNumber(o object) int64 {
+func revisionNumber(o objects.Object) int64 {
 	notes := o.GetAnnotations()
 	if n, err := strconv.ParseInt(cmp.Or(notes["deployment.kubernetes.io/revision"], notes["rollout.argoproj.io/revision"]), 10, 64); err == nil {
 		return n
 	}
-	return o.number(0, "revision")
+	return o.Number(0, "revision")
 }

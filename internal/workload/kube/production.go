@@ -36,7 +36,7 @@ type served struct {
 func (k *Kube) Production(ctx context.Context) (*Production, error) { return k.Subject.production(ctx) }
 
 func (k *Copy) production(ctx context.Context) (*Production, error) {
-	selector, err := k.live.selector()
+	selector, err := k.live.Selector()
 	if err != nil {
 		return nil, err
 	}
@@ -131,7 +131,7 @@ func restartsOf(pod *core.Pod) (n int32) {
 
 // fewer says how many Pods are missing; "" if the original was scaled down.
 func (k *deployed) fewer(ctx context.Context) (string, error) {
-	o, err := k.original.store(k.cluster).read(ctx, k.original.Object)
+	o, err := k.original.Store(k.cluster).Read(ctx, k.original.Object)
 	if err != nil {
 		return "", err
 	}

@@ -9,6 +9,7 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 // A Service that selects what the original does asks for no second list.
@@ -16,7 +17,7 @@ func TestEachSelectorIsListedOnce(t *testing.T) {
 	service := &core.Service{ObjectMeta: meta.ObjectMeta{Name: "web", Namespace: "shop"}, Spec: core.ServiceSpec{Selector: map[string]string{"app": "web"}}}
 	target := Target{kind: deployment, Namespace: "shop", Object: "web"}
 	k := copyIn(&kubernetes.Client{Typed: fake.NewSimpleClientset(service)}, target)
-	k.live = object{unstructuredOf(parse(t, `{"spec":{"selector":{"matchLabels":{"app":"web"}},"template":{"metadata":{"labels":{"app":"web"}}}}}`))}
+	k.live = objects.Of(parse(t, `{"spec":{"selector":{"matchLabels":{"app":"web"}},"template":{"metadata":{"labels":{"app":"web"}}}}}`))
 	p, err := k.Production(t.Context())
 	if err != nil || !slices.Equal(p.selectors, []string{"app=web"}) {
 		t.Errorf("selectors %v (%v)", p.selectors, err)

@@ -7,6 +7,7 @@ import (
 	core "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -17,7 +18,7 @@ func (k *Kube) Ranges(ctx context.Context) []trial.Range {
 	t := k.Template()
 	tuned := slices.DeleteFunc(slices.Clone(k.file.Workload.Containers), func(c scenarios.Container) bool { return !c.Tune })
 	all := withinPod(t.Spec, int64(len(tuned)))
-	if list, err := listOfAll(ctx, k.client.Typed.CoreV1().LimitRanges(k.target.Namespace).List); err == nil {
+	if list, err := objects.ListAll(ctx, k.client.Typed.CoreV1().LimitRanges(k.target.Namespace).List); err == nil {
 		for _, l := range list.Items {
 			for _, item := range l.Spec.Limits {
 				if item.Type == core.LimitTypeContainer {
@@ -26,10 +27,10 @@ func (k *Kube) Ranges(ctx context.Context) []trial.Range {
 			}
 		}
 	}
-	if list, err := listOfAll(ctx, k.client.Typed.CoreV1().Nodes().List); err == nil {
+	if list, err := objects.ListAll(ctx, k.client.Typed.CoreV1().Nodes().List); err == nil {
 		all = append(all, largestNode(list.Items)...)
 	}
-	if list, err := listOfAll(ctx, k.client.Typed.CoreV1().ResourceQuotas(k.target.Namespace).List); err == nil {
+	if list, err := objects.ListAll(ctx, k.client.Typed.CoreV1().ResourceQuotas(k.target.Namespace).List); err == nil {
 		for _, q := range list.Items {
 			all = append(all, k.underQuota(q)...)
 		}
@@ -71,8 +72,8 @@ func (k *Kube) underQuota(q core.ResourceQuota) []trial.Range {
 		value func(resource.Quantity) int64
 		limit func(scenarios.Resources) int64
 	}{
-		{core.ResourceLimitsCPU, o.Beside[core.ResourceCPU], trial.CPU, func(q resource.Quantity) int64 { return q.MilliValue() }, func(r scenarios.Resources) int64 { return int64(r.CPULimit) }},
-		{core.ResourceLimitsMemory, o.Beside[core.ResourceMemory], trial.Memory, func(q resource.Quantity) int64 { return q.Value() }, func(r scenarios.Resources) int64 { return int64(r.MemoryLimit) }},
+		{core.ResourceLimitsCPU, o.OtherPods[core.ResourceCPU], trial.CPU, func(q resource.Quantity) int64 { return q.MilliValue() }, func(r scenarios.Resources) int64 { return int64(r.CPULimit) }},
+		{core.ResourceLimitsMemory, o.OtherPods[core.ResourceMemory], trial.Memory, func(q resource.Quantity) int64 { return q.Value() }, func(r scenarios.Resources) int64 { return int64(r.MemoryLimit) }},
 	} {
 		hard, ok := q.Status.Hard[of.name]
 		if !ok {

@@ -33,7 +33,7 @@ func TestUnderQuota(t *testing.T) {
 		"three Pods fit":  {cores("4", "2"), Options{}, 1133},
 		"others use some": {cores("4", "3"), Options{}, 800},
 		// (4 − 2 − 0.3 + 2)/3 = 1233m for a Pod, 233m more than it has
-		"the run's own Pods count":  {cores("4", "2"), Options{Beside: core.ResourceList{core.ResourceCPU: resource.MustParse("300m")}}, 1033},
+		"the run's own Pods count":  {cores("4", "2"), Options{OtherPods: core.ResourceList{core.ResourceCPU: resource.MustParse("300m")}}, 1033},
 		"full":                      {cores("2", "2"), Options{}, 800},
 		"a copy beside the Pods":    {cores("4", "2"), Options{OnCopy: true}, 1800},
 		"room for just one copy":    {cores("3", "2"), Options{OnCopy: true}, 800},

@@ -9,6 +9,8 @@ import (
 	"slices"
 
 	apijson "k8s.io/apimachinery/pkg/util/json"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 // trialAnnotation marks the Pods, ReplicaSets and ControllerRevisions of a trial.
@@ -36,9 +38,9 @@ type record struct {
 
 // field is a changed value; nil means absent.
 type field struct {
-	At  place `json:"at"`
-	Was any   `json:"was,omitempty"`
-	Set any   `json:"set,omitempty"`
+	At  objects.Path `json:"at"`
+	Was any          `json:"was,omitempty"`
+	Set any          `json:"set,omitempty"`
 	// Noted: an autoscaler writes Set, not Plimsoll; until then another value is no conflict.
 	Noted bool `json:"noted,omitempty"`
 	// Free: others may change it; it is restored whatever it holds.
@@ -85,7 +87,7 @@ func (f field) check() error {
 	if !recorded.MatchString(f.At.String()) {
 		return fmt.Errorf("plimsoll never changes %s", f.At)
 	}
-	if (f.Free || f.Noted) && !slices.Equal(f.At, replicasPlace) {
+	if (f.Free || f.Noted) && !slices.Equal(f.At, replicasPath) {
 		return fmt.Errorf("%s can't be free", f.At)
 	}
 	if f.Made < 0 || f.Made > 2 {
@@ -112,7 +114,7 @@ func (r record) encode() (string, error) {
 
 // recordOf returns nil if there is none.
 func recordOf(object map[string]any) (*record, error) {
-	text, _ := place{"metadata", "annotations", recordAnnotation}.at(object).(string)
+	text, _ := objects.Path{"metadata", "annotations", recordAnnotation}.At(object).(string)
 	if text == "" {
 		return nil, nil
 	}
@@ -124,8 +126,8 @@ func recordOf(object map[string]any) (*record, error) {
 }
 
 // set changes the value at p (nil removes it) and records the original one.
-func (r *record) set(e *edit, p place, value any) error {
-	was := p.at(e.object)
+func (r *record) set(e *objects.Edit, p objects.Path, value any) error {
+	was := p.At(e.Object)
 	at := r.find(p)
 	if at >= 0 {
 		r.Fields[at].Noted = false
@@ -134,19 +136,19 @@ func (r *record) set(e *edit, p place, value any) error {
 		return nil
 	}
 	if at >= 0 {
-		if err := e.put(p, value, r.Fields[at].Made); err != nil {
+		if err := e.Put(p, value, r.Fields[at].Made); err != nil {
 			return err
 		}
 		r.Fields[at].Set = value
 		return nil
 	}
-	f := field{At: p, Was: was, Set: value, Owners: owners(e.object, p)}
+	f := field{At: p, Was: was, Set: value, Owners: owners(e.Object, p)}
 	if value == nil {
-		if err := e.remove(p, 0); err != nil {
+		if err := e.Remove(p, 0); err != nil {
 			return err
 		}
 	} else {
-		made, err := e.set(p, value)
+		made, err := e.Set(p, value)
 		if err != nil {
 			return err
 		}
@@ -157,52 +159,52 @@ func (r *record) set(e *edit, p place, value any) error {
 }
 
 // note records the value at p before an autoscaler changes it because of Plimsoll.
-func (r *record) note(e *edit, p place, value any) {
-	if was := p.at(e.object); !reflect.DeepEqual(was, value) {
-		r.Fields = append(r.Fields, field{At: p, Was: was, Set: value, Noted: true, Owners: owners(e.object, p)})
+func (r *record) note(e *objects.Edit, p objects.Path, value any) {
+	if was := p.At(e.Object); !reflect.DeepEqual(was, value) {
+		r.Fields = append(r.Fields, field{At: p, Was: was, Set: value, Noted: true, Owners: owners(e.Object, p)})
 	}
 }
 
 // freed is true if others may change the value at p.
-func (r record) freed(p place) bool {
+func (r record) freed(p objects.Path) bool {
 	at := r.find(p)
 	return at >= 0 && r.Fields[at].Free
 }
 
 // renew updates the recorded original if somebody has changed the value since.
-func (r *record) renew(e *edit, p place) {
+func (r *record) renew(e *objects.Edit, p objects.Path) {
 	at := r.find(p)
 	if at < 0 {
 		return
 	}
 	f := &r.Fields[at]
-	if now := p.at(e.object); !reflect.DeepEqual(now, f.Was) && !reflect.DeepEqual(now, f.Set) {
-		f.Was, f.Owners = now, owners(e.object, p)
+	if now := p.At(e.Object); !reflect.DeepEqual(now, f.Was) && !reflect.DeepEqual(now, f.Set) {
+		f.Was, f.Owners = now, owners(e.Object, p)
 	}
 }
 
 // find returns −1 if there is none.
-func (r record) find(p place) int {
+func (r record) find(p objects.Path) int {
 	return slices.IndexFunc(r.Fields, func(f field) bool { return slices.Equal(f.At, p) })
 }
 
 // free lets others change the value at p.
-func (r *record) free(e *edit, p place) {
+func (r *record) free(e *objects.Edit, p objects.Path) {
 	at := r.find(p)
 	if at < 0 {
-		now := p.at(e.object)
-		r.Fields = append(r.Fields, field{At: p, Was: now, Set: now, Owners: owners(e.object, p)})
+		now := p.At(e.Object)
+		r.Fields = append(r.Fields, field{At: p, Was: now, Set: now, Owners: owners(e.Object, p)})
 		at = len(r.Fields) - 1
 	}
 	r.Fields[at].Free = true
 }
 
-func (r record) save(e *edit) error {
+func (r record) save(e *objects.Edit) error {
 	text, err := r.encode()
 	if err != nil {
 		return err
 	}
-	_, err = e.set(place{"metadata", "annotations", recordAnnotation}, text)
+	_, err = e.Set(objects.Path{"metadata", "annotations", recordAnnotation}, text)
 	return err
 }
 
@@ -232,7 +234,7 @@ func shown(v any) string {
 func (r record) differences(object map[string]any) []Difference {
 	var all []Difference
 	for _, f := range r.Fields {
-		if now := f.At.at(object); !f.Free && !f.Noted && !reflect.DeepEqual(now, f.Set) {
+		if now := f.At.At(object); !f.Free && !f.Noted && !reflect.DeepEqual(now, f.Set) {
 			all = append(all, Difference{At: f.At.String(), Set: f.Set, Now: now, Was: f.Was, By: changedBy(object, f.At)})
 		}
 	}
@@ -240,19 +242,19 @@ func (r record) differences(object map[string]any) []Difference {
 }
 
 // restore leaves out what keep selects, and returns what somebody else has changed.
-func (r record) restore(e *edit, keep func(place) bool) ([]Difference, error) {
+func (r record) restore(e *objects.Edit, keep func(objects.Path) bool) ([]Difference, error) {
 	var foreign []Difference
 	var errs []error
 	for _, f := range slices.Backward(r.Fields) {
-		now := f.At.at(e.object)
+		now := f.At.At(e.Object)
 		switch {
 		case keep(f.At):
 		case reflect.DeepEqual(now, f.Was):
 		case f.Free || reflect.DeepEqual(now, f.Set):
-			errs = append(errs, e.put(f.At, f.Was, f.Made))
+			errs = append(errs, e.Put(f.At, f.Was, f.Made))
 		case f.Noted: // somebody's, and never Plimsoll's
 		default:
-			foreign = append(foreign, Difference{At: f.At.String(), Set: f.Set, Now: now, Was: f.Was, By: changedBy(e.object, f.At)})
+			foreign = append(foreign, Difference{At: f.At.String(), Set: f.Set, Now: now, Was: f.Was, By: changedBy(e.Object, f.At)})
 		}
 	}
 	slices.Reverse(foreign)
@@ -260,16 +262,16 @@ func (r record) restore(e *edit, keep func(place) bool) ([]Difference, error) {
 }
 
 // original returns the object without the changes of a run that did not restore it.
-func original(o object) (object, error) {
+func original(o objects.Object) (objects.Object, error) {
 	r, err := recordOf(o.Object)
 	if err != nil || r == nil {
 		return o, err
 	}
-	e := newEdit(o.Object)
-	_, err = r.restore(e, func(place) bool { return false })
+	e := objects.NewEdit(o.Object)
+	_, err = r.restore(e, func(objects.Path) bool { return false })
 	if err == nil {
-		err = e.remove(place{"metadata", "annotations", recordAnnotation}, 0)
+		err = e.Remove(objects.Path{"metadata", "annotations", recordAnnotation}, 0)
 	}
-	o.Object = e.object
+	o.Object = e.Object
 	return o, err
 }

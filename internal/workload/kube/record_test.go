@@ -8,6 +8,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime"
 	apijson "k8s.io/apimachinery/pkg/util/json"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 // parse reads an object as a client does: whole numbers are int64.
@@ -29,20 +31,20 @@ var befores = map[string]string{
 	"a GPU is there": `{"metadata":{},"spec":{"template":{"spec":{"containers":[{"name":"app","resources":{"limits":{"nvidia.com/gpu":"1"}}}]}}}}`,
 }
 
-func at(leaf ...string) place {
-	return append(place{"spec", "template", "spec", "containers", "[app]", "resources"}, leaf...)
+func at(leaf ...string) objects.Path {
+	return append(objects.Path{"spec", "template", "spec", "containers", "[app]", "resources"}, leaf...)
 }
 
 // changeAll makes the changes of a first trial.
-func changeAll(t *testing.T, object map[string]any) (record, *edit) {
+func changeAll(t *testing.T, object map[string]any) (record, *objects.Edit) {
 	t.Helper()
-	r, e := record{Version: recordVersion, Run: "R"}, newEdit(object)
+	r, e := record{Version: recordVersion, Run: "R"}, objects.NewEdit(object)
 	for _, c := range []struct {
-		at    place
+		at    objects.Path
 		value any
 	}{
-		{place{"spec", "replicas"}, int64(2)}, {at("limits", "cpu"), "100m"}, {at("limits", "memory"), "50Mi"},
-		{at("requests", "cpu"), nil}, {at("requests", "memory"), "50Mi"}, {markPlace, "R-1"},
+		{objects.Path{"spec", "replicas"}, int64(2)}, {at("limits", "cpu"), "100m"}, {at("limits", "memory"), "50Mi"},
+		{at("requests", "cpu"), nil}, {at("requests", "memory"), "50Mi"}, {markPath, "R-1"},
 	} {
 		if err := r.set(e, c.at, c.value); err != nil {
 			t.Fatal(err)
@@ -61,34 +63,34 @@ func TestRestoreIsExact(t *testing.T) {
 		if !reflect.DeepEqual(object, parse(t, before)) {
 			t.Errorf("%s: making a patch changed the object it is for", name)
 		}
-		r, err := recordOf(e.object)
+		r, err := recordOf(e.Object)
 		if err != nil || r == nil {
 			t.Fatalf("%s: record %v, %v", name, r, err)
 		}
-		if d := r.differences(e.object); len(d) > 0 {
+		if d := r.differences(e.Object); len(d) > 0 {
 			t.Errorf("%s: nobody changed it, yet %v", name, d)
 		}
-		back := newEdit(e.object)
-		foreign, err := r.restore(back, func(place) bool { return false })
+		back := objects.NewEdit(e.Object)
+		foreign, err := r.restore(back, func(objects.Path) bool { return false })
 		if err != nil || len(foreign) > 0 {
 			t.Errorf("%s: %v, %v", name, foreign, err)
 		}
-		if err := back.remove(place{"metadata", "annotations", recordAnnotation}, 0); err != nil {
+		if err := back.Remove(objects.Path{"metadata", "annotations", recordAnnotation}, 0); err != nil {
 			t.Fatal(err)
 		}
 		want := parse(t, before)
 		if m := want["metadata"].(map[string]any); m["annotations"] == nil {
 			m["annotations"] = map[string]any{} // an API server leaves an empty one out
 		}
-		if !reflect.DeepEqual(back.object, want) {
-			t.Errorf("%s: restored to\n%v\nbefore was\n%v", name, back.object, want)
+		if !reflect.DeepEqual(back.Object, want) {
+			t.Errorf("%s: restored to\n%v\nbefore was\n%v", name, back.Object, want)
 		}
 		// Once more changes nothing: a run killed after this patch finds the record still there.
-		again := newEdit(back.object)
-		if _, err := r.restore(again, func(place) bool { return false }); err != nil {
+		again := objects.NewEdit(back.Object)
+		if _, err := r.restore(again, func(objects.Path) bool { return false }); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
-		if patch, _ := again.patch(); patch != nil {
+		if patch, _ := again.Patch(); patch != nil {
 			t.Errorf("%s: restored twice: %s", name, patch)
 		}
 	}
@@ -96,23 +98,23 @@ func TestRestoreIsExact(t *testing.T) {
 
 func TestForeignChangesAreLeft(t *testing.T) {
 	_, e := changeAll(t, parse(t, befores["all there"]))
-	foreign := newEdit(e.object)
-	if _, err := foreign.set(at("limits", "memory"), "2Gi"); err != nil {
+	foreign := objects.NewEdit(e.Object)
+	if _, err := foreign.Set(at("limits", "memory"), "2Gi"); err != nil {
 		t.Fatal(err)
 	}
-	r, _ := recordOf(foreign.object)
-	if d := r.differences(foreign.object); len(d) != 1 || !strings.Contains(d[0].String(), "2Gi") || !strings.Contains(d[0].String(), "50Mi") {
+	r, _ := recordOf(foreign.Object)
+	if d := r.differences(foreign.Object); len(d) != 1 || !strings.Contains(d[0].String(), "2Gi") || !strings.Contains(d[0].String(), "50Mi") {
 		t.Errorf("differences: %v", d)
 	}
-	back := newEdit(foreign.object)
-	left, err := r.restore(back, func(place) bool { return false })
+	back := objects.NewEdit(foreign.Object)
+	left, err := r.restore(back, func(objects.Path) bool { return false })
 	if err != nil || len(left) != 1 || left[0].Now != "2Gi" || left[0].Was != "1Gi" {
 		t.Fatalf("left %v, %v", left, err)
 	}
-	if now := at("limits", "memory").at(back.object); now != "2Gi" {
+	if now := at("limits", "memory").At(back.Object); now != "2Gi" {
 		t.Errorf("a foreign value became %v", now)
 	}
-	if now := at("limits", "cpu").at(back.object); now != "1" {
+	if now := at("limits", "cpu").At(back.Object); now != "1" {
 		t.Errorf("the CPU limit beside it is %v, want 1", now)
 	}
 }
@@ -121,26 +123,26 @@ func TestForeignChangesAreLeft(t *testing.T) {
 func TestFreeReplicas(t *testing.T) {
 	for _, before := range []string{befores["all there"], `{"metadata":{},"spec":{"replicas":2}}`} {
 		object := parse(t, before)
-		r, e := record{Version: recordVersion, Run: "R"}, newEdit(object)
-		if err := r.set(e, replicasPlace, int64(2)); err != nil {
+		r, e := record{Version: recordVersion, Run: "R"}, objects.NewEdit(object)
+		if err := r.set(e, replicasPath, int64(2)); err != nil {
 			t.Fatal(err)
 		}
-		r.free(e, replicasPlace)
+		r.free(e, replicasPath)
 		if err := r.save(e); err != nil {
 			t.Fatal(err)
 		}
-		scaled := newEdit(e.object)
-		if _, err := scaled.set(replicasPlace, int64(7)); err != nil {
+		scaled := objects.NewEdit(e.Object)
+		if _, err := scaled.Set(replicasPath, int64(7)); err != nil {
 			t.Fatal(err)
 		}
-		got, err := recordOf(scaled.object)
-		if err != nil || len(got.differences(scaled.object)) > 0 {
-			t.Fatalf("%+v, %v", got.differences(scaled.object), err)
+		got, err := recordOf(scaled.Object)
+		if err != nil || len(got.differences(scaled.Object)) > 0 {
+			t.Fatalf("%+v, %v", got.differences(scaled.Object), err)
 		}
-		back := newEdit(scaled.object)
-		foreign, err := got.restore(back, func(place) bool { return false })
-		if was := replicasPlace.at(object); err != nil || len(foreign) > 0 || replicasPlace.at(back.object) != was {
-			t.Errorf("replicas are %v, want %v: %v, %v", replicasPlace.at(back.object), was, foreign, err)
+		back := objects.NewEdit(scaled.Object)
+		foreign, err := got.restore(back, func(objects.Path) bool { return false })
+		if was := replicasPath.At(object); err != nil || len(foreign) > 0 || replicasPath.At(back.Object) != was {
+			t.Errorf("replicas are %v, want %v: %v, %v", replicasPath.At(back.Object), was, foreign, err)
 		}
 	}
 	if _, err := decodeRecord(`{"version":1,"run":"R","fields":[{"at":"/spec/maxReplicas","was":1,"set":2,"free":true}]}`); err == nil {
@@ -152,23 +154,23 @@ func TestFreeReplicas(t *testing.T) {
 func TestListsAreRestored(t *testing.T) {
 	before := `{"metadata":{},"spec":{"maxReplicas":4,"metrics":[{"type":"Resource","resource":{"name":"cpu","target":{"averageUtilization":80}}}]}}`
 	object := parse(t, before)
-	r, e := record{Version: recordVersion, Run: "R", For: "deploy/web"}, newEdit(object)
+	r, e := record{Version: recordVersion, Run: "R", For: "deploy/web"}, objects.NewEdit(object)
 	patch := parse(t, `{"maxReplicas":8,"metrics":[{"type":"Pods"}],"resourcePolicy":{"containerPolicies":[{"containerName":"app"}]}}`)
-	if err := leaves(place{"spec"}, patch, func(p place, value any) error { return r.set(e, p, value) }); err != nil {
+	if err := leaves(objects.Path{"spec"}, patch, func(p objects.Path, value any) error { return r.set(e, p, value) }); err != nil {
 		t.Fatal(err)
 	}
 	if err := r.save(e); err != nil {
 		t.Fatal(err)
 	}
-	got, err := recordOf(e.object)
-	if err != nil || len(got.Fields) != 3 || len(got.differences(e.object)) > 0 {
+	got, err := recordOf(e.Object)
+	if err != nil || len(got.Fields) != 3 || len(got.differences(e.Object)) > 0 {
 		t.Fatalf("%+v, %v", got, err)
 	}
-	back := newEdit(e.object)
-	if _, err := got.restore(back, func(place) bool { return false }); err != nil {
+	back := objects.NewEdit(e.Object)
+	if _, err := got.restore(back, func(objects.Path) bool { return false }); err != nil {
 		t.Fatal(err)
 	}
-	if spec := back.object["spec"]; !reflect.DeepEqual(spec, object["spec"]) {
+	if spec := back.Object["spec"]; !reflect.DeepEqual(spec, object["spec"]) {
 		t.Errorf("restored to %v, before was %v", spec, object["spec"])
 	}
 	if _, err := decodeRecord(`{"version":1,"run":"R","fields":[{"at":"/spec/replicas","was":[1],"set":2}]}`); err == nil {
@@ -181,11 +183,11 @@ func TestEveryChangeIsCompareAndSet(t *testing.T) {
 	for name, before := range befores {
 		object := parse(t, before)
 		_, e := changeAll(t, object)
-		for i, o := range e.ops {
+		for i, o := range e.Ops {
 			if o.Op == "test" {
 				continue
 			}
-			if i == 0 || e.ops[i-1].Op != "test" || e.ops[i-1].Path != o.Path {
+			if i == 0 || e.Ops[i-1].Op != "test" || e.Ops[i-1].Path != o.Path {
 				t.Errorf("%s: nothing tests %s %s", name, o.Op, o.Path)
 			}
 		}
@@ -197,7 +199,7 @@ func TestPatchDoesWhatTheEditSays(t *testing.T) {
 	for name, before := range befores {
 		object := parse(t, before)
 		_, e := changeAll(t, object)
-		patch, err := e.patch()
+		patch, err := e.Patch()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -205,8 +207,8 @@ func TestPatchDoesWhatTheEditSays(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v\n%s", name, err, patch)
 		}
-		if !reflect.DeepEqual(parse(t, string(got)), e.object) {
-			t.Errorf("%s: the patch makes\n%s\nthe edit\n%v", name, got, e.object)
+		if !reflect.DeepEqual(parse(t, string(got)), e.Object) {
+			t.Errorf("%s: the patch makes\n%s\nthe edit\n%v", name, got, e.Object)
 		}
 		if _, err := applyPatch(got, patch); err == nil {
 			t.Errorf("%s: applied twice, nothing refused it", name)
@@ -218,7 +220,7 @@ func FuzzDecodeRecord(f *testing.F) {
 	for _, before := range befores {
 		var m map[string]any
 		_ = apijson.Unmarshal([]byte(before), &m)
-		r, e := record{Version: recordVersion, Run: "R"}, newEdit(m)
+		r, e := record{Version: recordVersion, Run: "R"}, objects.NewEdit(m)
 		_ = r.set(e, at("limits", "cpu"), "100m")
 		text, _ := r.encode()
 		f.Add(text)
@@ -246,9 +248,9 @@ func FuzzDecodeRecord(f *testing.F) {
 		}
 		for _, before := range befores {
 			object := parse(t, before)
-			e := newEdit(object)
-			_, _ = r.restore(e, func(place) bool { return false }) // must not panic, whatever the object
-			if !json.Valid([]byte(before)) || e.object == nil {
+			e := objects.NewEdit(object)
+			_, _ = r.restore(e, func(objects.Path) bool { return false }) // must not panic, whatever the object
+			if !json.Valid([]byte(before)) || e.Object == nil {
 				t.Fatal("lost the object")
 			}
 			r.differences(runtime.DeepCopyJSON(object))
@@ -261,27 +263,27 @@ func TestNotedReplicas(t *testing.T) {
 	for name, c := range map[string]struct{ pinned, left int64 }{"the HPA did": {1, 3}, "nobody did": {3, 3}, "a person did": {5, 5}} {
 		object := parse(t, befores["all there"])
 		r := record{Version: recordVersion, Run: "R"}
-		r.note(newEdit(object), replicasPlace, int64(1))
+		r.note(objects.NewEdit(object), replicasPath, int64(1))
 		object["spec"].(map[string]any)["replicas"] = c.pinned
 		if all := r.differences(object); len(all) > 0 {
 			t.Errorf("%s: %v, though plimsoll has written nothing yet", name, all)
 		}
-		e := newEdit(object)
+		e := objects.NewEdit(object)
 		if foreign, err := r.restore(e, history); err != nil || len(foreign) > 0 {
 			t.Fatalf("%s: %v, %v", name, foreign, err)
 		}
-		if got := replicasPlace.at(e.object); got != c.left {
+		if got := replicasPath.At(e.Object); got != c.left {
 			t.Errorf("%s: killed before the first trial: %v replicas are left, want %d", name, got, c.left)
 		}
-		e = newEdit(object)
-		r.renew(e, replicasPlace)
-		if err := r.set(e, replicasPlace, int64(1)); err != nil {
+		e = objects.NewEdit(object)
+		r.renew(e, replicasPath)
+		if err := r.set(e, replicasPath, int64(1)); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := r.restore(e, history); err != nil {
 			t.Fatal(err)
 		}
-		if got := replicasPlace.at(e.object); got != c.left {
+		if got := replicasPath.At(e.Object); got != c.left {
 			t.Errorf("%s: after a trial: %v replicas are left, want %d", name, got, c.left)
 		}
 	}

@@ -13,12 +13,13 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 // tryPod asks whether the cluster accepts a Pod of o's template: LimitRanges, Pod Security and webhooks refuse Pods, not
 // templates, and the rollout would just hang. Quotas are ignored: old Pods may make room first. A Pod that would get other
 // resources is refused too: no trial could test its limits.
-func (k *Kube) tryPod(ctx context.Context, o object) error {
+func (k *Kube) tryPod(ctx context.Context, o objects.Object) error {
 	asked, made, err := k.dryPod(ctx, o)
 	switch {
 	case err == nil:
@@ -34,8 +35,8 @@ func (k *Kube) tryPod(ctx context.Context, o object) error {
 }
 
 // dryPod creates a Pod of o's template in a dry run. It has an owner, because policies may refuse Pods without one.
-func (k *Kube) dryPod(ctx context.Context, o object) (asked, made *core.Pod, err error) {
-	t, err := o.template()
+func (k *Kube) dryPod(ctx context.Context, o objects.Object) (asked, made *core.Pod, err error) {
+	t, err := o.Template()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -115,7 +116,7 @@ func (k *Kube) refusal(ctx context.Context, since time.Time) error {
 
 // templateWritten is by the API server's clock like Events; one second earlier, because they count whole seconds. since
 // is the fallback.
-func (k *Kube) templateWritten(o object, since time.Time) time.Time {
+func (k *Kube) templateWritten(o objects.Object, since time.Time) time.Time {
 	for _, m := range o.GetManagedFields() {
 		if m.Manager == kubernetes.FieldManager && m.Time != nil {
 			return m.Time.Add(-time.Second)
@@ -126,11 +127,11 @@ func (k *Kube) templateWritten(o object, since time.Time) time.Time {
 
 // replaceStuck deletes Pods of older templates that are not Ready: a StatefulSet's controller waits for them forever
 // (https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/#forced-rollback).
-func (k *held) replaceStuck(ctx context.Context, o object) error {
+func (k *held) replaceStuck(ctx context.Context, o objects.Object) error {
 	if k.target.Name != statefulSet.Name || k.watch == nil {
 		return nil
 	}
-	mark, _ := markPlace.at(o.Object).(string)
+	mark, _ := markPath.At(o.Object).(string)
 	for _, p := range k.watch.now().pods {
 		if p.Annotations[trialAnnotation] == mark || !podReady(p).IsZero() || p.DeletionTimestamp != nil {
 			continue

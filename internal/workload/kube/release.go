@@ -7,6 +7,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 // AutoscalerPatch is a temporary merge patch of an autoscaler's spec.
@@ -16,14 +18,14 @@ type AutoscalerPatch struct {
 	Spec       map[string]any
 }
 
-var replicasPlace = place{"spec", "replicas"}
+var replicasPath = objects.Path{"spec", "replicas"}
 
 // ReleaseAutoscalers lets the autoscalers change the replicas from now on. Close restores the rest, and the replicas
 // too.
 func (k *Live) ReleaseAutoscalers(ctx context.Context) error {
 	return k.patiently(ctx, func(ctx context.Context) error {
 		if !k.target.OnEveryNode {
-			if _, err := k.objects.change(ctx, k.target.Object, k.freeReplicas); err != nil {
+			if _, err := k.objects.Change(ctx, k.target.Object, k.freeReplicas); err != nil {
 				return fmt.Errorf("leave the replicas of %s to its autoscalers: %w", k.target, err)
 			}
 		}
@@ -31,7 +33,7 @@ func (k *Live) ReleaseAutoscalers(ctx context.Context) error {
 	})
 }
 
-func (k *Live) freeReplicas(o object, e *edit) error {
+func (k *Live) freeReplicas(o objects.Object, e *objects.Edit) error {
 	r, err := recordOf(o.Object)
 	if err != nil {
 		return err
@@ -42,7 +44,7 @@ func (k *Live) freeReplicas(o object, e *edit) error {
 	if r.Run != k.run {
 		return fmt.Errorf("run %s changed it", r.Run)
 	}
-	r.free(e, replicasPlace)
+	r.free(e, replicasPath)
 	return r.save(e)
 }
 
@@ -51,13 +53,13 @@ func (k *Live) PatchAutoscalers(ctx context.Context, all []AutoscalerPatch) erro
 	return k.patiently(ctx, func(ctx context.Context) error {
 		for _, a := range all {
 			found := false
-			_, err := k.pinned(ctx, func(s scaler, o object) error {
+			_, err := k.pinned(ctx, func(s scaler, o objects.Object) error {
 				if s.Name != a.Kind || o.GetName() != a.Name {
 					return nil
 				}
 				found = true
-				in := storeOf(k.client, s.Resource, k.target.Namespace)
-				_, err := in.change(ctx, a.Name, func(o object, e *edit) error { return k.patchAutoscaler(ctx, in, o, e, a.Spec) })
+				in := objects.StoreOf(k.client, s.Resource, k.target.Namespace)
+				_, err := in.Change(ctx, a.Name, func(o objects.Object, e *objects.Edit) error { return k.patchAutoscaler(ctx, in, o, e, a.Spec) })
 				return err
 			})
 			if err == nil && !found {
@@ -72,24 +74,24 @@ func (k *Live) PatchAutoscalers(ctx context.Context, all []AutoscalerPatch) erro
 }
 
 // patchAutoscaler uses a dry run to record the values as the API server normalizes them.
-func (k *Live) patchAutoscaler(ctx context.Context, in store, o object, e *edit, spec map[string]any) error {
+func (k *Live) patchAutoscaler(ctx context.Context, in objects.Store, o objects.Object, e *objects.Edit, spec map[string]any) error {
 	r, err := k.recordOn(o)
 	if err != nil {
 		return err
 	}
-	if err := leaves(place{"spec"}, spec, func(p place, value any) error { return r.set(e, p, value) }); err != nil {
+	if err := leaves(objects.Path{"spec"}, spec, func(p objects.Path, value any) error { return r.set(e, p, value) }); err != nil {
 		return err
 	}
-	patch, err := e.patch()
+	patch, err := e.Patch()
 	if err != nil || patch == nil {
 		return err
 	}
-	would, err := in.try(ctx, o.GetName(), patch)
+	would, err := in.Try(ctx, o.GetName(), patch)
 	if err != nil {
 		return err
 	}
 	for i, f := range r.Fields {
-		r.Fields[i].Set = f.At.at(would.Object)
+		r.Fields[i].Set = f.At.At(would.Object)
 		if err := r.Fields[i].check(); err != nil {
 			return err
 		}
@@ -106,7 +108,7 @@ func (k *Kube) CheckUnchanged() error {
 }
 
 // leaves calls each for the values of a merge patch that are not maps.
-func leaves(at place, value any, each func(place, any) error) error {
+func leaves(at objects.Path, value any, each func(objects.Path, any) error) error {
 	m, ok := value.(map[string]any)
 	if !ok {
 		return each(at, value)

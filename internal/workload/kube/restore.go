@@ -10,6 +10,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 // rolesRead is how long an API server may take to read the roles after its start.
@@ -53,7 +54,7 @@ func (k *held) endWatch() {
 }
 
 func (k *held) recoverEarlier(ctx context.Context) error {
-	o, err := k.objects.read(ctx, k.target.Object)
+	o, err := k.objects.Read(ctx, k.target.Object)
 	if err != nil {
 		return err
 	}
@@ -116,22 +117,22 @@ func (k *held) restore(ctx context.Context) error {
 }
 
 // history is restored last: the controller cuts the revisions immediately.
-func history(p place) bool { return p.String() == "/spec/revisionHistoryLimit" }
+func history(p objects.Path) bool { return p.String() == "/spec/revisionHistoryLimit" }
 
 // undo restores the recorded fields that which selects, and returns those that somebody else has changed.
-func (s store) undo(ctx context.Context, name string, which func(record, place) bool) (after object, left []Difference, err error) {
-	after, err = s.change(ctx, name, func(o object, e *edit) error {
+func undo(ctx context.Context, s objects.Store, name string, which func(record, objects.Path) bool) (after objects.Object, left []Difference, err error) {
+	after, err = s.Change(ctx, name, func(o objects.Object, e *objects.Edit) error {
 		r, err := recordOf(o.Object)
 		if err == nil && r != nil {
-			left, err = r.restore(e, func(p place) bool { return !which(*r, p) })
+			left, err = r.restore(e, func(p objects.Path) bool { return !which(*r, p) })
 		}
 		return err
 	})
 	return after, left, err
 }
 
-func (k *held) restoreFields(ctx context.Context) (object, error) {
-	o, left, err := k.objects.undo(ctx, k.target.Object, func(_ record, p place) bool { return !history(p) })
+func (k *held) restoreFields(ctx context.Context) (objects.Object, error) {
+	o, left, err := undo(ctx, k.objects, k.target.Object, func(_ record, p objects.Path) bool { return !history(p) })
 	for _, d := range left {
 		k.say(fmt.Sprintf("%s: left as it is: %s", k.target, d))
 	}
@@ -142,7 +143,7 @@ const replicaChecks = 3
 
 // awaitReplicas repeats awaitOriginal if the replicas change: after an outage of the API server an HPA's controller may
 // still act on the pinned HPA for a while.
-func (k *held) awaitReplicas(ctx context.Context, o object, unready bool) error {
+func (k *held) awaitReplicas(ctx context.Context, o objects.Object, unready bool) error {
 	for range replicaChecks {
 		if err := k.awaitOriginal(ctx, o, unready); err != nil {
 			return err
@@ -160,15 +161,15 @@ func (k *held) awaitReplicas(ctx context.Context, o object, unready bool) error 
 }
 
 // restoreReplicas undoes what the pinned HPA did after restoreFields. Freed replicas stay as the autoscalers want them.
-func (k *held) restoreReplicas(ctx context.Context) (object, error) {
-	o, _, err := k.objects.undo(ctx, k.target.Object, func(r record, p place) bool { return slices.Equal(p, replicasPlace) && !r.freed(p) })
+func (k *held) restoreReplicas(ctx context.Context) (objects.Object, error) {
+	o, _, err := undo(ctx, k.objects, k.target.Object, func(r record, p objects.Path) bool { return slices.Equal(p, replicasPath) && !r.freed(p) })
 	return o, err
 }
 
 func (k *held) finishRestore(ctx context.Context) error {
-	o, _, err := k.objects.undo(ctx, k.target.Object, func(_ record, p place) bool { return history(p) })
+	o, _, err := undo(ctx, k.objects, k.target.Object, func(_ record, p objects.Path) bool { return history(p) })
 	if err == nil {
-		o, err = k.objects.change(ctx, k.target.Object, forget)
+		o, err = k.objects.Change(ctx, k.target.Object, forget)
 	}
 	if err == nil {
 		err = k.cleanRevisions(ctx, o)
@@ -180,7 +181,7 @@ func (k *held) finishRestore(ctx context.Context) error {
 }
 
 // awaitObserved waits until the workload's controller has seen o.
-func (k *held) awaitObserved(ctx context.Context, o object) error {
+func (k *held) awaitObserved(ctx context.Context, o objects.Object) error {
 	if err := k.follow(ctx, o); err != nil {
 		return err
 	}
@@ -189,13 +190,13 @@ func (k *held) awaitObserved(ctx context.Context, o object) error {
 		if now.gone || now.object.GetGeneration() >= o.GetGeneration() && progressOf(k.target, now.object, now.pods, "").Observed {
 			return nil
 		}
-		if err := now.wait(ctx, secondLook); err != nil {
+		if err := now.wait(ctx, pollInterval); err != nil {
 			return fmt.Errorf("the controller of %s has not seen the last change: %w", k.target, err)
 		}
 	}
 }
 
-func (k *held) follow(ctx context.Context, o object) (err error) {
+func (k *held) follow(ctx context.Context, o objects.Object) (err error) {
 	if k.watch == nil {
 		k.watch, err = startWatch(ctx, k.client, o, k.target)
 	}
@@ -203,7 +204,7 @@ func (k *held) follow(ctx context.Context, o object) (err error) {
 }
 
 // awaitOriginal waits until no Pod of a trial is left and, unless unready is true, the workload is Ready.
-func (k *held) awaitOriginal(ctx context.Context, o object, unready bool) error {
+func (k *held) awaitOriginal(ctx context.Context, o objects.Object, unready bool) error {
 	if err := k.follow(ctx, o); err != nil {
 		return err
 	}
@@ -216,7 +217,7 @@ func (k *held) awaitOriginal(ctx context.Context, o object, unready bool) error 
 		if now.gone || s.done() || unready && s.Observed && s.Old == 0 {
 			return nil
 		}
-		if err := now.wait(ctx, secondLook); err != nil {
+		if err := now.wait(ctx, pollInterval); err != nil {
 			return fmt.Errorf("%s is restored, but its Pods are not: %s", k.target, s)
 		}
 	}

@@ -8,38 +8,39 @@ import (
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 // revisions returns the ReplicaSets or ControllerRevisions of o.
-func (k *held) revisions(ctx context.Context, o object) ([]object, error) {
-	selector, err := o.selector()
+func (k *held) revisions(ctx context.Context, o objects.Object) ([]objects.Object, error) {
+	selector, err := o.Selector()
 	if err != nil {
 		return nil, err
 	}
-	list, err := listOfSome(ctx, storeOf(k.client, k.target.Revisions, k.target.Namespace).List, selector)
+	list, err := objects.ListSome(ctx, objects.StoreOf(k.client, k.target.Revisions, k.target.Namespace).List, selector)
 	if err != nil {
 		return nil, fmt.Errorf("list %s: %w", k.target.Revisions.Resource, err)
 	}
-	var all []object
+	var all []objects.Object
 	for _, u := range list.Items {
 		if owner := meta.GetControllerOf(&u); owner != nil && owner.UID == o.GetUID() {
-			all = append(all, object{u})
+			all = append(all, objects.Of(u.Object))
 		}
 	}
 	return all, nil
 }
 
-func ofTrial(revision object) bool {
-	return markPlace.at(revision.Object) != nil || append(place{"data"}, markPlace...).at(revision.Object) != nil
+func ofTrial(revision objects.Object) bool {
+	return markPath.At(revision.Object) != nil || append(objects.Path{"data"}, markPath...).At(revision.Object) != nil
 }
 
 // deleteRevisions waits until the last Pods of Plimsoll's revisions are gone.
-func (k *held) deleteRevisions(ctx context.Context, o object) error {
+func (k *held) deleteRevisions(ctx context.Context, o objects.Object) error {
 	all, err := k.revisions(ctx, o)
 	if err != nil {
 		return err
 	}
-	store := storeOf(k.client, k.target.Revisions, k.target.Namespace)
+	store := objects.StoreOf(k.client, k.target.Revisions, k.target.Namespace)
 	for _, revision := range all {
 		if !ofTrial(revision) {
 			continue
@@ -49,11 +50,11 @@ func (k *held) deleteRevisions(ctx context.Context, o object) error {
 			if err != nil {
 				return err
 			}
-			if n := (object{*now}).number(0, "status", "replicas"); n > 0 {
+			if n := (objects.Of(now.Object)).Number(0, "status", "replicas"); n > 0 {
 				return fmt.Errorf("it still has %d Pods", n) // the Pods are gone; its controller reports that soon
 			}
 			background, uid := meta.DeletePropagationBackground, now.GetUID()
-			return store.Delete(ctx, now.GetName(), meta.DeleteOptions{PropagationPolicy: &background, Preconditions: &meta.Preconditions{UID: &uid}})
+			return store.ResourceInterface.Delete(ctx, now.GetName(), meta.DeleteOptions{PropagationPolicy: &background, Preconditions: &meta.Preconditions{UID: &uid}})
 		})
 		if err != nil && !apierrors.IsNotFound(err) {
 			return fmt.Errorf("delete %s %s: %w", revision.GetKind(), revision.GetName(), err)
@@ -64,7 +65,7 @@ func (k *held) deleteRevisions(ctx context.Context, o object) error {
 
 // emptyTrials scales down the ReplicaSets of trials. A Deployment whose original Pods do not become Ready would keep
 // them forever (kubernetes pkg/controller/deployment/rolling.go).
-func (k *held) emptyTrials(ctx context.Context, o object) error {
+func (k *held) emptyTrials(ctx context.Context, o objects.Object) error {
 	if k.target.Name != deployment.Name {
 		return nil
 	}
@@ -76,11 +77,11 @@ func (k *held) emptyTrials(ctx context.Context, o object) error {
 		return err
 	}
 	for _, revision := range all {
-		if !ofTrial(revision) || revision.number(0, "spec", "replicas") == 0 {
+		if !ofTrial(revision) || revision.Number(0, "spec", "replicas") == 0 {
 			continue
 		}
-		_, err := storeOf(k.client, k.target.Revisions, k.target.Namespace).change(ctx, revision.GetName(), func(_ object, e *edit) error {
-			return e.put(replicasPlace, int64(0), 0)
+		_, err := objects.StoreOf(k.client, k.target.Revisions, k.target.Namespace).Change(ctx, revision.GetName(), func(_ objects.Object, e *objects.Edit) error {
+			return e.Put(replicasPath, int64(0), 0)
 		})
 		if err != nil && !apierrors.IsNotFound(err) {
 			return fmt.Errorf("scale down %s %s: %w", revision.GetKind(), revision.GetName(), err)
@@ -92,7 +93,7 @@ func (k *held) emptyTrials(ctx context.Context, o object) error {
 // cleanRevisions removes the record from the ReplicaSets, after the controller has seen o without it. Deployments copy
 // their annotations there and never remove them (copyDeploymentAnnotationsToReplicaSet), and `kubectl rollout undo`
 // copies them back.
-func (k *held) cleanRevisions(ctx context.Context, o object) error {
+func (k *held) cleanRevisions(ctx context.Context, o objects.Object) error {
 	if err := k.awaitObserved(ctx, o); err != nil {
 		return err
 	}
@@ -100,15 +101,15 @@ func (k *held) cleanRevisions(ctx context.Context, o object) error {
 	if err != nil {
 		return err
 	}
-	at := place{"metadata", "annotations", recordAnnotation}
-	store := storeOf(k.client, k.target.Revisions, k.target.Namespace)
+	at := objects.Path{"metadata", "annotations", recordAnnotation}
+	store := objects.StoreOf(k.client, k.target.Revisions, k.target.Namespace)
 	for _, revision := range all {
-		if at.at(revision.Object) == nil {
+		if at.At(revision.Object) == nil {
 			continue
 		}
-		_, err := store.change(ctx, revision.GetName(), func(_ object, e *edit) error {
+		_, err := store.Change(ctx, revision.GetName(), func(_ objects.Object, e *objects.Edit) error {
 			disown(e)
-			return e.remove(at, 1)
+			return e.Remove(at, 1)
 		})
 		if err != nil && !apierrors.IsNotFound(err) {
 			return fmt.Errorf("clean %s %s: %w", revision.GetKind(), revision.GetName(), err)

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 type progress struct {
@@ -39,13 +40,13 @@ func (s progress) String() string {
 
 // progressOf counts Pods for the template with mark, "" for the original one. A Deployment's own status is complete
 // while old Pods still run and use the node.
-func progressOf(t Target, o object, pods []*core.Pod, mark string) progress {
-	s := progress{Want: int(o.number(1, "spec", "replicas"))}
+func progressOf(t Target, o objects.Object, pods []*core.Pod, mark string) progress {
+	s := progress{Want: int(o.Number(1, "spec", "replicas"))}
 	if t.OnEveryNode {
-		s.Want = int(o.number(0, "status", "desiredNumberScheduled"))
+		s.Want = int(o.Number(0, "status", "desiredNumberScheduled"))
 	}
-	observed := o.number(0, "status", "observedGeneration")
-	if text := o.text("status", "observedGeneration"); text != "" { // an Argo Rollout's is text
+	observed := o.Number(0, "status", "observedGeneration")
+	if text := o.Text("status", "observedGeneration"); text != "" { // an Argo Rollout's is text
 		observed, _ = strconv.ParseInt(text, 10, 64)
 	}
 	s.Observed = observed >= o.GetGeneration()

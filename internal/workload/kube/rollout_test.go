@@ -10,6 +10,7 @@ import (
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -57,7 +58,7 @@ func TestRolloutIsDone(t *testing.T) {
 		{"the nodes decide", `{"metadata":{"generation":1},"spec":{},"status":{"observedGeneration":1,"desiredNumberScheduled":3}}`, "RRR", daemonSet, true},
 		{"a node is without", `{"metadata":{"generation":1},"spec":{},"status":{"observedGeneration":1,"desiredNumberScheduled":3}}`, "RR", daemonSet, false},
 	} {
-		o := object{unstructuredOf(parse(t, c.object))}
+		o := objects.Of(parse(t, c.object))
 		if s := progressOf(Target{kind: c.kind}, o, pods(c.pods), "R-2"); s.done() != c.done {
 			t.Errorf("%s: done %v, want %v (%s)", c.name, s.done(), c.done, s)
 		}

@@ -11,15 +11,16 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 // ServiceAddress returns a Service that sends to the tested port, and its host:port.
 func (k *Kube) ServiceAddress(ctx context.Context) (name, address string, err error) {
-	o, err := k.objects.read(ctx, k.target.Object)
+	o, err := k.objects.Read(ctx, k.target.Object)
 	if err != nil {
 		return "", "", err
 	}
-	t, err := o.template()
+	t, err := o.Template()
 	if err != nil {
 		return "", "", err
 	}
@@ -74,7 +75,7 @@ func servedPort(spec core.PodSpec, services []core.Service) (port int) {
 
 // servicesOf returns those that select Pods of t.
 func (k *deployed) servicesOf(ctx context.Context, t core.PodTemplateSpec) ([]core.Service, error) {
-	list, err := listOfAll(ctx, k.cluster.Typed.CoreV1().Services(k.original.Namespace).List)
+	list, err := objects.ListAll(ctx, k.cluster.Typed.CoreV1().Services(k.original.Namespace).List)
 	if err != nil {
 		return nil, fmt.Errorf("list services in namespace %s: %w", k.original.Namespace, err)
 	}

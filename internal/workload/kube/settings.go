@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -36,7 +37,7 @@ func listOf(spec core.PodSpec, name string) string {
 }
 
 // write changes the tuned containers in the template and records that in r.
-func write(r *record, e *edit, spec core.PodSpec, tuned []scenarios.Container, settings trial.Settings) error {
+func write(r *record, e *objects.Edit, spec core.PodSpec, tuned []scenarios.Container, settings trial.Settings) error {
 	for _, c := range tuned {
 		want, ok := settings.Of(c.Name)
 		if !c.Tune {
@@ -45,7 +46,7 @@ func write(r *record, e *edit, spec core.PodSpec, tuned []scenarios.Container, s
 		if !ok {
 			return fmt.Errorf("no settings for container %s", c.Name)
 		}
-		at := place{"spec", "template", "spec", listOf(spec, c.Name), "[" + c.Name + "]", "resources"}
+		at := objects.Path{"spec", "template", "spec", listOf(spec, c.Name), "[" + c.Name + "]", "resources"}
 		for _, x := range []struct {
 			of, name string
 			value    any
@@ -59,7 +60,7 @@ func write(r *record, e *edit, spec core.PodSpec, tuned []scenarios.Container, s
 		}
 	}
 	for _, of := range overriding(spec, tuned, settings) {
-		if err := r.set(e, append(slices.Clone(podRequestsPlace), string(of)), nil); err != nil {
+		if err := r.set(e, append(slices.Clone(podRequestsPath), string(of)), nil); err != nil {
 			return err
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 // MakeVPA holds the Lease of t until end, which deletes the VPA; after a crash, Restore and the next run do. The error
@@ -30,8 +31,8 @@ func MakeVPA(ctx context.Context, c *kubernetes.Client, t Target, manifest unstr
 	o.SetName(madeName(t))
 	o.SetNamespace(t.Namespace)
 	o.SetAnnotations(map[string]string{recordAnnotation: text})
-	ours := func(there object) bool { return there.GetAnnotations()[recordAnnotation] == text }
-	if _, err = storeOf(c, kubernetes.VPAs, t.Namespace).create(ctx, object{*o}, ours); apierrors.IsNotFound(err) {
+	ours := func(there objects.Object) bool { return there.GetAnnotations()[recordAnnotation] == text }
+	if _, err = objects.StoreOf(c, kubernetes.VPAs, t.Namespace).Create(ctx, objects.Of(o.Object), ours); apierrors.IsNotFound(err) {
 		err = errors.New("the cluster has no VPA")
 	}
 	if err != nil {
@@ -43,12 +44,12 @@ func MakeVPA(ctx context.Context, c *kubernetes.Client, t Target, manifest unstr
 func madeName(t Target) string { return t.Object + copySuffix }
 
 // made is true if Plimsoll created o for t: a forged annotation must not get another VPA deleted.
-func (s scaler) made(o object, r record, t Target) bool {
+func (s scaler) made(o objects.Object, r record, t Target) bool {
 	return r.Whole && s.Name == verticalPodAutoscaler().Name && o.GetName() == madeName(t)
 }
 
-func (s scaler) drop(ctx context.Context, c *kubernetes.Client, o object) error {
-	if err := storeOf(c, s.Resource, o.GetNamespace()).delete(ctx, o, meta.DeletePropagationBackground); err != nil {
+func (s scaler) drop(ctx context.Context, c *kubernetes.Client, o objects.Object) error {
+	if err := objects.StoreOf(c, s.Resource, o.GetNamespace()).Delete(ctx, o, meta.DeletePropagationBackground); err != nil {
 		return fmt.Errorf("delete %s %s: %w", s.Name, o.GetName(), err)
 	}
 	return nil

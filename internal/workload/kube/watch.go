@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/observer/kube"
 )
 
@@ -25,7 +26,7 @@ type watch struct {
 	tracker *kube.Tracker
 
 	mu     sync.Mutex
-	object object
+	object objects.Object
 	gone   bool
 	pods   map[types.UID]*core.Pod
 	// started: when a Pod was first seen with its containers, by this machine's clock
@@ -39,7 +40,7 @@ type watch struct {
 
 // scene is the state at one instant; pods are ordered by name.
 type scene struct {
-	object object
+	object objects.Object
 	// gone: the object was deleted; object is its last state.
 	gone      bool
 	pods      []*core.Pod
@@ -50,8 +51,8 @@ type scene struct {
 }
 
 // startWatch returns after the first read of the object and its Pods. The caller calls end.
-func startWatch(ctx context.Context, c *kubernetes.Client, o object, target Target) (*watch, error) {
-	selector, err := o.selector()
+func startWatch(ctx context.Context, c *kubernetes.Client, o objects.Object, target Target) (*watch, error) {
+	selector, err := o.Selector()
 	if err != nil {
 		return nil, err
 	}
@@ -133,7 +134,7 @@ func (w *watch) seeObject(x any, gone, _ bool) {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.object, w.gone = object{*u}, gone
+	w.object, w.gone = objects.Of(u.Object), gone
 	for _, text := range foreign(w.object, gone) {
 		if !slices.Contains(w.foreign, text) {
 			w.foreign = append(w.foreign, text)
@@ -155,7 +156,7 @@ func (w *watch) seeNode(x any, gone, _ bool) {
 }
 
 // foreign finds in the record what somebody else did to the object.
-func foreign(o object, gone bool) []string {
+func foreign(o objects.Object, gone bool) []string {
 	if gone {
 		return []string{o.GetName() + " was deleted"}
 	}

@@ -1,12 +1,12 @@
-package kube
+package objects
 
 import (
 	"fmt"
 	"strings"
 )
 
-// place is the path of a value: keys of maps, and "[app]" for the list entry named app.
-type place []string
+// Path is the path of a value: keys of maps, and "[app]" for the list entry named app.
+type Path []string
 
 // JSON Pointer escapes (RFC 6901, section 3)
 var pointer = strings.NewReplacer("~", "~0", "/", "~1")
@@ -14,7 +14,7 @@ var pointer = strings.NewReplacer("~", "~0", "/", "~1")
 var key = strings.NewReplacer("~1", "/", "~0", "~")
 
 // String is a JSON Pointer, but with names instead of list indexes.
-func (p place) String() string {
+func (p Path) String() string {
 	var b strings.Builder
 	for _, k := range p {
 		b.WriteString("/" + pointer.Replace(k))
@@ -22,9 +22,9 @@ func (p place) String() string {
 	return b.String()
 }
 
-func (p place) MarshalText() ([]byte, error) { return []byte(p.String()), nil }
+func (p Path) MarshalText() ([]byte, error) { return []byte(p.String()), nil }
 
-func (p *place) UnmarshalText(text []byte) error {
+func (p *Path) UnmarshalText(text []byte) error {
 	rest, ok := strings.CutPrefix(string(text), "/")
 	if !ok {
 		return fmt.Errorf("%q is not a JSON Pointer", text)
@@ -36,8 +36,8 @@ func (p *place) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// entry returns the name in "[name]"; ok is false for a map key.
-func entry(k string) (name string, ok bool) {
+// Entry returns the name in "[name]"; ok is false for a map key.
+func Entry(k string) (name string, ok bool) {
 	inner, begins := strings.CutPrefix(k, "[")
 	inner, ends := strings.CutSuffix(inner, "]")
 	return inner, begins && ends
@@ -45,7 +45,7 @@ func entry(k string) (name string, ok bool) {
 
 // step returns the value at k. index is the position in a list, −1 in a map.
 func step(value any, k string) (next any, index int, ok bool) {
-	name, listed := entry(k)
+	name, listed := Entry(k)
 	if !listed {
 		m, _ := value.(map[string]any)
 		next, ok = m[k]
@@ -60,8 +60,8 @@ func step(value any, k string) (next any, index int, ok bool) {
 	return nil, -1, false
 }
 
-// at returns nil if there is no value.
-func (p place) at(object map[string]any) any {
+// At returns nil if there is no value.
+func (p Path) At(object map[string]any) any {
 	var value any = object
 	for _, k := range p {
 		var ok bool
