@@ -1,15 +1,16 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/plimsoll/plimsoll/internal/apply/incluster"
 	"github.com/plimsoll/plimsoll/internal/fleet"
 	"github.com/plimsoll/plimsoll/internal/gitops"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -60,8 +61,8 @@ rollout is not known · 4 it could not be undone.`,
 			if !wait {
 				timeout = 0
 			}
-			err = cluster.Apply(c.Context(), a.request(config, yes), args[0], timeout)
-			if errors.Is(err, kube.ErrUndone) {
+			err = applyInCluster(c.Context(), a.request(config, yes), args[0], timeout)
+			if errors.Is(err, incluster.ErrUndone) {
 				return errors.Join(judged(trial.Fail), err)
 			}
 			return err
@@ -70,8 +71,12 @@ rollout is not known · 4 it could not be undone.`,
 	c.Flags().BoolVarP(&yes, "yes", "y", false, "do it without asking")
 	c.Flags().StringSliceVar(&config.Allow, "allow", nil, "apply although `what` does not fit: cluster (also another namespace), image, age, resources, autoscalers, heap")
 	c.Flags().BoolVar(&wait, "wait", true, "follow the rollout, and undo it if it fails")
-	c.Flags().DurationVar(&timeout, "timeout", cluster.DefaultRolloutTimeout, "how long the rollout may make no progress before it is undone")
+	c.Flags().DurationVar(&timeout, "timeout", incluster.DefaultRolloutTimeout, "how long the rollout may make no progress before it is undone")
 	registerApplyTo(c.Flags(), &to)
 	registerKubectl(c.Flags(), &config)
 	return c
+}
+
+func applyInCluster(ctx context.Context, r cluster.Request, report string, patience time.Duration) error {
+	return incluster.Apply(ctx, incluster.Config{Kubectl: r.Kubectl, Allow: r.Allow, Patience: patience, Confirm: r.Confirm, Say: r.Tell.Notice}, report)
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/plimsoll/plimsoll/internal/apply/incluster"
 	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session"
-	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -98,7 +98,7 @@ func (a *app) applyAfterTune(ctx context.Context, config session.Config) error {
 	if report, err := runs.ReadReport(path); err != nil || report.File.Workload.Kind != scenarios.Kubernetes {
 		return err
 	}
-	return cluster.Apply(ctx, a.request(config.Cluster, config.Yes), path, cluster.DefaultRolloutTimeout)
+	return applyInCluster(ctx, a.request(config.Cluster, config.Yes), path, incluster.DefaultRolloutTimeout)
 }
 
 // oldDemoFlags are those that demo had of tune.

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/plimsoll/plimsoll/internal/apply"
 	"github.com/plimsoll/plimsoll/internal/fleet"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
@@ -71,7 +72,7 @@ func (a *app) tune(ctx context.Context, o *sessionOptions, config *session.TuneC
 
 // afterTune says how to use the result of a search in a cluster; "" if there is none, for which the report has the reason.
 func afterTune(r reports.Run, c cluster.Config) string {
-	if settings, _ := cluster.Applicable(r, ""); len(settings) == 0 || r.Result.Result.Breaks() {
+	if settings, _ := apply.Applicable(r, ""); len(settings) == 0 || r.Result.Result.Breaks() {
 		return ""
 	}
 	return "Next: plimsoll apply" + c.ContextFlags(r.File.Workload.Namespace) + "   puts them on " + r.File.Workload.Object + "; plimsoll report -o patch, kustomize or helm-values writes them for its manifest"

@@ -397,3 +397,18 @@ func (v VPA) controls(c Container, r trial.Resource) bool {
 	p := v.policy(c.Name)
 	return v.active() && c.Role == App && !p.Off && (len(p.Controlled) == 0 || slices.Contains(p.Controlled, r))
 }
+
+// ScaledBy is who decides how many Pods the workload of s has; empty: its manifest.
+func ScaledBy(s Snapshot) string {
+	switch {
+	case s.Workload.Kind == "DaemonSet":
+		return "the number of nodes"
+	case s.Workload.Kind == "StatefulSet": // a copy says nothing of quorums and shards
+		return "whoever keeps the data of the StatefulSet"
+	case len(s.ScaledObjects) > 0:
+		return "ScaledObject " + s.ScaledObjects[0].Name
+	case len(s.HPAs) > 0:
+		return "HPA " + s.HPAs[0].Name
+	}
+	return ""
+}

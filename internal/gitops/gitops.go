@@ -10,14 +10,11 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
+	"github.com/plimsoll/plimsoll/internal/apply"
 	"github.com/plimsoll/plimsoll/internal/fault"
-	"github.com/plimsoll/plimsoll/internal/runs"
-	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/sources"
 	"github.com/plimsoll/plimsoll/internal/units"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/reports"
 )
 
@@ -49,7 +46,7 @@ type Config struct {
 
 // Apply takes the search in each report to the checkout. One that fails does not stop the others.
 func Apply(ctx context.Context, c Config, paths []string) error {
-	if err := errors.Join(c.resolve(), cluster.CheckAllowed(c.Allow)); err != nil {
+	if err := errors.Join(c.resolve(), apply.CheckAllowed(c.Allow)); err != nil {
 		return fault.BadInput(err)
 	}
 	deliver := c.edit
@@ -101,47 +98,25 @@ func (c *Config) resolve() (err error) {
 
 // result is a search that may go to Git.
 type result struct {
-	report reports.Run
-	want   sources.Want
+	apply.Result
+	want sources.Want
 }
 
 func (c Config) read(path string) (result, error) {
-	report, err := runs.ReadReport(path)
+	r, err := apply.Read(path, c.Namespace, c.Allow)
 	if err != nil {
 		return result{}, err
 	}
-	settings, err := cluster.Applicable(report, path)
-	if err != nil {
-		return result{}, err
-	}
-	w, found := report.File.Workload, report.Result.Result
-	t, err := kube.ParseTarget(cmp.Or(c.Namespace, w.Namespace), w.Object)
-	allows := func(word string) bool { return slices.Contains(c.Allow, word) }
-	switch age := time.Since(report.Started); {
-	case err != nil:
-		return result{}, fault.BadInput(err)
-	case w.Namespace != "" && t.Namespace != w.Namespace && !allows("cluster"):
-		return result{}, fault.BadInput(fmt.Errorf("-n %s given, but %s is for namespace %s; leave out -n, or add --allow cluster", t.Namespace, path, w.Namespace))
-	case !report.Started.IsZero() && age > cluster.MaxAge && !allows("age"):
-		return result{}, fmt.Errorf("the search of %s ran %.0f days ago; tune again, or add --allow age", path, age.Hours()/24)
-	case found.Breaks() && !allows("autoscalers"):
-		return result{}, fmt.Errorf("the values of %s conflict with an autoscaler, as \"plimsoll report\" shows; change that, or add --allow autoscalers", path)
-	}
-	want := sources.Want{Kind: t.Name, Namespace: t.Namespace, Name: t.Object, Settings: settings, Advice: found.Advice,
-		Autoscalers: found.Autoscalers, Replicas: report.Replicas(), Allow: c.Allow}
-	if found.Replicas > 0 && want.Replicas == 0 {
-		found.Warnings = append(found.Warnings, fmt.Sprintf("the peak needs %s of this size, and their number is not written", units.Count(found.Replicas, "Pod")))
-	}
-	if !allows("cluster") {
-		want.Before = report.Goal.Before
-	}
-	for _, searched := range report.Goal.Limits {
+	t, found := r.Target, r.Report.Result.Result
+	want := sources.Want{Kind: t.Name, Namespace: t.Namespace, Name: t.Object, Settings: r.Settings, Advice: found.Advice,
+		Autoscalers: found.Autoscalers, Replicas: r.Report.Replicas()}
+	for _, searched := range r.Report.Goal.Limits {
 		want.Limits = append(want.Limits, searched.Limit)
 	}
-	if report.Origin != nil {
-		want.Images = report.Origin.Images
+	if r.Report.Origin != nil {
+		want.Images = r.Report.Origin.Images
 	}
-	return result{report, want}, nil
+	return result{r, want}, nil
 }
 
 // edit changes the files of the checkout.
@@ -161,20 +136,25 @@ func (c Config) edit(ctx context.Context, r result) error {
 	return nil
 }
 
-// plan says what it has found.
+// plan refuses a result that does not fit what the checkout renders, and says what it has found.
 func (c Config) plan(ctx context.Context, r result, where sources.Where) (sources.Edit, error) {
 	e, err := sources.Plan(ctx, r.want, where)
 	if err != nil {
 		return e, err
 	}
+	fit := r.fit(e)
+	if words, why := fit.Refusal(); why != nil {
+		return e, fault.WithRemedy(fmt.Errorf("%s: %w", e.Place, why), fault.Allow("tune again, or", words))
+	}
 	text := fmt.Sprintf("%s has these values already in %s", r.want, e.Place)
 	if len(e.Files) > 0 {
 		text = fmt.Sprintf("%s is set in %s:\n  %s\n%s", r.want, e.Place, strings.Join(changes(e), "\n  "), proof(e))
 	}
-	for _, warning := range slices.Concat(r.report.Result.Result.Warnings, e.Warnings) {
-		text += "\nwarning: " + reports.Clean(warning)
+	for _, warning := range e.Warnings {
+		fit.Warn("%s", warning)
 	}
-	c.Say(text)
+	c.Say(text + fit.Text())
+	e.Warnings = fit.Warnings()
 	return e, nil
 }
 

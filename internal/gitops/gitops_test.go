@@ -16,7 +16,7 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-const manifest = `apiVersion: apps/v1
+const webManifest = `apiVersion: apps/v1
 kind: Deployment
 metadata: {name: web}
 spec:
@@ -35,13 +35,16 @@ func must(t *testing.T, err error) {
 }
 
 // reportOf writes that of a search for the memory of a Deployment.
-func reportOf(t *testing.T, name string, mebibytes scenarios.Bytes) string {
+func reportOf(t *testing.T, name string, mebibytes scenarios.Bytes, changes ...func(*reports.Run)) string {
 	settings := func(n scenarios.Bytes) trial.Settings {
 		return trial.Settings{{Container: "app", Resources: scenarios.Resources{MemoryRequest: n * scenarios.MiB, MemoryLimit: n * scenarios.MiB}}}
 	}
 	r := reports.Run{RunID: "run", Started: time.Now(), Result: &trial.Step{Result: &trial.Result{Verified: true, Settings: settings(mebibytes)}},
 		Goal: trial.Goal{Replicas: 2, Before: settings(1000), Limits: []trial.Searched{{Limit: trial.Limit{Container: "app", Resource: trial.Memory}}}}}
 	r.File.Workload = scenarios.Workload{Kind: scenarios.Kubernetes, Namespace: "shop", Object: "deploy/" + name, Replicas: 2}
+	for _, change := range changes {
+		change(&r)
+	}
 	var b strings.Builder
 	must(t, reports.JSON(&b, r))
 	path := filepath.Join(t.TempDir(), runs.ReportName)
@@ -60,7 +63,7 @@ func cloneOf(t *testing.T) *clone {
 	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
 	c := &clone{T: t, bare: t.TempDir()}
 	c.Config = Config{Where: sources.Where{Path: t.TempDir()}, Remote: "origin", BranchPrefix: "plimsoll", Noise: DefaultNoise, Out: &c.out, Say: func(s string) { c.said.WriteString(s + "\n") }}
-	c.write("web.yaml", manifest)
+	c.write("web.yaml", webManifest)
 	for _, line := range []string{"init -q --bare -b main " + c.bare, "init -q -b main", "config user.name Test", "config user.email test@example.com",
 		"remote add origin " + c.bare, "add .", "commit -qm first", "push -q origin main"} {
 		c.git(line)
@@ -105,9 +108,9 @@ func TestPullRequest(t *testing.T) {
 			c := cloneOf(t)
 			f := forge.Start(t, kind, c.bare)
 			c.PullRequest, c.LookupEnv = true, func(name string) (string, bool) { return f.Env[name], true }
-			c.write("staged.yaml", manifest)
+			c.write("staged.yaml", webManifest)
 			c.git("add .")
-			c.write("web.yaml", manifest+"\n# not yet committed")
+			c.write("web.yaml", webManifest+"\n# not yet committed")
 			work := func() string {
 				return c.git("status --short --branch") + c.git("diff") + c.git("diff --cached") + c.git("branch -v")
 			}
@@ -127,7 +130,7 @@ func TestPullRequest(t *testing.T) {
 				!strings.Contains(pulls[0].Body, "| `app memory limit` | `1000Mi` | `96Mi` |") || !strings.Contains(pulls[0].Body, "saves") {
 				t.Errorf("%+v", pulls)
 			}
-			if got := c.git("show origin/" + branch + ":web.yaml"); got != strings.ReplaceAll(manifest, "1000Mi", "96Mi") || c.git("rev-list --count main..origin/"+branch) != "1\n" {
+			if got := c.git("show origin/" + branch + ":web.yaml"); got != strings.ReplaceAll(webManifest, "1000Mi", "96Mi") || c.git("rev-list --count main..origin/"+branch) != "1\n" {
 				t.Errorf("the branch has\n%s", got)
 			}
 			if refused, laterPages := f.Met(); refused == 0 || laterPages == 0 {

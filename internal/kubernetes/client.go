@@ -116,3 +116,15 @@ func (c *Client) Workload(ctx context.Context, namespace, object string) (unstru
 	}
 	return *w, nil
 }
+
+// Connect is New, and fails within ten seconds if the server does not answer.
+func Connect(ctx context.Context, flags genericclioptions.RESTClientGetter) (*Client, error) {
+	c, err := New(flags)
+	if err == nil {
+		err = c.Reach(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return c, nil
+}

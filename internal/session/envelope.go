@@ -201,7 +201,7 @@ func (c *survey) runTrials(ctx context.Context, r *run) (Result, error) {
 	judgement := found.Judgement
 	m := found.Measured(result, trials, c.planned)
 	around := r.bed.snapshot()
-	found.Autoscalers, found.ScaledBy = autoscaling.Combine(around, m, autoscaling.HitsMetric), cluster.ScaledBy(around)
+	found.Autoscalers, found.ScaledBy = autoscaling.Combine(around, m, autoscaling.HitsMetric), autoscaling.ScaledBy(around)
 	var set autoscaling.Set
 	if m != nil && r.bed.cluster != nil {
 		set = autoscaling.Fit(around, m)

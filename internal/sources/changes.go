@@ -8,8 +8,12 @@ import (
 	"strconv"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/runtimes"
 	"github.com/plimsoll/plimsoll/internal/yamledit"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -68,13 +72,14 @@ func (c *changer) set(name string, p yamledit.Path, value any, resources yamledi
 	c.value = p.With(c.value, value)
 }
 
-// changes are what the rendered objects lack. The resources of a container are one step.
-func (s *search) changes(workload object, rendered []object) ([][]change, error) {
+// changes are what the rendered objects lack. The resources of a container are one step. It tells edit what it finds.
+func (s *search) changes(edit *Edit, workload object, rendered []object) ([][]change, error) {
 	c := changer{object: workload}
 	for _, settings := range s.want.Settings {
 		if err := s.changeContainer(&c, settings); err != nil {
 			return nil, err
 		}
+		edit.Containers = append(edit.Containers, containerOf(workload.value, c.value, settings))
 	}
 	if s.want.Replicas > 0 {
 		c.set("replicas", replicas(), s.want.Replicas, nil)
@@ -83,10 +88,7 @@ func (s *search) changes(workload object, rendered []object) ([][]change, error)
 	for _, scaler := range s.want.Autoscalers {
 		found := slices.DeleteFunc(slices.Clone(rendered), func(o object) bool { return !s.is(o, scaler.Kind, scaler.Name) })
 		if len(found) != 1 {
-			missing := fmt.Sprintf("%s %s must change with the requests, but is rendered %d times here", scaler.Kind, scaler.Name, len(found))
-			if err := s.misfit("autoscalers", missing, "add it, or change it by hand and"); err != nil {
-				return nil, err
-			}
+			edit.Unwritten = append(edit.Unwritten, fmt.Sprintf("%s %s must change with the requests, but is rendered %d times here", scaler.Kind, scaler.Name, len(found)))
 			continue
 		}
 		c := changer{object: found[0]}
@@ -113,7 +115,6 @@ func (s *search) changeContainer(c *changer, settings trial.ContainerSettings) e
 			searched = append(searched, r)
 		}
 	}
-	began, known := s.want.Before.Of(name)
 	for _, bound := range []string{"request", "limit"} {
 		for _, r := range searched {
 			var value any = amount(settings, bound, r)
@@ -121,16 +122,6 @@ func (s *search) changeContainer(c *changer, settings trial.ContainerSettings) e
 				value = yamledit.Removed{}
 			}
 			field, p := fmt.Sprintf("%s %s %s", name, r.Name(), bound), resources.To(bound+"s", string(r))
-			now := p.Get(before)
-			if now == nil && bound == "request" && !sameAmount(amount(began, bound, r), 0) { // the cluster fills it in
-				now = resources.To("limits", string(r)).Get(before)
-			}
-			if known && !sameAmount(p.Get(before), value) && !sameAmount(cmp.Or(text(now), "0"), amount(began, bound, r)) {
-				why := fmt.Sprintf("%s was %s when the search began, and is %s here", field, amount(began, bound, r), cmp.Or(text(now), "not set"))
-				if err := s.misfit("resources", why, "tune again, or"); err != nil {
-					return err
-				}
-			}
 			c.set(field, p, value, resources)
 		}
 	}
@@ -144,17 +135,28 @@ func (s *search) changeContainer(c *changer, settings trial.ContainerSettings) e
 			return err
 		}
 	}
-	env, command := runtimeOf(container.Get(c.value))
-	if over := runtimes.Overflowing(settings, env, command); len(over) > 0 && slices.Contains(searched, trial.Memory) {
-		why := fmt.Sprintf("%s of container %s is %s: %s", over[0].Setting, name, cmp.Or(over[0].Now, "not set"), over[0].Why)
-		if err := s.misfit("heap", why, "change it, or"); err != nil {
-			return err
-		}
-	}
-	if was, is := s.want.Images[name], word(container.Get(c.value), "image"); was != "" && was != is {
-		return s.misfit("image", fmt.Sprintf("container %s was tested with %s, and has %s here", name, was, is), "tune again, or")
-	}
 	return nil
+}
+
+// containerOf is for Edit.Containers. An amount that another tool fills in is taken for the wanted one.
+func containerOf(before, after any, want trial.ContainerSettings) autoscaling.Container {
+	path := containerPath(before, want.Container)
+	was := path.Get(before)
+	read := func(keys string, scale resource.Scale, wanted int64) int64 {
+		q, err := resource.ParseQuantity(cmp.Or(word(was, "resources."+keys), "0"))
+		if err != nil {
+			return wanted
+		}
+		return q.ScaledValue(scale)
+	}
+	c := autoscaling.Container{Name: want.Container, Image: word(was, "image"), Resources: scenarios.Resources{
+		CPURequest:    scenarios.MilliCPU(read("requests.cpu", resource.Milli, int64(want.CPURequest))),
+		CPULimit:      scenarios.MilliCPU(read("limits.cpu", resource.Milli, int64(want.CPULimit))),
+		MemoryRequest: scenarios.Bytes(read("requests.memory", 0, int64(want.MemoryRequest))),
+		MemoryLimit:   scenarios.Bytes(read("limits.memory", 0, int64(want.MemoryLimit))),
+	}}
+	c.Env, c.Command = runtimeOf(path.Get(after))
+	return c
 }
 
 // amount is a "request" or a "limit".
@@ -163,15 +165,6 @@ func amount(s trial.ContainerSettings, bound string, r trial.Resource) string {
 		return map[string]fmt.Stringer{"request": s.CPURequest, "limit": s.CPULimit}[bound].String()
 	}
 	return map[string]fmt.Stringer{"request": s.MemoryRequest, "limit": s.MemoryLimit}[bound].String()
-}
-
-// misfit is an error, or a warning if the user allows its word.
-func (s *search) misfit(word, why, remedy string) error {
-	if !slices.Contains(s.want.Allow, word) {
-		return fmt.Errorf("%s; %s add --allow %s", why, remedy, word)
-	}
-	s.warnings = append(s.warnings, why)
-	return nil
 }
 
 func texts(all []any) (words []string) {

@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/yamledit"
 	"github.com/plimsoll/plimsoll/trial"
@@ -31,10 +32,6 @@ type Want struct {
 	Replicas int
 	// Images by container are those that were tested; may be nil.
 	Images map[string]string
-	// Before are the values that the search began with; nil if they were those of another environment.
-	Before trial.Settings
-	// Allow has the words of "apply --allow" for what may not fit: image, resources, heap, autoscalers.
-	Allow []string
 }
 
 func (w Want) String() string { return w.Kind + " " + w.Name }
@@ -59,6 +56,12 @@ type Edit struct {
 	Warnings []string
 	// Others is the number of other environments that read an edited file, and rendered as before.
 	Others int
+	// Rendered are the objects of the place before the edit, the workload first.
+	Rendered []any
+	// Containers are those of Want.Settings: with the resources before the edit, and the variables and arguments after it.
+	Containers []autoscaling.Container
+	// Unwritten says which autoscalers had to change too, and are not in the checkout.
+	Unwritten []string
 }
 
 // Value is one that changes in the rendered objects. From or To is empty if it is not set.
@@ -91,8 +94,13 @@ func Plan(ctx context.Context, want Want, where Where) (Edit, error) {
 	if err != nil {
 		return Edit{}, err
 	}
-	edit := Edit{Place: s.describe(u, workload)}
-	steps, err := s.changes(workload, s.unedited[u])
+	edit := Edit{Place: s.describe(u, workload), Rendered: []any{workload.value}}
+	for _, o := range s.unedited[u] {
+		if o.id != workload.id {
+			edit.Rendered = append(edit.Rendered, o.value)
+		}
+	}
+	steps, err := s.changes(&edit, workload, s.unedited[u])
 	if err != nil {
 		return Edit{}, fmt.Errorf("%s: %w", edit.Place, err)
 	}

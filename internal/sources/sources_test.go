@@ -166,11 +166,6 @@ func TestManifests(t *testing.T) {
 		{name: "one of two", files: files{"a/web.yaml": web + limited, "b/web.yaml": web}, to: "a", diff: "a/web.yaml " + both},
 		{name: "none", files: files{"broken.yaml": web + "\t]", "secret.yaml": "\x00GITCRYPT\x00"}, refusal: "nothing in .…broken.yaml…secret.yaml: it is encrypted"},
 		{name: "encrypted", files: files{"web.yaml": web + "sops: {mac: 'ENC[AES256_GCM,data:x]'}\n"}, refusal: "web.yaml is encrypted"},
-		{name: "no autoscaler", files: files{"web.yaml": web}, want: wholeSet, refusal: "HorizontalPodAutoscaler web must change"},
-		{name: "changed since the search", files: files{"web.yaml": web + limited}, refusal: "was 96Mi when the search began, and is 1Gi here…--allow resources",
-			want: func(w *Want) { w.Before = w.Settings }},
-		{name: "another tag", files: files{"web.yaml": web}, want: func(w *Want) { w.Images = map[string]string{"app": "web:2"} }, refusal: "--allow image"},
-		{name: "a heap that is too large", files: files{"web.yaml": web + "        args: [-Xmx1g]\n"}, refusal: "--allow heap"},
 
 		{name: "a new patch", files: overlays, diff: "prod/kustomization.yaml " + patchHead},
 		{name: "a base with one overlay", files: with(overlays, "test/kustomization.yaml", "resources: []\n"), diff: "prod/kustomization.yaml " + patchHead},

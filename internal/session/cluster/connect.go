@@ -12,14 +12,7 @@ import (
 
 // Connect fails within ten seconds if the server does not answer.
 func (c Config) Connect(ctx context.Context) (*kubernetes.Client, error) {
-	client, err := kubernetes.New(c.kubectl())
-	if err != nil {
-		return nil, err
-	}
-	if err := client.Reach(ctx); err != nil {
-		return nil, err
-	}
-	return client, nil
+	return kubernetes.Connect(ctx, c.kubectl())
 }
 
 // connectTo refuses a -n that differs from the namespace that a file names.

@@ -37,7 +37,7 @@ func (k *Copy) adapt(e *objects.Edit) error {
 	}
 	for _, c := range kubernetes.LongRunning(t.Spec) {
 		own := runtimes.AdviceOn(c.Name, k.advice)
-		limits, _ := settingsIn(now.Spec).Of(c.Name)
+		limits, _ := SettingsIn(now.Spec).Of(c.Name)
 		options := k.nextHeaps.Options(c.Name, programOf(followed(c, own)), limits.MemoryLimit)
 		if len(own) == 0 && options == "" && !k.heaps.Has(c.Name) {
 			continue

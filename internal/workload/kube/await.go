@@ -66,18 +66,18 @@ func (k *Kube) AwaitReady(ctx context.Context) (took time.Duration, ready bool, 
 func (k *Kube) awaitRollout(ctx context.Context, giveUp func(pods []*core.Pod, why string, inVain error) error) (ready bool, err error) {
 	began, moved, unplaced := time.Now(), time.Now(), time.Now()
 	refusedSince, told := time.Now(), false
-	var before progress
+	var before Progress
 	for {
 		now := k.watch.now()
 		if now.object.GetGeneration() < k.changed.GetGeneration() {
 			now.object = k.changed // a copy has no Pods before, and would be complete without any
 		}
-		s := progressOf(k.target, now.object, now.pods, k.mark)
+		s := ProgressOf(k.target, now.object, now.pods, k.mark)
 		mine := of(now.pods, k.mark)
 		if now.gone {
 			return false, fmt.Errorf("%s was deleted", k.target)
 		}
-		if s.done() {
+		if s.Done() {
 			return true, nil
 		}
 		if s != before {

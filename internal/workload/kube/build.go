@@ -19,10 +19,10 @@ import (
 var ErrDeployed = errors.New("another version was deployed")
 
 // Build identifies what the Pods of the user's object ran when Open read it.
-func (k *deployed) Build() string { return buildOf(k.live) }
+func (k *deployed) Build() string { return BuildOf(k.live) }
 
-// buildOf is the hash of the Pod template without what trials and restarts change.
-func buildOf(o objects.Object) string {
+// BuildOf is the hash of the Pod template without what trials and restarts change.
+func BuildOf(o objects.Object) string {
 	template, _ := objects.Path{"spec", "template"}.At(runtime.DeepCopyJSON(o.Object)).(map[string]any)
 	if metadata, ok := template["metadata"].(map[string]any); ok {
 		if notes, ok := metadata["annotations"].(map[string]any); ok {
@@ -59,7 +59,7 @@ func (k *deployed) Redeployed(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	o, err := k.read(ctx)
-	if err != nil || buildOf(o) == buildOf(k.live) {
+	if err != nil || BuildOf(o) == BuildOf(k.live) {
 		return nil
 	}
 	how := "its Pod template is not the same"

@@ -21,7 +21,7 @@ func TestBuildOf(t *testing.T) {
 		if err := o.UnmarshalJSON([]byte(text)); err != nil {
 			t.Fatal(err)
 		}
-		return buildOf(o)
+		return BuildOf(o)
 	}
 	before := of(`{"labels":{"app":"web"}}`, `"image":"web:1","resources":{}`)
 	for name, c := range map[string]struct {
@@ -43,7 +43,7 @@ func TestBuildOf(t *testing.T) {
 // Trials remove the requests of the whole Pod, which is no deploy.
 func TestBuildWithoutPodLevelRequests(t *testing.T) {
 	of := func(resources string) string {
-		return buildOf(objects.Of(parse(t, `{"spec":{"template":{"spec":{`+resources+`"containers":[{"name":"app"}]}}}}`)))
+		return BuildOf(objects.Of(parse(t, `{"spec":{"template":{"spec":{`+resources+`"containers":[{"name":"app"}]}}}}`)))
 	}
 	if of(`"resources":{"requests":{"cpu":"1"},"limits":{"cpu":"2"}},`) != of(`"resources":{"limits":{"cpu":"2"}},`) || of(`"resources":{"requests":{"cpu":"1"}},`) != of("") {
 		t.Error("it is taken for another build")

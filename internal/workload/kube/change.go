@@ -107,7 +107,7 @@ func (k *Kube) first(o objects.Object, e *objects.Edit, noted *record) (*record,
 func (k *held) newRecord(o objects.Object) *record {
 	r := &record{Version: recordVersion, Run: k.run}
 	if k.watch != nil {
-		r.Unready = !progressOf(k.target, o, k.watch.now().pods, "").done()
+		r.Unready = !ProgressOf(k.target, o, k.watch.now().pods, "").Done()
 	}
 	return r
 }

@@ -185,7 +185,7 @@ func (k *Copy) fails() error {
 	}
 	text := ""
 	for _, p := range of(k.watch.now().pods, k.mark) {
-		if podReady(p).IsZero() {
+		if ReadySince(p).IsZero() {
 			if wasOOMKilled(p) {
 				return nil
 			}

@@ -47,7 +47,7 @@ func CopyName(object string) string {
 
 // CopyLease is the name of the Lease that a run on a copy of object holds.
 func CopyLease(object string) string {
-	return Target{kind: deployment, Object: CopyName(object)}.lease()
+	return Target{kind: deployment, Object: CopyName(object)}.Lease()
 }
 
 func (t Target) PodPrefix() string {

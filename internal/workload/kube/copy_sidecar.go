@@ -28,7 +28,7 @@ type Sidecars struct {
 // LivePod is a Pod of the original; nil if there is none.
 func (k *Copy) LivePod(ctx context.Context) *core.Pod {
 	pods, _ := k.livePods(ctx) // then less is known
-	if at := slices.IndexFunc(pods, func(p *core.Pod) bool { return !podReady(p).IsZero() }); at >= 0 {
+	if at := slices.IndexFunc(pods, func(p *core.Pod) bool { return !ReadySince(p).IsZero() }); at >= 0 {
 		return pods[at]
 	}
 	return nil
@@ -151,7 +151,7 @@ func (k *Copy) SharesPodLimit(raised bool) bool {
 	for _, resource := range []trial.Resource{trial.CPU, trial.Memory} {
 		var sum int64
 		for _, c := range kubernetes.LongRunning(spec) {
-			most := trial.Settings{{Resources: inherited(spec, c)}}.Limit(trial.Limit{Resource: resource})
+			most := trial.Settings{{Resources: Inherited(spec, c)}}.Limit(trial.Limit{Resource: resource})
 			for _, r := range ranges {
 				if r.Container == c.Name && r.Resource == resource && slices.ContainsFunc(tuned, func(t scenarios.Container) bool { return t.Name == c.Name }) {
 					most = max(most, r.Max)

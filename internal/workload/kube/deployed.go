@@ -67,7 +67,7 @@ func complete(file scenarios.File, o objects.Object) (scenarios.File, error) {
 		}
 		named[i].Resources, named[i].Sidecar = kubernetes.Resources(live[at].Resources), kubernetes.IsSidecar(live[at])
 		if c.Tune {
-			named[i].Resources = inherited(t.Spec, live[at])
+			named[i].Resources = Inherited(t.Spec, live[at])
 		}
 	}
 	for _, l := range live {
@@ -114,7 +114,7 @@ func (k *deployed) Unready(ctx context.Context) (string, error) {
 }
 
 func unready(t Target, o objects.Object, pods []*core.Pod) string {
-	s := progressOf(t, o, pods, "")
+	s := ProgressOf(t, o, pods, "")
 	if s.Ready*10 >= s.Want*9 {
 		return ""
 	}
@@ -122,7 +122,7 @@ func unready(t Target, o objects.Object, pods []*core.Pod) string {
 	if why := kubernetes.PodsRefused(o.Unstructured); why != "" {
 		text += "\n  " + why
 	}
-	waiting := slices.DeleteFunc(of(pods, ""), func(p *core.Pod) bool { return !podReady(p).IsZero() })
+	waiting := slices.DeleteFunc(of(pods, ""), func(p *core.Pod) bool { return !ReadySince(p).IsZero() })
 	for _, p := range waiting[:min(len(waiting), podsShown)] {
 		text += fmt.Sprintf("\n  Pod %s: %s", p.Name, whyUnready(p))
 	}
@@ -135,7 +135,7 @@ func (k *deployed) Live(ctx context.Context) ([]workload.Instance, error) {
 	if err != nil {
 		return nil, err
 	}
-	pods = slices.DeleteFunc(pods, func(p *core.Pod) bool { return p.DeletionTimestamp != nil || podReady(p).IsZero() })
+	pods = slices.DeleteFunc(pods, func(p *core.Pod) bool { return p.DeletionTimestamp != nil || ReadySince(p).IsZero() })
 	if len(pods) == 0 {
 		return nil, fmt.Errorf("%s has no Pod that is Ready", k.original)
 	}
@@ -226,7 +226,7 @@ func (k *deployed) running(replica int, pod *core.Pod, container string) workloa
 		x.Address = hostPort(pod.Status.PodIP, k.file.Workload.Port)
 	}
 	s := statusOf(pod, container)
-	if c, ok := settingsIn(pod.Spec).Of(container); ok {
+	if c, ok := SettingsIn(pod.Spec).Of(container); ok {
 		if s.Resources != nil {
 			c.Resources = kubernetes.Resources(*s.Resources)
 		}
@@ -248,4 +248,9 @@ func (k *deployed) podsOf(ctx context.Context, selector string) (all []*core.Pod
 		all = append(all, &list.Items[i])
 	}
 	return all, nil
+}
+
+// PodsOf lists the Pods that belong to o, which t names.
+func PodsOf(ctx context.Context, c *kubernetes.Client, t Target, o objects.Object) ([]*core.Pod, error) {
+	return (&deployed{cluster: c, original: t, live: o}).livePods(ctx)
 }

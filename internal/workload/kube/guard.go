@@ -49,7 +49,7 @@ func (g Guard) Watch(ctx context.Context) error {
 				return err
 			}
 		}
-		_, held, err = kubernetes.HolderOf(ctx, g.Client, g.Target.Namespace, g.Target.lease())
+		_, held, err = kubernetes.HolderOf(ctx, g.Client, g.Target.Namespace, g.Target.Lease())
 	}
 	return err
 }
@@ -68,7 +68,7 @@ func (g Guard) inherit(ctx context.Context, c *kubernetes.Client, namespace, nam
 func (g Guard) await(ctx context.Context) (held bool, err error) {
 	told := false
 	for began := time.Now(); time.Since(began) < leasedWithin; {
-		h, held, err := kubernetes.HolderOf(ctx, g.Client, g.Target.Namespace, g.Target.lease())
+		h, held, err := kubernetes.HolderOf(ctx, g.Client, g.Target.Namespace, g.Target.Lease())
 		if err != nil && (!apierrors.IsForbidden(err) || time.Since(began) > grantedWithin) {
 			return false, err
 		}

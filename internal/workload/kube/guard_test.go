@@ -24,19 +24,19 @@ func TestRestartedGuardResumes(t *testing.T) {
 			Dynamic: dynamic.NewSimpleDynamicClientWithCustomListKinds(runtime.NewScheme(), map[schema.GroupVersionResource]string{}, &made.Unstructured)}
 		g := Guard{Client: c, Target: Target{kind: deployment, Namespace: "n", Object: made.GetName()}, Run: "R",
 			Watching: func() error { return nil }, Say: func(string) {}, Also: func(context.Context, Target) error { return nil }}
-		dead, err := kubernetes.Acquire(t.Context(), c, "n", g.Target.lease(), g.Run, nil)
+		dead, err := kubernetes.Acquire(t.Context(), c, "n", g.Target.Lease(), g.Run, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
 		dead.Stop()
-		first, err := g.inherit(t.Context(), c, "n", g.Target.lease(), "any", nil)
+		first, err := g.inherit(t.Context(), c, "n", g.Target.Lease(), "any", nil)
 		if err != nil {
 			t.Fatal(err)
 		}
 		first.Stop()
 
 		err = g.Watch(t.Context())
-		_, held, leaseErr := kubernetes.HolderOf(t.Context(), c, "n", g.Target.lease())
+		_, held, leaseErr := kubernetes.HolderOf(t.Context(), c, "n", g.Target.Lease())
 		if _, gone := g.Target.Store(c).Read(t.Context(), made.GetName()); gone == nil || held || errors.Join(err, leaseErr) != nil {
 			t.Errorf("the copy is left: %v, the Lease: %v (%v, %v)", gone == nil, held, err, leaseErr)
 		}

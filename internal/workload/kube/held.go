@@ -40,7 +40,7 @@ func (k *held) Target() Target { return k.target }
 type acquirer func(ctx context.Context, c *kubernetes.Client, namespace, name, run string, waiting func(kubernetes.Holder)) (*kubernetes.Lease, error)
 
 func (k *held) acquire(ctx context.Context, by acquirer) (err error) {
-	k.lease, err = by(ctx, k.client, k.target.Namespace, k.target.lease(), k.run, func(h kubernetes.Holder) {
+	k.lease, err = by(ctx, k.client, k.target.Namespace, k.target.Lease(), k.run, func(h kubernetes.Holder) {
 		k.say(fmt.Sprintf("%s: %s holds the lease; waiting to see whether it is alive", k.target, h))
 	})
 	return err

@@ -63,8 +63,8 @@ func ParseTarget(namespace, text string) (Target, error) {
 // String is the name for kubectl, without the namespace.
 func (t Target) String() string { return t.Short + "/" + t.Object }
 
-// lease is the name of the Lease that keeps other runs away.
-func (t Target) lease() string { return "plimsoll-" + t.Short + "-" + t.Object }
+// Lease is the name of the Lease that keeps other runs away.
+func (t Target) Lease() string { return "plimsoll-" + t.Short + "-" + t.Object }
 
 // Store holds the objects of its kind and namespace.
 func (t Target) Store(c *kubernetes.Client) objects.Store {

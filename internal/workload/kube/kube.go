@@ -167,7 +167,7 @@ func (k *Kube) keeps(settings trial.Settings) bool {
 	pods := of(now.pods, k.mark)
 	return before != nil && len(pods) == len(*before) && len(pods) == cmp.Or(k.scaled, len(pods)) && slices.Equal(k.settings, settings) &&
 		!slices.ContainsFunc(pods, func(p *core.Pod) bool { return restartsOf(p) > 0 || !slices.Contains(*before, p.UID) }) &&
-		progressOf(k.target, now.object, now.pods, k.mark).done() && len(foreign(now.object, now.gone)) == 0 && len(k.readBack(pods)) == 0
+		ProgressOf(k.target, now.object, now.pods, k.mark).Done() && len(foreign(now.object, now.gone)) == 0 && len(k.readBack(pods)) == 0
 }
 
 // Instances orders replicas by the names of their Pods when they became Ready; a Pod that is gone keeps its place.

@@ -82,7 +82,7 @@ func (k *Live) begin(ctx context.Context) error {
 
 func (k *Live) await(ctx context.Context) (bool, error) {
 	return k.awaitRollout(ctx, func(pods []*core.Pod, why string, _ error) error {
-		if why == "" || slices.ContainsFunc(pods, func(p *core.Pod) bool { return !podReady(p).IsZero() }) {
+		if why == "" || slices.ContainsFunc(pods, func(p *core.Pod) bool { return !ReadySince(p).IsZero() }) {
 			return nil
 		}
 		return fmt.Errorf("%s serves nobody, because its new Pods can't run: %s", k.target, why)

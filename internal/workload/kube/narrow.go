@@ -51,7 +51,7 @@ func (k *Kube) Made(ctx context.Context, settings trial.Settings) trial.Settings
 	}
 	settings = slices.Clone(settings)
 	for i, s := range settings {
-		if got, ok := settingsIn(pod.Spec).Of(s.Container); ok && got.Resources != requested(s.Resources) {
+		if got, ok := SettingsIn(pod.Spec).Of(s.Container); ok && got.Resources != requested(s.Resources) {
 			settings[i] = got
 		}
 	}
@@ -91,7 +91,7 @@ func (k *Kube) withRequestsOf(made *core.Pod, asked trial.Settings) (_ trial.Set
 			k.podDiffers(made, s.Container, s) == "" {
 			continue
 		}
-		got, _ := settingsIn(made.Spec).Of(s.Container)
+		got, _ := SettingsIn(made.Spec).Of(s.Container)
 		want := requested(s.Resources)
 		asked[i].CPURequest, asked[i].MemoryRequest = max(want.CPURequest, got.CPURequest), max(want.MemoryRequest, got.MemoryRequest)
 		if k.podDiffers(made, s.Container, asked[i]) != "" {
@@ -145,7 +145,7 @@ func smallest(goal trial.Goal) trial.Settings {
 
 // raisedBy compares a Pod with what was asked for.
 func raisedBy(made *core.Pod, goal trial.Goal, asked trial.Settings) []trial.Range {
-	got := settingsIn(made.Spec)
+	got := SettingsIn(made.Spec)
 	var all []trial.Range
 	for _, c := range asked {
 		for _, r := range []trial.Resource{trial.CPU, trial.Memory} {

@@ -232,3 +232,13 @@ func forget(o objects.Object, e *objects.Edit) error {
 	disown(e)
 	return nil
 }
+
+// AutoscalerResource is false for a kind that is no autoscaler.
+func AutoscalerResource(kind string) (schema.GroupVersionResource, bool) {
+	for _, s := range scalers() {
+		if s.Name == kind {
+			return s.Resource, true
+		}
+	}
+	return schema.GroupVersionResource{}, false
+}

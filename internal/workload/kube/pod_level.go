@@ -21,9 +21,9 @@ func podLevel(spec core.PodSpec) scenarios.Resources {
 	return kubernetes.Resources(*cmp.Or(spec.Resources, &core.ResourceRequirements{}))
 }
 
-// inherited returns the resources of a container with the Pod's limits where it has none, as the kubelet enforces them. Then it
+// Inherited returns the resources of a container with the Pod's limits where it has none, as the kubelet enforces them. Then it
 // also needs a request, or the limit would be taken for one: a share of what the others leave of the Pod's.
-func inherited(spec core.PodSpec, c core.Container) scenarios.Resources {
+func Inherited(spec core.PodSpec, c core.Container) scenarios.Resources {
 	r, pod, taken := kubernetes.Resources(c.Resources), requested(podLevel(spec)), requestsBeside(spec, c.Name)
 	containers := len(kubernetes.LongRunning(spec))
 	if r.CPULimit == 0 && pod.CPULimit > 0 {
@@ -38,7 +38,7 @@ func inherited(spec core.PodSpec, c core.Container) scenarios.Resources {
 
 // requestsBeside is the sum of the other containers' requests.
 func requestsBeside(spec core.PodSpec, container string) (sum scenarios.Resources) {
-	for _, c := range settingsIn(spec) {
+	for _, c := range SettingsIn(spec) {
 		if r := requested(c.Resources); c.Container != container {
 			sum.CPURequest, sum.MemoryRequest = sum.CPURequest+r.CPURequest, sum.MemoryRequest+r.MemoryRequest
 		}
@@ -65,7 +65,7 @@ func withinPod(spec core.PodSpec, tuned int64) (all []trial.Range) {
 
 // overriding are the Pod's requests that would hide those of settings.
 func overriding(spec core.PodSpec, tuned []scenarios.Container, settings trial.Settings) (all []trial.Resource) {
-	pod, now := trial.Settings{{Resources: podLevel(spec)}}, settingsIn(spec)
+	pod, now := trial.Settings{{Resources: podLevel(spec)}}, SettingsIn(spec)
 	for _, r := range []trial.Resource{trial.CPU, trial.Memory} {
 		if pod.Request(trial.Limit{Resource: r}) > 0 && slices.ContainsFunc(tuned, func(c scenarios.Container) bool {
 			l := trial.Limit{Container: c.Name, Resource: r}

@@ -25,7 +25,7 @@ func TestPodLevelLimitsBoundTheSearch(t *testing.T) {
 		t.Errorf("%+v, want %+v", got, want)
 	}
 	// (500m − 100m)/2 and 200Mi/2
-	if got := inherited(template.Spec, template.Spec.Containers[0]); got != (scenarios.Resources{CPURequest: 200, CPULimit: 1000, MemoryRequest: 100 << 20, MemoryLimit: 256 << 20}) {
+	if got := Inherited(template.Spec, template.Spec.Containers[0]); got != (scenarios.Resources{CPURequest: 200, CPULimit: 1000, MemoryRequest: 100 << 20, MemoryLimit: 256 << 20}) {
 		t.Errorf("the container has %+v", got)
 	}
 }

@@ -46,7 +46,7 @@ func ReadPresent(ctx context.Context, c *kubernetes.Client, t Target) (p Present
 }
 
 // Settings are the requests and limits of its Pod template.
-func (p Present) Settings() trial.Settings { return settingsIn(p.Template.Spec) }
+func (p Present) Settings() trial.Settings { return SettingsIn(p.Template.Spec) }
 
 // LastChange finds among its revisions when it got its present requests and limits, and which it had before. before is nil if no
 // revision that is kept has others.
@@ -69,7 +69,7 @@ func (p Present) LastChange(ctx context.Context) (at time.Time, before trial.Set
 			return at, nil, fmt.Errorf("%s %s: %w", revision.GetKind(), revision.GetName(), err)
 		}
 		made := revision.GetCreationTimestamp().Time
-		if settings := settingsIn(spec); !slices.Equal(settings, p.Settings()) {
+		if settings := SettingsIn(spec); !slices.Equal(settings, p.Settings()) {
 			if at.Before(made) { // a rollback uses an old revision again
 				at = p.oldestPod()
 			}
@@ -84,7 +84,7 @@ func (p Present) LastChange(ctx context.Context) (at time.Time, before trial.Set
 func (p Present) oldestPod() time.Time {
 	oldest := time.Now()
 	for _, pod := range p.Pods {
-		own := settingsIn(pod.Spec)
+		own := SettingsIn(pod.Spec)
 		differs := func(want trial.ContainerSettings) bool {
 			has, _ := own.Of(want.Container)
 			return want.CPULimit != 0 && has.CPULimit != want.CPULimit || want.MemoryLimit != 0 && has.MemoryLimit != want.MemoryLimit

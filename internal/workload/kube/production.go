@@ -103,7 +103,7 @@ func (p *Production) look(ctx context.Context) (why string, err error) {
 	p.seen = map[types.UID]served{}
 	for uid, pod := range now {
 		if pod.DeletionTimestamp == nil {
-			p.seen[uid] = served{pod.Name, !podReady(pod).IsZero(), restartsOf(pod)}
+			p.seen[uid] = served{pod.Name, !ReadySince(pod).IsZero(), restartsOf(pod)}
 		}
 	}
 	return "", nil
@@ -116,7 +116,7 @@ func (was served) worse(pod *core.Pod) string {
 		return ""
 	case restartsOf(pod) > was.restarts:
 		return fmt.Sprintf("live Pod %s restarted", pod.Name)
-	case podReady(pod).IsZero():
+	case ReadySince(pod).IsZero():
 		return fmt.Sprintf("live Pod %s is no longer Ready", pod.Name)
 	}
 	return ""
@@ -139,7 +139,7 @@ func (k *deployed) fewer(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	now := progressOf(k.original, o, pods, "")
+	now := ProgressOf(k.original, o, pods, "")
 	if now.Ready >= now.Want {
 		return "", nil
 	}

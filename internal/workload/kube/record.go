@@ -275,3 +275,9 @@ func original(o objects.Object) (objects.Object, error) {
 	o.Object = e.Object
 	return o, err
 }
+
+// LeftChanged is true if o has the record of a run that did not restore it.
+func LeftChanged(o objects.Object) (bool, error) {
+	r, err := recordOf(o.Object)
+	return r != nil, err
+}

@@ -59,7 +59,7 @@ func (k *Kube) dryPod(ctx context.Context, o objects.Object) (asked, made *core.
 // changedPod says how the cluster changes the tuned containers of a new Pod, and who may do that.
 func (k *Kube) changedPod(ctx context.Context, asked core.PodSpec, made *core.Pod) error {
 	for _, c := range k.file.Workload.Containers {
-		if want, ok := settingsIn(asked).Of(c.Name); ok && c.Tune {
+		if want, ok := SettingsIn(asked).Of(c.Name); ok && c.Tune {
 			if text := k.podDiffers(made, c.Name, want); text != "" {
 				return fmt.Errorf("the cluster would change its Pods: container %s %s; %s%s. Exempt it from that, or set tuning.bounds to what is left as it is",
 					c.Name, text, suspect(made), k.webhooks(ctx))
@@ -133,15 +133,23 @@ func (k *held) replaceStuck(ctx context.Context, o objects.Object) error {
 	}
 	mark, _ := markPath.At(o.Object).(string)
 	for _, p := range k.watch.now().pods {
-		if p.Annotations[trialAnnotation] == mark || !podReady(p).IsZero() || p.DeletionTimestamp != nil {
+		if p.Annotations[trialAnnotation] == mark || !ReadySince(p).IsZero() || p.DeletionTimestamp != nil {
 			continue
 		}
-		err := kubernetes.Retry(ctx, func(ctx context.Context) error {
-			return k.client.Typed.CoreV1().Pods(p.Namespace).Delete(ctx, p.Name, meta.DeleteOptions{Preconditions: &meta.Preconditions{UID: &p.UID}})
-		})
-		if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
+		if err := DeletePod(ctx, k.client, p); err != nil {
 			return fmt.Errorf("delete Pod %s, which blocks %s: %w", p.Name, k.target, err)
 		}
 	}
 	return nil
+}
+
+// DeletePod takes one that is gone or replaced for deleted.
+func DeletePod(ctx context.Context, c *kubernetes.Client, p *core.Pod) error {
+	err := kubernetes.Retry(ctx, func(ctx context.Context) error {
+		return c.Typed.CoreV1().Pods(p.Namespace).Delete(ctx, p.Name, meta.DeleteOptions{Preconditions: &meta.Preconditions{UID: &p.UID}})
+	})
+	if apierrors.IsNotFound(err) || apierrors.IsConflict(err) {
+		return nil
+	}
+	return err
 }

@@ -187,7 +187,7 @@ func (k *held) awaitObserved(ctx context.Context, o objects.Object) error {
 	}
 	for {
 		now := k.watch.now()
-		if now.gone || now.object.GetGeneration() >= o.GetGeneration() && progressOf(k.target, now.object, now.pods, "").Observed {
+		if now.gone || now.object.GetGeneration() >= o.GetGeneration() && ProgressOf(k.target, now.object, now.pods, "").Observed {
 			return nil
 		}
 		if err := now.wait(ctx, pollInterval); err != nil {
@@ -213,8 +213,8 @@ func (k *held) awaitOriginal(ctx context.Context, o objects.Object, unready bool
 		if now.object.GetGeneration() < o.GetGeneration() {
 			now.object = o // the watch has not seen the change yet
 		}
-		s := progressOf(k.target, now.object, now.pods, "")
-		if now.gone || s.done() || unready && s.Observed && s.Old == 0 {
+		s := ProgressOf(k.target, now.object, now.pods, "")
+		if now.gone || s.Done() || unready && s.Observed && s.Old == 0 {
 			return nil
 		}
 		if err := now.wait(ctx, pollInterval); err != nil {

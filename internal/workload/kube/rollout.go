@@ -14,7 +14,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
-type progress struct {
+// Progress is how far a rollout has come.
+type Progress struct {
 	// Observed: the controller has seen the newest template.
 	Observed bool
 	// Want is the wanted number of Pods; New and Ready count those of the newest template.
@@ -23,11 +24,12 @@ type progress struct {
 	Old int
 }
 
-func (s progress) done() bool {
+// Done is true once only the new Pods are left, and all are Ready.
+func (s Progress) Done() bool {
 	return s.Observed && s.Old == 0 && s.New == s.Want && s.Ready == s.Want
 }
 
-func (s progress) String() string {
+func (s Progress) String() string {
 	text := fmt.Sprintf("%d of %d new Pods are Ready", s.Ready, s.Want)
 	if s.Old > 0 {
 		text += fmt.Sprintf(", %d old ones are still there", s.Old)
@@ -38,10 +40,10 @@ func (s progress) String() string {
 	return text
 }
 
-// progressOf counts Pods for the template with mark, "" for the original one. A Deployment's own status is complete
+// ProgressOf counts Pods for the template with mark, "" for the original one. A Deployment's own status is complete
 // while old Pods still run and use the node.
-func progressOf(t Target, o objects.Object, pods []*core.Pod, mark string) progress {
-	s := progress{Want: int(o.Number(1, "spec", "replicas"))}
+func ProgressOf(t Target, o objects.Object, pods []*core.Pod, mark string) Progress {
+	s := Progress{Want: int(o.Number(1, "spec", "replicas"))}
 	if t.OnEveryNode {
 		s.Want = int(o.Number(0, "status", "desiredNumberScheduled"))
 	}
@@ -58,7 +60,7 @@ func progressOf(t Target, o objects.Object, pods []*core.Pod, mark string) progr
 			s.Old++
 		default:
 			s.New++
-			if !podReady(p).IsZero() {
+			if !ReadySince(p).IsZero() {
 				s.Ready++
 			}
 		}
@@ -78,8 +80,8 @@ func of(pods []*core.Pod, mark string) []*core.Pod {
 	return all
 }
 
-// crashes of a container before its Pod is Ready until the trial gives up
-const crashes = 3
+// MostCrashes is how often a container may end before its Pod is Ready.
+const MostCrashes = 3
 
 // hopeless is true once a container that is not Ready was OOM-killed, or has ended twice. The trial is lost then, and the kubelet
 // would wait 10 and 20 seconds before the next starts.
@@ -116,11 +118,11 @@ func created(p *core.Pod) bool {
 // failing says why a Pod will not become Ready in time; "" if it still may.
 func failing(pods []*core.Pod, started map[types.UID]time.Time, limit time.Duration, now time.Time) string {
 	for _, p := range pods {
-		if !podReady(p).IsZero() {
+		if !ReadySince(p).IsZero() {
 			continue
 		}
 		for _, s := range kubernetes.ContainerStatuses(p) {
-			if s.RestartCount >= crashes {
+			if s.RestartCount >= MostCrashes {
 				return fmt.Sprintf("container %s of Pod %s ended %d times", s.Name, p.Name, s.RestartCount)
 			}
 		}
@@ -142,7 +144,7 @@ func startup(pods []*core.Pod) time.Duration {
 				began = r.StartedAt.Time
 			}
 		}
-		if ready := podReady(p); !ready.IsZero() && !began.IsZero() {
+		if ready := ReadySince(p); !ready.IsZero() && !began.IsZero() {
 			slowest = max(slowest, ready.Sub(began))
 		}
 	}
@@ -179,8 +181,8 @@ func creating(pods []*core.Pod) string {
 	return ""
 }
 
-// podReady returns when pod became Ready; zero if it is not.
-func podReady(pod *core.Pod) time.Time {
+// ReadySince returns when pod became Ready; zero if it is not.
+func ReadySince(pod *core.Pod) time.Time {
 	if c := kubernetes.Condition(pod, core.PodReady, core.ConditionTrue); c != nil {
 		return c.LastTransitionTime.Time
 	}
@@ -195,3 +197,6 @@ func statusOf(pod *core.Pod, container string) (s core.ContainerStatus) {
 	}
 	return s
 }
+
+// Running are the Pods that no trial has made, and that have not ended.
+func Running(pods []*core.Pod) []*core.Pod { return of(pods, "") }

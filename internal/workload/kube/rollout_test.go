@@ -59,8 +59,8 @@ func TestRolloutIsDone(t *testing.T) {
 		{"a node is without", `{"metadata":{"generation":1},"spec":{},"status":{"observedGeneration":1,"desiredNumberScheduled":3}}`, "RR", daemonSet, false},
 	} {
 		o := objects.Of(parse(t, c.object))
-		if s := progressOf(Target{kind: c.kind}, o, pods(c.pods), "R-2"); s.done() != c.done {
-			t.Errorf("%s: done %v, want %v (%s)", c.name, s.done(), c.done, s)
+		if s := ProgressOf(Target{kind: c.kind}, o, pods(c.pods), "R-2"); s.Done() != c.done {
+			t.Errorf("%s: done %v, want %v (%s)", c.name, s.Done(), c.done, s)
 		}
 	}
 }
@@ -70,7 +70,7 @@ func TestFailing(t *testing.T) {
 	late := pods("n")[0]
 	late.UID = "late"
 	looping := pods("n")[0]
-	looping.Status.ContainerStatuses = []core.ContainerStatus{{Name: "app", RestartCount: crashes}}
+	looping.Status.ContainerStatuses = []core.ContainerStatus{{Name: "app", RestartCount: MostCrashes}}
 	started := map[types.UID]time.Time{"late": now.Add(-31 * time.Second)}
 	for name, c := range map[string]struct {
 		pod  *core.Pod

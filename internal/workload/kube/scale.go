@@ -1,9 +1,7 @@
 package kube
 
 import (
-	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	core "k8s.io/api/core/v1"
@@ -36,27 +34,4 @@ func (k *Kube) writeScale(r *record, e *objects.Edit) error {
 func (k *Copy) Injected() bool {
 	own := len(kubernetes.LongRunning(k.Pod().Spec))
 	return slices.ContainsFunc(k.current(), func(p *core.Pod) bool { return len(kubernetes.LongRunning(p.Spec)) > own })
-}
-
-// applyReplicas adds the replicas of a result to e, and returns the change as text. fewer is true if it left them for later: a followed
-// rollout first replaces all Pods, or too few of the old size would serve meanwhile.
-func (a Applying) applyReplicas(o objects.Object, e *objects.Edit) (changes []string, fewer bool, err error) {
-	now, want := o.Number(1, "spec", "replicas"), int64(a.Replicas)
-	switch {
-	case want == 0 || want == now:
-		return nil, false, nil
-	case want < now && a.Patience > 0 && len(e.Ops) > 0:
-		return []string{fmt.Sprintf("replicas %d → %d, after the rollout", now, want)}, true, nil
-	}
-	return []string{fmt.Sprintf("replicas %d → %d", now, want)}, false, e.Put(replicasPath, want, 0)
-}
-
-func (k *held) setReplicas(ctx context.Context, replicas int) error {
-	ctx, cancel := context.WithTimeout(ctx, callTime)
-	defer cancel()
-	_, err := k.objects.Change(ctx, k.target.Object, func(_ objects.Object, e *objects.Edit) error { return e.Put(replicasPath, int64(replicas), 0) })
-	if err != nil {
-		return fmt.Errorf("%s has its new Pods, and could not be scaled to %d: %w", k.target, replicas, err)
-	}
-	return nil
 }

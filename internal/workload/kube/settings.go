@@ -46,7 +46,7 @@ func write(r *record, e *objects.Edit, spec core.PodSpec, tuned []scenarios.Cont
 		if !ok {
 			return fmt.Errorf("no settings for container %s", c.Name)
 		}
-		at := objects.Path{"spec", "template", "spec", listOf(spec, c.Name), "[" + c.Name + "]", "resources"}
+		at := ResourcesPath(spec, c.Name)
 		for _, x := range []struct {
 			of, name string
 			value    any
@@ -67,7 +67,8 @@ func write(r *record, e *objects.Edit, spec core.PodSpec, tuned []scenarios.Cont
 	return nil
 }
 
-func settingsIn(spec core.PodSpec) (all trial.Settings) {
+// SettingsIn are the requests and limits of the containers that run as long as the Pod.
+func SettingsIn(spec core.PodSpec) (all trial.Settings) {
 	for _, c := range kubernetes.LongRunning(spec) {
 		all = append(all, trial.ContainerSettings{Container: c.Name, Resources: kubernetes.Resources(c.Resources)})
 	}
@@ -99,4 +100,23 @@ func differs(want scenarios.Resources, spec core.ResourceRequirements, status *c
 
 func inWords(r scenarios.Resources) string {
 	return fmt.Sprintf("CPU %v/%v and memory %v/%v (request/limit)", r.CPURequest, r.CPULimit, r.MemoryRequest, r.MemoryLimit)
+}
+
+// WriteSettings changes these containers without a record. It returns the requests of the whole Pod that it removes, because they
+// would hide the new ones.
+func WriteSettings(e *objects.Edit, spec core.PodSpec, settings trial.Settings) (removed map[trial.Resource]int64, err error) {
+	var containers []scenarios.Container
+	for _, s := range settings {
+		containers = append(containers, scenarios.Container{Name: s.Container, Tune: true})
+	}
+	removed = map[trial.Resource]int64{}
+	for _, r := range overriding(spec, containers, settings) {
+		removed[r] = trial.Settings{{Resources: podLevel(spec)}}.Request(trial.Limit{Resource: r})
+	}
+	return removed, write(&record{}, e, spec, containers, settings)
+}
+
+// ResourcesPath leads to the requests and limits of a container in the Pod template.
+func ResourcesPath(spec core.PodSpec, container string) objects.Path {
+	return objects.Path{"spec", "template", "spec", listOf(spec, container), "[" + container + "]", "resources"}
 }

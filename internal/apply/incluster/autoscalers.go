@@ -1,11 +1,10 @@
-package kube
+package incluster
 
 import (
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -14,11 +13,12 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/shell"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// Autoscalers are changes that the cluster would accept.
-type Autoscalers []autoscalerChange
+// autoscalers are changes that the cluster would accept.
+type autoscalers []autoscalerChange
 
 // autoscalerChange has two merge patches.
 type autoscalerChange struct {
@@ -29,9 +29,9 @@ type autoscalerChange struct {
 	flags string
 }
 
-// PrepareAutoscalers changes nothing. It refuses an autoscaler that somebody would revert.
-func PrepareAutoscalers(ctx context.Context, c *kubernetes.Client, namespace string, changes []trial.AutoscalerChange) (Autoscalers, error) {
-	var all Autoscalers
+// prepareAutoscalers changes nothing. It refuses an autoscaler that somebody would revert.
+func prepareAutoscalers(ctx context.Context, c *kubernetes.Client, namespace string, changes []trial.AutoscalerChange) (autoscalers, error) {
+	var all autoscalers
 	for _, change := range changes {
 		one, err := prepareAutoscaler(ctx, c, namespace, change)
 		if err != nil {
@@ -44,11 +44,11 @@ func PrepareAutoscalers(ctx context.Context, c *kubernetes.Client, namespace str
 
 func prepareAutoscaler(ctx context.Context, c *kubernetes.Client, namespace string, change trial.AutoscalerChange) (autoscalerChange, error) {
 	one := autoscalerChange{AutoscalerChange: change, flags: c.Context.Flags(namespace)}
-	i := slices.IndexFunc(scalers(), func(s scaler) bool { return s.Name == change.Kind })
-	if i < 0 {
+	resource, known := kube.AutoscalerResource(change.Kind)
+	if !known {
 		return one, errors.New("it is no autoscaler")
 	}
-	one.in = objects.StoreOf(c, scalers()[i].Resource, namespace)
+	one.in = objects.StoreOf(c, resource, namespace)
 	o, err := one.in.Read(ctx, change.Name)
 	if err != nil {
 		return one, err
@@ -87,18 +87,18 @@ func (a autoscalerChange) send(ctx context.Context, patch []byte, dryRun ...stri
 	})
 }
 
-// Apply makes all changes, or none.
-func (all Autoscalers) Apply(ctx context.Context) error {
+// apply makes all changes, or none.
+func (all autoscalers) apply(ctx context.Context) error {
 	for i, a := range all {
 		if err := a.send(ctx, a.do); err != nil {
-			return errors.Join(fmt.Errorf("change %s %s: %w", a.Kind, a.Name, err), all[:i+1].Undo(ctx))
+			return errors.Join(fmt.Errorf("change %s %s: %w", a.Kind, a.Name, err), all[:i+1].undo(ctx))
 		}
 	}
 	return nil
 }
 
-// Undo also works after ctx is cancelled.
-func (all Autoscalers) Undo(ctx context.Context) (err error) {
+// undo also works after ctx is cancelled.
+func (all autoscalers) undo(ctx context.Context) (err error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTime)
 	defer cancel()
 	for _, a := range all {
@@ -109,8 +109,8 @@ func (all Autoscalers) Undo(ctx context.Context) (err error) {
 	return err
 }
 
-// UndoCommands do what Undo does.
-func (all Autoscalers) UndoCommands() (commands []string) {
+// undoCommands do what undo does.
+func (all autoscalers) undoCommands() (commands []string) {
 	for _, a := range all {
 		commands = append(commands, a.undoCommand())
 	}

@@ -1,4 +1,4 @@
-package cluster
+package apply
 
 import (
 	"strings"
@@ -30,9 +30,9 @@ func TestFit(t *testing.T) {
 		"it fits":                   {func(*world) {}, "", ""},
 		"by another address":        {func(w *world) { w.Snapshot.Origin.Server = "https://vpn" }, "", ""},
 		"deleted and made again":    {func(w *world) { w.Snapshot.Origin.UID = "2" }, "", ""},
-		"another image":             {func(w *world) { w.Snapshot.Origin.Images["app"] = "web:2" }, "image", "tested with web:1, and runs web:2"},
+		"another image":             {func(w *world) { w.Workload.Containers[0].Image = "web:2" }, "image", "tested with web:1, and runs web:2"},
 		"two years old":             {func(w *world) { w.Started = today.AddDate(-2, 0, 0) }, "age", "730 days ago"},
-		"resized since":             {func(w *world) { w.Workload.Containers[0].Resources.CPULimit = 500 }, "resources", "changed after the search"},
+		"resized since":             {func(w *world) { w.Workload.Containers[0].Resources.CPULimit = 500 }, "resources", "app CPU limit was 2000m when the search began, and is 500m now"},
 		"a heap above the limit":    {func(w *world) { w.Workload.Containers[0].Command = []string{"java", "-Xmx2g"} }, "heap", "-Xmx of container app is 2g"},
 		"a small heap":              {func(w *world) { w.Workload.Containers[0].Env = map[string]string{"GOMEMLIMIT": "20MiB"} }, "", ""},
 		"the HPA could never scale": {func(w *world) { w.HPAs = hpa(99) }, "autoscalers", "R3"},
@@ -55,12 +55,12 @@ func TestFit(t *testing.T) {
 					Goal: trial.Goal{Before: trial.Settings{{Container: "app", Resources: large}}, Limits: []trial.Searched{
 						{Limit: trial.Limit{Container: "app", Resource: trial.CPU}}, {Limit: trial.Limit{Container: "app", Resource: trial.Memory}}}}},
 				autoscaling.Snapshot{Origin: origin(), Workload: autoscaling.Workload{Replicas: new(4),
-					Containers: []autoscaling.Container{{Name: "app", Role: autoscaling.App, Resources: large}}}},
+					Containers: []autoscaling.Container{{Name: "app", Image: "web:1", Role: autoscaling.App, Resources: large}}}},
 			}
 			c.change(&w)
-			f := fitOf(w.Run, found, w.Snapshot, trial.Settings{{Container: "app", Resources: w.Workload.Containers[0].Resources}}, today)
-			if words := strings.Join(f.words(), ","); words != c.words || !strings.Contains(f.text(nil), c.says) {
-				t.Errorf("needs --allow %q, want %q, and to say %q:%s", words, c.words, c.says, f.text(nil))
+			f := Result{Report: w.Run, Settings: found}.Fit(w.Snapshot, trial.Settings{{Container: "app", Resources: w.Workload.Containers[0].Resources}}, today)
+			if words, _ := f.Refusal(); words != c.words || !strings.Contains(f.Text(), c.says) {
+				t.Errorf("needs --allow %q, want %q, and to say %q:%s", words, c.words, c.says, f.Text())
 			}
 		})
 	}

@@ -1,4 +1,4 @@
-package kube
+package incluster
 
 import (
 	"testing"
@@ -12,8 +12,7 @@ import (
 
 // A search of CPU alone leaves the memory as somebody has set it since.
 func TestAppliedIsWhatWasSearched(t *testing.T) {
-	o := objects.Of(parse(t, befores["all there"]))
-	o.SetKind("Deployment")
+	o := web()
 	e := objects.NewEdit(o.Object)
 	found := trial.Settings{{Container: "app", Resources: scenarios.Resources{CPURequest: 200, CPULimit: 400, MemoryRequest: 64 << 20, MemoryLimit: 64 << 20}}}
 	changes, err := applied(o, e, found, trial.Goal{Limits: []trial.Searched{{Limit: trial.Limit{Container: "app", Resource: trial.CPU}}}})
@@ -21,14 +20,14 @@ func TestAppliedIsWhatWasSearched(t *testing.T) {
 		t.Errorf("%v\n%s", err, diff)
 	}
 	want := map[string]any{"limits": map[string]any{"cpu": "400m", "memory": "1Gi"}, "requests": map[string]any{"cpu": "200m"}}
-	if diff := cmp.Diff(want, at().At(e.Object)); diff != "" {
+	if diff := cmp.Diff(want, resourcesOf(e)); diff != "" {
 		t.Errorf("resources (-want +got):\n%s", diff)
 	}
 }
 
 // The CPU that was tested becomes a request without a limit.
 func TestAppliedWithoutCPULimit(t *testing.T) {
-	o := objects.Of(parse(t, befores["all there"]))
+	o := web()
 	found := trial.Settings{{Container: "app", Resources: scenarios.Resources{CPURequest: 200, MemoryRequest: 64 << 20, MemoryLimit: 64 << 20}}}
 	goal := trial.Goal{Tuning: scenarios.Tuning{QoS: scenarios.NoCPULimit},
 		Limits: []trial.Searched{{Limit: trial.Limit{Container: "app", Resource: trial.CPU}}, {Limit: trial.Limit{Container: "app", Resource: trial.Memory}}}}
@@ -37,7 +36,17 @@ func TestAppliedWithoutCPULimit(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := map[string]any{"limits": map[string]any{"memory": "64Mi"}, "requests": map[string]any{"cpu": "200m", "memory": "64Mi"}}
-	if diff := cmp.Diff(want, at().At(e.Object)); diff != "" {
+	if diff := cmp.Diff(want, resourcesOf(e)); diff != "" {
 		t.Errorf("resources (-want +got):\n%s", diff)
 	}
+}
+
+func web() objects.Object {
+	type fields = map[string]any
+	app := fields{"name": "app", "resources": fields{"limits": fields{"cpu": "1", "memory": "1Gi"}, "requests": fields{"cpu": "1"}}}
+	return objects.Of(fields{"kind": "Deployment", "spec": fields{"template": fields{"spec": fields{"containers": []any{app}}}}})
+}
+
+func resourcesOf(e *objects.Edit) any {
+	return objects.Path{"spec", "template", "spec", "containers", "[app]", "resources"}.At(e.Object)
 }

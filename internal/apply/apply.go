@@ -1,0 +1,83 @@
+// Package apply makes the values of a search permanent. incluster/ writes them to a cluster, and gitops/ to a Git checkout. Both take
+// their refusals from here: apply.go has those that the report alone shows, and fit.go those that need the workload.
+package apply
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// The words of --allow.
+const (
+	AllowCluster     = "cluster"
+	AllowImage       = "image"
+	AllowAge         = "age"
+	AllowResources   = "resources"
+	AllowAutoscalers = "autoscalers"
+	AllowHeap        = "heap"
+)
+
+// CheckAllowed refuses a word that is none of these.
+func CheckAllowed(words []string) error {
+	known := []string{AllowCluster, AllowImage, AllowAge, AllowResources, AllowAutoscalers, AllowHeap}
+	for _, word := range words {
+		if word != "" && !slices.Contains(known, word) {
+			return fault.BadInput(fmt.Errorf("--allow: %q given; allowed: %s", word, strings.Join(known, ", ")))
+		}
+	}
+	return nil
+}
+
+// Result is a search whose values may be written, if they fit the workload.
+type Result struct {
+	Report   reports.Run
+	Settings trial.Settings
+	// Target gets the values. Its namespace is empty if neither the report nor the user names one.
+	Target kube.Target
+	// Allow are the words for what need not fit.
+	Allow []string
+}
+
+// Read reads the report at path. namespace replaces that of the report, unless it is empty.
+func Read(path, namespace string, allow []string) (r Result, err error) {
+	r.Allow = allow
+	if r.Report, err = runs.ReadReport(path); err != nil {
+		return r, err
+	}
+	if r.Settings, err = Applicable(r.Report, path); err != nil {
+		return r, err
+	}
+	w := r.Report.File.Workload
+	if namespace != "" && w.Namespace != "" && namespace != w.Namespace && !slices.Contains(allow, AllowCluster) {
+		return r, fault.WithRemedy(fault.BadInput(fmt.Errorf("-n %s given, but %s is for namespace %s", namespace, path, w.Namespace)),
+			fault.Allow("leave out -n, or", AllowCluster))
+	}
+	r.Target, err = kube.ParseTarget(cmp.Or(namespace, w.Namespace), w.Object)
+	return r, err
+}
+
+// Applicable are the settings of the containers that were searched. A live workload gets only what was confirmed under
+// the user's own traffic. path names the report in errors.
+func Applicable(r reports.Run, path string) (trial.Settings, error) {
+	switch assumed := r.File.Traffic.Assumed; {
+	case r.Simulated || r.File.Workload.Kind != scenarios.Kubernetes:
+		return nil, fault.BadInput(fmt.Errorf("%s is not about a workload in a cluster", path))
+	case r.Result == nil || !r.Result.Result.Verified:
+		return nil, fmt.Errorf("%s has no limits that a soak confirmed, so nothing is applied; \"plimsoll tune\" finds some", path)
+	case len(assumed) > 0:
+		return nil, fault.WithRemedy(fmt.Errorf("nothing is applied: plimsoll assumed the %s of %s, and a health check does less than the service; set them in its file",
+			strings.Join(assumed, " and "), path), fault.Remedy{Flag: "--rate", Text: ", or tune again with --path and --rate"})
+	}
+	return slices.DeleteFunc(slices.Clone(r.Result.Result.Settings), func(s trial.ContainerSettings) bool {
+		return !slices.ContainsFunc(r.Goal.Limits, func(l trial.Searched) bool { return l.Container == s.Container })
+	}), nil
+}

@@ -1,0 +1,194 @@
+package apply
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/runtimes"
+	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// maxAge is that of a result: traffic and data change, also if the image does not.
+const maxAge = 30 * 24 * time.Hour
+
+// Fit is what speaks against a result on a workload.
+type Fit struct {
+	// Autoscalers are the changes that the autoscalers need, as they are now.
+	Autoscalers []trial.AutoscalerChange
+
+	allowed []string
+	// ofSearch are the warnings of the result itself.
+	ofSearch   []string
+	warnings   []string
+	mismatches []mismatch
+}
+
+// mismatch stops the change, unless the user allows its word.
+type mismatch struct{ word, why string }
+
+// Warn adds what the user should know.
+func (f *Fit) Warn(format string, args ...any) {
+	f.warnings = append(f.warnings, fmt.Sprintf(format, args...))
+}
+
+// Refuse adds a reason not to write the result, which the user may allow with word.
+func (f *Fit) Refuse(word, format string, args ...any) {
+	f.mismatches = append(f.mismatches, mismatch{word, fmt.Sprintf(format, args...)})
+}
+
+// Fit compares the result with the workload of s, as a cluster has it or a checkout renders it. now is what its containers have, counted
+// as the search did. What a report lacks is only a warning. A new refusal is one more check here.
+func (r Result) Fit(s autoscaling.Snapshot, now trial.Settings, today time.Time) Fit {
+	f := Fit{allowed: r.Allow, ofSearch: r.Report.Result.Result.Warnings}
+	f.checkAge(r.Report.Started, today)
+	f.checkImages(r.Report.Origin, s)
+	if f.checkCluster(r, s) {
+		f.checkResources(r, now)
+	}
+	f.checkAutoscalers(r.Report, s)
+	f.checkReplicas(r.Report, s)
+	f.checkHeaps(r, s)
+	return f
+}
+
+func (f *Fit) checkAge(started, today time.Time) {
+	switch age := today.Sub(started); {
+	case started.IsZero():
+		f.Warn("the report does not say when the search ran")
+	case age > maxAge:
+		f.Refuse(AllowAge, "the search ran %.0f days ago, on %s", age.Hours()/24, started.Format(time.DateOnly))
+	}
+}
+
+func (f *Fit) checkImages(tested *trial.Origin, s autoscaling.Snapshot) {
+	if tested == nil {
+		f.Warn("the report does not say which cluster and image were tested")
+		return
+	}
+	for _, c := range s.Workload.Containers {
+		if was, known := tested.Images[c.Name]; known && was != c.Image {
+			f.Refuse(AllowImage, "container %s was tested with %s, and runs %s", c.Name, was, c.Image)
+		}
+	}
+}
+
+// checkCluster returns false if the search tested another object, whose requests and limits were never those of this one.
+func (f *Fit) checkCluster(r Result, s autoscaling.Snapshot) (same bool) {
+	switch was, is := r.Report.Origin, s.Origin; {
+	case is == nil: // a checkout does not say where it is deployed
+		return !slices.Contains(r.Allow, AllowCluster)
+	case was != nil && was.UID != is.UID && was.Server != is.Server:
+		f.Refuse(AllowCluster, "the search ran in the cluster at %s", was.Server)
+		return false
+	}
+	return r.Report.File.Workload.Namespace == s.Workload.Namespace
+}
+
+// checkResources refuses a value that is neither the one before the search nor its result: somebody has set it since.
+func (f *Fit) checkResources(r Result, now trial.Settings) {
+	before := r.Report.Goal.Before
+	for _, c := range r.Settings {
+		if _, known := before.Of(c.Container); !known {
+			continue
+		}
+		for _, resource := range []trial.Resource{trial.CPU, trial.Memory} {
+			l := trial.Limit{Container: c.Container, Resource: resource}
+			compare := func(bound string, value func(trial.Settings) int64) {
+				if is := value(now); is != value(before) && is != value(r.Settings) {
+					f.Refuse(AllowResources, "%s %s was %s when the search began, and is %s now", l, bound, resource.Text(value(before)), resource.Text(is))
+				}
+			}
+			compare("request", func(s trial.Settings) int64 { return cmp.Or(s.Request(l), s.Limit(l)) }) // as the cluster fills it in
+			compare("limit", func(s trial.Settings) int64 { return s.Limit(l) })
+		}
+	}
+}
+
+func (f *Fit) checkHeaps(r Result, s autoscaling.Snapshot) {
+	for _, c := range s.Workload.Containers {
+		if !r.Report.Goal.Derives(trial.Limit{Container: c.Name, Resource: trial.Memory}) {
+			continue
+		}
+		limits, _ := r.Settings.Of(c.Name)
+		for _, a := range runtimes.Overflowing(limits, c.Env, c.Command) {
+			f.Refuse(AllowHeap, "%s of container %s is %s: %s", a.Setting, c.Name, cmp.Or(a.Now, "not set"), a.Why)
+		}
+	}
+}
+
+// checkAutoscalers judges the result by the rules of compat, as the autoscalers are now. An error that the present values have too is not the
+// result's fault. Heap settings, R20, are judged apart.
+func (f *Fit) checkAutoscalers(report reports.Run, s autoscaling.Snapshot) {
+	before := autoscaling.Evaluate(s, nil).Findings
+	measured := autoscaling.FromTrials(report.File, report.Trials, *report.Result.Result)
+	after := autoscaling.Evaluate(s, measured)
+	if len(report.Result.Result.Autoscalers) > 0 { // fitted anew: a patch repeats whole lists, which may have changed since
+		set := autoscaling.Fit(s, measured)
+		after, f.Autoscalers = set.Report, set.Changes
+	}
+	for _, found := range after.Findings {
+		old := slices.ContainsFunc(before, found.Same)
+		switch text := fmt.Sprintf("%s, %s: %s", found.Rule, found.Object, found.Why); {
+		case found.Severity == autoscaling.Info, found.Rule == "R20":
+		case found.Severity == autoscaling.Error && !old:
+			f.Refuse(AllowAutoscalers, "%s; %s", text, found.Fix)
+		case !s.Offline: // a checkout shows too little for warnings
+			f.Warn("%s", text)
+		}
+	}
+	if s.Offline && report.Result.Result.Breaks() { // the checkout may lack what the search saw
+		f.Refuse(AllowAutoscalers, "the values conflict with an autoscaler, as \"plimsoll report\" shows")
+	}
+	if !s.Offline && after.Inconclusive() {
+		f.Warn("not all autoscalers and quotas could be read; \"plimsoll compat\" says which")
+	}
+	if c := report.Compat; c != nil && c.Coexistence != nil && c.Coexistence.Judgement == trial.Fail {
+		f.Refuse(AllowAutoscalers, "%s", reports.TogetherLine(*c.Coexistence, nil))
+	}
+}
+
+// Refusal is nil if all fits, or is allowed. words are all that --allow needs to write the result anyway.
+func (f *Fit) Refusal() (words string, why error) {
+	needed, reasons := slices.Clone(f.allowed), []string(nil)
+	for _, m := range f.mismatches {
+		if !slices.Contains(f.allowed, m.word) {
+			needed, reasons = append(needed, m.word), append(reasons, reports.Clean(m.why))
+		}
+	}
+	if len(reasons) == 0 {
+		return "", nil
+	}
+	return strings.Join(slices.Compact(slices.Sorted(slices.Values(needed))), ","), errors.New(strings.Join(reasons, "; "))
+}
+
+// Text has a line for each warning and mismatch, and begins with a line break.
+func (f *Fit) Text() (text string) {
+	for _, warning := range slices.Concat(f.ofSearch, f.warnings) {
+		text += "\nwarning: " + reports.Clean(warning)
+	}
+	for _, m := range f.mismatches {
+		if slices.Contains(f.allowed, m.word) {
+			text += "\nallowed: " + reports.Clean(m.why)
+		} else {
+			text += "\ndoes not fit: " + reports.Clean(m.why)
+		}
+	}
+	return text
+}
+
+// Warnings are those that the report lacks, and what does not fit although the user has allowed it.
+func (f *Fit) Warnings() []string {
+	all := slices.Clone(f.warnings)
+	for _, m := range f.mismatches {
+		if slices.Contains(f.allowed, m.word) {
+			all = append(all, m.why)
+		}
+	}
+	return all
+}

@@ -1,0 +1,26 @@
+package apply
+
+import (
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/reports"
+)
+
+// checkReplicas is for a result whose Pods carry the peak only if there are enough of them.
+func (f *Fit) checkReplicas(report reports.Run, s autoscaling.Snapshot) {
+	needed, by := report.Result.Result.Replicas, autoscaling.ScaledBy(s)
+	switch {
+	case needed == 0 || by == "" && report.Replicas() > 0:
+	case by == "":
+		f.Refuse(AllowAutoscalers, "the peak needs %d of these Pods, and the autoscaler that the run saw is gone or can't be read; set the replicas yourself", needed)
+	case report.Replicas() > 0:
+		f.Refuse(AllowAutoscalers, "the replicas are up to %s, and apply would set them to %d", by, needed)
+	case len(s.HPAs)+len(s.ScaledObjects) == 0:
+		if now := s.Workload.Replicas; now == nil || *now < needed {
+			f.Refuse(AllowResources, "the peak needs %d of these Pods, and apply leaves the replicas to %s", needed, by)
+		}
+	case len(s.HPAs) > 0 && s.HPAs[0].Max < needed:
+		f.Refuse(AllowAutoscalers, "the peak needs %d of these Pods, and HPA %s allows %d; first apply what \"plimsoll report -o hpa\" writes", needed, s.HPAs[0].Name, s.HPAs[0].Max)
+	default:
+		f.Warn("the peak needs %d of these Pods, and the replicas are up to %s; \"plimsoll report -o hpa\" writes a target for Pods of this size", needed, by)
+	}
+}
