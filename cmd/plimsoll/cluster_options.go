@@ -14,6 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/prometheus"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
+	"github.com/plimsoll/plimsoll/internal/session/cluster/load"
 )
 
 // clusterOptions are the flags about a cluster that have another form than their field in cluster.Config.
@@ -51,13 +52,13 @@ func (o clusterOptions) complete(c *cluster.Config) error {
 	return validateRestore(*c)
 }
 
-func registerLoadPlace(f *pflag.FlagSet, l *cluster.Load) {
+func registerLoadPlace(f *pflag.FlagSet, l *load.Config) {
 	f.StringVar(&l.From, "load-from", cluster.Auto, "kubernetes: `where` the load runs: job (a Pod in the cluster), here, or auto: here if the file has a traffic.url")
 	f.UintVar(&l.Agents, "agents", 0, "kubernetes: `number` of Pods that share the load (default: as many as its rate needs)")
 	registerLoadNamespace(f, l)
 }
 
-func registerLoadNamespace(f *pflag.FlagSet, l *cluster.Load) {
+func registerLoadNamespace(f *pflag.FlagSet, l *load.Config) {
 	f.StringVar(&l.Namespace, "load-namespace", "", "kubernetes: `namespace` of the load's Pods (default: that of the workload)")
 }
 

@@ -2,7 +2,6 @@ package session
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,35 +16,25 @@ import (
 const mostAdviceSoaks = 3
 
 // tryAdvice runs the soak once more if settings of the runtimes, such as a heap size, contradict the limits of result: with settings that
-// fit. They are advised only if that soak passed. A local workload must start anew for it, so it is closed first.
+// fit. They are advised only if that soak passed.
 func (r *run) tryAdvice(ctx context.Context, result *trial.Result) error {
 	b := r.bed
-	if b.simulated || !result.Verified {
+	if b.advise == nil || !result.Verified {
 		return nil
 	}
-	file, all := r.followed(b.file, result.Settings)
-	if b.cluster != nil {
-		all = b.cluster.Advise(result.Settings)
-	}
+	all := b.advise(result.Settings)
 	left := r.contents.Header.Goal.Tuning.MaxTime - b.goal.Fitted(r.contents.Trials).Scenario(b.goal.Tuning.Confirm).Duration()
 	for _, t := range r.contents.Trials {
 		left -= t.Elapsed
 	}
 	switch {
 	case len(all) == 0:
-	case b.cluster != nil && r.Cluster.Live:
+	case b.follow == nil:
 		withhold(all, result, "Tune without --live to test another value on a copy")
 	case left < 0:
 		withhold(all, result, "There was no time left to test another value: raise --max-time")
-	case b.cluster != nil:
-		b.cluster.FollowAdvice(all)
-		return r.soakWith(ctx, all, b, result)
-	case b.close() == nil:
-		with, err := r.open(ctx, file, plan{})
-		if err != nil {
-			return err
-		}
-		return errors.Join(r.soakWith(ctx, all, with, result), with.close())
+	default:
+		return b.follow(ctx, result.Settings, func(with *testbed) error { return r.soakWith(ctx, all, with, result) })
 	}
 	return nil
 }

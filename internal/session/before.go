@@ -20,7 +20,7 @@ func (s *session) readBefore(path string, now scenarios.File) (*subject, error) 
 	if path == "" {
 		return nil, nil
 	}
-	if now.Workload.Kind == scenarios.Kubernetes {
+	if s.kindOf(now.Workload).deployed {
 		s.tell.Notice("--before is not used: a workload in a cluster has one version at a time")
 		return nil, nil
 	}

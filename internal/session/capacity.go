@@ -85,10 +85,7 @@ func (c *climb) setRates(s *subject) error {
 	case most == 0:
 		most = max(5000/float64(s.pods), 10*first)
 	}
-	window := capacity.RateTime
-	if file.Workload.Kind == scenarios.Kubernetes && !c.Cluster.ShortTrials() {
-		window = cluster.MinWindow
-	}
+	window := max(capacity.RateTime, c.kindOf(file.Workload).leastWindow)
 	file.Scenarios, c.start = capacity.Rates(min(first, most), most, *file, window)
 	return nil
 }
@@ -105,7 +102,7 @@ func (c *climb) plan() plan {
 func (c *climb) openLog(r *run) error { return r.newLog() }
 
 func (c *climb) runTrials(ctx context.Context, r *run) (Result, error) {
-	search := capacity.Search{Goal: r.bed.goal, Start: c.start, Boosts: !c.Cluster.Live}
+	search := capacity.Search{Goal: r.bed.goal, Start: c.start, Boosts: r.bed.boosts}
 	trials, err := r.measure(ctx, c.MaxTime, search.Run)
 	found := search.Conclude(trials, err)
 	if found.Held { // only the start with more CPU was left
@@ -117,7 +114,7 @@ func (c *climb) runTrials(ctx context.Context, r *run) (Result, error) {
 	file := r.bed.file
 	file.Scenarios = c.planned.Scenarios
 	if m := found.Measured(file, trials, c.OnLatency); m != nil && found.Held {
-		if r.bed.cluster != nil && !c.Cluster.Live { // a copy got its share
+		if c.kindOf(file.Workload).onePod { // it got its share
 			m = m.Over(r.subject.pods)
 		}
 		around := r.bed.snapshot()
@@ -126,13 +123,7 @@ func (c *climb) runTrials(ctx context.Context, r *run) (Result, error) {
 			report.Compat.Report = autoscaling.Evaluate(around, m)
 		}
 	}
-	return Result{Judgement: found.Judgement, Report: report}, err
-}
-
-// snapshot is what acts on the workload. Outside a cluster it is taken for a Deployment of the same name.
-func (b *testbed) snapshot() autoscaling.Snapshot {
-	if b.cluster != nil && b.cluster.Snapshot != nil {
-		return *b.cluster.Snapshot
-	}
-	return autoscaling.Snapshot{Workload: autoscaling.Workload{Ref: autoscaling.Ref{APIVersion: "apps/v1", Kind: "Deployment", Name: b.file.Workload.Name}}}
+	result := Result{Judgement: found.Judgement, Report: report}
+	r.finish(ctx, trials, judged{&result})
+	return result, err
 }

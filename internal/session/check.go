@@ -74,12 +74,13 @@ func (c *check) prepare(s *session, file scenarios.File) error {
 		return fault.WithRemedy(fault.BadInput(fmt.Errorf("the time limit is %v, but the trials of this file need more than %v", c.MaxTime, least)), moreTime())
 	}
 	if c.Baseline != "" {
-		if file.Workload.Kind == scenarios.Kubernetes {
+		kind := s.kindOf(file.Workload)
+		if kind.deployed {
 			goal.Replicas = 0 // the object has them
 		}
 		earlier, err := runs.ReadBaseline(c.Baseline)
 		if c.earlier = &earlier; err == nil {
-			err = c.sameLoad(goal, file.Workload.Kind == scenarios.Simulated)
+			err = c.sameLoad(goal, kind.simulated)
 		}
 		if err := c.dropBaseline(err, s.tell); err != nil {
 			return err
@@ -123,7 +124,7 @@ func (c *check) otherMachine(b *testbed) string {
 
 // nodesUnknown is true if both ran in a cluster, and one of the two users may not read nodes.
 func (c *check) nodesUnknown(b *testbed) bool {
-	return c.earlier != nil && b.cluster != nil && c.earlier.Machine.Kernel == "" && (c.earlier.Machine.Cores == 0 || b.machine().Cores == 0)
+	return c.earlier != nil && b.nodes != nil && c.earlier.Machine.Kernel == "" && (c.earlier.Machine.Cores == 0 || b.machine().Cores == 0)
 }
 
 func (c *check) goal(g trial.Goal) baseline.Goal {
@@ -178,7 +179,9 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 	if err == nil && c.before != nil && needsBefore(*report.Check) && r.bed.close() == nil {
 		err = c.compareWithBefore(ctx, r, &report)
 	}
-	return Result{Judgement: report.Check.Judgement, Report: report}, err
+	result := Result{Judgement: report.Check.Judgement, Report: report}
+	r.finish(ctx, trials, judged{&result})
+	return result, err
 }
 
 // tuneCommand is the search after a first answer: the same object, and the flags that its file lacks.

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"runtime"
 	"slices"
 	"time"
 
@@ -45,8 +44,6 @@ const (
 	leastEnvelopeWarmup, mostEnvelopeWarmup = 5 * time.Second, 30 * time.Second
 	// A soak is as long as that of the file, within these bounds.
 	leastEnvelopeSoak, mostEnvelopeSoak = time.Minute, 5 * time.Minute
-	// localRoom is what replicas may have of each core of this machine: the load and the dependencies need the rest.
-	localRoom scenarios.MilliCPU = 750
 )
 
 // Envelope finds the cheapest replicas, CPU and memory for a peak. The result is nil if no trial could begin, and after a dry run.
@@ -59,19 +56,19 @@ func Envelope(ctx context.Context, c EnvelopeConfig, ask Ask, listen event.Liste
 	if err != nil {
 		return nil, err
 	}
-	survey := &survey{EnvelopeConfig: c}
-	if err := survey.complete(&subject); err != nil {
+	command := &envelopeSearch{EnvelopeConfig: c}
+	if err := command.complete(&subject); err != nil {
 		return nil, fault.BadInput(err)
 	}
 	if c.Resume {
-		survey.resumed, err = c.Reports.NewestOf(runlog.Envelope, subject.hash())
+		command.resumed, err = c.Reports.NewestOf(runlog.Envelope, subject.hash())
 	} else {
 		err = c.Reports.Create()
 	}
 	if err != nil {
 		return nil, err
 	}
-	return s.run(ctx, subject, survey)
+	return s.run(ctx, subject, command)
 }
 
 func (c EnvelopeConfig) validate() error {
@@ -92,7 +89,7 @@ func (c EnvelopeConfig) validate() error {
 	return nil
 }
 
-type survey struct {
+type envelopeSearch struct {
 	EnvelopeConfig
 	// planned are the loads of all replicas, up to the peak.
 	planned []scenarios.Scenario
@@ -102,7 +99,7 @@ type survey struct {
 }
 
 // complete gives the plan its defaults, and the file the one scenario of an envelope.
-func (c *survey) complete(s *subject) error {
+func (c *envelopeSearch) complete(s *subject) error {
 	p, file := &c.Plan, &s.file
 	if p.Peak > 0 {
 		file.Traffic.Assumed = without(file.Traffic.Assumed, scenarios.AssumedRate)
@@ -116,18 +113,8 @@ func (c *survey) complete(s *subject) error {
 	case p.MaxRate < p.Peak*(1+p.Headroom):
 		return fmt.Errorf("--max-rate: %s is below the peak with its headroom, %s", units.Rate(p.MaxRate), units.Rate(p.Peak*(1+p.Headroom)))
 	}
-	p.Window, p.Soak = localWindow, leastEnvelopeSoak
-	budget, warmup := DefaultEnvelopeTime, leastEnvelopeWarmup
-	switch kind := file.Workload.Kind; kind {
-	case scenarios.Kubernetes:
-		budget = DefaultClusterEnvelopeTime
-		if !c.Cluster.ShortTrials() {
-			p.Window = cluster.MinWindow
-		}
-	case scenarios.Local:
-		p.Room = scenarios.MilliCPU(runtime.NumCPU()) * localRoom
-	}
-	p.Budget = cmp.Or(p.Budget, budget)
+	kind, warmup := c.kindOf(file.Workload), leastEnvelopeWarmup
+	p.Window, p.Soak, p.Budget, p.Room = max(localWindow, kind.leastWindow), leastEnvelopeSoak, cmp.Or(p.Budget, kind.envelopeTime), kind.room
 	for _, scenario := range file.Scenarios {
 		warmup = max(warmup, min(scenario.Warmup, mostEnvelopeWarmup))
 		if scenario.Name == file.Tuning.Probe || scenario.Name == file.Tuning.Confirm {
@@ -144,7 +131,7 @@ func (c *survey) complete(s *subject) error {
 	return nil
 }
 
-func (c *survey) plan() plan {
+func (c *envelopeSearch) plan() plan {
 	return plan{command: runlog.Envelope, Trials: cluster.Trials{Budget: c.Plan.Budget, Stretch: true,
 		Expect: func(g trial.Goal) cluster.Estimate {
 			fitted, _ := c.Plan.Fitted(g) // openLog reports the error
@@ -154,7 +141,7 @@ func (c *survey) plan() plan {
 		}}}
 }
 
-func (c *survey) openLog(r *run) (err error) {
+func (c *envelopeSearch) openLog(r *run) (err error) {
 	if c.search.Plan, err = c.Plan.Fitted(r.bed.goal); err != nil {
 		return fault.BadInput(err)
 	}
@@ -168,7 +155,7 @@ func (c *survey) openLog(r *run) (err error) {
 }
 
 // resume keeps the plan of the log. Its budget shares out the points as before; that of this run limits the time from now on.
-func (c *survey) resume(r *run) error {
+func (c *envelopeSearch) resume(r *run) error {
 	asked := c.search.Plan
 	if err := r.resumeLog(c.resumed); err != nil {
 		return err
@@ -182,7 +169,7 @@ func (c *survey) resume(r *run) error {
 	return nil
 }
 
-func (c *survey) runTrials(ctx context.Context, r *run) (Result, error) {
+func (c *envelopeSearch) runTrials(ctx context.Context, r *run) (Result, error) {
 	c.search.Goal = r.contents.Header.Goal
 	p := c.search.Plan
 	r.tell.Status(fmt.Sprintf("about %s: one Pod of %s, then up to %s, at up to %s",
@@ -191,9 +178,8 @@ func (c *survey) runTrials(ctx context.Context, r *run) (Result, error) {
 		return c.search.Run(ctx, r.contents.Trials, withBusy{r.bed}, clock, record)
 	})
 	found, result := c.search.Conclude(trials, err)
-	if r.bed.cluster != nil && result.Verified {
-		r.bed.cluster.Raise(&result)
-		r.surveySearch(ctx, trials[found.Trial-1:found.Trial], &result) // the other trials are of other Pods
+	if result.Verified {
+		r.finish(ctx, trials[found.Trial-1:found.Trial], recommended{&result}) // the other trials are of other Pods
 		if !result.Verified {
 			found.Judgement, found.Why = trial.Inconclusive, result.Why
 		}
@@ -203,7 +189,7 @@ func (c *survey) runTrials(ctx context.Context, r *run) (Result, error) {
 	around := r.bed.snapshot()
 	found.Autoscalers, found.ScaledBy = autoscaling.Combine(around, m, autoscaling.HitsMetric), autoscaling.ScaledBy(around)
 	var set autoscaling.Set
-	if m != nil && r.bed.cluster != nil {
+	if m != nil && r.bed.deployed != nil {
 		set = autoscaling.Fit(around, m)
 		if result.Autoscalers, result.Conflicts = set.Changes, set.Conflicts; result.Verified && result.Breaks() {
 			judgement = trial.Fail

@@ -27,15 +27,15 @@ const liveMemoryTime = 20 * time.Second
 // readLiveMemory is called before the first trial, as --live replaces the Pods, and after the last.
 func (r *run) readLiveMemory(ctx context.Context) {
 	command := r.contents.Header.Command
-	if r.bed.cluster == nil || command != runlog.Tune && command != runlog.Envelope {
+	if r.bed.deployed == nil || command != runlog.Tune && command != runlog.Envelope {
 		return
 	}
-	if r.Cluster.Live && r.live.unread != nil {
+	if !r.kindOf(r.bed.file.Workload).onePod && r.live.unread != nil {
 		return // the Pods that had run for long are gone
 	}
 	ctx, cancel := context.WithTimeout(ctx, liveMemoryTime)
 	defer cancel()
-	seen, err := r.bed.cluster.LiveMemory(ctx)
+	seen, err := r.bed.deployed.LiveMemory(ctx)
 	r.live.seen, r.live.unread = append(r.live.seen, seen...), cmp.Or(r.live.unread, err)
 }
 

@@ -28,14 +28,14 @@ func (r *run) newHeader(command runlog.Command) runlog.Header {
 		FileSHA256: r.subject.hash(),
 		Goal:       r.bed.goal,
 	}
-	if c := r.bed.cluster; c != nil {
-		h.Build, h.Goal.Pods = c.Build(), c.Replicas()
-		if c.Snapshot != nil {
-			if command == runlog.Tune {
-				h.Goal = autoscaling.WithScalers(h.Goal, *c.Snapshot)
-			}
-			h.Around, _ = json.Marshal(c.Snapshot) // if that fails, the report says that autoscalers are not known
+	if d := r.bed.deployed; d != nil {
+		h.Build, h.Goal.Pods = d.Build(), d.Replicas()
+	}
+	if around := r.bed.around; around != nil {
+		if command == runlog.Tune {
+			h.Goal = autoscaling.WithScalers(h.Goal, *around)
 		}
+		h.Around, _ = json.Marshal(around) // if that fails, the report says that autoscalers are not known
 	}
 	return h
 }

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
@@ -49,7 +47,7 @@ func InitFromProduction(ctx context.Context, c Config, w scenarios.Workload, g s
 
 // productionRate is the peak of w, and the number of Pods that share it.
 func (s *session) productionRate(ctx context.Context, w scenarios.Workload) (rate float64, replicas int, err error) {
-	if w.Kind != scenarios.Kubernetes || s.Prometheus.URL == "" {
+	if !s.kindOf(w).deployed || s.Prometheus.URL == "" {
 		return 0, 0, fault.BadInput(errors.New("--rate production needs a workload in a cluster, and --prometheus-url"))
 	}
 	ctx, cancel := context.WithTimeout(ctx, historyTime)
@@ -62,7 +60,7 @@ func (s *session) productionRate(ctx context.Context, w scenarios.Workload) (rat
 	if err != nil {
 		return 0, 0, fmt.Errorf("--rate production: %w", err)
 	}
-	if replicas = w.Replicas; !s.Cluster.Live {
+	if replicas = w.Replicas; s.kindOf(w).onePod {
 		replicas = history.Sharing(peak, replicas)
 	}
 	s.tell.Notice(fmt.Sprintf("%s: this run tests %s for %s", peak, units.Rate(peak.Tested()), units.Count(max(replicas, 1), "replica")))
@@ -81,7 +79,7 @@ type past struct {
 // readPast reads it before the first trial, whose load would be part of the history with --live. If it can't, the run goes on, and says so.
 func (r *run) readPast(ctx context.Context, p plan) {
 	b := r.bed
-	if b.cluster == nil || r.Prometheus.URL == "" || r.Uncompared || p.before {
+	if b.deployed == nil || r.Prometheus.URL == "" || r.Uncompared || p.before {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, historyTime)
@@ -110,86 +108,5 @@ func (r *run) readPast(ctx context.Context, p plan) {
 		if found.raise = raise; err == nil {
 			b.goal = goal
 		}
-	}
-}
-
-// surroundings are what a result says of its machine and of production.
-type surroundings struct {
-	machine    trial.Machine
-	production *trial.Production
-	warnings   []string
-}
-
-// survey is for a run in a cluster, after its trials. result is nil unless it was a search.
-func (r *run) survey(ctx context.Context, trials []trial.Trial, result *trial.Result) surroundings {
-	c := r.bed.cluster
-	s := surroundings{machine: c.Machine()}
-	if len(trials) == 0 {
-		return s
-	}
-	s.machine.NodeKind, s.machine.Processor = strings.Join(c.TestedKinds(), ", "), c.Processors(ctx)
-	if text := c.UntestedKinds(ctx); text != "" {
-		s.warnings = append(s.warnings, text)
-	}
-	if r.past != nil {
-		s.production = r.past.usage.Compare(production.Test{Goal: r.contents.Header.Goal, Trials: trials, Result: result, NodeKinds: c.TestedKinds(), Covered: r.past.covered})
-	}
-	return s
-}
-
-// dearer says why a result is not confirmed; "" if production costs no more than the test.
-func (s surroundings) dearer() string {
-	if s.production == nil || s.production.Cause == "" {
-		return ""
-	}
-	return fmt.Sprintf("the trials passed, but production costs more than they did, probably because of the %s", s.production.Cause)
-}
-
-// surveySearch adds drift, machine and production to the result of a search.
-func (r *run) surveySearch(ctx context.Context, trials []trial.Trial, result *trial.Result) {
-	if r.bed.simulated {
-		return
-	}
-	goal := r.contents.Header.Goal
-	result.Drift = trial.DriftOf(trials, goal.Before)
-	if d := result.Drift; d != nil && d.Ratio() > goal.Tuning.Headroom.CPU && goal.Derives(trial.Limit{Container: d.Container, Resource: trial.CPU}) {
-		result.Warnings = append(result.Warnings, fmt.Sprintf("the same hits cost %s %s more CPU in trial %d than in trial %d, which is more than the headroom of %s: "+
-			"the machine or the service is not steady; raise tuning.headroom.cpu to be safe", d.Container, units.Percent(d.Ratio()), d.MostTrial, d.LeastTrial, units.Percent(goal.Tuning.Headroom.CPU)))
-	}
-	if r.bed.cluster == nil {
-		return
-	}
-	if r.past != nil {
-		r.past.raise(result)
-	}
-	s := r.survey(ctx, trials, result)
-	result.Machine, result.Production, result.Warnings = &s.machine, s.production, append(result.Warnings, s.warnings...)
-	if why := s.dearer(); why != "" && result.Verified {
-		unconfirm(result, why)
-	}
-	r.readLiveMemory(ctx)
-	r.live.judge(goal, r.Uncompared, result)
-}
-
-func unconfirm(result *trial.Result, why string) {
-	result.Verified, result.Outcome, result.Why, result.Covered, result.NotCovered = false, trial.NotConfirmed, why, "", ""
-}
-
-// surveyOther does the same for the other commands.
-func (r *run) surveyOther(ctx context.Context, result *Result) {
-	report := &result.Report
-	s := r.survey(ctx, report.Trials, nil)
-	report.Machine.NodeKind, report.Machine.Processor = s.machine.NodeKind, s.machine.Processor
-	report.Production, report.Warnings = s.production, slices.Concat(report.Warnings, s.warnings)
-	why := s.dearer()
-	if why == "" || result.Judgement != trial.Pass {
-		return
-	}
-	result.Judgement = trial.Inconclusive
-	if c := report.Check; c != nil {
-		c.Judgement, c.Why = trial.Inconclusive, why
-	}
-	if c := report.Capacity; c != nil {
-		c.Judgement, c.Why = trial.Inconclusive, why
 	}
 }

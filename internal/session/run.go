@@ -81,9 +81,6 @@ func (s *session) runOn(ctx context.Context, bed *testbed, subject subject, c co
 		return nil, err
 	}
 	result, err := c.runTrials(ctx, r)
-	if bed.cluster != nil && result.Report.Result == nil && !p.before { // one with a result has done this itself
-		r.surveyOther(ctx, &result)
-	}
 	_ = bed.close() // before the listeners, which may wait; the deferred call returns the same error
 	result.Folder, result.File = r.folder, subject.path
 	return &result, errors.Join(err, r.record(event.Finished{Report: result.Report}))

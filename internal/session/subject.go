@@ -56,7 +56,7 @@ func (s *session) readSubject(ctx context.Context) (subject, error) {
 		found.file.Workload.Kind, found.file.Workload.Simulated = scenarios.Simulated, s.Model
 	}
 	s.secrets, found.pods = redact.New(found.file.Secrets()), 1
-	if err == nil && found.file.Workload.Kind == scenarios.Kubernetes && !s.Cluster.Live {
+	if err == nil && s.kindOf(found.file.Workload).onePod {
 		found.pods = max(found.file.Workload.Replicas, 1)
 		found.file = found.file.OnePod()
 	}

@@ -138,10 +138,7 @@ func (c *search) runTrials(ctx context.Context, r *run) (Result, error) {
 		last.Result.Why += c.howToGoOn(r, trials)
 		last.Reason = last.Result.Why
 	}
-	if r.bed.cluster != nil {
-		r.bed.cluster.Raise(last.Result)
-	}
-	r.surveySearch(ctx, trials, last.Result)
+	r.finish(ctx, trials, recommended{last.Result})
 	r.fitAutoscalers(last.Result)
 	last.Result.Warnings = append(last.Result.Warnings, r.bed.warnings...)
 	err = errors.Join(err, r.tryAdvice(ctx, last.Result))
@@ -209,12 +206,12 @@ func judgeSearch(r trial.Result) trial.Judgement {
 // unless that was doubtful.
 func (r *run) coexist(ctx context.Context, result trial.Result) (trial.Judgement, error) {
 	measured := autoscaling.FromTrials(r.contents.Header.File, r.contents.Trials, result)
-	if r.bed.cluster == nil || !r.bed.cluster.Coexists() || measured == nil {
+	if r.bed.coexist == nil || measured == nil {
 		return trial.Pass, nil
 	}
 	var verdict autoscaling.Coexistence
 	if json.Unmarshal(r.contents.Beside, &verdict) != nil || verdict.Judgement == trial.Inconclusive {
-		if verdict = r.bed.cluster.Coexist(ctx, *measured); verdict.Judgement == "" {
+		if verdict = r.bed.coexist(ctx, *measured); verdict.Judgement == "" {
 			return trial.Pass, nil // no autoscaler
 		}
 	}

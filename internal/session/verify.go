@@ -84,7 +84,7 @@ func (c VerifyConfig) searched(listen event.Listener) (reports.Run, error) {
 		return reports.Run{File: file}, err
 	}
 	report, err := runs.ReadReport(c.Report)
-	if err == nil && (report.Simulated || report.File.Workload.Kind != scenarios.Kubernetes) {
+	if err == nil && (report.Simulated || !c.kindOf(report.File.Workload).deployed) {
 		err = fault.BadInput(fmt.Errorf("%s is not about a workload in a cluster", c.Report))
 	}
 	return report, err

@@ -18,6 +18,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
+	"github.com/plimsoll/plimsoll/internal/session/cluster/load"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -45,7 +46,7 @@ func (p *Pod) session(ctx context.Context, job metav1.Object, progress *progress
 		LookupEnv:  func(name string) (string, bool) { return p.LookupEnv(api.ValuesPrefix + name) },
 		Uncompared: slices.Contains(p.Test.Allow, policy.IgnoreProduction),
 		Cluster: cluster.Config{Kubectl: p.kubectl().WithWrapConfigFn(ownedBy(job)), Allow: allow, Image: p.Image,
-			OnlyCopy: true, Load: cluster.Load{From: "job"}, NoGuard: true},
+			OnlyCopy: true, Load: load.Config{From: "job"}, NoGuard: true},
 	}
 	if p.PodTemplate != nil {
 		c.Cluster.PodTemplate = filepath.Join(dir, "pod.json")

@@ -19,11 +19,6 @@ import (
 // agentMargin is how long a forgotten Pod of Plimsoll's outlives the budget: the last trial may end later.
 const agentMargin = time.Hour
 
-// agentDeadline is how long the Pods that load, read and guard may live.
-func (r *Run) agentDeadline() time.Duration {
-	return max(r.Goal.Tuning.MaxTime, r.Trials.Budget) + agentMargin
-}
-
 func readPodTemplate(path string) (agent.PodTemplate, error) {
 	if path == "" {
 		return nil, nil
@@ -51,10 +46,10 @@ func agentLabels(t kube.Target) map[string]string {
 const noRun = "none"
 
 // removeAgents deletes the Jobs of a dead run on t, and spares those of run. Without the right to, it says that they end by their deadline.
-func (l Load) removeAgents(ctx context.Context, client *kubernetes.Client, t kube.Target, run string, say func(string)) error {
+func (c Config) removeAgents(ctx context.Context, client *kubernetes.Client, t kube.Target, run string, say func(string)) error {
 	err := agent.RemoveJobs(ctx, client, t.Namespace, agentLabels(t), run)
-	if l.in(t.Namespace) != t.Namespace {
-		err = errors.Join(err, agent.RemoveJobs(ctx, client, l.in(t.Namespace), agentLabels(t), run))
+	if c.Load.In(t.Namespace) != t.Namespace {
+		err = errors.Join(err, agent.RemoveJobs(ctx, client, c.Load.In(t.Namespace), agentLabels(t), run))
 	}
 	if apierrors.IsForbidden(err) {
 		say("the Jobs of an earlier run, if there are any, end by themselves: " + err.Error())
@@ -64,11 +59,11 @@ func (l Load) removeAgents(ctx context.Context, client *kubernetes.Client, t kub
 }
 
 // removeEarlier deletes the Jobs of a dead run.
-func (r *Run) removeEarlier(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, r.restoreTimeout())
+func (i inspection) removeEarlier(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, i.restoreTimeout())
 	defer cancel()
-	if err := r.Load.removeAgents(ctx, r.client, r.workload.Target(), r.workload.Run(), r.Tell.Notice); err != nil {
-		r.Tell.Notice(err.Error()) // they end by their deadline
+	if err := i.removeAgents(ctx, i.client, i.workload.Target(), i.workload.Run(), i.Tell.Notice); err != nil {
+		i.Tell.Notice(err.Error()) // they end by their deadline
 	}
 }
 

@@ -7,19 +7,23 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	kubelets "github.com/plimsoll/plimsoll/observer/kube"
 )
 
 // unanswered is how long --abort-when may stay unknown: a user who asked for protection must have it.
 const unanswered = 30 * time.Second
 
-// setAlarms watches the live Pods, the Lease, and the condition of AbortWhen. It fails if the condition can't be read or is true already.
-func (r *Run) setAlarms(ctx context.Context) error {
-	production, err := r.workload.Production(ctx)
+// alarms end a trial, and the run, at once.
+type alarms struct{ all []runner.Alarm }
+
+// set watches the live Pods, the Lease, and the condition of AbortWhen. It fails if the condition can't be read or is true already.
+func (a *alarms) set(ctx context.Context, r Request, w *kube.Kube) error {
+	production, err := w.Production(ctx)
 	if err != nil {
 		return err
 	}
-	r.alarms = []runner.Alarm{production.Harmed, r.workload.AwaitLapse}
+	a.all = []runner.Alarm{production.Harmed, w.AwaitLapse}
 	if r.AbortWhen == "" {
 		return nil
 	}
@@ -31,12 +35,12 @@ func (r *Run) setAlarms(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("--abort-when: %w", err)
 	}
-	r.alarms = append(r.alarms, func(ctx context.Context) string { return r.whenTrue(ctx, prometheus) })
+	a.all = append(a.all, func(ctx context.Context) string { return r.whenTrue(ctx, prometheus) })
 	return nil
 }
 
 // whenTrue waits until the condition of --abort-when is true.
-func (r *Run) whenTrue(ctx context.Context, prometheus *kubelets.Prometheus) string {
+func (r Request) whenTrue(ctx context.Context, prometheus *kubelets.Prometheus) string {
 	next := time.NewTicker(time.Second)
 	defer next.Stop()
 	for answered := time.Now(); ; {

@@ -43,19 +43,22 @@ func (c Coexistence) validate() error {
 	return oneOf("--coexistence", c.Mode, CoexistAsIs, coexistSuggested, coexistOff)
 }
 
-// Coexists is true if a search is followed by the trial with autoscalers. They don't act on a copy.
-func (r *Run) Coexists() bool { return r.Live && r.Coexistence.wanted() }
+// coexisting is the trial with autoscalers. They don't act on a copy.
+type coexisting struct {
+	*live
+	tools instruments
+}
 
-// Coexist runs the trial with autoscalers. It returns an inconclusive verdict if the trial can't run, and the
+// run runs the trial with autoscalers. It returns an inconclusive verdict if the trial can't run, and the
 // zero verdict if nothing acts on the workload.
-func (r *Run) Coexist(ctx context.Context, m autoscaling.Measured) autoscaling.Coexistence {
+func (x coexisting) run(ctx context.Context, m autoscaling.Measured) autoscaling.Coexistence {
 	t := autoscaling.Trajectory{Derived: m.Settings}
-	acts, err := r.releaseAutoscalers(ctx, m, &t)
+	acts, err := x.releaseAutoscalers(ctx, m, &t)
 	if err == nil && !acts {
 		return autoscaling.Coexistence{}
 	}
 	if err == nil {
-		t, err = r.loadAutoscaled(ctx, m, t)
+		t, err = x.loadAutoscaled(ctx, m, t)
 	}
 	if err != nil {
 		t.NotRun = err.Error()
@@ -68,27 +71,27 @@ func (r *Run) Coexist(ctx context.Context, m autoscaling.Measured) autoscaling.C
 
 // releaseAutoscalers releases the autoscalers, changes them if asked to, and starts fresh Pods with the derived settings: they
 // show at once what a VPA does to a new Pod. acts is false if there is no autoscaler.
-func (r *Run) releaseAutoscalers(ctx context.Context, m autoscaling.Measured, t *autoscaling.Trajectory) (acts bool, err error) {
-	target := r.workload.Target()
-	s, err := snapshot.Read(ctx, r.client, target.Namespace, target.String())
+func (x coexisting) releaseAutoscalers(ctx context.Context, m autoscaling.Measured, t *autoscaling.Trajectory) (acts bool, err error) {
+	target := x.workload.Target()
+	s, err := snapshot.Read(ctx, x.client, target.Namespace, target.String())
 	if err != nil || len(s.HPAs)+len(s.VPAs)+len(s.ScaledObjects) == 0 {
 		return err != nil, err
 	}
-	if err := r.workload.Subject.(*kube.Live).ReleaseAutoscalers(ctx); err != nil {
+	if err := x.workload.ReleaseAutoscalers(ctx); err != nil {
 		return true, err
 	}
-	if s, err = snapshot.Read(ctx, r.client, target.Namespace, target.String()); err != nil || !autoscaling.Autoscaled(s) {
+	if s, err = snapshot.Read(ctx, x.client, target.Namespace, target.String()); err != nil || !autoscaling.Autoscaled(s) {
 		return err != nil, err
 	}
-	if r.Coexistence.Mode == coexistSuggested {
-		if t.Suggested, err = r.patchAutoscalers(ctx, s, m); err != nil {
+	if x.Coexistence.Mode == coexistSuggested {
+		if t.Suggested, err = x.patchAutoscalers(ctx, s, m); err != nil {
 			return true, err
 		}
 	}
-	if _, err := r.workload.Apply(ctx, m.Settings, true); err != nil {
+	if _, err := x.workload.Apply(ctx, m.Settings, true); err != nil {
 		return true, fmt.Errorf("apply settings: %w", err)
 	}
-	_, ready, err := r.workload.AwaitReady(ctx)
+	_, ready, err := x.workload.AwaitReady(ctx)
 	if err == nil && !ready {
 		err = errors.New("a replica did not become Ready with the autoscalers")
 	}
@@ -97,10 +100,10 @@ func (r *Run) releaseAutoscalers(ctx context.Context, m autoscaling.Measured, t 
 
 // patchAutoscalers applies the suggested patches of the autoscalers. If the name of hits per second was given, the HPA scales on
 // these.
-func (r *Run) patchAutoscalers(ctx context.Context, s autoscaling.Snapshot, m autoscaling.Measured) ([]autoscaling.Patch, error) {
+func (x coexisting) patchAutoscalers(ctx context.Context, s autoscaling.Snapshot, m autoscaling.Measured) ([]autoscaling.Patch, error) {
 	var c *autoscaling.Combination
-	if r.Coexistence.Hits != "" {
-		c = autoscaling.Combine(s, &m, r.Coexistence.Hits)
+	if x.Coexistence.Hits != "" {
+		c = autoscaling.Combine(s, &m, x.Coexistence.Hits)
 	}
 	patches := autoscaling.AutoscalerPatches(autoscaling.Evaluate(s, &m), c)
 	var all []kube.AutoscalerPatch
@@ -114,43 +117,43 @@ func (r *Run) patchAutoscalers(ctx context.Context, s autoscaling.Snapshot, m au
 			all = append(all, kube.AutoscalerPatch{Kind: patch.Object.Kind, Name: patch.Object.Name, Spec: spec})
 		}
 	}
-	return patches, r.workload.Subject.(*kube.Live).PatchAutoscalers(ctx, all)
+	return patches, x.workload.PatchAutoscalers(ctx, all)
 }
 
 // loadAutoscaled plans the load for the autoscalers as they are now, and runs it.
-func (r *Run) loadAutoscaled(ctx context.Context, m autoscaling.Measured, t autoscaling.Trajectory) (autoscaling.Trajectory, error) {
-	target := r.workload.Target()
-	s, err := snapshot.Read(ctx, r.client, target.Namespace, target.String())
+func (x coexisting) loadAutoscaled(ctx context.Context, m autoscaling.Measured, t autoscaling.Trajectory) (autoscaling.Trajectory, error) {
+	target := x.workload.Target()
+	s, err := snapshot.Read(ctx, x.client, target.Namespace, target.String())
 	if err != nil {
 		return t, err
 	}
-	o := r.Coexistence
+	o := x.Coexistence
 	plan := autoscaling.PlanCoexistence(s, m, autoscaling.CoexistenceOptions{Ramp: o.Ramp, Hold: o.Hold, Round: o.Round, Hits: cmp.Or(o.Hits, autoscaling.HitsMetric)})
 	t.Derived, t.Scaler, t.Round = plan.Derived, plan.Scaler, plan.Round
-	file := r.workload.File()
+	file := x.workload.File()
 	address := ""
-	if r.place != hereToURL {
+	if !x.tools.route.ToURL {
 		var name string
-		if name, address, err = r.workload.ServiceAddress(ctx); err != nil {
+		if name, address, err = x.workload.ServiceAddress(ctx); err != nil {
 			return t, fmt.Errorf("no load reaches Pods that come later: %w, and it does not go to traffic.url", err)
 		}
-		r.Tell.Notice(fmt.Sprintf("the load with autoscalers goes to Service %s", name))
+		x.Tell.Notice(fmt.Sprintf("the load with autoscalers goes to Service %s", name))
 	}
-	scenario := plan.Scenario(r.Goal.Scenario(r.Goal.Tuning.Confirm).Warmup)
-	r.Tell.Status(fmt.Sprintf("with its autoscalers (%s): from %.4g to %.4g hits/s in %v, then %v", o.Mode, plan.LeastRate, plan.HoldRate, plan.Ramp, plan.Hold))
+	scenario := plan.Scenario(x.tools.runner.Goal.Scenario(x.tools.runner.Goal.Tuning.Confirm).Warmup)
+	x.Tell.Status(fmt.Sprintf("with its autoscalers (%s): from %.4g to %.4g hits/s in %v, then %v", o.Mode, plan.LeastRate, plan.HoldRate, plan.Ramp, plan.Hold))
 	if plan.StartWait > 0 {
-		r.Tell.Status(fmt.Sprintf("waiting until %d replicas are left, %v at most", plan.StartReplicas, plan.StartWait))
+		x.Tell.Status(fmt.Sprintf("waiting until %d replicas are left, %v at most", plan.StartReplicas, plan.StartWait))
 	}
 	t, err = runner.Coexistence{
-		Traffic: file.Traffic, Address: address, Scenario: scenario, SLOs: r.Goal.SLOs[r.Goal.Tuning.Confirm],
-		Load:  runner.Alarmed(r.runner.Load, r.alarms...),
+		Traffic: file.Traffic, Address: address, Scenario: scenario, SLOs: x.tools.runner.Goal.SLOs[x.tools.runner.Goal.Tuning.Confirm],
+		Load:  runner.Alarmed(x.tools.runner.Load, x.tools.alarms.all...),
 		Begin: plan.StartReplicas, Rest: plan.StartWait,
 		Look: func(ctx context.Context, events bool) (autoscaling.State, error) {
-			return snapshot.ReadState(ctx, r.client, target.Namespace, target.String(), events)
+			return snapshot.ReadState(ctx, x.client, target.Namespace, target.String(), events)
 		},
 		OnSecond: func(second loadgen.Second) {
-			r.Tell.Progress(runner.Progress{Step: trial.Step{Scenario: "autoscalers"}, Phase: runner.Loading, Planned: scenario.Duration(), Second: new(runner.SecondOf(second))})
+			x.Tell.Progress(runner.Progress{Step: trial.Step{Scenario: "autoscalers"}, Phase: runner.Loading, Planned: scenario.Duration(), Second: new(runner.SecondOf(second))})
 		},
 	}.Run(ctx, t)
-	return t, errors.Join(err, r.workload.CheckUnchanged())
+	return t, errors.Join(err, x.workload.CheckUnchanged())
 }

@@ -9,10 +9,13 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/prometheus"
+	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
+	"github.com/plimsoll/plimsoll/internal/session/cluster/load"
 	"github.com/plimsoll/plimsoll/internal/shell"
 )
 
@@ -32,7 +35,7 @@ type Config struct {
 	Allow []string
 	// Image is for the Pods that a run makes; empty: that of this version. PodTemplate is a file that changes these Pods.
 	Image, PodTemplate string
-	Load               Load
+	Load               load.Config
 	// Counters is their source: sidecar, reader, proxy, prometheus, metrics-server, or Auto.
 	Counters           string
 	KubeletInsecureTLS bool
@@ -64,18 +67,18 @@ func (c Config) kubectl() *genericclioptions.ConfigFlags {
 // validate returns all mistakes.
 func (c Config) validate(p prometheus.Config) error {
 	all := []error{
-		oneOf("--metrics", c.Counters, Auto, fromSidecar, fromReader, fromProxy, fromPrometheus, fromMetricsServer),
-		oneOf("--load-from", c.Load.From, Auto, loadFromHere, loadFromJob),
+		oneOf("--metrics", c.Counters, append([]string{Auto}, counters.Names()...)...),
+		oneOf("--load-from", c.Load.From, Auto, load.Here, load.Job),
 		c.Coexistence.validate(),
 		c.validateNodeSelector(),
 	}
 	for _, word := range c.Allow {
 		all = append(all, oneOf("--allow", word, allowConsumer, allowStateful, allowSystem, allowGitOps, allowVolumes, allowRegistry, allowScaleDown))
 	}
-	if c.Counters == fromPrometheus && p.URL == "" {
+	if c.Counters == counters.Prometheus && p.URL == "" {
 		all = append(all, errors.New("--metrics prometheus needs --prometheus-url"))
 	}
-	if c.Counters == fromSidecar && c.Live {
+	if c.Counters == counters.Sidecar && c.Live {
 		all = append(all, errors.New("--metrics sidecar joins the Pod of a copy, and --live makes none; leave out one of them"))
 	}
 	if c.AbortWhen != "" && p.URL == "" {
@@ -107,4 +110,29 @@ func (c Config) Flags(namespace string) string {
 		text += " --kubelet-insecure-tls"
 	}
 	return text
+}
+
+// askedCounters is empty if the run may choose their source.
+func (c Config) askedCounters() string {
+	if c.Counters == Auto {
+		return ""
+	}
+	return c.Counters
+}
+
+// ShortTrials is true if a run first tries the sidecar, with which trials may be as short as on this machine.
+func (c Config) ShortTrials() bool {
+	return !c.Live && cmp.Or(c.askedCounters(), counters.Sidecar) == counters.Sidecar
+}
+
+func (c Config) validateNodeSelector() error {
+	if len(c.NodeSelector) > 0 && c.Live {
+		return errors.New("--node-selector places a copy, and --live makes none; leave out one of them")
+	}
+	for key, value := range c.NodeSelector {
+		if wrong := append(validation.IsQualifiedName(key), validation.IsValidLabelValue(value)...); len(wrong) > 0 {
+			return fmt.Errorf("--node-selector: %q is no label of a node; write it like node.kubernetes.io/instance-type=m7i.large", key+"="+value)
+		}
+	}
+	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/internal/prometheus"
+	"github.com/plimsoll/plimsoll/internal/session/cluster/load"
 )
 
 func TestValidate(t *testing.T) {
@@ -18,7 +19,7 @@ func TestValidate(t *testing.T) {
 		{Config: Config{Counters: "cadvisor"}, want: `--metrics: "cadvisor" given; allowed: auto, sidecar, reader, proxy, prometheus, metrics-server`},
 		{Config: Config{Counters: "prometheus"}, want: "--metrics prometheus needs --prometheus-url"},
 		{Config: Config{AbortWhen: "up == 0"}, want: "--abort-when needs --prometheus-url"},
-		{Config: Config{Load: Load{From: "there"}}, want: `--load-from: "there" given; allowed: auto, here, job`},
+		{Config: Config{Load: load.Config{From: "there"}}, want: `--load-from: "there" given; allowed: auto, here, job`},
 		{Config: Config{Allow: []string{"all"}}, want: `--allow: "all" given; allowed: consumer, stateful, system, gitops, volumes, registry, scale-down`},
 		{prometheus: prometheus.Config{URL: "prometheus:9090"}, want: `--prometheus-url: "prometheus:9090" given; allowed: an http or https address`},
 		{prometheus: prometheus.Config{URL: "ftp://a:secret@p%zz"}, want: `--prometheus-url: "ftp://xxxxx@p%zz" given; allowed: an http or https address`},

@@ -1,11 +1,14 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -43,4 +46,34 @@ func (c Config) Describe(ctx context.Context, object string) (w scenarios.Worklo
 		w, g, err = kube.Describe(ctx, client, target)
 	}
 	return w, g, err
+}
+
+// connection is a request with its cluster. It never changes during a run.
+type connection struct {
+	Request
+	client *kubernetes.Client
+	// namespace is the workload's.
+	namespace string
+	// template changes the Pods that the run makes.
+	template agent.PodTemplate
+}
+
+// connect completes file with the namespace.
+func (r Request) connect(ctx context.Context, file *scenarios.File) (c connection, err error) {
+	c.Request = r
+	if c.template, err = readPodTemplate(r.PodTemplate); err != nil {
+		return c, fault.BadInput(err)
+	}
+	if err := errors.Join(r.validate(r.Prometheus), r.Prometheus.Validate()); err != nil {
+		return c, fault.BadInput(err)
+	}
+	if r.Live && isPatched(*file) {
+		return c, fault.BadInput(errors.New("--live tests no copy, so the hits would do to the live data what workload.copy_patch keeps from it; leave out one of the two"))
+	}
+	if c.client, err = r.connectTo(ctx, "the scenario file", file.Workload.Namespace); err != nil {
+		return c, err
+	}
+	c.namespace = cmp.Or(file.Workload.Namespace, c.client.Namespace)
+	file.Workload.Namespace = c.namespace
+	return c, nil
 }

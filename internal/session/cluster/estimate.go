@@ -2,10 +2,13 @@ package cluster
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
 	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -33,24 +36,24 @@ const (
 
 // AroundTrial is what a trial with new Pods takes besides its load and the service's own start.
 func AroundTrial(g trial.Goal) time.Duration {
-	if g.LeastWindow >= MinWindow {
+	if g.LeastWindow >= counters.MinWindow {
 		return RolloutTime
 	}
 	return replaceTime
 }
 
 // estimate adds what the live Pods tell to what the command expects.
-func (r *Run) estimate(plan kube.Plan) Estimate {
+func (i inspection) estimate(plan kube.Plan) Estimate {
 	warmup := usualWarmup
 	if plan.JVM {
 		warmup = jvmWarmup
 	}
-	e := r.Trials.Expect(r.Goal.Warming(warmup))
+	e := i.Trials.Expect(i.goal.Warming(warmup))
 	e.Time += setUpTime
-	if r.Trials.Search {
-		e.Time = min(e.Time+time.Duration(e.Trials)*plan.Startup, r.Goal.Tuning.MaxTime)
-		if r.Goal.MayGoOn(r.Goal.Tuning.Confirm) {
-			e.Most = r.Goal.Tuning.MaxTime
+	if i.Trials.Search {
+		e.Time = min(e.Time+time.Duration(e.Trials)*plan.Startup, i.goal.Tuning.MaxTime)
+		if i.goal.MayGoOn(i.goal.Tuning.Confirm) {
+			e.Most = i.goal.Tuning.MaxTime
 		}
 	} else {
 		e.Time += plan.Startup
@@ -68,4 +71,19 @@ func (e Estimate) String() string {
 		text += fmt.Sprintf(", or up to %.0f min if memory is slow to settle", e.Most.Minutes())
 	}
 	return text
+}
+
+// tooShort names the scenarios whose judged time has too few samples from a kubelet.
+func tooShort(all []scenarios.Scenario) string {
+	var names []string
+	for _, s := range all {
+		if s.Duration()-s.Warmup < counters.MinWindow && !s.AutoLength {
+			names = append(names, s.Name)
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return "scenario " + strings.Join(names, ", ") + ": judged for less than 1m; a kubelet samples every 10 to 20 s, so that its trials may stay " +
+		"inconclusive: let it hold its rate for longer"
 }

@@ -27,9 +27,9 @@ func (f *floors) add(used []trial.Range) {
 }
 
 // Raise lifts a result to what the live Pods use, if the traffic was assumed.
-func (r *Run) Raise(result *trial.Result) {
-	if r.floors != nil {
-		r.floors.raise(result)
+func (b *Testbed) Raise(result *trial.Result) {
+	if b.floors != nil {
+		b.floors.raise(result)
 	}
 }
 
@@ -83,4 +83,12 @@ func atLeast[T ~int64](limit *T, least T) (raised bool) {
 		*limit = least
 	}
 	return raised
+}
+
+// Within makes what production has used the least values of a goal, as far as its bounds allow. raise lifts a result that is below them.
+func Within(g trial.Goal, used []trial.Range) (_ trial.Goal, raise func(*trial.Result), err error) {
+	f := &floors{steps: g.Steps}
+	f.add(slices.DeleteFunc(slices.Clone(used), func(r trial.Range) bool { return !g.Derives(trial.Limit{Container: r.Container, Resource: r.Resource}) }))
+	g, err = f.within(g)
+	return g, f.raise, err
 }

@@ -3,93 +3,105 @@ package cluster
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
+	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
+	"github.com/plimsoll/plimsoll/internal/session/cluster/load"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// inspect finds out what there is and what the run may do. It changes nothing, apart from a set-up that the user asked for.
-func (r *Run) inspect(ctx context.Context, file scenarios.File) (err error) {
-	namespace := file.Workload.Namespace
-	if r.patched = isPatched(file); r.patched && r.Live {
-		return fault.BadInput(errors.New("--live tests no copy, so the hits would do to the live data what workload.copy_patch keeps from it; leave out one of the two"))
-	}
-	if r.Setup && !r.DryRun && !r.Again {
-		if err := r.checkImage(true); err != nil {
-			return err
-		}
-		if err := r.setUp(ctx, namespace); err != nil {
-			return err
-		}
-	}
-	if err := r.chooseCounters(ctx, namespace); err != nil {
-		return err
-	}
-	why := r.whyNoGuard(ctx, namespace)
-	if r.guarded = r.Live && why == ""; why != "" {
-		r.Tell.Notice(fmt.Sprintf("no guard: %s\n  If this run is killed, nothing is restored until somebody runs: plimsoll restore%s", why, r.client.Context.Flags(namespace)))
-	}
-	r.place = r.Load.place(file.Traffic, r.Live, r.client.Inside())
-	if r.missing, err = r.checkRights(ctx, file.Workload); err != nil {
-		return err
-	}
-	if err := r.checkImage(r.guarded || r.countersNeedImage() || r.place == inJob); err != nil {
-		return err
-	}
-	options := kube.Options{OnCopy: !r.Live, Paused: slices.Contains(r.Allow, allowGitOps), Patience: r.restoreTimeout(), Notice: r.Tell.Notice}
-	options.FromInside = r.place == inJob || r.client.Inside()
-	if r.Load.in(namespace) == namespace {
-		options.OtherPods = agent.AtMost(r.Load.size(file))
-	}
-	if r.workload, err = kube.Open(ctx, r.client, file, options); err != nil {
-		return err
-	}
-	if r.copy, _ = r.workload.Subject.(*kube.Copy); r.copy != nil {
-		r.copy.OnNodes(r.NodeSelector)
-		if err := r.uncopyable(r.workload.Original(), r.copy.Pod()); err != nil {
-			return fault.BadInput(err)
-		}
-	}
-	if err := r.checkReplicas(); err != nil {
-		return fault.BadInput(err)
-	}
-	if err := r.awaitReady(ctx); err != nil {
-		return err
-	}
-	if err := r.addSidecars(ctx); err != nil {
-		return err
-	}
-	r.Goal, err = r.readGoal(ctx)
-	r.Goal.LeastWindow = r.LeastWindow()
-	r.Goal.Heaps, r.Goal.FillsHeaps = r.workload.Heaps(), r.copy != nil
-	return fault.BadInput(err)
+// inspection is what a run knows before it changes anything.
+type inspection struct {
+	connection
+	subject subject
+	traits
+	workload *kube.Kube
+	counters *counters.Counters
+	route    load.Route
+	goal     trial.Goal
+	// missing is what the result will lack.
+	missing []preflight.Missing
+	// floors is nil if the traffic is the user's own.
+	floors *floors
 }
 
-func isPatched(file scenarios.File) bool { return file.Workload.CopyPatch.Reveal() != "" }
+// inspect finds out what there is and what the run may do. It changes nothing, apart from a set-up that the user asked for.
+func (c connection) inspect(ctx context.Context, file scenarios.File) (i inspection, err error) {
+	if c.Setup && !c.DryRun && !c.Again {
+		if err := c.checkImage(true); err != nil {
+			return i, err
+		}
+		if err := c.setUp(ctx); err != nil {
+			return i, err
+		}
+	}
+	if c.NoGuard {
+		c.sayNoGuard("--guard=false")
+	}
+	if i.subject, err = c.chooseSubject(ctx, file); err != nil {
+		return i, err
+	}
+	i.connection, i.traits = c, i.subject.traits()
+	i.route = c.Load.Route(i.hasURL, c.client.Inside())
+	if i.counters, err = counters.Choose(ctx, counters.Config{Source: c.askedCounters(), NoSidecar: i.noSidecar, Client: c.client, Namespace: c.namespace,
+		Image: c.image(), Template: c.template, Prometheus: c.Prometheus, InsecureTLS: c.KubeletInsecureTLS, DryRun: c.DryRun, Notice: c.Tell.Notice}); err != nil {
+		return i, err
+	}
+	if i.missing, err = i.subject.checkRights(ctx, rightsCheck{c, file.Workload.Object, c.ask(file.Workload, i.route), i.counters.Traits()}); err != nil {
+		return i, err
+	}
+	if err := c.checkImage(i.makesPods()); err != nil {
+		return i, err
+	}
+	if i.workload, err = i.subject.open(ctx, i.options(file), i.counters); err != nil {
+		return i, err
+	}
+	if text := i.staleReplicas(); text != "" {
+		c.Tell.Notice("warning: " + text)
+	}
+	i.goal, i.floors, err = i.readGoal(ctx)
+	i.goal.LeastWindow, i.goal.Heaps, i.goal.FillsHeaps = i.counters.Traits().LeastWindow, i.workload.Heaps(), i.fillsHeaps
+	return i, fault.BadInput(err) // readGoal fails only if the bounds of the file leave no room
+}
+
+// makesPods is true if the run starts Plimsoll's image.
+func (i inspection) makesPods() bool {
+	return i.guarded || i.counters.Traits().NeedsImage || i.route.FromPods
+}
+
+func (i inspection) options(file scenarios.File) kube.Options {
+	options := kube.Options{Paused: slices.Contains(i.Allow, allowGitOps), Patience: i.restoreTimeout(), Notice: i.Tell.Notice,
+		FromInside: i.route.FromPods || i.client.Inside()}
+	if i.Load.In(i.namespace) == i.namespace {
+		options.OtherPods = agent.AtMost(i.Load.Size(file))
+	}
+	return options
+}
 
 // readGoal is the goal of the file, within what the cluster allows.
-func (r *Run) readGoal(ctx context.Context) (trial.Goal, error) {
-	file := r.workload.File()
-	goal, err := trial.NewGoal(file).Within(r.workload.Ranges(ctx)...)
+func (i inspection) readGoal(ctx context.Context) (trial.Goal, *floors, error) {
+	file := i.workload.File()
+	goal, err := trial.NewGoal(file).Within(i.workload.Ranges(ctx)...)
 	switch {
 	case err != nil:
-	case r.Trials.Search:
-		goal, err = r.workload.Narrowed(ctx, goal)
+	case i.Trials.Search:
+		goal, err = i.workload.Narrowed(ctx, goal)
 	default:
-		goal.Before = r.workload.Made(ctx, goal.Before)
+		goal.Before = i.workload.Made(ctx, goal.Before)
 	}
 	if err != nil || len(file.Traffic.Assumed) == 0 {
-		return goal, err
+		return goal, nil, err
 	}
-	r.floors = &floors{steps: goal.Steps}
-	r.floors.add(r.workload.Floors(ctx))
-	return r.floors.within(goal)
+	least := &floors{steps: goal.Steps}
+	least.add(i.workload.Floors(ctx))
+	goal, err = least.within(goal)
+	return goal, least, err
 }
 
 // settleWithin is the time for a workload to become Ready: it may have been rolled out just now.
@@ -99,9 +111,9 @@ const settleWithin = 30 * time.Second
 const deployWithin = 5 * time.Minute
 
 // awaitReady waits until the live workload is Ready. The error says why it is not.
-func (r *Run) awaitReady(ctx context.Context) error {
+func (r Request) awaitReady(ctx context.Context, w *kube.Kube) error {
 	for began := time.Now(); ; {
-		why, err := r.workload.Unready(ctx)
+		why, err := w.Unready(ctx)
 		if err != nil || why == "" {
 			return err
 		}

@@ -1,152 +1,119 @@
 package cluster
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
-	"time"
 
-	core "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
-
-	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
-	"github.com/plimsoll/plimsoll/internal/production"
-	"github.com/plimsoll/plimsoll/internal/shell"
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
+	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// Deployed is a live workload, which is only read.
-type Deployed struct {
-	production.Live
-	present kube.Present
-	// flags reach its cluster and namespace.
-	flags string
+// live is the user's own object. Its Pods serve users, and it is restored at the end.
+type live struct {
+	connection
+	file scenarios.File
+	// guarded: the namespace has what a guard needs.
+	guarded bool
+	// workload is nil before open.
+	workload *kube.Live
 }
 
-// ReadDeployed reads the object of a scenario file.
-func (c Config) ReadDeployed(ctx context.Context, w scenarios.Workload) (d Deployed, err error) {
-	client, err := c.connectTo(ctx, "the scenario file", w.Namespace)
-	if err != nil {
-		return d, err
-	}
-	t, err := kube.ParseTarget(cmp.Or(w.Namespace, client.Namespace), w.Object)
-	if err == nil {
-		d.present, err = kube.ReadPresent(ctx, client, t)
-	}
-	if err != nil {
-		return d, err
-	}
-	d.flags = client.Context.Flags(t.Namespace)
-	d.Workload = production.Workload{Namespace: t.Namespace, Kind: t.Name, Name: t.Object, Services: d.present.Services}
-	d.NodeKinds = nodeKinds(ctx, client)
-	containers := kubernetes.LongRunning(d.present.Template.Spec)
-	for _, c := range containers {
-		d.Images = append(d.Images, c.Image)
-		for _, p := range []*core.Probe{c.ReadinessProbe, c.LivenessProbe, c.StartupProbe} {
-			if p != nil && p.HTTPGet != nil {
-				path, _, _ := strings.Cut(p.HTTPGet.Path, "?")
-				d.Probes = append(d.Probes, path)
-			}
+func newLive(ctx context.Context, c connection, file scenarios.File) subject {
+	s := &live{connection: c, file: file}
+	if !c.NoGuard {
+		why := agent.WhyNoAccount(ctx, c.client, c.namespace, agent.GuardAccount)
+		if s.guarded = why == ""; !s.guarded {
+			c.sayNoGuard(why)
 		}
 	}
-	d.Pods = newestPods(d.present.Pods)
-	if s, err := snapshot.Read(ctx, client, t.Namespace, t.String()); err == nil {
-		d.Autoscaled = len(s.HPAs) > 0 || len(s.ScaledObjects) > 0
-	}
-	return d, nil
+	return s
 }
 
-// newestPods run the same images as the newest. Those of the template may differ from all: a webhook can name a mirror or a digest.
-func newestPods(pods []*core.Pod) (names []string) {
-	if len(pods) == 0 {
-		return nil
+func (s *live) traits() traits {
+	return traits{noSidecar: "--live adds no container to your Pods", hasURL: s.file.Traffic.URL != "", guarded: s.guarded,
+		replicas: s.file.Workload.Replicas, rehearsed: s.file.Traffic}
+}
+
+func (s *live) checkRights(ctx context.Context, check rightsCheck) ([]preflight.Missing, error) {
+	return check.run(ctx)
+}
+
+// open refuses to take Pods from the workload.
+func (s *live) open(ctx context.Context, options kube.Options, _ *counters.Counters) (_ *kube.Kube, err error) {
+	if s.workload, err = kube.OpenLive(ctx, s.client, s.file, options); err != nil {
+		return nil, err
 	}
-	newest := slices.MaxFunc(pods, func(a, b *core.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
-	for _, p := range pods {
-		if slices.EqualFunc(p.Spec.Containers, newest.Spec.Containers, func(a, b core.Container) bool { return a.Image == b.Image }) {
-			names = append(names, p.Name)
+	stated, now := s.file.Workload.Replicas, s.workload.OriginalReplicas()
+	if t := s.workload.Original(); !t.OnEveryNode && stated < now && !slices.Contains(s.Allow, allowScaleDown) {
+		return nil, fault.WithRemedy(fault.BadInput(fmt.Errorf("--live would scale %s from %d replicas down to the %d of the scenario file", t, now, stated)),
+			fault.Allow("correct workload.replicas, or", allowScaleDown))
+	}
+	return s.workload.Kube, s.awaitReady(ctx, s.workload.Kube)
+}
+
+func (s *live) planText(plan kube.Plan, estimate Estimate, missing []preflight.Missing) string {
+	var b planLines
+	t := s.workload.Target()
+	fmt.Fprintf(&b, "%s in namespace %s itself will change (--live)\n", t, t.Namespace)
+	if plan.Leftover != "" {
+		b.line("first", "restores what run %s left changed", reports.Clean(plan.Leftover))
+	}
+	for _, c := range plan.Changes {
+		b.line("changes", "%s", c.Object)
+		for text := range strings.Lines(c.Text) {
+			b.line("", "  %s", reports.Clean(strings.TrimSuffix(text, "\n")))
 		}
 	}
-	return names
+	b.line("sends", "%s", sent(s.workload.File()))
+	rollouts := ", each with a rollout"
+	if !s.Trials.Search {
+		rollouts = ""
+	}
+	b.line("takes", "%s%s; restoring takes up to %v more", estimate, rollouts, s.restoreTimeout())
+	if s.Coexistence.wanted() && len(plan.Changes) > 1 {
+		b.line("then", "runs one more trial with the autoscalers %s (--coexistence)",
+			map[string]string{CoexistAsIs: "as they are", coexistSuggested: "changed as plimsoll compat suggests"}[s.Coexistence.Mode])
+	}
+	b.line("restores", "everything: at the end, after a failure and on Ctrl-C.")
+	b.line("", "If the run is killed, the next run does, or: plimsoll restore %s%s", t, s.client.Context.Flags(t.Namespace))
+	b.lack(missing)
+	if len(plan.Services) > 0 {
+		b.line("WARNING", "it gets live traffic through %s, and trials with low limits slow its Pods down or kill them;", strings.Join(plan.Services, ", "))
+		b.line("", "without --live, plimsoll tests a copy that gets none")
+	}
+	return b.String()
 }
 
-// LastChange is the latest change of its requests or limits. since, unless it is zero, replaces the time that its revisions tell.
-// earlier, which may be nil, are the settings before it if no revision has them.
-func (d Deployed) LastChange(ctx context.Context, since time.Time, earlier trial.Settings) (c production.Change, err error) {
-	if c.At, c.Before, err = d.present.LastChange(ctx); err != nil {
-		return c, err
+func (s *live) protect(t *takeover, tools instruments) {
+	t.workload, t.unrestored = s.workload, "could not confirm that %s in namespace %s is restored"
+	if s.guarded {
+		t.startGuard = (&agent.GuardJob{Client: s.client, Namespace: s.namespace, Image: s.image(), Args: []string{t.target.String(), "--run", s.workload.Run()},
+			AtMost: tools.podsLiveFor, Labels: agentLabels(t.target), Template: s.template, Notice: s.Tell.Notice}).Start
 	}
-	c.After = d.present.Settings()
-	if !since.IsZero() {
-		c.At = since
-	}
-	if c.Before == nil && !since.IsZero() {
-		c.Before = earlier
-	}
-	if c.Before == nil || slices.Equal(c.Before, c.After) {
-		return c, fmt.Errorf("%s has no revision with other requests or limits than it has now, so there is no change to verify; "+
-			"if its revisions are gone, name the report of the search and the time of the change, with --since", d.present.Target)
-	}
-	for _, pod := range d.present.Pods {
-		if pod.CreationTimestamp.Time.Before(c.At) {
-			continue
-		}
-		for _, s := range kubernetes.ContainerStatuses(pod) {
-			c.Restarts += int(s.RestartCount)
-			for _, ended := range []*core.ContainerStateTerminated{s.State.Terminated, s.LastTerminationState.Terminated} {
-				if ended != nil && ended.Reason == "OOMKilled" {
-					c.OOMKills++
-					break
-				}
-			}
-		}
-	}
-	c.Undo = d.undoCommand(c.Before)
-	return c, nil
 }
 
-// undoCommand patches the amounts alone: "kubectl rollout undo" would also take back an image that was deployed since.
-func (d Deployed) undoCommand(before trial.Settings) string {
-	var patch []map[string]any
-	spec := d.present.Template.Spec
-	for list, containers := range [][]core.Container{spec.InitContainers, spec.Containers} {
-		for i, c := range containers {
-			was, known := before.Of(c.Name)
-			if !known || was.Resources == kubernetes.Resources(c.Resources) {
-				continue
-			}
-			at := fmt.Sprintf("/spec/template/spec/%s/%d", []string{"initContainers", "containers"}[list], i)
-			resources := c.Resources.DeepCopy()
-			resources.Requests = withAmounts(resources.Requests, was.CPURequest, was.MemoryRequest)
-			resources.Limits = withAmounts(resources.Limits, was.CPULimit, was.MemoryLimit)
-			patch = append(patch, map[string]any{"op": "test", "path": at + "/name", "value": c.Name}, map[string]any{"op": "add", "path": at + "/resources", "value": resources})
-		}
+func (s *live) trials(tools instruments) (trials, Abilities) {
+	tools.runner.Workload = s.workload
+	var can Abilities
+	if s.Coexistence.wanted() {
+		can.Coexist = coexisting{live: s, tools: tools}.run
 	}
-	text, _ := json.Marshal(patch) // maps and texts
-	return fmt.Sprintf("kubectl patch %s%s --type=json%s", d.present.Target, d.flags, shell.Flag("-p", string(text)))
+	return liveTrials{tools}, can
 }
 
-// withAmounts leaves other resources as they are. 0 is "not set".
-func withAmounts(list core.ResourceList, cpu scenarios.MilliCPU, memory scenarios.Bytes) core.ResourceList {
-	if list == nil {
-		list = core.ResourceList{}
-	}
-	list[core.ResourceCPU], list[core.ResourceMemory] = *resource.NewMilliQuantity(int64(cpu), resource.DecimalSI), *resource.NewQuantity(int64(memory), resource.BinarySI)
-	maps.DeleteFunc(list, func(_ core.ResourceName, q resource.Quantity) bool { return q.IsZero() })
-	return list
+// liveTrials need only the alarms.
+type liveTrials struct{ instruments }
+
+func (t liveTrials) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
+	return t.runUnderAlarms(ctx, step)
 }
 
-// Within makes what production has used the least values of a goal, as far as its bounds allow. raise lifts a result that is below them.
-func Within(g trial.Goal, used []trial.Range) (_ trial.Goal, raise func(*trial.Result), err error) {
-	f := &floors{steps: g.Steps}
-	f.add(slices.DeleteFunc(slices.Clone(used), func(r trial.Range) bool { return !g.Derives(trial.Limit{Container: r.Container, Resource: r.Resource}) }))
-	g, err = f.within(g)
-	return g, f.raise, err
-}
+func (liveTrials) end() {}

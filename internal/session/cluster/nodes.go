@@ -1,125 +1,115 @@
 package cluster
 
 import (
-	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
-// kindOf is the instance type of a node. Few clusters on own hardware have one.
-func kindOf(n autoscaling.Node) string {
-	return cmp.Or(n.Type, fmt.Sprintf("%d-core %s", (n.Allocatable.CPU+999)/1000, n.Arch))
+// Nodes are those that the Pods under test ran on.
+type Nodes struct {
+	client   *kubernetes.Client
+	workload *kube.Kube
+	seen     []autoscaling.Node
+	// candidates could take the Pods.
+	candidates []autoscaling.Node
+	// apart: live Pods may run on other nodes.
+	apart bool
+	// processor is nil if the run makes no Pods of its own.
+	processor *agent.ProcessorJob
+	notice    func(string)
 }
 
-// nodeKinds are by name and by address. There are none without the right to list nodes.
-func nodeKinds(ctx context.Context, client *kubernetes.Client) map[string]string {
-	kinds := map[string]string{}
-	nodes, err := client.Typed.CoreV1().Nodes().List(ctx, metav1.ListOptions{ResourceVersion: "0"})
-	if err != nil {
-		return kinds
+func (i inspection) nodes() *Nodes {
+	n := &Nodes{client: i.client, workload: i.workload, apart: i.ownNodes, notice: i.Tell.Notice}
+	if i.makesPods() {
+		n.processor = &agent.ProcessorJob{Client: i.client, Namespace: i.namespace, Image: i.image(), Labels: agentLabels(i.workload.Target()),
+			Template: i.template, Tolerations: i.workload.Template().Spec.Tolerations}
 	}
-	for _, n := range nodes.Items {
-		kinds[n.Name] = kindOf(snapshot.Node(&n))
-		for _, a := range n.Status.Addresses {
-			kinds[a.Address] = kinds[n.Name]
-		}
-	}
-	return kinds
+	return n
 }
 
-func (c Config) validateNodeSelector() error {
-	if len(c.NodeSelector) > 0 && c.Live {
-		return errors.New("--node-selector places a copy, and --live makes none; leave out one of them")
+// Machine is what the figures depend on: the nodes that Pods ran on. Before the first trial these are all that could take them.
+func (all *Nodes) Machine() trial.Machine {
+	if len(all.seen) == 0 {
+		return machineOfNodes(all.candidates)
 	}
-	for key, value := range c.NodeSelector {
-		if wrong := append(validation.IsQualifiedName(key), validation.IsValidLabelValue(value)...); len(wrong) > 0 {
-			return fmt.Errorf("--node-selector: %q is no label of a node; write it like node.kubernetes.io/instance-type=m7i.large", key+"="+value)
-		}
-	}
-	return nil
+	return machineOfNodes(all.seen)
 }
 
-// TestedKinds are those of the nodes that ran the Pods under test.
-func (r *Run) TestedKinds() (kinds []string) {
-	for _, n := range r.nodes {
-		kinds = append(kinds, kindOf(n))
-	}
-	return slices.Compact(slices.Sorted(slices.Values(kinds)))
-}
-
-// UntestedKinds is a warning if live Pods run on another kind of node than any trial did; else "".
-func (r *Run) UntestedKinds(ctx context.Context) string {
-	tested := r.TestedKinds()
-	if len(tested) == 0 || r.Live {
-		return ""
-	}
-	present, err := kube.ReadPresent(ctx, r.client, r.workload.Original())
-	if err != nil {
-		return ""
-	}
-	kinds, others, node := nodeKinds(ctx, r.client), []string{}, ""
-	for _, pod := range present.Pods {
-		if kind := kinds[pod.Spec.NodeName]; kind != "" && !slices.Contains(tested, kind) && !slices.Contains(others, kind) {
-			others, node = append(others, kind), pod.Spec.NodeName
-		}
-	}
-	if len(others) == 0 {
-		return ""
-	}
-	selector := "kubernetes.io/hostname=" + node
-	if n, err := r.client.Typed.CoreV1().Nodes().Get(ctx, node, metav1.GetOptions{}); err == nil {
-		for _, label := range []string{"kubernetes.io/hostname", "node.kubernetes.io/instance-type"} {
-			if n.Labels[label] != "" {
-				selector = label + "=" + n.Labels[label]
-			}
-		}
-	}
-	return fmt.Sprintf("live Pods run on nodes of kind %s, and only %s was tested: the same hits may need more CPU there; test with --node-selector %s",
-		strings.Join(others, " and "), strings.Join(tested, " and "), selector)
-}
-
-// mostProcessors limits the nodes that are asked, one of each kind.
-const mostProcessors = 3
-
-// Processors are the models of the nodes that run the Pods under test. A Pod of Plimsoll's reads them there, so they are not known to a
-// run that makes no such Pods.
-func (r *Run) Processors(ctx context.Context) string {
-	if !r.guarded && !r.countersNeedImage() && r.place != inJob {
-		return ""
-	}
-	t := r.workload.Target()
-	job := agent.ProcessorJob{Client: r.client, Namespace: t.Namespace, Image: r.image(), Labels: agentLabels(t), Template: r.template,
-		Tolerations: r.workload.Template().Spec.Tolerations}
-	nodes := slices.Clone(r.nodes)
-	if len(nodes) == 0 { // no right to read nodes
-		for _, i := range r.workload.Instances() {
-			nodes = append(nodes, autoscaling.Node{Name: i.Pod.Node})
-		}
-	}
-	var asked, models []string
-	for _, n := range nodes {
-		if n.Name == "" || slices.Contains(asked, kindOf(n)) || len(asked) == mostProcessors || ctx.Err() != nil {
+// add remembers the nodes of a trial, which may be gone at the end of the run. Without the right to read nodes there
+// are none.
+func (all *Nodes) add(ctx context.Context, o *trial.Observation) {
+	for _, i := range all.workload.Instances() {
+		name := i.Pod.Node
+		if name == "" || slices.ContainsFunc(all.seen, func(n autoscaling.Node) bool { return n.Name == name }) {
 			continue
 		}
-		model, err := job.Run(ctx, n.Name)
-		if err != nil {
-			r.Tell.Notice(err.Error())
-		}
-		if asked = append(asked, kindOf(n)); model != "" {
-			models = append(models, model)
+		if n, err := all.client.Typed.CoreV1().Nodes().Get(ctx, name, metav1.GetOptions{}); err == nil {
+			all.seen = append(all.seen, snapshot.Node(n))
 		}
 	}
-	return each(models)
+	all.addCores(o)
+}
+
+// addCores says how many CPUs the node of each container has: the counters of a kubelet say only how many were in use.
+func (all *Nodes) addCores(o *trial.Observation) {
+	instances := all.workload.Instances()
+	for i := range min(len(o.Containers), len(instances)) {
+		if at := slices.IndexFunc(all.seen, func(n autoscaling.Node) bool { return n.Name == instances[i].Pod.Node }); at >= 0 && o.Containers[i].MachineCores == 0 {
+			o.Containers[i].MachineCores = machineOfNodes(all.seen[at : at+1]).Cores
+		}
+	}
+}
+
+// machineOfNodes combines nodes: all instance types as the processor, and the smallest
+// node's cores and memory. If one node has no known type, the processor is unknown.
+func machineOfNodes(nodes []autoscaling.Node) trial.Machine {
+	var m trial.Machine
+	var systems, archs, types []string
+	for i, n := range nodes {
+		systems, archs, types = append(systems, n.OS), append(archs, n.Arch), append(types, n.Type)
+		cores := int((n.Allocatable.CPU + 999) / 1000) // a kubelet keeps a part of a core for itself
+		if i == 0 {
+			m.Cores, m.Memory = cores, n.Allocatable.Memory
+		}
+		m.Cores, m.Memory = min(m.Cores, cores), min(m.Memory, n.Allocatable.Memory)
+	}
+	m.OS, m.Arch, m.CPU = each(systems), each(archs), each(types)
+	return m
+}
+
+// each joins the texts, each once; "" if one is unknown.
+func each(texts []string) string {
+	slices.Sort(texts)
+	if len(texts) == 0 || texts[0] == "" {
+		return ""
+	}
+	return strings.Join(slices.Compact(texts), ", ")
+}
+
+// Busy is the largest share of a node's CPU that the Pods of the last trial used; nil if no node of theirs is known. The requests of
+// the Pods protect them from the others there.
+func (all *Nodes) Busy(o trial.Observation) (most *float64) {
+	used := map[string]float64{}
+	for i, instance := range all.workload.Instances() {
+		if i < len(o.Containers) && o.Containers[i].CPU != nil {
+			used[instance.Pod.Node] += *o.Containers[i].CPU
+		}
+	}
+	for _, n := range all.seen {
+		if cores, ok := used[n.Name]; ok && n.Allocatable.CPU > 0 && (most == nil || cores/n.Allocatable.CPU.Cores() > *most) {
+			most = new(cores / n.Allocatable.CPU.Cores())
+		}
+	}
+	return most
 }

@@ -1,29 +1,13 @@
 package cluster
 
 import (
-	"context"
 	"slices"
-	"time"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
-
-// watchPeers is nil if nobody looks at the connections of the copy during this step. A sidecar always does.
-func (r *Run) watchPeers(step trial.Step) kube.PeerWatch {
-	if r.counters != fromSidecar {
-		return r.peers.watchFor(step)
-	}
-	return func(context.Context, string, string) func(from, to time.Time) []trial.Peer {
-		targets, ready := r.targets(), time.Now()
-		if len(targets) == 0 {
-			return nil
-		}
-		return func(from, to time.Time) []trial.Peer { return r.sidecars.logs.Peers(targets[0], ready, from, to) }
-	}
-}
 
 // peerWatcher is for a copy without a sidecar. It adds an ephemeral container once a trial has failed without a limit to blame: such a failure is repeated.
 type peerWatcher struct {

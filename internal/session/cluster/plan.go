@@ -3,7 +3,6 @@ package cluster
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
@@ -16,36 +15,32 @@ import (
 )
 
 // confirm shows the plan and asks for agreement. It returns ErrDryRun after a dry run.
-func (r *Run) confirm(ctx context.Context) error {
-	goal, first := r.Goal, r.Goal.Before
-	if r.Trials.Search {
+func (i inspection) confirm(ctx context.Context) (kube.Plan, error) {
+	goal, first := i.goal, i.goal.Before
+	if i.Trials.Search {
 		first = tuner.Decide(goal, nil).Settings
 	} else {
 		goal.Limits = nil
 	}
-	plan, err := r.workload.Plan(ctx, goal, first, r.DryRun)
+	plan, err := i.workload.Plan(ctx, goal, first, i.DryRun)
 	if err != nil {
-		return err
+		return plan, err
 	}
-	if err := r.refusal(plan); err != nil {
-		return err
+	if err := i.refusal(plan); err != nil {
+		return plan, err
 	}
-	if r.Live {
-		r.Tell.Notice(r.livePlan(plan))
-	} else {
-		r.Tell.Notice(copyPlan(r.workload.Original(), plan, r.workload.File(), r.estimate(plan), r.missing, !r.NoGuard && !slices.ContainsFunc(r.missing, isCleanUp)))
-	}
-	if r.Trials.Search && r.Goal.Shaped {
-		r.Tell.Notice(fmt.Sprintf("To confirm the values it sends a burst of some seconds at %d times the soak's rate. With an HPA on CPU, a short trial has up to %d times the highest rate",
+	i.Tell.Notice(i.subject.planText(plan, i.estimate(plan), i.missing))
+	if i.Trials.Search && goal.Shaped {
+		i.Tell.Notice(fmt.Sprintf("To confirm the values it sends a burst of some seconds at %d times the soak's rate. With an HPA on CPU, a short trial has up to %d times the highest rate",
 			trial.BurstFactor, tuner.MostScaling))
 	}
 	switch {
-	case r.DryRun:
-		return ErrDryRun
-	case r.Again:
-		return nil
+	case i.DryRun:
+		return plan, ErrDryRun
+	case i.Again:
+		return plan, nil
 	}
-	return r.Confirm(ctx)
+	return plan, i.Confirm(ctx)
 }
 
 // planLines are a word each, and what it is about.
@@ -140,38 +135,4 @@ func sloText(all []scenarios.SLO) string {
 		texts = append(texts, s.Text)
 	}
 	return strings.Join(texts, ", ")
-}
-
-// livePlan is for a run that changes the object itself.
-func (r *Run) livePlan(plan kube.Plan) string {
-	var b planLines
-	t := r.workload.Target()
-	fmt.Fprintf(&b, "%s in namespace %s itself will change (--live)\n", t, t.Namespace)
-	if plan.Leftover != "" {
-		b.line("first", "restores what run %s left changed", reports.Clean(plan.Leftover))
-	}
-	for _, c := range plan.Changes {
-		b.line("changes", "%s", c.Object)
-		for text := range strings.Lines(c.Text) {
-			b.line("", "  %s", reports.Clean(strings.TrimSuffix(text, "\n")))
-		}
-	}
-	b.line("sends", "%s", sent(r.workload.File()))
-	rollouts := ", each with a rollout"
-	if !r.Trials.Search {
-		rollouts = ""
-	}
-	b.line("takes", "%s%s; restoring takes up to %v more", r.estimate(plan), rollouts, r.restoreTimeout())
-	if r.Coexistence.wanted() && len(plan.Changes) > 1 {
-		b.line("then", "runs one more trial with the autoscalers %s (--coexistence)",
-			map[string]string{CoexistAsIs: "as they are", coexistSuggested: "changed as plimsoll compat suggests"}[r.Coexistence.Mode])
-	}
-	b.line("restores", "everything: at the end, after a failure and on Ctrl-C.")
-	b.line("", "If the run is killed, the next run does, or: plimsoll restore %s%s", t, r.client.Context.Flags(t.Namespace))
-	b.lack(r.missing)
-	if len(plan.Services) > 0 {
-		b.line("WARNING", "it gets live traffic through %s, and trials with low limits slow its Pods down or kill them;", strings.Join(plan.Services, ", "))
-		b.line("", "without --live, plimsoll tests a copy that gets none")
-	}
-	return b.String()
 }

@@ -19,12 +19,12 @@ import (
 //
 // A Service spreads connections by chance, and the fullest Pod would decide the trial. So several Pods get their shares directly,
 // unless a mesh needs the Service: then there are many connections.
-func (r *Run) throughService(load runner.LoadFunc) runner.LoadFunc {
+func (t *copyTrials) throughService(load runner.LoadFunc) runner.LoadFunc {
 	return func(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
 		pods := len(plan.Addresses)
-		if r.copy != nil && r.copy.Address() != "" && (pods == 1 || pods > 1 && (r.template.InMesh() || r.copy.Injected())) {
+		if t.copy.Address() != "" && (pods == 1 || pods > 1 && (t.inMesh || t.copy.Injected())) {
 			plan.Traffic.URL = cmp.Or(plan.Traffic.URL, plan.Traffic.Scheme()+"://"+plan.Addresses[0])
-			plan.Addresses = slices.Repeat([]string{r.copy.Address()}, 1+(pods-1)*connectionsPerPod)
+			plan.Addresses = slices.Repeat([]string{t.copy.Address()}, 1+(pods-1)*connectionsPerPod)
 		}
 		return load(ctx, plan)
 	}
@@ -37,23 +37,23 @@ const connectionsPerPod = 32
 const mostUnreached = 2
 
 // checkReached voids a trial in which the copy shows no sign of the load. An idle copy would pass at any limits.
-func (r *Run) checkReached(o *trial.Observation) {
-	why := noSignOfLoad(*o, r.File().Traffic.Protocol)
+func (t *copyTrials) checkReached(o *trial.Observation) {
+	why := noSignOfLoad(*o, t.copy.File().Traffic.Protocol)
 	if why == "" {
-		r.unreached = nil
+		t.unreached = nil
 		if o.Load != nil && len(o.Invalid)+len(o.Kills) == 0 && len(o.Containers) > 0 && o.Containers[0].PodReceived == nil {
 			const unseen = "whether the load reached the copy could not be checked: the counters lack container_network_receive_bytes_total"
 			o.Notes = append(o.Notes, unseen)
-			r.sayUnseen.Do(func() { r.Tell.Notice("warning: " + unseen) })
+			t.sayUnseen.Do(func() { t.notice("warning: " + unseen) })
 		}
 		return
 	}
 	doubt := trial.Doubt{Kind: trial.NotReached, Text: why}
-	o.Invalid, r.unreached = append(o.Invalid, doubt), append(r.unreached, doubt)
+	o.Invalid, t.unreached = append(o.Invalid, doubt), append(t.unreached, doubt)
 }
 
-func (r *Run) reachAdvice() string {
-	if r.copy.Address() == "" && r.place == inJob {
+func (t *copyTrials) reachAdvice() string {
+	if t.copy.Address() == "" && t.route.FromPods {
 		return "A service mesh routes by the Host header. Let the copy have a Service of its own: apply deploy/rbac.yaml of this release"
 	}
 	return "Check what answers instead: a proxy, a service mesh that routes by the Host header, or an address that traffic.command has of its own"

@@ -35,11 +35,3 @@ func TestNoSignOfLoad(t *testing.T) {
 		}
 	}
 }
-
-// From within a mesh, a hit to the address of a live Pod may be refused although the copy's Service works.
-func TestNoHitOfAMeshGoesToLivePods(t *testing.T) {
-	r := &Run{template: []byte(`{"metadata":{"labels":{"sidecar.istio.io/inject":"true"}}}`)}
-	if now, later := r.harmless(scenarios.Traffic{Hits: []scenarios.Hit{{Method: "GET"}}}); len(now) != 0 || len(later) != 1 {
-		t.Errorf("now %v, later %v", now, later)
-	}
-}

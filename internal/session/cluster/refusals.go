@@ -23,13 +23,12 @@ const (
 	allowGitOps   = "gitops"
 	allowVolumes  = "volumes"
 	allowRegistry = "registry"
+	// allowScaleDown lets a Live run have fewer Pods than the workload has.
+	allowScaleDown = "scale-down"
 )
 
 // uncopyable says why a workload with such Pods may not be copied; nil if it may. It warns of what the user has allowed.
 func (r Request) uncopyable(t kube.Target, pod corev1.PodTemplateSpec) error {
-	if r.Live {
-		return nil
-	}
 	if why := kubernetes.Uncopied(pod); why != "" { // preflight reports the same
 		return fault.WithRemedy(fault.BadInput(fmt.Errorf("a copy of %s would not work: %s", t, why)),
 			fault.Remedy{Flag: "--live", Text: "; --live tests the object itself"})

@@ -40,11 +40,9 @@ func TestRefusal(t *testing.T) {
 }
 
 func TestUncopyable(t *testing.T) {
-	pod := corev1.PodTemplateSpec{Spec: corev1.PodSpec{HostNetwork: true}}
-	for _, live := range []bool{false, true} {
-		if err := (Request{Config: Config{Live: live}}).uncopyable(kube.Target{}, pod); (err == nil) != live {
-			t.Errorf("live %v: %v", live, err)
-		}
+	err := Request{}.uncopyable(kube.Target{}, corev1.PodTemplateSpec{Spec: corev1.PodSpec{HostNetwork: true}})
+	if fault.KindOf(err) != fault.Input || !strings.Contains(fault.Message(err), "--live") {
+		t.Errorf("%v, want bad input with --live as its remedy", err)
 	}
 }
 

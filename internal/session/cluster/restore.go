@@ -41,7 +41,7 @@ func (c Config) Restore(ctx context.Context, objects []string, everywhere bool, 
 	if len(targets) == 0 {
 		say(fmt.Sprintf("nothing to restore in %s of the cluster at %s", where, client.Server))
 	}
-	also := func(ctx context.Context, t kube.Target) error { return c.Load.removeAgents(ctx, client, t, noRun, say) }
+	also := func(ctx context.Context, t kube.Target) error { return c.removeAgents(ctx, client, t, noRun, say) }
 	if err := kube.RestoreAll(ctx, client, targets, say, also); err != nil {
 		return fault.NotRestored(fmt.Errorf("not restored in the cluster at %s: %w\n  run again: %s%s", client.Server, err, strings.Join(append([]string{"plimsoll restore"}, objects...), " "), again))
 	}

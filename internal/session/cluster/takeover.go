@@ -18,6 +18,8 @@ type takeover struct {
 	config   Config
 	image    string
 	notice   func(string)
+	// unrestored is the format of the error if restoring fails. It gets the target and its namespace.
+	unrestored string
 
 	// startGuard is nil without a guard, which only a live object has.
 	startGuard func(context.Context) (end func() error, err error)
@@ -34,6 +36,14 @@ type lifecycle interface {
 	Reserve(context.Context) error
 	Begin(context.Context) error
 	Close(context.Context) error
+}
+
+func (i inspection) takeover(tools instruments) takeover {
+	t := takeover{target: i.workload.Target(), config: i.Config, image: i.image(), notice: i.Tell.Notice, removeEarlier: i.removeEarlier,
+		rehearse:  func(ctx context.Context) error { return tools.rehearse(ctx, i.rehearsed) },
+		setAlarms: func(ctx context.Context) error { return tools.alarms.set(ctx, i.Request, i.workload) }}
+	i.subject.protect(&t, tools)
+	return t
 }
 
 // begin starts the guard, takes the Lease, tries all that trials need, and only then makes the first change. If a step fails, it
@@ -80,11 +90,7 @@ func (t *takeover) end() error {
 	ctx, cancel := context.WithTimeout(context.Background(), t.config.restoreTimeout())
 	defer cancel()
 	if err := t.workload.Close(ctx); err != nil {
-		what := "%s in namespace %s, the copy that was tested, may still be there"
-		if t.config.Live {
-			what = "could not confirm that %s in namespace %s is restored"
-		}
-		return fault.NotRestored(fmt.Errorf(what+": %w\n  run: plimsoll restore %s%s",
+		return fault.NotRestored(fmt.Errorf(t.unrestored+": %w\n  run: plimsoll restore %s%s",
 			t.target, t.target.Namespace, err, t.target, t.config.ContextFlags(t.target.Namespace)))
 	}
 	if t.endGuard != nil {

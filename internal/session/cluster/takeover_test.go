@@ -37,7 +37,7 @@ func (s *steps) takeover(t *testing.T, live bool) *takeover {
 		t.Fatal(err)
 	}
 	return &takeover{
-		workload: s, target: target, config: Config{Live: live}, notice: func(text string) { s.notices = append(s.notices, text) },
+		workload: s, target: target, config: Config{Live: live}, unrestored: "%s in %s", notice: func(text string) { s.notices = append(s.notices, text) },
 		startGuard: func(context.Context) (func() error, error) {
 			return func() error { return s.do("unguard") }, s.do("guard")
 		},

@@ -21,8 +21,8 @@ func (rollingOut) Apply(ctx context.Context, _ trial.Settings, _ bool) (bool, er
 // With --live, a rollout with too little memory harms users before there is any load: the trial ends then.
 func TestAlarmWhilePodsStart(t *testing.T) {
 	file := guessed(t)
-	r := &Run{runner: &runner.Runner{Workload: rollingOut{}, File: file},
-		alarms: []runner.Alarm{func(context.Context) string { return "live Pod web-1 restarted" }}}
+	r := instruments{runner: &runner.Runner{Workload: rollingOut{}, File: file},
+		alarms: &alarms{[]runner.Alarm{func(context.Context) string { return "live Pod web-1 restarted" }}}}
 	_, err := r.runUnderAlarms(t.Context(), trial.Step{Scenario: file.Tuning.Probe})
 	if err == nil || !strings.Contains(err.Error(), "because live Pod web-1 restarted") {
 		t.Errorf("%v", err)

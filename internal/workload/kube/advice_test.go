@@ -38,7 +38,7 @@ func TestAdviceIsFollowedOnlyOnACopy(t *testing.T) {
 			live := objects.Of(with(c.before))
 			k := &Copy{Kube: &Kube{deployed: deployed{live: live}}, manifest: live}
 			k.FollowAdvice(k.Advise(limits))
-			for s, want := range map[Subject]string{&Live{k.Kube}: c.before, k: c.after} {
+			for s, want := range map[subject]string{&Live{k.Kube}: c.before, k: c.after} {
 				e := objects.NewEdit(live.Object)
 				if err := s.adapt(e); err != nil || !reflect.DeepEqual(e.Object, with(want)) {
 					t.Errorf("got %v, %v; want %s", e.Object, err, want)

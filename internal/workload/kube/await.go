@@ -37,7 +37,7 @@ var errNotPlaced = errors.New("not scheduled")
 // cluster refuses whatever its limits are is an error.
 func (k *Kube) AwaitReady(ctx context.Context) (took time.Duration, ready bool, err error) {
 	if !k.kept {
-		ready, err = k.Subject.await(ctx)
+		ready, err = k.subject.await(ctx)
 		if errors.Is(err, errNotPlaced) && !k.unplaced { // the next trial may have more luck
 			k.unplaced = true
 			k.doubts = []trial.Doubt{{Kind: trial.NodeDisturbed, Text: err.Error()}}

@@ -72,7 +72,7 @@ func TestWaitForAnImage(t *testing.T) {
 				o := objects.Of(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":1},"status":{"observedGeneration":1}}`))
 				w := &watch{object: o, pods: map[types.UID]*core.Pod{"": pod}, changed: make(chan struct{}), tracker: kube.NewTracker()}
 				k := &Kube{held: held{target: Target{kind: deployment, Object: "web"}, watch: w}, mark: "R-2"}
-				k.Subject = &Live{k}
+				k.subject = &Live{k}
 				k.file.Workload.Startup = 10 * time.Second
 				began := time.Now()
 				if comes {
@@ -116,7 +116,7 @@ func TestOldPodThatDoesNotEnd(t *testing.T) {
 		o := objects.Of(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":0},"status":{"observedGeneration":1}}`))
 		w := &watch{object: o, pods: map[types.UID]*core.Pod{"": old}, changed: make(chan struct{}), tracker: kube.NewTracker()}
 		k := &Kube{held: held{target: Target{kind: deployment, Object: "web"}, watch: w}, mark: "R-2"}
-		k.Subject = &Live{k}
+		k.subject = &Live{k}
 		_, ready, err := k.AwaitReady(t.Context())
 		if err != nil || ready || len(k.doubts) != 1 || !strings.Contains(k.doubts[0].Text, "Pod web-1 is deleted") {
 			t.Fatalf("ready %v, %v; doubts %v", ready, err, k.doubts)
@@ -139,7 +139,7 @@ func TestSandboxWithoutMemory(t *testing.T) {
 		w.seeEvent(&core.Event{Reason: "FailedCreatePodSandBox", Message: "container init was OOM-killed (memory limit too low?)",
 			InvolvedObject: core.ObjectReference{Kind: "Pod", UID: "u"}}, false, false)
 		k := &Kube{held: held{target: Target{kind: deployment, Object: "web"}, watch: w}, mark: "R-2"}
-		k.Subject = &Live{k}
+		k.subject = &Live{k}
 		began := time.Now()
 		_, ready, err := k.AwaitReady(t.Context())
 		if exits := k.Exits(); ready || err != nil || time.Since(began) > waitToldAfter || len(exits) != 1 || exits[0].Reason != workload.OOMKilled {

@@ -73,7 +73,7 @@ func (k *Kube) write(o objects.Object, e *objects.Edit, settings trial.Settings,
 	if err := k.writeScale(r, e); err != nil {
 		return err
 	}
-	if err := k.Subject.adapt(e); err != nil {
+	if err := k.subject.adapt(e); err != nil {
 		return err
 	}
 	if err := r.set(e, markPath, mark); err != nil {

@@ -41,18 +41,22 @@ type Copy struct {
 	patched []string
 }
 
-// openCopy makes a copy of o the target of k.
-func openCopy(ctx context.Context, k *Kube, o objects.Object) (Subject, error) {
+// OpenCopy plans a Deployment with this name, which CopyName makes. It changes nothing.
+func OpenCopy(ctx context.Context, client *kubernetes.Client, file scenarios.File, name string, options Options) (*Copy, error) {
+	k, o, err := open(ctx, client, file, options)
+	if err != nil {
+		return nil, err
+	}
 	c := &Copy{Kube: k}
+	k.subject, k.held = c, heldOf(client, Target{kind: deployment, Namespace: k.original.Namespace, Object: name}, options)
 	c.policies = c.readPolicies(ctx)
-	c.manifest = copyOf(k.original, o, c.unselected(ctx, o, k.Template()), c.goesFirst(ctx, o))
+	c.manifest = copyOf(k.original, name, o, c.unselected(ctx, o, k.Template()), c.goesFirst(ctx, o))
 	endAtOnce(c.manifest)
 	if patch := k.file.Workload.CopyPatch.Reveal(); patch != "" {
 		if err := c.patch(patch); err != nil {
 			return nil, fault.BadInput(fmt.Errorf("workload.copy_patch: %w", err))
 		}
 	}
-	k.held = heldOf(k.client, Target{kind: deployment, Namespace: k.original.Namespace, Object: c.manifest.GetName()}, k.options)
 	if k.options.FromInside && k.file.Workload.Port > 0 {
 		c.service = "plimsoll-copy-" + strings.ToLower(k.run)
 	}

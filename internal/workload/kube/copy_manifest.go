@@ -27,10 +27,13 @@ const (
 
 const copySuffix = "-plimsoll"
 
-// isCopy is false under another name: somebody may have saved a copy to keep it.
+// isCopy is false for a copy that somebody has saved under another name to keep it. One that is not named after its original counts
+// only while its own Lease owns it.
 func isCopy(o objects.Object) bool {
 	_, of, ok := strings.Cut(o.GetAnnotations()[copyAnnotation], "/")
-	return ok && o.GetName() == CopyName(of)
+	return ok && (o.GetName() == CopyName(of) || slices.ContainsFunc(o.GetOwnerReferences(), func(owner meta.OwnerReference) bool {
+		return owner.Kind == "Lease" && owner.Name == CopyLease(o.GetName())
+	}))
 }
 
 // podPrefix is how much of its Deployment's name a Pod's name keeps (k8s.io/apiserver, pkg/storage/names/generate.go).
@@ -45,10 +48,8 @@ func CopyName(object string) string {
 	return object + copySuffix
 }
 
-// CopyLease is the name of the Lease that a run on a copy of object holds.
-func CopyLease(object string) string {
-	return Target{kind: deployment, Object: CopyName(object)}.Lease()
-}
+// CopyLease is the name of the Lease that a run on the copy with this name holds.
+func CopyLease(name string) string { return Target{kind: deployment, Object: name}.Lease() }
 
 func (t Target) PodPrefix() string {
 	prefix := t.Object + "-"
@@ -57,8 +58,7 @@ func (t Target) PodPrefix() string {
 
 // copyOf returns o as a Deployment with these labels on its Pod. It has no Pods at first, and never two at once. It
 // gets empty volumes instead of claims and no priority over other Pods, and may run on the node of the original.
-func copyOf(t Target, o objects.Object, labels map[string]string, keepsPriority bool) objects.Object {
-	name := CopyName(t.Object)
+func copyOf(t Target, name string, o objects.Object, labels map[string]string, keepsPriority bool) objects.Object {
 	template, _ := objects.Path{"spec", "template"}.At(runtime.DeepCopyJSON(o.Object)).(map[string]any)
 	pod, _ := template["spec"].(map[string]any)
 	if !keepsPriority {
@@ -164,7 +164,7 @@ func (k *Copy) unselected(ctx context.Context, o objects.Object, t core.PodTempl
 			selectors = append(selectors, s)
 		}
 	}
-	return renamed(t.Labels, selectors, k.policies.needed(t.Labels), CopyName(k.original.Object))
+	return renamed(t.Labels, selectors, k.policies.needed(t.Labels), k.target.Object)
 }
 
 // apartFrom selects the Pods that the scheduler keeps apart from, or spreads with, those of spec.

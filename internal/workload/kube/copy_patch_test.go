@@ -25,7 +25,7 @@ slos: [p99 < 1s]`), scenarios.Environment{})
 	k.file, k.live = file, objects.Of(parse(t, `{"spec":{"template":{"spec":{"volumes":[{"name":"files","nfs":{"server":"s","path":"/"}}],
 	 "initContainers":[{"name":"migrate"}],
 	 "containers":[{"name":"app","image":"web","env":[{"name":"URL","valueFrom":{"secretKeyRef":{"name":"live","key":"url"}}},{"name":"KEY","value":"live"}]},{"name":"proxy"}]}}}}`))
-	k.manifest = copyOf(k.original, k.live, nil, false)
+	k.manifest = copyOf(k.original, CopyName(k.original.Object), k.live, nil, false)
 	return k, k.patch(file.Workload.CopyPatch.Reveal())
 }
 

@@ -36,13 +36,13 @@ const database = `{"apiVersion":"apps/v1","kind":"StatefulSet","metadata":{"name
 func copyIn(c *kubernetes.Client, t Target) *Copy {
 	made := Target{kind: deployment, Namespace: t.Namespace, Object: CopyName(t.Object)}
 	k := &Copy{Kube: &Kube{held: held{client: c, target: made, run: "R"}, deployed: deployed{cluster: c, original: t}}}
-	k.Subject = k
+	k.subject = k
 	return k
 }
 
 func TestCopyOf(t *testing.T) {
 	o := objects.Of(parse(t, database))
-	got := copyOf(Target{kind: statefulSet, Namespace: "n", Object: "db"}, o, map[string]string{"team": "a"}, false)
+	got := copyOf(Target{kind: statefulSet, Namespace: "n", Object: "db"}, CopyName("db"), o, map[string]string{"team": "a"}, false)
 	selector, err := got.Selector()
 	if err != nil || selector != copyLabel+"=db-plimsoll" {
 		t.Errorf("selector %s (%v)", selector, err)
@@ -79,7 +79,7 @@ func TestCopyOfWhatGoesFirst(t *testing.T) {
 	for priority, keeps := range map[int32]bool{-100: true, 0: false, 1000: false} {
 		pod := &core.Pod{ObjectMeta: meta.ObjectMeta{Name: "db-0", Namespace: "n", Labels: map[string]string{"app": "db"}}, Spec: core.PodSpec{Priority: &priority}}
 		k := copyIn(&kubernetes.Client{Typed: typed.NewSimpleClientset(pod)}, Target{kind: statefulSet, Namespace: "n", Object: "db"})
-		made := copyOf(k.original, o, nil, k.goesFirst(t.Context(), o))
+		made := copyOf(k.original, CopyName(k.original.Object), o, nil, k.goesFirst(t.Context(), o))
 		if class := made.Text("spec", "template", "spec", "priorityClassName"); (class == "high") != keeps {
 			t.Errorf("priority %d: the copy has class %q", priority, class)
 		}
@@ -241,7 +241,7 @@ func TestCopyIsNotReadyWithoutPods(t *testing.T) {
 // A run that wakes up after its deadline leaves the copy of the next run alone.
 func TestOnlyTheOwnCopyIsDeleted(t *testing.T) {
 	for made, stays := range map[types.UID]bool{"earlier": true, "this": false} {
-		there := copyOf(Target{kind: deployment, Namespace: "shop", Object: "web"}, objects.Of(parse(t, database)), nil, false)
+		there := copyOf(Target{kind: deployment, Namespace: "shop", Object: "web"}, CopyName("web"), objects.Of(parse(t, database)), nil, false)
 		there.SetUID("this")
 		k := heldOf(&kubernetes.Client{Dynamic: fake.NewSimpleDynamicClient(runtime.NewScheme(), &there.Unstructured)},
 			Target{kind: deployment, Namespace: "shop", Object: there.GetName()}, Options{})
@@ -256,7 +256,7 @@ func TestOnlyTheOwnCopyIsDeleted(t *testing.T) {
 // client-go blames its rate limiter if a call can't end before the deadline. The cause is a node that takes its time.
 func TestSlowDeletionNamesThePod(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		made := copyOf(Target{kind: deployment, Namespace: "shop", Object: "web"}, objects.Of(parse(t, database)), nil, false)
+		made := copyOf(Target{kind: deployment, Namespace: "shop", Object: "web"}, CopyName("web"), objects.Of(parse(t, database)), nil, false)
 		cluster := fake.NewSimpleDynamicClient(runtime.NewScheme(), &made.Unstructured)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
@@ -280,8 +280,20 @@ func TestCopyKeepsEphemeralDevices(t *testing.T) {
 	o := objects.Of(parse(t, `{"spec":{"template":{"spec":{"volumes":[{"name":"raw","ephemeral":{}},{"name":"tmp","ephemeral":{}}],
  "containers":[{"name":"app","volumeDevices":[{"name":"raw","devicePath":"/dev/raw"}]}]}}}}`))
 	before, _ := o.Template()
-	got, err := copyOf(Target{kind: deployment, Object: "web"}, o, nil, false).Template()
+	got, err := copyOf(Target{kind: deployment, Object: "web"}, CopyName("web"), o, nil, false).Template()
 	if why := kubernetes.Uncopied(before); why != "" || err != nil || got.Spec.Volumes[0].Ephemeral == nil || got.Spec.Volumes[1].EmptyDir == nil {
 		t.Errorf("volumes %+v (%s, %v)", got.Spec.Volumes, why, err)
+	}
+}
+
+// Two copies of one workload need two names. Only its own Lease shows that an object with such a name is not the user's.
+func TestCopyWithANameOfItsOwn(t *testing.T) {
+	name := CopyName("db-2")
+	made := copyOf(Target{kind: statefulSet, Object: "db"}, name, objects.Of(parse(t, database)), nil, false)
+	if made.GetName() != name || isCopy(made) {
+		t.Errorf("%s, which no Lease owns, counts as a copy: %v", made.GetName(), isCopy(made))
+	}
+	if made.SetOwnerReferences([]meta.OwnerReference{{Kind: "Lease", Name: CopyLease(name)}}); !isCopy(made) {
+		t.Error("its Lease owns it, and it is no copy")
 	}
 }

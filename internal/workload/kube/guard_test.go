@@ -19,7 +19,7 @@ import (
 func TestRestartedGuardResumes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		web := Target{kind: deployment, Namespace: "n", Object: "web"}
-		made := copyOf(web, objects.Of(parse(t, database)), nil, false)
+		made := copyOf(web, CopyName(web.Object), objects.Of(parse(t, database)), nil, false)
 		c := &kubernetes.Client{Typed: typed.NewSimpleClientset(),
 			Dynamic: dynamic.NewSimpleDynamicClientWithCustomListKinds(runtime.NewScheme(), map[schema.GroupVersionResource]string{}, &made.Unstructured)}
 		g := Guard{Client: c, Target: Target{kind: deployment, Namespace: "n", Object: made.GetName()}, Run: "R",

@@ -2,7 +2,6 @@ package kube
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -15,7 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-var _ workload.HeapChanger = (*Kube)(nil)
+var _ workload.HeapChanger = (*Copy)(nil)
 
 // Heaps are those of the user's own Pods whose ceiling is known.
 func (k *deployed) Heaps() (all []trial.Heap) {
@@ -27,11 +26,8 @@ func (k *deployed) Heaps() (all []trial.Heap) {
 	return all
 }
 
-// ChangeHeaps implements workload.HeapChanger.
-func (k *Kube) ChangeHeaps(changes runtimes.HeapChanges) error {
-	if changes.Any() && !k.options.OnCopy {
-		return errors.New("only the heaps of a copy are changed; leave out --live")
-	}
+// ChangeHeaps implements workload.HeapChanger, which only a copy does.
+func (k *Copy) ChangeHeaps(changes runtimes.HeapChanges) error {
 	k.nextHeaps = changes
 	return nil
 }
@@ -43,7 +39,7 @@ const (
 )
 
 // JVMs implements workload.HeapChanger. Nothing of the logs is kept.
-func (k *Kube) JVMs(ctx context.Context) []string {
+func (k *Copy) JVMs(ctx context.Context) []string {
 	pods := k.current()
 	if len(pods) == 0 {
 		return nil

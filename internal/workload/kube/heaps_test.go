@@ -34,10 +34,6 @@ func TestFullHeapsKeepTheOptionsOfThePod(t *testing.T) {
 			}
 			live := objects.Of(with(c.before))
 			k := &Copy{Kube: &Kube{deployed: deployed{live: live}}, manifest: live}
-			if k.ChangeHeaps(runtimes.HeapChanges{Full: []string{"app"}}) == nil {
-				t.Error("a live workload would fill its heaps")
-			}
-			k.options.OnCopy = true
 			e := objects.NewEdit(live.Object)
 			for _, step := range []struct {
 				full []string

@@ -25,8 +25,6 @@ import (
 type Options struct {
 	// Notice gets messages for the user, one line each; may be nil.
 	Notice func(text string)
-	// OnCopy tests a copy of the object, which serves nobody and is deleted at the end.
-	OnCopy bool
 	// FromInside: the load comes from a Pod of the cluster, so a copy gets a Service for it.
 	FromInside bool
 	// Paused: the user says that Argo CD or Flux reverts nothing now.
@@ -37,11 +35,11 @@ type Options struct {
 	Patience time.Duration
 }
 
-// Kube implements workload.Workload: it runs trials on its Subject.
+// Kube implements workload.Workload: it runs trials on its subject.
 type Kube struct {
 	held
 	deployed
-	Subject Subject
+	subject subject
 	// undisturbed are annotations for the Pods under test.
 	undisturbed map[string]string
 
@@ -69,8 +67,8 @@ type Kube struct {
 
 var _ workload.Workload = (*Kube)(nil)
 
-// Subject is a *Copy of the user's object, or the *Live object itself. It does what differs between the two.
-type Subject interface {
+// subject is a *Copy of the user's object, or the *Live object itself. It does what differs between the two.
+type subject interface {
 	// planned is the object as the first trial will find it.
 	planned(ctx context.Context) (objects.Object, error)
 	// plan adds what begin will do. With check, the cluster validates it.
@@ -91,31 +89,21 @@ type Subject interface {
 	peers(ctx context.Context) func(from, to time.Time) []trial.Peer
 }
 
-// Open checks that the limits can be tuned; it changes nothing.
-func Open(ctx context.Context, client *kubernetes.Client, file scenarios.File, options Options) (*Kube, error) {
+// open reads the workload of file. before is that object without what a dead run has left on it.
+func open(ctx context.Context, client *kubernetes.Client, file scenarios.File, options Options) (_ *Kube, before objects.Object, err error) {
 	target, err := ParseTarget(cmp.Or(file.Workload.Namespace, client.Namespace), file.Workload.Object)
 	if err != nil {
-		return nil, err
+		return nil, before, err
 	}
 	k := &Kube{held: heldOf(client, target, options), deployed: deployed{cluster: client, original: target}, undisturbed: client.Undisturbed()}
 	if k.live, err = k.read(ctx); err != nil {
-		return nil, err
+		return nil, before, err
 	}
-	before, err := original(k.live)
-	if err != nil {
-		return nil, fault.BadInput(fmt.Errorf("%s: %w", target, err))
+	if before, err = original(k.live); err != nil {
+		return nil, before, fault.BadInput(fmt.Errorf("%s: %w", target, err))
 	}
-	if k.file, err = complete(file, before); err != nil {
-		return nil, err
-	}
-	open := openLive
-	if options.OnCopy {
-		open = openCopy
-	}
-	if k.Subject, err = open(ctx, k, before); err != nil {
-		return nil, err
-	}
-	return k, nil
+	k.file, err = complete(file, before)
+	return k, before, err
 }
 
 // Reserve takes the Lease and restores what an earlier run left changed. Call Close even if it fails.
@@ -124,16 +112,16 @@ func (k *Kube) Reserve(ctx context.Context) error {
 		if err := k.acquire(ctx, k.reserve); err != nil {
 			return err
 		}
-		return k.Subject.reclaim(ctx)
+		return k.subject.reclaim(ctx)
 	})
 }
 
 // Begin makes the copy or pins the autoscalers, and starts to watch. Call Reserve before.
-func (k *Kube) Begin(ctx context.Context) error { return k.patiently(ctx, k.Subject.begin) }
+func (k *Kube) Begin(ctx context.Context) error { return k.patiently(ctx, k.subject.begin) }
 
 // PodSelectors find the Pods under test, then those of a copy's original.
 func (k *Kube) PodSelectors() (all []*meta.LabelSelector) {
-	for _, o := range k.Subject.selected() {
+	for _, o := range k.subject.selected() {
 		if s, _ := kubernetes.LabelSelector(o.Unstructured); s != nil {
 			all = append(all, s)
 		}
@@ -142,13 +130,13 @@ func (k *Kube) PodSelectors() (all []*meta.LabelSelector) {
 }
 
 func (k *Kube) WatchPeers(ctx context.Context) func(from, to time.Time) []trial.Peer {
-	return k.Subject.peers(ctx)
+	return k.subject.peers(ctx)
 }
 
 // Apply replaces the Pods, unless they already have these settings and need not be fresh.
 func (k *Kube) Apply(ctx context.Context, settings trial.Settings, fresh bool) (restarted bool, err error) {
 	err = k.patiently(ctx, func(ctx context.Context) error {
-		settings = k.admitted(ctx, k.Subject.fitting(settings))
+		settings = k.admitted(ctx, k.subject.fitting(settings))
 		k.kept = !fresh && k.heaps.Equal(k.nextHeaps) && k.keeps(settings)
 		k.doubts = nil
 		k.replicas.Store(nil)

@@ -14,7 +14,7 @@ import (
 // Who names a workload means the copy of it too, and each is restored once.
 func TestCopiesAreRestoredWithTheirOriginals(t *testing.T) {
 	web, db := Target{kind: deployment, Namespace: "shop", Object: "web"}, Target{kind: statefulSet, Namespace: "shop", Object: "db"}
-	made := copyOf(web, objects.Of(parse(t, database)), nil, false)
+	made := copyOf(web, CopyName(web.Object), objects.Of(parse(t, database)), nil, false)
 	c := &kubernetes.Client{Dynamic: fake.NewSimpleDynamicClient(runtime.NewScheme(), &made.Unstructured)}
 	copied := Target{kind: deployment, Namespace: "shop", Object: "web-plimsoll"}
 	for _, named := range [][]Target{{web, db}, {web, db, copied}} {

@@ -12,20 +12,28 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 // Live is the user's own object under test: its autoscalers are pinned, and it is restored at the end.
 type Live struct{ *Kube }
 
-func openLive(ctx context.Context, k *Kube, o objects.Object) (_ Subject, err error) {
+// OpenLive checks that the limits of the object itself can be tuned. It changes nothing.
+func OpenLive(ctx context.Context, client *kubernetes.Client, file scenarios.File, options Options) (*Live, error) {
+	k, o, err := open(ctx, client, file, options)
+	if err != nil {
+		return nil, err
+	}
 	if keeper := k.client.Keeper(ctx, o.Unstructured); keeper.Reverts && keeper.Name != "" && !k.options.Paused {
 		err = fmt.Errorf("%s: %s", k.target, keeper)
 	}
 	for _, why := range kubernetes.Untunable(o.Unstructured) {
 		err = errors.Join(err, fmt.Errorf("%s: %s", k.target, why))
 	}
-	return &Live{k}, fault.BadInput(err)
+	live := &Live{k}
+	k.subject = live
+	return live, fault.BadInput(err)
 }
 
 func (k *Live) planned(ctx context.Context) (objects.Object, error) {

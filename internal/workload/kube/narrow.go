@@ -103,7 +103,7 @@ func (k *Kube) withRequestsOf(made *core.Pod, asked trial.Settings) (_ trial.Set
 
 // madeOf is the Pod that the cluster makes of settings, in a dry run.
 func (k *Kube) madeOf(ctx context.Context, settings trial.Settings) (*core.Pod, error) {
-	o, err := k.Subject.planned(ctx)
+	o, err := k.subject.planned(ctx)
 	if err == nil {
 		o, err = original(o)
 	}

@@ -50,7 +50,7 @@ type PlannedChange struct{ Object, Text string }
 // change in a dry run. Without limits in the goal only settings are tried.
 func (k *Kube) Plan(ctx context.Context, goal trial.Goal, settings trial.Settings, check bool) (Plan, error) {
 	var plan Plan
-	o, err := k.Subject.planned(ctx)
+	o, err := k.subject.planned(ctx)
 	if err != nil {
 		return plan, err
 	}
@@ -69,7 +69,7 @@ func (k *Kube) Plan(ctx context.Context, goal trial.Goal, settings trial.Setting
 	if o, err = original(o); err != nil {
 		return plan, err
 	}
-	if err := k.Subject.plan(ctx, &plan, check); err != nil {
+	if err := k.subject.plan(ctx, &plan, check); err != nil {
 		return plan, err
 	}
 	e := objects.NewEdit(o.Object)

@@ -33,7 +33,7 @@ type served struct {
 }
 
 // Production knows only the original's Pods if this user may not see Services.
-func (k *Kube) Production(ctx context.Context) (*Production, error) { return k.Subject.production(ctx) }
+func (k *Kube) Production(ctx context.Context) (*Production, error) { return k.subject.production(ctx) }
 
 func (k *Copy) production(ctx context.Context) (*Production, error) {
 	selector, err := k.live.Selector()

@@ -28,17 +28,18 @@ func TestUnderQuota(t *testing.T) {
 	for name, c := range map[string]struct {
 		quota   core.ResourceQuota
 		options Options
+		onCopy  bool
 		want    int64 // for app; 0: no range
 	}{
-		"three Pods fit":  {cores("4", "2"), Options{}, 1133},
-		"others use some": {cores("4", "3"), Options{}, 800},
+		"three Pods fit":  {cores("4", "2"), Options{}, false, 1133},
+		"others use some": {cores("4", "3"), Options{}, false, 800},
 		// (4 − 2 − 0.3 + 2)/3 = 1233m for a Pod, 233m more than it has
-		"the run's own Pods count":  {cores("4", "2"), Options{OtherPods: core.ResourceList{core.ResourceCPU: resource.MustParse("300m")}}, 1033},
-		"full":                      {cores("2", "2"), Options{}, 800},
-		"a copy beside the Pods":    {cores("4", "2"), Options{OnCopy: true}, 1800},
-		"room for just one copy":    {cores("3", "2"), Options{OnCopy: true}, 800},
-		"scopes may not count them": {scoped, Options{}, 0},
-		"no quota on limits":        {core.ResourceQuota{}, Options{}, 0},
+		"the run's own Pods count":  {cores("4", "2"), Options{OtherPods: core.ResourceList{core.ResourceCPU: resource.MustParse("300m")}}, false, 1033},
+		"full":                      {cores("2", "2"), Options{}, false, 800},
+		"a copy beside the Pods":    {cores("4", "2"), Options{}, true, 1800},
+		"room for just one copy":    {cores("3", "2"), Options{}, true, 800},
+		"scopes may not count them": {scoped, Options{}, false, 0},
+		"no quota on limits":        {core.ResourceQuota{}, Options{}, false, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var want []trial.Range
@@ -46,8 +47,8 @@ func TestUnderQuota(t *testing.T) {
 				want = []trial.Range{{Container: "app", Resource: trial.CPU, Max: c.want}}
 			}
 			k := &Kube{held: held{options: c.options}, deployed: deployed{file: scenarios.File{Workload: w}}}
-			if k.Subject = (&Live{k}); c.options.OnCopy {
-				k.Subject = &Copy{Kube: k}
+			if k.subject = (&Live{k}); c.onCopy {
+				k.subject = &Copy{Kube: k}
 			}
 			if diff := cmp.Diff(want, k.underQuota(c.quota)); diff != "" {
 				t.Error(diff)

@@ -10,11 +10,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
-// Scale implements workload.Scaler, for a copy only: live Pods serve users.
-func (k *Kube) Scale(replicas int) error {
-	if !k.options.OnCopy {
-		return errors.New("only a copy gets other numbers of Pods; leave out --live")
-	}
+// Scale implements workload.Scaler. Live Pods serve users, so only a copy has it.
+func (k *Copy) Scale(replicas int) error {
 	k.scaled = replicas
 	return nil
 }

@@ -76,15 +76,15 @@ func (s site) client(t *testing.T) *kubernetes.Client {
 // take takes a workload over, and gives it back after the test.
 func take(t *testing.T, client *kubernetes.Client, file scenarios.File) *workload.Kube {
 	t.Helper()
-	return takeWith(t, client, file, workload.Options{})
-}
-
-func takeWith(t *testing.T, client *kubernetes.Client, file scenarios.File, options workload.Options) *workload.Kube {
-	t.Helper()
-	k, err := workload.Open(t.Context(), client, file, options)
+	live, err := workload.OpenLive(t.Context(), client, file, workload.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
+	return takeOver(t, live.Kube)
+}
+
+func takeOver(t *testing.T, k *workload.Kube) *workload.Kube {
+	t.Helper()
 	t.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(t.Context()), 2*time.Minute)
 		defer cancel()

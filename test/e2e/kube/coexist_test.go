@@ -76,7 +76,7 @@ func beside(t *testing.T, manifests string) (s site, user string, derived trial.
 	}
 	client := s.client(t)
 	client.Namespace = s.ns
-	k, err := workload.Open(t.Context(), client, file, workload.Options{})
+	k, err := workload.OpenLive(t.Context(), client, file, workload.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

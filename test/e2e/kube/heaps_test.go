@@ -19,12 +19,16 @@ func TestFullHeapsKeepOptionsFromElsewhere(t *testing.T) {
 				strings.Replace(workloadOf("Deployment", ""), "name: app,", "name: app, envFrom: [{secretRef: {name: options}}],", 1))
 			file := s.twoReplicas()
 			file.Workload.Replicas = 1
-			k := takeWith(t, s.client(t), file, workload.Options{OnCopy: true})
+			k, err := workload.OpenCopy(t.Context(), s.client(t), file, workload.CopyName("web"), workload.Options{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			takeOver(t, k.Kube)
 			for _, full := range [][]string{{"app"}, nil} {
 				if err := k.ChangeHeaps(runtimes.HeapChanges{Full: full}); err != nil {
 					t.Fatal(err)
 				}
-				apply(t, k, 400, false)
+				apply(t, k.Kube, 400, false)
 				want := c.own
 				if full != nil {
 					want += " " + runtimes.Program{}.FillOptions(64*scenarios.MiB)

@@ -1,4 +1,4 @@
-package cluster
+package load
 
 import (
 	"context"
@@ -6,21 +6,19 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
-// The live Pods of a copy get no hit that may write. Such hits are tried on the copy before its first load, once. A load that does
+// Hits that the live Pods did not get are tried on the copy before its first load, once. A load that does
 // not start costs one trial; an answer that is not expected ends the run.
 func TestTrialLoad(t *testing.T) {
 	traffic := scenarios.Traffic{Hits: []scenarios.Hit{{Name: "look", Method: "GET"}, {Name: "buy", Method: "POST"}}}
 	var sent []string
 	var broken error
 	answer := loadgen.Answer{Sent: "POST /buy", Got: "201", Replied: true, Status: 201, Expected: true}
-	r := &Run{Request: Request{Tell: event.All()}}
-	r.send = func(_ context.Context, plan loadgen.Plan) (loadgen.Result, error) {
+	send := func(_ context.Context, plan loadgen.Plan) (loadgen.Result, error) {
 		names := map[bool]string{true: "once", false: "load"}[plan.Once]
 		for _, h := range plan.Traffic.Hits {
 			names += " " + h.Name
@@ -31,10 +29,8 @@ func TestTrialLoad(t *testing.T) {
 		}
 		return loadgen.Result{Complete: true}, broken
 	}
-	if now, _ := r.harmless(traffic); len(now) != 1 || now[0].Name != "look" {
-		t.Errorf("live Pods get %+v", now)
-	}
-	load := r.trialLoad(traffic)
+	trialLoad := func() runner.LoadFunc { return ForTrials(send, traffic.Hits[1:], func(string) {}) }
+	load := trialLoad()
 	plan := loadgen.Plan{Traffic: traffic}
 	broken = errors.New("no node")
 	if result, err := load(t.Context(), plan); err != nil || len(result.Invalid) != 1 || result.Invalid[0] != "no node" {
@@ -50,11 +46,11 @@ func TestTrialLoad(t *testing.T) {
 		t.Errorf("sent %s; want %s", got, want)
 	}
 	answer.Expected = false
-	if _, err := r.trialLoad(traffic)(t.Context(), plan); !errors.Is(err, runner.ErrUnexpected) {
+	if _, err := trialLoad()(t.Context(), plan); !errors.Is(err, runner.ErrUnexpected) {
 		t.Errorf("after an answer that is not expected: %v", err)
 	}
 	answer.Replied = false
-	unheard := r.trialLoad(traffic)
+	unheard := trialLoad()
 	sent = nil
 	for range 2 { // the trial judges a copy that this hit has killed, and the next copy gets it first again
 		if result, err := unheard(t.Context(), plan); err != nil || !result.Complete {
@@ -63,9 +59,5 @@ func TestTrialLoad(t *testing.T) {
 	}
 	if got, want := strings.Join(sent, ", "), "once buy, load look buy, once buy, load look buy"; got != want {
 		t.Errorf("without a reply it sent %s; want %s", got, want)
-	}
-	r.Live = true
-	if now, later := r.harmless(traffic); len(now) != 2 || len(later) != 0 {
-		t.Errorf("Pods that are under test themselves get %+v first", now)
 	}
 }

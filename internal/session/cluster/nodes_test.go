@@ -13,13 +13,13 @@ func TestMachineOfNodes(t *testing.T) {
 	node := func(name, kind string, cpu scenarios.MilliCPU) autoscaling.Node {
 		return autoscaling.Node{Name: name, OS: "linux", Arch: "amd64", Type: kind, Allocatable: autoscaling.Amounts{CPU: cpu, Memory: 8 << 30}}
 	}
-	on := func(nodes ...autoscaling.Node) *Run { return &Run{Snapshot: &autoscaling.Snapshot{Nodes: nodes}} }
+	on := func(nodes ...autoscaling.Node) *Nodes { return &Nodes{candidates: nodes} }
 	a := on(node("a", "m5.large", 1930), node("b", "m5.large", 1930))
 	if m := a.Machine(); m.CPU != "m5.large" || m.Cores != 2 || m.OS != "linux" || m.Arch != "amd64" || m.Memory != 8<<30 {
 		t.Errorf("%+v", m)
 	}
 	for name, c := range map[string]struct {
-		other *Run
+		other *Nodes
 		same  bool
 	}{
 		"a node more of the kind": {on(node("a", "m5.large", 1930), node("c", "m5.large", 1930), node("d", "m5.large", 1930)), true},
@@ -36,7 +36,7 @@ func TestMachineOfNodes(t *testing.T) {
 	if baseline.OtherMachine(unknown.Machine(), unknown.Machine()) == "" {
 		t.Error("nodes of a kind that is not known are of the same kind")
 	}
-	a.nodes = []autoscaling.Node{node("c", "m6i.large", 1930)}
+	a.seen = []autoscaling.Node{node("c", "m6i.large", 1930)}
 	if m := a.Machine(); m.CPU != "m6i.large" {
 		t.Errorf("after a trial on another node: %+v", m)
 	}

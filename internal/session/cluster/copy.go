@@ -1,0 +1,95 @@
+package cluster
+
+import (
+	"context"
+	"slices"
+
+	"github.com/plimsoll/plimsoll/internal/image"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
+	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+// copied is a copy of the workload. It serves nobody, and is deleted at the end.
+type copied struct {
+	connection
+	file scenarios.File
+	name string
+	// workload is nil before open.
+	workload *kube.Copy
+}
+
+func newCopy(c connection, file scenarios.File) (subject, error) {
+	t, err := kube.ParseTarget(c.namespace, file.Workload.Object)
+	return &copied{connection: c, file: file, name: kube.CopyName(t.Object)}, err
+}
+
+func (s *copied) traits() traits {
+	t := traits{fillsHeaps: true, ownNodes: true, replicas: s.Trials.Replicas, rehearsed: s.file.Traffic}
+	if image.Choose(s.Image, s.Version).Missing != nil && s.Prometheus.URL != "" { // which may need no image at all
+		t.noSidecar = `it needs plimsoll's image, which "plimsoll image" makes`
+	}
+	if t.rehearsed.Hits, t.waiting = s.harmless(); s.OnlyCopy {
+		t.rehearsed.Command = nil
+	}
+	return t
+}
+
+// harmless splits the hits into those that may go to Pods that serve users, and the others. One GET is no more to live Pods than a
+// readiness probe; what may write waits for the copy. So does all that comes from within a mesh, which may refuse a hit to the
+// address of a Pod, and all that is meant for a patched copy, whose database is not the live one.
+func (s *copied) harmless() (now, later []scenarios.Hit) {
+	traffic := s.file.Traffic
+	around := traffic.Login != nil || len(traffic.Setup)+len(traffic.Teardown) > 0 // these may write too
+	none := s.OnlyCopy || around || isPatched(s.file) || s.template.InMesh() || traffic.Protocol == scenarios.GRPCP
+	for _, h := range traffic.Hits {
+		if !none && slices.Contains([]string{"", "GET", "HEAD"}, h.Method) {
+			now = append(now, h)
+		} else {
+			later = append(later, h)
+		}
+	}
+	return now, later
+}
+
+func isPatched(file scenarios.File) bool { return file.Workload.CopyPatch.Reveal() != "" }
+
+func (s *copied) checkRights(ctx context.Context, check rightsCheck) ([]preflight.Missing, error) {
+	check.question = onCopy(check.question, s.name)
+	missing, err := check.run(ctx)
+	return withUnknown(missing), err
+}
+
+func (s *copied) open(ctx context.Context, options kube.Options, c *counters.Counters) (_ *kube.Kube, err error) {
+	if s.workload, err = kube.OpenCopy(ctx, s.client, s.file, s.name, options); err != nil {
+		return nil, err
+	}
+	s.workload.OnNodes(s.NodeSelector)
+	if err := s.uncopyable(s.workload.Original(), s.workload.Pod()); err != nil {
+		return nil, err
+	}
+	if err := s.awaitReady(ctx, s.workload.Kube); err != nil {
+		return nil, err
+	}
+	return s.workload.Kube, c.Join(ctx, s.workload, s.Trials.Search || s.Trials.Stretch) // capacity and envelope raise limits too
+}
+
+func (s *copied) planText(plan kube.Plan, estimate Estimate, missing []preflight.Missing) string {
+	expires := !s.NoGuard && !slices.ContainsFunc(missing, func(m preflight.Missing) bool { return m.CleanUp })
+	return copyPlan(s.workload.Original(), plan, s.workload.File(), estimate, missing, expires)
+}
+
+// protect needs no guard: the copy has a deadline.
+func (s *copied) protect(t *takeover, tools instruments) {
+	t.workload = expiring{Copy: s.workload, run: s.connection, load: tools.load}
+	t.unrestored = "%s in namespace %s, the copy that was tested, may still be there"
+}
+
+func (s *copied) trials(tools instruments) (trials, Abilities) {
+	t := &copyTrials{instruments: tools, copy: s.workload, inMesh: s.template.InMesh(),
+		peers: peerWatcher{agent: &agent.Peers{Client: s.client, Image: s.image(), Template: s.template}}}
+	tools.runner.Workload, tools.runner.Load = counted{s.workload, tools.counters}, t.throughService(tools.runner.Load)
+	return t, Abilities{FollowAdvice: s.workload.FollowAdvice, Disposable: true}
+}

@@ -1,0 +1,62 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// copyTrials check around each trial that the copy gets our load, and no other.
+type copyTrials struct {
+	instruments
+	copy *kube.Copy
+	// inMesh: the load comes from within a service mesh.
+	inMesh bool
+	peers  peerWatcher
+	// unreached are the last trials in a row whose load did not reach the copy.
+	unreached []trial.Doubt
+	sayUnseen sync.Once
+}
+
+func (t *copyTrials) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
+	if len(t.unreached) >= mostUnreached {
+		return trial.Observation{}, fmt.Errorf("the load does not reach the copy, and may go to the live Pods: %s\n  %s", t.unreached[0].Text, t.reachAdvice())
+	}
+	if err := t.copy.Exposed(ctx); err != nil {
+		return trial.Observation{}, err
+	}
+	o, err := t.counters.RunTrial(ctx, step, func(ctx context.Context, step trial.Step) (trial.Observation, error) {
+		watch := t.counters.Peers()
+		if watch == nil {
+			watch = t.peers.watchFor(step)
+		}
+		t.copy.SeePeers(watch)
+		return t.runUnderAlarms(ctx, step)
+	})
+	if err == nil {
+		t.checkReached(&o)
+		t.peers.add(t.runner.Goal, step, o)
+	}
+	return o, err
+}
+
+func (t *copyTrials) end() { t.peers.agent.Close() }
+
+// counted is the copy as the runner sees it: its sidecars have a say in when Pods are replaced, and when they are Ready.
+type counted struct {
+	*kube.Copy
+	counters *counters.Counters
+}
+
+func (c counted) Apply(ctx context.Context, settings trial.Settings, fresh bool) (bool, error) {
+	return c.Copy.Apply(ctx, settings, c.counters.TakeStale() || fresh)
+}
+
+func (c counted) AwaitReady(ctx context.Context) (time.Duration, bool, error) {
+	return c.counters.AwaitReady(ctx, c.Copy)
+}

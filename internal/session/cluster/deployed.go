@@ -1,0 +1,144 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	core "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
+	"github.com/plimsoll/plimsoll/internal/production"
+	"github.com/plimsoll/plimsoll/internal/shell"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// Deployed is a live workload, which is only read.
+type Deployed struct {
+	production.Live
+	present kube.Present
+	// flags reach its cluster and namespace.
+	flags string
+}
+
+// ReadDeployed reads the object of a scenario file.
+func (c Config) ReadDeployed(ctx context.Context, w scenarios.Workload) (d Deployed, err error) {
+	client, err := c.connectTo(ctx, "the scenario file", w.Namespace)
+	if err != nil {
+		return d, err
+	}
+	t, err := kube.ParseTarget(cmp.Or(w.Namespace, client.Namespace), w.Object)
+	if err == nil {
+		d.present, err = kube.ReadPresent(ctx, client, t)
+	}
+	if err != nil {
+		return d, err
+	}
+	d.flags = client.Context.Flags(t.Namespace)
+	d.Workload = production.Workload{Namespace: t.Namespace, Kind: t.Name, Name: t.Object, Services: d.present.Services}
+	d.NodeKinds = nodeKinds(ctx, client)
+	containers := kubernetes.LongRunning(d.present.Template.Spec)
+	for _, c := range containers {
+		d.Images = append(d.Images, c.Image)
+		for _, p := range []*core.Probe{c.ReadinessProbe, c.LivenessProbe, c.StartupProbe} {
+			if p != nil && p.HTTPGet != nil {
+				path, _, _ := strings.Cut(p.HTTPGet.Path, "?")
+				d.Probes = append(d.Probes, path)
+			}
+		}
+	}
+	d.Pods = newestPods(d.present.Pods)
+	if s, err := snapshot.Read(ctx, client, t.Namespace, t.String()); err == nil {
+		d.Autoscaled = len(s.HPAs) > 0 || len(s.ScaledObjects) > 0
+	}
+	return d, nil
+}
+
+// newestPods run the same images as the newest. Those of the template may differ from all: a webhook can name a mirror or a digest.
+func newestPods(pods []*core.Pod) (names []string) {
+	if len(pods) == 0 {
+		return nil
+	}
+	newest := slices.MaxFunc(pods, func(a, b *core.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
+	for _, p := range pods {
+		if slices.EqualFunc(p.Spec.Containers, newest.Spec.Containers, func(a, b core.Container) bool { return a.Image == b.Image }) {
+			names = append(names, p.Name)
+		}
+	}
+	return names
+}
+
+// LastChange is the latest change of its requests or limits. since, unless it is zero, replaces the time that its revisions tell.
+// earlier, which may be nil, are the settings before it if no revision has them.
+func (d Deployed) LastChange(ctx context.Context, since time.Time, earlier trial.Settings) (c production.Change, err error) {
+	if c.At, c.Before, err = d.present.LastChange(ctx); err != nil {
+		return c, err
+	}
+	c.After = d.present.Settings()
+	if !since.IsZero() {
+		c.At = since
+	}
+	if c.Before == nil && !since.IsZero() {
+		c.Before = earlier
+	}
+	if c.Before == nil || slices.Equal(c.Before, c.After) {
+		return c, fmt.Errorf("%s has no revision with other requests or limits than it has now, so there is no change to verify; "+
+			"if its revisions are gone, name the report of the search and the time of the change, with --since", d.present.Target)
+	}
+	for _, pod := range d.present.Pods {
+		if pod.CreationTimestamp.Time.Before(c.At) {
+			continue
+		}
+		for _, s := range kubernetes.ContainerStatuses(pod) {
+			c.Restarts += int(s.RestartCount)
+			for _, ended := range []*core.ContainerStateTerminated{s.State.Terminated, s.LastTerminationState.Terminated} {
+				if ended != nil && ended.Reason == "OOMKilled" {
+					c.OOMKills++
+					break
+				}
+			}
+		}
+	}
+	c.Undo = d.undoCommand(c.Before)
+	return c, nil
+}
+
+// undoCommand patches the amounts alone: "kubectl rollout undo" would also take back an image that was deployed since.
+func (d Deployed) undoCommand(before trial.Settings) string {
+	var patch []map[string]any
+	spec := d.present.Template.Spec
+	for list, containers := range [][]core.Container{spec.InitContainers, spec.Containers} {
+		for i, c := range containers {
+			was, known := before.Of(c.Name)
+			if !known || was.Resources == kubernetes.Resources(c.Resources) {
+				continue
+			}
+			at := fmt.Sprintf("/spec/template/spec/%s/%d", []string{"initContainers", "containers"}[list], i)
+			resources := c.Resources.DeepCopy()
+			resources.Requests = withAmounts(resources.Requests, was.CPURequest, was.MemoryRequest)
+			resources.Limits = withAmounts(resources.Limits, was.CPULimit, was.MemoryLimit)
+			patch = append(patch, map[string]any{"op": "test", "path": at + "/name", "value": c.Name}, map[string]any{"op": "add", "path": at + "/resources", "value": resources})
+		}
+	}
+	text, _ := json.Marshal(patch) // maps and texts
+	return fmt.Sprintf("kubectl patch %s%s --type=json%s", d.present.Target, d.flags, shell.Flag("-p", string(text)))
+}
+
+// withAmounts leaves other resources as they are. 0 is "not set".
+func withAmounts(list core.ResourceList, cpu scenarios.MilliCPU, memory scenarios.Bytes) core.ResourceList {
+	if list == nil {
+		list = core.ResourceList{}
+	}
+	list[core.ResourceCPU], list[core.ResourceMemory] = *resource.NewMilliQuantity(int64(cpu), resource.DecimalSI), *resource.NewQuantity(int64(memory), resource.BinarySI)
+	maps.DeleteFunc(list, func(_ core.ResourceName, q resource.Quantity) bool { return q.IsZero() })
+	return list
+}

@@ -1,0 +1,125 @@
+package session
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/production"
+	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// answer is what a command has concluded from its trials.
+type answer interface {
+	// values is nil if the command recommends none.
+	values() *trial.Result
+	add(surroundings)
+	// doubt takes back a confirmation or a pass.
+	doubt(why string)
+}
+
+// surroundings are what an answer says of its machine and of production.
+type surroundings struct {
+	machine    trial.Machine
+	production *trial.Production
+	warnings   []string
+}
+
+// finish holds an answer against what its trials can't show: drift, the machines, and the workload that serves users. Every command
+// calls it once, while the testbed is still open.
+func (r *run) finish(ctx context.Context, trials []trial.Trial, a answer) {
+	b, values := r.bed, a.values()
+	if values != nil && !b.simulated {
+		addDrift(r.contents.Header.Goal, trials, values)
+	}
+	if b.deployed == nil {
+		return
+	}
+	if values != nil {
+		b.deployed.Raise(values)
+		if r.past != nil {
+			r.past.raise(values)
+		}
+	}
+	s := r.surroundings(ctx, trials, values)
+	a.add(s)
+	if s.production != nil && s.production.Cause != "" {
+		a.doubt(fmt.Sprintf("the trials passed, but production costs more than they did, probably because of the %s", s.production.Cause))
+	}
+	if values != nil {
+		r.readLiveMemory(ctx)
+		r.live.judge(r.contents.Header.Goal, r.Uncompared, values)
+	}
+}
+
+func addDrift(goal trial.Goal, trials []trial.Trial, result *trial.Result) {
+	result.Drift = trial.DriftOf(trials, goal.Before)
+	if d := result.Drift; d != nil && d.Ratio() > goal.Tuning.Headroom.CPU && goal.Derives(trial.Limit{Container: d.Container, Resource: trial.CPU}) {
+		result.Warnings = append(result.Warnings, fmt.Sprintf("the same hits cost %s %s more CPU in trial %d than in trial %d, which is more than the headroom of %s: "+
+			"the machine or the service is not steady; raise tuning.headroom.cpu to be safe", d.Container, units.Percent(d.Ratio()), d.MostTrial, d.LeastTrial, units.Percent(goal.Tuning.Headroom.CPU)))
+	}
+}
+
+func (r *run) surroundings(ctx context.Context, trials []trial.Trial, values *trial.Result) surroundings {
+	s := surroundings{machine: r.bed.machine()}
+	if len(trials) == 0 {
+		return s
+	}
+	var kinds []string
+	if n := r.bed.nodes; n != nil {
+		kinds = n.TestedKinds()
+		s.machine.NodeKind, s.machine.Processor = strings.Join(kinds, ", "), n.Processors(ctx)
+		if text := n.UntestedKinds(ctx); text != "" {
+			s.warnings = append(s.warnings, text)
+		}
+	}
+	if r.past != nil {
+		s.production = r.past.usage.Compare(production.Test{Goal: r.contents.Header.Goal, Trials: trials, Result: values, NodeKinds: kinds, Covered: r.past.covered})
+	}
+	return s
+}
+
+// recommended is the answer of tune and envelope.
+type recommended struct{ *trial.Result }
+
+func (a recommended) values() *trial.Result { return a.Result }
+
+func (a recommended) add(s surroundings) {
+	a.Machine, a.Production, a.Warnings = &s.machine, s.production, append(a.Warnings, s.warnings...)
+}
+
+func (a recommended) doubt(why string) {
+	if a.Verified {
+		unconfirm(a.Result, why)
+	}
+}
+
+func unconfirm(result *trial.Result, why string) {
+	result.Verified, result.Outcome, result.Why, result.Covered, result.NotCovered = false, trial.NotConfirmed, why, "", ""
+}
+
+// judged is the answer of check and capacity, which keep the values that the workload has.
+type judged struct{ *Result }
+
+func (judged) values() *trial.Result { return nil }
+
+func (a judged) add(s surroundings) {
+	report := &a.Report
+	report.Machine.NodeKind, report.Machine.Processor = s.machine.NodeKind, s.machine.Processor
+	report.Production, report.Warnings = s.production, slices.Concat(report.Warnings, s.warnings)
+}
+
+func (a judged) doubt(why string) {
+	if a.Judgement != trial.Pass {
+		return
+	}
+	a.Judgement = trial.Inconclusive
+	if c := a.Report.Check; c != nil {
+		c.Judgement, c.Why = trial.Inconclusive, why
+	}
+	if c := a.Report.Capacity; c != nil {
+		c.Judgement, c.Why = trial.Inconclusive, why
+	}
+}

@@ -1,0 +1,130 @@
+package session
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/runlog"
+	"github.com/plimsoll/plimsoll/internal/session/cluster"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/sim"
+	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/workload"
+	"github.com/plimsoll/plimsoll/internal/workload/external"
+	"github.com/plimsoll/plimsoll/internal/workload/local"
+	"github.com/plimsoll/plimsoll/loadgen"
+	"github.com/plimsoll/plimsoll/observer"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+func openSimulated(file scenarios.File) *testbed {
+	model := sim.New(file)
+	return &testbed{file: file, goal: trial.NewGoal(file), runner: model, simulated: true, boosts: true, clock: model.Elapsed,
+		machine: runlog.ThisMachine, close: func() error { return nil }}
+}
+
+func (s *session) openLocal(ctx context.Context, file scenarios.File, p plan) (*testbed, error) {
+	w, err := local.New(file, local.Options{Notice: s.tell.Notice})
+	if err != nil {
+		return nil, err // whole sentences of their own
+	}
+	goal, err := trial.NewGoal(file).Within(w.Ranges()...)
+	if err != nil {
+		return nil, errors.Join(err, w.Close(ctx))
+	}
+	goal.Heaps, goal.FillsHeaps = w.Heaps(), true
+	b := s.loadedFromHere(file, goal, w, local.ReadWithMachine, p)
+	b.watchBusy = func() func(trial.Observation) *float64 {
+		busy := local.WatchBusy()
+		return func(o trial.Observation) *float64 { return busy(o.Start.Add(o.Warmup), o.Start.Add(o.Warmup+o.Window)) }
+	}
+	b.advise = func(limits trial.Settings) []trial.RuntimeAdvice {
+		_, all := s.followed(file, limits)
+		return all
+	}
+	b.follow = func(ctx context.Context, limits trial.Settings, soak func(*testbed) error) error {
+		if b.close() != nil { // the processes must start anew. The run reports that error at its end
+			return nil
+		}
+		changed, _ := s.followed(file, limits)
+		with, err := s.open(ctx, changed, plan{})
+		if err != nil {
+			return err
+		}
+		return errors.Join(soak(with), with.close())
+	}
+	return b, nil
+}
+
+// openURL asks first: a rising load ends when the service fails.
+func (s *session) openURL(ctx context.Context, file scenarios.File, p plan) (*testbed, error) {
+	if !p.url {
+		return nil, fault.BadInput(fmt.Errorf("limits of a workload of kind %q can't be changed or read; \"plimsoll load\" judges its response times",
+			file.Workload.Kind))
+	}
+	s.tell.Notice(fmt.Sprintf("%s gets more and more hits, up to %s, until it fails. Do this only to a service that may fail",
+		file.Traffic.URL, units.Rate(file.PeakRate())))
+	if err := s.confirm(ctx); err != nil {
+		return nil, err
+	}
+	unseen := func(observer.Target) (observer.Sample, error) { return observer.Sample{}, nil }
+	return s.loadedFromHere(file, trial.NewGoal(file), external.External{}, unseen, p), nil
+}
+
+func (s *session) openCluster(ctx context.Context, file scenarios.File, p plan) (*testbed, error) {
+	c, err := cluster.Open(ctx, cluster.Request{Config: s.Cluster, Version: s.Version, Prometheus: s.Prometheus, Trials: p.Trials,
+		Unattended: s.Yes, Again: s.again, Confirm: s.confirm, Tell: s.tell}, file)
+	if err != nil {
+		return nil, err
+	}
+	b := &testbed{file: c.File(), goal: c.Goal, runner: c, clock: stopwatch(), machine: c.Nodes.Machine, close: sync.OnceValue(c.Close),
+		warnings: slices.Concat(c.Warnings, hiddenStalls(file.Traffic)), watchBusy: func() func(trial.Observation) *float64 { return c.Nodes.Busy },
+		boosts: c.Disposable, advise: c.Advise, coexist: c.Coexist, around: c.Snapshot, deployed: c, nodes: c.Nodes}
+	if c.FollowAdvice != nil {
+		b.follow = func(_ context.Context, limits trial.Settings, soak func(*testbed) error) error {
+			c.FollowAdvice(c.Advise(limits))
+			return soak(b)
+		}
+	}
+	return b, nil
+}
+
+// closeTime limits restoring on this machine: several times the grace that a replica has to stop.
+const closeTime = time.Minute
+
+// loadedFromHere is for workloads outside a cluster. read returns the counters of one container.
+func (s *session) loadedFromHere(file scenarios.File, goal trial.Goal, w workload.Workload, read func(observer.Target) (observer.Sample, error), p plan) *testbed {
+	watch := func(targets func() []observer.Target) runner.Watching { return observer.Start(targets(), read) }
+	return &testbed{
+		file: file, goal: goal, clock: stopwatch(), machine: runlog.ThisMachine, boosts: true, warnings: hiddenStalls(file.Traffic),
+		runner: &runner.Runner{Workload: w, File: file, Goal: goal, Watch: watch, Load: runner.Rehearsed(loadgen.Run),
+			QueryExtreme: p.QueryExtreme, Progress: s.tell.Progress},
+		close: sync.OnceValue(func() error {
+			ctx, cancel := context.WithTimeout(context.Background(), closeTime)
+			defer cancel()
+			if err := w.Close(ctx); err != nil {
+				return fault.NotRestored(fmt.Errorf("the workload may not be cleaned up; the next run does it: %w", err))
+			}
+			return nil
+		}),
+	}
+}
+
+func stopwatch() func() time.Duration {
+	began := time.Now()
+	return func() time.Duration { return time.Since(began) }
+}
+
+// hiddenStalls is a warning if another program measures the hits.
+func hiddenStalls(t scenarios.Traffic) []string {
+	if len(t.Command) == 0 {
+		return nil
+	}
+	return []string{t.Command[0] + " measures hits from their actual start, so a stall of the service may hide"}
+}
