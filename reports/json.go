@@ -80,8 +80,8 @@ func JSON(w io.Writer, r Run) error {
 }
 
 // stored points to the parts of r that had other keys in older files.
-func (r *Run) stored() retired.Run {
-	s := retired.Run{File: &r.File, Goal: &r.Goal, Trials: r.Trials}
+func (r *Run) stored() retired.Current {
+	s := retired.Current{File: &r.File, Goal: &r.Goal, Trials: r.Trials}
 	if r.Result != nil {
 		s.Result = r.Result.Result
 	}

@@ -22,9 +22,9 @@ type Search struct {
 }
 
 const (
-	rungRatio = 1.05
-	twice     = 14 // rungs that double the rate
-	gap       = 2  // rungs between what passed and what failed: they are 10% apart
+	rungRatio        = 1.05
+	rungsPerDoubling = 14 // rungs that double the rate
+	gap              = 2  // rungs between what passed and what failed: they are 10% apart
 	// RateTime is enough for counters that are read each second.
 	RateTime = 15 * time.Second
 	// leastWarmup rises from half the rate, as a Pod that has just started is slow.
@@ -53,7 +53,7 @@ func Rates(start, most float64, file scenarios.File, judged time.Duration) (all 
 		least = 0
 	}
 	start = max(start, least)
-	for i := -5 * twice; ; i++ {
+	for i := -5 * rungsPerDoubling; ; i++ {
 		rate := start * math.Pow(rungRatio, float64(i))
 		switch {
 		case i > 0 && rate > most*1.001:
@@ -212,15 +212,15 @@ func (c Search) nextRate(up climb) (trial.Step, bool) {
 		case held >= 0:
 			return c.hold(up, (held+up.lowest)/2)
 		}
-		return c.hold(up, max(up.lowest-min(gap<<(up.drops-1), twice), 0))
+		return c.hold(up, max(up.lowest-min(gap<<(up.drops-1), rungsPerDoubling), 0))
 	case up.lowest-up.highest <= gap && !up.bound && up.lowest <= top && up.rungs[up.lowest].failed == 1:
 		return c.step(up, up.lowest, "one failure may be chance: once more")
 	case up.highest < 0 && up.lowest == 0:
 		return trial.Step{}, false
 	case up.highest < 0:
-		return c.step(up, max(up.lowest-twice, 0), "half the rate")
+		return c.step(up, max(up.lowest-rungsPerDoubling, 0), "half the rate")
 	case up.lowest == len(c.Scenarios) && up.highest < top:
-		return c.step(up, min(up.highest+twice, top), "twice the rate")
+		return c.step(up, min(up.highest+rungsPerDoubling, top), "twice the rate")
 	case up.lowest-up.highest > gap:
 		return c.step(up, (up.highest+up.lowest)/2, fmt.Sprintf("%s passed, %s did not", c.Scenarios[up.highest].Name, c.Scenarios[up.lowest].Name))
 	case up.held() >= 0:

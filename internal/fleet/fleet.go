@@ -44,17 +44,17 @@ type Result struct {
 
 // Tune searches the limits of each workload as each says. The result is nil if nothing could begin.
 func Tune(ctx context.Context, c Config, each session.TuneConfig, ask session.Ask, listen event.Listener) (*Result, error) {
-	r := &run{Config: c, command: runlog.Tune, each: each.Config, tune: each, tell: event.All(listen)}
+	r := &batch{Config: c, command: runlog.Tune, each: each.Config, tune: each, tell: event.All(listen)}
 	return r.all(ctx, ask)
 }
 
 // Check tests the present limits of each workload as each says. The result is nil if nothing could begin.
 func Check(ctx context.Context, c Config, each session.CheckConfig, ask session.Ask, listen event.Listener) (*Result, error) {
-	r := &run{Config: c, command: runlog.Check, each: each.Config, check: each, tell: event.All(listen)}
+	r := &batch{Config: c, command: runlog.Check, each: each.Config, check: each, tell: event.All(listen)}
 	return r.all(ctx, ask)
 }
 
-type run struct {
+type batch struct {
 	Config
 	command runlog.Command
 	// each is for every session; tune or check has what else the command takes.
@@ -71,7 +71,7 @@ type run struct {
 	simulated time.Duration
 }
 
-func (r *run) all(ctx context.Context, ask session.Ask) (*Result, error) {
+func (r *batch) all(ctx context.Context, ask session.Ask) (*Result, error) {
 	if r.MaxTime < 0 {
 		return nil, fault.BadInput(errors.New("--max-time must be above 0"))
 	}
@@ -94,10 +94,10 @@ func (r *run) all(ctx context.Context, ask session.Ask) (*Result, error) {
 }
 
 // due is true if this call is to test workload i.
-func (r *run) due(i int) bool { return r.members[i].testable() && !r.Report.Rows[i].Done }
+func (r *batch) due(i int) bool { return r.members[i].testable() && !r.Report.Rows[i].Done }
 
 // confirm asks once. Nobody reads the plans of the single workloads then, so they run as with --yes: a warning stops that workload.
-func (r *run) confirm(ctx context.Context, ask session.Ask) error {
+func (r *batch) confirm(ctx context.Context, ask session.Ask) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "plimsoll will %s these workloads, one after the other", r.command)
 	if r.MaxTime > 0 {
@@ -130,7 +130,7 @@ func (r *run) confirm(ctx context.Context, ask session.Ask) error {
 }
 
 // testAll returns what a caller must act on. The rows have all other errors.
-func (r *run) testAll(ctx context.Context) error {
+func (r *batch) testAll(ctx context.Context) error {
 	if r.began = time.Now(); r.MaxTime > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeoutCause(ctx, r.MaxTime, fmt.Errorf("the time of the fleet ran out (--max-time %v)", r.MaxTime))
@@ -159,7 +159,7 @@ func (r *run) testAll(ctx context.Context) error {
 	return errors.Join(all...)
 }
 
-func (r *run) spent() time.Duration { return time.Since(r.began) + r.simulated }
+func (r *batch) spent() time.Duration { return time.Since(r.began) + r.simulated }
 
 // Unfinished is true if a resumed run has something to do, once the errors are corrected.
 func Unfinished(f reports.Fleet) bool {

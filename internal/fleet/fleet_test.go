@@ -211,7 +211,7 @@ func object(name, file string) member {
 }
 
 func TestOrderIsThatOfAScan(t *testing.T) {
-	r := run{members: []member{object("deploy/stopped", "a"), object("deploy/unknown", "b"), object("deploy/small", "c"), object("sts/many", "d"), object("deploy/large", "e")}}
+	r := batch{members: []member{object("deploy/stopped", "a"), object("deploy/unknown", "b"), object("deploy/small", "c"), object("sts/many", "d"), object("deploy/large", "e")}}
 	r.nameObjects("shop")
 	running := func(kind, name string, replicas int, request scenarios.MilliCPU, used *scenarios.MilliCPU) ranking.Workload {
 		return ranking.Workload{Namespace: "shop", Kind: kind, Name: name, Replicas: replicas,
@@ -230,7 +230,7 @@ func TestOrderIsThatOfAScan(t *testing.T) {
 }
 
 func TestTwoFilesForOneWorkload(t *testing.T) {
-	r := run{members: []member{object("deploy/web", "a.yaml"), object("sts/web", "b.yaml"), object("deployment/web", "c.yaml")}}
+	r := batch{members: []member{object("deploy/web", "a.yaml"), object("sts/web", "b.yaml"), object("deployment/web", "c.yaml")}}
 	r.nameObjects("shop")
 	if len(r.members) != 2 || r.members[0].testable() || !strings.Contains(r.members[0].row.Why, "a.yaml and c.yaml") || !r.members[1].testable() {
 		t.Errorf("%+v", r.members)

@@ -55,7 +55,7 @@ func (m *member) refuse(mistake error) {
 }
 
 // gather finds the members, puts them in order, and gives the report a row for each.
-func (r *run) gather(ctx context.Context) (err error) {
+func (r *batch) gather(ctx context.Context) (err error) {
 	if selector, err := labels.Parse(r.Selector); err != nil || r.Selector != "" && selector.Empty() {
 		return fault.BadInput(fmt.Errorf("--selector: %q given; write it as for kubectl, like team=shop or 'tier in (web,api)'", r.Selector))
 	}
@@ -98,7 +98,7 @@ var (
 )
 
 // readFiles returns a member for each scenario file, by path.
-func (r *run) readFiles() (all []member, err error) {
+func (r *batch) readFiles() (all []member, err error) {
 	var paths []string
 	if r.Folder == "" {
 		paths, err = filepath.Glob("*.y*ml")
@@ -140,7 +140,7 @@ func newMember(path string, file scenarios.File, text []byte, mistake error) mem
 }
 
 // nameObjects gives the members in a cluster the names that a scan has. Two files for one object become one member, with a mistake.
-func (r *run) nameObjects(namespace string) {
+func (r *batch) nameObjects(namespace string) {
 	var all []member
 	for _, m := range r.members {
 		if w := m.file.Workload; m.inCluster() {
@@ -161,7 +161,7 @@ func (r *run) nameObjects(namespace string) {
 }
 
 // choose makes the workloads that the selector matches the members. A file with a mistake stays: it may be that of any of them.
-func (r *run) choose(ctx context.Context, client *kubernetes.Client) error {
+func (r *batch) choose(ctx context.Context, client *kubernetes.Client) error {
 	r.Report.Namespace = client.Namespace
 	targets, err := kube.Select(ctx, client, client.Namespace, r.Selector)
 	if err != nil {

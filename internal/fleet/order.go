@@ -16,7 +16,7 @@ import (
 const scanTime = 2 * time.Minute
 
 // order scans the namespaces of the members, and sorts them.
-func (r *run) order(ctx context.Context, client *kubernetes.Client) {
+func (r *batch) order(ctx context.Context, client *kubernetes.Client) {
 	ctx, cancel := context.WithTimeout(ctx, scanTime)
 	defer cancel()
 	var workloads []ranking.Workload

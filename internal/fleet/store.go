@@ -36,7 +36,7 @@ func folders(d runs.Dir) (all []string) {
 }
 
 // open makes the folder, or makes that of a resumed run the latest. A dry run saves nothing.
-func (r *run) open() (err error) {
+func (r *batch) open() (err error) {
 	switch {
 	case r.each.Cluster.DryRun:
 		r.Dir = ""
@@ -48,7 +48,7 @@ func (r *run) open() (err error) {
 	return err
 }
 
-func (r *run) save() error {
+func (r *batch) save() error {
 	if r.Report.Spent = r.spent(); r.Dir == "" {
 		return nil
 	}
@@ -60,7 +60,7 @@ func (r *run) save() error {
 }
 
 // resume finds the newest run over the same workloads, and takes over its row for each whose file is still the same.
-func (r *run) resume() error {
+func (r *batch) resume() error {
 	for _, folder := range folders(r.each.Reports) {
 		was, err := read(filepath.Join(folder, ReportName))
 		switch is := r.Report; {

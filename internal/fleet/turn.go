@@ -22,7 +22,7 @@ import (
 )
 
 // turn tests workload i, if there is time, and fills in its row.
-func (r *run) turn(ctx context.Context, i int) error {
+func (r *batch) turn(ctx context.Context, i int) error {
 	m, row := r.members[i], &r.Report.Rows[i]
 	if why := r.noTime(ctx, m); why != "" {
 		if row.State == reports.FleetWaiting { // else it keeps what an earlier call found
@@ -55,7 +55,7 @@ func (r *run) turn(ctx context.Context, i int) error {
 }
 
 // session runs the command on m. A search that has begun goes on; a check starts over. cut: it has less than its own budget.
-func (r *run) session(ctx context.Context, m member, config session.Config, begun bool, listen event.Listener) (result *session.Result, cut bool, err error) {
+func (r *batch) session(ctx context.Context, m member, config session.Config, begun bool, listen event.Listener) (result *session.Result, cut bool, err error) {
 	if r.command == runlog.Check {
 		c := r.check
 		c.Config = config
@@ -73,7 +73,7 @@ func (r *run) session(ctx context.Context, m member, config session.Config, begu
 }
 
 // follow saves that a workload has a log to go on with, before its first trial.
-func (r *run) follow(e event.Event, row *reports.FleetRow, m member) error {
+func (r *batch) follow(e event.Event, row *reports.FleetRow, m member) error {
 	switch e := e.(type) {
 	case event.Began:
 		row.Runs, row.Why = runsName(*row), "its trials have not ended"
@@ -107,7 +107,7 @@ func (m member) leastTime() time.Duration {
 }
 
 // noTime says why m does not begin; empty if it does.
-func (r *run) noTime(ctx context.Context, m member) string {
+func (r *batch) noTime(ctx context.Context, m member) string {
 	switch least, left := m.leastTime(), r.MaxTime-r.spent(); {
 	case ctx.Err() != nil:
 		return "not begun: " + trial.Interruption(ctx)
@@ -119,7 +119,7 @@ func (r *run) noTime(ctx context.Context, m member) string {
 
 // share is the budget for the trials of m: its own, unless the fleet has less left; then cut is true. The most wasteful workloads get
 // whole searches, because a part of a search for each would save less. A search counts its earlier trials too.
-func (r *run) share(m member, own, earlier time.Duration) (budget time.Duration, cut bool) {
+func (r *batch) share(m member, own, earlier time.Duration) (budget time.Duration, cut bool) {
 	if left := earlier + r.MaxTime - r.spent() - m.overhead(); r.MaxTime > 0 && left < own {
 		return left, true
 	}

@@ -107,8 +107,8 @@ type Creep struct {
 	Why         string         `json:"why"`
 }
 
-// Run is what today's types hold of the run that the keys belong to. Result, Findings and Limits may be nil.
-type Run struct {
+// Current is what today's types hold of the run that the keys belong to. Result, Findings and Limits may be nil.
+type Current struct {
 	File     *scenarios.File
 	Goal     *trial.Goal
 	Trials   []trial.Trial
@@ -126,7 +126,7 @@ type Line struct {
 }
 
 // Upgrade fills what r lacks because it was stored under the old keys k. It leaves a run with today's keys as it is.
-func (k Keys) Upgrade(r Run) {
+func (k Keys) Upgrade(r Current) {
 	for _, t := range []*scenarios.Tuning{&r.File.Tuning, &r.Goal.Tuning} {
 		if t.Start == "relaxed" {
 			t.Start = scenarios.Ample
@@ -179,7 +179,7 @@ func (stored Verdict) upgrade(v *trial.Verdict) {
 }
 
 // For returns the keys to write for r: the stored values k if it has any, else those of their successors.
-func (k Keys) For(r Run) Keys {
+func (k Keys) For(r Current) Keys {
 	all := Keys{Result: k.Result.of(r.Result), Advice: k.Advice, Compat: k.Compat.For(r.Findings), File: k.File,
 		Goal: Goal{k.Goal.Tuning, k.Goal.Earlier.of(r.Goal.Earlier)}}
 	for _, line := range r.Limits {

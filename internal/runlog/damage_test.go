@@ -204,7 +204,7 @@ func FuzzDecode(f *testing.F) {
 
 func FuzzPayload(f *testing.F) {
 	tr := fullTrial(1)
-	for _, p := range []payload{{Trial: &tr}, {Header: new(fullHeader())}, {Result: &resultStep}, {Beside: []byte("{}")}} {
+	for _, p := range []payload{{Trial: &tr}, {Header: new(fullHeader())}, {Result: &resultStep}, {Coexistence: []byte("{}")}} {
 		b, err := encode(p)
 		if err != nil {
 			f.Fatal(err)

@@ -31,7 +31,7 @@ func (c *Contents) keepRetired(record []byte) error {
 
 // upgrade moves the values of format 1 into today's fields.
 func (c *Contents) upgrade() {
-	r := retired.Run{File: &c.Header.File, Goal: &c.Header.Goal, Trials: c.Trials[:len(c.Retired.Trials)]}
+	r := retired.Current{File: &c.Header.File, Goal: &c.Header.Goal, Trials: c.Trials[:len(c.Retired.Trials)]}
 	if c.Result != nil {
 		r.Result = c.Result.Result
 	}

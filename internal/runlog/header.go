@@ -59,8 +59,8 @@ type Contents struct {
 	Extra []trial.Trial
 	// Result is the step that ended the search; nil if it has not ended, or went on.
 	Result *trial.Step
-	// Beside is the autoscaling.Coexistence as JSON; empty if that trial was not run, or if others came after it.
-	Beside []byte
+	// Coexistence is the autoscaling.Coexistence as JSON; empty if that trial was not run, or if others came after it.
+	Coexistence []byte
 	// Report is the finished report.json; empty if the run did not get so far, or went on.
 	Report []byte
 	// Retired are the values of an older log that today's types have no field for.

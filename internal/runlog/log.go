@@ -81,12 +81,12 @@ func (l *Log) AppendResult(step trial.Step) error {
 	return nil
 }
 
-// AppendBeside writes Contents.Beside, after a result.
-func (l *Log) AppendBeside(verdict []byte) error {
+// AppendBeside writes Contents.Coexistence, after a result.
+func (l *Log) AppendCoexistence(verdict []byte) error {
 	if len(verdict) == 0 {
 		return errors.New("append to run log: a verdict on coexistence without a text")
 	}
-	if err := l.append(payload{Beside: verdict}); err != nil {
+	if err := l.append(payload{Coexistence: verdict}); err != nil {
 		return fmt.Errorf("append the verdict on coexistence to %s: %w", l.file.Name(), err)
 	}
 	return nil

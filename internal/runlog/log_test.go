@@ -72,7 +72,7 @@ func TestRoundTrip(t *testing.T) {
 	if err := l.AppendResult(resultStep); err != nil {
 		t.Fatal(err)
 	}
-	if err := l.AppendBeside([]byte(`{"judgement":"pass"}`)); err != nil {
+	if err := l.AppendCoexistence([]byte(`{"judgement":"pass"}`)); err != nil {
 		t.Fatal(err)
 	}
 	if err := l.Close(); err != nil {
@@ -82,7 +82,7 @@ func TestRoundTrip(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := Contents{Header: fullHeader(), Trials: trials, Result: &resultStep, Beside: []byte(`{"judgement":"pass"}`)}
+	want := Contents{Header: fullHeader(), Trials: trials, Result: &resultStep, Coexistence: []byte(`{"judgement":"pass"}`)}
 	// Secret has no exported field and is never saved: it must come back empty.
 	if diff := cmp.Diff(want, got, cmp.Comparer(func(a, b scenarios.Secret) bool { return a.Reveal() == b.Reveal() })); diff != "" {
 		t.Errorf("what was read is not what was written (-written +read):\n%s", diff)
@@ -106,9 +106,9 @@ func TestVerdictOnCoexistence(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return len(c.Beside) > 0
+		return len(c.Coexistence) > 0
 	}
-	if err := l.AppendBeside(nil); err == nil {
+	if err := l.AppendCoexistence(nil); err == nil {
 		t.Error("an empty verdict was written")
 	}
 	for _, step := range []struct {
@@ -117,7 +117,7 @@ func TestVerdictOnCoexistence(t *testing.T) {
 		want bool
 	}{
 		{"result", func() error { return l.AppendResult(resultStep) }, false},
-		{"verdict", func() error { return l.AppendBeside([]byte("{}")) }, true},
+		{"verdict", func() error { return l.AppendCoexistence([]byte("{}")) }, true},
 		{"the same result", func() error { return l.AppendResult(resultStep) }, true},
 		{"another trial", func() error { return l.Append(trial.Trial{Number: 2}) }, false},
 	} {
@@ -125,7 +125,7 @@ func TestVerdictOnCoexistence(t *testing.T) {
 			t.Errorf("after %s: %v, a verdict %v", step.name, err, has())
 		}
 	}
-	if err := l.AppendBeside([]byte("{}")); err != nil {
+	if err := l.AppendCoexistence([]byte("{}")); err != nil {
 		t.Fatal(err)
 	}
 	var damage *damageError

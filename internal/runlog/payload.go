@@ -11,12 +11,12 @@ import (
 
 // payload is one record; exactly one field is set.
 type payload struct {
-	Header *Header      `json:"header,omitempty"`
-	Trial  *trial.Trial `json:"trial,omitempty"`
-	Extra  *trial.Trial `json:"extra,omitempty"`
-	Result *trial.Step  `json:"result,omitempty"`
-	Beside []byte       `json:"beside,omitempty"`
-	Report []byte       `json:"report,omitempty"`
+	Header      *Header      `json:"header,omitempty"`
+	Trial       *trial.Trial `json:"trial,omitempty"`
+	Extra       *trial.Trial `json:"extra,omitempty"`
+	Result      *trial.Step  `json:"result,omitempty"`
+	Coexistence []byte       `json:"beside,omitempty"`
+	Report      []byte       `json:"report,omitempty"`
 	// Format of the records that follow.
 	Format int `json:"format_version,omitempty"`
 }
@@ -33,7 +33,7 @@ func decode(b []byte) (p payload, err error) {
 	if err := packed.Decode(b, &p); err != nil {
 		return payload{}, err
 	}
-	set := count(p.Header != nil, p.Trial != nil, p.Extra != nil, p.Result != nil, len(p.Beside) > 0, len(p.Report) > 0, p.Format != 0)
+	set := count(p.Header != nil, p.Trial != nil, p.Extra != nil, p.Result != nil, len(p.Coexistence) > 0, len(p.Report) > 0, p.Format != 0)
 	if set != 1 {
 		return payload{}, fmt.Errorf("a record must hold one thing, such as a header, a trial or a result, but this one holds %d", set)
 	}
@@ -122,14 +122,14 @@ func (c *Contents) add(p payload, i int) error {
 	case p.Trial != nil && p.Trial.Number != len(c.Trials)+1:
 		return fmt.Errorf("trial %d where trial %d belongs", p.Trial.Number, len(c.Trials)+1)
 	case p.Trial != nil:
-		c.Trials, c.Extra, c.Result, c.Beside, c.Report = append(c.Trials, *p.Trial), nil, nil, nil, nil
+		c.Trials, c.Extra, c.Result, c.Coexistence, c.Report = append(c.Trials, *p.Trial), nil, nil, nil, nil
 		c.Retired.Result = nil
 	case p.Extra != nil:
 		c.Extra, c.Report = append(c.Extra, *p.Extra), nil
-	case len(p.Beside) > 0 && c.Result == nil:
+	case len(p.Coexistence) > 0 && c.Result == nil:
 		return errors.New("a verdict on coexistence has no result before it")
-	case len(p.Beside) > 0:
-		c.Beside, c.Report = p.Beside, nil
+	case len(p.Coexistence) > 0:
+		c.Coexistence, c.Report = p.Coexistence, nil
 	case len(p.Report) > 0:
 		c.Report = p.Report
 	default:

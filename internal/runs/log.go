@@ -80,7 +80,7 @@ func compatOf(c runlog.Contents) *reports.Compat {
 		all.Report = autoscaling.Fit(s, m).Report
 	}
 	var together autoscaling.Coexistence
-	if len(c.Beside) > 0 && json.Unmarshal(c.Beside, &together) == nil {
+	if len(c.Coexistence) > 0 && json.Unmarshal(c.Coexistence, &together) == nil {
 		all.Coexistence = &together
 	}
 	return &all

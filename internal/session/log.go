@@ -70,7 +70,7 @@ func (r *run) writeLog(e event.Event) error {
 		if err := r.log.Append(e.Trial); err != nil {
 			return err
 		}
-		c.Trials, c.Extra, c.Beside = append(slices.Clip(c.Trials), e.Trial), nil, nil // these were about other limits
+		c.Trials, c.Extra, c.Coexistence = append(slices.Clip(c.Trials), e.Trial), nil, nil // these were about other limits
 	case event.TrialsEnded:
 		if c.Result = e.Result; e.Result != nil {
 			return r.log.AppendResult(*e.Result)
@@ -80,8 +80,8 @@ func (r *run) writeLog(e event.Event) error {
 		if err != nil {
 			return err
 		}
-		c.Beside = text
-		return r.log.AppendBeside(text)
+		c.Coexistence = text
+		return r.log.AppendCoexistence(text)
 	case event.Finished:
 		if c.Header.Command == runlog.Tune {
 			return nil // its report follows from the records before

@@ -210,7 +210,7 @@ func (r *run) coexist(ctx context.Context, result trial.Result) (trial.Judgement
 		return trial.Pass, nil
 	}
 	var verdict autoscaling.Coexistence
-	if json.Unmarshal(r.contents.Beside, &verdict) != nil || verdict.Judgement == trial.Inconclusive {
+	if json.Unmarshal(r.contents.Coexistence, &verdict) != nil || verdict.Judgement == trial.Inconclusive {
 		if verdict = r.bed.coexist(ctx, *measured); verdict.Judgement == "" {
 			return trial.Pass, nil // no autoscaler
 		}

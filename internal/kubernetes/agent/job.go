@@ -182,7 +182,7 @@ func (j *agentJob) awaitPod(ctx context.Context) (*corev1.Pod, error) {
 	return nil, ctx.Err()
 }
 
-func placeOf(pod *corev1.Pod) string {
+func whereRuns(pod *corev1.Pod) string {
 	return fmt.Sprintf("Pod %s/%s on node %s", pod.Namespace, pod.Name, pod.Spec.NodeName)
 }
 

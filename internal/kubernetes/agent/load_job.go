@@ -41,15 +41,15 @@ type LoadJob struct {
 	Notice         func(text string) // gets where the load ran; may be nil
 	Waits          func(text string) // gets what its Pods wait for; may be nil
 
-	places []*place
+	senders []*sender
 	// before is the size before the Pods were doubled; no Pods: they were not.
 	before LoadSize
-	// mu guards the clocks of places, and what the Pods were told of them.
+	// mu guards the clocks of senders, and what the Pods were told of them.
 	mu sync.Mutex
 }
 
-// place has one Pod at a time, which runs its part of each load.
-type place struct {
+// sender has one Pod at a time, which runs its part of each load.
+type sender struct {
 	*LoadJob
 	pod *loadPod // nil: there is none
 	// single: this user may not give a Pod another plan, so each load has a Pod of its own.
@@ -80,20 +80,20 @@ func (j *LoadJob) Run(ctx context.Context, plan loadgen.Plan) (loadgen.Result, e
 		return j.once(ctx, plan)
 	}
 	var all []loadgen.Generator
-	for _, p := range j.places {
+	for _, p := range j.senders {
 		all = append(all, p.load)
 	}
 	result, err := loadgen.RunTogether(ctx, plan, all, beginAhead)
-	var useless []*place
+	var useless []*sender
 	for _, i := range result.Blamed { // the next load has another Pod there
-		useless = append(useless, j.places[i])
+		useless = append(useless, j.senders[i])
 	}
 	switch {
 	case j.before.Pods > 0 && errors.Is(err, ErrNotStarted): // the cluster has no room for more
 		result.Invalid, err = append(result.Invalid, err.Error()), nil
 		j.Size, j.Grows = j.before, false
-		useless = append(useless, j.places[j.Size.Pods:]...)
-		j.places = j.places[:j.Size.Pods]
+		useless = append(useless, j.senders[j.Size.Pods:]...)
+		j.senders = j.senders[:j.Size.Pods]
 	case j.Grows && len(plan.Traffic.Command) == 0 && tooSmall(result):
 		j.before, j.Size = LoadSize{len(all), j.Size.Large}, LoadSize{2 * len(all), true}
 	}
@@ -104,8 +104,8 @@ func (j *LoadJob) Run(ctx context.Context, plan loadgen.Plan) (loadgen.Result, e
 }
 
 func (j *LoadJob) fill() {
-	for len(j.places) < max(j.Size.Pods, 1) {
-		j.places = append(j.places, &place{LoadJob: j})
+	for len(j.senders) < max(j.Size.Pods, 1) {
+		j.senders = append(j.senders, &sender{LoadJob: j})
 	}
 }
 
@@ -113,7 +113,7 @@ func (j *LoadJob) fill() {
 // here is tried again by Run, which reports it.
 func (j *LoadJob) Prepare(ctx context.Context) {
 	j.fill()
-	for _, p := range j.places {
+	for _, p := range j.senders {
 		if p.pod == nil && !p.single && p.create(ctx, map[string][]byte{}) != nil {
 			_ = p.close() // it ends by its deadline
 		}
@@ -123,12 +123,12 @@ func (j *LoadJob) Prepare(ctx context.Context) {
 // once sends one hit of each kind from the first Pod. The others start too: if the cluster has no room for them, nothing
 // is changed yet.
 func (j *LoadJob) once(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
-	problems := make([]error, len(j.places))
+	problems := make([]error, len(j.senders))
 	var starting sync.WaitGroup
-	for i, p := range j.places[1:] {
+	for i, p := range j.senders[1:] {
 		starting.Go(func() { problems[i] = p.startIdle(ctx) })
 	}
-	result, err := j.places[0].load(ctx, plan)
+	result, err := j.senders[0].load(ctx, plan)
 	starting.Wait()
 	return result, errors.Join(append(problems, err)...)
 }
@@ -141,7 +141,7 @@ func tooSmall(r loadgen.Result) bool {
 }
 
 // load is Run for one Pod.
-func (j *place) load(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
+func (j *sender) load(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
 	content, err := wire.EncodePlan(plan, j.Version)
 	if err != nil {
 		return loadgen.Result{}, err
@@ -159,8 +159,8 @@ func (j *place) load(ctx context.Context, plan loadgen.Plan) (loadgen.Result, er
 }
 
 // run also says whether the Pod has taken the plan.
-func (j *place) run(ctx context.Context, plan loadgen.Plan, content []byte) (result loadgen.Result, taken bool, err error) {
-	l := &load{place: j, Receiver: remoteload.Receiver{Plan: plan}, sent: time.Now(),
+func (j *sender) run(ctx context.Context, plan loadgen.Plan, content []byte) (result loadgen.Result, taken bool, err error) {
+	l := &load{sender: j, Receiver: remoteload.Receiver{Plan: plan}, sent: time.Now(),
 		taken: make(chan struct{}), ready: make(chan struct{}), begun: make(chan struct{}), ending: make(chan struct{})}
 	if j.pod == nil {
 		err = j.start(ctx, map[string][]byte{remote.PlanName(1): content})
@@ -182,7 +182,7 @@ func (j *place) run(ctx context.Context, plan loadgen.Plan, content []byte) (res
 }
 
 // startIdle starts the Pod unless there is one. It waits for its first plan.
-func (j *place) startIdle(ctx context.Context) error {
+func (j *sender) startIdle(ctx context.Context) error {
 	if err := j.start(ctx, map[string][]byte{}); err != nil {
 		return errors.Join(err, j.close())
 	}
@@ -190,7 +190,7 @@ func (j *place) startIdle(ctx context.Context) error {
 }
 
 // start makes the Pod unless there is one, and waits for it. entries hold its first plan, or nothing.
-func (j *place) start(ctx context.Context, entries map[string][]byte) error {
+func (j *sender) start(ctx context.Context, entries map[string][]byte) error {
 	if j.pod == nil {
 		if err := j.create(ctx, entries); err != nil {
 			return err
@@ -199,7 +199,7 @@ func (j *place) start(ctx context.Context, entries map[string][]byte) error {
 	return j.awaitPod(ctx)
 }
 
-func (j *place) create(ctx context.Context, entries map[string][]byte) error {
+func (j *sender) create(ctx context.Context, entries map[string][]byte) error {
 	job := newAgentJob(j.Client, j.Namespace, "load", j.Labels, j.Template, j.Waits)
 	job.within = cmp.Or(j.StartWithin, StartWithin)
 	j.pod = &loadPod{agentJob: job, loads: len(entries)}
@@ -211,7 +211,7 @@ func (j *place) create(ctx context.Context, entries map[string][]byte) error {
 }
 
 // awaitPod returns at once if the Pod is known to have started.
-func (j *place) awaitPod(ctx context.Context) error {
+func (j *sender) awaitPod(ctx context.Context) error {
 	if j.pod.log != nil {
 		return nil
 	}
@@ -219,7 +219,7 @@ func (j *place) awaitPod(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("load Job %s/%s: %w", j.Namespace, j.pod.name, err)
 	}
-	j.pod.place = placeOf(pod)
+	j.pod.where = whereRuns(pod)
 	j.pod.log = &podLog{client: j.Client, namespace: pod.Namespace, pod: pod.Name, silent: loadSilent, lost: loadLost}
 	return nil
 }
@@ -231,9 +231,9 @@ func (j *LoadJob) Refused(ctx context.Context) error {
 }
 
 // Close deletes Jobs, Pods and Secrets.
-func (j *LoadJob) Close() error { return closeAll(j.places) }
+func (j *LoadJob) Close() error { return closeAll(j.senders) }
 
-func closeAll(all []*place) error {
+func closeAll(all []*sender) error {
 	problems := make([]error, len(all))
 	var closing sync.WaitGroup
 	for i, p := range all {
@@ -243,7 +243,7 @@ func closeAll(all []*place) error {
 	return errors.Join(problems...)
 }
 
-func (j *place) close() error {
+func (j *sender) close() error {
 	if j.pod == nil {
 		return nil
 	}
@@ -253,7 +253,7 @@ func (j *place) close() error {
 }
 
 type load struct {
-	*place
+	*sender
 	remoteload.Receiver
 	sent time.Time
 	// taken is closed when the Pod has the plan, ready when it asks when to begin, begun when it knows, ending when it was
@@ -276,11 +276,11 @@ func (l *load) collect(ctx context.Context) (loadgen.Result, error) {
 	var result loadgen.Result
 	switch {
 	case l.Failed != nil:
-		err = fmt.Errorf("load in %s: %w", l.pod.place, l.Failed)
+		err = fmt.Errorf("load in %s: %w", l.pod.where, l.Failed)
 	case l.Result != nil:
 		result, err = l.finish(context.WithoutCancel(ctx), ctx.Err() != nil), nil
 	case err == nil && l.Began.IsZero():
-		err = fmt.Errorf("load in %s ended before it had begun: %s%s", l.pod.place, end, printed(log.other))
+		err = fmt.Errorf("load in %s ended before it had begun: %s%s", l.pod.where, end, printed(log.other))
 	case err == nil:
 		result = l.lost(fmt.Sprintf("the load Pod was lost: %s%s", end, printed(log.other)))
 	case gaveUp && ctx.Err() != nil:
@@ -315,7 +315,7 @@ func (l *load) message(ctx context.Context, content []byte) (done bool, err erro
 	case m.Ready != nil:
 		l.readClock(ctx)
 		l.mu.Lock()
-		l.place.clock = l.Clock
+		l.sender.clock = l.Clock
 		l.mu.Unlock()
 		close(l.ready)
 	case m.Began != nil && l.Plan.Begin != nil && !isClosed(l.begun): // it knows when to begin
@@ -356,12 +356,12 @@ func (l *load) begin(ctx context.Context) {
 	}
 	var clocks []clock.Clock
 	l.mu.Lock()
-	for _, p := range l.places {
+	for _, p := range l.senders {
 		if _, _, known := p.clock.Offset(); known { // there may be more Pods than hits
 			clocks = append(clocks, p.clock)
 		}
 	}
-	l.ahead = l.place.clock.OffsetAmong(clocks)
+	l.ahead = l.sender.clock.OffsetAmong(clocks)
 	l.mu.Unlock()
 	text, _ := at.Add(l.ahead).MarshalText() // the error is for years over 9999
 	if l.pod.write(ctx, map[string][]byte{remote.BeginName(l.pod.loads): text}) == nil {
@@ -378,7 +378,7 @@ func (l *load) finish(ctx context.Context, interrupted bool) loadgen.Result {
 	}
 	r.Started = l.Here(r.Started)
 	r.Invalid = append(r.Invalid, l.pod.log.gaps...)
-	r.Remote = l.From(l.pod.place)
+	r.Remote = l.From(l.pod.where)
 	if l.Plan.Begin != nil && !l.Began.IsZero() {
 		r.Invalid = append(r.Invalid, l.beganApart()...)
 	}
@@ -389,7 +389,7 @@ func (l *load) finish(ctx context.Context, interrupted bool) loadgen.Result {
 		clock = fmt.Sprintf("differs from this one by %v (within %v)", r.Remote.ClockOffset.Abs().Round(time.Millisecond), r.Remote.ClockWithin.Round(time.Millisecond))
 	}
 	if l.Notice != nil {
-		l.Notice(fmt.Sprintf("load from %s, whose clock %s", l.pod.place, clock))
+		l.Notice(fmt.Sprintf("load from %s, whose clock %s", l.pod.where, clock))
 	}
 	return r
 }
@@ -411,8 +411,8 @@ func (l *load) lost(why string) loadgen.Result {
 	if !l.Began.IsZero() {
 		r.Started = l.Here(l.Began)
 	}
-	if l.pod != nil && l.pod.place != "" {
-		r.Remote = l.From(l.pod.place)
+	if l.pod != nil && l.pod.where != "" {
+		r.Remote = l.From(l.pod.where)
 	}
 	return r
 }

@@ -22,7 +22,7 @@ const (
 // loadPod gets its plans by a Secret in a volume. It has one at a time: its name has the number of the load.
 type loadPod struct {
 	*agentJob
-	place string
+	where string
 	log   *podLog
 	loads int // that it was given
 	// pressed counts how often it was changed.

@@ -28,7 +28,7 @@ type ReadJob struct {
 	AtMost    time.Duration
 	Labels    map[string]string
 	Template  PodTemplate // may be nil
-	Started   func(place string)
+	Started   func(where string)
 	Notice    func(text string) // gets what its Pod waits for; may be nil
 	Each      func(row []byte, received time.Time) error
 }
@@ -59,7 +59,7 @@ func (j *ReadJob) read(ctx context.Context, job *agentJob) error {
 	if err != nil {
 		return fmt.Errorf("reader Job %s/%s: %w", j.Namespace, job.name, err)
 	}
-	j.Started(placeOf(pod))
+	j.Started(whereRuns(pod))
 	log := &podLog{client: j.Client, namespace: j.Namespace, pod: pod.Name, silent: readSilent, lost: readLost}
 	end, err := log.follow(ctx, func(content []byte) (bool, error) { return false, j.Each(content, time.Now()) })
 	if err == nil {

@@ -12,7 +12,7 @@ import (
 )
 
 // lastSeries ends the watch. A trial that is already lost does not wait for a source that samples seldom: nothing could save it.
-func (t *run) lastSeries(ctx context.Context) []observer.Series {
+func (t *activeTrial) lastSeries(ctx context.Context) []observer.Series {
 	lost := t.stopped != "" || slices.ContainsFunc(t.Workload.Exits(), func(e workload.Exit) bool { return e.Reason == observer.OOMKilled })
 	if lost && slices.ContainsFunc(t.watch.Series(), func(s observer.Series) bool { return s.Every > 0 }) {
 		now, cancel := context.WithCancel(ctx)
@@ -27,7 +27,7 @@ const exitWithin = time.Minute
 
 // awaitExits waits until the workload says why the containers ended that the counters saw go. On cgroup v2 the kernel kills a whole
 // container, and its count of kills goes with it: without its status, the trial would only show hits that failed.
-func (t *run) awaitExits(ctx context.Context, series []observer.Series) []trial.Doubt {
+func (t *activeTrial) awaitExits(ctx context.Context, series []observer.Series) []trial.Doubt {
 	ctx, cancel := context.WithTimeout(ctx, exitWithin)
 	defer cancel()
 	for next := time.Tick(samplePoll); ; {

@@ -22,7 +22,7 @@ func (r *Runner) changeHeaps(step trial.Step) error {
 }
 
 // jvms is empty unless the step fills heaps.
-func (t *run) jvms(ctx context.Context) []string {
+func (t *activeTrial) jvms(ctx context.Context) []string {
 	if changer, ok := t.Workload.(workload.HeapChanger); ok && len(t.step.FullHeaps) > 0 {
 		return changer.JVMs(ctx)
 	}

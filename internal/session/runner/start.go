@@ -12,7 +12,7 @@ import (
 
 // awaitReady ends when every replica is Ready, its time is over, or it can't succeed; then stopped says why. Replicas
 // that were not started for this trial were Ready before.
-func (t *run) awaitReady(ctx context.Context) (startup time.Duration, ready bool, err error) {
+func (t *activeTrial) awaitReady(ctx context.Context) (startup time.Duration, ready bool, err error) {
 	if !t.fresh {
 		return t.Workload.AwaitReady(ctx)
 	}
@@ -37,7 +37,7 @@ func (t *run) awaitReady(ctx context.Context) (startup time.Duration, ready bool
 }
 
 // whyStartLost returns "" once ctx is done.
-func (t *run) whyStartLost(ctx context.Context) string {
+func (t *activeTrial) whyStartLost(ctx context.Context) string {
 	next := time.NewTicker(time.Second)
 	defer next.Stop()
 	for {

@@ -87,7 +87,7 @@ func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 		}
 		return trial.Observation{}, fmt.Errorf("apply settings: %w", err)
 	}
-	t := &run{Runner: r, step: step, scenario: scenario, stretched: stretched, fresh: fresh, applied: time.Now()}
+	t := &activeTrial{Runner: r, step: step, scenario: scenario, stretched: stretched, fresh: fresh, applied: time.Now()}
 	t.watch = r.Watch(r.targets)
 	defer t.watch.Stop(ctx)
 	startup, ready, err := t.awaitReady(ctx)

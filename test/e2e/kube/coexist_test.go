@@ -220,7 +220,7 @@ func TestCoexistence(t *testing.T) {
 	s.asBefore(t, before, printed)
 
 	log := filepath.Join(s.dir, "plimsoll-report", "latest", "run.plimsoll")
-	if c, err := runlog.Open(log); err != nil || len(c.Beside) == 0 {
+	if c, err := runlog.Open(log); err != nil || len(c.Coexistence) == 0 {
 		t.Errorf("the run log holds no verdict: %v", err)
 	}
 	s.forget(t, log)

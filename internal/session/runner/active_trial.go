@@ -18,7 +18,7 @@ import (
 // drain is how long hits in flight may outlast their timeout.
 const drain = time.Second
 
-type run struct {
+type activeTrial struct {
 	*Runner
 	step     trial.Step
 	scenario scenarios.Scenario
@@ -48,7 +48,7 @@ type run struct {
 }
 
 // load ends with the scenario or ctx, or when the trial is lost.
-func (t *run) load(ctx context.Context) error {
+func (t *activeTrial) load(ctx context.Context) error {
 	if peers := t.Workload.WatchPeers(ctx); peers != nil {
 		defer func() {
 			from, to := t.loadBegan.Add(t.scenario.Warmup), t.loadBegan.Add(t.planned())
@@ -94,7 +94,7 @@ func (t *run) load(ctx context.Context) error {
 }
 
 // hasLasted is true once a trial that may go on has had its planned time, and need not.
-func (t *run) hasLasted(at time.Duration) bool {
+func (t *activeTrial) hasLasted(at time.Duration) bool {
 	if t.step.Settle == nil || at < t.scenario.Duration() || t.looked > 0 && at < t.looked+trial.LookEvery {
 		return false
 	}
@@ -111,7 +111,7 @@ func (t *run) hasLasted(at time.Duration) bool {
 const longestFinish = 20 * time.Second
 
 // finish keeps a slow service from failing by the hits that are in flight when it has settled.
-func (t *run) finish() time.Duration {
+func (t *activeTrial) finish() time.Duration {
 	if t.step.Settle == nil {
 		return 0
 	}
@@ -119,7 +119,7 @@ func (t *run) finish() time.Duration {
 }
 
 // planned is the length of the scenario, or how long the load has gone on past it.
-func (t *run) planned() time.Duration {
+func (t *activeTrial) planned() time.Duration {
 	if n := len(t.seconds); n > 0 && t.step.Settle != nil {
 		return max(t.scenario.Duration(), t.seconds[n-1].At)
 	}
@@ -140,7 +140,7 @@ func addresses(instances []workload.Instance) []string {
 }
 
 // second adds a row. The last second of a load may replace the one before.
-func (t *run) second(s loadgen.Second) {
+func (t *activeTrial) second(s loadgen.Second) {
 	if n := len(t.seconds); n > 0 && t.seconds[n-1].At > s.From {
 		t.seconds = t.seconds[:n-1]
 	}
@@ -162,7 +162,7 @@ func (t *run) second(s loadgen.Second) {
 }
 
 // limits are for the live line.
-func (t *run) limits(instances []workload.Instance) []trial.ContainerUse {
+func (t *activeTrial) limits(instances []workload.Instance) []trial.ContainerUse {
 	var all []trial.ContainerUse
 	for _, i := range instances {
 		set, _ := t.step.Settings.Of(i.Container)
@@ -176,7 +176,7 @@ func (t *run) limits(instances []workload.Instance) []trial.ContainerUse {
 // whyLost says why the trial may end early; "" if it goes on. Only the counters tell which limit causes a missed SLO,
 // and a kubelet may take half a minute to show them: a trial that ended earlier would say nothing. A kill needs no such
 // evidence. The SLOs of a stretched trial allow more than its goal knows.
-func (t *run) whyLost() string {
+func (t *activeTrial) whyLost() string {
 	o := t.soFar()
 	why, killed := trial.Lost(t.Goal, t.step, o)
 	unread := func(d trial.Doubt) bool { return d.Kind == trial.CountersMissing }
@@ -187,7 +187,7 @@ func (t *run) whyLost() string {
 }
 
 // soFar may have doubts that are gone at the end.
-func (t *run) soFar() trial.Observation {
+func (t *activeTrial) soFar() trial.Observation {
 	o := t.base()
 	last := t.seconds[len(t.seconds)-1]
 	o.Window = max(last.At-o.Warmup, 0)
@@ -196,7 +196,7 @@ func (t *run) soFar() trial.Observation {
 }
 
 // observation takes a cancelled ctx for a person who stopped the trial.
-func (t *run) observation(ctx context.Context) trial.Observation {
+func (t *activeTrial) observation(ctx context.Context) trial.Observation {
 	interrupted := ctx.Err() != nil
 	closing := time.Now()
 	series := t.lastSeries(ctx)
@@ -233,7 +233,7 @@ func (t *run) observation(ctx context.Context) trial.Observation {
 }
 
 // filled adds what sources showed late.
-func (t *run) filled(series []observer.Series) []trial.Second {
+func (t *activeTrial) filled(series []observer.Series) []trial.Second {
 	rows := slices.Clone(t.seconds)
 	for i, s := range series {
 		if s.Every == 0 && s.Source == "" {
@@ -251,7 +251,7 @@ func (t *run) filled(series []observer.Series) []trial.Second {
 	return rows
 }
 
-func (t *run) base() trial.Observation {
+func (t *activeTrial) base() trial.Observation {
 	o := trial.Observation{
 		Start: t.applied, Planned: t.planned(), Warmup: t.scenario.Warmup,
 		Applying: t.applying, Fresh: t.fresh, Peers: t.peers, Seconds: t.seconds, Stopped: t.stopped,
@@ -265,7 +265,7 @@ func (t *run) base() trial.Observation {
 	return o
 }
 
-func (t *run) addLoad(o *trial.Observation) {
+func (t *activeTrial) addLoad(o *trial.Observation) {
 	o.Start = t.result.Started
 	o.Window = t.result.Window
 	o.Complete, o.Settled = t.result.Complete || t.enough, t.settled
@@ -281,7 +281,7 @@ func (t *run) addLoad(o *trial.Observation) {
 	}
 }
 
-func (t *run) addQueries(ctx context.Context, o *trial.Observation, from, to time.Time) {
+func (t *activeTrial) addQueries(ctx context.Context, o *trial.Observation, from, to time.Time) {
 	for _, slo := range t.Goal.SLOs[t.step.Scenario] {
 		if slo.Query == "" || t.QueryExtreme == nil {
 			continue
@@ -296,7 +296,7 @@ func (t *run) addQueries(ctx context.Context, o *trial.Observation, from, to tim
 	}
 }
 
-func (t *run) addContainers(o *trial.Observation, series []observer.Series, from, to time.Time) {
+func (t *activeTrial) addContainers(o *trial.Observation, series []observer.Series, from, to time.Time) {
 	instances := t.Workload.Instances()
 	for i, s := range series {
 		use, problems := observer.Use(s, from, to, t.fresh)
@@ -334,7 +334,7 @@ func (t *run) addContainers(o *trial.Observation, series []observer.Series, from
 
 // differs compares the limits in force with those under test; "" if they agree. A limit that could not be read is a
 // missing counter instead. Every sample of a sidecar must have them; the first ones of a kubelet may be from before the trial.
-func (t *run) differs(s observer.Series) string {
+func (t *activeTrial) differs(s observer.Series) string {
 	samples := s.Samples
 	if s.Every > 0 || s.Source == "" {
 		samples = samples[max(len(samples)-1, 0):]
