@@ -13,7 +13,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
-	"github.com/plimsoll/plimsoll/internal/packed"
+	"github.com/plimsoll/plimsoll/internal/input/packed"
 )
 
 // Distribution is a distribution of times. Some hits may be right-censored: they took at least a known time. The zero

@@ -16,8 +16,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/redact"
-	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/display/redact"
+	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/display/units"
 )
 
 // Second holds the figures of one second of load.

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/display/units"
 )
 
 // Generator runs its part of a plan as Run does, here or on another machine. It asks Plan.Begin when to begin.

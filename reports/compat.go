@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
-	"github.com/plimsoll/plimsoll/internal/printable"
-	"github.com/plimsoll/plimsoll/internal/shell"
-	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/display/printable"
+	"github.com/plimsoll/plimsoll/internal/display/shell"
+	"github.com/plimsoll/plimsoll/internal/display/units"
 )
 
 // Compat is what was found about one workload and the autoscalers, budgets, ranges and quotas around it.

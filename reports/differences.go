@@ -5,8 +5,8 @@ import (
 	"io"
 	"strings"
 
-	"github.com/plimsoll/plimsoll/internal/baseline"
-	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 )
 
 func differenceLegend() []string {

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/ranking"
+	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )

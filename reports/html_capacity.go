@@ -3,8 +3,8 @@ package reports
 import (
 	"fmt"
 
-	"github.com/plimsoll/plimsoll/internal/capacity"
-	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/sizing/capacity"
 )
 
 func (p *page) addCapacity(r Run) {

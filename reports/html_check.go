@@ -1,7 +1,7 @@
 package reports
 
 import (
-	"github.com/plimsoll/plimsoll/internal/baseline"
+	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/trial"
 )
 

@@ -5,8 +5,8 @@ import (
 	"math"
 	"slices"
 
-	"github.com/plimsoll/plimsoll/internal/envelope"
-	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/sizing/envelope"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 

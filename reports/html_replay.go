@@ -7,7 +7,7 @@ import (
 	"math"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling/replay"
-	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/display/units"
 )
 
 type replayPage struct {

@@ -7,10 +7,10 @@ import (
 	"io"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/baseline"
-	"github.com/plimsoll/plimsoll/internal/capacity"
-	"github.com/plimsoll/plimsoll/internal/envelope"
-	"github.com/plimsoll/plimsoll/internal/retired"
+	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
+	"github.com/plimsoll/plimsoll/internal/sizing/capacity"
+	"github.com/plimsoll/plimsoll/internal/sizing/envelope"
+	"github.com/plimsoll/plimsoll/internal/store/oldkeys"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -80,8 +80,8 @@ func JSON(w io.Writer, r Run) error {
 }
 
 // stored points to the parts of r that had other keys in older files.
-func (r *Run) stored() retired.Current {
-	s := retired.Current{File: &r.File, Goal: &r.Goal, Trials: r.Trials}
+func (r *Run) stored() oldkeys.Current {
+	s := oldkeys.Current{File: &r.File, Goal: &r.Goal, Trials: r.Trials}
 	if r.Result != nil {
 		s.Result = r.Result.Result
 	}
@@ -89,7 +89,7 @@ func (r *Run) stored() retired.Current {
 		s.Findings = r.Compat.Findings
 	}
 	for _, a := range Answers(*r) {
-		s.Limits = append(s.Limits, retired.Line{Limit: trial.Limit{Container: a.Container, Resource: a.Resource},
+		s.Limits = append(s.Limits, oldkeys.Line{Limit: trial.Limit{Container: a.Container, Resource: a.Resource},
 			IsLimit: a.Setting == "limit", Recommended: a.Recommended})
 	}
 	return s
@@ -105,7 +105,7 @@ func withRetired(w io.Writer, v, old any, escapeHTML bool) error {
 			return err
 		}
 	}
-	merged, err := retired.Merge(texts[0].Bytes(), texts[1].Bytes())
+	merged, err := oldkeys.Merge(texts[0].Bytes(), texts[1].Bytes())
 	if err != nil {
 		return err
 	}

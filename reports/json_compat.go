@@ -3,7 +3,7 @@ package reports
 import (
 	"io"
 
-	"github.com/plimsoll/plimsoll/internal/retired"
+	"github.com/plimsoll/plimsoll/internal/store/oldkeys"
 )
 
 // FindingsVersion is the version of FindingsJSON and of "compat" in report.json. Within a version, fields are only
@@ -29,9 +29,9 @@ type findingsDocument struct {
 
 // FindingsJSON writes {"schema_version": 1, "workloads": […]}.
 func FindingsJSON(w io.Writer, all []Compat) error {
-	var old []*retired.Compat
+	var old []*oldkeys.Compat
 	for _, c := range all {
-		old = append(old, new(retired.Compat).For(c.Findings))
+		old = append(old, new(oldkeys.Compat).For(c.Findings))
 	}
 	return withRetired(w, findingsDocument{FindingsVersion, all}, map[string]any{"workloads": old}, false)
 }

@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/display/units"
 )
 
 // markdownTrials keeps a summary short: a step summary may have 1 MiB, a comment 64 KiB.

@@ -3,10 +3,10 @@ package reports
 import (
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/baseline"
-	"github.com/plimsoll/plimsoll/internal/capacity"
-	"github.com/plimsoll/plimsoll/internal/envelope"
-	"github.com/plimsoll/plimsoll/internal/retired"
+	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
+	"github.com/plimsoll/plimsoll/internal/sizing/capacity"
+	"github.com/plimsoll/plimsoll/internal/sizing/envelope"
+	"github.com/plimsoll/plimsoll/internal/store/oldkeys"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -45,7 +45,7 @@ type Run struct {
 	// Warnings were known before the first trial.
 	Warnings []string
 	// Retired are the values of an older file that have no field here; JSON writes them again.
-	Retired retired.Keys
+	Retired oldkeys.Keys
 }
 
 // searches is true if the run looks for limits.

@@ -7,9 +7,9 @@ import (
 	"math"
 	"strings"
 
-	"github.com/plimsoll/plimsoll/internal/ranking"
-	"github.com/plimsoll/plimsoll/internal/shell"
-	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/display/shell"
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 

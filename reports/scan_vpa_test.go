@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/plimsoll/plimsoll/internal/ranking"
+	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 

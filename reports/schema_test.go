@@ -12,8 +12,8 @@ import (
 	validate "github.com/santhosh-tekuri/jsonschema/v6"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
-	"github.com/plimsoll/plimsoll/internal/baseline"
-	"github.com/plimsoll/plimsoll/internal/retired"
+	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
+	"github.com/plimsoll/plimsoll/internal/store/oldkeys"
 )
 
 // generated is the JSON Schema of report.json, made from the types and their comments.
@@ -21,7 +21,7 @@ func generated(t *testing.T) []byte {
 	t.Helper()
 	r := generate.Reflector{AllowAdditionalProperties: true, Namer: definitionName}
 	const module = "github.com/plimsoll/plimsoll"
-	for _, folder := range []string{"scenarios", "trial", "tuner", "internal/autoscaling", "internal/capacity", "internal/envelope", "internal/baseline", "internal/retired", "reports"} {
+	for _, folder := range []string{"scenarios", "trial", "tuner", "internal/autoscaling", "internal/sizing/capacity", "internal/sizing/envelope", "internal/sizing/baseline", "internal/store/oldkeys", "reports"} {
 		if err := r.AddGoComments(module, "../"+folder, generate.WithFullComment()); err != nil {
 			t.Fatal(err)
 		}
@@ -36,8 +36,8 @@ func generated(t *testing.T) []byte {
 	schema.ID = "https://raw.githubusercontent.com/plimsoll/plimsoll/main/reports/schema.json"
 	schema.Title = "Plimsoll report"
 	nullable(reflect.TypeFor[document](), schema.Definitions, map[reflect.Type]bool{})
-	old := r.Reflect(retired.Keys{})
-	nullable(reflect.TypeFor[retired.Keys](), old.Definitions, map[reflect.Type]bool{})
+	old := r.Reflect(oldkeys.Keys{})
+	nullable(reflect.TypeFor[oldkeys.Keys](), old.Definitions, map[reflect.Type]bool{})
 	for name, definition := range old.Definitions {
 		if strings.HasPrefix(name, "Deprecated") {
 			definition.Required = nil // reports of some versions lack them
@@ -54,7 +54,7 @@ func generated(t *testing.T) []byte {
 
 // definitionName keeps the types apart that have the same name in two packages.
 func definitionName(t reflect.Type) string {
-	if t.PkgPath() == reflect.TypeFor[retired.Keys]().PkgPath() {
+	if t.PkgPath() == reflect.TypeFor[oldkeys.Keys]().PkgPath() {
 		return "Deprecated" + t.Name()
 	}
 	if strings.HasSuffix(t.PkgPath(), "/envelope") && t.Name() != "Envelope" {

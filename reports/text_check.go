@@ -5,8 +5,8 @@ import (
 	"math"
 	"strings"
 
-	"github.com/plimsoll/plimsoll/internal/baseline"
-	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/trial"
 )
 

@@ -3,11 +3,11 @@ package reports
 import (
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/autoscaling/replay"
-	"github.com/plimsoll/plimsoll/internal/baseline"
-	"github.com/plimsoll/plimsoll/internal/capacity"
-	"github.com/plimsoll/plimsoll/internal/envelope"
-	"github.com/plimsoll/plimsoll/internal/ranking"
-	"github.com/plimsoll/plimsoll/internal/retired"
+	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
+	"github.com/plimsoll/plimsoll/internal/sizing/capacity"
+	"github.com/plimsoll/plimsoll/internal/sizing/envelope"
+	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
+	"github.com/plimsoll/plimsoll/internal/store/oldkeys"
 )
 
 // Public names for the types that the functions and fields of this package take from inside Plimsoll.
@@ -35,5 +35,5 @@ type (
 	// ScannedWorkload is one workload of a scan.
 	ScannedWorkload = ranking.Workload
 	// RetiredKeys are values of an older report that have no field any more.
-	RetiredKeys = retired.Keys
+	RetiredKeys = oldkeys.Keys
 )

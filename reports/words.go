@@ -8,8 +8,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/plimsoll/plimsoll/internal/retired"
-	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/store/oldkeys"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -76,7 +76,7 @@ func headline(r Run) string {
 		return capacityHeadline(*r.Capacity)
 	}
 	result, ok := r.ended()
-	text := cmp.Or(retired.Outcomes()[result.Outcome], named(outcomes, result.Outcome))
+	text := cmp.Or(oldkeys.Outcomes()[result.Outcome], named(outcomes, result.Outcome))
 	switch {
 	case !ok:
 		return "The search has not ended"

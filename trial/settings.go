@@ -4,7 +4,7 @@ import (
 	"math"
 	"strconv"
 
-	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 

@@ -11,7 +11,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/display/units"
 )
 
 // Trial is the one record of the program: tuner decides on it, runlog saves it, reports draw it.

@@ -159,7 +159,7 @@ func (p *play) search(fields map[string]string) (string, error) {
 		}
 	}
 	p.goal = trial.NewGoal(f)
-	p.goal.Earlier, p.goal.Shaped = earlier, false // internal/sim has the tests of bursts
+	p.goal.Earlier, p.goal.Shaped = earlier, false // internal/workload/sim has the tests of bursts
 	p.step = Decide(p.goal, nil)
 	return stepText(p.step), nil
 }

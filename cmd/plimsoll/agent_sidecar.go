@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/plimsoll/plimsoll/internal/sidecar"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/sidecar"
 	"github.com/plimsoll/plimsoll/loadgen/wire"
 )
 

@@ -7,10 +7,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/plimsoll/plimsoll/internal/apply/gitops"
 	"github.com/plimsoll/plimsoll/internal/apply/incluster"
-	"github.com/plimsoll/plimsoll/internal/fleet"
-	"github.com/plimsoll/plimsoll/internal/gitops"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
+	"github.com/plimsoll/plimsoll/internal/session/fleet"
 	"github.com/plimsoll/plimsoll/trial"
 )
 

@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/plimsoll/plimsoll/internal/gitops"
+	"github.com/plimsoll/plimsoll/internal/apply/gitops"
 )
 
 func registerApplyTo(flags *pflag.FlagSet, to *gitops.Config) {

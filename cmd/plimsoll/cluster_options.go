@@ -9,9 +9,9 @@ import (
 	"github.com/spf13/pflag"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
+	"github.com/plimsoll/plimsoll/internal/display/livepage"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/live"
-	"github.com/plimsoll/plimsoll/internal/prometheus"
+	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/cluster/load"
@@ -106,7 +106,7 @@ func connect(ctx context.Context, kubectl *genericclioptions.ConfigFlags) (*kube
 
 // request is for a command that works on a cluster without trials.
 func (a *app) request(c cluster.Config, yes bool) cluster.Request {
-	r := cluster.Request{Config: c, Version: version(), Confirm: a.ask, Tell: a.newView(&live.Servers{}).listen}
+	r := cluster.Request{Config: c, Version: version(), Confirm: a.ask, Tell: a.newView(&livepage.Servers{}).listen}
 	if yes {
 		r.Confirm = func(context.Context) error { return nil }
 	}

@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/plimsoll/plimsoll/internal/baseline"
-	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -53,11 +53,11 @@ func (a *app) compare(before, after, format string, otherMachine bool) error {
 	if !ok {
 		return usage(fmt.Errorf("--output: %q given; allowed: %s", format, strings.Join(slices.Sorted(maps.Keys(a.compareFormats())), ", ")))
 	}
-	old, err := runs.ReadBaseline(before)
+	old, err := reportdir.ReadBaseline(before)
 	if err != nil {
 		return err
 	}
-	now, err := runs.ReadBaseline(after)
+	now, err := reportdir.ReadBaseline(after)
 	if err != nil {
 		return err
 	}
@@ -70,7 +70,7 @@ func (a *app) compare(before, after, format string, otherMachine bool) error {
 		return fmt.Errorf("the two were measured on different kinds of machine: %s; --allow-other-machine compares them",
 			baseline.OtherMachine(old.Machine, now.Machine))
 	}
-	was, is := runs.Comparable(old), runs.Comparable(now)
+	was, is := reportdir.Comparable(old), reportdir.Comparable(now)
 	all := baseline.Compare(was, is)
 	if len(all.Differences) == 0 {
 		return errors.New("the two have no complete trial of the same scenario")

@@ -12,12 +12,12 @@ import (
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/manifest"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
-	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
-	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -99,7 +99,7 @@ func (a *app) compat(ctx context.Context, o compatOptions, args []string) error 
 	var measured *autoscaling.Measured
 	if o.Run != "" {
 		var err error
-		if measured, err = runs.ReadMeasured(o.Run); err != nil {
+		if measured, err = reportdir.ReadMeasured(o.Run); err != nil {
 			return err
 		}
 	}

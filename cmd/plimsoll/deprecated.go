@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/plimsoll/plimsoll/internal/apply/incluster"
-	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -94,8 +94,8 @@ func (a *app) oldApplyFlag(c *cobra.Command, config *session.TuneConfig) {
 
 // applyAfterTune does nothing outside a cluster.
 func (a *app) applyAfterTune(ctx context.Context, config session.Config) error {
-	path := filepath.Join(a.runDir, runs.ReportName)
-	if report, err := runs.ReadReport(path); err != nil || report.File.Workload.Kind != scenarios.Kubernetes {
+	path := filepath.Join(a.runDir, reportdir.ReportName)
+	if report, err := reportdir.ReadReport(path); err != nil || report.File.Workload.Kind != scenarios.Kubernetes {
 		return err
 	}
 	return applyInCluster(ctx, a.request(config.Cluster, config.Yes), path, incluster.DefaultRolloutTimeout)

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/test/earlier"
 )
 
@@ -81,7 +81,7 @@ func TestDeprecatedFlagsNameTheNewWay(t *testing.T) {
 }
 
 func TestReportOfAnEarlierFolder(t *testing.T) {
-	inEarlierFolder(t, runs.LogName, runs.ReportName)
+	inEarlierFolder(t, reportdir.LogName, reportdir.ReportName)
 	for line, want := range map[string]string{
 		"report":                              "339m         342m",
 		"report plimsoll-report/run.plimsoll": "68Mi         74Mi",
@@ -96,21 +96,21 @@ func TestReportOfAnEarlierFolder(t *testing.T) {
 			t.Errorf("%s: want %q in\n%s%s", line, want, got.Out, got.Err)
 		}
 	}
-	if report := string(stored(t, runs.ReportName)); !strings.Contains(report, `"recommended": 342`) || !strings.Contains(report, `"sigma_ln": 0.042`) {
+	if report := string(stored(t, reportdir.ReportName)); !strings.Contains(report, `"recommended": 342`) || !strings.Contains(report, `"sigma_ln": 0.042`) {
 		t.Error("report.json lacks today's keys, or the old values")
 	}
 }
 
 func TestAFullerReportIsNotReplaced(t *testing.T) {
 	for why, report := range map[string][]byte{
-		"another run": earlier.Read(t, "c28e9f3/check", runs.ReportName),
-		".advice[0]":  bytes.Replace(earlier.Read(t, "c28e9f3/tune", runs.ReportName), []byte(`"advice": null`), []byte(`"advice": [{"why": "x"}]`), 1),
+		"another run": earlier.Read(t, "c28e9f3/check", reportdir.ReportName),
+		".advice[0]":  bytes.Replace(earlier.Read(t, "c28e9f3/tune", reportdir.ReportName), []byte(`"advice": null`), []byte(`"advice": [{"why": "x"}]`), 1),
 	} {
-		inEarlierFolder(t, runs.LogName)
+		inEarlierFolder(t, reportdir.LogName)
 		if err := os.WriteFile("plimsoll-report/report.json", report, 0o644); err != nil {
 			t.Fatal(err)
 		}
-		if got := typed(t, "report"); !strings.Contains(got.Err, why) || !bytes.Equal(stored(t, runs.ReportName), report) {
+		if got := typed(t, "report"); !strings.Contains(got.Err, why) || !bytes.Equal(stored(t, reportdir.ReportName), report) {
 			t.Errorf("report.json was replaced, or %q is not said:\n%s", why, got.Err)
 		}
 		typed(t, "tune --resume")
@@ -120,25 +120,25 @@ func TestAFullerReportIsNotReplaced(t *testing.T) {
 
 func TestResumeInAnEarlierFolder(t *testing.T) {
 	inEarlierFolder(t)
-	log := earlier.Read(t, "c28e9f3/tune", runs.LogName)
+	log := earlier.Read(t, "c28e9f3/tune", reportdir.LogName)
 	if err := os.WriteFile("plimsoll-report/run.plimsoll", log[:len(log)/2], 0o644); err != nil { // killed in the middle
 		t.Fatal(err)
 	}
 	if got := typed(t, "tune -f scenarios.yaml --resume"); !strings.Contains(got.Out, "Limits found and confirmed") {
 		t.Errorf("%+v", got)
 	}
-	if now := stored(t, runs.LogName); !bytes.HasPrefix(now, log[:len(log)/3]) || !bytes.Equal(now, stored(t, "latest/"+runs.LogName)) {
+	if now := stored(t, reportdir.LogName); !bytes.HasPrefix(now, log[:len(log)/3]) || !bytes.Equal(now, stored(t, "latest/"+reportdir.LogName)) {
 		t.Error("the log at the top is not the earlier one, continued")
 	}
 	answer := regexp.MustCompile(`(?s)"headline".*"scenario_file"`)
-	saved := answer.FindString(string(stored(t, runs.ReportName)))
+	saved := answer.FindString(string(stored(t, reportdir.ReportName)))
 	if got := typed(t, "report -o json"); saved == "" || answer.FindString(got.Out) != saved || !strings.Contains(got.Out, "EO3QNSG5BJR5") {
 		t.Error("the log does not give the report of the resumed search")
 	}
 }
 
 func TestPathsAtTheTopLeadToTheNewestRun(t *testing.T) {
-	inEarlierFolder(t, runs.LogName, runs.ReportName)
+	inEarlierFolder(t, reportdir.LogName, reportdir.ReportName)
 	newest := func(files ...string) {
 		t.Helper()
 		for _, file := range files {
@@ -149,16 +149,16 @@ func TestPathsAtTheTopLeadToTheNewestRun(t *testing.T) {
 		}
 	}
 	typed(t, "tune --from plimsoll-report/report.json")
-	newest(runs.LogName, runs.ReportName, runs.PageName)
-	kept(t, "the earlier log", earlier.Read(t, "c28e9f3/tune", runs.LogName))
-	kept(t, "the earlier report", earlier.Read(t, "c28e9f3/tune", runs.ReportName))
-	search := stored(t, runs.LogName)
+	newest(reportdir.LogName, reportdir.ReportName, reportdir.PageName)
+	kept(t, "the earlier log", earlier.Read(t, "c28e9f3/tune", reportdir.LogName))
+	kept(t, "the earlier report", earlier.Read(t, "c28e9f3/tune", reportdir.ReportName))
+	search := stored(t, reportdir.LogName)
 
-	earlier.Copy(t, "c28e9f3/check", ".", runs.ReportName)
+	earlier.Copy(t, "c28e9f3/check", ".", reportdir.ReportName)
 	typed(t, "check --baseline report.json")
 	typed(t, "report plimsoll-report/run.plimsoll -o helm-values")
-	newest(runs.ReportName, runs.PageName)
-	if folders, _ := filepath.Glob("plimsoll-report/2*"); len(folders) != 3 || !bytes.Equal(stored(t, runs.LogName), search) {
+	newest(reportdir.ReportName, reportdir.PageName)
+	if folders, _ := filepath.Glob("plimsoll-report/2*"); len(folders) != 3 || !bytes.Equal(stored(t, reportdir.LogName), search) {
 		t.Errorf("want a folder for each of three runs, and the log of the search at the top: %v", folders)
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/plimsoll/plimsoll/internal/runlog"
-	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
+	"github.com/plimsoll/plimsoll/internal/store/runlog"
 )
 
 func TestEnvelopeSimulated(t *testing.T) {
@@ -26,7 +26,7 @@ func TestEnvelopeSimulated(t *testing.T) {
 		}
 	}
 
-	path := filepath.Join(dir, "latest", runs.LogName)
+	path := filepath.Join(dir, "latest", reportdir.LogName)
 	log, err := os.ReadFile(path)
 	if err == nil {
 		err = os.WriteFile(path, log[:len(log)/8], 0o644) // as after a kill

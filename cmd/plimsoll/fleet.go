@@ -15,11 +15,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/plimsoll/plimsoll/internal/fleet"
-	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/event"
-	"github.com/plimsoll/plimsoll/internal/shell"
+	"github.com/plimsoll/plimsoll/internal/session/fleet"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -125,7 +125,7 @@ func (a *app) deliverFleet(report reports.Fleet, o outputs) (err error) {
 		var b bytes.Buffer
 		failed := formats[name](&b, report)
 		if failed == nil {
-			failed = runs.WriteFile(path, b.Bytes())
+			failed = reportdir.WriteFile(path, b.Bytes())
 		}
 		err = errors.Join(err, failed)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/charmbracelet/colorprofile"
 	"golang.org/x/term"
 
-	"github.com/plimsoll/plimsoll/internal/screen"
+	"github.com/plimsoll/plimsoll/internal/display/screen"
 )
 
 // fits is true if out is a terminal that a screen fits on, and this process may use it.

@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/plimsoll/plimsoll/internal/ci"
+	"github.com/plimsoll/plimsoll/internal/input/recorded"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/recorded"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/scenarios"

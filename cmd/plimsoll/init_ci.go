@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/ci"
-	"github.com/plimsoll/plimsoll/internal/image"
-	"github.com/plimsoll/plimsoll/internal/shell"
+	"github.com/plimsoll/plimsoll/internal/display/shell"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
 )
 
 // shellLine quotes words for a shell. A single word is a whole line already.

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/plimsoll/plimsoll/internal/input"
-	"github.com/plimsoll/plimsoll/internal/recorded"
+	"github.com/plimsoll/plimsoll/internal/input/recorded"
 )
 
 // recordedOptions are --from and the flags that go with it.

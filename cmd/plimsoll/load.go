@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/plimsoll/plimsoll/internal/live"
+	"github.com/plimsoll/plimsoll/internal/display/livepage"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/loadgen"
@@ -30,7 +30,7 @@ type loadOptions struct {
 	SLOs                           []string
 	// On are hosts that send the load together; none: this one does.
 	On      []string
-	servers live.Servers
+	servers livepage.Servers
 }
 
 func (a *app) loadCommand() *cobra.Command {

@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/plimsoll/plimsoll/internal/redact"
+	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/reports"
 )
 

@@ -10,10 +10,10 @@ import (
 	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
 
-	"github.com/plimsoll/plimsoll/internal/image"
+	"github.com/plimsoll/plimsoll/internal/display/livepage"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
-	"github.com/plimsoll/plimsoll/internal/live"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
 	"github.com/plimsoll/plimsoll/internal/operator"
 	"github.com/plimsoll/plimsoll/internal/operator/api"
 	"github.com/plimsoll/plimsoll/internal/operator/pod"
@@ -80,7 +80,7 @@ func (a *app) agentRunCommands() []*cobra.Command {
 			if err := json.Unmarshal([]byte(args[0]), &p.Order); err != nil {
 				return usage(fmt.Errorf("the order of the operator: %w", err))
 			}
-			view := a.newView(&live.Servers{})
+			view := a.newView(&livepage.Servers{})
 			defer view.end()
 			p.Log = view.listen
 			return do(p, c.Context())

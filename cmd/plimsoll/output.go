@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
 )
 
@@ -56,7 +56,7 @@ func (a *app) formats(helmPath string) map[string]format {
 		"helm-values":      func(w io.Writer, r reports.Run) error { return reports.HelmValues(w, r, helmPath) },
 		"load-performance": reports.GitLabLoad,
 		"annotations": func(w io.Writer, r reports.Run) error {
-			return reports.GitLabAnnotations(w, r, a.jobLink(filepath.Join(a.runDir, runs.PageName)))
+			return reports.GitLabAnnotations(w, r, a.jobLink(filepath.Join(a.runDir, reportdir.PageName)))
 		},
 	}
 	for name, pick := range autoscalerFormats() {
@@ -155,7 +155,7 @@ func (a *app) deliver(run reports.Run, o outputs, save func(folder string, run r
 		if stdout == "table" || stdout == "wide" {
 			to = a.Out
 		}
-		fmt.Fprintf(to, "\nreport: %s\n", filepath.Join(a.runDir, runs.PageName))
+		fmt.Fprintf(to, "\nreport: %s\n", filepath.Join(a.runDir, reportdir.PageName))
 	}
 	return errors.Join(append(all, a.tellGitHub(run, o.Annotate))...)
 }
@@ -166,7 +166,7 @@ func writeWhole(path string, run reports.Run, render func(io.Writer, reports.Run
 	if err := render(&b, run); err != nil {
 		return fmt.Errorf("render %s: %w", path, err)
 	}
-	return runs.WriteFile(path, b.Bytes())
+	return reportdir.WriteFile(path, b.Bytes())
 }
 
 func (a *app) tellGitHub(run reports.Run, file string) error {

@@ -19,9 +19,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/plimsoll/plimsoll/internal/live"
-	"github.com/plimsoll/plimsoll/internal/ranking"
+	"github.com/plimsoll/plimsoll/internal/display/livepage"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/earlier"
@@ -177,7 +177,7 @@ func answers(t *testing.T, route string) bool {
 	if err != nil {
 		t.Fatal(err)
 	}
-	servers := live.Servers{Serve: true, Metrics: free.Addr().String()}
+	servers := livepage.Servers{Serve: true, Metrics: free.Addr().String()}
 	defer servers.Close(nil)
 	if err := errors.Join(free.Close(), servers.Listen(event.Began{})); err != nil {
 		t.Fatal(err)

@@ -21,12 +21,12 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/autoscaling/replay"
-	"github.com/plimsoll/plimsoll/internal/history"
+	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/manifest"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
-	"github.com/plimsoll/plimsoll/internal/redact"
-	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/production/history"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
 )
 
@@ -203,9 +203,9 @@ func (a *app) deliverReplay(r replay.Result, o outputs) error {
 	formats := map[string]func(io.Writer, replay.Result) error{"html": reports.ReplayHTML, "json": reports.ReplayJSON,
 		"manifest": func(w io.Writer, _ replay.Result) error { return reports.ReplayManifest(w, whole) },
 		"table":    func(w io.Writer, r replay.Result) error { return printed(a, w, r, reports.ReplayText) }}
-	page := filepath.Join(a.settings.ReportDir, runs.ReplayPageName)
+	page := filepath.Join(a.settings.ReportDir, reportdir.ReplayPageName)
 	all, stdout := []error{a.reports().Create()}, "table"
-	for _, given := range append([]string{"html=" + page, "json=" + filepath.Join(a.settings.ReportDir, runs.ReplayName)}, o.Given...) {
+	for _, given := range append([]string{"html=" + page, "json=" + filepath.Join(a.settings.ReportDir, reportdir.ReplayName)}, o.Given...) {
 		name, path, toFile := strings.Cut(given, "=")
 		var b bytes.Buffer
 		if name == "manifest" && r.Manifest == nil { // the format does not change the exit code
@@ -218,7 +218,7 @@ func (a *app) deliverReplay(r replay.Result, o outputs) error {
 		} else if err := formats[name](&b, r); err != nil {
 			all = append(all, err)
 		} else {
-			all = append(all, runs.WriteFile(path, b.Bytes()))
+			all = append(all, reportdir.WriteFile(path, b.Bytes()))
 		}
 	}
 	if stdout != "" {

@@ -12,9 +12,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/plimsoll/plimsoll/internal/operator/archive"
-	"github.com/plimsoll/plimsoll/internal/runlog"
-	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
+	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/reports"
 )
 
@@ -49,8 +49,8 @@ it: -o patch from the newest search, and -o hpa from the newest capacity.`,
 			if err != nil {
 				return err
 			}
-			path = runs.OriginalLog(path)
-			command, report, err := runs.ReadLog(path, a.notice)
+			path = reportdir.OriginalLog(path)
+			command, report, err := reportdir.ReadLog(path, a.notice)
 			if err != nil {
 				return err
 			}
@@ -58,7 +58,7 @@ it: -o patch from the newest search, and -o hpa from the newest capacity.`,
 				return usage(fmt.Errorf("--output: %s is the log of \"plimsoll %s\"; allowed: %s", path, command, strings.Join(formatsOf(command), ", ")))
 			}
 			a.runDir = filepath.Dir(path)
-			return a.deliver(report, o, func(folder string, run reports.Run) error { return runs.SaveAgain(folder, run, a.notice) })
+			return a.deliver(report, o, func(folder string, run reports.Run) error { return reportdir.SaveAgain(folder, run, a.notice) })
 		},
 	}
 	o.register(c.Flags(), slices.Sorted(maps.Keys(a.formats(""))))
@@ -99,7 +99,7 @@ func (a *app) savedRun(args []string, o outputs) (string, error) {
 		return a.reports().LatestLog(a.notice, o.fit)
 	}
 	if info, err := os.Stat(args[0]); err == nil && info.IsDir() {
-		return filepath.Join(args[0], runs.LogName), nil
+		return filepath.Join(args[0], reportdir.LogName), nil
 	}
 	return args[0], nil
 }

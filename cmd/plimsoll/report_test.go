@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/plimsoll/plimsoll/internal/runlog"
-	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
+	"github.com/plimsoll/plimsoll/internal/store/runlog"
 )
 
 // report prints what the latest command printed, whichever it was. The outputs for manifests, and --resume, take the newest search.
@@ -61,7 +61,7 @@ func TestReportOfAKilledRun(t *testing.T) {
 func TestTrialsOfTheVersionBeforeAreSaved(t *testing.T) {
 	dir := t.TempDir()
 	plimsoll(t, nil, "check", "testdata/simulated.yaml", "--before", "testdata/simulated.yaml", "--report-dir", dir)
-	if log, err := runlog.Open(filepath.Join(dir, "latest", runs.BeforeLogName)); err != nil || len(log.Trials) < 2 {
+	if log, err := runlog.Open(filepath.Join(dir, "latest", reportdir.BeforeLogName)); err != nil || len(log.Trials) < 2 {
 		t.Errorf("%d trials, %v", len(log.Trials), err)
 	}
 }

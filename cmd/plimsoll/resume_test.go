@@ -10,8 +10,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/plimsoll/plimsoll/internal/runlog"
-	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
+	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/tuner"
@@ -222,7 +222,7 @@ func TestResumeWithMoreBudgetGoesOn(t *testing.T) {
 // savedIn is the report.json of the latest run in dir.
 func savedIn(t *testing.T, dir string) reports.Run {
 	t.Helper()
-	r, err := runs.ReadReport(filepath.Join(dir, "latest", "report.json"))
+	r, err := reportdir.ReadReport(filepath.Join(dir, "latest", "report.json"))
 	if err != nil {
 		t.Fatal(err)
 	}

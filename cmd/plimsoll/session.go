@@ -11,16 +11,16 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/plimsoll/plimsoll/internal/live"
-	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/display/livepage"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 )
 
 // sessionOptions are the flags of every command that runs trials.
 type sessionOptions struct {
 	cluster clusterOptions
-	servers live.Servers
+	servers livepage.Servers
 	outputs outputs
 }
 
@@ -37,7 +37,7 @@ func (o *sessionOptions) register(command *cobra.Command, c *session.Config, for
 	o.cluster.register(f, c)
 }
 
-func registerListen(f *pflag.FlagSet, s *live.Servers) {
+func registerListen(f *pflag.FlagSet, s *livepage.Servers) {
 	f.StringVar(&s.Metrics, "listen", "", "serve the figures of the running load to Prometheus, at /metrics of this `address`, such as :9464")
 }
 
@@ -83,9 +83,9 @@ func (a *app) runSession(o *sessionOptions, c *session.Config, run func(event.Li
 	if text := afterTune(result.Report, c.Cluster); text != "" {
 		a.notice(text)
 	}
-	page, _ := os.ReadFile(filepath.Join(result.Folder, runs.PageName)) // deliver has said why there is none
+	page, _ := os.ReadFile(filepath.Join(result.Folder, reportdir.PageName)) // deliver has said why there is none
 	o.servers.Close(page)
 	return err
 }
 
-func (a *app) reports() runs.Dir { return runs.Dir(a.settings.ReportDir) }
+func (a *app) reports() reportdir.Dir { return reportdir.Dir(a.settings.ReportDir) }

@@ -9,7 +9,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/plimsoll/plimsoll/internal/screen"
+	"github.com/plimsoll/plimsoll/internal/display/screen"
 )
 
 // stage is where progress and notices go. While a full screen is up, it holds the text back for when the screen is gone, so that the

@@ -11,10 +11,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/plimsoll/plimsoll/internal/live"
-	"github.com/plimsoll/plimsoll/internal/runlog"
-	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/display/livepage"
 	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
+	"github.com/plimsoll/plimsoll/internal/store/runlog"
 )
 
 func (a *app) verifyCommand() *cobra.Command {
@@ -44,7 +44,7 @@ Exit codes: 0 it holds · 1 undo it; the command is printed · 3 too early to te
 				return err
 			}
 			config.LookupEnv, config.Stdin = a.lookupEnv, a.In
-			v, err := session.Verify(c.Context(), config, a.newView(&live.Servers{}).listen)
+			v, err := session.Verify(c.Context(), config, a.newView(&livepage.Servers{}).listen)
 			if err != nil {
 				return err
 			}
@@ -89,7 +89,7 @@ func (a *app) whatToVerify(c *session.VerifyConfig, args []string) error {
 		return nil
 	}
 	search, err := a.reports().LatestLog(a.notice, func(c runlog.Command) bool { return c == runlog.Tune })
-	c.Report = filepath.Join(filepath.Dir(search), runs.ReportName)
+	c.Report = filepath.Join(filepath.Dir(search), reportdir.ReportName)
 	return err
 }
 

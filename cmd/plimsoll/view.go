@@ -7,12 +7,12 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/plimsoll/plimsoll/internal/live"
-	"github.com/plimsoll/plimsoll/internal/runlog"
-	"github.com/plimsoll/plimsoll/internal/screen"
+	"github.com/plimsoll/plimsoll/internal/display/livepage"
+	"github.com/plimsoll/plimsoll/internal/display/screen"
+	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
-	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/tuner"
@@ -25,7 +25,7 @@ type view struct {
 	toldAt time.Duration
 	*terminal
 	app     *app
-	servers *live.Servers
+	servers *livepage.Servers
 	// send is nil without a full screen.
 	send func(tea.Msg)
 	goal trial.Goal
@@ -34,7 +34,7 @@ type view struct {
 	began time.Time
 }
 
-func (a *app) newView(servers *live.Servers) *view {
+func (a *app) newView(servers *livepage.Servers) *view {
 	return &view{terminal: newTerminal(a.Err, a.settings, a.lookupEnv), app: a, servers: servers}
 }
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
-	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -50,7 +50,7 @@ type Result struct {
 // Read reads the report at path. namespace replaces that of the report, unless it is empty.
 func Read(path, namespace string, allow []string) (r Result, err error) {
 	r.Allow = allow
-	if r.Report, err = runs.ReadReport(path); err != nil {
+	if r.Report, err = reportdir.ReadReport(path); err != nil {
 		return r, err
 	}
 	if r.Settings, err = Applicable(r.Report, path); err != nil {

@@ -3,7 +3,7 @@ package autoscaling
 import (
 	"fmt"
 
-	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/display/units"
 )
 
 // noDisruption is R15, at the fewest replicas there may be.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/runtimes"
-	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/trial"
 )
 

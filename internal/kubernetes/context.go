@@ -3,7 +3,7 @@ package kubernetes
 import (
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
-	"github.com/plimsoll/plimsoll/internal/shell"
+	"github.com/plimsoll/plimsoll/internal/display/shell"
 )
 
 // Context is how a command line reaches a cluster.

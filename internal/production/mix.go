@@ -10,8 +10,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/plimsoll/plimsoll/internal/prometheus"
-	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 

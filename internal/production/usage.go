@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/prometheus"
+	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 )
 
 // Usage is what the containers of the present images used, at which rates.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/plimsoll/plimsoll/internal/printable"
-	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/display/printable"
+	"github.com/plimsoll/plimsoll/internal/display/units"
 )
 
 // Text is for a terminal: the verdict, the figures, the money, and how to undo the change.

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/clock"
+	"github.com/plimsoll/plimsoll/internal/remoteload/clock"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/loadgen/wire"
 )

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"github.com/plimsoll/plimsoll/internal/baseline"
 	"github.com/plimsoll/plimsoll/internal/fault"
-	"github.com/plimsoll/plimsoll/internal/runlog"
-	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
+	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -82,6 +82,6 @@ func (c *checkBefore) plan() plan {
 }
 
 func (c *checkBefore) openLog(r *run) (err error) {
-	r.log, err = runlog.Create(filepath.Join(c.folder, runs.BeforeLogName), r.contents.Header)
+	r.log, err = runlog.Create(filepath.Join(c.folder, reportdir.BeforeLogName), r.contents.Header)
 	return err
 }

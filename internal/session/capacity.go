@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
-	"github.com/plimsoll/plimsoll/internal/capacity"
 	"github.com/plimsoll/plimsoll/internal/fault"
-	"github.com/plimsoll/plimsoll/internal/runlog"
-	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/sizing/capacity"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
+	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/trial/metric"
@@ -109,7 +109,7 @@ func (c *climb) runTrials(ctx context.Context, r *run) (Result, error) {
 		err = nil
 	}
 	found.ForPeak(c.Peak, c.Zones)
-	report := runs.CapacityReport(r.contents, &found)
+	report := reportdir.CapacityReport(r.contents, &found)
 	report.Warnings = slices.Concat(r.bed.warnings, trial.Caveats(trials...))
 	file := r.bed.file
 	file.Scenarios = c.planned.Scenarios

@@ -7,13 +7,13 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/baseline"
+	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/fault"
-	"github.com/plimsoll/plimsoll/internal/runlog"
-	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
-	"github.com/plimsoll/plimsoll/internal/shell"
+	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
+	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -78,7 +78,7 @@ func (c *check) prepare(s *session, file scenarios.File) error {
 		if kind.deployed {
 			goal.Replicas = 0 // the object has them
 		}
-		earlier, err := runs.ReadBaseline(c.Baseline)
+		earlier, err := reportdir.ReadBaseline(c.Baseline)
 		if c.earlier = &earlier; err == nil {
 			err = c.sameLoad(goal, kind.simulated)
 		}
@@ -130,7 +130,7 @@ func (c *check) nodesUnknown(b *testbed) bool {
 func (c *check) goal(g trial.Goal) baseline.Goal {
 	goal := baseline.Goal{Goal: g, FailOnTooLarge: c.FailOnTooLarge, MaxTime: c.MaxTime, First: c.first}
 	if c.earlier != nil {
-		goal.Baseline = runs.Comparable(*c.earlier)
+		goal.Baseline = reportdir.Comparable(*c.earlier)
 	}
 	return goal
 }
@@ -167,7 +167,7 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 	} else if how != "" {
 		err = errors.Join(err, fmt.Errorf("--baseline: the Pods ran on another kind of node: %s", how))
 	}
-	report := runs.ReportOf(r.contents)
+	report := reportdir.ReportOf(r.contents)
 	report.Check = new(baseline.Conclude(goal, trials, err))
 	report.Check.Notes = append(report.Check.Notes, r.bed.warnings...)
 	if c.nodesUnknown(r.bed) {

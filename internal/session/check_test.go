@@ -12,8 +12,8 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -22,14 +22,14 @@ import (
 // checkOn runs a check of the simulated service, after change has had its way with the testbed.
 func checkOn(t *testing.T, c CheckConfig, change func(*testbed)) (*Result, error) {
 	t.Helper()
-	c.File, c.Reports, c.MaxTime = "testdata/simulated.yaml", runs.Dir(t.TempDir()), time.Hour
+	c.File, c.Reports, c.MaxTime = "testdata/simulated.yaml", reportdir.Dir(t.TempDir()), time.Hour
 	s, check := newSession(c.Config, nil, nil), &check{CheckConfig: c}
 	subject, err := s.readSubject(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	if c.Baseline != "" {
-		earlier, err := runs.ReadBaseline(c.Baseline)
+		earlier, err := reportdir.ReadBaseline(c.Baseline)
 		if check.earlier = &earlier; err != nil {
 			t.Fatal(err)
 		}

@@ -10,13 +10,13 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
-	"github.com/plimsoll/plimsoll/internal/envelope"
+	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
-	"github.com/plimsoll/plimsoll/internal/runlog"
-	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
-	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/sizing/envelope"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
+	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -195,7 +195,7 @@ func (c *envelopeSearch) runTrials(ctx context.Context, r *run) (Result, error) 
 			judgement = trial.Fail
 		}
 	}
-	report := runs.EnvelopeReport(r.contents, found, result)
+	report := reportdir.EnvelopeReport(r.contents, found, result)
 	report.Warnings = r.bed.warnings
 	if report.Compat != nil && m != nil {
 		report.Compat.Report = set.Report

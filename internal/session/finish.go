@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/production"
-	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/trial"
 )
 

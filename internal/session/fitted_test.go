@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/baseline"
-	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -51,7 +51,7 @@ func plannedOf(trials []trial.Trial, scenario string) (seconds []int) {
 
 // A search keeps its lengths when it is resumed, and its report has them.
 func TestSearchIsFitted(t *testing.T) {
-	config := TuneConfig{Config: Config{Text: []byte(openFile), Reports: runs.Dir(t.TempDir())}}
+	config := TuneConfig{Config: Config{Text: []byte(openFile), Reports: reportdir.Dir(t.TempDir())}}
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
 	told := ""
@@ -72,7 +72,7 @@ func TestSearchIsFitted(t *testing.T) {
 	if !strings.Contains(told, "short warms up for 3 s and is judged for 12 s") {
 		t.Errorf("it told: %s", told)
 	}
-	_, saved, err := runs.ReadLog(filepath.Join(result.Folder, runs.LogName), nil)
+	_, saved, err := reportdir.ReadLog(filepath.Join(result.Folder, reportdir.LogName), nil)
 	if short, soak := plannedOf(saved.Trials, "short"), plannedOf(saved.Trials, "soak"); err != nil || !slices.Equal(short, []int{40, 15}) || !slices.Equal(soak, []int{123}) {
 		t.Fatalf("%v: short trials of %v s, soaks of %v s", err, short, soak)
 	}
@@ -86,7 +86,7 @@ func TestSearchIsFitted(t *testing.T) {
 		t.Fatalf("%v: without a baseline: %v", err, plannedOf(checked.Report.Trials, "soak"))
 	}
 	c := &check{CheckConfig: CheckConfig{MaxTime: time.Hour}, earlier: &saved}
-	s := newSession(Config{Text: []byte(openFile), Reports: runs.Dir(t.TempDir())}, nil, nil)
+	s := newSession(Config{Text: []byte(openFile), Reports: reportdir.Dir(t.TempDir())}, nil, nil)
 	subject, err := s.readSubject(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -144,7 +144,7 @@ func TestColdTrialIsRepeated(t *testing.T) {
 		if got := baseline.Conclude(baseline.Goal{Goal: r.Goal}, []trial.Trial{r.Trials[0], r.Trials[short]}, nil); got.Judgement != trial.Fail {
 			t.Errorf("%s, not repeated: %+v", name, got)
 		}
-		if first := runs.Comparable(r)[0]; first.Number == 1 {
+		if first := reportdir.Comparable(r)[0]; first.Number == 1 {
 			t.Errorf("%s: a baseline has the cold trial", name)
 		}
 	}

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
-	"github.com/plimsoll/plimsoll/internal/runlog"
-	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
+	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/reports"
 )
 
@@ -45,7 +45,7 @@ func (r *run) newLog() (err error) {
 	if r.folder, err = r.Reports.New(); err != nil {
 		return err
 	}
-	if r.log, err = runlog.Create(filepath.Join(r.folder, runs.LogName), r.contents.Header); err == nil {
+	if r.log, err = runlog.Create(filepath.Join(r.folder, reportdir.LogName), r.contents.Header); err == nil {
 		r.showLog()
 	}
 	return err

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"github.com/plimsoll/plimsoll/internal/baseline"
 	"github.com/plimsoll/plimsoll/internal/fault"
-	"github.com/plimsoll/plimsoll/internal/runlog"
-	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
+	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -33,7 +33,7 @@ func (c *search) resume(r *run) error {
 
 // resumeLog continues the log in folder, if its trials are about this workload.
 func (r *run) resumeLog(folder string) error {
-	path := filepath.Join(folder, runs.LogName)
+	path := filepath.Join(folder, reportdir.LogName)
 	log, contents, err := runlog.Resume(path)
 	if err != nil {
 		return fault.BadInput(fmt.Errorf("--resume: %w", err))
@@ -76,7 +76,7 @@ func sameSearch(path string, was, is runlog.Header) error {
 // earlierResult reads the result of an earlier search from its report.json. It refuses a report that verified nothing or has other
 // containers.
 func earlierResult(path string, b *testbed) (*trial.Result, error) {
-	report, err := runs.ReadReport(path)
+	report, err := reportdir.ReadReport(path)
 	switch {
 	case err != nil:
 		return nil, err

@@ -7,12 +7,12 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/fault"
-	"github.com/plimsoll/plimsoll/internal/redact"
-	"github.com/plimsoll/plimsoll/internal/runlog"
-	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
+	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -77,7 +77,7 @@ func (s *session) runOn(ctx context.Context, bed *testbed, subject subject, c co
 	}
 	defer func() { err = errors.Join(err, r.log.Close()) }()
 	budget := cmp.Or(p.Budget, r.contents.Header.Goal.Tuning.MaxTime)
-	if err := r.record(event.Began{Command: p.command, Report: runs.ReportOf(r.contents), Budget: budget, Before: p.before}); err != nil {
+	if err := r.record(event.Began{Command: p.command, Report: reportdir.ReportOf(r.contents), Budget: budget, Before: p.before}); err != nil {
 		return nil, err
 	}
 	result, err := c.runTrials(ctx, r)

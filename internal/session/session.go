@@ -11,12 +11,12 @@ import (
 	"io"
 	"os"
 
+	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/fault"
-	"github.com/plimsoll/plimsoll/internal/prometheus"
-	"github.com/plimsoll/plimsoll/internal/redact"
-	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -43,7 +43,7 @@ type Config struct {
 	Model *scenarios.SimulatedService
 
 	// Reports gets a folder for the run, with its log.
-	Reports runs.Dir
+	Reports reportdir.Dir
 	// Version is that of this program.
 	Version string
 	// LookupEnv reads the variables that the scenario file names; nil: those of this process. Stdin is for the file "-".

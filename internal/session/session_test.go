@@ -6,15 +6,15 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 // A whole check needs no command line.
 func TestWholeCheck(t *testing.T) {
-	config := session.CheckConfig{Config: session.Config{File: "testdata/simulated.yaml", Reports: runs.Dir(t.TempDir())}}
+	config := session.CheckConfig{Config: session.Config{File: "testdata/simulated.yaml", Reports: reportdir.Dir(t.TempDir())}}
 	var heard []string
 	result, err := session.Check(t.Context(), config, nil, func(e event.Event) error {
 		heard = append(heard, reflect.TypeOf(e).Name())
@@ -27,7 +27,7 @@ func TestWholeCheck(t *testing.T) {
 	if got := strings.Join(heard, " "); got != want || len(result.Report.Trials) < 2 {
 		t.Errorf("heard %s, want %s", got, want)
 	}
-	_, saved, err := runs.ReadLog(filepath.Join(result.Folder, runs.LogName), nil)
+	_, saved, err := reportdir.ReadLog(filepath.Join(result.Folder, reportdir.LogName), nil)
 	if err != nil || len(saved.Trials) != len(result.Report.Trials) || saved.Check.Judgement != trial.Pass {
 		t.Errorf("the run log: %v: %+v", err, saved.Check)
 	}

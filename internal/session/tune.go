@@ -12,10 +12,10 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/fault"
-	"github.com/plimsoll/plimsoll/internal/runlog"
-	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
+	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -52,7 +52,7 @@ func Tune(ctx context.Context, c TuneConfig, ask Ask, listen event.Listener) (*R
 		if search.resumed, err = c.Reports.Unfinished(subject.hash()); err != nil {
 			return nil, err
 		}
-		if log, err := runlog.Open(filepath.Join(search.resumed, runs.LogName)); err == nil { // resuming reports the error
+		if log, err := runlog.Open(filepath.Join(search.resumed, reportdir.LogName)); err == nil { // resuming reports the error
 			// The Pods of the run get their deadlines before the log is continued.
 			subject.file.Tuning.MaxTime = cmp.Or(c.MaxTime, log.Header.Goal.Tuning.MaxTime)
 		}
@@ -151,7 +151,7 @@ func (c *search) runTrials(ctx context.Context, r *run) (Result, error) {
 	if err != nil {
 		judgement = trial.Inconclusive
 	}
-	return Result{Judgement: judgement, Report: runs.ReportOf(r.contents)}, err
+	return Result{Judgement: judgement, Report: reportdir.ReportOf(r.contents)}, err
 }
 
 // howToGoOn names the command whose soak may last twice as long as the last one. It is empty unless the budget ended that soak.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/production"
-	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -83,7 +83,7 @@ func (c VerifyConfig) searched(listen event.Listener) (reports.Run, error) {
 		}
 		return reports.Run{File: file}, err
 	}
-	report, err := runs.ReadReport(c.Report)
+	report, err := reportdir.ReadReport(c.Report)
 	if err == nil && (report.Simulated || !c.kindOf(report.File.Workload).deployed) {
 		err = fault.BadInput(fmt.Errorf("%s is not about a workload in a cluster", c.Report))
 	}

@@ -6,7 +6,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/runtimes"
+	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/trial"
 )

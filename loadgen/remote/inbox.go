@@ -8,7 +8,7 @@ import (
 	"os"
 	"sync"
 
-	"github.com/plimsoll/plimsoll/internal/packed"
+	"github.com/plimsoll/plimsoll/internal/input/packed"
 	"github.com/plimsoll/plimsoll/loadgen/wire"
 )
 

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/packed"
+	"github.com/plimsoll/plimsoll/internal/input/packed"
 	"github.com/plimsoll/plimsoll/internal/remoteload"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/loadgen/wire"

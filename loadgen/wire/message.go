@@ -11,7 +11,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/packed"
+	"github.com/plimsoll/plimsoll/internal/input/packed"
 	"github.com/plimsoll/plimsoll/loadgen"
 )
 

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/input"
-	"github.com/plimsoll/plimsoll/internal/packed"
+	"github.com/plimsoll/plimsoll/internal/input/packed"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
 )

@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/clock"
+	"github.com/plimsoll/plimsoll/internal/remoteload/clock"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/trial"
 )

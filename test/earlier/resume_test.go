@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/plimsoll/plimsoll/internal/runlog"
-	"github.com/plimsoll/plimsoll/internal/sim"
+	"github.com/plimsoll/plimsoll/internal/store/runlog"
+	"github.com/plimsoll/plimsoll/internal/workload/sim"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/tuner"

@@ -2,6 +2,7 @@ package lint
 
 import (
 	"go/ast"
+	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -10,73 +11,78 @@ import (
 // mayImport lists what each package may import of ours, without "internal/". A folder inside it may import the same, unless it has
 // a row of its own, and always the packages that it lies in.
 var mayImport = map[string][]string{
-	"fault":                {},
-	"packed":               {},
-	"input":                {},
-	"clock":                {},
-	"printable":            {},
-	"remoteload":           {"clock", "loadgen", "loadgen/wire"},
-	"image":                {},
-	"ci":                   {},
-	"yamledit":             {},
-	"sources":              {"input", "trial", "runtimes", "yamledit"},
-	"gitops":               {"fault", "units", "ci", "sources", "runs", "reports", "workload/kube", "session/cluster"},
-	"recorded":             {"input", "scenarios"},
-	"trial/metric":         {},
-	"scenarios":            {"input", "trial/metric"},
-	"":                     {}, // the example that is built in
-	"demo":                 {"demo/demoservice"},
-	"examples":             {},
-	"demo/demoservice":     {},
-	"redact":               {"scenarios"},
-	"units":                {"scenarios"},
-	"trial":                {"scenarios", "units", "trial/metric"},
-	"tuner":                {"scenarios", "units", "trial", "trial/metric"},
-	"baseline":             {"scenarios", "units", "trial", "trial/metric"},
-	"runtimes":             {"scenarios", "units", "trial"},
-	"autoscaling":          {"scenarios", "units", "trial", "trial/metric", "runtimes"},
-	"capacity":             {"scenarios", "units", "trial", "trial/metric", "autoscaling"},
-	"envelope":             {"scenarios", "units", "trial", "autoscaling", "capacity"},
-	"autoscaling/replay":   {"scenarios", "units", "trial", "capacity"},
-	"history":              {"fault", "input", "units", "autoscaling", "autoscaling/replay", "recorded", "prometheus", "production"},
-	"sim":                  {"scenarios", "trial", "trial/metric"},
-	"retired":              {"scenarios", "trial", "trial/metric", "autoscaling"},
-	"runlog":               {"retired", "input", "packed", "scenarios", "trial"},
-	"observer":             {"scenarios", "trial"},
-	"observer/kube":        {"scenarios", "trial", "kubernetes", "clock"},
-	"loadgen":              {"redact", "printable", "units", "input", "packed", "scenarios", "loadgen/external"},
-	"loadgen/remote":       {"remoteload", "packed", "clock", "loadgen/wire"},
-	"sidecar":              {"scenarios", "trial", "observer", "observer/cgroup", "observer/connections"},
-	"kubernetes":           {"scenarios"},
-	"kubernetes/agent":     {"kubernetes/manifest", "sidecar", "remoteload", "clock", "scenarios", "trial", "observer", "observer/kube", "observer/connections", "loadgen", "loadgen/wire", "loadgen/remote"},
-	"kubernetes/manifest":  {"input"},
-	"kubernetes/snapshot":  {"kubernetes/manifest", "scenarios", "trial", "autoscaling"},
-	"kubernetes/preflight": {"autoscaling"},
-	"scan":                 {"scenarios", "kubernetes", "observer/kube"},
-	"workload":             {"trial", "observer", "runtimes"},
-	"workload/local":       {"redact", "scenarios", "trial", "runtimes", "observer", "observer/cgroup", "observer/connections"},
-	"workload/kube":        {"fault", "scenarios", "trial", "trial/metric", "autoscaling", "runtimes", "observer", "observer/kube", "kubernetes"},
-	"watch":                {"scenarios", "units", "scan", "kubernetes", "observer", "observer/kube", "observer/cgroup", "workload/local"},
-	"live":                 {"fault", "scenarios", "trial", "session/event", "session/runner", "reports"},
-	"screen":               {"scenarios", "units", "trial", "trial/metric", "tuner", "session/runner", "watch", "reports"},
-	"prometheus":           {"fault", "input", "observer/kube"},
-	"production":           {"printable", "prometheus", "scenarios", "units", "trial", "trial/metric"},
-	"runs":                 {"fault", "input", "retired", "units", "scenarios", "trial", "baseline", "autoscaling", "autoscaling/replay", "capacity", "envelope", "runlog", "reports"},
-	"session": {"redact", "fault", "input", "scenarios", "units", "trial", "trial/metric", "tuner", "baseline", "capacity", "envelope", "autoscaling", "runtimes", "sim",
-		"observer", "loadgen", "workload", "workload/local", "workload/kube", "workload/external", "kubernetes", "production", "prometheus", "runlog", "runs", "reports",
-		"session/cluster", "session/event", "session/runner"},
-	"session/cluster": {"sidecar", "deploy", "fault", "input", "image", "scenarios", "units", "trial", "tuner", "autoscaling", "runtimes", "observer", "observer/kube", "loadgen",
-		"workload/kube", "kubernetes", "kubernetes/agent", "kubernetes/manifest", "kubernetes/preflight", "kubernetes/snapshot", "production", "prometheus", "runs", "reports",
-		"session/event", "session/runner"},
-	"fleet": {"redact", "fault", "input", "scenarios", "units", "trial", "baseline", "scan", "kubernetes", "workload/kube", "runlog", "runs", "reports",
-		"session", "session/cluster", "session/event"},
-	"operator": {"redact", "fault", "input", "scenarios", "units", "trial", "baseline", "loadgen", "kubernetes", "kubernetes/agent", "workload/kube", "reports",
+	"fault":                 {},
+	"input/packed":          {},
+	"input":                 {},
+	"remoteload/clock":      {},
+	"display/printable":     {},
+	"remoteload":            {"remoteload/clock", "loadgen", "loadgen/wire"},
+	"kubernetes/image":      {"display/shell"},
+	"ci":                    {},
+	"display/shell":         {},
+	"sizing/ranking":        {"scenarios"},
+	"apply":                 {"fault", "scenarios", "trial", "autoscaling", "sizing/runtimes", "workload/kube", "store/reportdir", "reports"},
+	"apply/incluster":       {"fault", "display/shell", "trial", "kubernetes", "kubernetes/objects", "kubernetes/snapshot", "workload/kube", "reports"},
+	"session/cluster/load":  {"fault", "scenarios", "loadgen", "kubernetes", "kubernetes/agent", "session/runner"}, // no workload: one load may serve several
+	"apply/gitops/yamledit": {},
+	"apply/gitops/sources":  {"input", "trial", "sizing/runtimes", "apply/gitops/yamledit", "autoscaling", "scenarios"},
+	"apply/gitops":          {"fault", "display/units", "ci", "apply/gitops/sources", "reports", "apply/gitops/yamledit", "autoscaling", "kubernetes/manifest", "kubernetes/snapshot", "trial"},
+	"input/recorded":        {"input", "scenarios"},
+	"trial/metric":          {},
+	"scenarios":             {"input", "trial/metric"},
+	"":                      {}, // the example that is built in
+	"demo":                  {"demo/demoservice"},
+	"examples":              {},
+	"demo/demoservice":      {},
+	"display/redact":        {"scenarios"},
+	"display/units":         {"scenarios"},
+	"trial":                 {"scenarios", "display/units", "trial/metric"},
+	"tuner":                 {"scenarios", "display/units", "trial", "trial/metric"},
+	"sizing/baseline":       {"scenarios", "display/units", "trial", "trial/metric"},
+	"sizing/runtimes":       {"scenarios", "display/units", "trial"},
+	"autoscaling":           {"scenarios", "display/units", "trial", "trial/metric", "sizing/runtimes"},
+	"sizing/capacity":       {"scenarios", "display/units", "trial", "trial/metric", "autoscaling"},
+	"sizing/envelope":       {"scenarios", "display/units", "trial", "autoscaling", "sizing/capacity"},
+	"autoscaling/replay":    {"scenarios", "display/units", "trial", "sizing/capacity"},
+	"production/history":    {"fault", "input", "display/units", "autoscaling", "autoscaling/replay", "input/recorded", "production/prometheus", "production"},
+	"workload/sim":          {"scenarios", "trial", "trial/metric"},
+	"store/oldkeys":         {"scenarios", "trial", "trial/metric", "autoscaling"},
+	"store/runlog":          {"store/oldkeys", "input", "input/packed", "scenarios", "trial"},
+	"observer":              {"scenarios", "trial"},
+	"observer/kube":         {"scenarios", "trial", "kubernetes", "remoteload/clock"},
+	"loadgen":               {"display/redact", "display/printable", "display/units", "input", "input/packed", "scenarios", "loadgen/external"},
+	"loadgen/remote":        {"remoteload", "input/packed", "remoteload/clock", "loadgen/wire"},
+	"kubernetes/sidecar":    {"scenarios", "trial", "observer", "observer/cgroup", "observer/connections"},
+	"kubernetes":            {"scenarios", "fault", "display/shell"},
+	"kubernetes/agent":      {"kubernetes/manifest", "kubernetes/sidecar", "remoteload", "remoteload/clock", "scenarios", "trial", "observer", "observer/kube", "observer/connections", "loadgen", "loadgen/wire", "loadgen/remote"},
+	"kubernetes/manifest":   {"input"},
+	"kubernetes/snapshot":   {"kubernetes/manifest", "scenarios", "trial", "autoscaling"},
+	"kubernetes/preflight":  {"autoscaling"},
+	"kubernetes/scan":       {"scenarios", "kubernetes", "observer/kube", "sizing/ranking"},
+	"workload":              {"trial", "observer", "sizing/runtimes"},
+	"workload/local":        {"display/redact", "scenarios", "trial", "sizing/runtimes", "observer", "observer/cgroup", "observer/connections"},
+	"workload/kube":         {"fault", "scenarios", "trial", "trial/metric", "autoscaling", "sizing/runtimes", "observer", "observer/kube", "kubernetes", "kubernetes/objects"},
+	"display/watch":         {"scenarios", "display/units", "kubernetes", "observer", "observer/kube", "observer/cgroup", "workload/local", "sizing/ranking"},
+	"display/livepage":      {"fault", "scenarios", "trial", "session/event", "session/runner", "reports"},
+	"display/screen":        {"scenarios", "display/units", "trial", "trial/metric", "tuner", "session/runner", "display/watch", "reports"},
+	"production/prometheus": {"fault", "input", "observer/kube"},
+	"production":            {"display/printable", "production/prometheus", "scenarios", "display/units", "trial", "trial/metric"},
+	"store/reportdir":       {"fault", "input", "store/oldkeys", "display/units", "scenarios", "trial", "sizing/baseline", "autoscaling", "autoscaling/replay", "sizing/capacity", "sizing/envelope", "store/runlog", "reports"},
+	"session": {"display/redact", "fault", "input", "scenarios", "display/units", "trial", "trial/metric", "tuner", "sizing/baseline", "sizing/capacity", "sizing/envelope", "autoscaling", "sizing/runtimes", "workload/sim",
+		"observer", "loadgen", "workload", "workload/local", "workload/kube", "workload/external", "kubernetes", "production", "production/prometheus", "store/runlog", "store/reportdir", "reports",
+		"session/cluster", "session/event", "session/runner", "display/shell", "session/cluster/counters"},
+	"session/cluster": {"kubernetes/sidecar", "deploy", "fault", "input", "kubernetes/image", "scenarios", "display/units", "trial", "tuner", "autoscaling", "sizing/runtimes", "observer", "observer/kube", "loadgen",
+		"workload/kube", "kubernetes", "kubernetes/agent", "kubernetes/manifest", "kubernetes/preflight", "kubernetes/snapshot", "production", "production/prometheus", "store/reportdir", "reports",
+		"session/event", "session/runner", "display/shell", "session/cluster/counters", "session/cluster/load", "workload"},
+	"session/fleet": {"display/redact", "fault", "input", "scenarios", "display/units", "trial", "sizing/baseline", "kubernetes/scan", "kubernetes", "workload/kube", "store/runlog", "store/reportdir", "reports",
+		"session", "session/cluster", "session/event", "sizing/ranking"},
+	"operator": {"display/redact", "fault", "input", "scenarios", "display/units", "trial", "sizing/baseline", "loadgen", "kubernetes", "kubernetes/agent", "workload/kube", "reports",
 		"operator/api", "operator/policy"}, // no session: it decides nothing about a trial
-	"operator/pod": {"redact", "fault", "scenarios", "units", "trial", "kubernetes", "workload/kube", "session/runner", "sources", "gitops", "runs", "reports", "session", "session/cluster", "session/event",
-		"operator/api", "operator/policy", "operator/archive"},
-	"session/event":  {"trial", "autoscaling", "runlog", "reports", "session/runner"},
-	"session/runner": {"scenarios", "trial", "trial/metric", "runtimes", "autoscaling", "observer", "loadgen", "workload"},
-	"reports":        {"printable", "scenarios", "units", "trial", "trial/metric", "baseline", "autoscaling", "autoscaling/replay", "capacity", "envelope", "scan", "retired"},
+	"operator/pod": {"display/redact", "fault", "scenarios", "display/units", "trial", "kubernetes", "workload/kube", "session/runner", "apply/gitops/sources", "apply/gitops", "store/reportdir", "reports", "session", "session/cluster", "session/event",
+		"operator/api", "operator/policy", "operator/archive", "session/cluster/load"},
+	"session/event":  {"trial", "autoscaling", "store/runlog", "reports", "session/runner"},
+	"session/runner": {"scenarios", "trial", "trial/metric", "sizing/runtimes", "autoscaling", "observer", "loadgen", "workload"},
+	"reports":        {"display/printable", "scenarios", "display/units", "trial", "trial/metric", "sizing/baseline", "autoscaling", "autoscaling/replay", "sizing/capacity", "sizing/envelope", "store/oldkeys", "display/shell", "sizing/ranking"},
 }
 
 // unrestricted folders may import everything.
@@ -84,15 +90,16 @@ var unrestricted = []string{"cmd", "deploy", "test", "bench"}
 
 // pure packages decide or render. They use no file, network, clock or random number, except what is listed.
 var pure = map[string][]string{
-	"trial":       {"context"}, // for Runner
-	"tuner":       {"context"}, // for Search, which waits for a Runner
-	"baseline":    {"context"}, // likewise
-	"units":       {},
-	"reports":     {},
-	"capacity":    {"context"}, // likewise
-	"envelope":    {"context"}, // likewise
-	"autoscaling": {},
-	"runtimes":    {},
+	"trial":           {"context"}, // for Runner
+	"tuner":           {"context"}, // for Search, which waits for a Runner
+	"sizing/baseline": {"context"}, // likewise
+	"display/units":   {},
+	"reports":         {},
+	"sizing/capacity": {"context"}, // likewise
+	"sizing/envelope": {"context"}, // likewise
+	"autoscaling":     {},
+	"sizing/ranking":  {},
+	"sizing/runtimes": {},
 }
 
 // impure are the packages of the standard library that pure ones may not import.
@@ -104,16 +111,24 @@ func topFolder(dir string) string {
 	return strings.TrimPrefix(top, ".")
 }
 
+// nearestRow is that of dir, or else of the nearest folder that it lies in.
+func nearestRow(rows map[string][]string, dir string) (row []string, found bool) {
+	if dir == "." {
+		return rows[""], rows[""] != nil
+	}
+	for ; dir != "." && !found; dir = path.Dir(dir) {
+		row, found = rows[dir]
+	}
+	return row, found
+}
+
 func TestImports(t *testing.T) {
 	for _, f := range sources(t) {
 		top := topFolder(f.dir)
 		if f.test || slices.Contains(unrestricted, top) {
 			continue
 		}
-		allowed, known := mayImport[f.dir]
-		if !known {
-			allowed, known = mayImport[top]
-		}
+		allowed, known := nearestRow(mayImport, f.dir)
 		if !known {
 			t.Errorf("%s: %q is a new folder; add it to CONTRIBUTING.md, and to mayImport in test/lint/imports_test.go", f.path, f.dir)
 			continue
@@ -139,19 +154,19 @@ func inside(dir, imported string) bool { return strings.HasPrefix(dir, imported+
 
 func TestPureStaysPure(t *testing.T) {
 	for _, f := range sources(t) {
-		allowed, isPure := pure[topFolder(f.dir)]
+		allowed, isPure := nearestRow(pure, f.dir)
 		if f.test || !isPure {
 			continue
 		}
 		_, others := f.imports()
 		for _, name := range others {
 			if slices.Contains(impure, strings.TrimSuffix(name, "/v2")) && !slices.Contains(allowed, name) {
-				t.Errorf("%s imports %s: %s is pure", f.path, name, topFolder(f.dir))
+				t.Errorf("%s imports %s: %s is pure", f.path, name, f.dir)
 			}
 		}
 		for _, call := range []string{"Now", "Since", "Until", "Sleep", "After", "NewTimer", "NewTicker"} {
 			for _, where := range uses(f, "time", call) {
-				t.Errorf("%s: time.%s in %s, which is pure: time arrives in the data", where, call, topFolder(f.dir))
+				t.Errorf("%s: time.%s in %s, which is pure: time arrives in the data", where, call, f.dir)
 			}
 		}
 	}

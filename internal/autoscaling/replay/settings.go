@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
-	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/display/units"
 )
 
 // Settings of an autoscaler, as far as they are played.

@@ -19,8 +19,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/operator/api"
 	"github.com/plimsoll/plimsoll/internal/operator/archive"
-	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
 )
 
@@ -58,7 +58,7 @@ func (p *Pod) Run(ctx context.Context) error {
 		return err
 	}
 	report, err := p.archive.Load(ctx, told.Report)
-	return cmp.Or(err, os.WriteFile(filepath.Join(p.Shared, runs.ReportName), report, 0o644))
+	return cmp.Or(err, os.WriteFile(filepath.Join(p.Shared, reportdir.ReportName), report, 0o644))
 }
 
 func (p *Pod) kubectl() *genericclioptions.ConfigFlags {

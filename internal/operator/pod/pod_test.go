@@ -16,12 +16,12 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
-	"github.com/plimsoll/plimsoll/internal/baseline"
 	"github.com/plimsoll/plimsoll/internal/operator/api"
-	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -90,7 +90,7 @@ func TestTuneEndsAsPullRequest(t *testing.T) {
 	var report strings.Builder
 	must(t, reports.JSON(&report, r))
 	p := Pod{Shared: t.TempDir(), LookupEnv: os.LookupEnv, Log: event.All()}
-	must(t, os.WriteFile(filepath.Join(p.Shared, runs.ReportName), []byte(report.String()), 0o600))
+	must(t, os.WriteFile(filepath.Join(p.Shared, reportdir.ReportName), []byte(report.String()), 0o600))
 	outcome := func(repository string) string {
 		p.Test.PullRequest = api.PullRequest{Repository: host.URL() + repository}
 		must(t, p.Propose(t.Context()))

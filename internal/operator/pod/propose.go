@@ -12,11 +12,11 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/plimsoll/plimsoll/internal/gitops"
+	"github.com/plimsoll/plimsoll/internal/apply/gitops"
+	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
+	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/operator/api"
-	"github.com/plimsoll/plimsoll/internal/redact"
-	"github.com/plimsoll/plimsoll/internal/runs"
-	"github.com/plimsoll/plimsoll/internal/sources"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 )
 
 // proposalName is the file in the shared folder that says what became of the pull request.
@@ -24,7 +24,7 @@ const proposalName = "pull-request.txt"
 
 // Propose runs in the user's image, without the token of the ServiceAccount. It does nothing unless Run has left a report.
 func (p *Pod) Propose(ctx context.Context) error {
-	report := filepath.Join(p.Shared, runs.ReportName)
+	report := filepath.Join(p.Shared, reportdir.ReportName)
 	if _, err := os.Stat(report); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}

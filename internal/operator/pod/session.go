@@ -15,11 +15,11 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/operator/api"
 	"github.com/plimsoll/plimsoll/internal/operator/policy"
-	"github.com/plimsoll/plimsoll/internal/runs"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/cluster/load"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -42,7 +42,7 @@ func (p *Pod) session(ctx context.Context, job metav1.Object, progress *progress
 	}
 	allow := slices.DeleteFunc(slices.Clone(p.Test.Allow), func(word string) bool { return word == policy.IgnoreProduction })
 	c := session.Config{
-		File: filepath.Join(dir, "files", policy.FileName), Reports: runs.Dir(filepath.Join(dir, "reports")), Version: p.Version, Yes: true,
+		File: filepath.Join(dir, "files", policy.FileName), Reports: reportdir.Dir(filepath.Join(dir, "reports")), Version: p.Version, Yes: true,
 		LookupEnv:  func(name string) (string, bool) { return p.LookupEnv(api.ValuesPrefix + name) },
 		Uncompared: slices.Contains(p.Test.Allow, policy.IgnoreProduction),
 		Cluster: cluster.Config{Kubectl: p.kubectl().WithWrapConfigFn(ownedBy(job)), Allow: allow, Image: p.Image,

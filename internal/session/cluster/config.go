@@ -12,11 +12,11 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
+	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/prometheus"
+	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
 	"github.com/plimsoll/plimsoll/internal/session/cluster/load"
-	"github.com/plimsoll/plimsoll/internal/shell"
 )
 
 // Config says how a run uses a cluster. The zero value tests a copy, in the cluster that kubectl would use.

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/plimsoll/plimsoll/internal/prometheus"
+	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/session/cluster/load"
 )
 

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/plimsoll/plimsoll/internal/image"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
 	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"

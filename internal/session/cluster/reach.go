@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
-	"github.com/plimsoll/plimsoll/internal/units"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"

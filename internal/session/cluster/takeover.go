@@ -6,8 +6,8 @@ import (
 	"fmt"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
-	"github.com/plimsoll/plimsoll/internal/image"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/plimsoll/plimsoll/internal/runtimes"
+	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/trial"
 )

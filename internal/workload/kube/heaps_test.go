@@ -8,7 +8,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
-	"github.com/plimsoll/plimsoll/internal/runtimes"
+	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 

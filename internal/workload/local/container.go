@@ -14,8 +14,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/redact"
-	"github.com/plimsoll/plimsoll/internal/runtimes"
+	"github.com/plimsoll/plimsoll/internal/display/redact"
+	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/scenarios"
 )

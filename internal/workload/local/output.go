@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/plimsoll/plimsoll/internal/redact"
+	"github.com/plimsoll/plimsoll/internal/display/redact"
 )
 
 const (

@@ -14,10 +14,10 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/plimsoll/plimsoll/internal/fleet"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/runlog"
-	"github.com/plimsoll/plimsoll/internal/runs"
+	"github.com/plimsoll/plimsoll/internal/session/fleet"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
+	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/test/chart"
 	"github.com/plimsoll/plimsoll/test/forge"
@@ -306,7 +306,7 @@ func TestFleetResumes(t *testing.T) {
 		t.Fatalf("code %d, %q", code, rows)
 	}
 	confirmed := fleet.Confirmed(f, filepath.Join(s.dir, filepath.Dir(fleetReport)))
-	if r, err := runs.ReadReport(confirmed[0]); err != nil || r.RunID != first.Header.RunID {
+	if r, err := reportdir.ReadReport(confirmed[0]); err != nil || r.RunID != first.Header.RunID {
 		t.Errorf("the search has started over: %v", err)
 	}
 	if left := strings.Fields(s.Kubectl(t, "-n", s.ns, "get", "deploy", "-o", "name")); len(left) != 2 {

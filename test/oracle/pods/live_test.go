@@ -15,7 +15,7 @@ import (
 	core "k8s.io/api/core/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/plimsoll/plimsoll/internal/units"
+	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/observer/cgroup"
 	"github.com/plimsoll/plimsoll/scenarios"

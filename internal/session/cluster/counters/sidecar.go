@@ -11,8 +11,8 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/sidecar"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
-	"github.com/plimsoll/plimsoll/internal/sidecar"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/observer"

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"maps"
 
-	"github.com/plimsoll/plimsoll/internal/sidecar"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/sidecar"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/trial"

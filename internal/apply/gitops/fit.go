@@ -1,0 +1,71 @@
+package gitops
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/apply"
+	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
+	"github.com/plimsoll/plimsoll/internal/apply/gitops/yamledit"
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/manifest"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// fit judges the result by what the checkout renders, as apply in a cluster does by the cluster.
+func (r result) fit(e sources.Edit) apply.Fit {
+	s, unread := snapshotOf(e.Rendered)
+	if unread != nil {
+		s = autoscaling.Snapshot{Offline: true, Workload: autoscaling.Workload{Ref: autoscaling.Ref{Kind: r.want.Kind, Name: r.want.Name}}}
+	}
+	var now trial.Settings
+	for _, c := range e.Containers {
+		now = append(now, trial.ContainerSettings{Container: c.Name, Resources: c.Resources})
+		at := slices.IndexFunc(s.Workload.Containers, func(other autoscaling.Container) bool { return other.Name == c.Name })
+		if at < 0 {
+			s.Workload.Containers = append(s.Workload.Containers, c)
+			continue
+		}
+		s.Workload.Containers[at].Env, s.Workload.Containers[at].Command = c.Env, c.Command // the edit follows the advice on heaps
+	}
+	fit := r.Fit(s, now, time.Now())
+	if unread != nil {
+		fit.Warn("the autoscalers of the checkout are not checked: %v", unread)
+	}
+	for _, why := range e.Unwritten {
+		fit.Refuse(apply.AllowAutoscalers, "%s", why)
+	}
+	return fit
+}
+
+// snapshotOf fails if a number is left to another tool, as in "replicas: ${REPLICAS}". The workload is the first object.
+func snapshotOf(rendered []any) (autoscaling.Snapshot, error) {
+	judged := []any{"HorizontalPodAutoscaler", "VerticalPodAutoscaler", "ScaledObject", "PodDisruptionBudget", "LimitRange", "ResourceQuota"}
+	var text []byte
+	for i, o := range rendered {
+		if i > 0 && !slices.Contains(judged, yamledit.Keys("kind").Get(o)) {
+			continue
+		}
+		document, err := json.Marshal(o)
+		if err != nil {
+			return autoscaling.Snapshot{}, err
+		}
+		text = fmt.Appendf(text, "---\n%s\n", document)
+	}
+	set, err := manifest.Parse("the rendered objects", text)
+	if err != nil {
+		return autoscaling.Snapshot{}, err
+	}
+	objects, _, err := snapshot.Checked(set) // its warnings are about other workloads
+	if err != nil {
+		return autoscaling.Snapshot{}, err
+	}
+	all, err := snapshot.FromObjects(objects)
+	if err != nil {
+		return autoscaling.Snapshot{}, err
+	}
+	return all[0], nil
+}

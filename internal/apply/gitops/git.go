@@ -1,0 +1,132 @@
+package gitops
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
+)
+
+// Trailers of our commits say which environment one is for, and show whether somebody has amended it.
+const (
+	placeTrailer = "\nPlimsoll-Place: "
+	treeTrailer  = "\nPlimsoll-Tree: "
+)
+
+// repository runs the user's git with an index of its own. It never changes their index, files, HEAD or branches.
+type repository struct{ root, index, remote string }
+
+func (r repository) git(ctx context.Context, in []byte, args ...string) (string, error) {
+	command := exec.CommandContext(ctx, "git", append([]string{"-C", r.root, "-c", "core.sparseCheckout=false", "-c", "core.splitIndex=false"}, args...)...)
+	var problems strings.Builder
+	command.Env, command.Stdin, command.Stderr = append(os.Environ(), "GIT_INDEX_FILE="+r.index), bytes.NewReader(in), &problems
+	out, err := command.Output()
+	if err != nil {
+		return "", fmt.Errorf("git %s: %s", args[0], cmp.Or(strings.TrimSpace(problems.String()), err.Error()))
+	}
+	return strings.TrimSpace(string(out)), nil
+}
+
+// defaultBranch is that of the remote, or else the one that is checked out.
+func (r repository) defaultBranch(ctx context.Context) (string, error) {
+	listed, err := r.git(ctx, nil, "ls-remote", "--symref", "--", r.remote, "HEAD")
+	if rest, ok := strings.CutPrefix(listed, "ref: refs/heads/"); ok || err != nil {
+		branch, _, _ := strings.Cut(rest, "\t")
+		return branch, err
+	}
+	return r.git(ctx, nil, "symbolic-ref", "--short", "HEAD")
+}
+
+// fetch returns the commit of a branch of the remote; empty if it has none of that name.
+func (r repository) fetch(ctx context.Context, branch string) (string, error) {
+	listed, err := r.git(ctx, nil, "ls-remote", "--", r.remote, "refs/heads/"+branch)
+	if listed == "" {
+		return "", err
+	}
+	_, err = r.git(ctx, nil, "fetch", "--quiet", "--no-tags", "--no-recurse-submodules", "--", r.remote, "refs/heads/"+branch)
+	return strings.Fields(listed)[0], err
+}
+
+// export writes the files of a commit to a folder, with the packed charts that "helm dependency build" left in the checkout.
+func (r repository) export(ctx context.Context, commit, folder string) error {
+	if _, err := r.git(ctx, nil, "read-tree", commit); err != nil {
+		return err
+	}
+	if _, err := r.git(ctx, nil, "checkout-index", "--all", "--prefix="+filepath.ToSlash(folder)+"/"); err != nil {
+		return err
+	}
+	packed, err := r.git(ctx, nil, "ls-files", "-z", "--others", "--", ":(glob)**/charts/*.tgz")
+	for _, name := range strings.FieldsFunc(packed, func(r rune) bool { return r == 0 }) {
+		to := filepath.Join(folder, name)
+		content, problem := os.ReadFile(filepath.Join(r.root, name))
+		err = cmp.Or(err, problem, os.MkdirAll(filepath.Dir(to), 0o700), os.WriteFile(to, content, 0o600))
+	}
+	return err
+}
+
+// tree is that of a commit with edited files.
+func (r repository) tree(ctx context.Context, commit string, files []sources.File) (string, error) {
+	if _, err := r.git(ctx, nil, "read-tree", commit); err != nil {
+		return "", err
+	}
+	for _, f := range files {
+		entry, err := r.git(ctx, nil, "ls-files", "--stage", "--", ":(literal)"+f.Path)
+		if entry == "" {
+			return "", cmp.Or(err, fmt.Errorf("%s is not committed", f.Path))
+		}
+		blob, err := r.git(ctx, f.After, "hash-object", "-w", "--stdin", "--path="+f.Path)
+		if err != nil {
+			return "", err
+		}
+		if _, err := r.git(ctx, nil, "update-index", "--cacheinfo", strings.Fields(entry)[0]+","+blob+","+f.Path); err != nil {
+			return "", err
+		}
+	}
+	return r.git(ctx, nil, "write-tree")
+}
+
+// push makes a branch of the remote one commit on top of base. It replaces only a commit of ours for the same place.
+func (r repository) push(ctx context.Context, branch, base, message, place string, files []sources.File) error {
+	tree, err := r.tree(ctx, base, files)
+	if err != nil {
+		return err
+	}
+	old, err := r.fetch(ctx, branch)
+	if err != nil {
+		return err
+	}
+	if old != "" {
+		was, err := r.git(ctx, nil, "rev-parse", old+"^{tree}")
+		if err != nil || was == tree {
+			return err
+		}
+		// Our branch has one commit, so its last one tells; a shallow clone knows no more.
+		last, err := r.git(ctx, nil, "show", "--no-patch", "--no-show-signature", "--format=%B", old)
+		if err != nil {
+			return err
+		}
+		switch _, unmerged := r.git(ctx, nil, "merge-base", "--is-ancestor", old, base); {
+		case unmerged == nil:
+		case !strings.Contains(last, treeTrailer+was):
+			return fmt.Errorf("the branch %s has commits of others; merge or delete it", branch)
+		case !strings.Contains(last, placeTrailer+place+"\n"):
+			return fmt.Errorf("the branch %s is for another environment or base; give this one its own --branch-prefix", branch)
+		}
+	}
+	args := []string{"commit-tree", tree, "-p", base}
+	if signs, _ := r.git(ctx, nil, "config", "--bool", "commit.gpgSign"); signs == "true" { // not set is an error
+		args = append(args, "-S")
+	}
+	commit, err := r.git(ctx, []byte(message+"\n"+placeTrailer+place+treeTrailer+tree+"\n"), args...)
+	if err != nil {
+		return err
+	}
+	_, err = r.git(ctx, nil, "push", "--quiet", "--force-with-lease=refs/heads/"+branch+":"+old, "--", r.remote, commit+":refs/heads/"+branch)
+	return err
+}

@@ -1,0 +1,180 @@
+// Package gitops takes the results of searches to a Git checkout: it edits the files, or opens a pull request for each workload.
+package gitops
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/apply"
+	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/reports"
+)
+
+// DefaultNoise is in percent: a search knows the need of a workload to about so much.
+const DefaultNoise = 10
+
+// Config says where results go.
+type Config struct {
+	// Where is as the user typed it, without Root.
+	sources.Where
+	// Namespace replaces that of the reports; it needs the word "cluster" in Allow.
+	Namespace string
+	Allow     []string
+	DryRun    bool
+
+	PullRequest bool
+	// Base is the branch to merge into; empty: the default branch of Remote.
+	Remote, Base string
+	// BranchPrefix is followed by /NAMESPACE/KIND-NAME.
+	BranchPrefix string
+	// Noise in percent: no pull request is opened if all values change by less.
+	Noise float64
+
+	LookupEnv func(string) (string, bool)
+	// Out gets diffs and the addresses of pull requests, Say all else.
+	Out io.Writer
+	Say func(string)
+}
+
+// Apply takes the search in each report to the checkout. One that fails does not stop the others.
+func Apply(ctx context.Context, c Config, paths []string) error {
+	if err := errors.Join(c.resolve(), apply.CheckAllowed(c.Allow)); err != nil {
+		return fault.BadInput(err)
+	}
+	deliver := c.edit
+	if c.PullRequest {
+		p, err := newProposer(ctx, c)
+		if err != nil {
+			return err
+		}
+		defer p.close()
+		deliver = p.propose
+	}
+	var failures []error
+	for _, path := range paths {
+		r, err := c.read(path)
+		if err == nil {
+			if err = deliver(ctx, r); err != nil {
+				err = fmt.Errorf("%s is left as it was: %w", r.want, err)
+			}
+		}
+		if failures = append(failures, err); ctx.Err() != nil {
+			break
+		}
+	}
+	return errors.Join(failures...)
+}
+
+func (c *Config) resolve() (err error) {
+	resolve := func(flag string, path *string) {
+		if *path == "" {
+			return
+		}
+		absolute, problem := filepath.Abs(*path)
+		if problem == nil {
+			absolute, problem = filepath.EvalSymlinks(absolute)
+		}
+		if *path = absolute; problem != nil {
+			err = errors.Join(err, fmt.Errorf("%s: %w", flag, problem))
+		}
+	}
+	resolve("--to", &c.Path)
+	resolve("--chart", &c.Chart)
+	c.Values = slices.Clone(c.Values)
+	for i := range c.Values {
+		resolve("--values", &c.Values[i])
+	}
+	c.Root = sources.RootOf(c.Path)
+	return err
+}
+
+// result is a search that may go to Git.
+type result struct {
+	apply.Result
+	want sources.Want
+}
+
+func (c Config) read(path string) (result, error) {
+	r, err := apply.Read(path, c.Namespace, c.Allow)
+	if err != nil {
+		return result{}, err
+	}
+	t, found := r.Target, r.Report.Result.Result
+	want := sources.Want{Kind: t.Name, Namespace: t.Namespace, Name: t.Object, Settings: r.Settings, Advice: found.Advice,
+		Autoscalers: found.Autoscalers, Replicas: r.Report.Replicas()}
+	for _, searched := range r.Report.Goal.Limits {
+		want.Limits = append(want.Limits, searched.Limit)
+	}
+	if r.Report.Origin != nil {
+		want.Images = r.Report.Origin.Images
+	}
+	return result{r, want}, nil
+}
+
+// edit changes the files of the checkout.
+func (c Config) edit(ctx context.Context, r result) error {
+	e, err := c.plan(ctx, r, c.Where)
+	switch {
+	case err != nil || len(e.Files) == 0:
+		return err
+	case c.DryRun:
+		_, err = io.WriteString(c.Out, e.Diff())
+		return err
+	}
+	if err := e.Write(c.Root); err != nil {
+		return err
+	}
+	c.Say("Changed " + strings.Join(paths(e), ", ") + ". Commit it, or let --pull-request do that.")
+	return nil
+}
+
+// plan refuses a result that does not fit what the checkout renders, and says what it has found.
+func (c Config) plan(ctx context.Context, r result, where sources.Where) (sources.Edit, error) {
+	e, err := sources.Plan(ctx, r.want, where)
+	if err != nil {
+		return e, err
+	}
+	fit := r.fit(e)
+	if words, why := fit.Refusal(); why != nil {
+		return e, fault.WithRemedy(fmt.Errorf("%s: %w", e.Place, why), fault.Allow("tune again, or", words))
+	}
+	text := fmt.Sprintf("%s has these values already in %s", r.want, e.Place)
+	if len(e.Files) > 0 {
+		text = fmt.Sprintf("%s is set in %s:\n  %s\n%s", r.want, e.Place, strings.Join(changes(e), "\n  "), proof(e))
+	}
+	for _, warning := range e.Warnings {
+		fit.Warn("%s", warning)
+	}
+	c.Say(text + fit.Text())
+	e.Warnings = fit.Warnings()
+	return e, nil
+}
+
+func paths(e sources.Edit) (all []string) {
+	for _, f := range e.Files {
+		all = append(all, f.Path)
+	}
+	return all
+}
+
+func changes(e sources.Edit) (all []string) {
+	for _, v := range e.Values {
+		all = append(all, reports.Clean(fmt.Sprintf("%s: %s → %s", v.Name, cmp.Or(v.From, "none"), cmp.Or(v.To, "none"))))
+	}
+	return all
+}
+
+func proof(e sources.Edit) string {
+	if e.Others == 0 {
+		return "Rendered before and after: nothing else differs."
+	}
+	return "Rendered before and after, with " + units.Count(e.Others, "other environment") + ": nothing else differs."
+}

@@ -1,0 +1,141 @@
+package gitops
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
+	"github.com/plimsoll/plimsoll/internal/ci"
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/reports"
+)
+
+// proposer edits a copy of the base branch as the remote has it, whatever the checkout holds.
+type proposer struct {
+	Config
+	repository repository
+	host       ci.Project
+	scratch    string
+	commit     string
+	inCopy     sources.Where
+}
+
+func newProposer(ctx context.Context, c Config) (_ *proposer, err error) {
+	p := &proposer{Config: c}
+	if p.scratch, err = os.MkdirTemp("", "plimsoll-git-"); err != nil {
+		return nil, err
+	}
+	defer func() {
+		if err != nil {
+			p.close()
+		}
+	}()
+	scratch, err := filepath.EvalSymlinks(p.scratch)
+	if err != nil {
+		return nil, err
+	}
+	p.repository = repository{c.Root, filepath.Join(scratch, "index"), c.Remote}
+	address, err := p.repository.git(ctx, nil, "remote", "get-url", "--", c.Remote)
+	if err != nil {
+		return nil, fault.BadInput(fmt.Errorf("--pull-request needs a Git checkout with the remote %s, or another in --remote: %w", c.Remote, err))
+	}
+	if p.host, err = ci.ProjectOf(address, c.LookupEnv); err != nil && !c.DryRun {
+		return nil, fault.BadInput(err)
+	}
+	if p.Base == "" {
+		if p.Base, err = p.repository.defaultBranch(ctx); err != nil {
+			return nil, err
+		}
+	}
+	if p.commit, err = p.repository.fetch(ctx, p.Base); err != nil || p.commit == "" {
+		return nil, cmp.Or(err, fault.BadInput(fmt.Errorf("%s has no branch %s; name another with --base", c.Remote, p.Base)))
+	}
+	root := filepath.Join(scratch, "checkout")
+	moved := func(path string) string {
+		if below, err := filepath.Rel(c.Root, path); err == nil && filepath.IsLocal(below) {
+			return filepath.Join(root, below)
+		}
+		return path
+	}
+	p.inCopy = sources.Where{Root: root, Path: moved(c.Path), Chart: moved(c.Chart), Release: c.Release}
+	for _, file := range c.Values {
+		p.inCopy.Values = append(p.inCopy.Values, moved(file))
+	}
+	return p, p.repository.export(ctx, p.commit, root)
+}
+
+func (p *proposer) close() { _ = os.RemoveAll(p.scratch) } // the system cleans up what stays
+
+func (p *proposer) propose(ctx context.Context, r result) error {
+	e, err := p.plan(ctx, r, p.inCopy)
+	switch {
+	case err != nil:
+		return fmt.Errorf("on %s/%s: %w", p.Remote, p.Base, err)
+	case len(e.Files) == 0:
+		return nil
+	case withinNoise(e.Values, p.Noise):
+		p.Say(fmt.Sprintf("No pull request: each value changes by less than %g%%, which is within the noise of a search. "+
+			"One that is open stays as it is.", p.Noise))
+		return nil
+	case p.DryRun:
+		_, err = io.WriteString(p.Out, e.Diff())
+		return err
+	}
+	w := r.want
+	request := ci.PullRequest{Base: p.Base, Branch: fmt.Sprintf("%s/%s/%s-%s", p.BranchPrefix, cmp.Or(w.Namespace, "default"), strings.ToLower(w.Kind), w.Name),
+		Title: reports.Clean(fmt.Sprintf("Set tested resources for %s in %s", w, cmp.Or(w.Namespace, "default")))}
+	if request.Body, err = description(r, e); err != nil {
+		return err
+	}
+	message := request.Title + "\n\n" + strings.Join(changes(e), "\n")
+	if err := p.repository.push(ctx, request.Branch, p.commit, message, reports.Clean(e.Place+" on "+p.Base), e.Files); err != nil {
+		return err
+	}
+	page, updated, err := p.host.Propose(ctx, request)
+	if err != nil {
+		return fmt.Errorf("the branch %s is pushed, and the same command tries the rest again: %w", request.Branch, err)
+	}
+	verb := "Opened"
+	if updated {
+		verb = "Updated"
+	}
+	p.Say(fmt.Sprintf("%s the pull request from %s into %s:", verb, request.Branch, p.Base))
+	_, err = fmt.Fprintln(p.Out, reports.Clean(page))
+	return err
+}
+
+// withinNoise is true if only amounts change, each by less than percent.
+func withinNoise(values []sources.Value, percent float64) bool {
+	return !slices.ContainsFunc(values, func(v sources.Value) bool {
+		from, err := resource.ParseQuantity(strings.TrimSuffix(v.From, "B")) // GOMEMLIMIT has MiB
+		to, other := resource.ParseQuantity(strings.TrimSuffix(v.To, "B"))
+		return err != nil || other != nil || 100*math.Abs(to.AsApproximateFloat64()-from.AsApproximateFloat64()) >= percent*from.AsApproximateFloat64()
+	})
+}
+
+// description has before and after, and the report of the search with its saving and trials.
+func description(r result, e sources.Edit) (string, error) {
+	code := func(text string) string {
+		return "`" + strings.NewReplacer("`", "'", "|", `\|`).Replace(reports.Clean(cmp.Or(text, "none"))) + "`"
+	}
+	var b strings.Builder
+	fmt.Fprintf(&b, "Tested values for %s, in %s.\n\n| | before | after |\n|---|---|---|\n", code(r.want.String()), code(e.Place))
+	for _, v := range e.Values {
+		fmt.Fprintf(&b, "| %s | %s | %s |\n", code(v.Name), code(v.From), code(v.To))
+	}
+	fmt.Fprintf(&b, "\n%s\n\n", proof(e))
+	for _, warning := range e.Warnings {
+		fmt.Fprintf(&b, "> **Warning:** %s\n\n", code(warning))
+	}
+	err := reports.Markdown(&b, r.Report)
+	return b.String(), err
+}

@@ -1,0 +1,282 @@
+package sources
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/plimsoll/plimsoll/internal/apply/gitops/yamledit"
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// change is one field of a rendered object.
+type change struct {
+	name       string
+	of         object
+	path       yamledit.Path
+	old, value any
+	// resources is the path of those of a container, if the field is one of them.
+	resources yamledit.Path
+}
+
+// changed is objects with changes.
+func changed(objects []object, changes []change) []object {
+	objects = slices.Clone(objects)
+	for _, c := range changes {
+		for i, o := range objects {
+			if o.id == c.of.id {
+				objects[i].value = c.path.With(o.value, c.value)
+			}
+		}
+	}
+	return objects
+}
+
+func replicas() yamledit.Path { return yamledit.Keys("spec.replicas") }
+
+// containerPath is nil if the workload has no such container.
+func containerPath(workload any, name string) yamledit.Path {
+	for _, list := range []string{"containers", "initContainers"} {
+		if p := yamledit.Keys("spec.template.spec").To(list, yamledit.Named(name)); p.Get(workload) != nil {
+			return p
+		}
+	}
+	return nil
+}
+
+// changer collects the changes to one object, each on top of those before.
+type changer struct {
+	object
+	steps [][]change
+}
+
+func (c *changer) set(name string, p yamledit.Path, value any, resources yamledit.Path) {
+	old := p.Get(c.value)
+	if sameAmount(old, value) {
+		return
+	}
+	next := change{name, c.object, p, old, value, resources}
+	if n := len(c.steps) - 1; n >= 0 && resources != nil && slices.Equal(c.steps[n][0].resources, resources) {
+		c.steps[n] = append(c.steps[n], next)
+	} else {
+		c.steps = append(c.steps, []change{next})
+	}
+	c.value = p.With(c.value, value)
+}
+
+// changes are what the rendered objects lack. The resources of a container are one step. It tells edit what it finds.
+func (s *search) changes(edit *Edit, workload object, rendered []object) ([][]change, error) {
+	c := changer{object: workload}
+	for _, settings := range s.want.Settings {
+		if err := s.changeContainer(&c, settings); err != nil {
+			return nil, err
+		}
+		edit.Containers = append(edit.Containers, containerOf(workload.value, c.value, settings))
+	}
+	if s.want.Replicas > 0 {
+		c.set("replicas", replicas(), s.want.Replicas, nil)
+	}
+	steps := c.steps
+	for _, scaler := range s.want.Autoscalers {
+		found := slices.DeleteFunc(slices.Clone(rendered), func(o object) bool { return !s.is(o, scaler.Kind, scaler.Name) })
+		if len(found) != 1 {
+			edit.Unwritten = append(edit.Unwritten, fmt.Sprintf("%s %s must change with the requests, but is rendered %d times here", scaler.Kind, scaler.Name, len(found)))
+			continue
+		}
+		c := changer{object: found[0]}
+		if err := c.changeAutoscaler(scaler); err != nil {
+			return nil, err
+		}
+		steps = append(steps, c.steps...)
+	}
+	for _, c := range slices.Concat(steps...) {
+		if old := text(c.old); c.resources != nil && strings.ContainsAny(old, "${<") {
+			return nil, fmt.Errorf("%s is %s, which another tool fills in; change it there", c.name, old)
+		}
+	}
+	return steps, nil
+}
+
+func (s *search) changeContainer(c *changer, settings trial.ContainerSettings) error {
+	name := settings.Container
+	container := containerPath(c.value, name)
+	resources, before := container.To("resources"), c.value
+	var searched []trial.Resource
+	for _, r := range []trial.Resource{trial.CPU, trial.Memory} {
+		if slices.Contains(s.want.Limits, trial.Limit{Container: name, Resource: r}) {
+			searched = append(searched, r)
+		}
+	}
+	for _, bound := range []string{"request", "limit"} {
+		for _, r := range searched {
+			var value any = amount(settings, bound, r)
+			if sameAmount(value, 0) {
+				value = yamledit.Removed{}
+			}
+			field, p := fmt.Sprintf("%s %s %s", name, r.Name(), bound), resources.To(bound+"s", string(r))
+			c.set(field, p, value, resources)
+		}
+	}
+	for _, r := range searched { // a request of the whole Pod would hide the new one
+		if request := resources.To("requests", string(r)); !sameAmount(request.Get(before), request.Get(c.value)) {
+			c.set("Pod "+r.Name()+" request", yamledit.Keys("spec.template.spec.resources.requests").To(string(r)), yamledit.Removed{}, nil)
+		}
+	}
+	for _, advice := range runtimes.AdviceOn(name, s.want.Advice) {
+		if err := c.follow(container, advice); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// containerOf is for Edit.Containers. An amount that another tool fills in is taken for the wanted one.
+func containerOf(before, after any, want trial.ContainerSettings) autoscaling.Container {
+	path := containerPath(before, want.Container)
+	was := path.Get(before)
+	read := func(keys string, scale resource.Scale, wanted int64) int64 {
+		q, err := resource.ParseQuantity(cmp.Or(word(was, "resources."+keys), "0"))
+		if err != nil {
+			return wanted
+		}
+		return q.ScaledValue(scale)
+	}
+	c := autoscaling.Container{Name: want.Container, Image: word(was, "image"), Resources: scenarios.Resources{
+		CPURequest:    scenarios.MilliCPU(read("requests.cpu", resource.Milli, int64(want.CPURequest))),
+		CPULimit:      scenarios.MilliCPU(read("limits.cpu", resource.Milli, int64(want.CPULimit))),
+		MemoryRequest: scenarios.Bytes(read("requests.memory", 0, int64(want.MemoryRequest))),
+		MemoryLimit:   scenarios.Bytes(read("limits.memory", 0, int64(want.MemoryLimit))),
+	}}
+	c.Env, c.Command = runtimeOf(path.Get(after))
+	return c
+}
+
+// amount is a "request" or a "limit".
+func amount(s trial.ContainerSettings, bound string, r trial.Resource) string {
+	if r == trial.CPU {
+		return map[string]fmt.Stringer{"request": s.CPURequest, "limit": s.CPULimit}[bound].String()
+	}
+	return map[string]fmt.Stringer{"request": s.MemoryRequest, "limit": s.MemoryLimit}[bound].String()
+}
+
+func texts(all []any) (words []string) {
+	for _, v := range all {
+		words = append(words, text(v))
+	}
+	return words
+}
+
+func runtimeOf(container any) (env map[string]string, command []string) {
+	env = map[string]string{}
+	for _, variable := range list(container, "env") {
+		env[word(variable, "name")] = word(variable, "value")
+	}
+	return env, texts(slices.Concat(list(container, "command"), list(container, "args")))
+}
+
+// follow changes the variables and arguments that one piece of advice is about.
+func (c *changer) follow(container yamledit.Path, advice trial.RuntimeAdvice) error {
+	all, name := []trial.RuntimeAdvice{advice}, advice.Container+" "+advice.Setting
+	env, command := runtimeOf(container.Get(c.value))
+	next, _ := runtimes.Follow(all, env, nil)
+	steps := len(c.steps)
+	for _, variable := range slices.Sorted(maps.Keys(next)) {
+		p := container.To("env", yamledit.Named(variable))
+		if next[variable] == env[variable] {
+			continue
+		}
+		if p.To("valueFrom").Get(c.value) != nil {
+			return fmt.Errorf("%s must become %s, but has valueFrom; change it there", name, advice.Suggest)
+		}
+		c.set(advice.Container+" "+variable, p.To("value"), next[variable], nil)
+	}
+	for _, key := range []string{"command", "args"} {
+		was := texts(list(container.Get(c.value), key))
+		_, is := runtimes.Follow(all, env, was)
+		for i := 0; i < len(was); i++ {
+			if len(was) > len(is) && (i == len(is) || was[i] != is[i]) {
+				c.set(name, container.To(key, i), yamledit.Removed{}, nil)
+				was, i = slices.Delete(was, i, i+1), i-1
+			} else {
+				c.set(name, container.To(key, i), is[i], nil)
+			}
+		}
+	}
+	if len(c.steps) == steps && !strings.Contains(fmt.Sprint(env, command), advice.Suggest) {
+		return fmt.Errorf("%s was %s in the search and must become %s, but the checkout has neither; tune what the checkout deploys", name, advice.Now, advice.Suggest)
+	}
+	return nil
+}
+
+func (c *changer) changeAutoscaler(scaler trial.AutoscalerChange) error {
+	patch, err := yamledit.Read([]byte(scaler.Patch))
+	if err != nil || len(patch) == 0 {
+		return fmt.Errorf("the report has no valid patch for %s %s", scaler.Kind, scaler.Name)
+	}
+	for _, v := range scaler.Values {
+		name := scaler.Kind + " " + scaler.Name + " " + v.Name
+		to, err := yamledit.Read([]byte(v.To))
+		if err != nil || len(to) == 0 {
+			return fmt.Errorf("the report has no valid value for %s", name)
+		}
+		if strings.HasPrefix(v.Field, "spec.behavior.") && word(c.value, "apiVersion") == "autoscaling/v1" {
+			return fmt.Errorf("%s must become %s, but autoscaling/v1 has no behavior; write it as autoscaling/v2", name, v.To)
+		}
+		p, value := c.pathOf(name, v.Field, patch[0]), to[0]
+		if p == nil {
+			return fmt.Errorf("%s must become %s, but the checkout has no such metric; tune what the checkout deploys", name, v.To)
+		}
+		if _, isText := p.Get(c.value).(string); isText || strings.HasPrefix(v.Field, "spec.triggers") {
+			value = text(value)
+		}
+		c.set(name, p, value, nil)
+	}
+	return nil
+}
+
+// pathOf finds a field of the cluster's autoscaler in that of the checkout, whose lists may have another order. It adds the entry
+// of a list if patch has a new one.
+func (c *changer) pathOf(name, field string, patch any) yamledit.Path {
+	before, rest, inList := strings.Cut(field, "[")
+	if !inList {
+		return yamledit.Keys(field)
+	}
+	entry, rest, _ := strings.Cut(rest, "].")
+	p, below, entries := yamledit.Keys(before), yamledit.Keys(rest), list(c.value, before)
+	n, err := strconv.Atoi(entry)
+	if err != nil {
+		at := slices.IndexFunc(entries, func(e any) bool { return word(e, "containerName") == entry })
+		if at < 0 {
+			at = len(entries)
+			added := slices.IndexFunc(list(patch, before), func(e any) bool { return word(e, "containerName") == entry })
+			if added < 0 {
+				return nil
+			}
+			c.set(name, p.To(yamledit.Append{}), list(patch, before)[added], nil)
+		}
+		return p.To(at).To(below...)
+	}
+	tested := p.To(n).Get(patch)
+	if word(c.value, "apiVersion") == "autoscaling/v1" && word(tested, "resource.name") == "cpu" {
+		return yamledit.Keys("spec.targetCPUUtilizationPercentage")
+	}
+	if len(entries) == 0 && tested != nil { // the cluster filled in its default
+		c.set(name, p, p.Get(patch), nil)
+		return p.To(n).To(below...)
+	}
+	for i, e := range entries {
+		if below.Get(e) != nil && !slices.ContainsFunc([]string{"type", "resource.name", "containerResource.name", "containerResource.container", "metadata.containerName"},
+			func(key string) bool { return word(e, key) != word(tested, key) }) {
+			return p.To(i).To(below...)
+		}
+	}
+	return nil
+}

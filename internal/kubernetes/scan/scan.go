@@ -1,0 +1,142 @@
+// Package scan reads the Pods of a cluster once for package ranking.
+package scan
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/tools/pager"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
+	"github.com/plimsoll/plimsoll/observer/kube"
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+// Read reads the Pods of a namespace, or of all if it is empty, with usage from metrics-server, throttling from the kubelets, and
+// the VPAs. If only the Pods can be read, Unread says so. It does not set Reading.At.
+func Read(ctx context.Context, c *kubernetes.Client, namespace string) (ranking.Reading, error) {
+	return read(ctx, c, namespace, nodesOf)
+}
+
+// ReadWaste is Read without throttling: it asks no kubelet.
+func ReadWaste(ctx context.Context, c *kubernetes.Client, namespace string) (ranking.Reading, error) {
+	return read(ctx, c, namespace, func([]corev1.Pod) []string { return nil })
+}
+
+// read asks the kubelets of the nodes that asked returns.
+func read(ctx context.Context, c *kubernetes.Client, namespace string, asked func([]corev1.Pod) []string) (ranking.Reading, error) {
+	reading := ranking.Reading{Namespace: namespace, Context: c.Context.Name, Unread: []string{}}
+	pods, err := allPods(ctx, c.Typed.CoreV1().Pods(namespace).List)
+	if err != nil {
+		return reading, fmt.Errorf("list the Pods: %w", err)
+	}
+	used := map[containerKey]usage{}
+	metrics, err := c.Metrics.MetricsV1beta1().PodMetricses(namespace).List(ctx, metav1.ListOptions{})
+	if err != nil {
+		reading.Unread = append(reading.Unread, fmt.Sprintf("usage: metrics-server could not be read: %v", err))
+	} else {
+		for _, p := range metrics.Items {
+			for _, c := range p.Containers {
+				used[containerKey{p.Namespace, p.Name, c.Name}] = usage{kubernetes.CPU(c.Usage), kubernetes.Memory(c.Usage)}
+			}
+		}
+	}
+	throttled, unread := readNodes(ctx, asked(pods), func(ctx context.Context, node string) ([]byte, error) {
+		return c.Typed.CoreV1().RESTClient().Get().Resource("nodes").Name(node).SubResource("proxy").Suffix("metrics/cadvisor").DoRaw(ctx)
+	})
+	reading.Unread = append(reading.Unread, unread...)
+	reading.Workloads = gather(pods, used, throttled)
+	readVPAs(ctx, c, &reading)
+	return reading, nil
+}
+
+// allPods lists in pages: one list of all Pods of a large cluster can take longer than the API server allows.
+func allPods(ctx context.Context, list func(context.Context, metav1.ListOptions) (*corev1.PodList, error)) ([]corev1.Pod, error) {
+	var all []corev1.Pod
+	pages := pager.New(func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) { return list(ctx, o) })
+	err := pages.EachListItem(ctx, metav1.ListOptions{}, func(pod runtime.Object) error {
+		all = append(all, *pod.(*corev1.Pod))
+		return nil
+	})
+	return all, err
+}
+
+type containerKey struct{ namespace, pod, container string }
+
+type usage struct {
+	cpu    scenarios.MilliCPU
+	memory scenarios.Bytes
+}
+
+func nodesOf(pods []corev1.Pod) []string {
+	nodes := map[string]bool{}
+	for _, p := range pods {
+		if p.Spec.NodeName != "" && p.Status.Phase == corev1.PodRunning {
+			nodes[p.Spec.NodeName] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(nodes))
+}
+
+const (
+	// nodesAtOnce kubelets are read at the same time.
+	nodesAtOnce = 8
+	// A kubelet with 500 Pods answers in a second or two.
+	nodeTime = 8 * time.Second
+)
+
+// readNodes returns the throttled ratio of all containers with a CPU limit. read gets the metrics of one node; unread says which
+// nodes failed.
+func readNodes(ctx context.Context, nodes []string, read func(ctx context.Context, node string) ([]byte, error)) (throttled map[containerKey]float64, unread []string) {
+	rows, failed := make([][]kube.Row, len(nodes)), make([]error, len(nodes))
+	var g errgroup.Group
+	g.SetLimit(nodesAtOnce)
+	for i, node := range nodes {
+		g.Go(func() error {
+			rows[i], failed[i] = readNode(ctx, node, read)
+			return nil
+		})
+	}
+	_ = g.Wait() // the errors are in failed
+	throttled = map[containerKey]float64{}
+	forbidden := 0
+	for i, node := range nodes {
+		if apierrors.IsForbidden(failed[i]) {
+			forbidden++
+		} else if failed[i] != nil {
+			unread = append(unread, fmt.Sprintf("throttling on node %s: %v", node, failed[i]))
+		}
+		for _, r := range rows[i] {
+			if ratio := r.ThrottledRatio(); ratio != nil && r.Container != "" {
+				throttled[containerKey{r.Namespace, r.Pod, r.Container}] = *ratio
+			}
+		}
+	}
+	if forbidden > 0 {
+		unread = append(unread, fmt.Sprintf("throttling on %d of %d nodes: that takes nodes/proxy, which is not granted", forbidden, len(nodes)))
+	}
+	return throttled, unread
+}
+
+func readNode(ctx context.Context, node string, read func(ctx context.Context, node string) ([]byte, error)) ([]kube.Row, error) {
+	limited, cancel := context.WithTimeout(ctx, nodeTime)
+	defer cancel()
+	text, err := read(limited, node)
+	switch {
+	case err == nil:
+		return kube.DecodeCadvisor(bytes.NewReader(text), kube.Filter{Series: []string{"container_cpu_cfs_periods_total", "container_cpu_cfs_throttled_periods_total"}})
+	case limited.Err() != nil && ctx.Err() == nil:
+		return nil, fmt.Errorf("no answer within %v", nodeTime)
+	}
+	return nil, err
+}

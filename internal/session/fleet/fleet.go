@@ -1,0 +1,167 @@
+// Package fleet checks or tunes several workloads, one after the other: the most wasteful first, within one budget of time.
+//
+//	members.go  which workloads there are, and which of them can be tested
+//	order.go    what a scan knows of them
+//	fleet.go    the loop; one failure does not end it
+//	turn.go     the session of one workload, and its share of the time
+//	store.go    the folder of a fleet, from which a run resumes
+//	searches.go what "apply" takes from it
+package fleet
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/store/runlog"
+	"github.com/plimsoll/plimsoll/reports"
+)
+
+// Config says which workloads are tested. A Folder or a Selector is needed.
+type Config struct {
+	// Folder has the scenario files, in it and below. Empty: those in the working directory itself.
+	Folder string
+	// Selector chooses workloads of the namespace by their labels. Empty: the workload of every file.
+	Selector string
+	// MaxTime limits the whole run, but for restoring. 0: each workload has only its own budget.
+	MaxTime time.Duration
+	// Resume goes on with the newest run over the same workloads.
+	Resume bool
+}
+
+// Result is the report of a fleet. Dir has it as JSON and HTML; it is empty after a dry run.
+type Result struct {
+	Report reports.Fleet
+	Dir    string
+}
+
+// Tune searches the limits of each workload as each says. The result is nil if nothing could begin.
+func Tune(ctx context.Context, c Config, each session.TuneConfig, ask session.Ask, listen event.Listener) (*Result, error) {
+	r := &batch{Config: c, command: runlog.Tune, each: each.Config, tune: each, tell: event.All(listen)}
+	return r.all(ctx, ask)
+}
+
+// Check tests the present limits of each workload as each says. The result is nil if nothing could begin.
+func Check(ctx context.Context, c Config, each session.CheckConfig, ask session.Ask, listen event.Listener) (*Result, error) {
+	r := &batch{Config: c, command: runlog.Check, each: each.Config, check: each, tell: event.All(listen)}
+	return r.all(ctx, ask)
+}
+
+type batch struct {
+	Config
+	command runlog.Command
+	// each is for every session; tune or check has what else the command takes.
+	each  session.Config
+	tune  session.TuneConfig
+	check session.CheckConfig
+	tell  event.Listener
+
+	// members are in the order of the report's rows.
+	members []member
+	Result
+	began time.Time
+	// simulated is the virtual time of models, which counts like real time.
+	simulated time.Duration
+}
+
+func (r *batch) all(ctx context.Context, ask session.Ask) (*Result, error) {
+	if r.MaxTime < 0 {
+		return nil, fault.BadInput(errors.New("--max-time must be above 0"))
+	}
+	r.Report = reports.Fleet{Version: r.each.Version, Command: string(r.command), Started: time.Now().UTC(), Budget: r.MaxTime, Unread: []string{}}
+	if err := r.gather(ctx); err != nil {
+		return nil, err
+	}
+	if r.Resume {
+		if err := r.resume(); err != nil {
+			return nil, err
+		}
+	}
+	if err := r.confirm(ctx, ask); err != nil {
+		return nil, err
+	}
+	if err := r.open(); err != nil {
+		return nil, err
+	}
+	return &r.Result, r.testAll(ctx)
+}
+
+// due is true if this call is to test workload i.
+func (r *batch) due(i int) bool { return r.members[i].testable() && !r.Report.Rows[i].Done }
+
+// confirm asks once. Nobody reads the plans of the single workloads then, so they run as with --yes: a warning stops that workload.
+func (r *batch) confirm(ctx context.Context, ask session.Ask) error {
+	var b strings.Builder
+	fmt.Fprintf(&b, "plimsoll will %s these workloads, one after the other", r.command)
+	if r.MaxTime > 0 {
+		b.WriteString(", within " + units.Time(r.MaxTime))
+	}
+	b.WriteString(":")
+	inCluster, how := false, "on a copy"
+	if r.each.Cluster.Live {
+		how = "LIVE: the workload itself is changed and loaded"
+	}
+	for i, m := range r.members {
+		switch row := r.Report.Rows[i]; {
+		case !r.due(i):
+			fmt.Fprintf(&b, "\n  %s: skipped (%s)", row.Workload(), strings.ReplaceAll(string(row.State), "_", " "))
+		case m.inCluster():
+			inCluster = true
+			fmt.Fprintf(&b, "\n  %s: %s, %s", row.Workload(), row.File, how)
+		default:
+			fmt.Fprintf(&b, "\n  %s: %s", row.Workload(), row.File)
+		}
+	}
+	r.tell.Notice(b.String())
+	switch {
+	case !inCluster || r.each.Yes || r.each.Cluster.DryRun:
+		return nil
+	case ask == nil:
+		return session.ErrNobodyToAsk
+	}
+	return ask(ctx)
+}
+
+// testAll returns what a caller must act on. The rows have all other errors.
+func (r *batch) testAll(ctx context.Context) error {
+	if r.began = time.Now(); r.MaxTime > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeoutCause(ctx, r.MaxTime, fmt.Errorf("the time of the fleet ran out (--max-time %v)", r.MaxTime))
+		defer cancel()
+	}
+	var all []error
+	var mistaken []string
+	for i, m := range r.members {
+		err := m.mistake
+		if r.due(i) {
+			err = r.turn(ctx, i)
+		}
+		switch fault.KindOf(err) {
+		case fault.Restore:
+			all = append(all, fmt.Errorf("%s: %w", m.row.Workload(), err))
+		case fault.Input:
+			mistaken = append(mistaken, m.row.Workload())
+		}
+		if err := r.save(); err != nil { // without its report, the run could not be resumed
+			return errors.Join(append(all, err)...)
+		}
+	}
+	if len(mistaken) > 0 {
+		all = append(all, fault.BadInput(fmt.Errorf("a file or a flag has to be changed for %s", strings.Join(mistaken, ", "))))
+	}
+	return errors.Join(all...)
+}
+
+func (r *batch) spent() time.Duration { return time.Since(r.began) + r.simulated }
+
+// Unfinished is true if a resumed run has something to do, once the errors are corrected.
+func Unfinished(f reports.Fleet) bool {
+	return slices.ContainsFunc(f.Rows, func(r reports.FleetRow) bool { return !r.Done && r.State != reports.FleetNotTested })
+}

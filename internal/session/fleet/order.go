@@ -1,0 +1,54 @@
+package fleet
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/scan"
+	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+// scanTime limits the scans of all namespaces. Without them the order is worse, and nothing else.
+const scanTime = 2 * time.Minute
+
+// order scans the namespaces of the members, and sorts them.
+func (r *batch) order(ctx context.Context, client *kubernetes.Client) {
+	ctx, cancel := context.WithTimeout(ctx, scanTime)
+	defer cancel()
+	var workloads []ranking.Workload
+	scanned := map[string]bool{"": true} // outside a cluster
+	for _, m := range r.members {
+		namespace := m.row.Namespace
+		if scanned[namespace] {
+			continue
+		}
+		scanned[namespace] = true
+		reading, err := scan.ReadWaste(ctx, client, namespace)
+		if err != nil {
+			reading.Unread = append(reading.Unread, fmt.Sprintf("namespace %s: %v", namespace, err))
+		}
+		workloads, r.Report.Unread = append(workloads, reading.Workloads...), append(r.Report.Unread, reading.Unread...)
+	}
+	sortByWaste(r.members, workloads)
+}
+
+// sortByWaste gives members the order of a scan, and what it found. Those of which no Pod runs come last.
+func sortByWaste(members []member, workloads []ranking.Workload) {
+	found, places := map[id]ranking.Workload{}, map[id]int{}
+	for _, w := range workloads {
+		found[objectID(w.Namespace, w.Kind, w.Name)] = w
+	}
+	for i, row := range ranking.Rank(ranking.Reading{Workloads: workloads}, scenarios.DefaultPrices()).BySpare {
+		places[objectID(row.Namespace, row.Kind, row.Name)] = i - len(workloads) // before 0, the place of all others
+	}
+	for i := range members {
+		if w, ok := found[members[i].id()]; ok {
+			members[i].row.SetScanned(w)
+		}
+	}
+	slices.SortStableFunc(members, func(a, b member) int { return places[a.id()] - places[b.id()] })
+}

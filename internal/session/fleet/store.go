@@ -1,0 +1,93 @@
+package fleet
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
+	"github.com/plimsoll/plimsoll/reports"
+)
+
+// The files in the folder of a fleet. Beside them, each workload has a report directory of its own.
+const (
+	ReportName = "fleet.json"
+	PageName   = "fleet.html"
+)
+
+// within is the part of a report directory that has a folder for each run of a fleet. It is apart from single runs, so that "the
+// latest search" is never one of many.
+func within(d reportdir.Dir) reportdir.Dir { return reportdir.Dir(filepath.Join(string(d), "fleet")) }
+
+// folders are those of all fleets of a report directory, the newest first.
+func folders(d reportdir.Dir) (all []string) {
+	entries, _ := os.ReadDir(string(within(d))) // no directory: no runs
+	for _, e := range slices.Backward(entries) {
+		if e.IsDir() {
+			all = append(all, filepath.Join(string(within(d)), e.Name()))
+		}
+	}
+	return all
+}
+
+// open makes the folder, or makes that of a resumed run the latest. A dry run saves nothing.
+func (r *batch) open() (err error) {
+	switch {
+	case r.each.Cluster.DryRun:
+		r.Dir = ""
+		return nil
+	case r.Dir != "":
+		return within(r.each.Reports).PointLatest(r.Dir)
+	}
+	r.Dir, err = within(r.each.Reports).New()
+	return err
+}
+
+func (r *batch) save() error {
+	if r.Report.Spent = r.spent(); r.Dir == "" {
+		return nil
+	}
+	var report, page bytes.Buffer
+	if err := errors.Join(reports.FleetJSON(&report, r.Report), reports.FleetHTML(&page, r.Report)); err != nil {
+		return err
+	}
+	return errors.Join(reportdir.WriteFile(filepath.Join(r.Dir, ReportName), report.Bytes()), reportdir.WriteFile(filepath.Join(r.Dir, PageName), page.Bytes()))
+}
+
+// resume finds the newest run over the same workloads, and takes over its row for each whose file is still the same.
+func (r *batch) resume() error {
+	for _, folder := range folders(r.each.Reports) {
+		was, err := read(filepath.Join(folder, ReportName))
+		switch is := r.Report; {
+		case errors.Is(err, os.ErrNotExist):
+		case err != nil:
+			r.tell.Notice("warning: --resume passes over a run: " + err.Error())
+		case was.Command == is.Command && was.Folder == is.Folder && was.Selector == is.Selector && was.Namespace == is.Namespace:
+			r.Dir, r.Report.Started = folder, was.Started
+			for i, m := range r.members {
+				if at := slices.IndexFunc(was.Rows, func(row reports.FleetRow) bool { return row.Digest == m.row.Digest }); at >= 0 && m.testable() {
+					r.Report.Rows[i] = was.Rows[at]
+				}
+			}
+			return nil
+		}
+	}
+	return fault.BadInput(fmt.Errorf("--resume: %s has no %s of these workloads; name them as you did then, or leave out --resume to start one", within(r.each.Reports), r.command))
+}
+
+func read(path string) (reports.Fleet, error) {
+	text, err := input.ReadText(path, nil, input.MaxReport)
+	if err != nil {
+		return reports.Fleet{}, err
+	}
+	f, err := reports.ReadFleet(text)
+	if err != nil {
+		return f, fmt.Errorf("%s: %w", path, err)
+	}
+	return f, nil
+}

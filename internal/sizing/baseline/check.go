@@ -1,0 +1,463 @@
+// Package baseline compares two runs of a workload with their noise.
+package baseline
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/trial"
+	"github.com/plimsoll/plimsoll/trial/metric"
+)
+
+// Check says whether the limits in force hold, whether anything got worse, and whether any is too large.
+type Check struct {
+	// Judgement is Pass if every SLO held and nothing got worse, Inconclusive if that is not known.
+	Judgement trial.Judgement `json:"judgement"`
+	Why       string          `json:"why"`
+	// Filling: memory was about to reach its limit, so the check does not pass.
+	Filling bool `json:"memory_about_to_fill,omitempty"`
+	// Findings, errors first.
+	Findings []Finding `json:"findings"`
+	// Differences from the baseline; null if there was none.
+	Differences []Difference `json:"differences"`
+	// Notes say what weakens the comparison.
+	Notes []string `json:"notes"`
+}
+
+type Rule string
+
+const (
+	Failed     Rule = "failed"     // an SLO missed, a kill
+	Regression Rule = "regression" // worse than the baseline, beyond the noise
+	Growth     Rule = "growth"     // through a soak; a warning, but see Check.Filling
+	TooLarge   Rule = "too-large"  // more than twice what was used
+)
+
+// Finding fails the check if Error is true.
+type Finding struct {
+	Rule      Rule   `json:"rule"`
+	Error     bool   `json:"error"`
+	Container string `json:"container,omitempty"`
+	Text      string `json:"text"`
+	Trials    []int  `json:"trials"`
+}
+
+type Goal struct {
+	trial.Goal
+	Baseline       []trial.Trial // at the same settings; nil if there are none
+	FailOnTooLarge bool
+	MaxTime        time.Duration // for all trials together
+	First          bool          // one short trial is enough: a first answer about a workload
+}
+
+// Two trials, a soak and the short scenario, are enough if both pass and nothing seems worse.
+const (
+	mostTrials = 4
+	seemsWorse = 0.1 // one-sided p-value of a figure
+)
+
+// next returns the next trial of a check; ok is false if none is needed or there is no time. The trials so far took elapsed.
+func next(g Goal, trials []trial.Trial, elapsed time.Duration) (trial.Step, bool) {
+	g.Goal = g.fitted(trials)
+	cold := g.beganCold(trials) && (repeatedLonger(trials) || len(trials) == 1 && elapsed+LeastTime(g) <= g.MaxTime)
+	if cold {
+		trials = trials[1:]
+	}
+	step, ok := nextStep(g, trials, elapsed)
+	if cold && len(trials) == 0 {
+		step.Reason += ", after a longer warm-up"
+	}
+	return g.settling(g.Timed(step), elapsed), ok
+}
+
+const (
+	// aroundTrials is kept for starts and last counters when a trial may go on.
+	aroundTrials = 2 * time.Minute
+	// longestFirst is how long a first answer watches memory that grows.
+	longestFirst = 5 * time.Minute
+)
+
+// settling lets the soak, or the one trial of a first answer, go on while memory is about to reach its limit. The other scenarios keep
+// their time.
+func (g Goal) settling(step trial.Step, elapsed time.Duration) trial.Step {
+	if step.Purpose != trial.Confirm && !g.First || !g.MayGoOn(step.Scenario) {
+		return step
+	}
+	left := g.MaxTime - elapsed - aroundTrials - g.Scenario(step.Scenario).Warmup
+	for _, other := range g.Scenarios {
+		if other.Name != step.Scenario && !g.First {
+			left -= other.Duration()
+		}
+	}
+	if g.First {
+		left = min(left, longestFirst)
+	}
+	step.Settle = &trial.Settle{Most: max(left.Truncate(time.Second), step.Lengths.Window)}
+	return step
+}
+
+// filling says which memory was about to reach its limit in the last soak, or in a first answer; "" if none was.
+func (g Goal) filling(trials []trial.Trial) string {
+	for _, t := range slices.Backward(trials) {
+		if t.Step.Purpose != trial.Confirm && !g.First || t.Verdict.Judgement != trial.Pass {
+			continue
+		}
+		u, found := g.AboutToFill(t)
+		if !found {
+			break
+		}
+		remedy := "raise --max-time"
+		if t.Step.Settle == nil || g.First {
+			remedy = "run \"plimsoll tune\", with \"for: auto\" in its soak"
+		}
+		return fmt.Sprintf("every SLO held, but %s; to see whether that stops, %s", u, remedy)
+	}
+	return ""
+}
+
+// fitted has the open lengths that the trials ask for. What is compared has to be alike, so a scenario keeps the lengths that it had in the
+// baseline, or when it passed.
+func (g Goal) fitted(trials []trial.Trial) trial.Goal {
+	passed := slices.DeleteFunc(slices.Clone(trials), func(t trial.Trial) bool { return t.Verdict.Judgement != trial.Pass })
+	return g.Fitted(trials).AsRun(g.Baseline).AsRun(passed)
+}
+
+// beganCold: the first trial failed, maybe only because the service had not warmed up.
+func (g Goal) beganCold(trials []trial.Trial) bool {
+	return g.Baseline == nil && len(trials) > 0 && g.Cold(trials[0])
+}
+
+func repeatedLonger(trials []trial.Trial) bool {
+	return len(trials) > 1 && trials[1].Step.Scenario == trials[0].Step.Scenario && trials[1].Observation.Warmup > trials[0].Observation.Warmup
+}
+
+// excusesFirst: the first trial does not count, because its repeat shows that the service was still warming up then.
+func (g Goal) excusesFirst(trials []trial.Trial) bool {
+	return g.beganCold(trials) && repeatedLonger(trials) && g.Outlasts(trials[1], trials[0].Observation.Warmup)
+}
+
+func nextStep(g Goal, trials []trial.Trial, elapsed time.Duration) (trial.Step, bool) {
+	own, further := split(trials)
+	step, ok := nextOfTwo(g, own, elapsed)
+	if g.First || len(own) < 2 || settled(trials) {
+		return step, ok
+	}
+	// Each further scenario runs once before the two are repeated, and again unless it passed.
+	for _, scenario := range g.Further() {
+		ran := further[scenario.Name]
+		if (len(ran) == 0 || len(ran) == 1 && ran[0].Verdict.Judgement != trial.Pass) && elapsed+scenario.Duration() <= g.MaxTime {
+			return trial.Step{Purpose: trial.Shape, Settings: g.Before, Scenario: scenario.Name, Fresh: true, Whole: true,
+				Reason: "scenario " + scenario.Name + " at the current limits"}, true
+		}
+	}
+	return step, ok
+}
+
+// split returns the trials of the soak and the short scenario, and the others by their scenario.
+func split(trials []trial.Trial) (own []trial.Trial, further map[string][]trial.Trial) {
+	further = map[string][]trial.Trial{}
+	for _, t := range trials {
+		if t.Step.Purpose == trial.Shape {
+			further[t.Step.Scenario] = append(further[t.Step.Scenario], t)
+		} else {
+			own = append(own, t)
+		}
+	}
+	return own, further
+}
+
+// nextOfTwo takes turns with the soak and the short scenario.
+func nextOfTwo(g Goal, trials []trial.Trial, elapsed time.Duration) (step trial.Step, ok bool) {
+	n := len(trials)
+	if g.First {
+		again := n == 1 && trials[0].Verdict.Judgement == trial.Inconclusive && trials[0].Verdict.Fix == "" && elapsed+trials[0].Elapsed <= g.MaxTime
+		return trial.Step{Purpose: trial.Validate, Settings: g.Before, Scenario: g.Tuning.Probe, Fresh: true, Whole: true,
+			Reason: "the short scenario on fresh replicas at the current limits"}, n == 0 || again
+	}
+	enough := n >= mostTrials || settled(trials) || n >= 2 && g.filling(trials) != "" || n >= 2 && g.Baseline != nil && undecided(g, trials) == ""
+	if enough || n >= 2 && elapsed+trials[n-2].Elapsed > g.MaxTime {
+		return trial.Step{}, false
+	}
+	step = trial.Step{Purpose: trial.Confirm, Settings: g.Before, Scenario: g.Tuning.Confirm, Fresh: true, Whole: true,
+		Reason: "a soak on fresh replicas at the current limits"}
+	if n%2 == 1 {
+		step.Purpose, step.Scenario, step.Fresh = trial.Validate, g.Tuning.Probe, startsFresh(g)
+		step.Reason = "the short scenario at the current limits"
+	}
+	if n >= 2 {
+		step.Reason += ", again, to learn how noisy the service is"
+	}
+	return step, true
+}
+
+// startsFresh: the baseline's short trials all had fresh replicas, which may do worse than warm ones.
+func startsFresh(g Goal) bool {
+	short := slices.DeleteFunc(slices.Clone(g.Baseline), func(t trial.Trial) bool { return t.Step.Scenario != g.Tuning.Probe })
+	return len(short) > 0 && !slices.ContainsFunc(short, func(t trial.Trial) bool { return !t.Observation.Fresh })
+}
+
+// settled: more trials would not change the answer.
+func settled(trials []trial.Trial) bool {
+	n := len(trials)
+	return n > 0 && trials[n-1].Verdict.Fix != "" || slices.ContainsFunc(trials, isFinal)
+}
+
+// isFinal: no repeat can excuse this failure.
+func isFinal(t trial.Trial) bool {
+	return slices.Contains([]trial.Mode{trial.OOM, trial.OOMStart, trial.ChildOOM, trial.Crashed,
+		trial.NotReady, trial.NotReadyCPU, trial.Liveness}, t.Verdict.Mode)
+}
+
+// undecided says why two trials are not enough; empty if they are.
+func undecided(g Goal, trials []trial.Trial) string {
+	for _, t := range trials {
+		if t.Verdict.Judgement != trial.Pass {
+			return fmt.Sprintf("trial %d did not pass (%s)", t.Number, t.Verdict.Why)
+		}
+	}
+	for _, d := range Compare(g.Baseline, trials).Differences {
+		if d.P/2 < seemsWorse && (d.Change > 0) != d.lessIsWorse() {
+			return "it may be worse: " + d.String()
+		}
+	}
+	return ""
+}
+
+// Run runs and records the trials of a check. Those before an error are returned with it.
+func Run(ctx context.Context, g Goal, runner trial.Runner, clock func() time.Duration, record trial.Recorder) ([]trial.Trial, error) {
+	began := clock()
+	return trial.RunAll(ctx, g.Goal, func(trials []trial.Trial) (trial.Step, bool) { return next(g, trials, clock()-began) }, runner, clock, record)
+}
+
+// LeastTime is the load time of the trials that a check needs.
+func LeastTime(g Goal) time.Duration {
+	least := g.Scenario(g.Tuning.Probe).Duration()
+	if !g.First {
+		least += g.Scenario(g.Tuning.Confirm).Duration()
+	}
+	return least
+}
+
+// Conclude judges the trials of a check. After stopped, the error of Run, the check can fail but not pass.
+func Conclude(g Goal, trials []trial.Trial, stopped error) Check {
+	c := Check{Findings: []Finding{}, Notes: []string{}}
+	var doubts []string // "" is none
+	if g.excusesFirst(trials) {
+		c.note("trial 1 does not count: the service needs a longer warm-up than %s (%s)", units.Time(trials[0].Observation.Warmup), trials[0].Verdict.Why)
+		trials = trials[1:]
+	}
+	trials, further := split(trials)
+	if stopped != nil {
+		doubts = append(doubts, stopped.Error())
+	}
+	filling := g.filling(trials)
+	c.Filling, doubts = filling != "", append(doubts, filling)
+	if !g.First {
+		doubts = append(doubts, c.judge(trials, trial.Confirm, "the soak"))
+	}
+	doubts = append(doubts, c.judge(trials, trial.Validate, "the short scenario"))
+	for _, scenario := range g.Further() {
+		if g.First {
+			c.note("scenario %s was not run: a first answer has only the short one", scenario.Name)
+		} else {
+			doubts = append(doubts, c.judge(further[scenario.Name], trial.Shape, "scenario "+scenario.Name))
+		}
+	}
+	if why := undecided(g, trials); !g.First && why != "" && len(trials) < mostTrials && !settled(trials) {
+		doubts = append(doubts, "there was no time left for the trials that would decide: "+why)
+	}
+	if g.Baseline != nil {
+		doubts = append(doubts, c.compare(g, trials))
+	} else if !g.First && len(trials) < mostTrials && !settled(trials) && !c.Filling {
+		c.note("there was time for only %s; as a baseline they will show only larger changes", units.Count(len(trials), "trial"))
+	}
+	c.findGrowth(trials)
+	c.Notes = append(c.Notes, trial.Caveats(trials...)...)
+	doubt := cmp.Or(doubts...)
+	if whole := Comparable(trials); doubt == "" && len(whole) > 0 {
+		c.findTooLarge(g, whole)
+	}
+	switch {
+	case len(c.Findings) > 0 && c.Findings[0].Error:
+		c.Judgement, c.Why = trial.Fail, c.Findings[0].Text
+	case doubt != "":
+		c.Judgement, c.Why = trial.Inconclusive, doubt
+	case g.First:
+		c.Judgement, c.Why = trial.Pass, "every SLO held"
+	case g.Baseline == nil:
+		c.Judgement, c.Why = trial.Pass, "every SLO held; there is no baseline to compare with"
+	default:
+		c.Judgement, c.Why = trial.Pass, "every SLO held, and nothing got worse than the baseline beyond the noise"
+	}
+	return c
+}
+
+func (c *Check) note(format string, args ...any) {
+	c.Notes = append(c.Notes, fmt.Sprintf(format, args...))
+}
+
+// find is called for errors first, then for Growth and TooLarge, which may be warnings.
+func (c *Check) find(rule Rule, isError bool, container, text string, trials []trial.Trial) {
+	f := Finding{Rule: rule, Error: isError, Container: container, Text: text}
+	for _, t := range trials {
+		f.Trials = append(f.Trials, t.Number)
+	}
+	c.Findings = append(c.Findings, f)
+}
+
+// judge adds a finding if a trial with this purpose failed for good, or more failed than passed.
+func (c *Check) judge(trials []trial.Trial, purpose trial.Purpose, name string) (doubt string) {
+	of := map[trial.Judgement][]trial.Trial{}
+	for _, t := range trials {
+		if t.Step.Purpose == purpose {
+			of[t.Verdict.Judgement] = append(of[t.Verdict.Judgement], t)
+		}
+	}
+	passed, failed, unclear := of[trial.Pass], of[trial.Fail], of[trial.Inconclusive]
+	switch {
+	case slices.ContainsFunc(failed, isFinal) || len(failed) > len(passed):
+		last, container := failed[len(failed)-1].Verdict, ""
+		if last.Culprit != nil {
+			container = last.Culprit.Container
+		}
+		if purpose == trial.Shape {
+			last.Why = name + ": " + last.Why
+		}
+		c.find(Failed, true, container, last.Why, failed)
+	case len(failed) > 0:
+		return fmt.Sprintf("trial %d failed (%s), but the same trial also passed: too noisy to tell", failed[0].Number, failed[0].Verdict.Why)
+	case len(passed) == 0 && len(unclear) == 0:
+		return "there was no time for " + name
+	case len(passed) == 0:
+		return name + " could not be judged: " + unclear[len(unclear)-1].Verdict.Why
+	}
+	return ""
+}
+
+// compare adds what is worse than the baseline. doubt says why the check can't pass by it.
+func (c *Check) compare(g Goal, trials []trial.Trial) (doubt string) {
+	old, now := Comparable(g.Baseline), Comparable(trials)
+	all := Compare(old, now)
+	c.Differences = all.Differences
+	if len(all.Differences) == 0 {
+		return "the baseline has no complete trial of the same scenarios to compare with"
+	}
+	var smallest []string
+	starved := ""
+	for _, t := range now {
+		starved = cmp.Or(starved, t.Observation.Starved())
+	}
+	for _, d := range all.Differences {
+		if d.Worse && starved != "" && d.Metric != "working set" {
+			doubt = fmt.Sprintf("%s, so this may not be the service's fault: %s", starved, d)
+		} else if d.Worse {
+			c.find(Regression, true, d.Container, d.String(), now)
+		}
+		if slices.Contains([]string{"p99 response time", "CPU per hit", "working set"}, d.Metric) {
+			smallest = append(smallest, d.Name()+" "+d.Size(d.SmallestWorse))
+		}
+	}
+	for _, is := range now[0].Step.Settings {
+		if was, ok := old[0].Step.Settings.Of(is.Container); ok && !sameLimits(was, is) {
+			c.note("%s now has limits of %s and %s; the baseline had %s and %s", is.Container, trial.CPU.Text(int64(is.CPULimit)),
+				trial.Memory.Text(int64(is.MemoryLimit)), trial.CPU.Text(int64(was.CPULimit)), trial.Memory.Text(int64(was.MemoryLimit)))
+		}
+	}
+	if len(old) < mostTrials {
+		c.note("the baseline has only %s; with %d, as a check without a baseline makes, smaller changes would show",
+			units.Count(len(old), "trial"), mostTrials)
+	}
+	c.Notes = append(c.Notes, all.Notes...)
+	c.note("smallest regressions that these trials can show: %s", strings.Join(smallest, ", "))
+	if len(all.Gone) > 0 {
+		return fmt.Sprintf("container %s of the baseline no longer exists, so its figures are not compared; make a new baseline", strings.Join(all.Gone, ", "))
+	}
+	return doubt
+}
+
+// findGrowth judges the last soak.
+func (c *Check) findGrowth(trials []trial.Trial) {
+	for _, t := range slices.Backward(trials) {
+		if t.Step.Purpose != trial.Confirm || t.Verdict.Judgement == trial.Inconclusive {
+			continue
+		}
+		for _, g := range t.Verdict.Growth {
+			switch {
+			case g.Trend == trial.Grows:
+				c.find(Growth, false, g.Container, g.Why, []trial.Trial{t})
+			case g.Trend == trial.Unclear && g.Metric == metric.MemoryUse:
+				c.note("%s", g.Why)
+			}
+		}
+		return
+	}
+}
+
+const largeFactor = 2 // our own choice: tune leaves 5–30% above the need
+
+func (c *Check) findTooLarge(g Goal, trials []trial.Trial) {
+	for _, s := range g.Before {
+		judge := func(r trial.Resource, request, limit int64, used float64) {
+			switch set := max(request, limit); {
+			case set == 0:
+			case math.IsNaN(used):
+				c.note("can't tell whether %s of %s is too large: what it used while starting is not known", r.Name(), s.Container)
+			case float64(set) > largeFactor*math.Round(used):
+				text := fmt.Sprintf("%s of %s: request %s and limit %s, but it used %s at most; \"plimsoll tune\" finds what is enough",
+					r.Name(), s.Container, r.Text(request), r.Text(limit), r.Text(int64(math.Round(used))))
+				c.find(TooLarge, g.FailOnTooLarge, s.Container, text, trials)
+			}
+		}
+		cores, memory := MostUsed(trials, s.Container)
+		judge(trial.CPU, int64(s.CPURequest), int64(s.CPULimit), cores*1000)
+		judge(trial.Memory, int64(s.MemoryRequest), int64(s.MemoryLimit), memory)
+	}
+}
+
+// MostUsed is the most that any replica used, starting included, in cores and bytes (page cache too); NaN if it is not known.
+func MostUsed(trials []trial.Trial, container string) (cores, memory float64) {
+	started := false
+	for _, t := range trials {
+		for _, c := range replicas(t.Observation, container) {
+			cores, memory = max(cores, known(c.CPUMax)), max(memory, known(c.WorkingSet))
+			if t.Observation.Fresh {
+				started = true
+				cores, memory = max(cores, startingCores(t.Observation, c)), max(memory, known(c.MemoryPeak))
+			}
+		}
+	}
+	if !started {
+		return math.NaN(), math.NaN()
+	}
+	return cores, memory
+}
+
+// MostCoresUnderLoad leaves the start out; NaN if it is not known.
+func MostCoresUnderLoad(trials []trial.Trial, container string) float64 {
+	var cores []float64
+	for _, t := range trials {
+		for _, c := range replicas(t.Observation, container) {
+			cores = append(cores, known(c.CPUMax))
+		}
+	}
+	if len(cores) == 0 {
+		return math.NaN()
+	}
+	return slices.Max(cores)
+}
+
+// startingCores counts a start as a second at least: the clocks of nodes are no finer. Its CPU time includes the runtime's work before
+// the start, so the quotient may be above the limit, which the container can't have been.
+func startingCores(o trial.Observation, c trial.ContainerUse) float64 {
+	cores := known(c.StartupCPU) / max(1, known(o.Startup)/1e9)
+	if c.CPULimit > 0 {
+		return min(cores, float64(c.CPULimit)/1000)
+	}
+	return cores
+}

@@ -1,0 +1,42 @@
+package oldkeys
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+)
+
+// Lost returns the paths at which the JSON document before has a value, and after has none: no key, null, 0 or "".
+func Lost(before, after []byte) ([]string, error) {
+	var a, b any
+	if err := json.Unmarshal(before, &a); err != nil {
+		return nil, err
+	}
+	if err := json.Unmarshal(after, &b); err != nil {
+		return nil, err
+	}
+	return lost("", a, b), nil
+}
+
+func lost(path string, before, after any) (paths []string) {
+	switch before := before.(type) {
+	case map[string]any:
+		now, _ := after.(map[string]any)
+		for _, key := range slices.Sorted(maps.Keys(before)) {
+			paths = append(paths, lost(path+"."+key, before[key], now[key])...)
+		}
+	case []any:
+		now, _ := after.([]any)
+		for i, item := range before {
+			paths = append(paths, lost(fmt.Sprintf("%s[%d]", path, i), item, at(now, i))...)
+		}
+	default:
+		if !empty(before) && empty(after) {
+			return []string{path}
+		}
+	}
+	return paths
+}
+
+func empty(v any) bool { return v == nil || v == 0.0 || v == "" }

@@ -1,0 +1,176 @@
+// Package reportdir keeps the runs in a report directory, and reads them back.
+package reportdir
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/store/runlog"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// Dir has a folder for each run, named for its start in UTC, so that names sort by time. "latest" links to the run that was worked on
+// last, and top.go keeps its files at the top too.
+type Dir string
+
+// The files of a run. BeforeLogName has the trials of the version before, which a check may measure too.
+const (
+	LogName       = "run.plimsoll"
+	BeforeLogName = "before.plimsoll"
+	ReportName    = "report.json"
+	PageName      = "report.html"
+
+	latestName = "latest"
+)
+
+// Create makes the directory, so that a run learns early if it can't.
+func (d Dir) Create() error {
+	if err := os.MkdirAll(string(d), 0o755); err != nil {
+		return fault.BadInput(fmt.Errorf("--report-dir: %w", err))
+	}
+	return nil
+}
+
+// New makes the folder of a run, which is the latest then.
+func (d Dir) New() (folder string, err error) {
+	if err := d.Create(); err != nil {
+		return "", err
+	}
+	if err := d.keepTop(); err != nil {
+		return "", fault.BadInput(fmt.Errorf("--report-dir: %w", err))
+	}
+	began := d.folderAt(time.Now())
+	folder = began
+	err = os.Mkdir(folder, 0o755)
+	for n := 2; errors.Is(err, os.ErrExist); n++ { // another run began in the same second
+		folder = fmt.Sprintf("%s-%d", began, n)
+		err = os.Mkdir(folder, 0o755)
+	}
+	if err != nil {
+		return "", fault.BadInput(fmt.Errorf("--report-dir: %w", err))
+	}
+	return folder, d.PointLatest(folder)
+}
+
+func (d Dir) folderAt(began time.Time) string {
+	return filepath.Join(string(d), began.UTC().Format("2006-01-02-150405"))
+}
+
+// PointLatest links "latest" to folder. Few users of Windows may make links: there it is a file with the name.
+func (d Dir) PointLatest(folder string) error {
+	latest, next, name := filepath.Join(string(d), latestName), folder+"-"+latestName, filepath.Base(folder)
+	err := os.Symlink(name, next)
+	if err != nil {
+		err = os.WriteFile(next, []byte(name+"\n"), 0o644)
+	}
+	if err == nil {
+		err = os.Rename(next, latest) // refuses a folder of somebody else's
+	}
+	if err != nil {
+		return fmt.Errorf("point %s to this run: %w", latest, err)
+	}
+	return nil
+}
+
+// pathsOf are those of file in all runs that have it, the newest first.
+func (d Dir) pathsOf(file string) []string {
+	entries, _ := os.ReadDir(string(d)) // no directory: no runs
+	var found []string
+	for _, e := range slices.Backward(entries) {
+		path := filepath.Join(string(d), e.Name(), file)
+		if e.IsDir() && e.Name() != latestName && exists(path) {
+			found = append(found, path)
+		}
+	}
+	return found
+}
+
+// LatestReport is the path of report.json in the latest run, or in the newest that has one. Then it says so.
+func (d Dir) LatestReport(say func(string)) (string, error) {
+	return d.latest(ReportName, func(string) bool { return true }, say)
+}
+
+// LatestLog is the path of the latest run's log, or of the newest whose command fits. Then it says so.
+func (d Dir) LatestLog(say func(string), fits func(runlog.Command) bool) (string, error) {
+	return d.latest(LogName, func(path string) bool {
+		contents, err := runlog.Open(path)
+		return err != nil || fits(contents.Header.Command) // the user has to learn of a damaged log
+	}, say)
+}
+
+// latestFolder is the directory itself if it has no folders for runs, as earlier versions left it.
+func (d Dir) latestFolder() string {
+	latest := filepath.Join(string(d), latestName)
+	if name, err := os.ReadFile(latest); err == nil { // no link, but a file with the name
+		return filepath.Join(string(d), strings.TrimSpace(string(name)))
+	}
+	if !exists(latest) {
+		return string(d)
+	}
+	return latest
+}
+
+func (d Dir) isLatest(folder string) bool {
+	latest, err := os.Stat(d.latestFolder())
+	other, otherErr := os.Stat(folder)
+	return err == nil && otherErr == nil && os.SameFile(latest, other) && d.latestFolder() != string(d)
+}
+
+func (d Dir) latest(file string, fits func(path string) bool, say func(string)) (string, error) {
+	if path := filepath.Join(d.latestFolder(), file); exists(path) && fits(path) {
+		return path, nil
+	}
+	all := d.pathsOf(file)
+	if top := filepath.Join(string(d), file); exists(top) {
+		all = append(all, top)
+	}
+	if i := slices.IndexFunc(all, fits); i >= 0 {
+		say("the latest run has none; this is from " + filepath.Dir(all[i]))
+		return all[i], nil
+	}
+	if len(all) > 0 {
+		return "", fault.BadInput(fmt.Errorf("no run in %s has such a result yet: \"plimsoll tune\" finds limits, and \"plimsoll capacity\" autoscalers", d))
+	}
+	return "", fault.BadInput(fmt.Errorf("there is nothing to report in %s yet; --report-dir names another directory", d))
+}
+
+// Unfinished is the folder of the newest unfinished search of the scenario file with this hash. If all have ended, it is that of the
+// newest, which may go further with a larger budget.
+func (d Dir) Unfinished(hash string) (folder string, err error) {
+	if err := d.keepTop(); err != nil {
+		return "", fault.BadInput(fmt.Errorf("--resume: %w", err))
+	}
+	for _, path := range d.pathsOf(LogName) {
+		contents, err := runlog.Open(path)
+		if err != nil || contents.Header.Command != runlog.Tune || contents.Header.FileSHA256 != hash {
+			continue
+		}
+		if unfinished(contents) {
+			return filepath.Dir(path), nil
+		}
+		folder = cmp.Or(folder, filepath.Dir(path))
+	}
+	if folder == "" {
+		return "", fault.BadInput(fmt.Errorf("--resume: %s has no search with this scenario file, or the file has changed since; leave out --resume to start one", d))
+	}
+	return folder, nil
+}
+
+// unfinished: killed, interrupted, or ended without an answer.
+func unfinished(c runlog.Contents) bool {
+	if c.Result == nil || c.Result.Result == nil {
+		return true
+	}
+	switch c.Result.Result.Outcome {
+	case trial.Derived, trial.Infeasible, trial.Unexplained:
+		return false
+	}
+	return true
+}

@@ -1,0 +1,115 @@
+package reportdir
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
+	"github.com/plimsoll/plimsoll/internal/sizing/capacity"
+	"github.com/plimsoll/plimsoll/internal/store/runlog"
+	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// ReportOf has the trials of a log, and the result if it is that of a search.
+func ReportOf(c runlog.Contents) reports.Run {
+	h := c.Header
+	if slices.ContainsFunc(h.Goal.Scenarios, scenarios.Scenario.Open) {
+		h.Goal = h.Goal.Fitted(c.Trials).AsRun(c.Trials)
+		h.File.Scenarios = h.Goal.Scenarios
+	}
+	return reports.Run{
+		Version: h.Plimsoll, RunID: h.RunID, Started: h.Started, Simulated: h.Simulated, Machine: h.Machine,
+		File: h.File, Goal: h.Goal, Trials: c.Trials, Extra: c.Extra, Result: c.Result, Compat: compatOf(c), Origin: originOf(c), Retired: c.Retired,
+	}
+}
+
+// CapacityReport has only the rates that were tried.
+func CapacityReport(c runlog.Contents, found *capacity.Capacity) reports.Run {
+	tried := slices.DeleteFunc(slices.Clone(c.Header.Goal.Scenarios), func(s scenarios.Scenario) bool {
+		return !slices.ContainsFunc(c.Trials, func(t trial.Trial) bool { return t.Step.Scenario == s.Name })
+	})
+	c.Header.File.Scenarios, c.Header.Goal.Scenarios = tried, tried
+	report := ReportOf(c)
+	report.Capacity = found
+	return report
+}
+
+// ReadLog returns the report of the log at path. A run that was killed is reported as far as it got. Every error is the user's.
+func ReadLog(path string, say func(string)) (runlog.Command, reports.Run, error) {
+	c, err := runlog.Open(path)
+	if err != nil {
+		return "", reports.Run{}, fault.BadInput(err)
+	}
+	if c.Repair != nil {
+		say(fmt.Sprintf("%s: read without its last %d bytes: %s", path, c.Repair.Dropped, c.Repair.Reason))
+	}
+	report, unended := ReportOf(c), errors.New("the run has not ended, or was killed")
+	switch {
+	case len(c.Report) > 0:
+		if report, err = reports.ReadJSON(c.Report); err != nil {
+			err = fmt.Errorf("the report in %s: %w", path, err)
+		}
+	case c.Header.Command == runlog.Check:
+		report.Check = new(baseline.Conclude(baseline.Goal{Goal: c.Header.Goal}, c.Trials, unended))
+	case c.Header.Command == runlog.Envelope:
+		report, err = unendedEnvelope(c, unended)
+	case c.Header.Command == runlog.Capacity:
+		report = CapacityReport(c, new(capacity.Search{Goal: c.Header.Goal}.Conclude(c.Trials, unended)))
+	}
+	return c.Header.Command, report, fault.BadInput(err)
+}
+
+// compatOf judges what acted on the workload of a run; nil if that is unknown.
+func compatOf(c runlog.Contents) *reports.Compat {
+	var s autoscaling.Snapshot
+	if len(c.Header.Around) == 0 || json.Unmarshal(c.Header.Around, &s) != nil {
+		return nil
+	}
+	var m *autoscaling.Measured
+	if c.Result != nil && c.Result.Result != nil {
+		m = autoscaling.FromTrials(c.Header.File, c.Trials, *c.Result.Result)
+	}
+	all := reports.Compat{Report: autoscaling.Evaluate(s, m), Combination: autoscaling.Combine(s, m, autoscaling.HitsMetric)}
+	if m != nil && len(c.Result.Result.Autoscalers) > 0 {
+		all.Report = autoscaling.Fit(s, m).Report
+	}
+	var together autoscaling.Coexistence
+	if len(c.Coexistence) > 0 && json.Unmarshal(c.Coexistence, &together) == nil {
+		all.Coexistence = &together
+	}
+	return &all
+}
+
+// ReadMeasured reads what the search in the log at path derived. If it derived nothing, there is nothing to judge: an error.
+func ReadMeasured(path string) (*autoscaling.Measured, error) {
+	contents, err := runlog.Open(path)
+	if err != nil {
+		return nil, fault.BadInput(err)
+	}
+	if command := contents.Header.Command; command != runlog.Tune {
+		return nil, fault.BadInput(fmt.Errorf("%s is the log of \"plimsoll %s\"; name that of a search, which \"plimsoll tune\" writes", path, command))
+	}
+	if contents.Result == nil || contents.Result.Result == nil {
+		return nil, fault.BadInput(fmt.Errorf("%s: the search has not ended; continue it with \"plimsoll tune --resume\"", path))
+	}
+	m := autoscaling.FromTrials(contents.Header.File, contents.Trials, *contents.Result.Result)
+	if m == nil {
+		return nil, fault.BadInput(fmt.Errorf("%s: the search found no settings", path))
+	}
+	return m, nil
+}
+
+// originOf is nil if the log does not say what was tested.
+func originOf(c runlog.Contents) *trial.Origin {
+	var s struct{ Origin *trial.Origin }
+	if json.Unmarshal(c.Header.Around, &s) != nil {
+		return nil
+	}
+	return s.Origin
+}
