@@ -57,7 +57,7 @@ build: ## bin/plimsoll, bin/kubectl-plimsoll (the same, as a kubectl plugin) and
 demo: build ## find the limits of the bundled demo service, on this machine, in about two minutes
 	bin/plimsoll demo
 
-test: ## lint, unit tests and real runs on this machine. CI=true adds ten tests on a cluster
+test: ## lint, unit tests and real runs on this machine. CI=true adds those that need a cluster, Helm or Prometheus
 	@GO='$(GO)' test/all.sh test $(PACKAGES)
 
 race: ## the unit tests with the race detector

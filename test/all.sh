@@ -1,6 +1,7 @@
 #!/bin/bash
 # all.sh TIER PACKAGE...: what `make test`, `make race` and `make e2e` do; CONTRIBUTING.md says what each holds. For ./... it installs
 # what the tests need. GO is the go command, ONLY a regular expression of tests, and MINUTES the time after which no test goes on.
+# With RESUME=yes, `make e2e` leaves out the slow tests that have passed at this commit.
 set -euo pipefail
 export GO=${GO:-go} ONLY=${ONLY:-} PLIMSOLL_TIER=$1
 shift
@@ -27,12 +28,21 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 failures=()
 
+# PASSED lists the tests that have passed at this commit. With changed files there is no commit to keep them for.
+export PASSED=$work/passed
+if [ "$PLIMSOLL_TIER" = e2e ] && commit=$(git rev-parse HEAD 2>/dev/null) && [ -z "$(git status --porcelain)" ]; then
+  mkdir -p .cache/e2e
+  PASSED=$PWD/.cache/e2e/$commit
+fi
+if [ "${RESUME:-}" != yes ]; then rm -f "$PASSED"; fi
+touch "$PASSED"
+
 # install_needs may fail for any of them: the tests that need it skip, and say why.
 install_needs() {
   test/need.sh chromium chromium || true
   test/need.sh tmux tmux || true
+  if [ -n "$ci" ] || [ "$PLIMSOLL_TIER" = e2e ]; then test/need.sh prometheus prometheus || true; fi
   if [ "$PLIMSOLL_TIER" = e2e ]; then
-    test/need.sh prometheus prometheus || true
     PATH=$PATH:/usr/sbin test/oracle/services/quiet-install.sh nginx nginx || true
     PATH=$PATH:/usr/sbin test/need.sh nghttpd nghttp2-server || true
     test/need.sh mkdocs mkdocs-material || true
@@ -77,7 +87,7 @@ if [ -s "$work/again" ]; then
 fi
 if [ -n "$whole" ] && [ "$PLIMSOLL_TIER" = test ]; then
   echo '=== Not run here'
-  if [ -z "$ci" ]; then echo 'CI=true make test  as root, it also builds a cluster for the ten tests that need one'; fi
+  if [ -z "$ci" ]; then echo 'CI=true make test  as root, it also builds a cluster for the tests that need one, and installs Helm and Prometheus'; fi
   echo 'make e2e           every test on a cluster, the tutorials, and the runs that take minutes'
   echo 'make race          all unit tests with the race detector'
   echo 'make help          lists the long proofs: e2e-long, e2e-v2, restore, kill, fuzz, oracle and others'

@@ -1,6 +1,6 @@
 #!/bin/bash
 # events.sh [-test.run=PATTERN PACKAGE]: prints the JSON events of go test for the gotestsum of all.sh, which gives the arguments to try
-# a test again. all.sh sets GO, PLIMSOLL_TIER, PACKAGES, ONLY, RACE and DEADLINE, and opens descriptor 3 for messages.
+# a test again. all.sh sets GO, PLIMSOLL_TIER, PACKAGES, ONLY, RACE, DEADLINE and PASSED, and opens descriptor 3 for messages.
 set -uo pipefail
 exec 2>&3 </dev/null # gotestsum would count every line on standard error as an error
 
@@ -44,6 +44,16 @@ progress() {
   sed -unE 's|.*"Action":"pass","Package":"[^"]*/(test/[^"]*)","Test":"([^"/]*)","Elapsed":([0-9]{2,}).*|     \1 \2 (\3s)|p' >&2
 }
 
+# remember notes each test that passes.
+remember() {
+  sed -unE 's|.*"Action":"pass","Package":"([^"]*)","Test":"([^"/]*)",.*|\1 \2|p' >>"$PASSED"
+}
+
+# passed is a pattern of the tests of the package $1 that need not run again.
+passed() {
+  echo "^($(awk -v package="$1" '$1 == package { print $2 }' "$PASSED" | paste -sd '|'))\$"
+}
+
 if [ $# -gt 0 ]; then
   ONLY=${1#-test.run=}
   run_group "$2" -count=1 -parallel=4
@@ -56,9 +66,9 @@ fi
   run_group "$(grep -E "$waiting" <<<"$together"; grep -vE "$waiting" <<<"$together")" -p=4 || code=1
   while read -r package; do
     case $package in
-    */test/* | */workload/local) run_group "$package" -count=1 -parallel=4 ;; # a cached result knows nothing of cgroups and clusters
+    */test/* | */workload/local) run_group "$package" -count=1 -parallel=4 "-skip=$(passed "$package")" ;; # a cached result knows nothing of cgroups and clusters
     *) run_group "$package" ;;
     esac || code=1
   done < <(grep -E "$alone" <<<"$PACKAGES")
   exit $code
-} | tee >(progress)
+} | tee >(progress) >(remember)

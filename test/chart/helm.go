@@ -21,11 +21,13 @@ func NeedHelm(t *testing.T) {
 	}
 	prefix := filepath.Join(cache, "plimsoll", "helm")
 	if _, err := os.Stat(filepath.Join(prefix, "bin", "helm")); err != nil {
-		tier.E2E(t)
-		if _, err := exec.LookPath("micromamba"); err != nil {
-			t.Skip("needs helm, or micromamba to install it")
+		tier.CI(t)
+		install := exec.CommandContext(t.Context(), "micromamba", "create", "-y", "-q", "-p", prefix, "-c", "conda-forge", "kubernetes-helm")
+		if _, err := exec.LookPath("micromamba"); err != nil { // compiling takes some minutes
+			install = exec.CommandContext(t.Context(), "go", "install", "helm.sh/helm/v3/cmd/helm@v3.19.0")
+			install.Env = append(os.Environ(), "GOBIN="+filepath.Join(prefix, "bin"))
 		}
-		if out, err := exec.Command("micromamba", "create", "-y", "-q", "-p", prefix, "-c", "conda-forge", "kubernetes-helm").CombinedOutput(); err != nil {
+		if out, err := install.CombinedOutput(); err != nil {
 			t.Fatalf("install helm: %v\n%s", err, out)
 		}
 	}

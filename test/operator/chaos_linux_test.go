@@ -20,6 +20,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/operator/api"
 	"github.com/plimsoll/plimsoll/test/controlplane"
+	"github.com/plimsoll/plimsoll/test/tier"
 )
 
 var seed = flag.Uint64("seed", 0, "of the instants at which the operator is killed; 0: one by the clock")
@@ -139,6 +140,7 @@ func numberOf(run string) int {
 func yearly() string { return fmt.Sprintf("0 0 1 %d *", time.Now().AddDate(0, 6, 0).Month()) }
 
 func TestChaos(t *testing.T) {
+	tier.E2E(t)
 	const kills, rounds = 50, 70
 	if *seed == 0 {
 		*seed = uint64(time.Now().UnixNano())

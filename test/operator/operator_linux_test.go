@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/plimsoll/plimsoll/internal/operator/api"
+	"github.com/plimsoll/plimsoll/test/tier"
 )
 
 // The parts share one API server, and each has an operator of its own.
@@ -26,6 +27,9 @@ func TestOperator(t *testing.T) {
 		test func(*world)
 	}{{"schema", schema}, {"mistakes", mistakes}, {"queue", queue}, {"images", images}, {"history", history}, {"gates", gates}, {"sessions", sessions}, {"removal", removal}} {
 		t.Run(part.name, func(t *testing.T) {
+			if part.name != "queue" && part.name != "gates" {
+				tier.E2E(t)
+			}
 			w := *shared
 			w.TB = t
 			if part.name != "removal" {

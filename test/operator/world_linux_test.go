@@ -42,7 +42,7 @@ type world struct {
 }
 
 func newWorld(t testing.TB) *world {
-	tier.E2E(t)
+	tier.CI(t)
 	log.SetLogger(logr.Discard())
 	w := &world{TB: t, plane: controlplane.Start(t), program: built.Program(t, "cmd/plimsoll"), kubectl: controlplane.Built(t, "kubernetes", "kubectl")}
 	w.admin, w.limited = w.plane.Kubeconfig(t, controlplane.AdminToken), w.plane.Kubeconfig(t, controlplane.UserToken)

@@ -2,6 +2,7 @@
 package tier
 
 import (
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -28,4 +29,12 @@ func Busy(printed string) bool {
 	causes := []string{"hits were sent late: lag p99", "the generator was too late for them", "the generator was throttled by its own CPU quota",
 		"the generator was out of CPU", "too noisy to tell", "so this says nothing about the service", "may not be the service's fault"}
 	return slices.ContainsFunc(causes, func(cause string) bool { return strings.Contains(printed, cause) })
+}
+
+// CI leaves a test to `CI=true make test` and `make e2e`: it installs a program, which a first run on a laptop should not wait for.
+func CI(t testing.TB) {
+	t.Helper()
+	if testing.Short() && os.Getenv("CI") != "true" {
+		t.Skip("CI=true make test runs it")
+	}
 }
