@@ -228,7 +228,7 @@ cluster: cluster-needs $(if $(VM),vm-needs) ## a real Kubernetes on this machine
 cluster-down: ## end it and remove every trace, also after a kill -9
 	$(GO) run ./test/kube/cluster down
 
-e2e: ## all tests, also the slow ones; on a cluster of its own, PLIMSOLL_CLUSTER=NAME or PLIMSOLL_KUBECONFIG=FILE (test/kube)
+e2e: ## all tests, also the slow ones (RESUME=yes goes on); on a cluster of its own, PLIMSOLL_CLUSTER=NAME or PLIMSOLL_KUBECONFIG=FILE (test/kube)
 	@GO='$(GO)' test/all.sh e2e $(PACKAGES)
 
 e2e-v2: build ## check, tune and capacity on a second node with systemd and cgroup v2, in a VM that ends with them

@@ -18,7 +18,7 @@ import (
 // ErrDeployed means that earlier trials say nothing of what the Pods run now.
 var ErrDeployed = errors.New("another version was deployed")
 
-// Build identifies what the Pods of the user's object ran when Open read it.
+// Build identifies what the Pods of the user's object ran when the run began.
 func (k *deployed) Build() string { return BuildOf(k.live) }
 
 // BuildOf is the hash of the Pod template without what trials and restarts change.

@@ -65,7 +65,7 @@ func OpenCopy(ctx context.Context, client *kubernetes.Client, file scenarios.Fil
 
 // Pod is the template of the copy's Pod, before any trial.
 func (k *Copy) Pod() core.PodTemplateSpec {
-	t, _ := k.manifest.Template() // Open has checked it
+	t, _ := k.manifest.Template() // OpenCopy has checked it
 	return t
 }
 

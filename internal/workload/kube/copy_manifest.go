@@ -108,7 +108,7 @@ func (k *Copy) goesFirst(ctx context.Context, o objects.Object) bool {
 // so its ephemeral volume stays: each Pod gets a new one.
 func emptied(pod map[string]any, claims []string) []any {
 	var spec core.PodSpec
-	_ = kubernetes.Convert(pod, &spec) // Open has read it
+	_ = kubernetes.Convert(pod, &spec) // open has read it
 	devices := map[any]bool{}
 	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
 		for _, d := range c.VolumeDevices {

@@ -21,7 +21,7 @@ import (
 type deployed struct {
 	cluster  *kubernetes.Client
 	original Target
-	// live is its state when Open read it.
+	// live is its state when the run began.
 	live objects.Object
 	file scenarios.File
 	// used is the most that any live Pod was seen to use, as requests.
@@ -43,9 +43,9 @@ func (k *deployed) read(ctx context.Context) (objects.Object, error) {
 // File has the object's containers and current resources.
 func (k *deployed) File() scenarios.File { return k.file }
 
-// Template is that of its Pods when Open read it.
+// Template is that of its Pods when the run began.
 func (k *deployed) Template() core.PodTemplateSpec {
-	t, _ := k.live.Template() // Open has checked it
+	t, _ := k.live.Template() // open has checked it
 	return t
 }
 
