@@ -75,7 +75,7 @@ func compare(path string, today *types.Package) error {
 	}
 	var errs []error
 	for _, c := range apidiff.Changes(promised, today).Changes {
-		if !c.Compatible && !onlyMoved(c.Message) {
+		if !c.Compatible && !onlyMoved(c.Message, today) {
 			errs = append(errs, fmt.Errorf("%s.%s; keep it, and add the new one beside it (docs/upgrade.md)", today.Name(), c.Message))
 		}
 	}
@@ -85,10 +85,21 @@ func compare(path string, today *types.Package) error {
 var (
 	changed      = regexp.MustCompile(`: changed from (.+) to (.+)$`)
 	internalType = regexp.MustCompile(regexp.QuoteMeta(module) + `internal/[\w/]+\.\w+`)
+	typeName     = regexp.MustCompile(`[\w./]*\w`)
 )
 
 // onlyMoved is true if a change is one of the package or name of an internal type, which no other module can spell.
-func onlyMoved(message string) bool {
+// A public alias counts as the type that it names.
+func onlyMoved(message string, today *types.Package) bool {
 	m := changed.FindStringSubmatch(message)
-	return m != nil && internalType.MatchString(m[1]) && internalType.ReplaceAllString(m[1], "") == internalType.ReplaceAllString(m[2], "")
+	if m == nil || !internalType.MatchString(m[1]) {
+		return false
+	}
+	now := typeName.ReplaceAllStringFunc(m[2], func(name string) string {
+		if named, ok := today.Scope().Lookup(name).(*types.TypeName); ok && named.IsAlias() {
+			return types.Unalias(named.Type()).String()
+		}
+		return name
+	})
+	return internalType.ReplaceAllString(m[1], "") == internalType.ReplaceAllString(now, "")
 }
