@@ -191,7 +191,7 @@ func (r *reader) settle(t *testing.T, text string) {
 	if text != "" {
 		os.RemoveAll(filepath.Join(home, "main")) //nolint:errcheck // the text says how to make it
 	}
-	recorded := filepath.Join(repository(t), "internal", "recorded", "testdata")
+	recorded := filepath.Join(repository(t), "internal", "input", "recorded", "testdata")
 	for _, line := range []string{"git init -q -b main", "git -c user.name=a -c user.email=a@example.com commit -qm first --allow-empty",
 		"git add scenarios.yaml", "git -c user.name=a -c user.email=a@example.com commit -qm second", "git switch -qC change", "plimsoll check -o json=baseline.json",
 		"cp scenarios.yaml web.yaml; for name in plimsoll-baseline monday tuesday; do cp baseline.json $name.json; done",
