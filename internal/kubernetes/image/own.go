@@ -99,7 +99,12 @@ func howToBuild(running Program, source string) string {
 // checkout is the folder that this program was built in; empty if it is gone, or the build left its paths out.
 func checkout() string {
 	_, file, _, _ := runtime.Caller(0)
-	folder := filepath.Join(file, "..", "..", "..")
+	return checkoutOf(file)
+}
+
+// checkoutOf takes the path that this file had in the build.
+func checkoutOf(file string) string {
+	folder := filepath.Join(file, "..", "..", "..", "..")
 	if _, err := os.Stat(filepath.Join(folder, "go.mod")); err != nil || !filepath.IsAbs(folder) {
 		return ""
 	}
