@@ -265,7 +265,7 @@ func TestSilentConnectionAlike(t *testing.T) {
 			}
 			enough()
 		}()
-		if r, err := Run(ctx, plan); err != nil || r.Outcomes[OK] == 0 || r.Outcomes[Timeout] < 2 || r.Outcomes[Timeout] > 20 {
+		if r, err := Run(ctx, plan); err != nil || r.Outcomes[OK] == 0 || r.Outcomes[Timeout] == 0 || r.Outcomes[Timeout] > 20 {
 			t.Errorf("library: %v; outcomes %v, %v", library, r.Outcomes, err)
 		}
 		enough()

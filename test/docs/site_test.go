@@ -72,7 +72,7 @@ func TestSite(t *testing.T) {
 			switch {
 			case to.Path == "":
 				target = name
-			case path.Ext(target) == "":
+			case path.Ext(target) == "", target == ".":
 				target = path.Join(target, "index.html")
 			}
 			if _, err := os.Stat(filepath.Join(site, target)); err != nil {

@@ -3,6 +3,7 @@ package kube
 import (
 	"context"
 	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"testing"
@@ -18,8 +19,8 @@ import (
 func TestStranger(t *testing.T) {
 	t.Parallel() // nothing is measured
 	c := shared.Start(t)
-	program := built.Program(t, "cmd/plimsoll")
-	c.Plimsoll(t, program)
+	c.Plimsoll(t, built.Program(t, "cmd/plimsoll"))
+	program := ownProgram(t)
 	work := t.TempDir()
 	t.Cleanup(func() {
 		_ = c.Clients.CoreV1().Namespaces().Delete(context.Background(), "shop", metav1.DeleteOptions{})
@@ -45,4 +46,18 @@ func TestStranger(t *testing.T) {
 	if *longRuns || shared.VM {
 		do("whole")
 	}
+}
+
+// ownProgram is plimsoll with some bytes appended, so that its image has a name that no other test has loaded.
+func ownProgram(t *testing.T) string {
+	t.Helper()
+	program, err := os.ReadFile(built.Program(t, "cmd/plimsoll"))
+	path := filepath.Join(t.TempDir(), "plimsoll")
+	if err == nil {
+		err = os.WriteFile(path, append(program, path...), 0o755)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return path
 }
