@@ -5,6 +5,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -36,7 +37,7 @@ func notices(r Run) []notice {
 		}
 	default:
 		result, _ := r.ended()
-		level := map[string]string{"good": "notice", "bad": "error", "doubt": "warning"}[outcomeTone(r)]
+		level := map[string]string{"good": "notice", "bad": "error", "doubt": "warning"}[outcomeTone(r).String()]
 		all = append(all, notice{level, name, headline(r) + ": " + result.Why})
 	}
 	for _, w := range warnings(r) {
@@ -90,7 +91,7 @@ func GitHubSummary(w io.Writer, r Run, held int64) error {
 	}
 	text := b.String()
 	if held+int64(len(text)) > githubSummary {
-		text = "## " + markdown(headline(r)) + "\n\nThe summary is too large for this page; see report.html.\n"
+		text = "## " + document.Escape(headline(r)) + "\n\nThe summary is too large for this page; see report.html.\n"
 	}
 	if held+int64(len(text)) > githubSummary {
 		return nil

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -76,29 +77,24 @@ func evidence(result trial.Result, l trial.Limit) trial.Evidence {
 	return trial.Evidence{}
 }
 
-// answerGrid has the tuned containers; no rows if the search found nothing.
-func answerGrid(r Run) grid {
-	g := grid{Head: []string{"Container", "Setting", "Before", "Need", "Recommended", "Change", "Failed at"}, Class: "answers"}
-	container := ""
+// evidenceTable has the limits that were searched; no rows if the search found nothing.
+func evidenceTable(r Run) document.Table {
+	t := document.Table{Head: []string{"Limit", "Lowest that passed", "Change", "Failed at"}, Amounts: true, Words: []int{3}}
 	for _, a := range Answers(r) {
-		if a.Recommended == nil || !tuned(r.Goal, a.Container) {
+		if a.Recommended == nil || !a.Searched {
 			continue
 		}
-		name, need := a.Container, ""
-		if name == container {
-			name = ""
-		}
+		need := noFigure
 		if a.Need != nil {
 			need = a.Resource.Text(*a.Need)
 		}
-		failed := a.failed()
+		t.Add(Clean(a.Container)+" "+a.name(), need, a.change(), a.failed())
 		if b := a.worst(); b != nil {
-			failed += fmt.Sprintf(" (trial %d)", b.Trial)
+			t.Rows[len(t.Rows)-1][3] += fmt.Sprintf(" (trial %d)", b.Trial)
+			t.Link(3, fmt.Sprintf("#trial-%d", b.Trial))
 		}
-		container = a.Container
-		g.Rows = append(g.Rows, []string{Clean(name), a.name(), a.Resource.Text(a.Before), need, a.Resource.Text(*a.Recommended), a.change(), failed})
 	}
-	return g
+	return t
 }
 
 // name is like "CPU request".

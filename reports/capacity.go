@@ -2,12 +2,15 @@ package reports
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/sizing/capacity"
+	"github.com/plimsoll/plimsoll/internal/sizing/envelope"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -23,50 +26,73 @@ func capacityHeadline(c capacity.Capacity) string {
 	return "One Pod handles " + units.Rate(*c.Hits)
 }
 
-// capacityWhy has a sentence for each thing that is known.
-func capacityWhy(r Run) []string {
-	c, all := *r.Capacity, []string{}
+// addCapacity adds the result of capacity.
+func addCapacity(d *document.Document, r Run) {
+	c := *r.Capacity
+	d.Why = capacityWhy(c)
+	deciding := slices.DeleteFunc(slices.Clone(c.Points), func(p capacity.CapacityPoint) bool {
+		return p.Trial != c.Points[0].Trial && (c.Hits == nil || p.Offered != *c.Hits) && (c.Breaks == nil || p.Offered != *c.Breaks)
+	})
+	d.Tables, d.Facts = []document.Table{ratesTable(deciding)}, []string{Cost(r)}
+	more := capacityNotes(r)
+	if c.Judgement == trial.Pass {
+		if c.Peak != nil {
+			d.Facts = append(d.Facts, peakText(*c.Peak))
+		}
+		if k := c.Autoscalers; k != nil && k.Max > 0 {
+			d.Facts = append(d.Facts, fmt.Sprintf("An autoscaler should add Pods at %s per Pod, and keep %d to %d replicas.", units.Rate(k.Target), k.Min, k.Max))
+		}
+		if c.Cold != nil {
+			d.Warn(fmt.Sprintf("a fresh Pod answered only %s of %s: warm it up before it is Ready, or let the load balancer begin slowly", units.Rate(*c.Cold), units.Rate(*c.Hits)))
+		}
+	}
+	if c.Starts != nil {
+		more = append(more, startsText(*c.Starts, c.Autoscalers))
+	}
+	why := []string{"SLOs: " + sloTexts(r) + "."}
+	if c.Breaks != nil && c.Judgement != trial.Inconclusive {
+		why = append(why, fmt.Sprintf("At %s %s.", units.Rate(*c.Breaks), c.Why))
+	}
+	d.Detail(document.Section{Title: "Every rate", Lines: why, Tables: []document.Table{ratesTable(c.Points)}})
+	d.Detail(document.Section{Title: "Autoscalers that fit", Lines: more, Code: autoscalers(r)})
+}
+
+// capacityWhy says what held, and what is the bottleneck.
+func capacityWhy(c capacity.Capacity) (all []string) {
 	if c.Judgement == trial.Inconclusive {
-		all = append(all, sentence(Clean(c.Why)))
-		if c.Hits != nil {
+		if all = append(all, sentence(c.Why)); c.Hits != nil {
 			all = append(all, fmt.Sprintf("A short load of %s per Pod passed.", units.Rate(*c.Hits)))
 		}
 		return all
 	}
 	if c.Hits != nil {
-		slos := map[string]bool{}
-		var texts []string
-		for _, slo := range r.File.SLOs {
-			if !slos[slo.Text] {
-				texts = append(texts, Clean(slo.Text))
-			}
-			slos[slo.Text] = true
+		all = append(all, fmt.Sprintf("It met its SLOs for a minute%s.", withSettings(c.Settings)))
+	}
+	switch {
+	case c.Breaks == nil:
+		return append(all, sentence(c.Why))
+	case c.Hits != nil && (c.GaveWay == capacity.CPUGaveWay || c.GaveWay == capacity.MemoryGaveWay):
+		return append(all, fmt.Sprintf("At %s it runs out of %s.", units.Rate(*c.Breaks), envelope.Cause{GaveWay: c.GaveWay}.Text()))
+	}
+	return append(all, fmt.Sprintf("At %s %s.", units.Rate(*c.Breaks), c.Why))
+}
+
+// sloTexts has each SLO once.
+func sloTexts(r Run) string {
+	var texts []string
+	for _, slo := range r.File.SLOs {
+		if !slices.Contains(texts, slo.Text) {
+			texts = append(texts, slo.Text)
 		}
-		all = append(all, fmt.Sprintf("It held that for a minute within its SLOs (%s)%s.", strings.Join(texts, ", "), withSettings(c.Settings)))
 	}
-	if c.Breaks != nil {
-		all = append(all, fmt.Sprintf("At %s %s.", units.Rate(*c.Breaks), Clean(c.Why)))
-	} else {
-		all = append(all, sentence(Clean(c.Why)))
-	}
-	if c.Cold != nil {
-		all = append(all, fmt.Sprintf("A fresh Pod answered only %s of %s: warm it up before it is Ready, or let the load balancer begin slowly.",
-			units.Rate(*c.Cold), units.Rate(*c.Hits)))
-	}
-	if s := c.Starts; s != nil {
-		all = append(all, startsText(*s, c.Autoscalers))
-	}
-	if p := c.Peak; p != nil {
-		all = append(all, peakText(*p))
-	}
-	return all
+	return strings.Join(texts, ", ")
 }
 
 // startsText also has what a probe and a VPA need to know. Only a new VPA has the boost.
 func startsText(s capacity.Starts, fit *autoscaling.Combination) string {
-	text := "A fresh Pod is Ready after " + units.Time(s.All[0].Ready)
+	text := "A fresh Pod is Ready after " + units.Startup(s.All[0].Ready)
 	for _, more := range s.All[1:] {
-		text += fmt.Sprintf(", %s with %d× the CPU", units.Time(more.Ready), more.Factor)
+		text += fmt.Sprintf(", %s with %d× the CPU", units.Startup(more.Ready), more.Factor)
 	}
 	text += fmt.Sprintf(": give it a startup probe with periodSeconds %.0f and failureThreshold %d", s.Period.Seconds(), s.Failures)
 	switch {
@@ -93,21 +119,22 @@ func withSettings(all trial.Settings) string {
 }
 
 func peakText(p capacity.PeakPods) string {
-	text := fmt.Sprintf("A peak of %s needs %s, or %d so that one may be lost", units.Rate(p.Hits), units.Count(p.Pods, "Pod"), p.OneLess)
+	text := fmt.Sprintf("A peak of %s needs %s; %d if one may fail", units.Rate(p.Hits), units.Count(p.Pods, "Pod"), p.OneLess)
 	if p.ZoneLess > 0 {
-		text += fmt.Sprintf(", or %d over %d zones so that one zone may be lost", p.ZoneLess, p.Zones)
+		text += fmt.Sprintf("; %d if one of %d zones may fail", p.ZoneLess, p.Zones)
 	}
 	return text + "."
 }
 
-func capacityGrid(r Run) grid {
-	g := grid{Head: []string{"Per Pod", "Answered", "p50", "p99", "CPU", "Verdict"}, Class: "amounts"}
-	for _, p := range r.Capacity.Points {
+func ratesTable(points []capacity.CapacityPoint) document.Table {
+	g := document.Table{Head: []string{"Per Pod", "Answered", "p50", "p99", "CPU", "Verdict"}, Amounts: true}
+	for _, p := range points {
 		cpu := unknown
 		if p.CPU != nil {
 			cpu = units.Cores(*p.CPU)
 		}
 		g.Rows = append(g.Rows, []string{units.Rate(p.Offered), units.Rate(p.Throughput), timeText(p.P50), strings.Repeat("≥ ", map[bool]int{true: 1}[p.AtLeast]) + timeText(p.P99), cpu, judgement(p.Judgement)})
+		g.Mark(5, toneOf(p.Judgement))
 	}
 	return g
 }
@@ -132,8 +159,8 @@ func capacityNotes(r Run) []string {
 }
 
 // autoscalers are manifests that fit the capacity.
-func autoscalers(r Run) []fact {
-	var all []fact
+func autoscalers(r Run) []document.Code {
+	var all []document.Code
 	k := r.Autoscalers()
 	if k == nil || r.Simulated {
 		return nil
@@ -143,7 +170,7 @@ func autoscalers(r Run) []fact {
 		patch *autoscaling.Patch
 	}{{"HPA on CPU", k.OnCPU}, {"HPA on hits per second", k.OnHits}, {"ScaledObject for KEDA", k.OnQuery}, {"VPA", k.VPA}} {
 		if m.patch != nil {
-			all = append(all, fact{Label: m.label, Value: WithCommand(*m.patch)})
+			all = append(all, document.Code{Label: m.label, Text: WithCommand(*m.patch)})
 		}
 	}
 	return all

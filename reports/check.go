@@ -2,9 +2,15 @@ package reports
 
 import (
 	"fmt"
+	"math"
+	"slices"
+	"strings"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/display/document"
+	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -24,4 +30,112 @@ type Next struct {
 	// Command finds tested values, in about Time.
 	Command string        `json:"command"`
 	Time    time.Duration `json:"time_ns"`
+}
+
+// addCheck adds the result of a check.
+func addCheck(d *document.Document, r Run) {
+	c := *r.Check
+	d.Why, d.Facts = []string{whyChecked(r)}, []string{Cost(r)}
+	var spare []string
+	for i, f := range c.Findings {
+		switch {
+		case f.Rule == baseline.Regression, f.Error && i == 0: // the table or the verdict has it
+		case f.Error:
+			d.Warnings = append(d.Warnings, document.Warning{Level: document.Error, Text: f.Text})
+		case f.Rule == baseline.Growth:
+			d.Warn(f.Text + "; look for a leak")
+		default:
+			spare = append(spare, f.Text)
+		}
+	}
+	usage, guessed := usageTable(r)
+	if d.Tables = []document.Table{usage}; len(c.Differences) > 0 {
+		d.Tables[0] = differenceTable(slices.DeleteFunc(slices.Clone(c.Differences), func(x baseline.Difference) bool { return !x.Worse && !x.Better && !x.Main() }), false)
+		d.Detail(document.Section{Title: "All figures against the baseline", Tables: []document.Table{differenceTable(c.Differences, true)}})
+		d.Detail(document.Section{Title: "Usage", Tables: []document.Table{usage}})
+	}
+	d.Detail(document.Section{Title: "How far to trust it", Lines: sentences(slices.DeleteFunc(slices.Clone(c.Notes), func(note string) bool { return slices.Contains(r.Warnings, note) }))})
+	d.Detail(document.Section{Title: "Larger than needed", Lines: spare})
+	if guessed != "" && r.Next != nil && assumed(r) == "" {
+		d.Detail(document.Section{Title: "YAML", Code: []document.Code{{Label: "A guess from what it used; not tested", Text: guessed}}})
+	}
+}
+
+// whyChecked is the sentence below the verdict.
+func whyChecked(r Run) string {
+	c := r.Check
+	last, _ := lastOf(r.Trials)
+	p99, known := last.Observation.Load.Quantile(0.99)
+	switch {
+	case c.Judgement == trial.Fail && len(c.Findings) > 0 && c.Findings[0].Rule == baseline.Regression:
+		return "This version is worse than the baseline, by more than the noise."
+	case c.Judgement != trial.Pass:
+		return "Cause: " + strings.TrimSuffix(c.Why, ".") + "." // which may begin with the name of a container
+	case r.Next != nil && known:
+		return fmt.Sprintf("Every SLO held in one short trial: %s per Pod, with a p99 of %s.", units.Rate(last.Observation.Load.Throughput/float64(max(r.Goal.Replicas, 1))), units.Time(p99.Time))
+	}
+	return sentence(c.Why)
+}
+
+// usedOfNeed is about how much a service uses of the least limit with which it holds its SLOs.
+const usedOfNeed = 0.96
+
+// usageTable has what the tuned containers used, and the requests that a search may find. guessed has these as YAML. A container that
+// failed may have wanted more than it got, so only a check that passed guesses.
+func usageTable(r Run) (t document.Table, guessed string) {
+	t = document.Table{Head: []string{"Container", "Resource", "Request", "Limit", "Used at most", "Of request"}, Amounts: true, Words: []int{1}}
+	guesses := r.Check.Judgement == trial.Pass
+	if guesses {
+		t.Head = append(t.Head, "Tune may find")
+	}
+	for _, s := range r.Goal.Before {
+		if !tuned(r.Goal, s.Container) || len(r.Trials) == 0 {
+			continue
+		}
+		cores, memory := baseline.MostUsed(r.Trials, s.Container)
+		if math.IsNaN(cores) { // a kubelet seldom has a sample of the instant at which a Pod became Ready
+			cores = baseline.MostCoresUnderLoad(r.Trials, s.Container)
+		}
+		var requests []string
+		for _, x := range []struct {
+			trial.Resource
+			owner          string
+			used, headroom float64
+		}{{trial.CPU, s.Container, cores * 1000, r.Goal.Tuning.Headroom.CPU}, {trial.Memory, "", memory, r.Goal.Tuning.Headroom.Memory}} {
+			l := trial.Limit{Container: s.Container, Resource: x.Resource}
+			request, used, share, found := r.Goal.Before.Request(l), "not known", "", ""
+			if !math.IsNaN(x.used) {
+				guess := r.Goal.Steps.RoundUp(x.Resource, max(x.used/usedOfNeed*(1+x.headroom), float64(floorOf(r.Goal, l))))
+				used, found = usageText(x.Resource, x.used), "about "+x.Text(guess)
+				if request > 0 {
+					share = units.Percent(x.used / float64(request))
+				}
+				requests = append(requests, fmt.Sprintf("%s: %s", x.Resource, x.Text(guess)))
+			}
+			t.Add([]string{Clean(x.owner), x.Name(), x.Text(request), x.Text(r.Goal.Before.Limit(l)), used, share, found}[:len(t.Head)]...)
+		}
+		if len(requests) > 0 && guesses {
+			guessed += fmt.Sprintf("resources: # %s\n  requests: {%s}\n", Clean(s.Container), strings.Join(requests, ", "))
+		}
+	}
+	return t, guessed
+}
+
+// usageText takes millicores or bytes. Unlike a setting, usage is rounded, and may be 0.
+func usageText(r trial.Resource, used float64) string {
+	if r == trial.Memory {
+		return units.Memory(scenarios.Bytes(used))
+	}
+	return units.Cores(used / 1000)
+}
+
+// floorOf is the least request that the goal allows.
+func floorOf(g trial.Goal, l trial.Limit) int64 {
+	floor := int64(0)
+	for _, r := range g.Ranges {
+		if r.Resource == l.Resource && (r.Container == "" || r.Container == l.Container) {
+			floor = max(floor, r.Min)
+		}
+	}
+	return floor
 }

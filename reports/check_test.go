@@ -48,7 +48,7 @@ func TestFirstAnswerWithoutTheStart(t *testing.T) {
 	for i := range replicas {
 		replicas[i].StartupCPU, replicas[i].CPUMax = nil, new(0.123)
 	}
-	if text := string(render(t, textOnly, r)); !strings.Contains(text, " 123m ") || !strings.Contains(text, "requests: {cpu: ") {
+	if text := string(render(t, verbose, r)); !strings.Contains(text, " 123m ") || !strings.Contains(text, "requests: {cpu: ") {
 		t.Errorf("want the 123m that it used under load, and a guess:\n%s", text)
 	}
 }

@@ -36,7 +36,7 @@ func judged() *Compat {
 func TestCompatInEveryReport(t *testing.T) {
 	run := Run{Version: "1", Compat: judged()}
 	var page, text, short bytes.Buffer
-	for _, err := range []error{HTML(&page, run), Text(&text, run, nil), Markdown(&short, run)} {
+	for _, err := range []error{HTML(&page, run), Verbose(&text, run, nil), Markdown(&short, run)} {
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -8,9 +8,17 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// whyDearer names what adds most to the price, with the figure that shows today's value to be too low. It is empty unless the
+// whyDearer is a sentence, unless the recommended values cost no more than today's.
+func whyDearer(r Run) string {
+	if s := saving(r); s != nil {
+		return dearerBecause(r, *s)
+	}
+	return ""
+}
+
+// dearerBecause names what adds most to the price, with the figure that shows today's value to be too low. It is empty unless the
 // recommended values cost more.
-func whyDearer(r Run, s savingField) string {
+func dearerBecause(r Run, s savingField) string {
 	if s.Before.Month == nil || s.After.Month == nil || *s.After.Month <= *s.Before.Month {
 		return ""
 	}
@@ -30,34 +38,39 @@ func whyDearer(r Run, s savingField) string {
 	if why == "" {
 		return ""
 	}
-	return " It costs more because " + why + "."
+	return "It costs more because " + why + "."
 }
 
 // needOf is like "app used 130Mi of memory in the soak". If today's request, before, covers that, it says what comes on top.
 func needOf(r Run, e trial.Evidence, before int64) string {
-	result, _ := r.ended()
-	var used scenarios.Bytes
-	for _, t := range result.At(r.Trials) {
-		for _, c := range t.Observation.Containers {
-			if t.Step.Soak() && c.Container == e.Container && c.WorkingSet != nil {
-				used = max(used, *c.WorkingSet)
-			}
-		}
-	}
+	used := usedInSoak(r, e.Container)
 	failed := Answer{Below: e.Below, Soak: e.Soak}.worst()
 	switch {
 	case e.Warm != nil && e.Warm.AtPeak*1000 < float64(before):
-		return fmt.Sprintf("%s needs %s of CPU at the peak rate, which is %s with headroom", e.Container, units.Cores(e.Warm.AtPeak), e.Resource.Text(e.Request))
+		return fmt.Sprintf("%s needs %s of CPU with headroom", e.Container, e.Resource.Text(e.Request))
 	case e.Warm != nil:
-		return fmt.Sprintf("%s needs %s of CPU at the peak rate, when warm", e.Container, units.Cores(e.Warm.AtPeak))
+		return fmt.Sprintf("%s needs %s of CPU at the peak rate", e.Container, units.Cores(e.Warm.AtPeak))
 	case e.Resource == trial.Memory && int64(used) > before:
 		return fmt.Sprintf("%s used %s of memory in the soak", e.Container, units.Memory(used))
 	case e.Resource == trial.Memory && used > 0 && e.Request < e.Recommended:
-		return fmt.Sprintf("%s used %s of memory in the soak, which is %s with room for what it will still touch", e.Container, units.Memory(used), e.Resource.Text(e.Request))
+		return fmt.Sprintf("%s needs %s of memory with headroom", e.Container, e.Resource.Text(e.Request))
 	case failed != nil && failed.Value < before:
 		return fmt.Sprintf("%s failed with %s of %s in trial %d, so it needs %s with headroom", e.Container, e.Resource.Text(failed.Value), e.Resource.Name(), failed.Trial, e.Resource.Text(e.Request))
 	case failed != nil:
 		return fmt.Sprintf("%s failed with %s of %s in trial %d", e.Container, e.Resource.Text(failed.Value), e.Resource.Name(), failed.Trial)
 	}
 	return fmt.Sprintf("%s passed with no less than %s of %s", e.Container, e.Resource.Text(max(e.Need, e.Request)), e.Resource.Name())
+}
+
+// usedInSoak is the largest working set of a container in a soak at the recommended values; 0: not known.
+func usedInSoak(r Run, container string) (used scenarios.Bytes) {
+	result, _ := r.ended()
+	for _, t := range result.At(r.Trials) {
+		for _, c := range t.Observation.Containers {
+			if t.Step.Soak() && c.Container == container && c.WorkingSet != nil {
+				used = max(used, *c.WorkingSet)
+			}
+		}
+	}
+	return used
 }

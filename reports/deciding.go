@@ -49,3 +49,9 @@ func restsOn(r Run) []int {
 	}
 	return all
 }
+
+// confirmingSoak is the last soak that passed; without one, the last trial.
+func confirmingSoak(r Run) trial.Trial {
+	soak, _ := lastOf(r.Trials, func(t trial.Trial) bool { return t.Step.Soak() && passed(t) })
+	return soak
+}

@@ -3,21 +3,15 @@ package reports
 import (
 	"fmt"
 	"io"
-	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 )
 
-func differenceLegend() []string {
-	return []string{"~ is a difference within the noise, the smallest change that these trials can show.", fmt.Sprintf(
-		"If nothing changed, there is a %s chance that any row shows \"worse\", and the same for \"better\".", units.Percent(baseline.FalseAlarms))}
-}
-
 // Differences writes a table like benchstat's: before, after, the change with its noise, p and n.
 func Differences(w io.Writer, all []Difference, style Style) error {
-	_, err := io.WriteString(w, differenceTable(all, style)+strings.Join(differenceLegend(), "\n")+"\n")
-	return err
+	return write(w, differenceTable(all, true).Text(style.inner()))
 }
 
 // DifferencesJSON writes an array in base units.
@@ -25,18 +19,27 @@ func DifferencesJSON(w io.Writer, all []Difference) error { return indented(w, a
 
 // DifferencesMarkdown writes the table for a merge request.
 func DifferencesMarkdown(w io.Writer, all []Difference) error {
-	_, err := io.WriteString(w, differenceGrid(all).markdown()+"\n"+markdown(strings.Join(differenceLegend(), " "))+"\n")
-	return err
+	return write(w, differenceTable(all, true).Markdown())
 }
 
-func differenceGrid(all []baseline.Difference) grid {
-	g := grid{Head: []string{"Figure", "Before", "After", "Change", "Noise", "p", "n"}, Class: "amounts"}
+// differenceTable has the statistics too, if it is to be whole.
+func differenceTable(all []baseline.Difference, whole bool) document.Table {
+	t := document.Table{Head: []string{"Figure", "Before", "After", "Change", "Noise"}, Amounts: true, Note: "~ is a difference within the noise."}
+	if whole {
+		t.Head = append(t.Head, "p", "n")
+		t.Note += fmt.Sprintf(" If nothing changed, there is a %s chance that any row shows \"worse\", and the same for \"better\".", units.Percent(baseline.FalseAlarms))
+	}
 	for _, d := range all {
 		before, after := d.Means()
-		g.Rows = append(g.Rows, []string{Clean(d.Name()), before, after, differenceChange(d), "±" + d.Size(d.Noise),
-			pText(d.P), fmt.Sprintf("%d+%d", d.BeforeTrials, d.AfterTrials)})
+		t.Add([]string{Clean(d.Name()), before, after, differenceChange(d), "±" + d.Size(d.Noise), pText(d.P), fmt.Sprintf("%d+%d", d.BeforeTrials, d.AfterTrials)}[:len(t.Head)]...)
+		switch {
+		case d.Worse:
+			t.Mark(3, document.Bad)
+		case d.Better:
+			t.Mark(3, document.Good)
+		}
 	}
-	return g
+	return t
 }
 
 // pText prints p as benchstat does.
@@ -63,17 +66,4 @@ func differenceChange(d baseline.Difference) string {
 		sign = "≥ " + sign
 	}
 	return sign + d.Size(d.Change) + " " + word
-}
-
-func differenceTable(all []baseline.Difference, style Style) string {
-	g := differenceGrid(all)
-	for i, row := range g.Rows {
-		switch {
-		case all[i].Worse:
-			row[3] = style.apply(Bad, row[3])
-		case all[i].Better:
-			row[3] = style.apply(Good, row[3])
-		}
-	}
-	return g.terminal(style)
 }

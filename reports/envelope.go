@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/sizing/capacity"
 	"github.com/plimsoll/plimsoll/internal/sizing/envelope"
@@ -23,31 +24,81 @@ func envelopeHeadline(e envelope.Envelope) string {
 	case e.Judgement == trial.Fail:
 		return "No number of Pods carries " + peak
 	}
-	return "No point for " + peak + " is confirmed"
+	return "No choice of Pods for " + peak + " is confirmed"
 }
 
 func cpuAmount(cpu scenarios.MilliCPU) string { return trial.CPU.Text(int64(cpu)) }
 
-// envelopeGrid is the answer: a row for each rate, and one for today.
-func envelopeGrid(e envelope.Envelope) grid {
-	g := grid{Head: []string{"For", "Pods", "CPU", "Memory", "A month", "Handles", "Known by", "1 Pod less", "1 zone less", "Gives way first"}}
+// addEnvelope adds the result of envelope.
+func addEnvelope(d *document.Document, r Run) {
+	e := *r.Envelope
+	result, _ := r.ended()
+	d.Why, d.Tables = []string{sentence(result.Why)}, []document.Table{choicesTable(e, false)}
+	d.Facts = []string{envelopeCost(e)}
+	trust := []string{proofText(e)}
+	if e.Ceiling != nil {
+		d.Facts = append(d.Facts, ceilingText(e))
+	} else {
+		trust = append(trust, ceilingText(e))
+	}
+	if drifted(e) {
+		d.Warn(driftText(e) + " Measure again on a quiet machine.")
+	} else {
+		trust = append(trust, driftText(e))
+	}
+	for _, c := range result.Autoscalers {
+		d.Facts = append(d.Facts, "Change this too: "+shortKind(ChangeText(c))+".")
+	}
+	if e.ScaledBy != "" && e.Trial > 0 {
+		d.Facts = append(d.Facts, fmt.Sprintf("%s sets the replicas, so apply changes only the size of the Pods.", shortKind(e.ScaledBy)))
+	}
+	d.Detail(document.Section{Title: "What each choice handles", Tables: []document.Table{choicesTable(e, true)}})
+	d.Detail(document.Section{Title: "How far to trust it", Lines: append(trust, envelopeGaps(r)...)})
+	d.Detail(document.Section{Title: "What was measured", Tables: measuredGrids(e)})
+	d.Detail(document.Section{Title: "YAML", Code: append(pasted(r), autoscalers(r)...)})
+}
+
+// envelopeCost is empty unless the peak has a confirmed choice, and both prices are known.
+func envelopeCost(e envelope.Envelope) string {
+	c := e.AtPeak().Choice
+	if e.Judgement != trial.Pass || c == nil || c.Price == nil || e.Today == nil || e.Today.Price == nil {
+		return ""
+	}
+	if more := *c.Price - *e.Today.Price; more > 0 {
+		return fmt.Sprintf("These Pods cost %s a month more than those of today.", money(more, e.Prices))
+	}
+	return fmt.Sprintf("These Pods save %s a month.", money(*e.Today.Price-*c.Price, e.Prices))
+}
+
+// choicesTable is the answer: a row for each rate, and one for today. The other table, of limits, has what each of them handles.
+func choicesTable(e envelope.Envelope, limits bool) document.Table {
+	t := document.Table{Head: []string{"For", "Pods", "CPU", "Memory", "A month", "Evidence", "If a Pod fails", fmt.Sprintf("If 1 of %d zones fails", e.Plan.Zones)}}
+	if limits {
+		t.Head = []string{"For", "Handles", "Bottleneck"}
+	}
 	add := func(name string, c *envelope.Choice, soaked bool) {
 		if c == nil {
-			g.Rows = append(g.Rows, append([]string{name}, slices.Repeat([]string{"–"}, len(g.Head)-1)...))
+			t.Add(append([]string{name}, slices.Repeat([]string{noFigure}, len(t.Head)-1)...)...)
 			return
 		}
-		price, handles, known, first := "–", "–", notMeasured, "–"
+		price, handles, evidence, bottleneck := noFigure, noFigure, notMeasured, noFigure
 		if c.Price != nil {
 			price = money(*c.Price, e.Prices)
 		}
 		if c.Capacity != nil {
-			handles, known, first = rateAtLeast(*c.Capacity, c.Cause), knownBy(c.Measured), Clean(c.Text())
+			handles, evidence, bottleneck = rateAtLeast(*c.Capacity, c.Cause), knownBy(c.Measured), Clean(c.Text())
 		}
 		if soaked {
-			known = "a soak"
+			evidence = "soak passed"
 		}
-		g.Rows = append(g.Rows, []string{name, fmt.Sprint(c.Replicas), cpuAmount(c.CPU), trial.Memory.Text(int64(c.Memory)), price, handles, known,
-			holdsText(c.OneLess), holdsText(c.ZoneLess), first})
+		if limits {
+			t.Add(name, handles, bottleneck)
+			return
+		}
+		t.Add(name, fmt.Sprint(c.Replicas), cpuAmount(c.CPU), trial.Memory.Text(int64(c.Memory)), price, evidence, holdsText(c.OneLess), holdsText(c.ZoneLess))
+		if soaked {
+			t.Mark(5, document.Good)
+		}
 	}
 	for _, row := range e.Rows {
 		add(units.Rate(row.Hits), row.Choice, row.Hits == e.Plan.Peak && e.Trial > 0)
@@ -55,14 +106,38 @@ func envelopeGrid(e envelope.Envelope) grid {
 	if e.Today != nil {
 		add("today", e.Today, false)
 	}
-	return g
+	return t
+}
+
+// envelopeGaps say why a row is empty, and what the figures assume.
+func envelopeGaps(r Run) (all []string) {
+	e := *r.Envelope
+	for _, row := range e.Rows {
+		if row.Choice == nil {
+			all = append(all, fmt.Sprintf("No answer for %s: %s.", units.Rate(row.Hits), row.Why))
+		}
+	}
+	for _, p := range e.Points() {
+		if p.GaveWay == envelope.MachineGaveWay || p.GaveWay == capacity.GeneratorGaveWay {
+			all = append(all, fmt.Sprintf("At %s the bottleneck was %s, so the service may handle more.", p.Shape, p.Text()))
+		}
+	}
+	for _, s := range e.Skipped {
+		all = append(all, fmt.Sprintf("%s was not measured: %s.", s.Shape, s.Why))
+	}
+	all = append(all, fmt.Sprintf("Each choice handles %s more than its rate, and has %s more memory than it used.",
+		units.Percent((1+e.Plan.Headroom)*e.RateFactor-1), units.Percent((1+r.Goal.Tuning.Headroom.Memory)*e.MemoryFactor-1)))
+	if len(r.Goal.Before) > 1 {
+		all = append(all, fmt.Sprintf("CPU and memory are those of container %s; the price has the others too.", e.Plan.Container))
+	}
+	return all
 }
 
 func knownBy(measured bool) string {
 	if measured {
-		return "trials"
+		return "measured"
 	}
-	return "computing"
+	return "interpolated"
 }
 
 func rateAtLeast(hits float64, cause envelope.Cause) string {
@@ -80,37 +155,6 @@ func holdsText(holds *bool) string {
 		return "holds"
 	}
 	return "fails"
-}
-
-// envelopeSentences say what the table does not: why a row is empty, where more Pods stop helping, and how far to trust the rest.
-func envelopeSentences(r Run) []string {
-	e := *r.Envelope
-	all := []string{ceilingText(e), proofText(e), driftText(e)}
-	for _, row := range e.Rows {
-		if row.Choice == nil {
-			all = append(all, fmt.Sprintf("No answer for %s: %s.", units.Rate(row.Hits), Clean(row.Why)))
-		}
-	}
-	for _, p := range e.Points() {
-		if p.GaveWay == envelope.MachineGaveWay || p.GaveWay == capacity.GeneratorGaveWay {
-			all = append(all, fmt.Sprintf("At %s %s gave way, not the service: it may handle more.", p.Shape, p.Text()))
-		}
-	}
-	for _, s := range e.Skipped {
-		all = append(all, fmt.Sprintf("%s was not measured: %s.", s.Shape, Clean(s.Why)))
-	}
-	all = append(all, fmt.Sprintf("Each point handles %s more than its rate, and has %s more memory than it used. A zone is one of %d.",
-		units.Percent((1+e.Plan.Headroom)*e.RateFactor-1), units.Percent((1+r.Goal.Tuning.Headroom.Memory)*e.MemoryFactor-1), e.Plan.Zones))
-	if len(r.Goal.Before) > 1 {
-		all = append(all, fmt.Sprintf("CPU and memory are those of container %s; the price has the others too.", Clean(e.Plan.Container)))
-	}
-	if e.ScaledBy != "" && e.Trial > 0 {
-		all = append(all, fmt.Sprintf("The replicas are up to %s, so -o patch and apply leave them alone.", Clean(e.ScaledBy)))
-	}
-	if !e.Ended {
-		all = append(all, "The run has not ended: the same command with --resume continues it.")
-	}
-	return all
 }
 
 func ceilingText(e envelope.Envelope) string {
@@ -144,7 +188,7 @@ func proofText(e envelope.Envelope) string {
 	text += ": an error of " + signedShare(*p.Error)
 	switch {
 	case *p.Error > 0 && p.AtLeast():
-		text += ", but " + p.Text() + " gave way first"
+		text += ", but the bottleneck was " + p.Text()
 	case *p.Error > 0:
 		text += ", above the true capacity, so all computed rates were lowered by as much"
 	}
@@ -165,6 +209,10 @@ func proofText(e envelope.Envelope) string {
 // largeDrift is more than one step of a search, which is 10%.
 const largeDrift = 0.15
 
+func drifted(e envelope.Envelope) bool {
+	return e.Drift != nil && (e.Drift.Change == nil || math.Abs(*e.Drift.Change) > largeDrift)
+}
+
 func driftText(e envelope.Envelope) string {
 	d := e.Drift
 	switch {
@@ -174,7 +222,7 @@ func driftText(e envelope.Envelope) string {
 		return fmt.Sprintf("Drift: %s passed %s at first, and no rate at the end. Do not trust these figures.", d.Shape, units.Rate(d.First))
 	}
 	text := fmt.Sprintf("Drift: %s passed %s at first and %s at the end, %s.", d.Shape, units.Rate(d.First), units.Rate(*d.Hits), signedShare(*d.Change))
-	if math.Abs(*d.Change) > largeDrift {
+	if drifted(e) {
 		text += " The machine or a dependency changed during the run, and every figure may be off by as much."
 	}
 	return text
@@ -188,8 +236,8 @@ func signedShare(ratio float64) string {
 }
 
 // pointsGrid has the measured points. one is the Pod that they are compared with; nil: none.
-func pointsGrid(points []envelope.Point, one *envelope.Point) grid {
-	g := grid{Head: []string{"Pods", "Passed", "Failed", "Per core", "Memory used", "Gave way"}}
+func pointsGrid(points []envelope.Point, one *envelope.Point) document.Table {
+	g := document.Table{Head: []string{"Pods", "Passed", "Failed", "Per core", "Memory used", "Bottleneck"}}
 	if one != nil {
 		g.Head[3] = "Of the ideal"
 	}
@@ -216,7 +264,7 @@ func pointsGrid(points []envelope.Point, one *envelope.Point) grid {
 }
 
 // measuredGrids are those of one Pod and of several, if they were measured.
-func measuredGrids(e envelope.Envelope) (all []grid) {
+func measuredGrids(e envelope.Envelope) (all []document.Table) {
 	if len(e.Sizes) > 0 {
 		all = append(all, pointsGrid(e.Sizes, nil))
 	}
@@ -224,41 +272,6 @@ func measuredGrids(e envelope.Envelope) (all []grid) {
 		all = append(all, pointsGrid(e.Scaling, &e.Scaling[0]))
 	}
 	return all
-}
-
-func envelopeText(b *strings.Builder, r Run, style Style) {
-	result, _ := r.ended()
-	b.WriteString(sentence(Clean(result.Why)) + "\n\n" + envelopeGrid(*r.Envelope).terminal(style) + "\n")
-	for _, line := range envelopeSentences(r) {
-		b.WriteString(line + "\n")
-	}
-	for _, g := range measuredGrids(*r.Envelope) {
-		b.WriteString("\n" + g.terminal(style))
-	}
-	if text := manifest(r); text != "" {
-		b.WriteString("\n" + text)
-	}
-	if r.Compat != nil {
-		b.WriteString("\n")
-		compatText(b, *r.Compat, style)
-	}
-	warningsText(b, r, style)
-}
-
-func envelopeMarkdown(b *strings.Builder, r Run) {
-	result, _ := r.ended()
-	fmt.Fprintf(b, "## %s: %s\n\n", markdown(title(r)), markdown(headline(r)))
-	simulatedMarkdown(b, r)
-	fmt.Fprintf(b, "%s\n\n%s\n", markdown(sentence(result.Why)), envelopeGrid(*r.Envelope).markdown())
-	for _, line := range envelopeSentences(r) {
-		fmt.Fprintf(b, "- %s\n", markdown(line))
-	}
-	for _, g := range measuredGrids(*r.Envelope) {
-		b.WriteString("\n" + g.markdown())
-	}
-	compatMarkdown(b, r)
-	circumstances(b, r)
-	warningsMarkdown(b, r)
 }
 
 // envelopeStep is like "3 × 500m at 240/s".

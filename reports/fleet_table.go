@@ -1,15 +1,14 @@
 package reports
 
 import (
-	"cmp"
 	"fmt"
-	"html/template"
 	"io"
 	"maps"
 	"math"
 	"slices"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -18,34 +17,36 @@ import (
 const fleetLegend = "Amounts are CPU and memory of one replica; Tested has the requests that passed. Used is one reading of the busiest live replica, not its peak. " +
 	"Money is for a month and all replicas."
 
-// fleetLine is a row as people read it. Link is empty if the workload has no report.
-type fleetLine struct {
-	Workload, Result, Tone, Why, Link string
-	Amounts                           []string
+func fleetDocument(f Fleet) document.Document {
+	d := document.Document{Verdict: fleetHeadline(f), Tone: toneOf(f.Judgement()), Extent: fleetTime(f), Tables: []document.Table{fleetTable(f)},
+		Facts: []string{fleetSaving(f)}}
+	if slices.ContainsFunc(f.Rows, func(r FleetRow) bool { return r.Simulated }) {
+		d.Banner = simulatedText
+	}
+	for _, u := range f.Unread {
+		d.Facts = append(d.Facts, "Not read: "+u)
+	}
+	d.Warn(fleetReasons(f)...)
+	return d
 }
 
-func fleetHead() []string {
-	return []string{"Replicas", "Requested", "Used", "VPA", "Tested", "Not used", "Saves"}
-}
-
-func fleetLines(f Fleet) []fleetLine {
-	var all []fleetLine
+// fleetTable links to the report of each workload, from the fleet's folder.
+func fleetTable(f Fleet) document.Table {
+	t := document.Table{Head: []string{"Workload", "Replicas", "Requested", "Used", "VPA", "Tested", "Not used", "Saves", "Result"}, Amounts: true, Note: fleetLegend}
 	for _, r := range f.Rows {
 		requested, tested := r.settings()
 		if !slices.ContainsFunc(r.Containers, func(c FleetContainer) bool { return c.Tested != nil }) {
 			tested = nil
 		}
-		line := fleetLine{Workload: r.Workload(), Result: f.word(r.State), Tone: r.State.tone(), Why: Clean(r.Why), Amounts: []string{
-			fmt.Sprint(r.Replicas), podRequests(requested),
+		t.Add(r.Workload(), fmt.Sprint(r.Replicas), podRequests(requested),
 			podSum(r, func(c FleetContainer) (*scenarios.MilliCPU, *scenarios.Bytes) { return c.UsedCPU, c.UsedMemory }),
 			podSum(r, func(c FleetContainer) (*scenarios.MilliCPU, *scenarios.Bytes) { return c.VPACPU, c.VPAMemory }),
-			podRequests(tested), signedMoney(r.Spare, r.Prices), signedMoney(r.Saving, r.Prices)}}
-		if r.Reported {
-			line.Link = "./" + r.Runs + "/report.html"
+			podRequests(tested), Clean(signedMoney(r.Spare, r.Prices)), Clean(signedMoney(r.Saving, r.Prices)), f.word(r.State))
+		if t.Mark(len(t.Head)-1, r.State.tone()); r.Reported {
+			t.Link(0, "./"+r.Runs+"/report.html")
 		}
-		all = append(all, line)
 	}
-	return all
+	return t
 }
 
 // noFigure stands in a cell whose figure is not known.
@@ -114,8 +115,8 @@ func (f Fleet) word(s FleetState) string {
 	return "passed"
 }
 
-func (s FleetState) tone() string {
-	return cmp.Or(map[FleetState]string{FleetPassed: "good", FleetFailed: "bad", FleetError: "bad"}[s], "doubt")
+func (s FleetState) tone() document.Role {
+	return toneOf(map[FleetState]trial.Judgement{FleetPassed: trial.Pass, FleetFailed: trial.Fail, FleetError: trial.Fail}[s])
 }
 
 // fleetHeadline is like "5 workloads: 3 confirmed, 2 not tested".
@@ -151,33 +152,11 @@ func fleetSaving(f Fleet) string {
 	return strings.Join(all, " ")
 }
 
-func fleetWarnings(f Fleet) []string {
-	var all []string
-	if slices.ContainsFunc(f.Rows, func(r FleetRow) bool { return r.Simulated }) {
-		all = append(all, simulatedText)
-	}
-	for _, u := range f.Unread {
-		all = append(all, "Not read: "+Clean(u))
-	}
-	return all
-}
-
 func fleetTime(f Fleet) string {
 	if f.Budget == 0 {
 		return units.Time(f.Spent)
 	}
 	return fmt.Sprintf("%s of a budget of %s", units.Time(f.Spent), units.Time(f.Budget))
-}
-
-func fleetGrid(f Fleet) grid {
-	g := grid{Head: slices.Concat([]string{"Workload"}, fleetHead(), []string{"Result"}), Class: "amounts"}
-	for _, line := range fleetLines(f) {
-		for i := range line.Amounts {
-			line.Amounts[i] = Clean(line.Amounts[i]) // a currency is the user's text
-		}
-		g.Rows = append(g.Rows, slices.Concat([]string{line.Workload}, line.Amounts, []string{line.Result}))
-	}
-	return g
 }
 
 // fleetReasons say why each workload that is not finished with a pass is not.
@@ -193,44 +172,13 @@ func fleetReasons(f Fleet) []string {
 
 // FleetText writes a fleet for a terminal.
 func FleetText(w io.Writer, f Fleet, style Style) error {
-	var b strings.Builder
-	fmt.Fprintf(&b, "%s · %s\n\n%s%s\n", style.apply(Strong, fleetHeadline(f)), fleetTime(f), fleetGrid(f).terminal(style), style.apply(Faint, fleetLegend))
-	if text := fleetSaving(f); text != "" {
-		b.WriteString("\n" + text + "\n")
-	}
-	if lines := append(fleetReasons(f), fleetWarnings(f)...); len(lines) > 0 {
-		b.WriteString("\n" + strings.Join(lines, "\n") + "\n")
-	}
-	_, err := io.WriteString(w, b.String())
-	return err
+	return write(w, fleetDocument(f).Text(style.inner()))
 }
 
 // FleetMarkdown writes a fleet for an issue, or the summary of a pipeline.
-func FleetMarkdown(w io.Writer, f Fleet) error {
-	var b strings.Builder
-	fmt.Fprintf(&b, "## %s\n\n%s\n%s\n\n", markdown(fleetHeadline(f)), fleetGrid(f).markdown(), markdown(strings.TrimSpace(fleetSaving(f)+" "+fleetLegend)))
-	for _, line := range append(fleetReasons(f), fleetWarnings(f)...) {
-		b.WriteString("- " + markdown(line) + "\n")
-	}
-	_, err := io.WriteString(w, b.String())
-	return err
-}
+func FleetMarkdown(w io.Writer, f Fleet) error { return write(w, fleetDocument(f).Markdown()) }
 
 // FleetHTML writes a page that needs no script and no network. Its links lead to the report of each workload, from the fleet's folder.
 func FleetHTML(w io.Writer, f Fleet) error {
-	t, err := template.ParseFS(assets, "page/*.html")
-	if err != nil {
-		return fmt.Errorf("render the fleet: %w", err)
-	}
-	assets, err := inline()
-	if err != nil {
-		return fmt.Errorf("render the fleet: %w", err)
-	}
-	return t.ExecuteTemplate(w, "fleet.html", struct {
-		inlined
-		Title, Subtitle, Headline, Tone, Saving, Legend string
-		Warnings, Head                                  []string
-		Lines                                           []fleetLine
-	}{assets, "Fleet " + f.Command, f.Started.UTC().Format(dateFormat) + " · " + fleetTime(f), fleetHeadline(f), tone(f.Judgement()), fleetSaving(f), fleetLegend,
-		fleetWarnings(f), fleetHead(), fleetLines(f)})
+	return writePlainPage(w, "Fleet "+f.Command, f.Started.UTC().Format(dateFormat)+" · "+fleetTime(f), fleetDocument(f))
 }

@@ -124,10 +124,13 @@ func TestFormats(t *testing.T) {
 
 func TestMarkdownKeepsItsTables(t *testing.T) {
 	for _, r := range []Run{hostileRun(), hostileCheck()} {
+		before := 0
 		for _, line := range strings.Split(unfenced(string(render(t, Markdown, r))), "\n") {
-			if n := strings.Count(line, "|"); n != 0 && n != 8 && n != 5 {
-				t.Errorf("%d bars in %q", n, line)
+			bars := strings.Count(line, "|")
+			if bars > 0 && (!strings.HasPrefix(line, "| ") || before > 0 && bars != before) {
+				t.Errorf("%d bars in %q, and %d in the line before", bars, line, before)
 			}
+			before = bars
 			if strings.Contains(line, "::") || strings.Contains(line, "<img") {
 				t.Errorf("markup or a workflow command in %q", line)
 			}
@@ -243,7 +246,7 @@ func TestOutcomeIsNeverPassedInDoubt(t *testing.T) {
 		trial.Unexplained: "bad", trial.Interrupted: "doubt", trial.BudgetSpent: "doubt", trial.Outcome("of a later version"): "doubt"} {
 		r := fixtureRun()
 		r.Result.Result.Outcome, r.Result.Result.Verified = outcome, false
-		if got := outcomeTone(r); got != want {
+		if got := outcomeTone(r).String(); got != want {
 			t.Errorf("%s is %s, want %s", outcome, got, want)
 		}
 	}

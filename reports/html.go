@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"embed"
 	"encoding/base64"
@@ -10,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -82,30 +84,15 @@ func hash(text string) string {
 type page struct {
 	inlined
 	Title, Subtitle string
-	Headline, Why   string
-	// Deciding are the trials that the headline rests on.
+	Document        document.Document
+	// Deciding are the trials that the verdict rests on.
 	Deciding []link
-	// Tone is good, bad or doubt.
-	Tone      string
-	Simulated string
 	// Live is nil in a saved report.
-	Live     *liveView
-	Facts    []fact
-	Warnings []string
-	Cards    []card
-	Saved    string
-	Advice   []string
-	// Set is what belongs to the recommended values, Conflicts the errors that remain with them.
-	Set, Conflicts []string
-	// Known is what a capacity says beside Why, a sentence each; its figures then come before the trials.
-	Known   []string
-	Answers grid
-	// Apply has what the user copies to apply the recommended settings.
-	Apply []fact
-	// Findings, Differences and the trials compared are empty for a search.
-	Findings    []findingView
-	Differences grid
-	Compared    []link
+	Live *liveView
+	// Usage is the picture beside the verdict: CPU and memory.
+	Usage []drawing
+	// Capacity puts the figures of the load before the trials.
+	Capacity bool
 	// Unchanged says that the limits in force were tested; empty for a search.
 	Unchanged string
 	// Charts over all trials.
@@ -140,7 +127,7 @@ type figure struct {
 	Title, Sentence string
 	// Trials is empty for a chart of one trial.
 	Trials []link
-	Table  grid
+	Table  document.Table
 }
 
 // failure is a trial that failed, or in which something was killed.
@@ -155,20 +142,16 @@ func newPage(r Run) (page, error) {
 	if err != nil {
 		return page{}, err
 	}
-	result, _ := r.ended()
-	p := page{
-		inlined: assets, Title: title(r), Subtitle: subtitle(r), Headline: headline(r), Why: sentence(result.Why),
-		Tone: outcomeTone(r), Facts: append(facts(r), surroundingFacts(r)...), Warnings: warnings(r), Cards: cards(r), Saved: saved(r), Advice: advices(r),
-		Set: setLines(r), Conflicts: conflicts(r), Answers: answerGrid(r), Apply: applications(r), Failures: failures(r), Setting: setting(r), Compat: newCompatView(r.Compat),
-	}
-	if t, ok := deciding(r); ok {
-		p.Deciding = []link{linkTo(t)}
+	r.Saved = Saved{Folder: "."} // a page is read later, when another run may be the latest
+	p := page{inlined: assets, Title: title(r), Subtitle: subtitle(r), Document: documentOf(r), Usage: usageDrawings(r),
+		Failures: failures(r), Setting: setting(r), Compat: newCompatView(r.Compat)}
+	for i, step := range p.Document.Next {
+		if step.Command != "" && r.Next == nil {
+			p.Document.Next[i].Command += "   # in the folder of this page"
+		}
 	}
 	if r.Check != nil {
-		p.addCheck(r)
-	}
-	if r.Simulated {
-		p.Simulated = simulatedText
+		p.Deciding, p.Unchanged = links(r, restsOn(r)...), "All trials ran at the current requests and limits: a check does not change them."
 	}
 	var data pageData
 	if r.searches() {
@@ -178,7 +161,7 @@ func newPage(r Run) (page, error) {
 	case r.Envelope != nil:
 		p.addEnvelope(r)
 	case r.Capacity != nil:
-		p.addCapacity(r)
+		p.Capacity, p.Unchanged = true, "All rates were tested at the current requests and limits."
 		p.Ramp, data.Ramp = capacityFigures(r)
 	default:
 		p.Ramp, data.Ramp = ramp(r)
@@ -216,12 +199,15 @@ func subtitle(r Run) string {
 	if r.File.Workload.Kind != "" {
 		parts = append(parts, fmt.Sprintf("%s workload", r.File.Workload.Kind))
 	}
-	switch n := r.Goal.Replicas; {
+	switch n := cmp.Or(r.Goal.Pods, r.Goal.Replicas); {
 	case r.Envelope != nil:
 	case n == 1:
 		parts = append(parts, "1 replica")
 	case n > 1:
 		parts = append(parts, fmt.Sprintf("%d replicas", n))
+	}
+	if len(r.Trials) > 0 {
+		parts = append(parts, extent(r))
 	}
 	if !r.Started.IsZero() {
 		parts = append(parts, r.Started.UTC().Format(dateFormat))
@@ -229,48 +215,7 @@ func subtitle(r Run) string {
 	return strings.Join(parts, " · ")
 }
 
-// outcomeTone is good if the limits can be used, bad if none can pass, doubt if that is not known.
-func outcomeTone(r Run) string {
-	result, _ := r.ended()
-	switch {
-	case r.Check != nil:
-		return tone(r.Check.Judgement)
-	case r.Capacity != nil:
-		return tone(r.Capacity.Judgement)
-	case result.Breaks():
-		return "bad"
-	case result.Verified:
-		return "good"
-	case result.Outcome == trial.Infeasible, result.Outcome == trial.Unexplained:
-		return "bad"
-	}
-	return "doubt"
-}
-
-func tone(j trial.Judgement) string {
-	switch j {
-	case trial.Pass:
-		return "good"
-	case trial.Fail:
-		return "bad"
-	}
-	return "doubt"
-}
-
-func facts(r Run) []fact {
-	all := []fact{
-		{"Trials", fmt.Sprint(len(r.Trials)), ""},
-		{"Time", units.Time(r.elapsed()), ""},
-	}
-	result, _ := r.ended()
-	if result.Settings != nil && !result.Verified {
-		all = append(all, fact{"Confirmed", "no", "no soak on fresh replicas passed at exactly these values"})
-	}
-	if result.Covered != "" {
-		all = append(all, fact{"Confirmed", "yes", "tested with " + result.Covered}, fact{"Not tested", "", result.NotCovered})
-	}
-	return all
-}
+func tone(j trial.Judgement) string { return toneOf(j).String() }
 
 func failures(r Run) []failure {
 	var all []failure
@@ -297,12 +242,8 @@ func setting(r Run) []fact {
 	if m.Kernel != "" {
 		all = append(all, fact{"Kernel", m.Kernel, fmt.Sprintf("cgroup v%d", m.Cgroup)})
 	}
-	var slos []string
-	for _, s := range r.File.SLOs {
-		slos = append(slos, s.Text)
-	}
-	if len(slos) > 0 {
-		all = append(all, fact{"SLOs", strings.Join(slos, ", "), ""})
+	if slos := sloTexts(r); slos != "" {
+		all = append(all, fact{"SLOs", slos, ""})
 	}
 	for _, s := range r.File.Scenarios {
 		all = append(all, fact{"Scenario " + s.Name, fmt.Sprintf("%s, up to %s for %s", s.Kind, units.Rate(s.PeakRate()), units.Time(s.Duration())),
@@ -327,16 +268,6 @@ func clock(d time.Duration) string {
 	return fmt.Sprintf("%d:%02d", s/60, s%60)
 }
 
-// card is the answer for one limit.
-type card struct {
-	Container, Name, Value, Change string
-	Was, Need, Request             string
-	Failed                         string
-	FailedTrial                    []link
-	Evidence                       []link
-	Reason                         string
-}
-
 // links skips trials that do not exist.
 func links(r Run, numbers ...int) []link {
 	var all []link
@@ -348,44 +279,18 @@ func links(r Run, numbers ...int) []link {
 	return all
 }
 
-// cards has the searched limits, each with its request; none if the search found nothing.
-func cards(r Run) []card {
-	answers := Answers(r)
-	var all []card
-	for i, a := range answers {
-		if a.Recommended == nil || !a.Searched {
-			continue
-		}
-		c := card{Container: a.Container, Name: a.name(), Value: a.Resource.Text(*a.Recommended), Change: a.change(), Was: a.Resource.Text(a.Before),
-			Request: answers[i-1].Reason, Failed: a.failed(), Evidence: links(r, a.Trials...), Reason: a.Reason}
-		if a.Need != nil {
-			c.Need = a.Resource.Text(*a.Need)
-		}
-		if request := answers[i-1]; a.Resource == trial.CPU && request.Recommended != nil && *a.Recommended != *request.Recommended { // tested as a limit, recommended as a request
-			c.Name, c.Value, c.Change, c.Was = request.name(), a.Resource.Text(*request.Recommended), request.change(), a.Resource.Text(request.Before)
-			c.Reason = "CPU limit " + a.Resource.Text(*a.Recommended) + ": " + c.Reason
-		}
-		if b := a.worst(); b != nil {
-			c.FailedTrial = links(r, b.Trial)
-		}
-		all = append(all, c)
+// writePlainPage writes a page that has a document and no charts.
+func writePlainPage(w io.Writer, title, subtitle string, d document.Document) error {
+	p := page{Title: title, Subtitle: subtitle, Document: d}
+	t, err := template.ParseFS(assets, "page/*.html")
+	if err == nil {
+		p.inlined, err = inline()
 	}
-	return all
-}
-
-// applications are ways to apply the recommended settings; none if nothing was found, or if a model was measured.
-func applications(r Run) []fact {
-	text := manifest(r)
-	if text == "" {
-		return nil
+	if err == nil {
+		err = t.ExecuteTemplate(w, "plain.html", p)
 	}
-	all := []fact{{Label: "For your manifest", Value: text}}
-	result, _ := r.ended()
-	for _, c := range result.Autoscalers {
-		all = append(all, fact{Label: "And for " + Clean(c.Kind+" "+c.Name), Value: c.Patch})
+	if err != nil {
+		return fmt.Errorf("render the page %q: %w", title, err)
 	}
-	if command, err := Kubectl(r); err == nil {
-		all = append(all, fact{Label: "Or as a command", Value: command})
-	}
-	return all
+	return nil
 }

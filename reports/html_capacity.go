@@ -7,15 +7,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/sizing/capacity"
 )
 
-func (p *page) addCapacity(r Run) {
-	if why := capacityWhy(r); len(why) > 0 {
-		p.Why, p.Known = why[0], append(why[1:], capacityNotes(r)...)
-	}
-	p.Unchanged = "All rates were tested at the current requests and limits."
-	p.Apply = autoscalers(r)
-	p.Deciding = links(r, r.Capacity.Trial)
-}
-
 // capacityFigures are the curves of throughput and response time over the rate.
 func capacityFigures(r Run) ([]figure, rampData) {
 	c := *r.Capacity
@@ -35,7 +26,7 @@ func capacityFigures(r Run) ([]figure, rampData) {
 		sentence = fmt.Sprintf("One Pod holds %s, and fails at %s.", units.Rate(*c.Hits), units.Rate(*c.Breaks))
 	}
 	d.Trials = []rampLine{line}
-	table := capacityGrid(r)
+	table := ratesTable(c.Points)
 	return []figure{
 		{Kind: "ramp-throughput", Title: "Answered over offered hits per second", Sentence: sentence, Trials: links(r, numbers...), Table: table},
 		{Kind: "ramp-response", Title: "p50 and p99 over offered hits per second", Sentence: capacityLatency(c), Trials: links(r, numbers...), Table: table},

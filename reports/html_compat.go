@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -25,7 +26,7 @@ type compatView struct {
 	// Together is the verdict on the trial with the autoscalers; empty if none was run.
 	Together string
 	Tone     string
-	Checks   grid
+	Checks   document.Table
 	// InForce are the suggested autoscalers of that trial; empty: it ran beside the existing ones.
 	InForce    []copyable
 	Trajectory []figure
@@ -126,7 +127,7 @@ func besideFigures(x autoscaling.Coexistence) ([]figure, besideData) {
 	if len(t.Points) == 0 {
 		return nil, d
 	}
-	replicas := grid{Head: []string{"Time", "Offered", "Replicas wanted", "Replicas ready", "Requests"}}
+	replicas := document.Table{Head: []string{"Time", "Offered", "Replicas wanted", "Replicas ready", "Requests"}}
 	for _, p := range t.Points {
 		d.T, d.Offered = append(d.T, p.At.Seconds()), append(d.Offered, p.Offered)
 		d.Desired, d.Ready = append(d.Desired, float64(p.Desired)), append(d.Ready, float64(p.Ready))
@@ -153,7 +154,7 @@ func requestFigure(t autoscaling.Trajectory, c trial.ContainerSettings, r trial.
 	}
 	name := Clean(c.Container) + " " + string(r) + " request"
 	d = requestData{Unit: map[trial.Resource]string{trial.CPU: "m", trial.Memory: "Mi"}[r], Recommended: inChartUnit(r, want)}
-	f = figure{Kind: "beside-request", Key: fmt.Sprint(index), Title: name + " of its Pods", Table: grid{Head: []string{"Time", "Least", "Most", "Recommended"}}}
+	f = figure{Kind: "beside-request", Key: fmt.Sprint(index), Title: name + " of its Pods", Table: document.Table{Head: []string{"Time", "Least", "Most", "Recommended"}}}
 	lowest, highest := int64(math.MaxInt64), int64(-1)
 	for _, p := range t.Points {
 		least, most := int64(math.MaxInt64), int64(-1)

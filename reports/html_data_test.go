@@ -72,7 +72,7 @@ func TestKnee(t *testing.T) {
 	run := fixtureRun()
 	for number, want := range map[int]string{
 		1: "Trial 1 kept up with the whole load, 200/s at the end.",
-		5: "In trial 5 it keeps up until somewhere between 150 and 200 hits/s: 93% of the offered rate ok, p99 261 ms after 47 ms, throttled in 98% of periods.",
+		5: "In trial 5 it keeps up until somewhere between 150/s and 200/s: 93% of the offered rate ok, p99 261 ms after 47 ms, throttled in 98% of periods.",
 	} {
 		tr, _ := run.trial(number)
 		if got := knee(tr); got != want {

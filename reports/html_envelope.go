@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/sizing/envelope"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -12,8 +13,6 @@ import (
 
 // envelopeView is the answer and its charts.
 type envelopeView struct {
-	Table     grid
-	Sentences []string
 	// Map is nil before the first point is measured.
 	Map    *drawing
 	Curves []drawing
@@ -21,10 +20,8 @@ type envelopeView struct {
 
 func (p *page) addEnvelope(r Run) {
 	e := *r.Envelope
-	p.Envelope = &envelopeView{Table: envelopeGrid(e), Sentences: envelopeSentences(r)}
+	p.Envelope = &envelopeView{}
 	p.Unchanged = "From point to point one thing changes: first the CPU of one Pod, and then the number of Pods."
-	p.Cards, p.Answers, p.Deciding = nil, grid{}, links(r, e.Trial)
-	p.Apply = append(p.Apply, autoscalers(r)...)
 	if len(e.Sizes) == 0 {
 		return
 	}
@@ -155,8 +152,8 @@ func (d *drawing) addEqualRate(known []envelope.Estimate, rate float64, x, y axi
 	d.label("rate", xy[0], xy[1]-12, units.Rate(rate))
 }
 
-func mapGrid(e envelope.Envelope) grid {
-	g := grid{Head: []string{"Replicas"}, Class: "amounts"}
+func mapGrid(e envelope.Envelope) document.Table {
+	g := document.Table{Head: []string{"Replicas"}, Amounts: true}
 	most := 1
 	for _, p := range e.Points() {
 		most = max(most, p.Replicas)

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -156,16 +157,16 @@ func sampled(seconds []trial.Second) []trial.Second {
 	return all
 }
 
-func hitsTable(o trial.Observation) grid {
-	g := grid{Head: []string{"Time", "Offered", "Throughput", "Failed"}, Class: "amounts"}
+func hitsTable(o trial.Observation) document.Table {
+	g := document.Table{Head: []string{"Time", "Offered", "Throughput", "Failed"}, Amounts: true}
 	for _, s := range sampled(o.Seconds) {
 		g.Rows = append(g.Rows, []string{clock(s.At), units.Rate(s.Offered), units.Rate(s.Throughput), fmt.Sprint(s.Failed)})
 	}
 	return g
 }
 
-func responseTable(o trial.Observation) grid {
-	g := grid{Head: []string{"Time", "p50", "p99"}, Class: "amounts"}
+func responseTable(o trial.Observation) document.Table {
+	g := document.Table{Head: []string{"Time", "p50", "p99"}, Amounts: true}
 	for _, s := range sampled(o.Seconds) {
 		g.Rows = append(g.Rows, []string{clock(s.At), orNone(s.P50), orNone(s.P99)})
 	}
@@ -181,8 +182,8 @@ func orNone(d *time.Duration) string {
 }
 
 // containerTable has one column per replica that the chart shows.
-func containerTable(o trial.Observation, container, what string, cell func(trial.ContainerSecond) string) grid {
-	g := grid{Head: []string{"Time"}, Class: "amounts"}
+func containerTable(o trial.Observation, container, what string, cell func(trial.ContainerSecond) string) document.Table {
+	g := document.Table{Head: []string{"Time"}, Amounts: true}
 	indices := shown(o, container)
 	for _, i := range indices {
 		g.Head = append(g.Head, fmt.Sprintf("%s, replica %d", what, o.Containers[i].Replica))
@@ -360,8 +361,8 @@ func skewFigures(t trial.Trial) []figure {
 }
 
 // skew shows how unevenly the replicas were used.
-func skew(t trial.Trial) grid {
-	g := grid{Head: []string{"", "Least", "Mean", "Largest", "Largest over mean"}, Class: "amounts"}
+func skew(t trial.Trial) document.Table {
+	g := document.Table{Head: []string{"", "Least", "Mean", "Largest", "Largest over mean"}, Amounts: true}
 	for _, f := range replicaFigures(t) {
 		g.Rows = append(g.Rows, skewRow(f.name, f.values, f.print))
 	}

@@ -6,6 +6,7 @@ import (
 	"html/template"
 	"io"
 
+	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -28,7 +29,7 @@ func HTMLLive(w io.Writer, r Run, now trial.Trial, number int) error {
 		return fmt.Errorf("render the live page: %w", err)
 	}
 	p.Policy += "; connect-src 'self'"
-	p.Headline, p.Tone = fmt.Sprintf("Trial %d is running", now.Number), "doubt"
+	p.Document.Verdict, p.Document.Tone, p.Document.Next, p.Usage = fmt.Sprintf("Trial %d is running", now.Number), document.Doubt, nil, nil
 	p.Live = &liveView{Page: number, What: what(r.Goal, now.Step), Reason: sentence(now.Step.Reason),
 		Figures: []figure{{Kind: "hits", Title: "Hits per second"}, {Kind: "response", Title: "Response time"}}}
 	for _, c := range now.Step.Settings {

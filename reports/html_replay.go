@@ -7,21 +7,19 @@ import (
 	"math"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling/replay"
+	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 )
 
 type replayPage struct {
 	inlined
-	Title, Subtitle, Headline, Tone string
-	Setting, Check, Advice          string
-	Outcomes, Forecasts             grid
-	Manifest                        *copyable
-	Rehearsals                      []rehearsalView
-	// Lead, Verdict and Cost are empty if nothing was searched.
-	Lead, Verdict string
-	Cost          *figure
-	Notes         []string
-	Data          template.JS
+	Title, Subtitle string
+	Document        document.Document
+	Manifest        *copyable
+	Rehearsals      []rehearsalView
+	// Cost is nil if nothing was searched.
+	Cost *figure
+	Data template.JS
 }
 
 type rehearsalView struct {
@@ -50,11 +48,7 @@ type rehearsalData struct {
 
 // ReplayHTML writes the page of a replay, which needs no network.
 func ReplayHTML(w io.Writer, r Replay) error {
-	p := replayPage{Title: Clean(r.Workload.String()), Subtitle: "replay", Headline: replayHeadline(r), Tone: tone(r.Judgement), Setting: replaySetting(r),
-		Check: replayCheck(r), Advice: sentence(Clean(r.Advice)), Outcomes: outcomeGrid(r), Manifest: copied(r.Manifest)}
-	for _, note := range r.Notes {
-		p.Notes = append(p.Notes, Clean(note))
-	}
+	p := replayPage{Title: Clean(r.Workload.String()), Subtitle: "replay", Document: replayDocument(r), Manifest: copied(r.Manifest)}
 	d := replayData{Zone: r.History.From.Location().String(), Lines: map[string]rehearsalData{}}
 	for _, m := range r.Present.Timeline {
 		d.T = append(d.T, m.At.Unix())
@@ -63,7 +57,6 @@ func ReplayHTML(w io.Writer, r Replay) error {
 		p.Rehearsals, d.Lines[x.name] = append(p.Rehearsals, viewOf(x)), linesOfRehearsal(x.Timeline)
 	}
 	if r.Reactive != nil {
-		p.Lead, p.Forecasts, p.Verdict = forecastLead(r), forecastGrid(r), forecastVerdict(r)
 		d.Split, d.Bound = new(r.History.Split.Unix()), r.Bound.Minutes()*r.Reactive.Later.Days
 		p.Cost, d.Costs = costFigure(r)
 	}
@@ -85,11 +78,11 @@ func ReplayHTML(w io.Writer, r Replay) error {
 }
 
 func viewOf(x namedRehearsal) rehearsalView {
-	longest := grid{Head: []string{"Longest times over capacity", "For", "Load", "Capacity"}, Class: "amounts"}
+	longest := document.Table{Head: []string{"Longest times over capacity", "For", "Load", "Capacity"}, Amounts: true}
 	for _, o := range x.Longest {
 		longest.Rows = append(longest.Rows, []string{o.From.Format(minuteFormat), minutesText(o.Minutes), units.Rate(o.Load), units.Rate(o.Capacity)})
 	}
-	replicas := grid{Head: []string{"Time", "Replicas"}, Class: "amounts"}
+	replicas := document.Table{Head: []string{"Time", "Replicas"}, Amounts: true}
 	for i := 0; i < len(x.Timeline); i += len(x.Timeline)/50 + 1 {
 		if m := x.Timeline[i]; m.Replicas != nil {
 			replicas.Rows = append(replicas.Rows, []string{m.At.Format(minuteFormat), units.Number(*m.Replicas)})
@@ -126,7 +119,7 @@ func linesOfRehearsal(timeline []replay.Moment) (d rehearsalData) {
 // costFigure has a point of Pod-hours and minutes over capacity for all settings that were played.
 func costFigure(r replay.Result) (*figure, map[string][][2]float64) {
 	points := map[string][][2]float64{}
-	table := grid{Head: []string{"Settings", "Pod-hours", "Minutes over"}}
+	table := document.Table{Head: []string{"Settings", "Pod-hours", "Minutes over"}}
 	add := func(kind string, s replay.Settings, o replay.Outcome) {
 		points[kind] = append(points[kind], [2]float64{math.Round(100*o.PodHours) / 100, o.MinutesOver})
 		table.Rows = append(table.Rows, []string{kind + ": " + s.String(), units.Number(o.PodHours), units.Number(o.MinutesOver)})

@@ -8,6 +8,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
+	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -47,7 +48,7 @@ func chain(r Run) ([]figure, chainData) {
 		if a.Recommended != nil && *a.Recommended > 0 {
 			l.Recommended = new(inChartUnit(a.Resource, *a.Recommended))
 		}
-		f := figure{Kind: "chain", Key: fmt.Sprint(len(figures)), Title: l.Name, Table: grid{Head: []string{"Trial", l.Name, "Verdict"}}}
+		f := figure{Kind: "chain", Key: fmt.Sprint(len(figures)), Title: l.Name, Table: document.Table{Head: []string{"Trial", l.Name, "Verdict"}}}
 		tries := 0
 		for _, t := range r.Trials {
 			value, mark, verdict := t.Step.Settings.Limit(limit), tone(t.Verdict.Judgement), judgement(t.Verdict.Judgement)
@@ -142,7 +143,7 @@ func ramp(r Run) ([]figure, rampData) {
 		chosen = append(chosen, last)
 	}
 	d := rampData{Bounds: responseBounds(r, last.Step.Scenario)}
-	table := grid{Head: []string{"Offered"}, Class: "amounts"}
+	table := document.Table{Head: []string{"Offered"}, Amounts: true}
 	for _, s := range first.Observation.Load.Stages {
 		d.Offered, table.Rows = append(d.Offered, s.Offered), append(table.Rows, []string{units.Rate(s.Offered)})
 	}
@@ -158,7 +159,7 @@ func ramp(r Run) ([]figure, rampData) {
 }
 
 // newRampLine adds its columns to table.
-func newRampLine(t trial.Trial, table *grid) rampLine {
+func newRampLine(t trial.Trial, table *document.Table) rampLine {
 	line := rampLine{Number: t.Number, Name: fmt.Sprintf("trial %d", t.Number), Knee: column{}}
 	table.Head = append(table.Head, "Throughput, "+line.Name, "p50, "+line.Name, "p99, "+line.Name)
 	for i, s := range t.Observation.Load.Stages {
@@ -272,7 +273,7 @@ func distribution(r Run) ([]figure, distributionData) {
 		return nil, distributionData{}
 	}
 	d := distributionData{Bounds: responseBounds(r, chosen[len(chosen)-1].Step.Scenario)}
-	table := grid{Head: []string{""}, Class: "amounts"}
+	table := document.Table{Head: []string{""}, Amounts: true}
 	for _, q := range chosen[0].Observation.Load.Response {
 		table.Rows = append(table.Rows, []string{quantileName(q.Q)})
 	}

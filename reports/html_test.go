@@ -252,10 +252,20 @@ func TestEveryChartIsDrawn(t *testing.T) {
 	}
 }
 
+// A laptop shows the verdict, the table, the money, the next command and the usage without scrolling.
+func TestFirstScreen(t *testing.T) {
+	p := open(t, browser(t), render(t, HTML, healthyRun()), 1280, false)
+	for _, part := range []string{"h1", "table", ".fact", ".next", ".usage", "polyline.measured", "polyline.now.limit", "polyline.new.limit", "polyline.now.request", "polyline.new.request"} {
+		if bottom := eval[float64](t, p, `document.querySelector(".answer `+part+`")?.getBoundingClientRect().bottom ?? 1e6`); bottom > 720 {
+			t.Errorf("%s ends at %.0f pixels, or is missing", part, bottom)
+		}
+	}
+}
+
 func TestHostileTextStaysText(t *testing.T) {
 	ctx := browser(t)
-	for _, s := range []sheet{{name: "report", html: render(t, HTML, hostileRun()), shows: "h2 span"},
-		{name: "check", html: render(t, HTML, hostileCheck()), shows: "p.warning.error"},
+	for _, s := range []sheet{{name: "report", html: render(t, HTML, hostileRun()), shows: ".answer td"},
+		{name: "check", html: render(t, HTML, hostileCheck()), shows: ".answer table"},
 		{name: "scan", html: render(t, func(w io.Writer, _ Run) error { return ScanHTML(w, scanned(true)) }, Run{}), shows: "td"}} {
 		t.Run(s.name, func(t *testing.T) {
 			p := open(t, ctx, s.html, 360, false)
@@ -394,8 +404,8 @@ func TestScreenshots(t *testing.T) {
 		if eval[int](t, p, `document.querySelectorAll(".banner, h1:not(.good)").length`) > 0 {
 			t.Fatal("the run was simulated, or did not end well: that is no picture for README")
 		}
-		cards := eval[float64](t, p, `document.querySelector(".cards").getBoundingClientRect().bottom`)
-		call(t, p.ctx, emulation.SetDeviceMetricsOverride, emulation.SetDeviceMetricsOverrideParams{Width: 1100, Height: int64(cards) + 20, DeviceScaleFactor: 1})
+		bottom := eval[float64](t, p, `document.querySelector(".answer").getBoundingClientRect().bottom`)
+		call(t, p.ctx, emulation.SetDeviceMetricsOverride, emulation.SetDeviceMetricsOverrideParams{Width: 1100, Height: int64(bottom) + 20, DeviceScaleFactor: 1})
 		eval[any](t, p, `new Promise((r) => setTimeout(r, 300))`) // the charts on the screen are drawn
 		picture(p, name)
 	}

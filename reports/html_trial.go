@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -23,8 +24,8 @@ type trialView struct {
 	Margins              []marginView
 	Figures              []figure
 	Outcomes             []fact
-	Quantiles, Replies   grid
-	Uses                 grid
+	Quantiles, Replies   document.Table
+	Uses                 document.Table
 	Kills                []killView
 	Data                 template.JS
 }
@@ -209,16 +210,16 @@ func outcomeFacts(l trial.Load) []fact {
 	return all
 }
 
-func repliesGrid(l trial.Load) grid {
-	g := grid{Head: []string{"Hit", "Replies by status", "First unexpected reply", "First error"}}
+func repliesGrid(l trial.Load) document.Table {
+	g := document.Table{Head: []string{"Hit", "Replies by status", "First unexpected reply", "First error"}}
 	for _, k := range l.Kinds {
 		g.Rows = append(g.Rows, []string{k.Name, scenarios.StatusCounts(k.Statuses), k.Unexpected, k.FirstError})
 	}
 	return g
 }
 
-func quantileGrid(l trial.Load) grid {
-	g := grid{Head: []string{"", "Response", "Service", "Generator lag"}, Class: "amounts"}
+func quantileGrid(l trial.Load) document.Table {
+	g := document.Table{Head: []string{"", "Response", "Service", "Generator lag"}, Amounts: true}
 	for _, q := range l.Response {
 		row := []string{quantileName(q.Q), quantileTime(q)}
 		for _, other := range [][]trial.Quantile{l.Service, l.Lag} {
@@ -234,8 +235,8 @@ func quantileGrid(l trial.Load) grid {
 	return g
 }
 
-func uses(o trial.Observation) grid {
-	g := grid{Head: []string{"Container", "CPU mean", "p95", "max", "limit", "Throttled", "Working set", "Peak", "limit", "OOM kills", "Restarts"}, Class: "amounts"}
+func uses(o trial.Observation) document.Table {
+	g := document.Table{Head: []string{"Container", "CPU mean", "p95", "max", "limit", "Throttled", "Working set", "Peak", "limit", "OOM kills", "Restarts"}, Amounts: true}
 	for _, c := range o.Containers {
 		throttled := orUnknown(c.ThrottledRatio(), units.Percent)
 		if c.CPULimit == 0 {

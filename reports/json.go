@@ -23,8 +23,8 @@ const SchemaVersion = 1
 //go:embed schema.json
 var Schema string
 
-// document is report.json. Names carry their units; null is "not known", never zero.
-type document struct {
+// storedRun is report.json. Names carry their units; null is "not known", never zero.
+type storedRun struct {
 	SchemaVersion int       `json:"schema_version"`
 	Plimsoll      string    `json:"plimsoll_version"`
 	RunID         string    `json:"run_id"`
@@ -53,8 +53,10 @@ type document struct {
 	// Saving by the recommended settings over all replicas; null: none recommended.
 	Saving *savingField `json:"saving"`
 	// Compat is what was found about autoscalers, budgets, ranges and quotas; null if the workload is in no cluster.
-	Compat   *compatField   `json:"compat"`
+	Compat *compatField `json:"compat"`
+	// Warnings say what the user should do. Notes ask for nothing.
 	Warnings []string       `json:"warnings"`
+	Notes    []string       `json:"notes,omitempty"`
 	File     scenarios.File `json:"scenario_file"`
 	Goal     trial.Goal     `json:"goal"`
 	// Trials in the order run.
@@ -67,10 +69,10 @@ type document struct {
 
 // JSON writes report.json, as schema.json describes.
 func JSON(w io.Writer, r Run) error {
-	d := document{
+	d := storedRun{
 		SchemaVersion: SchemaVersion, Plimsoll: r.Version, RunID: r.RunID, Started: r.Started.UTC(), Elapsed: r.elapsed(),
 		Simulated: r.Simulated, Machine: r.machine(), Production: r.production(), Headline: headline(r), Limits: Answers(r), Check: r.Check, Capacity: r.Capacity,
-		Saving: saving(r), Compat: newCompatField(r.Compat), Warnings: warnings(r), File: r.File, Goal: r.Goal, Trials: r.Trials,
+		Saving: saving(r), Compat: newCompatField(r.Compat), Warnings: warnings(r), Notes: notes(r), File: r.File, Goal: r.Goal, Trials: r.Trials,
 		Origin: r.Origin, Extra: r.Extra, Next: r.Next, Envelope: r.Envelope,
 	}
 	if r.Result != nil {

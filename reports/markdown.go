@@ -3,8 +3,8 @@ package reports
 import (
 	"fmt"
 	"io"
-	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 )
 
@@ -12,103 +12,38 @@ import (
 const markdownTrials = 40
 
 // Markdown writes a summary for a pipeline step or a comment, with details folded.
-func Markdown(w io.Writer, r Run) error {
-	var b strings.Builder
-	switch {
-	case r.Check != nil:
-		checkMarkdown(&b, r)
-	case r.Envelope != nil:
-		envelopeMarkdown(&b, r)
-	case r.Capacity != nil:
-		capacityMarkdown(&b, r)
-	default:
-		searchMarkdown(&b, r)
-	}
-	_, err := io.WriteString(w, b.String())
-	return err
+func Markdown(w io.Writer, r Run) error { return write(w, markdownDocument(r).Markdown()) }
+
+// PullRequest writes what Markdown does for a pull request that has the values already, and so needs no next command.
+func PullRequest(w io.Writer, r Run) error {
+	d := markdownDocument(r)
+	d.Next = nil
+	return write(w, d.Markdown())
 }
 
-func simulatedMarkdown(b *strings.Builder, r Run) {
-	if r.Simulated {
-		fmt.Fprintf(b, "> **%s**\n\n", simulatedText)
+func markdownDocument(r Run) document.Document {
+	d := documentOf(r)
+	if r.Check != nil {
+		d.Subject = "Load test of " + title(r)
+	} else if !r.searches() {
+		d.Subject = title(r)
 	}
-}
-
-func circumstances(b *strings.Builder, r Run) {
-	for _, text := range replies(r) {
-		fmt.Fprintf(b, "\nReplies to %s\n", markdown(text))
+	if addCompat(&d, r.Compat); r.Compat != nil {
+		d.Detail(document.Section{Title: "Patches", Code: patchCodes(*r.Compat)})
 	}
-	for _, line := range surroundings(r) {
-		fmt.Fprintf(b, "\n%s\n", markdown(line))
-	}
-	if text := measuredFrom(r); text != "" {
-		fmt.Fprintf(b, "\n%s\n", markdown(text))
-	}
-}
-
-func warningsMarkdown(b *strings.Builder, r Run) {
-	for _, warning := range warnings(r) {
-		fmt.Fprintf(b, "\n> **Warning:** %s\n", markdown(warning))
-	}
-}
-
-func searchMarkdown(b *strings.Builder, r Run) {
-	fmt.Fprintf(b, "## %s\n\n", markdown(headline(r)))
-	simulatedMarkdown(b, r)
-	result, _ := r.ended()
-	if result.Why != "" {
-		fmt.Fprintf(b, "%s\n", markdown(sentence(result.Why)))
-	}
-	if result.Covered != "" {
-		fmt.Fprintf(b, "\nTested with: %s. Not tested: %s.\n", markdown(result.Covered), markdown(result.NotCovered))
-	}
-	if g := answerGrid(r); len(g.Rows) > 0 {
-		b.WriteString("\n" + g.markdown())
-	}
-	if text := manifest(r); text != "" {
-		fmt.Fprintf(b, "\n```yaml\n%s```\n", fenced(text))
-	}
-	for _, text := range conflicts(r) {
-		fmt.Fprintf(b, "\n> **Error:** %s\n", markdown(text))
-	}
-	for _, text := range setLines(r) {
-		fmt.Fprintf(b, "\n%s\n", markdown(text))
-	}
-	if text := saved(r); text != "" {
-		fmt.Fprintf(b, "\n%s\n", markdown(text))
-	}
-	if all := advices(r); len(all) > 0 {
-		b.WriteString("\n")
-		for _, text := range all {
-			fmt.Fprintf(b, "- %s\n", markdown(text))
-		}
-	}
-	compatMarkdown(b, r)
-	circumstances(b, r)
-	warningsMarkdown(b, r)
-	if len(r.Trials) > 0 {
-		fmt.Fprintf(b, "\n<details><summary>%s in %s</summary>\n\n%s\n</details>\n", units.Count(len(r.Trials), "trial"), units.Time(r.elapsed()), trialGrid(r).markdown())
-	}
+	d.Detail(document.Section{Title: "Trials", Tables: []document.Table{trialGrid(r)}})
+	return d
 }
 
 // trialGrid lists the last trials of a long search.
-func trialGrid(r Run) grid {
-	g := grid{Head: []string{"#", "What changed", "Verdict", "Why"}}
+func trialGrid(r Run) document.Table {
+	g := document.Table{Head: []string{"#", "What changed", "Verdict", "Why"}}
 	shown := r.Trials[max(0, len(r.Trials)-markdownTrials):]
 	if hidden := len(r.Trials) - len(shown); hidden > 0 {
 		g.Rows = append(g.Rows, []string{"…", units.Count(hidden, "trial") + " before these", "", "see report.html"})
 	}
 	for _, t := range shown {
-		g.Rows = append(g.Rows, []string{fmt.Sprint(t.Number), what(r.Goal, t.Step), judgement(t.Verdict.Judgement), t.Verdict.Why})
+		g.Rows = append(g.Rows, []string{fmt.Sprint(t.Number), what(r.Goal, t.Step), judgement(t.Verdict.Judgement), Clean(t.Verdict.Why)})
 	}
 	return g
 }
-
-// markdown escapes text from outside, so that it can't act as markup, HTML, a mention or a workflow command.
-func markdown(text string) string { return markdownEscapes.Replace(Clean(text)) }
-
-var markdownEscapes = strings.NewReplacer("&", "&amp;", "::", "&#58;&#58;", "<", "&lt;", ">", "&gt;", "|", "&#124;", "`", "&#96;",
-	"*", "&#42;", "_", "&#95;", "[", "&#91;", "]", "&#93;", "\\", "&#92;", "~", "&#126;", "@", "&#64;", "#", "&#35;", "$", "&#36;")
-
-// fenced keeps text from ending its code block.
-func fenced(text string) string { return strings.ReplaceAll(text, "```", "` ` `") }

@@ -2,7 +2,9 @@ package reports
 
 import (
 	"cmp"
+	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -38,4 +40,24 @@ func surroundings(r Run) (lines []string) {
 		lines = append(lines, f.Label+": "+f.Value+f.Note)
 	}
 	return lines
+}
+
+// uncompared says why a run with a Prometheus was not compared with production; empty if it was, or has none.
+func uncompared(r Run) string {
+	if p := r.production(); p != nil && p.Trial == 0 {
+		return strings.Join(p.Lines, "; ")
+	}
+	return ""
+}
+
+// addProduction adds the comparison with production to the summary, if the user has to act on it.
+func addProduction(d *document.Document, r Run) {
+	switch p := r.production(); {
+	case uncompared(r) != "":
+		d.Warn("production was " + uncompared(r))
+	case p != nil && p.Cause != "":
+		for _, line := range p.Lines {
+			d.Facts = append(d.Facts, "Production: "+line)
+		}
+	}
 }

@@ -25,7 +25,7 @@ func ReadJSON(data []byte) (Run, error) {
 	case version.Schema < 1 || version.RunID == nil:
 		return Run{}, errors.New("it is not a report.json: it has no schema_version or no run_id")
 	}
-	var d document
+	var d storedRun
 	var r Run
 	if err := errors.Join(json.Unmarshal(data, &d), json.Unmarshal(data, &r.Retired)); err != nil {
 		return Run{}, fmt.Errorf("it is not a report.json: %w", err)
@@ -45,5 +45,7 @@ func ReadJSON(data []byte) (Run, error) {
 	r.Retired.Upgrade(r.stored())
 	implied := warnings(r)
 	r.Warnings = slices.DeleteFunc(d.Warnings, func(w string) bool { return slices.Contains(implied, w) })
+	implied = notes(r)
+	r.Notes = slices.DeleteFunc(d.Notes, func(note string) bool { return slices.Contains(implied, note) })
 	return r, nil
 }

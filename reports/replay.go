@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling/replay"
+	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -37,25 +38,23 @@ func ReplayManifest(w io.Writer, r Replay) error {
 
 // ReplayText writes a replay for a terminal.
 func ReplayText(w io.Writer, r Replay, style Style) error {
-	var b strings.Builder
-	fmt.Fprintf(&b, "%s\n%s\n\n%s\n\n", style.apply(roleOf(r.Judgement), replayHeadline(r)), replaySetting(r), replayCheck(r))
-	b.WriteString(outcomeGrid(r).terminal(style) + "\n")
+	return write(w, replayDocument(r).Verbose(style.inner()))
+}
+
+func replayDocument(r replay.Result) document.Document {
+	d := document.Document{Verdict: replayHeadline(r), Tone: toneOf(r.Judgement), Why: []string{replaySetting(r), replayCheck(r)},
+		Tables: []document.Table{outcomeGrid(r)}, Next: advice(r.Advice)}
 	for _, x := range rehearsals(r) {
-		fmt.Fprintf(&b, "%s: %s\n", x.name, x.Settings)
+		d.Facts = append(d.Facts, fmt.Sprintf("%s: %s", x.name, x.Settings))
+	}
+	if r.Manifest != nil {
+		d.Next = append(d.Next, advice("-o manifest writes it")...)
 	}
 	if r.Reactive != nil {
-		fmt.Fprintf(&b, "\n%s\n%s%s\n", forecastLead(r), forecastGrid(r).terminal(style), forecastVerdict(r))
+		d.Detail(document.Section{Title: "Forecasts", Lines: []string{forecastLead(r), forecastVerdict(r)}, Tables: []document.Table{forecastGrid(r)}})
 	}
-	fmt.Fprintf(&b, "\n%s\n", style.apply(Strong, sentence(Clean(r.Advice))))
-	if r.Manifest != nil {
-		b.WriteString("-o manifest writes it.\n")
-	}
-	b.WriteString("\n")
-	for _, note := range r.Notes {
-		b.WriteString(style.apply(Faint, "note: "+Clean(note)) + "\n")
-	}
-	_, err := io.WriteString(w, b.String())
-	return err
+	d.Detail(document.Section{Title: "Notes", Lines: r.Notes})
+	return d
 }
 
 func minutesText(minutes float64) string {
@@ -86,7 +85,7 @@ const minuteFormat = "2006-01-02 15:04 MST"
 
 func replaySetting(r replay.Result) string {
 	h := r.History
-	return fmt.Sprintf("%s a day are allowed. %s was played from %s to %s, with a peak of %s. One Pod %s; metrics are %s old.", minutesText(r.Bound.Minutes()),
+	return fmt.Sprintf("%s a day are allowed. %s was simulated from %s to %s, with a peak of %s. One Pod %s; metrics are %s old.", minutesText(r.Bound.Minutes()),
 		Clean(r.Autoscaler.String()), h.From.Format(minuteFormat), h.To.Format(minuteFormat), units.Rate(h.Peak), r.Pod, units.Time(r.Pod.MetricDelay))
 }
 
@@ -114,12 +113,12 @@ func rehearsals(r replay.Result) (all []namedRehearsal) {
 }
 
 // outcomeGrid also has the later days alone, since the suggested settings were fitted to the others.
-func outcomeGrid(r replay.Result) grid {
-	g := grid{Head: []string{"Settings", "Days", "Minutes over", "Hits at risk", "Pod-hours", "Money", "Changes", "Flaps"}, Class: "amounts"}
+func outcomeGrid(r replay.Result) document.Table {
+	g := document.Table{Head: []string{"Settings", "Days", "Minutes over", "Hits at risk", "Pod-hours", "Money", "Changes", "Flaps"}, Amounts: true}
 	add := func(name string, o replay.Outcome) {
 		money := unknown
 		if o.Money != nil {
-			money = fmt.Sprintf("%s %.2f", Clean(r.Pod.Currency), *o.Money)
+			money = Clean(units.Money(*o.Money, r.Pod.Currency))
 		}
 		g.Rows = append(g.Rows, []string{name, units.Number(o.Days), units.Number(o.MinutesOver), fmt.Sprintf("%.0f", o.HitsAtRisk), units.Number(o.PodHours),
 			money, fmt.Sprint(o.Changes), fmt.Sprint(o.Flaps)})
@@ -140,9 +139,9 @@ func forecastLead(r replay.Result) string {
 		units.Time(r.Lead), r.History.Split.Format(minuteFormat))
 }
 
-func forecastGrid(r replay.Result) grid {
+func forecastGrid(r replay.Result) document.Table {
 	best := r.Reactive.Later
-	g := grid{Head: []string{"Forecast", "Pod-hours", "Minutes over", "Reactive, as costly", "Verdict"},
+	g := document.Table{Head: []string{"Forecast", "Pod-hours", "Minutes over", "Without it, at equal cost", "Verdict"},
 		Rows: [][]string{{"none (best reactive)", units.Number(best.PodHours), units.Number(best.MinutesOver), "", ""}}}
 	for _, f := range r.Forecasts {
 		row := []string{string(f.Method), "", "", "", f.Why}

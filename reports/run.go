@@ -42,8 +42,10 @@ type Run struct {
 	Compat *Compat
 	// Production compares a run other than a search with the live workload; nil without a Prometheus.
 	Production *trial.Production
-	// Warnings were known before the first trial.
-	Warnings []string
+	// Warnings say what the user should do. Notes ask for nothing. A search has its own in its result.
+	Warnings, Notes []string
+	// Saved is for the next command, and is not stored.
+	Saved Saved
 	// Retired are the values of an older file that have no field here; JSON writes them again.
 	Retired oldkeys.Keys
 }

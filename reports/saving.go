@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"strconv"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
@@ -20,15 +19,38 @@ func saving(r Run) *savingField {
 	}
 	pods := cmp.Or(r.Goal.Pods, r.Goal.Replicas)
 	s := save(r.Goal.Before, result.Settings, *cmp.Or(result.Kept, &trial.KeptPods{Before: pods, After: pods}), r.Goal.Tuning.Prices)
-	s.Text += whyDearer(r, s)
+	s.all, s.Text = s.Text, strings.TrimSpace(s.Text+" "+dearerBecause(r, s))
 	return &s
 }
 
-func saved(r Run) string {
-	if s := saving(r); s != nil {
-		return s.Text
+// Cost is a sentence on what the requests cost: those of a search and those of today, or else those of today alone. It is empty if
+// nothing is known.
+func Cost(r Run) string {
+	if r.Envelope != nil {
+		return envelopeCost(*r.Envelope)
 	}
-	return ""
+	p, s := r.Goal.Tuning.Prices, saving(r)
+	if s == nil {
+		pods := cmp.Or(r.Goal.Pods, r.Goal.Replicas)
+		s = new(save(r.Goal.Before, r.Goal.Before, trial.KeptPods{Before: pods, After: pods}, p))
+	}
+	before, after, pods := s.Before.Month, s.After.Month, units.Count(s.Replicas, "replica")
+	if s.Replicas != s.ReplicasBefore {
+		pods += fmt.Sprintf(" instead of %d", s.ReplicasBefore)
+	}
+	these := "The new requests"
+	if result, _ := r.ended(); !result.Verified || result.Breaks() {
+		these = "These requests would"
+	}
+	switch {
+	case before == nil || after == nil:
+		return s.all
+	case *after == *before:
+		return fmt.Sprintf("The requests cost %s a month, for %s.", money(*after, p), pods)
+	case *after < *before:
+		return fmt.Sprintf("%s save %s a month: %s instead of %s, for %s.", these, money(*before-*after, p), money(*after, p), money(*before, p), pods)
+	}
+	return fmt.Sprintf("%s cost %s a month more: %s instead of %s, for %s.", these, money(*after-*before, p), money(*after, p), money(*before, p), pods)
 }
 
 // advised is like "app: GOMEMLIMIT 1GiB → 230MiB: …".
@@ -72,6 +94,9 @@ type savingField struct {
 	Before         reserved `json:"before"`
 	After          reserved `json:"after"`
 	Text           string   `json:"text"`
+
+	// all is Text without the reason for a higher price.
+	all string
 }
 
 // reserved is the sum of the requests of all replicas. null: not known.
@@ -109,10 +134,10 @@ func save(before, after trial.Settings, pods trial.KeptPods, p scenarios.Prices)
 		case !known || was == 0:
 		case r == trial.CPU:
 			s.Before.CPU, s.After.CPU = new(scenarios.MilliCPU(was)), new(scenarios.MilliCPU(is))
-			changes = changed(changes, float64(was)/1000, float64(is)/1000, "core")
+			changes = changed(changes, was, is, func(m int64) string { return millicores(scenarios.MilliCPU(m)) })
 		default:
 			s.Before.Memory, s.After.Memory = new(scenarios.Bytes(was)), new(scenarios.Bytes(is))
-			changes = changed(changes, float64(was)/float64(scenarios.GiB), float64(is)/float64(scenarios.GiB), "GiB")
+			changes = changed(changes, was, is, func(b int64) string { return units.Memory(scenarios.Bytes(b)) })
 		}
 	}
 	s.Before.count(pods.Before, p)
@@ -158,17 +183,13 @@ func (x *reserved) count(replicas int, p scenarios.Prices) {
 	}
 }
 
-// changed adds "saves 20 of 40 cores", "needs 2 instead of 1 GiB", or nothing.
-func changed(changes []string, was, is float64, unit string) []string {
-	all := threeDigits(was)
-	if unit == "core" && all != "1" {
-		unit = "cores"
-	}
+// changed adds "saves 500m of 1000m", "needs 2Gi instead of 1Gi", or nothing.
+func changed(changes []string, was, is int64, text func(int64) string) []string {
 	switch {
 	case was > is:
-		return append(changes, fmt.Sprintf("saves %s of %s %s", threeDigits(was-is), all, unit))
+		return append(changes, fmt.Sprintf("saves %s of %s", text(was-is), text(was)))
 	case was < is:
-		return append(changes, fmt.Sprintf("needs %s instead of %s %s", threeDigits(is), all, unit))
+		return append(changes, fmt.Sprintf("needs %s instead of %s", text(is), text(was)))
 	}
 	return changes
 }
@@ -193,22 +214,4 @@ func (s savingField) nodesText() string {
 	return ""
 }
 
-// money is "$390" or "$26.50", and "390 EUR" for a code.
-func money(amount float64, p scenarios.Prices) string {
-	text := strconv.FormatFloat(amount, 'f', 2, 64)
-	if amount >= 100 || strings.HasSuffix(text, ".00") {
-		text = strconv.FormatFloat(amount, 'f', 0, 64)
-	}
-	if len(p.Currency) == 3 && p.Currency[0] < 0x80 {
-		return text + " " + p.Currency
-	}
-	return p.Currency + text
-}
-
-// threeDigits writes three significant digits, and whole numbers from 100 on.
-func threeDigits(x float64) string {
-	if x >= 100 {
-		return units.Number(x)
-	}
-	return strconv.FormatFloat(x, 'g', 3, 64)
-}
+func money(amount float64, p scenarios.Prices) string { return units.Money(amount, p.Currency) }

@@ -94,24 +94,24 @@ func TestSaveText(t *testing.T) {
 		want          string
 	}{
 		{"less of both", pod(1000, gib), pod(500, 512*mib), 40, usual,
-			"In requests, this saves 20 of 40 cores and 20 of 40 GiB over 40 replicas: $390 of $780 a month; 6 whole nodes instead of 14."},
+			"In requests, this saves 20000m of 40000m and 20Gi of 40Gi over 40 replicas: $390 of $780 a month; 6 whole nodes instead of 14."},
 		{"more of both, no nodes", pod(500, 512*mib), pod(1000, gib), 2, euro,
-			"In requests, this needs 2 instead of 1 core and 2 instead of 1 GiB over 2 replicas: 22 EUR a month instead of 11 EUR."},
+			"In requests, this needs 2000m instead of 1000m and 2Gi instead of 1Gi over 2 replicas: 22 EUR a month instead of 11 EUR."},
 		{"less CPU, more memory", pod(1000, gib), pod(500, 2*gib), 1, euro,
-			"In requests, this saves 0.5 of 1 core, needs 2 instead of 1 GiB over 1 replica: 4 EUR of 11 EUR a month."},
+			"In requests, this saves 500m of 1000m, needs 2Gi instead of 1Gi over 1 replica: 4 EUR of 11 EUR a month."},
 		{"cents", pod(1000, gib), pod(720, 832*mib), 2, usual,
-			"In requests, this saves 0.56 of 2 cores and 0.375 of 2 GiB over 2 replicas: $10.46 of $39 a month."},
-		{"no prices at all", pod(1000, gib), pod(500, gib), 2, scenarios.Prices{}, "In requests, this saves 1 of 2 cores over 2 replicas."},
+			"In requests, this saves 560m of 2000m and 384Mi of 2Gi over 2 replicas: $10.46 of $39 a month."},
+		{"no prices at all", pod(1000, gib), pod(500, gib), 2, scenarios.Prices{}, "In requests, this saves 1000m of 2000m over 2 replicas."},
 		{"nothing moved", pod(500, gib), pod(500, gib), 2, usual, "In requests, this reserves as much as before over 2 replicas."},
-		{"a limit counts as the request", limitOnly, pod(500, gib), 2, scenarios.Prices{}, "In requests, this saves 1 of 2 cores over 2 replicas."},
+		{"a limit counts as the request", limitOnly, pod(500, gib), 2, scenarios.Prices{}, "In requests, this saves 1000m of 2000m over 2 replicas."},
 		{"CPU was not set", noCPU, pod(500, 512*mib), 2, usual,
-			"In requests, this saves 1 of 2 GiB over 2 replicas. Not compared: CPU of app, because no request or limit was set."},
+			"In requests, this saves 1Gi of 2Gi over 2 replicas. Not compared: CPU of app, because no request or limit was set."},
 		{"nothing was set", trial.Settings{{Container: "app"}}, pod(500, gib), 2, usual,
 			"Not compared: CPU of app, memory of app, because no request or limit was set."},
 		{"a container left alone without settings", append(pod(1000, gib), sidecar), append(pod(500, gib), sidecar), 2, scenarios.Prices{},
-			"In requests, this saves 1 of 2 cores over 2 replicas."},
+			"In requests, this saves 1000m of 2000m over 2 replicas."},
 		{"larger than a node", pod(8000, gib), pod(500, gib), 1, scenarios.Prices{NodeCPU: 4000, NodeMemory: 4 * gib, NodePods: 10},
-			"In requests, this saves 7.5 of 8 cores over 1 replica."},
+			"In requests, this saves 7500m of 8000m over 1 replica."},
 	} {
 		if got := save(c.before, c.after, trial.KeptPods{Before: c.replicas, After: c.replicas}, c.prices).Text; got != c.want {
 			t.Errorf("%s:\n%s, want\n%s", c.name, got, c.want)

@@ -2,11 +2,11 @@ package reports
 
 import (
 	"fmt"
-	"html/template"
 	"io"
 	"math"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
@@ -22,46 +22,30 @@ func scanUnknown() []string {
 // scanRows is the length of a table; ScanWide and ScanJSON have all workloads.
 const scanRows = 20
 
-// scanTable is one ranking. More is how many rows it leaves out.
-type scanTable struct {
-	Title string
-	grid
-	More int
-}
-
-// scanTables have this many rows at most, and separate dangers by between.
-func scanTables(r ranking.Ranking, rows int, between string) []scanTable {
-	spare := scanTable{Title: "Requested and not used, over all replicas", grid: grid{Head: []string{"Workload", "Replicas", "CPU", "Memory", "A month"}, Class: "amounts"}}
+// scanTables have this many rows at most.
+func scanTables(r ranking.Ranking, rows int) []document.Table {
+	spare := document.Table{Title: "Requested and not used, over all replicas", Head: []string{"Workload", "Replicas", "CPU", "Memory", "A month"}, Amounts: true}
 	for _, row := range r.BySpare {
 		spare.Rows = append(spare.Rows, []string{workloadName(row), fmt.Sprint(row.Replicas),
-			orUnknown(row.SpareCPU, func(m scenarios.MilliCPU) string { return spareCores(m) }),
-			orUnknown(row.SpareMemory, func(b scenarios.Bytes) string { return spareMemory(b) }),
+			orUnknown(row.SpareCPU, millicores),
+			orUnknown(row.SpareMemory, units.Memory),
 			orUnknown(row.Month, func(x float64) string { return money(x, r.Prices) })})
 	}
-	danger := scanTable{Title: "At risk", grid: grid{Head: []string{"Workload", "Replicas", "Why"}}}
+	danger := document.Table{Title: "At risk", Head: []string{"Workload", "Replicas", "Why"}}
 	for _, row := range r.ByDanger {
 		var texts []string
 		for _, d := range row.Dangers {
 			texts = append(texts, Clean(d.Text))
 		}
-		danger.Rows = append(danger.Rows, []string{workloadName(row), fmt.Sprint(row.Replicas), strings.Join(texts, between)})
+		danger.Rows = append(danger.Rows, []string{workloadName(row), fmt.Sprint(row.Replicas), strings.Join(texts, "\n")})
 	}
-	all := []scanTable{danger, spare, vpaTable(r)}
+	all := []document.Table{danger, spare, vpaTable(r)}
 	for i := range all {
 		if n := len(all[i].Rows); n > rows {
-			all[i].Rows, all[i].More = all[i].Rows[:rows], n-rows
+			all[i].Rows, all[i].Note = all[i].Rows[:rows], fmt.Sprintf("and %d more: --output wide", n-rows)
 		}
 	}
 	return all
-}
-
-// spareCores may be 0, unlike a setting.
-func spareCores(m scenarios.MilliCPU) string {
-	return units.Number(m.Cores()) + " cores"
-}
-
-func spareMemory(b scenarios.Bytes) string {
-	return units.Number(float64(b)/float64(scenarios.GiB)) + " GiB"
 }
 
 func workloadName(r ranking.Row) string {
@@ -99,7 +83,7 @@ func scanWaste(r ranking.Ranking) string {
 	if cpu == 0 && memory == 0 {
 		return ""
 	}
-	text := spareCores(cpu) + " and " + spareMemory(memory) + " requested and not used"
+	text := millicores(cpu) + " of CPU and " + units.Memory(memory) + " requested and not used"
 	if month >= 1 {
 		text += ", about " + money(math.Round(month), r.Prices) + " a month"
 	}
@@ -126,31 +110,27 @@ func scanCommand(r ranking.Ranking) string {
 	return ""
 }
 
-// Scan writes the first workloads of each ranking for a terminal.
-func Scan(w io.Writer, r Ranking, style Style) error { return scanText(w, r, style, scanRows) }
-
-func scanText(w io.Writer, r ranking.Ranking, style Style, rows int) error {
-	var b strings.Builder
-	b.WriteString(style.apply(Strong, scanHeadline(r)) + "\n")
-	for _, t := range scanTables(r, rows, "\n") {
-		if len(t.Rows) == 0 {
-			continue
-		}
-		b.WriteString("\n" + style.apply(Strong, t.Title) + "\n" + t.terminal(style))
-		if t.More > 0 {
-			fmt.Fprintf(&b, "and %d more: --output wide\n", t.More)
-		}
-	}
-	b.WriteString("\n")
+func scanDocument(r ranking.Ranking, rows int) document.Document {
+	d := document.Document{Verdict: scanHeadline(r), Tone: scanTone(r), Tables: scanTables(r, rows), Facts: append(scanUnknown(), vpaHint(r))}
 	for _, u := range r.Reading.Unread {
-		b.WriteString(style.apply(Doubt, "not read: ") + Clean(u) + "\n")
+		d.Facts = append(d.Facts, "Not read: "+u)
 	}
-	if text := vpaHint(r); text != "" {
-		b.WriteString(text + "\n")
+	if line := scanCommand(r); line != "" {
+		d.Next = command(line, "load-tests a copy of the first")
+	} else {
+		d.Facts = append(d.Facts, scanNext(r))
 	}
-	b.WriteString(strings.Join(scanUnknown(), "\n") + "\n" + scanNext(r) + "\n")
-	_, err := io.WriteString(w, b.String())
-	return err
+	return d
+}
+
+// Scan writes the first workloads of each ranking for a terminal.
+func Scan(w io.Writer, r Ranking, style Style) error {
+	return write(w, scanDocument(r, scanRows).Text(style.inner()))
+}
+
+// ScanWide writes what Scan does, with all workloads.
+func ScanWide(w io.Writer, r Ranking, style Style) error {
+	return write(w, scanDocument(r, math.MaxInt).Text(style.inner()))
 }
 
 // ScanJSON writes the whole ranking.
@@ -164,53 +144,18 @@ func ScanJSON(w io.Writer, r Ranking) error {
 
 // ScanMarkdown writes a ranking for a merge request or an issue.
 func ScanMarkdown(w io.Writer, r Ranking) error {
-	var b strings.Builder
-	fmt.Fprintf(&b, "## %s\n", markdown(scanHeadline(r)))
-	for _, t := range scanTables(r, scanRows, "; ") {
-		if len(t.Rows) == 0 {
-			continue
-		}
-		fmt.Fprintf(&b, "\n### %s\n\n%s", t.Title, t.markdown())
-		if t.More > 0 {
-			fmt.Fprintf(&b, "\nand %d more\n", t.More)
-		}
-	}
-	for _, u := range r.Reading.Unread {
-		fmt.Fprintf(&b, "\n> **Not read:** %s\n", markdown(u))
-	}
-	if text := vpaHint(r); text != "" {
-		fmt.Fprintf(&b, "\n%s\n", markdown(text))
-	}
-	fmt.Fprintf(&b, "\n%s\n\n%s\n", strings.Join(scanUnknown(), " "), markdown(scanNext(r)))
-	_, err := io.WriteString(w, b.String())
-	return err
+	return write(w, scanDocument(r, scanRows).Markdown())
 }
 
 // ScanHTML writes a page that needs no script and no network.
 func ScanHTML(w io.Writer, r Ranking) error {
-	t, err := template.ParseFS(assets, "page/*.html")
-	if err != nil {
-		return fmt.Errorf("render the scan: %w", err)
-	}
-	assets, err := inline()
-	if err != nil {
-		return fmt.Errorf("render the scan: %w", err)
-	}
-	return t.ExecuteTemplate(w, "scan.html", struct {
-		inlined
-		Title, Subtitle, Headline, Tone string
-		Unknown                         string
-		Command, VPAHint                string
-		Tables                          []scanTable
-		Unread                          []string
-	}{assets, "Scan", r.Reading.At.UTC().Format(dateFormat), scanHeadline(r), scanTone(r), strings.Join(scanUnknown(), " "), scanCommand(r), vpaHint(r),
-		scanTables(r, scanRows, "\n"), r.Reading.Unread})
+	return writePlainPage(w, "Scan", r.Reading.At.UTC().Format(dateFormat), scanDocument(r, scanRows))
 }
 
 // scanTone is never good: one reading does not prove that all is well.
-func scanTone(r ranking.Ranking) string {
+func scanTone(r ranking.Ranking) document.Role {
 	if len(r.ByDanger) > 0 {
-		return "bad"
+		return document.Bad
 	}
-	return "doubt"
+	return document.Doubt
 }

@@ -8,6 +8,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
+	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -15,9 +16,9 @@ import (
 )
 
 // vpaTable has the containers of the workloads that have a VPA, the most wasteful first.
-func vpaTable(r ranking.Ranking) scanTable {
-	t := scanTable{Title: "What VPAs recommend, for one replica", grid: grid{Class: "amounts",
-		Head: []string{"Container", "CPU request", "Used", "VPA", "Memory request", "Used", "VPA"}}}
+func vpaTable(r ranking.Ranking) document.Table {
+	t := document.Table{Title: "What VPAs recommend, for one replica", Amounts: true,
+		Head: []string{"Container", "CPU request", "Used", "VPA", "Memory request", "Used", "VPA"}}
 	withVPA := map[[3]string][]ranking.Container{}
 	for _, w := range r.Reading.Workloads {
 		if r.Reading.HasVPA(w) {

@@ -32,10 +32,10 @@ func generated(t *testing.T) []byte {
 			r.CommentMap[module+"/"+rest] = comment
 		}
 	}
-	schema := r.Reflect(document{})
+	schema := r.Reflect(storedRun{})
 	schema.ID = "https://raw.githubusercontent.com/plimsoll/plimsoll/main/reports/schema.json"
 	schema.Title = "Plimsoll report"
-	nullable(reflect.TypeFor[document](), schema.Definitions, map[reflect.Type]bool{})
+	nullable(reflect.TypeFor[storedRun](), schema.Definitions, map[reflect.Type]bool{})
 	old := r.Reflect(oldkeys.Keys{})
 	nullable(reflect.TypeFor[oldkeys.Keys](), old.Definitions, map[reflect.Type]bool{})
 	for name, definition := range old.Definitions {
@@ -54,6 +54,9 @@ func generated(t *testing.T) []byte {
 
 // definitionName keeps the types apart that have the same name in two packages.
 func definitionName(t reflect.Type) string {
+	if t == reflect.TypeFor[storedRun]() {
+		return "document" // other schemas may refer to it
+	}
 	if t.PkgPath() == reflect.TypeFor[oldkeys.Keys]().PkgPath() {
 		return "Deprecated" + t.Name()
 	}

@@ -26,18 +26,15 @@ func ChangeText(c trial.AutoscalerChange) string {
 	return Clean(c.Kind + " " + c.Name + ": " + strings.Join(values, ", "))
 }
 
-// setLines are what belongs to the recommended values, a sentence each: the changes of autoscalers, and what the confirming trials showed.
-func setLines(r Run) (all []string) {
+// confirmingLines are what the confirming trials showed, a sentence each.
+func confirmingLines(r Run) (all []string) {
 	result, _ := r.ended()
-	for _, c := range result.Autoscalers {
-		all = append(all, "Change with them "+ChangeText(c)+".")
+	if result.Verified && result.Outcome == trial.Derived {
+		all = append(all, sentence(result.Why))
 	}
 	for _, e := range result.Evidence {
 		if e.Warm != nil && result.Verified {
-			all = append(all, Clean(fmt.Sprintf("The CPU request of %s is %s. It was not tested as a limit.", e.Container, e.RequestReason)))
-		}
-		if e.LeastSafe > 0 && result.Verified {
-			all = append(all, fmt.Sprintf("The least safe %s is %s; a limit that low would save nothing.", limitName(e.Limit), e.Resource.Text(e.LeastSafe)))
+			all = append(all, fmt.Sprintf("The CPU request of %s was not tested as a limit.", e.Container))
 		}
 	}
 	if s := result.ScaleOut; s != nil {
@@ -62,13 +59,16 @@ func setLines(r Run) (all []string) {
 func conflicts(r Run) (all []string) {
 	result, _ := r.ended()
 	for _, c := range result.Conflicts {
-		when := "as before"
-		if c.New {
-			when = "with these values"
-		}
-		all = append(all, Clean(fmt.Sprintf("%s, %s: %s", c.Rule, when, c.Text)))
+		all = append(all, Clean(conflictText(c)))
 	}
 	return all
+}
+
+func conflictText(c trial.Conflict) string {
+	if c.New {
+		return fmt.Sprintf("with these values: %s (%s)", c.Text, c.Rule)
+	}
+	return fmt.Sprintf("already today: %s (%s)", c.Text, c.Rule)
 }
 
 // autoscalerCommands apply the changes of autoscalers.

@@ -23,12 +23,12 @@ func TestOutputsCarryTheWholeSet(t *testing.T) {
 		if err := write(&b, r); err != nil {
 			t.Fatal(err)
 		}
-		for _, want := range []string{"99 → 79", "the quota is too small", "but they conflict"} {
+		for _, want := range []string{"CPU target in %", "79", "the quota is too small", "but they conflict"} {
 			if !strings.Contains(b.String(), want) {
 				t.Errorf("%s lacks %q", name, want)
 			}
 		}
-		if has := strings.Contains(b.String(), "{target: 79}"); has != (name == "html" || name == "kustomize") {
+		if has := strings.Contains(b.String(), "{target: 79}"); has != (name != "text" && name != "patch") {
 			t.Errorf("%s has the patch of the HPA: %v", name, has)
 		}
 	}
@@ -50,14 +50,14 @@ func TestAResultSaysWhyItCostsMoreAndWhatAStartTakes(t *testing.T) {
 	r := Run{Goal: trial.Goal{Before: pod(100, 128<<20), Tuning: scenarios.Tuning{Prices: scenarios.DefaultPrices()}}, Result: &trial.Step{Result: result}}
 	says := func(wants ...string) {
 		t.Helper()
-		text := strings.Join(append(setLines(r), saved(r)), "\n")
+		text := strings.Join(append(coldLines(r), Cost(r), whyDearer(r), saving(r).Text), "\n")
 		for _, want := range wants {
 			if !strings.Contains(text, want) {
 				t.Errorf("%q is not in\n%s", want, text)
 			}
 		}
 	}
-	says("It costs more because app needs 150m of CPU at the peak rate, when warm, and requests 100m today.", "factor: 7, durationSeconds: 60",
+	says("It costs more because app needs 150m of CPU at the peak rate, and requests 100m today.", "factor: 7, durationSeconds: 60",
 		"percentageIncrease: {value: 600}, fixedDuration: {unit: Seconds, value: 67}", "failureThreshold: 19")
 	result.Kept.After, result.Settings = 5, pod(90, 64<<20)
 	says("the 5 replicas that the HPA will keep instead of 2", "It costs more because the HPA will keep 5 Pods")

@@ -61,14 +61,12 @@ func screen(w io.Writer, r Run) error {
 	return trialLines(w, r, nil)
 }
 
+func verbose(w io.Writer, r Run) error { return Verbose(w, r, nil) }
+
 // trialLines is what stays on the terminal while a search goes on.
 func trialLines(w io.Writer, r Run, style Style) error {
-	for i, trial := range r.Trials {
-		next := r.Result
-		if i+1 < len(r.Trials) && r.Check == nil { // a check does not search
-			next = &r.Trials[i+1].Step
-		}
-		if _, err := io.WriteString(w, TrialLine(r.Goal, trial, next, style)+"\n"); err != nil {
+	for _, trial := range r.Trials {
+		if _, err := io.WriteString(w, TrialSummary(r.Goal, trial, style)+"\n"); err != nil {
 			return err
 		}
 	}
@@ -76,7 +74,7 @@ func trialLines(w io.Writer, r Run, style Style) error {
 }
 
 func TestTextNeverActsOnTheTerminal(t *testing.T) {
-	for _, r := range string(render(t, screen, hostileRun())) + string(render(t, screen, hostileCheck())) {
+	for _, r := range string(render(t, screen, hostileRun())) + string(render(t, screen, hostileCheck())) + string(render(t, verbose, hostileRun())) {
 		if r != '\n' && printable.Unsafe(r) {
 			t.Fatalf("%U reached the terminal", r)
 		}
@@ -106,6 +104,10 @@ func TestText(t *testing.T) {
 	for name, r := range fixtures() {
 		t.Run(name, func(t *testing.T) { golden(t, name+".txt", render(t, screen, r)) })
 	}
+}
+
+func TestWide(t *testing.T) {
+	golden(t, "beside-wide.txt", render(t, func(w io.Writer, r Run) error { return Wide(w, r, nil) }, besideRun()))
 }
 
 func TestLiveLine(t *testing.T) {

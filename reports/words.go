@@ -1,7 +1,6 @@
 package reports
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,7 +8,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
-	"github.com/plimsoll/plimsoll/internal/store/oldkeys"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -46,50 +44,12 @@ var kills = map[trial.KillKind]string{
 	trial.UnknownKill:  "gone, cause unknown",
 }
 
-var outcomes = map[trial.Outcome]string{
-	trial.Derived:      "Limits found and confirmed",
-	trial.NotConfirmed: "Limits found, not confirmed",
-	trial.BudgetSpent:  "The budget ended early",
-	trial.Infeasible:   "No allowed limit passes",
-	trial.Unexplained:  "Limits are not the cause",
-	trial.NotMeasured:  "Not measured",
-	trial.Interrupted:  "Interrupted",
-}
-
 // named falls back to the key, so that reports of newer searches stay readable.
 func named[K ~string](words map[K]string, key K) string {
 	if w, ok := words[key]; ok {
 		return w
 	}
 	return Clean(strings.ReplaceAll(string(key), "_", " "))
-}
-
-// headline says how the search ended, and whether its limits are confirmed.
-func headline(r Run) string {
-	if r.Check != nil {
-		return named(checked, r.Check.Judgement)
-	}
-	if r.Envelope != nil {
-		return envelopeHeadline(*r.Envelope)
-	}
-	if r.Capacity != nil {
-		return capacityHeadline(*r.Capacity)
-	}
-	result, ok := r.ended()
-	text := cmp.Or(oldkeys.Outcomes()[result.Outcome], named(outcomes, result.Outcome))
-	switch {
-	case !ok:
-		return "The search has not ended"
-	case result.Verified && result.Breaks():
-		return "Limits found, but they conflict with what is around the workload"
-	case result.Outcome == trial.Derived, result.Outcome == trial.NotConfirmed:
-		return text
-	case result.Settings == nil:
-		return text
-	case result.Verified:
-		return text + ": these limits hold, but may be larger than needed"
-	}
-	return text + ": these limits are not confirmed"
 }
 
 // sentence adds a capital, and a full stop if there is none.
@@ -99,6 +59,13 @@ func sentence(clause string) string {
 	}
 	first, size := utf8.DecodeRuneInString(clause)
 	return string(unicode.ToUpper(first)) + strings.TrimSuffix(clause[size:], ".") + "."
+}
+
+func sentences(clauses []string) (all []string) {
+	for _, clause := range clauses {
+		all = append(all, sentence(clause))
+	}
+	return all
 }
 
 // limitName is like "app CPU limit".

@@ -84,7 +84,7 @@ func (r Recovery) String() string {
 	if r.Took > 0 {
 		when = "within " + units.Time(r.Took)
 	}
-	return fmt.Sprintf("it recovered %s after a burst of %s hits/s for %s", when, units.Number(r.Rate), units.Time(r.Length))
+	return fmt.Sprintf("it recovered %s after a burst of %s/s for %s", when, units.Number(r.Rate), units.Time(r.Length))
 }
 
 // recovered judges a trial with a burst in which nothing was killed. Its hits may have been sent a little late: they still came.
@@ -104,6 +104,6 @@ func (j *judging) recovered() (Verdict, bool) {
 		return Verdict{Judgement: Pass, Why: r.String()}, true
 	}
 	stages := j.step.Load(j.goal.Scenario(j.step.Scenario)).Stages
-	return j.failedBy(nil, fmt.Sprintf("it had not recovered %s after a burst of %s hits/s for %s",
+	return j.failedBy(nil, fmt.Sprintf("it had not recovered %s after a burst of %s/s for %s",
 		units.Time(stages[2].For), units.Number(stages[1].From), units.Time(stages[1].For)))
 }

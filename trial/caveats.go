@@ -3,29 +3,34 @@ package trial
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
-// Caveats say what a reader of these trials has to know about their nodes and their hits. Each comes once.
-func Caveats(trials ...Trial) []string {
-	var all []string
+// Caveats say what a reader of these trials has to know about their nodes and their hits: their Notes, and then their Warnings.
+func Caveats(trials ...Trial) []string { return slices.Concat(Notes(trials...), Warnings(trials...)) }
+
+// Warnings say what the user should change, as these trials show. Each comes once.
+func Warnings(trials ...Trial) []string {
+	return slices.Concat(ofContainers(trials, likelyThrashing), rareKinds(trials), sessions(trials))
+}
+
+// Notes say what the nodes of these trials did, or did not show. Each comes once.
+func Notes(trials ...Trial) []string {
+	return slices.Concat(ofContainers(trials, roundedQuota), ofContainers(trials, unseenThrashing), ofContainers(trials, uncountedKills))
+}
+
+// ofContainers has each text once that is said of a container in a judged trial.
+func ofContainers(trials []Trial, say func(Trial, ContainerUse) string) (all []string) {
 	for _, t := range trials {
-		if t.Verdict.Judgement == Inconclusive {
-			continue
-		}
 		for _, c := range t.Observation.Containers {
-			set, _ := t.Step.Settings.Of(c.Container)
-			for _, text := range []string{roundedQuota(set, c), possibleThrashing(c, t.Observation.Window), uncountedKills(c)} {
-				if text != "" && !slices.Contains(all, text) {
-					all = append(all, text)
-				}
+			if text := say(t, c); text != "" && t.Verdict.Judgement != Inconclusive && !slices.Contains(all, text) {
+				all = append(all, text)
 			}
 		}
 	}
-	return slices.Concat(all, rareKinds(trials), sessions(trials))
+	return all
 }
 
 // sessions warns of the first trial in which most replies set a new cookie. What a reply set is known in an inconclusive one too.
@@ -63,7 +68,7 @@ func rareKinds(trials []Trial) (all []string) {
 	for _, k := range kinds {
 		switch {
 		case 2*k.OK < k.Hits:
-			all = append(all, fmt.Sprintf("%d of %s of kind %q failed, and the SLOs forgive that because it is rare", k.Hits-k.OK, units.Count(k.Hits, "hit"), k.Name))
+			all = append(all, fmt.Sprintf("%d of %s of kind %q failed, and the SLOs forgive that because it is rare: correct that hit, or the service", k.Hits-k.OK, units.Count(k.Hits, "hit"), k.Name))
 		case k.Hits < fewHits:
 			all = append(all, fmt.Sprintf("kind %q got only %s, so it is hardly tested: raise its weight, or soak for longer", k.Name, units.Count(k.Hits, "hit")))
 		}
@@ -71,7 +76,8 @@ func rareKinds(trials []Trial) (all []string) {
 	return all
 }
 
-func roundedQuota(set ContainerSettings, c ContainerUse) string {
+func roundedQuota(t Trial, c ContainerUse) string {
+	set, _ := t.Step.Settings.Of(c.Container)
 	if !roundedUp(set.CPULimit, c.CPULimit) {
 		return ""
 	}
@@ -79,7 +85,7 @@ func roundedQuota(set ContainerSettings, c ContainerUse) string {
 		c.Container, CPU.Text(int64(c.CPULimit)), CPU.Text(int64(set.CPULimit)))
 }
 
-func uncountedKills(c ContainerUse) string {
+func uncountedKills(_ Trial, c ContainerUse) string {
 	if !c.KillsUncounted {
 		return ""
 	}
@@ -87,16 +93,23 @@ func uncountedKills(c ContainerUse) string {
 		"as it does by default on cgroup v2"
 }
 
-// possibleThrashing is empty if the counters rule it out or prove it, as those of the local kernel do, or if memory was to spare.
-func possibleThrashing(c ContainerUse, window time.Duration) string {
-	_, proven := thrashing(c, window, fullRefaults)
-	switch {
-	case proven || c.Source == "" || c.Refaults != nil || !filled(c) && !atLeast(memoryOfLimit(c), reclaimMemory):
-		return ""
-	case filled(c) && often(c.MajorFaults, window, nearRefaults/pagesPerFault):
+// mayThrash is false if the counters rule it out or prove it, as those of the local kernel do, or if memory was to spare.
+func mayThrash(t Trial, c ContainerUse) bool {
+	_, proven := thrashing(c, t.Observation.Window, fullRefaults)
+	return !proven && c.Source != "" && c.Refaults == nil && (filled(c) || atLeast(memoryOfLimit(c), reclaimMemory))
+}
+
+func likelyThrashing(t Trial, c ContainerUse) string {
+	if mayThrash(t, c) && filled(c) && often(c.MajorFaults, t.Observation.Window, nearRefaults/pagesPerFault) {
 		return c.Container + " filled its memory limit, and kept reading code or mapped files from the disk: more memory may make it faster"
+	}
+	return ""
+}
+
+func unseenThrashing(t Trial, c ContainerUse) string {
+	switch {
+	case !mayThrash(t, c), likelyThrashing(t, c) != "":
 	case c.MemoryStall != nil, c.LimitHits != nil && atLeast(memoryOfLimit(c), reclaimMemory): // below that, limit hits are ordinary reads
-		return ""
 	case c.MajorFaults == nil:
 		return fmt.Sprintf("whether %s was thrashing near its memory limit could not be seen: the counters have no major faults, "+
 			"limit hits or memory pressure", c.Container)

@@ -87,7 +87,7 @@ func TestPodStatusStandsInForTheKillCount(t *testing.T) {
 func TestThrashingOutsideTheWorkingSet(t *testing.T) {
 	c := ContainerUse{Container: "app", Source: "kubelet", MemoryLimit: 100 << 20, WorkingSet: new(scenarios.Bytes(50 << 20)),
 		MemoryPeak: new(scenarios.Bytes(99 << 20)), MajorFaults: new(int64(0)), LimitHits: new(int64(9000))}
-	if text := possibleThrashing(c, time.Minute); !strings.Contains(text, "reports no memory pressure") {
+	if text := unseenThrashing(Trial{Observation: Observation{Window: time.Minute}}, c); !strings.Contains(text, "reports no memory pressure") {
 		t.Errorf("without pressure it says %q", text)
 	}
 	c.MemoryStall = new(0.4)

@@ -118,7 +118,7 @@ func (j *judging) sloFailure(missed []scenarios.SLO, why string) failure {
 	}
 	if len(j.near) > 0 {
 		near := &j.near[0]
-		f.culprit, f.why = &near.Limit, f.why+"; "+near.text
+		f.culprit, f.why = &near.Limit, near.text+"; "+f.why
 		if near.mode != "" {
 			f.mode = near.mode
 		}

@@ -220,7 +220,7 @@ func (j *judging) failedBy(missed []scenarios.SLO, why string) (Verdict, bool) {
 func (j *judging) usedUp() (Verdict, bool) {
 	for _, near := range j.near {
 		if near.mode != "" && j.goal.mayGrow(j.step.Settings, near.Limit) {
-			return fail(failure{near.mode, &near.Limit, "every SLO met, but " + near.text})
+			return fail(failure{near.mode, &near.Limit, near.text + "; the SLOs were still met"})
 		}
 	}
 	return Verdict{}, false
@@ -251,7 +251,7 @@ func (j *judging) whyPassed() string {
 	why, most := "every SLO met", -1.0
 	for _, m := range j.margins {
 		if m.slo != nil && m.Bound > 0 && *m.Ratio > most {
-			why, most = "every SLO met; closest: "+marginText(m.Margin), *m.Ratio
+			why, most = "every SLO met; "+marginText(m.Margin), *m.Ratio
 		}
 	}
 	for _, trend := range []Trend{Grows, Unclear} {

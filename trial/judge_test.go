@@ -89,8 +89,8 @@ func TestJudgeByQueryAlone(t *testing.T) {
 		want      Judgement
 		why       string
 	}{
-		{"kept up", QueryResult{slo.Text, new(812.0), ""}, 3, Pass, `max(lag{group="a b"}) 812 of 1000`},
-		{"fell behind", QueryResult{slo.Text, new(5000.0), ""}, 110, Fail, `max(lag{group="a b"}) 5000 of 1000; app was throttled`},
+		{"kept up", QueryResult{slo.Text, new(812.0), ""}, 3, Pass, `max(lag{group="a b"}) 812 (SLO 1000)`},
+		{"fell behind", QueryResult{slo.Text, new(5000.0), ""}, 110, Fail, `using 60% of it; max(lag{group="a b"}) 5000 (SLO 1000)`},
 		{"not known", QueryResult{slo.Text, nil, "it had no value in that time"}, 3, Inconclusive, "can't be judged: it had no value in that time"},
 		{"not asked", QueryResult{}, 3, Inconclusive, "no Prometheus was asked"},
 	} {

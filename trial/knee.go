@@ -20,7 +20,7 @@ type Knee struct {
 }
 
 func (k Knee) String() string {
-	return fmt.Sprintf("it keeps up until somewhere between %s and %s hits/s: %s",
+	return fmt.Sprintf("it keeps up until somewhere between %s/s and %s/s: %s",
 		units.Number(k.Load), units.Number(k.Beyond), strings.Join(k.Evidence, ", "))
 }
 

@@ -49,6 +49,8 @@ type Observation struct {
 	// Busy is how much of its CPU the fullest machine with a replica used in the window, 0–1. In a cluster only the Pods under test count.
 	// Absent unless the step names its replicas.
 	Busy *float64 `json:"machine_busy_ratio,omitempty"`
+	// BusyWith says what else used the machine that ran the load. It is set only if that may have spoilt the trial.
+	BusyWith string `json:"machine_busy_with,omitempty"`
 	// Seconds of load, warm-up included.
 	Seconds []Second `json:"seconds,omitempty"`
 	// Invalid holds every reason why this trial can't be judged.

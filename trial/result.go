@@ -58,8 +58,10 @@ type Result struct {
 	// Evidence in the order container, CPU, memory.
 	Evidence []Evidence `json:"evidence,omitempty"`
 	// Advice passed a soak of its own, with Settings and all of it followed.
-	Advice   []RuntimeAdvice `json:"advice,omitempty"`
-	Warnings []string        `json:"warnings,omitempty"`
+	Advice []RuntimeAdvice `json:"advice,omitempty"`
+	// Warnings say what the user should do. Notes ask for nothing.
+	Warnings []string `json:"warnings,omitempty"`
+	Notes    []string `json:"notes,omitempty"`
 }
 
 // AutoscalerChange is what an HPA, a ScaledObject or a VPA needs to work with the settings of a result.
@@ -97,6 +99,16 @@ type Conflict struct {
 // Breaks is true if the values would bring an error that the workload does not have now.
 func (r Result) Breaks() bool {
 	return slices.ContainsFunc(r.Conflicts, func(c Conflict) bool { return c.New })
+}
+
+// AddCaveats adds the warnings and notes of the soak that confirmed the result.
+func (r *Result) AddCaveats(soak Trial) {
+	r.Warnings, r.Notes = append(r.Warnings, Warnings(soak)...), append(r.Notes, Notes(soak)...)
+	for _, g := range soak.Verdict.Growth {
+		if g.Trend == Grows {
+			r.Warnings = append(r.Warnings, g.Why+"; look for a leak before you apply these values")
+		}
+	}
 }
 
 // KeepMemory gives a container the memory request and limit of c instead of those that were found.

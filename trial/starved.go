@@ -70,8 +70,18 @@ func (j *judging) excused(v Verdict) Verdict {
 	own := slices.Contains([]Mode{OOM, OOMStart, ChildOOM, Crashed, MemoryHigh}, v.Mode) ||
 		slices.ContainsFunc(j.near, func(n nearLimit) bool { return n.mode == CPUPegged || n.mode == Thrashing }) ||
 		v.Culprit != nil && (!waited || j.step.Purpose == Probe)
-	if why == "" || v.Judgement == Pass || v.Fix != "" || v.Judgement == Fail && own || j.o.Has(StoppedByUser) {
+	switch {
+	case v.Judgement == Pass || v.Fix != "" || v.Judgement == Fail && (own || why == "") || j.o.Has(StoppedByUser):
+		return v
+	case j.o.BusyWith != "":
+		return Verdict{Judgement: Inconclusive, Why: "the machine is busy: " + j.o.BusyWith + "; " + v.Why}
+	case why == "":
 		return v
 	}
 	return Verdict{Judgement: Inconclusive, Why: why + ", so this says nothing about the service: " + v.Why}
+}
+
+// OnBusyMachine is true if the trial could not be judged because other work kept its machine busy. It may pass later.
+func (t Trial) OnBusyMachine() bool {
+	return t.Verdict.Judgement == Inconclusive && t.Verdict.Fix == "" && t.Observation.BusyWith != ""
 }

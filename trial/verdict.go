@@ -84,7 +84,7 @@ type Margin struct {
 	Unknown string `json:"unknown_reason,omitempty"`
 }
 
-// marginText is "p99 66 ms of 50 ms", "errors 0.4% of 0.1%".
+// marginText is "p99 66 ms (SLO 50 ms)", "errors 0.4% (SLO 0.1%)".
 func marginText(m Margin) string {
 	if m.Value == nil {
 		return m.Name + " not known"
@@ -93,7 +93,7 @@ func marginText(m Margin) string {
 	name, _, _ := strings.Cut(m.Name, " ")
 	if m.Metric == metric.Query { // it may hold spaces
 		name = strings.TrimSpace(m.Name[:max(strings.LastIndexAny(m.Name, "<>"), 0)])
-		return fmt.Sprintf("%s %s of %s", name, m.Text(*m.Value), m.Text(m.Bound))
+		return fmt.Sprintf("%s %s (SLO %s)", name, m.Text(*m.Value), m.Text(m.Bound))
 	}
 	if m.Container != "" {
 		name = m.Container + " " + string(m.Metric)
@@ -105,11 +105,11 @@ func marginText(m Margin) string {
 	value, bound := m.Text(*m.Value), m.Text(m.Bound)
 	switch {
 	case m.Metric.Unit() == metric.Count:
-		return fmt.Sprintf("%s %s of %s allowed", name, value, bound)
+		return fmt.Sprintf("%s %s (%s allowed)", name, value, bound)
 	case m.Metric == metric.ThroughputRate:
-		return fmt.Sprintf("%s %s of the offered rate, %s wanted", name, value, bound)
+		return fmt.Sprintf("%s %s of the offered rate (SLO %s)", name, value, bound)
 	}
-	return fmt.Sprintf("%s %s of %s", name, value, bound)
+	return fmt.Sprintf("%s %s (SLO %s)", name, value, bound)
 }
 
 func secondsText(seconds float64) string {

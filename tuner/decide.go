@@ -34,6 +34,8 @@ const (
 	maxAmpleFailures = 3
 	// maxInconclusive trials in a row end the search.
 	maxInconclusive = 5
+	// A busy machine is waited for after each trial, so it may have calmed down by the time of maxBusy.
+	maxBusy = 12
 )
 
 func (s *search) next() trial.Step {
@@ -113,7 +115,10 @@ func (s *search) failsWithAmple(v trial.Verdict) trial.Step {
 }
 
 func (s *search) repeat(last *trial.Trial) trial.Step {
-	row := 0
+	row, most := 0, maxInconclusive
+	if last.OnBusyMachine() {
+		most = maxBusy
+	}
 	for i := len(s.trials) - 1; i >= s.goal.ResumedAt && s.trials[i].Verdict.Judgement == trial.Inconclusive; i-- {
 		if !s.trials[i].Observation.Has(trial.StoppedByUser) {
 			row++
@@ -126,7 +131,7 @@ func (s *search) repeat(last *trial.Trial) trial.Step {
 	switch {
 	case last.Verdict.Fix != "":
 		return s.end(outcome, strings.TrimSuffix(why, ".")+". "+strings.TrimSuffix(last.Verdict.Fix, "."))
-	case row >= maxInconclusive:
+	case row >= most:
 		return s.end(outcome, fmt.Sprintf("%d trials in a row could not be judged; the last: %s", row, why))
 	case !s.fitsBudget(last.Step, false):
 		return s.end(outcome, s.budgetText()+"; the last trial could not be judged: "+why)
@@ -190,7 +195,7 @@ func (s *search) spent() (all, overhead time.Duration) {
 	for i := range s.trials {
 		t := &s.trials[i]
 		all += t.Elapsed
-		if t.Observation.Complete {
+		if t.Observation.Complete && !t.OnBusyMachine() { // which includes a wait
 			overhead = max(overhead, t.Elapsed-t.Observation.Planned)
 		}
 	}
@@ -202,10 +207,10 @@ func onTop(step trial.Step) bool {
 	return slices.Contains([]trial.Purpose{trial.Validate, trial.Shape, trial.Quota, trial.Burst, trial.Scaling}, step.Purpose)
 }
 
-// Counted is how many of the trials count against the budget's number.
+// Counted is how many of the trials count against the budget's number. Those that a busy machine spoilt cost only time.
 func Counted(trials []trial.Trial) (n int) {
 	for i := range trials {
-		if !onTop(trials[i].Step) {
+		if !onTop(trials[i].Step) && !trials[i].OnBusyMachine() {
 			n++
 		}
 	}

@@ -171,7 +171,7 @@ func (s *search) notSettled() trial.Step {
 		r.Why += fmt.Sprintf(". With \"for: auto\" in scenario %s, the soak goes on until memory has settled", t.Step.Scenario)
 	}
 	r.Covered, r.NotCovered = s.covered(t)
-	r.Warnings = trial.Caveats(*t) // a session for each hit may be why it grows
+	r.Warnings, r.Notes = trial.Warnings(*t), trial.Notes(*t) // a session for each hit may be why it grows
 	step.Reason = r.Why
 	return step
 }

@@ -39,15 +39,15 @@ func (s *search) derived() trial.Step {
 	for i := range s.limits {
 		b := &s.limits[i]
 		if b.raises > 0 && !b.warm {
-			r.Warnings = append(r.Warnings, fmt.Sprintf("%s got %s of headroom: with less, a trial failed that should have passed", b.Limit, units.Percent(float64(b.recommended()-b.files-b.shared)/float64(b.high)-1)))
+			r.Notes = append(r.Notes, fmt.Sprintf("%s got %s of headroom: with less, a trial failed that should have passed", b.Limit, units.Percent(float64(b.recommended()-b.files-b.shared)/float64(b.high)-1)))
 		}
 		if b.Resource == trial.Memory && slices.ContainsFunc(soak.Observation.Containers, func(c trial.ContainerUse) bool {
 			return c.Container == b.Container && c.Source != "" && c.MappedFile == nil
 		}) {
-			r.Warnings = append(r.Warnings, fmt.Sprintf("%s has no room for the files that the first Pod on a new node reads: the counters lack container_memory_mapped_file", b.Limit))
+			r.Warnings = append(r.Warnings, fmt.Sprintf("%s has no room for the files that the first Pod on a new node reads: the counters lack container_memory_mapped_file. Add the size of its programs, or tune with --metrics sidecar", b.Limit))
 		}
 		if s.goal.Tuning.QoS == scenarios.NoCPULimit && b.Resource == trial.CPU && s.goal.DefaultCPULimit > 0 {
-			r.Warnings = append(r.Warnings, b.Container+" has a CPU limit after all: a LimitRange would give it one")
+			r.Notes = append(r.Notes, b.Container+" has a CPU limit after all: a LimitRange would give it one")
 		}
 		if _, fits := b.roomForHeap(b.withHeadroom()); !fits && !b.filled() {
 			r.Warnings = append(r.Warnings, fmt.Sprintf("%s has no room for a full heap (%s), and more is not allowed: make the heap smaller, or raise tuning.bounds", b.Limit, b.heap.Source))
@@ -59,12 +59,7 @@ func (s *search) derived() trial.Step {
 	if edge := soak.Verdict.UsedUp; edge != "" {
 		r.Warnings = append(r.Warnings, edge+", and more is not allowed: raise tuning.bounds, or run more replicas")
 	}
-	r.Warnings = append(r.Warnings, trial.Caveats(*soak)...)
-	for _, g := range soak.Verdict.Growth {
-		if g.Trend == trial.Grows {
-			r.Warnings = append(r.Warnings, g.Why)
-		}
-	}
+	r.AddCaveats(*soak)
 	return step
 }
 
@@ -100,7 +95,7 @@ func (s *search) startup() (start *trial.Startup, warning string) {
 		warning = fmt.Sprintf("a start takes %s of the %s allowed, and a busy node is slower: raise the CPU, or the time that its probes allow",
 			units.Time(start.Took), units.Time(start.Allowed))
 	case start.Ample > 0 && start.Took > 2*start.Ample+slowerStart:
-		warning = fmt.Sprintf("a start takes %s instead of %s, so rollouts and new replicas take longer", units.Time(start.Took), units.Time(start.Ample))
+		warning = fmt.Sprintf("a start takes %s instead of %s, so rollouts and new replicas take longer: raise the CPU limit if that matters", units.Time(start.Took), units.Time(start.Ample))
 	}
 	return start, warning
 }
@@ -142,7 +137,7 @@ func (s *search) evidence(settings, printed trial.Settings) []trial.Evidence {
 		}
 		if limit := printed.Limit(b.Limit); limit != e.Recommended {
 			e.LeastSafe, e.Recommended = e.Recommended, limit
-			e.LimitReason = fmt.Sprintf("a lower limit would save nothing, and leave less room for bursts. The least safe one is %s: %s", b.Resource.Text(e.LeastSafe), e.LimitReason)
+			e.LimitReason = fmt.Sprintf("a lower limit would save nothing, and leave less room for bursts. The lowest safe limit is %s: %s", b.Resource.Text(e.LeastSafe), e.LimitReason)
 		}
 		all = append(all, e)
 	}
@@ -195,14 +190,14 @@ func (b *bracket) reason(e trial.Evidence) string {
 
 func (s *search) covered(t *trial.Trial) (covered, not string) {
 	length := (t.Observation.Window + t.Observation.Warmup).Round(time.Second)
-	covered = fmt.Sprintf("%s at up to %s hits/s on fresh replicas", units.Time(length), units.Number(s.goal.Scenario(t.Step.Scenario).PeakRate()))
+	covered = fmt.Sprintf("%s at up to %s/s on fresh replicas", units.Time(length), units.Number(s.goal.Scenario(t.Step.Scenario).PeakRate()))
 	for _, other := range s.goal.Scenarios {
 		if other.Name != t.Step.Scenario {
-			covered += fmt.Sprintf("; scenario %s at up to %s hits/s", other.Name, units.Number(other.PeakRate()))
+			covered += fmt.Sprintf("; scenario %s at up to %s/s", other.Name, units.Number(other.PeakRate()))
 		}
 	}
 	if p := s.memory.plateau; p != nil {
 		length = max(length, (p.Observation.Window + p.Observation.Warmup).Round(time.Second))
 	}
-	return covered, fmt.Sprintf("other traffic, more than %s hits/s, longer than %s, other times of day, other kinds of nodes", units.Number(s.peakRate()), units.Time(length))
+	return covered, fmt.Sprintf("other traffic, more than %s/s, longer than %s, other times of day, other kinds of nodes", units.Number(s.peakRate()), units.Time(length))
 }

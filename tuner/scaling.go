@@ -35,7 +35,7 @@ func (s *search) scaling() (step trial.Step, open bool) {
 	}
 	probe := s.goal.Scenario(s.goal.Tuning.Probe)
 	step = trial.Step{Purpose: trial.Scaling, Settings: s.printed(), Scenario: probe.Name, Rate: math.Ceil(rate), For: probe.Duration() - probe.Warmup, Fresh: true,
-		Reason: fmt.Sprintf("do the SLOs hold until the autoscaler has added a Pod? One trial at %s hits/s", units.Number(math.Ceil(rate)))}
+		Reason: fmt.Sprintf("do the SLOs hold until the autoscaler has added a Pod? One trial at %s/s", units.Number(math.Ceil(rate)))}
 	return step, rate > 1.02*held && s.fitsBudget(step, false)
 }
 

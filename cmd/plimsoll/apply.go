@@ -21,7 +21,7 @@ func (a *app) applyCommand() *cobra.Command {
 	var to gitops.Config
 	c := &cobra.Command{
 		Use:   "apply [REPORT.json...]",
-		Short: "Put the requests and limits that a tune found on the workload, in the cluster or in Git",
+		Short: "Put the values that tune found on the workload, or into Git",
 		Long: `Shows how the requests and limits of the workload would change, asks, and changes them. Then it follows the
 rollout, and undoes it if the new Pods do not become Ready.
 
@@ -69,7 +69,7 @@ rollout is not known · 4 it could not be undone.`,
 		},
 	}
 	c.Flags().BoolVarP(&yes, "yes", "y", false, "do it without asking")
-	c.Flags().StringSliceVar(&config.Allow, "allow", nil, "apply although `what` does not fit: cluster (also another namespace), image, age, resources, autoscalers, heap")
+	c.Flags().StringSliceVar(&config.Allow, "allow", nil, "skip these `checks`: cluster (also another namespace), image, age, resources, autoscalers, heap")
 	c.Flags().BoolVar(&wait, "wait", true, "follow the rollout, and undo it if it fails")
 	c.Flags().DurationVar(&timeout, "timeout", incluster.DefaultRolloutTimeout, "how long the rollout may make no progress before it is undone")
 	registerApplyTo(c.Flags(), &to)

@@ -23,12 +23,12 @@ func (a *app) capacityCommand() *cobra.Command {
 	var maxRate, peak string
 	c := &cobra.Command{
 		Use:   "capacity [deploy/NAME | FILE | URL]",
-		Short: "Find how many hits one Pod can handle, and write an HPA for it",
+		Short: "When the Pod size is fixed: how much load one Pod handles, and an HPA",
 		Long: `Raises the rate until an SLO fails twice or the CPU limit is used up, and then holds a rate just below for a minute.
 It tests the present requests and limits. In a cluster it loads a copy that gets no live traffic, as check does.
 If the copy starts slowly, it also tries a start with more CPU.
 
-It says what gave way first (CPU, memory, a lock or a dependency, the load generator), how many Pods a peak needs,
+It names the bottleneck (CPU, memory, a lock or a dependency, the load generator). It says how many Pods a peak needs,
 and which HPA or ScaledObject fits.
 
 Exits 1 if even the lowest rate fails, and 3 if the capacity could not be measured.`,

@@ -21,18 +21,18 @@ func (a *app) checkCommand() *cobra.Command {
 		Short: "Test whether a workload still holds its load at its present limits",
 		Long: `Tests whether a workload holds its load at the requests and limits that it has. It changes none of them.
 
-With deploy/NAME (also sts, ds, rollout) it runs one trial on a copy that gets no live traffic, and answers within 6
-minutes. It sends what the readiness probe asks for, unless you give --path and --rate.
+With deploy/NAME (also sts, ds, rollout) it runs one trial on a copy that gets no live traffic, and answers in about a
+minute. It sends what the readiness probe asks for, unless you give --path and --rate.
 
 With a file it runs two to four trials. Add --baseline, the report.json of an earlier check or tune, to see what got
 worse since. If no baseline fits, --before measures the version before your change on this machine, and compares with it.
 
-It warns if a request or limit is more than twice what was used, and if memory or response times grow all the time.
+It says if a request or limit is more than twice what was used, and warns if memory or response times keep growing.
 
 Exit codes: 0 all is well · 1 an SLO was missed, a container was killed, or a figure got worse by more than its noise · 3 it
 could not be measured, or the baseline is from another kind of machine or another load.`,
 		Example: `  plimsoll check deploy/web                                          a first answer
-  plimsoll check deploy/web --path /orders --rate 300/s              by real work
+  plimsoll check deploy/web --path /orders --rate 300/s              with a realistic path
   plimsoll check -f scenarios.yaml                                   make a baseline
   plimsoll check -f scenarios.yaml --baseline baseline.json          the stage before production
   plimsoll check -f scenarios.yaml --before ../main/scenarios.yaml   is my branch slower than main?`,

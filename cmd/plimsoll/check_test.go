@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -47,11 +48,11 @@ func TestCheckSimulated(t *testing.T) {
 	if got := check(other, "same", "--baseline", baseline); got.Code != 0 || !strings.Contains(got.Out, "The limits hold") {
 		t.Errorf("an unchanged service: %+v", got)
 	}
-	if got := check(other, "large", "--baseline", baseline, "--fail-on", "too-large"); got.Code != 1 || !strings.Contains(got.Out, "error: too-large") {
+	if got := check(other, "large", "--baseline", baseline, "--fail-on", "too-large"); got.Code != 1 || !strings.Contains(got.Out, "Cause: CPU of app: request 1000m") {
 		t.Errorf("--fail-on too-large: %+v", got)
 	}
 	more := check(changedModel(t, "cpu_per_hit: 1.3ms", "cpu_per_hit: 1.7ms"), "more", "--baseline", baseline)
-	if more.Code != 1 || !strings.Contains(more.Out, "regression: app CPU per hit") {
+	if more.Code != 1 || !regexp.MustCompile(`app CPU per hit .*% worse`).MatchString(more.Out) {
 		t.Errorf("30%% more CPU per hit: %+v", more)
 	}
 	if got := check(changedModel(t, "rate: 200/s", "rate: 150/s"), "load", "--baseline", baseline); got.Code != 3 || !strings.Contains(got.Err, "another load") {
@@ -88,8 +89,8 @@ func TestCheckComparesWithTheVersionBefore(t *testing.T) {
 	}{
 		"the baseline fits, nothing changed":       {good, good, baseline, 0, false, "nothing got worse"},
 		"no baseline, nothing changed":             {good, good, "none.json", 0, true, "nothing got worse"},
-		"no baseline, worse":                       {slow, good, "none.json", 1, true, "regression: app CPU per hit"},
-		"the baseline says worse, and so it is":    {slow, good, baseline, 1, true, "regression: app CPU per hit"},
+		"no baseline, worse":                       {slow, good, "none.json", 1, true, "1.7 ms  +30.8% worse"},
+		"the baseline says worse, and so it is":    {slow, good, baseline, 1, true, "1.7 ms  +30.8% worse"},
 		"the baseline says worse, but both are so": {slow, slow, baseline, 0, true, "nothing got worse"},
 		"another load":                             {other, good, baseline, 0, false, "the version before has another load"},
 		"no such file":                             {good, "none.yaml", baseline, 2, false, "--before: scenario file: open none.yaml"},

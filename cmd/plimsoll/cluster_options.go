@@ -89,7 +89,7 @@ func registerPrometheus(f *pflag.FlagSet, p *prometheus.Config) {
 	f.StringVar(&p.URL, "prometheus-url", "", "`address` of a Prometheus, for production's history, for SLOs on queries and, if it scrapes the kubelets, for --metrics")
 	f.StringVar(&p.TokenFile, "prometheus-token-file", "", "`file` with a bearer token for it")
 	f.StringVar(&p.UserFile, "prometheus-user-file", "", "`file` with USER:PASSWORD for it")
-	f.StringArrayVar(&p.Headers, "prometheus-header", nil, "a `header` for it, such as 'X-Scope-OrgID: shop'; can be repeated")
+	f.StringArrayVar(&p.Headers, "prometheus-header", nil, "a `header` for Prometheus, such as 'X-Scope-OrgID: shop'; can be repeated")
 }
 
 func registerCoexistence(f *pflag.FlagSet, c *cluster.Coexistence) {

@@ -59,7 +59,7 @@ func TestCompatDirectoryAndName(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if got := plimsoll(t, nil, "compat", "-f", dir); strings.Count(got.Out, "R12  ") != 2 || strings.Count(got.Out, "R8   ") != 2 {
+	if got := plimsoll(t, nil, "compat", "-f", dir); strings.Count(got.Out, "R12  ") != 2 || strings.Count(got.Out, "R8  ") != 2 {
 		t.Errorf("two files, each with a Deployment of that name: %+v", got)
 	}
 	for name, code := range map[string]int{"deploy/web": 0, "deployments/api": 0, "api": 0, "sts/db": 0, "sts/web": 2} {

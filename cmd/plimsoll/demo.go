@@ -10,6 +10,7 @@ import (
 
 	example "github.com/plimsoll/plimsoll"
 	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/workload/local"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -24,8 +25,8 @@ func (a *app) demoCommand() *cobra.Command {
 its tested requests and limits. It needs no cluster and no file.
 
 Real limits need Linux and a cgroup that you may write. Without one, the demo
-simulates the service and says so. The scenario file it runs:
-https://github.com/plimsoll/plimsoll/blob/main/scenarios.yaml`,
+simulates the service and says so. On a busy machine it lowers the load.
+It runs the scenarios.yaml at the top of Plimsoll's source code.`,
 		Example: `  plimsoll demo
   systemd-run --user --scope -p Delegate=yes plimsoll demo   real limits without root`,
 		Args: cobra.NoArgs,
@@ -40,10 +41,11 @@ func (a *app) demo(ctx context.Context, o *sessionOptions, config *session.TuneC
 	if err := o.outputs.validate(); err != nil {
 		return err
 	}
+	run := session.Tune
 	if config.File == "" {
-		config.Text = example.Scenarios
+		config.Text, run = example.Scenarios, session.Demo
 	}
-	err := a.tune(ctx, o, config)
+	err := a.runSession(o, &config.Config, func(listen event.Listener) (*session.Result, error) { return run(ctx, *config, a.ask, listen) })
 	if !errors.Is(err, local.ErrNoCgroup) {
 		return err
 	}

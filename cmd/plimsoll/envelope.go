@@ -24,12 +24,12 @@ func (a *app) envelopeCommand() *cobra.Command {
 	plan := &config.Plan
 	c := &cobra.Command{
 		Use:   "envelope [deploy/NAME | FILE]",
-		Short: "Find the cheapest number and size of Pods for a peak",
+		Short: "When the replicas may change too: the cheapest Pods for a peak",
 		Long: `Few large Pods or many small ones? It measures what one Pod handles at several CPU sizes, and what 2, 4 and more
 Pods handle together, and computes the points between. In a cluster it loads a copy that gets no live traffic.
 
 For the peak, and for half and twice that, it prints the cheapest replicas, CPU and memory, whether they hold with one
-Pod or one zone less, and what gives way first. It tests one computed point, prints the error, and soaks the answer.
+Pod or one zone less, and the bottleneck. It tests one computed point, prints the error, and soaks the answer.
 
 Exits 1 if the Pods can't reach the peak together, and 3 if no point for it was confirmed.`,
 		Example: `  plimsoll envelope deploy/web --path /orders --peak 2000/s

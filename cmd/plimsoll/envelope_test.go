@@ -14,12 +14,12 @@ func TestEnvelopeSimulated(t *testing.T) {
 	file, dir := changedModel(t, "seed: 7", "seed: 8"), t.TempDir()
 	flags := []string{"envelope", file, "--report-dir", dir, "--peak", "1000/s", "--cpu", "250m,1"}
 	whole := plimsoll(t, nil, flags...)
-	for _, part := range []string{"The cheapest for 1000/s: ", "500/s", "2000/s", "1 ZONE LESS", "Proof: ", "Drift: "} {
+	for _, part := range []string{"The cheapest for 1000/s: ", "500/s", "2000/s", "IF 1 OF 3 ZONES FAILS", "soak passed"} {
 		if whole.Code != 0 || !strings.Contains(whole.Out, part) {
 			t.Fatalf("%q is wanted: %+v", part, whole)
 		}
 	}
-	for format, part := range map[string]string{"patch": "  replicas: ", "hpa": "kind: HorizontalPodAutoscaler", "markdown": "| 1 zone less |",
+	for format, part := range map[string]string{"patch": "  replicas: ", "hpa": "kind: HorizontalPodAutoscaler", "markdown": "- Proof: ",
 		"html": "Rate over replicas of ", "json": `"holds_with_one_zone_less"`} {
 		if got := plimsoll(t, nil, "report", "--report-dir", dir, "-o", format); got.Code != 0 || !strings.Contains(got.Out, part) {
 			t.Errorf("%s: %+v", format, got)
@@ -38,7 +38,7 @@ func TestEnvelopeSimulated(t *testing.T) {
 	if err != nil || len(cut.Trials) == 0 {
 		t.Fatalf("%d trials are left: %v", len(cut.Trials), err)
 	}
-	if got := plimsoll(t, nil, "report", "--report-dir", dir); !strings.Contains(got.Out, "--resume continues it") {
+	if got := plimsoll(t, nil, "report", "--report-dir", dir); !strings.Contains(got.Out, "run the same command with --resume") {
 		t.Errorf("the report of a killed run: %+v", got)
 	}
 	if got := plimsoll(t, nil, append(flags, "--resume", "--peak", "900/s")...); got.Code != 2 || !strings.Contains(got.Err, "another peak") {

@@ -102,10 +102,10 @@ func (a *app) runFleet(o *sessionOptions, each *session.Config, run func(event.L
 	if result.Dir == "" {
 		return err
 	}
-	a.notice("report: " + filepath.Join(result.Dir, fleet.PageName))
+	a.notice("Report: " + filepath.Join(result.Dir, fleet.PageName))
 	if len(fleet.Confirmed(report, result.Dir)) > 0 {
 		a.notice("Next: plimsoll apply" + shell.Flag("", filepath.Join(result.Dir, fleet.ReportName))[1:] +
-			" --to . --pull-request   in your Git checkout, opens a pull request for each workload")
+			" --to . --pull-request   # in your Git checkout, opens a pull request for each workload")
 	}
 	if fleet.Unfinished(report) {
 		a.notice("The same command with --resume goes on with the workloads that are not finished.")

@@ -41,11 +41,11 @@ func kubectlFlags() *pflag.FlagSet {
 	return all
 }
 
-// printUsage writes what --help shows below the description: examples, then commands or flags.
+// printUsage writes what --help shows below the description: the commands, or the examples and flags of one.
 func (a *app) printUsage(c *cobra.Command) error {
 	var b strings.Builder
-	section(&b, "Examples", c.Example)
 	if c.HasParent() {
+		section(&b, "Examples", c.Example)
 		section(&b, "Usage", "  "+c.UseLine())
 		a.writeFlags(&b, c)
 	} else {
@@ -72,6 +72,7 @@ func writeCommands(b *strings.Builder, root *cobra.Command) {
 		}
 		fmt.Fprintln(b)
 	}
+	section(b, "Examples", root.Example)
 	fmt.Fprintf(b, `Exit codes:
   0  found and confirmed
   1  an SLO is missed, no limits can meet it, or worse than the baseline

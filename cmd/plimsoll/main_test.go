@@ -205,7 +205,7 @@ func TestTuneSimulated(t *testing.T) {
 	if resumed := tune("--resume"); resumed.Code != 0 || resumed.Out != first.Out {
 		t.Errorf("resuming a finished search differs:\n%s\nfirst:\n%s", resumed.Out, first.Out)
 	}
-	path := strings.TrimSpace(first.Out[strings.LastIndex(first.Out, "report: ")+len("report: "):])
+	path := strings.TrimSpace(first.Out[strings.LastIndex(first.Out, "Report: ")+len("Report: "):])
 	if report := plimsoll(t, nil, "report", filepath.Dir(path)); report.Out != first.Out {
 		t.Errorf("report prints another result:\n%s\nfirst:\n%s", report.Out, first.Out)
 	}

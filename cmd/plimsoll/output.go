@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
 )
@@ -47,8 +48,12 @@ type format func(io.Writer, reports.Run) error
 
 // formats by the names that --output takes.
 func (a *app) formats(helmPath string) map[string]format {
+	text := reports.Text
+	if a.settings.Verbose {
+		text = reports.Verbose
+	}
 	all := map[string]format{
-		"table": func(w io.Writer, r reports.Run) error { return printed(a, w, r, reports.Text) },
+		"table": func(w io.Writer, r reports.Run) error { return printed(a, w, r, text) },
 		"wide":  func(w io.Writer, r reports.Run) error { return printed(a, w, r, reports.Wide) },
 		"yaml":  reports.AsYAML(reports.JSON), "name": reports.Name, "csv": reports.CSV,
 		"json": reports.JSON, "markdown": reports.Markdown, "html": reports.HTML, "junit": reports.JUnit, "openmetrics": reports.OpenMetrics,
@@ -85,6 +90,11 @@ func printed[T any](a *app, w io.Writer, value T, write func(io.Writer, T, repor
 		return err
 	}
 	_, err := io.WriteString(w, t.wrap(b.String()))
+	return err
+}
+
+func writeDocument(w io.Writer, d document.Document, style reports.Style) error {
+	_, err := io.WriteString(w, d.Text(func(role document.Role, text string) string { return style(reports.Role(role), text) }))
 	return err
 }
 
@@ -126,6 +136,9 @@ func (o outputs) validate() error {
 // deliver writes the result to standard output, saves it in the folder of the run, and writes the files asked for and the summary for
 // GitHub Actions. If one fails, the others are still written.
 func (a *app) deliver(run reports.Run, o outputs, save func(folder string, run reports.Run) error) error {
+	if a.settings.ReportDir != defaultReportDir {
+		run.Saved.Directory = a.settings.ReportDir
+	}
 	formats := a.formats(o.HelmPath)
 	stdout, all := "table", []error{}
 	var files []string
@@ -155,7 +168,7 @@ func (a *app) deliver(run reports.Run, o outputs, save func(folder string, run r
 		if stdout == "table" || stdout == "wide" {
 			to = a.Out
 		}
-		fmt.Fprintf(to, "\nreport: %s\n", filepath.Join(a.runDir, reportdir.PageName))
+		fmt.Fprintf(to, "Report: %s\n", filepath.Join(a.runDir, reportdir.PageName))
 	}
 	return errors.Join(append(all, a.tellGitHub(run, o.Annotate))...)
 }

@@ -46,7 +46,7 @@ func (a *app) replayCommand() *cobra.Command {
 	o.kubectl.CacheDir = nil // its default is the user's own
 	c := &cobra.Command{
 		Use:   "replay [deploy/NAME]",
-		Short: "Play an HPA or ScaledObject over past traffic, and find better settings",
+		Short: "Simulate an HPA or ScaledObject over past traffic, and find better settings",
 		Long: `Plays the HPA or ScaledObject of a workload over a history of its rate, in virtual time. It takes what one Pod can
 handle, and how long it needs to start, from the last "plimsoll capacity". It changes nothing in the cluster.
 
@@ -225,7 +225,7 @@ func (a *app) deliverReplay(r replay.Result, o outputs) error {
 		all = append(all, formats[stdout](a.Out, r))
 	}
 	if errors.Join(all...) == nil {
-		a.notice("report: " + page)
+		a.notice("Report: " + page)
 	}
 	return errors.Join(all...)
 }

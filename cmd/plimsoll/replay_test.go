@@ -79,7 +79,7 @@ func TestReplayAfterCapacity(t *testing.T) {
 	args, write := replayFiles(t)
 	hpa := plimsoll(t, nil, "capacity", changedModel(t, "seed: 7", "seed: 8"), "--report-dir", args[2], "-o", "hpa").Out
 	args = append(args, "-f", write("hpa.yaml", hpa), "--start", "1m", "--since", "1d")
-	if got := plimsoll(t, nil, args...); got.Code > 1 || !strings.Contains(got.Out, ", CPU ") || !strings.Contains(got.Out, "$ ") {
+	if got := plimsoll(t, nil, args...); got.Code > 1 || !strings.Contains(got.Out, ", CPU ") || !strings.Contains(got.Out, " $0.") {
 		t.Errorf("%+v", got)
 	}
 	if got := plimsoll(t, nil, append(args, "--report-dir", t.TempDir())...); got.Code != 2 || !strings.Contains(got.Err, `no run of "plimsoll capacity"`) {

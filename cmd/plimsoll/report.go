@@ -32,7 +32,7 @@ With run/NAME it fetches the report of a LoadTestRun from the cluster, and
 writes it into a new folder.
 
 A format that the latest run does not have comes from the newest run that has
-it: -o patch from the newest search, and -o hpa from the newest capacity.`,
+it: -o patch from the newest tune or envelope, and -o hpa from the newest capacity.`,
 		Example: `  plimsoll report                                       the latest run
   plimsoll report plimsoll-report/2026-12-17-114700     an earlier one
   plimsoll report -o patch > patch.yaml                 what kubectl patch takes
@@ -57,7 +57,9 @@ it: -o patch from the newest search, and -o hpa from the newest capacity.`,
 			if !o.fit(command) {
 				return usage(fmt.Errorf("--output: %s is the log of \"plimsoll %s\"; allowed: %s", path, command, strings.Join(formatsOf(command), ", ")))
 			}
-			a.runDir = filepath.Dir(path)
+			if a.runDir = filepath.Dir(path); len(args) > 0 { // the next command would take the latest
+				report.Saved.Folder = filepath.ToSlash(a.runDir)
+			}
 			return a.deliver(report, o, func(folder string, run reports.Run) error { return reportdir.SaveAgain(folder, run, a.notice) })
 		},
 	}
@@ -90,6 +92,7 @@ func (a *app) reportFromCluster(ctx context.Context, kubectl cluster.Config, nam
 	if a.runDir, err = a.reports().New(); err != nil {
 		return err
 	}
+	report.Saved.Folder = filepath.ToSlash(a.runDir)
 	return a.deliver(report, o, a.reports().Save)
 }
 

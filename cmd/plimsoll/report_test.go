@@ -24,7 +24,7 @@ func TestReportAfterEachCommand(t *testing.T) {
 	for _, command := range []string{"capacity", "check"} {
 		for _, format := range []string{"table", "json", "html", "markdown"} {
 			printed := in(command, "testdata/simulated.yaml", "-o", format).Out
-			printed, _, _ = strings.Cut(printed, "\nreport: ") // which names the folder by its link
+			printed, _, _ = strings.Cut(printed, "\nReport: ") // which names the folder by its link
 			if again := in("report", "-o", format).Out; !strings.HasPrefix(again, printed) {
 				t.Errorf("%s -o %s: report prints\n%.2000s\nwant\n%.2000s", command, format, again, printed)
 			}

@@ -75,7 +75,9 @@ func (a *app) rootCommand() *cobra.Command {
 			root.AddCommand(c)
 		}
 	}
-	add("Start here", a.scanCommand(), a.watchCommand(), a.checkCommand(), a.tuneCommand(), a.applyCommand(), a.verifyCommand(), a.capacityCommand(), a.envelopeCommand())
+	add("Start here, in this order", a.scanCommand(), a.checkCommand(), a.tuneCommand(), a.applyCommand())
+	add("Instead of tune", a.capacityCommand(), a.envelopeCommand())
+	add("In production", a.verifyCommand(), a.watchCommand())
 	add("Scenario files", a.initCommand(), a.validateCommand())
 	add("Results", a.reportCommand(), a.compareCommand(), a.commentCommand())
 	add("Clusters", a.preflightCommand(), a.compatCommand(), a.replayCommand(), a.imageCommand(), a.restoreCommand(), a.operatorCommand())

@@ -78,11 +78,8 @@ func (a *app) runSession(o *sessionOptions, c *session.Config, run func(event.Li
 		o.servers.Close(nil)
 		return err
 	}
-	a.runDir = result.Folder
+	a.runDir, result.Report.Saved.Cluster = result.Folder, c.Cluster.ContextFlags("")
 	err = errors.Join(judged(result.Judgement), err, a.deliver(result.Report, o.outputs.of(result.File), c.Reports.Save))
-	if text := afterTune(result.Report, c.Cluster); text != "" {
-		a.notice(text)
-	}
 	page, _ := os.ReadFile(filepath.Join(result.Folder, reportdir.PageName)) // deliver has said why there is none
 	o.servers.Close(page)
 	return err

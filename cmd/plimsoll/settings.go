@@ -22,16 +22,21 @@ type settings struct {
 	Color string
 	// Quiet leaves out progress; results and errors stay.
 	Quiet bool
+	// Verbose adds details to plans, trials and results.
+	Verbose bool
 	// Plain shows progress as lines, never as a full screen.
 	Plain bool
 }
 
+const defaultReportDir = "plimsoll-report"
+
 func (s *settings) register(root *cobra.Command) {
 	f := root.PersistentFlags()
-	f.String("report-dir", "plimsoll-report", "`directory` with a folder for each run, and latest")
+	f.String("report-dir", defaultReportDir, "`directory` with a folder for each run, and latest")
 	f.String("color", "auto", "`when` to use colours: auto, always or never")
 	f.Bool("no-color", false, "the same as --color never")
 	f.BoolP("quiet", "q", false, "no progress, only results and errors")
+	f.Bool("verbose", false, "add the details of the plan, of each trial and of the result")
 	f.Bool("plain", false, "progress as lines, not on the whole terminal")
 	f.String("settings", "", "`file` with these settings (default: plimsoll/settings.yaml in your configuration directory)")
 }
@@ -58,6 +63,9 @@ func (s *settings) load(c *cobra.Command, lookupEnv func(string) (string, bool))
 		return usage(err)
 	}
 	if s.Quiet, err = parseBool("quiet", get("quiet")); err != nil {
+		return usage(err)
+	}
+	if s.Verbose, err = parseBool("verbose", get("verbose")); err != nil {
 		return usage(err)
 	}
 	if s.Plain, err = parseBool("plain", get("plain")); err != nil {
@@ -92,7 +100,9 @@ func parseBool(name, value string) (bool, error) {
 }
 
 // settingsKeys are what a settings file may hold; anything else is an error.
-func settingsKeys() []string { return []string{"report-dir", "color", "no-color", "quiet", "plain"} }
+func settingsKeys() []string {
+	return []string{"report-dir", "color", "no-color", "quiet", "verbose", "plain"}
+}
 
 // readSettingsFile adds the settings file to v, if there is one.
 func readSettingsFile(v *viper.Viper, given string, lookupEnv func(string) (string, bool)) error {

@@ -6,12 +6,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/plimsoll/plimsoll/internal/apply"
 	"github.com/plimsoll/plimsoll/internal/session"
-	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/fleet"
-	"github.com/plimsoll/plimsoll/reports"
 )
 
 func (a *app) tuneCommand() *cobra.Command {
@@ -20,7 +17,7 @@ func (a *app) tuneCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "tune [deploy/NAME | FILE | FOLDER]",
 		Short: "Find the CPU and memory limits that a workload needs",
-		Long: `Finds the smallest CPU and memory limits that pass, and adds 20%.
+		Long: `Finds the smallest CPU and memory values that pass, and adds headroom. A CPU limit above its request is kept.
 
 Each trial loads the workload with one limit changed, and watches response times, OOM kills and throttling. Then
 every scenario and a short burst run on fresh replicas, at exactly the limits that are printed.
@@ -68,12 +65,4 @@ func (a *app) tune(ctx context.Context, o *sessionOptions, config *session.TuneC
 	return a.runSession(o, &config.Config, func(listen event.Listener) (*session.Result, error) {
 		return session.Tune(ctx, *config, a.ask, listen)
 	})
-}
-
-// afterTune says how to use the result of a search in a cluster; "" if there is none, for which the report has the reason.
-func afterTune(r reports.Run, c cluster.Config) string {
-	if settings, _ := apply.Applicable(r, ""); len(settings) == 0 || r.Result.Result.Breaks() {
-		return ""
-	}
-	return "Next: plimsoll apply" + c.ContextFlags(r.File.Workload.Namespace) + "   puts them on " + r.File.Workload.Object + "; plimsoll report -o patch, kustomize or helm-values writes them for its manifest"
 }

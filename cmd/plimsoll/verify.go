@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"path/filepath"
 	"time"
 
@@ -54,7 +53,7 @@ Exit codes: 0 it holds · 1 undo it; the command is printed · 3 too early to te
 				e.SetEscapeHTML(false)
 				err = e.Encode(v)
 			} else {
-				_, err = io.WriteString(a.Out, v.Text())
+				err = printed(a, a.Out, v.Document(), writeDocument)
 			}
 			if err != nil {
 				return err

@@ -41,7 +41,9 @@ func (a *app) newView(servers *livepage.Servers) *view {
 func (v *view) listen(e event.Event) error {
 	switch e := e.(type) {
 	case event.Notice:
-		v.app.notice(e.Text)
+		if !e.Detail || v.app.settings.Verbose {
+			v.app.notice(e.Text)
+		}
 	case event.Status:
 		v.keep(e.Text)
 	case event.Began:
@@ -117,7 +119,11 @@ func (v *view) end() {
 
 func (v *view) add(t trial.Trial, next *trial.Step) {
 	v.ended++
-	v.keep(reports.TrialLine(v.goal, t, next, v.style))
+	if v.app.settings.Verbose {
+		v.keep(reports.TrialLine(v.goal, t, next, v.style))
+	} else {
+		v.keep(reports.TrialSummary(v.goal, t, v.style))
+	}
 	if v.send != nil {
 		v.send(t)
 	}
@@ -154,8 +160,8 @@ func (v *view) tellGoingOn(p runner.Progress) {
 		v.toldAt = 0
 	case v.toldAt == 0 || p.Second.At >= v.toldAt+5*time.Minute:
 		v.toldAt = p.Second.At
-		v.keep(v.style(reports.Faint, fmt.Sprintf("     trial %d goes on after %s, for %s more at most: %s", v.ended+1,
-			units.Time(p.Second.At.Round(time.Second)), units.Time((p.Planned-p.Second.At).Round(time.Second)), reports.Clean(p.GoesOn))))
+		v.keep(v.style(reports.Faint, fmt.Sprintf("     trial %d goes on for %s more at most, because\n     %s", v.ended+1,
+			units.Time((p.Planned-p.Second.At).Round(time.Second)), reports.Clean(p.GoesOn))))
 	}
 }
 

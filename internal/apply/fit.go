@@ -27,6 +27,8 @@ type Fit struct {
 	ofSearch   []string
 	warnings   []string
 	mismatches []mismatch
+	// unread are the kinds of object that may act on the workload, and could not be read.
+	unread []string
 }
 
 // mismatch stops the change, unless the user allows its word.
@@ -135,18 +137,22 @@ func (f *Fit) checkAutoscalers(report reports.Run, s autoscaling.Snapshot) {
 	for _, found := range after.Findings {
 		old := slices.ContainsFunc(before, found.Same)
 		switch text := fmt.Sprintf("%s, %s: %s", found.Rule, found.Object, found.Why); {
-		case found.Severity == autoscaling.Info, found.Rule == "R20":
+		case found.Severity == autoscaling.Info, found.Rule == autoscaling.RuntimeRule:
 		case found.Severity == autoscaling.Error && !old:
 			f.Refuse(AllowAutoscalers, "%s; %s", text, found.Fix)
 		case !s.Offline: // a checkout shows too little for warnings
-			f.Warn("%s", text)
+			f.Warn("%s; %s", text, found.Fix)
 		}
 	}
 	if s.Offline && report.Result.Result.Breaks() { // the checkout may lack what the search saw
 		f.Refuse(AllowAutoscalers, "the values conflict with an autoscaler, as \"plimsoll report\" shows")
 	}
-	if !s.Offline && after.Inconclusive() {
-		f.Warn("not all autoscalers and quotas could be read; \"plimsoll compat\" says which")
+	if !s.Offline {
+		for _, u := range after.Unchecked {
+			if u.Matters && !slices.Contains(f.unread, string(u.Kind)) {
+				f.unread = append(f.unread, string(u.Kind))
+			}
+		}
 	}
 	if c := report.Compat; c != nil && c.Coexistence != nil && c.Coexistence.Judgement == trial.Fail {
 		f.Refuse(AllowAutoscalers, "%s", reports.TogetherLine(*c.Coexistence, nil))
@@ -169,6 +175,9 @@ func (f *Fit) Refusal() (words string, why error) {
 
 // Text has a line for each warning and mismatch, and begins with a line break.
 func (f *Fit) Text() (text string) {
+	if len(f.unread) > 0 {
+		text = "\nNot checked, because they could not be read: " + strings.Join(f.unread, ", ")
+	}
 	for _, warning := range slices.Concat(f.ofSearch, f.warnings) {
 		text += "\nwarning: " + reports.Clean(warning)
 	}

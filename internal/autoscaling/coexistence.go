@@ -132,7 +132,7 @@ func (t Trajectory) follows() Check {
 	for _, p := range last {
 		low, high = min(low, p.Ready), max(high, p.Ready)
 	}
-	needs := fmt.Sprintf("%s hits/s need %s at %s each (tolerance %s)", units.Number(t.HoldRate), podRange(fewest, most), units.Number(t.Scaler.Target), units.Percent(t.Scaler.Tolerance))
+	needs := fmt.Sprintf("%s/s need %s at %s each (tolerance %s)", units.Number(t.HoldRate), podRange(fewest, most), units.Number(t.Scaler.Target), units.Percent(t.Scaler.Tolerance))
 	switch {
 	case low < fewest:
 		return Check{name, trial.Fail, fmt.Sprintf("%s, and only %d served", needs, low)}

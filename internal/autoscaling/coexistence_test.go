@@ -48,7 +48,7 @@ func TestJudgeCoexistence(t *testing.T) {
 		check  string
 		why    string
 	}{
-		{"all holds", func(*Trajectory) {}, trial.Pass, "follows", "400 hits/s need 4 to 5 Pods at 100 each (tolerance 10%), and 4 Pods served"},
+		{"all holds", func(*Trajectory) {}, trial.Pass, "follows", "400/s need 4 to 5 Pods at 100 each (tolerance 10%), and 4 Pods served"},
 		{"too few", ready(3), trial.Fail, "follows", "only 3 served"},
 		{"too many, and the HPA still remembers", ready(6), trial.Pass, "follows", "6 Pods served"},
 		{"too many for longer than it remembers", func(t *Trajectory) { ready(6)(t); t.End = t.HoldFrom + 301*time.Second }, trial.Fail, "follows", "6 still served after 5 min 01 s"},

@@ -141,7 +141,7 @@ func (c *Combination) setTarget(own []HPA, m *Measured) {
 	}
 	c.Min = max(c.Min, peak)
 	if needed >= peak && peak > 1 {
-		c.Notes = append(c.Notes, fmt.Sprintf("the planned load rises by %s hits/s in the %s until one more Pod serves, so minReplicas is what the peak needs; fewer will do if you scale ahead of it by schedule",
+		c.Notes = append(c.Notes, fmt.Sprintf("the planned load rises by %s/s in the %s until one more Pod serves, so minReplicas is what the peak needs; fewer will do if you scale ahead of it by schedule",
 			units.Number(during), units.Time(*c.Lead)))
 	}
 }
@@ -149,7 +149,7 @@ func (c *Combination) setTarget(own []HPA, m *Measured) {
 // setBounds for the least load, and a quarter above the peak, or what runs now if that is more: the planned load may be a guess. A flat
 // load says nothing of quiet hours, so half of it is the least. An existing autoscaler keeps its own if they are wide enough.
 func (c *Combination) setBounds(own []HPA, now *int, m *Measured) {
-	c.Max = 1
+	c.Max = max(1, m.PeakPods)
 	if now != nil {
 		c.Max = max(c.Max, *now)
 	}
@@ -178,13 +178,13 @@ func (c *Combination) setBounds(own []HPA, now *int, m *Measured) {
 
 func (c *Combination) predict(m *Measured) {
 	c.FastestRise = new(fastestRise(c.Limit, c.Target, c.Min, *c.Lead, hpaTolerance))
-	c.Predictive = fmt.Sprintf("One more Pod serves %s after the load asks for it (metric %s, sync %s, start %s). With %s this HPA can follow a load that rises by %s hits/s each minute",
+	c.Predictive = fmt.Sprintf("One more Pod serves %s after the load asks for it (metric %s, sync %s, start %s). With %s this HPA can follow a load that rises by %s/s each minute",
 		units.Time(*c.Lead), units.Time(metricsAge), units.Time(hpaSync), units.Startup(*m.Startup), units.Count(c.Min, "Pod"), units.Number(60**c.FastestRise))
 	switch {
 	case len(c.Replicas) > 0 && c.Min >= c.Replicas[len(c.Replicas)-1].Replicas:
 		c.Predictive += "; the planned peak needs no more Pods"
 	case m.Rise > 0:
-		c.Predictive += fmt.Sprintf("; the planned load rises by %s each minute, so scaling must begin %s hits/s before the Pods are full", units.Number(60*m.Rise), units.Number(m.Rise*c.Lead.Seconds()))
+		c.Predictive += fmt.Sprintf("; the planned load rises by %s/s each minute, so scaling must begin %s/s before the Pods are full", units.Number(60*m.Rise), units.Number(m.Rise*c.Lead.Seconds()))
 	default:
 		c.Predictive += fmt.Sprintf("; the planned load does not rise, so there is room for it to double in %s", units.Time(doubling))
 	}

@@ -46,7 +46,7 @@ func TestCombine(t *testing.T) {
 			t.Errorf("the VPA lacks %q:\n%s", part, c.VPA.YAML)
 		}
 	}
-	if !strings.Contains(c.Predictive, "must begin 60 hits/s before") || !strings.Contains(c.Predictive, "between 2 and 19") {
+	if !strings.Contains(c.Predictive, "must begin 60/s before") || !strings.Contains(c.Predictive, "between 2 and 19") {
 		t.Errorf("predictive: %s", c.Predictive)
 	}
 }
@@ -82,7 +82,7 @@ func TestCombineIsInTime(t *testing.T) {
 		target float64
 	}{
 		{"flat: half of it in quiet hours, and it may double in ten minutes", 0, Loads{400, 400, 400}, 3, 100 / 1.2},
-		{"steep: 240 hits/s come while a Pod starts", 4, Loads{50, 400, 2000}, 6, 54.5},
+		{"steep: 240/s come while a Pod starts", 4, Loads{50, 400, 2000}, 6, 54.5},
 		{"steep, but the peak is low: all Pods run all the time", 4, Loads{50, 200, 300}, 4, 100 / 1.2},
 		{"all fits into one Pod", 4, Loads{5, 20, 80}, 1, 100 / 1.2},
 	} {

@@ -114,7 +114,7 @@ func (v view) fitHPA(h HPA) (HPA, trial.AutoscalerChange) {
 			field, change = "advanced.horizontalPodAutoscalerConfig."+field, object{"advanced": object{"horizontalPodAutoscalerConfig": change}}
 		}
 		maps.Copy(spec, change)
-		values = append(values, trial.ChangedValue{Name: "seconds to wait before it adds Pods", Field: "spec." + field, From: strconv.Itoa(was), To: strconv.Itoa(window)})
+		values = append(values, trial.ChangedValue{Name: "scale-up window in s", Field: "spec." + field, From: strconv.Itoa(was), To: strconv.Itoa(window)})
 	}
 	return h, changeOf(mergePatch(h.Ref, spec), values)
 }

@@ -42,6 +42,8 @@ type Measured struct {
 	Loads Loads   `json:"loads"`
 	// StatedPeak is what the user says that all Pods get, in hits per second; 0: nothing.
 	StatedPeak float64 `json:"stated_peak_hits_per_second,omitempty"`
+	// PeakPods carry that peak if a Pod or a zone fails; 0: not known.
+	PeakPods int `json:"-"`
 }
 
 // Over is m with the load of all replicas, after a test of one with its share.

@@ -200,8 +200,12 @@ func movedScaleOut(v view) []Finding {
 		if moved := movedTarget(m.Utilization, before, after); best < moved {
 			reason = fmt.Sprintf("is the most that a Pod can handle; %d%% would keep the scale-out point", moved)
 		}
+		severity := Warning
+		if r == trial.CPU && v.measured.scaleOut != nil && v.fitMetric(h, m).Utilization == m.Utilization { // a trial has shown that this target works
+			severity = Info
+		}
 		all = append(all, Finding{
-			Severity: Warning, Object: h.Ref, Field: h.fieldOf(i), Value: fmt.Sprint(m.Utilization),
+			Severity: severity, Object: h.Ref, Field: h.fieldOf(i), Value: fmt.Sprint(m.Utilization),
 			Why: fmt.Sprintf("the %s request changes from %s to %s, so the same load asks for %s times the replicas (%s), and scaling begins at %s per Pod instead of %s",
 				r.Name(), r.Text(before), r.Text(after), units.Number(float64(before)/float64(after)), replicaChange(h, before, after),
 				r.Text(int64(m.Utilization)*after/100), r.Text(point)),
@@ -257,12 +261,12 @@ func lateScaleOut(v view) []Finding {
 // whyTooLate says why an HPA with this target, in hits per second and Pod, acts too late; "" if it does not.
 func (v view) whyTooLate(h HPA, target float64) string {
 	limit, acts := *v.measured.maxHits(), target*(1+h.tolerance())
-	end := "was tested up to %s hits/s: whether the SLOs hold until it scales is not known"
+	end := "was tested up to %s/s: whether the SLOs hold until it scales is not known"
 	if v.measured.Knee != nil {
-		end = "keeps up to %s hits/s: the SLOs are missed before it scales"
+		end = "keeps up to %s/s: the SLOs are missed before it scales"
 	}
 	if acts > limit*(1+1e-9) {
-		return fmt.Sprintf("%s adds a Pod at %s hits/s per Pod, and a Pod "+end, h.Ref, units.Number(acts), units.Number(limit))
+		return fmt.Sprintf("%s adds a Pod at %s/s per Pod, and a Pod "+end, h.Ref, units.Number(acts), units.Number(limit))
 	}
 	if v.measured.Startup == nil || v.measured.Rise == 0 {
 		return ""
@@ -272,7 +276,7 @@ func (v view) whyTooLate(h HPA, target float64) string {
 	if v.measured.Rise <= fastest*(1+1e-9) {
 		return ""
 	}
-	return fmt.Sprintf("%s adds a Pod at %s hits/s per Pod, and it serves %s later (metric %s, sync %s, start %s): with %s it can follow a rise of %s hits/s each second, and the load rises by %s",
+	return fmt.Sprintf("%s adds a Pod at %s/s per Pod, and it serves %s later (metric %s, sync %s, start %s): with %s it can follow a rise of %s/s each second, and the load rises by %s",
 		h.Ref, units.Number(acts), units.Time(lead), units.Time(metricsAge), units.Time(hpaSync+h.upWindow()), units.Startup(*v.measured.Startup), units.Count(v.measured.Replicas, "Pod"), units.Number(fastest), units.Number(v.measured.Rise))
 }
 

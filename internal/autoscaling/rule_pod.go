@@ -40,13 +40,13 @@ func changedQoS(v view) []Finding {
 // resizeMinor is the first minor version that resizes running Pods by default (beta; stable in 1.35).
 const resizeMinor = 33
 
-// resizeInPlace is R14. Source: kubernetes.io, "Resize CPU and Memory Resources assigned to Containers".
+// resizeInPlace is R14. It only informs, because apply and every deploy make a rollout. Source: kubernetes.io, "Resize CPU and Memory Resources assigned to Containers".
 func resizeInPlace(v view) []Finding {
 	var all []Finding
 	for i, c := range v.next {
 		before := v.now[i].Resources
 		add := func(field, value, why, fix string, patch *Patch) {
-			all = append(all, Finding{Severity: Warning, Object: v.Workload.Ref, Field: "spec.template.spec.containers[" + c.Name + "]." + field, Value: value,
+			all = append(all, Finding{Severity: Info, Object: v.Workload.Ref, Field: "spec.template.spec.containers[" + c.Name + "]." + field, Value: value,
 				Why: fmt.Sprintf("container %s: %s", c.Name, why), Fix: fix, Patch: patch})
 		}
 		if c.Role == Init && c.Resources != before {
@@ -70,7 +70,7 @@ func resizeInPlace(v view) []Finding {
 	}
 	changes := !slices.EqualFunc(v.now, v.next, func(a, b Container) bool { return a.Resources == b.Resources })
 	if changes && v.Server > 0 && v.Server < resizeMinor {
-		all = append(all, Finding{Severity: Warning, Object: v.Workload.Ref, Field: "version", Value: fmt.Sprintf("1.%d", v.Server),
+		all = append(all, Finding{Severity: Info, Object: v.Workload.Ref, Field: "version", Value: fmt.Sprintf("1.%d", v.Server),
 			Why: fmt.Sprintf("Kubernetes 1.%d can't resize running Pods; 1.%d is the first that can: every change takes a rollout", v.Server, resizeMinor), Fix: "roll it out"})
 	}
 	return all

@@ -5,6 +5,7 @@ package autoscaling
 
 import (
 	"cmp"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -18,6 +19,9 @@ type Rule struct {
 	derived bool   // it needs derived settings
 	check   func(view) []Finding
 }
+
+// RuntimeRule is about heap sizes and the like, which a search tests by itself.
+const RuntimeRule = "R20"
 
 // Rules are R1 to R22, in order.
 func Rules() []Rule {
@@ -41,7 +45,7 @@ func Rules() []Rule {
 		{ID: "R17", Title: "sidecars and init containers that a VPA sees differently", needs: []Kind{VPAs, Pods}, check: sidecars},
 		{ID: "R18", Title: "replicas or settings that GitOps will revert", needs: []Kind{HPAs}, check: reverted},
 		{ID: "R19", Title: "an HPA on memory that is never released", needs: []Kind{HPAs}, check: memoryTarget},
-		{ID: "R20", Title: "runtime settings that contradict the limits", check: runtimeSizes},
+		{ID: RuntimeRule, Title: "runtime settings that contradict the limits", check: runtimeSizes},
 		{ID: "R21", Title: "probes that end a slow start", needs: []Kind{Pods}, check: startupBudget},
 		{ID: "R22", Title: "resources of the Pod as a whole", check: podLevel},
 	}
@@ -49,7 +53,7 @@ func Rules() []Rule {
 
 // Page explains the rule.
 func (f Finding) Page() string {
-	return "https://github.com/plimsoll/plimsoll/blob/main/docs/rules/" + strings.ToLower(f.Rule) + ".md"
+	return "https://github.com/plimsoll/plimsoll/blob/main/docs/rules/" + url.PathEscape(strings.ToLower(f.Rule)) + ".md"
 }
 
 type Severity string

@@ -164,12 +164,12 @@ func TestR14ResizeInPlace(t *testing.T) {
 	borderline := app()
 	borderline.Server = 33
 	checkRule(t, "R14", []ruleCase{
-		{name: "restarts", snapshot: restarts, measured: derived(300, 300, 256*mi, 256*mi), severity: Warning, why: []string{"restarts it"}, patch: []string{"resourceName: cpu", "NotRequired"}},
+		{name: "restarts", snapshot: restarts, measured: derived(300, 300, 256*mi, 256*mi), severity: Info, why: []string{"restarts it"}, patch: []string{"resourceName: cpu", "NotRequired"}},
 		{name: "restarts on what does not change", snapshot: restarts, measured: derived(500, 500, 300*mi, 300*mi)},
-		{name: "a lower memory limit", snapshot: app(), measured: derived(500, 500, 255*mi, 255*mi), severity: Warning, why: []string{"lowers the memory limit to 255Mi only while"}},
+		{name: "a lower memory limit", snapshot: app(), measured: derived(500, 500, 255*mi, 255*mi), severity: Info, why: []string{"lowers the memory limit to 255Mi only while"}},
 		{name: "a higher one", snapshot: app(), measured: derived(500, 500, 257*mi, 257*mi)},
-		{name: "a limit is removed", snapshot: app(), measured: derived(500, 0, 256*mi, 256*mi), severity: Warning, why: []string{"CPU limit can't be removed"}},
-		{name: "too old", snapshot: old, measured: derived(300, 300, 256*mi, 256*mi), severity: Warning, why: []string{"1.32", "1.33 is the first"}},
+		{name: "a limit is removed", snapshot: app(), measured: derived(500, 0, 256*mi, 256*mi), severity: Info, why: []string{"CPU limit can't be removed"}},
+		{name: "too old", snapshot: old, measured: derived(300, 300, 256*mi, 256*mi), severity: Info, why: []string{"1.32", "1.33 is the first"}},
 		{name: "just new enough", snapshot: borderline, measured: derived(300, 300, 256*mi, 256*mi)},
 	})
 }

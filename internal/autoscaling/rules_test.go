@@ -197,12 +197,12 @@ func TestR5LateTarget(t *testing.T) {
 	same := func() *Measured { return derived(500, 1000, 256*mi, 256*mi) }
 	checkRule(t, "R5", []ruleCase{
 		// Room of 100 hits/s: 300m ÷ 1.1 ÷ 500m = 54%
-		{name: "beyond what was tested", snapshot: wide.hpa(trial.CPU, 60), measured: same(), severity: Warning, why: []string{"at 110 hits/s per Pod", "tested up to 100 hits/s"}, patch: []string{"averageUtilization: 54"}},
+		{name: "beyond what was tested", snapshot: wide.hpa(trial.CPU, 60), measured: same(), severity: Warning, why: []string{"at 110/s per Pod", "tested up to 100/s"}, patch: []string{"averageUtilization: 54"}},
 		{name: "just within", snapshot: wide.hpa(trial.CPU, 54), measured: same()},
 		// 30% × 500m = 150m = 50 hits/s, acts at 55; lead 35 + 15 + 10 = 60 s; 2 × (100 − 55) ÷ 60 = 1.5/s²
-		{name: "too steep", snapshot: wide.hpa(trial.CPU, 30), measured: same().rising(1.6), severity: Warning, why: []string{"serves 1 min later", "start 10 s", "with 2 Pods it can follow a rise of 1.5 hits/s", "rises by 1.6"}, patch: []string{"averageUtilization: 28"}},
+		{name: "too steep", snapshot: wide.hpa(trial.CPU, 30), measured: same().rising(1.6), severity: Warning, why: []string{"serves 1 min later", "start 10 s", "with 2 Pods it can follow a rise of 1.5/s", "rises by 1.6"}, patch: []string{"averageUtilization: 28"}},
 		{name: "as steep as it can follow", snapshot: wide.hpa(trial.CPU, 30), measured: same().rising(1.5)},
-		{name: "an average value", snapshot: wide.averaged(trial.CPU, 400), measured: same(), severity: Warning, why: []string{"147 hits/s"}},
+		{name: "an average value", snapshot: wide.averaged(trial.CPU, 400), measured: same(), severity: Warning, why: []string{"147/s"}},
 		{name: "memory says nothing of hits", snapshot: wide.hpa(trial.Memory, 60), measured: same()},
 	})
 }

@@ -152,8 +152,8 @@ func TestWithPrometheus(t *testing.T) {
 			file := scenarios.File{SLOs: []scenarios.SLO{slo}, Tuning: scenarios.Tuning{Prices: scenarios.DefaultPrices()}}
 			change := Change{At: end.Add(-h), Before: settings(1000), After: settings(500), Undo: "kubectl patch"}
 			v, err := Verify(t.Context(), history, live(name), "", change, file, nil, end)
-			if err != nil || !strings.HasPrefix(v.Text(), want) || strings.Contains(v.Text(), "kubectl patch") != (v.Verdict == Undo) {
-				t.Fatalf("%v\n%s", err, v.Text())
+			if err != nil || !strings.HasPrefix(v.Document().Text(nil), want) || strings.Contains(v.Document().Text(nil), "kubectl patch") != (v.Verdict == Undo) {
+				t.Fatalf("%v\n%s", err, v.Document().Text(nil))
 			}
 			if name == "good" {
 				near(t, "saving", v.Saved.Month, 8.5, 0.03) // half a core at $17; the two Pods overlap for a moment

@@ -3,39 +3,43 @@ package production
 import (
 	"fmt"
 	"math"
-	"strconv"
 	"strings"
-	"text/tabwriter"
+	"time"
 
+	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 )
 
-// Text is for a terminal: the verdict, the figures, the money, and how to undo the change.
-func (v Verification) Text() string {
-	var b strings.Builder
-	headline := map[Verdict]string{Holds: "Holds", TooEarly: "Too early to tell", Unknown: "Not known", Undo: "Undo"}[v.Verdict]
-	fmt.Fprintf(&b, "%s: %s\n", headline, printable.Line(strings.Join(v.Why, "; ")))
-	fmt.Fprintf(&b, "Changed %s. %s since then, against %s from %s.\n\n", v.Changed.Format(minute), units.Time(v.After[1].Sub(v.After[0])),
-		units.Time(max(v.Before[1].Sub(v.Before[0]), 0)), v.Before[0].Format(minute))
-	table := tabwriter.NewWriter(&b, 0, 0, 3, ' ', 0)
-	fmt.Fprintln(table, "Figure\tBefore\tAfter\tPredicted")
+// Document is what people read: the verdict, the figures, the money, and what to do.
+func (v Verification) Document() document.Document {
+	d := document.Document{Verdict: map[Verdict]string{Holds: "Holds", TooEarly: "Too early to tell", Unknown: "Not known", Undo: "Undo"}[v.Verdict] + ": " + strings.Join(v.Why, "; "),
+		Why: []string{fmt.Sprintf("Changed %s. After: %s. Before: %s from %s.", v.Changed.Format(minute), units.Time(v.After[1].Sub(v.After[0]).Round(time.Second)),
+			units.Time(max(v.Before[1].Sub(v.Before[0]), 0)), v.Before[0].Format(minute))},
+		Facts: append([]string{v.Saved.text()}, v.Notes...)}
+	t := document.Table{Head: []string{"Figure", "Before", "After", "Predicted"}, Amounts: true}
 	for _, f := range v.Figures {
-		predicted := "-"
+		predicted := "–"
 		if f.Predicted != nil {
 			predicted = f.text(f.Predicted)
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", printable.Line(f.Name), f.text(f.Before), f.text(f.After), predicted)
+		if t.Add(printable.Line(f.Name), f.text(f.Before), f.text(f.After), predicted); f.Worse {
+			t.Mark(2, document.Bad)
+		}
 	}
-	_ = table.Flush() // into memory
-	fmt.Fprintf(&b, "\n%s\n", printable.Line(v.Saved.text()))
-	for _, note := range v.Notes {
-		fmt.Fprintf(&b, "note: %s\n", printable.Line(note))
+	d.Tables = []document.Table{t}
+	switch v.Verdict {
+	case Holds:
+		d.Tone, d.Next = document.Good, []document.Step{{Text: "keep the new values"}}
+	case TooEarly:
+		d.Tone, d.Next = document.Doubt, []document.Step{{Text: "keep watching, and run it again after the next peak"}}
+	case Unknown:
+		d.Tone, d.Next = document.Doubt, []document.Step{{Text: "give Prometheus what it lacks, and run it again"}}
+	case Undo:
+		d.Tone, d.Facts = document.Bad, append(d.Facts, "To undo it: "+v.Undo)
+		d.Next = []document.Step{{Text: "run that command, and undo the change in the manifest and the autoscalers too"}}
 	}
-	if v.Verdict == Undo {
-		fmt.Fprintf(&b, "To undo it: %s\nUndo it in its manifest too, with what changed in its autoscalers.\n", printable.Line(v.Undo))
-	}
-	return b.String()
+	return d
 }
 
 func (f Figure) text(x *float64) string {
@@ -56,12 +60,7 @@ func (s *Saved) text() string {
 	if s == nil {
 		return "The saving is not known: that needs requests, prices and the number of Pods, before and after."
 	}
-	money := func(x float64) string {
-		if len(s.Currency) == 3 && s.Currency[0] < 0x80 { // a code such as EUR
-			return strconv.FormatFloat(x, 'f', 2, 64) + " " + s.Currency
-		}
-		return s.Currency + strconv.FormatFloat(x, 'f', 2, 64)
-	}
+	money := func(x float64) string { return units.Money(x, s.Currency) }
 	amount := func(x float64) string {
 		if x < 0 {
 			return money(-x) + " more"

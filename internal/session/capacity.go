@@ -110,7 +110,7 @@ func (c *climb) runTrials(ctx context.Context, r *run) (Result, error) {
 	}
 	found.ForPeak(c.Peak, c.Zones)
 	report := reportdir.CapacityReport(r.contents, &found)
-	report.Warnings = slices.Concat(r.bed.warnings, trial.Caveats(trials...))
+	report.Warnings, report.Notes = slices.Concat(r.bed.warnings, trial.Warnings(trials...)), slices.Concat(r.bed.notes, trial.Notes(trials...))
 	file := r.bed.file
 	file.Scenarios = c.planned.Scenarios
 	if m := found.Measured(file, trials, c.OnLatency); m != nil && found.Held {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/shell"
@@ -169,7 +170,8 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 	}
 	report := reportdir.ReportOf(r.contents)
 	report.Check = new(baseline.Conclude(goal, trials, err))
-	report.Check.Notes = append(report.Check.Notes, r.bed.warnings...)
+	report.Warnings = slices.Concat(r.bed.warnings, trial.Warnings(trials...))
+	report.Check.Notes = slices.Concat(report.Check.Notes, r.bed.warnings, r.bed.notes)
 	if c.nodesUnknown(r.bed) {
 		report.Check.Notes = append(report.Check.Notes, "whether the baseline ran on the same kind of node is unknown, without the right to read nodes; --node-selector chooses one kind")
 	}

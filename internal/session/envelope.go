@@ -196,7 +196,7 @@ func (c *envelopeSearch) runTrials(ctx context.Context, r *run) (Result, error) 
 		}
 	}
 	report := reportdir.EnvelopeReport(r.contents, found, result)
-	report.Warnings = r.bed.warnings
+	report.Warnings, report.Notes = r.bed.warnings, r.bed.notes
 	if report.Compat != nil && m != nil {
 		report.Compat.Report = set.Report
 	}

@@ -12,10 +12,10 @@ import (
 )
 
 // fittedText tells the lengths of the open scenarios, if the last of trials is the first that passed, and how long the search goes on.
-func fittedText(goal trial.Goal, trials []trial.Trial) string {
+func fittedText(goal trial.Goal, trials []trial.Trial) (fitted, rest string) {
 	at := slices.IndexFunc(trials, func(t trial.Trial) bool { return t.Verdict.Judgement == trial.Pass })
 	if at != len(trials)-1 {
-		return ""
+		return "", ""
 	}
 	goal = goal.Fitted(trials)
 	var lengths []string
@@ -25,14 +25,14 @@ func fittedText(goal trial.Goal, trials []trial.Trial) string {
 		}
 	}
 	if len(lengths) == 0 {
-		return ""
+		return "", ""
 	}
 	t := trials[at]
 	count, load := tuner.Expect(goal)
 	left := load - goal.Fitted(nil).Scenario(goal.Tuning.Probe).Duration() + time.Duration(count-1)*(t.Observation.Applying+t.Observation.Closing)
-	text := fmt.Sprintf("fitted to the service: %s. About %.0f min are left", strings.Join(lengths, "; "), max(min(left, goal.Tuning.MaxTime).Minutes(), 1))
+	rest = fmt.Sprintf("     about %.0f min are left", max(min(left, goal.Tuning.MaxTime).Minutes(), 1))
 	if goal.MayGoOn(goal.Tuning.Confirm) {
-		text += ", and more if memory is slow to settle"
+		rest += ", and more if memory is slow to settle"
 	}
-	return text
+	return "fitted to the service: " + strings.Join(lengths, "; "), rest
 }

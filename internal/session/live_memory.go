@@ -67,9 +67,9 @@ func (m liveMemory) judge(goal trial.Goal, ignored bool, result *trial.Result) {
 		fact := fmt.Sprintf("live Pod %s uses %s in %s, more than the new memory limit of %s", use.Pod, units.Memory(use.Bytes), c.Container, trial.Memory.Text(int64(c.MemoryLimit)))
 		switch heap, _ := goal.HeapOf(c.Container); {
 		case heap.Share > 0:
-			result.Warnings = append(result.Warnings, fmt.Sprintf("%s; that does not count, because its heap is sized by the limit (%s)", fact, heap.Source))
+			result.Notes = append(result.Notes, fmt.Sprintf("%s; that does not count, because its heap is sized by the limit (%s)", fact, heap.Source))
 		case ignored:
-			result.Warnings = append(result.Warnings, fact+"; that does not count, because of --ignore-production")
+			result.Warnings = append(result.Warnings, fact+"; that does not count, because of --ignore-production. Watch for OOM kills after you apply it")
 		default:
 			against = append(against, fact)
 			keepMemory(goal, use, result)
@@ -80,7 +80,7 @@ func (m liveMemory) judge(goal trial.Goal, ignored bool, result *trial.Result) {
 		if m.unread != nil {
 			why = m.unread.Error()
 		}
-		result.Warnings = append(result.Warnings, fmt.Sprintf("the memory limit of %s was not compared with what the live Pods use: %s", strings.Join(unseen, " and "), why))
+		result.Warnings = append(result.Warnings, fmt.Sprintf("the memory limit of %s was not compared with what the live Pods use: %s. Compare it with your monitoring before you apply it", strings.Join(unseen, " and "), why))
 	}
 	if len(against) == 0 {
 		return

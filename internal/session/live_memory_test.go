@@ -2,6 +2,7 @@ package session
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 
@@ -58,8 +59,8 @@ func TestLivePodsAreEvidence(t *testing.T) {
 			if r.Verified != (c.why == "" && !c.unconfirmed) || !strings.HasSuffix(r.Why, c.why) || c.why != "" && judgeSearch(r) != trial.Inconclusive {
 				t.Errorf("verified %v: %s", r.Verified, r.Why)
 			}
-			if len(r.Warnings) != min(len(c.warning), 1) || !strings.Contains(strings.Join(r.Warnings, ""), c.warning) {
-				t.Errorf("warnings %q, want %q", r.Warnings, c.warning)
+			if said := slices.Concat(r.Warnings, r.Notes); len(said) != min(len(c.warning), 1) || !strings.Contains(strings.Join(said, ""), c.warning) {
+				t.Errorf("it said %q, want %q", said, c.warning)
 			}
 		})
 	}

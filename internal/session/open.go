@@ -40,6 +40,7 @@ func (s *session) openLocal(ctx context.Context, file scenarios.File, p plan) (*
 	}
 	goal.Heaps, goal.FillsHeaps = w.Heaps(), true
 	b := s.loadedFromHere(file, goal, w, local.ReadWithMachine, p)
+	b.runner = &patient{Runner: b.runner, goal: goal, watch: local.WatchOthers, wait: local.AwaitCalm, say: s.tell.Status}
 	b.watchBusy = func() func(trial.Observation) *float64 {
 		busy := local.WatchBusy()
 		return func(o trial.Observation) *float64 { return busy(o.Start.Add(o.Warmup), o.Start.Add(o.Warmup+o.Window)) }
@@ -84,7 +85,7 @@ func (s *session) openCluster(ctx context.Context, file scenarios.File, p plan) 
 		return nil, err
 	}
 	b := &testbed{file: c.File(), goal: c.Goal, runner: c, clock: stopwatch(), machine: c.Nodes.Machine, close: sync.OnceValue(c.Close),
-		warnings: slices.Concat(c.Warnings, hiddenStalls(file.Traffic)), watchBusy: func() func(trial.Observation) *float64 { return c.Nodes.Busy },
+		warnings: c.Warnings, notes: slices.Concat(c.Notes, hiddenStalls(file.Traffic)), watchBusy: func() func(trial.Observation) *float64 { return c.Nodes.Busy },
 		boosts: c.Disposable, advise: c.Advise, coexist: c.Coexist, around: c.Snapshot, deployed: c, nodes: c.Nodes}
 	if c.FollowAdvice != nil {
 		b.follow = func(_ context.Context, limits trial.Settings, soak func(*testbed) error) error {
@@ -102,7 +103,7 @@ const closeTime = time.Minute
 func (s *session) loadedFromHere(file scenarios.File, goal trial.Goal, w workload.Workload, read func(observer.Target) (observer.Sample, error), p plan) *testbed {
 	watch := func(targets func() []observer.Target) runner.Watching { return observer.Start(targets(), read) }
 	return &testbed{
-		file: file, goal: goal, clock: stopwatch(), machine: runlog.ThisMachine, boosts: true, warnings: hiddenStalls(file.Traffic),
+		file: file, goal: goal, clock: stopwatch(), machine: runlog.ThisMachine, boosts: true, notes: hiddenStalls(file.Traffic),
 		runner: &runner.Runner{Workload: w, File: file, Goal: goal, Watch: watch, Load: runner.Rehearsed(loadgen.Run),
 			QueryExtreme: p.QueryExtreme, Progress: s.tell.Progress},
 		close: sync.OnceValue(func() error {
@@ -121,7 +122,7 @@ func stopwatch() func() time.Duration {
 	return func() time.Duration { return time.Since(began) }
 }
 
-// hiddenStalls is a warning if another program measures the hits.
+// hiddenStalls is a note if another program measures the hits.
 func hiddenStalls(t scenarios.Traffic) []string {
 	if len(t.Command) == 0 {
 		return nil

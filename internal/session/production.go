@@ -90,7 +90,7 @@ func (r *run) readPast(ctx context.Context, p plan) {
 		found.usage, err = history.Usage(ctx)
 	}
 	if err != nil {
-		b.warnings = append(b.warnings, "not compared with production: "+err.Error())
+		b.warnings = append(b.warnings, "not compared with production: "+err.Error()+"; correct that, or pass --ignore-production")
 		return
 	}
 	if mix, err := history.Mix(ctx); err == nil && mix != nil && len(b.file.Traffic.Hits) > 0 {

@@ -27,8 +27,8 @@ type testbed struct {
 	clock func() time.Duration
 	// machine is what the figures so far depend on.
 	machine func() trial.Machine
-	// warnings, known before the first trial, say what the result will lack.
-	warnings []string
+	// warnings and notes, known before the first trial, say what the result will lack. Only warnings have a remedy.
+	warnings, notes []string
 	// close restores everything, once. Later calls return the same error.
 	close func() error
 

@@ -122,8 +122,9 @@ func (c *search) runTrials(ctx context.Context, r *run) (Result, error) {
 		if err := r.record(event.TrialEnded{Trial: t, Next: &next}); err != nil {
 			return err
 		}
-		if text := fittedText(goal, r.contents.Trials); text != "" {
-			r.tell.Notice(text)
+		if lengths, left := fittedText(goal, r.contents.Trials); lengths != "" {
+			r.tell.Detail(lengths)
+			r.tell.Status(left)
 		}
 		return nil
 	})
@@ -140,7 +141,7 @@ func (c *search) runTrials(ctx context.Context, r *run) (Result, error) {
 	}
 	r.finish(ctx, trials, recommended{last.Result})
 	r.fitAutoscalers(last.Result)
-	last.Result.Warnings = append(last.Result.Warnings, r.bed.warnings...)
+	last.Result.Warnings, last.Result.Notes = append(last.Result.Warnings, r.bed.warnings...), append(last.Result.Notes, r.bed.notes...)
 	err = errors.Join(err, r.tryAdvice(ctx, last.Result))
 	err = errors.Join(err, r.record(event.TrialsEnded{Result: &last}))
 	r.contents.Header.Machine = r.bed.machine()

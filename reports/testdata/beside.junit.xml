@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="plimsoll harbour" tests="39" failures="4" skipped="3" time="763.000">
-  <testsuite name="plimsoll harbour outcome" tests="5" failures="0" skipped="0" time="763.000" timestamp="2026-03-14T09:26:53">
+<testsuites name="plimsoll harbour" tests="39" failures="5" skipped="3" time="763.000">
+  <testsuite name="plimsoll harbour outcome" tests="5" failures="1" skipped="0" time="763.000" timestamp="2026-03-14T09:26:53">
     <testcase classname="plimsoll.harbour" name="outcome" time="0.000">
+      <failure message="Limits found and confirmed, but the trial with the autoscalers failed, and a memory leak is not ruled out" type="derived">every scenario passed at exactly these values, on fresh replicas; the soak is trial 10; memory was watched for only 1 min 30 s, so slower growth is not ruled out</failure>
       <system-out>every scenario passed at exactly these values, on fresh replicas; the soak is trial 10; memory was watched for only 1 min 30 s, so slower growth is not ruled out</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.slo" name="p99 &lt; 200ms" time="93.000">
@@ -19,41 +20,41 @@
   </testsuite>
   <testsuite name="plimsoll harbour trials" tests="12" failures="0" skipped="1" time="763.000" timestamp="2026-03-14T09:26:53">
     <testcase classname="plimsoll.harbour.trials" name="trial 1: ample limits" time="63.000">
-      <system-out>passed: every SLO met; closest: p99 37 ms of 200 ms</system-out>
+      <system-out>passed: every SLO met; p99 37 ms (SLO 200 ms)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 2: app CPU limit 2000m → 306m" time="63.000">
-      <system-out>passed: every SLO met; closest: p99 94.5 ms of 200 ms</system-out>
+      <system-out>passed: every SLO met; p99 94.5 ms (SLO 200 ms)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 3: app CPU limit 306m → 255m" time="63.000">
-      <system-out>passed: every SLO met; closest: p99 144 ms of 200 ms</system-out>
+      <system-out>passed: every SLO met; p99 144 ms (SLO 200 ms)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 4: app CPU limit 255m → 232m" time="63.000">
       <skipped message="the generator was throttled by its own CPU quota in 41 of 350 periods"></skipped>
       <system-out>inconclusive: the generator was throttled by its own CPU quota in 41 of 350 periods</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 5: app CPU limit 255m → 232m" time="63.000">
-      <system-out>failed: p99 297 ms of 200 ms; app was throttled in 53% of periods at 232m, using 82% of it</system-out>
+      <system-out>failed: app was throttled in 53% of periods at 232m, using 82% of it; p99 297 ms (SLO 200 ms)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 6: app memory limit 1024Mi → 79Mi" time="40.000">
       <system-out>failed: app (replica 1) was OOM-killed after 36 s at a memory limit of 79Mi</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 7: app memory limit 79Mi → 96Mi" time="63.000">
-      <system-out>passed: every SLO met; closest: p99 102 ms of 200 ms</system-out>
+      <system-out>passed: every SLO met; p99 102 ms (SLO 200 ms)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 8: app memory limit 96Mi → 88Mi" time="63.000">
-      <system-out>passed: every SLO met; closest: p99 98 ms of 200 ms</system-out>
+      <system-out>passed: every SLO met; p99 98 ms (SLO 200 ms)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 9: app memory limit 88Mi → 84Mi" time="63.000">
-      <system-out>passed: every SLO met; closest: p99 98 ms of 200 ms</system-out>
+      <system-out>passed: every SLO met; p99 98 ms (SLO 200 ms)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 10: confirming soak" time="93.000">
-      <system-out>passed: every SLO met; closest: p99 102 ms of 200 ms; too short to rule out a memory leak of app: soak for 5 minutes or more</system-out>
+      <system-out>passed: every SLO met; p99 102 ms (SLO 200 ms); too short to rule out a memory leak of app: soak for 5 minutes or more</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 11: scenario ramp" time="63.000">
-      <system-out>passed: every SLO met; closest: p99 97.4 ms of 200 ms</system-out>
+      <system-out>passed: every SLO met; p99 97.4 ms (SLO 200 ms)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 12: burst" time="63.000">
-      <system-out>passed: it recovered at once after a burst of 400 hits/s for 5 s</system-out>
+      <system-out>passed: it recovered at once after a burst of 400/s for 5 s</system-out>
     </testcase>
   </testsuite>
   <testsuite name="plimsoll harbour compat" tests="22" failures="4" skipped="2" time="763.000" timestamp="2026-03-14T09:26:53">
@@ -68,7 +69,7 @@
       <system-out>warning: HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m, spec.metrics[0].resource.target.averageUtilization: 100: the CPU request changes from 500m to 340m, so the same load asks for 1.47 times the replicas (2 → 3 at minReplicas; 8 → 12 at maxReplicas, capped at 8), and scaling begins at 340m per Pod instead of 500m; set the target to 80%, which is the most that a Pod can handle; 147% would keep the scale-out point; or use an average value of 500m, which does not depend on the request</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.compat" name="R5: an HPA that scales too late" time="0.000">
-      <system-out>warning: HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m, spec.metrics[0].resource.target.averageUtilization: 100: HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m adds a Pod at 125 hits/s per Pod, and a Pod was tested up to 100 hits/s: whether the SLOs hold until it scales is not known; scale out earlier: lower the target, or raise minReplicas</system-out>
+      <system-out>warning: HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m, spec.metrics[0].resource.target.averageUtilization: 100: HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m adds a Pod at 125/s per Pod, and a Pod was tested up to 100/s: whether the SLOs hold until it scales is not known; scale out earlier: lower the target, or raise minReplicas</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.compat" name="R6: a request that the HPA needs is missing" time="0.000"></testcase>
     <testcase classname="plimsoll.harbour.compat" name="R7: replica bounds against quota, nodes and the VPA" time="0.000">
@@ -91,7 +92,7 @@
       <system-out>warning: Deployment web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m, status.qosClass: Guaranteed: with the recommended settings its Pods are Burstable instead of Guaranteed: running Pods can&#39;t be resized to that, and OOM kills and evictions come in another order; exclusive CPUs of a static CPU manager are lost; to stay Guaranteed, request what the limits allow</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.compat" name="R14: what a resize in place can&#39;t do" time="0.000">
-      <system-out>warning: Deployment web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m, spec.template.spec.containers[app].resources.limits.memory: 256Mi: container app: the kubelet lowers the memory limit to 78Mi only while the container uses less, page cache included, and a spike may be OOM-killed; lower memory limits by a rollout</system-out>
+      <system-out>info: Deployment web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m, spec.template.spec.containers[app].resources.limits.memory: 256Mi: container app: the kubelet lowers the memory limit to 78Mi only while the container uses less, page cache included, and a spike may be OOM-killed; lower memory limits by a rollout</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.compat" name="R15: a disruption budget that allows no disruption" time="0.000"></testcase>
     <testcase classname="plimsoll.harbour.compat" name="R16: two autoscalers on one workload" time="0.000"></testcase>

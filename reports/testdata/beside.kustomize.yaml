@@ -1,4 +1,4 @@
-# Plimsoll v0.1.0, 12 trials: Limits found and confirmed.
+# Plimsoll v0.1.0, 12 trials: Limits found and confirmed, but the trial with the autoscalers failed, and a memory leak is not ruled out.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

@@ -37,20 +37,20 @@
   </testsuite>
   <testsuite name="plimsoll harbour&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d trials" tests="5" failures="0" skipped="1" time="315.000" timestamp="2026-03-14T09:26:53">
     <testcase classname="plimsoll.harbour&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d.trials" name="trial 1: ample limits" time="63.000">
-      <system-out>passed: every SLO met; closest: p99 37 ms of 200 ms&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d</system-out>
+      <system-out>passed: every SLO met; p99 37 ms (SLO 200 ms)&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d.trials" name="trial 2: app&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d CPU limit 2000m → 306m" time="63.000">
-      <system-out>passed: every SLO met; closest: p99 94.5 ms of 200 ms&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d</system-out>
+      <system-out>passed: every SLO met; p99 94.5 ms (SLO 200 ms)&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d.trials" name="trial 3: app&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d CPU limit 306m → 255m" time="63.000">
-      <system-out>passed: every SLO met; closest: p99 144 ms of 200 ms&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d</system-out>
+      <system-out>passed: every SLO met; p99 144 ms (SLO 200 ms)&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d.trials" name="trial 4: app&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d CPU limit 255m → 232m" time="63.000">
       <skipped message="the generator was throttled by its own CPU quota in 41 of 350 periods&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d"></skipped>
       <system-out>inconclusive: the generator was throttled by its own CPU quota in 41 of 350 periods&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d.trials" name="trial 5: app&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d CPU limit 255m → 232m" time="63.000">
-      <system-out>failed: p99 297 ms of 200 ms; app was throttled in 53% of periods at 232m, using 82% of it&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d</system-out>
+      <system-out>failed: app was throttled in 53% of periods at 232m, using 82% of it; p99 297 ms (SLO 200 ms)&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d</system-out>
     </testcase>
   </testsuite>
 </testsuites>

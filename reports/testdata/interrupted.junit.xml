@@ -20,26 +20,26 @@
   </testsuite>
   <testsuite name="plimsoll harbour trials" tests="7" failures="0" skipped="1" time="418.000" timestamp="2026-03-14T09:26:53">
     <testcase classname="plimsoll.harbour.trials" name="trial 1: ample limits" time="63.000">
-      <system-out>passed: every SLO met; closest: p99 37 ms of 200 ms</system-out>
+      <system-out>passed: every SLO met; p99 37 ms (SLO 200 ms)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 2: app CPU limit 2000m → 306m" time="63.000">
-      <system-out>passed: every SLO met; closest: p99 94.5 ms of 200 ms</system-out>
+      <system-out>passed: every SLO met; p99 94.5 ms (SLO 200 ms)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 3: app CPU limit 306m → 255m" time="63.000">
-      <system-out>passed: every SLO met; closest: p99 144 ms of 200 ms</system-out>
+      <system-out>passed: every SLO met; p99 144 ms (SLO 200 ms)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 4: app CPU limit 255m → 232m" time="63.000">
       <skipped message="the generator was throttled by its own CPU quota in 41 of 350 periods"></skipped>
       <system-out>inconclusive: the generator was throttled by its own CPU quota in 41 of 350 periods</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 5: app CPU limit 255m → 232m" time="63.000">
-      <system-out>failed: p99 297 ms of 200 ms; app was throttled in 53% of periods at 232m, using 82% of it</system-out>
+      <system-out>failed: app was throttled in 53% of periods at 232m, using 82% of it; p99 297 ms (SLO 200 ms)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 6: app memory limit 1024Mi → 79Mi" time="40.000">
       <system-out>failed: app (replica 1) was OOM-killed after 36 s at a memory limit of 79Mi</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 7: app memory limit 79Mi → 96Mi" time="63.000">
-      <system-out>passed: every SLO met; closest: p99 102 ms of 200 ms</system-out>
+      <system-out>passed: every SLO met; p99 102 ms (SLO 200 ms)</system-out>
     </testcase>
   </testsuite>
 </testsuites>

@@ -19,41 +19,41 @@
   </testsuite>
   <testsuite name="plimsoll harbour trials" tests="12" failures="0" skipped="1" time="763.000" timestamp="2026-03-14T09:26:53">
     <testcase classname="plimsoll.harbour.trials" name="trial 1: ample limits" time="63.000">
-      <system-out>passed: every SLO met; closest: p99 37 ms of 200 ms</system-out>
+      <system-out>passed: every SLO met; p99 37 ms (SLO 200 ms)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 2: app CPU limit 2000m → 306m" time="63.000">
-      <system-out>passed: every SLO met; closest: p99 94.5 ms of 200 ms</system-out>
+      <system-out>passed: every SLO met; p99 94.5 ms (SLO 200 ms)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 3: app CPU limit 306m → 255m" time="63.000">
-      <system-out>passed: every SLO met; closest: p99 144 ms of 200 ms</system-out>
+      <system-out>passed: every SLO met; p99 144 ms (SLO 200 ms)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 4: app CPU limit 255m → 232m" time="63.000">
       <skipped message="the generator was throttled by its own CPU quota in 41 of 350 periods"></skipped>
       <system-out>inconclusive: the generator was throttled by its own CPU quota in 41 of 350 periods</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 5: app CPU limit 255m → 232m" time="63.000">
-      <system-out>failed: p99 297 ms of 200 ms; app was throttled in 53% of periods at 232m, using 82% of it</system-out>
+      <system-out>failed: app was throttled in 53% of periods at 232m, using 82% of it; p99 297 ms (SLO 200 ms)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 6: app memory limit 1024Mi → 79Mi" time="40.000">
       <system-out>failed: app (replica 1) was OOM-killed after 36 s at a memory limit of 79Mi</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 7: app memory limit 79Mi → 96Mi" time="63.000">
-      <system-out>passed: every SLO met; closest: p99 102 ms of 200 ms</system-out>
+      <system-out>passed: every SLO met; p99 102 ms (SLO 200 ms)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 8: app memory limit 96Mi → 88Mi" time="63.000">
-      <system-out>passed: every SLO met; closest: p99 98 ms of 200 ms</system-out>
+      <system-out>passed: every SLO met; p99 98 ms (SLO 200 ms)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 9: app memory limit 88Mi → 84Mi" time="63.000">
-      <system-out>passed: every SLO met; closest: p99 98 ms of 200 ms</system-out>
+      <system-out>passed: every SLO met; p99 98 ms (SLO 200 ms)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 10: confirming soak" time="93.000">
-      <system-out>passed: every SLO met; closest: p99 102 ms of 200 ms; too short to rule out a memory leak of app: soak for 5 minutes or more</system-out>
+      <system-out>passed: every SLO met; p99 102 ms (SLO 200 ms); too short to rule out a memory leak of app: soak for 5 minutes or more</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 11: scenario ramp" time="63.000">
-      <system-out>passed: every SLO met; closest: p99 97.4 ms of 200 ms</system-out>
+      <system-out>passed: every SLO met; p99 97.4 ms (SLO 200 ms)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 12: burst" time="63.000">
-      <system-out>passed: it recovered at once after a burst of 400 hits/s for 5 s</system-out>
+      <system-out>passed: it recovered at once after a burst of 400/s for 5 s</system-out>
     </testcase>
   </testsuite>
 </testsuites>

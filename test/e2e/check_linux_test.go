@@ -67,8 +67,8 @@ func TestCheckAgainstABaseline(t *testing.T) {
 		says           []string
 	}{
 		{"the same", "", 0, []string{"The limits hold", "CPU per hit"}},
-		{"more CPU per hit", "-cpu-extra, '0.3', ", 1, []string{"regression: app CPU per hit"}},
-		{"a leak", "-leak-per-hit, 32KiB, ", 1, []string{"The check failed", "error: "}},
+		{"more CPU per hit", "-cpu-extra, '0.3', ", 1, []string{"worse than the baseline", "app CPU per hit"}},
+		{"a leak", "-leak-per-hit, 32KiB, ", 1, []string{"The check failed", "Next: "}},
 	} {
 		t.Run(c.service, func(t *testing.T) {
 			if c.service != "more CPU per hit" {

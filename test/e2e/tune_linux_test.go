@@ -72,7 +72,7 @@ func TestInterruptReportsAndResumes(t *testing.T) {
 	lines := bufio.NewScanner(io.TeeReader(pipe, &said))
 	interrupted := false
 	for lines.Scan() {
-		if strings.Contains(lines.Text(), "→ next: ") && !interrupted {
+		if strings.Contains(lines.Text(), " passed  ") && !interrupted {
 			interrupted = true
 			if err := cmd.Process.Signal(os.Interrupt); err != nil {
 				t.Fatal(err)
@@ -161,7 +161,7 @@ func TestRuntimeAdviceIsTested(t *testing.T) {
 	if a := r.Result.Advice; code != 0 || len(a) != 1 || a[0].Setting != "GOMEMLIMIT" || a[0].Now != "2GiB" || a[0].Suggest == "" {
 		t.Errorf("code %d, advice %+v\n%s", code, a, printed)
 	}
-	contains(t, printed, "a soak with GOMEMLIMIT", "a soak passed with these settings, at these limits")
+	contains(t, printed, "a soak with GOMEMLIMIT", "set it yourself; a soak passed with it")
 	log, err := runlog.Open(filepath.Join(string(f), "reports", "latest", "run.plimsoll"))
 	if err != nil || len(log.Extra) == 0 || log.Extra[len(log.Extra)-1].Verdict.Judgement != trial.Pass {
 		t.Errorf("the run log lacks that soak: %d extra trials, %v", len(log.Extra), err)

@@ -19,10 +19,11 @@ var mayImport = map[string][]string{
 	"remoteload":            {"remoteload/clock", "loadgen", "loadgen/wire"},
 	"kubernetes/image":      {"display/shell"},
 	"ci":                    {},
+	"display/document":      {"display/printable"},
 	"display/shell":         {},
 	"sizing/ranking":        {"scenarios"},
 	"apply":                 {"fault", "scenarios", "trial", "autoscaling", "sizing/runtimes", "workload/kube", "store/reportdir", "reports"},
-	"apply/incluster":       {"fault", "display/shell", "trial", "kubernetes", "kubernetes/objects", "kubernetes/snapshot", "workload/kube", "reports"},
+	"apply/incluster":       {"fault", "display/document", "display/shell", "trial", "kubernetes", "kubernetes/objects", "kubernetes/snapshot", "workload/kube", "reports"},
 	"session/cluster/load":  {"fault", "scenarios", "loadgen", "kubernetes", "kubernetes/agent", "session/runner"}, // no workload: one load may serve several
 	"apply/gitops/yamledit": {},
 	"apply/gitops/sources":  {"input", "trial", "sizing/runtimes", "apply/gitops/yamledit", "autoscaling", "scenarios"},
@@ -60,13 +61,13 @@ var mayImport = map[string][]string{
 	"kubernetes/preflight":  {"autoscaling"},
 	"kubernetes/scan":       {"scenarios", "kubernetes", "observer/kube", "sizing/ranking"},
 	"workload":              {"trial", "observer", "sizing/runtimes"},
-	"workload/local":        {"display/redact", "scenarios", "trial", "sizing/runtimes", "observer", "observer/cgroup", "observer/connections"},
+	"workload/local":        {"display/redact", "display/units", "scenarios", "trial", "sizing/runtimes", "observer", "observer/cgroup", "observer/connections"},
 	"workload/kube":         {"fault", "scenarios", "trial", "trial/metric", "autoscaling", "sizing/runtimes", "observer", "observer/kube", "kubernetes", "kubernetes/objects"},
 	"display/watch":         {"scenarios", "display/units", "kubernetes", "observer", "observer/kube", "observer/cgroup", "workload/local", "sizing/ranking"},
 	"display/livepage":      {"fault", "scenarios", "trial", "session/event", "session/runner", "reports"},
 	"display/screen":        {"scenarios", "display/units", "trial", "trial/metric", "tuner", "session/runner", "display/watch", "reports"},
 	"production/prometheus": {"fault", "input", "observer/kube"},
-	"production":            {"display/printable", "production/prometheus", "scenarios", "display/units", "trial", "trial/metric"},
+	"production":            {"display/document", "display/printable", "production/prometheus", "scenarios", "display/units", "trial", "trial/metric"},
 	"store/reportdir":       {"fault", "input", "store/oldkeys", "display/units", "scenarios", "trial", "sizing/baseline", "autoscaling", "autoscaling/replay", "sizing/capacity", "sizing/envelope", "store/runlog", "reports"},
 	"session": {"display/redact", "fault", "input", "scenarios", "display/units", "trial", "trial/metric", "tuner", "sizing/baseline", "sizing/capacity", "sizing/envelope", "autoscaling", "sizing/runtimes", "workload/sim",
 		"observer", "loadgen", "workload", "workload/local", "workload/kube", "workload/external", "kubernetes", "production", "production/prometheus", "store/runlog", "store/reportdir", "reports",
@@ -82,7 +83,7 @@ var mayImport = map[string][]string{
 		"operator/api", "operator/policy", "operator/archive", "session/cluster/load"},
 	"session/event":  {"trial", "autoscaling", "store/runlog", "reports", "session/runner"},
 	"session/runner": {"scenarios", "trial", "trial/metric", "sizing/runtimes", "autoscaling", "observer", "loadgen", "workload"},
-	"reports":        {"display/printable", "scenarios", "display/units", "trial", "trial/metric", "sizing/baseline", "autoscaling", "autoscaling/replay", "sizing/capacity", "sizing/envelope", "store/oldkeys", "display/shell", "sizing/ranking"},
+	"reports":        {"display/document", "display/printable", "scenarios", "display/units", "trial", "trial/metric", "sizing/baseline", "autoscaling", "autoscaling/replay", "sizing/capacity", "sizing/envelope", "store/oldkeys", "display/shell", "sizing/ranking"},
 }
 
 // unrestricted folders may import everything.

@@ -136,6 +136,6 @@ func description(r result, e sources.Edit) (string, error) {
 	for _, warning := range e.Warnings {
 		fmt.Fprintf(&b, "> **Warning:** %s\n\n", code(warning))
 	}
-	err := reports.Markdown(&b, r.Report)
+	err := reports.PullRequest(&b, r.Report)
 	return b.String(), err
 }

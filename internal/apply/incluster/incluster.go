@@ -13,6 +13,7 @@ import (
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
 	"github.com/plimsoll/plimsoll/internal/apply"
+	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
@@ -68,8 +69,7 @@ func Apply(ctx context.Context, c Config, path string) error {
 	case undo == "":
 		c.Say(fmt.Sprintf("%s has these requests and limits already", t))
 	default:
-		c.Say("Changed. To undo it: " + undo + "\n" +
-			"Write the same values into its manifest, or the next deploy reverts them: plimsoll report -o patch, kustomize or helm-values")
+		c.Say(a.outcome().Text(nil))
 	}
 	return nil
 }
@@ -85,6 +85,23 @@ type applying struct {
 	undo        []string
 }
 
+// outcome is the result of a change that stays.
+func (a *applying) outcome() document.Document {
+	d := document.Document{Verdict: fmt.Sprintf("Changed: %s has the new values", a.result.Target), Tone: document.Good,
+		Facts: []string{reports.Cost(a.result.Report), "To undo it: " + a.undo[0]},
+		Next: []document.Step{
+			{Command: "plimsoll apply " + shell.Word(a.path) + " --to CHECKOUT", Text: "writes them to Git, or the next deploy reverts them"},
+			{Command: "plimsoll verify " + a.result.Target.String() + a.client.Context.Flags(a.result.Target.Namespace) + " --prometheus-url URL",
+				Text: "says tomorrow whether they hold in production"}}}
+	if a.Patience == 0 {
+		d.Verdict += ", but its rollout was not followed"
+	}
+	for _, command := range a.undo[1:] {
+		d.Facts = append(d.Facts, "  and: "+command)
+	}
+	return d
+}
+
 // agree shows the changes and asks. Then it changes the autoscalers, before the workload: a VPA would change the new Pods.
 func (a *applying) agree(ctx context.Context, changed kube.Target, now trial.Settings, changes []string) error {
 	t, flags := a.result.Target, a.client.Context.Flags(a.result.Target.Namespace)
@@ -94,7 +111,7 @@ func (a *applying) agree(ctx context.Context, changed kube.Target, now trial.Set
 	}
 	fit := a.result.Fit(s, now, time.Now())
 	for _, advice := range a.result.Report.Result.Result.Advice {
-		fit.Warn("apply does not change %s of container %s; a soak passed with %s", advice.Setting, advice.Container, cmp.Or(advice.Suggest, "none"))
+		fit.Warn("apply does not change %s of container %s: set it yourself. A soak passed with %s", advice.Setting, advice.Container, cmp.Or(advice.Suggest, "none"))
 	}
 	var undo []string
 	what := "keeps its Pods, and gets"

@@ -292,7 +292,7 @@ func (m Trials) found() []string {
 func (m Trials) chain(room int) []string {
 	var lines []string
 	for _, t := range m.Ended[max(0, len(m.Ended)-max(room, 0)):] {
-		lines = append(lines, reports.TrialLine(m.Goal, t, nil, style))
+		lines = append(lines, reports.TrialSummary(m.Goal, t, style))
 	}
 	return lines
 }

@@ -51,6 +51,8 @@ func Percent(ratio float64) string {
 // Time writes "340 µs", "12.4 ms", "1.24 s", "3 min 20 s" or "1 h 05 min".
 func Time(d time.Duration) string {
 	switch a := d.Abs(); {
+	case a == 0:
+		return "0 s"
 	case a < time.Microsecond:
 		return fmt.Sprintf("%d ns", d.Nanoseconds())
 	case a < time.Millisecond:
@@ -90,6 +92,8 @@ func Cores(c float64) string { return strconv.FormatFloat(c*1000, 'f', 0, 64) + 
 // Memory rounds: "93.4Mi". b.String() is exact.
 func Memory(b scenarios.Bytes) string {
 	switch {
+	case b == 0:
+		return "0Mi"
 	case b < scenarios.MiB:
 		return Number(float64(b)/float64(scenarios.KiB)) + "Ki"
 	case b < scenarios.GiB:
@@ -104,4 +108,16 @@ func Count[N int | int64](n N, noun string) string {
 		return "1 " + noun
 	}
 	return fmt.Sprintf("%d %ss", n, noun)
+}
+
+// Money writes "$390" or "$26.50", and "390 EUR" for a code.
+func Money(amount float64, currency string) string {
+	text := strconv.FormatFloat(amount, 'f', 2, 64)
+	if amount >= 100 || strings.HasSuffix(text, ".00") {
+		text = strconv.FormatFloat(amount, 'f', 0, 64)
+	}
+	if len(currency) == 3 && currency[0] < 0x80 {
+		return text + " " + currency
+	}
+	return currency + text
 }

@@ -28,7 +28,7 @@ func TestUnits(t *testing.T) {
 		{Percent(0.99999), ">99.99%"},
 		{Percent(1), "100%"},
 		{Percent(-0.25), "-25%"},
-		{Time(0), "0 ns"},
+		{Time(0), "0 s"},
 		{Time(850 * time.Nanosecond), "850 ns"},
 		{Time(340 * time.Microsecond), "340 µs"},
 		{Time(12_400 * time.Microsecond), "12.4 ms"},

@@ -128,7 +128,7 @@ func describe(r *api.Result, report reports.Run) {
 		r.Message = report.Capacity.Why
 		if hits := report.Capacity.Hits; hits != nil {
 			r.HitsPerSecond = strconv.FormatFloat(*hits, 'f', -1, 64)
-			r.Message = fmt.Sprintf("one Pod handles %s hits/s; beyond that: %s", units.Number(*hits), r.Message)
+			r.Message = fmt.Sprintf("one Pod handles %s/s; beyond that: %s", units.Number(*hits), r.Message)
 		}
 	case report.Result != nil && report.Result.Result != nil:
 		found := report.Result.Result

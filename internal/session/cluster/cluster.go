@@ -65,9 +65,9 @@ type Testbed struct {
 	Goal trial.Goal
 	// Snapshot is what may act on the workload, before the first change; nil if it could not be read.
 	Snapshot *autoscaling.Snapshot
-	// Warnings say what the result will lack.
-	Warnings []string
-	Nodes    *Nodes
+	// Warnings and Notes say what the result will lack. Only warnings have a remedy.
+	Warnings, Notes []string
+	Nodes           *Nodes
 	Abilities
 
 	instruments
@@ -101,7 +101,7 @@ func Open(ctx context.Context, request Request, file scenarios.File) (*Testbed, 
 	if err != nil {
 		return nil, err
 	}
-	b := &Testbed{Goal: found.goal, Warnings: found.warnings(plan), Nodes: found.nodes(), floors: found.floors}
+	b := &Testbed{Goal: found.goal, Warnings: found.warnings(plan), Notes: found.notes(), Nodes: found.nodes(), floors: found.floors}
 	if b.instruments, err = found.openInstruments(); err != nil {
 		return nil, err
 	}

@@ -140,7 +140,7 @@ func (x coexisting) loadAutoscaled(ctx context.Context, m autoscaling.Measured, 
 		x.Tell.Notice(fmt.Sprintf("the load with autoscalers goes to Service %s", name))
 	}
 	scenario := plan.Scenario(x.tools.runner.Goal.Scenario(x.tools.runner.Goal.Tuning.Confirm).Warmup)
-	x.Tell.Status(fmt.Sprintf("with its autoscalers (%s): from %.4g to %.4g hits/s in %v, then %v", o.Mode, plan.LeastRate, plan.HoldRate, plan.Ramp, plan.Hold))
+	x.Tell.Status(fmt.Sprintf("with its autoscalers (%s): from %.4g/s to %.4g/s in %v, then %v", o.Mode, plan.LeastRate, plan.HoldRate, plan.Ramp, plan.Hold))
 	if plan.StartWait > 0 {
 		x.Tell.Status(fmt.Sprintf("waiting until %d replicas are left, %v at most", plan.StartReplicas, plan.StartWait))
 	}

@@ -76,7 +76,7 @@ func (s *copied) open(ctx context.Context, options kube.Options, c *counters.Cou
 	return s.workload.Kube, c.Join(ctx, s.workload, s.Trials.Search || s.Trials.Stretch) // capacity and envelope raise limits too
 }
 
-func (s *copied) planText(plan kube.Plan, estimate Estimate, missing []preflight.Missing) string {
+func (s *copied) planText(plan kube.Plan, estimate Estimate, missing []preflight.Missing) *planLines {
 	expires := !s.NoGuard && !slices.ContainsFunc(missing, func(m preflight.Missing) bool { return m.CleanUp })
 	return copyPlan(s.workload.Original(), plan, s.workload.File(), estimate, missing, expires)
 }

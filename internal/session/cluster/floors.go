@@ -68,9 +68,9 @@ func (f *floors) raise(result *trial.Result) {
 			if raised {
 				result.Verified = false
 				if result.Outcome == trial.Derived {
-					result.Outcome = trial.NotConfirmed
+					result.Outcome, result.Why = trial.NotConfirmed, "the live Pods use more than the trials did, so the assumed traffic is too light"
 				}
-				result.Warnings = append(result.Warnings, fmt.Sprintf("the live Pods used %s of %s in %s: the limit was raised to that, and not tested again",
+				result.Warnings = append(result.Warnings, fmt.Sprintf("the live Pods used %s of %s in %s: the limit was raised to that, and not tested again. Tune with --path and --rate",
 					r.Resource.Text(r.Min), r.Resource.Name(), r.Container))
 			}
 		}

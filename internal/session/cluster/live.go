@@ -59,20 +59,25 @@ func (s *live) open(ctx context.Context, options kube.Options, _ *counters.Count
 	return s.workload.Kube, s.awaitReady(ctx, s.workload.Kube)
 }
 
-func (s *live) planText(plan kube.Plan, estimate Estimate, missing []preflight.Missing) string {
-	var b planLines
+func (s *live) planText(plan kube.Plan, estimate Estimate, missing []preflight.Missing) *planLines {
+	b := &planLines{}
 	t := s.workload.Target()
-	fmt.Fprintf(&b, "%s in namespace %s itself will change (--live)\n", t, t.Namespace)
+	fmt.Fprintf(&b.short, "%s in namespace %s itself will change (--live)\n", t, t.Namespace)
 	if plan.Leftover != "" {
 		b.line("first", "restores what run %s left changed", reports.Clean(plan.Leftover))
 	}
+	var changed []string
 	for _, c := range plan.Changes {
-		b.line("changes", "%s", c.Object)
+		changed = append(changed, c.Object)
+		b.detail("changes", "%s", c.Object)
 		for text := range strings.Lines(c.Text) {
-			b.line("", "  %s", reports.Clean(strings.TrimSuffix(text, "\n")))
+			b.detail("", "  %s", reports.Clean(strings.TrimSuffix(text, "\n")))
 		}
 	}
-	b.line("sends", "%s", sent(s.workload.File()))
+	if len(changed) > 0 {
+		b.line("changes", "%s; --dry-run shows how", strings.Join(changed, ", "))
+	}
+	b.sends(s.workload.File(), estimate)
 	rollouts := ", each with a rollout"
 	if !s.Trials.Search {
 		rollouts = ""
@@ -89,7 +94,7 @@ func (s *live) planText(plan kube.Plan, estimate Estimate, missing []preflight.M
 		b.line("WARNING", "it gets live traffic through %s, and trials with low limits slow its Pods down or kill them;", strings.Join(plan.Services, ", "))
 		b.line("", "without --live, plimsoll tests a copy that gets none")
 	}
-	return b.String()
+	return b
 }
 
 func (s *live) protect(t *takeover, tools instruments) {

@@ -10,7 +10,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/tuner"
 )
 
@@ -29,10 +28,11 @@ func (i inspection) confirm(ctx context.Context) (kube.Plan, error) {
 	if err := i.refusal(plan); err != nil {
 		return plan, err
 	}
-	i.Tell.Notice(i.subject.planText(plan, i.estimate(plan), i.missing))
-	if i.Trials.Search && goal.Shaped {
-		i.Tell.Notice(fmt.Sprintf("To confirm the values it sends a burst of some seconds at %d times the soak's rate. With an HPA on CPU, a short trial has up to %d times the highest rate",
-			trial.BurstFactor, tuner.MostScaling))
+	text := i.subject.planText(plan, i.estimate(plan), i.missing)
+	if i.DryRun { // which is for those who want to know all
+		i.Tell.Notice(text.short.String() + text.details.String())
+	} else if i.Tell.Notice(text.short.String()); text.details.Len() > 0 {
+		i.Tell.Detail(text.details.String())
 	}
 	switch {
 	case i.DryRun:
@@ -43,17 +43,23 @@ func (i inspection) confirm(ctx context.Context) (kube.Plan, error) {
 	return plan, i.Confirm(ctx)
 }
 
-// planLines are a word each, and what it is about.
-type planLines struct{ strings.Builder }
+// planLines are a word each, and what it is about. The user has to read the short ones before agreeing.
+type planLines struct{ short, details strings.Builder }
+
+const planFormat = "  %-8s %s\n"
 
 func (b *planLines) line(word, format string, args ...any) {
-	fmt.Fprintf(b, "  %-8s "+format+"\n", append([]any{word}, args...)...)
+	fmt.Fprintf(&b.short, planFormat, word, fmt.Sprintf(format, args...))
+}
+
+func (b *planLines) detail(word, format string, args ...any) {
+	fmt.Fprintf(&b.details, planFormat, word, fmt.Sprintf(format, args...))
 }
 
 func (b *planLines) lack(missing []preflight.Missing) {
 	for _, m := range missing {
 		if m.Fix == "" {
-			b.line("unknown", "%s", reports.Clean(m.What))
+			b.detail("unknown", "%s", reports.Clean(m.What))
 			continue
 		}
 		b.line("missing", "%s", reports.Clean(m.What))
@@ -61,23 +67,33 @@ func (b *planLines) lack(missing []preflight.Missing) {
 	}
 }
 
-func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estimate, missing []preflight.Missing, expires bool) string {
-	var b planLines
-	fmt.Fprintf(&b, "%s in namespace %s is not changed: plimsoll tests a copy of it\n", t, t.Namespace)
-	pods := "one Pod that gets"
-	if estimate.Pods > 1 {
-		pods = fmt.Sprintf("up to %d Pods, spread over the nodes, that get", estimate.Pods)
+// sends names the load, and the most that the dependencies may get.
+func (b *planLines) sends(file scenarios.File, estimate Estimate) {
+	text := sent(file)
+	if estimate.Briefly > 1 {
+		text += fmt.Sprintf("; for some seconds up to %s", units.Rate(float64(estimate.Briefly)*file.PeakRate()))
 	}
-	b.line("creates", "%s: %s no live traffic, with empty volumes; a sidecar or a Pod that reads its counters; and Pods for the load", plan.Copy, pods)
+	b.line("sends", "%s", text)
+}
+
+func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estimate, missing []preflight.Missing, expires bool) *planLines {
+	b := &planLines{}
+	fmt.Fprintf(&b.short, "%s in namespace %s is not changed: plimsoll tests a copy of it\n", t, t.Namespace)
+	pods := "one Pod"
+	if estimate.Pods > 1 {
+		pods = fmt.Sprintf("up to %d Pods", estimate.Pods)
+	}
+	b.line("creates", "%s (%s, no live traffic) and Pods for the load; deleted at the end", plan.Copy, pods)
+	b.detail("adds", "empty volumes to the copy, and a sidecar or a Pod that reads its counters")
 	if plan.CopyService != "" {
-		b.line("", "and Service %s, through which the copy gets the load", plan.CopyService)
+		b.detail("", "Service %s, through which the copy gets the load", plan.CopyService)
 	}
 	if expires {
-		b.line("", "and a Job without Pods, whose deadline makes the cluster remove all this if the run dies")
+		b.detail("", "a Job without Pods, whose deadline makes the cluster remove all this if the run dies")
 	}
-	b.line("sends", "%s", sent(file))
+	b.sends(file, estimate)
 	if assumed := file.Traffic.Assumed; len(assumed) > 0 {
-		b.line("", "the %s assumed, from the health check. For real work, give --path and --rate",
+		b.line("", "the %s assumed. To test real traffic, give --path and --rate",
 			map[bool]string{true: strings.Join(assumed, " and ") + " are", false: strings.Join(assumed, "") + " is"}[len(assumed) > 1])
 	}
 	b.line("expects", "%s", sloText(file.SLOs))
@@ -89,14 +105,14 @@ func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estim
 			b.line("", "  %s", reports.Clean(text))
 		}
 	}
-	b.line("shares", "the databases, queues and mail server of %s%s. What the hits do there is real", t, but)
+	b.line("shares", "the live databases, queues and mail server%s. What the hits do there is real", but)
 	if estimate.Dependencies != "" {
 		b.line("", "%s", estimate.Dependencies)
 	}
-	b.line("takes", "%s; then it deletes everything that it created", estimate)
+	b.line("takes", "%s", estimate)
 	b.lack(missing)
 	if plan.Unseen != "" {
-		b.line("unknown", "whether %s treat the copy, which has other labels, like the live Pods: you may not list them", plan.Unseen)
+		b.detail("unknown", "whether %s treat the copy, which has other labels, like the live Pods: you may not list them", plan.Unseen)
 	}
 	for _, policy := range plan.Policies {
 		b.line("WARNING", "%s", policy)
@@ -110,7 +126,7 @@ func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estim
 	if plan.Stateful {
 		b.line("WARNING", "if the Pods of %s form a cluster, as those of Kafka or Elasticsearch do, the copy may join the live one", t)
 	}
-	return b.String()
+	return b
 }
 
 // sent is one Pod's share of the load, e.g. "GET /healthz at 50/s".
@@ -122,7 +138,7 @@ func sent(file scenarios.File) string {
 	if most := 3; len(names) > most {
 		names = append(names[:most], fmt.Sprintf("%d more", len(names)-most))
 	}
-	text := fmt.Sprintf("%s, at up to %s hits/s", strings.Join(names, ", "), units.Number(file.PeakRate()))
+	text := fmt.Sprintf("%s, at up to %s/s", strings.Join(names, ", "), units.Number(file.PeakRate()))
 	if u := file.Traffic.Users; u != nil {
 		text += fmt.Sprintf(", from %s with cookies and %s per visit", units.Count(int64(u.Count), "user"), units.Count(int64(u.HitsPerVisit), "hit"))
 	}

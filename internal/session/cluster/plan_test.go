@@ -4,11 +4,14 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -52,16 +55,37 @@ func TestCopyPlan(t *testing.T) {
 		t.Fatal(err)
 	}
 	served, alone := kube.Plan{Copy: "deploy/web-plimsoll", Services: []string{"Service web"}}, kube.Plan{Copy: "deploy/web-plimsoll"}
-	golden(t, "plan-check.txt", copyPlan(target, served, file, Estimate{Trials: 1, Time: 4 * time.Minute}, nil, true))
+	golden(t, "plan-check.txt", copyPlan(target, served, file, Estimate{Trials: 1, Time: 4 * time.Minute}, nil, true).short.String())
 	file.Traffic.Assumed = nil
 	file.Traffic.Hits = append(file.Traffic.Hits, scenarios.Hit{Method: "POST", Path: "/orders"})
-	golden(t, "plan-tune.txt", copyPlan(target, alone, file, Estimate{Trials: 10, Time: 36 * time.Minute}, nil, false))
+	golden(t, "plan-tune.txt", copyPlan(target, alone, file, Estimate{Trials: 10, Time: 36 * time.Minute}, nil, false).short.String())
+}
+
+func TestAUsualPlanIsShort(t *testing.T) {
+	target, err := kube.ParseTarget("shop", "deploy/web")
+	if err != nil {
+		t.Fatal(err)
+	}
+	plan := kube.Plan{Copy: "deploy/web-plimsoll", CopyService: "copy", Services: []string{"Service web"}, Unseen: "NetworkPolicies"}
+	estimate := Estimate{Trials: 8, Time: 8 * time.Minute, Most: 90 * time.Minute, Briefly: 3}
+	text := copyPlan(target, plan, guessed(t), estimate, []preflight.Missing{{What: "VPAs"}}, true)
+	short := text.short.String()
+	lines := slices.Collect(strings.Lines(short))
+	if len(lines) > 8 || slices.ContainsFunc(lines, func(line string) bool { return len(line) > 101 }) ||
+		!strings.Contains(short, "live databases") || !strings.Contains(short, "up to 150/s") {
+		t.Errorf("want 8 lines of 100 columns at most, with what is shared and the highest rate:\n%s", short)
+	}
+	for _, want := range []string{"VPAs", "NetworkPolicies", "Service copy"} {
+		if !strings.Contains(text.details.String(), want) {
+			t.Errorf("the details lack %q", want)
+		}
+	}
 }
 
 func TestPlanStatesTheUsers(t *testing.T) {
 	file := guessed(t)
 	file.Traffic.Users = &scenarios.Users{Count: 200, HitsPerVisit: 20}
-	if got, want := sent(file), "GET /healthz, at up to 50 hits/s, from 200 users with cookies and 20 hits per visit"; got != want {
+	if got, want := sent(file), "GET /healthz, at up to 50/s, from 200 users with cookies and 20 hits per visit"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

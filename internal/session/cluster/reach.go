@@ -80,7 +80,7 @@ func noSignOfLoad(o trial.Observation, protocol scenarios.Protocol) string {
 	}
 	pods := float64(o.Containers[len(o.Containers)-1].Replica + 1)
 	if received := o.Containers[0].PodReceived; received != nil && *received < rate/pods*least {
-		return fmt.Sprintf("%s hits/s were answered, but the copy received only %.0f bytes/s", units.Number(rate), *received)
+		return fmt.Sprintf("%s/s were answered, but the copy received only %.0f bytes/s", units.Number(rate), *received)
 	}
 	cores := 0.0
 	for _, c := range o.Containers {
@@ -90,7 +90,7 @@ func noSignOfLoad(o trial.Observation, protocol scenarios.Protocol) string {
 		cores += *c.CPU
 	}
 	if cores < rate*leastCPU.Seconds() {
-		return fmt.Sprintf("%s hits/s were answered, but the copy used next to no CPU", units.Number(rate))
+		return fmt.Sprintf("%s/s were answered, but the copy used next to no CPU", units.Number(rate))
 	}
 	return ""
 }

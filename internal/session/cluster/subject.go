@@ -17,7 +17,7 @@ type subject interface {
 	checkRights(context.Context, rightsCheck) ([]preflight.Missing, error)
 	// open reads the workload, and refuses one that may not be tested in this way. It changes nothing.
 	open(context.Context, kube.Options, *counters.Counters) (*kube.Kube, error)
-	planText(kube.Plan, Estimate, []preflight.Missing) string
+	planText(kube.Plan, Estimate, []preflight.Missing) *planLines
 	// protect adds what cleans up if the run dies.
 	protect(*takeover, instruments)
 	trials(instruments) (trials, Abilities)

@@ -8,18 +8,26 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 )
 
-// warnings say what the result will lack.
+// notes name what this user may not read, which is usual with the rights of one namespace.
+func (i inspection) notes() (all []string) {
+	for _, m := range i.missing {
+		if m.Fix == "" {
+			all = append(all, "not checked, because you may not read them: "+m.Unknown)
+		}
+	}
+	return all
+}
+
+// warnings say what the result will lack, and how to get it.
 func (i inspection) warnings(plan kube.Plan) []string {
 	var all []string
 	for _, m := range i.missing {
-		if m.Fix == "" {
-			all = append(all, "unknown, because you may not read them: "+m.Unknown)
-			continue
+		if m.Fix != "" {
+			all = append(all, fmt.Sprintf("this result lacks %s; to get it: %s", m.What, strings.TrimSpace(m.Fix)))
 		}
-		all = append(all, fmt.Sprintf("this result lacks %s; to get it: %s", m.What, strings.TrimSpace(m.Fix)))
 	}
 	for _, policy := range plan.Policies {
-		all = append(all, policy+": the copy may have done other work than they do")
+		all = append(all, policy+": the copy may have done other work than they do; let the policy select the label plimsoll.dev/copy too")
 	}
 	if text := i.staleReplicas(); text != "" {
 		all = append(all, text)

@@ -37,7 +37,10 @@ func All(listeners ...Listener) Listener {
 }
 
 // Notice tells a Notice.
-func (l Listener) Notice(text string) { _ = l(Notice{text}) }
+func (l Listener) Notice(text string) { _ = l(Notice{Text: text}) }
+
+// Detail tells a Notice that only some users want.
+func (l Listener) Detail(text string) { _ = l(Notice{Text: text, Detail: true}) }
 
 // Status tells a Status.
 func (l Listener) Status(text string) { _ = l(Status{text}) }
@@ -46,7 +49,11 @@ func (l Listener) Status(text string) { _ = l(Status{text}) }
 func (l Listener) Progress(p runner.Progress) { _ = l(Progress{p}) }
 
 // Notice is what the user has to know, such as the plan or a warning. It may have several lines, and text that others wrote.
-type Notice struct{ Text string }
+type Notice struct {
+	Text string
+	// Detail: it asks nothing of the user, so a terminal shows it only on request.
+	Detail bool
+}
 
 // Status is a line about the run's progress, which a quiet listener may drop.
 type Status struct{ Text string }

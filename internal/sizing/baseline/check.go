@@ -359,7 +359,7 @@ func (c *Check) compare(g Goal, trials []trial.Trial) (doubt string) {
 		} else if d.Worse {
 			c.find(Regression, true, d.Container, d.String(), now)
 		}
-		if slices.Contains([]string{"p99 response time", "CPU per hit", "working set"}, d.Metric) {
+		if d.Main() {
 			smallest = append(smallest, d.Name()+" "+d.Size(d.SmallestWorse))
 		}
 	}

@@ -303,3 +303,8 @@ func (d Difference) Means() (before, after string) {
 	}
 	return text(d.Before), text(d.After)
 }
+
+// Main is true for the figures that a summary shows even if they have not changed.
+func (d Difference) Main() bool {
+	return slices.Contains([]string{"p99 response time", "CPU per hit", "working set"}, d.Metric)
+}

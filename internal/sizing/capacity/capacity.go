@@ -145,7 +145,7 @@ func (c Search) gaveWay(up climb, trials []trial.Trial) (GaveWay, string) {
 		return GeneratorGaveWay, generatorBound
 	}
 	if up.lowest == len(c.Scenarios) {
-		return "", "nothing gave way up to the highest rate that was allowed"
+		return "", "no SLO failed up to the highest rate that was allowed; --max-rate allows more"
 	}
 	var failed trial.Trial
 	for _, t := range trials {
@@ -214,7 +214,7 @@ func (c Capacity) Measured(file scenarios.File, trials []trial.Trial, slow bool)
 	}
 	m := autoscaling.NewMeasured(c.Settings, c.Replicas, file.Scenarios)
 	if c.Peak != nil {
-		m.StatedPeak = c.Peak.Hits
+		m.StatedPeak, m.PeakPods = c.Peak.Hits, max(c.Peak.OneLess, c.Peak.ZoneLess)
 	}
 	for _, t := range trials {
 		if t.Observation.Startup != nil && t.Step.Purpose != trial.Boost && t.Verdict.Judgement != trial.Inconclusive {

@@ -105,7 +105,7 @@ func cpuToday(goal trial.Goal, container string) scenarios.MilliCPU {
 
 // Dependencies says in a sentence what load they will get.
 func (p Plan) Dependencies() string {
-	return fmt.Sprintf("They get the calls of up to %s hits/s, %s times the peak of %s, and connections from up to %s",
+	return fmt.Sprintf("They get the calls of up to %s/s, %s times the peak of %s, and connections from up to %s",
 		units.Number(p.MaxRate), units.Number(p.MaxRate/p.Peak), units.Number(p.Peak), units.Count(p.MaxReplicas, "Pod"))
 }
 

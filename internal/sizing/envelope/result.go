@@ -131,7 +131,7 @@ func (s Search) Conclude(trials []trial.Trial, stopped error) (Envelope, trial.R
 	if e.Judgement == trial.Pass {
 		s.confirmed(&result, trials[e.Trial-1])
 		if c := e.AtPeak().Choice; c != nil && c.OneLess != nil && !*c.OneLess {
-			result.Warnings = append(result.Warnings, "with one Pod less, as during a rollout or a drain, the rest do not carry the peak; --headroom buys more")
+			result.Warnings = append(result.Warnings, "if one Pod fails or is drained, the others can't carry the peak: add a replica")
 		}
 	}
 	return *e, result
@@ -176,14 +176,9 @@ func (w *walk) judge(stopped error) (trial.Judgement, trial.Outcome, string) {
 func (s Search) confirmed(r *trial.Result, soak trial.Trial) {
 	r.Settings, r.Replicas, r.Verified = slices.Clone(soak.Step.Settings), soak.Step.Replicas, true
 	r.Why = fmt.Sprintf("the soak of trial %d passed at exactly these values, on %s", soak.Number, units.Count(r.Replicas, "fresh replica"))
-	r.Covered = fmt.Sprintf("%s at %s hits/s on %s", units.Time(max(soak.Step.For, soak.Observation.Window.Round(time.Second))), units.Number(soak.Step.Rate), units.Count(r.Replicas, "fresh replica"))
+	r.Covered = fmt.Sprintf("%s at %s/s on %s", units.Time(max(soak.Step.For, soak.Observation.Window.Round(time.Second))), units.Number(soak.Step.Rate), units.Count(r.Replicas, "fresh replica"))
 	r.NotCovered = "other traffic, spikes, fewer replicas, a longer time, other kinds of nodes"
-	r.Warnings = trial.Caveats(soak)
-	for _, g := range soak.Verdict.Growth {
-		if g.Trend == trial.Grows {
-			r.Warnings = append(r.Warnings, g.Why)
-		}
-	}
+	r.AddCaveats(soak)
 	if s.Goal.Tuning.QoS == scenarios.NoCPULimit {
 		r.Tested = soak.Step.Settings
 		for i := range r.Settings {

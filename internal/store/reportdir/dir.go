@@ -132,7 +132,7 @@ func (d Dir) latest(file string, fits func(path string) bool, say func(string)) 
 		all = append(all, top)
 	}
 	if i := slices.IndexFunc(all, fits); i >= 0 {
-		say("the latest run has none; this is from " + filepath.Dir(all[i]))
+		say("the latest run has no such result, so this is from " + filepath.Dir(all[i]))
 		return all[i], nil
 	}
 	if len(all) > 0 {

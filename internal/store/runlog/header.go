@@ -88,7 +88,7 @@ var (
 	// errNewerFormat is returned by Open and Resume for a newer format.
 	errNewerFormat = errors.New("the run log was written by a newer plimsoll")
 	// ErrEmpty is returned by Open and Resume if not even the header is whole.
-	ErrEmpty = errors.New("the run log has no whole header: nothing was recorded")
+	ErrEmpty = errors.New("this is not a run log, or its run ended before it recorded anything; name the folder of a run, or its run.plimsoll")
 )
 
 // damageError is damage before the last record. Open and Resume return it and leave the file as it is.

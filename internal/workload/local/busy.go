@@ -37,14 +37,15 @@ func WatchBusy() func(from, to time.Time) *float64 {
 
 // machineTime is in ticks, over all cores.
 type machineTime struct {
-	at        time.Time
-	busy, all int64
+	at time.Time
+	// stolen is the part of busy that the host of a virtual machine gave to others.
+	busy, stolen, all int64
 }
 
 // machineTimeOf reads the first line of /proc/stat: user, nice, system, idle, iowait, irq, softirq, steal. Processes that are nice
 // give way, so their time is not busy.
 func machineTimeOf(stat string, at time.Time) machineTime {
-	const nice, idle, iowait, columns = 1, 3, 4, 8
+	const nice, idle, iowait, steal, columns = 1, 3, 4, 7, 8
 	t := machineTime{at: at}
 	line, _, _ := strings.Cut(stat, "\n")
 	for i, field := range strings.Fields(strings.TrimPrefix(line, "cpu")) {
@@ -54,6 +55,9 @@ func machineTimeOf(stat string, at time.Time) machineTime {
 		}
 		if t.all += ticks; i != nice && i != idle && i != iowait {
 			t.busy += ticks
+		}
+		if i == steal {
+			t.stolen = ticks
 		}
 	}
 	return t

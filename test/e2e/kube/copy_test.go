@@ -83,14 +83,14 @@ func TestFileIsWrittenOnce(t *testing.T) {
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "")+withService)
 	path := filepath.Join(s.dir, "web.plimsoll.yaml")
 	code, printed := s.run(t, "check", "deploy/web", "-n", s.ns, "--dry-run=server")
-	if _, err := os.Stat(path); code != 0 || err == nil || !strings.Contains(printed, "GET /ready, at up to 50 hits/s") {
+	if _, err := os.Stat(path); code != 0 || err == nil || !strings.Contains(printed, "GET /ready, at up to 50/s") {
 		t.Errorf("dry run: code %d, and no file is wanted (%v):\n%s", code, err, printed)
 	}
 	if code, printed := s.run(t, "init", "deploy/web", "-n", s.ns, "-o", path); code != 0 {
 		t.Fatalf("init: code %d:\n%s", code, printed)
 	}
 	code, printed = s.run(t, "check", "deploy/web", "-n", s.ns, "--dry-run=server", "--path", "/eat", "--rate", "8/s")
-	if code != 0 || !strings.Contains(printed, "exists and says what to send") || !strings.Contains(printed, "GET /eat, at up to 4 hits/s") {
+	if code != 0 || !strings.Contains(printed, "exists and says what to send") || !strings.Contains(printed, "GET /eat, at up to 4/s") {
 		t.Errorf("the second time: code %d:\n%s", code, printed)
 	}
 }

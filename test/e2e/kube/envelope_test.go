@@ -28,7 +28,7 @@ func TestLongEnvelope(t *testing.T) {
 	t.Log(printed)
 	s.unchanged(t, before, printed)
 	r := s.report(t, printed)
-	if code != 0 || !r.Result.Verified || !strings.Contains(printed, "up to 2 Pods") || !strings.Contains(printed, "calls of up to 24 hits/s") {
+	if code != 0 || !r.Result.Verified || !strings.Contains(printed, "up to 2 Pods") || !strings.Contains(printed, "calls of up to 24/s") {
 		t.Fatalf("code %d; wanted: 0, a plan with the Pods and their load, and a confirmed result", code)
 	}
 	if !slices.ContainsFunc(r.Trials, func(x trial.Trial) bool {

@@ -155,7 +155,7 @@ func TestOperatorByTheDocs(t *testing.T) {
 	m.Apply(t, m.namespace, webDeployment+webService)
 	m.install(t)
 	printed := m.follow(t, "operator.md", "A first test", "")
-	for _, want := range []string{`NewImage +Passed .* every SLO held`, `NewImage +Failed .*(p99|errors)`, `report: .*report\.html`} {
+	for _, want := range []string{`NewImage +Passed .* every SLO held`, `NewImage +Failed .*(p99|errors)`, `Report: .*report\.html`} {
 		if !regexp.MustCompile(want).MatchString(printed) {
 			t.Errorf("nothing matches %s", want)
 		}

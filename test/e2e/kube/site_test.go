@@ -142,6 +142,7 @@ func (s site) command(t *testing.T, args ...string) (*exec.Cmd, *strings.Builder
 		args = append(args, "--metrics", "metrics-server")
 	}
 	cmd := exec.CommandContext(t.Context(), built.Program(t, "cmd/plimsoll"), args...)
+	cmd.Env = append(os.Environ(), "PLIMSOLL_VERBOSE=true") // a failure then shows all that is known
 	var out strings.Builder
 	cmd.Dir, cmd.Stdout, cmd.Stderr = s.dir, &out, &out
 	return cmd, &out

@@ -286,7 +286,7 @@ func TestManagedObjectIsRefused(t *testing.T) {
 	s.unchanged(t, before, printed)
 	code, printed = s.run(t, "tune", s.object, "-f", "scenarios.yaml", "--yes", "--allow", "consumer", "--max-trials", "1")
 	s.shortSearch(t, 1, code, printed)
-	if !strings.Contains(printed, "deploy/web-plimsoll: one Pod") {
+	if !strings.Contains(printed, "deploy/web-plimsoll (one Pod") {
 		t.Error("it does not name the copy")
 	}
 	s.unchanged(t, before, printed)

@@ -1,0 +1,123 @@
+package document
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/display/printable"
+)
+
+// Markdown draws the document for a pull request or the summary of a pipeline, with the details folded.
+func (d Document) Markdown() string {
+	heading := d.Verdict
+	if d.Subject != "" && heading != "" {
+		heading = d.Subject + ": " + strings.ToLower(heading[:1]) + heading[1:]
+	}
+	parts := []string{"## " + Escape(heading) + "\n"}
+	if d.Banner != "" {
+		parts = append(parts, "> **"+Escape(d.Banner)+"**\n")
+	}
+	parts = slices.Concat(parts, paragraph(d.Why), tablesMarkdown(d.Tables), paragraph(d.Facts), warningsMarkdown(d.Warnings), stepsMarkdown(d.Next))
+	if len(d.Details) > 0 {
+		parts = append(parts, "<details><summary>"+strings.TrimSuffix("Details · "+Escape(d.Extent), " · ")+"</summary>\n")
+		for _, s := range d.Details {
+			parts = append(parts, s.markdown()...)
+		}
+		parts = append(parts, "</details>\n")
+	}
+	return strings.Join(parts, "\n")
+}
+
+func (s Section) markdown() []string {
+	parts := []string{"### " + Escape(s.Title) + "\n"}
+	if len(s.Lines) > 0 {
+		parts = append(parts, "- "+strings.Join(escapeAll(s.Lines), "\n- ")+"\n")
+	}
+	parts = slices.Concat(parts, warningsMarkdown(s.Warnings), tablesMarkdown(s.Tables))
+	for _, c := range s.Code {
+		parts = append(parts, Escape(c.Label)+":\n", fenced("yaml", c.Text))
+	}
+	return parts
+}
+
+// paragraph is empty without sentences.
+func paragraph(sentences []string) []string {
+	if text := strings.TrimSpace(strings.Join(escapeAll(sentences), " ")); text != "" {
+		return []string{text + "\n"}
+	}
+	return nil
+}
+
+func warningsMarkdown(all []Warning) (parts []string) {
+	for _, w := range all {
+		word := cmp.Or(map[Level]string{Error: "Error", Info: "Info"}[w.Level], "Warning")
+		if w.Link != "" {
+			word = "[" + word + "](" + w.Link + ")"
+		}
+		parts = append(parts, fmt.Sprintf("> **%s:** %s\n", word, strings.Join(escapeAll(append([]string{w.Text}, w.More...)), "<br>")))
+	}
+	return parts
+}
+
+func stepsMarkdown(all []Step) (parts []string) {
+	word := "Next"
+	for _, s := range all {
+		if s.Command == "" {
+			parts = append(parts, fmt.Sprintf("**%s:** %s\n", word, Escape(s.Text)))
+		} else {
+			parts = append(parts, fmt.Sprintf("**%s:** this command %s.\n", word, Escape(s.Text)), fenced("sh", printable.Line(s.Command)))
+		}
+		word = "Then"
+	}
+	return parts
+}
+
+func tablesMarkdown(all []Table) (parts []string) {
+	for _, t := range withRows(all) {
+		parts = append(parts, t.Markdown())
+	}
+	return parts
+}
+
+// Markdown draws the table.
+func (t Table) Markdown() string {
+	row := func(cells []string) string { return "| " + strings.Join(cells, " | ") + " |\n" }
+	rule := slices.Repeat([]string{"---"}, len(t.Head))
+	for column := range rule {
+		if t.isAmount(column) {
+			rule[column] = "--:"
+		}
+	}
+	text := row(escapeAll(t.Head)) + row(rule)
+	for _, cells := range t.Rows {
+		cells = slices.Clone(cells)
+		for i := range cells {
+			cells[i] = Escape(strings.ReplaceAll(cells[i], "\n", "; "))
+		}
+		text += row(cells)
+	}
+	if t.Title != "" {
+		text = "### " + Escape(t.Title) + "\n\n" + text
+	}
+	return strings.Join(append([]string{text}, paragraph([]string{t.Note})...), "\n")
+}
+
+// fenced keeps text from ending its code block.
+func fenced(language, text string) string {
+	return "```" + language + "\n" + strings.ReplaceAll(lines(strings.Split(text, "\n")), "```", "` ` `") + "```\n"
+}
+
+// Escape keeps text from acting as markup, HTML, a mention or a workflow command.
+func Escape(text string) string { return escapes.Replace(printable.Line(text)) }
+
+var escapes = strings.NewReplacer("&", "&amp;", "::", "&#58;&#58;", "<", "&lt;", ">", "&gt;", "|", "&#124;", "`", "&#96;",
+	"*", "&#42;", "_", "&#95;", "[", "&#91;", "]", "&#93;", "\\", "&#92;", "~", "&#126;", "@", "&#64;", "#", "&#35;", "$", "&#36;")
+
+func escapeAll(texts []string) (all []string) {
+	for _, text := range texts {
+		all = append(all, Escape(text))
+	}
+	return all
+}

@@ -1,0 +1,153 @@
+package document
+
+import (
+	"slices"
+	"strings"
+
+	"charm.land/lipgloss/v2"
+	"charm.land/lipgloss/v2/table"
+
+	"github.com/plimsoll/plimsoll/internal/display/printable"
+)
+
+// Style colours text and must not change its width. nil: no colours.
+type Style func(role Role, text string) string
+
+// apply also makes the text harmless.
+func (s Style) apply(role Role, text string) string {
+	if text = printable.Line(text); s == nil || text == "" {
+		return text
+	}
+	return s(role, text)
+}
+
+// columns is the width that a result keeps to, unless it has trouble to tell.
+const columns = 100
+
+// Text draws all but the details for a terminal. It breaks no line.
+func (d Document) Text(style Style) string {
+	d.Details = nil
+	return d.Verbose(style)
+}
+
+// Verbose draws the details too. The next command stays at the end, where the eye is.
+func (d Document) Verbose(style Style) string {
+	verdict := style.apply(Strong, d.Verdict)
+	if d.Extent != "" && lipgloss.Width(d.Verdict+" · "+d.Extent) <= columns {
+		verdict += style.apply(Faint, " · "+d.Extent)
+	}
+	parts := []string{line(style.apply(Doubt, d.Banner)), line(verdict) + lines(d.Why) + tablesText(d.Tables, style)}
+	end := lines(d.Facts) + warningsText(d.Warnings, style)
+	if len(d.Details) > 0 {
+		parts, end = append(parts, end), ""
+	}
+	for _, s := range d.Details {
+		parts = append(parts, s.text(style))
+	}
+	end += stepsText(d.Next, style)
+	if len(parts) == 2 && len(withRows(d.Tables)) == 0 { // a few sentences need no gap
+		parts[1], end = parts[1]+end, ""
+	}
+	return strings.Join(slices.DeleteFunc(append(parts, end), func(part string) bool { return part == "" }), "\n")
+}
+
+func (s Section) text(style Style) string {
+	text := line(style.apply(Strong, s.Title)) + lines(s.Lines) + warningsText(s.Warnings, style)
+	tables := tablesText(s.Tables, style)
+	if len(s.Lines)+len(s.Warnings) == 0 {
+		tables = strings.TrimPrefix(tables, "\n")
+	}
+	text += tables
+	for _, c := range s.Code {
+		text += line(style.apply(Faint, "# "+c.Label)) + lines(strings.Split(strings.TrimSuffix(c.Text, "\n"), "\n"))
+	}
+	return text
+}
+
+// line is empty if the text is.
+func line(text string) string {
+	if text == "" {
+		return ""
+	}
+	return text + "\n"
+}
+
+func lines(all []string) (text string) {
+	for _, l := range all {
+		text += line(printable.Line(l))
+	}
+	return text
+}
+
+func warningsText(all []Warning, style Style) (text string) {
+	for _, w := range all {
+		word := string(w.Level) + ": "
+		text += style.apply(w.Level.role(), word) + printable.Line(w.Text) + "\n"
+		for _, more := range w.More {
+			text += strings.Repeat(" ", len(word)) + printable.Line(more) + "\n"
+		}
+	}
+	return text
+}
+
+func stepsText(all []Step, style Style) (text string) {
+	word := "Next: "
+	for _, s := range all {
+		gap := "   "
+		if lipgloss.Width(word+s.Command+gap+"# "+s.Text) > columns {
+			gap = "\n" + strings.Repeat(" ", len(word))
+		}
+		if text += word; s.Command != "" {
+			text += style.apply(Strong, s.Command) + gap + "# " // a comment, so that all of it can be pasted
+		}
+		text, word = text+printable.Line(s.Text)+"\n", "Then: "
+	}
+	return text
+}
+
+// tablesText has an empty line before each table.
+func tablesText(all []Table, style Style) (text string) {
+	for _, t := range withRows(all) {
+		text += "\n" + t.Text(style)
+	}
+	return text
+}
+
+// Text draws the table for a terminal. The lines of a cell become rows.
+func (t Table) Text(style Style) string {
+	drawn := table.New().Border(lipgloss.HiddenBorder()).BorderTop(false).BorderBottom(false).BorderLeft(false).
+		BorderRight(false).BorderHeader(false).Wrap(false).StyleFunc(func(_, column int) lipgloss.Style {
+		cell := lipgloss.NewStyle().PaddingRight(1)
+		if t.isAmount(column) {
+			cell = cell.Align(lipgloss.Right)
+		}
+		return cell
+	})
+	var head []string
+	for _, h := range t.Head {
+		head = append(head, style.apply(Faint, strings.ToUpper(h)))
+	}
+	for i := range t.Rows {
+		drawn.Rows(t.linesOf(i, style)...)
+	}
+	text := line(style.apply(Strong, t.Title))
+	for row := range strings.SplitSeq(drawn.Headers(head...).Render(), "\n") {
+		text += strings.TrimRight(row, " ") + "\n"
+	}
+	return text + line(style.apply(Faint, t.Note))
+}
+
+func (t Table) linesOf(row int, style Style) (rows [][]string) {
+	for column, text := range t.Rows[row] {
+		for i, part := range strings.Split(text, "\n") {
+			if i == len(rows) {
+				rows = append(rows, make([]string, len(t.Rows[row])))
+			}
+			rows[i][column] = printable.Line(part)
+			if role, marked := t.roles[cell{row, column}]; marked {
+				rows[i][column] = style.apply(role, part)
+			}
+		}
+	}
+	return rows
+}

@@ -1,0 +1,46 @@
+package session
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// A demo on a busy machine starts again after mostBusy spoilt trials, with half the rate of its file. Its SLO on latency is looser too,
+// because a generator may be late by a tenth of that SLO.
+const (
+	mostBusy   = 2
+	gentleRate = "100/s"
+)
+
+func gentleSLOs() []string { return []string{"p99 < 1s", "errors < 0.1%", "throttled < 10%"} }
+
+var errTooBusy = errors.New("the machine is too busy for this load")
+
+// Demo is Tune with the bundled scenario file. On a busy machine it asks for less, so that it still ends with values.
+func Demo(ctx context.Context, c TuneConfig, ask Ask, listen event.Listener) (*Result, error) {
+	return demo(ctx, c, ask, listen, trial.Trial.OnBusyMachine)
+}
+
+func demo(ctx context.Context, c TuneConfig, ask Ask, listen event.Listener, busy func(trial.Trial) bool) (*Result, error) {
+	spoilt := 0
+	result, err := Tune(ctx, c, ask, event.All(listen, func(e event.Event) error {
+		if ended, ok := e.(event.TrialEnded); ok && busy(ended.Trial) {
+			if spoilt++; spoilt == mostBusy {
+				return errTooBusy
+			}
+		}
+		return nil
+	}))
+	if !errors.Is(err, errTooBusy) || fault.KindOf(err) == fault.Restore || ctx.Err() != nil {
+		return result, err
+	}
+	c.Rate, c.SLOs, c.Resume = gentleRate, gentleSLOs(), false
+	listen.Notice(fmt.Sprintf("The machine is busy, so the demo starts again with less load: %s, and %s", c.Rate, strings.Join(c.SLOs, ", ")))
+	return Tune(ctx, c, ask, listen)
+}

@@ -1,0 +1,61 @@
+package session
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
+	"github.com/plimsoll/plimsoll/internal/workload/sim"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+	"github.com/plimsoll/plimsoll/tuner"
+)
+
+func TestABusyMachineIsNamedAndWaitedFor(t *testing.T) {
+	file, err := scenarios.Read("scenarios.yaml", []byte(openFile), scenarios.Environment{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	const steal = "its host takes 57% of the CPU time (steal)"
+	for name, c := range map[string]struct {
+		others       string
+		late, trials int
+		outcome      trial.Outcome
+		waits        []int
+	}{
+		"it calms down":      {steal, 7, 0, trial.Derived, []int{4, 8, 16, 32, 60, 60, 60}},
+		"it stays busy":      {steal, 99, 12, trial.NotMeasured, append([]int{4, 8, 16, 32}, slices.Repeat([]int{60}, 8)...)},
+		"nothing else works": {"", 99, 5, trial.NotMeasured, nil},
+	} {
+		model, goal := sim.New(file), trial.NewGoal(file)
+		var waits []int
+		late := edited{model, func(o *trial.Observation) {
+			if c.late--; c.late >= 0 {
+				o.Invalid = append(o.Invalid, trial.Doubt{Kind: trial.GeneratorBound, Text: "hits were sent late"})
+			}
+		}}
+		runner := &patient{Runner: late, goal: goal, say: func(string) {}, watch: func() func() string { return func() string { return c.others } },
+			wait: func(_ context.Context, most time.Duration) { waits = append(waits, int(most.Seconds())) }}
+		trials, last, err := tuner.Search(t.Context(), goal, nil, runner, model.Elapsed, func(trial.Trial) error { return nil })
+		if err != nil || last.Result.Outcome != c.outcome || c.trials > 0 && len(trials) != c.trials || !slices.Equal(waits, c.waits) {
+			t.Errorf("%s: %v, %s after %d trials and waits of %v", name, err, last.Result.Outcome, len(trials), waits)
+		}
+		if why := trials[0].Verdict.Why; strings.HasPrefix(why, "the machine is busy: "+steal) != (c.others != "") {
+			t.Errorf("%s: %s", name, why)
+		}
+	}
+}
+
+func TestTheDemoAsksForLessOnABusyMachine(t *testing.T) {
+	config := TuneConfig{Config: Config{Text: []byte(openFile), Reports: reportdir.Dir(t.TempDir())}}
+	for busy, rate := range map[bool]float64{false: 200, true: 100} {
+		result, err := demo(t.Context(), config, nil, event.All(), func(trial.Trial) bool { return busy })
+		if err != nil || result.Judgement != trial.Pass || result.Report.File.PeakRate() != rate {
+			t.Errorf("busy %v: %v, %+v", busy, err, result)
+		}
+	}
+}

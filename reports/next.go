@@ -1,0 +1,146 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/display/document"
+	"github.com/plimsoll/plimsoll/internal/display/shell"
+	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// nextSteps say what to do with a result.
+func nextSteps(r Run) []document.Step {
+	last, _ := lastOf(r.Trials)
+	switch {
+	case trialsTone(r) == document.Doubt && last.OnBusyMachine():
+		return advice("stop the other work on this machine, or use another machine, and run it again")
+	case trialsTone(r) == document.Good && assumed(r) != "":
+		return advice("run it again with --" + strings.Join(r.File.Traffic.Assumed, " and --") + ", to test your real traffic")
+	case r.Check != nil:
+		return afterCheck(r)
+	case r.Capacity != nil:
+		return afterCapacity(r)
+	}
+	return afterSearch(r)
+}
+
+func advice(text string) []document.Step { return []document.Step{{Text: text}} }
+
+func command(line, does string) []document.Step { return []document.Step{{Command: line, Text: does}} }
+
+const keepValues = "keep your present values, and "
+
+// afterSearch is for tune and envelope.
+func afterSearch(r Run) []document.Step {
+	switch result, ended := r.ended(); {
+	case result.Breaks(), together(r) == trial.Fail:
+		return advice(keepValues + "resolve the conflict above first")
+	case together(r) != trial.Pass, !ended, r.Envelope != nil && !r.Envelope.Ended && !result.Verified, result.Outcome == trial.Interrupted && !result.Verified:
+		return advice(keepValues + "run the same command with --resume")
+	case result.Verified && r.Simulated:
+		return nil
+	case result.Verified:
+		return append(beforeUse(r), use(r))
+	case result.Outcome == trial.BudgetSpent:
+		return advice(keepValues + "run the same command with --resume and a larger --max-time or --max-trials")
+	case result.Outcome == trial.Infeasible:
+		return advice("raise tuning.bounds in the scenario file, or give each Pod less load, and run it again")
+	case result.Outcome == trial.Unexplained:
+		return advice("more CPU or memory will not help: find the bottleneck in the service or its dependencies")
+	case len(result.Unsettled) > 0:
+		return advice(keepValues + "look for a leak or run a longer soak")
+	}
+	return advice(keepValues + "run it again when the cause above is gone")
+}
+
+// beforeUse is what has to be done before confirmed values are used.
+func beforeUse(r Run) (all []document.Step) {
+	result, _ := r.ended()
+	if slices.ContainsFunc(confirmingSoak(r).Verdict.Growth, func(g trial.Growth) bool { return g.Trend == trial.Grows }) {
+		all = advice("find out why it grows")
+	}
+	for _, a := range result.Advice {
+		all = append(all, advice(fmt.Sprintf("change %s of %s as in the table: %s", a.Setting, a.Container, a.Why))...)
+	}
+	return all
+}
+
+func use(r Run) document.Step {
+	step := document.Step{Command: r.Saved.report("patch"), Text: "writes these values for your manifest"}
+	if r.File.Workload.Kind == scenarios.Kubernetes {
+		step = document.Step{Command: r.Saved.apply() + cmp.Or(r.Saved.Cluster, whereFlags(r)), Text: "asks, and rolls these values out"}
+	}
+	if len(caveats(r)) > 0 {
+		step.Text += ", if you accept that risk"
+	}
+	return step
+}
+
+// Saved says how the commands that a result suggests find its run. The zero value is the latest run in the default directory.
+type Saved struct {
+	// Folder is that of the run; empty: it is the latest in Directory, which is empty for the default.
+	Folder, Directory string
+	// Cluster has the flags that reach its cluster, each after a space; empty: the namespace and the context that the run has.
+	Cluster string
+}
+
+func (s Saved) apply() string {
+	if s.Folder != "" {
+		return "plimsoll apply " + shell.Word(path.Join(s.Folder, "report.json"))
+	}
+	return "plimsoll apply" + shell.Flag("--report-dir", s.Directory)
+}
+
+func (s Saved) report(format string) string {
+	if s.Folder != "" {
+		return "plimsoll report " + shell.Word(s.Folder) + " -o " + format
+	}
+	return "plimsoll report" + shell.Flag("--report-dir", s.Directory) + " -o " + format
+}
+
+func afterCheck(r Run) []document.Step {
+	c := r.Check
+	found := func(rule baseline.Rule) bool {
+		return slices.ContainsFunc(c.Findings, func(f baseline.Finding) bool { return f.Rule == rule })
+	}
+	switch {
+	case c.Filling && c.Judgement != trial.Fail:
+		return advice("look for a memory leak, or watch the memory for longer")
+	case c.Judgement == trial.Inconclusive:
+		return advice("run it again when the cause above is gone")
+	case r.Next != nil:
+		return command(r.Next.Command, fmt.Sprintf("finds tested values in about %.0f min", max(1, r.Next.Time.Minutes())))
+	case found(baseline.Failed):
+		return advice("do not ship this version with these limits. \"plimsoll tune\" looks for limits that hold")
+	case found(baseline.Regression):
+		return advice("find out what made this version worse. If that is intended, make this run the new baseline")
+	case found(baseline.Growth):
+		return advice("find out why it grows before you ship this version")
+	case found(baseline.TooLarge):
+		return advice("it uses less than half of a request or limit. \"plimsoll tune\" finds what is enough")
+	}
+	return advice("keep these requests and limits")
+}
+
+func afterCapacity(r Run) []document.Step {
+	switch k := r.Autoscalers(); {
+	case r.Capacity.Judgement == trial.Fail:
+		return advice("relax the SLO, or let \"plimsoll tune\" look for limits that hold")
+	case r.Capacity.Judgement != trial.Pass:
+		return advice("run it again when the cause above is gone")
+	case k == nil:
+	case k.OnCPU != nil:
+		return command(r.Saved.report("hpa"), "writes that HPA; -o keda writes a ScaledObject")
+	case k.OnHits != nil:
+		return command(r.Saved.report("hpa-hits"), "writes that HPA")
+	case k.OnQuery != nil:
+		return command(r.Saved.report("keda"), "writes that ScaledObject")
+	}
+	return nil
+}

@@ -1,0 +1,105 @@
+package reports
+
+import (
+	"fmt"
+	"github.com/charmbracelet/x/ansi"
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/trial"
+	"io"
+	"strings"
+)
+
+// trialColumns is the most that TrialSummary takes.
+const trialColumns = 120
+
+// TrialSummary is one line with what a trial changed, its verdict, and as much of the reason as fits. A reason begins with the cause.
+func TrialSummary(goal trial.Goal, tr trial.Trial, style Style) string {
+	change := ansi.Truncate(what(goal, tr.Step), trialColumns/2, "…")
+	line := fmt.Sprintf("%3d  %-35s %s  ", tr.Number, change, style.apply(roleOf(tr.Verdict.Judgement), judgement(tr.Verdict.Judgement)))
+	return line + shortened(Clean(tr.Verdict.Why), trialColumns-ansi.StringWidth(line))
+}
+
+// shortened drops whole clauses from the end of a reason, and then words, until it fits.
+func shortened(reason string, columns int) string {
+	for ansi.StringWidth(reason) > columns {
+		end := strings.LastIndex(reason, "; ")
+		if end < 0 {
+			return ansi.Truncate(reason, columns, "…")
+		}
+		reason = reason[:end]
+	}
+	return reason
+}
+
+// TrialLine has what a trial changed, its verdict, why, and the next step. next is nil if not known yet.
+func TrialLine(goal trial.Goal, tr trial.Trial, next *trial.Step, style Style) string {
+	line := fmt.Sprintf("%3d  %-34s %s  %s", tr.Number, what(goal, tr.Step),
+		style.apply(roleOf(tr.Verdict.Judgement), fmt.Sprintf("%-12s", judgement(tr.Verdict.Judgement))), Clean(tr.Verdict.Why))
+	switch {
+	case next == nil:
+	case next.Result != nil:
+		line += style.apply(Faint, "  → done")
+	default:
+		line += style.apply(Faint, "  → next: "+what(goal, *next))
+	}
+	return line
+}
+
+// LoadLine is like "200/s → 199/s  p99 12.4 ms", and adds failed hits.
+func LoadLine(s trial.Second) string {
+	line := fmt.Sprintf("%s → %s", units.Rate(s.Offered), units.Rate(s.Throughput))
+	if s.P99 != nil {
+		line += "  p99 " + units.Time(*s.P99)
+	}
+	if s.Failed > 0 {
+		line += fmt.Sprintf("  %d failed", s.Failed)
+	}
+	return line
+}
+
+// UseLine is like "app cpu 243m/300m throttled 3% mem 71.2Mi/96Mi restarts 0". Unknown values are left out.
+func UseLine(c trial.ContainerUse, s trial.ContainerSecond) string {
+	parts := []string{Clean(c.Container)}
+	if s.CPU != nil {
+		parts = append(parts, "cpu "+units.Cores(*s.CPU)+"/"+trial.CPU.Text(int64(c.CPULimit)))
+	}
+	if s.Throttled != nil {
+		parts = append(parts, "throttled "+units.Percent(*s.Throttled))
+	}
+	if s.Memory != nil {
+		parts = append(parts, "mem "+units.Memory(*s.Memory)+"/"+trial.Memory.Text(int64(c.MemoryLimit)))
+	}
+	parts = append(parts, fmt.Sprintf("restarts %d", s.Restarts))
+	return strings.Join(parts, " ")
+}
+
+// Margins writes one line per SLO: met, missed or unknown. unjudged are SLOs that nothing was observed for.
+func Margins(w io.Writer, margins []trial.Margin, unjudged []string) error {
+	var b strings.Builder
+	for _, m := range margins {
+		value := unknown
+		if m.Value != nil {
+			value = m.Text(*m.Value)
+			if m.AtLeast {
+				value = "≥ " + value
+			}
+		}
+		word := "unknown"
+		switch {
+		case m.Met != nil && *m.Met:
+			word = "met"
+		case m.Met != nil:
+			word = "missed"
+		}
+		why := ""
+		if m.Unknown != "" {
+			why = " (" + Clean(m.Unknown) + ")"
+		}
+		fmt.Fprintf(&b, "%-8s %s: %s%s\n", word, Clean(m.Name), value, why)
+	}
+	for _, slo := range unjudged {
+		fmt.Fprintf(&b, "%-8s %s: a load alone can't tell\n", "unjudged", Clean(slo))
+	}
+	_, err := io.WriteString(w, b.String())
+	return err
+}

@@ -1,0 +1,134 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/display/document"
+	"github.com/plimsoll/plimsoll/internal/store/oldkeys"
+	"github.com/plimsoll/plimsoll/trial"
+	"github.com/plimsoll/plimsoll/trial/metric"
+	"slices"
+	"strings"
+)
+
+var outcomes = map[trial.Outcome]string{
+	trial.Derived:      "Limits found and confirmed",
+	trial.NotConfirmed: "Limits found, not confirmed",
+	trial.BudgetSpent:  "The budget ended early",
+	trial.Infeasible:   "No allowed limit passes",
+	trial.Unexplained:  "Limits are not the cause",
+	trial.NotMeasured:  "Not measured",
+	trial.Interrupted:  "Interrupted",
+}
+
+// headline says how a run ended, and what weakens that.
+func headline(r Run) string {
+	var buts []string
+	for _, c := range caveats(r) {
+		buts = append(buts, c.but)
+	}
+	if len(buts) == 0 {
+		return outcomeText(r)
+	}
+	return outcomeText(r) + ", but " + strings.Join(buts, ", and ")
+}
+
+func outcomeText(r Run) string {
+	result, ended := r.ended()
+	text := cmp.Or(oldkeys.Outcomes()[result.Outcome], named(outcomes, result.Outcome))
+	switch {
+	case result.Verified && result.Breaks():
+		return "Limits found, but they conflict with the cluster's settings: do not apply them yet"
+	case r.Check != nil:
+		return named(checked, r.Check.Judgement)
+	case r.Envelope != nil:
+		return envelopeHeadline(*r.Envelope)
+	case r.Capacity != nil:
+		return capacityHeadline(*r.Capacity)
+	case !ended:
+		return "The search has not ended"
+	case result.Outcome == trial.Derived, result.Outcome == trial.NotConfirmed, result.Settings == nil:
+		return text
+	case result.Verified:
+		return text + ": these limits hold"
+	}
+	return text + ": these limits are not confirmed"
+}
+
+// trialsTone is Good if the trials gave an answer that can be used, Bad if none can pass, and Doubt if that is not known.
+func trialsTone(r Run) document.Role {
+	result, _ := r.ended()
+	switch {
+	case r.Check != nil:
+		return toneOf(r.Check.Judgement)
+	case r.Capacity != nil:
+		return toneOf(r.Capacity.Judgement)
+	case result.Breaks(), result.Outcome == trial.Infeasible, result.Outcome == trial.Unexplained:
+		return document.Bad
+	case result.Verified:
+		return document.Good
+	}
+	return document.Doubt
+}
+
+// outcomeTone also counts the trial with the autoscalers, and traffic that was assumed.
+func outcomeTone(r Run) document.Role {
+	switch tone := trialsTone(r); {
+	case tone != document.Good:
+		return tone
+	case together(r) != trial.Pass:
+		return toneOf(together(r))
+	case assumed(r) != "":
+		return document.Doubt
+	}
+	return document.Good
+}
+
+// together is the verdict on the trial with the autoscalers; Pass if none was run.
+func together(r Run) trial.Judgement {
+	if r.Compat == nil || r.Compat.Coexistence == nil {
+		return trial.Pass
+	}
+	return r.Compat.Coexistence.Judgement
+}
+
+// caveat weakens a good verdict.
+type caveat struct {
+	// but follows the verdict. more is a sentence below it; empty if a warning has the rest.
+	but, more string
+}
+
+func caveats(r Run) (all []caveat) {
+	add := func(applies bool, but, more string) {
+		if applies {
+			all = append(all, caveat{but, more})
+		}
+	}
+	if trialsTone(r) != document.Good {
+		return nil
+	}
+	result, _ := r.ended()
+	soak := confirmingSoak(r)
+	grows := func(memory bool, trend trial.Trend) bool {
+		return slices.ContainsFunc(soak.Verdict.Growth, func(g trial.Growth) bool { return g.Trend == trend && memory == (g.Metric == metric.MemoryUse) })
+	}
+	longer := fmt.Sprintf("set \"for: auto\" in scenario %s, and run it again", soak.Step.Scenario)
+	if r.Envelope != nil || soak.Step.Settle != nil {
+		longer = "\"plimsoll tune\" soaks until memory has settled"
+	}
+	add(assumed(r) != "", "only for assumed traffic", fmt.Sprintf("Not for production yet: plimsoll assumed the %s of the hits.", strings.Join(r.File.Traffic.Assumed, " and ")))
+	add(together(r) == trial.Fail, "the trial with the autoscalers failed", "")
+	add(together(r) == trial.Inconclusive, "the trial with the autoscalers could not be judged", "")
+	add(r.searches() && result.Outcome != trial.Derived, "they may be larger than needed", "")
+	add(grows(true, trial.Grows), "memory still grows", "")
+	add(grows(false, trial.Grows), "the service got slower during the soak", "")
+	add(grows(true, trial.Unclear) && !grows(true, trial.Grows) && soak.Step.PlateauIn == 0, "a memory leak is not ruled out",
+		"The soak was too short to tell: "+longer+".")
+	add(r.searches() && soak.Verdict.UsedUp != "", "one limit has no headroom", "")
+	add(result.ScaleOut == nil && slices.ContainsFunc(r.Trials, func(t trial.Trial) bool { return t.Step.Purpose == trial.Scaling }), "the HPA's target is not tested", "")
+	add(len(result.Conflicts) > 0 || !r.searches() && r.Compat != nil && r.Compat.Worst() == autoscaling.Error, "the cluster's settings have a conflict", "")
+	add(uncompared(r) != "", "production was not compared", "")
+	add(r.Envelope != nil && drifted(*r.Envelope), "the figures drifted during the run", "")
+	return all
+}

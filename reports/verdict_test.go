@@ -1,0 +1,108 @@
+package reports
+
+import (
+	"io"
+	"strings"
+	"testing"
+
+	"github.com/charmbracelet/x/ansi"
+
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+	"github.com/plimsoll/plimsoll/trial/metric"
+)
+
+// healthyRun is a search of one container whose memory has settled, by a user who may not read VPAs.
+func healthyRun() Run {
+	r := fixtureRun()
+	r.Result.Result.Advice, r.Result.Result.Notes = nil, []string{"not checked, because you may not read them: VPAs"}
+	r.Compat = &Compat{Report: autoscaling.Report{Findings: []autoscaling.Finding{{Rule: "R14", Severity: autoscaling.Info, Why: "a resize in place"}},
+		Unchecked: []autoscaling.Unchecked{{Rule: "R1", Kind: autoscaling.VPAs, Why: "forbidden", Matters: true}}}}
+	setGrowth(r, trial.Flat)
+	return r
+}
+
+func setGrowth(r Run, trend trial.Trend) {
+	for i := range r.Trials {
+		r.Trials[i].Verdict.Growth = []trial.Growth{{Metric: metric.MemoryUse, Container: "app", Trend: trend}}
+	}
+}
+
+func wantFits(t *testing.T, text string, lines, columns int) {
+	t.Helper()
+	for line := range strings.Lines(text) {
+		if lines--; lines < 0 || ansi.StringWidth(strings.TrimSuffix(line, "\n")) > columns {
+			t.Fatalf("%q is beyond the last line, or wider than %d columns:\n%s", line, columns, text)
+		}
+	}
+}
+
+func TestAHealthyResultIsShortAndHasNoWarning(t *testing.T) {
+	for _, r := range []Run{healthyRun(), firstRun(t, 512<<20), capacityRun(t)} {
+		text := string(render(t, textOnly, r))
+		wantFits(t, text, 14, 100) // the program adds the path of the report
+		if strings.Contains(text, "warning") || !strings.Contains(text, " a month") && r.Capacity == nil || !strings.Contains(text, "\nNext: ") {
+			t.Errorf("want the money and the next step, and no warning:\n%s", text)
+		}
+	}
+}
+
+func TestDetailsAreInEveryLongFormat(t *testing.T) {
+	for name, format := range map[string]func(io.Writer, Run) error{"verbose": verbose, "markdown": Markdown, "html": HTML, "json": JSON} {
+		for _, detail := range []string{"you may not read them: VPAs", "a resize in place", "forbidden", "other kinds of nodes"} {
+			if !strings.Contains(string(render(t, format, healthyRun())), detail) {
+				t.Errorf("%s lacks %q", name, detail)
+			}
+		}
+	}
+}
+
+func TestWhatWeakensAVerdictIsInItsFirstLine(t *testing.T) {
+	for want, weaken := range map[string]func(*Run){
+		"a memory leak is not ruled out": func(r *Run) { setGrowth(*r, trial.Unclear) },
+		"memory still grows":             func(r *Run) { setGrowth(*r, trial.Grows) },
+		"only for assumed traffic":       func(r *Run) { r.File.Traffic.Assumed = []string{scenarios.AssumedRate} },
+		"they may be larger than needed": func(r *Run) { r.Result.Result.Outcome = trial.BudgetSpent },
+		"the HPA's target is not tested": func(r *Run) { r.Trials = append(r.Trials, trial.Trial{Step: trial.Step{Purpose: trial.Scaling}}) },
+		"the trial with the autoscalers": func(r *Run) { r.Compat.Coexistence = &Coexistence{Judgement: trial.Fail} },
+		"production was not compared":    func(r *Run) { r.Production = &trial.Production{Lines: []string{"not compared"}} },
+		"the cluster's settings have":    func(r *Run) { r.Result.Result.Conflicts = []trial.Conflict{{Rule: "R15"}} },
+	} {
+		r := healthyRun()
+		weaken(&r)
+		if first, _, _ := strings.Cut(string(render(t, textOnly, r)), "\n"); !strings.Contains(first, ", but "+want) {
+			t.Errorf("%q lacks %q", first, want)
+		}
+	}
+}
+
+func TestOnlyUsableValuesLeadToApply(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*Run)
+		apply  bool
+	}{
+		"confirmed":     {func(*Run) {}, true},
+		"not confirmed": {func(r *Run) { r.Result.Result.Verified, r.Result.Result.Outcome = false, trial.NotConfirmed }, false},
+		"assumed":       {func(r *Run) { r.File.Traffic.Assumed = []string{scenarios.AssumedPath} }, false},
+		"a conflict":    {func(r *Run) { r.Result.Result.Conflicts = []trial.Conflict{{New: true}} }, false},
+		"it grows":      {func(r *Run) { setGrowth(*r, trial.Grows) }, false},
+		"the HPA fails": {func(r *Run) { r.Compat.Coexistence = &Coexistence{Judgement: trial.Fail} }, false},
+	} {
+		r := healthyRun()
+		r.File.Workload.Kind = scenarios.Kubernetes
+		c.change(&r)
+		if text := string(render(t, textOnly, r)); strings.Contains(text, "Next: plimsoll apply") != c.apply || !strings.Contains(text, "Next: ") {
+			t.Errorf("%s:\n%s", name, text)
+		}
+	}
+}
+
+func TestATrialHasOneShortLine(t *testing.T) {
+	for _, r := range []Run{fixtureRun(), hostileRun()} {
+		for _, tr := range r.Trials {
+			tr.Verdict.Why += strings.Repeat(" 試験", 100)
+			wantFits(t, TrialSummary(r.Goal, tr, nil), 1, 120)
+		}
+	}
+}
