@@ -72,7 +72,7 @@ func TestInterruptReportsAndResumes(t *testing.T) {
 	lines := bufio.NewScanner(io.TeeReader(pipe, &said))
 	interrupted := false
 	for lines.Scan() {
-		if strings.Contains(lines.Text(), " passed  ") && !interrupted {
+		if strings.HasPrefix(lines.Text(), "  1  first limits") && !interrupted {
 			interrupted = true
 			if err := cmd.Process.Signal(os.Interrupt); err != nil {
 				t.Fatal(err)
