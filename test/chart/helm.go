@@ -9,7 +9,7 @@ import (
 	"github.com/plimsoll/plimsoll/test/tier"
 )
 
-// NeedHelm puts the program helm into the PATH of a test. If the machine has none, the second tier installs it from conda-forge.
+// NeedHelm puts the program helm into the PATH of a test. If the machine has none, CI and the second tier install it.
 func NeedHelm(t *testing.T) {
 	t.Helper()
 	if _, err := exec.LookPath("helm"); err == nil {

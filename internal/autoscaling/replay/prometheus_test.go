@@ -58,7 +58,7 @@ func servePrometheus(t *testing.T, metrics string) prometheus.Config {
 
 // The real Prometheus holds eight days of a counter that begins again once, and has a gap of two hours.
 func TestWithPrometheus(t *testing.T) {
-	tier.E2E(t)
+	tier.CI(t)
 	const minutes, reset, gap = 8 * 24 * 60, 3000, 5000
 	end := time.Now().Add(-4 * time.Hour).Truncate(time.Hour)
 	rateAt := func(minute float64) float64 { return 500 + 300*math.Sin(minute/50) + 100*math.Sin(minute/7) }
