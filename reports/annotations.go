@@ -37,7 +37,7 @@ func notices(r Run) []notice {
 		}
 	default:
 		result, _ := r.ended()
-		level := map[string]string{"good": "notice", "bad": "error", "doubt": "warning"}[outcomeTone(r).String()]
+		level := map[string]string{"good": "notice", "bad": "error", "doubt": "warning"}[trialsTone(r).String()]
 		all = append(all, notice{level, name, headline(r) + ": " + result.Why})
 	}
 	for _, w := range warnings(r) {

@@ -1,9 +1,10 @@
 package reports
 
 import (
+	"slices"
+
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
-	"slices"
 )
 
 // documentOf is what people read of a run, in every format. addCompat adds the details on autoscalers, for which the page has charts.

@@ -3,11 +3,12 @@ package reports
 import (
 	"cmp"
 	"fmt"
-	"github.com/plimsoll/plimsoll/internal/display/units"
-	"github.com/plimsoll/plimsoll/trial"
 	"math"
 	"slices"
 	"time"
+
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // usageDrawings show what the first tuned container used in the deciding trial, beside its requests and limits: one for CPU, one for

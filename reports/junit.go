@@ -104,7 +104,7 @@ func outcomeCases(r Run) []testCase {
 	if r.Simulated {
 		outcome.Output = simulatedText + " " + outcome.Output
 	}
-	switch outcomeTone(r).String() {
+	switch trialsTone(r).String() {
 	case "bad":
 		outcome.Failure = &problem{Message: headline(r), Type: kind, Text: Clean(why)}
 	case "doubt":

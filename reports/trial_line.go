@@ -2,11 +2,13 @@ package reports
 
 import (
 	"fmt"
-	"github.com/charmbracelet/x/ansi"
-	"github.com/plimsoll/plimsoll/internal/display/units"
-	"github.com/plimsoll/plimsoll/trial"
 	"io"
 	"strings"
+
+	"github.com/charmbracelet/x/ansi"
+
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // trialColumns is the most that TrialSummary takes.

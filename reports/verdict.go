@@ -3,13 +3,14 @@ package reports
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"strings"
+
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/store/oldkeys"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/trial/metric"
-	"slices"
-	"strings"
 )
 
 var outcomes = map[trial.Outcome]string{

@@ -2,9 +2,10 @@ package reports
 
 import (
 	"fmt"
-	"github.com/plimsoll/plimsoll/trial"
 	"slices"
 	"strings"
+
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // assumed is empty if the traffic was not guessed.
