@@ -87,9 +87,11 @@ func sameHelp(f *pflag.FlagSet) { f.Lookup("cache-dir").DefValue = "$HOME/.kube/
 
 func registerPrometheus(f *pflag.FlagSet, p *prometheus.Config) {
 	f.StringVar(&p.URL, "prometheus-url", "", "`address` of a Prometheus, for production's history, for SLOs on queries and, if it scrapes the kubelets, for --metrics")
-	f.StringVar(&p.TokenFile, "prometheus-token-file", "", "`file` with a bearer token for it")
-	f.StringVar(&p.UserFile, "prometheus-user-file", "", "`file` with USER:PASSWORD for it")
+	f.StringVar(&p.TokenFile, "prometheus-token-file", "", "`file` with a bearer token for Prometheus")
+	f.StringVar(&p.UserFile, "prometheus-user-file", "", "`file` with USER:PASSWORD for Prometheus")
 	f.StringArrayVar(&p.Headers, "prometheus-header", nil, "a `header` for Prometheus, such as 'X-Scope-OrgID: shop'; can be repeated")
+	f.StringVar(&p.Selector, "prometheus-selector", "", "label `matchers` that every query gets, such as cluster=prod, if Prometheus holds several clusters")
+	f.BoolVar(&p.Partial, "prometheus-allow-partial", false, "accept answers that lack series because a store of Prometheus is down")
 }
 
 func registerCoexistence(f *pflag.FlagSet, c *cluster.Coexistence) {

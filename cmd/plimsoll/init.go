@@ -105,8 +105,8 @@ func checkHistory(c session.Config, object bool) error {
 	switch {
 	case c.Prometheus.URL != "" && !object:
 		return usage(errors.New("--prometheus-url is for a workload such as deploy/web, without --from and --ci"))
-	case c.Prometheus.URL == "" && c.RateQuery != "":
-		return usage(errors.New("--rate-query needs --prometheus-url"))
+	case c.Prometheus.URL == "" && c.RateQuery+c.Histogram != "":
+		return usage(errors.New("--rate-query or --request-histogram needs --prometheus-url"))
 	}
 	return c.Prometheus.Validate()
 }

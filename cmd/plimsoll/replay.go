@@ -84,6 +84,7 @@ func (o *replayOptions) register(f *pflag.FlagSet) {
 	registerPrometheus(f, &h.Prometheus)
 	f.Lookup("prometheus-url").Usage = "`address` of a Prometheus with the history"
 	f.StringVar(&h.RateQuery, "rate-query", "", "`PromQL` for hits per second, for the history and for a new ScaledObject (default: the usual metrics)")
+	registerHistogram(f, &h.Histogram)
 	f.StringVar(&h.ReplicasQuery, "replicas-query", "", "`PromQL` for the real replicas (default: kube-state-metrics, else the kubelets' series)")
 	f.StringVar(&o.Address, "keda-prometheus-url", "", "`address` at which KEDA reaches Prometheus, for a new ScaledObject (default: that of the Prometheus operator)")
 	f.StringVar(&o.since, "since", "", "take only the last `time` of the history, such as 14d (default: 30d of Prometheus, all of a file)")

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/trial"
 )
 
 func otel(method, route string) string {
@@ -29,11 +28,6 @@ func TestWithPrometheus(t *testing.T) {
 	const h = time.Hour
 	end, load := time.Date(2026, 3, 10, 12, 0, 0, 0, time.UTC), wave(60, h)
 	mix := map[string]float64{otel("GET", "/orders"): 0.6, otel("GET", "/orders/{id}"): 0.3, otel("POST", "/orders"): 0.1, otel("GET", "/ready"): 0.0001}
-	plain := map[string]float64{otel("GET", "/"): 1}
-	timed := func(fast float64) map[string]float64 {
-		bucket := `http_server_request_duration_seconds_bucket{namespace="shop",pod=%q,le=`
-		return map[string]float64{otel("GET", "/"): 1, bucket + `"0.1"}`: fast, bucket + `"1"}`: 1, bucket + `"+Inf"}`: 1}
-	}
 	one := func(name string, counters map[string]float64) pod {
 		return pod{name: name + "-bcdfg-bbbbb", image: "v2", node: "a", from: h, rate: load, perHit: 0.004, counters: counters}
 	}
@@ -48,27 +42,24 @@ func TestWithPrometheus(t *testing.T) {
 		one("linkerd", map[string]float64{`response_total{direction="inbound",namespace="shop",pod=%q}`: 1, `response_total{direction="outbound",namespace="shop",pod=%q}`: 3,
 			`route_response_total{direction="inbound",namespace="shop",pod=%q,rt_route="GET /books"}`: 1}),
 		one("nginx", map[string]float64{`nginx_ingress_controller_requests{namespace="ingress",exported_namespace="shop",exported_service="nginx",pod="controller-%s"}`: 1}),
+		one("ambient", map[string]float64{`istio_requests_total{reporter="waypoint",destination_workload_namespace="shop",destination_workload="ambient",pod="waypoint-%s"}`: 1}),
+		one("library", map[string]float64{`http_request_duration_seconds_count{namespace="shop",pod=%q,endpoint="http",method="get",handler="/books"}`: 1}),
+		one("grpc", map[string]float64{`http_request_duration_seconds_count{namespace="shop",pod=%q}`: 0.01, `grpc_server_handled_total{namespace="shop",pod=%q,grpc_type="unary"}`: 1,
+			`grpc_server_handled_total{namespace="shop",pod=%q,grpc_type="unary",grpc_service="grpc.health.v1.Health"}`: 0.5}),
+		one("spring", map[string]float64{`http_server_requests_seconds_count{kubernetes_namespace="shop",kubernetes_pod_name=%q,method="GET",uri="/books"}`: 1,
+			`http_server_requests_seconds_count{kubernetes_namespace="shop",kubernetes_pod_name=%q,method="GET",uri="/actuator/health"}`: 0.5}),
+		one("traefik", map[string]float64{`traefik_service_request_duration_seconds_count{service="traefik",exported_service="shop-traefik-80@kubernetes",pod="of-%s"}`: 1,
+			`traefik_service_request_duration_seconds_count{service="traefik",exported_service="shop-traefik-api-80@kubernetes",pod="of-%s"}`: 5}),
 		one("own.v2", map[string]float64{`hits_total{of=%q}`: 1}),
 	}
-	after := map[string]pod{
-		"good":      {rate: load, throttled: 0.01, counters: timed(1)},
-		"quiet":     {rate: wave(20, h), throttled: 0.01, counters: timed(1)},
-		"throttled": {rate: load, throttled: 0.4, counters: timed(1)},
-		"slow":      {rate: load, throttled: 0.01, counters: timed(0.5)},
-		"killed":    {rate: load, throttled: 0.01, counters: timed(1), restart: h / 2},
-	}
-	for name, p := range after {
-		p.name, p.image, p.from, p.perHit = name+"-ddddd-bbbbb", "v2", h, 0.004
-		pods = append(pods, p, pod{name: name + "-ccccc-bbbbb", image: "v2", from: 2 * h, to: h + 5*time.Minute, rate: load, perHit: 0.004, throttled: 0.001, counters: timed(1)})
-	}
-	history := serve(t, end, 30*time.Second, append(pods, one("plain", plain))...)
+	history := serve(t, end, 30*time.Second, pods...)
 	live := func(name string) Live {
 		return Live{Workload: Workload{Namespace: "shop", Kind: "Deployment", Name: name}, Images: []string{"v2"}, Probes: []string{"/ready"},
 			NodeKinds: map[string]string{"a": "fast", "b": "slow"}, Autoscaled: true}
 	}
 	open := func(t *testing.T, name, query string) (*Reader, Usage) {
 		t.Helper()
-		r, err := Open(t.Context(), history, live(name), query, end)
+		r, err := Open(t.Context(), Metrics{Prometheus: history.Prometheus, RateQuery: query}, live(name), end)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -94,8 +85,9 @@ func TestWithPrometheus(t *testing.T) {
 		near(t, "least memory", float64(floors[1].Min), 140<<20, 0.03)
 	})
 
-	for name, source := range map[string]string{"istio": "Istio", "linkerd": "Linkerd", "nginx": "ingress-nginx", "own.v2": "--rate-query"} {
-		t.Run(source, func(t *testing.T) {
+	for name, source := range map[string]string{"istio": "Istio", "linkerd": "Linkerd", "nginx": "ingress-nginx", "own.v2": "--rate-query",
+		"ambient": "Istio", "library": "a Prometheus client library", "grpc": "gRPC", "spring": "Micrometer", "traefik": "Traefik"} {
+		t.Run(name, func(t *testing.T) {
 			r, u := open(t, name, map[string]string{"own.v2": "rate(hits_total[2m]) # mine"}[name])
 			if u.Peak.Source != source || len(u.Groups) != 1 {
 				t.Fatalf("%s, %d groups", u.Peak.Source, len(u.Groups))
@@ -103,7 +95,7 @@ func TestWithPrometheus(t *testing.T) {
 			near(t, "peak", u.Peak.Rate, 60, 0.02)
 			near(t, "per hit", u.Groups[0].Fit.PerHit, 0.004, 0.01)
 			mix, err := r.Mix(t.Context())
-			if want := map[string]string{"linkerd": "GET /books"}[name]; err != nil || fmt.Sprint(mix) != "["+want+"]" {
+			if want := map[string]string{"linkerd": "GET /books", "library": "GET /books", "spring": "GET /books"}[name]; err != nil || fmt.Sprint(mix) != "["+want+"]" {
 				t.Errorf("mix %v: %v", mix, err)
 			}
 		})
@@ -111,7 +103,7 @@ func TestWithPrometheus(t *testing.T) {
 
 	t.Run("names stay text", func(t *testing.T) {
 		for _, name := range []string{"w.b", `web"} or up{a="`, "we"} {
-			if _, err := Open(t.Context(), history, live(name), "", end); !errors.Is(err, ErrNoSource) {
+			if _, err := Open(t.Context(), history, live(name), end); !errors.Is(err, ErrNoSource) {
 				t.Errorf("%s: %v", name, err)
 			}
 		}
@@ -141,25 +133,6 @@ func TestWithPrometheus(t *testing.T) {
 			t.Errorf("the completed file covers %g", mix.Covered(file.Traffic.Hits))
 		}
 	})
-
-	settings := func(cpu scenarios.MilliCPU) trial.Settings {
-		return trial.Settings{{Container: "app", Resources: scenarios.Resources{CPURequest: cpu, CPULimit: cpu, MemoryLimit: scenarios.GiB}}}
-	}
-	for name, want := range map[string]string{"good": "Holds", "quiet": "Too early to tell: the peak has not come yet", "throttled": "Undo: throttled < 10%: 40%",
-		"slow": "Undo: p99 < 200ms", "killed": "Undo: OOM kills: 1", "plain": "Not known"} {
-		t.Run("verify "+name, func(t *testing.T) {
-			slo, _ := scenarios.ParseSLO("p99 < 200ms")
-			file := scenarios.File{SLOs: []scenarios.SLO{slo}, Tuning: scenarios.Tuning{Prices: scenarios.DefaultPrices()}}
-			change := Change{At: end.Add(-h), Before: settings(1000), After: settings(500), Undo: "kubectl patch"}
-			v, err := Verify(t.Context(), history, live(name), "", change, file, nil, end)
-			if err != nil || !strings.HasPrefix(v.Document().Text(nil), want) || strings.Contains(v.Document().Text(nil), "kubectl patch") != (v.Verdict == Undo) {
-				t.Fatalf("%v\n%s", err, v.Document().Text(nil))
-			}
-			if name == "good" {
-				near(t, "saving", v.Saved.Month, 8.5, 0.03) // half a core at $17; the two Pods overlap for a moment
-			}
-		})
-	}
 }
 
 // BenchmarkTwoWeeks reads all that a run needs of 100 Pods, which were scraped once a minute. The time includes that of Prometheus.
@@ -171,7 +144,7 @@ func BenchmarkTwoWeeks(b *testing.B) {
 	}
 	history := serve(b, end, time.Minute, pods...)
 	for b.Loop() {
-		r, err := Open(b.Context(), history, Live{Workload: Workload{Namespace: "shop", Kind: "StatefulSet", Name: "web"}, Images: []string{"v2"}}, "", end)
+		r, err := Open(b.Context(), history, Live{Workload: Workload{Namespace: "shop", Kind: "StatefulSet", Name: "web"}, Images: []string{"v2"}}, end)
 		if err != nil {
 			b.Fatal(err)
 		}

@@ -30,19 +30,21 @@ type Live struct {
 type Reader struct {
 	Live
 	history prometheus.History
-	source  Source
-	span    prometheus.Span
+	// source counts the hits. judged has their times and statuses; it is set only by Verify.
+	source, judged Source
+	span           prometheus.Span
 }
 
 // lookBack holds each day of the week twice.
 const lookBack = 14 * 24 * time.Hour
 
-// Open finds the history of the two weeks before now, and the metric that counts the hits. query is as for FindSource. With ErrNoSource
+// Open finds the history of the two weeks before now, and the metric that counts the hits. With ErrNoSource
 // there is a Reader too, which knows no hits.
-func Open(ctx context.Context, history prometheus.History, live Live, query string, now time.Time) (*Reader, error) {
+func Open(ctx context.Context, m Metrics, live Live, now time.Time) (*Reader, error) {
+	history := m.Prometheus.History()
 	r := &Reader{Live: live, history: history}
 	hours := prometheus.Last(lookBack, now, time.Hour)
-	source, missing := FindSource(ctx, history, live.Workload, query, prometheus.Span{From: hours.From, To: now, Step: time.Hour})
+	source, missing := m.FindSource(ctx, live.Workload, prometheus.Span{From: hours.From, To: now, Step: time.Hour})
 	if missing != nil && !errors.Is(missing, ErrNoSource) {
 		return nil, missing
 	}

@@ -29,22 +29,23 @@ type Mix []Route
 // Mix reads the shares of the routes, without probes and scrapes. It is nil if the metric has no routes.
 func (r *Reader) Mix(ctx context.Context) (Mix, error) {
 	s := r.source
-	if s.route == "" {
-		return nil, nil
-	}
 	s.counter = cmp.Or(s.routeCounter, s.counter)
+	label, err := r.routeLabel(ctx, s)
+	if label == "" {
+		return nil, err
+	}
 	span := prometheus.Last(r.span.To.Sub(r.span.From), r.span.To, r.span.Step)
 	if span.Len() > 1000 && s.query == "" { // the user's query has a window of its own
 		span = prometheus.Last(span.To.Sub(span.From), span.To, 12*span.Step)
 	}
-	all, err := r.history(ctx, s.rateBy(Window(span.Step), s.route, s.method), span)
+	all, err := r.history(ctx, s.rateBy(Window(span.Step), label, s.method), span)
 	if err != nil {
 		return nil, err
 	}
 	var mix Mix
 	total := 0.0
 	for _, series := range all {
-		route := Route{Method: strings.ToUpper(series.Labels[s.method]), Path: series.Labels[s.route]}
+		route := Route{Method: strings.ToUpper(series.Labels[s.method]), Path: series.Labels[label]}
 		if method, path, ok := strings.Cut(route.Path, " /"); ok && methodShape.MatchString(method) { // Linkerd's names, and Go's patterns
 			route.Method, route.Path = method, "/"+path
 		}
@@ -67,6 +68,23 @@ func (r *Reader) Mix(ctx context.Context) (Mix, error) {
 		return cmp.Or(cmp.Compare(b.Share, a.Share), cmp.Compare(a.String(), b.String()))
 	})
 	return mix, nil
+}
+
+// routeLabel is "" if the source has none. Of several, the first that holds a path counts: "endpoint" also names the port of a scrape.
+func (r *Reader) routeLabel(ctx context.Context, s Source) (string, error) {
+	if len(s.routes) == 1 {
+		return s.routes[0], nil
+	}
+	for _, label := range s.routes {
+		has, err := s.has(ctx, r.history, prometheus.Matches(label, ".*/.*"), r.span)
+		if err != nil {
+			return "", err
+		}
+		if has {
+			return label, nil
+		}
+	}
+	return "", nil
 }
 
 func (r Route) String() string {

@@ -8,9 +8,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
-	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
-	"github.com/plimsoll/plimsoll/trial/metric"
 )
 
 // period is the time before a change, or after it. Its figures are NaN if they are not known. The first error stays, and ends all reading.
@@ -139,26 +137,6 @@ func (p *period) throttled(ctx context.Context) float64 {
 		}
 	}
 	return 0
-}
-
-// slo is the value that an SLO bounds.
-func (p *period) slo(ctx context.Context, slo scenarios.SLO) float64 {
-	s := p.source
-	switch {
-	case slo.Metric == metric.ResponseTime && s.buckets != "":
-		return s.unit.Seconds() * p.worst(ctx, fmt.Sprintf("histogram_quantile(%g, sum by (le) (rate(%s{%s}[%s])))", slo.Quantile, s.buckets, s.matchers, p.window()), false)
-	case slo.Metric == metric.ErrorRatio && s.failed != "":
-		return p.worst(ctx, fmt.Sprintf("(sum(rate(%s{%s,%s}[%s])) or vector(0)) / %s", s.counter, s.matchers, s.failed, p.window(), s.RateQuery(Window(p.span.Step))), false)
-	case slo.Metric == metric.Query && slo.AtLeast:
-		return p.worst(ctx, "min("+slo.Query+"\n)", true)
-	case slo.Metric == metric.Query:
-		return p.worst(ctx, "max("+slo.Query+"\n)", false)
-	case slo.Metric == metric.MemoryUse:
-		return p.ofLimit(ctx, trial.Memory, "max(max_over_time(container_memory_working_set_bytes{%s}[%s]))")
-	case slo.Metric == metric.CPUUse:
-		return p.ofLimit(ctx, trial.CPU, "1000 * max(rate(container_cpu_usage_seconds_total{%s}[%s]))")
-	}
-	return math.NaN()
 }
 
 // ofLimit is the largest use over its limit. The query has places for the matchers and the window.

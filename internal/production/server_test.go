@@ -2,6 +2,7 @@ package production
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"io"
 	"math"
@@ -28,6 +29,9 @@ type pod struct {
 	throttled float64
 	restart   time.Duration
 	gap       [2]time.Duration
+	// leak is in Mi an hour. cluster is a label of the kubelet's series.
+	leak    float64
+	cluster string
 }
 
 // wave goes from a third of peak to peak and back, once in period.
@@ -38,7 +42,7 @@ func wave(peak float64, period time.Duration) func(time.Duration) float64 {
 }
 
 func (p pod) write(w io.Writer, end time.Time, scrape time.Duration) {
-	kubelet := fmt.Sprintf(`{namespace="shop",pod=%q,container="app",image=%q,node=%q}`, p.name, p.image, p.node)
+	kubelet := fmt.Sprintf(`{namespace="shop",pod=%q,container="app",image=%q,node=%q,cluster=%q}`, p.name, p.image, p.node, cmp.Or(p.cluster, "prod"))
 	state := fmt.Sprintf(`{namespace="shop",pod=%q,container="app"`, p.name)
 	var hits, cpu, periods, restarts float64
 	started := p.from
@@ -56,7 +60,7 @@ func (p pod) write(w io.Writer, end time.Time, scrape time.Duration) {
 		}
 		put := func(series string, value float64) { fmt.Fprintf(w, "%s %.3f %d\n", series, value, at) }
 		put("container_cpu_usage_seconds_total"+kubelet, cpu)
-		put("container_memory_working_set_bytes"+kubelet, (100+rate)*(1<<20))
+		put("container_memory_working_set_bytes"+kubelet, (100+rate+p.leak*(p.from-ago).Hours())*(1<<20))
 		put("container_start_time_seconds"+kubelet, float64(end.Add(-started).Unix()))
 		if p.throttled > 0 {
 			put("container_cpu_cfs_periods_total"+kubelet, periods)
@@ -71,15 +75,11 @@ func (p pod) write(w io.Writer, end time.Time, scrape time.Duration) {
 }
 
 // serve starts a real Prometheus that holds the history of these Pods until end.
-func serve(t testing.TB, end time.Time, scrape time.Duration, pods ...pod) prometheus.History {
+func serve(t testing.TB, end time.Time, scrape time.Duration, pods ...pod) Metrics {
 	t.Helper()
-	for _, program := range []string{"prometheus", "promtool"} {
-		if _, err := exec.LookPath(program); err != nil {
-			t.Skipf("there is no %s: apt-get install prometheus", program)
-		}
-	}
+	needPrometheus(t)
 	dir := t.TempDir()
-	text, data, config := filepath.Join(dir, "history.txt"), filepath.Join(dir, "data"), filepath.Join(dir, "prometheus.yml")
+	text, data := filepath.Join(dir, "history.txt"), filepath.Join(dir, "data")
 	must := func(err error) {
 		t.Helper()
 		if err != nil {
@@ -99,20 +99,38 @@ func serve(t testing.TB, end time.Time, scrape time.Duration, pods ...pod) prome
 		t.Fatalf("promtool: %v\n%s", err, out)
 	}
 	must(os.Remove(text))
-	must(os.WriteFile(config, nil, 0o600))
+	return start(t, data, "")
+}
+
+func needPrometheus(t testing.TB) {
+	t.Helper()
+	for _, program := range []string{"prometheus", "promtool"} {
+		if _, err := exec.LookPath(program); err != nil {
+			t.Skipf("there is no %s: apt-get install prometheus", program)
+		}
+	}
+}
+
+// start runs a Prometheus on the folder data until the test ends.
+func start(t testing.TB, data, settings string) Metrics {
+	t.Helper()
+	config := filepath.Join(t.TempDir(), "prometheus.yml")
 	free, err := net.Listen("tcp", "127.0.0.1:0")
-	must(err)
-	must(free.Close())
+	if err != nil {
+		t.Fatal(err)
+	}
 	server := exec.Command("prometheus", "--config.file", config, "--storage.tsdb.path", data, "--storage.tsdb.retention.time=100y", "--web.listen-address", free.Addr().String())
-	must(server.Start())
+	if err := cmp.Or(os.WriteFile(config, []byte(settings), 0o600), free.Close(), server.Start()); err != nil {
+		t.Fatal(err)
+	}
 	t.Cleanup(func() {
 		_ = server.Process.Kill()
 		_ = server.Wait()
 	})
-	history := prometheus.Config{URL: "http://" + free.Addr().String()}.History()
+	m := Metrics{Prometheus: prometheus.Config{URL: "http://" + free.Addr().String()}}
 	for began := time.Now(); ; time.Sleep(50 * time.Millisecond) {
-		if _, err := history(t.Context(), "up", prometheus.Instant(end)); err == nil {
-			return history
+		if _, err := m.Prometheus.History()(t.Context(), "up", prometheus.Instant(time.Now())); err == nil {
+			return m
 		} else if time.Since(began) > 2*time.Minute {
 			t.Fatal(err)
 		}

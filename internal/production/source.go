@@ -11,6 +11,14 @@ import (
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 )
 
+// Metrics says where the requests of a workload are counted.
+type Metrics struct {
+	Prometheus prometheus.Config
+	// RateQuery is PromQL for the requests per second. Histogram is one of response times, like NAME or NAME{matchers}. Without them,
+	// a usual metric is looked for.
+	RateQuery, Histogram string
+}
+
 // Source is the metric that counts the hits of a workload.
 type Source struct {
 	// Name is for people: "OpenTelemetry".
@@ -20,63 +28,70 @@ type Source struct {
 	counter, matchers string
 	// pod and method are labels of the counter; empty: it has none.
 	pod, method string
-	// route is a label of routeCounter, or of counter if that is empty.
-	route, routeCounter string
-	// failed matches the hits that failed.
-	failed string
-	// buckets is the histogram of response times, in this unit.
-	buckets string
-	unit    time.Duration
+	// routes are labels of routeCounter, or of counter if that is empty. The first that holds a path counts.
+	routes       []string
+	routeCounter string
+	// statuses may tell the hits that failed.
+	statuses []status
+	// buckets is the histogram of response times, in this unit. enable says how a program that has no buckets gets them.
+	buckets, enable string
+	unit            time.Duration
 }
 
 // ErrNoSource means that Prometheus answers, but knows no hits of the workload.
-var ErrNoSource = errors.New("no metric counts its hits")
+var ErrNoSource = errors.New("no metric counts its requests")
 
-// sources are in the order of what they tell. Each has a row for each way in which its labels are usually named.
-func (w Workload) sources() []Source {
-	otel := func(pod, matchers string) Source {
-		return Source{Name: "OpenTelemetry", counter: "http_server_request_duration_seconds_count", matchers: matchers, pod: pod,
-			route: "http_route", method: "http_request_method", failed: `http_response_status_code=~"5.."`,
-			buckets: "http_server_request_duration_seconds_bucket", unit: time.Second}
-	}
-	nginx := func(namespace, service string) Source {
-		return Source{Name: "ingress-nginx", counter: "nginx_ingress_controller_requests", failed: `status=~"5.."`,
-			matchers: prometheus.Is(namespace, w.Namespace) + "," + prometheus.Matches(service, w.servicePattern()),
-			buckets:  "nginx_ingress_controller_request_duration_seconds_bucket", unit: time.Second}
-	}
-	return []Source{
-		otel("pod", w.Pods()), // scraped
-		otel("k8s_pod_name", w.podsBy("k8s_namespace_name", "k8s_pod_name")),                 // pushed, with the attributes of the resource as labels
-		otel("", prometheus.Is("job", w.Namespace+"/"+w.Name)+`,instance!~".*-plimsoll-.*"`), // pushed: service.namespace/service.name, which a copy has too
-		// Both ends of a call report it.
-		{Name: "Istio", counter: "istio_requests_total", pod: "pod", route: "request_operation", method: "request_method", failed: `response_code=~"5.."`,
-			matchers: `reporter="destination",` + prometheus.Is("destination_workload_namespace", w.Namespace) + "," + prometheus.Is("destination_workload", w.Name),
-			buckets:  "istio_request_duration_milliseconds_bucket", unit: time.Millisecond},
-		// 4191 is the proxy's own port, for probes and scrapes.
-		{Name: "Linkerd", counter: "response_total", pod: "pod", route: "rt_route", routeCounter: "route_response_total", failed: `classification="failure"`,
-			matchers: `direction="inbound",target_port!="4191",` + w.Pods(), buckets: "response_latency_ms_bucket", unit: time.Millisecond},
-		// Prometheus renames the labels that its target has too.
-		nginx("exported_namespace", "exported_service"), nginx("exported_namespace", "service"), nginx("namespace", "service"),
-	}
+// QuerySource is the user's own PromQL for hits per second.
+func QuerySource(query string) Source {
+	return Source{Name: "--rate-query", query: query, pod: "pod", routes: []string{"route"}, method: "method"}
 }
 
-// FindSource returns the first metric that has counted hits of w within span. query, if it is not empty, is taken instead: PromQL
-// for hits per second.
-func FindSource(ctx context.Context, history prometheus.History, w Workload, query string, span prometheus.Span) (Source, error) {
-	if query != "" {
-		return Source{Name: "--rate-query", query: query, pod: "pod", route: "route", method: "method"}, nil
+// FindSource returns the metric that has counted hits of w within span. It fails if the series of w are those of several clusters.
+func (m Metrics) FindSource(ctx context.Context, w Workload, span prometheus.Span) (Source, error) {
+	hours := prometheus.Last(span.To.Sub(span.From), span.To, time.Hour)
+	hours.To = hours.To.Add(time.Hour) // the hour that has begun
+	if err := m.Prometheus.OneCluster(ctx, "container_memory_working_set_bytes{"+w.containers()+"}", hours, prometheus.PlaceLabels()); err != nil {
+		return Source{}, err
+	}
+	if m.RateQuery != "" {
+		return QuerySource(m.RateQuery), nil
+	}
+	groups, none := w.sources(), "none of "+usualSources+"; name its histogram of response times with --request-histogram, or give its rate with --rate-query"
+	if m.Histogram != "" {
+		named, err := w.namedSources(m.Histogram)
+		if err != nil {
+			return Source{}, err
+		}
+		groups, none = [][]Source{named}, "--request-histogram matches no series of its Pods; if they have other labels than namespace and pod, write it like NAME{job=\"web\"}"
 	}
 	// The last hour is cheap to ask for, and most workloads have hits in it.
-	for _, at := range []prometheus.Span{prometheus.Instant(span.To), prometheus.Last(span.To.Sub(span.From), span.To, time.Hour)} {
-		for _, s := range w.sources() {
-			found, err := history(ctx, fmt.Sprintf("count(last_over_time(%s{%s}[1h]))", s.counter, s.matchers), at)
-			if err != nil || len(found) > 0 {
+	for _, at := range []prometheus.Span{prometheus.Instant(span.To), hours} {
+		for _, group := range groups {
+			s, found, err := busiest(ctx, m.Prometheus.History(), group, at)
+			if err != nil {
 				return s, err
+			}
+			if found {
+				return s, m.Prometheus.OneCluster(ctx, s.counter+"{"+s.matchers+"}", hours, prometheus.ClusterLabels())
 			}
 		}
 	}
-	return Source{}, fmt.Errorf("%s in namespace %s: %w in this Prometheus: none of OpenTelemetry, Istio, Linkerd or ingress-nginx; "+
-		"give its hits per second with --rate-query", w.Name, w.Namespace, ErrNoSource)
+	return Source{}, fmt.Errorf("%s in namespace %s: %w in %s: %s", w.Name, w.Namespace, ErrNoSource, m.Prometheus.Scope(), none)
+}
+
+// busiest is the source with the most hits: a gRPC server also counts the few HTTP requests of its probes.
+func busiest(ctx context.Context, history prometheus.History, group []Source, at prometheus.Span) (best Source, found bool, err error) {
+	most := -1.0
+	for _, s := range group {
+		all, err := history(ctx, fmt.Sprintf("sum(increase(%[1]s{%[2]s}[1h])) or 0 * count(last_over_time(%[1]s{%[2]s}[1h]))", s.counter, s.matchers), at)
+		if err != nil {
+			return best, false, err
+		}
+		if hits := quantile(prometheus.Sum(all, at), 1); hits > most {
+			best, most = s, hits
+		}
+	}
+	return best, most >= 0, nil
 }
 
 // Window is the time that a rate is averaged over, for instants so far apart. It holds two scrapes, also if they are a minute apart.
@@ -103,4 +118,11 @@ func (s Source) rateBy(window time.Duration, labels ...string) string {
 func (s Source) Rate(ctx context.Context, history prometheus.History, span prometheus.Span) ([]float64, error) {
 	all, err := history(ctx, s.RateQuery(Window(span.Step)), span)
 	return prometheus.Sum(all, span), err
+}
+
+// has is true if a series of the counter matched matcher too, at some time in span.
+func (s Source) has(ctx context.Context, history prometheus.History, matcher string, span prometheus.Span) (bool, error) {
+	all, err := history(ctx, fmt.Sprintf("count(last_over_time(%s{%s,%s}[%ds]))", s.counter, s.matchers, matcher, int(max(span.To.Sub(span.From), span.Step).Seconds())),
+		prometheus.Instant(span.To))
+	return len(all) > 0, err
 }

@@ -3,10 +3,10 @@ package production
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
@@ -20,6 +20,9 @@ import (
 type Change struct {
 	At            time.Time
 	Before, After trial.Settings
+	// Pending says why not all Pods have the new values and are Ready. If it is empty, the present Pods have been so since Ready.
+	Pending string
+	Ready   time.Time
 	// Undo is the command that brings Before back.
 	Undo string
 	// Restarts and OOMKills since then are what the present Pods show. Prometheus misses a container that dies between two scrapes.
@@ -39,10 +42,15 @@ const (
 
 // Verification compares production before and after a change.
 type Verification struct {
-	Verdict Verdict `json:"verdict"`
+	SchemaVersion int     `json:"schema_version"`
+	Verdict       Verdict `json:"verdict"`
 	// Why has the reasons of the verdict.
 	Why     []string  `json:"why"`
 	Changed time.Time `json:"changed"`
+	// RolledOut is when all Pods had the new values and were Ready; null: they are not yet.
+	RolledOut *time.Time `json:"rolled_out"`
+	// Source is the metric of the response times and errors; empty: there is none.
+	Source string `json:"source"`
 	// The figures are of these two periods, which are as long as each other if the history allows it.
 	Before  [2]time.Time `json:"before"`
 	After   [2]time.Time `json:"after"`
@@ -52,7 +60,17 @@ type Verification struct {
 	// Undo is the command that brings the earlier values back.
 	Undo  string   `json:"undo_command"`
 	Notes []string `json:"notes"`
+
+	// headline is the verdict for people, and next what they should do.
+	headline, next string
+	// missed are the SLOs that were missed before the change too.
+	missed []string
+	// noSLOs: nobody has said what the service owes.
+	noSLOs bool
 }
+
+// schemaVersion is that of the JSON. Earlier releases wrote the same keys without a number.
+const schemaVersion = 1
 
 // Figure is one row of the comparison. null is "not known".
 type Figure struct {
@@ -64,6 +82,8 @@ type Figure struct {
 	Predicted *float64 `json:"predicted"`
 	// Worse: it is a reason to undo the change.
 	Worse bool `json:"worse"`
+	// Needs is what Prometheus lacks to judge this SLO.
+	Needs string `json:"needs,omitempty"`
 }
 
 // Saved is the price of the requests of the Pods that really ran, before minus after. It is below 0 if they cost more.
@@ -97,42 +117,75 @@ const (
 	notablyWorse = 1.25
 )
 
-// Verify says whether a change holds. It reads the history of the time before the change and after it. predicted may be nil.
-func Verify(ctx context.Context, history prometheus.History, live Live, query string, c Change, file scenarios.File, predicted *Prediction, now time.Time) (Verification, error) {
-	r, missing := Open(ctx, history, live, query, now)
+// Verify says whether a change holds. It reads the history of the time before the change and after its rollout. predicted may be nil.
+func Verify(ctx context.Context, m Metrics, live Live, c Change, file scenarios.File, predicted *Prediction, now time.Time) (Verification, error) {
+	r, missing := Open(ctx, m, live, now)
 	if r == nil {
 		return Verification{}, missing
 	}
-	// A rate looks back, so the first ones after the change are of the Pods before it.
-	from := later(c.At, now.Add(-lookBack))
-	after := r.between(from.Add(Window(stepFor(now.Sub(from)))), now, c.After)
-	earlier := r.between(c.At.Add(-lookBack), c.At, c.Before)
-	began := c.At
-	if first := slices.IndexFunc(earlier.values(ctx, r.PodsQuery()), func(n float64) bool { return n > 0 }); first >= 0 {
-		began = earlier.span.At(first)
-	}
-	likeFrom, likeTo := likePeriod(c.At, from, now, began)
-	before, whole := r.between(likeFrom, likeTo, c.Before), r.between(from, now, c.After)
-	if earlier.err == nil && began.Before(c.At) { // a short history has finer steps
-		earlier = r.between(began, c.At, c.Before)
-	}
-	// The two peaks are means over the same window.
-	alike := &period{Reader: r, span: prometheus.Last(now.Sub(from)-Window(earlier.span.Step), now, earlier.span.Step)}
-
-	v := Verification{Changed: c.At.UTC(), Undo: c.Undo, Why: []string{}, Notes: []string{},
-		Before: [2]time.Time{before.span.From.UTC(), before.span.To.UTC()}, After: [2]time.Time{from.UTC(), now.UTC()}}
-	v.addKills(ctx, before, whole, c, predicted)
-	unjudged := v.addBounds(ctx, before, after, file, predicted)
-	pods := v.addUse(ctx, before, after, predicted)
-	peak := v.add("peak rate", "hits_per_second", quantile(earlier.rates(ctx), 1), quantile(alike.rates(ctx), 1), predicted.peak())
-	if err := cmp.Or(earlier.err, before.err, whole.err, after.err, alike.err); err != nil {
+	v := Verification{SchemaVersion: schemaVersion, Changed: c.At.UTC(), Undo: c.Undo, Why: []string{}, Notes: []string{}}
+	if err := r.findJudged(ctx, m); err != nil {
 		return v, err
 	}
-	v.Saved = saved(c, pods, file.Tuning.Prices, predicted, now)
-	if v.judge(now.Sub(c.At), peak, pods, missing); v.Verdict == Holds && len(unjudged) > 0 {
-		v.Why = append(v.Why, "not judged, because Prometheus has no such figure: "+strings.Join(unjudged, ", "))
+	serving := now
+	if v.Source = r.judged.Name; c.Pending == "" {
+		var err error
+		if serving, err = r.rolledOut(ctx, c, now); err != nil {
+			return v, err
+		}
+		v.RolledOut = new(serving.UTC())
 	}
+	p := r.periodsOf(ctx, c, serving, now)
+	v.Before, v.After = [2]time.Time{p.before.span.From.UTC(), p.before.span.To.UTC()}, [2]time.Time{later(serving, now.Add(-lookBack)).UTC(), now.UTC()}
+	v.addKills(ctx, p.before, p.whole, c, predicted)
+	v.addBounds(ctx, p.before, p.after, file, predicted)
+	f := findings{pending: c.Pending, since: now.Sub(serving), noSource: missing, pods: v.addUse(ctx, p.before, p.after, predicted), rising: p.after.rising(ctx),
+		peak: v.add("peak rate", "hits_per_second", quantile(p.earlier.rates(ctx), 1), quantile(p.alike.rates(ctx), 1), predicted.peak())}
+	if err := cmp.Or(p.earlier.err, p.before.err, p.whole.err, p.after.err, p.alike.err); err != nil {
+		return v, err
+	}
+	v.Saved = saved(c, f.pods, file.Tuning.Prices, predicted, f.since)
+	v.judge(f)
 	return v, nil
+}
+
+// findJudged looks for a metric beside the user's query of the rate, which has no response times and no errors.
+func (r *Reader) findJudged(ctx context.Context, m Metrics) (err error) {
+	if r.judged = r.source; m.RateQuery == "" {
+		return nil
+	}
+	m.RateQuery = ""
+	if r.judged, err = m.FindSource(ctx, r.Workload, r.span); errors.Is(err, ErrNoSource) {
+		return nil
+	}
+	return err
+}
+
+// periods are those that a verification compares.
+type periods struct {
+	// after begins when the rollout has ended, and whole with the change. before is as long, at the same hours if it can be.
+	before, after, whole *period
+	// earlier is all history before the change. alike is after with the same steps, so that their peaks are means over the same window.
+	earlier, alike *period
+}
+
+func (r *Reader) periodsOf(ctx context.Context, c Change, serving, now time.Time) (p periods) {
+	changed, from := later(c.At, now.Add(-lookBack)), later(serving, now.Add(-lookBack))
+	// A rate looks back, so the first ones are of the Pods before.
+	p.after, p.whole = r.between(from.Add(Window(stepFor(now.Sub(from)))), now, c.After), r.between(changed, now, c.After)
+	p.earlier = r.between(c.At.Add(-lookBack), c.At, c.Before)
+	began := c.At
+	if first := slices.IndexFunc(p.earlier.values(ctx, r.PodsQuery()), func(n float64) bool { return n > 0 }); first >= 0 {
+		began = p.earlier.span.At(first)
+	}
+	likeFrom, likeTo := likePeriod(c.At, changed, now, began)
+	p.before = r.between(likeFrom, likeTo, c.Before)
+	if p.earlier.err == nil && began.Before(c.At) { // a short history has finer steps
+		p.earlier = r.between(began, c.At, c.Before)
+	}
+	step := p.earlier.span.Step
+	p.alike = &period{Reader: r, span: prometheus.Span{From: from.Add(Window(step) + step - 1).Truncate(step), To: now.Truncate(step), Step: step}}
+	return p
 }
 
 func later(a, b time.Time) time.Time {
@@ -192,28 +245,25 @@ func (v *Verification) addKills(ctx context.Context, before, after *period, c Ch
 // defaultThrottled bounds throttling if no SLO does. It is that of a generated file.
 const defaultThrottled = 0.1
 
-// addBounds adds throttling and the SLOs, and returns those that it can't judge.
-func (v *Verification) addBounds(ctx context.Context, before, after *period, file scenarios.File, predicted *Prediction) (unjudged []string) {
+// addBounds adds throttling and the SLOs.
+func (v *Verification) addBounds(ctx context.Context, before, after *period, file scenarios.File, predicted *Prediction) {
 	slos := slices.Clone(file.SLOs)
 	for _, s := range file.Scenarios {
 		if s.Name == file.Tuning.Confirm {
 			slos = append(slos, s.SLOs...)
 		}
 	}
+	v.noSLOs = len(slos) == 0
 	if !slices.ContainsFunc(slos, func(s scenarios.SLO) bool { return s.Metric == metric.ThrottledRatio }) {
 		slos = append(slos, scenarios.SLO{Metric: metric.ThrottledRatio, Value: defaultThrottled, Strict: true, Text: "throttled < " + units.Percent(defaultThrottled)})
 	}
 	for _, slo := range slos {
-		var was, is float64
-		unit := "number"
-		switch slo.Metric {
-		case metric.OOMKills, metric.Restarts: // their bounds are for one trial; they have rows of their own
+		if slo.Metric == metric.OOMKills || slo.Metric == metric.Restarts { // their bounds are for one trial; they have rows of their own
 			continue
-		case metric.ThrottledRatio:
-			was, is = before.throttled(ctx), after.throttled(ctx)
-		default:
-			was, is = before.slo(ctx, slo), after.slo(ctx, slo)
 		}
+		was, _ := before.slo(ctx, slo)
+		is, needs := after.slo(ctx, slo)
+		unit := "number"
 		switch slo.Metric.Unit() {
 		case metric.Seconds:
 			unit = "seconds"
@@ -222,25 +272,16 @@ func (v *Verification) addBounds(ctx context.Context, before, after *period, fil
 		}
 		v.add(slo.Text, unit, was, is, predicted.slo(slo))
 		switch {
-		case math.IsNaN(is):
-			unjudged = append(unjudged, slo.Text)
+		case needs != "":
+			v.Figures[len(v.Figures)-1].Needs = needs
 		case !misses(slo, is):
 		case !misses(slo, was) || slo.AtLeast && is*notablyWorse < was || !slo.AtLeast && is > was*notablyWorse:
 			v.blame()
 		default:
 			v.Notes = append(v.Notes, fmt.Sprintf("%q is missed, as it was before the change", slo.Text))
+			v.missed = append(v.missed, slo.Text)
 		}
 	}
-	return unjudged
-}
-
-// misses is false for a value that is not known.
-func misses(slo scenarios.SLO, value float64) bool {
-	bound := slo.Value
-	if slo.Metric == metric.ResponseTime {
-		bound = slo.Time.Seconds()
-	}
-	return slo.Strict && value == bound || slo.AtLeast && value < bound || !slo.AtLeast && value > bound
 }
 
 // addUse returns the figure of the replicas.
@@ -249,39 +290,13 @@ func (v *Verification) addUse(ctx context.Context, before, after *period, predic
 	return v.add("replicas", "number", mean(before.values(ctx, before.PodsQuery())), mean(after.values(ctx, after.PodsQuery())), predicted.pods())
 }
 
-// judge needs no time to say "undo". noSource is why the hits are not known, if they are not.
-func (v *Verification) judge(since time.Duration, peak, pods Figure, noSource error) {
-	blind := slices.ContainsFunc(v.Figures, func(f Figure) bool { return strings.HasPrefix(f.Name, "throttled") && f.After == nil })
-	say := func(verdict Verdict, why string) { v.Verdict, v.Why = verdict, []string{why} }
-	switch {
-	case len(v.Why) > 0:
-		v.Verdict = Undo
-	case since < leastAfter:
-		say(TooEarly, fmt.Sprintf("the change is %s old, and new Pods need %s to show how they do", units.Time(since.Round(time.Second)), units.Time(leastAfter)))
-	case pods.After == nil || blind:
-		say(Unknown, "Prometheus lacks the kubelets' series of these Pods since the change: usage and throttling")
-	case noSource != nil:
-		say(Unknown, noSource.Error())
-	case peak.After == nil:
-		say(Unknown, "Prometheus has no hits since the change")
-	case since >= week:
-		say(Holds, "a whole week has passed, with a peak of "+peak.text(peak.After))
-	case peak.Before == nil:
-		say(TooEarly, "the peak before the change is not known, so a whole week has to pass")
-	case *peak.After < nearPeak**peak.Before:
-		say(TooEarly, fmt.Sprintf("the peak has not come yet: %s so far, and %s before the change", peak.text(peak.After), peak.text(peak.Before)))
-	default:
-		say(Holds, fmt.Sprintf("it has carried %s, and the peak before the change was %s", peak.text(peak.After), peak.text(peak.Before)))
-	}
-}
-
-func saved(c Change, pods Figure, prices scenarios.Prices, predicted *Prediction, now time.Time) *Saved {
+func saved(c Change, pods Figure, prices scenarios.Prices, predicted *Prediction, since time.Duration) *Saved {
 	was, is := Price(c.Before, prices), Price(c.After, prices)
 	if pods.Before == nil || pods.After == nil || math.IsNaN(was+is) {
 		return nil
 	}
 	s := &Saved{Currency: prices.Currency, Month: was**pods.Before - is**pods.After}
-	s.SoFar = s.Month * float64(now.Sub(c.At)) / float64(month)
+	s.SoFar = s.Month * float64(since) / float64(month)
 	if predicted != nil {
 		s.Predicted = known(predicted.Saving)
 	}

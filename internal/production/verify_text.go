@@ -3,6 +3,7 @@ package production
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -13,10 +14,23 @@ import (
 
 // Document is what people read: the verdict, the figures, the money, and what to do.
 func (v Verification) Document() document.Document {
-	d := document.Document{Verdict: map[Verdict]string{Holds: "Holds", TooEarly: "Too early to tell", Unknown: "Not known", Undo: "Undo"}[v.Verdict] + ": " + strings.Join(v.Why, "; "),
-		Why: []string{fmt.Sprintf("Changed %s. After: %s. Before: %s from %s.", v.Changed.Format(minute), units.Time(v.After[1].Sub(v.After[0]).Round(time.Second)),
-			units.Time(max(v.Before[1].Sub(v.Before[0]), 0)), v.Before[0].Format(minute))},
-		Facts: append([]string{v.Saved.text()}, v.Notes...)}
+	d := document.Document{Verdict: map[Verdict]string{Holds: "Holds", TooEarly: "Too early to tell", Unknown: "Not known", Undo: "Undo"}[v.Verdict] + ": " + v.headline,
+		Facts: slices.Clone(v.Notes), Next: []document.Step{{Text: v.next}}}
+	if v.Verdict != Undo {
+		for _, why := range v.Why[1:] {
+			d.Why = append(d.Why, why+".")
+		}
+	}
+	if v.RolledOut == nil {
+		d.Why = append(d.Why, "It was changed at "+v.Changed.Format(minute)+".")
+	} else {
+		d.Why = append(d.Why, fmt.Sprintf("Compared: %s since %s, and %s from %s.", units.Time(v.After[1].Sub(v.After[0]).Round(time.Second)),
+			v.After[0].Format(minute), units.Time(max(v.Before[1].Sub(v.Before[0]), 0)), v.Before[0].Format(minute)))
+		d.Facts = slices.Insert(d.Facts, 0, v.Saved.text())
+	}
+	if v.Source != "" {
+		d.Detail(document.Section{Title: "Metrics", Lines: []string{"Response times and errors are from " + v.Source + "."}})
+	}
 	t := document.Table{Head: []string{"Figure", "Before", "After", "Predicted"}, Amounts: true}
 	for _, f := range v.Figures {
 		predicted := "–"
@@ -28,13 +42,16 @@ func (v Verification) Document() document.Document {
 		}
 	}
 	d.Tables = []document.Table{t}
-	switch v.Verdict {
+	switch d.Tone = document.Doubt; v.Verdict {
 	case Holds:
 		d.Tone, d.Next = document.Good, []document.Step{{Text: "keep the new values"}}
-	case TooEarly:
-		d.Tone, d.Next = document.Doubt, []document.Step{{Text: "keep watching, and run it again after the next peak"}}
-	case Unknown:
-		d.Tone, d.Next = document.Doubt, []document.Step{{Text: "give Prometheus what it lacks, and run it again"}}
+		if v.noSLOs {
+			d.Verdict = "Holds, but only kills and throttling were judged: there is no scenario file with SLOs"
+			d.Next = []document.Step{{Text: "keep the new values; to judge response times and errors too, name a scenario file with -f"}}
+		}
+		if len(v.missed) > 0 {
+			d.Verdict, d.Tone = "No worse than before, but "+strings.Join(v.missed, " and ")+" is still missed", document.Doubt
+		}
 	case Undo:
 		d.Tone, d.Facts = document.Bad, append(d.Facts, "To undo it: "+v.Undo)
 		d.Next = []document.Step{{Text: "run that command, and undo the change in the manifest and the autoscalers too"}}
@@ -67,7 +84,7 @@ func (s *Saved) text() string {
 		}
 		return money(x) + " less"
 	}
-	text := fmt.Sprintf("The requests of the Pods that ran cost %s a month, %s so far", amount(s.Month), money(math.Abs(s.SoFar)))
+	text := fmt.Sprintf("The Pods that ran cost %s a month, %s so far", amount(s.Month), money(math.Abs(s.SoFar)))
 	if s.Predicted != nil {
 		text += "; predicted: " + amount(*s.Predicted)
 	}

@@ -15,6 +15,8 @@ type Workload struct {
 	Namespace, Kind, Name string
 	// Services send to its Pods. Only an ingress controller needs them; none: one has the name of the workload.
 	Services []string
+	// PortNames are those of the ports of these Services.
+	PortNames []string
 }
 
 const (

@@ -30,7 +30,11 @@ func (c Config) openHistory(ctx context.Context, w scenarios.Workload) (*product
 	if err != nil {
 		return nil, err
 	}
-	return production.Open(ctx, c.Prometheus.History(), d.Live, c.RateQuery, time.Now())
+	return production.Open(ctx, c.metrics(), d.Live, time.Now())
+}
+
+func (c Config) metrics() production.Metrics {
+	return production.Metrics{Prometheus: c.Prometheus, RateQuery: c.RateQuery, Histogram: c.Histogram}
 }
 
 // InitFromProduction writes the scenario file of an object with the peak rate and the routes that Prometheus knows. The notes are
@@ -77,10 +81,11 @@ type past struct {
 }
 
 // readPast reads it before the first trial, whose load would be part of the history with --live. If it can't, the run goes on, and says so.
-func (r *run) readPast(ctx context.Context, p plan) {
+// It stops only for flags that are wrong or missing, as they are if Prometheus holds several clusters.
+func (r *run) readPast(ctx context.Context, p plan) error {
 	b := r.bed
 	if b.deployed == nil || r.Prometheus.URL == "" || r.Uncompared || p.before {
-		return
+		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, historyTime)
 	defer cancel()
@@ -89,9 +94,12 @@ func (r *run) readPast(ctx context.Context, p plan) {
 	if err == nil {
 		found.usage, err = history.Usage(ctx)
 	}
+	if fault.KindOf(err) == fault.Input {
+		return err
+	}
 	if err != nil {
 		b.warnings = append(b.warnings, "not compared with production: "+err.Error()+"; correct that, or pass --ignore-production")
-		return
+		return nil
 	}
 	if mix, err := history.Mix(ctx); err == nil && mix != nil && len(b.file.Traffic.Hits) > 0 {
 		found.covered = new(mix.Covered(b.file.Traffic.Hits))
@@ -109,4 +117,5 @@ func (r *run) readPast(ctx context.Context, p plan) {
 			b.goal = goal
 		}
 	}
+	return nil
 }

@@ -68,7 +68,9 @@ func (s *session) runOn(ctx context.Context, bed *testbed, subject subject, c co
 	defer func() { err = errors.Join(err, bed.close()) }()
 	subject.save(s.tell)
 	r, p := &run{session: s, subject: subject, bed: bed}, c.plan()
-	r.readPast(ctx, p)
+	if err := r.readPast(ctx, p); err != nil {
+		return nil, err
+	}
 	r.contents.Header = r.newHeader(p.command)
 	r.contents.Header.File = redact.Value(s.secrets, r.contents.Header.File)
 	r.readLiveMemory(ctx)

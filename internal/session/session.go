@@ -34,8 +34,8 @@ type Config struct {
 	// Path, Rate and SLOs replace those of the file. They are written as in the file.
 	Path, Rate string
 	SLOs       []string
-	// RateQuery is PromQL for the hits per second of the live workload; empty: a known metric is looked for.
-	RateQuery string
+	// RateQuery and Histogram find the hits of the live workload, as in production.Metrics.
+	RateQuery, Histogram string
 	// Uncompared leaves out the comparison with production, although there is a Prometheus. It also confirms a memory limit below
 	// what the live Pods use.
 	Uncompared bool

@@ -105,8 +105,8 @@ func (c Config) parse() (rate float64, slos []scenarios.SLO, err error) {
 			return 0, nil, fmt.Errorf("--rate: %q given; write it like 200/s or 90/m, or \"production\"", c.Rate)
 		}
 	}
-	if c.RateQuery != "" && c.Prometheus.URL == "" {
-		return 0, nil, errors.New("--rate-query needs --prometheus-url")
+	if c.RateQuery+c.Histogram != "" && c.Prometheus.URL == "" {
+		return 0, nil, errors.New("--rate-query or --request-histogram needs --prometheus-url")
 	}
 	for _, line := range c.SLOs {
 		slo, err := scenarios.ParseSLO(line)

@@ -60,9 +60,9 @@ func Verify(ctx context.Context, c VerifyConfig, listen event.Listener) (v produ
 			return v, fmt.Errorf("%s has not changed since the search of %s; \"plimsoll apply%s\" puts its values on it, and \"plimsoll verify %[1]s%[3]s\" "+
 				"looks at the change before", report.File.Workload.Object, c.Report, c.Cluster.ContextFlags(report.File.Workload.Namespace))
 		}
-		notes = append(notes, "the workload has other requests or limits than the search recommended, for which the prediction is")
+		notes = append(notes, "The prediction is for the recommended requests and limits, and the workload has others.")
 	}
-	v, err = production.Verify(ctx, c.Prometheus.History(), d.Live, c.RateQuery, change, report.File, predicted, now)
+	v, err = production.Verify(ctx, c.metrics(), d.Live, change, report.File, predicted, now)
 	v.Notes = append(v.Notes, notes...)
 	return v, err
 }

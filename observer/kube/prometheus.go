@@ -27,6 +27,10 @@ type Prometheus struct {
 	Base string
 	// Headers returns those of each query; may be nil.
 	Headers func() (http.Header, error)
+	// Rewrite changes each query before it is sent; may be nil.
+	Rewrite func(query string) (string, error)
+	// AllowPartial takes an answer that lacks the series of some stores. Without it, such an answer is an error.
+	AllowPartial bool
 	// Scrape interval; 0: Read finds it from the samples, and takes 30 s at least.
 	Scrape time.Duration
 

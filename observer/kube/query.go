@@ -1,6 +1,8 @@
 package kube
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +10,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/prometheus/client_golang/api"
@@ -81,11 +84,26 @@ func (p *Prometheus) ask(ctx context.Context, query string) (model.Value, error)
 	if err != nil {
 		return nil, err
 	}
-	value, _, err := prometheus.NewAPI(sender{client, p}).Query(ctx, query, time.Time{})
+	value, warnings, err := prometheus.NewAPI(sender{client, p}).Query(ctx, query, time.Time{})
 	if err == nil && value == nil {
 		err = errors.New("its answer has no result")
 	}
-	return value, err
+	return value, cmp.Or(err, p.whole(warnings))
+}
+
+// whole fails for the warnings by which Thanos and a remote read say that a store did not answer. They have no code, so every warning
+// counts, except the remarks of Prometheus on the query itself.
+func (p *Prometheus) whole(warnings prometheus.Warnings) error {
+	for _, text := range warnings {
+		if !p.AllowPartial && !strings.HasPrefix(text, "PromQL ") {
+			return partial(fmt.Sprintf("it warns %.200q", text))
+		}
+	}
+	return nil
+}
+
+func partial(sign string) error {
+	return fmt.Errorf("its answer may lack series: %s; try again when all its stores are up, or add --prometheus-allow-partial", sign)
 }
 
 // failed names the server without its password, and the user's expression if there is one.
@@ -106,7 +124,7 @@ func (p *Prometheus) failed(expression string, err error) error {
 	return fmt.Errorf("ask Prometheus at %s: %w", address, err)
 }
 
-// sender adds to the library's client the user's headers and a limit of size.
+// sender adds to the library's client the user's headers and matchers, and a limit of size.
 type sender struct {
 	api.Client
 	*Prometheus
@@ -116,6 +134,13 @@ type sender struct {
 func (s sender) Do(ctx context.Context, post *http.Request) (*http.Response, []byte, error) {
 	if err := post.ParseForm(); err != nil {
 		return nil, nil, err
+	}
+	if s.Rewrite != nil {
+		query, err := s.Rewrite(post.Form.Get("query"))
+		if err != nil {
+			return nil, nil, err
+		}
+		post.Form.Set("query", query)
 	}
 	address := *post.URL
 	address.RawQuery = post.Form.Encode()
@@ -134,6 +159,9 @@ func (s sender) Do(ctx context.Context, post *http.Request) (*http.Response, []b
 	text, err := io.ReadAll(io.LimitReader(reply.Body, largestAnswer+1))
 	if len(text) > largestAnswer {
 		err = fmt.Errorf("its answer is larger than %dMi; ask for fewer series", largestAnswer>>20)
+	}
+	if !s.AllowPartial && bytes.Contains(text, []byte(`"isPartial":true`)) { // VictoriaMetrics; inside a label, the quotes would be escaped
+		err = partial("it is marked as partial")
 	}
 	return reply, text, err
 }

@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -18,8 +19,8 @@ func (p *Prometheus) QueryRange(ctx context.Context, expression string, from, to
 	if err != nil {
 		return nil, p.failed("", err)
 	}
-	value, _, err := prometheus.NewAPI(sender{client, p}).QueryRange(ctx, expression, prometheus.Range{Start: from, End: to, Step: step})
-	if err != nil {
+	value, warnings, err := prometheus.NewAPI(sender{client, p}).QueryRange(ctx, expression, prometheus.Range{Start: from, End: to, Step: step})
+	if err := cmp.Or(err, p.whole(warnings)); err != nil {
 		return nil, p.failed(expression, err)
 	}
 	all, ok := value.(model.Matrix)

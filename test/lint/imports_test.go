@@ -67,7 +67,7 @@ var mayImport = map[string][]string{
 	"display/livepage":      {"fault", "scenarios", "trial", "session/event", "session/runner", "reports"},
 	"display/screen":        {"scenarios", "display/units", "trial", "trial/metric", "tuner", "session/runner", "display/watch", "reports"},
 	"production/prometheus": {"fault", "input", "observer/kube"},
-	"production":            {"display/document", "display/printable", "production/prometheus", "scenarios", "display/units", "trial", "trial/metric"},
+	"production":            {"fault", "display/document", "display/printable", "production/prometheus", "scenarios", "display/units", "trial", "trial/metric"},
 	"store/reportdir":       {"fault", "input", "store/oldkeys", "display/units", "scenarios", "trial", "sizing/baseline", "autoscaling", "autoscaling/replay", "sizing/capacity", "sizing/envelope", "store/runlog", "reports"},
 	"session": {"display/redact", "fault", "input", "scenarios", "display/units", "trial", "trial/metric", "tuner", "sizing/baseline", "sizing/capacity", "sizing/envelope", "autoscaling", "sizing/runtimes", "workload/sim",
 		"observer", "loadgen", "workload", "workload/local", "workload/kube", "workload/external", "kubernetes", "production", "production/prometheus", "store/runlog", "store/reportdir", "reports",

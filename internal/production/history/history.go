@@ -30,6 +30,8 @@ type Config struct {
 	Prometheus prometheus.Config
 	// RateQuery and ReplicasQuery are PromQL; empty: the usual metrics.
 	RateQuery, ReplicasQuery string
+	// Histogram is as in production.Metrics.
+	Histogram string
 	// Since is how much of the end of the history is taken; 0: all of a file, and 30 days of Prometheus.
 	Since time.Duration
 }
@@ -74,17 +76,16 @@ func (c Config) Read(ctx context.Context, w autoscaling.Ref, stdin io.Reader, no
 		h.Rate.Samples = slices.DeleteFunc(h.Rate.Samples, func(s replay.Sample) bool { return s.At < from })
 	}
 	if query == "" {
-		query, err = c.guessQuery(ctx, live)
+		query = c.guessQuery(live)
 	}
-	return h, query, err
+	return h, query, nil
 }
 
 // guessQuery takes the counter that most services have.
-func (c Config) guessQuery(ctx context.Context, w production.Workload) (string, error) {
+func (c Config) guessQuery(w production.Workload) string {
 	query := c.RateQuery
 	if query == "" {
 		query = fmt.Sprintf("rate(http_requests_total{%s}[1m])", podsOf(w))
 	}
-	source, err := production.FindSource(ctx, nil, w, query, prometheus.Span{}) // with a query it asks nobody
-	return source.RateQuery(time.Minute), err
+	return production.QuerySource(query).RateQuery(time.Minute)
 }

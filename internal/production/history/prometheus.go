@@ -27,7 +27,7 @@ func (c Config) ask(ctx context.Context, history prometheus.History, w productio
 		return h, "", fault.BadInput(errors.New("the manifest names no namespace, so its metrics can't be found; give -n, or --rate-query"))
 	}
 	span := prometheus.Last(cmp.Or(c.Since, month), now, step)
-	source, err := production.FindSource(ctx, history, w, c.RateQuery, span)
+	source, err := production.Metrics{Prometheus: c.Prometheus, RateQuery: c.RateQuery, Histogram: c.Histogram}.FindSource(ctx, w, span)
 	if err != nil {
 		return h, "", err
 	}
@@ -41,6 +41,9 @@ func (c Config) ask(ctx context.Context, history prometheus.History, w productio
 	}
 	if first := time.Unix(h.Rate.Samples[0].At, 0); first.Sub(span.From) > time.Hour {
 		h.Notes = append(h.Notes, "Prometheus has no rate before "+first.UTC().Format(time.RFC3339))
+	}
+	if c.Prometheus.Selector != "" {
+		h.Notes = append(h.Notes, "the query of a new ScaledObject lacks the matchers of --prometheus-selector: add them if KEDA's Prometheus holds several clusters too")
 	}
 	for _, q := range c.replicasQueries(w) {
 		all, err := history(ctx, q, span)

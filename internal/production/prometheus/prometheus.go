@@ -24,13 +24,17 @@ type Config struct {
 	URL                 string
 	TokenFile, UserFile string
 	Headers             []string
+	// Selector has label matchers that every query gets, such as cluster="prod".
+	Selector string
+	// Partial accepts answers that lack the series of some stores.
+	Partial bool
 }
 
 // Validate also reads the files. Every error is the user's.
 func (c Config) Validate() error {
 	if c.URL == "" {
-		if c.TokenFile != "" || c.UserFile != "" || len(c.Headers) > 0 {
-			return fault.BadInput(errors.New("--prometheus-token-file, --prometheus-user-file and --prometheus-header need --prometheus-url"))
+		if c.TokenFile != "" || c.UserFile != "" || len(c.Headers) > 0 || c.Selector != "" || c.Partial {
+			return fault.BadInput(errors.New("the other --prometheus-… flags need --prometheus-url"))
 		}
 		return nil
 	}
@@ -39,6 +43,9 @@ func (c Config) Validate() error {
 	}
 	if c.TokenFile != "" && c.UserFile != "" {
 		return fault.BadInput(errors.New("--prometheus-token-file and --prometheus-user-file are given; one is allowed"))
+	}
+	if _, err := parseMatchers(c.Selector); err != nil {
+		return fault.BadInput(fmt.Errorf("--prometheus-selector: %w", err))
 	}
 	_, err := c.headers()
 	return fault.BadInput(err)
@@ -75,7 +82,7 @@ func (c Config) headers() (http.Header, error) {
 
 // Client gives up on a query after timeout.
 func (c Config) Client(timeout time.Duration) *kube.Prometheus {
-	return &kube.Prometheus{Client: &http.Client{Timeout: timeout}, Base: c.URL, Headers: c.headers}
+	return &kube.Prometheus{Client: &http.Client{Timeout: timeout}, Base: c.URL, Headers: c.headers, Rewrite: c.narrow, AllowPartial: c.Partial}
 }
 
 // withoutPassword also works for an address that can't be parsed.

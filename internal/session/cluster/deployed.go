@@ -44,7 +44,7 @@ func (c Config) ReadDeployed(ctx context.Context, w scenarios.Workload) (d Deplo
 		return d, err
 	}
 	d.flags = client.Context.Flags(t.Namespace)
-	d.Workload = production.Workload{Namespace: t.Namespace, Kind: t.Name, Name: t.Object, Services: d.present.Services}
+	d.Workload = production.Workload{Namespace: t.Namespace, Kind: t.Name, Name: t.Object, Services: d.present.Services, PortNames: d.present.PortNames}
 	d.NodeKinds = nodeKinds(ctx, client)
 	containers := kubernetes.LongRunning(d.present.Template.Spec)
 	for _, c := range containers {
@@ -108,6 +108,7 @@ func (d Deployed) LastChange(ctx context.Context, since time.Time, earlier trial
 			}
 		}
 	}
+	c.Ready, c.Pending = d.present.RolledOut(c.Before)
 	c.Undo = d.undoCommand(c.Before)
 	return c, nil
 }

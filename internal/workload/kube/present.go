@@ -22,6 +22,8 @@ type Present struct {
 	Pods     []*core.Pod
 	// Services send to its Pods; none if this user may not see them.
 	Services []string
+	// PortNames are those of the ports of these Services.
+	PortNames []string
 
 	client *kubernetes.Client
 	live   objects.Object
@@ -40,6 +42,11 @@ func ReadPresent(ctx context.Context, c *kubernetes.Client, t Target) (p Present
 	services, _ := k.servicesOf(ctx, p.Template)
 	for _, s := range services {
 		p.Services = append(p.Services, s.Name)
+		for _, port := range s.Spec.Ports {
+			if port.Name != "" {
+				p.PortNames = append(p.PortNames, port.Name)
+			}
+		}
 	}
 	p.Pods, err = k.livePods(ctx)
 	return p, kubernetes.Classified(err)
@@ -78,6 +85,47 @@ func (p Present) LastChange(ctx context.Context) (at time.Time, before trial.Set
 		at = made
 	}
 	return at, nil, nil
+}
+
+// RolledOut is since when its present Pods have all been Ready. pending is not empty if they are not, or if some lack the requests and limits
+// of the template, which had those of before.
+func (p Present) RolledOut(before trial.Settings) (ready time.Time, pending string) {
+	running := Running(p.Pods)
+	fresh := slices.DeleteFunc(slices.Clone(running), func(pod *core.Pod) bool { return !changedAlike(SettingsIn(pod.Spec), before, p.Settings()) })
+	for _, pod := range fresh {
+		if since := ReadySince(pod); since.After(ready) {
+			ready = since
+		}
+	}
+	progress := ProgressOf(p.Target, p.live, fresh, "")
+	old := len(running) - len(fresh)
+	if old == 0 && !ready.IsZero() && unready(p.Target, p.live, fresh) == "" {
+		return ready, ""
+	}
+	pending = fmt.Sprintf("%d of %d Pods have the new values and are Ready; %d have other values", progress.Ready, progress.Want, old)
+	if at := slices.IndexFunc(fresh, func(pod *core.Pod) bool { return ReadySince(pod).IsZero() }); at >= 0 {
+		pending += fmt.Sprintf(". Pod %s: %s", fresh[at].Name, whyUnready(fresh[at]))
+	} else if why := kubernetes.PodsRefused(p.live.Unstructured); why != "" {
+		pending += ". " + why
+	}
+	return time.Time{}, pending
+}
+
+// changedAlike is true if a Pod has each value that changed. One that was removed may have a default by now, but not its old amount.
+func changedAlike(pod, before, after trial.Settings) bool {
+	amounts := func(all trial.Settings, container string) [4]int64 {
+		c, _ := all.Of(container)
+		return [4]int64{int64(c.CPURequest), int64(c.CPULimit), int64(c.MemoryRequest), int64(c.MemoryLimit)}
+	}
+	for _, c := range after {
+		has, was := amounts(pod, c.Container), amounts(before, c.Container)
+		for i, want := range amounts(after, c.Container) {
+			if want != was[i] && (want != 0 && has[i] != want || has[i] == was[i]) {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // oldestPod is when the first Pod with the present requests and limits was made; now if there is none.

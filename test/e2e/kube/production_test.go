@@ -2,10 +2,16 @@ package kube
 
 import (
 	"context"
+	"encoding/json"
+	"fmt"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/plimsoll/plimsoll/internal/production"
+	"github.com/plimsoll/plimsoll/test/built"
 	"github.com/plimsoll/plimsoll/test/kube"
 )
 
@@ -34,5 +40,72 @@ func TestVerifySaysHowToUndo(t *testing.T) {
 	}
 	if limit := s.Kubectl(t, "-n", s.ns, "get", "deploy/web", "-o", "jsonpath={.spec.template.spec.containers[0].resources.limits.memory}"); limit != "128Mi" {
 		t.Errorf("the limit is %s after %s", limit, command)
+	}
+}
+
+// The new Pod finds no node, so the old ones serve on.
+func TestVerifyKnowsNothingOfAStuckRollout(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
+	s.Kubectl(t, "-n", s.ns, "set", "resources", "deploy/web", "--requests=cpu=900", "--limits=cpu=900")
+	kube.Await(t, "a Pod without a node", func(context.Context) bool {
+		return strings.Contains(s.Kubectl(t, "-n", s.ns, "get", "pods", "-o", "jsonpath={.items[*].status.conditions[*].reason}"), "Unschedulable")
+	})
+	code, printed := s.run(t, "verify", "deploy/web", "-n", s.ns, "--prometheus-url", "http://"+s.prometheus(t), "--since", "1s")
+	if code != 3 || !strings.HasPrefix(printed, "Not known: the rollout has not ended") || !strings.Contains(printed, "Unschedulable") || strings.Contains(printed, "a month") {
+		t.Errorf("code %d\n%s", code, printed)
+	}
+}
+
+const throughTraefik = `
+---
+{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{name: www, port: 80, targetPort: 8080}]}}
+---
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata: {name: front}
+spec: {rules: [{http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {name: www}}}}]}}]}
+`
+
+// The real Traefik serves an Ingress. Only its metrics count the requests of the workload.
+func TestVerifyWithTraefik(t *testing.T) {
+	t.Parallel()
+	program, err := exec.LookPath("traefik")
+	if err != nil {
+		t.Skip("there is no traefik: conda-forge and its makers have it")
+	}
+	s := newSite(t, "deploy/web", workloadOf("Deployment", "")+throughTraefik)
+	if s.Machine == "" {
+		t.Skip("Pods can be reached only on a cluster of ours")
+	}
+	front, metrics := freeAddress(t), freeAddress(t)
+	traefik := exec.CommandContext(t.Context(), program, "--providers.kubernetesingress.namespaces="+s.ns, "--entrypoints.web.address="+front,
+		"--entrypoints.metrics.address="+metrics, "--metrics.prometheus.entrypoint=metrics", "--global.checknewversion=false")
+	traefik.Env = s.Environment()
+	if err := traefik.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = traefik.Wait() }) // the end of the test kills it
+	address := startPrometheus(t, fmt.Sprintf("scrape_configs: [{job_name: traefik, scrape_interval: 1s, static_configs: [{targets: [%q]}]}]", metrics))
+	s.Kubectl(t, "-n", s.ns, "set", "resources", "deploy/web", "--limits=memory=100Mi")
+	s.awaitReady(t)
+	if code, printed := s.run(t, "init", "deploy/web", "-n", s.ns, "-o", "web.plimsoll.yaml"); code != 0 {
+		t.Fatalf("code %d\n%s", code, printed)
+	}
+	var v production.Verification
+	judged := func(name string) bool {
+		return slices.ContainsFunc(v.Figures, func(f production.Figure) bool {
+			return strings.HasPrefix(f.Name, name) && f.After != nil && f.Needs == ""
+		})
+	}
+	for deadline := time.Now().Add(5 * time.Minute); !judged("p99") || !judged("errors"); { // the first two minutes after a rollout do not count
+		_ = exec.CommandContext(t.Context(), built.Program(t, "cmd/plimsoll"), "load", "http://"+front+"/", "--rate", "20/s", "--report-dir", t.TempDir()).Run() // Traefik may still be starting
+		_, printed := s.run(t, "verify", "deploy/web", "-n", s.ns, "--prometheus-url", "http://"+address, "-o", "json")
+		if err := json.NewDecoder(strings.NewReader(printed)).Decode(&v); err != nil || time.Now().After(deadline) {
+			t.Fatalf("%v\n%s", err, printed)
+		}
+	}
+	if v.Source != "Traefik" || v.SchemaVersion != 1 {
+		t.Errorf("%+v", v)
 	}
 }

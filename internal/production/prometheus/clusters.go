@@ -1,0 +1,67 @@
+package prometheus
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+)
+
+// ClusterLabels name a cluster in Thanos, Mimir, the managed services, OpenTelemetry and Istio.
+func ClusterLabels() []string {
+	return []string{"cluster", "cluster_name", "cluster_id", "clusterName", "k8s_cluster", "k8s_cluster_name", "kube_cluster", "kube_cluster_name",
+		"kubernetes_cluster", "destination_cluster", "__tenant_id__"}
+}
+
+// PlaceLabels tell clusters apart on the series of a kubelet. On those of a program, some may describe a request.
+func PlaceLabels() []string {
+	return append(ClusterLabels(), "project_id", "location", "region", "datacenter", "env", "environment", "tenant_id")
+}
+
+// ClustersError means that the series of a workload come from several clusters.
+type ClustersError struct {
+	Label  string
+	Values []string
+}
+
+func (e ClustersError) Error() string {
+	const shown = 5
+	return fmt.Sprintf("this Prometheus has the workload's series from %d clusters, which the label %s tells apart: %q", len(e.Values), e.Label, e.Values[:min(len(e.Values), shown)])
+}
+
+// OneCluster fails with a ClustersError if one of labels has several values among the series of selector. A label that the user's
+// Selector names is their choice. The steps of hours are an hour apart.
+func (c Config) OneCluster(ctx context.Context, selector string, hours Span, labels []string) error {
+	chosen, err := parseMatchers(c.Selector)
+	if err != nil {
+		return err
+	}
+	labels = slices.DeleteFunc(labels, func(l string) bool { return names(chosen, l) })
+	all, err := c.History()(ctx, fmt.Sprintf("count by (%s) (last_over_time(%s[1h]))", strings.Join(labels, ","), selector), hours)
+	if err != nil {
+		return err
+	}
+	for _, label := range labels {
+		var values []string
+		for _, s := range all {
+			if v := s.Labels[label]; v != "" && v != "unknown" { // Istio writes that for a call that reached no Pod
+				values = append(values, v)
+			}
+		}
+		if values = slices.Compact(slices.Sorted(slices.Values(values))); len(values) > 1 {
+			return fault.WithRemedy(fault.BadInput(ClustersError{label, values}),
+				fault.Remedy{Flag: "--prometheus-selector", Text: fmt.Sprintf("; choose one with --prometheus-selector %s=NAME", label)})
+		}
+	}
+	return nil
+}
+
+// Scope names what the queries see, for a message about a missing series.
+func (c Config) Scope() string {
+	if c.Selector == "" {
+		return "this Prometheus"
+	}
+	return "the series of --prometheus-selector " + c.Selector
+}
