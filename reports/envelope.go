@@ -46,6 +46,11 @@ func addEnvelope(d *document.Document, r Run) {
 	} else {
 		trust = append(trust, driftText(e))
 	}
+	if at := slices.IndexFunc(e.Scaling, func(p envelope.Point) bool { return e.Noise(p) > 0 }); at >= 0 {
+		p := e.Scaling[at]
+		d.Warn(fmt.Sprintf("%s passed %s more than %d times one Pod. That is noise, and other rates may be off by as much: measure again on a quiet machine.",
+			p.Shape, units.Percent(e.Noise(p)), p.Replicas))
+	}
 	for _, c := range result.Autoscalers {
 		d.Facts = append(d.Facts, "Change this too: "+shortKind(ChangeText(c))+".")
 	}
@@ -236,7 +241,7 @@ func signedShare(ratio float64) string {
 }
 
 // pointsGrid has the measured points. one is the Pod that they are compared with; nil: none.
-func pointsGrid(points []envelope.Point, one *envelope.Point) document.Table {
+func pointsGrid(e envelope.Envelope, points []envelope.Point, one *envelope.Point) document.Table {
 	g := document.Table{Head: []string{"Pods", "Passed", "Failed", "Per core", "Memory used", "Bottleneck"}}
 	if one != nil {
 		g.Head[3] = "Of the ideal"
@@ -250,6 +255,9 @@ func pointsGrid(points []envelope.Point, one *envelope.Point) document.Table {
 			}
 			if p.AtLeast() {
 				share = "≥ " + share
+			}
+			if one != nil && e.Noise(p) > 0 {
+				share += " (noise)"
 			}
 		}
 		if p.Breaks != nil {
@@ -266,10 +274,10 @@ func pointsGrid(points []envelope.Point, one *envelope.Point) document.Table {
 // measuredGrids are those of one Pod and of several, if they were measured.
 func measuredGrids(e envelope.Envelope) (all []document.Table) {
 	if len(e.Sizes) > 0 {
-		all = append(all, pointsGrid(e.Sizes, nil))
+		all = append(all, pointsGrid(e, e.Sizes, nil))
 	}
 	if len(e.Scaling) > 1 {
-		all = append(all, pointsGrid(e.Scaling, &e.Scaling[0]))
+		all = append(all, pointsGrid(e, e.Scaling, &e.Scaling[0]))
 	}
 	return all
 }

@@ -213,7 +213,7 @@ func passedMark(p envelope.Point) string {
 }
 
 func sizesChart(e envelope.Envelope) drawing {
-	d, x, y := rateChart(figure{Title: "Capacity of one Pod over its CPU", Table: pointsGrid(e.Sizes, nil),
+	d, x, y := rateChart(figure{Title: "Capacity of one Pod over its CPU", Table: pointsGrid(e, e.Sizes, nil),
 		Sentence: "No line crosses a whole core: runtimes change their threads there."}, e.Sizes, 0, func(p envelope.Point) float64 { return float64(p.CPU) })
 	for _, cpu := range roundSteps(x.high, 6) {
 		d.tickAcross(x, cpu, fmt.Sprintf("%.0fm", cpu))
@@ -239,7 +239,7 @@ func scalingChart(e envelope.Envelope) drawing {
 	if one.Hits != nil {
 		ideal = *one.Hits * float64(last.Replicas)
 	}
-	d, x, y := rateChart(figure{Title: "Rate over replicas of " + cpuAmount(one.CPU), Table: pointsGrid(e.Scaling, &one), Sentence: ceilingText(e)},
+	d, x, y := rateChart(figure{Title: "Rate over replicas of " + cpuAmount(one.CPU), Table: pointsGrid(e, e.Scaling, &one), Sentence: ceilingText(e)},
 		e.Scaling, ideal, func(p envelope.Point) float64 { return float64(p.Replicas) })
 	d.nameAcross(x, "replicas")
 	d.line("ideal", x.at(0), y.at(0), x.at(float64(last.Replicas)), y.at(ideal))

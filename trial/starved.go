@@ -81,6 +81,10 @@ func (j *judging) excused(v Verdict) Verdict {
 	return Verdict{Judgement: Inconclusive, Why: why + ", so this says nothing about the service: " + v.Why}
 }
 
+// BusyRepeats is how often a search for the highest rate repeats a rate that a busy machine spoilt. After that, the rate counts as more
+// than this machine can send.
+const BusyRepeats = 3
+
 // OnBusyMachine is true if the trial could not be judged because other work kept its machine busy. It may pass later.
 func (t Trial) OnBusyMachine() bool {
 	return t.Verdict.Judgement == Inconclusive && t.Verdict.Fix == "" && t.Observation.BusyWith != ""

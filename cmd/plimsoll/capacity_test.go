@@ -1,10 +1,13 @@
 package main
 
 import (
+	"encoding/json"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
+
+	"github.com/plimsoll/plimsoll/internal/sizing/capacity"
 )
 
 func TestCapacitySimulated(t *testing.T) {
@@ -23,6 +26,24 @@ func TestCapacitySimulated(t *testing.T) {
 	}
 	if got := capacity("--slo", "p99 < 1us"); got.Code != 1 || !strings.Contains(got.Out, "One Pod handles no load") {
 		t.Errorf("an SLO that nothing meets: %+v", got)
+	}
+}
+
+func TestCapacityMeetsTheSLOsOfTheSoak(t *testing.T) {
+	file := changedModel(t, "warmup: 4s, for: 30s}", "warmup: 4s, for: 30s, slos: [p99 < 1us]}")
+	if got := plimsoll(t, nil, "capacity", file, "--report-dir", t.TempDir()); got.Code != 1 || !strings.Contains(got.Out, "One Pod handles no load") {
+		t.Errorf("%+v", got)
+	}
+}
+
+func TestCapacityLetsItsHPAHaveThePodsThatItAsksFor(t *testing.T) {
+	got := plimsoll(t, nil, "capacity", "testdata/simulated.yaml", "--report-dir", t.TempDir(), "--peak", "2000/s", "--zones", "2", "-o", "json")
+	var report struct{ Capacity capacity.Capacity }
+	if err := json.Unmarshal([]byte(got.Out), &report); err != nil {
+		t.Fatalf("%v: %+v", err, got)
+	}
+	if c := report.Capacity; c.Peak.ZoneLess != 2*c.Peak.Pods || c.Autoscalers.Max < c.Peak.ZoneLess {
+		t.Errorf("%+v, and maxReplicas is %d", c.Peak, c.Autoscalers.Max)
 	}
 }
 

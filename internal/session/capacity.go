@@ -69,11 +69,7 @@ type climb struct {
 // setRates replaces the scenarios of s by the rates to try.
 func (c *climb) setRates(s *subject) error {
 	file := &s.file
-	for _, probe := range file.Scenarios {
-		if probe.Name == file.Tuning.Probe { // the load that the rates stand for
-			file.SLOs = append(slices.Clone(file.SLOs), probe.SLOs...)
-		}
-	}
+	file.SLOs = steadySLOs(*file)
 	first, most := file.PeakRate(), c.MaxRate/float64(s.pods)
 	switch {
 	case first <= 0:
@@ -88,6 +84,17 @@ func (c *climb) setRates(s *subject) error {
 	window := max(capacity.RateTime, c.kindOf(file.Workload).leastWindow)
 	file.Scenarios, c.start = capacity.Rates(min(first, most), most, *file, window)
 	return nil
+}
+
+// steadySLOs are those that a constant load must meet: of the file, of its probe and of its soak. A spike may have looser ones.
+func steadySLOs(file scenarios.File) []scenarios.SLO {
+	all := slices.Clone(file.SLOs)
+	for _, s := range file.Scenarios {
+		if s.Name == file.Tuning.Probe || s.Name == file.Tuning.Confirm {
+			all = append(all, s.SLOs...)
+		}
+	}
+	return all
 }
 
 func isP99(slo scenarios.SLO) bool { return slo.Metric == metric.ResponseTime && slo.Quantile == 0.99 }

@@ -117,14 +117,12 @@ func (c *envelopeSearch) complete(s *subject) error {
 	p.Window, p.Soak, p.Budget, p.Room = max(localWindow, kind.leastWindow), leastEnvelopeSoak, cmp.Or(p.Budget, kind.envelopeTime), kind.room
 	for _, scenario := range file.Scenarios {
 		warmup = max(warmup, min(scenario.Warmup, mostEnvelopeWarmup))
-		if scenario.Name == file.Tuning.Probe || scenario.Name == file.Tuning.Confirm {
-			file.SLOs = append(slices.Clone(file.SLOs), scenario.SLOs...)
-		}
 		if scenario.Name == file.Tuning.Confirm {
 			c.search.OpenSoak = scenario.AutoLength
 			p.Soak = max(p.Soak, min(scenario.Duration()-scenario.Warmup, mostEnvelopeSoak))
 		}
 	}
+	p.Reserve, file.SLOs = p.SoakTime(c.search.OpenSoak), steadySLOs(*file)
 	c.planned = file.WithPeak(p.Peak).Scenarios
 	file.Scenarios = []scenarios.Scenario{p.Scenario(warmup, p.MaxRate)}
 	file.Tuning.Probe, file.Tuning.Confirm = envelope.ScenarioName, envelope.ScenarioName
@@ -136,7 +134,7 @@ func (c *envelopeSearch) plan() plan {
 		Expect: func(g trial.Goal) cluster.Estimate {
 			fitted, _ := c.Plan.Fitted(g) // openLog reports the error
 			trials := fitted.Expect()
-			return cluster.Estimate{Trials: trials, Time: min(time.Duration(trials)*(g.Scenarios[0].Duration()+cluster.RolloutTime), c.Plan.Budget),
+			return cluster.Estimate{Trials: trials, Time: min(time.Duration(trials)*(g.Scenarios[0].Duration()+cluster.RolloutTime)+c.Plan.Reserve, c.Plan.Budget),
 				Pods: c.Plan.MaxReplicas, Dependencies: c.Plan.Dependencies()}
 		}}}
 }
@@ -161,7 +159,7 @@ func (c *envelopeSearch) resume(r *run) error {
 		return err
 	}
 	err := json.Unmarshal(r.contents.Header.Plan, &c.search.Plan)
-	asked.Budget = c.search.Plan.Budget
+	asked.Budget, asked.Reserve = c.search.Plan.Budget, c.search.Plan.Reserve
 	if now, _ := json.Marshal(asked); err != nil || !slices.Equal(now, r.contents.Header.Plan) { // a plan holds only numbers and text
 		return errors.Join(fault.BadInput(fmt.Errorf("--resume: %s was begun with another peak, other sizes or other bounds; "+
 			"give the flags that you gave then, or leave out --resume to start over", c.resumed)), r.log.Close())

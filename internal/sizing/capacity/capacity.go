@@ -123,14 +123,19 @@ func (c Search) Conclude(trials []trial.Trial, stopped error) Capacity {
 	return out
 }
 
-const generatorBound = "the load generator could not send more, so the service may handle more"
+func (u climb) whyBound() string {
+	if u.busy != "" {
+		return "the machine was too busy to send more (" + u.busy + "), so the service may handle more"
+	}
+	return "the load generator could not send more, so the service may handle more"
+}
 
 func (c Search) notMeasured(up climb, stopped error) string {
 	switch {
 	case stopped != nil:
 		return stopped.Error()
 	case up.bound:
-		return generatorBound
+		return up.whyBound()
 	case up.drops > 0:
 		return "no rate held for a minute: the service is too unsteady to say"
 	case up.last != nil:
@@ -142,7 +147,7 @@ func (c Search) notMeasured(up climb, stopped error) string {
 // gaveWay explains the last failure at the lowest rate that failed.
 func (c Search) gaveWay(up climb, trials []trial.Trial) (GaveWay, string) {
 	if up.bound {
-		return GeneratorGaveWay, generatorBound
+		return GeneratorGaveWay, up.whyBound()
 	}
 	if up.lowest == len(c.Scenarios) {
 		return "", "no SLO failed up to the highest rate that was allowed; --max-rate allows more"

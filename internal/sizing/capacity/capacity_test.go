@@ -111,6 +111,8 @@ func run(t *testing.T, start, most float64, script scripted) (capacity.Capacity,
 		switch tr.Verdict.Mode {
 		case "generator":
 			tr.Observation.Invalid = []trial.Doubt{{Kind: trial.GeneratorBound}}
+		case "busy":
+			tr.Observation.Invalid, tr.Observation.BusyWith = []trial.Doubt{{Kind: trial.GeneratorBound}}, "cc1 used a core"
 		case "cold":
 			tr.Observation.Fresh, tr.Observation.Load = true, &trial.Load{Throughput: 20}
 		}
@@ -228,6 +230,19 @@ func TestCapacitySearch(t *testing.T) {
 		})
 		if !near(c.Hits, 800) || c.GaveWay != capacity.GeneratorGaveWay || c.Breaks != nil {
 			t.Errorf("%+v", c)
+		}
+	})
+	t.Run("a busy machine is waited for, and named if it stays busy", func(t *testing.T) {
+		for _, spoilt := range []int{trial.BusyRepeats, 100} {
+			c, _ := run(t, 50, 5000, func(rate float64, step trial.Step, times int) trial.Verdict {
+				if rate > 150 && times <= spoilt && (spoilt == 100 || rate < 210) {
+					return trial.Verdict{Judgement: trial.Inconclusive, Mode: "busy"}
+				}
+				return upTo(340)(rate, step, times)
+			})
+			if stays := spoilt == 100; near(c.Hits, 340) == stays || strings.Contains(c.Why, "cc1") != stays {
+				t.Errorf("%d trials spoilt: %v; %s", spoilt, c, c.Why)
+			}
 		}
 	})
 	t.Run("no trial can be judged", func(t *testing.T) {

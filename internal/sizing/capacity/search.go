@@ -97,6 +97,9 @@ type climb struct {
 	holds, drops, doubts int
 	// bound: the generator could not send lowest.
 	bound bool
+	// waits counts the trials in a row that a busy machine spoilt. busy is what kept it busy in the last trial that had no verdict.
+	waits int
+	busy  string
 	// failures in a row.
 	failures int
 	last     *trial.Trial
@@ -114,6 +117,10 @@ func (c Search) read(trials []trial.Trial) climb {
 		r, hold := &up.rungs[at], t.Step.Purpose == trial.Hold
 		switch t.Verdict.Judgement {
 		case trial.Inconclusive:
+			if up.busy = t.Observation.BusyWith; t.OnBusyMachine() && up.waits < trial.BusyRepeats {
+				up.waits, up.doubts = up.waits+1, max(up.doubts, 1)
+				continue
+			}
 			up.doubts++
 			if up.doubts >= 2 && t.Observation.Has(trial.GeneratorBound) && at < up.lowest {
 				up.lowest, up.bound, up.doubts = at, true, 0
@@ -134,7 +141,7 @@ func (c Search) read(trials []trial.Trial) climb {
 				r.failed++
 			}
 		}
-		up.doubts = 0
+		up.doubts, up.waits = 0, 0
 	}
 	for i, r := range up.rungs {
 		if r.fails() && i < up.lowest {

@@ -181,6 +181,31 @@ func TestAShortBudgetLeavesPointsOutAndSaysSo(t *testing.T) {
 	}
 }
 
+// A real run ends at its budget. The soak of the answer must be over by then.
+func TestTimeIsKeptForTheSoak(t *testing.T) {
+	for budget := 4 * time.Minute; budget <= 10*time.Minute; budget += 30 * time.Second {
+		s, search := plain(), searchFor(t, 300)
+		search.Plan.Budget, search.Plan.CPUs, search.Plan.MaxReplicas = budget, []scenarios.MilliCPU{250, 500}, 2
+		found, trials := s.run(t, search)
+		if c := found.AtPeak().Choice; found.Trial == 0 || !found.Ended || s.elapsed > budget || !s.holds(search, c.Shape, c.Memory, 300) {
+			t.Errorf("within %v: soak %d of %d trials in %v; %s", budget, found.Trial, len(trials), s.elapsed, found.Why)
+		}
+	}
+}
+
+func TestPodsThatPassMoreThanTheirSumAreNoise(t *testing.T) {
+	s := plain()
+	if found, _ := s.run(t, searchFor(t, 600)); found.Noise(found.Scaling[1]) != 0 {
+		t.Errorf("noise in %s", pointsText(found))
+	}
+	s.before = func(s *service, step trial.Step) {
+		s.perCore = map[bool]float64{true: 280, false: 400}[step.Replicas == 1]
+	}
+	if found, _ := s.run(t, searchFor(t, 600)); found.Noise(found.Scaling[1]) < 0.3 {
+		t.Errorf("no noise in %s", pointsText(found))
+	}
+}
+
 func TestAServiceThatNeverPassesFails(t *testing.T) {
 	s := plain()
 	s.base = time.Second

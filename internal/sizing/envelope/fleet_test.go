@@ -10,10 +10,12 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 var (
 	fleetSize = flag.Int("services", 50, "simulated services in TestFleet")
+	fleetTime = flag.Duration("budget", 20*time.Minute, "of each envelope in TestFleet")
 	fleetSeed = flag.Uint64("seed", 1, "seed of TestFleet")
 )
 
@@ -96,11 +98,12 @@ func TestFleet(t *testing.T) {
 			peak = threeDigits(0.8 * peak)
 		}
 		search := searchFor(t, peak)
+		search.Plan.Budget = *fleetTime
 		found, trials := s.run(t, search)
 		c := found.AtPeak().Choice
 		for _, o := range []*outcomes{&byKind[i%len(kinds)], &byKind[len(kinds)]} {
 			o.trials, o.minutes = append(o.trials, float64(len(trials))), append(o.minutes, s.elapsed.Minutes())
-			if found.Trial == 0 {
+			if found.Trial == 0 || elapsed(trials[:found.Trial]) > *fleetTime { // a real run has ended by then
 				continue
 			}
 			o.answered++
@@ -115,14 +118,21 @@ func TestFleet(t *testing.T) {
 	}
 	for i, name := range append(slices.Clone(kinds), "all") {
 		o := byKind[i]
-		t.Logf("%-20s %4d services, %4d answered, %4d held; cost %+.1f%%, p90 %+.0f%%; trials %.0f, most %.0f, %d above a fifth; minutes %.1f, %d above 20", name, len(o.trials),
+		t.Logf("%-20s %4d services, %4d answered, %4d held; cost %+.1f%%, p90 %+.0f%%; trials %.0f, most %.0f, %d above a fifth; minutes %.1f, %d above the budget", name, len(o.trials),
 			o.answered, o.held, 100*quantile(o.cost, 0.5), 100*quantile(o.cost, 0.9), mean(o.trials), quantile(o.trials, 1),
-			above(o.trials, gridTrials/5), quantile(o.minutes, 0.5), above(o.minutes, 20))
+			above(o.trials, gridTrials/5), quantile(o.minutes, 0.5), above(o.minutes, fleetTime.Minutes()))
 	}
 	all := byKind[len(kinds)]
 	if float64(all.held) < 0.98*float64(*fleetSize) || quantile(all.cost, 0.5) > 0.15 || mean(all.trials) > gridTrials/5 {
 		t.Error("wanted: 98% held, a median cost of 15% above the grid at most, and a fifth of its trials on average")
 	}
+}
+
+func elapsed(trials []trial.Trial) (sum time.Duration) {
+	for _, t := range trials {
+		sum += t.Elapsed
+	}
+	return sum
 }
 
 func pointsText(e Envelope) (text string) {

@@ -114,6 +114,21 @@ func (e Envelope) together(one Estimate, replicas int) (_ Estimate, known bool) 
 	return Estimate{}, false
 }
 
+// leastNoise is more than the 10% to which a search finds each rate.
+const leastNoise = 0.15
+
+// Noise is by how much more the Pods of p passed than the sum of as many single ones; 0 unless that is more than a search can be off.
+// Pods do not help each other, so one of the two rates was disturbed.
+func (e Envelope) Noise(p Point) float64 {
+	if len(e.Scaling) == 0 || p.Hits == nil || p.CPU != e.Scaling[0].CPU || e.Scaling[0].AtLeast() {
+		return 0
+	}
+	if more := *p.Hits / *e.Scaling[0].Hits / float64(p.Replicas) - 1; more > leastNoise {
+		return more
+	}
+	return 0
+}
+
 // highest is the most that any number of the scaled Pods handled.
 func (e Envelope) highest() (most float64) {
 	for _, p := range e.Scaling {

@@ -5,6 +5,7 @@
 //
 //	plan.go     what is asked for
 //	walk.go     the order of the points
+//	budget.go   which points there is time for
 //	point.go    the search for the highest rate at one point
 //	model.go    the points between those that were measured
 //	choice.go   the cheapest point for a rate
@@ -45,6 +46,9 @@ type Plan struct {
 	Soak   time.Duration `json:"soak_ns"`
 	// Budget is shared out: points are left out so that time remains for the soaks.
 	Budget time.Duration `json:"budget_ns"`
+	// Reserve of the budget is for the soak of the answer: no other trial uses it. It is 0 in the logs of earlier versions, whose trials
+	// have to be read in their order.
+	Reserve time.Duration `json:"reserve_ns,omitempty"`
 }
 
 // The defaults of a plan.
@@ -109,13 +113,13 @@ func (p Plan) Dependencies() string {
 		units.Number(p.MaxRate), units.Number(p.MaxRate/p.Peak), units.Number(p.Peak), units.Count(p.MaxReplicas, "Pod"))
 }
 
-// Expect guesses the number of trials: four for each size and number of replicas, and eight for the proof and the drift.
+// Expect guesses the number of trials: four for each size and number of replicas, and twelve for the first guess, the proof and the drift.
 func (p Plan) Expect() int {
 	points := len(p.CPUs)
 	for n := 1; n < p.MaxReplicas; n *= 2 {
 		points++
 	}
-	return 4*points + 8
+	return 4*points + 12
 }
 
 // mostReplicas of this size that may be tried.

@@ -114,6 +114,9 @@ func (w *walk) measure(shape Shape, guess float64, reason string) (p Point, done
 	var failures []failure // descending
 	passed, rate, stride := 0.0, w.allowed(guess), resolution
 	for {
+		if w.outOfTime(passed) {
+			return w.cutShort(p, failures)
+		}
 		t, ok := w.try(w.rateStep(shape, rate, reason))
 		if !ok {
 			return p, false
@@ -155,6 +158,22 @@ func (w *walk) measure(shape Shape, guess float64, reason string) (p Point, done
 			rate, reason = between(passed, failed, answeredHint(last.Trial)), fmt.Sprintf("%s passed, %s did not", units.Rate(passed), units.Rate(failed))
 		}
 	}
+}
+
+// cutShort keeps a point whose search the time has ended only if no other carries the peak: it may handle much more than it passed.
+func (w *walk) cutShort(p Point, failures []failure) (_ Point, done bool) {
+	_, carried := w.cheapest(w.Plan.Peak)
+	switch {
+	case w.soaked:
+		return p, false
+	case carried || p.Hits == nil:
+		w.skip(p.Shape, noTime)
+		return p, false
+	case len(failures) > 0:
+		last := failures[len(failures)-1]
+		p.Breaks, p.Cause = &last.Step.Rate, w.causeOf(last.Trial)
+	}
+	return p, true
 }
 
 // passes does not count a trial at the largest CPU limit that used it up, which Judge lets pass.

@@ -104,6 +104,7 @@ func searchFor(t testing.TB, peak float64) Search {
 	t.Helper()
 	plan := Plan{Peak: peak, MaxRate: DefaultReach * peak, Headroom: DefaultHeadroom, MaxReplicas: DefaultReplicas, Zones: DefaultZones, Today: 2,
 		Window: 10 * time.Second, Soak: time.Minute, Budget: 20 * time.Minute}
+	plan.Reserve = plan.SoakTime(false)
 	file := scenarios.File{Scenarios: []scenarios.Scenario{plan.Scenario(5*time.Second, plan.MaxRate)},
 		Tuning: scenarios.Tuning{CPU: true, Memory: true, Headroom: scenarios.DefaultHeadroom(), Prices: scenarios.DefaultPrices()},
 		Workload: scenarios.Workload{Replicas: 2, Containers: []scenarios.Container{{Name: "app", Tune: true,

@@ -55,6 +55,10 @@ type walk struct {
 	read  int
 	last  *trial.Trial
 	spent time.Duration
+	// overhead is the most that one of them took beside its judged time: to start the Pods and to warm them up.
+	overhead time.Duration
+	// hurried: points were left out, so that the answer can be soaked. soaked: that has been done.
+	hurried, soaked bool
 	// unwell counts the last trials in a row that did not pass.
 	unwell int
 	// memory is the limit while points are measured.
@@ -73,7 +77,8 @@ type walk struct {
 func (s Search) walk(trials []trial.Trial) *walk {
 	w := &walk{Search: s, trials: trials, memory: s.firstMemory(), found: s.unmeasured()}
 	_, w.keepsMemory = s.Goal.HeapOf(s.Plan.Container) // only a search shows which limit has room for a full heap
-	w.ended = w.measureSizes() && w.measureReplicas() && w.prove() && w.confirm() && w.repeatFirst()
+	measured := w.measureSizes() && w.measureReplicas() && w.prove()
+	w.ended = (measured || w.hurried) && w.confirm() && w.repeatFirst()
 	return w
 }
 
@@ -82,18 +87,24 @@ const mostDoubts = 3
 
 // try returns the trial of step. It is inconclusive only if the generator or the machine gave way twice.
 func (w *walk) try(step trial.Step) (_ trial.Trial, ok bool) {
-	doubts, outgrown := 0, 0
+	doubts, outgrown, waits := 0, 0, 0
+	if w.Plan.Reserve == 0 { // earlier versions did not wait
+		waits = trial.BusyRepeats
+	}
 	for ; w.read < len(w.trials); w.read++ {
 		t := w.trials[w.read]
 		if !sameLoad(t.Step, step) || t.Observation.Has(trial.StoppedByUser) {
 			continue
 		}
 		w.last, w.spent = &w.trials[w.read], w.spent+t.Elapsed
+		w.overhead = max(w.overhead, t.Elapsed-max(t.Step.For, t.Observation.Window))
 		if w.unwell++; t.Verdict.Judgement == trial.Pass {
 			w.unwell = 0
 		}
 		switch {
 		case t.Verdict.Judgement != trial.Inconclusive:
+		case t.OnBusyMachine() && waits < trial.BusyRepeats:
+			waits++
 		case t.Observation.Has(trial.GeneratorBound) || t.Observation.Has(trial.LittleCPU):
 			outgrown++
 		case t.Number > w.Goal.ResumedAt:
@@ -117,19 +128,8 @@ func sameLoad(a, b trial.Step) bool {
 	return a.Purpose == b.Purpose && a.Replicas == b.Replicas && a.Rate == b.Rate && slices.Equal(a.Settings, b.Settings)
 }
 
-// The shares of the budget after which no more sizes, and no more numbers of replicas, are begun.
-const sizesShare, replicasShare = 0.4, 0.65
-
-func (w *walk) late(share float64) bool { return float64(w.spent) > share*float64(w.Plan.Budget) }
-
-func (w *walk) skip(shape Shape, why string) {
-	w.found.Skipped = append(w.found.Skipped, Skipped{shape, why})
-}
-
 // ampleReach times the peak leaves room for the headroom and some loss. Below it a larger size is measured even if time is short.
 const ampleReach = 1.5
-
-const noTime = "the budget had no time left for it"
 
 // firstSize is the index of the size nearest to that of today, or to 500m.
 func (s Search) firstSize() int {
@@ -185,7 +185,7 @@ func (w *walk) guessSize(cpu scenarios.MilliCPU) (guess float64, skip string) {
 		near = w.found.Sizes[0]
 	}
 	switch {
-	case len(w.found.Sizes) >= 2 && w.late(sizesShare) && (smaller || near.Hits != nil && w.reach(near) > ampleReach*w.Plan.Peak):
+	case w.hurried, len(w.found.Sizes) >= 2 && w.late(sizesShare) && (smaller || near.Hits != nil && w.reach(near) > ampleReach*w.Plan.Peak):
 		return 0, noTime
 	case near.Hits == nil && smaller:
 		return 0, "a larger Pod passed no rate"
@@ -247,7 +247,7 @@ func (w *walk) scale(one Point, least int) bool {
 		switch {
 		case !done:
 			return false
-		case p.Hits == nil || p.GaveWay == "":
+		case p.Hits == nil || p.GaveWay == "" || w.hurried:
 			return true
 		case stalls(before, p):
 			w.found.Ceiling = w.ceiling(p)
@@ -338,7 +338,7 @@ func (w *walk) prove() bool {
 		return false
 	}
 	w.found.Proof = newProof(w.allowed(e.Hits), p)
-	if chosen, ok := w.cheapest(w.Plan.Peak); p.Hits == nil || ok && chosen.Shape == p.Shape {
+	if chosen, ok := w.cheapest(w.Plan.Peak); p.Hits == nil || ok && chosen.Shape == p.Shape || w.outOfTime(0) {
 		return true // confirm soaks it
 	}
 	t, done := w.try(w.soakStep(p.Shape, w.memory, threeDigits(*p.Hits/(1+w.Plan.Headroom)), "a soak of the point that was only computed"))
@@ -398,18 +398,6 @@ func (w *walk) confirm() bool {
 	return true
 }
 
-// settling lets the soak go on until the service has settled. It keeps time for the first point, which is measured again after it.
-func (w *walk) settling(soak trial.Step) trial.Step {
-	if w.OpenSoak {
-		left := time.Duration((1-driftShare)*float64(w.Plan.Budget)) - w.spent - w.Goal.Scenario(ScenarioName).Warmup
-		soak.Settle = &trial.Settle{Most: max(left.Truncate(time.Second), soak.For), Sizing: true}
-	}
-	return soak
-}
-
-// driftShare of the budget is enough to measure one point.
-const driftShare = 0.15
-
 // leakOf is empty unless the use of a container was seen to grow.
 func leakOf(t trial.Trial, unsettled []trial.Unsettled) string {
 	switch {
@@ -432,6 +420,7 @@ func (w *walk) repeatFirst() bool {
 	if first.Hits == nil {
 		return true
 	}
+	w.soaked = true
 	p, done := w.measure(first.Shape, *first.Hits, "the first point again, to show drift")
 	if done {
 		w.found.Drift = &Drift{Point: p, First: *first.Hits}
@@ -439,5 +428,5 @@ func (w *walk) repeatFirst() bool {
 			w.found.Drift.Change = new(*p.Hits / *first.Hits - 1)
 		}
 	}
-	return done
+	return done || w.next == nil && w.stuck == "" // without the time for it
 }
