@@ -66,6 +66,9 @@ func (p *period) responseTime(ctx context.Context, slo scenarios.SLO) (seconds f
 	if bound := slo.Time.Seconds(); below*(1+rounding) < bound && bound*(1+rounding) < above {
 		return seconds, fmt.Sprintf("a bucket of %s that ends at %g s", s.buckets, bound)
 	}
+	if math.IsInf(above, 1) { // it is longer than the end of the last bucket, which "<=" would let pass
+		seconds *= 1 + rounding
+	}
 	return seconds, ""
 }
 
@@ -88,7 +91,7 @@ func bucketOf(seconds float64, buckets []prometheus.Series, unit float64) (below
 	return below, above
 }
 
-// errorRatio is known only if the metric has a status: without one, no series of failures says nothing.
+// errorRatio is known only if the metric has a status: without one, failures look like successes.
 func (p *period) errorRatio(ctx context.Context) (ratio float64, needs string) {
 	if p.judged.counter == "" {
 		return math.NaN(), needsHistogram

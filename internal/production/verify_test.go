@@ -166,3 +166,18 @@ func TestOneClusterAtATime(t *testing.T) {
 		t.Errorf("a query with a selector: %v", err)
 	}
 }
+
+// Prometheus gives a quantile beyond the last bucket as the end of that bucket.
+func TestAQuantileBeyondTheLastBucketMissesABoundAtItsEnd(t *testing.T) {
+	end := time.Date(2026, 3, 10, 12, 0, 0, 0, time.UTC)
+	c := verifyCase{after: pod{counters: timed("http_request_duration_seconds", `status="200"`, 0.5, "0.2", "+Inf")}}
+	r, err := Open(t.Context(), serve(t, end, 30*time.Second, c.pods("web")...), Live{Workload: Workload{Namespace: "shop", Kind: "Deployment", Name: "web"}}, end)
+	slo, unread := scenarios.ParseSLO("p99 <= 200ms")
+	if err := errors.Join(err, unread); err != nil {
+		t.Fatal(err)
+	}
+	r.judged = r.source
+	if seconds, needs := r.between(end.Add(-time.Hour), end, nil).slo(t.Context(), slo); needs != "" || !misses(slo, seconds) {
+		t.Errorf("p99 is %g s, and needs %q", seconds, needs)
+	}
+}
