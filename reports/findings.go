@@ -16,6 +16,11 @@ func FindingsText(w io.Writer, all []Compat, style Style) error {
 	return writeFindings(w, all, func(c Compat) string { return compatDocument(c).Text(style.inner()) })
 }
 
+// FindingsVerbose writes what FindingsText does, and the details.
+func FindingsVerbose(w io.Writer, all []Compat, style Style) error {
+	return writeFindings(w, all, func(c Compat) string { return compatDocument(c).Verbose(style.inner()) })
+}
+
 // FindingsWide writes what FindingsText does, with one line for each finding.
 func FindingsWide(w io.Writer, all []Compat, style Style) error {
 	return writeFindings(w, all, func(c Compat) string {

@@ -53,10 +53,13 @@ func (t *terminal) live(now time.Time, line string) {
 	case t.beat.IsZero():
 		t.beat = now
 	case now.Sub(t.beat) >= heartbeat:
-		fmt.Fprintln(t.out, line)
+		fmt.Fprintln(t.out, ansi.Truncate(line, logColumns, "…"))
 		t.beat = now
 	}
 }
+
+// logColumns is the width of a progress line in a log.
+const logColumns = 120
 
 // keep writes lines that stay.
 func (t *terminal) keep(lines ...string) {

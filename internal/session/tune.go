@@ -64,7 +64,7 @@ func Tune(ctx context.Context, c TuneConfig, ask Ask, listen event.Listener) (*R
 		if !errors.Is(err, kube.ErrDeployed) || fault.KindOf(err) == fault.Restore || searches == mostSearches {
 			return last, err
 		}
-		s.tell.Notice(fmt.Sprintf("%v\nThe search starts over: its trials say nothing about this version", err))
+		s.tell.Notice(fmt.Sprintf("%v\nThe search starts over: the earlier trials tested another version", err))
 		search.resumed, s.again, subject.unsaved = "", true, false
 	}
 }
@@ -142,7 +142,10 @@ func (c *search) runTrials(ctx context.Context, r *run) (Result, error) {
 	r.finish(ctx, trials, recommended{last.Result})
 	r.fitAutoscalers(last.Result)
 	last.Result.Warnings, last.Result.Notes = append(last.Result.Warnings, r.bed.warnings...), append(last.Result.Notes, r.bed.notes...)
-	err = errors.Join(err, r.tryAdvice(ctx, last.Result))
+	if untested := r.tryAdvice(ctx, last.Result); untested != nil {
+		unconfirm(last.Result, "a setting of the runtime contradicts these limits, and the soak with another setting did not finish")
+		err = errors.Join(err, untested)
+	}
 	err = errors.Join(err, r.record(event.TrialsEnded{Result: &last}))
 	r.contents.Header.Machine = r.bed.machine()
 	judgement := judgeSearch(*last.Result)

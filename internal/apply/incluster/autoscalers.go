@@ -46,7 +46,7 @@ func prepareAutoscaler(ctx context.Context, c *kubernetes.Client, namespace stri
 	one := autoscalerChange{AutoscalerChange: change, flags: c.Context.Flags(namespace)}
 	resource, known := kube.AutoscalerResource(change.Kind)
 	if !known {
-		return one, errors.New("it is no autoscaler")
+		return one, errors.New("it is not an autoscaler")
 	}
 	one.in = objects.StoreOf(c, resource, namespace)
 	o, err := one.in.Read(ctx, change.Name)
@@ -54,7 +54,7 @@ func prepareAutoscaler(ctx context.Context, c *kubernetes.Client, namespace stri
 		return one, err
 	}
 	if by := kubernetes.ManagedBy(&o); by != "" {
-		return one, fmt.Errorf("%s manages it and would revert that; write the values where it takes them from: plimsoll report -o kustomize", by)
+		return one, fmt.Errorf("%s manages it and would revert that; write the values to its source in Git: plimsoll report -o kustomize", by)
 	}
 	var patch struct{ Spec map[string]any }
 	if err := yaml.Unmarshal([]byte(change.Patch), &patch); err != nil {

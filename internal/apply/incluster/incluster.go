@@ -55,7 +55,7 @@ func Apply(ctx context.Context, c Config, path string) error {
 	result.Target.Namespace = cmp.Or(result.Target.Namespace, client.Namespace)
 	a, report, t := applying{Config: c, client: client, path: path, result: result}, result.Report, result.Target
 	err = workloadChange{client: client, target: t, settings: result.Settings, goal: report.Goal, replicas: report.Replicas(), patience: c.Patience, say: c.Say,
-		agree: a.agree}.write(ctx)
+		agree: a.agree, unfollowed: &a.unfollowed}.write(ctx)
 	if err == nil && a.undo == nil && len(report.Result.Result.Autoscalers) > 0 { // the workload has its values, its autoscalers may not
 		err = a.agree(ctx, t, report.Goal.Before, nil)
 	}
@@ -67,7 +67,7 @@ func Apply(ctx context.Context, c Config, path string) error {
 	case err != nil:
 		return err
 	case undo == "":
-		c.Say(fmt.Sprintf("%s has these requests and limits already", t))
+		c.Say(fmt.Sprintf("%s already has these requests and limits", t))
 	default:
 		c.Say(a.outcome().Text(nil))
 	}
@@ -83,6 +83,8 @@ type applying struct {
 	// autoscalers were changed, and the commands of undo take everything back; nil: nothing was agreed to.
 	autoscalers autoscalers
 	undo        []string
+	// unfollowed: nobody has seen whether the new Pods become Ready.
+	unfollowed bool
 }
 
 // outcome is the result of a change that stays.
@@ -93,7 +95,7 @@ func (a *applying) outcome() document.Document {
 			{Command: "plimsoll apply " + shell.Word(a.path) + " --to CHECKOUT", Text: "writes them to Git, or the next deploy reverts them"},
 			{Command: "plimsoll verify " + a.result.Target.String() + a.client.Context.Flags(a.result.Target.Namespace) + " --prometheus-url URL",
 				Text: "says tomorrow whether they hold in production"}}}
-	if a.Patience == 0 {
+	if a.Patience == 0 || a.unfollowed {
 		d.Verdict += ", but its rollout was not followed"
 	}
 	for _, command := range a.undo[1:] {

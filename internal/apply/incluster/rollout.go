@@ -36,6 +36,7 @@ func (r *rollout) follow(ctx context.Context, send func() error) error {
 	}
 	if held := kubernetes.Untunable(r.before.Unstructured); unread != nil || len(held) > 0 {
 		r.say(fmt.Sprintf("the rollout of %s is not followed: %s", r.target, cmp.Or(strings.Join(held, "; "), fmt.Sprint(unread))))
+		*r.unfollowed = true
 		return nil
 	}
 	r.old = map[string]bool{}

@@ -38,6 +38,8 @@ type workloadChange struct {
 	agree    func(ctx context.Context, t kube.Target, now trial.Settings, changes []string) error
 	patience time.Duration
 	say      func(string)
+	// unfollowed is set if the rollout can't be followed.
+	unfollowed *bool
 }
 
 func replicasPath() objects.Path { return objects.Path{"spec", "replicas"} }
@@ -81,7 +83,7 @@ func (w workloadChange) writeToRef(ctx context.Context, kind, name string) error
 	if w.replicas > 0 {
 		return fmt.Errorf("%s takes its Pod template from %s (spec.workloadRef), and the result has replicas too; write both yourself: plimsoll report", t, holder)
 	}
-	w.target, w.patience = holder, 0
+	w.target, w.patience, *w.unfollowed = holder, 0, true
 	return w.write(ctx)
 }
 
@@ -92,7 +94,7 @@ func (w workloadChange) patch(ctx context.Context, o objects.Object) error {
 		return errors.Join(err, fmt.Errorf("a run that ended early left %s changed; first: plimsoll restore %s%s", t, t, w.client.Context.Flags(t.Namespace)))
 	}
 	if by := kubernetes.ManagedBy(&o); by != "" {
-		return fmt.Errorf("%s manages %s and would revert this; write the values where it takes them from: plimsoll report -o kustomize, helm-values or patch", by, t)
+		return fmt.Errorf("%s manages %s and would revert this; write the values to its source in Git: plimsoll report -o kustomize, helm-values or patch", by, t)
 	}
 	e := objects.NewEdit(o.Object)
 	changes, err := applied(o, e, w.settings, w.goal)
