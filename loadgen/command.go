@@ -138,7 +138,7 @@ func newCommand(plan Plan) (external.Command, error) {
 		return external.Command{}, err
 	}
 	if _, steady := plan.Scenario.SteadyRate(); !steady {
-		return external.Command{}, fmt.Errorf("the rate of scenario %q changes, and a command is handed one rate", plan.Scenario.Name)
+		return external.Command{}, fmt.Errorf("the rate of scenario %q changes, and a command gets a single rate", plan.Scenario.Name)
 	}
 	rate, copies := commandRate(plan), max(plan.Of, 1)
 	c := external.Command{Words: t.Command, Directory: t.Directory, Grace: interruptedGrace, Env: []string{
@@ -180,7 +180,7 @@ func commandURL(plan Plan) (*url.URL, error) {
 	case len(plan.Addresses) == 1:
 		u.Host = plan.Addresses[0]
 	case u.Host == "":
-		return nil, fmt.Errorf("there are %d replicas, and a command is handed one URL: give traffic.url, that of their Service", len(plan.Addresses))
+		return nil, fmt.Errorf("there are %d replicas, and a command gets a single URL: set traffic.url to their Service", len(plan.Addresses))
 	}
 	return u, nil
 }
@@ -331,7 +331,7 @@ func (h *hitRows) result(ctx context.Context, end external.End, before processCo
 	result := summarize(h.plan, []*recorder{r}, ran)
 	h.failures.addTo(&result)
 	result.Command = filepath.Base(h.plan.Traffic.Command[0])
-	result.Notes = []string{result.Command + " measures a hit from its actual start, so a stall of the service may hide"}
+	result.Notes = []string{result.Command + " measures a request from its actual start, so a stall of the service may hide"}
 	if ran.complete {
 		h.doubt(&result, end)
 	}
@@ -350,7 +350,7 @@ func (h *hitRows) doubt(r *Result, end external.End) {
 	case end.Unknown != nil:
 		invalid("wrote rows that can't be read: %s", h.failures.secrets().Foreign(end.Unknown.Error()))
 	case h.began.IsZero():
-		invalid("wrote no hit to the file that ${HITS} names, and ended%s", said(end, h.failures.secrets()))
+		invalid("wrote no request to the file that ${HITS} names, and ended%s", said(end, h.failures.secrets()))
 	case end.Ended.Sub(h.began) < planned-commandMayLack:
 		invalid("ended after %s of %s%s", units.Time(end.Ended.Sub(h.began)), units.Time(planned), said(end, h.failures.secrets()))
 	}
@@ -361,7 +361,7 @@ func (h *hitRows) doubt(r *Result, end external.End) {
 
 func (h *hitRows) compareRates(r *Result) {
 	rate := commandRate(h.plan)
-	text := fmt.Sprintf("%s sent %s hits/s, and %s were planned", r.Command, formatRate(r.Achieved), formatRate(rate))
+	text := fmt.Sprintf("%s sent %s requests/s, and %s were planned", r.Command, formatRate(r.Achieved), formatRate(rate))
 	if h.reader.Repeated > 0 {
 		text += fmt.Sprintf("; %s rows were left out because they repeat others exactly", formatCount(h.reader.Repeated))
 	}

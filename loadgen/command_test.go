@@ -85,7 +85,7 @@ func TestCommandRowsNeverBendTheFigures(t *testing.T) {
 			p99, _ := r.Response.Quantile(0.99)
 			if r.Hits != 800 || r.Outcomes[OK] != 800 || r.Offered != 100 || len(r.Invalid) > 0 || r.TooLittle != "" ||
 				p50.Time.Round(time.Millisecond) != 10*time.Millisecond || p99.Time.Round(time.Millisecond) != 50*time.Millisecond {
-				t.Errorf("%d hits, %v, %.1f/s, p50 %v, p99 %v, invalid %q, %q; want 800 at 100/s, p50 10ms, p99 50ms",
+				t.Errorf("%d requests, %v, %.1f/s, p50 %v, p99 %v, invalid %q, %q; want 800 at 100/s, p50 10ms, p99 50ms",
 					r.Hits, r.Outcomes, r.Offered, p50.Time, p99.Time, r.Invalid, r.TooLittle)
 			}
 			if len(r.Notes) != 1 || !strings.Contains(r.Notes[0], "a stall of the service may hide") {
@@ -106,17 +106,17 @@ func TestCommandThatDoesNotLoadAsPlanned(t *testing.T) {
 		}
 		double = append(double, strings.Replace(double[i], "work", "other", 1))
 	}
-	if r := runRows(t, half); !strings.Contains(r.TooLittle, "50.0 hits/s, and 100.0 were planned") || len(r.Invalid) > 0 {
+	if r := runRows(t, half); !strings.Contains(r.TooLittle, "50.0 requests/s, and 100.0 were planned") || len(r.Invalid) > 0 {
 		t.Errorf("half the rate: %q, %q", r.TooLittle, r.Invalid)
 	}
-	if r := runRows(t, double); !strings.Contains(strings.Join(r.Invalid, ""), "200.0 hits/s, and 100.0 were planned") {
+	if r := runRows(t, double); !strings.Contains(strings.Join(r.Invalid, ""), "200.0 requests/s, and 100.0 were planned") {
 		t.Errorf("double the rate: %q, %q", r.TooLittle, r.Invalid)
 	}
 	if r := runRows(t, append(rowsOf(), "1,2")); !strings.Contains(strings.Join(r.Invalid, ""), "sh wrote rows that can't be read, 1 in all; the first: line 1002: 2 values for 4 columns") {
 		t.Errorf("a broken row: %q", r.Invalid)
 	}
 	for script, want := range map[string]string{
-		`echo no such plan; exit 3`:                          "sh wrote no hit to the file that ${HITS} names, and ended with exit status 3; it printed: no such plan",
+		`echo no such plan; exit 3`:                          "sh wrote no request to the file that ${HITS} names, and ended with exit status 3; it printed: no such plan",
 		`echo hello >"$HITS"`:                                "sh wrote rows that can't be read: the first line",
 		`{ head -n 1 "$ROWS"; date +%s.%N,0,1,a; } >"$HITS"`: "of 10 s",
 	} {
@@ -186,12 +186,12 @@ func TestCopiesOfACommand(t *testing.T) {
 		t.Fatalf("%v, invalid %q, %q, notes %q", err, r.Invalid, r.TooLittle, r.Notes)
 	}
 	if r.Hits != 800 || r.Offered != 100 || len(r.Kinds) != 1 || r.Kinds[0].Outcomes[OK] != 800 || sent != 1000 || !r.Started.Equal(began) || began.IsZero() {
-		t.Errorf("%d hits, %.1f/s, kinds %v, %d with the warm-up, started %v, told %v", r.Hits, r.Offered, r.Kinds, sent, r.Started, began)
+		t.Errorf("%d requests, %.1f/s, kinds %v, %d with the warm-up, started %v, told %v", r.Hits, r.Offered, r.Kinds, sent, r.Started, began)
 	}
 	plan.OnSecond = nil
 	plan.Traffic.Env = []scenarios.Variable{{Name: "BROKEN", Value: scenarios.NewSecret("2")}}
 	r, err = RunTogether(t.Context(), plan, all, 0)
-	if err != nil || len(r.Invalid) != 1 || !strings.HasPrefix(r.Invalid[0], "load generator 2 of 3: sh wrote no hit") || r.Complete {
+	if err != nil || len(r.Invalid) != 1 || !strings.HasPrefix(r.Invalid[0], "load generator 2 of 3: sh wrote no request") || r.Complete {
 		t.Errorf("a copy that fails: %v, invalid %q, complete %v", err, r.Invalid, r.Complete)
 	}
 }

@@ -96,7 +96,7 @@ func TestNamesAreLookedUpAgain(t *testing.T) {
 				want = "10.0.0.2:80"
 			}
 			if got.String() != want {
-				t.Errorf("hit %d went to %v, want %s", hit.number, got, want)
+				t.Errorf("request %d went to %v, want %s", hit.number, got, want)
 			}
 			return outcomeOK, err
 		})
@@ -280,7 +280,7 @@ func TestLargeBodiesOverTLS(t *testing.T) {
 	connections := 0
 	clients.Range(func(any, any) bool { connections++; return true })
 	if connections != 3 {
-		t.Errorf("%d hits on %d connections, want 3", r.Hits, connections)
+		t.Errorf("%d requests on %d connections, want 3", r.Hits, connections)
 	}
 }
 
@@ -324,12 +324,12 @@ func TestOneFamilyAnswers(t *testing.T) {
 	e := endpointOf(t, n, "localhost:"+port)
 	want := "[127.0.0.1:" + port + " 127.0.0.2:" + port + "]"
 	if got := fmt.Sprint(e.addresses.Load().addresses); got != want {
-		t.Errorf("hits go to %s, want %s", got, want)
+		t.Errorf("requests go to %s, want %s", got, want)
 	}
 	listener.Close() // a server that is too busy to accept keeps its family
 	e.resolve(t.Context())
 	if got := fmt.Sprint(e.addresses.Load().addresses); got != want {
-		t.Errorf("after a second look hits go to %s, want %s", got, want)
+		t.Errorf("after a second look requests go to %s, want %s", got, want)
 	}
 }
 

@@ -432,12 +432,12 @@ func writeInterval(log *hdrhistogram.HistogramLogWriter, tag string, begin, end 
 		return nil
 	}
 	if n := d.Overflow(); n > 0 {
-		if err := log.OutputComment(fmt.Sprintf("[%s: %d hits over 1 h are left out]", tag, n)); err != nil {
+		if err := log.OutputComment(fmt.Sprintf("[%s: %d requests over 1 h are left out]", tag, n)); err != nil {
 			return err
 		}
 	}
 	if n := d.Censored(); n > 0 {
-		if err := log.OutputComment(fmt.Sprintf("[%s: %d hits took at least as long as counted]", tag, n)); err != nil {
+		if err := log.OutputComment(fmt.Sprintf("[%s: %d requests took at least as long as counted]", tag, n)); err != nil {
 			return err
 		}
 	}

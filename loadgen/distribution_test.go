@@ -70,7 +70,7 @@ func TestQuantileWorkedValues(t *testing.T) {
 		{"unfinished p97", unfinished, 0.97, time.Millisecond, false},
 		{"unfinished p99", unfinished, 0.99, time.Millisecond, true},
 		{"all censored", many(3, sample{time.Second, true}), 0.5, time.Second, true},
-		{"one hit, p0", many(1, sample{time.Second, false}), 0, time.Second, false},
+		{"one request, p0", many(1, sample{time.Second, false}), 0, time.Second, false},
 	} {
 		got, ok := distributionOf(fineDigits, tt.samples...).Quantile(tt.q)
 		if !ok || math.Abs(float64(got.Time-tt.want)) > float64(tt.want)/1000 || got.AtLeast != tt.atLeast {
@@ -81,7 +81,7 @@ func TestQuantileWorkedValues(t *testing.T) {
 		}
 	}
 	if q, ok := (Distribution{}).Quantile(0.5); ok {
-		t.Errorf("no hit has median %v", q)
+		t.Errorf("no request has median %v", q)
 	}
 }
 
@@ -124,7 +124,7 @@ func TestDistributionsMerge(t *testing.T) {
 		t.Errorf("merged %v, want %v", got, want)
 	}
 	if a.Count() != 51 {
-		t.Errorf("merging changed what was merged: %d hits", a.Count())
+		t.Errorf("merging changed what was merged: %d requests", a.Count())
 	}
 	if err := sum.Merge(distributionOf(coarseDigits, sample{1, false})); err == nil {
 		t.Error("distributions of different precision were merged")
@@ -229,8 +229,8 @@ func TestHDRLogIsReadBackByTheLibrary(t *testing.T) {
 	if err := WriteHDRLog(&out, result); err != nil {
 		t.Fatal(err)
 	}
-	if !strings.Contains(out.String(), "#[response: 1 hits took at least as long as counted]") {
-		t.Errorf("nothing says that a hit is censored:\n%s", out.String())
+	if !strings.Contains(out.String(), "#[response: 1 requests took at least as long as counted]") {
+		t.Errorf("nothing says that a request is censored:\n%s", out.String())
 	}
 	read := map[string]*hdrhistogram.Histogram{}
 	for log := hdrhistogram.NewHistogramLogReader(&out); ; {

@@ -51,11 +51,11 @@ func TestLoopAllocatesNothing(t *testing.T) {
 	short, few := measure(50 * time.Millisecond)
 	long, many := measure(500 * time.Millisecond)
 	if many < few+1000 {
-		tier.SkipBusy(t, fmt.Sprintf("%d hits", many))
+		tier.SkipBusy(t, fmt.Sprintf("%d requests", many))
 	}
 	// 200: for the runtime and the figures of each second, which take more in a longer time.
 	if more := float64(long) - float64(short); more > 200+0.01*float64(many-few) {
-		t.Errorf("%v more allocations for %d more hits, want none", more, many-few)
+		t.Errorf("%v more allocations for %d more requests, want none", more, many-few)
 	}
 }
 
@@ -143,7 +143,7 @@ func TestConnectionsAreOpenedFirst(t *testing.T) {
 	before := connections.Load()
 	wantAll(t, plan, OK, "")
 	if n := connections.Load() - before; n < 30 {
-		t.Errorf("%d connections for 2 hits, want 30", n)
+		t.Errorf("%d connections for 2 requests, want 30", n)
 	}
 }
 
@@ -166,17 +166,17 @@ func TestLoopsOnEveryCore(t *testing.T) {
 	}
 	result, err := Run(t.Context(), plan)
 	if err != nil || result.Hits != 5000 || sumOf(result.Outcomes) != 5000 {
-		t.Fatalf("%d hits, %v: %v", result.Hits, result.Outcomes, err)
+		t.Fatalf("%d requests, %v: %v", result.Hits, result.Outcomes, err)
 	}
 	sent := int64(0)
 	for n := range seen {
 		times := int64(seen[n].Load())
 		if sent += times; times > 1 {
-			t.Errorf("hit %d was sent %d times", n, times)
+			t.Errorf("request %d was sent %d times", n, times)
 		}
 	}
 	if unsent := result.Outcomes[Late] + result.Outcomes[Dropped]; sent < 5000-unsent-result.Outcomes[Unfinished]-result.Outcomes[Timeout] {
-		t.Errorf("%d hits arrived; outcomes %v", sent, result.Outcomes)
+		t.Errorf("%d requests arrived; outcomes %v", sent, result.Outcomes)
 	}
 }
 
@@ -204,7 +204,7 @@ func TestLoopsFor(t *testing.T) {
 	secure := planFor("https://127.0.0.1", hitsPerLoop, time.Second)
 	secure.Addresses = make([]string, 1)
 	if got := loopsFor(secure); got != min(2, cores) {
-		t.Errorf("%d loops for %d hits/s over TLS", got, hitsPerLoop)
+		t.Errorf("%d loops for %d requests/s over TLS", got, hitsPerLoop)
 	}
 	decoded := planFor("http://127.0.0.1", 2*decodedHitsPerLoop, time.Second)
 	decoded.Addresses, decoded.Traffic.Protocol, decoded.Traffic.Hits[0].BodyContains = make([]string, 1), scenarios.HTTP2, "ok"

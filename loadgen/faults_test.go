@@ -214,7 +214,7 @@ func wantAll(t *testing.T, plan Plan, want Outcome, says string) Result {
 	}
 	late := result.Outcomes[Late]
 	if result.Hits == 0 || result.Outcomes[want]+late != result.Hits || late == result.Hits {
-		t.Errorf("outcomes %v of %d hits, want all %s; errors: %v", result.Outcomes, result.Hits, want, result.Errors)
+		t.Errorf("outcomes %v of %d requests, want all %s; errors: %v", result.Outcomes, result.Hits, want, result.Errors)
 	}
 	if says != "" && !strings.Contains(result.Errors[want], says) {
 		t.Errorf("error %q, want it to say %q", result.Errors[want], says)
@@ -259,10 +259,10 @@ func TestDeadReplicaStallsNobody(t *testing.T) {
 			t.Fatal(err)
 		}
 		if result.ReplicaOK[0] != 0 || result.ReplicaOK[1]+result.Outcomes[Late] < 100 {
-			t.Errorf("ok hits by replica %v, want none and 100; outcomes %v", result.ReplicaOK, result.Outcomes)
+			t.Errorf("ok requests by replica %v, want none and 100; outcomes %v", result.ReplicaOK, result.Outcomes)
 		}
 		if result.Outcomes[Unfinished] < 38 || result.Outcomes[Unfinished] > 40 {
-			t.Errorf("outcomes %v, want up to 40 hits unfinished, all that are allowed in flight", result.Outcomes)
+			t.Errorf("outcomes %v, want up to 40 requests unfinished, all that are allowed in flight", result.Outcomes)
 		}
 	})
 }

@@ -64,7 +64,7 @@ func TestRunSeesAFrozenServer(t *testing.T) {
 	defer frozen.mu.Unlock()
 	late := result.Outcomes[Late] // on a busy machine
 	if result.Hits != 1000 || result.Outcomes[OK]+late != 1000 || int64(len(frozen.answered)) != 1000-late {
-		t.Fatalf("%d hits, %v, %v; the server answered %d", result.Hits, result.Outcomes, result.Errors, len(frozen.answered))
+		t.Fatalf("%d requests, %v, %v; the server answered %d", result.Hits, result.Outcomes, result.Errors, len(frozen.answered))
 	}
 	var truth []sample
 	for number, at := range frozen.answered {

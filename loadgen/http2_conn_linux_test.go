@@ -181,7 +181,7 @@ func TestHTTP2HitAllocatesNothing(t *testing.T) {
 				hitOver(c, s, frames.Bytes())
 			}
 			if n := testing.AllocsPerRun(1000, func() { s.values.number++; hitOver(c, s, frames.Bytes()) }); n != 0 || found != 1003 {
-				t.Errorf("%s, %s: %v allocations for a hit, %d hits ok", name, path, n, found)
+				t.Errorf("%s, %s: %v allocations for a request, %d requests ok", name, path, n, found)
 			}
 		}
 	}
@@ -287,11 +287,11 @@ func TestEveryHitCountsOnce(t *testing.T) {
 			mu.Lock()
 			defer mu.Unlock()
 			if err != nil || sumOf(r.Outcomes) != r.Hits || last.InFlight != 0 || r.Outcomes[OK] > answered || r.Outcomes[Unfinished]+r.Outcomes[Protocol] > 0 {
-				t.Errorf("outcomes %v of %d hits, %d answered, %d left in flight; %v, %v", r.Outcomes, r.Hits, answered, last.InFlight, r.Errors, err)
+				t.Errorf("outcomes %v of %d requests, %d answered, %d left in flight; %v, %v", r.Outcomes, r.Hits, answered, last.InFlight, r.Errors, err)
 			}
 			for path, times := range processed {
 				if times > 1 {
-					t.Errorf("hit %s was processed %d times", path, times)
+					t.Errorf("request %s was processed %d times", path, times)
 				}
 			}
 			t.Log(r.Outcomes)

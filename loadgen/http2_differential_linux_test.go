@@ -51,7 +51,7 @@ func wantAlike(t *testing.T, plan Plan, want Outcome) (sent int64) {
 			}
 		}
 		if sent += r.Hits - r.Outcomes[Late]; r.Outcomes[want]+r.Outcomes[Late] != r.Hits {
-			t.Errorf("%s: outcomes %v of %d hits, want all %s; errors: %v", name, r.Outcomes, r.Hits, want, r.Errors)
+			t.Errorf("%s: outcomes %v of %d requests, want all %s; errors: %v", name, r.Outcomes, r.Hits, want, r.Errors)
 		}
 		told[i] = fmt.Sprint(slices.Sorted(maps.Keys(r.Kinds[0].Statuses)), r.Kinds[0].Unexpected)
 	}
@@ -163,7 +163,7 @@ var scriptedReplies = map[string]struct {
 		s.WriteWindowUpdate(s.id, 1)
 		s.ok().data(true, "needle")
 	}, OK},
-	"last hit of a connection": {func(s *script) { s.WriteGoAway(1, http2.ErrCodeNo, nil); s.ok().data(true, "needle") }, OK},
+	"last request of a connection": {func(s *script) { s.WriteGoAway(1, http2.ErrCodeNo, nil); s.ok().data(true, "needle") }, OK},
 	"always refused":           {func(s *script) { s.WriteRSTStream(s.id, http2.ErrCodeRefusedStream) }, Reset},
 	"always gone away":         {func(s *script) { s.WriteGoAway(0, http2.ErrCodeNo, nil) }, Reset},
 	"reset in the body":        {func(s *script) { s.ok().data(false, "needle").WriteRSTStream(s.id, http2.ErrCodeInternal) }, Reset},
@@ -240,7 +240,7 @@ func TestRefusedStreamsAlike(t *testing.T) {
 		s.ok().data(true, "")
 	}))
 	if sent := wantAlike(t, together(shortPlan(url, scenarios.Hit{Method: "POST", Body: scenarios.NewSecret("{{.hit}}")}), 1, 1), OK); processed.Load() != sent {
-		t.Errorf("%d hits were processed %d times", sent, processed.Load())
+		t.Errorf("%d requests were processed %d times", sent, processed.Load())
 	}
 }
 
@@ -334,7 +334,7 @@ func TestRequestsAlike(t *testing.T) {
 		}
 	}
 	if sent != 0 {
-		t.Errorf("%d hits more were sent than came", sent)
+		t.Errorf("%d requests more were sent than came", sent)
 	}
 }
 
@@ -373,7 +373,7 @@ func TestGRPCServerAlike(t *testing.T) {
 				plan.Traffic.Hits[0].Body, plan.Traffic.Hits[0].BodyContains = scenarios.NewSecret(`{"service": "`+test.service+test.body+`"}`), "SERVING"
 				plan.Scenario.Stages[0].For = 50 * time.Millisecond
 				if sent := wantAlike(t, together(plan, 2, test.streams), test.want); calls.Load() != sent && name != "too large" {
-					t.Errorf("%d hits made %d calls", sent, calls.Load())
+					t.Errorf("%d requests made %d calls", sent, calls.Load())
 				}
 			})
 		}
@@ -407,7 +407,7 @@ func TestLimitOnStreams(t *testing.T) {
 		return handle(ctx, request)
 	}))
 	if r := wantAll(t, together(grpcPlan("http://"+address, "a"), 1, hits), OK, ""); r.Hits != arrived.Load() {
-		t.Errorf("%d hits made %d calls", r.Hits, arrived.Load())
+		t.Errorf("%d requests made %d calls", r.Hits, arrived.Load())
 	}
 }
 
@@ -415,7 +415,7 @@ func TestClosedLoopKeepsToItsStreams(t *testing.T) {
 	checkLeaks(t)
 	url, connections := h2cServer(t, func(http.ResponseWriter, *http.Request) {})
 	if r := wantAll(t, together(http2Plan(url), 3, 5), OK, ""); connections.Load() != 3 || r.MaxInFlight != 15 {
-		t.Errorf("%d connections, at most %d hits in flight; want 3 and 15", connections.Load(), r.MaxInFlight)
+		t.Errorf("%d connections, at most %d requests in flight; want 3 and 15", connections.Load(), r.MaxInFlight)
 	}
 }
 

@@ -73,7 +73,7 @@ func TestHTTP2HitsPerConnection(t *testing.T) {
 	plan.Traffic.HitsPerConnection = 5
 	hits := wantAll(t, plan, OK, "").Outcomes[OK]
 	if n := connections.Load(); n != (hits+4)/5 {
-		t.Errorf("%d connections for %d hits, 5 on each", n, hits)
+		t.Errorf("%d connections for %d requests, 5 on each", n, hits)
 	}
 }
 

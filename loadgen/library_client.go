@@ -213,7 +213,7 @@ func (c *libraryClient) close() {
 
 var _ client = (*libraryClient)(nil)
 
-var errGoneAway = errors.New("the server did not take the hit, and sent a graceful shutdown GOAWAY")
+var errGoneAway = errors.New("the server did not take the request, and sent a graceful shutdown GOAWAY")
 
 func unprocessed(err error) bool {
 	var stream http2.StreamError

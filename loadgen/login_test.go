@@ -81,7 +81,7 @@ func TestLogin(t *testing.T) {
 			t.Fatal(err)
 		}
 		if r.Outcomes[OK]+r.Outcomes[Late] != r.Hits || r.Outcomes[OK] == 0 {
-			t.Errorf("%v of %d hits, %v", r.Outcomes, r.Hits, r.Errors)
+			t.Errorf("%v of %d requests, %v", r.Outcomes, r.Hits, r.Errors)
 		}
 		if n := len(d.issued); n < 8 || n > 12 { // each user twice a second
 			t.Errorf("%d log-ins of two users in 2.5 s, with tokens for 1 s", n)

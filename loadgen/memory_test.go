@@ -126,7 +126,7 @@ func TestMemoryIsFlatHoweverLongTheRun(t *testing.T) {
 	var before, after runtime.MemStats
 	result := replay(t, time.Hour, func() { runtime.ReadMemStats(&before) }, func() { runtime.ReadMemStats(&after) })
 	if result.Hits != 3_600_000 || len(result.Invalid) > 0 {
-		t.Fatalf("%d hits, invalid %v", result.Hits, result.Invalid)
+		t.Fatalf("%d requests, invalid %v", result.Hits, result.Invalid)
 	}
 	// Half an hour, 1.8 million hits: two quantiles for each of 1,800 seconds, and what the runtime needs.
 	if grown := after.TotalAlloc - before.TotalAlloc; grown > 1<<20 {

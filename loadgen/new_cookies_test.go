@@ -40,11 +40,11 @@ func TestNewCookiesAreCounted(t *testing.T) {
 			w.Header()["Set-Cookie"] = []string{"broken", fmt.Sprintf("JSESSIONID=planted%d; Path=/; HttpOnly", n.Add(1)), "lang=en"}
 		}), OK, "")
 		if r.Hits < 3 {
-			t.Skipf("the machine is too busy: %d hits", r.Hits)
+			t.Skipf("the machine is too busy: %d requests", r.Hits)
 		}
 		// The first value might be the only one. That of lang is new again when another has taken its slot.
 		if c := r.NewCookies; c == nil || *c != (NewCookies{Replies: r.Hits - 1, Cookie: "JSESSIONID"}) {
-			t.Errorf("%+v of %d hits", c, r.Hits)
+			t.Errorf("%+v of %d requests", c, r.Hits)
 		}
 		var text strings.Builder
 		if err := WriteText(&text, r); err != nil || !strings.Contains(text.String(), "set a new cookie JSESSIONID") || strings.Contains(text.String(), "planted") {
@@ -78,7 +78,7 @@ func TestNewCookiesOfTheWarmUpAreLeftOut(t *testing.T) {
 	}), 1, 300*time.Millisecond)
 	plan.Closed, plan.Connections, plan.Scenario.Warmup = true, 1, 100*time.Millisecond
 	if r := wantAll(t, plan, OK, ""); r.NewCookies != nil && r.NewCookies.Replies > r.Hits {
-		t.Errorf("%+v of %d hits", r.NewCookies, r.Hits)
+		t.Errorf("%+v of %d requests", r.NewCookies, r.Hits)
 	}
 }
 

@@ -194,11 +194,11 @@ func (s *single) send(ctx context.Context, kind *hitKind, v values) (a Answer, r
 func parseHit(rendered []byte) (*http.Request, []byte, error) {
 	r, err := http.ReadRequest(bufio.NewReader(bytes.NewReader(rendered)))
 	if err != nil {
-		return nil, nil, fmt.Errorf("reading the hit: %w", err)
+		return nil, nil, fmt.Errorf("reading the request: %w", err)
 	}
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
-		return nil, nil, fmt.Errorf("reading the hit: %w", err)
+		return nil, nil, fmt.Errorf("reading the request: %w", err)
 	}
 	return r, body, nil
 }

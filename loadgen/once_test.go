@@ -61,7 +61,7 @@ func TestOnce(t *testing.T) {
 				t.Errorf("%q, expected %v; want %q, %v", a, a.Expected, c.says, c.expected)
 			}
 			if n := hits.Load(); !c.follow && n != 1 && !(c.expected && c.hit.Method == "POST" && n == 2) {
-				t.Errorf("%s: %d hits", c.says, n)
+				t.Errorf("%s: %d requests", c.says, n)
 			}
 		}
 	}

@@ -76,10 +76,10 @@ func TestResponseOfAFrozenServerIsTheAnalyticOne(t *testing.T) {
 		}
 	}
 	if p50, _ := result.Lag.Quantile(0.99); p50.Time > time.Microsecond {
-		t.Errorf("lag p99 %v of hits that were all sent in time", p50.Time)
+		t.Errorf("lag p99 %v of requests that were all sent in time", p50.Time)
 	}
 	if result.Hits != 10_000 || result.Outcomes[OK] != 10_000 || len(result.Invalid) > 0 {
-		t.Errorf("%d hits, %v, invalid %v", result.Hits, result.Outcomes, result.Invalid)
+		t.Errorf("%d requests, %v, invalid %v", result.Hits, result.Outcomes, result.Invalid)
 	}
 }
 
@@ -136,7 +136,7 @@ func TestWarmupIsCountedBySecondOnly(t *testing.T) {
 	forwardSeconds([]*recorder{r}, func(s Second) { seconds = append(seconds, s) })
 	result := summarize(plan, []*recorder{r}, runStats{ended: 4 * time.Second, complete: true})
 	if result.Hits != 20 || result.Response.Count() != 20 || result.Window != 2*time.Second || result.Throughput != 10 {
-		t.Errorf("%d hits, %d response times, window %v, throughput %v", result.Hits, result.Response.Count(), result.Window, result.Throughput)
+		t.Errorf("%d requests, %d response times, window %v, throughput %v", result.Hits, result.Response.Count(), result.Window, result.Throughput)
 	}
 	if len(seconds) != 4 {
 		t.Fatalf("%d seconds", len(seconds))
@@ -211,13 +211,13 @@ func TestLagLeavesOutWhatTheServerCaused(t *testing.T) {
 	}
 	result := summarize(plan, []*recorder{r}, runStats{ended: 4 * time.Second, complete: true})
 	if result.Lag.Count() != 2 {
-		t.Errorf("lag of %d hits, want of the slow and the late one", result.Lag.Count())
+		t.Errorf("lag of %d requests, want of the slow and the late one", result.Lag.Count())
 	}
 	if most, _ := result.Lag.Quantile(1); most.Time < 20*time.Millisecond || most.Time > 21*time.Millisecond {
 		t.Errorf("largest lag %v, want 20 ms", most.Time)
 	}
 	if result.Response.Count() != 2 {
-		t.Errorf("response of %d hits, want of all but the late one, of which the service never knew", result.Response.Count())
+		t.Errorf("response of %d requests, want of all but the late one, of which the service never knew", result.Response.Count())
 	}
 	if result.Achieved != 0.25 || result.Outcomes[Dropped] != 1 || result.Outcomes[Late] != 1 {
 		t.Errorf("achieved %v/s, %v", result.Achieved, result.Outcomes)
@@ -237,7 +237,7 @@ func TestRecordingAllocatesNothing(t *testing.T) {
 		at += 10 * time.Millisecond
 		k++
 	}); n != 0 {
-		t.Errorf("%v allocations a hit", n)
+		t.Errorf("%v allocations a request", n)
 	}
 	r.finish(at)
 	<-finished
@@ -372,6 +372,6 @@ func TestSecondsAddUpWhileLoopsRun(t *testing.T) {
 		sum += r.outcomes[outcomeOK].total()
 	}
 	if ok != sum || sum == 0 {
-		t.Errorf("seconds hold %d hits, the recorders %d", ok, sum)
+		t.Errorf("seconds hold %d requests, the recorders %d", ok, sum)
 	}
 }

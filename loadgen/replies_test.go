@@ -45,7 +45,7 @@ func TestRepliesAreCounted(t *testing.T) {
 		}{{200, ""}, {300, "300 to /login?for=(secret)"}, {401, "401 no access for (secret) " + strings.Repeat("x", 171)}} {
 			k := r.Kinds[i]
 			if n := sumOf(k.Outcomes) - k.Outcomes[Late]; len(k.Statuses) != 1 || k.Statuses[want.status] != n || n == 0 {
-				t.Errorf("%s: %d hits, replies %v, want all %d", k.Name, n, k.Statuses, want.status)
+				t.Errorf("%s: %d requests, replies %v, want all %d", k.Name, n, k.Statuses, want.status)
 			}
 			if got := k.Unexpected; (got == nil) != (want.reply == "") || got != nil && got.String() != want.reply {
 				t.Errorf("%s: first unexpected reply %q, want %q", k.Name, got, want.reply)

@@ -310,11 +310,11 @@ func invalidReasons(plan Plan, r Result) []string {
 	var all []string
 	add := func(format string, args ...any) { all = append(all, fmt.Sprintf(format, args...)) }
 	if lag, ok := r.Lag.Quantile(0.99); ok && lag.Time > maxLag(plan.TightestSLO) {
-		add("hits were sent late: lag p99 %s is above %s%s",
+		add("requests were sent late: lag p99 %s is above %s%s",
 			units.Time(lag.Time), units.Time(maxLag(plan.TightestSLO)), waitedForCPU(r.Generator))
 	}
 	if n := r.Outcomes[Late]; float64(n) > maxLateRatio*float64(r.Hits) {
-		add("%s of %s hits were not sent because the generator was too late for them%s",
+		add("%s of %s requests were not sent because the generator was too late for them%s",
 			formatCount(n), formatCount(r.Hits), waitedForCPU(r.Generator))
 	}
 	if g := r.Generator; g.Periods != nil && g.ThrottledPeriods != nil &&
@@ -325,10 +325,10 @@ func invalidReasons(plan Plan, r Result) []string {
 		add("the generator was out of CPU: it used %.2f of %d cores", g.Cores, g.Allowed)
 	}
 	if n := r.Outcomes[Exhausted]; n > 0 {
-		add("%s hits could not be sent: the generator had no ephemeral port or file descriptor left", formatCount(n))
+		add("%s requests could not be sent: the generator had no ephemeral port or file descriptor left", formatCount(n))
 	}
 	if n := sumOf(r.Outcomes); n != r.Hits {
-		add("%s hits were planned but %s have an outcome: the generator lost count", formatCount(r.Hits), formatCount(n))
+		add("%s requests were planned but %s have an outcome: the generator lost count", formatCount(r.Hits), formatCount(n))
 	}
 	return all
 }

@@ -41,10 +41,10 @@ func TestRunOffersEveryHit(t *testing.T) {
 	}
 	late := result.Outcomes[Late] // on a busy machine
 	if got.Load() != 200-late {
-		t.Errorf("the server got %d hits, want 200 but for %d that were late", got.Load(), late)
+		t.Errorf("the server got %d requests, want 200 but for %d that were late", got.Load(), late)
 	}
 	if !result.Complete || result.Hits != 200 || result.Outcomes[OK] != 200-late {
-		t.Errorf("outcomes %v of %d hits, want 200, all ok or late", result.Outcomes, result.Hits)
+		t.Errorf("outcomes %v of %d requests, want 200, all ok or late", result.Outcomes, result.Hits)
 	}
 }
 
@@ -64,7 +64,7 @@ func TestConnectionsAreKept(t *testing.T) {
 		choose(&plan)
 		wantAll(t, plan, OK, "")
 		if n := connections.Load(); n > 5 {
-			t.Errorf("%d connections for 20 hits one after the other", n)
+			t.Errorf("%d connections for 20 requests one after the other", n)
 		}
 	})
 }
@@ -103,7 +103,7 @@ func TestConnectionsAreSpread(t *testing.T) {
 				}
 				for address, n := range hits {
 					if fair := int(all) / len(hits); test.atLeast > 1 && (n < fair/2 || n > 2*fair) {
-						t.Errorf("%s got %d of %d hits, want about %d", address, n, all, fair)
+						t.Errorf("%s got %d of %d requests, want about %d", address, n, all, fair)
 					}
 				}
 			})
@@ -156,7 +156,7 @@ func TestHitsPerConnection(t *testing.T) {
 		choose(&plan)
 		hits := wantAll(t, plan, OK, "").Outcomes[OK]
 		if n := connections.Load(); n < hits/3 || n == hits {
-			t.Errorf("%d connections for %d hits, 3 on each", n, hits)
+			t.Errorf("%d connections for %d requests, 3 on each", n, hits)
 		}
 	})
 }
@@ -169,7 +169,7 @@ func TestConnectionLifetime(t *testing.T) {
 		choose(&plan)
 		hits := wantAll(t, plan, OK, "").Outcomes[OK]
 		if n := connections.Load(); n != hits {
-			t.Errorf("%d connections for %d hits, want one for each", n, hits)
+			t.Errorf("%d connections for %d requests, want one for each", n, hits)
 		}
 	})
 }
@@ -245,7 +245,7 @@ func TestInterrupted(t *testing.T) {
 			t.Fatal(err)
 		}
 		if result.Complete || result.Outcomes[OK] < 10 || result.Outcomes[OK]+result.Outcomes[Late] != result.Hits || result.Window > time.Minute {
-			t.Errorf("complete %v after %v, outcomes %v of %d hits", result.Complete, result.Window, result.Outcomes, result.Hits)
+			t.Errorf("complete %v after %v, outcomes %v of %d requests", result.Complete, result.Window, result.Outcomes, result.Hits)
 		}
 	})
 }
@@ -263,7 +263,7 @@ func TestInterruptedDrain(t *testing.T) {
 			t.Fatal(err)
 		}
 		if result.Complete || result.Outcomes[Unfinished] == 0 || result.Outcomes[Unfinished]+result.Outcomes[Late] != result.Hits {
-			t.Errorf("complete %v, outcomes %v of %d hits", result.Complete, result.Outcomes, result.Hits)
+			t.Errorf("complete %v, outcomes %v of %d requests", result.Complete, result.Outcomes, result.Hits)
 		}
 	})
 }
@@ -279,7 +279,7 @@ func TestClosedLoop(t *testing.T) {
 			t.Fatal(err)
 		}
 		if connections.Load() != 4 || result.Hits < 20 || result.Outcomes[OK] != result.Hits || result.MaxInFlight > 4 {
-			t.Errorf("%d connections, outcomes %v of %d hits, at most %d in flight", connections.Load(), result.Outcomes, result.Hits, result.MaxInFlight)
+			t.Errorf("%d connections, outcomes %v of %d requests, at most %d in flight", connections.Load(), result.Outcomes, result.Hits, result.MaxInFlight)
 		}
 	})
 }
@@ -301,7 +301,7 @@ func TestClosedLoopOfRefusals(t *testing.T) {
 			t.Fatal(err)
 		}
 		if most := int64(openingRate*time.Since(began).Seconds() + openingBurst + 8); result.Hits == 0 || result.Outcomes[Refused] != result.Hits || result.Hits > most {
-			t.Errorf("outcomes %v of %d hits, want at most %d, all refused", result.Outcomes, result.Hits, most)
+			t.Errorf("outcomes %v of %d requests, want at most %d, all refused", result.Outcomes, result.Hits, most)
 		}
 	})
 }

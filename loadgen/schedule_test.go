@@ -50,7 +50,7 @@ func TestScheduleWorkedValues(t *testing.T) {
 		want  planned
 	}{
 		{"constant", shape(constant(100, 10*time.Second)), 1000, 250, planned{2500 * time.Millisecond, 0}},
-		{"first hit", shape(constant(100, 10*time.Second)), 1000, 0, planned{0, 0}},
+		{"first request", shape(constant(100, 10*time.Second)), 1000, 0, planned{0, 0}},
 		// 5·5² = 125
 		{"ramp from 0", shape(ramp(0, 100, 10*time.Second)), 500, 125, planned{5 * time.Second, 0}},
 		// 10·6 + 6²/2 = 78
@@ -66,16 +66,16 @@ func TestScheduleWorkedValues(t *testing.T) {
 			planned{7 * time.Second, 2}},
 		// one period of a sine gives as many hits as its mean; half of it m·p/2 + a·p/π = 50 + 31.8 of 100
 		{"sine", shape(sine(10, 10, 10*time.Second, 10*time.Second)), 100, 0, planned{0, 0}},
-		{"rounding does not add a hit", shape(constant(33.3, 30*time.Second)), 999, 0, planned{0, 0}},
+		{"rounding does not add a request", shape(constant(33.3, 30*time.Second)), 999, 0, planned{0, 0}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			c := newSchedule(tt.shape, scenarios.Uniform, 1)
 			hits := drain(c)
 			if len(hits) != tt.hits || c.hits != int64(tt.hits) {
-				t.Fatalf("%d hits, total %d, want %d", len(hits), c.hits, tt.hits)
+				t.Fatalf("%d requests, total %d, want %d", len(hits), c.hits, tt.hits)
 			}
 			if got := hits[tt.k]; got != tt.want {
-				t.Errorf("hit %d is %v, want %v", tt.k, got, tt.want)
+				t.Errorf("request %d is %v, want %v", tt.k, got, tt.want)
 			}
 		})
 	}
@@ -148,18 +148,18 @@ func TestScheduleAgreesWithNumericIntegration(t *testing.T) {
 			sum += integrate(s, last.at, hit.at)
 			// Half a nanosecond of rounding at up to 800/s, and the reference's own error.
 			if math.Abs(sum-float64(k)) > 1e-4 {
-				t.Fatalf("seed %d: %v of hits are due at hit %d (%v), want %d; stages %+v", seed, sum, k, hit, k, s.Stages)
+				t.Fatalf("seed %d: %v of requests are due at request %d (%v), want %d; stages %+v", seed, sum, k, hit, k, s.Stages)
 			}
 			if hit.at < last.at || hit.stage < last.stage || hit.at > s.Duration() {
-				t.Fatalf("seed %d: hit %d at %v after %v", seed, k, hit, last)
+				t.Fatalf("seed %d: request %d at %v after %v", seed, k, hit, last)
 			}
 			if start, end := stageSpan(s, hit.stage); hit.at < start || hit.at > end {
-				t.Fatalf("seed %d: hit %d at %v is not in its stage %v–%v", seed, k, hit, start, end)
+				t.Fatalf("seed %d: request %d at %v is not in its stage %v–%v", seed, k, hit, start, end)
 			}
 			last = hit
 		}
 		if rest := integrate(s, last.at, s.Duration()); len(hits) > 0 && rest > 1+1e-4 {
-			t.Errorf("seed %d: %v hits are missing after the last of %d", seed, rest, len(hits))
+			t.Errorf("seed %d: %v requests are missing after the last of %d", seed, rest, len(hits))
 		}
 	}
 }
@@ -178,7 +178,7 @@ func TestScheduleInstantsDoNotDriftOverADay(t *testing.T) {
 	}
 	c.share(86_399_999, 86_400_000)
 	if at, _, ok := c.next(); !ok || at != 24*time.Hour-time.Millisecond {
-		t.Errorf("last hit at %v, %v, want %v", at, ok, 24*time.Hour-time.Millisecond)
+		t.Errorf("last request at %v, %v, want %v", at, ok, 24*time.Hour-time.Millisecond)
 	}
 }
 
@@ -195,7 +195,7 @@ func TestScheduleSharesOfferEveryHitOnce(t *testing.T) {
 					break
 				}
 				if c.hit()%3 != int64(part) {
-					t.Fatalf("%s: part %d of 3 got hit %d", a, part, c.hit())
+					t.Fatalf("%s: part %d of 3 got request %d", a, part, c.hit())
 				}
 				merged[c.hit()] = planned{at, stage}
 			}
@@ -219,7 +219,7 @@ func TestScheduleSameSeedSameInstants(t *testing.T) {
 	want := []time.Duration{4_581_311, 7_678_333, 24_507_649}
 	for k, at := range want {
 		if first[k].at != at {
-			t.Errorf("hit %d of seed 42 at %d ns, was always %d", k, first[k].at, at)
+			t.Errorf("request %d of seed 42 at %d ns, was always %d", k, first[k].at, at)
 		}
 	}
 }
@@ -231,7 +231,7 @@ func TestPoissonArrivalsAreIndependentAndExponential(t *testing.T) {
 	expected := float64(newSchedule(s, scenarios.Uniform, 0).hits)
 	// The count is Poisson with mean 60,750 or so: five standard deviations.
 	if math.Abs(float64(len(hits))-expected) > 5*math.Sqrt(expected) {
-		t.Errorf("%d hits, want %v ± %v", len(hits), expected, 5*math.Sqrt(expected))
+		t.Errorf("%d requests, want %v ± %v", len(hits), expected, 5*math.Sqrt(expected))
 	}
 	gaps := make([]float64, len(hits))
 	last := time.Duration(0)
@@ -262,7 +262,7 @@ func TestScheduleAllocatesNothingPerHit(t *testing.T) {
 	for _, a := range []scenarios.Arrivals{scenarios.Uniform, scenarios.Poisson} {
 		c := newSchedule(shape(sine(1000, 1000, time.Second, time.Hour)), a, 1)
 		if n := testing.AllocsPerRun(1000, func() { c.next() }); n != 0 {
-			t.Errorf("%s: %v allocations a hit", a, n)
+			t.Errorf("%s: %v allocations a request", a, n)
 		}
 	}
 }

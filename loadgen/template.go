@@ -102,7 +102,7 @@ func (n *vocabulary) compile(pieces []scenarios.Piece, err error) (template, err
 			text.WriteString(p.Text)
 			continue
 		case p.Function == scenarios.Base64Decode && !isColumn:
-			return nil, fmt.Errorf("{{base64decode .%s}} needs a column of the hit's data", p.Name)
+			return nil, fmt.Errorf("{{base64decode .%s}} needs a column of the request's data", p.Name)
 		case p.Random() && p.Choices == nil:
 			n.seed = splitMix64(n.seed + 1)
 			s = segment{kind: randomNumber, seed: n.seed, low: p.Low, span: uint64(p.High-p.Low) + 1}

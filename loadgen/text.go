@@ -17,7 +17,7 @@ import (
 func WriteText(w io.Writer, r Result) error {
 	var b strings.Builder
 	if r.Hits == 0 {
-		b.WriteString("no hits were planned in the judged window: nothing was measured\n")
+		b.WriteString("no requests were planned in the judged window: nothing was measured\n")
 		for _, reason := range r.Invalid {
 			fmt.Fprintf(&b, "%s\n", printable.Line(reason))
 		}
@@ -44,7 +44,7 @@ func WriteText(w io.Writer, r Result) error {
 }
 
 func writeRates(b *strings.Builder, r Result) {
-	fmt.Fprintf(b, "%s hits planned in %s", formatCount(r.Hits), units.Time(r.Window))
+	fmt.Fprintf(b, "%s requests planned in %s", formatCount(r.Hits), units.Time(r.Window))
 	if r.Warmup > 0 {
 		fmt.Fprintf(b, ", after %s of warm-up", units.Time(r.Warmup))
 	}
@@ -53,14 +53,14 @@ func writeRates(b *strings.Builder, r Result) {
 	}
 	b.WriteString("\n")
 	if r.Command != "" {
-		fmt.Fprintf(b, "%s sent %s hits/s, throughput %s\n", r.Command, formatRate(r.Achieved), formatRate(r.Throughput))
+		fmt.Fprintf(b, "%s sent %s requests/s, throughput %s\n", r.Command, formatRate(r.Achieved), formatRate(r.Throughput))
 		return
 	}
 	if r.ClosedLoop {
-		fmt.Fprintf(b, "closed loop: throughput %s hits/s\n", formatRate(r.Throughput))
+		fmt.Fprintf(b, "closed loop: throughput %s requests/s\n", formatRate(r.Throughput))
 		return
 	}
-	fmt.Fprintf(b, "offered %s hits/s, achieved %s, throughput %s", formatRate(r.Offered), formatRate(r.Achieved), formatRate(r.Throughput))
+	fmt.Fprintf(b, "offered %s requests/s, achieved %s, throughput %s", formatRate(r.Offered), formatRate(r.Achieved), formatRate(r.Throughput))
 	if r.Offered > 0 {
 		fmt.Fprintf(b, " (%s of offered)", units.Percent(r.Throughput/r.Offered))
 	}
@@ -89,7 +89,7 @@ func writeTimes(b *strings.Builder, r Result) {
 	row("lag", r.Lag)
 	table.Flush()
 	if censored {
-		fmt.Fprintf(b, "≥: %s hits were not answered as expected; they count as no answer within the timeout\n",
+		fmt.Fprintf(b, "≥: %s requests were not answered as expected; they count as no answer within the timeout\n",
 			formatCount(r.Response.Count()-r.Outcomes[OK]))
 	}
 }
@@ -118,7 +118,7 @@ func writeKinds(b *strings.Builder, r Result) {
 	}
 	b.WriteString("\n")
 	table := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "hit\thits\tok\tp50\tp99")
+	fmt.Fprintln(table, "name\trequests\tok\tp50\tp99")
 	for _, k := range r.Kinds {
 		n := sumOf(k.Outcomes)
 		if n == 0 {
@@ -166,7 +166,7 @@ func writeReplicas(b *strings.Builder, r Result) {
 func writeValidity(b *strings.Builder, r Result) {
 	fmt.Fprintf(b, "\ngenerator: %s of CPU, %.2f cores", units.Time(r.Generator.CPU), r.Generator.Cores)
 	if ended := sumOf(r.Outcomes); ended > 0 {
-		fmt.Fprintf(b, ", %s a hit", units.Time(r.Generator.CPU/time.Duration(ended)))
+		fmt.Fprintf(b, ", %s a request", units.Time(r.Generator.CPU/time.Duration(ended)))
 	}
 	if r.Remote != nil {
 		fmt.Fprintf(b, ", on %s", printable.Line(r.Remote.Place))

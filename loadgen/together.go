@@ -285,7 +285,7 @@ func (j *joint) compareHits() {
 	usual := all[len(all)/2]
 	for i := range j.told {
 		if n, known := j.hits[i]; known && max(n-usual, usual-n) > 1 {
-			j.blame(i, fmt.Sprintf("it planned %s hits, and others %s", formatCount(n), formatCount(usual)))
+			j.blame(i, fmt.Sprintf("it planned %s requests, and others %s", formatCount(n), formatCount(usual)))
 		}
 	}
 }
@@ -298,7 +298,7 @@ func (j *joint) compareFirstHits() {
 	first := slices.MinFunc(j.firstHits, time.Time.Compare)
 	for i, at := range j.firstHits {
 		if late := at.Sub(first); late > commandTail {
-			j.blame(i, "its first hit came "+units.Time(late)+" after that of another")
+			j.blame(i, "its first request came "+units.Time(late)+" after that of another")
 		}
 	}
 }

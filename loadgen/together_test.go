@@ -74,7 +74,7 @@ func TestPartsAreTheWhole(t *testing.T) {
 		one, oneBySecond := run(1)
 		four, fourBySecond := run(4)
 		if one.Hits < 5000 || one.Response.Censored() == 0 || len(oneBySecond) < 13 {
-			t.Fatalf("%d hits, %d censored, %d seconds: too little to compare", one.Hits, one.Response.Censored(), len(oneBySecond))
+			t.Fatalf("%d requests, %d censored, %d seconds: too little to compare", one.Hits, one.Response.Censored(), len(oneBySecond))
 		}
 		same := cmp.Options{
 			cmp.Comparer(func(a, b Distribution) bool {
@@ -118,7 +118,7 @@ func TestGeneratorsShareALoad(t *testing.T) {
 			t.Fatal(err)
 		}
 		if r.Hits != 200 || sumOf(r.Outcomes) != 200 || !r.Complete || r.Offered < 199.9 || r.Offered > 200.1 {
-			t.Errorf("%d hits, %v, offered %v, complete %v", r.Hits, r.Outcomes, r.Offered, r.Complete)
+			t.Errorf("%d requests, %v, offered %v, complete %v", r.Hits, r.Outcomes, r.Offered, r.Complete)
 		}
 		if !r.Started.Equal(began) || began.Sub(asked) < 300*time.Millisecond {
 			t.Errorf("asked at %v, began at %v, started %v", asked, began, r.Started)
@@ -135,7 +135,7 @@ func TestGeneratorsShareALoad(t *testing.T) {
 		}
 		// On a busy machine, a hit may arrive and get no reply within the grace.
 		if unanswered := int64(len(got)) - 2 - r.Outcomes[OK]; len(runs) != 3 || unanswered < 0 || unanswered > r.Outcomes[Unfinished] {
-			t.Errorf("%d different hits of %d, of %d runs", len(got)-2, r.Outcomes[OK], len(runs)-2)
+			t.Errorf("%d different requests of %d, of %d runs", len(got)-2, r.Outcomes[OK], len(runs)-2)
 		}
 	})
 }
@@ -195,7 +195,7 @@ func TestAGeneratorBeginsLate(t *testing.T) {
 		t.Fatal(err)
 	}
 	if r.Hits != 200 || r.Outcomes[Late] < 38 {
-		t.Errorf("%d hits, %v, want 40 late ones of 200", r.Hits, r.Outcomes)
+		t.Errorf("%d requests, %v, want 40 late ones of 200", r.Hits, r.Outcomes)
 	}
 	if why := strings.Join(r.Invalid, "\n"); !strings.Contains(why, "load generator 2 of 2: it began 4") || !strings.Contains(why, "later than planned") {
 		t.Errorf("invalid %q", r.Invalid)

@@ -54,9 +54,9 @@ func TestRealTools(t *testing.T) {
 			}
 			p50, _ := r.Response.Quantile(0.5)
 			if r.Outcomes[OK] != r.Hits || p50.Time < takes {
-				t.Errorf("%v of %d hits, errors %v, p50 %v; want all, and p50 from %v", r.Outcomes, r.Hits, r.Errors, p50.Time, takes)
+				t.Errorf("%v of %d requests, errors %v, p50 %v; want all, and p50 from %v", r.Outcomes, r.Hits, r.Errors, p50.Time, takes)
 			}
-			t.Logf("%.1f hits/s, p50 %v, %.2f cores", r.Achieved, p50.Time, r.Generator.Cores)
+			t.Logf("%.1f requests/s, p50 %v, %.2f cores", r.Achieved, p50.Time, r.Generator.Cores)
 		})
 	}
 }

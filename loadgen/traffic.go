@@ -208,7 +208,7 @@ func newKinds(t scenarios.Traffic, hits []scenarios.Hit, n *vocabulary) ([]hitKi
 	case base.Host == "":
 		return nil, fmt.Errorf("url %q has no host; wanted http://host:port or https://host:port", t.URL)
 	case len(hits) == 0:
-		return nil, errors.New("no hits: at least one kind of hit is needed")
+		return nil, errors.New("no requests: at least one kind of request is needed")
 	}
 	var kinds []hitKind
 	var problems []error
@@ -218,7 +218,7 @@ func newKinds(t scenarios.Traffic, hits []scenarios.Hit, n *vocabulary) ([]hitKi
 			err = fmt.Errorf("has path %q while the url has a query; put the query into the path", hit.Path)
 		}
 		if err != nil {
-			problems = append(problems, fmt.Errorf("hit %q: %w", hit.Name, err))
+			problems = append(problems, fmt.Errorf("request %q: %w", hit.Name, err))
 		}
 		kinds = append(kinds, kind)
 	}
@@ -346,7 +346,7 @@ func (h *hitKind) addHeader(header scenarios.Variable, data *scenarios.Data, n *
 	case name == "content-length" || name == "transfer-encoding":
 		return errors.New("is set by Plimsoll itself")
 	case name == "host" && !value.fixed():
-		return errors.New("cannot depend on the hit")
+		return errors.New("cannot depend on the request")
 	case name == "host":
 		h.host = string(value.append(nil, values{}))
 		return checkHeaderValue(value, data, n.users)

@@ -154,7 +154,7 @@ func TestTrafficChoiceDependsOnSeedAndNumberOnly(t *testing.T) {
 	for k := range int64(1000) {
 		kind, row := made.pick(k)
 		if kind == 1 && row != next%3 {
-			t.Fatalf("hit %d takes row %d, want %d: rows are cycled in order", k, row, next%3)
+			t.Fatalf("request %d takes row %d, want %d: rows are cycled in order", k, row, next%3)
 		}
 		if kind == 1 {
 			next++
@@ -164,7 +164,7 @@ func TestTrafficChoiceDependsOnSeedAndNumberOnly(t *testing.T) {
 	cloned := made.clone()
 	for _, k := range []int64{999, 3, 4, 4, 500, 0} {
 		if kind, row := cloned.pick(k); (choice{kind, row}) != whole[k] {
-			t.Errorf("hit %d is %d, %d out of order, %v in order", k, kind, row, whole[k])
+			t.Errorf("request %d is %d, %d out of order, %v in order", k, kind, row, whole[k])
 		}
 	}
 	s.Seed++
@@ -190,7 +190,7 @@ func TestTrafficAllocatesNothingPerHit(t *testing.T) {
 		buffer = made.render(kind, row, k, buffer[:0])
 		k++
 	}); n != 0 {
-		t.Errorf("%v allocations a hit", n)
+		t.Errorf("%v allocations a request", n)
 	}
 }
 

@@ -25,11 +25,11 @@ func checkUsers(t scenarios.Traffic) error {
 	switch u := t.Users; {
 	case u == nil:
 	case len(t.Command) > 0:
-		return errors.New("traffic.users: the command sends the hits, with its own cookies; remove the users")
+		return errors.New("traffic.users: the command sends the requests, with its own cookies; remove the users")
 	case t.Protocol == scenarios.GRPCP:
 		return errors.New("traffic.users: gRPC has no cookies; remove the users")
 	case u.Count < 1 || u.Count > scenarios.MostUsers || u.HitsPerVisit < 1:
-		return fmt.Errorf("traffic.users: %d users with %d hits per visit; allowed: 1 to %d users, and 1 hit or more", u.Count, u.HitsPerVisit, scenarios.MostUsers)
+		return fmt.Errorf("traffic.users: %d users with %d requests per visit; allowed: 1 to %d users, and 1 request or more", u.Count, u.HitsPerVisit, scenarios.MostUsers)
 	}
 	return nil
 }

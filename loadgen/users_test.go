@@ -48,7 +48,7 @@ func wantVisits(t *testing.T, lengths []int, users, hits int) {
 	t.Helper()
 	for i, n := range lengths {
 		if n > hits || n < hits && i >= 2*users {
-			t.Fatalf("session %d of %d, by length, has %d hits, want %d", i, len(lengths), n, hits)
+			t.Fatalf("session %d of %d, by length, has %d requests, want %d", i, len(lengths), n, hits)
 		}
 	}
 }
@@ -107,7 +107,7 @@ func TestUsersAreSharedOut(t *testing.T) {
 	}
 	for left := 1; left <= 20; left++ {
 		if ending[left] != 5 { // 100 / 20
-			t.Errorf("%d first visits have %d hits", ending[left], left)
+			t.Errorf("%d first visits have %d requests", ending[left], left)
 		}
 	}
 }
@@ -177,7 +177,7 @@ func TestUsersKeepTheirLogin(t *testing.T) {
 		wantAll(t, plan, OK, "")
 		plan.Once = true
 		if r, err := Run(t.Context(), plan); err != nil || len(r.Answers) != 1 || !r.Answers[0].Expected {
-			t.Errorf("one hit: %+v, %v", r.Answers, err)
+			t.Errorf("one request: %+v, %v", r.Answers, err)
 		}
 	})
 }
@@ -245,7 +245,7 @@ func TestUsersThatCannotWork(t *testing.T) {
 		"gRPC has no cookies": func(t *scenarios.Traffic) { t.Protocol = scenarios.GRPCP },
 		"the command sends":   func(t *scenarios.Traffic) { t.Command = []string{"true"} },
 		"0 users":             func(t *scenarios.Traffic) { t.Users.Count = 0 },
-		"0 hits per visit":    func(t *scenarios.Traffic) { t.Users.HitsPerVisit = 0 },
+		"0 requests per visit":    func(t *scenarios.Traffic) { t.Users.HitsPerVisit = 0 },
 	} {
 		plan := planFor(testServer(t, http.NotFound), 1, time.Second)
 		plan.Traffic.Users = &scenarios.Users{Count: 1, HitsPerVisit: 1}

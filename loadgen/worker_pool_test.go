@@ -58,7 +58,7 @@ func TestWorkerPoolKeepsToTheSchedule(t *testing.T) {
 		plan := planFor("http://127.0.0.1:1", 500, time.Minute)
 		result := runWorkerPool(t, t.Context(), plan, func(_ context.Context, hit *hitState, _ int) (outcomeIndex, error) {
 			if hit.sent != hit.planned {
-				t.Errorf("hit %d planned at %v was sent at %v", hit.number, hit.planned, hit.sent)
+				t.Errorf("request %d planned at %v was sent at %v", hit.number, hit.planned, hit.sent)
 			}
 			time.Sleep(20 * time.Millisecond)
 			return outcomeOK, nil
@@ -127,7 +127,7 @@ func TestWorkerPoolEndsWithItsLastHit(t *testing.T) {
 			return outcomeOK, nil
 		})
 		if took := time.Since(began); took != 1200*time.Millisecond {
-			t.Errorf("took %v, want the 0.9 s of the last hit and its 0.3 s", took)
+			t.Errorf("took %v, want the 0.9 s of the last request and its 0.3 s", took)
 		}
 	})
 }
@@ -168,7 +168,7 @@ func TestWorkerPoolInterruptedDrain(t *testing.T) {
 				})
 				took, planned := time.Since(began), int64(min(tt.after, 5*time.Second)/(100*time.Millisecond))
 				if took != tt.want || result.Complete || result.Outcomes[Unfinished] != result.Hits || result.Hits < planned {
-					t.Errorf("took %v, want %v; complete %v, outcomes %v of %d hits", took, tt.want, result.Complete, result.Outcomes, result.Hits)
+					t.Errorf("took %v, want %v; complete %v, outcomes %v of %d requests", took, tt.want, result.Complete, result.Outcomes, result.Hits)
 				}
 				if p50, _ := result.Response.Quantile(0.5); !p50.AtLeast {
 					t.Errorf("p50 is %v, want it censored", p50)
@@ -195,7 +195,7 @@ func TestWorkerPoolSharesRoom(t *testing.T) {
 		}
 		for i := range inFlight {
 			if n := inFlight[i].Load(); n < 2 || n > 3 {
-				t.Errorf("replica %d had %d hits in flight", i, n)
+				t.Errorf("replica %d had %d requests in flight", i, n)
 			}
 		}
 	})
@@ -217,7 +217,7 @@ func TestWorkerPoolClosedLoop(t *testing.T) {
 			return outcomeOK, nil
 		})
 		if result.Hits != 90 || result.Outcomes[Protocol] != 9 || result.Errors[Protocol] != "broken" {
-			t.Errorf("outcomes %v of %d hits, errors %v", result.Outcomes, result.Hits, result.Errors)
+			t.Errorf("outcomes %v of %d requests, errors %v", result.Outcomes, result.Hits, result.Errors)
 		}
 	})
 }

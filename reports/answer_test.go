@@ -14,14 +14,14 @@ func TestFailedAtSaysHowFar(t *testing.T) {
 		below, soak *trial.Below
 		want        string
 	}{
-		"just below the need":    {new(int64(308)), at(280), nil, "280m, 9% below the need: CPU pegged"},
-		"far below the need":     {new(int64(386)), at(100), nil, "100m, 74% below the need: CPU pegged"},
-		"a soak, above the need": {new(int64(308)), at(280), at(370), "370m, 20% below the recommended value: CPU pegged"},
-		"only ample limits pass": {nil, at(370), nil, "370m, 20% below the recommended value: CPU pegged"},
-		"the recommended value":  {new(int64(308)), at(280), at(462), "462m, the recommended value itself: CPU pegged"},
-		"more than that failed":  {new(int64(308)), at(280), at(500), "500m, above the recommended value: CPU pegged"},
-		"as much as it uses":     {new(int64(308)), nil, nil, "nothing below its usage was tried"},
-		"a guess":                {nil, nil, nil, "nothing lower was tried"},
+		"just below the need":       {new(int64(308)), at(280), nil, "280m, 9% below the need: CPU pegged"},
+		"far below the need":        {new(int64(386)), at(100), nil, "100m, 74% below the need: CPU pegged"},
+		"a soak, above the need":    {new(int64(308)), at(280), at(370), "370m, 20% below the recommended value: CPU pegged"},
+		"only generous limits pass": {nil, at(370), nil, "370m, 20% below the recommended value: CPU pegged"},
+		"the recommended value":     {new(int64(308)), at(280), at(462), "462m, the recommended value itself: CPU pegged"},
+		"more than that failed":     {new(int64(308)), at(280), at(500), "500m, above the recommended value: CPU pegged"},
+		"as much as it uses":        {new(int64(308)), nil, nil, "nothing below its usage was tried"},
+		"a guess":                   {nil, nil, nil, "nothing lower was tried"},
 	} {
 		a := Answer{Resource: trial.CPU, Setting: "limit", Searched: true, Recommended: new(int64(462)), Need: c.need, Below: c.below, Soak: c.soak}
 		if got := a.failed(); got != c.want {

@@ -168,7 +168,7 @@ func autoscalers(r Run) []document.Code {
 	for _, m := range []struct {
 		label string
 		patch *autoscaling.Patch
-	}{{"HPA on CPU", k.OnCPU}, {"HPA on hits per second", k.OnHits}, {"ScaledObject for KEDA", k.OnQuery}, {"VPA", k.VPA}} {
+	}{{"HPA on CPU", k.OnCPU}, {"HPA on requests per second", k.OnHits}, {"ScaledObject for KEDA", k.OnQuery}, {"VPA", k.VPA}} {
 		if m.patch != nil {
 			all = append(all, document.Code{Label: m.label, Text: WithCommand(*m.patch)})
 		}

@@ -86,7 +86,7 @@ func usageTable(r Run) (t document.Table, guessed string) {
 	t = document.Table{Head: []string{"Container", "Resource", "Request", "Limit", "Used at most", "Of request"}, Amounts: true, Words: []int{1}}
 	guesses := r.Check.Judgement == trial.Pass
 	if guesses {
-		t.Head = append(t.Head, "Tune may find")
+		t.Head = append(t.Head, "Untested estimate")
 	}
 	for _, s := range r.Goal.Before {
 		if !tuned(r.Goal, s.Container) || len(r.Trials) == 0 {

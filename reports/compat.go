@@ -89,7 +89,7 @@ func combinationLine(k autoscaling.Combination) string {
 		return text
 	}
 	if k.OnHits == nil {
-		return text + fmt.Sprintf(": a ScaledObject on hits at %s per Pod, %d to %d replicas", units.Number(k.Target), k.Min, k.Max)
+		return text + fmt.Sprintf(": a ScaledObject on the request rate, at %s per Pod, %d to %d replicas", units.Number(k.Target), k.Min, k.Max)
 	}
 	return text + fmt.Sprintf(": an HPA on %s at %s per Pod, %d to %d replicas", Clean(k.Metric), units.Number(k.Target), k.Min, k.Max)
 }
@@ -165,9 +165,9 @@ func patchesOf(c Compat) []labelledPatch {
 		add(f.Rule+": "+f.Fix, f.Patch)
 	}
 	if k := c.Combination; k != nil {
-		add("an HPA on hits per second", k.OnHits)
+		add("an HPA on requests per second", k.OnHits)
 		add("an HPA on CPU", k.OnCPU)
-		add("a ScaledObject for KEDA, on hits per second", k.OnQuery)
+		add("a ScaledObject for KEDA, on requests per second", k.OnQuery)
 		add("a VPA that keeps to what was recommended", k.VPA)
 	}
 	return all

@@ -70,7 +70,7 @@ func envelopeCost(e envelope.Envelope) string {
 		return ""
 	}
 	if more := *c.Price - *e.Today.Price; more > 0 {
-		return fmt.Sprintf("These Pods cost %s a month more than those of today.", money(more, e.Prices))
+		return fmt.Sprintf("These Pods cost %s a month more than the current Pods.", money(more, e.Prices))
 	}
 	return fmt.Sprintf("These Pods save %s a month.", money(*e.Today.Price-*c.Price, e.Prices))
 }

@@ -32,7 +32,7 @@ func besideRun() Run {
 	changed := append(trial.Settings{}, found...)
 	changed[0].CPURequest = 25
 	t := autoscaling.Trajectory{HoldFrom: time.Minute, End: 4 * time.Minute, Derived: found, HoldRate: 400, Round: time.Minute,
-		Scaler: &autoscaling.Scaler{Min: 2, Max: 8, Target: 100, Tolerance: 0.1}, SLOs: trial.Pass, SLOWhy: "every SLO on hits met",
+		Scaler: &autoscaling.Scaler{Min: 2, Max: 8, Target: 100, Tolerance: 0.1}, SLOs: trial.Pass, SLOWhy: "every SLO on requests met",
 		Suggested: []autoscaling.Patch{{Object: autoscaling.Ref{APIVersion: "autoscaling/v2", Kind: "HorizontalPodAutoscaler", Name: "web"}, How: autoscaling.MergePatch, YAML: "spec: {}\n"}}}
 	for at := time.Duration(0); at <= t.End; at += 2 * time.Second {
 		p := autoscaling.Point{At: at, Offered: min(400, 400*at.Minutes()), Desired: 2 + int(min(at/(20*time.Second), 2)), Ready: 2 + int(min(at/(30*time.Second), 2)),

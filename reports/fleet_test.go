@@ -24,7 +24,7 @@ func searchFinding(verified bool, cpu scenarios.MilliCPU, memory scenarios.Bytes
 // fixtureFleet has a confirmed workload, one that failed, and one without traffic.
 func fixtureFleet() Fleet {
 	f := Fleet{Version: "1.0.0", Command: "tune", Started: began, Folder: "tests", Budget: time.Hour, Spent: 25 * time.Minute, Unread: []string{"usage: forbidden"},
-		Rows: []FleetRow{{State: FleetPassed, Done: true, Runs: "web-1", Reported: true}, {State: FleetFailed, Done: true, Why: "it fails with ample limits"},
+		Rows: []FleetRow{{State: FleetPassed, Done: true, Runs: "web-1", Reported: true}, {State: FleetFailed, Done: true, Why: "it fails with generous limits"},
 			{State: FleetNotTested, Why: "no real traffic"}}}
 	for i, w := range scannedWithVPA().Reading.Workloads {
 		r := &f.Rows[i]

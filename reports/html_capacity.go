@@ -28,8 +28,8 @@ func capacityFigures(r Run) ([]figure, rampData) {
 	d.Trials = []rampLine{line}
 	table := ratesTable(c.Points)
 	return []figure{
-		{Kind: "ramp-throughput", Title: "Answered over offered hits per second", Sentence: sentence, Trials: links(r, numbers...), Table: table},
-		{Kind: "ramp-response", Title: "p50 and p99 over offered hits per second", Sentence: capacityLatency(c), Trials: links(r, numbers...), Table: table},
+		{Kind: "ramp-throughput", Title: "Answered over offered requests per second", Sentence: sentence, Trials: links(r, numbers...), Table: table},
+		{Kind: "ramp-response", Title: "p50 and p99 over offered requests per second", Sentence: capacityLatency(c), Trials: links(r, numbers...), Table: table},
 	}, d
 }
 

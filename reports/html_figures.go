@@ -20,7 +20,7 @@ func trialFigures(r Run, t trial.Trial) []figure {
 		return nil
 	}
 	all := []figure{
-		{Kind: "hits", Title: "Hits per second", Sentence: hitsSentence(o), Table: hitsTable(o)},
+		{Kind: "hits", Title: "Requests per second", Sentence: hitsSentence(o), Table: hitsTable(o)},
 		{Kind: "response", Title: "Response time", Sentence: responseSentence(r, t) + growthSentence(t.Verdict, metric.ResponseTime, ""), Table: responseTable(o)},
 	}
 	for _, c := range t.Step.Settings {
@@ -44,11 +44,11 @@ func trialFigures(r Run, t trial.Trial) []figure {
 func hitsSentence(o trial.Observation) string {
 	l := o.Load
 	if l == nil {
-		return "The outcome of the hits is not known."
+		return "The outcome of the requests is not known."
 	}
-	text := fmt.Sprintf("%s offered, %s answered; no hit failed", units.Rate(l.Offered), units.Rate(l.Throughput))
+	text := fmt.Sprintf("%s offered, %s answered; no request failed", units.Rate(l.Offered), units.Rate(l.Throughput))
 	if failed := l.Hits - l.Outcomes["ok"]; l.Hits > 0 && failed > 0 {
-		text = fmt.Sprintf("%s offered, %s answered; %s of %d hits failed", units.Rate(l.Offered), units.Rate(l.Throughput), units.Percent(float64(failed)/float64(l.Hits)), l.Hits)
+		text = fmt.Sprintf("%s offered, %s answered; %s of %d requests failed", units.Rate(l.Offered), units.Rate(l.Throughput), units.Percent(float64(failed)/float64(l.Hits)), l.Hits)
 	}
 	if k := trial.KneeOf(o); k != nil {
 		text += "; " + k.String()
@@ -176,7 +176,7 @@ func responseTable(o trial.Observation) document.Table {
 // orNone takes nil for a second in which no hit ended.
 func orNone(d *time.Duration) string {
 	if d == nil {
-		return "no hit"
+		return "no request"
 	}
 	return units.Time(*d)
 }
@@ -287,7 +287,7 @@ func replicaFigures(t trial.Trial) []replicaFigure {
 		for _, n := range o.Load.Replicas {
 			hits = append(hits, new(float64(n)))
 		}
-		all = append(all, replicaFigure{"hits answered", hits, units.Number})
+		all = append(all, replicaFigure{"requests answered", hits, units.Number})
 	}
 	for _, c := range t.Step.Settings {
 		var cpu, throttled, memories []*float64

@@ -31,7 +31,7 @@ func HTMLLive(w io.Writer, r Run, now trial.Trial, number int) error {
 	p.Policy += "; connect-src 'self'"
 	p.Document.Verdict, p.Document.Tone, p.Document.Next, p.Usage = fmt.Sprintf("Trial %d is running", now.Number), document.Doubt, nil, nil
 	p.Live = &liveView{Page: number, What: what(r.Goal, now.Step), Reason: sentence(now.Step.Reason),
-		Figures: []figure{{Kind: "hits", Title: "Hits per second"}, {Kind: "response", Title: "Response time"}}}
+		Figures: []figure{{Kind: "hits", Title: "Requests per second"}, {Kind: "response", Title: "Response time"}}}
 	for _, c := range now.Step.Settings {
 		name := Clean(c.Container)
 		p.Live.Figures = append(p.Live.Figures, figure{Kind: "cpu", Key: name, Title: name + ": CPU against its limit"},

@@ -93,7 +93,7 @@ func chainSentence(a Answer, tries int) string {
 		text = "Tried " + times(tries)
 	}
 	if a.Need != nil {
-		text += fmt.Sprintf("; the least value that passed is %s", a.Resource.Text(*a.Need))
+		text += fmt.Sprintf("; the lowest value that passed is %s", a.Resource.Text(*a.Need))
 	}
 	if b := a.worst(); b != nil {
 		text += fmt.Sprintf("; the largest that failed is %s (%s)", a.Resource.Text(b.Value), named(modes, b.Mode))
@@ -365,7 +365,7 @@ func distributionSentence(chosen []trial.Trial) string {
 		if i > 0 {
 			parts += "; "
 		}
-		parts += fmt.Sprintf("half of all hits of trial %d ended within %s, 99%% within %s", t.Number, quantileTime(median), quantileTime(tail))
+		parts += fmt.Sprintf("half of all requests of trial %d ended within %s, 99%% within %s", t.Number, quantileTime(median), quantileTime(tail))
 	}
 	if parts == "" {
 		return "Quantiles of response time."

@@ -83,7 +83,7 @@ func trialFacts(t trial.Trial) []fact {
 	}
 	if o.Load != nil {
 		all = append(all, fact{"Offered", units.Rate(o.Load.Offered), "achieved " + units.Rate(o.Load.Achieved)},
-			fact{"Throughput", units.Rate(o.Load.Throughput), fmt.Sprintf("%d hits", o.Load.Hits)})
+			fact{"Throughput", units.Rate(o.Load.Throughput), fmt.Sprintf("%d requests", o.Load.Hits)})
 		for _, q := range []float64{0.5, 0.99} {
 			if x, ok := o.Load.Quantile(q); ok {
 				all = append(all, fact{quantileName(q), quantileTime(x), "response time"})
@@ -109,7 +109,7 @@ func trialFacts(t trial.Trial) []fact {
 		all = append(all, fact{"Load from", placeOf(o.Load.From), clockOf(o.Load.From)})
 	}
 	if from := sources(o); from != "" {
-		all = append(all, fact{"Counters", from, "where usage and throttling come from"})
+		all = append(all, fact{"Metrics", from, "where usage and throttling come from"})
 	}
 	if o.Reader != nil {
 		all = append(all, fact{"Read by", placeOf(o.Reader), clockOf(o.Reader)})
@@ -121,7 +121,7 @@ func trialFacts(t trial.Trial) []fact {
 		}
 	}
 	if o.Closing > 0 {
-		all = append(all, fact{"Closing", units.Time(o.Closing), "waiting for the last counters"})
+		all = append(all, fact{"Closing", units.Time(o.Closing), "waiting for the last metrics"})
 	}
 	return append(all,
 		fact{"Took", units.Time(t.Elapsed), ""})
@@ -211,7 +211,7 @@ func outcomeFacts(l trial.Load) []fact {
 }
 
 func repliesGrid(l trial.Load) document.Table {
-	g := document.Table{Head: []string{"Hit", "Replies by status", "First unexpected reply", "First error"}}
+	g := document.Table{Head: []string{"Request", "Replies by status", "First unexpected reply", "First error"}}
 	for _, k := range l.Kinds {
 		g.Rows = append(g.Rows, []string{k.Name, scenarios.StatusCounts(k.Statuses), k.Unexpected, k.FirstError})
 	}

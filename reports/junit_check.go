@@ -123,7 +123,7 @@ func checkCases(class string, c baseline.Check) []testCase {
 		cases = append(cases, one)
 	}
 	for _, d := range c.Differences {
-		one := testCase{Class: class + ".baseline", Name: Clean(d.Name()), Time: seconds(0), Output: Clean(d.String())}
+		one := testCase{Class: class + ".baseline", Name: Clean(d.ID()), Time: seconds(0), Output: Clean(d.String())}
 		if d.Worse {
 			one.Output, one.Failure = "", &problem{Message: Clean(d.String()), Type: string(baseline.Regression)}
 		}

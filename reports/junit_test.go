@@ -24,7 +24,7 @@ func checkOf(p99 ...int) Run {
 		v := trial.Verdict{Judgement: trial.Pass, Why: "every SLO met", Margins: []trial.Margin{bounded("p99 < 200ms", metric.ResponseTime, float64(ms)/1000, 0.2)}}
 		switch {
 		case ms == 0:
-			v = trial.Verdict{Judgement: trial.Inconclusive, Why: "hits were sent late", Margins: []trial.Margin{{Name: "p99 < 200ms", Metric: metric.ResponseTime, Bound: 0.2, Unknown: "no hit was answered"}}}
+			v = trial.Verdict{Judgement: trial.Inconclusive, Why: "requests were sent late", Margins: []trial.Margin{{Name: "p99 < 200ms", Metric: metric.ResponseTime, Bound: 0.2, Unknown: "no request was answered"}}}
 		case ms >= 200:
 			v.Judgement, v.Why = trial.Fail, "p99 too high"
 		}
@@ -92,7 +92,7 @@ func TestJUnitOfACheck(t *testing.T) {
 		"the ramp misses once of two": {[]int{90, 250, 95, 120}, map[string]string{"outcome": "skipped", "soak: p99 < 200ms": "passed",
 			"ramp: p99 < 200ms": "skipped: missed in trial 2, met in trial 4: too noisy to tell", "trial 2: short scenario": "skipped: failed, and the same again passed"}},
 		"the last is in doubt": {[]int{90, 120, 95, 0}, map[string]string{"ramp: p99 < 200ms": "passed: 120 ms, allowed 200 ms (trial 2)"}},
-		"all of it in doubt":   {[]int{90, 0, 95, 0}, map[string]string{"ramp: p99 < 200ms": "skipped: trial 4 can't be judged: hits were sent late"}},
+		"all of it in doubt":   {[]int{90, 0, 95, 0}, map[string]string{"ramp: p99 < 200ms": "skipped: trial 4 can't be judged: requests were sent late"}},
 		"no time for the ramp": {[]int{90}, map[string]string{"soak: p99 < 200ms": "passed", "ramp: p99 < 200ms": "skipped: its scenario was not run"}},
 	} {
 		t.Run(name, func(t *testing.T) {

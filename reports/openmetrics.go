@@ -45,7 +45,7 @@ func (m *metrics) search(r Run) {
 		m.family("plimsoll_search_outcome", "", "How the search ended.")
 		m.sample("plimsoll_search_outcome", 1, "outcome", string(result.Outcome))
 	}
-	m.answers(Answers(r), "before", "Requests and limits before the search, the least limits that passed, and what is recommended.")
+	m.answers(Answers(r), "before", "Requests and limits before the search, the lowest limits that passed, and what is recommended.")
 }
 
 type metrics struct {
@@ -101,7 +101,7 @@ func (m *metrics) load(t trial.Trial) {
 		return
 	}
 	number := strconv.Itoa(t.Number)
-	m.family("plimsoll_trial_throughput_hits_per_second", "", "Hits ok per second in the trial that decided.")
+	m.family("plimsoll_trial_throughput_hits_per_second", "", "Requests ok per second in the trial that decided.")
 	m.sample("plimsoll_trial_throughput_hits_per_second", l.Throughput, "trial", number)
 	m.family("plimsoll_trial_response_seconds", "seconds", "Quantiles of response time in the trial that decided.")
 	for _, q := range l.Response {

@@ -25,7 +25,7 @@ func TestSkew(t *testing.T) {
 	trial := fixtureRun().Trials[7]
 	trial.Observation.Load.Replicas = []int64{2422, 2327}
 	for _, row := range skew(trial).Rows {
-		if row[0] == "hits answered" && (row[1] != "2327 (replica 1)" || row[3] != "2422 (replica 0)" || row[4] != "+2%") {
+		if row[0] == "requests answered" && (row[1] != "2327 (replica 1)" || row[3] != "2422 (replica 0)" || row[4] != "+2%") {
 			t.Errorf("hits: %q", row)
 		}
 	}

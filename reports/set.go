@@ -50,7 +50,7 @@ func confirmingLines(r Run) (all []string) {
 		all = append(all, sentence(fmt.Sprintf("%s (trial %d)", result.Recovery, result.Recovery.Trial)))
 	}
 	if s := result.Startup; s != nil && s.Ample > 0 {
-		all = append(all, fmt.Sprintf("A start took %s, and %s with ample limits.", units.Startup(s.Took), units.Time(s.Ample)))
+		all = append(all, fmt.Sprintf("A start took %s, and %s with generous limits.", units.Startup(s.Took), units.Time(s.Ample)))
 	}
 	return append(all, coldLines(r)...)
 }

@@ -100,7 +100,7 @@ func Margins(w io.Writer, margins []trial.Margin, unjudged []string) error {
 		fmt.Fprintf(&b, "%-8s %s: %s%s\n", word, Clean(m.Name), value, why)
 	}
 	for _, slo := range unjudged {
-		fmt.Fprintf(&b, "%-8s %s: a load alone can't tell\n", "unjudged", Clean(slo))
+		fmt.Fprintf(&b, "%-8s %s: needs container metrics, which \"load\" does not read\n", "unjudged", Clean(slo))
 	}
 	_, err := io.WriteString(w, b.String())
 	return err

@@ -118,7 +118,7 @@ func caveats(r Run) (all []caveat) {
 	if r.Envelope != nil || soak.Step.Settle != nil {
 		longer = "\"plimsoll tune\" soaks until memory has settled"
 	}
-	add(assumed(r) != "", "only for assumed traffic", fmt.Sprintf("Not for production yet: plimsoll assumed the %s of the hits.", strings.Join(r.File.Traffic.Assumed, " and ")))
+	add(assumed(r) != "", "only for assumed traffic", fmt.Sprintf("Not for production yet: plimsoll assumed the %s of the requests.", strings.Join(r.File.Traffic.Assumed, " and ")))
 	add(together(r) == trial.Fail, "the trial with the autoscalers failed", "")
 	add(together(r) == trial.Inconclusive, "the trial with the autoscalers could not be judged", "")
 	add(r.searches() && result.Outcome != trial.Derived, "they may be larger than needed", "")

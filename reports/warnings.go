@@ -14,7 +14,7 @@ func assumed(r Run) string {
 	if len(what) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("not for production yet: plimsoll assumed the %s of the hits; test again with --%s", strings.Join(what, " and "), strings.Join(what, " and --"))
+	return fmt.Sprintf("not for production yet: plimsoll assumed the %s of the requests; test again with --%s", strings.Join(what, " and "), strings.Join(what, " and --"))
 }
 
 // warnings come from the traffic, the start, the last step, its result and the trial beside autoscalers.

@@ -17,7 +17,7 @@ var modes = map[trial.Mode]string{
 	trial.Throttled:       "throttled",
 	trial.Errors:          "errors",
 	trial.HighLatency:     "slow",
-	trial.DroppedHits:     "hits dropped",
+	trial.DroppedHits:     "requests dropped",
 	trial.LatencyVariance: "slow tail",
 	trial.OOM:             "OOM-killed",
 	trial.OOMStart:        "OOM-killed at start",
@@ -85,13 +85,13 @@ func what(g trial.Goal, s trial.Step) string {
 	case s.Purpose == trial.Begin && s.Whole:
 		return "soak at the limits found earlier"
 	case s.Purpose == trial.Begin && g.AllAtMax(s.Settings):
-		return "ample limits"
+		return "generous limits"
 	case s.Purpose == trial.Begin: // the file asks for others
 		return "first limits"
 	case s.Purpose == trial.Room && c != nil:
 		return "room for " + Clean(c.Limit.String())
 	case s.Purpose == trial.Room:
-		return "soak with ample limits"
+		return "soak with generous limits"
 	case c != nil:
 		return fmt.Sprintf("%s %s → %s", limitName(c.Limit), c.Resource.Text(c.From), c.Resource.Text(c.To))
 	case s.Purpose == trial.Validate:
@@ -177,7 +177,7 @@ func measuredFrom(r Run) string {
 		if o.Load == nil || !inCluster(o) {
 			continue
 		}
-		text := "Load from " + withClock(o.Load.From) + "; counters: " + sources(o)
+		text := "Load from " + withClock(o.Load.From) + "; metrics: " + sources(o)
 		if o.Reader != nil {
 			text += ", by " + withClock(o.Reader)
 		}

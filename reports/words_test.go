@@ -75,7 +75,7 @@ func TestPlacesAreShown(t *testing.T) {
 		want  []string
 	}{
 		"markdown": {func(b *bytes.Buffer) error { return Markdown(b, r) }, []string{
-			"Load from Pod shop/plimsoll-load-x on node &lt;a&gt; (its clock 3 ms ahead, within 4 ms); counters: kubelet, read in the cluster, by Pod shop/plimsoll-read-x on node b (its clock could not be compared)."}},
+			"Load from Pod shop/plimsoll-load-x on node &lt;a&gt; (its clock 3 ms ahead, within 4 ms); metrics: kubelet, read in the cluster, by Pod shop/plimsoll-read-x on node b (its clock could not be compared)."}},
 		"html": {func(b *bytes.Buffer) error { return HTML(b, r) }, []string{
 			"Pod shop/plimsoll-load-x on node &lt;a&gt;", "its clock 3 ms ahead, within 4 ms", "Pod shop/plimsoll-read-x on node b"}},
 		"json": {func(b *bytes.Buffer) error { return JSON(b, r) }, []string{`"clock_offset_ns": 3000000`, `"counters_read_by": {`}},

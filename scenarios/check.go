@@ -32,7 +32,7 @@ func (r *reader) finishWorkload(d *draft) {
 		r.problem(r.at(&w.Port), "%d replicas from port %d end at %d; 65535 is the last port", w.Replicas, w.Port, last)
 	}
 	if w.Kind == Simulated && len(w.Containers) > 1 {
-		r.problem(r.at(&w.Containers), "%d containers; the model is of one", len(w.Containers))
+		r.problem(r.at(&w.Containers), "%d containers; a simulated workload has exactly one", len(w.Containers))
 	}
 	unique(r, "container", w.Containers, func(c *Container) *string { return &c.Name })
 	for i := range w.Containers {
@@ -95,7 +95,7 @@ func (r *reader) finishTraffic(d *draft) {
 	w, t := &d.Workload, &d.Traffic
 	switch tells := w.Kind == Local || w.Kind == Simulated; {
 	case tells && t.URL != "":
-		r.problem(r.at(&t.URL), "a %s workload tells its own addresses; remove it", w.Kind)
+		r.problem(r.at(&t.URL), "a %s workload is loaded at its own addresses; remove the url", w.Kind)
 	case w.Kind == External && t.URL == "" && r.sound(&t.URL):
 		r.problem(r.at(t, w), "url is missing; an external workload is loaded at its URL")
 	case w.Kind == Kubernetes && t.URL == "" && w.Port == 0 && r.sound(&t.URL, &w.Port):
@@ -113,7 +113,7 @@ func (r *reader) finishTraffic(d *draft) {
 	r.checkCommand(d)
 	r.checkUsers(t)
 	r.readAllData(t)
-	unique(r, "hit", t.Hits, func(h *Hit) *string { return &h.Name })
+	unique(r, "request", t.Hits, func(h *Hit) *string { return &h.Name })
 	for i := range t.Hits {
 		r.finishHit(&t.Hits[i], t, t.Login.Names())
 	}
@@ -132,18 +132,18 @@ func (r *reader) checkCommand(d *draft) {
 	t := &d.Traffic
 	switch {
 	case len(t.Command) == 0 && len(t.Hits) == 0 && r.given(t) && r.sound(&t.Command, &t.Hits):
-		r.problem(r.at(t), "hits are missing; write them, or a command that sends them")
+		r.problem(r.at(t), "hits are missing; list the requests to send under traffic.hits, or give traffic.command")
 	case len(t.Command) == 0 && (r.given(&t.Env) || r.given(&t.Image)):
-		r.problem(r.at(&t.Env, &t.Image), "this is for a command; there is none")
+		r.problem(r.at(&t.Env, &t.Image), "this key needs traffic.command")
 	case len(t.Command) == 0:
 	case r.given(&t.Hits):
-		r.problem(r.at(&t.Hits), "the command sends the hits; remove one of them")
+		r.problem(r.at(&t.Hits), "the command sends the requests; remove traffic.hits or traffic.command")
 	case t.Login != nil || len(t.Setup)+len(t.Teardown) > 0:
-		r.problem(r.at(&t.Login, &t.Setup, &t.Teardown), "the command sends all hits; remove this")
+		r.problem(r.at(&t.Login, &t.Setup, &t.Teardown), "the command sends all requests; remove this")
 	case d.Workload.Kind == Simulated:
-		r.problem(r.at(&t.Command), "a simulated workload has no address that a command could load; write hits")
+		r.problem(r.at(&t.Command), "a simulated workload has no address that a command could load; write traffic.hits")
 	case d.Workload.Kind == Local && d.Workload.Replicas > 1:
-		r.problem(r.at(&d.Workload.Replicas), "a command is handed one URL, that of one replica; write 1")
+		r.problem(r.at(&d.Workload.Replicas), "a command gets the URL of a single replica; write 1")
 	}
 	if len(t.Command) > 0 {
 		t.Directory = r.env.path(".")
@@ -187,7 +187,7 @@ func (r *reader) finishShape(s *shapeDraft) {
 func (r *reader) checkSteady(d *draft) {
 	for i := range d.Scenarios {
 		if _, steady := d.Scenarios[i].SteadyRate(); !steady && len(d.Traffic.Command) > 0 && !r.failed[&d.shapes[i]] {
-			r.problem(r.at(&d.shapes[i]), "its rate changes, and a command is handed one rate; write kind: soak")
+			r.problem(r.at(&d.shapes[i]), "its rate changes, and a command gets a single rate; write kind: soak")
 		}
 	}
 }
@@ -207,7 +207,7 @@ func (r *reader) checkSLOs(slos []SLO) {
 		}
 		key := bound{s.Metric, s.Quantile, s.Query}
 		if line, double := first[key]; double {
-			r.problem(r.at(s), "%q bounds the same as line %d; one line each", s.Text, line)
+			r.problem(r.at(s), "%q bounds the same metric as line %d; remove one of the two", s.Text, line)
 			continue
 		}
 		first[key] = r.at(s).Line

@@ -193,7 +193,7 @@ func (d *dataReader) setColumns(line int, cells []string) (kept []int) {
 		case name == "":
 			continue
 		case name == HitNumber:
-			d.problem(line, "column %d is called %q, which stands for the number of the hit", i+1, name)
+			d.problem(line, "column %d is called %q, which is reserved for the number of the request", i+1, name)
 		case double && (wanted[name] || slices.Contains(builtins, name)):
 			d.problem(line, "columns %d and %d have the same name", before+1, i+1)
 		case double:

@@ -34,7 +34,7 @@ func parseDocument(file string, src []byte) (*yaml.Node, Errors) {
 	}
 	var document, next yaml.Node
 	if err := loader.Load(&document); errors.Is(err, io.EOF) {
-		return nil, Errors{{File: file, Line: 1, Column: 1, Text: "nothing in it; `plimsoll init` writes a file to start from"}}
+		return nil, Errors{{File: file, Line: 1, Column: 1, Text: "the file is empty; `plimsoll init` writes a file to start from"}}
 	} else if err != nil {
 		return nil, Errors{syntaxProblem(file, src, err)}
 	}
@@ -87,7 +87,7 @@ func unreadable(src []byte) (Problem, bool) {
 		case r == '\n':
 			line, column = line+1, 0
 		case !allowedRune(r):
-			p.Text = fmt.Sprintf("the character %U, which may not stand in a scenario file", r)
+			p.Text = fmt.Sprintf("the character %U, which is not allowed in a scenario file", r)
 			return p, true
 		}
 		rest = rest[size:]

@@ -55,7 +55,7 @@ func fileFields(d *draft) []field {
 		must(field{key: "traffic", value: object(&d.Traffic, "traffic", func() []field { return trafficFields(&d.Traffic) }),
 			doc: "What is sent to it."}),
 		must(field{key: "scenarios", value: list(&d.shapes, 1, scenarioValue),
-			doc: "How much is sent over time. Rates are hits per second over all replicas."}),
+			doc: "How much is sent over time. Rates are requests per second over all replicas."}),
 		must(field{key: "slos", value: list(&d.SLOs, 1, sloValue),
 			doc: "What must hold in every scenario. OOM kills and restarts fail a trial whether or not a line names them, unless a line allows some."}),
 		{key: "tuning", value: object(&d.tuning, "tuning", func() []field { return tuningFields(&d.Tuning, &d.tuning) }),
@@ -70,7 +70,7 @@ func version() form[int] {
 	f.parse = func(n *yaml.Node) (int, error) {
 		v, err := plain(n)
 		if err != nil {
-			err = fmt.Errorf("%q is not a version this plimsoll reads; 1 is", n.Value)
+			err = fmt.Errorf("%q is not a version this plimsoll reads; write 1", n.Value)
 		}
 		return v, err
 	}

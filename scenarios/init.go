@@ -21,7 +21,7 @@ func InitURL(text string) []byte {
 		hit = PathOf(text)
 		text = u.Scheme + "://" + u.Host
 	}
-	base := "\n  # Where to send to; the paths of hits are added to it.\n  url: " + strconv.Quote(text)
+	base := "\n  # Where to send to; the paths of requests are added to it.\n  url: " + strconv.Quote(text)
 	return fill(initHead+initExternal+initTraffic+initLoad, "BASE", base, "PATH", strconv.Quote(hit))
 }
 
@@ -90,7 +90,7 @@ func assumption(assumed []string) string {
 	if len(assumed) == 0 {
 		return ""
 	}
-	return "\n  # Plimsoll guessed this, and a guess is not your service's work. Set it below, then delete it here.\n  assumed: [" +
+	return "\n  # Plimsoll guessed this, and your real traffic may cost much more. Set it below, then delete it here.\n  assumed: [" +
 		strings.Join(assumed, ", ") + "]"
 }
 
@@ -120,7 +120,7 @@ version: 1
 `
 
 const initExternal = `
-# Something that runs already. "plimsoll load" sends load to it; its limits can't be changed.
+# A service that is already running. "plimsoll load" sends load to it; its limits can't be changed.
 # To find its limits, let Plimsoll start it: "plimsoll init -- COMMAND".
 workload:
   kind: external
@@ -155,11 +155,11 @@ workload:
 `
 
 const initTraffic = `
-# What is sent. Hits go out on a schedule, whether or not earlier ones were answered.
+# What is sent. Requests go out on a schedule, whether or not earlier ones were answered.
 traffic:@BASE@
   # http/1.1, http/2 or grpc.
   protocol: http/1.1
-  # How long one hit may take before it counts as an error.
+  # How long one request may take before it counts as an error.
   timeout: 5s
   hits:
     - name: main
@@ -201,7 +201,7 @@ slos:
 
 const initFitted = `scenarios:
   # Short: one for each limit that is tried. It begins with the whole rate, as a new Pod gets its share at once. The warm-up is
-  # not judged on latency. auto: the first trial shows how long the service warms up, and how many hits the SLOs need. A length
+  # not judged on latency. auto: the first trial shows how long the service warms up, and how many requests the SLOs need. A length
   # such as 30s is kept.
   - name: short
     kind: ramp
@@ -224,14 +224,14 @@ const initLocalLoad = `
 const initTuning = `
 # What Plimsoll may change, and what it may spend on it.
 tuning:
-  # The first trial shows what the service uses with ample limits: the upper bounds below. "current" begins with the limits
+  # The first trial shows what the service uses with generous limits: the upper bounds below. "current" begins with the limits
   # it has, "conservative" with 100m and 50Mi.
   start: ample
   limits: [cpu, memory]
   bounds:
     cpu: {min: 50m, max: 4}
     memory: {min: 16Mi, max: 4Gi}
-  # Added to the least limits that passed.
+  # Added to the lowest limits that passed.
   headroom: {cpu: @HEADROOM_CPU@, memory: @HEADROOM_MEMORY@}
   # keep: a Guaranteed Pod stays so, a CPU request without a limit gets none, and a CPU limit above the request keeps its room.
   # Or one for all containers: guaranteed, burstable, no-cpu-limit.
@@ -287,7 +287,7 @@ func InitObject(w Workload, g Guess) []byte {
 	}
 	for _, h := range g.Headers {
 		if holdsSecret(h[0], h[1]) {
-			fmt.Fprintf(&secrets, "\n      # The probe sends a secret, which is not copied. If the hit needs it, add the header %s: {env: %s}", strconv.Quote(h[0]), VariableFor(h[0]))
+			fmt.Fprintf(&secrets, "\n      # The probe sends a secret, which is not copied. If the request needs it, add the header %s: {env: %s}", strconv.Quote(h[0]), VariableFor(h[0]))
 			continue
 		}
 		fmt.Fprintf(&headers, "\n        %s: %s", strconv.Quote(h[0]), strconv.Quote(h[1]))
@@ -334,11 +334,11 @@ workload:
   # A replica that is not Ready by then has failed the trial.
   startup: @STARTUP@m
 
-# What is sent. Hits go out on a schedule, whether or not earlier ones were answered.
+# What is sent. Requests go out on a schedule, whether or not earlier ones were answered.
 traffic:@BASE@@ASSUMED@
   # http/1.1, http/2 or grpc.
   protocol: @PROTOCOL@
-  # How long one hit may take before it counts as an error.
+  # How long one request may take before it counts as an error.
   timeout: 5s
   hits:@SOURCE@
     - name: main

@@ -59,7 +59,7 @@ func loginValue(l *Login) value {
 	return object(l, "traffic.login", func() []field {
 		return append([]field{
 			{key: "url", value: scalar(&l.URL, baseURL()), doc: "Where to log in, if not at the workload."},
-			must(field{key: "save", value: list(&l.Save, 1, savedValue), doc: "Values of the reply, for the templates of all other hits."}),
+			must(field{key: "save", value: list(&l.Save, 1, savedValue), doc: "Values of the reply, for the templates of all other requests."}),
 			{key: "every", value: scalar(&l.Every, duration(time.Second, longest)),
 				doc: "When to log in again. Without it: after half of the lifetime that the reply gives in `expires_in` or with a cookie, or else never."},
 		}, callFields(&l.Hit)...)
@@ -69,7 +69,7 @@ func loginValue(l *Login) value {
 func savedValue(s *Saved) value {
 	return object(s, "an entry of traffic.login.save", func() []field {
 		return []field{
-			must(field{key: "name", value: scalar(&s.Name, matching("a name of letters, digits and _", variableShape)), doc: "`{{.name}}` stands for it in templates."}),
+			must(field{key: "name", value: scalar(&s.Name, matching("a name of letters, digits and _", variableShape)), doc: "Templates use the value as `{{.name}}`."}),
 			{key: "json", value: scalar(&s.JSON, text()), doc: "Its path in a JSON body, such as access_token or data.token."},
 			{key: "header", value: scalar(&s.Header, text()), doc: "The header that holds it."},
 			{key: "cookie", value: scalar(&s.Cookie, text()), doc: "The cookie that holds it."},
@@ -90,7 +90,7 @@ func (r *reader) finishLogin(t *Traffic) {
 		t.Teardown[i].Name = fmt.Sprintf("traffic.teardown %d", i+1)
 	}
 	if len(t.Setup)+len(t.Teardown) > 0 && t.Protocol == GRPCP && r.sound(&t.Protocol) {
-		r.problem(r.at(&t.Setup, &t.Teardown), "these are HTTP hits, and the workload speaks grpc; remove them")
+		r.problem(r.at(&t.Setup, &t.Teardown), "these are HTTP requests, and the workload speaks grpc; remove them")
 	}
 	l := t.Login
 	if l == nil {
@@ -98,7 +98,7 @@ func (r *reader) finishLogin(t *Traffic) {
 	}
 	l.Hit.Name, l.Hit.BodyMarked = "traffic.login", true // a password, most likely
 	if t.Protocol == GRPCP && l.URL == "" && r.sound(&t.Protocol) {
-		r.problem(r.at(&t.Login), "a log-in is an HTTP hit, and the workload speaks grpc; give traffic.login.url")
+		r.problem(r.at(&t.Login), "a log-in is an HTTP request, and the workload speaks grpc; give traffic.login.url")
 	}
 	for i := range l.Save {
 		s := &l.Save[i]

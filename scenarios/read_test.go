@@ -66,7 +66,7 @@ func checkInvariants(t *testing.T, f File) {
 	}
 	check((len(f.Traffic.Hits) > 0) != (len(f.Traffic.Command) > 0) && f.Traffic.Timeout > 0 && f.Traffic.MaxInFlight > 0, "traffic %+v", f.Traffic)
 	for _, h := range f.Traffic.Hits {
-		check(h.Weight > 0 && h.Method != "" && strings.HasPrefix(h.Path, "/") == (f.Traffic.Protocol != GRPCP), "hit %+v", h)
+		check(h.Weight > 0 && h.Method != "" && strings.HasPrefix(h.Path, "/") == (f.Traffic.Protocol != GRPCP), "request %+v", h)
 	}
 	check(len(f.Scenarios) > 0 && len(f.SLOs) > 0, "%d scenarios, %d SLOs", len(f.Scenarios), len(f.SLOs))
 	for _, s := range f.Scenarios {

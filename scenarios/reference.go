@@ -121,8 +121,8 @@ workload, ` + "`plimsoll validate FILE`" + ` finds its mistakes, and [scenarios.
 | ` + "`workload.object`" + ` | in a cluster, in place of a command: what to test | ` + "`deploy/web`" + ` |
 | ` + "`workload.readiness`" + ` | when a replica may get traffic | ` + "`{http: /healthz}`" + ` |
 | ` + "`traffic.hits`" + ` | what is sent: ` + "`path`" + `, ` + "`method`" + `, ` + "`body`" + ` | ` + "`[{name: orders, path: /orders}]`" + ` |
-| ` + "`weight`" + ` of a hit | how often it is sent, compared with the others | ` + "`3`" + ` |
-| ` + "`headers`" + ` of a hit | what the service wants to see; secrets come from the environment | ` + "`{Authorization: {env: TOKEN}}`" + ` |
+| ` + "`weight`" + ` of a request | how often it is sent, compared with the others | ` + "`3`" + ` |
+| ` + "`headers`" + ` of a request | what the service requires; secrets come from the environment | ` + "`{Authorization: {env: TOKEN}}`" + ` |
 | ` + "`traffic.login`" + ` | a log-in that gives each user a fresh token | [an example](load.md#log-ins-and-values-that-do-not-collide) |
 | ` + "`scenarios`" + ` | how much is sent, and for how long: a short load for most trials, a long one to confirm | ` + "`[{name: long, kind: soak, rate: 50/s, for: 5m}]`" + ` |
 | ` + "`slos`" + ` | what must hold | ` + "`[p99 < 200ms, errors < 0.1%]`" + ` |
@@ -158,15 +158,15 @@ A value from ` + "`env`" + ` or with ` + "`secret: true`" + `, and every header 
 
 ## Templates
 
-Path, header values and body of a hit are templates:
+Path, header values and body of a request are templates:
 
 | template | is |
 |---|---|
-| ` + "`{{.column}}`" + ` | that column of the row that the hit takes from its data |
+| ` + "`{{.column}}`" + ` | that column of the row that the request takes from its data |
 | ` + "`{{.token}}`" + ` | a value that ` + "`traffic.login`" + ` saved, or a column of its data |
-| ` + "`{{.hit}}`" + ` | the number of the hit, from 0 in each trial |
+| ` + "`{{.hit}}`" + ` | the number of the request, from 0 in each trial |
 | ` + "`{{.run}}`" + ` | 8 letters and digits, different in each trial |
-| ` + "`{{.uuid}}`" + ` | a UUID, different in each hit |
+| ` + "`{{.uuid}}`" + ` | a UUID, different in each request |
 | ` + "`{{.now}}`" + ` | the time, such as 2026-03-01T12:00:00.000Z |
 | ` + "`{{random 1 100}}`" + ` | a whole number from 1 to 100 |
 | ` + "`{{choice S|M|L}}`" + ` | one of these texts |

@@ -182,7 +182,7 @@ func scenarioVariants(s *shapeDraft) []variant {
 	length := must(field{key: "for", value: time(&s.length), doc: "How long it lasts, warm-up included."})
 	kind := func(own ...field) []field {
 		fields := []field{
-			must(field{key: "name", value: scalar(&x.Name, name()), doc: "What reports call it."}),
+			must(field{key: "name", value: scalar(&x.Name, name()), doc: "Its name in reports."}),
 			must(field{key: "kind", value: scalar(&x.Kind, choice(Ramp, Soak, Steps, Spike, Sine)), doc: "The kind of shape; it decides which keys there are."}),
 			{key: "warmup", value: scalar(&x.Warmup, durationOrAuto(0, longest)), doc: "The first part of it, not judged on latency, throttling and usage; kills and restarts count. auto: as long as the first trial shows that the service needs."},
 		}
@@ -195,7 +195,7 @@ func scenarioVariants(s *shapeDraft) []variant {
 		)},
 		{"soak", "steady and long: leaks, saturation, confirmation", kind(
 			must(field{key: "rate", value: hits(&s.rate), doc: "The rate, which stays the same."}),
-			must(field{key: "for", value: scalar(&s.length, durationOrAuto(minStage, longest)), doc: "How long it lasts, warm-up included. auto: two minutes after the warm-up, more if the SLOs need more hits, and then until the service has settled."}),
+			must(field{key: "for", value: scalar(&s.length, durationOrAuto(minStage, longest)), doc: "How long it lasts, warm-up included. auto: two minutes after the warm-up, more if the SLOs need more requests, and then until the service has settled."}),
 		)},
 		{"steps", "a staircase of rates, each held", kind(
 			must(field{key: "from", value: hits(&s.from), doc: "The rate of the first step."}),
@@ -224,7 +224,7 @@ func legValue(l *leg) value {
 	return object(l, "an entry of stages", func() []field {
 		return []field{
 			must(field{key: "to", value: scalar(&l.to, rate()), doc: "The rate at its end."}),
-			must(field{key: "for", value: scalar(&l.length, durationOrAuto(minStage, longest)), doc: "How long it takes to get there; the same rate as before holds it. auto, in the last stage: until the warm-up is over and the SLOs have enough hits."}),
+			must(field{key: "for", value: scalar(&l.length, durationOrAuto(minStage, longest)), doc: "How long it takes to get there; the same rate as before holds it. auto, in the last stage: until the warm-up is over and the SLOs have enough requests."}),
 		}
 	})
 }

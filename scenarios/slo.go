@@ -80,7 +80,7 @@ func querySLO(s *SLO) value {
 			return false
 		}
 		if r.given(&below) == r.given(&above) {
-			return r.problem(n, "write below or above, one of them")
+			return r.problem(n, "write either below or above")
 		}
 		s.Metric, s.Strict, s.AtLeast, s.Value = metric.Query, true, r.given(&above), max(below, above)
 		sign := "<"

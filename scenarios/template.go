@@ -46,7 +46,7 @@ func Literal(text string) string { return strings.ReplaceAll(text, "{{", `{{"{{"
 
 // ErrTemplate is for two braces that begin no action.
 var ErrTemplate = errors.New("a template has {{ that begins neither {{.name}}, {{FUNCTION .name}} (" + strings.Join(functionNames(), ", ") +
-	`), {{random 1 100}} nor {{choice S|M|L}}; {{"{{"}} stands for two braces`)
+	`), {{random 1 100}} nor {{choice S|M|L}}; {{"{{"}} writes two braces`)
 
 // ParsePath is ParseTemplate for a path, in which white space and control characters of values are always escaped.
 func ParsePath(text string) ([]Piece, error) {
@@ -130,11 +130,11 @@ func (r *reader) checkTemplate(text string, data *Data, t *Traffic, login []stri
 		switch _, isColumn := columns[n]; {
 		case isColumn || saved[n] || slices.Contains(builtins, n):
 		case data == nil && login == nil:
-			return fmt.Errorf("{{.%s}} needs data; this hit has none", n)
+			return fmt.Errorf("{{.%s}} needs data; this request has none", n)
 		case data == nil && r.doubtfulHeaders[t.Login.Hit.Data]:
 			return fmt.Errorf("{{.%s}} is neither saved by traffic.login nor a column of its data; is the header line missing there?", n)
 		case data == nil:
-			return fmt.Errorf("{{.%s}} is not saved by traffic.login, and this hit has no data; %s", n, suggest(n, login))
+			return fmt.Errorf("{{.%s}} is not saved by traffic.login, and this request has no data; %s", n, suggest(n, login))
 		case r.doubtfulHeaders[data]:
 			return fmt.Errorf("{{.%s}} is not a column of %s: none of its first %d lines has that name; is the header line missing?", n, data.File, headerWithin)
 		default:

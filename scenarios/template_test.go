@@ -58,7 +58,7 @@ func TestValuesThatNeedEscaping(t *testing.T) {
 		`path: '/?q={{.percent}}'`:                                "{{urlquery .percent}}",
 		`body: 'a=1&b={{.amp}}'`:                                  "{{form .amp}}",
 		`body: '{"a\"": "b", "name": "{{.quote}}"}'`:              "{{json .quote}}",
-		`body: '{"n": {{.number}} }'`:                             "{{.number}} stands in JSON without quotes",
+		`body: '{"n": {{.number}} }'`:                             "{{.number}} has no quotes in the JSON",
 		`path: '/{{.amp}}?q={{.plain}}&e={{.escaped}}'`:           "",
 		`path: '/s?{{.query}}'`:                                   "",
 		`path: '/s?q={{.amp | urlquery}}&r={{raw .amp}}'`:         "",

@@ -82,7 +82,7 @@ func (s spot) warning(data *Data, column int) string {
 	case count == 0:
 		return ""
 	case s.harm == nil:
-		return fmt.Sprintf(`{{.%s}} stands in JSON without quotes, but is no number or other JSON value in %s; correct the data, or write "{{json .%s}}"`, name, rows, name)
+		return fmt.Sprintf(`{{.%s}} has no quotes in the JSON, but is not a number or other JSON value in %s; correct the data, or write "{{json .%s}}"`, name, rows, name)
 	}
 	return fmt.Sprintf("{{.%s}} needs escaping for %s in %s, which holds %q; write {{%s .%s}}, or {{raw .%s}} if the values are escaped already",
 		name, s.name, rows, []rune(found)[0], s.escape, name, name)

@@ -155,32 +155,32 @@ func defaultTraffic() Traffic {
 func trafficFields(t *Traffic) []field {
 	return []field{
 		{key: "url", value: scalar(&t.URL, baseURL()),
-			doc: "Where to send to. A local or simulated workload tells its own addresses; for others this is the base that hit paths are added to."},
+			doc: "Where to send to. A local or simulated workload is loaded at its own addresses; for others this is the base that request paths are added to."},
 		{key: "assumed", value: list(&t.Assumed, 0, func(s *string) value { return scalar(s, choice(AssumedPath, AssumedRate)) }),
-			doc: "What plimsoll guessed of this traffic. Until you have set it and deleted it here, no request goes below what the live Pods use, and `plimsoll apply` refuses the result."},
+			doc: "What plimsoll guessed of this traffic. Until you have set it and deleted it here, no CPU or memory request goes below what the live Pods use, and `plimsoll apply` refuses the result."},
 		{key: "protocol", value: scalar(&t.Protocol, choice(HTTP1, HTTP2, GRPCP)),
-			doc: "How hits are sent. http/2 and grpc go over TLS for https URLs and with prior knowledge otherwise."},
-		{key: "timeout", value: scalar(&t.Timeout, duration(time.Millisecond, time.Hour)), doc: "How long one hit may take from its actual start."},
+			doc: "How requests are sent. http/2 and grpc go over TLS for https URLs and with prior knowledge otherwise."},
+		{key: "timeout", value: scalar(&t.Timeout, duration(time.Millisecond, time.Hour)), doc: "How long one request may take from its actual start."},
 		{key: "connections", value: scalar(&t.Connections, whole(1, 100_000)),
-			doc: "Connections to each replica that hits are spread over in turn. Give it if a service has several worker processes. Without it: as many as hits need at the same time; with http/2 and grpc 32, or fewer if one would get less than a hit a second."},
+			doc: "Connections to each replica that requests are spread over in turn. Give it if a service has several worker processes. Without it: as many as requests need at the same time; with http/2 and grpc 32, or fewer if one would get less than a request a second."},
 		{key: "max_in_flight", value: scalar(&t.MaxInFlight, whole(1, 1_000_000)),
-			doc: "Cap on the hits in flight over all replicas. Hits over it are dropped, and counted as errors. If one replica takes all of it, the others still have their equal share."},
-		{key: "arrivals", value: scalar(&t.Arrivals, choice(Uniform, Poisson)), doc: "How hits are spaced: equal gaps, or independent random ones with the same mean."},
-		{key: "seed", value: scalar(&t.Seed, seed()), doc: "Seed of the schedule and of the choice of hits. The same seed gives the same schedule, to the hit."},
-		{key: "hits_per_connection", value: scalar(&t.HitsPerConnection, whole(0, 1_000_000_000)), doc: "Closes a connection after that many hits. 0: never."},
+			doc: "Cap on the requests in flight over all replicas. Requests over it are dropped, and counted as errors. If one replica takes all of it, the others still have their equal share."},
+		{key: "arrivals", value: scalar(&t.Arrivals, choice(Uniform, Poisson)), doc: "How requests are spaced: equal gaps, or independent random ones with the same mean."},
+		{key: "seed", value: scalar(&t.Seed, seed()), doc: "Seed of the schedule and of the choice of requests. The same seed gives exactly the same schedule."},
+		{key: "hits_per_connection", value: scalar(&t.HitsPerConnection, whole(0, 1_000_000_000)), doc: "Closes a connection after that many requests. 0: never."},
 		{key: "connection_lifetime", value: scalar(&t.ConnectionLifetime, duration(0, longest)), doc: "Closes a connection after that time. 0s: never."},
-		{key: "follow_redirects", value: scalar(&t.FollowRedirects, yesNo()), doc: "Follows up to 10 redirects within one hit."},
+		{key: "follow_redirects", value: scalar(&t.FollowRedirects, yesNo()), doc: "Follows up to 10 redirects within one request."},
 		{key: "tls", value: object(&t.TLS, "traffic.tls", func() []field { return tlsFields(&t.TLS) }), doc: "TLS towards the workload; files are PEM, relative to the scenario file. Replicas without a url are then loaded by https."},
 		{key: "grpc", value: optional(&t.GRPC, grpcValue), doc: "Where the method descriptors come from. Without it: server reflection."},
-		{key: "hits", value: list(&t.Hits, 1, hitValue), doc: "The kinds of hit. Each is chosen with probability weight / sum of weights. Required, unless a command sends them."},
+		{key: "hits", value: list(&t.Hits, 1, hitValue), doc: "The kinds of request. Each is chosen with probability weight / sum of weights. Required, unless a command sends them."},
 		{key: "login", value: optional(&t.Login, loginValue),
-			doc: "A hit that is not measured and gives all others a token or a session. With `data` it logs in once per row, and the hits take these users in turn, with the columns of their row."},
+			doc: "A request that is not measured and gives all others a token or a session. With `data` it logs in once per row, and the requests take these users in turn, with the columns of their row."},
 		{key: "users", value: optional(&t.Users, usersValue),
-			doc: "Users who send back the cookies that they were given, so that the service makes a session for each visit and not for each hit (docs/load.md). Not for grpc or a command. Without it: no cookie of a reply is sent back."},
-		{key: "setup", value: list(&t.Setup, 1, aroundValue), doc: "Hits before each load, in order, once each. They are not measured. Use them, for example, to create what the other hits read."},
-		{key: "teardown", value: list(&t.Teardown, 1, aroundValue), doc: "Hits after each load, likewise."},
+			doc: "Users who send back the cookies that they were given, so that the service makes a session for each visit and not for each request (docs/load.md). Not for grpc or a command. Without it: no cookie of a reply is sent back."},
+		{key: "setup", value: list(&t.Setup, 1, aroundValue), doc: "Requests before each load, in order, once each. They are not measured. Use them, for example, to create what the other requests read."},
+		{key: "teardown", value: list(&t.Teardown, 1, aroundValue), doc: "Requests after each load, likewise."},
 		{key: "command", value: list(&t.Command, 1, func(s *string) value { return scalar(s, anyText()) }),
-			doc: "A load test of your own that sends the hits instead, with its arguments: JMeter, Locust, Artillery, k6 or any program (docs/load.md). `${URL}`, `${RATE}`, `${DURATION}` and others of the environment are replaced."},
+			doc: "A load test of your own that sends the requests instead, with its arguments: JMeter, Locust, Artillery, k6 or any program (docs/load.md). `${URL}`, `${RATE}`, `${DURATION}` and others of the environment are replaced."},
 		{key: "env", value: variables(&t.Env, environmentNames), doc: "Variables added to the environment of the command: name to text, or to a source."},
 		{key: "image", value: scalar(&t.Image, text()), doc: "Image that holds the command and its files, for a load from within the cluster."},
 	}
@@ -205,7 +205,7 @@ func tlsFields(t *TLS) []field {
 	file := text()
 	file.words = "a file name"
 	return []field{
-		{key: "ca_file", value: scalar(&t.CAFile, file), doc: "Certificates of the authorities to trust. Without it: those of the system."},
+		{key: "ca_file", value: scalar(&t.CAFile, file), doc: "Certificates of the authorities to trust. Without it: the system's certificates."},
 		{key: "cert_file", value: scalar(&t.CertFile, file), doc: "Client certificate, for mutual TLS; needs key_file."},
 		{key: "key_file", value: scalar(&t.KeyFile, file), doc: "Private key of the client certificate."},
 		{key: "server_name", value: scalar(&t.ServerName, text()), doc: "Name to ask for (SNI) and to check. Without it: the host of the URL."},
@@ -227,8 +227,8 @@ func hitValue(h *Hit) value {
 	fields := callFields(h) // sets defaults
 	return object(h, "an entry of traffic.hits", func() []field {
 		return append([]field{
-			must(field{key: "name", value: scalar(&h.Name, name()), doc: "What reports call it."}),
-			{key: "weight", value: scalar(&h.Weight, number(0, 1_000_000)), doc: "How often it is sent, compared with the other hits."},
+			must(field{key: "name", value: scalar(&h.Name, name()), doc: "Its name in reports."}),
+			{key: "weight", value: scalar(&h.Weight, number(0, 1_000_000)), doc: "How often it is sent, compared with the other requests."},
 		}, fields...)
 	})
 }
@@ -240,9 +240,9 @@ func callFields(h *Hit) []field {
 		{key: "method", value: scalar(&h.Method, text()), doc: "HTTP method, or `package.Service/Method` for grpc (no default there)."},
 		{key: "path", value: scalar(&h.Path, text()), doc: "Path and query, a [template](#templates). Not for grpc."},
 		{key: "headers", value: variables(&h.Headers, headerNames), doc: "Header (or gRPC metadata) to text or to a source; values are templates. Those of Authorization, cookies and the like are secret without being marked."},
-		{key: "body", value: source(&h.Body, &h.BodyMarked, forBody), doc: "Body, a template, as text or from a source; the message as JSON for grpc. With `raw: true` in the source it is no template. JSON and forms get their Content-Type if the hit has none."},
+		{key: "body", value: source(&h.Body, &h.BodyMarked, forBody), doc: "Body, a template, as text or from a source; the message as JSON for grpc. With `raw: true` in the source it is no template. JSON and forms get their Content-Type if the request has none."},
 		{key: "data", value: dataValue(&h.Data), doc: "A file of rows to fill templates from, in order and over again: a table with a header line (.csv, .tsv, .txt), or JSON lines (.jsonl, .ndjson). See [data files](files.md#data-files)."},
-		{key: "expect", value: object(nil, "expect of a hit", func() []field { return expectFields(h) }), doc: "What counts as ok."},
+		{key: "expect", value: object(nil, "expect of a request", func() []field { return expectFields(h) }), doc: "What counts as ok."},
 	}
 }
 
@@ -267,7 +267,7 @@ func CheckURL(text string) error {
 	case u.Hostname() == "":
 		return fmt.Errorf("%q has no host", text)
 	case strings.ContainsAny(text, "?#"):
-		return fmt.Errorf("%q has a query or fragment; write it in the path of a hit", text)
+		return fmt.Errorf("%q has a query or fragment; write it in the path of a request", text)
 	}
 	return nil
 }
@@ -333,7 +333,7 @@ func (r *reader) checkGRPCHit(h *Hit) {
 	h.Path = ""
 	for i := range h.Status {
 		if at := &h.Status[i]; *at > 16 && r.sound(at) {
-			r.problem(r.at(at), "%d is not a gRPC status; 0 to 16 are", *at)
+			r.problem(r.at(at), "%d is not a gRPC status; allowed: 0 to 16", *at)
 		}
 	}
 }
@@ -351,7 +351,7 @@ func (r *reader) checkHTTPHit(h *Hit) {
 	}
 	for i := range h.Status {
 		if at := &h.Status[i]; *at < 100 && r.sound(at) {
-			r.problem(r.at(at), "%d is not an HTTP status; 100 to 599 are", *at)
+			r.problem(r.at(at), "%d is not an HTTP status; allowed: 100 to 599", *at)
 		}
 	}
 }

@@ -45,7 +45,7 @@ func TestDigest(t *testing.T) {
 		"short connections":  {func(t *Traffic) { t.HitsPerConnection = 1 }, false},
 		"users":              {func(t *Traffic) { t.Users = &Users{Count: 2, HitsPerVisit: 3} }, false},
 		"a longer body":      {func(t *Traffic) { t.Hits[0].Body, t.Hits[0].BodyMarked = NewSecret("abcd"), true }, false},
-		"another hit beside": {func(t *Traffic) { t.Hits = append(t.Hits, Hit{Name: "b", Weight: 1, Path: "/"}) }, false},
+		"another request beside": {func(t *Traffic) { t.Hits = append(t.Hits, Hit{Name: "b", Weight: 1, Path: "/"}) }, false},
 	} {
 		changed := traffic()
 		c.change(&changed)

@@ -94,8 +94,8 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 		}), doc: "What the search may spend."},
 		{key: "headroom", value: object(nil, "tuning.headroom", func() []field {
 			return []field{
-				{key: "cpu", value: scalar(&t.Headroom.CPU, percent(0, 2)), doc: "Added to the least CPU limit that passed, or to the CPU that the warm service uses."},
-				{key: "memory", value: scalar(&t.Headroom.Memory, percent(0, 2)), doc: "Added to the least memory limit that passed."},
+				{key: "cpu", value: scalar(&t.Headroom.CPU, percent(0, 2)), doc: "Added to the lowest CPU limit that passed, or to the CPU that the warm service uses."},
+				{key: "memory", value: scalar(&t.Headroom.Memory, percent(0, 2)), doc: "Added to the lowest memory limit that passed."},
 			}
 		}), doc: "What is added to the need. It grows by itself if a trial at the recommended value fails."},
 		{key: "probe", value: scalar(&t.Probe, name()), doc: "Scenario of the trials that search. Without it: the first that is not a soak, or else the first."},

@@ -19,7 +19,7 @@ func usersValue(u *Users) value {
 			must(field{key: "count", value: scalar(&u.Count, whole(1, MostUsers)),
 				doc: "How many users take turns. They are shared out among replicas and load generators. A user keeps at most 8 KiB of cookies, and all users of a generator 32 MiB."}),
 			must(field{key: "hits_per_visit", value: scalar(&u.HitsPerVisit, whole(1, 1_000_000_000)),
-				doc: "After so many hits a user forgets its cookies, and begins a new visit. The rate divided by this is the number of new sessions a second."}),
+				doc: "After so many requests a user forgets its cookies, and begins a new visit. The rate divided by this is the number of new sessions a second."}),
 		}
 	})
 }
@@ -28,7 +28,7 @@ func (r *reader) checkUsers(t *Traffic) {
 	switch {
 	case t.Users == nil:
 	case len(t.Command) > 0:
-		r.problem(r.at(&t.Users), "the command sends the hits, so Plimsoll can't add cookies to them; remove this, and keep cookies in the command's own test")
+		r.problem(r.at(&t.Users), "the command sends the requests, so Plimsoll can't add cookies to them; remove this, and keep cookies in the command's own test")
 	case t.Protocol == GRPCP && r.sound(&t.Protocol):
 		r.problem(r.at(&t.Users), "users send cookies back, and grpc has none; remove this, or send a token from traffic.login")
 	}
@@ -42,9 +42,9 @@ func CookieWarning(cookie string, fresh, all int64, sentBack bool) string {
 	}
 	seen := fmt.Sprintf("%d%% of the replies set a new cookie %s", 100*fresh/all, cookie)
 	if sentBack {
-		return seen + ", although traffic.users send theirs back: the service changes it with each reply, or it keeps a session for nearly each hit. " +
-			"If users had only a hit or two each, lower traffic.users.count or raise hits_per_visit"
+		return seen + ", although traffic.users send theirs back: the service changes it with each reply, or it keeps a session for nearly each request. " +
+			"If users had only a request or two each, lower traffic.users.count or raise hits_per_visit"
 	}
-	return seen + ": the service may keep a session for each hit, and so need more memory than with real users. " +
+	return seen + ": the service may keep a session for each request, and so need more memory than with real users. " +
 		"To send cookies back, add this line under `traffic:` in the scenario file, with your own numbers: `users: {count: 200, hits_per_visit: 20}`"
 }

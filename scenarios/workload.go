@@ -133,7 +133,7 @@ func workloadKind() form[Kind] {
 func workloadVariants(w *Workload) []variant {
 	kind := must(field{key: "kind", value: scalar(&w.Kind, workloadKind()),
 		doc: "Where the workload lives; it decides which keys there are."})
-	named := must(field{key: "name", value: scalar(&w.Name, label()), doc: "What reports call it."})
+	named := must(field{key: "name", value: scalar(&w.Name, label()), doc: "Its name in reports."})
 	replicas := field{key: "replicas", value: scalar(&w.Replicas, whole(1, 1000)),
 		doc: "Replicas under test. Limits hold for each of them; the load is spread over all."}
 	startup := field{key: "startup", value: scalar(&w.Startup, duration(100*time.Millisecond, time.Hour)),
@@ -159,8 +159,8 @@ func workloadVariants(w *Workload) []variant {
 		{"kubernetes", "an object in a cluster, limited by the kubelet", []field{
 			kind,
 			must(field{key: "object", value: scalar(&w.Object, objectName()), doc: "The object under test."}),
-			{key: "namespace", value: scalar(&w.Namespace, label()), doc: "Its namespace. Without it: that of the kubeconfig's context."},
-			{key: "name", value: scalar(&w.Name, label()), doc: "What reports call it. Without it: the name of the object."},
+			{key: "namespace", value: scalar(&w.Namespace, label()), doc: "Its namespace. Without it: the namespace of the kubeconfig's context."},
+			{key: "name", value: scalar(&w.Name, label()), doc: "Its name in reports. Without it: the name of the object."},
 			replicas,
 			{key: "port", value: scalar(&w.Port, whole(1, 65535)), doc: "Port of the Pods that serves the traffic; needed unless traffic.url is given."},
 			containers("The containers whose limits are searched, or left alone with `tune: false`.", clusterContainer), startup,
@@ -170,7 +170,7 @@ func workloadVariants(w *Workload) []variant {
 		{"simulated", "a queueing model in virtual time; never a claim about a real service", []field{
 			kind, named, replicas,
 			containers("The one container of the model.", clusterContainer), startup,
-			must(field{key: "simulated", value: optional(&w.Simulated, simulatedValue), doc: "The model: what a hit costs, and what the replica holds."}),
+			must(field{key: "simulated", value: optional(&w.Simulated, simulatedValue), doc: "The model: what a request costs, and what the replica holds."}),
 		}},
 		{"external", "something at traffic.url that can be loaded, and not tuned", []field{kind, named}},
 	}
@@ -218,13 +218,13 @@ func boundsFields(b *Bounds, path string) []field {
 	return []field{
 		{key: "cpu", doc: "The range of the CPU limit.", value: object(nil, path+".cpu", func() []field {
 			return []field{
-				{key: "min", value: scalar(&b.CPUMin, cpu(leastCPU, mostCPU)), doc: "The least CPU limit to try."},
+				{key: "min", value: scalar(&b.CPUMin, cpu(leastCPU, mostCPU)), doc: "The lowest CPU limit to try."},
 				{key: "max", value: scalar(&b.CPUMax, cpu(leastCPU, mostCPU)), doc: "The largest CPU limit to try."},
 			}
 		})},
 		{key: "memory", doc: "The range of the memory limit.", value: object(nil, path+".memory", func() []field {
 			return []field{
-				{key: "min", value: scalar(&b.MemoryMin, memory(leastMemory, mostMemory)), doc: "The least memory limit to try."},
+				{key: "min", value: scalar(&b.MemoryMin, memory(leastMemory, mostMemory)), doc: "The lowest memory limit to try."},
 				{key: "max", value: scalar(&b.MemoryMax, memory(leastMemory, mostMemory)), doc: "The largest memory limit to try."},
 			}
 		})},
@@ -246,13 +246,13 @@ func simulatedValue(s *SimulatedService) value {
 	return object(s, "workload.simulated", func() []field {
 		bytes := func(to *Bytes) value { return scalar(to, memory(0, mostMemory)) }
 		return []field{
-			must(field{key: "cpu_per_hit", value: scalar(&s.CPUPerHit, duration(time.Microsecond, time.Hour)), doc: "CPU time one hit takes."}),
-			{key: "base_service", value: scalar(&s.BaseService, duration(0, time.Hour)), doc: "Time of a hit that is no CPU work (waiting on others)."},
+			must(field{key: "cpu_per_hit", value: scalar(&s.CPUPerHit, duration(time.Microsecond, time.Hour)), doc: "CPU time one request takes."}),
+			{key: "base_service", value: scalar(&s.BaseService, duration(0, time.Hour)), doc: "Time of a request that is no CPU work (waiting on others)."},
 			{key: "startup_cpu", value: scalar(&s.StartupCPU, duration(0, time.Hour)), doc: "CPU time spent before the replica is Ready."},
 			must(field{key: "memory_base", value: bytes(&s.MemoryBase), doc: "Memory held from the start."}),
-			{key: "memory_per_hit", value: bytes(&s.MemoryPerHit), doc: "Memory held by each hit in flight."},
+			{key: "memory_per_hit", value: bytes(&s.MemoryPerHit), doc: "Memory held by each request in flight."},
 			{key: "memory_cache", value: bytes(&s.MemoryCache), doc: "Memory that the load fills and that then stays."},
-			{key: "memory_leak_per_hit", value: bytes(&s.MemoryLeakPerHit), doc: "Memory that a hit never gives back."},
+			{key: "memory_leak_per_hit", value: bytes(&s.MemoryLeakPerHit), doc: "Memory that a request never gives back."},
 			{key: "noise", value: scalar(&s.Noise, percent(0, 0.99)), doc: "Run-to-run standard deviation of latency and peak memory."},
 			{key: "seed", value: scalar(&s.Seed, seed()), doc: "Makes a run repeatable."},
 		}

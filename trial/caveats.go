@@ -68,9 +68,9 @@ func rareKinds(trials []Trial) (all []string) {
 	for _, k := range kinds {
 		switch {
 		case 2*k.OK < k.Hits:
-			all = append(all, fmt.Sprintf("%d of %s of kind %q failed, and the SLOs forgive that because it is rare: correct that hit, or the service", k.Hits-k.OK, units.Count(k.Hits, "hit"), k.Name))
+			all = append(all, fmt.Sprintf("%d of %s of kind %q failed, but the SLOs were met because that kind is rare: correct that request, or the service", k.Hits-k.OK, units.Count(k.Hits, "request"), k.Name))
 		case k.Hits < fewHits:
-			all = append(all, fmt.Sprintf("kind %q got only %s, so it is hardly tested: raise its weight, or soak for longer", k.Name, units.Count(k.Hits, "hit")))
+			all = append(all, fmt.Sprintf("kind %q got only %s, so it is hardly tested: raise its weight, or soak for longer", k.Name, units.Count(k.Hits, "request")))
 		}
 	}
 	return all
@@ -111,7 +111,7 @@ func unseenThrashing(t Trial, c ContainerUse) string {
 	case !mayThrash(t, c), likelyThrashing(t, c) != "":
 	case c.MemoryStall != nil, c.LimitHits != nil && atLeast(memoryOfLimit(c), reclaimMemory): // below that, limit hits are ordinary reads
 	case c.MajorFaults == nil:
-		return fmt.Sprintf("whether %s was thrashing near its memory limit could not be seen: the counters have no major faults, "+
+		return fmt.Sprintf("whether %s was thrashing near its memory limit could not be seen: the metrics have no major faults, "+
 			"limit hits or memory pressure", c.Container)
 	case filled(c):
 		return c.Container + " filled its memory limit, and thrashing could be seen only for its code and mapped files: the node reports no memory pressure"

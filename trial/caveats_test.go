@@ -103,7 +103,7 @@ func TestCaveatOfNewCookies(t *testing.T) {
 	}{
 		{nil, ""},
 		{&NewCookies{Replies: 50, Cookie: "sid"}, ""},
-		{&NewCookies{Replies: 51, Cookie: "sid"}, "51% of the replies set a new cookie sid: the service may keep a session for each hit"},
+		{&NewCookies{Replies: 51, Cookie: "sid"}, "51% of the replies set a new cookie sid: the service may keep a session for each request"},
 		{&NewCookies{Replies: 100, Cookie: "sid"}, "`users: {count: 200, hits_per_visit: 20}`"},
 		{&NewCookies{Replies: 100, Cookie: "sid", SentBack: true}, "although traffic.users send theirs back"},
 	} {

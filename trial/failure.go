@@ -225,7 +225,7 @@ func nearLimits(o Observation, slow time.Duration) []nearLimit {
 		switch {
 		case atLeast(burst, fullThrottled) && near.mode == "":
 			near.weight = 2 + *burst
-			near.text = fmt.Sprintf("%s was throttled in %s of periods at %s while hits were slow", c.Container, units.Percent(*burst), limit)
+			near.text = fmt.Sprintf("%s was throttled in %s of periods at %s while requests were slow", c.Container, units.Percent(*burst), limit)
 		case atLeast(throttled, nearThrottled):
 			near.weight = 2 + *throttled
 			near.text = fmt.Sprintf("%s was throttled in %s of periods at %s", c.Container, units.Percent(*throttled), limit)

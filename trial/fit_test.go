@@ -50,10 +50,10 @@ func TestFitted(t *testing.T) {
 		warmup, window int
 	}{
 		"before any trial":          {"50/s", p99, nil, 20, 20},
-		"few hits, before any":      {"5/s", p99, nil, 20, 118}, // (500 + 4·√500) / 5
+		"few requests, before any":  {"5/s", p99, nil, 20, 118}, // (500 + 4·√500) / 5
 		"warm at once":              {"50/s", p99, []Trial{quick}, 3, 12},
 		"p99.9":                     {"50/s", "p99.9 < 1s", []Trial{quick}, 3, 106},
-		"far too few hits":          {"1/m", p99, []Trial{quick}, 3, 600},
+		"far too few requests":      {"1/m", p99, []Trial{quick}, 3, 600},
 		"it compiles for 20 s":      {"50/s", p99, []Trial{firstTrial(until(20, 0.8, 0.1), flat(200), flat(2))}, 33, 12}, // 3 + 1.5 · 20
 		"its cache is cold for 8 s": {"50/s", p99, []Trial{firstTrial(flat(0.1), flat(20), until(8, 150, 2))}, 15, 12},
 		"its heap fills for 30 s":   {"50/s", p99, []Trial{firstTrial(flat(0.1), until(30, 50, 200), flat(2))}, 18, 12},

@@ -200,7 +200,7 @@ func (g Growth) name() string {
 	case metric.MemoryUse:
 		return "the memory of " + g.Container
 	case metric.CPUUse:
-		return "the CPU time of " + g.Container + " for each hit"
+		return "the CPU time of " + g.Container + " for each request"
 	}
 	return "the median response time"
 }

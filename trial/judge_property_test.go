@@ -118,7 +118,7 @@ func wrong(v Verdict, o Observation) string {
 	case c.OOMKills == nil, *c.OOMKills > 0, c.Periods == nil, c.ThrottledPeriods == nil:
 		return "a pass while something is unknown"
 	case o.Load.Hits < 500, o.Load.Outcomes["ok"]+o.Load.Outcomes["timeout"] != o.Load.Hits:
-		return "a pass on hits that do not add up"
+		return "a pass on requests that do not add up"
 	}
 	return ""
 }

@@ -33,7 +33,7 @@ func TestKneeOf(t *testing.T) {
 		{"throttled and slow", func(s *Second) {
 			beyond(s, 400, func() { *s.Containers[0].Throttled, *s.P99 = 0.6, 80*time.Millisecond })
 		}, 360, 440},
-		{"slow and short of hits, throttling unknown", func(s *Second) {
+		{"slow and short of requests, throttling unknown", func(s *Second) {
 			s.Containers = nil
 			beyond(s, 300, func() { s.Throughput, *s.P99 = 300, time.Second })
 		}, 260, 340},

@@ -47,7 +47,7 @@ func (j *judging) lost() (slo scenarios.SLO, why string) {
 		}
 		if hits > 0 && float64(count) > forgiven+1 {
 			return slo, fmt.Sprintf("%s%s, and %q allows %.0f in the whole load",
-				units.Count(count, "hit"), what, slo.Text, math.Floor(forgiven))
+				units.Count(count, "request"), what, slo.Text, math.Floor(forgiven))
 		}
 	}
 	return slo, ""

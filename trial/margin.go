@@ -158,7 +158,7 @@ func JudgeLoad(slos []scenarios.SLO, load Load) (Judgement, string) {
 	case unknown != "":
 		return Inconclusive, unknown
 	case len(met) == 0:
-		return Pass, "none of the SLOs is about hits"
+		return Pass, "none of the SLOs is about requests"
 	}
-	return Pass, "every SLO on hits met: " + strings.Join(met, ", ")
+	return Pass, "every SLO on requests met: " + strings.Join(met, ", ")
 }

@@ -67,7 +67,7 @@ func readQuery(slo scenarios.SLO, all []QueryResult) reading {
 func readHits(slo scenarios.SLO, load *Load) reading {
 	hits, good, ok := counted(load)
 	if !ok {
-		return reading{unknown: "the outcome of its hits is not known"}
+		return reading{unknown: "the outcome of its requests is not known"}
 	}
 	var r reading
 	bad, forgiven, enough, needs := hits-good, slo.Value*float64(hits), hits >= ratioHits, ratioHits
@@ -92,7 +92,7 @@ func readHits(slo scenarios.SLO, load *Load) reading {
 		return reading{unknown: "nothing measures " + string(slo.Metric)}
 	}
 	if !enough {
-		r.unknown = fmt.Sprintf("only %s in the judged time, and it needs %d: use a higher rate, or more time", units.Count(hits, "hit"), needs)
+		r.unknown = fmt.Sprintf("only %s in the judged time, and it needs %d: use a higher rate, or more time", units.Count(hits, "request"), needs)
 		// A service that meets the SLO exceeds this less than once in 10,000 times.
 		r.certain = float64(bad) > forgiven+4*math.Sqrt(forgiven)+5
 	}

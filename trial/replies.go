@@ -73,25 +73,25 @@ func forgiven(s scenarios.SLO) float64 {
 func Advice(status int) string {
 	switch {
 	case status == 401 || status == 403 || status == 7 || status == 16:
-		return "The service wants to know who asks. Give this hit a header such as Authorization with a test user's token; traffic.login gets a fresh one."
+		return "The service requires authentication. Give this request a header such as Authorization with a test user's token; traffic.login gets a fresh one."
 	case status == 404 || status == 410 || status == 5:
-		return "There is no such page or object. Correct the path or the data of this hit, or workload.port in the scenario file."
+		return "There is no such page or object. Correct the path or the data of this request, or workload.port in the scenario file."
 	case status == 405 || status == 12 || status == 501:
-		return "The service knows no such method there. Correct method or path of this hit."
+		return "The service does not allow this method on this path. Correct method or path of this request."
 	case status == 409 || status == 6:
-		return "It exists already. Send values that never repeat: {{.uuid}}, or {{.run}} with {{.hit}}."
+		return "The object already exists. Send values that never repeat: {{.uuid}}, or {{.run}} with {{.hit}}."
 	case status == 415:
-		return "The service does not read such a body. Give this hit the right Content-Type header."
+		return "The service does not accept this content type. Give this request the right Content-Type header."
 	case status == 421:
 		return "The service does not serve this host. Correct the Host header or traffic.url."
 	case status == 429:
-		return "Something limits the rate of hits. Lift that for the test, or use more users (traffic.login with data)."
+		return "A rate limit rejects the requests. Lift it for the test, or use more users (traffic.login with data)."
 	case status >= 300 && status < 400:
-		return "A load test would measure the redirect. Send what the page needs (headers of this hit, traffic.login), use another path, or expect it (expect.status)."
+		return "A load test would measure the redirect. Send what the page needs (headers of this request, traffic.login), use another path, or expect it (expect.status)."
 	case status >= 200 && status < 300:
-		return "This is not what the file expects. Correct expect.status or expect.body_contains of this hit."
+		return "This is not what the file expects. Correct expect.status or expect.body_contains of this request."
 	case status < 500:
-		return "The service refuses this hit. Correct its method, path, headers, body or data."
+		return "The service refuses this request. Correct its method, path, headers, body or data."
 	}
 	return "The service fails without any load. Look at its log first."
 }

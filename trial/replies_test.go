@@ -45,7 +45,7 @@ func TestRefusedHitsBlameNoLimit(t *testing.T) {
 		{"values that repeat", 0, 409, true, Inconclusive, "{{.uuid}}"},
 		{"a redirect to the login page", 0, 302, true, Inconclusive, "redirect"},
 		{"gRPC without credentials", 0, 16, true, Inconclusive, "traffic.login"},
-		{"a cap on the rate", 0, 429, false, Inconclusive, "limits the rate"},
+		{"a cap on the rate", 0, 429, false, Inconclusive, "A rate limit"},
 		{"load is shed for lack of CPU", 1200, 429, true, Fail, ""},
 		{"overload", 1200, 503, true, Fail, ""},
 		{"fewer than the SLO forgives", 2399, 404, false, Pass, ""},

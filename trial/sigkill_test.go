@@ -32,7 +32,7 @@ func TestSIGKILLWithoutAReason(t *testing.T) {
 		"once, near the limit":           {1, func(_ *Goal, o *Observation) { o.Containers[0].WorkingSet = new(93 * scenarios.MiB) }, OOM, "it held 97% of that limit"},
 		"twice":                          {2, func(*Goal, *Observation) {}, OOM, "only exit code 137, and it was killed 2 times"},
 		"at every start":                 {3, func(_ *Goal, o *Observation) { o.NeverReady, o.Load = true, nil }, OOMStart, "killed 3 times"},
-		"twice with ample memory":        {2, func(g *Goal, _ *Observation) { g.Limits[0].Max = 96 << 20 }, "", "unknown reason"},
+		"twice with generous memory":     {2, func(g *Goal, _ *Observation) { g.Limits[0].Max = 96 << 20 }, "", "unknown reason"},
 		"twice on this machine":          {2, func(_ *Goal, o *Observation) { o.Containers[0].Source = "" }, "", "unknown reason"},
 		"twice without a code":           {2, func(_ *Goal, o *Observation) { o.Kills[0].ExitCode, o.Kills[1].ExitCode = nil, nil }, "", "unknown reason"},
 		"twice on a node without memory": {2, func(_ *Goal, o *Observation) { o.Invalid = []Doubt{{NodeDisturbed, "node a ran out of memory"}} }, "", "node a"},

@@ -68,16 +68,16 @@ func (j *judging) neverReady() (Verdict, bool) {
 	switch {
 	case atLeast(r.value, 0.25):
 		return fail(failure{NotReadyCPU, j.limit(r.container, CPU), fmt.Sprintf(
-			"it did not become Ready in its time: %s was throttled in %s of periods at %s",
+			"it did not become Ready in time: %s was throttled in %s of periods at %s",
 			r.container, units.Percent(*r.value), j.limitText(r.container, CPU))})
 	case len(j.near) > 0:
-		return fail(failure{NotReady, &j.near[0].Limit, "it did not become Ready in its time: " + j.near[0].text})
+		return fail(failure{NotReady, &j.near[0].Limit, "it did not become Ready in time: " + j.near[0].text})
 	}
 	throttled := "; whether it was throttled is not known"
 	if r.value != nil {
 		throttled = ", throttled in " + units.Percent(*r.value) + " of periods"
 	}
-	return fail(failure{NotReady, nil, "it did not become Ready in its time" + throttled + refusal})
+	return fail(failure{NotReady, nil, "it did not become Ready in time" + throttled + refusal})
 }
 
 // stoodStill says whether every container used less than 10% of its CPU limit (of one core if it has none) and half of its memory

@@ -82,7 +82,7 @@ func TestABurstPassesIfItIsGotOver(t *testing.T) {
 func TestRareKindsOfHitAreNamed(t *testing.T) {
 	kinds := []KindLoad{{Name: "list", Hits: 9000, OK: 9000}, {Name: "export", Hits: 5}, {Name: "delete"}}
 	got := Caveats(Trial{Verdict: Verdict{Judgement: Pass}, Observation: Observation{Load: &Load{Kinds: kinds}}})
-	if len(got) != 2 || !strings.HasPrefix(got[0], `5 of 5 hits of kind "export" failed`) || !strings.HasPrefix(got[1], `kind "delete" got only 0 hits`) {
+	if len(got) != 2 || !strings.HasPrefix(got[0], `5 of 5 requests of kind "export" failed`) || !strings.HasPrefix(got[1], `kind "delete" got only 0 requests`) {
 		t.Errorf("%q", got)
 	}
 }

@@ -96,20 +96,20 @@ func (s *search) begin() trial.Step {
 	case !s.fitsBudget(step, false):
 		return s.end(trial.BudgetSpent, s.budgetText()+" and nothing passed; the last trial: "+last.Verdict.Why)
 	case s.ampleFailures == 0:
-		step.Reason = last.Verdict.Why + ": now with ample limits"
+		step.Reason = last.Verdict.Why + ": now with generous limits"
 	default:
-		step.Reason = last.Verdict.Why + ": once more with ample limits, to be sure"
+		step.Reason = last.Verdict.Why + ": once more with generous limits, to be sure"
 	}
 	return step
 }
 
 func (s *search) failsWithAmple(v trial.Verdict) trial.Step {
 	if v.Mode == trial.Crashed && v.Culprit == nil {
-		return s.end(trial.Unexplained, "it fails with ample limits too: "+v.Why)
+		return s.end(trial.Unexplained, "it fails with generous limits too: "+v.Why)
 	}
 	if v.Culprit == nil {
 		_, why := s.last().Blocked()
-		return s.end(trial.Unexplained, fmt.Sprintf("it fails with ample limits, and no limit explains it (%s): %s", why, v.Why))
+		return s.end(trial.Unexplained, fmt.Sprintf("it fails with generous limits, and no limit explains it (%s): %s", why, v.Why))
 	}
 	return s.end(trial.Infeasible, fmt.Sprintf("it fails even with the largest limits allowed, %s: %s", s.textOf(ampleSettings(s.goal)), v.Why))
 }

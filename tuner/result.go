@@ -44,7 +44,7 @@ func (s *search) derived() trial.Step {
 		if b.Resource == trial.Memory && slices.ContainsFunc(soak.Observation.Containers, func(c trial.ContainerUse) bool {
 			return c.Container == b.Container && c.Source != "" && c.MappedFile == nil
 		}) {
-			r.Warnings = append(r.Warnings, fmt.Sprintf("%s has no room for the files that the first Pod on a new node reads: the counters lack container_memory_mapped_file. Add the size of its programs, or tune with --metrics sidecar", b.Limit))
+			r.Warnings = append(r.Warnings, fmt.Sprintf("%s has no room for the files that the first Pod on a new node reads: the metrics lack container_memory_mapped_file. Add the size of its programs, or tune with --metrics sidecar", b.Limit))
 		}
 		if s.goal.Tuning.QoS == scenarios.NoCPULimit && b.Resource == trial.CPU && s.goal.DefaultCPULimit > 0 {
 			r.Notes = append(r.Notes, b.Container+" has a CPU limit after all: a LimitRange would give it one")

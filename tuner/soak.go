@@ -144,22 +144,22 @@ func (s *search) soak() (step trial.Step, open bool) {
 		return s.end(trial.NotConfirmed, "short trials pass, the soak fails even with the largest limits allowed: "+s.last().Verdict.Why), true
 	case k.ampleFailed:
 		_, why := s.last().Blocked()
-		return s.end(trial.NotConfirmed, fmt.Sprintf("short trials pass, the soak fails with ample limits too, and no limit explains it (%s): %s", why, s.last().Verdict.Why)), true
+		return s.end(trial.NotConfirmed, fmt.Sprintf("short trials pass, the soak fails with generous limits too, and no limit explains it (%s): %s", why, s.last().Verdict.Why)), true
 	case k.failed >= maxFailedSoaks:
 		return s.end(trial.NotConfirmed, fmt.Sprintf("%d soaks failed; the last: %s", k.failed, s.last().Verdict.Why)), true
 	case !s.fitsBudget(step, false):
 		return s.end(trial.BudgetSpent, s.budgetText()+" before a soak could confirm the values"), true
 	case m.filling != nil:
-		step.Purpose, step.Reason = trial.Room, s.last().Verdict.Why+": how much does it need in the end? The soak with ample memory"
+		step.Purpose, step.Reason = trial.Room, s.last().Verdict.Why+": how much does it need in the end? The soak with generous memory"
 		if last := s.last(); m.filling.hidesGrowth(last) {
-			step.Reason = m.filling.Container + " has used all of its heap, which hides whether its data grows: the soak with ample memory"
+			step.Reason = m.filling.Container + " has used all of its heap, which hides whether its data grows: the soak with generous memory"
 		}
 		return s.withChange(step, m.filling.Limit, m.filling.Max), true
 	case k.failed == 0, !s.last().Step.Soak() && k.unexplained == 0:
 		return step, true
 	case k.unexplained > 1:
 		step.Purpose, step.Settings = trial.Room, ampleSettings(s.goal)
-		step.Reason = s.last().Verdict.Why + ": is it a limit at all? The soak with ample limits"
+		step.Reason = s.last().Verdict.Why + ": is it a limit at all? The soak with generous limits"
 		return step, true
 	case k.unexplained == 1:
 		step.Reason = s.last().Verdict.Why + ": the same soak once more, to be sure"
@@ -167,7 +167,7 @@ func (s *search) soak() (step trial.Step, open bool) {
 	}
 	why := s.last().Verdict.Why
 	if s.last().Step.Purpose == trial.Room && s.last().Verdict.Judgement == trial.Pass {
-		why = "with ample limits the soak passes"
+		why = "with generous limits the soak passes"
 	}
 	step.Reason = why + ": now with " + s.textOf(settings)
 	return step, true

@@ -38,7 +38,7 @@ func (a *app) agentCommand() *cobra.Command {
 func (a *app) agentDemoCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:                "demo",
-		Short:              "Serve hits that take a known amount of CPU and memory",
+		Short:              "Serve requests that take a known amount of CPU and memory",
 		DisableFlagParsing: true, // it has its own
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := demoservice.Run(c.Context(), args); !errors.Is(err, flag.ErrHelp) {

@@ -30,7 +30,7 @@ func (a *app) agentReadCommand() *cobra.Command {
 	var r readAgent
 	c := &cobra.Command{
 		Use:   "read",
-		Short: "Read the counters of Pods from the kubelets of their nodes and write them to standard output",
+		Short: "Read the metrics of Pods from the kubelets of their nodes and write them to standard output",
 		Args:  cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			rows := wire.NewRowWriter(unmuted(a.Out))

@@ -11,7 +11,7 @@ func (a *app) agentSidecarCommand() *cobra.Command {
 	var connections bool
 	c := &cobra.Command{
 		Use:   "sidecar CONTAINER...",
-		Short: "Write the counters of other containers of this Pod to standard output, once a second",
+		Short: "Write the metrics of other containers of this Pod to standard output, once a second",
 		Args:  cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, containers []string) error {
 			return sidecar.Run(c.Context(), containers, connections, wire.NewRowWriter(unmuted(a.Out)).Write)

@@ -14,12 +14,12 @@ func registerApplyTo(flags *pflag.FlagSet, to *gitops.Config) {
 	flags.BoolVar(&to.DryRun, "dry-run", false, "with --to: print the diff, and change nothing")
 	flags.BoolVar(&to.PullRequest, "pull-request", false, "with --to: push a branch and open a pull request, and leave the checkout as it is")
 	flags.StringVar(&to.Remote, "remote", "origin", "the Git `remote` of a pull request")
-	flags.StringVar(&to.Base, "base", "", "the `branch` that a pull request is for (default: that of the remote)")
+	flags.StringVar(&to.Base, "base", "", "the `branch` that a pull request is for (default: the remote's default branch)")
 	flags.StringVar(&to.BranchPrefix, "branch-prefix", "plimsoll", "the branch of a pull request is `prefix`/NAMESPACE/KIND-NAME")
 	flags.Float64Var(&to.Noise, "noise", gitops.DefaultNoise, "open no pull request if each value changes by less than this `percent`")
 	flags.StringVar(&to.Chart, "chart", "", "with --to: the `folder` of the Helm chart, if the checkout does not have it")
 	flags.StringArrayVar(&to.Values, "values", nil, "with --to: a `file` of Helm values; repeat it as for helm")
-	flags.StringVar(&to.Release, "release", "", "with --to: the `name` of the Helm release, if that of the workload does not tell it")
+	flags.StringVar(&to.Release, "release", "", "with --to: the `name` of the Helm release, if it can't be derived from the workload's name")
 }
 
 // checkApplyTo refuses flags that would have no effect: above all --dry-run on a cluster.

@@ -50,11 +50,11 @@ Exits 1 if even the lowest rate fails, and 3 if the capacity could not be measur
 	}
 	f := c.Flags()
 	o.register(c, &config.Config, capacityFormats())
-	f.Lookup("rate").Usage = "first `rate` to try, in hits over all replicas, such as 200/s (default: the peak of the file)"
-	f.StringVar(&maxRate, "max-rate", "", "highest `rate` to try, in hits over all replicas (default 5000/s, or ten times the first rate)")
+	f.Lookup("rate").Usage = "first `rate` to try, in requests over all replicas, such as 200/s (default: the peak of the file)"
+	f.StringVar(&maxRate, "max-rate", "", "highest `rate` to try, in requests over all replicas (default 5000/s, or ten times the first rate)")
 	f.StringVar(&peak, "peak", "", "also tell how many Pods this `rate` needs, such as 2000/s")
 	f.IntVar(&config.Zones, "zones", 0, "with --peak: `number` of zones, of which one may be lost")
-	f.StringVar(&config.HitsMetric, "hits-metric", autoscaling.HitsMetric, "`name` of hits per second in the custom-metrics API, for -o hpa-hits")
+	f.StringVar(&config.HitsMetric, "hits-metric", autoscaling.HitsMetric, "`name` of requests per second in the custom-metrics API, for -o hpa-hits")
 	f.BoolVar(&config.OnLatency, "latency-trigger", false, "let the ScaledObject also add Pods if p99 nears its SLO while the Pods are busy")
 	f.DurationVar(&config.MaxTime, "max-time", session.DefaultCapacityTime, "time limit for all trials")
 	return c
@@ -97,7 +97,7 @@ func writeAutoscaler(name string, pick func(autoscaling.Combination) *autoscalin
 			return errors.New("no rate held for a minute, so no autoscaler is suggested")
 		}
 		if slices.Contains(r.File.Traffic.Assumed, scenarios.AssumedPath) {
-			return errors.New("no autoscaler is written: the hits went to the health check, which does less than the service; run it again with --path")
+			return errors.New("no autoscaler is written: the requests went to the health check, which does less than the service; run it again with --path")
 		}
 		k := *r.Autoscalers()
 		switch patch := pick(k); {
@@ -109,8 +109,8 @@ func writeAutoscaler(name string, pick func(autoscaling.Combination) *autoscalin
 		case k.OnQuery == nil && k.OnHits == nil:
 			return errors.New("a DaemonSet has one Pod on each node, so no autoscaler can add any")
 		case k.OnHits == nil:
-			return errors.New("a ScaledObject scales it already, and a second HPA would conflict with it; -o keda changes the ScaledObject")
+			return errors.New("a ScaledObject already scales the workload, and a second HPA would conflict with it; -o keda changes the ScaledObject")
 		}
-		return errors.New("the CPU time of a hit is not known, so no CPU target can be given; -o hpa-hits needs none")
+		return errors.New("the CPU time of a request is not known, so no CPU target can be given; -o hpa-hits needs none")
 	}
 }

@@ -49,7 +49,7 @@ func TestCapacityLetsItsHPAHaveThePodsThatItAsksFor(t *testing.T) {
 
 // A rising load ends when the service fails, so a URL needs a yes.
 func TestCapacityOfAURLAsks(t *testing.T) {
-	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { t.Error("a hit without a yes") }))
+	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { t.Error("a request without a yes") }))
 	defer server.Close()
 	if got := plimsoll(t, nil, "capacity", server.URL, "--report-dir", t.TempDir()); got.Code != 2 || !strings.Contains(got.Err, "until it fails") {
 		t.Errorf("%+v", got)

@@ -48,7 +48,7 @@ could not be measured, or the baseline is from another kind of machine or anothe
 	}
 	f := c.Flags()
 	f.StringVar(&config.Baseline, "baseline", "", "`report.json` of an earlier check or tune to compare with")
-	f.StringVar(&config.Before, "before", "", "scenario `file` of the version before; measured here if no baseline fits, or if it says worse")
+	f.StringVar(&config.Before, "before", "", "scenario `file` of the version before; measured here if no baseline fits, or to confirm a regression")
 	f.StringSliceVar(&failOn, "fail-on", nil, "`findings` that fail the check in addition to errors: too-large")
 	f.BoolVar(&config.OtherMachine, "allow-other-machine", false, "compare although the baseline was measured on another kind of machine")
 	f.DurationVar(&config.MaxTime, "max-time", session.DefaultCheckTime, "time limit for all trials")

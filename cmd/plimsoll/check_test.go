@@ -52,8 +52,8 @@ func TestCheckSimulated(t *testing.T) {
 		t.Errorf("--fail-on too-large: %+v", got)
 	}
 	more := check(changedModel(t, "cpu_per_hit: 1.3ms", "cpu_per_hit: 1.7ms"), "more", "--baseline", baseline)
-	if more.Code != 1 || !regexp.MustCompile(`app CPU per hit .*% worse`).MatchString(more.Out) {
-		t.Errorf("30%% more CPU per hit: %+v", more)
+	if more.Code != 1 || !regexp.MustCompile(`app CPU per request .*% worse`).MatchString(more.Out) {
+		t.Errorf("30%% more CPU per request: %+v", more)
 	}
 	if got := check(changedModel(t, "rate: 200/s", "rate: 150/s"), "load", "--baseline", baseline); got.Code != 3 || !strings.Contains(got.Err, "another load") {
 		t.Errorf("another load: %+v", got)

@@ -30,9 +30,9 @@ func (o *clusterOptions) register(f *pflag.FlagSet, s *session.Config) {
 	f.StringVar(&o.dryRun, "dry-run", "", "kubernetes: with `server`, print the first changes, let the cluster check them, and stop")
 	f.BoolVar(&c.Live, "live", false, "kubernetes: test the workload itself, which may serve live traffic, instead of a copy")
 	f.StringSliceVar(&c.Allow, "allow", nil, "kubernetes: test `what` plimsoll would refuse: system (what the cluster itself needs), volumes (a copy that can write to live data), registry (a copy that registers itself) and, with --live, gitops (Argo CD or Flux manages it, and you have paused that) and scale-down (the file has fewer replicas than the workload); with --yes also consumer (a workload that no Service sends to) and stateful (a copy of a StatefulSet)")
-	f.StringVar(&c.Image, "image", "", "kubernetes: `image` of this version of plimsoll, for the Pods that it makes (default: the one that \"plimsoll image\" made, or that of the release)")
+	f.StringVar(&c.Image, "image", "", "kubernetes: `image` of this version of plimsoll, for the Pods that it makes (default: the image that \"plimsoll image\" made, or the release image)")
 	f.StringVar(&c.PodTemplate, "pod-template", "", "kubernetes: `file` with a Pod that is merged into each Pod that plimsoll makes: pull secrets, tolerations, labels, resources")
-	f.StringVar(&c.Counters, "metrics", cluster.Auto, "kubernetes: `source` of the counters: sidecar, reader, prometheus, proxy, metrics-server, or auto: the best there is (docs/kubernetes.md)")
+	f.StringVar(&c.Counters, "metrics", cluster.Auto, "kubernetes: `source` of the metrics: sidecar, reader, prometheus, proxy, metrics-server, or auto: the best there is (docs/kubernetes.md)")
 	f.BoolVar(&c.KubeletInsecureTLS, "kubelet-insecure-tls", false, "kubernetes: do not check the certificates of the kubelets")
 	f.BoolVar(&c.Setup, "setup", false, "kubernetes: first create the ServiceAccounts and roles that --live and --metrics reader need; asks before it does")
 	f.BoolVar(&o.guard, "guard", true, "kubernetes: let the cluster delete the copy if this run dies; with --live, keep a small Pod there that restores everything")
@@ -59,7 +59,7 @@ func registerLoadPlace(f *pflag.FlagSet, l *load.Config) {
 }
 
 func registerLoadNamespace(f *pflag.FlagSet, l *load.Config) {
-	f.StringVar(&l.Namespace, "load-namespace", "", "kubernetes: `namespace` of the load's Pods (default: that of the workload)")
+	f.StringVar(&l.Namespace, "load-namespace", "", "kubernetes: `namespace` of the load's Pods (default: the workload's namespace)")
 }
 
 // registerRestore adds the flags that restore has too, kubectl's among them.
@@ -99,7 +99,7 @@ func registerCoexistence(f *pflag.FlagSet, c *cluster.Coexistence) {
 	f.DurationVar(&c.Ramp, "coexistence-ramp", 0, "autoscalers: how long the load rises (default: time for each Pod that is needed to start)")
 	f.DurationVar(&c.Hold, "coexistence-hold", 0, "autoscalers: how long the load then stays the same (default: 3 rounds of the VPA's updater, and time for the HPA)")
 	f.DurationVar(&c.Round, "vpa-round", time.Minute, "autoscalers: how often the VPA's updater acts (its --updater-interval)")
-	f.StringVar(&c.Hits, "hits-metric", "", "autoscalers: `name` of hits per second in the custom-metrics API; with --coexistence suggested, the HPA scales on it")
+	f.StringVar(&c.Hits, "hits-metric", "", "autoscalers: `name` of requests per second in the custom-metrics API; with --coexistence suggested, the HPA scales on it")
 }
 
 func connect(ctx context.Context, kubectl *genericclioptions.ConfigFlags) (*kubernetes.Client, error) {

@@ -63,17 +63,17 @@ func (a *app) compare(before, after, format string, otherMachine bool) error {
 	}
 	switch {
 	case old.Simulated != now.Simulated:
-		return usage(errors.New("one of the two was simulated and the other measured"))
+		return usage(errors.New("one run was simulated and the other was real, so they can't be compared"))
 	case baseline.OtherLoad(old.Goal, now.Goal) != "":
-		return fmt.Errorf("the two were measured under different loads: %s", baseline.OtherLoad(old.Goal, now.Goal))
+		return fmt.Errorf("the two runs were measured under different loads: %s", baseline.OtherLoad(old.Goal, now.Goal))
 	case !old.Simulated && !otherMachine && baseline.OtherMachine(old.Machine, now.Machine) != "":
-		return fmt.Errorf("the two were measured on different kinds of machine: %s; --allow-other-machine compares them",
+		return fmt.Errorf("the two runs were measured on different kinds of machine: %s; --allow-other-machine compares them",
 			baseline.OtherMachine(old.Machine, now.Machine))
 	}
 	was, is := reportdir.Comparable(old), reportdir.Comparable(now)
 	all := baseline.Compare(was, is)
 	if len(all.Differences) == 0 {
-		return errors.New("the two have no complete trial of the same scenario")
+		return errors.New("the two runs have no complete trial of the same scenario")
 	}
 	if err := write(a.Out, all.Differences); err != nil {
 		return err

@@ -79,7 +79,7 @@ something that matters could not be read, and nothing else was found.`,
 	f.StringArrayVarP(&o.Files, "filename", "f", nil, "`file`, directory or - (standard input) with manifests; may be given more than once")
 	f.StringVarP(&o.Output, "output", "o", compatOutputs()[0], "`format`: "+strings.Join(compatOutputs(), ", "))
 	f.StringVar(&o.Run, "run", "", "log of a search, `run.plimsoll`, whose recommended limits are checked")
-	f.StringVar(&o.Hits, "hits-metric", autoscaling.HitsMetric, "with --run: `name` of hits per second in the custom-metrics API")
+	f.StringVar(&o.Hits, "hits-metric", autoscaling.HitsMetric, "with --run: `name` of requests per second in the custom-metrics API")
 	f.BoolVar(&o.WithVPA, "with-vpa", false, "with --run: compare with what a VPA recommends; if there is none, make one in Off mode, and delete it")
 	f.DurationVar(&o.Wait, "vpa-wait", 3*time.Minute, "with --with-vpa: how long to wait for its recommendation")
 	o.Flags.AddFlags(f)
@@ -182,6 +182,9 @@ func (a *app) writeFindings(format string, all []reports.Compat) error {
 		return reports.FindingsWide(a.Out, all, newTerminal(a.Out, a.settings, a.lookupEnv).style)
 	case "markdown":
 		return reports.FindingsMarkdown(a.Out, all)
+	}
+	if a.settings.Verbose {
+		return reports.FindingsVerbose(a.Out, all, newTerminal(a.Out, a.settings, a.lookupEnv).style)
 	}
 	return reports.FindingsText(a.Out, all, newTerminal(a.Out, a.settings, a.lookupEnv).style)
 }

@@ -53,7 +53,7 @@ func (a *app) oldClusterFlags(c *cobra.Command, config *session.Config) {
 		func(f *pflag.FlagSet) { f.Bool("in-place", true, "") })
 	before(c, func() error {
 		if onCopy && config.Cluster.Live {
-			return usage(errors.New("--on-copy and --live exclude each other; leave out one"))
+			return usage(errors.New("--on-copy and --live can't be combined; leave out one"))
 		}
 		return nil
 	})
@@ -70,7 +70,7 @@ func (a *app) oldSearchFlags(c *cobra.Command, config *session.TuneConfig) {
 			config.Start = scenarios.Ample
 		}
 		if overwrite && config.Resume {
-			return usage(errors.New("--resume and --overwrite exclude each other; leave out --overwrite"))
+			return usage(errors.New("--resume and --overwrite can't be combined; leave out --overwrite"))
 		}
 		return nil
 	})

@@ -74,7 +74,7 @@ func TestDeprecatedFlagsNameTheNewWay(t *testing.T) {
 		t.Errorf("demo printed %q", got.Out)
 	}
 	for _, line := range []string{"tune --resume --overwrite", "check --on-copy --live", "tune --apply --coexistence suggested"} {
-		if got := plimsoll(t, nil, strings.Fields(line)...); got.Code != 2 || !strings.Contains(got.Err, "exclude each other") {
+		if got := plimsoll(t, nil, strings.Fields(line)...); got.Code != 2 || !strings.Contains(got.Err, "can't be combined") {
 			t.Errorf("%s: %+v", line, got)
 		}
 	}

@@ -37,14 +37,14 @@ func (a *app) takeFleets(c *cobra.Command, o *sessionOptions, each *session.Conf
 	f.StringVarP(&config.Selector, "selector", "l", "", "test the workloads of the namespace that have these `labels`, such as team=shop")
 	onlyFleetsResume := f.Lookup("resume") == nil
 	if onlyFleetsResume {
-		f.Bool("resume", false, "with a folder or -l: go on with the workloads that the latest such run has not finished")
+		f.Bool("resume", false, "with a folder or -l: continue with the workloads that the last run did not finish")
 	}
 	c.RunE = func(c *cobra.Command, args []string) error {
 		named := slices.DeleteFunc(append([]string{each.File}, args...), func(name string) bool { return name == "" })
 		config.Resume, _ = f.GetBool("resume") // it exists
 		switch isFleet := slices.ContainsFunc(named, isFolder) || f.Changed("selector"); {
 		case !isFleet && config.Resume && onlyFleetsResume:
-			return usage(errors.New("--resume goes on with several workloads; name their folder or -l, or leave it out"))
+			return usage(errors.New("--resume continues a run of several workloads; name their folder or -l, or leave it out"))
 		case !isFleet:
 			return single(c, args)
 		case f.Changed("selector") && config.Selector == "":

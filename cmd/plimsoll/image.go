@@ -25,7 +25,7 @@ func (a *app) imageCommand() *cobra.Command {
 Later runs of this version use it without a flag. You need it if you built plimsoll yourself, or if your cluster
 pulls only from your own registry.
 
-It pushes as the user that "docker login" knows.`,
+It pushes with the credentials of "docker login".`,
 		Example: `  plimsoll image --push registry.example.com/tools/plimsoll
   plimsoll image -o plimsoll.tar && kind load image-archive plimsoll.tar
   plimsoll image --push registry.example.com/tools/plimsoll --binary amd64/plimsoll --binary arm64/plimsoll`,
@@ -76,7 +76,7 @@ func (a *app) makeImage(ctx context.Context, o imageOptions) error {
 // rememberImage returns a sentence on how runs get the image.
 func rememberImage(name string, own image.Own) string {
 	if own.Other != "" {
-		return fmt.Sprintf("It holds another version (%s), so runs of this one will not use it. Give it to that one with --image.", own.Other)
+		return fmt.Sprintf("It holds another version (%s), so this plimsoll will not use it. Pass it to that version with --image.", own.Other)
 	}
 	path, err := image.Remember(name, version())
 	if err != nil {

@@ -44,8 +44,8 @@ no release, it builds the same commit; --install-from says from where.
 With --prometheus-url it takes a workload's peak rate of the last two weeks,
 and its mix of routes if the metrics have one.
 
-With --from it takes hits, their shares and the rates from access logs or HAR
-files, or hits alone from an OpenAPI document or curl commands. It says what it
+With --from it takes requests, their shares and the rates from access logs or HAR
+files, or requests alone from an OpenAPI document or curl commands. It says what it
 left out, guessed or changed.`,
 		Example: `  plimsoll init deploy/web -n shop -o web.yaml
   plimsoll init -o scenarios.yaml -- bin/myservice --listen '127.0.0.1:${PORT}'

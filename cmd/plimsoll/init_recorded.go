@@ -62,7 +62,7 @@ func (a *app) initRecorded(o recordedOptions, out string, subject []string, writ
 	}
 	switch u, wrong := url.Parse(o.URL); {
 	case wrong == nil && strings.Trim(u.Path, "/") != "":
-		w.Notes = append(w.Notes, "the path of the URL is not used; if all hits lie below it, add it to traffic.url")
+		w.Notes = append(w.Notes, "the path of the URL is not used; if all requests lie below it, add it to traffic.url")
 	case len(subject) > 0:
 	case w.URL == "":
 		return usage(errors.New("the recording does not say where to send the traffic; add a URL, deploy/NAME, or -- and a command"))
@@ -88,7 +88,7 @@ func (a *app) initRecorded(o recordedOptions, out string, subject []string, writ
 		a.notice(note)
 	}
 	if len(w.Variables) > 0 {
-		a.notice("variables stand for the secrets that were found; set these before a run: " + strings.Join(w.Variables, ", "))
+		a.notice("the secrets were replaced with environment variables; set these variables before a run: " + strings.Join(w.Variables, ", "))
 	}
 	a.notice("paths, queries and bodies may still hold personal data, or a secret under an unusual name; read the files before you commit them")
 	return nil

@@ -38,10 +38,10 @@ func (a *app) loadCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "load [FILE] [URL]",
 		Short: "Send load to a URL and judge the response times",
-		Long: `Sends hits (HTTP or gRPC calls) to a URL at a planned rate, however slow the
-replies are, and prints response times, what happened to every hit, and whether
+		Long: `Sends requests (HTTP or gRPC calls) to a URL at a planned rate, however slow the
+replies are, and prints response times, what happened to every request, and whether
 the load itself went as planned. Response times count from the planned instant
-of a hit, so a server that stalls can't hide it. No limit is changed.
+of a request, so a server that stalls can't hide it. No limit is changed.
 
 Exits 1 if an SLO is missed, and 3 if the load did not go as planned.`,
 		Example: `  plimsoll load http://127.0.0.1:8080/
@@ -65,9 +65,9 @@ Exits 1 if an SLO is missed, and 3 if the load did not go as planned.`,
 	f.StringVarP(&o.File, "file", "f", "", "scenario `file` with traffic, load shapes and SLOs")
 	f.StringVar(&o.Scenario, "scenario", "", "`name` of a scenario in the file (default: the first)")
 	o.Quick.register(f)
-	f.BoolVar(&o.Closed, "closed", false, "closed loop: each connection sends its next hit as soon as the last has ended")
-	f.IntVar(&o.Connections, "connections", 0, "connections that hits are spread over (default: as many as hits need at the same time)")
-	f.IntVar(&o.Streams, "streams", 1, "with --closed over http/2 or grpc: hits in flight on each connection")
+	f.BoolVar(&o.Closed, "closed", false, "closed loop: each connection sends its next request as soon as the last has ended")
+	f.IntVar(&o.Connections, "connections", 0, "connections that requests are spread over (default: as many as requests need at the same time)")
+	f.IntVar(&o.Streams, "streams", 1, "with --closed over http/2 or grpc: requests in flight on each connection")
 	f.StringArrayVar(&o.SLOs, "slo", nil, "an `SLO` such as \"p99 < 200ms\", in addition to those of the file; may be repeated")
 	f.StringVarP(&o.Output, "output", "o", "", "write the result as JSON to this `file`; - is standard output, instead of the summary")
 	f.StringSliceVar(&o.On, "on", nil, "`hosts` that send the load together, by ssh; this version of plimsoll has to be in their PATH")
@@ -171,7 +171,7 @@ func (a *app) loadFile(o loadOptions, args []string) (scenarios.File, error) {
 			return file, err
 		}
 		if u.RawQuery != "" {
-			return file, fmt.Errorf("load: %s has a query; the hits of %s have theirs", args[0], o.File)
+			return file, fmt.Errorf("load: %s has a query string; write it into the paths in %s instead", args[0], o.File)
 		}
 		file.Traffic.URL = u.Scheme + "://" + u.Host + strings.TrimRight(u.EscapedPath(), "/")
 	}

@@ -36,9 +36,9 @@ type bodyPart struct {
 }
 
 func (q *quickHit) register(f *pflag.FlagSet) {
-	f.StringVar(&q.Rate, "rate", fmt.Sprint(scenarios.PodRate), "without a file: `hits` per second, such as 200 or 200/s")
+	f.StringVar(&q.Rate, "rate", fmt.Sprint(scenarios.PodRate), "without a file: `requests` per second, such as 200 or 200/s")
 	f.DurationVar(&q.Duration, "duration", 10*time.Second, "without a file: length of the load")
-	f.DurationVar(&q.Timeout, "timeout", 30*time.Second, "without a file: how long one hit may take")
+	f.DurationVar(&q.Timeout, "timeout", 30*time.Second, "without a file: how long one request may take")
 	f.StringVar(&q.Protocol, "protocol", string(scenarios.HTTP1), "without a file: http/1.1, http/2 or grpc; the path of a grpc URL is /package.Service/Method")
 	f.StringVarP(&q.Method, "method", "X", "", "without a file: HTTP `method` (default GET, or POST with a body)")
 	f.StringArrayVarP(&q.Headers, "header", "H", nil, "without a file: a header as `'Name: value'`; may be repeated")

@@ -59,7 +59,7 @@ The chart or deploy/operator.yaml starts it in the cluster: docs/operator.md.`,
 	f.StringSliceVar(&config.Namespaces, "namespaces", nil, "serve only these `namespaces` (default: all)")
 	f.IntVar(&config.MaxRuns, "max-runs", 3, "the most runs at once")
 	f.StringSliceVar((*[]string)(&config.Allow), "allow", nil, "let tests use `what` is refused otherwise: "+strings.Join(policy.Words(), ", "))
-	f.StringVar(&config.Image, "image", "", "`image` of this version of plimsoll, for the Pods of runs (default: that of the release)")
+	f.StringVar(&config.Image, "image", "", "`image` of this version of plimsoll, for the Pods of runs (default: the release image)")
 	f.StringVar(&template, "pod-template", "", "`file` with a Pod that is merged into each Pod of a run: pull secrets, tolerations, labels, resources")
 	f.StringVar(&config.Listen, "listen", ":8080", "`address` of the gates and of /metrics")
 	registerKubectl(f, &kubectl)
@@ -91,6 +91,6 @@ func (a *app) agentRunCommands() []*cobra.Command {
 	return []*cobra.Command{
 		command("run", "Run the session of a LoadTestRun", (*pod.Pod).Run),
 		command("propose", "Open the pull request of a LoadTestRun", (*pod.Pod).Propose),
-		command("finish", "Tell the operator of that pull request", (*pod.Pod).Finish),
+		command("finish", "Report the pull request to the operator", (*pod.Pod).Finish),
 	}
 }

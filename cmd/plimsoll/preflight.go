@@ -52,7 +52,7 @@ or a mistake in a file · 3 the cluster does not answer.`,
 	f.StringVarP(&o.Output, "output", "o", "table", "`format`: table or json")
 	f.BoolVar(&o.Setup, "setup", false, "create the ServiceAccounts and roles that --live and --metrics reader need; asks before it does")
 	f.BoolVarP(&o.Yes, "yes", "y", false, "do not ask")
-	f.StringVar(&o.Image, "image", "", "`image` for the Pods of a run (default: the one that \"plimsoll image\" made, or that of the release)")
+	f.StringVar(&o.Image, "image", "", "`image` for the Pods of a run (default: the image that \"plimsoll image\" made, or the release image)")
 	f.StringVar(&o.PodTemplate, "pod-template", "", "`file` with a Pod that is merged into the Pods of a run")
 	registerLoadPlace(f, &o.Load)
 	registerKubectl(f, &o.Config)
@@ -94,7 +94,7 @@ func (a *app) preflightFile(path string, args []string) (scenarios.File, error) 
 	switch {
 	case err != nil:
 	case len(args) == 1:
-		err = errors.New("a file and a workload are given; one is needed")
+		err = errors.New("give a file or a workload, not both")
 	case file.Workload.Kind != scenarios.Kubernetes:
 		err = fmt.Errorf("%s: a %s workload is not in a cluster", path, file.Workload.Kind)
 	}

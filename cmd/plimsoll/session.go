@@ -28,8 +28,8 @@ type sessionOptions struct {
 func (o *sessionOptions) register(command *cobra.Command, c *session.Config, formats []string) {
 	f := command.Flags()
 	f.StringVarP(&c.File, "file", "f", "", "the scenario `file` (default scenarios.yaml, or NAME.plimsoll.yaml for deploy/NAME)")
-	f.StringVar(&c.Path, "path", "", "`path` of the hits, instead of the one in the file or in the readiness probe")
-	f.StringVar(&c.Rate, "rate", "", "highest `rate` of hits over all replicas, such as 200/s, instead of the one in the file; \"production\" takes its peak from Prometheus")
+	f.StringVar(&c.Path, "path", "", "`path` of the requests, instead of the one in the file or in the readiness probe")
+	f.StringVar(&c.Rate, "rate", "", "highest `rate` of requests over all replicas, such as 200/s, instead of the one in the file; \"production\" takes its peak from Prometheus")
 	f.StringArrayVar(&c.SLOs, "slo", nil, "what must hold, such as `\"p99 < 200ms\"`, instead of the SLOs of the file; may be repeated")
 	f.BoolVar(&o.servers.Serve, "serve", false, "serve the report while it fills, to browsers on this machine; prints the address")
 	registerListen(f, &o.servers)

@@ -23,7 +23,7 @@ func (a *app) verifyCommand() *cobra.Command {
 		Use:   "verify [REPORT.json | deploy/NAME]",
 		Short: "Say whether new requests and limits hold in production",
 		Long: `Compares production before and after the last change of a workload's requests and limits: OOM kills, restarts,
-throttling, the SLOs, CPU per hit, replicas and money. It reads the cluster and Prometheus, and changes nothing.
+throttling, the SLOs, CPU per request, replicas and money. It reads the cluster and Prometheus, and changes nothing.
 
 It counts from the end of the rollout, and says "holds" only if it could judge every SLO.
 It takes the latest search, unless you name a report, and prints what that predicted. With deploy/NAME it needs no
@@ -64,7 +64,7 @@ Exit codes: 0 it holds · 1 undo it; the command is printed · 3 too early to te
 	}
 	f := c.Flags()
 	f.StringVarP(&config.File, "file", "f", "", "with deploy/NAME: the scenario `file` (default NAME.plimsoll.yaml, if it exists)")
-	f.StringVar(&since, "since", "", "`time` of the change, such as 2026-12-17T11:47:00Z or 26h (default: as the revisions of the workload say)")
+	f.StringVar(&since, "since", "", "`time` of the change, such as 2026-12-17T11:47:00Z or 26h (default: read from the workload's revisions)")
 	f.StringVarP(&format, "output", "o", "table", "`format`: table, json")
 	registerHistory(f, &config.Config)
 	registerKubectl(f, &config.Cluster)

@@ -36,21 +36,21 @@ const (
 func parseNeeds(args []string) (needs, error) {
 	n := needs{memoryPerHit: 128 * kib, cache: 64 * mib, cacheStep: 128 * kib}
 	flags := flag.NewFlagSet("demoservice", flag.ContinueOnError)
-	flags.DurationVar(&n.cpuPerHit, "cpu-per-hit", 1300*time.Microsecond, "CPU `time` each hit takes")
+	flags.DurationVar(&n.cpuPerHit, "cpu-per-hit", 1300*time.Microsecond, "CPU `time` each request takes")
 	flags.Float64Var(&n.cpuExtra, "cpu-extra", 0, "`ratio` of that on top: 0.3 is 30% more")
 	flags.DurationVar(&n.startCPU, "start-cpu", 200*time.Millisecond, "CPU `time` before it listens")
 	flags.DurationVar(&n.startWait, "start-wait", 300*time.Millisecond, "`time` it waits before it listens")
-	flags.DurationVar(&n.lock, "lock", 0, "`time` each hit holds the one lock")
-	flags.StringVar(&n.calls, "calls", "", "`URL` of a service that each hit waits for")
+	flags.DurationVar(&n.lock, "lock", 0, "`time` each request holds the one lock")
+	flags.StringVar(&n.calls, "calls", "", "`URL` of a service that each request waits for")
 	flags.StringVar(&n.host, "host", "127.0.0.1", "`address` to listen on; in a Pod 0.0.0.0")
 	for _, size := range []struct {
 		into      *int64
 		name, use string
 	}{
-		{&n.memoryPerHit, "memory-per-hit", "memory of this `size` is held by each hit in flight (128KiB)"},
+		{&n.memoryPerHit, "memory-per-hit", "memory of this `size` is held by each request in flight (128KiB)"},
 		{&n.cache, "cache", "`size` of the cache when it is full (64MiB)"},
-		{&n.cacheStep, "cache-step", "`size` of the part that each hit fills (128KiB)"},
-		{&n.leakPerHit, "leak-per-hit", "memory of this `size` is never given back by each hit (0)"},
+		{&n.cacheStep, "cache-step", "`size` of the part that each request fills (128KiB)"},
+		{&n.leakPerHit, "leak-per-hit", "memory of this `size` is never given back by each request (0)"},
 		{&n.child, "child", "a child process holds memory of this `size` (0: no child)"},
 	} {
 		flags.Func(size.name, size.use, func(text string) (err error) {

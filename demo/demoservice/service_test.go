@@ -45,7 +45,7 @@ func TestCacheFillsAndStaysFlat(t *testing.T) {
 			t.Fatalf("status %d", code)
 		}
 		if s.filled != want {
-			t.Errorf("after %d hits %d bytes of the cache are filled, want %d", i+1, s.filled, want)
+			t.Errorf("after %d requests %d bytes of the cache are filled, want %d", i+1, s.filled, want)
 		}
 	}
 	if len(s.leaked) != 0 {

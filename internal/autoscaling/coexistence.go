@@ -122,7 +122,7 @@ func (t Trajectory) follows() Check {
 	case t.Scaler == nil:
 		return Check{name, trial.Pass, "there is no HPA: the replicas are fixed"}
 	case t.Scaler.Target <= 0:
-		return Check{name, trial.Inconclusive, "the HPA's target in hits per second is not known, nor how many Pods the load needs"}
+		return Check{name, trial.Inconclusive, "the HPA's target in requests per second is not known, nor how many Pods the load needs"}
 	case len(last) == 0:
 		return Check{name, trial.Inconclusive, "nothing was seen in the last part of the hold"}
 	}

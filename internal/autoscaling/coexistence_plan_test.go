@@ -96,7 +96,7 @@ func TestAutoscalerPatches(t *testing.T) {
 	}
 	c := Combine(s, m, HitsMetric)
 	if got := AutoscalerPatches(r, c); len(got) != 2 || got[0] != *c.OnHits || got[1] != *c.VPA {
-		t.Errorf("with hits: %+v", got)
+		t.Errorf("with requests: %+v", got)
 	}
 	alone := app()
 	if got := AutoscalerPatches(Evaluate(alone, m), Combine(alone, m, HitsMetric)); len(got) != 0 {
@@ -127,7 +127,7 @@ func TestIncidents(t *testing.T) {
 		{"evicted, by its own condition", func(s *State) { s.Disrupted = append(slices.Clone(s.Disrupted), "Pod web-1: evicting") }, 0, 1, 0, ""},
 		{"started again", func(s *State) { s.Restarts = map[string]Event{"web-1/app": {"web-1", 3, "OOMKilled"}} }, 0, 0, 1, ""},
 		{"a new Pod that was started again", func(s *State) { s.Restarts = map[string]Event{"web-3/app": {"web-3", 1, "OOMKilled"}} }, 0, 0, 1, ""},
-		{"no node takes it", func(s *State) { s.Waiting = []string{"no node takes Pod web-4"} }, 1, 0, 0, ""},
+		{"no node takes it", func(s *State) { s.Waiting = []string{"no node can schedule Pod web-4"} }, 1, 0, 0, ""},
 		{"events unread", func(s *State) { s.EventsUnread = "forbidden" }, 0, 0, 0, "forbidden"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -100,7 +100,7 @@ func TestScalerOf(t *testing.T) {
 		m    *Measured
 		want float64
 	}{
-		{"on hits", app().scaled(hits), nil, 80},
+		{"on requests", app().scaled(hits), nil, 80},
 		{"on CPU", app().hpa(trial.CPU, 60), m, 60}, // 60% of 300m = 0.18 cores ÷ 3 ms
 		{"on an average of CPU", app().averaged(trial.CPU, 240), m, 80},
 		{"on CPU without trials", app().hpa(trial.CPU, 60), nil, 0},

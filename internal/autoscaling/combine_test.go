@@ -142,7 +142,7 @@ func TestFromTrials(t *testing.T) {
 	failed.Verdict.Judgement = trial.Fail
 	m := FromTrials(file, []trial.Trial{passed(1, other, 999), passed(2, settings, 200), failed}, trial.Result{Settings: settings})
 	// 200 hits/s over 2 Pods; 0.6 cores over 200 hits/s = 3 ms; 300 ÷ 60 s = 5/s²
-	near(t, "hits per Pod", *m.HitsPerPod, 100)
+	near(t, "requests per Pod", *m.HitsPerPod, 100)
 	near(t, "CPU per hit", *m.CPUPerHit, 0.003)
 	if m.Trial != 2 || *m.Startup != 4*time.Second || m.Rise != 5 || m.Loads != (Loads{200, 200, 300}) || *m.P99 != 9*time.Millisecond {
 		t.Errorf("%+v", m)
@@ -150,7 +150,7 @@ func TestFromTrials(t *testing.T) {
 	unknown := passed(3, settings, 200)
 	unknown.Observation.Containers[1].CPU = nil
 	if m := FromTrials(file, []trial.Trial{passed(2, settings, 200), unknown}, trial.Result{Settings: settings}); m.CPUPerHit != nil {
-		t.Error("the CPU of a hit is known though that of one container is not")
+		t.Error("the CPU of a request is known though that of one container is not")
 	}
 	if FromTrials(file, nil, trial.Result{}) != nil {
 		t.Error("something measured though nothing was derived")

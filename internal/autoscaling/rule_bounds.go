@@ -106,7 +106,7 @@ func (v view) neverEvicts() []Finding {
 			f.Severity = Info
 			f.Why += ", unless in place and its updater skips disruption budgets"
 		}
-		f.Fix = fmt.Sprintf("let it act on %s, if a moment without any is acceptable; else keep at least %d", units.Count(least, "replica"), needs)
+		f.Fix = fmt.Sprintf("let the VPA act on %s, if a moment without a Pod is acceptable; otherwise keep at least %d", units.Count(least, "replica"), needs)
 		f.Patch = mergePatch(a.Ref, object{"updatePolicy": object{"updateMode": string(a.Mode), "minReplicas": max(1, least)}})
 		all = append(all, f)
 	}

@@ -75,7 +75,7 @@ func spiral(v view) []Finding {
 		all = append(all, Finding{
 			Severity: Error, Object: h.Ref, Field: h.fieldOf(i), Value: fmt.Sprint(m.Utilization),
 			Why:   fmt.Sprintf("%s scales on %s utilization, and %s changes the request of %s: %s", h.Ref, m.Resource.Name(), a.Ref, list(containers), why),
-			Fix:   fmt.Sprintf("take %s from the VPA for these containers, or scale on hits per second instead", m.Resource.Name()),
+			Fix:   fmt.Sprintf("take %s from the VPA for these containers, or scale on requests per second instead", m.Resource.Name()),
 			Patch: v.patchVPA(a),
 		})
 	})
@@ -356,7 +356,7 @@ func memoryTarget(v view) []Finding {
 		}
 		f := Finding{Severity: Warning, Object: h.Ref, Field: h.fieldOf(i), Value: fmt.Sprintf("%d%%", m.Utilization),
 			Why: fmt.Sprintf("%s, which keeps memory that it once took: after a peak %s stays at up to %d replicas, however small the load is", container, h.Ref, h.Max),
-			Fix: "scale on CPU or on hits per second instead"}
+			Fix: "scale on CPU or on requests per second instead"}
 		if m.Target == AverageValue {
 			f.Value = m.Resource.Text(m.Average)
 		}

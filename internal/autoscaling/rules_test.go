@@ -203,7 +203,7 @@ func TestR5LateTarget(t *testing.T) {
 		{name: "too steep", snapshot: wide.hpa(trial.CPU, 30), measured: same().rising(1.6), severity: Warning, why: []string{"serves 1 min later", "start 10 s", "with 2 Pods it can follow a rise of 1.5/s", "rises by 1.6"}, patch: []string{"averageUtilization: 28"}},
 		{name: "as steep as it can follow", snapshot: wide.hpa(trial.CPU, 30), measured: same().rising(1.5)},
 		{name: "an average value", snapshot: wide.averaged(trial.CPU, 400), measured: same(), severity: Warning, why: []string{"147/s"}},
-		{name: "memory says nothing of hits", snapshot: wide.hpa(trial.Memory, 60), measured: same()},
+		{name: "memory says nothing of requests", snapshot: wide.hpa(trial.Memory, 60), measured: same()},
 	})
 }
 

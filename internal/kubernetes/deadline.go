@@ -106,7 +106,7 @@ func (e *expiry) warn(owner timer, failed error) {
 		return
 	}
 	if failed != nil && owner.owners != nil && !e.warned {
-		e.Say(fmt.Sprintf("the cluster does not hear from this run, and removes what it made if that lasts another %v: %v",
+		e.Say(fmt.Sprintf("this run can't renew its deadline Job; the cluster deletes the copy and the load in %v: %v",
 			max(deadlineTime-owner.age(), 0).Round(time.Second), failed))
 	}
 	e.warned = failed != nil
@@ -150,7 +150,7 @@ func (e *expiry) sweep(ctx context.Context, owners []meta.OwnerReference) (probl
 }
 
 // ErrLapsed means that a living run did not renew its Lease before the Deadline.
-var ErrLapsed = errors.New("the cluster took this run for dead, and removed what it had made")
+var ErrLapsed = errors.New("the deadline Job of this run expired, so the cluster deleted the copy and the load")
 
 // Lapsed wraps ErrLapsed if the deadline of the Lease has passed; else it is nil.
 func (l *Lease) Lapsed() error {
@@ -162,7 +162,7 @@ func (l *Lease) Lapsed() error {
 	if l.owner.owners == nil || l.owner.age() < deadlineTime-time.Second { // the cluster counts whole seconds
 		return nil
 	}
-	return fmt.Errorf("%w: the run did not reach it for over %v. This machine may have slept, or lost its connection. "+
+	return fmt.Errorf("%w: the run could not reach the API server for over %v. This machine may have slept, or lost its connection. "+
 		"Run the command again; with --guard=false the cluster waits for ever", ErrLapsed, deadlineTime-2*leaseTime/3)
 }
 

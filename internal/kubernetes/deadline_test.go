@@ -123,7 +123,7 @@ func TestDeadlinePasses(t *testing.T) {
 		if err := e.Typed.CoordinationV1().Leases("shop").Delete(t.Context(), "web", meta.DeleteOptions{}); err != nil {
 			t.Fatal(err)
 		}
-		if why := e.lease.AwaitLapse(t.Context()); !strings.Contains(why, "for dead") {
+		if why := e.lease.AwaitLapse(t.Context()); !strings.Contains(why, "expired") {
 			t.Errorf("the alarm says %q", why)
 		}
 		if err := e.lease.Lost(); !errors.Is(err, ErrLapsed) || len(e.said) > 0 {

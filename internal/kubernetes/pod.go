@@ -114,7 +114,7 @@ func Uncopied(t corev1.PodTemplateSpec) string {
 		}
 		for _, d := range c.VolumeDevices {
 			if !slices.ContainsFunc(spec.Volumes, func(v corev1.Volume) bool { return v.Name == d.Name && v.Ephemeral != nil }) {
-				return fmt.Sprintf("container %s uses claim %s as a block device (volumeDevices), for which no empty volume can stand in", c.Name, d.Name)
+				return fmt.Sprintf("container %s uses claim %s as a block device (volumeDevices), which an empty volume can't replace", c.Name, d.Name)
 			}
 		}
 		for _, m := range c.VolumeMounts {
@@ -130,7 +130,7 @@ func Uncopied(t corev1.PodTemplateSpec) string {
 func Unmeasurable(spec corev1.PodSpec) []string {
 	var all []string
 	if class := spec.RuntimeClassName; class != nil && sandboxed.MatchString(*class) {
-		all = append(all, fmt.Sprintf("its Pods run in a sandbox (runtimeClassName: %s), where the kubelet may have no counters of containers. "+
+		all = append(all, fmt.Sprintf("its Pods run in a sandbox (runtimeClassName: %s), where the kubelet may have no metrics of containers. "+
 			"Then no trial can be judged: test a Deployment without runtimeClassName", *class))
 	}
 	if name := exclusive(spec); name != "" {

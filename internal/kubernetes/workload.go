@@ -77,7 +77,7 @@ func Untunable(o unstructured.Unstructured) []string {
 		no("its partition of %d keeps Pods on the old template; set it to 0", n)
 	}
 	if kind, name := WorkloadRef(o); name != "" {
-		no("its Pod template is that of %s %s (spec.workloadRef); without --live a copy is tested", kind, name)
+		no("its Pod template comes from %s %s (spec.workloadRef); without --live a copy is tested", kind, name)
 	}
 	if at := holds(o); at != "" {
 		no("its rollouts wait at spec.strategy.%s, and so would every trial; without --live a copy is tested", at)

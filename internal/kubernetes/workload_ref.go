@@ -34,7 +34,7 @@ func (c *Client) FollowRef(ctx context.Context, o *unstructured.Unstructured) er
 		return err
 	})
 	if err != nil {
-		return fmt.Errorf("its Pod template is that of %s %s (spec.workloadRef): %w", kind, name, err)
+		return fmt.Errorf("its Pod template comes from %s %s (spec.workloadRef): %w", kind, name, err)
 	}
 	theirs, _, _ := unstructured.NestedMap(from.Object, at...)
 	spec := o.Object["spec"].(map[string]any) // it holds the workloadRef

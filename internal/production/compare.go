@@ -59,7 +59,7 @@ func (u Usage) Compare(t Test) *trial.Production {
 	}
 	chosen, ok := u.likest(t.Trials)
 	if !ok {
-		p.Lines = []string{"not compared: no trial tells what a hit costs"}
+		p.Lines = []string{"not compared: no trial measured the CPU time of a request"}
 		return p
 	}
 	for _, g := range u.Groups {
@@ -143,15 +143,15 @@ func (t Test) cause(costs []trial.Cost) (trial.Difference, string) {
 			others = append(others, c.NodeKind)
 		}
 	}
-	mix := "Send hits that are more like production's"
+	mix := "Send requests that are more like production's"
 	if t.Covered != nil {
-		mix = fmt.Sprintf("The routes of the file get %s of production's hits; compare their shares, values and data", units.Percent(*t.Covered))
+		mix = fmt.Sprintf("The routes of the file get %s of production's requests; compare their shares, values and data", units.Percent(*t.Covered))
 	}
 	switch {
 	case !slices.ContainsFunc(costs, func(c trial.Cost) bool { return c.Dearer }):
-		return trial.ByTraffic, "the live Pods hold more memory, from other hits or from a longer life. " + mix
+		return trial.ByTraffic, "the live Pods hold more memory, from other requests or from a longer life. " + mix
 	case dearerAlike:
-		return trial.ByTraffic, "hits cost more on the kind of node that was tested. " + mix
+		return trial.ByTraffic, "requests cost more on the kind of node that was tested. " + mix
 	case alike:
 		return trial.ByNode, "on the kind that was tested they cost the same. Test on " + cmp.Or(strings.Join(others, " or "), "the other kinds") + " with --node-selector"
 	case len(others) == 0 || len(t.NodeKinds) == 0:
@@ -225,7 +225,7 @@ func costText(c trial.Cost, rate float64) string {
 		}
 		return units.Memory(*b)
 	}
-	return fmt.Sprintf("%s on %s: a hit costs %s of CPU in production and %s here (at %s a Pod; noise %s). Memory is %s in production and %s here",
+	return fmt.Sprintf("%s on %s: a request costs %s of CPU in production and %s here (at %s a Pod; noise %s). Memory is %s in production and %s here",
 		c.Container, cmp.Or(c.NodeKind, "nodes of an unknown kind"), seconds(c.CPU/rate), seconds(c.TestCPU/rate), units.Rate(rate), units.Percent(c.Noise),
 		memory(c.Memory), memory(c.TestMemory))
 }
@@ -241,7 +241,7 @@ func computedText(p *trial.Production) []string {
 	}
 	for _, c := range p.Costs {
 		if p.Computed == nil && c.Dearer {
-			lines = append(lines, fmt.Sprintf("%s%s uses %s instead of %s, so %s of the test are worth %s of production's hits", mark, c.Container,
+			lines = append(lines, fmt.Sprintf("%s%s uses %s instead of %s, so %s of the test are worth %s of production's requests", mark, c.Container,
 				units.Cores(c.CPU), units.Cores(c.TestCPU), units.Rate(p.Rate), units.Rate(p.Rate*c.TestCPU/c.CPU)))
 		}
 	}

@@ -39,13 +39,13 @@ func (r *Reader) ScenarioFile(ctx context.Context, w scenarios.Workload, g scena
 	g.Assumed = slices.DeleteFunc(slices.Clone(g.Assumed), func(s string) bool { return s == scenarios.AssumedRate })
 	notes = []string{fmt.Sprintf("%s: the file has %s for %s", peak, units.Rate(g.Rate), units.Count(w.Replicas, "replica"))}
 	if mix == nil {
-		return scenarios.InitObject(w, g), append(notes, "the metric names no routes, so the share of production's hits that the file covers "+
-			"is not known: its one hit is a guess"), nil
+		return scenarios.InitObject(w, g), append(notes, "the metric names no routes, so the share of production's requests that the file covers "+
+			"is not known: its one request is a guess"), nil
 	}
 	hits, covered, missing := mix.Hits()
-	note := fmt.Sprintf("the file covers %s of production's hits", units.Percent(covered))
+	note := fmt.Sprintf("the file covers %s of production's requests", units.Percent(covered))
 	if len(missing) > 0 {
-		note += "; these routes stand in comments until you complete them:\n  " + strings.Join(missing, "\n  ")
+		note += "; these routes are commented out until you complete them:\n  " + strings.Join(missing, "\n  ")
 	}
 	if len(mix) > mostRoutes {
 		note += fmt.Sprintf("\n  the rarest %s are left out", units.Count(len(mix)-mostRoutes, "route"))
@@ -57,7 +57,7 @@ func (r *Reader) ScenarioFile(ctx context.Context, w scenarios.Workload, g scena
 	if g.ServedPort > 0 { // a probe may use another
 		w.Port = g.ServedPort
 	}
-	head := fmt.Sprintf("    # From %s: %s of production's hits. Metrics show no query strings, headers or bodies: add those that matter.\n",
+	head := fmt.Sprintf("    # From %s: %s of production's requests. Metrics show no query strings, headers or bodies: add those that matter.\n",
 		r.source.Name, units.Percent(covered))
 	return scenarios.Recorded{Hits: head + hits, AssumedPath: covered < enoughCovered}.In(scenarios.InitObject(w, g)), append(notes, note), nil
 }

@@ -108,7 +108,7 @@ func (r *Reader) peakOf(ctx context.Context, rates []float64) (Peak, error) {
 		}
 	}
 	if p.Rate == 0 {
-		return p, fmt.Errorf("%s in namespace %s: Prometheus has no hits of it in the last two weeks (%s)", r.Name, r.Namespace, r.source.Name)
+		return p, fmt.Errorf("%s in namespace %s: Prometheus has no requests of it in the last two weeks (%s)", r.Name, r.Namespace, r.source.Name)
 	}
 	// The fewest around then: during a rollout, old and new Pods both run.
 	around := prometheus.Span{From: p.At.Add(-p.Window - 5*time.Minute), To: p.At, Step: time.Minute}

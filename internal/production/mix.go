@@ -133,7 +133,7 @@ func (m Mix) Hits() (hits string, covered float64, missing []string) {
 		names[name] = true
 		entry := fmt.Sprintf("- {name: %q, method: %q, path: %q, weight: %d}", name, cmp.Or(r.Method, "GET"), r.Path, max(1, int(math.Round(1000*r.Share))))
 		if why := r.lacks(); why != "" {
-			fmt.Fprintf(&left, "    # %s of the hits; %s:\n    # %s\n", units.Percent(r.Share), why, entry)
+			fmt.Fprintf(&left, "    # %s of the requests; %s:\n    # %s\n", units.Percent(r.Share), why, entry)
 			missing = append(missing, fmt.Sprintf("%s (%s) %s", strconv.Quote(r.String()), units.Percent(r.Share), why))
 			continue
 		}

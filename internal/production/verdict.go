@@ -25,7 +25,7 @@ func (v *Verification) judge(f findings) {
 	say := func(verdict Verdict, next, headline string, more ...string) {
 		v.Verdict, v.Why, v.headline, v.next = verdict, append([]string{headline}, more...), headline, next
 	}
-	const addMetric, wait = "give Prometheus what it lacks, and run it again", "keep watching, and run it again after the next peak"
+	const addMetric, wait = "add the missing metric, and run verify again", "keep watching, and run it again after the next peak"
 	unjudged, needs := v.unjudged()
 	peak := f.peak
 	switch {

@@ -286,7 +286,7 @@ func (v *Verification) addBounds(ctx context.Context, before, after *period, fil
 
 // addUse returns the figure of the replicas.
 func (v *Verification) addUse(ctx context.Context, before, after *period, predicted *Prediction) Figure {
-	v.add("CPU per hit", "seconds", before.cpuPerHit(ctx, before.rates(ctx)), after.cpuPerHit(ctx, after.rates(ctx)), predicted.cpuPerHit())
+	v.add(cpuPerHit, "seconds", before.cpuPerHit(ctx, before.rates(ctx)), after.cpuPerHit(ctx, after.rates(ctx)), predicted.cpuPerHit())
 	return v.add("replicas", "number", mean(before.values(ctx, before.PodsQuery())), mean(after.values(ctx, after.PodsQuery())), predicted.pods())
 }
 

@@ -37,7 +37,7 @@ func (v Verification) Document() document.Document {
 		if f.Predicted != nil {
 			predicted = f.text(f.Predicted)
 		}
-		if t.Add(printable.Line(f.Name), f.text(f.Before), f.text(f.After), predicted); f.Worse {
+		if t.Add(f.label(), f.text(f.Before), f.text(f.After), predicted); f.Worse {
 			t.Mark(2, document.Bad)
 		}
 	}
@@ -59,6 +59,16 @@ func (v Verification) Document() document.Document {
 	return d
 }
 
+// cpuPerHit names a figure in JSON, so it never changes.
+const cpuPerHit = "CPU per hit"
+
+func (f Figure) label() string {
+	if f.Name == cpuPerHit {
+		return "CPU per request"
+	}
+	return printable.Line(f.Name)
+}
+
 func (f Figure) text(x *float64) string {
 	switch {
 	case x == nil:
@@ -75,7 +85,7 @@ func (f Figure) text(x *float64) string {
 
 func (s *Saved) text() string {
 	if s == nil {
-		return "The saving is not known: that needs requests, prices and the number of Pods, before and after."
+		return "The saving is not known: it needs resource requests, prices and Pod counts, before and after."
 	}
 	money := func(x float64) string { return units.Money(x, s.Currency) }
 	amount := func(x float64) string {

@@ -76,7 +76,7 @@ func (m liveMemory) judge(goal trial.Goal, ignored bool, result *trial.Result) {
 		}
 	}
 	if len(unseen) > 0 && !ignored {
-		why := "the metrics API shows none of them"
+		why := "the metrics API has no usage of the live Pods"
 		if m.unread != nil {
 			why = m.unread.Error()
 		}

@@ -69,7 +69,7 @@ func (s *session) openURL(ctx context.Context, file scenarios.File, p plan) (*te
 		return nil, fault.BadInput(fmt.Errorf("limits of a workload of kind %q can't be changed or read; \"plimsoll load\" judges its response times",
 			file.Workload.Kind))
 	}
-	s.tell.Notice(fmt.Sprintf("%s gets more and more hits, up to %s, until it fails. Do this only to a service that may fail",
+	s.tell.Notice(fmt.Sprintf("%s gets more and more requests, up to %s, until it fails. Do this only to a service that may fail",
 		file.Traffic.URL, units.Rate(file.PeakRate())))
 	if err := s.confirm(ctx); err != nil {
 		return nil, err
@@ -127,5 +127,5 @@ func hiddenStalls(t scenarios.Traffic) []string {
 	if len(t.Command) == 0 {
 		return nil
 	}
-	return []string{t.Command[0] + " measures hits from their actual start, so a stall of the service may hide"}
+	return []string{t.Command[0] + " measures requests from their actual start, so a stall of the service may hide"}
 }

@@ -35,7 +35,7 @@ func TestABusyMachineIsNamedAndWaitedFor(t *testing.T) {
 		var waits []int
 		late := edited{model, func(o *trial.Observation) {
 			if c.late--; c.late >= 0 {
-				o.Invalid = append(o.Invalid, trial.Doubt{Kind: trial.GeneratorBound, Text: "hits were sent late"})
+				o.Invalid = append(o.Invalid, trial.Doubt{Kind: trial.GeneratorBound, Text: "requests were sent late"})
 			}
 		}}
 		runner := &patient{Runner: late, goal: goal, say: func(string) {}, watch: func() func() string { return func() string { return c.others } },

@@ -67,7 +67,7 @@ func sameSearch(path string, was, is runlog.Header) error {
 		return refuse("%s was begun over %d replicas, and this run has %d; use --live as you did then, or leave out --resume to start over",
 			path, was.Goal.Replicas, is.Goal.Replicas)
 	case !was.Simulated && !baseline.SameKind(was.Machine, is.Machine):
-		return refuse("%s was begun on another kind of machine (%s) and its trials say nothing about this one; leave out --resume to start over",
+		return refuse("%s was begun on another kind of machine (%s) and its trials do not apply to this machine; leave out --resume to start over",
 			path, baseline.MachineText(was.Machine))
 	}
 	return nil

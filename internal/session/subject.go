@@ -81,7 +81,7 @@ func (s *session) find(ctx context.Context, rate float64) (found subject, err er
 		if err := s.belongs(found); err != nil {
 			return found, fault.BadInput(err)
 		}
-		s.tell.Notice(found.path + " exists and says what to send. To start over, delete it")
+		s.tell.Notice(found.path + " already exists, and its traffic is used. To start over, delete it")
 		return found, nil
 	}
 	found.file, err = s.files().parse(cmp.Or(found.path, s.URL), found.text)
@@ -129,7 +129,7 @@ func (s *session) guess(ctx context.Context, path string, rate float64) ([]byte,
 		w.Port = cmp.Or(g.ServedPort, w.Port)
 	}
 	if w.Port == 0 {
-		return nil, fault.BadInput(fmt.Errorf("%s has no port that hits could go to: none of its containers names one, and no probe does; "+
+		return nil, fault.BadInput(fmt.Errorf("%s has no port that requests could go to: none of its containers names one, and no probe does; "+
 			"\"plimsoll init %s%s -o %s\" writes a file in which you can set it", c.Object, c.Object, c.Cluster.ContextFlags(w.Namespace), path))
 	}
 	if c.Path != "" {
@@ -163,14 +163,14 @@ func (c Config) belongs(s subject) error {
 		return err
 	}
 	if in, err := kube.ParseTarget("", w.Object); err != nil || in.String() != named.String() {
-		return fmt.Errorf("%s exists already, and is for %s; choose another file with --file", s.path, cmp.Or(w.Object, string(w.Kind)))
+		return fmt.Errorf("%s already exists, and is for %s; choose another file with --file", s.path, cmp.Or(w.Object, string(w.Kind)))
 	}
 	if c.File != "" || w.Namespace == "" {
 		return nil
 	}
 	namespace, err := c.Cluster.Namespace()
 	if err == nil && w.Namespace != namespace {
-		err = fmt.Errorf("%s exists already, and is for namespace %s, not %s; choose another file with --file", s.path, w.Namespace, namespace)
+		err = fmt.Errorf("%s already exists, and is for namespace %s, not %s; choose another file with --file", s.path, w.Namespace, namespace)
 	}
 	return err
 }
@@ -187,7 +187,7 @@ func (c Config) override(s *subject, rate float64, slos []scenarios.SLO) error {
 	}
 	if c.Path != "" {
 		if len(t.Hits) != 1 || t.Protocol == scenarios.GRPCP {
-			return fmt.Errorf("--path replaces the path of a single HTTP hit, and %s has other traffic; change the path in the file", s.path)
+			return fmt.Errorf("--path replaces the path of a single HTTP request, and %s has other traffic; change the path in the file", s.path)
 		}
 		t.Hits = slices.Clone(t.Hits)
 		t.Hits[0].Path, t.Assumed = c.Path, without(t.Assumed, scenarios.AssumedPath)

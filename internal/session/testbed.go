@@ -93,7 +93,7 @@ func (s *session) queryExtreme(file scenarios.File) (runner.QueryExtreme, error)
 	case at < 0:
 		return nil, nil
 	case s.kindOf(file.Workload).simulated:
-		return nil, fmt.Errorf("no Prometheus knows a simulated workload; remove the SLO %q", slos[at].Text)
+		return nil, fmt.Errorf("a simulated workload has no metrics in Prometheus; remove the SLO %q", slos[at].Text)
 	case s.Prometheus.URL == "":
 		return nil, fmt.Errorf("the SLO %q needs --prometheus-url", slos[at].Text)
 	}

@@ -34,7 +34,7 @@ func Verify(ctx context.Context, c VerifyConfig, listen event.Listener) (v produ
 	case c.Prometheus.URL == "":
 		return v, fault.BadInput(errors.New("verify reads production's history, and needs --prometheus-url"))
 	case c.Since.After(now):
-		return v, fault.BadInput(fmt.Errorf("--since: %s has not come yet", c.Since.Format(time.RFC3339)))
+		return v, fault.BadInput(fmt.Errorf("--since: %s is in the future", c.Since.Format(time.RFC3339)))
 	}
 	if err := c.Prometheus.Validate(); err != nil {
 		return v, err

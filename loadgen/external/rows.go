@@ -269,7 +269,7 @@ type counted struct {
 
 func (c *counted) Read(p []byte) (int, error) {
 	if c.total-c.rowStart > input.MaxRow {
-		return 0, fmt.Errorf("a row of its hits: %w; is a line end or a closing quote missing?", input.TooLargeError{Limit: input.MaxRow})
+		return 0, fmt.Errorf("a row of its requests: %w; is a line end or a closing quote missing?", input.TooLargeError{Limit: input.MaxRow})
 	}
 	n, err := c.from.Read(p)
 	if n > 0 {

@@ -102,7 +102,7 @@ func TestReaderSaysWhatIsWrong(t *testing.T) {
 	} {
 		hits, r, err := read(test.text)
 		if got := fmt.Sprint(err, r.Problem); !strings.Contains(got, test.want) || len(hits) > 0 {
-			t.Errorf("%q: %s, %d hits; want %q", test.text, got, len(hits), test.want)
+			t.Errorf("%q: %s, %d requests; want %q", test.text, got, len(hits), test.want)
 		}
 	}
 }
@@ -112,7 +112,7 @@ func TestReaderLeavesOutRepeatedAndCutOffRows(t *testing.T) {
 	_, rows, _ := strings.Cut(plain, "\n")
 	hits, r, err := read(plain + rows + "1797529681.1,0.06")
 	if err != nil || len(hits) != 2 || r.Repeated != 2 || r.Unreadable != 0 {
-		t.Errorf("%d hits, %d repeated, %d unreadable, error %v; want 2, 2, 0", len(hits), r.Repeated, r.Unreadable, err)
+		t.Errorf("%d requests, %d repeated, %d unreadable, error %v; want 2, 2, 0", len(hits), r.Repeated, r.Unreadable, err)
 	}
 	for _, text := range []string{jtl, k6, plain} {
 		whole, _, _ := read(text)
@@ -139,7 +139,7 @@ func FuzzReader(f *testing.F) {
 			}
 		}
 		if lines := int64(strings.Count(text, "\n") + strings.Count(text, "\r") + 1); int64(len(hits))+r.Repeated+r.Unreadable > lines {
-			t.Errorf("%d hits, %d repeated and %d unreadable rows from %d lines", len(hits), r.Repeated, r.Unreadable, lines)
+			t.Errorf("%d requests, %d repeated and %d unreadable rows from %d lines", len(hits), r.Repeated, r.Unreadable, lines)
 		}
 	})
 }
@@ -150,7 +150,7 @@ func TestStrayLine(t *testing.T) {
 	for _, stray := range []string{`WARN: "x" failed`, `"x" failed`, `a,"b"c`, "done"} {
 		hits, r, err := read(rows[0] + rows[1] + stray + "\n" + rows[2])
 		if err != nil || len(hits) != 2 || r.Unreadable != 1 || !strings.HasPrefix(r.Problem.Error(), "line 3: ") {
-			t.Errorf("%s: %d hits, %d unreadable (%v), %v", stray, len(hits), r.Unreadable, r.Problem, err)
+			t.Errorf("%s: %d requests, %d unreadable (%v), %v", stray, len(hits), r.Unreadable, r.Problem, err)
 		}
 	}
 }

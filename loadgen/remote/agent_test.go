@@ -81,7 +81,7 @@ func TestAgent(t *testing.T) {
 
 	give(1, "v1", 500*time.Millisecond)
 	if r := until(1, whole); r.Hits != 10 || !r.Complete {
-		t.Errorf("the first load: %d hits, complete %v", r.Hits, r.Complete)
+		t.Errorf("the first load: %d requests, complete %v", r.Hits, r.Complete)
 	}
 	give(2, "v2", time.Second)
 	until(2, func(m wire.Message) bool { return m.Failed != nil })
@@ -92,7 +92,7 @@ func TestAgent(t *testing.T) {
 	}
 	until(3, func(m wire.Message) bool { return m.Ending != nil })
 	if r := until(3, whole); r.Hits < 10 || r.Complete {
-		t.Errorf("a load that was told to end: %d hits, complete %v", r.Hits, r.Complete)
+		t.Errorf("a load that was told to end: %d requests, complete %v", r.Hits, r.Complete)
 	}
 	for rows.Scan() { // ticks
 	}

@@ -169,7 +169,7 @@ func (l *load) finish(ctx context.Context, end error, said string) (loadgen.Resu
 		r := *l.Result
 		r.Started, r.Remote = l.Here(r.Started), place
 		if !r.Complete && ctx.Err() == nil && len(r.Invalid) == 0 {
-			r.Invalid = []string{"it was told to end before its time"}
+			r.Invalid = []string{"it was stopped early"}
 		}
 		return r, nil
 	case ctx.Err() != nil:

@@ -263,7 +263,7 @@ func TestFaultsOfHosts(t *testing.T) {
 		"slow ssh":         {fault: "slow 200ms"},
 		"slow link":        {fault: "far", says: "load generator 2 of 3 (b): replies reach it "},
 		"late start":       {fault: "late 5s", says: "load generator 2 of 3 (b): it began "},
-		"another plan":     {fault: "disagrees", says: "load generator 2 of 3 (b): it planned 225 hits, and others 150"},
+		"another plan":     {fault: "disagrees", says: "load generator 2 of 3 (b): it planned 225 requests, and others 150"},
 		"throttled":        {fault: "throttled", says: "load generator 2 of 3 (b): the generator was throttled by its own CPU quota in "},
 		"killed": {during: func(t *testing.T, h hosts) { h.signal(t, "b", syscall.SIGKILL) },
 			says: "load generator 2 of 3 (b): it was lost: ssh ended with signal: killed"},
@@ -310,7 +310,7 @@ func TestFaultsOfHosts(t *testing.T) {
 				t.Errorf("ended %v after its beginning", took)
 			}
 			busy := func(why string) bool { // this machine, for which a hit or two are late
-				return (strings.Contains(why, "too late for them") || strings.Contains(why, "hits were sent late") || strings.Contains(why, " ms later than planned")) &&
+				return (strings.Contains(why, "too late for them") || strings.Contains(why, "requests were sent late") || strings.Contains(why, " ms later than planned")) &&
 					!(c.says != "" && strings.Contains(why, "(b)"))
 			}
 			why := strings.Join(slices.DeleteFunc(r.Invalid, busy), "\n")
@@ -321,13 +321,13 @@ func TestFaultsOfHosts(t *testing.T) {
 				return
 			}
 			if why != "" || !r.Complete || r.Hits != rate*5 || r.Remote.Place != "a, b, c" {
-				t.Errorf("invalid %q, complete %v, %d hits from %s", why, r.Complete, r.Hits, r.Remote.Place)
+				t.Errorf("invalid %q, complete %v, %d requests from %s", why, r.Complete, r.Hits, r.Remote.Place)
 			}
 			if late := r.Outcomes[loadgen.Late]; late > r.Hits/5 {
-				t.Errorf("%d of %d hits were late", late, r.Hits)
+				t.Errorf("%d of %d requests were late", late, r.Hits)
 			}
 			if int64(len(got.at)) != r.Outcomes[loadgen.OK] || r.Outcomes[loadgen.OK]+r.Outcomes[loadgen.Late] != r.Hits {
-				t.Errorf("the server got %d hits; outcomes %v", len(got.at), r.Outcomes)
+				t.Errorf("the server got %d requests; outcomes %v", len(got.at), r.Outcomes)
 			}
 			var off []time.Duration // of the hits of b
 			for k, at := range got.at {
@@ -337,7 +337,7 @@ func TestFaultsOfHosts(t *testing.T) {
 			}
 			slices.Sort(off)
 			if median := off[len(off)/2]; median.Abs() > 100*time.Millisecond {
-				t.Errorf("hits of b came %v from their planned instants", median)
+				t.Errorf("requests of b came %v from their planned instants", median)
 			}
 		})
 	}
@@ -368,6 +368,6 @@ func TestHostIsInterrupted(t *testing.T) {
 	plan.OnSecond = func(loadgen.Second) { cancel() }
 	r, err := loadgen.RunTogether(ctx, plan, h.all, BeginAhead)
 	if err != nil || r.Complete || r.Hits < rate/2 || r.Hits != int64(len(got.at))+r.Outcomes[loadgen.Late] {
-		t.Errorf("%d hits of %d that the server got, complete %v, invalid %q (%v)", r.Hits, len(got.at), r.Complete, r.Invalid, err)
+		t.Errorf("%d requests of %d that the server got, complete %v, invalid %q (%v)", r.Hits, len(got.at), r.Complete, r.Invalid, err)
 	}
 }

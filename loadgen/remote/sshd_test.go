@@ -35,7 +35,7 @@ func TestRealSSH(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !r.Complete || r.Hits != 5*rate || int64(len(got.at)) != r.Outcomes[loadgen.OK] || r.Remote.Place != "first, second" {
-		t.Errorf("%d hits, of which the server got %d, from %s: %v, complete %v, invalid %q", r.Hits, len(got.at), r.Remote.Place, r.Outcomes, r.Complete, r.Invalid)
+		t.Errorf("%d requests, of which the server got %d, from %s: %v, complete %v, invalid %q", r.Hits, len(got.at), r.Remote.Place, r.Outcomes, r.Complete, r.Invalid)
 	}
 }
 

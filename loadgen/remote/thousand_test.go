@@ -52,7 +52,7 @@ func BenchmarkThousandAgents(b *testing.B) {
 	passed := 0
 	plan.OnSecond = func(s loadgen.Second) {
 		if passed++; s.Started != agents*second.Started {
-			b.Errorf("%d hits of %d agents that sent %d each", s.Started, agents, second.Started)
+			b.Errorf("%d requests of %d agents that sent %d each", s.Started, agents, second.Started)
 		}
 	}
 	var mu sync.Mutex
@@ -76,7 +76,7 @@ func BenchmarkThousandAgents(b *testing.B) {
 		before := cpuTime(b)
 		r, err := loadgen.RunTogether(b.Context(), plan, slices.Repeat([]loadgen.Generator{agent}, agents), 0)
 		if err != nil || len(r.Invalid) > 0 || passed < 3600 || r.Response.Count() < 2e6 {
-			b.Fatalf("%d seconds, %d hits, invalid %.100q: %v", passed, r.Response.Count(), r.Invalid, err)
+			b.Fatalf("%d seconds, %d requests, invalid %.100q: %v", passed, r.Response.Count(), r.Invalid, err)
 		}
 		b.ReportMetric(100*(cpuTime(b)-before).Seconds()/length.Seconds(), "%core")
 		b.ReportMetric(residentMiB(b), "MiB-peak")

@@ -149,7 +149,7 @@ func readPlan(b []byte) (plan, error) {
 		return plan{}, err
 	}
 	if all := in.Traffic.AllHits(); len(in.Hits) != len(all) {
-		return plan{}, fmt.Errorf("%d kinds of hit and the hidden half of %d", len(all), len(in.Hits))
+		return plan{}, fmt.Errorf("%d kinds of request and the hidden half of %d", len(all), len(in.Hits))
 	}
 	for i, h := range in.Hits {
 		if h.Data == nil {
@@ -157,7 +157,7 @@ func readPlan(b []byte) (plan, error) {
 		}
 		for n, row := range h.Data.Rows {
 			if len(row) != len(h.Data.Columns) {
-				return plan{}, fmt.Errorf("hit %d: data row %d has %d values for %d columns", i, n, len(row), len(h.Data.Columns))
+				return plan{}, fmt.Errorf("request %d: data row %d has %d values for %d columns", i, n, len(row), len(h.Data.Columns))
 			}
 		}
 	}
@@ -226,10 +226,10 @@ func writeFiles(files []file, dir string, t *scenarios.Traffic) error {
 		}
 		path = filepath.Join(root(f.Root), path)
 		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-			return fmt.Errorf("lay down a file of the traffic: %w", err)
+			return fmt.Errorf("write a file of the traffic: %w", err)
 		}
 		if err := os.WriteFile(path, f.Bytes, 0o600); err != nil {
-			return fmt.Errorf("lay down a file of the traffic: %w", err)
+			return fmt.Errorf("write a file of the traffic: %w", err)
 		}
 	}
 	for i, path := range []*string{&t.TLS.CAFile, &t.TLS.CertFile, &t.TLS.KeyFile} {

@@ -151,7 +151,7 @@ func TestResultGoesOverWhole(t *testing.T) {
 		t.Fatal(err)
 	}
 	if sent.Response.Censored() == 0 {
-		t.Fatal("the example has no censored hit, and so tests less than it should")
+		t.Fatal("the example has no censored request, and so tests less than it should")
 	}
 	got.Started, sent.Started = got.Started.Round(0).UTC(), sent.Started.Round(0).UTC()
 	sameDistribution := cmp.Comparer(func(a, b loadgen.Distribution) bool {
@@ -163,7 +163,7 @@ func TestResultGoesOverWhole(t *testing.T) {
 		t.Errorf("the result changed on its way (- sent, + got):\n%s", diff)
 	}
 	if err := got.Response.Merge(sent.Response); err != nil || got.Response.Count() != 2*sent.Response.Count() {
-		t.Errorf("a histogram that came over merges to %d of %d hits (%v)", got.Response.Count(), 2*sent.Response.Count(), err)
+		t.Errorf("a histogram that came over merges to %d of %d requests (%v)", got.Response.Count(), 2*sent.Response.Count(), err)
 	}
 	if _, err := Join(parts[1:], *end); err == nil {
 		t.Error("a result without its first part is no error")

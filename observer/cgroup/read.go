@@ -24,7 +24,7 @@ func Read(c observer.Cgroup) (observer.Sample, error) {
 	case 2:
 		return readV2(c.Unified)
 	}
-	return observer.Sample{}, fmt.Errorf("read counters: no cgroup (version %d)", c.Version)
+	return observer.Sample{}, fmt.Errorf("read metrics: no cgroup (version %d)", c.Version)
 }
 
 // ReadWithMachine adds how full this machine is, and how long the container has waited for it.
@@ -40,7 +40,7 @@ func ReadWithMachine(c observer.Cgroup) (observer.Sample, error) {
 func readV1(c observer.Cgroup) (observer.Sample, error) {
 	for _, folder := range []string{c.CPU, c.CPUAcct, c.Memory} {
 		if _, err := os.Stat(folder); err != nil {
-			return observer.Sample{}, fmt.Errorf("read counters: %w", err)
+			return observer.Sample{}, fmt.Errorf("read metrics: %w", err)
 		}
 	}
 	cpu := fields(content(c.CPU, "cpu.stat"))
@@ -69,7 +69,7 @@ func readV1(c observer.Cgroup) (observer.Sample, error) {
 
 func readV2(folder string) (observer.Sample, error) {
 	if _, err := os.Stat(folder); err != nil {
-		return observer.Sample{}, fmt.Errorf("read counters: %w", err)
+		return observer.Sample{}, fmt.Errorf("read metrics: %w", err)
 	}
 	cpu := fields(content(folder, "cpu.stat"))
 	memory := fields(content(folder, "memory.stat"))

@@ -184,7 +184,7 @@ func (t *Tracker) doubts(p *pod) []trial.Doubt {
 		doubt(trial.NodeDisturbed, "was deleted during the trial, not by Plimsoll")
 	}
 	if p.unseen {
-		doubt(trial.RestartUnseen, "went away unseen: how its containers ended is unknown")
+		doubt(trial.RestartUnseen, "disappeared between two readings: how its containers ended is unknown")
 	}
 	for _, name := range p.names() {
 		c := p.containers[name]

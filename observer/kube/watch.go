@@ -170,7 +170,7 @@ func (w *Watch) Series() []observer.Series {
 	for _, t := range targets {
 		s := w.readings.series(t)
 		if w.reading.Source == nil {
-			s.Problems = append(slices.Clip(s.Problems), "only the metrics API answers: it knows no throttling, peaks or kills")
+			s.Problems = append(slices.Clip(s.Problems), "only the metrics API answers: it reports no throttling, peaks or OOM kills")
 		} else {
 			s.Source, s.Every = w.reading.Source.Name(), w.reading.Source.Every()
 		}

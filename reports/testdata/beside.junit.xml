@@ -18,7 +18,7 @@
     </testcase>
   </testsuite>
   <testsuite name="plimsoll harbour trials" tests="12" failures="0" skipped="1" time="763.000" timestamp="2026-03-14T09:26:53">
-    <testcase classname="plimsoll.harbour.trials" name="trial 1: ample limits" time="63.000">
+    <testcase classname="plimsoll.harbour.trials" name="trial 1: generous limits" time="63.000">
       <system-out>passed: every SLO met; p99 37 ms (SLO 200 ms)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 2: app CPU limit 2000m → 306m" time="63.000">
@@ -58,7 +58,7 @@
   </testsuite>
   <testsuite name="plimsoll harbour compat" tests="22" failures="4" skipped="2" time="763.000" timestamp="2026-03-14T09:26:53">
     <testcase classname="plimsoll.harbour.compat" name="R1: an HPA and a VPA on the same resource" time="0.000">
-      <failure message="HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m, spec.metrics[0].resource.target.averageUtilization: 100: HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m scales on CPU utilization, and VerticalPodAutoscaler web changes the request of app: at a target of 100% each change multiplies the replicas by 0.87, down to minReplicas 2, while the request rises (only targets from 79% to 97% are stable); take CPU from the VPA for these containers, or scale on hits per second instead" type="R1">HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m, spec.metrics[0].resource.target.averageUtilization: 100: HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m scales on CPU utilization, and VerticalPodAutoscaler web changes the request of app: at a target of 100% each change multiplies the replicas by 0.87, down to minReplicas 2, while the request rises (only targets from 79% to 97% are stable); take CPU from the VPA for these containers, or scale on hits per second instead</failure>
+      <failure message="HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m, spec.metrics[0].resource.target.averageUtilization: 100: HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m scales on CPU utilization, and VerticalPodAutoscaler web changes the request of app: at a target of 100% each change multiplies the replicas by 0.87, down to minReplicas 2, while the request rises (only targets from 79% to 97% are stable); take CPU from the VPA for these containers, or scale on requests per second instead" type="R1">HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m, spec.metrics[0].resource.target.averageUtilization: 100: HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m scales on CPU utilization, and VerticalPodAutoscaler web changes the request of app: at a target of 100% each change multiplies the replicas by 0.87, down to minReplicas 2, while the request rises (only targets from 79% to 97% are stable); take CPU from the VPA for these containers, or scale on requests per second instead</failure>
     </testcase>
     <testcase classname="plimsoll.harbour.compat" name="R2: an HPA on an average value of what a VPA controls" time="0.000"></testcase>
     <testcase classname="plimsoll.harbour.compat" name="R3: an HPA that can never scale out" time="0.000">

@@ -18,7 +18,7 @@
       <failure message="p99 response time 30% worse (69.4 ms → 90.3 ms), beyond the ±23.2% noise" type="regression"></failure>
     </testcase>
     <testcase classname="plimsoll.harbour.baseline" name="failed hits" time="0.000">
-      <system-out>failed hits 0 points more (0% → 0%), within the ±0.0508 points noise</system-out>
+      <system-out>failed requests 0 points more (0% → 0%), within the ±0.0508 points noise</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.baseline" name="throughput" time="0.000">
       <system-out>throughput 0% more (178/s → 178/s), within the ±2.28% noise</system-out>
@@ -27,7 +27,7 @@
       <system-out>start-up 0% more (1.3 s → 1.3 s), within the ±56.9% noise</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.baseline" name="app CPU per hit" time="0.000">
-      <system-out>app CPU per hit 0% more (2.52 ms → 2.52 ms), within the ±7.08% noise</system-out>
+      <system-out>app CPU per request 0% more (2.52 ms → 2.52 ms), within the ±7.08% noise</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.baseline" name="app throttled periods" time="0.000">
       <system-out>app throttled periods 0 points more (0% → 0%), within the ±1.26 points noise</system-out>
@@ -36,7 +36,7 @@
       <system-out>app working set 0% more (108Mi → 108Mi), within the ±7.11% noise</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.baseline" name="proxy CPU per hit" time="0.000">
-      <system-out>proxy CPU per hit 0% more (200 µs → 200 µs), within the ±7.03% noise</system-out>
+      <system-out>proxy CPU per request 0% more (200 µs → 200 µs), within the ±7.03% noise</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.baseline" name="proxy throttled periods" time="0.000">
       <system-out>proxy throttled periods 0 points more (0% → 0%), within the ±1.26 points noise</system-out>

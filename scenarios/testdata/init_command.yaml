@@ -28,11 +28,11 @@ workload:
   # A replica that is not Ready by then has failed the trial.
   startup: 30s
 
-# What is sent. Hits go out on a schedule, whether or not earlier ones were answered.
+# What is sent. Requests go out on a schedule, whether or not earlier ones were answered.
 traffic:
   # http/1.1, http/2 or grpc.
   protocol: http/1.1
-  # How long one hit may take before it counts as an error.
+  # How long one request may take before it counts as an error.
   timeout: 5s
   hits:
     - name: main
@@ -48,7 +48,7 @@ traffic:
 # How much is sent. Set the rates to what one run of your service has to carry, over all replicas.
 scenarios:
   # Short: one for each limit that is tried. It begins with the whole rate, as a new Pod gets its share at once. The warm-up is
-  # not judged on latency. auto: the first trial shows how long the service warms up, and how many hits the SLOs need. A length
+  # not judged on latency. auto: the first trial shows how long the service warms up, and how many requests the SLOs need. A length
   # such as 30s is kept.
   - name: short
     kind: ramp
@@ -71,14 +71,14 @@ slos:
 
 # What Plimsoll may change, and what it may spend on it.
 tuning:
-  # The first trial shows what the service uses with ample limits: the upper bounds below. "current" begins with the limits
+  # The first trial shows what the service uses with generous limits: the upper bounds below. "current" begins with the limits
   # it has, "conservative" with 100m and 50Mi.
   start: ample
   limits: [cpu, memory]
   bounds:
     cpu: {min: 50m, max: 4}
     memory: {min: 16Mi, max: 4Gi}
-  # Added to the least limits that passed.
+  # Added to the lowest limits that passed.
   headroom: {cpu: 20%, memory: 20%}
   # keep: a Guaranteed Pod stays so, a CPU request without a limit gets none, and a CPU limit above the request keeps its room.
   # Or one for all containers: guaranteed, burstable, no-cpu-limit.

@@ -3,19 +3,19 @@
 
 version: 1
 
-# Something that runs already. "plimsoll load" sends load to it; its limits can't be changed.
+# A service that is already running. "plimsoll load" sends load to it; its limits can't be changed.
 # To find its limits, let Plimsoll start it: "plimsoll init -- COMMAND".
 workload:
   kind: external
   name: service
 
-# What is sent. Hits go out on a schedule, whether or not earlier ones were answered.
+# What is sent. Requests go out on a schedule, whether or not earlier ones were answered.
 traffic:
-  # Where to send to; the paths of hits are added to it.
+  # Where to send to; the paths of requests are added to it.
   url: "http://shop.example:8080"
   # http/1.1, http/2 or grpc.
   protocol: http/1.1
-  # How long one hit may take before it counts as an error.
+  # How long one request may take before it counts as an error.
   timeout: 5s
   hits:
     - name: main

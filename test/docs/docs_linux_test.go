@@ -41,7 +41,7 @@ var left = []struct {
 	{regexp.MustCompile(`plimsoll (verify|init) .*--prometheus-url`), "needs the history of a Prometheus; internal/production and test/e2e/kube have one"},
 	{regexp.MustCompile(`^plimsoll replay `), "needs a measured capacity and days of traffic; cmd/plimsoll and internal/autoscaling/replay have some"},
 	{regexp.MustCompile(`load --on `), "needs other machines; loadgen/remote has some"},
-	{regexp.MustCompile(`capacity http`), "sends more and more hits until a service fails; test/e2e has one"},
+	{regexp.MustCompile(`capacity http`), "sends more and more requests until a service fails; test/e2e has one"},
 	{regexp.MustCompile(`^sed |latest/report\.json|^plimsoll tune$`), "TestTutorial follows it"},
 	{regexp.MustCompile(`--resume`), "goes on after a crash, and here none was; test/kill and cmd/plimsoll have some"},
 	{regexp.MustCompile(`^systemd-run --user`), "needs a user's session of systemd"},
@@ -275,7 +275,7 @@ func (r *reader) follow(t *testing.T, line string) (printed string, ran bool) {
 	switch {
 	case (code == 3 || code == 1) && strings.Contains(line, "plimsoll load"): // the machine is too slow for that rate or SLO
 		if !answered.MatchString(printed) {
-			t.Errorf("%s\nexit code %d, and no hit was answered\n%s", line, code, printed)
+			t.Errorf("%s\nexit code %d, and no request was answered\n%s", line, code, printed)
 		}
 	case code != 0:
 		t.Errorf("%s\nexit code %d\n%s", line, code, printed)

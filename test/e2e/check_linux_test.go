@@ -67,11 +67,11 @@ func TestCheckAgainstABaseline(t *testing.T) {
 		says           []string
 	}{
 		{"the same", "", 0, []string{"The limits hold", "CPU per hit"}},
-		{"more CPU per hit", "-cpu-extra, '0.3', ", 1, []string{"worse than the baseline", "app CPU per hit"}},
+		{"more CPU per request", "-cpu-extra, '0.3', ", 1, []string{"worse than the baseline", "app CPU per request"}},
 		{"a leak", "-leak-per-hit, 32KiB, ", 1, []string{"The check failed", "Next: "}},
 	} {
 		t.Run(c.service, func(t *testing.T) {
-			if c.service != "more CPU per hit" {
+			if c.service != "more CPU per request" {
 				tier.E2E(t)
 			}
 			changed := strings.Replace(string(good), "-cache,", c.flags+"-cache,", 1)

@@ -492,7 +492,7 @@ func TestStage(t *testing.T) {
 				{"a push", "", "push", 0, "4  short scenario", ""},
 				{"an unchanged service", model + "# changed again\n", change, 0, "2  short scenario", "nothing got worse"},
 				{"one that got worse", strings.Replace(model, "cpu_per_hit: 1.3ms", "cpu_per_hit: 1.7ms", 1), change, 1, "now the version before",
-					"| app CPU per hit | 1.3 ms | 1.7 ms | +30.8% worse |"},
+					"| app CPU per request | 1.3 ms | 1.7 ms | +30.8% worse |"},
 				{"a bad file", strings.Replace(model, "kind: ramp", "kind: rammp", 1), change, 2, "rammp", "did not finish"},
 				{"limits that are too low", strings.ReplaceAll(model, "memory: 512Mi}", "memory: 20Mi}"), change, 1, "OOM-killed", "OOM-killed"},
 			} {
@@ -589,7 +589,7 @@ func TestStageOfARealService(t *testing.T) {
 	if j.code != 1 {
 		t.Errorf("three times the work: exit code %d\n%s", j.code, j.printed)
 	}
-	contains(t, f.comments[0], "the check failed", "- **app CPU per hit**: ", " worse)")
+	contains(t, f.comments[0], "the check failed", "- **app CPU per request**: ", " worse)")
 	t.Logf("the comment on the regression:\n%s", f.comments[0])
 	if len(f.comments) != 1 {
 		t.Errorf("%d comments, want one that is updated", len(f.comments))

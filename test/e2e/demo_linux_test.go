@@ -64,6 +64,6 @@ func TestExampleNeedsNoOtherProgram(t *testing.T) {
 		if tier.Busy(printed) {
 			tier.SkipBusy(t, printed)
 		}
-		t.Error("no hit was answered")
+		t.Error("no request was answered")
 	}
 }

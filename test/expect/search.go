@@ -32,5 +32,5 @@ func ShortSearch(t testing.TB, budget, code int, result trial.Result, trials []t
 			return
 		}
 	}
-	t.Fatalf("no trial sent a hit or saw a kill: %s", result.Why)
+	t.Fatalf("no trial sent a request or saw a kill: %s", result.Why)
 }

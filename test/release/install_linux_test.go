@@ -99,7 +99,7 @@ func use(t *testing.T, root, program string) {
 	// A closed loop has no schedule that a busy machine could miss.
 	inside(t, root, program, "load", "--closed", "--connections", "1", "--duration", "1s", server.URL)
 	if hits.Load() == 0 {
-		t.Error("the server got no hit")
+		t.Error("the server got no request")
 	}
 }
 

@@ -26,7 +26,7 @@ func SkipBusy(t testing.TB, evidence string) {
 // Busy says whether plimsoll, which measured nothing, names what a busy machine does to it: it or the service got no CPU, or the same
 // trial failed and passed. Whatever else keeps it from measuring is its own fault.
 func Busy(printed string) bool {
-	causes := []string{"hits were sent late: lag p99", "the generator was too late for them", "the generator was throttled by its own CPU quota",
+	causes := []string{"requests were sent late: lag p99", "the generator was too late for them", "the generator was throttled by its own CPU quota",
 		"the generator was out of CPU", "too noisy to tell", "so this says nothing about the service", "may not be the service's fault"}
 	return slices.ContainsFunc(causes, func(cause string) bool { return strings.Contains(printed, cause) })
 }

@@ -4,9 +4,9 @@ import "testing"
 
 func TestOnlyABusyMachineExcusesACheck(t *testing.T) {
 	for printed, want := range map[string]bool{
-		"The check could not be measured\nthe soak could not be judged: hits were sent late: lag p99 31 ms is above 10 ms":                                    true,
-		"the short scenario could not be judged: 40 of 800 hits were not sent because the generator was too late for them (its threads waited 3 s for a CPU)": true,
-		"trial 2 failed (p99 612 ms of 500 ms) and the same again passed: too noisy to tell":                                                                  true,
+		"The check could not be measured\nthe soak could not be judged: requests were sent late: lag p99 31 ms is above 10 ms":                                    true,
+		"the short scenario could not be judged: 40 of 800 requests were not sent because the generator was too late for them (its threads waited 3 s for a CPU)": true,
+		"trial 2 failed (p99 612 ms of 500 ms) and the same again passed: too noisy to tell":                                                                      true,
 		"":                                false,
 		"The check could not be measured": false,
 		"plimsoll: --baseline: report.json was measured under another load":          false,

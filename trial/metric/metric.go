@@ -40,9 +40,9 @@ type Metric struct {
 
 // All metrics besides response times, which have a quantile as their key.
 var All = []Metric{
-	{"errors", ErrorRatio, Ratio, false, "hits that were not ok over hits planned; dropped and unfinished hits are errors"},
+	{"errors", ErrorRatio, Ratio, false, "requests that were not ok over requests planned; dropped and unfinished requests are errors"},
 	{"throttled", ThrottledRatio, Ratio, false, "throttled periods over all periods of the CPU quota, of the busiest replica"},
-	{"throughput", ThroughputRate, Ratio, true, "hits ok over hits offered"},
+	{"throughput", ThroughputRate, Ratio, true, "requests ok over requests offered"},
 	{"oom_kills", OOMKills, Count, false, "OOM kills in a trial"},
 	{"restarts", Restarts, Count, false, "restarts in a trial; an OOM kill is a restart too"},
 	{"memory", MemoryUse, Ratio, false, "peak working set over the memory limit"},

@@ -70,7 +70,7 @@ func write(w io.Writer, workload string, now runner.Progress, failed int64) {
 		return &dto.Metric{Label: append([]*dto.LabelPair{label("workload", workload), label("scenario", now.Step.Scenario)}, labels...),
 			Gauge: &dto.Gauge{Value: value}, Counter: &dto.Counter{Value: value}}
 	}
-	family("failed_hits_total", dto.MetricType_COUNTER, "Hits that failed.", sample(new(float64(failed))))
+	family("failed_hits_total", dto.MetricType_COUNTER, "Requests that failed.", sample(new(float64(failed))))
 	s := now.Second
 	if s == nil {
 		return
@@ -79,14 +79,14 @@ func write(w io.Writer, workload string, now runner.Progress, failed int64) {
 		name, help string
 		value      float64
 	}{
-		{"offered_hits_per_second", "Hits planned in the last second.", s.Offered},
-		{"achieved_hits_per_second", "Hits started in the last second.", s.Achieved},
-		{"throughput_hits_per_second", "Hits that succeeded in the last second.", s.Throughput},
-		{"hits_in_flight", "Hits without a reply yet.", float64(s.InFlight)},
+		{"offered_hits_per_second", "Requests planned in the last second.", s.Offered},
+		{"achieved_hits_per_second", "Requests started in the last second.", s.Achieved},
+		{"throughput_hits_per_second", "Requests that succeeded in the last second.", s.Throughput},
+		{"hits_in_flight", "Requests without a reply yet.", float64(s.InFlight)},
 	} {
 		family(g.name, dto.MetricType_GAUGE, g.help, sample(&g.value))
 	}
-	family("response_seconds", dto.MetricType_GAUGE, "Response time of the hits that ended in the last second, from their planned start.",
+	family("response_seconds", dto.MetricType_GAUGE, "Response time of the requests that ended in the last second, from their planned start.",
 		sample(seconds(s.P50), label("quantile", "0.5")), sample(seconds(s.P99), label("quantile", "0.99")))
 	for _, g := range []struct {
 		name, help string

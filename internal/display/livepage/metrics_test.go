@@ -46,7 +46,7 @@ func TestMetrics(t *testing.T) {
 		t.Errorf("%d containers have a CPU use, want the known one", n)
 	}
 	if got := families["plimsoll_failed_hits_total"].GetMetric()[0].GetCounter().GetValue(); got != 2 {
-		t.Errorf("%v failed hits", got)
+		t.Errorf("%v failed requests", got)
 	}
 	board, err := os.ReadFile("../../../deploy/grafana/load.json")
 	if err != nil || !json.Valid(board) {

@@ -166,7 +166,7 @@ func (m Trials) load() []string {
 		s = m.seconds[n-1]
 	}
 	half := m.width/2 - 1
-	rates, times := "hits  "+notKnown, "response time  "+notKnown
+	rates, times := "requests  "+notKnown, "response time  "+notKnown
 	if s.At > 0 {
 		rates = fmt.Sprintf("%s offered · %s answered", units.Rate(whole(s.Offered)), units.Rate(whole(s.Throughput)))
 		if s.Failed > 0 {

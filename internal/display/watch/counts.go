@@ -27,7 +27,7 @@ type counts struct {
 }
 
 func newCounts() counts {
-	return counts{samples: map[string]observer.Sample{}, points: map[string]Point{}, source: "no counters yet"}
+	return counts{samples: map[string]observer.Sample{}, points: map[string]Point{}, source: "no metrics yet"}
 }
 
 func (n counts) into(h *history) {
@@ -98,7 +98,7 @@ func (c Cluster) readSource(ctx context.Context, all []Container, n *counts) {
 func (c Cluster) readMetrics(ctx context.Context, n *counts) {
 	list, err := c.Client.Metrics.MetricsV1beta1().PodMetricses(c.Namespace).List(ctx, metav1.ListOptions{})
 	if err != nil {
-		n.source, n.unread = "no counters", append(n.unread, "usage: "+err.Error())
+		n.source, n.unread = "no metrics", append(n.unread, "usage: "+err.Error())
 		return
 	}
 	n.source = "metrics API: throttling and pressure unknown"

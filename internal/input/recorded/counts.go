@@ -24,7 +24,7 @@ func (t *Traffic) Counts() (Counts, error) {
 	}
 	l := t.timelineOf(chosen.hosts)
 	if len(l.starts) == 0 {
-		return Counts{}, errors.New("no call has a time that can be read; say where it stands with --field time=NAME or --pattern")
+		return Counts{}, errors.New("no call has a time that can be read; name its field with --field time=NAME or --pattern")
 	}
 	c := Counts{Calls: l.calls, Interval: l.interval, Notes: t.unread()}
 	if chosen.main != nil && len(chosen.hosts) < len(t.hosts) {

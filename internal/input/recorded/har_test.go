@@ -106,5 +106,5 @@ func TestHeadersOfAHit(t *testing.T) {
 	if got := fmt.Sprint(r.sent(t)[0].headers, r.sent(t)[1].headers); got != "map[x-shop:a] map[x-shop:b]" {
 		t.Error(got)
 	}
-	r.wantNotes(t, "2 of 3 calls gain or lose these headers, as all calls of a hit have the same ones: range, x-shop")
+	r.wantNotes(t, "2 of 3 calls gain or lose these headers, because all requests of one kind get the same headers: range, x-shop")
 }

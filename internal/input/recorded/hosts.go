@@ -124,7 +124,7 @@ func (t *Traffic) choose() (choice, error) {
 	case wanted != "" && find(wanted) != nil:
 		return with(find(wanted), "as --host says")
 	case wanted != "" && len(named) == 0:
-		return choice{}, fmt.Errorf("--host %s: no call names its host; leave out --host, or say where it stands with --field host=NAME or --pattern", wanted)
+		return choice{}, fmt.Errorf("--host %s: no call names its host; leave out --host, or name its field with --field host=NAME or --pattern", wanted)
 	case wanted != "":
 		return choice{}, fmt.Errorf("--host %s: no call went there; the hosts are %s", wanted, countHosts(named, new(counted)))
 	case find(t.options.URL) != nil:

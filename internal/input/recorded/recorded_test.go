@@ -126,7 +126,7 @@ func (r result) wantRequests(t *testing.T, want ...string) {
 	}
 	slices.Sort(got)
 	if got = slices.Compact(got); !slices.Equal(got, slices.Sorted(slices.Values(want))) {
-		t.Errorf("hits %q, want %q\n%s", got, want, strings.Join(r.Notes, "\n"))
+		t.Errorf("requests %q, want %q\n%s", got, want, strings.Join(r.Notes, "\n"))
 	}
 }
 

@@ -23,7 +23,7 @@ const (
 	bodyMissing   remark = "are left out: the file does not have their whole body: %s"
 	bodyUnknown   remark = "are left out: no example says what their body is: %s"
 	tooLarge      remark = "are left out: their path is over 16 KiB, or their body over 8 MiB: %s"
-	tooMany       remark = "are left out: there are too many kinds of hit: %s"
+	tooMany       remark = "are left out: there are too many kinds of request: %s"
 	withoutStatus remark = "are left out: they have no status while others have one, so they are likely logged twice: %s"
 
 	noHost         remark = "name no host, and are taken as calls to this one"
@@ -33,15 +33,15 @@ const (
 	timeGuessed    remark = "have their time from a field that is not a usual one: %s. --field time=NAME names another"
 	dateGuessed    remark = "have a date such as 01/02/2026. It is read as month/day where that is possible; the highest rate does not depend on it"
 	proxyCached    remark = "were answered from the cache of the proxy that logged them. They are kept, so a service behind it gets more than it did"
-	notModified    remark = "got 304 Not Modified. Their hits ask for the whole reply"
+	notModified    remark = "got 304 Not Modified. The test asks for the whole reply"
 	headersLeftOut remark = "are sent without these headers: %s"
-	headersChanged remark = "gain or lose these headers, as all calls of a hit have the same ones: %s"
+	headersChanged remark = "gain or lose these headers, because all requests of one kind get the same headers: %s"
 	optionsIgnored remark = "have options of curl that are not taken over: %s. See the keys of traffic in docs/scenario-file.md"
 	valuesMadeUp   remark = "have made-up values where the file has none: %s. Replace them with real ones"
 	optionalLeft   remark = "are sent without their optional parameters: %s"
 
 	secretRemoved remark = `had secrets in their path or query, which are removed: %s. --not-secret NAME keeps one`
-	secretBody    remark = "have a secret in their body, so a variable stands for the whole body: %s. --not-secret NAME keeps one"
+	secretBody    remark = "have a secret in their body, so an environment variable replaces the whole body: %s. --not-secret NAME keeps one"
 	secretDoubted remark = "keep values that look harmless, under names that could mean a secret: %s"
 	mailReplaced  remark = "had an e-mail address in their path or query, which is now " + madeUpAddress + ": %s"
 	binaryBody    remark = "have a binary body, in which a secret can't be found: %s"

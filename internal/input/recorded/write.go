@@ -33,7 +33,7 @@ func (t *Traffic) Write(prefix string) (Written, error) {
 	said := t.remarksOn(chosen)
 	kinds := t.hitsOf(chosen.hosts, said)
 	if len(kinds) == 0 {
-		return Written{}, errors.New("no call can become a hit:\n  " + strings.Join(slices.Concat(said.lines(t.calls), t.unread()), "\n  "))
+		return Written{}, errors.New("none of the calls can be replayed:\n  " + strings.Join(slices.Concat(said.lines(t.calls), t.unread()), "\n  "))
 	}
 	var taken int64
 	for _, k := range kinds {
@@ -50,7 +50,7 @@ func (t *Traffic) Write(prefix string) (Written, error) {
 	slices.Sort(w.Variables)
 	w.Variables = slices.Compact(w.Variables)
 
-	w.Notes = append(w.Notes, fmt.Sprintf("%d of %d calls became %s", taken, t.calls, plural(int64(len(kinds)), "kind")+" of hit"))
+	w.Notes = append(w.Notes, fmt.Sprintf("%d of %d calls became %s", taken, t.calls, plural(int64(len(kinds)), "kind")+" of request"))
 	if chosen.main != nil {
 		w.Notes[0] += fmt.Sprintf(": those to %s, %s", printable(chosen.main.name), chosen.why)
 	}
@@ -77,7 +77,7 @@ func (t *Traffic) writeLoad(w *Written, hosts []*host, taken int64) []string {
 		return []string{"the rate is a guess, and every call has the same share; set both, then delete \"assumed\" in the file"}
 	case timed == 0:
 		return []string{"no time can be read, so the rate is a guess; set it and delete \"assumed\" in the file, " +
-			"or say where the time stands with --field time=NAME or --pattern. \"kubectl logs --timestamps\" adds one"}
+			"or name the field of the time with --field time=NAME or --pattern. \"kubectl logs --timestamps\" adds one"}
 	}
 	var note string
 	w.Load, note = t.timelineOf(hosts).scenarios()

@@ -147,7 +147,7 @@ func (j *sender) load(ctx context.Context, plan loadgen.Plan) (loadgen.Result, e
 		return loadgen.Result{}, err
 	}
 	if len(content) > largestSecret {
-		return loadgen.Result{}, fmt.Errorf("the hits with their data rows take %d bytes compressed, and a Pod can get %d: use fewer rows, or --load-from here",
+		return loadgen.Result{}, fmt.Errorf("the requests with their data rows take %d bytes compressed, and a Pod can get %d: use fewer rows, or --load-from here",
 			len(content), largestSecret)
 	}
 	used := j.pod != nil
@@ -374,7 +374,7 @@ func (l *load) finish(ctx context.Context, interrupted bool) loadgen.Result {
 	l.readClock(ctx)
 	r := *l.Result
 	if !r.Complete && !interrupted {
-		r.Invalid = append(r.Invalid, "the load Pod was told to end before its time: it was deleted, evicted or preempted")
+		r.Invalid = append(r.Invalid, "the load Pod was stopped early: it was deleted, evicted or preempted")
 	}
 	r.Started = l.Here(r.Started)
 	r.Invalid = append(r.Invalid, l.pod.log.gaps...)

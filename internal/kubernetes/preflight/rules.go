@@ -78,7 +78,7 @@ func Rules(m Mode) []Rule {
 			{Group: "batch", Resources: []string{"jobs"}, Verbs: []string{"create"}, Gives: "the removal of the copy by the cluster if the run is killed", Optional: true, cleanUp: true},
 			{Group: "batch", Resources: []string{"jobs"}, Verbs: []string{"list", "delete"}, Gives: "the removal of that Job before its deadline", Optional: true, Seldom: true},
 			{Resources: []string{"services"}, Verbs: []string{"create"}, Gives: "a Service for the copy, without which a service mesh does not route to it", Optional: true, Seldom: true},
-			{Group: "policy", Resources: []string{"poddisruptionbudgets"}, Verbs: []string{"list"}, Gives: "the labels of the copy's Pod, by which network policies know it", Optional: true},
+			{Group: "policy", Resources: []string{"poddisruptionbudgets"}, Verbs: []string{"list"}, Gives: "the labels by which network policies select the copy's Pod", Optional: true},
 			{Resources: []string{"pods/ephemeralcontainers"}, Verbs: []string{"patch"}, Gives: "the name of a slow dependency", Optional: true, Seldom: true},
 			{Resources: []string{"pods/log"}, Verbs: []string{"get"}, Gives: "the name of a slow dependency", Optional: true, Seldom: true},
 		}
@@ -148,7 +148,7 @@ func agentRules(m Mode) []Rule {
 		{Resources: []string{"events"}, Verbs: []string{"list"}, Gives: "the reason if its Pod is refused", Optional: true},
 	}
 	if m == Load {
-		return append(rules, Rule{Resources: []string{"secrets"}, Verbs: []string{"create"}, Gives: "a place for the plan, which may hold secrets"},
+		return append(rules, Rule{Resources: []string{"secrets"}, Verbs: []string{"create"}, Gives: "a Secret for the load plan, which may contain credentials"},
 			Rule{Resources: []string{"limitranges"}, Verbs: []string{"list"}, Gives: "a Pod that keeps the LimitRanges of its namespace", Optional: true},
 			Rule{Resources: []string{"pods", "secrets"}, Verbs: []string{"patch"}, Gives: "one Pod for all loads, instead of one for each", Optional: true})
 	}

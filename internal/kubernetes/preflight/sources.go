@@ -74,7 +74,7 @@ func readerSource(ctx context.Context, c *kubernetes.Client, q Question, granted
 	s := Source{
 		Name:  "kubelets, by a reader Pod",
 		Mode:  Reader,
-		Lacks: "counters for --live, and for a copy whose cgroups the sidecar can't read",
+		Lacks: "metrics for --live, and for a copy whose cgroups the sidecar can't read",
 		Fix:   fmt.Sprintf("an administrator runs: plimsoll preflight --setup%s (ServiceAccount %s, with nodes/metrics)", c.Context.Flags(q.Namespace), q.ReaderAccount),
 	}
 	if !granted {

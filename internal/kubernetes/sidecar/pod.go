@@ -101,7 +101,7 @@ func processesOf(c observer.Cgroup) []string {
 	return strings.Fields(content(filepath.Join(c.Unified+c.Memory, "cgroup.procs"))) // one of the two is empty
 }
 
-const outOfSight = "none of its processes is in sight"
+const outOfSight = "none of its processes is visible"
 
 // find opens the cgroup through the first process that lets it, or says in r why none does.
 func (p *pod) find(c *container, pids []string, r *reading) {

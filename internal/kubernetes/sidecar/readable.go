@@ -108,7 +108,7 @@ func (l *Logs) whyUnread(t observer.Target, ready time.Time) (why string, runsAs
 // otherLimits finds a cgroup that is not the node's one for this container, such as that of a sandbox's own kernel. A CPU limit that the
 // node does not enforce is left to the trial: a kubelet would show the same.
 func otherLimits(p observer.Pod, s observer.Sample) string {
-	const other = "the cgroup that it sees is not that of the trial: "
+	const other = "the cgroup that it sees does not have the trial's limits: "
 	if p.MemoryLimit != nil && *p.MemoryLimit > 0 && s.MemoryLimit != nil {
 		if text := observer.OtherMemoryLimit(*p.MemoryLimit, *s.MemoryLimit); text != "" {
 			return other + text

@@ -94,7 +94,7 @@ func addPod(s *autoscaling.State, p corev1.Pod) {
 		return
 	}
 	if c := kubernetes.Condition(&p, corev1.PodScheduled, corev1.ConditionFalse); c != nil {
-		s.Waiting = append(s.Waiting, fmt.Sprintf("no node takes Pod %s: %s", p.Name, kubernetes.Reason(c.Reason, c.Message)))
+		s.Waiting = append(s.Waiting, fmt.Sprintf("no node can schedule Pod %s: %s", p.Name, kubernetes.Reason(c.Reason, c.Message)))
 	}
 	if kubernetes.Condition(&p, corev1.PodReady, corev1.ConditionTrue) != nil {
 		s.Ready++

@@ -30,7 +30,7 @@ func (a *alarms) set(ctx context.Context, r Request, w *kube.Kube) error {
 	prometheus := r.Prometheus.Client(3 * time.Second)
 	is, err := prometheus.True(ctx, r.AbortWhen)
 	if err == nil && is {
-		err = errors.New("it is true already")
+		err = errors.New("the condition is already true")
 	}
 	if err != nil {
 		return fmt.Errorf("--abort-when: %w", err)

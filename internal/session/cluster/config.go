@@ -131,7 +131,7 @@ func (c Config) validateNodeSelector() error {
 	}
 	for key, value := range c.NodeSelector {
 		if wrong := append(validation.IsQualifiedName(key), validation.IsValidLabelValue(value)...); len(wrong) > 0 {
-			return fmt.Errorf("--node-selector: %q is no label of a node; write it like node.kubernetes.io/instance-type=m7i.large", key+"="+value)
+			return fmt.Errorf("--node-selector: %q is not a node label; write it like node.kubernetes.io/instance-type=m7i.large", key+"="+value)
 		}
 	}
 	return nil

@@ -68,7 +68,7 @@ func (r Request) connect(ctx context.Context, file *scenarios.File) (c connectio
 		return c, fault.BadInput(err)
 	}
 	if r.Live && isPatched(*file) {
-		return c, fault.BadInput(errors.New("--live tests no copy, so the hits would do to the live data what workload.copy_patch keeps from it; leave out one of the two"))
+		return c, fault.BadInput(errors.New("--live tests no copy, so workload.copy_patch would not protect the live data; leave out --live or the patch"))
 	}
 	if c.client, err = r.connectTo(ctx, "the scenario file", file.Workload.Namespace); err != nil {
 		return c, err

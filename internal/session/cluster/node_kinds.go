@@ -71,7 +71,7 @@ func (all *Nodes) UntestedKinds(ctx context.Context) string {
 			}
 		}
 	}
-	return fmt.Sprintf("live Pods run on nodes of kind %s, and only %s was tested: the same hits may need more CPU there; test with --node-selector %s",
+	return fmt.Sprintf("live Pods run on nodes of kind %s, and only %s was tested: the same requests may need more CPU there; test with --node-selector %s",
 		strings.Join(others, " and "), strings.Join(tested, " and "), selector)
 }
 

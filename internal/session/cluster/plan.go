@@ -84,7 +84,7 @@ func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estim
 		pods = fmt.Sprintf("up to %d Pods", estimate.Pods)
 	}
 	b.line("creates", "%s (%s, no live traffic) and Pods for the load; deleted at the end", plan.Copy, pods)
-	b.detail("adds", "empty volumes to the copy, and a sidecar or a Pod that reads its counters")
+	b.detail("adds", "empty volumes to the copy, and a sidecar or a Pod that reads its metrics")
 	if plan.CopyService != "" {
 		b.detail("", "Service %s, through which the copy gets the load", plan.CopyService)
 	}
@@ -105,7 +105,7 @@ func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estim
 			b.line("", "  %s", reports.Clean(text))
 		}
 	}
-	b.line("shares", "the live databases, queues and mail server%s. What the hits do there is real", but)
+	b.line("shares", "the live databases, queues and mail server%s. What the requests do there is real", but)
 	if estimate.Dependencies != "" {
 		b.line("", "%s", estimate.Dependencies)
 	}
@@ -140,7 +140,7 @@ func sent(file scenarios.File) string {
 	}
 	text := fmt.Sprintf("%s, at up to %s/s", strings.Join(names, ", "), units.Number(file.PeakRate()))
 	if u := file.Traffic.Users; u != nil {
-		text += fmt.Sprintf(", from %s with cookies and %s per visit", units.Count(int64(u.Count), "user"), units.Count(int64(u.HitsPerVisit), "hit"))
+		text += fmt.Sprintf(", from %s with cookies and %s per visit", units.Count(int64(u.Count), "user"), units.Count(int64(u.HitsPerVisit), "request"))
 	}
 	return text
 }

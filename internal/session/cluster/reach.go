@@ -42,7 +42,7 @@ func (t *copyTrials) checkReached(o *trial.Observation) {
 	if why == "" {
 		t.unreached = nil
 		if o.Load != nil && len(o.Invalid)+len(o.Kills) == 0 && len(o.Containers) > 0 && o.Containers[0].PodReceived == nil {
-			const unseen = "whether the load reached the copy could not be checked: the counters lack container_network_receive_bytes_total"
+			const unseen = "whether the load reached the copy could not be checked: the metrics lack container_network_receive_bytes_total"
 			o.Notes = append(o.Notes, unseen)
 			t.sayUnseen.Do(func() { t.notice("warning: " + unseen) })
 		}

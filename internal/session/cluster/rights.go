@@ -82,7 +82,7 @@ func withUnknown(all []preflight.Missing) (rest []preflight.Missing) {
 		return rest
 	}
 	text := strings.Join(names, ", ")
-	return append(rest, preflight.Missing{Mode: preflight.Nodes, Unknown: text, What: text + ": you may not read them, and the test of a copy goes without"})
+	return append(rest, preflight.Missing{Mode: preflight.Nodes, Unknown: text, What: text + ": you may not read them, and the test of a copy does not need them"})
 }
 
 // onCopy asks for the rights to change the copy, and not the workload.

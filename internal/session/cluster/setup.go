@@ -25,7 +25,7 @@ func (c connection) setUp(ctx context.Context) error {
 	all = slices.DeleteFunc(all, func(o unstructured.Unstructured) bool {
 		return o.GetKind() == "ClusterRole" && !slices.Contains(roles, o.GetName())
 	})
-	text := fmt.Sprintf("Set-up for namespace %s: a reader of the kubelets' counters, and a guard that restores workloads after --live", c.namespace)
+	text := fmt.Sprintf("Set-up for namespace %s: a reader of the kubelets' metrics, and a guard that restores workloads after --live", c.namespace)
 	for _, o := range all {
 		text += fmt.Sprintf("\n  creates  %s %s", o.GetKind(), o.GetName())
 	}

@@ -20,7 +20,7 @@ const vpaLook = 2 * time.Second
 // always deletes it. A VPA that recommends nothing in time is an error.
 func (c Config) CompareWithVPA(ctx context.Context, object string, s autoscaling.Snapshot, m *autoscaling.Measured, wait time.Duration, say func(string)) ([]autoscaling.Comparison, error) {
 	if len(s.VPAs) > 0 {
-		say(fmt.Sprintf("%s exists already; no other is made", s.VPAs[0].Ref))
+		say(fmt.Sprintf("%s already exists; no other is made", s.VPAs[0].Ref))
 		return autoscaling.Compare(s, m), nil
 	}
 	client, err := kubernetes.New(c.kubectl())

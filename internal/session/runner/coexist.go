@@ -124,7 +124,7 @@ func (b Coexistence) judge(result loadgen.Result) (trial.Judgement, string) {
 	case len(result.Invalid) > 0:
 		return trial.Inconclusive, result.Invalid[0]
 	case !result.Complete:
-		return trial.Inconclusive, "the load was ended before its time"
+		return trial.Inconclusive, "the load ended early"
 	}
 	return trial.JudgeLoad(b.SLOs, *LoadOf(result, b.SLOs))
 }

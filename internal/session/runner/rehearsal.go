@@ -60,7 +60,7 @@ func (r Rehearsal) Run(ctx context.Context) error {
 	case answered != nil:
 		return answered
 	case counted == nil && r.Watch != nil:
-		r.Say("counters of every container are read")
+		r.Say("metrics of every container are read")
 	}
 	return counted
 }
@@ -85,7 +85,7 @@ func Hits(ctx context.Context, load LoadFunc, traffic scenarios.Traffic, address
 	case err != nil:
 		return err
 	case len(result.Answers) == 0:
-		return fmt.Errorf("the hits got no answers: %s", strings.Join(result.Invalid, "; "))
+		return fmt.Errorf("the requests got no answers: %s", strings.Join(result.Invalid, "; "))
 	}
 	wrong, cause := "", ErrNoReply
 	for _, a := range result.Answers {
@@ -106,11 +106,11 @@ func Hits(ctx context.Context, load LoadFunc, traffic scenarios.Traffic, address
 
 func advice(a loadgen.Answer) string {
 	if !a.Replied {
-		return "Either this hit ended the service (see its log), or the load does not reach it: check workload.port, network policies, and whether a service mesh allows only its own Pods."
+		return "Either this request ended the service (see its log), or the load does not reach it: check workload.port, network policies, and whether a service mesh allows only its own Pods."
 	}
 	switch {
 	case a.Again:
-		return "The same hit was ok a moment ago, so it works in one trial only. Send values that never repeat: {{.uuid}}, or {{.run}} with {{.hit}}."
+		return "The same request was ok a moment ago, so it works in one trial only. Send values that never repeat: {{.uuid}}, or {{.run}} with {{.hit}}."
 	case a.Hit == loadgen.LoginName && a.Status >= 300 && a.Status < 500:
 		return "The log-in was refused. Correct user, password, path, headers or body in traffic.login."
 	case a.Hit == loadgen.LoginName && a.Status < 300:
@@ -160,7 +160,7 @@ func (r Rehearsal) count(ctx context.Context) error {
 			failing = time.Now()
 		}
 		if !failing.IsZero() && time.Since(failing) > errorWithin || time.Since(began) > sampleWithin {
-			return fmt.Errorf("no trial could pass, because counters can't be read: %s", strings.Join(append(missing, problems...), "; "))
+			return fmt.Errorf("no trial could pass, because metrics can't be read: %s", strings.Join(append(missing, problems...), "; "))
 		}
 		select {
 		case <-ctx.Done():
@@ -175,7 +175,7 @@ func unread(all []observer.Series) (missing, problems []string) {
 	for _, s := range all {
 		names := observer.Unread(s)
 		if len(names) > 0 && len(s.Samples) > 0 {
-			problems = append(problems, "its source does not have them")
+			problems = append(problems, "the source does not provide them")
 		}
 		if len(names) > 0 {
 			missing = append(missing, fmt.Sprintf("container %s of Pod %s: %s", s.Container, s.Pod.Name, strings.Join(names, ", ")))

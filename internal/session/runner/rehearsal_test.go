@@ -76,12 +76,12 @@ func TestRehearsal(t *testing.T) {
 		{"a redirect", loadgen.Answer{Sent: "GET /orders", Got: "302 /login", Replied: true, Status: 302}, nil, time.Hour, whole, nil,
 			"GET /orders → 302 /login\n    A load test would measure the redirect", time.Second},
 		{"a gRPC error", loadgen.Answer{Sent: "POST /shop.Orders/Add", Got: "3 INVALID_ARGUMENT no item", Replied: true, Status: 3}, nil, time.Hour, whole, nil,
-			"3 INVALID_ARGUMENT no item\n    The service refuses this hit", time.Second},
+			"3 INVALID_ARGUMENT no item\n    The service refuses this request", time.Second},
 		{"no reply", loadgen.Answer{Sent: "GET /orders", Got: "EOF"}, nil, time.Hour, whole, nil, "the service does not answer, or fails:", time.Second},
 		{"no load", loadgen.Answer{}, errors.New("no image"), time.Hour, whole, nil, "no image", time.Second},
-		{"forbidden counters", loadgen.Answer{Expected: true}, nil, time.Hour, whole, []string{"403 Forbidden"},
+		{"forbidden metrics", loadgen.Answer{Expected: true}, nil, time.Hour, whole, []string{"403 Forbidden"},
 			"container app of Pod web-1: no sample; 403 Forbidden", errorWithin + time.Second},
-		{"a source without throttling", loadgen.Answer{Expected: true}, nil, 0, blind, nil, "throttled periods; its source does not have them", errorWithin + time.Second},
+		{"a source without throttling", loadgen.Answer{Expected: true}, nil, 0, blind, nil, "throttled periods; the source does not provide them", errorWithin + time.Second},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

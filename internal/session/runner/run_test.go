@@ -203,11 +203,11 @@ func TestStoppedLoadKeepsItsRates(t *testing.T) {
 		planned += s.Offered * (s.At - before).Seconds()
 		before = s.At
 		if s.Offered > 210 {
-			t.Errorf("%.0f hits/s offered in the row up to %v, where 200 were planned", s.Offered, s.At)
+			t.Errorf("%.0f requests/s offered in the row up to %v, where 200 were planned", s.Offered, s.At)
 		}
 	}
 	if want := o.Load.Hits + o.Load.Late; math.Round(planned) != float64(want) {
-		t.Errorf("the rows hold %.2f hits, the load %d", planned, want)
+		t.Errorf("the rows hold %.2f requests, the load %d", planned, want)
 	}
 }
 

@@ -264,7 +264,7 @@ func Conclude(g Goal, trials []trial.Trial, stopped error) Check {
 	doubts = append(doubts, c.judge(trials, trial.Validate, "the short scenario"))
 	for _, scenario := range g.Further() {
 		if g.First {
-			c.note("scenario %s was not run: a first answer has only the short one", scenario.Name)
+			c.note("scenario %s was not run: a quick check runs only the short scenario", scenario.Name)
 		} else {
 			doubts = append(doubts, c.judge(further[scenario.Name], trial.Shape, "scenario "+scenario.Name))
 		}

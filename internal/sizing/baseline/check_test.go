@@ -72,7 +72,7 @@ func TestCheck(t *testing.T) {
 	}{
 		{"as good as the baseline", fourTrials(), []trial.Trial{at(1)}, 2, trial.Pass, "nothing got worse"},
 		{"no baseline yet", nil, []trial.Trial{at(1)}, 4, trial.Pass, "no baseline"},
-		{"30% more CPU per hit", fourTrials(), []trial.Trial{at(1.3)}, 4, trial.Fail, "app CPU per hit 30% worse"},
+		{"30% more CPU per request", fourTrials(), []trial.Trial{at(1.3)}, 4, trial.Fail, "app CPU per request 30% worse"},
 		{"worse once", fourTrials(), []trial.Trial{at(1.3), at(1)}, 3, trial.Pass, ""},
 		{"better", fourTrials(), []trial.Trial{at(0.7)}, 2, trial.Pass, ""},
 		{"killed", fourTrials(), []trial.Trial{killed}, 1, trial.Fail, "OOM-killed"},
@@ -190,7 +190,7 @@ func TestCheckCutShort(t *testing.T) {
 func TestCheckOfAMistake(t *testing.T) {
 	g, mistaken := checkGoal(), comparableTrial(1, "ramp", 1, 10)
 	mistaken.Step.Purpose = trial.Confirm
-	mistaken.Verdict = trial.Verdict{Judgement: trial.Inconclusive, Why: "all hits got 404", Fix: "Correct the path."}
+	mistaken.Verdict = trial.Verdict{Judgement: trial.Inconclusive, Why: "all requests got 404", Fix: "Correct the path."}
 	if check := Conclude(g, []trial.Trial{mistaken}, nil); check.Judgement != trial.Inconclusive || strings.Contains(check.Why+strings.Join(check.Notes, ""), "time") {
 		t.Errorf("%s: %s %q", check.Judgement, check.Why, check.Notes)
 	}

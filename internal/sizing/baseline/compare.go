@@ -133,7 +133,7 @@ func Compare(before, after []trial.Trial) Comparison {
 	c.Notes = append(c.Notes, otherLengths(before, after)...)
 	otherCounters := sourceOf(was) != sourceOf(is)
 	if otherCounters {
-		c.Notes = append(c.Notes, "the baseline's counters have another source, which sees other peaks, so the working set is not compared; make a new baseline")
+		c.Notes = append(c.Notes, "the baseline's metrics have another source, which sees other peaks, so the working set is not compared; make a new baseline")
 	}
 	var shifts []shift
 	for _, r := range read(is) {
@@ -256,8 +256,11 @@ func tQuantile(p, freedom float64) float64 {
 	return math.Sqrt(freedom * (1 - x) / x)
 }
 
-// Name is "app CPU per hit".
-func (f Figure) Name() string { return strings.TrimPrefix(f.Container+" "+f.Metric, " ") }
+// ID is "app CPU per hit". Programs read it, so it never changes.
+func (f Figure) ID() string { return strings.TrimPrefix(f.Container+" "+f.Metric, " ") }
+
+// Name is what people read: "app CPU per request".
+func (f Figure) Name() string { return strings.Replace(f.ID(), " hit", " request", 1) }
 
 func (f Figure) lessIsWorse() bool { return f.Metric == "throughput" }
 
@@ -273,7 +276,18 @@ func (d Difference) String() string {
 		word = "less"
 	}
 	before, after := d.Means()
-	return d.Name() + " " + d.Size(d.Change) + " " + word + " (" + before + " → " + after + "), " + where + " the ±" + d.Size(d.Noise) + " noise"
+	return d.Name() + " " + d.Size(d.Change) + " " + word + " (" + before + " → " + after + "), " + where + " the " + d.NoiseText() + " noise"
+}
+
+// mostPercent is the largest change that is worth its digits.
+const mostPercent = 1000
+
+// NoiseText is "±11.2%".
+func (d Difference) NoiseText() string {
+	if 100*math.Abs(d.Noise) > mostPercent {
+		return "very large"
+	}
+	return "±" + d.Size(d.Noise)
 }
 
 // Size is "18%", or "2.1 points" of a ratio, without a sign.
@@ -281,7 +295,7 @@ func (d Difference) Size(x float64) string {
 	switch x = 100 * math.Abs(x); {
 	case d.Unit == "ratio":
 		return units.Number(x) + " points"
-	case x > 1000:
+	case x > mostPercent:
 		return ">1000%"
 	}
 	return units.Number(x) + "%"

@@ -50,7 +50,7 @@ func TestCompareWorked(t *testing.T) {
 		t.Errorf("%+v", d)
 	}
 	if d.Container != "app" || math.Abs(d.Before-0.001) > 1e-9 {
-		t.Errorf("CPU per hit of %s before: %v s", d.Container, d.Before)
+		t.Errorf("CPU per request of %s before: %v s", d.Container, d.Before)
 	}
 	if p := find(t, Compare(before, after).Differences, "p99 response time"); p.P != 1 || p.Worse || p.Better {
 		t.Errorf("an equal p99 differs: %+v", p)

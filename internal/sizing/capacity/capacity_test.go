@@ -68,7 +68,7 @@ func sweep(t *testing.T, f scenarios.File) float64 {
 func TestCapacityOfSimulatedServices(t *testing.T) {
 	for _, cpu := range []time.Duration{200 * time.Microsecond, time.Millisecond, 3 * time.Millisecond, 20 * time.Millisecond} {
 		for _, noise := range []float64{0, 0.05, 0.1} {
-			t.Run(fmt.Sprintf("%v a hit, noise %v", cpu, noise), func(t *testing.T) {
+			t.Run(fmt.Sprintf("%v a request, noise %v", cpu, noise), func(t *testing.T) {
 				f := capacityFile(cpu, noise, 7)
 				c, trials := capacityOf(t, f, 50, 5000)
 				if c.Hits == nil || !c.Held || c.Judgement != trial.Pass {
@@ -247,9 +247,9 @@ func TestCapacitySearch(t *testing.T) {
 	})
 	t.Run("no trial can be judged", func(t *testing.T) {
 		c, trials := run(t, 50, 1000, func(float64, trial.Step, int) trial.Verdict {
-			return trial.Verdict{Judgement: trial.Inconclusive, Why: "counters are missing"}
+			return trial.Verdict{Judgement: trial.Inconclusive, Why: "metrics are missing"}
 		})
-		if c.Judgement != trial.Inconclusive || len(trials) != 3 || c.Why != "counters are missing" {
+		if c.Judgement != trial.Inconclusive || len(trials) != 3 || c.Why != "metrics are missing" {
 			t.Errorf("%+v after %d trials", c, len(trials))
 		}
 	})

@@ -156,9 +156,9 @@ func TestDoubtsEndARunUntilItIsResumed(t *testing.T) {
 	search := searchFor(t, 600)
 	var trials []trial.Trial
 	for next := search.walk(nil).next; next != nil; next = search.walk(trials).next {
-		trials = append(trials, trial.Trial{Number: len(trials) + 1, Step: *next, Verdict: trial.Verdict{Judgement: trial.Inconclusive, Why: "no counters"}})
+		trials = append(trials, trial.Trial{Number: len(trials) + 1, Step: *next, Verdict: trial.Verdict{Judgement: trial.Inconclusive, Why: "no metrics"}})
 	}
-	if found, result := search.Conclude(trials, nil); len(trials) != mostDoubts || found.Why != "no counters" || result.Verified {
+	if found, result := search.Conclude(trials, nil); len(trials) != mostDoubts || found.Why != "no metrics" || result.Verified {
 		t.Errorf("after %d trials: %+v", len(trials), found)
 	}
 	search.Goal.ResumedAt = len(trials)

@@ -199,9 +199,9 @@ func (w *walk) guessSize(cpu scenarios.MilliCPU) (guess float64, skip string) {
 	guess = *near.Hits * float64(cpu) / float64(near.CPU)
 	switch {
 	case smaller && guess < w.allowed(0):
-		return 0, "it would handle too few hits to judge the SLOs by"
+		return 0, "it would handle too few requests to judge the SLOs by"
 	case smaller && len(w.found.Sizes) >= 3 && guess*float64(w.Plan.mostReplicas(cpu)) < w.Plan.Peak/2:
-		return 0, "as many of them as allowed (--max-replicas) would not carry half the peak"
+		return 0, "even --max-replicas Pods of this size would not carry half the peak"
 	}
 	return guess, ""
 }
@@ -385,7 +385,7 @@ func (w *walk) confirm() bool {
 			}
 			return true
 		case w.lackedMemory(t) || outgrown:
-			w.found.MemoryFactor, reason = w.found.MemoryFactor*moreMemory, "the soak lacked memory: half as much again"
+			w.found.MemoryFactor, reason = w.found.MemoryFactor*moreMemory, "the soak ran out of memory: again with 50% more"
 		case usedUp(t):
 			w.found.RateFactor, reason = w.found.RateFactor*moreRate, "the soak used up its CPU: a point that handles more"
 		case !excused:

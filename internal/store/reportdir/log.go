@@ -93,7 +93,7 @@ func ReadMeasured(path string) (*autoscaling.Measured, error) {
 		return nil, fault.BadInput(err)
 	}
 	if command := contents.Header.Command; command != runlog.Tune {
-		return nil, fault.BadInput(fmt.Errorf("%s is the log of \"plimsoll %s\"; name that of a search, which \"plimsoll tune\" writes", path, command))
+		return nil, fault.BadInput(fmt.Errorf("%s is the log of \"plimsoll %s\"; name the log of a search, which \"plimsoll tune\" writes", path, command))
 	}
 	if contents.Result == nil || contents.Result.Result == nil {
 		return nil, fault.BadInput(fmt.Errorf("%s: the search has not ended; continue it with \"plimsoll tune --resume\"", path))

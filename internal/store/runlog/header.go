@@ -82,7 +82,7 @@ func (r Repair) String() string {
 
 var (
 	// ErrExists is returned by Create.
-	ErrExists = errors.New("the run log exists already")
+	ErrExists = errors.New("the run log already exists")
 	// ErrLocked is returned by Resume while another process writes the log.
 	ErrLocked = errors.New("another plimsoll is writing this run log")
 	// errNewerFormat is returned by Open and Resume for a newer format.

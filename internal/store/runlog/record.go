@@ -118,7 +118,7 @@ func record(b []byte, number uint32) (payload []byte, reason string) {
 	case !ok:
 		return nil, fmt.Sprintf("the head of record %d does not match its checksum", number)
 	case h.number != number:
-		return nil, fmt.Sprintf("record %d stands where record %d belongs", h.number, number)
+		return nil, fmt.Sprintf("record %d was found where record %d was expected", h.number, number)
 	case int64(h.length) > int64(len(b)-headSize):
 		return nil, fmt.Sprintf("record %d ends after %d of %d bytes", number, len(b), headSize+int64(h.length))
 	}

@@ -146,7 +146,7 @@ func (k *Copy) unselected(ctx context.Context, o objects.Object, t core.PodTempl
 		budgets, err = objects.ListAll(ctx, k.client.Typed.PolicyV1().PodDisruptionBudgets(k.original.Namespace).List)
 	}
 	if err != nil {
-		k.say("the copy's Pod gets no labels, so network policies may not know it: " + err.Error())
+		k.say("the copy's Pod gets no labels, so network policies may not select it: " + err.Error())
 		return nil
 	}
 	selectors := []labels.Selector{own}

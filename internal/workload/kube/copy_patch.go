@@ -28,7 +28,7 @@ func (k *Copy) patch(text string) error {
 	spec["template"] = template
 	after := k.Pod()
 	if after.Labels[copyLabel] != before.Labels[copyLabel] {
-		return fmt.Errorf("it changes the label %s, by which plimsoll knows the copy", copyLabel)
+		return fmt.Errorf("it changes the label %s, which identifies the copy", copyLabel)
 	}
 	var left []scenarios.Container
 	for _, c := range k.file.Workload.Containers {

@@ -93,6 +93,6 @@ func (k *Live) await(ctx context.Context) (bool, error) {
 		if why == "" || slices.ContainsFunc(pods, func(p *core.Pod) bool { return !ReadySince(p).IsZero() }) {
 			return nil
 		}
-		return fmt.Errorf("%s serves nobody, because its new Pods can't run: %s", k.target, why)
+		return fmt.Errorf("%s serves no traffic, because its new Pods can't run: %s", k.target, why)
 	})
 }

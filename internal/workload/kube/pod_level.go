@@ -84,7 +84,7 @@ func podLevelNotes(spec core.PodSpec) (all []string) {
 	}
 	if pod.CPURequest > 0 || pod.MemoryRequest > 0 {
 		all = append(all, "its Pods have requests of their own (spec.resources), which count instead of those of their containers. "+
-			"Remove them when you take over new values, as the trials and \"plimsoll apply\" do")
+			"Remove them when you apply new values, as the trials and \"plimsoll apply\" do")
 	}
 	return all
 }

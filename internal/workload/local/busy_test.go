@@ -18,6 +18,6 @@ func TestBusyIsTheShareOfTheWindowThatDoesNotGiveWay(t *testing.T) {
 	}
 	unreadable := []machineTime{machineTimeOf("", at(0)), machineTimeOf("x", at(1))}
 	if got := busyBetween(unreadable, at(0), at(1)); got != nil {
-		t.Errorf("got %v of counters that could not be read", *got)
+		t.Errorf("got %v of metrics that could not be read", *got)
 	}
 }

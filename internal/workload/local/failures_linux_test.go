@@ -35,7 +35,7 @@ func TestOOMUnderLoad(t *testing.T) {
 	l := open(t, demo("-cpu-per-hit", "0"))
 	mustBegin(t, l, 0, 40*scenarios.MiB)
 	if err := hit(l, 600); err == nil {
-		t.Fatal("600 hits fill a cache of 64 MiB under a limit of 40 MiB")
+		t.Fatal("600 requests fill a cache of 64 MiB under a limit of 40 MiB")
 	}
 	e := awaitExits(t, l, 1)[0]
 	if e.Reason != workload.OOMKilled || e.BeforeReady || e.Code != 137 {

@@ -87,7 +87,7 @@ func (l *Local) allowed(settings trial.Settings) error {
 		case !ok:
 			errs = append(errs, fmt.Errorf("apply: no settings for container %s", c.Name))
 		case want.CPULimit != 0 && want.CPULimit < leastCPU:
-			errs = append(errs, fmt.Errorf("apply: container %s: CPU limit %dm is below %dm, the least a quota can be", c.Name, want.CPULimit, leastCPU))
+			errs = append(errs, fmt.Errorf("apply: container %s: CPU limit %dm is below %dm, the smallest CPU quota", c.Name, want.CPULimit, leastCPU))
 		case want.MemoryLimit < 0:
 			errs = append(errs, fmt.Errorf("apply: container %s: memory limit %d is below 0", c.Name, want.MemoryLimit))
 		}

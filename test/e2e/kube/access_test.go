@@ -41,7 +41,7 @@ func TestLoadJobWithLeastPrivilege(t *testing.T) {
 	p := admin.as(t, preflight.Load)
 	r, err := p.load(t.Context(), plan)
 	if err != nil || r.Hits != 40 || !r.Complete {
-		t.Errorf("%d hits, complete %v, invalid %q (%v)", r.Hits, r.Complete, r.Invalid, err)
+		t.Errorf("%d requests, complete %v, invalid %q (%v)", r.Hits, r.Complete, r.Invalid, err)
 	}
 	admin.left(t)
 	if _, err := p.Typed.CoreV1().Secrets(p.Namespace).List(t.Context(), metav1.ListOptions{}); err == nil {
@@ -159,7 +159,7 @@ func TestLoadLogIsFollowedOverBrokenConnections(t *testing.T) {
 		t.Fatal(err)
 	}
 	if r.Hits != 160 || !r.Complete || len(at) < 8 {
-		t.Errorf("%d hits, complete %v, %d seconds, invalid %q", r.Hits, r.Complete, len(at), r.Invalid)
+		t.Errorf("%d requests, complete %v, %d seconds, invalid %q", r.Hits, r.Complete, len(at), r.Invalid)
 	}
 	for i, second := range at[:min(len(at), 8)] {
 		if second != time.Duration(i+1)*time.Second {

@@ -38,7 +38,7 @@ func TestSleepingRun(t *testing.T) {
 		t.Fatal(err)
 	}
 	_ = cmd.Wait() // its code is looked at
-	if code := cmd.ProcessState.ExitCode(); code != 3 || !strings.Contains(out.String(), "the cluster took this run for dead") {
+	if code := cmd.ProcessState.ExitCode(); code != 3 || !strings.Contains(out.String(), "the deadline Job of this run expired") {
 		t.Errorf("code %d, want 3 and the cause:\n%s", code, out)
 	}
 	t.Log(out)

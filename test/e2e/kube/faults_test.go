@@ -228,7 +228,7 @@ func TestNoCounters(t *testing.T) {
 	s.Stop(t, "metrics-server")
 	before := s.snapshot(t)
 	code, printed := s.tune(t, "--metrics", "metrics-server")
-	for _, part := range []string{"missing  usage as in kubectl top and for the HPA", "counters: the metrics API alone"} {
+	for _, part := range []string{"missing  usage as in kubectl top and for the HPA", "metrics: the metrics API alone"} {
 		if !strings.Contains(printed, part) {
 			t.Errorf("it does not say %q", part)
 		}

@@ -44,7 +44,7 @@ func TestAutoFallsBackToPrometheus(t *testing.T) {
 	prometheus := s.swiftly(t)
 	_, printed := s.tune(t, append(prometheus, "--metrics", "auto", "--image", kube.PlimsollImage)...)
 	r := s.report(t, printed)
-	if !strings.Contains(printed, "counters: Prometheus, because") || len(r.Trials) != 1 || r.Trials[0].Observation.Containers[0].Source != "Prometheus" {
+	if !strings.Contains(printed, "metrics: Prometheus, because") || len(r.Trials) != 1 || r.Trials[0].Observation.Containers[0].Source != "Prometheus" {
 		t.Error(printed)
 	}
 }

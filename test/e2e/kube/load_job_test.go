@@ -58,10 +58,10 @@ func TestLoadJob(t *testing.T) {
 	}
 	t.Logf("%s took %v; invalid %q", plan.Scenario.Name, took, r.Invalid)
 	if r.Hits != 300 || !r.Complete || r.Outcomes[loadgen.OK]+r.Outcomes[loadgen.Late] < 295 {
-		t.Errorf("%d hits, complete %v, outcomes %v, errors %v", r.Hits, r.Complete, r.Outcomes, r.Errors)
+		t.Errorf("%d requests, complete %v, outcomes %v, errors %v", r.Hits, r.Complete, r.Outcomes, r.Errors)
 	}
 	if len(r.ReplicaOK) != 2 || r.ReplicaOK[0] == 0 || r.ReplicaOK[1] == 0 {
-		t.Errorf("hits by replica: %v", r.ReplicaOK)
+		t.Errorf("requests by replica: %v", r.ReplicaOK)
 	}
 	for i, s := range seconds[:min(len(seconds), 6)] {
 		if s.At.Round(time.Second) != time.Duration(i+1)*time.Second {
@@ -97,7 +97,7 @@ func TestLoadJobRunsACommand(t *testing.T) {
 		t.Fatal(err)
 	}
 	if r.Command != "hitter" || !r.Complete || len(r.Invalid) > 0 || r.Hits < 250 || r.Outcomes[loadgen.OK] != r.Hits || seconds < 5 {
-		t.Errorf("%s: %d hits, %v in %d seconds, complete %v, invalid %q", r.Command, r.Hits, r.Outcomes, seconds, r.Complete, r.Invalid)
+		t.Errorf("%s: %d requests, %v in %d seconds, complete %v, invalid %q", r.Command, r.Hits, r.Outcomes, seconds, r.Complete, r.Invalid)
 	}
 	if err := job.Close(); err != nil {
 		t.Error(err)
@@ -124,7 +124,7 @@ func TestLoadJobIsInterrupted(t *testing.T) {
 	}
 	t.Logf("ended %v after it was cancelled", time.Since(stopped))
 	if r.Complete || r.Hits < 40 || r.Response.Count() == 0 {
-		t.Errorf("an interrupted load gives %d hits, complete %v, invalid %q", r.Hits, r.Complete, r.Invalid)
+		t.Errorf("an interrupted load gives %d requests, complete %v, invalid %q", r.Hits, r.Complete, r.Invalid)
 	}
 	if ended := time.Since(stopped); ended > 15*time.Second {
 		t.Errorf("it took %v to end", ended)
@@ -207,7 +207,7 @@ func TestLoadPodIsLost(t *testing.T) {
 			if err := p.Typed.CoreV1().Pods(p.Namespace).Delete(t.Context(), p.loadPod(t).Name, metav1.DeleteOptions{}); err != nil {
 				t.Error(err)
 			}
-		}, "told to end"},
+		}, "stopped early"},
 		"killed": {func(t *testing.T, p place) { killAgent(t, p.loadPod(t).Name) }, "exit code 137"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -288,14 +288,14 @@ func TestOneLoadPod(t *testing.T) {
 	t.Logf("ended %v after it was cancelled", time.Since(stopped).Round(time.Millisecond))
 	third := run(t.Context(), 2*time.Second, func() {})
 	if first.Hits != 40 || ended.Complete || ended.Hits < 20 || third.Hits != 40 || ended.Remote.Place != first.Remote.Place || third.Remote.Place != first.Remote.Place {
-		t.Errorf("%d hits from %s, then %d from %s (complete %v), then %d from %s", first.Hits, first.Remote.Place,
+		t.Errorf("%d requests from %s, then %d from %s (complete %v), then %d from %s", first.Hits, first.Remote.Place,
 			ended.Hits, ended.Remote.Place, ended.Complete, third.Hits, third.Remote.Place)
 	}
 	if err := p.Typed.CoreV1().Pods(p.Namespace).Delete(t.Context(), p.loadPod(t).Name, metav1.DeleteOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	if fourth := run(t.Context(), 2*time.Second, func() {}); fourth.Hits != 40 || !fourth.Complete || fourth.Remote.Place == first.Remote.Place {
-		t.Errorf("after its Pod was lost: %d hits from %s, invalid %q", fourth.Hits, fourth.Remote.Place, fourth.Invalid)
+		t.Errorf("after its Pod was lost: %d requests from %s, invalid %q", fourth.Hits, fourth.Remote.Place, fourth.Invalid)
 	}
 	if err := job.Close(); err != nil {
 		t.Error(err)
@@ -323,19 +323,19 @@ func TestThreeLoadPods(t *testing.T) {
 		if err != nil || r.Remote == nil {
 			t.Fatalf("%s: %v: %q", name, err, r.Invalid)
 		}
-		t.Logf("%s: %d hits, %v, invalid %q", name, r.Hits, r.Outcomes, r.Invalid)
+		t.Logf("%s: %d requests, %v, invalid %q", name, r.Hits, r.Outcomes, r.Invalid)
 		return r
 	}
 	whole := func(name string) loadgen.Result {
 		t.Helper()
 		plan.OnSecond = func(s loadgen.Second) {
 			if s.Planned != 60 && s.At < 6*time.Second {
-				t.Errorf("%s: %d hits were planned in the second to %v", name, s.Planned, s.At)
+				t.Errorf("%s: %d requests were planned in the second to %v", name, s.Planned, s.At)
 			}
 		}
 		r := run(name)
 		if why := strings.Join(r.Invalid, "; "); r.Hits != 360 || !r.Complete || len(podsOf(r)) != 3 || strings.Contains(why, "began") || strings.Contains(why, "clock") {
-			t.Errorf("%s: %d hits from %q, complete %v, invalid %q", name, r.Hits, podsOf(r), r.Complete, why)
+			t.Errorf("%s: %d requests from %q, complete %v, invalid %q", name, r.Hits, podsOf(r), r.Complete, why)
 		}
 		return r
 	}
@@ -379,7 +379,7 @@ func TestThreeLoadPods(t *testing.T) {
 		if err = errors.Join(err, syscall.Kill(pid, syscall.SIGCONT)); err != nil {
 			t.Error(err)
 		}
-	}, "hits were not sent because the generator was too late for them")
+	}, "requests were not sent because the generator was too late for them")
 
 	plan.TightestSLO = 200 * time.Millisecond
 	padding := scenarios.Variable{Name: "Padding", Value: scenarios.NewSecret(strings.Repeat("x", 16_000))}
@@ -420,7 +420,7 @@ func TestTuneByThreeLoadPods(t *testing.T) {
 	for _, trial := range trials {
 		load := trial.Observation.Load
 		if load == nil || load.From == nil || load.Hits != 60 || strings.Count(load.From.Where, "/plimsoll-load-") != 3 {
-			t.Errorf("load %+v, want 60 hits from 3 Pods", load)
+			t.Errorf("load %+v, want 60 requests from 3 Pods", load)
 		}
 	}
 	if len(trials) == 0 || !strings.Contains(printed, "load: from 3 Pods") || t.Failed() {

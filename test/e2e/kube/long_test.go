@@ -81,7 +81,7 @@ func places(t *testing.T, r saved) {
 		t.Errorf("where the load came from is not in the report: %+v", o.Load)
 	}
 	if o.Reader == nil || o.Reader.ClockOffset == nil {
-		t.Errorf("who read the counters is not in the report: %+v", o.Reader)
+		t.Errorf("who read the metrics is not in the report: %+v", o.Reader)
 	}
 }
 

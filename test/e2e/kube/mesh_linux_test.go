@@ -44,7 +44,7 @@ func TestStrictMesh(t *testing.T) {
 	}
 	code, printed = s.tuneByJob(t, "--pod-template", "template.yaml")
 	if s.loadedTrial(t, code, printed); s.liveHits(t) > 0 || !strings.Contains(printed, "Service plimsoll-copy-") {
-		t.Errorf("in the mesh: the live Pods got %d hits\n%s", s.liveHits(t), printed)
+		t.Errorf("in the mesh: the live Pods got %d requests\n%s", s.liveHits(t), printed)
 	}
 	kube.Await(t, "the end of the copy's Service", func(context.Context) bool {
 		return s.Kubectl(t, "-n", s.ns, "get", "services", "-l", "plimsoll.dev/copy", "-o", "name") == ""
@@ -69,7 +69,7 @@ func TestLoadElsewhereIsVoid(t *testing.T) {
 	r := s.report(t, printed)
 	if code != 3 || s.liveHits(t) == 0 || !strings.Contains(printed, "the load goes to the address of the copy's Pod") || len(r.Trials) == 0 || len(r.Trials) > 2 ||
 		!r.Trials[0].Observation.Has(trial.NotReached) || r.Trials[0].Verdict.Judgement != trial.Inconclusive {
-		t.Errorf("code %d, and the live Pods got %d hits: %s\n%s", code, s.liveHits(t), brief(r), printed)
+		t.Errorf("code %d, and the live Pods got %d requests: %s\n%s", code, s.liveHits(t), brief(r), printed)
 	}
 }
 
@@ -109,7 +109,7 @@ func (s site) liveHits(t *testing.T) (sum int) {
 		_, rest, _ := strings.Cut(s.Kubectl(t, "get", "--raw", "/api/v1/namespaces/"+s.ns+"/pods/"+pod.Name+":8080/proxy/metrics"), "\nhits_total ")
 		var n int
 		if _, err := fmt.Sscan(rest, &n); err != nil {
-			t.Fatalf("the hits of %s: %v", pod.Name, err)
+			t.Fatalf("the requests of %s: %v", pod.Name, err)
 		}
 		sum += n
 	}

@@ -55,14 +55,14 @@ func TestNothingIsTouched(t *testing.T) {
 			[]string{"the cluster can't pull the image", "localhost/nothing:1", "--image REGISTRY/NAME:TAG"}},
 		{"redirect", file{Hit: "/account"}, nil, []string{"GET /account → 302 to /login", "expect.status"}},
 		{"wrong path", file{Hit: "/none"}, nil, []string{"GET /none → 404", "There is no such page"}},
-		{"forbidden counters", file{}, []string{"--metrics", "reader", "--image", kube.PlimsollImage}, []string{"no trial could pass", "403"}},
+		{"forbidden metrics", file{}, []string{"--metrics", "reader", "--image", kube.PlimsollImage}, []string{"no trial could pass", "403"}},
 		{"Prometheus down", file{}, []string{"--prometheus-url", "http://127.0.0.1:9"}, []string{"no trial could pass", "ask Prometheus at http://127.0.0.1:9"}},
-		{"no counters", file{}, []string{"--metrics", "auto"}, []string{"no trial could pass", "--setup", "create serviceaccount plimsoll-reader"}},
+		{"no metrics", file{}, []string{"--metrics", "auto"}, []string{"no trial could pass", "--setup", "create serviceaccount plimsoll-reader"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel() // nothing is measured
 			s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
-			if c.name == "forbidden counters" {
+			if c.name == "forbidden metrics" {
 				s.loadPlimsoll(t)
 				grantReader(t, s.Clients, s.ns, false)
 			}
@@ -192,7 +192,7 @@ func (s site) stopsLoad(t *testing.T, why string, suffer func(), args ...string)
 	ended := make(chan error, 1)
 	go func() { ended <- cmd.Wait() }()
 	copied := corev1.Pod{}
-	kube.Await(t, "hits on the copy", func(ctx context.Context) bool {
+	kube.Await(t, "requests on the copy", func(ctx context.Context) bool {
 		list, err := s.Clients.CoreV1().Pods(s.ns).List(ctx, metav1.ListOptions{LabelSelector: "plimsoll.dev/copy"})
 		if err != nil || len(list.Items) == 0 {
 			return false
@@ -213,9 +213,9 @@ func (s site) stopsLoad(t *testing.T, why string, suffer func(), args ...string)
 		case <-time.After(50 * time.Millisecond):
 		}
 	}
-	t.Logf("the last hit came after %v", last.Sub(began).Round(100*time.Millisecond))
+	t.Logf("the last request came after %v", last.Sub(began).Round(100*time.Millisecond))
 	if code := cmd.ProcessState.ExitCode(); code != 3 || last.Sub(began) > 5*time.Second || !strings.Contains(out.String(), why) {
-		t.Errorf("code %d, want 3 and %q; the last hit came after %v:\n%s", code, why, last.Sub(began), out)
+		t.Errorf("code %d, want 3 and %q; the last request came after %v:\n%s", code, why, last.Sub(began), out)
 	}
 	kube.Await(t, "the live Pods again", func(context.Context) bool {
 		return s.Kubectl(t, "-n", s.ns, "get", "deploy/web", "-o", "jsonpath={.status.readyReplicas}") == "2"
@@ -233,7 +233,7 @@ func TestSetup(t *testing.T) {
 		_ = s.Clients.RbacV1().ClusterRoleBindings().Delete(context.Background(), "plimsoll-kubelets-"+s.ns, metav1.DeleteOptions{})
 	})
 	code, printed := s.tune(t, "--setup", "--metrics", "auto", "--load-from", "job", "--image", kube.PlimsollImage)
-	for _, text := range []string{"creates  ServiceAccount plimsoll-guard", "✓ GET / → 200", "✓ counters of every container are read"} {
+	for _, text := range []string{"creates  ServiceAccount plimsoll-guard", "✓ GET / → 200", "✓ metrics of every container are read"} {
 		if !strings.Contains(printed, text) {
 			t.Errorf("it does not say %q", text)
 		}

@@ -200,7 +200,7 @@ func TestSidecarFallsBack(t *testing.T) {
 			_, printed, pod := s.auto(t, "tune")
 			r := s.report(t, printed)
 			told := slices.ContainsFunc(strings.Split(printed, "\n"), func(line string) bool {
-				return strings.Contains(line, "counters: kubelet") && strings.Contains(line, "no sidecar: ")
+				return strings.Contains(line, "metrics: kubelet") && strings.Contains(line, "no sidecar: ")
 			})
 			if !told || len(r.Trials) != 1 || r.Trials[0].Observation.Load == nil || !strings.HasPrefix(r.Trials[0].Observation.Containers[0].Source, "kubelet") || len(pod.Spec.InitContainers) > 0 {
 				t.Errorf("want a trial without a sidecar, read from the kubelet: %s", brief(r))

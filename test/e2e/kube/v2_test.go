@@ -129,6 +129,6 @@ func TestV2Tune(t *testing.T) {
 	}
 	// 10 hits/s × 15 ms = 150m, and it keeps 40Mi.
 	if found.CPULimit >= 1000 || found.MemoryLimit >= 128*scenarios.MiB {
-		t.Errorf("%+v: not below the ample limits", found)
+		t.Errorf("%+v: not below the generous limits", found)
 	}
 }

@@ -88,7 +88,7 @@ func (c *Counters) Traits() Traits { return c.kind.Traits }
 // withoutSidecar takes the best other source that the namespace is set up for.
 func (c *Counters) withoutSidecar(ctx context.Context, why string) error {
 	if c.Source == Sidecar {
-		return errors.New("--metrics sidecar can't read the counters: " + why)
+		return errors.New("--metrics sidecar can't read the cgroups: " + why)
 	}
 	c.passedOver = "; no sidecar: " + why
 	switch noReader := agent.WhyNoAccount(ctx, c.Client, c.Namespace, agent.ReaderAccount); {
@@ -100,7 +100,7 @@ func (c *Counters) withoutSidecar(ctx context.Context, why string) error {
 	case c.DryRun:
 		c.use(MetricsServer)
 	case c.source != nil: // the run has begun, and its report has one line for this
-		return fault.WithRemedy(fmt.Errorf("no further trial could pass, because the counters can't be read; no sidecar: %s; no reader: %s", why, noReader),
+		return fault.WithRemedy(fmt.Errorf("no further trial could pass, because the metrics can't be read; no sidecar: %s; no reader: %s", why, noReader),
 			fault.Remedy{Flag: "--prometheus-url", Text: ". Or give --prometheus-url"})
 	default:
 		cause := fault.WithRemedy(fmt.Errorf("no trial could pass, so nothing was started: CPU throttling and kills can't be read: %s\n  No sidecar reads them either: %s",
@@ -134,7 +134,7 @@ func (c *Counters) Open(pods Pods) error {
 		return err
 	}
 	c.source = opened
-	c.Notice("counters: " + opened.Name() + c.passedOver)
+	c.Notice("metrics: " + opened.Name() + c.passedOver)
 	if c.kind.LeastWindow >= MinWindow {
 		pods.Slow()
 	}
@@ -157,7 +157,7 @@ func (c *Counters) FallBack(why error) bool {
 	c.Close()
 	c.use(Prometheus)
 	c.source, _ = c.kind.open(c) // it only makes a client
-	c.Notice(fmt.Sprintf("counters: Prometheus, because with the reader %v", why))
+	c.Notice(fmt.Sprintf("metrics: Prometheus, because with the reader %v", why))
 	return true
 }
 
