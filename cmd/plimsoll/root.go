@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -30,7 +31,7 @@ func run(ctx context.Context, args []string, s streams, lookupEnv func(string) (
 	root.SetIn(s.In)
 	root.SetOut(s.Out)
 	root.SetErr(s.Err)
-	err := root.ExecuteContext(ctx)
+	err := root.ExecuteContext(kubernetes.WithNotice(ctx, a.notice))
 	if text := textOf(err); text != "" {
 		if mistakes := (scenarios.Errors)(nil); !errors.As(err, &mistakes) { // these begin with file and line, for editors
 			text = "plimsoll: " + text

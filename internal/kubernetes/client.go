@@ -56,6 +56,7 @@ func New(flags genericclioptions.RESTClientGetter) (*Client, error) {
 		return nil, fault.BadInput(fmt.Errorf("read the kubeconfig: %w", err))
 	}
 	config.QPS, config.Burst, config.UserAgent = callsPerSecond, callsBurst, FieldManager
+	config.Wrap(func(next http.RoundTripper) http.RoundTripper { return bounded{next} }) // below a login, which may wait for a person
 	namespace, _, err := flags.ToRawKubeConfigLoader().Namespace()
 	if err != nil {
 		return nil, fault.BadInput(fmt.Errorf("read the namespace of the kubeconfig: %w", err))

@@ -93,6 +93,9 @@ func (s Store) Change(ctx context.Context, name string, make func(Object, *Edit)
 		}
 		e := NewEdit(u.Object)
 		if err := make(Of(u.Object), e); err != nil {
+			if ctx.Err() != nil { // it waited for the API server
+				return err
+			}
 			return fmt.Errorf("%w%w", err, kubernetes.ErrPermanent)
 		}
 		after = Of(u.Object)

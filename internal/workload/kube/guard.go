@@ -34,6 +34,7 @@ const (
 // Watch returns once nobody holds the Lease any more. It can safely try again and again: Restore does nothing while any
 // run renews the Lease.
 func (g Guard) Watch(ctx context.Context) error {
+	ctx = kubernetes.Persistent(ctx) // after a long outage the workload still has to be restored
 	held, err := g.await(ctx)
 	for err == nil && held {
 		err = restoreBy(ctx, g.inherit, g.Client, g.Target, func(string) {}, g.Also)
