@@ -28,3 +28,9 @@ func MayNotCreate(err error) bool {
 func OverQuota(err error) bool {
 	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), "exceeded quota")
 }
+
+// RefusedByPolicy is true if admission has refused the object. Gatekeeper answers 403, Kyverno 400, and a ValidatingAdmissionPolicy 422.
+// Each names the policy in its message.
+func RefusedByPolicy(err error) bool {
+	return apierrors.IsForbidden(err) && !MayNotCreate(err) && !OverQuota(err) || apierrors.IsBadRequest(err) || apierrors.IsInvalid(err)
+}

@@ -76,6 +76,19 @@ func (b *planLines) sends(file scenarios.File, estimate Estimate) {
 	b.line("sends", "%s", text)
 }
 
+// alerts says what monitoring sees of a copy, whose trials fail on purpose.
+func (b *planLines) alerts(plan kube.Plan) {
+	_, name, _ := strings.Cut(plan.Copy, "/")
+	b.line("alerts", "may see its restarts, throttling and logs: silence pod=~\"%s-.*\"", name)
+	switch {
+	case plan.Monitored:
+		b.line("WARNING", "an SLO is a query, so the copy is scraped like a live Pod: exclude it from alerts and autoscalers")
+	case len(plan.SharedNames) > 0:
+		b.line("WARNING", "the copy keeps %s for a policy or your patch: exclude it from alerts and autoscalers that group by that label",
+			strings.Join(plan.SharedNames, ", "))
+	}
+}
+
 func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estimate, missing []preflight.Missing, expires bool) *planLines {
 	b := &planLines{}
 	fmt.Fprintf(&b.short, "%s in namespace %s is not changed: plimsoll tests a copy of it\n", t, t.Namespace)
@@ -96,7 +109,11 @@ func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estim
 		b.line("", "the %s assumed. To test real traffic, give --path and --rate",
 			map[bool]string{true: strings.Join(assumed, " and ") + " are", false: strings.Join(assumed, "") + " is"}[len(assumed) > 1])
 	}
-	b.line("expects", "%s", sloText(file.SLOs))
+	if estimate.Dependencies != "" && len(file.Traffic.Assumed) > 0 { // both have a line, and a plan has eight
+		b.detail("expects", "%s", sloText(file.SLOs))
+	} else {
+		b.line("expects", "%s", sloText(file.SLOs))
+	}
 	but := ""
 	if isPatched(file) {
 		but = ", unless the patch names others"
@@ -109,6 +126,7 @@ func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estim
 	if estimate.Dependencies != "" {
 		b.line("", "%s", estimate.Dependencies)
 	}
+	b.alerts(plan)
 	b.line("takes", "%s", estimate)
 	b.lack(missing)
 	if plan.Unseen != "" {

@@ -50,8 +50,12 @@ func OpenCopy(ctx context.Context, client *kubernetes.Client, file scenarios.Fil
 	c := &Copy{Kube: k}
 	k.subject, k.held = c, heldOf(client, Target{kind: deployment, Namespace: k.original.Namespace, Object: name}, options)
 	c.policies = c.readPolicies(ctx)
+	c.policies.securityGroups = c.readSecurityGroups(ctx)
 	c.manifest = copyOf(k.original, name, o, c.unselected(ctx, o, k.Template()), c.goesFirst(ctx, o))
 	endAtOnce(c.manifest)
+	if !c.monitored() {
+		separateMetrics(c.manifest)
+	}
 	if patch := k.file.Workload.CopyPatch.Reveal(); patch != "" {
 		if err := c.patch(patch); err != nil {
 			return nil, fault.BadInput(fmt.Errorf("workload.copy_patch: %w", err))
@@ -78,10 +82,11 @@ func (k *Copy) room(free, pod int64) int64 { return free - pod }
 func (k *Copy) plan(ctx context.Context, p *Plan, _ bool) error {
 	p.Copy, p.Stateful = k.target.String(), k.original.Name == statefulSet.Name
 	p.Patched, p.Policies, p.Unseen = k.patched, k.Policies(), k.policies.unseen
+	p.Monitored, p.SharedNames = k.monitored(), k.sharedNames()
 	if err := k.Exposed(ctx); err != nil {
 		return err
 	}
-	_, err := k.create(ctx, meta.DryRunAll)
+	err := k.admit(ctx)
 	p.CopyService = k.service
 	return err
 }
@@ -198,6 +203,10 @@ func (k *Copy) fails() error {
 	}
 	for _, policy := range k.Policies() {
 		text += "\n  Likely: " + policy
+	}
+	if changed := k.changedLabels(); len(changed) > 0 && len(k.Policies()) == 0 {
+		text += fmt.Sprintf("\n  If it can't reach a dependency: it lacks the labels %s, which a network policy or a SecurityGroupPolicy of EKS may need. "+
+			"Let that policy select %s=%s too", changed, copyLabel, k.target.Object)
 	}
 	cause := fault.WithRemedy(fmt.Errorf("%s %w, although %s is: it may need longer (workload.startup is %v), the data of its volumes, or a name of its own",
 		k.target, ErrCopyUnready, k.original, k.file.Workload.Startup), fault.Remedy{Flag: "--live", Text: fmt.Sprintf("; --live tests %s itself", k.original)})

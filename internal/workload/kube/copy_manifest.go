@@ -164,7 +164,12 @@ func (k *Copy) unselected(ctx context.Context, o objects.Object, t core.PodTempl
 			selectors = append(selectors, s)
 		}
 	}
-	return renamed(t.Labels, selectors, k.policies.needed(t.Labels), k.target.Object)
+	needed, name := k.policies.needed(t.Labels), k.target.Object
+	apart := renamed(t.Labels, selectors, needed, name)
+	if k.monitored() {
+		return apart
+	}
+	return renamed(withOwnName(apart, needed, name), selectors, needed, name) // a selector may match any other name
 }
 
 // apartFrom selects the Pods that the scheduler keeps apart from, or spreads with, those of spec.

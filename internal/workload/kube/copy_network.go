@@ -11,7 +11,9 @@ import (
 	networking "k8s.io/api/networking/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
@@ -38,6 +40,8 @@ func (k *Copy) Exposed(ctx context.Context) error {
 type policies struct {
 	namespace string
 	all       []networking.NetworkPolicy
+	// securityGroups choose the security groups of Pods on EKS.
+	securityGroups []securityGroupPolicy
 	// unseen says which could not be read; "" if all could.
 	unseen string
 }
@@ -58,8 +62,36 @@ func (k *Copy) readPolicies(ctx context.Context) policies {
 	return p
 }
 
+type securityGroupPolicy struct {
+	meta.ObjectMeta `json:"metadata"`
+	Spec            struct {
+		PodSelector *meta.LabelSelector `json:"podSelector"`
+	} `json:"spec"`
+}
+
+// readSecurityGroups finds none outside of EKS, or without the right. The error of a copy that does not start then names the kind.
+func (k *Copy) readSecurityGroups(ctx context.Context) (all []securityGroupPolicy) {
+	resource := schema.GroupVersionResource{Group: "vpcresources.k8s.aws", Version: "v1beta1", Resource: "securitygrouppolicies"}
+	list, err := objects.ListAll(ctx, objects.StoreOf(k.client, resource, k.original.Namespace).List)
+	if err != nil {
+		return nil
+	}
+	for _, o := range list.Items {
+		var policy securityGroupPolicy
+		if kubernetes.Convert(o.Object, &policy) == nil {
+			all = append(all, policy)
+		}
+	}
+	return all
+}
+
 // differences names each policy that treats Pods with these two sets of labels differently.
 func (p policies) differences(original, copied labels.Set) (all []string) {
+	for _, policy := range p.securityGroups {
+		if s := policy.Spec.PodSelector; selects(s, original) && !selects(s, copied) {
+			all = append(all, fmt.Sprintf("SecurityGroupPolicy %s/%s applies to the live Pods, and not the copy", p.namespace, policy.Name))
+		}
+	}
 	for _, policy := range p.all {
 		var how []string
 		differ := func(matches func(labels.Set) bool, what string) {
@@ -120,7 +152,14 @@ func (p policies) needed(pod labels.Set) map[string]bool {
 	return keys
 }
 
-// Policies names the NetworkPolicies that treat the copy and the live Pods differently.
+// changedLabels are the labels of the live Pods that the copy does not have.
+func (k *Copy) changedLabels() labels.Set {
+	live, own := maps.Clone(k.Template().Labels), k.Pod().Labels
+	maps.DeleteFunc(live, func(key, value string) bool { return own[key] == value })
+	return live
+}
+
+// Policies names the policies that treat the copy and the live Pods differently.
 func (k *Copy) Policies() []string {
 	return k.policies.differences(k.Template().Labels, k.Pod().Labels)
 }

@@ -34,6 +34,9 @@ type Plan struct {
 	// Policies are the NetworkPolicies that treat the copy differently, and Unseen says which could not be read.
 	Policies []string
 	Unseen   string
+	// Monitored: an SLO is a query, so the copy is scraped as the live Pods are. SharedNames are labels that name both as one service.
+	Monitored   bool
+	SharedNames []string
 	// Stateful: the copy is of a StatefulSet, whose Pods may form a cluster of their own.
 	Stateful bool
 	// System says why the cluster itself needs the workload; empty if it does not.

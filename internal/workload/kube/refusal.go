@@ -28,8 +28,9 @@ func (k *Kube) tryPod(ctx context.Context, o objects.Object) error {
 		return nil // this user may create no Pods; the rollout will tell
 	case kubernetes.OverQuota(err):
 		return nil
-	case apierrors.IsForbidden(err), apierrors.IsInvalid(err):
-		return fmt.Errorf("the cluster would refuse its Pods: %w; set tuning.bounds to what is allowed", err)
+	case kubernetes.RefusedByPolicy(err):
+		return fmt.Errorf("the cluster would refuse its Pods: %w; set tuning.bounds to what is allowed. "+
+			"If a policy asks for something else, workload.copy_patch can add it to a copy", err)
 	}
 	return fmt.Errorf("try to create a Pod: %w", err)
 }

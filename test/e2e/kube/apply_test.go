@@ -112,13 +112,7 @@ func TestARefusedApplyLeavesTheHPAAsItWas(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "")+withCPUScaler)
 	s.Apply(t, s.ns, fmt.Sprintf(frozen, s.ns))
-	t.Cleanup(func() {
-		policies := s.Clients.AdmissionregistrationV1()
-		if err := errors.Join(policies.ValidatingAdmissionPolicyBindings().Delete(context.Background(), s.ns, metav1.DeleteOptions{}),
-			policies.ValidatingAdmissionPolicies().Delete(context.Background(), s.ns, metav1.DeleteOptions{})); err != nil {
-			t.Error(err)
-		}
-	})
+	s.removePolicyAtEnd(t)
 	kube.Await(t, "the policy", func(ctx context.Context) bool {
 		_, err := s.Clients.AppsV1().Deployments(s.ns).Patch(ctx, "web", types.MergePatchType, []byte("{}"), metav1.PatchOptions{})
 		return err != nil

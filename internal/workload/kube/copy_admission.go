@@ -1,0 +1,47 @@
+package kube
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+)
+
+// admit creates the copy in a dry run. The Deployment gets the original's labels only if a policy refuses it without them: tools that
+// prune or alert by label would take it for the original.
+func (k *Copy) admit(ctx context.Context) error {
+	_, err := k.create(ctx, meta.DryRunAll)
+	if kubernetes.RefusedByPolicy(err) {
+		k.manifest.SetLabels(inheritedLabels(k.live.GetLabels(), k.target.Object))
+		_, err = k.create(ctx, meta.DryRunAll)
+	}
+	if kubernetes.RefusedByPolicy(err) {
+		return fmt.Errorf("%w\n  The copy starts with 0 replicas, runs with 1, and serves no users. "+
+			"Ask the owner of this policy to exempt objects with the label %s (docs/safety.md)", err, copyLabel)
+	}
+	return err
+}
+
+// deployerDomains are in the labels by which a tool claims an object, and may prune it.
+var deployerDomains = []string{"argocd.argoproj.io/", "fluxcd.io/", "helm.sh/", "kapp.k14s.io/", "applyset.kubernetes.io/"}
+
+// inheritedLabels are those of the original, without any that say who deploys it or which service it is.
+func inheritedLabels(original map[string]string, name string) map[string]string {
+	all := map[string]string{copyLabel: name}
+	for key, value := range original {
+		switch {
+		case slices.ContainsFunc(deployerDomains, func(domain string) bool { return strings.Contains(key, domain) }):
+		case key == "app.kubernetes.io/managed-by":
+			all[key] = kubernetes.FieldManager
+		case key == "app.kubernetes.io/instance", slices.Contains(nameLabels, key): // Argo CD may track by the first
+			all[key] = name
+		default:
+			all[key] = value
+		}
+	}
+	return all
+}

@@ -1,0 +1,83 @@
+package kube
+
+import (
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+// Trials fail on purpose. So the copy has a name of its own wherever monitoring takes the name of a service from: alerts, error budgets
+// and the queries of autoscalers group by that name.
+
+const istioName = "service.istio.io/canonical-name"
+
+var (
+	nameLabels    = []string{"app.kubernetes.io/name", "app", "k8s-app", "tags.datadoghq.com/service", istioName}
+	nameVariables = []string{"OTEL_SERVICE_NAME", "DD_SERVICE", "NEW_RELIC_APP_NAME", "ELASTIC_APM_SERVICE_NAME"}
+	// datadogChecks end the annotations that make Datadog scrape a container. Those on logs stay: they may mask secrets.
+	datadogChecks = []string{".checks", ".check_names", ".init_configs", ".instances"}
+)
+
+// monitored is true if an SLO is a query, which may need the copy's metrics under the usual labels.
+func (k *Copy) monitored() bool {
+	slos := slices.Clone(k.file.SLOs)
+	for _, s := range k.file.Scenarios {
+		slos = append(slos, s.SLOs...)
+	}
+	return slices.ContainsFunc(slos, func(s scenarios.SLO) bool { return s.Query != "" })
+}
+
+// withOwnName returns labels in which the service is called name, unless a policy needs the label as it is.
+func withOwnName(labels map[string]string, needed map[string]bool, name string) map[string]string {
+	own := map[string]string{istioName: name} // Istio prefers it to the others
+	maps.Copy(own, labels)
+	for _, key := range nameLabels {
+		if own[key] != "" && !needed[key] {
+			own[key] = name
+		}
+	}
+	return own
+}
+
+// separateMetrics turns off scraping by annotation, and renames the service in the metrics and traces that the copy pushes.
+func separateMetrics(copied objects.Object) {
+	annotations, _ := objects.Path{"spec", "template", "metadata", "annotations"}.At(copied.Object).(map[string]any)
+	for key := range annotations {
+		switch {
+		case strings.HasSuffix(key, "/scrape"), key == "prometheus.io/scrape_slow":
+			annotations[key] = "false"
+		case key == "resource.opentelemetry.io/service.name":
+			annotations[key] = copied.GetName()
+		case strings.HasPrefix(key, "ad.datadoghq.com/") && slices.Contains(datadogChecks, path.Ext(key)):
+			delete(annotations, key)
+		}
+	}
+	for _, list := range []string{"initContainers", "containers"} {
+		containers, _ := objects.Path{"spec", "template", "spec", list}.At(copied.Object).([]any)
+		for _, c := range containers {
+			c, _ := c.(map[string]any)
+			variables, _ := c["env"].([]any)
+			for i, v := range variables {
+				v, _ := v.(map[string]any)
+				if name, _ := v["name"].(string); slices.Contains(nameVariables, name) {
+					variables[i] = map[string]any{"name": name, "value": copied.GetName()}
+				}
+			}
+		}
+	}
+}
+
+// sharedNames are the labels, as key=value, under which monitoring counts the copy as the live service.
+func (k *Copy) sharedNames() (all []string) {
+	live, own := k.Template().Labels, k.Pod().Labels
+	for _, key := range nameLabels {
+		if own[key] != "" && own[key] == live[key] {
+			all = append(all, key+"="+own[key])
+		}
+	}
+	return all
+}
