@@ -51,6 +51,8 @@ type Observation struct {
 	Busy *float64 `json:"machine_busy_ratio,omitempty"`
 	// BusyWith says what else used the machine that ran the load. It is set only if that may have spoilt the trial.
 	BusyWith string `json:"machine_busy_with,omitempty"`
+	// LostToEvictions is the time of earlier tries of this trial, during which a Pod was evicted.
+	LostToEvictions time.Duration `json:"lost_to_evictions_ns,omitempty"`
 	// Seconds of load, warm-up included.
 	Seconds []Second `json:"seconds,omitempty"`
 	// Invalid holds every reason why this trial can't be judged.

@@ -196,7 +196,7 @@ func (s *search) spent() (all, overhead time.Duration) {
 		t := &s.trials[i]
 		all += t.Elapsed
 		if t.Observation.Complete && !t.OnBusyMachine() { // which includes a wait
-			overhead = max(overhead, t.Elapsed-t.Observation.Planned)
+			overhead = max(overhead, t.Elapsed-t.Observation.LostToEvictions-t.Observation.Planned)
 		}
 	}
 	return all, overhead

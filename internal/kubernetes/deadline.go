@@ -166,17 +166,17 @@ func (l *Lease) Lapsed() error {
 		"Run the command again; with --guard=false the cluster waits for ever", ErrLapsed, deadlineTime-2*leaseTime/3)
 }
 
-// AwaitLapse says why once the cluster has deleted the Lease at its deadline, or returns "" once ctx is done.
-func (l *Lease) AwaitLapse(ctx context.Context) string {
+// AwaitLapse says why once the cluster has deleted the Lease at its deadline, or returns nil once ctx is done.
+func (l *Lease) AwaitLapse(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
 	case <-l.done:
 		if lost := l.Lost(); errors.Is(lost, ErrLapsed) {
-			return lost.Error()
+			return lost
 		}
 		<-ctx.Done()
 	}
-	return ""
+	return nil
 }
 
 // Owner makes an object go when the Lease goes.

@@ -114,7 +114,7 @@ func TestDeadlinePasses(t *testing.T) {
 		e := newExpiring(t)
 		e.away.Store(true)
 		time.Sleep(leaseTime + time.Second)
-		e.hasSaid(t, "the cluster does not hear from this run")
+		e.hasSaid(t, "can't renew its deadline Job")
 		if err := e.lease.Lapsed(); err != nil {
 			t.Errorf("too early: %v", err)
 		}
@@ -123,7 +123,7 @@ func TestDeadlinePasses(t *testing.T) {
 		if err := e.Typed.CoordinationV1().Leases("shop").Delete(t.Context(), "web", meta.DeleteOptions{}); err != nil {
 			t.Fatal(err)
 		}
-		if why := e.lease.AwaitLapse(t.Context()); !strings.Contains(why, "expired") {
+		if why := e.lease.AwaitLapse(t.Context()); !errors.Is(why, ErrLapsed) {
 			t.Errorf("the alarm says %q", why)
 		}
 		if err := e.lease.Lost(); !errors.Is(err, ErrLapsed) || len(e.said) > 0 {

@@ -56,7 +56,7 @@ func (o *operator) createJob(ctx context.Context, run *api.LoadTestRun, test *ap
 	if err != nil {
 		return err
 	}
-	pod, err := podOf(order, o.cluster.Undisturbed())
+	pod, err := podOf(order, o.cluster.Undisturbed(ctx, run.Namespace))
 	if err != nil {
 		return err
 	}

@@ -41,7 +41,7 @@ func TestLivePodsAreEvidence(t *testing.T) {
 			warning: "its heap is sized by the limit (the JVM's)"},
 		{name: "ignored", live: using(392), ignored: true, before: today, want: found, warning: "because of --ignore-production"},
 		{name: "unread", live: liveMemory{unread: errors.New("forbidden")}, before: today, want: found, warning: "not compared with what the live Pods use: forbidden"},
-		{name: "unseen", before: today, want: found, warning: "shows none of them"},
+		{name: "unseen", before: today, want: found, warning: "has no usage of the live Pods"},
 		{name: "unseen, and not lowered", before: found, want: found},
 	} {
 		t.Run(c.name, func(t *testing.T) {

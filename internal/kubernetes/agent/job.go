@@ -40,7 +40,7 @@ const (
 	agentUser    = 65532            // nobody
 	stuckFor     = 5 * time.Second  // for what waiting does not fix: an image, an admission
 	patientFor   = 3 * time.Second  // before the user is told
-	removeWithin = 20 * time.Second
+	removeWithin = 40 * time.Second // outlasts the restart of an API server
 )
 
 type agentJob struct {
@@ -70,7 +70,7 @@ func (j *agentJob) create(ctx context.Context, pod corev1.PodSpec, deadline time
 	if err != nil {
 		return err
 	}
-	job, err := j.client.Typed.BatchV1().Jobs(j.namespace).Create(ctx, &batchv1.Job{
+	job := &batchv1.Job{
 		ObjectMeta: metav1.ObjectMeta{Name: j.name, Labels: j.labels, OwnerReferences: j.client.Owners[j.namespace]},
 		Spec: batchv1.JobSpec{
 			BackoffLimit:            new(j.retries),
@@ -78,22 +78,58 @@ func (j *agentJob) create(ctx context.Context, pod corev1.PodSpec, deadline time
 			TTLSecondsAfterFinished: new(int32(j.keep.Seconds())),
 			Template:                template,
 		},
-	}, metav1.CreateOptions{FieldManager: kubernetes.FieldManager})
+	}
+	job, err = createPatiently(ctx, j.client.Typed.BatchV1().Jobs(j.namespace).Create, job)
+	if apierrors.IsAlreadyExists(err) { // its name is random, so the reply to an earlier try was lost
+		job, err = j.job(ctx)
+	}
 	if err != nil || secret == nil {
 		return err
 	}
-	_, err = j.client.Typed.CoreV1().Secrets(j.namespace).Create(ctx, &corev1.Secret{
+	_, err = createPatiently(ctx, j.client.Typed.CoreV1().Secrets(j.namespace).Create, &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{
 			Name: j.name, Labels: j.labels,
 			OwnerReferences: []metav1.OwnerReference{{APIVersion: "batch/v1", Kind: "Job", Name: job.Name, UID: job.UID}},
 		},
 		Data: secret,
-	}, metav1.CreateOptions{FieldManager: kubernetes.FieldManager})
-	if err != nil {
+	})
+	if err != nil && !apierrors.IsAlreadyExists(err) {
 		return fmt.Errorf("its Secret: %w", err)
 	}
 	return nil
 }
+
+// createPatiently tries again while the API server is away.
+func createPatiently[T any](ctx context.Context, create func(context.Context, T, metav1.CreateOptions) (T, error), o T) (made T, err error) {
+	err = kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
+		made, err = create(ctx, o, metav1.CreateOptions{FieldManager: kubernetes.FieldManager})
+		return err
+	})
+	return made, err
+}
+
+// job reads the Job by a list, which every role of a run allows.
+func (j *agentJob) job(ctx context.Context) (*batchv1.Job, error) {
+	jobs, err := j.client.Typed.BatchV1().Jobs(j.namespace).List(ctx, metav1.ListOptions{FieldSelector: "metadata.name=" + j.name})
+	if err != nil || len(jobs.Items) == 0 {
+		return nil, cmp.Or(err, fmt.Errorf("job %s is gone", j.name))
+	}
+	return &jobs.Items[0], nil
+}
+
+// lostPod is true if the Job's only Pod was evicted or deleted. started says that the Pod is known to have existed.
+func (j *agentJob) lostPod(ctx context.Context, started bool) bool {
+	if pod, err := j.pod(ctx); err != nil || pod != nil {
+		return pod != nil && kubernetes.Leaving(pod)
+	}
+	if started {
+		return true
+	}
+	job, err := j.job(ctx)
+	return err == nil && job.Status.Failed+job.Status.Succeeded > 0
+}
+
+var errDeletedEarly = errors.New("its Pod was deleted before it started")
 
 func (j *agentJob) template(ctx context.Context, pod corev1.PodSpec) (corev1.PodTemplateSpec, error) {
 	ranges := limitRanges(ctx, j.client, j.namespace)
@@ -105,7 +141,7 @@ func (j *agentJob) template(ctx context.Context, pod corev1.PodSpec) (corev1.Pod
 	labels := maps.Clone(j.labels)
 	labels["sidecar.istio.io/inject"] = "false" // unless the user's template says otherwise, few meshes need it
 	annotations := map[string]string{"linkerd.io/inject": "disabled"}
-	maps.Copy(annotations, j.client.Undisturbed())
+	maps.Copy(annotations, j.client.Undisturbed(ctx, j.namespace))
 	return j.adapt.merge(corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels, Annotations: annotations}, Spec: pod})
 }
 
@@ -156,7 +192,7 @@ func (j *agentJob) awaitPod(ctx context.Context) (*corev1.Pod, error) {
 			}
 			waiting = "its Pod waits: " + cmp.Or(text, "its container is being created")
 			if pod.DeletionTimestamp != nil && j.retries == 0 { // no other follows
-				return nil, errors.New("its Pod was deleted before it started")
+				return nil, errDeletedEarly
 			}
 			if !stuck {
 				stuckSince = time.Time{}
@@ -171,6 +207,8 @@ func (j *agentJob) awaitPod(ctx context.Context) (*corev1.Pod, error) {
 			}
 		} else if refused := j.refusal(ctx); refused != "" {
 			return nil, errors.New(refused)
+		} else if j.retries == 0 && j.lostPod(ctx, false) {
+			return nil, errDeletedEarly
 		}
 		if time.Since(began) > j.within {
 			if err != nil {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -54,6 +55,8 @@ type sender struct {
 	pod *loadPod // nil: there is none
 	// single: this user may not give a Pod another plan, so each load has a Pod of its own.
 	single bool
+	// evicted: the Pod of the newest load was evicted or deleted.
+	evicted bool
 	// clock of the Pod when it was ready for the newest load.
 	clock clock.Clock
 }
@@ -76,6 +79,9 @@ const (
 // error; a Pod that is lost later gives an invalid result.
 func (j *LoadJob) Run(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
 	j.fill()
+	for _, p := range j.senders {
+		p.evicted = false
+	}
 	if plan.Once {
 		return j.once(ctx, plan)
 	}
@@ -101,6 +107,11 @@ func (j *LoadJob) Run(ctx context.Context, plan loadgen.Plan) (loadgen.Result, e
 		result.Notes = append(result.Notes, problem.Error())
 	}
 	return result, err
+}
+
+// Evicted is true if the newest load failed because one of its Pods was evicted or deleted.
+func (j *LoadJob) Evicted() bool {
+	return slices.ContainsFunc(j.senders, func(p *sender) bool { return p.evicted })
 }
 
 func (j *LoadJob) fill() {
@@ -152,7 +163,7 @@ func (j *sender) load(ctx context.Context, plan loadgen.Plan) (loadgen.Result, e
 	}
 	used := j.pod != nil
 	result, taken, err := j.run(ctx, plan, content)
-	if used && !taken && ctx.Err() == nil && !errors.Is(err, ErrNotStarted) { // the Pod was lost since the last load
+	if used && !taken && ctx.Err() == nil && (j.evicted || !errors.Is(err, ErrNotStarted)) { // the Pod was lost since the last load
 		result, _, err = j.run(ctx, plan, content)
 	}
 	return result, err
@@ -175,7 +186,8 @@ func (j *sender) run(ctx context.Context, plan loadgen.Plan, content []byte) (re
 	case err == nil:
 		result, err = l.collect(ctx)
 	}
-	if l.Result == nil || j.pod.removed { // nobody knows what the Pod does, or it ends
+	j.evicted = errors.Is(err, errDeletedEarly) || ctx.Err() == nil && !result.Complete && j.pod.lostPod(ctx, j.pod.log != nil)
+	if l.Result == nil || j.pod.removed || j.evicted { // nobody knows what the Pod does, or it ends
 		err = cmp.Or(err, j.close())
 	}
 	return result, isClosed(l.taken), err

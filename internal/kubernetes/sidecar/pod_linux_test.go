@@ -74,7 +74,7 @@ func TestContainerIsFollowedThroughItsRestart(t *testing.T) {
 			p := n.pod("app")
 			read := func() reading { return p.read(time.Now())[0] }
 			n.start("5", "app-proxy", version)
-			if r := read(); r.Sample != nil || r.Ended != 0 || !strings.Contains(r.Problem, "in sight") {
+			if r := read(); r.Sample != nil || r.Ended != 0 || !strings.Contains(r.Problem, "is visible") {
 				t.Fatalf("before its start: %+v", r)
 			}
 			n.start("7", "app", version)

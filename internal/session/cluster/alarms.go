@@ -14,8 +14,11 @@ import (
 // unanswered is how long --abort-when may stay unknown: a user who asked for protection must have it.
 const unanswered = 30 * time.Second
 
-// alarms end a trial, and the run, at once.
-type alarms struct{ all []runner.Alarm }
+// alarms end a trial at once. They end the run too, unless the error is kubernetes.Evicted.
+type alarms struct {
+	all        []runner.Alarm
+	production *kube.Production
+}
 
 // set watches the live Pods, the Lease, and the condition of AbortWhen. It fails if the condition can't be read or is true already.
 func (a *alarms) set(ctx context.Context, r Request, w *kube.Kube) error {
@@ -23,7 +26,7 @@ func (a *alarms) set(ctx context.Context, r Request, w *kube.Kube) error {
 	if err != nil {
 		return err
 	}
-	a.all = []runner.Alarm{production.Harmed, w.AwaitLapse}
+	a.all, a.production = []runner.Alarm{production.Disturbed, w.AwaitLapse}, production
 	if r.AbortWhen == "" {
 		return nil
 	}
@@ -35,28 +38,28 @@ func (a *alarms) set(ctx context.Context, r Request, w *kube.Kube) error {
 	if err != nil {
 		return fmt.Errorf("--abort-when: %w", err)
 	}
-	a.all = append(a.all, func(ctx context.Context) string { return r.whenTrue(ctx, prometheus) })
+	a.all = append(a.all, func(ctx context.Context) error { return r.whenTrue(ctx, prometheus) })
 	return nil
 }
 
 // whenTrue waits until the condition of --abort-when is true.
-func (r Request) whenTrue(ctx context.Context, prometheus *kubelets.Prometheus) string {
+func (r Request) whenTrue(ctx context.Context, prometheus *kubelets.Prometheus) error {
 	next := time.NewTicker(time.Second)
 	defer next.Stop()
 	for answered := time.Now(); ; {
 		select {
 		case <-ctx.Done():
-			return ""
+			return nil
 		case <-next.C:
 		}
 		is, err := prometheus.True(ctx, r.AbortWhen)
 		switch {
 		case err == nil && is:
-			return "--abort-when is true: " + r.AbortWhen
+			return errors.New("--abort-when is true: " + r.AbortWhen)
 		case err == nil:
 			answered = time.Now()
 		case time.Since(answered) > unanswered && ctx.Err() == nil:
-			return "--abort-when can't be read: " + err.Error()
+			return fmt.Errorf("--abort-when can't be read: %w", err)
 		}
 	}
 }

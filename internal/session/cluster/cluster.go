@@ -5,12 +5,13 @@
 //	refusals.go  which workloads may not be copied or changed
 //	plan.go      what the user agrees to
 //	takeover.go  the safe order: guard, Lease, rehearsal, first change; and restoring
-//	trial.go     one trial, under the alarms of alarms.go
+//	trial.go     one trial, under the alarms of alarms.go; evictions.go repeats it if a Pod is evicted
 //
 // counters/ reads what the Pods use, and load/ sends the hits.
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -71,8 +72,9 @@ type Testbed struct {
 	Abilities
 
 	instruments
-	trials   trials
-	takeover takeover
+	trials    trials
+	takeover  takeover
+	evictions evictions
 	// floors is nil if the traffic is the user's own.
 	floors *floors
 }
@@ -117,6 +119,8 @@ func Open(ctx context.Context, request Request, file scenarios.File) (*Testbed, 
 		b.endInstruments()
 		return nil, err
 	}
+	b.evictions = evictions{goal: b.Goal, budgetEnds: time.Now().Add(cmp.Or(request.Trials.Budget, b.Goal.Tuning.MaxTime)),
+		awaitLive: b.alarms.production.AwaitReplaced, say: b.notice}
 	return b, nil
 }
 

@@ -10,6 +10,10 @@ import (
 
 // RunTrial implements trial.Runner. The error is kube.ErrDeployed if another version was deployed.
 func (b *Testbed) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
+	return b.evictions.outlast(ctx, step, b.runOnce)
+}
+
+func (b *Testbed) runOnce(ctx context.Context, step trial.Step) (trial.Observation, error) {
 	if err := b.load.Prepare(ctx); err != nil { // its Pods start beside those of the trial
 		return trial.Observation{}, b.workload.Explained(err)
 	}
@@ -24,5 +28,9 @@ func (b *Testbed) RunTrial(ctx context.Context, step trial.Step) (trial.Observat
 
 // runUnderAlarms ends also while Pods are replaced: with Live a limit that is too low harms users before there is any load.
 func (tools instruments) runUnderAlarms(ctx context.Context, step trial.Step) (trial.Observation, error) {
-	return runner.Alarmed(tools.runner.RunTrial, tools.alarms.all...)(ctx, step)
+	o, err := runner.Alarmed(tools.runner.RunTrial, append([]runner.Alarm{tools.workload.AwaitEvicted}, tools.alarms.all...)...)(ctx, step)
+	if err == nil && ctx.Err() == nil && o.Has(trial.NodeDisturbed) { // the failed requests may end a trial before the alarm does
+		err = tools.workload.Evicted()
+	}
+	return o, err
 }

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"errors"
 	"context"
 	"strings"
 	"testing"
@@ -22,7 +23,7 @@ func (rollingOut) Apply(ctx context.Context, _ trial.Settings, _ bool) (bool, er
 func TestAlarmWhilePodsStart(t *testing.T) {
 	file := guessed(t)
 	r := instruments{runner: &runner.Runner{Workload: rollingOut{}, File: file},
-		alarms: &alarms{[]runner.Alarm{func(context.Context) string { return "live Pod web-1 restarted" }}}}
+		alarms: &alarms{all: []runner.Alarm{func(context.Context) error { return errors.New("live Pod web-1 restarted") }}}}
 	_, err := r.runUnderAlarms(t.Context(), trial.Step{Scenario: file.Tuning.Probe})
 	if err == nil || !strings.Contains(err.Error(), "because live Pod web-1 restarted") {
 		t.Errorf("%v", err)

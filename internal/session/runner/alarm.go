@@ -9,12 +9,12 @@ import (
 	"github.com/plimsoll/plimsoll/loadgen"
 )
 
-// Alarm returns why the run has to stop, or "" once ctx is done.
-type Alarm func(ctx context.Context) (why string)
+// Alarm returns why the load has to stop, or nil once ctx is done.
+type Alarm func(ctx context.Context) (why error)
 
 type LoadFunc = func(context.Context, loadgen.Plan) (loadgen.Result, error)
 
-// Alarmed ends a trial or a load at the first alarm, with an error that ends the run: the cause is not the workload
+// Alarmed ends a trial or a load at the first alarm, with an error: the cause is not the workload
 // under test.
 func Alarmed[In, Out any](do func(context.Context, In) (Out, error), alarms ...Alarm) func(context.Context, In) (Out, error) {
 	return func(ctx context.Context, in In) (Out, error) {
@@ -22,8 +22,8 @@ func Alarmed[In, Out any](do func(context.Context, In) (Out, error), alarms ...A
 		var watching sync.WaitGroup
 		for _, alarm := range alarms {
 			watching.Go(func() {
-				if why := alarm(doing); why != "" {
-					end(fmt.Errorf("the run was stopped, because %s", why))
+				if why := alarm(doing); why != nil {
+					end(fmt.Errorf("the run was stopped, because %w", why))
 				}
 			})
 		}

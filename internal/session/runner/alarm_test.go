@@ -2,6 +2,7 @@ package runner
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -21,12 +22,12 @@ func TestAlarmed(t *testing.T) {
 		}
 	}
 	after := func(d time.Duration) Alarm {
-		return func(ctx context.Context) string {
+		return func(ctx context.Context) error {
 			select {
 			case <-ctx.Done():
-				return ""
+				return nil
 			case <-time.After(d):
-				return "Pod web-1 restarted"
+				return errors.New("Pod web-1 restarted")
 			}
 		}
 	}

@@ -97,7 +97,7 @@ func (w *walk) try(step trial.Step) (_ trial.Trial, ok bool) {
 			continue
 		}
 		w.last, w.spent = &w.trials[w.read], w.spent+t.Elapsed
-		w.overhead = max(w.overhead, t.Elapsed-max(t.Step.For, t.Observation.Window))
+		w.overhead = max(w.overhead, t.Elapsed-t.Observation.LostToEvictions-max(t.Step.For, t.Observation.Window))
 		if w.unwell++; t.Verdict.Judgement == trial.Pass {
 			w.unwell = 0
 		}

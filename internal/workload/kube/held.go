@@ -55,7 +55,7 @@ func (k *held) Explained(err error) error {
 }
 
 // AwaitLapse is an alarm: without it, a run that wakes up would wait for Pods that the cluster has removed.
-func (k *held) AwaitLapse(ctx context.Context) string { return k.lease.AwaitLapse(ctx) }
+func (k *held) AwaitLapse(ctx context.Context) error { return k.lease.AwaitLapse(ctx) }
 
 func (k *held) say(text string) {
 	if k.options.Notice != nil {

@@ -95,7 +95,8 @@ func open(ctx context.Context, client *kubernetes.Client, file scenarios.File, o
 	if err != nil {
 		return nil, before, err
 	}
-	k := &Kube{held: heldOf(client, target, options), deployed: deployed{cluster: client, original: target}, undisturbed: client.Undisturbed()}
+	k := &Kube{held: heldOf(client, target, options), deployed: deployed{cluster: client, original: target},
+		undisturbed: client.Undisturbed(ctx, target.Namespace)}
 	if k.live, err = k.read(ctx); err != nil {
 		return nil, before, err
 	}
@@ -171,12 +172,20 @@ func (k *Kube) Instances() []workload.Instance {
 	return all
 }
 
-// current has only the UID of a Pod that is gone.
+// current are the Pods of this trial, also while they start.
 func (k *Kube) current() []*core.Pod {
 	now := k.watch.now()
+	if all := k.replicasIn(now); all != nil {
+		return all
+	}
+	return of(now.pods, k.mark)
+}
+
+// replicasIn is nil until the Pods of this trial are Ready. It has only the UID of a Pod that is gone.
+func (k *Kube) replicasIn(now scene) []*core.Pod {
 	replicas := k.replicas.Load()
 	if replicas == nil {
-		return of(now.pods, k.mark)
+		return nil
 	}
 	var all []*core.Pod
 	for _, uid := range *replicas {

@@ -1,7 +1,9 @@
 package kube
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -56,12 +58,13 @@ func (k *Kube) othersOf(ctx context.Context, p *Production) (*Production, error)
 	return p, err
 }
 
-// Harmed returns when one of them restarts or is no longer Ready, or "" once ctx is done.
-func (p *Production) Harmed(ctx context.Context) string {
+// Disturbed returns an error when one of the Pods restarts or is no longer Ready, or nil once ctx is done. The error is
+// kubernetes.Evicted if a Pod has left, and the others have to carry its traffic.
+func (p *Production) Disturbed(ctx context.Context) error {
 	next := time.NewTicker(lookEvery)
 	defer next.Stop()
 	for ctx.Err() == nil {
-		if why, err := p.look(ctx); err == nil && why != "" { // an API server that is away harms nobody
+		if why, err := p.look(ctx); err == nil && why != nil { // an API server that is away harms nobody
 			return why
 		}
 		select {
@@ -69,16 +72,40 @@ func (p *Production) Harmed(ctx context.Context) string {
 		case <-next.C:
 		}
 	}
-	return ""
+	return nil
+}
+
+// AwaitReplaced waits until the workload has all its Pods Ready again. It fails if that takes too long, or if a Pod is harmed meanwhile.
+func (p *Production) AwaitReplaced(ctx context.Context) error {
+	if p.fewer == nil {
+		return nil
+	}
+	limit := scheduledWithin + p.workload.file.Workload.Startup
+	for began, told := time.Now(), false; ; told = true {
+		if why, err := p.look(ctx); err != nil || why != nil && !errors.As(why, new(kubernetes.Evicted)) {
+			return cmp.Or(err, why)
+		}
+		switch few, err := p.fewer(ctx); {
+		case few == "":
+			return err
+		case time.Since(began) > limit:
+			return fmt.Errorf("%s, %v after an eviction", few, limit)
+		case !told:
+			p.workload.say(fmt.Sprintf("the load pauses for up to %v: %s", limit, few))
+		}
+		if err := pause(ctx); err != nil {
+			return err
+		}
+	}
 }
 
 // look asks for the newest state: an older list from another API server's cache could show a Pod that is not Ready yet.
-func (p *Production) look(ctx context.Context) (why string, err error) {
+func (p *Production) look(ctx context.Context) (why, err error) {
 	now := map[types.UID]*core.Pod{}
 	for _, selector := range p.selectors {
 		pods, err := p.workload.podsOf(ctx, selector)
 		if err != nil {
-			return "", err
+			return nil, err
 		}
 		for _, pod := range pods {
 			if !p.workload.target.owns(pod) {
@@ -88,31 +115,33 @@ func (p *Production) look(ctx context.Context) (why string, err error) {
 	}
 	for _, pod := range now {
 		if why := p.seen[pod.UID].worse(pod); why != "" {
-			return why, nil
+			return errors.New(why), nil
 		}
 	}
 	for uid, was := range p.seen {
 		pod := now[uid]
-		if p.fewer == nil || !was.ready || pod != nil && pod.DeletionTimestamp == nil {
+		if p.fewer == nil || !was.ready || pod != nil && !kubernetes.Leaving(pod) {
 			continue
 		}
-		if few, err := p.fewer(ctx); few != "" || err != nil {
-			return fmt.Sprintf("live Pod %s is gone%s", was.name, few), err
+		if few, err := p.fewer(ctx); err != nil {
+			return nil, err
+		} else if few != "" {
+			why = kubernetes.Evicted{Who: "live Pod " + was.name}
 		}
 	}
 	p.seen = map[types.UID]served{}
 	for uid, pod := range now {
-		if pod.DeletionTimestamp == nil {
+		if !kubernetes.Leaving(pod) {
 			p.seen[uid] = served{pod.Name, !ReadySince(pod).IsZero(), restartsOf(pod)}
 		}
 	}
-	return "", nil
+	return why, nil
 }
 
-// worse ignores Pods that are being deleted.
+// worse ignores Pods that leave for a routine reason.
 func (was served) worse(pod *core.Pod) string {
 	switch {
-	case pod.DeletionTimestamp != nil || !was.ready:
+	case kubernetes.Leaving(pod) || !was.ready:
 		return ""
 	case restartsOf(pod) > was.restarts:
 		return fmt.Sprintf("live Pod %s restarted", pod.Name)
@@ -143,5 +172,5 @@ func (k *deployed) fewer(ctx context.Context) (string, error) {
 	if now.Ready >= now.Want {
 		return "", nil
 	}
-	return fmt.Sprintf(", and only %d of %d of %s are Ready", now.Ready, now.Want, k.original), nil
+	return fmt.Sprintf("only %d of %d Pods of %s are Ready", now.Ready, now.Want, k.original), nil
 }

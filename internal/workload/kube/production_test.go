@@ -35,6 +35,11 @@ func TestWorse(t *testing.T) {
 		}
 		return p
 	}
+	failed := func(reason string) *core.Pod {
+		p := pod(core.ConditionFalse, 0, false)
+		p.Status.Phase, p.Status.Reason = core.PodFailed, reason
+		return p
+	}
 	well := served{"web-1", true, 1}
 	for _, c := range []struct {
 		name string
@@ -47,6 +52,8 @@ func TestWorse(t *testing.T) {
 		{"restarted", well, pod(core.ConditionFalse, 1, false), "live Pod web-1 restarted"},
 		{"not Ready", well, pod(core.ConditionFalse, 0, false), "live Pod web-1 is no longer Ready"},
 		{"not Ready before either", served{"web-1", false, 1}, pod(core.ConditionFalse, 4, false), ""},
+		{"its Spot node shuts down", well, failed("Terminated"), ""},
+		{"its node is short of memory", well, failed("Evicted"), "live Pod web-1 is no longer Ready"},
 		{"new", served{}, pod(core.ConditionFalse, 0, false), ""},
 		{"being deleted", well, pod(core.ConditionFalse, 0, true), ""}, // it depends on how many are left
 	} {

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/test/kube"
@@ -183,25 +182,6 @@ func (s site) during(t *testing.T, load time.Duration, something func(corev1.Pod
 	something(s.loaded(t))
 	_ = cmd.Wait() // its code is looked at
 	return cmd.ProcessState.ExitCode(), out.String()
-}
-
-// What happens to a Pod for another reason than its limits makes the trial doubtful, and no failure.
-func TestEvictedPod(t *testing.T) {
-	t.Parallel()
-	s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
-	before := s.snapshot(t)
-	code, printed := s.during(t, 8*time.Second, func(pod corev1.Pod) {
-		eviction := &policyv1.Eviction{ObjectMeta: metav1.ObjectMeta{Name: pod.Name, Namespace: pod.Namespace}}
-		if err := s.Clients.PolicyV1().Evictions(s.ns).Evict(t.Context(), eviction); err != nil {
-			t.Error(err)
-		}
-	})
-	r := s.report(t, printed)
-	disturbed := len(r.Trials) == 1 && slices.ContainsFunc(r.Trials[0].Observation.Invalid, func(d trial.Doubt) bool { return d.Kind == trial.NodeDisturbed })
-	if code != 3 || !disturbed || r.Trials[0].Verdict.Judgement != trial.Inconclusive {
-		t.Errorf("code %d, want 3, as there was one trial, and that doubted: %s\n%s", code, brief(r), printed)
-	}
-	s.unchanged(t, before, printed)
 }
 
 // An API server that goes away in the middle of a trial and comes back costs the trial, at most.

@@ -160,12 +160,16 @@ func TestGuardRestores(t *testing.T) {
 // The load stops within 5 seconds if a Pod suffers that serves users, or if the user's own condition is true, and the run says so.
 func TestProductionSuffers(t *testing.T) {
 	t.Parallel()
-	t.Run("a live Pod is gone", func(t *testing.T) {
+	t.Run("a live Pod crashes", func(t *testing.T) {
 		s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
-		s.stopsLoad(t, "is gone, and only 1 of 2 of deploy/web are Ready", func() {
-			if err := s.Clients.CoreV1().Pods(s.ns).Delete(t.Context(), s.pods(t)[0].Name, metav1.DeleteOptions{}); err != nil {
-				t.Fatal(err)
+		s.stopsLoad(t, "the run was stopped, because live Pod", func() {
+			if reply, err := http.Get("http://" + s.pods(t)[0].Status.PodIP + ":8080/crash"); err == nil { // it ends before it answers
+				_ = reply.Body.Close()
 			}
+			kube.Await(t, "the kubelet's report of the crash", func(context.Context) bool {
+				status := s.pods(t)[0].Status.ContainerStatuses[0]
+				return !status.Ready || status.RestartCount > 0
+			})
 		})
 	})
 	t.Run("abort-when", func(t *testing.T) {

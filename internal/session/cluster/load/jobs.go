@@ -7,6 +7,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
+	"github.com/plimsoll/plimsoll/loadgen"
 )
 
 // jobs send the load from Pods of the cluster.
@@ -33,6 +34,15 @@ func (j *jobs) Prepare(ctx context.Context) error {
 	}
 	j.LoadJob.Prepare(ctx)
 	return nil
+}
+
+// Run tells an eviction from a generator that is too slow, which also gives an invalid result.
+func (j *jobs) Run(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
+	result, err := j.LoadJob.Run(ctx, plan)
+	if j.Evicted() {
+		err = kubernetes.Evicted{Who: "the load Pod"}
+	}
+	return result, err
 }
 
 // releaseWithin is short, because a Lease that stays ends by its deadline.
