@@ -1,6 +1,7 @@
 package kubernetes
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -47,10 +48,17 @@ func Leaving(p *corev1.Pod) bool {
 	return p.DeletionTimestamp != nil || shutDown && Condition(p, corev1.PodReady, corev1.ConditionTrue) == nil
 }
 
-// Evicted is the error for a Pod that left during a trial. It costs the trial, and not the run.
-type Evicted struct {
-	// Who is "the load Pod", or "live Pod web-1".
-	Who string
+// OnSilentNode is true for a Pod that is not Ready only because its node has stopped reporting. The node controller then changes that
+// one condition.
+func OnSilentNode(p *corev1.Pod) bool {
+	unready := Condition(p, corev1.PodReady, corev1.ConditionFalse)
+	return unready != nil && unready.Reason != "ReadinessGatesNotReady" && Condition(p, corev1.ContainersReady, corev1.ConditionTrue) != nil
 }
 
-func (e Evicted) Error() string { return e.Who + " was evicted or deleted" }
+// Evicted is the error for a Pod that left during a trial. It costs the trial, and not the run.
+type Evicted struct {
+	// Who is "the load Pod", or "live Pod web-1". How is empty for an eviction or a deletion.
+	Who, How string
+}
+
+func (e Evicted) Error() string { return e.Who + " " + cmp.Or(e.How, "was evicted or deleted") }

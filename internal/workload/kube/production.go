@@ -25,6 +25,8 @@ type Production struct {
 	// fewer says how many Pods are missing, if one is gone. nil: others may go.
 	fewer func(context.Context) (string, error)
 	seen  map[types.UID]served
+	// silentAt is when a node of these Pods first stopped reporting; zero: never.
+	silentAt time.Time
 }
 
 // served is how a Pod was when it was last seen well.
@@ -114,8 +116,12 @@ func (p *Production) look(ctx context.Context) (why, err error) {
 		}
 	}
 	for _, pod := range now {
-		if why := p.seen[pod.UID].worse(pod); why != "" {
-			return errors.New(why), nil
+		switch harm := p.seen[pod.UID].worse(pod); {
+		case harm == "":
+		case p.fewer != nil && kubernetes.OnSilentNode(pod) && p.firstSilence():
+			why = kubernetes.Evicted{Who: "live Pod " + pod.Name, How: "is on a node that stopped reporting"}
+		default:
+			return errors.New(harm), nil
 		}
 	}
 	for uid, was := range p.seen {
@@ -136,6 +142,15 @@ func (p *Production) look(ctx context.Context) (why, err error) {
 		}
 	}
 	return why, nil
+}
+
+// firstSilence is true during the first minute in which nodes stop reporting. A lost Spot node or an outage of the API server explains
+// that once. If it happens again, the load may be the cause.
+func (p *Production) firstSilence() bool {
+	if p.silentAt.IsZero() {
+		p.silentAt = time.Now()
+	}
+	return time.Since(p.silentAt) < time.Minute
 }
 
 // worse ignores Pods that leave for a routine reason.

@@ -1,11 +1,14 @@
 package kube
 
 import (
+	"errors"
 	"slices"
 	"testing"
+	"time"
 
 	core "k8s.io/api/core/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes/fake"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
@@ -60,5 +63,19 @@ func TestWorse(t *testing.T) {
 		if got := c.was.worse(c.now); got != c.want {
 			t.Errorf("%s: %q, want %q", c.name, got, c.want)
 		}
+	}
+}
+
+func TestASilentNodeIsExcusedOnce(t *testing.T) {
+	pod := &core.Pod{ObjectMeta: meta.ObjectMeta{Name: "web-1", Namespace: "shop", UID: "1"}, Status: core.PodStatus{
+		Conditions: []core.PodCondition{{Type: core.PodReady, Status: core.ConditionFalse}, {Type: core.ContainersReady, Status: core.ConditionTrue}}}}
+	k := copyIn(&kubernetes.Client{Typed: fake.NewSimpleClientset(pod)}, Target{kind: deployment, Namespace: "shop", Object: "web"})
+	p := Production{workload: k.Kube, selectors: []string{""}, fewer: k.fewer}
+	for _, excused := range []bool{true, false} {
+		p.seen = map[types.UID]served{"1": {"web-1", true, 0}}
+		if why, err := p.look(t.Context()); err != nil || why == nil || errors.As(why, new(kubernetes.Evicted)) != excused {
+			t.Errorf("%v (%v); want it excused: %v", why, err, excused)
+		}
+		p.silentAt = p.silentAt.Add(-time.Hour)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -14,6 +15,9 @@ import (
 // get, are tried before the first load.
 func ForTrials(send runner.LoadFunc, waiting []scenarios.Hit, notice func(string)) runner.LoadFunc {
 	broken := func(err error) (loadgen.Result, error) {
+		if errors.As(err, new(kubernetes.Evicted)) { // the trial begins again
+			return loadgen.Result{}, err
+		}
 		return loadgen.Result{Started: time.Now(), Invalid: []string{err.Error()}}, nil
 	}
 	return func(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
