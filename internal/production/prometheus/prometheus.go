@@ -82,7 +82,7 @@ func (c Config) headers() (http.Header, error) {
 
 // Client gives up on a query after timeout.
 func (c Config) Client(timeout time.Duration) *kube.Prometheus {
-	return &kube.Prometheus{Client: &http.Client{Timeout: timeout}, Base: c.URL, Headers: c.headers, Rewrite: c.narrow, AllowPartial: c.Partial}
+	return &kube.Prometheus{Client: &http.Client{Timeout: timeout}, Base: c.URL, Headers: c.headers, Rewrite: c.Narrow, AllowPartial: c.Partial}
 }
 
 // withoutPassword also works for an address that can't be parsed.

@@ -51,8 +51,8 @@ func Matchers(text string) (string, error) {
 	return strings.Join(parts, ","), err
 }
 
-// narrow adds the matchers of Selector to each series of a query, except where the query names that label itself.
-func (c Config) narrow(query string) (string, error) {
+// Narrow adds the matchers of Selector to each series of a query, except where the query names that label itself.
+func (c Config) Narrow(query string) (string, error) {
 	added, err := parseMatchers(c.Selector)
 	if len(added) == 0 {
 		return query, err

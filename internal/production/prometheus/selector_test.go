@@ -39,7 +39,7 @@ func FuzzMatchers(f *testing.F) {
 }
 
 func TestEverySeriesOfAQueryGetsTheSelector(t *testing.T) {
-	got, err := Config{Selector: "cluster=prod"}.narrow(`sum by (pod) (rate(a{b="c"}[5m])) / on (pod) max_over_time((d)[1m:1s] @ 1700000060.5) > e{cluster="pg"} # mine`)
+	got, err := Config{Selector: "cluster=prod"}.Narrow(`sum by (pod) (rate(a{b="c"}[5m])) / on (pod) max_over_time((d)[1m:1s] @ 1700000060.5) > e{cluster="pg"} # mine`)
 	if err != nil || !strings.Contains(got, `a{b="c",cluster="prod"}`) || !strings.Contains(got, `d{cluster="prod"}`) || !strings.Contains(got, `e{cluster="pg"}`) {
 		t.Errorf("%s, %v", got, err)
 	}
