@@ -106,11 +106,22 @@ func (m Metric) WithTarget(target float64) Metric {
 	case trigger && m.onResource():
 		m.Written = with(m.Written, text, "metadata", "value")
 	case trigger:
-		m.Written = with(m.Written, text, "metadata", "threshold")
+		m.Written = with(m.Written, text, "metadata", m.TargetKey())
 	default:
 		m.Written = with(m.Written, value, m.Source(), "target", key)
 	}
 	return m
+}
+
+// TargetKey is the key of a trigger's metadata that has its target. KEDA's scalers differ in it.
+func (m Metric) TargetKey() string {
+	metadata, _ := m.Written["metadata"].(object)
+	for _, key := range []string{"threshold", "targetValue", "queryValue", "targetMetricValue", "thresholdValue", "targetQueryValue", "value"} {
+		if metadata[key] != nil {
+			return key
+		}
+	}
+	return "threshold"
 }
 
 // Source is the key under which an HPA describes m: "pods" for the type Pods.
