@@ -114,7 +114,7 @@ func rehearsals(r replay.Result) (all []namedRehearsal) {
 
 // outcomeGrid also has the later days alone, since the suggested settings were fitted to the others.
 func outcomeGrid(r replay.Result) document.Table {
-	g := document.Table{Head: []string{"Settings", "Days", "Minutes over", "Hits at risk", "Pod-hours", "Money", "Changes", "Flaps"}, Amounts: true}
+	g := document.Table{Head: []string{"Settings", "Days", "Minutes over", "Requests at risk", "Pod-hours", "Money", "Changes", "Flaps"}, Amounts: true}
 	add := func(name string, o replay.Outcome) {
 		money := unknown
 		if o.Money != nil {

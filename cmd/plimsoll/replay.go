@@ -47,10 +47,10 @@ func (a *app) replayCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "replay [deploy/NAME]",
 		Short: "Simulate an HPA or ScaledObject over past traffic, and find better settings",
-		Long: `Plays the HPA or ScaledObject of a workload over a history of its rate, in virtual time. It takes what one Pod can
+		Long: `Simulates the HPA or ScaledObject of a workload over a history of its rate, in virtual time. It takes what one Pod can
 handle, and how long it needs to start, from the last "plimsoll capacity". It changes nothing in the cluster.
 
-It reports minutes over capacity, hits at risk, Pod-hours, money and flapping, and checks itself against the real
+It reports minutes over capacity, requests at risk, Pod-hours, money and flapping, and checks itself against the real
 replicas. It then chooses cheaper or safer settings on the earlier days, judges them on the later ones, and says
 whether a forecast beats them.
 
@@ -74,23 +74,23 @@ longer than the present one. Exits 3 if the replay does not match the real repli
 func (o *replayOptions) register(f *pflag.FlagSet) {
 	h := &o.history
 	f.StringArrayVarP(&o.files, "filename", "f", nil, "take the autoscaler from this `file` or directory of manifests, not from the cluster; can be repeated")
-	f.StringArrayVar(&o.proposed, "proposed", nil, "also play the autoscaler in this `file`, and let it decide the exit code")
+	f.StringArrayVar(&o.proposed, "proposed", nil, "also simulate the autoscaler in this `file`, and let it decide the exit code")
 	f.DurationVar(&o.Bound, "max-over", 2*time.Minute, "time over capacity that is allowed in a day, on average")
 	f.IntVar(&o.Min, "min-replicas", 0, "lowest minimum that may be suggested (default 2, or the present one if that is less)")
 	f.IntVar(&o.Max, "max-replicas", 0, "maximum of the suggested settings (default: the present one)")
-	f.StringVar(&o.HitsMetric, "hits-metric", "", "`name` of the metric or trigger that is hits per second, if its name does not show that")
+	f.StringVar(&o.HitsMetric, "hits-metric", "", "`name` of the metric or trigger that counts all requests; NAME=per-minute gives its unit")
 	o.outputs.register(f, []string{"html", "json", "manifest", "table"})
 
 	registerPrometheus(f, &h.Prometheus)
 	f.Lookup("prometheus-url").Usage = "`address` of a Prometheus with the history"
-	f.StringVar(&h.RateQuery, "rate-query", "", "`PromQL` for hits per second, for the history and for a new ScaledObject (default: the usual metrics)")
+	f.StringVar(&h.RateQuery, "rate-query", "", "`PromQL` for requests per second, for the history and for a new ScaledObject (default: the usual metrics)")
 	registerHistogram(f, &h.Histogram)
 	f.StringVar(&h.ReplicasQuery, "replicas-query", "", "`PromQL` for the real replicas (default: kube-state-metrics, else the kubelets' series)")
 	f.StringVar(&o.Address, "keda-prometheus-url", "", "`address` at which KEDA reaches Prometheus, for a new ScaledObject (default: that of the Prometheus operator)")
 	f.StringVar(&o.since, "since", "", "take only the last `time` of the history, such as 14d (default: 30d of Prometheus, all of a file)")
-	f.StringVar(&h.CSV, "csv", "", "`file` with times and rates, and perhaps a column \"replicas\"; - is standard input")
+	f.StringVar(&h.CSV, "csv", "", "`file` with times and rates: CSV, perhaps with a column \"replicas\", or JSON of Prometheus; - is standard input")
 	f.StringVar(&h.ReplicasCSV, "replicas-csv", "", "`file` with times and the real replicas")
-	f.StringVar(&h.Table.Column, "column", "", "with --csv: `name` or number of the column with the rate")
+	f.StringVar(&h.Table.Column, "column", "", "with --csv: `name` or number of the column with the rate; a name with * adds up all that match")
 	f.StringVar(&h.Table.Unit, "unit", "", "with --csv: `what` its values are: "+strings.Join(history.Units(), ", ")+" (default: by the name of the column)")
 	f.StringVar(&h.Table.Decimal, "decimal", "", "with --csv: the decimal `mark`, if the numbers leave doubt")
 	f.StringVar(&o.zone, "timezone", "", "`zone` of the report, and of times in a CSV file that name none, such as Europe/Berlin (default UTC)")

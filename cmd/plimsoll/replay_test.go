@@ -49,7 +49,7 @@ func TestReplay(t *testing.T) {
 	}
 	manifest := write("suggested.yaml", "")
 	got := replayed("-o", "manifest="+manifest)
-	golden(t, "replay.txt", fmt.Sprintf("exit %d\n%s", got.Code, got.Out))
+	golden(t, "replay.txt", fmt.Sprintf("exit %d\n%s", got.Code, strings.ReplaceAll(got.Out, args[4], "rate.csv")))
 	patch, _ := os.ReadFile(manifest)
 	golden(t, "replay-manifest.yaml", string(patch))
 	page, _ := os.ReadFile(filepath.Join(args[2], "replay.html"))
@@ -84,5 +84,41 @@ func TestReplayAfterCapacity(t *testing.T) {
 	}
 	if got := plimsoll(t, nil, append(args, "--report-dir", t.TempDir())...); got.Code != 2 || !strings.Contains(got.Err, `no run of "plimsoll capacity"`) {
 		t.Errorf("%+v", got)
+	}
+}
+
+// Each autoscaler but the mean aims at 80 requests a second for a Pod, as that of TestReplay does, and is advised 85 in its own unit.
+func TestReplayKeepsTheUnitOfAMetric(t *testing.T) {
+	const rate = `rate(http_requests_total[1m])`
+	trigger := func(query string, threshold int) string {
+		return fmt.Sprintf(`{type: prometheus, metadata: {query: '%s', threshold: "%d"}},`, query, threshold)
+	}
+	failures := trigger(`sum(rate(http_requests_total{code="500"}[1m]))`, 2)
+	args, write := replayFiles(t)
+	head, _, _ := strings.Cut(replayedScaledObject, "triggers:")
+	for _, c := range []struct {
+		triggers, named string
+		want            []string
+	}{
+		{trigger("sum("+rate+") * 60", 4800) + failures, "",
+			[]string{"for 7 min a day", `threshold: "5100"`, `threshold: "2"`, `* 60) / 60)`, `threshold: "98"`, `prometheus#2 (code="500" may`}},
+		{trigger("sum(increase(orders[2m]))", 9600) + failures, "prometheus#1", []string{`threshold: "10200"`}},
+		{failures + failures, "prometheus", []string{"name one of prometheus#1, prometheus#2"}},
+		{failures, "", []string{"has no metric that", "--hits-metric"}},
+		// √(1400 ÷ 80) is 4 or 5 Pods for the 8 h of the peak; at night it swings between 1 and 2
+		{trigger("avg("+rate+")", 80), "", []string{"over capacity for 12 h", "by the replicas again", `threshold: "80"`}},
+		{`{type: datadog, metadata: {queryValue: "80"}}`, "datadog", []string{`queryValue: "85"`}},
+		{`{type: datadog, metadata: {queryValue: "4800"}}`, "datadog=per-minute", []string{`queryValue: "5100"`}},
+		{`{type: aws-cloudwatch, metadata: {metricStat: Sum, targetMetricValue: "24000"}}`, "aws-cloudwatch", []string{`Value: "25500"`}},
+	} {
+		manifest := write("suggested.yaml", "")
+		got := plimsoll(t, nil, append(args, "--per-pod", "100/s", "--start", "3m", "--hits-metric", c.named, "-o", "manifest="+manifest,
+			"-f", write("keda.yaml", head+"triggers: ["+c.triggers+"]"))...)
+		patch, _ := os.ReadFile(manifest)
+		for _, want := range c.want {
+			if all := got.Out + got.Err + string(patch); !strings.Contains(all, want) {
+				t.Errorf("%s: no %s in\n%s", c.triggers, want, all)
+			}
+		}
 	}
 }

@@ -88,20 +88,19 @@ func (c *controller) proposal(m *Metric, s *sight) (int, bool) {
 	total := s.total
 	if m.values != nil {
 		total = m.values[s.tick]
+	} else if m.Kind == MeanValue || m.Kind == MeanAverage {
+		total = s.perPod
 	}
 	if math.IsNaN(total) {
 		return 0, false
 	}
 	switch m.Kind {
-	case Total, Cron, Ahead:
+	case Total, MeanAverage, Cron, Ahead:
 		if c.tolerates(total / (m.Target * float64(s.replicas))) {
 			return s.replicas, true
 		}
 		return ceil(total / m.Target), true
 	case TotalValue, MeanValue:
-		if m.Kind == MeanValue {
-			total = s.perPod
-		}
 		if c.tolerates(total / m.Target) {
 			return s.replicas, true
 		}

@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -24,13 +25,13 @@ func (c Config) manifest(h autoscaling.HPA, present, s Settings) (*autoscaling.P
 		}
 		at := slices.IndexFunc(s.Metrics, played)
 		if at >= 0 && s.Metrics[at].reactive() {
-			written = written.WithTarget(s.Metrics[at].Target)
+			written = written.WithTarget(s.Metrics[at].Target * cmp.Or(s.Metrics[at].rate.Factor, 1))
 		}
 		if takeOver {
 			var ok bool
 			if written, ok = written.AsTrigger(); !ok && at >= 0 && s.Metrics[at].Kind == Total {
 				if c.QueryGuessed { // a wrong one would never scale out
-					return nil, fmt.Errorf("KEDA needs a query in place of the metric %s; give the PromQL for your hits per second with --rate-query", written.Name)
+					return nil, fmt.Errorf("KEDA needs a query in place of the metric %s; give the PromQL for your requests per second with --rate-query", written.Name)
 				}
 				written = autoscaling.RateTrigger(c.Address, c.Query, s.Metrics[at].Target)
 			} else if !ok {
@@ -53,12 +54,14 @@ func (c Config) manifest(h autoscaling.HPA, present, s Settings) (*autoscaling.P
 // trigger asks the Prometheus of the reactive trigger if there is one, with its credentials and its query.
 func (c Config) trigger(m Metric, h autoscaling.HPA, present Settings) autoscaling.Metric {
 	t := autoscaling.RateTrigger(c.Address, m.Forecast.Query(c.Query), m.Target)
-	if reactive := rateTrigger(h, present); reactive != nil {
-		metadata, _ := reactive["metadata"].(map[string]any) // it has a query
-		metadata = maps.Clone(metadata)
-		query := strings.TrimSpace(text(reactive, "metadata", "query"))
+	if own := rateTrigger(h, present); own != nil {
+		reactive := h.Metrics[own.index].Written
+		metadata, query := maps.Clone(object(reactive, "metadata")), queryOf(reactive)
 		if strings.Contains(query, "#") { // it may end with a comment
 			query += "\n"
+		}
+		if own.rate.Factor != 1 { // a forecast is always per second
+			query = fmt.Sprintf("(%s) / %g", query, own.rate.Factor)
 		}
 		metadata["query"], metadata["threshold"] = m.Forecast.Query("sum("+query+")"), text(t.Written, "metadata", "threshold")
 		t.Written = maps.Clone(reactive)
@@ -69,10 +72,10 @@ func (c Config) trigger(m Metric, h autoscaling.HPA, present Settings) autoscali
 }
 
 // rateTrigger is the trigger of h that asks Prometheus for the rate of all Pods; nil if it has none.
-func rateTrigger(h autoscaling.HPA, present Settings) map[string]any {
+func rateTrigger(h autoscaling.HPA, present Settings) *Metric {
 	for _, m := range present.Metrics {
-		if written := h.Metrics[m.index].Written; m.Kind == Total && written["type"] == "prometheus" {
-			return written
+		if m.Kind == Total && h.Metrics[m.index].Written["type"] == "prometheus" {
+			return &m
 		}
 	}
 	return nil

@@ -5,53 +5,59 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/robfig/cron/v3"
-	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// errOther is a metric that does not follow from the rate.
-var errOther = errors.New("it does not follow from the rate")
-
-// settingsOf reads an autoscaler. Its notes name the metrics that are left out. hits names a metric or a trigger that is the rate.
-func (w *world) settingsOf(h autoscaling.HPA, hits string) (s Settings, notes []string, err error) {
+// settingsOf reads an autoscaler. Its notes say what each metric is taken for, or why it is left out.
+func (w *world) settingsOf(h autoscaling.HPA, c Config) (s Settings, notes []string, err error) {
 	s = Settings{Min: max(h.Min, 1), Max: h.Max, Behavior: h.Behavior,
 		UpTolerance: *cmp.Or(h.UpTolerance, new(autoscaling.DefaultTolerance)), DownTolerance: *cmp.Or(h.DownTolerance, new(autoscaling.DefaultTolerance))}
 	if err := s.validate(); err != nil {
 		return s, nil, fmt.Errorf("%s: %w", h.Ref, err)
 	}
 	if h.Formula != "" {
-		return s, nil, fmt.Errorf("%s scales by the formula of its scalingModifiers, which can't be played; give a copy without it with -f", h.Ref)
+		return s, nil, fmt.Errorf("%s scales by the formula of its scalingModifiers, which can't be simulated; give a copy without it with -f", h.Ref)
+	}
+	readers, err := c.readers(h)
+	if err != nil {
+		return s, nil, err
 	}
 	var others []string
-	for i, written := range h.Metrics {
-		m, err := w.metricOf(written, h.ByKEDA(), hits)
-		name := cmp.Or(text(written.Written, "name"), written.Name, string(written.Resource))
+	remedy := ""
+	for i, name := range namesOf(h) {
+		m, err := w.metricOf(h.Metrics[i], h.ByKEDA(), readers[i])
 		switch {
-		case errors.Is(err, errOther):
-			others = append(others, name)
+		case errors.As(err, &leftOut{}):
+			others = append(others, fmt.Sprintf("%s (%v)", name, err))
+			if h.Metrics[i].Resource == "" {
+				remedy = ". If a metric counts all requests, give --hits-metric NAME, or NAME=per-minute for another unit"
+			}
 		case err != nil:
 			return s, nil, fmt.Errorf("%s, metric %s: %w", h.Ref, name, err)
-		case !(m.Target > 0):
+		case !(m.Target > 0) || math.IsInf(m.Target, 0):
 			return s, nil, fmt.Errorf("%s, metric %s: its target must be a number above 0", h.Ref, name)
 		default:
 			m.index = i
-			s.Metrics = append(s.Metrics, m)
+			s.Metrics, notes = append(s.Metrics, m), append(notes, w.metricNotes(m, name)...)
 		}
 	}
-	const remedy = "if one of them is hits per second, name it with --hits-metric"
+	left := strings.Join(others, "; ") + remedy
 	if len(s.Metrics) == 0 {
-		return s, nil, fmt.Errorf("%s has no metric that follows from the rate, only: %s; %s", h.Ref, strings.Join(others, ", "), remedy)
+		return s, nil, fmt.Errorf("%s has no metric that is known to follow from the request rate, only: %s", h.Ref, left)
 	}
 	if len(others) > 0 {
-		notes = append(notes, fmt.Sprintf("these metrics of %s are not played, and may add Pods: %s; %s", h.Ref, strings.Join(others, ", "), remedy))
+		notes = append(notes, fmt.Sprintf("these metrics of %s are not simulated, stay unchanged and may add Pods: %s", h.Ref, left))
+	}
+	if c.HitsMetric != "" && !slices.ContainsFunc(readers, func(r reader) bool { return r.Vouched }) {
+		notes = append(notes, fmt.Sprintf("--hits-metric names no metric of %s, which has: %s", h.Ref, strings.Join(namesOf(h), ", ")))
 	}
 	return s, notes, nil
 }
@@ -80,58 +86,25 @@ func (s Settings) validate() error {
 	return nil
 }
 
-var (
-	likeHits   = regexp.MustCompile(`(?i)request|hits|rps|qps|_rq_`)
-	unlikeHits = regexp.MustCompile(`(?i)quantile|latency|_bucket|_sum\b|duration_seconds$|error|queue|pending|flight|active|concurren|per_minute|increase\(|resource_requests`)
-)
-
-func isHits(name, hits string) bool {
-	return hits != "" && name == hits || likeHits.MatchString(name) && !unlikeHits.MatchString(name)
-}
-
-func (w *world) metricOf(m autoscaling.Metric, trigger bool, hits string) (Metric, error) {
-	switch {
+func (w *world) metricOf(m autoscaling.Metric, trigger bool, r reader) (Metric, error) {
+	switch f, ahead := forecastOf(text(m.Written, "name"), queryOf(m.Written)); {
 	case m.Resource == trial.CPU:
 		return w.pod.onCPU(m)
-	case trigger:
-		return w.triggerOf(m.Written, hits)
-	case m.Resource != "" || !isHits(m.Name, hits):
-		return Metric{}, errOther
-	}
-	kind, key := Total, "averageValue"
-	if m.Type == autoscaling.PodsMetric {
-		kind = PerPod
-	} else if m.Target == autoscaling.Value {
-		kind, key = TotalValue, "value"
-	}
-	target, _ := resource.ParseQuantity(text(m.Written, m.Source(), "target", key)) // a missing one is 0, which is refused
-	return onHits(kind, float64(target.MilliValue())/1000), nil
-}
-
-func (w *world) triggerOf(t map[string]any, hits string) (Metric, error) {
-	if t["type"] == "cron" {
-		return w.schedule(t)
-	}
-	query := strings.TrimSpace(text(t, "metadata", "query"))
-	threshold, _ := strconv.ParseFloat(text(t, "metadata", "threshold"), 64) // a wrong one is 0, which is refused
-	if f, ok := forecastOf(text(t, "name"), query); ok {
+	case m.Resource != "":
+		return Metric{}, leftOut{errors.New("it does not follow from the request rate")}
+	case trigger && m.Name == "cron":
+		return w.schedule(m.Written)
+	case ahead:
+		threshold, _ := strconv.ParseFloat(text(m.Written, "metadata", "threshold"), 64) // a wrong threshold is 0, which is refused
 		return w.ahead(f, threshold), nil
 	}
-	switch named := hits != "" && (hits == text(t, "name") || hits == t["type"]); {
-	case !named && (t["type"] != "prometheus" || !isHits(query, "")):
-		return Metric{}, errOther
-	case t["metricType"] != string(autoscaling.Value):
-		return onHits(Total, threshold), nil
-	case strings.HasPrefix(query, "avg"):
-		return onHits(MeanValue, threshold), nil
-	}
-	return onHits(TotalValue, threshold), nil
+	return r.onRequests(m, trigger)
 }
 
 // onCPU caps the CPU at the limits, above which a Pod can't show that it is overloaded.
 func (p Pod) onCPU(written autoscaling.Metric) (Metric, error) {
 	if p.perHit == 0 {
-		return Metric{}, errors.New("the CPU time of a hit is not known; give a report of \"plimsoll capacity\" on the workload with --capacity")
+		return Metric{}, errors.New("the CPU time of a request is not known; give a report of \"plimsoll capacity\" on the workload with --capacity")
 	}
 	var share, request, limit float64
 	for _, c := range p.containers {
@@ -189,11 +162,16 @@ func (w *world) schedule(t map[string]any) (Metric, error) {
 	return m, nil
 }
 
-// text is the string at path; empty if there is none.
-func text(o map[string]any, path ...string) string {
-	for _, key := range path[:len(path)-1] {
+// object is the map at path; nil if there is none.
+func object(o map[string]any, path ...string) map[string]any {
+	for _, key := range path {
 		o, _ = o[key].(map[string]any)
 	}
-	s, _ := o[path[len(path)-1]].(string)
+	return o
+}
+
+// text is the string at path; empty if there is none.
+func text(o map[string]any, path ...string) string {
+	s, _ := object(o, path[:len(path)-1]...)[path[len(path)-1]].(string)
 	return s
 }

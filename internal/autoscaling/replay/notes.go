@@ -17,10 +17,30 @@ func (r *Result) note(notes ...string) {
 	}
 }
 
+// metricNotes say what a metric on requests is taken for.
+func (w *world) metricNotes(m Metric, name string) []string {
+	if m.rate.Factor == 0 {
+		return nil
+	}
+	notes := []string{fmt.Sprintf("the metric %s is read as %s", name, m.rate)}
+	if m.rate.Assumes != "" {
+		notes[0] += "; this assumes that " + m.rate.Assumes
+	}
+	if m.Kind == MeanAverage {
+		notes = append(notes, fmt.Sprintf("the autoscaler divides the mean of %s by the replicas again, and so adds too few Pods; "+
+			"take the sum, or the target type Value (metricType in KEDA)", name))
+	}
+	if age := m.rate.Window / 2; age > w.pod.MetricDelay+30*time.Second {
+		notes = append(notes, fmt.Sprintf("the metric %s averages over %s, so it reacts later than simulated; give --metric-delay %s",
+			name, units.Time(m.rate.Window), age))
+	}
+	return notes
+}
+
 // historyNotes name what the history can't show.
 func (r *Result) historyNotes() []string {
 	h := r.History
-	notes := []string{fmt.Sprintf("a history holds only the hits that were served, and its means over %s hide shorter bursts", units.Time(h.Step))}
+	notes := []string{fmt.Sprintf("a history holds only the requests that were served, and its means over %s hide shorter bursts", units.Time(h.Step))}
 	if h.Step > r.Lead {
 		notes = append(notes, "its steps are longer than the lead time, so the replay draws a smooth load between them, and finds too little risk")
 	}
@@ -50,7 +70,7 @@ func (r *Result) suggestionNotes(ownQuery bool) {
 		return
 	}
 	if !ownQuery {
-		r.note("the ScaledObject needs KEDA; check that KEDA reaches its serverAddress, and that its query answers with your rate")
+		r.note("the ScaledObject needs KEDA; check that KEDA reaches its serverAddress, and that its query answers with your rate there")
 	}
 	if period := f.Method.period(); period > 0 {
 		r.note(fmt.Sprintf("Prometheus has to keep more than %s for this forecast; without that, and for as long after a change to or from daylight saving time, "+

@@ -78,7 +78,7 @@ func TestWithPrometheus(t *testing.T) {
 
 	h, query, err := history.Config{Prometheus: server, RateQuery: "rate(http_requests_total[2m])", Since: 9 * 24 * time.Hour}.
 		Read(t.Context(), autoscaling.Ref{Kind: "Deployment", Namespace: "shop", Name: "web"}, nil, end)
-	if n := len(h.Rate.Samples); err != nil || n < minutes-125 || n > minutes-115 || len(h.Replicas.Samples) < n || h.Replicas.Samples[0].Value != 7 || len(h.Notes) != 1 {
+	if n := len(h.Rate.Samples); err != nil || n < minutes-125 || n > minutes-115 || len(h.Replicas.Samples) < n || h.Replicas.Samples[0].Value != 7 || len(h.Notes) != 2 {
 		t.Fatalf("%d rates and %d replicas, %q, %v", n, len(h.Replicas.Samples), h.Notes, err)
 	}
 	for _, s := range h.Rate.Samples {

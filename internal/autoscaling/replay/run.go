@@ -30,7 +30,7 @@ type Config struct {
 	Bound time.Duration
 	// Min is the lowest minimum that the search may choose; 0: the present one, and 2 at most. Max is its maximum; 0: the present one.
 	Min, Max int
-	// HitsMetric names a metric or a trigger that is the rate, if its name does not show that.
+	// HitsMetric names a metric or a trigger that is the rate, as NAME or NAME=UNIT.
 	HitsMetric string
 	// Query, "sum(…)", gives the rate at the Prometheus of Address, for a new ScaledObject.
 	Address, Query string
@@ -86,15 +86,15 @@ func Run(c Config) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	present, left, err := w.settingsOf(h, c.HitsMetric)
+	present, left, err := w.settingsOf(h, c)
 	if err != nil {
 		return Result{}, err
 	}
 	r := Result{Workload: c.Snapshot.Workload.Ref, Autoscaler: h.Ref, Bound: c.Bound, History: w.span(w.load, c.History.Rate.Step), Pod: w.pod, Lead: w.pod.lead(c.Sync),
 		Forecasts: []Comparison{}, Candidates: []Candidate{}}
-	r.Notes = slices.Concat(c.History.Notes, r.historyNotes(), notes, left)
+	r.Notes = slices.Concat(c.History.Notes, left, r.historyNotes(), notes)
 	if h.ByKEDA() && slices.Contains(w.load, 0) {
-		r.note("scaling to zero is not played: one Pod stays when there are no hits")
+		r.note("scaling to zero is not simulated: one Pod stays when there are no requests")
 	}
 	s, err := c.search(w, present)
 	if err != nil {
@@ -104,17 +104,19 @@ func Run(c Config) (Result, error) {
 	r.Present, played = w.rehearse(present, s.split, true)
 	r.Check = w.check(played)
 	if c.Proposed != nil {
-		proposed, left, err := w.settingsOf(*c.Proposed, c.HitsMetric)
+		proposed, left, err := w.settingsOf(*c.Proposed, c)
 		if err != nil {
 			return r, fmt.Errorf("--proposed: %w", err)
 		}
 		r.Proposed, _ = w.rehearse(proposed, s.split, false)
-		r.note(left...)
+		for _, note := range left {
+			r.note("--proposed: " + note)
+		}
 	}
 	r.judge()
 	switch {
 	case r.Check != nil && r.Check.Large:
-		r.Advice = "nothing is advised, because the replay does not explain the real replicas. Were the settings, the limits or the cost of a hit " +
+		r.Advice = "nothing is advised, because the replay does not explain the real replicas. Were the settings, the limits or the cost of a request " +
 			"different in those days, or does another metric add Pods? A shorter history may fit"
 	case s.split == 0:
 		r.Advice = fmt.Sprintf("nothing is advised, because the history has only %s of data; choosing on some days and judging on others takes %d days",

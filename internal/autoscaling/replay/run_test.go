@@ -72,7 +72,7 @@ func TestASeasonWinsOnOfficeHours(t *testing.T) {
 func TestAGuessedQueryReplacesNoMetric(t *testing.T) {
 	c := configOf(4, time.Minute, office)
 	c.QueryGuessed, c.Snapshot.HPAs[0].Metrics = true, []autoscaling.Metric{
-		autoscaling.Metric{Type: autoscaling.PodsMetric, Name: "hits", Target: autoscaling.AverageValue}.WithTarget(80)}
+		autoscaling.Metric{Type: autoscaling.PodsMetric, Name: "hits_per_second", Target: autoscaling.AverageValue}.WithTarget(80)}
 	if r := run(t, c); !strings.Contains(r.Advice, "--rate-query") || r.Manifest.Object.Kind != "HorizontalPodAutoscaler" {
 		t.Errorf("%s: %+v", r.Advice, r.Manifest)
 	}
@@ -134,7 +134,7 @@ func BenchmarkReplay30Days(b *testing.B) {
 	c := configOf(30, round, office)
 	for b.Loop() {
 		w, _, err := c.world()
-		s, _, wrong := w.settingsOf(c.Snapshot.HPAs[0], "")
+		s, _, wrong := w.settingsOf(c.Snapshot.HPAs[0], c)
 		if err != nil || wrong != nil {
 			b.Fatal(err, wrong)
 		}

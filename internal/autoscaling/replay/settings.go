@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/autoscaling/replay/meaning"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 )
 
@@ -32,6 +33,7 @@ const (
 	Total       Kind = "hits-over-replicas"   // External or Object, AverageValue
 	TotalValue  Kind = "hits-of-all-pods"     // External or Object, Value
 	MeanValue   Kind = "mean-hits-of-a-pod"   // a query that takes the mean, Value
+	MeanAverage Kind = "mean-over-replicas"   // likewise, AverageValue: the replicas divide it twice
 	Cron        Kind = "cron"                 // replicas by a schedule
 	Ahead       Kind = "forecast-of-the-hits" // AverageValue
 )
@@ -46,6 +48,8 @@ type Metric struct {
 	idle, perHit, most float64
 	// values replace the rate at each tick, for Cron and Ahead.
 	values []float64
+	// rate is what a metric on requests counts. Its manifest has Target times that factor.
+	rate meaning.Rate
 	// index is its place in the autoscaler.
 	index int
 }
@@ -55,7 +59,9 @@ func onHits(kind Kind, target float64) Metric {
 }
 
 // reactive is true if the target stands for a rate per Pod now.
-func (m Metric) reactive() bool { return m.Kind != Cron && m.Kind != Ahead && m.Kind != TotalValue }
+func (m Metric) reactive() bool {
+	return m.Kind != Cron && m.Kind != Ahead && m.Kind != TotalValue && m.Kind != MeanAverage
+}
 
 // aimedAt returns m with the target that a manifest would have for so many hits per Pod.
 func (m Metric) aimedAt(hits float64) Metric {
@@ -86,6 +92,8 @@ func (s Settings) steady(load float64, tick int) int {
 		switch {
 		case m.values != nil:
 			n = max(n, ceil(m.values[tick]/m.Target))
+		case m.Kind == MeanAverage:
+			n = max(n, ceil(math.Sqrt(load/m.Target)))
 		case m.reactive() && m.Target > m.idle:
 			n = max(n, ceil(load*m.perHit/(m.Target-m.idle)))
 		}
@@ -116,6 +124,8 @@ func (s Settings) String() string {
 			parts = append(parts, "a schedule")
 		case Ahead:
 			parts = append(parts, fmt.Sprintf("%s a Pod by the forecast %q", units.Rate(m.Target), m.Forecast.Method))
+		case MeanAverage:
+			parts = append(parts, units.Rate(m.Target)+" a Pod times the replicas")
 		case TotalValue:
 			parts = append(parts, units.Rate(m.Target)+" in all")
 		default:

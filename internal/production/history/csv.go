@@ -13,69 +13,20 @@ import (
 	"github.com/plimsoll/plimsoll/internal/input"
 )
 
-// Table is what the user says about a CSV file; all of it may be empty.
-type Table struct {
-	// Column names that of the rate, and Unit says what is in it.
-	Column, Unit string
-	// Decimal is "." or ",".
-	Decimal string
-	// Zone is that of times without one; nil: UTC.
-	Zone *time.Location
-}
-
-// maxCSV holds a year in steps of 15 s; docs/files.md lists it for users.
-const maxCSV = 64 << 20
-
-func (t Table) validate() error {
-	if t.Unit != "" && !slices.Contains(Units(), t.Unit) {
-		return fmt.Errorf("--unit: %q given; allowed: %s", t.Unit, strings.Join(Units(), ", "))
-	}
-	if t.Decimal != "" && t.Decimal != "." && t.Decimal != "," {
-		return fmt.Errorf("--decimal: %q given; allowed: \".\" or \",\"", t.Decimal)
-	}
-	return nil
-}
-
-// read takes a file of the rate, with or without replicas, or one of replicas alone.
-func (t Table) read(name string, stdin io.Reader, onlyReplicas bool) (replay.History, error) {
-	text, err := input.ReadText(name, stdin, maxCSV)
-	if err != nil {
-		return replay.History{}, err
-	}
-	h, err := t.parse(text, onlyReplicas)
-	if err != nil {
-		return h, fmt.Errorf("%s: %w", input.Name(name), err)
-	}
-	for i, note := range h.Notes {
-		h.Notes[i] = input.Name(name) + ": " + note
-	}
-	return h, nil
-}
-
-func (t Table) parse(text []byte, onlyReplicas bool) (h replay.History, err error) {
+func csvColumns(text []byte, zone *time.Location) (all []column, notes []string, err error) {
 	s, err := split(text)
 	if err != nil {
-		return h, err
+		return nil, nil, err
 	}
-	rate, replicas, err := s.columns(t.Column, onlyReplicas)
-	if err != nil {
-		return h, err
+	if s.fromInflux() { // _start and _stop are the same in each row, and each table has annotations
+		s.when = when{column: slices.Index(s.header, "_time")}
+		s.rows = append(s.rows[:1], slices.DeleteFunc(s.rows[1:], func(r row) bool { return strings.HasPrefix(r.cell(0), "#") })...)
 	}
-	if h.Notes, err = s.readTimes(t.Zone); err != nil {
-		return h, err
+	if notes, err = s.readTimes(zone); err != nil {
+		return nil, nil, err
 	}
-	if replicas >= 0 {
-		if h.Replicas, _, err = s.series(replicas, t.Decimal); err != nil || onlyReplicas {
-			return h, err
-		}
-	}
-	values, notes, err := s.series(rate, t.Decimal)
-	if err != nil {
-		return h, err
-	}
-	h.Rate, notes, err = rates(values, t.Unit, s.name(rate)+" "+s.units.cell(rate)+" "+s.suffix, notes)
-	h.Notes = append(h.Notes, notes...)
-	return h, err
+	all, err = s.columns()
+	return all, notes, err
 }
 
 // sheet is the table in a file, without what stands above it.
@@ -134,7 +85,7 @@ func split(text []byte) (sheet, error) {
 	return best, nil
 }
 
-var unitCell = regexp.MustCompile(`(?i)^(|-|\(.*\)|\[.*\]|.*/(s|sec|m|min)|utc|m?s)$`)
+var unitCell = regexp.MustCompile(`(?i)^(|-|\(.*\)|\[.*\]|.*/(s|sec|m|min|h)|%|rp[sm]|utc|m?s)$`)
 
 // findHeader takes the last row above the numbers that has names. Rows between the two have units, or a time but no value yet.
 func (s *sheet) findHeader(above []row) {
@@ -185,50 +136,6 @@ func (s *sheet) name(column int) string {
 	return cmp.Or(row{cells: s.header}.cell(column), fmt.Sprint(column+1))
 }
 
-var (
-	replicasName = regexp.MustCompile(`(?i)replica|^pods?$|^instances$`)
-	rateName     = regexp.MustCompile(`(?i)rate|rps|qps|rpm|hits|req|value|count|total`)
-)
-
-// columns finds those of the rate and of the replicas among the ones with numbers; -1: there is none.
-func (s *sheet) columns(wanted string, onlyReplicas bool) (rate, replicas int, err error) {
-	var numbers []int
-	for _, r := range s.rows[:min(len(s.rows), 1000)] {
-		for i, c := range r.cells {
-			if !s.when.has(i) && !slices.Contains(numbers, i) && isNumber(c) {
-				numbers = append(numbers, i)
-			}
-		}
-	}
-	var names []string
-	for _, i := range numbers {
-		names = append(names, fmt.Sprintf("%q", s.name(i)))
-	}
-	only := func(keep func(name string) bool) int {
-		if found := slices.DeleteFunc(slices.Clone(numbers), func(i int) bool { return !keep(s.name(i)) }); len(found) == 1 {
-			return found[0]
-		}
-		return -1
-	}
-	replicas = only(replicasName.MatchString)
-	switch rate = only(func(name string) bool { return !replicasName.MatchString(name) }); {
-	case onlyReplicas && replicas < 0 && rate < 0:
-		return -1, -1, fmt.Errorf("the columns %s have numbers; name one \"replicas\"", strings.Join(names, ", "))
-	case onlyReplicas && replicas < 0:
-		return -1, rate, nil
-	case onlyReplicas:
-		return -1, replicas, nil
-	case wanted != "":
-		rate = only(func(name string) bool { return strings.EqualFold(name, wanted) })
-	case rate < 0:
-		rate = only(func(name string) bool { return rateName.MatchString(name) && !replicasName.MatchString(name) })
-	}
-	if rate < 0 {
-		return -1, -1, fmt.Errorf("which column has the rate? Name one of %s with --column", strings.Join(names, ", "))
-	}
-	return rate, replicas, nil
-}
-
 // series leaves out the cells that have no value, and joins rows with the same time.
 func (s *sheet) series(column int, decimal string) (out replay.Series, notes []string, err error) {
 	if decimal, err = s.decimalOf(column, decimal); err != nil {
@@ -245,8 +152,11 @@ func (s *sheet) series(column int, decimal string) (out replay.Series, notes []s
 			return out, nil, fmt.Errorf("line %d has more columns than the header; put a number with %q in it between quotation marks", r.line, s.separator)
 		case !ok || value < 0:
 			return out, nil, fmt.Errorf("line %d, column %s: %.40q is not a number of 0 or more; correct it, or leave the cell empty", r.line, s.name(column), r.cell(column))
+		case n > 0 && suffix != "" && s.suffix != "" && !strings.EqualFold(suffix, s.suffix):
+			return out, nil, fmt.Errorf("line %d, column %s: the unit changes from %s to %s; export plain numbers",
+				r.line, s.name(column), s.suffix, suffix)
 		case n == 0 || out.Samples[n-1].At != r.at:
-			out.Samples, same, s.suffix = append(out.Samples, replay.Sample{At: r.at, Value: value}), 1, suffix
+			out.Samples, same, s.suffix = append(out.Samples, replay.Sample{At: r.at, Value: value}), 1, cmp.Or(suffix, s.suffix)
 		case value != out.Samples[n-1].Value:
 			repeated, first, same = repeated+1, cmp.Or(first, r.line), same+1
 			out.Samples[n-1].Value += (value - out.Samples[n-1].Value) / same
@@ -258,10 +168,9 @@ func (s *sheet) series(column int, decimal string) (out replay.Series, notes []s
 	case repeated > 0:
 		notes = append(notes, fmt.Sprintf("rows with the same time count as their mean (%d, the first in line %d); if the clocks were set back there, give --timezone", repeated, first))
 	}
-	if len(out.Samples) < 2 {
-		return out, nil, fmt.Errorf("column %s has fewer than two values", s.name(column))
+	if len(out.Samples) > 1 {
+		out.Step = usualStep(out.Samples)
 	}
-	out.Step = usualStep(out.Samples)
 	return out, notes, nil
 }
 

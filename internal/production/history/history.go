@@ -6,11 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/autoscaling/replay"
+	"github.com/plimsoll/plimsoll/internal/autoscaling/replay/meaning"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input/recorded"
 	"github.com/plimsoll/plimsoll/internal/production"
@@ -55,6 +57,7 @@ func (c Config) Read(ctx context.Context, w autoscaling.Ref, stdin io.Reader, no
 	live := production.Workload{Namespace: w.Namespace, Kind: w.Kind, Name: w.Name}
 	switch {
 	case c.CSV != "":
+		c.Table.workload = w.Name
 		h, err = c.Table.read(c.CSV, stdin, false)
 	case len(c.Logs) > 0:
 		h, err = readLogs(c.Logs, stdin, c.Log)
@@ -78,7 +81,11 @@ func (c Config) Read(ctx context.Context, w autoscaling.Ref, stdin io.Reader, no
 	if query == "" {
 		query = c.guessQuery(live)
 	}
-	return h, query, nil
+	if rate, err := (meaning.Reader{Vouched: true}).Series(c.RateQuery); err == nil && (math.Abs(rate.Factor-1) > 1e-9 || rate.PerPod) {
+		h.Notes = append(h.Notes, fmt.Sprintf("--rate-query is taken for the requests per second of all Pods, but looks like %s; check it", rate))
+	}
+	query, err = c.Prometheus.Narrow(query)
+	return h, query, fault.BadInput(err)
 }
 
 // guessQuery takes the counter that most services have.

@@ -57,7 +57,7 @@ func TestCSVThatLeavesDoubt(t *testing.T) {
 		"t,v\n1773403200,1\n1773403260,-3":                    "line 3, column v",
 		"t,v\n1773403200,1\n1773403260,many":                  `"many" is not a number`,
 		"t,rate\n1773403200,1,200\n1773403260,3":              "line 2 has more columns",
-		"t,pod,v\n1773403200,a,1\n1773403200,b,2":             "export the sum",
+		"t,v\n1773403200,1\n1773403200,2":                     "export the sum",
 		"t,v\n2026-03-13 12:00 CET,1\n2026-03-13 12:01 CET,2": "give --timezone",
 	} {
 		if _, err := read(t, Config{}, text); err == nil || !strings.Contains(err.Error(), want) {
@@ -76,7 +76,7 @@ func TestTheHourThatComesTwice(t *testing.T) {
 		text += fmt.Sprintf("%s,%d,3\n", time.Date(2026, 10, 24, 23, 30*i, 0, 0, time.UTC).In(berlin).Format(time.DateTime), i)
 	}
 	h, err := read(t, Config{Table: Table{Zone: berlin}}, text)
-	if err != nil || len(h.Rate.Samples) != 8 || h.Rate.Samples[7].At-h.Rate.Samples[0].At != 7*1800 || len(h.Replicas.Samples) != 8 || len(h.Notes) > 0 {
+	if err != nil || len(h.Rate.Samples) != 8 || h.Rate.Samples[7].At-h.Rate.Samples[0].At != 7*1800 || len(h.Replicas.Samples) != 8 || len(h.Notes) != 2 {
 		t.Errorf("%+v, %v", h, err)
 	}
 	if h, err := read(t, Config{}, text); err != nil || !strings.Contains(strings.Join(h.Notes, ""), "if the clocks were set back") {
@@ -121,8 +121,11 @@ func FuzzCSV(f *testing.F) {
 	for _, text := range saved {
 		f.Add(text)
 	}
+	for _, c := range exports {
+		f.Add(c.text)
+	}
 	f.Fuzz(func(t *testing.T, text string) {
-		h, err := Table{}.parse([]byte(text), false)
+		h, err := Table{workload: "web"}.parse([]byte(text), false)
 		for i, s := range h.Rate.Samples {
 			if err == nil && (!(s.Value >= 0) || math.IsInf(s.Value, 0) || h.Rate.Step <= 0 || i > 0 && s.At <= h.Rate.Samples[i-1].At) {
 				t.Fatalf("sample %d of %+v", i, h.Rate)

@@ -6,9 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/plimsoll/plimsoll/internal/autoscaling/replay"
-	"github.com/plimsoll/plimsoll/internal/display/units"
 )
 
 // numberShape has the digits, a factor and a unit as Grafana writes them: "1.2K req/s".
@@ -87,80 +84,4 @@ func (s *sheet) decimalOf(column int, given string) (string, error) {
 		return "", fmt.Errorf("line %d: %q may have thousands or decimals; say which mark is the decimal one, with --decimal . or --decimal ,", doubtful.line, doubtful.cell(column))
 	}
 	return ".", nil
-}
-
-// What the numbers of a column may be.
-const (
-	perSecond = "per-second"
-	perMinute = "per-minute"
-	count     = "count"   // the hits of each row's time
-	counter   = "counter" // all hits so far
-)
-
-// Units are the values of Table.Unit.
-func Units() []string { return []string{perSecond, perMinute, count, counter} }
-
-var (
-	secondName = regexp.MustCompile(`(?i)rate|[rq]ps|/s\b|/sec|per.?sec`)
-	minuteName = regexp.MustCompile(`(?i)rpm|/m\b|/min|per.?min`)
-	countName  = regexp.MustCompile(`(?i)count\b|increase`)
-)
-
-// rates turns values into hits per second. Without a unit, it goes by the name of their column.
-func rates(values replay.Series, unit, name string, notes []string) (replay.Series, []string, error) {
-	if unit == "" {
-		switch {
-		case minuteName.MatchString(name):
-			unit = perMinute
-		case secondName.MatchString(name):
-			unit = perSecond
-		case risesOnly(values.Samples) && strings.Contains(strings.ToLower(name), "total"):
-			unit, notes = counter, append(notes, "the values are taken for a counter; --unit says otherwise")
-		case risesOnly(values.Samples):
-			return values, nil, fmt.Errorf("the values hardly ever fall; say whether they are a rate or a counter, with --unit %s or --unit %s", perSecond, counter)
-		case countName.MatchString(name):
-			unit, notes = count, append(notes, fmt.Sprintf("each value is taken for the hits in %s; --unit says otherwise", units.Time(values.Step)))
-		default:
-			unit, notes = perSecond, append(notes, "the values are taken for hits per second; --unit says otherwise")
-		}
-	}
-	if unit == counter {
-		values, resets := differences(values)
-		if resets > 0 {
-			notes = append(notes, fmt.Sprintf("the counter began again %s; the rate of those steps is not known", units.Count(resets, "time")))
-		}
-		return values, notes, nil
-	}
-	seconds := map[string]float64{perSecond: 1, perMinute: 60, count: values.Step.Seconds()}[unit]
-	for i := range values.Samples {
-		values.Samples[i].Value /= seconds
-	}
-	return values, notes, nil
-}
-
-// risesOnly is true if twenty times as many values rise as fall.
-func risesOnly(samples []replay.Sample) bool {
-	rises, falls := 0, 0
-	for i := 1; i < len(samples); i++ {
-		if samples[i].Value > samples[i-1].Value {
-			rises++
-		} else if samples[i].Value < samples[i-1].Value {
-			falls++
-		}
-	}
-	return rises > 20*max(falls, 1) && 2*rises > len(samples)
-}
-
-// differences has no rate where the counter falls: in a sum over Pods, nobody knows how much of it began again. Nor has it one over a gap.
-func differences(counted replay.Series) (out replay.Series, resets int) {
-	out.Step = counted.Step
-	for i := 1; i < len(counted.Samples); i++ {
-		a, b := counted.Samples[i-1], counted.Samples[i]
-		if seconds := float64(b.At - a.At); b.Value < a.Value {
-			resets++
-		} else if seconds <= 1.5*out.Step.Seconds() {
-			out.Samples = append(out.Samples, replay.Sample{At: (a.At + b.At) / 2, Value: (b.Value - a.Value) / seconds})
-		}
-	}
-	return out, resets
 }

@@ -39,11 +39,9 @@ func (c Config) ask(ctx context.Context, history prometheus.History, w productio
 	if h.Rate = seriesOf(rates, span, production.Window(step)/2); len(h.Rate.Samples) == 0 {
 		return h, "", fmt.Errorf("the query %s has no result since %s; give another with --rate-query", source.RateQuery(production.Window(step)), span.From.UTC().Format(time.RFC3339))
 	}
+	h.Notes = append(h.Notes, "the requests per second are read from "+source.RateQuery(production.Window(step)))
 	if first := time.Unix(h.Rate.Samples[0].At, 0); first.Sub(span.From) > time.Hour {
 		h.Notes = append(h.Notes, "Prometheus has no rate before "+first.UTC().Format(time.RFC3339))
-	}
-	if c.Prometheus.Selector != "" {
-		h.Notes = append(h.Notes, "the query of a new ScaledObject lacks the matchers of --prometheus-selector: add them if KEDA's Prometheus holds several clusters too")
 	}
 	for _, q := range c.replicasQueries(w) {
 		all, err := history(ctx, q, span)
