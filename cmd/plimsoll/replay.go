@@ -88,9 +88,11 @@ func (o *replayOptions) register(f *pflag.FlagSet) {
 	f.StringVar(&h.ReplicasQuery, "replicas-query", "", "`PromQL` for the real replicas (default: kube-state-metrics, else the kubelets' series)")
 	f.StringVar(&o.Address, "keda-prometheus-url", "", "`address` at which KEDA reaches Prometheus, for a new ScaledObject (default: that of the Prometheus operator)")
 	f.StringVar(&o.since, "since", "", "take only the last `time` of the history, such as 14d (default: 30d of Prometheus, all of a file)")
-	f.StringVar(&h.CSV, "csv", "", "`file` with times and rates: CSV, perhaps with a column \"replicas\", or JSON of Prometheus; - is standard input")
+	f.StringVar(&h.CSV, "csv", "",
+		"`file` with times and rates: CSV, perhaps with a column \"replicas\", or JSON of Prometheus; - is standard input")
 	f.StringVar(&h.ReplicasCSV, "replicas-csv", "", "`file` with times and the real replicas")
-	f.StringVar(&h.Table.Column, "column", "", "with --csv: `name` or number of the column with the rate; a name with * adds up all that match")
+	f.StringVar(&h.Table.Column, "column", "",
+		"with --csv: `name` or number of the column with the rate; a name with * adds up all that match")
 	f.StringVar(&h.Table.Unit, "unit", "", "with --csv: `what` its values are: "+strings.Join(history.Units(), ", ")+" (default: by the name of the column)")
 	f.StringVar(&h.Table.Decimal, "decimal", "", "with --csv: the decimal `mark`, if the numbers leave doubt")
 	f.StringVar(&o.zone, "timezone", "", "`zone` of the report, and of times in a CSV file that name none, such as Europe/Berlin (default UTC)")
@@ -190,7 +192,8 @@ func (a *app) scaledIn(files, args []string) (autoscaling.Snapshot, error) {
 	all = slices.DeleteFunc(all, func(s autoscaling.Snapshot) bool { return len(args) > 0 && !named(s.Workload.Ref, args[0]) })
 	switch where := strings.Join(files, ", "); {
 	case len(all) == 0:
-		return autoscaling.Snapshot{}, usage(fmt.Errorf("%s: no HPA or ScaledObject there scales %s; give the whole manifest, with its scaleTargetRef", where, cmp.Or(strings.Join(args, ""), "a workload")))
+		return autoscaling.Snapshot{}, usage(fmt.Errorf("%s: no HPA or ScaledObject there scales %s; give the whole manifest, "+
+			"with a scaleTargetRef of a kind that Plimsoll tests, such as Deployment", where, cmp.Or(strings.Join(args, ""), "a workload")))
 	case len(all) > 1:
 		return autoscaling.Snapshot{}, usage(fmt.Errorf("%s: %s and %s both have an autoscaler; name one, as in deploy/NAME", where, all[0].Workload.Ref, all[1].Workload.Ref))
 	}

@@ -38,7 +38,7 @@ func (w *world) settingsOf(h autoscaling.HPA, c Config) (s Settings, notes []str
 		case errors.As(err, &leftOut{}):
 			others = append(others, fmt.Sprintf("%s (%v)", name, err))
 			if h.Metrics[i].Resource == "" {
-				remedy = ". If a metric counts all requests, give --hits-metric NAME, or NAME=per-minute for another unit"
+				remedy = ". If a metric counts all requests per second, give --hits-metric NAME, or NAME=per-minute for another unit"
 			}
 		case err != nil:
 			return s, nil, fmt.Errorf("%s, metric %s: %w", h.Ref, name, err)
@@ -92,6 +92,8 @@ func (w *world) metricOf(m autoscaling.Metric, trigger bool, r reader) (Metric, 
 		return w.pod.onCPU(m)
 	case m.Resource != "":
 		return Metric{}, leftOut{errors.New("it does not follow from the request rate")}
+	case !trigger && m.Name == "":
+		return Metric{}, errors.New("it has no metric.name; write the HPA as autoscaling/v2")
 	case trigger && m.Name == "cron":
 		return w.schedule(m.Written)
 	case ahead:

@@ -32,7 +32,7 @@ var statedUnit = regexp.MustCompile(`^(per-(second|minute|hour|[1-9]\d{0,3}[smh]
 func namesOf(h autoscaling.HPA) []string {
 	names, uses := make([]string, len(h.Metrics)), map[string]int{}
 	for i, m := range h.Metrics {
-		names[i] = cmp.Or(text(m.Written, "name"), m.Name, string(m.Resource))
+		names[i] = cmp.Or(text(m.Written, "name"), m.Name, string(m.Resource), string(m.Type))
 		uses[names[i]]++
 	}
 	for i, name := range names {

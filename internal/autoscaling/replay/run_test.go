@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"fmt"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -79,6 +80,23 @@ func TestAGuessedQueryReplacesNoMetric(t *testing.T) {
 	c.Snapshot.HPAs[0].Formula = "a + b"
 	if _, err := Run(c); err == nil || !strings.Contains(err.Error(), "scalingModifiers") {
 		t.Errorf("a formula: %v", err)
+	}
+}
+
+func TestMetricsOfAnHPA(t *testing.T) {
+	for _, c := range []struct{ name, label, want string }{
+		{"http_requests_per_minute", "app", "80/s a Pod"},
+		{"http_requests_per_minute", "route", "only a part"},
+		{"request_time_ms", "app", `the word "time"`},
+		{"", "app", "autoscaling/v2"},
+	} {
+		type o = map[string]any
+		m := autoscaling.Metric{Type: autoscaling.PodsMetric, Name: c.name, Target: autoscaling.AverageValue,
+			Written: o{"pods": o{"metric": o{"selector": o{"matchLabels": o{c.label: "web"}}}}}}
+		h := autoscaling.HPA{Max: 5, Metrics: []autoscaling.Metric{m.WithTarget(4800)}}
+		if s, _, err := new(world).settingsOf(h, Config{}); !strings.Contains(fmt.Sprint(s, err), c.want) {
+			t.Errorf("%+v: %s, %v", c, s, err)
+		}
 	}
 }
 

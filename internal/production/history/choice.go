@@ -70,8 +70,8 @@ func (t Table) choose(all []column) ([]column, error) {
 	}
 	if len(all) == 1 || t.arePods(all) {
 		if err := t.doubt(all[0]); err != nil {
-			return nil, fmt.Errorf("the column %s may not be the request rate: %w. Export the requests of all Pods, or confirm it with --column '*'",
-				listed(all[:1]), err)
+			return nil, fmt.Errorf("the column %s may not be the request rate: %w. "+
+				"Export the requests of all Pods, or confirm it with --column '*'", listed(all[:1]), err)
 		}
 		return all, nil
 	}

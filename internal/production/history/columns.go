@@ -43,7 +43,7 @@ const mostSeries = 10_000
 var (
 	errManySeries = fmt.Errorf("it has more than %d series; export their sum", mostSeries)
 	// numberLabel names the columns whose numbers are labels.
-	numberLabel = regexp.MustCompile(`(?i)^(table|status|code|(status|response).?code)$`)
+	numberLabel = regexp.MustCompile(`(?i)^(status|code|(status|response).?code)$`)
 )
 
 // columns are the series with numbers. If times repeat, the cells with text tell the series apart, as in "time,pod,value".
@@ -93,7 +93,7 @@ func (s *sheet) kinds() (numbers, labels []int) {
 	value := slices.Index(s.header, "_value")
 	for i := range numeric {
 		switch name := s.name(i); {
-		case s.when.has(i), s.fromInflux() && slices.Contains([]string{"result", "_start", "_stop"}, name):
+		case s.when.has(i), s.fromInflux() && slices.Contains([]string{"result", "table", "_start", "_stop"}, strings.ToLower(name)):
 		case numeric[i] && !numberLabel.MatchString(name) && (value < 0 || i == value):
 			numbers = append(numbers, i)
 		default:
@@ -107,7 +107,7 @@ func (s *sheet) kinds() (numbers, labels []int) {
 func (s *sheet) seriesName(r row, index int, labels []int) string {
 	name, values := s.name(index), map[string]string{}
 	for _, i := range labels {
-		if r.cell(i) != "" && s.name(i) != "table" {
+		if r.cell(i) != "" {
 			values[s.name(i)] = r.cell(i)
 		}
 	}

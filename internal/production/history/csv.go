@@ -18,6 +18,11 @@ func csvColumns(text []byte, zone *time.Location) (all []column, notes []string,
 	if err != nil {
 		return nil, nil, err
 	}
+	for i, name := range s.header {
+		if strings.HasPrefix(name, "_") {
+			s.header[i] = strings.ToLower(name)
+		}
+	}
 	if s.fromInflux() { // _start and _stop are the same in each row, and each table has annotations
 		s.when = when{column: slices.Index(s.header, "_time")}
 		s.rows = append(s.rows[:1], slices.DeleteFunc(s.rows[1:], func(r row) bool { return strings.HasPrefix(r.cell(0), "#") })...)

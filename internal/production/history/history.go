@@ -82,7 +82,8 @@ func (c Config) Read(ctx context.Context, w autoscaling.Ref, stdin io.Reader, no
 		query = c.guessQuery(live)
 	}
 	if rate, err := (meaning.Reader{Vouched: true}).Series(c.RateQuery); err == nil && (math.Abs(rate.Factor-1) > 1e-9 || rate.PerPod) {
-		h.Notes = append(h.Notes, fmt.Sprintf("--rate-query is taken for the requests per second of all Pods, but looks like %s; check it", rate))
+		h.Notes = append(h.Notes,
+			fmt.Sprintf("--rate-query is taken for the requests per second of all Pods, but looks like %s; check it", rate))
 	}
 	query, err = c.Prometheus.Narrow(query)
 	return h, query, fault.BadInput(err)

@@ -44,7 +44,8 @@ func (t Table) unitOf(c column, step time.Duration, rising bool) (unit, error) {
 		return unit{map[string]float64{perSecond: 1, perMinute: 60, perHour: 3600, count: step.Seconds()}[t.Unit], "as --unit says"}, nil
 	}
 	ask := func(why string) (unit, error) {
-		return unit{}, fmt.Errorf("what does the column %s count? %s. Give --unit %s", listed([]column{c}), why, strings.Join(Units(), ", --unit "))
+		return unit{}, fmt.Errorf("what does the column %s count? %s. Give --unit %s",
+			listed([]column{c}), why, strings.Join(Units(), ", --unit "))
 	}
 	n := meaning.OfName(c.name+" "+c.sheet.units.cell(c.index)+" "+c.sheet.suffix, t.workload)
 	switch {

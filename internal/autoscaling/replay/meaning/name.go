@@ -49,7 +49,8 @@ var (
 	perPod         = regexp.MustCompile(`(\bper|/) (pod|replica|instance|target)\b`)
 	perTime        = regexp.MustCompile(`(?:\bper ?|(?:\b1 )?/ |\bincrease ?)` + timeUnit)
 	rateWindow     = regexp.MustCompile(`\b(i?rate|rps|qps) ?\d+[smh]\b`)
-	scaleWord      = regexp.MustCompile(`^(per|k|k[rq]p[sm]|kreq|thousands?|millions?|x?1000s?|\d+[smhd]|\d*min|minutes?|hours?|hourly|daily)$`)
+	scaleWord      = regexp.MustCompile(`^(per|k|k[rq]p[sm]|kreq|thousands?|millions?|x?1000s?|` +
+		`\d+[smhd]|\d*min|minutes?|hours?|hourly|daily)$`)
 )
 
 func wordsOf(text string) []string {
