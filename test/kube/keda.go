@@ -57,6 +57,8 @@ func (c *Cluster) KEDA(t *testing.T, namespace string) {
 	c.Apply(t, "kube-system", fmt.Sprintf(kedaMetrics, c.Machine, metrics))
 	t.Cleanup(func() {
 		c.Kubectl(t, "delete", "apiservice/v1beta1.external.metrics.k8s.io") // or no namespace could be deleted
+		// Only the operator removes their finalizers, and it ends before the namespace does.
+		c.Kubectl(t, "-n", namespace, "delete", "scaledobjects", "--all", "--timeout=2m")
 	})
 	Await(t, "KEDA's metrics", func(ctx context.Context) bool {
 		_, err := c.Clients.Discovery().RESTClient().Get().AbsPath("/apis/external.metrics.k8s.io/v1beta1").DoRaw(ctx)
