@@ -82,7 +82,7 @@ func (a *app) oldApplyFlag(c *cobra.Command, config *session.TuneConfig) {
 	tune := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if apply && config.Cluster.Coexistence.Mode == "suggested" {
-			return usage(errors.New("--apply and --coexistence suggested exclude each other: the limits would be tested with other autoscalers than they get"))
+			return usage(errors.New("--apply and --coexistence suggested can't be combined: the limits would be tested with other autoscalers than they get"))
 		}
 		if err := tune(c, args); err != nil || !apply || a.runDir == "" { // a dry run has no folder
 			return err

@@ -136,7 +136,7 @@ func (f *Fit) checkAutoscalers(report reports.Run, s autoscaling.Snapshot) {
 	}
 	for _, found := range after.Findings {
 		old := slices.ContainsFunc(before, found.Same)
-		switch text := fmt.Sprintf("%s, %s: %s", found.Rule, found.Object, found.Why); {
+		switch text := fmt.Sprintf("%s, %s: %s", found.Rule, found.Object, strings.TrimPrefix(found.Why, found.Object.String()+" ")); {
 		case found.Severity == autoscaling.Info, found.Rule == autoscaling.RuntimeRule:
 		case found.Severity == autoscaling.Error && !old:
 			f.Refuse(AllowAutoscalers, "%s; %s", text, found.Fix)
