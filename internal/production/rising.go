@@ -43,14 +43,14 @@ func (p *period) rising(ctx context.Context) (text string) {
 	return text
 }
 
-// growth is by how much values would rise over their whole length at the pace of their end; 0 unless they rise throughout. It takes the
-// least value of each quarter, because peaks follow the load and the garbage collector, and a leak lifts the floor.
+// growth is by how much values would rise over their whole length at the pace of their end; 0 unless they rise in both of the last two
+// quarters. It takes the least value of each quarter: peaks follow the load and the garbage collector, and a leak lifts the floor.
 func growth(values []float64, least float64) float64 {
 	var floors []float64
 	for i := range 4 {
 		floors = append(floors, quantile(values[i*len(values)/4:(i+1)*len(values)/4], 0))
 	}
-	if slices.ContainsFunc(floors, math.IsNaN) || floors[0] >= floors[1] || floors[1] >= floors[2] || floors[2] >= floors[3] || floors[3]-floors[1] < least {
+	if slices.ContainsFunc(floors, math.IsNaN) || floors[1] >= floors[2] || floors[2] >= floors[3] || floors[3]-floors[1] < least {
 		return 0
 	}
 	return 4 * (floors[3] - floors[2])

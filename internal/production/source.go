@@ -54,7 +54,7 @@ func (m Metrics) FindSource(ctx context.Context, w Workload, span prometheus.Spa
 		return Source{}, err
 	}
 	if m.RateQuery != "" {
-		return QuerySource(m.RateQuery), nil
+		return QuerySource(m.RateQuery), m.Prometheus.OneClusterIn(ctx, m.RateQuery, hours)
 	}
 	groups, none := w.sources(), "none of "+usualSources+"; name its histogram of response times with --request-histogram, or give its rate with --rate-query"
 	if m.Histogram != "" {

@@ -156,6 +156,12 @@ func TestOneClusterAtATime(t *testing.T) {
 			t.Errorf("with %q: %v", selector, err)
 		}
 	}
+	for matcher, several := range map[string]bool{"": true, `cluster=~".+"`: false} {
+		err := m.Prometheus.OneClusterIn(t.Context(), "sum(container_memory_working_set_bytes{"+matcher+"})", prometheus.Instant(end))
+		if errors.As(err, new(prometheus.ClustersError)) != several {
+			t.Errorf("a query with %q: %v", matcher, err)
+		}
+	}
 	for selector, want := range map[string]Verdict{"cluster=prod": Holds, `cluster=~".*"`: Undo, "cluster=none": Unknown} {
 		m.Prometheus.Selector = selector
 		if v, err := verified(t, m, "web", c, end); err != nil || v.Verdict != want {
@@ -179,5 +185,11 @@ func TestAQuantileBeyondTheLastBucketMissesABoundAtItsEnd(t *testing.T) {
 	r.judged = r.source
 	if seconds, needs := r.between(end.Add(-time.Hour), end, nil).slo(t.Context(), slo); needs != "" || !misses(slo, seconds) {
 		t.Errorf("p99 is %g s, and needs %q", seconds, needs)
+	}
+}
+
+func TestGrowthThatBeginsLate(t *testing.T) {
+	if late, step := growth([]float64{50, 50, 60, 70}, 1), growth([]float64{50, 50, 70, 70}, 1); late != 40 || step != 0 {
+		t.Errorf("a leak in the second half: %v, want 4 × 10; a single step: %v, want 0", late, step)
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/VictoriaMetrics/metricsql"
+
 	"github.com/plimsoll/plimsoll/internal/fault"
 )
 
@@ -56,6 +58,20 @@ func (c Config) OneCluster(ctx context.Context, selector string, hours Span, lab
 		}
 	}
 	return nil
+}
+
+// OneClusterIn is OneCluster for each series that a query reads.
+func (c Config) OneClusterIn(ctx context.Context, query string, hours Span) (err error) {
+	if parsed, invalid := metricsql.Parse(query); invalid == nil { // else Prometheus says what is wrong
+		metricsql.VisitAll(parsed, func(e metricsql.Expr) {
+			if series, ok := e.(*metricsql.MetricExpr); ok && err == nil {
+				chosen := slices.Concat(series.LabelFilterss...)
+				labels := slices.DeleteFunc(ClusterLabels(), func(l string) bool { return names(chosen, l) })
+				err = c.OneCluster(ctx, string(series.AppendString(nil)), hours, labels)
+			}
+		})
+	}
+	return err
 }
 
 // Scope names what the queries see, for a message about a missing series.

@@ -99,7 +99,7 @@ func (p Present) RolledOut(before trial.Settings) (ready time.Time, pending stri
 	}
 	progress := ProgressOf(p.Target, p.live, fresh, "")
 	old := len(running) - len(fresh)
-	if old == 0 && !ready.IsZero() && unready(p.Target, p.live, fresh) == "" {
+	if old == 0 && !ready.IsZero() && progress.Ready >= progress.Want {
 		return ready, ""
 	}
 	pending = fmt.Sprintf("%d of %d Pods have the new values and are Ready; %d have other values", progress.Ready, progress.Want, old)
