@@ -108,6 +108,15 @@ func TestPushAndPull(t *testing.T) {
 		t.Fatal(err)
 	}
 	holds(t, pulled, p)
+	index, err := remote.Get(reference)
+	if err != nil {
+		t.Fatal(err)
+	}
+	manifest, err := pulled.RawManifest()
+	all := string(index.MediaType) + string(index.Manifest) + string(manifest)
+	if err != nil || !strings.HasPrefix(all, "application/vnd.docker.") || strings.Contains(all, "application/vnd.oci.") {
+		t.Errorf("%v; the media types are not all Docker's: %s", err, all)
+	}
 	if _, err := push("/private/plimsoll"); err == nil || !strings.Contains(err.Error(), "docker login "+host) {
 		t.Errorf("without a log-in: %v", err)
 	}

@@ -16,11 +16,13 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 	"github.com/google/go-containerregistry/pkg/v1/remote/transport"
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
+	"github.com/google/go-containerregistry/pkg/v1/types"
 )
 
 // Push pushes the images, one for each architecture, under one tag, as the user that "docker login" knows. It returns their digest.
 func Push(ctx context.Context, tag name.Tag, images ...v1.Image) (digest string, err error) {
-	all := v1.ImageIndex(empty.Index)
+	// Pack makes Docker manifests, and some registries refuse an OCI index of those.
+	all := mutate.IndexMediaType(empty.Index, types.DockerManifestList)
 	for _, image := range images {
 		config, err := image.ConfigFile()
 		if err != nil {
