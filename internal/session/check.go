@@ -32,12 +32,9 @@ type CheckConfig struct {
 	Before string
 	// FailOnTooLarge fails the check if a request or limit is far above what was used.
 	FailOnTooLarge bool
-	// MaxTime limits all trials; 0: DefaultCheckTime.
+	// MaxTime limits all trials; 0: baseline.DefaultTime.
 	MaxTime time.Duration
 }
-
-// DefaultCheckTime is enough for the four trials of a generated file.
-const DefaultCheckTime = 10 * time.Minute
 
 // Check tests whether a workload holds its load at its present limits. The result is nil if no trial could begin, and after a dry run.
 func Check(ctx context.Context, c CheckConfig, ask Ask, listen event.Listener) (*Result, error) {
@@ -46,7 +43,6 @@ func Check(ctx context.Context, c CheckConfig, ask Ask, listen event.Listener) (
 	if err != nil {
 		return nil, err
 	}
-	c.MaxTime = cmp.Or(c.MaxTime, DefaultCheckTime)
 	check := &check{CheckConfig: c, pods: subject.pods, first: c.Object != "" && c.Baseline == ""}
 	if check.before, err = s.readBefore(c.Before, subject.file); err != nil {
 		return nil, err
@@ -71,6 +67,7 @@ type check struct {
 // prepare does all that needs no workload, so that nothing is touched if it fails.
 func (c *check) prepare(s *session, file scenarios.File) error {
 	goal := trial.NewGoal(file)
+	c.MaxTime = cmp.Or(c.MaxTime, baseline.DefaultTime(c.goal(goal)))
 	if least := baseline.LeastTime(c.goal(goal)); c.MaxTime <= least {
 		return fault.WithRemedy(fault.BadInput(fmt.Errorf("the time limit is %v, but the trials of this file need more than %v", c.MaxTime, least)), moreTime())
 	}

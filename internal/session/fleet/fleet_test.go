@@ -261,3 +261,19 @@ func TestLater(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckHasTimeForALongThirdScenario(t *testing.T) {
+	const peak = "  - {name: peak, kind: spike, base: 20/s, peak: 50/s, at: 1m, for: 1m, total: 20m}\n"
+	p := newPlace(t, map[string]string{"a.yaml": strings.Replace(model("a"), "slos:", peak+"slos:", 1)})
+	for limit, want := range map[time.Duration]string{0: "a passed", 6 * time.Hour: "a passed", 15 * time.Minute: "a waiting"} {
+		r, err := Check(t.Context(), Config{Folder: p.folder, MaxTime: limit}, session.CheckConfig{Config: p.each}, nil, p.counter(nil))
+		if err != nil || (p.trials["a"] == 0) != (want == "a waiting") {
+			t.Fatalf("within %v: %v, trials %v", limit, err, p.trials)
+		}
+		expect(t, r, want)
+	}
+	p.each.File = filepath.Join(p.folder, "a.yaml")
+	if r, err := session.Check(t.Context(), session.CheckConfig{Config: p.each}, nil, nil); err != nil || r.Judgement != trial.Pass {
+		t.Errorf("alone, it does not pass: %v", err)
+	}
+}

@@ -59,7 +59,7 @@ func (r *batch) session(ctx context.Context, m member, config session.Config, be
 	if r.command == runlog.Check {
 		c := r.check
 		c.Config = config
-		c.MaxTime, cut = r.share(m, max(session.DefaultCheckTime, 2*m.leastTime()), 0) // a check has four trials at most
+		c.MaxTime, cut = r.share(m, baseline.DefaultTime(m.goal()), 0)
 		result, err = session.Check(ctx, c, nil, listen)
 		return result, cut, err
 	}
@@ -101,9 +101,11 @@ func (m member) overhead() time.Duration {
 	return 0
 }
 
-// leastTime is for the set-up, a short trial and a soak.
+func (m member) goal() baseline.Goal { return baseline.Goal{Goal: trial.NewGoal(m.file)} }
+
+// leastTime is for the set-up and one trial of each scenario.
 func (m member) leastTime() time.Duration {
-	return baseline.LeastTime(baseline.Goal{Goal: trial.NewGoal(m.file)}) + 3*m.overhead()
+	return baseline.LeastTime(m.goal()) + time.Duration(3+len(m.goal().Further()))*m.overhead()
 }
 
 // noTime says why m does not begin; empty if it does.

@@ -235,15 +235,6 @@ func Run(ctx context.Context, g Goal, runner trial.Runner, clock func() time.Dur
 	return trial.RunAll(ctx, g.Goal, func(trials []trial.Trial) (trial.Step, bool) { return next(g, trials, clock()-began) }, runner, clock, record)
 }
 
-// LeastTime is the load time of the trials that a check needs.
-func LeastTime(g Goal) time.Duration {
-	least := g.Scenario(g.Tuning.Probe).Duration()
-	if !g.First {
-		least += g.Scenario(g.Tuning.Confirm).Duration()
-	}
-	return least
-}
-
 // Conclude judges the trials of a check. After stopped, the error of Run, the check can fail but not pass.
 func Conclude(g Goal, trials []trial.Trial, stopped error) Check {
 	c := Check{Findings: []Finding{}, Notes: []string{}}

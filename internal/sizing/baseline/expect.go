@@ -8,9 +8,25 @@ func Expect(g Goal) (trials int, load time.Duration) {
 	if g.First {
 		return 1, LeastTime(g)
 	}
-	trials, load = 4, 2*LeastTime(g)
-	for _, s := range g.Further() {
-		trials, load = trials+1, load+s.Duration()
+	repeated := g.Scenario(g.Tuning.Probe).Duration() + g.Scenario(g.Tuning.Confirm).Duration()
+	return mostTrials + len(g.Further()), LeastTime(g) + repeated
+}
+
+// LeastTime is the load time of the trials without which a check can't pass.
+func LeastTime(g Goal) time.Duration {
+	least := g.Scenario(g.Tuning.Probe).Duration()
+	if g.First {
+		return least
 	}
-	return trials, load
+	for _, s := range g.Further() {
+		least += s.Duration()
+	}
+	return least + g.Scenario(g.Tuning.Confirm).Duration()
+}
+
+// DefaultTime is the time limit of a check if the user gives none, in whole minutes. Each scenario may have to run twice.
+func DefaultTime(g Goal) time.Duration {
+	g.Goal = g.fitted(nil)
+	starts := aroundTrials + time.Duration(len(g.Scenarios))*time.Minute
+	return max(10*time.Minute, (2*LeastTime(g) + starts).Round(time.Minute))
 }
