@@ -25,6 +25,8 @@ type CapacityConfig struct {
 	// MaxRate is the highest rate to try, and Peak one for which the number of Pods is wanted: in hits per second over all replicas.
 	// 0: not given.
 	MaxRate, Peak float64
+	// RateLimit caps MaxRate and its default; 0: no cap.
+	RateLimit float64
 	// Zones is how many there are, of which one may be lost; 0: not asked for.
 	Zones int
 	// HitsMetric is the name of hits per second in the custom-metrics API; empty: the usual one.
@@ -80,6 +82,9 @@ func (c *climb) setRates(s *subject) error {
 		return errors.New("--latency-trigger needs an SLO on p99; add one, such as --slo 'p99 < 300ms'")
 	case most == 0:
 		most = max(5000/float64(s.pods), 10*first)
+	}
+	if c.RateLimit > 0 {
+		most = min(most, c.RateLimit/float64(s.pods))
 	}
 	window := max(capacity.RateTime, c.kindOf(file.Workload).leastWindow)
 	file.Scenarios, c.start = capacity.Rates(min(first, most), most, *file, window)
