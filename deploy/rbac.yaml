@@ -7,7 +7,7 @@
 #   plimsoll-copy     test a copy of a workload, beside plimsoll-tune
 #   plimsoll-vpa      beside plimsoll-tune: make a VPA that changes nothing, for compat --with-vpa, and delete it
 #   plimsoll-load     run the load in a Job (in the workload's namespace, or that of --load-namespace)
-#   plimsoll-reader   read the kubelets' counters in a Job; for the user who starts it
+#   plimsoll-reader   read the kubelets' metrics in a Job; for the user who starts it
 #   plimsoll-kubelets what that Job's ServiceAccount may do: read metrics of nodes, and nothing else
 #   plimsoll-guard    what the ServiceAccount of the guard may do: restore a workload whose run with --live died
 #

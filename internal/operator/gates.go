@@ -18,6 +18,8 @@ import (
 // question has the shape that Flagger sends. The template for Argo Rollouts sends the same.
 type question struct {
 	Namespace string `json:"namespace"`
+	// Name is that of the Canary. Argo Rollouts sends none.
+	Name string `json:"name"`
 	// Checksum names the revision.
 	Checksum string `json:"checksum"`
 	Metadata struct {
@@ -47,26 +49,28 @@ var errUnknown = errors.New("no LoadTest has this namespace, this name and a spe
 
 func (o *operator) routes() http.Handler {
 	mux := http.NewServeMux()
-	mux.Handle("POST /argo", o.gate(true, func(string) bool { return true }))
-	mux.Handle("POST /flagger/confirm", o.gate(true, func(a string) bool { return a == pass }))
-	mux.Handle("POST /flagger/rollback", o.gate(false, func(a string) bool { return a == fail }))
+	mux.Handle("POST /argo", o.gate(o.checkRollout, true, func(string) bool { return true }))
+	mux.Handle("POST /flagger/confirm", o.gate(o.checkCanary, true, func(a string) bool { return a == pass }))
+	mux.Handle("POST /flagger/rollback", o.gate(o.checkCanary, false, func(a string) bool { return a == fail }))
 	mux.Handle("GET /metrics", o.metrics())
 	mux.HandleFunc("GET /healthz", func(http.ResponseWriter, *http.Request) {})
 	return mux
 }
 
 // gate replies 200 to the answers that ok chooses, as Flagger reads only the status.
-func (o *operator) gate(starts bool, ok func(answer string) bool) http.HandlerFunc {
+func (o *operator) gate(check callerCheck, starts bool, ok func(answer string) bool) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		var q question
 		if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxQuestion)).Decode(&q); err != nil {
 			http.Error(w, "JSON with namespace, checksum, metadata.test and metadata.token is needed: "+err.Error(), http.StatusBadRequest)
 			return
 		}
-		a, err := o.answer(r.Context(), q, starts)
+		a, err := o.answer(r.Context(), q, check, starts)
 		switch {
 		case errors.Is(err, errUnknown):
 			http.Error(w, err.Error(), http.StatusForbidden)
+		case errors.Is(err, errOtherRevision):
+			http.Error(w, err.Error(), http.StatusUnprocessableEntity)
 		case err != nil:
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		default:
@@ -79,7 +83,7 @@ func (o *operator) gate(starts bool, ok func(answer string) bool) http.HandlerFu
 }
 
 // answer has one run for each revision and Pod template.
-func (o *operator) answer(ctx context.Context, q question, starts bool) (answer, error) {
+func (o *operator) answer(ctx context.Context, q question, check callerCheck, starts bool) (answer, error) {
 	test := &api.LoadTest{}
 	err := o.Get(ctx, client.ObjectKey{Namespace: q.Namespace, Name: q.Metadata.Test}, test)
 	sum := fmt.Appendf(nil, "%x", sha256.Sum256([]byte(q.Metadata.Token)))
@@ -89,6 +93,11 @@ func (o *operator) answer(ctx context.Context, q question, starts bool) (answer,
 	deployed, err := test.Spec.ReadWorkload(ctx, o.cluster, test.Namespace)
 	if err != nil {
 		return answer{}, err
+	}
+	if !test.Spec.Gate.AnyCaller {
+		if a, err := check(ctx, q, test, deployed); a.Answer != "" || err != nil {
+			return a, err
+		}
 	}
 	run := newRun(test, byGate, q.Checksum, deployed.TemplateHash)
 	run.Spec.TemplateHash = deployed.TemplateHash

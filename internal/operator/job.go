@@ -16,6 +16,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
 	"github.com/plimsoll/plimsoll/internal/operator/api"
+	"github.com/plimsoll/plimsoll/internal/operator/policy"
 )
 
 // What the Job keeps of the test, which may change or go while it runs.
@@ -47,7 +48,10 @@ const lostPods = 3
 func (o *operator) createJob(ctx context.Context, run *api.LoadTestRun, test *api.LoadTest) error {
 	order := api.Order{Namespace: run.Namespace, Job: childName(run.Name, api.Hash(run.UID)), Run: ownerReference(run, "LoadTestRun"), Test: test.Spec,
 		TemplateHash: run.Spec.TemplateHash, Allowed: o.Allow, Image: o.Image, PodTemplate: o.PodTemplate}
-	order.Test.Gate = api.Gate{}
+	order.Test.Gate.TokenSHA256 = ""
+	if err := o.fitTime(ctx, &order); err != nil {
+		return err
+	}
 	annotations := map[string]string{claimsAnnotation: strings.Join(claimsOf(test), ","), modeAnnotation: string(test.Spec.Mode)}
 	runs, err := o.runsOf(ctx, test)
 	if i := lastGood(runs); i >= 0 && test.Spec.Mode == api.Check {
@@ -65,8 +69,20 @@ func (o *operator) createJob(ctx context.Context, run *api.LoadTestRun, test *ap
 			OwnerReferences: []metav1.OwnerReference{order.Run},
 			Finalizers:      []string{metav1.FinalizerDeleteDependents}}, // also the Job of a deleted run outlasts its load
 		Spec: batchv1.JobSpec{Suspend: new(true), BackoffLimit: new(int32(lostPods)), PodReplacementPolicy: new(batchv1.Failed),
-			ActiveDeadlineSeconds: new(int64((2*test.Spec.MaxTime() + 30*time.Minute).Seconds())), Template: pod},
+			ActiveDeadlineSeconds: new(int64((2*order.Test.MaxTime() + 30*time.Minute).Seconds())), Template: pod},
 	})
+}
+
+// fitTime sets the time for the trials by the scenario file, so that the Pod and the deadline of its Job agree.
+func (o *operator) fitTime(ctx context.Context, order *api.Order) error {
+	var files corev1.ConfigMap
+	if err := o.live.Get(ctx, client.ObjectKey{Namespace: order.Namespace, Name: order.Test.ConfigMap}, &files); err != nil {
+		return client.IgnoreNotFound(err)
+	}
+	if file, mistakes := o.Allow.Check(order.Namespace, order.Test, policy.FilesOf(&files)); mistakes == nil { // else the Pod names them
+		order.Test.MaxMinutes = int(policy.MaxTime(order.Test, file).Minutes())
+	}
+	return nil
 }
 
 // podOf has one container that runs the session. For a pull request, the user's image and the last word follow that one.

@@ -48,9 +48,9 @@ import (
 type Config struct {
 	// Namespaces that it serves; none: all.
 	Namespaces []string
-	// MaxRuns is the limit on runs at once.
-	MaxRuns int
-	Allow   policy.Allowed
+	// MaxRuns is the limit on runs at once, and MaxRunsPerNamespace that of each namespace; 0: see runsPerNamespace.
+	MaxRuns, MaxRunsPerNamespace int
+	Allow                        policy.Allowed
 	// Image is that of this version. PodTemplate is merged into all Pods of a run, as JSON; nil: none.
 	Image       string
 	PodTemplate []byte
@@ -107,12 +107,23 @@ func (c Config) validate() (err error) {
 	if c.MaxRuns < 1 {
 		err = fmt.Errorf("--max-runs: %d given; at least 1 is needed", c.MaxRuns)
 	}
+	if c.MaxRunsPerNamespace < 0 {
+		err = errors.Join(err, fmt.Errorf("--max-runs-per-namespace: %d given; at least 1 is needed", c.MaxRunsPerNamespace))
+	}
 	for _, word := range c.Allow {
 		if !slices.Contains(policy.Words(), word) {
 			err = errors.Join(err, fmt.Errorf("--allow: %q given; allowed: %s", word, strings.Join(policy.Words(), ", ")))
 		}
 	}
 	return err
+}
+
+// runsPerNamespace by default leaves one slot to the other namespaces, if the operator serves any.
+func (c Config) runsPerNamespace() int {
+	if len(c.Namespaces) == 1 {
+		return cmp.Or(c.MaxRunsPerNamespace, c.MaxRuns)
+	}
+	return cmp.Or(c.MaxRunsPerNamespace, max(c.MaxRuns-1, 1))
 }
 
 // cacheOptions keep the cache small: our own Jobs, and only the names of ConfigMaps and workloads.

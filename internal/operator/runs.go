@@ -69,7 +69,7 @@ func (o *operator) lookAround(ctx context.Context, run *api.LoadTestRun, claims 
 			own, claims = &all[i], claimsIn(&all[i])
 		}
 	}
-	return own, o.placesBeside(all, run.UID).lacks(claims) == "", nil
+	return own, o.slotsBeside(all, run.UID).lacks(run.Namespace, claims) == "", nil
 }
 
 func suspended(job *batchv1.Job) bool { return job.Spec.Suspend != nil && *job.Spec.Suspend }

@@ -79,8 +79,8 @@ var mayImport = map[string][]string{
 		"session", "session/cluster", "session/event", "sizing/ranking"},
 	"operator": {"display/redact", "fault", "input", "scenarios", "display/units", "trial", "sizing/baseline", "loadgen", "kubernetes", "kubernetes/agent", "workload/kube", "reports",
 		"operator/api", "operator/policy"}, // no session: it decides nothing about a trial
-	"operator/pod": {"display/redact", "fault", "scenarios", "display/units", "trial", "kubernetes", "workload/kube", "session/runner", "apply/gitops/sources", "apply/gitops", "store/reportdir", "reports", "session", "session/cluster", "session/event",
-		"operator/api", "operator/policy", "operator/archive", "session/cluster/load"},
+	"operator/pod": {"display/redact", "fault", "scenarios", "display/units", "trial", "kubernetes", "workload/kube", "apply/gitops/sources", "apply/gitops", "store/reportdir", "reports", "session", "session/cluster", "session/event",
+		"operator/api", "operator/policy", "operator/archive", "session/cluster/load", "sizing/baseline", "loadgen"},
 	"session/event":  {"trial", "autoscaling", "store/runlog", "reports", "session/runner"},
 	"session/runner": {"scenarios", "trial", "trial/metric", "sizing/runtimes", "autoscaling", "observer", "loadgen", "workload"},
 	"reports":        {"display/document", "display/printable", "scenarios", "display/units", "trial", "trial/metric", "sizing/baseline", "autoscaling", "autoscaling/replay", "sizing/capacity", "sizing/envelope", "store/oldkeys", "display/shell", "sizing/ranking"},

@@ -27,7 +27,7 @@ var seed = flag.Uint64("seed", 0, "of the instants at which the operator is kill
 
 var ends = flag.Int("ends", 1000, "how many runs of the benchmark end; the others stay in the queue")
 
-const places = 3
+const slots, allSlots = 3, "--max-runs-per-namespace=3"
 
 // standIn plays the Pods of all Jobs, and sees from the order of their events whether a limit is ever exceeded. It knows the claims
 // of a run from its name, not from the operator.
@@ -125,8 +125,8 @@ func (w *world) verify(s *standIn, want int) {
 			w.Errorf("run %s started %d times, was told %s, and is %+v", r.Name, s.starts[r.Name], s.told[r.Name], r.Status.Result)
 		}
 	}
-	if len(runs) != want || len(s.starts) != want || s.most != places {
-		w.Errorf("%d runs, %d started, %d at once; want %d, and %d at once", len(runs), len(s.starts), s.most, want, places)
+	if len(runs) != want || len(s.starts) != want || s.most != slots {
+		w.Errorf("%d runs, %d started, %d at once; want %d, and %d at once", len(runs), len(s.starts), s.most, want, slots)
 	}
 }
 
@@ -153,7 +153,7 @@ func TestChaos(t *testing.T) {
 	for n := range rounds {
 		w.declare(fmt.Sprint("t", n), fmt.Sprint("w", n%7), api.TestSpec{Groups: groupsOf(n), Schedule: yearly()})
 	}
-	operator := w.startOperator()
+	operator := w.startOperator(allSlots)
 	w.run("wait", "loadtests", "--all", "--for=condition=Valid", "--timeout=5m")
 	round := 0
 	work := func() { // a run by the schedule, and one by a person
@@ -179,7 +179,7 @@ func TestChaos(t *testing.T) {
 		if w.must(w.List(t.Context(), &jobs)); slices.ContainsFunc(jobs.Items, func(j batchv1.Job) bool { return *j.Spec.Suspend }) {
 			cut++
 		}
-		operator = w.startOperator()
+		operator = w.startOperator(allSlots)
 	}
 	_, killed := s.count()
 	t.Logf("%d runs started between the kills; %d kills came between the creation of a Job and its start", killed, cut)
@@ -192,7 +192,7 @@ func TestChaos(t *testing.T) {
 		acts()
 	}
 	_, before := s.count()
-	w.startOperator()
+	w.startOperator(allSlots)
 	for round < rounds {
 		work()
 	}
@@ -236,11 +236,11 @@ func BenchmarkThousandTests(b *testing.B) {
 	if time.Now().After(due) {
 		b.Fatal("the tests were not all there when they were due")
 	}
-	operator := w.startOperator()
+	operator := w.startOperator(allSlots)
 	w.await(func() string {
 		time.Sleep(5 * time.Second) // a list of all runs is no small call
 		_, starts := s.count()
-		if shown := slices.DeleteFunc(w.runs(), func(r api.LoadTestRun) bool { return r.Status.Phase == "" }); len(shown) < tests || starts < min(tests, *ends+places) {
+		if shown := slices.DeleteFunc(w.runs(), func(r api.LoadTestRun) bool { return r.Status.Phase == "" }); len(shown) < tests || starts < min(tests, *ends+slots) {
 			return fmt.Sprintf("%d runs have a status, and %d have started", len(shown), starts)
 		}
 		return ""
@@ -255,9 +255,9 @@ func BenchmarkThousandTests(b *testing.B) {
 	b.ReportMetric(100*float64(w.cpuOf(operator)-cpu)/float64(idleFor), "%core-idle")
 	b.ReportMetric(w.memoryOf(operator, "VmRSS:"), "MiB-idle")
 	b.ReportMetric(w.memoryOf(operator, "VmHWM:"), "MiB-peak")
-	for name, since := range map[string][]time.Time{"free": s.freed, "verdict": s.ended} { // the place that the nth end frees goes to start n+places
+	for name, since := range map[string][]time.Time{"free": s.freed, "verdict": s.ended} { // the slot that the nth end frees goes to start n+slots
 		var waits []float64
-		for n, started := range s.started[places:] {
+		for n, started := range s.started[slots:] {
 			waits = append(waits, started.Sub(since[n]).Seconds())
 		}
 		slices.Sort(waits)

@@ -9,13 +9,18 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/plimsoll/plimsoll/internal/operator/api"
+	"github.com/plimsoll/plimsoll/test/controlplane"
 	"github.com/plimsoll/plimsoll/test/tier"
 )
 
@@ -25,9 +30,10 @@ func TestOperator(t *testing.T) {
 	for _, part := range []struct {
 		name string
 		test func(*world)
-	}{{"schema", schema}, {"mistakes", mistakes}, {"queue", queue}, {"images", images}, {"history", history}, {"gates", gates}, {"sessions", sessions}, {"removal", removal}} {
+	}{{"schema", schema}, {"mistakes", mistakes}, {"queue", queue}, {"images", images}, {"history", history},
+		{"gates", gates}, {"callers", callers}, {"fairness", fairness}, {"sessions", sessions}, {"removal", removal}} {
 		t.Run(part.name, func(t *testing.T) {
-			if part.name != "queue" && part.name != "gates" {
+			if !slices.Contains([]string{"queue", "gates", "callers", "fairness"}, part.name) {
 				tier.E2E(t)
 			}
 			w := *shared
@@ -87,7 +93,7 @@ func mistakes(w *world) {
 	w.deploy("new", "web:1")
 	w.awaitCondition("new", "Valid", "True", "")
 	w.ask("waits", "new")
-	w.awaitRun("waits", api.Queued, "free place")
+	w.awaitRun("waits", api.Queued, "free slot")
 	w.setFile("new", strings.Replace(file("new"), "20/s", "fast", 1))
 	w.awaitRun("waits", api.Refused, "scenarios.yaml:3:")
 	w.setFile("new", strings.Replace(file("new"), "path: /", "path: orders?token=planted-in-a-mistake&to=/", 1))
@@ -125,7 +131,7 @@ func queue(w *world) {
 	w.awaitRun("r2", api.Queued, "waits for group db")
 	w.awaitRun("r3", api.Queued, "waits for group cache") // free, but r2 is older
 	w.awaitRun("r5", api.Queued, "waits for workload shop/alone")
-	w.awaitRun("r6", api.Queued, "waits for a free place")
+	w.awaitRun("r6", api.Queued, "waits for a free slot")
 	w.Log("\n" + w.run("get", "plimsoll"))
 	w.end("r1", api.Failed)
 	w.awaitRun("r2", api.Running, "")
@@ -141,12 +147,47 @@ func queue(w *world) {
 		}
 		return ""
 	})
-	w.awaitRun("r6", api.Queued, "waits for a free place")
+	w.awaitRun("r6", api.Queued, "waits for a free slot")
 	w.run("create", "quota", "none", "--hard=count/jobs.batch=0")
 	w.run("patch", "quota/none", "--subresource=status", "-p", `{"status":{"hard":{"count/jobs.batch":"0"},"used":{"count/jobs.batch":"0"}}}`) // as its controller would
 	w.end("r5", api.Passed)
 	w.awaitRun("r6", api.NotMeasured, "the cluster refuses its Job")
 	w.run("delete", "quota/none")
+}
+
+func fairness(w *world) {
+	for _, name := range []string{"a", "b", "nightly", "release"} {
+		w.declare(name, name, api.TestSpec{})
+	}
+	w.startOperator("--allow=local")
+	w.run("wait", "loadtests", "--all", "--for=condition=Valid", "--timeout=5m")
+	for _, name := range []string{"a", "b", "nightly"} {
+		w.ask(name, name)
+	}
+	w.awaitRun("nightly", api.Queued, "in this namespace")
+	w.must(w.Create(w.Context(), &api.LoadTestRun{ObjectMeta: named("release"), Spec: api.RunSpec{LoadTest: "release", Trigger: "Gate"}}))
+	w.awaitRun("release", api.Queued, "in this namespace")
+
+	text, err := os.ReadFile("../../cmd/plimsoll/testdata/simulated.yaml")
+	w.must(err)
+	other := metav1.ObjectMeta{Namespace: "default", Name: api.Account}
+	run := &api.LoadTestRun{ObjectMeta: other, Spec: api.RunSpec{LoadTest: other.Name}}
+	for _, o := range []client.Object{&corev1.ServiceAccount{ObjectMeta: other},
+		&corev1.ConfigMap{ObjectMeta: other, Data: map[string]string{"scenarios.yaml": string(text)}},
+		&api.LoadTest{ObjectMeta: other, Spec: api.TestSpec{Workload: "deploy/model", ConfigMap: other.Name}}, run} {
+		w.must(w.Create(w.Context(), o))
+		defer func() { w.must(w.Delete(w.Context(), o)) }()
+	}
+	w.await(func() string {
+		if w.must(w.Get(w.Context(), client.ObjectKeyFromObject(run), run)); run.Status.Phase != api.Running {
+			return "another namespace does not get the third slot: " + run.Status.Message
+		}
+		return ""
+	})
+
+	w.end("a", api.Passed)
+	w.awaitRun("release", api.Running, "")
+	w.awaitRun("nightly", api.Queued, "")
 }
 
 // rollOut stands in for the controller of Deployments.
@@ -234,7 +275,7 @@ func (w *world) call(url, body string) (status int, text string) {
 
 func gates(w *world) {
 	url := w.startOperator().url
-	gate := api.Gate{TokenSHA256: fmt.Sprintf("%x", sha256.Sum256([]byte("right")))}
+	gate := api.Gate{TokenSHA256: fmt.Sprintf("%x", sha256.Sum256([]byte("right"))), AnyCaller: true} // both controllers ask about it
 	w.declare("gated", "gated", api.TestSpec{Gate: gate})
 	w.declare("plain", "plain", api.TestSpec{})
 	w.run("wait", "loadtests", "--all", "--for=condition=Valid", "--timeout=5m")
@@ -288,6 +329,46 @@ func gates(w *world) {
 	expect("c", "pass")
 }
 
+func callers(w *world) {
+	w.run("apply", "--server-side", "-f", controlplane.Built(w, "crds", "rollout-crd.yaml"))
+	defer w.run("delete", "crd/rollouts.argoproj.io")
+	w.run("wait", "crd", "--all", "--for=condition=Established")
+	spec := api.TestSpec{Gate: api.Gate{TokenSHA256: fmt.Sprintf("%x", sha256.Sum256([]byte("right"))), NotMeasured: "pass"}}
+	for _, name := range []string{"cart", "cart-primary", "restored", "restored-primary"} {
+		w.declare(name, name, spec)
+	}
+	w.run("patch", "deploy/cart-primary", "-p",
+		`{"metadata":{"ownerReferences":[{"apiVersion":"flagger.app/v1beta1","kind":"Canary","name":"carts","uid":"1","controller":true}]}}`)
+	w.apply(map[string]any{"apiVersion": "argoproj.io/v1alpha1", "kind": "Rollout", "metadata": named("web"),
+		"spec": map[string]any{"workloadRef": map[string]string{"apiVersion": "apps/v1", "kind": "Deployment", "name": "cart"}}})
+	w.setFile("web", strings.Replace(file("web"), "deploy/", "rollout/", 1))
+	spec.Workload, spec.ConfigMap = "rollout/web", "web"
+	w.must(w.Create(w.Context(), &api.LoadTest{ObjectMeta: named("web"), Spec: spec}))
+	url := w.startOperator().url
+	w.run("wait", "loadtests", "--all", "--for=condition=Valid", "--timeout=5m")
+	expect := func(route, canary, revision, test string, status int, words string) {
+		w.Helper()
+		body := fmt.Sprintf(`{"name":%q,"namespace":"shop","checksum":%q,"metadata":{"test":%q,"token":"right"}}`, canary, revision, test)
+		if got, reply := w.call(url+route, body); got != status || !strings.Contains(reply, words) {
+			w.Errorf("%s %s: %d %s, want %d with %q", route, body, got, reply, status, words)
+		}
+	}
+	expect("/argo", "", "new", "web", 200, "has not yet seen")
+	w.run("patch", "rollout/web", "--subresource=status", "--type=merge", "-p", `{"status":{"observedGeneration":"1","currentPodHash":"new"}}`)
+	expect("/argo", "", "other", "web", 422, "another revision")
+	expect("/argo", "", "new", "cart", 200, `"fail"`)
+	for _, c := range [][2]string{{"billing", "cart"}, {"cart", "cart"}, {"carts", "cart-primary"}, {"carts", "restored"}, {"web", "web"}} {
+		expect("/flagger/confirm", c[0], "a", c[1], 409, "not the targetRef")
+		expect("/flagger/rollback", c[0], "a", c[1], 200, "spec.gate.anyCaller")
+	}
+	if n := len(w.runs()); n > 0 {
+		w.Errorf("wrong callers have started %d runs", n)
+	}
+	expect("/argo", "", "new", "web", 200, "just been created")
+	expect("/flagger/confirm", "carts", "a", "cart", 409, "just been created")
+	expect("/flagger/confirm", "restored", "a", "restored", 409, "just been created")
+}
+
 // sessions runs the real command of the Pod, on a simulated service.
 func sessions(w *world) {
 	text, err := os.ReadFile("../../cmd/plimsoll/testdata/simulated.yaml")
@@ -328,6 +409,13 @@ func sessions(w *world) {
 	w.setFile("model", strings.ReplaceAll(model, "200/s", "150/s"))
 	w.pod(start("other-load", api.Check))
 	w.awaitRun("other-load", api.Passed, "no baseline")
+
+	w.setFile("model", strings.NewReplacer("traffic:", "traffic:\n  assumed: [rate]",
+		"slos:", "  - {name: peak, kind: spike, base: 20/s, peak: 50/s, at: 1m, for: 1m, total: 20m}\nslos:").Replace(model))
+	w.pod(start("long", api.Check))
+	if s := w.awaitRun("long", api.Passed, "1 warning").Status; len(s.Warnings) != 1 {
+		w.Errorf("%+v", s)
+	}
 
 	job = start("changed", api.Check)
 	w.setFile("model", strings.Replace(model, "path: /work", "path: /work, headers: {A: {env: HOME}}", 1))

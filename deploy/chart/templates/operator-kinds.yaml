@@ -1,10 +1,17 @@
-{{- if .Values.operator.enabled }}
-{{- /* Here and not in crds/, which Helm neither upgrades nor deletes. */}}
+{{- /* Here and not in crds/, which Helm does not upgrade. To delete a CRD deletes all tests and baselines, so the annotations keep them.
+CRDs of an earlier chart lack the annotations: they stay in the release when the operator is turned off. */}}
+{{- $installed := false }}
+{{- if and .Release.IsUpgrade (not .Values.operator.enabled) (.Capabilities.APIVersions.Has "plimsoll.dev/v1alpha1") }}
+{{- $of := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "loadtests.plimsoll.dev" | dig "metadata" "annotations" dict }}
+{{- $installed = and (eq (get $of "meta.helm.sh/release-name") .Release.Name) (eq (get $of "meta.helm.sh/release-namespace") .Release.Namespace) }}
+{{- end }}
+{{- if or .Values.operator.enabled $installed }}
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   name: loadtests.plimsoll.dev
   labels: {app.kubernetes.io/part-of: plimsoll}
+  annotations: {helm.sh/resource-policy: keep, argocd.argoproj.io/sync-options: "Prune=false,Delete=false"}
 spec:
   group: plimsoll.dev
   scope: Namespaced
@@ -49,7 +56,7 @@ spec:
                 pattern: '^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$'
               mode: {description: The command of a run., type: string, enum: [check, tune, capacity], default: check}
               maxMinutes:
-                description: The time for the trials of a run. Without it, 10 for check, 40 for capacity and 90 for tune, or the budget of its file if that is less.
+                description: The time for the trials of a run. By default a check gets what its file needs, capacity gets 40, and a tune gets the budget of its file, up to 90.
                 type: integer
                 minimum: 1
                 maximum: 1440
@@ -74,6 +81,7 @@ spec:
                 properties:
                   tokenSHA256: {description: The SHA-256 of the token that the caller has to send., type: string, pattern: '^[0-9a-f]{64}$'}
                   notMeasured: {description: What a run that measured nothing means for the rollout., type: string, enum: [fail, pass, wait], default: fail}
+                  anyCaller: {description: Skips the check that the caller rolls out the tested workload and revision., type: boolean}
               pullRequest:
                 description: Ends a tune with a pull request. The Secret plimsoll-git has the token.
                 type: object
@@ -104,6 +112,7 @@ kind: CustomResourceDefinition
 metadata:
   name: loadtestruns.plimsoll.dev
   labels: {app.kubernetes.io/part-of: plimsoll}
+  annotations: {helm.sh/resource-policy: keep, argocd.argoproj.io/sync-options: "Prune=false,Delete=false"}
 spec:
   group: plimsoll.dev
   scope: Namespaced
@@ -134,12 +143,13 @@ spec:
             properties:
               loadTest: {description: 'The test, in this namespace.', type: string, maxLength: 253, pattern: '^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$'}
               trigger: {description: What made the run., type: string, enum: [Person, Schedule, NewImage, Gate], default: Person}
-              templateHash: {description: Set by a gate. The run is refused if the workload has another Pod template when it starts., type: string, maxLength: 64}
+              templateHash: {description: Set by a gate. The run is refused if the workload has another Pod template when it starts or ends., type: string, maxLength: 64}
           status:
             type: object
             properties:
               phase: {description: 'Queued, Running, or the verdict: Passed, Failed, NotMeasured or Refused.', type: string}
               message: {description: 'What it waits for, what it does, or why it has this verdict.', type: string}
+              warnings: {description: 'What to look into, even if the run has passed. At most 20.', type: array, items: {type: string}}
               mode: {description: That of the test when the run started., type: string}
               images: {description: Those that were tested., type: array, items: {type: string}}
               trials: {description: How many have ended., type: integer}

@@ -99,6 +99,9 @@ spec:
         - operator
         - --image={{ $image }}
         - --max-runs={{ .maxRuns }}
+        {{- with .maxRunsPerNamespace }}
+        - --max-runs-per-namespace={{ . }}
+        {{- end }}
         {{- if not .allNamespaces }}
         - --namespaces={{ join "," $.Values.namespaces }}
         {{- end }}

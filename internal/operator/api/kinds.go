@@ -59,6 +59,7 @@ const (
 type Gate struct {
 	TokenSHA256 string `json:"tokenSHA256"`
 	NotMeasured string `json:"notMeasured,omitempty"`
+	AnyCaller   bool   `json:"anyCaller,omitempty"`
 }
 
 // PullRequest says where the result of a tune goes.
@@ -114,6 +115,7 @@ type RunStatus struct {
 type Result struct {
 	Phase         Phase    `json:"phase,omitempty"`
 	Message       string   `json:"message,omitempty"`
+	Warnings      []string `json:"warnings,omitempty"`
 	Images        []string `json:"images,omitempty"`
 	Trials        int      `json:"trials,omitempty"`
 	Values        []Values `json:"values,omitempty"`
@@ -176,6 +178,7 @@ func (r LoadTestRun) DeepCopy() *LoadTestRun {
 	r.ObjectMeta = *r.ObjectMeta.DeepCopy()
 	s := &r.Status
 	s.Images, s.Values, s.Conditions = slices.Clone(s.Images), slices.Clone(s.Values), slices.Clone(s.Conditions)
+	s.Warnings = slices.Clone(s.Warnings)
 	return &r
 }
 

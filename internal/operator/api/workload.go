@@ -16,6 +16,12 @@ import (
 type Deployed struct {
 	Containers, Images []string
 	TemplateHash       string
+	// Revision is the name that Argo Rollouts has for the template; empty for other kinds.
+	Revision string
+	// Selector chooses its Pods; of a Rollout, only those of Revision.
+	Selector string
+	// Observed: its controller has seen this template.
+	Observed bool
 	// RolledOut: all its Pods are of this template, and Ready.
 	RolledOut bool
 }
@@ -48,8 +54,14 @@ func (s TestSpec) ReadWorkload(ctx context.Context, c *kubernetes.Client, namesp
 	if t.OnEveryNode {
 		all, updated, ready = status["desiredNumberScheduled"], status["updatedNumberScheduled"], status["numberReady"]
 	}
-	observed := fmt.Sprint(status["observedGeneration"]) == fmt.Sprint(o.GetGeneration()) // a Rollout has it as text
+	d.Observed = fmt.Sprint(status["observedGeneration"]) == fmt.Sprint(o.GetGeneration()) // a Rollout has it as text
 	count, _ := all.(int64)
-	d.RolledOut = observed && count > 0 && updated == all && ready == all
+	d.RolledOut = d.Observed && count > 0 && updated == all && ready == all
+	if selector, err := kubernetes.PodSelector(*o); err == nil {
+		d.Selector = selector.String()
+	}
+	if d.Revision, _ = status["currentPodHash"].(string); d.Revision != "" {
+		d.Selector = "rollouts-pod-template-hash=" + d.Revision
+	}
 	return d, err
 }

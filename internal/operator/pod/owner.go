@@ -15,7 +15,7 @@ import (
 )
 
 // ownedBy gives the Job to each new object that has no owner, such as the Lease, which owns the copy and the Jobs of the load. So the
-// cluster removes them with the Job, also if this Pod was killed, and the Job keeps its place in the queue until they are gone.
+// cluster removes them with the Job, also if this Pod was killed, and the Job keeps its slot in the queue until they are gone.
 func ownedBy(job metav1.Object) func(*rest.Config) *rest.Config {
 	return func(c *rest.Config) *rest.Config {
 		c.ContentType = runtime.ContentTypeJSON

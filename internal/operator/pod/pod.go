@@ -86,11 +86,16 @@ func (p *Pod) connect(ctx context.Context) (job metav1.Object, told api.Told, er
 func (p *Pod) measure(ctx context.Context, job metav1.Object) (api.Result, error) {
 	progress := p.newProgress(ctx)
 	found, err := p.session(ctx, job, progress)
-	result := p.verdict(progress.end(), found, err)
+	result := verdict(progress.end(), found, err)
+	if p.TemplateHash != "" {
+		if result, err = p.gateVerdict(ctx, result, found, err, job.GetCreationTimestamp().Time); err != nil {
+			return result, err
+		}
+	}
 	if ctx.Err() != nil && result.Phase != api.Failed {
 		return result, errors.New("the Pod was stopped before its verdict")
 	}
-	if found == nil {
+	if found == nil || result.Phase == api.Refused {
 		return result, nil
 	}
 	saving, cancel := context.WithTimeout(context.WithoutCancel(ctx), saveWithin)

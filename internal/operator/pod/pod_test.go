@@ -17,12 +17,8 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/plimsoll/plimsoll/internal/operator/api"
-	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/event"
-	"github.com/plimsoll/plimsoll/internal/session/runner"
-	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/forge"
@@ -106,27 +102,6 @@ func TestTuneEndsAsPullRequest(t *testing.T) {
 	}
 	if got := git("--git-dir " + bare + " show " + host.Pulls()[0].Branch + ":web.yaml"); got != strings.ReplaceAll(manifest, "1000Mi", "200Mi") {
 		t.Error(got)
-	}
-}
-
-func TestGateFailsAVersionThatDoesNotWork(t *testing.T) {
-	for _, err := range []error{kube.ErrCopyUnready, runner.ErrUnexpected} {
-		for hash, want := range map[string]api.Phase{"": api.NotMeasured, "of a gate": api.Failed} {
-			p := Pod{Order: api.Order{TemplateHash: hash}}
-			if got := p.verdict(api.Result{}, &session.Result{Judgement: trial.Inconclusive}, err); got.Phase != want {
-				t.Errorf("%v, %q: %+v", err, hash, got)
-			}
-		}
-	}
-}
-
-func TestGateFailsAVersionThatFillsItsMemory(t *testing.T) {
-	found := &session.Result{Judgement: trial.Inconclusive, Report: reports.Run{Check: &baseline.Check{Filling: true}}}
-	for hash, want := range map[string]api.Phase{"": api.NotMeasured, "of a gate": api.Failed} {
-		p := Pod{Order: api.Order{TemplateHash: hash}}
-		if got := p.verdict(api.Result{}, found, nil); got.Phase != want {
-			t.Errorf("%q: %+v", hash, got)
-		}
 	}
 }
 

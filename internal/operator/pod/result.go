@@ -3,8 +3,8 @@ package pod
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -13,8 +13,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/operator/api"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/event"
-	"github.com/plimsoll/plimsoll/internal/session/runner"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -73,23 +71,20 @@ func (g *progress) end() api.Result {
 }
 
 // verdict completes r with what the session returned.
-func (p *Pod) verdict(r api.Result, found *session.Result, err error) api.Result {
+func verdict(r api.Result, found *session.Result, err error) api.Result {
 	r.Phase, r.Message = api.NotMeasured, ""
 	switch {
-	case p.TemplateHash != "" && (errors.Is(err, kube.ErrCopyUnready) || errors.Is(err, runner.ErrUnexpected)):
-		r.Phase = api.Failed // no gate may take a version that does not start, or answers wrongly, for one that was not measured
 	case found == nil && fault.KindOf(err) == fault.Input:
 		r.Phase = api.Refused
 	case found == nil:
 	case found.Judgement == trial.Fail:
 		r.Phase = api.Failed
-	case p.TemplateHash != "" && found.Report.Check != nil && found.Report.Check.Filling:
-		r.Phase = api.Failed // a gate may be set to pass what was not measured
 	case found.Judgement == trial.Pass && (err == nil || fault.KindOf(err) == fault.Restore): // the copy goes with the Job
 		r.Phase = api.Passed
 	}
 	if found != nil {
 		describe(&r, found.Report)
+		r.Warnings = forStatus(slices.Concat(warningsOf(found.Report), r.Warnings))
 	}
 	if err != nil {
 		before, after, said := strings.Cut(r.Message, err.Error()) // a report that an error has cut short gives it as its reason
@@ -97,6 +92,9 @@ func (p *Pod) verdict(r api.Result, found *session.Result, err error) api.Result
 			before += "\n"
 		}
 		r.Message = strings.TrimSpace(before + fault.MessageWith(err, inSpec) + after)
+	}
+	if r.Phase == api.Passed && len(r.Warnings) > 0 {
+		r.Message += "; see " + units.Count(len(r.Warnings), "warning") + " in status.warnings"
 	}
 	return r
 }

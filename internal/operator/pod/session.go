@@ -36,7 +36,8 @@ func (p *Pod) session(ctx context.Context, job metav1.Object, progress *progress
 		return nil, err
 	}
 	if file.Workload.Kind == scenarios.Kubernetes {
-		if progress.result.Images, err = p.images(ctx); err != nil {
+		deployed, err := p.workload(ctx)
+		if progress.result.Images = deployed.Images; err != nil {
 			return nil, err
 		}
 	}
@@ -48,6 +49,7 @@ func (p *Pod) session(ctx context.Context, job metav1.Object, progress *progress
 		Cluster: cluster.Config{Kubectl: p.kubectl().WithWrapConfigFn(ownedBy(job)), Allow: allow, Image: p.Image,
 			OnlyCopy: true, Load: load.Config{From: "job"}, NoGuard: true},
 	}
+	progress.result.Warnings = fileWarnings(c)
 	if p.PodTemplate != nil {
 		c.Cluster.PodTemplate = filepath.Join(dir, "pod.json")
 		if err := os.WriteFile(c.Cluster.PodTemplate, p.PodTemplate, 0o600); err != nil {
@@ -59,7 +61,8 @@ func (p *Pod) session(ctx context.Context, job metav1.Object, progress *progress
 	case api.Tune:
 		return session.Tune(ctx, session.TuneConfig{Config: c, MaxTime: min(limit, file.Tuning.MaxTime)}, nil, listen)
 	case api.Capacity:
-		return session.Capacity(ctx, session.CapacityConfig{Config: c, MaxTime: limit, MaxRate: policy.Allowed(p.Allowed).MaxRate()}, nil, listen)
+		most := policy.Allowed(p.Allowed).MaxRate()
+		return session.Capacity(ctx, session.CapacityConfig{Config: c, MaxTime: limit, RateLimit: most}, nil, listen)
 	}
 	check := session.CheckConfig{Config: c, MaxTime: limit, BaselineIfItFits: true}
 	if p.Baseline != "" {
@@ -95,15 +98,15 @@ func (p *Pod) writeFiles(ctx context.Context, dir string) (scenarios.File, error
 	return file, err
 }
 
-// images are those that will be tested. A gate gets no verdict about another Pod template than the one it asked about.
-func (p *Pod) images(ctx context.Context) ([]string, error) {
+// workload is read as it is now. A gate gets no verdict about another Pod template than the one it asked about.
+func (p *Pod) workload(ctx context.Context) (api.Deployed, error) {
 	var now api.Deployed
 	err := kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
 		now, err = p.Test.ReadWorkload(ctx, p.client, p.Namespace)
 		return err
 	})
 	if err == nil && p.TemplateHash != "" && p.TemplateHash != now.TemplateHash {
-		err = fault.BadInput(errors.New(api.Superseded))
+		err = fault.BadInput(errSuperseded)
 	}
-	return now.Images, kubernetes.Classified(err)
+	return now, kubernetes.Classified(err)
 }

@@ -10,6 +10,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"go.yaml.in/yaml/v4"
 	corev1 "k8s.io/api/core/v1"
@@ -90,7 +91,7 @@ func (a Allowed) Check(namespace string, test api.TestSpec, files map[string][]b
 	w.node("", &document)
 	all := append(w.refusals, cmp.Or(mistakes, err))
 	if mistakes == nil {
-		all = append(all, a.workload(namespace, test.Workload, file.Workload), a.load(test, file))
+		all = append(all, a.workload(namespace, test.Workload, file.Workload), a.load(test, file), gate(test.Gate, file))
 	}
 	if t := file.Traffic; len(t.Hits) > 0 {
 		t.URL = cmp.Or(t.URL, "http://replica") // the copy will tell its address
@@ -115,7 +116,7 @@ func (a Allowed) need(what, word string) error {
 	return fmt.Errorf("%s is refused; the administrator can allow it with \"plimsoll operator --allow %s\"", what, word)
 }
 
-// MaxRate is the most hits a second that a test may send; 0: no limit. Each load Pod asks for CPU by the rate.
+// MaxRate is the most requests a second that a test may send; 0: no limit. Each load Pod asks for CPU by the rate.
 func (a Allowed) MaxRate() float64 {
 	if slices.Contains(a, HighRates) {
 		return 0
@@ -123,13 +124,36 @@ func (a Allowed) MaxRate() float64 {
 	return 20000
 }
 
+// MaxTime limits the trials of a run. Without spec.maxMinutes, a check gets what its file needs, up to the maximum of that field.
+func MaxTime(test api.TestSpec, file scenarios.File) time.Duration {
+	if test.Mode != api.Check || test.MaxMinutes > 0 {
+		return test.MaxTime()
+	}
+	return min(baseline.DefaultTime(baseline.Goal{Goal: trial.NewGoal(file)}), 24*time.Hour)
+}
+
+// gate refuses a file whose check says nothing about a new version.
+func gate(g api.Gate, file scenarios.File) error {
+	switch assumed := file.Traffic.Assumed; {
+	case g == api.Gate{}:
+	case len(assumed) > 0:
+		return fmt.Errorf("%s: traffic.assumed: a gate needs real traffic, and plimsoll assumed the %s; set the traffic, and delete this key",
+			FileName, strings.Join(assumed, " and "))
+	case file.Workload.Kind != scenarios.Kubernetes && !g.AnyCaller:
+		return fmt.Errorf("%s: workload.kind %s does not test the version that a gate asks about; write kubernetes, or set spec.gate.anyCaller",
+			FileName, file.Workload.Kind)
+	}
+	return nil
+}
+
 // load has what a session would refuse only after the wait, and the limit on the rate.
 func (a Allowed) load(test api.TestSpec, file scenarios.File) (err error) {
 	if most := a.MaxRate(); most > 0 && file.PeakRate() > most {
 		err = a.need(fmt.Sprintf("%s: a rate above %g/s", FileName, most), HighRates)
 	}
-	if least := baseline.LeastTime(baseline.Goal{Goal: trial.NewGoal(file)}); test.Mode == api.Check && least >= test.MaxTime() {
-		err = errors.Join(err, fmt.Errorf("spec.maxMinutes: a check of this file needs more than %v, and has %v", least, test.MaxTime()))
+	least, has := baseline.LeastTime(baseline.Goal{Goal: trial.NewGoal(file)}), MaxTime(test, file)
+	if test.Mode == api.Check && least >= has {
+		err = errors.Join(err, fmt.Errorf("spec.maxMinutes: a check of this file needs more than %v, and has %v", least, has))
 	}
 	if strings.HasPrefix(test.Workload, "sts/") && !slices.Contains(test.Allow, "stateful") {
 		err = errors.Join(err, errors.New("a copy of a StatefulSet may join the cluster of its live Pods; to test it anyway, add to spec.allow: stateful"))

@@ -83,12 +83,37 @@ func TestRefusedAlways(t *testing.T) {
 		{"traffic: {", "traffic: {<<: {url: 'http://other.example'}, ", "merge"},
 		{"rate: 20/s", "rate: fast", "scenarios.yaml:3"},
 		{"path: /work", "data: packed.csv", "4 MiB in all"},
-		{"45s", "6m", "spec.maxMinutes"},
 		{plain, "", "nothing in it"},
 	} {
 		if err := check(Words(), strings.Replace(plain, c.was, c.is, 1), api.TestSpec{}); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v, want %q", c.is, err, c.want)
 		}
+	}
+}
+
+func TestGateNeedsRealTrafficAndTheRealWorkload(t *testing.T) {
+	const simulated = "kind: simulated, name: web, simulated: {cpu_per_hit: 1ms, memory_base: 9Mi}"
+	for want, text := range map[string]string{
+		"traffic.assumed":     strings.Replace(plain, "traffic: {", "traffic: {assumed: [path], ", 1),
+		"spec.gate.anyCaller": strings.Replace(plain, "kind: kubernetes, object: deploy/web, port: 8080", simulated, 1),
+	} {
+		if err := check(Words(), text, api.TestSpec{Gate: api.Gate{NotMeasured: "fail"}}); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%v, want %s", err, want)
+		}
+		if err := check(Words(), text, api.TestSpec{}); err != nil {
+			t.Errorf("without a gate: %v", err)
+		}
+	}
+}
+
+func TestTimeOfALongThirdScenario(t *testing.T) {
+	text := strings.Replace(plain, "45s}]", `45s}, {name: short, kind: soak, rate: 20/s, for: 30s}, {name: long, kind: soak, rate: 30/s, for: 20m}]
+tuning: {probe: short, confirm: soak}`, 1)
+	if err := check(nil, text, api.TestSpec{}); err != nil {
+		t.Error(err)
+	}
+	if err := check(nil, text, api.TestSpec{MaxMinutes: 20}); err == nil || !strings.Contains(err.Error(), "spec.maxMinutes") {
+		t.Errorf("with too little time: %v", err)
 	}
 }
 

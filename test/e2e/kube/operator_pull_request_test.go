@@ -61,7 +61,8 @@ func TestLongTuneEndsAsPullRequest(t *testing.T) {
 	host := forge.Start(t, forge.GitHub, bare)
 	address := m.offerToPods(t, host.URL())
 
-	const uninstall = "helm uninstall plimsoll -n plimsoll --wait --ignore-not-found && kubectl delete namespace plimsoll --ignore-not-found"
+	const uninstall = "helm uninstall plimsoll -n plimsoll --wait --ignore-not-found && " +
+		"kubectl delete --ignore-not-found namespace/plimsoll crd/loadtests.plimsoll.dev crd/loadtestruns.plimsoll.dev"
 	t.Cleanup(func() { m.shell(t, uninstall) })
 	m.shell(t, regexp.MustCompile("helm install [^`\n]*").FindString(section(t, "operator.md", "Install"))+" --set 'operator.allow={pull-requests}' --take-ownership --wait")
 	m.kubectl(t, "create", "secret", "generic", "plimsoll-git", "--from-literal=GITHUB_API_URL="+address, "--from-literal=GITHUB_TOKEN="+host.Env["GITHUB_TOKEN"])

@@ -1,20 +1,16 @@
 package kube
 
 import (
-	"cmp"
 	"context"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-containerregistry/pkg/name"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
 	"github.com/plimsoll/plimsoll/test/built"
@@ -60,23 +56,35 @@ func newManual(t *testing.T) manual {
 	t.Helper()
 	c, program, tools := shared.Start(t), built.Program(t, "cmd/plimsoll"), t.TempDir()
 	c.PlimsollAs(t, program, operatorImage)
-	demo, err := image.ReadProgram(built.Program(t, "demo"))
-	must(t, err)
-	packed, err := image.Pack(demo, "web")
-	must(t, err)
-	for tag, flags := range map[string][]string{quickImage: nil, slowerImage: {"-cpu-per-hit=30ms"}} { // 600m at 20 hits a second
-		file, err := packed.ConfigFile()
-		must(t, err)
-		file.Config.Entrypoint = append([]string{"/web", "-host=0.0.0.0", "-cache=8MiB", "-cpu-per-hit=200us"}, flags...)
-		version, err := mutate.Config(packed, file.Config)
-		must(t, err)
-		must(t, image.WriteArchive(filepath.Join(tools, "web.tar"), name.MustParseReference(quickImage).Context().Tag(tag[strings.Index(tag, ":")+1:]), version))
-		c.LoadArchive(t, filepath.Join(tools, "web.tar"))
-	}
+	loadVersions(t, c, "demo", map[string][]string{
+		quickImage:  {"-cache=8MiB", "-cpu-per-hit=200us"},
+		slowerImage: {"-cache=8MiB", "-cpu-per-hit=30ms"}, // 600m at 20 requests a second
+	})
 	must(t, os.Symlink(program, filepath.Join(tools, "plimsoll")))
 	env := c.Environment()
 	env = append(env, env[len(env)-1][:len("PATH=")]+tools+":"+env[len(env)-1][len("PATH="):], "IMAGE="+operatorImage, "SLOWER="+slowerImage, "PLIMSOLL_REPORT_DIR="+tools)
 	return manual{Cluster: c, env: env}.inNewNamespace(t)
+}
+
+// loadVersions loads images that start one program with different flags.
+func loadVersions(t *testing.T, c *kube.Cluster, source string, flagsOf map[string][]string) {
+	t.Helper()
+	program, err := image.ReadProgram(built.Program(t, source))
+	must(t, err)
+	packed, err := image.Pack(program, "web")
+	must(t, err)
+	for reference, flags := range flagsOf {
+		file, err := packed.ConfigFile()
+		must(t, err)
+		file.Config.Entrypoint = append([]string{"/web", "-host=0.0.0.0"}, flags...)
+		version, err := mutate.Config(packed, file.Config)
+		must(t, err)
+		tag, err := name.NewTag(reference)
+		must(t, err)
+		archive := filepath.Join(t.TempDir(), "web.tar")
+		must(t, image.WriteArchive(archive, tag, version))
+		c.LoadArchive(t, archive)
+	}
 }
 
 func must(t *testing.T, err error) {
@@ -191,116 +199,4 @@ func yamlOf(t *testing.T, page, heading string) string {
 	_, text, _ := strings.Cut(section(t, page, heading), "```yaml\n")
 	text, _, _ = strings.Cut(text, "```")
 	return text
-}
-
-// declareGate returns the token.
-func (m manual) declareGate(t *testing.T, workload string) string {
-	m.follow(t, "operator.md", "Install", "plimsoll-run")
-	sum := regexp.MustCompile(`[0-9a-f]{64}`).FindString(m.follow(t, "gates.md", "Gate a rollout", ""))
-	m.kubectl(t, "create", "configmap", "web-scenarios", fmt.Sprintf(`--from-literal=scenarios.yaml=
-workload: {kind: kubernetes, object: %s, port: 8080, containers: [{name: app}]}
-traffic: {hits: [{name: work, path: /work}], timeout: 3s}
-scenarios: [{name: soak, kind: soak, rate: 20/s, warmup: 2s, for: 15s}]
-slos: [p95 < 1s, errors < 5%%]`, workload))
-	m.Apply(t, m.namespace, strings.NewReplacer("THE-SHA-256", `"`+sum+`"`, "rollout/web", workload).Replace(yamlOf(t, "gates.md", "Gate a rollout")))
-	return m.kubectl(t, "get", "secret/plimsoll-gate", "-o", "go-template={{.data.token | base64decode}}")
-}
-
-func (m manual) awaitField(t *testing.T, object, path, value string) {
-	t.Helper()
-	m.kubectl(t, "wait", object, "--for=jsonpath={"+path+"}="+value, "--timeout=10m")
-}
-
-// The real controllers run on this machine, and the cluster has no DNS: they get the address of the operator's Service for its name.
-func TestLongGates(t *testing.T) {
-	whole(t)
-	m := newManual(t)
-	m.install(t)
-	address := m.Kubectl(t, "-n", "plimsoll", "get", "service/plimsoll-operator", "-o", "jsonpath={.spec.clusterIP}")
-	const changed, slower = `[{"op":"add","path":"/spec/template/metadata/annotations","value":{"version":"2"}}]`,
-		`[{"op":"replace","path":"/spec/template/spec/containers/0/image","value":"` + slowerImage + `"}]`
-	verdicts := func(t *testing.T, m manual) {
-		got := m.kubectl(t, "get", "loadtestruns", "--sort-by=.metadata.creationTimestamp", "-o", "jsonpath={range .items[*]}{.spec.trigger} {.status.phase} {.status.images[0]}, {end}")
-		if want := "Gate Passed " + quickImage + ", Gate Failed " + slowerImage + ", "; got != want {
-			t.Errorf("the runs are %q, want %q", got, want)
-		}
-	}
-	begin := func(t *testing.T) manual {
-		t.Parallel()
-		m := m.inNewNamespace(t)
-		t.Cleanup(func() { t.Log(m.kubectl(t, "get", "loadtestruns")) })
-		return m
-	}
-	t.Run("Argo Rollouts", func(t *testing.T) {
-		m := begin(t)
-		m.ArgoRollouts(t, m.namespace)
-		m.declareGate(t, "rollout/web")
-		m.follow(t, "gates.md", "Argo Rollouts", "")
-		m.kubectl(t, "patch", "analysistemplate/plimsoll", "--type=json", "-p", `[{"op":"replace","path":"/spec/args/4/value","value":"http://`+address+`"}]`)
-		m.Apply(t, m.namespace, "apiVersion: argoproj.io/v1alpha1\nkind: Rollout\nmetadata: {name: web}\nspec:"+webPod+yamlOf(t, "gates.md", "Argo Rollouts")+webService)
-		m.awaitField(t, "rollout/web", ".status.phase", "Healthy")
-		m.kubectl(t, "patch", "rollout/web", "--type=json", "-p", changed)
-		m.awaitField(t, "rollout/web", ".status.phase", "Progressing")
-		m.kubectl(t, "wait", "loadtest/web", "--for=jsonpath={.status.lastVerdict}", "--timeout=10m")
-		m.awaitField(t, "rollout/web", ".status.phase", "Healthy")
-		m.kubectl(t, "patch", "rollout/web", "--type=json", "-p", slower)
-		m.awaitField(t, "rollout/web", ".status.abort", "true")
-		verdicts(t, m)
-		hash := m.kubectl(t, "get", "rollout/web", "-o", "jsonpath={.status.currentPodHash}")
-		if events := m.kubectl(t, "get", "events", "--field-selector=involvedObject.kind=Pod", "-o", "name"); strings.Contains(events, "web-"+hash+"-") {
-			t.Errorf("the slower version had a Pod:\n%s", events)
-		}
-	})
-	t.Run("Flagger", func(t *testing.T) {
-		m := begin(t)
-		m.Flagger(t, m.namespace)
-		hooks := strings.NewReplacer("THE-TOKEN", `"`+m.declareGate(t, "deploy/web")+`"`, "plimsoll-operator.plimsoll", address).Replace(yamlOf(t, "gates.md", "Flagger"))
-		m.Apply(t, m.namespace, webDeployment+`---
-apiVersion: networking.k8s.io/v1
-kind: Ingress
-metadata: {name: web}
-spec: {rules: [{http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}}]}
----
-apiVersion: flagger.app/v1beta1
-kind: Canary
-metadata: {name: web}
-spec:
-  targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}
-  ingressRef: {apiVersion: networking.k8s.io/v1, kind: Ingress, name: web}
-  service: {port: 80, targetPort: 8080}
-  analysis:
-    interval: 10s
-    threshold: 2
-    maxWeight: 50
-    stepWeight: 50
-`+hooks)
-		m.awaitField(t, "canary/web", ".status.phase", "Initialized")
-		weights := m.watchWeights(t)
-		m.kubectl(t, "patch", "deploy/web", "--type=json", "-p", changed)
-		m.kubectl(t, "wait", "loadtest/web", "--for=jsonpath={.status.lastVerdict}", "--timeout=10m")
-		m.awaitField(t, "canary/web", ".status.phase", "Succeeded")
-		m.kubectl(t, "patch", "deploy/web", "--type=json", "-p", slower)
-		m.awaitField(t, "canary/web", ".status.phase", "Failed")
-		verdicts(t, m)
-		if got := weights(); got != "0 50 0" {
-			t.Errorf("the canary had the weights %q; only the first version should have got traffic", got)
-		}
-	})
-}
-
-// watchWeights follows the share of traffic that Flagger gives the canary. Its events would not do: it drops them when there are many.
-func (m manual) watchWeights(t *testing.T) (end func() string) {
-	ingresses, err := m.Clients.NetworkingV1().Ingresses(m.namespace).Watch(t.Context(), metav1.ListOptions{FieldSelector: "metadata.name=web-canary", ResourceVersion: "0"})
-	must(t, err)
-	seen := make(chan string, 1)
-	go func() {
-		weights := []string{"0"}
-		for e := range ingresses.ResultChan() {
-			if i, ok := e.Object.(metav1.Object); ok {
-				weights = append(weights, cmp.Or(i.GetAnnotations()["nginx.ingress.kubernetes.io/canary-weight"], "0"))
-			}
-		}
-		seen <- strings.Join(slices.Compact(weights), " ")
-	}()
-	return func() string { ingresses.Stop(); return <-seen }
 }
