@@ -149,6 +149,14 @@ func TestOnceGRPC(t *testing.T) {
 	}
 }
 
+func TestOnceGRPCTakesAMissingMethodForAnAnswer(t *testing.T) {
+	plan := grpcPlan("http://"+grpcServer(t, true), "a")
+	plan.Once, plan.Traffic.Hits[0].Method = true, "shop.Cart/Get"
+	if r, err := Run(t.Context(), plan); err != nil || len(r.Answers) != 1 || !r.Answers[0].refused() {
+		t.Errorf("%+v, %v", r.Answers, err)
+	}
+}
+
 // The service that gRPC probes call is known without reflection.
 func TestGRPCHealthNeedsNoReflection(t *testing.T) {
 	checkLeaks(t)

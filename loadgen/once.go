@@ -255,6 +255,10 @@ func callOnce(ctx context.Context, plan Plan, i int) (Answer, error) {
 	plan.Addresses, plan.Grace = plan.Addresses[:1], plan.Traffic.Timeout
 	a := Answer{Hit: plan.Traffic.Hits[0].Name, Sent: plan.Traffic.Hits[0].Method}
 	r, err := Run(ctx, plan)
+	if refused, is := errors.AsType[refusedCall](err); is {
+		a.Replied, a.Status, a.Got = true, int(refused.code), refused.Error()
+		return a, nil
+	}
 	if err != nil {
 		return a, err
 	}

@@ -106,9 +106,7 @@ func (r *reader) finishTraffic(d *draft) {
 		r.problem(r.at(&t.GRPC), "the protocol is %s; these keys are for grpc", t.Protocol)
 	}
 	if t.GRPC != nil {
-		for i := range t.GRPC.ImportPaths {
-			t.GRPC.ImportPaths[i] = r.env.path(t.GRPC.ImportPaths[i])
-		}
+		t.GRPC.locate(r.env)
 	}
 	r.checkCommand(d)
 	r.checkUsers(t)
