@@ -13,10 +13,12 @@ import (
 func TestChartKeepsTestsWithoutTheOperator(t *testing.T) {
 	tier.CI(t)
 	chart.NeedHelm(t)
-	w := &world{TB: t, admin: controlplane.Start(t).Kubeconfig(t, controlplane.AdminToken), kubectl: controlplane.Built(t, "kubernetes", "kubectl")}
+	w := &world{TB: t, admin: controlplane.Start(t).Kubeconfig(t, controlplane.AdminToken),
+		kubectl: controlplane.Built(t, "kubernetes", "kubectl")}
 	helm := func(line string) {
 		t.Helper()
-		if out, err := exec.Command("helm", append(strings.Fields(line), "--kubeconfig", w.admin, "-n", namespace)...).CombinedOutput(); err != nil {
+		args := append(strings.Fields(line), "--kubeconfig", w.admin, "-n", namespace)
+		if out, err := exec.Command("helm", args...).CombinedOutput(); err != nil {
 			t.Fatalf("helm %s: %v\n%s", line, err, out)
 		}
 	}

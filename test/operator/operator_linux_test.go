@@ -404,7 +404,7 @@ func sessions(w *world) {
 	w.setFile("model", model)
 	w.pod(job)
 	w.startOperator("--allow=local")
-	w.awaitRun("slower", api.Failed, "CPU per hit")
+	w.awaitRun("slower", api.Failed, "CPU per request")
 
 	w.setFile("model", strings.ReplaceAll(model, "200/s", "150/s"))
 	w.pod(start("other-load", api.Check))

@@ -100,12 +100,14 @@ func TestGateFailsAVersionThatDoesNotWork(t *testing.T) {
 	must(t, w.Close(t.Context()))
 	program := built.Program(t, "test/kube/broken")
 	file := func(flags string) string {
-		return `workload: {kind: local, name: web, readiness: {http: /healthz}, containers: [{name: app, command: [` + program + `, ` + flags + `]}]}
+		return `workload: {kind: local, name: web, readiness: {http: /healthz},
+  containers: [{name: app, command: [` + program + `, ` + flags + `]}]}
 traffic: {hits: [{name: work, path: /work}]}
 scenarios: [{name: soak, kind: soak, rate: 50/s, warmup: 1s, for: 3s}]
 slos: [errors < 10%]`
 	}
-	for flags, words := range map[string]string{"-status=404": "404", "-status=401": "401", "-status=404, -good=10": "", "-good=10": "code 3"} {
+	versions := map[string]string{"-status=404": "404", "-status=401": "401", "-status=404, -good=10": "", "-good=10": "code 3"}
+	for flags, words := range versions {
 		t.Run(flags, func(t *testing.T) { realRun{file: file(flags), gate: true}.expect(t, api.Failed, words) })
 	}
 	realRun{file: file("-status=404")}.expect(t, api.NotMeasured, "404") // without a gate, the file is the likelier cause
@@ -162,7 +164,10 @@ func TestLimitOnRatesHoldsForCapacity(t *testing.T) {
 		first   string
 		allowed []string
 		most    float64
-	}{{"100/s", nil, 5000}, {"100/s", []string{policy.HighRates}, 5000}, {"3000/s", nil, 20000}, {"3000/s", []string{policy.HighRates}, 30000}} {
+	}{
+		{"100/s", nil, 5000}, {"100/s", []string{policy.HighRates}, 5000},
+		{"3000/s", nil, 20000}, {"3000/s", []string{policy.HighRates}, 30000},
+	} {
 		r := realRun{file: simulated("100/s", c.first), mode: api.Capacity, allowed: c.allowed}.result(t)
 		if got, _ := strconv.ParseFloat(r.HitsPerSecond, 64); got > c.most || got < 0.85*c.most {
 			t.Errorf("%+v: %+v", c, r)

@@ -83,7 +83,7 @@ func TestRefusedAlways(t *testing.T) {
 		{"traffic: {", "traffic: {<<: {url: 'http://other.example'}, ", "merge"},
 		{"rate: 20/s", "rate: fast", "scenarios.yaml:3"},
 		{"path: /work", "data: packed.csv", "4 MiB in all"},
-		{plain, "", "nothing in it"},
+		{plain, "", "the file is empty"},
 	} {
 		if err := check(Words(), strings.Replace(plain, c.was, c.is, 1), api.TestSpec{}); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v, want %q", c.is, err, c.want)
@@ -107,7 +107,8 @@ func TestGateNeedsRealTrafficAndTheRealWorkload(t *testing.T) {
 }
 
 func TestTimeOfALongThirdScenario(t *testing.T) {
-	text := strings.Replace(plain, "45s}]", `45s}, {name: short, kind: soak, rate: 20/s, for: 30s}, {name: long, kind: soak, rate: 30/s, for: 20m}]
+	text := strings.Replace(plain, "45s}]", `45s}, {name: short, kind: soak, rate: 20/s, for: 30s},
+  {name: long, kind: soak, rate: 30/s, for: 20m}]
 tuning: {probe: short, confirm: soak}`, 1)
 	if err := check(nil, text, api.TestSpec{}); err != nil {
 		t.Error(err)

@@ -22,7 +22,10 @@ type release struct{ image, phase, says string }
 
 // The good release is the last, so the bad ones fail without a baseline, and an aborted rollout has to recover.
 var releases = []release{
-	{notFoundImage, "Failed", "404"}, {crashingImage, "Failed", "code 3"}, {slowerImage, "Failed", "p95|errors"}, {quickImage, "Passed", "every SLO held"},
+	{notFoundImage, "Failed", "404"},
+	{crashingImage, "Failed", "code 3"},
+	{slowerImage, "Failed", "p95|errors"},
+	{quickImage, "Passed", "every SLO held"},
 }
 
 // release changes the workload, and waits for the verdict of the gate's run.
