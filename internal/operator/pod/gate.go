@@ -25,7 +25,7 @@ var errSuperseded = errors.New(api.Superseded)
 // check from measuring has failed. found and ended are what the session returned.
 func (p *Pod) gateVerdict(ctx context.Context, r api.Result, found *session.Result, ended error, began time.Time) (api.Result, error) {
 	if r.Phase == api.NotMeasured && broken(found, ended) {
-		r.Phase = api.Failed
+		r.Phase, r.Message = api.Failed, "the new version has failed: "+r.Message
 	}
 	now, err := p.workload(ctx)
 	switch {
