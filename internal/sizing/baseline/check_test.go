@@ -181,7 +181,7 @@ func TestCheckCutShort(t *testing.T) {
 	}
 	g.Baseline, g.MaxTime = fourTrials(), 50*time.Second // 8% worse in two trials, and no time for two more
 	if trials, check := ran(t, g, comparableTrial(1, "ramp", 1.08, 10)); len(trials) != 2 || check.Judgement != trial.Inconclusive ||
-		!strings.Contains(check.Why, "no time") || !strings.Contains(check.Why, "CPU per hit") {
+		!strings.Contains(check.Why, "no time") || !strings.Contains(check.Why, "CPU per request") {
 		t.Errorf("%d trials, %s: %s", len(trials), check.Judgement, check.Why)
 	}
 }
