@@ -57,6 +57,36 @@ func (c *Client) Keeper(ctx context.Context, o unstructured.Unstructured) Keeper
 	return k
 }
 
+// Marks name what has deployed an object. trial.Deployer describes the fields.
+type Marks struct{ Kind, Namespace, Name, Release string }
+
+// MarksOf is nil if o has no marks of Flux, Argo CD or Helm.
+func MarksOf(o metav1.Object) *Marks {
+	labels, release := o.GetLabels(), o.GetAnnotations()["meta.helm.sh/release-name"]
+	namespace, application := applicationOf(o)
+	for _, m := range []Marks{
+		{"HelmRelease", labels[helmReleases.Group+"/namespace"], labels[helmReleases.Group+"/name"], release},
+		{"Kustomization", labels[kustomizations.Group+"/namespace"], labels[kustomizations.Group+"/name"], release},
+		{"Application", namespace, application, release},
+		{"Helm", o.GetAnnotations()["meta.helm.sh/release-namespace"], release, release},
+	} {
+		if m.Name != "" && (m.Kind != "Application" || ManagedBy(o) == argoCD) { // charts set app.kubernetes.io/instance too
+			return &m
+		}
+	}
+	return nil
+}
+
+// applicationOf reads Argo CD's id, APP:GROUP/KIND:NAMESPACE/NAME. APP is NAMESPACE_APP outside of Argo CD's own namespace.
+func applicationOf(o metav1.Object) (namespace, name string) {
+	id, _, _ := strings.Cut(o.GetAnnotations()["argocd.argoproj.io/tracking-id"], ":")
+	name = cmp.Or(id, o.GetLabels()["argocd.argoproj.io/instance"], o.GetLabels()["app.kubernetes.io/instance"])
+	if namespace, app, ok := strings.Cut(name, "_"); ok {
+		return namespace, app
+	}
+	return "", name
+}
+
 func unseen(what string, err error) (bool, string) {
 	return true, fmt.Sprintf("%s can't be read: %v; if it is paused, --live works with --allow gitops", what, err)
 }
@@ -64,12 +94,7 @@ func unseen(what string, err error) (bool, string) {
 // heals follows https://argo-cd.readthedocs.io/en/stable/user-guide/auto_sync/: only selfHeal reverts live changes, unless
 // automated.enabled is false.
 func (c *Client) heals(ctx context.Context, o unstructured.Unstructured) (bool, string) {
-	// The id is APP:GROUP/KIND:NAMESPACE/NAME; APP is NAMESPACE_APP outside of Argo CD's own namespace.
-	id, _, _ := strings.Cut(o.GetAnnotations()["argocd.argoproj.io/tracking-id"], ":")
-	name := cmp.Or(id, o.GetLabels()["argocd.argoproj.io/instance"], o.GetLabels()["app.kubernetes.io/instance"])
-	if _, app, ok := strings.Cut(name, "_"); ok {
-		name = app
-	}
+	_, name := applicationOf(&o)
 	if name == "" {
 		return unseen("its Application", errors.New("no label names it"))
 	}

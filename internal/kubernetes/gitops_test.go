@@ -60,3 +60,20 @@ func TestKeeper(t *testing.T) {
 		}
 	}
 }
+
+func TestMarksOf(t *testing.T) {
+	for want, marks := range map[Marks]map[string]string{
+		{}:                                     {"app.kubernetes.io/instance": "web"},
+		{"Helm", "", "web", "web"}:             {"app.kubernetes.io/instance": "other", "meta.helm.sh/release-name": "web"},
+		{"HelmRelease", "", "web", "shop-web"}: {"helm.toolkit.fluxcd.io/name": "web", "meta.helm.sh/release-name": "shop-web"},
+		{"Kustomization", "flux", "apps", ""}:  {"kustomize.toolkit.fluxcd.io/name": "apps", "kustomize.toolkit.fluxcd.io/namespace": "flux"},
+		{"Application", "team", "web", ""}:     {"argocd.argoproj.io/tracking-id": "team_web:apps/Deployment:shop/web"},
+	} {
+		var o unstructured.Unstructured
+		o.SetLabels(marks)
+		o.SetAnnotations(marks)
+		if got := MarksOf(&o); (got == nil) != (want == Marks{}) || got != nil && *got != want {
+			t.Errorf("%v: %v, want %v", marks, got, want)
+		}
+	}
+}

@@ -60,6 +60,7 @@ func Read(ctx context.Context, c *kubernetes.Client, namespace, object string) (
 		return s, err
 	}
 	s.Origin = &trial.Origin{Server: c.Server, Context: c.Context.Name, UID: string(w.GetUID()), Images: map[string]string{}}
+	s.Origin.DeployedBy = (*trial.Deployer)(kubernetes.MarksOf(&w))
 	for _, container := range s.Workload.Containers {
 		s.Origin.Images[container.Name] = container.Image
 	}
