@@ -24,11 +24,14 @@ const (
 	AllowResources   = "resources"
 	AllowAutoscalers = "autoscalers"
 	AllowHeap        = "heap"
+	// These two are only for a checkout.
+	AllowDerived = "derived"
+	AllowReaders = "readers"
 )
 
 // CheckAllowed refuses a word that is none of these.
 func CheckAllowed(words []string) error {
-	known := []string{AllowCluster, AllowImage, AllowAge, AllowResources, AllowAutoscalers, AllowHeap}
+	known := []string{AllowCluster, AllowImage, AllowAge, AllowResources, AllowAutoscalers, AllowHeap, AllowDerived, AllowReaders}
 	for _, word := range words {
 		if word != "" && !slices.Contains(known, word) {
 			return fault.BadInput(fmt.Errorf("--allow: %q given; allowed: %s", word, strings.Join(known, ", ")))

@@ -25,8 +25,8 @@ var mayImport = map[string][]string{
 	"apply":                 {"fault", "scenarios", "trial", "autoscaling", "sizing/runtimes", "workload/kube", "store/reportdir", "reports"},
 	"apply/incluster":       {"fault", "display/document", "display/shell", "trial", "kubernetes", "kubernetes/objects", "kubernetes/snapshot", "workload/kube", "reports"},
 	"session/cluster/load":  {"fault", "scenarios", "loadgen", "kubernetes", "kubernetes/agent", "session/runner"}, // no workload: one load may serve several
-	"apply/gitops/yamledit": {},
-	"apply/gitops/sources":  {"input", "trial", "sizing/runtimes", "apply/gitops/yamledit", "autoscaling", "scenarios"},
+	"apply/gitops/yamledit": {"input"},
+	"apply/gitops/sources":  {"fault", "input", "trial", "sizing/runtimes", "apply/gitops/yamledit", "autoscaling", "scenarios"},
 	"apply/gitops":          {"fault", "display/units", "ci", "apply/gitops/sources", "reports", "apply/gitops/yamledit", "autoscaling", "kubernetes/manifest", "kubernetes/snapshot", "trial"},
 	"input/recorded":        {"input", "scenarios"},
 	"trial/metric":          {},
