@@ -30,8 +30,8 @@ have set: a health check does less than your service. It also refuses a result t
 now: one of another cluster or image, one older than 30 days, or one that conflicts with an autoscaler or a heap size.
 
 With --to it edits a Git checkout instead, and needs no cluster: plain manifests, a Kustomize overlay, Helm values, a Flux
-HelmRelease or an Argo CD Application. It renders before and after, and refuses if anything else differs. After a tune of
-several workloads, or given its fleet.json, it takes each that was confirmed.
+HelmRelease or an Argo CD Application. It compares each root that reads an edited file, and refuses if anything else differs.
+After a tune of several workloads, or given its fleet.json, it takes each that was confirmed.
 
 Exit codes: 0 changed · 1 the new Pods failed, and it was undone · 3 nothing was changed, or the end of the
 rollout is not known · 4 it could not be undone.`,
@@ -69,7 +69,8 @@ rollout is not known · 4 it could not be undone.`,
 		},
 	}
 	c.Flags().BoolVarP(&yes, "yes", "y", false, "do it without asking")
-	c.Flags().StringSliceVar(&config.Allow, "allow", nil, "skip these `checks`: cluster (also another namespace), image, age, resources, autoscalers, heap")
+	c.Flags().StringSliceVar(&config.Allow, "allow", nil,
+		"skip these `checks`: cluster (also another namespace), image, age, resources, autoscalers, heap; with --to: derived, readers")
 	c.Flags().BoolVar(&wait, "wait", true, "follow the rollout, and undo it if it fails")
 	c.Flags().DurationVar(&timeout, "timeout", incluster.DefaultRolloutTimeout, "how long the rollout may make no progress before it is undone")
 	registerApplyTo(c.Flags(), &to)

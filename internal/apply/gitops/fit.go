@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/apply"
@@ -29,6 +30,7 @@ func (r result) fit(e sources.Edit) apply.Fit {
 			s.Workload.Containers = append(s.Workload.Containers, c)
 			continue
 		}
+		s.Workload.Containers[at].Image = c.Image
 		s.Workload.Containers[at].Env, s.Workload.Containers[at].Command = c.Env, c.Command // the edit follows the advice on heaps
 	}
 	fit := r.Fit(s, now, time.Now())
@@ -37,6 +39,15 @@ func (r result) fit(e sources.Edit) apply.Fit {
 	}
 	for _, why := range e.Unwritten {
 		fit.Refuse(apply.AllowAutoscalers, "%s", why)
+	}
+	for _, why := range e.Unfollowed {
+		fit.Refuse(apply.AllowReaders, "%v", why)
+	}
+	for _, field := range e.Derived {
+		fit.Refuse(apply.AllowDerived, "the chart also changes %s", field)
+	}
+	if len(e.Shared) > 0 {
+		fit.Warn("an init container shares the values; check that they are enough for it: %s", strings.Join(e.Shared, ", "))
 	}
 	return fit
 }

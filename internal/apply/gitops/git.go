@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
@@ -15,22 +16,41 @@ import (
 
 // Trailers of our commits say which environment one is for, and show whether somebody has amended it.
 const (
-	placeTrailer = "\nPlimsoll-Place: "
+	placeTrailer = "\nPlimsoll-Root: "
 	treeTrailer  = "\nPlimsoll-Tree: "
 )
 
-// repository runs the user's git with an index of its own. It never changes their index, files, HEAD or branches.
+// repository runs the user's git. It never changes their index, files, HEAD or branches.
 type repository struct{ root, index, remote string }
 
+// git gives our own index only to the commands that need an index, and runs them without hooks. Any other command may start a
+// hook or a clean-up, which must see the user's index.
 func (r repository) git(ctx context.Context, in []byte, args ...string) (string, error) {
-	command := exec.CommandContext(ctx, "git", append([]string{"-C", r.root, "-c", "core.sparseCheckout=false", "-c", "core.splitIndex=false"}, args...)...)
+	options, env := []string{"-C", r.root, "-c", "gc.auto=0", "-c", "maintenance.auto=false"}, os.Environ()
+	if slices.Contains([]string{"read-tree", "checkout-index", "ls-files", "update-index", "write-tree"}, args[0]) {
+		env = append(env, "GIT_INDEX_FILE="+r.index)
+		options = append(options, "-c", "core.sparseCheckout=false", "-c", "core.splitIndex=false", "-c", "core.fsmonitor=false",
+			"-c", "core.hooksPath="+os.DevNull)
+	}
+	command := exec.CommandContext(ctx, "git", append(options, args...)...)
 	var problems strings.Builder
-	command.Env, command.Stdin, command.Stderr = append(os.Environ(), "GIT_INDEX_FILE="+r.index), bytes.NewReader(in), &problems
+	command.Env, command.Stdin, command.Stderr = env, bytes.NewReader(in), &problems
 	out, err := command.Output()
 	if err != nil {
 		return "", fmt.Errorf("git %s: %s", args[0], cmp.Or(strings.TrimSpace(problems.String()), err.Error()))
 	}
 	return strings.TrimSpace(string(out)), nil
+}
+
+// identity returns the addresses of the remotes and the current branch. A folder without Git has neither.
+func (r repository) identity(ctx context.Context) (remotes []string, branch string) {
+	listed, _ := r.git(ctx, nil, "config", "--local", "--get-regexp", `^remote\..*\.url$`)
+	for line := range strings.Lines(listed) {
+		_, address, _ := strings.Cut(strings.TrimSpace(line), " ")
+		remotes = append(remotes, address)
+	}
+	branch, _ = r.git(ctx, nil, "symbolic-ref", "--short", "HEAD")
+	return remotes, branch
 }
 
 // defaultBranch is that of the remote, or else the one that is checked out.
@@ -115,7 +135,7 @@ func (r repository) push(ctx context.Context, branch, base, message, place strin
 		case unmerged == nil:
 		case !strings.Contains(last, treeTrailer+was):
 			return fmt.Errorf("the branch %s has commits of others; merge or delete it", branch)
-		case !strings.Contains(last, placeTrailer+place+"\n"):
+		case !strings.Contains(last, placeTrailer+place+"\n") && !r.earlierFor(ctx, old, last, place, files):
 			return fmt.Errorf("the branch %s is for another environment or base; give this one its own --branch-prefix", branch)
 		}
 	}
@@ -129,4 +149,13 @@ func (r repository) push(ctx context.Context, branch, base, message, place strin
 	}
 	_, err = r.git(ctx, nil, "push", "--quiet", "--force-with-lease=refs/heads/"+branch+":"+old, "--", r.remote, commit+":refs/heads/"+branch)
 	return err
+}
+
+// earlierFor is true of a commit for the same place by a version that did not name roots. The base and an edited file tell.
+func (r repository) earlierFor(ctx context.Context, commit, message, place string, files []sources.File) bool {
+	_, was, _ := strings.Cut(message, "\nPlimsoll-Place: ")
+	was, _, _ = strings.Cut(was, "\n")
+	changed, _ := r.git(ctx, nil, "diff-tree", "-r", "-z", "--no-commit-id", "--name-only", commit) // then no file is the same
+	return was == place || strings.HasSuffix(was, place[strings.LastIndexByte(place, ' '):]) &&
+		slices.ContainsFunc(files, func(f sources.File) bool { return slices.Contains(strings.Split(changed, "\x00"), f.Path) })
 }

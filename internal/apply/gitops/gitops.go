@@ -23,7 +23,7 @@ const DefaultNoise = 10
 
 // Config says where results go.
 type Config struct {
-	// Where is as the user typed it, without Root.
+	// Where is as the user typed it, without Root, Remotes and Branch.
 	sources.Where
 	// Namespace replaces that of the reports; it needs the word "cluster" in Allow.
 	Namespace string
@@ -49,6 +49,7 @@ func Apply(ctx context.Context, c Config, paths []string) error {
 	if err := errors.Join(c.resolve(), apply.CheckAllowed(c.Allow)); err != nil {
 		return fault.BadInput(err)
 	}
+	c.Remotes, c.Branch = repository{root: c.Root}.identity(ctx)
 	deliver := c.edit
 	if c.PullRequest {
 		p, err := newProposer(ctx, c)
@@ -113,8 +114,11 @@ func (c Config) read(path string) (result, error) {
 	for _, searched := range r.Report.Goal.Limits {
 		want.Limits = append(want.Limits, searched.Limit)
 	}
-	if r.Report.Origin != nil {
-		want.Images = r.Report.Origin.Images
+	if tested := r.Report.Origin; tested != nil {
+		want.Images = tested.Images
+		if !slices.Contains(c.Allow, apply.AllowCluster) { // else the result is for another object than the tested one
+			want.Before, want.DeployedBy, want.Context = r.Report.Goal.Before, tested.DeployedBy, tested.Context
+		}
 	}
 	return result{r, want}, nil
 }
@@ -144,7 +148,14 @@ func (c Config) plan(ctx context.Context, r result, where sources.Where) (source
 	}
 	fit := r.fit(e)
 	if words, why := fit.Refusal(); why != nil {
-		return e, fault.WithRemedy(fmt.Errorf("%s: %w", e.Place, why), fault.Allow("tune again, or", words))
+		instead := "tune again, or"
+		if len(e.Unfollowed)+len(e.Derived) > 0 {
+			instead = "if that does no harm,"
+		}
+		if fault.KindOf(errors.Join(e.Unfollowed...)) == fault.Input {
+			why = fault.BadInput(why)
+		}
+		return e, fault.WithRemedy(fmt.Errorf("%s: %w", e.Place, why), fault.Allow(instead, words))
 	}
 	text := fmt.Sprintf("%s has these values already in %s", r.want, e.Place)
 	if len(e.Files) > 0 {
@@ -173,8 +184,12 @@ func changes(e sources.Edit) (all []string) {
 }
 
 func proof(e sources.Edit) string {
-	if e.Others == 0 {
-		return "Rendered before and after: nothing else differs."
+	compared := "Compared " + units.Count(e.Roots, "root") + " before and after"
+	switch more := len(e.Shared) + len(e.Derived); {
+	case len(e.Unfollowed) > 0:
+		return compared + ". The effect on " + units.Count(len(e.Unfollowed), "reader") + " is not known."
+	case more > 0:
+		return compared + ": the chart changes " + units.Count(more, "more field") + "."
 	}
-	return "Rendered before and after, with " + units.Count(e.Others, "other environment") + ": nothing else differs."
+	return compared + ": nothing else differs."
 }

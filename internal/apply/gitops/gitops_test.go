@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -152,5 +153,62 @@ func TestPullRequest(t *testing.T) {
 				t.Errorf("a commit of the user was not kept: %v", err)
 			}
 		})
+	}
+}
+
+// Hooks and Git's clean-up must never take our index for the user's.
+func TestPullRequestKeepsItsIndexToItself(t *testing.T) {
+	c := cloneOf(t)
+	f := forge.Start(t, forge.GitHub, c.bare)
+	c.PullRequest, c.LookupEnv = true, func(name string) (string, bool) { return f.Env[name], true }
+	for _, name := range []string{"a", "b"} { // two packs make a clean-up due
+		c.git("commit -q --allow-empty -m " + name)
+		c.git("repack -q")
+	}
+	c.write("work.txt", "staged")
+	for _, line := range []string{"add .", "config gc.autoPackLimit 1", "config gc.pruneExpire now", "config gc.autoDetach false"} {
+		c.git(line)
+	}
+	c.write("work.txt", "edited since")
+	for _, hook := range []string{"pre-push", "reference-transaction", "post-index-change"} {
+		script := "#!/bin/sh\necho " + hook + " $GIT_INDEX_FILE >>.git/seen\n"
+		must(t, os.WriteFile(filepath.Join(c.Path, ".git", "hooks", hook), []byte(script), 0o700))
+	}
+	must(t, Apply(t.Context(), c.Config, []string{reportOf(t, "web", 96)}))
+	seen, err := os.ReadFile(filepath.Join(c.Path, ".git", "seen"))
+	if must(t, err); !strings.Contains(string(seen), "pre-push\n") || strings.Contains(string(seen), "index") || c.git("show :work.txt") != "staged" {
+		t.Errorf("the hooks saw:\n%s", seen)
+	}
+}
+
+func TestNothingElseDiffersOnlyIfThatIsKnown(t *testing.T) {
+	c, report := cloneOf(t), []string{reportOf(t, "web", 96)}
+	c.DryRun = true
+	if must(t, Apply(t.Context(), c.Config, report)); !strings.Contains(c.said.String(), "1 root before and after: nothing else differs") {
+		t.Error(&c.said)
+	}
+	must(t, os.Symlink("web.yaml", filepath.Join(c.Path, "link.yaml")))
+	if err := Apply(t.Context(), c.Config, report); err == nil || !strings.HasSuffix(fault.Message(err), "--allow readers") {
+		t.Error(err)
+	}
+	c.said.Reset()
+	c.Allow = []string{"readers"}
+	if must(t, Apply(t.Context(), c.Config, report)); !strings.Contains(c.said.String(), "before and after. The effect on 1 reader is not known") {
+		t.Error(&c.said)
+	}
+}
+
+func TestBranchOfAnEarlierVersionIsUpdated(t *testing.T) {
+	c := cloneOf(t)
+	f := forge.Start(t, forge.GitHub, c.bare)
+	c.PullRequest, c.LookupEnv = true, func(name string) (string, bool) { return f.Env[name], true }
+	c.write("web.yaml", strings.ReplaceAll(webManifest, "1000Mi", "500Mi"))
+	c.git("add .")
+	c.write(".git/message", "Set\n\nPlimsoll-Place: other words on main"+treeTrailer+c.git("write-tree"))
+	c.git("commit -qF .git/message")
+	c.git("push -q origin HEAD:refs/heads/plimsoll/shop/deployment-web")
+	must(t, Apply(t.Context(), c.Config, []string{reportOf(t, "web", 96)}))
+	if got := c.git("show origin/plimsoll/shop/deployment-web:web.yaml"); !strings.Contains(got, "96Mi") {
+		t.Error(got)
 	}
 }

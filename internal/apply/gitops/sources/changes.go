@@ -33,11 +33,32 @@ func changed(objects []object, changes []change) []object {
 	for _, c := range changes {
 		for i, o := range objects {
 			if o.id == c.of.id {
-				objects[i].value = c.path.With(o.value, c.value)
+				objects[i].value = c.path.With(o.value, plain(c.value))
 			}
 		}
 	}
 	return objects
+}
+
+// plain is a value to be written as it is read again. An embedded text stays what it holds.
+func plain(value any) any {
+	switch value := value.(type) {
+	case yamledit.Embedded:
+		return plain(value.Value)
+	case yamledit.Fields:
+		fields := map[string]any{}
+		for pair := range slices.Chunk(value, 2) {
+			fields[text(pair[0])] = plain(pair[1])
+		}
+		return fields
+	case []any:
+		entries := make([]any, len(value))
+		for i, entry := range value {
+			entries[i] = plain(entry)
+		}
+		return entries
+	}
+	return value
 }
 
 func replicas() yamledit.Path { return yamledit.Keys("spec.replicas") }
@@ -79,7 +100,14 @@ func (s *search) changes(edit *Edit, workload object, rendered []object) ([][]ch
 		if err := s.changeContainer(&c, settings); err != nil {
 			return nil, err
 		}
-		edit.Containers = append(edit.Containers, containerOf(workload.value, c.value, settings))
+		container := containerOf(workload.value, c.value, settings)
+		if tested := s.want.Images[container.Name]; varies(container.Image) &&
+			glob(placeholder.ReplaceAllString(container.Image, unknown))(tested) {
+			s.warnings = append(s.warnings,
+				fmt.Sprintf("the checkout leaves the image %s open; check that it is still %s", container.Image, tested))
+			container.Image = tested
+		}
+		edit.Containers = append(edit.Containers, container)
 	}
 	if s.want.Replicas > 0 {
 		c.set("replicas", replicas(), s.want.Replicas, nil)

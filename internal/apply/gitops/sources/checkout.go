@@ -1,6 +1,8 @@
 package sources
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,36 +14,43 @@ import (
 	"slices"
 	"strings"
 
+	gitignore "github.com/monochromegane/go-gitignore"
+	"sigs.k8s.io/kustomize/api/konfig"
+
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/yamledit"
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
 )
 
 // checkout is what one reading of all files has found. It keeps only what says who deploys what.
 type checkout struct {
-	root string
-	// kustomizations are by their folders; charts are folders.
+	folder string
+	// paths are its folders, links and manifests, each folder before its content. positions says where each folder is among them.
+	paths     []string
+	positions map[string]int
+	// kustomizations are by their folders; charts are folders; links have their final targets.
 	kustomizations map[string]*kustomization
 	charts         []string
-	// heads are the objects of each file that may matter.
-	heads map[string][]head
+	links          map[string]string
+	// heads are the objects of each file that may matter. Only carriers have their value.
+	heads map[string][]object
+	// sources are Flux's, by kind and name. repositories are the names of all that sources and carriers name.
+	sources      map[id][]any
+	repositories map[string]bool
 	// values are the top keys of files that may be Helm values.
 	values map[string][]string
-	// generators are files that install charts in ways that are not read: ApplicationSets and Helmfiles.
-	generators []string
-	// unread are files that may hold the workload, each with the reason.
-	unread map[string]string
-}
-
-// head names an object in a file. whole is nil unless it is one of Flux or Argo CD.
-type head struct {
-	kind, name string
-	whole      any
+	// ignores are the files .gitignore and .sourceignore.
+	ignores map[string]gitignore.IgnoreMatcher
+	// unread are files that may hold the workload, and opaque files that may deploy others, each with the reason.
+	unread, opaque map[string]error
 }
 
 var (
 	// matters spares the parsing of most files.
-	matters    = regexp.MustCompile(`^(Deployment|StatefulSet|DaemonSet|Rollout|HorizontalPodAutoscaler|VerticalPodAutoscaler|ScaledObject|ConfigMap|List)$`)
-	deploys    = regexp.MustCompile(`^(HelmRelease|HelmRepository|OCIRepository|Kustomization|Application)$`)
+	matters    = regexp.MustCompile(`^(Deployment|StatefulSet|DaemonSet|Rollout|\w+PodAutoscaler|ScaledObject|ConfigMap|List)$`)
+	deploys    = regexp.MustCompile(`^(HelmRelease|Kustomization|Application|ApplicationSet|FluxInstance|ResourceSet)$`)
+	provides   = regexp.MustCompile(`^((Helm|OCI|Git)Repository|HelmChart|ArtifactGenerator)$`)
+	helmfile   = regexp.MustCompile(`(^|/)helmfile([^/]*|\.d/[^/]+)\.(ya?ml|gotmpl)$`)
 	kindWord   = regexp.MustCompile(`kind["']? *: *["']?(\w+)`)
 	apiVersion = regexp.MustCompile(`(?m)^["']?apiVersion`)
 	sealed     = regexp.MustCompile(`ENC\[AES256_GCM,`)
@@ -59,29 +68,122 @@ func errEncrypted(name string) error {
 	return fmt.Errorf("%s %w; change it by hand, or move the resources into a file that is not", name, errIsEncrypted)
 }
 
-func readCheckout(ctx context.Context, root string, want Want) (*checkout, error) {
-	c := &checkout{root: root, kustomizations: map[string]*kustomization{}, heads: map[string][]head{}, values: map[string][]string{}, unread: map[string]string{}}
-	err := filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
-		switch {
-		case err != nil && path == root:
+// overLimit marks the error of a file that is too large or too deep as bad input.
+func overLimit(err error) error {
+	if errors.As(err, new(input.TooLargeError)) || errors.Is(err, yamledit.ErrOverLimit) {
+		return fault.BadInput(err)
+	}
+	return err
+}
+
+func readCheckout(ctx context.Context, folder string, want Want) (*checkout, error) {
+	c := &checkout{folder: folder, positions: map[string]int{}, kustomizations: map[string]*kustomization{}, links: map[string]string{},
+		heads: map[string][]object{}, sources: map[id][]any{}, repositories: map[string]bool{}, values: map[string][]string{},
+		ignores: map[string]gitignore.IgnoreMatcher{}, unread: map[string]error{}, opaque: map[string]error{}}
+	err := filepath.WalkDir(folder, func(path string, entry fs.DirEntry, err error) error {
+		switch name := filepath.Base(path); {
+		case err != nil && path == folder:
 			return err
 		case err != nil:
-			c.unread[path] = err.Error()
-		case entry.IsDir() && path != root && (entry.Name() == ".git" || entry.Name() == "node_modules" || isCheckout(path)):
-			return fs.SkipDir
-		case entry.IsDir() && isChart(filepath.Dir(path)) && slices.Contains([]string{"templates", "charts", "crds", "ci", "tests"}, entry.Name()):
-			return fs.SkipDir
-		case strings.HasPrefix(entry.Name(), "helmfile."):
-			c.generators = append(c.generators, path)
-		case entry.Name() == "Chart.yaml":
-			c.charts = append(c.charts, filepath.Dir(path))
-		case entry.Type().IsRegular() && (entry.Name() == "Kustomization" || slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(path)))):
+			c.unread[path] = err
+		case entry.IsDir() && path != folder && (name == ".git" || name == "node_modules" || isCheckout(path)),
+			entry.IsDir() && slices.Contains([]string{"templates", "charts", "crds", "ci", "tests"}, name) && isChart(filepath.Dir(path)):
+			return cmp.Or(c.findLinks(path), fs.SkipDir)
+		case entry.IsDir():
+			c.positions[path], c.paths = len(c.paths), append(c.paths, path)
+		case entry.Type()&fs.ModeSymlink != 0:
+			if c.addLink(path) && isKustomization(name) {
+				c.read(path, want)
+			}
+		case !entry.Type().IsRegular():
+		case name == ".gitignore" || name == ".sourceignore":
+			content, _ := edits(nil).read(path)                        // then it ignores nothing
+			patterns := strings.ReplaceAll(string(content), "**/", "") // the library matches at any depth, and does not know two stars
+			c.ignores[path] = gitignore.NewGitIgnoreFromReader(filepath.Dir(path), strings.NewReader(patterns))
+		case helmfile.MatchString(filepath.ToSlash(c.name(path))):
+			c.readHelmfile(path)
+		case name == "Chart.yaml":
+			c.charts, c.paths, c.values[path] = append(c.charts, filepath.Dir(path)), append(c.paths, path), nil
+		case isYAML(name) || isKustomization(name) || strings.HasPrefix(strings.ToLower(filepath.Ext(name)), ".json"):
+			c.paths = append(c.paths, path)
 			c.read(path, want)
 		}
 		return ctx.Err()
 	})
 	return c, err
 }
+
+func (c *checkout) addLink(path string) bool {
+	target, err := filepath.EvalSymlinks(path)
+	if err == nil {
+		c.links[path], c.paths = target, append(c.paths, path)
+	}
+	return err == nil
+}
+
+// findLinks notes the links among the templates and subcharts of a chart.
+func (c *checkout) findLinks(folder string) error {
+	if name := filepath.Base(folder); name != "templates" && name != "charts" {
+		return nil
+	}
+	return filepath.WalkDir(folder, func(path string, entry fs.DirEntry, err error) error {
+		if err == nil && entry.Type()&fs.ModeSymlink != 0 {
+			c.addLink(path)
+		}
+		return nil
+	})
+}
+
+// real is a path without links.
+func (c *checkout) real(path string) string {
+	for part := path; len(c.links) > 0 && len(part) > len(c.folder); part = filepath.Dir(part) {
+		if target, ok := c.links[part]; ok {
+			return c.real(target + path[len(part):])
+		}
+	}
+	return path
+}
+
+// linked is true if a link leads to a file or to a folder above it.
+func (c *checkout) linked(file string) bool {
+	for _, target := range c.links {
+		if within(target, file) {
+			return true
+		}
+	}
+	return false
+}
+
+// under returns the paths below a folder.
+func (c *checkout) under(folder string) []string {
+	from, ok := c.positions[folder]
+	to := from + 1
+	for ok && to < len(c.paths) && within(folder, c.paths[to]) {
+		to++
+	}
+	return c.paths[from+1 : to : to]
+}
+
+// ignored asks the files of this name in the folders above a path.
+func (c *checkout) ignored(by, path string) bool {
+	for file, patterns := range c.ignores {
+		folder := filepath.Dir(file)
+		for part := path; filepath.Base(file) == by && part != folder && within(folder, part); part = filepath.Dir(part) {
+			if _, isFolder := c.positions[part]; patterns.Match(part, isFolder || part != path) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func isKustomization(name string) bool {
+	return slices.Contains(konfig.RecognizedKustomizationFileNames(), name)
+}
+func isYAML(path string) bool {
+	return slices.Contains([]string{".yaml", ".yml"}, strings.ToLower(filepath.Ext(path)))
+}
+func isFile(path string) bool { info, err := os.Stat(path); return err == nil && !info.IsDir() }
 
 func exists(path string) bool    { _, err := os.Stat(path); return err == nil }
 func isChart(dir string) bool    { return exists(filepath.Join(dir, "Chart.yaml")) }
@@ -101,69 +203,74 @@ func RootOf(path string) string {
 }
 
 func (c *checkout) read(path string, want Want) {
-	text, err := edits(nil).read(path)
-	if err == nil && !encrypted(text) {
-		text, err = input.Decode(text, input.MaxManifests)
+	content, err := edits(nil).read(path)
+	if err == nil && !encrypted(content) {
+		content, err = input.Decode(content, input.MaxManifests)
 	}
 	if err != nil {
-		c.unread[path] = err.Error()
+		if c.unread[path] = overLimit(err); isYAML(path) {
+			c.opaque[path] = c.unread[path]
+		}
 		return
 	}
-	if encrypted(text) {
-		c.unread[path] = "it is encrypted"
+	if encrypted(content) {
+		c.unread[path] = fmt.Errorf("it %w", errIsEncrypted)
 	}
-	name := filepath.Base(path)
-	isKustomization := name == "kustomization.yaml" || name == "kustomization.yml" || name == "Kustomization"
-	mayBeValues := filepath.Ext(name) != ".json" && (!apiVersion.Match(text) || strings.Contains(name, "values"))
-	kinds := kindWord.FindAllSubmatch(text, -1)
-	if slices.ContainsFunc(kinds, func(m [][]byte) bool { return string(m[1]) == "ApplicationSet" }) {
-		c.generators = append(c.generators, path)
+	name, kinds := filepath.Base(path), kindWord.FindAllSubmatch(content, -1)
+	has := func(kind *regexp.Regexp) bool {
+		return slices.ContainsFunc(kinds, func(m [][]byte) bool { return kind.Match(m[1]) })
 	}
-	if !isKustomization && !mayBeValues && !slices.ContainsFunc(kinds, func(m [][]byte) bool { return matters.Match(m[1]) || deploys.Match(m[1]) }) {
+	mayBeValues := isYAML(name) && (!apiVersion.Match(content) || strings.Contains(name, "values"))
+	if !isKustomization(name) && !mayBeValues && !has(matters) && !has(deploys) && !has(provides) {
 		return
 	}
-	documents, err := yamledit.Read(text)
-	if err != nil && (isKustomization || strings.Contains(string(text), want.Name)) && c.unread[path] == "" {
-		c.unread[path] = err.Error()
+	documents, err := yamledit.Read(content)
+	if err != nil && (isKustomization(name) || bytes.Contains(content, []byte(want.Name)) || errors.Is(err, yamledit.ErrOverLimit)) {
+		c.unread[path] = cmp.Or(c.unread[path], overLimit(err))
 	}
-	if len(documents) == 0 {
-		documents = []any{nil}
+	if err != nil && (has(deploys) || isKustomization(name)) {
+		c.opaque[path] = overLimit(err)
 	}
-	fields, _ := documents[0].(map[string]any)
-	if isKustomization {
+	switch fields := mapOf(first(documents)); {
+	case isKustomization(name) && fields["spec"] == nil:
 		c.kustomizations[filepath.Dir(path)] = kustomizationOf(path, fields)
-		return
-	}
-	if mayBeValues && fields["metadata"] == nil && fields["items"] == nil && len(objectsIn(path, documents[1:])) == 0 {
+		for _, generator := range list(fields, "configMapGenerator") {
+			c.heads[path] = append(c.heads[path], object{id: id{kind: "ConfigMap", name: word(generator, "name")}, at: spot{file: path}})
+		}
+	case mayBeValues && get(first(list(fields, "releases")), "chart") != nil && !isDefaults(path):
+		c.readHelmfile(path)
+	case mayBeValues && fields["metadata"] == nil && fields["items"] == nil && len(objectsIn(path, documents[min(1, len(documents)):])) == 0:
 		c.values[path] = slices.Collect(maps.Keys(fields))
-		return
-	}
-	for _, o := range objectsIn(path, documents) {
-		if h := (head{kind: o.kind, name: o.name}); deploys.MatchString(o.kind) {
-			h.whole = o.value
-			c.heads[path] = append(c.heads[path], h)
-		} else if matters.MatchString(o.kind) {
-			c.heads[path] = append(c.heads[path], h)
+	default:
+		for _, o := range objectsIn(path, documents) {
+			c.note(o)
 		}
 	}
+}
+
+func (c *checkout) note(o object) {
+	switch {
+	case isCarrier(o):
+		visit(o.value, nil, func(_ yamledit.Path, v any) { c.repositories[repositoryName(text(mapOf(v)["repoURL"]))] = true })
+	case provides.MatchString(o.kind):
+		c.repositories[repositoryName(word(o.value, "spec.url"))] = true
+		add := func(key id, source any) { c.sources[key] = append(c.sources[key], source) }
+		add(id{kind: o.kind, name: o.name}, o.value)
+		for _, artifact := range list(o.value, "spec.artifacts") {
+			add(id{kind: "ExternalArtifact", name: word(artifact, "name")}, artifact)
+		}
+	case matters.MatchString(o.kind):
+		o.value = nil
+	default:
+		return
+	}
+	c.heads[o.at.file] = append(c.heads[o.at.file], o)
 }
 
 // name is what messages call a path.
 func (c *checkout) name(path string) string {
-	if short, err := filepath.Rel(c.root, path); err == nil && within(c.root, path) {
-		return short
+	if !within(c.folder, path) {
+		return path
 	}
-	return path
-}
-
-// all are the objects of Flux or Argo CD of a kind, as their files have them.
-func (c *checkout) all(kind string) (found []any) {
-	for _, path := range slices.Sorted(maps.Keys(c.heads)) {
-		for _, h := range c.heads[path] {
-			if h.kind == kind {
-				found = append(found, h.whole)
-			}
-		}
-	}
-	return found
+	return cmp.Or(strings.TrimPrefix(strings.TrimPrefix(path, c.folder), string(os.PathSeparator)), ".")
 }

@@ -2,128 +2,284 @@ package sources
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
-// anyRelease is the name under which a chart is rendered until that of its release is known.
-const anyRelease = "plimsollrelease"
+// findings are what some roots have of the workload.
+type findings struct {
+	matches []object
+	// broken are the roots that probably have the workload and can't be rendered; notes may explain why nothing is found.
+	broken, notes []error
+}
 
-// find returns the one unit that renders the workload.
-func (s *search) find() (*unit, object, error) {
-	s.deployed = s.deployments()
-	s.environments = s.units()
-	var found *unit
-	var workload object
-	var places, broken, notes []string
-	for _, u := range s.environments {
-		if !s.asked(u) {
-			continue
-		}
-		rendered, err := s.renderFirst(u)
-		if s.ctx.Err() != nil {
-			return nil, object{}, s.ctx.Err()
-		}
-		if err != nil {
-			if note := s.describe(u, object{}) + ": " + err.Error(); s.likely(u) {
-				broken = append(broken, note)
-			} else {
-				notes = append(notes, note)
-			}
-		}
-		for _, o := range rendered {
-			if why := s.otherThanWorkload(u, o); s.is(o, s.want.Kind, s.want.Name) && why == "" {
-				found, workload, places = u, o, append(places, s.describe(u, o))
-				s.unedited[u] = rendered
-			} else if o.kind == s.want.Kind && o.name == s.want.Name {
-				notes = append(notes, s.describe(u, o)+": "+cmp.Or(why, "it is for namespace "+o.namespace))
-			}
-		}
+// find returns the workload, as the one root renders it that deploys it.
+func (s *search) find() (object, error) {
+	asked := slices.DeleteFunc(slices.Clone(s.roots), func(r *root) bool { return r.only != "" || !s.asked(r) })
+	if marked := slices.DeleteFunc(slices.Clone(asked), func(r *root) bool { return !s.marked(r) }); len(marked) > 0 {
+		asked = marked
+	}
+	f := s.lookIn(asked)
+	f.matches = prefer(f.matches, s.fitsMarks)
+	f.matches = prefer(f.matches, func(o object) bool { return !o.root.guessed() || s.tied(o) })
+	f.matches = prefer(f.matches, func(o object) bool {
+		return slices.ContainsFunc(o.root.chain(), func(r *root) bool { return r.path != "" && within(s.where.Path, r.path) })
+	})
+	var places []string
+	for _, o := range f.matches {
+		places = append(places, s.describe(o.root))
 	}
 	switch {
+	case s.ctx.Err() != nil:
+		return object{}, s.ctx.Err()
 	case len(places) > 1:
-		return nil, object{}, fmt.Errorf("%s is set in %d places; name the folder or file of one with --to:%s", s.want, len(places), lines(places))
-	case len(broken) > 0:
-		return nil, object{}, fmt.Errorf("%s may be set in what can't be rendered; repair that, or name another folder or file with --to:%s", s.want, lines(broken))
-	case found == nil:
+		return object{}, fmt.Errorf("%s is deployed from %d places; name a folder or file that only the right place has with --to:%s",
+			s.want, len(places), lines(places))
+	case len(f.broken) > 0:
+		return object{}, listed(f.broken,
+			"%s may be set in what can't be rendered; repair that, or name another folder or file with --to:", s.want)
+	case len(places) == 0:
 		for _, path := range slices.Sorted(maps.Keys(s.unread)) {
 			if within(s.where.Path, path) {
-				notes = append(notes, s.name(path)+": "+s.unread[path])
+				f.notes = append(f.notes, fmt.Errorf("%s: %w", s.name(path), s.unread[path]))
 			}
 		}
-		return nil, object{}, fmt.Errorf("nothing in %s renders %s of namespace %s; for a chart, --chart, --values and --release say how it is installed%s",
-			s.name(s.where.Path), s.want, s.want.Namespace, lines(notes))
+		return object{}, listed(f.notes,
+			"nothing in %s renders %s of namespace %s; for a chart, --chart, --values and --release say how it is installed",
+			s.name(s.where.Path), s.want, s.want.Namespace)
 	}
-	if by := s.deploying(found); len(by) > 1 {
-		return nil, object{}, fmt.Errorf("%s is deployed by both %s and %s, so another environment would change; give the workload an overlay of its own",
-			s.describe(found, workload), by[0].by, by[1].by)
+	return f.matches[0], s.confirm(f.matches[0])
+}
+
+// confirm fails if the only match is a guess, or if the marks speak against it.
+func (s *search) confirm(o object) error {
+	switch r, by := o.root, s.want.DeployedBy; {
+	case r.guessed() && !s.tied(o) && (!isDefaults(r.path) || by != nil && by.Kind != trial.ByHelm):
+		return fmt.Errorf("nothing ties %s to %s of namespace %s; point --to at the file of values that it is installed with",
+			s.describe(r), s.want, s.want.Namespace)
+	case !s.fitsMarks(o):
+		return fault.WithRemedy(fmt.Errorf("%s deploys the tested workload, but --to leads to %s", by, s.describe(r)),
+			fault.Allow("name another folder, or", "cluster"))
+	case by != nil && by.Kind != trial.ByHelm && r.parent == nil:
+		s.warnings = append(s.warnings, fmt.Sprintf("%s deploys the workload, and is not rendered here; check that the edit reaches it", by))
 	}
-	for _, d := range s.deploying(found) {
-		if strings.Contains(d.patches, "resources") {
-			return nil, object{}, fmt.Errorf("%s patches resources after %s is rendered; change them there by hand", d.by, s.describe(found, workload))
+	return nil
+}
+
+// fitsMarks is true of an object of the marked root. If that root is not rendered here, a top of its kind may stand for it.
+func (s *search) fitsMarks(o object) bool {
+	r, by := o.root, s.want.DeployedBy
+	switch {
+	case by == nil || s.marked(r):
+		return true
+	case r.parent != nil:
+		return r.carrier.kind == by.Kind && glob(r.carrier.name)(by.Name) && varies(r.carrier.name)
+	case by.Kind != "Application" && r.guessed() == (by.Kind == "Kustomization"):
+		return false
+	}
+	return !slices.ContainsFunc(s.roots, func(other *root) bool {
+		_, mayRead := other.reads[r.path]
+		return other.carrier.is(id{by.Kind, by.Namespace, by.Name}) && !mayRead
+	})
+}
+
+// prefer returns the objects that are better, or all if none is.
+func prefer(all []object, better func(object) bool) []object {
+	if some := slices.DeleteFunc(slices.Clone(all), func(o object) bool { return !better(o) }); len(some) > 0 {
+		return some
+	}
+	return all
+}
+
+func (s *search) lookIn(roots []*root) (f findings) {
+	for _, r := range roots {
+		likely := s.likely(r)
+		if !likely && !s.possible(r) {
+			continue
+		}
+		s.standIn(r)
+		rendered, err := s.renderFirst(r)
+		before := len(f.matches)
+		for _, o := range rendered {
+			if o.kind != s.want.Kind || o.name != s.want.Name {
+				continue
+			}
+			if why := s.otherThanWorkload(o); why != "" {
+				f.notes = append(f.notes, errors.New(s.describe(r)+": "+why))
+			} else {
+				f.matches = append(f.matches, o)
+			}
+		}
+		switch {
+		case err != nil && likely:
+			f.broken = append(f.broken, fmt.Errorf("%s: %w", s.describe(r), err))
+		case len(f.matches) == before && cmp.Or(err, r.doubt) != nil:
+			f.notes = append(f.notes, fmt.Errorf("%s: %w", s.describe(r), cmp.Or(err, r.doubt)))
 		}
 	}
-	return found, workload, nil
+	return f
 }
 
 // lines is an indented list of at most 20.
-func lines(all []string) string {
-	if len(all) > 20 {
-		all = append(all[:20:20], fmt.Sprintf("and %d more", len(all)-20))
+func lines[T any](all []T) (list string) {
+	for i, entry := range all {
+		if i == 20 {
+			return list + fmt.Sprintf("\n  and %d more", len(all)-i)
+		}
+		list += fmt.Sprintf("\n  %v", entry)
 	}
-	return strings.Join(append([]string{""}, all...), "\n  ")
+	return list
 }
 
-func isFile(path string) bool { info, err := os.Stat(path); return err == nil && !info.IsDir() }
+// listed is an error with its causes below it. It is bad input if a cause is.
+func listed(causes []error, format string, args ...any) error {
+	err := errors.New(fmt.Sprintf(format, args...) + lines(causes))
+	if fault.KindOf(errors.Join(causes...)) == fault.Input {
+		return fault.BadInput(err)
+	}
+	return err
+}
 
-// asked is true of a unit that lies where the user said, and may render the workload.
-func (s *search) asked(u *unit) bool {
-	if given := s.givenValues(); len(given) > 0 {
-		return u.chart != nil && u.path == given[len(given)-1]
+// marked is true of the root that the marks on the tested object name, unless it can only be guessed at.
+func (s *search) marked(r *root) bool {
+	by := s.want.DeployedBy
+	return by != nil && r.carrier.is(id{by.Kind, by.Namespace, by.Name}) && !r.opaque()
+}
+
+// opaque is true of a root that is never rendered. The files that it may read remain tops.
+func (r *root) opaque() bool {
+	return r.problem != nil && !errors.Is(r.problem, errElsewhere) && !slices.Contains(slices.Collect(maps.Values(r.reads)), true)
+}
+
+// asked is true of a root that lies where the user said, reads a file there, or is declared there.
+func (s *search) asked(r *root) bool {
+	to := s.where.Path
+	if n := len(s.where.Values); n > 0 {
+		to = s.where.Values[n-1]
 	}
-	if s.kustomizations[s.where.Path] != nil && s.where.Path != s.root && u.path != s.where.Path { // the user named an overlay
-		return false
+	if to == s.folder {
+		return true
 	}
-	if !within(s.where.Path, u.path) && (u.overlay == nil || u.overlay.file != s.where.Path) {
-		return false
-	}
-	for path := range u.reads {
-		if s.holds(path, s.mayRender) || s.kustomizations[path] != nil && s.kustomizations[path].foreign {
+	_, isValues := s.values[to]
+	for _, above := range r.chain() {
+		declares := func(o object) bool {
+			return o.kind == above.carrier.kind && mayBecome(o.name, above.carrier.name) && within(to, o.at.file)
+		}
+		if above.parent == nil {
+			if above.overlay != nil && s.kustomizations[to] != nil { // the user named one overlay, not those below it
+				return above.path == to
+			}
+			return within(to, above.path) || above.overlay != nil && (above.overlay.parts[0].file == to || isValues && above.reads[to])
+		}
+		if within(to, above.path) || within(to, above.carrier.at.file) || s.heldBy(above.parent, declares) != nil {
 			return true
 		}
-	}
-	return u.chart != nil
-}
-
-// likely is true if names suggest that a unit has the workload.
-func (s *search) likely(u *unit) bool {
-	if u.chart != nil {
-		return strings.Contains(s.want.Name, filepath.Base(u.chart.folder)) || u.path == s.where.Path || len(s.where.Values) > 0
-	}
-	for path := range u.reads {
-		if s.holds(path, func(h head) bool { return s.mayRender(h) && strings.Contains(s.want.Name, h.name) }) {
-			return true
+		for path, surely := range above.reads {
+			if surely && within(to, path) && (above == r || above.chart != nil || above == r.parent && r.carrier.kind == "HelmRelease" &&
+				s.leadsTo(path, r.carrier.id)) {
+				return true
+			}
 		}
 	}
 	return false
 }
 
-// renderFirst renders a unit with those of its releases that may have the workload, and finds the name of a chart's release.
-func (s *search) renderFirst(u *unit) ([]object, error) {
-	opened := map[id]bool{}
-	u.opens = func(r *release) bool {
-		key := id{r.carrier.String(), r.folder, text(r.remote)}
-		if _, known := opened[key]; !known {
-			opened[key] = s.mayHave(r)
-		}
-		return opened[key]
+// leadsTo is true of a file or a folder of Kustomize that may have an object.
+func (s *search) leadsTo(path string, wanted id) bool {
+	reads := map[string]bool{}
+	s.collect(path, reads)
+	return slices.ContainsFunc(slices.Collect(maps.Keys(reads)), func(file string) bool { return s.holds(file, wanted) })
+}
+
+func (s *search) mayBeWorkload(o object) bool {
+	return o.kind == s.want.Kind && mayBecome(o.name, s.want.Name)
+}
+
+// likely is true if marks or names suggest that r has the workload.
+func (s *search) likely(r *root) bool {
+	switch {
+	case s.marked(r):
+		return true
+	case r.opaque(), s.otherNamespace(r):
+		return false
+	case r.guessed():
+		return (r.path == s.where.Path || len(s.where.Values) > 0) && (within(r.chart.folder, r.path) || s.where.Chart != "") ||
+			strings.Contains(s.want.Name, filepath.Base(r.chart.folder))
+	case r.chart != nil:
+		return strings.Contains(s.want.Name, r.chart.name) && (r.chart.folder+r.chart.remote.repository != "" || r.chart.hasValues())
 	}
-	rendered, err := s.render(u, nil)
-	if err != nil || u.chart == nil || u.chart.name != anyRelease {
+	return s.heldBy(r, s.mayBeWorkload) != nil
+}
+
+func (s *search) otherNamespace(r *root) bool {
+	namespace := ""
+	if r.chart != nil {
+		namespace = r.namespace
+	} else if r.overlay != nil {
+		namespace = word(r.overlay.added, "namespace")
+	}
+	return namespace != "" && s.want.Namespace != "" && !varies(namespace) && namespace != s.want.Namespace
+}
+
+// possible is true of other roots that are worth a rendering. A chart is downloaded only if its name or its values suggest the workload.
+func (s *search) possible(r *root) bool {
+	c := r.chart
+	if c == nil {
+		return s.heldBy(r, s.mayBeWorkload) != nil ||
+			r.overlay != nil && slices.ContainsFunc(r.overlay.parts, func(k *kustomization) bool { return k.foreign })
+	}
+	if s.otherNamespace(r) {
+		return c.folder != "" && strings.Contains(s.want.Name, c.name)
+	}
+	return c.folder != "" || strings.Contains(s.want.Name, c.name) || strings.Contains(s.want.Name, filepath.Base(c.remote.name)) ||
+		slices.ContainsFunc(c.layers, func(l layer) bool { return strings.Contains(text(l.values(nil)), s.want.Name) })
+}
+
+// named is true if the user has named the values of a chart at the top, or a folder that has them and not the chart.
+func (s *search) named(r *root) bool {
+	return len(s.where.Values) > 0 || !within(s.where.Path, r.chart.folder)
+}
+
+// tied is true if more than its keys says that a file of values belongs to the workload: the user, its name, or what it renders.
+func (s *search) tied(o object) bool {
+	r := o.root
+	if s.named(r) || isDefaults(r.path) {
+		return s.named(r)
+	}
+	name := strings.Trim(strings.Replace(strings.TrimSuffix(filepath.Base(r.path), filepath.Ext(r.path)), "values", "", 1), "-_.")
+	name = cmp.Or(name, filepath.Base(filepath.Dir(r.path)))
+	if name == s.want.Context || name == s.want.Namespace {
+		return true
+	}
+	alone := s.chartTop(r.chart.folder)
+	alone.chart.name = r.chart.name
+	rendered, _ := s.render(alone, nil) // without a rendering, nothing shows what the file adds
+	return s.asTested(o) && slices.ContainsFunc(rendered, func(plain object) bool { return plain.id == o.id && !s.asTested(plain) })
+}
+
+// asTested is true if a workload has the images and the resources that the search began with.
+func (s *search) asTested(o object) bool {
+	return len(s.want.Before) > 0 && !slices.ContainsFunc(s.want.Settings, func(c trial.ContainerSettings) bool {
+		was, _ := s.want.Before.Of(c.Container)
+		is := containerOf(o.value, o.value, c)
+		return is.Image != s.want.Images[c.Container] || is.Resources != was.Resources
+	})
+}
+
+// renderFirst renders a root, and finds the name of the release for a chart at the top.
+func (s *search) renderFirst(r *root) ([]object, error) {
+	if by := s.want.DeployedBy; r.guessed() && r.chart.name == anyRelease && len(r.children) == 0 && by != nil && by.Release != "" {
+		r.chart.name = by.Release
+	}
+	rendered, err := s.render(r, nil)
+	if err != nil || r.chart == nil || r.chart.name != anyRelease {
 		return rendered, err
 	}
 	var names []string
@@ -135,49 +291,28 @@ func (s *search) renderFirst(u *unit) ([]object, error) {
 		if name, ok := strings.CutSuffix(strings.TrimPrefix(s.want.Name, before), after); ok && varies && name != "" {
 			names = append(names, name)
 		}
-		// Most charts leave out their own name if that of the release has it.
-		names = append(names, s.want.Name, filepath.Base(u.chart.folder))
+		// Most charts leave out their own name if the name of the release has it.
+		names = append(names, s.want.Name, filepath.Base(r.chart.folder))
 		if at := strings.LastIndexByte(s.want.Name, '-'); at > 0 {
 			names = append(names, s.want.Name[:at])
 		}
 	}
-	tried := map[string]bool{}
-	for _, u.chart.name = range names {
-		if tried[u.chart.name] {
-			continue
-		}
-		tried[u.chart.name] = true
-		if named, err := s.render(u, nil); err == nil && slices.ContainsFunc(named, func(o object) bool { return s.is(o, s.want.Kind, s.want.Name) }) {
+	for _, r.chart.name = range names {
+		if named, _ := s.render(r, nil); slices.ContainsFunc(named, func(o object) bool { return s.is(o, s.want.Kind, s.want.Name) }) {
 			return named, nil
 		}
 	}
-	u.chart.name = anyRelease
+	r.chart.name = anyRelease
 	return nil, nil
 }
 
-// mayHave is true of a release whose names suggest the workload. Of the others, only charts in the checkout are tried.
-func (s *search) mayHave(r *release) bool {
-	switch {
-	case r.namespace != "" && s.want.Namespace != "" && r.namespace != s.want.Namespace:
-		return false
-	case strings.Contains(s.want.Name, r.name), strings.Contains(text(r.carrier.value), s.want.Name):
-		return true
-	case r.remote != nil:
-		return strings.Contains(s.want.Name, filepath.Base(r.remote[0]))
-	}
-	rendered, _, _ := s.template(r, nil, nil) // a broken release of another name must not stop this one
-	return slices.ContainsFunc(rendered, func(o object) bool { return s.is(o, s.want.Kind, s.want.Name) })
-}
-
 // is tells whether o may be an object of the workload's namespace.
-func (s *search) is(o object, kind, name string) bool {
-	return o.kind == kind && o.name == name && (o.namespace == "" || s.want.Namespace == "" || o.namespace == s.want.Namespace)
-}
+func (s *search) is(o object, kind, name string) bool { return o.is(id{kind, s.want.Namespace, name}) }
 
-// otherThanWorkload says why an object with the name of the workload is another one; empty if nothing does.
-func (s *search) otherThanWorkload(u *unit, o object) string {
-	if o.kind != s.want.Kind || o.name != s.want.Name {
-		return ""
+// otherThanWorkload says why an object with the name of the workload is another object; empty if nothing does.
+func (s *search) otherThanWorkload(o object) string {
+	if !s.is(o, o.kind, o.name) {
+		return "it is for namespace " + o.namespace
 	}
 	for _, c := range s.want.Settings {
 		p := containerPath(o.value, c.Container)
@@ -185,48 +320,18 @@ func (s *search) otherThanWorkload(u *unit, o object) string {
 			return "it has no container " + c.Container
 		}
 		was, is := s.want.Images[c.Container], word(p.Get(o.value), "image")
-		if is == "" && u.plain != nil {
+		if is == "" && o.root.plain != nil {
 			return "container " + c.Container + " has no image, so this is a patch"
 		}
-		if u.chart != nil && s.where.Release == "" && was != "" && program(was) != program(is) {
+		if o.root.guessed() && s.where.Release == "" && was != "" && program(was) != program(is) {
 			return fmt.Sprintf("container %s has the image %s, not %s; --release takes the chart anyway", c.Container, is, was)
 		}
-	}
-	if by := s.deploying(u); o.namespace == "" && len(by) > 0 &&
-		!slices.ContainsFunc(by, func(d deployment) bool { return d.namespace == "" || d.namespace == s.want.Namespace }) {
-		return by[0].by + " deploys it to namespace " + by[0].namespace
 	}
 	return ""
 }
 
 // program is an image without registry, folders, tag and digest.
 func program(image string) string {
-	image, _, _ = strings.Cut(image, "@")
-	image, _, _ = strings.Cut(image[strings.LastIndexByte(image, '/')+1:], ":")
-	return image
-}
-
-func (s *search) deploying(u *unit) []deployment {
-	return slices.DeleteFunc(slices.Clone(s.deployed), func(d deployment) bool {
-		return d.folder != u.path && (u.plain == nil || d.folder != filepath.Dir(u.path))
-	})
-}
-
-// describe names a unit, and the release that renders o.
-func (s *search) describe(u *unit, o object) string {
-	name := s.name(u.path)
-	switch {
-	case u.chart != nil && isDefaults(u.path):
-		return "the Helm values " + name
-	case u.chart != nil:
-		return "the Helm values " + name + " for the chart " + s.name(u.chart.folder)
-	case u.overlay != nil:
-		name = "the Kustomize overlay " + name
-	case o.release == nil:
-		name = "the manifest " + name
-	}
-	if o.release != nil {
-		return o.release.carrier.String() + " in " + name
-	}
-	return name
+	name, _, _ := splitImage(image)
+	return name[strings.LastIndexByte(name, '/')+1:]
 }

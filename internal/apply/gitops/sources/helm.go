@@ -5,27 +5,96 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/yamledit"
-	"github.com/plimsoll/plimsoll/internal/input"
 )
 
-// helm has the copies of charts that the user's helm renders, so that the checkout stays as it is.
-type helm struct {
+// release is a chart with its values.
+type release struct {
+	name string
+	// folder is empty if the chart is remote.
 	folder string
-	copies map[string]string
+	remote remoteChart
+	// layers override the values of the chart, weakest first.
+	layers []layer
+	// noDefaults is true if the layers replace the chart's values.yaml; frozen if an edit of that file would not arrive.
+	noDefaults, frozen bool
+	// flags are for "helm template"; after are Flux's postRenderers.
+	flags []string
+	after []any
 }
 
-func (h *helm) close() {
-	if h.folder != "" {
-		_ = os.RemoveAll(h.folder) // the system cleans up what stays
+// layer is a file of values, or a field of an object that has values. It has both if a generator makes the field from the file.
+type layer struct {
+	// file is relative if it lies in a remote chart.
+	file   string
+	holder object
+	// path leads to the values in the holder, or else in the file.
+	path yamledit.Path
+	// key is set if the layer is the one value that "--set" gives this key; asText stands for "--set-string".
+	key                        string
+	asText, optional, readOnly bool
+}
+
+// held is the field of the holder; a string stays a string.
+func (l layer) held() any {
+	if n := len(l.path) - 1; n >= 0 && l.path[n] == (yamledit.Inside{}) {
+		return l.path[:n].Get(l.holder.value)
 	}
+	return l.path.Get(l.holder.value)
+}
+
+func (l layer) values(e edits) any {
+	if l.holder.value == nil && filepath.IsAbs(l.file) {
+		documents, _ := e.documents(l.file) // the rendering says what is wrong
+		return l.path.Get(first(documents))
+	}
+	return l.path.Get(l.holder.value)
+}
+
+// install makes r a release. If r has a problem, it only may read the files.
+func (s *search) install(r *root, c *release) {
+	r.chart = c
+	c.layers = slices.DeleteFunc(c.layers, func(l layer) bool { return l.optional && filepath.IsAbs(l.file) && !exists(l.file) })
+	for _, l := range c.layers {
+		if filepath.IsAbs(l.file) {
+			r.reads[l.file] = r.problem == nil
+		}
+	}
+	if c.folder == "" {
+		return
+	}
+	facts := s.factsOf(c.folder)
+	for path := range facts.reads {
+		r.reads[path] = r.problem == nil
+	}
+	if facts.usesFiles && r.parent != nil {
+		for _, path := range s.under(c.folder) {
+			r.mayRead(path)
+		}
+	}
+}
+
+// capabilities are the flags for what Argo CD or Kustomize tells a chart about the cluster.
+func capabilities(options any) (flags []string) {
+	for _, version := range texts(list(options, "apiVersions")) {
+		flags = append(flags, "--api-versions="+version)
+	}
+	if version := word(options, "kubeVersion"); version != "" {
+		flags = append(flags, "--kube-version="+version)
+	}
+	if get(options, "skipSchemaValidation") == true {
+		flags = append(flags, "--skip-schema-validation")
+	}
+	return flags
 }
 
 // valuesTemplate makes a chart tell its values, with those of its subcharts and all layers merged.
@@ -46,76 +115,54 @@ func (s *search) runHelm(args ...string) ([]byte, error) {
 	return out, nil
 }
 
-// copyOf returns the folder of our copy of a chart.
-func (s *search) copyOf(r *release) (folder string, err error) {
-	h, key := &s.helm, cmp.Or(r.folder, strings.Join(r.remote, " "))
-	if folder, ok := h.copies[key]; ok {
-		return folder, nil
-	}
-	if h.folder == "" {
-		if h.folder, err = os.MkdirTemp("", "plimsoll-helm-"); err != nil {
-			return "", err
-		}
-		h.copies = map[string]string{}
-	}
-	if folder, err = os.MkdirTemp(h.folder, ""); err != nil {
-		return "", err
-	}
-	if r.folder != "" {
-		err = s.copyChart(r.folder, folder, 0)
-	} else if _, err = s.runHelm(slices.Concat([]string{"pull", "--untar", "--untardir=" + folder}, r.remote[1:], []string{"--", r.remote[0]})...); err != nil {
-		err = fmt.Errorf("%w; %w", err, errNoSource)
-	} else if found, _ := filepath.Glob(filepath.Join(folder, "*", "Chart.yaml")); len(found) > 0 {
-		folder = filepath.Dir(found[0])
-	}
-	if err != nil {
-		return "", err
-	}
-	h.copies[key] = folder
-	templates := filepath.Join(folder, "templates")
-	return folder, errors.Join(os.MkdirAll(templates, 0o700), os.WriteFile(filepath.Join(templates, "plimsoll-values.yaml"), []byte(valuesTemplate), 0o600))
-}
-
-// copyChart follows links, as helm does.
-func (s *search) copyChart(from, to string, depth int) error {
-	if isFile(from) {
-		content, err := input.ReadBytes(from, nil, input.MaxManifests)
-		return cmp.Or(err, os.WriteFile(to, content, 0o600))
-	}
-	if depth > 20 {
-		return fmt.Errorf("%s: links lead in a circle", s.name(from))
-	}
-	entries, err := os.ReadDir(from)
-	err = cmp.Or(err, os.MkdirAll(to, 0o700))
-	for _, entry := range entries {
-		if err == nil && entry.Name() != ".git" {
-			err = s.copyChart(filepath.Join(from, entry.Name()), filepath.Join(to, entry.Name()), depth+1)
-		}
-	}
-	return err
-}
+var askedAPI = regexp.MustCompile(`APIVersions\.Has "([\w.-]+/v\d+(?:/\w+)?)"`)
 
 // template renders a release with edits, and returns its values too. markers, unless nil, override all resources.
-func (s *search) template(r *release, e edits, markers any) (objects []object, values any, err error) {
-	if r.problem != nil {
-		return nil, nil, r.problem
+func (s *search) template(r *root, e edits, markers any) (objects []object, values any, err error) {
+	chart := s.copyOf(r.chart)
+	if err := cmp.Or(chart.err, chart.show(e)); err != nil {
+		return nil, nil, err
 	}
-	chart, err := s.copyOf(r)
+	args, err := s.valueFlags(r.chart, chart.folder, e, markers)
+	if err == nil && r.chart.noDefaults {
+		err = chart.replace(filepath.Join(chart.folder, "values.yaml"), nil)
+	}
 	if err != nil {
 		return nil, nil, err
 	}
-	if defaults := filepath.Join(r.folder, "values.yaml"); r.folder != "" && exists(defaults) {
-		content, err := e.read(defaults)
-		if err == nil && encrypted(content) {
-			err = errEncrypted(s.name(defaults))
-		}
-		if err = cmp.Or(err, os.WriteFile(filepath.Join(chart, "values.yaml"), content, 0o600)); err != nil {
-			return nil, nil, err
+	run := func(apis []string) ([]byte, error) {
+		return s.runHelm(slices.Concat([]string{"template", "--skip-tests", "--namespace=" + cmp.Or(r.namespace, s.want.Namespace, "default")},
+			r.chart.flags, apis, args, []string{"--", r.chart.name, chart.folder})...)
+	}
+	out, err := run(nil)
+	if err != nil { // a controller tells the chart the APIs of the cluster, which has those that the chart insists on
+		var apis []string
+		eachTemplate(chart.folder, func(_ string, content []byte) {
+			for _, m := range askedAPI.FindAllSubmatch(content, -1) {
+				apis = append(apis, "--api-versions="+string(m[1]))
+			}
+		})
+		if apis != nil {
+			out, err = run(apis)
 		}
 	}
-	args := []string{"template", "--skip-tests", "--namespace=" + cmp.Or(r.namespace, s.want.Namespace, "default")}
-	for i, l := range append(slices.Clone(r.layers), layer{holder: object{value: markers}}) {
-		if l.key != "" {
+	if err != nil {
+		return nil, nil, err
+	}
+	documents, err := yamledit.Read(out)
+	for _, o := range objectsIn("", documents) {
+		if o.kind == "PlimsollValues" {
+			err = json.Unmarshal([]byte(word(o.value, "json")), &values)
+		} else {
+			objects = append(objects, o)
+		}
+	}
+	return objects, values, err
+}
+
+func (s *search) valueFlags(c *release, chart string, e edits, markers any) (args []string, err error) {
+	for i, l := range append(slices.Clone(c.layers), layer{holder: object{value: markers}}) {
+		if l.key != "" && l.file == "" {
 			if flag := "--set="; markers == nil || !strings.Contains(l.key, "resources") {
 				if l.asText {
 					flag = "--set-string="
@@ -125,26 +172,20 @@ func (s *search) template(r *release, e edits, markers any) (objects []object, v
 			continue
 		}
 		content, err := s.contentOf(l, chart, e)
-		file := filepath.Join(s.helm.folder, strconv.Itoa(i)+".yaml")
+		if l.optional && errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+		file := filepath.Join(s.scratch, strconv.Itoa(i)+".yaml")
 		if err = cmp.Or(err, os.WriteFile(file, content, 0o600)); err != nil {
-			return nil, nil, err
+			return nil, err
 		}
-		args = append(args, "--values="+file)
-	}
-	out, err := s.runHelm(append(args, "--", r.name, chart)...)
-	if err != nil {
-		return nil, nil, err
-	}
-	documents, err := yamledit.Read(out)
-	for _, o := range objectsIn("", documents) {
-		if o.release = r; o.kind == "PlimsollValues" {
-			err = json.Unmarshal([]byte(word(o.value, "json")), &values)
+		if l.key != "" {
+			args = append(args, "--set-file="+l.key+"="+filepath.ToSlash(file))
 		} else {
-			o.namespace = cmp.Or(o.namespace, r.namespace)
-			objects = append(objects, o)
+			args = append(args, "--values="+file)
 		}
 	}
-	return objects, values, err
+	return args, nil
 }
 
 // argument is what follows the key of a layer in "--set".
@@ -160,19 +201,21 @@ func (l layer) argument() string {
 }
 
 func (s *search) contentOf(l layer, chart string, e edits) ([]byte, error) {
-	switch {
-	case l.inChart:
+	switch written, isText := l.held().(string); {
+	case isText:
+		return []byte(written), nil
+	case l.file == "" || l.path != nil:
+		return []byte(asJSON(merged(l.values(e), nil))), nil
+	case !filepath.IsAbs(l.file):
 		return e.read(filepath.Join(chart, l.file))
-	case l.file != "":
-		content, err := e.read(l.file)
-		if encrypted(content) {
-			return nil, errEncrypted(s.name(l.file))
-		}
-		return content, err
-	case len(l.path) > 0 && l.path[len(l.path)-1] == yamledit.Inside{}:
-		return []byte(text(l.path[:len(l.path)-1].Get(l.holder.value))), nil
-	case l.path.Get(l.holder.value) == nil:
-		return nil, nil
 	}
-	return json.Marshal(l.path.Get(l.holder.value))
+	content, err := e.read(s.real(l.file))
+	if encrypted(content) {
+		return nil, errEncrypted(s.name(l.file))
+	}
+	return content, err
+}
+
+func (c *release) hasValues() bool {
+	return slices.ContainsFunc(c.layers, func(l layer) bool { return l.key == "" && (l.file != "" || l.held() != nil) })
 }

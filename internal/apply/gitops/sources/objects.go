@@ -1,6 +1,7 @@
 package sources
 
 import (
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -15,13 +16,21 @@ type id struct{ kind, namespace, name string }
 
 func (i id) String() string { return i.kind + " " + strings.TrimPrefix(i.namespace+"/"+i.name, "/") }
 
-// object is one that a file holds or a unit renders.
+// is tells whether two ids may be the same. An empty namespace may be any.
+func (i id) is(other id) bool {
+	return i.kind == other.kind && i.name == other.name &&
+		(i.namespace == other.namespace || i.namespace == "" || other.namespace == "" || varies(i.namespace))
+}
+
+// object is what a file holds or a root renders.
 type object struct {
 	id
 	value any
-	// at is known for an object that was read from a file, release for one that Helm rendered.
-	at      spot
-	release *release
+	// unfilled is the value before Flux filled in its variables; nil if it has none.
+	unfilled any
+	// at is known for an object that was read from a file, root for a rendered object.
+	at   spot
+	root *root
 }
 
 func objectsIn(file string, documents []any) (all []object) {
@@ -79,54 +88,42 @@ func sameAmount(a, b any) bool {
 	return text(a) == text(b) || err == nil && other == nil && x.Cmp(y) == 0
 }
 
-// differing names the fields in which two renderings differ. Null is like a missing key.
-func differing(a, b []object) (fields []string) {
-	index := func(all []object) map[string]any {
-		values := map[string]any{}
-		for _, o := range all {
-			name := o.String()
-			for values[name] != nil {
-				name += " again"
-			}
-			values[name] = o.value
-		}
-		return values
-	}
-	x, y := index(a), index(b)
-	for _, name := range keysOf(x, y) {
-		if x[name] == nil || y[name] == nil {
-			fields = append(fields, name)
-			continue
-		}
-		compare(x[name], y[name], nil, func(p yamledit.Path) { fields = append(fields, name+": "+p.String()) })
-	}
-	return fields
-}
-
 func keysOf(a, b map[string]any) []string {
 	return slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b)))))
 }
 
-func compare(a, b any, p yamledit.Path, differs func(yamledit.Path)) {
-	amounts := slices.Contains(p, "resources")
-	x, isMap := a.(map[string]any)
-	y, alsoMap := b.(map[string]any)
-	v, isList := a.([]any)
-	w, alsoList := b.([]any)
-	switch {
-	case isMap && alsoMap, amounts && (isMap && b == nil || alsoMap && a == nil): // "limits: {}" sets nothing
-		for _, key := range keysOf(x, y) {
-			compare(x[key], y[key], append(p, key), differs)
-		}
-	case isList && alsoList && len(v) == len(w):
-		if p[len(p)-1] == "env" && !strings.Contains(text(a), "$(") { // only a reference makes the order matter
-			byName := func(a, b any) int { return strings.Compare(word(a, "name"), word(b, "name")) }
-			v, w = slices.SortedStableFunc(slices.Values(v), byName), slices.SortedStableFunc(slices.Values(w), byName)
-		}
-		for i := range v {
-			compare(v[i], w[i], append(p, i), differs)
-		}
-	case isMap || alsoMap || isList || alsoList, a != b && (!amounts || !sameAmount(a, b)):
-		differs(p)
+func mapOf(v any) map[string]any {
+	fields, _ := v.(map[string]any)
+	return fields
+}
+
+func first(all []any) any {
+	if len(all) == 0 {
+		return nil
 	}
+	return all[0]
+}
+
+// merged is v with a JSON merge patch, and leaves v as it is.
+func merged(v any, patch map[string]any) map[string]any {
+	all := map[string]any{}
+	maps.Copy(all, mapOf(v))
+	for key, value := range patch {
+		if inner, isMap := value.(map[string]any); isMap {
+			value = merged(all[key], inner)
+		}
+		if all[key] = value; value == nil {
+			delete(all, key)
+		}
+	}
+	return all
+}
+
+// asJSON returns the error as text if v has an infinite number. The reader of that text then fails.
+func asJSON(v any) string {
+	encoded, err := json.Marshal(v)
+	if err != nil {
+		return "{" + err.Error()
+	}
+	return string(encoded)
 }

@@ -1,123 +1,234 @@
 package sources
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
-	"maps"
-	"path/filepath"
 	"slices"
-	"strings"
 )
 
-// render returns the objects of a unit with edits. A release that it opens is replaced by what Helm makes of it.
-func (s *search) render(u *unit, e edits) ([]object, error) {
-	if u.chart != nil {
-		rendered, _, err := s.template(u.chart, e, nil)
-		return rendered, err
-	}
-	objects, err := s.manifests(u, e)
-	if err != nil {
+// proof is what the comparison of all roots has found.
+type proof struct {
+	// compared is the number of roots that read an edited file or whose carrier changed.
+	compared   int
+	unfollowed []error
+}
+
+// proveStep fails unless the edits from e to next make the changes in their root, and leave the other roots alone.
+func (s *search) proveStep(e, next edits, changes []change) (derived []difference, err error) {
+	r := changes[0].of.root
+	before, err := s.now(r, e)
+	after, gone := s.now(r, next)
+	if err = cmp.Or(err, gone); err != nil {
 		return nil, err
 	}
-	var rendered []object
-	opened, closed := map[id]bool{}, map[id]bool{}
-	for _, carrier := range objects {
-		for _, r := range s.releasesOf(u, carrier, objects, e) {
-			state := closed
-			if u.opens(r) {
-				made, _, err := s.template(r, e, nil)
-				if err != nil {
-					return nil, fmt.Errorf("%s: %w", carrier, err)
-				}
-				rendered, state = append(rendered, made...), opened
-			}
-			state[carrier.id] = true
-			for _, l := range r.layers {
-				state[l.holder.id] = true
-			}
-		}
+	if derived, err = s.differences(before, after, e, next, changes); err != nil {
+		return nil, err
 	}
-	return append(slices.DeleteFunc(objects, func(o object) bool { return opened[o.id] && !closed[o.id] }), rendered...), nil
+	if err := s.onlyDerived(r, derived, changes); err != nil {
+		return nil, err
+	}
+	p, err := s.proveOthers(next)
+	if err == nil && len(p.unfollowed) > 0 && !s.lenient {
+		s.blocked, err = true, p.unfollowed[0]
+	}
+	return derived, err
 }
 
-// prove renders u with edits, and fails unless exactly the changes appear. Then it renders the others that read an edited file,
-// which must stay as they are, and returns their number.
-func (s *search) prove(u *unit, e edits, changes []change) (others int, err error) {
-	if err := s.proveUnit(u, e, changes); err != nil {
-		return 0, err
-	}
-	edited := func(path string) bool {
-		return e[path] != nil || path != "" && e[filepath.Join(path, "values.yaml")] != nil && isChart(path)
-	}
-	touched := func(r *release) bool {
-		return r.remote == nil && edited(r.folder) || slices.ContainsFunc(r.layers, func(l layer) bool { return edited(l.file) || l.holder.kind == "ConfigMap" && edited(l.holder.at.file) })
-	}
-	for _, env := range s.environments {
-		other := *env
-		var expected []change
-		if env == u { // its releases that were not opened
-			if other.opens = func(r *release) bool { return touched(r) && !u.opens(r) }; !s.hasRelease(&other) {
-				continue
-			}
-			other.opens, expected = func(r *release) bool { return touched(r) || u.opens(r) }, changes
-		} else {
-			other.opens = touched
-			reads := env.plain == nil && slices.ContainsFunc(slices.Collect(maps.Keys(env.reads)), edited)
-			if !reads && !s.hasRelease(&other) {
-				continue
-			}
-		}
-		if err := s.proveUnit(&other, e, expected); err != nil {
-			return 0, fmt.Errorf("%s reads the same file: %w", s.describe(env, object{}), err)
-		}
-		others++
-	}
-	return others, nil
-}
-
-// hasRelease is true if u opens one.
-func (s *search) hasRelease(u *unit) bool {
-	carries := false
-	for path := range u.reads {
-		carries = carries || s.holds(path, func(h head) bool { return h.kind == "HelmRelease" || h.kind == "Application" })
-	}
-	if !carries {
-		return false
-	}
-	objects, _ := s.manifests(u, nil) // what can't be rendered deploys nothing
-	return slices.ContainsFunc(objects, func(o object) bool { return slices.ContainsFunc(s.releasesOf(u, o, objects, nil), u.opens) })
-}
-
-func (s *search) proveUnit(u *unit, e edits, changes []change) (err error) {
-	before, known := s.unedited[u]
-	if !known {
-		if before, err = s.render(u, nil); err != nil {
-			return err
-		}
-	}
-	after, err := s.render(u, e)
+// prove compares the checkout with all edits, and tells edit what it finds.
+func (s *search) prove(edit *Edit, e edits) error {
+	p, err := s.proveOthers(e)
 	if err != nil {
 		return err
 	}
-	fields := differing(changed(before, changes), after)
-	if len(fields) > 0 && slices.ContainsFunc(before, func(o object) bool { return o.release != nil }) {
-		// Charts make passwords, certificates and dates. What differs without any edit is not its fault.
-		again, err := s.render(u, nil)
+	edit.Roots, edit.Unfollowed = p.compared, p.unfollowed
+	for _, r := range s.roots {
+		changes := s.changesIn(r)
+		if len(changes) == 0 {
+			continue
+		}
+		after, err := s.now(r, e)
 		if err != nil {
 			return err
 		}
-		random := differing(before, again)
-		fields = slices.DeleteFunc(fields, func(field string) bool {
-			kind, _, _ := strings.Cut(field, " ")
-			return slices.Contains(random, field) || !strings.Contains(field, ": ") &&
-				slices.ContainsFunc(random, func(r string) bool { return strings.HasPrefix(r, kind+" ") && !strings.Contains(r, ": ") })
-		})
+		derived, err := s.differences(r, after, nil, e, changes)
+		derived = slices.DeleteFunc(derived, s.passesOn(r, e))
+		if err = cmp.Or(err, s.onlyDerived(r, derived, changes)); err != nil {
+			return err
+		}
+		for _, d := range derived {
+			if s.inInitContainer(d) {
+				edit.Shared = append(edit.Shared, fmt.Sprintf("%v %s %s", d.path[4], d.path[6:], cmp.Or(text(d.to), "none")))
+			} else {
+				edit.Derived = append(edit.Derived, d.withValues())
+			}
+		}
 	}
-	return unintended(fields)
+	return nil
 }
 
-func unintended(fields []string) error {
-	if len(fields) == 0 {
+func (s *search) changesIn(r *root) []change {
+	return slices.DeleteFunc(slices.Clone(s.intended), func(c change) bool { return c.of.root.address != r.address })
+}
+
+// proveOthers walks all trees with the edits. Each root without intended changes must render as it did.
+func (s *search) proveOthers(e edits) (p proof, err error) {
+	now := map[string]*root{}
+	for _, top := range s.roots {
+		if top.parent == nil {
+			for _, r := range s.tree(top, e) {
+				now[r.address] = r
+			}
+		}
+	}
+	if len(now) > len(s.roots) {
+		return p, errors.New("with the edit, two declarations of the same object of Flux or Argo CD would differ; remove one of them")
+	}
+	for _, r := range s.roots {
+		after := now[r.address]
+		if after == nil {
+			return p, fmt.Errorf("with the edit, %s is no longer deployed", s.describe(r))
+		}
+		files := s.edited(r.reads, e)
+		if r.opaque() && !errors.Is(r.problem, errHelmfile) { // it may deploy a carrier of the workload a second time
+			files = append(files, s.edited(r.reads, s.declaring())...)
+		}
+		if r.only != "" || len(files) == 0 && (after == r || s.inputs(r, nil) == s.inputs(after, e)) {
+			continue
+		}
+		what := "the edited values"
+		if len(files) > 0 {
+			what = s.name(files[0])
+		}
+		_, doubt := s.render(r, nil)
+		if doubt == nil {
+			p.compared++
+			if err := s.unchanged(r, after, e); err != nil && r.guessed() && r != s.workload.root.top() {
+				doubt = errors.New("its rendering changes too, and nothing tells whether it is installed")
+			} else if err != nil {
+				return p, fmt.Errorf("%s reads %s too; give the workload a file of its own there: %w", s.describe(r), what, err)
+			}
+		}
+		if doubt = cmp.Or(doubt, r.doubted()); doubt != nil {
+			p.unfollowed = append(p.unfollowed, fmt.Errorf("%s may read %s, and can't be followed: %w", s.describe(r), what, doubt))
+		}
+	}
+	return p, s.ctx.Err()
+}
+
+// declaring has the files of the carriers above the workload as its keys.
+func (s *search) declaring() edits {
+	files := edits{}
+	for r := s.workload.root; r.parent != nil; r = r.parent {
+		for _, o := range s.heldBy(r.parent, func(o object) bool { return o.kind == r.carrier.kind && mayBecome(o.name, r.carrier.name) }) {
+			files[o.at.file] = nil
+		}
+	}
+	return files
+}
+
+// doubted is why r may deploy more or less than it renders.
+func (r *root) doubted() error {
+	for _, above := range r.chain() {
+		if above.failure != nil || above.doubt != nil && (above == r || above.isSet()) {
+			return cmp.Or(above.failure, above.doubt)
+		}
+	}
+	return nil
+}
+
+func (s *search) unchanged(before, after *root, e edits) error {
+	if len(s.changesIn(before)) > 0 {
 		return nil
 	}
-	return fmt.Errorf("with the edit, these fields render otherwise than intended; change the values by hand:%s", lines(fields))
+	found, err := s.differences(before, after, nil, e, nil)
+	if found = slices.DeleteFunc(found, s.passesOn(before, e)); len(found) > 0 {
+		return fmt.Errorf("these fields would change:%s", lines(found))
+	}
+	return err
+}
+
+// passesOn tells the differences in r that only carry the edit to the workload: those of the carriers above it, and of their
+// ConfigMaps. Any other root that uses these objects is compared itself.
+func (s *search) passesOn(r *root, e edits) func(difference) bool {
+	var objects []object
+	for _, c := range s.intended {
+		after, _ := s.now(c.of.root, e) // its absence is an error elsewhere
+		for _, above := range append(c.of.root.chain(), after.chain()...) {
+			if objects = append(objects, above.carrier); above.overlay != nil {
+				objects = append(objects, above.overlay.holders...)
+			} else if above.chart != nil {
+				for _, l := range above.chart.layers {
+					objects = append(objects, l.holder)
+				}
+			}
+		}
+	}
+	return func(d difference) bool {
+		return slices.ContainsFunc(objects, func(o object) bool {
+			return o.root != nil && o.root.top().address == r.top().address && o.id == d.of.id
+		})
+	}
+}
+
+// differences are those between two renderings of a root, apart from the changes and from what a chart fills at random.
+func (s *search) differences(r, after *root, e, next edits, changes []change) ([]difference, error) {
+	was, err := s.render(r, e)
+	is, broken := s.render(after, next)
+	if err = cmp.Or(err, broken); err != nil {
+		return nil, err
+	}
+	random := func(d difference) bool { return s.random[d.key()] && !slices.ContainsFunc(changes, d.misses) }
+	found := slices.DeleteFunc(differing(changed(was, changes), is), random)
+	onlyCarriers := !slices.ContainsFunc(found, func(d difference) bool { return !isCarrier(d.of) })
+	if onlyCarriers || slices.ContainsFunc(found, func(d difference) bool { return slices.ContainsFunc(changes, d.misses) }) {
+		return found, nil
+	}
+	for _, chart := range s.chartsOf(r) { // charts make passwords, certificates and dates
+		once, _ := s.render(chart, e)
+		if again := s.renderAnew(chart, e); again.err == nil {
+			for _, d := range differing(once, again.objects) {
+				s.random[d.key()] = true
+			}
+		}
+	}
+	return slices.DeleteFunc(found, random), nil
+}
+
+// misses is true if d lies on the path of a change, which so has not arrived.
+func (d difference) misses(c change) bool {
+	if d.of.id != c.of.id {
+		return false
+	}
+	a, b := indexedPath(d.path, d.of.value), indexedPath(c.path, d.of.value)
+	n := min(len(a), len(b))
+	return slices.Equal(a[:n], b[:n])
+}
+
+// onlyDerived fails unless a chart derives all differences from the changes, and none is in another workload or carrier.
+func (s *search) onlyDerived(r *root, found []difference, changes []change) error {
+	var missed, others []difference
+	for _, d := range found {
+		hasPods := get(d.of.value, "spec.template.spec") != nil && d.of.kind != "Job"
+		switch own := slices.ContainsFunc(changes, func(c change) bool { return c.of.id == d.of.id }) || d.of.id == s.workload.id; {
+		case slices.ContainsFunc(changes, d.misses):
+			missed = append(missed, d)
+		case r.chart == nil, isCarrier(d.of), hasPods && !own:
+			others = append(others, d)
+		}
+	}
+	switch {
+	case others != nil:
+		return fmt.Errorf("the edit would change these fields too; give the workload values of its own:%s", lines(others))
+	case missed != nil:
+		return fmt.Errorf("the edit does not reach these fields, because something else sets them; change them there:%s", lines(missed))
+	}
+	return nil
+}
+
+// inInitContainer is true of the resources of a container that ends before the workload starts.
+func (s *search) inInitContainer(d difference) bool {
+	p := d.path
+	return d.of.id == s.workload.id && len(p) > 5 && p[3] == "initContainers" && p[5] == "resources" &&
+		get(p[:5].Get(d.of.value), "restartPolicy") == nil
 }

@@ -1,12 +1,11 @@
 // Package sources finds where a checkout sets the resources of a workload, edits them there, and proves the edit by rendering.
-// Start with Plan: find.go chooses the place, changes.go says what must change in the rendered objects, manifests.go and values.go
-// try ways to write that, and proof.go accepts one.
+// Start with Plan: roots.go finds all that the checkout deploys, find.go chooses the root of the workload, changes.go says what must
+// change in the rendered objects, write.go tries ways to write that, and proof.go accepts a way.
 package sources
 
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -16,7 +15,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/yamledit"
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
-	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -32,6 +31,10 @@ type Want struct {
 	Replicas int
 	// Images by container are those that were tested; may be nil.
 	Images map[string]string
+	// Before, DeployedBy and the kubeconfig's Context are those of the tested object, and help to find its root. All are optional.
+	Before     trial.Settings
+	DeployedBy *trial.Deployer
+	Context    string
 }
 
 func (w Want) String() string { return w.Kind + " " + w.Name }
@@ -44,6 +47,9 @@ type Where struct {
 	Chart   string
 	Values  []string
 	Release string
+	// Remotes are the addresses of the repository, and Branch gets the edit. Both are optional.
+	Remotes []string
+	Branch  string
 }
 
 // Edit is a proven change that is not yet written.
@@ -54,8 +60,12 @@ type Edit struct {
 	Files    []File
 	Values   []Value
 	Warnings []string
-	// Others is the number of other environments that read an edited file, and rendered as before.
-	Others int
+	// Roots is the number of roots that were rendered before and after.
+	Roots int
+	// Unfollowed are the readers of an edited file for which the effect is not known.
+	Unfollowed []error
+	// Shared are the resources of init containers that change too; Derived are the other fields that the chart changes.
+	Shared, Derived []string
 	// Rendered are the objects of the place before the edit, the workload first.
 	Rendered []any
 	// Containers are those of Want.Settings: with the resources before the edit, and the variables and arguments after it.
@@ -73,13 +83,30 @@ type search struct {
 	ctx   context.Context
 	want  Want
 	where Where
-	helm  helm
-	// deployed and environments are those of the whole checkout.
-	deployed     []deployment
-	environments []*unit
-	// unedited has what units render to without edits.
-	unedited map[*unit][]object
-	warnings []string
+
+	// roots are all of the checkout, each before those below it.
+	roots []*root
+	// providers are the roots in which lookUp searches, and holders those for each object. lookedUp are the files that it has used.
+	// missed is true once it has needed the providers.
+	providers []*root
+	holders   map[id][]*root
+	lookedUp  map[string]bool
+	missed    bool
+
+	renderings map[digest]rendering
+	// offline are the folders that build only without their remote parts; random the fields that differ without an edit.
+	offline map[string]error
+	random  map[string]bool
+	// scratch is the folder of the copies. givenChart is the name of Where.Chart, and standsFor another name that it replaces.
+	scratch, givenChart, standsFor string
+	copies                         map[string]*chartCopy
+	facts                          map[string]*chartFacts
+
+	workload object
+	intended []change
+	// lenient accepts readers that can't be followed; blocked is true once such a reader has stopped a way.
+	lenient, blocked bool
+	warnings         []string
 }
 
 // Plan returns the edit that gives the workload what it wants, and changes no file.
@@ -88,151 +115,92 @@ func Plan(ctx context.Context, want Want, where Where) (Edit, error) {
 	if err != nil {
 		return Edit{}, err
 	}
-	s := &search{checkout: c, ctx: ctx, want: want, where: where, unedited: map[*unit][]object{}}
-	defer s.helm.close()
-	u, workload, err := s.find()
-	if err != nil {
+	s := &search{checkout: c, ctx: ctx, want: want, where: where, holders: map[id][]*root{}, lookedUp: map[string]bool{},
+		renderings: map[digest]rendering{}, offline: map[string]error{}, random: map[string]bool{}, copies: map[string]*chartCopy{},
+		facts: map[string]*chartFacts{"": {}}} // a remote chart has no folder
+	if s.scratch, err = os.MkdirTemp("", "plimsoll-helm-"); err != nil {
 		return Edit{}, err
 	}
-	edit := Edit{Place: s.describe(u, workload), Rendered: []any{workload.value}}
-	for _, o := range s.unedited[u] {
-		if o.id != workload.id {
-			edit.Rendered = append(edit.Rendered, o.value)
+	defer func() { _ = os.RemoveAll(s.scratch) }() // the system cleans up what stays
+	if where.Chart != "" {
+		documents, err := edits(nil).documents(filepath.Join(where.Chart, "Chart.yaml"))
+		if s.givenChart = word(first(documents), "name"); err != nil {
+			return Edit{}, fault.BadInput(fmt.Errorf("--chart needs the folder of a chart: %w", err))
 		}
 	}
-	steps, err := s.changes(&edit, workload, s.unedited[u])
-	if err != nil {
-		return Edit{}, fmt.Errorf("%s: %w", edit.Place, err)
+	s.findRoots()
+	if s.workload, err = s.find(); err != nil {
+		return Edit{}, err
 	}
-	e, done, err := s.write(u, steps)
-	if err == nil && len(done) > 0 {
-		edit.Others, err = s.prove(u, e, done)
-	}
-	if err != nil {
+	s.standIn(s.workload.root)
+	edit := Edit{Place: s.describe(s.workload.root)}
+	if err := s.plan(&edit); err != nil {
 		return Edit{}, fmt.Errorf("%s: %w", edit.Place, cmp.Or(ctx.Err(), err))
 	}
-	for _, c := range slices.Concat(steps...) {
+	if edit.Warnings = s.warnings; where.Branch == "" && !isCheckout(where.Root) {
+		edit.Warnings = append(edit.Warnings, where.Root+" is not in a Git checkout; check that nothing outside of it reads the edited files")
+	}
+	return edit, nil
+}
+
+func (s *search) plan(edit *Edit) error {
+	rendered := s.surroundings()
+	for _, o := range rendered {
+		edit.Rendered = append(edit.Rendered, o.value)
+	}
+	steps, err := s.changes(edit, s.workload, rendered)
+	if s.intended = slices.Concat(steps...); err != nil || len(steps) == 0 {
+		return err
+	}
+	s.lenient = s.workload.root.doubted() != nil
+	e, err := s.write(steps)
+	if err != nil && s.blocked { // the user may allow these readers
+		s.lenient = true
+		e, err = s.write(steps)
+	}
+	if err != nil {
+		return err
+	}
+	for _, c := range s.intended {
 		from, to := yamledit.Difference(text(c.old), text(c.value)) // other options in the same text may be secret
 		edit.Values = append(edit.Values, Value{c.name, from, to})
 	}
 	for _, path := range slices.Sorted(maps.Keys(e)) {
 		before, err := edits(nil).read(path)
 		if err != nil {
-			return Edit{}, err
-		}
-		if err := s.mayChange(path); err != nil {
-			return Edit{}, err
+			return err
 		}
 		edit.Files = append(edit.Files, File{filepath.ToSlash(s.name(path)), before, e[path]})
 	}
-	edit.Warnings = s.warnings
-	return edit, nil
+	for _, r := range s.workload.root.chain() {
+		usual := []string{"", "HEAD", "main", "master", s.where.Branch}
+		if len(s.edited(r.reads, e)) > 0 && !slices.Contains(usual, strings.TrimPrefix(r.revision, "refs/heads/")) {
+			s.warnings = append(s.warnings, fmt.Sprintf("%s deploys the revision %s; take the edit there", r.carrier, r.revision))
+		}
+	}
+	return s.prove(edit, e)
 }
 
-// mayChange refuses a file whose other readers the proof does not know.
-func (s *search) mayChange(path string) error {
-	switch target, _ := filepath.EvalSymlinks(path); { // it was read
-	case !within(s.root, path):
-		return fmt.Errorf("%s would have to change, which lies outside of %s", path, s.root)
-	case target != path:
-		return fmt.Errorf("%s would have to change, which is a link to %s; change it by hand", s.name(path), s.name(target))
-	case isDefaults(path) && path != s.where.Path && len(s.generators) > 0:
-		return fmt.Errorf("%s would have to change, and %s may install that chart in other environments; "+
-			"name the values of this one with --to, or that file if it serves no other", s.name(path), s.name(s.generators[0]))
+// surroundings are the workload, the other objects of its root and those beside its HelmRelease, and its autoscalers elsewhere.
+func (s *search) surroundings() []object {
+	r := s.workload.root
+	all, _ := s.render(r, nil) // it was rendered
+	if r.carrier.kind == "HelmRelease" {
+		beside, _ := s.render(r.parent, nil) // a failure is a doubt of the proof
+		all = append(all, beside...)
 	}
-	return nil
-}
-
-// write makes the edits for all steps. A value that an alias repeats waits until the others have replaced that alias.
-func (s *search) write(u *unit, steps [][]change) (e edits, done []change, err error) {
-	var waiting []change
-	one := func(c change) error {
-		var next edits
-		var err error
-		if c.of.release != nil {
-			next, err = s.setValue(u, e, done, c)
-		} else {
-			next, err = s.setField(u, e, c)
-		}
-		if err != nil {
-			return fmt.Errorf("%s: %w", c.name, err)
-		}
-		e, done = next, append(done, c)
-		return nil
-	}
-	for _, step := range steps {
-		var together error
-		if first := step[0]; first.of.release != nil && first.resources != nil {
-			next, err := s.setResources(u, e, done, step)
-			if together = err; err == nil {
-				e, done = next, append(done, step...)
-				continue
-			}
-		}
-		for _, c := range step {
-			if err := one(c); errors.Is(err, yamledit.ErrShared) {
-				waiting = append(waiting, c)
-			} else if err != nil {
-				return nil, nil, cmp.Or(together, err)
+	for _, a := range s.want.Autoscalers {
+		if wanted := (id{a.Kind, s.want.Namespace, a.Name}); !slices.ContainsFunc(all, func(o object) bool { return o.is(wanted) }) {
+			if o, ok := s.lookUp(r, wanted, nil); ok {
+				all = append(all, o)
 			}
 		}
 	}
-	for _, c := range waiting {
-		if err := one(c); err != nil {
-			return nil, nil, err
-		}
-	}
-	return e, done, nil
-}
-
-// edits are the new contents of files, by their paths.
-type edits map[string][]byte
-
-func (e edits) read(path string) ([]byte, error) {
-	if text, ok := e[path]; ok {
-		return text, nil
-	}
-	return input.ReadBytes(path, nil, input.MaxManifests)
-}
-
-// documents are those of a file, with the edits.
-func (e edits) documents(path string) ([]any, error) {
-	text, err := e.read(path)
-	if err != nil {
-		return nil, err
-	}
-	return yamledit.Read(text)
-}
-
-// spot is a document in a file, or a value in it.
-type spot struct {
-	file     string
-	document int
-	path     yamledit.Path
-}
-
-// set returns e with one more edit.
-func (s *search) set(e edits, at spot, p yamledit.Path, value any) (edits, error) {
-	text, err := e.read(at.file)
-	if err != nil {
-		return nil, err
-	}
-	if encrypted(text) {
-		return nil, errEncrypted(s.name(at.file))
-	}
-	edited, err := yamledit.Set(text, at.document, at.path.To(p...), value)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", s.name(at.file), err)
-	}
-	next := edits{}
-	maps.Copy(next, e)
-	if string(edited) != string(text) {
-		next[at.file] = edited
-	}
-	return next, nil
+	return append([]object{s.workload}, slices.DeleteFunc(all, func(o object) bool { return o.id == s.workload.id })...)
 }
 
 // within is true if path is folder or lies below it.
 func within(folder, path string) bool {
-	return path == folder || strings.HasPrefix(path, strings.TrimSuffix(folder, string(os.PathSeparator))+string(os.PathSeparator))
+	rest, ok := strings.CutPrefix(path, strings.TrimSuffix(folder, string(os.PathSeparator)))
+	return ok && (rest == "" || rest[0] == os.PathSeparator)
 }

@@ -62,7 +62,9 @@ func checkoutOf(t testing.TB, all files) string {
 		if err == nil {
 			err = os.MkdirAll(filepath.Dir(filepath.Join(root, name)), 0o700)
 		}
-		if err == nil {
+		if target, isLink := strings.CutPrefix(text, "-> "); err == nil && isLink {
+			err = os.Symlink(target, filepath.Join(root, name))
+		} else if err == nil {
 			err = os.WriteFile(filepath.Join(root, name), []byte(text), 0o600)
 		}
 	}
@@ -99,6 +101,9 @@ type example struct {
 	want  func(*Want)
 	// diff has the lines that come and go, without their indentation; refusal the parts of the error, joined by "…".
 	diff, refusal string
+	// edited names the files in place of a diff; image is the rendered one. chart has the folder for --chart.
+	edited, image string
+	chart         files
 }
 
 func (x example) run(t *testing.T) {
@@ -106,8 +111,19 @@ func (x example) run(t *testing.T) {
 	if x.want != nil {
 		x.want(&want)
 	}
-	where := Where{Root: root, Path: filepath.Join(root, x.to)}
+	where := Where{Root: root, Path: filepath.Join(root, x.to), Remotes: []string{"https://example.test/a/deploy"}}
+	if x.chart != nil {
+		where.Chart = filepath.Join(checkoutOf(t, x.chart), "chart")
+	}
 	e, err := Plan(t.Context(), want, where)
+	switch {
+	case len(e.Unfollowed) > 0:
+		err = fmt.Errorf("readers: %v", e.Unfollowed)
+	case len(e.Derived) > 0:
+		err = fmt.Errorf("derived: %v", e.Derived)
+	case err == nil && x.image != "" && e.Containers[0].Image != x.image:
+		t.Errorf("the image is %s", e.Containers[0].Image)
+	}
 	if x.refusal != "" {
 		for part := range strings.SplitSeq(x.refusal, "…") {
 			if err == nil || !strings.Contains(filepath.ToSlash(err.Error()), part) {
@@ -120,12 +136,12 @@ func (x example) run(t *testing.T) {
 	for line := range strings.Lines(e.Diff()) {
 		if name, ok := strings.CutPrefix(line, "+++ b/"); ok {
 			got = append(got, strings.TrimSpace(name))
-		} else if line[0] == '+' || line[0] == '-' && !strings.HasPrefix(line, "--- a/") {
+		} else if x.edited == "" && (line[0] == '+' || line[0] == '-' && !strings.HasPrefix(line, "--- a/")) {
 			got = append(got, line[:1]+strings.TrimSpace(line[1:]))
 		}
 	}
-	if got := strings.Join(got, " "); err != nil || got != x.diff {
-		t.Fatalf("%v\n%s\nwant\n%s", err, got, x.diff)
+	if got := strings.Join(got, " "); err != nil || got != x.diff+x.edited {
+		t.Fatalf("%v\n%s\nwant\n%s", err, got, x.diff+x.edited)
 	}
 	if err := e.Write(root); err != nil {
 		t.Fatal(err)
@@ -181,10 +197,11 @@ func TestManifests(t *testing.T) {
 		{name: "replicas", files: with(overlays, "base/web.yaml", web+strings.ReplaceAll(limited, "1Gi", "96Mi"), "prod/kustomization.yaml", prod+"replicas: [{name: web, count: 2}]\n"),
 			want: func(w *Want) { w.Replicas = 5 }, diff: "prod/kustomization.yaml -replicas: [{name: web, count: 2}] +replicas: [{name: web, count: 5}]"},
 		{name: "two clusters", files: with(overlays, "a.yaml", "kind: Kustomization\nmetadata: {name: a}\nspec: {path: prod}\n---\nkind: Kustomization\nmetadata: {name: b}\nspec: {path: prod}\n"),
-			refusal: "both Kustomization a and Kustomization b"},
-		{name: "a shared base", files: overlays, to: "base", refusal: "a base of others…prod…test"},
-		{name: "Flux patches it later", files: with(overlays, "flux.yaml", "kind: Kustomization\nmetadata: {name: apps}\nspec: {path: ./prod, patches: [{patch: resources}]}\n"),
-			refusal: "Kustomization apps patches resources"},
+			refusal: "2 places…Kustomization a…Kustomization b"},
+		{name: "a shared base", files: overlays, to: "base", refusal: "overlay prod reads base/web.yaml too"},
+		{name: "a broken patch of Flux", files: with(overlays, "flux.yaml",
+			"kind: Kustomization\nmetadata: {name: apps}\nspec: {path: ./prod, patches: [{patch: resources}]}\n"),
+			refusal: "can't be rendered…Kustomization apps"},
 	} {
 		t.Run(x.name, x.run)
 	}
@@ -198,7 +215,8 @@ func TestHelm(t *testing.T) {
 		return strings.Repeat(" ", n) + strings.Replace(values, "\n", "\n"+strings.Repeat(" ", n), 1)
 	}
 	examples := []example{
-		{name: "an environment, without the chart's limit", files: with(aChart, "chart/values-prod.yaml", "# none\n"), want: alsoCPU,
+		{name: "an environment, without the chart's limit", files: with(aChart, "chart/values-prod.yaml", "# none\n"),
+			to: "chart/values-prod.yaml", want: alsoCPU,
 			diff: "chart/values-prod.yaml +server: +size: +requests: +cpu: 250m +memory: 96Mi +limits: +cpu: null +memory: 96Mi"},
 		{name: "Argo CD, values in a string", files: with(aChart, "app.yaml", application+"    helm:\n      values: |\n"+indented(8)), diff: "app.yaml " + edited},
 		{name: "Flux, a patch of the overlay", files: with(aChart, "base/r.yaml", helmRelease, "base/kustomization.yaml", "resources: [r.yaml]\n",
@@ -210,11 +228,13 @@ func TestHelm(t *testing.T) {
 			"-limits: {cpu: 2} +limits: {cpu: 2, memory: 96Mi} +requests: +memory: 96Mi"},
 		{name: "two environments", files: with(aChart, "chart/values-prod.yaml", values, "envs/test/values.yaml", values), refusal: "2 places…values-prod.yaml…envs/test/values.yaml"},
 		{name: "one of two", files: with(aChart, "chart/values-prod.yaml", values, "envs/test/values.yaml", values), to: "envs/test", diff: "envs/test/values.yaml " + edited},
-		{name: "defaults that an environment reads", files: with(aChart, "chart/values-prod.yaml", "target: 1\n"), to: "chart/values.yaml", refusal: "values-prod.yaml…reads the same file"},
+		{name: "defaults that an environment reads", files: with(aChart, "chart/values-prod.yaml", "target: 1\n"), to: "chart/values.yaml",
+			refusal: "readers:…values-prod.yaml"},
 		{name: "a key with another effect", files: with(aChart, "chart/templates/more.yaml", "kind: ConfigMap\napiVersion: v1\nmetadata: {name: c}\ndata: {a: {{ toJson .Values.server | quote }} }\n"),
 			refusal: "ConfigMap shop/c: data.a"},
 		{name: "values under git-crypt", files: with(aChart, "chart/values-prod.yaml", "\x00GITCRYPT\x00\x01"), refusal: "values-prod.yaml is encrypted"},
-		{name: "an ApplicationSet", files: with(aChart, "set.yaml", "apiVersion: v1\nkind: ApplicationSet\n"), refusal: "set.yaml may install that chart"},
+		{name: "an ApplicationSet", files: with(aChart, "set.yaml", applicationSet("{clusters: {}}", "shop", "path: chart")),
+			refusal: "readers:…set.yaml"},
 		{name: "values that may be another chart's", files: with(aChart, "envs/prod.yaml", values), refusal: "2 places…envs/prod.yaml…chart/values.yaml"},
 		{name: "another image", files: aChart, want: func(w *Want) { w.Images = map[string]string{"app": "shop/cart:1"} }, refusal: "has the image web:1"},
 		{name: "Argo CD, a parameter beats a file", files: with(aChart, "chart/prod.yaml", values, "app.yaml",
@@ -264,11 +284,35 @@ func BenchmarkLargeCheckout(b *testing.B) {
 			all[name+"/"+file] = strings.ReplaceAll(text, "name: web", "name: "+name)
 		}
 	}
-	root, want := checkoutOf(b, all), memory()
-	want.Name = "s250"
-	for b.Loop() {
-		if e, err := Plan(b.Context(), want, Where{Root: root, Path: root}); err != nil || len(e.Files) != 1 || len(all) != 5000 {
-			b.Fatal(err, len(all))
+	run := func(b *testing.B) {
+		root, want := checkoutOf(b, all), memory()
+		want.Name = "s250"
+		for b.Loop() {
+			if e, err := Plan(b.Context(), want, Where{Root: root, Path: root}); err != nil || len(e.Files) != 1 || len(all) < 5000 {
+				b.Fatal(err, len(all))
+			}
 		}
 	}
+	b.Run("overlays", run)
+	all["set.yaml"] = applicationSet("{git: {directories: [{path: '*/prod'}, {path: '*/test'}]}}", "", "path: '{{path}}'")
+	all["set.yaml"] = strings.Replace(all["set.yaml"], "name: web", "name: '{{path[0]}}-{{path[1]}}'", 1)
+	b.Run("an ApplicationSet of 1000", run)
+	delete(all, "set.yaml")
+	for _, cluster := range []string{"prod", "test"} {
+		all[cluster+"/sync.yaml"] = flux("sync", "path: "+cluster)
+		for i := range 500 {
+			all[cluster+"/apps.yaml"] += flux(fmt.Sprint("s", i), fmt.Sprintf("path: s%03d/%s", i, cluster))
+		}
+	}
+	b.Run("1000 Flux Kustomizations", run)
+	if testing.Short() {
+		return
+	}
+	for _, cluster := range []string{"prod", "test"} {
+		all[cluster+"/apps.yaml"], all["all/"+cluster+"/kustomization.yaml"] = flux("apps", "path: all/"+cluster), "resources:\n"
+		for i := range 500 {
+			all["all/"+cluster+"/kustomization.yaml"] += fmt.Sprintf("- ../../s%03d/%s\n", i, cluster)
+		}
+	}
+	b.Run("one root for each cluster", run)
 }

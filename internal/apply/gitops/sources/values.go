@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -29,7 +27,7 @@ var resourcesKey = regexp.MustCompile(`\.Values\.([\w.]*[rR]esources)\b`)
 // keyOfResources finds the key that sets the resources of a container. Charts name their keys freely, so each candidate gets an
 // amount of its own as a marker, and the rendering shows which one arrives.
 func (s *search) keyOfResources(c change) (yamledit.Path, error) {
-	r := c.of.release
+	r := c.of.root
 	_, values, err := s.template(r, nil, nil)
 	if err != nil {
 		return nil, err
@@ -47,13 +45,10 @@ func (s *search) keyOfResources(c change) (yamledit.Path, error) {
 			add(p)
 		}
 	})
-	chart, _ := s.copyOf(r) // it was rendered
-	_ = filepath.WalkDir(filepath.Join(chart, "templates"), func(path string, _ fs.DirEntry, _ error) error {
-		template, _ := os.ReadFile(path) // a folder has no keys
+	eachTemplate(s.copyOf(r.chart).folder, func(_ string, template []byte) {
 		for _, m := range resourcesKey.FindAllSubmatch(template, -1) {
 			add(yamledit.Keys(string(m[1])))
 		}
-		return nil
 	})
 	visit(values, nil, func(p yamledit.Path, v any) {
 		if get(v, "image") != nil {
@@ -69,7 +64,7 @@ func (s *search) keyOfResources(c change) (yamledit.Path, error) {
 		rendered, _, err := s.template(r, nil, markers)
 		for _, o := range rendered {
 			for i, key := range keys {
-				if o.id == c.of.id && strings.Contains(text(c.resources.Get(o.value)), marker(i)) {
+				if o.is(c.of.id) && strings.Contains(text(c.resources.Get(o.value)), marker(i)) {
 					return key, nil
 				}
 			}
@@ -87,7 +82,7 @@ func (s *search) keyOfResources(c change) (yamledit.Path, error) {
 }
 
 // setResources writes the changes to the resources of one container.
-func (s *search) setResources(u *unit, e edits, done, step []change) (edits, error) {
+func (s *search) setResources(e edits, step []change) (edits, error) {
 	key, err := s.keyOfResources(step[0])
 	if err != nil {
 		return nil, err
@@ -102,19 +97,17 @@ func (s *search) setResources(u *unit, e edits, done, step []change) (edits, err
 			all = append(all, assignment{p, v})
 		}
 	})
-	return s.assign(u, e, slices.Concat(done, step), [][]assignment{few, all})
+	r, err := s.now(step[0].of.root, e)
+	if err != nil {
+		return nil, err
+	}
+	return s.firstProven(e, step, s.assignWays(r, e, [][]assignment{few, all}))
 }
 
-// setValue writes one change through any key that leads to it: one that has the present value, or is named like the field.
-func (s *search) setValue(u *unit, e edits, done []change, c change) (edits, error) {
-	r, err := s.releaseNow(u, e, c.of.release)
-	if err != nil {
-		return nil, err
-	}
-	_, values, err := s.template(r, e, nil)
-	if err != nil {
-		return nil, err
-	}
+// valueWays write one change through any key that leads to it: one that has the present value, or is named like the field.
+func (s *search) valueWays(e edits, c change) []way {
+	r := c.of.root
+	_, values, _ := s.template(r, e, nil) // it was rendered
 	var likely, others [][]assignment
 	was, is := yamledit.Difference(text(c.old), text(c.value))
 	variable, isVariable := c.path[max(0, len(c.path)-2)].(yamledit.Named)
@@ -158,74 +151,41 @@ func (s *search) setValue(u *unit, e edits, done []change, c change) (edits, err
 			tries = append(tries, []assignment{{whole, whole.Get(tries[i][0].key.With(values, try[0].value))}})
 		}
 	}
-	return s.assign(u, e, append(slices.Clone(done), c), tries)
+	return s.assignWays(r, e, tries)
 }
 
-// releaseNow is a release with the edits so far.
-func (s *search) releaseNow(u *unit, e edits, r *release) (*release, error) {
-	if u.chart != nil {
-		return r, nil
-	}
-	objects, err := s.manifests(u, e)
-	for _, o := range objects {
-		for _, now := range s.releasesOf(u, o, objects, e) {
-			if o.id == r.carrier.id && now.name == r.name && now.folder == r.folder && slices.Equal(now.remote, r.remote) {
-				return now, nil
-			}
-		}
-	}
-	return nil, cmp.Or(err, fmt.Errorf("%s is no longer rendered", r.carrier))
-}
-
-// assign tries sets of assignments in the layers of a release, until the proof shows the changes.
-func (s *search) assign(u *unit, e edits, changes []change, tries [][]assignment) (edits, error) {
-	r, err := s.releaseNow(u, e, changes[len(changes)-1].of.release)
-	if err != nil {
-		return nil, err
-	}
-	var ways []way
+// assignWays write sets of assignments to the layers of a release.
+func (s *search) assignWays(r *root, e edits, tries [][]assignment) (ways []way) {
 	for _, try := range tries {
 		removes := slices.ContainsFunc(try, func(a assignment) bool { return a.value == yamledit.Removed{} })
 		for _, l := range s.writable(r, e, try) {
-			ways = append(ways, func() (edits, error) { return s.assignIn(u, e, r, l, try, yamledit.Removed{}) })
+			ways = append(ways, func() (edits, error) { return s.assignIn(e, r.chart, l, try, yamledit.Removed{}) })
 			if removes { // only null removes what a weaker layer sets
-				ways = append(ways, func() (edits, error) { return s.assignIn(u, e, r, l, try, nil) })
+				ways = append(ways, func() (edits, error) { return s.assignIn(e, r.chart, l, try, nil) })
 			}
 		}
 	}
-	if len(ways) == 0 {
-		return nil, errNoKey
-	}
-	return s.firstProven(ways, func(next edits) error { _, err := s.prove(u, next, changes); return err })
-}
-
-func (l layer) values(e edits) any {
-	if l.file != "" {
-		documents, _ := e.documents(l.file) // it was rendered
-		return yamlFirst(documents)
-	}
-	return l.path.Get(l.holder.value)
+	return ways
 }
 
 // writable are the layers that may take assignments: those that have their keys first, then the strongest. The values of the
 // chart are among them only if nothing overrides them.
-func (s *search) writable(r *release, e edits, try []assignment) []layer {
-	layers := slices.DeleteFunc(slices.Clone(r.layers), func(l layer) bool { return l.key != "" || l.inChart })
-	if r.carrier.kind == "" && len(layers) > 0 { // nothing tells who else installs with the earlier files
-		return layers[len(layers)-1:]
-	}
-	if defaults := filepath.Join(r.folder, "values.yaml"); r.remote == nil && within(s.root, defaults) && exists(defaults) &&
-		!slices.ContainsFunc(layers, func(l layer) bool { return l.file != "" || l.values(e) != nil }) {
+func (s *search) writable(r *root, e edits, try []assignment) []layer {
+	c := r.chart
+	layers := slices.DeleteFunc(slices.Clone(c.layers), func(l layer) bool {
+		return l.key != "" || l.readOnly || l.file != "" && l.holder.root != nil && s.inBase(l.holder.root, l.file)
+	})
+	slices.Reverse(layers)
+	if defaults := filepath.Join(c.folder, "values.yaml"); c.folder != "" && !c.frozen && !c.hasValues() && exists(defaults) {
 		layers = append(layers, layer{file: defaults})
 	}
-	slices.Reverse(layers)
 	rank := func(l layer) (steps int) {
 		values := l.values(e)
 		for _, a := range try {
 			_, n := a.key.Follow(values)
 			steps = max(steps, 2*n)
 		}
-		if values != nil || l.file != "" {
+		if values != nil || l.file != "" && l.path == nil {
 			steps++
 		}
 		return steps
@@ -235,7 +195,7 @@ func (s *search) writable(r *release, e edits, try []assignment) []layer {
 }
 
 // assignIn writes assignments to a layer, or to a stronger one that has the key. gone is written for a value that must go.
-func (s *search) assignIn(u *unit, e edits, r *release, chosen layer, try []assignment, gone any) (next edits, err error) {
+func (s *search) assignIn(e edits, r *release, chosen layer, try []assignment, gone any) (next edits, err error) {
 	var waiting []assignment
 	for i := 0; i < len(try)+len(waiting); i++ {
 		a, l := slices.Concat(try, waiting)[i], chosen
@@ -243,7 +203,7 @@ func (s *search) assignIn(u *unit, e edits, r *release, chosen layer, try []assi
 			if stronger.file == chosen.file && stronger.holder.id == chosen.holder.id && slices.Equal(stronger.path, chosen.path) {
 				break
 			}
-			if stronger.key == a.key.String() || stronger.key == "" && !stronger.inChart && a.key.Get(stronger.values(e)) != nil {
+			if stronger.key == a.key.String() || stronger.key == "" && !stronger.readOnly && a.key.Get(stronger.values(e)) != nil {
 				l = stronger
 				break
 			}
@@ -252,14 +212,16 @@ func (s *search) assignIn(u *unit, e edits, r *release, chosen layer, try []assi
 			a.value = gone
 		}
 		switch {
+		case l.file != "" && l.holder.value == nil:
+			next, err = s.set(e, spot{file: l.file, path: l.path}, a.key, a.value)
 		case l.file != "":
 			next, err = s.set(e, spot{file: l.file}, a.key, a.value)
 		case l.key == "":
-			next, err = s.setField(u, e, change{of: l.holder, path: l.path.To(a.key...), value: a.value})
+			next, err = s.setField(e, change{of: l.holder, path: l.path.To(a.key...), value: a.value})
 		case a.value == yamledit.Removed{} && l.holder.kind == "Application":
-			next, err = s.setField(u, e, change{of: l.holder, path: l.path[:len(l.path)-1], value: a.value})
+			next, err = s.setField(e, change{of: l.holder, path: l.path[:len(l.path)-1], value: a.value})
 		default:
-			next, err = s.setField(u, e, change{of: l.holder, path: l.path, value: cmp.Or(text(a.value), "null")})
+			next, err = s.setField(e, change{of: l.holder, path: l.path, value: cmp.Or(text(a.value), "null")})
 		}
 		switch {
 		case errors.Is(err, yamledit.ErrShared) && i < len(try):

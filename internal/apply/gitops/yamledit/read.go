@@ -3,14 +3,23 @@ package yamledit
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"strings"
 
 	"go.yaml.in/yaml/v4"
+	"go.yaml.in/yaml/v4/plugin/loaderlimits"
+
+	"github.com/plimsoll/plimsoll/internal/input"
 )
 
 // mostValues limits what the aliases of one file may expand to.
 const mostValues = 5_000_000
+
+// ErrOverLimit is in the error for a file that is nested too deeply, or whose aliases expand too far.
+var ErrOverLimit = errors.New("the limit")
+
+var errTooDeep = fmt.Errorf("it is nested deeper than %w of %d levels", ErrOverLimit, input.MaxDepth)
 
 // Read returns the documents of a file as maps, lists and scalars, with aliases and merge keys resolved.
 func Read(text []byte) ([]any, error) {
@@ -22,9 +31,22 @@ func Read(text []byte) ([]any, error) {
 }
 
 func parse(text []byte) (roots []*yaml.Node, err error) {
-	for d := yaml.NewDecoder(bytes.NewReader(text)); ; {
+	tooDeep := false
+	limit := loaderlimits.DepthFunc(func(depth int, _ *loaderlimits.DepthContext) error {
+		if tooDeep = depth > input.MaxDepth; tooDeep {
+			return errTooDeep
+		}
+		return nil
+	})
+	d, err := yaml.NewLoader(bytes.NewReader(text), yaml.WithV3Defaults(), yaml.WithPlugin(loaderlimits.New(limit)))
+	if err != nil {
+		return nil, err
+	}
+	for {
 		var document yaml.Node
-		switch err := d.Decode(&document); {
+		switch err := d.Load(&document); {
+		case tooDeep:
+			return nil, errTooDeep
 		case errors.Is(err, io.EOF):
 			return roots, nil
 		case err != nil:
@@ -40,22 +62,28 @@ func valuesOf(roots []*yaml.Node) ([]any, error) {
 	for i, root := range roots {
 		all[i] = r.value(root, 0)
 	}
+	if r.tooDeep {
+		return nil, errTooDeep
+	}
 	if r.left < 0 {
-		return nil, errors.New("its aliases expand to too many values")
+		return nil, fmt.Errorf("its aliases expand to too many values: %w is %d", ErrOverLimit, mostValues)
 	}
 	return all, nil
 }
 
-type reader struct{ left int }
+type reader struct {
+	left    int
+	tooDeep bool
+}
 
 func (r *reader) value(n *yaml.Node, depth int) any {
-	if r.left--; r.left < 0 || depth > 1000 { // an alias may lie inside its own anchor
-		r.left = -1
+	if r.left--; r.left < 0 || depth > input.MaxDepth { // an alias may lie inside its own anchor
+		r.left, r.tooDeep = -1, r.tooDeep || depth > input.MaxDepth
 		return nil
 	}
 	switch n.Kind {
 	case yaml.AliasNode:
-		return r.value(n.Alias, depth+1)
+		return r.value(n.Alias, depth)
 	case yaml.SequenceNode:
 		list := make([]any, len(n.Content))
 		for i, entry := range n.Content {

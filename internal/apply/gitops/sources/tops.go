@@ -1,0 +1,125 @@
+package sources
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+func topAt(path string) *root {
+	return &root{path: path, address: path, reads: map[string]bool{path: true}}
+}
+
+// tops are all that a person or a pipeline may deploy: overlays and files that no kustomization names, and charts. Upper folders
+// come first, because they tend to deploy the others.
+func (s *search) tops() (all []*root) {
+	used := map[string]bool{}
+	for _, k := range s.kustomizations {
+		for _, path := range k.names {
+			used[path] = true
+		}
+	}
+	for dir, k := range s.kustomizations {
+		named := s.where.Path == dir && dir != s.folder || s.where.Path == k.file
+		if word(k.fields, "kind") != "Component" && (!used[dir] || named) {
+			r := topAt(dir)
+			s.kustomize(r, &overlay{})
+			all = append(all, r)
+		}
+	}
+	for path, heads := range s.heads {
+		k := s.kustomizations[filepath.Dir(path)]
+		deploys := slices.ContainsFunc(heads, func(o object) bool { return isCarrier(o) && o.kind != "HelmRelease" })
+		if (k == nil || k.file != path) && (!used[path] && (k == nil || deploys) || path == s.where.Path && !deploys) {
+			r := topAt(path)
+			r.plain = []string{path}
+			all = append(all, r)
+		}
+	}
+	all = slices.Concat(all, s.chartTops(used), s.opaqueTops())
+	depth := func(r *root) int { return strings.Count(r.path, string(os.PathSeparator)) }
+	slices.SortFunc(all, func(a, b *root) int { return cmp.Or(depth(a)-depth(b), strings.Compare(a.address, b.address)) })
+	return all
+}
+
+// anyRelease is the name under which a chart is rendered until the name of its release is known.
+const anyRelease = "plimsollrelease"
+
+func (s *search) chartTop(chart string, files ...string) *root {
+	c := &release{name: cmp.Or(s.where.Release, anyRelease), folder: chart}
+	path := filepath.Join(chart, "values.yaml")
+	for i, file := range files { // nothing tells who else installs with the earlier files
+		path, c.layers = file, append(c.layers, layer{file: file, readOnly: i < len(files)-1})
+	}
+	r := topAt(path)
+	r.address, r.namespace = fmt.Sprintf("%s for %x", path, chart), s.want.Namespace
+	s.install(r, c)
+	return r
+}
+
+// chartTops are what "helm install" may deploy: a chart with each file of values that fits it, or else the chart alone.
+func (s *search) chartTops(used map[string]bool) (all []*root) {
+	given, charts := s.givenValues(), s.charts
+	if s.where.Chart != "" && len(given) > 0 {
+		all = append(all, s.chartTop(s.where.Chart, given...))
+	}
+	parts := map[string]bool{}
+	for _, chart := range charts {
+		for _, d := range s.dependencies(chart) {
+			parts[d.folder] = true
+		}
+	}
+	for _, chart := range charts {
+		defaults := filepath.Join(chart, "values.yaml")
+		if (parts[chart] || used[chart]) && !within(chart, s.where.Path) && len(s.where.Values) == 0 {
+			continue
+		}
+		alone := true
+		for file := range s.values {
+			if !used[file] && !slices.Contains(given, file) && s.fits(file, chart) {
+				all = append(all, s.chartTop(chart, file))
+				// A file elsewhere may be for another chart, unless its path names this chart.
+				alone = alone && filepath.Dir(file) != chart && !strings.Contains(s.name(file), filepath.Base(chart))
+			}
+		}
+		switch {
+		case len(given) > 0 && s.where.Chart == "" && (len(charts) == 1 || s.fits(given[len(given)-1], chart)):
+			all = append(all, s.chartTop(chart, given...))
+		case alone || s.where.Path == defaults || slices.Equal(s.where.Values, []string{defaults}):
+			all = append(all, s.chartTop(chart))
+		}
+	}
+	return slices.DeleteFunc(all, func(r *root) bool { return used[r.path] })
+}
+
+// givenValues are the files of values that the user has named, apart from a chart's own.
+func (s *search) givenValues() []string {
+	files, to := s.where.Values, s.where.Path
+	if _, isValues := s.values[to]; len(files) == 0 && (isValues || s.where.Chart != "" && isFile(to) && s.heads[to] == nil) {
+		files = []string{to}
+	}
+	if len(files) > 0 && isDefaults(files[0]) {
+		return files[1:]
+	}
+	return files
+}
+
+func isDefaults(file string) bool {
+	return filepath.Base(file) == "values.yaml" && isChart(filepath.Dir(file))
+}
+
+// fits is true of a file of values beside those of a chart, and of a file outside of other charts that has mostly this chart's keys.
+func (s *search) fits(file, chart string) bool {
+	known, defaults := 0, s.values[chart+string(os.PathSeparator)+"values.yaml"]
+	for _, key := range s.values[file] {
+		if slices.Contains(defaults, key) {
+			known++
+		}
+	}
+	beside := within(chart, file) && filepath.Dir(file) == chart && strings.Contains(filepath.Base(file), "values")
+	return (beside || 2*known > len(s.values[file])) && !isDefaults(file) &&
+		!slices.ContainsFunc(s.charts, func(other string) bool { return !within(other, chart) && within(other, file) })
+}
