@@ -69,6 +69,7 @@ nav:
       - Their capacity: internals/capacity.md
       - Their envelope: internals/envelope.md
       - The replay: internals/replay.md
+      - Edits in Git: internals/git.md
       - A full node: internals/full-node.md
       - A run in a cluster: internals/cluster.md
       - The nodes that were tried: internals/nodes.md
