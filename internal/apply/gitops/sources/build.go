@@ -65,8 +65,8 @@ func (s *search) buildWith(r *root, e edits, remote bool) ([]object, error) {
 		if k == own {
 			fields = withAdditions(fields, r.overlay.added)
 		}
-		for _, key := range []string{"resources", "bases", "components"} {
-			drop(fields, key, func(name string) bool { return !remote && !exists(k.path(name)) })
+		if !remote {
+			keepLocal(k, fields)
 		}
 		for i, chart := range s.helmCharts(k) {
 			objects, err := s.render(chart, e)
@@ -79,6 +79,24 @@ func (s *search) buildWith(r *root, e edits, remote bool) ([]object, error) {
 		d.made[k.file] = kustomizationText(fields)
 	}
 	return runKustomize(d, r.path)
+}
+
+// keepLocal drops the parts that the checkout lacks. A patch gets a target, because only then may its object be missing.
+func keepLocal(k *kustomization, fields map[string]any) {
+	for _, key := range []string{"resources", "bases", "components"} {
+		drop(fields, key, func(name string) bool { return !exists(k.path(name)) })
+	}
+	patches := list(fields, "patches")
+	for i, entry := range patches {
+		documents, _ := yamledit.Read([]byte(word(entry, "patch"))) // Kustomize says what is wrong
+		if name := word(entry, "path"); name != "" {
+			documents, _ = edits(nil).documents(k.path(name))
+		}
+		if of := objectsIn("", documents); len(of) == 1 && get(entry, "target") == nil {
+			target := map[string]any{"kind": of[0].kind, "name": regexp.QuoteMeta(of[0].name), "namespace": of[0].namespace}
+			patches[i] = merged(entry, map[string]any{"target": target})
+		}
+	}
 }
 
 var remoteName = regexp.MustCompile(`://|^git@|^github\.com[/:]`)
