@@ -242,10 +242,10 @@ func FuzzVisit(f *testing.F) {
 
 func TestUsersThatCannotWork(t *testing.T) {
 	for says, change := range map[string]func(*scenarios.Traffic){
-		"gRPC has no cookies": func(t *scenarios.Traffic) { t.Protocol = scenarios.GRPCP },
-		"the command sends":   func(t *scenarios.Traffic) { t.Command = []string{"true"} },
-		"0 users":             func(t *scenarios.Traffic) { t.Users.Count = 0 },
-		"0 requests per visit":    func(t *scenarios.Traffic) { t.Users.HitsPerVisit = 0 },
+		"gRPC has no cookies":  func(t *scenarios.Traffic) { t.Protocol = scenarios.GRPCP },
+		"the command sends":    func(t *scenarios.Traffic) { t.Command = []string{"true"} },
+		"0 users":              func(t *scenarios.Traffic) { t.Users.Count = 0 },
+		"0 requests per visit": func(t *scenarios.Traffic) { t.Users.HitsPerVisit = 0 },
 	} {
 		plan := planFor(testServer(t, http.NotFound), 1, time.Second)
 		plan.Traffic.Users = &scenarios.Users{Count: 1, HitsPerVisit: 1}
