@@ -16,7 +16,9 @@ import (
 
 // Trailers of our commits say which environment one is for, and show whether somebody has amended it.
 const (
-	placeTrailer = "\nPlimsoll-Root: "
+	placeTrailer = "\nPlimsoll-Place: "
+	// rootsTrailer says that the place names a root.
+	rootsTrailer = "\nPlimsoll-Format: 2"
 	treeTrailer  = "\nPlimsoll-Tree: "
 )
 
@@ -143,7 +145,7 @@ func (r repository) push(ctx context.Context, branch, base, message, place strin
 	if signs, _ := r.git(ctx, nil, "config", "--bool", "commit.gpgSign"); signs == "true" { // not set is an error
 		args = append(args, "-S")
 	}
-	commit, err := r.git(ctx, []byte(message+"\n"+placeTrailer+place+treeTrailer+tree+"\n"), args...)
+	commit, err := r.git(ctx, []byte(message+"\n"+placeTrailer+place+treeTrailer+tree+rootsTrailer+"\n"), args...)
 	if err != nil {
 		return err
 	}
@@ -153,9 +155,9 @@ func (r repository) push(ctx context.Context, branch, base, message, place strin
 
 // earlierFor is true of a commit for the same place by a version that did not name roots. The base and an edited file tell.
 func (r repository) earlierFor(ctx context.Context, commit, message, place string, files []sources.File) bool {
-	_, was, _ := strings.Cut(message, "\nPlimsoll-Place: ")
+	_, was, _ := strings.Cut(message, placeTrailer)
 	was, _, _ = strings.Cut(was, "\n")
 	changed, _ := r.git(ctx, nil, "diff-tree", "-r", "-z", "--no-commit-id", "--name-only", commit) // then no file is the same
-	return was == place || strings.HasSuffix(was, place[strings.LastIndexByte(place, ' '):]) &&
+	return !strings.Contains(message, rootsTrailer) && strings.HasSuffix(was, place[strings.LastIndexByte(place, ' '):]) &&
 		slices.ContainsFunc(files, func(f sources.File) bool { return slices.Contains(strings.Split(changed, "\x00"), f.Path) })
 }
