@@ -1,9 +1,12 @@
 package kubernetes
 
 import (
+	"errors"
+	"slices"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 )
@@ -32,5 +35,9 @@ func OverQuota(err error) bool {
 // RefusedByPolicy is true if admission has refused the object. Gatekeeper answers 403, Kyverno 400, and a ValidatingAdmissionPolicy 422.
 // Each names the policy in its message.
 func RefusedByPolicy(err error) bool {
+	if refusal, ok := errors.AsType[*apierrors.StatusError](err); ok && refusal.ErrStatus.Details != nil &&
+		slices.ContainsFunc(refusal.ErrStatus.Details.Causes, func(c metav1.StatusCause) bool { return c.Field != "" }) {
+		return false // the API server's own validation names the field
+	}
 	return apierrors.IsForbidden(err) && !MayNotCreate(err) && !OverQuota(err) || apierrors.IsBadRequest(err) || apierrors.IsInvalid(err)
 }

@@ -101,6 +101,8 @@ func (j *agentJob) create(ctx context.Context, pod corev1.PodSpec, deadline time
 
 // createPatiently tries again while the API server is away.
 func createPatiently[T any](ctx context.Context, create func(context.Context, T, metav1.CreateOptions) (T, error), o T) (made T, err error) {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
 	err = kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
 		made, err = create(ctx, o, metav1.CreateOptions{FieldManager: kubernetes.FieldManager})
 		return err

@@ -16,8 +16,9 @@ const unanswered = 30 * time.Second
 
 // alarms end a trial at once. They end the run too, unless the error is kubernetes.Evicted.
 type alarms struct {
-	all        []runner.Alarm
-	production *kube.Production
+	// onPods watch the live Pods during a trial. always also watch the pause before a trial is repeated.
+	onPods, always []runner.Alarm
+	production     *kube.Production
 }
 
 // set watches the live Pods, the Lease, and the condition of AbortWhen. It fails if the condition can't be read or is true already.
@@ -26,7 +27,7 @@ func (a *alarms) set(ctx context.Context, r Request, w *kube.Kube) error {
 	if err != nil {
 		return err
 	}
-	a.all, a.production = []runner.Alarm{production.Disturbed, w.AwaitLapse}, production
+	a.onPods, a.always, a.production = []runner.Alarm{production.Disturbed}, []runner.Alarm{w.AwaitLapse}, production
 	if r.AbortWhen == "" {
 		return nil
 	}
@@ -38,7 +39,7 @@ func (a *alarms) set(ctx context.Context, r Request, w *kube.Kube) error {
 	if err != nil {
 		return fmt.Errorf("--abort-when: %w", err)
 	}
-	a.all = append(a.all, func(ctx context.Context) error { return r.whenTrue(ctx, prometheus) })
+	a.always = append(a.always, func(ctx context.Context) error { return r.whenTrue(ctx, prometheus) })
 	return nil
 }
 

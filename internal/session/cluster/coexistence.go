@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
@@ -146,7 +147,7 @@ func (x coexisting) loadAutoscaled(ctx context.Context, m autoscaling.Measured, 
 	}
 	t, err = runner.Coexistence{
 		Traffic: file.Traffic, Address: address, Scenario: scenario, SLOs: x.tools.runner.Goal.SLOs[x.tools.runner.Goal.Tuning.Confirm],
-		Load:  runner.Alarmed(x.tools.runner.Load, x.tools.alarms.all...),
+		Load:  runner.Alarmed(x.tools.runner.Load, slices.Concat(x.tools.alarms.onPods, x.tools.alarms.always)...),
 		Begin: plan.StartReplicas, Rest: plan.StartWait,
 		Look: func(ctx context.Context, events bool) (autoscaling.State, error) {
 			return snapshot.ReadState(ctx, x.client, target.Namespace, target.String(), events)

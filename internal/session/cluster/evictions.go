@@ -19,7 +19,7 @@ type evictions struct {
 	goal trial.Goal
 	// budgetEnds is when the time for all trials is over.
 	budgetEnds time.Time
-	// awaitLive returns once the live workload has all its Pods.
+	// awaitLive returns once the live Pods that left are replaced.
 	awaitLive func(context.Context) error
 	say       func(string)
 }
@@ -43,8 +43,10 @@ func (e evictions) outlast(ctx context.Context, step trial.Step, run func(contex
 			return doubted(trial.StoppedByUser, trial.Interruption(ctx))
 		case err != nil:
 			return trial.Observation{}, fmt.Errorf("the run was stopped, because %w", err)
-		case n == mostEvictions || left < load.Duration():
-			return doubted(trial.NodeDisturbed, evicted.Error())
+		case n == mostEvictions:
+			return doubted(trial.NodeDisturbed, fmt.Sprintf("%v, and %d other evictions came before", evicted, n-1))
+		case left < load.Duration():
+			return doubted(trial.NodeDisturbed, fmt.Sprintf("%v, and the time limit leaves no room to repeat the trial", evicted))
 		case step.Settle != nil:
 			step.Settle = new(*step.Settle)
 			step.Settle.Most = min(step.Settle.Most, (left - load.Warmup).Truncate(time.Second))

@@ -10,7 +10,9 @@ import (
 
 // RunTrial implements trial.Runner. The error is kube.ErrDeployed if another version was deployed.
 func (b *Testbed) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
-	return b.evictions.outlast(ctx, step, b.runOnce)
+	return runner.Alarmed(func(ctx context.Context, step trial.Step) (trial.Observation, error) {
+		return b.evictions.outlast(ctx, step, b.runOnce)
+	}, b.alarms.always...)(ctx, step)
 }
 
 func (b *Testbed) runOnce(ctx context.Context, step trial.Step) (trial.Observation, error) {
@@ -28,7 +30,7 @@ func (b *Testbed) runOnce(ctx context.Context, step trial.Step) (trial.Observati
 
 // runUnderAlarms ends also while Pods are replaced: with Live a limit that is too low harms users before there is any load.
 func (tools instruments) runUnderAlarms(ctx context.Context, step trial.Step) (trial.Observation, error) {
-	o, err := runner.Alarmed(tools.runner.RunTrial, append([]runner.Alarm{tools.workload.AwaitEvicted}, tools.alarms.all...)...)(ctx, step)
+	o, err := runner.Alarmed(tools.runner.RunTrial, append([]runner.Alarm{tools.workload.AwaitEvicted}, tools.alarms.onPods...)...)(ctx, step)
 	if err == nil && ctx.Err() == nil && o.Has(trial.NodeDisturbed) { // the failed requests may end a trial before the alarm does
 		err = tools.workload.Evicted()
 	}

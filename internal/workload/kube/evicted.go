@@ -20,7 +20,10 @@ func (k *Kube) Evicted() error {
 
 // AwaitEvicted is an alarm: without it, a soak would go on for half an hour without its Pod.
 func (k *Kube) AwaitEvicted(ctx context.Context) error {
-	for pause(ctx) == nil {
+	for earlier := k.replicas.Load(); pause(ctx) == nil; {
+		if k.replicas.Load() == earlier { // those of the trial before
+			continue
+		}
 		if err := k.Evicted(); err != nil {
 			return err
 		}

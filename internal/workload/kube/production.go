@@ -22,9 +22,12 @@ const lookEvery = time.Second
 type Production struct {
 	workload  *Kube
 	selectors []string
-	// fewer says how many Pods are missing, if one is gone. nil: others may go.
-	fewer func(context.Context) (string, error)
-	seen  map[types.UID]served
+	// progress counts the Pods of a copy's original. nil: Pods may go.
+	progress func(context.Context) (Progress, error)
+	// missing is how many of them were not Ready when the run began. short is true from an eviction until no more are missing.
+	missing int
+	short   bool
+	seen    map[types.UID]served
 	// silentAt is when a node of these Pods first stopped reporting; zero: never.
 	silentAt time.Time
 }
@@ -44,7 +47,11 @@ func (k *Copy) production(ctx context.Context) (*Production, error) {
 	if err != nil {
 		return nil, err
 	}
-	return k.othersOf(ctx, &Production{selectors: []string{selector}, fewer: k.fewer})
+	now, err := k.liveProgress(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return k.othersOf(ctx, &Production{selectors: []string{selector}, progress: k.liveProgress, missing: max(now.Want-now.Ready, 0)})
 }
 
 // othersOf adds the Pods of the workload's Services to p.
@@ -77,9 +84,9 @@ func (p *Production) Disturbed(ctx context.Context) error {
 	return nil
 }
 
-// AwaitReplaced waits until the workload has all its Pods Ready again. It fails if that takes too long, or if a Pod is harmed meanwhile.
+// AwaitReplaced waits until the live Pods that left are replaced. It fails if that takes too long, or if a Pod is harmed meanwhile.
 func (p *Production) AwaitReplaced(ctx context.Context) error {
-	if p.fewer == nil {
+	if !p.short {
 		return nil
 	}
 	limit := scheduledWithin + p.workload.file.Workload.Startup
@@ -89,6 +96,7 @@ func (p *Production) AwaitReplaced(ctx context.Context) error {
 		}
 		switch few, err := p.fewer(ctx); {
 		case few == "":
+			p.short = false
 			return err
 		case time.Since(began) > limit:
 			return fmt.Errorf("%s, %v after an eviction", few, limit)
@@ -118,7 +126,7 @@ func (p *Production) look(ctx context.Context) (why, err error) {
 	for _, pod := range now {
 		switch harm := p.seen[pod.UID].worse(pod); {
 		case harm == "":
-		case p.fewer != nil && kubernetes.OnSilentNode(pod) && p.firstSilence():
+		case p.progress != nil && kubernetes.OnSilentNode(pod) && p.firstSilence():
 			why = kubernetes.Evicted{Who: "live Pod " + pod.Name, How: "is on a node that stopped reporting"}
 		default:
 			return errors.New(harm), nil
@@ -126,7 +134,7 @@ func (p *Production) look(ctx context.Context) (why, err error) {
 	}
 	for uid, was := range p.seen {
 		pod := now[uid]
-		if p.fewer == nil || !was.ready || pod != nil && !kubernetes.Leaving(pod) {
+		if p.progress == nil || !was.ready || pod != nil && !kubernetes.Leaving(pod) {
 			continue
 		}
 		if few, err := p.fewer(ctx); err != nil {
@@ -135,7 +143,7 @@ func (p *Production) look(ctx context.Context) (why, err error) {
 			why = kubernetes.Evicted{Who: "live Pod " + was.name}
 		}
 	}
-	p.seen = map[types.UID]served{}
+	p.seen, p.short = map[types.UID]served{}, p.short || why != nil
 	for uid, pod := range now {
 		if !kubernetes.Leaving(pod) {
 			p.seen[uid] = served{pod.Name, !ReadySince(pod).IsZero(), restartsOf(pod)}
@@ -173,19 +181,20 @@ func restartsOf(pod *core.Pod) (n int32) {
 	return n
 }
 
-// fewer says how many Pods are missing; "" if the original was scaled down.
-func (k *deployed) fewer(ctx context.Context) (string, error) {
+// fewer says how many Pods are Ready if more are missing than at the start; "" if the original was only scaled down.
+func (p *Production) fewer(ctx context.Context) (string, error) {
+	now, err := p.progress(ctx)
+	if err != nil || now.Ready+p.missing >= now.Want {
+		return "", err
+	}
+	return fmt.Sprintf("only %d of %d Pods of %s are Ready", now.Ready, now.Want, p.workload.original), nil
+}
+
+func (k *deployed) liveProgress(ctx context.Context) (Progress, error) {
 	o, err := k.original.Store(k.cluster).Read(ctx, k.original.Object)
 	if err != nil {
-		return "", err
+		return Progress{}, err
 	}
 	pods, err := k.livePods(ctx)
-	if err != nil {
-		return "", err
-	}
-	now := ProgressOf(k.original, o, pods, "")
-	if now.Ready >= now.Want {
-		return "", nil
-	}
-	return fmt.Sprintf("only %d of %d Pods of %s are Ready", now.Ready, now.Want, k.original), nil
+	return ProgressOf(k.original, o, pods, ""), err
 }

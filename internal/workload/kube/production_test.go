@@ -1,9 +1,11 @@
 package kube
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	core "k8s.io/api/core/v1"
@@ -21,7 +23,7 @@ func TestEachSelectorIsListedOnce(t *testing.T) {
 	target := Target{kind: deployment, Namespace: "shop", Object: "web"}
 	k := copyIn(&kubernetes.Client{Typed: fake.NewSimpleClientset(service)}, target)
 	k.live = objects.Of(parse(t, `{"spec":{"selector":{"matchLabels":{"app":"web"}},"template":{"metadata":{"labels":{"app":"web"}}}}}`))
-	p, err := k.Production(t.Context())
+	p, err := k.othersOf(t.Context(), &Production{selectors: []string{"app=web"}})
 	if err != nil || !slices.Equal(p.selectors, []string{"app=web"}) {
 		t.Errorf("selectors %v (%v)", p.selectors, err)
 	}
@@ -70,12 +72,29 @@ func TestASilentNodeIsExcusedOnce(t *testing.T) {
 	pod := &core.Pod{ObjectMeta: meta.ObjectMeta{Name: "web-1", Namespace: "shop", UID: "1"}, Status: core.PodStatus{
 		Conditions: []core.PodCondition{{Type: core.PodReady, Status: core.ConditionFalse}, {Type: core.ContainersReady, Status: core.ConditionTrue}}}}
 	k := copyIn(&kubernetes.Client{Typed: fake.NewSimpleClientset(pod)}, Target{kind: deployment, Namespace: "shop", Object: "web"})
-	p := Production{workload: k.Kube, selectors: []string{""}, fewer: k.fewer}
+	p := Production{workload: k.Kube, selectors: []string{""}, progress: k.liveProgress}
 	for _, excused := range []bool{true, false} {
 		p.seen = map[types.UID]served{"1": {"web-1", true, 0}}
 		if why, err := p.look(t.Context()); err != nil || why == nil || errors.As(why, new(kubernetes.Evicted)) != excused {
 			t.Errorf("%v (%v); want it excused: %v", why, err, excused)
 		}
 		p.silentAt = p.silentAt.Add(-time.Hour)
+	}
+}
+
+func TestThePauseEndsWithAsManyPodsAsBefore(t *testing.T) {
+	k := copyIn(&kubernetes.Client{}, Target{kind: deployment, Object: "web"})
+	for _, c := range []struct {
+		name          string
+		ready         int
+		short, goesOn bool
+	}{{"replaced", 9, true, true}, {"never replaced", 8, true, false}, {"only the load was evicted", 8, false, true}} {
+		synctest.Test(t, func(t *testing.T) {
+			p := Production{workload: k.Kube, missing: 1, short: c.short,
+				progress: func(context.Context) (Progress, error) { return Progress{Want: 10, Ready: c.ready}, nil }}
+			if err := p.AwaitReplaced(t.Context()); (err == nil) != c.goesOn {
+				t.Errorf("%s: %v", c.name, err)
+			}
+		})
 	}
 }

@@ -28,7 +28,7 @@ func (k *Kube) tryPod(ctx context.Context, o objects.Object) error {
 		return nil // this user may create no Pods; the rollout will tell
 	case kubernetes.OverQuota(err):
 		return nil
-	case kubernetes.RefusedByPolicy(err):
+	case kubernetes.RefusedByPolicy(err), apierrors.IsInvalid(err):
 		return fmt.Errorf("the cluster would refuse its Pods: %w; set tuning.bounds to what is allowed. "+
 			"If a policy asks for something else, workload.copy_patch can add it to a copy", err)
 	}

@@ -51,7 +51,7 @@ func killRuns(t *testing.T, subject ...string) {
 }
 
 func killInTurn(t *testing.T, chance *rand.Rand, editor bool, args []string) {
-	// Small requests, and autoscalers that leave them alone: a live Pod that is evicted ends a run.
+	// Small requests, and autoscalers that leave them alone: a live Pod that is evicted pauses a run.
 	s := newSite(t, "deploy/web", strings.NewReplacer("cpu: 100m", "cpu: 20m", "averageUtilization: 80", "averageUtilization: 4000",
 		"name: web}}\n", "name: web}, updatePolicy: {updateMode: Initial}, resourcePolicy: {containerPolicies: [{containerName: '*', mode: 'Off'}]}}\n",
 	).Replace(workloadOf("Deployment", "")+withService+autoscalers))
