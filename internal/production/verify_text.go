@@ -18,7 +18,7 @@ func (v Verification) Document() document.Document {
 		Facts: slices.Clone(v.Notes), Next: []document.Step{{Text: v.next}}}
 	if v.Verdict != Undo {
 		for _, why := range v.Why[1:] {
-			d.Why = append(d.Why, why+".")
+			d.Why = append(d.Why, strings.TrimSuffix(why, ".")+".")
 		}
 	}
 	if v.RolledOut == nil {
