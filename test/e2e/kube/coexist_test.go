@@ -233,7 +233,7 @@ func TestCoexistence(t *testing.T) {
 	if len(points) < 30 || points[0].Ready != 1 || points[len(points)-1].Ready < 2 {
 		t.Errorf("the replicas were not seen to follow the load: %d looks, from %d to %d", len(points), points[0].Ready, points[len(points)-1].Ready)
 	}
-	if text := read(t, filepath.Join(s.dir, "summary.md")); !strings.Contains(text, "With its autoscalers: pass") {
+	if text := read(t, filepath.Join(s.dir, "summary.md")); !strings.Contains(text, "with its autoscalers: passed") {
 		t.Errorf("the summary does not say so:\n%s", text)
 	}
 	s.asBefore(t, before, printed)
