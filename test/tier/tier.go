@@ -27,7 +27,8 @@ func SkipBusy(t testing.TB, evidence string) {
 // trial failed and passed. Whatever else keeps it from measuring is its own fault.
 func Busy(printed string) bool {
 	causes := []string{"requests were sent late: lag p99", "the generator was too late for them", "the generator was throttled by its own CPU quota",
-		"the generator was out of CPU", "too noisy to tell", "so this says nothing about the service", "may not be the service's fault"}
+		"the generator was out of CPU", "too noisy to tell", "so this says nothing about the service", "may not be the service's fault",
+		"could not be judged: the machine is busy"}
 	return slices.ContainsFunc(causes, func(cause string) bool { return strings.Contains(printed, cause) })
 }
 

@@ -12,6 +12,7 @@ func TestOnlyABusyMachineExcusesACheck(t *testing.T) {
 		"plimsoll: --baseline: report.json was measured under another load":          false,
 		"the soak could not be judged: container app: memory.peak could not be read": false,
 		"the soak could not be judged: it was interrupted":                           false,
+		"the soak could not be judged: the machine is busy: others use 77%":          true,
 	} {
 		if Busy(printed) != want {
 			t.Errorf("%q excuses: %v, want %v", printed, !want, want)
