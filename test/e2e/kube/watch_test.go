@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/plimsoll/plimsoll/test/kube"
 )
@@ -27,6 +28,11 @@ func TestWatch(t *testing.T) {
 	kube.Await(t, "the restart", func(context.Context) bool {
 		return s.Kubectl(t, "-n", s.ns, "get", "pod", killed.Name, "-o", "jsonpath={.status.containerStatuses[0].restartCount}") == "1"
 	})
+	go func() { // the kernel counts no periods for an idle container, so its throttling would be unknown
+		for ; t.Context().Err() == nil; time.Sleep(200 * time.Millisecond) {
+			hits(t.Context(), all[1].Status.PodIP)
+		}
+	}()
 	s.AwaitMetrics(t, s.ns)
 	for _, c := range []struct{ user, throttled string }{{"", `\d+%`}, {s.user, `\?`}} {
 		t.Run("as "+c.user, func(t *testing.T) {
