@@ -99,7 +99,8 @@ func TestVerifyWithTraefik(t *testing.T) {
 		})
 	}
 	for deadline := time.Now().Add(5 * time.Minute); !judged("p99") || !judged("errors"); {
-		v = production.Verification{} // the decoder would keep the "needs" of an earlier answer
+		// The decoder would keep the "needs" of an earlier answer.
+		v = production.Verification{}
 		_ = exec.CommandContext(t.Context(), built.Program(t, "cmd/plimsoll"), "load", "http://"+front+"/", "--rate", "20/s", "--report-dir", t.TempDir()).Run() // Traefik may still be starting
 		_, printed := s.run(t, "verify", "deploy/web", "-n", s.ns, "--prometheus-url", "http://"+address, "-o", "json")
 		if err := json.NewDecoder(strings.NewReader(printed)).Decode(&v); err != nil || time.Now().After(deadline) {
