@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/trial"
@@ -145,7 +146,9 @@ func sloCase(class string, m trial.Margin, tr trial.Trial) testCase {
 func trialCases(r Run) []testCase {
 	var cases []testCase
 	for _, t := range r.Trials {
-		c := testCase{Class: "plimsoll." + Clean(title(r)) + ".trials", Name: fmt.Sprintf("trial %d: %s", t.Number, what(r.Goal, t.Step)),
+		// CI systems keep the history of a test by its name, so the name does not follow the words of the report.
+		name := strings.Replace(what(r.Goal, t.Step), "generous limits", "ample limits", 1)
+		c := testCase{Class: "plimsoll." + Clean(title(r)) + ".trials", Name: fmt.Sprintf("trial %d: %s", t.Number, name),
 			Time: seconds(t.Elapsed), Output: judgement(t.Verdict.Judgement) + ": " + Clean(t.Verdict.Why)}
 		switch {
 		case r.Check != nil && t.Verdict.Judgement == trial.Fail && !slices.Contains(failedTrials(*r.Check), t.Number):
