@@ -15,8 +15,8 @@
 //		c.Kubectl(t, "-n", ns, "rollout", "status", "deploy/web", "--timeout=60s")
 //	}
 //
-// The cluster ends with the test program, even if that is killed. Tests can reach the node, Pods and Services; the cluster has no DNS
-// and can reach nothing outside.
+// The cluster ends with the test program, even if that is killed. Tests can reach the node, Pods and Services; CoreDNS
+// answers the Pods of the first node. The cluster can reach nothing outside.
 //
 // # The environment
 //

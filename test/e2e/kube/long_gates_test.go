@@ -69,7 +69,7 @@ func (m manual) awaitField(t *testing.T, object, path, value string) {
 	m.kubectl(t, "wait", object, "--for=jsonpath={"+path+"}="+value, "--timeout=10m")
 }
 
-// The real controllers run on this machine, and the cluster has no DNS: they get the address of the operator's Service for its name.
+// The real controllers run on this machine, outside the cluster's DNS: they get the address of the operator's Service for its name.
 func TestLongGates(t *testing.T) {
 	whole(t)
 	m := newManual(t)

@@ -48,6 +48,7 @@ var sets = map[string]set{
 	"metrics-server": {packages: map[string]string{
 		"metrics-server": "sigs.k8s.io/metrics-server/cmd/metrics-server",
 	}},
+	"coredns": {packages: map[string]string{"coredns": "."}},
 	"vpa": {
 		packages: map[string]string{
 			"recommender":          "k8s.io/autoscaler/vertical-pod-autoscaler/pkg/recommender",
@@ -92,7 +93,7 @@ var sets = map[string]set{
 }
 
 // order has the sets that every cluster needs. A test that needs another one builds it.
-var order = []string{"kubernetes", "containerd", "runc", "metrics-server", "crds"}
+var order = []string{"kubernetes", "containerd", "runc", "metrics-server", "coredns", "crds"}
 
 func cacheDir() (string, error) {
 	dir, err := os.UserCacheDir()

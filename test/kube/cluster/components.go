@@ -76,6 +76,7 @@ func (p plan) addOns(self string) []component {
 			"--authentication-kubeconfig", admin, "--authorization-kubeconfig", admin, "--secure-port", "4443",
 			"--cert-dir", p.file("metrics-server"), "--kubelet-insecure-tls", "--metric-resolution", "15s",
 			"--kubelet-request-timeout", "5s", "--kubelet-preferred-address-types", "InternalIP"}},
+		{name: "coredns", command: []string{p.program("coredns", "coredns"), "-conf", p.file("Corefile")}},
 		{name: "custom-metrics", command: []string{self, "custom-metrics"}},
 		{name: "vpa-recommender", onDemand: true, command: []string{p.program("vpa", "recommender"), "--kubeconfig", admin, "--recommender-interval=15s"}},
 		{name: "vpa-updater", onDemand: true, command: []string{p.program("vpa", "updater"), "--kubeconfig", admin, "--updater-interval=15s",

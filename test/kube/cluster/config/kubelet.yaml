@@ -12,6 +12,8 @@ failCgroupV1: false
 cgroupDriver: cgroupfs
 cgroupRoot: {{.Cgroup}}
 enforceNodeAllocatable: []
+clusterDNS: [{{.Node}}]
+clusterDomain: cluster.local
 {{- end}}
 containerRuntimeEndpoint: unix:///run/containerd/containerd.sock
 authentication: {anonymous: {enabled: false}, x509: {clientCAFile: {{.Dir}}/pki/ca.crt}, webhook: {enabled: true}}
