@@ -44,6 +44,8 @@ type Goal struct {
 	LeastWindow time.Duration `json:"least_window_ns,omitempty"`
 	// Traffic is the digest of what is sent.
 	Traffic string `json:"traffic_sha256,omitempty"`
+	// Application is absent if one workload is tested.
+	Application *Application `json:"application,omitempty"`
 	// Earlier is an earlier result for this workload, where this search begins.
 	Earlier *Result `json:"earlier,omitempty"`
 }

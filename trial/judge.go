@@ -38,6 +38,9 @@ func Judge(goal Goal, step Step, o Observation) Verdict {
 	for _, m := range j.margins {
 		v.Margins = append(v.Margins, m.Margin)
 	}
+	if goal.Application != nil && len(step.Parts) > 0 {
+		v.Parts = goal.Application.judgeParts(step, o, v)
+	}
 	return v
 }
 

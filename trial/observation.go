@@ -46,6 +46,10 @@ type Observation struct {
 	Queries []QueryResult `json:"queries,omitempty"`
 	// Peers that the workload called in the window, the busiest first; absent if nobody could see them.
 	Peers []Peer `json:"peers,omitzero"`
+	// Calls, the workloads that the load hardly reached, and the Startup of each by its name are known only of an application.
+	Calls     []Call                   `json:"calls,omitempty"`
+	Unreached []string                 `json:"unreached,omitempty"`
+	Startups  map[string]time.Duration `json:"startups_ns,omitempty"`
 	// Busy is how much of its CPU the fullest machine with a replica used in the window, 0–1. In a cluster only the Pods under test count.
 	// Absent unless the step names its replicas.
 	Busy *float64 `json:"machine_busy_ratio,omitempty"`

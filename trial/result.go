@@ -17,6 +17,7 @@ const (
 	Unexplained  Outcome = "no_limit_explains" // it fails far from every limit: a lock, a dependency
 	NotMeasured  Outcome = "not_measured"      // trials stayed inconclusive
 	Interrupted  Outcome = "interrupted"       // by a person
+	Kept         Outcome = "kept"              // a workload of an application that gets no new values
 )
 
 // Result ends a search.
@@ -59,6 +60,8 @@ type Result struct {
 	Evidence []Evidence `json:"evidence,omitempty"`
 	// Advice passed a soak of its own, with Settings and all of it followed.
 	Advice []RuntimeAdvice `json:"advice,omitempty"`
+	// Parts has the result of each workload of an application.
+	Parts []Result `json:"parts,omitempty"`
 	// Warnings say what the user should do. Notes ask for nothing.
 	Warnings []string `json:"warnings,omitempty"`
 	Notes    []string `json:"notes,omitempty"`

@@ -110,6 +110,9 @@ func constantPart(s scenarios.Scenario, goesOn bool) (from, to float64) {
 // GoesOn says why a trial that has had its planned time must go on; "" if it may end. It may end unsettled: a limit that memory is about
 // to fill will not be recommended, whatever comes later.
 func GoesOn(goal Goal, step Step, soFar Observation) (why string, settled bool) {
+	if goal.Application != nil && len(step.Parts) > 0 {
+		return goal.Application.goesOn(step, soFar)
+	}
 	all := UnsettledIn(goal, step, soFar)
 	if len(all) == 0 || slices.ContainsFunc(all, func(u Unsettled) bool { return u.Outgrows(goal, step) }) {
 		return "", len(all) == 0

@@ -76,6 +76,9 @@ type Step struct {
 	Whole bool `json:"run_whole"`
 	// KilledBefore names the containers that got a SIGKILL without a known cause in the trial before, at the same memory limit.
 	KilledBefore []string `json:"killed_before,omitempty"`
+	// Parts has the step of each workload in the search of an application. One that is Beside tries nothing: it serves the others.
+	Parts  []Step `json:"parts,omitempty"`
+	Beside bool   `json:"beside,omitempty"`
 	// Reason is one sentence.
 	Reason   string   `json:"reason"`
 	Warnings []string `json:"warnings,omitempty"`

@@ -61,6 +61,8 @@ type Verdict struct {
 	Margins []Margin `json:"margins,omitempty"`
 	// Growth is set for a soak only.
 	Growth []Growth `json:"growth,omitempty"`
+	// Parts has a verdict for each of Step.Parts; null if the trial says nothing about that workload.
+	Parts []*Verdict `json:"parts,omitempty"`
 }
 
 // Margin is how far one measured value is from its bound.

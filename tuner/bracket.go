@@ -11,8 +11,10 @@ import (
 const (
 	// A limit is known well enough if the least value that passed is at most this many times the largest that failed.
 	fineRatio = 1.1
-	// coarseRatio applies if the budget has fewer than three trials left for each open limit.
+	// coarseRatio applies if the budget has fewer than three trials left for each open limit, and in an application.
 	coarseRatio = 1.25
+	// jointRatio applies to a memory limit of an application that has failed below its usage: each kill ends the trial for all workloads.
+	jointRatio = 1.6
 )
 
 // bracket is what the trials say about one limit: low is too little, high is enough.

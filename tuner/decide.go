@@ -20,12 +20,19 @@ import (
 //     burst must pass too. If one fails, the limit that was hit goes up.
 //  5. With an HPA, one trial shows how late it may act.
 //
-// A trial tries one limit. Those found before it are at their recommended values, the others are ample.
+// A trial tries one limit. Those found before it are at their recommended values, the others are ample. Of an application, it tries one
+// limit of each workload.
 func Decide(goal trial.Goal, trials []trial.Trial) trial.Step {
-	s := newSearch(goal, trials)
+	if goal.Application != nil {
+		return newApplication(goal, trials).decide()
+	}
+	return newSearch(goal, trials).decide()
+}
+
+func (s *search) decide() trial.Step {
 	step := s.settling(s.goal.Timed(s.next()))
 	step.FullHeaps, step.TightHeaps = s.fullHeaps(step), s.tightHeaps(step)
-	step.Settings = goal.Allowed(step.Settings)
+	step.Settings = s.goal.Allowed(step.Settings)
 	return step
 }
 
@@ -51,10 +58,11 @@ func (s *search) next() trial.Step {
 		return short
 	}
 	probe := trial.Step{Purpose: trial.Probe, Scenario: s.goal.Tuning.Probe}
-	if len(s.suspects) > 0 && s.fitsBudget(probe, true) {
+	mayProbe := !s.probesSpent && s.fitsBudget(probe, true)
+	if len(s.suspects) > 0 && mayProbe {
 		return s.raiseSuspect()
 	}
-	if i, value := s.unsettled(); value > 0 && s.fitsBudget(probe, true) {
+	if i, value := s.unsettled(); value > 0 && mayProbe {
 		return s.probe(i, value)
 	}
 	return s.confirm()
@@ -69,11 +77,15 @@ func (s *search) unsettled() (i int, value int64) {
 		}
 	}
 	ratio := fineRatio
-	if s.goal.Tuning.MaxTrials-Counted(s.trials)-1 < 3*open {
+	if s.together || s.goal.Tuning.MaxTrials-Counted(s.trials)-1 < 3*open {
 		ratio = coarseRatio
 	}
 	for i := range s.limits {
-		if value := s.limits[i].next(ratio); value > 0 {
+		b, within := &s.limits[i], ratio
+		if _, used := usageOf(s.firstPass, b.Container); s.together && b.Resource == trial.Memory && b.failed != nil && float64(b.low) < used {
+			within = jointRatio
+		}
+		if value := b.next(within); value > 0 {
 			return i, value
 		}
 	}
@@ -218,7 +230,7 @@ func Counted(trials []trial.Trial) (n int) {
 }
 
 func (s *search) budgetText() string {
-	return fmt.Sprintf("the budget (%s, %s) is spent", units.Count(s.goal.Tuning.MaxTrials, "trial"), units.Time(s.goal.Tuning.MaxTime))
+	return fmt.Sprintf("the budget (%s, %s) is spent", units.Count(s.budget.MaxTrials, "trial"), units.Time(s.budget.MaxTime))
 }
 
 func (s *search) textOf(settings trial.Settings) string {

@@ -13,14 +13,24 @@ func Expect(g trial.Goal) (trials int, load time.Duration) {
 	for _, step := range confirming {
 		load += lengthOf(g, step)
 	}
-	probes := 1
+	probes := min(1+expectedProbes(g), max(g.Tuning.MaxTrials-1, 1))
+	return probes + len(confirming), load + g.Fitted(nil).Scenario(g.Tuning.Probe).Duration() + time.Duration(probes-1)*g.Scenario(g.Tuning.Probe).Duration()
+}
+
+// expectedProbes of an application are twice those of its slowest workload: a failure of one costs the others a trial.
+func expectedProbes(g trial.Goal) (n int) {
+	if a := g.Application; a != nil {
+		for _, w := range a.Workloads {
+			n = max(n, 2*expectedProbes(w.Goal))
+		}
+		return n
+	}
 	for _, l := range g.Limits {
 		if l.Resource == trial.Memory || !isWarm(g, l.Container) {
-			probes += 4
+			n += 4
 		}
 	}
-	probes = min(probes, max(g.Tuning.MaxTrials-1, 1))
-	return probes + len(confirming), load + g.Fitted(nil).Scenario(g.Tuning.Probe).Duration() + time.Duration(probes-1)*g.Scenario(g.Tuning.Probe).Duration()
+	return n
 }
 
 // confirmingOf a goal are the trials that it needs at least after the search, without their settings.

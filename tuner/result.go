@@ -102,8 +102,15 @@ func (s *search) startup() (start *trial.Startup, warning string) {
 
 // Abandon ends a search from outside, with the safest values known.
 func Abandon(goal trial.Goal, trials []trial.Trial, why string) trial.Step {
-	step := newSearch(goal, trials).end(trial.Interrupted, why)
-	step.Result.Settings = goal.Allowed(step.Result.Settings)
+	if goal.Application != nil {
+		return newApplication(goal, trials).end(why)
+	}
+	return newSearch(goal, trials).abandon(why)
+}
+
+func (s *search) abandon(why string) trial.Step {
+	step := s.end(trial.Interrupted, why)
+	step.Result.Settings = s.goal.Allowed(step.Result.Settings)
 	return step
 }
 

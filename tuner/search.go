@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -44,6 +45,11 @@ type search struct {
 	soaks       soaks
 	memory      memory
 	proofs      proofs
+	// budget is as the user gave it; an application's workload has a part of it in goal. probesSpent: the rest is for confirming.
+	budget      scenarios.Tuning
+	probesSpent bool
+	// together: a probe that fails costs the other workloads of an application a trial too.
+	together bool
 }
 
 func newSearch(goal trial.Goal, trials []trial.Trial) *search {
@@ -64,7 +70,7 @@ func newSearch(goal trial.Goal, trials []trial.Trial) *search {
 			s.readProof(t)
 		case t.Step.Purpose == trial.Probe:
 			s.readProbe(t)
-		case t.Step.Purpose == trial.Room && len(s.suspects) > 0:
+		case t.Step.Purpose == trial.Room && len(s.suspects) > 0 && !t.Step.Whole:
 			s.readRoom(t)
 		default:
 			s.readSoak(t)
@@ -73,6 +79,7 @@ func newSearch(goal trial.Goal, trials []trial.Trial) *search {
 	for i := range s.limits {
 		s.limits[i].readFiles(trials)
 	}
+	s.budget = goal.Tuning
 	return s
 }
 

@@ -37,8 +37,12 @@ func run(args []string, w io.Writer) error {
 	worst := flags.Int("worst", 0, "list this many services that ended worst")
 	growth := flags.Bool("growth", false, "measure only the verdict on growth over a soak")
 	memory := flags.Bool("memory", false, "measure only whether memory limits last, on services that fill or leak")
+	applications := flags.Int("applications", 0, "measure only the search of whole applications, with so many of each size")
 	if err := flags.Parse(args); err != nil {
 		return err
+	}
+	if *applications > 0 {
+		return measureApplications(w, *applications, *seed, *show)
 	}
 	if *memory {
 		return measureMemory(w, *services, *seed, *show)

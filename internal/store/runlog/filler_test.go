@@ -1,13 +1,18 @@
 package runlog
 
 import (
+	"slices"
 	"reflect"
 	"strings"
 	"time"
 )
 
 // filler gives every field that is saved a value of its own, so that a field added later is covered too.
-type filler struct{ next int64 }
+type filler struct {
+	next int64
+	// within are the slices that are being filled. One that holds itself ends after one level.
+	within []reflect.Type
+}
 
 func (f *filler) fill(v reflect.Value) {
 	f.next++
@@ -16,6 +21,11 @@ func (f *filler) fill(v reflect.Value) {
 		v.Set(reflect.New(v.Type().Elem()))
 		f.fill(v.Elem())
 	case reflect.Slice:
+		if slices.Contains(f.within, v.Type()) {
+			return
+		}
+		f.within = append(f.within, v.Type())
+		defer func() { f.within = f.within[:len(f.within)-1] }()
 		v.Set(reflect.MakeSlice(v.Type(), 2, 2))
 		f.fill(v.Index(0))
 		f.fill(v.Index(1))

@@ -47,6 +47,14 @@ type Header struct {
 	Plan []byte `json:"plan,omitempty"`
 	// Build identifies what the Pods run; empty outside a cluster.
 	Build string `json:"build,omitempty"`
+	// Members are the workloads of Goal.Application.
+	Members []Member `json:"members,omitempty"`
+}
+
+// Member has for one workload of an application what a Header has for a single one.
+type Member struct {
+	Workload scenarios.Workload `json:"workload"`
+	Around   []byte             `json:"around,omitempty"`
 }
 
 // Contents are all that a log holds.

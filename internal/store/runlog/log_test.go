@@ -17,7 +17,7 @@ import (
 // fullTrial is a trial in which every field is set.
 func fullTrial(number int) trial.Trial {
 	var tr trial.Trial
-	f := filler{int64(number) * 1000}
+	f := filler{next: int64(number) * 1000}
 	f.fill(reflect.ValueOf(&tr).Elem())
 	tr.Number = number
 	return tr
