@@ -2,7 +2,13 @@
 
 package connections
 
-import "errors"
+import (
+	"errors"
+	"net/netip"
+)
 
 // Opened returns an error: only Linux shows them.
 func Opened() ([]Connection, error) { return nil, errors.ErrUnsupported }
+
+// Closed returns an error too.
+func Closed() ([]netip.Addr, error) { return nil, errors.ErrUnsupported }

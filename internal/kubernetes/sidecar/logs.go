@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"net/netip"
 	"slices"
 	"sync"
 	"time"
@@ -38,6 +39,8 @@ type log struct {
 	endedBefore map[string]int
 	// damage is about the last row that could not be decoded.
 	damage error
+	// contacts is nil until a row has shown them.
+	contacts map[netip.AddrPort]bool
 }
 
 func (g *log) add(text []byte, arrived time.Time) {
@@ -50,6 +53,7 @@ func (g *log) add(text []byte, arrived time.Time) {
 		g.began = began
 	}
 	g.rows = append(g.rows, r)
+	g.addContacts(r)
 }
 
 // forget begins a trial. It keeps the newest row, which is the first sample of that trial.

@@ -4,6 +4,7 @@ package sidecar
 
 import (
 	"fmt"
+	"net/netip"
 	"time"
 
 	"github.com/plimsoll/plimsoll/observer"
@@ -22,6 +23,8 @@ type row struct {
 	Received *scenarios.Bytes `json:"received,omitempty"`
 	// Connections is nil if they are not known.
 	Connections []connections.Connection `json:"connections"`
+	// Closed has the peers of connections that have ended; nil if they are not known.
+	Closed []netip.Addr `json:"closed"`
 }
 
 // reading is of one container. It has a sample or a problem.

@@ -24,6 +24,9 @@ func Run(ctx context.Context, containers []string, opened bool, emit func(row []
 			if all, err := connections.Opened(); err == nil {
 				r.Connections = append([]connections.Connection{}, all[:min(len(all), mostConnections)]...)
 			}
+			if all, err := connections.Closed(); err == nil {
+				r.Closed = all[:min(len(all), mostConnections)]
+			}
 		}
 		r.Written = time.Since(began)
 		text, err := json.Marshal(r)
