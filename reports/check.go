@@ -72,7 +72,7 @@ func whyChecked(r Run) string {
 	case c.Judgement != trial.Pass:
 		return "Cause: " + strings.TrimSuffix(c.Why, ".") + "." // which may begin with the name of a container
 	case r.Next != nil && known:
-		return fmt.Sprintf("Every SLO held in one short trial: %s per Pod, with a p99 of %s.", units.Rate(last.Observation.Load.Throughput/float64(max(r.Goal.Replicas, 1))), units.Time(p99.Time))
+		return fmt.Sprintf("Every SLO held in one short trial: %s, with a p99 of %s.", perPod(r.Goal, last.Observation.Load.Throughput), units.Time(p99.Time))
 	}
 	return sentence(c.Why)
 }
@@ -89,7 +89,7 @@ func usageTable(r Run) (t document.Table, guessed string) {
 		t.Head = append(t.Head, "Untested estimate")
 	}
 	for _, s := range r.Goal.Before {
-		if !tuned(r.Goal, s.Container) || len(r.Trials) == 0 {
+		if !tuned(r.Goal, s.Container) || len(r.Trials) == 0 || unreached(r, s.Container) {
 			continue
 		}
 		cores, memory := baseline.MostUsed(r.Trials, s.Container)

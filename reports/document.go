@@ -23,6 +23,9 @@ func documentOf(r Run) document.Document {
 	default:
 		addSearch(&d, r)
 	}
+	if r.Goal.Application != nil {
+		addApplication(&d, r)
+	}
 	for _, c := range caveats(r) {
 		d.Why = append(d.Why, c.more)
 	}

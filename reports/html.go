@@ -91,6 +91,8 @@ type page struct {
 	Live *liveView
 	// Usage is the picture beside the verdict: CPU and memory.
 	Usage []drawing
+	// Calls is nil for one workload.
+	Calls *callMap
 	// Capacity puts the figures of the load before the trials.
 	Capacity bool
 	// Unchanged says that the limits in force were tested; empty for a search.
@@ -144,7 +146,7 @@ func newPage(r Run) (page, error) {
 	}
 	r.Saved = Saved{Folder: "."} // a page is read later, when another run may be the latest
 	p := page{inlined: assets, Title: title(r), Subtitle: subtitle(r), Document: documentOf(r), Usage: usageDrawings(r),
-		Failures: failures(r), Setting: setting(r), Compat: newCompatView(r.Compat)}
+		Failures: failures(r), Setting: setting(r), Compat: newCompatView(r.Compat), Calls: newCallMap(r)}
 	for i, step := range p.Document.Next {
 		if step.Command != "" && r.Next == nil {
 			p.Document.Next[i].Command += "   # in the folder of this page"

@@ -51,6 +51,7 @@ func chain(r Run) ([]figure, chainData) {
 		f := figure{Kind: "chain", Key: fmt.Sprint(len(figures)), Title: l.Name, Table: document.Table{Head: []string{"Trial", l.Name, "Verdict"}}}
 		tries := 0
 		for _, t := range r.Trials {
+			t = aboutLimit(r.Goal.Application, t, limit)
 			value, mark, verdict := t.Step.Settings.Limit(limit), tone(t.Verdict.Judgement), judgement(t.Verdict.Judgement)
 			if b := blamed(t); t.Verdict.Judgement == trial.Fail && (b == nil || *b != limit) {
 				mark, verdict = "other", "failed, but not for this limit"

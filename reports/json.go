@@ -59,6 +59,8 @@ type storedRun struct {
 	Notes    []string       `json:"notes,omitempty"`
 	File     scenarios.File `json:"scenario_file"`
 	Goal     trial.Goal     `json:"goal"`
+	// Members are the workloads of an application, in the order of goal.application.
+	Members []Member `json:"members,omitempty"`
 	// Trials in the order run.
 	Trials []trial.Trial `json:"trials"`
 	// Extra trials tested the result of a search with other settings of the runtimes, such as a heap size.
@@ -73,7 +75,7 @@ func JSON(w io.Writer, r Run) error {
 		SchemaVersion: SchemaVersion, Plimsoll: r.Version, RunID: r.RunID, Started: r.Started.UTC(), Elapsed: r.elapsed(),
 		Simulated: r.Simulated, Machine: r.machine(), Production: r.production(), Headline: headline(r), Limits: Answers(r), Check: r.Check, Capacity: r.Capacity,
 		Saving: saving(r), Compat: newCompatField(r.Compat), Warnings: warnings(r), Notes: notes(r), File: r.File, Goal: r.Goal, Trials: r.Trials,
-		Origin: r.Origin, Extra: r.Extra, Next: r.Next, Envelope: r.Envelope,
+		Origin: r.Origin, Extra: r.Extra, Next: r.Next, Envelope: r.Envelope, Members: r.Members,
 	}
 	if r.Result != nil {
 		d.Result = r.Result.Result

@@ -33,6 +33,9 @@ type patchedResources struct {
 
 // patchOf has only the resources that were derived.
 func patchOf(r Run) (containers []patched, body map[string]any, err error) {
+	if r.Goal.Application != nil {
+		return nil, nil, errApplication
+	}
 	result, _ := r.ended()
 	lists := map[string][]patched{}
 	for _, before := range r.Goal.Before {

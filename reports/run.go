@@ -24,6 +24,8 @@ type Run struct {
 	Origin *trial.Origin
 	File   scenarios.File
 	Goal   trial.Goal
+	// Members are the workloads of Goal.Application.
+	Members []Member
 	// Trials in the order run, numbered from 1.
 	Trials []trial.Trial
 	// Extra trials tested the result of a search with other settings of the runtimes.

@@ -17,6 +17,9 @@ func saving(r Run) *savingField {
 	if len(result.Settings) == 0 || r.Envelope != nil { // which has other replicas, and its own prices
 		return nil
 	}
+	if r.Goal.Application != nil {
+		return new(totalCost(r))
+	}
 	pods := cmp.Or(r.Goal.Pods, r.Goal.Replicas)
 	s := save(r.Goal.Before, result.Settings, *cmp.Or(result.Kept, &trial.KeptPods{Before: pods, After: pods}), r.Goal.Tuning.Prices)
 	s.all, s.Text = s.Text, strings.TrimSpace(s.Text+" "+dearerBecause(r, s))
@@ -29,11 +32,23 @@ func Cost(r Run) string {
 	if r.Envelope != nil {
 		return envelopeCost(*r.Envelope)
 	}
-	p, s := r.Goal.Tuning.Prices, saving(r)
-	if s == nil {
-		pods := cmp.Or(r.Goal.Pods, r.Goal.Replicas)
-		s = new(save(r.Goal.Before, r.Goal.Before, trial.KeptPods{Before: pods, After: pods}, p))
+	if r.Goal.Application != nil {
+		return totalCost(r).Text
 	}
+	return costText(r, priced(r))
+}
+
+// priced is for one workload. It compares today's requests with themselves if nothing is recommended.
+func priced(r Run) savingField {
+	if s := saving(r); s != nil {
+		return *s
+	}
+	pods := cmp.Or(r.Goal.Pods, r.Goal.Replicas)
+	return save(r.Goal.Before, r.Goal.Before, trial.KeptPods{Before: pods, After: pods}, r.Goal.Tuning.Prices)
+}
+
+func costText(r Run, s savingField) string {
+	p := r.Goal.Tuning.Prices
 	before, after, pods := s.Before.Month, s.After.Month, units.Count(s.Replicas, "replica")
 	if s.Replicas != s.ReplicasBefore {
 		pods += fmt.Sprintf(" instead of %d", s.ReplicasBefore)

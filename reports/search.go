@@ -41,8 +41,8 @@ func whyFound(r Run) string {
 	if result.Outcome != trial.Derived || soak == 0 || r.File.PeakRate() == 0 {
 		return sentence(result.Why)
 	}
-	return fmt.Sprintf("Every scenario passed at these values, with up to %s per Pod and a soak of %s.",
-		units.Rate(r.File.PeakRate()/float64(max(r.Goal.Replicas, 1))), units.Time(soak))
+	return fmt.Sprintf("Every scenario passed at these values, with up to %s and a soak of %s.",
+		perPod(r.Goal, r.File.PeakRate()), units.Time(soak))
 }
 
 // changesTable has all that the user has to set: requests and limits, autoscalers, and runtimes. It has no rows if the search found nothing.

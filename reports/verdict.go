@@ -109,6 +109,9 @@ func caveats(r Run) (all []caveat) {
 	if trialsTone(r) != document.Good {
 		return nil
 	}
+	if r.Goal.Application != nil && r.searches() {
+		return partCaveats(r)
+	}
 	result, _ := r.ended()
 	soak := confirmingSoak(r)
 	grows := func(memory bool, trend trial.Trend) bool {

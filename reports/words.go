@@ -88,6 +88,8 @@ func what(g trial.Goal, s trial.Step) string {
 		return "generous limits"
 	case s.Purpose == trial.Begin: // the file asks for others
 		return "first limits"
+	case s.Purpose == trial.Probe && len(s.Parts) > 0:
+		return partsText(g.Application, s)
 	case s.Purpose == trial.Room && c != nil:
 		return "room for " + Clean(c.Limit.String())
 	case s.Purpose == trial.Room:

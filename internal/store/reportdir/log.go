@@ -23,10 +23,17 @@ func ReportOf(c runlog.Contents) reports.Run {
 		h.Goal = h.Goal.Fitted(c.Trials).AsRun(c.Trials)
 		h.File.Scenarios = h.Goal.Scenarios
 	}
-	return reports.Run{
+	report := reports.Run{
 		Version: h.Plimsoll, RunID: h.RunID, Started: h.Started, Simulated: h.Simulated, Machine: h.Machine,
 		File: h.File, Goal: h.Goal, Trials: c.Trials, Extra: c.Extra, Result: c.Result, Compat: compatOf(c), Origin: originOf(c), Retired: c.Retired,
 	}
+	parts := report.Parts()
+	for i, m := range h.Members[:min(len(parts), len(h.Members))] {
+		own := runlog.Contents{Header: runlog.Header{File: parts[i].File, Around: m.Around}, Trials: parts[i].Trials, Result: parts[i].Result}
+		own.Header.File.Workload = m.Workload
+		report.Members = append(report.Members, reports.Member{Workload: m.Workload, Origin: originOf(own), Compat: compatOf(own)})
+	}
+	return report
 }
 
 // CapacityReport has only the rates that were tried.
