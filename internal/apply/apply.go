@@ -50,12 +50,33 @@ type Result struct {
 	Allow []string
 }
 
+// Whole is a report, with a result for each workload that gets new values: one, unless it is about an application.
+type Whole struct {
+	Report  reports.Run
+	Results []Result
+}
+
 // Read reads the report at path. namespace replaces that of the report, unless it is empty.
-func Read(path, namespace string, allow []string) (r Result, err error) {
-	r.Allow = allow
-	if r.Report, err = reportdir.ReadReport(path); err != nil {
-		return r, err
+func Read(path, namespace string, allow []string) (w Whole, err error) {
+	if w.Report, err = reportdir.ReadReport(path); err != nil {
+		return w, err
 	}
+	runs := slices.DeleteFunc(w.Report.Parts(), reports.Run.Kept)
+	if len(runs) == 0 {
+		runs = []reports.Run{w.Report}
+	}
+	for _, run := range runs {
+		r, err := resultOf(run, path, namespace, allow)
+		if err != nil {
+			return w, err
+		}
+		w.Results = append(w.Results, r)
+	}
+	return w, nil
+}
+
+func resultOf(run reports.Run, path, namespace string, allow []string) (r Result, err error) {
+	r.Report, r.Allow = run, allow
 	if r.Settings, err = Applicable(r.Report, path); err != nil {
 		return r, err
 	}

@@ -64,7 +64,7 @@ func Apply(ctx context.Context, c Config, paths []string) error {
 		r, err := c.read(path)
 		if err == nil {
 			if err = deliver(ctx, r); err != nil {
-				err = fmt.Errorf("%s is left as it was: %w", r.want, err)
+				err = fmt.Errorf("%s is left as it was: %w", r, err)
 			}
 		}
 		if failures = append(failures, err); ctx.Err() != nil {
@@ -103,11 +103,16 @@ type result struct {
 	want sources.Want
 }
 
-func (c Config) read(path string) (result, error) {
-	r, err := apply.Read(path, c.Namespace, c.Allow)
-	if err != nil {
-		return result{}, err
+func (c Config) read(path string) (change, error) {
+	whole, err := apply.Read(path, c.Namespace, c.Allow)
+	all := change{report: whole.Report}
+	for _, r := range whole.Results {
+		all.results = append(all.results, c.resultOf(r))
 	}
+	return all, err
+}
+
+func (c Config) resultOf(r apply.Result) result {
 	t, found := r.Target, r.Report.Result.Result
 	want := sources.Want{Kind: t.Name, Namespace: t.Namespace, Name: t.Object, Settings: r.Settings, Advice: found.Advice,
 		Autoscalers: found.Autoscalers, Replicas: r.Report.Replicas()}
@@ -120,12 +125,19 @@ func (c Config) read(path string) (result, error) {
 			want.Before, want.DeployedBy, want.Context = r.Report.Goal.Before, tested.DeployedBy, tested.Context
 		}
 	}
-	return result{r, want}, nil
+	return result{r, want}
 }
 
 // edit changes the files of the checkout.
-func (c Config) edit(ctx context.Context, r result) error {
-	e, err := c.plan(ctx, r, c.Where)
+func (c Config) edit(ctx context.Context, r change) error {
+	if c.DryRun && len(r.results) > 1 { // a diff for each, because planAll writes
+		var failures []error
+		for i := range r.results {
+			failures = append(failures, c.edit(ctx, change{results: r.results[i : i+1]}))
+		}
+		return errors.Join(failures...)
+	}
+	e, err := c.planAll(ctx, r.results, c.Where)
 	switch {
 	case err != nil || len(e.Files) == 0:
 		return err

@@ -75,8 +75,8 @@ func newProposer(ctx context.Context, c Config) (_ *proposer, err error) {
 
 func (p *proposer) close() { _ = os.RemoveAll(p.scratch) } // the system cleans up what stays
 
-func (p *proposer) propose(ctx context.Context, r result) error {
-	e, err := p.plan(ctx, r, p.inCopy)
+func (p *proposer) propose(ctx context.Context, r change) error {
+	e, err := p.planAll(ctx, r.results, p.inCopy)
 	switch {
 	case err != nil:
 		return fmt.Errorf("on %s/%s: %w", p.Remote, p.Base, err)
@@ -90,9 +90,12 @@ func (p *proposer) propose(ctx context.Context, r result) error {
 		_, err = io.WriteString(p.Out, e.Diff())
 		return err
 	}
-	w := r.want
+	w := r.results[0].want
+	if len(r.results) > 1 {
+		w.Kind = "application"
+	}
 	request := ci.PullRequest{Base: p.Base, Branch: fmt.Sprintf("%s/%s/%s-%s", p.BranchPrefix, cmp.Or(w.Namespace, "default"), strings.ToLower(w.Kind), w.Name),
-		Title: reports.Clean(fmt.Sprintf("Set tested resources for %s in %s", w, cmp.Or(w.Namespace, "default")))}
+		Title: reports.Clean(fmt.Sprintf("Set tested resources for %s in %s", r, cmp.Or(w.Namespace, "default")))}
 	if request.Body, err = description(r, e); err != nil {
 		return err
 	}
@@ -123,12 +126,12 @@ func withinNoise(values []sources.Value, percent float64) bool {
 }
 
 // description has before and after, and the report of the search with its saving and trials.
-func description(r result, e sources.Edit) (string, error) {
+func description(r change, e sources.Edit) (string, error) {
 	code := func(text string) string {
 		return "`" + strings.NewReplacer("`", "'", "|", `\|`).Replace(reports.Clean(cmp.Or(text, "none"))) + "`"
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "Tested values for %s, in %s.\n\n| | before | after |\n|---|---|---|\n", code(r.want.String()), code(e.Place))
+	fmt.Fprintf(&b, "Tested values for %s, in %s.\n\n| | before | after |\n|---|---|---|\n", code(r.String()), code(e.Place))
 	for _, v := range e.Values {
 		fmt.Fprintf(&b, "| %s | %s | %s |\n", code(v.Name), code(v.From), code(v.To))
 	}
@@ -136,6 +139,6 @@ func description(r result, e sources.Edit) (string, error) {
 	for _, warning := range e.Warnings {
 		fmt.Fprintf(&b, "> **Warning:** %s\n\n", code(warning))
 	}
-	err := reports.PullRequest(&b, r.Report)
+	err := reports.PullRequest(&b, r.report)
 	return b.String(), err
 }

@@ -44,7 +44,7 @@ func Apply(ctx context.Context, c Config, path string) error {
 	if err := apply.CheckAllowed(c.Allow); err != nil {
 		return err
 	}
-	result, err := apply.Read(path, *c.Kubectl.Namespace, c.Allow)
+	whole, err := apply.Read(path, *c.Kubectl.Namespace, c.Allow)
 	if err != nil {
 		return err
 	}
@@ -52,9 +52,26 @@ func Apply(ctx context.Context, c Config, path string) error {
 	if err != nil {
 		return err
 	}
-	result.Target.Namespace = cmp.Or(result.Target.Namespace, client.Namespace)
-	a, report, t := applying{Config: c, client: client, path: path, result: result}, result.Report, result.Target
-	err = workloadChange{client: client, target: t, settings: result.Settings, goal: report.Goal, replicas: report.Replicas(), patience: c.Patience, say: c.Say,
+	if len(whole.Results) > 1 {
+		return applyApplication(ctx, c, client, path, whole)
+	}
+	a := applying{Config: c, client: client, path: path, result: whole.Results[0]}
+	switch err := a.write(ctx); {
+	case err != nil:
+		return err
+	case len(a.undo) == 0:
+		c.Say(fmt.Sprintf("%s already has these requests and limits", a.result.Target))
+	default:
+		c.Say(a.outcome(fmt.Sprintf("Changed: %s has the new values", a.result.Target), reports.Cost(a.result.Report)).Text(nil))
+	}
+	return nil
+}
+
+// write changes the workload and its autoscalers.
+func (a *applying) write(ctx context.Context) error {
+	a.result.Target.Namespace = cmp.Or(a.result.Target.Namespace, a.client.Namespace)
+	report, t := a.result.Report, a.result.Target
+	err := workloadChange{client: a.client, target: t, settings: a.result.Settings, goal: report.Goal, replicas: report.Replicas(), patience: a.Patience, say: a.Say,
 		agree: a.agree, unfollowed: &a.unfollowed}.write(ctx)
 	if err == nil && a.undo == nil && len(report.Result.Result.Autoscalers) > 0 { // the workload has its values, its autoscalers may not
 		err = a.agree(ctx, t, report.Goal.Before, nil)
@@ -64,14 +81,8 @@ func Apply(ctx context.Context, c Config, path string) error {
 		return errors.Join(err, fault.NotRestored(a.autoscalers.undo(ctx)))
 	case err != nil && undo != "":
 		return fmt.Errorf("%w\n  If it has the new values, this undoes them: %s", err, undo)
-	case err != nil:
-		return err
-	case undo == "":
-		c.Say(fmt.Sprintf("%s already has these requests and limits", t))
-	default:
-		c.Say(a.outcome().Text(nil))
 	}
-	return nil
+	return err
 }
 
 // applying is a result on its way to a workload and its autoscalers.
@@ -85,12 +96,14 @@ type applying struct {
 	undo        []string
 	// unfollowed: nobody has seen whether the new Pods become Ready.
 	unfollowed bool
+	// agreed: the user has seen the changes, and said yes.
+	agreed bool
 }
 
 // outcome is the result of a change that stays.
-func (a *applying) outcome() document.Document {
-	d := document.Document{Verdict: fmt.Sprintf("Changed: %s has the new values", a.result.Target), Tone: document.Good,
-		Facts: []string{reports.Cost(a.result.Report), "To undo it: " + a.undo[0]},
+func (a *applying) outcome(verdict, cost string) document.Document {
+	d := document.Document{Verdict: verdict, Tone: document.Good,
+		Facts: []string{cost},
 		Next: []document.Step{
 			{Command: "plimsoll apply " + shell.Word(a.path) + " --to CHECKOUT", Text: "writes them to Git, or the next deploy reverts them"},
 			{Command: "plimsoll verify " + a.result.Target.String() + a.client.Context.Flags(a.result.Target.Namespace) + " --prometheus-url URL",
@@ -98,8 +111,9 @@ func (a *applying) outcome() document.Document {
 	if a.Patience == 0 || a.unfollowed {
 		d.Verdict += ", but its rollout was not followed"
 	}
-	for _, command := range a.undo[1:] {
-		d.Facts = append(d.Facts, "  and: "+command)
+	lead := "To undo it: "
+	for _, command := range a.undo {
+		d.Facts, lead = append(d.Facts, lead+command), "  and: "
 	}
 	return d
 }
@@ -129,9 +143,12 @@ func (a *applying) agree(ctx context.Context, changed kube.Target, now trial.Set
 	if len(changes) == 0 {
 		return nil
 	}
-	a.Say(fmt.Sprintf("%s in namespace %s of the cluster at %s %s\n  %s%s", changed, t.Namespace, a.client.Server, what,
-		strings.Join(changes, "\n  "), fit.Text()))
-	if words, why := fit.Refusal(); why != nil {
+	words, why := fit.Refusal()
+	if !a.agreed || why != nil {
+		a.Say(fmt.Sprintf("%s in namespace %s of the cluster at %s %s\n  %s%s", changed, t.Namespace, a.client.Server, what,
+			strings.Join(changes, "\n  "), fit.Text()))
+	}
+	if why != nil {
 		return fault.WithRemedy(errors.New("nothing was changed: the result does not fit this workload"), fault.Remedy{Flag: "--allow", Value: words,
 			Text: fmt.Sprintf(". Tune it again, or apply it anyway:\n  plimsoll apply %s%s --allow %s", shell.Quote(a.path), flags, words)})
 	}

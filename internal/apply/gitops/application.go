@@ -1,0 +1,64 @@
+package gitops
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
+	"github.com/plimsoll/plimsoll/reports"
+)
+
+// change is all that one report asks for: the values of one workload, or of all of an application.
+type change struct {
+	report  reports.Run
+	results []result
+}
+
+func (c change) String() string {
+	if len(c.results) > 1 {
+		return "the application behind " + c.report.File.Workload.Object
+	}
+	return c.results[0].want.String()
+}
+
+// planAll returns one edit for all workloads, or none if any is refused. They may share a file, so each is planned on the files as those
+// before it leave them. In the end the files are as they were.
+func (c Config) planAll(ctx context.Context, results []result, where sources.Where) (all sources.Edit, err error) {
+	if len(results) == 1 {
+		return c.plan(ctx, results[0], where)
+	}
+	defer func() {
+		var undo sources.Edit
+		for _, f := range all.Files {
+			undo.Files = append(undo.Files, sources.File{Path: f.Path, Before: f.After, After: f.Before})
+		}
+		err = errors.Join(err, undo.Write(where.Root))
+	}()
+	for i, r := range results {
+		e, err := c.plan(ctx, r, where)
+		if err == nil {
+			err = e.Write(where.Root)
+		}
+		if err != nil {
+			return all, fmt.Errorf("%s: %w", r.want, err)
+		}
+		if i == 0 {
+			all.Place = e.Place
+		}
+		for _, f := range e.Files {
+			if at := slices.IndexFunc(all.Files, func(known sources.File) bool { return known.Path == f.Path }); at >= 0 {
+				all.Files[at].After = f.After
+			} else {
+				all.Files = append(all.Files, f)
+			}
+		}
+		for _, v := range e.Values {
+			all.Values = append(all.Values, sources.Value{Name: r.want.Name + ": " + v.Name, From: v.From, To: v.To})
+		}
+		all.Roots, all.Warnings, all.Unfollowed = max(all.Roots, e.Roots), append(all.Warnings, e.Warnings...), append(all.Unfollowed, e.Unfollowed...)
+		all.Shared, all.Derived = append(all.Shared, e.Shared...), append(all.Derived, e.Derived...)
+	}
+	return all, nil
+}
