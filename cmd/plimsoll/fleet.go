@@ -33,7 +33,8 @@ One failure does not stop the others, --resume goes on, and one report has a row
 func (a *app) takeFleets(c *cobra.Command, o *sessionOptions, each *session.Config, run func(context.Context, fleet.Config, event.Listener) (*fleet.Result, error)) {
 	var config fleet.Config
 	f, single := c.Flags(), c.RunE
-	c.Long += fleetHelp
+	c.Long += fleetHelp + applicationHelp
+	f.StringVar(&each.Object, "entry", "", "with -l: the `workload` that gets the load, such as deploy/frontend; the others get theirs from its calls")
 	f.StringVarP(&config.Selector, "selector", "l", "", "test the workloads of the namespace that have these `labels`, such as team=shop")
 	onlyFleetsResume := f.Lookup("resume") == nil
 	if onlyFleetsResume {
@@ -42,6 +43,12 @@ func (a *app) takeFleets(c *cobra.Command, o *sessionOptions, each *session.Conf
 	c.RunE = func(c *cobra.Command, args []string) error {
 		named := slices.DeleteFunc(append([]string{each.File}, args...), func(name string) bool { return name == "" })
 		config.Resume, _ = f.GetBool("resume") // it exists
+		if f.Changed("entry") {
+			if err := chooseApplication(f, args, config.Selector, each); err != nil {
+				return err
+			}
+			return single(c, nil) // a check has nothing to resume, and starts over
+		}
 		switch isFleet := slices.ContainsFunc(named, isFolder) || f.Changed("selector"); {
 		case !isFleet && config.Resume && onlyFleetsResume:
 			return usage(errors.New("--resume continues a run of several workloads; name their folder or -l, or leave it out"))

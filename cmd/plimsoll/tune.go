@@ -31,7 +31,8 @@ Every trial is saved as it ends. After a crash or Ctrl-C, "plimsoll tune --resum
   plimsoll tune -f scenarios.yaml --start current      begin with the limits in the file
   plimsoll tune -f scenarios.yaml --resume             continue after a crash
   plimsoll tune -f scenarios.yaml --from old.json      is an earlier result still right?
-  plimsoll tune -l team=shop --max-time 6h             several workloads, in one night`,
+  plimsoll tune -l team=shop --max-time 6h             several workloads, in one night
+  plimsoll tune -l part-of=shop --entry deploy/web     a whole application, under one load`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := o.complete(&config.Config, args); err != nil {

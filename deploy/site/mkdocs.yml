@@ -47,6 +47,7 @@ nav:
       - Memory that grows: memory.md
       - How much one Pod can handle: capacity.md
       - Few large Pods or many small ones: envelope.md
+      - A whole application: application.md
       - Many workloads: fleet.md
       - The operator: operator.md
       - Gate a rollout: gates.md
@@ -65,6 +66,7 @@ nav:
       - Glossary: glossary.md
   - How it works:
       - The search: internals/tuner.md
+      - The search of an application: internals/application.md
       - Real services: internals/oracle.md
       - Their capacity: internals/capacity.md
       - Their envelope: internals/envelope.md

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/shell"
@@ -185,7 +186,11 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 
 // tuneCommand is the search after a first answer: the same object, and the flags that its file lacks.
 func (c Config) tuneCommand(s subject, namespace string) string {
-	command := "plimsoll tune " + c.Object + c.Cluster.Flags(namespace) + shell.Flag("--file", c.File)
+	command := "plimsoll tune "
+	if c.Selector != "" {
+		command += "-l " + shell.Word(c.Selector) + shell.Flag("--allow", strings.Join(c.Cluster.Allow, ",")) + " --entry "
+	}
+	command += c.Object + c.Cluster.Flags(namespace) + shell.Flag("--file", c.File)
 	if !s.unsaved {
 		command += shell.Flag("--path", c.Path) + shell.Flag("--rate", c.Rate)
 		for _, slo := range c.SLOs {

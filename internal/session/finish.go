@@ -31,7 +31,7 @@ type surroundings struct {
 // calls it once, while the testbed is still open.
 func (r *run) finish(ctx context.Context, trials []trial.Trial, a answer) {
 	b, values := r.bed, a.values()
-	if values != nil && !b.simulated {
+	if values != nil && !b.simulated && len(r.members) == 0 {
 		addDrift(r.contents.Header.Goal, trials, values)
 	}
 	if b.deployed == nil {

@@ -78,22 +78,30 @@ func (s *session) openURL(ctx context.Context, file scenarios.File, p plan) (*te
 	return s.loadedFromHere(file, trial.NewGoal(file), external.External{}, unseen, p), nil
 }
 
+func (s *session) request(p plan) cluster.Request {
+	return cluster.Request{Config: s.Cluster, Version: s.Version, Prometheus: s.Prometheus, Trials: p.Trials,
+		Unattended: s.Yes, Again: s.again, Confirm: s.confirm, Tell: s.tell}
+}
+
 func (s *session) openCluster(ctx context.Context, file scenarios.File, p plan) (*testbed, error) {
-	c, err := cluster.Open(ctx, cluster.Request{Config: s.Cluster, Version: s.Version, Prometheus: s.Prometheus, Trials: p.Trials,
-		Unattended: s.Yes, Again: s.again, Confirm: s.confirm, Tell: s.tell}, file)
+	c, err := cluster.Open(ctx, s.request(p), file)
 	if err != nil {
 		return nil, err
 	}
+	return testbedOf(c), nil
+}
+
+func testbedOf(c *cluster.Testbed) *testbed {
 	b := &testbed{file: c.File(), goal: c.Goal, runner: c, clock: stopwatch(), machine: c.Nodes.Machine, close: sync.OnceValue(c.Close),
-		warnings: c.Warnings, notes: slices.Concat(c.Notes, hiddenStalls(file.Traffic)), watchBusy: func() func(trial.Observation) *float64 { return c.Nodes.Busy },
-		boosts: c.Disposable, advise: c.Advise, coexist: c.Coexist, around: c.Snapshot, deployed: c, nodes: c.Nodes}
+		warnings: c.Warnings, notes: slices.Concat(c.Notes, hiddenStalls(c.File().Traffic)), watchBusy: func() func(trial.Observation) *float64 { return c.Nodes.Busy },
+		boosts: c.Disposable, advise: c.Advise, coexist: c.Coexist, around: c.Snapshot, deployed: c, nodes: c.Nodes, liveUse: c.LiveUse}
 	if c.FollowAdvice != nil {
 		b.follow = func(_ context.Context, limits trial.Settings, soak func(*testbed) error) error {
 			c.FollowAdvice(c.Advise(limits))
 			return soak(b)
 		}
 	}
-	return b, nil
+	return b
 }
 
 // closeTime limits restoring on this machine: several times the grace that a replica has to stop.

@@ -47,12 +47,19 @@ type run struct {
 	// past is nil unless a Prometheus knows the live workload.
 	past *past
 	live liveMemory
+	// members has a run for each workload of an application.
+	members []*run
 }
 
 // run has no result if it ended before its first trial could begin.
 func (s *session) run(ctx context.Context, subject subject, c command) (result *Result, err error) {
 	defer func() { result, err = redact.Value(s.secrets, result), s.secrets.Error(err) }()
-	bed, err := s.open(ctx, subject.file, c.plan())
+	var bed *testbed
+	if subject.application != nil {
+		bed, err = s.openApplication(ctx, subject, c.plan())
+	} else {
+		bed, err = s.open(ctx, subject.file, c.plan())
+	}
 	if errors.Is(err, cluster.ErrDryRun) {
 		s.tell.Notice(err.Error())
 		return nil, nil
@@ -74,6 +81,7 @@ func (s *session) runOn(ctx context.Context, bed *testbed, subject subject, c co
 	r.contents.Header = r.newHeader(p.command)
 	r.contents.Header.File = redact.Value(s.secrets, r.contents.Header.File)
 	r.readLiveMemory(ctx)
+	r.openMembers(ctx)
 	if err := c.openLog(r); err != nil {
 		return nil, err
 	}

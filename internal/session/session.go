@@ -29,6 +29,8 @@ type Config struct {
 	Text []byte
 	// Object is a workload in a cluster, such as deploy/web. If it has no scenario file yet, the run writes one.
 	Object string
+	// Selector, if given, chooses the workloads that are tested together with Object, which is their entry.
+	Selector string
 	// URL is a running service, instead of a file. It holds no password.
 	URL string
 	// Path, Rate and SLOs replace those of the file. They are written as in the file.

@@ -32,10 +32,13 @@ type subject struct {
 	pods int
 	// raised is --rate over the highest rate of the file; 0: not given.
 	raised float64
+	// application is nil for one workload. others is like text, for the workloads behind the entry.
+	application *application
+	others      []byte
 }
 
 func (s subject) hash() string {
-	hash := sha256.Sum256(s.text)
+	hash := sha256.Sum256(slices.Concat(s.text, s.others))
 	return hex.EncodeToString(hash[:])
 }
 
@@ -56,7 +59,9 @@ func (s *session) readSubject(ctx context.Context) (subject, error) {
 		found.file.Workload.Kind, found.file.Workload.Simulated = scenarios.Simulated, s.Model
 	}
 	s.secrets, found.pods = redact.New(found.file.Secrets()), 1
-	if err == nil && s.kindOf(found.file.Workload).onePod {
+	if err == nil && s.Selector != "" {
+		err = s.readApplication(ctx, &found)
+	} else if err == nil && s.kindOf(found.file.Workload).onePod {
 		found.pods = max(found.file.Workload.Replicas, 1)
 		found.file = found.file.OnePod()
 	}

@@ -47,6 +47,10 @@ type testbed struct {
 	// deployed is the workload that serves users, and nodes are the machines under the trials.
 	deployed deployed
 	nodes    nodes
+	// liveUse has as requests what the deployed workload uses.
+	liveUse func(context.Context) trial.Settings
+	// members are the workloads of an application.
+	members []*testbed
 }
 
 // deployed is a workload that runs without Plimsoll, and may know more than a trial does.

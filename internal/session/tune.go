@@ -135,12 +135,13 @@ func (c *search) runTrials(ctx context.Context, r *run) (Result, error) {
 	default:
 		last = tuner.Abandon(goal, trials, err.Error())
 	}
+	r.finishMembers(ctx, last.Result)
 	if len(last.Result.Unsettled) > 0 {
 		last.Result.Why += c.howToGoOn(r, trials)
 		last.Reason = last.Result.Why
 	}
 	r.finish(ctx, trials, recommended{last.Result})
-	r.fitAutoscalers(last.Result)
+	r.fitAutoscalers(last.Result, max(r.subject.pods, 1)*goal.Replicas)
 	last.Result.Warnings, last.Result.Notes = append(last.Result.Warnings, r.bed.warnings...), append(last.Result.Notes, r.bed.notes...)
 	if untested := r.tryAdvice(ctx, last.Result); untested != nil {
 		unconfirm(last.Result, "a setting of the runtime contradicts these limits, and the soak with another setting did not finish")
@@ -181,15 +182,15 @@ func (c *search) howToGoOn(r *run, trials []trial.Trial) string {
 // soaksToGoOn are the long soak, the one that confirms, and one to spare.
 const soaksToGoOn = 3
 
-// fitAutoscalers completes the result with what its autoscalers need, as they were when the search began.
-func (r *run) fitAutoscalers(result *trial.Result) {
+// fitAutoscalers completes the result with what its autoscalers need, as they were when the search began. pods share the stated load.
+func (r *run) fitAutoscalers(result *trial.Result, pods int) {
 	var around autoscaling.Snapshot
 	measured := autoscaling.FromTrials(r.contents.Header.File, r.contents.Trials, *result)
 	if measured != nil && json.Unmarshal(r.contents.Header.Around, &around) == nil {
 		set := autoscaling.Fit(around, measured)
 		result.Autoscalers, result.Conflicts = set.Changes, set.Conflicts
-		if goal := r.contents.Header.Goal; result.Verified {
-			result.Kept = autoscaling.KeptPods(around, measured, max(r.subject.pods, 1)*goal.Replicas)
+		if result.Verified {
+			result.Kept = autoscaling.KeptPods(around, measured, pods)
 		}
 	}
 }

@@ -87,6 +87,9 @@ func (c VerifyConfig) searched(listen event.Listener) (reports.Run, error) {
 	if err == nil && (report.Simulated || !c.kindOf(report.File.Workload).deployed) {
 		err = fault.BadInput(fmt.Errorf("%s is not about a workload in a cluster", c.Report))
 	}
+	if parts := report.Parts(); len(parts) > 0 { // the load and the SLOs of an application are those of its entry
+		report = parts[0]
+	}
 	return report, err
 }
 

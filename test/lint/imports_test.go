@@ -23,7 +23,7 @@ var mayImport = map[string][]string{
 	"display/shell":         {},
 	"sizing/ranking":        {"scenarios"},
 	"apply":                 {"fault", "scenarios", "trial", "autoscaling", "sizing/runtimes", "workload/kube", "store/reportdir", "reports"},
-	"apply/incluster":       {"fault", "display/document", "display/shell", "trial", "kubernetes", "kubernetes/objects", "kubernetes/snapshot", "workload/kube", "reports"},
+	"apply/incluster":       {"display/units", "fault", "display/document", "display/shell", "trial", "kubernetes", "kubernetes/objects", "kubernetes/snapshot", "workload/kube", "reports"},
 	"session/cluster/load":  {"fault", "scenarios", "loadgen", "kubernetes", "kubernetes/agent", "session/runner"}, // no workload: one load may serve several
 	"apply/gitops/yamledit": {"input"},
 	"apply/gitops/sources":  {"fault", "input", "trial", "sizing/runtimes", "apply/gitops/yamledit", "autoscaling", "scenarios"},
@@ -46,6 +46,7 @@ var mayImport = map[string][]string{
 	"sizing/envelope":       {"scenarios", "display/units", "trial", "autoscaling", "sizing/capacity"},
 	"autoscaling/replay":    {"autoscaling/replay/meaning", "scenarios", "display/units", "trial", "sizing/capacity"},
 	"production/history":    {"fault", "input", "display/units", "autoscaling", "autoscaling/replay", "autoscaling/replay/meaning", "input/recorded", "production/prometheus", "production"},
+	"workload/group":        {"trial", "sizing/runtimes", "workload"},
 	"workload/sim":          {"scenarios", "trial", "trial/metric"},
 	"store/oldkeys":         {"scenarios", "trial", "trial/metric", "autoscaling"},
 	"store/runlog":          {"store/oldkeys", "input", "input/packed", "scenarios", "trial"},
@@ -72,7 +73,7 @@ var mayImport = map[string][]string{
 	"session": {"display/redact", "fault", "input", "scenarios", "display/units", "trial", "trial/metric", "tuner", "sizing/baseline", "sizing/capacity", "sizing/envelope", "autoscaling", "sizing/runtimes", "workload/sim",
 		"observer", "loadgen", "workload", "workload/local", "workload/kube", "workload/external", "kubernetes", "production", "production/prometheus", "store/runlog", "store/reportdir", "reports",
 		"session/cluster", "session/event", "session/runner", "display/shell", "session/cluster/counters"},
-	"session/cluster": {"kubernetes/sidecar", "deploy", "fault", "input", "kubernetes/image", "scenarios", "display/units", "trial", "tuner", "autoscaling", "sizing/runtimes", "observer", "observer/kube", "loadgen",
+	"session/cluster": {"workload/group", "kubernetes/sidecar", "deploy", "fault", "input", "kubernetes/image", "scenarios", "display/units", "trial", "tuner", "autoscaling", "sizing/runtimes", "observer", "observer/kube", "loadgen",
 		"workload/kube", "kubernetes", "kubernetes/agent", "kubernetes/manifest", "kubernetes/preflight", "kubernetes/snapshot", "production", "production/prometheus", "store/reportdir", "reports",
 		"session/event", "session/runner", "display/shell", "session/cluster/counters", "session/cluster/load", "workload"},
 	"session/fleet": {"display/redact", "fault", "input", "scenarios", "display/units", "trial", "sizing/baseline", "kubernetes/scan", "kubernetes", "workload/kube", "store/runlog", "store/reportdir", "reports",
@@ -82,7 +83,7 @@ var mayImport = map[string][]string{
 	"operator/pod": {"display/redact", "fault", "scenarios", "display/units", "trial", "kubernetes", "workload/kube", "apply/gitops/sources", "apply/gitops", "store/reportdir", "reports", "session", "session/cluster", "session/event",
 		"operator/api", "operator/policy", "operator/archive", "session/cluster/load", "sizing/baseline", "loadgen"},
 	"session/event":  {"trial", "autoscaling", "store/runlog", "reports", "session/runner"},
-	"session/runner": {"scenarios", "trial", "trial/metric", "sizing/runtimes", "autoscaling", "observer", "loadgen", "workload"},
+	"session/runner": {"workload/group", "scenarios", "trial", "trial/metric", "sizing/runtimes", "autoscaling", "observer", "loadgen", "workload"},
 	"reports":        {"display/document", "display/printable", "scenarios", "display/units", "trial", "trial/metric", "sizing/baseline", "autoscaling", "autoscaling/replay", "sizing/capacity", "sizing/envelope", "store/oldkeys", "display/shell", "sizing/ranking"},
 }
 

@@ -7,7 +7,7 @@
 //	takeover.go  the safe order: guard, Lease, rehearsal, first change; and restoring
 //	trial.go     one trial, under the alarms of alarms.go; evictions.go repeats it if a Pod is evicted
 //
-// counters/ reads what the Pods use, and load/ sends the hits.
+// application.go does the same for copies of several workloads. counters/ reads what the Pods use, and load/ sends the hits.
 package cluster
 
 import (
@@ -43,6 +43,8 @@ type Request struct {
 	// Confirm returns nil if the user agrees to what the last notice said.
 	Confirm func(context.Context) error
 	Tell    event.Listener
+	// inner: the workload gets its load from others of an application.
+	inner bool
 }
 
 // Trials is what a command will do with the workload.
@@ -103,23 +105,28 @@ func Open(ctx context.Context, request Request, file scenarios.File) (*Testbed, 
 	if err != nil {
 		return nil, err
 	}
-	b := &Testbed{Goal: found.goal, Warnings: found.warnings(plan), Notes: found.notes(), Nodes: found.nodes(), floors: found.floors}
-	if b.instruments, err = found.openInstruments(); err != nil {
+	return found.begin(ctx, plan)
+}
+
+// begin takes the workload over, once the user has agreed to plan.
+func (i inspection) begin(ctx context.Context, plan kube.Plan) (_ *Testbed, err error) {
+	b := &Testbed{Goal: i.goal, Warnings: i.warnings(plan), Notes: i.notes(), Nodes: i.nodes(), floors: i.floors}
+	if b.instruments, err = i.openInstruments(); err != nil {
 		return nil, err
 	}
-	b.trials, b.Abilities = found.subject.trials(b.instruments)
-	t := found.workload.Original()
-	if s, err := snapshot.Read(ctx, c.client, t.Namespace, t.String()); err != nil {
-		c.Tell.Notice("autoscalers, budgets and quotas are not checked: " + err.Error())
+	b.trials, b.Abilities = i.subject.trials(b.instruments)
+	t := i.workload.Original()
+	if s, err := snapshot.Read(ctx, i.client, t.Namespace, t.String()); err != nil {
+		i.Tell.Notice("autoscalers, budgets and quotas are not checked: " + err.Error())
 	} else {
 		b.Snapshot, b.Nodes.candidates = &s, s.Nodes
 	}
-	b.takeover = found.takeover(b.instruments)
+	b.takeover = i.takeover(b.instruments)
 	if err := b.takeover.begin(ctx); err != nil {
 		b.endInstruments()
 		return nil, err
 	}
-	b.evictions = evictions{goal: b.Goal, budgetEnds: time.Now().Add(cmp.Or(request.Trials.Budget, b.Goal.Tuning.MaxTime)),
+	b.evictions = evictions{goal: b.Goal, budgetEnds: time.Now().Add(cmp.Or(i.Trials.Budget, b.Goal.Tuning.MaxTime)),
 		awaitLive: b.alarms.production.AwaitReplaced, say: b.notice}
 	return b, nil
 }
@@ -153,3 +160,6 @@ func (b *Testbed) LiveMemory(ctx context.Context) ([]kube.MemoryUse, error) {
 func (b *Testbed) Advise(settings trial.Settings) []trial.RuntimeAdvice {
 	return b.workload.Advise(settings)
 }
+
+// LiveUse has as requests the most that the Pods of the workload itself were seen to use.
+func (b *Testbed) LiveUse(ctx context.Context) trial.Settings { return b.workload.Used(ctx) }

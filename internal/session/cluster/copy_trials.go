@@ -23,11 +23,16 @@ type copyTrials struct {
 	sayUnseen sync.Once
 }
 
-func (t *copyTrials) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
+// mayBegin fails if the copy would get other load than ours, or somebody else gets ours.
+func (t *copyTrials) mayBegin(ctx context.Context) error {
 	if len(t.unreached) >= mostUnreached {
-		return trial.Observation{}, fmt.Errorf("the load does not reach the copy, and may go to the live Pods: %s\n  %s", t.unreached[0].Text, t.reachAdvice())
+		return fmt.Errorf("the load does not reach the copy, and may go to the live Pods: %s\n  %s", t.unreached[0].Text, t.reachAdvice())
 	}
-	if err := t.copy.Exposed(ctx); err != nil {
+	return t.copy.Exposed(ctx)
+}
+
+func (t *copyTrials) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
+	if err := t.mayBegin(ctx); err != nil {
 		return trial.Observation{}, err
 	}
 	o, err := t.counters.RunTrial(ctx, step, func(ctx context.Context, step trial.Step) (trial.Observation, error) {

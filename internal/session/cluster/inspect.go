@@ -32,7 +32,16 @@ type inspection struct {
 }
 
 // inspect finds out what there is and what the run may do. It changes nothing, apart from a set-up that the user asked for.
-func (c connection) inspect(ctx context.Context, file scenarios.File) (i inspection, err error) {
+func (c connection) inspect(ctx context.Context, file scenarios.File) (inspection, error) {
+	i, err := c.openSubject(ctx, file)
+	if err == nil {
+		err = i.setGoal(ctx)
+	}
+	return i, err
+}
+
+// openSubject is all of an inspection but its goal.
+func (c connection) openSubject(ctx context.Context, file scenarios.File) (i inspection, err error) {
 	if c.Setup && !c.DryRun && !c.Again {
 		if err := c.checkImage(true); err != nil {
 			return i, err
@@ -65,9 +74,13 @@ func (c connection) inspect(ctx context.Context, file scenarios.File) (i inspect
 	if text := i.staleReplicas(); text != "" {
 		c.Tell.Notice("warning: " + text)
 	}
+	return i, nil
+}
+
+func (i *inspection) setGoal(ctx context.Context) (err error) {
 	i.goal, i.floors, err = i.readGoal(ctx)
 	i.goal.LeastWindow, i.goal.Heaps, i.goal.FillsHeaps = i.counters.Traits().LeastWindow, i.workload.Heaps(), i.fillsHeaps
-	return i, fault.BadInput(err) // readGoal fails only if the bounds of the file leave no room
+	return fault.BadInput(err) // readGoal fails only if the bounds of the file leave no room
 }
 
 // makesPods is true if the run starts Plimsoll's image.

@@ -39,7 +39,9 @@ func (i inspection) openInstruments() (instruments, error) {
 	if err != nil {
 		return tools, err
 	}
-	tools.notice("load: " + where)
+	if !i.inner {
+		tools.notice("load: " + where)
+	}
 	tools.load, tools.runner = generator, &runner.Runner{File: file, Goal: i.goal, Watch: i.counters.Watch, Load: load.ForTrials(generator.Run, i.waiting, tools.notice),
 		QueryExtreme: i.Trials.QueryExtreme, Progress: i.Tell.Progress}
 	slow := func() {

@@ -15,6 +15,15 @@ import (
 
 // confirm shows the plan and asks for agreement. It returns ErrDryRun after a dry run.
 func (i inspection) confirm(ctx context.Context) (kube.Plan, error) {
+	plan, err := i.plan(ctx)
+	if err != nil {
+		return plan, err
+	}
+	return plan, i.agree(ctx, i.subject.planText(plan, i.estimate(plan), i.missing))
+}
+
+// plan is what the first trial will change. The error says why the run may not do that.
+func (i inspection) plan(ctx context.Context) (kube.Plan, error) {
 	goal, first := i.goal, i.goal.Before
 	if i.Trials.Search {
 		first = tuner.Decide(goal, nil).Settings
@@ -25,10 +34,10 @@ func (i inspection) confirm(ctx context.Context) (kube.Plan, error) {
 	if err != nil {
 		return plan, err
 	}
-	if err := i.refusal(plan); err != nil {
-		return plan, err
-	}
-	text := i.subject.planText(plan, i.estimate(plan), i.missing)
+	return plan, i.refusal(plan)
+}
+
+func (i inspection) agree(ctx context.Context, text *planLines) error {
 	if i.DryRun { // which is for those who want to know all
 		i.Tell.Notice(text.short.String() + text.details.String())
 	} else if i.Tell.Notice(text.short.String()); text.details.Len() > 0 {
@@ -36,11 +45,11 @@ func (i inspection) confirm(ctx context.Context) (kube.Plan, error) {
 	}
 	switch {
 	case i.DryRun:
-		return plan, ErrDryRun
+		return ErrDryRun
 	case i.Again:
-		return plan, nil
+		return nil
 	}
-	return plan, i.Confirm(ctx)
+	return i.Confirm(ctx)
 }
 
 // planLines are a word each, and what it is about. The user has to read the short ones before agreeing.
@@ -80,6 +89,11 @@ func (b *planLines) sends(file scenarios.File, estimate Estimate) {
 func (b *planLines) alerts(plan kube.Plan) {
 	_, name, _ := strings.Cut(plan.Copy, "/")
 	b.line("alerts", "may see its restarts, throttling and logs: silence pod=~\"%s-.*\"", name)
+	b.monitoring(plan)
+}
+
+// monitoring warns if the copy may be taken for a live Pod.
+func (b *planLines) monitoring(plan kube.Plan) {
 	switch {
 	case plan.Monitored:
 		b.line("WARNING", "an SLO is a query, so the copy is scraped like a live Pod: exclude it from alerts and autoscalers")
@@ -105,10 +119,7 @@ func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estim
 		b.detail("", "a Job without Pods, whose deadline makes the cluster remove all this if the run dies")
 	}
 	b.sends(file, estimate)
-	if assumed := file.Traffic.Assumed; len(assumed) > 0 {
-		b.line("", "the %s assumed. To test real traffic, give --path and --rate",
-			map[bool]string{true: strings.Join(assumed, " and ") + " are", false: strings.Join(assumed, "") + " is"}[len(assumed) > 1])
-	}
+	b.assumed(file)
 	if estimate.Dependencies != "" && len(file.Traffic.Assumed) > 0 { // both have a line, and a plan has eight
 		b.detail("expects", "%s", sloText(file.SLOs))
 	} else {
@@ -132,6 +143,12 @@ func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estim
 	if plan.Unseen != "" {
 		b.detail("unknown", "whether %s treat the copy, which has other labels, like the live Pods: you may not list them", plan.Unseen)
 	}
+	b.risks(t, plan)
+	return b
+}
+
+// risks warns of what may keep the copy of t from being isolated.
+func (b *planLines) risks(t kube.Target, plan kube.Plan) {
 	for _, policy := range plan.Policies {
 		b.line("WARNING", "%s", policy)
 	}
@@ -144,7 +161,13 @@ func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estim
 	if plan.Stateful {
 		b.line("WARNING", "if the Pods of %s form a cluster, as those of Kafka or Elasticsearch do, the copy may join the live one", t)
 	}
-	return b
+}
+
+func (b *planLines) assumed(file scenarios.File) {
+	if assumed := file.Traffic.Assumed; len(assumed) > 0 {
+		b.line("", "the %s assumed. To test real traffic, give --path and --rate",
+			map[bool]string{true: strings.Join(assumed, " and ") + " are", false: strings.Join(assumed, "") + " is"}[len(assumed) > 1])
+	}
 }
 
 // sent is one Pod's share of the load, e.g. "GET /healthz at 50/s".

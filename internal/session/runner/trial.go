@@ -143,9 +143,11 @@ func (r *Runner) scenario(name string) (scenarios.Scenario, error) {
 	return scenarios.Scenario{}, fmt.Errorf("no scenario is named %q", name)
 }
 
-func (r *Runner) targets() []observer.Target {
+func (r *Runner) targets() []observer.Target { return targetsOf(r.Workload.Instances()) }
+
+func targetsOf(instances []workload.Instance) []observer.Target {
 	var targets []observer.Target
-	for _, i := range r.Workload.Instances() {
+	for _, i := range instances {
 		targets = append(targets, i.Target)
 	}
 	return targets

@@ -33,6 +33,8 @@ type Copy struct {
 	advice  []trial.RuntimeAdvice
 	// service is the name of its Service, and address that as host:port from Begin on; "" if it has none.
 	service, address string
+	// called: other copies reach it through a Service.
+	called bool
 	// watchPeers is nil until SeePeers.
 	watchPeers PeerWatch
 	policies   policies

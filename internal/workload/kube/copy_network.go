@@ -28,7 +28,7 @@ func (k *Copy) Exposed(ctx context.Context) error {
 		return fmt.Errorf("can't tell whether the copy gets live traffic: %w", err)
 	}
 	for _, s := range services {
-		if s.Spec.Selector[copyLabel] == "" {
+		if s.Spec.Selector[copyLabel] == "" && s.Labels[copyLabel] == "" {
 			return fmt.Errorf("the copy would get live traffic: Service %s selects it by %s. The next run gives it other labels, unless workload.copy_patch sets these",
 				s.Name, labels.Set(s.Spec.Selector))
 		}

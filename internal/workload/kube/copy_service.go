@@ -49,7 +49,7 @@ const routedWithin = 3 * time.Second
 
 // awaitRoute counts from the moment when the Pod got its address, so most of that time passes while it starts.
 func (k *Copy) awaitRoute(ctx context.Context) error {
-	if k.address == "" {
+	if k.address == "" && !k.called {
 		return nil
 	}
 	return scene{}.wait(ctx, time.Until(k.watch.now().addressed.Add(routedWithin)))

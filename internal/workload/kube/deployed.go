@@ -203,6 +203,12 @@ func (k *deployed) Floors(ctx context.Context) []trial.Range {
 	return all
 }
 
+// Used has as requests the most that a live Pod was seen to use, up to now.
+func (k *deployed) Used(ctx context.Context) trial.Settings {
+	k.seeUse(ctx)
+	return k.used
+}
+
 // seeUse raises k.used to what the live Pods use now.
 func (k *deployed) seeUse(ctx context.Context) {
 	pods, _ := k.liveMetrics(ctx) // then today's requests count

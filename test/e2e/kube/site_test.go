@@ -132,7 +132,7 @@ func (s site) command(t *testing.T, args ...string) (*exec.Cmd, *strings.Builder
 	if args[0] == "tune" && !slices.Contains(args, "--load-from") { // most tests are about the workload; the machine has a route to its Pods
 		args = append(args, "--load-from", "here")
 	}
-	if args[0] == "tune" && strings.HasPrefix(args[1], "-") {
+	if args[0] == "tune" && strings.HasPrefix(args[1], "-") && !slices.Contains(args, "--entry") {
 		args = append(args, "--live")
 	}
 	if slices.Contains(args, "--live") { // most files have one replica, and their workloads two

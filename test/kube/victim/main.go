@@ -17,6 +17,7 @@
 package main
 
 import (
+	"context"
 	"flag"
 	"fmt"
 	"net"
@@ -45,7 +46,12 @@ func main() {
 	flag.IntVar(&o.childMiB, "child-mib", 0, "be a child that takes this much memory and ends")
 	firstProcess := flag.Bool("first-process", false, "end with exit code 100 unless it is PID 1, as s6-overlay does")
 	user := flag.Int("user", 0, "if it starts as root, go on as this user and group")
+	flag.StringVar(&o.calls, "calls", "", "URLs to get for every request, with commas between them")
+	needs := flag.String("needs", "", "URL that must answer at the start, or the process ends with exit code 3")
 	flag.Parse()
+	if call(context.Background(), *needs) != nil {
+		crash()
+	}
 	if *firstProcess && os.Getpid() != 1 {
 		fmt.Fprintln(os.Stderr, "victim: can only run as PID 1")
 		os.Exit(100)
@@ -79,7 +85,7 @@ func main() {
 }
 
 type options struct {
-	listen, mapped                   string
+	listen, mapped, calls            string
 	startMiB, leakKiB, childMiB      int
 	writeMiB                         int
 	leakMiBps                        float64
@@ -137,6 +143,10 @@ func (v *victim) handler() http.Handler {
 func (v *victim) hit(w http.ResponseWriter, r *http.Request) {
 	began := time.Now()
 	v.count(began.Unix())
+	if err := call(r.Context(), v.calls); err != nil {
+		http.Error(w, err.Error(), http.StatusBadGateway)
+		return
+	}
 	if cpu, err := time.ParseDuration(r.URL.Query().Get("cpu")); err == nil {
 		for end := time.Now().Add(cpu); time.Now().Before(end); {
 		}

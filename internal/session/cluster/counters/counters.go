@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"slices"
 	"time"
 
@@ -165,20 +166,26 @@ func (c *Counters) FallBack(why error) bool {
 func (c *Counters) RunTrial(ctx context.Context, step trial.Step, run func(context.Context, trial.Step) (trial.Observation, error)) (trial.Observation, error) {
 	for c.sidecars != nil {
 		o, err := run(ctx, step)
-		next, pods := c.sidecars.review(ctx, step, o, err), c.sidecars.pods
-		if c.stale = next.again || next.stale; !next.again {
+		pods := c.sidecars.pods
+		if again, broken := c.Review(ctx, step, o, err); broken != nil {
+			return trial.Observation{}, broken
+		} else if !again {
 			return o, err
-		}
-		if next.drop != "" {
-			if err := c.dropSidecars(ctx, next.drop); err != nil {
-				return trial.Observation{}, err
-			}
 		}
 		if err := pods.Exposed(ctx); err != nil { // as before each trial
 			return trial.Observation{}, err
 		}
 	}
 	return run(ctx, step)
+}
+
+// Review follows a trial with sidecars, which ended with o and ended. It returns true if the trial has to run again.
+func (c *Counters) Review(ctx context.Context, step trial.Step, o trial.Observation, ended error) (again bool, err error) {
+	next := c.sidecars.review(ctx, step, o, ended)
+	if c.stale = next.again || next.stale; next.again && next.drop != "" {
+		err = c.dropSidecars(ctx, next.drop)
+	}
+	return next.again, err
 }
 
 // dropSidecars changes to another source in the middle of a run, and tries it on the live Pods.
@@ -219,4 +226,16 @@ func (c *Counters) Peers() kube.PeerWatch {
 		return nil
 	}
 	return c.sidecars.watchPeers
+}
+
+// Contacts are those of sidecar.Logs, for all Pods of these instances. The source must be the sidecar.
+func (c *Counters) Contacts(instances []workload.Instance) (all []netip.AddrPort, known bool) {
+	known = true
+	for _, i := range instances {
+		if i.Container == instances[0].Container { // its sidecar reads the connections
+			contacts, seen := c.sidecars.logs.Contacts(i.Target)
+			all, known = append(all, contacts...), known && seen
+		}
+	}
+	return all, known
 }

@@ -1,0 +1,189 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/loadgen"
+	"github.com/plimsoll/plimsoll/observer"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// calls finds out from the sidecars where the copies connect to during one trial.
+type calls struct {
+	*Application
+	watch runner.GroupWatch
+
+	mu sync.Mutex
+	// hosts has each address as it was when a copy first used it.
+	hosts map[netip.Addr]kube.Host
+	seen  []trial.Call
+}
+
+// strayCall is a connection between a copy and a live workload that has a copy too.
+type strayCall struct {
+	from    kube.Target
+	host    kube.Host
+	address string
+}
+
+func (s strayCall) Error() string {
+	return fmt.Sprintf("the copy of %s calls %s, which is the live %s %s\n"+
+		"  It does not find that address through its hosts file: it may have an IP address, a resolver of its own or a registry.\n"+
+		"  Give it the short name of the Service, with workload.copy_patch in %s.plimsoll.yaml.\n"+
+		"  Or leave the called workload out of -l, so that it stays shared (docs/application.md)", s.from, s.address, s.host.Kind, s.host.Name, s.from.Object)
+}
+
+// look returns a strayCall if there is one. blind names a member whose sidecars can't see connections.
+func (c *calls) look(ctx context.Context) (blind string, err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.hosts == nil {
+		c.hosts = map[netip.Addr]kube.Host{}
+	}
+	read := sync.OnceValues(func() (map[string]kube.Host, error) { return c.copies.Hosts(ctx) })
+	for i, m := range c.group {
+		peers, known := c.Members[i].counters.Contacts(m.Instances())
+		if !known {
+			blind = m.Name
+		}
+		for _, peer := range peers {
+			if _, known := c.hosts[peer.Addr()]; !known {
+				all, err := read()
+				if err != nil {
+					return "", err
+				}
+				c.hosts[peer.Addr()] = all[peer.Addr().String()]
+			}
+			if err := c.add(i, peer); err != nil {
+				return "", err
+			}
+		}
+	}
+	return blind, nil
+}
+
+// add records that member from had a connection with peer, which has no port if that connection was only seen after its end.
+func (c *calls) add(from int, peer netip.AddrPort) error {
+	host, address := c.hosts[peer.Addr()], peer.String()
+	if peer.Port() == 0 {
+		address = peer.Addr().String()
+	}
+	record := func(call trial.Call) {
+		if call.From = c.group[from].Name; call.From != call.To && !slices.Contains(c.seen, call) {
+			c.seen = append(c.seen, call)
+		}
+	}
+	switch {
+	case host.Live:
+		return fault.BadInput(strayCall{c.Members[from].workload.Original(), host, address})
+	case peer.Addr().IsLoopback(), peer.Port() == 0 && host.Kind != "Service": // the other side may have opened it
+		return nil
+	case len(host.Workloads) == 0:
+		record(trial.Call{To: cmp.Or(host.Name, address), Shared: true})
+	}
+	for _, to := range host.Workloads {
+		record(trial.Call{To: c.group[to].Name})
+	}
+	return nil
+}
+
+// awaitStray is an alarm: a rare request may take a way that the light load did not.
+func (c *calls) awaitStray(ctx context.Context) error {
+	for next := time.Tick(time.Second); ; {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-next:
+		}
+		if _, err := c.look(ctx); errors.As(err, new(strayCall)) { // the next look repeats a list that failed
+			return err
+		}
+	}
+}
+
+const (
+	// The light load has a tenth of the rate, between these two, and lasts lightFor.
+	leastLight, mostLight = 1.0, 5.0
+	lightFor              = 6 * time.Second
+	// rowWithin is the time until the sidecars have reported its last request.
+	rowWithin = 2 * time.Second
+)
+
+// afterLightLoad sends a few requests before the first load of a run, and goes on only if they stayed among the copies.
+func (c *calls) afterLightLoad(send runner.LoadFunc) runner.LoadFunc {
+	return func(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
+		if c.idle != nil {
+			return send(ctx, plan)
+		}
+		light, began, rate := plan, time.Now(), min(max(plan.Scenario.PeakRate()/10, leastLight), mostLight)
+		light.OnStart, light.OnSecond = func(at time.Time) { began = at }, func(loadgen.Second) {}
+		light.Scenario.Warmup, light.Scenario.Stages = 0, []scenarios.Stage{{From: rate, To: rate, For: lightFor}}
+		result, err := send(ctx, light)
+		if err != nil || !result.Complete {
+			return result, err
+		}
+		select {
+		case <-ctx.Done():
+			return result, nil
+		case <-time.After(rowWithin):
+		}
+		blind, err := c.look(ctx)
+		if blind != "" {
+			err = fmt.Errorf("the sidecar of %s can't see its connections, as in a sandbox such as gVisor, so its calls may go to live Pods; "+
+				"leave it out of -l", blind)
+		}
+		if err != nil {
+			return loadgen.Result{}, err
+		}
+		for _, member := range c.watch.Members {
+			var all []trial.ContainerUse
+			for _, s := range member.Series() {
+				use, _ := observer.Use(s, began.Add(time.Second), began.Add(lightFor), false) // after the handshakes
+				all = append(all, use)
+			}
+			bytes, _ := received(all) // then any traffic counts as load
+			c.idle = append(c.idle, bytes)
+		}
+		c.Members[0].notice("✓ no copy calls a live workload that has a copy")
+		return send(ctx, plan)
+	}
+}
+
+// received is what the Pods of one workload got from the network, in bytes a second.
+func received(containers []trial.ContainerUse) (bytes float64, known bool) {
+	for _, c := range containers {
+		if c.PodReceived == nil {
+			return 0, false
+		}
+		if c.Container == containers[0].Container {
+			bytes += *c.PodReceived
+		}
+	}
+	return bytes, len(containers) > 0
+}
+
+// The load reaches a workload if its traffic is reachedRatio times that under the light load, and more by a few small calls a second.
+// Probes and heartbeats are in both.
+const reachedRatio, reachedBytes = 1.5, 500
+
+// unreached names the members that the load of o hardly reached, as far as is known.
+func (a *Application) unreached(o trial.Observation) (names []string) {
+	for i, idle := range a.idle {
+		bytes, known := received(a.group[i].Observation(o).Containers)
+		if i > 0 && o.Load != nil && (!known || bytes < max(reachedRatio*idle, idle+reachedBytes)) {
+			names = append(names, a.group[i].Name)
+		}
+	}
+	return names
+}

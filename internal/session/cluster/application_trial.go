@@ -1,0 +1,104 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/workload/group"
+	"github.com/plimsoll/plimsoll/observer"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// RunTrial implements trial.Runner. It is Testbed.RunTrial with the alarms of all members.
+func (a *Application) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
+	evictions := a.Members[0].evictions
+	evictions.awaitLive = func(ctx context.Context) error {
+		return a.each(func(b *Testbed) error { return b.evictions.awaitLive(ctx) })
+	}
+	var always []runner.Alarm
+	for _, b := range a.Members {
+		always = append(always, b.alarms.always...)
+	}
+	return runner.Alarmed(func(ctx context.Context, step trial.Step) (trial.Observation, error) {
+		return evictions.outlast(ctx, step, a.runOnce)
+	}, always...)(ctx, step)
+}
+
+func (a *Application) each(do func(*Testbed) error) error {
+	return a.group.Each(func(i int, _ *group.Member) error { return do(a.Members[i]) })
+}
+
+func (b *Testbed) onCopy() *copyTrials { return b.trials.(*copyTrials) }
+
+func (a *Application) runOnce(ctx context.Context, step trial.Step) (trial.Observation, error) {
+	entry := a.Members[0]
+	if err := entry.load.Prepare(ctx); err != nil {
+		return trial.Observation{}, entry.workload.Explained(err)
+	}
+	o, err := a.runWithSidecars(ctx, step)
+	o.LeastWindow, o.Startups = entry.counters.Traits().LeastWindow, map[string]time.Duration{}
+	rest := o.Containers
+	for i, b := range a.Members {
+		m := a.group[i]
+		own := m.Observation(o)
+		if i == 0 && err == nil {
+			b.onCopy().checkReached(&own)
+			o.Invalid, o.Notes = own.Invalid, own.Notes
+		}
+		b.Nodes.add(ctx, &trial.Observation{Containers: rest[:len(own.Containers)]})
+		if rest = rest[len(own.Containers):]; b.floors != nil {
+			b.floors.add(b.workload.Floors(ctx))
+		}
+		if o.Fresh && m.Start.Ready {
+			o.Startups[m.Name] = m.Start.Took
+		}
+	}
+	return o, entry.workload.Explained(cmp.Or(a.each(func(b *Testbed) error { return b.workload.Redeployed(ctx) }), err))
+}
+
+// runWithSidecars runs the trial again if the sidecars of a member were in its way.
+func (a *Application) runWithSidecars(ctx context.Context, step trial.Step) (trial.Observation, error) {
+	for {
+		if err := a.each(func(b *Testbed) error { return b.onCopy().mayBegin(ctx) }); err != nil {
+			return trial.Observation{}, err
+		}
+		o, err := a.runUnderAlarms(ctx, step)
+		if errors.As(err, new(strayCall)) {
+			return o, err
+		}
+		again := false
+		for i, m := range a.group {
+			repeat, err := a.Members[i].counters.Review(ctx, trial.Step{Settings: m.Settings(step.Settings)}, o, m.Start.Err)
+			if again = again || repeat; err != nil {
+				return trial.Observation{}, errors.Join(errors.New(m.Name+" needs a sidecar, which sees where its calls go; -l can leave it out"), err)
+			}
+		}
+		if !again {
+			return o, err
+		}
+	}
+}
+
+func (a *Application) runUnderAlarms(ctx context.Context, step trial.Step) (trial.Observation, error) {
+	calls, r := &calls{Application: a}, *a.Members[0].runner
+	r.Workload, r.Goal, r.Load = a.group, a.Goal(), calls.afterLightLoad(r.Load)
+	r.Watch = func(func() []observer.Target) runner.Watching {
+		calls.watch = runner.WatchGroup(a.group, func(i int, targets func() []observer.Target) runner.Watching {
+			return a.Members[i].counters.Watch(targets)
+		})
+		return calls.watch
+	}
+	alarms := []runner.Alarm{calls.awaitStray}
+	for _, b := range a.Members {
+		alarms = append(append(alarms, b.workload.AwaitEvicted), b.alarms.onPods...)
+	}
+	o, err := runner.Alarmed(r.RunTrial, alarms...)(ctx, step)
+	if err == nil && ctx.Err() == nil && o.Has(trial.NodeDisturbed) {
+		err = a.each(func(b *Testbed) error { return b.workload.Evicted() })
+	}
+	o.Calls, o.Unreached = calls.seen, a.unreached(o)
+	return o, err
+}
