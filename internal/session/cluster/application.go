@@ -57,7 +57,7 @@ func (c Config) Choose(ctx context.Context, selector string, entry scenarios.Wor
 			door, selector, client.Context.Flags(client.Namespace)))
 	case len(copied) >= MostWorkloads:
 		return nil, nil, fault.BadInput(fmt.Errorf("-l %s chooses %d workloads, and one run copies at most %d: choose fewer",
-selector, len(copied)+1, MostWorkloads))
+			selector, len(copied)+1, MostWorkloads))
 	case unseen:
 		shared = append(shared, "Argo Rollouts, if there are any (you may not list them)")
 	}

@@ -1,8 +1,8 @@
 package runlog
 
 import (
-	"slices"
 	"reflect"
+	"slices"
 	"strings"
 	"time"
 )
