@@ -66,7 +66,8 @@ func newProposer(ctx context.Context, c Config) (_ *proposer, err error) {
 		}
 		return path
 	}
-	p.inCopy = sources.Where{Root: root, Path: moved(c.Path), Chart: moved(c.Chart), Release: c.Release, Remotes: c.Remotes, Branch: p.Base}
+	p.inCopy = sources.Where{Root: root, Path: moved(c.Path), Chart: moved(c.Chart), Release: c.Release, Remotes: c.Remotes,
+		Branch: p.Base, IsBase: true}
 	for _, file := range c.Values {
 		p.inCopy.Values = append(p.inCopy.Values, moved(file))
 	}

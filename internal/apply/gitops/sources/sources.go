@@ -50,6 +50,8 @@ type Where struct {
 	// Remotes are the addresses of the repository, and Branch gets the edit. Both are optional.
 	Remotes []string
 	Branch  string
+	// IsBase: a pull request goes into Branch, so the edit ends there.
+	IsBase bool
 }
 
 // Edit is a proven change that is not yet written.
@@ -173,12 +175,17 @@ func (s *search) plan(edit *Edit) error {
 		edit.Files = append(edit.Files, File{filepath.ToSlash(s.name(path)), before, e[path]})
 	}
 	for _, r := range s.workload.root.chain() {
-		usual := []string{"", "HEAD", "main", "master", s.where.Branch}
-		if len(s.edited(r.reads, e)) > 0 && !slices.Contains(usual, strings.TrimPrefix(r.revision, "refs/heads/")) {
+		if len(s.edited(r.reads, e)) > 0 && !s.where.reaches(strings.TrimPrefix(r.revision, "refs/heads/")) {
 			s.warnings = append(s.warnings, fmt.Sprintf("%s deploys the revision %s; take the edit there", r.carrier, r.revision))
 		}
 	}
 	return s.prove(edit, e)
+}
+
+// reaches is true if the edit will get to a revision. A branch that is only checked out is on its way into main or master.
+func (w Where) reaches(revision string) bool {
+	trunk := func(branch string) bool { return branch == "main" || branch == "master" }
+	return revision == "" || revision == "HEAD" || revision == w.Branch || trunk(revision) && !trunk(w.Branch) && !w.IsBase
 }
 
 // surroundings are the workload, the other objects of its root and those beside its HelmRelease, and its autoscalers elsewhere.
