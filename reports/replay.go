@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -36,24 +37,39 @@ func ReplayManifest(w io.Writer, r Replay) error {
 	return err
 }
 
-// ReplayText writes a replay for a terminal.
+// ReplayText writes a replay for a terminal, with its details.
 func ReplayText(w io.Writer, r Replay, style Style) error {
 	return write(w, replayDocument(r).Verbose(style.inner()))
+}
+
+// ReplaySummary writes what ReplayText does, without the details.
+func ReplaySummary(w io.Writer, r Replay, style Style) error {
+	return write(w, replayDocument(r).Text(style.inner()))
 }
 
 func replayDocument(r replay.Result) document.Document {
 	d := document.Document{Verdict: replayHeadline(r), Tone: toneOf(r.Judgement), Why: []string{replaySetting(r), replayCheck(r)},
 		Tables: []document.Table{outcomeGrid(r)}, Next: advice(r.Advice)}
+	h := r.History
+	simulated := []string{fmt.Sprintf("From %s to %s. One Pod %s; metrics are %s old.",
+		h.From.Format(minuteFormat), h.To.Format(minuteFormat), r.Pod, units.Time(r.Pod.MetricDelay))}
 	for _, x := range rehearsals(r) {
-		d.Facts = append(d.Facts, fmt.Sprintf("%s: %s", x.name, x.Settings))
+		simulated = append(simulated, fmt.Sprintf("%s: %s", x.name, x.Settings))
 	}
+	for _, note := range r.Notes {
+		if slices.Contains(r.UsualNotes(), note) {
+			simulated = append(simulated, note)
+		} else {
+			d.Facts = append(d.Facts, note)
+		}
+	}
+	d.Detail(document.Section{Title: "What was simulated", Lines: simulated})
 	if r.Manifest != nil {
 		d.Next = append(d.Next, advice("-o manifest writes it")...)
 	}
 	if r.Reactive != nil {
 		d.Detail(document.Section{Title: "Forecasts", Lines: []string{forecastLead(r), forecastVerdict(r)}, Tables: []document.Table{forecastGrid(r)}})
 	}
-	d.Detail(document.Section{Title: "Notes", Lines: r.Notes})
 	return d
 }
 
@@ -84,17 +100,16 @@ func replayHeadline(r replay.Result) string {
 const minuteFormat = "2006-01-02 15:04 MST"
 
 func replaySetting(r replay.Result) string {
-	h := r.History
-	return fmt.Sprintf("%s a day are allowed. %s was simulated from %s to %s, with a peak of %s. One Pod %s; metrics are %s old.", minutesText(r.Bound.Minutes()),
-		Clean(r.Autoscaler.String()), h.From.Format(minuteFormat), h.To.Format(minuteFormat), units.Rate(h.Peak), r.Pod, units.Time(r.Pod.MetricDelay))
+	return fmt.Sprintf("%s a day are allowed. %s was simulated with a peak of %s.",
+		minutesText(r.Bound.Minutes()), Clean(shortKind(r.Autoscaler.String())), units.Rate(r.History.Peak))
 }
 
 func replayCheck(r replay.Result) string {
 	c := r.Check
 	if c == nil {
-		return "Not checked: the real replicas of that time are not known. Give them with --replicas-csv or --replicas-query."
+		return "Not checked: the real replicas are not known. Give them with --replicas-csv or --replicas-query."
 	}
-	return fmt.Sprintf("Checked against %s hours of the real replicas: the replay is off by %.2f Pods on average, or %s (up to %s is accepted).",
+	return fmt.Sprintf("Checked against %s hours of real replicas: off by %.2f Pods on average, or %s (allowed: %s).",
 		units.Number(c.Hours), c.Pods, units.Percent(c.Error), units.Percent(replay.LargeError))
 }
 

@@ -202,11 +202,14 @@ func (a *app) scaledIn(files, args []string) (autoscaling.Snapshot, error) {
 
 // deliverReplay prints the result, saves the page and the JSON in the report directory, and writes the files that are asked for.
 func (a *app) deliverReplay(r replay.Result, o outputs) error {
-	whole := r
+	whole, text := r, reports.ReplaySummary
+	if a.settings.Verbose {
+		text = reports.ReplayText
+	}
 	r.Manifest = redact.Value(redact.New(nil), r.Manifest) // the user's triggers may hold passwords, which only the manifest itself needs
 	formats := map[string]func(io.Writer, replay.Result) error{"html": reports.ReplayHTML, "json": reports.ReplayJSON,
 		"manifest": func(w io.Writer, _ replay.Result) error { return reports.ReplayManifest(w, whole) },
-		"table":    func(w io.Writer, r replay.Result) error { return printed(a, w, r, reports.ReplayText) }}
+		"table":    func(w io.Writer, r replay.Result) error { return printed(a, w, r, text) }}
 	page := filepath.Join(a.settings.ReportDir, reportdir.ReplayPageName)
 	all, stdout := []error{a.reports().Create()}, "table"
 	for _, given := range append([]string{"html=" + page, "json=" + filepath.Join(a.settings.ReportDir, reportdir.ReplayName)}, o.Given...) {

@@ -19,7 +19,7 @@ spec:
   maxReplicaCount: 30
   advanced: {horizontalPodAutoscalerConfig: {behavior: {scaleDown: {stabilizationWindowSeconds: 600, tolerance: "0.05"}}}}
   triggers:
-  - {type: prometheus, authenticationRef: {name: reader}, metadata: {serverAddress: "http://prometheus:9090", query: "sum(rate(http_requests_total[1m]))", threshold: "%d"}}
+  - {type: prometheus, authenticationRef: {name: reader}, metadata: {serverAddress: "http://prometheus:9090", query: 'sum(rate(http_requests_total{app="web"}[1m]))', threshold: "%d"}}
   - {type: kafka, metadata: {topic: orders}}
   - {type: rabbitmq, metadata: {host: "amqp://shop:hunter2hunter2@rabbit:5672/"}}
 `
@@ -78,7 +78,7 @@ func TestReplay(t *testing.T) {
 func TestReplayAfterCapacity(t *testing.T) {
 	args, write := replayFiles(t)
 	hpa := plimsoll(t, nil, "capacity", changedModel(t, "seed: 7", "seed: 8"), "--report-dir", args[2], "-o", "hpa").Out
-	args = append(args, "-f", write("hpa.yaml", hpa), "--start", "1m", "--since", "1d")
+	args = append(args, "-f", write("hpa.yaml", hpa), "--start", "1m", "--since", "1d", "--verbose")
 	if got := plimsoll(t, nil, args...); got.Code > 1 || !strings.Contains(got.Out, ", CPU ") || !strings.Contains(got.Out, " $0.") {
 		t.Errorf("%+v", got)
 	}
@@ -89,7 +89,7 @@ func TestReplayAfterCapacity(t *testing.T) {
 
 // Each autoscaler but the mean aims at 80 requests a second for a Pod, as that of TestReplay does, and is advised 85 in its own unit.
 func TestReplayKeepsTheUnitOfAMetric(t *testing.T) {
-	const rate = `rate(http_requests_total[1m])`
+	const rate = `rate(http_requests_total{app="web"}[1m])`
 	trigger := func(query string, threshold int) string {
 		return fmt.Sprintf(`{type: prometheus, metadata: {query: '%s', threshold: "%d"}},`, query, threshold)
 	}
@@ -106,7 +106,7 @@ func TestReplayKeepsTheUnitOfAMetric(t *testing.T) {
 		{failures + failures, "prometheus", []string{"name one of prometheus#1, prometheus#2"}},
 		{failures, "", []string{"has no metric that", "--hits-metric"}},
 		// √(1400 ÷ 80) is 4 or 5 Pods for the 8 h of the peak; at night it swings between 1 and 2
-		{trigger("avg("+rate+")", 80), "", []string{"over capacity for 12 h", "by the replicas again", `threshold: "80"`}},
+		{trigger("avg("+rate+")", 80), "prometheus", []string{"over capacity for 12 h", "by the replicas again", `threshold: "80"`}},
 		{`{type: datadog, metadata: {queryValue: "80"}}`, "datadog", []string{`queryValue: "85"`}},
 		{`{type: datadog, metadata: {queryValue: "4800"}}`, "datadog=per-minute", []string{`queryValue: "5100"`}},
 		{`{type: aws-cloudwatch, metadata: {metricStat: Sum, targetMetricValue: "24000"}}`, "aws-cloudwatch", []string{`Value: "25500"`}},

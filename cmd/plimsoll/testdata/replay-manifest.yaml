@@ -30,7 +30,7 @@ spec:
   - authenticationRef:
       name: reader
     metadata:
-      query: sum(rate(http_requests_total[1m]))
+      query: sum(rate(http_requests_total{app="web"}[1m]))
       serverAddress: http://prometheus:9090
       threshold: "85"
     type: prometheus
@@ -43,8 +43,8 @@ spec:
   - authenticationRef:
       name: reader
     metadata:
-      query: (sum(sum(rate(http_requests_total[1m]))) + max_over_time(sum(sum(rate(http_requests_total[1m])))[275s:15s]
-        offset 86125s) - last_over_time(sum(sum(rate(http_requests_total[1m])))[60s:15s]
+      query: (sum(sum(rate(http_requests_total{app="web"}[1m]))) + max_over_time(sum(sum(rate(http_requests_total{app="web"}[1m])))[275s:15s]
+        offset 86125s) - last_over_time(sum(sum(rate(http_requests_total{app="web"}[1m])))[60s:15s]
         offset 86400s) > 0) or vector(0)
       serverAddress: http://prometheus:9090
       threshold: "98"

@@ -23,9 +23,6 @@ func (w *world) metricNotes(m Metric, name string) []string {
 		return nil
 	}
 	notes := []string{fmt.Sprintf("the metric %s is read as %s", name, m.rate)}
-	if m.rate.Assumes != "" {
-		notes[0] += "; this assumes that " + m.rate.Assumes
-	}
 	if m.Kind == MeanAverage {
 		notes = append(notes, fmt.Sprintf("the autoscaler divides the mean of %s by the replicas again, and so adds too few Pods; "+
 			"take the sum, or the target type Value (metricType in KEDA)", name))
@@ -37,15 +34,25 @@ func (w *world) metricNotes(m Metric, name string) []string {
 	return notes
 }
 
+const roomyNodes = "the nodes are taken to have room for every Pod; if new Pods wait for a node, give --node-wait"
+
+func (r Result) servedOnly() string {
+	return fmt.Sprintf("a history holds only the requests that were served, and its means over %s hide shorter bursts",
+		units.Time(r.History.Step))
+}
+
+// UsualNotes are true of almost every replay, so a summary leaves them out.
+func (r Result) UsualNotes() []string { return []string{r.servedOnly(), roomyNodes} }
+
 // historyNotes name what the history can't show.
 func (r *Result) historyNotes() []string {
 	h := r.History
-	notes := []string{fmt.Sprintf("a history holds only the requests that were served, and its means over %s hide shorter bursts", units.Time(h.Step))}
+	notes := []string{r.servedOnly()}
 	if h.Step > r.Lead {
-		notes = append(notes, "its steps are longer than the lead time, so the replay draws a smooth load between them, and finds too little risk")
+		notes = append(notes, "the history's steps are longer than the lead time, so the replay draws a smooth load between them, and finds too little risk")
 	}
 	if h.Gaps > 0 {
-		notes = append(notes, fmt.Sprintf("it has %s of %s in all; no figure counts that time", units.Count(h.Gaps, "gap"), units.Time(time.Duration(h.GapMinutes*float64(time.Minute)))))
+		notes = append(notes, fmt.Sprintf("the history has %s of %s in all; no figure counts that time", units.Count(h.Gaps, "gap"), units.Time(time.Duration(h.GapMinutes*float64(time.Minute)))))
 	}
 	for at := h.From; ; {
 		if _, at = at.ZoneBounds(); at.IsZero() || at.After(h.To) {

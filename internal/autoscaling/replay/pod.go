@@ -91,7 +91,7 @@ func podOf(m *Measured, s Stated, w autoscaling.Workload) (Pod, []string, error)
 	if s.NodeWait != nil {
 		p.NodeWait = *s.NodeWait
 	} else {
-		notes = append(notes, "the nodes are taken to have room for every Pod; if new Pods wait for a node, give --node-wait")
+		notes = append(notes, roomyNodes)
 	}
 	settings, changed := settingsOf(w, c.Settings)
 	if changed != "" {

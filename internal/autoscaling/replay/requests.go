@@ -52,7 +52,7 @@ func (c Config) readers(h autoscaling.HPA) ([]reader, error) {
 	all, names := make([]reader, len(h.Metrics)), namesOf(h)
 	var named []string
 	for i, name := range names {
-		all[i].Workload = c.Snapshot.Workload.Name
+		all[i].Workload, all[i].Namespace = c.Snapshot.Workload.Name, c.Snapshot.Workload.Namespace
 		query := queryOf(h.Metrics[i].Written)
 		all[i].Vouched = !c.QueryGuessed && query != "" && (query == c.Query || "sum("+query+")" == c.Query)
 		byType := wanted == h.Metrics[i].Name && !slices.Contains(names, wanted) && !strings.HasPrefix(name, triggerPrefix)
@@ -84,7 +84,7 @@ func (r reader) onRequests(written autoscaling.Metric, trigger bool) (Metric, er
 		rate = meaning.Rate{Factor: 1, PerPod: value && strings.HasPrefix(queryOf(written.Written), "avg")}
 	}
 	if r.unit.Seconds > 0 || r.unit.PerPod {
-		rate.Factor, rate.PerPod, rate.Assumes = cmp.Or(r.unit.Seconds, rate.Factor), r.unit.PerPod, ""
+		rate.Factor, rate.PerPod = cmp.Or(r.unit.Seconds, rate.Factor), r.unit.PerPod
 	}
 	kind := Total
 	switch {
@@ -115,12 +115,7 @@ func (r reader) ofHPA(m autoscaling.Metric) (meaning.Rate, error) {
 	if selector["matchExpressions"] != nil && !r.Vouched {
 		return meaning.Rate{}, errors.New("its matchExpressions may select only a part of the requests")
 	}
-	if m.Name != "http_requests" || m.Type == autoscaling.ExternalMetric {
-		return r.Metric(m.Name, matchers)
-	}
-	rate, err := r.Metric("http_requests_per_second", matchers)
-	rate.Assumes = "the default rules of prometheus-adapter make it of http_requests_total"
-	return rate, err
+	return r.Metric(m.Name, matchers)
 }
 
 func queryOf(trigger map[string]any) string {

@@ -21,8 +21,8 @@ func export(header string, rows ...string) string {
 }
 
 func matrix(label string) string {
-	return fmt.Sprintf(`{"data": {"result": [{"metric": {%[1]q: "web-a"}, "values": [[1773403200, "200"], [1773403260, "200"]]},
-		{"metric": {%[1]q: "web-b"}, "values": [[1773403200, "300"], [1773403260, "300"]]}]}}`, label)
+	return fmt.Sprintf(`{"data": {"result": [{"metric": {"__name__": "rps", %[1]q: "web-a"}, "values": [[1773403200, "200"], [1773403260, "200"]]},
+		{"metric": {"__name__": "rps", %[1]q: "web-b"}, "values": [[1773403200, "300"], [1773403260, "300"]]}]}}`, label)
 }
 
 const (
@@ -35,17 +35,20 @@ var exports = []struct {
 	text, column, want string
 	asks               bool
 }{
-	{export("Time,Throughput,Error rate", "@,500,1"), "", `"Throughput" is read as requests per second`, false},
-	{export("Time,Error rate,x", "@,1,500"), "3", `"x"`, false},
-	{export(`Time,"{route=""/m/cart""}"`, "@,500"), "", "names no unit", false},
-	{export("Time,/m/cart", "@,500"), "", "names no unit", false},
-	{export("Time,account", "@,500"), "", "names no unit", false},
+	{export("Time,Throughput,Error rate", "@,500,1"), "", `what does the column "Throughput" count`, true},
+	{export("Time,Value", "@,500"), "", "--unit", true},
+	{export("Time,count", "@,500"), "", "--unit", true},
+	{export("Time,Value", "@,500 req/s"), "", "per second, as the file says", false},
+	{export("Time,Error rate,x", "@,1,500/s"), "3", `"x"`, false},
+	{export(`Time,"{route=""/m/cart""}"`, "@,500"), "", "--unit", true},
+	{export("Time,/m/cart", "@,500"), "", "--unit", true},
+	{export("Time,account", "@,500"), "", "--unit", true},
 	{export("Time,sum(increase(http_requests_total[1m]))", "@,30000"), "", "per minute, as its query says", false},
 	{export("Time,sum(rate(http_requests_total[$__rate_interval])) * 60", "@,30000"), "", "per minute", false},
 	{export("Time,Requests per 5 min", "@,150000"), "", "per 300 s", false},
 	{export("Time,Rate (req/h)", "@,1800000"), "", "per hour", false},
-	{export("Time,web-a,web-b,replicas", "@,200,300,2"), "*", `sum of the columns "web-a", "web-b" is`, false},
-	{export("Time,web-5d8f7b9c4-x2x7k,web-5d8f7b9c4-q8z4m", "@,200,300"), "", "sum of", false},
+	{export("Time,web-a,web-b,replicas", "@,200/s,300/s,2"), "*", `sum of the columns "web-a", "web-b" is`, false},
+	{export("Time,web-5d8f7b9c4-x2x7k,web-5d8f7b9c4-q8z4m", "@,200/s,300/s"), "", "sum of", false},
 	{export("time,pod,rps,latency", "@,web-a,200,7", "@,web-b,300,8"), "", "sum of", false},
 	{export("time,status,rps", "@,200,499", "@,503,1"), "*", "sum of", false},
 	{export(influxHeader, influxRow+"200,rps,web-a") + export(influxHeader, influxRow+"300,rps,web-b"), "", "sum of", false},

@@ -40,7 +40,8 @@ var saved = map[string]string{
 
 func TestCSVAsPeopleSaveIt(t *testing.T) {
 	for name, text := range saved {
-		h, err := read(t, Config{}, text)
+		unit := map[string]string{"no header": perSecond, "US Excel": perSecond, "serial dates": count}[name]
+		h, err := read(t, Config{Table: Table{Unit: unit}}, text)
 		if err != nil || h.Rate.Step != time.Minute || !slices.EqualFunc(h.Rate.Samples, []replay.Sample{{At: noon, Value: 1200.5}, {At: noon + 60, Value: 30}},
 			func(a, b replay.Sample) bool { return a.At == b.At && math.Abs(a.Value-b.Value) < 1e-9 }) {
 			t.Errorf("%s: %+v, %v", name, h, err)
@@ -94,7 +95,7 @@ func TestACounterThatBeginsAgain(t *testing.T) {
 		!strings.Contains(strings.Join(h.Notes, ""), "began again 1 time") {
 		t.Errorf("%+v, %v", h, err)
 	}
-	if _, err := read(t, Config{}, "time,value\n"+rows); err == nil || !strings.Contains(err.Error(), "--unit counter") {
+	if _, err := read(t, Config{}, "time,Total\n"+rows); err == nil || !strings.Contains(err.Error(), "--unit counter") {
 		t.Errorf("without a name that tells: %v", err)
 	}
 }

@@ -38,7 +38,7 @@ func (u unit) String() string {
 	return meaning.Rate{Factor: u.seconds}.Unit() + ", " + u.why
 }
 
-// unitOf asks if the name of a column hints at a unit without telling it. rising: the values look like a counter.
+// unitOf asks unless the file tells the unit. rising: the values look like a counter.
 func (t Table) unitOf(c column, step time.Duration, rising bool) (unit, error) {
 	if t.Unit != "" {
 		return unit{map[string]float64{perSecond: 1, perMinute: 60, perHour: 3600, count: step.Seconds()}[t.Unit], "as --unit says"}, nil
@@ -59,16 +59,12 @@ func (t Table) unitOf(c column, step time.Duration, rising bool) (unit, error) {
 		return ask(fmt.Sprintf("%q leaves its unit open", n.Scale))
 	case n.Seconds > 0:
 		return unit{n.Seconds, "as the file says"}, nil
-	case rising && n.Has("total counter"):
-		return unit{0, "since its values only rise; --unit says otherwise"}, nil
+	case rising && (n.Has("counter") || strings.HasSuffix(c.title(), "_total")):
+		return unit{0, "as its name and its rising values say"}, nil
 	case rising:
 		return ask("Its values hardly ever fall")
-	case n.Has("count") && !strings.Contains(c.name, "seconds_count"):
-		return unit{step.Seconds(), "the time between two rows; --unit says otherwise"}, nil
-	case n.Requests && !n.Has("throughput") || n.Has("sum increase delta counter rate /"):
-		return ask("Its name tells no unit")
 	}
-	return unit{1, "since the file names no unit; --unit says otherwise"}, nil
+	return ask("Its name tells no unit")
 }
 
 // rate is the sum of the columns in requests per second. Its first note says what was read.

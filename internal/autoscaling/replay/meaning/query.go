@@ -1,6 +1,7 @@
 package meaning
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -80,7 +81,7 @@ func (r Reader) value(e metricsql.Expr) (value, error) {
 		return value{}, unknown("a constant, an offset or a series without a name")
 	}
 	rate, err := r.Metric(name, matchers)
-	return value{rate, r.splitOf(name)}, err
+	return value{rate, r.splitOf(name)}, cmp.Or(err, r.owns(name, matchers))
 }
 
 // seriesOf has no name unless e is name{matchers}.
@@ -135,10 +136,7 @@ func (r Reader) rate(function string, of metricsql.Expr) (value, error) {
 	case "irate":
 		v.Window = 0
 	}
-	if named, err := r.whole(matchers); err == nil && !named && !r.Vouched && r.Workload != "" {
-		v.Assumes = "only " + r.Workload + " has these series"
-	}
-	return v, r.counts(name, matchers)
+	return v, cmp.Or(r.counts(name, matchers), r.owns(name, matchers))
 }
 
 func (r Reader) aggregation(e *metricsql.AggrFuncExpr) (value, error) {
@@ -161,10 +159,10 @@ func (r Reader) aggregation(e *metricsql.AggrFuncExpr) (value, error) {
 	case name == "sum" && !v.PerPod:
 	case name != "avg" || to != single || v.split == byOther && !r.Vouched:
 		return value{}, unknown(name + "(…) over series that may not be the Pods")
-	case v.split == byPod:
+	case v.split == byPod || r.Vouched:
 		v.PerPod = true
 	default:
-		v.PerPod, v.Assumes = true, "each Pod has a single series; avg(sum by (pod) (…)) makes sure of that"
+		return value{}, errors.New("avg(…) is the mean of a Pod only if each Pod has a single series, as in avg(sum by (pod) (…))")
 	}
 	v.split = to
 	return v, nil

@@ -16,13 +16,13 @@ var queries = [][2]string{
 	{`round(SUM by (app) (R), 0.001) or on() vector(0)`, total},
 	{`60 * sum(R)`, "per minute of all"},
 	{`sum(R * 60) * 60`, "per hour of all"},
-	{`sum(increase(http_requests_total[5m]))`, "per 300 s of all"},
-	{`sum(increase(http_requests_total[2m])) / 120`, total},
+	{`sum(increase(http_requests_total{app="web"}[5m]))`, "per 300 s of all"},
+	{`sum(increase(http_requests_total{app="web"}[2m])) / 120`, total},
 	{`sum(job:http_requests:rate5m{job="web"})`, total},
 	{`sum(rate(http_server_requests_seconds_count{pod=~"web-.*",uri!~"/actuator.*"}[1m]))`, total},
 	{`sum(irate(istio_requests_total{reporter="destination",destination_workload="web"}[1m]))`, total},
 	{`avg(sum(R))`, total},
-	{`avg(R)`, mean},
+	{`avg(R)`, "a single series"},
 	{`avg(sum by (pod) (R))`, mean},
 	{`sum(R) / count(up{job="web"})`, mean},
 	{`sum(R) / scalar(kube_deployment_spec_replicas{deployment="web"})`, mean},
@@ -35,9 +35,11 @@ var queries = [][2]string{
 	{`max(R)`, "max(…)"},
 	{`clamp_max(sum(R), 100)`, "clamp_max"},
 	{`avg(sum by (code) (R))`, "may not be the Pods"},
-	{`avg(rate(nginx_ingress_controller_requests[1m]))`, "may not be the Pods"},
+	{`avg(rate(nginx_ingress_controller_requests{service="web"}[1m]))`, "may not be the Pods"},
 	{`R`, "does not add up"},
 	{`sum by (pod) (R)`, "does not add up"},
+	{`sum(rate(http_requests_total{namespace="shop"}[1m]))`, "no matcher names web"},
+	{`sum(job:http_requests:rate5m)`, "no matcher names web"},
 	{`sum(R`, "not valid"},
 	{`sum(http_requests_total)`, "no unit"},
 	{`sum(rate(http_requests_total[1m] offset 1d))`, "offset"},
@@ -65,6 +67,22 @@ func TestQueries(t *testing.T) {
 	for _, c := range queries {
 		if got := told(Reader{Workload: "web"}.Query(spelled(c[0]))); !strings.Contains(got, c[1]) {
 			t.Errorf("%s: %s, want %s", c[0], got, c[1])
+		}
+	}
+}
+
+func TestMatchersThatNameTheWorkload(t *testing.T) {
+	for want, all := range map[string][]string{
+		total: {`service="web-svc"`, `service="shop-web-80@kubernetes"`, `job="shop/web"`, `host="web.example.com"`,
+			`destination_service="web.shop.svc.cluster.local"`, `job="kubernetes-pods",app="web"`, `pod=~"web-[b-z2-9]{5,10}-[b-z2-9]{5}"`},
+		"another workload": {`service="web-admin"`, `service="admin-web"`, `service="web-2"`, `service="staging-web-80"`, `service=~"web.*"`,
+			`pod=~"web-admin-.*"`, `pod=~".*web.*"`, `job="web",app="web-admin"`, `app="web",component="worker"`, `host="admin.web.com"`},
+	} {
+		for _, m := range all {
+			got := told(Reader{Workload: "web", Namespace: "shop"}.Query("sum(rate(http_requests_total{" + m + "}[1m]))"))
+			if !strings.Contains(got, want) {
+				t.Errorf("%s: %s, want %s", m, got, want)
+			}
 		}
 	}
 }

@@ -17,8 +17,6 @@ type Rate struct {
 	PerPod bool
 	// Window is the time that a query averages over; 0: not known.
 	Window time.Duration
-	// Assumes is what has to be true besides; it may be empty.
-	Assumes string
 }
 
 // Unit is "requests per minute".
@@ -40,6 +38,8 @@ func (r Rate) String() string {
 type Reader struct {
 	// Workload is its name; empty: any.
 	Workload string
+	// Namespace is that of the workload; it may be empty.
+	Namespace string
 	// Vouched is true if the user says that the metric counts all requests. Then only its unit is read.
 	Vouched bool
 }
