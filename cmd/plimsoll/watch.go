@@ -102,7 +102,7 @@ func (o watchOptions) open(ctx context.Context, args []string) (follow, string, 
 	}
 	if o.prometheus.URL != "" {
 		c.Source = o.prometheus.Client(prometheus.Timeout)
-		return c.Watch, title, nil
+		return c.Watch, title, o.prometheus.OneClusterInNamespace(ctx, c.Namespace)
 	}
 	c.Source, err = agent.ProxiedKubelets(client, kube.Filter{Namespace: c.Namespace, Series: watch.Series()})
 	return c.Watch, title, err

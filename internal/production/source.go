@@ -46,11 +46,21 @@ func QuerySource(query string) Source {
 	return Source{Name: "--rate-query", query: query, pod: "pod", routes: []string{"route"}, method: "method"}
 }
 
-// FindSource returns the metric that has counted hits of w within span. It fails if the series of w are those of several clusters.
-func (m Metrics) FindSource(ctx context.Context, w Workload, span prometheus.Span) (Source, error) {
+func hoursOf(span prometheus.Span) prometheus.Span {
 	hours := prometheus.Last(span.To.Sub(span.From), span.To, time.Hour)
 	hours.To = hours.To.Add(time.Hour) // the hour that has begun
-	if err := m.Prometheus.OneCluster(ctx, "container_memory_working_set_bytes{"+w.containers()+"}", hours, prometheus.PlaceLabels()); err != nil {
+	return hours
+}
+
+// OneCluster fails if the kubelets' series of w come from several clusters.
+func (m Metrics) OneCluster(ctx context.Context, w Workload, hours prometheus.Span) error {
+	return m.Prometheus.OneCluster(ctx, "container_memory_working_set_bytes{"+w.containers()+"}", hours, prometheus.PlaceLabels())
+}
+
+// FindSource returns the metric that has counted hits of w within span. It fails if the series of w are those of several clusters.
+func (m Metrics) FindSource(ctx context.Context, w Workload, span prometheus.Span) (Source, error) {
+	hours := hoursOf(span)
+	if err := m.OneCluster(ctx, w, hours); err != nil {
 		return Source{}, err
 	}
 	if m.RateQuery != "" {

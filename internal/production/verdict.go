@@ -18,6 +18,8 @@ type findings struct {
 	peak, pods Figure
 	// rising names memory that still rises towards its limit.
 	rising string
+	// gaps names a metric that is missing for too much of the time.
+	gaps string
 }
 
 // judge needs no time to say "undo". It says "holds" only if every SLO was judged.
@@ -46,6 +48,8 @@ func (v *Verification) judge(f findings) {
 		say(Unknown, "run it again when the workload has had traffic", "Prometheus has no requests since the rollout")
 	case len(unjudged) > 0:
 		say(Unknown, addMetric, strings.Join(unjudged, " and ")+" could not be judged", needs...)
+	case f.gaps != "":
+		say(Unknown, "check the scrapes and run it again later, or begin after the gap with --since", "the metrics have gaps", f.gaps)
 	case f.since >= week:
 		say(Holds, "", "a whole week has passed, with a peak of "+peak.text(peak.After))
 	case peak.Before == nil:

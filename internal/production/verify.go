@@ -127,6 +127,11 @@ func Verify(ctx context.Context, m Metrics, live Live, c Change, file scenarios.
 	if err := r.findJudged(ctx, m); err != nil {
 		return v, err
 	}
+	for _, slo := range slosOf(file) {
+		if err := m.Prometheus.OneClusterIn(ctx, slo.Query, hoursOf(r.span)); err != nil {
+			return v, fmt.Errorf("the SLO %q: %w", slo.Text, err)
+		}
+	}
 	serving := now
 	if v.Source = r.judged.Name; c.Pending == "" {
 		var err error
@@ -141,6 +146,7 @@ func Verify(ctx context.Context, m Metrics, live Live, c Change, file scenarios.
 	v.addBounds(ctx, p.before, p.after, file, predicted)
 	f := findings{pending: c.Pending, since: now.Sub(serving), noSource: missing, pods: v.addUse(ctx, p.before, p.after, predicted), rising: p.after.rising(ctx),
 		peak: v.add("peak rate", "hits_per_second", quantile(p.earlier.rates(ctx), 1), quantile(p.alike.rates(ctx), 1), predicted.peak())}
+	f.gaps = p.after.gaps(ctx, slosOf(file))
 	if err := cmp.Or(p.earlier.err, p.before.err, p.whole.err, p.after.err, p.alike.err); err != nil {
 		return v, err
 	}
@@ -245,14 +251,20 @@ func (v *Verification) addKills(ctx context.Context, before, after *period, c Ch
 // defaultThrottled bounds throttling if no SLO does. It is that of a generated file.
 const defaultThrottled = 0.1
 
-// addBounds adds throttling and the SLOs.
-func (v *Verification) addBounds(ctx context.Context, before, after *period, file scenarios.File, predicted *Prediction) {
+// slosOf are those of the file and of its soak.
+func slosOf(file scenarios.File) []scenarios.SLO {
 	slos := slices.Clone(file.SLOs)
 	for _, s := range file.Scenarios {
 		if s.Name == file.Tuning.Confirm {
 			slos = append(slos, s.SLOs...)
 		}
 	}
+	return slos
+}
+
+// addBounds adds throttling and the SLOs.
+func (v *Verification) addBounds(ctx context.Context, before, after *period, file scenarios.File, predicted *Prediction) {
+	slos := slosOf(file)
 	v.noSLOs = len(slos) == 0
 	if !slices.ContainsFunc(slos, func(s scenarios.SLO) bool { return s.Metric == metric.ThrottledRatio }) {
 		slos = append(slos, scenarios.SLO{Metric: metric.ThrottledRatio, Value: defaultThrottled, Strict: true, Text: "throttled < " + units.Percent(defaultThrottled)})

@@ -64,6 +64,9 @@ func verifyCases() map[string]verifyCase {
 		// An autoscaler has just added a Pod.
 		"scaled": {after: pod{counters: fine}, ready: time.Minute, want: "Holds"},
 
+		"gap":   {after: pod{counters: fine, gap: [2]time.Duration{30 * time.Minute, 0}}, want: "Not known: the metrics have gaps"},
+		"blink": {after: pod{counters: fine, gap: [2]time.Duration{20 * time.Minute, 15 * time.Minute}}, want: "Holds"},
+
 		"silent":   {want: "Not known: Prometheus has no metric of this workload's requests"},
 		"spring":   {after: pod{counters: timed("http_server_requests_seconds", ok, 1)}, want: "p99 < 200ms needs the buckets of http_server_requests_seconds_bucket: turn on management"},
 		"coarse":   {after: pod{counters: timed(usual, ok, 1, "0.3", "+Inf")}, want: "p99 < 200ms needs a bucket of " + usual + "_bucket that ends at 0.2 s"},

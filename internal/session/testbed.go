@@ -75,6 +75,9 @@ func (s *session) open(ctx context.Context, file scenarios.File, p plan) (_ *tes
 	if p.QueryExtreme, err = s.queryExtreme(file); err != nil {
 		return nil, fault.BadInput(err)
 	}
+	if err := s.oneCluster(ctx, file); err != nil {
+		return nil, err
+	}
 	return s.kindOf(file.Workload).open(s, ctx, file, p)
 }
 
@@ -88,10 +91,7 @@ func (b *testbed) snapshot() autoscaling.Snapshot {
 
 // queryExtreme answers the SLOs on queries; nil without any.
 func (s *session) queryExtreme(file scenarios.File) (runner.QueryExtreme, error) {
-	slos := slices.Clone(file.SLOs)
-	for _, scenario := range file.Scenarios {
-		slos = append(slos, scenario.SLOs...)
-	}
+	slos := allSLOs(file)
 	at := slices.IndexFunc(slos, func(slo scenarios.SLO) bool { return slo.Query != "" })
 	switch {
 	case at < 0:
@@ -102,4 +102,12 @@ func (s *session) queryExtreme(file scenarios.File) (runner.QueryExtreme, error)
 		return nil, fmt.Errorf("the SLO %q needs --prometheus-url", slos[at].Text)
 	}
 	return s.Prometheus.Client(prometheus.Timeout).QueryExtreme, nil
+}
+
+func allSLOs(file scenarios.File) []scenarios.SLO {
+	slos := slices.Clone(file.SLOs)
+	for _, scenario := range file.Scenarios {
+		slos = append(slos, scenario.SLOs...)
+	}
+	return slos
 }

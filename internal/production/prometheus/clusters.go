@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/VictoriaMetrics/metricsql"
 
@@ -48,19 +49,22 @@ func (c Config) OneCluster(ctx context.Context, selector string, hours Span, lab
 	for _, label := range labels {
 		var values []string
 		for _, s := range all {
-			if v := s.Labels[label]; v != "" && v != "unknown" { // Istio writes that for a call that reached no Pod
+			if v := s.Labels[label]; v != "unknown" { // Istio writes that for a call that reached no Pod
 				values = append(values, v)
 			}
 		}
 		if values = slices.Compact(slices.Sorted(slices.Values(values))); len(values) > 1 {
-			return fault.WithRemedy(fault.BadInput(ClustersError{label, values}),
-				fault.Remedy{Flag: "--prometheus-selector", Text: fmt.Sprintf("; choose one with --prometheus-selector %s=NAME", label)})
+			remedy := fmt.Sprintf("; choose one with --prometheus-selector %s=NAME", label)
+			if values[0] == "" { // a Prometheus that gets the series of other clusters does not label its own
+				remedy += fmt.Sprintf(`, or '%[1]s=""' for the series without it. If all are one cluster, give '%[1]s=~".*"'`, label)
+			}
+			return fault.WithRemedy(fault.BadInput(ClustersError{label, values}), fault.Remedy{Flag: "--prometheus-selector", Text: remedy})
 		}
 	}
 	return nil
 }
 
-// OneClusterIn is OneCluster for each series that a query reads.
+// OneClusterIn is OneCluster for each series that a query reads. An empty query reads none.
 func (c Config) OneClusterIn(ctx context.Context, query string, hours Span) (err error) {
 	if parsed, invalid := metricsql.Parse(query); invalid == nil { // else Prometheus says what is wrong
 		metricsql.VisitAll(parsed, func(e metricsql.Expr) {
@@ -72,6 +76,11 @@ func (c Config) OneClusterIn(ctx context.Context, query string, hours Span) (err
 		})
 	}
 	return err
+}
+
+// OneClusterInNamespace is OneCluster for the containers that run in a namespace now.
+func (c Config) OneClusterInNamespace(ctx context.Context, namespace string) error {
+	return c.OneCluster(ctx, "container_memory_working_set_bytes{"+Is("namespace", namespace)+"}", Instant(time.Now()), ClusterLabels())
 }
 
 // Scope names what the queries see, for a message about a missing series.

@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
+	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/tier"
 )
@@ -181,6 +182,39 @@ func TestProductionSuffers(t *testing.T) {
 		s.stopsLoad(t, "--abort-when is true: orders_failed > 0", func() { failed.Add(1) },
 			"--metrics", "metrics-server", "--prometheus-url", "http://"+address, "--abort-when", "orders_failed > 0")
 	})
+}
+
+// Production and staging both have deploy/web, and only staging has a label.
+func TestARunReadsOneCluster(t *testing.T) {
+	s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
+	both := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		for _, cluster := range []string{"", "staging"} {
+			fmt.Fprintf(w, "orders_failed{cluster=%q} 0\n", cluster)
+			fmt.Fprintf(w, "container_memory_working_set_bytes{cluster=%q,namespace=%q,pod=\"web-bbbbb-ccccc\",container=\"app\"} 1\n", cluster, s.ns)
+		}
+	}))
+	defer both.Close()
+	url := "http://" + startPrometheus(t,
+		"scrape_configs: [{job_name: both, scrape_interval: 1s, static_configs: [{targets: ["+both.Listener.Addr().String()+"]}]}]")
+	kube.Await(t, "a scrape", func(ctx context.Context) bool {
+		is, _ := prometheus.Config{URL: url}.Client(time.Second).True(ctx, "orders_failed offset 2s")
+		return is
+	})
+	for flag, slos := range map[string]string{
+		"--abort-when=orders_failed > 0": "", "--ignore-production": "", "--yes": `[{query: "sum(orders_failed)", below: 1}]`,
+	} {
+		s.write(t, file{Trials: 1, SLOs: slos})
+		args := []string{"tune", "--yes", "--dry-run=server", "--metrics", "metrics-server", "--prometheus-url", url, flag}
+		if code, printed := s.run(t, args...); code != 2 || !strings.Contains(printed, `cluster=NAME, or 'cluster=""'`) {
+			t.Errorf("%s %s: code %d\n%s", flag, slos, code, printed)
+		}
+		if code, printed := s.run(t, append(args, "--prometheus-selector", `cluster=""`)...); code != 0 {
+			t.Errorf("%s %s with a selector: code %d\n%s", flag, slos, code, printed)
+		}
+	}
+	if code, printed := s.run(t, "watch", "-n", s.ns, "--prometheus-url", url); code != 2 || !strings.Contains(printed, "cluster=NAME") {
+		t.Errorf("watch: code %d\n%s", code, printed)
+	}
 }
 
 // stopsLoad fails the test unless suffer ends the load of a run on a copy within 5 seconds, and the run says why.
