@@ -53,7 +53,7 @@ type Observation struct {
 	// Busy is how much of its CPU the fullest machine with a replica used in the window, 0–1. In a cluster only the Pods under test count.
 	// Absent unless the step names its replicas.
 	Busy *float64 `json:"machine_busy_ratio,omitempty"`
-	// BusyWith says what else used the machine that ran the load. It is set only if that may have spoilt the trial.
+	// BusyWith says what else used the machine, or the node of a Pod. It is set only if that may have spoilt the trial.
 	BusyWith string `json:"machine_busy_with,omitempty"`
 	// LostToEvictions is the time of earlier tries of this trial, during which a Pod was evicted.
 	LostToEvictions time.Duration `json:"lost_to_evictions_ns,omitempty"`

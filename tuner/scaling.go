@@ -25,7 +25,7 @@ const (
 func (s *search) scaling() (step trial.Step, open bool) {
 	tried := s.scaled()
 	shown := tried.shown
-	if len(s.goal.Scalers) == 0 || !s.goal.Shaped || shown != s.soaks.passed || tried.failed >= maxScalings || tried.doubtful >= maxDoubtfulScalings || shown.Observation.Load == nil {
+	if len(s.goal.Scalers) == 0 || !s.goal.Shaped || shown != s.soaks.passed || tried.failed >= maxScalings || tried.spent() || shown.Observation.Load == nil {
 		return step, false
 	}
 	held := shown.Observation.Load.Throughput
@@ -44,6 +44,13 @@ type scalings struct {
 	// shown has the most load that an HPA can rely on. The others are counts of heavier trials.
 	shown            *trial.Trial
 	failed, doubtful int
+	// busy are those of the doubtful trials after which the run waited for a busy node.
+	busy int
+}
+
+// spent: no further trial is likely to be judged.
+func (s scalings) spent() bool {
+	return s.doubtful >= maxDoubtfulScalings+min(s.busy, trial.BusyRepeats)
 }
 
 // unknown: trials ran, and none could be judged.
@@ -60,6 +67,8 @@ func (s *search) scaled() scalings {
 			all.shown = t
 		case t.Verdict.Judgement == trial.Fail:
 			all.failed++
+		case t.OnBusyMachine():
+			all.doubtful, all.busy = all.doubtful+1, all.busy+1
 		default:
 			all.doubtful++
 		}

@@ -40,7 +40,7 @@ func (s *session) openLocal(ctx context.Context, file scenarios.File, p plan) (*
 	}
 	goal.Heaps, goal.FillsHeaps = w.Heaps(), true
 	b := s.loadedFromHere(file, goal, w, local.ReadWithMachine, p)
-	b.runner = &patient{Runner: b.runner, goal: goal, watch: local.WatchOthers, wait: local.AwaitCalm, say: s.tell.Status}
+	b.runner = patientHere(b.runner, goal, s.tell.Status)
 	b.watchBusy = func() func(trial.Observation) *float64 {
 		busy := local.WatchBusy()
 		return func(o trial.Observation) *float64 { return busy(o.Start.Add(o.Warmup), o.Start.Add(o.Warmup+o.Window)) }
@@ -88,7 +88,9 @@ func (s *session) openCluster(ctx context.Context, file scenarios.File, p plan) 
 	if err != nil {
 		return nil, err
 	}
-	return testbedOf(c), nil
+	b := testbedOf(c)
+	b.runner = patientOnNodes(c, s.tell.Status)
+	return b, nil
 }
 
 func testbedOf(c *cluster.Testbed) *testbed {

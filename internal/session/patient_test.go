@@ -7,7 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/workload/sim"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -38,8 +40,12 @@ func TestABusyMachineIsNamedAndWaitedFor(t *testing.T) {
 				o.Invalid = append(o.Invalid, trial.Doubt{Kind: trial.GeneratorBound, Text: "requests were sent late"})
 			}
 		}}
-		runner := &patient{Runner: late, goal: goal, say: func(string) {}, watch: func() func() string { return func() string { return c.others } },
-			wait: func(_ context.Context, most time.Duration) { waits = append(waits, int(most.Seconds())) }}
+		runner := &patient{Runner: late, goal: goal, say: func(string) {},
+			watch: func() func(trial.Observation) string { return func(trial.Observation) string { return c.others } },
+			wait: func(_ context.Context, most time.Duration) error {
+				waits = append(waits, int(most.Seconds()))
+				return nil
+			}}
 		trials, last, err := tuner.Search(t.Context(), goal, nil, runner, model.Elapsed, func(trial.Trial) error { return nil })
 		if err != nil || last.Result.Outcome != c.outcome || c.trials > 0 && len(trials) != c.trials || !slices.Equal(waits, c.waits) {
 			t.Errorf("%s: %v, %s after %d trials and waits of %v", name, err, last.Result.Outcome, len(trials), waits)
@@ -57,5 +63,26 @@ func TestTheDemoAsksForLessOnABusyMachine(t *testing.T) {
 		if err != nil || result.Judgement != trial.Pass || result.Report.File.PeakRate() != rate {
 			t.Errorf("busy %v: %v, %+v", busy, err, result)
 		}
+	}
+}
+
+func TestAFirstCheckWaitsForABusyNode(t *testing.T) {
+	file, err := scenarios.Read("scenarios.yaml", []byte(openFile), scenarios.Environment{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	model, goal := sim.New(file), baseline.Goal{Goal: trial.NewGoal(file), First: true, MaxTime: time.Hour}
+	waits, said := 0, ""
+	runner := patientOnNodes(&cluster.Testbed{Goal: goal.Goal}, func(text string) { said = text })
+	runner.wait = func(context.Context, time.Duration) error { waits++; return nil }
+	runner.Runner = edited{model, func(o *trial.Observation) {
+		if c := &o.Containers[0]; waits < 3 {
+			c.CPU, c.MachineCPU, c.MachineCores, c.CPUWait = new(0.2), new(2.0), 2, new(0.5)
+			o.Invalid = append(o.Invalid, trial.Doubt{Kind: trial.GeneratorBound})
+		}
+	}}
+	trials, err := baseline.Run(t.Context(), goal, runner, model.Elapsed, func(trial.Trial) error { return nil })
+	if c := baseline.Conclude(goal, trials, err); c.Judgement != trial.Pass || !strings.Contains(said, "90% of the node's 2 CPUs") {
+		t.Errorf("after %d waits and %q: %+v", waits, said, c)
 	}
 }

@@ -28,7 +28,7 @@ func SkipBusy(t testing.TB, evidence string) {
 func Busy(printed string) bool {
 	causes := []string{"requests were sent late: lag p99", "the generator was too late for them", "the generator was throttled by its own CPU quota",
 		"the generator was out of CPU", "too noisy to tell", "so this says nothing about the service", "may not be the service's fault",
-		"could not be judged: the machine is busy"}
+		"could not be judged: the machine is busy", "the machine is busy: others used"}
 	return slices.ContainsFunc(causes, func(cause string) bool { return strings.Contains(printed, cause) })
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
@@ -145,7 +146,7 @@ func (x coexisting) loadAutoscaled(ctx context.Context, m autoscaling.Measured, 
 	if plan.StartWait > 0 {
 		x.Tell.Status(fmt.Sprintf("waiting until %d replicas are left, %v at most", plan.StartReplicas, plan.StartWait))
 	}
-	t, err = runner.Coexistence{
+	load := runner.Coexistence{
 		Traffic: file.Traffic, Address: address, Scenario: scenario, SLOs: x.tools.runner.Goal.SLOs[x.tools.runner.Goal.Tuning.Confirm],
 		Load:  runner.Alarmed(x.tools.runner.Load, slices.Concat(x.tools.alarms.onPods, x.tools.alarms.always)...),
 		Begin: plan.StartReplicas, Rest: plan.StartWait,
@@ -155,6 +156,26 @@ func (x coexisting) loadAutoscaled(ctx context.Context, m autoscaling.Measured, 
 		OnSecond: func(second loadgen.Second) {
 			x.Tell.Progress(runner.Progress{Step: trial.Step{Scenario: "autoscalers"}, Phase: runner.Loading, Planned: scenario.Duration(), Second: new(runner.SecondOf(second))})
 		},
-	}.Run(ctx, t)
+	}
+	replaced := func() error { return under(ctx, x.tools.alarms.always, x.tools.alarms.production.AwaitReplaced) }
+	t, err = repeatEvicted(func() (autoscaling.Trajectory, error) { return load.Run(ctx, t) }, replaced, x.Tell.Notice)
 	return t, errors.Join(err, x.workload.CheckUnchanged())
+}
+
+// mostCoexistences is lower than mostEvictions, because this trial is long.
+const mostCoexistences = 3
+
+// repeatEvicted runs the load again if an eviction ended it.
+func repeatEvicted(load func() (autoscaling.Trajectory, error), replaced func() error, say func(string)) (autoscaling.Trajectory, error) {
+	for n := 1; ; n++ {
+		t, err := load()
+		evicted, is := errors.AsType[kubernetes.Evicted](err)
+		if !is || n == mostCoexistences {
+			return t, err
+		}
+		if err := replaced(); err != nil {
+			return t, err
+		}
+		say("the trial begins again, because " + evicted.Error())
+	}
 }

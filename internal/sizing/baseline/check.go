@@ -176,7 +176,8 @@ func split(trials []trial.Trial) (own []trial.Trial, further map[string][]trial.
 func nextOfTwo(g Goal, trials []trial.Trial, elapsed time.Duration) (step trial.Step, ok bool) {
 	n := len(trials)
 	if g.First {
-		again := n == 1 && trials[0].Verdict.Judgement == trial.Inconclusive && trials[0].Verdict.Fix == "" && elapsed+trials[0].Elapsed <= g.MaxTime
+		doubted := n == 1 && trials[0].Verdict.Judgement == trial.Inconclusive && trials[0].Verdict.Fix == ""
+		again := (doubted || n > 0 && n <= trial.BusyRepeats && trials[n-1].OnBusyMachine()) && elapsed+trials[n-1].Elapsed <= g.MaxTime
 		return trial.Step{Purpose: trial.Validate, Settings: g.Before, Scenario: g.Tuning.Probe, Fresh: true, Whole: true,
 			Reason: "the short scenario on fresh replicas at the current limits"}, n == 0 || again
 	}
