@@ -31,7 +31,7 @@ func documentOf(r Run) document.Document {
 	}
 	addProduction(&d, r)
 	d.Warnings = append(d.Warnings, conflictWarnings(r)...)
-	d.Warn(slices.DeleteFunc(warnings(r), func(text string) bool { return text == assumed(r) })...) // which the verdict says
+	d.Warn(actionable(r)...)
 	d.Warnings = append(d.Warnings, urgentFindings(r)...)
 	d.Detail(document.Section{Title: "Notes", Lines: slices.Concat(sentences(notes(r)), circumstances(r))})
 	return d

@@ -35,13 +35,16 @@ func addEnvelope(d *document.Document, r Run) {
 	result, _ := r.ended()
 	d.Why, d.Tables = []string{sentence(result.Why)}, []document.Table{choicesTable(e, false)}
 	d.Facts = []string{envelopeCost(e)}
+	if e.ScaledBy != "" && e.Trial > 0 {
+		d.Facts[0] = strings.TrimSpace(fmt.Sprintf("%s Apply leaves the replicas to %s.", d.Facts[0], shortKind(e.ScaledBy)))
+	}
 	trust := []string{proofText(e)}
 	if e.Ceiling != nil {
 		d.Facts = append(d.Facts, ceilingText(e))
 	} else {
 		trust = append(trust, ceilingText(e))
 	}
-	if drifted(e) {
+	if drifted(e) && trialsTone(r) != document.Good { // a good verdict names the drift itself
 		d.Warn(driftText(e) + " Measure again on a quiet machine.")
 	} else {
 		trust = append(trust, driftText(e))
@@ -52,10 +55,10 @@ func addEnvelope(d *document.Document, r Run) {
 			p.Shape, units.Percent(e.Noise(p)), p.Replicas))
 	}
 	for _, c := range result.Autoscalers {
-		d.Facts = append(d.Facts, "Change this too: "+shortKind(ChangeText(c))+".")
+		d.Facts = append(d.Facts, "Apply sets this too: "+shortKind(ChangeText(c))+".")
 	}
-	if e.ScaledBy != "" && e.Trial > 0 {
-		d.Facts = append(d.Facts, fmt.Sprintf("%s sets the replicas, so apply changes only the size of the Pods.", shortKind(e.ScaledBy)))
+	if e.ScaledBy == "" && e.NoSparePod() {
+		d.Facts = append(d.Facts, "To carry the peak while a Pod fails or is drained, add a replica.")
 	}
 	d.Detail(document.Section{Title: "What each choice handles", Tables: []document.Table{choicesTable(e, true)}})
 	d.Detail(document.Section{Title: "How far to trust it", Lines: append(trust, envelopeGaps(r)...)})
@@ -69,10 +72,14 @@ func envelopeCost(e envelope.Envelope) string {
 	if e.Judgement != trial.Pass || c == nil || c.Price == nil || e.Today == nil || e.Today.Price == nil {
 		return ""
 	}
-	if more := *c.Price - *e.Today.Price; more > 0 {
-		return fmt.Sprintf("These Pods cost %s a month more than the current Pods.", money(more, e.Prices))
+	only := ""
+	if e.ScaledBy != "" && c.Replicas < e.Today.Replicas { // the autoscaler may keep more Pods than the price is for
+		only = fmt.Sprintf(", if minReplicas allows %d", c.Replicas)
 	}
-	return fmt.Sprintf("These Pods save %s a month.", money(*e.Today.Price-*c.Price, e.Prices))
+	if more := *c.Price - *e.Today.Price; more > 0 {
+		return fmt.Sprintf("These Pods cost %s a month more%s.", money(more, e.Prices), only)
+	}
+	return fmt.Sprintf("These Pods save %s a month%s.", money(*e.Today.Price-*c.Price, e.Prices), only)
 }
 
 // choicesTable is the answer: a row for each rate, and one for today. The other table, of limits, has what each of them handles.
@@ -216,6 +223,14 @@ const largeDrift = 0.15
 
 func drifted(e envelope.Envelope) bool {
 	return e.Drift != nil && (e.Drift.Change == nil || math.Abs(*e.Drift.Change) > largeDrift)
+}
+
+// driftClause follows the verdict.
+func driftClause(d envelope.Drift) string {
+	if d.Change == nil {
+		return "a repeat of the first size passed no rate"
+	}
+	return "the rates drifted by " + signedShare(*d.Change) + " during the run"
 }
 
 func driftText(e envelope.Envelope) string {

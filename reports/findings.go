@@ -100,7 +100,7 @@ func urgentFindings(r Run) (all []document.Warning) {
 	for _, f := range r.Compat.Findings {
 		conflict := slices.ContainsFunc(result.Conflicts, func(c trial.Conflict) bool { return c.Rule == f.Rule && f.Severity == autoscaling.Error })
 		advised := f.Rule == autoscaling.RuntimeRule && r.searches() && result.Verified
-		if f.Severity != autoscaling.Info && !conflict && !advised {
+		if f.Severity != autoscaling.Info && !conflict && !advised && !f.Untested {
 			all = append(all, document.Warning{Level: document.Warn, Link: f.Page(), Text: fmt.Sprintf("%s (%s)", f.Why, f.Rule),
 				More: []string{fmt.Sprintf("→ %s: %s", shortKind(f.Object.String()), f.Fix)}})
 		}

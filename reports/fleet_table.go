@@ -26,7 +26,9 @@ func fleetDocument(f Fleet) document.Document {
 	for _, u := range f.Unread {
 		d.Facts = append(d.Facts, "Not read: "+u)
 	}
-	d.Warn(fleetReasons(f)...)
+	for _, reason := range fleetReasons(f) {
+		d.Facts, d.Next = append(d.Facts, reason), advice("keep the present values of the workloads that did not pass, and test each alone")
+	}
 	return d
 }
 

@@ -19,6 +19,9 @@ func nextSteps(r Run) []document.Step {
 	last, _ := lastOf(r.Trials)
 	switch {
 	case trialsTone(r) == document.Doubt && last.OnBusyMachine():
+		if r.File.Workload.Kind == scenarios.Kubernetes {
+			return advice("run it again when the node is quiet, or test a copy on another node with --node-selector")
+		}
 		return advice("stop the other work on this machine, or use another machine, and run it again")
 	case trialsTone(r) == document.Good && assumed(r) != "":
 		return advice("run it again with --" + strings.Join(r.File.Traffic.Assumed, " and --") + ", to test your real traffic")
@@ -39,8 +42,10 @@ const keepValues = "keep your present values, and "
 // afterSearch is for tune and envelope.
 func afterSearch(r Run) []document.Step {
 	switch result, ended := r.ended(); {
-	case result.Breaks(), together(r) == trial.Fail:
+	case result.Breaks():
 		return advice(keepValues + "resolve the conflict above first")
+	case together(r) == trial.Fail:
+		return advice(keepValues + "correct the autoscalers first: the report has their findings")
 	case together(r) != trial.Pass, !ended, r.Envelope != nil && !r.Envelope.Ended && !result.Verified, result.Outcome == trial.Interrupted && !result.Verified:
 		return advice(keepValues + "run the same command with --resume")
 	case result.Verified && r.Simulated:
@@ -64,6 +69,9 @@ func beforeUse(r Run) (all []document.Step) {
 	result, _ := r.ended()
 	if slices.ContainsFunc(confirmingSoak(r).Verdict.Growth, func(g trial.Growth) bool { return g.Trend == trial.Grows }) {
 		all = advice("find out why it grows")
+	}
+	if r.Envelope != nil && drifted(*r.Envelope) {
+		all = append(all, advice("run it again when the machine and the dependencies are quiet")...)
 	}
 	for _, a := range result.Advice {
 		all = append(all, advice(fmt.Sprintf("change %s of %s as in the table: %s", a.Setting, a.Container, a.Why))...)

@@ -54,7 +54,7 @@ func uncompared(r Run) string {
 func addProduction(d *document.Document, r Run) {
 	switch p := r.production(); {
 	case uncompared(r) != "":
-		d.Warn("production was " + uncompared(r))
+		d.Warn("production was " + uncompared(r) + ". Compare the usage with your monitoring, or run it again later")
 	case p != nil && p.Cause != "":
 		for _, line := range p.Lines {
 			d.Facts = append(d.Facts, "Production: "+line)

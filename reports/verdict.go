@@ -94,6 +94,14 @@ func together(r Run) trial.Judgement {
 	return r.Compat.Coexistence.Judgement
 }
 
+// whyTogether is the reason for that verdict.
+func whyTogether(r Run) string {
+	if together(r) == trial.Pass {
+		return ""
+	}
+	return sentence(decidingCheck(*r.Compat.Coexistence))
+}
+
 // caveat weakens a good verdict.
 type caveat struct {
 	// but follows the verdict. more is a sentence below it; empty if a warning has the rest.
@@ -122,17 +130,19 @@ func caveats(r Run) (all []caveat) {
 		longer = "\"plimsoll tune\" soaks until memory has settled"
 	}
 	add(assumed(r) != "", "only for assumed traffic", fmt.Sprintf("Not for production yet: plimsoll assumed the %s of the requests.", strings.Join(r.File.Traffic.Assumed, " and ")))
-	add(together(r) == trial.Fail, "the trial with the autoscalers failed", "")
-	add(together(r) == trial.Inconclusive, "the trial with the autoscalers could not be judged", "")
+	add(together(r) == trial.Fail, "the trial with the autoscalers failed", whyTogether(r))
+	add(together(r) == trial.Inconclusive, "the trial with the autoscalers could not be judged", whyTogether(r))
 	add(r.searches() && result.Outcome != trial.Derived, "they may be larger than needed", "")
 	add(grows(true, trial.Grows), "memory still grows", "")
 	add(grows(false, trial.Grows), "the service got slower during the soak", "")
 	add(grows(true, trial.Unclear) && !grows(true, trial.Grows) && soak.Step.PlateauIn == 0, "a memory leak is not ruled out",
 		"The soak was too short to tell: "+longer+".")
 	add(r.searches() && soak.Verdict.UsedUp != "", "one limit has no headroom", "")
-	add(result.ScaleOut == nil && slices.ContainsFunc(r.Trials, func(t trial.Trial) bool { return t.Step.Purpose == trial.Scaling }), "the HPA's target is not tested", "")
+	add(autoscaling.TargetUntested(r.Trials, result), "the HPA's target is not tested", "")
 	add(len(result.Conflicts) > 0 || !r.searches() && r.Compat != nil && r.Compat.Worst() == autoscaling.Error, "the cluster's settings have a conflict", "")
 	add(uncompared(r) != "", "production was not compared", "")
-	add(r.Envelope != nil && drifted(*r.Envelope), "the figures drifted during the run", "")
+	if e := r.Envelope; e != nil && drifted(*e) {
+		add(true, driftClause(*e.Drift), "")
+	}
 	return all
 }

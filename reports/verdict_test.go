@@ -8,6 +8,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/sizing/envelope"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/trial/metric"
@@ -104,5 +105,47 @@ func TestATrialHasOneShortLine(t *testing.T) {
 			tr.Verdict.Why += strings.Repeat(" 試験", 100)
 			wantFits(t, TrialSummary(r.Goal, tr, nil), 1, 120)
 		}
+	}
+}
+
+func TestEachTroubleStandsOnce(t *testing.T) {
+	for fact, trouble := range map[string]func(*Run){
+		"HPA": func(r *Run) {
+			r.Trials = append(r.Trials, trial.Trial{Step: trial.Step{Purpose: trial.Scaling}})
+			r.Compat.Findings = []autoscaling.Finding{{Rule: "R5", Severity: autoscaling.Warning, Why: "the HPA is late", Untested: true}}
+		},
+		"web-2 was resized": func(r *Run) {
+			r.Compat.Coexistence = &Coexistence{Judgement: trial.Fail,
+				Checks: []autoscaling.Check{{Judgement: trial.Fail, Why: "Pod web-2 was resized"}}}
+		},
+		"drift": func(r *Run) {
+			r.Envelope = &envelope.Envelope{Judgement: trial.Pass,
+				Drift: &envelope.Drift{Point: envelope.Point{Hits: new(75.0)}, First: 100, Change: new(-0.25)}}
+		},
+	} {
+		r := healthyRun()
+		trouble(&r)
+		if text := string(render(t, textOnly, r)); strings.Count(text, fact) != 1 || strings.Contains(text, "warning") {
+			t.Errorf("want %q once, and no warning:\n%s", fact, text)
+		}
+	}
+}
+
+func TestWarningsAreWrappedAtSpaces(t *testing.T) {
+	r := healthyRun()
+	r.Warnings = []string{strings.Repeat("試験 with --ignore-production ", 12)}
+	text := string(render(t, textOnly, r))
+	if wantFits(t, text, 20, 100); strings.Count(text, "--ignore-production") != 12 {
+		t.Errorf("a flag was split:\n%s", text)
+	}
+}
+
+func TestTheSavingOfFewerPodsDependsOnTheHPA(t *testing.T) {
+	r := healthyRun()
+	r.Envelope = &envelope.Envelope{Judgement: trial.Pass, Trial: 1, ScaledBy: "HorizontalPodAutoscaler web",
+		Rows:  []envelope.Row{{Choice: &envelope.Choice{Shape: envelope.Shape{Replicas: 1}, Price: new(3.0)}}},
+		Today: &envelope.Choice{Shape: envelope.Shape{Replicas: 2}, Price: new(4.0)}}
+	if text := string(render(t, textOnly, r)); !strings.Contains(text, "if minReplicas allows 1. Apply leaves the replicas to HPA web.") {
+		t.Error(text)
 	}
 }

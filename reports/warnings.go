@@ -17,22 +17,25 @@ func assumed(r Run) string {
 	return fmt.Sprintf("not for production yet: plimsoll assumed the %s of the requests; test again with --%s", strings.Join(what, " and "), strings.Join(what, " and --"))
 }
 
-// warnings come from the traffic, the start, the last step, its result and the trial beside autoscalers.
+// warnings are for programs. People read of assumed traffic and of the trial with the autoscalers in the verdict.
 func warnings(r Run) []string {
 	all := []string{}
 	if text := assumed(r); text != "" {
 		all = append(all, text)
 	}
-	all = append(all, r.Warnings...)
-	result, ok := r.ended()
-	if !ok {
-		return all
-	}
-	all = append(append(all, r.Result.Warnings...), result.Warnings...)
-	if r.Compat != nil && r.Compat.Coexistence != nil && r.Compat.Coexistence.Judgement != trial.Pass {
+	all = append(all, actionable(r)...)
+	if _, ended := r.ended(); ended && together(r) != trial.Pass {
 		all = append(all, TogetherLine(*r.Compat.Coexistence, nil))
 	}
 	return all
+}
+
+// actionable are the warnings of the start, the last step and its result. Each says what to do.
+func actionable(r Run) []string {
+	if result, ended := r.ended(); ended {
+		return slices.Concat(r.Warnings, r.Result.Warnings, result.Warnings)
+	}
+	return r.Warnings
 }
 
 // notes are worth knowing, and ask nothing of the user.

@@ -59,7 +59,7 @@ func countCells(cells []string, keys map[string]bool) (named, found int) {
 func (d *dataReader) parseCSV(text []byte) {
 	h := findHeader(text, d.wanted)
 	if h.Titles > 0 {
-		d.note(h.Line, "this line is taken for the header; the text above it is left out")
+		d.note(h.Line, "this line is taken for the header; the text above it is left out. If that is right, delete that text")
 	}
 	in, padded := h.Reader(text), h.Padded(text)
 	var names []string
@@ -147,6 +147,6 @@ func (l *leftOut) add(line int) {
 
 func (d *dataReader) noteLeftOut(rows leftOut, kind string) {
 	if rows.count > 0 {
-		d.note(rows.firstLine, "%s are left out: %d, the first in this line", kind, rows.count)
+		d.note(rows.firstLine, "%s are left out: %d, the first in this line; delete them", kind, rows.count)
 	}
 }

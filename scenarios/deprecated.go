@@ -26,7 +26,7 @@ func startValue(to *Start) value {
 		if n.Value != "relaxed" {
 			return read(r, n)
 		}
-		r.deprecated(n, "relaxed is now called ample")
+		r.deprecated(n, "relaxed is now called ample; write that")
 		*to = Ample
 		return true
 	}

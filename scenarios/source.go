@@ -85,7 +85,7 @@ func (r *reader) resolve(n node, d *sourceDraft, use sourceUse) (string, bool) {
 		case r.env.Unset == nil:
 			return "", r.problem(at, "%s", unset)
 		default:
-			r.env.Unset(Problem{r.file, at.Line, at.Column, at.path, unset})
+			r.env.Unset(Problem{r.file, at.Line, at.Column, at.path, unset + "; set it before a run"})
 		}
 		return text, true
 	case &d.file:

@@ -101,7 +101,7 @@ func mayThrash(t Trial, c ContainerUse) bool {
 
 func likelyThrashing(t Trial, c ContainerUse) string {
 	if mayThrash(t, c) && filled(c) && often(c.MajorFaults, t.Observation.Window, nearRefaults/pagesPerFault) {
-		return c.Container + " filled its memory limit, and kept reading code or mapped files from the disk: more memory may make it faster"
+		return c.Container + " filled its memory limit, and kept reading code or mapped files from the disk: raise the limit to make it faster"
 	}
 	return ""
 }

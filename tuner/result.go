@@ -24,7 +24,8 @@ func (s *search) derived() trial.Step {
 	r := step.Result
 	r.Verified, r.ScaleOut, r.Cold = true, s.scaleOut(), s.coldUses(r.Settings)
 	if s.scaled().unknown() {
-		r.Warnings = append(r.Warnings, "the HPA's target is not changed and not tested: no trial at the load at which it acts could be judged. Tune again when the cluster is quiet")
+		r.Warnings = append(r.Warnings, "the HPA keeps its target, and with these values it may add Pods too early or too late. "+
+			"Tune again when the cluster is quiet")
 	}
 	for _, t := range r.At(s.trials) {
 		if t.Step.Purpose == trial.Burst && t.Verdict.Judgement == trial.Pass {

@@ -14,8 +14,8 @@ func TestEnvelopeSimulated(t *testing.T) {
 	file, dir := changedModel(t, "seed: 7", "seed: 8"), t.TempDir()
 	flags := []string{"envelope", file, "--report-dir", dir, "--peak", "1000/s", "--cpu", "250m,1"}
 	whole := plimsoll(t, nil, flags...)
-	for _, part := range []string{"The cheapest for 1000/s: ", "500/s", "2000/s", "IF 1 OF 3 ZONES FAILS", "soak passed"} {
-		if whole.Code != 0 || !strings.Contains(whole.Out, part) {
+	for _, part := range []string{"The cheapest for 1000/s: ", "500/s", "2000/s", "IF 1 OF 3 ZONES FAILS", "soak passed", "add a replica"} {
+		if whole.Code != 0 || !strings.Contains(whole.Out, part) || strings.Contains(whole.Out, "warning") {
 			t.Fatalf("%q is wanted: %+v", part, whole)
 		}
 	}

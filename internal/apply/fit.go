@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
@@ -34,7 +35,7 @@ type Fit struct {
 // mismatch stops the change, unless the user allows its word.
 type mismatch struct{ word, why string }
 
-// Warn adds what the user should know.
+// Warn adds what the user should act on. The text says how.
 func (f *Fit) Warn(format string, args ...any) {
 	f.warnings = append(f.warnings, fmt.Sprintf(format, args...))
 }
@@ -62,7 +63,7 @@ func (r Result) Fit(s autoscaling.Snapshot, now trial.Settings, today time.Time)
 func (f *Fit) checkAge(started, today time.Time) {
 	switch age := today.Sub(started); {
 	case started.IsZero():
-		f.Warn("the report does not say when the search ran")
+		f.Warn("the report does not say when the search ran; tune again if it is older than a month")
 	case age > maxAge:
 		f.Refuse(AllowAge, "the search ran %.0f days ago, on %s", age.Hours()/24, started.Format(time.DateOnly))
 	}
@@ -70,7 +71,7 @@ func (f *Fit) checkAge(started, today time.Time) {
 
 func (f *Fit) checkImages(tested *trial.Origin, s autoscaling.Snapshot) {
 	if tested == nil {
-		f.Warn("the report does not say which cluster and image were tested")
+		f.Warn("the report does not say which cluster and image were tested; check that they are the same, or tune again")
 		return
 	}
 	for _, c := range s.Workload.Containers {
@@ -137,7 +138,7 @@ func (f *Fit) checkAutoscalers(report reports.Run, s autoscaling.Snapshot) {
 	for _, found := range after.Findings {
 		old := slices.ContainsFunc(before, found.Same)
 		switch text := fmt.Sprintf("%s, %s: %s", found.Rule, found.Object, strings.TrimPrefix(found.Why, found.Object.String()+" ")); {
-		case found.Severity == autoscaling.Info, found.Rule == autoscaling.RuntimeRule:
+		case found.Severity == autoscaling.Info, found.Rule == autoscaling.RuntimeRule, found.Untested:
 		case found.Severity == autoscaling.Error && !old:
 			f.Refuse(AllowAutoscalers, "%s; %s", text, found.Fix)
 		case !s.Offline: // a checkout shows too little for warnings
@@ -173,13 +174,13 @@ func (f *Fit) Refusal() (words string, why error) {
 	return strings.Join(slices.Compact(slices.Sorted(slices.Values(needed))), ","), errors.New(strings.Join(reasons, "; "))
 }
 
-// Text has a line for each warning and mismatch, and begins with a line break.
+// Text has each warning and mismatch, and begins with a line break.
 func (f *Fit) Text() (text string) {
 	if len(f.unread) > 0 {
 		text = "\nNot checked, because they could not be read: " + strings.Join(f.unread, ", ")
 	}
 	for _, warning := range slices.Concat(f.ofSearch, f.warnings) {
-		text += "\nwarning: " + reports.Clean(warning)
+		text += "\n" + strings.TrimSuffix(document.Warning{Level: document.Warn, Text: warning}.Wrapped(nil), "\n")
 	}
 	for _, m := range f.mismatches {
 		if slices.Contains(f.allowed, m.word) {

@@ -9,7 +9,11 @@ import (
 func (f *Fit) checkReplicas(report reports.Run, s autoscaling.Snapshot) {
 	needed, by := report.Result.Result.Replicas, autoscaling.ScaledBy(s)
 	switch {
-	case needed == 0 || by == "" && report.Replicas() > 0:
+	case needed == 0:
+	case by == "" && report.Replicas() > 0:
+		if report.Envelope.NoSparePod() {
+			f.Warn("if one Pod fails or is drained, the others can't carry the peak: add a replica")
+		}
 	case by == "":
 		f.Refuse(AllowAutoscalers, "the peak needs %d of these Pods, and the autoscaler that the run saw is gone or can't be read; set the replicas yourself", needed)
 	case report.Replicas() > 0:
@@ -20,7 +24,7 @@ func (f *Fit) checkReplicas(report reports.Run, s autoscaling.Snapshot) {
 		}
 	case len(s.HPAs) > 0 && s.HPAs[0].Max < needed:
 		f.Refuse(AllowAutoscalers, "the peak needs %d of these Pods, and HPA %s allows %d; first apply what \"plimsoll report -o hpa\" writes", needed, s.HPAs[0].Name, s.HPAs[0].Max)
-	default:
-		f.Warn("the peak needs %d of these Pods, and the replicas are up to %s; \"plimsoll report -o hpa\" writes a target for Pods of this size", needed, by)
+	case len(f.Autoscalers) == 0: // else apply sets the target
+		f.Warn("the peak needs %d of these Pods, and the replicas are up to %s; set the target that \"plimsoll report -o hpa\" writes", needed, by)
 	}
 }

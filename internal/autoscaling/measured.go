@@ -34,6 +34,8 @@ type Measured struct {
 	// use is of Trial. scaleOut is set if that is the one which shows how late an HPA may act.
 	use      []trial.ContainerUse
 	scaleOut *trial.ScaleOut
+	// untested is TargetUntested.
+	untested bool
 	// stated is the CPU at the stated load, and cold that of new Pods whose request follows it.
 	stated []statedUse
 	cold   []trial.ColdUse
@@ -66,6 +68,12 @@ func NewMeasured(settings trial.Settings, replicas int, planned []scenarios.Scen
 	return &Measured{Settings: settings, Replicas: replicas, Loads: loadsOf(planned), Rise: riseOf(planned)}
 }
 
+// TargetUntested is true if values were confirmed, but no trial at the load at which their HPA acts could be judged.
+func TargetUntested(trials []trial.Trial, result trial.Result) bool {
+	return result.Verified && result.ScaleOut == nil &&
+		slices.ContainsFunc(trials, func(t trial.Trial) bool { return t.Step.Purpose == trial.Scaling })
+}
+
 // FromTrials returns nil if nothing was derived.
 func FromTrials(f scenarios.File, trials []trial.Trial, result trial.Result) *Measured {
 	if len(result.Settings) == 0 {
@@ -73,6 +81,7 @@ func FromTrials(f scenarios.File, trials []trial.Trial, result trial.Result) *Me
 	}
 	m := NewMeasured(result.Settings, max(1, f.Workload.Replicas), f.Scenarios)
 	m.advice, m.scaleOut = result.Advice, result.ScaleOut
+	m.untested = TargetUntested(trials, result)
 	if result.Replicas > 0 {
 		m.Replicas, m.all = result.Replicas, true
 	}

@@ -206,6 +206,7 @@ func movedScaleOut(v view) []Finding {
 		}
 		all = append(all, Finding{
 			Severity: severity, Object: h.Ref, Field: h.fieldOf(i), Value: fmt.Sprint(m.Utilization),
+			Untested: v.measured.untested && r == trial.CPU,
 			Why: fmt.Sprintf("the %s request changes from %s to %s, so the same load asks for %s times the replicas (%s), and scaling begins at %s per Pod instead of %s",
 				r.Name(), r.Text(before), r.Text(after), units.Number(float64(before)/float64(after)), replicaChange(h, before, after),
 				r.Text(int64(m.Utilization)*after/100), r.Text(point)),
@@ -253,7 +254,8 @@ func lateScaleOut(v view) []Finding {
 			return
 		}
 		all = append(all, Finding{Severity: Warning, Object: h.Ref, Field: h.fieldOf(i), Value: value, Why: why,
-			Fix: "scale out earlier: lower the target, or raise minReplicas", Patch: v.patchHPA(h)})
+			Fix: "scale out earlier: lower the target, or raise minReplicas", Patch: v.patchHPA(h),
+			Untested: v.measured.untested && v.measured.Knee == nil})
 	})
 	return all
 }

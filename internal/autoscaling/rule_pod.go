@@ -18,8 +18,13 @@ func changedQoS(v view) []Finding {
 		return nil
 	}
 	f := Finding{Severity: Warning, Object: v.Workload.Ref, Field: "status.qosClass", Value: string(before),
-		Why: fmt.Sprintf("with the recommended settings its Pods are %s instead of %s: running Pods can't be resized to that, and OOM kills and evictions come in another order", after, before),
-		Fix: "accept it, or derive again under the QoS policy that it has now"}
+		Why: fmt.Sprintf("with the recommended settings its Pods are %s instead of %s", after, before),
+		Fix: "to keep the class, set tuning.qos to keep and tune again"}
+	if after == Guaranteed || before == BestEffort {
+		f.Severity, f.Why, f.Fix = Info, f.Why+": a node that is out of memory kills them later", "nothing to do: a rollout changes the class"
+		return []Finding{f}
+	}
+	f.Why += ": a node that is out of memory kills them sooner"
 	if before != Guaranteed {
 		return []Finding{f}
 	}

@@ -75,6 +75,8 @@ type Finding struct {
 	Why      string   `json:"why"`
 	Fix      string   `json:"fix"`
 	Patch    *Patch   `json:"patch,omitempty"` // nil: a person has to choose the values
+	// Untested: it follows from a CPU target whose trials could not be judged. The result of the search has the warning for that.
+	Untested bool `json:"target_untested,omitempty"`
 }
 
 // Report is all rules evaluated on one workload.

@@ -150,7 +150,7 @@ func TestR12OverQuota(t *testing.T) {
 func TestR13ChangedQoS(t *testing.T) {
 	checkRule(t, "R13", []ruleCase{
 		{name: "no longer Guaranteed", snapshot: app(), measured: derived(400, 500, 256*mi, 256*mi), severity: Warning, why: []string{"Burstable instead of Guaranteed"}, patch: []string{"requests:\n", "cpu: 500m"}},
-		{name: "becomes Guaranteed", snapshot: app().limits(400, 500, 256*mi, 256*mi), measured: derived(500, 500, 256*mi, 256*mi), severity: Warning, why: []string{"Guaranteed instead of Burstable"}},
+		{name: "becomes Guaranteed", snapshot: app().limits(400, 500, 256*mi, 256*mi), measured: derived(500, 500, 256*mi, 256*mi), severity: Info, why: []string{"Guaranteed instead of Burstable"}},
 		{name: "stays", snapshot: app(), measured: derived(300, 300, 128*mi, 128*mi)},
 		{name: "an init container makes it Burstable anyway", snapshot: app().with(Container{Name: "i", Role: Init}), measured: derived(400, 500, 256*mi, 256*mi)},
 	})

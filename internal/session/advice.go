@@ -74,7 +74,7 @@ func (r *run) soakWith(ctx context.Context, all []trial.RuntimeAdvice, b *testbe
 	case trial.Fail:
 		withhold(all, result, fmt.Sprintf("A soak with %s failed (%s). Choose a value yourself, and tune again", advised(all), verdict.Why))
 	default:
-		withhold(all, result, "Another value could not be tested: "+verdict.Why)
+		withhold(all, result, "Another value could not be tested: "+verdict.Why+". Tune again")
 	}
 	return nil
 }

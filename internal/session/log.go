@@ -54,7 +54,7 @@ func (r *run) newLog() (err error) {
 // showLog may fail, as Windows does while another run writes the log at the top. That is no reason to end this run.
 func (r *run) showLog() {
 	if err := r.Reports.ShowLog(r.folder, r.contents.Header.Command); err != nil {
-		r.tell.Notice(fmt.Sprintf("warning: the log of this run is only in %s: %v", r.folder, err))
+		r.tell.Notice(fmt.Sprintf("the log of this run is only in %s: %v", r.folder, err))
 	}
 }
 

@@ -108,7 +108,6 @@ func (r *run) readPast(ctx context.Context, p plan) error {
 	rate, peak := b.file.PeakRate(), found.usage.Peak
 	if all := rate * float64(r.subject.pods); (p.command == runlog.Tune || p.command == runlog.Check) && all < 0.9*peak.Rate {
 		text := fmt.Sprintf("%s, and this run sends %s at most; --rate production tests the peak", peak, units.Rate(all))
-		r.tell.Notice(text)
 		b.warnings = append(b.warnings, text)
 	}
 	if p.Search {

@@ -22,7 +22,7 @@ var mayImport = map[string][]string{
 	"display/document":      {"display/printable"},
 	"display/shell":         {},
 	"sizing/ranking":        {"scenarios"},
-	"apply":                 {"fault", "scenarios", "trial", "autoscaling", "sizing/runtimes", "workload/kube", "store/reportdir", "reports"},
+	"apply":                 {"fault", "display/document", "scenarios", "trial", "autoscaling", "sizing/runtimes", "workload/kube", "store/reportdir", "reports"},
 	"apply/incluster":       {"display/units", "fault", "display/document", "display/shell", "trial", "kubernetes", "kubernetes/objects", "kubernetes/snapshot", "workload/kube", "reports"},
 	"session/cluster/load":  {"fault", "scenarios", "loadgen", "kubernetes", "kubernetes/agent", "session/runner"}, // no workload: one load may serve several
 	"apply/gitops/yamledit": {"input"},

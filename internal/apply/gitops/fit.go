@@ -35,7 +35,7 @@ func (r result) fit(e sources.Edit) apply.Fit {
 	}
 	fit := r.Fit(s, now, time.Now())
 	if unread != nil {
-		fit.Warn("the autoscalers of the checkout are not checked: %v", unread)
+		fit.Warn("the autoscalers of the checkout are not checked: %v; check them with \"plimsoll compat\" in the cluster", unread)
 	}
 	for _, why := range e.Unwritten {
 		fit.Refuse(apply.AllowAutoscalers, "%s", why)

@@ -24,7 +24,7 @@ func (s Style) apply(role Role, text string) string {
 // columns is the width that a result keeps to, unless it has trouble to tell.
 const columns = 100
 
-// Text draws all but the details for a terminal. It breaks no line.
+// Text draws all but the details for a terminal. It wraps only warnings: other lines may hold a command.
 func (d Document) Text(style Style) string {
 	d.Details = nil
 	return d.Verbose(style)
@@ -81,13 +81,34 @@ func lines(all []string) (text string) {
 
 func warningsText(all []Warning, style Style) (text string) {
 	for _, w := range all {
-		word := string(w.Level) + ": "
-		text += style.apply(w.Level.role(), word) + printable.Line(w.Text) + "\n"
-		for _, more := range w.More {
-			text += strings.Repeat(" ", len(word)) + printable.Line(more) + "\n"
-		}
+		text += w.Wrapped(style)
 	}
 	return text
+}
+
+// Wrapped draws the warning for a terminal.
+func (w Warning) Wrapped(style Style) string {
+	word := string(w.Level) + ": "
+	var all []string
+	for _, text := range append([]string{w.Text}, w.More...) {
+		all = append(all, wrap(printable.Line(text), columns-len(word))...)
+	}
+	return style.apply(w.Level.role(), word) + strings.Join(all, "\n"+strings.Repeat(" ", len(word))) + "\n"
+}
+
+// wrap breaks only at spaces. Lip Gloss also breaks at hyphens, which splits flags and the names of Pods.
+func wrap(text string, width int) (all []string) {
+	for word := range strings.SplitSeq(text, " ") {
+		if last := len(all) - 1; last >= 0 && lipgloss.Width(all[last]+" "+word) <= width {
+			all[last] += " " + word
+		} else if word != "" {
+			all = append(all, word)
+		}
+	}
+	for i := range all {
+		all[i] = strings.TrimRight(all[i], " ")
+	}
+	return all
 }
 
 func stepsText(all []Step, style Style) (text string) {

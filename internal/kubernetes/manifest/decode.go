@@ -43,7 +43,7 @@ func (d *document) decode(warn func(line int, text string)) (any, error) {
 	return value, err
 }
 
-const lastCounts = "; the last value counts, as with kubectl"
+const lastCounts = "; the last value counts, as with kubectl: remove the other"
 
 var errTooDeep = fmt.Errorf("it is nested deeper than the limit of %d levels", input.MaxDepth)
 

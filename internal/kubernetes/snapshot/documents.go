@@ -52,7 +52,7 @@ func Checked(set manifest.Set) (objects []unstructured.Unstructured, warnings []
 		id := ref(o.Unstructured)
 		id.APIVersion = group(o.Unstructured)
 		if other, twice := first[id]; twice && id.Name != "" {
-			warn(o, "it is given twice, first in "+other.Place()+"; both are checked")
+			warn(o, "it is given twice, first in "+other.Place()+"; both are checked: remove one, or check each environment alone")
 		} else {
 			first[id] = o
 		}
@@ -64,7 +64,7 @@ func Checked(set manifest.Set) (objects []unstructured.Unstructured, warnings []
 	x := newIndex(objects)
 	for _, o := range set.Objects {
 		if kind, name := kubernetes.Target(o.Unstructured); isAutoscaler(o.Unstructured) && !x.hasTarget(o.Unstructured) {
-			warn(o, fmt.Sprintf("not checked: its target, %s %s, is not among these workloads", kind, name))
+			warn(o, fmt.Sprintf("not checked: its target, %s %s, is not among these workloads; add its manifest", kind, name))
 		}
 	}
 	return objects, warnings, nil
@@ -86,7 +86,7 @@ func dropNulls(value any) {
 func unchecked(o unstructured.Unstructured) string {
 	_, own, _ := unstructured.NestedFieldNoCopy(o.Object, "spec", "template")
 	if _, borrowed, _ := unstructured.NestedFieldNoCopy(o.Object, "spec", "workloadRef"); kubernetes.IsWorkload(o) && borrowed && !own {
-		return "it takes its Pods from another workload (spec.workloadRef)"
+		return "it takes its Pods from another workload (spec.workloadRef); check that workload"
 	}
 	usual, _ := knownKind(o.GetKind())
 	if slices.Contains([]string{"Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"}, o.GetKind()) {
@@ -94,7 +94,7 @@ func unchecked(o unstructured.Unstructured) string {
 	}
 	// A group with a dot is that of a custom resource, whose kind may have any name.
 	if usual != "" && group(o) != usual && !strings.Contains(group(o), ".") {
-		return fmt.Sprintf("its apiVersion is %s, but this kind belongs to %s", o.GetAPIVersion(), usual)
+		return fmt.Sprintf("its apiVersion is %s, but this kind belongs to %s; correct it", o.GetAPIVersion(), usual)
 	}
 	return ""
 }

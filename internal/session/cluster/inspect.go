@@ -71,7 +71,7 @@ func (c connection) openSubject(ctx context.Context, file scenarios.File) (i ins
 	if i.workload, err = i.subject.open(ctx, i.options(file), i.counters); err != nil {
 		return i, err
 	}
-	if text := i.staleReplicas(); text != "" {
+	if text := i.staleReplicas(); text != "" && i.planIsRead() {
 		c.Tell.Notice("warning: " + text)
 	}
 	return i, nil

@@ -156,10 +156,12 @@ func (b *planLines) risks(t kube.Target, plan kube.Plan) {
 		b.line("", "the copy has the label plimsoll.dev/copy; a policy can name it by that (docs/safety.md)")
 	}
 	if len(plan.Services) == 0 {
-		b.line("WARNING", "no Service is known to send to %s. If it takes its work from a queue, the copy takes real messages", t)
+		b.line("WARNING", "no Service is known to send to %s. If it takes its work from a queue, the copy takes real messages: "+
+			"name another queue in workload.copy_patch", t)
 	}
 	if plan.Stateful {
-		b.line("WARNING", "if the Pods of %s form a cluster, as those of Kafka or Elasticsearch do, the copy may join the live one", t)
+		b.line("WARNING", "if the Pods of %s form a cluster, as those of Kafka or Elasticsearch do, the copy may join the live one: "+
+			"keep it apart with workload.copy_patch", t)
 	}
 }
 

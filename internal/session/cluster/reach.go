@@ -44,7 +44,7 @@ func (t *copyTrials) checkReached(o *trial.Observation) {
 		if o.Load != nil && len(o.Invalid)+len(o.Kills) == 0 && len(o.Containers) > 0 && o.Containers[0].PodReceived == nil {
 			const unseen = "whether the load reached the copy could not be checked: the metrics lack container_network_receive_bytes_total"
 			o.Notes = append(o.Notes, unseen)
-			t.sayUnseen.Do(func() { t.notice("warning: " + unseen) })
+			t.sayUnseen.Do(func() { t.notice("warning: " + unseen + "; look for the requests in the copy's log") })
 		}
 		return
 	}

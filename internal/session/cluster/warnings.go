@@ -8,15 +8,21 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 )
 
-// notes name what this user may not read, which is usual with the rights of one namespace.
+// notes name what this user may not read, which is usual with the rights of one namespace, and what they were told before the question.
 func (i inspection) notes() (all []string) {
 	for _, m := range i.missing {
 		if m.Fix == "" {
 			all = append(all, "not checked, because you may not read them: "+m.Unknown)
 		}
 	}
+	if text := i.staleReplicas(); text != "" && i.planIsRead() {
+		all = append(all, text)
+	}
 	return all
 }
+
+// planIsRead decides where a warning about the file stands: before the question, or else in the result.
+func (r Request) planIsRead() bool { return r.DryRun || !r.Unattended }
 
 // warnings say what the result will lack, and how to get it.
 func (i inspection) warnings(plan kube.Plan) []string {
@@ -29,7 +35,7 @@ func (i inspection) warnings(plan kube.Plan) []string {
 	for _, policy := range plan.Policies {
 		all = append(all, policy+": the copy may have done other work than they do; let the policy select the label plimsoll.dev/copy too")
 	}
-	if text := i.staleReplicas(); text != "" {
+	if text := i.staleReplicas(); text != "" && !i.planIsRead() {
 		all = append(all, text)
 	}
 	return all

@@ -66,7 +66,7 @@ func (r *batch) resume() error {
 		switch is := r.Report; {
 		case errors.Is(err, os.ErrNotExist):
 		case err != nil:
-			r.tell.Notice("warning: --resume passes over a run: " + err.Error())
+			r.tell.Notice("--resume passes over a run: " + err.Error())
 		case was.Command == is.Command && was.Folder == is.Folder && was.Selector == is.Selector && was.Namespace == is.Namespace:
 			r.Dir, r.Report.Started = folder, was.Started
 			for i, m := range r.members {

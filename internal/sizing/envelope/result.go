@@ -130,11 +130,14 @@ func (s Search) Conclude(trials []trial.Trial, stopped error) (Envelope, trial.R
 	result.Why = e.Why
 	if e.Judgement == trial.Pass {
 		s.confirmed(&result, trials[e.Trial-1])
-		if c := e.AtPeak().Choice; c != nil && c.OneLess != nil && !*c.OneLess {
-			result.Warnings = append(result.Warnings, "if one Pod fails or is drained, the others can't carry the peak: add a replica")
-		}
 	}
 	return *e, result
+}
+
+// NoSparePod is true if the confirmed choice can't carry the peak with one Pod less. That is usual for the cheapest choice.
+func (e Envelope) NoSparePod() bool {
+	c := e.AtPeak().Choice
+	return e.Judgement == trial.Pass && c != nil && c.OneLess != nil && !*c.OneLess
 }
 
 // AtPeak is the row of the peak.

@@ -209,11 +209,15 @@ func TestASlowStartIsAWarning(t *testing.T) {
 }
 
 // lateAtScaling is a machine on which the load generator can't keep up with the trial for the HPA.
-type lateAtScaling struct{ *Runner }
+type lateAtScaling struct {
+	*Runner
+	busyWith string
+}
 
 func (r lateAtScaling) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
 	o, err := r.Runner.RunTrial(ctx, step)
 	if step.Purpose == trial.Scaling {
+		o.BusyWith = r.busyWith
 		o.Invalid = append(o.Invalid, trial.Doubt{Kind: trial.GeneratorBound})
 	}
 	return o, err
@@ -227,12 +231,19 @@ func TestAnInconclusiveTrialLowersNoTarget(t *testing.T) {
 		Workload: autoscaling.Workload{Containers: []autoscaling.Container{{Name: "app", Role: autoscaling.App, Resources: f.Workload.Containers[0].Resources}}},
 		HPAs: []autoscaling.HPA{{Min: 2, Max: 4, Metrics: []autoscaling.Metric{
 			{Type: autoscaling.ResourceMetric, Resource: trial.CPU, Target: autoscaling.Utilization, Utilization: 99}}}}}
-	r := lateAtScaling{New(f)}
+	r := lateAtScaling{Runner: New(f)}
 	trials, step, err := tuner.Search(t.Context(), autoscaling.WithScalers(trial.NewGoal(f), around), nil, r, r.Elapsed, func(trial.Trial) error { return nil })
-	if err != nil || !step.Result.Verified || !strings.Contains(strings.Join(step.Result.Warnings, "\n"), "not changed and not tested") {
+	if err != nil || !step.Result.Verified || !strings.Contains(strings.Join(step.Result.Warnings, "\n"), "the HPA keeps its target") {
 		t.Fatalf("%v: %+v", err, step.Result)
 	}
-	if changes := autoscaling.Fit(around, autoscaling.FromTrials(f, trials, *step.Result)).Changes; len(changes) > 0 {
-		t.Errorf("%+v", changes)
+	set := autoscaling.Fit(around, autoscaling.FromTrials(f, trials, *step.Result))
+	if first := set.Report.Findings[0]; len(set.Changes) > 0 || first.Rule != "R4" || !first.Untested {
+		t.Errorf("%+v", set)
+	}
+	busy := lateAtScaling{New(f), "others"}
+	goal := autoscaling.WithScalers(trial.NewGoal(f), around)
+	more, _, err := tuner.Search(t.Context(), goal, nil, busy, busy.Elapsed, func(trial.Trial) error { return nil })
+	if err != nil || len(more) != len(trials)+trial.BusyRepeats {
+		t.Errorf("%d trials on a busy node, and else %d: %v", len(more), len(trials), err)
 	}
 }

@@ -46,6 +46,9 @@ func TestEvictedPod(t *testing.T) {
 	if o := s.shortSearch(t, 1, code, printed).Trials[0].Observation; o.LostToEvictions == 0 || !o.Complete {
 		t.Error("the trial was not repeated")
 	}
+	if n := strings.Count(printed, "shares its load among 1 replica"); n != 1 {
+		t.Errorf("the warning on the replicas stands %d times:\n%s", n, printed)
+	}
 	s.unchanged(t, before, printed)
 }
 
