@@ -19,6 +19,9 @@ func (s *session) openApplication(ctx context.Context, entry subject, p plan) (_
 	if p.QueryExtreme, err = s.queryExtreme(entry.file); err != nil {
 		return nil, fault.BadInput(err)
 	}
+	if err := s.oneCluster(ctx, entry.file); err != nil {
+		return nil, err
+	}
 	files := slices.Clone(entry.application.files)
 	for i := range files {
 		t := &files[i].Tuning
@@ -29,7 +32,8 @@ func (s *session) openApplication(ctx context.Context, entry subject, p plan) (_
 	if err != nil {
 		return nil, err
 	}
-	b := &testbed{file: a.Members[0].File(), goal: a.Goal(), runner: a, clock: stopwatch(), machine: a.Members[0].Nodes.Machine, close: sync.OnceValue(a.Close)}
+	b := &testbed{file: a.Members[0].File(), goal: a.Goal(), clock: stopwatch(), machine: a.Members[0].Nodes.Machine, close: sync.OnceValue(a.Close)}
+	b.runner = patientOnNodes(a, b.goal, a.Members[0].Pause, s.tell.Status)
 	b.file.Workload.Containers = nil
 	for i, c := range a.Members {
 		m, w := testbedOf(c), a.Workloads[i]

@@ -89,7 +89,7 @@ func (s *session) openCluster(ctx context.Context, file scenarios.File, p plan) 
 		return nil, err
 	}
 	b := testbedOf(c)
-	b.runner = patientOnNodes(c, s.tell.Status)
+	b.runner = patientOnNodes(c, c.Goal, c.Pause, s.tell.Status)
 	return b, nil
 }
 

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
-	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/workload/local"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -37,8 +36,8 @@ func patientHere(r trial.Runner, goal trial.Goal, say func(string)) *patient {
 }
 
 // patientOnNodes sees a node only through a trial, so it waits for the whole time.
-func patientOnNodes(c *cluster.Testbed, say func(string)) *patient {
-	return &patient{Runner: c, goal: c.Goal, say: say, wait: c.Pause, watch: func() func(trial.Observation) string { return othersOnNode }}
+func patientOnNodes(r trial.Runner, goal trial.Goal, pause func(context.Context, time.Duration) error, say func(string)) *patient {
+	return &patient{Runner: r, goal: goal, say: say, wait: pause, watch: func() func(trial.Observation) string { return othersOnNode }}
 }
 
 // othersOnNode is about the busiest node; "" unless a container lacked CPU because of them.

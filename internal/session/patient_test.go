@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
@@ -73,8 +72,8 @@ func TestAFirstCheckWaitsForABusyNode(t *testing.T) {
 	}
 	model, goal := sim.New(file), baseline.Goal{Goal: trial.NewGoal(file), First: true, MaxTime: time.Hour}
 	waits, said := 0, ""
-	runner := patientOnNodes(&cluster.Testbed{Goal: goal.Goal}, func(text string) { said = text })
-	runner.wait = func(context.Context, time.Duration) error { waits++; return nil }
+	pause := func(context.Context, time.Duration) error { waits++; return nil }
+	runner := patientOnNodes(nil, goal.Goal, pause, func(text string) { said = text })
 	runner.Runner = edited{model, func(o *trial.Observation) {
 		if c := &o.Containers[0]; waits < 3 {
 			c.CPU, c.MachineCPU, c.MachineCores, c.CPUWait = new(0.2), new(2.0), 2, new(0.5)
