@@ -40,8 +40,8 @@ func (s site) asApplication(command string, more ...string) []string {
 		"--image", kube.PlimsollImage}, more...)
 }
 
-// liveHits is how many requests the live Pod of a service has had.
-func (s site) liveHits(t *testing.T, service string) int {
+// hitsOfService is how many requests the live Pod of a service has had.
+func (s site) hitsOfService(t *testing.T, service string) int {
 	t.Helper()
 	metrics := s.Kubectl(t, "get", "--raw", fmt.Sprintf("/api/v1/namespaces/%s/services/%s:80/proxy/metrics", s.ns, service))
 	n, err := strconv.Atoi(regexp.MustCompile(`(?m)^hits_total (\d+)`).FindStringSubmatch(metrics)[1])
@@ -89,7 +89,7 @@ func TestApplicationFromKillToApply(t *testing.T) {
 	if len(calls) != 2 || !slices.Contains(calls, trial.Call{From: "web", To: "cart"}) || !slices.Contains(calls, trial.Call{From: "cart", To: "db", Shared: true}) {
 		t.Errorf("calls: %v", calls)
 	}
-	if web, cart := s.liveHits(t, "web"), s.liveHits(t, "cart"); web != 2 || cart != 4 {
+	if web, cart := s.hitsOfService(t, "web"), s.hitsOfService(t, "cart"); web != 2 || cart != 4 {
 		t.Errorf("the live web got %d requests and cart %d, want only those of the first GET of each run", web, cart)
 	}
 	s.awaitNoCopies(t)
@@ -110,7 +110,7 @@ func TestApplicationRefusals(t *testing.T) {
 	if code != 2 || !strings.Contains(printed, "calls "+address) || !strings.Contains(printed, "copy_patch in web.plimsoll.yaml") {
 		t.Errorf("a call to the live cart: code %d\n%s", code, printed)
 	}
-	if n := s.liveHits(t, "cart"); n > 60 {
+	if n := s.hitsOfService(t, "cart"); n > 60 {
 		t.Errorf("the live cart got %d requests, which is more than the light load has", n)
 	}
 	s.awaitNoCopies(t)
