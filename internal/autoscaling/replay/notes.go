@@ -49,7 +49,7 @@ func (r *Result) historyNotes() []string {
 	h := r.History
 	notes := []string{r.servedOnly()}
 	if h.Step > r.Lead {
-		notes = append(notes, "the history's steps are longer than the lead time, so the replay draws a smooth load between them, and finds too little risk")
+		notes = append(notes, "the history's steps are longer than the lead time, so the replay finds too little risk")
 	}
 	if h.Gaps > 0 {
 		notes = append(notes, fmt.Sprintf("the history has %s of %s in all; no figure counts that time", units.Count(h.Gaps, "gap"), units.Time(time.Duration(h.GapMinutes*float64(time.Minute)))))

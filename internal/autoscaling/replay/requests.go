@@ -115,7 +115,11 @@ func (r reader) ofHPA(m autoscaling.Metric) (meaning.Rate, error) {
 	if selector["matchExpressions"] != nil && !r.Vouched {
 		return meaning.Rate{}, errors.New("its matchExpressions may select only a part of the requests")
 	}
-	return r.Metric(m.Name, matchers)
+	rate, err := r.Metric(m.Name, matchers)
+	if m.Type == autoscaling.ExternalMetric { // which belongs to no Pod or object
+		err = cmp.Or(err, r.Owns(m.Name, matchers))
+	}
+	return rate, err
 }
 
 func queryOf(trigger map[string]any) string {

@@ -46,6 +46,11 @@ func (c Config) Validate() error {
 	case c.CSV == "" && len(c.Logs) == 0 && c.Prometheus.URL == "":
 		return fault.BadInput(errors.New("no history of the rate is given; give --prometheus-url, --csv or --log"))
 	}
+	rate, err := meaning.Reader{Vouched: true}.Series(c.RateQuery)
+	if err == nil && (math.Abs(rate.Factor-1) > 1e-9 || rate.PerPod) && c.Table.Unit != perSecond {
+		return fault.BadInput(fmt.Errorf("--rate-query must give the requests per second of all Pods, and gives %s; "+
+			"correct it, or confirm it with --unit %s", rate, perSecond))
+	}
 	return errors.Join(fault.BadInput(c.Table.validate()), c.Prometheus.Validate())
 }
 
@@ -80,10 +85,6 @@ func (c Config) Read(ctx context.Context, w autoscaling.Ref, stdin io.Reader, no
 	}
 	if query == "" {
 		query = c.guessQuery(live)
-	}
-	if rate, err := (meaning.Reader{Vouched: true}).Series(c.RateQuery); err == nil && (math.Abs(rate.Factor-1) > 1e-9 || rate.PerPod) {
-		h.Notes = append(h.Notes,
-			fmt.Sprintf("--rate-query is taken for the requests per second of all Pods, but looks like %s; check it", rate))
 	}
 	query, err = c.Prometheus.Narrow(query)
 	return h, query, fault.BadInput(err)

@@ -66,8 +66,8 @@ func (r Reader) names(m Matcher) bool {
 	})
 }
 
-// owns fails unless a matcher or the metric names the workload: other workloads may export the same metric.
-func (r Reader) owns(name string, matchers []Matcher) error {
+// Owns fails unless a matcher or the metric names the workload: other workloads may export the same metric.
+func (r Reader) Owns(name string, matchers []Matcher) error {
 	named, _ := r.whole(matchers) // counts returns the error
 	if _, inName := r.around(name); named || r.Vouched || r.Workload == "" || inName && OfName(name, "").Unknown != "" {
 		return nil

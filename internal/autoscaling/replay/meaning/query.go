@@ -81,7 +81,7 @@ func (r Reader) value(e metricsql.Expr) (value, error) {
 		return value{}, unknown("a constant, an offset or a series without a name")
 	}
 	rate, err := r.Metric(name, matchers)
-	return value{rate, r.splitOf(name)}, cmp.Or(err, r.owns(name, matchers))
+	return value{rate, r.splitOf(name)}, cmp.Or(err, r.Owns(name, matchers))
 }
 
 // seriesOf has no name unless e is name{matchers}.
@@ -136,7 +136,7 @@ func (r Reader) rate(function string, of metricsql.Expr) (value, error) {
 	case "irate":
 		v.Window = 0
 	}
-	return v, cmp.Or(r.counts(name, matchers), r.owns(name, matchers))
+	return v, cmp.Or(r.counts(name, matchers), r.Owns(name, matchers))
 }
 
 func (r Reader) aggregation(e *metricsql.AggrFuncExpr) (value, error) {
