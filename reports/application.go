@@ -174,7 +174,7 @@ func bottleneck(r Run) (name, why string) {
 			if limit == 0 {
 				limit, of = 1, "one core"
 			}
-			if c.CPU != nil && *c.CPU/limit > most && !unreached(r, w.Name) {
+			if c.CPU != nil && *c.CPU/limit > most && !trial.IsUnreached(r.Trials, w.Name) {
 				most, name = *c.CPU/limit, w.Name
 				why = fmt.Sprintf("The bottleneck is %s: it uses %s of %s, more than any other workload.", Clean(name), units.Percent(most), of)
 			}
@@ -215,10 +215,4 @@ func partCaveats(r Run) (all []caveat) {
 		}
 	}
 	return all
-}
-
-// unreached is true for a workload, or a container of one, that the load hardly reached.
-func unreached(r Run, container string) bool {
-	workload, _, _ := strings.Cut(container, "/")
-	return slices.Contains(trial.Unreached(r.Trials), workload)
 }

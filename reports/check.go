@@ -89,7 +89,7 @@ func usageTable(r Run) (t document.Table, guessed string) {
 		t.Head = append(t.Head, "Untested estimate")
 	}
 	for _, s := range r.Goal.Before {
-		if !tuned(r.Goal, s.Container) || len(r.Trials) == 0 || unreached(r, s.Container) {
+		if !tuned(r.Goal, s.Container) || len(r.Trials) == 0 || trial.IsUnreached(r.Trials, s.Container) {
 			continue
 		}
 		cores, memory := baseline.MostUsed(r.Trials, s.Container)

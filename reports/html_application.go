@@ -88,7 +88,7 @@ func workloadBoxes(r Run) (all []*box) {
 		switch {
 		case w.Name == slowest:
 			b.Kind, b.Role = "bottleneck", "bottleneck"
-		case unreached(r, w.Name):
+		case trial.IsUnreached(r.Trials, w.Name):
 			b.Kind, b.Role, b.Work = "unreached", "hardly reached", ""
 		}
 		if i == 0 {

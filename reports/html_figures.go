@@ -29,7 +29,7 @@ func trialFigures(r Run, t trial.Trial) []figure {
 			continue
 		}
 		of := ""
-		if n := r.Goal.Replicas; n > len(few) {
+		if n := r.Goal.ReplicasOf(c.Container); n > len(few) {
 			of = fmt.Sprintf(", %d of %d replicas", len(few), n)
 		}
 		all = append(all,

@@ -85,6 +85,17 @@ func (a Application) Goal() Goal {
 	return g
 }
 
+// ReplicasOf is the number of replicas under test that have this container.
+func (g Goal) ReplicasOf(container string) int {
+	if a := g.Application; a != nil {
+		name, _, _ := strings.Cut(container, "/")
+		if at := slices.IndexFunc(a.Workloads, func(w Workload) bool { return w.Name == name }); at >= 0 {
+			return a.Workloads[at].Goal.Replicas
+		}
+	}
+	return g.Replicas
+}
+
 // Step runs parts, a step for each workload, as one trial with the load of lead. It lasts as long as the longest part asks.
 func (a Application) Step(lead Step, parts []Step) Step {
 	step := Step{Purpose: lead.Purpose, Scenario: lead.Scenario, Fresh: true, Whole: lead.Whole, Parts: slices.Clone(parts)}
@@ -155,6 +166,12 @@ func Unreached(trials []Trial) []string {
 		return trials[at].Observation.Unreached
 	}
 	return nil
+}
+
+// IsUnreached takes the name of a workload, or the qualified name of a container.
+func IsUnreached(trials []Trial, name string) bool {
+	name, _, _ = strings.Cut(name, "/")
+	return slices.Contains(Unreached(trials), name)
 }
 
 // Result joins parts, a result for each workload. It is confirmed only if all are that get new values.

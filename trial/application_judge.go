@@ -15,7 +15,10 @@ func (a Application) judgeParts(step Step, o Observation, whole Verdict) []*Verd
 		if own[i] = Judge(w.Goal, p, w.Observation(o)); !p.Beside {
 			trying++
 		}
-		if _, started := o.Startups[w.Name]; !o.NeverReady || !started || len(w.Observation(o).Kills) > 0 {
+		switch _, started := o.Startups[w.Name]; {
+		case o.NeverReady && started && len(w.Observation(o).Kills) == 0:
+		case p.Beside && step.Purpose == Probe && !o.NeverReady: // it is likelier the victim of a neighbour with a lowered limit
+		default:
 			blame[i] = w.blame(p, own[i], whole)
 		}
 	}

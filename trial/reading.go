@@ -49,7 +49,11 @@ func read(slo scenarios.SLO, goal Goal, step Step, o Observation) reading {
 	default:
 		return reading{unknown: "nothing measures " + string(slo.Metric)}
 	}
-	if len(o.Containers) == 0 || len(o.Containers) < max(goal.Replicas, 1)*len(step.Settings) {
+	expected := 0
+	for _, c := range step.Settings {
+		expected += max(goal.ReplicasOf(c.Container), 1)
+	}
+	if len(o.Containers) == 0 || len(o.Containers) < expected {
 		r.atLeast, r.unknown, r.inapplicable = true, "not every container was seen", ""
 	}
 	return r

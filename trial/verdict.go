@@ -120,7 +120,7 @@ func secondsText(seconds float64) string {
 
 // replica names a container, and its replica if there are several.
 func (j *judging) replica(container string, replica int) string {
-	if j.goal.Replicas > 1 {
+	if j.goal.ReplicasOf(container) > 1 {
 		return fmt.Sprintf("%s (replica %d)", container, replica)
 	}
 	return container

@@ -29,7 +29,7 @@ func newApplication(goal trial.Goal, trials []trial.Trial) application {
 		switch {
 		case len(w.Goal.Limits) == 0:
 			m.next.Result = &trial.Result{Outcome: trial.Kept, Why: "its scenario file tunes no container"}
-		case slices.Contains(trial.Unreached(trials), w.Name):
+		case trial.IsUnreached(trials, w.Name):
 			m.next.Result = &trial.Result{Outcome: trial.Kept, Why: "the load hardly reached it"}
 		default:
 			own := a.Trials(i, trials)
@@ -72,9 +72,12 @@ func (a application) decide() trial.Step {
 	if len(open) == 0 {
 		return a.end("")
 	}
-	first := a.members[slices.MinFunc(open, func(i, j int) int { return cmp.Compare(a.members[i].stage(), a.members[j].stage()) })]
+	first := a.members[slices.MinFunc(open, func(i, j int) int {
+		return cmp.Or(cmp.Compare(a.members[i].stage(), a.members[j].stage()), cmp.Compare(a.members[i].next.Rate, a.members[j].next.Rate))
+	})]
 	trying := slices.DeleteFunc(open, func(i int) bool {
-		return a.members[i].stage() != first.stage() || a.members[i].next.Scenario != first.next.Scenario
+		m := a.members[i] // the trials for HPAs have rates of their own
+		return m.stage() != first.stage() || m.next.Scenario != first.next.Scenario || m.next.Rate > coarseRatio*first.next.Rate
 	})
 	lead := first.next
 	if first.stage() == probing {

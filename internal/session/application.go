@@ -32,7 +32,8 @@ func (s *session) readApplication(ctx context.Context, entry *subject) error {
 	if err != nil {
 		return err
 	}
-	a := &application{Application: trial.Application{Shared: shared}, files: []scenarios.File{entry.file}}
+	a := &application{Application: trial.Application{Share: 1, Shared: shared}, files: []scenarios.File{entry.file}}
+	entry.others = []byte("\n# --entry")
 	replicas, secrets := []int{max(entry.file.Workload.Replicas, 1)}, entry.file.Secrets()
 	for _, object := range copied {
 		file, text, err := s.readInner(ctx, object, entry.file)
@@ -42,15 +43,30 @@ func (s *session) readApplication(ctx context.Context, entry *subject) error {
 		a.files, replicas, secrets = append(a.files, file), append(replicas, max(file.Workload.Replicas, 1)), append(secrets, file.Secrets()...)
 		entry.others = fmt.Appendf(entry.others, "\n# %s %q", object, text)
 	}
-	var pods []int
-	a.Share, pods = leastShare(replicas)
-	for i, file := range a.files {
-		a.files[i] = file.WithPeak(a.Share * file.PeakRate())
-		a.files[i].Workload.Replicas = pods[i]
-	}
-	entry.others = fmt.Appendf(entry.others, "\n# %v %v", a.Share, pods)
+	a.scale(leastShare(replicas))
 	entry.file, entry.application, s.secrets = a.files[0], a, redact.New(secrets)
 	return nil
+}
+
+// scale gives the copies this share of the stated load, and so many Pods.
+func (a *application) scale(share float64, pods []int) {
+	for i, file := range a.files {
+		a.files[i] = file.WithPeak(share / a.Share * file.PeakRate())
+		a.files[i].Workload.Replicas = pods[i]
+	}
+	a.Share = share
+}
+
+// resume keeps the size with which a search began: an autoscaler may have changed the live replicas since.
+func (a *application) resume(begun *trial.Application) {
+	if a == nil || begun == nil || len(begun.Workloads) != len(a.files) {
+		return
+	}
+	var pods []int
+	for _, w := range begun.Workloads {
+		pods = append(pods, w.Goal.Replicas)
+	}
+	a.scale(begun.Share, pods)
 }
 
 // readInner returns the entry's file for another object. If that has a file of its own, whose text is returned too, its sections workload

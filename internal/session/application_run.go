@@ -41,8 +41,8 @@ func (s *session) openApplication(ctx context.Context, entry subject, p plan) (_
 		b.file.Workload.Containers = append(b.file.Workload.Containers,
 			trial.QualifiedIn(w, m.file.Workload.Containers, func(c *scenarios.Container) *string { return &c.Name })...)
 		if a.Share*float64(w.Goal.Pods) < 0.999*float64(w.Goal.Replicas) && w.Goal.Pods > 0 {
-			b.warnings = append(b.warnings, fmt.Sprintf("%s has fewer replicas than its scenario file says, so each has more load than was tested: "+
-				"correct workload.replicas, unless that is the number at the file's load", w.Name))
+			b.warnings = append(b.warnings, fmt.Sprintf("%s has fewer replicas now, so at the stated load each gets more than was tested: "+
+				"correct workload.replicas in its file, unless an autoscaler adds them", w.Name))
 		}
 	}
 	b.warnings, b.notes = slices.Compact(slices.Sorted(slices.Values(b.warnings))), slices.Compact(slices.Sorted(slices.Values(b.notes)))
@@ -107,6 +107,11 @@ func (r *run) finishMembers(ctx context.Context, result *trial.Result) {
 		}
 	}
 	*result = a.Result(result.Parts)
+	for i := range result.Parts {
+		if part := &result.Parts[i]; part.Verified && !result.Verified {
+			unconfirm(part, "its trials passed, but the application as a whole is not confirmed")
+		}
+	}
 }
 
 // compareCPU warns if the live Pods use more than the new request, as they do if the workload has callers besides the entry.

@@ -53,6 +53,7 @@ func Tune(ctx context.Context, c TuneConfig, ask Ask, listen event.Listener) (*R
 			return nil, err
 		}
 		if log, err := runlog.Open(filepath.Join(search.resumed, reportdir.LogName)); err == nil { // resuming reports the error
+			subject.application.resume(log.Header.Goal.Application)
 			// The Pods of the run get their deadlines before the log is continued.
 			subject.file.Tuning.MaxTime = cmp.Or(c.MaxTime, log.Header.Goal.Tuning.MaxTime)
 		}

@@ -96,6 +96,10 @@ func OpenApplication(ctx context.Context, request Request, of trial.Application,
 		if err != nil {
 			return nil, errors.Join(fmt.Errorf("%s: %w", i.workload.Original(), err), a.Close())
 		}
+		if service := a.copies.Headless(n); service != "" && i.goal.Replicas > 1 {
+			b.Warnings = append(b.Warnings, fmt.Sprintf("callers saw one address for the headless Service %s, so one Pod may have had all of its load: "+
+				"tune %s alone if its values look too large", service, i.workload.Original()))
+		}
 		a.Members, a.group = append(a.Members, b), append(a.group, &group.Member{Workload: a.Workloads[n], Replicas: counted{copyOf(i), i.counters}})
 	}
 	if err := a.copies.Link(ctx); err != nil {

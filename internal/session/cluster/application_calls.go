@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"net/netip"
 	"slices"
 	"sync"
@@ -26,7 +27,7 @@ type calls struct {
 
 	mu sync.Mutex
 	// hosts has each address as it was when a copy first used it.
-	hosts map[netip.Addr]kube.Host
+	hosts map[netip.AddrPort]kube.Host
 	seen  []trial.Call
 }
 
@@ -49,7 +50,7 @@ func (c *calls) look(ctx context.Context) (blind string, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.hosts == nil {
-		c.hosts = map[netip.Addr]kube.Host{}
+		c.hosts = map[netip.AddrPort]kube.Host{}
 	}
 	read := sync.OnceValues(func() (map[string]kube.Host, error) { return c.copies.Hosts(ctx) })
 	for i, m := range c.group {
@@ -58,12 +59,14 @@ func (c *calls) look(ctx context.Context) (blind string, err error) {
 			blind = m.Name
 		}
 		for _, peer := range peers {
-			if _, known := c.hosts[peer.Addr()]; !known {
+			if _, known := c.hosts[peer]; !known {
 				all, err := read()
 				if err != nil {
 					return "", err
 				}
-				c.hosts[peer.Addr()] = all[peer.Addr().String()]
+				if c.hosts[peer], known = all[peer.String()]; !known {
+					c.hosts[peer] = all[peer.Addr().String()]
+				}
 			}
 			if err := c.add(i, peer); err != nil {
 				return "", err
@@ -75,7 +78,7 @@ func (c *calls) look(ctx context.Context) (blind string, err error) {
 
 // add records that member from had a connection with peer, which has no port if that connection was only seen after its end.
 func (c *calls) add(from int, peer netip.AddrPort) error {
-	host, address := c.hosts[peer.Addr()], peer.String()
+	host, address := c.hosts[peer], peer.String()
 	if peer.Port() == 0 {
 		address = peer.Addr().String()
 	}
@@ -152,7 +155,10 @@ func (c *calls) afterLightLoad(send runner.LoadFunc) runner.LoadFunc {
 				use, _ := observer.Use(s, began.Add(time.Second), began.Add(lightFor), false) // after the handshakes
 				all = append(all, use)
 			}
-			bytes, _ := received(all) // then any traffic counts as load
+			bytes, known := received(all)
+			if !known { // then no traffic proves that the load reaches it
+				bytes = math.Inf(1)
+			}
 			c.idle = append(c.idle, bytes)
 		}
 		c.Members[0].notice("✓ no copy calls a live workload that has a copy")
@@ -181,7 +187,9 @@ const reachedRatio, reachedBytes = 1.5, 500
 func (a *Application) unreached(o trial.Observation) (names []string) {
 	for i, idle := range a.idle {
 		bytes, known := received(a.group[i].Observation(o).Containers)
-		if i > 0 && o.Load != nil && (!known || bytes < max(reachedRatio*idle, idle+reachedBytes)) {
+		// A worker without a Service gets its load through a queue.
+		called := !a.copies.HasTwin(i) || slices.ContainsFunc(o.Calls, func(c trial.Call) bool { return !c.Shared && c.To == a.group[i].Name })
+		if i > 0 && len(o.Seconds) > 0 && (!called || !known || bytes < max(reachedRatio*idle, idle+reachedBytes)) {
 			names = append(names, a.group[i].Name)
 		}
 	}

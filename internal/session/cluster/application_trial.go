@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/kubernetes/sidecar"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/workload/group"
 	"github.com/plimsoll/plimsoll/observer"
@@ -69,8 +71,12 @@ func (a *Application) runWithSidecars(ctx context.Context, step trial.Step) (tri
 		if errors.As(err, new(strayCall)) {
 			return o, err
 		}
-		again := false
+		unreadable := func(m *group.Member) bool { return errors.As(m.Start.Err, new(*sidecar.Unreadable)) }
+		again, mending := false, slices.ContainsFunc(a.group, unreadable)
 		for i, m := range a.group {
+			if mending && !unreadable(m) { // it may have exited only because that neighbour was missing
+				continue
+			}
 			repeat, err := a.Members[i].counters.Review(ctx, trial.Step{Settings: m.Settings(step.Settings)}, o, m.Start.Err)
 			if again = again || repeat; err != nil {
 				return trial.Observation{}, errors.Join(errors.New(m.Name+" needs a sidecar, which sees where its calls go; -l can leave it out"), err)
@@ -79,6 +85,7 @@ func (a *Application) runWithSidecars(ctx context.Context, step trial.Step) (tri
 		if !again {
 			return o, err
 		}
+		step.Fresh = true
 	}
 }
 

@@ -397,7 +397,7 @@ func (c *Check) findTooLarge(g Goal, trials []trial.Trial) {
 	for _, s := range g.Before {
 		judge := func(r trial.Resource, request, limit int64, used float64) {
 			switch set := max(request, limit); {
-			case set == 0:
+			case set == 0, trial.IsUnreached(trials, s.Container):
 			case math.IsNaN(used):
 				c.note("can't tell whether %s of %s is too large: what it used while starting is not known", r.Name(), s.Container)
 			case float64(set) > largeFactor*math.Round(used):

@@ -85,6 +85,11 @@ func sameLimits(a, b trial.ContainerSettings) bool {
 
 // OtherLoad says how the loads of two checks differ; empty if they do not. Lengths that b leaves open will be those of a.
 func OtherLoad(a, b trial.Goal) string {
+	for _, c := range b.Before {
+		if was, is := a.ReplicasOf(c.Container), b.ReplicasOf(c.Container); b.Application != nil && was != is {
+			return fmt.Sprintf("%s ran in %d Pods, and now in %d", c.Container, was, is)
+		}
+	}
 	for _, name := range []string{b.Tuning.Probe, b.Tuning.Confirm} {
 		x, y := a.Scenario(name), b.Scenario(name)
 		if len(x.Stages) > 0 {

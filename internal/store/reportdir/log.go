@@ -105,6 +105,9 @@ func ReadMeasured(path string) (*autoscaling.Measured, error) {
 	if contents.Result == nil || contents.Result.Result == nil {
 		return nil, fault.BadInput(fmt.Errorf("%s: the search has not ended; continue it with \"plimsoll tune --resume\"", path))
 	}
+	if contents.Header.Goal.Application != nil {
+		return nil, fault.BadInput(fmt.Errorf("%s is the search of an application; \"plimsoll report\" has the findings of its workloads", path))
+	}
 	m := autoscaling.FromTrials(contents.Header.File, contents.Trials, *contents.Result.Result)
 	if m == nil {
 		return nil, fault.BadInput(fmt.Errorf("%s: the search found no settings", path))

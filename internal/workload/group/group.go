@@ -28,7 +28,8 @@ type Member struct {
 	// Start is how its last start ended.
 	Start Start
 
-	settings trial.Settings
+	settings   trial.Settings
+	hasStarted bool
 	// replacing keeps observers away while its replicas are started again.
 	replacing sync.RWMutex
 }

@@ -29,8 +29,7 @@ func (g Group) AwaitReady(ctx context.Context) (slowest time.Duration, ready boo
 	}
 	// readyBefore counts the members that were Ready when one was last started.
 	readyNow, readyBefore := 0, map[*Member]int{}
-	var up, exited []*Member
-	var failed *Member
+	var up, exited, failed []*Member
 	for ; starting > 0; starting-- {
 		switch m := <-ended; {
 		case m.Start.Ready:
@@ -39,8 +38,8 @@ func (g Group) AwaitReady(ctx context.Context) (slowest time.Duration, ready boo
 			}
 		case m.exited():
 			exited = append(exited, m)
-		case failed == nil:
-			failed = m
+		default:
+			failed = append(failed, m)
 			defer time.AfterFunc(othersGrace, giveUp).Stop()
 		}
 		// Without a probe, a program is Ready for a moment before it exits.
@@ -61,16 +60,14 @@ func (g Group) AwaitReady(ctx context.Context) (slowest time.Duration, ready boo
 		})
 	}
 	for _, m := range up {
-		slowest = max(slowest, m.Start.Took)
+		slowest, m.hasStarted = max(slowest, m.Start.Took), true
 	}
 	if ctx.Err() != nil {
 		return 0, false, ctx.Err()
 	}
-	if failed != nil {
-		exited = append(exited, failed)
-	}
-	// A member that its limits have kept from starting explains why the others did not start.
-	if slices.ContainsFunc(exited, func(m *Member) bool { return m.Start.Err == nil }) {
+	// A member that has started in an earlier trial was held back by its limits, which explains why others did not start.
+	exited = append(exited, failed...)
+	if slices.ContainsFunc(exited, func(m *Member) bool { return m.Start.Err == nil && m.hasStarted }) {
 		return 0, false, nil
 	}
 	return slowest, len(exited) == 0, Group(exited).Each(func(_ int, m *Member) error { return m.Start.Err })

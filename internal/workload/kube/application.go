@@ -78,6 +78,21 @@ func (a *Application) Services() (names []string) {
 	return names
 }
 
+// HasTwin is true if a Service sends to copy i.
+func (a *Application) HasTwin(i int) bool {
+	return slices.ContainsFunc(a.twins, func(t *twin) bool { return slices.Contains(t.selects, i) })
+}
+
+// Headless names a headless Service of copy i, whose twin has only one address for all Pods; "" if it has none.
+func (a *Application) Headless(i int) string {
+	for _, t := range a.twins {
+		if t.live.Spec.ClusterIP == core.ClusterIPNone && slices.Contains(t.selects, i) {
+			return t.live.Name
+		}
+	}
+	return ""
+}
+
 // Admit creates the twins in a dry run.
 func (a *Application) Admit(ctx context.Context) error { return a.createTwins(ctx, meta.DryRunAll) }
 

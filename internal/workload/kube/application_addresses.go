@@ -21,7 +21,7 @@ type Host struct {
 	Live      bool
 }
 
-// Hosts reads them by their addresses. Pods come and go, and their addresses are used again.
+// Hosts reads them by their addresses; that of a NodePort has its port. Pods come and go, and their addresses are used again.
 func (a *Application) Hosts(ctx context.Context) (map[string]Host, error) {
 	api, namespace := a.copies[0].client.Typed.CoreV1(), a.copies[0].target.Namespace
 	services, err := objects.ListAll(ctx, api.Services(namespace).List)
@@ -43,6 +43,11 @@ func (a *Application) Hosts(ctx context.Context) (map[string]Host, error) {
 		}
 		for _, ingress := range s.Status.LoadBalancer.Ingress {
 			all[ingress.IP] = h
+		}
+		for _, port := range s.Spec.Ports {
+			for i := 0; port.NodePort > 0 && i < len(pods.Items); i++ {
+				all[hostPort(pods.Items[i].Status.HostIP, int(port.NodePort))] = h
+			}
 		}
 	}
 	for _, p := range pods.Items {

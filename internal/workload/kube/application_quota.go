@@ -42,7 +42,8 @@ func (a *Application) WithinQuotas(ctx context.Context, loadPods int) ([][]trial
 			}
 		}
 		if len(lacking) > 0 {
-			return nil, fmt.Errorf("nothing was made: ResourceQuota %s has no room for the copies and the load%s\n  Raise it, or choose fewer workloads with -l",
+			return nil, fmt.Errorf("nothing was made: ResourceQuota %s has no room for the copies and the load%s\n"+
+				"  Raise it, or choose fewer workloads with -l. If a run was killed just now, \"plimsoll restore\" frees its room",
 				q.Name, strings.Join(lacking, ""))
 		}
 	}

@@ -62,8 +62,12 @@ func TestApplicationFromKillToApply(t *testing.T) {
 	tier.E2E(t)
 	t.Parallel()
 	database := strings.NewReplacer("kind: Deployment", "kind: StatefulSet", "  replicas: 1", "  serviceName: db").Replace(caller("db", ""))
-	s := newApplication(t, database+caller("cart", "-calls=http://db/, -ready-after=4s")+caller("mail", "")+
+	s := newApplication(t, database+caller("cart", "-calls=http://db/, -ready-after=4s")+
+		strings.Replace(caller("mail", ""), "replicas: 1", "replicas: 2", 1)+
 		caller("web", `"-calls=http://cart/,http://$(CART_SERVICE_HOST)/", -needs=http://cart/ready`))
+	s.Kubectl(t, "-n", s.ns, "scale", "deploy/web", "--replicas", "2")
+	s.awaitReady(t)
+	s.writeAll(t, map[string]string{"web.plimsoll.yaml": strings.Replace(shopScenarios("web", s.ns), "port:", "replicas: 2, port:", 1)})
 	first, _ := s.command(t, s.asApplication("tune")...)
 	if err := first.Start(); err != nil {
 		t.Fatal(err)
@@ -89,8 +93,8 @@ func TestApplicationFromKillToApply(t *testing.T) {
 	if len(calls) != 2 || !slices.Contains(calls, trial.Call{From: "web", To: "cart"}) || !slices.Contains(calls, trial.Call{From: "cart", To: "db", Shared: true}) {
 		t.Errorf("calls: %v", calls)
 	}
-	if web, cart := s.hitsOfService(t, "web"), s.hitsOfService(t, "cart"); web != 2 || cart != 4 {
-		t.Errorf("the live web got %d requests and cart %d, want only those of the first GET of each run", web, cart)
+	if n := s.hitsOfService(t, "cart"); n != 4 {
+		t.Errorf("the live cart got %d requests, want only the two for the first GET of each run", n)
 	}
 	s.awaitNoCopies(t)
 	code, printed = s.run(t, "apply", "--yes")
