@@ -39,10 +39,14 @@ type strayCall struct {
 }
 
 func (s strayCall) Error() string {
-	return fmt.Sprintf("the copy of %s calls %s, which is the live %s %s\n"+
-		"  It does not find that address through its hosts file: it may have an IP address, a resolver of its own or a registry.\n"+
-		"  Give it the short name of the Service, with workload.copy_patch in %s.plimsoll.yaml.\n"+
-		"  Or leave the called workload out of -l, so that it stays shared (docs/application.md)", s.from, s.address, s.host.Kind, s.host.Name, s.from.Object)
+	return fmt.Sprintf("the copy of %s calls %s, which is the live %s %s", s.from, s.address, s.host.Kind, s.host.Name)
+}
+
+func (s strayCall) withRemedy() error {
+	return fault.WithRemedy(s, fault.Remedy{Flag: "--selector", Text: "\n" +
+		"  It bypasses its hosts file: it may have an IP address, a resolver of its own or a registry.\n" +
+		"  Give it the short name of the Service, with workload.copy_patch in " + s.from.Object + ".plimsoll.yaml.\n" +
+		"  Or leave the called workload out of -l, so that it stays shared (docs/application.md)"})
 }
 
 // look returns a strayCall if there is one. blind names a member whose sidecars can't see connections.
@@ -89,7 +93,7 @@ func (c *calls) add(from int, peer netip.AddrPort) error {
 	}
 	switch {
 	case host.Live:
-		return fault.BadInput(strayCall{c.Members[from].workload.Original(), host, address})
+		return strayCall{c.Members[from].workload.Original(), host, address}.withRemedy()
 	case peer.Addr().IsLoopback(), peer.Port() == 0 && host.Kind != "Service": // the other side may have opened it
 		return nil
 	case len(host.Workloads) == 0:

@@ -106,6 +106,7 @@ func (a *Application) runUnderAlarms(ctx context.Context, step trial.Step) (tria
 	if err == nil && ctx.Err() == nil && o.Has(trial.NodeDisturbed) {
 		err = a.each(func(b *Testbed) error { return b.workload.Evicted() })
 	}
-	o.Calls, o.Unreached = calls.seen, a.unreached(o)
+	o.Calls = calls.seen
+	o.Unreached = a.unreached(o)
 	return o, err
 }

@@ -86,7 +86,7 @@ func TestApplicationFromKillToApply(t *testing.T) {
 	if code == 3 && tooBusy(r) {
 		tier.SkipBusy(t, r.Result.Why)
 	}
-	if code != 0 || !strings.Contains(printed, "sts/db (--allow stateful") || !strings.Contains(printed, "hardly reached") {
+	if code != 0 || !strings.Contains(printed, "sts/db (--allow stateful") || !strings.Contains(printed, "hardly reached them: mail.") {
 		t.Fatalf("code %d\n%s", code, printed)
 	}
 	calls := r.Trials[len(r.Trials)-1].Observation.Calls
@@ -111,7 +111,7 @@ func TestApplicationRefusals(t *testing.T) {
 	s.Apply(t, s.ns, caller("web", "-calls=http://"+address+"/"))
 	s.awaitReady(t)
 	code, printed := s.run(t, s.asApplication("check")...)
-	if code != 2 || !strings.Contains(printed, "calls "+address) || !strings.Contains(printed, "copy_patch in web.plimsoll.yaml") {
+	if code != 3 || !strings.Contains(printed, "calls "+address) || !strings.Contains(printed, "copy_patch in web.plimsoll.yaml") {
 		t.Errorf("a call to the live cart: code %d\n%s", code, printed)
 	}
 	if n := s.hitsOfService(t, "cart"); n > 60 {
