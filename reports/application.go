@@ -63,6 +63,9 @@ func addApplication(d *document.Document, r Run) {
 			d.Detail(document.Section{Title: "Values of " + part.File.Workload.Name, Tables: []document.Table{changesTable(part)}, Code: pasted(part)})
 		}
 		d.Tables, d.Facts = []document.Table{workloadsTable(r, parts)}, []string{Cost(r)}
+		if len(result.Unsettled) > 0 || result.Outcome == trial.Infeasible {
+			d.Next = append(d.Next, advice("to size the other workloads meanwhile, name this one with --keep")...)
+		}
 		for _, c := range result.Autoscalers {
 			d.Facts = append(d.Facts, "apply also changes "+ChangeText(c)+".")
 		}

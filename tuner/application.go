@@ -28,7 +28,7 @@ func newApplication(goal trial.Goal, trials []trial.Trial) application {
 		var m member
 		switch {
 		case len(w.Goal.Limits) == 0:
-			m.next.Result = &trial.Result{Outcome: trial.Kept, Why: "its scenario file tunes no container"}
+			m.next.Result = &trial.Result{Outcome: trial.Kept, Why: "none of its limits is tuned"}
 		case trial.IsUnreached(trials, w.Name):
 			m.next.Result = &trial.Result{Outcome: trial.Kept, Why: "the load hardly reached it"}
 		default:

@@ -18,7 +18,7 @@ gets a load (docs/application.md).`
 func chooseApplication(f *pflag.FlagSet, args []string, selector string, c *session.Config) error {
 	switch {
 	case selector == "" || c.Object == "":
-		return usage(errors.New("--entry and -l go together, as in: -l app.kubernetes.io/part-of=shop --entry deploy/frontend"))
+		return usage(errors.New("an application needs both -l and --entry, as in: -l app.kubernetes.io/part-of=shop --entry deploy/frontend"))
 	case len(args) > 0:
 		return usage(fmt.Errorf("%q and --entry given; name the entry's scenario file with --file", args[0]))
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -33,7 +34,7 @@ func (s *session) readApplication(ctx context.Context, entry *subject) error {
 		return err
 	}
 	a := &application{Application: trial.Application{Share: 1, Shared: shared}, files: []scenarios.File{entry.file}}
-	entry.others = []byte("\n# --entry")
+	entry.others = fmt.Appendf(nil, "\n# --entry, --keep %q", s.Keep)
 	replicas, secrets := []int{max(entry.file.Workload.Replicas, 1)}, entry.file.Secrets()
 	for _, object := range copied {
 		file, text, err := s.readInner(ctx, object, entry.file)
@@ -43,8 +44,29 @@ func (s *session) readApplication(ctx context.Context, entry *subject) error {
 		a.files, replicas, secrets = append(a.files, file), append(replicas, max(file.Workload.Replicas, 1)), append(secrets, file.Secrets()...)
 		entry.others = fmt.Appendf(entry.others, "\n# %s %q", object, text)
 	}
+	if err := a.keep(s.Keep); err != nil {
+		return fault.BadInput(err)
+	}
 	a.scale(leastShare(replicas))
 	entry.file, entry.application, s.secrets = a.files[0], a, redact.New(secrets)
+	return nil
+}
+
+// keep tunes no container of these objects.
+func (a *application) keep(objects []string) error {
+	for _, object := range objects {
+		named, err := kube.ParseTarget("", object)
+		at := slices.IndexFunc(a.files, func(f scenarios.File) bool {
+			t, _ := kube.ParseTarget("", f.Workload.Object) // it has been read
+			return t == named
+		})
+		if err != nil || at < 0 {
+			return fmt.Errorf("--keep: %q is none of the workloads that are copied; write it like %s", object, a.files[0].Workload.Object)
+		}
+		for i := range a.files[at].Workload.Containers {
+			a.files[at].Workload.Containers[i].Tune = false
+		}
+	}
 	return nil
 }
 

@@ -188,7 +188,8 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 func (c Config) tuneCommand(s subject, namespace string) string {
 	command := "plimsoll tune "
 	if c.Selector != "" {
-		command += "-l " + shell.Word(c.Selector) + shell.Flag("--allow", strings.Join(c.Cluster.Allow, ",")) + " --entry "
+		command += "-l " + shell.Word(c.Selector) + shell.Flag("--allow", strings.Join(c.Cluster.Allow, ",")) +
+			shell.Flag("--keep", strings.Join(c.Keep, ",")) + " --entry "
 	}
 	command += c.Object + c.Cluster.Flags(namespace) + shell.Flag("--file", c.File)
 	if !s.unsaved {

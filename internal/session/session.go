@@ -31,6 +31,8 @@ type Config struct {
 	Object string
 	// Selector, if given, chooses the workloads that are tested together with Object, which is their entry.
 	Selector string
+	// Keep names those of them that are copied, and keep their values.
+	Keep []string
 	// URL is a running service, instead of a file. It holds no password.
 	URL string
 	// Path, Rate and SLOs replace those of the file. They are written as in the file.
