@@ -50,6 +50,7 @@ rules:
 - {apiGroups: [keda.sh], resources: [scaledobjects], verbs: [get, list]}
 - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, list]}
 - {apiGroups: [metrics.k8s.io], resources: [pods], verbs: [get, list]} # what scan compares requests with
+- {apiGroups: [batch], resources: [jobs, cronjobs], verbs: [list]} # for scan
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

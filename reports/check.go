@@ -84,7 +84,7 @@ const usedOfNeed = 0.96
 // failed may have wanted more than it got, so only a check that passed guesses.
 func usageTable(r Run) (t document.Table, guessed string) {
 	t = document.Table{Head: []string{"Container", "Resource", "Request", "Limit", "Used at most", "Of request"}, Amounts: true, Words: []int{1}}
-	guesses := r.Check.Judgement == trial.Pass
+	guesses := r.Check.Judgement == trial.Pass && r.Goal.Job == nil // a Job uses all the CPU that it gets
 	if guesses {
 		t.Head = append(t.Head, "Untested estimate")
 	}

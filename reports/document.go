@@ -22,6 +22,7 @@ func documentOf(r Run) document.Document {
 		addCapacity(&d, r)
 	default:
 		addSearch(&d, r)
+		addJob(&d, r)
 	}
 	if r.Goal.Application != nil {
 		addApplication(&d, r)

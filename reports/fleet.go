@@ -136,7 +136,7 @@ func (r *FleetRow) SetRun(run Run) {
 			r.Containers[i].Tested = &c.Resources
 		}
 	}
-	if tested == nil || run.Check != nil {
+	if tested == nil || run.Check != nil || run.Goal.Job != nil {
 		return
 	}
 	before, after := r.settings()

@@ -23,6 +23,9 @@ func trialFigures(r Run, t trial.Trial) []figure {
 		{Kind: "hits", Title: "Requests per second", Sentence: hitsSentence(o), Table: hitsTable(o)},
 		{Kind: "response", Title: "Response time", Sentence: responseSentence(r, t) + growthSentence(t.Verdict, metric.ResponseTime, ""), Table: responseTable(o)},
 	}
+	if o.Job != nil {
+		all = nil
+	}
 	for _, c := range t.Step.Settings {
 		few := shown(o, c.Container)
 		if len(few) == 0 {

@@ -77,6 +77,9 @@ func newTrialView(r Run, t trial.Trial) (trialView, error) {
 
 func trialFacts(t trial.Trial) []fact {
 	o := t.Observation
+	if o.Job != nil {
+		return []fact{{"Duration", units.Startup(o.Window), ""}, {"Took", units.Time(t.Elapsed), "with start and removal"}}
+	}
 	all := []fact{{Label: "Scenario", Value: t.Step.Scenario}}
 	if t.Step.Times > 1 {
 		all[0].Note = times(t.Step.Times) + " in a row"
@@ -264,7 +267,9 @@ func killViews(t trial.Trial) []killView {
 	for _, k := range t.Observation.Kills {
 		v := killView{What: fmt.Sprintf("%s, replica %d: %s", k.Container, k.Replica, named(kills, k.Kind)), Output: k.Output}
 		v.When = fmt.Sprintf("%s into the load", clock(k.At))
-		if k.At < 0 {
+		if t.Observation.Job != nil {
+			v.When = clock(k.At) + " into the run"
+		} else if k.At < 0 {
 			v.When = "before the load"
 		}
 		if k.ExitCode != nil {

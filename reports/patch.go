@@ -62,6 +62,9 @@ func patchOf(r Run) (containers []patched, body map[string]any, err error) {
 		return nil, nil, ErrNothingFound
 	}
 	spec := map[string]any{"template": map[string]any{"spec": lists}}
+	if kind, _, _ := objectOf(r); kind == "CronJob" {
+		spec = map[string]any{"jobTemplate": map[string]any{"spec": spec}}
+	}
 	if n := r.Replicas(); n > 0 {
 		spec["replicas"] = n
 	}
@@ -91,6 +94,9 @@ func Kubectl(r Run) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	if kind == "Job" {
+		return "", errors.New("the Pod template of a Job can't be patched; use \"plimsoll apply\", or -o patch for its manifest")
+	}
 	b, err := json.Marshal(body)
 	if err != nil {
 		return "", fmt.Errorf("write patch: %w", err)
@@ -119,6 +125,9 @@ func Kustomize(w io.Writer, r Run) error {
 		return err
 	}
 	body["apiVersion"], body["kind"], body["metadata"] = "apps/v1", kind, map[string]string{"name": name}
+	if r.Goal.Job != nil {
+		body["apiVersion"] = "batch/v1"
+	}
 	text, err := yamlText(body)
 	if err != nil {
 		return err
@@ -172,7 +181,8 @@ func HelmValues(w io.Writer, r Run, path string) error {
 // kinds are the workloads whose containers a strategic merge matches by name, by kubectl's names for them. An Argo
 // Rollout is a custom resource: a merge would replace all its containers.
 var kinds = map[string]string{"deployment": "Deployment", "deployments": "Deployment", "deploy": "Deployment", "statefulset": "StatefulSet",
-	"statefulsets": "StatefulSet", "sts": "StatefulSet", "daemonset": "DaemonSet", "daemonsets": "DaemonSet", "ds": "DaemonSet"}
+	"statefulsets": "StatefulSet", "sts": "StatefulSet", "daemonset": "DaemonSet", "daemonsets": "DaemonSet", "ds": "DaemonSet",
+	"job": "Job", "cronjob": "CronJob", "cj": "CronJob"}
 
 // objectOf returns an error for a workload that can't be patched.
 func objectOf(r Run) (kind, name string, err error) {

@@ -14,7 +14,7 @@ import (
 // saving is nil if nothing is recommended.
 func saving(r Run) *savingField {
 	result, _ := r.ended()
-	if len(result.Settings) == 0 || r.Envelope != nil { // which has other replicas, and its own prices
+	if len(result.Settings) == 0 || r.Envelope != nil || r.Goal.Job != nil { // these have prices of their own
 		return nil
 	}
 	if r.Goal.Application != nil {
@@ -29,6 +29,9 @@ func saving(r Run) *savingField {
 // Cost is a sentence on what the requests cost: those of a search and those of today, or else those of today alone. It is empty if
 // nothing is known.
 func Cost(r Run) string {
+	if r.Goal.Job != nil {
+		return jobCost(r)
+	}
 	if r.Envelope != nil {
 		return envelopeCost(*r.Envelope)
 	}

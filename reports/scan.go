@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
@@ -26,6 +27,9 @@ const scanRows = 20
 func scanTables(r ranking.Ranking, rows int) []document.Table {
 	spare := document.Table{Title: "Requested and not used, over all replicas", Head: []string{"Workload", "Replicas", "CPU", "Memory", "A month"}, Amounts: true}
 	for _, row := range r.BySpare {
+		if ranking.Ends(row.Kind) {
+			continue
+		}
 		spare.Rows = append(spare.Rows, []string{workloadName(row), fmt.Sprint(row.Replicas),
 			orUnknown(row.SpareCPU, millicores),
 			orUnknown(row.SpareMemory, units.Memory),
@@ -39,7 +43,7 @@ func scanTables(r ranking.Ranking, rows int) []document.Table {
 		}
 		danger.Rows = append(danger.Rows, []string{workloadName(row), fmt.Sprint(row.Replicas), strings.Join(texts, "\n")})
 	}
-	all := []document.Table{danger, spare, vpaTable(r)}
+	all := []document.Table{danger, spare, jobsTable(r), vpaTable(r)}
 	for i := range all {
 		if n := len(all[i].Rows); n > rows {
 			all[i].Rows, all[i].Note = all[i].Rows[:rows], fmt.Sprintf("and %d more: --output wide", n-rows)
@@ -101,7 +105,9 @@ func scanNext(r ranking.Ranking) string {
 
 // scanCommand tests the first workload that can be load-tested; empty if there is none.
 func scanCommand(r ranking.Ranking) string {
-	for _, row := range append(append([]ranking.Row{}, r.ByDanger...), r.BySpare...) {
+	rows := slices.Concat(r.ByDanger, r.BySpare)
+	services := slices.DeleteFunc(slices.Clone(rows), func(row ranking.Row) bool { return ranking.Ends(row.Kind) })
+	for _, row := range append(services, rows...) { // Jobs come last, because a test repeats their work
 		kind := strings.ToLower(row.Kind)
 		if _, ok := kinds[kind]; ok {
 			return fmt.Sprintf("plimsoll check %s -n %s", shell.Word(kind+"/"+Clean(row.Name)), shell.Word(Clean(row.Namespace))) + contextFlag(Clean(r.Reading.Context))

@@ -127,6 +127,8 @@ func briefReason(r Run, a Answer) string {
 	}
 	text := a.Resource.Text(e.Need) + " passed"
 	switch failed := (Answer{Below: e.Below, Soak: e.Soak}).worst(); {
+	case failed != nil && failed.Value >= e.Need && r.Goal.Job != nil:
+		return fmt.Sprintf("%s failed in a confirming run%s", a.Resource.Text(failed.Value), plus(failed.Value))
 	case failed != nil && failed.Value >= e.Need:
 		return fmt.Sprintf("%s failed in a longer trial%s", a.Resource.Text(failed.Value), plus(failed.Value))
 	case failed != nil:

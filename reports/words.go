@@ -96,6 +96,8 @@ func what(g trial.Goal, s trial.Step) string {
 		return "soak with generous limits"
 	case c != nil:
 		return fmt.Sprintf("%s %s → %s", limitName(c.Limit), c.Resource.Text(c.From), c.Resource.Text(c.To))
+	case g.Job != nil && jobSteps[s.Purpose] != "":
+		return jobSteps[s.Purpose]
 	case s.Purpose == trial.Validate:
 		return "short scenario"
 	case s.Purpose == trial.Confirm && len(s.TightHeaps) > 0:

@@ -12,6 +12,9 @@ import (
 // finish derives the remaining values and checks values against each other, if they could be read.
 func (r *reader) finish(d *draft) {
 	r.finishWorkload(d)
+	if r.finishJob(d) {
+		return
+	}
 	r.finishTraffic(d)
 	for i := range d.shapes {
 		r.finishShape(&d.shapes[i])

@@ -22,6 +22,8 @@ type File struct {
 	// some.
 	SLOs   []SLO  `json:"slos"`
 	Tuning Tuning `json:"tuning"`
+	// Job is nil for a service. With it there are no traffic, scenarios and SLOs.
+	Job *Job `json:"job,omitempty"`
 }
 
 // draft is a File with the values that finish turns into parts of it.
@@ -58,6 +60,7 @@ func fileFields(d *draft) []field {
 			doc: "How much is sent over time. Rates are requests per second over all replicas."}),
 		must(field{key: "slos", value: list(&d.SLOs, 1, sloValue),
 			doc: "What must hold in every scenario. OOM kills and restarts fail a trial whether or not a line names them, unless a line allows some."}),
+		jobField(d),
 		{key: "tuning", value: object(&d.tuning, "tuning", func() []field { return tuningFields(&d.Tuning, &d.tuning) }),
 			doc: "What the tuner may change and spend."},
 	}
@@ -86,7 +89,7 @@ func Read(name string, src []byte, env Environment) (File, error) {
 	r, d := newReader(name, env), newDraft()
 	top := node{root, ""}
 	if r.plain(top) {
-		r.mapping(top, fileFields(d))
+		r.mapping(top, topFields(d, top))
 		r.finish(d)
 	}
 	if len(r.problems) > 0 {

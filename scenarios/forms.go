@@ -68,7 +68,7 @@ func matching(words string, shape *regexp.Regexp) form[string] {
 var (
 	labelShape    = regexp.MustCompile(`^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$`)
 	nameShape     = regexp.MustCompile(`^[A-Za-z0-9][-A-Za-z0-9_.]{0,62}$`)
-	objectShape   = regexp.MustCompile(`^(deploy|deployment|sts|statefulset|ds|daemonset|rollout)/[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$`)
+	objectShape   = regexp.MustCompile(`^(deploy|deployment|sts|statefulset|ds|daemonset|rollout|job|cronjob|cj)/[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$`)
 	pathShape     = regexp.MustCompile(`^/[!-~]*$`)
 	currencyShape = regexp.MustCompile(`^([A-Z]{3}|[$€£¥₹])$`)
 	variableShape = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
@@ -83,7 +83,7 @@ func name() form[string] {
 }
 
 func objectName() form[string] {
-	return matching("an object such as deploy/web, sts/db, ds/agent or rollout/web", objectShape)
+	return matching("an object such as deploy/web, sts/db, ds/agent, rollout/web, job/import or cronjob/report", objectShape)
 }
 
 func choice[T ~string](words ...T) form[T] {

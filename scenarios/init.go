@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"go.yaml.in/yaml/v4"
 )
@@ -28,6 +29,10 @@ func InitURL(text string) []byte {
 // InitCommand writes a commented scenario file for a service that command starts in directory, seen from the file; empty: its own.
 // command has at least one word. Its passwords and tokens become variables of the environment.
 func InitCommand(command []string, directory string) []byte {
+	return initCommand(initHead+initLocal+initTraffic+initLocalLoad+"  - throttled < 10%\n"+initTuning, command, directory)
+}
+
+func initCommand(text string, command []string, directory string) []byte {
 	command, secrets := withoutSecrets(command)
 	quoted := make([]string, len(command))
 	for i, word := range command {
@@ -39,7 +44,6 @@ func InitCommand(command []string, directory string) []byte {
 	if len(secrets) > 0 {
 		directory += "\n      # Passwords and tokens are not in this file. Set " + strings.Join(secrets, ", ") + " in the environment."
 	}
-	text := initHead + initLocal + initTraffic + initLocalLoad + "  - throttled < 10%\n" + initTuning
 	return fill(text, "TIME", "30m", "RATE", "50/s", "BASE", "", "PATH", "/", "NAME", NameText(labelFor(command)), "COMMAND", strings.Join(quoted, ", "), "DIRECTORY", directory)
 }
 
@@ -256,6 +260,8 @@ type Guess struct {
 	Source string
 	// ServedPort is the Pod port that a Service sends to; a probe may use another. 0: not known.
 	ServedPort int
+	// MaxDuration is that of a Job; 0: not given.
+	MaxDuration time.Duration
 	// Rate over all replicas, in hits per second.
 	Rate    float64
 	SLOs    []string
@@ -281,6 +287,9 @@ func InitObject(w Workload, g Guess) []byte {
 	var containers, slos, headers, secrets strings.Builder
 	for _, c := range w.Containers {
 		fmt.Fprintf(&containers, "\n    - name: %s", NameText(c.Name))
+	}
+	if w.IsJob() {
+		return initJobOf(w, containers.String(), g.MaxDuration)
 	}
 	for _, s := range g.SLOs {
 		fmt.Fprintf(&slos, "\n  - %s", strconv.Quote(s))

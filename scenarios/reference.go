@@ -49,6 +49,7 @@ func Schema() []byte {
 	s := objectSchema(fileFields(newDraft()))
 	s["$schema"] = "http://json-schema.org/draft-07/schema#"
 	s["title"] = "Plimsoll scenario file"
+	s["required"], s["anyOf"] = []string{"workload"}, []schema{{"required": loadKeys()}, {"required": []string{"job"}}}
 	var out bytes.Buffer
 	in := json.NewEncoder(&out)
 	in.SetEscapeHTML(false)

@@ -85,8 +85,8 @@ func roundedQuota(t Trial, c ContainerUse) string {
 		c.Container, CPU.Text(int64(c.CPULimit)), CPU.Text(int64(set.CPULimit)))
 }
 
-func uncountedKills(_ Trial, c ContainerUse) string {
-	if !c.KillsUncounted {
+func uncountedKills(t Trial, c ContainerUse) string {
+	if !c.KillsUncounted || t.Observation.Job != nil {
 		return ""
 	}
 	return c.Source + " has no container_oom_events_total: an OOM kill of a child process is seen only if it ends the container, " +

@@ -44,6 +44,8 @@ type Goal struct {
 	LeastWindow time.Duration `json:"least_window_ns,omitempty"`
 	// Traffic is the digest of what is sent.
 	Traffic string `json:"traffic_sha256,omitempty"`
+	// Job is nil for a service.
+	Job *scenarios.Job `json:"job,omitempty"`
 	// Application is absent if one workload is tested.
 	Application *Application `json:"application,omitempty"`
 	// Earlier is an earlier result for this workload, where this search begins.
@@ -79,6 +81,7 @@ func NewGoal(f scenarios.File) Goal {
 		Tuning:    f.Tuning,
 		Scenarios: f.Scenarios,
 		Traffic:   f.Traffic.Digest(),
+		Job:       f.Job,
 		Startup:   f.Workload.Startup,
 		Shaped:    len(f.Traffic.Command) == 0,
 	}

@@ -27,7 +27,7 @@ import (
 // A failure on a machine whose CPUs others took is inconclusive.
 func Judge(goal Goal, step Step, o Observation) Verdict {
 	j := newJudging(goal, step, o)
-	if step.Soak() {
+	if step.Soak() && o.Job == nil {
 		j.growth = growthOf(goal, step, o, j.margins)
 	}
 	v := j.excused(j.verdict())
@@ -60,6 +60,9 @@ func newJudging(goal Goal, step Step, o Observation) *judging {
 }
 
 func (j *judging) verdict() Verdict {
+	if j.o.Job != nil {
+		return j.jobVerdict()
+	}
 	for _, ask := range []func() (Verdict, bool){
 		j.voided, j.killed, j.neverReady, j.thrashed, j.recovered, j.doubted, j.endedEarly, j.missed, j.usedUp, j.littleLoad,
 	} {

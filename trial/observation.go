@@ -19,6 +19,8 @@ type Observation struct {
 	Complete bool          `json:"complete"`
 	// Settled: the trial might have gone on, and ended because the service had settled.
 	Settled bool `json:"settled,omitempty"`
+	// Job is nil for a service.
+	Job *JobRun `json:"job,omitempty"`
 	// Stopped says why the trial ended early.
 	Stopped string `json:"stopped,omitempty"`
 	// Startup of the slowest replica until Ready; nil if none was started.

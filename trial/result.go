@@ -50,6 +50,8 @@ type Result struct {
 	Cold []ColdUse `json:"cold_usage,omitempty"`
 	// Kept is absent without an HPA on CPU.
 	Kept *KeptPods `json:"pods_at_stated_load,omitempty"`
+	// Job is absent for a service.
+	Job *JobResult `json:"job,omitempty"`
 	// Production compares the result with the live workload; absent without a Prometheus.
 	Production *Production `json:"production,omitempty"`
 	// Machine is that of the nodes which ran the trials; absent outside a cluster.

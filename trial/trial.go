@@ -58,6 +58,8 @@ type Step struct {
 	Settle *Settle `json:"settle,omitempty"`
 	// PlateauIn is the number of the trial that has shown where memory settles, so that this soak need not; 0: none has.
 	PlateauIn int `json:"plateau_in_trial,omitempty"`
+	// Within is how long the run of a Job may take; 0: any time.
+	Within time.Duration `json:"within_ns,omitempty"`
 	// Rate replaces the stages of the scenario: it rises from half of this during the warm-up, and then stays for For. In hits per second
 	// over all replicas; 0: the scenario runs as it is. For a Burst it is the rate before and after.
 	Rate float64       `json:"rate_hits_per_second,omitempty"`

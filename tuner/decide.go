@@ -23,6 +23,9 @@ import (
 // A trial tries one limit. Those found before it are at their recommended values, the others are ample. Of an application, it tries one
 // limit of each workload.
 func Decide(goal trial.Goal, trials []trial.Trial) trial.Step {
+	if goal.Job != nil {
+		return newJobSearch(goal, trials).decide()
+	}
 	if goal.Application != nil {
 		return newApplication(goal, trials).decide()
 	}

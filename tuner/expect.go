@@ -9,6 +9,9 @@ import (
 // Expect guesses how many trials a search needs within its budget, and the time of their loads: one with ample limits, four for each
 // limit that is searched, and those that confirm. Only the first is not fitted to the service.
 func Expect(g trial.Goal) (trials int, load time.Duration) {
+	if g.Job != nil {
+		return min(1+4*len(g.Limits)+confirmingRuns(g), g.Tuning.MaxTrials), 0
+	}
 	confirming := confirmingOf(g)
 	for _, step := range confirming {
 		load += lengthOf(g, step)

@@ -91,7 +91,7 @@ func (s *search) withRequests(settings trial.Settings) trial.Settings {
 		}
 		if s.goal.Derives(trial.Limit{Container: c.Container, Resource: trial.Memory}) {
 			c.MemoryRequest = c.MemoryLimit
-			if used, _ := s.memoryUsed(c.Container); used > 0 && !guaranteed(s.goal) {
+			if used, _ := s.memoryUsed(c.Container); used > 0 && !guaranteed(s.goal) && s.goal.Job == nil {
 				used += max(used*s.goal.Tuning.Headroom.Memory/2, leastMargin) + float64(s.bracketOf(trial.Limit{Container: c.Container, Resource: trial.Memory}).shared)
 				c.MemoryRequest = min(scenarios.Bytes(s.goal.Steps.RoundUp(trial.Memory, used)), c.MemoryLimit)
 			}
@@ -143,6 +143,8 @@ func (s *search) requestReason(l trial.Limit, settings trial.Settings) string {
 		return request + ": " + s.warmReason(b)
 	case l.Resource == trial.CPU:
 		return request + ": the CPU that was tested; on a full node a Pod gets no more than its request"
+	case s.goal.Job != nil:
+		return request + ": equal to the limit, because a Job above its request may be evicted and lose its work"
 	case guaranteed(s.goal):
 		return request + ": equal to the limit (guaranteed)"
 	}

@@ -103,6 +103,10 @@ func (s *search) startup() (start *trial.Startup, warning string) {
 
 // Abandon ends a search from outside, with the safest values known.
 func Abandon(goal trial.Goal, trials []trial.Trial, why string) trial.Step {
+	if goal.Job != nil {
+		s := newJobSearch(goal, trials)
+		return s.completed(s.abandon(why))
+	}
 	if goal.Application != nil {
 		return newApplication(goal, trials).end(why)
 	}

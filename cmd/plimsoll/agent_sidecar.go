@@ -8,15 +8,24 @@ import (
 )
 
 func (a *app) agentSidecarCommand() *cobra.Command {
-	var connections bool
+	var connections, job bool
+	var await int
 	c := &cobra.Command{
 		Use:   "sidecar CONTAINER...",
 		Short: "Write the metrics of other containers of this Pod to standard output, once a second",
 		Args:  cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, containers []string) error {
+			switch {
+			case await > 0:
+				return sidecar.Await(c.Context(), await)
+			case job:
+				return sidecar.RunForJob(c.Context(), containers, wire.NewRowWriter(unmuted(a.Out)).Write)
+			}
 			return sidecar.Run(c.Context(), containers, connections, wire.NewRowWriter(unmuted(a.Out)).Write)
 		},
 	}
 	c.Flags().BoolVar(&connections, "connections", false, "also write the connections that the Pod has opened")
+	c.Flags().BoolVar(&job, "job", false, "also write the first and the last sample of containers that end")
+	c.Flags().IntVar(&await, "await", 0, "only wait until this `number` of sidecars with --job are ready")
 	return c
 }

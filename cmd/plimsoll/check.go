@@ -52,6 +52,7 @@ could not be measured, or the baseline is from another kind of machine or anothe
 	f.StringSliceVar(&failOn, "fail-on", nil, "`findings` that fail the check in addition to errors: too-large")
 	f.BoolVar(&config.OtherMachine, "allow-other-machine", false, "compare although the baseline was measured on another kind of machine")
 	f.DurationVar(&config.MaxTime, "max-time", 0, "time limit for all trials (default: 10m, or what the file needs)")
+	registerMaxDuration(c.Flags(), &config.Config)
 	o.register(c, &config.Config, checkFormats())
 	a.takeFleets(c, &o, &config.Config, func(ctx context.Context, which fleet.Config, listen event.Listener) (*fleet.Result, error) {
 		return fleet.Check(ctx, which, config, a.ask, listen)

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -33,6 +34,10 @@ allowed. It starts nothing.`,
 			file, _, err := files.Read(path)
 			if err != nil {
 				return err
+			}
+			if file.Job != nil {
+				fmt.Fprintf(a.Out, "%s is valid: %s Job %q\n", path, file.Workload.Kind, file.Workload.Name)
+				return nil
 			}
 			fmt.Fprintf(a.Out, "%s is valid: %s workload %q, %s, %s\n",
 				path, file.Workload.Kind, file.Workload.Name, units.Count(len(file.Scenarios), "scenario"), units.Count(len(file.SLOs), "SLO"))
@@ -67,4 +72,11 @@ func (a *app) files() session.Files {
 	return session.Files{LookupEnv: a.lookupEnv, Stdin: a.In, Warn: a.notice}
 }
 
-func (a *app) readFile(path string) (scenarios.File, []byte, error) { return a.files().Read(path) }
+// readFile is for the commands that need a service.
+func (a *app) readFile(path string) (scenarios.File, []byte, error) {
+	file, text, err := a.files().Read(path)
+	if err == nil && file.Job != nil {
+		err = kubernetes.NotForJobs(file.Workload.Name)
+	}
+	return file, text, err
+}

@@ -22,6 +22,7 @@ func (a *app) initCommand() *cobra.Command {
 	var out, host, installFrom string
 	var from recordedOptions
 	kubectl := kubernetes.Flags()
+	var job bool
 	config := session.Config{Cluster: cluster.Config{Kubectl: kubectl}}
 	c := &cobra.Command{
 		Use:   "init deploy/NAME | URL | -- COMMAND [ARGUMENT ...] | --ci github|gitlab [-- BUILD COMMAND]",
@@ -59,6 +60,12 @@ left out, guessed or changed.`,
 			return cobra.MinimumNArgs(1)(c, args)
 		},
 		RunE: func(c *cobra.Command, args []string) error {
+			if job {
+				if c.ArgsLenAtDash() != 0 || host != "" || len(from.files) > 0 {
+					return usage(errors.New("--job needs -- and a command, without --ci and --from; job/NAME and cronjob/NAME need no flag"))
+				}
+				return a.writeNew(out, scenarios.InitJobCommand(args, wayBack(out)))
+			}
 			if err := from.check(c.Flags()); err != nil {
 				return err
 			}
@@ -92,6 +99,7 @@ left out, guessed or changed.`,
 	}
 	c.Flags().StringVar(&host, "ci", "", "write a pipeline for this `host` instead: "+strings.Join(ci.Stages(), ", "))
 	c.Flags().StringVar(&installFrom, "install-from", "", "with --ci: the pipeline gets Plimsoll from this Git `address`, or from a .tar.gz (a URL, or a path in your repository)")
+	c.Flags().BoolVar(&job, "job", false, "the command after -- ends by itself, like a Job, and takes no load")
 	from.addFlags(c.Flags())
 	c.Flags().StringVarP(&out, "output", "o", "-", "`file` to write, never overwritten; - is standard output")
 	registerHistory(c.Flags(), &config)

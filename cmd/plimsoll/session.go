@@ -37,6 +37,10 @@ func (o *sessionOptions) register(command *cobra.Command, c *session.Config, for
 	o.cluster.register(f, c)
 }
 
+func registerMaxDuration(f *pflag.FlagSet, c *session.Config) {
+	f.DurationVar(&c.MaxDuration, "max-duration", 0, "how long one run of a Job may take (default: 1.5 times as long as with generous limits)")
+}
+
 func registerListen(f *pflag.FlagSet, s *livepage.Servers) {
 	f.StringVar(&s.Metrics, "listen", "", "serve the figures of the running load to Prometheus, at /metrics of this `address`, such as :9464")
 }

@@ -23,6 +23,7 @@ Each trial loads the workload with one limit changed, and watches response times
 every scenario and a short burst run on fresh replicas, at exactly the limits that are printed.
 
 With deploy/NAME (also sts, ds, rollout) it tests a copy that gets no live traffic, and deletes it at the end.
+With job/NAME or cronjob/NAME each trial is one run of a copy, which does the work again (docs/jobs.md).
 
 Every trial is saved as it ends. After a crash or Ctrl-C, "plimsoll tune --resume" continues where it stopped.`,
 		Example: `  plimsoll tune deploy/web                             on a copy, which gets no live traffic
@@ -43,6 +44,7 @@ Every trial is saved as it ends. After a crash or Ctrl-C, "plimsoll tune --resum
 	}
 	f := c.Flags()
 	registerSearch(f, &config)
+	registerMaxDuration(f, &config.Config)
 	o.register(c, &config.Config, formatNames())
 	registerCoexistence(f, &config.Cluster.Coexistence)
 	a.takeFleets(c, &o, &config.Config, func(ctx context.Context, which fleet.Config, listen event.Listener) (*fleet.Result, error) {

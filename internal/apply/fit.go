@@ -54,7 +54,9 @@ func (r Result) Fit(s autoscaling.Snapshot, now trial.Settings, today time.Time)
 	if f.checkCluster(r, s) {
 		f.checkResources(r, now)
 	}
-	f.checkAutoscalers(r.Report, s)
+	if !r.Target.Ends() {
+		f.checkAutoscalers(r.Report, s)
+	}
 	f.checkReplicas(r.Report, s)
 	f.checkHeaps(r, s)
 	return f

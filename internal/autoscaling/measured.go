@@ -76,7 +76,7 @@ func TargetUntested(trials []trial.Trial, result trial.Result) bool {
 
 // FromTrials returns nil if nothing was derived.
 func FromTrials(f scenarios.File, trials []trial.Trial, result trial.Result) *Measured {
-	if len(result.Settings) == 0 {
+	if len(result.Settings) == 0 || f.Job != nil {
 		return nil
 	}
 	m := NewMeasured(result.Settings, max(1, f.Workload.Replicas), f.Scenarios)

@@ -109,6 +109,9 @@ func (c *Client) Workload(ctx context.Context, namespace, object string) (unstru
 	if err != nil {
 		return none, fmt.Errorf("read %s in namespace %s: %w", object, namespace, err)
 	}
+	if resource.Group == "batch" {
+		return none, NotForJobs(object)
+	}
 	if !IsWorkload(*w) {
 		return none, fmt.Errorf("%s is a %s: %w", object, w.GetKind(), ErrNoWorkload)
 	}

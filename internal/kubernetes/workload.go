@@ -11,9 +11,16 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
 )
 
 var ErrNoWorkload = errors.New("no Deployment, StatefulSet, DaemonSet, ReplicaSet or Rollout")
+
+// NotForJobs is the error of a command that needs a service.
+func NotForJobs(name string) error {
+	return fault.BadInput(fmt.Errorf("%s ends by itself, and this command is for a service; for a Job use tune, check, scan or apply", name))
+}
 
 func IsWorkload(o unstructured.Unstructured) bool {
 	group, _, _ := strings.Cut(o.GetAPIVersion(), "/")

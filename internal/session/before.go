@@ -20,6 +20,10 @@ func (s *session) readBefore(path string, now scenarios.File) (*subject, error) 
 	if path == "" {
 		return nil, nil
 	}
+	if now.Job != nil {
+		s.tell.Notice("--before is not used: a Job is judged by its duration alone")
+		return nil, nil
+	}
 	if s.kindOf(now.Workload).deployed {
 		s.tell.Notice("--before is not used: a workload in a cluster has one version at a time")
 		return nil, nil

@@ -43,7 +43,7 @@ const DefaultCapacityTime = 40 * time.Minute
 // Capacity finds how many hits one Pod handles at its present limits. The result is nil if no trial could begin, and after a dry run.
 func Capacity(ctx context.Context, c CapacityConfig, ask Ask, listen event.Listener) (*Result, error) {
 	s := newSession(c.Config, ask, listen)
-	subject, err := s.readSubject(ctx)
+	subject, err := s.readService(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -104,6 +104,9 @@ func (c *check) dropBaseline(why error, tell event.Listener) error {
 
 // sameLoad refuses a baseline that says nothing of a workload with this goal. Another load is not the user's mistake.
 func (c *check) sameLoad(goal trial.Goal, simulated bool) error {
+	if goal.Job != nil {
+		return fault.BadInput(errors.New("a Job is judged by its duration, and not compared with a baseline; use --max-duration"))
+	}
 	if c.earlier.Simulated != simulated {
 		return fault.BadInput(fmt.Errorf("%s and this workload are not both simulated, or both real", c.Baseline))
 	}
@@ -193,6 +196,9 @@ func (c Config) tuneCommand(s subject, namespace string) string {
 	command += c.Object + c.Cluster.Flags(namespace) + shell.Flag("--file", c.File)
 	if !s.unsaved {
 		command += shell.Flag("--path", c.Path) + shell.Flag("--rate", c.Rate)
+		if c.MaxDuration > 0 {
+			command += shell.Flag("--max-duration", c.MaxDuration.String())
+		}
 		for _, slo := range c.SLOs {
 			command += shell.Flag("--slo", slo)
 		}

@@ -52,7 +52,7 @@ func Envelope(ctx context.Context, c EnvelopeConfig, ask Ask, listen event.Liste
 		return nil, fault.BadInput(err)
 	}
 	s := newSession(c.Config, ask, listen)
-	subject, err := s.readSubject(ctx)
+	subject, err := s.readService(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -26,6 +26,7 @@ func (r *run) newHeader(command runlog.Command) runlog.Header {
 		Machine:    r.bed.machine(),
 		File:       r.bed.file,
 		FileSHA256: r.subject.hash(),
+		Build:      r.bed.build,
 		Goal:       r.bed.goal,
 	}
 	if d := r.bed.deployed; d != nil {

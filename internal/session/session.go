@@ -10,6 +10,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/fault"
@@ -38,6 +39,8 @@ type Config struct {
 	SLOs       []string
 	// RateQuery and Histogram find the hits of the live workload, as in production.Metrics.
 	RateQuery, Histogram string
+	// MaxDuration replaces job.max_duration of the file.
+	MaxDuration time.Duration
 	// Uncompared leaves out the comparison with production, although there is a Prometheus. It also confirms a memory limit below
 	// what the live Pods use.
 	Uncompared bool

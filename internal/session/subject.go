@@ -49,6 +49,9 @@ func (s *session) readSubject(ctx context.Context) (subject, error) {
 		return subject{}, fault.BadInput(err)
 	}
 	found, err := s.find(ctx, rate)
+	if err == nil {
+		err = fault.BadInput(s.overrideJob(&found))
+	}
 	if err == nil && !found.unsaved && s.Rate == ProductionRate {
 		rate, found.file.Workload.Replicas, err = s.productionRate(ctx, found.file.Workload)
 	}
@@ -129,6 +132,9 @@ func (s *session) guess(ctx context.Context, path string, rate float64) ([]byte,
 	w, g, err := c.Cluster.Describe(ctx, c.Object)
 	if err != nil {
 		return nil, err
+	}
+	if g.MaxDuration = c.MaxDuration; w.IsJob() {
+		return scenarios.InitObject(w, g), nil
 	}
 	if c.Path != "" {
 		w.Port = cmp.Or(g.ServedPort, w.Port)

@@ -23,6 +23,8 @@ type testbed struct {
 	runner trial.Runner
 	// simulated: no real service is measured.
 	simulated bool
+	// build identifies what a Job in a cluster runs.
+	build string
 	// clock is real time, or a simulation's virtual time.
 	clock func() time.Duration
 	// machine is what the figures so far depend on.
@@ -77,6 +79,9 @@ func (s *session) open(ctx context.Context, file scenarios.File, p plan) (_ *tes
 	}
 	if err := s.oneCluster(ctx, file); err != nil {
 		return nil, err
+	}
+	if file.Job != nil {
+		return s.openJob(ctx, file, p)
 	}
 	return s.kindOf(file.Workload).open(s, ctx, file, p)
 }

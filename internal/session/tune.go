@@ -47,6 +47,9 @@ func Tune(ctx context.Context, c TuneConfig, ask Ask, listen event.Listener) (*R
 	if err := c.override(&subject.file.Tuning); err != nil {
 		return nil, fault.BadInput(err)
 	}
+	if subject.file.Job != nil && (c.Start != "" || c.From != "") {
+		return nil, fault.BadInput(errors.New("the search for a Job begins with generous limits: leave out --start and --from"))
+	}
 	search := &search{TuneConfig: c, pods: subject.pods}
 	if c.Resume {
 		if search.resumed, err = c.Reports.Unfinished(subject.hash()); err != nil {
@@ -55,6 +58,7 @@ func Tune(ctx context.Context, c TuneConfig, ask Ask, listen event.Listener) (*R
 		if log, err := runlog.Open(filepath.Join(search.resumed, reportdir.LogName)); err == nil { // resuming reports the error
 			// The Pods of the run get their deadlines before the log is continued.
 			subject.file.Tuning.MaxTime = cmp.Or(c.MaxTime, log.Header.Goal.Tuning.MaxTime)
+			subject.file.Tuning.MaxTrials = cmp.Or(c.MaxTrials, log.Header.Goal.Tuning.MaxTrials) // the plan of a Job promises it
 		}
 	}
 	var last *Result

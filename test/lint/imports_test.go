@@ -75,7 +75,7 @@ var mayImport = map[string][]string{
 		"session/cluster", "session/event", "session/runner", "display/shell", "session/cluster/counters"},
 	"session/cluster": {"workload/group", "kubernetes/sidecar", "deploy", "fault", "input", "kubernetes/image", "scenarios", "display/units", "trial", "tuner", "autoscaling", "sizing/runtimes", "observer", "observer/kube", "loadgen",
 		"workload/kube", "kubernetes", "kubernetes/agent", "kubernetes/manifest", "kubernetes/preflight", "kubernetes/snapshot", "production", "production/prometheus", "store/reportdir", "reports",
-		"session/event", "session/runner", "display/shell", "session/cluster/counters", "session/cluster/load", "workload"},
+		"session/event", "session/runner", "display/shell", "session/cluster/counters", "session/cluster/load", "workload", "display/redact"},
 	"session/fleet": {"display/redact", "fault", "input", "scenarios", "display/units", "trial", "sizing/baseline", "kubernetes/scan", "kubernetes", "workload/kube", "store/runlog", "store/reportdir", "reports",
 		"session", "session/cluster", "session/event", "sizing/ranking"},
 	"operator": {"display/redact", "fault", "input", "scenarios", "display/units", "trial", "sizing/baseline", "loadgen", "kubernetes", "kubernetes/agent", "workload/kube", "reports",

@@ -34,7 +34,10 @@ func (r result) fit(e sources.Edit) apply.Fit {
 		s.Workload.Containers[at].Env, s.Workload.Containers[at].Command = c.Env, c.Command // the edit follows the advice on heaps
 	}
 	fit := r.Fit(s, now, time.Now())
-	if unread != nil {
+	if r.want.Kind == "Job" && len(e.Files) > 0 {
+		fit.Warn("a Job can't change: delete the old Job before you deploy this, which runs it again")
+	}
+	if unread != nil && !r.Target.Ends() {
 		fit.Warn("the autoscalers of the checkout are not checked: %v; check them with \"plimsoll compat\" in the cluster", unread)
 	}
 	for _, why := range e.Unwritten {

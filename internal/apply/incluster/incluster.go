@@ -56,6 +56,9 @@ func Apply(ctx context.Context, c Config, path string) error {
 		return applyApplication(ctx, c, client, path, whole)
 	}
 	a := applying{Config: c, client: client, path: path, result: whole.Results[0]}
+	if a.result.Target.Ends() {
+		return a.writeJob(ctx)
+	}
 	switch err := a.write(ctx); {
 	case err != nil:
 		return err

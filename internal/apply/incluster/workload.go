@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	core "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -124,11 +125,7 @@ func (w workloadChange) patch(ctx context.Context, o objects.Object) error {
 		return fmt.Errorf("the cluster would refuse to change %s: %w", t, err)
 	}
 	template, _ := o.Template() // applied has read it
-	var now trial.Settings
-	for _, container := range kubernetes.LongRunning(template.Spec) {
-		now = append(now, trial.ContainerSettings{Container: container.Name, Resources: kube.Inherited(template.Spec, container)})
-	}
-	if err := w.agree(ctx, t, now, changes); err != nil {
+	if err := w.agree(ctx, t, settingsOf(template.Spec), changes); err != nil {
 		return err
 	}
 	commit := func() error {
@@ -211,4 +208,12 @@ func applied(o objects.Object, e *objects.Edit, settings trial.Settings, goal tr
 		changes = append(changes, fmt.Sprintf("Pod %s request %s → the sum of its containers", r.Name(), r.Text(removed[r])))
 	}
 	return changes, err
+}
+
+// settingsOf counts requests and limits as a search does.
+func settingsOf(spec core.PodSpec) (now trial.Settings) {
+	for _, container := range kubernetes.LongRunning(spec) {
+		now = append(now, trial.ContainerSettings{Container: container.Name, Resources: kube.Inherited(spec, container)})
+	}
+	return now
 }

@@ -109,3 +109,14 @@ func (s Sidecars) Follow(ctx context.Context, pod observer.Pod, container string
 		sleep(ctx, wait)
 	}
 }
+
+// ForJob makes sidecars read a Job to its end, and adds the init container that holds the Job back until they are ready.
+func ForJob(sidecars []corev1.Container) []corev1.Container {
+	all, gate := slices.Clone(sidecars), sidecars[0]
+	for i := range all {
+		all[i].Args = append(slices.Clip(all[i].Args), "--job")
+	}
+	gate.Name, gate.RestartPolicy = gate.Name+"-ready", nil
+	gate.Args = append(slices.Clip(gate.Args), fmt.Sprintf("--await=%d", len(sidecars)))
+	return append(all, gate)
+}

@@ -31,6 +31,10 @@ func gather(pods []corev1.Pod, used map[containerKey]usage, throttled map[contai
 			add(&all[i], p, c, used, throttled)
 		}
 	}
+	return sorted(all)
+}
+
+func sorted(all []ranking.Workload) []ranking.Workload {
 	slices.SortFunc(all, func(a, b ranking.Workload) int {
 		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name))
 	})
@@ -64,11 +68,15 @@ func add(w *ranking.Workload, p corev1.Pod, c corev1.Container, used map[contain
 			continue
 		}
 		to.Restarts += int(s.RestartCount)
-		if t := s.LastTerminationState.Terminated; t != nil && t.Reason == "OOMKilled" {
-			to.OOMKills++
-			if at := t.FinishedAt; !at.IsZero() && (to.LastOOMKill == nil || at.After(*to.LastOOMKill)) {
-				to.LastOOMKill = new(at.UTC())
-			}
+		countKill(to, s.LastTerminationState.Terminated)
+	}
+}
+
+func countKill(to *ranking.Container, t *corev1.ContainerStateTerminated) {
+	if t != nil && t.Reason == "OOMKilled" {
+		to.OOMKills++
+		if at := t.FinishedAt; !at.IsZero() && (to.LastOOMKill == nil || at.After(*to.LastOOMKill)) {
+			to.LastOOMKill = new(at.UTC())
 		}
 	}
 }

@@ -56,6 +56,7 @@ func read(ctx context.Context, c *kubernetes.Client, namespace string, asked fun
 	})
 	reading.Unread = append(reading.Unread, unread...)
 	reading.Workloads = gather(pods, used, throttled)
+	readJobs(ctx, c, &reading, pods)
 	readVPAs(ctx, c, &reading)
 	return reading, nil
 }

@@ -59,11 +59,7 @@ func Read(ctx context.Context, c *kubernetes.Client, namespace, object string) (
 	if err != nil {
 		return s, err
 	}
-	s.Origin = &trial.Origin{Server: c.Server, Context: c.Context.Name, UID: string(w.GetUID()), Images: map[string]string{}}
-	s.Origin.DeployedBy = (*trial.Deployer)(kubernetes.MarksOf(&w))
-	for _, container := range s.Workload.Containers {
-		s.Origin.Images[container.Name] = container.Image
-	}
+	setOrigin(&s, c, w)
 	keep(&s.Workload, c.Keeper(ctx, w))
 	version, err := c.Discovery.ServerVersion()
 	if err == nil {
@@ -93,4 +89,19 @@ func list(ctx context.Context, c *kubernetes.Client, resource schema.GroupVersio
 		return nil, fmt.Errorf("forbidden: this user may not list %s", where)
 	}
 	return nil, err
+}
+
+// OfJob has only the workload and its origin: the rules on autoscalers are for services.
+func OfJob(c *kubernetes.Client, job unstructured.Unstructured) (autoscaling.Snapshot, error) {
+	s, err := build(job, nil)
+	setOrigin(&s, c, job)
+	return s, err
+}
+
+func setOrigin(s *autoscaling.Snapshot, c *kubernetes.Client, w unstructured.Unstructured) {
+	s.Origin = &trial.Origin{Server: c.Server, Context: c.Context.Name, UID: string(w.GetUID()), Images: map[string]string{}}
+	s.Origin.DeployedBy = (*trial.Deployer)(kubernetes.MarksOf(&w))
+	for _, container := range s.Workload.Containers {
+		s.Origin.Images[container.Name] = container.Image
+	}
 }

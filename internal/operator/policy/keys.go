@@ -56,6 +56,8 @@ func rules() []rule {
 		{`scenarios\.stages`, "to for", ""},
 		{slos, "query", never},
 		{slos, "below above", ""},
+		{``, "job", never},
+		{`job`, "max_duration confirm_runs", ""},
 		{`tuning`, "start limits bounds qos cpu_request budget headroom probe confirm prices safety", ""},
 		{`tuning\.budget`, "trials time", ""},
 		{`tuning\.prices`, "cpu memory currency node", ""},

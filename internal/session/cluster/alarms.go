@@ -28,6 +28,10 @@ func (a *alarms) set(ctx context.Context, r Request, w *kube.Kube) error {
 		return err
 	}
 	a.onPods, a.always, a.production = []runner.Alarm{production.Disturbed}, []runner.Alarm{w.AwaitLapse}, production
+	return a.setAbortWhen(ctx, r)
+}
+
+func (a *alarms) setAbortWhen(ctx context.Context, r Request) error {
 	if r.AbortWhen == "" {
 		return nil
 	}

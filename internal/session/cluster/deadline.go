@@ -33,7 +33,7 @@ func (e expiring) Reserve(ctx context.Context) error {
 		return err
 	}
 	r.client.Owners = map[string][]metav1.OwnerReference{r.namespace: e.Owner()}
-	if r.NoGuard {
+	if r.NoGuard || e.load == nil {
 		return nil
 	}
 	if err := e.load.Expire(r.namespace, func(namespace string) (*kubernetes.Lease, error) { return e.reserveLoad(ctx, namespace) }); err != nil {

@@ -94,7 +94,7 @@ func (r *batch) gather(ctx context.Context) (err error) {
 var (
 	scenarioName = regexp.MustCompile(`(?i)(^scenarios|\.plimsoll)\.ya?ml$`)
 	workloadKey  = regexp.MustCompile(`(?m)^["']?workload["']?[ \t]*:`)
-	loadKey      = regexp.MustCompile(`(?m)^["']?(traffic|scenarios)["']?[ \t]*:`)
+	loadKey      = regexp.MustCompile(`(?m)^["']?(traffic|scenarios|job)["']?[ \t]*:`)
 )
 
 // readFiles returns a member for each scenario file, by path.

@@ -325,23 +325,23 @@ func (t *activeTrial) addContainers(o *trial.Observation, series []observer.Seri
 				o.Notes = append(o.Notes, n)
 			}
 		}
-		if text := t.differs(s); text != "" {
+		if text := otherLimits(t.Goal, t.step, s); text != "" {
 			o.Invalid = append(o.Invalid, trial.Doubt{Kind: trial.SettingsDiffer, Text: text})
 		}
 	}
 	o.Kills = observer.Classify(ends(t.Workload.Exits()), series, t.fresh, o.Start)
 }
 
-// differs compares the limits in force with those under test; "" if they agree. A limit that could not be read is a
+// otherLimits compares the limits in force with those under test; "" if they agree. A limit that could not be read is a
 // missing counter instead. Every sample of a sidecar must have them; the first ones of a kubelet may be from before the trial.
-func (t *activeTrial) differs(s observer.Series) string {
+func otherLimits(goal trial.Goal, step trial.Step, s observer.Series) string {
 	samples := s.Samples
 	if s.Every > 0 || s.Source == "" {
 		samples = samples[max(len(samples)-1, 0):]
 	}
-	want, _ := t.step.Settings.Of(s.Container)
+	want, _ := step.Settings.Of(s.Container)
 	open := func(r trial.Resource) bool {
-		return t.Goal.Open(t.step.Settings, trial.Limit{Container: s.Container, Resource: r})
+		return goal.Open(step.Settings, trial.Limit{Container: s.Container, Resource: r})
 	}
 	for _, sample := range samples {
 		var cpu, memory string

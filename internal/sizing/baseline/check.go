@@ -64,6 +64,9 @@ const (
 
 // next returns the next trial of a check; ok is false if none is needed or there is no time. The trials so far took elapsed.
 func next(g Goal, trials []trial.Trial, elapsed time.Duration) (trial.Step, bool) {
+	if g.Job != nil {
+		return nextRun(g, trials)
+	}
 	g.Goal = g.fitted(trials)
 	cold := g.beganCold(trials) && (repeatedLonger(trials) || len(trials) == 1 && elapsed+LeastTime(g) <= g.MaxTime)
 	if cold {
@@ -238,6 +241,9 @@ func Run(ctx context.Context, g Goal, runner trial.Runner, clock func() time.Dur
 
 // Conclude judges the trials of a check. After stopped, the error of Run, the check can fail but not pass.
 func Conclude(g Goal, trials []trial.Trial, stopped error) Check {
+	if g.Job != nil {
+		return concludeJob(g, trials, stopped)
+	}
 	c := Check{Findings: []Finding{}, Notes: []string{}}
 	var doubts []string // "" is none
 	if g.excusesFirst(trials) {
@@ -416,6 +422,9 @@ func (c *Check) findTooLarge(g Goal, trials []trial.Trial) {
 func MostUsed(trials []trial.Trial, container string) (cores, memory float64) {
 	started := false
 	for _, t := range trials {
+		if t.Observation.Job != nil && t.Verdict.Judgement == trial.Inconclusive { // it was repeated
+			continue
+		}
 		for _, c := range replicas(t.Observation, container) {
 			cores, memory = max(cores, known(c.CPUMax)), max(memory, known(c.WorkingSet))
 			if t.Observation.Fresh {
@@ -447,6 +456,9 @@ func MostCoresUnderLoad(trials []trial.Trial, container string) float64 {
 // startingCores counts a start as a second at least: the clocks of nodes are no finer. Its CPU time includes the runtime's work before
 // the start, so the quotient may be above the limit, which the container can't have been.
 func startingCores(o trial.Observation, c trial.ContainerUse) float64 {
+	if o.Job != nil { // its start is a part of its run
+		return 0
+	}
 	cores := known(c.StartupCPU) / max(1, known(o.Startup)/1e9)
 	if c.CPULimit > 0 {
 		return min(cores, float64(c.CPULimit)/1000)

@@ -90,7 +90,7 @@ func newRow(w Workload, at time.Time, prices scenarios.Prices) Row {
 	row := Row{Namespace: w.Namespace, Kind: w.Kind, Name: w.Name, Replicas: w.Replicas, Dangers: []Danger{}}
 	cpu, memory, known := scenarios.MilliCPU(0), scenarios.Bytes(0), len(w.Containers) > 0
 	for _, c := range w.Containers {
-		row.Dangers = append(row.Dangers, dangers(c, w.Replicas, at)...)
+		row.Dangers = append(row.Dangers, dangers(c, w, at)...)
 		if c.UsedCPU == nil || c.UsedMemory == nil {
 			known = false
 			continue
@@ -101,20 +101,25 @@ func newRow(w Workload, at time.Time, prices scenarios.Prices) Row {
 	for _, d := range row.Dangers {
 		row.Danger += weights[d.Kind]
 	}
-	if known {
+	if known && !Ends(w.Kind) {
 		row.SpareCPU, row.SpareMemory = new(cpu*scenarios.MilliCPU(w.Replicas)), new(memory*scenarios.Bytes(w.Replicas))
 		row.Month = new(row.SpareCPU.Cores()*prices.Core + float64(*row.SpareMemory)/float64(scenarios.GiB)*prices.GiB)
 	}
 	return row
 }
 
-func dangers(c Container, replicas int, at time.Time) []Danger {
+func dangers(c Container, w Workload, at time.Time) []Danger {
 	var all []Danger
 	add := func(kind DangerKind, format string, args ...any) {
 		all = append(all, Danger{kind, c.Name, fmt.Sprintf(format, args...)})
 	}
 	if c.OOMKills > 0 && (c.LastOOMKill == nil || at.Sub(*c.LastOOMKill) <= recentKill) {
-		add(OOMKilled, "%s was OOM-killed when it last ended in %d of %d replicas%s; %d restarts", c.Name, c.OOMKills, replicas, ago(c.LastOOMKill, at), c.Restarts)
+		if Ends(w.Kind) {
+			add(OOMKilled, "%s was OOM-killed in %d of its Pods%s", c.Name, c.OOMKills, ago(c.LastOOMKill, at))
+		} else {
+			add(OOMKilled, "%s was OOM-killed when it last ended in %d of %d replicas%s; %d restarts",
+				c.Name, c.OOMKills, w.Replicas, ago(c.LastOOMKill, at), c.Restarts)
+		}
 	}
 	if c.MemoryLimit > 0 && c.UsedMemory != nil && float64(*c.UsedMemory) >= NearLimit*float64(c.MemoryLimit) {
 		add(NearMemoryLimit, "%s uses %.0f%% of its memory limit", c.Name, 100*float64(*c.UsedMemory)/float64(c.MemoryLimit))

@@ -26,7 +26,13 @@ type Workload struct {
 	Name       string      `json:"name"`
 	Replicas   int         `json:"replicas"` // running Pods
 	Containers []Container `json:"containers"`
+	// Schedule is that of a CronJob. LastRun is how long its last Job that completed took, or a Job itself; nil: not known.
+	Schedule string         `json:"schedule,omitempty"`
+	LastRun  *time.Duration `json:"last_run_ns,omitempty"`
 }
+
+// Ends is true for the kinds whose Pods do not run all month.
+func Ends(kind string) bool { return kind == "Job" || kind == "CronJob" }
 
 // Container is one container over all Pods of a workload. nil is "not known".
 type Container struct {

@@ -75,7 +75,7 @@ func ReadLog(path string, say func(string)) (runlog.Command, reports.Run, error)
 // compatOf judges what acted on the workload of a run; nil if that is unknown.
 func compatOf(c runlog.Contents) *reports.Compat {
 	var s autoscaling.Snapshot
-	if len(c.Header.Around) == 0 || json.Unmarshal(c.Header.Around, &s) != nil {
+	if len(c.Header.Around) == 0 || c.Header.Goal.Job != nil || json.Unmarshal(c.Header.Around, &s) != nil {
 		return nil
 	}
 	var m *autoscaling.Measured

@@ -196,12 +196,15 @@ func (k *Copy) SidecarsRefused(ctx context.Context) string {
 }
 
 // SidecarTrouble says why a sidecar of the Pods under test does not run; "" if all do, or still may.
-func (k *Copy) SidecarTrouble() string {
-	for _, p := range k.current() {
+func (k *Copy) SidecarTrouble() string { return sidecarTrouble(k.current()) }
+
+func sidecarTrouble(pods []*core.Pod) string {
+	for _, p := range pods {
 		for _, s := range p.Status.InitContainerStatuses {
 			ended, waits := cmp.Or(s.State.Terminated, s.LastTerminationState.Terminated), s.State.Waiting
 			switch {
 			case !kubernetes.IsCountersSidecar(s.Name) || p.DeletionTimestamp != nil || kubernetes.Disruption(p) != "":
+			case ended != nil && ended.ExitCode == 0 && p.Spec.RestartPolicy == core.RestartPolicyNever: // it has let a Job begin
 			case ended != nil:
 				lines := strings.Split(strings.TrimSpace(ended.Message), "\n")
 				last := lines[len(lines)-1]

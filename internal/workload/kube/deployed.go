@@ -37,6 +37,9 @@ func (k *deployed) read(ctx context.Context) (objects.Object, error) {
 	if err != nil {
 		return o, fmt.Errorf("read %s in namespace %s: %w", k.original, k.original.Namespace, kubernetes.Classified(err))
 	}
+	if k.original.Ends() {
+		k.asJob(ctx, o)
+	}
 	return o, nil
 }
 

@@ -40,6 +40,7 @@ func kinds() map[string]kind {
 		"sts": statefulSet, "statefulset": statefulSet, "statefulsets": statefulSet,
 		"ds": daemonSet, "daemonset": daemonSet, "daemonsets": daemonSet,
 		"rollout": rollout, "rollouts": rollout,
+		"job": job, "jobs": job, "cj": cronJob, "cronjob": cronJob, "cronjobs": cronJob,
 	}
 }
 

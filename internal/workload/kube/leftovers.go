@@ -92,6 +92,9 @@ func withCopies(ctx context.Context, c *kubernetes.Client, targets []Target) (al
 	all = slices.Clone(targets)
 	for _, t := range targets {
 		made := Target{kind: deployment, Namespace: t.Namespace, Object: CopyName(t.Object)}
+		if t.Ends() {
+			made.kind = job
+		}
 		o, readErr := made.Store(c).Read(ctx, made.Object)
 		switch {
 		case apierrors.IsNotFound(readErr):

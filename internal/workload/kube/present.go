@@ -31,6 +31,9 @@ type Present struct {
 
 // ReadPresent changes nothing.
 func ReadPresent(ctx context.Context, c *kubernetes.Client, t Target) (p Present, err error) {
+	if t.Ends() {
+		return p, kubernetes.NotForJobs(t.String())
+	}
 	k := &deployed{cluster: c, original: t}
 	if k.live, err = k.read(ctx); err != nil {
 		return p, err

@@ -68,7 +68,7 @@ func (k *held) recoverEarlier(ctx context.Context) error {
 
 // restore works from any state that a run can leave. Each step can be repeated, and the record goes last.
 func (k *held) restore(ctx context.Context) error {
-	if done, err := k.deleteCopy(ctx); done || err != nil {
+	if done, err := k.deleteCopy(ctx); done || err != nil || k.target.Ends() {
 		return err
 	}
 	o, err := k.restoreFields(ctx)

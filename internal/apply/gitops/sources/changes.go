@@ -63,10 +63,18 @@ func plain(value any) any {
 
 func replicas() yamledit.Path { return yamledit.Keys("spec.replicas") }
 
+// podPath leads to the spec of the Pods of a workload.
+func podPath(workload any) yamledit.Path {
+	if word(workload, "kind") == "CronJob" {
+		return yamledit.Keys("spec.jobTemplate.spec.template.spec")
+	}
+	return yamledit.Keys("spec.template.spec")
+}
+
 // containerPath is nil if the workload has no such container.
 func containerPath(workload any, name string) yamledit.Path {
 	for _, list := range []string{"containers", "initContainers"} {
-		if p := yamledit.Keys("spec.template.spec").To(list, yamledit.Named(name)); p.Get(workload) != nil {
+		if p := podPath(workload).To(list, yamledit.Named(name)); p.Get(workload) != nil {
 			return p
 		}
 	}
@@ -155,7 +163,7 @@ func (s *search) changeContainer(c *changer, settings trial.ContainerSettings) e
 	}
 	for _, r := range searched { // a request of the whole Pod would hide the new one
 		if request := resources.To("requests", string(r)); !sameAmount(request.Get(before), request.Get(c.value)) {
-			c.set("Pod "+r.Name()+" request", yamledit.Keys("spec.template.spec.resources.requests").To(string(r)), yamledit.Removed{}, nil)
+			c.set("Pod "+r.Name()+" request", podPath(c.value).To("resources", "requests", string(r)), yamledit.Removed{}, nil)
 		}
 	}
 	for _, advice := range runtimes.AdviceOn(name, s.want.Advice) {

@@ -228,7 +228,7 @@ func (s *search) onlyDerived(r *root, found []difference, changes []change) erro
 
 // inInitContainer is true of the resources of a container that ends before the workload starts.
 func (s *search) inInitContainer(d difference) bool {
-	p := d.path
-	return d.of.id == s.workload.id && len(p) > 5 && p[3] == "initContainers" && p[5] == "resources" &&
-		get(p[:5].Get(d.of.value), "restartPolicy") == nil
+	p, n := d.path, len(podPath(d.of.value))
+	return d.of.id == s.workload.id && len(p) > n+2 && p[n] == "initContainers" && p[n+2] == "resources" &&
+		get(p[:n+2].Get(d.of.value), "restartPolicy") == nil
 }

@@ -1,0 +1,184 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/display/redact"
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
+	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/workload"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+	"github.com/plimsoll/plimsoll/tuner"
+)
+
+// allowRepeat lets a run without a person do the work of a Job again.
+const allowRepeat = "repeat"
+
+// Job is the copy of a Job or of a CronJob under test. It is a workload.Job, for one goroutine.
+type Job struct {
+	File     scenarios.File
+	Goal     trial.Goal
+	Build    string
+	Snapshot autoscaling.Snapshot
+	Warnings []string
+
+	copy     *kube.JobCopy
+	counters counters.Job
+	alarms   alarms
+	takeover takeover
+}
+
+// OpenJob is Open for a Job. It needs no load and no live Pods. The caller calls Close, unless OpenJob fails.
+func OpenJob(ctx context.Context, request Request, file scenarios.File) (*Job, error) {
+	c, err := request.connect(ctx, &file)
+	if err == nil {
+		err = c.checkImage(true)
+	}
+	if err != nil {
+		return nil, err
+	}
+	j := &Job{}
+	if err := j.inspect(ctx, c, file); err != nil {
+		return nil, err
+	}
+	if err := j.confirm(ctx, c); err != nil {
+		return nil, err
+	}
+	j.alarms.always = []runner.Alarm{j.copy.AwaitLapse}
+	j.takeover = takeover{workload: expiringJob{expiring{Copy: j.copy.Copy, run: c}}, target: j.copy.Target(), config: c.Config,
+		notice: c.Tell.Notice, unrestored: "%s in namespace %s, the copy that was tested, may still be there",
+		removeEarlier: inspection{connection: c, workload: j.copy.Kube}.removeEarlier,
+		rehearse:      func(context.Context) error { return nil }, // that would do the work
+		setAlarms:     func(ctx context.Context) error { return j.alarms.setAbortWhen(ctx, request) }}
+	return j, j.takeover.begin(ctx)
+}
+
+// expiringJob creates nothing before its first run.
+type expiringJob struct{ expiring }
+
+func (expiringJob) Begin(context.Context) error { return nil }
+
+func (j *Job) inspect(ctx context.Context, c connection, file scenarios.File) (err error) {
+	if j.copy, err = kube.OpenJob(ctx, c.client, file, kube.Options{Patience: c.restoreTimeout(), Notice: c.Tell.Notice}); err != nil {
+		return err
+	}
+	w := j.copy
+	w.OnNodes(c.NodeSelector)
+	if why := kubernetes.Uncopied(w.Pod()); why != "" {
+		return fault.BadInput(fmt.Errorf("a copy of %s would not work: %s; change that with workload.copy_patch", w.Original(), why))
+	}
+	if err := c.uncopyable(w.Original(), w.Pod()); err != nil {
+		return err
+	}
+	config := counters.Config{Client: c.client, Namespace: c.namespace, Image: c.image(), Template: c.template}
+	if j.counters, err = counters.ForJob(ctx, config, w, c.Trials.Search); err != nil {
+		return err
+	}
+	w.ReserveForSidecars(nil)
+	if j.Goal, _, err = (inspection{connection: c, workload: w.Kube}).readGoal(ctx); err != nil {
+		return fault.BadInput(err)
+	}
+	j.File, j.Build, j.Goal.Heaps = w.File(), w.Build(), w.Heaps()
+	for _, name := range w.Emptied() {
+		j.Warnings = append(j.Warnings, "volume "+name+" is empty in the copy: if the Job reads it, set it in workload.copy_patch")
+	}
+	j.Snapshot, err = snapshot.OfJob(c.client, w.Object().Unstructured)
+	return err
+}
+
+func (j *Job) confirm(ctx context.Context, c connection) error {
+	w := j.copy
+	plan, err := w.Plan(ctx, j.Goal, tuner.Decide(j.Goal, nil).Settings, c.DryRun)
+	if err == nil {
+		err = c.refusal(kube.Plan{System: plan.System})
+	}
+	if err != nil {
+		return err
+	}
+	b := c.jobPlan(fmt.Sprintf("%s in namespace %s is not started or changed: plimsoll runs a copy", w.Original(), c.namespace), j.Goal)
+	b.line("creates", "%s (one Pod) for each run, and deletes it after the run", w.Target())
+	if w.Completions > 1 {
+		b.line("", "that is the first of the Job's %d Pods; the others may need more", w.Completions)
+	}
+	b.line("shares", "the live databases, buckets and queues, unless workload.copy_patch names others")
+	b.line("", "a copy may run at the same time as the real Job")
+	for _, text := range plan.Patched {
+		b.line("patches", "%s", reports.Clean(text))
+	}
+	b.line("alerts", "may see its failures: silence job_name=%q", w.Target().Object)
+	if runs := time.Duration(c.Trials.Expect(j.Goal).Trials); w.LastRun > 0 && w.Completions == 1 {
+		b.line("takes", "about %.0f min: its last run took %s", max((runs*(w.LastRun+replaceTime)).Minutes(), 1), units.Time(w.LastRun))
+	}
+	for _, policy := range plan.Policies {
+		j.Warnings = append(j.Warnings, policy+": let the policy select the label plimsoll.dev/copy too")
+	}
+	for _, text := range j.Warnings {
+		b.line("WARNING", "%s", text)
+	}
+	return c.agreeToJob(ctx, b)
+}
+
+// ConfirmCommand is for a local command that ends: it gets the plan and the question of a Job.
+func (r Request) ConfirmCommand(ctx context.Context, name string, g trial.Goal) error {
+	return r.agreeToJob(ctx, r.jobPlan(name+" runs on this machine, with your files and your rights", g))
+}
+
+func (r Request) jobPlan(title string, g trial.Goal) *planLines {
+	b, e := &planLines{}, r.Trials.Expect(g)
+	most := e.Trials + trial.JobRepeats
+	if r.Trials.Search {
+		most = g.Tuning.MaxTrials
+	}
+	fmt.Fprintln(&b.short, title)
+	b.line("REPEATS", "its work in each trial: about %s, %d at most. What it writes or sends is real", units.Count(e.Trials, "time"), most)
+	if r.Trials.Search {
+		b.line("", "some runs get too little memory on purpose, and are killed halfway")
+	}
+	within := "1.5 times its duration with generous limits (or set --max-duration)"
+	if g.Job.MaxDuration > 0 {
+		within = units.Time(g.JobWithin(nil))
+	}
+	b.line("expects", "exit code 0 within %s", within)
+	return b
+}
+
+func (r Request) agreeToJob(ctx context.Context, plan *planLines) error {
+	switch r.Tell.Notice(plan.short.String()); {
+	case r.DryRun:
+		return ErrDryRun
+	case r.Unattended && !slices.Contains(r.Allow, allowRepeat):
+		return refuse(allowRepeat, "each trial does the Job's work again, so --yes is not enough")
+	}
+	return r.Confirm(ctx)
+}
+
+// RunOnce implements workload.Job.
+func (j *Job) RunOnce(ctx context.Context, settings trial.Settings, longest time.Duration) (workload.JobRun, error) {
+	run, err := runner.Alarmed(func(ctx context.Context, settings trial.Settings) (workload.JobRun, error) {
+		return j.counters.RunOnce(ctx, settings, longest)
+	}, j.alarms.always...)(ctx, settings)
+	secrets := redact.New(j.File.Secrets())
+	for _, exit := range run.Exits {
+		for i, line := range exit.Output {
+			exit.Output[i] = secrets.Foreign(line)
+		}
+	}
+	return run, j.copy.Explained(err)
+}
+
+// Close deletes the copy, also if the run was interrupted.
+func (j *Job) Close() error {
+	defer j.counters.Close()
+	return j.takeover.end()
+}

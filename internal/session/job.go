@@ -1,0 +1,74 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/session/cluster"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/workload/local"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// overrideJob puts MaxDuration over the file of a Job, and refuses the flags that are for the other kind of workload.
+func (c Config) overrideJob(s *subject) error {
+	switch job := s.file.Job; {
+	case job == nil && c.MaxDuration != 0:
+		return errors.New("--max-duration is for a Job or a command that ends; --max-time limits the trials of a service")
+	case job == nil:
+	case c.Path+c.Rate+c.Selector != "" || len(c.SLOs) > 0:
+		return errors.New("a Job takes no load: leave out --path, --rate, --slo and --entry; --max-duration says how long a run may take")
+	case !c.Cluster.ShortTrials() || c.Cluster.Setup:
+		return errors.New("a Job is tested only as a copy with a sidecar: leave out --live, --metrics and --setup")
+	case c.MaxDuration != 0 && c.MaxDuration < time.Second:
+		return errors.New("--max-duration must be 1s or more")
+	case c.MaxDuration != 0 && c.MaxDuration != job.MaxDuration:
+		job.MaxDuration, s.text = c.MaxDuration, fmt.Appendf(s.text, "\n# --max-duration %v\n", c.MaxDuration) // for --resume
+	}
+	return nil
+}
+
+// readService is readSubject for a command that needs a load.
+func (s *session) readService(ctx context.Context) (subject, error) {
+	found, err := s.readSubject(ctx)
+	if err == nil && found.file.Job != nil {
+		err = kubernetes.NotForJobs(found.file.Workload.Name)
+	}
+	return found, err
+}
+
+// openJob opens a Job, a CronJob or a local command that ends.
+func (s *session) openJob(ctx context.Context, file scenarios.File, p plan) (*testbed, error) {
+	request := cluster.Request{Config: s.Cluster, Version: s.Version, Prometheus: s.Prometheus, Trials: p.Trials,
+		Unattended: s.Yes, Confirm: s.confirm, Tell: s.tell}
+	runs := runner.Job{Budget: cmp.Or(p.Budget, file.Tuning.MaxTime), Progress: s.tell.Progress}
+	if file.Workload.Kind == scenarios.Kubernetes {
+		j, err := cluster.OpenJob(ctx, request, file)
+		if err != nil {
+			return nil, err
+		}
+		runs.Workload, runs.Goal = j, j.Goal
+		return &testbed{file: j.File, goal: j.Goal, runner: runs, clock: stopwatch(), close: sync.OnceValue(j.Close), build: j.Build,
+			machine: func() trial.Machine { return trial.Machine{} }, warnings: j.Warnings, around: &j.Snapshot}, nil
+	}
+	w, err := local.New(file, local.Options{Notice: s.tell.Notice})
+	if err != nil {
+		return nil, err
+	}
+	if runs.Goal, err = trial.NewGoal(file).Within(w.Ranges()...); err == nil {
+		err = request.ConfirmCommand(ctx, file.Workload.Name, runs.Goal)
+	}
+	if err != nil {
+		return nil, errors.Join(err, w.Close(ctx))
+	}
+	runs.Workload, runs.Goal.Heaps = w, w.Heaps()
+	b := s.loadedFromHere(file, runs.Goal, w, local.ReadWithMachine, p)
+	b.runner = runs
+	return b, nil
+}
