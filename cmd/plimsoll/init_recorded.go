@@ -14,6 +14,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/input/recorded"
+	"github.com/plimsoll/plimsoll/scenarios"
 )
 
 // recordedOptions are --from and the flags that go with it.
@@ -73,6 +74,9 @@ func (a *app) initRecorded(o recordedOptions, out string, subject []string, writ
 	text, err := write(subject)
 	if err != nil {
 		return err
+	}
+	if file, err := scenarios.Read(out, text, scenarios.Environment{}); err == nil && file.Job != nil {
+		return usage(errors.New("a Job takes no traffic; leave out --from"))
 	}
 	if text = w.In(text); len(text) > input.MaxScenarioFile {
 		return usage(fmt.Errorf("%s is not written: %w; give fewer calls", out, input.TooLargeError{Limit: input.MaxScenarioFile}))

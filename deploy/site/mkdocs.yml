@@ -45,6 +45,7 @@ nav:
       - Like production?: production.md
       - Why these values?: values.md
       - Memory that grows: memory.md
+      - Jobs and CronJobs: jobs.md
       - How much one Pod can handle: capacity.md
       - Few large Pods or many small ones: envelope.md
       - A whole application: application.md

@@ -48,6 +48,7 @@ func main() {
 	user := flag.Int("user", 0, "if it starts as root, go on as this user and group")
 	flag.StringVar(&o.calls, "calls", "", "URLs to get for every request, with commas between them")
 	needs := flag.String("needs", "", "URL that must answer at the start, or the process ends with exit code 3")
+	lastMiB := flag.Int("last-mib", 0, "be a Job that takes this much memory just before it ends")
 	flag.Parse()
 	if call(context.Background(), *needs) != nil {
 		crash()
@@ -59,6 +60,12 @@ func main() {
 	if *user > 0 && os.Getuid() == 0 {
 		fmt.Fprintln(os.Stderr, "victim:", become(*user))
 		os.Exit(1)
+	}
+	if *lastMiB > 0 {
+		time.Sleep(1200 * time.Millisecond)
+		take(*lastMiB << 20)
+		time.Sleep(100 * time.Millisecond)
+		return
 	}
 	if o.childMiB > 0 {
 		take(o.childMiB << 20)
