@@ -59,9 +59,10 @@ func addJob(d *document.Document, r Run) {
 	}
 }
 
-// pricedRuns is the number of runs that prices are shown for.
+// pricedRuns is the number of runs that prices are shown for. Less than an hour a month costs next to nothing.
 func pricedRuns(r Run) (runs float64, per string) {
-	if n := r.Goal.Job.PodsAMonth; n > 0 {
+	last, _ := lastOf(r.Trials, passed)
+	if n := r.Goal.Job.PodsAMonth; n*last.Observation.Window.Hours() >= 1 {
 		return n, "a month"
 	}
 	return 1000, "per 1,000 runs"

@@ -89,7 +89,11 @@ func (s *session) find(ctx context.Context, rate float64) (found subject, err er
 		if err := s.belongs(found); err != nil {
 			return found, fault.BadInput(err)
 		}
-		s.tell.Notice(found.path + " already exists, and its traffic is used. To start over, delete it")
+		used := "its traffic is used"
+		if found.file.Job != nil {
+			used = "is used"
+		}
+		s.tell.Notice(found.path + " already exists, and " + used + ". To start over, delete it")
 		return found, nil
 	}
 	found.file, err = s.files().parse(cmp.Or(found.path, s.URL), found.text)

@@ -78,7 +78,7 @@ func TestDangers(t *testing.T) {
 		{"nothing set", edit(func(c *Container) { c.Resources = scenarios.Resources{} }), []DangerKind{NoMemoryLimit, NoRequests}},
 		{"nothing known", edit(func(c *Container) { c.UsedMemory, c.UsedCPU = nil, nil }), nil},
 	} {
-		all := dangers(c.c, 1, read)
+		all := dangers(c.c, Workload{Replicas: 1}, read)
 		if len(all) != len(c.want) {
 			t.Errorf("%s: %+v, want %v", c.name, all, c.want)
 			continue

@@ -47,7 +47,7 @@ type checkout struct {
 
 var (
 	// matters spares the parsing of most files.
-	matters    = regexp.MustCompile(`^(Deployment|StatefulSet|DaemonSet|Rollout|\w+PodAutoscaler|ScaledObject|ConfigMap|List)$`)
+	matters    = regexp.MustCompile(`^(Deployment|StatefulSet|DaemonSet|Rollout|Job|CronJob|\w+PodAutoscaler|ScaledObject|ConfigMap|List)$`)
 	deploys    = regexp.MustCompile(`^(HelmRelease|Kustomization|Application|ApplicationSet|FluxInstance|ResourceSet)$`)
 	provides   = regexp.MustCompile(`^((Helm|OCI|Git)Repository|HelmChart|ArtifactGenerator)$`)
 	helmfile   = regexp.MustCompile(`(^|/)helmfile([^/]*|\.d/[^/]+)\.(ya?ml|gotmpl)$`)
