@@ -122,8 +122,10 @@ func afterJob(r Run) []document.Step {
 	switch kind, _, _ := objectOf(r); {
 	case r.Next != nil && r.Check.Judgement != trial.Inconclusive:
 		return command(r.Next.Command, "finds tested values")
-	case result.Verified && kind != "":
-		return command(use(r).Command, map[string]string{"Job": "asks, and makes a suspended Job with them", "CronJob": "asks, and sets them"}[kind])
+	case result.Verified && kind == "Job":
+		return command(use(r).Command, "asks, and creates a suspended Job with these values")
+	case result.Verified && kind == "CronJob":
+		return command(use(r).Command, "asks, and sets these values for the next runs")
 	case result.Outcome == trial.Infeasible:
 		return advice("raise tuning.bounds in the scenario file or --max-duration, and run it again")
 	case result.Outcome == trial.Unexplained:

@@ -238,7 +238,8 @@ func (s *jobSearch) sizes() []trial.JobSize {
 	for _, t := range s.trials {
 		o := t.Observation
 		if t.Verdict.Judgement == trial.Inconclusive || len(o.Kills) > 0 || o.Job.Brief || !s.goal.Tuning.CPU ||
-			t.Step.Change != nil && t.Step.Change.Resource == trial.Memory || t.Step.Purpose == trial.Confirm && !s.quotas().SameLimits(s.printed()) {
+			t.Step.Change != nil && t.Step.Change.Resource == trial.Memory ||
+			t.Step.Purpose == trial.Confirm && !s.quotas().SameLimits(s.printed()) {
 			continue
 		}
 		tested := slices.Clone(t.Step.Settings)

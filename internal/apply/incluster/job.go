@@ -90,7 +90,8 @@ func (a *applying) newJob(changed objects.Object) jobChange {
 		next: []document.Step{{Command: start, Text: "runs it"}},
 		send: func(ctx context.Context, dryRun ...string) error {
 			next := kube.SuspendedJob(changed, t.Object)
-			_, err := t.Store(a.client).ResourceInterface.Create(ctx, &next.Unstructured, meta.CreateOptions{FieldManager: appliedBy, DryRun: dryRun})
+			_, err := t.Store(a.client).ResourceInterface.Create(ctx, &next.Unstructured,
+				meta.CreateOptions{FieldManager: appliedBy, DryRun: dryRun})
 			if apierrors.IsAlreadyExists(err) {
 				return fmt.Errorf("%s exists already; delete it first", t)
 			}
@@ -119,7 +120,8 @@ func (a *applying) changedCronJob(before objects.Object, e *objects.Edit) jobCha
 	}
 	back.Ops = slices.DeleteFunc(back.Ops, func(o objects.Op) bool { return o.Op == "test" && !strings.HasSuffix(o.Path, "/name") })
 	patch := patchOf(e)
-	return jobChange{what: "is not started now. Its next runs get", done: fmt.Sprintf("Changed: %s has the new values from its next run on", t),
+	return jobChange{what: "is not started now. Its next runs get",
+		done: fmt.Sprintf("Changed: %s has the new values from its next run on", t),
 		undo: fmt.Sprintf("kubectl patch %s --type=json%s", t, shell.Flag("-p", string(patchOf(back)))),
 		send: func(ctx context.Context, dryRun ...string) error {
 			_, err := t.Store(a.client).Patch(ctx, t.Object, types.JSONPatchType, patch, meta.PatchOptions{FieldManager: appliedBy, DryRun: dryRun})

@@ -58,7 +58,8 @@ func Rules(m Mode) []Rule {
 			{Group: "keda.sh", Resources: []string{"scaledobjects"}, Verbs: look, Gives: "conflicts with KEDA", Optional: true},
 			{Group: "policy", Resources: []string{"poddisruptionbudgets"}, Verbs: look, Gives: "conflicts with a disruption budget", Optional: true},
 			{Group: "metrics.k8s.io", Resources: []string{"pods"}, Verbs: look, Gives: "what scan compares requests with", Optional: true},
-			{Group: "batch", Resources: []string{"jobs", "cronjobs"}, Verbs: []string{"list"}, Gives: "Jobs in a scan", Optional: true, Seldom: true},
+			{Group: "batch", Resources: []string{"jobs", "cronjobs"}, Verbs: []string{"list"},
+				Gives: "Jobs in a scan", Optional: true, Seldom: true},
 		}
 	case Nodes:
 		return []Rule{

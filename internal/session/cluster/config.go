@@ -73,7 +73,8 @@ func (c Config) validate(p prometheus.Config) error {
 		c.validateNodeSelector(),
 	}
 	for _, word := range c.Allow {
-		all = append(all, oneOf("--allow", word, allowConsumer, allowStateful, allowSystem, allowGitOps, allowVolumes, allowRegistry, allowScaleDown, allowRepeat))
+		all = append(all, oneOf("--allow", word,
+			allowConsumer, allowStateful, allowSystem, allowGitOps, allowVolumes, allowRegistry, allowScaleDown, allowRepeat))
 	}
 	if c.Counters == counters.Prometheus && p.URL == "" {
 		all = append(all, errors.New("--metrics prometheus needs --prometheus-url"))

@@ -36,7 +36,8 @@ func newJobSite(t *testing.T, object, manifest string) (s site, tune []string) {
 job: {max_duration: 1m, confirm_runs: 2}
 tuning: {limits: [memory], budget: {trials: 7}}`, object, s.ns)
 	if err := errors.Join(os.WriteFile(filepath.Join(s.dir, "report.plimsoll.yaml"), []byte(file), 0o644),
-		os.Mkdir(filepath.Join(s.dir, "git"), 0o755), os.WriteFile(filepath.Join(s.dir, "git", "job.yaml"), []byte(manifest), 0o644)); err != nil {
+		os.Mkdir(filepath.Join(s.dir, "git"), 0o755),
+		os.WriteFile(filepath.Join(s.dir, "git", "job.yaml"), []byte(manifest), 0o644)); err != nil {
 		t.Fatal(err)
 	}
 	return s, []string{"tune", object, "-n", s.ns, "--metrics", "sidecar", "--image", jobSidecar, "--yes", "--allow", "repeat"}
