@@ -49,6 +49,9 @@ func (s *session) readSubject(ctx context.Context) (subject, error) {
 		return subject{}, fault.BadInput(err)
 	}
 	found, err := s.find(ctx, rate)
+	if err == nil {
+		err = fault.BadInput(s.overrideJob(&found))
+	}
 	if err == nil && !found.unsaved && s.Rate == ProductionRate {
 		rate, found.file.Workload.Replicas, err = s.productionRate(ctx, found.file.Workload)
 	}
@@ -86,7 +89,11 @@ func (s *session) find(ctx context.Context, rate float64) (found subject, err er
 		if err := s.belongs(found); err != nil {
 			return found, fault.BadInput(err)
 		}
-		s.tell.Notice(found.path + " already exists, and its traffic is used. To start over, delete it")
+		used := "its traffic is used"
+		if found.file.Job != nil {
+			used = "is used"
+		}
+		s.tell.Notice(found.path + " already exists, and " + used + ". To start over, delete it")
 		return found, nil
 	}
 	found.file, err = s.files().parse(cmp.Or(found.path, s.URL), found.text)
@@ -129,6 +136,9 @@ func (s *session) guess(ctx context.Context, path string, rate float64) ([]byte,
 	w, g, err := c.Cluster.Describe(ctx, c.Object)
 	if err != nil {
 		return nil, err
+	}
+	if g.MaxDuration = c.MaxDuration; w.IsJob() {
+		return scenarios.InitObject(w, g), nil
 	}
 	if c.Path != "" {
 		w.Port = cmp.Or(g.ServedPort, w.Port)
