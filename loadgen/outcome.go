@@ -4,6 +4,8 @@ import (
 	"errors"
 	"net"
 	"syscall"
+
+	"github.com/plimsoll/plimsoll/internal/queue"
 )
 
 // Outcome is what became of a hit.
@@ -24,6 +26,7 @@ const (
 	TLSFailure       Outcome = "tls"
 	Resolve          Outcome = "resolve"   // the name has no address
 	Exhausted        Outcome = "exhausted" // the generator had no ephemeral port or file descriptor left
+	Failed           Outcome = "failed"    // a worker gave the message up
 )
 
 // outcomeIndex saves a map lookup for each hit.
@@ -43,13 +46,14 @@ const (
 	outcomeTLSFailure
 	outcomeResolve
 	outcomeExhausted
+	outcomeFailed
 	outcomeCount
 )
 
 func (i outcomeIndex) outcome() Outcome {
 	return [outcomeCount]Outcome{
 		OK, UnexpectedStatus, UnexpectedBody, Refused, Reset, Timeout, Dropped, Late, Unfinished, Protocol, TLSFailure,
-		Resolve, Exhausted,
+		Resolve, Exhausted, Failed,
 	}[i]
 }
 
@@ -72,6 +76,8 @@ func outcomeOf(err error) outcomeIndex {
 		return outcomeTimeout
 	case errors.Is(err, errGraceOver):
 		return outcomeUnfinished
+	case errors.Is(err, queue.ErrFailed):
+		return outcomeFailed
 	case errors.As(err, &dns):
 		return outcomeResolve
 	case errors.As(err, &handshake):

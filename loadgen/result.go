@@ -88,6 +88,8 @@ type Result struct {
 	// Answers to one hit of each kind, in the order of the scenario file, if Plan.Once asked for them. Else only the answer to the
 	// log-in or setup that failed, so that the load did not begin.
 	Answers []Answer `json:"answers,omitempty"`
+	// Queue is nil unless the plan had a QueueStep.
+	Queue *QueueResult `json:"queue,omitempty"`
 }
 
 // Remote is a generator on another machine.

@@ -41,6 +41,8 @@ type Plan struct {
 	Streams int
 	// Once sends one hit of each kind and no load: the Result has Answers and no figures. Scenario is not used.
 	Once bool
+	// Queue is for traffic that has one.
+	Queue QueuePlan
 	// Part and Of share one schedule between several generators: this one sends hits Part, Part + Of, Part + 2·Of and so
 	// on. Of 0: it sends all. RunTogether sets them, and what follows.
 	Part, Of int
@@ -72,6 +74,9 @@ func Run(ctx context.Context, plan Plan) (Result, error) {
 func runLoad(ctx context.Context, plan Plan, secrets *redact.Filter) (Result, error) {
 	if err := checkUsers(plan.Traffic); err != nil {
 		return Result{}, err
+	}
+	if plan.Traffic.Queue != nil {
+		return runQueue(ctx, plan)
 	}
 	if len(plan.Traffic.Command) > 0 {
 		r, err := runCommand(ctx, plan, secrets)

@@ -46,6 +46,9 @@ func RunTogether(ctx context.Context, plan Plan, all []Generator, ahead time.Dur
 
 // mostParts have something to do each.
 func mostParts(plan Plan) int {
+	if plan.Traffic.Queue != nil { // each would empty the queue, and take the replies of the others
+		return 1
+	}
 	if len(plan.Traffic.Command) > 0 {
 		rate, _ := plan.Scenario.SteadyRate()
 		return int(rate)

@@ -44,6 +44,10 @@ func Check(t scenarios.Traffic) error {
 	if err := checkUsers(t); err != nil {
 		return err
 	}
+	if t.Queue != nil {
+		_, err := newMessenger(t)
+		return err
+	}
 	_, err := newTraffic(t)
 	if err == nil && t.Login != nil {
 		hit := t.Login.Hit

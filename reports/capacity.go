@@ -14,16 +14,20 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-func capacityHeadline(c capacity.Capacity) string {
+func capacityHeadline(c capacity.Capacity, worker bool) string {
+	rate := units.Rate
+	if worker {
+		rate = func(x float64) string { return strings.Replace(units.Rate(x), "/", " messages/", 1) }
+	}
 	switch {
 	case c.Judgement == trial.Inconclusive:
 		return "The capacity could not be measured"
 	case c.Hits == nil:
 		return "One Pod handles no load within its SLOs"
 	case c.Breaks == nil:
-		return "One Pod handles " + units.Rate(*c.Hits) + " at least"
+		return "One Pod handles " + rate(*c.Hits) + " at least"
 	}
-	return "One Pod handles " + units.Rate(*c.Hits)
+	return "One Pod handles " + rate(*c.Hits)
 }
 
 // addCapacity adds the result of capacity.
@@ -39,7 +43,9 @@ func addCapacity(d *document.Document, r Run) {
 		if c.Peak != nil {
 			d.Facts = append(d.Facts, peakText(*c.Peak))
 		}
-		if k := c.Autoscalers; k != nil && k.Max > 0 {
+		if k := c.Autoscalers; k != nil && k.QueueLength > 0 {
+			d.Facts = append(d.Facts, fmt.Sprintf("KEDA should add Pods at a queue length of %d per Pod.", k.QueueLength))
+		} else if k != nil && k.Max > 0 {
 			d.Facts = append(d.Facts, fmt.Sprintf("An autoscaler should add Pods at %s per Pod, and keep %d to %d replicas.", units.Rate(k.Target), k.Min, k.Max))
 		}
 		if c.Cold != nil {

@@ -46,7 +46,7 @@ func outcomeText(r Run) string {
 	case r.Envelope != nil:
 		return envelopeHeadline(*r.Envelope)
 	case r.Capacity != nil:
-		return capacityHeadline(*r.Capacity)
+		return capacityHeadline(*r.Capacity, r.File.Traffic.Queue != nil)
 	case !ended:
 		return "The search has not ended"
 	case result.Outcome == trial.Derived, result.Outcome == trial.NotConfirmed, result.Settings == nil:

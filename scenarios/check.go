@@ -93,6 +93,10 @@ func (r *reader) inheritBounds(b, from *Bounds) {
 
 func (r *reader) finishTraffic(d *draft) {
 	w, t := &d.Workload, &d.Traffic
+	if t.Queue != nil {
+		r.finishQueue(d)
+		return
+	}
 	switch tells := w.Kind == Local || w.Kind == Simulated; {
 	case tells && t.URL != "":
 		r.problem(r.at(&t.URL), "a %s workload is loaded at its own addresses; remove the url", w.Kind)

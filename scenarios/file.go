@@ -27,8 +27,9 @@ type File struct {
 // draft is a File with the values that finish turns into parts of it.
 type draft struct {
 	File
-	tuning tuningDraft
-	shapes []shapeDraft
+	messages []Hit
+	tuning   tuningDraft
+	shapes   []shapeDraft
 }
 
 // newDraft has every default that does not depend on other values.
@@ -52,7 +53,7 @@ func fileFields(d *draft) []field {
 		{key: "version", value: scalar(&d.Version, version()), doc: "Version of this format."},
 		must(field{key: "workload", value: variants(&d.Workload, "workload", func() []variant { return workloadVariants(&d.Workload) }),
 			doc: "What is under test."}),
-		must(field{key: "traffic", value: object(&d.Traffic, "traffic", func() []field { return trafficFields(&d.Traffic) }),
+		must(field{key: "traffic", value: object(&d.Traffic, "traffic", func() []field { return trafficFields(&d.Traffic, &d.messages) }),
 			doc: "What is sent to it."}),
 		must(field{key: "scenarios", value: list(&d.shapes, 1, scenarioValue),
 			doc: "How much is sent over time. Rates are requests per second over all replicas."}),

@@ -260,6 +260,8 @@ type Guess struct {
 	Rate    float64
 	SLOs    []string
 	Assumed []string
+	// Worker is for InitWorker.
+	Worker WorkerGuess
 }
 
 // NameText quotes a name only if YAML would read it as something else, such as 404 or true.

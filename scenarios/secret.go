@@ -52,6 +52,9 @@ func (f File) Secrets() []string {
 // Secrets are those of File.Secrets that belong to the load.
 func (t Traffic) Secrets() []string {
 	found := slices.Concat(secretsInVariables(t.Env), secretsInCommand(t.Command), secretsInURL(t.URL, nil))
+	if t.Queue != nil {
+		found = append(found, t.Queue.Password.Reveal())
+	}
 	for _, h := range t.AllHits() {
 		found = append(append(found, secretsInURL(h.Path, h.Data)...), secretsInBody(h)...)
 		if h.Data != nil {

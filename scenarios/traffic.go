@@ -53,6 +53,8 @@ type Traffic struct {
 	Image string `json:"image,omitempty"`
 	// Hits are the kinds of hit, chosen with probability weight / sum of weights; none with a Command.
 	Hits []Hit `json:"hits"`
+	// Queue is nil unless Hits are messages for a worker.
+	Queue *Queue `json:"queue,omitempty"`
 	// Login is nil if hits need nothing of the kind.
 	Login *Login `json:"login,omitempty"`
 	// Users is nil if no cookie is sent back.
@@ -152,7 +154,7 @@ func defaultTraffic() Traffic {
 	return Traffic{Protocol: HTTP1, Timeout: 10 * time.Second, MaxInFlight: 1000, Arrivals: Uniform, Seed: 1}
 }
 
-func trafficFields(t *Traffic) []field {
+func trafficFields(t *Traffic, messages *[]Hit) []field {
 	return []field{
 		{key: "url", value: scalar(&t.URL, baseURL()),
 			doc: "Where to send to. A local or simulated workload is loaded at its own addresses; for others this is the base that request paths are added to."},
@@ -172,7 +174,9 @@ func trafficFields(t *Traffic) []field {
 		{key: "follow_redirects", value: scalar(&t.FollowRedirects, yesNo()), doc: "Follows up to 10 redirects within one request."},
 		{key: "tls", value: object(&t.TLS, "traffic.tls", func() []field { return tlsFields(&t.TLS) }), doc: "TLS towards the workload; files are PEM, relative to the scenario file. Replicas without a url are then loaded by https."},
 		{key: "grpc", value: optional(&t.GRPC, grpcValue), doc: "Where the method descriptors come from. Without it: server reflection."},
-		{key: "hits", value: list(&t.Hits, 1, hitValue), doc: "The kinds of request. Each is chosen with probability weight / sum of weights. Required, unless a command sends them."},
+		{key: "hits", value: list(&t.Hits, 1, hitValue), doc: "The kinds of request. Each is chosen with probability weight / sum of weights. Required, unless there is a command or a queue."},
+		{key: "queue", value: optional(&t.Queue, func(q *Queue) value { return queueValue(q, messages) }),
+			doc: "Sends messages to a [worker](workers.md), in place of requests."},
 		{key: "login", value: optional(&t.Login, loginValue),
 			doc: "A request that is not measured and gives all others a token or a session. With `data` it logs in once per row, and the requests take these users in turn, with the columns of their row."},
 		{key: "users", value: optional(&t.Users, usersValue),
@@ -371,6 +375,10 @@ func (t Traffic) Digest() string {
 	t.URL, t.TLS.CAFile, t.TLS.CertFile, t.TLS.KeyFile, t.Assumed = "", "", "", "", nil
 	if t.GRPC != nil {
 		t.GRPC = &GRPC{ProtoFiles: bases(t.GRPC.ProtoFiles)}
+	}
+	if t.Queue != nil {
+		t.Queue = new(*t.Queue)
+		t.Queue.URL, t.Queue.Management = "", ""
 	}
 	var hidden []unprinted
 	for _, h := range t.AllHits() {

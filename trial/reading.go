@@ -36,6 +36,9 @@ func read(slo scenarios.SLO, goal Goal, step Step, o Observation) reading {
 	if slo.Metric == metric.Query {
 		return readQuery(slo, o.Queries)
 	}
+	if slo.Metric == metric.Backlog {
+		return readBacklog(o, max(goal.Replicas, 1))
+	}
 	var r reading
 	switch slo.Metric {
 	case metric.OOMKills, metric.Restarts:
@@ -53,6 +56,21 @@ func read(slo scenarios.SLO, goal Goal, step Step, o Observation) reading {
 		r.atLeast, r.unknown, r.inapplicable = true, "not every container was seen", ""
 	}
 	return r
+}
+
+// readBacklog adds the hits that were given up: they may still wait.
+func readBacklog(o Observation, replicas int) reading {
+	if o.Load == nil || len(o.Seconds) == 0 {
+		return reading{unknown: "no load was counted"}
+	}
+	most := int64(0)
+	for _, s := range o.Seconds {
+		if !s.Warmup {
+			most = max(most, s.InFlight)
+		}
+	}
+	most += o.Load.Outcomes["timeout"] + o.Load.Outcomes["dropped"]
+	return reading{value: new(math.Ceil(float64(most) / float64(replicas)))}
 }
 
 func readQuery(slo scenarios.SLO, all []QueryResult) reading {

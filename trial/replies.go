@@ -116,7 +116,9 @@ func repliesText(l *Load) string {
 // String is like "orders: 200 ×14980, 503 ×20; first unexpected reply: 503 overloaded".
 func (k KindLoad) String() string {
 	text := k.Name + ": " + scenarios.StatusCounts(k.Statuses)
-	if len(k.Statuses) == 0 {
+	if k.Statuses == nil && k.Hits > 0 { // messages have none
+		text += fmt.Sprintf("%d of %d ok", k.OK, k.Hits)
+	} else if len(k.Statuses) == 0 {
 		text += "no reply"
 	}
 	return text + prefixed("; first unexpected reply: ", k.Unexpected) + prefixed("; first error: ", k.FirstError)

@@ -104,6 +104,8 @@ func writeAutoscaler(name string, pick func(autoscaling.Combination) *autoscalin
 		case patch != nil:
 			_, err := io.WriteString(w, reports.WithCommand(*patch))
 			return err
+		case k.QueueLength > 0:
+			return errors.New(strings.Join(append([]string{"a worker scales on the length of its queue, by -o keda"}, k.Notes...), "; "))
 		case name == "keda" && k.OnHits != nil:
 			return errors.New(strings.Join(k.Notes, "; ") + "; -o hpa keeps it")
 		case k.OnQuery == nil && k.OnHits == nil:

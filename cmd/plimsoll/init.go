@@ -19,7 +19,7 @@ import (
 )
 
 func (a *app) initCommand() *cobra.Command {
-	var out, host, installFrom string
+	var out, host, installFrom, worker string
 	var from recordedOptions
 	kubectl := kubernetes.Flags()
 	config := session.Config{Cluster: cluster.Config{Kubectl: kubectl}}
@@ -48,6 +48,7 @@ With --from it takes requests, their shares and the rates from access logs or HA
 files, or requests alone from an OpenAPI document or curl commands. It says what it
 left out, guessed or changed.`,
 		Example: `  plimsoll init deploy/web -n shop -o web.yaml
+  plimsoll init deploy/worker --worker celery -o worker.yaml
   plimsoll init -o scenarios.yaml -- bin/myservice --listen '127.0.0.1:${PORT}'
   plimsoll init http://127.0.0.1:8080/ -o scenarios.yaml
   plimsoll init --from access.log http://127.0.0.1:8080 -o recorded.yaml
@@ -64,6 +65,9 @@ left out, guessed or changed.`,
 			}
 			if err := checkHistory(config, len(args) == 1 && c.ArgsLenAtDash() != 0 && !strings.Contains(args[0], "://") && host == "" && len(from.files) == 0); err != nil {
 				return err
+			}
+			if worker != "" {
+				return a.initWorker(c.Context(), config, worker, c.ArgsLenAtDash() == 0, args, out)
 			}
 			if host != "" {
 				text, err := a.initStage(host, installFrom, args)
@@ -95,6 +99,10 @@ left out, guessed or changed.`,
 	from.addFlags(c.Flags())
 	c.Flags().StringVarP(&out, "output", "o", "-", "`file` to write, never overwritten; - is standard output")
 	registerHistory(c.Flags(), &config)
+	c.Flags().StringVar(&worker, "worker", "", "send messages to a worker of this `kind`: "+strings.Join(scenarios.WorkerKinds(), ", "))
+	for _, other := range []string{"ci", "from", "prometheus-url"} {
+		c.MarkFlagsMutuallyExclusive("worker", other)
+	}
 	kubectl.AddFlags(c.Flags())
 	sameHelp(c.Flags())
 	return c

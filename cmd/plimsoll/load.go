@@ -175,6 +175,9 @@ func (a *app) loadFile(o loadOptions, args []string) (scenarios.File, error) {
 		}
 		file.Traffic.URL = u.Scheme + "://" + u.Host + strings.TrimRight(u.EscapedPath(), "/")
 	}
+	if file.Traffic.Queue != nil {
+		return file, fmt.Errorf("load: %s is for a worker; \"plimsoll check\" starts it with its test queue", o.File)
+	}
 	if file.Traffic.URL == "" {
 		return file, fmt.Errorf("load: %s names no URL to send to; give one as an argument", o.File)
 	}

@@ -22,6 +22,8 @@ type Combination struct {
 	Min      int            `json:"min_replicas"`
 	Max      int            `json:"max_replicas"`
 	Replicas []LoadReplicas `json:"replicas"`
+	// QueueLength is how many messages may wait for each Pod of a worker, which gets no HPA; 0 for other workloads.
+	QueueLength int `json:"queue_length_per_pod,omitempty"`
 
 	// Lead is the time until one more Pod serves; nil: no start was measured. FastestRise is what the HPA can follow with Min
 	// replicas. Predictive says it in words.
@@ -99,10 +101,15 @@ func (c *Combination) scaleOut(s Snapshot, m *Measured) {
 		c.predict(m)
 	}
 	var lost string
-	if c.OnQuery, lost = scaledObject(s, *c, m); lost != "" {
+	if m.worker != nil {
+		c.OnQuery, lost = c.onQueue(s, m)
+	} else {
+		c.OnQuery, lost = scaledObject(s, *c, m)
+	}
+	if lost != "" {
 		c.Notes = append(c.Notes, fmt.Sprintf("no ScaledObject is suggested: it would take over the HPA, and lose its metric %s", lost))
 	}
-	if len(s.ScaledObjects) > 0 { // a second HPA would conflict with that of KEDA
+	if len(s.ScaledObjects) > 0 || m.worker != nil { // a second HPA would conflict with that of KEDA
 		return
 	}
 	c.OnHits = hpaOn(s, *c, object{"type": "Pods", "pods": object{

@@ -49,6 +49,11 @@ func scaledObject(s Snapshot, c Combination, m *Measured) (_ *Patch, lost string
 			strconv.FormatFloat(m.Slow.SLO.Seconds(), 'f', -1, 64), units.Number(mostSlow*m.Slow.threshold()), hits, units.Number(c.Target*(1+hpaTolerance)))
 		triggers = append(triggers, prometheusTrigger("Value", query, m.Slow.threshold()))
 	}
+	return scaledObjectWith(s, c, triggers)
+}
+
+func scaledObjectWith(s Snapshot, c Combination, triggers []object) (_ *Patch, lost string) {
+	w := s.Workload
 	spec := object{"minReplicaCount": c.Min, "maxReplicaCount": c.Max, "triggers": triggers}
 	if len(s.ScaledObjects) > 0 { // whose other triggers stay
 		for _, m := range s.ScaledObjects[0].HPA.Metrics {

@@ -27,6 +27,8 @@ type Measured struct {
 	Boost int `json:"boost_factor,omitempty"`
 	// Slow is for a second trigger on response time; nil: there is none.
 	Slow *Slow `json:"slow,omitempty"`
+	// worker is nil unless the workload reads a queue.
+	worker *worker
 	// all: Loads and Rise are already those of all replicas.
 	all bool
 	// advice passed a soak at Settings.
@@ -72,6 +74,7 @@ func FromTrials(f scenarios.File, trials []trial.Trial, result trial.Result) *Me
 		return nil
 	}
 	m := NewMeasured(result.Settings, max(1, f.Workload.Replicas), f.Scenarios)
+	m.SetTraffic(f)
 	m.advice, m.scaleOut = result.Advice, result.ScaleOut
 	if result.Replicas > 0 {
 		m.Replicas, m.all = result.Replicas, true

@@ -184,6 +184,7 @@ func (c *envelopeSearch) runTrials(ctx context.Context, r *run) (Result, error) 
 	}
 	judgement := found.Judgement
 	m := found.Measured(result, trials, c.planned)
+	m.SetTraffic(r.bed.file)
 	around := r.bed.snapshot()
 	found.Autoscalers, found.ScaledBy = autoscaling.Combine(around, m, autoscaling.HitsMetric), autoscaling.ScaledBy(around)
 	var set autoscaling.Set

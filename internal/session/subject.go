@@ -134,8 +134,7 @@ func (s *session) guess(ctx context.Context, path string, rate float64) ([]byte,
 		w.Port = cmp.Or(g.ServedPort, w.Port)
 	}
 	if w.Port == 0 {
-		return nil, fault.BadInput(fmt.Errorf("%s has no port that requests could go to: none of its containers names one, and no probe does; "+
-			"\"plimsoll init %s%s -o %s\" writes a file in which you can set it", c.Object, c.Object, c.Cluster.ContextFlags(w.Namespace), path))
+		return nil, noPort(c.Object+c.Cluster.ContextFlags(w.Namespace), path, g.Worker)
 	}
 	if c.Path != "" {
 		g.Path, g.Protocol, g.Source = c.Path, scenarios.HTTP1, ""
@@ -191,7 +190,7 @@ func (c Config) override(s *subject, rate float64, slos []scenarios.SLO) error {
 		was = s.file
 	}
 	if c.Path != "" {
-		if len(t.Hits) != 1 || t.Protocol == scenarios.GRPCP {
+		if len(t.Hits) != 1 || t.Protocol == scenarios.GRPCP || t.Queue != nil {
 			return fmt.Errorf("--path replaces the path of a single HTTP request, and %s has other traffic; change the path in the file", s.path)
 		}
 		t.Hits = slices.Clone(t.Hits)

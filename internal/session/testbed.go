@@ -75,6 +75,9 @@ func (s *session) open(ctx context.Context, file scenarios.File, p plan) (_ *tes
 	if p.QueryExtreme, err = s.queryExtreme(file); err != nil {
 		return nil, fault.BadInput(err)
 	}
+	if file.Traffic.Queue != nil {
+		return s.openWorker(ctx, file, p)
+	}
 	return s.kindOf(file.Workload).open(s, ctx, file, p)
 }
 

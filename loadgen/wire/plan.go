@@ -43,6 +43,8 @@ type plan struct {
 	Grace       time.Duration      `json:"grace_ns"`
 	Finish      time.Duration      `json:"finish_ns,omitempty"`
 	Files       []file             `json:"files"`
+	Queue       loadgen.QueuePlan  `json:"queue"`
+	Password    string             `json:"queue_password,omitempty"`
 }
 
 // hit holds what scenarios.Hit does not encode, in the order of Traffic.AllHits.
@@ -83,6 +85,9 @@ func EncodePlan(p loadgen.Plan, version string) ([]byte, error) {
 		TightestSLO: p.TightestSLO, Closed: p.Closed, Connections: p.Connections, Streams: p.Streams, Once: p.Once, Grace: p.Grace, Finish: p.Finish,
 		Uncounted: p.Uncounted, Env: revealed(p.Traffic.Env), Part: p.Part, Of: p.Of, Run: p.Run,
 	}
+	if q := p.Traffic.Queue; q != nil {
+		out.Queue, out.Password = p.Queue, q.Password.Reveal()
+	}
 	for _, h := range p.Traffic.AllHits() {
 		out.Hits = append(out.Hits, hit{revealed(h.Headers), h.Body.Reveal(), h.BodyMarked, h.Data})
 	}
@@ -120,6 +125,9 @@ func DecodePlan(b []byte, version, dir string) (loadgen.Plan, error) {
 		Uncounted: in.Uncounted, Part: in.Part, Of: in.Of, Run: in.Run,
 	}
 	p.Traffic.Env = hidden(in.Env)
+	if q := p.Traffic.Queue; q != nil {
+		p.Queue, q.Password = in.Queue, scenarios.NewSecret(in.Password)
+	}
 	all := p.Traffic.AllHits()
 	for i, shown := range in.Hits {
 		h := all[i]

@@ -14,6 +14,7 @@ const (
 	Restarts       Name = "restarts"        // count, of a trial; OOM kills are restarts too
 	MemoryUse      Name = "memory_of_limit" // peak working set over memory limit, 0–1
 	CPUUse         Name = "cpu_of_limit"    // CPU usage over CPU limit, 0–1
+	Backlog        Name = "backlog"         // the most hits that were sent and not done, for each replica
 	Query          Name = "query"           // of a Prometheus; a number in the user's unit
 )
 
@@ -43,6 +44,7 @@ var All = []Metric{
 	{"errors", ErrorRatio, Ratio, false, "requests that were not ok over requests planned; dropped and unfinished requests are errors"},
 	{"throttled", ThrottledRatio, Ratio, false, "throttled periods over all periods of the CPU quota, of the busiest replica"},
 	{"throughput", ThroughputRate, Ratio, true, "requests ok over requests offered"},
+	{"backlog", Backlog, Count, false, "the most messages or requests for each replica that were sent and not yet done"},
 	{"oom_kills", OOMKills, Count, false, "OOM kills in a trial"},
 	{"restarts", Restarts, Count, false, "restarts in a trial; an OOM kill is a restart too"},
 	{"memory", MemoryUse, Ratio, false, "peak working set over the memory limit"},

@@ -100,7 +100,7 @@ func (j *LoadJob) Run(ctx context.Context, plan loadgen.Plan) (loadgen.Result, e
 		j.Size, j.Grows = j.before, false
 		useless = append(useless, j.senders[j.Size.Pods:]...)
 		j.senders = j.senders[:j.Size.Pods]
-	case j.Grows && len(plan.Traffic.Command) == 0 && tooSmall(result):
+	case j.Grows && len(plan.Traffic.Command) == 0 && plan.Traffic.Queue == nil && tooSmall(result):
 		j.before, j.Size = LoadSize{len(all), j.Size.Large}, LoadSize{2 * len(all), true}
 	}
 	if problem := closeAll(useless); problem != nil {

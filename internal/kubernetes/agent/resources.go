@@ -38,14 +38,14 @@ type LoadSize struct {
 func SizeFor(t scenarios.Traffic, rate float64, pods int) LoadSize {
 	most := float64(mostPlain)
 	switch {
-	case t.FollowRedirects || len(t.Command) > 0 || t.Decodes():
+	case t.FollowRedirects || len(t.Command) > 0 || t.Decodes() || t.Queue != nil:
 		most = mostOthers
 	case strings.HasPrefix(t.URL, "https:") || t.Protocol == scenarios.GRPCP:
 		most = mostSecure
 	}
 	if pods == 0 {
 		pods = 1
-		if len(t.Command) == 0 {
+		if len(t.Command) == 0 && t.Queue == nil {
 			pods = max(int(math.Ceil(rate/most)), 1)
 		}
 	}

@@ -15,8 +15,8 @@ type rule struct {
 }
 
 const (
-	hit    = `traffic\.(hits|setup|teardown|login)`
-	source = `(` + hit + `\.(body|headers\.\*)|(traffic|workload\.containers)\.env\.\*)`
+	hit    = `traffic\.(hits|setup|teardown|login|queue\.messages)`
+	source = `(` + hit + `\.(body|headers\.\*)|(traffic|workload\.containers)\.env\.\*|traffic\.queue\.password)`
 	bounds = `(tuning|workload\.containers)\.bounds`
 	slos   = `(scenarios\.)?slos`
 	// never is no word that the administrator can give.
@@ -37,7 +37,8 @@ func rules() []rule {
 		{`workload\.readiness`, "http interval timeout liveness_failures", ""},
 		{`workload\.simulated`, "cpu_per_hit base_service startup_cpu memory_base memory_per_hit memory_cache memory_leak_per_hit noise seed", ""},
 		{`traffic`, "assumed protocol timeout connections max_in_flight arrivals seed hits_per_connection connection_lifetime tls grpc hits login users setup teardown", ""},
-		{`traffic`, "url follow_redirects", Addresses},
+		{`traffic`, "url follow_redirects queue", Addresses},
+		{`traffic\.queue`, "broker url password name group framework replies failures management taken_is_done consumers id_field messages", ""},
 		{`traffic`, "command env image", Commands},
 		{`traffic\.tls`, "server_name skip_verify", ""},
 		{`traffic\.tls`, "ca_file cert_file key_file", Files},
@@ -47,7 +48,7 @@ func rules() []rule {
 		{`traffic\.login`, "url", Addresses},
 		{`traffic\.login\.save`, "name json header cookie", ""},
 		{hit, "name weight method path headers body expect", ""},
-		{hit, "data", Files},
+		{hit, "data sample", Files},
 		{hit + `\.expect`, "status body_contains", ""},
 		{source, "value secret raw", ""},
 		{source, "file", Files},

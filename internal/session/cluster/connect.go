@@ -67,6 +67,9 @@ func (r Request) connect(ctx context.Context, file *scenarios.File) (c connectio
 	if err := errors.Join(r.validate(r.Prometheus), r.Prometheus.Validate()); err != nil {
 		return c, fault.BadInput(err)
 	}
+	if r.Live && file.Traffic.Queue != nil {
+		return c, fault.BadInput(errors.New("--live would give test messages to the live workers; leave it out, to test a copy"))
+	}
 	if r.Live && isPatched(*file) {
 		return c, fault.BadInput(errors.New("--live tests no copy, so workload.copy_patch would not protect the live data; leave out --live or the patch"))
 	}

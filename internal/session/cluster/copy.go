@@ -70,6 +70,9 @@ func (s *copied) open(ctx context.Context, options kube.Options, c *counters.Cou
 	if err := s.uncopyable(s.workload.Original(), s.workload.Pod()); err != nil {
 		return nil, err
 	}
+	if err := s.checkIsolated(); err != nil {
+		return nil, err
+	}
 	if err := s.awaitReady(ctx, s.workload.Kube); err != nil {
 		return nil, err
 	}
@@ -83,7 +86,10 @@ func (s *copied) planText(plan kube.Plan, estimate Estimate, missing []preflight
 
 // protect needs no guard: the copy has a deadline.
 func (s *copied) protect(t *takeover, tools instruments) {
-	t.workload = expiring{Copy: s.workload, run: s.connection, load: tools.load}
+	copy := expiring{Copy: s.workload, run: s.connection, load: tools.load}
+	if t.workload = copy; s.file.Traffic.Queue != nil {
+		protectQueue(t, copy, tools)
+	}
 	t.unrestored = "%s in namespace %s, the copy that was tested, may still be there"
 }
 

@@ -155,7 +155,7 @@ func (b *planLines) risks(t kube.Target, plan kube.Plan) {
 	if len(plan.Policies) > 0 {
 		b.line("", "the copy has the label plimsoll.dev/copy; a policy can name it by that (docs/safety.md)")
 	}
-	if len(plan.Services) == 0 {
+	if len(plan.Services) == 0 && !plan.Worker {
 		b.line("WARNING", "no Service is known to send to %s. If it takes its work from a queue, the copy takes real messages", t)
 	}
 	if plan.Stateful {
@@ -172,6 +172,9 @@ func (b *planLines) assumed(file scenarios.File) {
 
 // sent is one Pod's share of the load, e.g. "GET /healthz at 50/s".
 func sent(file scenarios.File) string {
+	if file.Traffic.Queue != nil {
+		return sentMessages(file)
+	}
 	var names []string
 	for _, h := range file.Traffic.Hits {
 		names = append(names, strings.TrimSpace(reports.Clean(h.Method+" "+h.Path)))

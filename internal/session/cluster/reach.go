@@ -22,6 +22,9 @@ import (
 func (t *copyTrials) throughService(load runner.LoadFunc) runner.LoadFunc {
 	return func(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
 		pods := len(plan.Addresses)
+		if q := plan.Traffic.Queue; q != nil && (pods > 1 || q.Management != "") { // each Pod has its broker, and the Service has one port
+			return load(ctx, plan)
+		}
 		if t.copy.Address() != "" && (pods == 1 || pods > 1 && (t.inMesh || t.copy.Injected())) {
 			plan.Traffic.URL = cmp.Or(plan.Traffic.URL, plan.Traffic.Scheme()+"://"+plan.Addresses[0])
 			plan.Addresses = slices.Repeat([]string{t.copy.Address()}, 1+(pods-1)*connectionsPerPod)

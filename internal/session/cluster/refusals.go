@@ -94,7 +94,7 @@ func (r Request) refusal(plan kube.Plan) error {
 	switch {
 	case plan.System != "" && !slices.Contains(r.Allow, allowSystem):
 		return refuse(allowSystem, "the cluster itself needs this workload: "+plan.System)
-	case plan.Copy != "" && len(plan.Services) == 0 && r.Unattended && !slices.Contains(r.Allow, allowConsumer):
+	case plan.Copy != "" && len(plan.Services) == 0 && !plan.Worker && r.Unattended && !slices.Contains(r.Allow, allowConsumer):
 		return refuse(allowConsumer, "no Service is known to send to this workload, so it may take its work from a queue, and a copy would take real messages")
 	case plan.Stateful && r.Unattended && !slices.Contains(r.Allow, allowStateful):
 		return refuse(allowStateful, "the Pods of a StatefulSet may form a cluster, as those of a database do, and a copy may join the live one")

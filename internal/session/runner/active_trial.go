@@ -32,6 +32,8 @@ type activeTrial struct {
 	ready   bool
 	startup time.Duration
 	readyAt time.Time
+	// unread is why a worker is not ready although its replicas are.
+	unread string
 	// applying is the time from the step until the replicas were Ready or given up.
 	applying time.Duration
 	// result is nil without a load; notBegun is why the service got none although it was Ready; stopped says why the trial ended early.
@@ -52,7 +54,7 @@ func (t *activeTrial) load(ctx context.Context) error {
 	if peers := t.Workload.WatchPeers(ctx); peers != nil {
 		defer func() {
 			from, to := t.loadBegan.Add(t.scenario.Warmup), t.loadBegan.Add(t.planned())
-			t.peers = peers(from, to)
+			t.peers = slices.DeleteFunc(peers(from, to), t.isBroker)
 		}()
 	}
 	ctx, end := context.WithCancel(ctx)
@@ -63,6 +65,7 @@ func (t *activeTrial) load(ctx context.Context) error {
 		Traffic:     t.File.Traffic,
 		Scenario:    t.step.Longest(t.scenario),
 		Addresses:   addresses(t.Workload.Instances()),
+		Queue:       t.queuePlan(""),
 		TightestSLO: scenarios.TightestSLO(slos),
 		Uncounted:   !slices.ContainsFunc(slos, func(s scenarios.SLO) bool { return s.Metric.OfHits() }),
 		Grace:       t.File.Traffic.Timeout + drain,
@@ -214,7 +217,7 @@ func (t *activeTrial) observation(ctx context.Context) trial.Observation {
 		}
 		o.Window = end.Sub(from)
 		for _, i := range t.Workload.Instances() {
-			o.Refusal = cmp.Or(o.Refusal, i.Refusal)
+			o.Refusal = cmp.Or(o.Refusal, t.unread, i.Refusal)
 		}
 		t.addContainers(&o, series, from, end)
 	} else {

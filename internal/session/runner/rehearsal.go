@@ -75,7 +75,7 @@ var (
 
 // Hits sends one hit of each kind.
 func Hits(ctx context.Context, load LoadFunc, traffic scenarios.Traffic, addresses []string, say func(string)) error {
-	if len(traffic.Hits) == 0 && len(traffic.Command) == 0 {
+	if len(traffic.Hits) == 0 && len(traffic.Command) == 0 || traffic.Queue != nil {
 		return nil
 	}
 	result, err := load(ctx, loadgen.Plan{Once: true, Traffic: traffic, Addresses: addresses, Grace: time.Duration(len(traffic.Hits)) * 10 * time.Second})

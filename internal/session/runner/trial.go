@@ -31,6 +31,8 @@ type Runner struct {
 	LeastWindow time.Duration
 	// Progress is called once a second and at each change of phase; may be nil.
 	Progress func(Progress)
+	// hasRead: a worker has read its queue in an earlier trial.
+	hasRead bool
 }
 
 var _ trial.Runner = (*Runner)(nil)
@@ -95,8 +97,13 @@ func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 		return trial.Observation{}, fmt.Errorf("await readiness: %w", err)
 	}
 	t.ready, t.startup, t.readyAt = ready, startup, time.Now()
+	if doubt, err := t.awaitWorker(ctx); err != nil {
+		return trial.Observation{}, fmt.Errorf("load: %w", err)
+	} else if doubt != nil {
+		return trial.Observation{Start: t.applied, Invalid: []trial.Doubt{*doubt}}, nil
+	}
 	t.applying = t.readyAt.Sub(began)
-	if ctx.Err() != nil || !ready {
+	if ctx.Err() != nil || !t.ready {
 		return t.observation(ctx), nil
 	}
 	err = t.load(ctx)

@@ -218,6 +218,7 @@ func (c Capacity) Measured(file scenarios.File, trials []trial.Trial, slow bool)
 		return nil
 	}
 	m := autoscaling.NewMeasured(c.Settings, c.Replicas, file.Scenarios)
+	m.SetTraffic(file)
 	if c.Peak != nil {
 		m.StatedPeak, m.PeakPods = c.Peak.Hits, max(c.Peak.OneLess, c.Peak.ZoneLess)
 	}

@@ -85,6 +85,7 @@ func (k *Copy) plan(ctx context.Context, p *Plan, _ bool) error {
 	p.Copy, p.Stateful = k.target.String(), k.original.Name == statefulSet.Name
 	p.Patched, p.Policies, p.Unseen = k.patched, k.Policies(), k.policies.unseen
 	p.Monitored, p.SharedNames = k.monitored(), k.sharedNames()
+	p.Worker = k.file.Traffic.Queue != nil
 	if err := k.Exposed(ctx); err != nil {
 		return err
 	}
@@ -228,6 +229,9 @@ func below[T ~int64](a, b T) bool { return a != 0 && (b == 0 || a < b) }
 
 // deleteCopy also waits until the Pods are gone; done is false if the object is no copy.
 func (k *held) deleteCopy(ctx context.Context) (done bool, err error) {
+	if k.deleted {
+		return true, nil
+	}
 	o, err := k.objects.Read(ctx, k.target.Object)
 	if apierrors.IsNotFound(err) || err == nil && !isCopy(o) {
 		return false, nil

@@ -38,6 +38,7 @@ func Describe(ctx context.Context, c *kubernetes.Client, t Target) (scenarios.Wo
 	w.Port, g = guess(template.Spec)
 	services, _ := k.servicesOf(ctx, template) // without the right to see them the probe decides
 	g.ServedPort = servedPort(template.Spec, services)
+	g.Worker = guessWorker(template.Spec)
 	g.Rate = float64(scenarios.PodRate * w.Replicas)
 	return w, g, nil
 }

@@ -23,6 +23,8 @@ type held struct {
 	watch   *watch
 	// made is the copy that this run has created; "" before that.
 	made types.UID
+	// deleted: that copy is gone already.
+	deleted bool
 	// reserve takes the Lease for a run's trials.
 	reserve acquirer
 }

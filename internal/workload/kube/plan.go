@@ -19,6 +19,8 @@ import (
 
 // Plan is what a search changes in the cluster when it begins.
 type Plan struct {
+	// Worker: the file gives the copy a test queue.
+	Worker bool
 	// Changes are in the order in which they are made.
 	Changes []PlannedChange
 	// Services that send to the Pods, e.g. "Service web".

@@ -229,7 +229,7 @@ func Read(t observer.Target) (observer.Sample, error) { return cgroup.Read(t.Cgr
 // Doubts are only that a service is not where its limits are: nobody else changes a local workload, and its kernel counts every kill.
 func (l *Local) Doubts() []trial.Doubt {
 	for _, r := range l.replicas {
-		if why := r.elsewhere(); why != "" {
+		if why := r.elsewhere(); why != "" && !r.portless {
 			return []trial.Doubt{{Kind: trial.Elsewhere, Text: why}}
 		}
 	}

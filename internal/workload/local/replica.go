@@ -26,6 +26,8 @@ type replica struct {
 	scheme     string // http or https
 	containers []*container
 	state      *state
+	// portless: a worker without a probe is Ready once it runs.
+	portless bool
 
 	// term asks every container to stop, kill cuts their grace short.
 	term, kill context.CancelFunc
@@ -36,7 +38,7 @@ type replica struct {
 
 func newReplica(file scenarios.File, number, port int, groups []*group) *replica {
 	r := &replica{number: number, probe: file.Workload.Readiness, scheme: file.Traffic.Scheme(), done: make(chan struct{}),
-		address: net.JoinHostPort(host, strconv.Itoa(port))}
+		address: net.JoinHostPort(host, strconv.Itoa(port)), portless: file.Traffic.Queue != nil && file.Workload.Readiness.HTTPPath == ""}
 	secrets := redact.New(file.Secrets())
 	for i, spec := range file.Workload.Containers {
 		r.containers = append(r.containers, &container{spec: spec, port: port, grace: file.Workload.StopGrace,
@@ -115,7 +117,10 @@ func (r *replica) keepProbing(ctx context.Context) {
 	for {
 		unready, ready := r.state.probing()
 		if !ready || r.probe.LivenessFailures > 0 {
-			err := check(ctx, r.probe, r.scheme, r.address)
+			var err error
+			if !r.portless {
+				err = check(ctx, r.probe, r.scheme, r.address)
+			}
 			switch {
 			case ctx.Err() != nil:
 				return

@@ -1,8 +1,9 @@
 #!/bin/bash
-# image.sh SERVICE FILE: writes the root file system of a service's image to the tar FILE. It holds a shell, the service's folder and
+# image.sh SERVICE FILE [FOLDER]: writes the root file system of a service's image to the tar FILE. It holds a shell, the service's folder and
 # data, and what its image.txt lists of this machine, with the libraries that they need. Run it at the top of the repository.
 set -euo pipefail
 service=$1
+folder=${3:-test/oracle/services/$service}
 root=$(mktemp -d)
 trap 'rm -rf "$root"' EXIT
 mkdir -p "$root"/{etc,tmp,usr/{bin,sbin,lib,lib64}}
@@ -22,15 +23,15 @@ add() {
   done
 }
 
-if grep -qx /usr/bin/java "test/oracle/services/$service/image.txt"; then
+if grep -qx /usr/bin/java "$folder/image.txt"; then
   java=$(realpath /usr/bin/java)
   add "${java%/bin/java}"/{bin,conf,lib,release}
 fi
 # shellcheck disable=SC2046 # the list has patterns
-add /usr/bin/{sh,bash,cat,chmod,cp,dirname,env,expr,ls,mkdir,mktemp,rm,sed,sleep,tty,uname,which} $(cat "test/oracle/services/$service/image.txt")
+add /usr/bin/{sh,bash,cat,chmod,cp,dirname,env,expr,ls,mkdir,mktemp,rm,sed,sleep,tty,uname,which} $(cat "$folder/image.txt")
 mapfile -t libraries < <(find "$root" -type f \( -perm -u+x -o -name '*.so*' \) -printf '/%P\0' | xargs -0 ldd 2>/dev/null | grep -oP '/\S+(?= \(0x)' | sort -u)
 add "${libraries[@]}"
-cp -a --parents test/oracle/services/{fresh-dir.sh,"$service"} "$root"
+cp -a --parents test/oracle/services/fresh-dir.sh "$folder" "$root"
 if [ -d ".cache/oracle/$service" ]; then cp -a --parents ".cache/oracle/$service" "$root"; fi
 echo 'service:x:1000:1000::/tmp:/bin/sh' >"$root/etc/passwd"
 chmod -R a+rX "$root"

@@ -1,0 +1,94 @@
+package queue
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/buger/jsonparser"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+type object = map[string]any
+
+// Envelop gives m its new identifiers, and what its framework expects. It may change the headers and the body in place.
+// Its errors quote no message.
+func Envelop(q scenarios.Queue, m Message) (_ Message, err error) {
+	if q.IDField != "" {
+		path := strings.Split(q.IDField, ".")
+		if _, _, _, err = jsonparser.Get(m.Body, path...); err == nil {
+			m.Body, err = jsonparser.Set(m.Body, []byte(strconv.Quote(m.ID)), path...)
+		}
+		if err != nil {
+			return m, fmt.Errorf("the body has no JSON field %s, which id_field names", q.IDField)
+		}
+	}
+	switch q.Framework {
+	case scenarios.Sidekiq:
+		m.Body, err = sidekiqJob(q, m)
+	case scenarios.Celery:
+		m.Headers["id"], m.Headers["root_id"] = m.ID, m.ID
+		m.Body, err = celeryTask(q, m)
+	}
+	return m, err
+}
+
+// sidekiqJob has no retries, which would run in a later trial.
+func sidekiqJob(q scenarios.Queue, m Message) ([]byte, error) {
+	var job map[string]json.RawMessage
+	if json.Unmarshal(m.Body, &job) != nil || job["class"] == nil || job["args"] == nil {
+		return nil, errors.New(`the body is no job of Sidekiq; write {"class": "NAME", "args": [...]}`)
+	}
+	now := fmt.Appendf(nil, "%.6f", float64(time.Now().UnixMicro())/1e6)
+	job["jid"], job["queue"], job["retry"] = []byte(strconv.Quote(m.ID)), []byte(strconv.Quote(q.Name)), []byte("false")
+	job["created_at"], job["enqueued_at"] = now, now
+	return json.Marshal(job)
+}
+
+// celeryTask follows version 2 of Celery's protocol. Redis has no headers, so there they wrap the body.
+func celeryTask(q scenarios.Queue, m Message) ([]byte, error) {
+	var parts []json.RawMessage
+	if json.Unmarshal(m.Body, &parts) != nil || len(parts) != 3 {
+		return nil, errors.New("the body is no task of Celery; write [[ARGUMENTS], {KEYWORD ARGUMENTS}, {}]")
+	}
+	if q.Broker == scenarios.RabbitMQ {
+		return m.Body, nil
+	}
+	return json.Marshal(object{"body": m.Body, "headers": m.Headers, "content-type": "application/json", "content-encoding": "utf-8",
+		"properties": object{"correlation_id": m.ID, "delivery_tag": m.ID, "body_encoding": "base64",
+			"delivery_info": object{"exchange": "", "routing_key": q.Name}}})
+}
+
+// readEvent calls end for each message whose end the event reports. A message whose event can't be read runs into its timeout.
+func readEvent(framework scenarios.Framework, event []byte, end func(id string, err error)) {
+	if framework == scenarios.Sidekiq { // see scenarios.SidekiqHook
+		if id, failure, _ := strings.Cut(string(event), " "); failure == "" {
+			end(id, nil)
+		} else {
+			end(id, fmt.Errorf("%w: %.200s", ErrFailed, failure))
+		}
+		return
+	}
+	all := make([]struct {
+		Type, UUID, Exception string
+		// Body is the event itself, at Redis.
+		Body []byte
+	}, 1)
+	if json.Unmarshal(event, &all[0]) != nil && json.Unmarshal(event, &all) != nil {
+		return
+	}
+	for _, e := range all {
+		switch e.Type {
+		case "":
+			readEvent(framework, e.Body, end)
+		case "task-succeeded":
+			end(e.UUID, nil)
+		case "task-failed", "task-retried", "task-rejected", "task-revoked":
+			end(e.UUID, fmt.Errorf("%w: %s %.200s", ErrFailed, e.Type, e.Exception))
+		}
+	}
+}
