@@ -44,7 +44,8 @@ end`
 
 var initSections = regexp.MustCompile(`(?s)^(.*?)\n\n# What is sent\..*?(\n\n# How much is sent\..*?\nslos:).*?(\n\n# What Plimsoll may change.*)$`)
 
-var initAboutPorts = regexp.MustCompile(`(?s)\n  # (Port of the Pods|Each replica finds).*?\n  port: \d+|\n  # When a replica may get.*?/healthz`)
+var initNotForWorkers = regexp.MustCompile(`(?s); with --live the\n# object itself|` +
+	`\n  # (Port of the Pods|Each replica finds).*?\n  port: \d+|\n  # When a replica may get.*?/healthz`)
 
 // InitWorker turns a file of InitObject or InitCommand into that of a worker.
 func InitWorker(file []byte, g WorkerGuess) ([]byte, error) {
@@ -65,7 +66,7 @@ func InitWorker(file []byte, g WorkerGuess) ([]byte, error) {
 	}
 	q.URL, q.Name = q.Broker.Scheme()+"://127.0.0.1", cmp.Or(g.Queue, q.Name)
 	parts := initSections.FindStringSubmatch(string(file))
-	workload := initAboutPorts.ReplaceAllLiteralString(parts[1], "")
+	workload := initNotForWorkers.ReplaceAllLiteralString(parts[1], "")
 	if g.Container != "" {
 		workload += initCopyPatch(q, g, env)
 	} else {

@@ -41,6 +41,7 @@ touch "$PASSED"
 install_needs() {
   test/need.sh chromium chromium || true
   test/need.sh tmux tmux || true
+  test/workers/install.sh || true
   if [ -n "$ci" ] || [ "$PLIMSOLL_TIER" = e2e ]; then test/need.sh prometheus prometheus || true; fi
   if [ "$PLIMSOLL_TIER" = e2e ]; then
     PATH=$PATH:/usr/sbin test/oracle/services/quiet-install.sh nginx nginx || true
@@ -56,7 +57,7 @@ wants_cluster() {
 }
 
 if [ -n "$whole" ]; then install_needs & fi
-if [ -n "$whole" ] || grep -qE '/test/(docs|e2e|e2e/kube|kill|operator|restore)$' <<<"$PACKAGES"; then
+if [ -n "$whole" ] || grep -qE '/test/(docs|e2e|e2e/kube|kill|operator|restore|workers)$' <<<"$PACKAGES"; then
   make build # once for all tests that start them
   export PLIMSOLL_BIN=$PWD/bin/plimsoll PLIMSOLL_DEMO_BIN=$PWD/bin/demoservice
 fi

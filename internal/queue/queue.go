@@ -136,7 +136,7 @@ func (c Config) read(ctx context.Context, b broker) (bool, error) {
 
 // Await returns when the worker reads the queue, and ErrUnread if ctx is done before.
 func (c Config) Await(ctx context.Context) error {
-	const every = 200 * time.Millisecond
+	const every = 500 * time.Millisecond
 	b, err := c.connect(ctx)
 	for c.InPod && (errors.As(err, new(net.Error)) || errors.Is(err, io.EOF)) { // it starts with the Pod
 		if !pause(ctx, every) {

@@ -58,6 +58,7 @@ var (
 	// otherBrokers by scheme: a worker on RabbitMQ may keep its results in Redis.
 	otherBrokers = map[string]*regexp.Regexp{"redis": regexp.MustCompile(`(?i)amqp|rabbit|kafka`),
 		"amqp": regexp.MustCompile(`(?i)redis|kafka`), "kafka": regexp.MustCompile(`(?i)redis|amqp|rabbit`)}
+	celeryBeat = regexp.MustCompile(` (-B|--beat|beat)( |$)`)
 	// reference is a value that another variable has.
 	reference = regexp.MustCompile(`^\$[({]?(\w+)[)}]?$`)
 )
@@ -97,28 +98,60 @@ func Isolation(q scenarios.Queue, live, copied core.PodSpec) (doubt string, err 
 	case !q.InPod && slices.ContainsFunc(before, func(s workerSetting) bool { return slices.Contains(strings.Split(s.value, ","), q.Name) }):
 		return "", fmt.Errorf("the live Pods name the test queue %s too", q.Name)
 	}
+	return cmp.Or(unpatched(q, before, after), unseenSettings(q, kept, before, after)), nil
+}
+
+// queueFlags override all other configuration of a framework.
+var queueFlags = map[scenarios.Framework][]string{scenarios.Celery: {"-Q", "--queues"}, scenarios.Sidekiq: {"-q", "--queue"}}
+
+// unpatched names a setting that may lead to the live queue; "" if there is none.
+func unpatched(q scenarios.Queue, before, after []workerSetting) (doubt string) {
 	scheme := q.Broker.Scheme()
 	if q.InPod || scheme == "redis" { // Sidekiq and Celery also move the retries of a whole database
 		doubt = redirected("broker", before, after, func(s workerSetting) bool { return s.namesBroker(scheme) },
 			func(value string) bool { return isTestBroker(q, value) })
 	}
 	if q.InPod || doubt != "" {
-		return doubt, nil
+		return doubt
 	}
-	if q.Framework == scenarios.Celery { // -Q overrides all of its configuration, so it may be new
-		for _, c := range kept {
-			before = append(before, workerSetting{container: c.Name, name: "-Q"}, workerSetting{container: c.Name, name: "--queues"})
+	for _, s := range after {
+		if slices.Contains(queueFlags[q.Framework], s.name) { // so it may be new
+			before = append(before, workerSetting{container: s.container, name: s.name})
 		}
 	}
 	for _, name := range []string{q.Name, q.Group} {
 		if name != "" && !slices.ContainsFunc(after, func(s workerSetting) bool { return s.value == name && s.replaces(before) }) {
-			return "copy_patch replaces no variable or argument of the live Pods by " + name, nil
+			return "copy_patch replaces no variable or argument of the live Pods by " + name
 		}
 	}
 	isTest := func(value string) bool {
 		return strings.Contains(value, scenarios.QueueMark) && !strings.ContainsAny(value, ", ")
 	}
-	return redirected("queue", before, after, func(s workerSetting) bool { return queueName.MatchString(s.name) || s.value == q.Name }, isTest), nil
+	return redirected("queue", before, after, func(s workerSetting) bool { return queueName.MatchString(s.name) || s.value == q.Name }, isTest)
+}
+
+// unseenSettings names a container that may reach the live queue by what its Pod does not show; "" if there is none.
+func unseenSettings(q scenarios.Queue, containers []core.Container, before, after []workerSetting) string {
+	final := queueFlags[q.Framework]
+	if q.InPod {
+		final = map[scenarios.Framework][]string{scenarios.Celery: {"CELERY_BROKER_URL", "-b", "--broker"}}[q.Framework]
+	}
+	patched := func(c core.Container) bool {
+		return slices.ContainsFunc(after, func(s workerSetting) bool { return s.container == c.Name && !slices.Contains(before, s) })
+	}
+	for _, c := range containers {
+		settled := slices.ContainsFunc(after, func(s workerSetting) bool { return s.container == c.Name && slices.Contains(final, s.name) })
+		twin := slices.ContainsFunc(containers, func(other core.Container) bool { return other.Image == c.Image && patched(other) })
+		switch {
+		case len(c.EnvFrom) > 0 && !settled:
+			return "container " + c.Name + " has envFrom, which Plimsoll does not read; check that copy_patch overrides each broker and queue in it"
+		case twin && !patched(c):
+			return "container " + c.Name + " has the image of the worker, and copy_patch leaves it as it is"
+		case q.Framework == scenarios.Celery && !q.InPod && celeryBeat.MatchString(strings.Join(slices.Concat(c.Command, c.Args), " ")):
+			return "container " + c.Name + " runs Celery's beat, which would send the periodic tasks a second time"
+		}
+	}
+	return ""
 }
 
 func (s workerSetting) replaces(before []workerSetting) bool {

@@ -2,6 +2,7 @@
 require "digest"
 
 $stdout.sync = true
+Redis.silence_deprecations = true if defined?(Redis.silence_deprecations)
 
 class DigestJob
   include Sidekiq::Worker

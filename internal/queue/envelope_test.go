@@ -1,0 +1,33 @@
+package queue
+
+import (
+	"encoding/json"
+	"testing"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+func TestIDField(t *testing.T) {
+	q := scenarios.Queue{IDField: "order.id"}
+	m, err := Envelop(q, Message{ID: "new", Body: []byte(`{"id": 1, "order": {"id": 7}}`)})
+	if string(m.Body) != `{"id": 1, "order": {"id": "new"}}` {
+		t.Errorf("got %s, %v", m.Body, err)
+	}
+	if _, err := Envelop(q, Message{Body: []byte(`{"id": 1}`)}); err == nil {
+		t.Error("a missing field is accepted")
+	}
+}
+
+func FuzzEnvelopesAndEvents(f *testing.F) {
+	f.Add(`{"class": "A", "args": [], "a": {"b": 1}}`, "a.b")
+	f.Add(`[{"type": "task-failed", "uuid": "x"}, {"body": "e30="}, {}]`, "")
+	f.Fuzz(func(t *testing.T, text, field string) {
+		for _, framework := range []scenarios.Framework{scenarios.Celery, scenarios.Sidekiq} {
+			readEvent(framework, []byte(text), func(string, error) {})
+			m, err := Envelop(scenarios.Queue{Framework: framework, IDField: field}, Message{Body: []byte(text), Headers: map[string]string{}})
+			if err == nil && !json.Valid(m.Body) {
+				t.Errorf("%s gets %q", framework, m.Body)
+			}
+		}
+	})
+}
