@@ -60,10 +60,13 @@ func read(slo scenarios.SLO, goal Goal, step Step, o Observation) reading {
 
 // readBacklog adds the hits that were given up: they may still wait.
 func readBacklog(o Observation, replicas int) reading {
-	if o.Load == nil || len(o.Seconds) == 0 {
+	if o.Load == nil {
 		return reading{unknown: "no load was counted"}
 	}
 	most := int64(0)
+	if len(o.Seconds) == 0 {
+		most = o.Load.MaxInFlight // with the warm-up
+	}
 	for _, s := range o.Seconds {
 		if !s.Warmup {
 			most = max(most, s.InFlight)

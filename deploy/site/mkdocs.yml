@@ -53,6 +53,7 @@ nav:
       - Gate a rollout: gates.md
       - Rehearse the autoscaler: replay.md
       - See it live: watch.md
+      - Workers: workers.md
       - Load alone: load.md
       - Files: files.md
       - Traffic from logs: recorded.md

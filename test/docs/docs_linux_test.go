@@ -40,6 +40,7 @@ var left = []struct {
 	{regexp.MustCompile(`plimsoll (check|tune) (-l |load-tests/)`), "needs several workloads and their files; internal/session/fleet and test/e2e/kube have such runs"},
 	{regexp.MustCompile(`plimsoll (verify|init) .*--prometheus-url`), "needs the history of a Prometheus; internal/production and test/e2e/kube have one"},
 	{regexp.MustCompile(`^plimsoll replay `), "needs a measured capacity and days of traffic; cmd/plimsoll and internal/autoscaling/replay have some"},
+	{regexp.MustCompile(` --worker `), "needs a worker and its broker; TestWorkers in test/e2e/kube has two"},
 	{regexp.MustCompile(`load --on `), "needs other machines; loadgen/remote has some"},
 	{regexp.MustCompile(`capacity http`), "sends more and more requests until a service fails; test/e2e has one"},
 	{regexp.MustCompile(`^sed |latest/report\.json|^plimsoll tune$`), "TestTutorial follows it"},

@@ -45,7 +45,7 @@ func TestWorkers(t *testing.T) {
 				return s.tune(t, append([]string{s.object, "-n", s.ns, "--max-trials", "1", "--load-from", "job", "--metrics", "sidecar",
 					"--image", kube.PlimsollImage, "--rate", "10/s", "--slo", "errors < 1%"}, flags...)...)
 			}
-			if code, printed := tune("--live=false"); code != 2 || !strings.Contains(printed, "--worker "+kind) {
+			if code, printed := tune(); code != 2 || !strings.Contains(printed, "--worker "+kind) {
 				t.Errorf("without a file: code %d\n%s", code, printed)
 			}
 			_, text := s.run(t, "init", s.object, "-n", s.ns, "--worker", kind)
@@ -54,7 +54,7 @@ func TestWorkers(t *testing.T) {
 			}
 			name := kind + ".plimsoll.yaml"
 			s.writeAll(t, map[string]string{name: strings.NewReplacer("REDIS_URL", "REDIS_ULR", "QUEUE", "QEUE").Replace(text)})
-			if code, printed := tune("--live=false"); code != 2 || !strings.Contains(printed, "may take real messages") {
+			if code, printed := tune(); code != 2 || !strings.Contains(printed, "may take real messages") {
 				t.Errorf("with a misspelt variable: code %d\n%s", code, printed)
 			}
 			s.writeAll(t, map[string]string{name: text})
@@ -62,7 +62,7 @@ func TestWorkers(t *testing.T) {
 				t.Errorf("--live: code %d\n%s", code, printed)
 			}
 			before := s.snapshot(t)
-			code, printed := tune("--live=false")
+			code, printed := tune()
 			if load := s.shortSearch(t, 1, code, printed).Trials[0].Observation.Load; load == nil || load.Hits == 0 || load.Outcomes["ok"] != load.Hits {
 				t.Errorf("not all messages are done: %+v\n%s", load, printed)
 			}

@@ -26,7 +26,7 @@ spec:
           workingDir: /test/workers/apps
           command: [python3, -m, celery, -A, tasks, worker, -c, "3", -l, info, -Q, $(QUEUE)]
           env: [{name: CELERY_BROKER_URL, value: "amqp://BROKERS"}, {name: QUEUE, value: digests}]
-          resources: {requests: {cpu: 100m, memory: 512Mi}, limits: {cpu: 1, memory: 512Mi}}
+          resources: {requests: {cpu: 30m, memory: 512Mi}, limits: {cpu: 1, memory: 512Mi}}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -42,4 +42,4 @@ spec:
           image: localhost/workers:1
           command: [sidekiq, -r, /test/workers/apps/jobs.rb, -c, "5"]
           env: [{name: REDIS_URL, value: "redis://BROKERS"}]
-          resources: {requests: {cpu: 100m, memory: 512Mi}, limits: {cpu: 1, memory: 512Mi}}
+          resources: {requests: {cpu: 30m, memory: 512Mi}, limits: {cpu: 1, memory: 512Mi}}
