@@ -28,6 +28,9 @@ func (s *session) readApplication(ctx context.Context, entry *subject) error {
 	if selector, err := labels.Parse(s.Selector); err != nil || selector.Empty() {
 		return fault.BadInput(fmt.Errorf("--selector: %q given; write it as for kubectl, like app.kubernetes.io/part-of=shop", s.Selector))
 	}
+	if entry.file.Traffic.Queue != nil {
+		return fault.BadInput(errors.New("--selector: a worker can't be the entry of an application; leave it out, to test the worker alone"))
+	}
 	copied, shared, err := s.Cluster.Choose(ctx, s.Selector, entry.file.Workload)
 	if err != nil {
 		return err

@@ -164,7 +164,9 @@ func (b *planLines) risks(t kube.Target, plan kube.Plan) {
 }
 
 func (b *planLines) assumed(file scenarios.File) {
-	if assumed := file.Traffic.Assumed; len(assumed) > 0 {
+	if assumed := file.Traffic.Assumed; len(assumed) > 0 && file.Traffic.Queue != nil {
+		b.line("", "the rate is assumed. To test real traffic, give --rate")
+	} else if len(assumed) > 0 {
 		b.line("", "the %s assumed. To test real traffic, give --path and --rate",
 			map[bool]string{true: strings.Join(assumed, " and ") + " are", false: strings.Join(assumed, "") + " is"}[len(assumed) > 1])
 	}
