@@ -74,11 +74,11 @@ func InitWorker(file []byte, g WorkerGuess) ([]byte, error) {
 	}
 	traffic := fill(initQueue, "ASSUMED", assumption([]string{AssumedRate}), "BROKER", string(q.Broker), "URL", q.URL, "NAME", NameText(q.Name),
 		"MORE", more, "MESSAGE", message)
-	slos := "\n  - p99 < 2s\n  - errors < 0.1%\n  # The backlog must not grow.\n  - throughput >= 95%"
+	slos := "\n  - p99 < 2s\n  # The backlog must not grow.\n  - throughput >= 95%"
 	if q.Broker == Kafka {
-		slos = "\n  # Most clients commit every 5 seconds.\n  - p99 < 10s\n  - errors < 0.1%"
+		slos = "\n  # Most clients commit every 5 seconds.\n  - p99 < 10s"
 	}
-	return []byte(workload + string(traffic) + parts[2] + slos + "\n  - backlog < 500" + parts[3]), nil
+	return []byte(workload + string(traffic) + parts[2] + "\n  - errors < 0.1%" + slos + "\n  - backlog < 500" + parts[3]), nil
 }
 
 func initLocalEnv(g WorkerGuess, env [][2]string) string {
