@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -20,6 +21,9 @@ type object = map[string]any
 func Envelop(q scenarios.Queue, m Message) (_ Message, err error) {
 	if q.IDField != "" {
 		path := strings.Split(q.IDField, ".")
+		if slices.Contains(path, "") || strings.Contains(q.IDField, "[") || !json.Valid(m.Body) { // the library may panic
+			return m, errors.New("id_field needs a JSON body, and a path such as order.id")
+		}
 		if _, _, _, err = jsonparser.Get(m.Body, path...); err == nil {
 			m.Body, err = jsonparser.Set(m.Body, []byte(strconv.Quote(m.ID)), path...)
 		}

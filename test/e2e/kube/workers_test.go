@@ -42,7 +42,7 @@ func TestWorkers(t *testing.T) {
 			s.object, s.dir = "deploy/"+kind, t.TempDir()
 			s.awaitReady(t)
 			tune := func(flags ...string) (int, string) {
-				return s.tune(t, append([]string{s.object, "-n", s.ns, "--max-trials", "1", "--load-from", "job", "--metrics", "sidecar",
+				return s.run(t, append([]string{"tune", s.object, "--yes", "-n", s.ns, "--max-trials", "1", "--load-from", "job", "--metrics", "sidecar",
 					"--image", kube.PlimsollImage, "--rate", "10/s", "--slo", "errors < 1%"}, flags...)...)
 			}
 			if code, printed := tune(); code != 2 || !strings.Contains(printed, "--worker "+kind) {
@@ -58,7 +58,7 @@ func TestWorkers(t *testing.T) {
 				t.Errorf("with a misspelt variable: code %d\n%s", code, printed)
 			}
 			s.writeAll(t, map[string]string{name: text})
-			if code, printed := tune("--live"); code != 2 || !strings.Contains(printed, "live workers") {
+			if code, printed := tune("--live", "--metrics", "metrics-server"); code != 2 || !strings.Contains(printed, "live workers") {
 				t.Errorf("--live: code %d\n%s", code, printed)
 			}
 			before := s.snapshot(t)
