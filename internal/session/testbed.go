@@ -83,6 +83,9 @@ func (s *session) open(ctx context.Context, file scenarios.File, p plan) (_ *tes
 	if file.Job != nil {
 		return s.openJob(ctx, file, p)
 	}
+	if file.Traffic.Queue != nil {
+		return s.openWorker(ctx, file, p)
+	}
 	return s.kindOf(file.Workload).open(s, ctx, file, p)
 }
 

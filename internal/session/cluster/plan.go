@@ -155,7 +155,7 @@ func (b *planLines) risks(t kube.Target, plan kube.Plan) {
 	if len(plan.Policies) > 0 {
 		b.line("", "the copy has the label plimsoll.dev/copy; a policy can name it by that (docs/safety.md)")
 	}
-	if len(plan.Services) == 0 {
+	if len(plan.Services) == 0 && !plan.Worker {
 		b.line("WARNING", "no Service is known to send to %s. If it takes its work from a queue, the copy takes real messages: "+
 			"name another queue in workload.copy_patch", t)
 	}
@@ -166,7 +166,9 @@ func (b *planLines) risks(t kube.Target, plan kube.Plan) {
 }
 
 func (b *planLines) assumed(file scenarios.File) {
-	if assumed := file.Traffic.Assumed; len(assumed) > 0 {
+	if assumed := file.Traffic.Assumed; len(assumed) > 0 && file.Traffic.Queue != nil {
+		b.line("", "the rate is assumed. To test real traffic, give --rate")
+	} else if len(assumed) > 0 {
 		b.line("", "the %s assumed. To test real traffic, give --path and --rate",
 			map[bool]string{true: strings.Join(assumed, " and ") + " are", false: strings.Join(assumed, "") + " is"}[len(assumed) > 1])
 	}
@@ -174,6 +176,9 @@ func (b *planLines) assumed(file scenarios.File) {
 
 // sent is one Pod's share of the load, e.g. "GET /healthz at 50/s".
 func sent(file scenarios.File) string {
+	if file.Traffic.Queue != nil {
+		return sentMessages(file)
+	}
 	var names []string
 	for _, h := range file.Traffic.Hits {
 		names = append(names, strings.TrimSpace(reports.Clean(h.Method+" "+h.Path)))
