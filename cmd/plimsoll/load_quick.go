@@ -12,7 +12,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/plimsoll/plimsoll/internal/input"
-	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -152,9 +151,6 @@ func (q *quickHit) body() (string, error) {
 
 // parseTarget takes a URL with or without its scheme.
 func parseTarget(text string) (*url.URL, error) {
-	if (scenarios.Workload{Object: text}).IsJob() {
-		return nil, fmt.Errorf("%w. If it is a URL, begin it with http://", kubernetes.NotForJobs(text))
-	}
 	if !strings.Contains(text, "://") {
 		text = "http://" + text
 	}
