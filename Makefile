@@ -73,7 +73,7 @@ lint cluster cluster-needs hold compare: export GOFLAGS := $(shell $(GO) env GOF
 SCRIPTS = .ci/run $(shell git ls-files '*.sh' ':!test/oracle/services' ':!test/oracle/envelope' ':!internal/ci')
 SCRIPT_PARTS = $(shell git ls-files 'internal/ci/*.sh' ':!internal/ci/check.sh' ':!internal/ci/install_release.sh')
 
-lint: ## gofmt, go vet, staticcheck, ineffassign, errcheck, shellcheck, pyflakes, ESLint, apidiff, go.mod, and the rules on imports and links (test/lint)
+lint: ## gofmt, go vet, staticcheck, ineffassign, errcheck, shellcheck, pyflakes, RuboCop, ESLint, apidiff, go.mod, and the rules on imports and links (test/lint)
 	@files=$$(gofmt -l $$($(GO) list -f '{{.Dir}}' ./...)); \
 	if [ -n "$$files" ]; then echo "not formatted, run gofmt -w on:"; echo "$$files"; exit 1; fi
 	$(GO) vet ./...
@@ -81,7 +81,8 @@ lint: ## gofmt, go vet, staticcheck, ineffassign, errcheck, shellcheck, pyflakes
 	$$($(GO) tool -n -modfile=test/tools/go.mod ineffassign) ./...
 	$$($(GO) tool -n -modfile=test/tools/go.mod errcheck) -ignoretests -exclude test/tools/errcheck.txt ./...
 	@if test/need.sh shellcheck shellcheck; then shellcheck $(SCRIPTS) && shellcheck --shell=sh $(SCRIPT_PARTS); else [ "$$CI" != true ]; fi
-	@if test/need.sh pyflakes3 pyflakes3; then pyflakes3 test/grpc/testdata; else [ "$$CI" != true ]; fi
+	@if test/need.sh pyflakes3 pyflakes3; then pyflakes3 test/grpc/testdata test/workers/apps; else [ "$$CI" != true ]; fi
+	@if test/need.sh rubocop rubocop; then rubocop --lint --disable-pending-cops --format quiet test/workers/apps; else [ "$$CI" != true ]; fi
 	@if test/need.sh npx npm; then npx --yes --loglevel=error eslint@8.57.1 test/grpc/testdata; else [ "$$CI" != true ]; fi
 	$(GO) -C test/tools run ./apidiff ../..
 	$(GO) test -count=1 ./test/lint

@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -66,6 +67,9 @@ func InitWorker(file []byte, g WorkerGuess) ([]byte, error) {
 	}
 	q.URL, q.Name = q.Broker.Scheme()+"://127.0.0.1", cmp.Or(g.Queue, q.Name)
 	parts := initSections.FindStringSubmatch(string(file))
+	if parts == nil {
+		return nil, errors.New("a Job takes no messages: leave out --worker")
+	}
 	workload := initNotForWorkers.ReplaceAllLiteralString(parts[1], "")
 	if g.Container != "" {
 		workload += initCopyPatch(q, g, env)
@@ -95,9 +99,9 @@ func initLocalEnv(g WorkerGuess, env [][2]string) string {
 func initCopyPatch(q Queue, g WorkerGuess, env [][2]string) string {
 	host, port := q.HostPort()
 	address, names := strings.TrimPrefix(q.Broker.Scheme()+"://"+host+":"+port, "kafka://"), g.Variables[q.Broker.Scheme()]
-	if len(names) == 0 {
-		usual := map[string]string{"celery": "CELERY_BROKER_URL", "celery-redis": "CELERY_BROKER_URL", "sidekiq": "REDIS_URL"}
-		names = []string{cmp.Or(usual[g.Kind], unfilled)}
+	usual := map[string]string{"celery": "CELERY_BROKER_URL", "celery-redis": "CELERY_BROKER_URL", "sidekiq": "REDIS_URL"}[g.Kind]
+	if len(names) == 0 || usual != "" && !slices.Contains(names, usual) {
+		names = append(slices.Clone(names), cmp.Or(usual, unfilled))
 	}
 	for _, name := range names {
 		env = append(env, [2]string{name, map[bool]string{true: host, false: address}[strings.HasSuffix(name, "HOST")]})

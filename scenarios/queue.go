@@ -80,6 +80,9 @@ func (q Queue) Measured() (done, gap string) {
 	switch {
 	case q.Framework != "":
 		return "the worker reports that its task has ended", ""
+	case q.Replies != "" && q.Failures == "":
+		return "its reply is in " + q.Replies, "every reply counts as a success, even if it reports an error: name the queue of " +
+			"failed messages in traffic.queue.failures"
 	case q.Replies != "":
 		return "its reply is in " + q.Replies, ""
 	case q.TakenIsDone:
@@ -246,9 +249,11 @@ func (r *reader) checkOwnQueue(q *Queue, w *Workload) {
 			r.problem(r.at(name), "%q may be in live use; give the test a name with %q in it, such as %[1]s-%[2]s", *name, QueueMark)
 		}
 	}
+	names := func(text string) bool { // as a word: a path may contain it by chance
+		return slices.Contains(strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" \t\n=\"'", r) }), q.Name)
+	}
 	told := slices.ContainsFunc(w.Containers, func(c Container) bool {
-		return strings.Contains(strings.Join(c.Command, " "), q.Name) ||
-			slices.ContainsFunc(c.Env, func(v Variable) bool { return strings.Contains(v.Value.Reveal(), q.Name) })
+		return slices.ContainsFunc(c.Command, names) || slices.ContainsFunc(c.Env, func(v Variable) bool { return names(v.Value.Reveal()) })
 	})
 	switch patch := w.CopyPatch.Reveal(); {
 	case !r.sound(w):

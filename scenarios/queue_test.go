@@ -22,6 +22,8 @@ func TestQueueMistakes(t *testing.T) {
 		{"name: jobs-plimsoll", "name: jobs", "may be in live use"},
 		{"plimsoll-done", "done", "may be in live use"},
 		{"[w, jobs-plimsoll]", "[w]", "may take real messages"},
+		{"[w, jobs-plimsoll]", "[w, -r./jobs-plimsoll.rb]", "may take real messages"},
+		{"[w, jobs-plimsoll]", "[w, 'jobs,jobs-plimsoll']", "may take real messages"},
 		{"local, name: w, containers: [{name: w, command: [w, jobs-plimsoll]}]", "kubernetes, object: deploy/w, containers: [{name: w}]", "copy_patch"},
 		{"redis://r", "redis://:hunter2@r", "holds a password"},
 		{"redis://r", "amqp://:hunter2@r", "write redis://"},

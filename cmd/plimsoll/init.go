@@ -108,7 +108,7 @@ left out, guessed or changed.`,
 	c.Flags().StringVarP(&out, "output", "o", "-", "`file` to write, never overwritten; - is standard output")
 	registerHistory(c.Flags(), &config)
 	c.Flags().StringVar(&worker, "worker", "", "send messages to a worker of this `kind`: "+strings.Join(scenarios.WorkerKinds(), ", "))
-	for _, other := range []string{"ci", "from", "prometheus-url"} {
+	for _, other := range []string{"ci", "from", "job", "prometheus-url"} {
 		c.MarkFlagsMutuallyExclusive("worker", other)
 	}
 	kubectl.AddFlags(c.Flags())

@@ -59,6 +59,13 @@ func celeryTask(q scenarios.Queue, m Message) ([]byte, error) {
 	if json.Unmarshal(m.Body, &parts) != nil || len(parts) != 3 {
 		return nil, errors.New("the body is no task of Celery; write [[ARGUMENTS], {KEYWORD ARGUMENTS}, {}]")
 	}
+	var next struct {
+		Callbacks, Errbacks, Chain []any
+		Chord                      any
+	}
+	if err := json.Unmarshal(parts[2], &next); !q.InPod && (err != nil || len(next.Callbacks)+len(next.Errbacks)+len(next.Chain) > 0 || next.Chord != nil) {
+		return nil, errors.New("the task has callbacks, a chain or a chord, which live workers would run; write {} as its third part")
+	}
 	if q.Broker == scenarios.RabbitMQ {
 		return m.Body, nil
 	}

@@ -31,3 +31,14 @@ func FuzzEnvelopesAndEvents(f *testing.F) {
 		}
 	})
 }
+
+func TestCeleryChainNeedsItsOwnBroker(t *testing.T) {
+	for _, inPod := range []bool{false, true} {
+		for next, harmless := range map[string]bool{`{"chain": null, "chord": null}`: true, `{"chain": [{"task": "bill"}]}`: false} {
+			m := Message{Body: []byte("[[], {}, " + next + "]"), Headers: map[string]string{}}
+			if _, err := Envelop(scenarios.Queue{Framework: scenarios.Celery, InPod: inPod}, m); (err == nil) != (harmless || inPod) {
+				t.Errorf("%s, broker in the Pod %v: %v", next, inPod, err)
+			}
+		}
+	}
+}

@@ -89,6 +89,9 @@ func (k *kafka) workers(ctx context.Context) (int, error) {
 	groups, err := k.admin.DescribeGroups(ctx)
 	hosts := map[string]bool{}
 	for _, g := range groups {
+		if k.Replicas == 0 && g.Group == k.Group && len(g.Members) > 0 { // emptyGroup would remove them
+			return 0, fmt.Errorf("%w in group %s: stop its members, or choose another group", errShared, k.Group)
+		}
 		if len(g.AssignedPartitions()[k.Name]) == 0 {
 			continue
 		}

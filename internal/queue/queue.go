@@ -96,12 +96,12 @@ func (c Config) names() []string {
 // Claim comes before the worker starts, and changes nothing. It fails unless the queues are empty and have no consumer, so that
 // all in them will be the run's own. It returns those that do not exist yet.
 func (c Config) Claim(ctx context.Context) (absent []string, err error) {
+	c.Replicas = 0
 	b, err := c.connect(ctx)
 	if err != nil {
 		return nil, err
 	}
 	defer b.close()
-	c.Replicas = 0
 	if _, err := c.read(ctx, b); err != nil {
 		return nil, err
 	}

@@ -26,7 +26,12 @@ type Tracker struct {
 	mu sync.Mutex
 	// open are the messages that are not done, by ID.
 	open map[string]*flight
+	// acknowledged and earlier have the IDs of the latest messages that were done by the broker's word alone.
+	acknowledged, earlier map[string]bool
 }
+
+// remembered is how many acknowledged messages are watched for a late failure, at least.
+const remembered = 50_000
 
 type flight struct {
 	// at is nil until the broker has the message.
@@ -142,9 +147,21 @@ func (t *Tracker) look(ctx context.Context) error {
 		if f.at != nil && done(*f.at) {
 			f.end <- nil
 			delete(t.open, id)
+			t.remember(id)
 		}
 	}
 	return nil
+}
+
+// remember leaves out what the management API has counted, which names no message. Only look calls it.
+func (t *Tracker) remember(id string) {
+	if t.config.Failures == "" || t.config.Management != "" {
+		return
+	}
+	if len(t.acknowledged)%remembered == 0 {
+		t.acknowledged, t.earlier = map[string]bool{}, t.acknowledged
+	}
+	t.acknowledged[id] = true
 }
 
 // progress is nil if the worker names the messages that it has done.
@@ -164,6 +181,9 @@ func (t *Tracker) endNamed(ctx context.Context, queue string, how error) error {
 	texts, err := t.broker.take(ctx, queue)
 	for _, text := range texts {
 		for _, id := range uuids.FindAllString(text, -1) {
+			if t.acknowledged[id] || t.earlier[id] {
+				return fmt.Errorf("the worker failed a message after the broker had called it done (it is in %s): set traffic.queue.replies", queue)
+			}
 			t.end(id, how)
 		}
 	}

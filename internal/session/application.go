@@ -110,6 +110,10 @@ func (s *session) readInner(ctx context.Context, object string, entry scenarios.
 	if own.file, text, err = s.files().Read(own.path); err != nil {
 		return file, nil, err
 	}
+	if own.file.Traffic.Queue != nil {
+		return file, nil, fault.BadInput(fmt.Errorf("%s says that %s reads a queue, so its copy could take real messages: "+
+			"take it out of -l, and tune it alone", own.path, object))
+	}
 	s.tell.Notice(fmt.Sprintf("%s: its sections workload and tuning count for %s", own.path, object))
 	t := &own.file.Tuning
 	t.Probe, t.Confirm, t.Prices = entry.Tuning.Probe, entry.Tuning.Confirm, entry.Tuning.Prices

@@ -237,3 +237,21 @@ func TestKafka(t *testing.T) {
 		t.Errorf("left: %v %v", left.Names(), err)
 	}
 }
+
+func TestFailureAfterAMessageIsTaken(t *testing.T) {
+	t.Parallel()
+	address, ctx := startRedis(t), t.Context()
+	client := redis.NewClient(&redis.Options{Addr: address})
+	l := newLoad(t, "broker: redis-list, taken_is_done: true, failures: plimsoll-dead, url: redis://"+address, plainMessage)
+	go func() {
+		for ctx.Err() == nil {
+			if m := client.BRPop(ctx, time.Second, "plimsoll").Val(); m != nil {
+				time.AfterFunc(work, func() { client.LPush(ctx, "plimsoll-dead", m[1]) })
+			}
+		}
+	}()
+	l.Scenario.Stages[0].For = time.Minute
+	if r := l.send(t); !strings.Contains(fmt.Sprint(r.Invalid), "failed a message after") {
+		t.Errorf("the worker fails every message, and the load has %v, %v", r.Outcomes, r.Invalid)
+	}
+}

@@ -55,6 +55,10 @@ func workerSettings(containers []core.Container) (all []workerSetting) {
 var (
 	brokerName = regexp.MustCompile(`(?i)^-b$|(broker|bootstrap|redis|amqp|rabbit|kafka|sidekiq|queue).*(ur[il]|host|addr|address|server|dsn)s?$|brokers?$`)
 	queueName  = regexp.MustCompile(`(?i)^-q$|(queue|topic|stream|group)s?([._-]?(names?|id|key))?$`)
+	// storeName is a setting that may look like the broker's, and shows nothing about it.
+	storeName = regexp.MustCompile(`(?i)cache|result|backend|session`)
+	// bindingName is a setting by which RabbitMQ would put real messages into the test queue too.
+	bindingName = regexp.MustCompile(`(?i)(exchange|routing|binding)s?([._-]?(names?|keys?))?$`)
 	// otherBrokers by scheme: a worker on RabbitMQ may keep its results in Redis.
 	otherBrokers = map[string]*regexp.Regexp{"redis": regexp.MustCompile(`(?i)amqp|rabbit|kafka`),
 		"amqp": regexp.MustCompile(`(?i)redis|kafka`), "kafka": regexp.MustCompile(`(?i)redis|amqp|rabbit`)}
@@ -127,7 +131,9 @@ func unpatched(q scenarios.Queue, before, after []workerSetting) (doubt string) 
 	isTest := func(value string) bool {
 		return strings.Contains(value, scenarios.QueueMark) && !strings.ContainsAny(value, ", ")
 	}
-	return redirected("queue", before, after, func(s workerSetting) bool { return queueName.MatchString(s.name) || s.value == q.Name }, isTest)
+	return redirected("queue", before, after, func(s workerSetting) bool {
+		return queueName.MatchString(s.name) || s.value == q.Name || scheme == "amqp" && bindingName.MatchString(s.name)
+	}, isTest)
 }
 
 // unseenSettings names a container that may reach the live queue by what its Pod does not show; "" if there is none.
@@ -167,7 +173,7 @@ func redirected(what string, before, after []workerSetting, about func(workerSet
 		case !about(s):
 		case slices.Contains(before, s) || !isTest(s.value):
 			return fmt.Sprintf("%s may still name the live %s; replace it in copy_patch", s, what)
-		case s.replaces(before):
+		case s.replaces(before) && !storeName.MatchString(s.name):
 			doubt = ""
 		}
 	}

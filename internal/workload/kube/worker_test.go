@@ -47,6 +47,8 @@ func TestIsolation(t *testing.T) {
 		"both queues":        {shared, "args: [-Q, jobs]", "args: [-Q, 'jobs,plimsoll']", "replaces no variable"},
 		"two flags":          {shared, "args: [-Q, jobs]", "args: [-Q, jobs, -Q, plimsoll]", "may still name the live queue"},
 		"live reads it":      {shared, "args: [-Q, 'jobs,plimsoll']", "args: [-Q, plimsoll]", "error: the live Pods name"},
+		"live exchange":      {shared, "args: [-Q, jobs, --exchange, events]", "args: [-Q, plimsoll, --exchange, events]", "--exchange of"},
+		"only the results":   {inPod, "args: [--result, 'amqp://mq']", "args: [--result, 'amqp://localhost']" + broker, "replaces no variable"},
 		"beat":               {shared, "args: [worker, -B]", "args: [worker, -B, -Q, plimsoll]", "beat"},
 		"live database":      {redis, secret, "args: [-q, plimsoll], " + secret, "may still name the live broker"},
 		"own database":       {redis, secret, "args: [-q, plimsoll], env: [{name: BROKER_URL, value: 'redis://r:6379/9'}]", ""},
