@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"slices"
 	"cmp"
 	"fmt"
 	"math"
@@ -29,7 +30,7 @@ func addJob(d *document.Document, r Run) {
 	switch found.Within {
 	case r.Goal.Job.MaxDuration:
 		because = "as you asked"
-	case r.Goal.Job.Deadline:
+	case r.Goal.JobDeadline(r.Trials):
 		because = "because of its activeDeadlineSeconds"
 	case time.Second:
 		because = "the least that is judged. --max-duration allows more"
@@ -38,6 +39,7 @@ func addJob(d *document.Document, r Run) {
 	runs, per := pricedRuns(r)
 	recommended, _ := result.Settings.Requested()
 	t := document.Table{Head: []string{"CPU", "Duration", "Cost " + per, "Verdict"}, Amounts: true, Words: []int{3}}
+	var less, more []string
 	for _, s := range found.Sizes {
 		over, verdict, tone := "", "in time", document.Faint
 		switch {
@@ -49,14 +51,20 @@ func addJob(d *document.Document, r Run) {
 		if s.Stopped {
 			over = "≥ "
 		}
-		t.Add(trial.CPU.Text(int64(s.CPU)), over+units.Time(s.Duration), over+smallMoney(runs*s.Price, r.Goal.Tuning.Prices), verdict)
+		cpu, took, cost := trial.CPU.Text(int64(s.CPU)), over+units.Time(s.Duration), over+smallMoney(runs*s.Price, r.Goal.Tuning.Prices)
+		switch line := fmt.Sprintf("With %s of CPU, a run takes %s (%s), for %s %s.", cpu, took, verdict, cost, per); {
+		case s.CPU < recommended && less == nil:
+			less = []string{line}
+		case s.CPU > recommended && more == nil:
+			more = []string{line}
+		}
+		t.Add(cpu, took, cost, verdict)
 		t.Mark(3, tone)
 		t.Link(1, fmt.Sprintf("#trial-%d", s.Trial))
 	}
-	d.Tables = append(d.Tables, t)
-	if result.Verified {
-		d.Facts = append(d.Facts, "The values fit the data of these runs. Tune again when the data has grown.")
-	}
+	d.Facts = slices.Concat(d.Facts, less, more)
+	d.Detail(document.Section{Title: "Duration and cost against CPU", Tables: []document.Table{t},
+		Lines: []string{"These figures fit the data of these runs. Tune again when the data has grown."}})
 }
 
 // pricedRuns is the number of runs that prices are shown for. Less than an hour a month costs next to nothing.

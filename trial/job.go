@@ -2,6 +2,7 @@ package trial
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -19,6 +20,8 @@ const JobRepeats = 2
 type JobRun struct {
 	// Brief: the run ended before it could be measured. Its usage is unknown, and its duration is in whole seconds.
 	Brief bool `json:"too_brief_to_measure,omitempty"`
+	// Overhead is the time of the Job outside its containers: scheduling, image pulls and init containers.
+	Overhead time.Duration `json:"overhead_ns,omitempty"`
 }
 
 // JobResult is what a search found of a Job, besides its values.
@@ -67,7 +70,46 @@ func (g Goal) JobWithin(trials []Trial) time.Duration {
 	if within == 0 && ample >= 0 {
 		within = max(trials[ample].Observation.Window*3/2, time.Second)
 	}
-	return min(cmp.Or(within, g.Job.Deadline), cmp.Or(g.Job.Deadline, within))
+	deadline := g.JobDeadline(trials)
+	return min(cmp.Or(within, deadline), cmp.Or(deadline, within))
+}
+
+// JobDeadline is what activeDeadlineSeconds leaves for the containers, by the first run that passed; 0: the Job has none.
+func (g Goal) JobDeadline(trials []Trial) time.Duration {
+	for _, t := range trials {
+		if run := t.Observation.Job; run != nil && g.Job.Deadline > 0 && t.Verdict.Judgement == Pass {
+			return max(g.Job.Deadline-run.Overhead, time.Second)
+		}
+	}
+	return g.Job.Deadline
+}
+
+// IdleRun names a run that passed with less than a third of the work of the first run that ended; "" if there is none.
+func IdleRun(trials []Trial) string {
+	at := slices.IndexFunc(trials, func(t Trial) bool { return t.Observation.Complete && len(t.Observation.Kills) == 0 })
+	if at < 0 {
+		return ""
+	}
+	first, work, what, noise := trials[at], cpuTime, "CPU time", time.Second/2 // cold caches explain some tenths of a second
+	if cpuTime(first.Observation) == 0 {                                       // it was not measured, and its duration is in whole seconds
+		work, what, noise = func(o Observation) time.Duration { return o.Window }, "time", 2*time.Second
+	}
+	for _, t := range trials[at+1:] {
+		if was, is := work(first.Observation), work(t.Observation); t.Verdict.Judgement == Pass && is < was/3 && was-is > noise {
+			return fmt.Sprintf("trial %d used less than a third of the %s of %s that trial %d used, so it probably found the work done. "+
+				"Give every run the same data (docs/jobs.md)", t.Number, units.Time(was), what, first.Number)
+		}
+	}
+	return ""
+}
+
+func cpuTime(o Observation) (sum time.Duration) {
+	for _, c := range o.Containers {
+		if c.CPU != nil {
+			sum += time.Duration(*c.CPU * float64(o.Window))
+		}
+	}
+	return sum
 }
 
 // jobVerdict lets a Job use up its CPU limit, unlike a service: only its end and its duration count.

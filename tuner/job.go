@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -19,14 +18,14 @@ type jobSearch struct {
 	within time.Duration
 	// failed are the confirming runs that failed, and held are those that passed since.
 	failed, held []*trial.Trial
-	// idle is a run that did much less work than the first run.
-	idle *trial.Trial
+	// idle is what trial.IdleRun says.
+	idle string
 }
 
 const maxFailedRuns = 4
 
 func newJobSearch(goal trial.Goal, trials []trial.Trial) *jobSearch {
-	s := &jobSearch{search: newSearch(goal, nil), within: goal.JobWithin(trials)}
+	s := &jobSearch{search: newSearch(goal, nil), within: goal.JobWithin(trials), idle: trial.IdleRun(trials)}
 	s.trials, s.memory.shown = trials, true // a Job has no plateau to wait for
 	for i := range trials {
 		switch t := &trials[i]; {
@@ -49,27 +48,11 @@ func (s *jobSearch) readPass(t *trial.Trial) {
 		for _, l := range s.goal.Limits {
 			s.limits = append(s.limits, s.guess(l))
 		}
-	case s.didLess(t):
-		s.idle = t
 	case t.Step.Change != nil:
 		s.bracketOf(t.Step.Change.Limit).record(t)
 	default:
 		s.held = append(s.held, t)
 	}
-}
-
-// didLess is true if a run used less than a third of the first run's CPU time. Cold caches explain some tenths of a second.
-func (s *jobSearch) didLess(t *trial.Trial) bool {
-	first, now := cpuTime(s.firstPass), cpuTime(t)
-	return now < first/3 && first-now > time.Second/2
-}
-
-func cpuTime(t *trial.Trial) (sum time.Duration) {
-	for _, c := range t.Step.Settings {
-		cpu, _ := usageOf(t, c.Container)
-		sum += time.Duration(cpu / 1000 * float64(t.Observation.Window))
-	}
-	return sum
 }
 
 // guess: the CPU time has to fit into the allowed duration, and a limit at which it fits into the spare time alone is enough.
@@ -131,10 +114,8 @@ func (s *jobSearch) nextRun() trial.Step {
 		return s.end(trial.Unexplained, "it fails with generous limits: "+last.Verdict.Why)
 	case s.firstPass == nil:
 		return s.failsWithAmple(last.Verdict)
-	case s.idle != nil:
-		return s.end(trial.NotMeasured, fmt.Sprintf("trial %d used less than a third of the %s of CPU time that trial %d used, "+
-			"so it probably found the work done. Give every run the same data (docs/jobs.md)",
-			s.idle.Number, units.Time(cpuTime(s.firstPass)), s.firstPass.Number))
+	case s.idle != "":
+		return s.end(trial.NotMeasured, s.idle)
 	case len(s.failed) >= maxFailedRuns:
 		return s.end(trial.NotConfirmed, fmt.Sprintf("%d confirming runs failed; the last: %s", len(s.failed), last.Verdict.Why))
 	}
@@ -210,7 +191,7 @@ func (s *jobSearch) expectedTime(settings trial.Settings) time.Duration {
 // completed adds to the last step what only the result of a Job has.
 func (s *jobSearch) completed(last trial.Step) trial.Step {
 	r := last.Result
-	if s.firstPass == nil || s.idle != nil {
+	if s.firstPass == nil || s.idle != "" {
 		r.Settings, r.Tested, r.Evidence = nil, nil, nil
 		return last
 	}

@@ -18,6 +18,8 @@ type Job interface {
 type JobRun struct {
 	Start time.Time
 	Took  time.Duration
+	// Overhead is the time of a Job outside its containers.
+	Overhead time.Duration
 	// Stopped: it did not end by itself. Brief: it ended before it could be measured, and Took is in whole seconds.
 	Stopped, Brief bool
 	// Series have the order of the containers. The last sample of each is from its end.

@@ -93,6 +93,9 @@ func (j *Job) inspect(ctx context.Context, c connection, file scenarios.File) (e
 	for _, name := range w.Emptied() {
 		j.Warnings = append(j.Warnings, "volume "+name+" is empty in the copy: if the Job reads it, set it in workload.copy_patch")
 	}
+	if w.LastRun > 0 && file.Workload.CopyPatch.Reveal() == "" && j.Goal.Job.PodsAMonth == 0 {
+		j.Warnings = append(j.Warnings, "the Job has completed: if that left no work to do, give the copy data in workload.copy_patch")
+	}
 	j.Snapshot, err = snapshot.OfJob(c.client, w.Object().Unstructured)
 	return err
 }
@@ -107,12 +110,11 @@ func (j *Job) confirm(ctx context.Context, c connection) error {
 		return err
 	}
 	b := c.jobPlan(fmt.Sprintf("%s in namespace %s is not started or changed: plimsoll runs a copy", w.Original(), c.namespace), j.Goal)
-	b.line("creates", "%s (one Pod) for each run, and deletes it after the run", w.Target())
+	b.line("creates", "%s (one Pod) for each run, even while the real Job runs; deleted after it", w.Target())
 	if w.Completions > 1 {
 		b.line("", "that is the first of the Job's %d Pods; the others may need more", w.Completions)
 	}
 	b.line("shares", "the live databases, buckets and queues, unless workload.copy_patch names others")
-	b.line("", "a copy may run at the same time as the real Job")
 	for _, text := range plan.Patched {
 		b.line("patches", "%s", reports.Clean(text))
 	}

@@ -9,6 +9,7 @@
 package fleet
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,6 +23,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // Config says which workloads are tested. A Folder or a Selector is needed.
@@ -112,6 +114,9 @@ func (r *batch) confirm(ctx context.Context, ask session.Ask) error {
 		switch row := r.Report.Rows[i]; {
 		case !r.due(i):
 			fmt.Fprintf(&b, "\n  %s: skipped (%s)", row.Workload(), strings.ReplaceAll(string(row.State), "_", " "))
+		case m.file.Job != nil:
+			inCluster = inCluster || m.inCluster()
+			fmt.Fprintf(&b, "\n  %s: %s, REPEATS its work up to %d times", row.Workload(), row.File, r.mostRuns(m))
 		case m.inCluster():
 			inCluster = true
 			fmt.Fprintf(&b, "\n  %s: %s, %s", row.Workload(), row.File, how)
@@ -127,6 +132,14 @@ func (r *batch) confirm(ctx context.Context, ask session.Ask) error {
 		return session.ErrNobodyToAsk
 	}
 	return ask(ctx)
+}
+
+// mostRuns is how often a Job may do its work.
+func (r *batch) mostRuns(m member) int {
+	if r.command == runlog.Check {
+		return 1 + m.file.Job.Runs + trial.JobRepeats
+	}
+	return cmp.Or(r.tune.MaxTrials, m.file.Tuning.MaxTrials)
 }
 
 // testAll returns what a caller must act on. The rows have all other errors.

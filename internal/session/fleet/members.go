@@ -85,6 +85,9 @@ func (r *batch) gather(ctx context.Context) (err error) {
 		m := &r.members[i]
 		m.row.Digest = fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %q %q %q %v %v",
 			m.id(), m.text, server, r.each.SLOs, r.each.Cluster.Live, r.check.FailOnTooLarge)))
+		if m.file.Job != nil {
+			m.row.Digest = fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, m.row.Digest, r.each.MaxDuration)))
+		}
 		r.Report.Rows = append(r.Report.Rows, m.row)
 	}
 	return nil

@@ -40,6 +40,11 @@ func (r *batch) turn(ctx context.Context, i int) error {
 	}
 	config := r.each
 	config.File, config.Yes = row.File, true
+	if m.file.Job != nil {
+		config.SLOs = nil
+	} else {
+		config.MaxDuration = 0
+	}
 	if r.Dir != "" { // a dry run has none
 		config.Reports = reportdir.Dir(filepath.Join(r.Dir, runsName(*row)))
 	}

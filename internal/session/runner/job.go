@@ -46,7 +46,7 @@ func (j Job) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, 
 
 func (j Job) observation(step trial.Step, run workload.JobRun) trial.Observation {
 	o := trial.Observation{Start: run.Start, Window: run.Took, Planned: run.Took, Complete: !run.Stopped, Fresh: true, Invalid: run.Doubts,
-		Job: &trial.JobRun{Brief: run.Brief}}
+		Job: &trial.JobRun{Brief: run.Brief, Overhead: run.Overhead}}
 	for i := range run.Exits {
 		run.Exits[i].BeforeReady = false // a Job is never Ready
 	}

@@ -34,7 +34,8 @@ func judgedAs(j trial.Judgement, trials []trial.Trial) []trial.Trial {
 
 func nextRun(g Goal, trials []trial.Trial) (trial.Step, bool) {
 	steps, passed := jobSteps(g), len(judgedAs(trial.Pass, trials))
-	if passed == len(steps) || len(judgedAs(trial.Fail, trials)) > 0 || len(trials)-passed > trial.JobRepeats || settled(trials) {
+	if passed == len(steps) || len(judgedAs(trial.Fail, trials)) > 0 || len(trials)-passed > trial.JobRepeats || settled(trials) ||
+		trial.IdleRun(trials) != "" {
 		return trial.Step{}, false
 	}
 	steps[passed].Within = g.JobWithin(trials)
@@ -48,6 +49,8 @@ func concludeJob(g Goal, trials []trial.Trial, stopped error) Check {
 		c.find(Failed, true, "", failed[0].Verdict.Why, failed)
 	case stopped != nil:
 		c.Why = stopped.Error()
+	case trial.IdleRun(trials) != "":
+		c.Why = trial.IdleRun(trials)
 	case len(passed) < len(jobSteps(g)):
 		c.Why = "a run could not be judged: " + trials[len(trials)-1].Verdict.Why
 	default:

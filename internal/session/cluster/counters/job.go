@@ -35,7 +35,9 @@ func ForJob(ctx context.Context, c Config, copied *kube.JobCopy, raised bool) (J
 func (j Job) RunOnce(ctx context.Context, settings trial.Settings, longest time.Duration) (workload.JobRun, error) {
 	j.copy.SetSidecars(kube.Sidecars{Containers: agent.ForJob(j.inPod.Containers), PullSecrets: j.inPod.PullSecrets})
 	watch := j.logs.Watch(j.copy.Targets)
+	created := time.Now()
 	run, err := j.copy.Start(ctx, settings, longest)
+	run.Overhead = max(time.Since(created)-run.Took, 0)
 	ended := j.copy.Ended()
 	run.Series = watch.StopAfterJob(ctx, slices.Collect(maps.Keys(ended)))
 	var measured time.Duration
