@@ -1,10 +1,10 @@
 package reports
 
 import (
-	"slices"
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
