@@ -111,7 +111,6 @@ func workloadsTable(r Run, parts []Run) document.Table {
 			saves = signedMoney(new(*s.Before.Month-*s.After.Month), r.Goal.Tuning.Prices)
 		}
 		t.Add(append(row, Clean(saves))...)
-		t.Mark(len(row), trialsTone(part))
 	}
 	return t
 }

@@ -54,7 +54,8 @@ func (s *session) openJob(ctx context.Context, file scenarios.File, p plan) (*te
 			return nil, err
 		}
 		runs.Workload, runs.Goal = j, j.Goal
-		return &testbed{file: j.File, goal: j.Goal, runner: runs, clock: stopwatch(), close: sync.OnceValue(j.Close), build: j.Build,
+		waits := patientOnNodes(runs, j.Goal, pause, s.tell.Status)
+		return &testbed{file: j.File, goal: j.Goal, runner: waits, clock: stopwatch(), close: sync.OnceValue(j.Close), build: j.Build,
 			machine: func() trial.Machine { return trial.Machine{} }, warnings: j.Warnings, around: &j.Snapshot}, nil
 	}
 	w, err := local.New(file, local.Options{Notice: s.tell.Notice})
@@ -69,6 +70,15 @@ func (s *session) openJob(ctx context.Context, file scenarios.File, p plan) (*te
 	}
 	runs.Workload, runs.Goal.Heaps = w, w.Heaps()
 	b := s.loadedFromHere(file, runs.Goal, w, local.ReadWithMachine, p)
-	b.runner = runs
+	b.runner = patientHere(runs, runs.Goal, s.tell.Status)
 	return b, nil
+}
+
+// pause needs no alarms: between the runs of a Job, no copy exists.
+func pause(ctx context.Context, d time.Duration) error {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+	return nil
 }

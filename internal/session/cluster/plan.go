@@ -130,7 +130,11 @@ func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estim
 		but = ", unless the patch names others"
 		b.line("patches", "the copy's Pod as workload.copy_patch says")
 		for _, text := range plan.Patched {
-			b.line("", "  %s", reports.Clean(text))
+			if plan.Worker { // every worker has a patch, and a plan has eight lines
+				b.detail("patches", "%s", reports.Clean(text))
+			} else {
+				b.line("", "  %s", reports.Clean(text))
+			}
 		}
 	}
 	b.line("shares", "the live databases, queues and mail server%s. What the requests do there is real", but)
