@@ -12,3 +12,10 @@ func TestBacklog(t *testing.T) {
 		t.Errorf("got %v", *r.value)
 	}
 }
+
+func TestBacklogOfACommand(t *testing.T) {
+	o := Observation{Seconds: []Second{{}, {}}, Load: &Load{MaxInFlight: 40}}
+	if r := readBacklog(o, 2); *r.value != 20 {
+		t.Errorf("got %v", *r.value)
+	}
+}

@@ -68,13 +68,13 @@ func readBacklog(o Observation, replicas int) reading {
 		return reading{unknown: "no load was counted"}
 	}
 	most := int64(0)
-	if len(o.Seconds) == 0 {
-		most = o.Load.MaxInFlight // with the warm-up
-	}
 	for _, s := range o.Seconds {
 		if !s.Warmup {
 			most = max(most, s.InFlight)
 		}
+	}
+	if !slices.ContainsFunc(o.Seconds, func(s Second) bool { return s.InFlight > 0 }) { // a load command counts none per second
+		most = o.Load.MaxInFlight // with the warm-up
 	}
 	most += o.Load.Outcomes["timeout"] + o.Load.Outcomes["dropped"]
 	return reading{value: new(math.Ceil(float64(most) / float64(replicas)))}
