@@ -261,9 +261,26 @@ func (r *reader) checkOwnQueue(q *Queue, w *Workload) {
 		r.problem(r.at(q), "a queue needs a workload of kind local or kubernetes")
 	case w.Kind == Local && !told:
 		r.problem(r.at(&q.Name), "neither command nor env names this queue, so the worker may take real messages; tell it to read %s", q.Name)
+	case w.Kind == Local && slices.ContainsFunc(w.Containers, q.readsAnother):
+		r.problem(r.at(&q.Name), "the command also names another queue, so the worker may take real messages; let it read only %s", q.Name)
 	case w.Kind == Kubernetes && patch == "":
 		r.problem(r.at(w), "the worker would take real messages; give its copy a broker or a queue of its own in copy_patch (docs/workers.md)")
 	case strings.Contains(patch, unfilled) || q.Name == unfilled || q.Group == unfilled:
 		r.problem(r.at(&w.CopyPatch), "replace each %s of this file by your worker's own setting", unfilled)
 	}
+}
+
+// QueueFlags name the queues that a worker reads. They override all its other configuration.
+func (f Framework) QueueFlags() []string {
+	return map[Framework][]string{Celery: {"-Q", "--queues"}, Sidekiq: {"-q", "--queue"}}[f]
+}
+
+func (q Queue) readsAnother(c Container) bool {
+	words := strings.Fields(strings.ReplaceAll(strings.Join(c.Command, " "), "=", " "))
+	for i := 1; i < len(words); i++ {
+		if slices.Contains(q.Framework.QueueFlags(), words[i-1]) && strings.Trim(words[i], `"'`) != q.Name {
+			return true
+		}
+	}
+	return false
 }

@@ -105,9 +105,6 @@ func Isolation(q scenarios.Queue, live, copied core.PodSpec) (doubt string, err 
 	return cmp.Or(unpatched(q, before, after), unseenSettings(q, kept, before, after)), nil
 }
 
-// queueFlags override all other configuration of a framework.
-var queueFlags = map[scenarios.Framework][]string{scenarios.Celery: {"-Q", "--queues"}, scenarios.Sidekiq: {"-q", "--queue"}}
-
 // unpatched names a setting that may lead to the live queue; "" if there is none.
 func unpatched(q scenarios.Queue, before, after []workerSetting) (doubt string) {
 	scheme := q.Broker.Scheme()
@@ -119,7 +116,7 @@ func unpatched(q scenarios.Queue, before, after []workerSetting) (doubt string) 
 		return doubt
 	}
 	for _, s := range after {
-		if slices.Contains(queueFlags[q.Framework], s.name) { // so it may be new
+		if slices.Contains(q.Framework.QueueFlags(), s.name) { // so it may be new
 			before = append(before, workerSetting{container: s.container, name: s.name})
 		}
 	}
@@ -138,7 +135,7 @@ func unpatched(q scenarios.Queue, before, after []workerSetting) (doubt string) 
 
 // unseenSettings names a container that may reach the live queue by what its Pod does not show; "" if there is none.
 func unseenSettings(q scenarios.Queue, containers []core.Container, before, after []workerSetting) string {
-	final := queueFlags[q.Framework]
+	final := q.Framework.QueueFlags()
 	if q.InPod {
 		final = map[scenarios.Framework][]string{scenarios.Celery: {"CELERY_BROKER_URL", "-b", "--broker"}}[q.Framework]
 	}
@@ -156,6 +153,9 @@ func unseenSettings(q scenarios.Queue, containers []core.Container, before, afte
 		case q.Framework == scenarios.Celery && !q.InPod && celeryBeat.MatchString(strings.Join(slices.Concat(c.Command, c.Args), " ")):
 			return "container " + c.Name + " runs Celery's beat, which would send the periodic tasks a second time"
 		}
+	}
+	if !q.InPod && q.Framework == "" && q.Broker.Scheme() != "redis" { // at Redis it has a database of its own
+		return "it shares the broker, and Plimsoll can't see whether its code also reads or binds to a live queue, topic or exchange"
 	}
 	return ""
 }

@@ -54,7 +54,7 @@ func TestIsolation(t *testing.T) {
 		"own database":       {redis, secret, "args: [-q, plimsoll], env: [{name: BROKER_URL, value: 'redis://r:6379/9'}]", ""},
 		"only another group": {kafka, "args: [--topic, a, --group, g]", "args: [--topic, a, --group, plimsoll-g]", "by plimsoll"},
 		"live group":         {kafka, "args: [--topic, a, --group, g]", "args: [--topic, plimsoll, --group, g]", "by plimsoll-g"},
-		"topic and group":    {kafka, "args: [--topic, a, --group, g]", "args: [--topic, plimsoll, --group, plimsoll-g]", ""},
+		"topic and group":    {kafka, "args: [--topic, a, --group, g]", "args: [--topic, plimsoll, --group, plimsoll-g]", "whether its code also reads"},
 	} {
 		got, err := Isolation(c.queue, workerPod(t, c.live), workerPod(t, c.copied))
 		if err != nil {
