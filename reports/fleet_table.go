@@ -27,7 +27,7 @@ func fleetDocument(f Fleet) document.Document {
 		d.Facts = append(d.Facts, "Not read: "+u)
 	}
 	for _, reason := range fleetReasons(f) {
-		d.Facts, d.Next = append(d.Facts, reason), advice("keep the present values of the workloads that did not pass, and test each alone")
+		d.Facts, d.Next = append(d.Facts, strings.TrimSuffix(reason, ".")+"."), advice("keep the present values of the workloads that did not pass, and test each alone")
 	}
 	return d
 }

@@ -102,7 +102,7 @@ func jobCost(r Run) string {
 	}
 	text := fmt.Sprintf("The new requests cost %s %s", price(result.Settings, result.Job.Slowest), per)
 	if today := price(r.Goal.Before, quickest); today != "" {
-		text += "; today's cost at least " + today
+		text += "; the current ones cost at least " + today
 	}
 	return text + "."
 }

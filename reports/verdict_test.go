@@ -149,3 +149,13 @@ func TestTheSavingOfFewerPodsDependsOnTheHPA(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+func TestTheVerdictNamesWhatAWorkerOrAJobMayHide(t *testing.T) {
+	worker, job := healthyRun(), healthyRun()
+	worker.File.Traffic.Queue, job.Goal.Job = &scenarios.Queue{TakenIsDone: true}, &scenarios.Job{MayLackData: true}
+	for want, r := range map[string]Run{"but failed messages may count as done": worker, "but the copy may have had no work": job} {
+		if verdict := documentOf(r).Verdict; !strings.Contains(verdict, want) {
+			t.Errorf("%q lacks %q", verdict, want)
+		}
+	}
+}

@@ -15,6 +15,8 @@ type Job struct {
 	Runs int `json:"confirm_runs"`
 	// Deadline is the activeDeadlineSeconds of the object; 0: none.
 	Deadline time.Duration `json:"deadline_ns,omitempty"`
+	// MayLackData: the Job has done its work already, or a volume of its copy is empty.
+	MayLackData bool `json:"may_lack_data,omitempty"`
 	// PodsAMonth follows from the schedule and the completions of a CronJob; 0: not known.
 	PodsAMonth float64 `json:"pods_per_month,omitempty"`
 }

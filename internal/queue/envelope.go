@@ -45,7 +45,7 @@ func Envelop(q scenarios.Queue, m Message) (_ Message, err error) {
 func sidekiqJob(q scenarios.Queue, m Message) ([]byte, error) {
 	var job map[string]json.RawMessage
 	if json.Unmarshal(m.Body, &job) != nil || job["class"] == nil || job["args"] == nil {
-		return nil, errors.New(`the body is no job of Sidekiq; write {"class": "NAME", "args": [...]}`)
+		return nil, errors.New(`the body is not a Sidekiq job; write {"class": "NAME", "args": [...]}`)
 	}
 	now := fmt.Appendf(nil, "%.6f", float64(time.Now().UnixMicro())/1e6)
 	job["jid"], job["queue"], job["retry"] = []byte(strconv.Quote(m.ID)), []byte(strconv.Quote(q.Name)), []byte("false")
@@ -57,7 +57,7 @@ func sidekiqJob(q scenarios.Queue, m Message) ([]byte, error) {
 func celeryTask(q scenarios.Queue, m Message) ([]byte, error) {
 	var parts []json.RawMessage
 	if json.Unmarshal(m.Body, &parts) != nil || len(parts) != 3 {
-		return nil, errors.New("the body is no task of Celery; write [[ARGUMENTS], {KEYWORD ARGUMENTS}, {}]")
+		return nil, errors.New("the body is not a Celery task; write [[ARGUMENTS], {KEYWORD ARGUMENTS}, {}]")
 	}
 	var next struct {
 		Callbacks, Errbacks, Chain []any

@@ -45,8 +45,7 @@ func (s *session) readService(ctx context.Context) (subject, error) {
 
 // openJob opens a Job, a CronJob or a local command that ends.
 func (s *session) openJob(ctx context.Context, file scenarios.File, p plan) (*testbed, error) {
-	request := cluster.Request{Config: s.Cluster, Version: s.Version, Prometheus: s.Prometheus, Trials: p.Trials,
-		Unattended: s.Yes, Confirm: s.confirm, Tell: s.tell}
+	request := s.request(p)
 	runs := runner.Job{Budget: cmp.Or(p.Budget, file.Tuning.MaxTime), Progress: s.tell.Progress}
 	if file.Workload.Kind == scenarios.Kubernetes {
 		j, err := cluster.OpenJob(ctx, request, file)

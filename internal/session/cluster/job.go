@@ -96,6 +96,7 @@ func (j *Job) inspect(ctx context.Context, c connection, file scenarios.File) (e
 	if w.LastRun > 0 && file.Workload.CopyPatch.Reveal() == "" && j.Goal.Job.PodsAMonth == 0 {
 		j.Warnings = append(j.Warnings, "the Job has completed: if that left no work to do, give the copy data in workload.copy_patch")
 	}
+	j.Goal.Job.MayLackData = len(j.Warnings) > 0
 	j.Snapshot, err = snapshot.OfJob(c.client, w.Object().Unstructured)
 	return err
 }
