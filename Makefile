@@ -44,7 +44,7 @@ kill check-noise restore e2e-v2 e2e-long oracle-pods hold compare: export PLIMSO
 kill check-noise restore e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
 
 .PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-pods hold compare oracle-soak oracle-capacity full-node kill check-noise screenshots restore test-v2 oracle-v2
-.PHONY: site examples cluster cluster-down cluster-needs vm-needs e2e e2e-v2 e2e-kind e2e-long image image-push release release-tools release-dry-run clean
+.PHONY: site examples cluster cluster-down cluster-needs vm-needs e2e e2e-engine e2e-v2 e2e-kind e2e-long image image-push release release-tools release-dry-run clean
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-15s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -233,6 +233,9 @@ cluster-down: ## end it and remove every trace, also after a kill -9
 
 e2e: ## all tests, also the slow ones (RESUME=yes goes on); on a cluster of its own, PLIMSOLL_CLUSTER=NAME or PLIMSOLL_KUBECONFIG=FILE (test/kube)
 	@GO='$(GO)' test/all.sh e2e $(PACKAGES)
+
+e2e-engine: build ## images and Compose files on a Docker engine that it starts and removes, with 20 killed runs; needs root
+	PLIMSOLL_BIN='$(CURDIR)/bin/plimsoll' $(GO) test -count=1 -v -timeout 60m -run '$(ONLY)' ./test/engine -args -kills=20 -seed=$(or $(SEED),1)
 
 e2e-v2: build ## check, tune and capacity on a second node with systemd and cgroup v2, in a VM that ends with them
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs vm-needs; fi

@@ -27,6 +27,9 @@ func documentOf(r Run) document.Document {
 	if r.Goal.Application != nil {
 		addApplication(&d, r)
 	}
+	if r.inEngine() {
+		addDocker(&d, r)
+	}
 	for _, c := range caveats(r) {
 		d.Why = append(d.Why, c.more)
 	}

@@ -62,7 +62,7 @@ func newCallMap(r Run) *callMap {
 	}
 	for _, c := range calls {
 		if c.Shared && m.box(c.To, true) == nil && len(m.Boxes) < len(m.Table.Rows)+mostShared {
-			m.Boxes = append(m.Boxes, &box{Name: c.To, Kind: "shared", Cost: "shared with the live Pods"})
+			m.Boxes = append(m.Boxes, &box{Name: c.To, Kind: "shared", Cost: "shared, and not tuned"})
 		}
 	}
 	calls = slices.DeleteFunc(calls, func(c trial.Call) bool { return m.box(c.From, false) == nil || m.box(c.To, c.Shared) == nil })

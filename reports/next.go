@@ -52,6 +52,8 @@ func afterSearch(r Run) []document.Step {
 		return advice(keepValues + "run the same command with --resume")
 	case result.Verified && r.Simulated:
 		return nil
+	case result.Verified && r.inEngine():
+		return append(beforeUse(r), useFromEngine(r)...)
 	case result.Verified:
 		return append(beforeUse(r), use(r))
 	case result.Outcome == trial.BudgetSpent:

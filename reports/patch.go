@@ -33,6 +33,9 @@ type patchedResources struct {
 
 // patchOf has only the resources that were derived.
 func patchOf(r Run) (containers []patched, body map[string]any, err error) {
+	if r.inEngine() && r.Goal.Application != nil {
+		return nil, nil, errors.New("this result is for several services, and this format holds one: use --output patch or compose")
+	}
 	if r.Goal.Application != nil {
 		return nil, nil, errApplication
 	}
@@ -73,6 +76,9 @@ func patchOf(r Run) (containers []patched, body map[string]any, err error) {
 
 // Patch writes a strategic-merge patch for `kubectl patch --patch-file`.
 func Patch(w io.Writer, r Run) error {
+	if r.inEngine() && r.Goal.Application != nil {
+		return servicePatches(w, r)
+	}
 	_, body, err := patchOf(r)
 	if err != nil {
 		return err

@@ -123,6 +123,9 @@ func caveats(r Run) (all []caveat) {
 			return append(all, partCaveats(r)...)
 		}
 	}
+	if len(r.File.Workload.Emulated) > 0 {
+		all = append(all, emulation(r))
+	}
 	if q := r.File.Traffic.Queue; q != nil {
 		_, gap := q.Measured()
 		add(gap != "", "failed messages may count as done", "")

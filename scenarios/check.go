@@ -31,6 +31,9 @@ func (r *reader) finishWorkload(d *draft) {
 	if w.Name == "" {
 		w.Name = path.Base(w.Object)
 	}
+	if w.Kind == Docker {
+		r.finishDocker(d)
+	}
 	if last := w.Port + w.Replicas - 1; w.Kind == Local && w.Port > 0 && last > 65535 {
 		r.problem(r.at(&w.Port), "%d replicas from port %d end at %d; 65535 is the last port", w.Replicas, w.Port, last)
 	}
@@ -238,7 +241,7 @@ func (r *reader) finishTuning(d *draft) {
 		r.problem(r.at(&d.Workload.Containers), "every container has tune: false; nothing is left to tune")
 	}
 	r.checkBudget(d)
-	if t.Start == Current && d.Workload.Kind != Kubernetes && r.sound(&t.Start) {
+	if t.Start == Current && d.Workload.Kind != Kubernetes && len(d.Workload.Compose) == 0 && r.sound(&t.Start) {
 		r.checkCurrent(d)
 	}
 }

@@ -15,6 +15,7 @@ type Kind string
 const (
 	Local      Kind = "local"      // processes on this machine, limited by the kernel's cgroups
 	Kubernetes Kind = "kubernetes" // an object in a cluster, limited by the kubelet
+	Docker     Kind = "docker"     // an image or Compose services, in a container engine
 	Simulated  Kind = "simulated"  // a queueing model in virtual time; never a claim about a real service
 	External   Kind = "external"   // something at Traffic.URL that can be loaded, and not tuned
 )
@@ -28,6 +29,11 @@ type Workload struct {
 	Object string `json:"object,omitempty"`
 	// Namespace of the object; empty: that of the kubeconfig's context.
 	Namespace string `json:"namespace,omitempty"`
+	// Image, or else Compose files, are those of kind docker. The paths include the folder of the scenario file.
+	Image   string   `json:"image,omitempty"`
+	Compose []string `json:"compose,omitempty"`
+	// Emulated names the containers whose image is for another architecture than the engine's. A run finds that out.
+	Emulated []string `json:"emulated,omitempty"`
 	// Port that serves the traffic. Local replica n, from 0, has Port + n, or any free port if Port is 0. It finds its
 	// port in the variable PORT, and in ${PORT} in its command.
 	Port int `json:"port"`
@@ -46,11 +52,11 @@ type Workload struct {
 
 type Container struct {
 	Name string `json:"name"`
-	// Command is the program and its arguments (local only). ${PORT} and ${NAME} are replaced from the environment.
+	// Command is the program and its arguments (local and docker). In a local one, ${PORT} and ${NAME} are replaced from the environment.
 	Command []string `json:"command,omitempty"`
 	// Directory to run in (local only); it includes the folder of the scenario file.
 	Directory string `json:"directory,omitempty"`
-	// Env is added to the environment, in the order of the file (local only).
+	// Env is added to the environment, in the order of the file (local and docker).
 	Env []Variable `json:"-" msgpack:"-"`
 	// Runtime holds the sizes that environment variables such as GOMEMLIMIT set for a language runtime, without
 	// secrets. nil: not known, because the workload is not local.
@@ -118,7 +124,7 @@ func defaultWorkload() Workload {
 
 // workloadKind also explains what to write instead of a kind such as Deployment.
 func workloadKind() form[Kind] {
-	f := choice(Local, Kubernetes, Simulated, External)
+	f := choice(Local, Kubernetes, Docker, Simulated, External)
 	parse := f.parse
 	f.parse = func(n *yaml.Node) (Kind, error) {
 		kind, err := parse(n)
@@ -144,15 +150,15 @@ func workloadVariants(w *Workload) []variant {
 			return object(c, "an entry of workload.containers", func() []field { return of(c) })
 		})})
 	}
+	readiness := field{key: "readiness", value: object(&w.Readiness, "workload.readiness", func() []field { return probeFields(&w.Readiness) }),
+		doc: "Tells when a replica may get traffic. Without it: when its port accepts a TCP connection."}
 	return []variant{
 		{"local", "processes on this machine, limited by the kernel's cgroups", []field{
 			kind, named, replicas,
 			{key: "port", value: scalar(&w.Port, whole(0, 65535)),
 				doc: "Port of the first replica; the next has the next port. A replica finds its own in the variable PORT. 0: any free port."},
 			containers("The processes of one replica, each in a cgroup of its own.", localContainer),
-			{key: "readiness", value: object(&w.Readiness, "workload.readiness", func() []field { return probeFields(&w.Readiness) }),
-				doc: "Tells when a replica may get traffic. Without it: when its port accepts a TCP connection."},
-			startup,
+			readiness, startup,
 			{key: "stop_grace", value: scalar(&w.StopGrace, duration(0, time.Hour)),
 				doc: "How long a replica may take to stop after SIGTERM before it is killed."},
 		}},
@@ -167,6 +173,8 @@ func workloadVariants(w *Workload) []variant {
 			{key: "copy_patch", value: copyPatch(&w.CopyPatch),
 				doc: "Changes the Pod of the copy, as `kubectl patch` would: other variables, other Secrets, or a database of its own. `--live` refuses a file with it."},
 		}},
+		{"docker", "an image or Compose services, in a container engine", append([]field{kind}, dockerFields(w,
+			containers("The services that are measured. The first gets the load.", dockerContainer), readiness, startup)...)},
 		{"simulated", "a queueing model in virtual time; never a claim about a real service", []field{
 			kind, named, replicas,
 			containers("The one container of the model.", clusterContainer), startup,

@@ -57,7 +57,7 @@ wants_cluster() {
 }
 
 if [ -n "$whole" ]; then install_needs & fi
-if [ -n "$whole" ] || grep -qE '/test/(docs|e2e|e2e/kube|kill|operator|restore|workers)$' <<<"$PACKAGES"; then
+if [ -n "$whole" ] || grep -qE '/test/(docs|e2e|e2e/kube|engine|kill|operator|restore|workers)$' <<<"$PACKAGES"; then
   make build # once for all tests that start them
   export PLIMSOLL_BIN=$PWD/bin/plimsoll PLIMSOLL_DEMO_BIN=$PWD/bin/demoservice
 fi

@@ -5,7 +5,7 @@ set -uo pipefail
 exec 2>&3 </dev/null # gotestsum would count every line on standard error as an error
 
 # These measure time or memory, or start plimsoll, which does. They run one after another, so that none is the other's noise.
-alone='/(loadgen|loadgen/remote|internal/session/runner|internal/workload/local|test/e2e|test/e2e/kube)$'
+alone='/(loadgen|loadgen/remote|internal/session/runner|internal/workload/local|test/e2e|test/e2e/kube|test/engine)$'
 # In the first tier, these measure nothing and mostly wait. They begin first, and the unit tests fill their pauses.
 waiting='/test/(docs|kill|restore)$'
 if [ "$PLIMSOLL_TIER" = e2e ]; then alone="$alone|$waiting"; fi

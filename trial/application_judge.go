@@ -17,6 +17,7 @@ func (a Application) judgeParts(step Step, o Observation, whole Verdict) []*Verd
 		}
 		switch _, started := o.Startups[w.Name]; {
 		case o.NeverReady && started && len(w.Observation(o).Kills) == 0:
+		case o.NeverReady && len(w.Observation(o).Containers)+len(w.Observation(o).Kills) == 0: // it waited for a neighbour, and was not started
 		case p.Beside && step.Purpose == Probe && !o.NeverReady: // it is likelier the victim of a neighbour with a lowered limit
 		default:
 			blame[i] = w.blame(p, own[i], whole)

@@ -85,7 +85,7 @@ func NewGoal(f scenarios.File) Goal {
 		Startup:   f.Workload.Startup,
 		Shaped:    len(f.Traffic.Command) == 0,
 	}
-	if f.Workload.Kind == scenarios.Kubernetes {
+	if f.Workload.Kind == scenarios.Kubernetes || f.Workload.Kind == scenarios.Docker {
 		g.Steps = clusterSteps()
 	}
 	for _, s := range f.Scenarios {

@@ -32,6 +32,7 @@ func (a *app) agentCommand() *cobra.Command {
 		RunE:  func(_ *cobra.Command, args []string) error { return agent.Install(args[0]) },
 	})
 	c.AddCommand(a.agentRunCommands()...)
+	c.AddCommand(a.agentEngineCommands()...)
 	return c
 }
 

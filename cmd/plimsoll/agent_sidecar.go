@@ -8,7 +8,7 @@ import (
 )
 
 func (a *app) agentSidecarCommand() *cobra.Command {
-	var connections, job bool
+	var connections, job, first bool
 	var await int
 	c := &cobra.Command{
 		Use:   "sidecar CONTAINER...",
@@ -18,6 +18,8 @@ func (a *app) agentSidecarCommand() *cobra.Command {
 			switch {
 			case await > 0:
 				return sidecar.Await(c.Context(), await)
+			case first:
+				return sidecar.RunInEngine(c.Context(), containers[0], wire.NewRowWriter(unmuted(a.Out)).Write)
 			case job:
 				return sidecar.RunForJob(c.Context(), containers, wire.NewRowWriter(unmuted(a.Out)).Write)
 			}
@@ -26,6 +28,7 @@ func (a *app) agentSidecarCommand() *cobra.Command {
 	}
 	c.Flags().BoolVar(&connections, "connections", false, "also write the connections that the Pod has opened")
 	c.Flags().BoolVar(&job, "job", false, "also write the first and the last sample of containers that end")
+	c.Flags().BoolVar(&first, "process-1", false, "read the container of process 1, outside a Pod")
 	c.Flags().IntVar(&await, "await", 0, "only wait until this `number` of sidecars with --job are ready")
 	return c
 }

@@ -57,6 +57,8 @@ Exits 1 if even the lowest rate fails, and 3 if the capacity could not be measur
 	f.StringVar(&config.HitsMetric, "hits-metric", autoscaling.HitsMetric, "`name` of requests per second in the custom-metrics API, for -o hpa-hits")
 	f.BoolVar(&config.OnLatency, "latency-trigger", false, "let the ScaledObject also add Pods if p99 nears its SLO while the Pods are busy")
 	f.DurationVar(&config.MaxTime, "max-time", session.DefaultCapacityTime, "time limit for all trials")
+	c.Long += dockerHelp
+	takeDocker(c, &config.Config)
 	return c
 }
 

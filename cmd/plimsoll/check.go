@@ -57,6 +57,8 @@ could not be measured, or the baseline is from another kind of machine or anothe
 	a.takeFleets(c, &o, &config.Config, func(ctx context.Context, which fleet.Config, listen event.Listener) (*fleet.Result, error) {
 		return fleet.Check(ctx, which, config, a.ask, listen)
 	})
+	c.Long += dockerHelp
+	takeDocker(c, &config.Config)
 	before(c, func() error {
 		for _, rule := range failOn {
 			if config.FailOnTooLarge = true; rule != string(baseline.TooLarge) {

@@ -24,8 +24,8 @@ func (a *app) demoCommand() *cobra.Command {
 		Long: `Starts a small HTTP service on this machine, tests it under load, and ends with
 its tested requests and limits. It needs no cluster and no file.
 
-Real limits need Linux and a cgroup that you may write. Without one, the demo
-simulates the service and says so. On a busy machine it lowers the load.
+It sets real limits with a cgroup of Linux, or else with Docker or Podman. Without
+either, it simulates the service and says so. On a busy machine it lowers the load.
 It runs the scenarios.yaml at the top of Plimsoll's source code.`,
 		Example: `  plimsoll demo
   systemd-run --user --scope -p Delegate=yes plimsoll demo   real limits without root`,
@@ -36,7 +36,7 @@ It runs the scenarios.yaml at the top of Plimsoll's source code.`,
 	return c
 }
 
-// demo is tune with the bundled file. Without a cgroup it measures a model of the service.
+// demo is tune with the bundled file. Without a cgroup or a container engine it measures a model of the service.
 func (a *app) demo(ctx context.Context, o *sessionOptions, config *session.TuneConfig) error {
 	if err := o.outputs.validate(); err != nil {
 		return err
@@ -45,11 +45,14 @@ func (a *app) demo(ctx context.Context, o *sessionOptions, config *session.TuneC
 	if config.File == "" {
 		config.Text, run = example.Scenarios, session.Demo
 	}
-	err := a.runSession(o, &config.Config, func(listen event.Listener) (*session.Result, error) { return run(ctx, *config, a.ask, listen) })
-	if !errors.Is(err, local.ErrNoCgroup) {
+	search := func(listen event.Listener) (*session.Result, error) { return run(ctx, *config, a.ask, listen) }
+	if err := a.runSession(o, &config.Config, search); !errors.Is(err, local.ErrNoCgroup) {
 		return err
 	}
-	a.notice(fmt.Sprintf("The demo service is simulated, because no limits can be set here:\n  %v", local.ErrNoCgroup))
+	if config.DemoInEngine = config.File == "" && session.HasEngine(ctx); config.DemoInEngine {
+		return a.runSession(o, &config.Config, search)
+	}
+	a.notice(fmt.Sprintf("The demo service is simulated, because no limits can be set here. Start Docker or Podman, or use a cgroup:\n  %v", local.ErrNoCgroup))
 	config.Model = demoModel()
 	return a.tune(ctx, o, config)
 }

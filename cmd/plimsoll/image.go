@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -12,8 +14,8 @@ import (
 )
 
 type imageOptions struct {
-	Push, Archive string
-	Binaries      []string
+	Push, Archive           string
+	Binaries, Architectures []string
 }
 
 func (a *app) imageCommand() *cobra.Command {
@@ -25,10 +27,11 @@ func (a *app) imageCommand() *cobra.Command {
 Later runs of this version use it without a flag. You need it if you built plimsoll yourself, or if your cluster
 pulls only from your own registry.
 
+On macOS and Windows, or for another --arch, it downloads this release for Linux, or builds it with Go.
 It pushes with the credentials of "docker login".`,
 		Example: `  plimsoll image --push registry.example.com/tools/plimsoll
   plimsoll image -o plimsoll.tar && kind load image-archive plimsoll.tar
-  plimsoll image --push registry.example.com/tools/plimsoll --binary amd64/plimsoll --binary arm64/plimsoll`,
+  plimsoll image --push registry.example.com/tools/plimsoll --arch amd64,arm64`,
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return a.makeImage(c.Context(), o) },
 	}
@@ -36,6 +39,8 @@ It pushes with the credentials of "docker login".`,
 	f.StringVar(&o.Push, "push", "", "push the image to `REGISTRY/NAME`; the tag is the version, unless you add one")
 	f.StringVarP(&o.Archive, "output", "o", "", "write the image to this `file`, for \"kind load image-archive\" or \"docker load\"")
 	f.StringArrayVar(&o.Binaries, "binary", nil, "pack this `file`, a static build of plimsoll for Linux; with --push, one for each architecture")
+	f.StringSliceVar(&o.Architectures, "arch", nil, "`architectures` of the nodes: amd64, arm64, or with --push both (default: that of this machine)")
+	c.MarkFlagsMutuallyExclusive("arch", "binary")
 	return c
 }
 
@@ -47,13 +52,9 @@ func (a *app) makeImage(ctx context.Context, o imageOptions) error {
 	if o.Push != "" && err != nil {
 		return usage(fmt.Errorf("--push: %w", err))
 	}
-	running, err := image.Running(version())
+	own, err := a.pack(ctx, o)
 	if err != nil {
 		return err
-	}
-	own, err := image.PackOwn(running, o.Binaries...)
-	if err != nil {
-		return usage(err)
 	}
 	name, done := "", "Pushed the image"
 	if o.Push != "" {
@@ -71,6 +72,23 @@ func (a *app) makeImage(ctx context.Context, o imageOptions) error {
 	}
 	_, err = fmt.Fprintln(a.Out, name)
 	return err
+}
+
+func (a *app) pack(ctx context.Context, o imageOptions) (image.Own, error) {
+	switch {
+	case slices.ContainsFunc(o.Architectures, func(arch string) bool { return arch != "amd64" && arch != "arm64" }), len(o.Architectures) > 1 && o.Push == "":
+		return image.Own{}, usage(fmt.Errorf("--arch: %q given; allowed: amd64 or arm64, and with --push both", strings.Join(o.Architectures, ",")))
+	case len(o.Architectures) > 0:
+		return image.PackFor(ctx, version(), a.notice, o.Architectures...)
+	case len(o.Binaries) == 0:
+		return image.PackFor(ctx, version(), a.notice, runtime.GOARCH)
+	}
+	running, err := image.Running(version())
+	if err != nil {
+		return image.Own{}, err
+	}
+	own, err := image.PackOwn(running, o.Binaries...)
+	return own, usage(err)
 }
 
 // rememberImage returns a sentence on how runs get the image.

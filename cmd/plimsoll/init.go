@@ -32,6 +32,8 @@ What it is for:
 
   deploy/NAME   a workload in a cluster, also sts/NAME, ds/NAME and rollout/NAME;
                 init reads it and changes nothing
+  compose.yaml  services of a Compose file, with --entry or --service;
+                or docker://IMAGE for a single image
   -- COMMAND    a service that plimsoll starts on this machine, under limits;
                 it has to listen on the port in $PORT
   URL           a service that runs somewhere; "plimsoll load" sends load to it,
@@ -70,7 +72,7 @@ left out, guessed or changed.`,
 			if err := from.check(c.Flags()); err != nil {
 				return err
 			}
-			if err := checkHistory(config, len(args) == 1 && c.ArgsLenAtDash() != 0 && !strings.Contains(args[0], "://") && host == "" && len(from.files) == 0); err != nil {
+			if err := checkHistory(config, !config.Docker.Given() && len(args) == 1 && c.ArgsLenAtDash() != 0 && !strings.Contains(args[0], "://") && host == "" && len(from.files) == 0); err != nil {
 				return err
 			}
 			if worker != "" {
@@ -113,6 +115,7 @@ left out, guessed or changed.`,
 	}
 	kubectl.AddFlags(c.Flags())
 	sameHelp(c.Flags())
+	takeDocker(c, &config)
 	return c
 }
 
@@ -147,6 +150,8 @@ func (a *app) initText(ctx context.Context, config session.Config, isCommand boo
 	switch {
 	case isCommand:
 		return scenarios.InitCommand(args, wayBack(out)), nil
+	case config.Docker.Given():
+		return session.InitDocker(ctx, config, out, 0, a.notice)
 	case len(args) == 1 && strings.Contains(args[0], "://"):
 		if err := scenarios.CheckURL(args[0]); err != nil {
 			return nil, usage(err)

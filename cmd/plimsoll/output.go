@@ -57,7 +57,7 @@ func (a *app) formats(helmPath string) map[string]format {
 		"wide":  func(w io.Writer, r reports.Run) error { return printed(a, w, r, reports.Wide) },
 		"yaml":  reports.AsYAML(reports.JSON), "name": reports.Name, "csv": reports.CSV,
 		"json": reports.JSON, "markdown": reports.Markdown, "html": reports.HTML, "junit": reports.JUnit, "openmetrics": reports.OpenMetrics,
-		"patch": reports.Patch, "kubectl": writeCommand, "kustomize": reports.Kustomize,
+		"compose": reports.Compose, "patch": reports.Patch, "kubectl": writeCommand, "kustomize": reports.Kustomize,
 		"helm-values":      func(w io.Writer, r reports.Run) error { return reports.HelmValues(w, r, helmPath) },
 		"load-performance": reports.GitLabLoad,
 		"annotations": func(w io.Writer, r reports.Run) error {
@@ -78,7 +78,7 @@ func formatNames() []string {
 // checkFormats are ascending. A check finds nothing that a patch could apply.
 func checkFormats() []string {
 	return slices.DeleteFunc(formatNames(), func(name string) bool {
-		return slices.Contains([]string{"patch", "kubectl", "kustomize", "helm-values"}, name)
+		return slices.Contains([]string{"compose", "patch", "kubectl", "kustomize", "helm-values"}, name)
 	})
 }
 

@@ -47,7 +47,7 @@ func registerListen(f *pflag.FlagSet, s *livepage.Servers) {
 
 // complete adds to c what the arguments and the flags without a field in it say.
 func (o *sessionOptions) complete(c *session.Config, args []string) error {
-	if err := cmp.Or(o.outputs.validate(), o.cluster.complete(&c.Cluster)); err != nil || len(args) == 0 {
+	if err := cmp.Or(o.outputs.validate(), o.cluster.complete(&c.Cluster)); err != nil || len(args) == 0 || c.Docker.Given() {
 		return err
 	}
 	arg := args[0]

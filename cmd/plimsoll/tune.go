@@ -50,6 +50,8 @@ Every trial is saved as it ends. After a crash or Ctrl-C, "plimsoll tune --resum
 	a.takeFleets(c, &o, &config.Config, func(ctx context.Context, which fleet.Config, listen event.Listener) (*fleet.Result, error) {
 		return fleet.Tune(ctx, which, config, a.ask, listen)
 	})
+	c.Long += dockerHelp
+	takeDocker(c, &config.Config)
 	a.oldApplyFlag(c, &config)
 	a.oldSearchFlags(c, &config)
 	a.oldClusterFlags(c, &config.Config)

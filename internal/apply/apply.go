@@ -93,6 +93,8 @@ func resultOf(run reports.Run, path, namespace string, allow []string) (r Result
 // the user's own traffic. path names the report in errors.
 func Applicable(r reports.Run, path string) (trial.Settings, error) {
 	switch assumed := r.File.Traffic.Assumed; {
+	case r.File.Workload.Kind == scenarios.Docker:
+		return nil, fault.BadInput(fmt.Errorf("%s is from a container engine; confirm it in the cluster first: plimsoll tune deploy/NAME --from %[1]s", path))
 	case r.Simulated || r.File.Workload.Kind != scenarios.Kubernetes:
 		return nil, fault.BadInput(fmt.Errorf("%s is not about a workload in a cluster", path))
 	case r.Result == nil || !r.Result.Result.Verified:

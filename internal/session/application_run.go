@@ -116,6 +116,9 @@ func (r *run) finishMembers(ctx context.Context, result *trial.Result) {
 
 // compareCPU warns if the live Pods use more than the new request, as they do if the workload has callers besides the entry.
 func (r *run) compareCPU(ctx context.Context, result *trial.Result) {
+	if r.bed.liveUse == nil {
+		return
+	}
 	for _, used := range r.bed.liveUse(ctx) {
 		l := trial.Limit{Container: used.Container, Resource: trial.CPU}
 		if request := result.Settings.Request(l); r.bed.goal.Derives(l) && request > 0 && int64(used.CPURequest) > request {

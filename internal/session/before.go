@@ -16,7 +16,7 @@ import (
 
 // readBefore reads the file of another version of the workload; nil if not given. A workload in a cluster has
 // one version at a time.
-func (s *session) readBefore(path string, now scenarios.File) (*subject, error) {
+func (s *session) readBefore(ctx context.Context, path string, now scenarios.File) (*subject, error) {
 	if path == "" {
 		return nil, nil
 	}
@@ -34,6 +34,10 @@ func (s *session) readBefore(path string, now scenarios.File) (*subject, error) 
 	}
 	if file.Workload.Kind != now.Workload.Kind {
 		s.tell.Notice(fmt.Sprintf("--before is not used: %s has a workload of kind %s, and this file one of kind %s", path, file.Workload.Kind, now.Workload.Kind))
+		return nil, nil
+	}
+	if image := sharedImage(ctx, file.Workload, now.Workload); image != "" {
+		s.tell.Notice("--before is not used: both versions name the image " + image + ". Give each a name of its own (docs/docker.md)")
 		return nil, nil
 	}
 	s.secrets = s.secrets.With(file.Secrets())

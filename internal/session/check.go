@@ -44,8 +44,8 @@ func Check(ctx context.Context, c CheckConfig, ask Ask, listen event.Listener) (
 	if err != nil {
 		return nil, err
 	}
-	check := &check{CheckConfig: c, pods: subject.pods, first: c.Object != "" && c.Baseline == ""}
-	if check.before, err = s.readBefore(c.Before, subject.file); err != nil {
+	check := &check{CheckConfig: c, pods: subject.pods, first: c.named() && c.Baseline == ""}
+	if check.before, err = s.readBefore(ctx, c.Before, subject.file); err != nil {
 		return nil, err
 	}
 	if err := check.prepare(s, subject.file); err != nil {
@@ -194,7 +194,12 @@ func (c Config) tuneCommand(s subject, namespace string) string {
 		command += "-l " + shell.Word(c.Selector) + shell.Flag("--allow", strings.Join(c.Cluster.Allow, ",")) +
 			shell.Flag("--keep", strings.Join(c.Keep, ",")) + " --entry "
 	}
-	command += c.Object + c.Cluster.Flags(namespace) + shell.Flag("--file", c.File)
+	if c.Docker.Given() {
+		command += c.Docker.arguments() + shell.Flag("--allow", strings.Join(c.Cluster.Allow, ",")) + shell.Flag("--keep", strings.Join(c.Keep, ","))
+	} else {
+		command += c.Object + c.Cluster.Flags(namespace)
+	}
+	command += shell.Flag("--file", c.File)
 	if !s.unsaved {
 		command += shell.Flag("--path", c.Path) + shell.Flag("--rate", c.Rate)
 		if c.MaxDuration > 0 {

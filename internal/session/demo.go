@@ -4,10 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/workload/container"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -43,4 +47,21 @@ func demo(ctx context.Context, c TuneConfig, ask Ask, listen event.Listener, bus
 	c.Rate, c.SLOs, c.Resume = gentleRate, gentleSLOs(), false
 	listen.Notice(fmt.Sprintf("The machine is busy, so the demo starts again with less load: %s, and %s", c.Rate, strings.Join(c.SLOs, ", ")))
 	return Tune(ctx, c, ask, listen)
+}
+
+// HasEngine is true if a container engine answers.
+func HasEngine(ctx context.Context) bool {
+	engine, err := container.Connect(ctx)
+	if err == nil {
+		engine.Close()
+	}
+	return err == nil
+}
+
+// moveIntoEngine runs the demo service from Plimsoll's own image.
+func moveIntoEngine(w *scenarios.Workload) {
+	c := &w.Containers[0]
+	w.Kind, w.Image, w.Port = scenarios.Docker, container.OwnImage, 8080
+	c.Command = slices.Concat([]string{container.OwnProgram}, c.Command[1:], []string{"-host", "0.0.0.0"})
+	c.Env = []scenarios.Variable{{Name: "PORT", Value: scenarios.NewSecret(strconv.Itoa(w.Port))}}
 }

@@ -38,6 +38,8 @@ func (c Config) kindOf(w scenarios.Workload) kind {
 		}, true
 	case scenarios.Local:
 		k.open, k.room = (*session).openLocal, scenarios.MilliCPU(runtime.NumCPU())*localRoom
+	case scenarios.Docker:
+		k.open = (*session).openDocker
 	case scenarios.Kubernetes:
 		k.open, k.deployed, k.onePod, k.envelopeTime = (*session).openCluster, true, !c.Cluster.Live, DefaultClusterEnvelopeTime
 		if !c.Cluster.ShortTrials() {

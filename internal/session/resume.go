@@ -11,7 +11,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
-	"github.com/plimsoll/plimsoll/trial"
 )
 
 // resume continues the log of an earlier search. It keeps the log's budget, unless the config gives another.
@@ -71,24 +70,4 @@ func sameSearch(path string, was, is runlog.Header) error {
 			path, baseline.MachineText(was.Machine))
 	}
 	return nil
-}
-
-// earlierResult reads the result of an earlier search from its report.json. It refuses a report that verified nothing or has other
-// containers.
-func earlierResult(path string, b *testbed) (*trial.Result, error) {
-	report, err := reportdir.ReadReport(path)
-	switch {
-	case err != nil:
-		return nil, err
-	case report.Simulated != b.simulated:
-		return nil, fmt.Errorf("%s and this workload are not both simulated, or both real", path)
-	case report.Result == nil || !report.Result.Result.Verified:
-		return nil, fmt.Errorf("%s has no limits that a soak confirmed; run without --from", path)
-	}
-	for _, c := range b.goal.Before {
-		if _, ok := report.Result.Result.Settings.Of(c.Container); !ok {
-			return nil, fmt.Errorf("%s has no container %q; run without --from", path, c.Container)
-		}
-	}
-	return report.Result.Result, nil
 }

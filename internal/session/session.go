@@ -34,6 +34,8 @@ type Config struct {
 	Selector string
 	// Keep names those of them that are copied, and keep their values.
 	Keep []string
+	// Docker is an image or a Compose service. If it has no scenario file yet, the run writes one.
+	Docker Docker
 	// URL is a running service, instead of a file. It holds no password.
 	URL string
 	// Path, Rate and SLOs replace those of the file. They are written as in the file.
@@ -48,6 +50,8 @@ type Config struct {
 	Uncompared bool
 	// Model is tested instead of the workload, if it is set.
 	Model *scenarios.SimulatedService
+	// DemoInEngine runs the demo service of the file in a container.
+	DemoInEngine bool
 
 	// Reports gets a folder for the run, with its log.
 	Reports reportdir.Dir

@@ -52,11 +52,17 @@ func (s *session) readSubject(ctx context.Context) (subject, error) {
 	if err == nil {
 		err = fault.BadInput(s.overrideJob(&found))
 	}
+	if err == nil && s.Docker.Given() {
+		err = s.overrideDocker(ctx, &found)
+	}
 	if err == nil && !found.unsaved && s.Rate == ProductionRate {
 		rate, found.file.Workload.Replicas, err = s.productionRate(ctx, found.file.Workload)
 	}
 	if err == nil && !found.unsaved {
 		err = fault.BadInput(s.override(&found, rate, slos))
+	}
+	if err == nil && s.DemoInEngine {
+		moveIntoEngine(&found.file.Workload)
 	}
 	if s.Model != nil {
 		found.file.Workload.Kind, found.file.Workload.Simulated = scenarios.Simulated, s.Model
@@ -77,13 +83,13 @@ func (s *session) find(ctx context.Context, rate float64) (found subject, err er
 	case s.URL != "":
 		found.path, found.text = "", scenarios.InitURL(s.URL)
 	case s.Text != nil:
-	case s.Object != "" && errors.Is(missing, fs.ErrNotExist):
+	case s.named() && errors.Is(missing, fs.ErrNotExist):
 		if found.text, err = s.guess(ctx, found.path, rate); err != nil {
 			return found, err
 		}
 		found.unsaved = true
 	default:
-		if found.file, found.text, err = s.files().Read(found.path); err != nil || s.Object == "" {
+		if found.file, found.text, err = s.files().Read(found.path); err != nil || !s.named() {
 			return found, err
 		}
 		if err := s.belongs(found); err != nil {
@@ -100,8 +106,14 @@ func (s *session) find(ctx context.Context, rate float64) (found subject, err er
 	return found, err
 }
 
+// named is true if the user has named the workload, and not only its file.
+func (c Config) named() bool { return c.Object != "" || c.Docker.Given() }
+
 // defaultFile is File, or the one that is meant without it.
 func (c Config) defaultFile() string {
+	if c.Docker.Given() { // the same service in a cluster has a file of its own
+		return cmp.Or(c.File, c.Docker.name()+".docker.plimsoll.yaml")
+	}
 	if _, name, _ := strings.Cut(c.Object, "/"); name != "" {
 		return cmp.Or(c.File, name+".plimsoll.yaml")
 	}
@@ -133,6 +145,9 @@ func (c Config) parse() (rate float64, slos []scenarios.SLO, err error) {
 // guess makes the scenario file from the object.
 func (s *session) guess(ctx context.Context, path string, rate float64) ([]byte, error) {
 	c := s.Config
+	if c.Docker.Given() {
+		return InitDocker(ctx, c, path, rate, s.tell.Notice)
+	}
 	w, g, err := c.Cluster.Describe(ctx, c.Object)
 	if err != nil {
 		return nil, err
@@ -171,6 +186,9 @@ func without(all []string, one string) []string {
 
 // belongs refuses the file of another object. A file that was found by name may be of another namespace.
 func (c Config) belongs(s subject) error {
+	if c.Docker.Given() {
+		return c.Docker.belongs(s)
+	}
 	w := s.file.Workload
 	named, err := kube.ParseTarget("", c.Object)
 	if err != nil {

@@ -23,7 +23,7 @@ type testbed struct {
 	runner trial.Runner
 	// simulated: no real service is measured.
 	simulated bool
-	// build identifies what a Job in a cluster runs.
+	// build identifies what a Job in a cluster, or a container engine, runs.
 	build string
 	// clock is real time, or a simulation's virtual time.
 	clock func() time.Duration

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os/exec"
 	"strings"
 	"sync"
@@ -34,10 +35,6 @@ type Host struct {
 
 // Run is a loadgen.Generator.
 func (h Host) Run(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
-	content, err := wire.EncodePlan(plan, h.Version)
-	if err != nil {
-		return loadgen.Result{}, err
-	}
 	ssh := exec.Command("ssh", "-T", "-o", "BatchMode=yes", "--", h.Name, "plimsoll agent load")
 	var said bytes.Buffer
 	ssh.Stderr = &said
@@ -54,17 +51,44 @@ func (h Host) Run(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error
 	if err != nil {
 		return loadgen.Result{}, fmt.Errorf("ssh %s: %w", h.Name, err)
 	}
+	return h.run(ctx, plan, link{name: "ssh", in: in, out: out, kill: func() { _ = ssh.Process.Kill() }, // it may have ended
+		wait: func() (string, error) { err := ssh.Wait(); return said.String(), err }})
+}
+
+// RunOver is Run with an agent that runs already: its standard input and output. It closes them, maybe twice. The error of Close is
+// taken for the agent's last words.
+func (h Host) RunOver(ctx context.Context, plan loadgen.Plan, agent io.ReadWriteCloser) (loadgen.Result, error) {
+	return h.run(ctx, plan, link{name: "its agent", in: agent, out: agent, kill: func() { _ = agent.Close() },
+		wait: func() (string, error) { return "", agent.Close() }})
+}
+
+// link leads to an agent.
+type link struct {
+	name string
+	in   io.WriteCloser
+	out  io.Reader
+	kill func()
+	wait func() (said string, err error)
+}
+
+func (h Host) run(ctx context.Context, plan loadgen.Plan, agent link) (loadgen.Result, error) {
+	content, err := wire.EncodePlan(plan, h.Version)
+	if err != nil {
+		agent.kill()
+		_, _ = agent.wait() // it was killed
+		return loadgen.Result{}, err
+	}
 	l := &load{
-		Receiver: remoteload.Receiver{Plan: plan}, host: h, entries: wire.NewRowWriter(in),
+		Receiver: remoteload.Receiver{Plan: plan}, host: h, entries: wire.NewRowWriter(agent.in),
 		asked: make(chan time.Time, 1), answered: make(chan struct{}, 1), ready: make(chan struct{}),
 	}
-	l.silence = time.AfterFunc(hostLost, func() { _ = ssh.Process.Kill() }) // it may have ended
+	l.silence = time.AfterFunc(hostLost, agent.kill)
 	defer l.silence.Stop()
 	defer context.AfterFunc(ctx, func() { l.silence.Reset(endWithin) })()
 	loading, over := context.WithCancel(ctx)
 	var steering sync.WaitGroup
 	steering.Go(func() { l.steer(loading, content) })
-	problem := readRows(out, func(content []byte) (done bool, err error) {
+	problem := readRows(agent.out, func(content []byte) (done bool, err error) {
 		if ctx.Err() == nil {
 			l.silence.Reset(hostLost)
 		}
@@ -73,13 +97,14 @@ func (h Host) Run(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error
 	over()
 	close(l.answered)
 	steering.Wait()
-	_ = in.Close() // the agent ends then
+	_ = agent.in.Close() // the agent ends then
 	if l.Result == nil {
 		l.silence.Reset(endWithin)
 	} else {
-		_ = ssh.Process.Kill() // nothing more will come
+		agent.kill() // nothing more will come
 	}
-	return l.finish(ctx, errors.Join(problem, ssh.Wait()), said.String())
+	said, err := agent.wait()
+	return l.finish(ctx, agent.name, errors.Join(problem, err), said)
 }
 
 // load is one load on a host.
@@ -87,7 +112,7 @@ type load struct {
 	remoteload.Receiver
 	host    Host
 	entries *wire.RowWriter
-	silence *time.Timer // kills ssh
+	silence *time.Timer // ends the link
 
 	// The agent answers each entry with its time: asked has when it was sent.
 	asked    chan time.Time
@@ -153,9 +178,9 @@ func (l *load) message(content []byte) (done bool, err error) {
 	return l.Take(m)
 }
 
-func (l *load) finish(ctx context.Context, end error, said string) (loadgen.Result, error) {
+func (l *load) finish(ctx context.Context, link string, end error, said string) (loadgen.Result, error) {
 	place := l.From(l.host.Name)
-	ended := "ssh ended"
+	ended := link + " ended"
 	if end != nil {
 		ended += " with " + end.Error()
 	}

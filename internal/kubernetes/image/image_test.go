@@ -163,28 +163,13 @@ func TestRefusedPrograms(t *testing.T) {
 		_, err := PackOwn(good, paths...)
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want %q: %v", want, err)
-		} else if strings.Contains(err.Error(), "can't run") != strings.Contains(err.Error(), "CGO_ENABLED=0 GOOS=linux") {
-			t.Errorf("no command that builds the right one: %v", err)
+		} else if strings.Contains(err.Error(), "can't run") != strings.Contains(err.Error(), "leave out --binary") {
+			t.Errorf("no remedy: %v", err)
 		}
 	}
 	newer := Program{Build: &debug.BuildInfo{Main: debug.Module{Version: "v9.0.0"}}}
 	if own, err := PackOwn(newer, good.Path); err != nil || own.Other == "" {
 		t.Errorf("another version: %v, %+v", err, own)
-	}
-}
-
-func TestHowToBuild(t *testing.T) {
-	downloaded, checkedOut := &debug.BuildInfo{Main: debug.Module{Version: "v0.2.0", Sum: "h1:x"}}, &debug.BuildInfo{}
-	for want, got := range map[string]string{
-		"CGO_ENABLED=0 go install " + mainPackage + "@v0.2.0": howToBuild(Program{OS: "linux", Arch: "amd64", Build: downloaded}, ""),
-		"/bin/linux_arm64/plimsoll":                           howToBuild(Program{OS: "darwin", Arch: "arm64", Build: downloaded}, ""),
-		"go build -C '/home/a b/plimsoll' -o":                 howToBuild(Program{OS: "linux", Arch: "amd64", Build: checkedOut}, "/home/a b/plimsoll"),
-		"-X main.buildVersion=6b9b03f":                        howToBuild(Program{OS: "darwin", Arch: "arm64", Build: checkedOut, Version: "6b9b03f"}, ""),
-		"in the checkout":                                     howToBuild(Program{OS: "linux", Arch: "amd64", Build: checkedOut}, ""),
-	} {
-		if !strings.Contains(got, want) {
-			t.Errorf("want %q in:\n%s", want, got)
-		}
 	}
 }
 

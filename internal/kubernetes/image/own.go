@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -12,12 +13,13 @@ import (
 
 	"github.com/google/go-containerregistry/pkg/name"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
-
-	"github.com/plimsoll/plimsoll/internal/display/shell"
+	"github.com/google/go-containerregistry/pkg/v1/tarball"
 )
 
-// mainPackage is plimsoll's.
-const mainPackage = "github.com/plimsoll/plimsoll/cmd/plimsoll"
+const (
+	module      = "github.com/plimsoll/plimsoll"
+	mainPackage = module + "/cmd/plimsoll"
+)
 
 // archiveName begins the name of the image in an archive. No registry has it.
 const archiveName = "localhost/plimsoll:"
@@ -43,8 +45,7 @@ func Running(version string) (Program, error) {
 	return p, err
 }
 
-// PackOwn packs the builds of plimsoll at paths, or the running one if there are none. It refuses one that can't run on a node, and
-// gives the commands that build the right one.
+// PackOwn packs the builds of plimsoll at paths, or the running one if there are none. It refuses one that can't run on a node.
 func PackOwn(running Program, paths ...string) (Own, error) {
 	if len(paths) == 0 {
 		paths = []string{running.Path}
@@ -58,7 +59,7 @@ func PackOwn(running Program, paths ...string) (Own, error) {
 		case p.Build.Path != mainPackage:
 			return Own{}, fmt.Errorf("%s is not plimsoll, but %s", path, p.Build.Path)
 		case p.unfit() != "":
-			return Own{}, fmt.Errorf("%s can't run on the nodes: %s.\n%s", path, p.unfit(), howToBuild(running, checkout()))
+			return Own{}, fmt.Errorf("%s can't run on the nodes: %s; leave out --binary, and plimsoll gets the right program", path, p.unfit())
 		case slices.Contains(own.Architectures, p.Arch):
 			return Own{}, fmt.Errorf("%s is the second program for %s; give one for each architecture", path, p.Arch)
 		case p.Build.Main.Version != running.Build.Main.Version:
@@ -71,29 +72,6 @@ func PackOwn(running Program, paths ...string) (Own, error) {
 		own.images, own.Architectures = append(own.images, image), append(own.Architectures, p.Arch)
 	}
 	return own, nil
-}
-
-// howToBuild gives the command that builds the source of the running program for the nodes. source is its folder; empty: not known.
-func howToBuild(running Program, source string) string {
-	const then = "  Then run this command again"
-	cross := "CGO_ENABLED=0 GOOS=linux GOARCH=" + running.Arch
-	where, flags := " in the checkout", ""
-	if source != "" {
-		where, flags = "", shell.Flag("-C", source)
-	}
-	if running.Version != running.Build.Main.Version { // the linker has set it, and a run refuses an image of another
-		flags += " -ldflags '-X main.buildVersion=" + running.Version + "'"
-	}
-	module, downloaded := mainPackage+"@"+running.Build.Main.Version, running.Build.Main.Sum != ""
-	switch {
-	case downloaded && running.OS == "linux":
-		return fmt.Sprintf("  Install a static one:\n    CGO_ENABLED=0 go install %s\n%s, without --binary.", module, then)
-	case downloaded:
-		return fmt.Sprintf("  Build one for Linux, with the GOARCH of your nodes:\n    %s go install %s\n%s with --binary \"$(go env GOPATH)/bin/linux_%s/plimsoll\"",
-			cross, module, then, running.Arch)
-	}
-	return fmt.Sprintf("  Build a static one%s, with the GOARCH of your nodes:\n    %s go build%s -o \"$HOME/plimsoll-linux\" ./cmd/plimsoll\n%s with --binary \"$HOME/plimsoll-linux\"",
-		where, cross, flags, then)
 }
 
 // checkout is the folder that this program was built in; empty if it is gone, or the build left its paths out.
@@ -143,4 +121,13 @@ func (o Own) Write(path, version string) (string, error) {
 		return "", err
 	}
 	return reference, WriteArchive(path, tag, o.images[0])
+}
+
+// WriteAs writes the first image as an archive for a container engine.
+func (o Own) WriteAs(w io.Writer, reference string) error {
+	tag, err := name.NewTag(reference)
+	if err != nil {
+		return err
+	}
+	return tarball.Write(tag, o.images[0], w)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -47,11 +48,15 @@ func WriteArchive(path string, tag name.Tag, image v1.Image) error {
 	if file, err := os.Stat(path); err == nil && !file.Mode().IsRegular() {
 		return fmt.Errorf("%s is not a file; name one, such as plimsoll.tar", path)
 	}
+	return writeWhole(path, func(w io.Writer) error { return tarball.Write(tag, image, w) })
+}
+
+func writeWhole(path string, write func(io.Writer) error) error {
 	part, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+"-*")
 	if err != nil {
 		return fmt.Errorf("write %s: %w", path, errors.Unwrap(err))
 	}
-	err = errors.Join(tarball.Write(tag, image, part), part.Chmod(0o644), part.Close())
+	err = errors.Join(write(part), part.Chmod(0o644), part.Close())
 	if err == nil {
 		err = os.Rename(part.Name(), path)
 	}

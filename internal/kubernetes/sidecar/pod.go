@@ -20,6 +20,8 @@ import (
 type pod struct {
 	proc       procfs
 	containers []*container
+	// processes are by the name of their container.
+	processes func() map[string][]string
 }
 
 type container struct {
@@ -31,7 +33,7 @@ type container struct {
 }
 
 func newPod(proc string, names []string) *pod {
-	p := &pod{proc: procfs(proc)}
+	p := &pod{proc: procfs(proc), processes: procfs(proc).byContainer}
 	for _, name := range names {
 		p.containers = append(p.containers, &container{name: name})
 	}
@@ -62,7 +64,7 @@ func (p *pod) read(began time.Time) []reading {
 		}
 		if c.folders == nil && r.Sample == nil {
 			if processes == nil {
-				processes = p.proc.byContainer()
+				processes = p.processes()
 			}
 			if p.find(c, processes[c.name], r); c.folders != nil {
 				p.sample(c, r)

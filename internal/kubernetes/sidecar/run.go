@@ -14,7 +14,17 @@ const mostConnections = 1000
 // Run emits a row about these containers every second, until ctx is done. With opened, the rows also have the connections that the Pod
 // has opened.
 func Run(ctx context.Context, containers []string, opened bool, emit func(row []byte) error) error {
-	p := newPod("/proc", containers)
+	return newPod("/proc", containers).run(ctx, opened, emit)
+}
+
+// RunInEngine is Run in the namespaces of a single container, whose first process leads to its cgroup.
+func RunInEngine(ctx context.Context, container string, emit func(row []byte) error) error {
+	p := newPod("/proc", []string{container})
+	p.processes = func() map[string][]string { return map[string][]string{container: {"1"}} }
+	return p.run(ctx, true, emit)
+}
+
+func (p *pod) run(ctx context.Context, opened bool, emit func(row []byte) error) error {
 	defer p.close()
 	began, tick := time.Now(), time.NewTicker(time.Second)
 	defer tick.Stop()

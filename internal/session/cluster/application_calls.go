@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"net/netip"
 	"slices"
 	"sync"
@@ -15,7 +14,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/loadgen"
-	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -154,46 +152,19 @@ func (c *calls) afterLightLoad(send runner.LoadFunc) runner.LoadFunc {
 			return loadgen.Result{}, err
 		}
 		for _, member := range c.watch.Members {
-			var all []trial.ContainerUse
-			for _, s := range member.Series() {
-				use, _ := observer.Use(s, began.Add(time.Second), began.Add(lightFor), false) // after the handshakes
-				all = append(all, use)
-			}
-			bytes, known := received(all)
-			if !known { // then no traffic proves that the load reaches it
-				bytes = math.Inf(1)
-			}
-			c.idle = append(c.idle, bytes)
+			c.idle = append(c.idle, runner.IdleTraffic(member.Series(), began.Add(time.Second), began.Add(lightFor))) // after the handshakes
 		}
 		c.Members[0].notice("✓ no copy calls a live workload that has a copy")
 		return send(ctx, plan)
 	}
 }
 
-// received is what the Pods of one workload got from the network, in bytes a second.
-func received(containers []trial.ContainerUse) (bytes float64, known bool) {
-	for _, c := range containers {
-		if c.PodReceived == nil {
-			return 0, false
-		}
-		if c.Container == containers[0].Container {
-			bytes += *c.PodReceived
-		}
-	}
-	return bytes, len(containers) > 0
-}
-
-// The load reaches a workload if its traffic is reachedRatio times that under the light load, and more by a few small calls a second.
-// Probes and heartbeats are in both.
-const reachedRatio, reachedBytes = 1.5, 500
-
 // unreached names the members that the load of o hardly reached, as far as is known.
 func (a *Application) unreached(o trial.Observation) (names []string) {
 	for i, idle := range a.idle {
-		bytes, known := received(a.group[i].Observation(o).Containers)
 		// A worker without a Service gets its load through a queue.
 		called := !a.copies.HasTwin(i) || slices.ContainsFunc(o.Calls, func(c trial.Call) bool { return !c.Shared && c.To == a.group[i].Name })
-		if i > 0 && len(o.Seconds) > 0 && (!called || !known || bytes < max(reachedRatio*idle, idle+reachedBytes)) {
+		if i > 0 && len(o.Seconds) > 0 && (!called || !runner.Reached(a.group[i].Observation(o).Containers, idle)) {
 			names = append(names, a.group[i].Name)
 		}
 	}

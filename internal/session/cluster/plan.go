@@ -178,6 +178,21 @@ func (b *planLines) assumed(file scenarios.File) {
 	}
 }
 
+// EnginePlan is that of a run in a container engine, in the same shape as the plans for a cluster.
+func EnginePlan(host, services string, file scenarios.File, warnings []string) string {
+	b := &planLines{}
+	fmt.Fprintf(&b.short, "plimsoll tests containers of its own in the engine at %s, and removes them\n", host)
+	b.line("starts", "%s", services)
+	b.sends(file, Estimate{})
+	b.assumed(file)
+	b.line("expects", "%s", sloText(file.SLOs))
+	b.line("shares", "whatever these containers call outside. What the requests do there is real")
+	for _, text := range warnings {
+		b.line("WARNING", "%s", reports.Clean(text))
+	}
+	return b.short.String()
+}
+
 // sent is one Pod's share of the load, e.g. "GET /healthz at 50/s".
 func sent(file scenarios.File) string {
 	if file.Traffic.Queue != nil {

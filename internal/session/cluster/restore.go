@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"fmt"
+	"os"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
@@ -46,4 +47,11 @@ func (c Config) Restore(ctx context.Context, objects []string, everywhere bool, 
 		return fault.NotRestored(fmt.Errorf("not restored in the cluster at %s: %w\n  run again: %s%s", client.Server, err, strings.Join(append([]string{"plimsoll restore"}, objects...), " "), again))
 	}
 	return nil
+}
+
+// NamesCluster is false on a machine that has no kubeconfig, and is no Pod.
+func (c Config) NamesCluster() bool {
+	flags := c.kubectl()
+	config, err := flags.ToRawKubeConfigLoader().RawConfig()
+	return err != nil || len(config.Clusters) > 0 || *flags.APIServer+*flags.Namespace+*flags.Context+os.Getenv("KUBERNETES_SERVICE_HOST") != ""
 }

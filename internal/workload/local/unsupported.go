@@ -52,7 +52,7 @@ func (*Local) WatchPeers(context.Context) func(from, to time.Time) []trial.Peer 
 type unsupported struct{}
 
 func (unsupported) Error() string {
-	return "a local workload needs Linux, whose cgroups limit it; on " + runtime.GOOS + ", test a workload in a cluster"
+	return "a local workload needs Linux, whose cgroups limit it; on " + runtime.GOOS + ", test its image with docker://IMAGE, or a workload in a cluster"
 }
 
 func (unsupported) Unwrap() error { return ErrNoCgroup }

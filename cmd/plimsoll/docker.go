@@ -1,0 +1,50 @@
+package main
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/plimsoll/plimsoll/internal/session"
+)
+
+const dockerHelp = `
+
+With docker://IMAGE or a Compose file it tests containers of its own in Docker or Podman, and needs no cluster
+(docs/docker.md).`
+
+// takeDocker lets c take an image or a Compose file. It moves that argument and its flags into config.Docker.
+func takeDocker(c *cobra.Command, config *session.Config) {
+	var service string
+	var port uint16
+	f, run := c.Flags(), c.RunE
+	onlyForCompose := f.Lookup("entry") == nil
+	if onlyForCompose {
+		f.String("entry", "", "with a Compose file: the `service` that gets the load")
+	}
+	f.StringVar(&service, "service", "", "with a Compose file: the `service` that gets the load, and the only one that is measured")
+	f.Uint16Var(&port, "port", 0, "with an image or a Compose file: the `port` inside the container (default: the only port that it declares)")
+	c.RunE = func(c *cobra.Command, args []string) error {
+		if _, is := session.ParseDocker(config.File); is && len(args) == 0 {
+			args, config.File = []string{config.File}, ""
+		}
+		d, is := session.ParseDocker(append(slices.Clone(args), "")[0])
+		entry, _ := f.GetString("entry") // it exists
+		switch is = is && len(args) == 1 && c.ArgsLenAtDash() != 0; {
+		case !is && (service != "" || port != 0 || onlyForCompose && entry != ""):
+			return usage(errors.New("--service, --entry and --port need a Compose file or docker://IMAGE as the argument"))
+		case !is:
+			return run(c, args)
+		case !d.Given():
+			return usage(errors.New("name an image, as in docker://shop/web:dev"))
+		case d.Image != "" && entry+service != "", entry != "" && service != "":
+			return usage(errors.New("a Compose file takes either --entry or --service, and an image takes neither"))
+		case f.Changed("selector"), f.Changed("keep") && entry == "":
+			return usage(errors.New("choose Compose services with --service, or with --entry and --keep"))
+		}
+		d.Service, d.All, d.Port = entry+service, entry != "", int(port)
+		config.Docker, config.Object = d, ""
+		return run(c, args)
+	}
+}

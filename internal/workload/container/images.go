@@ -1,0 +1,82 @@
+package container
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/compose-spec/compose-go/v2/types"
+	"github.com/containerd/errdefs"
+	"github.com/google/go-containerregistry/pkg/authn"
+	"github.com/google/go-containerregistry/pkg/name"
+	"github.com/moby/moby/api/pkg/authconfig"
+	"github.com/moby/moby/api/types/registry"
+	"github.com/moby/moby/client"
+	"github.com/moby/moby/client/pkg/jsonmessage"
+	oci "github.com/opencontainers/image-spec/specs-go/v1"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
+	"github.com/plimsoll/plimsoll/internal/workload/container/compose"
+)
+
+// imageOf pulls an image that the engine lacks. It builds none: a test is of the image that the user ships.
+func (e *Engine) imageOf(ctx context.Context, p *types.Project, s types.ServiceConfig, say func(string)) (found client.ImageInspectResult, err error) {
+	names := compose.ImageNames(p, s)
+	for _, name := range names {
+		if found, err = e.api.ImageInspect(ctx, name); !errdefs.IsNotFound(err) {
+			return found, err
+		}
+	}
+	if s.Build != nil || s.PullPolicy == types.PullPolicyNever {
+		return found, fault.BadInput(fmt.Errorf("the engine has no image %s; make it with: docker compose build %s", names[0], s.Name))
+	}
+	say("pulling " + s.Image)
+	options := client.ImagePullOptions{RegistryAuth: credentials(ctx, s.Image)}
+	if system, rest, given := strings.Cut(s.Platform, "/"); given {
+		arch, variant, _ := strings.Cut(rest, "/")
+		options.Platforms = []oci.Platform{{OS: system, Architecture: arch, Variant: variant}}
+	}
+	if err := finished(e.api.ImagePull(ctx, s.Image, options)); err != nil {
+		return found, fault.BadInput(fmt.Errorf("the engine has no image %s, and can't pull it: %w\n  Check its name, or build it first", s.Image, err))
+	}
+	return e.api.ImageInspect(ctx, s.Image)
+}
+
+// credentials are those of "docker login"; empty if there are none, which is enough for a public image.
+func credentials(ctx context.Context, image string) string {
+	reference, err := name.ParseReference(image)
+	if err != nil {
+		return ""
+	}
+	user, err := authn.Resolve(ctx, authn.DefaultKeychain, reference.Context())
+	if err != nil {
+		return ""
+	}
+	a, err := authn.Authorization(ctx, user)
+	if err != nil {
+		return ""
+	}
+	text, _ := authconfig.Encode(registry.AuthConfig{Username: a.Username, Password: a.Password, IdentityToken: a.IdentityToken}) // only strings
+	return text
+}
+
+// finished waits for the end of a call that reports its progress, and its error, in a stream.
+func finished(progress io.ReadCloser, err error) error {
+	if err != nil {
+		return err
+	}
+	return errors.Join(jsonmessage.DisplayStream(progress, io.Discard), progress.Close())
+}
+
+func (e *Engine) load(ctx context.Context, own image.Own, as string) error {
+	archive, packing := io.Pipe()
+	defer func() { _ = archive.Close() }() // ends the packing if the engine stops reading
+	go func() { _ = packing.CloseWithError(own.WriteAs(packing, as)) }()
+	if err := finished(e.api.ImageLoad(ctx, archive, client.ImageLoadWithQuiet(true))); err != nil {
+		return fmt.Errorf("load plimsoll's own image into the engine: %w", err)
+	}
+	return nil
+}

@@ -1,0 +1,79 @@
+package container
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/moby/moby/client"
+
+	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// Heaps has that of the measured service with this index, under the service's name, if its ceiling is known.
+func (p *Project) Heaps(service int) []trial.Heap {
+	s := p.services[service]
+	if h, known := s.program().Heap(s.Name); known {
+		return []trial.Heap{h}
+	}
+	return nil
+}
+
+// ChangeHeaps implements workload.HeapChanger.
+func (p *Project) ChangeHeaps(changes runtimes.HeapChanges) error {
+	p.nextHeaps = changes
+	return nil
+}
+
+// JVMs implements workload.HeapChanger.
+func (p *Project) JVMs(context.Context) (all []string) {
+	for _, s := range p.measured() {
+		if p.instanceOf(s).jvm {
+			all = append(all, s.measuredAs)
+		}
+	}
+	return all
+}
+
+// fillsHeap is true if a JVM in the container has said that it obeys. Ask before the load, which may fill the log.
+func (p *Project) fillsHeap(ctx context.Context, s *service, id string) bool {
+	if slices.Contains(p.heaps.Full, s.measuredAs) {
+		for line := range p.lines(ctx, id, s.Tty, client.ContainerLogsOptions{}) {
+			if strings.Contains(line, runtimes.FillNotice) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// Advise says which settings of the runtimes contradict these limits.
+func (p *Project) Advise(limits trial.Settings) (all []trial.RuntimeAdvice) {
+	for _, s := range p.measured() {
+		program, sizes := s.program(), map[string]string{}
+		for name, value := range program.Env {
+			if size := scenarios.RuntimeSize(name, value); size != "" {
+				sizes[name] = size
+			}
+		}
+		if own, found := limits.Of(s.measuredAs); found && own.Resources != s.resources {
+			all = append(all, runtimes.Advise(own, sizes, program.Command)...)
+		}
+	}
+	return all
+}
+
+// FollowAdvice takes effect with the next fresh containers.
+func (p *Project) FollowAdvice(all []trial.RuntimeAdvice) { p.advice = all }
+
+// program is that of s, with the advice followed.
+func (p *Project) program(s *service) runtimes.Program {
+	program := s.program()
+	env, command := runtimes.Follow(runtimes.AdviceOn(s.measuredAs, p.advice), program.Env, program.Command)
+	maps.Copy(program.Env, env)
+	program.Command = command
+	return program
+}

@@ -1,0 +1,101 @@
+package reports
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/display/document"
+	"github.com/plimsoll/plimsoll/internal/display/shell"
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+func (r Run) inEngine() bool { return r.File.Workload.Kind == scenarios.Docker }
+
+// services has a run for each service that gets new values.
+func services(r Run) []Run {
+	if r.Goal.Application == nil {
+		return []Run{r}
+	}
+	return slices.DeleteFunc(r.Parts(), Run.Kept)
+}
+
+// Compose writes an override file with the recommended values of a run in a container engine.
+func Compose(w io.Writer, r Run) error {
+	if !r.inEngine() {
+		return errors.New("this result is not from a Compose file or an image: use --output patch")
+	}
+	all := map[string]any{}
+	for _, service := range services(r) {
+		if result, _ := service.ended(); len(result.Settings) == 1 {
+			all[result.Settings[0].Container] = composeResources(result.Settings[0])
+		}
+	}
+	if len(all) == 0 {
+		return ErrNothingFound
+	}
+	return writePatch(w, r, map[string]any{"services": all})
+}
+
+// composeResources has both ways to write a value, because Compose refuses files in which they differ.
+func composeResources(c trial.ContainerSettings) map[string]any {
+	limits, reservations := map[string]any{"cpus": fmt.Sprint(c.CPULimit.Cores())}, map[string]any{"cpus": fmt.Sprint(c.CPURequest.Cores())}
+	service := map[string]any{"cpus": limits["cpus"], "deploy": map[string]any{"resources": map[string]any{"limits": limits, "reservations": reservations}}}
+	mebibytes := func(b scenarios.Bytes) string { return fmt.Sprintf("%dM", int64((b+scenarios.MiB-1)/scenarios.MiB)) }
+	if limit := mebibytes(c.MemoryLimit); c.MemoryLimit > 0 {
+		limits["memory"], service["mem_limit"], service["memswap_limit"] = limit, limit, limit
+	}
+	if request := mebibytes(c.MemoryRequest); c.MemoryRequest > 0 {
+		reservations["memory"], service["mem_reservation"] = request, request
+	}
+	return service
+}
+
+// servicePatches writes a YAML document for each service.
+func servicePatches(w io.Writer, r Run) error {
+	for _, service := range services(r) {
+		if _, err := io.WriteString(w, "---\n"); err != nil {
+			return err
+		}
+		if err := Patch(w, service); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// addDocker says what a result from a container engine means for a cluster.
+func addDocker(d *document.Document, r Run) {
+	if trialsTone(r) != document.Good {
+		return
+	}
+	if len(r.File.Workload.Emulated) == 0 {
+		d.Facts = append(d.Facts, "Memory carries over to a cluster. CPU does so only roughly, because processors differ.")
+	}
+	var override strings.Builder
+	if r.searches() && Compose(&override, r) == nil {
+		d.Detail(document.Section{Title: "Compose", Code: []document.Code{{Label: "An override file", Text: override.String()}}})
+	}
+}
+
+func emulation(r Run) caveat {
+	names := r.File.Workload.Emulated
+	return caveat{"only under emulation", fmt.Sprintf("These values do not carry over to a cluster: the engine emulated %s (%s). Test an image for %s.",
+		units.Count(len(names), "container"), Clean(strings.Join(names, ", ")), r.Machine.Arch)}
+}
+
+func useFromEngine(r Run) []document.Step {
+	steps := command(r.Saved.report("compose"), "writes a Compose override; -o patch is for Kubernetes")
+	if len(r.File.Workload.Emulated) > 0 {
+		return steps
+	}
+	report := path.Join(cmp.Or(r.Saved.Folder, r.Saved.Directory, "plimsoll-report"), "report.json")
+	return append(steps, command("plimsoll tune "+shell.Word("deploy/"+r.File.Workload.Name)+shell.Flag("--from", report),
+		"confirms them in a cluster; add --path and --rate")...)
+}

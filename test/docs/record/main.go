@@ -1,0 +1,72 @@
+// Command record runs the commands of a tutorial, and writes what they print into it, so that nobody edits an output by hand.
+//
+// Indented lines are commands, which share one shell. A fenced block gets the standard output of the command before it. With the word
+// "log" after its fence, it gets the standard error too.
+package main
+
+import (
+	"fmt"
+	"log"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+)
+
+var (
+	part = regexp.MustCompile("(?m)^    (\\S.*)$|^```(.*)\n((?s:.*?))^```$")
+	// ticker is a line that a terminal overwrites.
+	ticker  = regexp.MustCompile(`(?m)^ *\d+  \S+  [\dms]+ \(.*\n`)
+	version = regexp.MustCompile(`at commit \w+`)
+)
+
+func main() {
+	if len(os.Args) != 3 {
+		log.Fatal("usage: record TUTORIAL.md COMMIT")
+	}
+	if err := record(os.Args[1], os.Args[2]); err != nil {
+		log.Fatal(err)
+	}
+}
+
+func record(page, commit string) error {
+	text, err := os.ReadFile(page)
+	if err != nil {
+		return err
+	}
+	outputs, err := os.MkdirTemp("", "tutorial")
+	if err != nil {
+		return err
+	}
+	defer func() { _ = os.RemoveAll(outputs) }()
+	script, parts := "", part.FindAllStringSubmatch(string(text), -1)
+	for i, p := range parts {
+		switch {
+		case p[1] != "":
+			script += "\n" + p[1]
+		case p[2] == "log":
+			script += fmt.Sprintf(` 2>&1 | tee "$0/%d"`, i)
+		default:
+			script += fmt.Sprintf(` | tee "$0/%d"`, i)
+		}
+	}
+	shell := exec.Command("bash", "-e", "-o", "pipefail", "-c", script, outputs)
+	shell.Stdout, shell.Stderr = os.Stdout, os.Stderr
+	if err := shell.Run(); err != nil {
+		return err
+	}
+	i := -1
+	filled := part.ReplaceAllStringFunc(version.ReplaceAllString(string(text), "at commit "+commit), func(was string) string {
+		if i++; parts[i][1] != "" || err != nil {
+			return was
+		}
+		var out []byte
+		out, err = os.ReadFile(filepath.Join(outputs, fmt.Sprint(i)))
+		return "```" + parts[i][2] + "\n" + strings.Trim(ticker.ReplaceAllString(string(out), ""), "\n") + "\n```"
+	})
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(page, []byte(filled), 0o644)
+}

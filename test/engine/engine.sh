@@ -1,0 +1,60 @@
+#!/bin/bash
+# engine.sh COMMAND...: runs the command beside a Docker engine of its own, which DOCKER_HOST names, and then removes that engine.
+# Like an engine in a virtual machine, it has its own network, mounts and processes, and no route to anywhere. It needs root, and Debian's
+# or Ubuntu's packages, which it unpacks into the cache without installing them. Exit code 77: no engine can run here.
+set -euo pipefail
+need=$(dirname "$0")/../need.sh
+if [ "$(uname) $(id -u)" != 'Linux 0' ] || ! command -v apt-get >/dev/null; then
+  echo 'no container engine for the tests: it needs root on Debian or Ubuntu'
+  exit 77
+fi
+export PATH=$PATH:/usr/sbin
+"$need" iptables iptables
+"$need" ip iproute2
+"$need" curl curl
+
+work=$(mktemp -d /tmp/plimsoll-engine-XXXX)
+name=${work##*/} daemon=
+remove() {
+  if [ -n "$daemon" ]; then
+    kill -KILL "$daemon" || true # and with it every process of its namespace
+    wait "$daemon" || true
+  fi
+  for _ in {1..100}; do
+    if find /sys/fs/cgroup -depth -type d -path "*/$name*" -delete; then break; fi
+    sleep 0.2
+  done
+  rm -rf "$work"
+} 2>/dev/null
+trap remove EXIT
+
+programs=${XDG_CACHE_HOME:-$HOME/.cache}/plimsoll/engine
+if [ ! -d "$programs" ]; then
+  download() { (cd "$work" && apt-get -qq -o APT::Sandbox::User=root download docker.io containerd runc); }
+  download || { apt-get -qq update && download; }
+  mkdir -p "$programs.$$"
+  for package in "$work"/*.deb; do dpkg-deb -x "$package" "$programs.$$"; done
+  mv -T "$programs.$$" "$programs"
+fi
+
+export DOCKER_HOST=unix://$work/docker.sock PLIMSOLL_ENGINE=$work
+mkdir "$work/etc" "$work/overlay"
+echo '{}' >"$work/daemon.json"
+# shellcheck disable=SC2016 # the inner shell expands them
+PATH=$programs/usr/sbin:$programs/usr/bin:$PATH unshare --net --pid --mount-proc --kill-child bash -ec '
+  for folder in /run /opt; do mount -t tmpfs tmpfs $folder; done
+  mount -t overlay -o "lowerdir=/etc,upperdir=$0/etc,workdir=$0/overlay" overlay /etc # dockerd writes a key there
+  ip link set lo up
+  dockerd --host "$DOCKER_HOST" --group nogroup --config-file "$0/daemon.json" --data-root "$0/data" --cgroup-parent "/$1" \
+    --exec-opt native.cgroupdriver=cgroupfs &
+  wait' "$work" "$name" >"$work/log" 2>&1 &
+daemon=$!
+chmod 711 "$work"
+until curl -fs -o /dev/null --unix-socket "$work/docker.sock" http://localhost/_ping; do
+  if ! kill -0 "$daemon" 2>/dev/null; then
+    tail -n 20 "$work/log"
+    exit 1
+  fi
+  sleep 0.2
+done
+"$@"
