@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -156,8 +155,7 @@ func (t *dockerTrials) RunTrial(ctx context.Context, step trial.Step) (trial.Obs
 	if broken := t.project.Broken(); broken != nil && !t.hasWorked {
 		return o, broken
 	} else if broken != nil && !o.NeverReady {
-		text, _, _ := strings.Cut(fmt.Sprint(broken), ". ")
-		o.Invalid = append(o.Invalid, trial.Doubt{Kind: trial.NodeDisturbed, Text: text})
+		o.Invalid = append(o.Invalid, trial.Doubt{Kind: trial.NodeDisturbed, Text: broken.Error()})
 	}
 	t.hasWorked = t.hasWorked || o.Complete
 	if a := t.Goal.Application; a != nil {

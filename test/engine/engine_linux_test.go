@@ -61,7 +61,7 @@ version: 1
 scenarios:
   - {name: short, kind: ramp, from: 5/s, warmup: 1s, stages: [{to: 5/s, for: 7s}]}
   - {name: soak, kind: soak, rate: 5/s, warmup: 1s, for: 10s}
-slos: ["p50 < 3s", "errors < 20%"]
+slos: ["p50 < 3s"]
 tuning: {qos: keep, limits: [memory]}
 `
 
@@ -78,6 +78,9 @@ func TestCheckOfAllServices(t *testing.T) {
 	l.run("check compose.yaml --entry web", 0, "not every workload was tested", "Memory carries over")
 	trials := l.report().Trials
 	o := trials[len(trials)-1].Observation
+	if o.Load.Outcomes["ok"] != o.Load.Hits {
+		t.Errorf("not every order reached the database: %v", o.Load.Outcomes)
+	}
 	if !slices.Equal(o.Unreached, []string{"mail_out"}) || !slices.Equal(o.Calls, []trial.Call{{From: "web", To: "db"}}) || o.Containers[0].MemoryLimit != 256<<20 {
 		t.Errorf("not reached: %v; calls: %v; limit: %v", o.Unreached, o.Calls, o.Containers[0].MemoryLimit)
 	}

@@ -157,7 +157,7 @@ func (p *Project) Startups() map[string]time.Duration {
 	return all
 }
 
-// Broken says what has failed that no limit under test explains. Ask after the first trial, whose limits the search has not lowered.
+// Broken says what has failed besides the limits under test: a service that is not tuned, or one that is no server.
 func (p *Project) Broken() error {
 	for n, s := range p.services {
 		switch now := p.instanceOf(s); {
@@ -165,8 +165,8 @@ func (p *Project) Broken() error {
 			return fault.BadInput(fmt.Errorf("service %s ends by itself, so a load can't size it: add --keep %[1]s", s.Name))
 		case s.measuredAs != "" || len(p.Exits()) > 0:
 		case now.exit != nil && now.exit.Reason != workload.Completed:
-			return fmt.Errorf("service %s, which is not tuned, ended with code %d (%s). Its last output:\n  %s", s.Name, now.exit.Code, now.exit.Reason,
-				strings.Join(now.exit.Output, "\n  "))
+			return fault.WithRemedy(fmt.Errorf("service %s, which is not tuned, ended with code %d (%s)", s.Name, now.exit.Code, now.exit.Reason),
+				fault.Remedy{Text: ". Its last output:\n  " + strings.Join(now.exit.Output, "\n  ")})
 		case !now.ready && now.refusal != "":
 			return fmt.Errorf("service %s, which is not tuned, was not ready within workload.startup (%v): %s", s.Name, p.Workload.Startup, now.refusal)
 		}

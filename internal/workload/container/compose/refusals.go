@@ -49,8 +49,8 @@ func Check(p *types.Project, allowed []string) (accepted []Risk, err error) {
 		}
 	}
 	if refused != "" {
-		err = errors.Join(err, fault.WithRemedy(errors.New("the test could change your own data or containers:"+refused),
-			fault.Allow("to test it anyway,", strings.Join(slices.Compact(slices.Sorted(slices.Values(words))), ","))))
+		err = errors.Join(err, fmt.Errorf("the test could change your own data or containers:%s\nTo test it anyway, add --allow %s",
+			refused, strings.Join(slices.Compact(slices.Sorted(slices.Values(words))), ",")))
 	}
 	return accepted, fault.BadInput(err)
 }
