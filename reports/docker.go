@@ -72,6 +72,9 @@ func servicePatches(w io.Writer, r Run) error {
 
 // addDocker says what a result from a container engine means for a cluster.
 func addDocker(d *document.Document, r Run) {
+	if !slices.ContainsFunc(r.Goal.Before, func(c trial.ContainerSettings) bool { return c.Resources != scenarios.Resources{} }) {
+		d.Facts = slices.DeleteFunc(d.Facts, func(text string) bool { return text == Cost(r) }) // there is no cost to compare with
+	}
 	if trialsTone(r) != document.Good {
 		return
 	}

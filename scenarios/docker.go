@@ -76,6 +76,9 @@ func InitDocker(w Workload, g Guess) []byte {
 	var containers, slos strings.Builder
 	for _, c := range w.Containers {
 		fmt.Fprintf(&containers, "\n    - name: %s", NameText(c.Name))
+		if !c.Tune {
+			containers.WriteString("\n      tune: false")
+		}
 	}
 	for _, s := range g.SLOs {
 		fmt.Fprintf(&slos, "\n  - %s", strconv.Quote(s))
@@ -84,7 +87,12 @@ func InitDocker(w Workload, g Guess) []byte {
 	for i := range files {
 		source, files[i] = initCompose, strconv.Quote(files[i])
 	}
-	return fill(initHead+source+initDocker+initTraffic+initDockerLoad+initTuning, "IMAGE", strconv.Quote(w.Image), "FILES", strings.Join(files, ", "),
+	tuning := initTuning
+	// There is nothing to keep then, and a request that has to pass as a limit is several times what a JVM uses.
+	if !slices.ContainsFunc(w.Containers, func(c Container) bool { return c.Resources.CPULimit > 0 }) {
+		tuning = strings.Replace(tuning, "qos: keep", "qos: no-cpu-limit", 1)
+	}
+	return fill(initHead+source+initDocker+initTraffic+initDockerLoad+tuning, "IMAGE", strconv.Quote(w.Image), "FILES", strings.Join(files, ", "),
 		"CONTAINERS", containers.String(), "PORT", strconv.Itoa(w.Port), "BASE", assumption(g.Assumed), "PATH", strconv.Quote(g.Path),
 		"RATE", strconv.FormatFloat(g.Rate, 'f', -1, 64)+"/s", "SLOS", slos.String(), "TIME", "60m")
 }

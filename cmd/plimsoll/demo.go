@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	example "github.com/plimsoll/plimsoll"
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/workload/local"
@@ -41,18 +42,28 @@ func (a *app) demo(ctx context.Context, o *sessionOptions, config *session.TuneC
 	if err := o.outputs.validate(); err != nil {
 		return err
 	}
-	run := session.Tune
+	run, began := session.Tune, false
 	if config.File == "" {
 		config.Text, run = example.Scenarios, session.Demo
 	}
-	search := func(listen event.Listener) (*session.Result, error) { return run(ctx, *config, a.ask, listen) }
+	search := func(listen event.Listener) (*session.Result, error) {
+		result, err := run(ctx, *config, a.ask, listen)
+		began = result != nil
+		return result, err
+	}
 	if err := a.runSession(o, &config.Config, search); !errors.Is(err, local.ErrNoCgroup) {
 		return err
 	}
-	if config.DemoInEngine = config.File == "" && session.HasEngine(ctx); config.DemoInEngine {
-		return a.runSession(o, &config.Config, search)
+	why := local.ErrNoCgroup.Error()
+	if config.DemoInEngine = config.File == ""; config.DemoInEngine {
+		err := a.runSession(o, &config.Config, search)
+		if began || ctx.Err() != nil || fault.KindOf(err) == fault.Restore {
+			return err
+		}
+		why += fmt.Sprint("\n  ", err)
 	}
-	a.notice(fmt.Sprintf("The demo service is simulated, because no limits can be set here. Start Docker or Podman, or use a cgroup:\n  %v", local.ErrNoCgroup))
+	a.notice("The demo service is simulated, because no limits can be set here:\n  " + why)
+	config.DemoInEngine = false
 	config.Model = demoModel()
 	return a.tune(ctx, o, config)
 }

@@ -49,15 +49,6 @@ func demo(ctx context.Context, c TuneConfig, ask Ask, listen event.Listener, bus
 	return Tune(ctx, c, ask, listen)
 }
 
-// HasEngine is true if a container engine answers.
-func HasEngine(ctx context.Context) bool {
-	engine, err := container.Connect(ctx)
-	if err == nil {
-		engine.Close()
-	}
-	return err == nil
-}
-
 // moveIntoEngine runs the demo service from Plimsoll's own image.
 func moveIntoEngine(w *scenarios.Workload) {
 	c := &w.Containers[0]

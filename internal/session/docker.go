@@ -88,7 +88,7 @@ func projectOf(ctx context.Context, w scenarios.Workload, warn func(string)) (*t
 // InitDocker is the text of a scenario file for c.Docker that will be saved at path. A rate of 0 is assumed.
 func InitDocker(ctx context.Context, c Config, path string, rate float64, say func(string)) ([]byte, error) {
 	d := c.Docker
-	w := scenarios.Workload{Image: d.Image, Port: d.Port, Containers: []scenarios.Container{{Name: d.name()}}}
+	w := scenarios.Workload{Image: d.Image, Port: d.Port, Containers: []scenarios.Container{{Name: d.name(), Tune: true}}}
 	if d.Compose != "" {
 		w.Compose = compose.WithOverride(d.Compose)
 	}
@@ -98,6 +98,9 @@ func InitDocker(ctx context.Context, c Config, path string, rate float64, say fu
 	}
 	if w.Containers, err = c.chosenServices(p, w.Containers); err != nil {
 		return nil, err
+	}
+	for i, c := range w.Containers {
+		w.Containers[i].Resources = compose.Resources(p.Services[c.Name])
 	}
 	if w.Port == 0 {
 		engine, err := container.Connect(ctx)

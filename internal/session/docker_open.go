@@ -154,7 +154,7 @@ func (t *dockerTrials) RunTrial(ctx context.Context, step trial.Step) (trial.Obs
 	}
 	if broken := t.project.Broken(); broken != nil && !t.hasWorked {
 		return o, broken
-	} else if broken != nil && !o.NeverReady {
+	} else if broken != nil && (!o.NeverReady || len(o.Containers) == 0) {
 		o.Invalid = append(o.Invalid, trial.Doubt{Kind: trial.NodeDisturbed, Text: broken.Error()})
 	}
 	t.hasWorked = t.hasWorked || o.Complete

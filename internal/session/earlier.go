@@ -63,6 +63,11 @@ func carriedOver(path string, report reports.Run, workload string, goal trial.Go
 			carried.Evidence = append(carried.Evidence, e)
 		}
 	}
+	for _, l := range goal.Limits {
+		if carried.Tested.Limit(l.Limit) == 0 { // it has to be searched, and the other values still count
+			carried.Tested = carried.Tested.With(l.Limit, l.Max)
+		}
+	}
 	if len(carried.Evidence) == 0 {
 		return nil, fmt.Errorf("%s has values for no service that is named like a container of %s; run without --from", path, workload)
 	}

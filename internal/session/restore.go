@@ -26,7 +26,11 @@ func Restore(ctx context.Context, c cluster.Config, names []string, everywhere b
 		defer engine.Close()
 		err = engine.Restore(ctx, say)
 	}
-	if err = fault.NotRestored(err); len(objects) == 0 && (named || !everywhere && !c.NamesCluster()) {
+	switch err = fault.NotRestored(err); {
+	case named && len(objects) == 0:
+		return err
+	case !named && !everywhere && !c.NamesCluster():
+		say("no cluster was checked, because there is no kubeconfig")
 		return err
 	}
 	return errors.Join(err, c.Restore(ctx, objects, everywhere, say))

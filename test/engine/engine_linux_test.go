@@ -121,6 +121,10 @@ func TestKills(t *testing.T) {
 	data := filepath.Join(engineFolder, "data/volumes/users-data/_data")
 	l.must(os.WriteFile(data+"/mine", nil, 0o644))
 	defer l.holds(l.contents())
+	l.write("shared.yaml", "services: {db: {image: localhost/shop, volumes: ['users-data:/tmp']}}\nvolumes: {users-data: {external: true}}")
+	l.run("check shared.yaml --service db --allow volumes", 2, "users-db writes to users-data")
+	l.write("joined.yaml", "services: {users-db: {image: localhost/shop}}\nnetworks: {default: {external: true, name: bridge}}")
+	l.run("check joined.yaml --service users-db --allow networks", 2, "has the name users-db")
 	instants := rand.New(rand.NewPCG(*seed, 0))
 	for range *kills {
 		run := l.command("tune compose.yaml --entry web")

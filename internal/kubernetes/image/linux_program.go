@@ -7,6 +7,7 @@ import (
 	"compress/gzip"
 	"context"
 	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -14,8 +15,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
-	"strings"
 	"time"
 )
 
@@ -43,7 +42,7 @@ func PackFor(ctx context.Context, version string, say func(string), architecture
 		paths = append(paths, path)
 	}
 	own, err := PackOwn(running, paths...)
-	if own.Other != "" && running.Build.Main.Version != "(devel)" {
+	if own.Other != "" && own.Other != "(devel)" && running.Build.Main.Version != "(devel)" {
 		return Own{}, fmt.Errorf("the source of plimsoll is now at %s, and this program was built at %s: build it again", own.Other, running.Build.Main.Version)
 	}
 	own.Other = ""
@@ -126,28 +125,36 @@ func unpack(archive []byte, path string) error {
 
 // compile builds the module that the running program was installed from, or its checkout.
 func compile(ctx context.Context, running Program, arch, scratch string, say func(string)) (string, error) {
-	modules, err := exec.CommandContext(ctx, "go", "env", "GOMODCACHE").Output()
-	if err != nil {
-		return "", fmt.Errorf("it can't be built without Go (%w); install Go, or a release of plimsoll", err)
+	if _, err := exec.LookPath("go"); err != nil {
+		return "", errors.New("it can't be built without Go; install Go, or a release of plimsoll")
 	}
-	what, folder := mainPackage+"@"+running.Build.Main.Version, scratch
-	if running.Build.Main.Sum == "" {
-		here, _ := os.Getwd() // one place less to look
-		if what, folder = mainPackage, cmp.Or(checkout(), checkoutAbove(running.Path), checkoutAbove(here)); folder == "" {
-			return "", errors.New("the checkout that it was built in is unknown; run \"make build\" there, and use its bin/plimsoll")
-		}
+	source, err := sourceOf(ctx, running, scratch)
+	if err != nil {
+		return "", err
 	}
 	say("building plimsoll for linux/" + arch + "; the first build takes some minutes")
-	install := exec.CommandContext(ctx, "go", "install", "-trimpath", "-ldflags", "-s -w -X main.buildVersion="+running.Version, what)
-	install.Dir = folder // Go refuses GOBIN for another system, so a GOPATH takes its place
-	install.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH="+arch, "GOBIN=", "GOPATH="+scratch, "GOMODCACHE="+strings.TrimSpace(string(modules)))
-	if out, err := install.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("go install: %w\n%s", err, out)
+	path := filepath.Join(scratch, arch)
+	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags", "-s -w -X main.buildVersion="+running.Version, "-o", path, mainPackage)
+	build.Dir, build.Env = source, append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH="+arch)
+	if out, err := build.CombinedOutput(); err != nil {
+		return "", fmt.Errorf("go build in %s: %w\n%s", source, err, out)
 	}
-	if runtime.GOOS == "linux" && runtime.GOARCH == arch {
-		return filepath.Join(scratch, "bin", "plimsoll"), nil
+	return path, nil
+}
+
+func sourceOf(ctx context.Context, running Program, scratch string) (string, error) {
+	var source struct{ Dir, Error string }
+	if running.Build.Main.Sum == "" {
+		here, _ := os.Getwd() // one place less to look
+		source.Dir, source.Error = cmp.Or(checkout(), checkoutAbove(running.Path), checkoutAbove(here)), "use bin/plimsoll of \"make build\" in its checkout"
+	} else {
+		text, _ := exec.CommandContext(ctx, "go", "-C", scratch, "mod", "download", "-json", module+"@"+running.Build.Main.Version).Output()
+		_ = json.Unmarshal(text, &source) // it has the error too
 	}
-	return filepath.Join(scratch, "bin", "linux_"+arch, "plimsoll"), nil
+	if source.Dir == "" {
+		return "", errors.New("its source code was not found: " + source.Error)
+	}
+	return source.Dir, nil
 }
 
 // checkoutAbove is the folder of plimsoll's source that path lies in; empty if there is none.

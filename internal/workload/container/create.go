@@ -34,13 +34,6 @@ func (p *Project) labels() map[string]string {
 	return map[string]string{runLabel: p.run}
 }
 
-func (p *Project) networkName(key string) string {
-	if n := p.source.Networks[key]; n.External {
-		return n.Name
-	}
-	return p.named(key)
-}
-
 // create makes a container of this run. networks has its names in each network that it joins.
 func (p *Project) create(ctx context.Context, name string, config *container.Config, host *container.HostConfig, networks map[string][]string) (string, error) {
 	labels := p.labels()
@@ -77,9 +70,10 @@ func (p *Project) createService(ctx context.Context, s *service) (string, error)
 	config := &container.Config{Image: s.image.ID, Entrypoint: program.Command[:1], Cmd: program.Command[1:], Env: types.Mapping(program.Env).Values(),
 		User: s.User, WorkingDir: s.WorkingDir, Hostname: s.Hostname, Domainname: s.DomainName, Tty: s.Tty, OpenStdin: s.StdinOpen,
 		Healthcheck: &container.HealthConfig{Test: []string{"NONE"}}} // awaitReady runs it, without waiting for its interval
-	host := &container.HostConfig{Resources: limits(resources), Mounts: p.mounts(s), CapAdd: s.CapAdd, CapDrop: s.CapDrop, Privileged: s.Privileged,
+	host := &container.HostConfig{Resources: limits(resources), CapAdd: s.CapAdd, CapDrop: s.CapDrop, Privileged: s.Privileged,
 		DNSOptions: s.DNSOpts, DNSSearch: s.DNSSearch, ExtraHosts: s.ExtraHosts.AsList(":"), GroupAdd: s.GroupAdd, Init: s.Init,
 		ReadonlyRootfs: s.ReadOnly, SecurityOpt: s.SecurityOpt, ShmSize: int64(s.ShmSize), Sysctls: s.Sysctls, Tmpfs: map[string]string{}}
+	host.Mounts, host.Binds = p.mounts(s)
 	if s.PidsLimit != 0 {
 		host.PidsLimit = &s.PidsLimit
 	}
@@ -118,15 +112,25 @@ func (p *Project) aliases(s *service) map[string][]string {
 		}
 	}
 	for key, joined := range s.Networks {
-		if all[p.networkName(key)] = nil; !p.source.Networks[key].External {
-			all[p.networkName(key)] = slices.Concat(names, cmp.Or(joined, &types.ServiceNetworkConfig{}).Aliases)
+		all[p.named(key)] = slices.Concat(names, cmp.Or(joined, &types.ServiceNetworkConfig{}).Aliases)
+		if n := p.source.Networks[key]; n.External {
+			all[n.Name] = nil
 		}
 	}
 	return all
 }
 
-func (p *Project) mounts(s *service) (all []mount.Mount) {
+// mounts returns the folders of the host as binds, for which the engine makes a missing folder.
+func (p *Project) mounts(s *service) (all []mount.Mount, binds []string) {
 	for _, v := range s.Volumes {
+		if v.Type == types.VolumeTypeBind && v.Bind != nil {
+			bind := v.Source + ":" + v.Target + map[bool]string{true: ":ro", false: ":rw"}[v.ReadOnly]
+			if v.Bind.SELinux != "" { // a private label, Z, would lock out the user's own container
+				bind += ",z"
+			}
+			binds = append(binds, bind)
+			continue
+		}
 		m := mount.Mount{Type: mount.Type(v.Type), Source: v.Source, Target: v.Target, ReadOnly: v.ReadOnly}
 		if volume, named := p.source.Volumes[v.Source]; named && m.Type == mount.TypeVolume {
 			if m.Source = p.named(v.Source); volume.External {
@@ -146,7 +150,7 @@ func (p *Project) mounts(s *service) (all []mount.Mount) {
 			all = append(all, mount.Mount{Type: mount.TypeBind, Source: f.File, Target: target, ReadOnly: true})
 		}
 	}
-	return all
+	return all, binds
 }
 
 // copyFiles writes the secrets and configs whose content is in the Compose file or in a variable.
@@ -168,10 +172,11 @@ func (p *Project) copyFiles(ctx context.Context, id string, s *service) (err err
 	return errors.Join(closed, err)
 }
 
-// createNetworks keeps of each network only whether it has a way out: a subnet of the user's would collide with their own.
+// createNetworks keeps of each network only whether it has a way out: a subnet of the user's would collide with their own. An external
+// network gets a twin too, in which the services find each other.
 func (p *Project) createNetworks(ctx context.Context) (err error) {
 	for key, n := range p.source.Networks {
-		if !bool(n.External) && err == nil {
+		if err == nil {
 			_, err = p.api.NetworkCreate(context.WithoutCancel(ctx), p.named(key), client.NetworkCreateOptions{Driver: "bridge", Internal: n.Internal, Labels: p.labels()})
 		}
 	}

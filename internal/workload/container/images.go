@@ -26,7 +26,11 @@ import (
 func (e *Engine) imageOf(ctx context.Context, p *types.Project, s types.ServiceConfig, say func(string)) (found client.ImageInspectResult, err error) {
 	names := compose.ImageNames(p, s)
 	for _, name := range names {
-		if found, err = e.api.ImageInspect(ctx, name); !errdefs.IsNotFound(err) {
+		found, err = e.api.ImageInspect(ctx, name)
+		if err == nil && s.Platform != "" && !strings.Contains(strings.NewReplacer("x86_64", "amd64", "aarch64", "arm64").Replace(s.Platform), found.Architecture) {
+			say(fmt.Sprintf("warning: service %s asks for %s, and the engine's image is for %s. That image is tested", s.Name, s.Platform, found.Architecture))
+		}
+		if !errdefs.IsNotFound(err) {
 			return found, err
 		}
 	}

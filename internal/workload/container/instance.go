@@ -163,7 +163,7 @@ func (p *Project) Broken() error {
 		switch now := p.instanceOf(s); {
 		case s.measuredAs != "" && n > 0 && now.exit != nil && now.exit.Reason == workload.Completed:
 			return fault.BadInput(fmt.Errorf("service %s ends by itself, so a load can't size it: add --keep %[1]s", s.Name))
-		case s.measuredAs != "" || len(p.Exits()) > 0:
+		case s.measuredAs != "" || slices.ContainsFunc(p.Exits(), func(e workload.Exit) bool { return now.exit == nil || e.At.Before(now.exit.At) }):
 		case now.exit != nil && now.exit.Reason != workload.Completed:
 			return fault.WithRemedy(fmt.Errorf("service %s, which is not tuned, ended with code %d (%s)", s.Name, now.exit.Code, now.exit.Reason),
 				fault.Remedy{Text: ". Its last output:\n  " + strings.Join(now.exit.Output, "\n  ")})

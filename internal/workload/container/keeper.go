@@ -40,7 +40,7 @@ func (p *Project) startKeeper(ctx context.Context) (err error) {
 	host.CPUShares = loadShares
 	networks := map[string][]string{}
 	for name := range p.source.Networks {
-		networks[p.networkName(name)] = nil
+		networks[p.named(name)] = nil
 	}
 	if p.onHostNetwork() {
 		networks = map[string][]string{"host": nil}
@@ -65,6 +65,16 @@ func (p *Project) startKeeper(ctx context.Context) (err error) {
 	}
 	p.Machine = greeting.Machine
 	return enforced(p.whole(), greeting.Cgroup)
+}
+
+// keeperLost is nil while the keeper runs. Without it, every service would seem to be never Ready.
+func (p *Project) keeperLost() error {
+	select {
+	case <-p.lifeline.done:
+		return errors.New("the connection to the engine broke, or plimsoll's own container was stopped")
+	default:
+		return nil
+	}
 }
 
 const limitsRemedy = "\n  A rootless engine needs cgroup v2, with the controllers cpu and memory delegated to your user (docs/docker.md)." +

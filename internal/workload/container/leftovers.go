@@ -147,7 +147,16 @@ func (e *Engine) Restore(ctx context.Context, say func(string)) error {
 		say("nothing to remove in the container engine at " + e.Host)
 		return nil
 	}
-	pause(ctx, settling)
+	wait := settling
+	for run, h := range before {
+		if !h.alive() && !isDead(run, h) {
+			wait = max(wait, min(settingUp-ageOf(run), settingUp))
+		}
+	}
+	if wait > settling {
+		say(fmt.Sprintf("a run may still be starting; waiting %.0f s to tell", wait.Seconds()))
+	}
+	pause(ctx, wait)
 	removed, err := e.removeRuns(ctx, func(run string, h *holdings) bool { return before[run] != nil && !h.alive() })
 	if err != nil {
 		return err

@@ -81,6 +81,9 @@ func (e *Engine) Open(ctx context.Context, source *types.Project, options Option
 	if err == nil {
 		err = p.inspectAll(ctx)
 	}
+	if err == nil {
+		err = p.refuseConflicts(ctx)
+	}
 	if err != nil {
 		return nil, errors.Join(err, p.Close(context.WithoutCancel(ctx)))
 	}
@@ -136,11 +139,11 @@ func (p *Project) onHostNetwork() bool {
 	return false
 }
 
-// Build identifies the images, commands and variables of all services.
+// Build identifies the images and settings of all services, but not the files that they mount.
 func (p *Project) Build() string {
 	hash := sha256.New()
 	for _, s := range p.services {
-		fmt.Fprintln(hash, s.Name, s.image.ID, s.program().Command, s.program().Env)
+		fmt.Fprintln(hash, s.Name, s.image.ID, s.program().Command, s.program().Env, s.resources, s.Volumes, compose.Files(p.source, s.ServiceConfig))
 	}
 	return fmt.Sprintf("%x", hash.Sum(nil)[:8])
 }

@@ -7,10 +7,12 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/moby/moby/client"
 
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/internal/workload/container/compose"
 	"github.com/plimsoll/plimsoll/internal/workload/container/inside"
@@ -21,11 +23,13 @@ const (
 	look, healthPause = 50 * time.Millisecond, 500 * time.Millisecond
 	// probeFor is how long one process probes. Nothing can end it earlier.
 	probeFor = 3 * time.Second
-	// deafAfter is how long the first trial waits for a port of a service other than the entry.
-	deafAfter = 30 * time.Second
+	// answerAfter is Docker's default for the time that a health check may take.
+	answerAfter = 30 * time.Second
 	// sigkill is the exit code of a container that may have been killed for its memory.
 	sigkill = 137
 )
+
+var loopback = netip.AddrFrom4([4]byte{127, 0, 0, 1})
 
 // AwaitReady starts the services in waves: each begins when all that it depends on are ready. Many programs exit if a neighbour is
 // missing, and rely on a restart. So one that exits joins the next wave, as long as others become ready.
@@ -33,7 +37,7 @@ func (p *Project) AwaitReady(ctx context.Context) (slowest time.Duration, ready 
 	everReady := map[*service]bool{}
 	for progress := true; progress; {
 		wave := slices.DeleteFunc(slices.Clone(p.services), func(s *service) bool { return p.isUp(s) || p.waits(s) })
-		if err := errors.Join(each(wave, func(s *service) error { return p.start(ctx, s) }), ctx.Err()); err != nil {
+		if err := errors.Join(each(wave, func(s *service) error { return p.start(ctx, s) }), ctx.Err(), p.keeperLost()); err != nil {
 			return 0, false, err
 		}
 		progress = false
@@ -66,6 +70,9 @@ func (p *Project) start(ctx context.Context, s *service) error {
 	if err := p.discard(ctx, s); err != nil {
 		return err
 	}
+	if s.NetworkMode == "host" && p.refusal(ctx, p.keeper, p.probe(s, loopback, "", 0)...) == "" {
+		return fault.BadInput(errors.New("another program listens on its port in the host's network, and would get the requests. Stop it for the test"))
+	}
 	id, err := p.createService(ctx, s)
 	p.update(s, func(i *instance) { i.id = id })
 	if err == nil {
@@ -96,14 +103,14 @@ func (p *Project) start(ctx context.Context, s *service) error {
 // addressesOf is empty if the container has ended.
 func (p *Project) addressesOf(ctx context.Context, s *service, id string) (all []netip.Addr, err error) {
 	if s.NetworkMode == "host" {
-		return []netip.Addr{netip.AddrFrom4([4]byte{127, 0, 0, 1})}, nil
+		return []netip.Addr{loopback}, nil
 	}
 	found, err := p.api.ContainerInspect(ctx, id, client.ContainerInspectOptions{})
 	if err != nil {
 		return nil, err
 	}
-	for _, n := range found.Container.NetworkSettings.Networks {
-		if n.IPAddress.IsValid() {
+	for name, n := range found.Container.NetworkSettings.Networks {
+		if n.IPAddress.IsValid() && strings.HasPrefix(name, p.named("")) {
 			all = append(all, n.IPAddress)
 		}
 	}
@@ -128,29 +135,37 @@ func (p *Project) awaitReady(ctx context.Context, s *service) string {
 	return ""
 }
 
-func (p *Project) awaitPort(ctx context.Context, s *service, address netip.Addr) (why string) {
-	readiness, ports, waiting := p.Workload.Readiness, s.ports(), ctx
-	probe := inside.Probe{Interval: readiness.Interval, Timeout: readiness.Timeout, For: probeFor}
-	switch {
-	case s == p.services[0]:
-		ports, probe.Path = []int{p.Workload.Port}, readiness.HTTPPath
-	case len(ports) == 0 || s.deaf:
-		return ""
-	case !s.listens:
-		limited, cancel := context.WithTimeout(ctx, min(deafAfter, p.Workload.Startup/2))
-		defer cancel()
-		waiting = limited
+// probe is the command that waits for a port of s at this address, or for its answer at path.
+func (p *Project) probe(s *service, address netip.Addr, path string, wait time.Duration) []string {
+	probe, ports := inside.Probe{Path: path, Interval: p.Workload.Readiness.Interval, Timeout: p.Workload.Readiness.Timeout, For: wait}, s.ports()
+	if s == p.services[0] {
+		ports = []int{p.Workload.Port}
 	}
 	for _, port := range ports {
 		probe.Addresses = append(probe.Addresses, netip.AddrPortFrom(address, uint16(port)).String())
 	}
 	text, _ := json.Marshal(probe) // only strings and numbers
-	why = p.repeat(waiting, look, p.keeper, OwnProgram, "agent", "probe", string(text))
+	return []string{OwnProgram, "agent", "probe", string(text)}
+}
+
+func (p *Project) awaitPort(ctx context.Context, s *service, address netip.Addr) (why string) {
+	path, waiting := "", ctx
+	switch {
+	case s == p.services[0]:
+		path = p.Workload.Readiness.HTTPPath
+	case len(s.ports()) == 0 || s.deaf:
+		return ""
+	case !s.listens:
+		limited, cancel := context.WithTimeout(ctx, p.Workload.Startup/2)
+		defer cancel()
+		waiting = limited
+	}
+	why = p.repeat(waiting, look, p.keeper, p.probe(s, address, path, probeFor)...)
 	if s.listens, s.deaf = s.listens || why == "", why != "" && ctx.Err() == nil; s.deaf {
-		p.Say("service " + s.Name + " opens none of its ports, so trials do not wait for them. If it is only slow, give it a healthcheck")
+		p.Say("service " + s.Name + " opens none of its ports, so trials do not wait for them. If it is only slow, raise workload.startup")
 		return ""
 	}
-	if why != "" && probe.Path == "" {
+	if why != "" && path == "" {
 		why += " (it has to listen on 0.0.0.0, not on localhost)"
 	}
 	return why
@@ -160,7 +175,9 @@ func (p *Project) awaitPort(ctx context.Context, s *service, address netip.Addr)
 func (p *Project) repeat(ctx context.Context, between time.Duration, id string, command ...string) string {
 	last := "no answer"
 	for more := true; more; more = pause(ctx, between) {
-		if why := p.refusal(ctx, id, command...); why == "" {
+		attempt, cancel := context.WithTimeout(ctx, answerAfter)
+		why := p.refusal(attempt, id, command...)
+		if cancel(); why == "" {
 			return ""
 		} else if ctx.Err() == nil {
 			last = why

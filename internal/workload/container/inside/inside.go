@@ -53,14 +53,16 @@ type Probe struct {
 // Await repeats the probe for p.For. The error is the last refusal.
 func (p Probe) Await(ctx context.Context) error {
 	err := errors.New("there is no address to probe")
-	for end := time.Now().Add(p.For); time.Now().Before(end) && ctx.Err() == nil; time.Sleep(p.Interval) {
+	for end := time.Now().Add(p.For); ; time.Sleep(p.Interval) {
 		for _, address := range p.Addresses {
 			if err = p.ask(address); err == nil {
 				return nil
 			}
 		}
+		if time.Now().After(end) || ctx.Err() != nil {
+			return err
+		}
 	}
-	return err
 }
 
 func (p Probe) ask(address string) error {
