@@ -56,14 +56,14 @@ func fileFields(d *draft) []field {
 		must(field{key: "workload", value: variants(&d.Workload, "workload", func() []variant { return workloadVariants(&d.Workload) }),
 			doc: "What is under test."}),
 		must(field{key: "traffic", value: object(&d.Traffic, "traffic", func() []field { return trafficFields(&d.Traffic, &d.messages) }),
-			doc: "What is sent to it."}),
+			doc: "The requests or messages that the workload gets."}),
 		must(field{key: "scenarios", value: list(&d.shapes, 1, scenarioValue),
 			doc: "How much is sent over time. Rates are requests per second over all replicas."}),
 		must(field{key: "slos", value: list(&d.SLOs, 1, sloValue),
-			doc: "What must hold in every scenario. OOM kills and restarts fail a trial whether or not a line names them, unless a line allows some."}),
+			doc: "What must hold in every scenario. OOM kills and restarts also fail a trial, unless an SLO allows them."}),
 		jobField(d),
 		{key: "tuning", value: object(&d.tuning, "tuning", func() []field { return tuningFields(&d.Tuning, &d.tuning) }),
-			doc: "What the tuner may change and spend."},
+			doc: "The bounds, headroom and time budget of the search."},
 	}
 }
 

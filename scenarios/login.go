@@ -59,7 +59,7 @@ func loginValue(l *Login) value {
 	return object(l, "traffic.login", func() []field {
 		return append([]field{
 			{key: "url", value: scalar(&l.URL, baseURL()), doc: "Where to log in, if not at the workload."},
-			must(field{key: "save", value: list(&l.Save, 1, savedValue), doc: "Values of the reply, for the templates of all other requests."}),
+			must(field{key: "save", value: list(&l.Save, 1, savedValue), doc: "Values to take from the reply, for use in the templates of other requests."}),
 			{key: "every", value: scalar(&l.Every, duration(time.Second, longest)),
 				doc: "When to log in again. Without it: after half of the lifetime that the reply gives in `expires_in` or with a cookie, or else never."},
 		}, callFields(&l.Hit)...)
@@ -70,9 +70,9 @@ func savedValue(s *Saved) value {
 	return object(s, "an entry of traffic.login.save", func() []field {
 		return []field{
 			must(field{key: "name", value: scalar(&s.Name, matching("a name of letters, digits and _", variableShape)), doc: "Templates use the value as `{{.name}}`."}),
-			{key: "json", value: scalar(&s.JSON, text()), doc: "Its path in a JSON body, such as access_token or data.token."},
-			{key: "header", value: scalar(&s.Header, text()), doc: "The header that holds it."},
-			{key: "cookie", value: scalar(&s.Cookie, text()), doc: "The cookie that holds it."},
+			{key: "json", value: scalar(&s.JSON, text()), doc: "The value's path in a JSON body, such as access_token or data.token."},
+			{key: "header", value: scalar(&s.Header, text()), doc: "The header that holds the value."},
+			{key: "cookie", value: scalar(&s.Cookie, text()), doc: "The cookie that holds the value."},
 		}
 	})
 }

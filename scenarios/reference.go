@@ -79,6 +79,9 @@ func Reference() []byte {
 }
 
 func writeParts(b *strings.Builder, parts []part, done *[]string) {
+	// Error messages need the examples in a value's words. The page has them once, under "How values are written".
+	examples := strings.NewReplacer(", such as 200ms, 30s or 5m", "", ", such as 250m, 0.5 or 2", "", ", such as 96Mi or 1Gi", "",
+		" such as 200/s or 90/min", "", sourceWords, "text or [a source](#a-source)")
 	for _, p := range parts {
 		if slices.Contains(*done, p.title) {
 			continue
@@ -86,7 +89,7 @@ func writeParts(b *strings.Builder, parts []part, done *[]string) {
 		*done = append(*done, p.title)
 		fmt.Fprintf(b, "\n## %s\n\n| key | value | default | meaning |\n|---|---|---|---|\n", p.title)
 		for _, f := range p.fields {
-			fmt.Fprintf(b, "| `%s` | %s | %s | %s |\n", f.key, cell(f.value.words), cell(f.standing()), cell(f.doc))
+			fmt.Fprintf(b, "| `%s` | %s | %s | %s |\n", f.key, cell(examples.Replace(f.value.words)), cell(f.standing()), cell(f.doc))
 		}
 		for _, f := range p.fields {
 			if f.value.parts != nil {
@@ -110,38 +113,38 @@ func cell(text string) string { return strings.ReplaceAll(text, "|", `\|`) }
 
 const referenceHead = `# The scenario file
 
-It says what is tested, what is sent to it, how much, what must hold, and what Plimsoll may change. ` + "`plimsoll init`" + ` writes one for your
+A scenario file describes the workload, its traffic, its SLOs, and the limits that Plimsoll may try. ` + "`plimsoll init`" + ` writes the file for your
 workload, ` + "`plimsoll validate FILE`" + ` finds its mistakes, and [scenarios.yaml](../scenarios.yaml) is an example.
 
-## The 12 keys that people use first
+## The most common keys
 
 | key | says | for example |
 |---|---|---|
-| ` + "`workload.kind`" + ` | where it runs: ` + "`local`" + ` (a program on this machine) or ` + "`kubernetes`" + ` | ` + "`local`" + ` |
-| ` + "`workload.containers`" + ` | the containers, with the ` + "`command`" + ` that starts each | ` + "`[{name: app, command: [java, -jar, app.jar]}]`" + ` |
+| ` + "`workload.kind`" + ` | where the workload runs: in a cluster, in Docker, or as a local process | ` + "`local`" + ` |
+| ` + "`workload.containers`" + ` | the containers to tune. Only a local workload has a ` + "`command`" + ` | ` + "`[{name: app, command: [java, -jar, app.jar]}]`" + ` |
 | ` + "`workload.object`" + ` | in a cluster, in place of a command: what to test | ` + "`deploy/web`" + ` |
 | ` + "`workload.readiness`" + ` | when a replica may get traffic | ` + "`{http: /healthz}`" + ` |
 | ` + "`traffic.hits`" + ` | what is sent: ` + "`path`" + `, ` + "`method`" + `, ` + "`body`" + ` | ` + "`[{name: orders, path: /orders}]`" + ` |
 | ` + "`weight`" + ` of a request | how often it is sent, compared with the others | ` + "`3`" + ` |
 | ` + "`headers`" + ` of a request | what the service requires; secrets come from the environment | ` + "`{Authorization: {env: TOKEN}}`" + ` |
-| ` + "`traffic.login`" + ` | a log-in that gives each user a fresh token | [an example](load.md#log-ins-and-values-that-do-not-collide) |
+| ` + "`traffic.login`" + ` | a log-in that gives each user a fresh token | [an example](load.md#log-ins-and-unique-values) |
 | ` + "`scenarios`" + ` | how much is sent, and for how long: a short load for most trials, a long one to confirm | ` + "`[{name: long, kind: soak, rate: 50/s, for: 5m}]`" + ` |
 | ` + "`slos`" + ` | what must hold | ` + "`[p99 < 200ms, errors < 0.1%]`" + ` |
 | ` + "`tuning.bounds`" + ` | the smallest and largest limits to try | ` + "`{memory: {min: 64Mi, max: 2Gi}}`" + ` |
 | ` + "`tuning.budget`" + ` | when to stop | ` + "`{time: 30m}`" + ` |
 
-Editors complete and check the file by its [schema](../scenarios/schema.json) if its first line is
+To get completion from the [schema](../scenarios/schema.json) in your editor, begin the file with
 ` + "`# yaml-language-server: $schema=PATH/scenarios/schema.json`" + `, with the path of your clone of Plimsoll.
 
-The file is read strictly: an unknown key, a missing unit or a contradiction is an error with its line, and all of them are reported at once.
-It is one YAML document without anchors, aliases, merge keys and tags; [Files](files.md) has its encodings and limits.
+Plimsoll reports every unknown key, missing unit and contradiction with its line number.
+The file must be a single YAML document without anchors, aliases, merge keys or tags.
 Amounts of CPU and memory are written as in Kubernetes, and rounded up to 1m and to a byte.
 
 ## How values are written
 
 | value | written | not |
 |---|---|---|
-| CPU | ` + "`250m`, `0.5`, `2`" + ` | ` + "`0.5 cores`; finer than `1m`" + ` |
+| CPU | ` + "`250m`, `0.5`, `2`" + ` | ` + "`0.5 cores`" + ` |
 | memory | ` + "`64Ki`, `96Mi`, `1Gi`, `512M`" + ` (1Mi is 1024² bytes, 1M is 1000²) | ` + "`96MB`" + ` |
 | duration | ` + "`200ms`, `30s`, `5m`, `1h30m`" + ` | ` + "`30`" + ` |
 | rate | ` + "`200/s`, `90/min`, `200`" + ` (per second, over all replicas) | ` + "`200rps`" + ` |
@@ -150,12 +153,12 @@ Amounts of CPU and memory are written as in Kubernetes, and rounded up to 1m and
 
 | SLO on | is | compared by |
 |---|---|---|
-| ` + "`p50`, `p99`, `p99.9`, …" + ` | that percentile of the response time: completion − planned start | ` + "`<` `<=`" + ` |
+| ` + "`p50`, `p99`, `p99.9`, …" + ` | a percentile of the response time, counted from each request's scheduled start | ` + "`<` `<=`" + ` |
 `
 
 const referenceTail = `
-A value from ` + "`env`" + ` or with ` + "`secret: true`" + `, and every header or variable whose name says that it is one (Authorization, Cookie,
-…token…, …secret…, …password…, …credential…, …api-key…), is kept out of every output, the run log included.
+Plimsoll [hides secrets](../SECURITY.md#secrets) in every output. Headers and variables with names such as Authorization or
+DB_PASSWORD are secret without being marked.
 
 ## Templates
 
@@ -163,21 +166,21 @@ Path, header values and body of a request are templates:
 
 | template | is |
 |---|---|
-| ` + "`{{.column}}`" + ` | that column of the row that the request takes from its data |
+| ` + "`{{.column}}`" + ` | a column of the request's data file |
 | ` + "`{{.token}}`" + ` | a value that ` + "`traffic.login`" + ` saved, or a column of its data |
 | ` + "`{{.hit}}`" + ` | the number of the request, from 0 in each trial |
 | ` + "`{{.run}}`" + ` | 8 letters and digits, different in each trial |
 | ` + "`{{.uuid}}`" + ` | a UUID, different in each request |
 | ` + "`{{.now}}`" + ` | the time, such as 2026-03-01T12:00:00.000Z |
 | ` + "`{{random 1 100}}`" + ` | a whole number from 1 to 100 |
-| ` + "`{{choice S|M|L}}`" + ` | one of these texts |
+| ` + "`{{choice S\\|M\\|L}}`" + ` | one of these texts |
 | ` + "`{{\"{{\"}}`" + ` | two braces |
 
-What a service creates often outlives a trial, so names that must be unique need ` + "`{{.run}}` or `{{.uuid}}`" + `. Random numbers and choices
-are the same in each trial, so that all trials are equal.
+Records that a request creates often outlive the trial, so build unique names from ` + "`{{.run}}` or `{{.uuid}}`" + `. Random numbers and choices
+are the same in each trial, so that trials can be compared.
 
-A value is pasted in as it is; only in a path are its spaces and control characters escaped. If values may hold other characters that
-mean something there, put a function before the name. ` + "`plimsoll validate`" + ` warns of a column that needs one.
+Values are inserted unchanged, except that spaces and control characters are escaped in a path. To escape other special characters,
+put a function before the name. ` + "`plimsoll validate`" + ` warns if a column needs escaping.
 
 | template | escapes for | ` + "`R&D \"2\"`" + ` becomes |
 |---|---|---|
@@ -188,7 +191,7 @@ mean something there, put a function before the name. ` + "`plimsoll validate`" 
 | ` + "`{{raw .name}}` | nothing, without a warning: the values are escaped already | `R&D \"2\"`" + ` |
 
 ` + "`{{.name | json}}` is the same as `{{json .name}}`. In a body, `{{base64decode .name}}`" + ` sends the bytes of a column in base64.
-` + "`body: {file: NAME, raw: true}`" + ` is no template: the file is sent byte for byte.
+` + "`body: {file: NAME, raw: true}`" + ` sends the file byte for byte, without filling templates.
 
-Rows of [data](files.md#data-files) are taken in order, and over again. A column that is not in the data is an error when the file is read.
+Rows of [data](files.md#data-files) are used in order, and repeat after the last row. A template that names a missing column is an error.
 `

@@ -179,23 +179,23 @@ func scenarioVariants(s *shapeDraft) []variant {
 	x := &s.scenario
 	time := func(to *time.Duration) value { return scalar(to, duration(minStage, longest)) }
 	hits := func(to *float64) value { return scalar(to, rate()) }
-	length := must(field{key: "for", value: time(&s.length), doc: "How long it lasts, warm-up included."})
+	length := must(field{key: "for", value: time(&s.length), doc: "The length of the scenario, including the warm-up."})
 	kind := func(own ...field) []field {
 		fields := []field{
 			must(field{key: "name", value: scalar(&x.Name, name()), doc: "Its name in reports."}),
-			must(field{key: "kind", value: scalar(&x.Kind, choice(Ramp, Soak, Steps, Spike, Sine)), doc: "The kind of shape; it decides which keys there are."}),
-			{key: "warmup", value: scalar(&x.Warmup, durationOrAuto(0, longest)), doc: "The first part of it, not judged on latency, throttling and usage; kills and restarts count. auto: as long as the first trial shows that the service needs."},
+			must(field{key: "kind", value: scalar(&x.Kind, choice(Ramp, Soak, Steps, Spike, Sine)), doc: "The shape of the load. Each kind has its own keys."}),
+			{key: "warmup", value: scalar(&x.Warmup, durationOrAuto(0, longest)), doc: "The initial time in which only kills and restarts are judged. auto: measured in the first trial."},
 		}
 		return append(append(fields, own...), field{key: "slos", value: list(&x.SLOs, 1, sloValue), doc: "What must hold in this scenario, in addition to the SLOs of the file."})
 	}
 	return []variant{
-		{"ramp", "rates over time, short: finds the bottleneck and the order of magnitude", kind(
-			field{key: "from", value: hits(&s.from), doc: "The rate it begins with."},
-			must(field{key: "stages", value: ofK6(list(&s.legs, 1, legValue)), doc: "The rates it goes to, one after the other, each in a straight line."}),
+		{"ramp", "a rate that changes in stages, for short trials", kind(
+			field{key: "from", value: hits(&s.from), doc: "The initial rate."},
+			must(field{key: "stages", value: ofK6(list(&s.legs, 1, legValue)), doc: "The stages, in order. The rate changes linearly within each stage."}),
 		)},
-		{"soak", "steady and long: leaks, saturation, confirmation", kind(
+		{"soak", "a constant rate, to confirm values and find leaks", kind(
 			must(field{key: "rate", value: hits(&s.rate), doc: "The rate, which stays the same."}),
-			must(field{key: "for", value: scalar(&s.length, durationOrAuto(minStage, longest)), doc: "How long it lasts, warm-up included. auto: two minutes after the warm-up, more if the SLOs need more requests, and then until the service has settled."}),
+			must(field{key: "for", value: scalar(&s.length, durationOrAuto(minStage, longest)), doc: "The length of the scenario, including the warm-up. auto: two minutes after the warm-up, more if a percentile needs more samples, and then until the service has settled."}),
 		)},
 		{"steps", "a staircase of rates, each held", kind(
 			must(field{key: "from", value: hits(&s.from), doc: "The rate of the first step."}),
@@ -208,11 +208,11 @@ func scenarioVariants(s *shapeDraft) []variant {
 			must(field{key: "peak", value: hits(&s.peak), doc: "The rate of the peak."}),
 			must(field{key: "at", value: time(&s.at), doc: "When the peak begins."}),
 			must(field{key: "for", value: time(&s.length), doc: "How long the peak lasts."}),
-			must(field{key: "total", value: time(&s.total), doc: "How long all of it lasts, warm-up included."}),
+			must(field{key: "total", value: time(&s.total), doc: "The length of the scenario, including the warm-up."}),
 		)},
 		{"sine", "a rate that swings around its mean", kind(
-			must(field{key: "mean", value: hits(&s.mean), doc: "The rate it swings around."}),
-			must(field{key: "amplitude", value: hits(&s.amplitude), doc: "How far it swings to either side."}),
+			must(field{key: "mean", value: hits(&s.mean), doc: "The mean rate."}),
+			must(field{key: "amplitude", value: hits(&s.amplitude), doc: "How far the rate swings above and below the mean."}),
 			must(field{key: "period", value: time(&s.period), doc: "How long one swing takes."}), length,
 		)},
 	}
@@ -223,8 +223,8 @@ const minStage = 100 * time.Millisecond
 func legValue(l *leg) value {
 	return object(l, "an entry of stages", func() []field {
 		return []field{
-			must(field{key: "to", value: scalar(&l.to, rate()), doc: "The rate at its end."}),
-			must(field{key: "for", value: scalar(&l.length, durationOrAuto(minStage, longest)), doc: "How long it takes to get there; the same rate as before holds it. auto, in the last stage: until the warm-up is over and the SLOs have enough requests."}),
+			must(field{key: "to", value: scalar(&l.to, rate()), doc: "The rate at the end of the stage."}),
+			must(field{key: "for", value: scalar(&l.length, durationOrAuto(minStage, longest)), doc: "The length of the stage. auto, in the last stage: until the warm-up is over and each percentile has enough samples."}),
 		}
 	})
 }

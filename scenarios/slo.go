@@ -70,8 +70,8 @@ func querySLO(s *SLO) value {
 		bound := number(0, 1e15)
 		return []field{
 			must(field{key: "query", value: scalar(&s.Query, text()), doc: "PromQL, such as `max(kafka_consumergroup_lag{group=\"orders\"})`; needs --prometheus-url."}),
-			{key: "below", value: scalar(&below, bound), doc: "All its values in the judged time of a trial have to be below."},
-			{key: "above", value: scalar(&above, bound), doc: "All its values in the judged time of a trial have to be above."},
+			{key: "below", value: scalar(&below, bound), doc: "After the warm-up, the query must stay below this value."},
+			{key: "above", value: scalar(&above, bound), doc: "After the warm-up, the query must stay above this value."},
 		}
 	})
 	plain := v.read

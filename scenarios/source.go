@@ -56,13 +56,13 @@ func source(to *Secret, marked *bool, use sourceUse) value {
 
 func sourceFields(d *sourceDraft, use sourceUse) []field {
 	fields := []field{
-		{key: "env", value: scalar(&d.env, matching("the name of an environment variable", variableShape)), doc: "Environment variable of plimsoll that holds it; one that is not set is an error, and a warning of `plimsoll validate`."},
-		{key: "file", value: scalar(&d.file, text()), doc: "File that holds it, relative to the scenario file. A final line end is removed, except from a body."},
+		{key: "env", value: scalar(&d.env, matching("the name of an environment variable", variableShape)), doc: "The environment variable that holds the value. If it is not set, a run fails and `plimsoll validate` warns."},
+		{key: "file", value: scalar(&d.file, text()), doc: "The file that holds the value, relative to the scenario file. A final line end is removed, except from a body."},
 		{key: "value", value: scalar(&d.value, anyText()), doc: "The text itself."},
-		{key: "secret", value: scalar(&d.secret, yesNo()), doc: "true keeps it out of every output, wherever it turns up. Default: true for what comes from env."},
+		{key: "secret", value: scalar(&d.secret, yesNo()), doc: "true hides the value in every output. Default: true for what comes from env."},
 	}
 	if use == forBody {
-		fields = append(fields, field{key: "raw", value: scalar(&d.raw, yesNo()), doc: "Only for a body: true sends it as it is, and not as a template."})
+		fields = append(fields, field{key: "raw", value: scalar(&d.raw, yesNo()), doc: "true sends a body unchanged, without filling templates."})
 	}
 	return fields
 }

@@ -78,30 +78,30 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 	limits.preset = func() string { return "[cpu, memory]" }
 	return []field{
 		{key: "start", value: startValue(&t.Start),
-			doc: "Limits of the first trial: the upper bounds, those under resources, or 100m and 50Mi (or the nearest bound)."},
+			doc: "The limits of the first trial. ample: the upper bounds. current: the current limits. conservative: 100m and 50Mi, within the bounds."},
 		{key: "limits", value: limits, doc: "Which limits are searched."},
 		{key: "bounds", value: object(&d.bounds, "tuning.bounds", func() []field { return boundsFields(&d.bounds, "tuning.bounds") }),
 			doc: "The smallest and largest limits to try, for every container without bounds of its own."},
 		{key: "qos", value: scalar(&t.QoS, choice(Guaranteed, Burstable, NoCPULimit, Keep)),
-			doc: "guaranteed: request = limit. burstable: the same for CPU; the memory request is the usage that was measured. no-cpu-limit: as burstable, with a CPU request and no CPU limit. keep: a Guaranteed Pod stays so, a CPU request without a limit gets none, a CPU limit above the request keeps room above it; otherwise as burstable."},
+			doc: "guaranteed: request = limit. burstable: the CPU request equals its limit, and the memory request follows usage. no-cpu-limit: as burstable, with a CPU request and no CPU limit. keep: preserves Guaranteed QoS and room for CPU bursts, and is otherwise like burstable."},
 		{key: "cpu_request", value: scalar(&t.CPURequest, choice(WarmUsage, FullNode)),
-			doc: "How the CPU request is found where qos leaves the CPU limit above it, or sets none. warm: what the warm service uses at the peak rate. full-node: the least CPU with which a new Pod passes, for nodes that never have CPU to spare."},
+			doc: "How the CPU request is chosen if the CPU limit is higher or not set. warm: what the warm service uses at the peak rate. full-node: the least CPU with which a new Pod passes, for nodes that never have CPU to spare."},
 		{key: "budget", value: object(nil, "tuning.budget", func() []field {
 			return []field{
-				{key: "trials", value: scalar(&t.MaxTrials, whole(1, 1000)), doc: "The most trials that search or soak. Those that confirm the other scenarios, a burst and an HPA come on top."},
-				{key: "time", value: scalar(&t.MaxTime, duration(time.Second, longest)), doc: "The most time, the trials that confirm included."},
+				{key: "trials", value: scalar(&t.MaxTrials, whole(1, 1000)), doc: "The maximum number of short trials and soaks. The trials of other scenarios, the burst and the HPA do not count."},
+				{key: "time", value: scalar(&t.MaxTime, duration(time.Second, longest)), doc: "The time limit for all trials together."},
 			}
-		}), doc: "What the search may spend."},
+		}), doc: "The most trials and time that a search may take."},
 		{key: "headroom", value: object(nil, "tuning.headroom", func() []field {
 			return []field{
 				{key: "cpu", value: scalar(&t.Headroom.CPU, percent(0, 2)), doc: "Added to the lowest CPU limit that passed, or to the CPU that the warm service uses."},
 				{key: "memory", value: scalar(&t.Headroom.Memory, percent(0, 2)), doc: "Added to the lowest memory limit that passed."},
 			}
-		}), doc: "What is added to the need. It grows by itself if a trial at the recommended value fails."},
-		{key: "probe", value: scalar(&t.Probe, name()), doc: "Scenario of the trials that search. Without it: the first that is not a soak, or else the first."},
-		{key: "confirm", value: scalar(&t.Confirm, name()), doc: "Scenario of the trial that confirms. Without it: the first soak, or else the first."},
+		}), doc: "The safety margin on top of the lowest value that passed. Plimsoll raises it if a trial at the recommended value fails."},
+		{key: "probe", value: scalar(&t.Probe, name()), doc: "The scenario of the short trials. Without it: the first scenario that is not a soak, or else the first scenario."},
+		{key: "confirm", value: scalar(&t.Confirm, name()), doc: "The scenario that confirms the result. Without it: the first soak, or else the first scenario."},
 		{key: "prices", value: object(&t.Prices, "tuning.prices", func() []field { return pricesFields(&t.Prices) }),
-			doc: "What the cluster costs: reports tell how much of that the new limits save. The defaults are what StormForge's optimiser assumes ($17, $2–3); Akamas' assumes $29 and $3.20. Set your own."},
+			doc: "The prices from which reports compute costs and savings. The defaults are what StormForge's optimiser assumes ($17, $2–3); Akamas' assumes $29 and $3.20. Set your own."},
 		safetyField(),
 	}
 }
@@ -109,15 +109,15 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 func pricesFields(p *Prices) []field {
 	return []field{
 		{key: "cpu", value: scalar(&p.Core, price()), doc: "Price of one core for a month."},
-		{key: "memory", value: scalar(&p.GiB, price()), doc: "Price of one GiB of memory for a month. 0 for both: no money is counted."},
-		{key: "currency", value: scalar(&p.Currency, matching("a currency such as USD, $ or €", currencyShape)), doc: "Of these prices."},
+		{key: "memory", value: scalar(&p.GiB, price()), doc: "Price of one GiB of memory for a month. Set both prices to 0 to hide costs."},
+		{key: "currency", value: scalar(&p.Currency, matching("a currency such as USD, $ or €", currencyShape)), doc: "The currency of the prices."},
 		{key: "node", value: object(nil, "tuning.prices.node", func() []field {
 			return []field{
 				{key: "cpu", value: scalar(&p.NodeCPU, cpu(1, mostCPU)), doc: "CPU that one node has left for Pods."},
 				{key: "memory", value: scalar(&p.NodeMemory, memory(1*MiB, mostMemory)), doc: "Memory that one node has left for Pods."},
-				{key: "pods", value: scalar(&p.NodePods, whole(1, 10000)), doc: "The most Pods of one node."},
+				{key: "pods", value: scalar(&p.NodePods, whole(1, 10000)), doc: "The maximum number of Pods on a node."},
 			}
-		}), doc: "A node of the cluster, for the count of whole nodes. The default is one of 4 cores and 16 GiB."},
+		}), doc: "The size of a node, to express savings in whole nodes. The default node has 4 cores and 16 GiB."},
 	}
 }
 

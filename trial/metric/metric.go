@@ -41,14 +41,14 @@ type Metric struct {
 
 // All metrics besides response times, which have a quantile as their key.
 var All = []Metric{
-	{"errors", ErrorRatio, Ratio, false, "requests that were not ok over requests planned; dropped and unfinished requests are errors"},
-	{"throttled", ThrottledRatio, Ratio, false, "throttled periods over all periods of the CPU quota, of the busiest replica"},
-	{"throughput", ThroughputRate, Ratio, true, "requests ok over requests offered"},
-	{"backlog", Backlog, Count, false, "the most messages or requests for each replica that were sent and not yet done"},
+	{"errors", ErrorRatio, Ratio, false, "the share of planned requests that failed, were dropped or did not finish"},
+	{"throttled", ThrottledRatio, Ratio, false, "the share of CPU periods in which the busiest replica was throttled"},
+	{"throughput", ThroughputRate, Ratio, true, "the share of planned requests that succeeded"},
+	{"backlog", Backlog, Count, false, "the peak number of unfinished messages or requests per replica"},
 	{"oom_kills", OOMKills, Count, false, "OOM kills in a trial"},
 	{"restarts", Restarts, Count, false, "restarts in a trial; an OOM kill is a restart too"},
-	{"memory", MemoryUse, Ratio, false, "peak working set over the memory limit"},
-	{"cpu", CPUUse, Ratio, false, "CPU usage over the CPU limit"},
+	{"memory", MemoryUse, Ratio, false, "the peak working set, as a share of the memory limit"},
+	{"cpu", CPUUse, Ratio, false, "CPU usage, as a share of the CPU limit"},
 }
 
 // OfHits is true if the load alone answers it, without counters of containers.
