@@ -196,7 +196,7 @@ site: ## the documentation as a static site with a search, in dist/site; needs M
 
 # Each language takes about four minutes.
 EXAMPLES = java nodejs python go php ruby
-examples: build ## find the limits of the examples in EXAMPLES (java nodejs python go php ruby; also dotnet), as docs/runtimes shows them
+examples: build ## find the limits of the examples in EXAMPLES (java nodejs python go php ruby; also dotnet)
 	@test/need.sh javac default-jdk-headless && test/need.sh node nodejs && test/need.sh gunicorn gunicorn && test/need.sh php php-cli && test/need.sh puma puma
 	javac examples/runtimes/java/Server.java
 	$(GO) build -o examples/runtimes/go/server examples/runtimes/go/main.go

@@ -14,20 +14,38 @@ def slug(heading, _separator):
     return re.sub(r"[^a-z0-9_-]", "", heading.lower().replace(" ", "-"))
 
 
+def menu():
+    """Follows docs/README.md: a heading is a part, a bold line is a group in it, and the first link of a list item is a page."""
+    parts = [{"Overview": "overview.md"}, {"Contents": "README.md"}]
+    for line in (ROOT / "docs/README.md").read_text(encoding="utf-8").splitlines():
+        if line.startswith("## "):
+            part = group = []
+            parts.append({line[3:]: part})
+        elif line.startswith("**"):
+            group = []
+            part.append({line.strip("*"): group})
+        elif link := re.match(r"- \[(.*?)\]\((.*?)\)", line):
+            group.append({link[1]: link[2]})
+    return parts + [{"Contributing": SOURCE + "CONTRIBUTING.md"}]
+
+
 def on_config(config):
+    config["nav"] = menu()
     config["mdx_configs"]["toc"]["slugify"] = slug
     return config
 
 
 def on_files(files, config):
-    """README.md is the first page."""
-    files.append(File("README.md", str(ROOT), config["site_dir"], config["use_directory_urls"]))
+    """The repository's README.md becomes overview.md, because docs/ has a README.md too."""
+    overview = File("overview.md", str(ROOT), config["site_dir"], config["use_directory_urls"])
+    overview.abs_src_path = str(ROOT / "README.md")
+    files.append(overview)
     return files
 
 
 def on_page_markdown(markdown, page, config, files):
     at = posixpath.dirname(page.file.src_path)
-    folder = "" if page.file.src_path == "README.md" else posixpath.join("docs", at)
+    folder = "" if page.file.src_path == "overview.md" else posixpath.join("docs", at)
 
     def moved(match):
         before, target, anchor = match.groups("")
@@ -35,7 +53,7 @@ def on_page_markdown(markdown, page, config, files):
             return match.group(0)
         path = posixpath.normpath(posixpath.join(folder, target))
         if path == "README.md":
-            path = "docs/README.md"
+            path = "docs/overview.md"
         if not path.startswith("docs/") or path.endswith(".yaml"):
             return before + SOURCE + path + anchor
         return before + posixpath.relpath(path, posixpath.join("docs", at)) + anchor

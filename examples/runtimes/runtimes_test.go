@@ -111,24 +111,19 @@ func start(t *testing.T, c scenarios.Container, dir string) string {
 	}
 }
 
-// The pages show these files, for people to copy.
-func TestPagesShowTheFiles(t *testing.T) {
+// The manual leads to each of these files, for people to copy.
+func TestManualLinksTheExamples(t *testing.T) {
 	files, err := filepath.Glob("*/scenarios.yaml")
 	if err != nil || len(files) < 7 {
 		t.Fatal(files, err)
 	}
+	page, err := os.ReadFile("../../docs/runtimes.md")
+	if err != nil {
+		t.Fatal(err)
+	}
 	for _, name := range files {
-		file, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		page, err := os.ReadFile("../../docs/runtimes/" + filepath.Dir(name) + ".md")
-		if err != nil {
-			t.Fatal(err)
-		}
-		_, shown, _ := strings.Cut(string(file), "\n") // without the line for editors
-		if !strings.Contains(string(page), "```yaml\n"+shown+"```") {
-			t.Errorf("docs/runtimes/%s.md does not show %s as it is", filepath.Dir(name), name)
+		if link := "(../examples/runtimes/" + filepath.Dir(name) + ")"; !strings.Contains(string(page), link) {
+			t.Errorf("docs/runtimes.md has no link %s", link)
 		}
 	}
 }

@@ -344,7 +344,7 @@ func serve(t *testing.T) {
 // saved are the files that a text tells to save.
 var saved = regexp.MustCompile("(?s)[Ss]ave this as `([a-z.]+)`:\n\n```[a-z]+\n(.*?)```")
 
-// The tutorial, word for word, on its own service.
+// The guide for a local process, word for word, on its own service.
 func TestTutorial(t *testing.T) {
 	tier.E2E(t)
 	if os.Getuid() != 0 {
@@ -390,10 +390,11 @@ func TestTutorialInACluster(t *testing.T) {
 	if c == nil {
 		t.Skip("needs the test cluster: PLIMSOLL_CLUSTER names one, and make e2e starts one")
 	}
-	text, err := os.ReadFile("../../docs/start-kind.md")
+	text, err := os.ReadFile("../../docs/tutorial-cluster.md")
 	if err != nil {
 		t.Fatal(err)
 	}
+	text, _, _ = bytes.Cut(text, []byte("    plimsoll tune "))
 	r := newReader(t, c)
 	r.dir = t.TempDir()
 	began, all := time.Now(), ""

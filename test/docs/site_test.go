@@ -51,8 +51,9 @@ func TestSite(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, name := range written {
-		if page := strings.TrimSuffix(filepath.Base(name), ".md"); !strings.Contains(pages["index.html"], `href="`+page+`/"`) {
-			t.Errorf("deploy/site/mkdocs.yml does not have %s.md in its menu", page)
+		page := strings.TrimSuffix(filepath.Base(name), ".md")
+		if page != "README" && !strings.Contains(pages["index.html"], `href="`+page+`/"`) {
+			t.Errorf("docs/README.md, and so the menu, does not have %s.md", page)
 		}
 	}
 	for name, text := range pages {

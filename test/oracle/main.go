@@ -1,5 +1,5 @@
 // Command oracle finds the least limits that pass, and the highest rate, by a sweep without the tuner's code, and compares them with
-// what plimsoll recommends. docs/internals/oracle.md has the results.
+// what plimsoll recommends. docs/internals/oracle.md has the method.
 package main
 
 import (

@@ -11,7 +11,7 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// writeTables writes what is known of the services, as docs/internals/oracle.md shows it.
+// writeTables writes what is known of the services, as Markdown for docs/internals/oracle.md.
 func writeTables(w io.Writer, records []record) {
 	fmt.Fprintln(w, "| service | trials, time | limit | least that passes | recommended | above it | later soaks |")
 	fmt.Fprintln(w, "|---|---|---|---|---|---|---|")

@@ -1,5 +1,5 @@
 // Package pods runs some of the oracle's services as Pods, and measures how long "plimsoll check" and "plimsoll tune" take there and how
-// good the values are. `make oracle-pods` runs it; docs/internals/oracle.md has the results.
+// good the values are. `make oracle-pods` runs it; docs/internals/oracle.md has the method.
 //
 // `make hold` tunes services, applies the values, and shows whether the live Pods then carry the tested load for long.
 package pods

@@ -11,7 +11,7 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// writeTables writes all that is known, as docs/internals/oracle.md shows it.
+// writeTables writes all that is known, as Markdown for docs/internals/oracle.md.
 func writeTables(t *testing.T, w io.Writer) {
 	fmt.Fprintln(w, "| service | `check` | `tune` | the plan said | short trial | around a trial | long trials |\n|---|---|---|---|---|---|---|")
 	for _, s := range services {
