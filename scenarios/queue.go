@@ -130,7 +130,7 @@ func messageValue(h *Hit) value {
 			{key: "weight", value: scalar(&h.Weight, number(0, 1_000_000)), doc: "How often it is sent, compared with the other messages."},
 			{key: "headers", value: variables(&h.Headers, headerNames),
 				doc: "Headers, or the fields of a stream's entry; values are templates. For Kafka, `key` is the key of the record."},
-			{key: "body", value: source(&h.Body, &h.BodyMarked, forBody), doc: "A [template](#templates). In a stream it is the field `body`."},
+			{key: "body", value: source(&h.Body, &h.BodyMarked, forBody), doc: "The message, as a [template](#templates). In a Redis stream, it becomes the entry's field `body`."},
 			{key: "data", value: dataValue(&h.Data), doc: "A [file of rows](files.md#data-files) to fill templates from."},
 			{key: "sample", value: scalar(&h.Path, text()), doc: "A file of saved bodies, one JSON value a line, in place of body and data."},
 		}

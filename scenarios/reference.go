@@ -92,9 +92,15 @@ func writeParts(b *strings.Builder, parts []part, done *[]string) {
 			fmt.Fprintf(b, "| `%s` | %s | %s | %s |\n", f.key, cell(examples.Replace(f.value.words)), cell(f.standing()), cell(f.doc))
 		}
 		for _, f := range p.fields {
-			if f.value.parts != nil {
-				writeParts(b, f.value.parts(), done)
+			if f.value.parts == nil {
+				continue
 			}
+			inner := f.value.parts()
+			if f.key == "containers" { // their keys differ by the kind of workload
+				workload, _, _ := strings.Cut(p.title, ":")
+				inner[0].title = "a container in a " + workload
+			}
+			writeParts(b, inner, done)
 		}
 	}
 }
@@ -121,7 +127,7 @@ workload, ` + "`plimsoll validate FILE`" + ` finds its mistakes, and [scenarios.
 | key | says | for example |
 |---|---|---|
 | ` + "`workload.kind`" + ` | where the workload runs: in a cluster, in Docker, or as a local process | ` + "`local`" + ` |
-| ` + "`workload.containers`" + ` | the containers to tune. Only a local workload has a ` + "`command`" + ` | ` + "`[{name: app, command: [java, -jar, app.jar]}]`" + ` |
+| ` + "`workload.containers`" + ` | the containers to tune. A local workload also needs their ` + "`command`" + ` | ` + "`[{name: app, command: [java, -jar, app.jar]}]`" + ` |
 | ` + "`workload.object`" + ` | in a cluster, in place of a command: what to test | ` + "`deploy/web`" + ` |
 | ` + "`workload.readiness`" + ` | when a replica may get traffic | ` + "`{http: /healthz}`" + ` |
 | ` + "`traffic.hits`" + ` | what is sent: ` + "`path`" + `, ` + "`method`" + `, ` + "`body`" + ` | ` + "`[{name: orders, path: /orders}]`" + ` |

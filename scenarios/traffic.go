@@ -212,7 +212,7 @@ func tlsFields(t *TLS) []field {
 		{key: "ca_file", value: scalar(&t.CAFile, file), doc: "Certificates of the authorities to trust. Without it: the system's certificates."},
 		{key: "cert_file", value: scalar(&t.CertFile, file), doc: "Client certificate, for mutual TLS; needs key_file."},
 		{key: "key_file", value: scalar(&t.KeyFile, file), doc: "Private key of the client certificate."},
-		{key: "server_name", value: scalar(&t.ServerName, text()), doc: "Name to ask for (SNI) and to check. Without it: the host of the URL."},
+		{key: "server_name", value: scalar(&t.ServerName, text()), doc: "The host name for SNI and for checking the certificate. Without it: the host of the URL."},
 		{key: "skip_verify", value: scalar(&t.SkipVerify, yesNo()), doc: "Accepts any certificate; every report says so."},
 	}
 }

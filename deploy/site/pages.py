@@ -56,6 +56,8 @@ def on_page_markdown(markdown, page, config, files):
             path = "docs/overview.md"
         if not path.startswith("docs/") or path.endswith(".yaml"):
             return before + SOURCE + path + anchor
+        if before != "](" and not page.is_index:  # MkDocs leaves HTML alone, and each page gets a folder of its own
+            before += "../"
         return before + posixpath.relpath(path, posixpath.join("docs", at)) + anchor
 
     markdown = re.sub(r"(?m)^\[!\[.*\n", "", markdown)  # badges come from elsewhere

@@ -22,7 +22,7 @@ import (
 )
 
 // programs are the words that a line to type begins with.
-var programs = regexp.MustCompile(`^(sudo |CGO_ENABLED=0 |\S*/)?(plimsoll|kubectl|make|brew|helm|docker|curl|tar|apt|apt-get|dpkg|cp|mkdir|cd|git|go|sed|systemd-run|gh|cosign)\b`)
+var programs = regexp.MustCompile(`^(sudo |CGO_ENABLED=0 |\S*/)?(plimsoll|kubectl|make|brew|helm|docker|curl|tar|apt|apt-get|dpkg|cp|mkdir|cd|export|git|go|sed|systemd-run|gh|cosign)\b`)
 
 // left are the lines that do not run here. One that is in no text any more fails the test.
 var left = []struct {
@@ -34,6 +34,8 @@ var left = []struct {
 	{regexp.MustCompile(`^make demo|^plimsoll demo`), "takes minutes; test/e2e and CI run it"},
 	{regexp.MustCompile(`\$release|^brew |^cosign `), "needs a published release; test/release installs its packages"},
 	{regexp.MustCompile(`operator|loadtest(/|runs)|plimsoll-(run|gate)|\$SLOWER`), "installs the operator, or needs it; TestOperatorByTheDocs and the tests of the gates in test/e2e/kube follow it"},
+	{regexp.MustCompile(`^docker |DEMO_IMAGE|docker://|compose\.yaml|-o compose|^cd examples$`), "needs a container engine; record.sh follows the tutorial"},
+	{regexp.MustCompile(`^go run \./bench/`), "is a benchmark"},
 	{regexp.MustCompile(`git push`), "publishes"},
 	{regexp.MustCompile(`image --push|kind load`), "needs a registry or kind; internal/kubernetes/image and test/e2e/kube have such runs"},
 	{regexp.MustCompile(`plimsoll (apply|(check|tune|capacity|envelope) deploy/)`), "takes many minutes in a cluster; test/e2e/kube has such runs"},
@@ -415,7 +417,7 @@ func TestTutorialInACluster(t *testing.T) {
 			all += printed
 		}
 	}
-	for _, output := range regexp.MustCompile("(?s)\n```\n(.*?)\n```").FindAllStringSubmatch(string(text), -1) {
+	for _, output := range regexp.MustCompile("(?s)\n```text\n(.*?)\n```").FindAllStringSubmatch(string(text), -1) {
 		shows(t, all, strings.Split(output[1], "\n"))
 	}
 }
