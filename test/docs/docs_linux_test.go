@@ -22,7 +22,7 @@ import (
 )
 
 // programs are the words that a line to type begins with.
-var programs = regexp.MustCompile(`^(sudo |CGO_ENABLED=0 |\S*/)?(plimsoll|kubectl|make|brew|helm|docker|curl|tar|apt|apt-get|dpkg|cp|mkdir|cd|git|go|sed|systemd-run|gh|cosign)\b`)
+var programs = regexp.MustCompile(`^(sudo |CGO_ENABLED=0 |\S*/)?(plimsoll|kubectl|make|brew|helm|docker|curl|tar|apt|apt-get|dpkg|cp|mkdir|cd|export|git|go|sed|systemd-run|gh|cosign)\b`)
 
 // left are the lines that do not run here. One that is in no text any more fails the test.
 var left = []struct {
@@ -34,6 +34,8 @@ var left = []struct {
 	{regexp.MustCompile(`^make demo|^plimsoll demo`), "takes minutes; test/e2e and CI run it"},
 	{regexp.MustCompile(`\$release|^brew |^cosign `), "needs a published release; test/release installs its packages"},
 	{regexp.MustCompile(`operator|loadtest(/|runs)|plimsoll-(run|gate)|\$SLOWER`), "installs the operator, or needs it; TestOperatorByTheDocs and the tests of the gates in test/e2e/kube follow it"},
+	{regexp.MustCompile(`^docker |DEMO_IMAGE|docker://|compose\.yaml|-o compose|^cd examples$`), "needs a container engine; record.sh follows the tutorial"},
+	{regexp.MustCompile(`^go run \./bench/`), "is a benchmark"},
 	{regexp.MustCompile(`git push`), "publishes"},
 	{regexp.MustCompile(`image --push|kind load`), "needs a registry or kind; internal/kubernetes/image and test/e2e/kube have such runs"},
 	{regexp.MustCompile(`plimsoll (apply|(check|tune|capacity|envelope) deploy/)`), "takes many minutes in a cluster; test/e2e/kube has such runs"},
@@ -344,7 +346,7 @@ func serve(t *testing.T) {
 // saved are the files that a text tells to save.
 var saved = regexp.MustCompile("(?s)[Ss]ave this as `([a-z.]+)`:\n\n```[a-z]+\n(.*?)```")
 
-// The tutorial, word for word, on its own service.
+// The guide for a local process, word for word, on its own service.
 func TestTutorial(t *testing.T) {
 	tier.E2E(t)
 	if os.Getuid() != 0 {
@@ -390,10 +392,11 @@ func TestTutorialInACluster(t *testing.T) {
 	if c == nil {
 		t.Skip("needs the test cluster: PLIMSOLL_CLUSTER names one, and make e2e starts one")
 	}
-	text, err := os.ReadFile("../../docs/start-kind.md")
+	text, err := os.ReadFile("../../docs/tutorial-cluster.md")
 	if err != nil {
 		t.Fatal(err)
 	}
+	text, _, _ = bytes.Cut(text, []byte("    plimsoll tune "))
 	r := newReader(t, c)
 	r.dir = t.TempDir()
 	began, all := time.Now(), ""
@@ -414,7 +417,7 @@ func TestTutorialInACluster(t *testing.T) {
 			all += printed
 		}
 	}
-	for _, output := range regexp.MustCompile("(?s)\n```\n(.*?)\n```").FindAllStringSubmatch(string(text), -1) {
+	for _, output := range regexp.MustCompile("(?s)\n```text\n(.*?)\n```").FindAllStringSubmatch(string(text), -1) {
 		shows(t, all, strings.Split(output[1], "\n"))
 	}
 }
