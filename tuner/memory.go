@@ -170,8 +170,11 @@ func (s *search) notSettled() trial.Step {
 	if !s.goal.Scenario(t.Step.Scenario).AutoLength && len(t.Observation.Kills) == 0 {
 		r.Why += fmt.Sprintf(". With \"for: auto\" in scenario %s, the soak goes on until memory has settled", t.Step.Scenario)
 	}
-	r.Covered, r.NotCovered = s.covered(t)
+	r.Covered, r.NotCovered = s.covered(t, nil)
 	r.Warnings, r.Notes = trial.Warnings(*t), trial.Notes(*t) // a session for each hit may be why it grows
+	if len(t.Observation.Kills) > 0 || slices.ContainsFunc(r.Unsettled, func(u trial.Unsettled) bool { return u.Metric == metric.MemoryUse }) {
+		r.Warnings = append(r.Warnings, "no memory limit is enough for a leak: compare heap profiles from the start and the end of a soak")
+	}
 	step.Reason = r.Why
 	return step
 }

@@ -36,7 +36,7 @@ func (s *search) derived() trial.Step {
 	if r.Startup, slow = s.startup(); slow != "" {
 		r.Warnings = append(r.Warnings, slow)
 	}
-	r.Covered, r.NotCovered = s.covered(soak)
+	r.Covered, r.NotCovered = s.covered(soak, s.goal.Scenarios)
 	for i := range s.limits {
 		b := &s.limits[i]
 		if b.raises > 0 && !b.warm {
@@ -200,16 +200,19 @@ func (b *bracket) reason(e trial.Evidence) string {
 	return text
 }
 
-func (s *search) covered(t *trial.Trial) (covered, not string) {
+// covered names the soak t, and the other scenarios that passed at the printed values.
+func (s *search) covered(t *trial.Trial, passed []scenarios.Scenario) (covered, not string) {
 	length := (t.Observation.Window + t.Observation.Warmup).Round(time.Second)
-	covered = fmt.Sprintf("%s at up to %s/s on fresh replicas", units.Time(length), units.Number(s.goal.Scenario(t.Step.Scenario).PeakRate()))
-	for _, other := range s.goal.Scenarios {
+	peak := s.goal.Scenario(t.Step.Scenario).PeakRate()
+	covered = fmt.Sprintf("%s at up to %s/s on fresh replicas", units.Time(length), units.Number(peak))
+	for _, other := range passed {
 		if other.Name != t.Step.Scenario {
+			peak = max(peak, other.PeakRate())
 			covered += fmt.Sprintf("; scenario %s at up to %s/s", other.Name, units.Number(other.PeakRate()))
 		}
 	}
 	if p := s.memory.plateau; p != nil {
 		length = max(length, (p.Observation.Window + p.Observation.Warmup).Round(time.Second))
 	}
-	return covered, fmt.Sprintf("other traffic, more than %s/s, longer than %s, other times of day, other kinds of nodes", units.Number(s.peakRate()), units.Time(length))
+	return covered, fmt.Sprintf("other traffic, more than %s/s, longer than %s, other times of day, other kinds of nodes", units.Number(peak), units.Time(length))
 }
