@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -21,20 +22,22 @@ import (
 func (a *app) reportCommand() *cobra.Command {
 	var o outputs
 	var kubectl cluster.Config
+	var latest string
 	c := &cobra.Command{
 		Use:   "report [RUN]",
 		Short: "Print the result of a saved run again, in any format",
-		Long: `Prints the result of the latest tune, check or capacity, or of RUN: the folder of
-a run, or its run.plimsoll. It also writes report.html and report.json there
-again. A run that was killed is reported as far as it got.
+		Long: `Prints the result of the latest tune, check, capacity or envelope, and rewrites its
+report.html and report.json. RUN names another run, by its folder or its run.plimsoll.
+A run that was killed is reported as far as it got.
 
 With run/NAME it fetches the report of a LoadTestRun from the cluster, and
 writes it into a new folder.
 
-A format that the latest run does not have comes from the newest run that has
-it: -o patch from the newest tune or envelope, and -o hpa from the newest capacity.`,
+If the latest run has no data for a format, an earlier run is used: the newest tune
+or envelope for -o patch, and the newest capacity or envelope for -o hpa.`,
 		Example: `  plimsoll report                                       the latest run
-  plimsoll report plimsoll-report/2026-12-17-114700     an earlier one
+  plimsoll report --latest tune -o json                 the latest search, whatever ran after it
+  plimsoll report plimsoll-report/2026-12-17-114700     an earlier run
   plimsoll report -o patch > patch.yaml                 what kubectl patch takes
   plimsoll report -o markdown -o junit=junit.xml`,
 		Args: cobra.MaximumNArgs(1),
@@ -42,10 +45,13 @@ it: -o patch from the newest tune or envelope, and -o hpa from the newest capaci
 			if err := o.validate(); err != nil {
 				return err
 			}
+			if latest != "" && len(args) > 0 {
+				return usage(errors.New("--latest and RUN can't be combined; leave out one"))
+			}
 			if name := loadTestRun(args); name != "" {
 				return a.reportFromCluster(c.Context(), kubectl, name, o)
 			}
-			path, err := a.savedRun(args, o)
+			path, err := a.savedRun(args, runlog.Command(latest), o)
 			if err != nil {
 				return err
 			}
@@ -57,13 +63,14 @@ it: -o patch from the newest tune or envelope, and -o hpa from the newest capaci
 			if !o.fit(command) {
 				return usage(fmt.Errorf("--output: %s is the log of \"plimsoll %s\"; allowed: %s", path, command, strings.Join(formatsOf(command), ", ")))
 			}
-			if a.runDir = filepath.Dir(path); len(args) > 0 { // the next command would take the latest
+			if a.runDir = filepath.Dir(path); len(args) > 0 || latest != "" { // the next command would take the latest
 				report.Saved.Folder = filepath.ToSlash(a.runDir)
 			}
 			return a.deliver(report, o, func(folder string, run reports.Run) error { return reportdir.SaveAgain(folder, run, a.notice) })
 		},
 	}
 	o.register(c.Flags(), slices.Sorted(maps.Keys(a.formats(""))))
+	c.Flags().StringVar(&latest, "latest", "", "print the latest run of this `command`: tune, check, capacity or envelope")
 	registerKubectl(c.Flags(), &kubectl)
 	return c
 }
@@ -96,8 +103,15 @@ func (a *app) reportFromCluster(ctx context.Context, kubectl cluster.Config, nam
 	return a.deliver(report, o, a.reports().Save)
 }
 
-// savedRun is the named run log, or the one in the named folder, else the newest that has the outputs.
-func (a *app) savedRun(args []string, o outputs) (string, error) {
+// savedRun is the named run log, or the one in the named folder, else the newest of the command, else the newest that has the outputs.
+func (a *app) savedRun(args []string, command runlog.Command, o outputs) (string, error) {
+	switch command {
+	case "":
+	case runlog.Tune, runlog.Check, runlog.Capacity, runlog.Envelope:
+		return a.reports().LatestLogOf(command)
+	default:
+		return "", usage(fmt.Errorf("--latest: %q given; allowed: tune, check, capacity, envelope", command))
+	}
 	if len(args) == 0 {
 		return a.reports().LatestLog(a.notice, o.fit)
 	}

@@ -44,6 +44,26 @@ func TestReportAfterEachCommand(t *testing.T) {
 	}
 }
 
+func TestReportOfTheLatestSearch(t *testing.T) {
+	dir := t.TempDir()
+	in := func(line string) ran { return plimsoll(t, nil, append(strings.Fields(line), "--report-dir", dir)...) }
+	in("tune testdata/simulated.yaml --max-trials 3")
+	search := in("tune testdata/simulated.yaml -o json").Out
+	for _, later := range []string{"check", "envelope --cpu 500m,1 --max-replicas 2"} {
+		if got := in(later + " testdata/simulated.yaml"); got.Code != 0 {
+			t.Fatalf("%s: %+v", later, got)
+		}
+		if got := in("report --latest tune -o json"); got.Code != 0 || got.Out != search {
+			t.Errorf("after %s: exit code %d, %s\n%.1000s", later, got.Code, got.Err, got.Out)
+		}
+	}
+	for given, says := range map[string]string{"capacity": "has no run of", "search": "allowed: tune", "tune run/web": "can't be combined"} {
+		if got := in("report --latest " + given); got.Code != 2 || !strings.Contains(got.Err, says) {
+			t.Errorf("--latest %s: %+v", given, got)
+		}
+	}
+}
+
 // The trials of a killed check or capacity are reported, and prove nothing.
 func TestReportOfAKilledRun(t *testing.T) {
 	for _, command := range []string{"check", "capacity"} {

@@ -105,6 +105,15 @@ func (d Dir) LatestLog(say func(string), fits func(runlog.Command) bool) (string
 	}, say)
 }
 
+// LatestLogOf is the path of the log of the latest run of command, whatever ran after it.
+func (d Dir) LatestLogOf(command runlog.Command) (string, error) {
+	path, err := d.LatestLog(func(string) {}, func(c runlog.Command) bool { return c == command })
+	if err != nil {
+		return "", fault.BadInput(fmt.Errorf("%s has no run of \"plimsoll %s\"; --report-dir names another directory", d, command))
+	}
+	return path, nil
+}
+
 // latestFolder is the directory itself if it has no folders for runs, as earlier versions left it.
 func (d Dir) latestFolder() string {
 	latest := filepath.Join(string(d), latestName)
