@@ -1,8 +1,8 @@
 // Apidiff fails if a public package of Plimsoll has lost or changed something that it exported. The folder promised holds the
-// export data of each package as of the last promise, so no Git history is needed.
+// export data of earlier commits, so no Git history is needed.
 //
-//	go -C test/tools run ./apidiff ../..            compare
-//	go -C test/tools run ./apidiff -write ../..     promise what is exported today, at a release
+//	go -C test/tools run ./apidiff ../..                   compare with all of them
+//	go -C test/tools run ./apidiff -write COMMIT ../..     add what this checkout exports, at a release
 package main
 
 import (
@@ -22,12 +22,15 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
-const module = "github.com/plimsoll/plimsoll/"
+const (
+	module      = "github.com/plimsoll/plimsoll/"
+	promisedDir = "apidiff/promised"
+)
 
-var public = []string{"./loadgen", "./observer", "./scenarios", "./trial", "./trial/metric", "./tuner", "./reports"}
+var public = []string{"./loadgen/...", "./observer/...", "./scenarios/...", "./trial/...", "./tuner/...", "./reports/..."}
 
 func main() {
-	write := flag.Bool("write", false, "save today's API instead of comparing it")
+	write := flag.String("write", "", "save the API as that of this `commit`, instead of comparing it")
 	flag.Parse()
 	if err := run(flag.Arg(0), *write); err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -35,7 +38,7 @@ func main() {
 	}
 }
 
-func run(repository string, write bool) error {
+func run(repository, write string) error {
 	all, err := packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedTypes, Dir: repository}, public...)
 	if err != nil {
 		return err
@@ -43,14 +46,23 @@ func run(repository string, write bool) error {
 	if packages.PrintErrors(all) > 0 {
 		return errors.New("the public packages do not compile")
 	}
-	do := compare
-	if write {
-		do = save
+	today := map[string]*types.Package{}
+	for _, p := range all {
+		today[strings.ReplaceAll(strings.TrimPrefix(p.PkgPath, module), "/", "-")+".export"] = p.Types
 	}
 	var errs []error
-	for _, p := range all {
-		name := strings.ReplaceAll(strings.TrimPrefix(p.PkgPath, module), "/", "-")
-		errs = append(errs, do(filepath.Join("apidiff", "promised", name+".export"), p.Types))
+	if write != "" {
+		for name, p := range today {
+			errs = append(errs, save(filepath.Join(promisedDir, write, name), p))
+		}
+		return errors.Join(errs...)
+	}
+	paths, _ := filepath.Glob(promisedDir + "/*/*.export") // the pattern is well-formed
+	if len(paths) == 0 {
+		return errors.New(promisedDir + " has no export data; run this in test/tools")
+	}
+	for _, path := range paths {
+		errs = append(errs, compare(path, today[filepath.Base(path)]))
 	}
 	return errors.Join(errs...)
 }
@@ -61,10 +73,13 @@ func save(path string, today *types.Package) error {
 	if err := gcexportdata.Write(&b, nil, today); err != nil {
 		return err
 	}
-	return os.WriteFile(path, b.Bytes(), 0o644)
+	return errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, b.Bytes(), 0o644))
 }
 
 func compare(path string, today *types.Package) error {
+	if today == nil {
+		return fmt.Errorf("%s: the package is gone; keep it (docs/upgrade.md)", path)
+	}
 	saved, err := os.ReadFile(path)
 	if err != nil {
 		return err
@@ -76,7 +91,7 @@ func compare(path string, today *types.Package) error {
 	var errs []error
 	for _, c := range apidiff.Changes(promised, today).Changes {
 		if !c.Compatible && !onlyMoved(c.Message, today) {
-			errs = append(errs, fmt.Errorf("%s.%s; keep it, and add the new one beside it (docs/upgrade.md)", today.Name(), c.Message))
+			errs = append(errs, fmt.Errorf("%s: %s; keep it, and add the new one beside it (docs/upgrade.md)", path, c.Message))
 		}
 	}
 	return errors.Join(errs...)
