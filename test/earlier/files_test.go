@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -42,9 +43,18 @@ var reworded = regexp.MustCompile(`^\.(headline|saving\.text|limits\[\d+\]\.sear
 // holdsAll fails if the report of run lacks or changes a value of the stored one. Keys at the top that begin with except are left out.
 func holdsAll(t *testing.T, stored []byte, run reports.Run, except ...string) {
 	t.Helper()
+	writesAll(t, stored, run, reports.JSON, except...)
+	if err := reports.HTML(io.Discard, run); err != nil {
+		t.Error(err)
+	}
+}
+
+// writesAll fails if write loses or changes a value of the stored JSON.
+func writesAll[T any](t *testing.T, stored []byte, opened T, write func(io.Writer, T) error, except ...string) {
+	t.Helper()
 	var today bytes.Buffer
 	var before, after any
-	if err := reports.JSON(&today, run); err != nil {
+	if err := write(&today, opened); err != nil {
 		t.Fatal(err)
 	}
 	if json.Unmarshal(stored, &before) != nil || json.Unmarshal(today.Bytes(), &after) != nil {
@@ -58,9 +68,6 @@ func holdsAll(t *testing.T, stored []byte, run reports.Run, except ...string) {
 		if is, found := now[path]; !found || is != was && !reworded.MatchString(path) {
 			t.Errorf("%s was %v, and is %v", path, was, is)
 		}
-	}
-	if err := reports.HTML(io.Discard, run); err != nil {
-		t.Error(err)
 	}
 }
 
@@ -92,11 +99,48 @@ func open(t *testing.T, name string) runlog.Contents {
 func TestLogsOpenWhole(t *testing.T) {
 	for _, name := range RunsWith(t, "run.plimsoll") {
 		t.Run(name, func(t *testing.T) {
-			c := open(t, name)
-			h := c.Header
-			holdsAll(t, Read(t, name, "report.json"), reports.Run{Version: h.Plimsoll, RunID: h.RunID, Started: h.Started, Simulated: h.Simulated,
-				Machine: h.Machine, File: h.File, Goal: h.Goal, Trials: c.Trials, Result: c.Result, Retired: c.Retired}, "compat")
+			dir := t.TempDir()
+			Copy(t, name, dir, "run.plimsoll")
+			_, run, err := reportdir.ReadLog(filepath.Join(dir, "run.plimsoll"), func(repair string) { t.Error(repair) })
+			if err != nil {
+				t.Fatal(err)
+			}
+			holdsAll(t, Read(t, name, "report.json"), run, "compat")
+			run.Trials = open(t, name).Trials // not those of a report that the log may end with
+			holdsAll(t, Read(t, name, "report.json"), run, "compat")
 		})
+	}
+}
+
+func TestFleetsOpenWhole(t *testing.T) {
+	for _, name := range RunsWith(t, "fleet.json") {
+		stored := Read(t, name, "fleet.json")
+		fleet, err := reports.ReadFleet(stored)
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		writesAll(t, stored, fleet, reports.FleetJSON)
+	}
+}
+
+// No command reads findings or replays, but programs do, with the types of package reports.
+func TestFindingsAndReplaysOpenWhole(t *testing.T) {
+	decode := func(run, name string, into any) []byte {
+		stored := Read(t, run, name)
+		if err := json.Unmarshal(stored, into); err != nil {
+			t.Fatalf("%s: %v", run, err)
+		}
+		return stored
+	}
+	for _, name := range RunsWith(t, "findings.json") {
+		var findings struct{ Workloads []reports.Compat }
+		stored := decode(name, "findings.json", &findings)
+		writesAll(t, stored, findings.Workloads, reports.FindingsJSON)
+	}
+	for _, name := range RunsWith(t, "replay.json") {
+		var replay reports.Replay
+		stored := decode(name, "replay.json", &replay)
+		writesAll(t, stored, replay, reports.ReplayJSON)
 	}
 }
 
