@@ -21,17 +21,19 @@ func (a *app) applyCommand() *cobra.Command {
 	var to gitops.Config
 	c := &cobra.Command{
 		Use:   "apply [REPORT.json...]",
-		Short: "Put the values that tune found on the workload, or into Git",
+		Short: "Apply the result of tune to the cluster, or write it into Git",
 		Long: `Shows how the requests and limits of the workload would change, asks, and changes them. Then it follows the
 rollout, and undoes it if the new Pods do not become Ready.
 
-It takes the latest tune or envelope, unless you name a report. A soak must have confirmed the values, with traffic that you
-have set: a health check does less than your service. It also refuses a result that does not fit the workload as it is
-now: one of another cluster or image, one older than 30 days, or one that conflicts with an autoscaler or a heap size.
+It takes the latest tune or envelope, unless you name a report. It refuses a result that:
+  - is not confirmed, or was tested with a path or rate that plimsoll assumed
+  - comes from another cluster or image, or is older than 30 days
+  - conflicts with an autoscaler or a heap size
 
 With --to it edits a Git checkout instead, and needs no cluster: plain manifests, a Kustomize overlay, Helm values, a Flux
-HelmRelease or an Argo CD Application. It compares each root that reads an edited file, and refuses if anything else differs.
-After a tune of several workloads, or given its fleet.json, it takes each that was confirmed.
+HelmRelease or an Argo CD Application. It renders the manifests before and after the edit, and refuses
+an edit that would also change something else.
+After a tune of several workloads, or given its fleet.json, it applies every confirmed result.
 
 Exit codes: 0 changed · 1 the new Pods failed, and it was undone · 3 nothing was changed, or the end of the
 rollout is not known · 4 it could not be undone.`,
@@ -68,7 +70,7 @@ rollout is not known · 4 it could not be undone.`,
 			return err
 		},
 	}
-	c.Flags().BoolVarP(&yes, "yes", "y", false, "do it without asking")
+	c.Flags().BoolVarP(&yes, "yes", "y", false, "apply without asking for confirmation")
 	c.Flags().StringSliceVar(&config.Allow, "allow", nil,
 		"skip these `checks`: cluster (also another namespace), image, age, resources, autoscalers, heap; with --to: derived, readers")
 	c.Flags().BoolVar(&wait, "wait", true, "follow the rollout, and undo it if it fails")

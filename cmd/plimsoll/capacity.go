@@ -23,7 +23,7 @@ func (a *app) capacityCommand() *cobra.Command {
 	var maxRate, peak string
 	c := &cobra.Command{
 		Use:   "capacity [deploy/NAME | FILE | URL]",
-		Short: "When the Pod size is fixed: how much load one Pod handles, and an HPA",
+		Short: "Measure how much load one Pod of the present size handles, and suggest an HPA",
 		Long: `Raises the rate until an SLO fails twice or the CPU limit is used up, and then holds a rate just below for a minute.
 It tests the present requests and limits. In a cluster it loads a copy that gets no live traffic, as check does.
 If the copy starts slowly, it also tries a start with more CPU.
@@ -53,8 +53,8 @@ Exits 1 if even the lowest rate fails, and 3 if the capacity could not be measur
 	f.Lookup("rate").Usage = "first `rate` to try, in requests over all replicas, such as 200/s (default: the peak of the file)"
 	f.StringVar(&maxRate, "max-rate", "", "highest `rate` to try, in requests over all replicas (default 5000/s, or ten times the first rate)")
 	f.StringVar(&peak, "peak", "", "also tell how many Pods this `rate` needs, such as 2000/s")
-	f.IntVar(&config.Zones, "zones", 0, "with --peak: `number` of zones, of which one may be lost")
-	f.StringVar(&config.HitsMetric, "hits-metric", autoscaling.HitsMetric, "`name` of requests per second in the custom-metrics API, for -o hpa-hits")
+	f.IntVar(&config.Zones, "zones", 0, "with --peak: `number` of zones, to plan for the loss of a zone")
+	f.StringVar(&config.HitsMetric, "hits-metric", autoscaling.HitsMetric, "`name` of the custom metric for requests per second, for -o hpa-hits")
 	f.BoolVar(&config.OnLatency, "latency-trigger", false, "let the ScaledObject also add Pods if p99 nears its SLO while the Pods are busy")
 	f.DurationVar(&config.MaxTime, "max-time", session.DefaultCapacityTime, "time limit for all trials")
 	return c

@@ -22,14 +22,14 @@ func (a *app) checkCommand() *cobra.Command {
 		Long: `Tests whether a workload holds its load at the requests and limits that it has. It changes none of them.
 
 With deploy/NAME (also sts, ds, rollout) it runs one trial on a copy that gets no live traffic, and answers in about a
-minute. It sends what the readiness probe asks for, unless you give --path and --rate.
+minute. It calls the path of the readiness probe; give --path and --rate for realistic traffic.
 
-With a file it runs two to four trials. Add --baseline, the report.json of an earlier check or tune, to see what got
+With a file it runs every scenario. Add --baseline, the report.json of an earlier check or tune, to see what got
 worse since. If no baseline fits, --before measures the version before your change on this machine, and compares with it.
 
 It says if a request or limit is more than twice what was used, and warns if memory or response times keep growing.
 
-Exit codes: 0 all is well · 1 an SLO was missed, a container was killed, or a figure got worse by more than its noise · 3 it
+Exit codes: 0 passed · 1 an SLO was missed, a container was killed, or a figure got worse by more than its noise · 3 it
 could not be measured, or the baseline is from another kind of machine or another load.`,
 		Example: `  plimsoll check deploy/web                                          a first answer
   plimsoll check deploy/web --path /orders --rate 300/s              with a realistic path
@@ -48,9 +48,9 @@ could not be measured, or the baseline is from another kind of machine or anothe
 	}
 	f := c.Flags()
 	f.StringVar(&config.Baseline, "baseline", "", "`report.json` of an earlier check or tune to compare with")
-	f.StringVar(&config.Before, "before", "", "scenario `file` of the version before; measured here if no baseline fits, or to confirm a regression")
+	f.StringVar(&config.Before, "before", "", "scenario `file` of the version before your change, which is measured too if no baseline fits, or to confirm a regression")
 	f.StringSliceVar(&failOn, "fail-on", nil, "`findings` that fail the check in addition to errors: too-large")
-	f.BoolVar(&config.OtherMachine, "allow-other-machine", false, "compare although the baseline was measured on another kind of machine")
+	f.BoolVar(&config.OtherMachine, "allow-other-machine", false, "compare even if the baseline was measured on another kind of machine")
 	f.DurationVar(&config.MaxTime, "max-time", 0, "time limit for all trials (default: 10m, or what the file needs)")
 	registerMaxDuration(c.Flags(), &config.Config)
 	o.register(c, &config.Config, checkFormats())

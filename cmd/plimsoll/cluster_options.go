@@ -26,20 +26,24 @@ type clusterOptions struct {
 // register binds the flags about a cluster to s.
 func (o *clusterOptions) register(f *pflag.FlagSet, s *session.Config) {
 	c := &s.Cluster
-	f.BoolVarP(&s.Yes, "yes", "y", false, "kubernetes: do what the plan says without asking")
-	f.StringVar(&o.dryRun, "dry-run", "", "kubernetes: with `server`, print the first changes, let the cluster check them, and stop")
+	f.BoolVarP(&s.Yes, "yes", "y", false, "kubernetes: do not ask for confirmation")
+	f.StringVar(&o.dryRun, "dry-run", "", "kubernetes: print the first changes, let the API `server` validate them, and stop")
 	f.BoolVar(&c.Live, "live", false, "kubernetes: test the workload itself, which may serve live traffic, instead of a copy")
-	f.StringSliceVar(&c.Allow, "allow", nil, "kubernetes: test `what` plimsoll would refuse: system (what the cluster itself needs), volumes (a copy that can write to live data), registry (a copy that registers itself) and, with --live, gitops (Argo CD or Flux manages it, and you have paused that) and scale-down (the file has fewer replicas than the workload); with --yes also consumer (a workload that no Service sends to), stateful (a copy of a StatefulSet) and repeat (a Job, whose work each trial does again)")
+	f.StringSliceVar(&c.Allow, "allow", nil, "kubernetes: accept these `risks`: system (the cluster itself needs the workload), "+
+		"volumes (the copy can write to live data), registry (the copy joins service discovery), "+
+		"consumer (the copy may take real messages), stateful (the copy of a StatefulSet may join the live Pods), "+
+		"repeat (each trial repeats the work of a Job). "+
+		"With --live: gitops (you have paused Argo CD or Flux), scale-down (the file has fewer replicas than the workload)")
 	f.StringVar(&c.Image, "image", "", "kubernetes: `image` of this version of plimsoll, for the Pods that it makes (default: the image that \"plimsoll image\" made, or the release image)")
 	f.StringVar(&c.PodTemplate, "pod-template", "", "kubernetes: `file` with a Pod that is merged into each Pod that plimsoll makes: pull secrets, tolerations, labels, resources")
-	f.StringVar(&c.Counters, "metrics", cluster.Auto, "kubernetes: `source` of the metrics: sidecar, reader, prometheus, proxy, metrics-server, or auto: the best there is (docs/kubernetes.md)")
+	f.StringVar(&c.Counters, "metrics", cluster.Auto, "kubernetes: `source` of the metrics: sidecar, reader, prometheus, proxy, metrics-server, or auto (the best available)")
 	f.BoolVar(&c.KubeletInsecureTLS, "kubelet-insecure-tls", false, "kubernetes: do not check the certificates of the kubelets")
-	f.BoolVar(&c.Setup, "setup", false, "kubernetes: first create the ServiceAccounts and roles that --live and --metrics reader need; asks before it does")
+	f.BoolVar(&c.Setup, "setup", false, "kubernetes: first create the ServiceAccounts and roles that --live and --metrics reader need; asks for confirmation")
 	f.BoolVar(&o.guard, "guard", true, "kubernetes: let the cluster delete the copy if this run dies; with --live, keep a small Pod there that restores everything")
 	f.StringVar(&c.AbortWhen, "abort-when", "", "kubernetes: stop the load and restore everything as soon as this `PromQL` condition has a result, as an alert would fire; needs --prometheus-url")
 	f.StringToStringVar(&c.NodeSelector, "node-selector", nil, "kubernetes: test the copy on nodes with this `label=value`, such as node.kubernetes.io/instance-type=m7i.large; can be repeated")
 	registerHistory(f, s)
-	f.BoolVar(&s.Uncompared, "ignore-production", false, "kubernetes: confirm a memory limit below what the live Pods use; with --prometheus-url, neither compare the result with production nor keep it above what that has used")
+	f.BoolVar(&s.Uncompared, "ignore-production", false, "kubernetes: allow values below what the live Pods use, and skip the comparison with production")
 	registerLoadPlace(f, &c.Load)
 	registerRestore(f, c)
 }
@@ -53,7 +57,7 @@ func (o clusterOptions) complete(c *cluster.Config) error {
 }
 
 func registerLoadPlace(f *pflag.FlagSet, l *load.Config) {
-	f.StringVar(&l.From, "load-from", cluster.Auto, "kubernetes: `where` the load runs: job (a Pod in the cluster), here, or auto: here if the file has a traffic.url")
+	f.StringVar(&l.From, "load-from", cluster.Auto, "kubernetes: `where` the load runs: job (in a Pod), here (on this machine), or auto (here if the file has a traffic.url)")
 	f.UintVar(&l.Agents, "agents", 0, "kubernetes: `number` of Pods that share the load (default: as many as its rate needs)")
 	registerLoadNamespace(f, l)
 }
@@ -65,7 +69,7 @@ func registerLoadNamespace(f *pflag.FlagSet, l *load.Config) {
 // registerRestore adds the flags that restore has too, kubectl's among them.
 func registerRestore(f *pflag.FlagSet, c *cluster.Config) {
 	f.DurationVar(&c.RestoreTimeout, "restore-timeout", cluster.DefaultRestoreTimeout,
-		"kubernetes: how long restoring may take; a search also ends if the API server refuses every change for so long")
+		"kubernetes: how long restoring may take; a search also ends if the API server refuses all changes for this long")
 	registerKubectl(f, c)
 }
 
@@ -86,20 +90,20 @@ func registerKubectl(f *pflag.FlagSet, c *cluster.Config) {
 func sameHelp(f *pflag.FlagSet) { f.Lookup("cache-dir").DefValue = "$HOME/.kube/cache" }
 
 func registerPrometheus(f *pflag.FlagSet, p *prometheus.Config) {
-	f.StringVar(&p.URL, "prometheus-url", "", "`address` of a Prometheus, for production's history, for SLOs on queries and, if it scrapes the kubelets, for --metrics")
+	f.StringVar(&p.URL, "prometheus-url", "", "`address` of Prometheus, for production's history, SLOs in PromQL and --metrics prometheus")
 	f.StringVar(&p.TokenFile, "prometheus-token-file", "", "`file` with a bearer token for Prometheus")
 	f.StringVar(&p.UserFile, "prometheus-user-file", "", "`file` with USER:PASSWORD for Prometheus")
 	f.StringArrayVar(&p.Headers, "prometheus-header", nil, "a `header` for Prometheus, such as 'X-Scope-OrgID: shop'; can be repeated")
-	f.StringVar(&p.Selector, "prometheus-selector", "", "label `matchers` that every query gets, such as cluster=prod, if Prometheus holds several clusters")
-	f.BoolVar(&p.Partial, "prometheus-allow-partial", false, "accept answers that lack series because a store of Prometheus is down")
+	f.StringVar(&p.Selector, "prometheus-selector", "", "label `matchers` to add to every query, such as cluster=prod, if Prometheus holds several clusters")
+	f.BoolVar(&p.Partial, "prometheus-allow-partial", false, "accept partial answers from Prometheus, as when one of its stores is down")
 }
 
 func registerCoexistence(f *pflag.FlagSet, c *cluster.Coexistence) {
-	f.StringVar(&c.Mode, "coexistence", cluster.CoexistAsIs, "autoscalers: `how` they are set: as-is, suggested (as plimsoll compat suggests, restored afterwards), or off (no such trial)")
-	f.DurationVar(&c.Ramp, "coexistence-ramp", 0, "autoscalers: how long the load rises (default: time for each Pod that is needed to start)")
-	f.DurationVar(&c.Hold, "coexistence-hold", 0, "autoscalers: how long the load then stays the same (default: 3 rounds of the VPA's updater, and time for the HPA)")
+	f.StringVar(&c.Mode, "coexistence", cluster.CoexistAsIs, "autoscalers: their `settings`: as-is, suggested (by plimsoll compat; restored afterwards), or off (skip this trial)")
+	f.DurationVar(&c.Ramp, "coexistence-ramp", 0, "autoscalers: how long the load rises (default: long enough for the needed Pods to start)")
+	f.DurationVar(&c.Hold, "coexistence-hold", 0, "autoscalers: how long the load stays at its peak (default: 3 rounds of the VPA's updater, and time for the HPA)")
 	f.DurationVar(&c.Round, "vpa-round", time.Minute, "autoscalers: how often the VPA's updater acts (its --updater-interval)")
-	f.StringVar(&c.Hits, "hits-metric", "", "autoscalers: `name` of requests per second in the custom-metrics API; with --coexistence suggested, the HPA scales on it")
+	f.StringVar(&c.Hits, "hits-metric", "", "autoscalers: `name` of the custom metric for requests per second; with --coexistence suggested, the HPA scales on it")
 }
 
 func connect(ctx context.Context, kubectl *genericclioptions.ConfigFlags) (*kubernetes.Client, error) {

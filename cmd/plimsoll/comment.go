@@ -18,7 +18,7 @@ func (a *app) commentCommand() *cobra.Command {
 	var key string
 	c := &cobra.Command{
 		Use:   "comment FILE.md",
-		Short: "In a CI job: write a Markdown file as the job's one comment on the pull request",
+		Short: "Post a Markdown file as a comment on the pull request of a CI job",
 		Long: `Writes the file as a comment on the pull request or merge request that this job of GitHub Actions or GitLab CI runs for. It
 updates the comment that the job wrote before, so there is never more than one. If there is no such file, the comment says that
 the load test did not finish.

@@ -22,7 +22,7 @@ func (a *app) compareCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "compare BEFORE.json [AFTER.json]",
 		Short: "Compare two reports, and tell changes from noise",
-		Long: `Compares two report.json as "plimsoll check --baseline" does, and runs nothing.
+		Long: `Compares two reports as "plimsoll check --baseline" does, and runs nothing.
 Without AFTER.json it takes the report of the latest run. A change within the
 noise shows as ~.
 
@@ -44,7 +44,7 @@ have no scenario in common.`,
 		},
 	}
 	c.Flags().StringVarP(&format, "output", "o", "table", "`format`: "+strings.Join(slices.Sorted(maps.Keys(a.compareFormats())), ", "))
-	c.Flags().BoolVar(&otherMachine, "allow-other-machine", false, "compare although they were measured on different kinds of machine")
+	c.Flags().BoolVar(&otherMachine, "allow-other-machine", false, "compare even if the reports were measured on different kinds of machine")
 	return c
 }
 

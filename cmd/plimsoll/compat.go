@@ -49,12 +49,12 @@ func (a *app) compatCommand() *cobra.Command {
 workload. Each finding says why, and what to do; -o markdown and -o json add the YAML
 that fixes it. Nothing is changed; only --with-vpa makes a VPA, and deletes it again.
 
-To check a pull request, give manifests instead of a workload: files, directories, or -
+To check a pull request, give manifests instead of a workload: -f takes files, directories, or -
 for standard input. With --run it checks the limits that a search found, and suggests
 autoscalers that fit them.
 
-Exit codes: 0 no error · 1 at least one · 2 a wrong flag or a mistake in a file · 3
-something that matters could not be read, and nothing else was found.`,
+Exit codes: 0 no error found · 1 errors found · 2 a wrong flag or a mistake in a file ·
+3 no error found, but an important object could not be read.`,
 		Example: `  plimsoll compat deploy/web -n shop
   plimsoll compat web.yaml hpa.yaml
   helm template chart | plimsoll compat -f - -o markdown
@@ -76,10 +76,10 @@ something that matters could not be read, and nothing else was found.`,
 		},
 	}
 	f := c.Flags()
-	f.StringArrayVarP(&o.Files, "filename", "f", nil, "`file`, directory or - (standard input) with manifests; may be given more than once")
+	f.StringArrayVarP(&o.Files, "filename", "f", nil, "`file`, directory or - (standard input) with manifests; can be repeated")
 	f.StringVarP(&o.Output, "output", "o", compatOutputs()[0], "`format`: "+strings.Join(compatOutputs(), ", "))
 	f.StringVar(&o.Run, "run", "", "log of a search, `run.plimsoll`, whose recommended limits are checked")
-	f.StringVar(&o.Hits, "hits-metric", autoscaling.HitsMetric, "with --run: `name` of requests per second in the custom-metrics API")
+	f.StringVar(&o.Hits, "hits-metric", autoscaling.HitsMetric, "with --run: `name` of the custom metric for requests per second")
 	f.BoolVar(&o.WithVPA, "with-vpa", false, "with --run: compare with what a VPA recommends; if there is none, make one in Off mode, and delete it")
 	f.DurationVar(&o.Wait, "vpa-wait", 3*time.Minute, "with --with-vpa: how long to wait for its recommendation")
 	o.Flags.AddFlags(f)

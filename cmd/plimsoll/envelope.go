@@ -24,14 +24,15 @@ func (a *app) envelopeCommand() *cobra.Command {
 	plan := &config.Plan
 	c := &cobra.Command{
 		Use:   "envelope [deploy/NAME | FILE]",
-		Short: "When the replicas may change too: the cheapest Pods for a peak",
+		Short: "Find the cheapest size and number of Pods for a peak load",
 		Long: `Few large Pods or many small ones? It measures what one Pod handles at several CPU sizes, and what 2, 4 and more
-Pods handle together, and computes the points between. In a cluster it loads a copy that gets no live traffic.
+Pods handle together, and interpolates the rest. In a cluster it loads a copy that gets no live traffic.
 
-For the peak, and for half and twice that, it prints the cheapest replicas, CPU and memory, whether they hold with one
-Pod or one zone less, and the bottleneck. It tests one computed point, prints the error, and soaks the answer.
+It prints the cheapest replicas, CPU and memory for the peak, half the peak and twice the peak. It names the bottleneck,
+and says whether the Pods hold the load if a Pod or a zone fails. A trial checks the interpolation, and a soak
+confirms the answer.
 
-Exits 1 if the Pods can't reach the peak together, and 3 if no point for it was confirmed.`,
+Exits 1 if the Pods can't reach the peak together, and 3 if no answer was confirmed.`,
 		Example: `  plimsoll envelope deploy/web --path /orders --peak 2000/s
   plimsoll envelope deploy/web --peak 2000/s --resume           continue after Ctrl-C or the budget
   plimsoll envelope -f scenarios.yaml --cpu 250m,500m,1 --max-replicas 4`,
@@ -49,12 +50,12 @@ Exits 1 if the Pods can't reach the peak together, and 3 if no point for it was 
 	}
 	f := c.Flags()
 	f.StringVar(&peak, "peak", "", "`rate` that all Pods together must carry, such as 2000/s (default: the highest of the file)")
-	f.StringVar(&maxRate, "max-rate", "", "highest `rate` to send, which the dependencies get too (default: four times the peak)")
+	f.StringVar(&maxRate, "max-rate", "", "highest `rate` to send; the load also reaches your dependencies (default: four times the peak)")
 	f.StringSliceVar(&sizes, "cpu", nil, "CPU `sizes` to measure (default: 100m,250m,500m,1,1500m,2,2500m and the current size, within the bounds)")
 	f.IntVar(&plan.MaxReplicas, "max-replicas", 0, "largest `number` of Pods to run (default: 8, or the current replicas if there are more)")
 	f.StringVar(&plan.Container, "container", "", "`name` of the container whose size changes (default: the first that is tuned)")
-	f.IntVar(&plan.Zones, "zones", envelope.DefaultZones, "`number` of zones, of which one may be lost")
-	f.StringVar(&headroom, "headroom", units.Percent(envelope.DefaultHeadroom), "`percent` that a point must handle above its rate")
+	f.IntVar(&plan.Zones, "zones", envelope.DefaultZones, "`number` of zones, to plan for the loss of a zone")
+	f.StringVar(&headroom, "headroom", units.Percent(envelope.DefaultHeadroom), "spare capacity above the peak, in `percent`")
 	f.DurationVar(&plan.Budget, "max-time", 0, "time limit for all trials (default: 20m, or 90m in a cluster)")
 	f.BoolVar(&config.Resume, "resume", false, "continue the latest envelope of this file, with the same flags")
 	o.register(c, &config.Config, envelopeFormats())

@@ -26,8 +26,8 @@ import (
 
 const fleetHelp = `
 
-With a folder of scenario files, or with -l, it takes several workloads: the most wasteful first, all within --max-time.
-One failure does not stop the others, --resume goes on, and one report has a row for each (docs/fleet.md).`
+With a folder of scenario files, or with -l, it tests several workloads: the most wasteful first, all within --max-time.
+If a workload fails, the others still run. The report has a row for each workload (docs/fleet.md).`
 
 // takeFleets lets c take a folder or a selector, for which it calls run instead of its own RunE.
 func (a *app) takeFleets(c *cobra.Command, o *sessionOptions, each *session.Config, run func(context.Context, fleet.Config, event.Listener) (*fleet.Result, error)) {

@@ -28,7 +28,7 @@ func (a *app) initCommand() *cobra.Command {
 		Use:   "init deploy/NAME | URL | -- COMMAND [ARGUMENT ...] | --ci github|gitlab [-- BUILD COMMAND]",
 		Short: "Write a scenario file for a workload, a command or a URL",
 		Long: `Writes a scenario file to start from, with every choice explained beside it.
-What it is for:
+Name what to test:
 
   deploy/NAME   a workload in a cluster, also sts/NAME, ds/NAME and rollout/NAME;
                 init reads it and changes nothing
@@ -39,8 +39,8 @@ What it is for:
 
 With --ci it writes a pipeline that load-tests each pull request at the limits
 in scenarios.yaml, and comments what changed. After -- comes the command that
-builds the service. The pipeline downloads this release of Plimsoll. If this is
-no release, it builds the same commit; --install-from says from where.
+builds the service. The pipeline downloads this release of Plimsoll. If you built
+Plimsoll yourself, the pipeline builds the same commit from --install-from.
 
 With --prometheus-url it takes a workload's peak rate of the last two weeks,
 and its mix of routes if the metrics have one.

@@ -41,7 +41,7 @@ func (q *quickHit) register(f *pflag.FlagSet) {
 	f.DurationVar(&q.Timeout, "timeout", 30*time.Second, "without a file: how long one request may take")
 	f.StringVar(&q.Protocol, "protocol", string(scenarios.HTTP1), "without a file: http/1.1, http/2 or grpc; the path of a grpc URL is /package.Service/Method")
 	f.StringVarP(&q.Method, "method", "X", "", "without a file: HTTP `method` (default GET, or POST with a body)")
-	f.StringArrayVarP(&q.Headers, "header", "H", nil, "without a file: a header as `'Name: value'`; may be repeated")
+	f.StringArrayVarP(&q.Headers, "header", "H", nil, "without a file: a header as `'Name: value'`; can be repeated")
 	add := func(raw bool) func(string) error {
 		return func(value string) error { q.Body = append(q.Body, bodyPart{value, raw}); return nil }
 	}

@@ -57,10 +57,10 @@ The chart or deploy/operator.yaml starts it in the cluster: docs/operator.md.`,
 	}
 	f := c.Flags()
 	f.StringSliceVar(&config.Namespaces, "namespaces", nil, "serve only these `namespaces` (default: all)")
-	f.IntVar(&config.MaxRuns, "max-runs", 3, "the most runs at once")
+	f.IntVar(&config.MaxRuns, "max-runs", 3, "maximum of concurrent runs")
 	f.IntVar(&config.MaxRunsPerNamespace, "max-runs-per-namespace", 0,
-		"the most runs at once in one namespace (default: one less than --max-runs, if it serves several)")
-	f.StringSliceVar((*[]string)(&config.Allow), "allow", nil, "let tests use `what` is refused otherwise: "+strings.Join(policy.Words(), ", "))
+		"maximum of concurrent runs per namespace (default: --max-runs minus 1, with several namespaces)")
+	f.StringSliceVar((*[]string)(&config.Allow), "allow", nil, "let LoadTests use these restricted `features`: "+strings.Join(policy.Words(), ", "))
 	f.StringVar(&config.Image, "image", "", "`image` of this version of plimsoll, for the Pods of runs (default: the release image)")
 	f.StringVar(&template, "pod-template", "", "`file` with a Pod that is merged into each Pod of a run: pull secrets, tolerations, labels, resources")
 	f.StringVar(&config.Listen, "listen", ":8080", "`address` of the gates and of /metrics")

@@ -32,11 +32,11 @@ type outputs struct {
 func (o *outputs) register(f *pflag.FlagSet, allowed []string) {
 	o.Allowed = allowed
 	f.StringArrayVarP(&o.Given, "output", "o", nil,
-		"`FORMAT` for standard output or FORMAT=FILE, also several times: "+strings.Join(allowed, ", "))
+		"`FORMAT` to print, or FORMAT=FILE to save; can be repeated. Formats: "+strings.Join(allowed, ", "))
 	if !slices.Contains(allowed, "helm-values") {
 		return
 	}
-	f.StringVar(&o.HelmPath, "helm-path", "resources", "`keys`, joined by dots, under which helm-values has the resources; {container} is the container's name")
+	f.StringVar(&o.HelmPath, "helm-path", "resources", "`path` of the resources in -o helm-values, such as web.resources; {container} is the container's name")
 }
 
 func (o outputs) of(file string) outputs {

@@ -21,11 +21,16 @@ type preflightOptions struct {
 	Yes          bool
 }
 
+type preflightJSON struct {
+	preflight.Report
+	Missing []preflight.Missing `json:"missing"`
+}
+
 func (a *app) preflightCommand() *cobra.Command {
 	var o preflightOptions
 	c := &cobra.Command{
 		Use:   "preflight [deploy/NAME | FILE]",
-		Short: "Check what a run may do and see in a cluster",
+		Short: "Check the permissions, metrics and quotas that a run needs in a cluster",
 		Long: `Asks the cluster whether a run can do what it needs. It changes nothing, unless you
 add --setup. It checks rights, metrics, nodes, quotas and LimitRanges, and looks for
 autoscalers, GitOps controllers and webhooks that act on the workload.
@@ -50,8 +55,8 @@ or a mistake in a file · 3 the cluster does not answer.`,
 	f := c.Flags()
 	f.StringVarP(&o.File, "file", "f", "", "scenario `file` of a workload in a cluster")
 	f.StringVarP(&o.Output, "output", "o", "table", "`format`: table or json")
-	f.BoolVar(&o.Setup, "setup", false, "create the ServiceAccounts and roles that --live and --metrics reader need; asks before it does")
-	f.BoolVarP(&o.Yes, "yes", "y", false, "do not ask")
+	f.BoolVar(&o.Setup, "setup", false, "create the ServiceAccounts and roles that --live and --metrics reader need; asks for confirmation")
+	f.BoolVarP(&o.Yes, "yes", "y", false, "with --setup: do not ask for confirmation")
 	f.StringVar(&o.Image, "image", "", "`image` for the Pods of a run (default: the image that \"plimsoll image\" made, or the release image)")
 	f.StringVar(&o.PodTemplate, "pod-template", "", "`file` with a Pod that is merged into the Pods of a run")
 	registerLoadPlace(f, &o.Load)
@@ -72,10 +77,7 @@ func (a *app) preflight(ctx context.Context, o preflightOptions, args []string) 
 		return err
 	}
 	if o.Output == "json" {
-		text, err := json.MarshalIndent(struct {
-			preflight.Report
-			Missing []preflight.Missing `json:"missing"`
-		}{report, report.Missing()}, "", "  ")
+		text, err := json.MarshalIndent(preflightJSON{report, report.Missing()}, "", "  ")
 		if err != nil {
 			return fmt.Errorf("encode the report: %w", err)
 		}

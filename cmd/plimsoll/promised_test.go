@@ -9,7 +9,6 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -18,8 +17,10 @@ import (
 	"github.com/invopop/jsonschema"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"sigs.k8s.io/yaml"
 
 	"github.com/plimsoll/plimsoll/internal/display/livepage"
+	"github.com/plimsoll/plimsoll/internal/production"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/reports"
@@ -38,6 +39,7 @@ func TestNothingLeavesThePromisedList(t *testing.T) {
 	today := offer{}
 	today.commands((&app{}).rootCommand())
 	today.files(t)
+	today.kinds(t)
 	today.metrics(t)
 	for line := range strings.Lines(string(text)) {
 		line = strings.TrimSpace(line)
@@ -85,14 +87,18 @@ func (o offer) commands(c *cobra.Command) {
 	}
 }
 
-// files adds the keys of all that is read or written. Findings and differences have those of compat and check in report.json.
+// files adds the keys of all that is read or written. test/earlier guards the version numbers around findings, fleets and replays.
 func (o offer) files(t *testing.T) {
 	for _, key := range settingsKeys() {
 		o.add("key settings .%s", key)
+		o.add("variable %s", variableOf(key))
 	}
 	schemas := map[string][]byte{"scenario": scenarios.Schema(), "report": []byte(reports.Schema)}
-	for name, of := range map[string]reflect.Type{"scan": reflect.TypeFor[ranking.Ranking](), "load": reflect.TypeFor[loadReport]()} {
-		schemas[name], _ = json.Marshal((&jsonschema.Reflector{DoNotReference: true}).ReflectFromType(of))
+	for name, of := range map[string]any{
+		"scan": ranking.Ranking{}, "load": loadReport{}, "compat": reports.Compat{}, "fleet": reports.Fleet{}, "replay": reports.Replay{},
+		"verify": production.Verification{}, "preflight": preflightJSON{}, "compare": []reports.Difference{},
+	} {
+		schemas[name], _ = json.Marshal((&jsonschema.Reflector{DoNotReference: true}).Reflect(of))
 	}
 	for name, text := range schemas {
 		var root keySchema
@@ -100,6 +106,31 @@ func (o offer) files(t *testing.T) {
 			t.Fatalf("%s: %v", name, err)
 		}
 		o.keys(name+" ", root, root.Defs, nil)
+	}
+}
+
+// kinds adds the fields of the operator's CRDs.
+func (o offer) kinds(t *testing.T) {
+	text, err := os.ReadFile("../../deploy/operator.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for object := range strings.SplitSeq(string(text), "\n---\n") {
+		var crd struct {
+			Spec struct {
+				Names    struct{ Kind string }
+				Versions []struct {
+					Name   string
+					Schema struct{ OpenAPIV3Schema keySchema }
+				}
+			}
+		}
+		if err := yaml.Unmarshal([]byte(object), &crd); err != nil {
+			t.Fatal(err)
+		}
+		for _, v := range crd.Spec.Versions {
+			o.keys(crd.Spec.Names.Kind+"/"+v.Name+" ", v.Schema.OpenAPIV3Schema, nil, nil)
+		}
 	}
 }
 

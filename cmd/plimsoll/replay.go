@@ -51,11 +51,12 @@ func (a *app) replayCommand() *cobra.Command {
 handle, and how long it needs to start, from the last "plimsoll capacity". It changes nothing in the cluster.
 
 It reports minutes over capacity, requests at risk, Pod-hours, money and flapping, and checks itself against the real
-replicas. It then chooses cheaper or safer settings on the earlier days, judges them on the later ones, and says
-whether a forecast beats them.
+replicas. It then finds cheaper or safer settings on the first days of the history, tests them on the remaining
+days, and says whether scaling by a forecast would do better.
 
-Exits 1 if the autoscaler is over capacity for longer than --max-over; with --proposed, if that one is, and for
-longer than the present one. Exits 3 if the replay does not match the real replicas.`,
+Exits 1 if the autoscaler is over capacity for longer than --max-over. With --proposed, it exits 1 only if the
+proposed autoscaler exceeds --max-over and does worse than the present autoscaler.
+Exits 3 if the replay does not match the real replicas.`,
 		Example: `  plimsoll replay deploy/web --prometheus-url "$PROMETHEUS"
   plimsoll replay deploy/web --csv rate.csv -o manifest > autoscaler.yaml
   plimsoll replay deploy/web --log access.log --proposed hpa.yaml`,
@@ -76,8 +77,8 @@ func (o *replayOptions) register(f *pflag.FlagSet) {
 	f.StringArrayVarP(&o.files, "filename", "f", nil, "take the autoscaler from this `file` or directory of manifests, not from the cluster; can be repeated")
 	f.StringArrayVar(&o.proposed, "proposed", nil, "also simulate the autoscaler in this `file`, and let it decide the exit code")
 	f.DurationVar(&o.Bound, "max-over", 2*time.Minute, "time over capacity that is allowed in a day, on average")
-	f.IntVar(&o.Min, "min-replicas", 0, "lowest minimum that may be suggested (default 2, or the present one if that is less)")
-	f.IntVar(&o.Max, "max-replicas", 0, "maximum of the suggested settings (default: the present one)")
+	f.IntVar(&o.Min, "min-replicas", 0, "lowest minReplicas to suggest (default 2, or the present minReplicas if lower)")
+	f.IntVar(&o.Max, "max-replicas", 0, "maxReplicas of the suggested autoscaler (default: unchanged)")
 	f.StringVar(&o.HitsMetric, "hits-metric", "", "`name` of the metric or trigger that counts all requests; NAME=per-minute gives its unit")
 	o.outputs.register(f, []string{"html", "json", "manifest", "table"})
 
@@ -87,14 +88,14 @@ func (o *replayOptions) register(f *pflag.FlagSet) {
 	registerHistogram(f, &h.Histogram)
 	f.StringVar(&h.ReplicasQuery, "replicas-query", "", "`PromQL` for the real replicas (default: kube-state-metrics, else the kubelets' series)")
 	f.StringVar(&o.Address, "keda-prometheus-url", "", "`address` at which KEDA reaches Prometheus, for a new ScaledObject (default: that of the Prometheus operator)")
-	f.StringVar(&o.since, "since", "", "take only the last `time` of the history, such as 14d (default: 30d of Prometheus, all of a file)")
+	f.StringVar(&o.since, "since", "", "`length` of the recent history to use, such as 14d (default: 30d of Prometheus, all of a file)")
 	f.StringVar(&h.CSV, "csv", "",
 		"`file` with times and rates: CSV, perhaps with a column \"replicas\", or JSON of Prometheus; - is standard input")
 	f.StringVar(&h.ReplicasCSV, "replicas-csv", "", "`file` with times and the real replicas")
 	f.StringVar(&h.Table.Column, "column", "",
 		"with --csv: `name` or number of the column with the rate; a name with * adds up all that match")
 	f.StringVar(&h.Table.Unit, "unit", "", "with --csv: `what` its values are: "+strings.Join(history.Units(), ", ")+" (default: by the name of the column)")
-	f.StringVar(&h.Table.Decimal, "decimal", "", "with --csv: the decimal `mark`, if the numbers leave doubt")
+	f.StringVar(&h.Table.Decimal, "decimal", "", "with --csv: the decimal `mark`, if the numbers are ambiguous")
 	f.StringVar(&o.zone, "timezone", "", "`zone` of the report, and of times in a CSV file that name none, such as Europe/Berlin (default UTC)")
 	f.StringArrayVar(&h.Logs, "log", nil, "access log with the history: a `file` or folder; can be repeated")
 	f.StringVar(&h.Log.Host, "host", "", "with --log: count the calls to the host of this `name`, or \"all\"")
@@ -104,7 +105,7 @@ func (o *replayOptions) register(f *pflag.FlagSet) {
 	f.StringVar(&o.capacity, "capacity", "", "`report.json` of \"plimsoll capacity\" (default: the newest on this workload, unless --per-pod is given)")
 	f.StringVar(&o.perPod, "per-pod", "", "`rate` that one Pod can handle, such as 200/s (default: as measured)")
 	o.Stated.Start = f.Duration("start", 0, "time until a new Pod is Ready (default: as measured)")
-	o.Stated.WarmUp = f.Duration("warm-up", 0, "time for which a Ready Pod handles less (default 1m if a fresh Pod was measured to be slow)")
+	o.Stated.WarmUp = f.Duration("warm-up", 0, "how long a new Pod is slow after it is Ready (default 1m if a fresh Pod was measured to be slow)")
 	o.Stated.NodeWait = f.Duration("node-wait", 0, "time that a Pod waits for a new node (default: the nodes have room)")
 	f.DurationVar(&o.Stated.MetricDelay, "metric-delay", autoscaling.DefaultMetricDelay, "age of the metrics that the autoscaler reads")
 	f.DurationVar(&o.Sync, "sync-period", autoscaling.DefaultSync, "time between two rounds of the HPA controller")

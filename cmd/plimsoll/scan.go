@@ -32,15 +32,15 @@ func (a *app) scanCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "scan [-n NAMESPACE | -A]",
 		Short: "Find wasted resources and workloads at risk; changes nothing",
-		Long: `Ranks the workloads of a namespace or a cluster by requests that nobody uses, and by
-danger: OOM-killed, near the memory limit, throttled, without limits or requests. It
+		Long: `Ranks the workloads of a namespace or a cluster by unused CPU and memory requests, and
+by risk: OOM-killed, near the memory limit, throttled, without limits or requests. It
 reads everything once and changes nothing.
 
 It shows what VPAs recommend beside usage. -o vpa prints a VPA in mode Off for each
 workload that has none: such a VPA gathers data, and changes no Pod.
 
 It needs the right to list Pods. Usage comes from metrics-server, throttling from the
-kubelets. It names what it may not read.`,
+kubelets. If a permission is missing, scan says which.`,
 		Example: `  plimsoll scan -n shop              one namespace
   plimsoll scan -A                   the whole cluster
   plimsoll scan -A -o html > scan.html

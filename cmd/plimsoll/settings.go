@@ -32,13 +32,13 @@ const defaultReportDir = "plimsoll-report"
 
 func (s *settings) register(root *cobra.Command) {
 	f := root.PersistentFlags()
-	f.String("report-dir", defaultReportDir, "`directory` with a folder for each run, and latest")
+	f.String("report-dir", defaultReportDir, "`directory` for reports; each run gets a folder")
 	f.String("color", "auto", "`when` to use colours: auto, always or never")
 	f.Bool("no-color", false, "the same as --color never")
 	f.BoolP("quiet", "q", false, "no progress, only results and errors")
 	f.Bool("verbose", false, "add the details of the plan, of each trial and of the result")
-	f.Bool("plain", false, "progress as lines, not on the whole terminal")
-	f.String("settings", "", "`file` with these settings (default: plimsoll/settings.yaml in your configuration directory)")
+	f.Bool("plain", false, "show progress as lines, not full-screen")
+	f.String("settings", "", "`file` with defaults for these flags (default: plimsoll/settings.yaml in your configuration directory)")
 }
 
 // load reports every problem with the name, the value given and what is allowed.
@@ -52,7 +52,7 @@ func (s *settings) load(c *cobra.Command, lookupEnv func(string) (string, bool))
 		return usage(err)
 	}
 	get := func(key string) string {
-		if value, ok := lookupEnv("PLIMSOLL_" + strings.ToUpper(strings.ReplaceAll(key, "-", "_"))); ok && !flags.Changed(key) {
+		if value, ok := lookupEnv(variableOf(key)); ok && !flags.Changed(key) {
 			return value
 		}
 		return v.GetString(key)
@@ -75,6 +75,10 @@ func (s *settings) load(c *cobra.Command, lookupEnv func(string) (string, bool))
 		s.Color = "never"
 	}
 	return s.validate()
+}
+
+func variableOf(key string) string {
+	return "PLIMSOLL_" + strings.ToUpper(strings.ReplaceAll(key, "-", "_"))
 }
 
 func (s *settings) validate() error {
@@ -132,7 +136,7 @@ func settingsPath(given string, lookupEnv func(string) (string, bool)) string {
 	if given != "" {
 		return given
 	}
-	if path, _ := lookupEnv("PLIMSOLL_SETTINGS"); path != "" {
+	if path, _ := lookupEnv(variableOf("settings")); path != "" {
 		return path
 	}
 	dir, err := os.UserConfigDir()

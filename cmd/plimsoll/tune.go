@@ -16,8 +16,9 @@ func (a *app) tuneCommand() *cobra.Command {
 	var config session.TuneConfig
 	c := &cobra.Command{
 		Use:   "tune [deploy/NAME | FILE | FOLDER]",
-		Short: "Find the CPU and memory limits that a workload needs",
-		Long: `Finds the smallest CPU and memory values that pass, and adds headroom. A CPU limit above its request is kept.
+		Short: "Find the CPU and memory requests and limits that a workload needs",
+		Long: `Finds the smallest CPU and memory values that pass, and adds headroom. With qos: keep, a CPU limit
+above its request is not lowered.
 
 Each trial loads the workload with one limit changed, and watches response times, OOM kills and throttling. Then
 every scenario and a short burst run on fresh replicas, at exactly the limits that are printed.
@@ -59,7 +60,7 @@ Every trial is saved as it ends. After a crash or Ctrl-C, "plimsoll tune --resum
 func registerSearch(f *pflag.FlagSet, config *session.TuneConfig) {
 	f.BoolVar(&config.Resume, "resume", false, "continue the latest unfinished search")
 	f.StringVar(&config.From, "from", "", "`report.json` of an earlier search: tests whether its result still holds, in a few trials")
-	f.StringVar((*string)(&config.Start), "start", "", "`limits` of the first trial: ample, current or conservative (default: as in the file)")
+	f.StringVar((*string)(&config.Start), "start", "", "`limits` of the first trial: ample (generous), current or conservative (default: as in the file)")
 	f.IntVar(&config.MaxTrials, "max-trials", 0, "largest number of trials (default: as in the file)")
 	f.DurationVar(&config.MaxTime, "max-time", 0, "time limit for all trials (default: as in the file)")
 }

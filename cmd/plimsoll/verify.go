@@ -26,7 +26,7 @@ func (a *app) verifyCommand() *cobra.Command {
 throttling, the SLOs, CPU per request, replicas and money. It reads the cluster and Prometheus, and changes nothing.
 
 It counts from the end of the rollout, and says "holds" only if it could judge every SLO.
-It takes the latest search, unless you name a report, and prints what that predicted. With deploy/NAME it needs no
+It takes the latest search, unless you name a report, and shows its predictions too. With deploy/NAME it needs no
 search, and takes SLOs and prices from the scenario file if there is one.
 
 Exit codes: 0 it holds · 1 undo it; the command is printed · 3 too early to tell, or not known.`,
@@ -74,12 +74,12 @@ Exit codes: 0 it holds · 1 undo it; the command is printed · 3 too early to te
 // registerHistory adds the flags that reach production's history.
 func registerHistory(f *pflag.FlagSet, c *session.Config) {
 	registerPrometheus(f, &c.Prometheus)
-	f.StringVar(&c.RateQuery, "rate-query", "", "`PromQL` for the workload's requests per second, if it has no usual metric; keep the labels pod, route and method if you have them")
+	f.StringVar(&c.RateQuery, "rate-query", "", "`PromQL` for the workload's requests per second, if plimsoll finds no metric; keep the labels pod, route and method if you have them")
 	registerHistogram(f, &c.Histogram)
 }
 
 func registerHistogram(f *pflag.FlagSet, name *string) {
-	f.StringVar(name, "request-histogram", "", "`name` of the workload's histogram of response times, such as api_latency_seconds, if it has no usual one; may have {matchers}")
+	f.StringVar(name, "request-histogram", "", "`name` of the workload's histogram of response times, such as api_latency_seconds, if plimsoll finds none; may end in {matchers}")
 }
 
 func (a *app) whatToVerify(c *session.VerifyConfig, args []string) error {

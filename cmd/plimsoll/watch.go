@@ -30,7 +30,7 @@ func (a *app) watchCommand() *cobra.Command {
 		Use:   "watch [deploy/NAME | PID]",
 		Short: "See containers run into their limits; changes nothing",
 		Long: `Shows what each container uses of its requests and limits, how much it is
-throttled, and restarts and OOM kills as they happen. Those at risk come first.
+throttled, and restarts and OOM kills as they happen. Containers at risk come first.
 
 It reads a workload, a namespace (-n), a cluster (-A), or the cgroup of a local
 process and those below it. In a cluster it needs the right to list and watch
