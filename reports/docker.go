@@ -2,7 +2,6 @@ package reports
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"path"
@@ -26,15 +25,18 @@ func services(r Run) []Run {
 	return slices.DeleteFunc(r.Parts(), Run.Kept)
 }
 
-// Compose writes an override file with the recommended values of a run in a container engine.
+// Compose writes an override file with the recommended values. A service has the name of its workload, and of its container too if
+// the workload has several.
 func Compose(w io.Writer, r Run) error {
-	if !r.inEngine() {
-		return errors.New("this result is not from a Compose file or an image: use --output patch")
-	}
 	all := map[string]any{}
 	for _, service := range services(r) {
-		if result, _ := service.ended(); len(result.Settings) == 1 {
-			all[result.Settings[0].Container] = composeResources(result.Settings[0])
+		result, _ := service.ended()
+		for _, c := range result.Settings {
+			name := service.File.Workload.Name
+			if len(result.Settings) > 1 {
+				name += "-" + c.Container
+			}
+			all[name] = composeResources(c)
 		}
 	}
 	if len(all) == 0 {
@@ -87,7 +89,7 @@ func addDocker(d *document.Document, r Run) {
 	}
 }
 
-func emulation(r Run) caveat {
+func emulationCaveat(r Run) caveat {
 	names := r.File.Workload.Emulated
 	return caveat{"only under emulation", fmt.Sprintf("These values do not carry over to a cluster: the engine emulated %s (%s). Test an image for %s.",
 		units.Count(len(names), "container"), Clean(strings.Join(names, ", ")), r.Machine.Arch)}

@@ -124,7 +124,7 @@ func caveats(r Run) (all []caveat) {
 		}
 	}
 	if len(r.File.Workload.Emulated) > 0 {
-		all = append(all, emulation(r))
+		all = append(all, emulationCaveat(r))
 	}
 	if q := r.File.Traffic.Queue; q != nil {
 		_, gap := q.Measured()

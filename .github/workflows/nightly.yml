@@ -22,6 +22,7 @@ jobs:
           - {run: kill, minutes: 75}
           - {run: oracle, minutes: 240}
           - {run: examples, minutes: 60}
+          - {run: e2e-engine, minutes: 60}
           - {run: e2e-v2, minutes: 180}
           - {run: restore, minutes: 120}
           - {run: e2e-long, minutes: 350}

@@ -29,11 +29,12 @@ func (o *clusterOptions) register(f *pflag.FlagSet, s *session.Config) {
 	f.BoolVarP(&s.Yes, "yes", "y", false, "kubernetes: do not ask for confirmation")
 	f.StringVar(&o.dryRun, "dry-run", "", "kubernetes: print the first changes, let the API `server` validate them, and stop")
 	f.BoolVar(&c.Live, "live", false, "kubernetes: test the workload itself, which may serve live traffic, instead of a copy")
-	f.StringSliceVar(&c.Allow, "allow", nil, "kubernetes: accept these `risks`: system (the cluster itself needs the workload), "+
+	f.StringSliceVar(&c.Allow, "allow", nil, "accept these `risks`. In a cluster: system (the cluster itself needs the workload), "+
 		"volumes (the copy can write to live data), registry (the copy joins service discovery), "+
 		"consumer (the copy may take real messages), stateful (the copy of a StatefulSet may join the live Pods), "+
 		"repeat (each trial repeats the work of a Job). "+
-		"With --live: gitops (you have paused Argo CD or Flux), scale-down (the file has fewer replicas than the workload)")
+		"With --live: gitops (you have paused Argo CD or Flux), scale-down (the file has fewer replicas than the workload). "+
+		"With a Compose file: volumes, networks, privileged")
 	f.StringVar(&c.Image, "image", "", "kubernetes: `image` of this version of plimsoll, for the Pods that it makes (default: the image that \"plimsoll image\" made, or the release image)")
 	f.StringVar(&c.PodTemplate, "pod-template", "", "kubernetes: `file` with a Pod that is merged into each Pod that plimsoll makes: pull secrets, tolerations, labels, resources")
 	f.StringVar(&c.Counters, "metrics", cluster.Auto, "kubernetes: `source` of the metrics: sidecar, reader, prometheus, proxy, metrics-server, or auto (the best available)")

@@ -50,7 +50,8 @@ const (
 		"Every command takes these flags. A flag overrides its variable, and the variable overrides the key in settings.yaml.\n" +
 		"On Linux, that file is `~/.config/plimsoll/settings.yaml`.\n\n|Flag|Meaning|Variable|Key|\n|---|---|---|---|\n"
 	referenceEnd = "\n`NO_COLOR` also turns colours off. The [pipelines](ci.md) of `init --ci` set `PLIMSOLL_VERSION`, `PLIMSOLL_FROM` and\n" +
-		"`PLIMSOLL_RELEASES` for their install step; the program does not read them.\n"
+		"`PLIMSOLL_RELEASES` for their install step. The program reads only `PLIMSOLL_RELEASES`: a mirror from which it downloads its\n" +
+		"Linux release. `DOCKER_HOST` and `DOCKER_CONTEXT` choose the [container engine](docker.md#the-engine).\n"
 )
 
 // flagRows are those of each command alone, and those that commands share. A flag with two meanings has two rows.

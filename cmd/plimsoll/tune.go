@@ -15,7 +15,7 @@ func (a *app) tuneCommand() *cobra.Command {
 	var o sessionOptions
 	var config session.TuneConfig
 	c := &cobra.Command{
-		Use:   "tune [deploy/NAME | FILE | FOLDER]",
+		Use:   "tune [deploy/NAME | docker://IMAGE | FILE | FOLDER]",
 		Short: "Find the CPU and memory requests and limits that a workload needs",
 		Long: `Finds the smallest CPU and memory values that pass, and adds headroom. With qos: keep, a CPU limit
 above its request is not lowered.

@@ -53,7 +53,7 @@ type Probe struct {
 // Await repeats the probe for p.For. The error is the last refusal.
 func (p Probe) Await(ctx context.Context) error {
 	err := errors.New("there is no address to probe")
-	for end := time.Now().Add(p.For); ; time.Sleep(p.Interval) {
+	for end, next := time.Now().Add(p.For), time.Tick(p.Interval); ; <-next {
 		for _, address := range p.Addresses {
 			if err = p.ask(address); err == nil {
 				return nil
