@@ -157,7 +157,7 @@ func defaultTraffic() Traffic {
 func trafficFields(t *Traffic, messages *[]Hit) []field {
 	return []field{
 		{key: "url", value: scalar(&t.URL, baseURL()),
-			doc: "The base URL of the requests. Local and simulated workloads, and copies in a cluster, are loaded at their own addresses."},
+			doc: "The base URL of the requests. For a copy in a cluster or a container, Plimsoll connects to the replica instead of this host."},
 		{key: "assumed", value: list(&t.Assumed, 0, func(s *string) value { return scalar(s, choice(AssumedPath, AssumedRate)) }),
 			doc: "The parts of the traffic that Plimsoll guessed. Set the real values, then delete this key. Until then, no CPU or memory request goes below what the live Pods use, and `plimsoll apply` refuses the result."},
 		{key: "protocol", value: scalar(&t.Protocol, choice(HTTP1, HTTP2, GRPCP)),

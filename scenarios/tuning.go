@@ -88,7 +88,7 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 			doc: "How the CPU request is chosen if the CPU limit is higher or not set. warm: what the warm service uses at the peak rate. full-node: the least CPU with which a new Pod passes, for nodes that never have CPU to spare."},
 		{key: "budget", value: object(nil, "tuning.budget", func() []field {
 			return []field{
-				{key: "trials", value: scalar(&t.MaxTrials, whole(1, 1000)), doc: "The maximum number of short trials and soaks. The trials of other scenarios, the burst and the HPA do not count."},
+				{key: "trials", value: scalar(&t.MaxTrials, whole(1, 1000)), doc: "The maximum number of short trials and soaks. Extra trials for other scenarios, the burst or the HPA's target do not count."},
 				{key: "time", value: scalar(&t.MaxTime, duration(time.Second, longest)), doc: "The time limit for all trials together."},
 			}
 		}), doc: "The most trials and time that a search may take."},
@@ -101,7 +101,7 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 		{key: "probe", value: scalar(&t.Probe, name()), doc: "The scenario of the short trials. Without it: the first scenario that is not a soak, or else the first scenario."},
 		{key: "confirm", value: scalar(&t.Confirm, name()), doc: "The scenario that confirms the result. Without it: the first soak, or else the first scenario."},
 		{key: "prices", value: object(&t.Prices, "tuning.prices", func() []field { return pricesFields(&t.Prices) }),
-			doc: "The prices from which reports compute costs and savings. The defaults are what StormForge's optimiser assumes ($17, $2–3); Akamas' assumes $29 and $3.20. Set your own."},
+			doc: "The prices from which reports compute costs and savings. The defaults follow StormForge's estimates, so set your own."},
 		safetyField(),
 	}
 }

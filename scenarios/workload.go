@@ -141,7 +141,7 @@ func workloadVariants(w *Workload) []variant {
 		doc: "Where the workload lives; it decides which keys there are."})
 	named := must(field{key: "name", value: scalar(&w.Name, label()), doc: "Its name in reports."})
 	replicas := field{key: "replicas", value: scalar(&w.Replicas, whole(1, 1000)),
-		doc: "Replicas under test. Limits hold for each of them; the load is spread over all."}
+		doc: "How many replicas share the load. A copy in a cluster is one Pod, and gets its share."}
 	startup := field{key: "startup", value: scalar(&w.Startup, duration(100*time.Millisecond, time.Hour)),
 		doc: "How long a replica may take to become Ready before the trial has failed."}
 	containers := func(doc string, of func(*Container) []field) field {
@@ -156,7 +156,7 @@ func workloadVariants(w *Workload) []variant {
 		{"local", "processes on this machine, limited by the kernel's cgroups", []field{
 			kind, named, replicas,
 			{key: "port", value: scalar(&w.Port, whole(0, 65535)),
-				doc: "Port of the first replica; the next has the next port. A replica finds its own in the variable PORT. 0: any free port."},
+				doc: "Port of the first replica; further replicas count up from it. Each gets its port in the variable PORT. 0: any free port."},
 			containers("The processes of one replica, each in a cgroup of its own.", localContainer),
 			readiness, startup,
 			{key: "stop_grace", value: scalar(&w.StopGrace, duration(0, time.Hour)),
@@ -180,7 +180,7 @@ func workloadVariants(w *Workload) []variant {
 			containers("The one container of the model.", clusterContainer), startup,
 			must(field{key: "simulated", value: optional(&w.Simulated, simulatedValue), doc: "The model: what a request costs, and what the replica holds."}),
 		}},
-		{"external", "something at traffic.url that can be loaded, and not tuned", []field{kind, named}},
+		{"external", "a service at traffic.url that gets load but is not tuned", []field{kind, named}},
 	}
 }
 
@@ -190,7 +190,7 @@ func localContainer(c *Container) []field {
 		must(field{key: "command", value: list(&c.Command, 1, func(s *string) value { return scalar(s, anyText()) }),
 			doc: "Program and arguments, without a shell. `${PORT}` and `${NAME}` of the environment are replaced."}),
 		{key: "directory", value: scalar(&c.Directory, text()), doc: "Folder to run in, relative to the scenario file. Without it: the file's own folder."},
-		{key: "env", value: variables(&c.Env, environmentNames), doc: "Variables added to the environment: name to text, or to a source."},
+		{key: "env", value: variables(&c.Env, environmentNames), doc: "Extra environment variables. Each value is text or a source."},
 	}
 	return append(fields[:1:1], append(own, fields[1:]...)...)
 }
