@@ -36,7 +36,7 @@ func jobValue(j *Job) value {
 	return object(j, "job", func() []field {
 		return []field{
 			{key: "max_duration", value: scalar(&j.MaxDuration, duration(time.Second, longest)),
-				doc: "How long a run may take. Without it: 1.5 times as long as with generous limits, and 1 s at least."},
+				doc: "How long a run may take. Default: 1.5 times as long as with generous limits, and 1 s at least."},
 			{key: "confirm_runs", value: scalar(&j.Runs, whole(2, 100)), doc: "How many runs in a row must pass at the recommended values."},
 		}
 	})

@@ -61,7 +61,7 @@ func loginValue(l *Login) value {
 			{key: "url", value: scalar(&l.URL, baseURL()), doc: "Where to log in, if not at the workload."},
 			must(field{key: "save", value: list(&l.Save, 1, savedValue), doc: "Values to take from the reply, for use in the templates of other requests."}),
 			{key: "every", value: scalar(&l.Every, duration(time.Second, longest)),
-				doc: "When to log in again. Without it: after half of the lifetime that the reply gives in `expires_in` or with a cookie, or else never."},
+				doc: "When to log in again. Default: after half of the lifetime that the reply gives in `expires_in` or with a cookie, or else never."},
 		}, callFields(&l.Hit)...)
 	})
 }

@@ -106,7 +106,7 @@ func queueValue(q *Queue, messages *[]Hit) value {
 					"`rediss`, `amqps` and `kafkas` use traffic.tls. In a cluster, 127.0.0.1 is a broker in the copy's Pod."}),
 			{key: "password", value: source(&q.Password, new(bool), forLine), doc: "Password of the broker. It is always a secret."},
 			must(field{key: "name", value: scalar(&q.Name, queue),
-				doc: "The test queue, stream or topic. Unless the broker is in the copy's Pod, all names here must contain `plimsoll`."}),
+				doc: "The test queue, stream or topic. Unless the broker is in the copy's Pod, queue and group names must contain `plimsoll`."}),
 			{key: "group", value: scalar(&q.Group, queue), doc: "The worker's consumer group. Required for redis-stream and kafka."},
 			{key: "framework", value: scalar(&q.Framework, choice(Celery, Sidekiq)),
 				doc: "The worker's framework. Plimsoll gives each task a new ID, and detects when the task ends."},

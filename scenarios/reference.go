@@ -128,7 +128,7 @@ workload, ` + "`plimsoll validate FILE`" + ` finds its mistakes, and [scenarios.
 |---|---|---|
 | ` + "`workload.kind`" + ` | where the workload runs: in a cluster, in Docker, or as a local process | ` + "`local`" + ` |
 | ` + "`workload.containers`" + ` | the containers to tune. A local workload also needs their ` + "`command`" + ` | ` + "`[{name: app, command: [java, -jar, app.jar]}]`" + ` |
-| ` + "`workload.object`" + ` | in a cluster, in place of a command: what to test | ` + "`deploy/web`" + ` |
+| ` + "`workload.object`" + ` | the Kubernetes object to test | ` + "`deploy/web`" + ` |
 | ` + "`workload.readiness`" + ` | when a replica may get traffic | ` + "`{http: /healthz}`" + ` |
 | ` + "`traffic.hits`" + ` | what is sent: ` + "`path`" + `, ` + "`method`" + `, ` + "`body`" + ` | ` + "`[{name: orders, path: /orders}]`" + ` |
 | ` + "`weight`" + ` of a request | how often it is sent, compared with the others | ` + "`3`" + ` |
@@ -194,9 +194,9 @@ put a function before the name. ` + "`plimsoll validate`" + ` warns if a column 
 | ` + "`/search?q={{urlquery .name}}` | a query | `R%26D+%222%22`" + ` |
 | ` + "`name={{form .name}}` | a form | `R%26D+%222%22`" + ` |
 | ` + "`{\"name\": \"{{json .name}}\"}` | a JSON string; you write the quotes | `R&D \\\"2\\\"`" + ` |
-| ` + "`{{raw .name}}` | nothing, without a warning: the values are escaped already | `R&D \"2\"`" + ` |
+| ` + "`{{raw .name}}` | nothing; it silences the warning for values that are already escaped | `R&D \"2\"`" + ` |
 
-` + "`{{.name | json}}` is the same as `{{json .name}}`. In a body, `{{base64decode .name}}`" + ` sends the bytes of a column in base64.
+` + "`{{.name | json}}` is the same as `{{json .name}}`. In a body, `{{base64decode .name}}`" + ` decodes a base64 column and sends the resulting bytes.
 ` + "`body: {file: NAME, raw: true}`" + ` sends the file byte for byte, without filling templates.
 
 Rows of [data](files.md#data-files) are used in order, and repeat after the last row. A template that names a missing column is an error.

@@ -184,7 +184,7 @@ func scenarioVariants(s *shapeDraft) []variant {
 		fields := []field{
 			must(field{key: "name", value: scalar(&x.Name, name()), doc: "Its name in reports."}),
 			must(field{key: "kind", value: scalar(&x.Kind, choice(Ramp, Soak, Steps, Spike, Sine)), doc: "The shape of the load. Each kind has its own keys."}),
-			{key: "warmup", value: scalar(&x.Warmup, durationOrAuto(0, longest)), doc: "The initial time in which only kills and restarts are judged. auto: measured in the first trial."},
+			{key: "warmup", value: scalar(&x.Warmup, durationOrAuto(0, longest)), doc: "Warm-up time, during which only kills and restarts fail a trial. With auto, the first trial measures it."},
 		}
 		return append(append(fields, own...), field{key: "slos", value: list(&x.SLOs, 1, sloValue), doc: "What must hold in this scenario, in addition to the SLOs of the file."})
 	}
@@ -224,7 +224,7 @@ func legValue(l *leg) value {
 	return object(l, "an entry of stages", func() []field {
 		return []field{
 			must(field{key: "to", value: scalar(&l.to, rate()), doc: "The rate at the end of the stage."}),
-			must(field{key: "for", value: scalar(&l.length, durationOrAuto(minStage, longest)), doc: "The length of the stage. auto, in the last stage: until the warm-up is over and each percentile has enough samples."}),
+			must(field{key: "for", value: scalar(&l.length, durationOrAuto(minStage, longest)), doc: "The length of the stage. With auto, the last stage runs until the warm-up is over and each percentile has enough samples."}),
 		}
 	})
 }

@@ -164,7 +164,7 @@ func trafficFields(t *Traffic, messages *[]Hit) []field {
 			doc: "How requests are sent. http/2 and grpc use TLS for https URLs, and cleartext HTTP/2 (h2c) otherwise."},
 		{key: "timeout", value: scalar(&t.Timeout, duration(time.Millisecond, time.Hour)), doc: "How long one request may take from its actual start."},
 		{key: "connections", value: scalar(&t.Connections, whole(1, 100_000)),
-			doc: "The number of connections to each replica. Set it to reach every worker process of a service. Without it: as many as needed for http/1.1, and normally 32 for http/2 and grpc."},
+			doc: "The number of connections to each replica. Set it to reach every worker process of a service. Default: as many as needed for http/1.1, and normally 32 for http/2 and grpc."},
 		{key: "max_in_flight", value: scalar(&t.MaxInFlight, whole(1, 1_000_000)),
 			doc: "Cap on the requests in flight over all replicas. Further requests are dropped, and count as errors. A stalled replica can't use up the share of the other replicas."},
 		{key: "arrivals", value: scalar(&t.Arrivals, choice(Uniform, Poisson)), doc: "How requests are spaced: evenly, or at random with the same mean rate."},
@@ -173,20 +173,20 @@ func trafficFields(t *Traffic, messages *[]Hit) []field {
 		{key: "connection_lifetime", value: scalar(&t.ConnectionLifetime, duration(0, longest)), doc: "Closes a connection after that time. 0s: never."},
 		{key: "follow_redirects", value: scalar(&t.FollowRedirects, yesNo()), doc: "Follows up to 10 redirects within one request."},
 		{key: "tls", value: object(&t.TLS, "traffic.tls", func() []field { return tlsFields(&t.TLS) }), doc: "TLS settings, with PEM files relative to the scenario file. If there is no url, this key turns on https."},
-		{key: "grpc", value: optional(&t.GRPC, grpcValue), doc: "Where the method descriptors come from. Without it: server reflection."},
+		{key: "grpc", value: optional(&t.GRPC, grpcValue), doc: "Where the method descriptors come from. Default: server reflection."},
 		{key: "hits", value: list(&t.Hits, 1, hitValue), doc: "The kinds of request. Each is chosen with probability weight / sum of weights. Required, unless there is a command or a queue."},
 		{key: "queue", value: optional(&t.Queue, func(q *Queue) value { return queueValue(q, messages) }),
 			doc: "Sends messages to a [worker](workers.md), in place of requests."},
 		{key: "login", value: optional(&t.Login, loginValue),
 			doc: "An unmeasured log-in that gets a token or a session for the other requests. With `data` it logs in one user per row, and requests rotate through these users."},
 		{key: "users", value: optional(&t.Users, usersValue),
-			doc: "Simulated users who send cookies back, so that the service creates one session per visit (docs/load.md). Not for grpc or a command. Without it: no cookie of a reply is sent back."},
+			doc: "Simulated users who send cookies back, so that the service creates one session per visit (docs/load.md). Not for grpc or a command. Default: no cookie of a reply is sent back."},
 		{key: "setup", value: list(&t.Setup, 1, aroundValue), doc: "Requests before each load, in order, once each. They are not measured. Use them, for example, to create what the other requests read."},
 		{key: "teardown", value: list(&t.Teardown, 1, aroundValue), doc: "Unmeasured requests after each load, in order, once each."},
 		{key: "command", value: list(&t.Command, 1, func(s *string) value { return scalar(s, anyText()) }),
 			doc: "The command line of your own load tool: JMeter, Locust, Artillery, k6 or any program (docs/load.md). `${URL}`, `${RATE}`, `${DURATION}` and other environment variables are replaced."},
 		{key: "env", value: variables(&t.Env, environmentNames), doc: "Environment variables for the command. Each value is text or a source."},
-		{key: "image", value: scalar(&t.Image, text()), doc: "Image that holds the command and its files, for a load from within the cluster."},
+		{key: "image", value: scalar(&t.Image, text()), doc: "The image that runs `traffic.command` in a cluster. It must contain the command's files."},
 	}
 }
 
@@ -209,10 +209,10 @@ func tlsFields(t *TLS) []field {
 	file := text()
 	file.words = "a file name"
 	return []field{
-		{key: "ca_file", value: scalar(&t.CAFile, file), doc: "Certificates of the authorities to trust. Without it: the system's certificates."},
+		{key: "ca_file", value: scalar(&t.CAFile, file), doc: "Certificates of the authorities to trust. Default: the system's certificates."},
 		{key: "cert_file", value: scalar(&t.CertFile, file), doc: "Client certificate, for mutual TLS; needs key_file."},
 		{key: "key_file", value: scalar(&t.KeyFile, file), doc: "Private key of the client certificate."},
-		{key: "server_name", value: scalar(&t.ServerName, text()), doc: "The host name for SNI and for checking the certificate. Without it: the host of the URL."},
+		{key: "server_name", value: scalar(&t.ServerName, text()), doc: "The host name for SNI and for checking the certificate. Default: the host of the URL."},
 		{key: "skip_verify", value: scalar(&t.SkipVerify, yesNo()), doc: "Accepts any certificate; every report says so."},
 	}
 }
@@ -253,8 +253,8 @@ func callFields(h *Hit) []field {
 func expectFields(h *Hit) []field {
 	code := func(c *int) value { return scalar(c, whole(0, 599)) }
 	return []field{
-		{key: "status", value: list(&h.Status, 1, code), doc: "Status codes that count as ok. Without it: 2xx and 304, or 0 (OK) for grpc."},
-		{key: "body_contains", value: scalar(&h.BodyContains, text()), doc: "Text that must be part of the reply's body. Without it: not checked."},
+		{key: "status", value: list(&h.Status, 1, code), doc: "Status codes that count as ok. Default: 2xx and 304, or 0 (OK) for grpc."},
+		{key: "body_contains", value: scalar(&h.BodyContains, text()), doc: "Text that must be part of the reply's body. Default: not checked."},
 	}
 }
 

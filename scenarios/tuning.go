@@ -83,7 +83,7 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 		{key: "bounds", value: object(&d.bounds, "tuning.bounds", func() []field { return boundsFields(&d.bounds, "tuning.bounds") }),
 			doc: "The smallest and largest limits to try, for every container without bounds of its own."},
 		{key: "qos", value: scalar(&t.QoS, choice(Guaranteed, Burstable, NoCPULimit, Keep)),
-			doc: "guaranteed: request = limit. burstable: the CPU request equals its limit, and the memory request follows usage. no-cpu-limit: as burstable, with a CPU request and no CPU limit. keep: preserves Guaranteed QoS and room for CPU bursts, and is otherwise like burstable."},
+			doc: "guaranteed: request = limit. burstable: the CPU request equals its limit, and the memory request follows usage. no-cpu-limit: as burstable, with a CPU request and no CPU limit. keep: as burstable, but Guaranteed Pods stay Guaranteed, and a higher or unset CPU limit stays so."},
 		{key: "cpu_request", value: scalar(&t.CPURequest, choice(WarmUsage, FullNode)),
 			doc: "How the CPU request is chosen if the CPU limit is higher or not set. warm: what the warm service uses at the peak rate. full-node: the least CPU with which a new Pod passes, for nodes that never have CPU to spare."},
 		{key: "budget", value: object(nil, "tuning.budget", func() []field {
@@ -98,8 +98,8 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 				{key: "memory", value: scalar(&t.Headroom.Memory, percent(0, 2)), doc: "Added to the lowest memory limit that passed."},
 			}
 		}), doc: "The safety margin on top of the lowest value that passed. Plimsoll raises it if a trial at the recommended value fails."},
-		{key: "probe", value: scalar(&t.Probe, name()), doc: "The scenario of the short trials. Without it: the first scenario that is not a soak, or else the first scenario."},
-		{key: "confirm", value: scalar(&t.Confirm, name()), doc: "The scenario that confirms the result. Without it: the first soak, or else the first scenario."},
+		{key: "probe", value: scalar(&t.Probe, name()), doc: "The scenario of the short trials. Default: the first scenario that is not a soak, or else the first scenario."},
+		{key: "confirm", value: scalar(&t.Confirm, name()), doc: "The scenario that confirms the result. Default: the first soak, or else the first scenario."},
 		{key: "prices", value: object(&t.Prices, "tuning.prices", func() []field { return pricesFields(&t.Prices) }),
 			doc: "The prices from which reports compute costs and savings. The defaults follow StormForge's estimates, so set your own."},
 		safetyField(),

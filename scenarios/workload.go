@@ -138,7 +138,7 @@ func workloadKind() form[Kind] {
 
 func workloadVariants(w *Workload) []variant {
 	kind := must(field{key: "kind", value: scalar(&w.Kind, workloadKind()),
-		doc: "Where the workload lives; it decides which keys there are."})
+		doc: "Where the workload runs. Each kind has its own keys."})
 	named := must(field{key: "name", value: scalar(&w.Name, label()), doc: "Its name in reports."})
 	replicas := field{key: "replicas", value: scalar(&w.Replicas, whole(1, 1000)),
 		doc: "How many replicas share the load. A copy in a cluster is one Pod, and gets its share."}
@@ -151,7 +151,7 @@ func workloadVariants(w *Workload) []variant {
 		})})
 	}
 	readiness := field{key: "readiness", value: object(&w.Readiness, "workload.readiness", func() []field { return probeFields(&w.Readiness) }),
-		doc: "Tells when a replica may get traffic. Without it: when its port accepts a TCP connection."}
+		doc: "Tells when a replica may get traffic. Default: when its port accepts a TCP connection."}
 	return []variant{
 		{"local", "processes on this machine, limited by the kernel's cgroups", []field{
 			kind, named, replicas,
@@ -165,13 +165,13 @@ func workloadVariants(w *Workload) []variant {
 		{"kubernetes", "an object in a cluster, limited by the kubelet", []field{
 			kind,
 			must(field{key: "object", value: scalar(&w.Object, objectName()), doc: "The object under test."}),
-			{key: "namespace", value: scalar(&w.Namespace, label()), doc: "Its namespace. Without it: the namespace of the kubeconfig's context."},
-			{key: "name", value: scalar(&w.Name, label()), doc: "Its name in reports. Without it: the name of the object."},
+			{key: "namespace", value: scalar(&w.Namespace, label()), doc: "Its namespace. Default: the namespace of the kubeconfig's context."},
+			{key: "name", value: scalar(&w.Name, label()), doc: "Its name in reports. Default: the name of the object."},
 			replicas,
 			{key: "port", value: scalar(&w.Port, whole(1, 65535)), doc: "Port of the Pods that serves the traffic; needed unless traffic.url is given."},
 			containers("The containers whose limits are searched, or left alone with `tune: false`.", clusterContainer), startup,
 			{key: "copy_patch", value: copyPatch(&w.CopyPatch),
-				doc: "Changes the Pod of the copy, as `kubectl patch` would: other variables, other Secrets, or a database of its own. `--live` refuses a file with it."},
+				doc: "Changes the Pod of the copy, as `kubectl patch` would: other variables, other Secrets, or a database of its own. Not allowed with `--live`."},
 		}},
 		{"docker", "an image or Compose services, in a container engine", append([]field{kind}, dockerFields(w,
 			containers("The services that are measured. The first gets the load.", dockerContainer), readiness, startup)...)},
@@ -189,7 +189,7 @@ func localContainer(c *Container) []field {
 	own := []field{
 		must(field{key: "command", value: list(&c.Command, 1, func(s *string) value { return scalar(s, anyText()) }),
 			doc: "Program and arguments, without a shell. `${PORT}` and `${NAME}` of the environment are replaced."}),
-		{key: "directory", value: scalar(&c.Directory, text()), doc: "Folder to run in, relative to the scenario file. Without it: the file's own folder."},
+		{key: "directory", value: scalar(&c.Directory, text()), doc: "Folder to run in, relative to the scenario file. Default: the file's own folder."},
 		{key: "env", value: variables(&c.Env, environmentNames), doc: "Extra environment variables. Each value is text or a source."},
 	}
 	return append(fields[:1:1], append(own, fields[1:]...)...)
@@ -200,9 +200,9 @@ func clusterContainer(c *Container) []field {
 		must(field{key: "name", value: scalar(&c.Name, label()), doc: "Name of the container."}),
 		{key: "resources", value: object(&c.Resources, "resources of a container", func() []field { return resourceFields(&c.Resources) }),
 			doc: "Its current requests and limits: the \"before\" of every table."},
-		{key: "tune", value: scalar(&c.Tune, yesNo()), doc: "false leaves its limits alone."},
+		{key: "tune", value: scalar(&c.Tune, yesNo()), doc: "false keeps this container's current limits."},
 		{key: "bounds", value: object(&c.Bounds, "bounds of a container", func() []field { return boundsFields(&c.Bounds, "bounds of a container") }),
-			doc: "The smallest and largest limits to try. Without it: tuning.bounds."},
+			doc: "The smallest and largest limits to try. Default: tuning.bounds."},
 	}
 }
 
@@ -217,8 +217,8 @@ func resourceFields(x *Resources) []field {
 		})
 	}
 	return []field{
-		{key: "requests", value: pair("requests", &x.CPURequest, &x.MemoryRequest), doc: "What the scheduler reserves. Without it: the limit."},
-		{key: "limits", value: pair("limits", &x.CPULimit, &x.MemoryLimit), doc: "What the kernel enforces. Without it: none."},
+		{key: "requests", value: pair("requests", &x.CPURequest, &x.MemoryRequest), doc: "What the scheduler reserves. Default: the limit."},
+		{key: "limits", value: pair("limits", &x.CPULimit, &x.MemoryLimit), doc: "What the kernel enforces. Default: none."},
 	}
 }
 
@@ -242,7 +242,7 @@ func boundsFields(b *Bounds, path string) []field {
 func probeFields(p *Probe) []field {
 	return []field{
 		{key: "http", value: scalar(&p.HTTPPath, matching("a path such as /healthz", pathShape)),
-			doc: "Path to ask for by GET; 200–399 is Ready. Without it: a TCP connection is enough."},
+			doc: "Path to probe with GET; status 200–399 means Ready. Default: a TCP connection is enough."},
 		{key: "interval", value: scalar(&p.Interval, duration(time.Millisecond, time.Hour)), doc: "Time between two probes."},
 		{key: "timeout", value: scalar(&p.Timeout, duration(time.Millisecond, time.Hour)), doc: "How long one probe may take."},
 		{key: "liveness_failures", value: scalar(&p.LivenessFailures, whole(0, 1000)),
@@ -255,11 +255,11 @@ func simulatedValue(s *SimulatedService) value {
 		bytes := func(to *Bytes) value { return scalar(to, memory(0, mostMemory)) }
 		return []field{
 			must(field{key: "cpu_per_hit", value: scalar(&s.CPUPerHit, duration(time.Microsecond, time.Hour)), doc: "CPU time one request takes."}),
-			{key: "base_service", value: scalar(&s.BaseService, duration(0, time.Hour)), doc: "Time of a request that is no CPU work (waiting on others)."},
+			{key: "base_service", value: scalar(&s.BaseService, duration(0, time.Hour)), doc: "Time that a request spends waiting, without using CPU."},
 			{key: "startup_cpu", value: scalar(&s.StartupCPU, duration(0, time.Hour)), doc: "CPU time spent before the replica is Ready."},
 			must(field{key: "memory_base", value: bytes(&s.MemoryBase), doc: "Memory held from the start."}),
 			{key: "memory_per_hit", value: bytes(&s.MemoryPerHit), doc: "Memory held by each request in flight."},
-			{key: "memory_cache", value: bytes(&s.MemoryCache), doc: "Memory that the load fills and that then stays."},
+			{key: "memory_cache", value: bytes(&s.MemoryCache), doc: "Cache memory that fills under load and is never freed."},
 			{key: "memory_leak_per_hit", value: bytes(&s.MemoryLeakPerHit), doc: "Memory that a request never gives back."},
 			{key: "noise", value: scalar(&s.Noise, percent(0, 0.99)), doc: "Run-to-run standard deviation of latency and peak memory."},
 			{key: "seed", value: scalar(&s.Seed, seed()), doc: "Makes a run repeatable."},
