@@ -97,7 +97,7 @@ func (q Queue) Measured() (done, gap string) {
 
 func queueValue(q *Queue, messages *[]Hit) value {
 	q.Consumers = 1
-	queue := matching("a name of letters, digits and -_.:", regexp.MustCompile(`^[A-Za-z0-9_.:-]{1,200}$`))
+	queue := matching("a name of letters, digits, hyphens, underscores, dots and colons", regexp.MustCompile(`^[A-Za-z0-9_.:-]{1,200}$`))
 	return object(q, "traffic.queue", func() []field {
 		return []field{
 			must(field{key: "broker", value: scalar(&q.Broker, choice(RedisList, RedisStream, RabbitMQ, Kafka)), doc: "The kind of queue."}),

@@ -186,7 +186,7 @@ Records that a request creates often outlive the trial, so build unique names fr
 are the same in each trial, so that trials can be compared.
 
 Values are inserted unchanged, except that spaces and control characters are escaped in a path. To escape other special characters,
-put a function before the name. ` + "`plimsoll validate`" + ` warns if a column needs escaping.
+put a function before the name. ` + "`plimsoll validate`" + ` warns if a column of a data file needs escaping.
 
 | template | escapes for | ` + "`R&D \"2\"`" + ` becomes |
 |---|---|---|

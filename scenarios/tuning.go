@@ -83,7 +83,7 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 		{key: "bounds", value: object(&d.bounds, "tuning.bounds", func() []field { return boundsFields(&d.bounds, "tuning.bounds") }),
 			doc: "The smallest and largest limits to try, for every container without bounds of its own."},
 		{key: "qos", value: scalar(&t.QoS, choice(Guaranteed, Burstable, NoCPULimit, Keep)),
-			doc: "guaranteed: request = limit. burstable: the CPU request equals its limit, and the memory request follows usage. no-cpu-limit: as burstable, with a CPU request and no CPU limit. keep: as burstable, but Guaranteed Pods stay Guaranteed, and a higher or unset CPU limit stays so."},
+			doc: "guaranteed: request = limit. burstable: the CPU request equals its limit, and the memory request follows usage. no-cpu-limit: as burstable, with a CPU request and no CPU limit. keep: as burstable, but Guaranteed Pods stay Guaranteed, a CPU limit above the request is kept, and a container with only a CPU request gets no CPU limit."},
 		{key: "cpu_request", value: scalar(&t.CPURequest, choice(WarmUsage, FullNode)),
 			doc: "How the CPU request is chosen if the CPU limit is higher or not set. warm: what the warm service uses at the peak rate. full-node: the least CPU with which a new Pod passes, for nodes that never have CPU to spare."},
 		{key: "budget", value: object(nil, "tuning.budget", func() []field {
