@@ -28,7 +28,7 @@ func (w Workload) IsJob() bool { return jobShape.MatchString(w.Object) }
 
 func jobField(d *draft) field {
 	return field{key: "job", value: optional(&d.Job, jobValue),
-		doc: "For a [Job, a CronJob or a command that ends](jobs.md). It replaces `traffic`, `scenarios` and `slos`; `job: {}` is enough."}
+		doc: "Tests a [Job, a CronJob or a batch command](jobs.md). Write `job: {}` in place of `traffic`, `scenarios` and `slos`."}
 }
 
 func jobValue(j *Job) value {
@@ -36,7 +36,7 @@ func jobValue(j *Job) value {
 	return object(j, "job", func() []field {
 		return []field{
 			{key: "max_duration", value: scalar(&j.MaxDuration, duration(time.Second, longest)),
-				doc: "How long a run may take. Default: 1.5 times as long as with generous limits, and 1 s at least."},
+				doc: "How long the Job may run. Default: 1.5 times its duration at the highest allowed limits, but at least 1 s."},
 			{key: "confirm_runs", value: scalar(&j.Runs, whole(2, 100)), doc: "How many runs in a row must pass at the recommended values."},
 		}
 	})

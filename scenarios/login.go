@@ -61,7 +61,7 @@ func loginValue(l *Login) value {
 			{key: "url", value: scalar(&l.URL, baseURL()), doc: "Where to log in, if not at the workload."},
 			must(field{key: "save", value: list(&l.Save, 1, savedValue), doc: "Values to take from the reply, for use in the templates of other requests."}),
 			{key: "every", value: scalar(&l.Every, duration(time.Second, longest)),
-				doc: "When to log in again. Default: after half of the lifetime that the reply gives in `expires_in` or with a cookie, or else never."},
+				doc: "Time between log-ins. Default: half the lifetime of the token (`expires_in`) or cookie. Without a lifetime, Plimsoll logs in once."},
 		}, callFields(&l.Hit)...)
 	})
 }
@@ -69,7 +69,7 @@ func loginValue(l *Login) value {
 func savedValue(s *Saved) value {
 	return object(s, "an entry of traffic.login.save", func() []field {
 		return []field{
-			must(field{key: "name", value: scalar(&s.Name, matching("a name of letters, digits and _", variableShape)), doc: "Templates use the value as `{{.name}}`."}),
+			must(field{key: "name", value: scalar(&s.Name, matching("a name of letters, digits and _", variableShape)), doc: "The saved value's name in templates: `token` gives `{{.token}}`."}),
 			{key: "json", value: scalar(&s.JSON, text()), doc: "The value's path in a JSON body, such as access_token or data.token."},
 			{key: "header", value: scalar(&s.Header, text()), doc: "The header that holds the value."},
 			{key: "cookie", value: scalar(&s.Cookie, text()), doc: "The cookie that holds the value."},

@@ -103,19 +103,19 @@ func queueValue(q *Queue, messages *[]Hit) value {
 			must(field{key: "broker", value: scalar(&q.Broker, choice(RedisList, RedisStream, RabbitMQ, Kafka)), doc: "The kind of queue."}),
 			must(field{key: "url", value: scalar(&q.URL, text()),
 				doc: "`redis://USER@HOST:PORT/DATABASE`, `amqp://USER@HOST:PORT/VHOST` or `kafka://USER@HOST:PORT`; only the host is required. " +
-					"`rediss`, `amqps` and `kafkas` use traffic.tls. In a cluster, 127.0.0.1 is a broker in the copy's Pod."}),
-			{key: "password", value: source(&q.Password, new(bool), forLine), doc: "Password of the broker. It is always a secret."},
+					"`rediss`, `amqps` and `kafkas` use traffic.tls. For a broker inside the test Pod, use 127.0.0.1."}),
+			{key: "password", value: source(&q.Password, new(bool), forLine), doc: "Password of the broker. Output never shows it."},
 			must(field{key: "name", value: scalar(&q.Name, queue),
 				doc: "The test queue, stream or topic. Unless the broker is in the copy's Pod, queue and group names must contain `plimsoll`."}),
 			{key: "group", value: scalar(&q.Group, queue), doc: "The worker's consumer group. Required for redis-stream and kafka."},
 			{key: "framework", value: scalar(&q.Framework, choice(Celery, Sidekiq)),
 				doc: "The worker's framework. Plimsoll gives each task a new ID, and detects when the task ends."},
-			{key: "replies", value: scalar(&q.Replies, queue), doc: "A message is done when the worker writes its `{{.uuid}}` to this queue."},
-			{key: "failures", value: scalar(&q.Failures, queue), doc: "A message has failed when its `{{.uuid}}` turns up in this queue."},
-			{key: "management", value: scalar(&q.Management, baseURL()), doc: "RabbitMQ's management API, which counts acknowledgements."},
+			{key: "replies", value: scalar(&q.Replies, queue), doc: "The queue to which the worker writes each finished message's ID (`{{.uuid}}`)."},
+			{key: "failures", value: scalar(&q.Failures, queue), doc: "The dead-letter queue. A message whose ID (`{{.uuid}}`) appears there counts as failed."},
+			{key: "management", value: scalar(&q.Management, baseURL()), doc: "RabbitMQ's management API, where Plimsoll counts acknowledged messages."},
 			{key: "taken_is_done", value: scalar(&q.TakenIsDone, yesNo()), doc: "Counts a message as done when it leaves the queue, so processing time is not measured."},
 			{key: "consumers", value: scalar(&q.Consumers, whole(1, 10_000)), doc: "How many consumers one replica opens at RabbitMQ."},
-			{key: "id_field", value: scalar(&q.IDField, text()), doc: "A JSON field, such as `order.id`, that gets `{{.uuid}}` in each message."},
+			{key: "id_field", value: scalar(&q.IDField, text()), doc: "A JSON field, such as `order.id`, in which Plimsoll puts each message's unique ID."},
 			must(field{key: "messages", value: list(messages, 1, messageValue), doc: "The kinds of message, chosen by weight."}),
 		}
 	})
@@ -126,13 +126,13 @@ func messageValue(h *Hit) value {
 	h.Weight = 1
 	return object(h, "an entry of traffic.queue.messages", func() []field {
 		return []field{
-			must(field{key: "name", value: scalar(&h.Name, name()), doc: "Its name in reports."}),
-			{key: "weight", value: scalar(&h.Weight, number(0, 1_000_000)), doc: "How often it is sent, compared with the other messages."},
+			must(field{key: "name", value: scalar(&h.Name, name()), doc: "The name shown in reports."}),
+			{key: "weight", value: scalar(&h.Weight, number(0, 1_000_000)), doc: "How often this message is sent, relative to the others."},
 			{key: "headers", value: variables(&h.Headers, headerNames),
-				doc: "Headers, or the fields of a stream's entry; values are templates. For Kafka, `key` is the key of the record."},
+				doc: "Message headers, or the fields of a Redis stream entry. Values may contain templates. For Kafka, the header `key` sets the record's key."},
 			{key: "body", value: source(&h.Body, &h.BodyMarked, forBody), doc: "The message, as a [template](#templates). In a Redis stream, it becomes the entry's field `body`."},
 			{key: "data", value: dataValue(&h.Data), doc: "A [file of rows](files.md#data-files) to fill templates from."},
-			{key: "sample", value: scalar(&h.Path, text()), doc: "A file of saved bodies, one JSON value a line, in place of body and data."},
+			{key: "sample", value: scalar(&h.Path, text()), doc: "A file of messages to send, one JSON value per line. Replaces `body` and `data`."},
 		}
 	})
 }

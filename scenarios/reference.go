@@ -131,13 +131,13 @@ workload, ` + "`plimsoll validate FILE`" + ` finds its mistakes, and [scenarios.
 | ` + "`workload.object`" + ` | the Kubernetes object to test | ` + "`deploy/web`" + ` |
 | ` + "`workload.readiness`" + ` | when a replica may get traffic | ` + "`{http: /healthz}`" + ` |
 | ` + "`traffic.hits`" + ` | what is sent: ` + "`path`" + `, ` + "`method`" + `, ` + "`body`" + ` | ` + "`[{name: orders, path: /orders}]`" + ` |
-| ` + "`weight`" + ` of a request | how often it is sent, compared with the others | ` + "`3`" + ` |
-| ` + "`headers`" + ` of a request | what the service requires; secrets come from the environment | ` + "`{Authorization: {env: TOKEN}}`" + ` |
+| ` + "`weight`" + ` of a request | how often the request is sent, relative to the other requests | ` + "`3`" + ` |
+| ` + "`headers`" + ` of a request | HTTP headers, whose secret values can come from environment variables | ` + "`{Authorization: {env: TOKEN}}`" + ` |
 | ` + "`traffic.login`" + ` | a log-in that gives each user a fresh token | [an example](load.md#log-ins-and-unique-values) |
-| ` + "`scenarios`" + ` | how much is sent, and for how long: a short load for most trials, a long one to confirm | ` + "`[{name: long, kind: soak, rate: 50/s, for: 5m}]`" + ` |
-| ` + "`slos`" + ` | what must hold | ` + "`[p99 < 200ms, errors < 0.1%]`" + ` |
+| ` + "`scenarios`" + ` | the request rates and their durations | ` + "`[{name: long, kind: soak, rate: 50/s, for: 5m}]`" + ` |
+| ` + "`slos`" + ` | the conditions that a trial must meet to pass | ` + "`[p99 < 200ms, errors < 0.1%]`" + ` |
 | ` + "`tuning.bounds`" + ` | the smallest and largest limits to try | ` + "`{memory: {min: 64Mi, max: 2Gi}}`" + ` |
-| ` + "`tuning.budget`" + ` | when to stop | ` + "`{time: 30m}`" + ` |
+| ` + "`tuning.budget`" + ` | the time and the number of trials that a search may use | ` + "`{time: 30m}`" + ` |
 
 To get completion from the [schema](../scenarios/schema.json) in your editor, begin the file with
 ` + "`# yaml-language-server: $schema=PATH/scenarios/schema.json`" + `, with the path of your clone of Plimsoll.
@@ -155,7 +155,7 @@ Amounts of CPU and memory are written as in Kubernetes, and rounded up to 1m and
 | duration | ` + "`200ms`, `30s`, `5m`, `1h30m`" + ` | ` + "`30`" + ` |
 | rate | ` + "`200/s`, `90/min`, `200`" + ` (per second, over all replicas) | ` + "`200rps`" + ` |
 | SLO | ` + "`p99 < 200ms`, `p99.9 <= 1s`, `errors < 0.1%`, `throttled < 5%`, `throughput >= 99%`, `oom_kills <= 1`, `restarts <= 0`, `memory < 90%`, `cpu < 80%`" + ` | ` + "`p99 < 200`, `errors < 0.001`" + ` |
-| source | text, or ` + "`{env: NAME}`, `{file: PATH}`, `{value: TEXT}`, each with `secret: true`" + ` | |
+| source (where a header, body or variable gets its value) | text, or ` + "`{env: NAME}`, `{file: PATH}`, `{value: TEXT}`. Add `secret: true`" + ` to hide the value in output | |
 
 | SLO on | is | compared by |
 |---|---|---|
@@ -168,25 +168,25 @@ DB_PASSWORD are secret without being marked.
 
 ## Templates
 
-Path, header values and body of a request are templates:
+Plimsoll replaces these placeholders in a request's path, header values and body:
 
 | template | is |
 |---|---|
 | ` + "`{{.column}}`" + ` | a column of the request's data file |
-| ` + "`{{.token}}`" + ` | a value that ` + "`traffic.login`" + ` saved, or a column of its data |
+| ` + "`{{.token}}`" + ` | a value that ` + "`traffic.login`" + ` saved, or a column of the log-in's data file |
 | ` + "`{{.hit}}`" + ` | the number of the request, from 0 in each trial |
 | ` + "`{{.run}}`" + ` | 8 letters and digits, different in each trial |
 | ` + "`{{.uuid}}`" + ` | a UUID, different in each request |
 | ` + "`{{.now}}`" + ` | the time, such as 2026-03-01T12:00:00.000Z |
 | ` + "`{{random 1 100}}`" + ` | a whole number from 1 to 100 |
-| ` + "`{{choice S\\|M\\|L}}`" + ` | one of these texts |
-| ` + "`{{\"{{\"}}`" + ` | two braces |
+| ` + "`{{choice S\\|M\\|L}}`" + ` | S, M or L, chosen at random |
+| ` + "`{{\"{{\"}}`" + ` | two literal opening braces |
 
 Records that a request creates often outlive the trial, so build unique names from ` + "`{{.run}}` or `{{.uuid}}`" + `. Random numbers and choices
 are the same in each trial, so that trials can be compared.
 
 Values are inserted unchanged, except that spaces and control characters are escaped in a path. To escape other special characters,
-put a function before the name. ` + "`plimsoll validate`" + ` warns if a column of a data file needs escaping.
+put one of the functions below before the column's name. ` + "`plimsoll validate`" + ` warns if a column of a data file needs escaping.
 
 | template | escapes for | ` + "`R&D \"2\"`" + ` becomes |
 |---|---|---|
@@ -194,10 +194,10 @@ put a function before the name. ` + "`plimsoll validate`" + ` warns if a column 
 | ` + "`/search?q={{urlquery .name}}` | a query | `R%26D+%222%22`" + ` |
 | ` + "`name={{form .name}}` | a form | `R%26D+%222%22`" + ` |
 | ` + "`{\"name\": \"{{json .name}}\"}` | a JSON string; you write the quotes | `R&D \\\"2\\\"`" + ` |
-| ` + "`{{raw .name}}` | nothing; it silences the warning for values that are already escaped | `R&D \"2\"`" + ` |
+| ` + "`{{raw .name}}` | nothing; marks a value as already escaped, so that Plimsoll does not warn | `R&D \"2\"`" + ` |
 
-` + "`{{.name | json}}` is the same as `{{json .name}}`. In a body, `{{base64decode .name}}`" + ` decodes a base64 column and sends the resulting bytes.
+` + "`{{.name | json}}` is the same as `{{json .name}}`. In a body, `{{base64decode .name}}`" + ` sends the decoded bytes of a data file's base64 column.
 ` + "`body: {file: NAME, raw: true}`" + ` sends the file byte for byte, without filling templates.
 
-Rows of [data](files.md#data-files) are used in order, and repeat after the last row. A template that names a missing column is an error.
+Requests use the rows of a [data file](files.md#data-files) in order, and then start over. A template that names a missing column is an error.
 `

@@ -182,11 +182,11 @@ func scenarioVariants(s *shapeDraft) []variant {
 	length := must(field{key: "for", value: time(&s.length), doc: "The length of the scenario, including the warm-up."})
 	kind := func(own ...field) []field {
 		fields := []field{
-			must(field{key: "name", value: scalar(&x.Name, name()), doc: "Its name in reports."}),
-			must(field{key: "kind", value: scalar(&x.Kind, choice(Ramp, Soak, Steps, Spike, Sine)), doc: "The shape of the load. Each kind has its own keys."}),
-			{key: "warmup", value: scalar(&x.Warmup, durationOrAuto(0, longest)), doc: "Warm-up time, during which only kills and restarts fail a trial. With auto, the first trial measures it."},
+			must(field{key: "name", value: scalar(&x.Name, name()), doc: "The name shown in reports."}),
+			must(field{key: "kind", value: scalar(&x.Kind, choice(Ramp, Soak, Steps, Spike, Sine)), doc: "How the rate changes over time."}),
+			{key: "warmup", value: scalar(&x.Warmup, durationOrAuto(0, longest)), doc: "Initial period in which only kills and restarts fail a trial. `auto` uses the warm-up measured in the first trial."},
 		}
-		return append(append(fields, own...), field{key: "slos", value: list(&x.SLOs, 1, sloValue), doc: "What must hold in this scenario, in addition to the SLOs of the file."})
+		return append(append(fields, own...), field{key: "slos", value: list(&x.SLOs, 1, sloValue), doc: "Extra SLOs for this scenario, besides the top-level `slos`."})
 	}
 	return []variant{
 		{"ramp", "a rate that changes in stages, for short trials", kind(
@@ -195,7 +195,7 @@ func scenarioVariants(s *shapeDraft) []variant {
 		)},
 		{"soak", "a constant rate, to confirm values and find leaks", kind(
 			must(field{key: "rate", value: hits(&s.rate), doc: "The rate, which stays the same."}),
-			must(field{key: "for", value: scalar(&s.length, durationOrAuto(minStage, longest)), doc: "The length of the scenario, including the warm-up. auto: the warm-up plus at least two minutes, until each percentile has enough samples and the service has settled."}),
+			must(field{key: "for", value: scalar(&s.length, durationOrAuto(minStage, longest)), doc: "The length of the scenario, including the warm-up. `auto` runs at least two minutes after the warm-up, until usage levels off and each percentile has enough samples."}),
 		)},
 		{"steps", "a staircase of rates, each held", kind(
 			must(field{key: "from", value: hits(&s.from), doc: "The rate of the first step."}),

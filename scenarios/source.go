@@ -57,9 +57,9 @@ func source(to *Secret, marked *bool, use sourceUse) value {
 func sourceFields(d *sourceDraft, use sourceUse) []field {
 	fields := []field{
 		{key: "env", value: scalar(&d.env, matching("the name of an environment variable", variableShape)), doc: "The environment variable that holds the value. If it is not set, a run fails and `plimsoll validate` warns."},
-		{key: "file", value: scalar(&d.file, text()), doc: "The file that holds the value, relative to the scenario file. A final line end is removed, except from a body."},
+		{key: "file", value: scalar(&d.file, text()), doc: "The file that holds the value, relative to the scenario file. Plimsoll strips a trailing newline, unless the value is a body."},
 		{key: "value", value: scalar(&d.value, anyText()), doc: "The text itself."},
-		{key: "secret", value: scalar(&d.secret, yesNo()), doc: "true hides the value in every output. Default: true for what comes from env."},
+		{key: "secret", value: scalar(&d.secret, yesNo()), doc: "true hides the value in every output. Default: true for environment variables."},
 	}
 	if use == forBody {
 		fields = append(fields, field{key: "raw", value: scalar(&d.raw, yesNo()), doc: "true sends a body unchanged, without filling templates."})

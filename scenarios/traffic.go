@@ -157,35 +157,35 @@ func defaultTraffic() Traffic {
 func trafficFields(t *Traffic, messages *[]Hit) []field {
 	return []field{
 		{key: "url", value: scalar(&t.URL, baseURL()),
-			doc: "The base URL of the requests. For a copy in a cluster or a container, Plimsoll connects to the replica instead of this host."},
+			doc: "The base URL of the requests. When testing a copy in Kubernetes or Docker, Plimsoll connects to the copy instead of the URL's host."},
 		{key: "assumed", value: list(&t.Assumed, 0, func(s *string) value { return scalar(s, choice(AssumedPath, AssumedRate)) }),
-			doc: "The parts of the traffic that Plimsoll guessed. Set the real values, then delete this key. Until then, no CPU or memory request goes below what the live Pods use, and `plimsoll apply` refuses the result."},
+			doc: "The parts of the traffic that Plimsoll guessed. Set the real values, then delete this key. While the key exists, `plimsoll apply` refuses the result, and Plimsoll recommends at least what the live Pods use."},
 		{key: "protocol", value: scalar(&t.Protocol, choice(HTTP1, HTTP2, GRPCP)),
 			doc: "How requests are sent. http/2 and grpc use TLS for https URLs, and cleartext HTTP/2 (h2c) otherwise."},
-		{key: "timeout", value: scalar(&t.Timeout, duration(time.Millisecond, time.Hour)), doc: "How long one request may take from its actual start."},
+		{key: "timeout", value: scalar(&t.Timeout, duration(time.Millisecond, time.Hour)), doc: "How long a request may take once it is sent."},
 		{key: "connections", value: scalar(&t.Connections, whole(1, 100_000)),
 			doc: "The number of connections to each replica. Set it to reach every worker process of a service. Default: as many as needed for http/1.1, and normally 32 for http/2 and grpc."},
 		{key: "max_in_flight", value: scalar(&t.MaxInFlight, whole(1, 1_000_000)),
-			doc: "Cap on the requests in flight over all replicas. Further requests are dropped, and count as errors. A stalled replica can't use up the share of the other replicas."},
+			doc: "Cap on the requests in flight over all replicas. Further requests are dropped, and count as errors. Each replica has a share of the cap, so a stalled replica can't block the others."},
 		{key: "arrivals", value: scalar(&t.Arrivals, choice(Uniform, Poisson)), doc: "How requests are spaced: evenly, or at random with the same mean rate."},
-		{key: "seed", value: scalar(&t.Seed, seed()), doc: "Seed of the schedule and of the choice of requests. The same seed gives exactly the same schedule."},
+		{key: "seed", value: scalar(&t.Seed, seed()), doc: "The random seed that decides which request is sent when."},
 		{key: "hits_per_connection", value: scalar(&t.HitsPerConnection, whole(0, 1_000_000_000)), doc: "Closes a connection after that many requests. 0: never."},
 		{key: "connection_lifetime", value: scalar(&t.ConnectionLifetime, duration(0, longest)), doc: "Closes a connection after that time. 0s: never."},
 		{key: "follow_redirects", value: scalar(&t.FollowRedirects, yesNo()), doc: "Follows up to 10 redirects within one request."},
-		{key: "tls", value: object(&t.TLS, "traffic.tls", func() []field { return tlsFields(&t.TLS) }), doc: "TLS settings, with PEM files relative to the scenario file. If there is no url, this key turns on https."},
-		{key: "grpc", value: optional(&t.GRPC, grpcValue), doc: "Where the method descriptors come from. Default: server reflection."},
-		{key: "hits", value: list(&t.Hits, 1, hitValue), doc: "The kinds of request. Each is chosen with probability weight / sum of weights. Required, unless there is a command or a queue."},
+		{key: "tls", value: object(&t.TLS, "traffic.tls", func() []field { return tlsFields(&t.TLS) }), doc: "TLS settings, with PEM files relative to the scenario file. Without `traffic.url`, setting `tls` turns on HTTPS."},
+		{key: "grpc", value: optional(&t.GRPC, grpcValue), doc: "The .proto files that describe the gRPC service. Default: server reflection."},
+		{key: "hits", value: list(&t.Hits, 1, hitValue), doc: "The kinds of request. Each is chosen with probability weight / sum of weights. Required unless you set `traffic.command` or `traffic.queue`."},
 		{key: "queue", value: optional(&t.Queue, func(q *Queue) value { return queueValue(q, messages) }),
 			doc: "Sends messages to a [worker](workers.md), in place of requests."},
 		{key: "login", value: optional(&t.Login, loginValue),
-			doc: "An unmeasured log-in that gets a token or a session for the other requests. With `data` it logs in one user per row, and requests rotate through these users."},
+			doc: "An unmeasured log-in that gets a token or a session for the other requests. With a data file, Plimsoll logs in one user per row, and rotates through these users."},
 		{key: "users", value: optional(&t.Users, usersValue),
-			doc: "Simulated users who send cookies back, so that the service creates one session per visit (docs/load.md). Not for grpc or a command. Default: no cookie of a reply is sent back."},
-		{key: "setup", value: list(&t.Setup, 1, aroundValue), doc: "Requests before each load, in order, once each. They are not measured. Use them, for example, to create what the other requests read."},
-		{key: "teardown", value: list(&t.Teardown, 1, aroundValue), doc: "Unmeasured requests after each load, in order, once each."},
+			doc: "Simulated users who send cookies back, so that the service creates one session per visit (docs/load.md). Not available with gRPC or `traffic.command`. Default: cookies are not sent back."},
+		{key: "setup", value: list(&t.Setup, 1, aroundValue), doc: "Unmeasured requests, sent once and in order before each load test, for example to create test data."},
+		{key: "teardown", value: list(&t.Teardown, 1, aroundValue), doc: "Unmeasured requests, sent once and in order after each load test."},
 		{key: "command", value: list(&t.Command, 1, func(s *string) value { return scalar(s, anyText()) }),
 			doc: "The command line of your own load tool: JMeter, Locust, Artillery, k6 or any program (docs/load.md). `${URL}`, `${RATE}`, `${DURATION}` and other environment variables are replaced."},
-		{key: "env", value: variables(&t.Env, environmentNames), doc: "Environment variables for the command. Each value is text or a source."},
+		{key: "env", value: variables(&t.Env, environmentNames), doc: "Environment variables for `traffic.command`. Each value is text, `{env: NAME}` or `{file: PATH}`."},
 		{key: "image", value: scalar(&t.Image, text()), doc: "The image that runs `traffic.command` in a cluster. It must contain the command's files."},
 	}
 }
@@ -213,7 +213,7 @@ func tlsFields(t *TLS) []field {
 		{key: "cert_file", value: scalar(&t.CertFile, file), doc: "Client certificate, for mutual TLS; needs key_file."},
 		{key: "key_file", value: scalar(&t.KeyFile, file), doc: "Private key of the client certificate."},
 		{key: "server_name", value: scalar(&t.ServerName, text()), doc: "The host name for SNI and for checking the certificate. Default: the host of the URL."},
-		{key: "skip_verify", value: scalar(&t.SkipVerify, yesNo()), doc: "Accepts any certificate; every report says so."},
+		{key: "skip_verify", value: scalar(&t.SkipVerify, yesNo()), doc: "Accepts any server certificate. Reports mention this setting."},
 	}
 }
 
@@ -231,8 +231,8 @@ func hitValue(h *Hit) value {
 	fields := callFields(h) // sets defaults
 	return object(h, "an entry of traffic.hits", func() []field {
 		return append([]field{
-			must(field{key: "name", value: scalar(&h.Name, name()), doc: "Its name in reports."}),
-			{key: "weight", value: scalar(&h.Weight, number(0, 1_000_000)), doc: "How often it is sent, compared with the other requests."},
+			must(field{key: "name", value: scalar(&h.Name, name()), doc: "The name shown in reports."}),
+			{key: "weight", value: scalar(&h.Weight, number(0, 1_000_000)), doc: "How often this request is sent, relative to the others."},
 		}, fields...)
 	})
 }
@@ -241,11 +241,11 @@ func hitValue(h *Hit) value {
 func callFields(h *Hit) []field {
 	h.Weight, h.Method, h.Path = 1, "GET", "/"
 	return []field{
-		{key: "method", value: scalar(&h.Method, text()), doc: "HTTP method, or `package.Service/Method` for grpc (no default there)."},
-		{key: "path", value: scalar(&h.Path, text()), doc: "Path and query, a [template](#templates). Not for grpc."},
-		{key: "headers", value: variables(&h.Headers, headerNames), doc: "HTTP headers or gRPC metadata. Each value is a template, as text or from a source. Authorization, cookies and similar headers are always secret."},
-		{key: "body", value: source(&h.Body, &h.BodyMarked, forBody), doc: "The request body, or the gRPC message as JSON. It is a template, unless its source has `raw: true`. JSON and forms get a default Content-Type."},
-		{key: "data", value: dataValue(&h.Data), doc: "A file whose rows fill the templates, in order. See [data files](files.md#data-files)."},
+		{key: "method", value: scalar(&h.Method, text()), doc: "The HTTP method. For gRPC, you must give `package.Service/Method`."},
+		{key: "path", value: scalar(&h.Path, text()), doc: "Path and query, which may contain [templates](#templates). Not for grpc."},
+		{key: "headers", value: variables(&h.Headers, headerNames), doc: "HTTP headers or gRPC metadata. Values are text, `{env: NAME}` or `{file: PATH}`, and may contain templates. Output hides Authorization, cookies and similar headers."},
+		{key: "body", value: source(&h.Body, &h.BodyMarked, forBody), doc: "The request body, or the gRPC message as JSON. Plimsoll expands templates unless you set `raw: true`, and adds a Content-Type for JSON and forms."},
+		{key: "data", value: dataValue(&h.Data), doc: "A [data file](files.md#data-files) with values for `{{.column}}` templates, one row per request."},
 		{key: "expect", value: object(nil, "expect of a request", func() []field { return expectFields(h) }), doc: "Which replies count as success."},
 	}
 }

@@ -78,28 +78,28 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 	limits.preset = func() string { return "[cpu, memory]" }
 	return []field{
 		{key: "start", value: startValue(&t.Start),
-			doc: "The limits of the first trial. ample: the upper bounds. current: the current limits. conservative: 100m and 50Mi, within the bounds."},
+			doc: "The limits of the first trial. `ample` uses the highest allowed limits, and `current` uses today's. `conservative` uses 100m and 50Mi, or the nearest allowed values."},
 		{key: "limits", value: limits, doc: "Which limits are searched."},
 		{key: "bounds", value: object(&d.bounds, "tuning.bounds", func() []field { return boundsFields(&d.bounds, "tuning.bounds") }),
 			doc: "The smallest and largest limits to try, for every container without bounds of its own."},
 		{key: "qos", value: scalar(&t.QoS, choice(Guaranteed, Burstable, NoCPULimit, Keep)),
-			doc: "guaranteed: request = limit. burstable: the CPU request equals its limit, and the memory request follows usage. no-cpu-limit: as burstable, with a CPU request and no CPU limit. keep: as burstable, but Guaranteed Pods stay Guaranteed, a CPU limit above the request is kept, and a container with only a CPU request gets no CPU limit."},
+			doc: "How recommended requests relate to limits. `guaranteed` makes them equal. `burstable` makes them equal for CPU, and bases the memory request on usage. `no-cpu-limit` is `burstable` without a CPU limit. `keep` [chooses by the container's current settings](values.md#qos-classes)."},
 		{key: "cpu_request", value: scalar(&t.CPURequest, choice(WarmUsage, FullNode)),
-			doc: "How the CPU request is chosen if the CPU limit is higher or not set. warm: what the warm service uses at the peak rate. full-node: the least CPU with which a new Pod passes, for nodes that never have CPU to spare."},
+			doc: "How Plimsoll chooses a CPU request that need not equal the limit. `warm` takes the usage at the peak rate, after warm-up. `full-node` takes the least CPU with which a new Pod passes; use it if your nodes have no spare CPU."},
 		{key: "budget", value: object(nil, "tuning.budget", func() []field {
 			return []field{
-				{key: "trials", value: scalar(&t.MaxTrials, whole(1, 1000)), doc: "The maximum number of short trials and soaks. Extra trials for other scenarios, the burst or the HPA's target do not count."},
+				{key: "trials", value: scalar(&t.MaxTrials, whole(1, 1000)), doc: "The maximum number of trials in a search. The final checks with other scenarios, a traffic burst or the HPA's target load are extra."},
 				{key: "time", value: scalar(&t.MaxTime, duration(time.Second, longest)), doc: "The time limit for all trials together."},
 			}
 		}), doc: "The most trials and time that a search may take."},
 		{key: "headroom", value: object(nil, "tuning.headroom", func() []field {
 			return []field{
-				{key: "cpu", value: scalar(&t.Headroom.CPU, percent(0, 2)), doc: "Added to the lowest CPU limit that passed, or to the CPU that the warm service uses."},
-				{key: "memory", value: scalar(&t.Headroom.Memory, percent(0, 2)), doc: "Added to the lowest memory limit that passed."},
+				{key: "cpu", value: scalar(&t.Headroom.CPU, percent(0, 2)), doc: "The margin added to the lowest CPU limit that passed, and to a CPU request based on usage."},
+				{key: "memory", value: scalar(&t.Headroom.Memory, percent(0, 2)), doc: "The margin added to the lowest memory limit that passed."},
 			}
 		}), doc: "The safety margin on top of the lowest value that passed. Plimsoll raises it if a trial at the recommended value fails."},
-		{key: "probe", value: scalar(&t.Probe, name()), doc: "The scenario of the short trials. Default: the first scenario that is not a soak, or else the first scenario."},
-		{key: "confirm", value: scalar(&t.Confirm, name()), doc: "The scenario that confirms the result. Default: the first soak, or else the first scenario."},
+		{key: "probe", value: scalar(&t.Probe, name()), doc: "The scenario used to try each candidate limit. Default: the first scenario without `kind: soak`, or else the first scenario."},
+		{key: "confirm", value: scalar(&t.Confirm, name()), doc: "The scenario that confirms the result. Default: the first with `kind: soak`, or else the first scenario."},
 		{key: "prices", value: object(&t.Prices, "tuning.prices", func() []field { return pricesFields(&t.Prices) }),
 			doc: "The prices from which reports compute costs and savings. The defaults follow StormForge's estimates, so set your own."},
 		safetyField(),

@@ -138,12 +138,12 @@ func workloadKind() form[Kind] {
 
 func workloadVariants(w *Workload) []variant {
 	kind := must(field{key: "kind", value: scalar(&w.Kind, workloadKind()),
-		doc: "Where the workload runs. Each kind has its own keys."})
-	named := must(field{key: "name", value: scalar(&w.Name, label()), doc: "Its name in reports."})
+		doc: "Where the workload runs."})
+	named := must(field{key: "name", value: scalar(&w.Name, label()), doc: "The name shown in reports."})
 	replicas := field{key: "replicas", value: scalar(&w.Replicas, whole(1, 1000)),
-		doc: "How many replicas share the load. A copy in a cluster is one Pod, and gets its share."}
+		doc: "How many replicas share the load. In a cluster, one test Pod gets the rate divided by this number."}
 	startup := field{key: "startup", value: scalar(&w.Startup, duration(100*time.Millisecond, time.Hour)),
-		doc: "How long a replica may take to become Ready before the trial has failed."}
+		doc: "A trial fails if a replica takes longer to become Ready."}
 	containers := func(doc string, of func(*Container) []field) field {
 		return must(field{key: "containers", doc: doc, value: list(&w.Containers, 1, func(c *Container) value {
 			c.Tune = true
@@ -165,20 +165,20 @@ func workloadVariants(w *Workload) []variant {
 		{"kubernetes", "an object in a cluster, limited by the kubelet", []field{
 			kind,
 			must(field{key: "object", value: scalar(&w.Object, objectName()), doc: "The object under test."}),
-			{key: "namespace", value: scalar(&w.Namespace, label()), doc: "Its namespace. Default: the namespace of the kubeconfig's context."},
-			{key: "name", value: scalar(&w.Name, label()), doc: "Its name in reports. Default: the name of the object."},
+			{key: "namespace", value: scalar(&w.Namespace, label()), doc: "The object's namespace. Default: the namespace of the kubeconfig's context."},
+			{key: "name", value: scalar(&w.Name, label()), doc: "The name shown in reports. Default: the name of the object."},
 			replicas,
 			{key: "port", value: scalar(&w.Port, whole(1, 65535)), doc: "Port of the Pods that serves the traffic; needed unless traffic.url is given."},
-			containers("The containers whose limits are searched, or left alone with `tune: false`.", clusterContainer), startup,
+			containers("The containers to tune. Mark exceptions with `tune: false`.", clusterContainer), startup,
 			{key: "copy_patch", value: copyPatch(&w.CopyPatch),
-				doc: "Changes the Pod of the copy, as `kubectl patch` would: other variables, other Secrets, or a database of its own. Not allowed with `--live`."},
+				doc: "A patch for the test copy's Pod, as in `kubectl patch`, for example to use a test database. Not allowed with `--live`."},
 		}},
 		{"docker", "an image or Compose services, in a container engine", append([]field{kind}, dockerFields(w,
 			containers("The services that are measured. The first gets the load.", dockerContainer), readiness, startup)...)},
 		{"simulated", "a queueing model in virtual time; never a claim about a real service", []field{
 			kind, named, replicas,
 			containers("The one container of the model.", clusterContainer), startup,
-			must(field{key: "simulated", value: optional(&w.Simulated, simulatedValue), doc: "The model: what a request costs, and what the replica holds."}),
+			must(field{key: "simulated", value: optional(&w.Simulated, simulatedValue), doc: "The CPU and memory usage of the simulated service."}),
 		}},
 		{"external", "a service at traffic.url that gets load but is not tuned", []field{kind, named}},
 	}
@@ -188,9 +188,9 @@ func localContainer(c *Container) []field {
 	fields := clusterContainer(c)
 	own := []field{
 		must(field{key: "command", value: list(&c.Command, 1, func(s *string) value { return scalar(s, anyText()) }),
-			doc: "Program and arguments, without a shell. `${PORT}` and `${NAME}` of the environment are replaced."}),
+			doc: "Program and arguments, without a shell. Plimsoll expands `${PORT}` and other environment variables, written as `${NAME}`."}),
 		{key: "directory", value: scalar(&c.Directory, text()), doc: "Folder to run in, relative to the scenario file. Default: the file's own folder."},
-		{key: "env", value: variables(&c.Env, environmentNames), doc: "Extra environment variables. Each value is text or a source."},
+		{key: "env", value: variables(&c.Env, environmentNames), doc: "Extra environment variables. Each value is text, `{env: NAME}` or `{file: PATH}`."},
 	}
 	return append(fields[:1:1], append(own, fields[1:]...)...)
 }
@@ -199,7 +199,7 @@ func clusterContainer(c *Container) []field {
 	return []field{
 		must(field{key: "name", value: scalar(&c.Name, label()), doc: "Name of the container."}),
 		{key: "resources", value: object(&c.Resources, "resources of a container", func() []field { return resourceFields(&c.Resources) }),
-			doc: "Its current requests and limits: the \"before\" of every table."},
+			doc: "The container's current requests and limits, for comparison in reports."},
 		{key: "tune", value: scalar(&c.Tune, yesNo()), doc: "false keeps this container's current limits."},
 		{key: "bounds", value: object(&c.Bounds, "bounds of a container", func() []field { return boundsFields(&c.Bounds, "bounds of a container") }),
 			doc: "The smallest and largest limits to try. Default: tuning.bounds."},
