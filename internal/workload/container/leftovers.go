@@ -21,7 +21,7 @@ import (
 
 const (
 	// runLabel is on all that a run makes, and has its ID. Nothing else is ever removed. The image has the ID as its tag.
-	runLabel, runImage = "plimsoll.dev/run", "localhost/plimsoll-run"
+	runLabel, runImage = "plimsoll.dev/engine-run", "localhost/plimsoll-run"
 	// keeperLabel marks the container that runs as long as its run is alive.
 	keeperLabel = "plimsoll.dev/keeper"
 	// settingUp is how long a run may be alive without a keeper.
