@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -43,7 +44,10 @@ func (s *session) openDocker(ctx context.Context, file scenarios.File, p plan) (
 		w.Containers = w.Containers[:1]
 	}
 	for i, c := range w.Containers {
-		w.Containers[i].Resources = cmp.Or(c.Resources, compose.Resources(source.Services[c.Name]))
+		inCompose := compose.Resources(source.Services[c.Name])
+		if w.Containers[i].Resources = cmp.Or(c.Resources, inCompose); inCompose != (scenarios.Resources{}) && inCompose != w.Containers[i].Resources {
+			return nil, fault.BadInput(fmt.Errorf("the scenario file and the Compose file give service %s different resources; set them in only one file", c.Name))
+		}
 	}
 	engine, err := container.Connect(ctx)
 	if err != nil {

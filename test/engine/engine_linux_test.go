@@ -103,6 +103,10 @@ func TestQuestionsAndRefusals(t *testing.T) {
 	l.run("tune compose.yaml", 2, "which service", "db, web")
 	l.run("tune compose.yaml --entry web", 2, "8080, 9090", "--port")
 	l.run("tune compose.yaml --entry web --port 8080", 2, "--allow volumes")
+	l.write("limited.yaml", "services: {web: {image: localhost/shop, mem_limit: 7m}}")
+	l.write("scenarios.yaml", "workload: {kind: docker, compose: [limited.yaml], port: 8080, containers: [{name: web, resources: {limits: {memory: 30Mi}}}]}"+
+		"\ntraffic: {hits: [{name: work, path: /work}]}"+brief)
+	l.run("check", 2, "different resources")
 	l.run("tune docker://localhost/missing", 2, "can't pull")
 	if out := l.run("tune compose.yaml --service web --port 8080 --allow volumes", 3, "service db", "code 7", "wrong"); strings.Contains(out, "hunter2") {
 		t.Error("a password was printed")
