@@ -14,7 +14,7 @@ func dockerFields(w *Workload, common ...field) []field {
 		{key: "image", value: scalar(&w.Image, text()), doc: "The image under test. Give either this or `compose`."},
 		{key: "compose", value: list(&w.Compose, 1, func(s *string) value { return scalar(s, text()) }),
 			doc: "Compose files, relative to the scenario file. A later file overrides an earlier one."},
-		must(field{key: "port", value: scalar(&w.Port, whole(1, 65535)), doc: "Port inside the first container that serves the traffic."}),
+		must(field{key: "port", value: scalar(&w.Port, whole(1, 65535)), doc: "The port on which the first container listens for requests."}),
 	}, common...)
 }
 
@@ -22,7 +22,7 @@ func dockerContainer(c *Container) []field {
 	return append([]field{
 		must(field{key: "name", value: scalar(&c.Name, name()), doc: "Name of the Compose service, or any name for an image."}),
 		{key: "command", value: list(&c.Command, 1, func(s *string) value { return scalar(s, anyText()) }),
-			doc: "With `image`: program and arguments, instead of those of the image."},
+			doc: "With `image`: program and arguments, instead of the image's own command."},
 		{key: "env", value: variables(&c.Env, environmentNames), doc: "With `image`: extra environment variables. Each value is text, `{env: NAME}` or `{file: PATH}`."},
 	}, clusterContainer(c)[1:]...)
 }

@@ -60,7 +60,7 @@ func fileFields(d *draft) []field {
 		must(field{key: "scenarios", value: list(&d.shapes, 1, scenarioValue),
 			doc: "The load patterns to test. Rates are requests per second over all replicas."}),
 		must(field{key: "slos", value: list(&d.SLOs, 1, sloValue),
-			doc: "What must hold in every scenario. OOM kills and restarts also fail a trial, unless an SLO allows them."}),
+			doc: "The conditions that every scenario must meet. OOM kills and restarts also fail a trial, unless an SLO allows them."}),
 		jobField(d),
 		{key: "tuning", value: object(&d.tuning, "tuning", func() []field { return tuningFields(&d.Tuning, &d.tuning) }),
 			doc: "The range, safety margin and time budget of the search for limits."},

@@ -58,7 +58,7 @@ func (t *Traffic) AllHits() []*Hit {
 func loginValue(l *Login) value {
 	return object(l, "traffic.login", func() []field {
 		return append([]field{
-			{key: "url", value: scalar(&l.URL, baseURL()), doc: "Where to log in, if not at the workload."},
+			{key: "url", value: scalar(&l.URL, baseURL()), doc: "The base URL of a separate log-in service. Default: the workload."},
 			must(field{key: "save", value: list(&l.Save, 1, savedValue), doc: "Values to take from the reply, for use in the templates of other requests."}),
 			{key: "every", value: scalar(&l.Every, duration(time.Second, longest)),
 				doc: "Time between log-ins. Default: half the lifetime of the token (`expires_in`) or cookie. Without a lifetime, Plimsoll logs in once."},

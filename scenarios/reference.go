@@ -71,26 +71,95 @@ func Reference() []byte {
 		}
 		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", m.Key, m.Doc, compare)
 	}
-	writeParts(&b, []part{{"The file", fileFields(newDraft())}}, &[]string{})
+	writeParts(&b, []part{{"The file", fileFields(newDraft())}}, &[]pageTable{})
 	var d sourceDraft
-	writeParts(&b, []part{{"A source", sourceFields(&d, forBody)}}, &[]string{})
+	writeParts(&b, []part{{"A source", sourceFields(&d, forBody)}}, &[]pageTable{})
 	b.WriteString(referenceTail)
 	return []byte(b.String())
 }
 
-func writeParts(b *strings.Builder, parts []part, done *[]string) {
-	// Error messages need the examples in a value's words. The page has them once, under "How values are written".
-	examples := strings.NewReplacer(", such as 200ms, 30s or 5m", "", ", such as 250m, 0.5 or 2", "", ", such as 96Mi or 1Gi", "",
-		" such as 200/s or 90/min", "", sourceWords, "text or [a source](#a-source)")
+// pageWords shortens the words of a value. Error messages need their examples; the page has them once, under "How values are written".
+var pageWords = strings.NewReplacer(
+	", such as 200ms, 30s or 5m", "",
+	", such as 250m, 0.5 or 2", "",
+	", such as 96Mi or 1Gi", "",
+	" such as 200/s or 90/min", "",
+	`a list, each entry a line such as "p99 < 200ms" or "errors < 0.1%", or a query with its bound`,
+	"a list of [SLOs](#how-values-are-written) or [Prometheus queries](#an-slo-on-a-prometheus-query)",
+	"a list, each entry a mapping", "a list of mappings",
+	"a list, each entry text", "a list of strings",
+	" with a kind", " with the key `kind`",
+	"a name of small letters, digits and -, at most 63", "up to 63 characters of `a-z0-9-`",
+	"a name of letters, digits, -, _ and ., at most 63", "up to 63 characters of `A-Za-z0-9._-`",
+	"an amount of ", "",
+	"a whole number", "an integer",
+	"1000000000000000", "10¹⁵",
+	sourceWords, "text or [a source](#a-source)",
+)
+
+// pageTable is a section of the page, with the rows that were printed in it.
+type pageTable struct {
+	title string
+	rows  []string
+}
+
+func (t pageTable) has(f field) bool { return slices.Contains(t.rows, f.pageRow()) }
+
+func (t pageTable) link() string {
+	short, _, _ := strings.Cut(t.title, ":")
+	anchor := strings.NewReplacer(" ", "-", "`", "", ":", "", ";", "", ",", "", ".", "", "'", "").Replace(strings.ToLower(t.title))
+	return "[" + short + "](#" + anchor + ")"
+}
+
+// closestTable has the most of these fields, whose keys are returned too. A single key is not worth a link.
+func closestTable(tables []pageTable, fields []field) (closest pageTable, keys []string) {
+	for _, t := range tables {
+		var shared []string
+		for _, f := range fields {
+			switch {
+			case !t.has(f):
+			case f.required:
+				shared = append(shared, "`"+f.key+"` (required)")
+			default:
+				shared = append(shared, "`"+f.key+"`")
+			}
+		}
+		if len(shared) > max(1, len(keys)) {
+			closest, keys = t, shared
+		}
+	}
+	return closest, keys
+}
+
+// writeTable links to the keys that an earlier table describes, and prints the others.
+func writeTable(b *strings.Builder, p part, earlier []pageTable) pageTable {
+	fmt.Fprintf(b, "\n## %s\n", p.title)
+	closest, keys := closestTable(earlier, p.fields)
+	if last := len(keys) - 1; last > 0 {
+		fmt.Fprintf(b, "\nThe keys %s and %s are the same as under\n%s.\n", strings.Join(keys[:last], ", "), keys[last], closest.link())
+	}
+	t := pageTable{title: p.title}
+	for _, f := range p.fields {
+		if !closest.has(f) {
+			t.rows = append(t.rows, f.pageRow())
+		}
+	}
+	if len(t.rows) > 0 {
+		b.WriteString("\n| key | value | default | meaning |\n|---|---|---|---|\n" + strings.Join(t.rows, ""))
+	}
+	return t
+}
+
+func writeParts(b *strings.Builder, parts []part, done *[]pageTable) {
+	// Most readers look for the kind kubernetes, so it comes first and gets the complete tables.
+	if at := slices.IndexFunc(parts, func(p part) bool { return strings.Contains(p.title, "`kubernetes`") }); at > 0 {
+		parts = slices.Concat(parts[at:at+1], parts[:at], parts[at+1:])
+	}
 	for _, p := range parts {
-		if slices.Contains(*done, p.title) {
+		if slices.ContainsFunc(*done, func(t pageTable) bool { return t.title == p.title }) {
 			continue
 		}
-		*done = append(*done, p.title)
-		fmt.Fprintf(b, "\n## %s\n\n| key | value | default | meaning |\n|---|---|---|---|\n", p.title)
-		for _, f := range p.fields {
-			fmt.Fprintf(b, "| `%s` | %s | %s | %s |\n", f.key, cell(examples.Replace(f.value.words)), cell(f.standing()), cell(f.doc))
-		}
+		*done = append(*done, writeTable(b, p, *done))
 		for _, f := range p.fields {
 			if f.value.parts == nil {
 				continue
@@ -103,6 +172,10 @@ func writeParts(b *strings.Builder, parts []part, done *[]string) {
 			writeParts(b, inner, done)
 		}
 	}
+}
+
+func (f field) pageRow() string {
+	return fmt.Sprintf("| `%s` | %s | %s | %s |\n", f.key, cell(pageWords.Replace(f.value.words)), cell(f.standing()), cell(f.doc))
 }
 
 func (f field) standing() string {
@@ -124,7 +197,7 @@ workload, ` + "`plimsoll validate FILE`" + ` finds its mistakes, and [scenarios.
 
 ## The most common keys
 
-| key | says | for example |
+| key | meaning | example |
 |---|---|---|
 | ` + "`workload.kind`" + ` | where the workload runs: in a cluster, in Docker, or as a local process | ` + "`local`" + ` |
 | ` + "`workload.containers`" + ` | the containers to tune. A local workload also needs their ` + "`command`" + ` | ` + "`[{name: app, command: [java, -jar, app.jar]}]`" + ` |
@@ -135,7 +208,7 @@ workload, ` + "`plimsoll validate FILE`" + ` finds its mistakes, and [scenarios.
 | ` + "`headers`" + ` of a request | HTTP headers, whose secret values can come from environment variables | ` + "`{Authorization: {env: TOKEN}}`" + ` |
 | ` + "`traffic.login`" + ` | a log-in that gives each user a fresh token | [an example](load.md#log-ins-and-unique-values) |
 | ` + "`scenarios`" + ` | the request rates and their durations | ` + "`[{name: long, kind: soak, rate: 50/s, for: 5m}]`" + ` |
-| ` + "`slos`" + ` | the conditions that a trial must meet to pass | ` + "`[p99 < 200ms, errors < 0.1%]`" + ` |
+| ` + "`slos`" + ` | the conditions that each load test (a trial) must meet | ` + "`[p99 < 200ms, errors < 0.1%]`" + ` |
 | ` + "`tuning.bounds`" + ` | the smallest and largest limits to try | ` + "`{memory: {min: 64Mi, max: 2Gi}}`" + ` |
 | ` + "`tuning.budget`" + ` | the time and the number of trials that a search may use | ` + "`{time: 30m}`" + ` |
 
@@ -144,11 +217,11 @@ To get completion from the [schema](../scenarios/schema.json) in your editor, be
 
 Plimsoll reports every unknown key, missing unit and contradiction with its line number.
 The file must be a single YAML document without anchors, aliases, merge keys or tags.
-Amounts of CPU and memory are written as in Kubernetes, and rounded up to 1m and to a byte.
+CPU is rounded up to whole millicores, and memory to whole bytes.
 
 ## How values are written
 
-| value | written | not |
+| value | valid | invalid |
 |---|---|---|
 | CPU | ` + "`250m`, `0.5`, `2`" + ` | ` + "`0.5 cores`" + ` |
 | memory | ` + "`64Ki`, `96Mi`, `1Gi`, `512M`" + ` (1Mi is 1024² bytes, 1M is 1000²) | ` + "`96MB`" + ` |
@@ -157,7 +230,7 @@ Amounts of CPU and memory are written as in Kubernetes, and rounded up to 1m and
 | SLO | ` + "`p99 < 200ms`, `p99.9 <= 1s`, `errors < 0.1%`, `throttled < 5%`, `throughput >= 99%`, `oom_kills <= 1`, `restarts <= 0`, `memory < 90%`, `cpu < 80%`" + ` | ` + "`p99 < 200`, `errors < 0.001`" + ` |
 | source (where a header, body or variable gets its value) | text, or ` + "`{env: NAME}`, `{file: PATH}`, `{value: TEXT}`. Add `secret: true`" + ` to hide the value in output | |
 
-| SLO on | is | compared by |
+| SLO metric | meaning | operators |
 |---|---|---|
 | ` + "`p50`, `p99`, `p99.9`, …" + ` | a percentile of the response time, counted from each request's scheduled start | ` + "`<` `<=`" + ` |
 `
@@ -182,7 +255,7 @@ Plimsoll replaces these placeholders in a request's path, header values and body
 | ` + "`{{choice S\\|M\\|L}}`" + ` | S, M or L, chosen at random |
 | ` + "`{{\"{{\"}}`" + ` | two literal opening braces |
 
-Records that a request creates often outlive the trial, so build unique names from ` + "`{{.run}}` or `{{.uuid}}`" + `. Random numbers and choices
+If your requests create database records, later trials may collide with them, so build unique names from ` + "`{{.run}}` or `{{.uuid}}`" + `. Random numbers and choices
 are the same in each trial, so that trials can be compared.
 
 Values are inserted unchanged, except that spaces and control characters are escaped in a path. To escape other special characters,
@@ -197,7 +270,6 @@ put one of the functions below before the column's name. ` + "`plimsoll validate
 | ` + "`{{raw .name}}` | nothing; marks a value as already escaped, so that Plimsoll does not warn | `R&D \"2\"`" + ` |
 
 ` + "`{{.name | json}}` is the same as `{{json .name}}`. In a body, `{{base64decode .name}}`" + ` sends the decoded bytes of a data file's base64 column.
-` + "`body: {file: NAME, raw: true}`" + ` sends the file byte for byte, without filling templates.
 
 Requests use the rows of a [data file](files.md#data-files) in order, and then start over. A template that names a missing column is an error.
 `

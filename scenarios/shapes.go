@@ -184,7 +184,7 @@ func scenarioVariants(s *shapeDraft) []variant {
 		fields := []field{
 			must(field{key: "name", value: scalar(&x.Name, name()), doc: "The name shown in reports."}),
 			must(field{key: "kind", value: scalar(&x.Kind, choice(Ramp, Soak, Steps, Spike, Sine)), doc: "How the rate changes over time."}),
-			{key: "warmup", value: scalar(&x.Warmup, durationOrAuto(0, longest)), doc: "Initial period in which only kills and restarts fail a trial. `auto` uses the warm-up measured in the first trial."},
+			{key: "warmup", value: scalar(&x.Warmup, durationOrAuto(0, longest)), doc: "Time for the service to warm up. During it, only OOM kills and restarts fail a trial. `auto` uses the warm-up measured in the first trial."},
 		}
 		return append(append(fields, own...), field{key: "slos", value: list(&x.SLOs, 1, sloValue), doc: "Extra SLOs for this scenario, besides the top-level `slos`."})
 	}
@@ -195,7 +195,7 @@ func scenarioVariants(s *shapeDraft) []variant {
 		)},
 		{"soak", "a constant rate, to confirm values and find leaks", kind(
 			must(field{key: "rate", value: hits(&s.rate), doc: "The rate, which stays the same."}),
-			must(field{key: "for", value: scalar(&s.length, durationOrAuto(minStage, longest)), doc: "The length of the scenario, including the warm-up. `auto` runs at least two minutes after the warm-up, until usage levels off and each percentile has enough samples."}),
+			must(field{key: "for", value: scalar(&s.length, durationOrAuto(minStage, longest)), doc: "The length of the scenario, including the warm-up. `auto` runs until usage levels off and there are enough samples for SLOs such as p99. That takes at least two minutes after the warm-up."}),
 		)},
 		{"steps", "a staircase of rates, each held", kind(
 			must(field{key: "from", value: hits(&s.from), doc: "The rate of the first step."}),
@@ -213,7 +213,7 @@ func scenarioVariants(s *shapeDraft) []variant {
 		{"sine", "a rate that swings around its mean", kind(
 			must(field{key: "mean", value: hits(&s.mean), doc: "The mean rate."}),
 			must(field{key: "amplitude", value: hits(&s.amplitude), doc: "How far the rate swings above and below the mean."}),
-			must(field{key: "period", value: time(&s.period), doc: "How long one swing takes."}), length,
+			must(field{key: "period", value: time(&s.period), doc: "The time from one peak to the next."}), length,
 		)},
 	}
 }
@@ -224,7 +224,7 @@ func legValue(l *leg) value {
 	return object(l, "an entry of stages", func() []field {
 		return []field{
 			must(field{key: "to", value: scalar(&l.to, rate()), doc: "The rate at the end of the stage."}),
-			must(field{key: "for", value: scalar(&l.length, durationOrAuto(minStage, longest)), doc: "The length of the stage. With auto, the last stage runs until the warm-up is over and each percentile has enough samples."}),
+			must(field{key: "for", value: scalar(&l.length, durationOrAuto(minStage, longest)), doc: "The length of the stage. The last stage can be `auto`: it then runs past the warm-up, until there are enough samples for SLOs such as p99."}),
 		}
 	})
 }

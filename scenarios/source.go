@@ -59,10 +59,10 @@ func sourceFields(d *sourceDraft, use sourceUse) []field {
 		{key: "env", value: scalar(&d.env, matching("the name of an environment variable", variableShape)), doc: "The environment variable that holds the value. If it is not set, a run fails and `plimsoll validate` warns."},
 		{key: "file", value: scalar(&d.file, text()), doc: "The file that holds the value, relative to the scenario file. Plimsoll strips a trailing newline, unless the value is a body."},
 		{key: "value", value: scalar(&d.value, anyText()), doc: "The text itself."},
-		{key: "secret", value: scalar(&d.secret, yesNo()), doc: "true hides the value in every output. Default: true for environment variables."},
+		{key: "secret", value: scalar(&d.secret, yesNo()), doc: "Hides the value in every output. A value from `env` is hidden by default."},
 	}
 	if use == forBody {
-		fields = append(fields, field{key: "raw", value: scalar(&d.raw, yesNo()), doc: "true sends a body unchanged, without filling templates."})
+		fields = append(fields, field{key: "raw", value: scalar(&d.raw, yesNo()), doc: "Set to `true` to send a body unchanged, without filling templates."})
 	}
 	return fields
 }

@@ -78,30 +78,30 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 	limits.preset = func() string { return "[cpu, memory]" }
 	return []field{
 		{key: "start", value: startValue(&t.Start),
-			doc: "The limits of the first trial. `ample` uses the highest allowed limits, and `current` uses today's. `conservative` uses 100m and 50Mi, or the nearest allowed values."},
-		{key: "limits", value: limits, doc: "Which limits are searched."},
+			doc: "The limits of the first trial. `ample` uses the highest allowed limits, and `current` uses the workload's current limits. `conservative` uses 100m and 50Mi, or the nearest allowed values."},
+		{key: "limits", value: limits, doc: "Which limits to tune."},
 		{key: "bounds", value: object(&d.bounds, "tuning.bounds", func() []field { return boundsFields(&d.bounds, "tuning.bounds") }),
 			doc: "The smallest and largest limits to try, for every container without bounds of its own."},
 		{key: "qos", value: scalar(&t.QoS, choice(Guaranteed, Burstable, NoCPULimit, Keep)),
-			doc: "How recommended requests relate to limits. `guaranteed` makes them equal. `burstable` makes them equal for CPU, and bases the memory request on usage. `no-cpu-limit` is `burstable` without a CPU limit. `keep` [chooses by the container's current settings](values.md#qos-classes)."},
+			doc: "How recommended requests relate to limits. `guaranteed` makes them equal. `burstable` makes them equal for CPU, and bases the memory request on usage. `no-cpu-limit` is `burstable` without a CPU limit. `keep` [follows your current settings](values.md#qos-classes): for example, a Guaranteed Pod stays Guaranteed."},
 		{key: "cpu_request", value: scalar(&t.CPURequest, choice(WarmUsage, FullNode)),
-			doc: "How Plimsoll chooses a CPU request that need not equal the limit. `warm` takes the usage at the peak rate, after warm-up. `full-node` takes the least CPU with which a new Pod passes; use it if your nodes have no spare CPU."},
+			doc: "How Plimsoll chooses the CPU request if the CPU limit is higher or unset. `warm` takes the usage at the peak rate, after warm-up. `full-node` takes the lowest CPU limit at which a new Pod passes a trial; use it if your nodes have no spare CPU."},
 		{key: "budget", value: object(nil, "tuning.budget", func() []field {
 			return []field{
-				{key: "trials", value: scalar(&t.MaxTrials, whole(1, 1000)), doc: "The maximum number of trials in a search. The final checks with other scenarios, a traffic burst or the HPA's target load are extra."},
+				{key: "trials", value: scalar(&t.MaxTrials, whole(1, 1000)), doc: "The maximum number of trials in a search. The final trials that test your other scenarios, a traffic burst or the HPA's target load do not count."},
 				{key: "time", value: scalar(&t.MaxTime, duration(time.Second, longest)), doc: "The time limit for all trials together."},
 			}
-		}), doc: "The most trials and time that a search may take."},
+		}), doc: "Limits the duration of `tune` and its number of trials."},
 		{key: "headroom", value: object(nil, "tuning.headroom", func() []field {
 			return []field{
 				{key: "cpu", value: scalar(&t.Headroom.CPU, percent(0, 2)), doc: "The margin added to the lowest CPU limit that passed, and to a CPU request based on usage."},
-				{key: "memory", value: scalar(&t.Headroom.Memory, percent(0, 2)), doc: "The margin added to the lowest memory limit that passed."},
+				{key: "memory", value: scalar(&t.Headroom.Memory, percent(0, 2)), doc: "The margin added to the lowest memory limit that passed. A memory request based on usage gets half this margin."},
 			}
 		}), doc: "The safety margin on top of the lowest value that passed. Plimsoll raises it if a trial at the recommended value fails."},
 		{key: "probe", value: scalar(&t.Probe, name()), doc: "The scenario used to try each candidate limit. Default: the first scenario without `kind: soak`, or else the first scenario."},
 		{key: "confirm", value: scalar(&t.Confirm, name()), doc: "The scenario that confirms the result. Default: the first with `kind: soak`, or else the first scenario."},
 		{key: "prices", value: object(&t.Prices, "tuning.prices", func() []field { return pricesFields(&t.Prices) }),
-			doc: "The prices from which reports compute costs and savings. The defaults follow StormForge's estimates, so set your own."},
+			doc: "The prices from which reports compute costs and savings. The defaults are estimates from the vendor StormForge, so set your own."},
 		safetyField(),
 	}
 }
@@ -113,11 +113,11 @@ func pricesFields(p *Prices) []field {
 		{key: "currency", value: scalar(&p.Currency, matching("a currency such as USD, $ or €", currencyShape)), doc: "The currency of the prices."},
 		{key: "node", value: object(nil, "tuning.prices.node", func() []field {
 			return []field{
-				{key: "cpu", value: scalar(&p.NodeCPU, cpu(1, mostCPU)), doc: "CPU that one node has left for Pods."},
-				{key: "memory", value: scalar(&p.NodeMemory, memory(1*MiB, mostMemory)), doc: "Memory that one node has left for Pods."},
+				{key: "cpu", value: scalar(&p.NodeCPU, cpu(1, mostCPU)), doc: "Allocatable CPU of one node."},
+				{key: "memory", value: scalar(&p.NodeMemory, memory(1*MiB, mostMemory)), doc: "Allocatable memory of one node."},
 				{key: "pods", value: scalar(&p.NodePods, whole(1, 10000)), doc: "The maximum number of Pods on a node."},
 			}
-		}), doc: "The size of a node, to express savings in whole nodes. The default node has 4 cores and 16 GiB."},
+		}), doc: "The size of a node, to express savings in whole nodes. The defaults describe a node with 4 cores and 16 GiB, minus what the system reserves."},
 	}
 }
 

@@ -19,7 +19,7 @@ func usersValue(u *Users) value {
 			must(field{key: "count", value: scalar(&u.Count, whole(1, MostUsers)),
 				doc: "The number of simulated users, divided among replicas and load generators. A user keeps at most 8 KiB of cookies, and a load generator at most 32 MiB."}),
 			must(field{key: "hits_per_visit", value: scalar(&u.HitsPerVisit, whole(1, 1_000_000_000)),
-				doc: "After this many requests a user forgets its cookies, and begins a new visit. New sessions per second equal the rate divided by this number."}),
+				doc: "After this many requests a user forgets its cookies, and begins a new visit. At 100/s, a value of 20 creates 5 sessions a second."}),
 		}
 	})
 }

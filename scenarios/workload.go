@@ -143,7 +143,7 @@ func workloadVariants(w *Workload) []variant {
 	replicas := field{key: "replicas", value: scalar(&w.Replicas, whole(1, 1000)),
 		doc: "How many replicas share the load. In a cluster, one test Pod gets the rate divided by this number."}
 	startup := field{key: "startup", value: scalar(&w.Startup, duration(100*time.Millisecond, time.Hour)),
-		doc: "A trial fails if a replica takes longer to become Ready."}
+		doc: "How long a replica may take to become Ready before the trial fails."}
 	containers := func(doc string, of func(*Container) []field) field {
 		return must(field{key: "containers", doc: doc, value: list(&w.Containers, 1, func(c *Container) value {
 			c.Tune = true
@@ -156,7 +156,7 @@ func workloadVariants(w *Workload) []variant {
 		{"local", "processes on this machine, limited by the kernel's cgroups", []field{
 			kind, named, replicas,
 			{key: "port", value: scalar(&w.Port, whole(0, 65535)),
-				doc: "Port of the first replica; further replicas count up from it. Each gets its port in the variable PORT. 0: any free port."},
+				doc: "Port of the first replica; the second uses the next port, and so on. Each replica gets its port in the variable PORT. 0 picks free ports."},
 			containers("The processes of one replica, each in a cgroup of its own.", localContainer),
 			readiness, startup,
 			{key: "stop_grace", value: scalar(&w.StopGrace, duration(0, time.Hour)),
@@ -168,8 +168,8 @@ func workloadVariants(w *Workload) []variant {
 			{key: "namespace", value: scalar(&w.Namespace, label()), doc: "The object's namespace. Default: the namespace of the kubeconfig's context."},
 			{key: "name", value: scalar(&w.Name, label()), doc: "The name shown in reports. Default: the name of the object."},
 			replicas,
-			{key: "port", value: scalar(&w.Port, whole(1, 65535)), doc: "Port of the Pods that serves the traffic; needed unless traffic.url is given."},
-			containers("The containers to tune. Mark exceptions with `tune: false`.", clusterContainer), startup,
+			{key: "port", value: scalar(&w.Port, whole(1, 65535)), doc: "The Pod port that receives the requests. Required unless you set `traffic.url`."},
+			containers("The containers to measure. Each is tuned unless it has `tune: false`.", clusterContainer), startup,
 			{key: "copy_patch", value: copyPatch(&w.CopyPatch),
 				doc: "A patch for the test copy's Pod, as in `kubectl patch`, for example to use a test database. Not allowed with `--live`."},
 		}},
@@ -199,8 +199,9 @@ func clusterContainer(c *Container) []field {
 	return []field{
 		must(field{key: "name", value: scalar(&c.Name, label()), doc: "Name of the container."}),
 		{key: "resources", value: object(&c.Resources, "resources of a container", func() []field { return resourceFields(&c.Resources) }),
-			doc: "The container's current requests and limits, for comparison in reports."},
-		{key: "tune", value: scalar(&c.Tune, yesNo()), doc: "false keeps this container's current limits."},
+			doc: "The container's current requests and limits: `check` tests them, and `tune` compares its result with them. " +
+				"In a cluster, Plimsoll ignores this key and reads the workload's values. If a Compose file sets different values, Plimsoll refuses to run."},
+		{key: "tune", value: scalar(&c.Tune, yesNo()), doc: "Set to `false` to keep this container's current limits."},
 		{key: "bounds", value: object(&c.Bounds, "bounds of a container", func() []field { return boundsFields(&c.Bounds, "bounds of a container") }),
 			doc: "The smallest and largest limits to try. Default: tuning.bounds."},
 	}
@@ -224,13 +225,13 @@ func resourceFields(x *Resources) []field {
 
 func boundsFields(b *Bounds, path string) []field {
 	return []field{
-		{key: "cpu", doc: "The range of the CPU limit.", value: object(nil, path+".cpu", func() []field {
+		{key: "cpu", doc: "The `min` and `max` of the CPU limit.", value: object(nil, path+".cpu", func() []field {
 			return []field{
 				{key: "min", value: scalar(&b.CPUMin, cpu(leastCPU, mostCPU)), doc: "The lowest CPU limit to try."},
 				{key: "max", value: scalar(&b.CPUMax, cpu(leastCPU, mostCPU)), doc: "The largest CPU limit to try."},
 			}
 		})},
-		{key: "memory", doc: "The range of the memory limit.", value: object(nil, path+".memory", func() []field {
+		{key: "memory", doc: "The `min` and `max` of the memory limit.", value: object(nil, path+".memory", func() []field {
 			return []field{
 				{key: "min", value: scalar(&b.MemoryMin, memory(leastMemory, mostMemory)), doc: "The lowest memory limit to try."},
 				{key: "max", value: scalar(&b.MemoryMax, memory(leastMemory, mostMemory)), doc: "The largest memory limit to try."},

@@ -72,7 +72,10 @@ rollout is not known · 4 it could not be undone.`,
 	}
 	c.Flags().BoolVarP(&yes, "yes", "y", false, "apply without asking for confirmation")
 	c.Flags().StringSliceVar(&config.Allow, "allow", nil,
-		"skip these `checks`: cluster (also another namespace), image, age, resources, autoscalers, heap; with --to: derived, readers")
+		"skip these safety `checks`: cluster (tested in another cluster or namespace), image (tested with another image), "+
+			"age (result older than 30 days), resources (changed since the test), autoscalers (conflict with an autoscaler), "+
+			"heap (may outgrow the memory limit). With --to: derived (the chart computes other fields from the resources), "+
+			"readers (a tool such as Jsonnet may read the edited file)")
 	c.Flags().BoolVar(&wait, "wait", true, "follow the rollout, and undo it if it fails")
 	c.Flags().DurationVar(&timeout, "timeout", incluster.DefaultRolloutTimeout, "how long the rollout may make no progress before it is undone")
 	registerApplyTo(c.Flags(), &to)

@@ -15,10 +15,10 @@ func registerApplyTo(flags *pflag.FlagSet, to *gitops.Config) {
 	flags.BoolVar(&to.PullRequest, "pull-request", false, "with --to: push a branch and open a pull request, and leave the checkout as it is")
 	flags.StringVar(&to.Remote, "remote", "origin", "the Git `remote` of a pull request")
 	flags.StringVar(&to.Base, "base", "", "the target `branch` of the pull request (default: the remote's default branch)")
-	flags.StringVar(&to.BranchPrefix, "branch-prefix", "plimsoll", "the branch of a pull request is `prefix`/NAMESPACE/KIND-NAME")
+	flags.StringVar(&to.BranchPrefix, "branch-prefix", "plimsoll", "name the pull request's branch `prefix`/NAMESPACE/KIND-NAME")
 	flags.Float64Var(&to.Noise, "noise", gitops.DefaultNoise, "open no pull request if each value changes by less than this `percent`")
 	flags.StringVar(&to.Chart, "chart", "", "with --to: the `folder` of the Helm chart, if the checkout does not have it")
-	flags.StringArrayVar(&to.Values, "values", nil, "with --to: a `file` of Helm values; repeat it as for helm")
+	flags.StringArrayVar(&to.Values, "values", nil, "with --to: a `file` of Helm values; can be repeated")
 	flags.StringVar(&to.Release, "release", "", "with --to: the `name` of the Helm release, if it can't be derived from the workload's name")
 }
 

@@ -50,12 +50,12 @@ Exits 1 if even the lowest rate fails, and 3 if the capacity could not be measur
 	}
 	f := c.Flags()
 	o.register(c, &config.Config, capacityFormats())
-	f.Lookup("rate").Usage = "first `rate` to try, in requests over all replicas, such as 200/s (default: the peak of the file)"
-	f.StringVar(&maxRate, "max-rate", "", "highest `rate` to try, in requests over all replicas (default 5000/s, or ten times the first rate)")
+	f.Lookup("rate").Usage = "first `rate` to try, in requests over all replicas, such as 200/s (default: the scenario file's peak rate)"
+	f.StringVar(&maxRate, "max-rate", "", "highest `rate` to try, in requests over all replicas (default: 5000/s or ten times --rate, whichever is higher)")
 	f.StringVar(&peak, "peak", "", "also tell how many Pods this `rate` needs, such as 2000/s")
 	f.IntVar(&config.Zones, "zones", 0, "with --peak: `number` of zones, to plan for the loss of a zone")
 	f.StringVar(&config.HitsMetric, "hits-metric", autoscaling.HitsMetric, "`name` of the custom metric for requests per second, for -o hpa-hits")
-	f.BoolVar(&config.OnLatency, "latency-trigger", false, "let the ScaledObject also add Pods if p99 nears its SLO while the Pods are busy")
+	f.BoolVar(&config.OnLatency, "latency-trigger", false, "with -o keda: also add Pods if p99 nears its SLO while the Pods are busy")
 	f.DurationVar(&config.MaxTime, "max-time", session.DefaultCapacityTime, "time limit for all trials")
 	c.Long += dockerHelp
 	takeDocker(c, &config.Config)

@@ -18,7 +18,7 @@ func (a *app) checkCommand() *cobra.Command {
 	var failOn []string
 	c := &cobra.Command{
 		Use:   "check [deploy/NAME | FILE | FOLDER]",
-		Short: "Test whether a workload still holds its load at its present limits",
+		Short: "Test whether a workload meets its SLOs at its current limits",
 		Long: `Tests whether a workload holds its load at the requests and limits that it has. It changes none of them.
 
 With deploy/NAME (also sts, ds, rollout) it runs one trial on a copy that gets no live traffic, and answers in about a
@@ -48,10 +48,10 @@ could not be measured, or the baseline is from another kind of machine or anothe
 	}
 	f := c.Flags()
 	f.StringVar(&config.Baseline, "baseline", "", "`report.json` of an earlier check or tune to compare with")
-	f.StringVar(&config.Before, "before", "", "scenario `file` of the version before your change, which is measured too if no baseline fits, or to confirm a regression")
-	f.StringSliceVar(&failOn, "fail-on", nil, "`findings` that fail the check in addition to errors: too-large")
-	f.BoolVar(&config.OtherMachine, "allow-other-machine", false, "compare even if the baseline was measured on another kind of machine")
-	f.DurationVar(&config.MaxTime, "max-time", 0, "time limit for all trials (default: 10m, or what the file needs)")
+	f.StringVar(&config.Before, "before", "", "scenario `file` of the version before your change. That version is tested if there is no usable --baseline, or to confirm a regression")
+	f.StringSliceVar(&failOn, "fail-on", nil, "also fail on these `findings`: too-large (a request or limit is more than twice the peak usage)")
+	f.BoolVar(&config.OtherMachine, "allow-other-machine", false, "compare even if the reports were measured on different kinds of machine")
+	f.DurationVar(&config.MaxTime, "max-time", 0, "time limit for all trials (default: 10m, or more for long scenarios; for a Job, tuning.budget.time)")
 	registerMaxDuration(c.Flags(), &config.Config)
 	o.register(c, &config.Config, checkFormats())
 	a.takeFleets(c, &o, &config.Config, func(ctx context.Context, which fleet.Config, listen event.Listener) (*fleet.Result, error) {

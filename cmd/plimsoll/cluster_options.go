@@ -17,6 +17,11 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/cluster/load"
 )
 
+const (
+	imageHelp       = "kubernetes: `image` for Plimsoll's own Pods, of the same version as this program (default: the image that \"plimsoll image\" made, or the release image)"
+	podTemplateHelp = "kubernetes: `file` with a Pod manifest that adds pull secrets, tolerations, labels or resources to Plimsoll's own Pods"
+)
+
 // clusterOptions are the flags about a cluster that have another form than their field in cluster.Config.
 type clusterOptions struct {
 	dryRun string
@@ -27,21 +32,21 @@ type clusterOptions struct {
 func (o *clusterOptions) register(f *pflag.FlagSet, s *session.Config) {
 	c := &s.Cluster
 	f.BoolVarP(&s.Yes, "yes", "y", false, "kubernetes: do not ask for confirmation")
-	f.StringVar(&o.dryRun, "dry-run", "", "kubernetes: print the first changes, let the API `server` validate them, and stop")
+	f.StringVar(&o.dryRun, "dry-run", "", "kubernetes: print the changes that the run would begin with, and validate them on the API `server`; changes nothing")
 	f.BoolVar(&c.Live, "live", false, "kubernetes: test the workload itself, which may serve live traffic, instead of a copy")
 	f.StringSliceVar(&c.Allow, "allow", nil, "accept these `risks`. In a cluster: system (the cluster itself needs the workload), "+
 		"volumes (the copy can write to live data), registry (the copy joins service discovery), "+
 		"consumer (the copy may take real messages), stateful (the copy of a StatefulSet may join the live Pods), "+
 		"repeat (each trial repeats the work of a Job). "+
-		"With --live: gitops (you have paused Argo CD or Flux), scale-down (the file has fewer replicas than the workload). "+
-		"With a Compose file: volumes, networks, privileged")
-	f.StringVar(&c.Image, "image", "", "kubernetes: `image` of this version of plimsoll, for the Pods that it makes (default: the image that \"plimsoll image\" made, or the release image)")
-	f.StringVar(&c.PodTemplate, "pod-template", "", "kubernetes: `file` with a Pod that is merged into each Pod that plimsoll makes: pull secrets, tolerations, labels, resources")
-	f.StringVar(&c.Counters, "metrics", cluster.Auto, "kubernetes: `source` of the metrics: sidecar, reader, prometheus, proxy, metrics-server, or auto (the best available)")
+		"With --live: gitops (you have paused Argo CD or Flux), scale-down (the test scales your live workload down to workload.replicas of the scenario file). "+
+		"With a Compose file: volumes (writable bind mounts, external volumes), networks (host or external), privileged (access to the host)")
+	f.StringVar(&c.Image, "image", "", imageHelp)
+	f.StringVar(&c.PodTemplate, "pod-template", "", podTemplateHelp)
+	f.StringVar(&c.Counters, "metrics", cluster.Auto, "kubernetes: `source` of CPU and memory metrics: sidecar, reader (a Pod that reads the kubelets), prometheus, proxy (nodes/proxy), metrics-server, or auto (the best available)")
 	f.BoolVar(&c.KubeletInsecureTLS, "kubelet-insecure-tls", false, "kubernetes: do not check the certificates of the kubelets")
 	f.BoolVar(&c.Setup, "setup", false, "kubernetes: first create the ServiceAccounts and roles that --live and --metrics reader need; asks for confirmation")
-	f.BoolVar(&o.guard, "guard", true, "kubernetes: let the cluster delete the copy if this run dies; with --live, keep a small Pod there that restores everything")
-	f.StringVar(&c.AbortWhen, "abort-when", "", "kubernetes: stop the load and restore everything as soon as this `PromQL` condition has a result, as an alert would fire; needs --prometheus-url")
+	f.BoolVar(&o.guard, "guard", true, "kubernetes: clean up even if Plimsoll is killed. The cluster deletes the copy; with --live, a small Pod restores the workload")
+	f.StringVar(&c.AbortWhen, "abort-when", "", "kubernetes: stop the load and restore everything as soon as this `PromQL` alert expression returns a result; needs --prometheus-url")
 	f.StringToStringVar(&c.NodeSelector, "node-selector", nil, "kubernetes: test the copy on nodes with this `label=value`, such as node.kubernetes.io/instance-type=m7i.large; can be repeated")
 	registerHistory(f, s)
 	f.BoolVar(&s.Uncompared, "ignore-production", false, "kubernetes: allow values below what the live Pods use, and skip the comparison with production")
@@ -58,19 +63,19 @@ func (o clusterOptions) complete(c *cluster.Config) error {
 }
 
 func registerLoadPlace(f *pflag.FlagSet, l *load.Config) {
-	f.StringVar(&l.From, "load-from", cluster.Auto, "kubernetes: `where` the load runs: job (in a Pod), here (on this machine), or auto (here if the file has a traffic.url)")
-	f.UintVar(&l.Agents, "agents", 0, "kubernetes: `number` of Pods that share the load (default: as many as its rate needs)")
+	f.StringVar(&l.From, "load-from", cluster.Auto, "kubernetes: `where` the load runs: job (in a Pod), here (on this machine), or auto. auto uses a Pod, unless Plimsoll itself runs in the cluster or a --live run has a traffic.url")
+	f.UintVar(&l.Agents, "agents", 0, "kubernetes: `number` of load generator Pods (default: as many as the rate needs)")
 	registerLoadNamespace(f, l)
 }
 
 func registerLoadNamespace(f *pflag.FlagSet, l *load.Config) {
-	f.StringVar(&l.Namespace, "load-namespace", "", "kubernetes: `namespace` of the load's Pods (default: the workload's namespace)")
+	f.StringVar(&l.Namespace, "load-namespace", "", "kubernetes: `namespace` of the load generator Pods (default: the workload's namespace)")
 }
 
 // registerRestore adds the flags that restore has too, kubectl's among them.
 func registerRestore(f *pflag.FlagSet, c *cluster.Config) {
 	f.DurationVar(&c.RestoreTimeout, "restore-timeout", cluster.DefaultRestoreTimeout,
-		"kubernetes: how long restoring may take; a search also ends if the API server refuses all changes for this long")
+		"kubernetes: time limit for undoing a run's changes. A search also stops if the API server refuses all changes for this long")
 	registerKubectl(f, c)
 }
 
@@ -100,9 +105,9 @@ func registerPrometheus(f *pflag.FlagSet, p *prometheus.Config) {
 }
 
 func registerCoexistence(f *pflag.FlagSet, c *cluster.Coexistence) {
-	f.StringVar(&c.Mode, "coexistence", cluster.CoexistAsIs, "autoscalers: their `settings`: as-is, suggested (by plimsoll compat; restored afterwards), or off (skip this trial)")
+	f.StringVar(&c.Mode, "coexistence", cluster.CoexistAsIs, "autoscalers: autoscaler `settings` to test. as-is keeps yours, suggested temporarily applies the advice of plimsoll compat, and off skips the trial")
 	f.DurationVar(&c.Ramp, "coexistence-ramp", 0, "autoscalers: how long the load rises (default: long enough for the needed Pods to start)")
-	f.DurationVar(&c.Hold, "coexistence-hold", 0, "autoscalers: how long the load stays at its peak (default: 3 rounds of the VPA's updater, and time for the HPA)")
+	f.DurationVar(&c.Hold, "coexistence-hold", 0, "autoscalers: how long the load stays at its peak (default: 3 times --vpa-round, and enough time for the HPA to react)")
 	f.DurationVar(&c.Round, "vpa-round", time.Minute, "autoscalers: how often the VPA's updater acts (its --updater-interval)")
 	f.StringVar(&c.Hits, "hits-metric", "", "autoscalers: `name` of the custom metric for requests per second; with --coexistence suggested, the HPA scales on it")
 }

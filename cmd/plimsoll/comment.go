@@ -42,6 +42,6 @@ It needs GITHUB_TOKEN (permission pull-requests: write) or GITLAB_TOKEN (a proje
 			return err
 		},
 	}
-	c.Flags().StringVar(&key, "key", "", "`name` of this comment, for jobs that share a name, as those of a matrix in GitHub Actions do")
+	c.Flags().StringVar(&key, "key", "", "unique `name` for this comment, so that the jobs of a CI matrix do not overwrite each other's comments")
 	return c
 }

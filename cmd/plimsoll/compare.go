@@ -21,7 +21,7 @@ func (a *app) compareCommand() *cobra.Command {
 	var otherMachine bool
 	c := &cobra.Command{
 		Use:   "compare BEFORE.json [AFTER.json]",
-		Short: "Compare two reports, and tell changes from noise",
+		Short: "Compare two reports, and separate real changes from noise",
 		Long: `Compares two reports as "plimsoll check --baseline" does, and runs nothing.
 Without AFTER.json it takes the report of the latest run. A change within the
 noise shows as ~.

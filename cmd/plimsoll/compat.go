@@ -78,10 +78,10 @@ Exit codes: 0 no error found · 1 errors found · 2 a wrong flag or a mistake in
 	f := c.Flags()
 	f.StringArrayVarP(&o.Files, "filename", "f", nil, "`file`, directory or - (standard input) with manifests; can be repeated")
 	f.StringVarP(&o.Output, "output", "o", compatOutputs()[0], "`format`: "+strings.Join(compatOutputs(), ", "))
-	f.StringVar(&o.Run, "run", "", "log of a search, `run.plimsoll`, whose recommended limits are checked")
+	f.StringVar(&o.Run, "run", "", "check the values that tune recommended, given the file `run.plimsoll` from its report folder")
 	f.StringVar(&o.Hits, "hits-metric", autoscaling.HitsMetric, "with --run: `name` of the custom metric for requests per second")
-	f.BoolVar(&o.WithVPA, "with-vpa", false, "with --run: compare with what a VPA recommends; if there is none, make one in Off mode, and delete it")
-	f.DurationVar(&o.Wait, "vpa-wait", 3*time.Minute, "with --with-vpa: how long to wait for its recommendation")
+	f.BoolVar(&o.WithVPA, "with-vpa", false, "with --run: compare with the VPA's recommendation; creates a temporary VPA in Off mode if you have none")
+	f.DurationVar(&o.Wait, "vpa-wait", 3*time.Minute, "with --with-vpa: how long to wait for the VPA's recommendation")
 	o.Flags.AddFlags(f)
 	return c
 }

@@ -49,15 +49,15 @@ Exits 1 if the Pods can't reach the peak together, and 3 if no answer was confir
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&peak, "peak", "", "`rate` that all Pods together must carry, such as 2000/s (default: the highest of the file)")
+	f.StringVar(&peak, "peak", "", "`rate` that all Pods together must carry, such as 2000/s (default: the scenario file's peak rate)")
 	f.StringVar(&maxRate, "max-rate", "", "highest `rate` to send; the load also reaches your dependencies (default: four times the peak)")
-	f.StringSliceVar(&sizes, "cpu", nil, "CPU `sizes` to measure (default: 100m,250m,500m,1,1500m,2,2500m and the current size, within the bounds)")
+	f.StringSliceVar(&sizes, "cpu", nil, "CPU `sizes` to measure (default: 100m,250m,500m,1,1500m,2,2500m and the current size, within tuning.bounds)")
 	f.IntVar(&plan.MaxReplicas, "max-replicas", 0, "largest `number` of Pods to run (default: 8, or the current replicas if there are more)")
-	f.StringVar(&plan.Container, "container", "", "`name` of the container whose size changes (default: the first that is tuned)")
+	f.StringVar(&plan.Container, "container", "", "`name` of the container whose size changes (default: the first tuned container)")
 	f.IntVar(&plan.Zones, "zones", envelope.DefaultZones, "`number` of zones, to plan for the loss of a zone")
 	f.StringVar(&headroom, "headroom", units.Percent(envelope.DefaultHeadroom), "spare capacity above the peak, in `percent`")
 	f.DurationVar(&plan.Budget, "max-time", 0, "time limit for all trials (default: 20m, or 90m in a cluster)")
-	f.BoolVar(&config.Resume, "resume", false, "continue the latest envelope of this file, with the same flags")
+	f.BoolVar(&config.Resume, "resume", false, "continue the latest envelope run of this scenario file; pass the same flags again")
 	o.register(c, &config.Config, envelopeFormats())
 	f.Lookup("rate").Usage = "the same as --peak: a `rate` over all replicas"
 	f.Lookup("live").Hidden = true // it is refused, with the reason

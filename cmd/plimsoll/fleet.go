@@ -34,7 +34,7 @@ func (a *app) takeFleets(c *cobra.Command, o *sessionOptions, each *session.Conf
 	var config fleet.Config
 	f, single := c.Flags(), c.RunE
 	c.Long += fleetHelp + applicationHelp
-	f.StringVar(&each.Object, "entry", "", "with -l or a Compose file: the `workload` that gets the load, such as deploy/frontend or web; the others get theirs from its calls")
+	f.StringVar(&each.Object, "entry", "", "with -l or a Compose file: the `workload` that gets the load, such as deploy/frontend or web. It then calls the other workloads")
 	f.StringSliceVar(&each.Keep, "keep", nil, "with --entry: `workloads` that are copied, but keep their requests and limits")
 	f.StringVarP(&config.Selector, "selector", "l", "", "test the workloads of the namespace that have these `labels`, such as team=shop")
 	onlyFleetsResume := f.Lookup("resume") == nil

@@ -22,7 +22,7 @@ func (a *app) imageCommand() *cobra.Command {
 	var o imageOptions
 	c := &cobra.Command{
 		Use:   "image",
-		Short: "Pack this program as the image for the Pods that a run makes",
+		Short: "Build the image for Plimsoll's own Pods, such as the load generator",
 		Long: `Packs this program as a container image, without a container engine, and prints the name of the image.
 Later runs of this version use it without a flag. You need it if you built plimsoll yourself, or if your cluster
 pulls only from your own registry.
@@ -38,8 +38,8 @@ It pushes with the credentials of "docker login".`,
 	f := c.Flags()
 	f.StringVar(&o.Push, "push", "", "push the image to `REGISTRY/NAME`; the tag is the version, unless you add one")
 	f.StringVarP(&o.Archive, "output", "o", "", "write the image to this `file`, for \"kind load image-archive\" or \"docker load\"")
-	f.StringArrayVar(&o.Binaries, "binary", nil, "pack this `file`, a static build of plimsoll for Linux; with --push, one for each architecture")
-	f.StringSliceVar(&o.Architectures, "arch", nil, "`architectures` of the nodes: amd64, arm64, or with --push both (default: that of this machine)")
+	f.StringArrayVar(&o.Binaries, "binary", nil, "`file` to put into the image: a static Linux build of plimsoll. With --push, repeat the flag for each architecture")
+	f.StringSliceVar(&o.Architectures, "arch", nil, "`architectures` of the nodes: amd64 or arm64; --push accepts both together (default: this machine's architecture)")
 	c.MarkFlagsMutuallyExclusive("arch", "binary")
 	return c
 }

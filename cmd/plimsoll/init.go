@@ -103,9 +103,9 @@ left out, guessed or changed.`,
 			return a.writeNew(out, text)
 		},
 	}
-	c.Flags().StringVar(&host, "ci", "", "write a pipeline for this `host` instead: "+strings.Join(ci.Stages(), ", "))
+	c.Flags().StringVar(&host, "ci", "", "instead of a scenario file, write a CI pipeline for this `host`: "+strings.Join(ci.Stages(), ", "))
 	c.Flags().StringVar(&installFrom, "install-from", "", "with --ci: the pipeline gets Plimsoll from this Git `address`, or from a .tar.gz (a URL, or a path in your repository)")
-	c.Flags().BoolVar(&job, "job", false, "the command after -- ends by itself, like a Job, and takes no load")
+	c.Flags().BoolVar(&job, "job", false, "treat COMMAND as a batch job, which runs to completion and gets no requests")
 	from.addFlags(c.Flags())
 	c.Flags().StringVarP(&out, "output", "o", "-", "`file` to write, never overwritten; - is standard output")
 	registerHistory(c.Flags(), &config)

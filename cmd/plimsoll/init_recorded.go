@@ -24,12 +24,12 @@ type recordedOptions struct {
 }
 
 func (o *recordedOptions) addFlags(flags *pflag.FlagSet) {
-	flags.StringArrayVar(&o.files, "from", nil, "take the traffic from this `file` or folder; - is standard input; can be repeated")
-	flags.StringVar(&o.Host, "host", "", "with --from: take the calls to the host of this `name`, or \""+recorded.AllHosts+"\"")
-	flags.StringArrayVar(&o.Fields, "field", nil, "with --from: `part=name` of a field in a log, such as path=req.target; can be repeated")
+	flags.StringArrayVar(&o.files, "from", nil, "`file` or folder to take the requests from, such as an access log or OpenAPI; - is standard input; can be repeated")
+	flags.StringVar(&o.Host, "host", "", "with --from: use only the requests to this host `name`, or \""+recorded.AllHosts+"\"")
+	flags.StringArrayVar(&o.Fields, "field", nil, "with --from: which log field holds a part of the request, as `part=name`, such as path=req.target; can be repeated")
 	flags.StringVar(&o.Pattern, "pattern", "", "with --from: a `regexp` for the lines of a log, with groups such as (?P<path>\\S+)")
-	flags.BoolVar(&o.Writes, "writes", false, "with --from: also take POST, PUT, PATCH and DELETE of OpenAPI and curl")
-	flags.StringSliceVar(&o.NotSecret, "not-secret", nil, "keep the values of parameters, fields and headers with these `names`")
+	flags.BoolVar(&o.Writes, "writes", false, "with --from: include POST, PUT, PATCH and DELETE requests from OpenAPI files and curl commands")
+	flags.StringSliceVar(&o.NotSecret, "not-secret", nil, "`names` of parameters, fields and headers that were mistaken for secrets; their values are kept")
 }
 
 func (o *recordedOptions) check(flags *pflag.FlagSet) error {

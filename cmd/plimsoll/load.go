@@ -68,7 +68,7 @@ Exits 1 if an SLO is missed, and 3 if the load did not go as planned.`,
 	f.BoolVar(&o.Closed, "closed", false, "closed loop: each connection sends its next request as soon as the last has ended")
 	f.IntVar(&o.Connections, "connections", 0, "number of connections to spread the requests over (default: as many as needed)")
 	f.IntVar(&o.Streams, "streams", 1, "with --closed over http/2 or grpc: requests in flight on each connection")
-	f.StringArrayVar(&o.SLOs, "slo", nil, "an `SLO` such as \"p99 < 200ms\", in addition to those of the file; can be repeated")
+	f.StringArrayVar(&o.SLOs, "slo", nil, "an `SLO` such as \"p99 < 200ms\", in addition to the scenario file's SLOs; can be repeated")
 	f.StringVarP(&o.Output, "output", "o", "", "write the result as JSON to this `file`; - is standard output, instead of the summary")
 	f.StringSliceVar(&o.On, "on", nil, "`hosts` that send the load together, by ssh; this version of plimsoll has to be in their PATH")
 	registerListen(f, &o.servers)

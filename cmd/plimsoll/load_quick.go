@@ -45,7 +45,7 @@ func (q *quickHit) register(f *pflag.FlagSet) {
 	add := func(raw bool) func(string) error {
 		return func(value string) error { q.Body = append(q.Body, bodyPart{value, raw}); return nil }
 	}
-	f.FuncP("data", "d", "without a file: the `body`, a template, or @FILE to read it from a file; several are joined by &", add(false))
+	f.FuncP("data", "d", "without a file: the request `body` or @FILE, which may contain templates; repeated values are joined by &", add(false))
 	f.Func("data-binary", "without a file: like --data, but the `body` is sent as it is", add(true))
 	f.BoolVar(&q.Insecure, "insecure", false, "without a file: accept any certificate")
 }

@@ -57,13 +57,13 @@ The chart or deploy/operator.yaml starts it in the cluster: docs/operator.md.`,
 	}
 	f := c.Flags()
 	f.StringSliceVar(&config.Namespaces, "namespaces", nil, "serve only these `namespaces` (default: all)")
-	f.IntVar(&config.MaxRuns, "max-runs", 3, "maximum of concurrent runs")
+	f.IntVar(&config.MaxRuns, "max-runs", 3, "maximum number of concurrent runs")
 	f.IntVar(&config.MaxRunsPerNamespace, "max-runs-per-namespace", 0,
-		"maximum of concurrent runs per namespace (default: --max-runs minus 1, with several namespaces)")
+		"maximum number of concurrent runs per namespace (default: --max-runs minus 1, or --max-runs if only one namespace is served)")
 	f.StringSliceVar((*[]string)(&config.Allow), "allow", nil, "let LoadTests use these restricted `features`: "+strings.Join(policy.Words(), ", "))
-	f.StringVar(&config.Image, "image", "", "`image` of this version of plimsoll, for the Pods of runs (default: the release image)")
-	f.StringVar(&template, "pod-template", "", "`file` with a Pod that is merged into each Pod of a run: pull secrets, tolerations, labels, resources")
-	f.StringVar(&config.Listen, "listen", ":8080", "`address` of the gates and of /metrics")
+	f.StringVar(&config.Image, "image", "", "`image` for Plimsoll's own Pods, of the same version as the operator (default: the release image)")
+	f.StringVar(&template, "pod-template", "", "`file` with a Pod manifest that adds pull secrets, tolerations, labels or resources to Plimsoll's own Pods")
+	f.StringVar(&config.Listen, "listen", ":8080", "`address` that serves /metrics and the webhooks for rollout gates")
 	registerKubectl(f, &kubectl)
 	before(c, func() error {
 		if f.Changed("namespace") {

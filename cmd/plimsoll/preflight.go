@@ -57,8 +57,8 @@ or a mistake in a file · 3 the cluster does not answer.`,
 	f.StringVarP(&o.Output, "output", "o", "table", "`format`: table or json")
 	f.BoolVar(&o.Setup, "setup", false, "create the ServiceAccounts and roles that --live and --metrics reader need; asks for confirmation")
 	f.BoolVarP(&o.Yes, "yes", "y", false, "with --setup: do not ask for confirmation")
-	f.StringVar(&o.Image, "image", "", "`image` for the Pods of a run (default: the image that \"plimsoll image\" made, or the release image)")
-	f.StringVar(&o.PodTemplate, "pod-template", "", "`file` with a Pod that is merged into the Pods of a run")
+	f.StringVar(&o.Image, "image", "", imageHelp)
+	f.StringVar(&o.PodTemplate, "pod-template", "", podTemplateHelp)
 	registerLoadPlace(f, &o.Load)
 	registerKubectl(f, &o.Config)
 	return c

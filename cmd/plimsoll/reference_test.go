@@ -25,7 +25,8 @@ func TestReferenceOfFlags(t *testing.T) {
 			b.WriteString("\n|Flag|Meaning|\n|---|---|\n" + rows)
 		}
 	}
-	b.WriteString("\n## Shared flags\n\n|Flag|Meaning|Commands|\n|---|---|---|\n" + shared)
+	b.WriteString("\n## Shared flags\n\n### Flags of " + measuringCommands + "\n\n|Flag|Meaning|\n|---|---|\n" + own[measuringCommands])
+	b.WriteString("\n### Other shared flags\n\n|Flag|Meaning|Commands|\n|---|---|---|\n" + shared)
 	b.WriteString("\nCommands that use a cluster also take the flags of kubectl, which `plimsoll options` explains:\n")
 	kubectlFlags().VisitAll(func(f *pflag.Flag) { fmt.Fprintf(&b, "`%s`\n", spelled(f)) })
 	b.WriteString(settingsHead)
@@ -43,16 +44,20 @@ func TestReferenceOfFlags(t *testing.T) {
 const (
 	referenceHead = "# Commands, flags and settings\n\n" +
 		"<!-- Written by cmd/plimsoll/reference_test.go. Change the help texts, and run: make golden -->\n\n" +
-		"`plimsoll COMMAND --help` adds examples and exit codes. \"The file\" is the [scenario file](scenario-file.md).\n" +
+		"`plimsoll COMMAND --help` adds examples and exit codes. The [scenario file](scenario-file.md) has its own reference.\n" +
 		"[Upgrading](upgrade.md) lists the deprecated flags.\n\n## Commands\n" +
-		"Each table has the flags of that command alone. [Shared flags](#shared-flags) has the others, such as `--path` and `--live`.\n"
+		"Flags that several commands take, such as `--path` and `--live`, are under [Shared flags](#shared-flags).\n" +
+		"Where a table shows `-o FORMAT` in capitals, you can repeat the flag, and save to a file with `-o FORMAT=FILE`.\n"
 	settingsHead = "\n## Settings and environment variables\n" +
 		"Every command takes these flags. A flag overrides its variable, and the variable overrides the key in settings.yaml.\n" +
 		"On Linux, that file is `~/.config/plimsoll/settings.yaml`.\n\n|Flag|Meaning|Variable|Key|\n|---|---|---|---|\n"
 	referenceEnd = "\n`NO_COLOR` also turns colours off. The [pipelines](ci.md) of `init --ci` set `PLIMSOLL_VERSION`, `PLIMSOLL_FROM` and\n" +
-		"`PLIMSOLL_RELEASES` for their install step. The program reads only `PLIMSOLL_RELEASES`: a mirror from which it downloads its\n" +
-		"Linux release. `DOCKER_HOST` and `DOCKER_CONTEXT` choose the [container engine](docker.md#the-engine).\n"
+		"`PLIMSOLL_RELEASES` for their install step. Of these three, Plimsoll itself reads only `PLIMSOLL_RELEASES`, the address of a mirror\n" +
+		"for downloading its Linux release. `DOCKER_HOST` and `DOCKER_CONTEXT` choose the [container engine](docker.md#the-engine).\n"
 )
+
+// measuringCommands share so many flags that they get a table of their own.
+const measuringCommands = "check, tune, capacity, envelope"
 
 // flagRows are those of each command alone, and those that commands share. A flag with two meanings has two rows.
 func flagRows(commands []*cobra.Command) (own map[string]string, shared string) {
@@ -66,10 +71,10 @@ func flagRows(commands []*cobra.Command) (own map[string]string, shared string) 
 	}
 	own = map[string]string{}
 	for _, row := range slices.Sorted(maps.Keys(takers)) {
-		if names := takers[row]; len(names) == 1 {
-			own[names[0]] += row + "\n"
+		if names := strings.Join(takers[row], ", "); len(takers[row]) == 1 || names == measuringCommands {
+			own[names] += row + "\n"
 		} else {
-			shared += row + strings.Join(names, ", ") + "|\n"
+			shared += row + names + "|\n"
 		}
 	}
 	return own, shared
@@ -84,7 +89,9 @@ func flagRow(f *pflag.Flag) string {
 	if !slices.Contains([]string{"0", "0s", "false", "[]"}, cmp.Or(f.DefValue, "0")) {
 		text += " (default: " + f.DefValue + ")"
 	}
-	markdown := strings.NewReplacer("kubernetes: ", "in a cluster: ", "autoscalers: ", "in the trial with autoscalers: ",
+	markdown := strings.NewReplacer("kubernetes: ", "in a cluster: ", "autoscalers: ", "in the [autoscaler trial](compat.md#a-trial-with-the-autoscalers) of --live: ",
+		"FORMAT to print, or FORMAT=FILE to save; can be repeated. Formats: ", "formats to [print or save](#commands): ",
+		"without a file: ", "without a scenario file: ", "restricted features", "[restricted features](operator.md#rights)",
 		"|", `\|`, "<", "&lt;", "*", `\*`, `\`, `\\`)
 	return fmt.Sprintf("|`%s`|%s|", strings.TrimSpace(spelled(f)+" "+value), markdown.Replace(text))
 }

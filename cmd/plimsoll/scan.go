@@ -49,7 +49,7 @@ kubelets. If a permission is missing, scan says which.`,
 		RunE: func(c *cobra.Command, _ []string) error { return a.scan(c.Context(), o) },
 	}
 	o.kubectl.AddFlags(c.Flags())
-	c.Flags().BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "all namespaces")
+	c.Flags().BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "look in all namespaces")
 	c.Flags().StringVarP(&o.Output, "output", "o", "table", "`format`: "+strings.Join(slices.Sorted(maps.Keys(a.scanFormats())), ", "))
 	return c
 }

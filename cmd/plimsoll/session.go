@@ -28,21 +28,21 @@ type sessionOptions struct {
 func (o *sessionOptions) register(command *cobra.Command, c *session.Config, formats []string) {
 	f := command.Flags()
 	f.StringVarP(&c.File, "file", "f", "", "the scenario `file` (default scenarios.yaml, or NAME.plimsoll.yaml for deploy/NAME)")
-	f.StringVar(&c.Path, "path", "", "`path` of the requests, instead of the one in the file or in the readiness probe")
-	f.StringVar(&c.Rate, "rate", "", "highest `rate` of requests over all replicas, such as 200/s, instead of the one in the file; \"production\" takes its peak from Prometheus")
-	f.StringArrayVar(&c.SLOs, "slo", nil, "what must hold, such as `\"p99 < 200ms\"`, instead of the SLOs of the file; may be repeated")
-	f.BoolVar(&o.servers.Serve, "serve", false, "serve the report while it fills, to browsers on this machine; prints the address")
+	f.StringVar(&c.Path, "path", "", "URL `path` to request (default: from the scenario file, or else from the readiness probe)")
+	f.StringVar(&c.Rate, "rate", "", "peak request `rate` over all replicas, such as 200/s; overrides the scenario file. --rate production reads the peak from Prometheus")
+	f.StringArrayVar(&c.SLOs, "slo", nil, "an `SLO` such as \"p99 < 200ms\"; replaces the scenario file's SLOs; can be repeated")
+	f.BoolVar(&o.servers.Serve, "serve", false, "serve a live HTML report on localhost, and print its address")
 	registerListen(f, &o.servers)
 	o.outputs.register(f, formats)
 	o.cluster.register(f, c)
 }
 
 func registerMaxDuration(f *pflag.FlagSet, c *session.Config) {
-	f.DurationVar(&c.MaxDuration, "max-duration", 0, "how long one run of a Job may take (default: 1.5 times as long as with generous limits)")
+	f.DurationVar(&c.MaxDuration, "max-duration", 0, "how long one run of a Job may take (default: 1.5 times its duration at the highest allowed limits)")
 }
 
 func registerListen(f *pflag.FlagSet, s *livepage.Servers) {
-	f.StringVar(&s.Metrics, "listen", "", "serve the figures of the running load to Prometheus, at /metrics of this `address`, such as :9464")
+	f.StringVar(&s.Metrics, "listen", "", "serve the load test's Prometheus metrics at /metrics on this `address`, such as :9464")
 }
 
 // complete adds to c what the arguments and the flags without a field in it say.

@@ -61,10 +61,10 @@ Every trial is saved as it ends. After a crash or Ctrl-C, "plimsoll tune --resum
 
 func registerSearch(f *pflag.FlagSet, config *session.TuneConfig) {
 	f.BoolVar(&config.Resume, "resume", false, "continue the latest unfinished search")
-	f.StringVar(&config.From, "from", "", "`report.json` of an earlier search: tests whether its result still holds, in a few trials")
-	f.StringVar((*string)(&config.Start), "start", "", "`limits` of the first trial: ample (generous), current or conservative (default: as in the file)")
-	f.IntVar(&config.MaxTrials, "max-trials", 0, "largest number of trials (default: as in the file)")
-	f.DurationVar(&config.MaxTime, "max-time", 0, "time limit for all trials (default: as in the file)")
+	f.StringVar(&config.From, "from", "", "retest the values in this `report.json` of an earlier tune, which takes only a few trials")
+	f.StringVar((*string)(&config.Start), "start", "", "`limits` of the first trial: ample (the highest allowed), current, or conservative (100m and 50Mi) (default: from the scenario file)")
+	f.IntVar(&config.MaxTrials, "max-trials", 0, "largest number of trials (default: from the scenario file)")
+	f.DurationVar(&config.MaxTime, "max-time", 0, "time limit for all trials (default: from the scenario file)")
 }
 
 func (a *app) tune(ctx context.Context, o *sessionOptions, config *session.TuneConfig) error {

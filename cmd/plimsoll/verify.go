@@ -21,7 +21,7 @@ func (a *app) verifyCommand() *cobra.Command {
 	var since, format string
 	c := &cobra.Command{
 		Use:   "verify [REPORT.json | deploy/NAME]",
-		Short: "Say whether new requests and limits hold in production",
+		Short: "Check how new requests and limits perform in production",
 		Long: `Compares production before and after the last change of a workload's requests and limits: OOM kills, restarts,
 throttling, the SLOs, CPU per request, replicas and money. It reads the cluster and Prometheus, and changes nothing.
 
@@ -64,7 +64,7 @@ Exit codes: 0 it holds · 1 undo it; the command is printed · 3 too early to te
 	}
 	f := c.Flags()
 	f.StringVarP(&config.File, "file", "f", "", "with deploy/NAME: the scenario `file` (default NAME.plimsoll.yaml, if it exists)")
-	f.StringVar(&since, "since", "", "`time` of the change, such as 2026-12-17T11:47:00Z or 26h (default: read from the workload's revisions)")
+	f.StringVar(&since, "since", "", "`time` when the new values were rolled out, such as 2026-12-17T11:47:00Z, or 26h for 26 hours ago (default: read from the workload's revisions)")
 	f.StringVarP(&format, "output", "o", "table", "`format`: table, json")
 	registerHistory(f, &config.Config)
 	registerKubectl(f, &config.Cluster)
@@ -74,12 +74,12 @@ Exit codes: 0 it holds · 1 undo it; the command is printed · 3 too early to te
 // registerHistory adds the flags that reach production's history.
 func registerHistory(f *pflag.FlagSet, c *session.Config) {
 	registerPrometheus(f, &c.Prometheus)
-	f.StringVar(&c.RateQuery, "rate-query", "", "`PromQL` for the workload's requests per second, if plimsoll finds no metric; keep the labels pod, route and method if you have them")
+	f.StringVar(&c.RateQuery, "rate-query", "", "`PromQL` for the workload's requests per second, if plimsoll finds no metric. The query should keep the labels pod, route and method, if they exist")
 	registerHistogram(f, &c.Histogram)
 }
 
 func registerHistogram(f *pflag.FlagSet, name *string) {
-	f.StringVar(name, "request-histogram", "", "`name` of the workload's histogram of response times, such as api_latency_seconds, if plimsoll finds none; may end in {matchers}")
+	f.StringVar(name, "request-histogram", "", "`name` of the workload's histogram of response times, such as api_latency_seconds, if plimsoll finds none. You can append label matchers in braces")
 }
 
 func (a *app) whatToVerify(c *session.VerifyConfig, args []string) error {

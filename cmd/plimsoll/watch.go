@@ -28,7 +28,7 @@ func (a *app) watchCommand() *cobra.Command {
 	o := watchOptions{kubectl: kubernetes.Flags()}
 	c := &cobra.Command{
 		Use:   "watch [deploy/NAME | PID]",
-		Short: "See containers run into their limits; changes nothing",
+		Short: "Show live how close containers are to their limits; changes nothing",
 		Long: `Shows what each container uses of its requests and limits, how much it is
 throttled, and restarts and OOM kills as they happen. Containers at risk come first.
 
@@ -46,9 +46,9 @@ Without a terminal it prints one reading and ends.`,
 	}
 	o.kubectl.AddFlags(c.Flags())
 	sameHelp(c.Flags())
-	c.Flags().BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "all namespaces")
+	c.Flags().BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "look in all namespaces")
 	registerPrometheus(c.Flags(), &o.prometheus)
-	c.Flags().Lookup("prometheus-url").Usage = "`address` of a Prometheus that scrapes the kubelets, if you may not read them"
+	c.Flags().Lookup("prometheus-url").Usage = "`address` of a Prometheus that scrapes the kubelets, if you lack permission to read the kubelets directly"
 	return c
 }
 
