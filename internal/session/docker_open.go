@@ -141,7 +141,10 @@ const quietFor = 4 * time.Second
 
 func (t *dockerTrials) afterQuiet(send runner.LoadFunc) runner.LoadFunc {
 	return func(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
-		if began := time.Now(); t.idle == nil && t.Goal.Application != nil {
+		if t.idle != nil {
+			return runner.AfterAnswers(send)(ctx, plan)
+		}
+		if began := time.Now(); t.Goal.Application != nil {
 			sleep(ctx, quietFor+time.Second)
 			for _, s := range t.watching.Series() {
 				t.idle = append(t.idle, runner.IdleTraffic([]observer.Series{s}, began.Add(time.Second), began.Add(quietFor)))

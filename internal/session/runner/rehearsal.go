@@ -106,7 +106,7 @@ func Hits(ctx context.Context, load LoadFunc, traffic scenarios.Traffic, address
 
 func advice(a loadgen.Answer) string {
 	if !a.Replied {
-		return "Either this request ended the service (see its log), or the load does not reach it: check workload.port, network policies, and whether a service mesh allows only its own Pods."
+		return "The service may still be starting, or this request ended it: see its log. If the request never arrived, check workload.port, network policies, and whether a service mesh allows only its own Pods."
 	}
 	switch {
 	case a.Again:
@@ -130,6 +130,15 @@ func Rehearsed(load LoadFunc) LoadFunc {
 			}
 			rehearsed = err == nil // without a reply the trial judges what the limits did
 		}
+		return load(ctx, plan)
+	}
+}
+
+// AfterAnswers is load, but first waits for the answer to one request of each kind. The services of an application all start at once, and
+// may be Ready before they have found each other. The first trial waits for that in its rehearsal, so its warm-up does not show it.
+func AfterAnswers(load LoadFunc) LoadFunc {
+	return func(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
+		_ = Hits(ctx, load, plan.Traffic, plan.Addresses, func(string) {}) // the trial judges a fault that lasts
 		return load(ctx, plan)
 	}
 }

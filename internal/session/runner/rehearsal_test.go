@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -50,6 +51,18 @@ func TestRefusedHitsEndTheTrial(t *testing.T) {
 	answer.Status = 503 // which a limit may explain
 	if _, err := load(t.Context(), plan); err != nil || loads != 1 {
 		t.Errorf("%v after %d loads", err, loads)
+	}
+}
+
+func TestLoadFollowsTheFirstAnswersEvenIfTheyFail(t *testing.T) {
+	var once []bool
+	load := AfterAnswers(func(_ context.Context, plan loadgen.Plan) (loadgen.Result, error) {
+		once = append(once, plan.Once)
+		return loadgen.Result{Answers: []loadgen.Answer{{Got: "EOF"}}}, nil
+	})
+	_, err := load(t.Context(), loadgen.Plan{Traffic: scenarios.Traffic{Hits: []scenarios.Hit{{Name: "buy"}}}})
+	if err != nil || !slices.Equal(once, []bool{true, false}) {
+		t.Errorf("%v; single requests: %v", err, once)
 	}
 }
 
