@@ -12,6 +12,9 @@ import (
 // StartSpan is how long a start must lack memory before it is given up.
 const StartSpan = 5 * time.Second
 
+// SlowsStart is the share of throttled periods from which a CPU limit explains a slow start.
+const SlowsStart = 0.25
+
 // StartLost says why a start can't succeed any more; "" if it can. newest is what a container used in the last span, before it was
 // Ready.
 func StartLost(newest ContainerUse, span time.Duration) string {
@@ -66,7 +69,7 @@ func (j *judging) neverReady() (Verdict, bool) {
 	}
 	r := busiest(j.o.Containers, func(c ContainerUse) *float64 { return c.StartupThrottled })
 	switch {
-	case atLeast(r.value, 0.25):
+	case atLeast(r.value, SlowsStart):
 		return fail(failure{NotReadyCPU, j.limit(r.container, CPU), fmt.Sprintf(
 			"it did not become Ready in time: %s was throttled in %s of periods at %s",
 			r.container, units.Percent(*r.value), j.limitText(r.container, CPU))})
