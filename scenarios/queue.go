@@ -259,10 +259,10 @@ func (r *reader) checkOwnQueue(q *Queue, w *Workload) {
 	case !r.sound(w):
 	case w.Kind != Local && w.Kind != Kubernetes:
 		r.problem(r.at(q), "a queue needs a workload of kind local or kubernetes")
+	case w.Kind == Local && !told && len(q.Framework.QueueFlags()) > 0:
+		r.problem(r.at(&q.Name), "the worker may take real messages; add %s %s to its command", q.Framework.QueueFlags()[0], q.Name)
 	case w.Kind == Local && !told:
 		r.problem(r.at(&q.Name), "neither command nor env names this queue, so the worker may take real messages; tell it to read %s", q.Name)
-	case w.Kind == Local && slices.ContainsFunc(w.Containers, q.readsAnother):
-		r.problem(r.at(&q.Name), "the command also names another queue, so the worker may take real messages; let it read only %s", q.Name)
 	case w.Kind == Kubernetes && patch == "":
 		r.problem(r.at(w), "the worker would take real messages; give its copy a broker or a queue of its own in copy_patch (docs/workers.md)")
 	case strings.Contains(patch, unfilled) || q.Name == unfilled || q.Group == unfilled:
@@ -275,7 +275,8 @@ func (f Framework) QueueFlags() []string {
 	return map[Framework][]string{Celery: {"-Q", "--queues"}, Sidekiq: {"-q", "--queue"}}[f]
 }
 
-func (q Queue) readsAnother(c Container) bool {
+// ReadsAnother is true if the command of c names a queue other than q.
+func (q Queue) ReadsAnother(c Container) bool {
 	words := strings.Fields(strings.ReplaceAll(strings.Join(c.Command, " "), "=", " "))
 	for i := 1; i < len(words); i++ {
 		if slices.Contains(q.Framework.QueueFlags(), words[i-1]) && strings.Trim(words[i], `"'`) != q.Name {

@@ -56,10 +56,10 @@ func TestInitWorkerIsValidOnceFilled(t *testing.T) {
 	}
 }
 
-func TestLocalWorkerReadsOnlyTheTestQueue(t *testing.T) {
-	for flags, refused := range map[string]bool{"-q, jobs-plimsoll": false, "--queue=default, -q, jobs-plimsoll": true} {
+func TestSecondQueueOfALocalWorkerIsSeen(t *testing.T) {
+	for flags, another := range map[string]bool{"-q, jobs-plimsoll": false, "--queue=default, -q, jobs-plimsoll": true} {
 		text := strings.NewReplacer("[w, jobs-plimsoll]", "[w, "+flags+"]", "replies: plimsoll-done", "framework: sidekiq").Replace(workerFile)
-		if _, err := Read("f", []byte(text), Environment{}); (err != nil) != refused {
+		if f, err := Read("f", []byte(text), Environment{}); err != nil || f.Traffic.Queue.ReadsAnother(f.Workload.Containers[0]) != another {
 			t.Errorf("%s: %v", flags, err)
 		}
 	}

@@ -30,6 +30,10 @@ func openSimulated(file scenarios.File) *testbed {
 }
 
 func (s *session) openLocal(ctx context.Context, file scenarios.File, p plan) (*testbed, error) {
+	if q := file.Traffic.Queue; q != nil && slices.ContainsFunc(file.Workload.Containers, q.ReadsAnother) && !s.Cluster.AllowsConsumer() {
+		err := fmt.Errorf("the worker's command names a queue besides %s, so it may take real messages: remove that queue", q.Name)
+		return nil, fault.BadInput(fault.WithRemedy(err, fault.Allow("if it holds no real messages,", "consumer")))
+	}
 	w, err := local.New(file, local.Options{Notice: s.tell.Notice})
 	if err != nil {
 		return nil, err // whole sentences of their own

@@ -27,6 +27,9 @@ const (
 	allowScaleDown = "scale-down"
 )
 
+// AllowsConsumer is true if the user accepts that the tested workload may take real messages.
+func (c Config) AllowsConsumer() bool { return slices.Contains(c.Allow, allowConsumer) }
+
 // uncopyable says why a workload with such Pods may not be copied; nil if it may. It warns of what the user has allowed.
 func (r Request) uncopyable(t kube.Target, pod corev1.PodTemplateSpec) error {
 	if why := kubernetes.Uncopied(pod); why != "" { // preflight reports the same
