@@ -2,18 +2,12 @@ package main
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	example "github.com/plimsoll/plimsoll"
-	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/event"
-	"github.com/plimsoll/plimsoll/internal/workload/local"
-	"github.com/plimsoll/plimsoll/scenarios"
 )
 
 func (a *app) demoCommand() *cobra.Command {
@@ -37,46 +31,14 @@ It runs the scenarios.yaml at the top of Plimsoll's source code.`,
 	return c
 }
 
-// demo is tune with the bundled file. Without a cgroup or a container engine it measures a model of the service.
 func (a *app) demo(ctx context.Context, o *sessionOptions, config *session.TuneConfig) error {
 	if err := o.outputs.validate(); err != nil {
 		return err
 	}
-	run, began := session.Tune, false
 	if config.File == "" {
-		config.Text, run = example.Scenarios, session.Demo
+		config.Text = example.Scenarios
 	}
-	search := func(listen event.Listener) (*session.Result, error) {
-		result, err := run(ctx, *config, a.ask, listen)
-		began = result != nil
-		return result, err
-	}
-	if err := a.runSession(o, &config.Config, search); !errors.Is(err, local.ErrNoCgroup) {
-		return err
-	}
-	why := local.ErrNoCgroup.Error()
-	if config.DemoInEngine = config.File == ""; config.DemoInEngine {
-		err := a.runSession(o, &config.Config, search)
-		if began || ctx.Err() != nil || fault.KindOf(err) == fault.Restore {
-			return err
-		}
-		why += fmt.Sprint("\n  ", err)
-	}
-	a.notice("The demo service is simulated, because no limits can be set here:\n  " + why)
-	config.DemoInEngine = false
-	config.Model = demoModel()
-	return a.tune(ctx, o, config)
-}
-
-// demoModel has the needs of the demo service at its defaults; demo/demoservice has the arithmetic.
-func demoModel() *scenarios.SimulatedService {
-	return &scenarios.SimulatedService{
-		CPUPerHit:    1550 * time.Microsecond,
-		StartupCPU:   200 * time.Millisecond,
-		MemoryBase:   13 * scenarios.MiB,
-		MemoryPerHit: 128 * scenarios.KiB,
-		MemoryCache:  64 * scenarios.MiB,
-		Noise:        0.05,
-		Seed:         1,
-	}
+	return a.runSession(o, &config.Config, func(listen event.Listener) (*session.Result, error) {
+		return session.Demo(ctx, *config, a.ask, listen)
+	})
 }

@@ -7,10 +7,12 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/workload/container"
+	"github.com/plimsoll/plimsoll/internal/workload/local"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -26,11 +28,28 @@ func gentleSLOs() []string { return []string{"p99 < 1s", "errors < 0.1%", "throt
 
 var errTooBusy = errors.New("the machine is too busy for this load")
 
-// Demo is Tune with the bundled scenario file. On a busy machine it asks for less, so that it still ends with values.
+// Demo tunes the demo service in a cgroup, or else in a container engine. Without either, it tunes a model of the service.
 func Demo(ctx context.Context, c TuneConfig, ask Ask, listen event.Listener) (*Result, error) {
-	return demo(ctx, c, ask, listen, trial.Trial.OnBusyMachine)
+	bundled := c.File == ""
+	busy := func(t trial.Trial) bool { return bundled && t.OnBusyMachine() }
+	if result, err := demo(ctx, c, ask, listen, busy); !errors.Is(err, local.ErrNoCgroup) {
+		return result, err
+	}
+	why := local.ErrNoCgroup.Error()
+	if bundled {
+		c.demoInEngine = true
+		result, err := demo(ctx, c, ask, listen, busy)
+		if result != nil || ctx.Err() != nil || fault.KindOf(err) == fault.Restore {
+			return result, err
+		}
+		why += fmt.Sprint("\n  ", err)
+	}
+	listen.Notice("The demo service is simulated, because no limits can be set here:\n  " + why)
+	c.demoInEngine, c.Model = false, demoModel()
+	return Tune(ctx, c, ask, listen)
 }
 
+// demo is Tune, but asks for less on a busy machine, so that it still ends with values.
 func demo(ctx context.Context, c TuneConfig, ask Ask, listen event.Listener, busy func(trial.Trial) bool) (*Result, error) {
 	spoilt := 0
 	result, err := Tune(ctx, c, ask, event.All(listen, func(e event.Event) error {
@@ -55,4 +74,17 @@ func moveIntoEngine(w *scenarios.Workload) {
 	w.Kind, w.Image, w.Port = scenarios.Docker, container.OwnImage, 8080
 	c.Command = slices.Concat([]string{container.OwnProgram}, c.Command[1:], []string{"-host", "0.0.0.0"})
 	c.Env = []scenarios.Variable{{Name: "PORT", Value: scenarios.NewSecret(strconv.Itoa(w.Port))}}
+}
+
+// demoModel has the needs of the demo service at its defaults; demo/demoservice has the arithmetic.
+func demoModel() *scenarios.SimulatedService {
+	return &scenarios.SimulatedService{
+		CPUPerHit:    1550 * time.Microsecond,
+		StartupCPU:   200 * time.Millisecond,
+		MemoryBase:   13 * scenarios.MiB,
+		MemoryPerHit: 128 * scenarios.KiB,
+		MemoryCache:  64 * scenarios.MiB,
+		Noise:        0.05,
+		Seed:         1,
+	}
 }

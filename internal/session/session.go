@@ -50,8 +50,8 @@ type Config struct {
 	Uncompared bool
 	// Model is tested instead of the workload, if it is set.
 	Model *scenarios.SimulatedService
-	// DemoInEngine runs the demo service of the file in a container.
-	DemoInEngine bool
+	// demoInEngine runs the demo service of the file in a container.
+	demoInEngine bool
 
 	// Reports gets a folder for the run, with its log.
 	Reports reportdir.Dir

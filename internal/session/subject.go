@@ -61,7 +61,7 @@ func (s *session) readSubject(ctx context.Context) (subject, error) {
 	if err == nil && !found.unsaved {
 		err = fault.BadInput(s.override(&found, rate, slos))
 	}
-	if err == nil && s.DemoInEngine {
+	if err == nil && s.demoInEngine {
 		moveIntoEngine(&found.file.Workload)
 	}
 	if s.Model != nil {
