@@ -1,6 +1,7 @@
 package compose
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -85,5 +87,24 @@ func TestReadAsComposeDoes(t *testing.T) {
 func TestIsFile(t *testing.T) {
 	if !IsFile(written(t, "stack.yml", "# mine\nservices:\n  broken: [")) || IsFile(written(t, "compose.yaml", "version: 1\nworkload: {}")) {
 		t.Error("the content has to decide")
+	}
+}
+
+func TestOtherFilesAreReadUpToTheLimit(t *testing.T) {
+	const service = "services: {web: {image: web, environment: [FROM_FILE=1]}}\n"
+	for _, c := range []struct{ compose, name, text string }{
+		{"include: [more.yaml]", "more.yaml", service},
+		{"services: {web: {extends: {file: base.yaml, service: web}}}", "base.yaml", service},
+		{"services: {web: {image: web, env_file: web.env}}", "web.env", "FROM_FILE=1\n"},
+		{"services: {web: {image: web, environment: [FROM_FILE]}}", ".env", "FROM_FILE=1\n"},
+	} {
+		p, err := Read(t.Context(), []string{written(t, "compose.yaml", c.compose, c.name, c.text)}, func(string) {})
+		if err != nil || p.Services["web"].Environment.ToMapping()["FROM_FILE"] != "1" {
+			t.Errorf("%s was not read: %v", c.name, err)
+		}
+		_, err = Read(t.Context(), []string{written(t, "compose.yaml", c.compose, c.name, c.text+strings.Repeat("#", 1<<20))}, func(string) {})
+		if !errors.As(err, new(input.TooLargeError)) || !strings.Contains(err.Error(), c.name) {
+			t.Errorf("a large %s: %v", c.name, err)
+		}
 	}
 }

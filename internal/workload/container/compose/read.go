@@ -81,7 +81,8 @@ func load(ctx context.Context, paths []string) (*types.Project, error) {
 		}
 		files = append(files, types.ConfigFile{Filename: path, Content: text})
 	}
-	options, err := cli.NewProjectOptions(paths, cli.WithOsEnv, cli.WithEnvFiles(), cli.WithDotEnv)
+	options, err := cli.NewProjectOptions(paths, cli.WithOsEnv, cli.WithEnvFiles(), func(o *cli.ProjectOptions) error { return tooLarge(o.EnvFiles...) },
+		cli.WithDotEnv)
 	if err != nil {
 		return nil, err
 	}
@@ -90,11 +91,23 @@ func load(ctx context.Context, paths []string) (*types.Project, error) {
 		return nil, err
 	}
 	env := options.Environment
-	return loader.LoadWithContext(ctx, types.ConfigDetails{WorkingDir: folder, ConfigFiles: files, Environment: env}, func(o *loader.Options) {
+	p, err := loader.LoadWithContext(ctx, types.ConfigDetails{WorkingDir: folder, ConfigFiles: files, Environment: env}, func(o *loader.Options) {
 		name := env["COMPOSE_PROJECT_NAME"]
 		o.SetProjectName(cmp.Or(name, loader.NormalizeProjectName(filepath.Base(folder)), "default"), name != "")
 		o.Profiles = strings.Fields(strings.ReplaceAll(env["COMPOSE_PROFILES"], ",", " "))
+		o.ResourceLoaders, o.SkipResolveEnvironment = []loader.ResourceLoader{&sizeGuard{folders: []string{folder}}}, true
 	})
+	if err != nil {
+		return nil, err
+	}
+	for _, s := range p.Services {
+		for _, f := range s.EnvFiles {
+			if err := tooLarge(f.Path); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return p.WithServicesEnvironmentResolved(false)
 }
 
 type warnings func(string)
