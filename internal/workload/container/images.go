@@ -44,7 +44,7 @@ func (e *Engine) imageOf(ctx context.Context, p *types.Project, s types.ServiceC
 		options.Platforms = []oci.Platform{{OS: system, Architecture: arch, Variant: variant}}
 	}
 	if err := finished(e.api.ImagePull(ctx, s.Image, options)); err != nil {
-		return found, fault.BadInput(fmt.Errorf("the engine has no image %s, and can't pull it: %w\n  Check its name, or build it first", s.Image, err))
+		return found, fault.BadInput(fmt.Errorf("the engine has no image %s, and can't pull it: %w\n  Check its name, build it first, or run \"docker login\"", s.Image, err))
 	}
 	return e.api.ImageInspect(ctx, s.Image)
 }
