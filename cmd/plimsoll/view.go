@@ -156,7 +156,7 @@ func (v *view) progress(p runner.Progress) {
 // tellGoingOn says why a trial has passed its planned end: at once, and then every five minutes.
 func (v *view) tellGoingOn(p runner.Progress) {
 	switch {
-	case p.GoesOn == "" || p.Second == nil:
+	case p.GoesOn == "" || p.Second == nil || p.Second.At >= p.Planned:
 		v.toldAt = 0
 	case v.toldAt == 0 || p.Second.At >= v.toldAt+5*time.Minute:
 		v.toldAt = p.Second.At
