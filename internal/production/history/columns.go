@@ -37,7 +37,7 @@ func withLabels(name string, labels map[string]string) string {
 	return name + "{" + strings.Join(all, ",") + "}"
 }
 
-// mostSeries is for a file; docs/replay.md states it.
+// mostSeries is for a file; docs/internals/replay.md states it.
 const mostSeries = 10_000
 
 var (

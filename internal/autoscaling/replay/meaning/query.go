@@ -12,7 +12,7 @@ import (
 	"github.com/VictoriaMetrics/metricsql"
 )
 
-// longestQuery is in bytes; docs/replay.md states it.
+// longestQuery is in bytes; docs/internals/replay.md states it.
 const longestQuery = 16 << 10
 
 // grafanaRange is a variable, whose length an export does not tell.
