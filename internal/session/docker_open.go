@@ -142,7 +142,7 @@ const quietFor = 4 * time.Second
 func (t *dockerTrials) afterQuiet(send runner.LoadFunc) runner.LoadFunc {
 	return func(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
 		if t.idle != nil {
-			return runner.AfterAnswers(send)(ctx, plan)
+			return runner.AfterAnswers(send, t.project.Exits)(ctx, plan)
 		}
 		if began := time.Now(); t.Goal.Application != nil {
 			sleep(ctx, quietFor+time.Second)

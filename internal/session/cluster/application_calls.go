@@ -129,7 +129,7 @@ const (
 func (c *calls) afterLightLoad(send runner.LoadFunc) runner.LoadFunc {
 	return func(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
 		if c.idle != nil {
-			return runner.AfterAnswers(send)(ctx, plan)
+			return runner.AfterAnswers(send, c.group.Exits)(ctx, plan)
 		}
 		light, began, rate := plan, time.Now(), min(max(plan.Scenario.PeakRate()/10, leastLight), mostLight)
 		light.OnStart, light.OnSecond = func(at time.Time) { began = at }, func(loadgen.Second) {}

@@ -134,11 +134,16 @@ func Rehearsed(load LoadFunc) LoadFunc {
 	}
 }
 
-// AfterAnswers is load, but first waits for the answer to one request of each kind. The services of an application all start at once, and
-// may be Ready before they have found each other. The first trial waits for that in its rehearsal, so its warm-up does not show it.
-func AfterAnswers(load LoadFunc) LoadFunc {
+// AfterAnswers is load, but first waits until one request of each kind is answered. The services of an application all start at once, and
+// may be Ready before they have found each other. The first trial hides that in its rehearsal and its long warm-up, and later trials would
+// blame a limit. The trial judges a fault that outlasts such a warm-up, or that a container's exit explains.
+func AfterAnswers(load LoadFunc, exits func() []workload.Exit) LoadFunc {
 	return func(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
-		_ = Hits(ctx, load, plan.Traffic, plan.Addresses, func(string) {}) // the trial judges a fault that lasts
+		for began := time.Now(); time.Since(began) < scenarios.FirstWarmup && len(exits()) == 0; time.Sleep(time.Second) {
+			if !errors.Is(Hits(ctx, load, plan.Traffic, plan.Addresses, func(string) {}), ErrNoReply) {
+				break
+			}
+		}
 		return load(ctx, plan)
 	}
 }

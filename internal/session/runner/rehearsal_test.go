@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -54,15 +53,24 @@ func TestRefusedHitsEndTheTrial(t *testing.T) {
 	}
 }
 
-func TestLoadFollowsTheFirstAnswersEvenIfTheyFail(t *testing.T) {
-	var once []bool
-	load := AfterAnswers(func(_ context.Context, plan loadgen.Plan) (loadgen.Result, error) {
-		once = append(once, plan.Once)
-		return loadgen.Result{Answers: []loadgen.Answer{{Got: "EOF"}}}, nil
-	})
-	_, err := load(t.Context(), loadgen.Plan{Traffic: scenarios.Traffic{Hits: []scenarios.Hit{{Name: "buy"}}}})
-	if err != nil || !slices.Equal(once, []bool{true, false}) {
-		t.Errorf("%v; single requests: %v", err, once)
+func TestLoadWaitsForTheFirstAnswers(t *testing.T) {
+	for _, c := range []struct {
+		failsFor, want time.Duration
+		exits          []workload.Exit
+	}{{0, 0, nil}, {7 * time.Second, 7 * time.Second, nil}, {time.Hour, scenarios.FirstWarmup, nil}, {time.Hour, 0, []workload.Exit{{}}}} {
+		synctest.Test(t, func(t *testing.T) {
+			ready := time.Now()
+			load := AfterAnswers(func(_ context.Context, plan loadgen.Plan) (loadgen.Result, error) {
+				if plan.Once {
+					return loadgen.Result{Answers: []loadgen.Answer{{Expected: time.Since(ready) >= c.failsFor}}}, nil
+				}
+				return loadgen.Result{Started: time.Now()}, nil
+			}, func() []workload.Exit { return c.exits })
+			result, err := load(t.Context(), loadgen.Plan{Traffic: scenarios.Traffic{Hits: []scenarios.Hit{{Name: "buy"}}}})
+			if waited := result.Started.Sub(ready); err != nil || waited != c.want {
+				t.Errorf("%+v: the load began after %v: %v", c, waited, err)
+			}
+		})
 	}
 }
 
