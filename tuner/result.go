@@ -91,14 +91,14 @@ func (s *search) startup() (start *trial.Startup, warning string) {
 	if first := s.firstPass; first.Observation.Startup != nil && s.goal.AllAtMax(first.Step.Settings) {
 		start.Ample = *first.Observation.Startup
 	}
-	throttled := func(c trial.ContainerUse) bool {
-		return c.StartupThrottled != nil && *c.StartupThrottled >= trial.SlowsStart
+	mayLackCPU := func(c trial.ContainerUse) bool {
+		return c.StartupThrottled == nil || *c.StartupThrottled >= trial.SlowsStart
 	}
 	switch {
 	case start.Allowed > 0 && float64(start.Took) > nearAllowed*float64(start.Allowed):
 		warning = fmt.Sprintf("a start takes %s of the %s allowed, and a busy node is slower: raise the CPU, or the time that its probes allow",
 			units.Time(start.Took), units.Time(start.Allowed))
-	case s.together && !slices.ContainsFunc(t.Observation.Containers, throttled): // it may have waited for a neighbour
+	case s.together && !slices.ContainsFunc(t.Observation.Containers, mayLackCPU): // it may have waited for a neighbour
 	case start.Ample > 0 && start.Took > 2*start.Ample+slowerStart:
 		warning = fmt.Sprintf("a start takes %s instead of %s, so rollouts and new replicas take longer: raise the CPU limit if that matters", units.Time(start.Took), units.Time(start.Ample))
 	}

@@ -30,9 +30,12 @@ func openSimulated(file scenarios.File) *testbed {
 }
 
 func (s *session) openLocal(ctx context.Context, file scenarios.File, p plan) (*testbed, error) {
-	if q := file.Traffic.Queue; q != nil && slices.ContainsFunc(file.Workload.Containers, q.ReadsAnother) && !s.Cluster.AllowsConsumer() {
-		err := fmt.Errorf("the worker's command names a queue besides %s, so it may take real messages: remove that queue", q.Name)
-		return nil, fault.BadInput(fault.WithRemedy(err, fault.Allow("if it holds no real messages,", "consumer")))
+	if q := file.Traffic.Queue; q != nil && slices.ContainsFunc(file.Workload.Containers, q.ReadsAnother) {
+		risk := fmt.Errorf("the worker's command names a queue besides %s, so it may take real messages", q.Name)
+		if !s.Cluster.AllowsConsumer() {
+			return nil, fault.BadInput(fault.WithRemedy(risk, fault.Allow("remove that queue, or", "consumer")))
+		}
+		s.tell.Notice("warning: " + risk.Error())
 	}
 	w, err := local.New(file, local.Options{Notice: s.tell.Notice})
 	if err != nil {
