@@ -59,7 +59,7 @@ The chart or deploy/operator.yaml starts it in the cluster: docs/operator.md.`,
 	f.StringSliceVar(&config.Namespaces, "namespaces", nil, "serve only these `namespaces` (default: all)")
 	f.IntVar(&config.MaxRuns, "max-runs", 3, "maximum number of concurrent runs")
 	f.IntVar(&config.MaxRunsPerNamespace, "max-runs-per-namespace", 0,
-		"maximum number of concurrent runs per namespace (default: --max-runs minus 1, or --max-runs if only one namespace is served)")
+		"maximum number of concurrent runs per namespace (default: --max-runs minus 1 but at least 1, or --max-runs if only one namespace is served)")
 	f.StringSliceVar((*[]string)(&config.Allow), "allow", nil, "let LoadTests use these restricted `features`: "+strings.Join(policy.Words(), ", "))
 	f.StringVar(&config.Image, "image", "", "`image` for Plimsoll's own Pods, of the same version as the operator (default: the release image)")
 	f.StringVar(&template, "pod-template", "", "`file` with a Pod manifest that adds pull secrets, tolerations, labels or resources to Plimsoll's own Pods")
