@@ -77,7 +77,7 @@ func addApplication(d *document.Document, r Run) {
 		return
 	}
 	if !r.inEngine() {
-		d.Facts = append(d.Facts, fmt.Sprintf("The copies got %s of the stated load, on as many Pods as give each the load of a live Pod.", units.Percent(a.Share)))
+		d.Facts = append(d.Facts, fmt.Sprintf("The copies got %s of the stated load, so that each copied Pod worked as hard as a live Pod.", units.Percent(a.Share)))
 	}
 	if names := trial.Unreached(r.Trials); len(names) > 0 {
 		d.Facts = append(d.Facts, fmt.Sprintf("Not tested, because the load hardly reached them: %s. Add requests that do.", Clean(strings.Join(names, ", "))))

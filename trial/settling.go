@@ -221,7 +221,7 @@ func (u Unsettled) String() string {
 	}
 	grows := " grows by "
 	if !u.Steady {
-		grows = " grows unevenly, by about "
+		grows = " may still be growing: its rough trend is "
 	}
 	text := g.name() + grows + g.amount(u.PerHour) + " an hour"
 	if left, reaches := u.TimeToLimit(); reaches {

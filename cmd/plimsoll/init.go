@@ -35,7 +35,7 @@ Name what to test:
   compose.yaml  services of a Compose file, with --entry or --service;
                 or docker://IMAGE for a single image
   -- COMMAND    a service that plimsoll starts on this machine, under limits;
-                it has to listen on the port in $PORT
+                a server has to listen on the port in $PORT
   URL           a service that runs somewhere; "plimsoll load" sends load to it,
                 and its limits can't be changed
 
