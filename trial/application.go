@@ -122,7 +122,7 @@ func (a Application) Step(lead Step, parts []Step) Step {
 			step.Purpose = Room
 		}
 	}
-	if step.Reason = strings.Join(reasons, ". "); step.Settle != nil {
+	if step.Reason = strings.ReplaceAll(strings.Join(reasons, ". "), "?. ", "? "); step.Settle != nil {
 		step.PlateauIn = 0
 	}
 	for i := range step.Parts {
