@@ -32,17 +32,22 @@ func addSearch(d *document.Document, r Run) {
 // whyFound is the sentence below the verdict.
 func whyFound(r Run) string {
 	result, _ := r.ended()
-	var soak time.Duration
+	var soak, longest time.Duration // only the last soak surely ran at the final values
 	for _, t := range r.Trials {
 		if t.Step.Soak() && passed(t) {
-			soak = max(soak, (t.Observation.Warmup + t.Observation.Window).Round(time.Second))
+			soak = (t.Observation.Warmup + t.Observation.Window).Round(time.Second)
+			longest = max(longest, soak)
 		}
 	}
 	if result.Outcome != trial.Derived || soak == 0 || r.File.PeakRate() == 0 {
 		return sentence(result.Why)
 	}
-	return fmt.Sprintf("Every scenario passed at these values, with up to %s and a soak of %s.",
+	text := fmt.Sprintf("Every scenario passed at these values, with up to %s and a soak of %s.",
 		perPod(r.Goal, r.File.PeakRate()), units.Time(soak))
+	if longest > soak {
+		text += " An earlier soak lasted " + units.Time(longest) + "."
+	}
+	return text
 }
 
 // changesTable has all that the user has to set: requests and limits, autoscalers, and runtimes. It has no rows if the search found nothing.

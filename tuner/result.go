@@ -185,6 +185,9 @@ func (b *bracket) reason(e trial.Evidence) string {
 	if e.Need > 0 {
 		text += fmt.Sprintf("; headroom of %s", units.Percent(float64(e.Recommended-files-shared)/float64(e.Need)-1))
 	}
+	if e.Need > 0 && b.plateau > float64(e.Need) {
+		text += fmt.Sprintf(" (usage rose to %s in a soak)", b.Resource.Text(b.roundUp(b.plateau)))
+	}
 	if shared > 0 {
 		text += fmt.Sprintf(", and %s for pages that its workers share until they write to them", b.Resource.Text(b.roundUp(float64(shared))))
 	}
