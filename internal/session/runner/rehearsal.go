@@ -139,9 +139,13 @@ func Rehearsed(load LoadFunc) LoadFunc {
 // blame a limit. The trial judges a fault that outlasts such a warm-up, or that a container's exit explains.
 func AfterAnswers(load LoadFunc, exits func() []workload.Exit) LoadFunc {
 	return func(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
-		for began := time.Now(); time.Since(began) < scenarios.FirstWarmup && len(exits()) == 0; time.Sleep(time.Second) {
+		for began := time.Now(); time.Since(began) < scenarios.FirstWarmup && len(exits()) == 0; {
 			if !errors.Is(Hits(ctx, load, plan.Traffic, plan.Addresses, func(string) {}), ErrNoReply) {
 				break
+			}
+			select {
+			case <-ctx.Done(): // Hits then reports the interruption
+			case <-time.After(time.Second):
 			}
 		}
 		return load(ctx, plan)
