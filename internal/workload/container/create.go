@@ -73,9 +73,6 @@ func (p *Project) createService(ctx context.Context, s *service) (string, error)
 	host := &container.HostConfig{Resources: limits(resources), CapAdd: s.CapAdd, CapDrop: s.CapDrop, Privileged: s.Privileged,
 		DNSOptions: s.DNSOpts, DNSSearch: s.DNSSearch, ExtraHosts: s.ExtraHosts.AsList(":"), GroupAdd: s.GroupAdd, Init: s.Init,
 		ReadonlyRootfs: s.ReadOnly, SecurityOpt: s.SecurityOpt, ShmSize: int64(s.ShmSize), Sysctls: s.Sysctls, Tmpfs: map[string]string{}}
-	if p.hasSwappiness() {
-		host.MemorySwappiness = new(int64(0))
-	}
 	host.Mounts, host.Binds = p.mounts(s)
 	if s.PidsLimit != 0 {
 		host.PidsLimit = &s.PidsLimit

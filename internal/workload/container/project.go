@@ -165,10 +165,7 @@ func (p *Project) Emulated() (names []string) {
 }
 
 // MaySwap is true if the engine can't keep a container from using swap.
-func (p *Project) MaySwap() bool { return !p.info.SwapLimit && !p.hasSwappiness() }
-
-// hasSwappiness: cgroup v1 can forbid swap even if the kernel does not count it, as is the default of older Debian and Ubuntu.
-func (p *Project) hasSwappiness() bool { return p.info.CgroupVersion == "1" }
+func (p *Project) MaySwap() bool { return !p.info.SwapLimit }
 
 // Apply replaces all services and volumes if anything has to change, because a kill may have left a database half written. AwaitReady
 // starts the new containers.
