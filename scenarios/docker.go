@@ -23,7 +23,7 @@ func dockerContainer(c *Container) []field {
 		must(field{key: "name", value: scalar(&c.Name, name()), doc: "Name of the Compose service, or any name for an image."}),
 		{key: "command", value: list(&c.Command, 1, func(s *string) value { return scalar(s, anyText()) }),
 			doc: "With `image`: program and arguments, instead of the image's own command."},
-		{key: "env", value: variables(&c.Env, environmentNames), doc: "With `image`: extra environment variables. Each value is text, `{env: NAME}` or `{file: PATH}`."},
+		{key: "env", value: variables(&c.Env, environmentNames), doc: "With `image`: extra environment variables."},
 	}, clusterContainer(c)[1:]...)
 }
 

@@ -142,7 +142,7 @@ workload:
   port: 0
   containers:
     - name: @NAME@
-      # Program and arguments, without a shell. Paths are relative to this file.
+      # Program and arguments, without a shell. It runs in the folder of this file, or in "directory".
       command: [@COMMAND@]@DIRECTORY@
       # Variables it needs. Values can come from the environment or a file and be kept out of every output:
       # env:

@@ -74,7 +74,8 @@ func InitWorker(file []byte, g WorkerGuess) ([]byte, error) {
 	if g.Container != "" {
 		workload += initCopyPatch(q, g, env)
 	} else {
-		q.Name, workload = QueueMark, strings.Replace(workload, "\n      # env:", initLocalEnv(g, env), 1)
+		q.Name = QueueMark
+		workload = initLocalWorker(workload, q, g, env)
 	}
 	traffic := fill(initQueue, "ASSUMED", assumption([]string{AssumedRate}), "BROKER", string(q.Broker), "URL", q.URL, "NAME", NameText(q.Name),
 		"MORE", more, "MESSAGE", message)
@@ -85,21 +86,32 @@ func InitWorker(file []byte, g WorkerGuess) ([]byte, error) {
 	return []byte(workload + string(traffic) + parts[2] + "\n  - errors < 0.1%" + slos + "\n  - backlog < 500" + parts[3]), nil
 }
 
-func initLocalEnv(g WorkerGuess, env [][2]string) string {
-	switch {
-	case g.Kind == string(Sidekiq):
-		return "\n      # Save these lines as plimsoll.rb. They report the end of each job:" + indented(SidekiqHook, "      #   ") +
-			"\n      env:\n        RUBYOPT: -r./plimsoll.rb"
-	case len(env) > 0:
-		return fmt.Sprintf("\n      env:\n        %s: %q", env[0][0], env[0][1])
+// brokerVariables are those from which a framework takes the address of its broker.
+var brokerVariables = map[string]string{"celery": "CELERY_BROKER_URL", "celery-redis": "CELERY_BROKER_URL", "sidekiq": "REDIS_URL"}
+
+// initLocalWorker points a local worker at the test broker. The command stays as it is, because it may be a script that takes no flags.
+func initLocalWorker(workload string, q Queue, g WorkerGuess, env [][2]string) string {
+	how := map[string]string{"celery": ": add -Q ", "celery-redis": ": add -Q ", "sidekiq": ": add -q "}[g.Kind]
+	hint := "\n      # The worker must read only the test queue" + cmp.Or(how, ", ") + q.Name + "."
+	workload = strings.Replace(workload, "\n      command:", hint+"\n      command:", 1)
+	if brokerVariables[g.Kind] == "" {
+		return workload
 	}
-	return "\n      # env:"
+	block := "\n      env:\n        # The same broker as in traffic.queue.url."
+	for _, v := range append([][2]string{{brokerVariables[g.Kind], q.URL}}, env...) {
+		block += fmt.Sprintf("\n        %s: %q", v[0], v[1])
+	}
+	if g.Kind == string(Sidekiq) {
+		block += "\n        # Save these lines as plimsoll.rb, in the folder where the command runs. They report the end of each job:" +
+			indented(SidekiqHook, "        #   ") + "\n        RUBYOPT: -r./plimsoll.rb"
+	}
+	return strings.Replace(workload, "\n      # env:", block, 1)
 }
 
 func initCopyPatch(q Queue, g WorkerGuess, env [][2]string) string {
 	host, port := q.HostPort()
 	address, names := strings.TrimPrefix(q.Broker.Scheme()+"://"+host+":"+port, "kafka://"), g.Variables[q.Broker.Scheme()]
-	usual := map[string]string{"celery": "CELERY_BROKER_URL", "celery-redis": "CELERY_BROKER_URL", "sidekiq": "REDIS_URL"}[g.Kind]
+	usual := brokerVariables[g.Kind]
 	if len(names) == 0 || usual != "" && !slices.Contains(names, usual) {
 		names = append(slices.Clone(names), cmp.Or(usual, unfilled))
 	}

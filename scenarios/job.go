@@ -103,7 +103,7 @@ workload:
   name: @NAME@
   containers:
     - name: @NAME@
-      # Program and arguments, without a shell. Paths are relative to this file.
+      # Program and arguments, without a shell. It runs in the folder of this file, or in "directory".
       command: [@COMMAND@]@DIRECTORY@
       # What it has in production: the "before" of every table.
       # resources: {limits: {cpu: 2, memory: 512Mi}}

@@ -64,3 +64,18 @@ func TestSecondQueueOfALocalWorkerIsSeen(t *testing.T) {
 		}
 	}
 }
+
+func TestALocalWorkerIsPointedAtTheTestBroker(t *testing.T) {
+	for kind, wanted := range map[string][]string{
+		"sidekiq": {"add -q plimsoll.", `REDIS_URL: "redis://127.0.0.1"`},
+		"celery":  {"add -Q plimsoll.", `CELERY_BROKER_URL: "amqp://127.0.0.1"`},
+		"kafka":   {"only the test queue, plimsoll."},
+	} {
+		text, err := InitWorker(InitCommand([]string{"w"}, ""), WorkerGuess{Kind: kind})
+		for _, want := range wanted {
+			if err != nil || !strings.Contains(string(text), want) {
+				t.Errorf("%s lacks %q: %v\n%s", kind, want, err, text)
+			}
+		}
+	}
+}

@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -85,17 +86,44 @@ var pageWords = strings.NewReplacer(
 	", such as 96Mi or 1Gi", "",
 	" such as 200/s or 90/min", "",
 	`a list, each entry a line such as "p99 < 200ms" or "errors < 0.1%", or a query with its bound`,
-	"a list of [SLOs](#how-values-are-written) or [Prometheus queries](#an-slo-on-a-prometheus-query)",
-	"a list, each entry a mapping", "a list of mappings",
-	"a list, each entry text", "a list of strings",
-	" with a kind", " with the key `kind`",
-	"a name of small letters, digits and -, at most 63", "up to 63 characters of `a-z0-9-`",
-	"a name of letters, digits, -, _ and ., at most 63", "up to 63 characters of `A-Za-z0-9._-`",
-	"an amount of ", "",
-	"a whole number", "an integer",
+	"list of [SLOs](#how-values-are-written) or [queries](#an-slo-on-a-prometheus-query)",
+	"a list, each entry a mapping with a kind", "list",
+	"a list, each entry a mapping", "list",
+	"a list, each entry text", "list",
+	"a list, each entry one of", "list of",
+	"a list, each entry a whole number from", "list of",
+	"a mapping with a kind", "mapping",
+	"a mapping from a variable's name (letters, digits and _) to its value", "mapping of [sources](#a-source)",
+	"a mapping from a header's name to its value", "mapping of [sources](#a-source)",
+	"a mapping", "mapping",
+	"a name of small letters, digits and -, at most 63", "`[a-z0-9-]{1,63}`",
+	"a name of letters, digits, -, _ and ., at most 63", "`[A-Za-z0-9._-]{1,63}`",
+	"a name of letters, digits, hyphens, underscores, dots and colons", "`[A-Za-z0-9._:-]+`",
+	"the name of a .csv, .tsv, .txt, .jsonl or .ndjson file", "file",
+	"a file name", "file",
+	"a URL such as http://shop.example:8080", "URL",
+	"a price such as 17 or 2.5", "number",
+	"a rate", "rate",
+	"true or false", "boolean",
+	"one of ", "",
+	"an amount of CPU from ", "",
+	"an amount of memory from ", "",
+	"a duration from ", "",
+	"a percentage from ", "",
+	"a whole number from ", "",
+	"a whole number", "integer",
 	"1000000000000000", "10¹⁵",
-	sourceWords, "text or [a source](#a-source)",
+	sourceWords, "[source](#a-source)",
 )
+
+// pageTitles shortens the titles that error messages use.
+var pageTitles = strings.NewReplacer("an entry of scenarios", "scenario", "an entry of ", "")
+
+// inlined mappings get no table, because the row of their key says all.
+var inlined = map[string]string{
+	"resources of a container": "`requests` and `limits`, as in a Pod",
+	"bounds of a container":    "as [tuning.bounds](#tuningbounds)",
+}
 
 // pageTable is a section of the page, with the rows that were printed in it.
 type pageTable struct {
@@ -136,7 +164,7 @@ func writeTable(b *strings.Builder, p part, earlier []pageTable) pageTable {
 	fmt.Fprintf(b, "\n## %s\n", p.title)
 	closest, keys := closestTable(earlier, p.fields)
 	if last := len(keys) - 1; last > 0 {
-		fmt.Fprintf(b, "\nThe keys %s and %s are the same as under\n%s.\n", strings.Join(keys[:last], ", "), keys[last], closest.link())
+		fmt.Fprintf(b, "\nFor the keys %s and %s, see\n%s.\n", strings.Join(keys[:last], ", "), keys[last], closest.link())
 	}
 	t := pageTable{title: p.title}
 	for _, f := range p.fields {
@@ -156,7 +184,7 @@ func writeParts(b *strings.Builder, parts []part, done *[]pageTable) {
 		parts = slices.Concat(parts[at:at+1], parts[:at], parts[at+1:])
 	}
 	for _, p := range parts {
-		if slices.ContainsFunc(*done, func(t pageTable) bool { return t.title == p.title }) {
+		if p.title = pageTitles.Replace(p.title); inlined[p.title] != "" || slices.ContainsFunc(*done, func(t pageTable) bool { return t.title == p.title }) {
 			continue
 		}
 		*done = append(*done, writeTable(b, p, *done))
@@ -167,7 +195,7 @@ func writeParts(b *strings.Builder, parts []part, done *[]pageTable) {
 			inner := f.value.parts()
 			if f.key == "containers" { // their keys differ by the kind of workload
 				workload, _, _ := strings.Cut(p.title, ":")
-				inner[0].title = "a container in a " + workload
+				inner[0].title = "containers of a " + workload
 			}
 			writeParts(b, inner, done)
 		}
@@ -175,7 +203,13 @@ func writeParts(b *strings.Builder, parts []part, done *[]pageTable) {
 }
 
 func (f field) pageRow() string {
-	return fmt.Sprintf("| `%s` | %s | %s | %s |\n", f.key, cell(pageWords.Replace(f.value.words)), cell(f.standing()), cell(f.doc))
+	words := pageWords.Replace(f.value.words)
+	if f.value.parts != nil {
+		for _, p := range f.value.parts() {
+			words = cmp.Or(inlined[p.title], words)
+		}
+	}
+	return fmt.Sprintf("| `%s` | %s | %s | %s |\n", f.key, cell(words), cell(f.standing()), cell(f.doc))
 }
 
 func (f field) standing() string {
@@ -195,27 +229,9 @@ const referenceHead = `# The scenario file
 A scenario file describes the workload, its traffic, its SLOs, and the limits that Plimsoll may try. ` + "`plimsoll init`" + ` writes the file for your
 workload, ` + "`plimsoll validate FILE`" + ` finds its mistakes, and [scenarios.yaml](../scenarios.yaml) is an example.
 
-## The most common keys
-
-| key | meaning | example |
-|---|---|---|
-| ` + "`workload.kind`" + ` | where the workload runs: in a cluster, in Docker, or as a local process | ` + "`local`" + ` |
-| ` + "`workload.containers`" + ` | the containers to tune. A local workload also needs their ` + "`command`" + ` | ` + "`[{name: app, command: [java, -jar, app.jar]}]`" + ` |
-| ` + "`workload.object`" + ` | the Kubernetes object to test | ` + "`deploy/web`" + ` |
-| ` + "`workload.readiness`" + ` | when a replica may get traffic | ` + "`{http: /healthz}`" + ` |
-| ` + "`traffic.hits`" + ` | what is sent: ` + "`path`" + `, ` + "`method`" + `, ` + "`body`" + ` | ` + "`[{name: orders, path: /orders}]`" + ` |
-| ` + "`weight`" + ` of a request | how often the request is sent, relative to the other requests | ` + "`3`" + ` |
-| ` + "`headers`" + ` of a request | HTTP headers, whose secret values can come from environment variables | ` + "`{Authorization: {env: TOKEN}}`" + ` |
-| ` + "`traffic.login`" + ` | a log-in that gives each user a fresh token | [an example](load.md#log-ins-and-unique-values) |
-| ` + "`scenarios`" + ` | the request rates and their durations | ` + "`[{name: long, kind: soak, rate: 50/s, for: 5m}]`" + ` |
-| ` + "`slos`" + ` | the conditions that each load test (a trial) must meet | ` + "`[p99 < 200ms, errors < 0.1%]`" + ` |
-| ` + "`tuning.bounds`" + ` | the smallest and largest limits to try | ` + "`{memory: {min: 64Mi, max: 2Gi}}`" + ` |
-| ` + "`tuning.budget`" + ` | the time and the number of trials that a search may use | ` + "`{time: 30m}`" + ` |
-
 To get completion from the [schema](../scenarios/schema.json) in your editor, begin the file with
 ` + "`# yaml-language-server: $schema=PATH/scenarios/schema.json`" + `, with the path of your clone of Plimsoll.
 
-Plimsoll reports every unknown key, missing unit and contradiction with its line number.
 The file must be a single YAML document without anchors, aliases, merge keys or tags.
 CPU is rounded up to whole millicores, and memory to whole bytes.
 
@@ -227,8 +243,8 @@ CPU is rounded up to whole millicores, and memory to whole bytes.
 | memory | ` + "`64Ki`, `96Mi`, `1Gi`, `512M`" + ` (1Mi is 1024² bytes, 1M is 1000²) | ` + "`96MB`" + ` |
 | duration | ` + "`200ms`, `30s`, `5m`, `1h30m`" + ` | ` + "`30`" + ` |
 | rate | ` + "`200/s`, `90/min`, `200`" + ` (per second, over all replicas) | ` + "`200rps`" + ` |
-| SLO | ` + "`p99 < 200ms`, `p99.9 <= 1s`, `errors < 0.1%`, `throttled < 5%`, `throughput >= 99%`, `oom_kills <= 1`, `restarts <= 0`, `memory < 90%`, `cpu < 80%`" + ` | ` + "`p99 < 200`, `errors < 0.001`" + ` |
-| source (where a header, body or variable gets its value) | text, or ` + "`{env: NAME}`, `{file: PATH}`, `{value: TEXT}`. Add `secret: true`" + ` to hide the value in output | |
+| SLO | ` + "`p99 < 200ms`, `errors < 0.1%`, `throughput >= 99%`, `restarts <= 1`" + ` | ` + "`p99 < 200`, `errors < 0.001`" + ` |
+| [source](#a-source) | text, ` + "`{env: NAME}`, `{file: PATH}`" + ` | |
 
 | SLO metric | meaning | operators |
 |---|---|---|
@@ -269,7 +285,7 @@ put one of the functions below before the column's name. ` + "`plimsoll validate
 | ` + "`{\"name\": \"{{json .name}}\"}` | a JSON string; you write the quotes | `R&D \\\"2\\\"`" + ` |
 | ` + "`{{raw .name}}` | nothing; marks a value as already escaped, so that Plimsoll does not warn | `R&D \"2\"`" + ` |
 
-` + "`{{.name | json}}` is the same as `{{json .name}}`. In a body, `{{base64decode .name}}`" + ` sends the decoded bytes of a data file's base64 column.
+` + "`{{.name | json}}` is the same as `{{json .name}}`. To send binary data in a body, store it as base64 and write `{{base64decode .name}}`" + `.
 
-Requests use the rows of a [data file](files.md#data-files) in order, and then start over. A template that names a missing column is an error.
+Requests use the rows of a [data file](files.md#data-files) in order, and then start over.
 `

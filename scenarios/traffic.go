@@ -185,7 +185,7 @@ func trafficFields(t *Traffic, messages *[]Hit) []field {
 		{key: "teardown", value: list(&t.Teardown, 1, aroundValue), doc: "Unmeasured requests, sent once and in order after each load test."},
 		{key: "command", value: list(&t.Command, 1, func(s *string) value { return scalar(s, anyText()) }),
 			doc: "The command line of [your own load tool](load.md#jmeter-locust-artillery-and-k6), such as k6. Plimsoll expands `${URL}`, `${RATE}`, `${DURATION}` and other environment variables."},
-		{key: "env", value: variables(&t.Env, environmentNames), doc: "Environment variables for `traffic.command`. Each value is text, `{env: NAME}` or `{file: PATH}`."},
+		{key: "env", value: variables(&t.Env, environmentNames), doc: "Environment variables for `traffic.command`."},
 		{key: "image", value: scalar(&t.Image, text()), doc: "The image that runs `traffic.command` in a cluster. It must contain the load tool and its scripts."},
 	}
 }
@@ -243,7 +243,7 @@ func callFields(h *Hit) []field {
 	return []field{
 		{key: "method", value: scalar(&h.Method, text()), doc: "The HTTP method. For gRPC, you must give `package.Service/Method`."},
 		{key: "path", value: scalar(&h.Path, text()), doc: "Path and query, which may contain [templates](#templates). Not for grpc."},
-		{key: "headers", value: variables(&h.Headers, headerNames), doc: "HTTP headers or gRPC metadata. Values are text, `{env: NAME}` or `{file: PATH}`, and may contain templates. Output hides Authorization, cookies and similar headers."},
+		{key: "headers", value: variables(&h.Headers, headerNames), doc: "HTTP headers or gRPC metadata. Values may contain templates."},
 		{key: "body", value: source(&h.Body, &h.BodyMarked, forBody), doc: "The request body, or the gRPC message as JSON. Plimsoll expands templates unless you set `raw: true`, and adds a Content-Type for JSON and forms."},
 		{key: "data", value: dataValue(&h.Data), doc: "A [data file](files.md#data-files) with values for `{{.column}}` templates, one row per request."},
 		{key: "expect", value: object(nil, "expect of a request", func() []field { return expectFields(h) }), doc: "Which replies count as success."},

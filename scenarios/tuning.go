@@ -83,9 +83,9 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 		{key: "bounds", value: object(&d.bounds, "tuning.bounds", func() []field { return boundsFields(&d.bounds, "tuning.bounds") }),
 			doc: "The smallest and largest limits to try, for every container without bounds of its own."},
 		{key: "qos", value: scalar(&t.QoS, choice(Guaranteed, Burstable, NoCPULimit, Keep)),
-			doc: "How recommended requests relate to limits. `guaranteed` makes them equal. `burstable` makes them equal for CPU, and bases the memory request on usage. `no-cpu-limit` is `burstable` without a CPU limit. `keep` [follows your current settings](values.md#qos-classes): for example, a Guaranteed Pod stays Guaranteed."},
+			doc: "How recommended requests relate to limits. See [QoS classes](values.md#qos-classes)."},
 		{key: "cpu_request", value: scalar(&t.CPURequest, choice(WarmUsage, FullNode)),
-			doc: "How Plimsoll chooses the CPU request if the CPU limit is higher or unset. `warm` takes the usage at the peak rate, after warm-up. `full-node` takes the lowest CPU limit at which a new Pod passes a trial; use it if your nodes have no spare CPU."},
+			doc: "How Plimsoll chooses the CPU request if the CPU limit is higher or unset. `warm` follows usage; `full-node` is for [nodes without spare CPU](values.md#full-nodes)."},
 		{key: "budget", value: object(nil, "tuning.budget", func() []field {
 			return []field{
 				{key: "trials", value: scalar(&t.MaxTrials, whole(1, 1000)), doc: "The maximum number of trials in a search. The final trials that test your other scenarios, a traffic burst or the HPA's target load do not count."},

@@ -190,7 +190,7 @@ func localContainer(c *Container) []field {
 		must(field{key: "command", value: list(&c.Command, 1, func(s *string) value { return scalar(s, anyText()) }),
 			doc: "Program and arguments, without a shell. Plimsoll expands `${PORT}` and other environment variables, written as `${NAME}`."}),
 		{key: "directory", value: scalar(&c.Directory, text()), doc: "Folder to run in, relative to the scenario file. Default: the file's own folder."},
-		{key: "env", value: variables(&c.Env, environmentNames), doc: "Extra environment variables. Each value is text, `{env: NAME}` or `{file: PATH}`."},
+		{key: "env", value: variables(&c.Env, environmentNames), doc: "Extra environment variables."},
 	}
 	return append(fields[:1:1], append(own, fields[1:]...)...)
 }

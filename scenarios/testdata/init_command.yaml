@@ -13,7 +13,7 @@ workload:
   port: 0
   containers:
     - name: my-service
-      # Program and arguments, without a shell. Paths are relative to this file.
+      # Program and arguments, without a shell. It runs in the folder of this file, or in "directory".
       command: ["bin/my_Service", "--listen", ":${PORT}"]
       # Variables it needs. Values can come from the environment or a file and be kept out of every output:
       # env:
