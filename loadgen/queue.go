@@ -203,7 +203,7 @@ func notDone(t scenarios.Traffic) error {
 
 func whenDone(q scenarios.Queue) string {
 	done, _ := q.Measured()
-	needs := map[scenarios.Framework]string{scenarios.Celery: ", which needs -E", scenarios.Sidekiq: ", which needs the hook that init writes"}
+	needs := map[scenarios.Framework]string{scenarios.Celery: "; if none is ever done, check the flag -E", scenarios.Sidekiq: "; if none is ever done, check the hook that init writes"}
 	return " (a message is done when " + done + needs[q.Framework] + ")"
 }
 

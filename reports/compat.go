@@ -89,16 +89,16 @@ func combinationLine(k autoscaling.Combination) string {
 		return text
 	}
 	if k.OnHits == nil {
-		return text + fmt.Sprintf(": a ScaledObject on the request rate, at %s per Pod, %d to %d replicas", units.Number(k.Target), k.Min, k.Max)
+		return text + fmt.Sprintf("; suggested: a ScaledObject on the request rate, at %s per Pod, %d to %d replicas", units.Number(k.Target), k.Min, k.Max)
 	}
-	return text + fmt.Sprintf(": an HPA on %s at %s per Pod, %d to %d replicas", Clean(k.Metric), units.Number(k.Target), k.Min, k.Max)
+	return text + fmt.Sprintf("; suggested: an HPA on %s at %s per Pod, %d to %d replicas", Clean(k.Metric), units.Number(k.Target), k.Min, k.Max)
 }
 
 // combinationNotes has the replicas for each load, then notes on predictive scaling and the VPA.
 func combinationNotes(k autoscaling.Combination) []string {
 	var all []string
 	for _, n := range k.Replicas {
-		all = append(all, fmt.Sprintf("%s load %s: %s", n.Load, units.Rate(n.Hits), units.Count(n.Replicas, "replica")))
+		all = append(all, fmt.Sprintf("the suggested autoscaler runs %s at the %s load of %s", units.Count(n.Replicas, "replica"), n.Load, units.Rate(n.Hits)))
 	}
 	if k.Predictive != "" {
 		all = append(all, k.Predictive)

@@ -18,6 +18,8 @@ import (
 	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
+
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // tab is a page in headless Chromium, with all that it complained about and asked the network for.
@@ -430,5 +432,14 @@ func screenshot(t *testing.T, p *tab, name string) {
 	}
 	if err := os.WriteFile(filepath.Join(folder, name+".png"), png, 0o644); err != nil {
 		t.Fatal(err)
+	}
+}
+
+func TestAKillAtTheEndOfTheWarmUpGivesNoRate(t *testing.T) {
+	for window, want := range map[time.Duration]string{13 * time.Millisecond: "Load", 5 * time.Second: "Offered"} {
+		killed := trial.Trial{Observation: trial.Observation{Window: window, Load: &trial.Load{Offered: 231}}}
+		if got := trialFacts(killed)[1]; got.Label != want {
+			t.Errorf("after %v: %+v", window, got)
+		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
@@ -84,7 +85,9 @@ func trialFacts(t trial.Trial) []fact {
 	if t.Step.Times > 1 {
 		all[0].Note = times(t.Step.Times) + " in a row"
 	}
-	if o.Load != nil {
+	if o.Load != nil && !o.Complete && o.Window < time.Second { // a few requests in a few milliseconds are no rate
+		all = append(all, fact{"Load", "stopped", "too early for figures; the charts show the warm-up"})
+	} else if o.Load != nil {
 		all = append(all, fact{"Offered", units.Rate(o.Load.Offered), "achieved " + units.Rate(o.Load.Achieved)},
 			fact{"Throughput", units.Rate(o.Load.Throughput), fmt.Sprintf("%d requests", o.Load.Hits)})
 		for _, q := range []float64{0.5, 0.99} {

@@ -86,10 +86,12 @@ func beforeUse(r Run) (all []document.Step) {
 func use(r Run) document.Step {
 	step := document.Step{Command: r.Saved.report("patch"), Text: "writes these values for your manifest"}
 	if r.File.Workload.Kind == scenarios.Kubernetes {
-		step = document.Step{Command: r.Saved.apply() + cmp.Or(r.Saved.Cluster, whereFlags(r)), Text: "asks, and rolls these values out"}
+		step = document.Step{Command: r.Saved.apply() + cmp.Or(r.Saved.Cluster, whereFlags(r)), Text: "rolls these values out"}
 	}
 	if len(caveats(r)) > 0 {
 		step.Text += ", if you accept that risk"
+	} else if r.File.Workload.Kind == scenarios.Kubernetes {
+		step.Text += "; --to FOLDER edits Git instead"
 	}
 	return step
 }
@@ -127,7 +129,7 @@ func afterCheck(r Run) []document.Step {
 	case c.Judgement == trial.Inconclusive:
 		return advice("run it again when the cause above is gone")
 	case r.Next != nil:
-		return command(r.Next.Command, fmt.Sprintf("finds tested values in about %.0f min", max(1, r.Next.Time.Minutes())))
+		return command(r.Next.Command, fmt.Sprintf("finds tested values in about %.0f min, or more if memory grows", max(1, r.Next.Time.Minutes())))
 	case found(baseline.Failed):
 		return advice("do not ship this version with these limits. \"plimsoll tune\" looks for limits that hold")
 	case found(baseline.Regression):

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"time"
 
 	"github.com/charmbracelet/x/ansi"
 
@@ -19,6 +20,31 @@ func TrialSummary(goal trial.Goal, tr trial.Trial, style Style) string {
 	change := ansi.Truncate(what(goal, tr.Step), trialColumns/2, "…")
 	line := fmt.Sprintf("%3d  %-35s %s  ", tr.Number, change, style.apply(roleOf(tr.Verdict.Judgement), judgement(tr.Verdict.Judgement)))
 	return line + shortened(Clean(tr.Verdict.Why), trialColumns-ansi.StringWidth(line))
+}
+
+// noticeable is how much longer than planned a soak must last to get a note.
+const noticeable = 5 * time.Second
+
+// SoakNotes follow the TrialSummary of a soak that passed. They say whether it settled after its planned end, and which limits the next
+// soak changes. next is nil if not known yet.
+func SoakNotes(goal trial.Goal, tr trial.Trial, next *trial.Step) (notes []string) {
+	if !tr.Step.Soak() || !passed(tr) {
+		return nil
+	}
+	length := (tr.Observation.Warmup + tr.Observation.Window).Round(time.Second)
+	if tr.Observation.Settled && tr.Step.Lengths != nil && tr.Observation.Window > tr.Step.Lengths.Window+noticeable {
+		notes = append(notes, "usage had settled after "+units.Time(length))
+	}
+	if next == nil || next.Purpose != trial.Confirm {
+		return notes
+	}
+	for _, l := range goal.Limits {
+		if from, to := tr.Step.Settings.Limit(l.Limit), next.Settings.Limit(l.Limit); from != to {
+			notes = append(notes, fmt.Sprintf("%s %s → %s, to fit the usage in this soak; the next soak tests that",
+				limitName(l.Limit), l.Resource.Text(from), l.Resource.Text(to)))
+		}
+	}
+	return notes
 }
 
 // shortened drops whole clauses from the end of a reason, and then words, until it fits.

@@ -185,26 +185,32 @@ func (b *bracket) reason(e trial.Evidence) string {
 	if e.Need > 0 {
 		text += fmt.Sprintf("; headroom of %s", units.Percent(float64(e.Recommended-files-shared)/float64(e.Need)-1))
 	}
-	if e.Need > 0 && b.plateau > float64(e.Need) {
-		text += fmt.Sprintf(" (usage rose to %s in a soak)", b.Resource.Text(b.roundUp(b.plateau)))
-	}
+	text += b.whyMoreHeadroom(e)
 	if shared > 0 {
 		text += fmt.Sprintf(", and %s for pages that its workers share until they write to them", b.Resource.Text(b.roundUp(float64(shared))))
 	}
 	if files > 0 {
 		text += fmt.Sprintf(", and %s for files that the first Pod on a node has to read", b.Resource.Text(files))
 	}
+	return text
+}
+
+// whyMoreHeadroom explains a limit that is further above its need than the scenario file asks for.
+func (b *bracket) whyMoreHeadroom(e trial.Evidence) string {
+	settled := b.Resource.Text(b.roundUp(b.plateau))
 	switch {
 	case b.heap != nil && b.recommended() > b.withHeadroom():
-		text += fmt.Sprintf(", to leave room for a full heap of %s (%s)", b.Resource.Text(b.roundUp(b.ceiling(e.Recommended))), b.heap.Source)
+		return fmt.Sprintf(", to leave room for a full heap of %s (%s)", b.Resource.Text(b.roundUp(b.ceiling(e.Recommended))), b.heap.Source)
 	case b.plateau*(1+b.headroom/2) > float64(b.high)*(1+b.headroom):
-		text += ", because its memory settled at " + b.Resource.Text(b.roundUp(b.plateau))
+		return ", because its memory settled at " + settled
 	case e.Soak != nil:
-		text += fmt.Sprintf(", because %s failed in the confirming trial %d", b.Resource.Text(e.Soak.Value), e.Soak.Trial)
+		return fmt.Sprintf(", because %s failed in the confirming trial %d", b.Resource.Text(e.Soak.Value), e.Soak.Trial)
 	case b.raises > 0 || b.soakNeed > 1:
-		text += ", as longer trials needed more"
+		return ", as longer trials needed more"
+	case e.Need > 0 && b.plateau > float64(e.Need):
+		return " (usage rose to " + settled + " in a soak)"
 	}
-	return text
+	return ""
 }
 
 // covered names the soak t, and the other scenarios that passed at the printed values.

@@ -33,10 +33,10 @@ It takes the latest tune or envelope, unless you name a report. It refuses a res
 With --to it edits a Git checkout instead, and needs no cluster: plain manifests, a Kustomize overlay, Helm values, a Flux
 HelmRelease or an Argo CD Application. It renders the manifests before and after the edit, and refuses
 an edit that would also change something else.
-After a tune of several workloads, or given its fleet.json, it applies every confirmed result.
+After a tune of several workloads, or given its fleet.json, --to applies every confirmed result.
 
-Exit codes: 0 changed · 1 the new Pods failed, and it was undone · 3 nothing was changed, or the end of the
-rollout is not known · 4 it could not be undone.`,
+Exit codes: 0 changed, or nothing to change · 1 the new Pods failed, and it was undone · 2 bad input ·
+3 refused, or the end of the rollout is not known · 4 it could not be undone.`,
 		Example: `  plimsoll apply
   plimsoll apply plimsoll-report/2026-12-17-114700/report.json --yes
   plimsoll apply --context production --allow cluster     what was tested in staging

@@ -21,16 +21,16 @@ func (a *app) checkCommand() *cobra.Command {
 		Short: "Test whether a workload meets its SLOs at its current limits",
 		Long: `Tests whether a workload holds its load at the requests and limits that it has. It changes none of them.
 
-With deploy/NAME (also sts, ds, rollout) it runs one trial on a copy that gets no live traffic, and answers in about a
-minute. It calls the path of the readiness probe; give --path and --rate for realistic traffic.
+With deploy/NAME (also sts, ds, rollout) it runs one trial on a copy that gets no live traffic. That takes about a minute,
+and longer at low rates. Give --path and --rate for realistic traffic.
 
-With a file it runs every scenario. Add --baseline, the report.json of an earlier check or tune, to see what got
-worse since. If no baseline fits, --before measures the version before your change on this machine, and compares with it.
+With only a scenario file, or with --baseline, it runs every scenario. --baseline, the report.json of an earlier check or tune,
+shows what got worse since. For a local or Docker service, --before measures the version before your change if no baseline fits.
 
-It says if a request or limit is more than twice what was used, and warns if memory or response times keep growing.
+After a soak, it warns if memory or response times kept growing.
 
-Exit codes: 0 passed · 1 an SLO was missed, a container was killed, or a figure got worse by more than its noise · 3 it
-could not be measured, or the baseline is from another kind of machine or another load.`,
+Exit codes: 0 passed · 1 an SLO was missed, a limit was used up, a container was killed, or a figure got worse by more than
+its noise · 3 it could not be measured or compared, memory is about to run out, or production needs more than the test.`,
 		Example: `  plimsoll check deploy/web                                          a first answer
   plimsoll check deploy/web --path /orders --rate 300/s              with a realistic path
   plimsoll check -f scenarios.yaml                                   make a baseline
@@ -48,10 +48,10 @@ could not be measured, or the baseline is from another kind of machine or anothe
 	}
 	f := c.Flags()
 	f.StringVar(&config.Baseline, "baseline", "", "`report.json` of an earlier check or tune to compare with")
-	f.StringVar(&config.Before, "before", "", "scenario `file` of the version before your change. That version is tested if there is no usable --baseline, or to confirm a regression")
+	f.StringVar(&config.Before, "before", "", "scenario `file` of a local or Docker service before your change; tested to confirm a regression, or if no --baseline fits")
 	f.StringSliceVar(&failOn, "fail-on", nil, "also fail on these `findings`: too-large (a request or limit is more than twice the peak usage)")
 	f.BoolVar(&config.OtherMachine, "allow-other-machine", false, "compare even if the reports were measured on different kinds of machine")
-	f.DurationVar(&config.MaxTime, "max-time", 0, "time limit for all trials (default: 10m, or more for long scenarios; for a Job, tuning.budget.time)")
+	f.DurationVar(&config.MaxTime, "max-time", 0, "time limit for all trials (default per workload: 10m, or more for long scenarios; for a Job, tuning.budget.time)")
 	registerMaxDuration(c.Flags(), &config.Config)
 	o.register(c, &config.Config, checkFormats())
 	a.takeFleets(c, &o, &config.Config, func(ctx context.Context, which fleet.Config, listen event.Listener) (*fleet.Result, error) {

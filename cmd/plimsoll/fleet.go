@@ -26,7 +26,7 @@ import (
 
 const fleetHelp = `
 
-With a folder of scenario files, or with -l, it tests several workloads: the most wasteful first, all within --max-time.
+With a folder of scenario files, or with -l, it tests several workloads: in a cluster the most wasteful first, all within --max-time.
 If a workload fails, the others still run. The report has a row for each workload (docs/fleet.md).`
 
 // takeFleets lets c take a folder or a selector, for which it calls run instead of its own RunE.

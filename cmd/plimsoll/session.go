@@ -28,9 +28,9 @@ type sessionOptions struct {
 func (o *sessionOptions) register(command *cobra.Command, c *session.Config, formats []string) {
 	f := command.Flags()
 	f.StringVarP(&c.File, "file", "f", "", "the scenario `file` (default scenarios.yaml, or NAME.plimsoll.yaml for deploy/NAME)")
-	f.StringVar(&c.Path, "path", "", "URL `path` to request (default: from the scenario file, or else from the readiness probe)")
+	f.StringVar(&c.Path, "path", "", "URL `path` to request (default: from the scenario file or the readiness probe, or /)")
 	f.StringVar(&c.Rate, "rate", "", "peak request `rate` over all replicas, such as 200/s; overrides the scenario file. --rate production reads the peak from Prometheus")
-	f.StringArrayVar(&c.SLOs, "slo", nil, "an `SLO` such as \"p99 < 200ms\"; replaces the scenario file's SLOs; can be repeated")
+	f.StringArrayVar(&c.SLOs, "slo", nil, "an `SLO` such as \"p99 < 200ms\"; replaces the file's top-level SLOs; can be repeated")
 	f.BoolVar(&o.servers.Serve, "serve", false, "serve a live HTML report on localhost, and print its address")
 	registerListen(f, &o.servers)
 	o.outputs.register(f, formats)

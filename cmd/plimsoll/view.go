@@ -123,6 +123,9 @@ func (v *view) add(t trial.Trial, next *trial.Step) {
 		v.keep(reports.TrialLine(v.goal, t, next, v.style))
 	} else {
 		v.keep(reports.TrialSummary(v.goal, t, v.style))
+		for _, note := range reports.SoakNotes(v.goal, t, next) {
+			v.keep(v.style(reports.Faint, "     "+note))
+		}
 	}
 	if v.send != nil {
 		v.send(t)
@@ -160,7 +163,7 @@ func (v *view) tellGoingOn(p runner.Progress) {
 		v.toldAt = 0
 	case v.toldAt == 0 || p.Second.At >= v.toldAt+5*time.Minute:
 		v.toldAt = p.Second.At
-		v.keep(v.style(reports.Faint, fmt.Sprintf("     trial %d goes on for %s more at most, because\n     %s", v.ended+1,
+		v.keep(v.style(reports.Faint, fmt.Sprintf("     trial %d goes on until usage settles, for at most %s more. So far,\n     %s", v.ended+1,
 			units.Time((p.Planned-p.Second.At).Round(time.Second)), reports.Clean(p.GoesOn))))
 	}
 }

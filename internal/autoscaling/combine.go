@@ -185,7 +185,7 @@ func (c *Combination) setBounds(own []HPA, now *int, m *Measured) {
 
 func (c *Combination) predict(m *Measured) {
 	c.FastestRise = new(fastestRise(c.Limit, c.Target, c.Min, *c.Lead, hpaTolerance))
-	c.Predictive = fmt.Sprintf("One more Pod is Ready %s after the load rises (metric %s, sync %s, start %s). With %s this HPA can follow a load that rises by %s/s each minute",
+	c.Predictive = fmt.Sprintf("One more Pod is Ready %s after the load rises (metric %s, sync %s, start %s). With %s the suggested HPA can follow a load that rises by %s/s each minute",
 		units.Time(*c.Lead), units.Time(metricsAge), units.Time(hpaSync), units.Startup(*m.Startup), units.Count(c.Min, "Pod"), units.Number(60**c.FastestRise))
 	switch {
 	case len(c.Replicas) > 0 && c.Min >= c.Replicas[len(c.Replicas)-1].Replicas:

@@ -68,7 +68,7 @@ func resizeInPlace(v view) []Finding {
 			case from > 0 && to == 0:
 				add("resources.limits."+string(r), r.Text(from), fmt.Sprintf("its %s limit can't be removed from a running Pod: that takes a rollout", r.Name()), "roll it out", nil)
 			case r == trial.Memory && to > 0 && to < from:
-				add("resources.limits.memory", r.Text(from), fmt.Sprintf("the kubelet lowers the memory limit to %s only while the container uses less, page cache included, and a spike may be OOM-killed", r.Text(to)),
+				add("resources.limits.memory", r.Text(from), fmt.Sprintf("a resize in place lowers the memory limit to %s only while the container uses less, page cache included, and a spike may be OOM-killed", r.Text(to)),
 					"lower memory limits by a rollout", nil)
 			}
 		}

@@ -38,7 +38,7 @@ jobs:
         with:
           name: plimsoll-report
           path: plimsoll-report
-  # These two jobs may write, so they build and run nothing of yours.
+  # These two jobs may write, so they do not build or run your service.
   comment:
     needs: limits
     if: ${{ !cancelled() && github.event_name == 'pull_request' }}

@@ -33,7 +33,7 @@ limits:
     reports:
       junit: .plimsoll/junit.xml
 
-# This job has the token, so it builds and runs nothing of yours.
+# This job has the token, so it does not build or run your service.
 limits-publish:
   image: @IMAGE@
   needs: [limits]

@@ -91,7 +91,7 @@
       <system-out>warning: Deployment web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m, status.qosClass: Guaranteed: with the recommended settings its Pods are Burstable instead of Guaranteed: a node that is out of memory kills them sooner; exclusive CPUs of a static CPU manager are lost; to stay Guaranteed, request what the limits allow</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.compat" name="R14: what a resize in place can&#39;t do" time="0.000">
-      <system-out>info: Deployment web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m, spec.template.spec.containers[app].resources.limits.memory: 256Mi: container app: the kubelet lowers the memory limit to 78Mi only while the container uses less, page cache included, and a spike may be OOM-killed; lower memory limits by a rollout</system-out>
+      <system-out>info: Deployment web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m, spec.template.spec.containers[app].resources.limits.memory: 256Mi: container app: a resize in place lowers the memory limit to 78Mi only while the container uses less, page cache included, and a spike may be OOM-killed; lower memory limits by a rollout</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.compat" name="R15: a disruption budget that allows no disruption" time="0.000"></testcase>
     <testcase classname="plimsoll.harbour.compat" name="R16: two autoscalers on one workload" time="0.000"></testcase>

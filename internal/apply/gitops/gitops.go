@@ -143,12 +143,13 @@ func (c Config) edit(ctx context.Context, r change) error {
 		return err
 	case c.DryRun:
 		_, err = io.WriteString(c.Out, e.Diff())
+		c.Say("No file was changed, because of --dry-run.")
 		return err
 	}
 	if err := e.Write(c.Root); err != nil {
 		return err
 	}
-	c.Say("Changed " + strings.Join(paths(e), ", ") + ". Commit it, or let --pull-request do that.")
+	c.Say("Changed " + strings.Join(paths(e), ", ") + ". Review the change, and commit it.")
 	return nil
 }
 
@@ -196,10 +197,10 @@ func changes(e sources.Edit) (all []string) {
 }
 
 func proof(e sources.Edit) string {
-	compared := "Compared " + units.Count(e.Roots, "root") + " before and after"
+	compared := "Rendered " + units.Count(e.Roots, "set") + " of manifests before and after the edit"
 	switch more := len(e.Shared) + len(e.Derived); {
 	case len(e.Unfollowed) > 0:
-		return compared + ". The effect on " + units.Count(len(e.Unfollowed), "reader") + " is not known."
+		return compared + ". The effect on " + units.Count(len(e.Unfollowed), "reader") + " of the edited files is not known."
 	case more > 0:
 		return compared + ": the chart changes " + units.Count(more, "more field") + "."
 	}

@@ -184,7 +184,7 @@ func TestPullRequestKeepsItsIndexToItself(t *testing.T) {
 func TestNothingElseDiffersOnlyIfThatIsKnown(t *testing.T) {
 	c, report := cloneOf(t), []string{reportOf(t, "web", 96)}
 	c.DryRun = true
-	if must(t, Apply(t.Context(), c.Config, report)); !strings.Contains(c.said.String(), "1 root before and after: nothing else differs") {
+	if must(t, Apply(t.Context(), c.Config, report)); !strings.Contains(c.said.String(), "1 set of manifests before and after the edit: nothing else differs") {
 		t.Error(&c.said)
 	}
 	must(t, os.Symlink("web.yaml", filepath.Join(c.Path, "link.yaml")))
@@ -193,7 +193,7 @@ func TestNothingElseDiffersOnlyIfThatIsKnown(t *testing.T) {
 	}
 	c.said.Reset()
 	c.Allow = []string{"readers"}
-	if must(t, Apply(t.Context(), c.Config, report)); !strings.Contains(c.said.String(), "before and after. The effect on 1 reader is not known") {
+	if must(t, Apply(t.Context(), c.Config, report)); !strings.Contains(c.said.String(), "The effect on 1 reader of the edited files is not known") {
 		t.Error(&c.said)
 	}
 }

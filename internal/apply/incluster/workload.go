@@ -95,7 +95,7 @@ func (w workloadChange) patch(ctx context.Context, o objects.Object) error {
 		return errors.Join(err, fmt.Errorf("a run that ended early left %s changed; first: plimsoll restore %s%s", t, t, w.client.Context.Flags(t.Namespace)))
 	}
 	if by := kubernetes.ManagedBy(&o); by != "" {
-		return fmt.Errorf("%s manages %s and would revert this; write the values to its source in Git: plimsoll report -o kustomize, helm-values or patch", by, t)
+		return fmt.Errorf("%s manages %s and would revert this; write the values to its source in Git: plimsoll apply --to FOLDER, or plimsoll report -o kustomize, helm-values or patch", by, t)
 	}
 	e := objects.NewEdit(o.Object)
 	changes, err := applied(o, e, w.settings, w.goal)

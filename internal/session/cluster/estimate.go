@@ -10,7 +10,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
-	"github.com/plimsoll/plimsoll/tuner"
 )
 
 // Estimate is the expected number of trials and their whole time.
@@ -22,8 +21,8 @@ type Estimate struct {
 	// Pods is the most that a copy gets; 0: one. Dependencies says in a sentence what load they will get; it may be empty.
 	Pods         int
 	Dependencies string
-	// Briefly is the most that a short trial sends, in times of the highest rate; 0: no more than that.
-	Briefly int
+	// Bursts: short trials may send more than the highest rate of the scenarios.
+	Bursts bool
 }
 
 const (
@@ -58,9 +57,7 @@ func (i inspection) estimate(plan kube.Plan) Estimate {
 		if i.goal.MayGoOn(i.goal.Tuning.Confirm) {
 			e.Most = i.goal.Tuning.MaxTime
 		}
-		if i.goal.Shaped { // a burst, or the trial for an HPA, which is found later
-			e.Briefly = max(trial.BurstFactor, tuner.MostScaling)
-		}
+		e.Bursts = i.goal.Shaped
 	} else {
 		e.Time += plan.Startup
 	}

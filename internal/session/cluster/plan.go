@@ -10,6 +10,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/tuner"
 )
 
@@ -79,8 +80,8 @@ func (b *planLines) lack(missing []preflight.Missing) {
 // sends names the load, and the most that the dependencies may get.
 func (b *planLines) sends(file scenarios.File, estimate Estimate) {
 	text := sent(file)
-	if estimate.Briefly > 1 {
-		text += fmt.Sprintf("; for some seconds up to %s", units.Rate(float64(estimate.Briefly)*file.PeakRate()))
+	if peak := file.PeakRate(); estimate.Bursts { // an HPA is found only later
+		text += fmt.Sprintf("; briefly up to %s (%s if it has an HPA)", units.Rate(trial.BurstFactor*peak), units.Rate(tuner.MostScaling*peak))
 	}
 	b.line("sends", "%s", text)
 }

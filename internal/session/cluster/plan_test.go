@@ -67,12 +67,12 @@ func TestAUsualPlanIsShort(t *testing.T) {
 		t.Fatal(err)
 	}
 	plan := kube.Plan{Copy: "deploy/web-plimsoll", CopyService: "copy", Services: []string{"Service web"}, Unseen: "NetworkPolicies"}
-	estimate := Estimate{Trials: 8, Time: 8 * time.Minute, Most: 90 * time.Minute, Briefly: 3}
+	estimate := Estimate{Trials: 8, Time: 8 * time.Minute, Most: 90 * time.Minute, Bursts: true}
 	text := copyPlan(target, plan, guessed(t), estimate, []preflight.Missing{{What: "VPAs"}}, true)
 	short := text.short.String()
 	lines := slices.Collect(strings.Lines(short))
 	if len(lines) > 8 || slices.ContainsFunc(lines, func(line string) bool { return len(line) > 101 }) ||
-		!strings.Contains(short, "live databases") || !strings.Contains(short, "up to 150/s") {
+		!strings.Contains(short, "live databases") || !strings.Contains(short, "up to 100/s (150/s if") {
 		t.Errorf("want 8 lines of 100 columns at most, with what is shared and the highest rate:\n%s", short)
 	}
 	for _, want := range []string{"VPAs", "NetworkPolicies", "Service copy"} {
