@@ -75,3 +75,12 @@ func TestAssumedTraffic(t *testing.T) {
 		t.Errorf("a command to paste: %s", command)
 	}
 }
+
+func TestOnlyALargeRequestIsWorthASearch(t *testing.T) {
+	for onlyLimit, want := range map[bool]string{true: "keep these", false: "plimsoll tune"} {
+		check := baseline.Check{Judgement: trial.Pass, Findings: []baseline.Finding{{Rule: baseline.TooLarge, OnlyLimit: onlyLimit}}}
+		if got := afterCheck(Run{Check: &check})[0].Text; !strings.Contains(got, want) {
+			t.Errorf("only the limit is large: %t: %s", onlyLimit, got)
+		}
+	}
+}

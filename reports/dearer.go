@@ -2,6 +2,7 @@ package reports
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -62,10 +63,17 @@ func needOf(r Run, e trial.Evidence, before int64) string {
 	return fmt.Sprintf("%s passed with no less than %s of %s", e.Container, e.Resource.Text(max(e.Need, e.Request)), e.Resource.Name())
 }
 
-// usedInSoak is the largest working set of a container in a soak at the recommended values; 0: not known.
+// usedInSoak is the largest working set of a container in a soak at the recommended values, or in the earlier soak that showed where
+// its memory settles; 0: not known.
 func usedInSoak(r Run, container string) (used scenarios.Bytes) {
 	result, _ := r.ended()
-	for _, t := range result.At(r.Trials) {
+	soaks := result.At(r.Trials)
+	for _, t := range r.Trials {
+		if slices.ContainsFunc(soaks, func(s trial.Trial) bool { return s.Step.PlateauIn == t.Number }) {
+			soaks = append(soaks, t)
+		}
+	}
+	for _, t := range soaks {
 		for _, c := range t.Observation.Containers {
 			if t.Step.Soak() && c.Container == container && c.WorkingSet != nil {
 				used = max(used, *c.WorkingSet)

@@ -96,7 +96,7 @@ func emulationCaveat(r Run) caveat {
 }
 
 func useFromEngine(r Run) []document.Step {
-	steps := command(r.Saved.report("compose"), "writes a Compose override; -o patch is for Kubernetes")
+	steps := command(r.Saved.report("compose"), "prints a Compose override; -o patch is for Kubernetes")
 	if len(r.File.Workload.Emulated) > 0 {
 		return steps
 	}

@@ -44,14 +44,20 @@ func trialFigures(r Run, t trial.Trial) []figure {
 	return append(all, skewFigures(t)...)
 }
 
+// stoppedAtOnce is true if the judged time is too short for figures: three requests in 13 ms are no rate.
+func stoppedAtOnce(o trial.Observation) bool { return !o.Complete && o.Window < time.Second }
+
 func hitsSentence(o trial.Observation) string {
 	l := o.Load
 	if l == nil {
 		return "The outcome of the requests is not known."
 	}
+	if stoppedAtOnce(o) {
+		return "The load was stopped in or just after its warm-up."
+	}
 	text := fmt.Sprintf("%s offered, %s answered; no request failed", units.Rate(l.Offered), units.Rate(l.Throughput))
 	if failed := l.Hits - l.Outcomes["ok"]; l.Hits > 0 && failed > 0 {
-		text = fmt.Sprintf("%s offered, %s answered; %s of %d requests failed", units.Rate(l.Offered), units.Rate(l.Throughput), units.Percent(float64(failed)/float64(l.Hits)), l.Hits)
+		text = fmt.Sprintf("%s offered, %s answered; %s of %d requests failed or did not finish", units.Rate(l.Offered), units.Rate(l.Throughput), units.Percent(float64(failed)/float64(l.Hits)), l.Hits)
 	}
 	if k := trial.KneeOf(o); k != nil {
 		text += "; " + k.String()
@@ -61,10 +67,16 @@ func hitsSentence(o trial.Observation) string {
 
 func responseSentence(r Run, t trial.Trial) string {
 	p99, ok := t.Observation.Load.Quantile(0.99)
-	if !ok {
+	switch {
+	case stoppedAtOnce(t.Observation):
+		return "Response times in the warm-up are not judged."
+	case !ok:
 		return "The response times are not known."
 	}
 	text := fmt.Sprintf("p99 over the judged %s was %s", units.Time(t.Observation.Window), quantileTime(p99))
+	if p99.AtLeast {
+		text += " (a failed request counts as a timeout, and an unfinished one as the time that it waited)"
+	}
 	for _, slo := range r.Goal.SLOs[t.Step.Scenario] {
 		if slo.Metric == metric.ResponseTime && slo.Quantile == 0.99 {
 			text += fmt.Sprintf("; the SLO is %s", slo.Text)

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -441,5 +442,13 @@ func TestAKillAtTheEndOfTheWarmUpGivesNoRate(t *testing.T) {
 		if got := trialFacts(killed)[1]; got.Label != want {
 			t.Errorf("after %v: %+v", window, got)
 		}
+	}
+}
+
+func TestAKillIsCountedIfItsCounterMissedIt(t *testing.T) {
+	o := trial.Observation{Containers: []trial.ContainerUse{{Container: "app", OOMKills: new(int64)}}, Kills: []trial.Kill{{Container: "app", Kind: trial.OOMKill}}}
+	table := uses(o)
+	if got := table.Rows[0][slices.Index(table.Head, "OOM kills")]; got != "1" {
+		t.Errorf("%s OOM kills", got)
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
@@ -63,7 +62,7 @@ func newTrialView(r Run, t trial.Trial) (trialView, error) {
 			v.Doubts = append(v.Doubts, d.Text)
 		}
 	}
-	if o.Stopped != "" {
+	if o.Stopped != "" && len(o.Kills) == 0 { // the verdict tells of a kill, with its exact time
 		v.Notes = append(v.Notes, "Stopped early: "+o.Stopped)
 	}
 	if o.Load != nil {
@@ -85,7 +84,7 @@ func trialFacts(t trial.Trial) []fact {
 	if t.Step.Times > 1 {
 		all[0].Note = times(t.Step.Times) + " in a row"
 	}
-	if o.Load != nil && !o.Complete && o.Window < time.Second { // a few requests in a few milliseconds are no rate
+	if o.Load != nil && stoppedAtOnce(o) {
 		all = append(all, fact{"Load", "stopped", "too early for figures; the charts show the warm-up"})
 	} else if o.Load != nil {
 		all = append(all, fact{"Offered", units.Rate(o.Load.Offered), "achieved " + units.Rate(o.Load.Achieved)},
@@ -189,6 +188,9 @@ func marginViews(verdict trial.Verdict) []marginView {
 		if m.Ratio != nil {
 			v.Ratio, v.Bar = multiple(*m.Ratio), strconv.FormatFloat(max(0, min(100, *m.Ratio*100)), 'f', 1, 64)
 		}
+		if m.Bound == 0 && m.Value != nil { // there is no share of nothing
+			v.Ratio = noFigure
+		}
 		if m.Met != nil {
 			v.Tone = map[bool]string{true: "good", false: "bad"}[*m.Met]
 		}
@@ -252,7 +254,7 @@ func uses(o trial.Observation) document.Table {
 			fmt.Sprintf("%s %d", c.Container, c.Replica),
 			orUnknown(c.CPU, units.Cores), orUnknown(c.CPUP95, units.Cores), orUnknown(c.CPUMax, units.Cores), trial.CPU.Text(int64(c.CPULimit)), throttled,
 			orUnknown(c.WorkingSet, units.Memory), orUnknown(c.MemoryPeak, units.Memory), trial.Memory.Text(int64(c.MemoryLimit)),
-			orUnknown(c.OOMKills, func(n int64) string { return fmt.Sprint(n) }), fmt.Sprint(c.Restarts),
+			orUnknown(o.OOMKillsOf(c), func(n int64) string { return fmt.Sprint(n) }), fmt.Sprint(c.Restarts),
 		})
 	}
 	return g

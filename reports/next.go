@@ -84,7 +84,7 @@ func beforeUse(r Run) (all []document.Step) {
 }
 
 func use(r Run) document.Step {
-	step := document.Step{Command: r.Saved.report("patch"), Text: "writes these values for your manifest"}
+	step := document.Step{Command: r.Saved.report("patch"), Text: "prints these values for your manifest"}
 	if r.File.Workload.Kind == scenarios.Kubernetes {
 		step = document.Step{Command: r.Saved.apply() + cmp.Or(r.Saved.Cluster, whereFlags(r)), Text: "rolls these values out"}
 	}
@@ -129,15 +129,17 @@ func afterCheck(r Run) []document.Step {
 	case c.Judgement == trial.Inconclusive:
 		return advice("run it again when the cause above is gone")
 	case r.Next != nil:
-		return command(r.Next.Command, fmt.Sprintf("finds tested values in about %.0f min, or more if memory grows", max(1, r.Next.Time.Minutes())))
+		return command(r.Next.Command, fmt.Sprintf("finds tested values in about %.0f min or more", max(1, r.Next.Time.Minutes())))
 	case found(baseline.Failed):
 		return advice("do not ship this version with these limits. \"plimsoll tune\" looks for limits that hold")
 	case found(baseline.Regression):
 		return advice("find out what made this version worse. If that is intended, make this run the new baseline")
 	case found(baseline.Growth):
 		return advice("find out why it grows before you ship this version")
-	case found(baseline.TooLarge):
-		return advice("it uses less than half of a request or limit. \"plimsoll tune\" finds what is enough")
+	case slices.ContainsFunc(c.Findings, func(f baseline.Finding) bool { return f.Rule == baseline.TooLarge && !f.OnlyLimit }):
+		return advice("it uses less than half of a request. \"plimsoll tune\" finds what is enough")
+	case found(baseline.TooLarge) && c.Judgement == trial.Fail:
+		return advice("lower the limit, or leave out --fail-on too-large")
 	}
 	return advice("keep these requests and limits")
 }
@@ -150,11 +152,11 @@ func afterCapacity(r Run) []document.Step {
 		return advice("run it again when the cause above is gone")
 	case k == nil:
 	case k.OnCPU != nil:
-		return command(r.Saved.report("hpa"), "writes that HPA; -o keda writes a ScaledObject")
+		return command(r.Saved.report("hpa"), "prints that HPA; -o keda prints a ScaledObject")
 	case k.OnHits != nil:
-		return command(r.Saved.report("hpa-hits"), "writes that HPA")
+		return command(r.Saved.report("hpa-hits"), "prints that HPA")
 	case k.OnQuery != nil:
-		return command(r.Saved.report("keda"), "writes that ScaledObject")
+		return command(r.Saved.report("keda"), "prints that ScaledObject")
 	}
 	return nil
 }

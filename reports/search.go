@@ -17,7 +17,7 @@ import (
 func addSearch(d *document.Document, r Run) {
 	result, _ := r.ended()
 	d.Why, d.Tables = []string{whyFound(r)}, []document.Table{changesTable(r)}
-	d.Facts = []string{Cost(r), whyDearer(r), coldFact(r)}
+	d.Facts = []string{Cost(r), whyDearer(r), cmp.Or(coldFact(r), filesFact(result))} // the result has room for one of them
 	if result.Covered != "" {
 		d.Detail(document.Section{Title: "What was tested", Lines: append([]string{"Tested with: " + result.Covered + ".", "Not tested: " + result.NotCovered + "."}, confirmingLines(r)...)})
 	}
@@ -27,6 +27,17 @@ func addSearch(d *document.Document, r Run) {
 	}
 	d.Detail(document.Section{Title: "Settings of the runtime", Lines: advices(r)})
 	d.Detail(document.Section{Title: "YAML", Code: pasted(r)})
+}
+
+// filesFact explains a memory limit of which a tenth or more is room for files: its margin looks far larger than the headroom.
+func filesFact(result trial.Result) string {
+	for _, e := range result.Evidence {
+		if result.Verified && e.Files > 0 && e.Files >= e.Recommended/10 {
+			return fmt.Sprintf("The memory limit of %s includes %s for program files, which a node's first Pod must cache.",
+				Clean(e.Container), units.Memory(scenarios.Bytes(e.Files)))
+		}
+	}
+	return ""
 }
 
 // whyFound is the sentence below the verdict.

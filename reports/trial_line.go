@@ -22,9 +22,6 @@ func TrialSummary(goal trial.Goal, tr trial.Trial, style Style) string {
 	return line + shortened(Clean(tr.Verdict.Why), trialColumns-ansi.StringWidth(line))
 }
 
-// noticeable is how much longer than planned a soak must last to get a note.
-const noticeable = 5 * time.Second
-
 // SoakNotes follow the TrialSummary of a soak that passed. They say whether it settled after its planned end, and which limits the next
 // soak changes. next is nil if not known yet.
 func SoakNotes(goal trial.Goal, tr trial.Trial, next *trial.Step) (notes []string) {
@@ -32,7 +29,7 @@ func SoakNotes(goal trial.Goal, tr trial.Trial, next *trial.Step) (notes []strin
 		return nil
 	}
 	length := (tr.Observation.Warmup + tr.Observation.Window).Round(time.Second)
-	if tr.Observation.Settled && tr.Step.Lengths != nil && tr.Observation.Window > tr.Step.Lengths.Window+noticeable {
+	if tr.Observation.Settled && tr.WentOn() {
 		notes = append(notes, "usage had settled after "+units.Time(length))
 	}
 	if next == nil || next.Purpose != trial.Confirm {

@@ -12,7 +12,7 @@ import (
 func TestSoakNotes(t *testing.T) {
 	goal := trial.Goal{Limits: []trial.Searched{{Limit: trial.Limit{Container: "app", Resource: trial.Memory}}}}
 	soakAt := func(mebibytes scenarios.Bytes) *trial.Step {
-		return &trial.Step{Purpose: trial.Confirm, Whole: true, Lengths: &trial.Lengths{Window: 2 * time.Minute},
+		return &trial.Step{Purpose: trial.Confirm, Whole: true, Settle: &trial.Settle{}, Lengths: &trial.Lengths{Window: 2 * time.Minute},
 			Settings: trial.Settings{{Container: "app", Resources: scenarios.Resources{MemoryLimit: mebibytes * scenarios.MiB}}}}
 	}
 	for name, c := range map[string]struct {

@@ -198,7 +198,7 @@ func replies(r Run) []string {
 		}
 		var all []string
 		for _, k := range t.Observation.Load.Kinds {
-			all = append(all, Clean(k.String()))
+			all = append(all, fmt.Sprintf("%s (trial %d)", Clean(k.String()), t.Number))
 		}
 		return all
 	}

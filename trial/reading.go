@@ -150,6 +150,14 @@ func counted(load *Load) (hits, good int64, ok bool) {
 	return load.Hits, load.Outcomes["ok"], sum == load.Hits
 }
 
+// OOMKillsOf a replica are the larger of its counter and the kills seen: the counter may vanish with the container. nil: not known.
+func (o Observation) OOMKillsOf(c ContainerUse) *int64 {
+	if seen := int64(len(killsOf(o.Kills, c.Container, c.Replica, isOOM))); seen > 0 && (c.OOMKills == nil || seen > *c.OOMKills) {
+		return &seen
+	}
+	return c.OOMKills
+}
+
 // readEnds takes the larger of the counter and the kills seen.
 func readEnds(of metric.Name, o Observation) reading {
 	r := reading{certain: true}

@@ -206,6 +206,8 @@ type Evidence struct {
 	// Recommended is Need plus headroom, or a CPU limit that leaves room above that. 0 is "not set".
 	Recommended int64 `json:"recommended"`
 	Request     int64 `json:"request"`
+	// Files is the part of a memory limit that is room for the files that the first Pod on a node reads.
+	Files int64 `json:"room_for_files,omitempty"`
 	// LeastSafe is the least limit that a soak confirmed, if Recommended is larger or not set.
 	LeastSafe int64 `json:"least_safe_limit,omitempty"`
 	// Warm is the usage that a CPU request follows; nil if the request was tested as a limit.

@@ -56,9 +56,9 @@ func WarmUseOf(goal Goal, t Trial, container string, peak float64) (busiest *War
 	return busiest
 }
 
-// String is like "it used 145m when warm (p95 in trial 7)".
+// String is like "it used 145m when warm (p95 of 15 s averages late in trial 7)".
 func (u WarmUse) String() string {
-	text := fmt.Sprintf("it used %s when warm (p95 in trial %d)", coresText(u.P95), u.Trial)
+	text := fmt.Sprintf("it used %s when warm (p95 of 15 s averages late in trial %d)", coresText(u.P95), u.Trial)
 	if u.AtPeak > u.P95 {
 		text += ", which is " + coresText(u.AtPeak) + " at the peak rate"
 	}

@@ -218,7 +218,7 @@ func (b *bracket) text() string {
 	case b.failed == nil && b.passed == nil:
 		return fmt.Sprintf("its usage suggests a need between %s and %s", low, high)
 	case b.failed == nil:
-		return fmt.Sprintf("%s is enough; less?", high)
+		return fmt.Sprintf("%s passed; does less pass too?", high)
 	case b.passed == nil:
 		return fmt.Sprintf("%s is too little; more?", low)
 	}

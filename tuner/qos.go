@@ -161,5 +161,5 @@ func (s *search) requestReason(l trial.Limit, settings trial.Settings) string {
 	if b.shared > 0 {
 		usage += ", the pages that its workers will copy"
 	}
-	return request + ": " + usage + ", and half the headroom"
+	return request + ": " + usage + ", plus half the headroom (at least 4Mi), rounded up"
 }

@@ -148,6 +148,7 @@ func (s *search) evidence(settings, printed trial.Settings) []trial.Evidence {
 				e.Soak = failureAt(t, value)
 			}
 		}
+		e.Files = max(min(b.files, e.Recommended-e.Need), 0) // less if more is not allowed
 		if e.LimitReason = b.reason(e); b.warm {
 			e.LimitReason, e.Warm = s.keptReason(b, e), s.warmUse(b.Container)
 		}
@@ -180,7 +181,7 @@ func (b *bracket) reason(e trial.Evidence) string {
 	if e.Below != nil {
 		text += fmt.Sprintf(", %s failed in trial %d", b.Resource.Text(e.Below.Value), e.Below.Trial)
 	}
-	files := min(b.files, e.Recommended-e.Need) // less if more is not allowed
+	files := e.Files
 	shared := min(b.shared, e.Recommended-e.Need-files)
 	if e.Need > 0 {
 		text += fmt.Sprintf("; headroom of %s", units.Percent(float64(e.Recommended-files-shared)/float64(e.Need)-1))
@@ -197,18 +198,18 @@ func (b *bracket) reason(e trial.Evidence) string {
 
 // whyMoreHeadroom explains a limit that is further above its need than the scenario file asks for.
 func (b *bracket) whyMoreHeadroom(e trial.Evidence) string {
-	settled := b.Resource.Text(b.roundUp(b.plateau))
+	held := "its memory and mapped files reached " + b.Resource.Text(b.roundUp(b.plateau)) + " in a soak"
 	switch {
 	case b.heap != nil && b.recommended() > b.withHeadroom():
 		return fmt.Sprintf(", to leave room for a full heap of %s (%s)", b.Resource.Text(b.roundUp(b.ceiling(e.Recommended))), b.heap.Source)
 	case b.plateau*(1+b.headroom/2) > float64(b.high)*(1+b.headroom):
-		return ", because its memory settled at " + settled
+		return ", because " + held
 	case e.Soak != nil:
 		return fmt.Sprintf(", because %s failed in the confirming trial %d", b.Resource.Text(e.Soak.Value), e.Soak.Trial)
 	case b.raises > 0 || b.soakNeed > 1:
 		return ", as longer trials needed more"
 	case e.Need > 0 && b.plateau > float64(e.Need):
-		return " (usage rose to " + settled + " in a soak)"
+		return " (" + held + ")"
 	}
 	return ""
 }

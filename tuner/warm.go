@@ -127,7 +127,7 @@ func (s *search) warmReason(b *bracket) string {
 	if use == nil {
 		return "as before, because its usage is not known"
 	}
-	return fmt.Sprintf("%s, and headroom of %s", use, units.Percent(b.headroom))
+	return fmt.Sprintf("%s, plus %s of headroom, rounded up", use, units.Percent(b.headroom))
 }
 
 func (s *search) keptReason(b *bracket, e trial.Evidence) string {

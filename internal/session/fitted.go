@@ -30,9 +30,9 @@ func fittedText(goal trial.Goal, trials []trial.Trial) (fitted, rest string) {
 	t := trials[at]
 	count, load := tuner.Expect(goal)
 	left := load - goal.Fitted(nil).Scenario(goal.Tuning.Probe).Duration() + time.Duration(count-1)*(t.Observation.Applying+t.Observation.Closing)
-	rest = fmt.Sprintf("     about %.0f min are left", max(min(left, goal.Tuning.MaxTime).Minutes(), 1))
+	rest = fmt.Sprintf("     about %.0f min are left, unless it needs more trials", max(min(left, goal.Tuning.MaxTime).Minutes(), 1))
 	if goal.MayGoOn(goal.Tuning.Confirm) {
-		rest += ", and more if memory is slow to settle"
+		rest += " or a longer soak"
 	}
 	return "fitted to the service: " + strings.Join(lengths, "; "), rest
 }

@@ -9,7 +9,7 @@
       <system-out>nothing found</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.rule" name="too-large: app" time="0.000">
-      <system-out>too-large: memory of app: request 512Mi and limit 512Mi, but it used 109Mi at most; &#34;plimsoll tune&#34; finds what is enough (trials 1–4)</system-out>
+      <system-out>too-large: memory of app: request 512Mi and limit 512Mi, but it used 109Mi at most (trials 1–4)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.baseline" name="p50 response time" time="0.000">
       <failure message="p50 response time 30% worse (20.1 ms → 26.2 ms), beyond the ±23.3% noise" type="regression"></failure>

@@ -9,7 +9,7 @@
       <system-out>nothing found</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d.rule" name="too-large: app&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d" time="0.000">
-      <system-out>too-large: memory of app: request 512Mi and limit 512Mi, but it used 109Mi at most; &#34;plimsoll tune&#34; finds what is enough&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d (trials 1–4)</system-out>
+      <system-out>too-large: memory of app: request 512Mi and limit 512Mi, but it used 109Mi at most&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d (trials 1–4)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d.baseline" name="&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d p50 response time&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d" time="0.000">
       <failure message="&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d p50 response time&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d 30% worse (0.0201/s → 0.0262/s), beyond the ±23.3% noise" type="regression"></failure>

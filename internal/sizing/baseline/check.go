@@ -46,6 +46,8 @@ type Finding struct {
 	Container string `json:"container,omitempty"`
 	Text      string `json:"text"`
 	Trials    []int  `json:"trials"`
+	// OnlyLimit: of a request and its limit, only the limit is too large. That costs nothing, and tune recommends such limits.
+	OnlyLimit bool `json:"only_limit,omitempty"`
 }
 
 type Goal struct {
@@ -368,7 +370,7 @@ func (c *Check) compare(g Goal, trials []trial.Trial) (doubt string) {
 		}
 	}
 	if len(old) < mostTrials {
-		c.note("the baseline has only %s; with %d, as a check without a baseline makes, smaller changes would show",
+		c.note("only %s of the baseline can be compared; with %d, smaller changes would show",
 			units.Count(len(old), "trial"), mostTrials)
 	}
 	c.Notes = append(c.Notes, all.Notes...)
@@ -389,7 +391,7 @@ func (c *Check) findGrowth(trials []trial.Trial) {
 			switch {
 			case g.Trend == trial.Grows:
 				c.find(Growth, false, g.Container, g.Why, []trial.Trial{t})
-			case g.Trend == trial.Unclear && g.Metric == metric.MemoryUse:
+			case g.Trend == trial.Unclear && g.Metric == metric.MemoryUse && t.Verdict.Judgement == trial.Pass:
 				c.note("%s", g.Why)
 			}
 		}
@@ -407,9 +409,14 @@ func (c *Check) findTooLarge(g Goal, trials []trial.Trial) {
 			case math.IsNaN(used):
 				c.note("can't tell whether %s of %s is too large: what it used while starting is not known", r.Name(), s.Container)
 			case float64(set) > largeFactor*math.Round(used):
-				text := fmt.Sprintf("%s of %s: request %s and limit %s, but it used %s at most; \"plimsoll tune\" finds what is enough",
+				text := fmt.Sprintf("%s of %s: request %s and limit %s, but it used %s at most",
 					r.Name(), s.Container, r.Text(request), r.Text(limit), r.Text(int64(math.Round(used))))
+				onlyLimit := request > 0 && float64(request) <= largeFactor*math.Round(used)
+				if onlyLimit {
+					text += "; only the limit is large, which costs nothing"
+				}
 				c.find(TooLarge, g.FailOnTooLarge, s.Container, text, trials)
+				c.Findings[len(c.Findings)-1].OnlyLimit = onlyLimit
 			}
 		}
 		cores, memory := MostUsed(trials, s.Container)

@@ -287,6 +287,10 @@ func TestCheckTooLarge(t *testing.T) {
 	if check.Judgement != trial.Pass || len(check.Findings) != 2 || check.Findings[0].Rule != TooLarge || check.Findings[0].Error {
 		t.Errorf("%s %+v", check.Judgement, check.Findings)
 	}
+	g.Before[0].CPURequest = 500
+	if _, check = ran(t, g, comparableTrial(1, "soak", 1.8, 10)); !check.Findings[0].OnlyLimit || check.Findings[1].OnlyLimit {
+		t.Errorf("the CPU request fits, and the memory request is its limit: %+v", check.Findings)
+	}
 	g.FailOnTooLarge = true
 	if _, check = ran(t, g, comparableTrial(1, "soak", 1.8, 10)); check.Judgement != trial.Fail {
 		t.Errorf("--fail-on too-large: %s", check.Judgement)
