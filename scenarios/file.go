@@ -58,7 +58,7 @@ func fileFields(d *draft) []field {
 		must(field{key: "traffic", value: object(&d.Traffic, "traffic", func() []field { return trafficFields(&d.Traffic, &d.messages) }),
 			doc: "The requests or messages that the workload gets."}),
 		must(field{key: "scenarios", value: list(&d.shapes, 1, scenarioValue),
-			doc: "The load patterns to test. Rates are requests per second over all replicas."}),
+			doc: "The load patterns to test."}),
 		must(field{key: "slos", value: list(&d.SLOs, 1, sloValue),
 			doc: "The conditions that every scenario must meet. OOM kills and restarts also fail a trial, unless an SLO allows them."}),
 		jobField(d),

@@ -97,7 +97,7 @@ func initLocalWorker(workload string, q Queue, g WorkerGuess, env [][2]string) s
 	if brokerVariables[g.Kind] == "" {
 		return workload
 	}
-	block := "\n      env:\n        # The same broker as in traffic.queue.url."
+	block := "\n      env:\n        # Set the address of your test broker here, and in traffic.queue.url."
 	for _, v := range append([][2]string{{brokerVariables[g.Kind], q.URL}}, env...) {
 		block += fmt.Sprintf("\n        %s: %q", v[0], v[1])
 	}

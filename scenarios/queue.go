@@ -103,7 +103,7 @@ func queueValue(q *Queue, messages *[]Hit) value {
 			must(field{key: "broker", value: scalar(&q.Broker, choice(RedisList, RedisStream, RabbitMQ, Kafka)), doc: "The kind of queue."}),
 			must(field{key: "url", value: scalar(&q.URL, text()),
 				doc: "`redis://USER@HOST:PORT/DATABASE`, `amqp://USER@HOST:PORT/VHOST` or `kafka://USER@HOST:PORT`; only the host is required. " +
-					"For TLS, write `rediss`, `amqps` or `kafkas`; the settings are in `traffic.tls`. For a broker inside the test Pod, use 127.0.0.1."}),
+					"For TLS, write `rediss`, `amqps` or `kafkas`; the settings are in `traffic.tls`."}),
 			{key: "password", value: source(&q.Password, new(bool), forLine), doc: "Password of the broker. Output never shows it."},
 			must(field{key: "name", value: scalar(&q.Name, queue),
 				doc: "The test queue, stream or topic. Unless the broker is in the copy's Pod, queue and group names must contain `plimsoll`."}),
@@ -114,7 +114,7 @@ func queueValue(q *Queue, messages *[]Hit) value {
 			{key: "failures", value: scalar(&q.Failures, queue), doc: "The dead-letter queue. A message whose ID (`{{.uuid}}`) appears there counts as failed."},
 			{key: "management", value: scalar(&q.Management, baseURL()), doc: "RabbitMQ's management API, where Plimsoll counts acknowledged messages."},
 			{key: "taken_is_done", value: scalar(&q.TakenIsDone, yesNo()), doc: "Counts a message as done when it leaves the queue, so processing time is not measured."},
-			{key: "consumers", value: scalar(&q.Consumers, whole(1, 10_000)), doc: "How many RabbitMQ consumers one replica opens. Plimsoll uses this number to count the workers on the queue."},
+			{key: "consumers", value: scalar(&q.Consumers, whole(1, 10_000)), doc: "How many RabbitMQ consumers one replica opens."},
 			{key: "id_field", value: scalar(&q.IDField, text()), doc: "A JSON field, such as `order.id`, in which Plimsoll puts each message's unique ID."},
 			must(field{key: "messages", value: list(messages, 1, messageValue), doc: "The messages to send, mixed according to their `weight`."}),
 		}
@@ -126,7 +126,7 @@ func messageValue(h *Hit) value {
 	h.Weight = 1
 	return object(h, "an entry of traffic.queue.messages", func() []field {
 		return []field{
-			must(field{key: "name", value: scalar(&h.Name, name()), doc: "The name shown in reports."}),
+			must(field{key: "name", value: scalar(&h.Name, name()), doc: "Name in reports."}),
 			{key: "weight", value: scalar(&h.Weight, number(0, 1_000_000)), doc: "How often this message is sent, relative to the others."},
 			{key: "headers", value: variables(&h.Headers, headerNames),
 				doc: "Message headers, or the fields of a Redis stream entry. Values may contain templates. For Kafka, the header `key` sets the record's key."},

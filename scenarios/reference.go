@@ -252,8 +252,7 @@ CPU is rounded up to whole millicores, and memory to whole bytes.
 `
 
 const referenceTail = `
-Plimsoll [hides secrets](../SECURITY.md#secrets) in every output. Headers and variables with names such as Authorization or
-DB_PASSWORD are secret without being marked.
+Values with names such as Authorization or DB_PASSWORD are [hidden](../SECURITY.md#secrets) too.
 
 ## Templates
 

@@ -182,7 +182,7 @@ func scenarioVariants(s *shapeDraft) []variant {
 	length := must(field{key: "for", value: time(&s.length), doc: "The length of the scenario, including the warm-up."})
 	kind := func(own ...field) []field {
 		fields := []field{
-			must(field{key: "name", value: scalar(&x.Name, name()), doc: "The name shown in reports."}),
+			must(field{key: "name", value: scalar(&x.Name, name()), doc: "Name in reports."}),
 			must(field{key: "kind", value: scalar(&x.Kind, choice(Ramp, Soak, Steps, Spike, Sine)), doc: "How the rate changes over time."}),
 			{key: "warmup", value: scalar(&x.Warmup, durationOrAuto(0, longest)), doc: "Time for the service to warm up. During it, only OOM kills and restarts fail a trial. `auto` uses the warm-up measured in the first trial."},
 		}
@@ -195,7 +195,7 @@ func scenarioVariants(s *shapeDraft) []variant {
 		)},
 		{"soak", "a constant rate, to confirm values and find leaks", kind(
 			must(field{key: "rate", value: hits(&s.rate), doc: "The rate, which stays the same."}),
-			must(field{key: "for", value: scalar(&s.length, durationOrAuto(minStage, longest)), doc: "The length of the scenario, including the warm-up. `auto` runs until usage levels off and there are enough samples for SLOs such as p99. That takes at least two minutes after the warm-up."}),
+			must(field{key: "for", value: scalar(&s.length, durationOrAuto(minStage, longest)), doc: "The length of the scenario, including the warm-up. `auto` runs [until usage levels off](memory.md)."}),
 		)},
 		{"steps", "a staircase of rates, each held", kind(
 			must(field{key: "from", value: hits(&s.from), doc: "The rate of the first step."}),

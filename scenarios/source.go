@@ -56,13 +56,13 @@ func source(to *Secret, marked *bool, use sourceUse) value {
 
 func sourceFields(d *sourceDraft, use sourceUse) []field {
 	fields := []field{
-		{key: "env", value: scalar(&d.env, matching("the name of an environment variable", variableShape)), doc: "The environment variable that holds the value. If it is not set, a run fails and `plimsoll validate` warns."},
+		{key: "env", value: scalar(&d.env, matching("the name of an environment variable", variableShape)), doc: "The environment variable that holds the value."},
 		{key: "file", value: scalar(&d.file, text()), doc: "The file that holds the value, relative to the scenario file. Plimsoll strips a trailing newline, unless the value is a body."},
 		{key: "value", value: scalar(&d.value, anyText()), doc: "The text itself."},
 		{key: "secret", value: scalar(&d.secret, yesNo()), doc: "Hides the value in every output. A value from `env` is hidden by default."},
 	}
 	if use == forBody {
-		fields = append(fields, field{key: "raw", value: scalar(&d.raw, yesNo()), doc: "Set to `true` to send a body unchanged, without filling templates."})
+		fields = append(fields, field{key: "raw", value: scalar(&d.raw, yesNo()), doc: "Sends a body unchanged, without filling templates."})
 	}
 	return fields
 }

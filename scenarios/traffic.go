@@ -159,14 +159,14 @@ func trafficFields(t *Traffic, messages *[]Hit) []field {
 		{key: "url", value: scalar(&t.URL, baseURL()),
 			doc: "The base URL of the requests. When testing a copy in Kubernetes or Docker, Plimsoll connects to the copy instead of the URL's host."},
 		{key: "assumed", value: list(&t.Assumed, 0, func(s *string) value { return scalar(s, choice(AssumedPath, AssumedRate)) }),
-			doc: "The parts of the traffic that Plimsoll guessed. Set the real values, then delete this key. While the key exists, `plimsoll apply` refuses the result, and Plimsoll recommends at least what the live Pods use."},
+			doc: "What Plimsoll [guessed](kubernetes.md#what-is-sent). Until you delete this key, Plimsoll recommends at least what the live Pods use."},
 		{key: "protocol", value: scalar(&t.Protocol, choice(HTTP1, HTTP2, GRPCP)),
 			doc: "How requests are sent. http/2 and grpc use TLS for https URLs, and cleartext HTTP/2 (h2c) otherwise."},
 		{key: "timeout", value: scalar(&t.Timeout, duration(time.Millisecond, time.Hour)), doc: "How long a request may take once it is sent."},
 		{key: "connections", value: scalar(&t.Connections, whole(1, 100_000)),
 			doc: "The number of connections to each replica. Raise it if some of your server's worker processes get no requests. Default: as many as needed for http/1.1, and normally 32 for http/2 and grpc."},
 		{key: "max_in_flight", value: scalar(&t.MaxInFlight, whole(1, 1_000_000)),
-			doc: "Cap on the requests in flight over all replicas. Further requests are dropped, and count as errors. Each replica has a share of the cap, so a stalled replica can't block the others."},
+			doc: "Cap on the requests in flight, divided among the replicas. Further requests are dropped, and count as errors."},
 		{key: "arrivals", value: scalar(&t.Arrivals, choice(Uniform, Poisson)), doc: "How requests are spaced: evenly, or at random with the same mean rate."},
 		{key: "seed", value: scalar(&t.Seed, seed()), doc: "The random seed that decides which request is sent when."},
 		{key: "hits_per_connection", value: scalar(&t.HitsPerConnection, whole(0, 1_000_000_000)), doc: "Closes a connection after that many requests. 0: never."},
@@ -178,13 +178,13 @@ func trafficFields(t *Traffic, messages *[]Hit) []field {
 		{key: "queue", value: optional(&t.Queue, func(q *Queue) value { return queueValue(q, messages) }),
 			doc: "Sends messages to a [worker](workers.md), in place of requests."},
 		{key: "login", value: optional(&t.Login, loginValue),
-			doc: "A log-in request that gets a token or a session for the other requests. It is not measured. With a data file, Plimsoll logs in one user per row, and rotates through these users."},
+			doc: "An unmeasured [log-in request](load.md#log-ins-and-unique-values) that gets a token or a session for the other requests."},
 		{key: "users", value: optional(&t.Users, usersValue),
-			doc: "[Simulated users](load.md#sessions-and-cookies) who send cookies back, so that the service does not create a session for every request. Not available with gRPC or `traffic.command`. Default: cookies are not sent back."},
+			doc: "[Simulated users](load.md#sessions-and-cookies) who send cookies back. Not available with gRPC or `traffic.command`."},
 		{key: "setup", value: list(&t.Setup, 1, aroundValue), doc: "Unmeasured requests, sent once and in order before each load test, for example to create test data."},
 		{key: "teardown", value: list(&t.Teardown, 1, aroundValue), doc: "Unmeasured requests, sent once and in order after each load test."},
 		{key: "command", value: list(&t.Command, 1, func(s *string) value { return scalar(s, anyText()) }),
-			doc: "The command line of [your own load tool](load.md#jmeter-locust-artillery-and-k6), such as k6. Plimsoll expands `${URL}`, `${RATE}`, `${DURATION}` and other environment variables."},
+			doc: "The command line of [your own load tool](load.md#jmeter-locust-artillery-and-k6), with variables such as `${URL}`."},
 		{key: "env", value: variables(&t.Env, environmentNames), doc: "Environment variables for `traffic.command`."},
 		{key: "image", value: scalar(&t.Image, text()), doc: "The image that runs `traffic.command` in a cluster. It must contain the load tool and its scripts."},
 	}
@@ -231,7 +231,7 @@ func hitValue(h *Hit) value {
 	fields := callFields(h) // sets defaults
 	return object(h, "an entry of traffic.hits", func() []field {
 		return append([]field{
-			must(field{key: "name", value: scalar(&h.Name, name()), doc: "The name shown in reports."}),
+			must(field{key: "name", value: scalar(&h.Name, name()), doc: "Name in reports."}),
 			{key: "weight", value: scalar(&h.Weight, number(0, 1_000_000)), doc: "How often this request is sent, relative to the others."},
 		}, fields...)
 	})

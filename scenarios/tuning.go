@@ -78,7 +78,7 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 	limits.preset = func() string { return "[cpu, memory]" }
 	return []field{
 		{key: "start", value: startValue(&t.Start),
-			doc: "The limits of the first trial. `ample` uses the highest allowed limits, and `current` uses the workload's current limits. `conservative` uses 100m and 50Mi, or the nearest allowed values."},
+			doc: "The limits of the first trial: the highest allowed (`ample`), today's (`current`), or 100m and 50Mi (`conservative`)."},
 		{key: "limits", value: limits, doc: "Which limits to tune."},
 		{key: "bounds", value: object(&d.bounds, "tuning.bounds", func() []field { return boundsFields(&d.bounds, "tuning.bounds") }),
 			doc: "The smallest and largest limits to try, for every container without bounds of its own."},
@@ -94,8 +94,8 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 		}), doc: "Limits the duration of `tune` and its number of trials."},
 		{key: "headroom", value: object(nil, "tuning.headroom", func() []field {
 			return []field{
-				{key: "cpu", value: scalar(&t.Headroom.CPU, percent(0, 2)), doc: "The margin added to the lowest CPU limit that passed, and to a CPU request based on usage."},
-				{key: "memory", value: scalar(&t.Headroom.Memory, percent(0, 2)), doc: "The margin added to the lowest memory limit that passed. A memory request based on usage gets half this margin."},
+				{key: "cpu", value: scalar(&t.Headroom.CPU, percent(0, 2)), doc: "The margin for CPU requests and limits."},
+				{key: "memory", value: scalar(&t.Headroom.Memory, percent(0, 2)), doc: "The margin for memory limits. A request below its limit gets half."},
 			}
 		}), doc: "The safety margin on top of the lowest value that passed. Plimsoll raises it if a trial at the recommended value fails."},
 		{key: "probe", value: scalar(&t.Probe, name()), doc: "The scenario used to try each candidate limit. Default: the first scenario without `kind: soak`, or else the first scenario."},
@@ -117,7 +117,7 @@ func pricesFields(p *Prices) []field {
 				{key: "memory", value: scalar(&p.NodeMemory, memory(1*MiB, mostMemory)), doc: "Allocatable memory of one node."},
 				{key: "pods", value: scalar(&p.NodePods, whole(1, 10000)), doc: "The maximum number of Pods on a node."},
 			}
-		}), doc: "The size of a node, to express savings in whole nodes. The defaults describe a node with 4 cores and 16 GiB, minus what the system reserves."},
+		}), doc: "The size of a node, to express savings in whole nodes."},
 	}
 }
 

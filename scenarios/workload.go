@@ -139,7 +139,7 @@ func workloadKind() form[Kind] {
 func workloadVariants(w *Workload) []variant {
 	kind := must(field{key: "kind", value: scalar(&w.Kind, workloadKind()),
 		doc: "Where the workload runs."})
-	named := must(field{key: "name", value: scalar(&w.Name, label()), doc: "The name shown in reports."})
+	named := must(field{key: "name", value: scalar(&w.Name, label()), doc: "Name in reports."})
 	replicas := field{key: "replicas", value: scalar(&w.Replicas, whole(1, 1000)),
 		doc: "How many replicas share the load. In a cluster, one test Pod gets the rate divided by this number."}
 	startup := field{key: "startup", value: scalar(&w.Startup, duration(100*time.Millisecond, time.Hour)),
@@ -156,7 +156,7 @@ func workloadVariants(w *Workload) []variant {
 		{"local", "processes on this machine, limited by the kernel's cgroups", []field{
 			kind, named, replicas,
 			{key: "port", value: scalar(&w.Port, whole(0, 65535)),
-				doc: "Port of the first replica; the second uses the next port, and so on. Each replica gets its port in the variable PORT. 0 picks free ports."},
+				doc: "The first replica's port, passed in the variable PORT. Further replicas count up. 0 picks free ports."},
 			containers("The processes of one replica, each in a cgroup of its own.", localContainer),
 			readiness, startup,
 			{key: "stop_grace", value: scalar(&w.StopGrace, duration(0, time.Hour)),
@@ -166,12 +166,12 @@ func workloadVariants(w *Workload) []variant {
 			kind,
 			must(field{key: "object", value: scalar(&w.Object, objectName()), doc: "The object under test."}),
 			{key: "namespace", value: scalar(&w.Namespace, label()), doc: "The object's namespace. Default: the namespace of the kubeconfig's context."},
-			{key: "name", value: scalar(&w.Name, label()), doc: "The name shown in reports. Default: the name of the object."},
+			{key: "name", value: scalar(&w.Name, label()), doc: "Name in reports. Default: the name of the object."},
 			replicas,
 			{key: "port", value: scalar(&w.Port, whole(1, 65535)), doc: "The Pod port that receives the requests. Required unless you set `traffic.url`."},
-			containers("The containers to measure. Each is tuned unless it has `tune: false`.", clusterContainer), startup,
+			containers("The containers to measure and tune.", clusterContainer), startup,
 			{key: "copy_patch", value: copyPatch(&w.CopyPatch),
-				doc: "A patch for the test copy's Pod, as in `kubectl patch`, for example to use a test database. Not allowed with `--live`."},
+				doc: "[A patch](safety.md#a-copy-with-its-own-database) for the test copy's Pod. Not allowed with `--live`."},
 		}},
 		{"docker", "an image or Compose services, in a container engine", append([]field{kind}, dockerFields(w,
 			containers("The services that are measured. The first gets the load.", dockerContainer), readiness, startup)...)},
@@ -199,9 +199,8 @@ func clusterContainer(c *Container) []field {
 	return []field{
 		must(field{key: "name", value: scalar(&c.Name, label()), doc: "Name of the container."}),
 		{key: "resources", value: object(&c.Resources, "resources of a container", func() []field { return resourceFields(&c.Resources) }),
-			doc: "The container's current requests and limits: `check` tests them, and `tune` compares its result with them. " +
-				"In a cluster, Plimsoll ignores this key and reads the workload's values. If a Compose file sets different values, Plimsoll refuses to run."},
-		{key: "tune", value: scalar(&c.Tune, yesNo()), doc: "Set to `false` to keep this container's current limits."},
+			doc: "The current values, which `check` tests. Ignored in a cluster. Omit this key if a Compose file sets the values."},
+		{key: "tune", value: scalar(&c.Tune, yesNo()), doc: "`false` keeps this container's current limits."},
 		{key: "bounds", value: object(&c.Bounds, "bounds of a container", func() []field { return boundsFields(&c.Bounds, "bounds of a container") }),
 			doc: "The smallest and largest limits to try. Default: tuning.bounds."},
 	}
