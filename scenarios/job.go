@@ -36,7 +36,7 @@ func jobValue(j *Job) value {
 	return object(j, "job", func() []field {
 		return []field{
 			{key: "max_duration", value: scalar(&j.MaxDuration, duration(time.Second, longest)),
-				doc: "How long the Job may run. Default: 1.5 times its duration at the highest limits, at least 1 s."},
+				doc: "How long the Job may run. Default: 1.5 times as long as it took with the highest limits (at least 1 s)."},
 			{key: "confirm_runs", value: scalar(&j.Runs, whole(2, 100)), doc: "How many runs in a row must pass at the recommended values."},
 		}
 	})

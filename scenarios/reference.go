@@ -252,7 +252,7 @@ CPU is rounded up to whole millicores, and memory to whole bytes.
 `
 
 const referenceTail = `
-Values with names such as Authorization or DB_PASSWORD are [hidden](../SECURITY.md#secrets) too.
+Output also [hides](../SECURITY.md#secrets) headers and variables named like Authorization or DB_PASSWORD.
 
 ## Templates
 

@@ -180,7 +180,7 @@ func trafficFields(t *Traffic, messages *[]Hit) []field {
 		{key: "login", value: optional(&t.Login, loginValue),
 			doc: "An unmeasured [log-in request](load.md#log-ins-and-unique-values) that gets a token or a session for the other requests."},
 		{key: "users", value: optional(&t.Users, usersValue),
-			doc: "[Simulated users](load.md#sessions-and-cookies) who send cookies back. Not available with gRPC or `traffic.command`."},
+			doc: "[Simulated users](load.md#sessions-and-cookies) that keep cookies. Not available with gRPC or `traffic.command`."},
 		{key: "setup", value: list(&t.Setup, 1, aroundValue), doc: "Unmeasured requests, sent once and in order before each load test, for example to create test data."},
 		{key: "teardown", value: list(&t.Teardown, 1, aroundValue), doc: "Unmeasured requests, sent once and in order after each load test."},
 		{key: "command", value: list(&t.Command, 1, func(s *string) value { return scalar(s, anyText()) }),
@@ -222,7 +222,7 @@ func grpcValue(g *GRPC) value {
 	return object(g, "traffic.grpc", func() []field {
 		return []field{
 			must(field{key: "proto_files", value: list(&g.ProtoFiles, 1, name), doc: "The .proto files, relative to an import path or to the scenario file."}),
-			{key: "import_paths", value: list(&g.ImportPaths, 1, name), doc: "Folders that imports are looked up in."},
+			{key: "import_paths", value: list(&g.ImportPaths, 1, name), doc: "Folders with imported .proto files."},
 		}
 	})
 }
@@ -254,7 +254,7 @@ func expectFields(h *Hit) []field {
 	code := func(c *int) value { return scalar(c, whole(0, 599)) }
 	return []field{
 		{key: "status", value: list(&h.Status, 1, code), doc: "Status codes that count as ok. Default: 2xx and 304, or 0 (OK) for grpc."},
-		{key: "body_contains", value: scalar(&h.BodyContains, text()), doc: "Text that must be part of the reply's body. Default: not checked."},
+		{key: "body_contains", value: scalar(&h.BodyContains, text()), doc: "Text that the reply's body must contain."},
 	}
 }
 

@@ -151,12 +151,12 @@ func workloadVariants(w *Workload) []variant {
 		})})
 	}
 	readiness := field{key: "readiness", value: object(&w.Readiness, "workload.readiness", func() []field { return probeFields(&w.Readiness) }),
-		doc: "Tells when a replica may get traffic. Default: when its port accepts a TCP connection."}
+		doc: "When a replica may get traffic. Default: when its port accepts a TCP connection."}
 	return []variant{
 		{"local", "processes on this machine, limited by the kernel's cgroups", []field{
 			kind, named, replicas,
 			{key: "port", value: scalar(&w.Port, whole(0, 65535)),
-				doc: "The first replica's port, passed in the variable PORT. Further replicas count up. 0 picks free ports."},
+				doc: "The first replica's port, passed in the variable PORT. Further replicas get the next ports. 0 picks free ports."},
 			containers("The processes of one replica, each in a cgroup of its own.", localContainer),
 			readiness, startup,
 			{key: "stop_grace", value: scalar(&w.StopGrace, duration(0, time.Hour)),
@@ -199,7 +199,7 @@ func clusterContainer(c *Container) []field {
 	return []field{
 		must(field{key: "name", value: scalar(&c.Name, label()), doc: "Name of the container."}),
 		{key: "resources", value: object(&c.Resources, "resources of a container", func() []field { return resourceFields(&c.Resources) }),
-			doc: "The current values, which `check` tests. Ignored in a cluster. Omit this key if a Compose file sets the values."},
+			doc: "The current values, which `check` tests. Omit them in a cluster (where they are ignored), or if Compose sets them."},
 		{key: "tune", value: scalar(&c.Tune, yesNo()), doc: "`false` keeps this container's current limits."},
 		{key: "bounds", value: object(&c.Bounds, "bounds of a container", func() []field { return boundsFields(&c.Bounds, "bounds of a container") }),
 			doc: "The smallest and largest limits to try. Default: tuning.bounds."},
