@@ -83,7 +83,8 @@ const usedOfNeed = 0.96
 // usageTable has what the tuned containers used, and the requests that a search may find. guessed has these as YAML. A container that
 // failed may have wanted more than it got, so only a check that passed guesses.
 func usageTable(r Run) (t document.Table, guessed string) {
-	t = document.Table{Head: []string{"Container", "Resource", "Request", "Limit", "Used at most", "Of request"}, Amounts: true, Words: []int{1}}
+	t = document.Table{Head: []string{"Container", "Resource", "Request", "Limit", "Used at most", "Of request"}, Amounts: true, Words: []int{1},
+		Note: "Usage includes the page cache and, where measured, the start."}
 	guesses := r.Check.Judgement == trial.Pass && r.Goal.Job == nil // a Job uses all the CPU that it gets
 	if guesses {
 		t.Head = append(t.Head, "Untested estimate")

@@ -282,6 +282,9 @@ func distribution(r Run) ([]figure, distributionData) {
 	for _, t := range chosen {
 		numbers = append(numbers, t.Number)
 		name := fmt.Sprintf("trial %d, %s", t.Number, t.Step.Scenario)
+		if t.Step.Purpose == trial.Burst {
+			name += " with a burst"
+		}
 		table.Head = append(table.Head, name)
 		for i, q := range chosen[0].Observation.Load.Response {
 			text := unknown

@@ -244,7 +244,8 @@ func quantileGrid(l trial.Load) document.Table {
 }
 
 func uses(o trial.Observation) document.Table {
-	g := document.Table{Head: []string{"Container", "CPU mean", "p95", "max", "limit", "Throttled", "Working set", "Peak", "limit", "OOM kills", "Restarts"}, Amounts: true}
+	g := document.Table{Head: []string{"Container", "CPU mean", "p95", "max", "limit", "Throttled", "Working set", "Peak", "limit", "OOM kills", "Restarts"}, Amounts: true,
+		Note: "CPU leaves out the warm-up. The peak includes the page cache."}
 	for _, c := range o.Containers {
 		throttled := orUnknown(c.ThrottledRatio(), units.Percent)
 		if c.CPULimit == 0 {

@@ -100,12 +100,15 @@ func levelsOf(r Run, l trial.Limit) (all []level) {
 	return all
 }
 
+// highest names the top of a drawing. Tables have other maxima: with the start, without the warm-up, or with the page cache.
+var highest = map[trial.Resource]string{trial.CPU: "Highest sample", trial.Memory: "Largest working set"}
+
 // usageDrawing has a logarithmic scale, because an old limit is often twenty times the usage.
 func usageDrawing(t trial.Trial, l trial.Limit, used []sample, levels []level) drawing {
 	const labelWidth, labelHeight = 160, 14
 	most := slices.MaxFunc(used, func(a, b sample) int { return cmp.Compare(a.used, b.used) }).used
 	d := drawing{Width: 380, Height: 160, figure: figure{Title: Clean(l.Container) + ": " + l.Resource.Name(), Trials: []link{linkTo(t)},
-		Sentence: fmt.Sprintf("It used %s at most. Log scale; trial", usageText(l.Resource, most))}}
+		Sentence: fmt.Sprintf("%s under load: %s. Log scale; trial", highest[l.Resource], usageText(l.Resource, most))}}
 	low, high := max(most, 1), max(most, 1)
 	for _, x := range levels {
 		low, high = min(low, float64(x.value)), max(high, float64(x.value))

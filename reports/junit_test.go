@@ -137,10 +137,10 @@ func TestPageOfACheckRestsOnItsTrials(t *testing.T) {
 			t.Errorf("%s: the headline leads to %v, want %v", name, got, c.want)
 		}
 	}
-	if page := string(render(t, HTML, checkOf(90, 110))); strings.Contains(page, "changes per trial") || !strings.Contains(page, "a check does not change them") {
+	if page := string(render(t, HTML, checkOf(90, 110))); strings.Contains(page, "tries one limit") || !strings.Contains(page, "a check does not change them") {
 		t.Error("the lead of a check is that of a search")
 	}
-	if page := string(render(t, HTML, fixtureRun())); !strings.Contains(page, "One limit of one container changes per trial") {
+	if page := string(render(t, HTML, fixtureRun())); !strings.Contains(page, "tries one limit of one container") {
 		t.Error("the lead of a search is gone")
 	}
 }

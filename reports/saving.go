@@ -101,7 +101,7 @@ func priceFact(p scenarios.Prices) (f fact, ok bool) {
 		return fact{}, false
 	}
 	return fact{"Prices", fmt.Sprintf("%s %s a core, %s a GiB", p.Currency, units.Number(p.Core), units.Number(p.GiB)),
-		fmt.Sprintf("a month; a node has %s and %s for %d Pods", trial.CPU.Text(int64(p.NodeCPU)), units.Memory(p.NodeMemory), p.NodePods)}, true
+		fmt.Sprintf("a month; assumes nodes with %s and %s for %d Pods", trial.CPU.Text(int64(p.NodeCPU)), units.Memory(p.NodeMemory), p.NodePods)}, true
 }
 
 // savingField compares the recommended requests with those before, over all replicas.

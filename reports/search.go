@@ -53,7 +53,7 @@ func whyFound(r Run) string {
 	if result.Outcome != trial.Derived || soak == 0 || r.File.PeakRate() == 0 {
 		return sentence(result.Why)
 	}
-	text := fmt.Sprintf("Every scenario passed at these values, with up to %s and a soak of %s.",
+	text := fmt.Sprintf("Every scenario passed at these limits, with up to %s and a soak of %s.",
 		perPod(r.Goal, r.File.PeakRate()), units.Time(soak))
 	if longest > soak {
 		text += " An earlier soak lasted " + units.Time(longest) + "."

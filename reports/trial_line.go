@@ -19,7 +19,11 @@ const trialColumns = 120
 func TrialSummary(goal trial.Goal, tr trial.Trial, style Style) string {
 	change := ansi.Truncate(what(goal, tr.Step), trialColumns/2, "…")
 	line := fmt.Sprintf("%3d  %-35s %s  ", tr.Number, change, style.apply(roleOf(tr.Verdict.Judgement), judgement(tr.Verdict.Judgement)))
-	return line + shortened(Clean(tr.Verdict.Why), trialColumns-ansi.StringWidth(line))
+	why := Clean(tr.Verdict.Why)
+	if tr.Verdict.Mode == trial.Thrashing { // its evidence does not fit, and does not name it
+		why = named(modes, tr.Verdict.Mode) + ": " + why
+	}
+	return line + shortened(why, trialColumns-ansi.StringWidth(line))
 }
 
 // SoakNotes follow the TrialSummary of a soak that passed. They say whether it settled after its planned end, and which limits the next

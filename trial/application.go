@@ -190,7 +190,7 @@ func (a Application) Result(parts []Result) Result {
 		Machine: parts[0].Machine, Production: parts[0].Production, Parts: parts}
 	switch {
 	case p.Outcome == Derived:
-		r.Why = "every scenario passed with all workloads at exactly these values, on fresh Pods"
+		r.Why = "every scenario passed with all workloads at exactly these limits, on fresh Pods"
 	case slices.ContainsFunc(parts, func(other Result) bool { return other.Outcome != Kept && other.Why != p.Why }):
 		r.Why = a.Workloads[worst].Name + ": " + p.Why
 	}

@@ -220,9 +220,9 @@ func (b *bracket) text() string {
 	case b.failed == nil:
 		return fmt.Sprintf("%s passed; does less pass too?", high)
 	case b.passed == nil:
-		return fmt.Sprintf("%s is too little; more?", low)
+		return fmt.Sprintf("%s failed; does more pass?", low)
 	}
-	return fmt.Sprintf("%s is too little, %s is enough", low, high)
+	return fmt.Sprintf("%s failed, and %s passed", low, high)
 }
 
 // usageOf is the mean CPU in millicores and the largest working set in bytes, of the busiest replica; 0 is "not known".

@@ -13,7 +13,7 @@ import (
 
 func (s *search) derived() trial.Step {
 	soak := s.soaks.passed
-	why := fmt.Sprintf("every scenario passed at exactly these values, on fresh replicas; the soak is trial %d%s", soak.Number, s.memoryEvidence())
+	why := fmt.Sprintf("every scenario passed at exactly these limits, on fresh replicas; the soak is trial %d%s", soak.Number, s.memoryEvidence())
 	outcome := trial.Derived
 	if i, value := s.unsettled(); value > 0 {
 		b := &s.limits[i]

@@ -20,7 +20,7 @@ func (a *app) tuneCommand() *cobra.Command {
 		Long: `Finds the smallest CPU and memory values that pass, and adds headroom. With qos: keep, a CPU limit
 above its request is not lowered.
 
-Each trial loads the workload with one limit changed, and watches response times, OOM kills and throttling. Then
+Each trial tries a value for one limit under load, and watches response times, OOM kills and throttling. Then
 every scenario and a short burst run on fresh replicas, at exactly the limits that are printed.
 
 With deploy/NAME (also sts, ds, rollout) it tests a copy that gets no live traffic, and deletes it at the end.

@@ -77,7 +77,7 @@ func Combine(s Snapshot, m *Measured, hits string) *Combination {
 	if s.Workload.Replicas != nil && m.Replicas == 1 && !m.all {
 		m = m.Over(*s.Workload.Replicas)
 	}
-	c := Combination{Metric: hits, Limit: *m.maxHits(), From: fmt.Sprintf("held in trial %d", m.Trial)}
+	c := Combination{Metric: hits, Limit: *m.maxHits(), From: fmt.Sprintf("held in trial %d; it may handle more", m.Trial)}
 	if m.Knee != nil {
 		c.From = fmt.Sprintf("the knee seen in trial %d", m.KneeTrial)
 	}

@@ -2,7 +2,7 @@
 <testsuites name="plimsoll harbour" tests="17" failures="0" skipped="1" time="763.000">
   <testsuite name="plimsoll harbour outcome" tests="5" failures="0" skipped="0" time="763.000" timestamp="2026-03-14T09:26:53">
     <testcase classname="plimsoll.harbour" name="outcome" time="0.000">
-      <system-out>SIMULATED: a model was measured, not a real service. Do not use these limits. every scenario passed at exactly these values, on fresh replicas; the soak is trial 10; memory was watched for only 1 min 30 s, so slower growth is not ruled out</system-out>
+      <system-out>SIMULATED: a model was measured, not a real service. Do not use these limits. every scenario passed at exactly these limits, on fresh replicas; the soak is trial 10; memory was watched for only 1 min 30 s, so slower growth is not ruled out</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.slo" name="p99 &lt; 200ms" time="93.000">
       <system-out>102 ms, allowed 200 ms (trial 10)</system-out>

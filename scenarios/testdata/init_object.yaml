@@ -52,7 +52,8 @@ scenarios:
     warmup: auto
     stages:
       - {to: 150/s, for: auto}
-  # Long and steady: confirms, and looks for leaks. auto is two minutes after the warm-up, and then until memory has settled.
+  # Long and steady: confirms, and looks for leaks. auto is two minutes or more after the warm-up: tune goes on until memory has
+  # settled, and check only if memory is about to run out.
   - name: soak
     kind: soak
     rate: 150/s
@@ -67,8 +68,8 @@ slos:
 
 # What Plimsoll may change, and what it may spend on it.
 tuning:
-  # The first trial shows what the service uses with generous limits: the upper bounds below. "current" begins with the limits
-  # it has, "conservative" with 100m and 50Mi.
+  # The first trial shows what the service uses with generous limits: the upper bounds below, or less if there is no room for them.
+  # "current" begins with the limits it has, "conservative" with 100m and 50Mi.
   start: ample
   limits: [cpu, memory]
   bounds:
