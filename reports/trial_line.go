@@ -41,7 +41,7 @@ func SoakNotes(goal trial.Goal, tr trial.Trial, next *trial.Step) (notes []strin
 	}
 	for _, l := range goal.Limits {
 		if from, to := tr.Step.Settings.Limit(l.Limit), next.Settings.Limit(l.Limit); from != to {
-			notes = append(notes, fmt.Sprintf("%s %s → %s, to fit the usage in this soak; the next soak tests that",
+			notes = append(notes, fmt.Sprintf("%s %s → %s, so the soak runs again",
 				limitName(l.Limit), l.Resource.Text(from), l.Resource.Text(to)))
 		}
 	}

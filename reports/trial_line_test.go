@@ -23,7 +23,7 @@ func TestSoakNotes(t *testing.T) {
 	}{
 		"as planned": {2 * time.Minute, trial.Pass, soakAt(47), nil},
 		"longer":     {3 * time.Minute, trial.Pass, nil, []string{"usage had settled after 3 min"}},
-		"repeated":   {2 * time.Minute, trial.Pass, soakAt(53), []string{"app memory limit 47Mi → 53Mi, to fit the usage in this soak; the next soak tests that"}},
+		"repeated":   {2 * time.Minute, trial.Pass, soakAt(53), []string{"app memory limit 47Mi → 53Mi, so the soak runs again"}},
 		"failed":     {3 * time.Minute, trial.Fail, soakAt(53), nil},
 	} {
 		soak := trial.Trial{Step: *soakAt(47), Observation: trial.Observation{Window: c.window, Settled: true}, Verdict: trial.Verdict{Judgement: c.judgement}}

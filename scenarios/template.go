@@ -130,7 +130,7 @@ func (r *reader) checkTemplate(text string, data *Data, t *Traffic, login []stri
 		switch _, isColumn := columns[n]; {
 		case isColumn || saved[n] || slices.Contains(builtins, n):
 		case data == nil && login == nil:
-			return fmt.Errorf("{{.%s}} needs data; this request has none. Built in are: %s", n, strings.Join(builtins, ", "))
+			return fmt.Errorf("{{.%s}} needs data; this request has none. The built-in names are %s", n, strings.Join(builtins, ", "))
 		case data == nil && r.doubtfulHeaders[t.Login.Hit.Data]:
 			return fmt.Errorf("{{.%s}} is neither saved by traffic.login nor a column of its data; is the header line missing there?", n)
 		case data == nil:
