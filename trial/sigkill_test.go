@@ -70,3 +70,15 @@ func TestSIGKILLInTwoTrialsIsAnOOMKill(t *testing.T) {
 		t.Errorf("a kill at another limit counts: %v", got)
 	}
 }
+
+func TestAKillThatTheCounterMissedIsCounted(t *testing.T) {
+	goal, step, o := sigkilled(1)
+	o.Kills[0].Kind, o.Containers[0].OOMKills = OOMKill, new(int64)
+	got, err := RunTrial(t.Context(), goal, step, 1, sameObservation(o), func() time.Duration { return 0 })
+	if err != nil {
+		t.Fatal(err)
+	}
+	if kills := *got.Observation.Containers[0].OOMKills; kills != 1 {
+		t.Errorf("%d OOM kills, want 1", kills)
+	}
+}

@@ -6,6 +6,7 @@
 package trial
 
 import (
+	"slices"
 	"context"
 	"errors"
 	"fmt"
@@ -102,7 +103,7 @@ type Runner interface {
 // Recorder saves one finished trial before the next begins.
 type Recorder func(Trial) error
 
-// Interruption says why ctx was cancelled: the cause of its deadline, or a person.
+// Interruption says why ctx was cancelled: the cause of its deadline, or a signal.
 func Interruption(ctx context.Context) string {
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		return context.Cause(ctx).Error()
@@ -118,6 +119,12 @@ func RunTrial(ctx context.Context, goal Goal, step Step, number int, runner Runn
 		return Trial{}, fmt.Errorf("trial %d: %w", number, err)
 	}
 	observation.Kills = inferOOM(goal, step, observation)
+	observation.Containers = slices.Clone(observation.Containers)
+	for i, c := range observation.Containers {
+		if c.OOMKills != nil { // the counter may have vanished with the container before it showed the kill
+			observation.Containers[i].OOMKills = observation.OOMKillsOf(c)
+		}
+	}
 	trial := Trial{Number: number, Step: step, Observation: observation, Elapsed: clock() - began}
 	trial.Verdict = Judge(goal, step, observation)
 	return trial, nil
