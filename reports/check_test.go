@@ -84,3 +84,24 @@ func TestOnlyALargeRequestIsWorthASearch(t *testing.T) {
 		}
 	}
 }
+
+func TestARequestBelowTheUsageIsNotKept(t *testing.T) {
+	for name, c := range map[string]struct {
+		use  trial.ContainerUse
+		want string
+	}{
+		"CPU":           {trial.ContainerUse{CPU: new(0.15)}, "more than it requests"},
+		"memory":        {trial.ContainerUse{WorkingSet: new(65 * scenarios.MiB)}, "more than it requests"},
+		"a peak of CPU": {trial.ContainerUse{CPU: new(0.08), CPUMax: new(0.15)}, "keep these"},
+	} {
+		c.use.Container = "app"
+		run := Run{Check: &baseline.Check{Judgement: trial.Pass}, Trials: []trial.Trial{{
+			Step:        trial.Step{Settings: trial.Settings{{Container: "app", Resources: scenarios.Resources{CPURequest: 100, MemoryRequest: 64 * scenarios.MiB}}}},
+			Observation: trial.Observation{Containers: []trial.ContainerUse{c.use}},
+			Verdict:     trial.Verdict{Judgement: trial.Pass},
+		}}}
+		if got := afterCheck(run)[0].Text; !strings.Contains(got, c.want) {
+			t.Errorf("%s: %s", name, got)
+		}
+	}
+}
