@@ -18,7 +18,7 @@ func fixtures() map[string]Run {
 	simulated.Simulated = true
 	unfinished.Trials, unfinished.Result = unfinished.Trials[:4], nil
 	interrupted.Trials = interrupted.Trials[:7]
-	interrupted.Result = new(tuner.Abandon(interrupted.Goal, interrupted.Trials, "stopped by a person"))
+	interrupted.Result = new(tuner.Abandon(interrupted.Goal, interrupted.Trials, "it was interrupted"))
 	return map[string]Run{"found": fixtureRun(), "simulated": simulated, "unfinished": unfinished, "interrupted": interrupted, "infeasible": infeasibleRun(),
 		"hostile": hostileRun(), "checked": checkedRun(), "hostile-check": hostileCheck(), "beside": besideRun(), "empty": {}}
 }

@@ -62,7 +62,7 @@ func newTrialView(r Run, t trial.Trial) (trialView, error) {
 			v.Doubts = append(v.Doubts, d.Text)
 		}
 	}
-	if o.Stopped != "" && len(o.Kills) == 0 { // the verdict tells of a kill, with its exact time
+	if _, byKill := trial.Lost(r.Goal, t.Step, o); o.Stopped != "" && !byKill { // the verdict tells of a kill, with its exact time
 		v.Notes = append(v.Notes, "Stopped early: "+o.Stopped)
 	}
 	if o.Load != nil {

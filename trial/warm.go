@@ -58,7 +58,11 @@ func WarmUseOf(goal Goal, t Trial, container string, peak float64) (busiest *War
 
 // String is like "it used 145m when warm (p95 of 15 s averages late in trial 7)".
 func (u WarmUse) String() string {
-	text := fmt.Sprintf("it used %s when warm (p95 of 15 s averages late in trial %d)", coresText(u.P95), u.Trial)
+	method := "p95 of 15 s averages late in"
+	if u.P95 == u.Mean { // a short trial has only one average
+		method = "an average from"
+	}
+	text := fmt.Sprintf("it used %s when warm (%s trial %d)", coresText(u.P95), method, u.Trial)
 	if u.AtPeak > u.P95 {
 		text += ", which is " + coresText(u.AtPeak) + " at the peak rate"
 	}

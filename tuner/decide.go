@@ -149,7 +149,7 @@ func (s *search) repeat(last *trial.Trial) trial.Step {
 	case row >= most:
 		return s.end(outcome, fmt.Sprintf("%d trials in a row could not be judged; the last: %s", row, why))
 	case !s.fitsBudget(last.Step, false):
-		return s.end(outcome, s.budgetText()+"; the last trial could not be judged: "+why)
+		return s.end(outcome, s.budgetText()+" before the last trial could be repeated; that trial could not be judged: "+why)
 	}
 	step := last.Step.After(*last)
 	step.Reason = "the last trial could not be judged (" + why + "): once more"
@@ -233,7 +233,7 @@ func Counted(trials []trial.Trial) (n int) {
 }
 
 func (s *search) budgetText() string {
-	return fmt.Sprintf("the budget (%s, %s) is spent", units.Count(s.budget.MaxTrials, "trial"), units.Time(s.budget.MaxTime))
+	return fmt.Sprintf("the budget (%s, %s) ran short", units.Count(s.budget.MaxTrials, "trial"), units.Time(s.budget.MaxTime))
 }
 
 func (s *search) textOf(settings trial.Settings) string {

@@ -161,5 +161,9 @@ func (s *search) requestReason(l trial.Limit, settings trial.Settings) string {
 	if b.shared > 0 {
 		usage += ", the pages that its workers will copy"
 	}
-	return request + ": " + usage + ", plus half the headroom (at least 4Mi), rounded up"
+	reason := request + ": " + usage + ", plus half the headroom (at least 4Mi), rounded up"
+	if settings.Request(l) == settings.Limit(l) {
+		reason += ", but no more than the limit"
+	}
+	return reason
 }

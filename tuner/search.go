@@ -15,7 +15,7 @@ func Search(ctx context.Context, goal trial.Goal, trials []trial.Trial, runner t
 	for {
 		step := Decide(goal, trials)
 		if step.Result == nil && ctx.Err() != nil {
-			step = Abandon(goal, trials, "stopped by a person")
+			step = Abandon(goal, trials, trial.Interruption(ctx))
 		}
 		if step.Result != nil {
 			return trials, step, nil

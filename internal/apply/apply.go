@@ -98,7 +98,7 @@ func Applicable(r reports.Run, path string) (trial.Settings, error) {
 	case r.Simulated || r.File.Workload.Kind != scenarios.Kubernetes:
 		return nil, fault.BadInput(fmt.Errorf("%s is not about a workload in a cluster", path))
 	case r.Result == nil || !r.Result.Result.Verified:
-		return nil, fmt.Errorf("%s has no limits that a soak confirmed, so nothing is applied; \"plimsoll tune\" finds some", path)
+		return nil, fmt.Errorf("%s has no confirmed limits, so nothing is applied; run \"plimsoll tune\" to its end", path)
 	case len(assumed) > 0:
 		return nil, fault.WithRemedy(fmt.Errorf("nothing is applied: plimsoll assumed the %s of %s, and a health check does less than the service; set them in its file",
 			strings.Join(assumed, " and "), path), fault.Remedy{Flag: "--rate", Text: ", or tune again with --path and --rate"})

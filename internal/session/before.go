@@ -37,7 +37,7 @@ func (s *session) readBefore(ctx context.Context, path string, now scenarios.Fil
 		return nil, nil
 	}
 	if image := sharedImage(ctx, file.Workload, now.Workload); image != "" {
-		s.tell.Notice("--before is not used: both versions name the image " + image + ". Give each a name of its own (docs/docker.md)")
+		s.tell.Notice("--before is not used: both versions name the image " + image + ". If the versions differ, their images need different names (docs/docker.md)")
 		return nil, nil
 	}
 	s.secrets = s.secrets.With(file.Secrets())

@@ -22,7 +22,7 @@ func earlierResult(path string, b *testbed) (*trial.Result, error) {
 	case report.Simulated != b.simulated:
 		return nil, fmt.Errorf("%s and this workload are not both simulated, or both real", path)
 	case report.Result == nil || !report.Result.Result.Verified:
-		return nil, fmt.Errorf("%s has no limits that a soak confirmed; run without --from", path)
+		return nil, fmt.Errorf("%s has no confirmed limits; run without --from", path)
 	case report.File.Workload.Kind == scenarios.Docker:
 		return carriedOver(path, report, b.file.Workload.Name, b.goal)
 	}

@@ -3,7 +3,7 @@
   <testsuite name="plimsoll harbour outcome" tests="5" failures="0" skipped="1" time="418.000" timestamp="2026-03-14T09:26:53">
     <testcase classname="plimsoll.harbour" name="outcome" time="0.000">
       <skipped message="Interrupted: these limits are not confirmed"></skipped>
-      <system-out>stopped by a person</system-out>
+      <system-out>it was interrupted</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.slo" name="p99 &lt; 200ms" time="63.000">
       <system-out>102 ms, allowed 200 ms (trial 7)</system-out>

@@ -274,7 +274,7 @@ func Conclude(g Goal, trials []trial.Trial, stopped error) Check {
 	}
 	if g.Baseline != nil {
 		doubts = append(doubts, c.compare(g, trials))
-	} else if !g.First && len(trials) < mostTrials && !settled(trials) && !c.Filling {
+	} else if stopped == nil && !g.First && len(trials) < mostTrials && !settled(trials) && !c.Filling {
 		c.note("there was time for only %s; as a baseline they will show only larger changes", units.Count(len(trials), "trial"))
 	}
 	c.findGrowth(trials)

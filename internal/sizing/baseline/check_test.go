@@ -167,6 +167,9 @@ func TestCheckCutShort(t *testing.T) {
 			if len(trials) != 2 || err == nil || check.Judgement != trial.Inconclusive || !strings.Contains(check.Why, c.why) {
 				t.Errorf("%d trials, %v, %s: %s", len(trials), err, check.Judgement, check.Why)
 			}
+			if notes := strings.Join(check.Notes, "\n"); strings.Contains(notes, "time for") {
+				t.Errorf("time was not short: %s", notes)
+			}
 			trials[0].Verdict = trial.Verdict{Judgement: trial.Fail, Mode: trial.OOM, Why: "killed"}
 			if check := Conclude(g, trials, err); check.Judgement != trial.Fail {
 				t.Errorf("what was killed is %s: %s", check.Judgement, check.Why)

@@ -53,7 +53,7 @@ func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 	o := t.run()
 	r.elapsed += t.took
 	if ctx.Err() != nil {
-		o.Invalid = append(o.Invalid, trial.Doubt{Kind: trial.StoppedByUser, Text: "stopped by a person"})
+		o.Invalid = append(o.Invalid, trial.Doubt{Kind: trial.StoppedByUser, Text: trial.Interruption(ctx)})
 	}
 	return o, nil
 }

@@ -30,7 +30,7 @@ func TestApplyCommand(t *testing.T) {
 	s.found(t, 90, func(r *reports.Run) { r.File.Traffic.Assumed = []string{scenarios.AssumedPath} })
 	s.apply(t, 3, "plimsoll assumed", "--yes")
 	s.found(t, 90, func(r *reports.Run) { r.Result.Result.Verified = false })
-	s.apply(t, 3, "no limits that a soak confirmed", "--yes")
+	s.apply(t, 3, "no confirmed limits", "--yes")
 	s.found(t, 90, func(r *reports.Run) { r.Origin = &trial.Origin{Server: "https://staging", UID: "1"} })
 	s.apply(t, 3, "--allow cluster", "--yes")
 	s.apply(t, 2, "app CPU limit 1000m → 600m", "--allow", "cluster") // nobody says yes
