@@ -85,17 +85,17 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 		{key: "qos", value: scalar(&t.QoS, choice(Guaranteed, Burstable, NoCPULimit, Keep)),
 			doc: "How recommended requests relate to limits. See [QoS classes](values.md#qos-classes)."},
 		{key: "cpu_request", value: scalar(&t.CPURequest, choice(WarmUsage, FullNode)),
-			doc: "Sizes a CPU request that need not equal the limit. `warm` takes the usage after warm-up; `full-node` is for [nodes without spare CPU](values.md#full-nodes)."},
+			doc: "How to size the CPU request if the CPU limit is higher or unset. `warm` takes the usage after warm-up; `full-node` is for [nodes without spare CPU](values.md#full-nodes)."},
 		{key: "budget", value: object(nil, "tuning.budget", func() []field {
 			return []field{
-				{key: "trials", value: scalar(&t.MaxTrials, whole(1, 1000)), doc: "The maximum number of trials in a search. Final checks (remaining scenarios, the burst, the HPA's target) do not count."},
+				{key: "trials", value: scalar(&t.MaxTrials, whole(1, 1000)), doc: "The maximum number of trials in a search. Of the trials that confirm the result, only soaks count."},
 				{key: "time", value: scalar(&t.MaxTime, duration(time.Second, longest)), doc: "The time limit for all trials together."},
 			}
 		}), doc: "Limits the duration of `tune` and its number of trials."},
 		{key: "headroom", value: object(nil, "tuning.headroom", func() []field {
 			return []field{
 				{key: "cpu", value: scalar(&t.Headroom.CPU, percent(0, 2)), doc: "The margin for CPU requests and limits."},
-				{key: "memory", value: scalar(&t.Headroom.Memory, percent(0, 2)), doc: "The margin for memory limits. A memory request below its limit gets half this margin."},
+				{key: "memory", value: scalar(&t.Headroom.Memory, percent(0, 2)), doc: "The margin for memory limits. Memory requests normally get half this margin."},
 			}
 		}), doc: "The safety margin on top of the lowest value that passed. Plimsoll raises it if a trial at the recommended value fails."},
 		{key: "probe", value: scalar(&t.Probe, name()), doc: "The scenario used to try each candidate limit. Default: the first scenario without `kind: soak`, or else the first scenario."},

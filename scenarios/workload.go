@@ -151,7 +151,7 @@ func workloadVariants(w *Workload) []variant {
 		})})
 	}
 	readiness := field{key: "readiness", value: object(&w.Readiness, "workload.readiness", func() []field { return probeFields(&w.Readiness) }),
-		doc: "When a replica may get traffic. Default: when its port accepts a TCP connection."}
+		doc: "When a replica may get traffic."}
 	return []variant{
 		{"local", "processes on this machine, limited by the kernel's cgroups", []field{
 			kind, named, replicas,
@@ -199,7 +199,7 @@ func clusterContainer(c *Container) []field {
 	return []field{
 		must(field{key: "name", value: scalar(&c.Name, label()), doc: "Name of the container."}),
 		{key: "resources", value: object(&c.Resources, "resources of a container", func() []field { return resourceFields(&c.Resources) }),
-			doc: "The current values, which `check` tests. Omit them in a cluster (where they are ignored), or if Compose sets them."},
+			doc: "The current values, which `check` tests. Omit this key if Plimsoll can read the values from the cluster or the Compose file."},
 		{key: "tune", value: scalar(&c.Tune, yesNo()), doc: "`false` keeps this container's current limits."},
 		{key: "bounds", value: object(&c.Bounds, "bounds of a container", func() []field { return boundsFields(&c.Bounds, "bounds of a container") }),
 			doc: "The smallest and largest limits to try. Default: tuning.bounds."},
