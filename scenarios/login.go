@@ -70,9 +70,9 @@ func savedValue(s *Saved) value {
 	return object(s, "an entry of traffic.login.save", func() []field {
 		return []field{
 			must(field{key: "name", value: scalar(&s.Name, matching("a name of letters, digits and _", variableShape)), doc: "The saved value's name in templates: `token` gives `{{.token}}`."}),
-			{key: "json", value: scalar(&s.JSON, text()), doc: "The value's path in a JSON body, such as access_token or data.token."},
-			{key: "header", value: scalar(&s.Header, text()), doc: "The header that holds the value."},
-			{key: "cookie", value: scalar(&s.Cookie, text()), doc: "The cookie that holds the value."},
+			{key: "json", value: scalar(&s.JSON, text()), doc: "Saves this field of a JSON reply, such as access_token or data.token."},
+			{key: "header", value: scalar(&s.Header, text()), doc: "Saves this header of the log-in reply."},
+			{key: "cookie", value: scalar(&s.Cookie, text()), doc: "Saves this cookie of the log-in reply."},
 		}
 	})
 }

@@ -85,10 +85,10 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 		{key: "qos", value: scalar(&t.QoS, choice(Guaranteed, Burstable, NoCPULimit, Keep)),
 			doc: "How recommended requests relate to limits. See [QoS classes](values.md#qos-classes)."},
 		{key: "cpu_request", value: scalar(&t.CPURequest, choice(WarmUsage, FullNode)),
-			doc: "How to size the CPU request if the CPU limit is higher or unset. `warm` takes the usage after warm-up; `full-node` is for [nodes without spare CPU](values.md#full-nodes)."},
+			doc: "How to size the CPU request if the CPU limit is higher or unset. `warm` takes the usage after warm-up; `full-node` requests more, for [nodes without spare CPU](values.md#full-nodes)."},
 		{key: "budget", value: object(nil, "tuning.budget", func() []field {
 			return []field{
-				{key: "trials", value: scalar(&t.MaxTrials, whole(1, 1000)), doc: "The maximum number of trials in a search. Of the trials that confirm the result, only soaks count."},
+				{key: "trials", value: scalar(&t.MaxTrials, whole(1, 1000)), doc: "The maximum number of trials in a search. A few final checks, such as the burst, run on top of this number."},
 				{key: "time", value: scalar(&t.MaxTime, duration(time.Second, longest)), doc: "The time limit for all trials together."},
 			}
 		}), doc: "Limits the duration of `tune` and its number of trials."},

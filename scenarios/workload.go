@@ -175,7 +175,7 @@ func workloadVariants(w *Workload) []variant {
 		}},
 		{"docker", "an image or Compose services, in a container engine", append([]field{kind}, dockerFields(w,
 			containers("The services that are measured. The first gets the load.", dockerContainer), readiness, startup)...)},
-		{"simulated", "a queueing model in virtual time; never a claim about a real service", []field{
+		{"simulated", "a queueing model, not a real service", []field{
 			kind, named, replicas,
 			containers("The one container of the model.", clusterContainer), startup,
 			must(field{key: "simulated", value: optional(&w.Simulated, simulatedValue), doc: "The CPU and memory usage of the simulated service."}),
