@@ -62,6 +62,8 @@ type Goal struct {
 const (
 	mostTrials = 4
 	seemsWorse = 0.1 // one-sided p-value of a figure
+	// With oneRepeat trials in both runs together, the noise is measured from a single pair, and hides almost any regression.
+	oneRepeat = 5
 )
 
 // next returns the next trial of a check; ok is false if none is needed or there is no time. The trials so far took elapsed.
@@ -186,7 +188,8 @@ func nextOfTwo(g Goal, trials []trial.Trial, elapsed time.Duration) (step trial.
 		return trial.Step{Purpose: trial.Validate, Settings: g.Before, Scenario: g.Tuning.Probe, Fresh: true, Whole: true,
 			Reason: "the short scenario on fresh replicas at the current limits"}, n == 0 || again
 	}
-	enough := n >= mostTrials || settled(trials) || n >= 2 && g.filling(trials) != "" || n >= 2 && g.Baseline != nil && undecided(g, trials) == ""
+	compared := n >= 2 && g.Baseline != nil && len(Comparable(g.Baseline))+n != oneRepeat && undecided(g, trials) == ""
+	enough := n >= mostTrials || settled(trials) || n >= 2 && g.filling(trials) != "" || compared
 	if enough || n >= 2 && elapsed+trials[n-2].Elapsed > g.MaxTime {
 		return trial.Step{}, false
 	}

@@ -354,3 +354,24 @@ func TestCheckIsAsColdAsItsBaseline(t *testing.T) {
 		t.Error("fresh replicas, though a short trial of the baseline had warm ones")
 	}
 }
+
+// A baseline has three trials to compare with if one of its soaks went on.
+func TestABaselineOfThreeTrialsNeedsAThirdTrial(t *testing.T) {
+	g := checkGoal()
+	g.Baseline = []trial.Trial{comparableTrial(2, "ramp", 1, 10), comparableTrial(3, "soak", 1, 10), comparableTrial(4, "ramp", 1.02, 10)}
+	trials, check := ran(t, g, comparableTrial(1, "ramp", 0.99, 10), comparableTrial(1, "ramp", 1, 10), comparableTrial(1, "ramp", 1.01, 10))
+	if len(trials) != 3 || check.Judgement != trial.Pass {
+		t.Fatalf("%d trials, %s: %s", len(trials), check.Judgement, check.Why)
+	}
+	two, three := find(t, Compare(g.Baseline, trials[:2]).Differences, "CPU per hit"), find(t, check.Differences, "CPU per hit")
+	t.Logf("the smallest regression is %s with two trials, and %s with three", two.Size(two.SmallestWorse), three.Size(three.SmallestWorse))
+	if two.SmallestWorse < 5 || three.SmallestWorse > 0.3 {
+		t.Error("want over 500% and under 30%")
+	}
+}
+
+func TestTheNoiseOfAFallIsNoLessThanTheSmallestRegression(t *testing.T) {
+	if got := (Difference{Change: -0.01, Noise: 0.5, SmallestWorse: 1}).NoiseText(); got != "±100%" {
+		t.Errorf("the noise is %s", got)
+	}
+}

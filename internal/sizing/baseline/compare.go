@@ -287,12 +287,16 @@ func (d Difference) String() string {
 // mostPercent is the largest change that is worth its digits.
 const mostPercent = 1000
 
-// NoiseText is "±11.2%".
+// NoiseText is "±11.2%". A figure can rise further by chance than it can fall, so an unproven change gets the wider bound.
 func (d Difference) NoiseText() string {
-	if 100*math.Abs(d.Noise) > mostPercent {
+	noise := d.Noise
+	if !d.Better {
+		noise = max(noise, d.SmallestWorse)
+	}
+	if 100*noise > mostPercent {
 		return "very large"
 	}
-	return "±" + d.Size(d.Noise)
+	return "±" + d.Size(noise)
 }
 
 // Size is "18%", or "2.1 points" of a ratio, without a sign.
