@@ -105,3 +105,13 @@ func TestARequestBelowTheUsageIsNotKept(t *testing.T) {
 		}
 	}
 }
+
+func TestAFailureIsWorthASearchOnlyNearALimit(t *testing.T) {
+	check := baseline.Check{Judgement: trial.Fail, Findings: []baseline.Finding{{Rule: baseline.Failed}}}
+	for want, culprit := range map[string]*trial.Limit{"find out why": nil, "plimsoll tune": {Container: "app", Resource: trial.CPU}} {
+		run := Run{Check: &check, Trials: []trial.Trial{{Verdict: trial.Verdict{Judgement: trial.Fail, Culprit: culprit}}}}
+		if got := afterCheck(run)[0].Text; !strings.Contains(got, want) {
+			t.Errorf("want %q: %s", want, got)
+		}
+	}
+}

@@ -97,7 +97,10 @@ func combinationLine(k autoscaling.Combination) string {
 // combinationNotes has the replicas for each load, then notes on predictive scaling and the VPA.
 func combinationNotes(k autoscaling.Combination) []string {
 	var all []string
-	for _, n := range k.Replicas {
+	for i, n := range k.Replicas {
+		if i+1 < len(k.Replicas) && k.Replicas[i+1].Hits == n.Hits { // a constant load is its own minimum and peak
+			continue
+		}
 		all = append(all, fmt.Sprintf("the suggested autoscaler runs %s at the %s load of %s", units.Count(n.Replicas, "replica"), n.Load, units.Rate(n.Hits)))
 	}
 	if k.Predictive != "" {
