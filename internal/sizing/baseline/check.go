@@ -62,8 +62,6 @@ type Goal struct {
 const (
 	mostTrials = 4
 	seemsWorse = 0.1 // one-sided p-value of a figure
-	// With oneRepeat trials in both runs together, the noise is measured from a single pair, and hides almost any regression.
-	oneRepeat = 5
 )
 
 // next returns the next trial of a check; ok is false if none is needed or there is no time. The trials so far took elapsed.
@@ -188,7 +186,7 @@ func nextOfTwo(g Goal, trials []trial.Trial, elapsed time.Duration) (step trial.
 		return trial.Step{Purpose: trial.Validate, Settings: g.Before, Scenario: g.Tuning.Probe, Fresh: true, Whole: true,
 			Reason: "the short scenario on fresh replicas at the current limits"}, n == 0 || again
 	}
-	compared := n >= 2 && g.Baseline != nil && len(Comparable(g.Baseline))+n != oneRepeat && undecided(g, trials) == ""
+	compared := n >= 2 && g.Baseline != nil && !singleRepeat(g.Baseline, trials) && undecided(g, trials) == ""
 	enough := n >= mostTrials || settled(trials) || n >= 2 && g.filling(trials) != "" || compared
 	if enough || n >= 2 && elapsed+trials[n-2].Elapsed > g.MaxTime {
 		return trial.Step{}, false
@@ -203,6 +201,23 @@ func nextOfTwo(g Goal, trials []trial.Trial, elapsed time.Duration) (step trial.
 		step.Reason += ", again, to learn how noisy the service is"
 	}
 	return step, true
+}
+
+// singleRepeat is true if the noise would be measured from one pair of trials, which hides almost any regression.
+func singleRepeat(before, after []trial.Trial) bool {
+	was, is, repeats := map[string]int{}, map[string]int{}, 0
+	for _, t := range Comparable(before) {
+		was[t.Step.Scenario]++
+	}
+	for _, t := range Comparable(after) {
+		is[t.Step.Scenario]++
+	}
+	for scenario, n := range is {
+		if was[scenario] > 0 {
+			repeats += was[scenario] + n - 2
+		}
+	}
+	return repeats == 1
 }
 
 // startsFresh: the baseline's short trials all had fresh replicas, which may do worse than warm ones.
@@ -372,9 +387,9 @@ func (c *Check) compare(g Goal, trials []trial.Trial) (doubt string) {
 				trial.Memory.Text(int64(is.MemoryLimit)), trial.CPU.Text(int64(was.CPULimit)), trial.Memory.Text(int64(was.MemoryLimit)))
 		}
 	}
-	if len(old) < mostTrials {
+	if own, _ := split(old); len(own) < mostTrials {
 		c.note("only %s of the baseline can be compared; with %d, smaller changes would show",
-			units.Count(len(old), "trial"), mostTrials)
+			units.Count(len(own), "trial"), mostTrials)
 	}
 	c.Notes = append(c.Notes, all.Notes...)
 	c.note("smallest regressions that these trials can show: %s", strings.Join(smallest, ", "))

@@ -375,3 +375,15 @@ func TestTheNoiseOfAFallIsNoLessThanTheSmallestRegression(t *testing.T) {
 		t.Errorf("the noise is %s", got)
 	}
 }
+
+func TestACheckDoesNotEndWithASingleRepeat(t *testing.T) {
+	for names, want := range map[string]int{"soak ramp spike": 2, "ramp soak ramp spike": 3, "ramp ramp": 4} {
+		g := checkGoal()
+		for i, name := range strings.Fields(names) {
+			g.Baseline = append(g.Baseline, comparableTrial(i+1, name, 1, 10))
+		}
+		if trials, _ := ran(t, g, comparableTrial(1, "ramp", 1, 10)); len(trials) != want {
+			t.Errorf("a baseline of %s: %d trials, want %d", names, len(trials), want)
+		}
+	}
+}
