@@ -86,6 +86,7 @@ func TestOnlyALargeRequestIsWorthASearch(t *testing.T) {
 }
 
 func TestARequestBelowTheUsageIsNotKept(t *testing.T) {
+	requests := scenarios.Resources{CPURequest: 100, MemoryRequest: 64 * scenarios.MiB}
 	for name, c := range map[string]struct {
 		use  trial.ContainerUse
 		want string
@@ -96,7 +97,7 @@ func TestARequestBelowTheUsageIsNotKept(t *testing.T) {
 	} {
 		c.use.Container = "app"
 		run := Run{Check: &baseline.Check{Judgement: trial.Pass}, Trials: []trial.Trial{{
-			Step:        trial.Step{Settings: trial.Settings{{Container: "app", Resources: scenarios.Resources{CPURequest: 100, MemoryRequest: 64 * scenarios.MiB}}}},
+			Step:        trial.Step{Purpose: trial.Confirm, Settings: trial.Settings{{Container: "app", Resources: requests}}},
 			Observation: trial.Observation{Containers: []trial.ContainerUse{c.use}},
 			Verdict:     trial.Verdict{Judgement: trial.Pass},
 		}}}

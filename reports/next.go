@@ -138,7 +138,7 @@ func afterCheck(r Run) []document.Step {
 		return advice("find out what made this version worse. If that is intended, make this run the new baseline")
 	case found(baseline.Growth):
 		return advice("find out why it grows before you ship this version")
-	case c.Judgement == trial.Pass && slices.ContainsFunc(r.Trials, exceedsRequest):
+	case c.Judgement == trial.Pass && slices.ContainsFunc(r.Trials, r.exceedsRequest):
 		return advice("it uses more than it requests, which is a risk on a full node. \"plimsoll tune\" finds requests that fit")
 	case slices.ContainsFunc(c.Findings, func(f baseline.Finding) bool { return f.Rule == baseline.TooLarge && !f.OnlyLimit }):
 		return advice("it uses less than half of a request. \"plimsoll tune\" finds what is enough")
@@ -148,11 +148,12 @@ func afterCheck(r Run) []document.Step {
 	return advice("keep these requests and limits")
 }
 
-// exceedsRequest compares the mean of the CPU, because tune too leaves short peaks to the node's spare CPU.
-func exceedsRequest(t trial.Trial) bool {
-	return passed(t) && slices.ContainsFunc(t.Observation.Containers, func(c trial.ContainerUse) bool {
+// exceedsRequest takes the warm service in a soak, because tune too leaves starts and short peaks to the node's spare CPU.
+func (r Run) exceedsRequest(t trial.Trial) bool {
+	return t.Step.Soak() && passed(t) && slices.ContainsFunc(t.Observation.Containers, func(c trial.ContainerUse) bool {
 		s, _ := t.Step.Settings.Of(c.Container)
-		return s.CPURequest > 0 && c.CPU != nil && *c.CPU > s.CPURequest.Cores() ||
+		warm := trial.WarmUseOf(r.Goal, t, c.Container, 0)
+		return s.CPURequest > 0 && warm != nil && warm.Mean > s.CPURequest.Cores() ||
 			s.MemoryRequest > 0 && c.WorkingSet != nil && *c.WorkingSet > s.MemoryRequest
 	})
 }
