@@ -159,7 +159,7 @@ func trafficFields(t *Traffic, messages *[]Hit) []field {
 		{key: "url", value: scalar(&t.URL, baseURL()),
 			doc: "The base URL of the requests. When testing a copy in Kubernetes or Docker, Plimsoll connects to the copy instead of the URL's host."},
 		{key: "assumed", value: list(&t.Assumed, 0, func(s *string) value { return scalar(s, choice(AssumedPath, AssumedRate)) }),
-			doc: "What Plimsoll [guessed](kubernetes.md#what-is-sent). Guessed traffic may be too light, so Plimsoll recommends no less than the live Pods use."},
+			doc: "What Plimsoll [guessed](kubernetes.md#what-is-sent). Guessed traffic may be too light, so Plimsoll recommends no less than the live Pods use. Delete this key once the traffic is realistic."},
 		{key: "protocol", value: scalar(&t.Protocol, choice(HTTP1, HTTP2, GRPCP)),
 			doc: "How requests are sent. http/2 and grpc use TLS for https URLs, and cleartext HTTP/2 (h2c) otherwise."},
 		{key: "timeout", value: scalar(&t.Timeout, duration(time.Millisecond, time.Hour)), doc: "How long a request may take once it is sent."},

@@ -199,7 +199,7 @@ func clusterContainer(c *Container) []field {
 	return []field{
 		must(field{key: "name", value: scalar(&c.Name, label()), doc: "Name of the container."}),
 		{key: "resources", value: object(&c.Resources, "resources of a container", func() []field { return resourceFields(&c.Resources) }),
-			doc: "The current values, which `check` tests. Omit this key if Plimsoll can read the values from the cluster or the Compose file."},
+			doc: "The current values, which `check` tests. In a cluster, Plimsoll ignores this key and reads the workload. Omit the key if a Compose file sets the values."},
 		{key: "tune", value: scalar(&c.Tune, yesNo()), doc: "`false` keeps this container's current limits."},
 		{key: "bounds", value: object(&c.Bounds, "bounds of a container", func() []field { return boundsFields(&c.Bounds, "bounds of a container") }),
 			doc: "The smallest and largest limits to try. Default: tuning.bounds."},
