@@ -54,7 +54,7 @@ build: ## bin/plimsoll, bin/kubectl-plimsoll (the same, as a kubectl plugin) and
 	$(BUILD) -o bin/demoservice ./demo
 	ln -sf plimsoll bin/kubectl-plimsoll
 
-demo: build ## find the limits of the bundled demo service, on this machine, in about two minutes
+demo: build ## find the limits of the bundled demo service, on this machine, in about three minutes
 	bin/plimsoll demo
 
 test: ## lint, unit tests and real runs on this machine. CI=true adds those that need a cluster, Helm or Prometheus

@@ -15,7 +15,7 @@ func (a *app) demoCommand() *cobra.Command {
 	var config session.TuneConfig
 	c := &cobra.Command{
 		Use:   "demo",
-		Short: "Tune a bundled example service, in two minutes",
+		Short: "Tune a bundled example service, in about three minutes",
 		Long: `Starts a small HTTP service on this machine, tests it under load, and ends with
 its tested requests and limits. It needs no cluster and no file.
 
