@@ -452,3 +452,13 @@ func TestAKillIsCountedIfItsCounterMissedIt(t *testing.T) {
 		t.Errorf("%s OOM kills", got)
 	}
 }
+
+func TestAnEarlyStopIsNotedUnlessTheVerdictIsAKill(t *testing.T) {
+	for mode, want := range map[trial.Mode]int{trial.OOM: 0, trial.Thrashing: 1} {
+		stopped := trial.Observation{Stopped: "it could no longer pass", Kills: []trial.Kill{{Kind: trial.OOMKill}}}
+		view, err := newTrialView(fixtureRun(), trial.Trial{Observation: stopped, Verdict: trial.Verdict{Judgement: trial.Fail, Mode: mode}})
+		if err != nil || len(view.Notes) != want {
+			t.Errorf("%s: notes %q, error %v", mode, view.Notes, err)
+		}
+	}
+}

@@ -62,7 +62,8 @@ func newTrialView(r Run, t trial.Trial) (trialView, error) {
 			v.Doubts = append(v.Doubts, d.Text)
 		}
 	}
-	if _, byKill := trial.Lost(r.Goal, t.Step, o); o.Stopped != "" && !byKill { // the verdict tells of a kill, with its exact time
+	kills := []trial.Mode{trial.OOM, trial.OOMStart, trial.ChildOOM, trial.Crashed, trial.Liveness}
+	if o.Stopped != "" && !slices.Contains(kills, t.Verdict.Mode) { // the verdict tells of a kill, with its exact time
 		v.Notes = append(v.Notes, "Stopped early: "+o.Stopped)
 	}
 	if o.Load != nil {
