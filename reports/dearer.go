@@ -59,8 +59,10 @@ func needOf(r Run, e trial.Evidence, before int64) string {
 		return fmt.Sprintf("%s failed with %s of %s in trial %d, so it needs %s with headroom", e.Container, e.Resource.Text(failed.Value), e.Resource.Name(), failed.Trial, e.Resource.Text(e.Request))
 	case failed != nil:
 		return fmt.Sprintf("%s failed with %s of %s in trial %d", e.Container, e.Resource.Text(failed.Value), e.Resource.Name(), failed.Trial)
+	case e.Need > 0 && e.Need < e.Request:
+		return fmt.Sprintf("%s passed with %s of %s, gets headroom on top", e.Container, e.Resource.Text(e.Need), e.Resource.Name())
 	}
-	return fmt.Sprintf("%s passed with no less than %s of %s", e.Container, e.Resource.Text(max(e.Need, e.Request)), e.Resource.Name())
+	return fmt.Sprintf("%s may need %s of %s", e.Container, e.Resource.Text(e.Request), e.Resource.Name())
 }
 
 // usedInSoak is the largest working set of a container in a soak at the recommended values, or in the earlier soak that showed where

@@ -63,4 +63,8 @@ func TestAResultSaysWhyItCostsMoreAndWhatAStartTakes(t *testing.T) {
 	says("the 5 replicas that the HPA will keep instead of 2", "It costs more because the HPA will keep 5 Pods")
 	result.Settings, result.Evidence[0], result.Cold[0].WarmRequest = pod(580, 64<<20), trial.Evidence{Limit: cpu, Below: &trial.Below{Value: 450, Trial: 4}}, 180
 	says("because app failed with 450m of CPU in trial 4", "a request of 180m might do instead of 580m, and save $34 a month. That was not tested.")
+	result.Evidence[0] = trial.Evidence{Limit: cpu, Request: 580}
+	says("because app may need 580m of CPU")
+	result.Evidence[0].Need = 480
+	says("because app passed with 480m of CPU, gets headroom on top, and requests 100m today")
 }
