@@ -66,7 +66,7 @@ func TestCheckAgainstABaseline(t *testing.T) {
 		code           int
 		says           []string
 	}{
-		{"the same", "", 0, []string{"The limits hold", "CPU per hit"}},
+		{"the same", "", 0, []string{"The limits hold", "CPU per request"}},
 		{"more CPU per request", "-cpu-extra, '0.3', ", 1, []string{"worse than the baseline", "app CPU per request"}},
 		{"a leak", "-leak-per-hit, 32KiB, ", 1, []string{"The check failed", "Next: "}},
 	} {

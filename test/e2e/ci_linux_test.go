@@ -589,7 +589,7 @@ func TestStageOfARealService(t *testing.T) {
 	if j.code != 1 {
 		t.Errorf("three times the work: exit code %d\n%s", j.code, j.printed)
 	}
-	contains(t, f.comments[0], "the check failed", "- **app CPU per request**: ", " worse)")
+	contains(t, f.comments[0], "the check failed", "| app CPU per request |", "% worse |")
 	t.Logf("the comment on the regression:\n%s", f.comments[0])
 	if len(f.comments) != 1 {
 		t.Errorf("%d comments, want one that is updated", len(f.comments))
