@@ -19,10 +19,11 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// withSidecar is the workload with a native sidecar that takes 8 MiB a second, of 64.
+// withSidecar is the workload with a native sidecar that takes 8 MiB a second, of 64. Without a CPU request of its own, its
+// rollout would need most of a node that other tests share.
 func withSidecar() string {
 	return strings.Replace(workloadOf("Deployment", ""), "containers: [", `initContainers: [{name: proxy, image: `+kube.VictimImage+
-		`, args: [-listen=:8081, -leak-mib-per-second=8], restartPolicy: Always, resources: {limits: {cpu: 500m, memory: 64Mi}}}], containers: [`, 1)
+		`, args: [-listen=:8081, -leak-mib-per-second=8], restartPolicy: Always, resources: {requests: {cpu: 20m}, limits: {cpu: 500m, memory: 64Mi}}}], containers: [`, 1)
 }
 
 // killed says how a kill of the newest run is told; "" where there is none of that kind in the container.
