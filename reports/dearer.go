@@ -60,7 +60,7 @@ func needOf(r Run, e trial.Evidence, before int64) string {
 	case failed != nil:
 		return fmt.Sprintf("%s failed with %s of %s in trial %d", e.Container, e.Resource.Text(failed.Value), e.Resource.Name(), failed.Trial)
 	case e.Need > 0 && e.Need < e.Request:
-		return fmt.Sprintf("%s passed with %s of %s, gets headroom on top", e.Container, e.Resource.Text(e.Need), e.Resource.Name())
+		return fmt.Sprintf("%s needs %s of %s plus headroom", e.Container, e.Resource.Text(e.Need), e.Resource.Name())
 	}
 	return fmt.Sprintf("%s may need %s of %s", e.Container, e.Resource.Text(e.Request), e.Resource.Name())
 }

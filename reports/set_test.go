@@ -66,5 +66,5 @@ func TestAResultSaysWhyItCostsMoreAndWhatAStartTakes(t *testing.T) {
 	result.Evidence[0] = trial.Evidence{Limit: cpu, Request: 580}
 	says("because app may need 580m of CPU")
 	result.Evidence[0].Need = 480
-	says("because app passed with 480m of CPU, gets headroom on top, and requests 100m today")
+	says("because app needs 480m of CPU plus headroom, and requests 100m today")
 }
