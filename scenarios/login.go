@@ -61,7 +61,7 @@ func loginValue(l *Login) value {
 			{key: "url", value: scalar(&l.URL, baseURL()), doc: "The base URL of a separate log-in service. Default: the workload."},
 			must(field{key: "save", value: list(&l.Save, 1, savedValue), doc: "Values to take from the reply, for use in the templates of other requests."}),
 			{key: "every", value: scalar(&l.Every, duration(time.Second, longest)),
-				doc: "Time between log-ins. Default: half the lifetime of the token (`expires_in`) or cookie. If neither expires, Plimsoll logs in once."},
+				doc: "Time between log-ins. Default: half the lifetime of the token (`expires_in`) or cookie. If the reply states no lifetime, Plimsoll logs in once."},
 		}, callFields(&l.Hit)...)
 	})
 }

@@ -224,7 +224,7 @@ func legValue(l *leg) value {
 	return object(l, "an entry of stages", func() []field {
 		return []field{
 			must(field{key: "to", value: scalar(&l.to, rate()), doc: "The rate at the end of the stage."}),
-			must(field{key: "for", value: scalar(&l.length, durationOrAuto(minStage, longest)), doc: "The length of the stage. With `auto` (last stage only), it lasts until Plimsoll has enough samples for SLOs such as p99."}),
+			must(field{key: "for", value: scalar(&l.length, durationOrAuto(minStage, longest)), doc: "The length of the stage. With `auto` (last stage only), it lasts past the warm-up, until Plimsoll has enough samples for SLOs such as p99."}),
 		}
 	})
 }
