@@ -17,6 +17,13 @@ type Heap struct {
 	Fillable bool `json:"fillable,omitempty"`
 }
 
+// Program is what the running processes of a container say of themselves. It holds no command line, which may have secrets.
+type Program struct {
+	Container string `json:"container"`
+	// Heap is absent if no process has a runtime with a known ceiling.
+	Heap *Heap `json:"heap,omitempty"`
+}
+
 // smallHeap is HotSpot's default heap: 96Mi, and 30% more on 64 bits.
 const smallHeap = 1.3 * 96 * float64(scenarios.MiB)
 

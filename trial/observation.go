@@ -42,6 +42,8 @@ type Observation struct {
 	Containers []ContainerUse `json:"containers"`
 	// JVMs names the containers of Step.FullHeaps in which a JVM said that it obeys.
 	JVMs []string `json:"jvms,omitempty"`
+	// Programs has an entry for each container whose running processes could be read.
+	Programs []Program `json:"programs,omitempty"`
 	// Kills that nobody asked for, in order of time.
 	Kills []Kill `json:"kills,omitempty"`
 	// Queries has the results for the SLOs on queries.
@@ -337,6 +339,8 @@ type ContainerSecond struct {
 	Memory    *scenarios.Bytes `json:"working_set_bytes"`
 	// Anonymous is memory without files; nil: not known.
 	Anonymous *scenarios.Bytes `json:"anonymous_bytes,omitempty"`
+	// LiveData is what a JVM's heap held after its last full collection. Only for Step.CollectedHeaps; nil: not known.
+	LiveData *scenarios.Bytes `json:"live_data_bytes,omitempty"`
 	// OOMKills and Restarts since the trial began.
 	OOMKills *int64 `json:"oom_kills"`
 	Restarts int    `json:"restarts"`

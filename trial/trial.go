@@ -73,7 +73,9 @@ type Step struct {
 	Fresh bool `json:"fresh_replicas"`
 	// FullHeaps names the containers in which a JVM, if there is one, touches its whole heap at the start. Other programs run as always.
 	FullHeaps []string `json:"full_heaps,omitempty"`
-	// TightHeaps names those in which a JVM lets its heap grow only as far as its live data needs, so that garbage hides no plateau.
+	// CollectedHeaps names those in which a JVM is made to collect all its garbage now and then, so that its live data can be read.
+	CollectedHeaps []string `json:"collected_heaps,omitempty"`
+	// TightHeaps is set only in run logs of earlier versions, whose soak kept the heap of a JVM small instead.
 	TightHeaps []string `json:"tight_heaps,omitempty"`
 	// Whole marks the soak at values that may be printed.
 	Whole bool `json:"run_whole"`
