@@ -118,6 +118,7 @@ func Second(series Series, t time.Time) trial.ContainerSecond {
 		Throttled: share(throttled, periods),
 		Memory:    pair[1].WorkingSet,
 		Anonymous: pair[1].Anon,
+		LiveData:  cmp.Or(pair[1].Runtime, &Runtime{}).LiveData,
 		OOMKills:  kills,
 	}
 }

@@ -71,6 +71,18 @@ type Sample struct {
 	// Limits as enforced now; 0: none.
 	CPULimit    *scenarios.MilliCPU
 	MemoryLimit *scenarios.Bytes
+	// Runtime is nil if the processes of the container were not read.
+	Runtime *Runtime `json:",omitempty"`
+}
+
+// Runtime is what the processes of a container say of their heap.
+type Runtime struct {
+	// Heap has no container; nil: no process has one with a known ceiling.
+	Heap *trial.Heap `json:",omitempty"`
+	// LastOptions are those in a JVM's _JAVA_OPTIONS that size its heap or choose its collector.
+	LastOptions string `json:",omitempty"`
+	// LiveData is that of trial.ContainerSecond.
+	LiveData *scenarios.Bytes `json:",omitempty"`
 }
 
 // ThrottledRatio is 0–1 since the cgroup was made; nil without periods.

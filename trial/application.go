@@ -104,6 +104,7 @@ func (a Application) Step(lead Step, parts []Step) Step {
 		w := a.Workloads[i]
 		step.Settings = append(step.Settings, QualifiedIn(w, p.Settings, inSettings)...)
 		step.FullHeaps = append(step.FullHeaps, QualifiedIn(w, p.FullHeaps, inName)...)
+		step.CollectedHeaps = append(step.CollectedHeaps, QualifiedIn(w, p.CollectedHeaps, inName)...)
 		step.TightHeaps = append(step.TightHeaps, QualifiedIn(w, p.TightHeaps, inName)...)
 		step.KilledBefore = append(step.KilledBefore, QualifiedIn(w, p.KilledBefore, inName)...)
 		if p.Beside {
@@ -137,6 +138,13 @@ func (w Workload) Observation(o Observation) Observation {
 	first := slices.IndexFunc(o.Containers, func(c ContainerUse) bool { _, own := w.Own(c.Container); return own })
 	o.Containers = OwnOf(w, o.Containers, func(c *ContainerUse) *string { return &c.Container })
 	o.Kills, o.JVMs = OwnOf(w, o.Kills, func(k *Kill) *string { return &k.Container }), w.Containers(o.JVMs)
+	o.Programs = OwnOf(w, o.Programs, func(p *Program) *string { return &p.Container })
+	for i, p := range o.Programs {
+		if p.Heap != nil {
+			o.Programs[i].Heap = new(*p.Heap)
+			o.Programs[i].Heap.Container = p.Container
+		}
+	}
 	o.Seconds = slices.Clone(o.Seconds)
 	for i, s := range o.Seconds {
 		if o.Seconds[i].Containers = nil; first >= 0 && first+len(o.Containers) <= len(s.Containers) {

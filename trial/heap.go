@@ -7,8 +7,9 @@ type Heap struct {
 	Container string `json:"container"`
 	// Source names the runtime and where the ceiling comes from: "the JVM's -XX:MaxRAMPercentage=75", "the default of Node.js".
 	Source string `json:"source"`
-	// The ceiling is Share of the memory limit, but Least at least and Most at most (0: no most). Share is 0 if the ceiling is fixed.
+	// The ceiling is Share of the memory limit minus Less, but Least at least and Most at most (0: no most). Share is 0 if it is fixed.
 	Share float64         `json:"share_of_limit,omitempty"`
+	Less  scenarios.Bytes `json:"less_bytes,omitempty"`
 	Least scenarios.Bytes `json:"least_bytes,omitempty"`
 	Most  scenarios.Bytes `json:"most_bytes,omitempty"`
 	// SmallShare is a JVM's: it replaces Share while it gives less than 125Mi, and from there on the ceiling is 125Mi at least.
@@ -36,7 +37,7 @@ func (h Heap) Ceiling(limit scenarios.Bytes) scenarios.Bytes {
 	case small > 0:
 		share = small
 	}
-	ceiling := max(scenarios.Bytes(share), h.Least)
+	ceiling := max(scenarios.Bytes(share)-h.Less, h.Least)
 	if h.Most > 0 {
 		ceiling = min(ceiling, h.Most)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload/local"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -46,7 +47,7 @@ func (s *session) readService(ctx context.Context) (subject, error) {
 // openJob opens a Job, a CronJob or a local command that ends.
 func (s *session) openJob(ctx context.Context, file scenarios.File, p plan) (*testbed, error) {
 	request := s.request(p)
-	runs := runner.Job{Budget: cmp.Or(p.Budget, file.Tuning.MaxTime), Progress: s.tell.Progress}
+	runs := runner.Job{Budget: cmp.Or(p.Budget, file.Tuning.MaxTime), Progress: s.tell.Progress, Heaps: runtimes.Readings{}}
 	if file.Workload.Kind == scenarios.Kubernetes {
 		j, err := cluster.OpenJob(ctx, request, file)
 		if err != nil {
@@ -68,7 +69,7 @@ func (s *session) openJob(ctx context.Context, file scenarios.File, p plan) (*te
 		return nil, errors.Join(err, w.Close(ctx))
 	}
 	runs.Workload, runs.Goal.Heaps = w, w.Heaps()
-	b := s.loadedFromHere(file, runs.Goal, w, local.ReadWithMachine, p)
+	b := s.loadedFromHere(file, runs.Goal, w, local.TrialReader(), p)
 	b.runner = patientHere(runs, runs.Goal, s.tell.Status)
 	return b, nil
 }

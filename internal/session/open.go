@@ -46,7 +46,7 @@ func (s *session) openLocal(ctx context.Context, file scenarios.File, p plan) (*
 		return nil, errors.Join(err, w.Close(ctx))
 	}
 	goal.Heaps, goal.FillsHeaps = w.Heaps(), true
-	b := s.loadedFromHere(file, goal, w, local.ReadWithMachine, p)
+	b := s.loadedFromHere(file, goal, w, local.TrialReader(), p)
 	b.runner = patientHere(b.runner, goal, s.tell.Status)
 	b.watchBusy = func() func(trial.Observation) *float64 {
 		busy := local.WatchBusy()

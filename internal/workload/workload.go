@@ -37,7 +37,7 @@ type Scaler interface {
 	Scale(replicas int) error
 }
 
-// HeapChanger is a Workload that obeys trial.Step.FullHeaps and TightHeaps.
+// HeapChanger is a Workload that obeys trial.Step.FullHeaps and CollectedHeaps.
 type HeapChanger interface {
 	// ChangeHeaps takes effect with the next Apply, which replaces replicas that were started otherwise.
 	ChangeHeaps(runtimes.HeapChanges) error

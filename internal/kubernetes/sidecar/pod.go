@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/process"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/observer/cgroup"
 )
@@ -30,6 +31,7 @@ type container struct {
 	folders []*os.File
 	cgroup  observer.Cgroup
 	ended   int
+	runtime process.Reader
 }
 
 func newPod(proc string, names []string) *pod {
@@ -50,7 +52,7 @@ func (c *container) close() {
 	for _, f := range c.folders {
 		_ = f.Close() // it was only read
 	}
-	c.folders = nil
+	c.folders, c.runtime = nil, process.Reader{}
 }
 
 // read looks through the processes only while a container is missing.
@@ -84,7 +86,7 @@ func (p *pod) sample(c *container, r *reading) {
 	pids := processesOf(c.cgroup)
 	r.Problem = "it has ended"
 	if err == nil && len(unread(s)) == 0 {
-		s.Instance = c.ended
+		s.Instance, s.Runtime = c.ended, c.runtime.Read(pids, s.MemoryLimit)
 		r.Sample, r.Mapped = &s, p.proc.mostMapped(pids)
 	}
 	if len(pids) == 0 {

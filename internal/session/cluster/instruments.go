@@ -10,6 +10,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
 	"github.com/plimsoll/plimsoll/internal/session/cluster/load"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -43,7 +44,7 @@ func (i inspection) openInstruments() (instruments, error) {
 		tools.notice("load: " + where)
 	}
 	tools.load, tools.runner = generator, &runner.Runner{File: file, Goal: i.goal, Watch: i.counters.Watch, Load: load.ForTrials(generator.Run, i.waiting, tools.notice),
-		QueryExtreme: i.Trials.QueryExtreme, Progress: i.Tell.Progress}
+		QueryExtreme: i.Trials.QueryExtreme, Progress: i.Tell.Progress, Heaps: runtimes.Readings{}}
 	slow := func() {
 		if i.Trials.Stretch {
 			tools.runner.LeastWindow = counters.MinWindow

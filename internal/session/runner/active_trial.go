@@ -208,7 +208,7 @@ func (t *activeTrial) observation(ctx context.Context) trial.Observation {
 	if waited := time.Since(closing); waited >= time.Second {
 		o.Closing = waited
 	}
-	o.Seconds, o.JVMs = t.filled(series), t.jvms(ctx)
+	o.Seconds, o.JVMs, o.Programs = t.filled(series), t.jvms(ctx), programs(t.step, series, t.ready, t.Heaps)
 	if t.result == nil {
 		o.NotBegun, o.NeverReady = t.notBegun, !interrupted && t.notBegun == ""
 		from, end := t.applied, time.Now()

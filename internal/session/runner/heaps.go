@@ -3,15 +3,20 @@ package runner
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload"
+	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 // changeHeaps also passes on that there is no change, which ends what an earlier step asked for.
 func (r *Runner) changeHeaps(step trial.Step) error {
-	changes := runtimes.HeapChanges{Full: step.FullHeaps, Tight: step.TightHeaps}
+	if r.Heaps == nil {
+		r.Heaps = runtimes.Readings{}
+	}
+	changes := runtimes.HeapChanges{Full: step.FullHeaps, Collected: step.CollectedHeaps, Read: r.Heaps}
 	if changer, ok := r.Workload.(workload.HeapChanger); ok {
 		return changer.ChangeHeaps(changes)
 	}
@@ -27,4 +32,37 @@ func (t *activeTrial) jvms(ctx context.Context) []string {
 		return changer.JVMs(ctx)
 	}
 	return nil
+}
+
+// programs has what was read of each container, in the first replica that tells, and adds it to earlier. A start script may run long
+// before the runtime does: so "no heap" holds only for a container that has started, and never had one.
+func programs(step trial.Step, series []observer.Series, started bool, earlier runtimes.Readings) (all []trial.Program) {
+	for _, s := range series {
+		sample, now := lastRead(s), earlier[s.Container]
+		switch {
+		case sample.Runtime == nil || slices.ContainsFunc(all, func(p trial.Program) bool { return p.Container == s.Container }):
+			continue
+		case sample.Runtime.Heap != nil:
+			now = now.With(*sample.Runtime.Heap, *sample.MemoryLimit)
+			now.Heap.Container = s.Container
+			if !slices.Contains(slices.Concat(step.FullHeaps, step.CollectedHeaps), s.Container) {
+				now.LastOptions = sample.Runtime.LastOptions
+			}
+			earlier[s.Container] = now
+		case !started || now.Heap != nil:
+			continue
+		}
+		all = append(all, trial.Program{Container: s.Container, Heap: now.Heap})
+	}
+	return all
+}
+
+// lastRead is the newest sample with a heap, or else with a runtime.
+func lastRead(s observer.Series) (last observer.Sample) {
+	for _, sample := range s.Samples {
+		if r := sample.Runtime; r != nil && sample.MemoryLimit != nil && (r.Heap != nil || last.Runtime == nil) {
+			last = sample
+		}
+	}
+	return last
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/trial"
@@ -20,6 +21,8 @@ type Job struct {
 	// Budget limits a run whose step allows any time.
 	Budget   time.Duration
 	Progress func(Progress)
+	// Heaps grow with each trial; not nil.
+	Heaps runtimes.Readings
 }
 
 // RunTrial lets a slow run go on for twice the allowed time: its duration is worth knowing, and work that is cut off may do harm.
@@ -46,7 +49,7 @@ func (j Job) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, 
 
 func (j Job) observation(step trial.Step, run workload.JobRun) trial.Observation {
 	o := trial.Observation{Start: run.Start, Window: run.Took, Planned: run.Took, Complete: !run.Stopped, Fresh: true, Invalid: run.Doubts,
-		Job: &trial.JobRun{Brief: run.Brief, Overhead: run.Overhead}}
+		Job: &trial.JobRun{Brief: run.Brief, Overhead: run.Overhead}, Programs: programs(step, run.Series, len(run.Exits) == 0, j.Heaps)}
 	for i := range run.Exits {
 		run.Exits[i].BeforeReady = false // a Job is never Ready
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/observer"
@@ -31,6 +32,8 @@ type Runner struct {
 	LeastWindow time.Duration
 	// Progress is called once a second and at each change of phase; may be nil.
 	Progress func(Progress)
+	// Heaps grow with each trial. A Runner that is copied needs them from the start.
+	Heaps runtimes.Readings
 	// hasRead: a worker has read its queue in an earlier trial.
 	hasRead bool
 }

@@ -26,9 +26,7 @@ const Unread = "$(unread)"
 
 // Heap of the program; known is false if its runtime or its ceiling is not.
 func (p Program) Heap(container string) (h trial.Heap, known bool) {
-	if bytes, ok := goSize(p.variable("GOMEMLIMIT")); ok && p.variable("GOGC") == "off" { // else the heap follows the live data
-		h, known = fixed("GOMEMLIMIT="+p.variable("GOMEMLIMIT")+" with GOGC=off", bytes)
-	}
+	h, known = p.goHeap()
 	if heap := p.runtime(); heap != nil {
 		h, known = heap(p)
 	}
@@ -101,7 +99,16 @@ func percent(text string) (share float64, ok bool) {
 	return n / 100, err == nil && n > 0 && n <= 100
 }
 
-// nodeHeap has the default of Node.js 20, as heap_size_limit shows it under limits from 64Mi to 8Gi.
+// goHeap is not known while GOGC is on, as the heap then follows the live data.
+func (p Program) goHeap() (trial.Heap, bool) {
+	bytes, ok := goSize(p.variable("GOMEMLIMIT"))
+	h, known := fixed("GOMEMLIMIT="+p.variable("GOMEMLIMIT")+" with GOGC=off", bytes)
+	return h, ok && known && p.variable("GOGC") == "off"
+}
+
+const nodeDefault = "the default of Node.js"
+
+// nodeHeap has the default of Node.js 20, as heap_size_limit shows it under limits from 64Mi to 4Gi. There it stops; newer ones go on to 4 GB.
 func (p Program) nodeHeap() (trial.Heap, bool) {
 	options := strings.Fields(strings.ReplaceAll(p.variable("NODE_OPTIONS")+" "+strings.Join(p.Command, " "), "_", "-")) // V8 takes both
 	if text := last(options, "--max-old-space-size-percentage="); text != "" {
@@ -112,10 +119,10 @@ func (p Program) nodeHeap() (trial.Heap, bool) {
 		mib, _ := strconv.ParseUint(text, 10, 31) // 0 is not known
 		return fixed("--max-old-space-size="+text+" of Node.js", float64(mib)*float64(scenarios.MiB))
 	}
-	return trial.Heap{Source: "the default of Node.js", Share: 0.512, Least: 259 * scenarios.MiB, Most: 2096 * scenarios.MiB}, !slices.Contains(options, Unread)
+	return trial.Heap{Source: nodeDefault, Share: 0.512, Least: 259 * scenarios.MiB, Most: 4288 * scenarios.MiB}, !slices.Contains(options, Unread)
 }
 
-// dotnetHeap reads the variables, whose numbers are hexadecimal, and not runtimeconfig.json.
+// dotnetHeap reads the variables, whose numbers are hexadecimal.
 func (p Program) dotnetHeap() (trial.Heap, bool) {
 	setting := func(name string) (text string, n uint64) {
 		text = cmp.Or(p.variable("DOTNET_"+name), p.variable("COMPlus_"+name))

@@ -33,7 +33,7 @@ func TestHeap(t *testing.T) {
 		{"inherited variables", Program{Command: []string{"./server"}, Inherited: vars{"JAVA_OPTS": "-Xmx1g", "NODE_ENV": "test"}}, 0, 0, false, false},
 		{"Node.js", Program{Image: "node:20-alpine"}, 1024, 524, true, false},
 		{"Node.js, small", run("node a.js"), 128, 259, true, false},
-		{"Node.js, large", run("npm start"), 8192, 2096, true, false},
+		{"Node.js, large", run("npm start"), 16384, 4288, true, false},
 		{"old space", Program{Env: vars{"NODE_OPTIONS": "--max_old_space_size=150"}}, 1024, 150, false, false},
 		{"other nodes", Program{Image: "calico/node:v3.28", Command: []string{"agent", "--role", "node"}}, 0, 0, false, false},
 		{"a folder of that name", Program{Image: "example.com/java/proxy:1"}, 0, 0, false, false},
@@ -53,25 +53,8 @@ func TestHeap(t *testing.T) {
 func TestFillOptionsKeepAnXmsThatIsTheCeiling(t *testing.T) {
 	p := Program{Command: []string{"java", "-Xms400m", "A"}}
 	for limit, undone := range map[scenarios.Bytes]bool{1024: false, 2048: true} { // a quarter is 256Mi, and 512Mi
-		if got := p.FillOptions(limit * scenarios.MiB); strings.Contains(got, "-Xms0") != undone {
+		if got := (HeapChanges{Full: []string{"app"}}).Options("app", p, limit*scenarios.MiB); strings.Contains(got, "-Xms0") != undone {
 			t.Errorf("%dMi: %s", limit, got)
-		}
-	}
-}
-
-func TestOnlyTheSerialCollectorShrinksATightHeap(t *testing.T) {
-	tight := HeapChanges{Tight: []string{"app"}}
-	for _, c := range []struct {
-		option  string
-		limit   scenarios.Bytes
-		shrinks bool
-	}{{"-server", 650, true}, {"-XX:+UseG1GC", 650, false}, {"-server", 4096, false}, {"-XX:+UseSerialGC", 4096, true}} {
-		p := Program{Command: []string{"java", c.option, "A"}}
-		if got := tight.Options("app", p, c.limit*scenarios.MiB); !strings.Contains(got, "MinHeapFreeRatio=10") || strings.Contains(got, "MaxHeapFreeRatio=10") != c.shrinks {
-			t.Errorf("%+v: %s", c, got)
-		}
-		if got := tight.Options("other", p, c.limit*scenarios.MiB); got != "" {
-			t.Errorf("another container gets %s", got)
 		}
 	}
 }

@@ -3,7 +3,6 @@ package runtimes
 import (
 	"cmp"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -14,19 +13,23 @@ import (
 // FillVariable is the one whose options a JVM reads last, so that they win.
 const FillVariable = "_JAVA_OPTIONS"
 
-// FillOptions, at the end of FillVariable, make a HotSpot JVM from 8u191 on touch its whole heap at the start and keep it. The ceiling
+// noStart undoes another -Xms.
+const noStart = "-Xms0"
+
+// fillOptions, at the end of FillVariable, make a HotSpot JVM from 8u191 on touch its whole heap at the start and keep it. The ceiling
 // stays what it is under that memory limit.
-func (p Program) FillOptions(limit scenarios.Bytes) string {
+func fillOptions(h trial.Heap, limit scenarios.Bytes) string {
 	const touch = "-XX:+AlwaysPreTouch -XX:MaxHeapFreeRatio=100"
-	if h, known := p.javaHeap(); known && h.Share > 0 && h.Ceiling(limit) == h.Least {
+	if h.Share > 0 && h.Least > 0 && h.Ceiling(limit) == h.Least {
 		return touch // -Xms is what raises the ceiling, and the heap starts there
 	}
-	return "-Xms0 -XX:InitialRAMPercentage=100.0 " + touch // 0 undoes another -Xms; the JVM cuts the share down to the ceiling
+	return noStart + " -XX:InitialRAMPercentage=100.0 " + touch // the JVM cuts the share down to the ceiling
 }
 
+func (p Program) javaHeap() (trial.Heap, bool) { return javaHeap(p.heapOptions()) }
+
 // javaHeap follows set_heap_size in HotSpot's arguments.cpp.
-func (p Program) javaHeap() (trial.Heap, bool) {
-	options := p.heapOptions()
+func javaHeap(options []string) (trial.Heap, bool) {
 	if text := last(options, "-Xmx", "-XX:MaxHeapSize="); text != "" {
 		bytes, ok := sizeIn(text)
 		h, known := fixed("the JVM's -Xmx"+text, bytes)
@@ -63,45 +66,40 @@ func (p Program) heapOptions() []string {
 // FillNotice is what a JVM prints first if FillVariable is set.
 const FillNotice = "Picked up " + FillVariable
 
-// serialBelow is the memory limit below which HotSpot takes the serial collector by default.
-const serialBelow = 1792 * scenarios.MiB
+// collectMark shows the reader of a process that it may make this JVM collect.
+const collectMark = "-Dplimsoll.collected=true"
 
-var otherCollector = regexp.MustCompile(`^-XX:\+Use(G1|Parallel|ParallelOld|ConcMarkSweep|Z|Shenandoah)GC$`)
+// collectOptions open the attach socket and the counters, and make a full collection leave no dead objects in place.
+const collectOptions = collectMark + " -XX:-DisableAttachMechanism -XX:+StartAttachListener -XX:+UsePerfData -XX:-PerfDisableSharedMem -XX:MarkSweepDeadRatio=0"
 
-// tightOptions make a heap grow only once 90% of it is live after a collection; the default is 60%. The serial collector also gives back
-// at once what a start has left behind, in which growth could hide. The others might shrink and grow all the time, so they keep their
-// default. It is written out because a JVM refuses a maximum below the minimum.
-func (p Program) tightOptions(limit scenarios.Bytes) string {
-	options := p.heapOptions()
-	if slices.Contains(options, "-XX:+UseSerialGC") || limit > 0 && limit < serialBelow && !slices.ContainsFunc(options, otherCollector.MatchString) {
-		return "-XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=10 -XX:+IgnoreUnrecognizedVMOptions -XX:-ShrinkHeapInSteps" // Java 8 lacks the last
-	}
-	return "-XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=70"
+// HeapChanges name the containers whose JVM does not run as in production: see trial.Step.FullHeaps and CollectedHeaps.
+type HeapChanges struct {
+	Full, Collected []string
+	// Read is what earlier trials know of them.
+	Read Readings
 }
 
-// HeapChanges name the containers whose JVM does not run as in production: see trial.Step.FullHeaps and TightHeaps.
-type HeapChanges struct{ Full, Tight []string }
-
 // Any is true if a container is named.
-func (h HeapChanges) Any() bool { return len(h.Full)+len(h.Tight) > 0 }
+func (h HeapChanges) Any() bool { return len(h.Full)+len(h.Collected) > 0 }
 
 // Has is true if this container is named.
 func (h HeapChanges) Has(container string) bool {
-	return slices.Contains(h.Full, container) || slices.Contains(h.Tight, container)
+	return slices.Contains(h.Full, container) || slices.Contains(h.Collected, container)
 }
 
 // Equal is true if both name the same containers.
 func (h HeapChanges) Equal(other HeapChanges) bool {
-	return slices.Equal(h.Full, other.Full) && slices.Equal(h.Tight, other.Tight)
+	return slices.Equal(h.Full, other.Full) && slices.Equal(h.Collected, other.Collected)
 }
 
 // Options are for the end of FillVariable; "" if the container runs as always.
-func (h HeapChanges) Options(container string, p Program, limit scenarios.Bytes) string {
-	switch {
-	case slices.Contains(h.Full, container) && limit > 0: // without a limit, the heap is a share of the machine
-		return p.FillOptions(limit)
-	case slices.Contains(h.Tight, container):
-		return p.tightOptions(limit)
+func (h HeapChanges) Options(container string, p Program, limit scenarios.Bytes) (options string) {
+	if slices.Contains(h.Full, container) && limit > 0 { // without a limit, the heap is a share of the machine
+		guess, _ := p.javaHeap()
+		options = fillOptions(*cmp.Or(h.Read[container].Heap, &guess), limit)
 	}
-	return ""
+	if slices.Contains(h.Collected, container) {
+		options += " " + collectOptions
+	}
+	return strings.TrimSpace(options)
 }

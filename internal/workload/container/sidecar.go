@@ -16,13 +16,14 @@ import (
 )
 
 // startSidecar starts the container that reads the cgroup of a measured service, as in a Pod. It joins the service's namespaces, and not
-// the reverse, so that the service stays process 1. SYS_PTRACE lets it see the mounts of a process of any user there.
+// the reverse, so that the service stays process 1. SYS_PTRACE lets it see the mounts of a process of any user there, and
+// DAC_OVERRIDE read its runtime.
 func (p *Project) startSidecar(ctx, running context.Context, s *service, id string) error {
 	if s.measuredAs == "" {
 		return nil
 	}
 	config := &container.Config{Image: p.ownImage(), User: "0:0", Cmd: []string{"agent", "sidecar", "--process-1", s.measuredAs}}
-	host := &container.HostConfig{PidMode: container.PidMode("container:" + id), CapDrop: []string{"ALL"}, CapAdd: []string{"SYS_PTRACE"},
+	host := &container.HostConfig{PidMode: container.PidMode("container:" + id), CapDrop: []string{"ALL"}, CapAdd: []string{"SYS_PTRACE", "DAC_OVERRIDE"},
 		ReadonlyRootfs: true, Privileged: s.Privileged, SecurityOpt: s.SecurityOpt} // AppArmor hides processes of another profile
 	sidecar, err := p.create(ctx, "sidecar-"+s.Name, config, host, map[string][]string{"container:" + id: nil})
 	if err == nil {

@@ -111,7 +111,11 @@ func (g Group) WatchPeers(context.Context) func(from, to time.Time) []trial.Peer
 // ChangeHeaps implements workload.HeapChanger.
 func (g Group) ChangeHeaps(changes runtimes.HeapChanges) error {
 	return g.Each(func(_ int, m *Member) error {
-		return m.Replicas.ChangeHeaps(runtimes.HeapChanges{Full: m.Containers(changes.Full), Tight: m.Containers(changes.Tight)})
+		own := runtimes.HeapChanges{Full: m.Containers(changes.Full), Collected: m.Containers(changes.Collected), Read: runtimes.Readings{}}
+		for _, container := range slices.Concat(own.Full, own.Collected) {
+			own.Read[container] = changes.Read[m.Qualified(container)]
+		}
+		return m.Replicas.ChangeHeaps(own)
 	})
 }
 

@@ -46,7 +46,7 @@ func (k *Copy) adapt(e *objects.Edit) error {
 			c = followed(c, own)
 		}
 		if options != "" {
-			c.Env = withJavaOptions(c, options)
+			c.Env = withJavaOptions(c, k.nextHeaps.Read[c.Name].LastOptions, options)
 		}
 		fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&c)
 		if err != nil {

@@ -63,8 +63,9 @@ func programOf(c core.Container) runtimes.Program {
 	return p
 }
 
-// withJavaOptions returns the variables of c with options after those that runtimes.FillVariable has.
-func withJavaOptions(c core.Container, options string) []core.EnvVar {
+// withJavaOptions returns the variables of c with options after those that runtimes.FillVariable has. If c does not set it, the variable
+// would hide that of the image, so it begins with what was read there.
+func withJavaOptions(c core.Container, read, options string) []core.EnvVar {
 	const name = runtimes.FillVariable
 	env := slices.Clone(c.Env)
 	for i, v := range slices.Backward(env) {
@@ -74,20 +75,20 @@ func withJavaOptions(c core.Container, options string) []core.EnvVar {
 			env[i].Value = strings.TrimSpace(v.Value + " " + options)
 			return env
 		default:
-			return extended(c, options)
+			return extended(c, read, options)
 		}
 	}
 	if len(c.EnvFrom) > 0 {
-		return extended(c, options)
+		return extended(c, read, options)
 	}
-	return append(env, core.EnvVar{Name: name, Value: options})
+	return append(env, core.EnvVar{Name: name, Value: strings.TrimSpace(read + " " + options)})
 }
 
 // extended lets the kubelet put the value together, so that no Secret is read here. It goes through the entries in order, and skips an
-// optional key that is missing. The first entry is empty because $(NAME) of a variable that is not set stays as it is, which a JVM refuses.
-func extended(c core.Container, options string) []core.EnvVar {
+// optional key that is missing. The first entry is also there because $(NAME) of a variable that is not set stays as it is, which a JVM refuses.
+func extended(c core.Container, read, options string) []core.EnvVar {
 	const name = runtimes.FillVariable
-	env := []core.EnvVar{{Name: name}}
+	env := []core.EnvVar{{Name: name, Value: read}}
 	for _, from := range c.EnvFrom {
 		key, fits := strings.CutPrefix(name, from.Prefix)
 		switch {

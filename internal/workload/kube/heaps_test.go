@@ -26,7 +26,7 @@ func TestFullHeapsKeepTheOptionsOfThePod(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			with := func(fields string) (o map[string]any) {
-				fields = strings.NewReplacer("_J", "_JAVA_OPTIONS", "\t", " ", "FILL", runtimes.Program{}.FillOptions(scenarios.MiB)).Replace(fields)
+				fields = strings.NewReplacer("_J", "_JAVA_OPTIONS", "\t", " ", "FILL", runtimes.HeapChanges{Full: []string{"app"}}.Options("app", runtimes.Program{}, scenarios.MiB)).Replace(fields)
 				if err := yaml.Unmarshal([]byte("spec: {template: {spec: {containers: [{name: app, "+fields+"}]}}}"), &o); err != nil {
 					t.Fatal(err)
 				}

@@ -28,7 +28,7 @@ func (l *Local) RunOnce(ctx context.Context, settings trial.Settings, longest ti
 	for _, i := range r.instances() {
 		targets = append(targets, i.Target)
 	}
-	watch, errs := observer.Start(targets, ReadWithMachine), make([]error, len(r.containers))
+	watch, errs := observer.Start(targets, TrialReader()), make([]error, len(r.containers))
 	running, stop := context.WithTimeout(ctx, longest)
 	defer stop()
 	var all sync.WaitGroup

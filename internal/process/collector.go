@@ -1,0 +1,79 @@
+package process
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"net"
+	"sync"
+	"time"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+const (
+	collectEvery = 10 * time.Second
+	// restPerPause keeps the pauses below 1% of the time.
+	restPerPause = 100
+	// answerWithin is for a large heap under a small CPU limit.
+	answerWithin = 2 * time.Minute
+	// longestHistogram has a line for each of 300,000 classes.
+	longestHistogram = 32 << 20
+)
+
+// collector measures the live data of a JVM. That JVM has listened on its attach socket from its start, so it needs no signal.
+type collector struct {
+	socket, counters string
+
+	mu sync.Mutex
+	// due is zero during a collection.
+	due  time.Time
+	live *scenarios.Bytes
+}
+
+// liveData is that of the last collection, and begins the next one if it is due.
+func (c *collector) liveData() *scenarios.Bytes {
+	if c == nil {
+		return nil
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.due.IsZero() && time.Now().After(c.due) {
+		c.due = time.Time{}
+		go c.collect()
+	}
+	return c.live
+}
+
+func (c *collector) collect() {
+	const full = "sun.gc.collector.1.invocations"
+	before, began := parseCounters(content(c.counters)), time.Now()
+	live := histogramTotal(c.socket)
+	// While native code holds an array, a JVM skips the collection and counts garbage too. ZGC and Shenandoah, which have no
+	// policy, never collect for this: they count only what they can reach.
+	skipped := before.texts["sun.gc.policy.name"] != "" && parseCounters(content(c.counters)).numbers[full] == before.numbers[full]
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.due = began.Add(max(collectEvery, restPerPause*time.Since(began))); live == nil || !skipped {
+		c.live = live
+	}
+}
+
+// histogramTotal asks what "jmap -histo:live" asks; nil: no answer. The objects are counted in the pause of the collection, so none is
+// newer, whereas the JVM's counters soon include fresh allocation buffers.
+func histogramTotal(socket string) *scenarios.Bytes {
+	jvm, err := net.DialTimeout("unix", socket, time.Second)
+	if err != nil {
+		return nil
+	}
+	defer jvm.Close()
+	_ = jvm.SetDeadline(time.Now().Add(answerWithin))                   // fails only once it is closed
+	_, _ = io.WriteString(jvm, "1\x00inspectheap\x00-live\x00\x00\x00") // a version, a command and three arguments; a failure gets no answer
+	for lines := bufio.NewScanner(io.LimitReader(jvm, longestHistogram)); lines.Scan(); {
+		var objects, bytes int64
+		if _, err := fmt.Sscanf(lines.Text(), "Total %d %d", &objects, &bytes); err == nil && bytes > 0 {
+			return new(scenarios.Bytes(bytes))
+		}
+	}
+	return nil
+}

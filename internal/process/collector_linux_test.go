@@ -1,0 +1,63 @@
+package process
+
+import (
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+var app = []string{"app"}
+
+func optionsFor(changes runtimes.HeapChanges) []string {
+	return []string{runtimes.FillVariable + "=" + changes.Options("app", runtimes.Program{}, scenarios.GiB)}
+}
+
+func (r *running) anonymous() scenarios.Bytes {
+	kib, _ := strconv.Atoi(regexp.MustCompile(`RssAnon:\s*(\d+)`).FindStringSubmatch(content("/proc/" + r.pid + "/status"))[1])
+	return scenarios.Bytes(kib) * scenarios.KiB
+}
+
+func TestLiveDataInAFullHeap(t *testing.T) {
+	const held, ceiling = 60 * mib, 300 * mib
+	const against = "-XX:+DisableExplicitGC -XX:+ExplicitGCInvokesConcurrent -XX:+PerfDisableSharedMem -XX:-UsePerfData -XX:+DisableAttachMechanism -XX:MarkSweepDeadRatio=20"
+	classes := holder(t)
+	for _, java := range javas(t) {
+		for _, collector := range []string{"Serial", "G1", "Parallel", "Z"} {
+			t.Run(filepath.Base(filepath.Dir(filepath.Dir(java)))+"/"+collector, func(t *testing.T) {
+				r := start(t, optionsFor(runtimes.HeapChanges{Full: app, Collected: app}),
+					append([]string{java, "-cp", classes}, strings.Fields(against+" -XX:+IgnoreUnrecognizedVMOptions -Xms16m -Xmx300m -XX:+Use"+collector+"GC Holder 60")...)...)
+				first := r.runtime(scenarios.GiB)
+				if first == nil || first.Heap == nil || first.Heap.Source != "the JVM's -Xmx300m" || !first.Heap.Fillable || first.LiveData != nil {
+					t.Fatalf("before a collection: %+v", first)
+				}
+				var all []float64
+				for range 6 {
+					live := r.collect()
+					if live == nil {
+						t.Fatal("no live data")
+					}
+					if all = append(all, float64(*live*10/mib)/10); *live < held || *live > held+4*mib { // the JVM has objects of its own
+						t.Errorf("%v are live, want %v", *live, held)
+					}
+				}
+				anonymous := r.anonymous()
+				t.Logf("live %v Mi, anonymous %dMi", all, anonymous/mib)
+				if anonymous < ceiling && collector != "Z" { // whose heap is shared memory
+					t.Errorf("the heap has shrunk")
+				}
+			})
+		}
+	}
+}
+
+func TestOnlyAMarkedJVMIsMadeToCollect(t *testing.T) {
+	r := start(t, optionsFor(runtimes.HeapChanges{Full: app}), "java", "-cp", holder(t), "-Xmx64m", "-XX:+StartAttachListener", "Holder", "1")
+	if r.runtime(0); r.collect() != nil {
+		t.Error("it was")
+	}
+}

@@ -1,0 +1,177 @@
+// Package process reads the runtime of a container from its running processes, through Linux's /proc. Command lines and variables may hold
+// secrets, and never leave it.
+package process
+
+import (
+	"debug/buildinfo"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
+	"github.com/plimsoll/plimsoll/observer"
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+const (
+	// lookEvery is less than a second, so that a caller with that pace is never too early.
+	lookEvery = 500 * time.Millisecond
+	// mostProcesses are asked. The workers of a server all run the same.
+	mostProcesses = 32
+	// slowestStart is for how many looks a JVM that starts is read each time.
+	slowestStart = 120
+	// mostBytes of a file are read.
+	mostBytes = 2 << 20
+)
+
+// Reader is for one container and one goroutine. The zero value is ready.
+type Reader struct {
+	// known is by ID and executable, as a start script may become the runtime.
+	known  map[[2]string]*process
+	looked time.Time
+	found  *observer.Runtime
+}
+
+type process struct {
+	// dir is its folder in /proc.
+	dir   string
+	looks int
+	// runtime is nil until the process is read. recognised: it has one with a heap. settled: reading again would tell no more.
+	runtime             *observer.Runtime
+	recognised, settled bool
+	// collector is nil unless it is a JVM that was started for it.
+	collector *collector
+}
+
+// Read is about the largest process with a heap, of those with these IDs; nil if that is not known. limit is the container's.
+func (r *Reader) Read(pids []string, limit *scenarios.Bytes) *observer.Runtime {
+	if limit == nil || len(pids) == 0 || time.Since(r.looked) < lookEvery {
+		return r.found
+	}
+	before, most := r.known, int64(-1)
+	r.known, r.looked, r.found = map[[2]string]*process{}, time.Now(), nil
+	var chosen *process
+	for _, pid := range pids[:min(len(pids), mostProcesses)] {
+		dir := filepath.Join("/proc", pid)
+		executable, _ := os.Readlink(dir + "/exe") // then nothing else can be read either
+		p := before[[2]string{pid, executable}]
+		if p == nil {
+			p = &process{dir: dir}
+		}
+		r.known[[2]string{pid, executable}] = p
+		// The first look leaves out a passing probe. A runtime may be loaded late, so there are more, ever rarer.
+		if p.looks++; !p.settled && p.looks > 1 && (p.recognised && p.looks < slowestStart || p.looks&(p.looks-1) == 0) {
+			p.read(executable, *limit)
+		}
+		if size := p.size(); size > most {
+			chosen, most = p, size
+		}
+	}
+	if chosen != nil && chosen.runtime != nil {
+		r.found = new(*chosen.runtime)
+		r.found.LiveData = chosen.collector.liveData()
+	}
+	return r.found
+}
+
+var resident = regexp.MustCompile(`\nVmRSS:\s*(\d+)`)
+
+// size ranks a process: by its memory if it has a heap, else 0, and -1 if it is not read.
+func (p *process) size() int64 {
+	if p.recognised {
+		if found := resident.FindStringSubmatch(content(p.dir + "/status")); found != nil {
+			kib, _ := strconv.ParseInt(found[1], 10, 64)
+			return kib
+		}
+	} else if p.runtime != nil {
+		return 0
+	}
+	return -1
+}
+
+var countersFile = regexp.MustCompile(`(?m) (/\S*/hsperfdata_[^/\s]+/\d+)$`)
+
+func (p *process) read(executable string, limit scenarios.Bytes) {
+	maps, environment := content(p.dir+"/maps"), content(p.dir+"/environ")
+	if maps == "" {
+		return
+	}
+	seen := runtimes.Process{Limit: limit, Program: runtimes.Program{Command: strings.Split(content(p.dir+"/cmdline"), "\x00"), Env: map[string]string{}}}
+	for entry := range strings.SplitSeq(environment, "\x00") {
+		name, value, _ := strings.Cut(entry, "=")
+		seen.Env[name] = value
+	}
+	starting := false
+	switch name := filepath.Base(executable); {
+	case strings.Contains(maps, "/libj9vm"):
+		seen.Kind = runtimes.OpenJ9
+	case strings.Contains(maps, "/libjvm.so"):
+		seen.Kind = runtimes.HotSpot
+		starting = p.readCounters(&seen, maps)
+	case strings.Contains(maps, "/libcoreclr.so"), strings.Contains(maps, "/memfd:doublemapper"): // a single file has only the second
+		seen.Kind, seen.Config = runtimes.DotNet, p.runtimeConfig(executable, seen.Command)
+	case name == "node", name == "nodejs":
+		seen.Kind = runtimes.Node
+	case seen.Env["GOGC"] == "off" && isGo(p.dir+"/exe"):
+		seen.Kind = runtimes.Go
+	}
+	p.recognised = seen.Kind != runtimes.Other
+	p.runtime, p.settled = nil, p.recognised && !starting
+	if heap, read := seen.Heap(); read && !starting {
+		p.runtime = &observer.Runtime{Heap: heap, LastOptions: seen.LastOptions()}
+	}
+}
+
+// readCounters is true if the JVM has not got so far.
+func (p *process) readCounters(seen *runtimes.Process, maps string) (starting bool) {
+	found := countersFile.FindStringSubmatch(maps) // a file of that name that is not mapped is of an earlier JVM
+	if found == nil {
+		return !strings.Contains(maps, "/libjava.so")
+	}
+	path := p.dir + "/root" + found[1]
+	c := parseCounters(content(path))
+	if c.numbers["sun.rt.vmInitDoneTime"] == 0 {
+		return c.numbers != nil
+	}
+	seen.Arguments, seen.Capacity = c.texts["java.rt.vmArgs"], c.capacity()
+	if seen.Collected() {
+		p.collector = &collector{socket: p.dir + "/root/tmp/.java_pid" + filepath.Base(path), counters: path, due: time.Now().Add(collectEvery)}
+	}
+	return false
+}
+
+// runtimeConfig lies beside the assembly, which has the name of its apphost or is an argument of dotnet.
+func (p *process) runtimeConfig(assembly string, command []string) string {
+	for _, word := range command {
+		if name, is := strings.CutSuffix(word, ".dll"); is && filepath.Base(assembly) == "dotnet" {
+			assembly = name
+		}
+	}
+	if filepath.IsAbs(assembly) {
+		return content(p.dir + "/root" + assembly + ".runtimeconfig.json")
+	}
+	return content(p.dir + "/cwd/" + assembly + ".runtimeconfig.json")
+}
+
+func isGo(executable string) bool {
+	_, err := buildinfo.ReadFile(executable)
+	return err == nil
+}
+
+// content is empty if the file can't be read: its process may have ended.
+func content(path string) string {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // a pipe would block
+		return ""
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return ""
+	}
+	defer f.Close()
+	data, _ := io.ReadAll(io.LimitReader(f, mostBytes))
+	return string(data)
+}
