@@ -136,11 +136,13 @@ loadtest-compare: ## the shop loaded by each of these programs for COMPARE (1m),
 	  $(GO) test -count=1 -v -run 'TestSameLoad|TestConnections' ./examples/shop -args -compare $(or $(COMPARE),1m)
 
 comma = ,
+# Three services are for make hold, and run here only if they are named.
+SWEPT = $(filter-out dotnet tomcat-g1-%,$(notdir $(patsubst %/,%,$(wildcard test/oracle/services/*/))))
 # One service takes about ten minutes. What an earlier run has done is kept in .cache/oracle.
 oracle: build ## sixteen real services, or SERVICES=a,b: plimsoll tune, then a sweep for the least limits that pass; prints a table of all
-	@for name in $(or $(subst $(comma), ,$(SERVICES)),$(notdir $(patsubst %/,%,$(wildcard test/oracle/services/*/)))); do \
+	@for name in $(or $(subst $(comma), ,$(SERVICES)),$(SWEPT)); do \
 	  test/oracle/services/$$name/install.sh || exit 1; done
-	$(GO) run ./test/oracle $(ORACLE) -services '$(SERVICES)' -limits '$(LIMITS)'
+	$(GO) run ./test/oracle $(ORACLE) -services '$(or $(SERVICES),$(subst $() ,$(comma),$(SWEPT)))' -limits '$(LIMITS)'
 
 oracle-soak: ORACLE = -soak
 oracle-soak: oracle ## one later soak of every service at the limits that plimsoll tune printed
@@ -156,10 +158,10 @@ oracle-pods: build ## six of the services as Pods, or SERVICES=a,b: how long che
 
 # All run side by side. Steps that have ended are kept in .cache/oracle/hold/SERVICE: remove a folder to run its step again.
 HOLD ?= 45m
-hold: build ## tune and apply six services in a cluster, or SERVICES=a,b; then each live Pod carries the tested load for HOLD (45m)
+hold: build ## tune and apply nine services in a cluster, or SERVICES=a,b; then each live Pod carries the tested load for HOLD (45m)
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
-	@$(call install,tomcat nodejs radicale httpbin pushgateway caddy)
-	$(GO) test -count=1 -v -timeout 12h -parallel 6 -run TestHold ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/hold' -services='$(SERVICES)' -hold='$(HOLD)'
+	@$(call install,tomcat tomcat-g1-17 tomcat-g1-25 dotnet nodejs radicale httpbin pushgateway caddy)
+	$(GO) test -count=1 -v -timeout 12h -parallel 9 -run TestHold ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/hold' -services='$(SERVICES)' -hold='$(HOLD)'
 
 # Its steps are kept beside those of hold.
 compare: build ## after make hold: our values, KRR's and the VPA's each carry the load for COMPARE (15m) on a busy node, TOGETHER (1) sets at a time

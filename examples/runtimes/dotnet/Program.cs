@@ -4,6 +4,7 @@ var products = Enumerable.Range(0, 20_000).Select(i => new Product(i, $"cup {i}"
 var app = WebApplication.CreateBuilder(args).Build();
 app.MapGet("/healthz", () => Results.Ok());
 app.MapGet("/cheapest", (int above) => products.Where(p => p.Price > above).OrderBy(p => p.Price).Take(10));
-app.Run($"http://127.0.0.1:{Environment.GetEnvironmentVariable("PORT")}");
+var address = Environment.GetEnvironmentVariable("ADDRESS") ?? "127.0.0.1";
+app.Run($"http://{address}:{Environment.GetEnvironmentVariable("PORT")}");
 
 record Product(int Id, string Name, int Price);

@@ -33,12 +33,19 @@ type held struct {
 // modest requests leave the node room for the copies.
 const modest = "{requests: {cpu: 50m, memory: 256Mi}, limits: {memory: 512Mi}}"
 
+const (
+	forTomcat = "{requests: {cpu: 100m, memory: 512Mi}, limits: {memory: 1Gi}}"
+	// newSessions have no cookie, so each hit makes a session, which lives for 30 minutes.
+	newSessions = "[{name: page, path: /examples/jsp/jsp2/el/basic-arithmetic.jsp, expect: {body_contains: Basic Arithmetic}}]"
+)
+
 // Their rates fit on two cores together.
 var heldServices = []held{
 	{service: service{name: "tomcat", rate: 150, slo: "p95 < 500ms"},
-		owned: owned{resources: "{requests: {cpu: 100m, memory: 512Mi}, limits: {memory: 1Gi}}", env: ", {name: JAVA_TOOL_OPTIONS, value: -XX:MaxRAMPercentage=75}"},
-		// Without a cookie each hit makes a session, which lives for 30 minutes.
-		hits: "[{name: page, path: /examples/jsp/jsp2/el/basic-arithmetic.jsp, expect: {body_contains: Basic Arithmetic}}]"},
+		owned: owned{resources: forTomcat, env: ", {name: JAVA_TOOL_OPTIONS, value: -XX:MaxRAMPercentage=75}"}, hits: newSessions},
+	{service: service{name: "tomcat-g1-17", rate: 150, slo: "p95 < 500ms"}, owned: owned{resources: forTomcat}, hits: newSessions},
+	{service: service{name: "tomcat-g1-25", rate: 150, slo: "p95 < 500ms"}, owned: owned{resources: forTomcat}, hits: newSessions},
+	{service: service{name: "dotnet", rate: 20, slo: "p95 < 500ms"}, owned: owned{resources: modest}},
 	{service: service{name: "nodejs", rate: 5, slo: "p90 < 500ms"},
 		owned: owned{resources: modest, env: ", {name: NODE_ENV, value: production}", command: "node, server.mjs"}},
 	{service: service{name: "radicale", rate: 5, slo: "p90 < 500ms"}, owned: owned{resources: modest}},

@@ -29,9 +29,13 @@ if grep -qx /usr/bin/java "$folder/image.txt"; then
 fi
 # shellcheck disable=SC2046 # the list has patterns
 add /usr/bin/{sh,bash,cat,chmod,cp,dirname,env,expr,ls,mkdir,mktemp,rm,sed,sleep,tty,uname,which} $(cat "$folder/image.txt")
-mapfile -t libraries < <(find "$root" -type f \( -perm -u+x -o -name '*.so*' \) -printf '/%P\0' | xargs -0 ldd 2>/dev/null | grep -oP '/\S+(?= \(0x)' | sort -u)
+# needed prints the libraries of the programs in a folder, which lie at that prefix on this machine.
+needed() { find "$1" -type f \( -perm -u+x -o -name '*.so*' \) -printf "$2/%P\0" | xargs -0 ldd 2>/dev/null | grep -oP '/\S+(?= \(0x)' || true; }
+own=$PWD/.cache/oracle/$service
+mapfile -t libraries < <({ needed "$root" ''; if [ -d "$own" ]; then needed "$own" "$own"; fi; } | grep -vF "$own" | sort -u)
 add "${libraries[@]}"
 cp -a --parents test/oracle/services/fresh-dir.sh "$folder" "$root"
+case $service in tomcat-*) cp -a --parents test/oracle/services/tomcat* "$root" ;; esac # one start script calls the next
 if [ -d ".cache/oracle/$service" ]; then cp -a --parents ".cache/oracle/$service" "$root"; fi
 echo 'service:x:1000:1000::/tmp:/bin/sh' >"$root/etc/passwd"
 chmod -R a+rX "$root"

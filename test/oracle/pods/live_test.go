@@ -47,6 +47,8 @@ type liveUse struct {
 	OOMKills map[string]int64 `json:"oom_kills"`
 	// WorkingSet is the largest; nil: never read.
 	WorkingSet *scenarios.Bytes `json:"working_set"`
+	// LastWorkingSet is that at the end of the load.
+	LastWorkingSet *scenarios.Bytes `json:"last_working_set"`
 	// CPU is in cores, for each cpuWindow after the warm-up.
 	CPU []float64 `json:"cpu_cores"`
 
@@ -144,7 +146,7 @@ func (w *liveWatch) readCounters(pod *core.Pod) {
 			continue // between two instances
 		}
 		s.Instance = int(status.RestartCount)
-		u.samples = append(u.samples, s)
+		u.samples, u.LastWorkingSet = append(u.samples, s), s.WorkingSet
 		u.OOMKills[status.ContainerID] = max(u.OOMKills[status.ContainerID], *s.OOMKills)
 		if u.WorkingSet == nil || *s.WorkingSet > *u.WorkingSet {
 			u.WorkingSet = s.WorkingSet
