@@ -40,7 +40,7 @@ type Observation struct {
 	Reader *Place `json:"counters_read_by,omitempty"`
 	// Containers by replica, then in the order of the file.
 	Containers []ContainerUse `json:"containers"`
-	// JVMs names the containers of Step.FullHeaps in which a JVM said that it obeys.
+	// JVMs names the containers of Step.FullHeaps in whose log a JVM said that it obeys. Only a copy in a cluster has them.
 	JVMs []string `json:"jvms,omitempty"`
 	// Programs has an entry for each container whose running processes could be read.
 	Programs []Program `json:"programs,omitempty"`

@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -30,6 +31,11 @@ func start(t *testing.T, env []string, command ...string) *running {
 	}
 	cmd := exec.CommandContext(t.Context(), command[0], command[1:]...)
 	cmd.Env = append(os.Environ(), env...)
+	return run(t, cmd, "ready")
+}
+
+func run(t *testing.T, cmd *exec.Cmd, firstLine string) *running {
+	t.Helper()
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // a JVM then removes its files
 	out, err := cmd.StdoutPipe()
 	if err == nil {
@@ -39,8 +45,8 @@ func start(t *testing.T, env []string, command ...string) *running {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = cmd.Wait() })
-	if line, err := bufio.NewReader(out).ReadString('\n'); line != "ready\n" {
-		t.Fatalf("%v printed %q: %v", command, line, err)
+	if line, err := bufio.NewReader(out).ReadString('\n'); !strings.HasPrefix(line, firstLine) {
+		t.Fatalf("%v printed %q: %v", cmd.Args, line, err)
 	}
 	return &running{t: t, pid: strconv.Itoa(cmd.Process.Pid)}
 }

@@ -3,7 +3,6 @@
 package process
 
 import (
-	"debug/buildinfo"
 	"io"
 	"os"
 	"path/filepath"
@@ -45,6 +44,11 @@ type process struct {
 	recognised, settled bool
 	// collector is nil unless it is a JVM that was started for it.
 	collector *collector
+}
+
+// IDs are those of the processes in a cgroup.
+func IDs(c observer.Cgroup) []string {
+	return strings.Fields(content(filepath.Join(c.Unified+c.Memory, "cgroup.procs"))) // one of the two is empty
 }
 
 // Read is about the largest process with a heap, of those with these IDs; nil if that is not known. limit is the container's.
@@ -96,12 +100,12 @@ func (p *process) size() int64 {
 var countersFile = regexp.MustCompile(`(?m) (/\S*/hsperfdata_[^/\s]+/\d+)$`)
 
 func (p *process) read(executable string, limit scenarios.Bytes) {
-	maps, environment := content(p.dir+"/maps"), content(p.dir+"/environ")
+	maps := content(p.dir + "/maps")
 	if maps == "" {
 		return
 	}
 	seen := runtimes.Process{Limit: limit, Program: runtimes.Program{Command: strings.Split(content(p.dir+"/cmdline"), "\x00"), Env: map[string]string{}}}
-	for entry := range strings.SplitSeq(environment, "\x00") {
+	for entry := range strings.SplitSeq(content(p.dir+"/environ"), "\x00") {
 		name, value, _ := strings.Cut(entry, "=")
 		seen.Env[name] = value
 	}
@@ -116,7 +120,7 @@ func (p *process) read(executable string, limit scenarios.Bytes) {
 		seen.Kind, seen.Config = runtimes.DotNet, p.runtimeConfig(executable, seen.Command)
 	case name == "node", name == "nodejs":
 		seen.Kind = runtimes.Node
-	case seen.Env["GOGC"] == "off" && isGo(p.dir+"/exe"):
+	case seen.Env["GOGC"] == "off":
 		seen.Kind = runtimes.Go
 	}
 	p.recognised = seen.Kind != runtimes.Other
@@ -155,11 +159,6 @@ func (p *process) runtimeConfig(assembly string, command []string) string {
 		return content(p.dir + "/root" + assembly + ".runtimeconfig.json")
 	}
 	return content(p.dir + "/cwd/" + assembly + ".runtimeconfig.json")
-}
-
-func isGo(executable string) bool {
-	_, err := buildinfo.ReadFile(executable)
-	return err == nil
 }
 
 // content is empty if the file can't be read: its process may have ended.

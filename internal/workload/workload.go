@@ -41,8 +41,6 @@ type Scaler interface {
 type HeapChanger interface {
 	// ChangeHeaps takes effect with the next Apply, which replaces replicas that were started otherwise.
 	ChangeHeaps(runtimes.HeapChanges) error
-	// JVMs are those of the containers with a full heap in which a JVM has said since then that it obeys. It lacks any whose output can't be read.
-	JVMs(ctx context.Context) []string
 }
 
 type Instance struct {

@@ -83,7 +83,7 @@ func (p *pod) read(began time.Time) []reading {
 // sample closes the cgroup of an instance that has ended. The runtime removes it within moments, and half a sample is dropped.
 func (p *pod) sample(c *container, r *reading) {
 	s, err := cgroup.ReadWithMachine(c.cgroup)
-	pids := processesOf(c.cgroup)
+	pids := process.IDs(c.cgroup)
 	r.Problem = "it has ended"
 	if err == nil && len(unread(s)) == 0 {
 		s.Instance, s.Runtime = c.ended, c.runtime.Read(pids, s.MemoryLimit)
@@ -99,10 +99,6 @@ func (p *pod) sample(c *container, r *reading) {
 
 func unread(s observer.Sample) []string {
 	return observer.Unread(observer.Series{Samples: []observer.Sample{s}})
-}
-
-func processesOf(c observer.Cgroup) []string {
-	return strings.Fields(content(filepath.Join(c.Unified+c.Memory, "cgroup.procs"))) // one of the two is empty
 }
 
 const outOfSight = "none of its processes is visible"
@@ -145,7 +141,7 @@ func (c *container) open(proc procfs, pid string) error {
 		}
 		c.folders, *path = append(c.folders, f), "/proc/self/fd/"+strconv.Itoa(int(f.Fd()))
 	}
-	if !slices.Contains(processesOf(c.cgroup), pid) {
+	if !slices.Contains(process.IDs(c.cgroup), pid) {
 		return errors.New("its /sys/fs/cgroup is not its own cgroup")
 	}
 	return nil

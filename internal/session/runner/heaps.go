@@ -26,10 +26,12 @@ func (r *Runner) changeHeaps(step trial.Step) error {
 	return nil
 }
 
-// jvms is empty unless the step fills heaps.
+// jvms is empty unless the step fills the heaps of a copy.
 func (t *activeTrial) jvms(ctx context.Context) []string {
-	if changer, ok := t.Workload.(workload.HeapChanger); ok && len(t.step.FullHeaps) > 0 {
-		return changer.JVMs(ctx)
+	if logs, ok := t.Workload.(interface {
+		JVMs(context.Context) []string
+	}); ok && len(t.step.FullHeaps) > 0 {
+		return logs.JVMs(ctx)
 	}
 	return nil
 }

@@ -14,31 +14,22 @@ type Reading struct {
 	Heap *trial.Heap
 	// LastOptions are those of Process, in a trial that has added none.
 	LastOptions string
-	// ceilings are by limit.
-	ceilings map[scenarios.Bytes]scenarios.Bytes
+	earlier     []ceilingUnder
 }
 
+type ceilingUnder struct{ ceiling, limit scenarios.Bytes }
+
 // With adds a heap that was read under a limit. A ceiling that looks fixed, but was another under another limit, is computed by a start
-// script. It becomes the line through the two readings that lie farthest apart, or a plain share if that line would not fall to 0.
+// script. It becomes the line through both readings, or a plain share if that line would leave a heap without any memory.
 func (r Reading) With(h trial.Heap, limit scenarios.Bytes) Reading {
-	r.Heap = &h
-	if limit <= 0 {
-		return r
-	}
-	ceiling, span, rise := h.Ceiling(limit), scenarios.Bytes(0), scenarios.Bytes(0)
-	all := map[scenarios.Bytes]scenarios.Bytes{limit: ceiling}
-	for other, then := range r.ceilings {
-		if other != limit {
-			all[other] = then
-		}
-		if d := other - limit; then != ceiling && (max(d, -d) > max(span, -span) || d == -span && d > 0) {
-			span, rise = d, then-ceiling
+	now := ceilingUnder{h.Ceiling(limit), limit}
+	for _, then := range r.earlier {
+		if h.Share == 0 && min(then.limit, limit) > 0 && then.limit != limit && then.ceiling != now.ceiling {
+			h.Source, h.Least, h.Most = "a heap size that is computed from the limit", 0, 0
+			h.Share = max(float64(then.ceiling-now.ceiling)/float64(then.limit-limit), float64(now.ceiling)/float64(limit))
+			h.Less = max(scenarios.Bytes(h.Share*float64(limit))-now.ceiling, 0)
 		}
 	}
-	if r.ceilings = all; h.Share == 0 && span != 0 {
-		h.Source, h.Least, h.Most = "a heap size that is computed from the limit at the start", 0, 0
-		h.Share = max(float64(rise)/float64(span), float64(ceiling)/float64(limit))
-		h.Less = max(scenarios.Bytes(h.Share*float64(limit))-ceiling, 0)
-	}
+	r.Heap, r.earlier = &h, append(r.earlier, now)
 	return r
 }

@@ -25,7 +25,6 @@ type instance struct {
 	ready   bool
 	startup time.Duration
 	refusal string
-	jvm     bool
 	exit    *workload.Exit
 	// lost says why nobody knows whether it still runs.
 	lost error

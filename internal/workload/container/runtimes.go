@@ -1,12 +1,7 @@
 package container
 
 import (
-	"context"
 	"maps"
-	"slices"
-	"strings"
-
-	"github.com/moby/moby/client"
 
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -26,28 +21,6 @@ func (p *Project) Heaps(service int) []trial.Heap {
 func (p *Project) ChangeHeaps(changes runtimes.HeapChanges) error {
 	p.nextHeaps = changes
 	return nil
-}
-
-// JVMs implements workload.HeapChanger.
-func (p *Project) JVMs(context.Context) (all []string) {
-	for _, s := range p.measured() {
-		if p.instanceOf(s).jvm {
-			all = append(all, s.measuredAs)
-		}
-	}
-	return all
-}
-
-// fillsHeap is true if a JVM in the container has said that it obeys. Ask before the load, which may fill the log.
-func (p *Project) fillsHeap(ctx context.Context, s *service, id string) bool {
-	if slices.Contains(p.heaps.Full, s.measuredAs) {
-		for line := range p.lines(ctx, id, s.Tty, client.ContainerLogsOptions{}) {
-			if strings.Contains(line, runtimes.FillNotice) {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 // Advise says which settings of the runtimes contradict these limits.

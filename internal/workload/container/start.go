@@ -92,10 +92,9 @@ func (p *Project) start(ctx context.Context, s *service) error {
 	defer cancel()
 	defer context.AfterFunc(running, cancel)()
 	refusal, took := p.secrets.Foreign(p.awaitReady(waiting, s)), time.Since(began)
-	jvm := p.fillsHeap(context.WithoutCancel(ctx), s, id)
 	p.update(s, func(i *instance) {
 		done := s.measuredAs == "" && i.exit != nil && i.exit.Reason == workload.Completed
-		i.ready, i.refusal, i.startup, i.jvm = refusal == "" || done, refusal, took, jvm
+		i.ready, i.refusal, i.startup = refusal == "" || done, refusal, took
 	})
 	return <-sidecar
 }

@@ -119,16 +119,6 @@ func (g Group) ChangeHeaps(changes runtimes.HeapChanges) error {
 	})
 }
 
-// JVMs implements workload.HeapChanger.
-func (g Group) JVMs(ctx context.Context) (all []string) {
-	for _, m := range g {
-		for _, container := range m.Replicas.JVMs(ctx) {
-			all = append(all, m.Qualified(container))
-		}
-	}
-	return all
-}
-
 // Close closes all members.
 func (g Group) Close(ctx context.Context) error {
 	return g.Each(func(_ int, m *Member) error { return m.Replicas.Close(ctx) })

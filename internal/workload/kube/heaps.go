@@ -38,7 +38,7 @@ const (
 	logWithin    = 5 * time.Second
 )
 
-// JVMs implements workload.HeapChanger. Nothing of the logs is kept.
+// JVMs are those of the containers with a full heap whose log shows one, which helps if no sidecar reads them. Nothing of the logs is kept.
 func (k *Copy) JVMs(ctx context.Context) []string {
 	pods := k.current()
 	if len(pods) == 0 {

@@ -10,12 +10,10 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
-	"sync/atomic"
 	"syscall"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/redact"
-	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -35,8 +33,6 @@ type container struct {
 	grace   time.Duration
 	group   *group
 	secrets *redact.Filter
-	// jvm: its output has shown that it runs one.
-	jvm atomic.Bool
 }
 
 // backOff is the pause after that many ends in a row: 0, 1 s, 2 s, 4 s, … 30 s.
@@ -113,11 +109,7 @@ func (c *container) start(state *state) (*exec.Cmd, *os.File, error) {
 
 // finish waits for the process, and ends everything it left in its cgroup. code is a shell's; lines are the last output.
 func (c *container) finish(soft, hard context.Context, cmd *exec.Cmd, from *os.File) (code int, lines []string, err error) {
-	out := &output{secrets: c.secrets, seen: func(line string) {
-		if strings.Contains(line, runtimes.FillNotice) {
-			c.jvm.Store(true)
-		}
-	}}
+	out := &output{secrets: c.secrets}
 	read := make(chan struct{})
 	go func() { defer close(read); out.readFrom(from) }()
 	err = c.awaitEnd(soft, hard, cmd)

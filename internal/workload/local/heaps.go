@@ -1,7 +1,6 @@
 package local
 
 import (
-	"context"
 	"os"
 	"slices"
 	"strings"
@@ -28,18 +27,6 @@ func (l *Local) Heaps() (all []trial.Heap) {
 func (l *Local) ChangeHeaps(changes runtimes.HeapChanges) error {
 	l.nextHeaps = changes
 	return nil
-}
-
-// JVMs implements workload.HeapChanger.
-func (l *Local) JVMs(context.Context) (all []string) {
-	for _, r := range l.replicas {
-		for _, c := range r.containers {
-			if c.jvm.Load() && slices.Contains(l.heaps.Full, c.spec.Name) && !slices.Contains(all, c.spec.Name) {
-				all = append(all, c.spec.Name)
-			}
-		}
-	}
-	return all
 }
 
 // withChangedHeaps is the file by which the next replicas start.

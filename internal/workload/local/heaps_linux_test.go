@@ -6,9 +6,11 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // heapServer is Ready only if its own options have arrived, and its ceiling is near the argument, in MiB.
@@ -22,6 +24,17 @@ const heapServer = `public class Heap {
         s.start();
     }
 }`
+
+// heapOf waits until the running process has been read.
+func heapOf(t *testing.T, l *Local) trial.Heap {
+	for read, end := TrialReader(), time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+		if s, _ := read(l.Instances()[0].Target); s.Runtime != nil && s.Runtime.Heap != nil {
+			return *s.Runtime.Heap
+		}
+	}
+	t.Fatal("no heap was read")
+	return trial.Heap{}
+}
 
 func TestAJVMStartsWithAFullHeap(t *testing.T) {
 	if _, err := exec.LookPath("javac"); err != nil {
@@ -56,8 +69,8 @@ func TestAJVMStartsWithAFullHeap(t *testing.T) {
 				if _, ready, err := l.AwaitReady(t.Context()); err != nil || !ready {
 					t.Fatalf("full heaps %v: not Ready: %v, %+v", full, err, l.Exits())
 				}
-				if jvms := l.JVMs(t.Context()); len(jvms) != len(full) {
-					t.Errorf("full heaps %v: JVMs in %v", full, jvms)
+				if h := heapOf(t, l); h.Ceiling(limit) != ceiling || !h.Fillable || (h.Share == 0) != strings.Contains(flags, "-Xmx") {
+					t.Errorf("full heaps %v: the process has %+v", full, h)
 				}
 				anon := *sample(t, l).Anon
 				t.Logf("full heaps %v: %dMi", full, anon/scenarios.MiB)

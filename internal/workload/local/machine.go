@@ -2,9 +2,6 @@ package local
 
 import (
 	"cmp"
-	"os"
-	"path/filepath"
-	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/process"
 	"github.com/plimsoll/plimsoll/observer"
@@ -16,9 +13,8 @@ func TrialReader() func(observer.Target) (observer.Sample, error) {
 	runtimes := map[observer.Cgroup]*process.Reader{}
 	return func(t observer.Target) (observer.Sample, error) {
 		s, err := cgroup.ReadWithMachine(t.Cgroup)
-		pids, _ := os.ReadFile(filepath.Join(cmp.Or(t.Cgroup.Memory, t.Cgroup.Unified), "cgroup.procs")) // then the runtime is not known
 		runtimes[t.Cgroup] = cmp.Or(runtimes[t.Cgroup], new(process.Reader))
-		s.Runtime = runtimes[t.Cgroup].Read(strings.Fields(string(pids)), s.MemoryLimit)
+		s.Runtime = runtimes[t.Cgroup].Read(process.IDs(t.Cgroup), s.MemoryLimit)
 		return s, err
 	}
 }

@@ -19,8 +19,6 @@ const (
 // output keeps the last lines that a container wrote.
 type output struct {
 	secrets *redact.Filter
-	// seen gets every line; it may be nil.
-	seen func(line string)
 
 	mu    sync.Mutex
 	lines []string
@@ -45,9 +43,6 @@ func (o *output) readFrom(r io.Reader) {
 
 func (o *output) keep(line string) {
 	line = strings.ToValidUTF8(strings.TrimRight(line, "\r\n"), "�")
-	if o.seen != nil {
-		o.seen(line)
-	}
 	line = o.secrets.Foreign(line)
 	if len(line) > keptBytes {
 		line = strings.ToValidUTF8(line[:keptBytes], "") + "…"

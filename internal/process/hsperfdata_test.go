@@ -1,0 +1,35 @@
+package process
+
+import (
+	"encoding/binary"
+	"testing"
+)
+
+// countersWith has one counter of that type.
+func countersWith(name string, kind byte, value []byte) string {
+	file := binary.NativeEndian.AppendUint32(append([]byte("\xca\xfe\xc0\xc0"), make([]byte, 20)...), 32)
+	file = append(file, 0, 0, 0, 0)
+	for _, n := range []int{21 + len(name) + len(value), 20, 0} {
+		file = binary.NativeEndian.AppendUint32(file, uint32(n))
+	}
+	file = binary.NativeEndian.AppendUint32(append(file, kind, 0, 0, 0), uint32(21+len(name)))
+	return string(file) + name + "\x00" + string(value)
+}
+
+func FuzzParseCounters(f *testing.F) {
+	number, text := countersWith("n", 'J', binary.NativeEndian.AppendUint64(nil, 7)), countersWith("t", 'B', []byte("G1\x00x"))
+	if c := parseCounters(number + text[32:]); c.numbers["n"] != 7 || c.texts["t"] != "G1" {
+		f.Fatalf("the seeds give %+v", c)
+	}
+	f.Add(number + text[32:])
+	f.Add(number[:len(number)-1])
+	f.Fuzz(func(t *testing.T, file string) {
+		c, size := parseCounters(file), 0
+		for name, text := range c.texts {
+			size += len(name) + len(text)
+		}
+		if c.capacity(); size > 2*len(file) {
+			t.Errorf("%d bytes of text from a file of %d", size, len(file))
+		}
+	})
+}
