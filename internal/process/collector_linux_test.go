@@ -55,6 +55,16 @@ func TestLiveDataInAFullHeap(t *testing.T) {
 	}
 }
 
+func TestASkippedCollectionIsNotLiveData(t *testing.T) {
+	r := start(t, optionsFor(runtimes.HeapChanges{Full: app, Collected: app}), "java", "-cp", holder(t), "-Xmx300m", "-XX:+UseSerialGC", "-Dcompress=true", "Holder", "60")
+	r.runtime(scenarios.GiB)
+	for range 30 {
+		if live := r.collect(); live != nil && *live > 63*mib {
+			t.Errorf("%v are live, want 61Mi", *live)
+		}
+	}
+}
+
 func TestOnlyAMarkedJVMIsMadeToCollect(t *testing.T) {
 	r := start(t, optionsFor(runtimes.HeapChanges{Full: app}), "java", "-cp", holder(t), "-Xmx64m", "-XX:+StartAttachListener", "Holder", "1")
 	if r.runtime(0); r.collect() != nil {

@@ -108,7 +108,8 @@ func (p Program) goHeap() (trial.Heap, bool) {
 
 const nodeDefault = "the default of Node.js"
 
-// nodeHeap has the default of Node.js 20, as heap_size_limit shows it under limits from 64Mi to 4Gi. There it stops; newer ones go on to 4 GB.
+// nodeHeap has the default of Node.js 26, as heap_size_limit shows it; that of 20 is 2% less. Both rest at 2Gi between limits of 4Gi and
+// 15Gi, which a newer V8 does not.
 func (p Program) nodeHeap() (trial.Heap, bool) {
 	options := strings.Fields(strings.ReplaceAll(p.variable("NODE_OPTIONS")+" "+strings.Join(p.Command, " "), "_", "-")) // V8 takes both
 	if text := last(options, "--max-old-space-size-percentage="); text != "" {
@@ -119,7 +120,7 @@ func (p Program) nodeHeap() (trial.Heap, bool) {
 		mib, _ := strconv.ParseUint(text, 10, 31) // 0 is not known
 		return fixed("--max-old-space-size="+text+" of Node.js", float64(mib)*float64(scenarios.MiB))
 	}
-	return trial.Heap{Source: nodeDefault, Share: 0.512, Least: 259 * scenarios.MiB, Most: 4288 * scenarios.MiB}, !slices.Contains(options, Unread)
+	return trial.Heap{Source: nodeDefault, Share: 0.524, Least: 262 * scenarios.MiB, Most: 4192 * scenarios.MiB}, !slices.Contains(options, Unread)
 }
 
 // dotnetHeap reads the variables, whose numbers are hexadecimal.
