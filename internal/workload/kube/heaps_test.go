@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	core "k8s.io/api/core/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
@@ -48,5 +49,18 @@ func TestFullHeapsKeepTheOptionsOfThePod(t *testing.T) {
 				k.heaps = k.nextHeaps
 			}
 		})
+	}
+}
+
+func TestOurVariableKeepsTheHeapOfTheImage(t *testing.T) {
+	from := []core.EnvFromSource{{ConfigMapRef: &core.ConfigMapEnvSource{}}}
+	for want, c := range map[string]core.Container{
+		"-Xmx1g ours": {},
+		"-Xmx1g":      {EnvFrom: from}, // until a later entry replaces it
+		"-Xmx2g ours": {Env: []core.EnvVar{{Name: runtimes.FillVariable, Value: "-Xmx2g"}}},
+	} {
+		if got := withJavaOptions(c, "-Xmx1g", "ours"); got[0].Value != want {
+			t.Errorf("got %+v, want %s first", got, want)
+		}
 	}
 }
