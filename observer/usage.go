@@ -118,7 +118,7 @@ func Second(series Series, t time.Time) trial.ContainerSecond {
 		Throttled: share(throttled, periods),
 		Memory:    pair[1].WorkingSet,
 		Anonymous: pair[1].Anon,
-		LiveData:  cmp.Or(pair[1].Runtime, &Runtime{}).LiveData,
+		LiveData:  newLiveData(pair[0].Runtime, pair[1].Runtime),
 		OOMKills:  kills,
 	}
 }
@@ -470,4 +470,12 @@ func shared(samples []Sample) *scenarios.Bytes {
 	}
 	slices.Sort(all)
 	return &all[len(all)/2]
+}
+
+// newLiveData is nil unless a collection has ended between two samples. A reading that is carried on would look like data that is level.
+func newLiveData(before, after *Runtime) *scenarios.Bytes {
+	if after == nil || before != nil && before.Collections == after.Collections {
+		return nil
+	}
+	return after.LiveData
 }

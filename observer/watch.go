@@ -81,8 +81,9 @@ type Runtime struct {
 	Heap *trial.Heap `json:",omitempty"`
 	// LastOptions are those in a JVM's _JAVA_OPTIONS that size its heap or choose its collector.
 	LastOptions string `json:",omitempty"`
-	// LiveData is that of trial.ContainerSecond.
-	LiveData *scenarios.Bytes `json:",omitempty"`
+	// LiveData is what a JVM's heap held after the last of so many Collections.
+	LiveData    *scenarios.Bytes `json:",omitempty"`
+	Collections int              `json:",omitempty"`
 }
 
 // ThrottledRatio is 0–1 since the cgroup was made; nil without periods.

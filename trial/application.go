@@ -138,6 +138,7 @@ func (w Workload) Observation(o Observation) Observation {
 	first := slices.IndexFunc(o.Containers, func(c ContainerUse) bool { _, own := w.Own(c.Container); return own })
 	o.Containers = OwnOf(w, o.Containers, func(c *ContainerUse) *string { return &c.Container })
 	o.Kills, o.JVMs = OwnOf(w, o.Kills, func(k *Kill) *string { return &k.Container }), w.Containers(o.JVMs)
+	o.Live = OwnOf(w, o.Live, func(u *LiveUse) *string { return &u.Container })
 	o.Programs = OwnOf(w, o.Programs, func(p *Program) *string { return &p.Container })
 	for i, p := range o.Programs {
 		if p.Heap != nil {

@@ -31,6 +31,9 @@ func (g Goal) slos(step Step) []scenarios.SLO {
 	if step.Purpose == Burst {
 		return nil
 	}
+	if len(step.CollectedHeaps) > 0 { // the pauses are Plimsoll's, and such a trial confirms nothing
+		return slices.DeleteFunc(slices.Clone(g.SLOs[step.Scenario]), func(s scenarios.SLO) bool { return s.Metric == metric.ResponseTime })
+	}
 	return g.SLOs[step.Scenario]
 }
 

@@ -44,7 +44,6 @@ const (
 	// heaps and caches still fill: 25% of memory in 2 minutes.
 	memoryGrowth, timeGrowth = 0.05, 0.20
 	longSoak, leastSoak      = 10 * time.Minute, 5 * time.Minute // leastSoak can show that nothing grows
-	memoryNoise              = float64(scenarios.MiB)            // the kernel charges memory in batches
 	growthSamples            = 16
 )
 
@@ -61,14 +60,14 @@ func (v Verdict) Growing(of metric.Name) *Growth {
 // growthOf takes the worst replica of each container. Times are judged only if the rate is constant.
 func growthOf(goal Goal, step Step, o Observation, margins []sloMargin) []Growth {
 	var all []Growth
-	containers := func(of metric.Name) {
+	containers := func(judge func(i int, c ContainerUse) Growth) {
 		for _, s := range step.Settings {
 			var worst *Growth
 			for i, c := range o.Containers {
 				if c.Container != s.Container {
 					continue
 				}
-				g := judgeGrowth(Growth{Metric: of, Container: c.Container, Replica: c.Replica}, o, i, margins)
+				g := judge(i, c)
 				if worst == nil || g.Trend == Grows && worst.Trend != Grows || worst.Trend == Flat {
 					worst = &g
 				}
@@ -78,52 +77,54 @@ func growthOf(goal Goal, step Step, o Observation, margins []sloMargin) []Growth
 			}
 		}
 	}
-	containers(metric.MemoryUse)
-	unsettled := UnsettledIn(goal, step, o)
-	for i := range all {
-		all[i].settled(step, o, unsettled)
-	}
+	containers(func(i int, _ ContainerUse) Growth { return judgeMemory(goal, step, o, i).growth(step, o, i) })
 	if goal.Scenario(step.Scenario).Kind == scenarios.Soak {
-		all = append(all, judgeGrowth(Growth{Metric: metric.ResponseTime}, o, -1, margins))
-		containers(metric.CPUUse)
+		all = append(all, judgeTime(Growth{Metric: metric.ResponseTime}, o, -1, margins))
+		containers(func(i int, c ContainerUse) Growth {
+			return judgeTime(Growth{Metric: metric.CPUUse, Container: c.Container, Replica: c.Replica}, o, i, margins)
+		})
 	}
 	return all
 }
 
-// judgeGrowth judges one figure; i is the index of its container, -1 for response times.
-func judgeGrowth(g Growth, o Observation, i int, margins []sloMargin) Growth {
-	at, values := g.series(o, i)
-	hours := o.Window.Hours()
-	if len(at) > 0 {
-		hours = at[len(at)-1] - at[0]
-	}
-	level, least := median, timeGrowth*median(values)
-	question := "tell whether " + g.name() + " grows"
-	if g.Metric == metric.MemoryUse { // the minimum is what a garbage collector leaves
-		level, least = slices.Min[[]float64], max(memoryGrowth*median(values), memoryNoise)
-		question = "rule out a memory leak of " + g.Container
-	}
-	least *= max(1, longSoak.Hours()/hours)
-	grown, steady := 0.0, false
-	if len(at) >= growthSamples {
-		g.PerHour = new(0.0)
-		*g.PerHour, steady = riseOf(at, values, level)
+// judgeTime judges response times, for which i is -1, or the CPU time per hit of the container at that index.
+func judgeTime(g Growth, o Observation, i int, margins []sloMargin) Growth {
+	c := courseOf(g, o, i)
+	hours, grown, steady := o.Window.Hours(), 0.0, false
+	if len(c.at) >= growthSamples {
+		g.PerHour, hours = new(0.0), c.hours()
+		*g.PerHour, steady = riseOf(c.at, c.values, median)
 		grown = *g.PerHour * hours
 	}
-	g.Trend = Unclear
-	length := time.Duration(hours * float64(time.Hour)).Round(time.Minute)
-	switch {
-	case steady && grown > least:
+	least := c.leastGrowth(timeGrowth, 0)
+	if steady && grown > least {
 		g.Trend, g.Why = Grows, fmt.Sprintf("%s grows by %s an hour", g.name(), g.amount(*g.PerHour))
-		g.reach(o, i, margins, values, grown)
+		g.reach(o, i, margins, median(c.values), grown)
+		return g
+	}
+	return g.notGrowing("tell whether "+g.name()+" grows", hours, least)
+}
+
+// leastGrowth that counts over the whole course: that ratio of its median, and noise at least.
+func (c course) leastGrowth(ratio, noise float64) float64 {
+	if len(c.at) < 2 {
+		return math.Inf(1)
+	}
+	return max(ratio*median(c.values), noise) * max(1, longSoak.Hours()/c.hours())
+}
+
+// notGrowing completes a figure that was not seen to grow. least is the growth that would have counted.
+func (g Growth) notGrowing(question string, hours, least float64) Growth {
+	g.Trend = Unclear
+	switch length := time.Duration(hours * float64(time.Hour)).Round(time.Minute); {
 	case length < leastSoak:
 		g.Why = fmt.Sprintf("too short to %s: soak for %.0f minutes or more", question, leastSoak.Minutes())
 	case g.PerHour == nil:
 		g.Why = "too few samples to " + question
-	case grown <= least/2:
+	case *g.PerHour*hours <= least/2:
 		g.Trend, g.Why = Flat, fmt.Sprintf("%s grew by less than %s in %s", g.name(), g.amount(least/2), length)
 	default:
-		g.Why = fmt.Sprintf("%s grew by %s in %s; only a longer soak can tell whether it goes on", g.name(), g.amount(grown), length)
+		g.Why = fmt.Sprintf("%s grew by %s in %s; only a longer soak can tell whether it goes on", g.name(), g.amount(*g.PerHour*hours), length)
 	}
 	return g
 }
@@ -168,14 +169,11 @@ func riseOf(at, values []float64, level func([]float64) float64) (perHour float6
 	return theilSen(times, levels), mannKendall(levels) > 2.33 && min(first, second) > 0.3*max(first, second)
 }
 
-// reach adds when the figure reaches its limit at this pace. It assumes that CPU usage and all quantiles grow like the figure, and
+// reach adds when a time reaches its limit at this pace. It assumes that CPU usage and all quantiles grow like the figure, and
 // that their mean over the soak is the value in its middle.
-func (g *Growth) reach(o Observation, i int, margins []sloMargin, values []float64, grown float64) {
-	middle := median(values)
+func (g *Growth) reach(o Observation, i int, margins []sloMargin, middle, grown float64) {
 	now, limit, name := middle+grown/2, 0.0, ""
 	switch g.Metric {
-	case metric.MemoryUse:
-		now, limit, name = slices.Max(values), float64(o.Containers[i].MemoryLimit), "its limit"
 	case metric.CPUUse:
 		if used := cpuOfLimit(o.Containers[i]); used != nil && *used > 0 {
 			limit, name = middle / *used, "its CPU limit"

@@ -44,7 +44,7 @@ func TestGrowthOfMemory(t *testing.T) {
 		why           string
 	}{
 		{"constant", time.Hour, time.Second, line(200, 200), 256, Flat, "the memory of app grew by less than 5"},
-		{"a leak", time.Hour, time.Second, line(200, 240), 260, Grows, "the memory of app grows by 39.8Mi an hour and reaches its limit in 28m0s"},
+		{"a leak", time.Hour, time.Second, line(200, 240), 260, Grows, "would reach a limit of 260Mi in 28 min"},
 		{"a leak in a soak sampled by a kubelet", 10 * time.Minute, 12 * time.Second, line(200, 240), 0, Grows, "the memory of app grows by 2"},
 		{"a collector's sawtooth", 30 * time.Minute, time.Second, line(300, 300).collected(150, 41), 600, Flat, "the memory of app grew by less than"},
 		{"a leak under a sawtooth", 30 * time.Minute, time.Second, line(300, 360).collected(150, 41), 600, Grows, "the memory of app grows by 1"},
@@ -55,19 +55,19 @@ func TestGrowthOfMemory(t *testing.T) {
 		// A heap of 600Mi that still fills evenly by 20Mi looks in every sample like a leak of 40Mi an hour, and is the more likely
 		// of the two: 3 % is too little to warn. An hour at the same pace is a warning, with the time that is left.
 		{"a heap that fills by 20Mi in half an hour", 30 * time.Minute, time.Second, line(600, 620), 720, Unclear, "the memory of app grew by 19.5Mi in 30m0s; only a longer soak"},
-		{"the same for an hour", time.Hour, time.Second, line(600, 640), 720, Grows, "an hour and reaches its limit in"},
-		{"a heap that fills by a fifth in the 2 minutes of a default soak", 2 * time.Minute, time.Second, line(300, 360), 400, Unclear,
+		{"the same for an hour", time.Hour, time.Second, line(600, 640), 720, Grows, "would reach a limit of 720Mi"},
+		{"a heap that fills by a fifth in the 2 minutes of a default soak", 2 * time.Minute, time.Second, line(300, 360), 4096, Unclear,
 			"too short to rule out a memory leak of app: soak for 5 minutes or more"},
-		{"a leak that doubles memory in 2 minutes", 2 * time.Minute, time.Second, line(100, 200), 256, Grows, "reaches its limit in 1m0s"},
+		{"a leak that doubles memory in 2 minutes", 2 * time.Minute, time.Second, line(100, 200), 256, Grows, "256Mi in 1 min"},
 
 		{"a small container: 400Ki more", 30 * time.Minute, time.Second, line(3, 3.4), 16, Flat, "the memory of app grew by less than 0.5Mi in 30m0s"},
-		{"too few samples", 2 * time.Minute, 12 * time.Second, line(100, 200), 256, Unclear, "too short to rule out a memory leak of app: soak for 5 minutes or more"},
-		{"too few samples in a long soak", 10 * time.Minute, time.Minute, line(100, 200), 256, Unclear, "too few samples to rule out a memory leak of app"},
+		{"too few samples", 2 * time.Minute, 12 * time.Second, line(100, 200), 0, Unclear, "too short to rule out a memory leak of app: soak for 5 minutes or more"},
+		{"too few samples in a long soak", 10 * time.Minute, time.Minute, line(100, 200), 0, Unclear, "too few samples to rule out a memory leak of app"},
 		{"none", 10 * time.Minute, time.Hour, line(100, 200), 256, Unclear, "too few samples to rule out a memory leak of app"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			o := memorySoak(c.length, c.every, c.memory, c.limit)
-			g := judgeGrowth(Growth{Metric: metric.MemoryUse, Container: "app"}, o, 0, nil)
+			g := judgeMemory(Goal{}, Step{}, o, 0).growth(Step{}, o, 0)
 			t.Log(g.Trend, g.Why)
 			if g.Trend != c.trend || !strings.Contains(g.Why, c.why) {
 				t.Errorf("%s: %s; want %s: %s", g.Trend, g.Why, c.trend, c.why)

@@ -46,6 +46,8 @@ type Observation struct {
 	Programs []Program `json:"programs,omitempty"`
 	// Kills that nobody asked for, in order of time.
 	Kills []Kill `json:"kills,omitempty"`
+	// Live is what production had shown by the end of the trial.
+	Live []LiveUse `json:"live,omitempty"`
 	// Queries has the results for the SLOs on queries.
 	Queries []QueryResult `json:"queries,omitempty"`
 	// Peers that the workload called in the window, the busiest first; absent if nobody could see them.
@@ -339,7 +341,7 @@ type ContainerSecond struct {
 	Memory    *scenarios.Bytes `json:"working_set_bytes"`
 	// Anonymous is memory without files; nil: not known.
 	Anonymous *scenarios.Bytes `json:"anonymous_bytes,omitempty"`
-	// LiveData is what a JVM's heap held after its last full collection. Only for Step.CollectedHeaps; nil: not known.
+	// LiveData is what a JVM's heap held after a full collection that ended in this second. Only for Step.CollectedHeaps.
 	LiveData *scenarios.Bytes `json:"live_data_bytes,omitempty"`
 	// OOMKills and Restarts since the trial began.
 	OOMKills *int64 `json:"oom_kills"`

@@ -117,6 +117,8 @@ func (r *Result) AddCaveats(soak Trial) {
 }
 
 // KeepMemory gives a container the memory request and limit of c instead of those that were found.
+//
+// Deprecated: a search keeps today's memory by itself, as one of its floors.
 func (r *Result) KeepMemory(c ContainerSettings, why string) {
 	r.Settings, r.Tested, r.Evidence = slices.Clone(r.Settings), slices.Clone(r.Tested), slices.Clone(r.Evidence)
 	for _, settings := range []Settings{r.Settings, r.Tested} {
@@ -201,11 +203,14 @@ func (r Result) At(trials []Trial) []Trial {
 // Evidence is what a recommended limit rests on.
 type Evidence struct {
 	Limit
-	// Need is the least value that passed, in millicores or bytes; 0 if none below ample limits did.
+	// Need is the least value that passed, or the memory that the container can't give back, in millicores or bytes; 0: not known.
 	Need int64 `json:"need"`
-	// Recommended is Need plus headroom, or a CPU limit that leaves room above that. 0 is "not set".
+	// Recommended is the limit; 0 is "not set".
 	Recommended int64 `json:"recommended"`
 	Request     int64 `json:"request"`
+	// Floors of the limit and RequestFloors descend: the first one decided. The results of earlier versions have none.
+	Floors        []Floor `json:"floors,omitempty"`
+	RequestFloors []Floor `json:"request_floors,omitempty"`
 	// Files is the part of a memory limit that is room for the files that the first Pod on a node reads.
 	Files int64 `json:"room_for_files,omitempty"`
 	// LeastSafe is the least limit that a soak confirmed, if Recommended is larger or not set.

@@ -30,7 +30,9 @@ type Unsettled struct {
 	PerHour float64 `json:"per_hour"`
 	// Steady is false if the figure only varied too much to rule growth out.
 	Steady bool `json:"steady"`
-	// InHeap: the memory looks flat, but not for so long that data which grows inside a JVM's heap would have shown.
+	// LiveData: the figure is what a JVM's heap held after full collections. Then Limit is as much as that heap holds well.
+	LiveData bool `json:"live_data,omitempty"`
+	// InHeap is set only by earlier versions: the memory looked flat, but data may have grown inside a JVM's heap.
 	InHeap bool `json:"may_grow_in_heap,omitempty"`
 	// Limit of the memory; 0: none.
 	Limit scenarios.Bytes `json:"memory_limit_bytes,omitempty"`
@@ -42,16 +44,8 @@ const (
 	LookEvery = 10 * time.Second
 	// horizon is how long memory must stay within its headroom at the pace that a trial ends with.
 	horizon = time.Hour
-	// steadyHorizon is the same for growth that is certain. Otherwise a leak would pass once it is small beside all that has leaked.
-	steadyHorizon = 3 * time.Hour
 	// A trend is taken from the last quarter of a trial, and from leastSpan at least.
 	leastSpan = 2 * time.Minute
-	// A tight heap still has a tenth to spare, in which data may grow unseen for some minutes.
-	tightSpan = 5 * time.Minute
-	// In less than leastWritten every service that warms up looks like a leak. A trial that can't go on must last that long to show one.
-	leastWritten = 50 * time.Second
-	// leastHeadroom lets memory settle that has less than this share of room left, as a page cache or a greedy heap does.
-	leastHeadroom = 0.05
 	// CPU per hit has settled if it changes by less than cpuChange in that quarter.
 	cpuChange = 0.1
 	// leastSamples give a slope with a bound. A kubelet has some more in two minutes.
@@ -123,54 +117,43 @@ func GoesOn(goal Goal, step Step, soFar Observation) (why string, settled bool) 
 // Outgrows is true if memory that a step sizes grows steadily, has used half of its headroom, and may get more.
 func (u Unsettled) Outgrows(goal Goal, step Step) bool {
 	l := Limit{u.Container, Memory}
-	return u.Metric == metric.MemoryUse && u.Steady && step.Settle != nil && step.Settle.Sizing && goal.mayGrow(step.Settings, l) &&
-		u.Level*(1+goal.Tuning.Headroom.Memory/2) > float64(step.Settings.Limit(l))
+	limit := step.Settings.Limit(l)
+	if u.LiveData {
+		limit = int64(u.Limit)
+	}
+	return u.Metric == metric.MemoryUse && u.Steady && step.sizes() && goal.mayGrow(step.Settings, l) && limit > 0 &&
+		u.Level*(1+goal.Tuning.Headroom.Memory/2) > float64(limit)
 }
 
 // Risk is false for a service that still gets faster.
 func (u Unsettled) Risk() bool { return u.Metric != metric.CPUUse || u.PerHour > 0 }
 
-// UnsettledIn returns what had not settled at the end of a trial, memory first. Every command judges by this one rule:
-//
-//   - Under a given limit, memory has settled unless it grows steadily, and would reach the limit within an hour.
-//   - If the trial sizes it, even the upper bound of its slope must leave the headroom for an hour, and CPU per hit must be level too.
+// UnsettledIn returns what had not settled at the end of a trial, memory first. If the trial sizes memory, CPU per hit must be level too.
 func UnsettledIn(goal Goal, step Step, o Observation) (all []Unsettled) {
 	if o.Settled || step.PlateauIn > 0 {
 		return nil
 	}
-	load := step.Load(goal.Scenario(step.Scenario))
-	from, to := constantPart(load, step.Settle != nil)
-	sizing := step.Settle != nil && step.Settle.Sizing
 	add := func(u Unsettled, settled bool) {
 		if !settled && !slices.ContainsFunc(all, func(known Unsettled) bool { return known.Metric == u.Metric && known.Container == u.Container }) {
 			all = append(all, u)
 		}
 	}
-	for i, c := range o.Containers {
-		memory := courseOf(Growth{Metric: metric.MemoryUse, Container: c.Container, Replica: c.Replica}, o, i).between(from, to)
-		u := memory.asMemory(c)
-		if u.Steady && step.Settle == nil && memory.hours() < leastWritten.Hours() {
-			u.Steady = false
-		}
-		at := slices.IndexFunc(goal.Limits, func(l Searched) bool { return l.Limit == Limit{c.Container, Memory} })
-		if !sizing || at < 0 {
-			add(u, !u.aboutToFill())
-			continue
-		}
-		room := u.headroom(goal.Tuning.Headroom.Memory, goal.Limits[at].Min)
-		add(u, memory.staysWithin(room))
-		if slices.Contains(step.TightHeaps, c.Container) {
-			u.InHeap = true
-			add(u, memory.staysLevel(room))
-		}
+	for i := range o.Containers {
+		m := judgeMemory(goal, step, o, i)
+		add(m.Unsettled, m.settled)
 	}
+	load := step.Load(goal.Scenario(step.Scenario))
+	from, to := constantPart(load, step.Settle != nil)
 	for i, c := range o.Containers {
-		if sizing && load.Kind == scenarios.Soak && atLeast(c.CPU, noticeableCores) {
+		if step.sizes() && load.Kind == scenarios.Soak && atLeast(c.CPU, noticeableCores) {
 			add(courseOf(Growth{Metric: metric.CPUUse, Container: c.Container, Replica: c.Replica}, o, i).between(from, to).asCPU(c))
 		}
 	}
 	return all
 }
+
+// sizes is true if memory values will be derived from the step.
+func (s Step) sizes() bool { return s.Settle != nil && s.Settle.Sizing }
 
 // AboutToFill returns memory that was about to reach its limit when a trial ended. Nothing passes beside it.
 func (g Goal) AboutToFill(t Trial) (_ Unsettled, found bool) {
@@ -195,39 +178,41 @@ func (u Unsettled) aboutToFill() bool {
 	return u.Steady && reaches && left < horizon
 }
 
-// headroom in bytes: what a limit will leave above this level, or what the limit in force leaves if that is less. No limit is below least.
-func (u Unsettled) headroom(ratio float64, least int64) float64 {
-	room := max(ratio*u.Level, float64(least)-u.Level)
-	if u.Limit > 0 {
-		room = min(room, float64(u.Limit)-u.Level)
-	}
-	return max(room, leastHeadroom*u.Level, memoryNoise)
-}
-
 // String is like "the memory of app grows by 300Mi an hour, and would reach a limit of 1024Mi in 2 h 05 min".
 func (u Unsettled) String() string {
-	g := Growth{Metric: u.Metric, Container: u.Container}
+	g, name := Growth{Metric: u.Metric, Container: u.Container}, u.name()
 	switch {
 	case u.Level == 0:
-		return "there are too few samples of " + g.name()
+		return "there are too few samples of " + name
 	case u.InHeap:
-		return g.name() + " has not been level for long enough to rule out that data grows inside its heap"
+		return name + " has not been level for long enough to rule out that data grows inside its heap"
 	case u.Metric == metric.CPUUse && u.PerHour < 0:
-		return g.name() + " is still falling"
+		return name + " is still falling"
 	case u.Metric == metric.CPUUse:
-		return g.name() + " is rising, as it does when a heap is too small for its live data"
+		return name + " is rising, as it does when a heap is too small for its live data"
 	case u.PerHour <= 0:
-		return g.name() + " varies too much to rule out that it grows"
+		return name + " varies too much to rule out that it grows"
 	}
 	grows := " grows by "
 	if !u.Steady {
 		grows = " may still be growing: its rough trend is "
 	}
-	text := g.name() + grows + g.amount(u.PerHour) + " an hour"
+	text := name + grows + g.amount(u.PerHour) + " an hour"
 	if left, reaches := u.TimeToLimit(); reaches {
-		text += fmt.Sprintf(", and would reach a limit of %s in %s", Memory.Text(int64(u.Limit)), units.Time(max(left.Round(time.Minute), time.Minute)))
+		end := "reach a limit of " + Memory.Text(int64(u.Limit))
+		if u.LiveData {
+			end = "outgrow its heap"
+		}
+		text += fmt.Sprintf(", and would %s in %s", end, units.Time(max(left.Round(time.Minute), time.Minute)))
 	}
 	return text
+}
+
+func (u Unsettled) name() string {
+	if u.LiveData {
+		return "the live data of " + u.Container
+	}
+	return Growth{Metric: u.Metric, Container: u.Container}.name()
 }
 
 // course is a figure over time; at is in hours, ascending.
@@ -246,55 +231,10 @@ func (c course) between(from, to float64) course {
 
 func (c course) hours() float64 { return c.at[len(c.at)-1] - c.at[0] }
 
-// last is that share of the course, and leastSpan at least.
+// last is that share of the course, and leastSpan and leastSamples at least.
 func (c course) last(share float64) course {
-	return c.between(c.at[len(c.at)-1]-max(share*c.hours(), leastSpan.Hours()), math.Inf(1))
-}
-
-func (c course) asMemory(use ContainerUse) Unsettled {
-	u := Unsettled{Metric: metric.MemoryUse, Container: use.Container, Limit: use.MemoryLimit}
-	if len(c.at) < leastSamples {
-		return u
-	}
-	end := c.last(0.25)
-	u.Level = slices.Max(end.values)
-	slope, doubt := end.slope()
-	_, steady := riseOf(end.at, end.values, slices.Min[[]float64])
-	if len(end.at) < growthSamples { // too few for a test by ranks: a line has to fit them well
-		steady = slope > 2*doubt
-	}
-	u.PerHour, u.Steady = slope, steady && slope > doubt && slope*end.hours() > memoryNoise
-	return u
-}
-
-// staysWithin is true if the figure surely grows by less than room in an hour. Noise may hide that in the last quarter: then a longer
-// part may show it, unless the last quarter has grown faster than that.
-func (c course) staysWithin(room float64) bool {
-	if len(c.at) < leastSamples {
-		return false
-	}
-	allowed := room / horizon.Hours()
-	end := c.last(0.25)
-	slope, doubt := end.slope()
-	if certain := slope - doubt; slope > allowed || certain*steadyHorizon.Hours() > room && certain*end.hours() > memoryNoise {
-		return false
-	}
-	return slices.ContainsFunc([]float64{0.25, 0.5, 1}, func(share float64) bool {
-		slope, doubt := c.last(share).slope()
-		return slope+doubt <= allowed
-	})
-}
-
-// staysLevel is true if the figure has changed by less than room an hour for tightSpan or more. A fall counts too: a tight heap shrinks
-// after the start, which would hide a rise.
-func (c course) staysLevel(room float64) bool {
-	if len(c.at) < leastSamples || c.hours() < tightSpan.Hours() {
-		return false
-	}
-	return slices.ContainsFunc([]float64{0.25, 0.5, 1}, func(share float64) bool {
-		slope, doubt := c.last(max(share, tightSpan.Hours()/c.hours())).slope()
-		return math.Abs(slope)+doubt <= room/horizon.Hours()
-	})
+	from := c.at[len(c.at)-1] - max(share*c.hours(), leastSpan.Hours())
+	return c.between(min(from, c.at[max(len(c.at)-leastSamples, 0)]), math.Inf(1))
 }
 
 func (c course) asCPU(use ContainerUse) (_ Unsettled, settled bool) {
@@ -336,24 +276,4 @@ func mean(x []float64) (sum float64) {
 		sum += v
 	}
 	return sum / float64(len(x))
-}
-
-// settled corrects the growth of memory over a whole soak by how the soak ended.
-func (g *Growth) settled(step Step, o Observation, unsettled []Unsettled) {
-	at := slices.IndexFunc(unsettled, func(u Unsettled) bool { return u.Metric == g.Metric && u.Container == g.Container })
-	switch {
-	case step.PlateauIn > 0:
-		g.Trend, g.TimeToLimit, g.Why = Unclear, nil, fmt.Sprintf("trial %d has shown where %s settles", step.PlateauIn, g.name())
-	case at >= 0 && unsettled[at].Level > 0 && len(o.Kills) == 0:
-		u := unsettled[at]
-		g.Trend, g.PerHour, g.TimeToLimit, g.Why = Unclear, &u.PerHour, nil, u.String()
-		if u.Steady {
-			g.Trend = Grows
-		}
-		if left, reaches := u.TimeToLimit(); reaches && u.Steady {
-			g.TimeToLimit = &left
-		}
-	case at < 0 && o.Complete && step.Settle != nil && step.Settle.Sizing:
-		g.Trend, g.TimeToLimit, g.Why = Flat, nil, fmt.Sprintf("%s had settled after %s", g.name(), units.Time((o.Warmup+o.Window).Round(time.Second)))
-	}
 }

@@ -32,7 +32,7 @@ type Purpose string
 const (
 	Begin    Purpose = "begin"    // the first settings: ample limits, unless the file asks for others
 	Probe    Purpose = "probe"    // one limit is lowered
-	Room     Purpose = "room"     // a trial failed: this limit is raised once, to see whether it was to blame
+	Room     Purpose = "room"     // a soak that measures and confirms nothing: with ample limits, or to read live data
 	Validate Purpose = "validate" // the short scenario of a check, at the limits in force
 	Confirm  Purpose = "confirm"  // the soak on fresh replicas at the values to be printed
 	Rate     Purpose = "rate"     // the load of a capacity test: one rate

@@ -73,12 +73,19 @@ func coresText(cores float64) string { return CPU.Text(max(int64(math.Round(core
 
 // usageOf is the CPU of the container at that index, in cores.
 func usageOf(o Observation, container int, withWarmup bool) (c course) {
-	for _, s := range o.Seconds {
-		if (withWarmup || !s.Warmup) && container < len(s.Containers) && s.Containers[container].CPU != nil {
+	for i, s := range o.Seconds {
+		if (withWarmup || !s.Warmup) && container < len(s.Containers) && s.Containers[container].CPU != nil && !collectsAround(o, container, i) {
 			c.at, c.values = append(c.at, s.At.Hours()), append(c.values, *s.Containers[container].CPU)
 		}
 	}
 	return c
+}
+
+// collectsAround is true near a full collection that Plimsoll asked for; production has none of them. It is read a moment after its end.
+func collectsAround(o Observation, container, second int) bool {
+	return slices.ContainsFunc(o.Seconds[second:min(second+3, len(o.Seconds))], func(s Second) bool {
+		return container < len(s.Containers) && s.Containers[container].LiveData != nil
+	})
 }
 
 // offered is the mean rate between two times in hours, both included.

@@ -48,28 +48,28 @@ func TestTheStartAndTheWarmStateAreTwoFigures(t *testing.T) {
 	}
 }
 
-func TestATightHeapMustBeLevelForMinutes(t *testing.T) {
+func TestLiveDataIsJudgedBesideAFullHeap(t *testing.T) {
+	goal := Goal{Limits: []Searched{{Limit: Limit{"app", Memory}, Max: 4 << 30}}, Tuning: scenarios.Tuning{Headroom: scenarios.Headroom{Memory: 0.2}}}
+	step := Step{Purpose: Room, Whole: true, Settle: &Settle{Sizing: true}, CollectedHeaps: []string{"app"},
+		Settings: Settings{{Container: "app", Resources: scenarios.Resources{MemoryLimit: 1000 * scenarios.MiB}}}}
+	// The heap has 750Mi, and holds 450Mi well.
 	for name, c := range map[string]struct {
-		length, shrinks time.Duration
-		settled         bool
+		memory, live        shape
+		unsettled, outgrows bool
 	}{
-		"flat for 3 min":        {3 * time.Minute, 0, false},
-		"flat for 6 min":        {6 * time.Minute, 0, true},
-		"it has just shrunk":    {6 * time.Minute, 3 * time.Minute, false},
-		"it shrank a while ago": {9 * time.Minute, 3 * time.Minute, true},
+		"both are level":         {line(870, 870), line(50, 50), false, false},
+		"sessions grow":          {line(870, 870), line(50, 100), true, false},
+		"they fill the heap":     {line(870, 870), line(300, 450), true, true},
+		"memory beside it grows": {line(870, 885), line(50, 50), true, false}, // little beside 870Mi, but much beside 120Mi
 	} {
-		goal, soak := soakOf(c.length, func(at time.Duration) ContainerSecond {
-			if at < c.shrinks {
-				return ContainerSecond{Memory: new(220 * scenarios.MiB)}
-			}
-			return ContainerSecond{Memory: new(200 * scenarios.MiB)}
-		})
-		if all := UnsettledIn(goal, soak.Step, soak.Observation); len(all) > 0 {
-			t.Errorf("%s, with an ordinary heap: %v", name, all)
+		o := memorySoak(10*time.Minute, time.Second, c.memory, 1000)
+		o.Programs = []Program{{Container: "app", Heap: &Heap{Share: 0.75}}}
+		for i := 0; i < 600; i += 90 { // a large heap is collected seldom
+			o.Seconds[i].Containers[0].LiveData = new(scenarios.Bytes(c.live(float64(i)/600) * float64(scenarios.MiB)))
 		}
-		soak.Step.TightHeaps = []string{"app"}
-		if all := UnsettledIn(goal, soak.Step, soak.Observation); len(all) == 0 != c.settled {
-			t.Errorf("%s: %v", name, all)
+		all := UnsettledIn(goal, step, o)
+		if len(all) > 0 != c.unsettled || c.unsettled && all[0].Outgrows(goal, step) != c.outgrows {
+			t.Errorf("%s: %+v", name, all)
 		}
 	}
 }

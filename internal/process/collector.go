@@ -27,14 +27,15 @@ type collector struct {
 
 	mu sync.Mutex
 	// due is zero during a collection.
-	due  time.Time
-	live *scenarios.Bytes
+	due   time.Time
+	live  *scenarios.Bytes
+	count int
 }
 
-// liveData is that of the last collection, and begins the next one if it is due.
-func (c *collector) liveData() *scenarios.Bytes {
+// liveData is that of the last of count collections, and begins the next one if it is due.
+func (c *collector) liveData() (_ *scenarios.Bytes, count int) {
 	if c == nil {
-		return nil
+		return nil, 0
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -42,7 +43,7 @@ func (c *collector) liveData() *scenarios.Bytes {
 		c.due = time.Time{}
 		go c.collect()
 	}
-	return c.live
+	return c.live, c.count
 }
 
 func (c *collector) collect() {
@@ -55,7 +56,7 @@ func (c *collector) collect() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.due = began.Add(max(collectEvery, restPerPause*time.Since(began))); live == nil || !skipped {
-		c.live = live
+		c.live, c.count = live, c.count+1
 	}
 }
 

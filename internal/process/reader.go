@@ -77,7 +77,7 @@ func (r *Reader) Read(pids []string, limit *scenarios.Bytes) *observer.Runtime {
 	}
 	if chosen != nil && chosen.runtime != nil {
 		r.found = new(*chosen.runtime)
-		r.found.LiveData = chosen.collector.liveData()
+		r.found.LiveData, r.found.Collections = chosen.collector.liveData()
 	}
 	return r.found
 }
@@ -141,7 +141,7 @@ func (p *process) readCounters(seen *runtimes.Process, maps string) (starting bo
 	if c.numbers["sun.rt.vmInitDoneTime"] == 0 {
 		return c.numbers != nil
 	}
-	seen.Arguments, seen.Capacity = c.texts["java.rt.vmArgs"], c.capacity()
+	seen.Arguments, seen.Capacity, seen.Serial = c.texts["java.rt.vmArgs"], c.capacity(), c.texts["sun.gc.policy.name"] == "Copy:MSC"
 	if seen.Collected() {
 		p.collector = &collector{socket: p.dir + "/root/tmp/.java_pid" + filepath.Base(path), counters: path, due: time.Now().Add(collectEvery)}
 	}

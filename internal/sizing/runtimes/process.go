@@ -31,9 +31,10 @@ type Process struct {
 	Kind Kind
 	// Limit is that of its container's memory; 0: none.
 	Limit scenarios.Bytes
-	// Arguments and Capacity are from the counters of a HotSpot JVM; zero without them.
+	// Arguments, Capacity and Serial, which is its collector, are from the counters of a HotSpot JVM; zero without them.
 	Arguments string
 	Capacity  scenarios.Bytes
+	Serial    bool
 	// Config is the runtimeconfig.json of .NET.
 	Config string
 }
@@ -44,7 +45,7 @@ func (p Process) Heap() (_ *trial.Heap, read bool) {
 	switch p.Kind {
 	case HotSpot:
 		h, known = p.hotSpotHeap()
-		read = known
+		read, h.Lean = known, p.Serial && last(p.jvmOptions(), "-Xms", "-Xmn", "-XX:InitialHeapSize=", "-XX:InitialRAMPercentage=", "-XX:MinHeapFreeRatio=") == ""
 	case OpenJ9: // its defaults are others
 		h, known = javaHeap(p.jvmOptions())
 		h.Fillable, known = false, known && h.Share == 0
