@@ -79,7 +79,7 @@ func evidence(result trial.Result, l trial.Limit) trial.Evidence {
 
 // evidenceTable has the limits that were searched; no rows if the search found nothing.
 func evidenceTable(r Run) document.Table {
-	t := document.Table{Head: []string{"Limit", "Lowest that passed", "New vs. now", "Failed at"}, Amounts: true, Words: []int{3}}
+	t := document.Table{Head: []string{"Limit", "Need", "New vs. now", "Failed at"}, Amounts: true, Words: []int{3}}
 	for _, a := range Answers(r) {
 		if a.Recommended == nil || !a.Searched {
 			continue

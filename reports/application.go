@@ -206,7 +206,7 @@ func partsText(a *trial.Application, s trial.Step) string {
 
 // perPod is like "100/s per Pod" for the rate of all Pods under test. An application's workloads have rates of their own.
 func perPod(g trial.Goal, rate float64) string {
-	if g.Application != nil {
+	if workOf(g).several {
 		return units.Rate(rate) + " at the entry"
 	}
 	return units.Rate(rate/float64(max(g.Replicas, 1))) + " per Pod"

@@ -85,7 +85,7 @@ const usedOfNeed = 0.96
 func usageTable(r Run) (t document.Table, guessed string) {
 	t = document.Table{Head: []string{"Container", "Resource", "Request", "Limit", "Used at most", "Of request"}, Amounts: true, Words: []int{1},
 		Note: "Usage includes the page cache and, where measured, the start."}
-	guesses := r.Check.Judgement == trial.Pass && r.Goal.Job == nil // a Job uses all the CPU that it gets
+	guesses := r.Check.Judgement == trial.Pass && !r.work().greedy
 	if guesses {
 		t.Head = append(t.Head, "Untested estimate")
 	}

@@ -19,7 +19,7 @@ func (r Run) inEngine() bool { return r.File.Workload.Kind == scenarios.Docker }
 
 // services has a run for each service that gets new values.
 func services(r Run) []Run {
-	if r.Goal.Application == nil {
+	if !r.work().several {
 		return []Run{r}
 	}
 	return slices.DeleteFunc(r.Parts(), Run.Kept)

@@ -22,11 +22,8 @@ func documentOf(r Run) document.Document {
 		addCapacity(&d, r)
 	default:
 		addSearch(&d, r)
-		addJob(&d, r)
 	}
-	if r.Goal.Application != nil {
-		addApplication(&d, r)
-	}
+	r.work().add(&d, r)
 	if r.inEngine() {
 		addDocker(&d, r)
 	}

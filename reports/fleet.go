@@ -136,7 +136,7 @@ func (r *FleetRow) SetRun(run Run) {
 			r.Containers[i].Tested = &c.Resources
 		}
 	}
-	if tested == nil || run.Check != nil || run.Goal.Job != nil {
+	if tested == nil || run.Check != nil || run.work().saving == nil {
 		return
 	}
 	before, after := r.settings()

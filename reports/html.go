@@ -202,7 +202,7 @@ func subtitle(r Run) string {
 		parts = append(parts, fmt.Sprintf("%s workload", r.File.Workload.Kind))
 	}
 	switch n := cmp.Or(r.Goal.Pods, r.Goal.Replicas); {
-	case r.Goal.Application != nil: // its table has the replicas
+	case r.work().several: // its table has the replicas
 	case r.Envelope != nil:
 	case n == 1:
 		parts = append(parts, "1 replica")

@@ -83,7 +83,7 @@ func TestKnee(t *testing.T) {
 
 func TestUnknownIsNeverZero(t *testing.T) {
 	r := fixtureRun()
-	tr := r.Trials[6]
+	tr := r.Trials[5]
 	tr.Observation.Containers = slices.Clone(tr.Observation.Containers)
 	for i := range tr.Observation.Containers {
 		c := &tr.Observation.Containers[i]

@@ -94,7 +94,7 @@ func chainSentence(a Answer, tries int) string {
 		text = "Tried " + times(tries)
 	}
 	if a.Need != nil {
-		text += fmt.Sprintf("; the lowest value that passed is %s", a.Resource.Text(*a.Need))
+		text += fmt.Sprintf("; it needs %s", a.Resource.Text(*a.Need))
 	}
 	if b := a.worst(); b != nil {
 		text += fmt.Sprintf("; the largest that failed is %s (%s)", a.Resource.Text(b.Value), named(modes, b.Mode))

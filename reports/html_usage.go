@@ -16,7 +16,7 @@ import (
 func usageDrawings(r Run) (all []drawing) {
 	t, ok := lastOf(r.Trials, func(t trial.Trial) bool { return t.Number == soakOf(r) })
 	at := slices.IndexFunc(r.Goal.Before, func(c trial.ContainerSettings) bool { return tuned(r.Goal, c.Container) })
-	if !ok || at < 0 || r.Goal.Application != nil { // whose picture is its map
+	if !ok || at < 0 || r.work().several { // whose picture is its map
 		return nil
 	}
 	for _, resource := range []trial.Resource{trial.CPU, trial.Memory} {

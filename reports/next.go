@@ -25,8 +25,8 @@ func nextSteps(r Run) []document.Step {
 		return advice("stop the other work on this machine, or use another machine, and run it again")
 	case trialsTone(r) == document.Good && assumed(r) != "":
 		return advice("run it again with --" + strings.Join(r.File.Traffic.Assumed, " and --") + ", to test your real traffic")
-	case r.Goal.Job != nil && afterJob(r) != nil:
-		return afterJob(r)
+	case r.work().next(r) != nil:
+		return r.work().next(r)
 	case r.Check != nil:
 		return afterCheck(r)
 	case r.Capacity != nil:

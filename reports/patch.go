@@ -33,10 +33,10 @@ type patchedResources struct {
 
 // patchOf has only the resources that were derived.
 func patchOf(r Run) (containers []patched, body map[string]any, err error) {
-	if r.inEngine() && r.Goal.Application != nil {
+	if r.inEngine() && r.work().several {
 		return nil, nil, errors.New("this result is for several services, and this format holds one: use --output patch or compose")
 	}
-	if r.Goal.Application != nil {
+	if r.work().several {
 		return nil, nil, errApplication
 	}
 	result, _ := r.ended()
@@ -76,7 +76,7 @@ func patchOf(r Run) (containers []patched, body map[string]any, err error) {
 
 // Patch writes a strategic-merge patch for `kubectl patch --patch-file`.
 func Patch(w io.Writer, r Run) error {
-	if r.inEngine() && r.Goal.Application != nil {
+	if r.inEngine() && r.work().several {
 		return servicePatches(w, r)
 	}
 	_, body, err := patchOf(r)
@@ -130,10 +130,7 @@ func Kustomize(w io.Writer, r Run) error {
 	if err != nil {
 		return err
 	}
-	body["apiVersion"], body["kind"], body["metadata"] = "apps/v1", kind, map[string]string{"name": name}
-	if r.Goal.Job != nil {
-		body["apiVersion"] = "batch/v1"
-	}
+	body["apiVersion"], body["kind"], body["metadata"] = r.work().apiVersion, kind, map[string]string{"name": name}
 	text, err := yamlText(body)
 	if err != nil {
 		return err

@@ -14,12 +14,14 @@ import (
 // saving is nil if nothing is recommended.
 func saving(r Run) *savingField {
 	result, _ := r.ended()
-	if len(result.Settings) == 0 || r.Envelope != nil || r.Goal.Job != nil { // these have prices of their own
+	if len(result.Settings) == 0 || r.Envelope != nil || r.work().saving == nil { // an envelope has prices of its own
 		return nil
 	}
-	if r.Goal.Application != nil {
-		return new(totalCost(r))
-	}
+	return r.work().saving(r)
+}
+
+func savingOfOne(r Run) *savingField {
+	result, _ := r.ended()
 	pods := cmp.Or(r.Goal.Pods, r.Goal.Replicas)
 	s := save(r.Goal.Before, result.Settings, *cmp.Or(result.Kept, &trial.KeptPods{Before: pods, After: pods}), r.Goal.Tuning.Prices)
 	s.all, s.Text = s.Text, strings.TrimSpace(s.Text+" "+dearerBecause(r, s))
@@ -29,16 +31,10 @@ func saving(r Run) *savingField {
 // Cost is a sentence on what the requests cost: those of a search and those of today, or else those of today alone. It is empty if
 // nothing is known.
 func Cost(r Run) string {
-	if r.Goal.Job != nil {
-		return jobCost(r)
-	}
 	if r.Envelope != nil {
 		return envelopeCost(*r.Envelope)
 	}
-	if r.Goal.Application != nil {
-		return totalCost(r).Text
-	}
-	return costText(r, priced(r))
+	return r.work().cost(r)
 }
 
 // priced is for one workload. It compares today's requests with themselves if nothing is recommended.

@@ -3,13 +3,11 @@ package reports
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
-	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -17,7 +15,7 @@ import (
 func addSearch(d *document.Document, r Run) {
 	result, _ := r.ended()
 	d.Why, d.Tables = []string{whyFound(r)}, []document.Table{changesTable(r)}
-	d.Facts = []string{Cost(r), whyDearer(r), cmp.Or(coldFact(r), filesFact(result))} // the result has room for one of them
+	d.Facts = []string{Cost(r), whyDearer(r), coldFact(r)}
 	if result.Covered != "" {
 		d.Detail(document.Section{Title: "What was tested", Lines: append([]string{"Tested with: " + result.Covered + ".", "Not tested: " + result.NotCovered + "."}, confirmingLines(r)...)})
 	}
@@ -27,17 +25,6 @@ func addSearch(d *document.Document, r Run) {
 	}
 	d.Detail(document.Section{Title: "Settings of the runtime", Lines: advices(r)})
 	d.Detail(document.Section{Title: "YAML", Code: pasted(r)})
-}
-
-// filesFact explains a memory limit of which a tenth or more is room for files: its margin looks far larger than the headroom.
-func filesFact(result trial.Result) string {
-	for _, e := range result.Evidence {
-		if result.Verified && e.Files > 0 && e.Files >= e.Recommended/10 {
-			return fmt.Sprintf("The memory limit of %s includes %s for program files, which a node's first Pod must cache.",
-				Clean(e.Container), units.Memory(scenarios.Bytes(e.Files)))
-		}
-	}
-	return ""
 }
 
 // whyFound is the sentence below the verdict.
@@ -79,7 +66,7 @@ func changesTable(r Run) document.Table {
 	}
 	for _, a := range Answers(r) {
 		if a.Recommended != nil && tuned(r.Goal, a.Container) {
-			add(a.Container, a.name(), a.Resource.Text(a.Before), a.Resource.Text(*a.Recommended), briefReason(r, a))
+			add(a.Container, a.name(), a.Resource.Text(a.Before), a.Resource.Text(*a.Recommended), winningFloor(r, a))
 		}
 	}
 	for _, a := range result.Advice {
@@ -100,65 +87,36 @@ func shortKind(kind string) string {
 	return strings.NewReplacer("HorizontalPodAutoscaler", "HPA", "VerticalPodAutoscaler", "VPA").Replace(kind)
 }
 
-// briefReason says in a few words where a recommended value comes from. The details have the whole reason.
-func briefReason(r Run, a Answer) string {
+// winningFloor says where a recommended value comes from. The results of earlier versions have no floors, and a longer reason instead.
+func winningFloor(r Run, a Answer) string {
 	result, _ := r.ended()
 	limit := trial.Limit{Container: a.Container, Resource: a.Resource}
-	e, value := evidence(result, limit), *a.Recommended
-	plus := func(base int64) string {
-		if value <= base {
-			return ""
-		}
-		return ", plus " + a.Resource.Text(value-base)
-	}
-	isLimit, used := a.Setting == "limit", int64((usedInSoak(r, a.Container)+scenarios.MiB/2)/scenarios.MiB*scenarios.MiB)
-	searched, found := e.Request, e.Request == e.Recommended || e.LeastSafe > 0 // found: the search tried the request as a limit
-	if isLimit {
-		searched, found = e.Recommended, e.Warm == nil && e.LeastSafe == 0
-	}
-	switch {
+	switch e := evidence(result, limit); {
 	case !r.Goal.Derives(limit):
 		return "not tuned"
-	case searched > 0 && value > searched:
-		return "raised to what the live Pods use"
-	case a.Resource == trial.Memory && !result.Verified && value == a.Before:
-		return "not lowered without a confirmation"
-	case isLimit && value == 0:
-		return "without a limit, bursts may use spare CPU"
-	case isLimit && !found && value == a.Before:
-		return "kept: a lower limit would save nothing"
-	case isLimit && !found:
-		return "leaves room above the request for bursts"
-	case !isLimit && e.Warm != nil:
-		warm := max(int64(math.Round(1000*e.Warm.AtPeak)), 1)
-		return "it needs " + a.Resource.Text(warm) + " when warm" + plus(warm)
-	case !isLimit && value == e.Recommended:
-		return "the same as the limit"
-	case !found && a.Resource == trial.Memory && used > 0:
-		return "it used " + a.Resource.Text(used) + " in the soak" + plus(used)
-	case !found:
-		return "follows what it used"
-	case e.Need == 0:
-		return "a guess from what it used"
+	case a.Setting == "limit":
+		return e.LimitReason
+	default:
+		return strings.TrimPrefix(e.RequestReason, e.Resource.Text(e.Request)+": ")
 	}
-	text := a.Resource.Text(e.Need) + " passed"
-	switch failed := (Answer{Below: e.Below, Soak: e.Soak}).worst(); {
-	case failed != nil && failed.Value >= e.Need && r.Goal.Job != nil:
-		return fmt.Sprintf("%s failed in a confirming run%s", a.Resource.Text(failed.Value), plus(failed.Value))
-	case failed != nil && failed.Value >= e.Need:
-		return fmt.Sprintf("%s failed in a longer trial%s", a.Resource.Text(failed.Value), plus(failed.Value))
-	case failed != nil:
-		text += fmt.Sprintf(" (%s: %s)", a.Resource.Text(failed.Value), named(modes, failed.Mode))
-	}
-	return text + plus(e.Need)
 }
 
-// reasons has a sentence for each request and limit that was derived.
+// reasons has a sentence for each request and limit that was derived, and one for each floor that did not win.
 func reasons(r Run) (all []string) {
 	result, _ := r.ended()
 	for _, e := range result.Evidence {
 		name := e.Container + " " + e.Resource.Name()
-		all = append(all, name+" request "+e.RequestReason+".", fmt.Sprintf("%s limit %s: %s.", name, e.Resource.Text(e.Recommended), e.LimitReason))
+		add := func(winner string, floors []trial.Floor) {
+			all = append(all, name+winner+".")
+			for _, f := range floors[min(1, len(floors)):] {
+				all = append(all, fmt.Sprintf("  It covers %s too: %s.", e.Resource.Text(f.Amount), f.Why))
+			}
+		}
+		add(" request "+e.RequestReason, e.RequestFloors)
+		add(fmt.Sprintf(" limit %s: %s", e.Resource.Text(e.Recommended), e.LimitReason), e.Floors)
+		if e.LeastSafe > 0 && len(e.Floors) > 0 {
+			all = append(all, fmt.Sprintf("  The lowest safe limit is %s.", e.Resource.Text(e.LeastSafe)))
+		}
 	}
 	return all
 }

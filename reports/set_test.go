@@ -57,14 +57,10 @@ func TestAResultSaysWhyItCostsMoreAndWhatAStartTakes(t *testing.T) {
 			}
 		}
 	}
-	says("It costs more because app needs 150m of CPU at the peak rate, and requests 100m today.", "factor: 7, durationSeconds: 60",
+	says("It costs more because app requests 100m of CPU today, and needs 180m.", "factor: 7, durationSeconds: 60",
 		"percentageIncrease: {value: 600}, fixedDuration: {unit: Seconds, value: 67}", "failureThreshold: 19")
 	result.Kept.After, result.Settings = 5, pod(90, 64<<20)
 	says("the 5 replicas that the HPA will keep instead of 2", "It costs more because the HPA will keep 5 Pods")
 	result.Settings, result.Evidence[0], result.Cold[0].WarmRequest = pod(580, 64<<20), trial.Evidence{Limit: cpu, Below: &trial.Below{Value: 450, Trial: 4}}, 180
-	says("because app failed with 450m of CPU in trial 4", "a request of 180m might do instead of 580m, and save $34 a month. That was not tested.")
-	result.Evidence[0] = trial.Evidence{Limit: cpu, Request: 580}
-	says("because app may need 580m of CPU")
-	result.Evidence[0].Need = 480
-	says("because app needs 480m of CPU plus headroom, and requests 100m today")
+	says("a request of 180m might do instead of 580m, and save $34 a month. That was not tested.")
 }

@@ -117,20 +117,12 @@ func caveats(r Run) (all []caveat) {
 	if trialsTone(r) != document.Good {
 		return nil
 	}
-	if r.Goal.Application != nil {
-		add(len(trial.Unreached(r.Trials)) > 0, "not every workload was tested", "")
-		if r.searches() {
-			return append(all, partCaveats(r)...)
-		}
+	if all = r.work().caveats(r); r.work().several && r.searches() {
+		return append(all, partCaveats(r)...)
 	}
 	if len(r.File.Workload.Emulated) > 0 {
 		all = append(all, emulationCaveat(r))
 	}
-	if q := r.File.Traffic.Queue; q != nil {
-		_, gap := q.Measured()
-		add(gap != "", "failed messages may count as done", "")
-	}
-	add(r.Goal.Job != nil && r.Goal.Job.MayLackData, "the copy may have had no work to do", "")
 	result, _ := r.ended()
 	soak := confirmingSoak(r)
 	grows := func(memory bool, trend trial.Trend) bool {

@@ -90,14 +90,16 @@ func what(g trial.Goal, s trial.Step) string {
 		return "first limits"
 	case s.Purpose == trial.Probe && len(s.Parts) > 0:
 		return partsText(g.Application, s)
+	case s.Purpose == trial.Room && len(s.CollectedHeaps) > 0:
+		return "soak for the JVM's live data"
 	case s.Purpose == trial.Room && c != nil:
 		return "room for " + Clean(c.Limit.String())
 	case s.Purpose == trial.Room:
 		return "soak with generous limits"
 	case c != nil:
 		return fmt.Sprintf("%s %s → %s", limitName(c.Limit), c.Resource.Text(c.From), c.Resource.Text(c.To))
-	case g.Job != nil && jobSteps[s.Purpose] != "":
-		return jobSteps[s.Purpose]
+	case workOf(g).steps[s.Purpose] != "":
+		return workOf(g).steps[s.Purpose]
 	case s.Purpose == trial.Validate:
 		return "short scenario"
 	case s.Purpose == trial.Confirm && len(s.TightHeaps) > 0:

@@ -97,7 +97,7 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 				{key: "cpu", value: scalar(&t.Headroom.CPU, percent(0, 2)), doc: "The margin for CPU requests and limits."},
 				{key: "memory", value: scalar(&t.Headroom.Memory, percent(0, 2)), doc: "The margin for memory limits. Memory requests normally get half this margin."},
 			}
-		}), doc: "The safety margin on top of the lowest value that passed. Plimsoll raises it if a trial at the recommended value fails."},
+		}), doc: "The safety margin on top of what the trials needed. Plimsoll raises it if a trial at the recommended value fails."},
 		{key: "probe", value: scalar(&t.Probe, name()), doc: "The scenario used to try each candidate limit. Default: the first scenario without `kind: soak`, or else the first scenario."},
 		{key: "confirm", value: scalar(&t.Confirm, name()), doc: "The scenario that confirms the result. Default: the first with `kind: soak`, or else the first scenario."},
 		{key: "prices", value: object(&t.Prices, "tuning.prices", func() []field { return pricesFields(&t.Prices) }),

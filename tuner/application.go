@@ -12,6 +12,7 @@ import (
 // values change last runs its confirming trials last, so those confirm all values together.
 type application struct {
 	*trial.Application
+	goal    trial.Goal
 	trials  []trial.Trial
 	members []member
 }
@@ -23,7 +24,7 @@ type member struct {
 }
 
 func newApplication(goal trial.Goal, trials []trial.Trial) application {
-	a := application{Application: goal.Application, trials: trials}
+	a := application{Application: goal.Application, goal: goal, trials: trials}
 	for i, w := range a.Workloads {
 		var m member
 		switch {
@@ -66,11 +67,11 @@ func (a application) decide() trial.Step {
 		case r == nil:
 			open = append(open, i)
 		case m.search != nil && !r.Verified:
-			return a.end("the search of " + a.Workloads[i].Name + " ended without confirmed values")
+			return a.abandon("the search of " + a.Workloads[i].Name + " ended without confirmed values")
 		}
 	}
 	if len(open) == 0 {
-		return a.end("")
+		return a.abandon("")
 	}
 	first := a.members[slices.MinFunc(open, func(i, j int) int {
 		return cmp.Or(cmp.Compare(a.members[i].stage(), a.members[j].stage()), cmp.Compare(a.members[i].next.Rate, a.members[j].next.Rate))
@@ -146,8 +147,8 @@ func (m member) beside(w trial.Workload, lead trial.Step) trial.Step {
 	return step
 }
 
-// end gives the searches that are still open the safest values known, for the reason why.
-func (a application) end(why string) trial.Step {
+// abandon gives the searches that are still open the safest values known, for the reason why.
+func (a application) abandon(why string) trial.Step {
 	var parts []trial.Result
 	for _, m := range a.members {
 		if m.next.Result == nil {

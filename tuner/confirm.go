@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -20,16 +21,16 @@ type proofs struct {
 	stuck bool
 }
 
-// proofsOf a goal lack their settings. The further scenarios come before the soak: they are the likeliest to ask for more.
+// proofsOf a goal lack their settings. The scenarios come before the soak: they are short, and the heaviest is the likeliest to ask for more.
 func proofsOf(g trial.Goal) (before, after []trial.Step) {
 	for _, scenario := range g.Further() {
 		before = append(before, trial.Step{Purpose: trial.Shape, Scenario: scenario.Name, Reason: "scenario " + scenario.Name})
 	}
-	if slices.ContainsFunc(g.Before, func(c trial.ContainerSettings) bool { return needsQuota(g, c.Container) }) {
+	if slices.ContainsFunc(g.Before, func(c trial.ContainerSettings) bool { return policy.NeedsQuota(g, c.Container) }) {
 		after = append(after, trial.Step{Purpose: trial.Quota, Scenario: g.Tuning.Confirm, Reason: "a Pod on a full node gets only its request: the soak"})
 	}
 	if g.Tuning.Probe != g.Tuning.Confirm {
-		after = append(after, trial.Step{Purpose: trial.Shape, Scenario: g.Tuning.Probe, Reason: "scenario " + g.Tuning.Probe})
+		before = append(before, trial.Step{Purpose: trial.Shape, Scenario: g.Tuning.Probe, Reason: "scenario " + g.Tuning.Probe})
 	}
 	if rate := g.Scenario(g.Tuning.Confirm).PeakRate(); g.Shaped && rate > 0 {
 		after = append(after, trial.Step{Purpose: trial.Burst, Scenario: g.Tuning.Probe, Rate: rate, Reason: "does it recover from a burst? One"})
@@ -41,7 +42,7 @@ func proofsOf(g trial.Goal) (before, after []trial.Step) {
 // raise all run again, the one that failed first.
 func (s *search) confirm() trial.Step {
 	before, after := proofsOf(s.goal)
-	if slices.ContainsFunc(s.limits, func(b bracket) bool { return b.filled() }) { // a full heap that does not fit shows at once, and a soak may be long
+	if s.goal.Tuning.Probe == s.goal.Tuning.Confirm && slices.ContainsFunc(s.limits, func(l limit) bool { return l.fills && l.facts.Heap != nil }) {
 		before = append(before, trial.Step{Purpose: trial.Shape, Scenario: s.goal.Tuning.Probe, Reason: "scenario " + s.goal.Tuning.Probe + " with a full heap"})
 	}
 	switch p := s.proofs; {
@@ -55,7 +56,7 @@ func (s *search) confirm() trial.Step {
 		step := p.failed.Step
 		step.Reason, step.KilledBefore = p.failed.Verdict.Why+": once more", nil
 		before = []trial.Step{step}
-	case s.soaks.failed > 0, s.memory.growing, s.memory.filling != nil:
+	case s.soaks.failed > 0, s.soaks.growing, s.soaks.filling != nil, s.awaitsLiveData():
 		before, after = nil, append(before, after...)
 	}
 	if step, open := s.unproven(before); open {
@@ -95,7 +96,7 @@ func (s *search) unproven(steps []trial.Step) (trial.Step, bool) {
 func (s *search) passed(step trial.Step) *trial.Trial {
 	for i := range slices.Backward(s.trials) {
 		t := &s.trials[i]
-		if t.Verdict.Judgement == trial.Inconclusive || !sameLoad(t.Step, step) || !s.sameLimits(t.Step.Settings, step.Settings) {
+		if t.Verdict.Judgement == trial.Inconclusive || len(t.Step.CollectedHeaps) > 0 || !sameLoad(t.Step, step) || !s.sameLimits(t.Step.Settings, step.Settings) {
 			continue
 		}
 		if t.Verdict.Judgement == trial.Pass {
@@ -129,11 +130,29 @@ func (s *search) readProof(t *trial.Trial) {
 	}
 	p.failed, p.row = t, p.row+1
 	heavier := s.goal.Scenario(t.Step.Scenario).PeakRate() / s.goal.Scenario(s.goal.Tuning.Probe).PeakRate()
-	switch b := s.toRaise(t); {
-	case b == nil:
+	switch l := s.toRaise(t); {
+	case l == nil:
 		p.stuck = p.row >= maxAmpleFailures
 	case p.row > 1 || len(t.Observation.Kills) > 0 || heavier > fineRatio:
-		b.raise(t, heavier)
+		l.raise(t, heavier)
 		p.row, p.raises = 0, p.raises+1
 	}
+}
+
+// toRaise is the likeliest suspect of a failed trial that may get more; one that was raised twice comes last. A kill leaves no doubt, nor
+// does memory that ran out late.
+func (s *search) toRaise(t *trial.Trial) (last *limit) {
+	certain := t.Verdict.Culprit != nil && (len(t.Observation.Kills) > 0 || s.filledUp(t))
+	for i, suspect := range t.Verdict.Suspects { // the culprit is the first
+		switch l := s.limitOf(suspect); {
+		case l == nil && certain && i == 0:
+			return nil
+		case l == nil || t.Step.Settings.Limit(suspect) >= l.Max:
+		case len(l.facts.Failures) < 2, certain && i == 0:
+			return l
+		case last == nil:
+			last = l
+		}
+	}
+	return last
 }

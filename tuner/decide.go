@@ -8,33 +8,46 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 // Decide returns the next step of a search, or its result. The same trials always give the same step.
 //
 //  1. One trial with ample limits shows what the workload uses, and how long trials have to be if the file leaves that open.
-//  2. Each limit in turn is bisected between the largest value that failed and the least that passed, to about 10%.
-//  3. Headroom is added to the least that passed.
-//  4. A soak on fresh replicas confirms exactly these values. It lasts until the service has settled. Every other scenario and a
-//     burst must pass too. If one fails, the limit that was hit goes up.
+//  2. Each limit in turn is searched, as long as that can change its value. Memory goes down from what was used, and CPU is bisected.
+//  3. internal/sizing/policy turns all that is known into values.
+//  4. Every scenario, a soak and a burst confirm exactly these values, on fresh replicas. The soak lasts until the service has settled.
+//     If one of them fails, the limit that was hit goes up.
 //  5. With an HPA, one trial shows how late it may act.
 //
 // A trial tries one limit. Those found before it are at their recommended values, the others are ample. Of an application, it tries one
 // limit of each workload.
 func Decide(goal trial.Goal, trials []trial.Trial) trial.Step {
-	if goal.Job != nil {
-		return newJobSearch(goal, trials).decide()
+	return searcherOf(goal, trials).decide()
+}
+
+// searcher is the search of a service or a worker, of a Job, or of an application, after some trials.
+type searcher interface {
+	decide() trial.Step
+	abandon(why string) trial.Step
+	// expect guesses how many trials the whole search needs, and the time of their loads.
+	expect() (trials int, load time.Duration)
+}
+
+func searcherOf(goal trial.Goal, trials []trial.Trial) searcher {
+	switch {
+	case goal.Job != nil:
+		return newJobSearch(goal, trials)
+	case goal.Application != nil:
+		return newApplication(goal, trials)
 	}
-	if goal.Application != nil {
-		return newApplication(goal, trials).decide()
-	}
-	return newSearch(goal, trials).decide()
+	return newSearch(goal, trials)
 }
 
 func (s *search) decide() trial.Step {
 	step := s.settling(s.goal.Timed(s.next()))
-	step.FullHeaps, step.TightHeaps = s.fullHeaps(step), s.tightHeaps(step)
+	step.FullHeaps, step.CollectedHeaps = s.fullHeaps(step), s.collectedHeaps(step)
 	step.Settings = s.goal.Allowed(step.Settings)
 	return step
 }
@@ -55,27 +68,26 @@ func (s *search) next() trial.Step {
 	if s.firstPass == nil {
 		return s.begin()
 	}
+	if step, ends := s.belowProduction(); ends {
+		return step
+	}
 	short := trial.Step{Purpose: trial.Validate, Settings: s.firstPass.Step.Settings, Scenario: s.goal.Tuning.Probe, Fresh: true,
 		Reason: "the soak passes at the limits found earlier; does the short scenario?"}
 	if s.firstPass.Step.Soak() && s.passed(short) == nil && s.fitsBudget(short, false) {
 		return short
 	}
 	probe := trial.Step{Purpose: trial.Probe, Scenario: s.goal.Tuning.Probe}
-	mayProbe := !s.probesSpent && s.fitsBudget(probe, true)
-	if len(s.suspects) > 0 && mayProbe {
-		return s.raiseSuspect()
-	}
-	if i, value := s.unsettled(); value > 0 && mayProbe {
+	if i, value := s.nextProbe(); value > 0 && !s.probesSpent && s.fitsBudget(probe, true) {
 		return s.probe(i, value)
 	}
 	return s.confirm()
 }
 
-// unsettled returns the first limit that is not known well enough, and the value to try; 0 if there is none.
-func (s *search) unsettled() (i int, value int64) {
+// nextProbe returns the first limit that is not known well enough, and the value to try; 0 if there is none.
+func (s *search) nextProbe() (i int, value int64) {
 	open := 0
 	for i := range s.limits {
-		if s.limits[i].next(fineRatio) > 0 {
+		if s.toTry(&s.limits[i], fineRatio) > 0 {
 			open++
 		}
 	}
@@ -84,15 +96,32 @@ func (s *search) unsettled() (i int, value int64) {
 		ratio = coarseRatio
 	}
 	for i := range s.limits {
-		b, within := &s.limits[i], ratio
-		if _, used := usageOf(s.firstPass, b.Container); s.together && b.Resource == trial.Memory && b.failed != nil && float64(b.low) < used {
-			within = jointRatio
-		}
-		if value := b.next(within); value > 0 {
+		if value := s.toTry(&s.limits[i], ratio); value > 0 {
 			return i, value
 		}
 	}
 	return 0, 0
+}
+
+// toTry is the next value of l; 0 if the outcome of a trial would hardly change what is printed.
+func (s *search) toTry(l *limit, ratio float64) int64 {
+	value := l.next(ratio)
+	switch decides := l.sizes.Tested.Floors[0].Source; {
+	case l.warm:
+		return 0
+	case l.facts.Earlier > 0 && l.failed != nil && (l.measured || l.high == l.earlierNeed):
+		return 0 // the earlier result holds
+	case l.collects:
+		return s.fullHeapProbe(l)
+	case l.Resource == trial.CPU && decides != trial.FromTest && decides != trial.FromEarlier:
+		return 0
+	case l.Resource == trial.Memory && value > 0 && (l.measured || l.passed != nil):
+		hoped := l.facts
+		if hoped.Need.Amount, hoped.Earlier = float64(value), 0; !policy.WorthATrial(s.goal, l.facts, hoped) {
+			return 0
+		}
+	}
+	return value
 }
 
 // begin starts with an earlier result, the start that the file asks for, or ample limits.
@@ -158,21 +187,13 @@ func (s *search) repeat(last *trial.Trial) trial.Step {
 
 func (s *search) probe(i int, value int64) trial.Step {
 	l := &s.limits[i]
-	step := s.step(trial.Probe, s.goal.Tuning.Probe, fmt.Sprintf("%s: %s", l.Limit, l.text()))
+	step := s.step(trial.Probe, s.goal.Tuning.Probe, fmt.Sprintf("%s: %s", l.Limit, l.question()))
 	for j := i + 1; j < len(s.limits); j++ {
 		if later := &s.limits[j]; !later.warm {
 			step.Settings = step.Settings.With(later.Limit, later.ample)
 		}
 	}
 	return s.withChange(step, l.Limit, value)
-}
-
-// raiseSuspect repeats a failed probe with another limit ample, because that one may be to blame.
-func (s *search) raiseSuspect() trial.Step {
-	l := s.bracketOf(s.suspects[0])
-	step := s.step(trial.Room, s.goal.Tuning.Probe, fmt.Sprintf("%s: is %s to blame? One trial with more of it", s.failedProbe.Verdict.Why, l.Limit))
-	step.Settings = s.failedProbe.Step.Settings
-	return s.withChange(step, l.Limit, l.ample)
 }
 
 // step has every limit as recommended so far.
@@ -192,7 +213,7 @@ func (s *search) fitsBudget(step trial.Step, thenConfirm bool) bool {
 	steps := []trial.Step{step}
 	if thenConfirm {
 		steps = append(steps, confirmingOf(s.goal)...)
-		if s.goal.MayGoOn(s.goal.Tuning.Confirm) && slices.ContainsFunc(s.limits, func(b bracket) bool { return b.filled() }) { // the soak with a tight heap
+		if s.awaitsLiveData() {
 			steps = append(steps, trial.Step{Purpose: trial.Confirm, Scenario: s.goal.Tuning.Confirm})
 		}
 	}

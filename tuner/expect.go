@@ -3,33 +3,43 @@ package tuner
 import (
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 // Expect guesses how many trials a search needs within its budget, and the time of their loads: one with ample limits, four for each
-// limit that is searched, and those that confirm. Only the first is not fitted to the service.
-func Expect(g trial.Goal) (trials int, load time.Duration) {
-	if g.Job != nil {
-		return min(1+4*len(g.Limits)+confirmingRuns(g), g.Tuning.MaxTrials), 0
+// CPU limit that is searched, one for each memory limit, and those that confirm. Only the first is not fitted to the service.
+func Expect(g trial.Goal) (trials int, load time.Duration) { return searcherOf(g, nil).expect() }
+
+func (s *search) expect() (int, time.Duration) { return expectWith(s.given, expectedProbes(s.goal)) }
+
+func (s *jobSearch) expect() (int, time.Duration) {
+	return min(1+expectedProbes(s.goal)+confirmingRuns(s.goal), s.goal.Tuning.MaxTrials), 0
+}
+
+// expect counts twice the probes of the slowest workload: a failure of one costs the others a trial.
+func (a application) expect() (int, time.Duration) {
+	probes := 0
+	for _, w := range a.Workloads {
+		probes = max(probes, 2*expectedProbes(w.Goal))
 	}
+	return expectWith(a.goal, probes)
+}
+
+func expectWith(g trial.Goal, probes int) (trials int, load time.Duration) {
 	confirming := confirmingOf(g)
 	for _, step := range confirming {
 		load += lengthOf(g, step)
 	}
-	probes := min(1+expectedProbes(g), max(g.Tuning.MaxTrials-1, 1))
-	return probes + len(confirming), load + g.Fitted(nil).Scenario(g.Tuning.Probe).Duration() + time.Duration(probes-1)*g.Scenario(g.Tuning.Probe).Duration()
+	probes = min(probes, max(g.Tuning.MaxTrials-2, 0))
+	return 1 + probes + len(confirming), load + g.Fitted(nil).Scenario(g.Tuning.Probe).Duration() + time.Duration(probes)*g.Scenario(g.Tuning.Probe).Duration()
 }
 
-// expectedProbes of an application are twice those of its slowest workload: a failure of one costs the others a trial.
 func expectedProbes(g trial.Goal) (n int) {
-	if a := g.Application; a != nil {
-		for _, w := range a.Workloads {
-			n = max(n, 2*expectedProbes(w.Goal))
-		}
-		return n
-	}
 	for _, l := range g.Limits {
-		if l.Resource == trial.Memory || !isWarm(g, l.Container) {
+		if l.Resource == trial.Memory {
+			n++
+		} else if !policy.IsWarm(g, l.Limit) {
 			n += 4
 		}
 	}

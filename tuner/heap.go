@@ -1,141 +1,188 @@
 package tuner
 
 import (
+	"cmp"
 	"slices"
 
-	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// fullHeaps are the containers whose JVM, if they have one, fills its heap at the start of step: a heap fills sooner or later. Not in a soak:
-// a full heap would hide what grows in it.
-func (s *search) fullHeaps(step trial.Step) (containers []string) {
-	for i := range s.limits {
-		b := &s.limits[i]
-		tried := step.Purpose == trial.Probe && step.Change.Limit == b.Limit
-		if step.Purpose == trial.Room && !step.Soak() { // it repeats a probe with another limit ample
-			tried = s.failedProbe.Step.Change.Limit == b.Limit && step.Change.Limit != b.Limit
-		}
-		confirms := slices.Contains([]trial.Purpose{trial.Validate, trial.Shape, trial.Quota, trial.Burst}, step.Purpose)
-		if b.fills && (tried || confirms) {
-			containers = append(containers, b.Container)
-		}
-	}
-	return containers
+const (
+	// bookkeeping is the most that a collector keeps beside its heap, as a share of the heap. G1 takes about 4%.
+	bookkeeping = 0.05
+	// nearlyFull is the share of a heap from which memory may have stopped growing only because the heap can't.
+	nearlyFull = 0.9
+)
+
+// jvm is what trials can do with the heap of a container. A JVM's limit is not searched: a trial with a full heap and full collections
+// shows its live data and what it holds beside the heap, and the policy computes the limit.
+type jvm struct {
+	// fills: the short confirming trials fill the heap at the start, if the container has a JVM. collects: it has one whose live data
+	// can be read.
+	fills, collects bool
+	// filled is the trial that has shown what it holds beside a full heap. later is what a long soak has added to that after the start.
+	filled *trial.Trial
+	later  float64
 }
 
-// tightHeaps are the containers whose JVM keeps its heap small while step waits for the plateau. Otherwise garbage touches new pages long
-// after the live data has stopped growing, which looks like a leak.
-func (s *search) tightHeaps(step trial.Step) (containers []string) {
-	for _, l := range s.goal.Limits {
-		heap, _ := s.goal.HeapOf(l.Container)
-		jvm := heap.Fillable && s.goal.FillsHeaps
-		if b := s.bracketOf(l.Limit); b != nil {
-			jvm = b.filled()
+// findHeap trusts the running process most, then the workload's definition. A JVM that only names itself in its log counts with its
+// default, which gives the smallest heap for a limit, so the limit errs on the large side.
+func (s *search) findHeap(l *limit) {
+	read, lean := false, false
+	if heap, known := s.goal.HeapOf(l.Container); known {
+		l.facts.Heap = &heap
+	}
+	for _, t := range s.trials {
+		if at := slices.IndexFunc(t.Observation.Programs, func(p trial.Program) bool { return p.Container == l.Container }); at >= 0 {
+			if heap := t.Observation.Programs[at].Heap; heap != nil || !read && t.Verdict.Judgement == trial.Pass { // a start script may have died early
+				l.facts.Heap, read = heap, true
+			}
+			if len(t.Step.FullHeaps) == 0 {
+				lean = l.facts.Heap != nil && l.facts.Heap.Lean
+			}
 		}
-		if jvm && l.Resource == trial.Memory && step.Settle != nil {
+		if l.facts.Heap == nil && slices.Contains(t.Observation.JVMs, l.Container) {
+			l.facts.Heap = &trial.Heap{Container: l.Container, Source: "a JVM", Share: 0.25, Fillable: true}
+		}
+	}
+	if heap := l.facts.Heap; heap == nil {
+		l.fills = s.goal.FillsHeaps && !read
+	} else {
+		// No limit can cover a heap that is larger than the largest. The advice on its runtime tests a smaller one.
+		l.fills = s.goal.FillsHeaps && heap.Fillable && l.facts.Ceiling(l.Max) < float64(l.Max)
+		l.collects, l.facts.Heap = l.fills && read, new(*heap)
+		l.facts.Heap.Lean = lean
+	}
+}
+
+// hadJVM is true if an earlier result or the workload's definition shows a JVM whose heap can be filled.
+func hadJVM(g trial.Goal) bool {
+	return g.FillsHeaps && (slices.ContainsFunc(g.Heaps, func(h trial.Heap) bool { return h.Fillable }) ||
+		slices.ContainsFunc(g.Earlier.Evidence, func(e trial.Evidence) bool {
+			return slices.ContainsFunc(e.RequestFloors, func(f trial.Floor) bool { return f.Source == trial.FromHeap })
+		}))
+}
+
+// awaitsLiveData is true until a soak that may go on has shown where the live data of each JVM settles.
+func (s *search) awaitsLiveData() bool {
+	return s.goal.MayGoOn(s.goal.Tuning.Confirm) && slices.ContainsFunc(s.limits, func(l limit) bool { return l.collects }) && !s.plateauHolds(s.printed())
+}
+
+// collectedHeaps are the containers whose live data step reads. With a soak of a fixed length, a short trial does.
+func (s *search) collectedHeaps(step trial.Step) (containers []string) {
+	for _, l := range s.limits {
+		if l.collects && (step.Settle != nil && step.Purpose == trial.Room && s.soaks.unexplained < 2 || l.isTriedBy(step) && l.filled == nil) {
 			containers = append(containers, l.Container)
 		}
 	}
 	return containers
 }
 
-// looseHeap is a heap of which 60% is live, as by default, over one of which 90% is.
-const looseHeap = 1.5
-
-// looseLevel is what a soak held, with the room in its heap that a collector needs.
-func (b *bracket) looseLevel(soak *trial.Trial) float64 {
-	level := levelOf(soak, b.Container)
-	if rest, _ := b.besideHeap(); slices.Contains(soak.Step.TightHeaps, b.Container) {
-		return max(level, rest+looseHeap*(level-rest))
+// fullHeaps are the containers whose JVM, if they have one, fills its heap at the start of step: a heap fills sooner or later. Only a soak
+// that reads the live data may have one: otherwise a full heap would hide what grows in it.
+func (s *search) fullHeaps(step trial.Step) (containers []string) {
+	confirms := slices.Contains([]trial.Purpose{trial.Validate, trial.Shape, trial.Quota, trial.Burst}, step.Purpose)
+	for _, l := range s.limits {
+		if l.fills && confirms || l.collects && (l.isTriedBy(step) || slices.Contains(s.collectedHeaps(step), l.Container)) {
+			containers = append(containers, l.Container)
+		}
 	}
-	return level
+	return containers
 }
 
-// loosened is the memory that a JVM will use in production if it used that much with a tight heap. If its flags are not known, neither is
-// what it holds beside the heap: all counts as heap.
-func (s *search) loosened(b *bracket, tight float64) float64 {
-	if _, known := s.goal.HeapOf(b.Container); !known {
-		return looseHeap * tight
-	}
-	rest, _ := b.besideHeap()
-	return max(tight, rest+min(looseHeap*(tight-rest), b.ceiling(b.recommended())))
+func (l *limit) isTriedBy(step trial.Step) bool {
+	return step.Purpose == trial.Probe && step.Change.Limit == l.Limit
 }
 
-// readJVMs learns of a JVM that neither image nor command line showed. Its flags are not known either, and its default gives the smallest
-// heap for a limit, so the limit errs on the large side.
-func (s *search) readJVMs(t *trial.Trial) {
-	for _, container := range t.Observation.JVMs {
-		if b := s.bracketOf(trial.Limit{Container: container, Resource: trial.Memory}); b != nil && b.heap == nil {
-			b.heap = &trial.Heap{Container: container, Source: "a JVM", Share: 0.25, Fillable: true}
+func (s *search) hadFullHeap(t *trial.Trial, container string) bool {
+	return slices.Contains(t.Step.FullHeaps, container) && s.memoryOf(container).facts.Heap != nil
+}
+
+// fullHeapProbe is the limit as computed so far, if a trial there may find that much less is kept beside the smaller heap; else 0.
+func (s *search) fullHeapProbe(l *limit) int64 {
+	value := l.sizes.Limit.Amount
+	if s.awaitsLiveData() || l.failed != nil {
+		return 0
+	}
+	if hoped := l.facts; l.filled != nil {
+		hoped.Rest.Amount = max(hoped.Rest.Amount-bookkeeping*(hoped.Ceiling(l.filled.Step.Settings.Limit(l.Limit))-hoped.Ceiling(value)), 1)
+		if !policy.WorthATrial(s.goal, l.facts, hoped) {
+			return 0
+		}
+	}
+	return value
+}
+
+func (s *search) readFullHeapProbe(l *limit, t *trial.Trial) {
+	s.readUncollected(t)
+	switch {
+	case !l.collects:
+	case t.Verdict.Judgement == trial.Pass:
+		s.readFullHeap(l, t)
+	case l.explains(t) || l.retry == t.Step.Change.To:
+		l.failed = t
+		if lacked := s.toRaise(t); lacked != nil {
+			lacked.raise(t, 1)
+		}
+	default:
+		l.retry = t.Step.Change.To
+	}
+}
+
+// readUncollected gives up on a JVM whose live data could not be read. It is then sized like any other heap.
+func (s *search) readUncollected(t *trial.Trial) {
+	for _, container := range t.Step.CollectedHeaps {
+		if (t.Verdict.Judgement == trial.Pass || len(t.Observation.Kills) > 0) && mostInSeconds(t, container, 0, liveData) == 0 {
+			s.memoryOf(container).collects = false
 		}
 	}
 }
 
-// sizesHeap: a smaller limit makes the heap smaller.
-func (b *bracket) sizesHeap() bool { return b.heap != nil && b.heap.Share > 0 }
-
-// filled: the trials of this limit had a full heap.
-func (b *bracket) filled() bool { return b.heap != nil && b.heap.Fillable && b.fills }
-
-func (b *bracket) ceiling(limit int64) float64 {
-	return float64(b.heap.Ceiling(scenarios.Bytes(limit)))
-}
-
-// withFullHeap is the least memory that the container holds under a limit once its heap is full.
-func (b *bracket) withFullHeap(limit int64) float64 {
-	rest, _ := b.besideHeap()
-	return b.ceiling(limit) + rest
-}
-
-// besideHeap is the memory that a trial with a full heap held besides it; false if there was no such trial.
-func (b *bracket) besideHeap() (float64, bool) {
-	t := b.passed
-	if !b.filled() || t == nil || !slices.Contains(t.Step.FullHeaps, b.Container) {
-		return 0, false
+// readFullHeap reads a trial that passed with a full heap. It returns false if the live data could not be read.
+func (s *search) readFullHeap(l *limit, t *trial.Trial) bool {
+	if !l.collects {
+		return false
 	}
-	return levelOf(t, b.Container) - b.ceiling(t.Step.Settings.Limit(b.Limit)), true
+	if live := mostInSeconds(t, l.Container, 0, liveData); live > l.facts.LiveData.Amount {
+		l.facts.LiveData = figureOf(t, live)
+	}
+	rest := max(heldOf(t, l.Container)-l.facts.Ceiling(t.Step.Settings.Limit(l.Limit)), 1)
+	if t.Step.Soak() {
+		l.later = mostInSeconds(t, l.Container, 0, anonymous) - mostInSeconds(t, l.Container, s.goal.Scenario(s.goal.Tuning.Probe).Duration().Seconds(), anonymous)
+	} else {
+		rest += l.later
+	}
+	l.filled, l.facts.Rest = t, figureOf(t, rest)
+	return true
 }
 
-// nearlyFull is the share of withFullHeap from which memory may have stopped growing only because the heap can't.
-const nearlyFull = 0.9
+func liveData(c trial.ContainerSecond) float64  { return known(c.LiveData) }
+func anonymous(c trial.ContainerSecond) float64 { return known(cmp.Or(c.Anonymous, c.Memory)) }
+
+// mostInSeconds is the largest figure of a container within so many seconds of the load; 0 seconds: all.
+func mostInSeconds(t *trial.Trial, container string, within float64, figure func(trial.ContainerSecond) float64) (most float64) {
+	for _, second := range t.Observation.Seconds {
+		for i, c := range second.Containers {
+			if t.Observation.Containers[i].Container == container && (within == 0 || second.At.Seconds() <= within) {
+				most = max(most, figure(c))
+			}
+		}
+	}
+	return most
+}
 
 // hidesGrowth is true if a soak has touched nearly all the heap that its limit gave it. Live data may then grow unseen, until the heap is
 // too small.
-func (b *bracket) hidesGrowth(soak *trial.Trial) bool {
-	limit := soak.Step.Settings.Limit(b.Limit)
-	return b.sizesHeap() && b.soakNeed == 0 && limit < b.Max && levelOf(soak, b.Container) > nearlyFull*b.withFullHeap(limit)
+func (l *limit) hidesGrowth(soak *trial.Trial) bool {
+	value := soak.Step.Settings.Limit(l.Limit)
+	return l.facts.Heap != nil && l.facts.Heap.Share > 0 && !l.collects && !l.hadAmple && value < l.Max && heldOf(soak, l.Container) > nearlyFull*l.facts.Ceiling(value)
 }
 
-// heapFor is the least limit from least on whose heap has room for what a soak with ample memory held.
-func (b *bracket) heapFor(ample *trial.Trial, least int64) int64 {
-	for least < b.Max && b.withFullHeap(least) < b.looseLevel(ample) {
-		least = b.roundUp(1.02 * float64(least))
+// question says what a short trial of this limit is to show.
+func (l *limit) question() string {
+	if l.collects {
+		return "what does the JVM hold beside a full heap?"
 	}
-	return least
-}
-
-// roomForHeap is the least limit from least on that has room for a full heap, and for the rest with headroom. A larger limit may have less
-// room: a JVM takes half of a small limit, whatever its share of a larger one is. Without a trial that filled the heap, what a short trial
-// needs stands for the rest. fits is false if no limit is large enough.
-func (b *bracket) roomForHeap(least int64) (limit int64, fits bool) {
-	if b.heap == nil {
-		return least, true
-	}
-	rest, measured := b.besideHeap()
-	switch {
-	case !measured && b.filled(): // the confirming trials fill it
-		return least, true
-	case !measured:
-		rest = float64(b.high)
-	}
-	rest = rest*(1+b.headroom) + float64(b.files)
-	for limit = least; limit <= b.Max; {
-		need := b.ceiling(limit) + rest
-		if need <= float64(limit) {
-			return limit, true
-		}
-		limit = b.roundUp(need)
-	}
-	return least, false
+	return l.text()
 }

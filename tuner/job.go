@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -26,7 +27,7 @@ const maxFailedRuns = 4
 
 func newJobSearch(goal trial.Goal, trials []trial.Trial) *jobSearch {
 	s := &jobSearch{search: newSearch(goal, nil), within: goal.JobWithin(trials), idle: trial.IdleRun(trials)}
-	s.trials, s.memory.shown = trials, true // a Job has no plateau to wait for
+	s.trials, s.soaks.shown = trials, true // a Job has no plateau to wait for
 	for i := range trials {
 		switch t := &trials[i]; {
 		case t.Verdict.Judgement == trial.Pass:
@@ -35,9 +36,7 @@ func newJobSearch(goal trial.Goal, trials []trial.Trial) *jobSearch {
 			s.readFailure(t)
 		}
 	}
-	for i := range s.limits {
-		s.limits[i].readFiles(trials)
-	}
+	s.size()
 	return s
 }
 
@@ -49,19 +48,19 @@ func (s *jobSearch) readPass(t *trial.Trial) {
 			s.limits = append(s.limits, s.guess(l))
 		}
 	case t.Step.Change != nil:
-		s.bracketOf(t.Step.Change.Limit).record(t)
+		s.limitOf(t.Step.Change.Limit).record(t)
 	default:
 		s.held = append(s.held, t)
 	}
 }
 
 // guess: the CPU time has to fit into the allowed duration, and a limit at which it fits into the spare time alone is enough.
-func (s *jobSearch) guess(l trial.Searched) bracket {
-	b, took := newBracket(l, s.goal, s.firstPass), s.firstPass.Observation.Window
-	b.shared = 0 // a whole run has copied all that its forks ever copy
+func (s *jobSearch) guess(l trial.Searched) limit {
+	b, took := s.newLimit(l), s.firstPass.Observation.Window
+	b.facts.Shared = 0 // a whole run has copied all that its forks ever copy
 	switch cpu, memory := usageOf(s.firstPass, l.Container); {
 	case memory == 0: // too brief to be measured
-		b.low, b.high = l.Min, l.Min
+		b.low, b.high, b.held, b.measured = l.Min, l.Min, 0, false
 	case l.Resource == trial.CPU:
 		work := cpu * took.Seconds()
 		b.low = max(b.steps.Down(trial.CPU, int64(work/s.within.Seconds())), l.Min)
@@ -77,9 +76,9 @@ func (s *jobSearch) readFailure(t *trial.Trial) {
 	lacked := s.toRaise(t)
 	if c := t.Step.Change; c != nil {
 		if lacked != nil && lacked.Limit != c.Limit && len(t.Observation.Kills) > 0 && t.Verdict.Culprit != nil {
-			lacked.raises++
+			lacked.raise(t, 1)
 		} else {
-			s.bracketOf(c.Limit).record(t)
+			s.limitOf(c.Limit).record(t)
 		}
 		return
 	}
@@ -87,9 +86,7 @@ func (s *jobSearch) readFailure(t *trial.Trial) {
 		lacked.raise(t, 1)
 		return
 	}
-	for i := range s.limits {
-		s.limits[i].raises++
-	}
+	s.raiseAll(t)
 }
 
 func (s *jobSearch) decide() trial.Step {
@@ -119,7 +116,7 @@ func (s *jobSearch) nextRun() trial.Step {
 	case len(s.failed) >= maxFailedRuns:
 		return s.end(trial.NotConfirmed, fmt.Sprintf("%d confirming runs failed; the last: %s", len(s.failed), last.Verdict.Why))
 	}
-	probe, open := s.nextProbe()
+	probe, open := s.nextJobProbe()
 	if open && s.affords(probe, confirmingRuns(s.goal)) {
 		return probe
 	}
@@ -140,19 +137,19 @@ func (s *jobSearch) nextRun() trial.Step {
 	return step
 }
 
-// nextProbe tries memory first: with generous CPU the runs are quick, and have the most threads.
-func (s *jobSearch) nextProbe() (step trial.Step, open bool) {
+// nextJobProbe tries memory first: with generous CPU the runs are quick, and have the most threads.
+func (s *jobSearch) nextJobProbe() (step trial.Step, open bool) {
 	settings := ampleSettings(s.goal)
 	for _, resource := range []trial.Resource{trial.Memory, trial.CPU} {
 		for _, b := range s.limits {
 			if b.Resource != resource {
 				continue
 			}
-			if value := b.next(fineRatio); value > 0 {
-				step = trial.Step{Purpose: trial.Probe, Settings: settings, Fresh: true, Reason: fmt.Sprintf("%s: %s", b.Limit, b.text())}
+			if value := s.toTry(&b, fineRatio); value > 0 {
+				step = trial.Step{Purpose: trial.Probe, Settings: settings, Fresh: true, Reason: fmt.Sprintf("%s: %s", b.Limit, b.question())}
 				return s.withChange(step, b.Limit, value), true
 			}
-			settings = settings.With(b.Limit, b.recommended())
+			settings = withLimit(settings, b.Limit, b.sizes.Tested.Amount)
 		}
 	}
 	return step, false
@@ -163,7 +160,7 @@ func (s *jobSearch) heldAt(settings trial.Settings) []*trial.Trial {
 }
 
 func confirmingRuns(g trial.Goal) int {
-	if slices.ContainsFunc(g.Before, func(c trial.ContainerSettings) bool { return needsQuota(g, c.Container) }) {
+	if slices.ContainsFunc(g.Before, func(c trial.ContainerSettings) bool { return policy.NeedsQuota(g, c.Container) }) {
 		return g.Job.Runs + 1
 	}
 	return g.Job.Runs
@@ -188,6 +185,8 @@ func (s *jobSearch) expectedTime(settings trial.Settings) time.Duration {
 	return s.firstPass.Elapsed + time.Duration((slower-1)*float64(s.firstPass.Observation.Window))
 }
 
+func (s *jobSearch) abandon(why string) trial.Step { return s.completed(s.search.abandon(why)) }
+
 // completed adds to the last step what only the result of a Job has.
 func (s *jobSearch) completed(last trial.Step) trial.Step {
 	r := last.Result
@@ -195,15 +194,14 @@ func (s *jobSearch) completed(last trial.Step) trial.Step {
 		r.Settings, r.Tested, r.Evidence = nil, nil, nil
 		return last
 	}
+	if !r.Verified {
+		s.keepMemory("no repeated runs have confirmed less", func(today trial.ContainerSettings) bool { return today.MemoryLimit > 0 })
+		s.addValues(r)
+	}
 	r.Job = &trial.JobResult{Within: s.within, Sizes: s.sizes()}
 	for _, t := range s.heldAt(r.Settings) {
 		if r.Job.Runs++; !t.Observation.Job.Brief {
 			r.Job.Slowest = max(r.Job.Slowest, t.Observation.Window)
-		}
-	}
-	for _, now := range s.goal.Before {
-		if found, _ := r.Settings.Of(now.Container); !r.Verified && now.MemoryLimit > found.MemoryLimit {
-			r.KeepMemory(now, "no repeated runs have confirmed less")
 		}
 	}
 	if s.firstPass.Observation.Starved() != "" && s.goal.Job.MaxDuration == 0 && s.within > time.Second {

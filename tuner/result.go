@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -15,10 +16,10 @@ func (s *search) derived() trial.Step {
 	soak := s.soaks.passed
 	why := fmt.Sprintf("every scenario passed at exactly these limits, on fresh replicas; the soak is trial %d%s", soak.Number, s.memoryEvidence())
 	outcome := trial.Derived
-	if i, value := s.unsettled(); value > 0 {
-		b := &s.limits[i]
+	if i, value := s.nextProbe(); value > 0 {
+		l := &s.limits[i]
 		outcome = trial.BudgetSpent
-		why = fmt.Sprintf("%s before %s was narrowed down (%s), so it may be larger than needed; %s", s.budgetText(), b.Limit, b.text(), why)
+		why = fmt.Sprintf("%s before %s was narrowed down (%s), so it may be larger than needed; %s", s.budgetText(), l.Limit, l.question(), why)
 	}
 	step := s.end(outcome, why)
 	r := step.Result
@@ -38,24 +39,7 @@ func (s *search) derived() trial.Step {
 	}
 	r.Covered, r.NotCovered = s.covered(soak, s.goal.Scenarios)
 	for i := range s.limits {
-		b := &s.limits[i]
-		if b.raises > 0 && !b.warm {
-			r.Notes = append(r.Notes, fmt.Sprintf("%s got %s of headroom: with less, a trial failed that should have passed", b.Limit, units.Percent(float64(b.recommended()-b.files-b.shared)/float64(b.high)-1)))
-		}
-		if b.Resource == trial.Memory && slices.ContainsFunc(soak.Observation.Containers, func(c trial.ContainerUse) bool {
-			return c.Container == b.Container && c.Source != "" && c.MappedFile == nil
-		}) {
-			r.Warnings = append(r.Warnings, fmt.Sprintf("%s has no room for the files that the first Pod on a new node reads: the metrics lack container_memory_mapped_file. Add the size of its programs, or tune with --metrics sidecar", b.Limit))
-		}
-		if s.goal.Tuning.QoS == scenarios.NoCPULimit && b.Resource == trial.CPU && s.goal.DefaultCPULimit > 0 {
-			r.Notes = append(r.Notes, b.Container+" has a CPU limit after all: a LimitRange would give it one")
-		}
-		if _, fits := b.roomForHeap(b.withHeadroom()); !fits && !b.filled() {
-			r.Warnings = append(r.Warnings, fmt.Sprintf("%s has no room for a full heap (%s), and more is not allowed: make the heap smaller, or raise tuning.bounds", b.Limit, b.heap.Source))
-		}
-		if b.files > 0 && b.recommended() == b.Max {
-			r.Warnings = append(r.Warnings, fmt.Sprintf("%s is the largest allowed, and the first Pod on a new node may need more for the files it reads: raise tuning.bounds", b.Limit))
-		}
+		s.addCaveats(r, &s.limits[i])
 	}
 	if edge := soak.Verdict.UsedUp; edge != "" {
 		r.Warnings = append(r.Warnings, edge+", and more is not allowed: raise tuning.bounds, or run more replicas")
@@ -64,18 +48,73 @@ func (s *search) derived() trial.Step {
 	return step
 }
 
-// end stops the search with the safest values known.
+// addCaveats says what a confirmed limit lacks.
+func (s *search) addCaveats(r *trial.Result, l *limit) {
+	if l.Resource == trial.CPU {
+		if s.goal.Tuning.QoS == scenarios.NoCPULimit && s.goal.DefaultCPULimit > 0 {
+			r.Notes = append(r.Notes, l.Container+" has a CPU limit after all: a LimitRange would give it one")
+		}
+		return
+	}
+	if slices.ContainsFunc(s.soaks.passed.Observation.Containers, func(c trial.ContainerUse) bool {
+		return c.Container == l.Container && c.Source != "" && c.MappedFile == nil
+	}) {
+		r.Warnings = append(r.Warnings, fmt.Sprintf("%s has no room for the files that the first Pod on a new node reads: the metrics lack container_memory_mapped_file. Add the size of its programs, or tune with --metrics sidecar", l.Limit))
+	}
+	switch v := l.sizes.Limit; {
+	case v.Floors[0].Amount <= v.Amount:
+	case v.Floors[0].Source == trial.FromHeap:
+		r.Warnings = append(r.Warnings, fmt.Sprintf("%s has too little room for its heap (%s), and more is not allowed: change the size of the heap, or raise tuning.bounds", l.Limit, l.facts.Heap.Source))
+	default:
+		r.Warnings = append(r.Warnings, fmt.Sprintf("%s is the largest allowed, and lacks some of its headroom: raise tuning.bounds", l.Limit))
+	}
+}
+
+// belowProduction ends a search if a limit may not be as large as the live Pods need.
+func (s *search) belowProduction() (trial.Step, bool) {
+	for _, l := range s.limits {
+		if why := policy.Unmet(s.goal, l.Searched, l.sizes.Tested); why != "" {
+			s.soaks.shown = false
+			return s.end(trial.NotConfirmed, why), true
+		}
+	}
+	return trial.Step{}, false
+}
+
+// end stops the search with the safest values known. It lowers no memory without a soak that shows it.
 func (s *search) end(outcome trial.Outcome, why string) trial.Step {
 	r := &trial.Result{Outcome: outcome, Why: why}
+	if grows := s.soaks.growing || s.soaks.filling != nil; grows || !s.soaks.shown {
+		s.keepMemory("no soak has shown where the memory settles", func(today trial.ContainerSettings) bool {
+			return grows || today.MemoryLimit > 0 || today.MemoryRequest > 0
+		})
+	}
 	if s.firstPass != nil {
-		r.Settings = s.printed()
-		r.Evidence = s.evidence(s.quotas(), r.Settings)
-		if !r.Settings.SameLimits(s.quotas()) {
-			r.Tested = s.quotas()
-		}
-		s.keepMemory(r)
+		s.addValues(r)
 	}
 	return trial.Step{Reason: why, Result: r}
+}
+
+// keepMemory makes today's memory a floor of these containers. Only short trials count beside it: what a leak has reached is no need.
+func (s *search) keepMemory(why string, applies func(today trial.ContainerSettings) bool) {
+	for i := range s.limits {
+		l := &s.limits[i]
+		if today, _ := s.goal.Before.Of(l.Container); l.Resource == trial.Memory && applies(today) {
+			f := l.facts
+			used := figureOf(s.firstPass, workingSetOf(s.firstPass, l.Container))
+			l.sizes = policy.Size(s.goal, policy.Facts{Searched: f.Searched, Need: f.Need, Passed: f.Passed, Measured: f.Measured, Live: f.Live, Used: used, Keep: why})
+		}
+	}
+}
+
+func (s *search) addValues(r *trial.Result) {
+	r.Settings, r.Tested, r.Evidence = s.printed(), nil, nil
+	if !r.Settings.SameLimits(s.quotas()) {
+		r.Tested = s.quotas()
+	}
+	for i := range s.limits {
+		r.Evidence = append(r.Evidence, s.evidence(&s.limits[i], r.Settings))
+	}
 }
 
 // slowerStart is how much longer than with ample limits a start may take, and nearAllowed how much of its time, without a warning.
@@ -107,14 +146,7 @@ func (s *search) startup() (start *trial.Startup, warning string) {
 
 // Abandon ends a search from outside, with the safest values known.
 func Abandon(goal trial.Goal, trials []trial.Trial, why string) trial.Step {
-	if goal.Job != nil {
-		s := newJobSearch(goal, trials)
-		return s.completed(s.abandon(why))
-	}
-	if goal.Application != nil {
-		return newApplication(goal, trials).end(why)
-	}
-	return newSearch(goal, trials).abandon(why)
+	return searcherOf(goal, trials).abandon(why)
 }
 
 func (s *search) abandon(why string) trial.Step {
@@ -123,95 +155,44 @@ func (s *search) abandon(why string) trial.Step {
 	return step
 }
 
-func (s *search) evidence(settings, printed trial.Settings) []trial.Evidence {
-	var all []trial.Evidence
-	for i := range s.limits {
-		b := &s.limits[i]
-		e := trial.Evidence{Limit: b.Limit, Recommended: settings.Limit(b.Limit), Request: settings.Request(b.Limit), RequestReason: s.requestReason(b.Limit, settings)}
-		if b.passed != nil && b.high < b.ample && !b.warm {
-			e.Need = b.high
-			if b.passed.Step.Settings.Limit(b.Limit) == b.high { // otherwise an earlier search found it
-				e.Passed = b.passed.Number
-			}
-		}
-		if b.failed != nil {
-			e.Below = failureAt(b.failed, b.low)
-		}
-		for j := range s.trials {
-			t := &s.trials[j]
-			confirms := t.Step.Soak() || t.Step.Purpose == trial.Shape || t.Step.Purpose == trial.Quota || t.Step.Purpose == trial.Burst
-			if t == s.firstPass || t.Step.Change != nil && t.Step.Change.Limit == b.Limit || confirms {
-				e.Trials = append(e.Trials, t.Number)
-			}
-			value := t.Step.Settings.Limit(b.Limit)
-			if confirms && t.Verdict.Culprit != nil && *t.Verdict.Culprit == b.Limit && value <= e.Recommended && (e.Soak == nil || value > e.Soak.Value) {
-				e.Soak = failureAt(t, value)
-			}
-		}
-		e.Files = max(min(b.files, e.Recommended-e.Need), 0) // less if more is not allowed
-		if e.LimitReason = b.reason(e); b.warm {
-			e.LimitReason, e.Warm = s.keptReason(b, e), s.warmUse(b.Container)
-		}
-		if limit := printed.Limit(b.Limit); limit != e.Recommended {
-			e.LeastSafe, e.Recommended = e.Recommended, limit
-			e.LimitReason = fmt.Sprintf("a lower limit would save nothing, and leave less room for bursts. The lowest safe limit is %s: %s", b.Resource.Text(e.LeastSafe), e.LimitReason)
-		}
-		all = append(all, e)
+func (s *search) evidence(l *limit, printed trial.Settings) trial.Evidence {
+	v := l.sizes
+	e := trial.Evidence{Limit: l.Limit, Recommended: v.Limit.Amount, Request: printed.Request(l.Limit), Floors: v.Limit.Floors, RequestFloors: v.Request.Floors,
+		LimitReason: v.Limit.Why(), Files: int64(l.facts.Files)}
+	e.RequestReason = l.Resource.Text(e.Request) + ": " + v.Request.Why()
+	switch {
+	case l.warm:
+		e.Warm = l.facts.Warm
+	case l.facts.LiveData.Amount > 0 && e.Recommended > 0:
+		e.Need = l.roundUp(l.facts.Ceiling(e.Recommended) + l.facts.Rest.Amount)
+	case l.high >= l.ample:
+	case l.facts.Passed:
+		e.Need, e.Passed = l.high, l.facts.Need.Trial
+	case l.measured || l.earlierNeed > 0:
+		e.Need = l.high
 	}
-	return all
+	if v.Tested.Amount != e.Recommended {
+		e.LeastSafe = v.Tested.Amount
+	}
+	if l.failed != nil {
+		e.Below = failureAt(l.failed, l.failed.Step.Settings.Limit(l.Limit))
+	}
+	for i := range s.trials {
+		t := &s.trials[i]
+		confirms := t.Step.Soak() || t.Step.Purpose == trial.Shape || t.Step.Purpose == trial.Quota || t.Step.Purpose == trial.Burst
+		if t == s.firstPass || t.Step.Change != nil && t.Step.Change.Limit == l.Limit || confirms {
+			e.Trials = append(e.Trials, t.Number)
+		}
+		value := t.Step.Settings.Limit(l.Limit)
+		if confirms && t.Verdict.Culprit != nil && *t.Verdict.Culprit == l.Limit && value <= v.Tested.Amount && (e.Soak == nil || value > e.Soak.Value) {
+			e.Soak = failureAt(t, value)
+		}
+	}
+	return e
 }
 
 func failureAt(t *trial.Trial, value int64) *trial.Below {
 	return &trial.Below{Value: value, Trial: t.Number, Mode: t.Verdict.Mode, Text: t.Verdict.Why}
-}
-
-func (b *bracket) reason(e trial.Evidence) string {
-	text := "no lower value passed"
-	switch {
-	case e.Passed > 0:
-		text = fmt.Sprintf("%s passed in trial %d", b.Resource.Text(e.Need), e.Passed)
-	case e.Need > 0:
-		text = b.Resource.Text(e.Need) + " passed in an earlier search"
-	case e.Below == nil:
-		text = "no lower value was tried; this is a guess from usage"
-	}
-	if _, filled := b.besideHeap(); filled && e.Passed > 0 {
-		text += " with the heap full"
-	}
-	if e.Below != nil {
-		text += fmt.Sprintf(", %s failed in trial %d", b.Resource.Text(e.Below.Value), e.Below.Trial)
-	}
-	files := e.Files
-	shared := min(b.shared, e.Recommended-e.Need-files)
-	if e.Need > 0 {
-		text += fmt.Sprintf("; headroom of %s", units.Percent(float64(e.Recommended-files-shared)/float64(e.Need)-1))
-	}
-	text += b.whyMoreHeadroom(e)
-	if shared > 0 {
-		text += fmt.Sprintf(", and %s for pages that its workers share until they write to them", b.Resource.Text(b.roundUp(float64(shared))))
-	}
-	if files > 0 {
-		text += fmt.Sprintf(", and %s for files that the first Pod on a node has to read", b.Resource.Text(files))
-	}
-	return text
-}
-
-// whyMoreHeadroom explains a limit that is further above its need than the scenario file asks for.
-func (b *bracket) whyMoreHeadroom(e trial.Evidence) string {
-	held := "its memory and mapped files reached " + b.Resource.Text(b.roundUp(b.plateau)) + " in a soak"
-	switch {
-	case b.heap != nil && b.recommended() > b.withHeadroom():
-		return fmt.Sprintf(", to leave room for a full heap of %s (%s)", b.Resource.Text(b.roundUp(b.ceiling(e.Recommended))), b.heap.Source)
-	case b.plateau*(1+b.headroom/2) > float64(b.high)*(1+b.headroom):
-		return ", because " + held
-	case e.Soak != nil:
-		return fmt.Sprintf(", because %s failed in the confirming trial %d", b.Resource.Text(e.Soak.Value), e.Soak.Trial)
-	case b.raises > 0 || b.soakNeed > 1:
-		return ", as longer trials needed more"
-	case e.Need > 0 && b.plateau > float64(e.Need):
-		return " (" + held + ")"
-	}
-	return ""
 }
 
 // covered names the soak t, and the other scenarios that passed at the printed values.
@@ -225,7 +206,7 @@ func (s *search) covered(t *trial.Trial, passed []scenarios.Scenario) (covered, 
 			covered += fmt.Sprintf("; scenario %s at up to %s/s", other.Name, units.Number(other.PeakRate()))
 		}
 	}
-	if p := s.memory.plateau; p != nil {
+	if p := s.soaks.plateau; p != nil {
 		length = max(length, (p.Observation.Window + p.Observation.Warmup).Round(time.Second))
 	}
 	return covered, fmt.Sprintf("other traffic, more than %s/s, longer than %s, other times of day, other kinds of nodes", units.Number(peak), units.Time(length))

@@ -87,7 +87,7 @@ func (s *search) rateOfScalers(soak *trial.Trial) (rate float64) {
 			}
 			mean, _ := usageOf(soak, c.Container)
 			p95 := mean
-			if use := s.warmUse(c.Container); use != nil && isWarm(s.goal, c.Container) {
+			if use := s.warmUse(c.Container); use != nil && s.isWarm(c.Container) {
 				mean, p95, warm = use.Mean*1000, use.P95*1000, true
 			}
 			used, busiest, point = used+mean, busiest+p95, point+scaler.Utilization*float64(c.CPURequest)
@@ -108,7 +108,7 @@ func (s *search) rateOfScalers(soak *trial.Trial) (rate float64) {
 func (s *search) rise(soak *trial.Trial) (rise float64) {
 	var warming time.Duration // the HPA will wait that long, or cold Pods would drive it up
 	for _, c := range s.coldUses(s.printed()) {
-		if isWarm(s.goal, c.Container) {
+		if s.isWarm(c.Container) {
 			warming = max(warming, c.WarmAfter)
 		}
 	}
@@ -129,7 +129,7 @@ func (s *search) mostRate(soak *trial.Trial) float64 {
 		if used, _ := usageOf(soak, c.Container); used > 0 && c.CPULimit > 0 {
 			most = min(most, soak.Observation.Load.Throughput*float64(c.CPULimit)/(scalingMargin*used))
 		}
-		if b := s.bracketOf(trial.Limit{Container: c.Container, Resource: trial.CPU}); b != nil && b.failed != nil && c.CPULimit > 0 {
+		if b := s.limitOf(trial.Limit{Container: c.Container, Resource: trial.CPU}); b != nil && b.failed != nil && c.CPULimit > 0 {
 			most = min(most, s.goal.Scenario(s.goal.Tuning.Probe).PeakRate()*float64(c.CPULimit)/float64(b.high))
 		}
 	}

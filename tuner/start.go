@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -23,6 +24,28 @@ func base(g trial.Goal) trial.Settings {
 		}
 	}
 	return s
+}
+
+// withLimit keeps the request if the limit is 0, which is none.
+func withLimit(settings trial.Settings, l trial.Limit, value int64) trial.Settings {
+	if value > 0 {
+		return settings.With(l, value)
+	}
+	return withRequest(settings.With(l, 0), l, settings.Request(l))
+}
+
+func withRequest(settings trial.Settings, l trial.Limit, value int64) trial.Settings {
+	settings = slices.Clone(settings)
+	for i := range settings {
+		switch c := &settings[i]; {
+		case c.Container != l.Container:
+		case l.Resource == trial.CPU:
+			c.CPURequest = scenarios.MilliCPU(value)
+		default:
+			c.MemoryRequest = scenarios.Bytes(value)
+		}
+	}
+	return settings
 }
 
 func ampleSettings(g trial.Goal) trial.Settings {
@@ -55,9 +78,9 @@ func firstSettings(g trial.Goal) trial.Settings {
 	return s
 }
 
-// earlierSettings are those of an earlier result; nil if there is none or it lies outside the bounds.
+// earlierSettings are those of an earlier result; nil if there is none, if it lies outside the bounds, or if a JVM has to be measured anyway.
 func earlierSettings(g trial.Goal) trial.Settings {
-	if g.Earlier == nil || len(g.Earlier.Settings) != len(g.Before) {
+	if g.Earlier == nil || len(g.Earlier.Settings) != len(g.Before) || hadJVM(g) {
 		return nil
 	}
 	settings := base(g)
@@ -71,12 +94,8 @@ func earlierSettings(g trial.Goal) trial.Settings {
 		}
 	}
 	for _, l := range g.Limits {
-		if l.Resource == trial.CPU && isWarm(g, l.Container) {
-			limit := cpuLimit(g, &bracket{Searched: l, steps: g.Steps}, 0) // today's is never lowered
-			if limit > 0 {
-				limit = max(limit, g.Earlier.Settings.Limit(l.Limit))
-			}
-			settings = withCPULimit(settings, l.Container, limit)
+		if policy.IsWarm(g, l.Limit) {
+			settings = withLimit(settings, l.Limit, policy.Size(g, policy.Facts{Searched: l, Earlier: g.Earlier.Settings.Limit(l.Limit)}).Limit.Amount)
 			continue
 		}
 		value := g.Steps.Up(l.Resource, g.Earlier.Under().Limit(l.Limit))
@@ -88,19 +107,22 @@ func earlierSettings(g trial.Goal) trial.Settings {
 	return settings
 }
 
-// adopt takes over an earlier result after a soak passed at its values. Each limit is tried at the value that failed then, and
-// searched further down only if that passes now.
-func (b *bracket) adopt(r *trial.Result, soak *trial.Trial) {
-	for i := range r.Evidence {
-		e := r.Evidence[i]
-		if e.Limit != b.Limit || e.Need == 0 {
-			continue
-		}
-		e.Recommended = r.Under().Limit(b.Limit)
-		b.earlier, b.high, b.passed = &e, e.Need, soak
-		b.low, b.failed, b.lowIsUsage = b.Min, nil, false
-		if e.Below != nil {
-			b.low = max(b.Min, b.steps.Down(b.Resource, e.Below.Value))
-		}
+// adopt takes over an earlier result after a soak passed at its values. Each limit is tried once below what it needed then, and searched
+// further down only if that passes now.
+func (l *limit) adopt(r *trial.Result, soak *trial.Trial) {
+	at := slices.IndexFunc(r.Evidence, func(e trial.Evidence) bool { return e.Limit == l.Limit && e.Need > 0 })
+	if l.warm || at >= 0 {
+		l.facts.Earlier = soak.Step.Settings.Limit(l.Limit)
+	}
+	if l.warm || at < 0 {
+		return
+	}
+	e := r.Evidence[at]
+	if l.earlierNeed = e.Need; l.measured && l.high < e.Need {
+		return
+	}
+	l.high, l.passed, l.low, l.lowIsUsage = e.Need, soak, l.Min, false
+	if e.Below != nil {
+		l.low = max(l.Min, l.steps.Down(l.Resource, e.Below.Value))
 	}
 }

@@ -43,6 +43,16 @@ func memoryKinds() []trait {
 			jvm(s, r)
 			fill(s, r)
 		}},
+		{"JVM with G1 whose live data fills", func(s *specimen, r *rand.Rand) {
+			jvm(s, r)
+			fill(s, r)
+			first(s).Garbage = scenarios.Bytes(logUniform(r, 2, 100) * float64(scenarios.MiB))
+		}},
+		{"JVM that fills, without a sidecar", func(s *specimen, r *rand.Rand) {
+			jvm(s, r)
+			fill(s, r)
+			first(s).Unread = true
+		}},
 	}
 }
 
@@ -114,7 +124,7 @@ func measureMemory(w io.Writer, services int, seed uint64, show int) error {
 		return errs[at]
 	}
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	fmt.Fprintf(table, "seed %d\tnoise\tservices\tconfirmed\tkilled in an hour\tabove the request\tlimit / usage, median\tminutes, median\n", seed)
+	fmt.Fprintf(table, "seed %d\tnoise\tservices\tconfirmed\tkilled in an hour\tabove the request\tlimit / usage, median\tminutes, median\tOOM kills, median\tmost\ttrials, median\n", seed)
 	for _, kind := range kinds {
 		for _, noisy := range []bool{false, true} {
 			memoryRow(table, kind.name, fmt.Sprint(noisy), slices.DeleteFunc(slices.Clone(all), func(l lasted) bool {
@@ -133,11 +143,12 @@ func measureMemory(w io.Writer, services int, seed uint64, show int) error {
 
 func memoryRow(w io.Writer, name, noise string, all []lasted) {
 	var killed, above int
-	var limits, minutes []float64
+	limits, minutes, kills, trials := []float64{}, []float64{}, []float64{0}, []float64{}
 	for _, l := range all {
 		if minutes = append(minutes, l.minutes); l.result.Verified {
 			limits = append(limits, l.limit)
 		}
+		kills, trials = append(kills, float64(l.kills)/float64(len(l.specimen.service.Containers))), append(trials, float64(l.trials))
 		if l.killed {
 			killed++
 		}
@@ -145,7 +156,8 @@ func memoryRow(w io.Writer, name, noise string, all []lasted) {
 			above++
 		}
 	}
-	fmt.Fprintf(w, "%s\t%s\t%d\t%d\t%d\t%d\t%s\t%s\n", name, noise, len(all), len(limits), killed, above, middle(limits), middle(minutes))
+	fmt.Fprintf(w, "%s\t%s\t%d\t%d\t%d\t%d\t%s\t%s\t%s\t%.1f\t%s\n", name, noise, len(all), len(limits), killed, above, middle(limits), middle(minutes),
+		middle(kills[1:]), slices.Max(kills), middle(trials))
 }
 
 func middle(x []float64) string {

@@ -17,6 +17,7 @@ type ending struct {
 	outcome  string
 	why      string
 	trials   int
+	kills    int // trials with an OOM kill
 	minutes  float64
 	cut      bool    // by the budget
 	joint    float64 // ratio of runs at the recommended settings that pass
@@ -34,6 +35,11 @@ func search(s *specimen) (ending, error) {
 	}
 	e := ending{specimen: s, outcome: string(step.Result.Outcome), why: step.Result.Why, history: trials, result: step.Result, trials: len(trials),
 		minutes: runner.Elapsed().Minutes(), cut: step.Result.Outcome == trial.BudgetSpent}
+	for _, t := range trials {
+		if t.Verdict.Mode == trial.OOM || t.Verdict.Mode == trial.OOMStart {
+			e.kills++
+		}
+	}
 	if step.Result.Settings != nil {
 		e.judge(step.Result.Settings)
 	}

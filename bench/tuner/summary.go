@@ -19,6 +19,7 @@ type summary struct {
 	overMedian        float64 // recommended above the need: the median over the services
 	large             float64 // ratio of services with a value above 1.5 times its need
 	cut               float64 // ratio of searches that the budget cut short
+	kills             float64 // mean OOM kills for each container
 	minutes           float64 // mean time of a search
 	outcomes          map[string]int
 }
@@ -34,6 +35,7 @@ func summarise(all []ending) summary {
 		limits += len(e.specimen.goal.Limits)
 		trials += e.trials
 		s.minutes += e.minutes
+		s.kills += float64(e.kills) / float64(len(e.specimen.service.Containers)*len(all))
 		if e.cut {
 			s.cut++
 		}
@@ -98,6 +100,7 @@ func (s summary) rowsOf(fleet string, level int) []row {
 		rowOf(fleet, level, "services with a value above 1.5 times its need", s.large, "ratio"),
 		rowOf(fleet, level, "searches cut short by the budget", s.cut, "ratio"),
 		rowOf(fleet, level, "joint pass of all limits, mean", s.joint, "ratio"),
+		rowOf(fleet, level, "OOM kills for each container, mean", s.kills, "kills"),
 		rowOf(fleet, level, "time of a search, mean", s.minutes, "minutes"),
 	}
 }

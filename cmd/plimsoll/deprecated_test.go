@@ -83,8 +83,8 @@ func TestDeprecatedFlagsNameTheNewWay(t *testing.T) {
 func TestReportOfAnEarlierFolder(t *testing.T) {
 	inEarlierFolder(t, reportdir.LogName, reportdir.ReportName)
 	for line, want := range map[string]string{
-		"report":                              "342m  339m passed",
-		"report plimsoll-report/run.plimsoll": "74Mi  68Mi passed",
+		"report":                              "342m  342m passed",
+		"report plimsoll-report/run.plimsoll": "74Mi  74Mi passed",
 		"report -o wide":                      " 11  confirming soak",
 		"report -o yaml":                      "    derived: 342\n",
 		"report -o name":                      "simulated/web\n",

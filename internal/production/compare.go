@@ -209,7 +209,7 @@ func (t Test) atFloor(l trial.Limit) bool {
 	for _, e := range t.Result.Evidence {
 		for _, s := range t.Goal.Limits {
 			if e.Limit == l && s.Limit == l {
-				return float64(e.Need) <= 1.15*float64(s.Min)
+				return float64(e.Need) <= 1.15*float64(s.Min) || len(e.Floors) > 0 && e.Floors[0].Source == trial.FromProduction
 			}
 		}
 	}

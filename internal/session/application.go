@@ -29,7 +29,7 @@ func (s *session) readApplication(ctx context.Context, entry *subject) error {
 	if selector, err := labels.Parse(s.Selector); err != nil || selector.Empty() {
 		return fault.BadInput(fmt.Errorf("--selector: %q given; write it as for kubectl, like app.kubernetes.io/part-of=shop", s.Selector))
 	}
-	if entry.file.Traffic.Queue != nil {
+	if entry.work().readsQueue {
 		return fault.BadInput(errors.New("--selector: a worker can't be the entry of an application; leave it out, to test the worker alone"))
 	}
 	copied, shared, err := s.Cluster.Choose(ctx, s.Selector, entry.file.Workload)
@@ -110,7 +110,7 @@ func (s *session) readInner(ctx context.Context, object string, entry scenarios.
 	if own.file, text, err = s.files().Read(own.path); err != nil {
 		return file, nil, err
 	}
-	if own.file.Traffic.Queue != nil {
+	if own.work().readsQueue {
 		return file, nil, fault.BadInput(fmt.Errorf("%s says that %s reads a queue, so its copy could take real messages: "+
 			"take it out of -l, and tune it alone", own.path, object))
 	}

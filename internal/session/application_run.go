@@ -7,7 +7,6 @@ import (
 	"sync"
 
 	"github.com/plimsoll/plimsoll/internal/display/redact"
-	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -15,13 +14,7 @@ import (
 )
 
 // openApplication returns a testbed whose members know all that is about one workload.
-func (s *session) openApplication(ctx context.Context, entry subject, p plan) (_ *testbed, err error) {
-	if p.QueryExtreme, err = s.queryExtreme(entry.file); err != nil {
-		return nil, fault.BadInput(err)
-	}
-	if err := s.oneCluster(ctx, entry.file); err != nil {
-		return nil, err
-	}
+func (s *session) openApplication(ctx context.Context, entry subject, p plan) (*testbed, error) {
 	files := slices.Clone(entry.application.files)
 	for i := range files {
 		t := &files[i].Tuning
@@ -85,7 +78,9 @@ func (r *run) openMembers(ctx context.Context) {
 		}
 		own := m.newHeader(h.Command)
 		m.contents.Header, a.Workloads[i].Goal = own, own.Goal
-		m.readLiveMemory(ctx)
+		if recommends(h.Command) {
+			m.readLiveUse(ctx)
+		}
 		r.members, h.Build = append(r.members, m), h.Build+own.Build
 		h.Members = append(h.Members, runlog.Member{Workload: redact.Value(r.secrets, bed.file.Workload), Around: own.Around})
 	}
@@ -103,7 +98,7 @@ func (r *run) finishMembers(ctx context.Context, result *trial.Result) {
 			m.contents.Trials = a.Trials(i, r.contents.Trials)
 			m.finish(ctx, m.contents.Trials, recommended{part})
 			m.fitAutoscalers(part, a.Workloads[i].Goal.Pods)
-			m.compareCPU(ctx, part)
+			m.compareCPU(part)
 		}
 	}
 	*result = a.Result(result.Parts)
@@ -115,15 +110,11 @@ func (r *run) finishMembers(ctx context.Context, result *trial.Result) {
 }
 
 // compareCPU warns if the live Pods use more than the new request, as they do if the workload has callers besides the entry.
-func (r *run) compareCPU(ctx context.Context, result *trial.Result) {
-	if r.bed.liveUse == nil {
-		return
-	}
-	for _, used := range r.bed.liveUse(ctx) {
-		l := trial.Limit{Container: used.Container, Resource: trial.CPU}
-		if request := result.Settings.Request(l); r.bed.goal.Derives(l) && request > 0 && int64(used.CPURequest) > request {
-			result.Warnings = append(result.Warnings, fmt.Sprintf("a live Pod uses %v of CPU in %s, more than the new request of %s: "+
-				"raise --rate, or tune it alone if it has other callers", used.CPURequest, l.Container, trial.CPU.Text(request)))
+func (r *run) compareCPU(result *trial.Result) {
+	for _, l := range r.bed.goal.Limits {
+		if used, request := r.live.of(l.Limit).Amount, result.Settings.Request(l.Limit); l.Resource == trial.CPU && request > 0 && used > request {
+			result.Warnings = append(result.Warnings, fmt.Sprintf("a live Pod uses %s of CPU in %s, more than the new request of %s: "+
+				"raise --rate, or tune it alone if it has other callers", trial.CPU.Text(used), l.Container, trial.CPU.Text(request)))
 		}
 	}
 }

@@ -20,7 +20,7 @@ func (s *session) readBefore(ctx context.Context, path string, now scenarios.Fil
 	if path == "" {
 		return nil, nil
 	}
-	if now.Job != nil {
+	if workOf(now).runsToEnd {
 		s.tell.Notice("--before is not used: a Job is judged by its duration alone")
 		return nil, nil
 	}

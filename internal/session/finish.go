@@ -27,8 +27,8 @@ type surroundings struct {
 	warnings   []string
 }
 
-// finish holds an answer against what its trials can't show: drift, the machines, and the workload that serves users. Every command
-// calls it once, while the testbed is still open.
+// finish holds an answer against what its trials can't show: drift, the machines, and the workload that serves users. It changes no
+// value. Every command calls it once, while the testbed is still open.
 func (r *run) finish(ctx context.Context, trials []trial.Trial, a answer) {
 	b, values := r.bed, a.values()
 	if values != nil && !b.simulated && len(r.members) == 0 {
@@ -37,20 +37,13 @@ func (r *run) finish(ctx context.Context, trials []trial.Trial, a answer) {
 	if b.deployed == nil {
 		return
 	}
-	if values != nil {
-		b.deployed.Raise(values)
-		if r.past != nil {
-			r.past.raise(values)
-		}
-	}
 	s := r.surroundings(ctx, trials, values)
 	a.add(s)
 	if s.production != nil && s.production.Cause != "" {
 		a.doubt(fmt.Sprintf("the trials passed, but production costs more than they did, probably because of the %s", s.production.Cause))
 	}
 	if values != nil {
-		r.readLiveMemory(ctx)
-		r.live.judge(r.contents.Header.Goal, r.Uncompared, values)
+		values.Warnings = append(values.Warnings, r.live.warnings(r.contents.Header.Goal, r.Uncompared, values.Settings)...)
 	}
 }
 

@@ -17,12 +17,9 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// overrideJob puts MaxDuration over the file of a Job, and refuses the flags that are for the other kind of workload.
+// overrideJob puts MaxDuration over the file of a Job, and refuses the flags that are for a load.
 func (c Config) overrideJob(s *subject) error {
 	switch job := s.file.Job; {
-	case job == nil && c.MaxDuration != 0:
-		return errors.New("--max-duration is for a Job or a command that ends; --max-time limits the trials of a service")
-	case job == nil:
 	case c.Path+c.Rate+c.Selector != "" || len(c.SLOs) > 0:
 		return errors.New("a Job takes no load: leave out --path, --rate, --slo and --entry; --max-duration says how long a run may take")
 	case !c.Cluster.ShortTrials() || c.Cluster.Setup:
@@ -38,32 +35,36 @@ func (c Config) overrideJob(s *subject) error {
 // readService is readSubject for a command that needs a load.
 func (s *session) readService(ctx context.Context) (subject, error) {
 	found, err := s.readSubject(ctx)
-	if err == nil && found.file.Job != nil {
+	if err == nil && found.work().runsToEnd {
 		err = kubernetes.NotForJobs(found.file.Workload.Name)
 	}
 	return found, err
 }
 
 // openJob opens a Job, a CronJob or a local command that ends.
-func (s *session) openJob(ctx context.Context, file scenarios.File, p plan) (*testbed, error) {
-	request := s.request(p)
-	runs := runner.Job{Budget: cmp.Or(p.Budget, file.Tuning.MaxTime), Progress: s.tell.Progress, Heaps: runtimes.Readings{}}
-	if file.Workload.Kind == scenarios.Kubernetes {
-		j, err := cluster.OpenJob(ctx, request, file)
-		if err != nil {
-			return nil, err
-		}
-		runs.Workload, runs.Goal = j, j.Goal
-		waits := patientOnNodes(runs, j.Goal, pause, s.tell.Status)
-		return &testbed{file: j.File, goal: j.Goal, runner: waits, clock: stopwatch(), close: sync.OnceValue(j.Close), build: j.Build,
-			machine: func() trial.Machine { return trial.Machine{} }, warnings: j.Warnings, around: &j.Snapshot}, nil
+func (s *session) openJob(ctx context.Context, job subject, p plan) (*testbed, error) {
+	runs := runner.Job{Budget: cmp.Or(p.Budget, job.file.Tuning.MaxTime), Progress: s.tell.Progress, Heaps: runtimes.Readings{}}
+	return s.kindOf(job.file.Workload).openJob(s, ctx, job.file, p, runs)
+}
+
+func (s *session) openClusterJob(ctx context.Context, file scenarios.File, p plan, runs runner.Job) (*testbed, error) {
+	j, err := cluster.OpenJob(ctx, s.request(p), file)
+	if err != nil {
+		return nil, err
 	}
+	runs.Workload, runs.Goal = j, j.Goal
+	waits := patientOnNodes(runs, j.Goal, pause, s.tell.Status)
+	return &testbed{file: j.File, goal: j.Goal, runner: waits, clock: stopwatch(), close: sync.OnceValue(j.Close), build: j.Build,
+		machine: func() trial.Machine { return trial.Machine{} }, warnings: j.Warnings, around: &j.Snapshot}, nil
+}
+
+func (s *session) openLocalJob(ctx context.Context, file scenarios.File, p plan, runs runner.Job) (*testbed, error) {
 	w, err := local.New(file, local.Options{Notice: s.tell.Notice})
 	if err != nil {
 		return nil, err
 	}
 	if runs.Goal, err = trial.NewGoal(file).Within(w.Ranges()...); err == nil {
-		err = request.ConfirmCommand(ctx, file.Workload.Name, runs.Goal)
+		err = s.request(p).ConfirmCommand(ctx, file.Workload.Name, runs.Goal)
 	}
 	if err != nil {
 		return nil, errors.Join(err, w.Close(ctx))

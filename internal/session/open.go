@@ -61,7 +61,7 @@ func (s *session) openLocal(ctx context.Context, file scenarios.File, p plan) (*
 			return nil
 		}
 		changed, _ := s.followed(file, limits)
-		with, err := s.open(ctx, changed, plan{})
+		with, err := s.open(ctx, subject{file: changed}, plan{})
 		if err != nil {
 			return err
 		}
@@ -103,7 +103,7 @@ func (s *session) openCluster(ctx context.Context, file scenarios.File, p plan) 
 func testbedOf(c *cluster.Testbed) *testbed {
 	b := &testbed{file: c.File(), goal: c.Goal, runner: c, clock: stopwatch(), machine: c.Nodes.Machine, close: sync.OnceValue(c.Close),
 		warnings: c.Warnings, notes: slices.Concat(c.Notes, hiddenStalls(c.File().Traffic)), watchBusy: func() func(trial.Observation) *float64 { return c.Nodes.Busy },
-		boosts: c.Disposable, advise: c.Advise, coexist: c.Coexist, around: c.Snapshot, deployed: c, nodes: c.Nodes, liveUse: c.LiveUse}
+		boosts: c.Disposable, advise: c.Advise, coexist: c.Coexist, around: c.Snapshot, deployed: c, nodes: c.Nodes}
 	if c.FollowAdvice != nil {
 		b.follow = func(_ context.Context, limits trial.Settings, soak func(*testbed) error) error {
 			c.FollowAdvice(c.Advise(limits))

@@ -9,7 +9,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/production"
-	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -76,8 +75,8 @@ type past struct {
 	usage production.Usage
 	// covered is the share of its hits whose routes the run sends to; nil: not known.
 	covered *float64
-	// raise lifts a result to what production has used.
-	raise func(*trial.Result)
+	// used is what it has used at the rate of the run, or below.
+	used []trial.LiveUse
 }
 
 // readPast reads it before the first trial, whose load would be part of the history with --live. If it can't, the run goes on, and says so.
@@ -89,7 +88,7 @@ func (r *run) readPast(ctx context.Context, p plan) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, historyTime)
 	defer cancel()
-	found := &past{raise: func(*trial.Result) {}}
+	found := &past{}
 	history, err := r.openHistory(ctx, b.file.Workload)
 	if err == nil {
 		found.usage, err = history.Usage(ctx)
@@ -111,9 +110,9 @@ func (r *run) readPast(ctx context.Context, p plan) error {
 		b.warnings = append(b.warnings, text)
 	}
 	if p.Search {
-		goal, raise, err := cluster.Within(b.goal, found.usage.Floors(rate/float64(max(b.goal.Replicas, 1))))
-		if found.raise = raise; err == nil {
-			b.goal = goal
+		for _, least := range found.usage.Floors(rate / float64(max(b.goal.Replicas, 1))) {
+			found.used = append(found.used, trial.LiveUse{Limit: trial.Limit{Container: least.Container, Resource: least.Resource}, Kind: trial.LiveUsage,
+				Amount: least.Min, Source: "production, by Prometheus,"})
 		}
 	}
 	return nil

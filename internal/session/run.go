@@ -46,7 +46,7 @@ type run struct {
 	contents runlog.Contents
 	// past is nil unless a Prometheus knows the live workload.
 	past *past
-	live liveMemory
+	live liveUse
 	// members has a run for each workload of an application.
 	members []*run
 }
@@ -54,12 +54,7 @@ type run struct {
 // run has no result if it ended before its first trial could begin.
 func (s *session) run(ctx context.Context, subject subject, c command) (result *Result, err error) {
 	defer func() { result, err = redact.Value(s.secrets, result), s.secrets.Error(err) }()
-	var bed *testbed
-	if subject.application != nil {
-		bed, err = s.openApplication(ctx, subject, c.plan())
-	} else {
-		bed, err = s.open(ctx, subject.file, c.plan())
-	}
+	bed, err := s.open(ctx, subject, c.plan())
 	if errors.Is(err, cluster.ErrDryRun) {
 		s.tell.Notice(err.Error())
 		return nil, nil
@@ -78,10 +73,15 @@ func (s *session) runOn(ctx context.Context, bed *testbed, subject subject, c co
 	if err := r.readPast(ctx, p); err != nil {
 		return nil, err
 	}
+	if err := r.watchLive(ctx, p); err != nil {
+		return nil, fault.BadInput(err)
+	}
 	r.contents.Header = r.newHeader(p.command)
 	r.contents.Header.File = redact.Value(s.secrets, r.contents.Header.File)
-	r.readLiveMemory(ctx)
 	r.openMembers(ctx)
+	if recommends(p.command) {
+		bed.runner = withLive{bed.runner, r}
+	}
 	if err := c.openLog(r); err != nil {
 		return nil, err
 	}

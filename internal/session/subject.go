@@ -50,7 +50,7 @@ func (s *session) readSubject(ctx context.Context) (subject, error) {
 	}
 	found, err := s.find(ctx, rate)
 	if err == nil {
-		err = fault.BadInput(s.overrideJob(&found))
+		err = fault.BadInput(found.work().override(s.Config, &found))
 	}
 	if err == nil && s.Docker.Given() {
 		err = s.overrideDocker(ctx, &found)
@@ -96,7 +96,7 @@ func (s *session) find(ctx context.Context, rate float64) (found subject, err er
 			return found, fault.BadInput(err)
 		}
 		used := "its traffic is used"
-		if found.file.Job != nil {
+		if found.work().runsToEnd {
 			used = "is used"
 		}
 		s.tell.Notice(found.path + " already exists, and " + used + ". To start over, delete it")

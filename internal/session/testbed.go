@@ -10,7 +10,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -49,8 +48,6 @@ type testbed struct {
 	// deployed is the workload that serves users, and nodes are the machines under the trials.
 	deployed deployed
 	nodes    nodes
-	// liveUse has as requests what the deployed workload uses.
-	liveUse func(context.Context) trial.Settings
 	// members are the workloads of an application.
 	members []*testbed
 }
@@ -60,9 +57,7 @@ type deployed interface {
 	// Build identifies what it runs, and Replicas counts them, as they were when the run began.
 	Build() string
 	Replicas() int
-	LiveMemory(context.Context) ([]kube.MemoryUse, error)
-	// Raise lifts a result to what it uses, if the traffic of the trials was assumed.
-	Raise(*trial.Result)
+	LiveUse(context.Context) ([]trial.LiveUse, error)
 }
 
 // nodes are other machines than this one.
@@ -73,20 +68,14 @@ type nodes interface {
 	Processors(context.Context) string
 }
 
-func (s *session) open(ctx context.Context, file scenarios.File, p plan) (_ *testbed, err error) {
-	if p.QueryExtreme, err = s.queryExtreme(file); err != nil {
+func (s *session) open(ctx context.Context, subject subject, p plan) (_ *testbed, err error) {
+	if p.QueryExtreme, err = s.queryExtreme(subject.file); err != nil {
 		return nil, fault.BadInput(err)
 	}
-	if err := s.oneCluster(ctx, file); err != nil {
+	if err := s.oneCluster(ctx, subject.file); err != nil {
 		return nil, err
 	}
-	if file.Job != nil {
-		return s.openJob(ctx, file, p)
-	}
-	if file.Traffic.Queue != nil {
-		return s.openWorker(ctx, file, p)
-	}
-	return s.kindOf(file.Workload).open(s, ctx, file, p)
+	return subject.work().open(s, ctx, subject, p)
 }
 
 // snapshot is what acts on the workload. If that is not known, the workload is taken for a Deployment of the same name.

@@ -47,7 +47,7 @@ func Tune(ctx context.Context, c TuneConfig, ask Ask, listen event.Listener) (*R
 	if err := c.override(&subject.file.Tuning); err != nil {
 		return nil, fault.BadInput(err)
 	}
-	if subject.file.Job != nil && (c.Start != "" || c.From != "") {
+	if subject.work().runsToEnd && (c.Start != "" || c.From != "") {
 		return nil, fault.BadInput(errors.New("the search for a Job begins with generous limits: leave out --start and --from"))
 	}
 	search := &search{TuneConfig: c, pods: subject.pods}

@@ -14,8 +14,8 @@ import (
 )
 
 // openWorker adds to the result what was measured. It claims the queue of a local worker; a cluster has its own order for that.
-func (s *session) openWorker(ctx context.Context, file scenarios.File, p plan) (_ *testbed, err error) {
-	kind := s.kindOf(file.Workload)
+func (s *session) openWorker(ctx context.Context, worker subject, p plan) (_ *testbed, err error) {
+	file, kind := worker.file, s.kindOf(worker.file.Workload)
 	var release func(context.Context) error
 	if !kind.deployed {
 		if release, err = runner.ClaimQueue(ctx, loadgen.Run, file.Traffic); err != nil {

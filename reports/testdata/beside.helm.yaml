@@ -1,10 +1,10 @@
-# Plimsoll v0.1.0, 12 trials: Limits found and confirmed, but the trial with the autoscalers failed, and a memory leak is not ruled out.
+# Plimsoll v0.1.0, 11 trials: Limits found and confirmed, but the trial with the autoscalers failed, and a memory leak is not ruled out.
 charts:
   app:
     resources:
       requests:
         cpu: 306m
-        memory: 100Mi
+        memory: 99Mi
       limits:
         cpu: 306m
-        memory: 101Mi
+        memory: 100Mi

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="plimsoll harbour" tests="39" failures="4" skipped="3" time="763.000">
-  <testsuite name="plimsoll harbour outcome" tests="5" failures="0" skipped="0" time="763.000" timestamp="2026-03-14T09:26:53">
+<testsuites name="plimsoll harbour" tests="38" failures="4" skipped="3" time="700.000">
+  <testsuite name="plimsoll harbour outcome" tests="5" failures="0" skipped="0" time="700.000" timestamp="2026-03-14T09:26:53">
     <testcase classname="plimsoll.harbour" name="outcome" time="0.000">
       <system-out>every scenario passed at exactly these limits, on fresh replicas; the soak is trial 10; memory was watched for only 1 min 30 s, so slower growth is not ruled out</system-out>
     </testcase>
@@ -17,7 +17,7 @@
       <system-out>0, allowed 0 (trial 10)</system-out>
     </testcase>
   </testsuite>
-  <testsuite name="plimsoll harbour trials" tests="12" failures="0" skipped="1" time="763.000" timestamp="2026-03-14T09:26:53">
+  <testsuite name="plimsoll harbour trials" tests="11" failures="0" skipped="1" time="700.000" timestamp="2026-03-14T09:26:53">
     <testcase classname="plimsoll.harbour.trials" name="trial 1: ample limits" time="63.000">
       <system-out>passed: every SLO met; p99 37 ms (SLO 200 ms)</system-out>
     </testcase>
@@ -34,29 +34,26 @@
     <testcase classname="plimsoll.harbour.trials" name="trial 5: app CPU limit 255m → 232m" time="63.000">
       <system-out>failed: app was throttled in 53% of periods at 232m, using 82% of it; p99 297 ms (SLO 200 ms)</system-out>
     </testcase>
-    <testcase classname="plimsoll.harbour.trials" name="trial 6: app memory limit 1024Mi → 79Mi" time="40.000">
-      <system-out>failed: app (replica 1) was OOM-killed after 36 s at a memory limit of 79Mi</system-out>
+    <testcase classname="plimsoll.harbour.trials" name="trial 6: app memory limit 1024Mi → 94Mi" time="63.000">
+      <system-out>passed: every SLO met; p99 101 ms (SLO 200 ms)</system-out>
     </testcase>
-    <testcase classname="plimsoll.harbour.trials" name="trial 7: app memory limit 79Mi → 96Mi" time="63.000">
-      <system-out>passed: every SLO met; p99 102 ms (SLO 200 ms)</system-out>
+    <testcase classname="plimsoll.harbour.trials" name="trial 7: app memory limit 94Mi → 72Mi" time="40.000">
+      <system-out>failed: app (replica 1) was OOM-killed after 36 s at a memory limit of 72Mi</system-out>
     </testcase>
-    <testcase classname="plimsoll.harbour.trials" name="trial 8: app memory limit 96Mi → 88Mi" time="63.000">
+    <testcase classname="plimsoll.harbour.trials" name="trial 8: app memory limit 72Mi → 83Mi" time="63.000">
       <system-out>passed: every SLO met; p99 98 ms (SLO 200 ms)</system-out>
     </testcase>
-    <testcase classname="plimsoll.harbour.trials" name="trial 9: app memory limit 88Mi → 84Mi" time="63.000">
+    <testcase classname="plimsoll.harbour.trials" name="trial 9: scenario ramp" time="63.000">
       <system-out>passed: every SLO met; p99 98 ms (SLO 200 ms)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 10: confirming soak" time="93.000">
       <system-out>passed: every SLO met; p99 102 ms (SLO 200 ms); too short to rule out a memory leak of app: soak for 5 minutes or more</system-out>
     </testcase>
-    <testcase classname="plimsoll.harbour.trials" name="trial 11: scenario ramp" time="63.000">
-      <system-out>passed: every SLO met; p99 97.4 ms (SLO 200 ms)</system-out>
-    </testcase>
-    <testcase classname="plimsoll.harbour.trials" name="trial 12: burst" time="63.000">
+    <testcase classname="plimsoll.harbour.trials" name="trial 11: burst" time="63.000">
       <system-out>passed: it recovered at once after a burst of 400/s for 5 s</system-out>
     </testcase>
   </testsuite>
-  <testsuite name="plimsoll harbour compat" tests="22" failures="4" skipped="2" time="763.000" timestamp="2026-03-14T09:26:53">
+  <testsuite name="plimsoll harbour compat" tests="22" failures="4" skipped="2" time="700.000" timestamp="2026-03-14T09:26:53">
     <testcase classname="plimsoll.harbour.compat" name="R1: an HPA and a VPA on the same resource" time="0.000">
       <failure message="HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m, spec.metrics[0].resource.target.averageUtilization: 100: HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m scales on CPU utilization, and VerticalPodAutoscaler web changes the request of app: at a target of 100% each change multiplies the replicas by 0.87, down to minReplicas 2, while the request rises (only targets from 79% to 97% are stable); take CPU from the VPA for these containers, or scale on requests per second instead" type="R1">HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m, spec.metrics[0].resource.target.averageUtilization: 100: HorizontalPodAutoscaler web&lt;script&gt;alert(1)&lt;/script&gt;|`x`\x1b[31m scales on CPU utilization, and VerticalPodAutoscaler web changes the request of app: at a target of 100% each change multiplies the replicas by 0.87, down to minReplicas 2, while the request rises (only targets from 79% to 97% are stable); take CPU from the VPA for these containers, or scale on requests per second instead</failure>
     </testcase>

@@ -1,4 +1,4 @@
-# Plimsoll v0.1.0, 12 trials: Limits found and confirmed, but the trial with the autoscalers failed, and a memory leak is not ruled out.
+# Plimsoll v0.1.0, 11 trials: Limits found and confirmed, but the trial with the autoscalers failed, and a memory leak is not ruled out.
 spec:
   template:
     spec:
@@ -7,8 +7,8 @@ spec:
           resources:
             requests:
               cpu: 306m
-              memory: 100Mi
+              memory: 99Mi
             limits:
               cpu: 306m
-              memory: 101Mi
-# kubectl patch deployment/harbour --type strategic -p '{"spec":{"template":{"spec":{"containers":[{"name":"app","resources":{"requests":{"cpu":"306m","memory":"100Mi"},"limits":{"cpu":"306m","memory":"101Mi"}}}]}}}}' -n sea
+              memory: 100Mi
+# kubectl patch deployment/harbour --type strategic -p '{"spec":{"template":{"spec":{"containers":[{"name":"app","resources":{"requests":{"cpu":"306m","memory":"99Mi"},"limits":{"cpu":"306m","memory":"100Mi"}}}]}}}}' -n sea

@@ -1,4 +1,4 @@
-# Plimsoll v0.1.0, 12 trials: Limits found and confirmed, but a memory leak is not ruled out.
+# Plimsoll v0.1.0, 11 trials: Limits found and confirmed, but a memory leak is not ruled out.
 spec:
   template:
     spec:
@@ -7,8 +7,8 @@ spec:
           resources:
             requests:
               cpu: 306m
-              memory: 100Mi
+              memory: 99Mi
             limits:
               cpu: 306m
-              memory: 101Mi
+              memory: 100Mi
 # "harbour" is not an object in a cluster: use --output patch or helm-values

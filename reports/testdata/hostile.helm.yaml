@@ -4,7 +4,7 @@ charts:
   : resources:
       requests:
         cpu: 306m
-        memory: 100Mi
+        memory: 99Mi
       limits:
         cpu: 306m
-        memory: 101Mi
+        memory: 100Mi

@@ -7,8 +7,8 @@ spec:
           resources:
             requests:
               cpu: 306m
-              memory: 100Mi
+              memory: 99Mi
             limits:
               cpu: 306m
-              memory: 101Mi
+              memory: 100Mi
 # a patch would replace all containers of "</script><img src=x onerror=alert(1)>\\x1b[31m|`\\x0a::error::=1+1\\u202e'\"\\x0d": only Deployments, StatefulSets and DaemonSets are merged by the name of a container; use --output helm-values

@@ -6,16 +6,16 @@
       <system-out>it was interrupted</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.slo" name="p99 &lt; 200ms" time="63.000">
-      <system-out>102 ms, allowed 200 ms (trial 7)</system-out>
+      <system-out>101 ms, allowed 200 ms (trial 6)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.slo" name="errors &lt; 0.1%" time="63.000">
-      <system-out>0%, allowed 0.1% (trial 7)</system-out>
+      <system-out>0%, allowed 0.1% (trial 6)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.slo" name="oom_kills &lt;= 0" time="63.000">
-      <system-out>0, allowed 0 (trial 7)</system-out>
+      <system-out>0, allowed 0 (trial 6)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.slo" name="restarts &lt;= 0" time="63.000">
-      <system-out>0, allowed 0 (trial 7)</system-out>
+      <system-out>0, allowed 0 (trial 6)</system-out>
     </testcase>
   </testsuite>
   <testsuite name="plimsoll harbour trials" tests="7" failures="0" skipped="1" time="418.000" timestamp="2026-03-14T09:26:53">
@@ -35,11 +35,11 @@
     <testcase classname="plimsoll.harbour.trials" name="trial 5: app CPU limit 255m → 232m" time="63.000">
       <system-out>failed: app was throttled in 53% of periods at 232m, using 82% of it; p99 297 ms (SLO 200 ms)</system-out>
     </testcase>
-    <testcase classname="plimsoll.harbour.trials" name="trial 6: app memory limit 1024Mi → 79Mi" time="40.000">
-      <system-out>failed: app (replica 1) was OOM-killed after 36 s at a memory limit of 79Mi</system-out>
+    <testcase classname="plimsoll.harbour.trials" name="trial 6: app memory limit 1024Mi → 94Mi" time="63.000">
+      <system-out>passed: every SLO met; p99 101 ms (SLO 200 ms)</system-out>
     </testcase>
-    <testcase classname="plimsoll.harbour.trials" name="trial 7: app memory limit 79Mi → 96Mi" time="63.000">
-      <system-out>passed: every SLO met; p99 102 ms (SLO 200 ms)</system-out>
+    <testcase classname="plimsoll.harbour.trials" name="trial 7: app memory limit 94Mi → 72Mi" time="40.000">
+      <system-out>failed: app (replica 1) was OOM-killed after 36 s at a memory limit of 72Mi</system-out>
     </testcase>
   </testsuite>
 </testsuites>

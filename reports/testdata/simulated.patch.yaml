@@ -1,5 +1,5 @@
 # SIMULATED: a model was measured, not a real service. Do not use these limits.
-# Plimsoll v0.1.0, 12 trials: Limits found and confirmed, but a memory leak is not ruled out.
+# Plimsoll v0.1.0, 11 trials: Limits found and confirmed, but a memory leak is not ruled out.
 spec:
   template:
     spec:
@@ -8,8 +8,8 @@ spec:
           resources:
             requests:
               cpu: 306m
-              memory: 100Mi
+              memory: 99Mi
             limits:
               cpu: 306m
-              memory: 101Mi
+              memory: 100Mi
 # "harbour" is not an object in a cluster: use --output patch or helm-values

@@ -38,12 +38,13 @@ var mayImport = map[string][]string{
 	"display/redact":        {"scenarios"},
 	"display/units":         {"scenarios"},
 	"trial":                 {"scenarios", "display/units", "trial/metric"},
-	"tuner":                 {"scenarios", "display/units", "trial", "trial/metric"},
+	"sizing/policy":         {"scenarios", "display/units", "trial"},
+	"tuner":                 {"sizing/policy", "scenarios", "display/units", "trial", "trial/metric"},
 	"sizing/baseline":       {"scenarios", "display/units", "trial", "trial/metric"},
 	"sizing/runtimes":       {"scenarios", "display/units", "trial"},
 	"autoscaling":           {"scenarios", "display/units", "trial", "trial/metric", "sizing/runtimes"},
 	"sizing/capacity":       {"scenarios", "display/units", "trial", "trial/metric", "autoscaling"},
-	"sizing/envelope":       {"scenarios", "display/units", "trial", "autoscaling", "sizing/capacity"},
+	"sizing/envelope":       {"scenarios", "display/units", "trial", "autoscaling", "sizing/capacity", "sizing/policy"},
 	"autoscaling/replay":    {"autoscaling/replay/meaning", "scenarios", "display/units", "trial", "sizing/capacity"},
 	"production/history":    {"fault", "input", "display/units", "autoscaling", "autoscaling/replay", "autoscaling/replay/meaning", "input/recorded", "production/prometheus", "production"},
 	"workload/group":        {"trial", "sizing/runtimes", "workload"},
@@ -106,6 +107,7 @@ var pure = map[string][]string{
 	"autoscaling":     {},
 	"sizing/ranking":  {},
 	"sizing/runtimes": {},
+	"sizing/policy":   {},
 }
 
 // impure are the packages of the standard library that pure ones may not import.

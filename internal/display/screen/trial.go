@@ -271,6 +271,8 @@ func (m Trials) found() []string {
 		switch {
 		case e.Warm != nil:
 			continue // it is not searched
+		case e.Need > 0 && e.Passed == 0:
+			text += "needs about " + e.Resource.Text(e.Need)
 		case e.Below != nil && e.Need > 0:
 			text += fmt.Sprintf("%s fails, %s passes", e.Resource.Text(e.Below.Value), e.Resource.Text(e.Need))
 		case e.Need > 0:

@@ -51,9 +51,7 @@ func (a *Application) runOnce(ctx context.Context, step trial.Step) (trial.Obser
 			o.Invalid, o.Notes = own.Invalid, own.Notes
 		}
 		b.Nodes.add(ctx, &trial.Observation{Containers: rest[:len(own.Containers)]})
-		if rest = rest[len(own.Containers):]; b.floors != nil {
-			b.floors.add(b.workload.Floors(ctx))
-		}
+		rest = rest[len(own.Containers):]
 		if o.Fresh && m.Start.Ready {
 			o.Startups[m.Name] = m.Start.Took
 		}

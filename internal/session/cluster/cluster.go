@@ -77,8 +77,6 @@ type Testbed struct {
 	trials    trials
 	takeover  takeover
 	evictions evictions
-	// floors is nil if the traffic is the user's own.
-	floors *floors
 }
 
 // Abilities are what only a copy can do, or only the live object.
@@ -110,7 +108,7 @@ func Open(ctx context.Context, request Request, file scenarios.File) (*Testbed, 
 
 // begin takes the workload over, once the user has agreed to plan.
 func (i inspection) begin(ctx context.Context, plan kube.Plan) (_ *Testbed, err error) {
-	b := &Testbed{Goal: i.goal, Warnings: i.warnings(plan), Notes: i.notes(), Nodes: i.nodes(), floors: i.floors}
+	b := &Testbed{Goal: i.goal, Warnings: i.warnings(plan), Notes: i.notes(), Nodes: i.nodes()}
 	if b.instruments, err = i.openInstruments(); err != nil {
 		return nil, err
 	}
@@ -151,15 +149,12 @@ func (b *Testbed) Build() string { return b.workload.Build() }
 // Replicas that the workload had when the run began.
 func (b *Testbed) Replicas() int { return b.workload.OriginalReplicas() }
 
-// LiveMemory is what the Pods of the workload itself use now.
-func (b *Testbed) LiveMemory(ctx context.Context) ([]kube.MemoryUse, error) {
-	return b.workload.LiveMemory(ctx)
+// LiveUse is what the Pods of the workload itself use now.
+func (b *Testbed) LiveUse(ctx context.Context) ([]trial.LiveUse, error) {
+	return b.workload.LiveUse(ctx)
 }
 
 // Advise says which settings of the runtimes contradict these limits.
 func (b *Testbed) Advise(settings trial.Settings) []trial.RuntimeAdvice {
 	return b.workload.Advise(settings)
 }
-
-// LiveUse has as requests the most that the Pods of the workload itself were seen to use.
-func (b *Testbed) LiveUse(ctx context.Context) trial.Settings { return b.workload.Used(ctx) }

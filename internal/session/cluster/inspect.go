@@ -27,8 +27,6 @@ type inspection struct {
 	goal     trial.Goal
 	// missing is what the result will lack.
 	missing []preflight.Missing
-	// floors is nil if the traffic is the user's own.
-	floors *floors
 }
 
 // inspect finds out what there is and what the run may do. It changes nothing, apart from a set-up that the user asked for.
@@ -78,7 +76,7 @@ func (c connection) openSubject(ctx context.Context, file scenarios.File) (i ins
 }
 
 func (i *inspection) setGoal(ctx context.Context) (err error) {
-	i.goal, i.floors, err = i.readGoal(ctx)
+	i.goal, err = i.readGoal(ctx)
 	i.goal.LeastWindow, i.goal.Heaps, i.goal.FillsHeaps = i.counters.Traits().LeastWindow, i.workload.Heaps(), i.fillsHeaps
 	return fault.BadInput(err) // readGoal fails only if the bounds of the file leave no room
 }
@@ -98,7 +96,7 @@ func (i inspection) options(file scenarios.File) kube.Options {
 }
 
 // readGoal is the goal of the file, within what the cluster allows.
-func (i inspection) readGoal(ctx context.Context) (trial.Goal, *floors, error) {
+func (i inspection) readGoal(ctx context.Context) (trial.Goal, error) {
 	file := i.workload.File()
 	goal, err := trial.NewGoal(file).Within(i.workload.Ranges(ctx)...)
 	switch {
@@ -108,13 +106,7 @@ func (i inspection) readGoal(ctx context.Context) (trial.Goal, *floors, error) {
 	default:
 		goal.Before = i.workload.Made(ctx, goal.Before)
 	}
-	if err != nil || len(file.Traffic.Assumed) == 0 {
-		return goal, nil, err
-	}
-	least := &floors{steps: goal.Steps}
-	least.add(i.workload.Floors(ctx))
-	goal, err = least.within(goal)
-	return goal, least, err
+	return goal, err
 }
 
 // settleWithin is the time for a workload to become Ready: it may have been rolled out just now.

@@ -86,7 +86,7 @@ func (j *Job) inspect(ctx context.Context, c connection, file scenarios.File) (e
 		return err
 	}
 	w.ReserveForSidecars(nil)
-	if j.Goal, _, err = (inspection{connection: c, workload: w.Kube}).readGoal(ctx); err != nil {
+	if j.Goal, err = (inspection{connection: c, workload: w.Kube}).readGoal(ctx); err != nil {
 		return fault.BadInput(err)
 	}
 	j.File, j.Build, j.Goal.Heaps = w.File(), w.Build(), w.Heaps()

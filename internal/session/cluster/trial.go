@@ -22,9 +22,6 @@ func (b *Testbed) runOnce(ctx context.Context, step trial.Step) (trial.Observati
 	o, err := b.trials.RunTrial(ctx, step)
 	o.LeastWindow = b.counters.Traits().LeastWindow
 	b.Nodes.add(ctx, &o)
-	if b.floors != nil {
-		b.floors.add(b.workload.Floors(ctx))
-	}
 	return o, b.workload.Explained(cmp.Or(b.workload.Redeployed(ctx), err)) // a deploy may be why there is an error
 }
 

@@ -64,11 +64,25 @@ const (
 	seemsWorse = 0.1 // one-sided p-value of a figure
 )
 
-// next returns the next trial of a check; ok is false if none is needed or there is no time. The trials so far took elapsed.
-func next(g Goal, trials []trial.Trial, elapsed time.Duration) (trial.Step, bool) {
+// checker is the check of a workload that takes a load, or of a Job.
+type checker interface {
+	// next returns the next trial; false if none is needed or there is no time. The trials so far took elapsed.
+	next(g Goal, trials []trial.Trial, elapsed time.Duration) (trial.Step, bool)
+	conclude(g Goal, trials []trial.Trial, stopped error) Check
+	expect(Goal) (trials int, load time.Duration)
+	defaultTime(Goal) time.Duration
+}
+
+type loaded struct{}
+
+func checkerOf(g Goal) checker {
 	if g.Job != nil {
-		return nextRun(g, trials)
+		return job{}
 	}
+	return loaded{}
+}
+
+func (loaded) next(g Goal, trials []trial.Trial, elapsed time.Duration) (trial.Step, bool) {
 	g.Goal = g.fitted(trials)
 	cold := g.beganCold(trials) && (repeatedLonger(trials) || len(trials) == 1 && elapsed+LeastTime(g) <= g.MaxTime)
 	if cold {
@@ -256,14 +270,15 @@ func undecided(g Goal, trials []trial.Trial) string {
 // Run runs and records the trials of a check. Those before an error are returned with it.
 func Run(ctx context.Context, g Goal, runner trial.Runner, clock func() time.Duration, record trial.Recorder) ([]trial.Trial, error) {
 	began := clock()
-	return trial.RunAll(ctx, g.Goal, func(trials []trial.Trial) (trial.Step, bool) { return next(g, trials, clock()-began) }, runner, clock, record)
+	return trial.RunAll(ctx, g.Goal, func(trials []trial.Trial) (trial.Step, bool) { return checkerOf(g).next(g, trials, clock()-began) }, runner, clock, record)
 }
 
 // Conclude judges the trials of a check. After stopped, the error of Run, the check can fail but not pass.
 func Conclude(g Goal, trials []trial.Trial, stopped error) Check {
-	if g.Job != nil {
-		return concludeJob(g, trials, stopped)
-	}
+	return checkerOf(g).conclude(g, trials, stopped)
+}
+
+func (loaded) conclude(g Goal, trials []trial.Trial, stopped error) Check {
 	c := Check{Findings: []Finding{}, Notes: []string{}}
 	var doubts []string // "" is none
 	if g.excusesFirst(trials) {

@@ -3,10 +3,9 @@ package baseline
 import "time"
 
 // Expect guesses how many trials a check needs, and the time of their loads: one for a first answer, else the short scenario and the soak twice, and the others once.
-func Expect(g Goal) (trials int, load time.Duration) {
-	if g.Job != nil {
-		return len(jobSteps(g)), 0
-	}
+func Expect(g Goal) (trials int, load time.Duration) { return checkerOf(g).expect(g) }
+
+func (loaded) expect(g Goal) (int, time.Duration) {
 	g.Goal = g.fitted(nil)
 	if g.First {
 		return 1, LeastTime(g)
@@ -28,10 +27,9 @@ func LeastTime(g Goal) time.Duration {
 }
 
 // DefaultTime is the time limit of a check if the user gives none, in whole minutes. Each scenario may have to run twice.
-func DefaultTime(g Goal) time.Duration {
-	if g.Job != nil {
-		return g.Tuning.MaxTime
-	}
+func DefaultTime(g Goal) time.Duration { return checkerOf(g).defaultTime(g) }
+
+func (loaded) defaultTime(g Goal) time.Duration {
 	g.Goal = g.fitted(nil)
 	starts := aroundTrials + time.Duration(len(g.Scenarios))*time.Minute
 	return max(10*time.Minute, (2*LeastTime(g) + starts).Round(time.Minute))

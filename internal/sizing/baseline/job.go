@@ -3,10 +3,17 @@ package baseline
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
+
+type job struct{}
+
+func (job) expect(g Goal) (int, time.Duration) { return len(jobSteps(g)), 0 }
+
+func (job) defaultTime(g Goal) time.Duration { return g.Tuning.MaxTime }
 
 // jobSteps are the runs of a check of a Job. Unless the user gives a duration, a run with generous limits sets it.
 func jobSteps(g Goal) (all []trial.Step) {
@@ -32,7 +39,7 @@ func judgedAs(j trial.Judgement, trials []trial.Trial) []trial.Trial {
 	return slices.DeleteFunc(slices.Clone(trials), func(t trial.Trial) bool { return t.Verdict.Judgement != j })
 }
 
-func nextRun(g Goal, trials []trial.Trial) (trial.Step, bool) {
+func (job) next(g Goal, trials []trial.Trial, _ time.Duration) (trial.Step, bool) {
 	steps, passed := jobSteps(g), len(judgedAs(trial.Pass, trials))
 	if passed == len(steps) || len(judgedAs(trial.Fail, trials)) > 0 || len(trials)-passed > trial.JobRepeats || settled(trials) ||
 		trial.IdleRun(trials) != "" {
@@ -42,7 +49,7 @@ func nextRun(g Goal, trials []trial.Trial) (trial.Step, bool) {
 	return steps[passed], true
 }
 
-func concludeJob(g Goal, trials []trial.Trial, stopped error) Check {
+func (job) conclude(g Goal, trials []trial.Trial, stopped error) Check {
 	c := Check{Judgement: trial.Inconclusive, Findings: []Finding{}, Notes: []string{}}
 	switch passed, failed := judgedAs(trial.Pass, trials), judgedAs(trial.Fail, trials); {
 	case len(failed) > 0:

@@ -10,6 +10,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/sizing/capacity"
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -70,6 +71,8 @@ type walk struct {
 	ended bool
 	// keepsMemory: no answer gets less memory than the points were measured with.
 	keepsMemory bool
+	// live is what production had shown before the first soak.
+	live []trial.LiveUse
 	// leak is why a soak that passed confirms nothing.
 	leak string
 }
@@ -362,6 +365,9 @@ const (
 // confirm soaks the cheapest point for the peak, with the memory that will be printed. If it fails, every answer gets more of what it lacked.
 func (w *walk) confirm() bool {
 	reason, excused := "the cheapest point at the peak, on fresh replicas and with the memory that it needs", false
+	if w.last != nil {
+		w.live = w.last.Observation.Live
+	}
 	for range mostSoaks {
 		e, ok := w.cheapest(w.Plan.Peak)
 		if !ok {
@@ -380,7 +386,8 @@ func (w *walk) confirm() bool {
 		case outgrown && w.memoryFor(e.Memory) < w.memory: // one long soak, instead of one for each raise
 			w.keepsMemory, reason = true, "memory grew into its limit: with the memory that the points were measured with"
 		case passes(t) && !outgrown:
-			if w.leak = leakOf(t, unsettled); w.leak == "" {
+			bounds, _ := w.memoryBounds()
+			if w.leak = cmp.Or(leakOf(t, unsettled), policy.Unmet(w.Goal, bounds, w.productionNeeds(bounds))); w.leak == "" {
 				w.found.Trial = t.Number
 			}
 			return true

@@ -14,7 +14,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/trial"
 )
 
 // deployed is the user's own object, which is only read here.
@@ -24,8 +23,6 @@ type deployed struct {
 	// live is its state when the run began.
 	live objects.Object
 	file scenarios.File
-	// used is the most that any live Pod was seen to use, as requests.
-	used trial.Settings
 }
 
 // read returns the user's object with its Pod template, which may be that of another object.
@@ -186,46 +183,6 @@ func whyUnready(p *core.Pod) string {
 		return "it is starting"
 	}
 	return strings.Join(all, ", ")
-}
-
-// Floors are the least requests and limits that the live Pods seem to need: the most that the metrics API ever showed,
-// else today's request. Either may be unknown.
-func (k *deployed) Floors(ctx context.Context) []trial.Range {
-	k.seeUse(ctx)
-	var all []trial.Range
-	for _, c := range k.file.Workload.Containers {
-		if !c.Tune {
-			continue
-		}
-		cpu, memory := int64(c.Resources.CPURequest), int64(c.Resources.MemoryRequest)
-		if u, ok := k.used.Of(c.Name); ok {
-			cpu, memory = int64(u.CPURequest), int64(u.MemoryRequest)
-		}
-		all = append(all, trial.Range{Container: c.Name, Resource: trial.CPU, Min: cpu}, trial.Range{Container: c.Name, Resource: trial.Memory, Min: memory})
-	}
-	return all
-}
-
-// Used has as requests the most that a live Pod was seen to use, up to now.
-func (k *deployed) Used(ctx context.Context) trial.Settings {
-	k.seeUse(ctx)
-	return k.used
-}
-
-// seeUse raises k.used to what the live Pods use now.
-func (k *deployed) seeUse(ctx context.Context) {
-	pods, _ := k.liveMetrics(ctx) // then today's requests count
-	for _, m := range pods {
-		for _, c := range m.Containers {
-			at := slices.IndexFunc(k.used, func(s trial.ContainerSettings) bool { return s.Container == c.Name })
-			if at < 0 {
-				at = len(k.used)
-				k.used = append(k.used, trial.ContainerSettings{Container: c.Name})
-			}
-			k.used[at].CPURequest = max(k.used[at].CPURequest, kubernetes.CPU(c.Usage))
-			k.used[at].MemoryRequest = max(k.used[at].MemoryRequest, kubernetes.Memory(c.Usage))
-		}
-	}
 }
 
 func (k *deployed) running(replica int, pod *core.Pod, container string) workload.Instance {

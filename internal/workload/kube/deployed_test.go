@@ -1,21 +1,13 @@
 package kube
 
 import (
-	"errors"
 	"strings"
 	"testing"
 
 	core "k8s.io/api/core/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/client-go/kubernetes/fake"
-	clienttesting "k8s.io/client-go/testing"
-	metricsv1 "k8s.io/metrics/pkg/apis/metrics/v1beta1"
-	metrics "k8s.io/metrics/pkg/client/clientset/versioned/fake"
 
-	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
-	"github.com/plimsoll/plimsoll/scenarios"
 )
 
 func TestUnready(t *testing.T) {
@@ -53,33 +45,5 @@ func TestUnready(t *testing.T) {
 				t.Errorf("got  %q\nwant %q", got, c.want)
 			}
 		})
-	}
-}
-
-// Ctrl-C makes a look fail. What was seen before then counts, and not today's request.
-func TestFloorsOutliveAFailedLook(t *testing.T) {
-	pod := pods("R")[0]
-	pod.Namespace, pod.Labels = "shop", map[string]string{"app": "web", "pod-template-hash": "1"}
-	pod.OwnerReferences = []meta.OwnerReference{{Kind: "ReplicaSet", Name: "web-1", Controller: new(true)}}
-	usage := metrics.NewSimpleClientset()
-	fails := true
-	usage.PrependReactor("list", "pods", func(clienttesting.Action) (bool, runtime.Object, error) {
-		if fails {
-			return true, nil, errors.New("context canceled")
-		}
-		return true, &metricsv1.PodMetricsList{Items: []metricsv1.PodMetrics{{ObjectMeta: meta.ObjectMeta{Name: pod.Name},
-			Containers: []metricsv1.ContainerMetrics{{Name: "app", Usage: list("cpu", "70m", "memory", "30Mi")}}}}}, nil
-	})
-	k := &deployed{cluster: &kubernetes.Client{Typed: fake.NewSimpleClientset(pod), Metrics: usage}, original: Target{kind: deployment, Namespace: "shop", Object: "web"},
-		live: objects.Of(parse(t, `{"spec":{"selector":{"matchLabels":{"app":"web"}}}}`)),
-		file: scenarios.File{Workload: scenarios.Workload{Containers: []scenarios.Container{{Name: "app", Tune: true, Resources: scenarios.Resources{CPURequest: 1000}}}}}}
-	for _, step := range []struct {
-		fails bool
-		want  int64
-	}{{true, 1000}, {false, 70}, {true, 70}} {
-		fails = step.fails
-		if got := k.Floors(t.Context())[0].Min; got != step.want {
-			t.Errorf("failed %v: %d, want %d", step.fails, got, step.want)
-		}
 	}
 }

@@ -94,15 +94,50 @@ func TestTheLimitCoversAFullHeap(t *testing.T) {
 	r.Goal.Heaps = []trial.Heap{{Container: "app", Share: 0.75, SmallShare: 0.5, Fillable: true}}
 	trials, step := searched(t, r.Goal, r)
 	soaks := slices.DeleteFunc(trials, func(t trial.Trial) bool { return !t.Step.Soak() })
-	if !step.Result.Verified || step.Result.Settings[0].MemoryLimit < 440*scenarios.MiB || len(soaks) != 2 { // one with a tight heap
+	if !step.Result.Verified || step.Result.Settings[0].MemoryLimit < 440*scenarios.MiB || len(soaks) != 2 { // one reads the live data
 		t.Errorf("a small JVM, %d soaks: %+v: %s", len(soaks), step.Result.Settings, step.Result.Why)
 	}
 	r = openSoak(func(*Container) {})
 	r.Goal.Heaps = []trial.Heap{{Container: "app", Source: "a flag", Least: 300 * scenarios.MiB, Most: 300 * scenarios.MiB}}
 	_, step = searched(t, r.Goal, r)
 	if c := step.Result.Settings[0]; c.MemoryLimit < (300+91)*scenarios.MiB || c.MemoryRequest > 110*scenarios.MiB ||
-		!strings.Contains(step.Result.Evidence[1].LimitReason, "a full heap of 300Mi (a flag)") {
+		step.Result.Evidence[1].Floors[0].Source != trial.FromHeap {
 		t.Errorf("known by a flag: %+v: %s", c, step.Result.Evidence[1].LimitReason)
+	}
+}
+
+func TestAJVMIsComputedAndNotSearched(t *testing.T) {
+	for name, change := range map[string]func(*Container){
+		"serial, 75%":      func(c *Container) { jvm(c, 0.75) },
+		"serial, 25%":      func(c *Container) { jvm(c, 0.25) },
+		"G1 with sessions": func(c *Container) { jvm(c, 0.75); c.Garbage = 20 * scenarios.MiB; fills(c, 150*scenarios.MiB, 30) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := openSoak(func(c *Container) { c.Anon, c.SmallHeapShare = c.Anon/4, 0.5; change(c) })
+			r.Goal.Limits = r.Goal.Limits[1:] // only memory
+			trials, step := searched(t, r.Goal, r)
+			if len(trials) > 8 || slices.ContainsFunc(trials, func(t trial.Trial) bool { return len(t.Observation.Kills) > 0 }) {
+				t.Errorf("%d trials, or a kill", len(trials))
+			}
+			if won := step.Result.Evidence[0].Floors[0]; won.Source != trial.FromHeap || won.Amount != int64(step.Result.Settings[0].MemoryLimit) {
+				t.Errorf("%+v decided", won)
+			}
+			lasts(t, r, step.Result)
+		})
+	}
+}
+
+func TestAJVMWhoseProcessCanNotBeReadLasts(t *testing.T) {
+	r := openSoak(func(c *Container) { jvm(c, 0.75); c.Anon, c.Unread = c.Anon/4, true; fills(c, 100*scenarios.MiB, 10) })
+	_, step := searched(t, r.Goal, r)
+	lasts(t, r, step.Result)
+}
+
+func TestALeakInsideAHeapIsNotConfirmed(t *testing.T) {
+	r := openSoak(func(c *Container) { jvm(c, 0.75); c.Anon, c.Garbage, c.Leak = c.Anon/4, 100*scenarios.MiB, 200 })
+	_, step := searched(t, r.Goal, r)
+	if result := step.Result; result.Verified || len(result.Unsettled) == 0 || !result.Unsettled[0].LiveData || result.Settings[0].MemoryLimit != present.MemoryLimit {
+		t.Errorf("%+v, %+v: %s", result.Settings, result.Unsettled, result.Why)
 	}
 }
 

@@ -37,6 +37,10 @@ func (t *trialRun) run() trial.Observation {
 		if c.BesideHeap > 0 && slices.Contains(t.step.FullHeaps, c.Name) {
 			o.JVMs = append(o.JVMs, c.Name)
 		}
+		if c.BesideHeap > 0 && !c.Unread {
+			o.Programs = append(o.Programs, trial.Program{Container: c.Name,
+				Heap: &trial.Heap{Container: c.Name, Source: "a simulated JVM", Share: c.HeapShare, SmallShare: c.SmallHeapShare, Fillable: true, Lean: c.Garbage == 0}})
+		}
 	}
 	t.starting = t.startup(&o)
 	t.took = t.starting
@@ -52,6 +56,7 @@ func (t *trialRun) run() trial.Observation {
 	for n := 1; n <= length; n++ {
 		at := time.Duration(n) * time.Second
 		rate := rateAt(load, at-time.Second/2) / float64(s.Replicas)
+		t.draws.minutes = at.Minutes()
 		now := s.at(t.step.Settings, t.draws, rate, t.leaked)
 		t.second(at, rate, now)
 		for i := range t.leaked {
@@ -193,10 +198,18 @@ func (t *trialRun) second(at time.Duration, rate float64, now outcome) {
 				cpu, memory = cpu*(1+10*jitter*t.random.NormFloat64()), memory*(1+jitter*t.wander)
 			}
 			row.Containers = append(row.Containers, trial.ContainerSecond{CPU: &cpu, Throttled: t.throttled(i, p.throttled),
-				Memory: bytesOf(memory), OOMKills: new(t.oomKills(i, replica))})
+				Memory: bytesOf(memory), LiveData: t.liveData(i, at, p.live), OOMKills: new(t.oomKills(i, replica))})
 		}
 	}
 	t.seconds = append(t.seconds, row)
+}
+
+// liveData is read every ten seconds, if the step asks for it.
+func (t *trialRun) liveData(container int, at time.Duration, live float64) *scenarios.Bytes {
+	if c := &t.service.Containers[container]; c.Unread || live == 0 || !slices.Contains(t.step.CollectedHeaps, c.Name) || at%(10*time.Second) > 0 {
+		return nil
+	}
+	return bytesOf(live * (1 + t.service.Jitter*t.wander))
 }
 
 // oomKills counts the OOM kills of a container; only the first replica is ever killed.

@@ -12,14 +12,15 @@ import (
 
 // Draws are the random part of one run: standard normal values. Zero is fresh replicas without noise.
 type Draws struct {
-	warm                  bool // the replicas served an earlier run
-	long                  bool // a minute or more
-	latency               float64
-	usage                 float64
-	memory                []float64 // one per container
-	disturbed             bool
-	fullHeaps, tightHeaps []string // as trial.Step has them
-	drift                 float64  // of CPU usage in another hour, as a ratio
+	warm      bool // the replicas served an earlier run
+	long      bool // a minute or more
+	latency   float64
+	usage     float64
+	memory    []float64 // one per container
+	disturbed bool
+	fullHeaps []string // as trial.Step has them
+	minutes   float64  // of load so far
+	drift     float64  // of CPU usage in another hour, as a ratio
 }
 
 func (s *Service) draw(r *rand.Rand) Draws {
@@ -58,6 +59,7 @@ type containerRun struct {
 	file      float64
 	peak      float64
 	mapped    float64
+	live      float64 // in the heap of a JVM
 	starting  float64 // seconds until Ready
 }
 
@@ -159,7 +161,7 @@ func (c *Container) underMemoryLimit(p *containerRun, limit, noise, leaked float
 	need := p.anon + p.mapped
 	p.peak = max(need+float64(c.Cache)*noise, float64(c.StartMemory)*noise)
 	if limit == 0 {
-		p.file = p.peak - p.anon
+		p.file = p.mapped + float64(c.Cache)*noise
 		return
 	}
 	switch {
@@ -172,21 +174,18 @@ func (c *Container) underMemoryLimit(p *containerRun, limit, noise, leaked float
 	}
 	p.peak = min(p.peak, limit)
 	p.anon = min(p.anon, limit)
-	p.file = max(0, p.peak-p.anon)
+	p.file = min(p.peak-p.anon, p.mapped+float64(c.Cache)*noise)
 	p.mapped = min(p.mapped, p.file)
 }
 
-// asJVM sets the same for a heap that holds the live data and the leak. It has touched half as much again as is live, a tenth more if it
-// is tight, or all of itself if it is full. Without a limit it has a share of 16Gi.
+// asJVM sets the same for a heap that holds the live data and the leak. It has touched half as much again as is live, and its Garbage,
+// or all of itself if it is full. Without a limit it has a share of 16Gi.
 func (c *Container) asJVM(p *containerRun, limit, noise, leaked float64, d Draws) {
 	limit = cmp.Or(limit, float64(16*scenarios.GiB))
 	live, heap := float64(c.Anon)*noise+leaked, float64(trial.Heap{Share: c.HeapShare, SmallShare: c.SmallHeapShare}.Ceiling(scenarios.Bytes(limit)))
-	touched := min(1.5*live, heap)
-	switch {
-	case slices.Contains(d.fullHeaps, c.Name):
+	touched := min(1.5*live+d.minutes*float64(c.Garbage), heap)
+	if slices.Contains(d.fullHeaps, c.Name) {
 		touched = heap
-	case slices.Contains(d.tightHeaps, c.Name):
-		touched = min(1.1*live, heap)
 	}
 	p.wanted *= c.gcFactor(heap/c.HeapShare, live)
 	switch p.anon = touched + float64(c.BesideHeap)*noise; {
@@ -195,7 +194,7 @@ func (c *Container) asJVM(p *containerRun, limit, noise, leaked float64, d Draws
 	case live > heap:
 		p.fate = outOfHeap
 	}
-	p.peak = p.anon
+	p.peak, p.live = p.anon, live
 }
 
 // leak returns what has leaked after one more second at rate.

@@ -24,7 +24,7 @@ func TestOutcomes(t *testing.T) {
 		{"needs more CPU than allowed", func(f *scenarios.File, _ *Service) { f.Workload.Containers[0].Bounds.CPUMax = 200 }, trial.Infeasible},
 		{"needs more memory than allowed", func(f *scenarios.File, _ *Service) { f.Workload.Containers[0].Bounds.MemoryMax = 64 << 20 }, trial.Infeasible},
 		{"as noisy as dice", func(_ *scenarios.File, s *Service) { s.LatencyNoise = 0.8; s.Containers[0].Base /= 8 }, trial.Derived},
-		{"a budget of five trials", func(f *scenarios.File, _ *Service) { f.Tuning.MaxTrials = 5 }, trial.BudgetSpent},
+		{"a budget of four trials", func(f *scenarios.File, _ *Service) { f.Tuning.MaxTrials = 4 }, trial.BudgetSpent},
 		{"a cliff above a range that passes", func(_ *scenarios.File, s *Service) {
 			c := &s.Containers[0]
 			c.Cliff, c.CliffFrom, c.CliffTo = 6, 600, 700

@@ -48,7 +48,7 @@ func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 	}
 	draws.long = step.Load(scenario).Duration() >= time.Minute
 	draws.warm, draws.disturbed = !fresh, r.service.Disturbed > 0 && r.random.Float64() < r.service.Disturbed
-	r.running, draws.fullHeaps, draws.tightHeaps = step.Settings, step.FullHeaps, step.TightHeaps
+	r.running, draws.fullHeaps = step.Settings, step.FullHeaps
 	t := trialRun{service: &r.service, goal: r.Goal, random: r.random, step: step, scenario: step.Load(scenario), draws: draws, fresh: fresh, leaked: r.leaked, start: r.elapsed}
 	o := t.run()
 	r.elapsed += t.took

@@ -68,6 +68,10 @@ type Container struct {
 	LeakSlows bool
 	// BesideHeap makes the container a JVM, with this much memory beside a heap of HeapShare. Anon and the leak are live data in that heap.
 	BesideHeap scenarios.Bytes
+	// Garbage is how much more of its heap the JVM touches in a minute, as G1 does until it is full. 0: the heap grows only as needed.
+	Garbage scenarios.Bytes
+	// Unread hides its processes, as metrics from a kubelet do.
+	Unread bool
 	// SmallHeapShare replaces HeapShare under a small limit, as trial.Heap says; 0: nothing does.
 	SmallHeapShare float64
 }

@@ -10,21 +10,17 @@ import (
 	metrics "k8s.io/metrics/pkg/apis/metrics/v1beta1"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
-// MemoryUse is the working set of one container of one Pod.
-type MemoryUse struct {
-	Pod, Container string
-	Bytes          scenarios.Bytes
-}
-
-// LiveMemory is what the Pods of the user's own object use now. It lacks those that the metrics API has not seen yet.
-func (k *deployed) LiveMemory(ctx context.Context) (all []MemoryUse, err error) {
+// LiveUse is what the Pods of the user's own object use now. It lacks those that the metrics API has not seen yet.
+func (k *deployed) LiveUse(ctx context.Context) (all []trial.LiveUse, err error) {
 	pods, err := k.liveMetrics(ctx)
 	for _, p := range pods {
 		for _, c := range p.Containers {
-			all = append(all, MemoryUse{p.Name, c.Name, kubernetes.Memory(c.Usage)})
+			for resource, amount := range map[trial.Resource]int64{trial.CPU: int64(kubernetes.CPU(c.Usage)), trial.Memory: int64(kubernetes.Memory(c.Usage))} {
+				all = append(all, trial.LiveUse{Limit: trial.Limit{Container: c.Name, Resource: resource}, Kind: trial.LiveUsage, Amount: max(amount, 1), Source: "live Pod " + p.Name})
+			}
 		}
 	}
 	return all, err

@@ -1,0 +1,58 @@
+package policy
+
+import (
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// Facts are what is known of one resource of one container. Amounts are millicores or bytes, and 0 is "not known".
+type Facts struct {
+	trial.Searched
+	// Need is the least value that passed, or else what the first trial suggests.
+	Need Figure
+	// Passed: a trial passed with Need as its limit. Measured: it is memory that the container held.
+	Passed, Measured bool
+	// Failures are those of values that should have passed, in their order.
+	Failures []Failure
+	// Earlier is the limit of an earlier search, until a trial passes with less than that search needed.
+	Earlier int64
+	Live    []trial.LiveUse
+	// Keep is why today's memory must not be lowered; empty: it may be.
+	Keep string
+
+	// Level is the memory at which a long soak has settled, and Used the working set at the stated load.
+	Level, Used Figure
+	// Files are mapped files that the first Pod on a node pays for, and the tested Pod did not. Shared is what forked workers have yet to copy.
+	Files, Shared float64
+	// Heap is nil if no ceiling is known.
+	Heap *trial.Heap
+	// LiveData is what a JVM's heap held after full collections, and Rest what the container held beside a full heap.
+	LiveData, Rest Figure
+	// Unread: a trial is still to read them, and needs a heap in which live data can grow.
+	Unread bool
+
+	// Warm is the CPU usage at the end of the longest soak; nil: not known.
+	Warm *trial.WarmUse
+}
+
+// Figure is an amount, and the number of the trial that has shown it.
+type Figure struct {
+	Amount float64
+	Trial  int
+}
+
+// Failure is a limit at which a trial failed.
+type Failure struct {
+	Value int64
+	Trial int
+	// Heavier is the load of that trial over the load for which the value was found, if no raise has allowed for that yet.
+	Heavier float64
+	// AboveRequest: it was a CPU limit above the request, so it says nothing about the request.
+	AboveRequest bool
+}
+
+// Ceiling of the heap under a memory limit.
+func (f Facts) Ceiling(limit int64) float64 { return float64(f.Heap.Ceiling(scenarios.Bytes(limit))) }
+
+// heapFollowsLimit is true if a smaller limit makes the heap smaller.
+func (f Facts) heapFollowsLimit() bool { return f.Heap != nil && f.Heap.Share > 0 }

@@ -1,0 +1,384 @@
+// Package policy turns what is known of a container into its requests and limits. Each value is the largest of a few floors, and nothing
+// changes it afterwards. This file has all the rules; docs/values.md has them for users. It is pure.
+package policy
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"sort"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// The headroom is in the scenario file. docs/internals/tuner.md says what each of these brings.
+const (
+	// worthATrial: a memory limit is searched only while a trial could lower it by more than this factor.
+	worthATrial = 1.1
+	// failureStep is the raise after the first failure. The second is its square, and so on: in a soak, a database may need three times
+	// as much as in a short trial.
+	failureStep = 1.25
+	// heapPerLiveData leaves the serial collector's old generation 60% full, at which it stops growing. G1 starts to mark at 45%.
+	heapPerLiveData = 2.5
+	// leastMargin of a memory request is one step of a small heap: Go's grows by 4Mi.
+	leastMargin = float64(4 * scenarios.MiB)
+	// mostRoom is how many times its request a CPU limit becomes, at most, if the request has outgrown it.
+	mostRoom = 2
+	// A CPU request is no quota, so below smallRequest it moves in smallSteps. Steps of 10m would double that of a service that uses 9m.
+	leastRequest, smallRequest, smallSteps = 10, 100, 5
+)
+
+// Sizes are the values of one resource of a container.
+type Sizes struct {
+	Request, Limit Value
+	// Tested is the limit under search. It differs from Limit only if a CPU request is tested as a limit.
+	Tested Value
+}
+
+type sizing struct {
+	Facts
+	goal     trial.Goal
+	headroom float64
+}
+
+// Size applies the policy.
+func Size(g trial.Goal, f Facts) Sizes {
+	s := sizing{f, g, headroomOf(g, f.Resource)}
+	switch {
+	case f.Resource == trial.Memory:
+		limit := s.memoryLimit()
+		return Sizes{s.memoryRequest(limit.Amount), limit, limit}
+	case IsWarm(g, f.Limit):
+		limit := s.keptCPULimit(f.Need.Amount * (1 + s.headroom))
+		return Sizes{s.warmCPURequest(limit.Amount), limit, limit}
+	}
+	tested := s.testedCPU()
+	if NeedsQuota(g, f.Container) {
+		return Sizes{tested, s.keptCPULimit(float64(tested.Amount)), tested}
+	}
+	return Sizes{s.sameAsLimit(tested.Amount, "the same as the limit"), tested, tested}
+}
+
+func headroomOf(g trial.Goal, r trial.Resource) float64 {
+	if r == trial.CPU {
+		return g.Tuning.Headroom.CPU
+	}
+	return g.Tuning.Headroom.Memory
+}
+
+// WorthATrial is true if the limit would be clearly lower with the facts that a trial might bring.
+func WorthATrial(g trial.Goal, now, hoped Facts) bool {
+	return float64(Size(g, now).Limit.Amount) > worthATrial*float64(Size(g, hoped).Limit.Amount)
+}
+
+// Outgrew is true if a figure has used up half the headroom since a value was sized for it. Less is not worth new confirming trials.
+func Outgrew(g trial.Goal, r trial.Resource, sizedFor, now float64) bool {
+	headroom := headroomOf(g, r)
+	return now*(1+headroom/2) > sizedFor*(1+headroom)
+}
+
+// memoryLimit:
+//
+//	tested      what it needed, or its level in a long soak; plus headroom, program files and what forked workers will copy
+//	failed      a step above each limit that failed
+//	production  what the live Pods use, plus headroom
+//	heap        a heap with room for its data, and room for that heap when it is full
+//	today       today's limit, if memory has not settled
+func (s sizing) memoryLimit() Value {
+	l := floors{sizing: s}
+	switch more := s.Files + s.Shared; {
+	case s.LiveData.Amount > 0: // what a JVM holds depends on its limit, so the heap's floors replace this one
+	case Outgrew(s.goal, trial.Memory, max(s.Need.Amount, float64(s.Earlier)/(1+s.headroom)), s.Level.Amount):
+		l.add(trial.FromTest, s.Level.Amount*(1+s.headroom)+more, "it held %s in the soak of trial %d%s", s.text(s.Level.Amount), s.Level.Trial, s.onTop())
+	case s.Earlier == 0:
+		l.add(trial.FromTest, s.Need.Amount*(1+s.headroom)+more, "%s%s", s.needText(), s.onTop())
+	}
+	l.addEarlier()
+	l.addFailures(func(Failure) bool { return true })
+	l.addLive()
+	l.atLeast(s.Min)
+	if s.Heap != nil {
+		l.addHeap()
+	}
+	most := s.Max
+	if today := s.goal.Before.Limit(s.Limit); s.Keep != "" {
+		l.exactly(trial.FromToday, today, "not lowered: %s", s.Keep)
+		most = max(most, today)
+	}
+	return l.largest(most, cutToBounds)
+}
+
+// addHeap comes after the other floors, because a larger limit may have less room: a JVM takes half of a small limit, whatever its share of
+// a larger one is. Unless a JVM's live data was read, all that the container held may be in the heap, or beside it.
+func (l *floors) addHeap() {
+	data, why := max(l.Need.Amount, l.Level.Amount), "all that it held"
+	if l.Unread {
+		data, why = heapPerLiveData*data, "live data that is not known yet"
+	} else if l.LiveData.Amount > 0 {
+		data = heapPerLiveData * l.LiveData.Amount
+		why = fmt.Sprintf("%v times its %s of live data %s", heapPerLiveData, l.text(l.LiveData.Amount), inTrial(l.LiveData))
+	}
+	if l.heapFollowsLimit() {
+		l.add(trial.FromHeap, l.limitForHeap(data), "a heap of %s (%s) for %s", l.text(data), l.Heap.Source, why)
+	}
+	rest := l.rest()*(1+l.headroom) + l.Files
+	limit := l.roomForHeap(0, rest)
+	if above := l.roomForHeap(l.top(), rest); above > l.top() {
+		limit = above
+	}
+	l.exactly(trial.FromHeap, limit, "a full heap of %s (%s), and %s beside it%s", l.text(l.Ceiling(limit)), l.Heap.Source, l.text(l.rest()), l.withFiles())
+}
+
+// limitForHeap is the least limit that gives a heap of that size. It is above Max if none that is allowed does.
+func (s sizing) limitForHeap(size float64) float64 {
+	const mi = int(scenarios.MiB)
+	return float64(mi * sort.Search(int(s.Max)/mi+1, func(n int) bool { return s.Ceiling(int64(n*mi)) >= size }))
+}
+
+// rest is what the container holds beside its heap, at most.
+func (s sizing) rest() float64 { return cmp.Or(s.Rest.Amount, s.Need.Amount) }
+
+// roomForHeap is the least limit from least on that holds its full heap and the rest. It is above Max if none that is allowed does.
+func (s sizing) roomForHeap(least int64, rest float64) int64 {
+	for least <= s.Max && s.Ceiling(least)+rest > float64(least) {
+		least = s.roundUp(s.Ceiling(least) + rest)
+	}
+	return least
+}
+
+// memoryRequest is what the scheduler should count:
+//
+//	tested      the working set at the stated load, and half the headroom: another Pod settles a little higher
+//	heap        a JVM's heap and the rest. Garbage fills the whole heap sooner or later, unless the collector keeps it lean
+//	production  what the live Pods use
+//	today       today's request, if memory has not settled
+func (s sizing) memoryRequest(limit int64) Value {
+	l, today := floors{sizing: s}, cmp.Or(s.goal.Before.Request(s.Limit), s.goal.Before.Limit(s.Limit))
+	switch {
+	case s.Keep != "" && limit == s.goal.Before.Limit(s.Limit):
+	case s.goal.Job != nil:
+		return s.sameAsLimit(limit, "the same as the limit: an evicted Job loses its work")
+	case guaranteed(s.goal):
+		return s.sameAsLimit(limit, "the same as the limit (Guaranteed)")
+	case s.Used.Amount == 0:
+		return s.sameAsLimit(limit, "the same as the limit: its usage is not known")
+	}
+	if s.Used.Amount > 0 {
+		margin := max(s.Used.Amount*s.headroom/2, leastMargin)
+		l.add(trial.FromTest, s.Used.Amount+margin+s.Shared, "it used %s %s, plus %s%s", s.text(s.Used.Amount), inTrial(s.Used), s.text(margin), s.forWorkers())
+	}
+	if s.Heap != nil && s.Heap.Fillable {
+		heap, why := s.Ceiling(limit), "its heap of %s will fill"
+		if data := heapPerLiveData * s.LiveData.Amount; s.Heap.Lean && data > 0 && data < heap {
+			heap, why = data, "its heap will grow to %s"
+		}
+		l.add(trial.FromHeap, heap+s.rest()*(1+s.headroom/2), why+", and %s is beside it, plus %s", s.text(heap), s.text(s.rest()), units.Percent(s.headroom/2))
+	}
+	if s.Keep != "" {
+		l.exactly(trial.FromToday, today, "not lowered: %s", s.Keep)
+	}
+	return l.request(limit)
+}
+
+// testedCPU is a limit that equals its request, or a request that is tested as a limit:
+//
+//	tested      the least that passed, plus headroom
+//	failed      a step above each value that failed
+//	production  what the live Pods use, plus headroom
+func (s sizing) testedCPU() Value {
+	l := floors{sizing: s}
+	if s.Earlier == 0 {
+		l.add(trial.FromTest, s.Need.Amount*(1+s.headroom), "%s%s", s.needText(), s.onTop())
+	}
+	l.addEarlier()
+	l.addFailures(func(f Failure) bool { return !f.AboveRequest })
+	l.addLive()
+	l.atLeast(s.Min)
+	return l.largest(s.Max, cutToBounds)
+}
+
+// keptCPULimit is a limit above the request, or none. If a LimitRange has a default, there can't be none.
+//
+//	today   a lower limit would save nothing
+//	tested  room above what the request has to be, as much as there is today
+//	failed  a step above each limit that failed
+func (s sizing) keptCPULimit(request float64) Value {
+	l, warm := floors{sizing: s}, IsWarm(s.goal, s.Limit)
+	before, _ := s.goal.Before.Of(s.Container)
+	today := int64(s.goal.DefaultCPULimit)
+	switch {
+	case s.goal.Tuning.QoS == scenarios.Keep && before.CPULimit > 0:
+		today = int64(before.CPULimit)
+		l.exactly(trial.FromToday, s.goal.Steps.Down(trial.CPU, today), "kept: a lower limit would save nothing")
+	case today > 0:
+		l.exactly(trial.FromBounds, s.goal.Steps.Down(trial.CPU, today), "a LimitRange gives every container a CPU limit")
+	default:
+		l.exactly(trial.FromToday, 0, "without a limit, bursts may use spare CPU")
+		return l.largest(0, "")
+	}
+	room := float64(mostRoom)
+	if before.CPURequest > 0 && today > int64(before.CPURequest) {
+		room = min(room, float64(today)/float64(before.CPURequest))
+	}
+	if !warm || request > float64(today) {
+		l.add(trial.FromTest, room*request, "leaves room for bursts above %s", s.text(request))
+	}
+	l.addFailures(func(f Failure) bool { return warm || f.AboveRequest })
+	most := int64(math.MaxInt64)
+	if warm {
+		l.addEarlier()
+		most = max(s.Max, today)
+	}
+	for _, r := range s.ranges() {
+		if r.Max > 0 {
+			most = min(most, r.Max)
+		}
+		if r.MaxRatio > 0 && !warm { // a warm request is raised instead
+			most = min(most, int64(r.MaxRatio*request))
+		}
+	}
+	return l.largest(s.goal.Steps.Down(trial.CPU, most), cutToBounds)
+}
+
+// warmCPURequest:
+//
+//	tested      what the warm service uses at the highest rate, plus headroom
+//	production  what the live Pods use
+func (s sizing) warmCPURequest(limit int64) Value {
+	l := floors{sizing: s}
+	if s.Warm == nil {
+		today := cmp.Or(s.goal.Before.Request(s.Limit), s.goal.Before.Limit(s.Limit), int64(scenarios.ConservativeCPU))
+		l.exactly(trial.FromToday, today, "kept: its usage is not known")
+		return l.request(limit)
+	}
+	used, steps := 1000*s.Warm.AtPeak, s.goal.Steps
+	if used*(1+s.headroom) < smallRequest {
+		steps.CPU = smallSteps
+	}
+	why := "it used %s when warm%s"
+	if s.Warm.AtPeak > s.Warm.P95 {
+		why = "it would use %s at the peak rate%s"
+	}
+	l.exactly(trial.FromTest, steps.RoundUp(trial.CPU, used*(1+s.headroom)), why, s.text(used), s.onTop())
+	l.atLeast(leastRequest)
+	return l.request(limit)
+}
+
+// WarmRequest is the CPU request that the container would get if only its warm usage counted.
+func WarmRequest(g trial.Goal, f Facts) int64 {
+	return sizing{f, g, g.Tuning.Headroom.CPU}.warmCPURequest(0).Amount
+}
+
+// request adds the floors that every request has.
+func (l *floors) request(limit int64) Value {
+	for _, use := range l.Live {
+		switch use.Kind {
+		case trial.LiveUsage:
+			l.add(trial.FromProduction, float64(use.Amount), "%s used %s", use.Source, l.text(float64(use.Amount)))
+		case trial.LiveUnknown:
+			l.add(trial.FromToday, float64(l.goal.Before.Request(l.Limit)), "not lowered: %s", use.Source)
+		}
+	}
+	for _, r := range l.ranges() {
+		least := r.Min
+		if r.MaxRatio > 0 {
+			least = max(least, int64(math.Ceil(float64(limit)/r.MaxRatio)))
+		}
+		l.atLeast(l.goal.Steps.Up(l.Resource, least))
+	}
+	return l.largest(limit, "; cut to the limit")
+}
+
+func (s sizing) sameAsLimit(limit int64, why string) Value {
+	return Value{limit, []trial.Floor{{Source: trial.FromLimit, Amount: limit, Why: why}}}
+}
+
+func (l *floors) addEarlier() {
+	if l.Earlier > 0 {
+		l.exactly(trial.FromEarlier, l.Earlier, "an earlier search found it, and it still holds")
+	}
+}
+
+func (l *floors) addFailures(counts func(Failure) bool) {
+	step := 1.0
+	for _, f := range l.Failures {
+		if counts(f) {
+			step *= failureStep
+			factor := max(step, f.Heavier)
+			l.add(trial.FromFailure, factor*float64(f.Value), "%s failed in trial %d, plus %s", l.Resource.Text(f.Value), f.Trial, units.Percent(factor-1))
+		}
+	}
+}
+
+// addLive adds production's floors of a limit. A heap that follows the limit will be smaller under a smaller one, but that excuses only as
+// much memory as today's heap can hold.
+func (l *floors) addLive() {
+	today := l.goal.Before.Limit(l.Limit)
+	for _, use := range l.Live {
+		used := float64(use.Amount)
+		need, why := used*(1+l.headroom), fmt.Sprintf("%s used %s, plus %s", use.Source, l.text(used), units.Percent(l.headroom))
+		switch {
+		case use.Kind == trial.LiveUnknown:
+			need, why = float64(l.goal.Before.Request(l.Limit)), "not below today's request: "+use.Source
+		case use.Kind != trial.LiveHeld || !l.heapFollowsLimit():
+		case today == 0 || used <= l.Ceiling(today):
+			continue
+		default:
+			rest := used - l.Ceiling(today)
+			if less := float64(l.roomForHeap(0, rest*(1+l.headroom))); less < need {
+				need, why = less, fmt.Sprintf("%s used %s more than its heap can hold, plus %s and a full heap", use.Source, l.text(rest), units.Percent(l.headroom))
+			}
+		}
+		l.add(trial.FromProduction, need, "%s", why)
+	}
+}
+
+// Unmet says that a limit is below what production has used, because no more is allowed; "" if it is not.
+func Unmet(g trial.Goal, l trial.Searched, limit Value) string {
+	for _, f := range limit.Floors {
+		if f.Source == trial.FromProduction && limit.Amount > 0 && float64(f.Amount) > float64(limit.Amount)*(1+headroomOf(g, l.Resource)) {
+			return fmt.Sprintf("%s may be %s at most, and production needs more (%s). Raise tuning.bounds, or pass --ignore-production",
+				l.Limit, l.Resource.Text(l.Max), strings.TrimSuffix(f.Why, cutToBounds))
+		}
+	}
+	return ""
+}
+
+func (s sizing) ranges() []trial.Range {
+	return slices.DeleteFunc(slices.Clone(s.goal.Ranges), func(r trial.Range) bool {
+		return r.Resource != s.Resource || r.Container != "" && r.Container != s.Container
+	})
+}
+
+func (s sizing) needText() string {
+	switch need := s.text(s.Need.Amount); {
+	case s.Passed:
+		return need + " passed " + inTrial(s.Need)
+	case s.Measured:
+		return "it held " + need + " " + inTrial(s.Need)
+	default:
+		return need + " is a guess from its usage"
+	}
+}
+
+// onTop is like ", plus 20%, and 25Mi for program files".
+func (s sizing) onTop() string { return s.withFiles() + s.forWorkers() }
+
+func (s sizing) withFiles() string {
+	text := ", plus " + units.Percent(s.headroom)
+	if s.Files > 0 {
+		text += ", and " + s.text(s.Files) + " for program files"
+	}
+	return text
+}
+
+func (s sizing) forWorkers() string {
+	if s.Shared == 0 {
+		return ""
+	}
+	return ", and " + s.text(s.Shared) + " that its workers will copy"
+}
