@@ -2,7 +2,6 @@ package scenarios
 
 import (
 	"cmp"
-	"encoding/json"
 	"net"
 	"net/url"
 	"regexp"
@@ -10,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/queue/brokers"
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
 
@@ -35,6 +34,8 @@ type Queue struct {
 	TakenIsDone bool `json:"taken_is_done,omitempty"`
 	// Consumers that one replica opens at RabbitMQ.
 	Consumers int `json:"consumers"`
+	// Partitions of Kafka's test topic; 0: the broker's default.
+	Partitions int `json:"partitions,omitempty"`
 	// IDField is the dotted path of a JSON field that gets a new UUID in each message.
 	IDField string `json:"id_field,omitempty"`
 }
@@ -49,9 +50,7 @@ const (
 )
 
 // Scheme of its URLs. With TLS an "s" follows.
-func (b Broker) Scheme() string {
-	return map[Broker]string{RedisList: "redis", RedisStream: "redis", RabbitMQ: "amqp", Kafka: "kafka"}[b]
-}
+func (b Broker) Scheme() string { return brokers.Of(b).Scheme }
 
 // Framework has an envelope of its own, and tells when a message is done.
 type Framework string
@@ -71,8 +70,12 @@ func (q Queue) HostPort() (host, port string) {
 	if err != nil {
 		return "", ""
 	}
-	usual := map[string]string{"redis": "6379", "rediss": "6379", "amqp": "5672", "amqps": "5671", "kafka": "9092", "kafkas": "9093"}
-	return u.Hostname(), cmp.Or(u.Port(), usual[u.Scheme])
+	for _, s := range brokers.Servers() {
+		if at := slices.Index([]string{s.Scheme, s.Scheme + "s"}, u.Scheme); at >= 0 {
+			port = s.Ports[at]
+		}
+	}
+	return u.Hostname(), cmp.Or(u.Port(), port)
 }
 
 // Measured says when a message counts as done. gap is what that hides, with the remedy; empty: nothing.
@@ -91,8 +94,7 @@ func (q Queue) Measured() (done, gap string) {
 	case q.Failures == "":
 		gap = "the broker can't tell if the worker acknowledges a message that failed: name its dead-letter queue in traffic.queue.failures"
 	}
-	return map[Broker]string{RedisStream: "the worker acknowledges it", Kafka: "the group commits its offset",
-		RabbitMQ: "the management API has counted as many acknowledgements; it counts seconds late, and not by message"}[q.Broker], gap
+	return brokers.Of(q.Broker).Acknowledged, gap
 }
 
 func queueValue(q *Queue, messages *[]Hit) value {
@@ -115,6 +117,8 @@ func queueValue(q *Queue, messages *[]Hit) value {
 			{key: "management", value: scalar(&q.Management, baseURL()), doc: "RabbitMQ's management API, where Plimsoll counts acknowledged messages."},
 			{key: "taken_is_done", value: scalar(&q.TakenIsDone, yesNo()), doc: "Counts a message as done when it leaves the queue, so processing time is not measured."},
 			{key: "consumers", value: scalar(&q.Consumers, whole(1, 10_000)), doc: "How many RabbitMQ consumers one replica opens."},
+			{key: "partitions", value: scalar(&q.Partitions, whole(1, 1000)),
+				doc: "Partitions of the Kafka test topic: as many as one live Pod reads. Default: the broker's."},
 			{key: "id_field", value: scalar(&q.IDField, text()), doc: "A JSON field, such as `order.id`, in which Plimsoll puts each message's unique ID."},
 			must(field{key: "messages", value: list(messages, 1, messageValue), doc: "The messages to send, mixed according to their `weight`."}),
 		}
@@ -132,7 +136,7 @@ func messageValue(h *Hit) value {
 				doc: "Message headers, or the fields of a Redis stream entry. Values may contain templates. For Kafka, the header `key` sets the record's key."},
 			{key: "body", value: source(&h.Body, &h.BodyMarked, forBody), doc: "The message, as a [template](#templates). In a Redis stream, it becomes the entry's field `body`."},
 			{key: "data", value: dataValue(&h.Data), doc: "A [file of rows](files.md#data-files) to fill templates from."},
-			{key: "sample", value: scalar(&h.Path, text()), doc: "A file of messages to send, one JSON value per line. Replaces `body` and `data`."},
+			{key: "sample", value: scalar(&h.Path, text()), doc: "A file of messages to send: one JSON value per line, or [saved from a broker](workers.md#saved-messages). Replaces `body` and `data`."},
 		}
 	})
 }
@@ -180,38 +184,18 @@ func (r *reader) finishMessage(h *Hit, t *Traffic) {
 		r.problem(r.at(&h.Path), "a sample holds the bodies; remove body and data")
 	case sample == "" && !r.given(&h.Body) && (q.Broker != RedisStream || len(h.Headers) == 0):
 		r.problem(r.at(h), "body or sample is missing")
-	case q.Framework == Celery && !slices.ContainsFunc(h.Headers, func(v Variable) bool { return v.Name == "task" }):
+	case sample == "" && q.Framework == Celery && !slices.ContainsFunc(h.Headers, func(v Variable) bool { return v.Name == "task" }):
 		r.problem(r.at(h), "Celery needs the name of the task; write headers: {task: NAME}")
 	case q.Framework != Celery && q.Broker == RedisList && len(h.Headers) > 0:
 		r.problem(r.at(&h.Headers), "an entry of a list has no headers; remove them")
 	case q.Replies+q.Failures != "" && q.Broker != RabbitMQ && q.IDField == "" && !slices.Contains(names, UUID):
 		r.problem(r.at(h), "replies and failures name a message by its UUID; write {{.uuid}} in it, or set id_field")
 	case sample != "":
-		h.Body, h.Data = NewSecret("{{raw .message}}"), r.readSample(r.at(&h.Path))
+		r.readSample(h, q, r.at(&h.Path))
 	}
 	h.Method = "POST" // its templates are checked as those of a request
 	r.finishHit(h, t, nil)
 	h.Method, h.Path = "", ""
-}
-
-func (r *reader) readSample(n node) *Data {
-	data, number := &Data{File: r.env.path(n.Value), Columns: []string{"message"}}, 0
-	text, err := r.env.readText(n.Value, input.MaxDataFile)
-	for line := range strings.Lines(string(text)) {
-		number++
-		if line = strings.TrimSpace(line); json.Valid([]byte(line)) {
-			data.Rows = append(data.Rows, []string{line})
-		} else if line != "" {
-			r.problem(n, "line %d of %s is not JSON; save one message a line, or write body: {file: NAME, raw: true}", number, n.Value)
-			return data
-		}
-	}
-	if err != nil {
-		r.problem(n, "%s", err)
-	} else if len(data.Rows) == 0 {
-		r.problem(n, "%s holds no message", n.Value)
-	}
-	return data
 }
 
 // checkBroker never quotes the URL, which may hold a password.
@@ -223,13 +207,15 @@ func (r *reader) checkBroker(q *Queue) {
 		r.problem(r.at(&q.URL), "holds a password; write password: {env: NAME}")
 	}
 	signs := len(slices.DeleteFunc([]bool{q.Framework != "", q.Replies != "", q.Management != "", q.TakenIsDone}, func(b bool) bool { return !b }))
-	switch grouped := q.Broker == RedisStream || q.Broker == Kafka; {
+	switch grouped := brokers.Of(q.Broker).Grouped; {
 	case grouped != (q.Group != ""):
 		r.problem(r.at(&q.Group, q), "redis-stream and kafka need the worker's group, and the other brokers have none")
 	case grouped && (q.Framework != "" || q.TakenIsDone), q.Framework == Sidekiq && q.Broker != RedisList:
 		r.problem(r.at(&q.Framework, &q.TakenIsDone), "does not work with %s; remove it", q.Broker)
 	case q.Broker != RabbitMQ && (q.Management != "" || r.given(&q.Consumers)):
 		r.problem(r.at(&q.Management, &q.Consumers), "this key is for rabbitmq; remove it")
+	case !brokers.Of(q.Broker).Partitioned && q.Partitions > 0:
+		r.problem(r.at(&q.Partitions), "this key is for kafka; remove it")
 	case signs > 1, signs == 0 && !grouped:
 		r.problem(r.at(q), "say how Plimsoll sees that a message is done, by exactly one of framework, replies, management (rabbitmq) "+
 			"and taken_is_done (docs/workers.md)")
@@ -271,9 +257,7 @@ func (r *reader) checkOwnQueue(q *Queue, w *Workload) {
 }
 
 // QueueFlags name the queues that a worker reads. They override all its other configuration.
-func (f Framework) QueueFlags() []string {
-	return map[Framework][]string{Celery: {"-Q", "--queues"}, Sidekiq: {"-q", "--queue"}}[f]
-}
+func (f Framework) QueueFlags() []string { return brokers.FrameworkOf(f).QueueFlags }
 
 // ReadsAnother is true if the command of c names a queue other than q.
 func (q Queue) ReadsAnother(c Container) bool {

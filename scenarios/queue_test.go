@@ -30,6 +30,7 @@ func TestQueueMistakes(t *testing.T) {
 		{"replies: plimsoll-done,", "", "sees that a message is done"},
 		{"redis-list", "redis-stream", "need the worker's group"},
 		{"{{.uuid}}", "x", "name a message by its UUID"},
+		{"name: jobs-plimsoll", "name: jobs-plimsoll, partitions: 2", "is for kafka"},
 		{"p99 < 1s", "p99 < 1m", "raise traffic.timeout"},
 		{"traffic:", "traffic:\n  hits: [{name: h}]", "is for requests"},
 	} {
@@ -48,7 +49,7 @@ func TestInitWorkerIsValidOnceFilled(t *testing.T) {
 			if _, unread := Read("f", text, Environment{}); err != nil || unread == nil || !strings.Contains(unread.Error(), unfilled) {
 				t.Errorf("%s: %v, %v", kind, err, unread)
 			}
-			filled := strings.NewReplacer(unfilled, "plimsoll_x", "# replies: NAME", "replies: plimsoll_y").Replace(string(text))
+			filled := strings.NewReplacer("partitions: "+unfilled, "partitions: 2", unfilled, "plimsoll_x", "# replies: NAME", "replies: plimsoll_y").Replace(string(text))
 			if f, err := Read("f", []byte(filled), Environment{}); err != nil || f.Traffic.Queue.InPod != (container != "") {
 				t.Errorf("%s: %v\n%s", kind, err, filled)
 			}

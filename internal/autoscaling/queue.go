@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/queue/brokers"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
@@ -32,10 +33,14 @@ func (m *Measured) SetTraffic(f scenarios.File) {
 
 // length is how many messages may wait for each Pod. A Pod that does rate a second works them off in length ÷ rate (Little's law).
 // That may take half of the time that the SLO leaves beyond the measured p99; the other half is for the time until KEDA acts.
+// KEDA also counts what is done and not yet committed, so that comes on top.
 func (w worker) length(rate float64, p99 *time.Duration) int {
-	spare := w.within
+	spare, uncommitted := w.within, brokers.Of(w.Broker).Commit
 	if p99 != nil {
 		spare -= *p99
+	}
+	if p99 != nil && uncommitted > 0 && w.Replies == "" {
+		uncommitted = *p99 // it includes this worker's own interval
 	}
 	most := rate * spare.Seconds()
 	for _, slo := range w.slos {
@@ -43,7 +48,7 @@ func (w worker) length(rate float64, p99 *time.Duration) int {
 			most = min(most, slo.Value)
 		}
 	}
-	return max(1, int(math.Floor(most/2)))
+	return max(1, int(math.Floor(max(most, 0)/2+rate*uncommitted.Seconds())))
 }
 
 // trigger has capitals for what only the user knows: the test has seen neither the live broker nor, on a shared broker, the live queue.
@@ -55,23 +60,21 @@ func (w worker) trigger(length int) (trigger, threshold object) {
 	if w.Framework == scenarios.Sidekiq {
 		name = "queue:" + name
 	}
-	kind, metadata, threshold := "redis", object{"address": "LIVE_BROKER", "listName": name}, object{"listLength": n}
-	switch w.Broker {
-	case scenarios.RedisStream:
-		kind, metadata = "redis-streams", object{"address": "LIVE_BROKER", "stream": name, "consumerGroup": group}
-		threshold = object{"lagCount": n, "activationLagCount": "0"}
-	case scenarios.RabbitMQ:
-		kind, metadata, threshold = "rabbitmq", object{"host": "LIVE_BROKER", "queueName": name}, object{"mode": "QueueLength", "value": n}
-	case scenarios.Kafka:
-		kind, metadata = "kafka", object{"bootstrapServers": "LIVE_BROKER", "topic": name, "consumerGroup": group}
-		threshold = object{"lagThreshold": n}
+	row := brokers.Of(w.Broker)
+	metadata, threshold := object{row.Trigger.Address: "LIVE_BROKER", row.Trigger.Queue: name}, object{row.Trigger.Threshold: n}
+	if row.Grouped {
+		metadata["consumerGroup"] = group
 	}
+	maps.Copy(threshold, row.Trigger.Fixed)
 	maps.Copy(metadata, threshold)
-	return object{"type": kind, "metadata": metadata}, threshold
+	return object{"type": row.Trigger.Type, "metadata": metadata}, threshold
 }
 
 // onQueue is scaledObject for a worker. If a ScaledObject has one trigger on such a broker, only its threshold changes.
 func (c *Combination) onQueue(s Snapshot, m *Measured) (_ *Patch, lost string) {
+	if m.worker.Broker.Scheme() == "" {
+		return nil, fmt.Sprintf("this version knows no KEDA trigger for the broker %q", m.worker.Broker)
+	}
 	c.QueueLength = m.worker.length(c.Limit, m.P99)
 	c.Predictive, c.FastestRise = fmt.Sprintf("One Pod works off %s in %s. A queue grows only once the Pods are full, so a faster "+
 		"rise misses the SLO until more Pods have started: raise minReplicaCount for that.", units.Count(c.QueueLength, "waiting message"),

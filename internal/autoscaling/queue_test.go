@@ -9,6 +9,13 @@ import (
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
 
+func TestKafkaThresholdIsAboveWhatAwaitsItsCommit(t *testing.T) {
+	w := worker{Queue: scenarios.Queue{Broker: scenarios.Kafka}, within: 7 * time.Second}
+	if got := w.length(100, new(5*time.Second)); got != 600 { // 100/s × 5 s + 100/s × (7 s − 5 s) ÷ 2
+		t.Errorf("got %d, want 600", got)
+	}
+}
+
 func TestScaledObjectOfAWorker(t *testing.T) {
 	m := &Measured{Replicas: 1, HitsPerPod: new(40.0), P99: new(500 * time.Millisecond)}
 	file := scenarios.File{SLOs: []scenarios.SLO{{Metric: metric.ResponseTime, Quantile: 0.99, Time: 2 * time.Second}},

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net"
 	"net/url"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -84,32 +85,65 @@ func (k *kafka) length(ctx context.Context, name string) (n int64, exists bool, 
 	return n, len(ends[name]) > 0, cmp.Or(err, ends.Error())
 }
 
-// workers counts hosts. It looks at all groups, since a live one may subscribe by a pattern.
-func (k *kafka) workers(ctx context.Context) (int, error) {
-	groups, err := k.admin.DescribeGroups(ctx)
-	hosts := map[string]bool{}
-	for _, g := range groups {
-		if k.Replicas == 0 && g.Group == k.Group && len(g.Members) > 0 { // emptyGroup would remove them
-			return 0, fmt.Errorf("%w in group %s: stop its members, or choose another group", errShared, k.Group)
-		}
-		if len(g.AssignedPartitions()[k.Name]) == 0 {
-			continue
-		}
-		if g.Group != k.Group {
-			return 0, fmt.Errorf("%w of %s: group %q reads it, and traffic.queue.group is %s", errShared, k.Name, g.Group, k.Group)
-		}
+// member of a consumer group.
+type member struct {
+	group, host string
+	leaving     kmsg.LeaveGroupRequestMember
+	// reads: it has a partition of the test topic.
+	reads bool
+}
+
+// members are those of all groups, since a live one may subscribe by a pattern. Each group protocol has a request of its own.
+func (k *kafka) members(ctx context.Context) (all []member, err error) {
+	listed, unlisted := k.admin.ListGroups(ctx)
+	classic, err := k.admin.DescribeGroups(ctx)
+	for _, g := range classic {
 		for _, m := range g.Members {
-			hosts[m.ClientHost] = true
+			alone := kadm.DescribedGroup{Members: []kadm.DescribedGroupMember{m}}
+			all = append(all, member{g.Group, m.ClientHost, kmsg.LeaveGroupRequestMember{MemberID: m.MemberID, InstanceID: m.InstanceID},
+				len(alone.AssignedPartitions()[k.Name]) > 0})
+		}
+	}
+	others := slices.DeleteFunc(listed.Groups(), func(name string) bool { g, is := classic[name]; return is && g.Err == nil && g.State != "Dead" })
+	if err = cmp.Or(err, unlisted); err != nil || len(others) == 0 { // an older broker would refuse the request
+		return all, err
+	}
+	newer, err := k.admin.DescribeConsumerGroups(ctx, others...)
+	for _, g := range newer {
+		for _, m := range g.Members {
+			all = append(all, member{g.Group, m.ClientHost, kmsg.LeaveGroupRequestMember{MemberID: m.MemberID, InstanceID: m.InstanceID},
+				len(m.Assignment[k.Name]) > 0})
+		}
+	}
+	return all, err
+}
+
+// workers counts hosts.
+func (k *kafka) workers(ctx context.Context) (int, error) {
+	all, err := k.members(ctx)
+	hosts := map[string]bool{}
+	for _, m := range all {
+		switch own := m.group == k.Group; {
+		case own && k.Replicas == 0: // emptyGroup would remove it
+			return 0, fmt.Errorf("%w in group %s: stop its members, or choose another group", errShared, k.Group)
+		case !own && m.reads:
+			return 0, fmt.Errorf("%w of %s: group %q reads it, and traffic.queue.group is %s", errShared, k.Name, m.group, k.Group)
+		case m.reads:
+			hosts[m.host] = true
 		}
 	}
 	return len(hosts), err
 }
 
+// prepare adds no partition to a topic that exists: a worker may take minutes to notice one.
 func (k *kafka) prepare(ctx context.Context) error {
 	for _, name := range k.names() {
-		_, exists, err := k.length(ctx, name)
-		if err == nil && !exists {
-			_, err = k.admin.CreateTopic(ctx, -1, -1, nil, name)
+		ends, err := k.admin.ListEndOffsets(ctx, name)
+		if has := len(ends[name]); errors.Is(cmp.Or(err, ends.Error()), kerr.UnknownTopicOrPartition) || err == nil && has == 0 {
+			_, err = k.admin.CreateTopic(ctx, int32(cmp.Or(k.Partitions, -1)), -1, nil, name)
+		} else if err == nil && name == k.Name && has != cmp.Or(k.Partitions, has) {
+			return fmt.Errorf("topic %s has %d partitions, and traffic.queue.partitions is %d: delete the topic, or set num.partitions of a "+
+				"broker in the copy's Pod", name, has, k.Partitions)
 		}
 		if unless(err, kerr.TopicAlreadyExists) != nil {
 			return fmt.Errorf("create topic %s: %w", name, err)
@@ -120,10 +154,12 @@ func (k *kafka) prepare(ctx context.Context) error {
 
 // emptyGroup removes all members. A killed one would keep its partitions until its session ends; a living one joins again.
 func (k *kafka) emptyGroup(ctx context.Context) error {
-	groups, err := k.admin.DescribeGroups(ctx)
+	all, err := k.members(ctx)
 	leave := kmsg.LeaveGroupRequest{Group: k.Group}
-	for _, m := range groups[k.Group].Members {
-		leave.Members = append(leave.Members, kmsg.LeaveGroupRequestMember{MemberID: m.MemberID, InstanceID: m.InstanceID})
+	for _, m := range all {
+		if m.group == k.Group {
+			leave.Members = append(leave.Members, m.leaving)
+		}
 	}
 	if len(leave.Members) > 0 {
 		_, err = leave.RequestWith(ctx, k.client)

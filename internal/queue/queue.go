@@ -14,6 +14,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/queue/brokers"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -79,8 +80,10 @@ func (c Config) connect(ctx context.Context) (b broker, err error) {
 		b, err = openRabbit(c, u)
 	case scenarios.Kafka:
 		b, err = openKafka(ctx, c, u)
-	default:
+	case scenarios.RedisList, scenarios.RedisStream:
 		b, err = openRedis(ctx, c)
+	default:
+		return nil, fmt.Errorf("traffic.queue.broker: this version has no client for %q", c.Broker)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("can't connect to the broker at %s: %w; check url and password in traffic.queue", c.Address, err)
@@ -93,8 +96,8 @@ func (c Config) names() []string {
 	return slices.DeleteFunc([]string{c.Name, c.Replies, c.Failures}, func(name string) bool { return name == "" })
 }
 
-// Claim comes before the worker starts, and changes nothing. It fails unless the queues are empty and have no consumer, so that
-// all in them will be the run's own. It returns those that do not exist yet.
+// Claim comes before the worker starts. It fails unless the queues are empty and have no consumer, so that all in them will be the
+// run's own. It returns those that did not exist. It creates only a topic with Partitions, which the worker would create with others.
 func (c Config) Claim(ctx context.Context) (absent []string, err error) {
 	c.Replicas = 0
 	b, err := c.connect(ctx)
@@ -115,7 +118,10 @@ func (c Config) Claim(ctx context.Context) (absent []string, err error) {
 			absent = append(absent, name)
 		}
 	}
-	return absent, nil
+	if c.Partitions > 0 {
+		err = b.prepare(ctx)
+	}
+	return absent, err
 }
 
 // read is true if a worker reads the queue. It fails if more do than are under test.
@@ -124,14 +130,7 @@ func (c Config) read(ctx context.Context, b broker) (bool, error) {
 	if err != nil || n <= c.Replicas {
 		return n > 0, err
 	}
-	remedy := "stop the others, or choose another name"
-	switch {
-	case c.Broker.Scheme() == "redis":
-		remedy = "Redis does not tell who reads which key, so give the test a database without other workers, such as redis://HOST/9"
-	case c.Broker == scenarios.RabbitMQ && c.Replicas > 0:
-		remedy += "; if one replica opens several consumers, set traffic.queue.consumers"
-	}
-	return false, fmt.Errorf("%w of %s: %s", errShared, c.Name, remedy)
+	return false, fmt.Errorf("%w of %s: %s", errShared, c.Name, brokers.Of(c.Broker).Crowded)
 }
 
 // Await returns when the worker reads the queue, and ErrUnread if ctx is done before.

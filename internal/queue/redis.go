@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/redis/go-redis/v9"
 	"github.com/redis/go-redis/v9/logging"
@@ -16,12 +17,13 @@ import (
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
-// redisList is a list that workers pop from the right.
+// redisList is filled at the end that its worker does not pop, so that the oldest message comes first.
 type redisList struct {
 	Config
 	client *redis.Client
 	// subscription is nil without a framework.
 	subscription *redis.PubSub
+	popsLeft     atomic.Bool
 }
 
 // clientName tells our connections from those of workers.
@@ -72,6 +74,7 @@ func (r *redisList) workers(ctx context.Context) (int, error) {
 		m := consumer.FindStringSubmatch(line)
 		if m != nil && m[2] == strconv.Itoa(r.client.Options().DB) && !strings.Contains(line, " name="+clientName+" ") {
 			hosts[m[1]] = true
+			r.popsLeft.Store(strings.HasSuffix(m[3], "lpop"))
 		}
 	}
 	return len(hosts), err
@@ -80,6 +83,9 @@ func (r *redisList) workers(ctx context.Context) (int, error) {
 func (r *redisList) prepare(context.Context) error { return nil }
 
 func (r *redisList) send(ctx context.Context, m Message) (position, error) {
+	if r.popsLeft.Load() {
+		return position{}, r.client.RPush(ctx, r.key(r.Name), m.Body).Err()
+	}
 	return position{}, r.client.LPush(ctx, r.key(r.Name), m.Body).Err()
 }
 

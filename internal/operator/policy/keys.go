@@ -39,7 +39,7 @@ func rules() []rule {
 		{`workload\.simulated`, "cpu_per_hit base_service startup_cpu memory_base memory_per_hit memory_cache memory_leak_per_hit noise seed", ""},
 		{`traffic`, "assumed protocol timeout connections max_in_flight arrivals seed hits_per_connection connection_lifetime tls grpc hits login users setup teardown", ""},
 		{`traffic`, "url follow_redirects queue", Addresses},
-		{`traffic\.queue`, "broker url password name group framework replies failures management taken_is_done consumers id_field messages", ""},
+		{`traffic\.queue`, "broker url password name group framework replies failures management taken_is_done consumers partitions id_field messages", ""},
 		{`traffic`, "command env image", Commands},
 		{`traffic\.tls`, "server_name skip_verify", ""},
 		{`traffic\.tls`, "ca_file cert_file key_file", Files},
