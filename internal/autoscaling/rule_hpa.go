@@ -339,7 +339,7 @@ func runtimeOf(c Container) string {
 	for key := range c.Env {
 		text += " " + strings.ToLower(key)
 	}
-	words := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" /:-_.@", r) })
+	words := wordsOf(text)
 	for _, known := range memoryKeepers {
 		if slices.Contains(words, known.word) {
 			return known.runtime

@@ -101,7 +101,7 @@ type Container struct {
 	Role       Role
 	Resources  scenarios.Resources
 	Image      string
-	Command    []string          // with arguments
+	Command    []string          // with arguments; only their SizeWords
 	Env        map[string]string // only sizes of language runtimes, nothing secret
 	RestartsOn []trial.Resource  // a change in place restarts it
 	Liveness   *Probe

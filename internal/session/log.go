@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
@@ -36,7 +37,7 @@ func (r *run) newHeader(command runlog.Command) runlog.Header {
 		if command == runlog.Tune {
 			h.Goal = autoscaling.WithScalers(h.Goal, *around)
 		}
-		h.Around, _ = json.Marshal(around) // if that fails, the report says that autoscalers are not known
+		h.Around, _ = json.Marshal(redact.Value(r.secrets, around)) // if that fails, the report says that autoscalers are not known
 	}
 	return h
 }

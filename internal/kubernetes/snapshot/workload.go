@@ -2,6 +2,7 @@ package snapshot
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -89,7 +90,7 @@ func containers(p corev1.PodSpec) []autoscaling.Container {
 
 func container(c corev1.Container, role autoscaling.Role) autoscaling.Container {
 	out := autoscaling.Container{
-		Name: c.Name, Role: role, Image: c.Image, Command: append(append([]string{}, c.Command...), c.Args...),
+		Name: c.Name, Role: role, Image: c.Image, Command: autoscaling.SizeWords(slices.Concat(c.Command, c.Args)),
 		Resources: kubernetes.Resources(c.Resources), Liveness: probe(c.LivenessProbe), Startup: probe(c.StartupProbe), Env: kubernetes.RuntimeSizes(c),
 	}
 	for _, p := range c.ResizePolicy {
