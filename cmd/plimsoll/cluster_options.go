@@ -36,7 +36,8 @@ func (o *clusterOptions) register(f *pflag.FlagSet, s *session.Config) {
 	f.BoolVar(&c.Live, "live", false, "kubernetes: test the workload itself, which may serve live traffic, instead of a copy")
 	f.StringSliceVar(&c.Allow, "allow", nil, "accept these `risks`. In a cluster: system (the cluster itself needs the workload), "+
 		"volumes (the copy can write to live data), registry (the copy joins service discovery), "+
-		"consumer (the copy may take real messages), stateful (the copy of a StatefulSet may join the live Pods), "+
+		"consumer (the copy may take real messages), scheduler (the copy starts periodic tasks), broker (a worker's copy connects to the live broker), "+
+		"stateful (the copy may join the live Pods, or is a second instance of a singleton), "+
 		"repeat (each trial repeats the work of a Job). "+
 		"With --live: gitops (you have paused Argo CD or Flux), scale-down (the test scales your live workload down to workload.replicas of the scenario file). "+
 		"For a local worker: consumer. With a Compose file: volumes (writable bind mounts, external volumes), networks (host or external), privileged (access to the host)")

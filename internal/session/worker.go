@@ -7,7 +7,9 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/queue/brokers"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -30,6 +32,13 @@ func (s *session) openWorker(ctx context.Context, file scenarios.File, p plan) (
 	b.notes = append(b.notes, "each request here is a message, timed from its planned instant until "+done)
 	if gap != "" {
 		b.warnings = append(b.warnings, gap)
+	}
+	if q := file.Traffic.Queue; q.Partitions > 0 {
+		b.notes = append(b.notes, "the test topic has "+units.Count(q.Partitions, "partition"))
+	} else if brokers.Of(q.Broker).Partitioned {
+		b.warnings = append(b.warnings, "the test topic has the broker's default of partitions, often 1: set traffic.queue.partitions to those that one live Pod reads")
+	} else if patch := file.Workload.CopyPatch.Reveal(); strings.Contains(patch, "plimsoll:sidekiq") && !strings.Contains(patch, "active_job") {
+		b.warnings = append(b.warnings, "the hook in copy_patch counts a Rails job that is retried or discarded as done: take the new one from \"plimsoll init --worker sidekiq\"")
 	}
 	if stop := b.close; release != nil {
 		b.close = sync.OnceValue(func() error {

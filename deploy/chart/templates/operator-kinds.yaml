@@ -73,7 +73,7 @@ spec:
                 description: As --allow and --ignore-production of a run. The administrator has to allow each word too.
                 type: array
                 maxItems: 5
-                items: {type: string, enum: [consumer, stateful, volumes, registry, ignore-production]}
+                items: {type: string, enum: [consumer, stateful, volumes, registry, scheduler, broker, ignore-production]}
               gate:
                 description: Lets Argo Rollouts or Flagger start this test.
                 type: object

@@ -41,7 +41,7 @@ const IgnoreProduction = "ignore-production"
 
 // Words are all of them, and those of a test's spec.allow.
 func Words() []string {
-	return []string{Local, Commands, Addresses, Files, Environment, Patches, PullRequests, HighRates, "consumer", "stateful", "volumes", "registry", IgnoreProduction}
+	return []string{Local, Commands, Addresses, Files, Environment, Patches, PullRequests, HighRates, "consumer", "stateful", "volumes", "registry", "scheduler", "broker", IgnoreProduction}
 }
 
 // FileName is the key of the scenario file. It is fixed, so that no mistake quotes a ConfigMap that is for something else.

@@ -16,9 +16,9 @@ const unanswered = 30 * time.Second
 
 // alarms end a trial at once. They end the run too, unless the error is kubernetes.Evicted.
 type alarms struct {
-	// onPods watch the live Pods during a trial. always also watch the pause before a trial is repeated.
-	onPods, always []runner.Alarm
-	production     *kube.Production
+	// onPods watch the live Pods during a trial, and onCopy the copy. always also watch the pause before a trial is repeated.
+	onPods, onCopy, always []runner.Alarm
+	production             *kube.Production
 }
 
 // set watches the live Pods, the Lease, and the condition of AbortWhen. It fails if the condition can't be read or is true already.

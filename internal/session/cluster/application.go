@@ -40,14 +40,13 @@ func (c Config) Choose(ctx context.Context, selector string, entry scenarios.Wor
 		return nil, nil, err
 	}
 	for _, t := range slices.DeleteFunc(targets, func(t kube.Target) bool { return t.String() == door.String() }) {
-		switch served, err := kube.Served(ctx, client, t); {
-		case err != nil:
+		does, served, err := kube.ConductOf(ctx, client, t)
+		if err != nil {
 			return nil, nil, err
-		case t.Stateful() && !slices.Contains(c.Allow, allowStateful):
-			shared = append(shared, fmt.Sprintf("%s (--allow %s copies it)", t, allowStateful))
-		case !served && !slices.Contains(c.Allow, allowConsumer):
-			shared = append(shared, fmt.Sprintf("%s (no Service sends to it; --allow %s copies it)", t, allowConsumer))
-		default:
+		}
+		if left := slices.DeleteFunc(risksOf(kube.Plan{Conduct: does, Stateful: t.Stateful()}, served), c.allows); len(left) > 0 { // nobody is asked about each
+			shared = append(shared, fmt.Sprintf("%s (--allow %s copies it): %s", t, left[0].word, left[0].why))
+		} else {
 			copied = append(copied, t.String())
 		}
 	}

@@ -46,6 +46,7 @@ func (a *Application) planText(found []inspection, plans []kube.Plan, estimate E
 	b.assumed(entry.workload.File())
 	b.line("expects", "%s", sloText(entry.workload.File().SLOs))
 	b.line("shares", "all else with the live Pods, such as databases and queues. What the requests do there is real")
+	b.line("", "timers, consumers and migrations inside the workloads also run in the copies")
 	for _, text := range a.Shared {
 		b.line("", "%s", text)
 	}

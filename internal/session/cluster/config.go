@@ -74,7 +74,7 @@ func (c Config) validate(p prometheus.Config) error {
 	}
 	for _, word := range c.Allow {
 		all = append(all, oneOf("--allow", word,
-			allowConsumer, allowStateful, allowSystem, allowGitOps, allowVolumes, allowRegistry, allowScaleDown, allowRepeat))
+			allowConsumer, allowStateful, allowSystem, allowGitOps, allowVolumes, allowRegistry, allowScaleDown, allowRepeat, allowScheduler, allowBroker))
 	}
 	if c.Counters == counters.Prometheus && p.URL == "" {
 		all = append(all, errors.New("--metrics prometheus needs --prometheus-url"))

@@ -36,14 +36,19 @@ func (c Config) Namespace() (string, error) {
 }
 
 // Describe reads what a scenario file needs from an object, such as deploy/web.
-func (c Config) Describe(ctx context.Context, object string) (w scenarios.Workload, g scenarios.Guess, err error) {
+func (c Config) Describe(ctx context.Context, object string) (scenarios.Workload, scenarios.Guess, error) {
+	return c.DescribeWorker(ctx, object, "")
+}
+
+// DescribeWorker adds what a worker of that kind needs.
+func (c Config) DescribeWorker(ctx context.Context, object, kind string) (w scenarios.Workload, g scenarios.Guess, err error) {
 	client, err := c.Connect(ctx)
 	if err != nil {
 		return w, g, err
 	}
 	target, err := kube.ParseTarget(client.Namespace, object)
 	if err == nil {
-		w, g, err = kube.Describe(ctx, client, target)
+		w, g, err = kube.Describe(ctx, client, target, kind)
 	}
 	return w, g, err
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
 	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -67,7 +68,7 @@ func (s *copied) open(ctx context.Context, options kube.Options, c *counters.Cou
 		return nil, err
 	}
 	s.workload.OnNodes(s.NodeSelector)
-	if err := s.uncopyable(s.workload.Original(), s.workload.Pod()); err != nil {
+	if err := s.uncopyable(s.workload.Original(), s.workload.Pod(), s.workload.LiveClaims(ctx)...); err != nil {
 		return nil, err
 	}
 	if err := s.checkIsolated(); err != nil {
@@ -97,5 +98,9 @@ func (s *copied) trials(tools instruments) (trials, Abilities) {
 	t := &copyTrials{instruments: tools, copy: s.workload, inMesh: s.template.InMesh(),
 		peers: peerWatcher{agent: &agent.Peers{Client: s.client, Image: s.image(), Template: s.template}}}
 	tools.runner.Workload, tools.runner.Load = counted{s.workload, tools.counters}, t.throughService(tools.runner.Load)
+	if s.file.Traffic.Queue != nil {
+		w := &watchedWorker{counted: counted{s.workload, tools.counters}, request: s.Request, liveBroker: s.workload.LiveBroker()}
+		tools.runner.Workload, t.alarms.onCopy = w, []runner.Alarm{w.awaitLiveBroker}
+	}
 	return t, Abilities{FollowAdvice: s.workload.FollowAdvice, Disposable: true}
 }

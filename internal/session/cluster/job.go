@@ -78,7 +78,7 @@ func (j *Job) inspect(ctx context.Context, c connection, file scenarios.File) (e
 	if why := kubernetes.Uncopied(w.Pod()); why != "" {
 		return fault.BadInput(fmt.Errorf("a copy of %s would not work: %s; change that with workload.copy_patch", w.Original(), why))
 	}
-	if err := c.uncopyable(w.Original(), w.Pod()); err != nil {
+	if err := c.uncopyable(w.Original(), w.Pod(), w.LiveClaims(ctx)...); err != nil {
 		return err
 	}
 	config := counters.Config{Client: c.client, Namespace: c.namespace, Image: c.image(), Template: c.template}
@@ -116,6 +116,7 @@ func (j *Job) confirm(ctx context.Context, c connection) error {
 		b.line("", "that is the first of the Job's %d Pods; the others may need more", w.Completions)
 	}
 	b.line("shares", "the live databases, buckets and queues, unless workload.copy_patch names others")
+	b.line("", alsoRun)
 	for _, text := range plan.Patched {
 		b.line("patches", "%s", reports.Clean(text))
 	}

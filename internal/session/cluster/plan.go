@@ -58,6 +58,8 @@ type planLines struct{ short, details strings.Builder }
 
 const planFormat = "  %-8s %s\n"
 
+const alsoRun = "timers, consumers and migrations inside the workload also run in the copy"
+
 func (b *planLines) line(word, format string, args ...any) {
 	fmt.Fprintf(&b.short, planFormat, word, fmt.Sprintf(format, args...))
 }
@@ -111,7 +113,10 @@ func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estim
 	if estimate.Pods > 1 {
 		pods = fmt.Sprintf("up to %d Pods", estimate.Pods)
 	}
-	b.line("creates", "%s (%s, no live traffic) and Pods for the load; deleted at the end", plan.Copy, pods)
+	if plan.Consumer == "" || plan.Worker {
+		pods += ", no live traffic"
+	}
+	b.line("creates", "%s (%s) and Pods for the load; deleted at the end", plan.Copy, pods)
 	b.detail("adds", "empty volumes to the copy, and a sidecar or a Pod that reads its metrics")
 	if plan.CopyService != "" {
 		b.detail("", "Service %s, through which the copy gets the load", plan.CopyService)
@@ -121,7 +126,7 @@ func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estim
 	}
 	b.sends(file, estimate)
 	b.assumed(file)
-	if estimate.Dependencies != "" && len(file.Traffic.Assumed) > 0 { // both have a line, and a plan has eight
+	if estimate.Dependencies != "" && len(file.Traffic.Assumed) > 0 { // both have a line, and a plan has nine
 		b.detail("expects", "%s", sloText(file.SLOs))
 	} else {
 		b.line("expects", "%s", sloText(file.SLOs))
@@ -131,14 +136,14 @@ func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estim
 		but = ", unless the patch names others"
 		b.line("patches", "the copy's Pod as workload.copy_patch says")
 		for _, text := range plan.Patched {
-			if plan.Worker { // every worker has a patch, and a plan has eight lines
-				b.detail("patches", "%s", reports.Clean(text))
-			} else {
-				b.line("", "  %s", reports.Clean(text))
-			}
+			b.line("", "  %s", reports.Clean(text))
 		}
 	}
 	b.line("shares", "the live databases, queues and mail server%s. What the requests do there is real", but)
+	b.line("", alsoRun)
+	if q := file.Traffic.Queue; q != nil && q.Framework == scenarios.Sidekiq {
+		b.line("", "so a gem such as sidekiq-cron starts each periodic job a second time, unless the patch turns it off")
+	}
 	if estimate.Dependencies != "" {
 		b.line("", "%s", estimate.Dependencies)
 	}
@@ -160,13 +165,13 @@ func (b *planLines) risks(t kube.Target, plan kube.Plan) {
 	if len(plan.Policies) > 0 {
 		b.line("", "the copy has the label plimsoll.dev/copy; a policy can name it by that (docs/safety.md)")
 	}
-	if len(plan.Services) == 0 && !plan.Worker {
-		b.line("WARNING", "no Service is known to send to %s. If it takes its work from a queue, the copy takes real messages: "+
-			"name another queue in workload.copy_patch", t)
+	for _, r := range risksOf(plan, len(plan.Services) > 0) {
+		b.line("WARNING", "%s: %s: %s", t, r.why, r.remedy)
 	}
-	if plan.Stateful {
-		b.line("WARNING", "if the Pods of %s form a cluster, as those of Kafka or Elasticsearch do, the copy may join the live one: "+
-			"keep it apart with workload.copy_patch", t)
+	if plan.Worker && len(plan.Unread) > 0 {
+		b.line("unknown", "what is in %s: it is missing, or you may not read it", strings.Join(plan.Unread, ", "))
+	} else if !plan.Worker && plan.Consumer == "" && plan.Broker != "" {
+		b.line("WARNING", "%s: %s. If it reads a queue there, the copy takes real messages", t, reports.Clean(plan.Broker))
 	}
 }
 
@@ -188,6 +193,7 @@ func EnginePlan(host, services string, file scenarios.File, warnings []string) s
 	b.assumed(file)
 	b.line("expects", "%s", sloText(file.SLOs))
 	b.line("shares", "whatever these containers call outside. What the requests do there is real")
+	b.line("", "timers, consumers and migrations also run in these containers")
 	for _, text := range warnings {
 		b.line("WARNING", "%s", reports.Clean(text))
 	}

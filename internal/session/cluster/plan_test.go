@@ -61,6 +61,18 @@ func TestCopyPlan(t *testing.T) {
 	golden(t, "plan-tune.txt", copyPlan(target, alone, file, Estimate{Trials: 10, Time: 36 * time.Minute}, nil, false).short.String())
 }
 
+func TestPlanOfAWorker(t *testing.T) {
+	target, err := kube.ParseTarget("shop", "deploy/worker")
+	if err != nil {
+		t.Fatal(err)
+	}
+	file, queue := guessed(t), scenarios.WorkerQueue("sidekiq")
+	queue.Name, file.Traffic.Queue, file.Workload.CopyPatch = "default", &queue, scenarios.NewSecret("{}")
+	plan := kube.Plan{Copy: "deploy/worker-plimsoll", Worker: true, Unread: []string{"Secret shop"}, Conduct: kube.Conduct{Consumer: "container w runs Sidekiq"},
+		Patched: []string{"replaces variable REDIS_URL of container w", "adds variable DATABSE_URL to container w"}}
+	golden(t, "plan-worker.txt", copyPlan(target, plan, file, Estimate{Trials: 1, Time: 4 * time.Minute}, nil, true).short.String())
+}
+
 func TestAUsualPlanIsShort(t *testing.T) {
 	target, err := kube.ParseTarget("shop", "deploy/web")
 	if err != nil {
@@ -71,9 +83,9 @@ func TestAUsualPlanIsShort(t *testing.T) {
 	text := copyPlan(target, plan, guessed(t), estimate, []preflight.Missing{{What: "VPAs"}}, true)
 	short := text.short.String()
 	lines := slices.Collect(strings.Lines(short))
-	if len(lines) > 8 || slices.ContainsFunc(lines, func(line string) bool { return len(line) > 101 }) ||
+	if len(lines) > 9 || slices.ContainsFunc(lines, func(line string) bool { return len(line) > 101 }) ||
 		!strings.Contains(short, "live databases") || !strings.Contains(short, "up to 100/s (150/s if") {
-		t.Errorf("want 8 lines of 100 columns at most, with what is shared and the highest rate:\n%s", short)
+		t.Errorf("want 9 lines of 100 columns at most, with what is shared and the highest rate:\n%s", short)
 	}
 	for _, want := range []string{"VPAs", "NetworkPolicies", "Service copy"} {
 		if !strings.Contains(text.details.String(), want) {

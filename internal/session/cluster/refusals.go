@@ -23,6 +23,9 @@ const (
 	allowGitOps   = "gitops"
 	allowVolumes  = "volumes"
 	allowRegistry = "registry"
+	// allowScheduler lets the copy start periodic work, and allowBroker lets that of a worker connect to the live broker.
+	allowScheduler = "scheduler"
+	allowBroker    = "broker"
 	// allowScaleDown lets a Live run have fewer Pods than the workload has.
 	allowScaleDown = "scale-down"
 )
@@ -30,13 +33,42 @@ const (
 // AllowsConsumer is true if the user accepts that the tested workload may take real messages.
 func (c Config) AllowsConsumer() bool { return slices.Contains(c.Allow, allowConsumer) }
 
+// risk is what a copy may do to production, and the word that allows it. With asked, a person's yes is enough.
+type risk struct {
+	word, why, remedy string
+	asked             bool
+}
+
+// risksOf a copy. served: a Service sends to the live Pods.
+func risksOf(plan kube.Plan, served bool) (all []risk) {
+	add := func(is bool, r risk) {
+		if is {
+			all = append(all, r)
+		}
+	}
+	const testQueue = `give it a test queue with "plimsoll init --worker" (docs/workers.md)`
+	add(plan.Stateful, risk{allowStateful, "the Pods of a StatefulSet may form a cluster, as those of a database do, and a copy may join the live one",
+		"keep it apart with workload.copy_patch", true})
+	add(plan.Consumer != "" && !plan.Worker, risk{allowConsumer, plan.Consumer + ", so a copy would take real messages", testQueue, false})
+	add(!served && plan.Consumer == "" && !plan.Worker, risk{allowConsumer,
+		"no Service is known to send to it, so it may take its work from a queue, and a copy would take real messages", testQueue, true})
+	add(plan.Scheduler != "", risk{allowScheduler, plan.Scheduler + ", so a copy would start the periodic tasks a second time", "take it out in workload.copy_patch", false})
+	add(plan.Peers != "", risk{allowStateful, plan.Peers, "check that before you go on", true})
+	return all
+}
+
+// allows takes allowConsumer for a scheduler too, which earlier versions asked for.
+func (c Config) allows(r risk) bool {
+	return slices.Contains(c.Allow, r.word) || r.word == allowScheduler && c.AllowsConsumer()
+}
+
 // uncopyable says why a workload with such Pods may not be copied; nil if it may. It warns of what the user has allowed.
-func (r Request) uncopyable(t kube.Target, pod corev1.PodTemplateSpec) error {
+func (r Request) uncopyable(t kube.Target, pod corev1.PodTemplateSpec, liveClaims ...string) error {
 	if why := kubernetes.Uncopied(pod); why != "" { // preflight reports the same
 		return fault.WithRemedy(fault.BadInput(fmt.Errorf("a copy of %s would not work: %s", t, why)),
 			fault.Remedy{Flag: "--live", Text: "; --live tests the object itself"})
 	}
-	for _, risk := range []struct{ word, why string }{{allowVolumes, sharedVolumes(pod.Spec)}, {allowRegistry, registration(pod)}} {
+	for _, risk := range []struct{ word, why string }{{allowVolumes, sharedVolumes(pod.Spec, liveClaims)}, {allowRegistry, registration(pod)}} {
 		switch {
 		case risk.why == "":
 		case slices.Contains(r.Allow, risk.word):
@@ -49,12 +81,12 @@ func (r Request) uncopyable(t kube.Target, pod corev1.PodTemplateSpec) error {
 }
 
 // sharedVolumes says to which live data a copy could write; "" if to none. A kind of volume that is not listed here counts as shared.
-func sharedVolumes(spec corev1.PodSpec) string {
+func sharedVolumes(spec corev1.PodSpec, liveClaims []string) string {
 	var names []string
 	for _, v := range spec.Volumes {
 		harmless := v.VolumeSource == corev1.VolumeSource{} || v.EmptyDir != nil || v.ConfigMap != nil || v.Secret != nil || v.DownwardAPI != nil ||
-			v.Projected != nil || v.Image != nil ||
-			v.PersistentVolumeClaim != nil || v.Ephemeral != nil || // the copy gets empty ones
+			v.Projected != nil || v.Image != nil || v.Ephemeral != nil ||
+			v.PersistentVolumeClaim != nil && (v.PersistentVolumeClaim.ReadOnly || !slices.Contains(liveClaims, v.PersistentVolumeClaim.ClaimName)) ||
 			v.NFS != nil && v.NFS.ReadOnly || v.CSI != nil && v.CSI.ReadOnly != nil && *v.CSI.ReadOnly
 		written := slices.ContainsFunc(slices.Concat(spec.InitContainers, spec.Containers), func(c corev1.Container) bool {
 			return slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == v.Name && !m.ReadOnly })
@@ -94,13 +126,13 @@ func registration(pod corev1.PodTemplateSpec) string {
 
 // refusal says why a workload may not be copied or changed without Allow; nil if it may.
 func (r Request) refusal(plan kube.Plan) error {
-	switch {
-	case plan.System != "" && !slices.Contains(r.Allow, allowSystem):
+	if plan.System != "" && !slices.Contains(r.Allow, allowSystem) {
 		return refuse(allowSystem, "the cluster itself needs this workload: "+plan.System)
-	case plan.Copy != "" && len(plan.Services) == 0 && !plan.Worker && r.Unattended && !slices.Contains(r.Allow, allowConsumer):
-		return refuse(allowConsumer, "no Service is known to send to this workload, so it may take its work from a queue, and a copy would take real messages")
-	case plan.Stateful && r.Unattended && !slices.Contains(r.Allow, allowStateful):
-		return refuse(allowStateful, "the Pods of a StatefulSet may form a cluster, as those of a database do, and a copy may join the live one")
+	}
+	for _, risk := range risksOf(plan, plan.Copy == "" || len(plan.Services) > 0) {
+		if !r.allows(risk) && (r.Unattended || !risk.asked) {
+			return refuse(risk.word, risk.why+": "+risk.remedy)
+		}
 	}
 	return nil
 }

@@ -15,6 +15,11 @@ func TestRefusal(t *testing.T) {
 	served, alone := kube.Plan{Copy: "x", Services: []string{"Service web"}}, kube.Plan{Copy: "x"}
 	system := kube.Plan{Copy: "x", Services: served.Services, System: "it is in namespace kube-system"}
 	stateful := kube.Plan{Copy: "x", Services: served.Services, Stateful: true}
+	does := func(c kube.Conduct, worker bool) kube.Plan {
+		return kube.Plan{Copy: "x", Services: served.Services, Conduct: c, Worker: worker}
+	}
+	allowed := func(word string) Request { return Request{Unattended: true, Config: Config{Allow: []string{word}}} }
+	consumer, scheduler, peers := kube.Conduct{Consumer: "it does"}, kube.Conduct{Consumer: "it does", Scheduler: "it does"}, kube.Conduct{Peers: "it has"}
 	for _, c := range []struct {
 		name string
 		Request
@@ -28,6 +33,15 @@ func TestRefusal(t *testing.T) {
 		{"the object itself takes its messages anyway", Request{Unattended: true, Config: Config{Live: true}}, kube.Plan{}, ""},
 		{"it may join a cluster", Request{Unattended: true}, stateful, "--allow stateful"},
 		{"it may", Request{Unattended: true, Config: Config{Allow: []string{allowStateful}}}, stateful, ""},
+		{"a consumer with a Service", Request{}, does(consumer, false), "--allow consumer"},
+		{"that is allowed", allowed(allowConsumer), does(consumer, false), ""},
+		{"it has a test queue", Request{Unattended: true}, does(consumer, true), ""},
+		{"a worker with beat", Request{}, does(scheduler, true), "--allow scheduler"},
+		{"beat is allowed", allowed(allowScheduler), does(scheduler, true), ""},
+		{"as earlier versions allowed it", allowed(allowConsumer), does(scheduler, true), ""},
+		{"that allows no consumer", allowed(allowScheduler), does(scheduler, false), "--allow consumer"},
+		{"it has peers", Request{Unattended: true}, does(peers, false), "--allow stateful"},
+		{"a person is asked about them", Request{}, does(peers, false), ""},
 		{"system", Request{}, system, "--allow system"},
 		{"system is allowed", Request{Config: Config{Allow: []string{allowSystem}}}, system, ""},
 	} {
@@ -65,6 +79,8 @@ func TestCopyIsIsolated(t *testing.T) {
 		"mounted read-only":    {mounts(corev1.VolumeSource{NFS: &corev1.NFSVolumeSource{}}, true), ""},
 		"a store of secrets":   {mounts(corev1.VolumeSource{CSI: &corev1.CSIVolumeSource{ReadOnly: new(true)}}, false), ""},
 		"a claim":              {mounts(corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{}}, false), ""},
+		"a live claim":         {mounts(corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "live"}}, false), allowVolumes},
+		"that, read-only":      {mounts(corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "live"}}, true), ""},
 		"Eureka":               {sets("EUREKA_CLIENT_SERVICEURL_DEFAULTZONE", "http://me:FAKE@eureka"), allowRegistry},
 		"Nacos, by an option":  {sets("JAVA_OPTS", "-Dspring.cloud.nacos.discovery.server-addr=FAKE"), allowRegistry},
 		"Consul":               {sets("CONSUL_HTTP_ADDR", "FAKE:8500"), allowRegistry},
@@ -72,12 +88,12 @@ func TestCopyIsIsolated(t *testing.T) {
 	} {
 		said := ""
 		r := Request{Tell: func(e event.Event) error { said += e.(event.Notice).Text; return nil }}
-		err := r.uncopyable(kube.Target{}, corev1.PodTemplateSpec{Spec: c.spec})
+		err := r.uncopyable(kube.Target{}, corev1.PodTemplateSpec{Spec: c.spec}, "live")
 		if (err == nil) != (c.needs == "") || err != nil && (!strings.HasSuffix(fault.Message(err), "--allow "+c.needs) || strings.Contains(fault.Message(err), "FAKE")) {
 			t.Errorf("%s: %v, want it to need %q", name, err, c.needs)
 		}
 		r.Allow = []string{c.needs}
-		if err := r.uncopyable(kube.Target{}, corev1.PodTemplateSpec{Spec: c.spec}); err != nil || (said == "") != (c.needs == "") {
+		if err := r.uncopyable(kube.Target{}, corev1.PodTemplateSpec{Spec: c.spec}, "live"); err != nil || (said == "") != (c.needs == "") {
 			t.Errorf("%s, allowed: %v, and it says %q", name, err, said)
 		}
 	}

@@ -3,6 +3,7 @@ package cluster
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/trial"
@@ -30,7 +31,7 @@ func (b *Testbed) runOnce(ctx context.Context, step trial.Step) (trial.Observati
 
 // runUnderAlarms ends also while Pods are replaced: with Live a limit that is too low harms users before there is any load.
 func (tools instruments) runUnderAlarms(ctx context.Context, step trial.Step) (trial.Observation, error) {
-	o, err := runner.Alarmed(tools.runner.RunTrial, append([]runner.Alarm{tools.workload.AwaitEvicted}, tools.alarms.onPods...)...)(ctx, step)
+	o, err := runner.Alarmed(tools.runner.RunTrial, slices.Concat([]runner.Alarm{tools.workload.AwaitEvicted}, tools.alarms.onPods, tools.alarms.onCopy)...)(ctx, step)
 	if err == nil && ctx.Err() == nil && o.Has(trial.NodeDisturbed) { // the failed requests may end a trial before the alarm does
 		err = tools.workload.Evicted()
 	}

@@ -3,22 +3,24 @@ package cluster
 import (
 	"context"
 	"fmt"
+	"net/netip"
 	"slices"
+	"sync"
+	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // checkIsolated refuses the copy of a worker before it exists: it would take real messages as soon as it starts.
 func (s *copied) checkIsolated() error {
-	q := s.file.Traffic.Queue
-	if q == nil {
+	if s.file.Traffic.Queue == nil {
 		return nil
 	}
-	switch doubt, err := kube.Isolation(*q, s.workload.Template().Spec, s.workload.Pod().Spec); {
+	switch doubt, err := s.workload.Isolation(); {
 	case err != nil:
 		return fault.BadInput(fmt.Errorf("a copy of %s would take real messages: %w (docs/workers.md)", s.workload.Original(), err))
 	case doubt == "":
@@ -71,4 +73,51 @@ func sentMessages(file scenarios.File) string {
 		where = "the copy's own broker"
 	}
 	return fmt.Sprintf("messages to queue %s of %s, at up to %s", q.Name, where, units.Rate(file.PeakRate()))
+}
+
+// watchedWorker is the copy of a worker, whose sidecar sees what no setting shows.
+type watchedWorker struct {
+	counted
+	request    Request
+	liveBroker func(netip.AddrPort) string
+	// replacing is held while the Pods of the trial change.
+	replacing sync.Mutex
+	said      sync.Once
+}
+
+func (w *watchedWorker) Apply(ctx context.Context, settings trial.Settings, fresh bool) (bool, error) {
+	w.replacing.Lock()
+	defer w.replacing.Unlock()
+	return w.counted.Apply(ctx, settings, fresh)
+}
+
+// awaitLiveBroker is an alarm. It looks from the start of the Pod on, because a worker needs no load to take messages.
+func (w *watchedWorker) awaitLiveBroker(ctx context.Context) error {
+	warn := func(text string) { w.said.Do(func() { w.request.Tell.Notice("WARNING: " + text) }) }
+	if w.counters.Peers() == nil {
+		warn("without the sidecar, Plimsoll can't see whether the copy connects to the live broker")
+		return nil
+	}
+	for next := time.Tick(100 * time.Millisecond); ; {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-next:
+		}
+		w.replacing.Lock()
+		peers, _ := w.counters.Contacts(w.Instances())
+		w.replacing.Unlock()
+		for _, peer := range peers {
+			address := w.liveBroker(peer)
+			if address == "" {
+				continue
+			}
+			err := fmt.Errorf("the copy of %s connects to the live broker at %s, and may have taken real messages: find that address in "+
+				"its code, image or files, and lead it to the test broker in copy_patch", w.Original(), address)
+			if !slices.Contains(w.request.Allow, allowBroker) {
+				return fault.WithRemedy(err, fault.Allow("if it reads no queue there,", allowBroker))
+			}
+			warn(err.Error())
+		}
+	}
 }

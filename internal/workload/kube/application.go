@@ -56,17 +56,6 @@ func NewApplication(ctx context.Context, copies []*Copy) (*Application, error) {
 	return a, nil
 }
 
-// Served is true if a Service sends to the Pods of t.
-func Served(ctx context.Context, c *kubernetes.Client, t Target) (bool, error) {
-	k := &deployed{cluster: c, original: t}
-	var err error
-	if k.live, err = k.read(ctx); err != nil {
-		return false, err
-	}
-	services, err := k.servicesOf(ctx, k.Template())
-	return len(services) > 0, err
-}
-
 // Stateful is true for a StatefulSet.
 func (t Target) Stateful() bool { return t.Name == statefulSet.Name }
 

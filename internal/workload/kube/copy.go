@@ -41,6 +41,8 @@ type Copy struct {
 	sidecars   Sidecars
 	// patched is what workload.copy_patch changes, a line each.
 	patched []string
+	// told are the settings of its Pod, and unpatched those without workload.copy_patch.
+	told, unpatched podSettings
 }
 
 // OpenCopy plans a Deployment with this name, which CopyName makes. It changes nothing.
@@ -58,8 +60,10 @@ func OpenCopy(ctx context.Context, client *kubernetes.Client, file scenarios.Fil
 	if !c.monitored() {
 		separateMetrics(c.manifest)
 	}
-	if patch := k.file.Workload.CopyPatch.Reveal(); patch != "" {
-		if err := c.patch(patch); err != nil {
+	patch := k.file.Workload.CopyPatch.Reveal()
+	sources := k.settingSources(ctx, patch != "")
+	if c.told = sources.of(c.Pod().Spec); patch != "" {
+		if err := c.patch(patch, sources); err != nil {
 			return nil, fault.BadInput(fmt.Errorf("workload.copy_patch: %w", err))
 		}
 	}
@@ -85,7 +89,11 @@ func (k *Copy) plan(ctx context.Context, p *Plan, _ bool) error {
 	p.Copy, p.Stateful = k.target.String(), k.original.Name == statefulSet.Name
 	p.Patched, p.Policies, p.Unseen = k.patched, k.Policies(), k.policies.unseen
 	p.Monitored, p.SharedNames = k.monitored(), k.sharedNames()
-	p.Worker = k.file.Traffic.Queue != nil
+	services, _ := k.servicesOf(ctx, k.Template()) // none if this user may not see them
+	p.Worker, p.Conduct = k.file.Traffic.Queue != nil, conductOf(k.live, k.told, services)
+	for _, c := range k.told.workers() {
+		p.Unread = slices.Compact(slices.Sorted(slices.Values(append(p.Unread, c.unread...))))
+	}
 	if err := k.Exposed(ctx); err != nil {
 		return err
 	}

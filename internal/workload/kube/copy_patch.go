@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -18,7 +19,7 @@ import (
 )
 
 // patch applies workload.copy_patch to the manifest. Containers that it adds stay out of the file, and so out of the result.
-func (k *Copy) patch(text string) error {
+func (k *Copy) patch(text string, sources settingSources) error {
 	before := k.Pod()
 	spec := k.manifest.Object["spec"].(map[string]any)
 	template, err := patched(spec["template"].(map[string]any), text)
@@ -43,7 +44,8 @@ func (k *Copy) patch(text string) error {
 			left = append(left, c)
 		}
 	}
-	k.file.Workload.Containers, k.patched = left, patchLines(before.Spec, after.Spec)
+	k.unpatched, k.told = sources.of(before.Spec), sources.of(after.Spec)
+	k.file.Workload.Containers, k.patched = left, patchLines(k.unpatched, after.Spec)
 	return nil
 }
 
@@ -120,25 +122,31 @@ func containerOf(spec core.PodSpec, name string) (core.Container, bool) {
 
 // patchLines tell a variable that is replaced from one that is added: a misspelt name would leave the live database in place.
 // They hold no values.
-func patchLines(before, after core.PodSpec) (all []string) {
+func patchLines(before podSettings, after core.PodSpec) (all []string) {
 	for _, c := range slices.Concat(after.InitContainers, after.Containers) {
-		was, there := containerOf(before, c.Name)
-		if !there {
+		was := before.container(c.Name)
+		if was.Name == "" {
 			all = append(all, fmt.Sprintf("adds container %s, which is not tuned", c.Name))
 			continue
 		}
 		for _, v := range c.Env {
-			if at := slices.IndexFunc(was.Env, func(old core.EnvVar) bool { return old.Name == v.Name }); at < 0 {
-				all = append(all, fmt.Sprintf("adds variable %s to container %s", v.Name, c.Name))
-			} else if !equality.Semantic.DeepEqual(was.Env[at], v) {
-				all = append(all, fmt.Sprintf("replaces variable %s of container %s", v.Name, c.Name))
+			if slices.ContainsFunc(was.Env, func(old core.EnvVar) bool { return equality.Semantic.DeepEqual(old, v) }) {
+				continue
 			}
+			if _, had := was.variable(v.Name); had {
+				all = append(all, fmt.Sprintf("replaces variable %s of container %s", v.Name, c.Name))
+			} else {
+				all = append(all, fmt.Sprintf("adds variable %s to container %s", v.Name, c.Name))
+			}
+		}
+		if !slices.Equal(was.Command, c.Command) || !slices.Equal(was.Args, c.Args) {
+			all = append(all, "replaces the command line of container "+c.Name)
 		}
 		if !equality.Semantic.DeepEqual(was.EnvFrom, c.EnvFrom) {
 			all = append(all, "replaces envFrom of container "+c.Name)
 		}
 	}
-	for _, c := range kubernetes.LongRunning(before) {
+	for _, c := range kubernetes.LongRunning(before.PodSpec) {
 		if _, there := containerOf(after, c.Name); !there {
 			all = append(all, "removes container "+c.Name)
 		}
@@ -149,4 +157,26 @@ func patchLines(before, after core.PodSpec) (all []string) {
 		}
 	}
 	return all
+}
+
+// LiveClaims are those of the copy's claims that the original or another Pod uses. Only copy_patch gives a copy claims.
+func (k *Copy) LiveClaims(ctx context.Context) (names []string) {
+	for _, v := range k.Pod().Spec.Volumes {
+		if v.PersistentVolumeClaim == nil {
+			continue
+		}
+		volumes := k.Template().Spec.Volumes
+		pods, err := objects.ListAll(ctx, k.client.Typed.CoreV1().Pods(k.original.Namespace).List)
+		for i := 0; err == nil && i < len(pods.Items); i++ {
+			if pods.Items[i].Labels[copyLabel] == "" {
+				volumes = slices.Concat(volumes, pods.Items[i].Spec.Volumes)
+			}
+		}
+		if name := v.PersistentVolumeClaim.ClaimName; err != nil || slices.ContainsFunc(volumes, func(live core.Volume) bool {
+			return live.PersistentVolumeClaim != nil && live.PersistentVolumeClaim.ClaimName == name
+		}) {
+			names = append(names, name)
+		}
+	}
+	return names
 }

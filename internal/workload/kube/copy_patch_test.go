@@ -26,7 +26,7 @@ slos: [p99 < 1s]`), scenarios.Environment{})
 	 "initContainers":[{"name":"migrate"}],
 	 "containers":[{"name":"app","image":"web","env":[{"name":"URL","valueFrom":{"secretKeyRef":{"name":"live","key":"url"}}},{"name":"KEY","value":"live"}]},{"name":"proxy"}]}}}}`))
 	k.manifest = copyOf(k.original, CopyName(k.original.Object), k.live, nil, false)
-	return k, k.patch(file.Workload.CopyPatch.Reveal())
+	return k, k.patch(file.Workload.CopyPatch.Reveal(), sourcesOf(t, ""))
 }
 
 func TestPatchedCopy(t *testing.T) {

@@ -14,8 +14,8 @@ import (
 )
 
 // Describe returns the workload section of a scenario file for t, native sidecars first, and a guess at its traffic. A
-// port of 0 is unknown.
-func Describe(ctx context.Context, c *kubernetes.Client, t Target) (scenarios.Workload, scenarios.Guess, error) {
+// port of 0 is unknown. worker is one of scenarios.WorkerKinds, or empty.
+func Describe(ctx context.Context, c *kubernetes.Client, t Target, worker string) (scenarios.Workload, scenarios.Guess, error) {
 	k := &deployed{cluster: c, original: t}
 	o, err := k.read(ctx)
 	if err != nil {
@@ -38,7 +38,9 @@ func Describe(ctx context.Context, c *kubernetes.Client, t Target) (scenarios.Wo
 	w.Port, g = guess(template.Spec)
 	services, _ := k.servicesOf(ctx, template) // without the right to see them the probe decides
 	g.ServedPort = servedPort(template.Spec, services)
-	g.Worker = guessWorker(template.Spec)
+	if worker != "" || w.Port == 0 {
+		g.Worker = k.settingSources(ctx, worker != "").of(template.Spec).guessWorker(worker)
+	}
 	g.Rate = float64(scenarios.PodRate * w.Replicas)
 	return w, g, nil
 }

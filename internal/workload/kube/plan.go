@@ -21,6 +21,9 @@ import (
 type Plan struct {
 	// Worker: the file gives the copy a test queue.
 	Worker bool
+	// Conduct is that of a copy. Unread are the ConfigMaps and Secrets of a worker that could not be read.
+	Conduct
+	Unread []string
 	// Changes are in the order in which they are made.
 	Changes []PlannedChange
 	// Services that send to the Pods, e.g. "Service web".

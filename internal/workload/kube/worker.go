@@ -5,197 +5,172 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"net/url"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	core "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/queue/brokers"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
-// workerSetting is a variable, or a word of a command with the flag before it as its name.
-type workerSetting struct {
-	container, name, value string
-	// source is set if a Secret or a ConfigMap has the value. Plimsoll reads neither.
-	source   string
-	variable bool
-}
-
-// String has no value, which may be a secret.
-func (s workerSetting) String() string {
-	return cmp.Or(s.name, "an argument") + " of container " + s.container
-}
-
-func workerSettings(containers []core.Container) (all []workerSetting) {
-	for _, c := range containers {
-		for _, v := range c.Env {
-			s := workerSetting{container: c.Name, name: v.Name, value: v.Value, variable: true}
-			if v.ValueFrom != nil {
-				s.source = v.ValueFrom.String()
-			}
-			all = append(all, s)
-		}
-		flag := ""
-		for word := range strings.FieldsSeq(strings.Join(slices.Concat(c.Command, c.Args), " ")) { // also those of sh -c
-			if strings.HasPrefix(word, "-") {
-				if flag, word, _ = strings.Cut(word, "="); word == "" {
-					continue
-				}
-			}
-			all, flag = append(all, workerSetting{container: c.Name, name: flag, value: strings.Trim(word, `"'`)}), ""
-		}
-	}
-	return all
-}
-
 var (
-	brokerName = regexp.MustCompile(`(?i)^-b$|(broker|bootstrap|redis|amqp|rabbit|kafka|sidekiq|queue).*(ur[il]|host|addr|address|server|dsn)s?$|brokers?$`)
-	queueName  = regexp.MustCompile(`(?i)^-q$|(queue|topic|stream|group)s?([._-]?(names?|id|key))?$`)
-	// storeName is a setting that may look like the broker's, and shows nothing about it.
-	storeName = regexp.MustCompile(`(?i)cache|result|backend|session`)
+	queueName = regexp.MustCompile(`(?i)^-q$|(queue|topic|stream|group)s?([._-]?(names?|id|key))?$`)
 	// bindingName is a setting by which RabbitMQ would put real messages into the test queue too.
 	bindingName = regexp.MustCompile(`(?i)(exchange|routing|binding)s?([._-]?(names?|keys?))?$`)
-	// otherBrokers by scheme: a worker on RabbitMQ may keep its results in Redis.
-	otherBrokers = map[string]*regexp.Regexp{"redis": regexp.MustCompile(`(?i)amqp|rabbit|kafka`),
-		"amqp": regexp.MustCompile(`(?i)redis|kafka`), "kafka": regexp.MustCompile(`(?i)redis|amqp|rabbit`)}
-	celeryBeat = regexp.MustCompile(` (-B|--beat|beat)( |$)`)
-	// reference is a value that another variable has.
-	reference = regexp.MustCompile(`^\$[({]?(\w+)[)}]?$`)
 )
 
-func (s workerSetting) namesBroker(scheme string) bool {
-	return strings.Contains(s.value, scheme+"://") || strings.Contains(s.value, scheme+"s://") ||
-		brokerName.MatchString(s.name) && !otherBrokers[scheme].MatchString(s.name)
+// isolation compares the Pod of a worker with that of its copy.
+type isolation struct {
+	scenarios.Queue
+	signs        brokerSigns
+	live, copied podSettings
 }
 
-// resolved replaces references by the variables that they name.
-func resolved(all []workerSetting) []workerSetting {
-	for i, s := range all {
-		for _, v := range all {
-			if m := reference.FindStringSubmatch(s.value); m != nil && v.container == s.container && v.name == m[1] {
-				all[i].value, all[i].source = v.value, v.source
-			}
-		}
-	}
-	return all
+func isolationOf(q scenarios.Queue, live, copied podSettings) isolation {
+	return isolation{q, signsOf(brokers.Of(q.Broker).Server, live.services), live, copied}
 }
 
-// Isolation compares the Pod of a worker with that of its copy. The error says why the copy would take real messages, and doubt why
-// the two Pods do not show that it would not.
-func Isolation(q scenarios.Queue, live, copied core.PodSpec) (doubt string, err error) {
-	all := kubernetes.LongRunning(copied)
-	kept := slices.DeleteFunc(slices.Clone(all), func(c core.Container) bool { _, was := containerOf(live, c.Name); return !was })
-	before, after := resolved(workerSettings(kubernetes.LongRunning(live))), resolved(workerSettings(kept))
-	sourced := slices.ContainsFunc(kept, func(c core.Container) bool {
-		was, _ := containerOf(live, c.Name)
-		return !equality.Semantic.DeepEqual(was.EnvFrom, c.EnvFrom)
-	}) || !equality.Semantic.DeepEqual(live.Volumes, copied.Volumes)
+// Isolation is for a file with a queue. The error says why the copy would take real messages, and doubt why its Pod does not show that it
+// would not.
+func (k *Copy) Isolation() (doubt string, err error) {
+	return isolationOf(*k.file.Traffic.Queue, k.unpatched, k.told).check()
+}
+
+func (i isolation) check() (doubt string, err error) {
+	all := i.copied.longRunning()
+	kept := slices.DeleteFunc(slices.Clone(all), i.isAdded)
+	workers := slices.DeleteFunc(i.live.workers(), func(c containerSettings) bool { return i.copied.container(c.Name).Name == "" })
 	switch {
-	case !sourced && !slices.ContainsFunc(after, func(s workerSetting) bool { return !slices.Contains(before, s) }):
+	case equality.Semantic.DeepEqual(i.live.Volumes, i.copied.Volumes) && !slices.ContainsFunc(kept, func(c containerSettings) bool {
+		return !equality.Semantic.DeepEqual(i.live.container(c.Name).EnvFrom, c.EnvFrom) || slices.ContainsFunc(c.settings, i.isNew)
+	}):
 		return "", errors.New("copy_patch changes no variable, argument or volume of the worker")
-	case q.InPod && len(kept) == len(all):
+	case i.InPod && len(kept) == len(all):
 		return "", errors.New("traffic.queue.url names a broker in the copy's Pod, and copy_patch adds no container")
-	case !q.InPod && slices.ContainsFunc(before, func(s workerSetting) bool { return slices.Contains(strings.Split(s.value, ","), q.Name) }):
-		return "", fmt.Errorf("the live Pods name the test queue %s too", q.Name)
 	}
-	return cmp.Or(unpatched(q, before, after), unseenSettings(q, kept, before, after)), nil
+	for _, c := range kept {
+		if was := i.live.container(c.Name); !i.InPod && slices.ContainsFunc(was.settings, func(s podSetting) bool {
+			return slices.Contains(strings.Split(s.value, ","), i.Name)
+		}) {
+			return "", fmt.Errorf("the live Pods name the test queue %s too", i.Name)
+		}
+		doubt = cmp.Or(doubt, i.liveAddress(c))
+	}
+	for _, c := range kept {
+		if slices.ContainsFunc(workers, func(w containerSettings) bool { return w.Name == c.Name }) || len(workers) == 0 {
+			doubt = cmp.Or(doubt, i.unredirected(c), i.liveQueue(c))
+		}
+	}
+	if !i.InPod && i.Framework == "" && !i.signs.Stores { // there it has a database of its own
+		doubt = cmp.Or(doubt, "it shares the broker, and Plimsoll can't see whether its code also reads or binds to a live queue, topic or exchange")
+	}
+	return doubt, nil
 }
 
-// unpatched names a setting that may lead to the live queue; "" if there is none.
-func unpatched(q scenarios.Queue, before, after []workerSetting) (doubt string) {
-	scheme := q.Broker.Scheme()
-	if q.InPod || scheme == "redis" { // Sidekiq and Celery also move the retries of a whole database
-		doubt = redirected("broker", before, after, func(s workerSetting) bool { return s.namesBroker(scheme) },
-			func(value string) bool { return isTestBroker(q, value) })
-	}
-	if q.InPod || doubt != "" {
-		return doubt
-	}
-	for _, s := range after {
-		if slices.Contains(q.Framework.QueueFlags(), s.name) { // so it may be new
-			before = append(before, workerSetting{container: s.container, name: s.name})
-		}
-	}
-	for _, name := range []string{q.Name, q.Group} {
-		if name != "" && !slices.ContainsFunc(after, func(s workerSetting) bool { return s.value == name && s.replaces(before) }) {
-			return "copy_patch replaces no variable or argument of the live Pods by " + name
-		}
-	}
-	isTest := func(value string) bool {
-		return strings.Contains(value, scenarios.QueueMark) && !strings.ContainsAny(value, ", ")
-	}
-	return redirected("queue", before, after, func(s workerSetting) bool {
-		return queueName.MatchString(s.name) || s.value == q.Name || scheme == "amqp" && bindingName.MatchString(s.name)
-	}, isTest)
+func (i isolation) isAdded(c containerSettings) bool { return i.live.container(c.Name).Name == "" }
+
+func (i isolation) isNew(s podSetting) bool {
+	return !slices.ContainsFunc(i.live.container(s.container).settings, func(old podSetting) bool { return old.name == s.name && old.value == s.value })
 }
 
-// unseenSettings names a container that may reach the live queue by what its Pod does not show; "" if there is none.
-func unseenSettings(q scenarios.Queue, containers []core.Container, before, after []workerSetting) string {
-	final := q.Framework.QueueFlags()
-	if q.InPod {
-		final = map[scenarios.Framework][]string{scenarios.Celery: {"CELERY_BROKER_URL", "-b", "--broker"}}[q.Framework]
-	}
-	patched := func(c core.Container) bool {
-		return slices.ContainsFunc(after, func(s workerSetting) bool { return s.container == c.Name && !slices.Contains(before, s) })
-	}
-	for _, c := range containers {
-		settled := slices.ContainsFunc(after, func(s workerSetting) bool { return s.container == c.Name && slices.Contains(final, s.name) })
-		twin := slices.ContainsFunc(containers, func(other core.Container) bool { return other.Image == c.Image && patched(other) })
-		switch {
-		case len(c.EnvFrom) > 0 && !settled:
-			return "container " + c.Name + " has envFrom, which Plimsoll does not read; check that copy_patch overrides each broker and queue in it"
-		case twin && !patched(c):
-			return "container " + c.Name + " has the image of the worker, and copy_patch leaves it as it is"
-		case q.Framework == scenarios.Celery && !q.InPod && celeryBeat.MatchString(strings.Join(slices.Concat(c.Command, c.Args), " ")):
-			return "container " + c.Name + " runs Celery's beat, which would send the periodic tasks a second time"
+// replaces is false for a setting that is only added, which shows nothing: its name may be misspelt. The kubelet sets those of Services.
+func (i isolation) replaces(s podSetting) bool {
+	return i.isNew(s) && (slices.ContainsFunc(i.live.container(s.container).settings, func(old podSetting) bool { return old.name == s.name }) ||
+		slices.ContainsFunc(i.signs.services, func(service core.Service) bool {
+			return s.name == strings.ToUpper(strings.ReplaceAll(service.Name, "-", "_"))+"_SERVICE_HOST"
+		}))
+}
+
+// isTest is true if s has addresses, and all are those of the test's broker; at a shared Redis, only with the test's database.
+func (i isolation) isTest(c containerSettings, s podSetting) bool {
+	all := i.signs.addresses(c, s, true)
+	test, _ := url.Parse(i.URL) // the file's reader has checked it
+	return len(all) > 0 && !slices.ContainsFunc(all, func(a brokerAddress) bool {
+		if i.InPod {
+			return !a.isLoopback() || !i.isNew(s) && i.signs.leads(c, s, true)
 		}
+		return a.host != test.Hostname() || a.path != test.Path || !i.isNew(s)
+	})
+}
+
+// redirects is true if s puts the test's broker in place of the live one. Only the live value may have shown what s is about.
+func (i isolation) redirects(c containerSettings, s podSetting) bool {
+	was := i.live.container(c.Name)
+	return i.replaces(s) && !storeName.MatchString(s.name) && (i.isTest(c, s) || i.InPod && brokerAddress{host: s.value}.isLoopback() &&
+		slices.ContainsFunc(was.settings, func(old podSetting) bool { return old.name == s.name && i.signs.leads(was, old, true) }))
+}
+
+// isOverridden is true if the framework of c reads the broker in the Pod whatever else it is told.
+func (i isolation) isOverridden(c containerSettings) bool {
+	overrides := brokers.FrameworkOf(i.Framework).Overrides
+	if options, _ := c.variable("RUBYOPT"); !i.InPod || len(overrides) == 0 || i.Framework == scenarios.Sidekiq && !strings.Contains(options.value, brokers.SidekiqHook) {
+		return false
 	}
-	if !q.InPod && q.Framework == "" && q.Broker.Scheme() != "redis" { // at Redis it has a database of its own
-		return "it shares the broker, and Plimsoll can't see whether its code also reads or binds to a live queue, topic or exchange"
+	v, _ := c.variable(overrides[0])
+	return i.isTest(c, v)
+}
+
+// ownBroker is true if the copy may not use the address of the live broker. Sidekiq and Celery move the retries of a whole database.
+func (i isolation) ownBroker() bool { return i.InPod || i.signs.Stores }
+
+// liveAddress names a setting of c that may still lead to the live broker; "" if there is none.
+func (i isolation) liveAddress(c containerSettings) string {
+	for _, s := range c.settings {
+		if i.ownBroker() && len(i.signs.addresses(c, s, true)) > 0 && !i.isTest(c, s) && (s.volume == "" || i.InPod && !i.isOverridden(c)) {
+			return s.String() + " may still name the live broker; replace it in copy_patch"
+		}
 	}
 	return ""
 }
 
-func (s workerSetting) replaces(before []workerSetting) bool {
-	return slices.ContainsFunc(before, func(old workerSetting) bool { return old.container == s.container && old.name == s.name })
+// unredirected says why the worker c may reach the live broker by what its Pod does not show; "" if there is no such reason.
+func (i isolation) unredirected(c containerSettings) string {
+	framework, final := brokers.FrameworkOf(i.Framework), i.Framework.QueueFlags()
+	if i.InPod {
+		final = map[bool][]string{true: {framework.Variable, "-b", "--broker"}}[i.Framework == scenarios.Celery]
+	}
+	other, _ := c.broker(i.live.services, false)
+	switch what, runs := c.consumes(); {
+	case i.Framework != "" && runs != "" && runs != i.Framework:
+		return fmt.Sprintf("container %s runs %s, and traffic.queue.framework is %s", c.Name, what, i.Framework)
+	case i.isOverridden(c):
+		return ""
+	case len(c.unreadEnv) > 0 && !slices.ContainsFunc(c.settings, func(s podSetting) bool { return slices.Contains(final, s.name) }):
+		return fmt.Sprintf("container %s has envFrom %s, which is missing or which you may not read; ask for the right to get it", c.Name, c.unreadEnv[0])
+	case i.Framework == "" && other != "" && i.InPod:
+		return other + " names another broker, which the worker may read too; replace it in copy_patch"
+	case i.ownBroker() && !slices.ContainsFunc(c.settings, func(s podSetting) bool { return i.redirects(c, s) }):
+		return "copy_patch replaces no variable, argument or file of container " + c.Name + " that names the live broker (Plimsoll does not read the image)"
+	}
+	return ""
 }
 
-// redirected is "" if every setting about what has a new value for the test, and one of them replaces a live setting. An added
-// variable shows nothing: its name may be misspelt.
-func redirected(what string, before, after []workerSetting, about func(workerSetting) bool, isTest func(string) bool) string {
-	doubt := "copy_patch replaces no variable or argument that names the live " + what + " (Plimsoll does not read envFrom, files or the image)"
-	for _, s := range after {
-		switch {
-		case !about(s):
-		case slices.Contains(before, s) || !isTest(s.value):
-			return fmt.Sprintf("%s may still name the live %s; replace it in copy_patch", s, what)
-		case s.replaces(before) && !storeName.MatchString(s.name):
-			doubt = ""
+// liveQueue says why the worker c may read a live queue of a shared broker; "" if there is no such reason.
+func (i isolation) liveQueue(c containerSettings) string {
+	if i.InPod {
+		return ""
+	}
+	for _, name := range []string{i.Name, i.Group} {
+		if name != "" && !slices.ContainsFunc(c.settings, func(s podSetting) bool {
+			return s.value == name && (i.replaces(s) || slices.Contains(i.Framework.QueueFlags(), s.name))
+		}) {
+			return "copy_patch replaces no variable or argument of container " + c.Name + " by " + name
 		}
 	}
-	return doubt
-}
-
-// isTestBroker is true for a URL or host[:port] of the test's broker; at a shared Redis, only with the test's database.
-func isTestBroker(q scenarios.Queue, value string) bool {
-	if at := strings.LastIndex(value, "@"); at >= 0 { // a password may be $(NAME)
-		value = value[at+1:]
-	} else if _, rest, has := strings.Cut(value, "://"); has {
-		value = rest
+	for _, s := range c.settings {
+		about := s.volume == "" && (queueName.MatchString(s.name) || i.signs.Binds && bindingName.MatchString(s.name)) && s.value != "worker" // of celery -q worker
+		if about && (!i.isNew(s) || !strings.Contains(s.value, scenarios.QueueMark) || strings.ContainsAny(s.value, ", ")) {
+			return s.String() + " may still name the live queue; replace it in copy_patch"
+		}
 	}
-	u, err := url.Parse("//" + value)
-	test, _ := url.Parse(q.URL) // the file's reader has checked it
-	if err != nil {
-		return false
-	}
-	if q.InPod {
-		return slices.Contains([]string{"localhost", "127.0.0.1", "::1"}, u.Hostname())
-	}
-	return u.Hostname() == test.Hostname() && u.Path == test.Path
+	return ""
 }
 
 // DeleteFirst deletes the copy and waits for its Pods, while the Lease and the load's Pod stay. Close still follows.
@@ -207,34 +182,46 @@ func (k *Copy) DeleteFirst(ctx context.Context) (err error) {
 	return err
 }
 
-// guessWorker reads the first container that shows a framework or a broker.
-func guessWorker(spec core.PodSpec) (first scenarios.WorkerGuess) {
-	for _, c := range slices.Backward(spec.Containers) {
-		g, all := scenarios.WorkerGuess{Container: c.Name, Variables: map[string][]string{}}, ""
-		for _, s := range resolved(workerSettings([]core.Container{c})) {
-			all += strings.ToLower(s.name+"="+s.value) + " "
-			for scheme, others := range otherBrokers {
-				if its, _, _ := strings.Cut(s.value, ":"); s.variable && s.namesBroker(scheme) && !others.MatchString(its) {
-					g.Variables[scheme] = append(g.Variables[scheme], s.name)
+// LiveBroker is for a file with a queue. The function that it returns names a peer of the copy if that is the live broker, and else is "".
+// A peer without a port is one whose connection has ended.
+func (k *Copy) LiveBroker() func(peer netip.AddrPort) string {
+	return isolationOf(*k.file.Traffic.Queue, k.unpatched, k.told).liveBroker()
+}
+
+// liveBroker looks up no name. With a broker in its Pod, the copy has no business at a port of such a broker anywhere else. With a shared
+// one, only an address counts that the live Pods have and the copy has not.
+func (i isolation) liveBroker() func(netip.AddrPort) string {
+	ports, hosts := slices.Clone(i.signs.Ports), map[bool][]string{}
+	for live, p := range map[bool]podSettings{true: i.live, false: i.copied} {
+		for _, c := range p.containers {
+			for _, s := range c.settings {
+				if value, is := i.signs.companion(c, s); is && live && value == i.signs.Ports[0] {
+					ports = append(ports, s.value)
+				}
+				for _, a := range i.signs.addresses(c, s, true) {
+					if hosts[live] = append(hosts[live], a.host); live && a.port != "" {
+						ports = append(ports, a.port)
+					}
 				}
 			}
-			if name, _, _ := strings.Cut(s.value, ","); queueName.MatchString(s.name) && !strings.Contains(strings.ToLower(s.name), "group") {
-				g.Queue = cmp.Or(g.Queue, name)
-			} else if s.name == "RUBYOPT" {
-				g.RubyOptions = s.value
-			}
-		}
-		for _, sign := range [][2]string{{"sidekiq", "sidekiq"}, {"celery", "celery"}, {"kafka", "kafka"}, {"amqp", "rabbitmq"}, {"rabbit", "rabbitmq"}} {
-			if strings.Contains(all, sign[0]) {
-				g.Kind = cmp.Or(g.Kind, sign[1])
-			}
-		}
-		if g.Kind == "celery" && len(g.Variables["amqp"]) == 0 && len(g.Variables["redis"]) > 0 {
-			g.Kind = "celery-redis"
-		}
-		if g.Kind != "" || first.Kind == "" {
-			first = g
 		}
 	}
-	return first
+	test, _ := i.HostPort()
+	// An init container may only have waited for the broker.
+	waits := slices.ContainsFunc(i.live.InitContainers, func(c core.Container) bool { return !kubernetes.IsSidecar(c) })
+	return func(peer netip.AddrPort) string {
+		ip, name := peer.Addr().String(), peer.String()
+		var service core.Service
+		if at := slices.IndexFunc(i.live.services, func(s core.Service) bool { return slices.Contains(s.Spec.ClusterIPs, ip) }); at >= 0 {
+			service = i.live.services[at]
+			name = cmp.Or(map[bool]string{true: ip}[peer.Port() == 0], name) + " (Service " + service.Name + ")"
+		}
+		isPeer := func(host string) bool { return host == ip || service.Name != "" && namesService(host, service) }
+		atPort := slices.Contains(ports, strconv.Itoa(int(peer.Port()))) ||
+			hasPort(service, ports) && len(service.Spec.Ports) == 1 && (peer.Port() > 0 || !waits)
+		if !atPort || peer.Addr().IsLoopback() || !i.InPod && (!slices.ContainsFunc(hosts[true], isPeer) || slices.ContainsFunc(hosts[false], isPeer) || isPeer(test)) {
+			return ""
+		}
+		return name
+	}
 }

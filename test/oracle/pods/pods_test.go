@@ -133,7 +133,7 @@ func (b *bench) inCluster(dir, command, more string, flags ...string) []string {
 		b.deploy(b.t, b.cluster, b.namespace, owned{resources: "{requests: {memory: 128Mi}, limits: {memory: 512Mi}}"}) // no CPU values, so that a search has one soak
 	}
 	b.complete(b.t, b.generate(dir), more)
-	return slices.Concat([]string{command, "deploy/web", "--yes", "--image", b.image}, b.where(), flags)
+	return slices.Concat([]string{command, "deploy/web", "--yes", "--allow", "stateful", "--image", b.image}, b.where(), flags)
 }
 
 func (b *bench) loadProgram() {
