@@ -133,8 +133,8 @@ rules:
 - {apiGroups: [""], resources: [pods], verbs: [get, list]}
 - {apiGroups: [""], resources: [pods/log], verbs: [get]}
 - {apiGroups: [""], resources: [events], verbs: [list]}
-# The plan goes to the load's Pod in a Secret that the Job owns: it may hold the tokens of the scenario file. Plimsoll
-# reads no Secret, and the cluster deletes this one with its Job.
+# The plan goes to the load's Pod in a Secret that the Job owns: it may hold the tokens of the scenario file. These roles
+# let Plimsoll read no Secret, and the cluster deletes this one with its Job.
 - {apiGroups: [""], resources: [secrets], verbs: [create]}
 # So that its Pod keeps them, also in the namespace of --load-namespace; may be left out.
 - {apiGroups: [""], resources: [limitranges], verbs: [list]}

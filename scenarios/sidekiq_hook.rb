@@ -1,11 +1,21 @@
 # Active Job catches the errors that it retries or discards, so Sidekiq sees a success.
 module Sidekiq
+  class Processor
+    prepend(Module.new do
+      def dispatch(job, *)
+        Thread.current.thread_variable_set(:plimsoll_jid, job["jid"])
+        super
+      end
+    end)
+  end
+
   class Launcher
     prepend(Module.new do
       def run(*, **)
         if defined?(::ActiveSupport::Notifications)
           ::ActiveSupport::Notifications.subscribe(/\A(enqueue_retry|retry_stopped|discard)\.active_job\z/) do |name, *, event|
-            Sidekiq.redis { |redis| redis.publish("plimsoll:sidekiq", "#{event[:job].provider_job_id} #{name} #{event[:error].inspect}") }
+            jid = Thread.current.thread_variable_get(:plimsoll_jid)
+            Sidekiq.redis { |redis| redis.publish("plimsoll:sidekiq", "#{jid} #{name} #{event[:error].inspect}") }
           end
         end
         super

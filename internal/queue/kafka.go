@@ -112,7 +112,7 @@ func (k *kafka) members(ctx context.Context) (all []member, err error) {
 	for _, g := range newer {
 		for _, m := range g.Members {
 			all = append(all, member{g.Group, m.ClientHost, kmsg.LeaveGroupRequestMember{MemberID: m.MemberID, InstanceID: m.InstanceID},
-				len(m.Assignment[k.Name]) > 0})
+				len(m.Assignment[k.Name]) > 0 || len(m.Assignment) > 0 && slices.Contains(m.SubscribedTopics, k.Name)}) // an ID may stand for its name
 		}
 	}
 	return all, err

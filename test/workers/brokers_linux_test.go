@@ -1,9 +1,11 @@
 package workers
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -118,12 +120,63 @@ func TestSidekiq(t *testing.T) {
 	}
 }
 
+// The hook is the one that init writes, and the worker's code names another Redis.
+func TestRailsJobsThatAreRetriedOrDiscardedFail(t *testing.T) {
+	t.Parallel()
+	if _, err := os.Stat("/usr/share/doc/ruby-activejob"); err != nil {
+		t.Skip("Active Job is missing: test/workers/install.sh")
+	}
+	file, err := scenarios.InitWorker(scenarios.InitCommand([]string{"w"}, ""), scenarios.WorkerGuess{Kind: "sidekiq"})
+	must(t, err)
+	_, text, _ := strings.Cut(string(file), "end of each job:")
+	text, _, _ = strings.Cut(text, "RUBYOPT")
+	url, hook := "redis://"+startRedis(t), filepath.Join(t.TempDir(), "hook.rb")
+	must(t, os.WriteFile(hook, []byte(strings.ReplaceAll(text, "        #   ", "")), 0o644))
+	start(t, []string{"IN_CODE=redis://" + startRedis(t, "--requirepass", "of-the-live-one"), "PLIMSOLL_REDIS_URL=" + url, "RUBYOPT=-r" + hook},
+		"/usr/bin/sidekiq", "-r", "./rails_jobs.rb", "-q", "plimsoll")
+	for raises, want := range map[string]loadgen.Outcome{"null": loadgen.OK, `"IOError"`: loadgen.Failed, `"KeyError"`: loadgen.Failed} {
+		r := newLoad(t, "broker: redis-list, framework: sidekiq, url: "+url, `messages: [{name: m, body: '{"class": "ActiveJob::QueueAdapters::SidekiqAdapter::JobWrapper",
+			"args": [{"job_class": "RecordJob", "queue_name": "plimsoll", "executions": 0, "exception_executions": {}, "arguments": [`+raises+`]}]}'}]`).all(t, want, 0)
+		if want == loadgen.Failed && !strings.Contains(r.Errors[want], strings.Trim(raises, `"`)) {
+			t.Errorf("the cause is missing: %v", r.Errors)
+		}
+	}
+}
+
+func TestAWorkerThatPopsFromTheLeftGetsTheOldestFirst(t *testing.T) {
+	t.Parallel()
+	address, ctx := startRedis(t), t.Context()
+	client := redis.NewClient(&redis.Options{Addr: address, PoolSize: 1})
+	l := newLoad(t, "broker: redis-list, taken_is_done: true, url: redis://"+address, `messages: [{name: m, body: "{{.hit}}"}]`)
+	client.LPop(ctx, "plimsoll")
+	taken := make(chan []string, 1)
+	go func() {
+		other := redis.NewClient(&redis.Options{Addr: address})
+		for ctx.Err() == nil && other.LLen(ctx, "plimsoll").Val() < 10 {
+			time.Sleep(time.Millisecond)
+		}
+		taken <- client.LPopCount(ctx, "plimsoll", 10).Val()
+		for client.BLPop(ctx, time.Second, "plimsoll"); ctx.Err() == nil; client.BLPop(ctx, time.Second, "plimsoll") {
+		}
+	}()
+	l.all(t, loadgen.OK, 0)
+	all := <-taken
+	first, _ := strconv.Atoi(all[0])
+	if last, _ := strconv.Atoi(all[9]); first >= last {
+		t.Errorf("the worker got them in this order: %v", all)
+	}
+}
+
+// The worker's own flag names another broker, and the variables that init writes win over it.
 func testCelery(t *testing.T, broker, url string) {
 	need(t, "/usr/bin/celery")
-	start(t, []string{"CELERY_BROKER_URL=" + url, "CELERY_WORKER_TASK_EVENTS=true"},
-		"/usr/bin/python3", "-m", "celery", "-A", "tasks", "worker", "-c", "2", "-Q", "plimsoll", "--without-mingle")
+	start(t, []string{"CELERY_BROKER_READ_URL=" + url, "CELERY_BROKER_WRITE_URL=" + url, "CELERY_WORKER_TASK_EVENTS=true"},
+		"/usr/bin/python3", "-m", "celery", "-A", "tasks", "-b", "redis://127.0.0.1:"+freePort(t), "worker", "-c", "2", "-Q", "plimsoll", "--without-mingle")
 	keys := "framework: celery, broker: " + broker + ", url: " + url + ", messages: [{name: m, headers: {task: tasks.digest}"
 	newLoad(t, keys, `body: '[[1, "a"], {}, {}]'}]`).all(t, loadgen.OK, task)
+	saved := filepath.Join(t.TempDir(), "saved.json") // as Redis holds [[1, "a"], {}, {}]
+	must(t, os.WriteFile(saved, []byte(`{"body": "W1sxLCAiYSJdLCB7fSwge31d", "headers": {"task": "tasks.digest"}, "properties": {"body_encoding": "base64"}}`), 0o644))
+	newLoad(t, strings.Replace(keys, ", headers: {task: tasks.digest}", "", 1), "sample: "+saved+"}]").all(t, loadgen.OK, task)
 	if r := newLoad(t, keys, `body: '[[], {}, {}]'}]`).all(t, loadgen.Failed, 0); !strings.Contains(r.Errors[loadgen.Failed], "TypeError") {
 		t.Errorf("the cause is missing: %v", r.Errors)
 	}
@@ -195,22 +248,35 @@ func TestRabbitMQ(t *testing.T) {
 	t.Run("Celery", func(t *testing.T) { testCelery(t, "rabbitmq", url) })
 }
 
+// No real Kafka can be installed from a package, so franz-go's kfake stands in for it.
 func TestKafka(t *testing.T) {
+	t.Parallel()
+	t.Run("classic groups", func(t *testing.T) { testKafka(t, t.Context()) })
+	//lint:ignore SA1029 the client asks for this key
+	t.Run("the new group protocol", func(t *testing.T) {
+		testKafka(t, context.WithValue(t.Context(), "opt_in_kafka_next_gen_balancer_beta", true))
+	})
+}
+
+func testKafka(t *testing.T, ctx context.Context) {
 	t.Parallel()
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.DefaultNumPartitions(3), kfake.SeedTopics(1, "live"),
 		kfake.EnableSASL(), kfake.Superuser("SCRAM-SHA-256", "tester", "open-sesame"))
 	must(t, err)
 	t.Cleanup(cluster.Close)
-	address, ctx := cluster.ListenAddrs()[0], t.Context()
+	address := cluster.ListenAddrs()[0]
 	keys := "broker: kafka, failures: plimsoll-dead, url: kafka://tester@" + address + ", " + plainMessage
 	newLoad(t, keys, "group: plimsoll, password: closed").refused(t, "password")
-	l := newLoad(t, keys, "group: plimsoll, password: open-sesame")
+	l := newLoad(t, keys, "group: plimsoll, password: open-sesame, partitions: 6")
 	release := l.claim(t)
-	worker, err := kgo.NewClient(kgo.SeedBrokers(address), kgo.SASL(scram.Auth{User: "tester", Pass: "open-sesame"}.AsSha256Mechanism()),
+	worker, err := kgo.NewClient(kgo.WithContext(ctx), kgo.SeedBrokers(address), kgo.SASL(scram.Auth{User: "tester", Pass: "open-sesame"}.AsSha256Mechanism()),
 		kgo.ConsumerGroup("plimsoll"), kgo.ConsumeTopics("plimsoll"), kgo.DisableAutoCommit(), kgo.HeartbeatInterval(100*time.Millisecond),
 		kgo.MetadataMinAge(100*time.Millisecond), kgo.MetadataMaxAge(time.Second))
 	must(t, err)
 	t.Cleanup(worker.Close)
+	if topics, err := kadm.NewClient(worker).ListTopics(ctx, "plimsoll"); err != nil || len(topics["plimsoll"].Partitions) != 6 {
+		t.Errorf("want 6 partitions before the worker reads: %v, %v", topics, err)
+	}
 	var outcome atomic.Value
 	go func() {
 		for ctx.Err() == nil {

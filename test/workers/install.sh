@@ -6,3 +6,4 @@ $install redis-server redis-server
 $install /usr/lib/rabbitmq/bin/rabbitmq-server rabbitmq-server
 $install /usr/bin/celery celery python3-redis
 $install /usr/bin/sidekiq ruby-sidekiq
+[ -d /usr/share/doc/ruby-activejob ] || $install ruby-activejob ruby-activejob

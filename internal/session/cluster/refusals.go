@@ -89,7 +89,8 @@ func sharedVolumes(spec corev1.PodSpec, liveClaims []string) string {
 			v.PersistentVolumeClaim != nil && (v.PersistentVolumeClaim.ReadOnly || !slices.Contains(liveClaims, v.PersistentVolumeClaim.ClaimName)) ||
 			v.NFS != nil && v.NFS.ReadOnly || v.CSI != nil && v.CSI.ReadOnly != nil && *v.CSI.ReadOnly
 		written := slices.ContainsFunc(slices.Concat(spec.InitContainers, spec.Containers), func(c corev1.Container) bool {
-			return slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == v.Name && !m.ReadOnly })
+			return slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == v.Name && !m.ReadOnly }) ||
+				slices.ContainsFunc(c.VolumeDevices, func(d corev1.VolumeDevice) bool { return d.Name == v.Name })
 		})
 		if written && !harmless {
 			names = append(names, v.Name)

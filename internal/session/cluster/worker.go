@@ -94,18 +94,11 @@ func (w *watchedWorker) Apply(ctx context.Context, settings trial.Settings, fres
 // awaitLiveBroker is an alarm. It looks from the start of the Pod on, because a worker needs no load to take messages.
 func (w *watchedWorker) awaitLiveBroker(ctx context.Context) error {
 	warn := func(text string) { w.said.Do(func() { w.request.Tell.Notice("WARNING: " + text) }) }
-	if w.counters.Peers() == nil {
-		warn("without the sidecar, Plimsoll can't see whether the copy connects to the live broker")
-		return nil
-	}
-	for next := time.Tick(100 * time.Millisecond); ; {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-next:
-		}
+	var peers []netip.AddrPort
+	seen := false
+	for next := time.Tick(100 * time.Millisecond); ctx.Err() == nil && w.counters.Peers() != nil; <-next {
 		w.replacing.Lock()
-		peers, _ := w.counters.Contacts(w.Instances())
+		peers, seen = w.counters.Contacts(w.Instances())
 		w.replacing.Unlock()
 		for _, peer := range peers {
 			address := w.liveBroker(peer)
@@ -120,4 +113,8 @@ func (w *watchedWorker) awaitLiveBroker(ctx context.Context) error {
 			warn(err.Error())
 		}
 	}
+	if !seen {
+		warn("no sidecar has shown the copy's connections, so Plimsoll does not know whether it connects to the live broker")
+	}
+	return nil
 }

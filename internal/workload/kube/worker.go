@@ -164,8 +164,9 @@ func (i isolation) liveQueue(c containerSettings) string {
 			return "copy_patch replaces no variable or argument of container " + c.Name + " by " + name
 		}
 	}
+	flagged := slices.ContainsFunc(c.settings, func(s podSetting) bool { return slices.Contains(i.Framework.QueueFlags(), s.name) }) // wins over variables
 	for _, s := range c.settings {
-		about := s.volume == "" && (queueName.MatchString(s.name) || i.signs.Binds && bindingName.MatchString(s.name)) && s.value != "worker" // of celery -q worker
+		about := s.volume == "" && (queueName.MatchString(s.name) && !(flagged && s.variable) || i.signs.Binds && bindingName.MatchString(s.name)) && s.value != "worker" // of celery -q worker
 		if about && (!i.isNew(s) || !strings.Contains(s.value, scenarios.QueueMark) || strings.ContainsAny(s.value, ", ")) {
 			return s.String() + " may still name the live queue; replace it in copy_patch"
 		}

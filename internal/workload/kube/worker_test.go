@@ -210,6 +210,20 @@ func TestQueueIsNeverGuessed(t *testing.T) {
 	}
 }
 
+func TestKindOfAWorker(t *testing.T) {
+	for pod, want := range map[string]string{
+		"args: [celery, worker], " + env("REDIS_HOST=r"):                     "celery-redis",
+		"args: [celery, worker], " + env("REDIS_HOST=r", "BROKER=amqp://mq"): "celery",
+		"args: [sidekiq]}, {name: proxy":                                     "sidekiq",
+		env("KAFKA_BROKERS=k:9092", "REDIS_HOST=r"):                          "kafka",
+		env("REDIS_HOST=r"):                                                  "",
+	} {
+		if got := sourcesOf(t, "").of(workerPod(t, pod)).guessWorker("").Kind; got != want {
+			t.Errorf("%s: got %q, want %q", pod, got, want)
+		}
+	}
+}
+
 func TestKafkaFileFollowsTheWorker(t *testing.T) {
 	from := sourcesOf(t, "")
 	text, i := initOf(t, "kafka", from.of(workerPod(t, env("KAFKA_BROKERS=k:9092", "KAFKA_CONSUMER_GROUP=g", "SPRING_KAFKA_LISTENER_CONCURRENCY=6",
@@ -249,6 +263,7 @@ func TestIsolation(t *testing.T) {
 		"a proxy stays":      {sidekiq, env("A=redis://localhost:6380", "REDIS_URL=?"), env("A=redis://localhost:6380", "REDIS_URL"+local) + broker, "A of"},
 		"override, no hook":  {sidekiq, "args: [w]", "args: [w], " + env("PLIMSOLL_REDIS_URL"+local) + broker, "replaces no variable"},
 		"own queue":          {shared, "args: [sh, -c, celery worker]", "args: [sh, -c, celery worker --queues=plimsoll]", ""},
+		"other variables":    {shared, "args: [-Q, jobs], " + env("LOG_GROUP=g"), "args: [-Q, plimsoll], " + env("LOG_GROUP=g"), ""},
 		"both queues":        {shared, "args: [-Q, jobs]", "args: [-Q, 'jobs,plimsoll']", "replaces no variable"},
 		"two flags":          {shared, "args: [-Q, jobs]", "args: [-Q, jobs, -Q, plimsoll]", "may still name the live queue"},
 		"live reads it":      {shared, "args: [-Q, 'jobs,plimsoll']", "args: [-Q, plimsoll]", "error: the live Pods name"},
