@@ -17,14 +17,14 @@ import (
 type brokerSigns struct {
 	brokers.Server
 	words, schemes, hostPort *regexp.Regexp
-	// others are the words of the other brokers: a worker on RabbitMQ may keep its results in Redis.
+	// others are the words of other servers: a worker on RabbitMQ may keep its results in Redis.
 	others *regexp.Regexp
 	// services have one of its ports.
 	services []core.Service
 }
 
 func signsOf(server brokers.Server, services []core.Service) brokerSigns {
-	others := "mqtt|nats"
+	others := "mqtt|nats|sqs|postgres|mysql|mongo|database|(^|[^a-z])db|sentry"
 	for _, other := range brokers.Servers() {
 		if other.Scheme != server.Scheme {
 			others += "|" + other.Words
@@ -46,6 +46,8 @@ var (
 	// anyBroker is in the name of a setting that does not say which kind of broker it is about.
 	anyBroker   = regexp.MustCompile(`(?i)broker|bootstrap|queue|celery|sidekiq|resque|(^|[^a-z])r?mq([^a-z]|$)`)
 	addressName = regexp.MustCompile(`(?i)(ur[il]|dsn|host(name)?|addr(ess(es)?)?|server|endpoint|node|sentinel|broker|(^|[^a-z])ip)s?([._-]?(list|\d+))?$`)
+	// brokerURLName has the broker, whatever the scheme is.
+	brokerURLName = regexp.MustCompile(`(?i)broker([._-](read|write))?([._-]?ur[il])?$|^-b$`)
 	// connectionName holds an address, or only a word as in QUEUE_CONNECTION=redis.
 	connectionName = regexp.MustCompile(`(?i)(conn(ection)?([._-]?str(ing)?)?|provider|redis|amqp|rabbit(mq)?|kafka)$|^-b$`)
 	// besideBroker is about another server, or no address.
@@ -78,8 +80,7 @@ func (b brokerSigns) addresses(c containerSettings, s podSetting, vague bool) (a
 	}
 	vague = vague && (anyBroker.MatchString(name) || name == "-b") && !b.others.MatchString(name)
 	for _, m := range anyURL.FindAllStringSubmatch(s.value, -1) {
-		if b.schemes.MatchString(m[1]) || b.hostPort.MatchString(m[2]) ||
-			vague && !storeName.MatchString(name) && !strings.HasPrefix(m[1], "http") && !besideBroker.MatchString(name) {
+		if b.schemes.MatchString(m[1]) || !strings.HasPrefix(m[1], "http") && (b.hostPort.MatchString(m[2]) || vague && brokerURLName.MatchString(name)) {
 			for host := range strings.SplitSeq(m[2], ",") {
 				add(host, m[3])
 			}
@@ -126,10 +127,14 @@ var (
 // companion returns what a port, a database or a password that goes with the broker's address is at the test broker.
 func (b brokerSigns) companion(c containerSettings, s podSetting) (value string, is bool) {
 	m := companionName.FindStringSubmatch(s.name)
-	if m == nil || s.volume != "" || besideBroker.MatchString(m[1]+"_") || !b.words.MatchString(m[1]) && !slices.ContainsFunc(c.settings, func(host podSetting) bool {
-		return strings.Trim(m[1], "-") != "" && strings.HasPrefix(host.name, m[1]) && addressName.FindString(host.name) == strings.TrimLeft(host.name[len(m[1]):], "._-") &&
-			!strings.Contains(host.value, "://") && b.leads(c, host, true)
-	}) {
+	if m == nil || s.volume != "" || m[2] != "" && !s.unread && strings.Trim(s.value, "0123456789") != "" { // as in TRANSPORT
+		return "", false
+	}
+	named := b.words.MatchString(m[1]) && !besideBroker.MatchString(m[1]+"_") && !strings.Contains(strings.ToLower(m[1]), "topic") && !queueName.MatchString(m[1])
+	if !named && (strings.Trim(m[1], "-") == "" || !slices.ContainsFunc(c.settings, func(host podSetting) bool { // as JOBS_PORT goes with JOBS_HOST
+		rest, same := strings.CutPrefix(host.name, m[1])
+		return same && addressName.FindString(rest) == strings.TrimLeft(rest, "._-") && b.leads(c, host, true)
+	})) {
 		return "", false
 	}
 	at := slices.IndexFunc(m[2:], func(part string) bool { return part != "" })
@@ -151,7 +156,7 @@ func (b brokerSigns) forTest(c containerSettings, s podSetting) (value string, c
 		return b.Scheme + "://" + host + ":" + b.Ports[0], true
 	case isURL, hosts && strings.Contains(s.value, ":"):
 		return host + ":" + b.Ports[0], true
-	case hosts:
+	case hosts && !(brokerURLName.MatchString(s.name) && b.words.FindString(s.value) == s.value): // BROKER=redis may name its kind
 		return host, true
 	}
 	return unfilled, true

@@ -48,8 +48,8 @@ type containerSettings struct {
 }
 
 func (c containerSettings) variable(name string) (podSetting, bool) {
-	at := slices.IndexFunc(c.settings, func(s podSetting) bool { return s.variable && s.name == name })
-	if at < 0 {
+	at := slices.IndexFunc(c.settings, func(s podSetting) bool { return !s.variable || s.name == name }) // variables come first
+	if at < 0 || !c.settings[at].variable {
 		return podSetting{}, false
 	}
 	return c.settings[at], true
@@ -183,7 +183,9 @@ var (
 	anyReference     = regexp.MustCompile(`\$\$|\$\(([\w.-]+)\)|\$(\w+)|\$\{(\w+)(?::?[-=]?([^}]*))\}`)
 	commandWord      = regexp.MustCompile(`[^\s;&|]+`)
 	// flagged is a word that has a name of its own: --broker=URL, -Qmail, or REDIS_URL=URL in a script.
-	flagged  = regexp.MustCompile(`^["']?(?:(-*[A-Za-z_][\w.-]*)=|(-Q)|(-[bq])\w+://|(-q)(?:[^u]|u[^ei]))`)
+	flagged = regexp.MustCompile(`^["']?(?:(-*[A-Za-z_][\w.-]*)=|(-Q)|(-[bq])\w+://|(-q)(?:[^u]|u[^ei]))`)
+	// mayName keeps the few lines of a large file that may have an address.
+	mayName  = regexp.MustCompile(`(?i)host|addr|server|broker|seed|dns|redis|amqp|rabbit|kafka|://|:\d{4}`)
 	fileLine = regexp.MustCompile(`^[\s"'-]*(?:export )?([\w.-]+)["']?\s*[:=]\s*["']?(.*?)["',]*$`)
 )
 
@@ -240,10 +242,13 @@ func (c *containerSettings) addFiles(v core.Volume, read readSource) {
 			}
 			for line := range strings.Lines(data[file]) {
 				key, value := file, strings.TrimSpace(line)
+				if !mayName.MatchString(value) || value[0] == '#' {
+					continue
+				}
 				if m := fileLine.FindStringSubmatch(value); m != nil && !strings.HasPrefix(m[2], "//") && strings.Trim(m[2], "0123456789") != "" {
 					key, value = m[1], m[2]
 				}
-				if s := c.expanded(value, anyReference); value != "" && value[0] != '#' && !s.unread {
+				if s := c.expanded(value, anyReference); !s.unread {
 					c.settings = append(c.settings, podSetting{container: c.Name, name: key, value: s.value, secret: secret, volume: v.Name, file: file})
 				}
 			}
