@@ -8,12 +8,12 @@ import (
 	"github.com/plimsoll/plimsoll/test/expect"
 )
 
-// secretShop has a secret in every place that takes a text. The demo service reads no argument after "--".
+// secretShop has a secret in every place that takes a text.
 const secretShop = `
 services:
   web:
     image: localhost/shop
-    entrypoint: [/demo, -host, 0.0.0.0, --, ARGUMENTS]
+    entrypoint: [/bin/sh, -c, "exec /demo -host 0.0.0.0", ARGUMENTS]
     command: [ARGUMENTS, "${FROM_FILE}"]
     mem_limit: 256m
     expose: [8080]
@@ -42,9 +42,9 @@ func TestSecretsOfAComposeFileStayOutOfAllThatARunWrites(t *testing.T) {
 	printed := l.run("init compose.yaml --service web", 0)
 	l.write("web.docker.plimsoll.yaml", "workload: {kind: docker, compose: [compose.yaml], port: 8080, startup: 2m, containers: [{name: web}]}\n"+
 		"traffic: {hits: [{name: work, path: /work}]}"+brief)
-	out, _ := l.command("tune compose.yaml --service web --max-trials 1 --yes --verbose").CombinedOutput()
-	if len(l.report().Trials) == 0 {
-		t.Fatalf("no trial ran:\n%s", out)
+	out, _ := l.command("tune compose.yaml --service web --max-trials 1 --max-time 1m --yes --verbose").CombinedOutput()
+	if trials := l.report().Trials; len(trials) == 0 || trials[0].Observation.Load == nil {
+		t.Fatalf("no load ran:\n%s", out)
 	}
 	for name := range files {
 		l.must(os.Remove(filepath.Join(l.folder, name)))

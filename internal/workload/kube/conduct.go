@@ -39,6 +39,8 @@ var (
 	// noProgram are the flags whose values name an application, a queue or a host.
 	noProgram = regexp.MustCompile(` (-[AQqnkb]|--(app|queues?|hostname|name|worker-class|scheduler))[ =]\S+`)
 	celeryQ   = regexp.MustCompile(` -q (worker|beat) `)
+	// otherBroker is in the name of a variable for one that Plimsoll can't stand in for.
+	otherBroker = regexp.MustCompile(`(?i)(^|_)(sqs|pub_?sub|service_?bus|event_?hubs?|nats|pulsar|kinesis)_.*(queue|sub(scription)?|stream|ur[il]|host|servers?|string)$`)
 	// helper is the name or image of a container that stands beside a worker.
 	helper = regexp.MustCompile(`(?i)exporter|proxy|envoy|nginx|fluent|vector|agent|collector`)
 )
@@ -48,7 +50,7 @@ func (c containerSettings) words() string {
 	line := " " + strings.Join(commandWord.FindAllString(strings.NewReplacer(`"`, " ", `'`, " ").Replace(c.line), -1), " ") + " "
 	if image, _, _ := strings.Cut(path.Base(c.Image), ":"); len(c.Command) == 0 && !helper.MatchString(c.Name+image) {
 		names := " " + c.Name + " " + image + " "
-		if setting, _ := c.broker(nil, true); setting != "" || celeryWorker.MatchString(names) || sidekiqWorker.MatchString(names) {
+		if setting, _ := c.broker(nil, true); setting != "" || strings.Contains(names, "consumer") || celeryWorker.MatchString(names) || sidekiqWorker.MatchString(names) {
 			line = names + strings.TrimSpace(line) + " "
 		}
 	}
@@ -74,7 +76,7 @@ func (c containerSettings) consumes() (what string, framework scenarios.Framewor
 	return "", ""
 }
 
-// broker names a setting with the address of a broker outside the Pod, and the kind of its queues. With stores, Redis counts too.
+// broker names a setting with the address of a broker outside the Pod, and the kind of its queues if Plimsoll has it. With stores, Redis counts too.
 func (c containerSettings) broker(services []core.Service, stores bool) (setting, kind string) {
 	for _, kind := range scenarios.WorkerKinds() {
 		if server := brokers.Of(kind).Server; server.Scheme != "" && (stores || !server.Stores) {
@@ -84,7 +86,10 @@ func (c containerSettings) broker(services []core.Service, stores bool) (setting
 			}
 		}
 	}
-	return "", ""
+	if at := slices.IndexFunc(c.settings, func(s podSetting) bool { return s.variable && s.value != "" && otherBroker.MatchString(s.name) }); at >= 0 {
+		setting = c.settings[at].String()
+	}
+	return setting, ""
 }
 
 // workers are the containers that show a consumer, or else the first that is no helper; and all that have the image of one.

@@ -40,6 +40,8 @@ func TestConductOfAWorkload(t *testing.T) {
 		"a command in the image":    {env("REDIS_URL=redis://r") + "}, {name: mail, image: shop/mail-worker:1, " + env("REDIS_URL=redis://r"), "", "", "consumer"},
 		"Sidekiq in a web server":   {env("UNICORN_SIDEKIQS=1"), "", "", "consumer"},
 		"a service with Kafka":      {env("KAFKA_BROKERS=k:9092"), "", "", "broker"},
+		"a service with SQS":        {env("SQS_QUEUE_URL=https://q"), "", "", "broker"},
+		"named a consumer":          {"args: [w]}, {name: consumer, image: shop", "", "", "consumer"},
 		"a service with a cache":    {env("REDIS_URL=redis://r"), "", "", ""},
 		"a singleton":               {"args: [w]", "strategy: {type: Recreate}", "", "peers"},
 		"several with Recreate":     {"args: [w]", "replicas: 2, strategy: {type: Recreate}", "", ""},

@@ -21,7 +21,7 @@ func (p podSettings) guessWorker(kind string) scenarios.WorkerGuess {
 	first := append(workers, containerSettings{})[0]
 	_, runs := first.consumes()
 	_, shown := first.broker(p.services, false)
-	if stored, _ := first.broker(p.services, true); kind == "" && runs == scenarios.Celery && shown == "" && stored != "" {
+	if _, stored := first.broker(p.services, true); kind == "" && runs == scenarios.Celery && shown == "" && stored != "" {
 		kind = "celery-redis"
 	} else if kind == "" && scenarios.WorkerQueue(string(runs)).Broker != "" {
 		kind = string(runs)

@@ -162,6 +162,7 @@ func TestInitLeadsEverySettingToTheTestBroker(t *testing.T) {
 		"only a cache":       {"redis-list", env("REDIS_CACHE_URL=redis://r"), "", nil, false},
 		"only an exporter":   {"redis-list", "command: [/run]}, {name: exporter, image: e, " + env("REDIS_ADDR=r:6379"), "", nil, false},
 		"another broker too": {"redis-list", env("REDIS_HOST=r", "KAFKA_BROKERS=k:9092"), "", nil, false},
+		"SQS beside a Redis": {"redis-list", env("REDIS_HOST=r", "SQS_QUEUE_URL=https://q"), "", nil, false},
 		"a file":             {"rabbitmq", mounted, `s: {app.yml: "mq:\n  host: rabbitmq\n"}, filled: {app.yml: "mq:\n  host: 127.0.0.1\n  url: amqp://localhost"}`, nil, true},
 		"a file that stays":  {"kafka", env("KAFKA_BROKERS=k:9092") + ", " + mounted, `s: {app.yml: "servers:\n- k:9092"}, filled: {app.yml: "servers:\n- k:9092"}`, nil, false},
 		"a file's default":   {"kafka", env("BROKERS=k:9092") + ", " + mounted, `s: {app.yml: "# k:9092\nservers: ${BROKERS:k:9092}"}`, nil, true},

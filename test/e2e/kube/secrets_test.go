@@ -69,7 +69,7 @@ func TestSecretsOfAPodStayOutOfAllThatARunWrites(t *testing.T) {
 			manifest, secrets := expect.Planted(uint64(cmp.Or(*seed, 1)), manifest)
 			s := newUnreadySite(t, object, sources+manifest).asEditor(t)
 			s.loadPlimsoll(t)
-			flags := []string{"tune", object, "-n", s.ns, "--yes", "--max-trials", "1", "--image", kube.PlimsollImage, "--metrics", "sidecar", "--allow", "repeat"}
+			flags := []string{"tune", object, "-n", s.ns, "--yes", "--max-trials", "1", "--max-time", "1m", "--image", kube.PlimsollImage, "--metrics", "sidecar", "--allow", "repeat"}
 			printed := ""
 			if object == "deploy/web" {
 				s.awaitReady(t)

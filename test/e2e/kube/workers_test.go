@@ -184,7 +184,7 @@ func TestWorkers(t *testing.T) {
 				t.Errorf("--live: code %d\n%s", code, printed)
 			}
 			before := s.snapshot(t)
-			code, printed := s.tuneWith(t, file, trials, "--max-time", "12m")
+			code, printed := s.tuneWith(t, file, trials, "--max-time", "8m")
 			t.Logf("exit code %d\n%s", code, printed)
 			s.handledOnce(t, stop())
 			if load := s.shortSearch(t, trials, code, printed).Trials[0].Observation.Load; load == nil || load.Hits == 0 || load.Outcomes["ok"] != load.Hits {
