@@ -10,10 +10,10 @@ import (
 const (
 	// A limit is known well enough if the least value that passed is at most this many times the largest that failed.
 	fineRatio = 1.1
-	// coarseRatio applies if the budget has fewer than three trials left for each open limit, and in an application.
+	// coarseRatio applies in an application, where a probe that fails costs the other workloads a trial too.
 	coarseRatio = 1.25
 	// stepDown is how far below its need a memory limit is tried. Most programs are killed there. One that sizes its heap or its cache by
-	// the limit passes, and then goes down two such steps at a time.
+	// the limit passes, and goes down step by step.
 	stepDown = 1.15
 	// aboveHeld is tried first if the working set is far above what the container holds: the rest may be files that it read once.
 	aboveHeld = 1.06
@@ -104,18 +104,11 @@ func (b *bracket) next(ratio float64) int64 {
 
 // below is the next memory limit while none has failed; 0 if none is allowed.
 func (b *bracket) below() int64 {
-	value := min(float64(b.high)/stepDown, aboveHeld*b.held)
-	if b.passed != nil && float64(b.high) < b.held && b.high != b.earlierNeed {
-		value /= stepDown
-	}
-	if value := max(b.roundUp(value), b.Min); value < b.high {
+	if value := max(b.roundUp(min(float64(b.high)/stepDown, aboveHeld*b.held)), b.Min); value < b.high {
 		return value
 	}
 	return 0
 }
-
-// takesAllMemory: the container takes far more memory than it needs if it may, so ample memory shows no need.
-func (b *bracket) takesAllMemory() bool { return b.held > 1.5*float64(b.high) }
 
 func (b *bracket) text() string {
 	low, high := b.Resource.Text(b.low), b.Resource.Text(b.high)

@@ -139,20 +139,16 @@ func (s *search) readProof(t *trial.Trial) {
 	}
 }
 
-// toRaise is the likeliest suspect of a failed trial that may get more; one that was raised twice comes last. A kill leaves no doubt, nor
-// does memory that ran out late.
-func (s *search) toRaise(t *trial.Trial) (last *limit) {
-	certain := t.Verdict.Culprit != nil && (len(t.Observation.Kills) > 0 || s.filledUp(t))
-	for i, suspect := range t.Verdict.Suspects { // the culprit is the first
-		switch l := s.limitOf(suspect); {
-		case l == nil && certain && i == 0:
-			return nil
-		case l == nil || t.Step.Settings.Limit(suspect) >= l.Max:
-		case len(l.facts.Failures) < 2, certain && i == 0:
+// toRaise is the likeliest suspect of a failed trial that may get more; nil if there is none. A kill leaves no doubt, nor does memory that
+// ran out late: if that limit is not searched, no other will help.
+func (s *search) toRaise(t *trial.Trial) *limit {
+	if c := t.Verdict.Culprit; c != nil && s.limitOf(*c) == nil && (len(t.Observation.Kills) > 0 || s.filledUp(t)) {
+		return nil
+	}
+	for _, suspect := range t.Verdict.Suspects {
+		if l := s.limitOf(suspect); l != nil && t.Step.Settings.Limit(suspect) < l.Max {
 			return l
-		case last == nil:
-			last = l
 		}
 	}
-	return last
+	return nil
 }

@@ -85,18 +85,8 @@ func (s *search) next() trial.Step {
 
 // nextProbe returns the first limit that is not known well enough, and the value to try; 0 if there is none.
 func (s *search) nextProbe() (i int, value int64) {
-	open := 0
 	for i := range s.limits {
-		if s.toTry(&s.limits[i], fineRatio) > 0 {
-			open++
-		}
-	}
-	ratio := fineRatio
-	if s.together || s.goal.Tuning.MaxTrials-Counted(s.trials)-1 < 3*open {
-		ratio = coarseRatio
-	}
-	for i := range s.limits {
-		if value := s.toTry(&s.limits[i], ratio); value > 0 {
+		if value := s.toTry(&s.limits[i]); value > 0 {
 			return i, value
 		}
 	}
@@ -104,8 +94,11 @@ func (s *search) nextProbe() (i int, value int64) {
 }
 
 // toTry is the next value of l; 0 if the outcome of a trial would hardly change what is printed.
-func (s *search) toTry(l *limit, ratio float64) int64 {
-	value := l.next(ratio)
+func (s *search) toTry(l *limit) int64 {
+	value := l.next(fineRatio)
+	if s.together {
+		value = l.next(coarseRatio)
+	}
 	switch decides := l.sizes.Tested.Floors[0].Source; {
 	case l.warm:
 		return 0

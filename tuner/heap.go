@@ -120,13 +120,11 @@ func (s *search) readFullHeapProbe(l *limit, t *trial.Trial) {
 	case !l.collects:
 	case t.Verdict.Judgement == trial.Pass:
 		s.readFullHeap(l, t)
-	case l.explains(t) || l.retry == t.Step.Change.To:
+	default:
 		l.failed = t
 		if lacked := s.toRaise(t); lacked != nil {
 			lacked.raise(t, 1)
 		}
-	default:
-		l.retry = t.Step.Change.To
 	}
 }
 

@@ -145,7 +145,7 @@ func (s *jobSearch) nextJobProbe() (step trial.Step, open bool) {
 			if b.Resource != resource {
 				continue
 			}
-			if value := s.toTry(&b, fineRatio); value > 0 {
+			if value := s.toTry(&b); value > 0 {
 				step = trial.Step{Purpose: trial.Probe, Settings: settings, Fresh: true, Reason: fmt.Sprintf("%s: %s", b.Limit, b.question())}
 				return s.withChange(step, b.Limit, value), true
 			}

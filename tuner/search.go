@@ -45,7 +45,7 @@ type search struct {
 	// budget is as the user gave it; an application's workload has a part of it in goal. probesSpent: the rest is for confirming.
 	budget      scenarios.Tuning
 	probesSpent bool
-	// together: a probe that fails costs the other workloads of an application a trial too.
+	// together: it is a workload of an application.
 	together bool
 }
 
@@ -115,20 +115,13 @@ func (s *search) readBegin(t *trial.Trial) {
 	}
 }
 
-// readProbe reads a trial of one limit. If it failed and nothing points to that limit, it is repeated before it counts. If another limit
-// is the culprit then, that one goes up.
+// readProbe reads a trial of one limit. If it failed and nothing points to that limit, it is repeated before it counts.
 func (s *search) readProbe(t *trial.Trial) {
-	l, value := s.limitOf(t.Step.Change.Limit), t.Step.Change.To
-	switch other := s.toRaise(t); {
+	switch l, value := s.limitOf(t.Step.Change.Limit), t.Step.Change.To; {
+	case t.Verdict.Judgement == trial.Fail && !l.explains(t) && l.retry != value:
+		l.retry = value
 	case l.collects:
 		s.readFullHeapProbe(l, t)
-	case t.Verdict.Judgement == trial.Pass, l.explains(t):
-		l.record(t)
-	case l.retry != value:
-		l.retry = value
-	case other != nil && other != l:
-		l.retry = 0
-		other.raise(t, 1)
 	default:
 		l.record(t)
 	}

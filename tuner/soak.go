@@ -61,7 +61,7 @@ func (s *search) readFailedSoak(t *trial.Trial) {
 	switch atMax := lacked != nil && t.Step.Settings.Limit(lacked.Limit) >= lacked.Max; {
 	case atMax && len(t.Observation.Kills) > 0:
 		k.growing = true
-	case lacked != nil && !atMax && !lacked.hadAmple && (t.Step.Settle != nil || !lacked.takesAllMemory()):
+	case lacked != nil && !atMax && !lacked.hadAmple:
 		k.filling = lacked
 		lacked.raise(t, 1)
 	case l != nil:

@@ -18,7 +18,7 @@ patches:
                     memory: 99Mi
                   limits:
                     cpu: 306m
-                    memory: 100Mi
+                    memory: 99Mi
     target:
       kind: Deployment
       name: harbour

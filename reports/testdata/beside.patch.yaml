@@ -10,5 +10,5 @@ spec:
               memory: 99Mi
             limits:
               cpu: 306m
-              memory: 100Mi
-# kubectl patch deployment/harbour --type strategic -p '{"spec":{"template":{"spec":{"containers":[{"name":"app","resources":{"requests":{"cpu":"306m","memory":"99Mi"},"limits":{"cpu":"306m","memory":"100Mi"}}}]}}}}' -n sea
+              memory: 99Mi
+# kubectl patch deployment/harbour --type strategic -p '{"spec":{"template":{"spec":{"containers":[{"name":"app","resources":{"requests":{"cpu":"306m","memory":"99Mi"},"limits":{"cpu":"306m","memory":"99Mi"}}}]}}}}' -n sea

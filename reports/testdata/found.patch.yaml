@@ -10,5 +10,5 @@ spec:
               memory: 99Mi
             limits:
               cpu: 306m
-              memory: 100Mi
+              memory: 99Mi
 # "harbour" is not an object in a cluster: use --output patch or helm-values

@@ -10,5 +10,5 @@ spec:
               memory: 99Mi
             limits:
               cpu: 306m
-              memory: 100Mi
+              memory: 99Mi
 # a patch would replace all containers of "</script><img src=x onerror=alert(1)>\\x1b[31m|`\\x0a::error::=1+1\\u202e'\"\\x0d": only Deployments, StatefulSets and DaemonSets are merged by the name of a container; use --output helm-values

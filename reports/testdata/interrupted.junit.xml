@@ -1,24 +1,24 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="plimsoll harbour" tests="12" failures="0" skipped="2" time="418.000">
-  <testsuite name="plimsoll harbour outcome" tests="5" failures="0" skipped="1" time="418.000" timestamp="2026-03-14T09:26:53">
+<testsuites name="plimsoll harbour" tests="12" failures="0" skipped="2" time="441.000">
+  <testsuite name="plimsoll harbour outcome" tests="5" failures="0" skipped="1" time="441.000" timestamp="2026-03-14T09:26:53">
     <testcase classname="plimsoll.harbour" name="outcome" time="0.000">
       <skipped message="Interrupted: these limits are not confirmed"></skipped>
       <system-out>it was interrupted</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.slo" name="p99 &lt; 200ms" time="63.000">
-      <system-out>101 ms, allowed 200 ms (trial 6)</system-out>
+      <system-out>102 ms, allowed 200 ms (trial 7)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.slo" name="errors &lt; 0.1%" time="63.000">
-      <system-out>0%, allowed 0.1% (trial 6)</system-out>
+      <system-out>0%, allowed 0.1% (trial 7)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.slo" name="oom_kills &lt;= 0" time="63.000">
-      <system-out>0, allowed 0 (trial 6)</system-out>
+      <system-out>0, allowed 0 (trial 7)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.slo" name="restarts &lt;= 0" time="63.000">
-      <system-out>0, allowed 0 (trial 6)</system-out>
+      <system-out>0, allowed 0 (trial 7)</system-out>
     </testcase>
   </testsuite>
-  <testsuite name="plimsoll harbour trials" tests="7" failures="0" skipped="1" time="418.000" timestamp="2026-03-14T09:26:53">
+  <testsuite name="plimsoll harbour trials" tests="7" failures="0" skipped="1" time="441.000" timestamp="2026-03-14T09:26:53">
     <testcase classname="plimsoll.harbour.trials" name="trial 1: ample limits" time="63.000">
       <system-out>passed: every SLO met; p99 37 ms (SLO 200 ms)</system-out>
     </testcase>
@@ -38,8 +38,8 @@
     <testcase classname="plimsoll.harbour.trials" name="trial 6: app memory limit 1024Mi → 94Mi" time="63.000">
       <system-out>passed: every SLO met; p99 101 ms (SLO 200 ms)</system-out>
     </testcase>
-    <testcase classname="plimsoll.harbour.trials" name="trial 7: app memory limit 94Mi → 72Mi" time="40.000">
-      <system-out>failed: app (replica 1) was OOM-killed after 36 s at a memory limit of 72Mi</system-out>
+    <testcase classname="plimsoll.harbour.trials" name="trial 7: app memory limit 94Mi → 82Mi" time="63.000">
+      <system-out>passed: every SLO met; p99 102 ms (SLO 200 ms)</system-out>
     </testcase>
   </testsuite>
 </testsuites>

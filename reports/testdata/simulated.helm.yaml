@@ -8,4 +8,4 @@ charts:
         memory: 99Mi
       limits:
         cpu: 306m
-        memory: 100Mi
+        memory: 99Mi
