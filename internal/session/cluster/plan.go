@@ -170,7 +170,8 @@ func (b *planLines) risks(t kube.Target, plan kube.Plan) {
 	}
 	if plan.Worker && len(plan.Unread) > 0 {
 		b.line("unknown", "what is in %s: it is missing, or you may not read it", strings.Join(plan.Unread, ", "))
-	} else if !plan.Worker && plan.Consumer == "" && plan.Broker != "" {
+	}
+	if plan.Broker != "" && (plan.Worker || plan.Consumer == "") {
 		b.line("WARNING", "%s: %s. If it reads a queue there, the copy takes real messages", t, reports.Clean(plan.Broker))
 	}
 }

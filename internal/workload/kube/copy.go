@@ -91,6 +91,9 @@ func (k *Copy) plan(ctx context.Context, p *Plan, _ bool) error {
 	p.Monitored, p.SharedNames = k.monitored(), k.sharedNames()
 	services, _ := k.servicesOf(ctx, k.Template()) // none if this user may not see them
 	p.Worker, p.Conduct = k.file.Traffic.Queue != nil, conductOf(k.live, k.told, services)
+	if p.Worker && !k.file.Traffic.Queue.InPod { // its test queue is on that broker
+		p.Broker = ""
+	}
 	for _, c := range k.told.workers() {
 		p.Unread = slices.Compact(slices.Sorted(slices.Values(append(p.Unread, c.unread...))))
 	}
