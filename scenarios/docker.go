@@ -8,12 +8,21 @@ import (
 	"strings"
 )
 
+// NeededServices, as Workload.Services, starts only what the tested services need.
+const NeededServices = "needed"
+
 // dockerFields end with the given fields that other kinds have too.
 func dockerFields(w *Workload, common ...field) []field {
+	texts := func(to *[]string) value { return list(to, 0, func(s *string) value { return scalar(s, text()) }) }
 	return append([]field{
 		{key: "image", value: scalar(&w.Image, text()), doc: "The image under test. Give either this or `compose`."},
 		{key: "compose", value: list(&w.Compose, 1, func(s *string) value { return scalar(s, text()) }),
 			doc: "Compose files, relative to the scenario file. A later file overrides an earlier one."},
+		{key: "services", value: scalar(&w.Services, choice(NeededServices, "all")),
+			doc: "[Which other Compose services start](docker.md#which-services-start). Default: all."},
+		{key: "with", value: texts(&w.With), doc: "Compose services that start too."},
+		{key: "without", value: texts(&w.Without), doc: "Compose services that do not start."},
+		{key: "empty", value: texts(&w.Empty), doc: "Mounted folders or external volumes that start empty, instead of as a copy."},
 		must(field{key: "port", value: scalar(&w.Port, whole(1, 65535)), doc: "The port on which the first container listens for requests."}),
 	}, common...)
 }
@@ -36,8 +45,10 @@ func (r *reader) finishDocker(d *draft) {
 	case w.Image != "" && len(w.Containers) > 1:
 		r.problem(r.at(&w.Containers), "%d containers; an image has exactly one, and a Compose file may have more", len(w.Containers))
 	}
-	for i := range w.Compose {
-		w.Compose[i] = r.env.path(w.Compose[i])
+	for _, paths := range [][]string{w.Compose, w.Empty} {
+		for i := range paths {
+			paths[i] = r.env.path(paths[i])
+		}
 	}
 	for i := range w.Containers {
 		if c := &w.Containers[i]; len(w.Compose) > 0 && len(c.Command)+len(c.Env) > 0 {
@@ -83,16 +94,19 @@ func InitDocker(w Workload, g Guess) []byte {
 	for _, s := range g.SLOs {
 		fmt.Fprintf(&slos, "\n  - %s", strconv.Quote(s))
 	}
-	source, files := initImage, slices.Clone(w.Compose)
-	for i := range files {
-		source, files[i] = initCompose, strconv.Quote(files[i])
+	source, lists := initImage, ""
+	for i, values := range [][]string{w.Compose, w.With, w.Without, w.Empty} {
+		if len(values) > 0 {
+			quoted := strings.ReplaceAll(fmt.Sprintf("%q", values), `" "`, `", "`)
+			source, lists = initCompose, lists+"\n  "+[]string{"compose", "with", "without", "empty"}[i]+": "+quoted
+		}
 	}
 	tuning := initTuning
 	// There is nothing to keep then, and a request that has to pass as a limit is several times what a JVM uses.
 	if !slices.ContainsFunc(w.Containers, func(c Container) bool { return c.Resources.CPULimit > 0 }) {
 		tuning = strings.Replace(tuning, "qos: keep", "qos: no-cpu-limit", 1)
 	}
-	return fill(initHead+source+initDocker+initTraffic+initDockerLoad+tuning, "IMAGE", strconv.Quote(w.Image), "FILES", strings.Join(files, ", "),
+	return fill(initHead+source+initDocker+initTraffic+initDockerLoad+tuning, "IMAGE", strconv.Quote(w.Image), "LISTS", lists,
 		"CONTAINERS", containers.String(), "PORT", strconv.Itoa(w.Port), "BASE", assumption(g.Assumed), "PATH", strconv.Quote(g.Path),
 		"RATE", strconv.FormatFloat(g.Rate, 'f', -1, 64)+"/s", "SLOS", slos.String(), "TIME", "60m")
 }
@@ -112,11 +126,12 @@ workload:
       #   limits: {cpu: 2, memory: 512Mi}`
 
 const initCompose = `
-# What is under test: Compose services, in a project of their own with empty volumes.
+# What is under test: Compose services, in a project of their own with empty volumes and copies of mounted folders.
 workload:
-  kind: docker
-  compose: [@FILES@]
-  # The first service gets the load, and all that are listed are tuned. The other services run beside them.
+  kind: docker@LISTS@
+  # Other services start only if those below need them. "with: [NAME]" starts more, and "without: [NAME]" fewer.
+  services: needed
+  # The first service gets the load, and all that are listed are tuned.
   containers:@CONTAINERS@`
 
 const initDocker = `

@@ -32,6 +32,12 @@ type Workload struct {
 	// Image, or else Compose files, are those of kind docker. The paths include the folder of the scenario file.
 	Image   string   `json:"image,omitempty"`
 	Compose []string `json:"compose,omitempty"`
+	// Services says which other Compose services start: "needed", or all if it is "all" or empty. With starts more, and Without fewer.
+	Services string   `json:"services,omitempty"`
+	With     []string `json:"with,omitempty"`
+	Without  []string `json:"without,omitempty"`
+	// Empty are mounted folders and external volumes whose content the test does not copy. They include the folder of the scenario file.
+	Empty []string `json:"empty,omitempty"`
 	// Emulated names the containers whose image is for another architecture than the engine's. A run finds that out.
 	Emulated []string `json:"emulated,omitempty"`
 	// Port that serves the traffic. Local replica n, from 0, has Port + n, or any free port if Port is 0. It finds its

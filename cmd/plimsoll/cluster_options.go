@@ -39,7 +39,7 @@ func (o *clusterOptions) register(f *pflag.FlagSet, s *session.Config) {
 		"consumer (the copy may take real messages), stateful (the copy of a StatefulSet may join the live Pods), "+
 		"repeat (each trial repeats the work of a Job). "+
 		"With --live: gitops (you have paused Argo CD or Flux), scale-down (the test scales your live workload down to workload.replicas of the scenario file). "+
-		"For a local worker: consumer. With a Compose file: volumes (writable bind mounts, external volumes), networks (host or external), privileged (access to the host)")
+		"For a local worker: consumer. With a Compose file: volumes (your own folders and external volumes, instead of copies), networks (host or external), privileged (access to the host)")
 	f.StringVar(&c.Image, "image", "", imageHelp)
 	f.StringVar(&c.PodTemplate, "pod-template", "", podTemplateHelp)
 	f.StringVar(&c.Counters, "metrics", cluster.Auto, "kubernetes: `source` of CPU and memory metrics: sidecar, reader (a Pod that reads the kubelets), prometheus, proxy (nodes/proxy), metrics-server, or auto (the best available)")

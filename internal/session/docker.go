@@ -25,6 +25,10 @@ const ImageScheme = "docker://"
 type Docker struct {
 	// Image, or else Compose, which is a file.
 	Image, Compose string
+	// Files are those of -f, which begin with Compose. Without them, COMPOSE_FILE may name the files.
+	Files []string
+	// With, Without and Empty add to those of scenarios.Workload.
+	With, Without, Empty []string
 	// Service gets the load. With All, the other services are tuned too.
 	Service string
 	All     bool
@@ -40,6 +44,30 @@ func ParseDocker(arg string) (Docker, bool) {
 	return Docker{Compose: arg}, compose.IsFile(arg)
 }
 
+// TakeFiles takes the Compose files among those of -f, and returns the last of the others.
+func (d *Docker) TakeFiles(files []string) (scenarioFile string) {
+	for _, file := range files {
+		if d.Image != "" || !compose.IsFile(file) {
+			scenarioFile = file
+		} else if d.Compose = cmp.Or(d.Compose, file); file == d.Compose || len(d.Files) > 0 {
+			d.Files = append(d.Files, file)
+		} else {
+			d.Files = []string{d.Compose, file}
+		}
+	}
+	return scenarioFile
+}
+
+// files are those that Compose reads. chosen is false if only their names have made them so.
+func (d Docker) files() (all []string, chosen bool) {
+	if listed := compose.Listed(d.Compose); len(d.Files) == 0 && listed != nil {
+		return listed, true
+	} else if len(d.Files) > 1 {
+		return slices.Clone(d.Files), true
+	}
+	return compose.WithOverride(d.Compose), false
+}
+
 // Given is true if d names anything.
 func (d Docker) Given() bool { return d.Image+d.Compose != "" }
 
@@ -52,51 +80,49 @@ func (d Docker) name() string {
 
 // arguments name the same again.
 func (d Docker) arguments() string {
-	switch {
-	case d.Image != "":
+	if d.Image != "" {
 		return shell.Word(ImageScheme + d.Image)
-	case d.All:
-		return shell.Word(d.Compose) + shell.Flag("--entry", d.Service)
 	}
-	return shell.Word(d.Compose) + shell.Flag("--service", d.Service)
+	words := shell.Word(d.Compose)
+	for i, file := range d.Files {
+		words = map[bool]string{true: words + " "}[i > 0] + "-f " + shell.Word(file)
+	}
+	return words + shell.Flag(map[bool]string{true: "--entry", false: "--service"}[d.All], d.Service) + d.choices()
 }
 
-// projectOf refuses a container that is no service of it.
-func projectOf(ctx context.Context, w scenarios.Workload, warn func(string)) (*types.Project, error) {
+func (d Docker) choices() string {
+	return shell.Flag("--with", strings.Join(d.With, ",")) + shell.Flag("--without", strings.Join(d.Without, ",")) + shell.Flag("--empty", strings.Join(d.Empty, ","))
+}
+
+// projectOf refuses a container that is no server of it.
+func (c Config) projectOf(ctx context.Context, w scenarios.Workload, warn func(string)) (*types.Project, error) {
 	if w.Image != "" {
 		return compose.OfImage(w.Image, w.Containers[0]), nil
 	}
-	p, err := compose.Read(ctx, w.Compose, warn)
-	if err != nil {
-		return nil, err
-	}
-	for _, c := range w.Containers {
-		has := strings.Join(p.ServiceNames(), ", ")
-		switch _, found := p.Services[c.Name]; {
-		case c.Name == "":
-			err = fmt.Errorf("which service gets the requests? %s has %s\n  --entry NAME tunes all services under that load, and --service NAME only that service",
-				w.Compose[0], has)
-		case !found:
-			err = fmt.Errorf("%s starts no service %q; it has %s", w.Compose[0], c.Name, has)
-		case compose.Ends(p, c.Name):
-			err = fmt.Errorf("service %s runs once and ends, so a load can't size it; choose another service", c.Name)
+	p, err := compose.Read(ctx, w, c.Cluster.Allow, warn)
+	for _, tested := range w.Containers {
+		if err == nil && compose.Ends(p, tested.Name) {
+			err = fault.BadInput(fmt.Errorf("service %s runs once and ends, so a load can't size it; choose another service", tested.Name))
 		}
 	}
-	return p, fault.BadInput(err)
+	return p, err
 }
 
 // InitDocker is the text of a scenario file for c.Docker that will be saved at path. A rate of 0 is assumed.
-func InitDocker(ctx context.Context, c Config, path string, rate float64, say func(string)) ([]byte, error) {
+func InitDocker(ctx context.Context, c Config, path string, rate float64, say func(string)) (_ []byte, err error) {
 	d := c.Docker
-	w := scenarios.Workload{Image: d.Image, Port: d.Port, Containers: []scenarios.Container{{Name: d.name(), Tune: true}}}
+	w := scenarios.Workload{Image: d.Image, Port: d.Port, Services: scenarios.NeededServices, Containers: []scenarios.Container{{Name: d.name(), Tune: true}}}
 	if d.Compose != "" {
-		w.Compose = compose.WithOverride(d.Compose)
+		w.Compose, _ = d.files()
 	}
-	p, err := projectOf(ctx, w, func(string) {}) // the run warns
+	var warnings []string
+	defer func() { // a run that goes on warns by itself
+		for i := 0; i < len(warnings) && err != nil; i++ {
+			say(warnings[i])
+		}
+	}()
+	p, err := c.chooseServices(ctx, &w, func(text string) { warnings = append(warnings, text) })
 	if err != nil {
-		return nil, err
-	}
-	if w.Containers, err = c.chosenServices(p, w.Containers); err != nil {
 		return nil, err
 	}
 	for i, c := range w.Containers {
@@ -112,9 +138,11 @@ func InitDocker(ctx context.Context, c Config, path string, rate float64, say fu
 			return nil, err
 		}
 	}
-	for i, file := range w.Compose {
-		way, _ := filepath.Rel(absolute(filepath.Dir(path)), absolute(file)) // there is none to another drive of Windows
-		w.Compose[i] = filepath.ToSlash(cmp.Or(way, absolute(file)))
+	for _, paths := range [][]string{w.Compose, w.Empty} {
+		for i, file := range paths {
+			way, _ := filepath.Rel(absolute(filepath.Dir(path)), absolute(file)) // there is none to another drive of Windows
+			paths[i] = filepath.ToSlash(cmp.Or(way, absolute(file)))
+		}
 	}
 	g := scenarios.Guess{Path: cmp.Or(c.Path, "/"), Rate: cmp.Or(rate, scenarios.PodRate), SLOs: c.SLOs}
 	if len(g.SLOs) == 0 {
@@ -134,51 +162,72 @@ func absolute(path string) string {
 	return whole
 }
 
-// chosenServices puts --service, --entry and --keep over the containers of a file.
-func (c Config) chosenServices(p *types.Project, listed []scenarios.Container) ([]scenarios.Container, error) {
-	if !c.Docker.All {
-		return listed[:1], nil
+// chooseServices puts --service, --entry, --keep, --with, --without and --empty over w, and returns its project.
+func (c Config) chooseServices(ctx context.Context, w *scenarios.Workload, warn func(string)) (*types.Project, error) {
+	d, entry := c.Docker, w.Containers[0]
+	but := func(all, others []string) []string {
+		return slices.DeleteFunc(slices.Clone(all), func(name string) bool { return slices.Contains(others, name) })
 	}
-	chosen := slices.Clone(listed)
-	for _, name := range p.ServiceNames() {
-		if !compose.Ends(p, name) && !slices.ContainsFunc(listed, func(c scenarios.Container) bool { return c.Name == name }) {
-			chosen = append(chosen, scenarios.Container{Name: name, Tune: true, Bounds: listed[0].Bounds})
-		}
+	w.With, w.Without = append(but(w.With, slices.Concat(d.With, d.Without)), d.With...), append(but(w.Without, slices.Concat(d.With, d.Without)), d.Without...)
+	w.Empty = slices.Concat(w.Empty, d.Empty)
+	w.Containers = append(w.Containers[:1:1], slices.DeleteFunc(slices.Clone(w.Containers[1:]), func(x scenarios.Container) bool {
+		return !d.All || slices.Contains(c.Keep, x.Name) || slices.Contains(d.Without, x.Name)
+	})...)
+	if d.All {
+		w.Services = ""
 	}
-	for _, name := range c.Keep {
+	p, err := c.projectOf(ctx, *w, warn)
+	if err != nil || !d.All {
+		return p, err
+	}
+	for _, name := range but(c.Keep, p.DisabledServiceNames()) {
 		if _, found := p.Services[name]; !found {
 			return nil, fault.BadInput(fmt.Errorf("--keep: %q given; allowed: %s", name, strings.Join(p.ServiceNames(), ", ")))
+		} else if !slices.Contains(w.With, name) { // the scenario file starts it without --entry too
+			w.With = append(w.With, name)
 		}
 	}
-	chosen[0].Tune = chosen[0].Tune && !slices.Contains(c.Keep, chosen[0].Name)
-	return append(chosen[:1:1], slices.DeleteFunc(chosen[1:], func(x scenarios.Container) bool { return slices.Contains(c.Keep, x.Name) })...), nil
+	for _, name := range but(p.ServiceNames(), c.Keep) {
+		if !compose.Ends(p, name) && !slices.ContainsFunc(w.Containers, func(c scenarios.Container) bool { return c.Name == name }) {
+			w.Containers = append(w.Containers, scenarios.Container{Name: name, Tune: true, Bounds: entry.Bounds})
+		}
+	}
+	w.Containers[0].Tune = entry.Tune && !slices.Contains(c.Keep, entry.Name)
+	return p, nil
 }
 
 // belongs refuses the file of anything else. That of another tag of the image will do.
 func (d Docker) belongs(s subject) error {
 	w := s.file.Workload
+	files, _ := d.files()
 	switch {
 	case w.Kind != scenarios.Docker:
 	case d.Image != "" && w.Image != "" && scenarios.NameOfImage(w.Image) == d.name():
 		return nil
-	case d.Compose != "" && len(w.Compose) > 0 && absolute(w.Compose[0]) == absolute(d.Compose) && w.Name == d.Service:
+	case d.Compose != "" && len(w.Compose) > 0 && slices.Contains([]string{absolute(d.Compose), absolute(files[0])}, absolute(w.Compose[0])) && w.Name == d.Service:
 		return nil
 	}
 	return fmt.Errorf("%s already exists, and is not for %s; choose another file with --file", s.path, d.arguments())
 }
 
 // overrideDocker puts the arguments over the file.
-func (c Config) overrideDocker(ctx context.Context, s *subject) error {
+func (c Config) overrideDocker(ctx context.Context, s *subject, warn func(string)) error {
 	w := &s.file.Workload
+	files, chosen := c.Docker.files()
+	unlisted := slices.DeleteFunc(slices.Clone(files), func(file string) bool {
+		return c.Docker.Image != "" || slices.ContainsFunc(w.Compose, func(listed string) bool { return absolute(listed) == absolute(file) })
+	})
+	if chosen && (len(unlisted) > 0 || len(c.Docker.Files) > 0) {
+		w.Compose = files
+	} else if len(unlisted) > 0 {
+		warn(fmt.Sprintf("warning: \"docker compose up\" reads %s too, and this test does not: add it to workload.compose in %s", unlisted[0], s.path))
+	}
 	if c.Rate == ProductionRate {
 		return fault.BadInput(errors.New("--rate production is for a workload in a cluster; write it like 200/s"))
 	}
 	w.Image, w.Port = c.Docker.Image, cmp.Or(c.Docker.Port, w.Port)
-	p, err := projectOf(ctx, *w, func(string) {}) // opening warns
-	if err == nil {
-		w.Containers, err = c.chosenServices(p, w.Containers)
-	}
-	s.others = fmt.Appendf(nil, "\n# %s %d %t %q", w.Image, w.Port, c.Docker.All, c.Keep)
+	_, err := c.chooseServices(ctx, w, func(string) {}) // opening warns
+	s.others = fmt.Appendf(nil, "\n# %s %d %t %q%s", w.Image, w.Port, c.Docker.All, c.Keep, c.Docker.choices())
 	return err
 }
 
@@ -186,7 +235,7 @@ func (c Config) overrideDocker(ctx context.Context, s *subject) error {
 func sharedImage(ctx context.Context, before, now scenarios.Workload) string {
 	nameOf := func(w scenarios.Workload) string {
 		if w.Kind == scenarios.Docker {
-			if p, err := projectOf(ctx, w, func(string) {}); err == nil { // opening reports the error
+			if p, err := (Config{}).projectOf(ctx, w, func(string) {}); err == nil { // opening reports the error
 				return compose.ImageNames(p, p.Services[w.Name])[0]
 			}
 		}

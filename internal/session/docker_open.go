@@ -32,11 +32,16 @@ func (s *session) openDocker(ctx context.Context, file scenarios.File, p plan) (
 		return nil, fault.BadInput(errors.New("envelope tests several replicas, and a container engine runs one; use capacity, or test it in a cluster"))
 	}
 	w := &file.Workload
-	source, err := projectOf(ctx, *w, s.tell.Notice)
+	source, err := s.projectOf(ctx, *w, s.tell.Notice)
 	if err != nil {
 		return nil, err
 	}
 	risks, err := compose.Check(source, s.Cluster.Allow)
+	if err != nil {
+		return nil, err
+	}
+	differences := compose.Differences(source, s.Cluster.Allow)
+	originals, err := compose.Isolate(source, s.Cluster.Allow, w.Empty)
 	if err != nil {
 		return nil, err
 	}
@@ -53,8 +58,8 @@ func (s *session) openDocker(ctx context.Context, file scenarios.File, p plan) (
 	if err != nil {
 		return nil, err
 	}
-	s.tell.Notice(dockerPlan(engine.Host, source, file, risks))
-	options := container.Options{Workload: *w, Version: s.Version, Say: s.tell.Notice, NameOf: func(service string) string { return service }}
+	s.tell.Notice(dockerPlan(engine.Host, source, file, originals, differences, risks))
+	options := container.Options{Workload: *w, Originals: originals, Version: s.Version, Say: s.tell.Notice, NameOf: func(service string) string { return service }}
 	if len(w.Containers) > 1 {
 		options.NameOf = func(service string) string { return trial.Workload{Name: service}.Qualified(service) }
 	}
@@ -83,8 +88,8 @@ func (s *session) openDocker(ctx context.Context, file scenarios.File, p plan) (
 	return b, nil
 }
 
-func dockerPlan(host string, source *types.Project, file scenarios.File, risks []compose.Risk) string {
-	var tested, warnings []string
+func dockerPlan(host string, source *types.Project, file scenarios.File, originals []*compose.Original, differences []string, risks []compose.Risk) string {
+	var tested, copied, warnings []string
 	for _, c := range file.Workload.Containers {
 		tested = append(tested, c.Name)
 	}
@@ -92,10 +97,26 @@ func dockerPlan(host string, source *types.Project, file scenarios.File, risks [
 	if others := slices.DeleteFunc(source.ServiceNames(), func(name string) bool { return slices.Contains(tested, name) }); len(others) > 0 {
 		starts += "; not measured: " + strings.Join(others, ", ")
 	}
+	for _, o := range originals {
+		copied = append(copied, o.Name)
+	}
+	var rows [][2]string
+	add := func(word string, names []string, remark string) {
+		if len(names) > 0 {
+			rows = append(rows, [2]string{word, strings.Join(names, ", ") + remark})
+		}
+	}
+	add("reads", file.Workload.Compose, "")
+	add("starts", []string{starts}, "")
+	add("skips", source.DisabledServiceNames(), ". If the test needs such a service, add --with NAME")
+	add("copies", copied, ". The trials write only to the copies")
+	for _, text := range differences {
+		add("differs", []string{text}, "")
+	}
 	for _, r := range risks {
 		warnings = append(warnings, r.Text)
 	}
-	return cluster.EnginePlan(host, starts, file, warnings)
+	return cluster.EnginePlan(host, rows, file, warnings)
 }
 
 // setServices sets the goal. Several services are an application, in which each is a workload with one container.

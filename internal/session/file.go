@@ -9,8 +9,10 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/workload/container/compose"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -39,6 +41,10 @@ func (f Files) Read(path string) (scenarios.File, []byte, error) {
 		return scenarios.File{}, nil, fault.BadInput(fmt.Errorf("scenario file: %w", err))
 	}
 	file, err := f.parse(path, text)
+	if err != nil && compose.IsFile(path) {
+		err = fault.BadInput(fmt.Errorf("%s is a Compose file, and not a scenario file\n  \"plimsoll check %s --service NAME\" tests it, "+
+			"and \"plimsoll init %[2]s --service NAME\" writes a scenario file for it", path, shell.Word(path)))
+	}
 	return file, text, err
 }
 

@@ -53,7 +53,7 @@ func (s *session) readSubject(ctx context.Context) (subject, error) {
 		err = fault.BadInput(s.overrideJob(&found))
 	}
 	if err == nil && s.Docker.Given() {
-		err = s.overrideDocker(ctx, &found)
+		err = s.overrideDocker(ctx, &found, s.tell.Notice)
 	}
 	if err == nil && !found.unsaved && s.Rate == ProductionRate {
 		rate, found.file.Workload.Replicas, err = s.productionRate(ctx, found.file.Workload)

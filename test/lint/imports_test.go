@@ -47,7 +47,7 @@ var mayImport = map[string][]string{
 	"autoscaling/replay":    {"autoscaling/replay/meaning", "scenarios", "display/units", "trial", "sizing/capacity"},
 	"production/history":    {"fault", "input", "display/units", "autoscaling", "autoscaling/replay", "autoscaling/replay/meaning", "input/recorded", "production/prometheus", "production"},
 	"workload/group":        {"trial", "sizing/runtimes", "workload"},
-	"workload/container": {"fault", "input", "display/redact", "scenarios", "trial", "sizing/runtimes", "observer", "observer/cgroup", "loadgen", "loadgen/remote", "loadgen/wire",
+	"workload/container": {"fault", "input", "display/redact", "display/shell", "scenarios", "trial", "sizing/runtimes", "observer", "observer/cgroup", "loadgen", "loadgen/remote", "loadgen/wire",
 		"kubernetes/image", "kubernetes/sidecar", "store/runlog", "workload/container/compose", "workload/container/inside"},
 	"workload/sim":          {"scenarios", "trial", "trial/metric"},
 	"store/oldkeys":         {"scenarios", "trial", "trial/metric", "autoscaling"},

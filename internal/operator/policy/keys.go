@@ -29,7 +29,7 @@ func rules() []rule {
 		{`workload`, "kind object namespace name replicas port containers startup", ""},
 		{`workload`, "copy_patch", Patches},
 		{`workload`, "readiness stop_grace simulated", Local},
-		{`workload`, "image compose", never},
+		{`workload`, "image compose services with without empty", never},
 		{`workload\.containers`, "name resources tune bounds", ""},
 		{`workload\.containers`, "command directory env", Local},
 		{`workload\.containers\.resources`, "requests limits", ""},

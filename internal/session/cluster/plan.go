@@ -180,10 +180,12 @@ func (b *planLines) assumed(file scenarios.File) {
 }
 
 // EnginePlan is that of a run in a container engine, in the same shape as the plans for a cluster.
-func EnginePlan(host, services string, file scenarios.File, warnings []string) string {
+func EnginePlan(host string, rows [][2]string, file scenarios.File, warnings []string) string {
 	b := &planLines{}
 	fmt.Fprintf(&b.short, "plimsoll tests containers of its own in the engine at %s, and removes them\n", host)
-	b.line("starts", "%s", services)
+	for _, row := range rows {
+		b.line(row[0], "%s", reports.Clean(row[1]))
+	}
 	b.sends(file, Estimate{})
 	b.assumed(file)
 	b.line("expects", "%s", sloText(file.SLOs))

@@ -13,7 +13,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 )
 
-// refuseConflicts guards what the user has allowed: their own project may be running on the same folders and networks.
+// refuseConflicts guards what the user has allowed: their own project may be running on the same folders and networks. It only warns of
+// a container that writes to what is about to be copied.
 func (p *Project) refuseConflicts(ctx context.Context) error {
 	running, err := p.api.ContainerList(ctx, client.ContainerListOptions{})
 	if err != nil {
@@ -25,6 +26,14 @@ func (p *Project) refuseConflicts(ctx context.Context) error {
 			return err
 		} else if err != nil {
 			continue
+		}
+		for _, o := range p.Originals {
+			if slices.ContainsFunc(found.Container.Mounts, func(m container.MountPoint) bool {
+				return m.RW && (m.Name == o.Source || !o.IsVolume && m.Name == "" && strings.Contains(m.Source+"/", o.Source+"/"))
+			}) {
+				p.Say(fmt.Sprintf("warning: the running container %s can write to %s while it is copied. If it is a database, the copy may be damaged: "+
+					"stop it first, or use --empty", strings.TrimPrefix(found.Container.Name, "/"), o.Name))
+			}
 		}
 		for _, s := range p.services {
 			if why := p.conflict(s, found.Container); why != "" {

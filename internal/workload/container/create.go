@@ -7,8 +7,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"net/netip"
+	"path"
 	"slices"
 	"strings"
 
@@ -17,6 +19,7 @@ import (
 	"github.com/moby/moby/api/types/mount"
 	"github.com/moby/moby/api/types/network"
 	"github.com/moby/moby/client"
+	oci "github.com/opencontainers/image-spec/specs-go/v1"
 
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload/container/compose"
@@ -45,6 +48,11 @@ func (p *Project) create(ctx context.Context, name string, config *container.Con
 		host.CgroupnsMode = container.CgroupnsModePrivate
 	}
 	options := client.ContainerCreateOptions{Name: p.named(name), Config: config, HostConfig: host}
+	for _, s := range p.services { // an engine that holds an image for several platforms would take its own
+		if name == "service-"+s.Name && s.Platform != "" {
+			options.Platform = &oci.Platform{OS: s.image.Os, Architecture: s.image.Architecture, Variant: s.image.Variant}
+		}
+	}
 	names := slices.Sorted(maps.Keys(networks))
 	if host.NetworkMode = container.NetworkMode(names[0]); networks[names[0]] != nil {
 		options.NetworkingConfig = &network.NetworkingConfig{EndpointsConfig: map[string]*network.EndpointSettings{names[0]: {Aliases: networks[names[0]]}}}
@@ -70,12 +78,22 @@ func (p *Project) createService(ctx context.Context, s *service) (string, error)
 	config := &container.Config{Image: s.image.ID, Entrypoint: program.Command[:1], Cmd: program.Command[1:], Env: types.Mapping(program.Env).Values(),
 		User: s.User, WorkingDir: s.WorkingDir, Hostname: s.Hostname, Domainname: s.DomainName, Tty: s.Tty, OpenStdin: s.StdinOpen,
 		Healthcheck: &container.HealthConfig{Test: []string{"NONE"}}} // awaitReady runs it, without waiting for its interval
-	host := &container.HostConfig{Resources: limits(resources), CapAdd: s.CapAdd, CapDrop: s.CapDrop, Privileged: s.Privileged,
+	for name, value := range s.Environment {
+		if value == nil { // else the engine adds the value of the image
+			config.Env = append(config.Env, name)
+		}
+	}
+	host := &container.HostConfig{Resources: limits(resources), IpcMode: container.IpcMode(s.Ipc), CapAdd: s.CapAdd, CapDrop: s.CapDrop, Privileged: s.Privileged,
 		DNSOptions: s.DNSOpts, DNSSearch: s.DNSSearch, ExtraHosts: s.ExtraHosts.AsList(":"), GroupAdd: s.GroupAdd, Init: s.Init,
 		ReadonlyRootfs: s.ReadOnly, SecurityOpt: s.SecurityOpt, ShmSize: int64(s.ShmSize), Sysctls: s.Sysctls, Tmpfs: map[string]string{}}
 	host.Mounts, host.Binds = p.mounts(s)
-	if s.PidsLimit != 0 {
+	if host.CpusetCpus = s.CPUSet; s.Deploy != nil && s.Deploy.Resources.Limits != nil && s.Deploy.Resources.Limits.Pids > 0 {
+		host.PidsLimit = &s.Deploy.Resources.Limits.Pids
+	} else if s.PidsLimit != 0 {
 		host.PidsLimit = &s.PidsLimit
+	}
+	for _, from := range s.VolumesFrom {
+		host.VolumesFrom = append(host.VolumesFrom, p.named("service-"+from))
 	}
 	for _, text := range s.DNS {
 		address, err := netip.ParseAddr(text)
@@ -103,7 +121,7 @@ func (p *Project) aliases(s *service) map[string][]string {
 	if s.NetworkMode == "host" {
 		return map[string][]string{"host": nil}
 	}
-	names, all := strings.Fields(s.Name+" "+s.ContainerName+" "+s.Hostname), map[string][]string{}
+	names, all := compose.Names(p.source, s.ServiceConfig), map[string][]string{}
 	for _, other := range p.services {
 		for _, link := range other.Links {
 			if alias, is := strings.CutPrefix(link, s.Name+":"); is {
@@ -137,11 +155,17 @@ func (p *Project) mounts(s *service) (all []mount.Mount, binds []string) {
 				m.Source = volume.Name
 			}
 		}
-		if v.Volume != nil && v.Volume.NoCopy {
-			m.VolumeOptions = &mount.VolumeOptions{NoCopy: true}
+		if v.Volume != nil && m.Type == mount.TypeVolume {
+			m.VolumeOptions = &mount.VolumeOptions{NoCopy: v.Volume.NoCopy, Subpath: strings.TrimPrefix(path.Clean("/"+v.Volume.Subpath), "/")}
+			if slices.ContainsFunc(p.Originals, func(o *compose.Original) bool { return o.Key == v.Source && o.IsFile }) {
+				m.VolumeOptions.Subpath = "file"
+			}
+			if part := m.VolumeOptions.Subpath; part != "" && !p.speaks("1.45") { // older engines mount only whole volumes, or their own paths
+				m = mount.Mount{Type: mount.TypeBind, Source: p.volumeAt[v.Source] + "/" + part, Target: v.Target, ReadOnly: v.ReadOnly}
+			}
 		}
 		if v.Tmpfs != nil {
-			m.TmpfsOptions = &mount.TmpfsOptions{SizeBytes: int64(v.Tmpfs.Size)}
+			m.TmpfsOptions = &mount.TmpfsOptions{SizeBytes: int64(v.Tmpfs.Size), Mode: fs.FileMode(v.Tmpfs.Mode)}
 		}
 		all = append(all, m)
 	}
@@ -183,13 +207,18 @@ func (p *Project) createNetworks(ctx context.Context) (err error) {
 	return err
 }
 
-// renewVolumes makes them empty and local, because the options of a driver may lead to the user's data.
+// renewVolumes makes them empty and local, because the options of a driver may lead to the user's data. It fills the copies again.
 func (p *Project) renewVolumes(ctx context.Context) (err error) {
 	for key, v := range p.source.Volumes {
 		if v.External {
 			_, err = p.api.VolumeInspect(ctx, v.Name, client.VolumeInspectOptions{}) // a mount would make it
 		} else if err = gone(p.api.VolumeRemove(ctx, p.named(key), client.VolumeRemoveOptions{})); err == nil {
-			_, err = p.api.VolumeCreate(context.WithoutCancel(ctx), client.VolumeCreateOptions{Name: p.named(key), Labels: p.labels()})
+			var made client.VolumeCreateResult
+			made, err = p.api.VolumeCreate(context.WithoutCancel(ctx), client.VolumeCreateOptions{Name: p.named(key), Labels: p.labels()})
+			p.volumeAt[key] = made.Volume.Mountpoint
+		}
+		if err == nil && slices.ContainsFunc(p.Originals, func(o *compose.Original) bool { return o.Key == key }) {
+			err = p.copy(ctx, p.data("saved-"+key), key, nil, func(*tar.Header) error { return nil })
 		}
 		if err != nil {
 			return fmt.Errorf("volume %s: %w", key, err)

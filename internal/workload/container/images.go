@@ -25,9 +25,14 @@ import (
 // imageOf pulls an image that the engine lacks. It builds none: a test is of the image that the user ships.
 func (e *Engine) imageOf(ctx context.Context, p *types.Project, s types.ServiceConfig, say func(string)) (found client.ImageInspectResult, err error) {
 	names := compose.ImageNames(p, s)
+	var platforms []oci.Platform
+	if s.Platform != "" {
+		parts := strings.Split(strings.NewReplacer("x86_64", "amd64", "aarch64", "arm64").Replace("linux/"+strings.TrimPrefix(s.Platform, "linux/"))+"/", "/")
+		platforms = []oci.Platform{{OS: parts[0], Architecture: strings.Replace(parts[1], "linux", e.arch, 1), Variant: parts[2]}}
+	}
 	for _, name := range names {
-		found, err = e.api.ImageInspect(ctx, name)
-		if err == nil && s.Platform != "" && !strings.Contains(strings.NewReplacer("x86_64", "amd64", "aarch64", "arm64").Replace(s.Platform), found.Architecture) {
+		found, err = e.inspectImage(ctx, name, platforms)
+		if err == nil && platforms != nil && platforms[0].Architecture != found.Architecture {
 			say(fmt.Sprintf("warning: service %s asks for %s, and the engine's image is for %s. That image is tested", s.Name, s.Platform, found.Architecture))
 		}
 		if !errdefs.IsNotFound(err) {
@@ -38,15 +43,25 @@ func (e *Engine) imageOf(ctx context.Context, p *types.Project, s types.ServiceC
 		return found, fault.BadInput(fmt.Errorf("the engine has no image %s; make it with: docker compose build %s", names[0], s.Name))
 	}
 	say("pulling " + s.Image)
-	options := client.ImagePullOptions{RegistryAuth: credentials(ctx, s.Image)}
-	if system, rest, given := strings.Cut(s.Platform, "/"); given {
-		arch, variant, _ := strings.Cut(rest, "/")
-		options.Platforms = []oci.Platform{{OS: system, Architecture: arch, Variant: variant}}
-	}
+	options := client.ImagePullOptions{RegistryAuth: credentials(ctx, s.Image), Platforms: platforms}
 	if err := finished(e.api.ImagePull(ctx, s.Image, options)); err != nil {
 		return found, fault.BadInput(fmt.Errorf("the engine has no image %s, and can't pull it: %w\n  Check its name, build it first, or run \"docker login\"", s.Image, err))
 	}
-	return e.api.ImageInspect(ctx, s.Image)
+	return e.inspectImage(ctx, s.Image, platforms)
+}
+
+// inspectImage prefers the platform, if one is given. The containerd image store describes a variant that it lacks as an empty image.
+func (e *Engine) inspectImage(ctx context.Context, name string, platforms []oci.Platform) (found client.ImageInspectResult, err error) {
+	if platforms != nil && e.speaks("1.49") {
+		found, err = e.api.ImageInspect(ctx, name, client.ImageInspectWithPlatform(&platforms[0]))
+	}
+	if found.Architecture == "" {
+		found, err = e.api.ImageInspect(ctx, name)
+	}
+	if err == nil && found.Architecture == "" {
+		err = fmt.Errorf("the engine has %s only for other platforms, so give the service one: %w", name, errdefs.ErrNotFound)
+	}
+	return found, err
 }
 
 // credentials are those of "docker login"; empty if there are none, which is enough for a public image.

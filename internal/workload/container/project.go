@@ -28,6 +28,8 @@ const OwnImage = "(plimsoll)"
 type Options struct {
 	// Workload has the port and the probe of the entry. Its containers are the services that are measured, and begin with the entry.
 	Workload scenarios.Workload
+	// Originals are those that compose.Isolate has replaced.
+	Originals []*compose.Original
 	// NameOf is the name that trials give to the container of a service.
 	NameOf func(service string) string
 	// Version is that of this program.
@@ -48,6 +50,8 @@ type Project struct {
 	// services begin with those that are measured.
 	services []*service
 	secrets  *redact.Filter
+	// volumeAt has the path of each volume in the engine.
+	volumeAt map[string]string
 
 	run, keeper string
 	lifeline    *stream
@@ -69,7 +73,7 @@ func (e *Engine) Open(ctx context.Context, source *types.Project, options Option
 	if err != nil {
 		return nil, err
 	}
-	p := &Project{Engine: e, Options: options, source: source, run: newRunID()}
+	p := &Project{Engine: e, Options: options, source: source, run: newRunID(), volumeAt: map[string]string{}}
 	p.Logs.Follow, p.Logs.SidecarOf = p.follow, func(string) string { return "" }
 	p.removeDead(ctx)
 	if err = p.createNetworks(ctx); err == nil { // first, so that a restore sees a run whose image is still being loaded
@@ -83,6 +87,9 @@ func (e *Engine) Open(ctx context.Context, source *types.Project, options Option
 	}
 	if err == nil {
 		err = p.refuseConflicts(ctx)
+	}
+	for i := 0; i < len(p.Originals) && err == nil; i++ {
+		err = p.save(ctx, p.Originals[i])
 	}
 	if err != nil {
 		return nil, errors.Join(err, p.Close(context.WithoutCancel(ctx)))

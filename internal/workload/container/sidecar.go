@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/moby/moby/api/types/container"
@@ -24,6 +25,7 @@ func (p *Project) startSidecar(ctx, running context.Context, s *service, id stri
 	config := &container.Config{Image: p.ownImage(), User: "0:0", Cmd: []string{"agent", "sidecar", "--process-1", s.measuredAs}}
 	host := &container.HostConfig{PidMode: container.PidMode("container:" + id), CapDrop: []string{"ALL"}, CapAdd: []string{"SYS_PTRACE"},
 		ReadonlyRootfs: true, Privileged: s.Privileged, SecurityOpt: s.SecurityOpt} // AppArmor hides processes of another profile
+	host.SecurityOpt = slices.DeleteFunc(slices.Clone(s.SecurityOpt), func(option string) bool { return strings.HasPrefix(option, "seccomp={") })
 	sidecar, err := p.create(ctx, "sidecar-"+s.Name, config, host, map[string][]string{"container:" + id: nil})
 	if err == nil {
 		_, err = p.api.ContainerStart(ctx, sidecar, client.ContainerStartOptions{})

@@ -126,7 +126,7 @@ func (p *Project) awaitReady(ctx context.Context, s *service) string {
 		<-ctx.Done()
 		return "it has not finished successfully"
 	}
-	if why := p.awaitPort(ctx, s, now.addresses[0]); why != "" || s.healthCheck() == nil {
+	if why := p.awaitPort(ctx, s, now.addresses[0]); why != "" || s.healthCheck() == nil || !compose.Awaited(p.source, s.Name, "service_healthy") {
 		return why
 	}
 	if why := p.repeat(ctx, healthPause, now.id, s.healthCheck()...); why != "" {

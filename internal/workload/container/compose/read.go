@@ -6,108 +6,85 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"math"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/compose-spec/compose-go/v2/cli"
 	"github.com/compose-spec/compose-go/v2/loader"
 	"github.com/compose-spec/compose-go/v2/types"
 	"github.com/sirupsen/logrus"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
-// mostServices is as many workloads as the search of an application was simulated with.
-const mostServices = 50
-
-var composeKey, scenarioKey = regexp.MustCompile(`(?m)^"?(services|include)"? *:`), regexp.MustCompile(`(?m)^\s*"?workload"? *:`)
-
-// IsFile tells a Compose file from a scenario file, also if it has mistakes. It does not read a pipe, which can be read only once.
-func IsFile(path string) bool {
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
-		return err != nil && hasUsualName(path)
-	}
-	text, _ := input.ReadText(path, nil, input.MaxScenarioFile) // its reader reports the error
-	return composeKey.Match(text) || hasUsualName(path) && !scenarioKey.Match(text)
-}
-
-func hasUsualName(path string) bool {
-	return slices.Contains(cli.DefaultFileNames, filepath.Base(path))
-}
-
-// WithOverride adds the override file that "docker compose up" would read beside path.
-func WithOverride(path string) []string {
-	for _, name := range cli.DefaultOverrideFileNames {
-		override := filepath.Join(filepath.Dir(path), name)
-		if _, err := os.Stat(override); err == nil && hasUsualName(path) {
-			return []string{path, override}
-		}
-	}
-	return []string{path}
-}
-
-// Read merges the files as Compose does, with the variables of this process and of .env. warn gets variables that are not set.
-func Read(ctx context.Context, paths []string, warn func(string)) (*types.Project, error) {
+// Read merges the files of w as Compose does, with the variables of this process and of .env, and keeps the services that a test of w
+// starts. allowed are the words of --allow. warn gets variables that are not set, and services that are left out.
+func Read(ctx context.Context, w scenarios.Workload, allowed []string, warn func(string)) (*types.Project, error) {
+	var said []string
 	logrus.SetOutput(io.Discard) // compose-go has no other way to warn
-	defer logrus.StandardLogger().ReplaceHooks(logrus.StandardLogger().ReplaceHooks(logrus.LevelHooks{logrus.WarnLevel: {warnings(warn)}}))
-	p, err := load(ctx, paths)
+	hook := warnings(func(text string) { said = append(said, text) })
+	defer logrus.StandardLogger().ReplaceHooks(logrus.StandardLogger().ReplaceHooks(logrus.LevelHooks{logrus.WarnLevel: {hook}}))
+	p, files, err := load(ctx, w.Compose)
+	if err == nil {
+		p, err = choose(p, w, allowed, hook)
+	}
+	said = slices.Compact(slices.Sorted(slices.Values(said)))
 	if err != nil {
-		return nil, fault.BadInput(fmt.Errorf("the Compose file %s: %w", strings.Join(paths, " with "), err))
+		return nil, fault.BadInput(fmt.Errorf("the Compose file %s: %w%s", strings.Join(w.Compose, " with "), err, unsetIn(files, said)))
 	}
-	for name, s := range p.Services {
-		if s.GetScale() == 0 {
-			p = p.WithServicesDisabled(name)
-		}
+	for _, text := range said {
+		warn(text)
 	}
-	if n := len(p.Services); n == 0 || n > mostServices {
-		return nil, fault.BadInput(fmt.Errorf("%s starts %d services, and a test takes 1 to %d: choose them with profiles and COMPOSE_PROFILES",
-			paths[0], n, mostServices))
-	}
-	return p.WithoutUnresolvedOptionalDependencies().WithoutUnnecessaryResources(), nil
+	return p, nil
 }
 
-func load(ctx context.Context, paths []string) (*types.Project, error) {
-	var files []types.ConfigFile
+var unsetWarning = regexp.MustCompile(`"(\w+)" variable is not set`)
+
+// unsetIn has a line for each variable that compose-go has warned of, with the services that use it.
+func unsetIn(files []types.ConfigFile, said []string) (lines string) {
+	for _, m := range unsetWarning.FindAllStringSubmatch(strings.Join(said, "\n"), -1) {
+		users, use := "", regexp.MustCompile(`\$\{?`+m[1]+`\b`)
+		for _, f := range files {
+			var written struct{ Services map[string]any }
+			_ = yaml.Unmarshal(f.Content, &written) // compose-go has named its mistakes
+			for _, name := range slices.Sorted(maps.Keys(written.Services)) {
+				if use.MatchString(fmt.Sprint(written.Services[name])) {
+					users += ", " + name
+				}
+			}
+		}
+		lines += "\n  The variable " + m[1] + " is not set" + strings.Replace(users, ",", ", and is used by service", 1) + ". Export it, or set it in .env"
+	}
+	return lines
+}
+
+func load(ctx context.Context, paths []string) (_ *types.Project, files []types.ConfigFile, err error) {
 	for _, path := range paths {
 		text, err := input.ReadText(path, nil, input.MaxScenarioFile)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		files = append(files, types.ConfigFile{Filename: path, Content: text})
 	}
-	options, err := cli.NewProjectOptions(paths, cli.WithOsEnv, cli.WithEnvFiles(), func(o *cli.ProjectOptions) error { return tooLarge(o.EnvFiles...) },
-		cli.WithDotEnv)
+	first, _ := filepath.Abs(paths[0]) // it was read
+	folder := filepath.Dir(first)
+	env, err := variables(upFolder(first), folder)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	folder, err := options.GetWorkingDir()
-	if err != nil {
-		return nil, err
-	}
-	env := options.Environment
 	p, err := loader.LoadWithContext(ctx, types.ConfigDetails{WorkingDir: folder, ConfigFiles: files, Environment: env}, func(o *loader.Options) {
 		name := env["COMPOSE_PROJECT_NAME"]
 		o.SetProjectName(cmp.Or(name, loader.NormalizeProjectName(filepath.Base(folder)), "default"), name != "")
 		o.Profiles = strings.Fields(strings.ReplaceAll(env["COMPOSE_PROFILES"], ",", " "))
 		o.ResourceLoaders, o.SkipResolveEnvironment = []loader.ResourceLoader{&sizeGuard{folders: []string{folder}}}, true
 	})
-	if err != nil {
-		return nil, err
-	}
-	for _, s := range p.Services {
-		for _, f := range s.EnvFiles {
-			if err := tooLarge(f.Path); err != nil {
-				return nil, err
-			}
-		}
-	}
-	return p.WithServicesEnvironmentResolved(false)
+	return p, files, err
 }
 
 type warnings func(string)
@@ -133,9 +110,14 @@ func OfImage(image string, c scenarios.Container) *types.Project {
 }
 
 // Ends is true for a service whose end another service waits for, such as a migration.
-func Ends(p *types.Project, service string) bool {
+func Ends(p *types.Project, name string) bool {
+	return Awaited(p, name, "service_completed_successfully")
+}
+
+// Awaited is true if another service waits for that condition of this one.
+func Awaited(p *types.Project, service, condition string) bool {
 	for _, s := range p.Services {
-		if s.DependsOn[service].Condition == types.ServiceConditionCompletedSuccessfully {
+		if s.DependsOn[service].Condition == condition {
 			return true
 		}
 	}
@@ -150,13 +132,23 @@ func ImageNames(p *types.Project, s types.ServiceConfig) []string {
 	return []string{strings.ToLower(p.Name + "-" + s.Name), strings.ToLower(p.Name + "_" + s.Name)}
 }
 
+// Names are those by which other services reach s. Compose 1 and Podman join the name of a container with _.
+func Names(p *types.Project, s types.ServiceConfig) []string {
+	names := strings.Fields(s.Name + " " + s.ContainerName + " " + s.Hostname)
+	if s.ContainerName == "" && p.Name != "" {
+		names = append(names, p.Name+"-"+s.Name+"-1", p.Name+"_"+s.Name+"_1")
+	}
+	return names
+}
+
 // Resources has the limits of a service, and its reservations as requests.
 func Resources(s types.ServiceConfig) scenarios.Resources {
 	deploy := cmp.Or(s.Deploy, &types.DeployConfig{}).Resources
 	limit, reserved := cmp.Or(deploy.Limits, &types.Resource{}), cmp.Or(deploy.Reservations, &types.Resource{})
 	milli := func(cores float32) scenarios.MilliCPU { return scenarios.MilliCPU(math.Round(1000 * float64(cores))) }
+	quota := float32(max(s.CPUQuota, 0)) / float32(cmp.Or(s.CPUPeriod, 100_000))
 	return scenarios.Resources{
-		CPULimit: milli(cmp.Or(float32(limit.NanoCPUs), s.CPUS)), MemoryLimit: scenarios.Bytes(max(cmp.Or(limit.MemoryBytes, s.MemLimit), 0)),
+		CPULimit: milli(cmp.Or(float32(limit.NanoCPUs), s.CPUS, quota)), MemoryLimit: scenarios.Bytes(max(cmp.Or(limit.MemoryBytes, s.MemLimit), 0)),
 		CPURequest: milli(float32(reserved.NanoCPUs)), MemoryRequest: scenarios.Bytes(cmp.Or(reserved.MemoryBytes, s.MemReservation)),
 	}
 }

@@ -1,0 +1,161 @@
+package compose
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/compose-spec/compose-go/v2/types"
+	"github.com/distribution/reference"
+
+	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+// mostServices is as many workloads as the search of an application was simulated with.
+const mostServices = 50
+
+// choose leaves in p.Services those that a test of w starts. A service that only may be needed is left out if Check would refuse it.
+func choose(p *types.Project, w scenarios.Workload, allowed []string, warn func(string)) (*types.Project, error) {
+	all, named, entry := p.AllServices(), slices.Clone(w.With), w.Containers[0].Name
+	has := strings.Join(slices.Sorted(maps.Keys(all)), ", ")
+	if entry == "" {
+		return nil, fmt.Errorf("which service gets the requests? It has %s\n  --entry NAME tunes all services under that load, and --service NAME only that service", has)
+	}
+	for _, c := range w.Containers {
+		named = append(named, c.Name)
+	}
+	for _, name := range slices.Concat(named, w.Without) {
+		if _, found := all[name]; !found {
+			return nil, fmt.Errorf("it has no service %q, but %s", name, has)
+		} else if slices.Contains(named, name) && slices.Contains(w.Without, name) {
+			return nil, fmt.Errorf("service %s can't be both started and left out: remove it from --without or workload.without", name)
+		}
+	}
+	p, err := p.WithServicesEnabled(entry)
+	if err != nil {
+		return nil, err
+	}
+	maps.DeleteFunc(p.Services, func(name string, s types.ServiceConfig) bool {
+		return s.GetScale() == 0 && !slices.Contains(named, name) || slices.Contains(w.Without, name)
+	})
+	p.Networks = maps.Collect(maps.All(p.Networks)) // it may be nil
+	test := *p
+	test.Services = types.Services{}
+	if err := addServices(&test, p, w.Without, named...); err != nil {
+		return nil, err
+	}
+	mayBeNeeded := func(name string) bool {
+		return test.Services[name].Name == "" && (w.Services != scenarios.NeededServices || namesHost(test.Services, Names(p, all[name])))
+	}
+	for open := p.ServiceNames(); slices.ContainsFunc(open, mayBeNeeded); {
+		i, more := slices.IndexFunc(open, mayBeNeeded), test
+		more.Services = types.Services{}
+		err := addServices(&more, p, w.Without, open[i])
+		if _, refusal := Check(&more, allowed); err == nil && refusal == nil {
+			maps.Copy(test.Services, more.Services)
+		} else {
+			warn(fmt.Sprintf("warning: service %s is left out, because a test can't start it as it is. --with %[1]s says why", open[i]))
+		}
+		open = slices.Delete(open, i, i+1)
+	}
+	if n := len(test.Services); n > mostServices {
+		return nil, fmt.Errorf("the test would start %d services, and the limit is %d: use --service, or leave some out with --without", n, mostServices)
+	}
+	for _, s := range test.Services {
+		maps.DeleteFunc(s.DependsOn, func(name string, _ types.ServiceDependency) bool { return test.Services[name].Name == "" })
+	}
+	test.DisabledServices = p.Services // those that "docker compose up" would start too
+	maps.DeleteFunc(test.DisabledServices, func(name string, _ types.ServiceConfig) bool { return test.Services[name].Name != "" })
+	return test.WithoutUnnecessaryResources(), nil
+}
+
+// addServices adds services of p to test, with those that they depend on.
+func addServices(test, p *types.Project, without []string, names ...string) error {
+	for _, name := range names {
+		s, found := p.AllServices()[name]
+		if !found || test.Services[name].Name != "" || slices.Contains(without, name) {
+			continue
+		}
+		s, err := completed(p, s)
+		if err != nil {
+			return fmt.Errorf("service %s: %w", name, err)
+		}
+		test.Services[name] = s
+		for other, how := range s.DependsOn {
+			if p.Services[other].Name == "" && (!how.Required || p.DisabledServices[other].Name == "") {
+				continue
+			} else if err := addServices(test, p, without, other); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// completed reads the files that a service names, and gives it a network of the test for one of the engine.
+func completed(p *types.Project, s types.ServiceConfig) (types.ServiceConfig, error) {
+	if _, err := reference.ParseAnyReference(s.Image); err != nil && s.Image != "" {
+		return s, fmt.Errorf("%q is not the name of an image", s.Image)
+	}
+	for _, f := range s.EnvFiles {
+		if err := tooLarge(f.Path); err != nil {
+			return s, err
+		}
+	}
+	alone, err := types.Project{Services: types.Services{s.Name: s}, Environment: p.Environment}.WithServicesEnvironmentResolved(false)
+	if err != nil {
+		return s, err
+	}
+	s = alone.Services[s.Name]
+	s.Platform = cmp.Or(s.Platform, p.Environment["DOCKER_DEFAULT_PLATFORM"])
+	if mode := s.NetworkMode; mode == "bridge" || mode == "default" || mode == "none" {
+		s.NetworkMode, s.Networks, p.Networks["mode-"+mode] = "", map[string]*types.ServiceNetworkConfig{"mode-" + mode: nil}, types.NetworkConfig{Internal: mode == "none"}
+	}
+	for i, option := range s.SecurityOpt {
+		if m := seccompOption.FindStringSubmatch(option); m != nil && m[1] != "unconfined" && m[1] != "builtin" {
+			profile, err := input.ReadText(p.RelativePath(m[1]), nil, input.MaxScenarioFile)
+			if err != nil {
+				return s, fmt.Errorf("security_opt: %w", err)
+			}
+			s.SecurityOpt[i] = "seccomp=" + strings.TrimSpace(string(profile))
+		}
+	}
+	return s, nil
+}
+
+var (
+	seccompOption = regexp.MustCompile(`^seccomp[:=](.+)`)
+	// noHost are variables such as POSTGRES_USER, whose value often is the name of a service by chance.
+	noHost = regexp.MustCompile(`(?i)(USER|PASS|PASSWORD|_DB|DATABASE|(USER|DB|DATABASE|APP)_?NAME)$`)
+)
+
+// namesHost finds one of the names, as in DB_HOST=db, redis://cache, app:9000 or -h db, in variables, commands and mounted settings.
+func namesHost(services types.Services, names []string) bool {
+	var texts []string
+	for _, s := range services {
+		texts = append(texts, strings.Join(slices.Concat(s.Entrypoint, s.Command), " "))
+		for name, value := range s.Environment.ToMapping() {
+			if !noHost.MatchString(name) || strings.Contains(value, ":") {
+				texts = append(texts, "="+value)
+			}
+		}
+		for _, v := range s.Volumes {
+			inside, _ := filepath.Glob(filepath.Join(v.Source, "*.conf*")) // a folder with an odd name has none
+			for _, path := range append(inside, v.Source, filepath.Join(v.Source, ".env")) {
+				if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && v.Type == types.VolumeTypeBind && !ofKernel.MatchString(path) {
+					text, _ := input.ReadText(path, nil, input.MaxScenarioFile) // a large file holds no settings
+					texts = append(texts, string(text))
+				}
+			}
+		}
+	}
+	either := "(" + strings.ReplaceAll(regexp.QuoteMeta(strings.Join(names, " ")), " ", "|") + ")"
+	return regexp.MustCompile(`(?m)(=|//|@|-h |(?i:host)["':\s]*|(server|_pass|_proxy) )["']?` + either + `($|[\s:/,;"'?])|(^|[^\w./-])` + either + `:\d`).
+		MatchString(strings.Join(texts, "\n"))
+}

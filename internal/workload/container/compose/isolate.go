@@ -1,0 +1,128 @@
+package compose
+
+import (
+	"cmp"
+	"fmt"
+	"hash/crc32"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/compose-spec/compose-go/v2/types"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+)
+
+// Original is a folder, a file or an external volume of the user, in place of which the test mounts a copy.
+type Original struct {
+	// Source is its path or its name in the engine, and Name that for messages. Key is the volume that holds the copy.
+	Source, Name, Key string
+	// IsFile is known once it has been read.
+	IsVolume, IsFile bool
+	// Empty are the folders in it that the copy has without their content. Mounted are the paths in it that services mount.
+	Empty, Mounted []string
+}
+
+// Isolate gives the services of p copies in place of the user's files, and networks of the test in place of the user's, unless those are
+// allowed. The folders and volumes in empty get an empty volume instead.
+func Isolate(p *types.Project, allowed, empty []string) (all []*Original, err error) {
+	for key, n := range p.Networks {
+		n.External = n.External && types.External(slices.Contains(allowed, allowNetworks))
+		p.Networks[key] = n
+	}
+	sources, used := map[*types.ServiceVolumeConfig]string{}, map[string]bool{}
+	var copied, outerFirst []string
+	for _, s := range p.Services {
+		for i, v := range s.Volumes {
+			source := sourceOf(p, v)
+			_, missing := os.Stat(source) // the engine would make it
+			bind, shared := v.Type == types.VolumeTypeBind, slices.Contains(allowed, allowVolumes) && p.Volumes[v.Source].DriverOpts == nil
+			if e := slices.IndexFunc(empty, func(e string) bool { return partOf(source, e) == "." }); e >= 0 {
+				s.Volumes[i], used[empty[e]] = volumeFor(p, source, v, ""), true
+			} else if source != "" {
+				sources[&s.Volumes[i]], outerFirst = source, append(outerFirst, source)
+				if !shared && (!bind || !v.ReadOnly || missing != nil) {
+					copied = append(copied, source)
+				}
+			}
+		}
+	}
+	slices.SortFunc(outerFirst, func(a, b string) int {
+		return cmp.Or(cmp.Compare(len(resolved(a)), len(resolved(b))), cmp.Compare(a, b))
+	})
+	for _, source := range outerFirst { // mounts that overlap share one copy, so that each sees what the others write
+		if !slices.ContainsFunc(copied, func(c string) bool { return holds(source, c) }) {
+			continue
+		}
+		o := &Original{Source: source, Name: shown(source), IsVolume: isVolume(source)}
+		for v, inner := range sources {
+			if holds(source, inner) {
+				*v = volumeFor(p, source, *v, partOf(source, inner))
+				o.Key, o.Mounted = v.Source, append(o.Mounted, v.Volume.Subpath)
+				delete(sources, v)
+			}
+		}
+		for _, e := range empty {
+			if _, missing := os.Stat(e); missing == nil && partOf(source, e) != "" {
+				o.Empty, used[e] = append(o.Empty, partOf(source, e)), true
+			}
+		}
+		if o.Key != "" {
+			all = append(all, o)
+		}
+	}
+	if i := slices.IndexFunc(empty, func(e string) bool { return !used[e] }); i >= 0 {
+		err = fmt.Errorf("--empty or workload.empty: the test mounts no %s. Name a mounted folder, a folder in one, or an external volume", empty[i])
+	}
+	p.Volumes = p.WithoutUnnecessaryResources().Volumes
+	return all, fault.BadInput(err)
+}
+
+// volumeFor is v, led to a part of the test's volume for source. Like a folder of the host, that gets no files from the image.
+func volumeFor(p *types.Project, source string, v types.ServiceVolumeConfig, part string) types.ServiceVolumeConfig {
+	key := fmt.Sprintf("own-%x", crc32.ChecksumIEEE([]byte(source)))
+	p.Volumes[key] = types.VolumeConfig{}
+	return types.ServiceVolumeConfig{Type: types.VolumeTypeVolume, Source: key, Target: v.Target, ReadOnly: v.ReadOnly,
+		Volume: &types.ServiceVolumeVolume{NoCopy: v.Type == types.VolumeTypeBind && part != "" || v.Volume != nil && v.Volume.NoCopy, Subpath: part}}
+}
+
+// sourceOf is the path or the external volume that a mount leads to; empty for any other, and for what can't be copied.
+func sourceOf(p *types.Project, v types.ServiceVolumeConfig) string {
+	switch volume := p.Volumes[v.Source]; {
+	case v.Type == types.VolumeTypeBind && !holdsSocket(v.Source) && !ofKernel.MatchString(v.Source):
+		return v.Source
+	case bool(volume.External):
+		return volume.Name
+	case strings.Contains(volume.DriverOpts["o"], "bind") && volume.DriverOpts["device"] != "":
+		return p.RelativePath(volume.DriverOpts["device"])
+	}
+	return ""
+}
+
+func isVolume(source string) bool { return !strings.ContainsAny(source, `/\`) }
+
+func holds(outer, inner string) bool {
+	return isVolume(outer) == isVolume(inner) && partOf(outer, inner) != ""
+}
+
+// partOf is the way from source to a path in it: "." for itself, and empty for any other path.
+func partOf(source, path string) string {
+	if isVolume(source) { // a scenario file puts its own folder before the name
+		return map[bool]string{true: "."}[filepath.Base(path) == source]
+	}
+	way, _ := filepath.Rel(resolved(source), resolved(path)) // there is none to another drive of Windows
+	return map[bool]string{true: filepath.ToSlash(way)}[filepath.IsLocal(way)]
+}
+
+// resolved follows the links in the part of a path that exists.
+func resolved(path string) string {
+	path, _ = filepath.Abs(path) // without a working directory, no file could have been read
+	if real, err := filepath.EvalSymlinks(path); err == nil || path == filepath.Dir(path) {
+		return cmp.Or(real, path)
+	}
+	return filepath.Join(resolved(filepath.Dir(path)), filepath.Base(path))
+}
+
+// shown is a path from the working directory on, if it lies there.
+func shown(path string) string { return cmp.Or(partOf("./", path), path) }

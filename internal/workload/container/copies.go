@@ -1,0 +1,130 @@
+package container
+
+import (
+	"archive/tar"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path"
+	"regexp"
+	"runtime"
+	"slices"
+	"strings"
+
+	"github.com/moby/moby/api/types/container"
+	"github.com/moby/moby/api/types/mount"
+	"github.com/moby/moby/client"
+
+	"github.com/plimsoll/plimsoll/internal/display/shell"
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/workload/container/compose"
+)
+
+// mostCopied limits one copy, which is written anew for every trial. A file counts as at least one block.
+const mostCopied, block = 1 << 30, 4 << 10
+
+// locks are files that PostgreSQL, MongoDB, MySQL and SQLite have while they run.
+var locks = regexp.MustCompile(`(^|/)(postmaster\.pid|mongod\.lock|ibtmp1|[^/]*\.(db|sqlite3?)-wal)$`)
+
+// save reads an original once, so that all trials start from the same state whatever happens to it. The engine reads it: only that may
+// open the files of a database, and only that knows the paths of its virtual machine.
+func (p *Project) save(ctx context.Context, o *compose.Original) error {
+	from := []mount.Mount{{Type: mount.TypeBind, Source: o.Source, Target: "/data", ReadOnly: true}}
+	if o.IsVolume {
+		from[0].Type = mount.TypeVolume
+		if _, err := p.api.VolumeInspect(ctx, o.Source, client.VolumeInspectOptions{}); err != nil { // a mount would make it
+			return fault.BadInput(fmt.Errorf("%w: make it, or add --empty %s", err, shell.Word(o.Name)))
+		}
+	}
+	for _, part := range o.Empty { // an empty volume hides it
+		from = append(from, mount.Mount{Type: mount.TypeVolume, Target: "/data/" + part})
+	}
+	size, remedy := int64(0), "add --empty "+shell.Word(o.Name)+" to start with an empty volume there"
+	check := func(h *tar.Header) error {
+		part := strings.TrimPrefix(path.Clean(h.Name), "data/")
+		if h.Name == "data" && h.Typeflag != tar.TypeDir {
+			h.Name, o.IsFile = "data/file", true
+		}
+		if h.Size > 0 && locks.MatchString(part) {
+			p.Say(fmt.Sprintf("warning: %s holds %s, so a database may be running there, and its copy may be damaged. Stop it first, or %s", o.Name, part, remedy))
+		}
+		// On a folder that is shared with a virtual machine, every user has the owner's rights. MySQL ignores settings that all may write.
+		if slices.Contains(o.Empty, part) || runtime.GOOS != "linux" && !o.IsVolume && path.Ext(part) != ".cnf" {
+			h.Mode |= h.Mode&0o700>>3 | h.Mode&0o700>>6
+		}
+		if h.Typeflag == tar.TypeSymlink && slices.ContainsFunc(o.Mounted, func(m string) bool { return strings.HasPrefix(m+"/", part+"/") }) {
+			return fmt.Errorf("a mount would follow the link %s out of the copy", part)
+		}
+		if size += max(h.Size, block); size > mostCopied {
+			return fmt.Errorf("%w, which was reached at %s", input.TooLargeError{Limit: mostCopied}, part)
+		}
+		return nil
+	}
+	err := p.copy(ctx, from, "saved-"+o.Key, o.Mounted, check)
+	if _, missing := os.Stat(o.Source); err != nil && size == 0 && missing != nil && !o.IsVolume {
+		p.Say(o.Name + " does not exist, so the test has an empty folder there")
+		err = p.copy(ctx, []mount.Mount{{Type: mount.TypeVolume, Target: "/data"}}, "saved-"+o.Key, o.Mounted, check)
+	}
+	if err != nil {
+		return fault.BadInput(fmt.Errorf("can't copy %s for the test: %w\n  Instead, %s; --empty also takes a folder in it. "+
+			"With --allow volumes, the trials write to your own files", o.Name, err, remedy))
+	}
+	return nil
+}
+
+// data mounts a volume of the run for copy, and makes it if it is missing.
+func (p *Project) data(key string) []mount.Mount {
+	return []mount.Mount{{Type: mount.TypeVolume, Source: p.named(key), Target: "/data", VolumeOptions: &mount.VolumeOptions{Labels: p.labels()}}}
+}
+
+// copy fills a volume with what is mounted at /data, between two containers that never start. folders are made if they are missing.
+func (p *Project) copy(ctx context.Context, from []mount.Mount, to string, folders []string, check func(*tar.Header) error) (err error) {
+	var ids [2]string
+	for i, mounts := range [][]mount.Mount{from, p.data(to)} {
+		ids[i], err = p.create(ctx, fmt.Sprint("copy-", i), &container.Config{Image: p.ownImage()}, &container.HostConfig{Mounts: mounts}, map[string][]string{"none": nil})
+		defer func() { err = errors.Join(err, p.remove(context.WithoutCancel(ctx), ids[i])) }()
+		if err != nil {
+			return err
+		}
+	}
+	read, err := p.api.CopyFromContainer(ctx, ids[0], client.CopyFromContainerOptions{SourcePath: "/data"})
+	if err != nil {
+		return err
+	}
+	defer func() { _ = read.Content.Close() }()
+	archive, packing := io.Pipe()
+	written := make(chan error, 1)
+	go func() {
+		_, err := p.api.CopyToContainer(ctx, ids[1], client.CopyToContainerOptions{DestinationPath: "/", Content: archive, AllowOverwriteDirWithFile: true})
+		written <- errors.Join(err, archive.Close())
+	}()
+	err = repack(tar.NewReader(read.Content), tar.NewWriter(packing), folders, check)
+	if unwritten := errors.Join(packing.Close(), <-written); err == nil || errors.Is(err, io.ErrClosedPipe) {
+		return unwritten
+	}
+	return err
+}
+
+func repack(in *tar.Reader, out *tar.Writer, folders []string, check func(*tar.Header) error) error {
+	for _, folder := range folders {
+		_ = out.WriteHeader(&tar.Header{Typeflag: tar.TypeDir, Name: "data/" + folder, Mode: 0o755}) // the next write fails too
+	}
+	for {
+		h, err := in.Next()
+		if errors.Is(err, io.EOF) {
+			return out.Close()
+		} else if err != nil {
+			return err
+		}
+		h.Format = tar.FormatPAX
+		if err := cmp.Or(check(h), out.WriteHeader(h)); err != nil {
+			return err
+		} else if _, err := io.Copy(out, in); err != nil {
+			return err
+		}
+	}
+}
