@@ -57,7 +57,7 @@ left out, guessed or changed.`,
   plimsoll init --from access.log http://127.0.0.1:8080 -o recorded.yaml
   plimsoll init --ci github -o .github/workflows/limits.yml -- make build`,
 		Args: func(c *cobra.Command, args []string) error {
-			if host != "" || len(from.files) > 0 {
+			if host != "" || len(from.files) > 0 || c.Flags().Changed("file") {
 				return nil
 			}
 			return cobra.MinimumNArgs(1)(c, args)

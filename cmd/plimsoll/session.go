@@ -27,7 +27,7 @@ type sessionOptions struct {
 // register binds the flags that say what to test to c.
 func (o *sessionOptions) register(command *cobra.Command, c *session.Config, formats []string) {
 	f := command.Flags()
-	f.StringVarP(&c.File, "file", "f", "", "the scenario `file` (default scenarios.yaml, or NAME.plimsoll.yaml for deploy/NAME), or a Compose file; can be repeated for Compose files")
+	registerFiles(f, c, "the scenario `file` (default scenarios.yaml, or NAME.plimsoll.yaml for deploy/NAME), or a Compose file; can be repeated for Compose files")
 	f.StringVar(&c.Path, "path", "", "URL `path` to request (default: from the scenario file or the readiness probe, or /)")
 	f.StringVar(&c.Rate, "rate", "", "peak request `rate` over all replicas, such as 200/s; overrides the scenario file. --rate production reads the peak from Prometheus")
 	f.StringArrayVar(&c.SLOs, "slo", nil, "an `SLO` such as \"p99 < 200ms\"; replaces the file's top-level SLOs; can be repeated")

@@ -44,23 +44,24 @@ func ParseDocker(arg string) (Docker, bool) {
 	return Docker{Compose: arg}, compose.IsFile(arg)
 }
 
-// TakeFiles takes the Compose files among those of -f, and returns the last of the others.
-func (d *Docker) TakeFiles(files []string) (scenarioFile string) {
+// ChooseDocker is ParseDocker for the argument of a command, which may be empty, and all values of -f. It returns the last other file.
+func ChooseDocker(arg string, files []string) (d Docker, scenarioFile string, is bool) {
+	d, is = ParseDocker(arg)
 	for _, file := range files {
-		if d.Image != "" || !compose.IsFile(file) {
-			scenarioFile = file
-		} else if d.Compose = cmp.Or(d.Compose, file); file == d.Compose || len(d.Files) > 0 {
-			d.Files = append(d.Files, file)
+		if other, named := ParseDocker(file); named && !is && arg == "" {
+			d, is, d.Files = other, true, []string{file}
+		} else if named && is && d.Image+other.Image == "" {
+			d.Files = append([]string{d.Compose}, append(d.Files[min(1, len(d.Files)):], file)...)
 		} else {
-			d.Files = []string{d.Compose, file}
+			scenarioFile = file
 		}
 	}
-	return scenarioFile
+	return d, scenarioFile, is
 }
 
 // files are those that Compose reads. chosen is false if only their names have made them so.
 func (d Docker) files() (all []string, chosen bool) {
-	if listed := compose.Listed(d.Compose); len(d.Files) == 0 && listed != nil {
+	if listed := compose.Listed(d.Compose); len(d.Files) == 0 && len(listed) > 0 {
 		return listed, true
 	} else if len(d.Files) > 1 {
 		return slices.Clone(d.Files), true
@@ -83,11 +84,11 @@ func (d Docker) arguments() string {
 	if d.Image != "" {
 		return shell.Word(ImageScheme + d.Image)
 	}
-	words := shell.Word(d.Compose)
-	for i, file := range d.Files {
-		words = map[bool]string{true: words + " "}[i > 0] + "-f " + shell.Word(file)
+	words := ""
+	for _, file := range d.Files {
+		words += shell.Flag("-f", file)
 	}
-	return words + shell.Flag(map[bool]string{true: "--entry", false: "--service"}[d.All], d.Service) + d.choices()
+	return cmp.Or(strings.TrimSpace(words), shell.Word(d.Compose)) + shell.Flag(map[bool]string{true: "--entry", false: "--service"}[d.All], d.Service) + d.choices()
 }
 
 func (d Docker) choices() string {
@@ -109,19 +110,14 @@ func (c Config) projectOf(ctx context.Context, w scenarios.Workload, warn func(s
 }
 
 // InitDocker is the text of a scenario file for c.Docker that will be saved at path. A rate of 0 is assumed.
-func InitDocker(ctx context.Context, c Config, path string, rate float64, say func(string)) (_ []byte, err error) {
+func InitDocker(ctx context.Context, c Config, path string, rate float64, say func(string)) ([]byte, error) {
 	d := c.Docker
 	w := scenarios.Workload{Image: d.Image, Port: d.Port, Services: scenarios.NeededServices, Containers: []scenarios.Container{{Name: d.name(), Tune: true}}}
 	if d.Compose != "" {
 		w.Compose, _ = d.files()
 	}
-	var warnings []string
-	defer func() { // a run that goes on warns by itself
-		for i := 0; i < len(warnings) && err != nil; i++ {
-			say(warnings[i])
-		}
-	}()
-	p, err := c.chooseServices(ctx, &w, func(text string) { warnings = append(warnings, text) })
+	unseen := "" // a run that goes on warns by itself
+	p, err := c.chooseServices(ctx, &w, func(text string) { unseen += "\n  " + text })
 	if err != nil {
 		return nil, err
 	}
@@ -135,7 +131,7 @@ func InitDocker(ctx context.Context, c Config, path string, rate float64, say fu
 		}
 		defer engine.Close()
 		if w.Port, err = engine.Port(ctx, p, d.name(), say); err != nil {
-			return nil, err
+			return nil, fmt.Errorf("%w%s", err, unseen)
 		}
 	}
 	for _, paths := range [][]string{w.Compose, w.Empty} {

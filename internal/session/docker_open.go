@@ -40,7 +40,6 @@ func (s *session) openDocker(ctx context.Context, file scenarios.File, p plan) (
 	if err != nil {
 		return nil, err
 	}
-	differences := compose.Differences(source, s.Cluster.Allow)
 	originals, err := compose.Isolate(source, s.Cluster.Allow, w.Empty)
 	if err != nil {
 		return nil, err
@@ -58,7 +57,7 @@ func (s *session) openDocker(ctx context.Context, file scenarios.File, p plan) (
 	if err != nil {
 		return nil, err
 	}
-	s.tell.Notice(dockerPlan(engine.Host, source, file, originals, differences, risks))
+	s.tell.Notice(dockerPlan(engine.Host, source, file, originals, risks))
 	options := container.Options{Workload: *w, Originals: originals, Version: s.Version, Say: s.tell.Notice, NameOf: func(service string) string { return service }}
 	if len(w.Containers) > 1 {
 		options.NameOf = func(service string) string { return trial.Workload{Name: service}.Qualified(service) }
@@ -88,7 +87,7 @@ func (s *session) openDocker(ctx context.Context, file scenarios.File, p plan) (
 	return b, nil
 }
 
-func dockerPlan(host string, source *types.Project, file scenarios.File, originals []*compose.Original, differences []string, risks []compose.Risk) string {
+func dockerPlan(host string, source *types.Project, file scenarios.File, originals map[string]*compose.Original, risks []compose.Risk) string {
 	var tested, copied, warnings []string
 	for _, c := range file.Workload.Containers {
 		tested = append(tested, c.Name)
@@ -100,23 +99,12 @@ func dockerPlan(host string, source *types.Project, file scenarios.File, origina
 	for _, o := range originals {
 		copied = append(copied, o.Name)
 	}
-	var rows [][2]string
-	add := func(word string, names []string, remark string) {
-		if len(names) > 0 {
-			rows = append(rows, [2]string{word, strings.Join(names, ", ") + remark})
-		}
-	}
-	add("reads", file.Workload.Compose, "")
-	add("starts", []string{starts}, "")
-	add("skips", source.DisabledServiceNames(), ". If the test needs such a service, add --with NAME")
-	add("copies", copied, ". The trials write only to the copies")
-	for _, text := range differences {
-		add("differs", []string{text}, "")
-	}
 	for _, r := range risks {
 		warnings = append(warnings, r.Text)
 	}
-	return cluster.EnginePlan(host, rows, file, warnings)
+	return cluster.EnginePlan(host, [][3]string{{"reads", strings.Join(file.Workload.Compose, ", ")}, {"starts", starts},
+		{"skips", strings.Join(source.DisabledServiceNames(), ", "), ". If the test needs such a service, add --with NAME"},
+		{"copies", strings.Join(slices.Sorted(slices.Values(copied)), ", "), "; the trials write only to the copies"}}, file, warnings)
 }
 
 // setServices sets the goal. Several services are an application, in which each is a workload with one container.

@@ -15,6 +15,7 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/plimsoll/plimsoll/internal/workload/container/compose"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -98,7 +99,7 @@ func TestQuestionsAndRefusals(t *testing.T) {
 	l := newLaptop(t)
 	defer l.holds(l.contents())
 	l.write("compose.yaml", `services:
-  web: {image: localhost/shop, ports: [8080, 9090], volumes: [".:/app"], depends_on: [db]}
+  web: {image: localhost/shop, ports: [8080, 9090], volumes: [".:/app", "/dev/shm:/dev/shm"], depends_on: [db]}
   db: {image: localhost/shop, command: [sh, -c, "echo wrong $$DB_PASSWORD; exit 7"], environment: {DB_PASSWORD: hunter2hunter2}}`)
 	l.run("tune compose.yaml", 2, "which service", "db, web")
 	l.run("tune compose.yaml --entry web", 2, "8080, 9090", "--port")
@@ -160,7 +161,8 @@ func TestSearchIsResumedAndGivesAnOverride(t *testing.T) {
 	l.must(first.Process.Kill())
 	_ = first.Wait()
 	l.run("tune compose.yaml --entry web --resume -o compose=compose.override.yaml", 0, "removed what the killed run")
-	p, err := compose.Read(t.Context(), compose.WithOverride(l.folder+"/compose.yaml"), func(string) {})
+	p, err := compose.Read(t.Context(), scenarios.Workload{Compose: compose.WithOverride(l.folder + "/compose.yaml"), Containers: []scenarios.Container{{Name: "web"}}},
+		nil, func(string) {})
 	l.must(err)
 	for _, name := range []string{"web", "db"} {
 		if want, _ := l.report().Result.Result.Settings.Of(name + "/" + name); compose.Resources(p.Services[name]) != want.Resources || want.MemoryLimit == 0 {

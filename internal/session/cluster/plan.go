@@ -180,11 +180,13 @@ func (b *planLines) assumed(file scenarios.File) {
 }
 
 // EnginePlan is that of a run in a container engine, in the same shape as the plans for a cluster.
-func EnginePlan(host string, rows [][2]string, file scenarios.File, warnings []string) string {
+func EnginePlan(host string, rows [][3]string, file scenarios.File, warnings []string) string {
 	b := &planLines{}
 	fmt.Fprintf(&b.short, "plimsoll tests containers of its own in the engine at %s, and removes them\n", host)
-	for _, row := range rows {
-		b.line(row[0], "%s", reports.Clean(row[1]))
+	for _, row := range rows { // a word, names, and a remark on them
+		if row[1] != "" {
+			b.line(row[0], "%s", reports.Clean(row[1])+row[2])
+		}
 	}
 	b.sends(file, Estimate{})
 	b.assumed(file)

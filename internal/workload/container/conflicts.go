@@ -28,11 +28,12 @@ func (p *Project) refuseConflicts(ctx context.Context) error {
 			continue
 		}
 		for _, o := range p.Originals {
-			if slices.ContainsFunc(found.Container.Mounts, func(m container.MountPoint) bool {
-				return m.RW && (m.Name == o.Source || !o.IsVolume && m.Name == "" && strings.Contains(m.Source+"/", o.Source+"/"))
-			}) {
-				p.Say(fmt.Sprintf("warning: the running container %s can write to %s while it is copied. If it is a database, the copy may be damaged: "+
-					"stop it first, or use --empty", strings.TrimPrefix(found.Container.Name, "/"), o.Name))
+			writes := func(m container.MountPoint) bool {
+				return m.RW && (m.Name == o.Source || !o.IsVolume && strings.Contains(m.Source+"/", o.Source+"/"))
+			}
+			if slices.ContainsFunc(found.Container.Mounts, writes) {
+				p.Say("warning: the running container " + strings.TrimPrefix(found.Container.Name, "/") + " can write to " + o.Name +
+					" while it is copied. If it is a database, the copy may be damaged: stop it first, or use --empty")
 			}
 		}
 		for _, s := range p.services {

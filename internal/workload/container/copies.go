@@ -32,7 +32,7 @@ var locks = regexp.MustCompile(`(^|/)(postmaster\.pid|mongod\.lock|ibtmp1|[^/]*\
 
 // save reads an original once, so that all trials start from the same state whatever happens to it. The engine reads it: only that may
 // open the files of a database, and only that knows the paths of its virtual machine.
-func (p *Project) save(ctx context.Context, o *compose.Original) error {
+func (p *Project) save(ctx context.Context, o *compose.Original, to string) error {
 	from := []mount.Mount{{Type: mount.TypeBind, Source: o.Source, Target: "/data", ReadOnly: true}}
 	if o.IsVolume {
 		from[0].Type = mount.TypeVolume
@@ -41,7 +41,7 @@ func (p *Project) save(ctx context.Context, o *compose.Original) error {
 		}
 	}
 	for _, part := range o.Empty { // an empty volume hides it
-		from = append(from, mount.Mount{Type: mount.TypeVolume, Target: "/data/" + part})
+		from = append(from, p.data("nothing", part))
 	}
 	size, remedy := int64(0), "add --empty "+shell.Word(o.Name)+" to start with an empty volume there"
 	check := func(h *tar.Header) error {
@@ -64,10 +64,10 @@ func (p *Project) save(ctx context.Context, o *compose.Original) error {
 		}
 		return nil
 	}
-	err := p.copy(ctx, from, "saved-"+o.Key, o.Mounted, check)
+	err := p.copy(ctx, from, to, o.Mounted, check)
 	if _, missing := os.Stat(o.Source); err != nil && size == 0 && missing != nil && !o.IsVolume {
 		p.Say(o.Name + " does not exist, so the test has an empty folder there")
-		err = p.copy(ctx, []mount.Mount{{Type: mount.TypeVolume, Target: "/data"}}, "saved-"+o.Key, o.Mounted, check)
+		err = p.copy(ctx, []mount.Mount{p.data("nothing", "")}, to, o.Mounted, check)
 	}
 	if err != nil {
 		return fault.BadInput(fmt.Errorf("can't copy %s for the test: %w\n  Instead, %s; --empty also takes a folder in it. "+
@@ -76,15 +76,15 @@ func (p *Project) save(ctx context.Context, o *compose.Original) error {
 	return nil
 }
 
-// data mounts a volume of the run for copy, and makes it if it is missing.
-func (p *Project) data(key string) []mount.Mount {
-	return []mount.Mount{{Type: mount.TypeVolume, Source: p.named(key), Target: "/data", VolumeOptions: &mount.VolumeOptions{Labels: p.labels()}}}
+// data mounts a volume of the run at /data or below it, and makes the volume if it is missing.
+func (p *Project) data(key, below string) mount.Mount {
+	return mount.Mount{Type: mount.TypeVolume, Source: p.named(key), Target: path.Join("/data", below), VolumeOptions: &mount.VolumeOptions{Labels: p.labels(), NoCopy: true}}
 }
 
 // copy fills a volume with what is mounted at /data, between two containers that never start. folders are made if they are missing.
 func (p *Project) copy(ctx context.Context, from []mount.Mount, to string, folders []string, check func(*tar.Header) error) (err error) {
 	var ids [2]string
-	for i, mounts := range [][]mount.Mount{from, p.data(to)} {
+	for i, mounts := range [][]mount.Mount{from, {p.data(to, "")}} {
 		ids[i], err = p.create(ctx, fmt.Sprint("copy-", i), &container.Config{Image: p.ownImage()}, &container.HostConfig{Mounts: mounts}, map[string][]string{"none": nil})
 		defer func() { err = errors.Join(err, p.remove(context.WithoutCancel(ctx), ids[i])) }()
 		if err != nil {

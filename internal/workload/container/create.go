@@ -10,7 +10,6 @@ import (
 	"io/fs"
 	"maps"
 	"net/netip"
-	"path"
 	"slices"
 	"strings"
 
@@ -87,10 +86,9 @@ func (p *Project) createService(ctx context.Context, s *service) (string, error)
 		DNSOptions: s.DNSOpts, DNSSearch: s.DNSSearch, ExtraHosts: s.ExtraHosts.AsList(":"), GroupAdd: s.GroupAdd, Init: s.Init,
 		ReadonlyRootfs: s.ReadOnly, SecurityOpt: s.SecurityOpt, ShmSize: int64(s.ShmSize), Sysctls: s.Sysctls, Tmpfs: map[string]string{}}
 	host.Mounts, host.Binds = p.mounts(s)
-	if host.CpusetCpus = s.CPUSet; s.Deploy != nil && s.Deploy.Resources.Limits != nil && s.Deploy.Resources.Limits.Pids > 0 {
-		host.PidsLimit = &s.Deploy.Resources.Limits.Pids
-	} else if s.PidsLimit != 0 {
-		host.PidsLimit = &s.PidsLimit
+	host.CpusetCpus = s.CPUSet
+	if pids := cmp.Or(s.PidsLimit, cmp.Or(cmp.Or(s.Deploy, &types.DeployConfig{}).Resources.Limits, &types.Resource{}).Pids); pids != 0 {
+		host.PidsLimit = &pids
 	}
 	for _, from := range s.VolumesFrom {
 		host.VolumesFrom = append(host.VolumesFrom, p.named("service-"+from))
@@ -156,11 +154,11 @@ func (p *Project) mounts(s *service) (all []mount.Mount, binds []string) {
 			}
 		}
 		if v.Volume != nil && m.Type == mount.TypeVolume {
-			m.VolumeOptions = &mount.VolumeOptions{NoCopy: v.Volume.NoCopy, Subpath: strings.TrimPrefix(path.Clean("/"+v.Volume.Subpath), "/")}
-			if slices.ContainsFunc(p.Originals, func(o *compose.Original) bool { return o.Key == v.Source && o.IsFile }) {
+			m.VolumeOptions = &mount.VolumeOptions{NoCopy: v.Volume.NoCopy, Subpath: v.Volume.Subpath}
+			if o := p.Originals[v.Source]; o != nil && o.IsFile {
 				m.VolumeOptions.Subpath = "file"
 			}
-			if part := m.VolumeOptions.Subpath; part != "" && !p.speaks("1.45") { // older engines mount only whole volumes, or their own paths
+			if part := m.VolumeOptions.Subpath; part != "" && p.api.ClientVersion() < "1.45" { // older engines mount only whole volumes, or their own paths
 				m = mount.Mount{Type: mount.TypeBind, Source: p.volumeAt[v.Source] + "/" + part, Target: v.Target, ReadOnly: v.ReadOnly}
 			}
 		}
@@ -217,8 +215,8 @@ func (p *Project) renewVolumes(ctx context.Context) (err error) {
 			made, err = p.api.VolumeCreate(context.WithoutCancel(ctx), client.VolumeCreateOptions{Name: p.named(key), Labels: p.labels()})
 			p.volumeAt[key] = made.Volume.Mountpoint
 		}
-		if err == nil && slices.ContainsFunc(p.Originals, func(o *compose.Original) bool { return o.Key == key }) {
-			err = p.copy(ctx, p.data("saved-"+key), key, nil, func(*tar.Header) error { return nil })
+		if err == nil && p.Originals[key] != nil {
+			err = p.copy(ctx, []mount.Mount{p.data("saved-"+key, "")}, key, nil, func(*tar.Header) error { return nil })
 		}
 		if err != nil {
 			return fmt.Errorf("volume %s: %w", key, err)

@@ -16,7 +16,6 @@ import (
 	"github.com/docker/cli/cli/context/store"
 	"github.com/moby/moby/api/types/system"
 	"github.com/moby/moby/client"
-	"github.com/moby/moby/client/pkg/versions"
 )
 
 // Engine is Docker, or what speaks its API.
@@ -103,11 +102,6 @@ func usualSocket() string {
 		}
 	}
 	return client.DefaultDockerHost
-}
-
-// speaks is true if the engine's API has at least this version.
-func (e *Engine) speaks(version string) bool {
-	return !versions.LessThan(e.api.ClientVersion(), version)
 }
 
 // Close ends the connections.

@@ -52,7 +52,7 @@ func (e *Engine) imageOf(ctx context.Context, p *types.Project, s types.ServiceC
 
 // inspectImage prefers the platform, if one is given. The containerd image store describes a variant that it lacks as an empty image.
 func (e *Engine) inspectImage(ctx context.Context, name string, platforms []oci.Platform) (found client.ImageInspectResult, err error) {
-	if platforms != nil && e.speaks("1.49") {
+	if platforms != nil { // engines before Docker 28 refuse that
 		found, err = e.api.ImageInspect(ctx, name, client.ImageInspectWithPlatform(&platforms[0]))
 	}
 	if found.Architecture == "" {

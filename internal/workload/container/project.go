@@ -28,8 +28,8 @@ const OwnImage = "(plimsoll)"
 type Options struct {
 	// Workload has the port and the probe of the entry. Its containers are the services that are measured, and begin with the entry.
 	Workload scenarios.Workload
-	// Originals are those that compose.Isolate has replaced.
-	Originals []*compose.Original
+	// Originals are those that compose.Isolate has replaced, by the volume that holds their copy.
+	Originals map[string]*compose.Original
 	// NameOf is the name that trials give to the container of a service.
 	NameOf func(service string) string
 	// Version is that of this program.
@@ -88,8 +88,10 @@ func (e *Engine) Open(ctx context.Context, source *types.Project, options Option
 	if err == nil {
 		err = p.refuseConflicts(ctx)
 	}
-	for i := 0; i < len(p.Originals) && err == nil; i++ {
-		err = p.save(ctx, p.Originals[i])
+	for key, o := range p.Originals {
+		if err == nil {
+			err = p.save(ctx, o, "saved-"+key)
+		}
 	}
 	if err != nil {
 		return nil, errors.Join(err, p.Close(context.WithoutCancel(ctx)))

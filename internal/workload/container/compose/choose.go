@@ -23,40 +23,37 @@ const mostServices = 50
 // choose leaves in p.Services those that a test of w starts. A service that only may be needed is left out if Check would refuse it.
 func choose(p *types.Project, w scenarios.Workload, allowed []string, warn func(string)) (*types.Project, error) {
 	all, named, entry := p.AllServices(), slices.Clone(w.With), w.Containers[0].Name
-	has := strings.Join(slices.Sorted(maps.Keys(all)), ", ")
-	if entry == "" {
-		return nil, fmt.Errorf("which service gets the requests? It has %s\n  --entry NAME tunes all services under that load, and --service NAME only that service", has)
-	}
 	for _, c := range w.Containers {
 		named = append(named, c.Name)
 	}
 	for _, name := range slices.Concat(named, w.Without) {
-		if _, found := all[name]; !found {
+		if has := strings.Join(slices.Sorted(maps.Keys(all)), ", "); entry == "" {
+			return nil, fmt.Errorf("which service gets the requests? It has %s\n  --entry NAME tunes all services under that load, and --service NAME only that service", has)
+		} else if all[name].Name == "" {
 			return nil, fmt.Errorf("it has no service %q, but %s", name, has)
 		} else if slices.Contains(named, name) && slices.Contains(w.Without, name) {
 			return nil, fmt.Errorf("service %s can't be both started and left out: remove it from --without or workload.without", name)
 		}
 	}
-	p, err := p.WithServicesEnabled(entry)
-	if err != nil {
-		return nil, err
-	}
+	p, _ = p.WithServicesEnabled(entry) // it never fails
 	maps.DeleteFunc(p.Services, func(name string, s types.ServiceConfig) bool {
 		return s.GetScale() == 0 && !slices.Contains(named, name) || slices.Contains(w.Without, name)
 	})
-	p.Networks = maps.Collect(maps.All(p.Networks)) // it may be nil
 	test := *p
-	test.Services = types.Services{}
-	if err := addServices(&test, p, w.Without, named...); err != nil {
-		return nil, err
+	test.Services, test.Networks = types.Services{}, maps.Collect(maps.All(p.Networks)) // those may be nil
+	for _, name := range named {
+		if err := addService(&test, p, w.Without, name); err != nil {
+			return nil, err
+		}
 	}
 	mayBeNeeded := func(name string) bool {
-		return test.Services[name].Name == "" && (w.Services != scenarios.NeededServices || namesHost(test.Services, Names(p, all[name])))
+		undeclared := (len(all[entry].DependsOn) == 0 || !Awaited(p, name, "")) && (store.MatchString(all[name].Image) || setUp.MatchString(name))
+		return test.Services[name].Name == "" && (w.Services != scenarios.NeededServices || undeclared || namesHost(test.Services, Names(p, all[name])))
 	}
 	for open := p.ServiceNames(); slices.ContainsFunc(open, mayBeNeeded); {
 		i, more := slices.IndexFunc(open, mayBeNeeded), test
 		more.Services = types.Services{}
-		err := addServices(&more, p, w.Without, open[i])
+		err := addService(&more, p, w.Without, open[i])
 		if _, refusal := Check(&more, allowed); err == nil && refusal == nil {
 			maps.Copy(test.Services, more.Services)
 		} else {
@@ -75,27 +72,20 @@ func choose(p *types.Project, w scenarios.Workload, allowed []string, warn func(
 	return test.WithoutUnnecessaryResources(), nil
 }
 
-// addServices adds services of p to test, with those that they depend on.
-func addServices(test, p *types.Project, without []string, names ...string) error {
-	for _, name := range names {
-		s, found := p.AllServices()[name]
-		if !found || test.Services[name].Name != "" || slices.Contains(without, name) {
-			continue
-		}
-		s, err := completed(p, s)
-		if err != nil {
-			return fmt.Errorf("service %s: %w", name, err)
-		}
-		test.Services[name] = s
-		for other, how := range s.DependsOn {
-			if p.Services[other].Name == "" && (!how.Required || p.DisabledServices[other].Name == "") {
-				continue
-			} else if err := addServices(test, p, without, other); err != nil {
-				return err
-			}
+// addService adds a service of p to test, with those that it depends on.
+func addService(test, p *types.Project, without []string, name string) (err error) {
+	if test.Services[name].Name != "" || slices.Contains(without, name) {
+		return nil
+	}
+	if test.Services[name], err = completed(test, p.AllServices()[name]); err != nil {
+		return fmt.Errorf("service %s: %w", name, err)
+	}
+	for other, how := range test.Services[name].DependsOn {
+		if err == nil && (p.Services[other].Name != "" || how.Required && p.DisabledServices[other].Name != "") {
+			err = addService(test, p, without, other)
 		}
 	}
-	return nil
+	return err
 }
 
 // completed reads the files that a service names, and gives it a network of the test for one of the engine.
@@ -133,6 +123,9 @@ var (
 	seccompOption = regexp.MustCompile(`^seccomp[:=](.+)`)
 	// noHost are variables such as POSTGRES_USER, whose value often is the name of a service by chance.
 	noHost = regexp.MustCompile(`(?i)(USER|PASS|PASSWORD|_DB|DATABASE|(USER|DB|DATABASE|APP)_?NAME)$`)
+	// If a file does not say who needs a store or a step that sets one up, the tested service may: its code can hold the name.
+	store = regexp.MustCompile(`(^|/)(postgres(ql)?|postgis|mysql|mariadb|mssql/server|mongo(db)?|redis|valkey|memcached|rabbitmq|(cp-)?kafka|nats|elasticsearch|opensearch|minio)(:|@|$)`)
+	setUp = regexp.MustCompile(`(^|[-_])(init|migrat\w+|setup|seed)($|[-_])`)
 )
 
 // namesHost finds one of the names, as in DB_HOST=db, redis://cache, app:9000 or -h db, in variables, commands and mounted settings.

@@ -26,25 +26,23 @@ func IsFile(path string) bool {
 	return composeKey.Match(text) || named && !scenarioKey.Match(text)
 }
 
-func hasUsualName(path string) bool {
-	return slices.Contains(cli.DefaultFileNames, filepath.Base(path))
-}
+func isUsual(path string) bool { return slices.Contains(cli.DefaultFileNames, filepath.Base(path)) }
 
 // WithOverride adds the override file that "docker compose up" would read beside path.
 func WithOverride(path string) []string {
 	for _, name := range cli.DefaultOverrideFileNames {
 		override := filepath.Join(filepath.Dir(path), name)
-		if _, err := os.Stat(override); err == nil && hasUsualName(path) {
+		if _, err := os.Stat(override); err == nil && isUsual(path) {
 			return []string{path, override}
 		}
 	}
 	return []string{path}
 }
 
-// Listed are the files of COMPOSE_FILE if they stand for path: it is one of them, or the usual file that they replace. Otherwise nil.
+// Listed are the files of COMPOSE_FILE if they stand for path: it is one of them, or the usual file that they replace.
 func Listed(path string) []string {
 	whole, _ := filepath.Abs(path) // without a working directory, no file can be read
-	if files := listedIn(upFolder(whole)); slices.Contains(files, whole) || hasUsualName(path) {
+	if files := listedIn(upFolder(whole)); slices.Contains(files, whole) || isUsual(path) {
 		return files
 	}
 	return nil
@@ -60,24 +58,19 @@ func upFolder(file string) string {
 
 // listedIn is COMPOSE_FILE in that folder, as whole paths.
 func listedIn(folder string) (files []string) {
-	env, _ := variables(folder) // the reading of the files reports the error
-	for path := range strings.SplitSeq(env["COMPOSE_FILE"], cmp.Or(env["COMPOSE_PATH_SEPARATOR"], string(os.PathListSeparator))) {
-		if path != "" {
-			files = append(files, (&types.Project{WorkingDir: folder}).RelativePath(filepath.Clean(path)))
-		}
+	env, _ := variables(folder, folder) // the reading of the files reports the error
+	for _, path := range strings.Split(env["COMPOSE_FILE"], cmp.Or(env["COMPOSE_PATH_SEPARATOR"], string(os.PathListSeparator))) {
+		files = append(files, (&types.Project{WorkingDir: folder}).RelativePath(filepath.Clean(path)))
 	}
-	return files
+	return slices.DeleteFunc(files, func(file string) bool { return file == folder })
 }
 
-// variables are those of this process, and then those of COMPOSE_ENV_FILES or of the .env in each folder. The first value counts.
-func variables(folders ...string) (types.Mapping, error) {
-	steps := []cli.ProjectOptionsFn{cli.WithOsEnv, cli.WithEnv([]string{"PWD=" + folders[0]})}
-	for _, folder := range slices.Compact(folders) {
-		steps = append(steps, cli.WithWorkingDirectory(folder),
-			cli.WithEnvFiles(strings.FieldsFunc(os.Getenv("COMPOSE_ENV_FILES"), func(r rune) bool { return r == ',' })...),
-			func(o *cli.ProjectOptions) error { return tooLarge(o.EnvFiles...) }, cli.WithDotEnv)
-	}
-	options, err := cli.NewProjectOptions(nil, steps...)
+// variables are those of this process, and then those of COMPOSE_ENV_FILES or of the .env in these folders. The first value counts.
+func variables(up, project string) (types.Mapping, error) {
+	named := cli.WithEnvFiles(strings.FieldsFunc(os.Getenv("COMPOSE_ENV_FILES"), func(r rune) bool { return r == ',' })...)
+	small := func(o *cli.ProjectOptions) error { return tooLarge(o.EnvFiles...) }
+	options, err := cli.NewProjectOptions(nil, cli.WithOsEnv, cli.WithEnv([]string{"PWD=" + up}),
+		cli.WithWorkingDirectory(up), named, small, cli.WithDotEnv, cli.WithWorkingDirectory(project), named, small, cli.WithDotEnv)
 	if err != nil {
 		return nil, err
 	}

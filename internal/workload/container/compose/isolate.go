@@ -16,8 +16,8 @@ import (
 
 // Original is a folder, a file or an external volume of the user, in place of which the test mounts a copy.
 type Original struct {
-	// Source is its path or its name in the engine, and Name that for messages. Key is the volume that holds the copy.
-	Source, Name, Key string
+	// Source is its path or its name in the engine, and Name that for messages.
+	Source, Name string
 	// IsFile is known once it has been read.
 	IsVolume, IsFile bool
 	// Empty are the folders in it that the copy has without their content. Mounted are the paths in it that services mount.
@@ -25,21 +25,21 @@ type Original struct {
 }
 
 // Isolate gives the services of p copies in place of the user's files, and networks of the test in place of the user's, unless those are
-// allowed. The folders and volumes in empty get an empty volume instead.
-func Isolate(p *types.Project, allowed, empty []string) (all []*Original, err error) {
+// allowed. The folders and volumes in empty get an empty volume instead. It returns the originals by the volume of their copy.
+func Isolate(p *types.Project, allowed, empty []string) (_ map[string]*Original, err error) {
 	for key, n := range p.Networks {
 		n.External = n.External && types.External(slices.Contains(allowed, allowNetworks))
 		p.Networks[key] = n
 	}
-	sources, used := map[*types.ServiceVolumeConfig]string{}, map[string]bool{}
+	byVolume, sources, unused := map[string]*Original{}, map[*types.ServiceVolumeConfig]string{}, slices.Clone(empty)
 	var copied, outerFirst []string
 	for _, s := range p.Services {
 		for i, v := range s.Volumes {
 			source := sourceOf(p, v)
 			_, missing := os.Stat(source) // the engine would make it
 			bind, shared := v.Type == types.VolumeTypeBind, slices.Contains(allowed, allowVolumes) && p.Volumes[v.Source].DriverOpts == nil
-			if e := slices.IndexFunc(empty, func(e string) bool { return partOf(source, e) == "." }); e >= 0 {
-				s.Volumes[i], used[empty[e]] = volumeFor(p, source, v, ""), true
+			if emptied := func(e string) bool { return partOf(source, e) == "." }; slices.ContainsFunc(empty, emptied) {
+				s.Volumes[i], unused = volumeFor(p, source, v, ""), slices.DeleteFunc(unused, emptied)
 			} else if source != "" {
 				sources[&s.Volumes[i]], outerFirst = source, append(outerFirst, source)
 				if !shared && (!bind || !v.ReadOnly || missing != nil) {
@@ -48,35 +48,33 @@ func Isolate(p *types.Project, allowed, empty []string) (all []*Original, err er
 			}
 		}
 	}
-	slices.SortFunc(outerFirst, func(a, b string) int {
-		return cmp.Or(cmp.Compare(len(resolved(a)), len(resolved(b))), cmp.Compare(a, b))
-	})
+	slices.SortFunc(outerFirst, func(a, b string) int { return cmp.Compare(resolved(a)+"\x00"+a, resolved(b)+"\x00"+b) })
 	for _, source := range outerFirst { // mounts that overlap share one copy, so that each sees what the others write
 		if !slices.ContainsFunc(copied, func(c string) bool { return holds(source, c) }) {
 			continue
 		}
-		o := &Original{Source: source, Name: shown(source), IsVolume: isVolume(source)}
+		o := &Original{Source: source, Name: source, IsVolume: isVolume(source)}
+		if holds("./", source) {
+			o.Name = strings.TrimSuffix("./"+partOf("./", source), ".")
+		}
 		for v, inner := range sources {
 			if holds(source, inner) {
 				*v = volumeFor(p, source, *v, partOf(source, inner))
-				o.Key, o.Mounted = v.Source, append(o.Mounted, v.Volume.Subpath)
+				byVolume[v.Source], o.Mounted = o, append(o.Mounted, v.Volume.Subpath)
 				delete(sources, v)
 			}
 		}
 		for _, e := range empty {
-			if _, missing := os.Stat(e); missing == nil && partOf(source, e) != "" {
-				o.Empty, used[e] = append(o.Empty, partOf(source, e)), true
+			if _, missing := os.Stat(e); missing == nil && partOf(source, e) != "" && !slices.Contains(o.Empty, partOf(source, e)) {
+				o.Empty, unused = append(o.Empty, partOf(source, e)), slices.DeleteFunc(unused, func(u string) bool { return resolved(u) == resolved(e) })
 			}
 		}
-		if o.Key != "" {
-			all = append(all, o)
-		}
 	}
-	if i := slices.IndexFunc(empty, func(e string) bool { return !used[e] }); i >= 0 {
-		err = fmt.Errorf("--empty or workload.empty: the test mounts no %s. Name a mounted folder, a folder in one, or an external volume", empty[i])
+	if len(unused) > 0 {
+		err = fmt.Errorf("--empty or workload.empty: the test mounts no %s. Name a mounted folder, a folder in one, or an external volume", unused[0])
 	}
 	p.Volumes = p.WithoutUnnecessaryResources().Volumes
-	return all, fault.BadInput(err)
+	return byVolume, fault.BadInput(err)
 }
 
 // volumeFor is v, led to a part of the test's volume for source. Like a folder of the host, that gets no files from the image.
@@ -84,7 +82,7 @@ func volumeFor(p *types.Project, source string, v types.ServiceVolumeConfig, par
 	key := fmt.Sprintf("own-%x", crc32.ChecksumIEEE([]byte(source)))
 	p.Volumes[key] = types.VolumeConfig{}
 	return types.ServiceVolumeConfig{Type: types.VolumeTypeVolume, Source: key, Target: v.Target, ReadOnly: v.ReadOnly,
-		Volume: &types.ServiceVolumeVolume{NoCopy: v.Type == types.VolumeTypeBind && part != "" || v.Volume != nil && v.Volume.NoCopy, Subpath: part}}
+		Volume: &types.ServiceVolumeVolume{NoCopy: v.Type == types.VolumeTypeBind && part != "" || v.Volume != nil && v.Volume.NoCopy, Subpath: map[bool]string{true: part}[part != "."]}}
 }
 
 // sourceOf is the path or the external volume that a mount leads to; empty for any other, and for what can't be copied.
@@ -123,6 +121,3 @@ func resolved(path string) string {
 	}
 	return filepath.Join(resolved(filepath.Dir(path)), filepath.Base(path))
 }
-
-// shown is a path from the working directory on, if it lies there.
-func shown(path string) string { return cmp.Or(partOf("./", path), path) }

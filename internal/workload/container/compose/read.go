@@ -44,11 +44,9 @@ func Read(ctx context.Context, w scenarios.Workload, allowed []string, warn func
 	return p, nil
 }
 
-var unsetWarning = regexp.MustCompile(`"(\w+)" variable is not set`)
-
 // unsetIn has a line for each variable that compose-go has warned of, with the services that use it.
 func unsetIn(files []types.ConfigFile, said []string) (lines string) {
-	for _, m := range unsetWarning.FindAllStringSubmatch(strings.Join(said, "\n"), -1) {
+	for _, m := range regexp.MustCompile(`"(\w+)" variable is not set`).FindAllStringSubmatch(strings.Join(said, "\n"), -1) {
 		users, use := "", regexp.MustCompile(`\$\{?`+m[1]+`\b`)
 		for _, f := range files {
 			var written struct{ Services map[string]any }
@@ -114,10 +112,10 @@ func Ends(p *types.Project, name string) bool {
 	return Awaited(p, name, "service_completed_successfully")
 }
 
-// Awaited is true if another service waits for that condition of this one.
+// Awaited is true if another service waits for that condition of this one; "" is any.
 func Awaited(p *types.Project, service, condition string) bool {
 	for _, s := range p.Services {
-		if s.DependsOn[service].Condition == condition {
+		if how, waits := s.DependsOn[service]; waits && cmp.Or(condition, how.Condition) == how.Condition {
 			return true
 		}
 	}

@@ -24,11 +24,11 @@ const (
 
 // Risk is a way in which a service reaches past the test's own project.
 type Risk struct {
-	// Word of --allow that accepts it.
+	// Word of --allow that accepts it; empty if the text only names a way in which the test differs from Compose.
 	Word, Text string
 }
 
-// Check returns the risks that the user has allowed. The error lists the others, and what a test can't reproduce.
+// Check returns the risks that the user has allowed, and the differences. The error lists the others, and what a test can't reproduce.
 func Check(p *types.Project, allowed []string) (accepted []Risk, err error) {
 	for _, word := range allowed {
 		if !slices.Contains([]string{allowVolumes, allowNetworks, allowPrivileged}, word) {
@@ -37,7 +37,11 @@ func Check(p *types.Project, allowed []string) (accepted []Risk, err error) {
 	}
 	words, refused := slices.Clone(allowed), ""
 	for _, name := range p.ServiceNames() {
-		if keys, _ := unsupported(p, p.Services[name], allowed); len(keys) > 0 {
+		keys, lacks := unsupported(p, p.Services[name], allowed)
+		if len(lacks) > 0 {
+			accepted = append(accepted, Risk{Text: "service " + name + " runs without " + strings.Join(lacks, ", ")})
+		}
+		if len(keys) > 0 {
 			err = errors.Join(err, fmt.Errorf("service %s has %s, which a test can't reproduce: leave it out with --without %[1]s, "+
 				"or remove that with !reset in a further Compose file, and add that with -f", name, strings.Join(keys, ", ")))
 		}
@@ -110,28 +114,16 @@ const (
 	named = "cpu_shares external_links mac_address mem_swappiness memswap_limit oom_kill_disable oom_score_adj"
 )
 
-// Differences names what Compose would give the services, and the test does not, if it may change a result. Ask before Isolate.
-func Differences(p *types.Project, allowed []string) (all []string) {
-	for _, name := range p.ServiceNames() {
-		if _, lacks := unsupported(p, p.Services[name], allowed); len(lacks) > 0 {
-			all = append(all, name+" runs without "+strings.Join(lacks, ", "))
-		}
-	}
-	return all
-}
-
 // unsupported returns what a test refuses, and what it runs without.
 func unsupported(p *types.Project, s types.ServiceConfig, allowed []string) (keys, lacks []string) {
-	lack := func(applies bool, text string) {
-		if applies {
-			lacks = append(lacks, text)
+	into := func(list *[]string) func(bool, string) {
+		return func(applies bool, text string) {
+			if applies {
+				*list = append(*list, text)
+			}
 		}
 	}
-	add := func(applies bool, key string) {
-		if applies {
-			keys = append(keys, key)
-		}
-	}
+	add, lack := into(&keys), into(&lacks)
 	var given map[string]any
 	text, err := json.Marshal(s)
 	add(err != nil || json.Unmarshal(text, &given) != nil, "a value that can't be read")
@@ -148,10 +140,9 @@ func unsupported(p *types.Project, s types.ServiceConfig, allowed []string) (key
 	add(s.NetworkMode != "" && s.NetworkMode != "host", "network_mode: "+s.NetworkMode)
 	add(s.Deploy != nil && s.Deploy.Resources.Reservations != nil && len(s.Deploy.Resources.Reservations.Devices) > 0, "devices")
 	for key, n := range s.Networks {
-		if n != nil && n.Ipv4Address+n.Ipv6Address != "" {
-			add(namesHost(p.Services, strings.Fields(n.Ipv4Address+" "+n.Ipv6Address)), "a fixed IP address that a setting names")
-			lack(true, "its fixed IP address")
-		}
+		fixed := n != nil && n.Ipv4Address+n.Ipv6Address != ""
+		add(fixed && namesHost(p.Services, strings.Fields(n.Ipv4Address+" "+n.Ipv6Address)), "a fixed IP address that a setting names")
+		lack(fixed, "its fixed IP address")
 		lack(bool(p.Networks[key].External) && !slices.Contains(allowed, allowNetworks), "the external network "+p.Networks[key].Name+" (--allow networks joins it)")
 	}
 	for _, v := range s.Volumes {
