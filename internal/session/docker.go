@@ -111,12 +111,11 @@ func (c Config) projectOf(ctx context.Context, w scenarios.Workload, warn func(s
 
 // InitDocker is the text of a scenario file for c.Docker that will be saved at path. A rate of 0 is assumed.
 func InitDocker(ctx context.Context, c Config, path string, rate float64, say func(string)) ([]byte, error) {
-	d := c.Docker
+	d, unseen := c.Docker, "" // a run that goes on warns by itself
 	w := scenarios.Workload{Image: d.Image, Port: d.Port, Services: scenarios.NeededServices, Containers: []scenarios.Container{{Name: d.name(), Tune: true}}}
 	if d.Compose != "" {
 		w.Compose, _ = d.files()
 	}
-	unseen := "" // a run that goes on warns by itself
 	p, err := c.chooseServices(ctx, &w, func(text string) { unseen += "\n  " + text })
 	if err != nil {
 		return nil, err
@@ -161,10 +160,7 @@ func absolute(path string) string {
 // chooseServices puts --service, --entry, --keep, --with, --without and --empty over w, and returns its project.
 func (c Config) chooseServices(ctx context.Context, w *scenarios.Workload, warn func(string)) (*types.Project, error) {
 	d, entry := c.Docker, w.Containers[0]
-	but := func(all, others []string) []string {
-		return slices.DeleteFunc(slices.Clone(all), func(name string) bool { return slices.Contains(others, name) })
-	}
-	w.With, w.Without = append(but(w.With, slices.Concat(d.With, d.Without)), d.With...), append(but(w.Without, slices.Concat(d.With, d.Without)), d.Without...)
+	w.With, w.Without = append(without(w.With, slices.Concat(d.With, d.Without)...), d.With...), append(without(w.Without, slices.Concat(d.With, d.Without)...), d.Without...)
 	w.Empty = slices.Concat(w.Empty, d.Empty)
 	w.Containers = append(w.Containers[:1:1], slices.DeleteFunc(slices.Clone(w.Containers[1:]), func(x scenarios.Container) bool {
 		return !d.All || slices.Contains(c.Keep, x.Name) || slices.Contains(d.Without, x.Name)
@@ -176,14 +172,14 @@ func (c Config) chooseServices(ctx context.Context, w *scenarios.Workload, warn 
 	if err != nil || !d.All {
 		return p, err
 	}
-	for _, name := range but(c.Keep, p.DisabledServiceNames()) {
+	for _, name := range without(c.Keep, p.DisabledServiceNames()...) {
 		if _, found := p.Services[name]; !found {
 			return nil, fault.BadInput(fmt.Errorf("--keep: %q given; allowed: %s", name, strings.Join(p.ServiceNames(), ", ")))
 		} else if !slices.Contains(w.With, name) { // the scenario file starts it without --entry too
 			w.With = append(w.With, name)
 		}
 	}
-	for _, name := range but(p.ServiceNames(), c.Keep) {
+	for _, name := range without(p.ServiceNames(), c.Keep...) {
 		if !compose.Ends(p, name) && !slices.ContainsFunc(w.Containers, func(c scenarios.Container) bool { return c.Name == name }) {
 			w.Containers = append(w.Containers, scenarios.Container{Name: name, Tune: true, Bounds: entry.Bounds})
 		}

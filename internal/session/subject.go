@@ -180,8 +180,8 @@ func (s *session) guess(ctx context.Context, path string, rate float64) ([]byte,
 	return scenarios.InitObject(w, g), nil
 }
 
-func without(all []string, one string) []string {
-	return slices.DeleteFunc(slices.Clone(all), func(s string) bool { return s == one })
+func without(all []string, some ...string) []string {
+	return slices.DeleteFunc(slices.Clone(all), func(s string) bool { return slices.Contains(some, s) })
 }
 
 // belongs refuses the file of another object. A file that was found by name may be of another namespace.

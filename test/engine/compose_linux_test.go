@@ -161,7 +161,7 @@ func TestLargeFolderNeedsAFlag(t *testing.T) {
 	l.write("site/page", "")
 	l.write("site/videos/long", "")
 	l.must(os.Truncate(l.folder+"/site/videos/long", 2<<30))
-	l.write("compose.yaml", `services: {web: {image: localhost/shop, user: root, volumes: ["./site:/site"], command: [sh, -c, 'echo >/site/new; echo has /site/* /site/*/* >&2; exit 1']}}`)
+	l.write("compose.yaml", `services: {web: {image: localhost/shop, user: "0", volumes: ["./site:/site"], command: [sh, -c, 'echo >/site/new; echo has /site/* /site/*/* >&2; exit 1']}}`)
 	l.run("check compose.yaml --service web", 2, "./site", "1 GiB", "--empty ./site")
 	l.run("check compose.yaml --service web --empty site/videos -f a.plimsoll.yaml", 1, "has /site/new /site/page /site/videos /site/*/*")
 	l.run("check compose.yaml --service web --empty ./site -f b.plimsoll.yaml", 1, "has /site/new /site/*/*")

@@ -30,11 +30,9 @@ func limits(r scenarios.Resources) container.Resources {
 	return container.Resources{CPUPeriod: 100_000, CPUQuota: 100 * int64(r.CPULimit), Memory: int64(r.MemoryLimit), MemorySwap: int64(r.MemoryLimit)}
 }
 
-func (p *Project) named(part string) string { return "plimsoll-" + p.run + "-" + part }
-func (p *Project) ownImage() string         { return runImage + ":" + p.run }
-func (p *Project) labels() map[string]string {
-	return map[string]string{runLabel: p.run}
-}
+func (p *Project) named(part string) string  { return "plimsoll-" + p.run + "-" + part }
+func (p *Project) ownImage() string          { return runImage + ":" + p.run }
+func (p *Project) labels() map[string]string { return map[string]string{runLabel: p.run} }
 
 // create makes a container of this run. networks has its names in each network that it joins.
 func (p *Project) create(ctx context.Context, name string, config *container.Config, host *container.HostConfig, networks map[string][]string) (string, error) {

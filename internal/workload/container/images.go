@@ -52,11 +52,11 @@ func (e *Engine) imageOf(ctx context.Context, p *types.Project, s types.ServiceC
 
 // inspectImage prefers the platform, if one is given. The containerd image store describes a variant that it lacks as an empty image.
 func (e *Engine) inspectImage(ctx context.Context, name string, platforms []oci.Platform) (found client.ImageInspectResult, err error) {
-	if platforms != nil { // engines before Docker 28 refuse that
-		found, err = e.api.ImageInspect(ctx, name, client.ImageInspectWithPlatform(&platforms[0]))
-	}
-	if found.Architecture == "" {
-		found, err = e.api.ImageInspect(ctx, name)
+	if found, err = e.api.ImageInspect(ctx, name); err == nil && platforms != nil {
+		// Engines before Docker 28 refuse that. No container can be made from the ID of a variant.
+		if variant, err := e.api.ImageInspect(ctx, name, client.ImageInspectWithPlatform(&platforms[0])); err == nil && variant.Architecture != "" {
+			found.Config, found.Os, found.Architecture, found.Variant = variant.Config, variant.Os, variant.Architecture, variant.Variant
+		}
 	}
 	if err == nil && found.Architecture == "" {
 		err = fmt.Errorf("the engine has %s only for other platforms, so give the service one: %w", name, errdefs.ErrNotFound)

@@ -8,6 +8,7 @@ import (
 	"io"
 	"time"
 
+	"github.com/compose-spec/compose-go/v2/types"
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 
@@ -42,7 +43,7 @@ func (p *Project) startKeeper(ctx context.Context) (err error) {
 	for name := range p.source.Networks {
 		networks[p.named(name)] = nil
 	}
-	if p.onHostNetwork() {
+	if len(p.source.Services.Filter(func(s types.ServiceConfig) bool { return s.NetworkMode == "host" })) > 0 {
 		networks = map[string][]string{"host": nil}
 	}
 	if p.keeper, err = p.create(ctx, "load", config, host, networks); err != nil {

@@ -139,15 +139,6 @@ func (p *Project) inspectAll(ctx context.Context) error {
 
 func (p *Project) measured() []*service { return p.services[:len(p.Workload.Containers)] }
 
-func (p *Project) onHostNetwork() bool {
-	for _, s := range p.source.Services {
-		if s.NetworkMode == "host" {
-			return true
-		}
-	}
-	return false
-}
-
 // Build identifies the images and settings of all services, but not the files that they mount.
 func (p *Project) Build() string {
 	hash := sha256.New()

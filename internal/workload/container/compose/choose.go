@@ -67,8 +67,7 @@ func choose(p *types.Project, w scenarios.Workload, allowed []string, warn func(
 	for _, s := range test.Services {
 		maps.DeleteFunc(s.DependsOn, func(name string, _ types.ServiceDependency) bool { return test.Services[name].Name == "" })
 	}
-	test.DisabledServices = p.Services // those that "docker compose up" would start too
-	maps.DeleteFunc(test.DisabledServices, func(name string, _ types.ServiceConfig) bool { return test.Services[name].Name != "" })
+	test.DisabledServices = p.Services.Filter(func(s types.ServiceConfig) bool { return test.Services[s.Name].Name == "" }) // "docker compose up" starts them too
 	return test.WithoutUnnecessaryResources(), nil
 }
 

@@ -114,12 +114,10 @@ func Ends(p *types.Project, name string) bool {
 
 // Awaited is true if another service waits for that condition of this one; "" is any.
 func Awaited(p *types.Project, service, condition string) bool {
-	for _, s := range p.Services {
-		if how, waits := s.DependsOn[service]; waits && cmp.Or(condition, how.Condition) == how.Condition {
-			return true
-		}
-	}
-	return false
+	return len(p.Services.Filter(func(s types.ServiceConfig) bool {
+		how, waits := s.DependsOn[service]
+		return waits && (condition == "" || condition == how.Condition)
+	})) > 0
 }
 
 // ImageNames are the names under which an engine may have the image of a service. Compose 1 and Podman join a built one with _.

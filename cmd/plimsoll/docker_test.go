@@ -1,0 +1,66 @@
+package main
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+func inComposeFolder(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for name, text := range map[string]string{
+		"compose.yaml":          "services: {web: {image: web, volumes: [./data:/data]}, admin: {image: admin}, e2e: {image: e2e, pid: host}}",
+		"compose.override.yaml": "services: {web: {command: dev}}",
+		"prod.yaml":             "services: {web: {mem_limit: 256m}}",
+		"compose.volumes.yaml":  "volumes: {more: {}}",
+	} {
+		if err := os.WriteFile(name, []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func TestComposeFlagsReachTheScenarioFile(t *testing.T) {
+	inComposeFolder(t)
+	for _, c := range []struct{ line, composeFile, want string }{
+		{"compose.yaml --service web", "", "compose.yaml compose.override.yaml | web |  |  | "},
+		{"compose.yaml --service web", "prod.yaml,compose.yaml", "prod.yaml compose.yaml | web |  |  | "},
+		{"-f compose.yaml -f prod.yaml -f compose.volumes.yaml --service web", "compose.yaml", "compose.yaml prod.yaml compose.volumes.yaml | web |  |  | "},
+		{"compose.yaml -f prod.yaml --service web --with admin --without e2e --empty ./data", "", "compose.yaml prod.yaml | web | admin | e2e | data"},
+		{"compose.yaml -f prod.yaml --entry web", "", "compose.yaml prod.yaml | web admin |  |  | "},
+	} {
+		t.Setenv("COMPOSE_PATH_SEPARATOR", ",")
+		t.Setenv("COMPOSE_FILE", c.composeFile)
+		r := plimsoll(t, nil, strings.Fields("init --port 80 "+c.line)...)
+		file, err := scenarios.Read("", []byte(r.Out), scenarios.Environment{Dir: "."})
+		w, names := file.Workload, []string{}
+		for _, c := range w.Containers {
+			names = append(names, c.Name)
+		}
+		var lists []string
+		for _, list := range [][]string{w.Compose, names, w.With, w.Without, w.Empty} {
+			lists = append(lists, strings.Join(list, " "))
+		}
+		got := strings.Join(lists, " | ")
+		if err != nil || got != c.want || w.Services != scenarios.NeededServices {
+			t.Errorf("%s: %q, %v, %s", c.line, got, err, r.Err)
+		}
+	}
+}
+
+func TestComposeMistakes(t *testing.T) {
+	sourceFolder, _ := os.Getwd()
+	inComposeFolder(t)
+	var all strings.Builder
+	for _, line := range []string{"validate compose.yaml", "preflight prod.yaml", "check -f compose.yaml -f compose.typo.yaml --service web",
+		"check compose.yaml --service web --port 80 --with e2e", "check compose.yaml --service web --port 80 --empty typo", "check docker://web --without db"} {
+		r := plimsoll(t, nil, strings.Fields(line)...)
+		if all.WriteString("$ " + line + "\n" + r.Err); r.Code != 2 {
+			t.Errorf("%s: exit code %d", line, r.Code)
+		}
+	}
+	t.Chdir(sourceFolder)
+	golden(t, "compose-mistakes.txt", all.String())
+}
