@@ -165,6 +165,8 @@ func TestLargeFolderNeedsAFlag(t *testing.T) {
 	l.run("check compose.yaml --service web", 2, "./site", "1 GiB", "--empty ./site")
 	l.run("check compose.yaml --service web --empty site/videos -f a.plimsoll.yaml", 1, "has /site/new /site/page /site/videos /site/*/*")
 	l.run("check compose.yaml --service web --empty ./site -f b.plimsoll.yaml", 1, "has /site/new /site/*/*")
+	l.write("file.yaml", `services: {web: {image: localhost/shop, volumes: ["./compose.yaml:/file"], command: [sh, -c, '[ -f /file -a ! -s /file ] && echo is empty; exit 1']}}`)
+	l.run("check file.yaml --service web --empty compose.yaml", 1, "is empty")
 	if _, err := os.Stat(l.folder + "/site/new"); err == nil {
 		t.Error("the user's folder was written")
 	}

@@ -40,7 +40,7 @@ func (p *Project) save(ctx context.Context, o *compose.Original, to string) erro
 			return fault.BadInput(fmt.Errorf("%w: make it, or add --empty %s", err, shell.Word(o.Name)))
 		}
 	}
-	for _, part := range o.Empty { // an empty volume hides it
+	for _, part := range slices.DeleteFunc(slices.Clone(o.Empty), func(part string) bool { return part == "." }) { // an empty volume hides it
 		from = append(from, p.data("nothing", part))
 	}
 	size, remedy := int64(0), "add --empty "+shell.Word(o.Name)+" to start with an empty volume there"
@@ -48,6 +48,9 @@ func (p *Project) save(ctx context.Context, o *compose.Original, to string) erro
 		part := strings.TrimPrefix(path.Clean(h.Name), "data/")
 		if h.Name == "data" && h.Typeflag != tar.TypeDir {
 			h.Name, o.IsFile = "data/file", true
+		}
+		if o.IsFile && len(o.Empty) > 0 {
+			h.Size = 0
 		}
 		if h.Size > 0 && locks.MatchString(part) {
 			p.Say(fmt.Sprintf("warning: %s holds %s, so a database may be running there, and its copy may be damaged. Stop it first, or %s", o.Name, part, remedy))
@@ -123,7 +126,7 @@ func repack(in *tar.Reader, out *tar.Writer, folders []string, check func(*tar.H
 		h.Format = tar.FormatPAX
 		if err := cmp.Or(check(h), out.WriteHeader(h)); err != nil {
 			return err
-		} else if _, err := io.Copy(out, in); err != nil {
+		} else if _, err := io.CopyN(out, in, h.Size); err != nil {
 			return err
 		}
 	}

@@ -20,7 +20,7 @@ type Original struct {
 	Source, Name string
 	// IsFile is known once it has been read.
 	IsVolume, IsFile bool
-	// Empty are the folders in it that the copy has without their content. Mounted are the paths in it that services mount.
+	// Empty are the folders in it, or "." for a file, whose content is not copied. Mounted are the paths in it that services mount.
 	Empty, Mounted []string
 }
 
@@ -36,13 +36,14 @@ func Isolate(p *types.Project, allowed, empty []string) (_ map[string]*Original,
 	for _, s := range p.Services {
 		for i, v := range s.Volumes {
 			source := sourceOf(p, v)
-			_, missing := os.Stat(source) // the engine would make it
+			info, missing := os.Stat(source) // the engine would make it
 			bind, shared := v.Type == types.VolumeTypeBind, slices.Contains(allowed, allowVolumes) && p.Volumes[v.Source].DriverOpts == nil
-			if emptied := func(e string) bool { return partOf(source, e) == "." }; slices.ContainsFunc(empty, emptied) {
-				s.Volumes[i], unused = volumeFor(p, source, v, ""), slices.DeleteFunc(unused, emptied)
+			same := func(e string) bool { return partOf(source, e) == "." }
+			if emptied := slices.ContainsFunc(empty, same); emptied && (isVolume(source) || missing != nil || info.IsDir()) {
+				s.Volumes[i], unused = volumeFor(p, source, v, ""), slices.DeleteFunc(unused, same)
 			} else if source != "" {
 				sources[&s.Volumes[i]], outerFirst = source, append(outerFirst, source)
-				if !shared && (!bind || !v.ReadOnly || missing != nil) {
+				if emptied || !shared && (!bind || !v.ReadOnly || missing != nil) {
 					copied = append(copied, source)
 				}
 			}
