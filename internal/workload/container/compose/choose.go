@@ -99,7 +99,7 @@ func completed(p *types.Project, s types.ServiceConfig) (types.ServiceConfig, er
 	}
 	alone, err := types.Project{Services: types.Services{s.Name: s}, Environment: p.Environment}.WithServicesEnvironmentResolved(false)
 	if err != nil {
-		return s, err
+		return s, fmt.Errorf("%w\n  Write or mend that file, which the service has as env_file", err)
 	}
 	s = alone.Services[s.Name]
 	s.Platform = cmp.Or(s.Platform, p.Environment["DOCKER_DEFAULT_PLATFORM"])
