@@ -155,6 +155,7 @@ func TestSearchOnCopies(t *testing.T) {
 }
 
 func TestLargeFolderNeedsAFlag(t *testing.T) {
+	tier.E2E(t)
 	l := newLaptop(t)
 	defer l.holds(l.contents())
 	l.must(os.MkdirAll(l.folder+"/site/videos", 0o755))

@@ -131,7 +131,7 @@ var (
 func namesHost(services types.Services, names []string) bool {
 	var texts []string
 	for _, s := range services {
-		texts = append(texts, strings.Join(slices.Concat(s.Entrypoint, s.Command), " "))
+		texts = append(texts, strings.Join(slices.Concat(s.Entrypoint, s.Command, s.ExtraHosts.AsList("=")), " "), "="+strings.Join(s.DNS, " ="))
 		for name, value := range s.Environment.ToMapping() {
 			if !noHost.MatchString(name) || strings.Contains(value, ":") {
 				texts = append(texts, "="+value)

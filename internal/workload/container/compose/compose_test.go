@@ -115,6 +115,14 @@ func TestWhatIsNotFollowedIsRefused(t *testing.T) {
 	}
 }
 
+func TestFixedAddressInUseIsRefused(t *testing.T) {
+	for _, keys := range []string{`dns: [10.5.0.5]`, `extra_hosts: ["db:10.5.0.5"]`, `environment: {DB: "10.5.0.5:5432"}`} {
+		if _, err := Check(withService(t, keys+", networks: {default: {ipv4_address: 10.5.0.5}}"), nil); fault.KindOf(err) != fault.Input {
+			t.Errorf("%s: %v", keys, err)
+		}
+	}
+}
+
 func TestReadAsComposeDoes(t *testing.T) {
 	path := written(t, "compose.yaml", "\ufeffname: shop\r\nservices:\r\n  web: {build: ., cpus: 0.3, user: '${NOT_SET_ANYWHERE}'}\r\n  debug: {image: x, profiles: [debug]}\r\n",
 		"compose.override.yaml", "services: {web: {deploy: {resources: {limits: {cpus: '0.3', memory: $MEMORY_OF_WEB}}}}}", ".env", "MEMORY_OF_WEB=64M")
