@@ -25,10 +25,8 @@ const ImageScheme = "docker://"
 type Docker struct {
 	// Image, or else Compose, which is a file.
 	Image, Compose string
-	// Files are those of -f, which begin with Compose. Without them, COMPOSE_FILE may name the files.
-	Files []string
-	// With, Without and Empty add to those of scenarios.Workload.
-	With, Without, Empty []string
+	// Files are those of -f, and begin with Compose. With, Without and Empty add to those of scenarios.Workload.
+	Files, With, Without, Empty []string
 	// Service gets the load. With All, the other services are tuned too.
 	Service string
 	All     bool

@@ -28,10 +28,9 @@ func (p *Project) refuseConflicts(ctx context.Context) error {
 			continue
 		}
 		for _, o := range p.Originals {
-			writes := func(m container.MountPoint) bool {
+			if slices.ContainsFunc(found.Container.Mounts, func(m container.MountPoint) bool {
 				return m.RW && (m.Name == o.Source || !o.IsVolume && strings.Contains(m.Source+"/", o.Source+"/"))
-			}
-			if slices.ContainsFunc(found.Container.Mounts, writes) {
+			}) {
 				p.Say("warning: the running container " + strings.TrimPrefix(found.Container.Name, "/") + " can write to " + o.Name +
 					" while it is copied. If it is a database, the copy may be damaged: stop it first, or use --empty")
 			}

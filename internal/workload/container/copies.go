@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path"
+	"path/filepath"
 	"regexp"
 	"runtime"
 	"slices"
@@ -41,12 +42,12 @@ func (p *Project) save(ctx context.Context, o *compose.Original, to string) erro
 		}
 	}
 	for _, part := range slices.DeleteFunc(slices.Clone(o.Empty), func(part string) bool { return part == "." }) { // an empty volume hides it
-		from = append(from, p.data("nothing", part))
+		from = append(from, p.data(ctx, "nothing", part))
 	}
 	size, remedy := int64(0), "add --empty "+shell.Word(o.Name)+" to start with an empty volume there"
 	check := func(h *tar.Header) error {
 		part := strings.TrimPrefix(path.Clean(h.Name), "data/")
-		if h.Name == "data" && h.Typeflag != tar.TypeDir {
+		if size == 0 && h.Typeflag != tar.TypeDir {
 			h.Name, o.IsFile = "data/file", true
 		}
 		if o.IsFile && len(o.Empty) > 0 {
@@ -67,10 +68,13 @@ func (p *Project) save(ctx context.Context, o *compose.Original, to string) erro
 		}
 		return nil
 	}
-	err := p.copy(ctx, from, to, o.Mounted, check)
-	if _, missing := os.Stat(o.Source); err != nil && size == 0 && missing != nil && !o.IsVolume {
+	err := p.copy(ctx, from, "/data", to, o.Mounted, check)
+	if info, missing := os.Stat(o.Source); err != nil && size == 0 && missing != nil && !o.IsVolume {
 		p.Say(o.Name + " does not exist, so the test has an empty folder there")
-		err = p.copy(ctx, []mount.Mount{p.data("nothing", "")}, to, o.Mounted, check)
+		err = p.copy(ctx, []mount.Mount{p.data(ctx, "nothing", "")}, "/data", to, o.Mounted, check)
+	} else if file, _ := filepath.EvalSymlinks(o.Source); err != nil && size == 0 && missing == nil && !info.IsDir() {
+		from[0].Source = filepath.Dir(file) // Podman reads a file only through its folder
+		err = p.copy(ctx, from, "/data/"+filepath.Base(file), to, nil, check)
 	}
 	if err != nil {
 		return fault.BadInput(fmt.Errorf("can't copy %s for the test: %w\n  Instead, %s; --empty also takes a folder in it. "+
@@ -79,22 +83,23 @@ func (p *Project) save(ctx context.Context, o *compose.Original, to string) erro
 	return nil
 }
 
-// data mounts a volume of the run at /data or below it, and makes the volume if it is missing.
-func (p *Project) data(key, below string) mount.Mount {
-	return mount.Mount{Type: mount.TypeVolume, Source: p.named(key), Target: path.Join("/data", below), VolumeOptions: &mount.VolumeOptions{Labels: p.labels(), NoCopy: true}}
+// data mounts a volume of the run at /data or below it, and makes the volume if it is missing: Podman would do that without the label.
+func (p *Project) data(ctx context.Context, key, below string) mount.Mount {
+	_, _ = p.api.VolumeCreate(context.WithoutCancel(ctx), client.VolumeCreateOptions{Name: p.named(key), Labels: p.labels()}) // else the mount fails too
+	return mount.Mount{Type: mount.TypeVolume, Source: p.named(key), Target: path.Join("/data", below), VolumeOptions: &mount.VolumeOptions{NoCopy: true}}
 }
 
-// copy fills a volume with what is mounted at /data, between two containers that never start. folders are made if they are missing.
-func (p *Project) copy(ctx context.Context, from []mount.Mount, to string, folders []string, check func(*tar.Header) error) (err error) {
+// copy fills a volume with what is mounted at a path, between two containers that never start. folders are made if they are missing.
+func (p *Project) copy(ctx context.Context, from []mount.Mount, at, to string, folders []string, check func(*tar.Header) error) (err error) {
 	var ids [2]string
-	for i, mounts := range [][]mount.Mount{from, {p.data(to, "")}} {
+	for i, mounts := range [][]mount.Mount{from, {p.data(ctx, to, "")}} {
 		ids[i], err = p.create(ctx, fmt.Sprint("copy-", i), &container.Config{Image: p.ownImage()}, &container.HostConfig{Mounts: mounts}, map[string][]string{"none": nil})
 		defer func() { err = errors.Join(err, p.remove(context.WithoutCancel(ctx), ids[i])) }()
 		if err != nil {
 			return err
 		}
 	}
-	read, err := p.api.CopyFromContainer(ctx, ids[0], client.CopyFromContainerOptions{SourcePath: "/data"})
+	read, err := p.api.CopyFromContainer(ctx, ids[0], client.CopyFromContainerOptions{SourcePath: at})
 	if err != nil {
 		return err
 	}

@@ -214,7 +214,7 @@ func (p *Project) renewVolumes(ctx context.Context) (err error) {
 			p.volumeAt[key] = made.Volume.Mountpoint
 		}
 		if err == nil && p.Originals[key] != nil {
-			err = p.copy(ctx, []mount.Mount{p.data("saved-"+key, "")}, key, nil, func(*tar.Header) error { return nil })
+			err = p.copy(ctx, []mount.Mount{p.data(ctx, "saved-"+key, "")}, "/data", key, nil, func(*tar.Header) error { return nil })
 		}
 		if err != nil {
 			return fmt.Errorf("volume %s: %w", key, err)

@@ -47,7 +47,7 @@ func choose(p *types.Project, w scenarios.Workload, allowed []string, warn func(
 		}
 	}
 	mayBeNeeded := func(name string) bool {
-		undeclared := (len(all[entry].DependsOn) == 0 || !Awaited(p, name, "")) && (store.MatchString(all[name].Image) || setUp.MatchString(name))
+		undeclared := (len(all[entry].DependsOn) == 0 || !Awaited(p, name, "")) && (storeImage.MatchString(all[name].Image) || usualName.MatchString(name))
 		return test.Services[name].Name == "" && (w.Services != scenarios.NeededServices || undeclared || namesHost(test.Services, Names(p, all[name])))
 	}
 	for open := p.ServiceNames(); slices.ContainsFunc(open, mayBeNeeded); {
@@ -123,8 +123,8 @@ var (
 	// noHost are variables such as POSTGRES_USER, whose value often is the name of a service by chance.
 	noHost = regexp.MustCompile(`(?i)(USER|PASS|PASSWORD|_DB|DATABASE|(USER|DB|DATABASE|APP)_?NAME)$`)
 	// If a file does not say who needs a store or a step that sets one up, the tested service may: its code can hold the name.
-	store = regexp.MustCompile(`(^|/)(postgres(ql)?|postgis|mysql|mariadb|mssql/server|mongo(db)?|redis|valkey|memcached|rabbitmq|(cp-)?kafka|nats|elasticsearch|opensearch|minio)(:|@|$)`)
-	setUp = regexp.MustCompile(`(^|[-_])(init|migrat\w+|setup|seed)($|[-_])`)
+	storeImage = regexp.MustCompile(`(^|/)(postgres(ql)?|postgis|mysql|mariadb|mssql/server|mongo(db)?|redis|valkey|memcached|rabbitmq|(cp-)?kafka|nats|elasticsearch|opensearch|minio)(:|@|$)`)
+	usualName  = regexp.MustCompile(`(^|[-_])(init|migrat\w+|setup|seed)($|[-_])|^(db|database|redis|cache)$`)
 )
 
 // namesHost finds one of the names, as in DB_HOST=db, redis://cache, app:9000 or -h db, in variables, commands and mounted settings.

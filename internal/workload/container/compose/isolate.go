@@ -101,9 +101,7 @@ func sourceOf(p *types.Project, v types.ServiceVolumeConfig) string {
 
 func isVolume(source string) bool { return !strings.ContainsAny(source, `/\`) }
 
-func holds(outer, inner string) bool {
-	return isVolume(outer) == isVolume(inner) && partOf(outer, inner) != ""
-}
+func holds(a, b string) bool { return isVolume(a) == isVolume(b) && partOf(a, b) != "" }
 
 // partOf is the way from source to a path in it: "." for itself, and empty for any other path.
 func partOf(source, path string) string {
