@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/plimsoll/plimsoll/internal/session"
 )
@@ -13,6 +14,11 @@ const dockerHelp = `
 
 With docker://IMAGE or a Compose file it tests containers of its own in Docker or Podman, and needs no cluster
 (docs/docker.md).`
+
+// registerFiles adds -f. A scenario file is its last value, and Compose files are all of them.
+func registerFiles(f *pflag.FlagSet, c *session.Config, help string) {
+	f.FuncP("file", "f", help, func(file string) error { c.File, c.Docker.Files = file, append(c.Docker.Files, file); return nil })
+}
 
 // takeDocker lets c take an image or a Compose file. It moves that argument and its flags into config.Docker.
 func takeDocker(c *cobra.Command, config *session.Config) {
@@ -25,15 +31,21 @@ func takeDocker(c *cobra.Command, config *session.Config) {
 	}
 	f.StringVar(&service, "service", "", "with a Compose file: the `service` that gets the load, and the only one that is measured")
 	f.Uint16Var(&port, "port", 0, "with an image or a Compose file: the `port` inside the container (default: the only port that it declares)")
+	f.StringSliceVar(&config.Docker.With, "with", nil, "with a Compose file: also start these `services`")
+	f.StringSliceVar(&config.Docker.Without, "without", nil, "with a Compose file: do not start these `services`")
+	f.StringSliceVar(&config.Docker.Empty, "empty", nil, "with a Compose file: mounted `folders` or external volumes that start empty, instead of as a copy")
+	if f.Lookup("file") == nil {
+		registerFiles(f, config, "a Compose `file`; can be repeated")
+	}
 	c.RunE = func(c *cobra.Command, args []string) error {
-		if _, is := session.ParseDocker(config.File); is && len(args) == 0 {
-			args, config.File = []string{config.File}, ""
-		}
-		d, is := session.ParseDocker(append(slices.Clone(args), "")[0])
+		d, file, is := session.ChooseDocker(append(slices.Clone(args), "")[0], config.Docker.Files)
+		d.With, d.Without, d.Empty = config.Docker.With, config.Docker.Without, config.Docker.Empty
 		entry, _ := f.GetString("entry") // it exists
-		switch is = is && len(args) == 1 && c.ArgsLenAtDash() != 0; {
+		switch is = is && len(args) <= 1 && c.ArgsLenAtDash() != 0; {
 		case !is && (service != "" || port != 0 || onlyForCompose && entry != ""):
 			return usage(errors.New("--service, --entry and --port need a Compose file or docker://IMAGE as the argument"))
+		case len(d.With)+len(d.Without)+len(d.Empty) > 0 && (!is || d.Image != ""), c.Name() == "init" && file != "":
+			return usage(errors.New("--with, --without, --empty and the -f of init are for Compose files"))
 		case !is:
 			return run(c, args)
 		case !d.Given():
@@ -44,7 +56,7 @@ func takeDocker(c *cobra.Command, config *session.Config) {
 			return usage(errors.New("choose Compose services with --service, or with --entry and --keep"))
 		}
 		d.Service, d.All, d.Port = entry+service, entry != "", int(port)
-		config.Docker, config.Object = d, ""
+		config.Docker, config.Object, config.File = d, "", file
 		return run(c, args)
 	}
 }

@@ -31,7 +31,7 @@ func TestFullHeapsKeepOptionsFromElsewhere(t *testing.T) {
 				apply(t, k.Kube, 400, false)
 				want := c.own
 				if full != nil {
-					want += " " + runtimes.Program{}.FillOptions(64*scenarios.MiB)
+					want += " " + runtimes.HeapChanges{Full: full}.Options("app", runtimes.Program{}, 64*scenarios.MiB)
 				}
 				got := s.Kubectl(t, "get", "--raw", "/api/v1/namespaces/"+s.ns+"/pods/"+k.Instances()[0].Pod.Name+":8080/proxy/java-options")
 				if strings.TrimSpace(got) != strings.TrimSpace(want) {
