@@ -253,9 +253,8 @@ func TestKafka(t *testing.T) {
 	t.Parallel()
 	t.Run("classic groups", func(t *testing.T) { testKafka(t, t.Context()) })
 	//lint:ignore SA1029 the client asks for this key
-	t.Run("the new group protocol", func(t *testing.T) {
-		testKafka(t, context.WithValue(t.Context(), "opt_in_kafka_next_gen_balancer_beta", true))
-	})
+	newer := context.WithValue(t.Context(), "opt_in_kafka_next_gen_balancer_beta", true)
+	t.Run("the new group protocol", func(t *testing.T) { testKafka(t, newer) })
 }
 
 func testKafka(t *testing.T, ctx context.Context) {
