@@ -64,7 +64,7 @@ func (d Docker) files() (all []string, chosen bool) {
 	} else if len(d.Files) > 1 {
 		return slices.Clone(d.Files), true
 	}
-	return compose.WithOverride(d.Compose), false
+	return without(compose.WithOverride(d.Compose), ""), false // an image has none
 }
 
 // Given is true if d names anything.
@@ -111,9 +111,7 @@ func (c Config) projectOf(ctx context.Context, w scenarios.Workload, warn func(s
 func InitDocker(ctx context.Context, c Config, path string, rate float64, say func(string)) ([]byte, error) {
 	d, unseen := c.Docker, "" // a run that goes on warns by itself
 	w := scenarios.Workload{Image: d.Image, Port: d.Port, Services: scenarios.NeededServices, Containers: []scenarios.Container{{Name: d.name(), Tune: true}}}
-	if d.Compose != "" {
-		w.Compose, _ = d.files()
-	}
+	w.Compose, _ = d.files()
 	p, err := c.chooseServices(ctx, &w, func(text string) { unseen += "\n  " + text })
 	if err != nil {
 		return nil, err
@@ -194,7 +192,7 @@ func (d Docker) belongs(s subject) error {
 	case w.Kind != scenarios.Docker:
 	case d.Image != "" && w.Image != "" && scenarios.NameOfImage(w.Image) == d.name():
 		return nil
-	case d.Compose != "" && len(w.Compose) > 0 && slices.Contains([]string{absolute(d.Compose), absolute(files[0])}, absolute(w.Compose[0])) && w.Name == d.Service:
+	case d.Compose != "" && len(w.Compose) > 0 && slices.Contains([]string{absolute(d.Compose), absolute(cmp.Or(files...))}, absolute(w.Compose[0])) && w.Name == d.Service:
 		return nil
 	}
 	return fmt.Errorf("%s already exists, and is not for %s; choose another file with --file", s.path, d.arguments())
@@ -205,7 +203,7 @@ func (c Config) overrideDocker(ctx context.Context, s *subject, warn func(string
 	w := &s.file.Workload
 	files, chosen := c.Docker.files()
 	unlisted := slices.DeleteFunc(slices.Clone(files), func(file string) bool {
-		return c.Docker.Image != "" || slices.ContainsFunc(w.Compose, func(listed string) bool { return absolute(listed) == absolute(file) })
+		return slices.ContainsFunc(w.Compose, func(listed string) bool { return absolute(listed) == absolute(file) })
 	})
 	if chosen && (len(unlisted) > 0 || len(c.Docker.Files) > 0) {
 		w.Compose = files

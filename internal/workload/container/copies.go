@@ -105,21 +105,22 @@ func (p *Project) copy(ctx context.Context, from []mount.Mount, at, to string, f
 	}
 	defer func() { _ = read.Content.Close() }()
 	archive, packing := io.Pipe()
-	written := make(chan error, 1)
+	// Podman unpacks into a volume only from its own path on, and Docker sets the owner of a volume only from above it.
+	into, written := map[bool]string{true: "data"}[p.podman], make(chan error, 1)
 	go func() {
-		_, err := p.api.CopyToContainer(ctx, ids[1], client.CopyToContainerOptions{DestinationPath: "/", Content: archive, AllowOverwriteDirWithFile: true})
+		_, err := p.api.CopyToContainer(ctx, ids[1], client.CopyToContainerOptions{DestinationPath: "/" + into, Content: archive, AllowOverwriteDirWithFile: true})
 		written <- errors.Join(err, archive.Close())
 	}()
-	err = repack(tar.NewReader(read.Content), tar.NewWriter(packing), folders, check)
+	err = repack(tar.NewReader(read.Content), tar.NewWriter(packing), into, folders, check)
 	if unwritten := errors.Join(packing.Close(), <-written); err == nil || errors.Is(err, io.ErrClosedPipe) {
 		return unwritten
 	}
 	return err
 }
 
-func repack(in *tar.Reader, out *tar.Writer, folders []string, check func(*tar.Header) error) error {
+func repack(in *tar.Reader, out *tar.Writer, into string, folders []string, check func(*tar.Header) error) error {
 	for _, folder := range folders {
-		_ = out.WriteHeader(&tar.Header{Typeflag: tar.TypeDir, Name: "data/" + folder, Mode: 0o755}) // the next write fails too
+		_ = out.WriteHeader(&tar.Header{Typeflag: tar.TypeDir, Name: strings.TrimPrefix("data/"+folder, into), Mode: 0o755}) // the next write fails too
 	}
 	for {
 		h, err := in.Next()
@@ -128,8 +129,11 @@ func repack(in *tar.Reader, out *tar.Writer, folders []string, check func(*tar.H
 		} else if err != nil {
 			return err
 		}
-		h.Format = tar.FormatPAX
-		if err := cmp.Or(check(h), out.WriteHeader(h)); err != nil {
+		err = check(h)
+		if h.Name, h.Format = strings.TrimPrefix(h.Name, into), tar.FormatPAX; h.Typeflag == tar.TypeLink {
+			h.Linkname = strings.TrimPrefix(h.Linkname, into)
+		}
+		if err := cmp.Or(err, out.WriteHeader(h)); err != nil {
 			return err
 		} else if _, err := io.CopyN(out, in, h.Size); err != nil {
 			return err

@@ -24,6 +24,7 @@ type Engine struct {
 	info system.Info
 	// Host is its address, and arch that of its processor, as Go names it.
 	Host, arch string
+	podman     bool
 }
 
 // answerWithin gives Docker Desktop the time to wake its virtual machine.
@@ -66,7 +67,7 @@ func (e *Engine) readInfo(ctx context.Context) error {
 		return fmt.Errorf("it runs %s containers; switch it to Linux containers", version.Os)
 	}
 	info, err := e.api.Info(ctx, client.InfoOptions{})
-	e.info, e.arch = info.Info, version.Arch
+	e.info, e.arch, e.podman = info.Info, version.Arch, strings.Contains(fmt.Sprint(version.Components), "Podman")
 	return err
 }
 

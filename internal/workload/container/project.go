@@ -50,8 +50,7 @@ type Project struct {
 	// services begin with those that are measured.
 	services []*service
 	secrets  *redact.Filter
-	// volumeAt has the path of each volume in the engine.
-	volumeAt map[string]string
+	volumeAt map[string]string // the path of each volume in the engine
 
 	run, keeper string
 	lifeline    *stream

@@ -17,9 +17,8 @@ import (
 // Original is a folder, a file or an external volume of the user, in place of which the test mounts a copy.
 type Original struct {
 	// Source is its path or its name in the engine, and Name that for messages.
-	Source, Name string
-	// IsFile is known once it has been read.
-	IsVolume, IsFile bool
+	Source, Name     string
+	IsVolume, IsFile bool // IsFile is known once it has been read
 	// Empty are the folders in it, or "." for a file, whose content is not copied. Mounted are the paths in it that services mount.
 	Empty, Mounted []string
 }

@@ -70,9 +70,8 @@ func load(ctx context.Context, paths []string) (_ *types.Project, files []types.
 		}
 		files = append(files, types.ConfigFile{Filename: path, Content: text})
 	}
-	first, _ := filepath.Abs(paths[0]) // it was read
-	folder := filepath.Dir(first)
-	env, err := variables(upFolder(first), folder)
+	folder, _ := filepath.Abs(filepath.Dir(paths[0])) // it was read
+	env, err := variables(upFolder(filepath.Join(folder, filepath.Base(paths[0]))), folder)
 	if err != nil {
 		return nil, nil, err
 	}
