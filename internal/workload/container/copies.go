@@ -76,11 +76,11 @@ func (p *Project) save(ctx context.Context, o *compose.Original, to string) erro
 		from[0].Source = filepath.Dir(file) // Podman reads a file only through its folder
 		err = p.copy(ctx, from, "/data/"+filepath.Base(file), to, nil, check)
 	}
-	if err != nil {
+	if err != nil && ctx.Err() == nil {
 		return fault.BadInput(fmt.Errorf("can't copy %s for the test: %w\n  Instead, %s; --empty also takes a folder in it. "+
 			"With --allow volumes, the trials write to your own files", o.Name, err, remedy))
 	}
-	return nil
+	return err
 }
 
 // data mounts a volume of the run at /data or below it, and makes the volume if it is missing: Podman would do that without the label.
