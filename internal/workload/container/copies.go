@@ -56,8 +56,8 @@ func (p *Project) save(ctx context.Context, o *compose.Original, to string) erro
 		if h.Size > 0 && locks.MatchString(part) {
 			p.Say(fmt.Sprintf("warning: %s holds %s, so a database may be running there, and its copy may be damaged. Stop it first, or %s", o.Name, part, remedy))
 		}
-		// On a folder that is shared with a virtual machine, every user has the owner's rights. MySQL ignores settings that all may write.
-		if slices.Contains(o.Empty, part) || runtime.GOOS != "linux" && !o.IsVolume && path.Ext(part) != ".cnf" {
+		// All may write a folder that a virtual machine shares, and Podman gives all files to root. MySQL ignores settings that all may write.
+		if slices.Contains(o.Empty, part) || (p.podman || runtime.GOOS != "linux" && !o.IsVolume) && path.Ext(part) != ".cnf" {
 			h.Mode |= h.Mode&0o700>>3 | h.Mode&0o700>>6
 		}
 		if h.Typeflag == tar.TypeSymlink && slices.ContainsFunc(o.Mounted, func(m string) bool { return strings.HasPrefix(m+"/", part+"/") }) {
@@ -93,7 +93,7 @@ func (p *Project) data(ctx context.Context, key, below string) mount.Mount {
 func (p *Project) copy(ctx context.Context, from []mount.Mount, at, to string, folders []string, check func(*tar.Header) error) (err error) {
 	var ids [2]string
 	for i, mounts := range [][]mount.Mount{from, {p.data(ctx, to, "")}} {
-		ids[i], err = p.create(ctx, fmt.Sprint("copy-", i), &container.Config{Image: p.ownImage()}, &container.HostConfig{Mounts: mounts}, map[string][]string{"none": nil})
+		ids[i], err = p.create(ctx, fmt.Sprint("copy-", i), &container.Config{Image: p.ownImage(), User: "0:0"}, &container.HostConfig{Mounts: mounts}, map[string][]string{"none": nil})
 		defer func() { err = errors.Join(err, p.remove(context.WithoutCancel(ctx), ids[i])) }()
 		if err != nil {
 			return err
