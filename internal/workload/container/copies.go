@@ -56,8 +56,8 @@ func (p *Project) save(ctx context.Context, o *compose.Original, to string) erro
 		if h.Size > 0 && locks.MatchString(part) {
 			p.Say(fmt.Sprintf("warning: %s holds %s, so a database may be running there, and its copy may be damaged. Stop it first, or %s", o.Name, part, remedy))
 		}
-		// On a folder that is shared with a virtual machine, every user has the owner's rights. MySQL ignores settings that all may write.
-		if slices.Contains(o.Empty, part) || runtime.GOOS != "linux" && !o.IsVolume && path.Ext(part) != ".cnf" {
+		// All may write a folder that a virtual machine shares, and Podman gives all files to root. MySQL ignores settings that all may write.
+		if slices.Contains(o.Empty, part) || (p.podman || runtime.GOOS != "linux" && !o.IsVolume) && path.Ext(part) != ".cnf" {
 			h.Mode |= h.Mode&0o700>>3 | h.Mode&0o700>>6
 		}
 		if h.Typeflag == tar.TypeSymlink && slices.ContainsFunc(o.Mounted, func(m string) bool { return strings.HasPrefix(m+"/", part+"/") }) {
@@ -76,11 +76,11 @@ func (p *Project) save(ctx context.Context, o *compose.Original, to string) erro
 		from[0].Source = filepath.Dir(file) // Podman reads a file only through its folder
 		err = p.copy(ctx, from, "/data/"+filepath.Base(file), to, nil, check)
 	}
-	if err != nil {
+	if err != nil && ctx.Err() == nil {
 		return fault.BadInput(fmt.Errorf("can't copy %s for the test: %w\n  Instead, %s; --empty also takes a folder in it. "+
 			"With --allow volumes, the trials write to your own files", o.Name, err, remedy))
 	}
-	return nil
+	return err
 }
 
 // data mounts a volume of the run at /data or below it, and makes the volume if it is missing: Podman would do that without the label.
@@ -93,7 +93,7 @@ func (p *Project) data(ctx context.Context, key, below string) mount.Mount {
 func (p *Project) copy(ctx context.Context, from []mount.Mount, at, to string, folders []string, check func(*tar.Header) error) (err error) {
 	var ids [2]string
 	for i, mounts := range [][]mount.Mount{from, {p.data(ctx, to, "")}} {
-		ids[i], err = p.create(ctx, fmt.Sprint("copy-", i), &container.Config{Image: p.ownImage()}, &container.HostConfig{Mounts: mounts}, map[string][]string{"none": nil})
+		ids[i], err = p.create(ctx, fmt.Sprint("copy-", i), &container.Config{Image: p.ownImage(), User: "0:0"}, &container.HostConfig{Mounts: mounts}, map[string][]string{"none": nil})
 		defer func() { err = errors.Join(err, p.remove(context.WithoutCancel(ctx), ids[i])) }()
 		if err != nil {
 			return err
@@ -105,21 +105,22 @@ func (p *Project) copy(ctx context.Context, from []mount.Mount, at, to string, f
 	}
 	defer func() { _ = read.Content.Close() }()
 	archive, packing := io.Pipe()
-	written := make(chan error, 1)
+	// Podman unpacks into a volume only from its own path on, and Docker sets the owner of a volume only from above it.
+	into, written := map[bool]string{true: "data"}[p.podman], make(chan error, 1)
 	go func() {
-		_, err := p.api.CopyToContainer(ctx, ids[1], client.CopyToContainerOptions{DestinationPath: "/", Content: archive, AllowOverwriteDirWithFile: true})
+		_, err := p.api.CopyToContainer(ctx, ids[1], client.CopyToContainerOptions{DestinationPath: "/" + into, Content: archive, AllowOverwriteDirWithFile: true})
 		written <- errors.Join(err, archive.Close())
 	}()
-	err = repack(tar.NewReader(read.Content), tar.NewWriter(packing), folders, check)
+	err = repack(tar.NewReader(read.Content), tar.NewWriter(packing), into, folders, check)
 	if unwritten := errors.Join(packing.Close(), <-written); err == nil || errors.Is(err, io.ErrClosedPipe) {
 		return unwritten
 	}
 	return err
 }
 
-func repack(in *tar.Reader, out *tar.Writer, folders []string, check func(*tar.Header) error) error {
+func repack(in *tar.Reader, out *tar.Writer, into string, folders []string, check func(*tar.Header) error) error {
 	for _, folder := range folders {
-		_ = out.WriteHeader(&tar.Header{Typeflag: tar.TypeDir, Name: "data/" + folder, Mode: 0o755}) // the next write fails too
+		_ = out.WriteHeader(&tar.Header{Typeflag: tar.TypeDir, Name: strings.TrimPrefix("data/"+folder, into), Mode: 0o755}) // the next write fails too
 	}
 	for {
 		h, err := in.Next()
@@ -128,8 +129,11 @@ func repack(in *tar.Reader, out *tar.Writer, folders []string, check func(*tar.H
 		} else if err != nil {
 			return err
 		}
-		h.Format = tar.FormatPAX
-		if err := cmp.Or(check(h), out.WriteHeader(h)); err != nil {
+		err = check(h)
+		if h.Name, h.Format = strings.TrimPrefix(h.Name, into), tar.FormatPAX; h.Typeflag == tar.TypeLink {
+			h.Linkname = strings.TrimPrefix(h.Linkname, into)
+		}
+		if err := cmp.Or(err, out.WriteHeader(h)); err != nil {
 			return err
 		} else if _, err := io.CopyN(out, in, h.Size); err != nil {
 			return err
