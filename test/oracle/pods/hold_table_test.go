@@ -14,7 +14,7 @@ import (
 // writeHoldTable writes all that is known, also of services that another run has proven.
 func writeHoldTable(t *testing.T, w io.Writer) {
 	head := []string{"service", "hits/s", "`tune` took", "its trials", "its OOM kills", "exit code", "load judged for", "held", "restarts", "OOM kills", "SLOs", "memory: most used / request / limit",
-		"memory at the end, of the request", 		"CPU: mean / p95 / request", "machine's load, mean / most: tune; apply; hold"}
+		"memory at the end, of the request", "CPU: mean / p95 / request", "machine's load, mean / most: tune; apply; hold"}
 	writeHead(w, head...)
 	for _, h := range heldServices {
 		cells := make([]string, 0, len(head))
