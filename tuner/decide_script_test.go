@@ -25,7 +25,7 @@ var update = flag.Bool("update", false, "rewrite the golden files")
 //
 // Containers need 300m (and use 240m) and 60Mi, unless "search" says "NAME.cpu=…" or "NAME.memory=…". With less CPU p99 is
 // 120 ms and the container is throttled in 40% of periods; with less memory it is killed after a second. "trial" can say
-// otherwise: p99, kill (after so many seconds), never-ready, doubt, growth (Mi an hour), live (Mi that a live Pod holds), and for a container NAME.throttled, NAME.used, NAME.held and NAME.shared (Mi),
+// otherwise: p99, kill (after so many seconds), killed (a container), never-ready, doubt, growth (Mi an hour), live (Mi that a live Pod holds), and for a container NAME.throttled, NAME.used, NAME.held and NAME.shared (Mi),
 // and for a cluster NAME.mapped and NAME.beside (Mi), the mapped files for which it pays and for which others do.
 func TestDecideScripts(t *testing.T) {
 	script.Run(t, "testdata/decide/*.txt", *update, func() script.Answer {
@@ -141,6 +141,8 @@ func (p *play) search(fields map[string]string) (string, error) {
 			f.Workload.Containers[0].Resources.CPULimit = scenarios.MilliCPU(n)
 		case "peak":
 			f.Scenarios = append(f.Scenarios, scenarios.Scenario{Name: "peak", Stages: []scenarios.Stage{{From: float64(n), To: float64(n), For: time.Minute}}})
+		case "soak":
+			f.Scenarios[1], f.Tuning.MaxTime = playScenario("soak", time.Duration(n)*time.Minute), 2*time.Hour
 		case "start":
 			f.Tuning.Start = scenarios.Start(value)
 		case "trials":
@@ -192,6 +194,8 @@ func (p *play) observation(fields map[string]string) (o trial.Observation, err e
 		case "kill":
 			o.Kills = []trial.Kill{{Kind: trial.OOMKill, Container: "app", At: time.Duration(x) * time.Second, ExitCode: new(137)}}
 			o.Containers[0].OOMKills, o.Containers[0].Restarts = new(int64(1)), 1
+		case "killed":
+			o.Kills = []trial.Kill{{Kind: trial.OOMKill, Container: value, At: time.Second, ExitCode: new(137)}}
 		case "never-ready":
 			o.NeverReady = true
 		case "doubt":

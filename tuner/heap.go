@@ -21,6 +21,8 @@ type jvm struct {
 	// fills: the short confirming trials fill the heap at the start, if the container has a JVM. collects: it has one whose live data
 	// can be read.
 	fills, collects bool
+	// readIn is the first trial that read its processes.
+	readIn int
 	// filled is the trial that has shown what it holds beside a full heap. later is what a long soak has added to that after the start.
 	filled *trial.Trial
 	later  float64
@@ -29,14 +31,14 @@ type jvm struct {
 // findHeap trusts the running process most, then the workload's definition. A JVM that only names itself in its log counts with its
 // default, which gives the smallest heap for a limit, so the limit errs on the large side.
 func (s *search) findHeap(l *limit) {
-	read, lean := false, false
+	lean := false
 	if heap, known := s.goal.HeapOf(l.Container); known {
 		l.facts.Heap = &heap
 	}
 	for _, t := range s.trials {
 		if at := slices.IndexFunc(t.Observation.Programs, func(p trial.Program) bool { return p.Container == l.Container }); at >= 0 {
-			if heap := t.Observation.Programs[at].Heap; heap != nil || !read && t.Verdict.Judgement == trial.Pass { // a start script may have died early
-				l.facts.Heap, read = heap, true
+			if heap := t.Observation.Programs[at].Heap; heap != nil || l.readIn == 0 && t.Verdict.Judgement == trial.Pass { // a start script may have died early
+				l.facts.Heap, l.readIn = heap, cmp.Or(l.readIn, t.Number)
 			}
 			if len(t.Step.FullHeaps) == 0 {
 				lean = l.facts.Heap != nil && l.facts.Heap.Lean
@@ -47,11 +49,11 @@ func (s *search) findHeap(l *limit) {
 		}
 	}
 	if heap := l.facts.Heap; heap == nil {
-		l.fills = s.goal.FillsHeaps && !read
+		l.fills = s.goal.FillsHeaps && l.readIn == 0
 	} else {
 		// No limit can cover a heap that is larger than the largest. The advice on its runtime tests a smaller one.
 		l.fills = s.goal.FillsHeaps && heap.Fillable && l.facts.Ceiling(l.Max) < float64(l.Max)
-		l.collects, l.facts.Heap = l.fills && read, new(*heap)
+		l.collects, l.facts.Heap = l.fills && l.readIn > 0, new(*heap)
 		l.facts.Heap.Lean = lean
 	}
 }
@@ -116,22 +118,21 @@ func (s *search) fullHeapProbe(l *limit) int64 {
 
 func (s *search) readFullHeapProbe(l *limit, t *trial.Trial) {
 	s.readUncollected(t)
-	switch {
-	case !l.collects:
-	case t.Verdict.Judgement == trial.Pass:
+	if t.Verdict.Judgement == trial.Pass {
 		s.readFullHeap(l, t)
-	default:
-		l.failed = t
-		if lacked := s.toRaise(t); lacked != nil {
-			lacked.raise(t, 1)
-		}
+		return
+	}
+	l.failed = t
+	if lacked := s.toRaise(t); lacked != nil {
+		lacked.raise(t, 1)
 	}
 }
 
 // readUncollected gives up on a JVM whose live data could not be read. It is then sized like any other heap.
 func (s *search) readUncollected(t *trial.Trial) {
 	for _, container := range t.Step.CollectedHeaps {
-		if (t.Verdict.Judgement == trial.Pass || len(t.Observation.Kills) > 0) && mostInSeconds(t, container, 0, liveData) == 0 {
+		killed := slices.ContainsFunc(t.Observation.Kills, func(k trial.Kill) bool { return k.Container == container })
+		if (t.Verdict.Judgement == trial.Pass || killed) && mostInSeconds(t, container, 0, liveData) == 0 {
 			s.memoryOf(container).collects = false
 		}
 	}

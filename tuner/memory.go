@@ -61,6 +61,7 @@ func (s *search) readSettling(t *trial.Trial) (settled bool) {
 	}
 	if t.Step.Settle == nil {
 		// An earlier version ended an open soak after two minutes. That says nothing of the plateau.
+		s.readLongSoak(t)
 		k.shown = k.shown || !s.goal.MayGoOn(t.Step.Scenario) && t.Step.Purpose != trial.Room
 		return k.shown
 	}
@@ -81,6 +82,18 @@ func (s *search) readSettling(t *trial.Trial) (settled bool) {
 	}
 	k.plateau, k.shown = t, true
 	return true
+}
+
+// longSoak is the length from which the level of a soak with a written length counts.
+const longSoak = 10 * time.Minute
+
+// readLongSoak reads only the first that passes: memory that takes all it gets would raise its limit with each.
+func (s *search) readLongSoak(t *trial.Trial) {
+	for i := range s.limits {
+		if l := &s.limits[i]; l.Resource == trial.Memory && !s.soaks.shown && t != s.firstPass && t.Observation.Warmup+t.Observation.Window >= longSoak {
+			s.readLevel(l, t)
+		}
+	}
 }
 
 func (s *search) readLevel(l *limit, soak *trial.Trial) {

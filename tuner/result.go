@@ -95,14 +95,19 @@ func (s *search) end(outcome trial.Outcome, why string) trial.Step {
 	return trial.Step{Reason: why, Result: r}
 }
 
-// keepMemory makes today's memory a floor of these containers. Only short trials count beside it: what a leak has reached is no need.
+// keepMemory makes today's memory a floor of these containers. If memory grows, only short trials count beside it: what a leak has
+// reached is no need.
 func (s *search) keepMemory(why string, applies func(today trial.ContainerSettings) bool) {
 	for i := range s.limits {
 		l := &s.limits[i]
 		if today, _ := s.goal.Before.Of(l.Container); l.Resource == trial.Memory && applies(today) {
 			f := l.facts
-			used := figureOf(s.firstPass, workingSetOf(s.firstPass, l.Container))
-			l.sizes = policy.Size(s.goal, policy.Facts{Searched: f.Searched, Need: f.Need, Passed: f.Passed, Measured: f.Measured, Live: f.Live, Used: used, Keep: why})
+			if s.soaks.growing || s.soaks.filling != nil {
+				f = policy.Facts{Searched: f.Searched, Need: f.Need, Passed: f.Passed, Measured: f.Measured, Live: f.Live}
+				f.Used = figureOf(s.firstPass, workingSetOf(s.firstPass, l.Container))
+			}
+			f.Keep, f.Unread = why, false
+			l.sizes = policy.Size(s.goal, f)
 		}
 	}
 }

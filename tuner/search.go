@@ -117,7 +117,11 @@ func (s *search) readBegin(t *trial.Trial) {
 
 // readProbe reads a trial of one limit. If it failed and nothing points to that limit, it is repeated before it counts.
 func (s *search) readProbe(t *trial.Trial) {
-	switch l, value := s.limitOf(t.Step.Change.Limit), t.Step.Change.To; {
+	l, value := s.limitOf(t.Step.Change.Limit), t.Step.Change.To
+	switch other := s.killedBeside(l, t); {
+	case l.collects && t.Number < l.readIn: // an earlier version bisected the JVM's limit
+	case other != nil:
+		other.raise(t, 1)
 	case t.Verdict.Judgement == trial.Fail && !l.explains(t) && l.retry != value:
 		l.retry = value
 	case l.collects:
@@ -125,6 +129,20 @@ func (s *search) readProbe(t *trial.Trial) {
 	default:
 		l.record(t)
 	}
+}
+
+// killedBeside is the memory limit that killed a probe of l, if l can't be the cause: it belongs to another container, or the kill came
+// before the load. A measured need has not been tried, and may miss a peak at the start. After two raises, l is to blame after all.
+func (s *search) killedBeside(l *limit, t *trial.Trial) *limit {
+	culprit := t.Verdict.Culprit
+	if culprit == nil || *culprit == l.Limit || culprit.Resource != trial.Memory || len(t.Observation.Kills) == 0 {
+		return nil
+	}
+	other := s.limitOf(*culprit)
+	if other == nil || t.Step.Settings.Limit(*culprit) >= other.ample || len(other.facts.Failures) >= 2 || other.Container == l.Container && !t.Observation.NeverReady {
+		return nil
+	}
+	return other
 }
 
 // values has every limit as recommended so far, with today's requests. A CPU request that is tested as a limit is that limit.
