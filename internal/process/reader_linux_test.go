@@ -60,7 +60,7 @@ func TestNoSecretLeaves(t *testing.T) {
 }
 
 func TestOtherRuntimes(t *testing.T) {
-	const shell = "echo ready; exec sleep 600"
+	const shell = "trap exit TERM; echo ready; while :; do sleep 1 & wait; done" // no exec: during one, a process has no variables
 	script := start(t, nil, "sh", "-c", shell)
 	if script.look(scenarios.GiB) != nil {
 		t.Error("a process that may be a passing probe was read")
