@@ -42,9 +42,13 @@ func (r *run) finish(ctx context.Context, trials []trial.Trial, a answer) {
 	if s.production != nil && s.production.Cause != "" {
 		a.doubt(fmt.Sprintf("the trials passed, but production costs more than they did, probably because of the %s", s.production.Cause))
 	}
-	if values != nil {
-		values.Warnings = append(values.Warnings, r.live.warnings(r.contents.Header.Goal, r.Uncompared, values.Settings)...)
+	if values == nil {
+		return
 	}
+	if why := r.live.outgrown(r.contents.Header.Goal, values); why != "" && !r.Uncompared {
+		a.doubt(why)
+	}
+	values.Warnings = append(values.Warnings, r.live.warnings(r.contents.Header.Goal, r.Uncompared, values.Settings)...)
 }
 
 func addDrift(goal trial.Goal, trials []trial.Trial, result *trial.Result) {

@@ -97,12 +97,35 @@ type withLive struct {
 
 func (w withLive) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
 	o, err := w.Runner.RunTrial(ctx, step)
-	o.Live = w.run.lookAtLive(ctx)
-	for i, m := range w.run.members {
-		workload := w.run.contents.Header.Goal.Application.Workloads[i]
-		o.Live = append(o.Live, trial.QualifiedIn(workload, m.lookAtLive(ctx), func(u *trial.LiveUse) *string { return &u.Container })...)
-	}
+	o.Live = w.run.lookAtAllLive(ctx)
 	return o, err
+}
+
+// resumedTrials are the trials of the log, with what production shows today. The search may end without a new trial, and the logs of
+// earlier versions know nothing of production.
+func (r *run) resumedTrials(ctx context.Context) []trial.Trial {
+	trials := slices.Clone(r.contents.Trials)
+	for i := range trials {
+		if r.Uncompared {
+			trials[i].Observation.Live = nil
+		}
+	}
+	if len(trials) > 0 {
+		if live := r.lookAtAllLive(ctx); len(live) > 0 {
+			trials[len(trials)-1].Observation.Live = live
+		}
+	}
+	return trials
+}
+
+// lookAtAllLive includes the workloads of an application.
+func (r *run) lookAtAllLive(ctx context.Context) []trial.LiveUse {
+	all := r.lookAtLive(ctx)
+	for i, m := range r.members {
+		workload := r.contents.Header.Goal.Application.Workloads[i]
+		all = append(all, trial.QualifiedIn(workload, m.lookAtLive(ctx), func(u *trial.LiveUse) *string { return &u.Container })...)
+	}
+	return all
 }
 
 func (r *run) lookAtLive(ctx context.Context) []trial.LiveUse {
@@ -113,6 +136,22 @@ func (r *run) lookAtLive(ctx context.Context) []trial.LiveUse {
 		r.readLiveUse(ctx)
 	}
 	return r.liveFacts()
+}
+
+// outgrown names a live Pod that has grown past a memory limit since the limit was chosen; "" if there is none. A heap is the policy's
+// business: it may be smaller under the new limit.
+func (m liveUse) outgrown(goal trial.Goal, values *trial.Result) string {
+	for _, l := range goal.Limits {
+		heap, _ := goal.HeapOf(l.Container)
+		hasHeap := heap.Share > 0 || slices.ContainsFunc(values.Evidence, func(e trial.Evidence) bool {
+			return e.Limit == l.Limit && slices.ContainsFunc(e.Floors, func(f trial.Floor) bool { return f.Source == trial.FromHeap })
+		})
+		if use, limit := m.of(l.Limit), values.Settings.Limit(l.Limit); l.Resource == trial.Memory && !hasHeap && limit > 0 && use.Amount > limit {
+			return fmt.Sprintf("the trials passed, but %s now uses %s in %s, more than the new memory limit of %s. Run it again, or pass --ignore-production",
+				use.Source, units.Memory(scenarios.Bytes(use.Amount)), l.Container, trial.Memory.Text(limit))
+		}
+	}
+	return ""
 }
 
 // warnings name each memory limit that was lowered without the live Pods, or against them because the user asked for that.

@@ -24,6 +24,10 @@ func (p *livePods) LiveUse(context.Context) ([]trial.LiveUse, error) {
 	return next, nil
 }
 
+func memoryOf(mib scenarios.Bytes) trial.Settings {
+	return trial.Settings{{Container: "app", Resources: scenarios.Resources{MemoryLimit: mib * scenarios.MiB}}}
+}
+
 func TestLivePodsAreEvidence(t *testing.T) {
 	cpu, memory := trial.Limit{Container: "app", Resource: trial.CPU}, trial.Limit{Container: "app", Resource: trial.Memory}
 	use := func(l trial.Limit, kind trial.LiveKind, amount int64) trial.LiveUse {
@@ -31,9 +35,6 @@ func TestLivePodsAreEvidence(t *testing.T) {
 	}
 	reading := func(millicores, mib int64) []trial.LiveUse {
 		return []trial.LiveUse{use(cpu, trial.LiveUsage, millicores), use(memory, trial.LiveUsage, mib<<20)}
-	}
-	memoryOf := func(mib scenarios.Bytes) trial.Settings {
-		return trial.Settings{{Container: "app", Resources: scenarios.Resources{MemoryLimit: mib * scenarios.MiB}}}
 	}
 	for name, c := range map[string]struct {
 		readings         [][]trial.LiveUse
@@ -65,5 +66,39 @@ func TestLivePodsAreEvidence(t *testing.T) {
 				t.Errorf("warnings: %q", said)
 			}
 		})
+	}
+}
+
+func TestAResumedSearchLearnsOfTheLivePods(t *testing.T) {
+	memory := trial.Limit{Container: "app", Resource: trial.Memory}
+	for ignored, want := range map[bool]int{false: 1, true: 0} {
+		goal := trial.Goal{Limits: []trial.Searched{{Limit: memory}}}
+		reading := []trial.LiveUse{{Limit: memory, Kind: trial.LiveUsage, Amount: 400 << 20}}
+		r := &run{session: &session{Config: Config{Uncompared: ignored}}, bed: &testbed{goal: goal, deployed: &livePods{readings: [][]trial.LiveUse{reading, reading}}}}
+		r.contents.Trials = []trial.Trial{{Observation: trial.Observation{Live: []trial.LiveUse{{Limit: memory, Amount: 1}}}}}
+		r.readLiveUse(t.Context())
+		got := r.resumedTrials(t.Context())[0].Observation.Live
+		if len(got) != want || want > 0 && got[0].Amount != 400<<20 || r.contents.Trials[0].Observation.Live[0].Amount != 1 {
+			t.Errorf("ignored %v: the search sees %+v, and the log has %+v", ignored, got, r.contents.Trials[0].Observation.Live)
+		}
+	}
+}
+
+func TestALivePodAboveTheNewLimitIsNamed(t *testing.T) {
+	memory := trial.Limit{Container: "app", Resource: trial.Memory}
+	live := liveUse{most: []trial.LiveUse{{Limit: memory, Amount: 400 << 20, Source: "live Pod web-1"}}}
+	goal := trial.Goal{Limits: []trial.Searched{{Limit: memory}}}
+	heap := []trial.Evidence{{Limit: memory, Floors: []trial.Floor{{Source: trial.FromHeap}}}}
+	for name, c := range map[string]struct {
+		result trial.Result
+		named  bool
+	}{
+		"above":  {trial.Result{Settings: memoryOf(120)}, true},
+		"below":  {trial.Result{Settings: memoryOf(480)}, false},
+		"a heap": {trial.Result{Settings: memoryOf(120), Evidence: heap}, false},
+	} {
+		if why := live.outgrown(goal, &c.result); (why != "") != c.named {
+			t.Errorf("%s: %q", name, why)
+		}
 	}
 }

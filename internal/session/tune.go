@@ -121,9 +121,10 @@ func (c *search) openLog(r *run) (err error) {
 }
 
 func (c *search) runTrials(ctx context.Context, r *run) (Result, error) {
-	goal := r.contents.Header.Goal
-	trials, last, err := tuner.Search(ctx, goal, r.contents.Trials, r.bed.runner, r.bed.clock, func(t trial.Trial) error {
-		next := tuner.Decide(goal, append(slices.Clip(r.contents.Trials), t))
+	goal, known := r.contents.Header.Goal, r.resumedTrials(ctx)
+	trials, last, err := tuner.Search(ctx, goal, slices.Clip(known), r.bed.runner, r.bed.clock, func(t trial.Trial) error {
+		known = append(known, t)
+		next := tuner.Decide(goal, known)
 		if err := r.record(event.TrialEnded{Trial: t, Next: &next}); err != nil {
 			return err
 		}
