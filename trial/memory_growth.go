@@ -108,15 +108,16 @@ func trendOf(c course, use ContainerUse) memoryTrend {
 	if len(c.at) >= growthSamples {
 		whole, steady := riseOf(c.at, c.values, slices.Min[[]float64])
 		m.overall = &whole
-		if m.lasting = steady && whole*c.hours() > m.least() && whole < slope+wholeDoubts*doubt; m.lasting && !m.Steady {
+		if m.lasting = steady && whole*c.hours() > m.least() && whole < flatter*slope+wholeDoubts*doubt; m.lasting && !m.Steady {
 			m.PerHour, m.Steady = whole, true
 		}
 	}
 	return m
 }
 
-// wholeDoubts allows for noise that wanders, which makes the end of a course look surer than it is.
-const wholeDoubts = 4
+// The end of a course is flatter than the whole if their slopes differ by that factor, and by wholeDoubts: noise that wanders makes the end
+// look surer than it is. Without the factor, rounding would decide for a leak without noise.
+const flatter, wholeDoubts = 1.1, 4
 
 func (m memoryTrend) least() float64 { return m.leastGrowth(memoryGrowth, memoryNoise) }
 
