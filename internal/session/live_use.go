@@ -27,6 +27,9 @@ const liveUseTime = 20 * time.Second
 
 // readLiveUse is called before the first trial and after each. With --live only the first reading counts: the trials replace the Pods.
 func (r *run) readLiveUse(ctx context.Context) {
+	if r.bed.deployed == nil { // a service of a Compose file
+		return
+	}
 	ctx, cancel := context.WithTimeout(ctx, liveUseTime)
 	defer cancel()
 	seen, err := r.bed.deployed.LiveUse(ctx)

@@ -132,12 +132,14 @@ func TestKills(t *testing.T) {
 	l.run("check joined.yaml --service users-db --allow networks", 2, "has the name users-db")
 	instants := rand.New(rand.NewPCG(*seed, 0))
 	for range *kills {
+		var printed strings.Builder
 		run := l.command("tune compose.yaml --entry web")
+		run.Stderr = &printed
 		l.must(run.Start())
 		time.Sleep(time.Duration(instants.Int64N(int64(25 * time.Second))))
 		l.must(run.Process.Kill())
 		if _ = run.Wait(); run.ProcessState.Exited() {
-			t.Errorf("the run ended by itself: %v", run.ProcessState)
+			t.Errorf("the run ended by itself: %v\n%s", run.ProcessState, &printed)
 		}
 	}
 	l.run("restore", 0)
