@@ -69,7 +69,7 @@ func (p *Project) save(ctx context.Context, o *compose.Original, to string) erro
 		return nil
 	}
 	err := p.copy(ctx, from, "/data", to, o.Mounted, check)
-	if info, missing := os.Stat(o.Source); err != nil && size == 0 && missing != nil && !o.IsVolume {
+	if info, missing := os.Stat(o.Source); err != nil && size == 0 && errors.Is(missing, os.ErrNotExist) && !o.IsVolume {
 		p.Say(o.Name + " does not exist, so the test has an empty folder there")
 		err = p.copy(ctx, []mount.Mount{p.data(ctx, "nothing", "")}, "/data", to, o.Mounted, check)
 	} else if file, _ := filepath.EvalSymlinks(o.Source); err != nil && size == 0 && missing == nil && !info.IsDir() {
