@@ -163,6 +163,11 @@ hold: build ## tune and apply nine services in a cluster, or SERVICES=a,b; then 
 	@$(call install,tomcat tomcat-g1-17 tomcat-g1-25 dotnet nodejs radicale httpbin pushgateway caddy)
 	$(GO) test -count=1 -v -timeout 12h -parallel 9 -run TestHold ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/hold' -services='$(SERVICES)' -hold='$(HOLD)'
 
+days: build ## five services, or SERVICES=a,b, live through a day that tune never sends, before and after apply; 35 minutes. VM=1: on cgroup v2
+	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs $(if $(VM),vm-needs); fi
+	@$(call install,httpbin radicale webdis pushgateway caddy)
+	$(GO) test -count=1 -v -timeout 3h -parallel 5 -run TestDays ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/days' -services='$(SERVICES)' -day=11m $(if $(VM),-vm)
+
 # Its steps are kept beside those of hold.
 compare: build ## after make hold: our values, KRR's and the VPA's each carry the load for COMPARE (15m) on a busy node, TOGETHER (1) sets at a time
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
@@ -236,8 +241,8 @@ cluster-down: ## end it and remove every trace, also after a kill -9
 e2e: ## all tests, also the slow ones (RESUME=yes goes on); on a cluster of its own, PLIMSOLL_CLUSTER=NAME or PLIMSOLL_KUBECONFIG=FILE (test/kube)
 	@GO='$(GO)' test/all.sh e2e $(PACKAGES)
 
-e2e-engine: build ## images and Compose files on a Docker engine that it starts and removes, with 20 killed runs; needs root
-	PLIMSOLL_BIN='$(CURDIR)/bin/plimsoll' $(GO) test -count=1 -v -timeout 60m -run '$(ONLY)' ./test/engine -args -kills=20 -seed=$(or $(SEED),1)
+e2e-engine: build ## images and Compose files on a Docker engine that it starts and removes, with 20 killed runs; needs root. VM=1: in a VM
+	PLIMSOLL_BIN='$(CURDIR)/bin/plimsoll' $(if $(VM),test/engine/vm.sh) $(GO) test -count=1 -v -timeout 60m -run '$(ONLY)' ./test/engine -args -kills=20 -seed=$(or $(SEED),1)
 
 e2e-v2: build ## check, tune and capacity on a second node with systemd and cgroup v2, in a VM that ends with them
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs vm-needs; fi

@@ -27,6 +27,9 @@ func documentOf(r Run) document.Document {
 	if r.inEngine() {
 		addDocker(&d, r)
 	}
+	if result, _ := r.ended(); result.Verified && result.OnlyTested {
+		d.Why = append(d.Why, "The memory limit covers only the tested traffic: it was compared with no day of production.")
+	}
 	for _, c := range caveats(r) {
 		d.Why = append(d.Why, c.more)
 	}

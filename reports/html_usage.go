@@ -77,7 +77,7 @@ func usageOver(t trial.Trial, l trial.Limit) (all []sample) {
 	return all
 }
 
-// level is a request or a limit, as a line.
+// level is a request, a limit or production's peak, as a line.
 type level struct {
 	class, name string
 	value       int64
@@ -95,9 +95,24 @@ func levelsOf(r Run, l trial.Limit) (all []level) {
 	}
 	add("limit", r.Goal.Before.Limit(l), result.Settings.Limit(l))
 	add("request", r.Goal.Before.Request(l), result.Settings.Request(l))
+	if l.Resource == trial.Memory {
+		all = append(all, level{"live", "production's peak", livePeak(r, l)})
+	}
 	all = slices.DeleteFunc(all, func(x level) bool { return x.value <= 0 })
 	slices.SortStableFunc(all, func(a, b level) int { return cmp.Compare(b.value, a.value) })
 	return all
+}
+
+// livePeak is 0 if none is known.
+func livePeak(r Run, l trial.Limit) (most int64) {
+	for _, t := range r.Trials {
+		for _, use := range t.Observation.Live {
+			if use.Limit == l && slices.Contains([]trial.LiveKind{trial.LiveUsage, trial.LiveHeld, trial.LivePeak, trial.LiveKilled}, use.Kind) {
+				most = max(most, use.Amount)
+			}
+		}
+	}
+	return most
 }
 
 // highest names the top of a drawing. Tables have other maxima: with the start, without the warm-up, or with the page cache.

@@ -17,6 +17,8 @@ type Job struct {
 	Deadline time.Duration `json:"deadline_ns,omitempty"`
 	// MayLackData: the Job has done its work already, or a volume of its copy is empty.
 	MayLackData bool `json:"may_lack_data,omitempty"`
+	// LastRun is how long a Pod took in the longest of its last real runs; 0: not known, or not compared.
+	LastRun time.Duration `json:"last_run_ns,omitempty"`
 	// PodsAMonth follows from the schedule and the completions of a CronJob; 0: not known.
 	PodsAMonth float64 `json:"pods_per_month,omitempty"`
 }

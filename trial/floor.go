@@ -1,5 +1,7 @@
 package trial
 
+import "time"
+
 // Floor is one reason why a request or a limit can't be lower. A value is the largest of its floors.
 type Floor struct {
 	Source FloorSource `json:"source"`
@@ -18,20 +20,23 @@ const (
 	FromHeap       FloorSource = "heap"       // room for a full heap, or a heap with room for its data
 	FromFailure    FloorSource = "failed"     // a step above a value that should have passed, and did not
 	FromProduction FloorSource = "production" // what the live Pods need
+	FromConfigured FloorSource = "configured" // a cache, a buffer or a tmpfs whose size the user has set
 	FromEarlier    FloorSource = "earlier"    // the result of an earlier search, which still holds
 	FromToday      FloorSource = "today"      // the present value, which nothing justifies lowering
 	FromLimit      FloorSource = "limit"      // a request that has to equal its limit
 	FromBounds     FloorSource = "bounds"     // the least that tuning.bounds and the cluster allow
 )
 
-// LiveUse is one thing that production has shown of one resource of a container.
+// LiveUse is one thing that production, or the settings of a workload, show of one resource of a container, and a trial may not.
 type LiveUse struct {
 	Limit
 	Kind LiveKind `json:"kind"`
-	// Amount in millicores or bytes; 0 for LiveUnknown.
+	// Amount in millicores or bytes; 0 for LiveUnknown and LiveUnseen.
 	Amount int64 `json:"amount"`
-	// Source is who used it, like "live Pod web-1". For LiveUnknown it is why nobody knows.
+	// Source is who used it, like "live Pod web-1", or the setting. For LiveUnknown and LiveUnseen it is why nobody knows.
 	Source string `json:"source"`
+	// Covers is for how long the source has watched.
+	Covers time.Duration `json:"covers_ns,omitempty"`
 }
 
 // LiveKind says which values a LiveUse bears on.
@@ -41,5 +46,11 @@ type LiveKind string
 const (
 	LiveUsage   LiveKind = "usage"   // at a load that the values have to carry: the request and the limit
 	LiveHeld    LiveKind = "held"    // a working set at any load: the limit
-	LiveUnknown LiveKind = "unknown" // the traffic is assumed, and the usage can't be read: the request stays
+	LiveUnknown LiveKind = "unknown" // the usage under assumed traffic, or the size of a cache, can't be read: the request stays
+	LivePeak    LiveKind = "peak"    // the most memory so far, page cache included: the limit, but never above today's
+	LiveKilled  LiveKind = "killed"  // the limit at which it was OOM-killed
+	LiveUnseen  LiveKind = "unseen"  // its past or its cache is not known, so the limit stays
+	LiveLimit   LiveKind = "limit"   // a higher memory limit that a LimitRange or a VPA gave the live Pods: it counts as today's
+	LiveCache   LiveKind = "cache"   // the configured size of a cache, which will fill: the request and the limit
+	LiveTmpfs   LiveKind = "tmpfs"   // the sizes of its volumes in memory: the limit
 )

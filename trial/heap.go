@@ -25,6 +25,8 @@ type Program struct {
 	Container string `json:"container"`
 	// Heap is absent if no process has a runtime with a known ceiling.
 	Heap *Heap `json:"heap,omitempty"`
+	// Cache is absent unless a process is a cache or a database. Its kind is "cache", or "unseen" if its size could not be read.
+	Cache *LiveUse `json:"cache,omitempty"`
 }
 
 // smallHeap is HotSpot's default heap: 96Mi, and 30% more on 64 bits.

@@ -40,6 +40,8 @@ type Result struct {
 	// Covered says what Settings were tested with, NotCovered what is untested.
 	Covered    string `json:"covered,omitempty"`
 	NotCovered string `json:"not_covered,omitempty"`
+	// OnlyTested: no day of production is known, so the memory limits cover only the tested traffic.
+	OnlyTested bool `json:"covers_only_tested_traffic,omitempty"`
 	// Unsettled is what still changed when the last soak ended, so that no memory is lowered.
 	Unsettled []Unsettled `json:"unsettled,omitempty"`
 	// Startup, Recovery and ScaleOut are what the confirming trials showed; nil: not measured.

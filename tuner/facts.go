@@ -27,7 +27,9 @@ func (s *search) newLimit(searched trial.Searched) limit {
 	l.facts.Searched = searched
 	if l.Resource == trial.Memory {
 		l.facts.Shared = sharedOf(s.firstPass, l.Container)
-		s.findHeap(&l)
+		if l.facts.Live = s.liveUses(l.Limit); !policy.StaysUnlimited(s.goal, l.facts) { // without a limit, a full heap is a share of the node
+			s.findHeap(&l)
+		}
 	}
 	return l
 }

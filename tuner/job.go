@@ -19,7 +19,7 @@ type jobSearch struct {
 	within time.Duration
 	// failed are the confirming runs that failed, and held are those that passed since.
 	failed, held []*trial.Trial
-	// idle is what trial.IdleRun says.
+	// idle says why the runs did not do the real work.
 	idle string
 }
 
@@ -36,7 +36,9 @@ func newJobSearch(goal trial.Goal, trials []trial.Trial) *jobSearch {
 			s.readFailure(t)
 		}
 	}
-	s.size()
+	if s.size(); s.firstPass != nil {
+		s.idle = cmp.Or(policy.ShorterRun(goal, *s.firstPass), s.idle)
+	}
 	return s
 }
 
@@ -115,6 +117,9 @@ func (s *jobSearch) nextRun() trial.Step {
 		return s.end(trial.NotMeasured, s.idle)
 	case len(s.failed) >= maxFailedRuns:
 		return s.end(trial.NotConfirmed, fmt.Sprintf("%d confirming runs failed; the last: %s", len(s.failed), last.Verdict.Why))
+	}
+	if step, ends := s.belowProduction(); ends {
+		return step
 	}
 	probe, open := s.nextJobProbe()
 	if open && s.affords(probe, confirmingRuns(s.goal)) {

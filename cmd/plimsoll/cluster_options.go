@@ -24,8 +24,8 @@ const (
 
 // clusterOptions are the flags about a cluster that have another form than their field in cluster.Config.
 type clusterOptions struct {
-	dryRun string
-	guard  bool
+	dryRun      string
+	guard, exec bool
 }
 
 // register binds the flags about a cluster to s.
@@ -50,7 +50,8 @@ func (o *clusterOptions) register(f *pflag.FlagSet, s *session.Config) {
 	f.StringVar(&c.AbortWhen, "abort-when", "", "kubernetes: stop and clean up as soon as this `PromQL` alert expression returns a result; needs --prometheus-url")
 	f.StringToStringVar(&c.NodeSelector, "node-selector", nil, "kubernetes: test the copy on nodes with this `label=value`, such as node.kubernetes.io/instance-type=m7i.large; can be repeated")
 	registerHistory(f, s)
-	f.BoolVar(&s.Uncompared, "ignore-production", false, "kubernetes: allow values below what the live Pods use, and skip the comparison with production")
+	f.BoolVar(&s.Uncompared, "ignore-production", false, "give the values of the test alone, also below what the live Pods have needed or a configured cache holds")
+	f.BoolVar(&o.exec, "exec", true, "kubernetes: run cat in the live Pods, to read their memory peak from the kernel")
 	registerLoadPlace(f, &c.Load)
 	registerRestore(f, c)
 }
@@ -59,7 +60,7 @@ func (o clusterOptions) complete(c *cluster.Config) error {
 	if o.dryRun != "" && o.dryRun != "server" {
 		return usage(fmt.Errorf("--dry-run: %q given; allowed: server", o.dryRun))
 	}
-	c.DryRun, c.NoGuard = o.dryRun != "", !o.guard
+	c.DryRun, c.NoGuard, c.NoExec = o.dryRun != "", !o.guard, !o.exec
 	return validateRestore(*c)
 }
 

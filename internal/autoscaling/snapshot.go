@@ -343,7 +343,8 @@ type VPA struct {
 	MinReplicas     *int // below which it evicts nothing; nil: left to the updater
 	Policies        []Policy
 	Recommendations []Recommendation
-	Boost           bool // it raises CPU while a Pod starts
+	Boost           bool      // it raises CPU while a Pod starts
+	Created         time.Time `json:"-"` // zero in a stored snapshot
 }
 
 // Policy is for one container, or for all without their own ("*").

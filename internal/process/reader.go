@@ -14,6 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 const (
@@ -59,6 +60,7 @@ func (r *Reader) Read(pids []string, limit *scenarios.Bytes) *observer.Runtime {
 	before, most := r.known, int64(-1)
 	r.known, r.looked, r.found = map[[2]string]*process{}, time.Now(), nil
 	var chosen *process
+	var cache *trial.LiveUse // of any process
 	for _, pid := range pids[:min(len(pids), mostProcesses)] {
 		dir := filepath.Join("/proc", pid)
 		executable, _ := os.Readlink(dir + "/exe") // then nothing else can be read either
@@ -74,9 +76,13 @@ func (r *Reader) Read(pids []string, limit *scenarios.Bytes) *observer.Runtime {
 		if size := p.size(); size > most {
 			chosen, most = p, size
 		}
+		if p.runtime != nil && p.runtime.Cache != nil && (cache == nil || p.runtime.Cache.Amount > cache.Amount) {
+			cache = p.runtime.Cache
+		}
 	}
 	if chosen != nil && chosen.runtime != nil {
 		r.found = new(*chosen.runtime)
+		r.found.Cache = cache
 		r.found.LiveData, r.found.Collections = chosen.collector.liveData()
 	}
 	return r.found
@@ -126,7 +132,7 @@ func (p *process) read(executable string, limit scenarios.Bytes) {
 	p.recognised = seen.Kind != runtimes.Other
 	p.runtime, p.settled = nil, p.recognised && !starting
 	if heap, read := seen.Heap(); read && !starting {
-		p.runtime = &observer.Runtime{Heap: heap, LastOptions: seen.LastOptions()}
+		p.runtime = &observer.Runtime{Heap: heap, Cache: seen.Cache(), LastOptions: seen.LastOptions()}
 	}
 }
 

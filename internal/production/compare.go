@@ -73,7 +73,7 @@ func (u Usage) Compare(t Test) *trial.Production {
 	for _, c := range p.Costs {
 		p.Lines = append(p.Lines, costText(c, p.Rate))
 	}
-	dearer := slices.ContainsFunc(p.Costs, func(c trial.Cost) bool { return c.Dearer })
+	dearer := slices.ContainsFunc(p.Costs, t.uncovered)
 	if t.Result != nil && t.Result.Settings != nil {
 		if scaled := t.scaled(p.Costs); dearer || !slices.Equal(scaled, t.Result.Settings) {
 			p.Computed, dearer = scaled, true
@@ -86,6 +86,14 @@ func (u Usage) Compare(t Test) *trial.Production {
 		p.Lines = append(p.Lines, computedText(p)...)
 	}
 	return p
+}
+
+// uncovered is true if production costs more CPU than the test, unless its floor has raised the request to that cost.
+func (t Test) uncovered(c trial.Cost) bool {
+	return c.Dearer && (t.Result == nil || !slices.ContainsFunc(t.Result.Evidence, func(e trial.Evidence) bool {
+		return e.Limit == trial.Limit{Container: c.Container, Resource: trial.CPU} && float64(e.Request) >= 1000*c.CPU &&
+			slices.ContainsFunc(slices.Concat(e.Floors, e.RequestFloors), func(f trial.Floor) bool { return f.Source == trial.FromProduction && f.Amount >= e.Request })
+	}))
 }
 
 // likest is the trial to compare: one that passed if there is one, then a soak, then the nearest to production's rate, then the last.
@@ -175,7 +183,7 @@ func (t Test) scaled(costs []trial.Cost) trial.Settings {
 			continue
 		}
 		was, now := t.Result.Settings[at], &out[at]
-		if l := (trial.Limit{Container: c.Container, Resource: trial.CPU}); c.Dearer {
+		if l := (trial.Limit{Container: c.Container, Resource: trial.CPU}); t.uncovered(c) {
 			scale := func(value scenarios.MilliCPU) scenarios.MilliCPU {
 				room := float64(value) / c.TestCPU
 				if t.atFloor(l) { // then the value does not follow from the test's use

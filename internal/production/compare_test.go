@@ -73,6 +73,17 @@ func TestContainerThatIsNotTunedDecidesNothing(t *testing.T) {
 	}
 }
 
+func TestARequestThatProductionRaisedCoversItsCost(t *testing.T) {
+	for request, cause := range map[int64]trial.Difference{1300: "", 1000: trial.ByTraffic} {
+		test := searchOf(200, 0.81)
+		e := &test.Result.Evidence[0]
+		e.Request, e.RequestFloors = request, []trial.Floor{{Source: trial.FromProduction, Amount: request}}
+		if p := (Usage{Groups: []Group{groupOf("fast", 0.006, 100)}}).Compare(test); p.Cause != cause {
+			t.Errorf("%dm for 1210m: %+v", request, p)
+		}
+	}
+}
+
 func TestMoreMemoryGetsItsHeadroom(t *testing.T) {
 	g := groupOf("fast", 0.004, 100)
 	g.samples[0].memory = 200 << 20
@@ -96,6 +107,8 @@ func TestPodPattern(t *testing.T) {
 		{"Deployment", long + long, long + "aaaaaaaa9b49l", true},
 		{"StatefulSet", "db", "db-12", true},
 		{"DaemonSet", "agent", "agent-9b49l", true},
+		{"CronJob", "report", "report-29100200-9b49l", true},
+		{"Job", "report", "report-plimsoll-9b49l", false},
 	} {
 		if got := regexp.MustCompile("^(?:" + Workload{Kind: c.kind, Name: c.name}.podPattern() + ")$").MatchString(c.pod); got != c.own {
 			t.Errorf("%s of %s: %v", c.pod, c.name, got)

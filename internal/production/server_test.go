@@ -34,6 +34,8 @@ type pod struct {
 	cluster string
 }
 
+const memoryLimitMi = 256
+
 // wave goes from a third of peak to peak and back, once in period.
 func wave(peak float64, period time.Duration) func(time.Duration) float64 {
 	return func(ago time.Duration) float64 {
@@ -67,6 +69,7 @@ func (p pod) write(w io.Writer, end time.Time, scrape time.Duration) {
 			put("container_cpu_cfs_throttled_periods_total"+kubelet, periods*p.throttled)
 			put("kube_pod_container_status_restarts_total"+state+"}", restarts)
 			put("kube_pod_container_status_last_terminated_reason"+state+`,reason="OOMKilled"}`, restarts)
+			put("kube_pod_container_resource_limits"+state+`,resource="memory"}`, memoryLimitMi<<20)
 		}
 		for series, share := range p.counters {
 			put(fmt.Sprintf(series, p.name), hits*share)

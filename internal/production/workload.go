@@ -11,7 +11,7 @@ import (
 
 // Workload names a live workload, as metrics do.
 type Workload struct {
-	// Kind is Deployment, StatefulSet, DaemonSet or Rollout.
+	// Kind is Deployment, StatefulSet, DaemonSet, Rollout, Job or CronJob.
 	Namespace, Kind, Name string
 	// Services send to its Pods. Only an ingress controller needs them; none: one has the name of the workload.
 	Services []string
@@ -33,6 +33,8 @@ func (w Workload) podPattern() string {
 	switch {
 	case strings.EqualFold(w.Kind, "StatefulSet"):
 		return regexp.QuoteMeta(prefix) + "[0-9]+"
+	case strings.EqualFold(w.Kind, "Job"), strings.EqualFold(w.Kind, "CronJob"): // with the time of a run, and the index of a Pod
+		return regexp.QuoteMeta(prefix) + "([0-9]+-){0,2}" + hashed + "{5}"
 	case strings.EqualFold(w.Kind, "DaemonSet") || len(prefix) >= keptOfName:
 		return regexp.QuoteMeta(prefix[:min(len(prefix), keptOfName)]) + hashed + "{5}"
 	case len(prefix)+len("0123456789-") > keptOfName: // the hash may be cut, with its dash

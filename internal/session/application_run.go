@@ -79,7 +79,7 @@ func (r *run) openMembers(ctx context.Context) {
 		own := m.newHeader(h.Command)
 		m.contents.Header, a.Workloads[i].Goal = own, own.Goal
 		if recommends(h.Command) {
-			m.readLiveUse(ctx)
+			m.readProduction(ctx)
 		}
 		r.members, h.Build = append(r.members, m), h.Build+own.Build
 		h.Members = append(h.Members, runlog.Member{Workload: redact.Value(r.secrets, bed.file.Workload), Around: own.Around})
@@ -98,23 +98,12 @@ func (r *run) finishMembers(ctx context.Context, result *trial.Result) {
 			m.contents.Trials = a.Trials(i, r.contents.Trials)
 			m.finish(ctx, m.contents.Trials, recommended{part})
 			m.fitAutoscalers(part, a.Workloads[i].Goal.Pods)
-			m.compareCPU(part)
 		}
 	}
 	*result = a.Result(result.Parts)
 	for i := range result.Parts {
 		if part := &result.Parts[i]; part.Verified && !result.Verified {
 			unconfirm(part, "its trials passed, but the application as a whole is not confirmed")
-		}
-	}
-}
-
-// compareCPU warns if the live Pods use more than the new request, as they do if the workload has callers besides the entry.
-func (r *run) compareCPU(result *trial.Result) {
-	for _, l := range r.bed.goal.Limits {
-		if used, request := r.live.of(l.Limit).Amount, result.Settings.Request(l.Limit); l.Resource == trial.CPU && request > 0 && used > request {
-			result.Warnings = append(result.Warnings, fmt.Sprintf("a live Pod uses %s of CPU in %s, more than the new request of %s: "+
-				"raise --rate, or tune it alone if it has other callers", trial.CPU.Text(used), l.Container, trial.CPU.Text(request)))
 		}
 	}
 }

@@ -121,10 +121,10 @@ func (b *testbed) setServices(project *container.Project) error {
 		goal.Heaps, goal.FillsHeaps, goal.Pods = project.Heaps(i), true, 1
 		a.Workloads = append(a.Workloads, trial.Workload{Name: c.Name, Goal: goal, Today: goal.Before})
 		c.Name = project.NameOf(c.Name)
-		b.members, b.file.Workload.Containers = append(b.members, &testbed{file: own, goal: goal, machine: b.machine}), append(b.file.Workload.Containers, c)
+		b.members, b.file.Workload.Containers = append(b.members, &testbed{file: own, goal: goal, machine: b.machine, known: project.Configured(i)}), append(b.file.Workload.Containers, c)
 	}
 	if b.goal = a.Goal(); len(b.members) == 1 {
-		b.goal, b.members = b.members[0].goal, nil
+		b.goal, b.known, b.members = b.members[0].goal, b.members[0].known, nil
 	}
 	return nil
 }

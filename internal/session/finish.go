@@ -34,6 +34,9 @@ func (r *run) finish(ctx context.Context, trials []trial.Trial, a answer) {
 	if values != nil && !b.simulated && len(r.members) == 0 {
 		addDrift(r.contents.Header.Goal, trials, values)
 	}
+	if values != nil && !b.simulated {
+		r.finishLive(trials, a)
+	}
 	if b.deployed == nil {
 		return
 	}
@@ -42,13 +45,6 @@ func (r *run) finish(ctx context.Context, trials []trial.Trial, a answer) {
 	if s.production != nil && s.production.Cause != "" {
 		a.doubt(fmt.Sprintf("the trials passed, but production costs more than they did, probably because of the %s", s.production.Cause))
 	}
-	if values == nil {
-		return
-	}
-	if why := r.live.outgrown(r.contents.Header.Goal, values); why != "" && !r.Uncompared {
-		a.doubt(why)
-	}
-	values.Warnings = append(values.Warnings, r.live.warnings(r.contents.Header.Goal, r.Uncompared, values.Settings)...)
 }
 
 func addDrift(goal trial.Goal, trials []trial.Trial, result *trial.Result) {

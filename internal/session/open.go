@@ -47,7 +47,7 @@ func (s *session) openLocal(ctx context.Context, file scenarios.File, p plan) (*
 	}
 	goal.Heaps, goal.FillsHeaps = w.Heaps(), true
 	b := s.loadedFromHere(file, goal, w, local.TrialReader(), p)
-	b.runner = patientHere(b.runner, goal, s.tell.Status)
+	b.runner, b.known = patientHere(b.runner, goal, s.tell.Status), w.Configured()
 	b.watchBusy = func() func(trial.Observation) *float64 {
 		busy := local.WatchBusy()
 		return func(o trial.Observation) *float64 { return busy(o.Start.Add(o.Warmup), o.Start.Add(o.Warmup+o.Window)) }
@@ -86,6 +86,7 @@ func (s *session) openURL(ctx context.Context, file scenarios.File, p plan) (*te
 }
 
 func (s *session) request(p plan) cluster.Request {
+	p.Compared = recommends(p.command) && !s.Uncompared
 	return cluster.Request{Config: s.Cluster, Version: s.Version, Prometheus: s.Prometheus, Trials: p.Trials,
 		Unattended: s.Yes, Again: s.again, Confirm: s.confirm, Tell: s.tell}
 }
@@ -103,7 +104,7 @@ func (s *session) openCluster(ctx context.Context, file scenarios.File, p plan) 
 func testbedOf(c *cluster.Testbed) *testbed {
 	b := &testbed{file: c.File(), goal: c.Goal, runner: c, clock: stopwatch(), machine: c.Nodes.Machine, close: sync.OnceValue(c.Close),
 		warnings: c.Warnings, notes: slices.Concat(c.Notes, hiddenStalls(c.File().Traffic)), watchBusy: func() func(trial.Observation) *float64 { return c.Nodes.Busy },
-		boosts: c.Disposable, advise: c.Advise, coexist: c.Coexist, around: c.Snapshot, deployed: c, nodes: c.Nodes}
+		boosts: c.Disposable, advise: c.Advise, coexist: c.Coexist, around: c.Snapshot, deployed: c, nodes: c.Nodes, known: c.Configured, age: c.Age()}
 	if c.FollowAdvice != nil {
 		b.follow = func(_ context.Context, limits trial.Settings, soak func(*testbed) error) error {
 			c.FollowAdvice(c.Advise(limits))

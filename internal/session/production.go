@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/production"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -117,3 +119,32 @@ func (r *run) readPast(ctx context.Context, p plan) error {
 	}
 	return nil
 }
+
+// readRecordedPeaks asks those who have watched the memory of the workload: a Prometheus, and its VPAs.
+func (r *run) readRecordedPeaks(ctx context.Context) {
+	w := r.bed.file.Workload
+	if t, err := kube.ParseTarget(w.Namespace, w.Object); err == nil && r.Prometheus.URL != "" && r.kindOf(w).deployed {
+		ctx, cancel := context.WithTimeout(ctx, historyTime)
+		defer cancel()
+		seen, err := r.metrics().Peaks(ctx, production.Workload{Namespace: t.Namespace, Kind: t.Name, Name: t.Object}, time.Now())
+		r.live.add(seen...)
+		r.live.unrecorded = err
+	}
+	for _, vpa := range r.bed.snapshot().VPAs {
+		for _, c := range vpa.Recommendations {
+			memory, target := trial.Limit{Container: c.Container, Resource: trial.Memory}, int64(cmp.Or(c.Uncapped.Memory, c.Target.Memory))
+			// At its least target it says only that the peak was lower, which helps if nothing else does.
+			if target > leastVPATarget/int64(len(vpa.Recommendations)) || target > 0 && r.unseen(memory) != "" {
+				use := trial.LiveUse{Limit: memory, Kind: trial.LivePeak, Amount: int64(float64(target) / vpaMargin), Source: "by VPA " + vpa.Name + ", a Pod may have"}
+				if !vpa.Created.IsZero() && r.bed.goal.Pods < fewPods {
+					use.Covers = time.Since(vpa.Created)
+				}
+				r.live.add(use)
+			}
+		}
+	}
+}
+
+// A VPA's target for memory is the 90th percentile of all Pods' daily peaks times vpaMargin, and at least leastVPATarget for a whole Pod.
+// From fewPods on, it leaves out the one Pod that runs the nightly task.
+const vpaMargin, leastVPATarget, fewPods = 1.15, 250 << 20, 10

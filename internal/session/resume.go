@@ -25,6 +25,9 @@ func (c *search) resume(r *run) error {
 	if r.contents.Header.Goal.Heaps == nil { // an earlier version did not look for them
 		r.contents.Header.Goal.Heaps = r.bed.goal.Heaps
 	}
+	if job := r.contents.Header.Goal.Job; job != nil && r.bed.goal.Job != nil { // --ignore-production may have come or gone
+		job.LastRun = r.bed.goal.Job.LastRun
+	}
 	t := &r.contents.Header.Goal.Tuning
 	t.MaxTrials, t.MaxTime = cmp.Or(c.MaxTrials, t.MaxTrials), cmp.Or(c.MaxTime, t.MaxTime)
 	return nil

@@ -45,8 +45,7 @@ type Config struct {
 	RateQuery, Histogram string
 	// MaxDuration replaces job.max_duration of the file.
 	MaxDuration time.Duration
-	// Uncompared leaves out the comparison with production, although there is a Prometheus. It also confirms a memory limit below
-	// what the live Pods use.
+	// Uncompared gives the values of the test alone: neither production nor configured sizes are floors, and a Prometheus is not asked.
 	Uncompared bool
 	// Model is tested instead of the workload, if it is set.
 	Model *scenarios.SimulatedService

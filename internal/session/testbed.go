@@ -48,6 +48,10 @@ type testbed struct {
 	// deployed is the workload that serves users, and nodes are the machines under the trials.
 	deployed deployed
 	nodes    nodes
+	// known is what its settings, or the last runs of a Job, say of its memory.
+	known []trial.LiveUse
+	// age is the length of its past. It is 0 for a Job that has not run, or whose last run is known: the copy is compared with that.
+	age time.Duration
 	// members are the workloads of an application.
 	members []*testbed
 }
@@ -57,7 +61,9 @@ type deployed interface {
 	// Build identifies what it runs, and Replicas counts them, as they were when the run began.
 	Build() string
 	Replicas() int
+	// LiveUse is what its Pods use now, and their OOM kills. LivePeaks runs a command in them.
 	LiveUse(context.Context) ([]trial.LiveUse, error)
+	LivePeaks(context.Context) ([]trial.LiveUse, error)
 }
 
 // nodes are other machines than this one.

@@ -76,7 +76,7 @@ var mayImport = map[string][]string{
 	"production/prometheus": {"fault", "input", "observer/kube"},
 	"production":            {"fault", "display/document", "display/printable", "production/prometheus", "scenarios", "display/units", "trial", "trial/metric"},
 	"store/reportdir":       {"fault", "input", "store/oldkeys", "display/units", "scenarios", "trial", "sizing/baseline", "autoscaling", "autoscaling/replay", "sizing/capacity", "sizing/envelope", "store/runlog", "reports"},
-	"session": {"display/redact", "fault", "input", "scenarios", "display/units", "trial", "trial/metric", "tuner", "sizing/baseline", "sizing/capacity", "sizing/envelope", "autoscaling", "sizing/runtimes", "workload/sim",
+	"session": {"sizing/policy", "display/redact", "fault", "input", "scenarios", "display/units", "trial", "trial/metric", "tuner", "sizing/baseline", "sizing/capacity", "sizing/envelope", "autoscaling", "sizing/runtimes", "workload/sim",
 		"observer", "loadgen", "workload", "workload/local", "workload/kube", "workload/external", "workload/container", "workload/container/compose", "kubernetes", "production", "production/prometheus", "store/runlog", "store/reportdir", "reports",
 		"session/cluster", "session/event", "session/runner", "display/shell", "session/cluster/counters", "queue/brokers"},
 	"session/cluster": {"workload/group", "kubernetes/sidecar", "deploy", "fault", "input", "kubernetes/image", "scenarios", "display/units", "trial", "tuner", "autoscaling", "sizing/runtimes", "observer", "observer/kube", "loadgen",

@@ -274,7 +274,7 @@ func (b builder) vpa(o unstructured.Unstructured) error {
 		return err
 	}
 	out := autoscaling.VPA{Ref: ref(o), Mode: autoscaling.Mode(cmp.Or(v.Spec.UpdatePolicy.UpdateMode, string(autoscaling.Recreate))),
-		MinReplicas: v.Spec.UpdatePolicy.MinReplicas, Boost: v.Spec.StartupBoost != nil}
+		MinReplicas: v.Spec.UpdatePolicy.MinReplicas, Boost: v.Spec.StartupBoost != nil, Created: o.GetCreationTimestamp().Time}
 	out.APIVersion = "autoscaling.k8s.io/v1"
 	written, _, err := unstructured.NestedSlice(o.Object, "spec", "resourcePolicy", "containerPolicies")
 	if err != nil {

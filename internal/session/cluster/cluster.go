@@ -14,6 +14,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
@@ -57,6 +58,8 @@ type Trials struct {
 	Expect func(trial.Goal) Estimate
 	// Stretch: the command chose the lengths by Config.ShortTrials. They grow if the counters come from elsewhere after all.
 	Stretch bool
+	// Compared: the result has to cover what production has needed.
+	Compared bool
 	// Budget limits all trials; 0: that of the scenario file does.
 	Budget time.Duration
 	// QueryExtreme answers the SLOs on queries; nil if there are none.
@@ -71,12 +74,15 @@ type Testbed struct {
 	// Warnings and Notes say what the result will lack. Only warnings have a remedy.
 	Warnings, Notes []string
 	Nodes           *Nodes
+	// Configured are the sizes of caches and tmpfs in its settings.
+	Configured []trial.LiveUse
 	Abilities
 
 	instruments
 	trials    trials
 	takeover  takeover
 	evictions evictions
+	execs     bool
 }
 
 // Abilities are what only a copy can do, or only the live object.
@@ -108,7 +114,7 @@ func Open(ctx context.Context, request Request, file scenarios.File) (*Testbed, 
 
 // begin takes the workload over, once the user has agreed to plan.
 func (i inspection) begin(ctx context.Context, plan kube.Plan) (_ *Testbed, err error) {
-	b := &Testbed{Goal: i.goal, Warnings: i.warnings(plan), Notes: i.notes(), Nodes: i.nodes()}
+	b := &Testbed{Goal: i.goal, Warnings: i.warnings(plan), Notes: i.notes(), Nodes: i.nodes(), Configured: i.workload.Configured(ctx), execs: i.execs()}
 	if b.instruments, err = i.openInstruments(); err != nil {
 		return nil, err
 	}
@@ -153,6 +159,22 @@ func (b *Testbed) Replicas() int { return b.workload.OriginalReplicas() }
 func (b *Testbed) LiveUse(ctx context.Context) ([]trial.LiveUse, error) {
 	return b.workload.LiveUse(ctx)
 }
+
+// execs is true if the run reads the peaks of the live containers, which takes a command in each.
+func (i inspection) execs() bool {
+	return i.Trials.Compared && !i.NoExec && slices.ContainsFunc(i.goal.Limits, func(l trial.Searched) bool { return l.Resource == trial.Memory })
+}
+
+// LivePeaks are the kernel's records of the live containers whose memory is tuned. The error says why some are missing.
+func (b *Testbed) LivePeaks(ctx context.Context) ([]trial.LiveUse, error) {
+	if !b.execs {
+		return nil, errors.New("this run may start no command in the live Pods")
+	}
+	return b.workload.LivePeaks(ctx, b.Goal)
+}
+
+// Age is for how long the workload has existed.
+func (b *Testbed) Age() time.Duration { return b.workload.Age() }
 
 // Advise says which settings of the runtimes contradict these limits.
 func (b *Testbed) Advise(settings trial.Settings) []trial.RuntimeAdvice {

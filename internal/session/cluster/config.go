@@ -29,6 +29,8 @@ type Config struct {
 	Live bool
 	// OnlyCopy sends no hit to the live Pods, not even a GET to try the load.
 	OnlyCopy bool
+	// NoExec runs no command in the live Pods, so the kernel's record of their peak is not read.
+	NoExec bool
 	// NodeSelector are labels of the nodes that the copy may run on.
 	NodeSelector map[string]string
 	// Allow names what is refused otherwise: refusals.go has the words.

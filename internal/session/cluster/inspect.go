@@ -3,7 +3,9 @@ package cluster
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
@@ -112,17 +114,22 @@ func (i inspection) readGoal(ctx context.Context) (trial.Goal, error) {
 // settleWithin is the time for a workload to become Ready: it may have been rolled out just now.
 const settleWithin = 30 * time.Second
 
-// deployWithin is the same if another version was deployed during the run.
-const deployWithin = 5 * time.Minute
+// deployWithin is the same if another version was deployed during the run, or after an OOM kill: the kubelet waits up to 5 minutes before
+// it starts a container again.
+const deployWithin = 6 * time.Minute
 
 // awaitReady waits until the live workload is Ready. The error says why it is not.
 func (r Request) awaitReady(ctx context.Context, w *kube.Kube) error {
-	for began := time.Now(); ; {
+	for began, killed := time.Now(), false; ; {
 		why, err := w.Unready(ctx)
 		if err != nil || why == "" {
 			return err
 		}
-		if waited := time.Since(began); waited > deployWithin || waited > settleWithin && !r.Again {
+		if !killed && strings.Contains(why, "(OOMKilled)") {
+			killed = true
+			r.Tell.Notice(fmt.Sprintf("%s\nWaiting up to %v for its next start", why, deployWithin))
+		}
+		if waited := time.Since(began); waited > deployWithin || waited > settleWithin && !r.Again && !killed {
 			return errors.New(why + "\nNothing was started: a test needs a workload that works")
 		}
 		select {

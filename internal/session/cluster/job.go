@@ -32,6 +32,10 @@ type Job struct {
 	Build    string
 	Snapshot autoscaling.Snapshot
 	Warnings []string
+	// Known are its configured sizes, and the OOM kills of its last runs.
+	Known []trial.LiveUse
+	// Age is 0 unless it has had runs, of which nothing is known.
+	Age time.Duration
 
 	copy     *kube.JobCopy
 	counters counters.Job
@@ -97,6 +101,13 @@ func (j *Job) inspect(ctx context.Context, c connection, file scenarios.File) (e
 		j.Warnings = append(j.Warnings, "the Job has completed: if that left no work to do, give the copy data in workload.copy_patch")
 	}
 	j.Goal.Job.MayLackData = len(j.Warnings) > 0
+	if c.Trials.Compared {
+		j.Goal.Job.LastRun, j.Known = w.LastRuns(ctx)
+		j.Known = append(j.Known, w.Configured(ctx)...)
+		if j.Goal.Job.LastRun == 0 && w.HasRun() {
+			j.Age = w.Age()
+		}
+	}
 	j.Snapshot, err = snapshot.OfJob(c.client, w.Object().Unstructured)
 	return err
 }

@@ -39,6 +39,9 @@ func (i inspection) plan(ctx context.Context) (kube.Plan, error) {
 }
 
 func (i inspection) agree(ctx context.Context, text *planLines) error {
+	if i.execs() {
+		text.line("runs", "cat in the live Pods, to read their memory peak from the kernel; --exec=false turns that off")
+	}
 	if i.DryRun { // which is for those who want to know all
 		i.Tell.Notice(text.short.String() + text.details.String())
 	} else if i.Tell.Notice(text.short.String()); text.details.Len() > 0 {

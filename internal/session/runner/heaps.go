@@ -54,15 +54,15 @@ func programs(step trial.Step, series []observer.Series, started bool, earlier r
 		case !started || now.Heap != nil:
 			continue
 		}
-		all = append(all, trial.Program{Container: s.Container, Heap: now.Heap})
+		all = append(all, trial.Program{Container: s.Container, Heap: now.Heap, Cache: sample.Runtime.Cache})
 	}
 	return all
 }
 
-// lastRead is the newest sample with a heap, or else with a runtime.
+// lastRead is the newest sample with a heap, or else with a cache, or else with a runtime.
 func lastRead(s observer.Series) (last observer.Sample) {
 	for _, sample := range s.Samples {
-		if r := sample.Runtime; r != nil && sample.MemoryLimit != nil && (r.Heap != nil || last.Runtime == nil) {
+		if r := sample.Runtime; r != nil && sample.MemoryLimit != nil && (r.Heap != nil || last.Runtime == nil || r.Cache != nil && last.Runtime.Heap == nil) {
 			last = sample
 		}
 	}

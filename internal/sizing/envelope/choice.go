@@ -71,16 +71,16 @@ func (w *walk) memoryFor(held *scenarios.Bytes) scenarios.Bytes {
 		return w.memory
 	}
 	limit := w.Goal.Steps.RoundUp(trial.Memory, float64(*held)*(1+w.Goal.Tuning.Headroom.Memory)*w.found.MemoryFactor)
-	limit = max(limit, w.productionNeeds(bounds).Amount)
+	limit = max(limit, w.productionNeeds(bounds, *held).Amount)
 	if w.keepsMemory {
 		limit = max(limit, int64(float64(w.memory)*w.found.MemoryFactor))
 	}
 	return scenarios.Bytes(min(max(limit, bounds.Min), bounds.Max))
 }
 
-// productionNeeds is the memory limit that the live Pods alone ask for.
-func (w *walk) productionNeeds(bounds trial.Searched) policy.Value {
-	f := policy.Facts{Searched: bounds, Need: policy.Figure{Amount: 1}, Live: slices.DeleteFunc(slices.Clone(w.live), func(u trial.LiveUse) bool { return u.Limit != bounds.Limit })}
+// productionNeeds is the memory limit with the floors of production and of configured sizes.
+func (w *walk) productionNeeds(bounds trial.Searched, held scenarios.Bytes) policy.Value {
+	f := policy.Facts{Searched: bounds, Need: policy.Figure{Amount: float64(held)}, Live: slices.DeleteFunc(slices.Clone(w.live), func(u trial.LiveUse) bool { return u.Limit != bounds.Limit })}
 	if len(f.Live) == 0 {
 		return policy.Value{}
 	}

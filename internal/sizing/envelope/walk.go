@@ -387,7 +387,7 @@ func (w *walk) confirm() bool {
 			w.keepsMemory, reason = true, "memory grew into its limit: with the memory that the points were measured with"
 		case passes(t) && !outgrown:
 			bounds, _ := w.memoryBounds()
-			if w.leak = cmp.Or(leakOf(t, unsettled), policy.Unmet(w.Goal, bounds, w.productionNeeds(bounds))); w.leak == "" {
+			if w.leak = cmp.Or(leakOf(t, unsettled), policy.Unmet(w.Goal, bounds, w.productionNeeds(bounds, 1))); w.leak == "" {
 				w.found.Trial = t.Number
 			}
 			return true

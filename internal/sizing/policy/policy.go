@@ -9,6 +9,7 @@ import (
 	"slices"
 	"sort"
 	"strings"
+	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -22,6 +23,16 @@ const (
 	// failureStep is the raise after the first failure. The second is its square, and so on: in a soak, a database may need three times
 	// as much as in a short trial.
 	failureStep = 1.25
+	// A limit at which a live Pod was OOM-killed is doubled, and rises by leastKillStep at least, as with a VPA. Nobody knows how much more
+	// the Pod wanted, and a limit costs nothing.
+	leastKillStep = int64(100 * scenarios.MiB)
+	// EnoughPast holds the nightly task and the daily peak. A workload that is younger has no past.
+	EnoughPast = 24 * time.Hour
+	// A test is clearly lighter than production if production takes lighterBy times as much. Starts and idle threads explain less than
+	// idleCPU millicores, idleMemory bytes or idleRun.
+	lighterBy, idleCPU, idleMemory, idleRun = 1.5, 20, float64(16 * scenarios.MiB), 5 * time.Second
+	// shorterRun is the same factor for the duration of a Job, which varies more.
+	shorterRun = 3
 	// heapPerLiveData leaves the serial collector's old generation 60% full, at which it stops growing. G1 starts to mark at 45%.
 	heapPerLiveData = 2.5
 	// leastMargin of a memory request is one step of a small heap: Go's grows by 4Mi.
@@ -85,9 +96,10 @@ func Outgrew(g trial.Goal, r trial.Resource, sizedFor, now float64) bool {
 //
 //	tested      what it needed, or its level in a long soak; plus headroom, program files and what forked workers will copy
 //	failed      a step above each limit that failed
-//	production  what the live Pods use, plus headroom
+//	configured  its cache and its tmpfs, beside what it needed; plus headroom
+//	production  what the live Pods use, and their peak, plus headroom; a step above a limit at which one was killed
 //	heap        a heap with room for its data, and room for that heap when it is full
-//	today       today's limit, if memory has not settled
+//	today       today's limit, if its past or the size of its cache is not known, or if memory has not settled
 func (s sizing) memoryLimit() Value {
 	l := floors{sizing: s}
 	switch more := s.Files + s.Shared; {
@@ -99,17 +111,35 @@ func (s sizing) memoryLimit() Value {
 	}
 	l.addEarlier()
 	l.addFailures(func(Failure) bool { return true })
+	if size, names := s.configured(); size > 0 {
+		l.add(trial.FromConfigured, (size+s.Need.Amount)*(1+s.headroom)+s.Files, "%s, and %s beside that%s", names, s.text(s.Need.Amount), s.withFiles())
+	}
 	l.addLive()
 	l.atLeast(s.Min)
-	if s.Heap != nil {
+	if s.Heap != nil && l.top() < unlimited {
 		l.addHeap()
 	}
+	if s.Keep != "" {
+		l.exactly(trial.FromToday, s.goal.Before.Limit(s.Limit), "not lowered: %s", s.Keep)
+	}
 	most := s.Max
-	if today := s.goal.Before.Limit(s.Limit); s.Keep != "" {
-		l.exactly(trial.FromToday, today, "not lowered: %s", s.Keep)
-		most = max(most, today)
+	for _, f := range l.all {
+		if f.Source == trial.FromToday {
+			most = max(most, f.Amount)
+		}
 	}
 	return l.largest(most, cutToBounds)
+}
+
+// configured is the sum of the sizes that the user has set, and their names.
+func (s sizing) configured() (size float64, names string) {
+	var all []string
+	for _, use := range s.Live {
+		if use.Kind == trial.LiveCache || use.Kind == trial.LiveTmpfs {
+			size, all = size+float64(use.Amount), append(all, s.text(float64(use.Amount))+" for "+use.Source)
+		}
+	}
+	return size, strings.Join(all, ", ")
 }
 
 // addHeap comes after the other floors, because a larger limit may have less room: a JVM takes half of a small limit, whatever its share of
@@ -125,12 +155,13 @@ func (l *floors) addHeap() {
 	if l.heapFollowsLimit() {
 		l.add(trial.FromHeap, l.limitForHeap(data), "a heap of %s (%s) for %s", l.text(data), l.Heap.Source, why)
 	}
-	rest := l.rest()*(1+l.headroom) + l.Files
+	configured, _ := l.configured()
+	rest := l.rest()*(1+l.headroom) + l.Files + configured
 	limit := l.roomForHeap(0, rest)
 	if above := l.roomForHeap(l.top(), rest); above > l.top() {
 		limit = above
 	}
-	l.exactly(trial.FromHeap, limit, "a full heap of %s (%s), and %s beside it%s", l.text(l.Ceiling(limit)), l.Heap.Source, l.text(l.rest()), l.withFiles())
+	l.exactly(trial.FromHeap, limit, "a full heap of %s (%s), and %s beside it%s", l.text(l.Ceiling(limit)), l.Heap.Source, l.text(l.rest()+configured), l.withFiles())
 }
 
 // limitForHeap is the least limit that gives a heap of that size. It is above Max if none that is allowed does.
@@ -154,12 +185,13 @@ func (s sizing) roomForHeap(least int64, rest float64) int64 {
 //
 //	tested      the working set at the stated load, and half the headroom: another Pod settles a little higher
 //	heap        a JVM's heap and the rest. Garbage fills the whole heap sooner or later, unless the collector keeps it lean
-//	production  what the live Pods use
+//	configured  a cache, which will fill, and half the headroom
+//	production  what the live Pods usually use
 //	today       today's request, if memory has not settled
 func (s sizing) memoryRequest(limit int64) Value {
 	l, today := floors{sizing: s}, cmp.Or(s.goal.Before.Request(s.Limit), s.goal.Before.Limit(s.Limit))
 	switch {
-	case s.Keep != "" && limit == s.goal.Before.Limit(s.Limit):
+	case limit == 0, s.Keep != "" && limit == s.goal.Before.Limit(s.Limit):
 	case s.goal.Job != nil:
 		return s.sameAsLimit(limit, "the same as the limit: an evicted Job loses its work")
 	case guaranteed(s.goal):
@@ -171,15 +203,15 @@ func (s sizing) memoryRequest(limit int64) Value {
 		margin := max(s.Used.Amount*s.headroom/2, leastMargin)
 		l.add(trial.FromTest, s.Used.Amount+margin+s.Shared, "it used %s %s, plus %s%s", s.text(s.Used.Amount), inTrial(s.Used), s.text(margin), s.forWorkers())
 	}
-	if s.Heap != nil && s.Heap.Fillable {
+	if s.Heap != nil && s.Heap.Fillable && (limit > 0 || !s.heapFollowsLimit()) {
 		heap, why := s.Ceiling(limit), "its heap of %s will fill"
 		if data := heapPerLiveData * s.LiveData.Amount; s.Heap.Lean && data > 0 && data < heap {
 			heap, why = data, "its heap will grow to %s"
 		}
 		l.add(trial.FromHeap, heap+s.rest()*(1+s.headroom/2), why+", and %s is beside it, plus %s", s.text(heap), s.text(s.rest()), units.Percent(s.headroom/2))
 	}
-	if s.Keep != "" {
-		l.exactly(trial.FromToday, today, "not lowered: %s", s.Keep)
+	if s.Keep != "" || len(l.all) == 0 {
+		l.exactly(trial.FromToday, today, "not lowered: %s", cmp.Or(s.Keep, "its usage is not known"))
 	}
 	return l.request(limit)
 }
@@ -278,7 +310,14 @@ func (l *floors) request(limit int64) Value {
 	for _, use := range l.Live {
 		switch use.Kind {
 		case trial.LiveUsage:
-			l.add(trial.FromProduction, float64(use.Amount), "%s used %s", use.Source, l.text(float64(use.Amount)))
+			used := float64(use.Amount)
+			if rest, excused := l.besideHeap(used); excused && limit > 0 && rest+l.Ceiling(limit) < used {
+				l.add(trial.FromProduction, rest+l.Ceiling(limit), "%s used %s more than its heap can hold, plus a full heap", use.Source, l.text(rest))
+			} else {
+				l.add(trial.FromProduction, used, "%s used %s", use.Source, l.text(used))
+			}
+		case trial.LiveCache:
+			l.add(trial.FromConfigured, float64(use.Amount)*(1+l.headroom/2), "%s will fill its %s, plus %s", use.Source, l.text(float64(use.Amount)), units.Percent(l.headroom/2))
 		case trial.LiveUnknown:
 			l.add(trial.FromToday, float64(l.goal.Before.Request(l.Limit)), "not lowered: %s", use.Source)
 		}
@@ -314,33 +353,108 @@ func (l *floors) addFailures(counts func(Failure) bool) {
 	}
 }
 
-// addLive adds production's floors of a limit. A heap that follows the limit will be smaller under a smaller one, but that excuses only as
-// much memory as today's heap can hold.
+// addLive adds production's floors of a limit.
 func (l *floors) addLive() {
 	today := l.goal.Before.Limit(l.Limit)
 	for _, use := range l.Live {
-		used := float64(use.Amount)
-		need, why := used*(1+l.headroom), fmt.Sprintf("%s used %s, plus %s", use.Source, l.text(used), units.Percent(l.headroom))
-		switch {
-		case use.Kind == trial.LiveUnknown:
-			need, why = float64(l.goal.Before.Request(l.Limit)), "not below today's request: "+use.Source
-		case use.Kind != trial.LiveHeld || !l.heapFollowsLimit():
-		case today == 0 || used <= l.Ceiling(today):
-			continue
-		default:
-			rest := used - l.Ceiling(today)
-			if less := float64(l.roomForHeap(0, rest*(1+l.headroom))); less < need {
-				need, why = less, fmt.Sprintf("%s used %s more than its heap can hold, plus %s and a full heap", use.Source, l.text(rest), units.Percent(l.headroom))
-			}
+		if use.Kind == trial.LiveLimit {
+			today = max(today, use.Amount)
 		}
-		l.add(trial.FromProduction, need, "%s", why)
+	}
+	for _, use := range l.Live {
+		switch need, why := l.liveNeed(use); use.Kind {
+		case trial.LiveUsage, trial.LiveHeld:
+			l.add(trial.FromProduction, need, "%s", why)
+		case trial.LivePeak: // it counts page cache, which fills any limit, so it never proves one too low
+			switch {
+			case today > 0 && need > float64(today):
+				l.exactly(trial.FromToday, today, "not lowered: %s reached %s", use.Source, l.text(float64(use.Amount)))
+			case today == 0 && need > float64(l.Max):
+				l.exactly(trial.FromToday, 0, "none, as today: %s reached %s", use.Source, l.text(float64(use.Amount)))
+			default:
+				l.add(trial.FromProduction, need, "%s", why)
+			}
+		case trial.LiveKilled:
+			step := max(use.Amount, leastKillStep)
+			why = fmt.Sprintf("%s was OOM-killed at %s; plus %s", use.Source, l.text(float64(use.Amount)), l.text(float64(step)))
+			switch {
+			case today > 0 && use.Amount >= today:
+				l.add(trial.FromProduction, float64(use.Amount+step), "today's limit is too low: %s", why)
+			case today == 0 || use.Amount+step < today:
+				l.add(trial.FromProduction, float64(use.Amount+step), "%s", why)
+			default: // the user has raised it since
+				l.exactly(trial.FromToday, today, "not lowered: %s was OOM-killed at %s", use.Source, l.text(float64(use.Amount)))
+			}
+		case trial.LiveUnseen:
+			alone := l.sizing
+			alone.Live, alone.Keep = nil, ""
+			l.exactly(trial.FromToday, today, "not lowered: %s. The test alone gives %s", use.Source, l.text(float64(alone.memoryLimit().Amount)))
+		case trial.LiveUnknown:
+			l.add(trial.FromProduction, float64(l.goal.Before.Request(l.Limit)), "not below today's request: %s", use.Source)
+		}
 	}
 }
 
-// Unmet says that a limit is below what production has used, because no more is allowed; "" if it is not.
+// liveNeed is the limit for what production has used.
+func (s sizing) liveNeed(use trial.LiveUse) (need float64, why string) {
+	used, verb := float64(use.Amount), "used"
+	if use.Kind == trial.LivePeak {
+		verb = "reached"
+	}
+	need = used * (1 + s.headroom)
+	if rest, excused := s.besideHeap(used); excused {
+		if less := float64(s.roomForHeap(0, rest*(1+s.headroom))); less < need {
+			return less, fmt.Sprintf("%s %s %s more than its heap can hold, plus %s and a full heap", use.Source, verb, s.text(rest), units.Percent(s.headroom))
+		}
+	}
+	return need, fmt.Sprintf("%s %s %s, plus %s", use.Source, verb, s.text(used), units.Percent(s.headroom))
+}
+
+// besideHeap is the part of the live memory that today's heap can't hold. Only a JVM's heap excuses the other part: garbage fills it, and
+// it shrinks with the limit. Node.js and .NET grow their heaps for data, or keep that data beside them.
+func (s sizing) besideHeap(used float64) (rest float64, excused bool) {
+	today := s.goal.Before.Limit(s.Limit)
+	if !s.heapFollowsLimit() || !s.Heap.Fillable || today == 0 {
+		return used, false
+	}
+	return max(used-s.Ceiling(today), 0), true
+}
+
+// StaysUnlimited is true if a container without a memory limit gets none, whatever the trials show.
+func StaysUnlimited(g trial.Goal, f Facts) bool {
+	return sizing{Facts{Searched: f.Searched, Need: Figure{Amount: 1}, Live: f.Live}, g, g.Tuning.Headroom.Memory}.memoryLimit().Amount == 0
+}
+
+// Lighter is true if a test that used so many millicores or bytes is clearly lighter than production.
+func Lighter(r trial.Resource, tested, live float64) bool {
+	idle := idleMemory
+	if r == trial.CPU {
+		idle = idleCPU
+	}
+	return live > max(lighterBy*tested, tested+idle)
+}
+
+// ShorterRun says why the generous run of a Job did not do the work of its real runs; "" if it may have. A real run is slower if it has
+// less CPU, so the CPU time counts at today's limit.
+func ShorterRun(g trial.Goal, generous trial.Trial) string {
+	o := generous.Observation
+	took := o.Window + o.Job.Overhead
+	for _, c := range o.Containers {
+		if today, _ := g.Before.Of(c.Container); c.CPU != nil && today.CPULimit > 0 {
+			took = max(took, time.Duration(*c.CPU/today.CPULimit.Cores()*float64(o.Window))+o.Job.Overhead)
+		}
+	}
+	if g.Job.LastRun <= max(shorterRun*took, took+idleRun) {
+		return ""
+	}
+	return fmt.Sprintf("the copy ended after %s, but a real run took %s, so the copy did not do the same work. "+
+		"Give it data in workload.copy_patch (docs/jobs.md), or pass --ignore-production", units.Time(o.Window), units.Time(g.Job.LastRun))
+}
+
+// Unmet says that a limit is below what production has used or will fill, because no more is allowed; "" if it is not.
 func Unmet(g trial.Goal, l trial.Searched, limit Value) string {
 	for _, f := range limit.Floors {
-		if f.Source == trial.FromProduction && limit.Amount > 0 && float64(f.Amount) > float64(limit.Amount)*(1+headroomOf(g, l.Resource)) {
+		if (f.Source == trial.FromProduction || f.Source == trial.FromConfigured) && limit.Amount > 0 && float64(f.Amount) > float64(limit.Amount)*(1+headroomOf(g, l.Resource)) {
 			return fmt.Sprintf("%s may be %s at most, and production needs more (%s). Raise tuning.bounds, or pass --ignore-production",
 				l.Limit, l.Resource.Text(l.Max), strings.TrimSuffix(f.Why, cutToBounds))
 		}

@@ -1,7 +1,9 @@
 package policy
 
 import (
+	"cmp"
 	"testing"
+	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -47,8 +49,18 @@ func TestTheLargestFloorWins(t *testing.T) {
 		"a live Pod holds more":      {Facts{Live: live(trial.LiveHeld, 150)}, 110, 180, trial.FromProduction},
 		"the traffic is assumed":     {Facts{Live: live(trial.LiveUsage, 150)}, 150, 180, trial.FromProduction},
 		"and the usage is not known": {Facts{Live: live(trial.LiveUnknown, 0)}, 512, 512, trial.FromProduction},
-		"today's heap explains it":   {Facts{Heap: node, Live: live(trial.LiveHeld, 1000)}, 110, 379, trial.FromHeap},        // 259 + 120
-		"it explains only a part":    {Facts{Heap: node, Live: live(trial.LiveHeld, 1624)}, 110, 1440, trial.FromProduction}, // (1624 − 1024) × 1.2 / 0.5
+		"a peak":                     {Facts{Live: live(trial.LivePeak, 300)}, 110, 360, trial.FromProduction},
+		"page cache raises nothing":  {Facts{Live: live(trial.LivePeak, 2048)}, 110, 2048, trial.FromToday},
+		"a kill at today's limit":    {Facts{Live: live(trial.LiveKilled, 2048)}, 110, 4096, trial.FromProduction},
+		"at a much lower limit":      {Facts{Live: live(trial.LiveKilled, 64)}, 110, 164, trial.FromProduction},
+		"which was raised since":     {Facts{Live: live(trial.LiveKilled, 1500)}, 110, 2048, trial.FromToday},
+		"the past is unknown":        {Facts{Live: live(trial.LiveUnseen, 0)}, 110, 2048, trial.FromToday},
+		"a cache":                    {Facts{Live: live(trial.LiveCache, 200)}, 220, 360, trial.FromConfigured}, // (200 + 100) × 1.2
+		"a tmpfs":                    {Facts{Live: live(trial.LiveTmpfs, 200)}, 110, 360, trial.FromConfigured},
+
+		"the heap of Node.js excuses nothing": {Facts{Heap: node, Live: live(trial.LivePeak, 1000)}, 110, 1200, trial.FromProduction},
+		"that of a JVM explains it":           {Facts{Heap: jvm(0.75, false), LiveData: figure(20), Rest: figure(125), Live: live(trial.LiveUsage, 1500)}, 588, 600, trial.FromHeap},
+		"or only a part":                      {Facts{Heap: jvm(0.75, false), LiveData: figure(20), Rest: figure(125), Live: live(trial.LivePeak, 1786)}, 1040, 1200, trial.FromProduction}, // (1786 − 1536) × 1.2 / 0.25
 
 		"G1":                      {Facts{Heap: jvm(0.75, false), LiveData: figure(20), Rest: figure(125)}, 588, 600, trial.FromHeap}, // 150 / 0.25; 450 + 137.5
 		"a lean heap":             {Facts{Heap: jvm(0.75, true), LiveData: figure(20), Rest: figure(125)}, 188, 600, trial.FromHeap},  // 50 + 137.5
@@ -77,6 +89,45 @@ func TestProductionAboveTheBoundsIsUnmet(t *testing.T) {
 		limit := Size(today(), Facts{Searched: memory, Need: figure(100), Live: live(trial.LiveHeld, mib)}).Limit
 		if why := Unmet(today(), memory, limit); (why != "") != unmet {
 			t.Errorf("%dMi: %q", mib, why)
+		}
+	}
+}
+
+func TestAContainerWithoutALimitGetsNoneWithoutEvidence(t *testing.T) {
+	goal := today()
+	goal.Before[0].MemoryLimit, goal.Tuning.QoS = 0, scenarios.Guaranteed
+	for name, c := range map[string]struct {
+		live  []trial.LiveUse
+		limit int64
+	}{
+		"the past is unknown":             {live(trial.LiveUnseen, 0), 0},
+		"a LimitRange gives the Pods one": {append(live(trial.LiveUnseen, 0), live(trial.LiveLimit, 700)...), 700},
+		"a peak":                          {live(trial.LivePeak, 300), 360},
+		"a peak above the bounds":         {live(trial.LivePeak, 9000), 0},
+	} {
+		f := Facts{Searched: memory, Need: figure(100), Used: figure(100), Live: c.live}
+		if got := Size(goal, f); got.Limit.Amount != c.limit*mi || got.Request.Amount != cmp.Or(c.limit, 110)*mi || StaysUnlimited(goal, f) != (c.limit == 0) {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}
+
+func TestAJobThatEndsFarSoonerThanItsRealRunsIsNamed(t *testing.T) {
+	for name, c := range map[string]struct {
+		took, real time.Duration
+		limit      scenarios.MilliCPU
+		named      bool
+	}{
+		"it found no work":       {2500 * time.Millisecond, 40 * time.Minute, 1000, true},
+		"half the work":          {20 * time.Minute, 40 * time.Minute, 1000, false},
+		"today's limit slows it": {2 * time.Minute, 40 * time.Minute, 50, false},
+		"a matter of seconds":    {time.Second, 5 * time.Second, 0, false},
+		"it has never run":       {time.Second, 0, 0, false},
+	} {
+		goal := trial.Goal{Job: &scenarios.Job{LastRun: c.real}, Before: trial.Settings{{Container: "app", Resources: scenarios.Resources{CPULimit: c.limit}}}}
+		run := trial.Observation{Window: c.took, Job: &trial.JobRun{}, Containers: []trial.ContainerUse{{Container: "app", CPU: new(1.0)}}}
+		if why := ShorterRun(goal, trial.Trial{Observation: run}); (why != "") != c.named {
+			t.Errorf("%s: %q", name, why)
 		}
 	}
 }

@@ -52,7 +52,10 @@ func (l *floors) top() (most int64) {
 	return most
 }
 
-func height(f trial.Floor) int64 { return cmp.Or(f.Amount, math.MaxInt64) }
+// unlimited is the height of a limit that is not set.
+const unlimited = math.MaxInt64
+
+func height(f trial.Floor) int64 { return cmp.Or(f.Amount, unlimited) }
 
 // largest is cut to most, unless that is 0. Of equal floors the earlier one wins.
 func (l *floors) largest(most int64, cut string) Value {

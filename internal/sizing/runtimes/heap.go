@@ -19,6 +19,9 @@ type Program struct {
 	Command []string
 	// Env are its own variables. Inherited ones count as options, but do not tell which runtime it has.
 	Env, Inherited map[string]string
+	// Files is the text of the files with its settings. Tmpfs is the sum of the sizes of its volumes in memory.
+	Files string
+	Tmpfs int64
 }
 
 // Unread stands for the value of a variable that comes from elsewhere.

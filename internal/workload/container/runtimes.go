@@ -2,6 +2,9 @@ package container
 
 import (
 	"maps"
+	"regexp"
+
+	"github.com/docker/go-units"
 
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -15,6 +18,26 @@ func (p *Project) Heaps(service int) []trial.Heap {
 		return []trial.Heap{h}
 	}
 	return nil
+}
+
+var tmpfsSize = regexp.MustCompile(`[:,]size=(\w+)`)
+
+// Configured are the sizes of the caches and tmpfs of the measured service with this index, under the service's name.
+func (p *Project) Configured(service int) []trial.LiveUse {
+	s := p.services[service]
+	program := s.program()
+	for _, text := range s.Tmpfs {
+		if found := tmpfsSize.FindStringSubmatch(text); found != nil {
+			size, _ := units.RAMInBytes(found[1]) // the engine refuses a wrong one
+			program.Tmpfs += max(size, 0)
+		}
+	}
+	for _, v := range s.Volumes {
+		if v.Tmpfs != nil {
+			program.Tmpfs += int64(v.Tmpfs.Size)
+		}
+	}
+	return program.Configured(s.Name)
 }
 
 // ChangeHeaps implements workload.HeapChanger.

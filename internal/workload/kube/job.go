@@ -146,6 +146,47 @@ func runsAMonth(schedule string) (runs float64) {
 // Object is the original as ReadJob returns it.
 func (k *JobCopy) Object() objects.Object { return k.live }
 
+// LastRuns reads the runs that the cluster still has: how long a Pod took in the longest that completed, and the OOM kills of all.
+func (k *JobCopy) LastRuns(ctx context.Context) (longest time.Duration, kills []trial.LiveUse) {
+	list, err := objects.ListAll(ctx, k.cluster.Typed.BatchV1().Jobs(k.original.Namespace).List)
+	if err != nil {
+		list = &batch.JobList{} // the Job's own status is known
+	}
+	var one batch.Job
+	_ = kubernetes.Convert(map[string]any{"spec": k.live.Object["spec"]}, &one) // OpenJob has done the same
+	parallel := max(int64(*cmp.Or(one.Spec.Parallelism, new(int32))), 1)
+	turns := time.Duration(max((k.Completions+parallel-1)/parallel, 1))
+	for _, run := range list.Items {
+		if run.UID != k.live.GetUID() && !meta.IsControlledBy(&run, &k.live) {
+			continue
+		}
+		var took time.Duration
+		pods, _ := k.podsOf(ctx, meta.FormatLabelSelector(run.Spec.Selector)) // else the Job's times count, which include its waits
+		for _, pod := range pods {
+			kills = append(kills, oomKills(pod)...)
+			for _, s := range pod.Status.ContainerStatuses {
+				if ended := s.State.Terminated; ended != nil && pod.Status.Phase == core.PodSucceeded {
+					took = max(took, ended.FinishedAt.Sub(ended.StartedAt.Time), time.Nanosecond)
+				}
+			}
+		}
+		if s := run.Status; took == 0 && s.StartTime != nil && s.CompletionTime != nil {
+			took = s.CompletionTime.Sub(s.StartTime.Time) / turns
+		}
+		longest = max(longest, took)
+	}
+	scheduled, unknown := time.Parse(time.RFC3339, k.live.Text("status", "lastScheduleTime"))
+	if ended, err := time.Parse(time.RFC3339, k.live.Text("status", "lastSuccessfulTime")); longest == 0 && err == nil && unknown == nil {
+		longest = max(ended.Sub(scheduled), 0) / turns // the run itself is gone
+	}
+	return cmp.Or(longest, k.LastRun/turns), kills
+}
+
+// HasRun is true if the original has begun a run.
+func (k *JobCopy) HasRun() bool {
+	return k.live.Text("status", "lastScheduleTime") != "" || k.live.Text("status", "startTime") != ""
+}
+
 // LivePod is a Pod of the original's last run; nil if none is left.
 func (k *JobCopy) LivePod(ctx context.Context) *core.Pod {
 	selector, err := k.live.Selector()

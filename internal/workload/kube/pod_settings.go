@@ -43,6 +43,8 @@ type containerSettings struct {
 	settings []podSetting
 	// line is its command with the values of the variables.
 	line string
+	// configMaps is the text of the files that it mounts from ConfigMaps.
+	configMaps string
 	// unreadEnv are sources of envFrom, which may set any variable. unread are all sources that could not be read.
 	unreadEnv, unread []string
 }
@@ -239,6 +241,9 @@ func (c *containerSettings) addFiles(v core.Volume, read readSource) {
 		for _, file := range slices.Sorted(maps.Keys(data)) {
 			if !utf8.ValidString(data[file]) || len(items) > 0 && !slices.ContainsFunc(items, func(i core.KeyToPath) bool { return i.Key == file }) {
 				continue
+			}
+			if !secret {
+				c.configMaps += data[file] + "\n"
 			}
 			for line := range strings.Lines(data[file]) {
 				key, value := file, strings.TrimSpace(line)

@@ -30,6 +30,8 @@ type Production struct {
 	seen    map[types.UID]served
 	// silentAt is when a node of these Pods first stopped reporting; zero: never.
 	silentAt time.Time
+	// killed are the containers that were OOM-killed before the run, so the load is not the cause of their next kill.
+	killed []string
 }
 
 // served is how a Pod was when it was last seen well.
@@ -124,12 +126,17 @@ func (p *Production) look(ctx context.Context) (why, err error) {
 		}
 	}
 	for _, pod := range now {
-		switch harm := p.seen[pod.UID].worse(pod); {
-		case harm == "":
+		if p.seen == nil && p.progress != nil {
+			for _, kill := range oomKills(pod) {
+				p.killed = append(p.killed, kill.Container)
+			}
+		}
+		switch was := p.seen[pod.UID]; {
+		case was.worse(pod) == "", slices.Contains(p.killed, was.killedSince(pod)):
 		case p.progress != nil && kubernetes.OnSilentNode(pod) && p.firstSilence():
 			why = kubernetes.Evicted{Who: "live Pod " + pod.Name, How: "is on a node that stopped reporting"}
 		default:
-			return errors.New(harm), nil
+			return errors.New(was.worse(pod)), nil
 		}
 	}
 	for uid, was := range p.seen {
@@ -172,6 +179,19 @@ func (was served) worse(pod *core.Pod) string {
 		return fmt.Sprintf("live Pod %s is no longer Ready", pod.Name)
 	}
 	return ""
+}
+
+// killedSince is the container whose OOM kill explains why the Pod is worse than it was; "" if none does.
+func (was served) killedSince(pod *core.Pod) (container string) {
+	var newest time.Time
+	for _, s := range kubernetes.ContainerStatuses(pod) {
+		if end := cmp.Or(s.State.Terminated, s.LastTerminationState.Terminated); end != nil && !end.FinishedAt.Time.Before(newest) {
+			if newest, container = end.FinishedAt.Time, s.Name; end.Reason != "OOMKilled" || s.State.Running != nil && restartsOf(pod) == was.restarts {
+				container = ""
+			}
+		}
+	}
+	return container
 }
 
 func restartsOf(pod *core.Pod) (n int32) {

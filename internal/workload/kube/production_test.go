@@ -82,6 +82,32 @@ func TestASilentNodeIsExcusedOnce(t *testing.T) {
 	}
 }
 
+func TestOnlyPodsThatWereKilledBeforeTheRunMayBeKilledAgain(t *testing.T) {
+	pod := func(restarts int32, last string) *core.Pod {
+		return &core.Pod{ObjectMeta: meta.ObjectMeta{Name: "web-1", Namespace: "shop", UID: "1"}, Status: core.PodStatus{
+			Conditions: []core.PodCondition{{Type: core.PodReady, Status: core.ConditionTrue}},
+			ContainerStatuses: []core.ContainerStatus{{Name: "app", RestartCount: restarts, State: core.ContainerState{Running: &core.ContainerStateRunning{}},
+				LastTerminationState: core.ContainerState{Terminated: &core.ContainerStateTerminated{Reason: last}}}}}}
+	}
+	for _, c := range []struct {
+		before, during string
+		goesOn         bool
+	}{{"OOMKilled", "OOMKilled", true}, {"Error", "OOMKilled", false}, {"OOMKilled", "Error", false}} {
+		cluster := fake.NewSimpleClientset(pod(1, c.before))
+		k := copyIn(&kubernetes.Client{Typed: cluster}, Target{kind: deployment, Namespace: "shop", Object: "web"})
+		p := Production{workload: k.Kube, selectors: []string{""}, progress: k.liveProgress}
+		if why, err := p.look(t.Context()); why != nil || err != nil {
+			t.Fatal(why, err)
+		}
+		if _, err := cluster.CoreV1().Pods("shop").Update(t.Context(), pod(2, c.during), meta.UpdateOptions{}); err != nil {
+			t.Fatal(err)
+		}
+		if why, err := p.look(t.Context()); err != nil || why == nil != c.goesOn {
+			t.Errorf("%+v: %v (%v)", c, why, err)
+		}
+	}
+}
+
 func TestThePauseEndsWithAsManyPodsAsBefore(t *testing.T) {
 	k := copyIn(&kubernetes.Client{}, Target{kind: deployment, Object: "web"})
 	for _, c := range []struct {

@@ -23,6 +23,14 @@ func (l *Local) Heaps() (all []trial.Heap) {
 	return all
 }
 
+// Configured are the sizes of caches in the commands of the containers.
+func (l *Local) Configured() (all []trial.LiveUse) {
+	for _, c := range l.file.Workload.Containers {
+		all = append(all, programOf(c).Configured(c.Name)...)
+	}
+	return all
+}
+
 // ChangeHeaps implements workload.HeapChanger.
 func (l *Local) ChangeHeaps(changes runtimes.HeapChanges) error {
 	l.nextHeaps = changes

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/built"
@@ -89,6 +90,20 @@ func TestJobTunedThenApplied(t *testing.T) {
 				t.Errorf("%s has %s, want %v", c.applied, got, limit)
 			}
 		})
+	}
+}
+
+// The real run takes 30 s, and the copy less than two.
+func TestJobIsComparedWithItsLastRun(t *testing.T) {
+	t.Parallel()
+	s, tune := newJobSite(t, "job/report", strings.NewReplacer("suspend: true, ", "", "-no-such-flag", `-last-mib, "60", -takes, 30s`).Replace(jobManifest))
+	s.Kubectl(t, "-n", s.ns, "wait", "--for=condition=Complete", s.object, "--timeout=5m")
+	for flag, want := range map[string]int{"--ignore-production=false": 3, "--ignore-production": 0} {
+		code, printed := s.run(t, append(tune, flag)...)
+		t.Logf("it printed:\n%s", printed)
+		if r := s.report(t, printed); code != want || r.Goal.Job.LastRun >= 29*time.Second != (want == 3) {
+			t.Errorf("%s: exit code %d after a last run of %v", flag, code, r.Goal.Job.LastRun)
+		}
 	}
 }
 

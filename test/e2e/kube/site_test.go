@@ -165,6 +165,7 @@ func (s site) tune(t *testing.T, args ...string) (code int, printed string) {
 
 // saved is the part of report.json that these tests look at.
 type saved struct {
+	Goal     trial.Goal    `json:"goal"`
 	Result   trial.Result  `json:"result"`
 	Trials   []trial.Trial `json:"trials"`
 	Warnings []string      `json:"warnings"`

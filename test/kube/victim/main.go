@@ -49,6 +49,7 @@ func main() {
 	flag.StringVar(&o.calls, "calls", "", "URLs to get for every request, with commas between them")
 	needs := flag.String("needs", "", "URL that must answer at the start, or the process ends with exit code 3")
 	lastMiB := flag.Int("last-mib", 0, "be a Job that takes this much memory just before it ends")
+	takes := flag.Duration("takes", 1200*time.Millisecond, "how long that Job waits before")
 	flag.Parse()
 	if call(context.Background(), *needs) != nil {
 		crash()
@@ -62,7 +63,7 @@ func main() {
 		os.Exit(1)
 	}
 	if *lastMiB > 0 {
-		time.Sleep(1200 * time.Millisecond)
+		time.Sleep(*takes)
 		take(*lastMiB << 20)
 		time.Sleep(100 * time.Millisecond)
 		return

@@ -26,6 +26,7 @@ var (
 var shared kube.Shared
 
 func TestMain(m *testing.M) {
+	flag.BoolVar(&shared.VM, "vm", false, "add the node with cgroup v2 to the cluster that is started, and let TestDays use it")
 	code := m.Run()
 	shared.Close()
 	os.Exit(code)

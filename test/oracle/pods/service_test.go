@@ -56,12 +56,13 @@ func (s service) read(t *testing.T) scenarios.File {
 	return file
 }
 
-// loadImage makes the image, unless the node has it from an earlier run.
-func (s service) loadImage(t *testing.T, c *kube.Cluster) (image string) {
+// loadImage makes the image without some of its files, unless the node has it from an earlier run.
+func (s service) loadImage(t *testing.T, c *kube.Cluster, without ...string) (image string) {
 	const script = "test/oracle/pods/image.sh"
 	sources, err := filepath.Glob(filepath.Join(filepath.Dir(s.file()), "*"))
 	must(t, err)
 	hash := sha256.New()
+	hash.Write([]byte(strings.Join(without, " ")))
 	for _, path := range append(sources, filepath.Join(top, script)) {
 		text, err := os.ReadFile(path)
 		must(t, err)
@@ -76,6 +77,9 @@ func (s service) loadImage(t *testing.T, c *kube.Cluster) (image string) {
 	pack.Dir = top
 	if out, err := pack.CombinedOutput(); err != nil {
 		t.Fatalf("image of %s: %v\n%s", s.name, err, out)
+	}
+	if len(without) > 0 {
+		must(t, exec.CommandContext(t.Context(), "tar", append([]string{"--delete", "-f", files}, without...)...).Run())
 	}
 	c.LoadFiles(t, image, files, "1000:1000")
 	return image

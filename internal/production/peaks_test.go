@@ -1,0 +1,46 @@
+package production
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// No Pod counts its requests. The peak of web lies in the last minute before an OOM kill, in a Pod that is gone.
+func TestPeaks(t *testing.T) {
+	end := time.Now().Truncate(time.Minute)
+	idle := func(time.Duration) float64 { return 0 }
+	upload := func(ago time.Duration) float64 {
+		if ago == 20*time.Hour+time.Minute {
+			return 150
+		}
+		return 0
+	}
+	m := serve(t, end, time.Minute,
+		pod{name: "web-7d9f8b6c5d-x2x4z", image: "web:1", from: 30 * time.Hour, to: 10 * time.Hour, rate: upload, throttled: 0.1, restart: 20 * time.Hour},
+		pod{name: "web-5c6b7d8f9b-b2b4z", image: "web:2", from: 10 * time.Hour, rate: idle},
+		pod{name: "web-plimsoll-5c6b7d8f9b-c2c4z", image: "web:2", from: time.Hour, rate: idle, leak: 900},
+		pod{name: "young-5c6b7d8f9b-d2d4z", image: "young:1", from: 5 * time.Hour, rate: idle},
+		pod{name: "report-29100200-f2f4z", image: "report:1", from: 9 * time.Hour, to: 8 * time.Hour, rate: idle, leak: 60})
+	for _, c := range []struct {
+		kind, name   string
+		peak, killed int64 // in Mi
+		aDay         bool
+	}{{"Deployment", "web", 250, memoryLimitMi, true}, {"Deployment", "young", 100, 0, false}, {"CronJob", "report", 160, 0, false}, {"Deployment", "other", 0, 0, false}} {
+		all, err := m.Peaks(t.Context(), Workload{Namespace: "shop", Kind: c.kind, Name: c.name}, end)
+		if err != nil {
+			t.Fatal(err)
+		}
+		of := func(kind trial.LiveKind) trial.LiveUse {
+			if at := slices.IndexFunc(all, func(u trial.LiveUse) bool { return u.Kind == kind && u.Container == "app" }); at >= 0 {
+				return all[at]
+			}
+			return trial.LiveUse{}
+		}
+		if peak := of(trial.LivePeak); peak.Amount>>20 != c.peak || of(trial.LiveKilled).Amount>>20 != c.killed || peak.Covers >= 24*time.Hour != c.aDay {
+			t.Errorf("%s: %+v", c.name, all)
+		}
+	}
+}
