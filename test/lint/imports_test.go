@@ -59,7 +59,7 @@ var mayImport = map[string][]string{
 	"queue":                 {"scenarios", "queue/brokers"},
 	"queue/brokers":         {},
 	"loadgen/remote":        {"remoteload", "input/packed", "remoteload/clock", "loadgen/wire"},
-	"process":               {"scenarios", "observer", "sizing/runtimes"},
+	"process":               {"scenarios", "trial", "observer", "sizing/runtimes"},
 	"kubernetes/sidecar":    {"process", "scenarios", "trial", "observer", "observer/cgroup", "observer/connections"},
 	"kubernetes":            {"scenarios", "fault", "display/shell"},
 	"kubernetes/agent":      {"kubernetes/manifest", "kubernetes/sidecar", "remoteload", "remoteload/clock", "scenarios", "trial", "observer", "observer/kube", "observer/connections", "loadgen", "loadgen/wire", "loadgen/remote"},

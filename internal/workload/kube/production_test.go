@@ -85,7 +85,7 @@ func TestASilentNodeIsExcusedOnce(t *testing.T) {
 func TestOnlyPodsThatWereKilledBeforeTheRunMayBeKilledAgain(t *testing.T) {
 	pod := func(restarts int32, last string) *core.Pod {
 		return &core.Pod{ObjectMeta: meta.ObjectMeta{Name: "web-1", Namespace: "shop", UID: "1"}, Status: core.PodStatus{
-			Conditions: []core.PodCondition{{Type: core.PodReady, Status: core.ConditionTrue}},
+			Conditions: []core.PodCondition{{Type: core.PodReady, Status: core.ConditionTrue, LastTransitionTime: meta.Now()}},
 			ContainerStatuses: []core.ContainerStatus{{Name: "app", RestartCount: restarts, State: core.ContainerState{Running: &core.ContainerStateRunning{}},
 				LastTerminationState: core.ContainerState{Terminated: &core.ContainerStateTerminated{Reason: last}}}}}}
 	}

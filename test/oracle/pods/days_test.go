@@ -197,7 +197,7 @@ func (v visitor) send(method, path, body string) {
 	var reply *http.Response
 	call, err := http.NewRequestWithContext(ctx, method, v.url+path, strings.NewReader(body))
 	if err == nil {
-		call.Close = true
+		defer http.DefaultClient.CloseIdleConnections() // not by a header, with which Webdis never answers a PUT
 		reply, err = http.DefaultClient.Do(call)
 	}
 	if err == nil {
