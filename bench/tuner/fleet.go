@@ -86,8 +86,8 @@ func (s *specimen) container(r *rand.Rand, name string, i int) sim.Container {
 	}
 	c.Curve = sim.Queue(uniform(r, 0.7, 1.5))
 	if i == 0 && r.Float64() < 0.35 {
-		curves := sim.MeasuredCurves()
-		c.Curve, s.replayed = sim.Table(curves[r.IntN(len(curves))].Points), true
+		curves := measuredCurves()
+		c.Curve, s.replayed = curveThrough(curves[r.IntN(len(curves))].Points), true
 	}
 	if i == 0 && r.Float64() < 0.05 {
 		c.Cliff, s.cliff = uniform(r, 5, 10), true
@@ -181,7 +181,7 @@ func traits() []trait {
 			first(s).StartCPU = 60 * first(s).Usage / 1000
 		}},
 		{"bursts of 4 times the mean", func(s *specimen, _ *rand.Rand) {
-			first(s).Curve = sim.Table([]sim.CurvePoint{{Depth: 1.05, Stretch: 60, Throttled: 0.95}, {Depth: 2, Stretch: 20, Throttled: 0.4},
+			first(s).Curve = curveThrough([]curvePoint{{Depth: 1.05, Stretch: 60, Throttled: 0.95}, {Depth: 2, Stretch: 20, Throttled: 0.4},
 				{Depth: 3, Stretch: 4, Throttled: 0.15}, {Depth: 4, Stretch: 1.05, Throttled: 0.02}, {Depth: 5, Stretch: 1}})
 		}},
 		{"memory that doubles over 20 minutes", func(s *specimen, _ *rand.Rand) {
