@@ -114,7 +114,7 @@ func reasons(r Run) (all []string) {
 		}
 		add(" request "+e.RequestReason, e.RequestFloors)
 		add(fmt.Sprintf(" limit %s: %s", e.Resource.Text(e.Recommended), e.LimitReason), e.Floors)
-		if e.LeastSafe > 0 && len(e.Floors) > 0 {
+		if e.LeastSafe > 0 && len(e.Floors) > 0 && e.Warm == nil {
 			all = append(all, fmt.Sprintf("  The lowest safe limit is %s.", e.Resource.Text(e.LeastSafe)))
 		}
 	}

@@ -215,7 +215,8 @@ type Evidence struct {
 	RequestFloors []Floor `json:"request_floors,omitempty"`
 	// Files is the part of a memory limit that is room for the files that the first Pod on a node reads.
 	Files int64 `json:"room_for_files,omitempty"`
-	// LeastSafe is the least limit that a soak confirmed, if Recommended is larger or not set.
+	// LeastSafe is the least limit that a soak confirmed, if Recommended is larger or not set. For a CPU limit that was not searched, it is
+	// the least at which a trial passed.
 	LeastSafe int64 `json:"least_safe_limit,omitempty"`
 	// Warm is the usage that a CPU request follows; nil if the request was tested as a limit.
 	Warm *WarmUse `json:"warm_usage,omitempty"`

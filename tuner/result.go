@@ -179,6 +179,11 @@ func (s *search) evidence(l *limit, printed trial.Settings) trial.Evidence {
 	if v.Tested.Amount != e.Recommended {
 		e.LeastSafe = v.Tested.Amount
 	}
+	for _, t := range s.trials {
+		if value := t.Step.Settings.Limit(l.Limit); l.warm && t.Verdict.Judgement == trial.Pass && value > 0 && (e.LeastSafe == 0 || value < e.LeastSafe) {
+			e.LeastSafe = value
+		}
+	}
 	if l.failed != nil {
 		e.Below = failureAt(l.failed, l.failed.Step.Settings.Limit(l.Limit))
 	}

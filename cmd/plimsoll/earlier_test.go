@@ -2,6 +2,8 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
+	"os"
 	"strings"
 	"testing"
 
@@ -14,7 +16,7 @@ import (
 
 func TestEarlierFlagsAreTaken(t *testing.T) {
 	root := (&app{}).rootCommand()
-	for line := range strings.Lines(string(earlier.Read(t, "a5042d0a", "flags.txt"))) {
+	for line := range strings.Lines(string(earlier.Read(t, "a5042d0a", "flags.txt")) + string(earlier.Read(t, "1aff9347", "flags.txt"))) {
 		command, flag, _ := strings.Cut(strings.TrimSpace(line), " --")
 		if c, rest, err := root.Find(strings.Fields(command)); err != nil || len(rest) > 0 || c.Flag(flag) == nil {
 			t.Errorf("%s --%s is gone; keep it, and deprecate it", command, flag)
@@ -22,36 +24,114 @@ func TestEarlierFlagsAreTaken(t *testing.T) {
 	}
 }
 
+// eachRelease runs a test in an empty folder, for the releases that have the files of every command.
+func eachRelease(t *testing.T, test func(t *testing.T, release string)) {
+	for _, release := range []string{"a5042d0a", "1aff9347"} {
+		t.Run(release, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			test(t, release)
+		})
+	}
+}
+
 func TestEarlierInputsAreTaken(t *testing.T) {
-	t.Chdir(t.TempDir())
-	earlier.Copy(t, "a5042d0a/tune", "tune", "scenarios.yaml", "report.json")
-	earlier.Copy(t, "a5042d0a/capacity", "capacity", "report.json")
-	earlier.Copy(t, "a5042d0a/replay", "replay", "hpa.yaml", "rate.csv")
-	earlier.Copy(t, "a5042d0a/findings", "findings", "hpa.yaml", "web.yaml")
-	for line, says := range map[string]string{
-		"check tune/scenarios.yaml --baseline tune/report.json":                           "nothing got worse",
-		"replay -f replay/hpa.yaml --csv replay/rate.csv --capacity capacity/report.json": "never over capacity",
-		"compat -f findings -o json":                                                      `"rule": "R7"`,
-	} {
-		if got := plimsoll(t, nil, strings.Fields(line)...); !strings.Contains(got.Out, says) {
-			t.Errorf("%s: %+v", line, got)
+	eachRelease(t, func(t *testing.T, release string) {
+		earlier.Copy(t, release+"/tune", "tune", "scenarios.yaml", "report.json")
+		earlier.Copy(t, release+"/capacity", "capacity", "report.json")
+		earlier.Copy(t, release+"/replay", "replay", "hpa.yaml", "rate.csv")
+		earlier.Copy(t, release+"/findings", "findings", "hpa.yaml", "web.yaml")
+		for line, says := range map[string]string{
+			"check tune/scenarios.yaml --baseline tune/report.json":                           "nothing got worse",
+			"replay -f replay/hpa.yaml --csv replay/rate.csv --capacity capacity/report.json": "never over capacity",
+			"compat -f findings -o json":                                                      `"rule": "R7"`,
+		} {
+			if got := plimsoll(t, nil, strings.Fields(line)...); !strings.Contains(got.Out, says) {
+				t.Errorf("%s: %+v", line, got)
+			}
 		}
+	})
+}
+
+func TestEarlierRunsAreResumed(t *testing.T) {
+	eachRelease(t, func(t *testing.T, release string) {
+		for command, flags := range map[string]string{"tune": "", "envelope": "--peak 600/s --cpu 500m,1 --max-replicas 2"} {
+			earlier.Copy(t, release+"/"+command, command, "scenarios.yaml")
+			folder := command + "/reports/2026-12-26-093254"
+			earlier.Copy(t, release+"/"+command, folder, "run.plimsoll")
+			if err := os.Truncate(folder+"/run.plimsoll", int64(len(earlier.Read(t, release+"/"+command, "run.plimsoll"))/2)); err != nil { // as after a kill
+				t.Fatal(err)
+			}
+			got := plimsoll(t, nil, strings.Fields(command+" "+command+"/scenarios.yaml --resume --report-dir "+command+"/reports "+flags)...)
+			if _, err := os.Stat(folder + "/report.json"); got.Code != 0 || err != nil {
+				t.Errorf("%s: %v: %+v", command, err, got)
+			}
+		}
+	})
+}
+
+func TestEarlierFilesOfEachKindAreValid(t *testing.T) {
+	t.Chdir(t.TempDir())
+	names := []string{"compose-application.yaml", "cronjob.yaml", "docker-image.yaml", "job-local.yaml", "worker-celery.yaml", "worker-cluster.yaml",
+		"worker-kafka.yaml", "worker-redis-stream.yaml", "worker-sidekiq.yaml"}
+	earlier.Copy(t, "1aff9347/kinds", ".", append([]string{"compose.yaml"}, names...)...)
+	for _, name := range names {
+		if got := plimsoll(t, nil, "validate", name); got.Code != 0 {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}
+
+func TestAnEarlierResultIsApplied(t *testing.T) {
+	t.Chdir(t.TempDir())
+	earlier.Copy(t, "1aff9347/worker", ".", "report.json")
+	const manifest = `apiVersion: apps/v1
+kind: Deployment
+metadata: {name: worker, namespace: batch}
+spec:
+  template:
+    spec:
+      containers:
+        - name: worker
+          resources:
+            requests: {cpu: 100m, memory: 512Mi}
+            limits: {memory: 512Mi}
+`
+	if err := errors.Join(os.Mkdir("deploy", 0o755), os.WriteFile("deploy/worker.yaml", []byte(manifest), 0o644)); err != nil {
+		t.Fatal(err)
+	}
+	got := plimsoll(t, nil, "apply", "report.json", "--to", "deploy", "--yes", "--allow", "image")
+	if now, _ := os.ReadFile("deploy/worker.yaml"); got.Code != 0 || !strings.Contains(string(now), "requests: {cpu: 280m, memory: 109Mi}") {
+		t.Errorf("%+v\n%s", got, now)
 	}
 }
 
 // Its workloads are done, so none is tested again.
 func TestEarlierFleetIsResumed(t *testing.T) {
+	eachRelease(t, func(t *testing.T, release string) {
+		earlier.Copy(t, release+"/fleet/tests", "tests", "api.yaml", "web.yaml")
+		earlier.Copy(t, release+"/fleet", "plimsoll-report/fleet/2026-12-26-093254", "fleet.json")
+		got := plimsoll(t, nil, "check", "tests", "--resume", "-y", "-o", "json")
+		now, err := reports.ReadFleet([]byte(got.Out))
+		if err != nil || got.Code != 0 {
+			t.Fatalf("%v: %+v", err, got)
+		}
+		was, _ := reports.ReadFleet(earlier.Read(t, release+"/fleet", "fleet.json"))
+		if diff := cmp.Diff(was.Rows, now.Rows); diff != "" || now.Spent > was.Spent/10 {
+			t.Errorf("after %v of trials (-want +got):\n%s", now.Spent, diff)
+		}
+	})
+}
+
+// The CPU limit of this file is kept, so it is not searched.
+func TestAKeptCPULimitHasItsLeastSafeValue(t *testing.T) {
 	t.Chdir(t.TempDir())
-	earlier.Copy(t, "a5042d0a/fleet/tests", "tests", "api.yaml", "web.yaml")
-	earlier.Copy(t, "a5042d0a/fleet", "plimsoll-report/fleet/2026-12-26-093254", "fleet.json")
-	got := plimsoll(t, nil, "check", "tests", "--resume", "-y", "-o", "json")
-	now, err := reports.ReadFleet([]byte(got.Out))
-	if err != nil || got.Code != 0 {
-		t.Fatalf("%v: %+v", err, got)
+	earlier.Copy(t, "a5042d0a/tune", ".", "scenarios.yaml")
+	var report struct{ Result trial.Result }
+	if err := json.Unmarshal([]byte(plimsoll(t, nil, "tune", "-o", "json").Out), &report); err != nil {
+		t.Fatal(err)
 	}
-	was, _ := reports.ReadFleet(earlier.Read(t, "a5042d0a/fleet", "fleet.json"))
-	if diff := cmp.Diff(was.Rows, now.Rows); diff != "" || now.Spent > was.Spent/10 {
-		t.Errorf("after %v of trials (-want +got):\n%s", now.Spent, diff)
+	if e := report.Result.Evidence[0]; e.Warm == nil || e.LeastSafe <= 0 || e.LeastSafe > e.Recommended {
+		t.Errorf("%+v", e)
 	}
 }
 

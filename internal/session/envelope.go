@@ -158,6 +158,7 @@ func (c *envelopeSearch) resume(r *run) error {
 	if err := r.resumeLog(c.resumed); err != nil {
 		return err
 	}
+	c.search.Plan.Reserve = 0 // the plans of earlier versions have none
 	err := json.Unmarshal(r.contents.Header.Plan, &c.search.Plan)
 	asked.Budget, asked.Reserve = c.search.Plan.Budget, c.search.Plan.Reserve
 	if now, _ := json.Marshal(asked); err != nil || !slices.Equal(now, r.contents.Header.Plan) { // a plan holds only numbers and text
