@@ -16,6 +16,7 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // mounted is a shop with its source and its database in folders. It starts only with the user's files as they were, and writes to all.
@@ -151,6 +152,20 @@ func TestSearchOnCopies(t *testing.T) {
 	l.run("tune compose.yaml --entry web", 0)
 	if trials := l.report().Trials; len(trials) < 2 {
 		t.Errorf("%d trials show no reset", len(trials))
+	}
+}
+
+// Without copies, the steps of capacity go on with warm containers.
+func TestCapacityOnCopies(t *testing.T) {
+	tier.E2E(t)
+	l := newLaptop(t)
+	defer l.holds(l.contents())
+	l.stop(l.writeMounted())
+	defer l.hasFiles(l.files())
+	out, _ := l.command("capacity compose.yaml --service web --max-rate 40/s").CombinedOutput() // the rate that it finds does not matter
+	trials := l.report().Trials
+	if len(trials) < 2 || slices.ContainsFunc(trials, func(x trial.Trial) bool { return !x.Observation.Fresh || x.Observation.NeverReady }) {
+		t.Errorf("%d trials show no reset:\n%s", len(trials), out)
 	}
 }
 

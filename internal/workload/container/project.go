@@ -167,10 +167,10 @@ func (p *Project) Emulated() (names []string) {
 func (p *Project) MaySwap() bool { return !p.info.SwapLimit }
 
 // Apply replaces all services and volumes if anything has to change, because a kill may have left a database half written. AwaitReady
-// starts the new containers.
+// starts the new containers. With copies of the user's files, every trial gets new ones, so that all start from the same state.
 func (p *Project) Apply(ctx context.Context, settings trial.Settings, fresh bool) (restarted bool, err error) {
 	unready := func(s *service) bool { return !p.instanceOf(s).ready }
-	if !fresh && slices.Equal(p.settings, settings) && p.heaps.Equal(p.nextHeaps) && len(p.Exits()) == 0 && !slices.ContainsFunc(p.services, unready) {
+	if !fresh && len(p.Originals) == 0 && slices.Equal(p.settings, settings) && p.heaps.Equal(p.nextHeaps) && len(p.Exits()) == 0 && !slices.ContainsFunc(p.services, unready) {
 		return false, nil
 	}
 	p.settings, p.heaps = slices.Clone(settings), p.nextHeaps
