@@ -61,8 +61,11 @@ func (s workerSite) of(t *testing.T, name, kind string, edits ...[2]string) (_ w
 	s.object, s.dir = "deploy/"+name, t.TempDir()
 	s.awaitReady(t)
 	_, file = s.run(t, "init", s.object, "-n", s.ns, "--worker", kind)
-	for _, e := range append(edits, [][2]string{{`image: (redis|rabbitmq):\S+`, "image: localhost/test-broker:1"}, {"warmup: auto", "warmup: 1s"},
-		{"for: auto", "for: 13s"}, {"max: 4}", "max: 500m}"}, {"max: 4Gi}", "max: 512Mi}"}, {"startup: 2m", "startup: 4m"}}...) {
+	if !*longRuns {
+		file = strings.NewReplacer("warmup: auto", "warmup: 1s", "for: auto", "for: 13s").Replace(file)
+	}
+	for _, e := range append(edits, [][2]string{{`image: (redis|rabbitmq):\S+`, "image: localhost/test-broker:1"},
+		{"max: 4}", "max: 500m}"}, {"max: 4Gi}", "max: 512Mi}"}, {"startup: 2m", "startup: 4m"}}...) {
 		file = regexp.MustCompile(e[0]).ReplaceAllString(file, e[1])
 	}
 	return s, file
@@ -150,19 +153,55 @@ func (s workerSite) timeConnected(t *testing.T) (stop func() time.Duration) {
 	return func() time.Duration { end(); looking.Wait(); return last.Sub(first) }
 }
 
+var (
+	celeryTask  = [][2]string{{"task: CHANGE_ME", "task: tasks.digest"}, {`\[\[\]`, `[[1, "test-message"]`}}
+	celeryQueue = [2]string{"name: CHANGE_ME", "name: digests"}
+	sidekiqJob  = [2]string{`CHANGE_ME", "args": \[`, `DigestJob", "args": [1, "test-message"`}
+)
+
+// Each worker is tuned to the end. Then a copy soaks on its own broker for an hour. Live messages flow all the time.
+func TestLongWorkers(t *testing.T) {
+	whole(t)
+	all := newWorkerSite(t)
+	for kind, edits := range map[string][][2]string{"sidekiq": {sidekiqJob}, "celery": append(celeryTask, celeryQueue)} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			s, file := all.of(t, kind, kind, append(edits, [2]string{`(?m)^  assumed:.*\n`, ""})...)
+			stop := s.feed(t, kind)
+			t.Run("tune", func(t *testing.T) {
+				code, printed := s.tuneWith(t, file, 24, "--max-time", "25m")
+				if t.Logf("exit code %d\n%s", code, printed); code != 0 {
+					t.Error("no values were confirmed")
+				}
+			})
+			t.Run("hour", func(t *testing.T) { s.soakForAnHour(t, file) })
+			s.handledOnce(t, stop())
+		})
+	}
+}
+
+func (s workerSite) soakForAnHour(t *testing.T, file string) {
+	file = regexp.MustCompile(`(?s)\nscenarios:.*?\nslos:`).ReplaceAllString(file, "\nscenarios: [{name: soak, kind: soak, rate: 10/s, warmup: 10s, for: 1h}]\nslos:")
+	s.writeAll(t, map[string]string{"hour.yaml": strings.Replace(file, "time: 1h30m", "time: 3h", 1)})
+	code, printed := s.run(t, "check", "hour.yaml", "--yes", "-n", s.ns, "--slo", "p90 < 5s", "--slo", "errors < 1%",
+		"--load-from", "job", "--metrics", "sidecar", "--image", kube.PlimsollImage)
+	if t.Logf("exit code %d\n%s", code, printed); code != 0 {
+		t.FailNow()
+	}
+	if o := s.report(t, printed).Trials[0].Observation; o.Window < 59*time.Minute || o.Load.Outcomes["ok"] != o.Load.Hits {
+		t.Errorf("after %v: %+v", o.Window, o.Load.Outcomes)
+	}
+}
+
 func TestWorkers(t *testing.T) {
 	all, trials := newWorkerSite(t), 1
-	if *longRuns {
-		trials = 24
-	}
-	task := [][2]string{{"task: CHANGE_ME", "task: tasks.digest"}, {`\[\[\]`, `[[1, "test-message"]`}}
 	for name, c := range map[string]struct {
 		kind  string
 		edits [][2]string
 	}{
-		"Sidekiq with a metrics Service": {"sidekiq", [][2]string{{`CHANGE_ME", "args": \[`, `DigestJob", "args": [1, "test-message"`}}},
-		"Celery with envFrom":            {"celery", append(task, [2]string{"name: CHANGE_ME", "name: digests"})},
-		"Celery on the live broker": {"celery", append(task, [][2]string{{`(?s)initContainers:.*?(containers:)`, "$1"}, {`CELERY_BROKER_URL, value: ".*"`, "QUEUE, value: CHANGE_ME"},
+		"Sidekiq with a metrics Service": {"sidekiq", [][2]string{sidekiqJob}},
+		"Celery with envFrom":            {"celery", append(celeryTask, celeryQueue)},
+		"Celery on the live broker": {"celery", append(celeryTask, [][2]string{{`(?s)initContainers:.*?(containers:)`, "$1"}, {`CELERY_BROKER_URL, value: ".*"`, "QUEUE, value: CHANGE_ME"},
 			{`.*CELERY_BROKER_.*\n`, ""}, {"CHANGE_ME", "digests-plimsoll"}, {"127.0.0.1", all.brokers}}...)},
 	} {
 		t.Run(name, func(t *testing.T) {
