@@ -40,10 +40,10 @@ IMAGE ?= ghcr.io/plimsoll/plimsoll:$(subst +,-,$(VERSION))
 BUILD = CGO_ENABLED=0 $(GO) build -trimpath -ldflags '-buildid= -s -w -X main.buildVersion=$(VERSION)'
 
 # These tests start the programs of `make build`; without the variables each test builds its own.
-kill check-noise restore e2e-v2 e2e-long oracle-pods hold compare: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
+kill check-noise restore e2e-v2 e2e-long oracle-pods hold days learned compare: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
 kill check-noise restore e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
 
-.PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-pods hold compare oracle-soak oracle-capacity full-node kill check-noise screenshots restore test-v2 oracle-v2
+.PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-pods hold days learned compare oracle-soak oracle-capacity full-node kill check-noise screenshots restore test-v2 oracle-v2
 .PHONY: site examples cluster cluster-down cluster-needs vm-needs e2e e2e-engine e2e-v2 e2e-kind e2e-long image image-push release release-tools release-dry-run clean
 
 help: ## print this list
@@ -167,6 +167,12 @@ days: build ## five services, or SERVICES=a,b, live through a day that tune neve
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs $(if $(VM),vm-needs); fi
 	@$(call install,httpbin radicale webdis pushgateway caddy)
 	$(GO) test -count=1 -v -timeout 3h -parallel 5 -run TestDays ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/days' -services='$(SERVICES)' -day=11m $(if $(VM),-vm)
+
+learned: build ## three services under a mixed load are tuned without --path: from logs, from /metrics and from a Prometheus; 20 minutes
+	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
+	@$(call install,radicale httpbin prometheus)
+	@test/need.sh pip3 python3-pip && pip3 install --quiet --upgrade --no-deps --target .cache/oracle/httpbin prometheus-flask-exporter==0.23.2 prometheus-client==0.21.1
+	$(GO) test -count=1 -v -timeout 2h -parallel 3 -run TestLearned ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/learned' -services='$(SERVICES)' -learn -hold=4m
 
 # Its steps are kept beside those of hold.
 compare: build ## after make hold: our values, KRR's and the VPA's each carry the load for COMPARE (15m) on a busy node, TOGETHER (1) sets at a time

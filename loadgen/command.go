@@ -18,6 +18,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/loadgen/external"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -48,7 +49,7 @@ func runCommand(ctx context.Context, plan Plan, secrets *redact.Filter) (Result,
 	}
 	if plan.Begin != nil {
 		at, err := plan.Begin(ctx)
-		if err != nil || !wait(ctx, time.Until(at)) {
+		if err != nil || !sleep.For(ctx, time.Until(at)) {
 			return Result{Started: time.Now()}, nil // it was cancelled
 		}
 	}

@@ -3,6 +3,8 @@ package loadgen
 import (
 	"context"
 	"time"
+
+	"github.com/plimsoll/plimsoll/internal/sleep"
 )
 
 // http1Loop is HTTP/1.1 on an event loop: a connection carries one hit at a time.
@@ -34,7 +36,7 @@ func (l *http1Loop) openAll(ctx context.Context) {
 	for i := range l.replicas {
 		r := &l.replicas[i]
 		for n := range l.connections {
-			if n%group == group-1 && !wait(ctx, openingPause) {
+			if n%group == group-1 && !sleep.For(ctx, openingPause) {
 				return
 			}
 			c, _, err := l.open(r)

@@ -32,6 +32,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/tier"
 )
@@ -261,7 +262,7 @@ func TestSilentConnectionAlike(t *testing.T) {
 		plan.Traffic.FollowRedirects, plan.Traffic.Timeout, plan.Scenario.Stages[0].For = library, 100*time.Millisecond, time.Minute
 		plan.Traffic.HitsPerConnection = 50
 		go func() {
-			for connections.Load() < 3 && wait(ctx, time.Millisecond) {
+			for connections.Load() < 3 && sleep.For(ctx, time.Millisecond) {
 			}
 			enough()
 		}()
@@ -382,7 +383,7 @@ func TestGRPCServerAlike(t *testing.T) {
 
 func TestLimitOnStreamsAlike(t *testing.T) {
 	address := grpcServer(t, false, grpc.MaxConcurrentStreams(2), grpc.UnaryInterceptor(func(ctx context.Context, request any, _ *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (any, error) {
-		wait(ctx, 250*time.Millisecond)
+		sleep.For(ctx, 250*time.Millisecond)
 		return handle(ctx, request)
 	}))
 	plan := grpcPlan("http://"+address, "a")
@@ -438,7 +439,7 @@ func startProgram(t *testing.T, address, name string, args ...string) {
 		if conn, err := net.Dial("tcp", address); err == nil {
 			conn.Close()
 			return
-		} else if !wait(ctx, 10*time.Millisecond) {
+		} else if !sleep.For(ctx, 10*time.Millisecond) {
 			t.Fatalf("%s: %v", name, err)
 		}
 	}

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -152,10 +153,8 @@ func (l *login) logInPatiently(ctx context.Context, i int) Answer {
 		if ctx.Err() == nil {
 			l.noteLate(last.String())
 		}
-		select {
-		case <-within.Done():
+		if !sleep.For(within, time.Second) {
 			return last
-		case <-time.After(time.Second):
 		}
 	}
 }
@@ -179,10 +178,8 @@ func (l *login) keep(ctx context.Context) {
 		if every == 0 {
 			return
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, every/time.Duration(len(l.users))) {
 			return
-		case <-time.After(every / time.Duration(len(l.users))):
 		}
 		select {
 		case <-ctx.Done():

@@ -69,6 +69,9 @@ func runOnce(ctx context.Context, plan Plan) (Result, error) {
 	if plan.OnStart != nil {
 		plan.OnStart(r.Started)
 	}
+	if plan.Volley {
+		return runVolley(ctx, plan, r)
+	}
 	for _, again := range []bool{false, true} {
 		answers, err := rehearse(ctx, plan, again)
 		if err != nil {

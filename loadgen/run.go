@@ -21,6 +21,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -41,6 +42,8 @@ type Plan struct {
 	Streams int
 	// Once sends one hit of each kind and no load: the Result has Answers and no figures. Scenario is not used.
 	Once bool
+	// Volley makes Once send each kind many times, some at the same time. The Result then has Kinds, and Answers only for what failed around them.
+	Volley bool
 	// Queue is for traffic that has one.
 	Queue QueuePlan
 	// Part and Of share one schedule between several generators: this one sends hits Part, Part + Of, Part + 2·Of and so
@@ -138,7 +141,7 @@ func runLoad(ctx context.Context, plan Plan, secrets *redact.Filter) (Result, er
 		r.Invalid = append(r.Invalid, "it began "+units.Time(ran.late)+" later than planned")
 	}
 	if plan.Of > 1 && len(t.teardown) > 0 { // the others may still have hits in flight
-		wait(ctx, ran.ended+plan.Grace-run.now())
+		sleep.For(ctx, ran.ended+plan.Grace-run.now())
 	}
 	r.Notes = append(r.Notes, t.end(ctx, around)...)
 	return r, nil
@@ -171,19 +174,7 @@ func (run *runState) awaitOthers(ctx context.Context) bool {
 	var err error
 	run.began, err = run.plan.Begin(ctx)
 	opening := min(openingPause*time.Duration(run.plan.Traffic.Connections*len(run.endpoints)), longestOpening)
-	return err == nil && wait(ctx, time.Until(run.began)-preparing-opening)
-}
-
-// wait returns false if ctx was done before.
-func wait(ctx context.Context, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-		return false
-	case <-timer.C:
-		return true
-	}
+	return err == nil && sleep.For(ctx, time.Until(run.began)-preparing-opening)
 }
 
 // notBegun is the result if a log-in or a setup failed.
@@ -298,7 +289,7 @@ func (run *runState) offerAll(ctx context.Context, engines []engine, recorders [
 	if run.began.IsZero() {
 		run.began = time.Now()
 	} else { // the last moment before a common instant
-		wait(context.WithoutCancel(ctx), time.Until(run.began))
+		sleep.For(context.WithoutCancel(ctx), time.Until(run.began))
 	}
 	ran.started, ran.late = run.began, run.now()
 	helpers.Go(func() {

@@ -17,6 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -185,7 +186,7 @@ func TestAGeneratorBeginsLate(t *testing.T) {
 		begin := p.Begin
 		p.Begin = func(ctx context.Context) (time.Time, error) {
 			at, err := begin(ctx)
-			wait(ctx, 400*time.Millisecond)
+			sleep.For(ctx, 400*time.Millisecond)
 			return at, err
 		}
 		return Run(ctx, p)

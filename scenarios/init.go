@@ -63,6 +63,8 @@ type Recorded struct {
 	Hits, Load string
 	// AssumedPath and AssumedRate are true for what the recording does not tell; see Traffic.Assumed.
 	AssumedPath, AssumedRate bool
+	// Learned is as in Traffic.
+	Learned bool
 }
 
 var guessedTraffic = regexp.MustCompile(`(?s)(\ntraffic:.*\n  hits:)(.*?)(\n\n# How much is sent\..*?\nscenarios:\n)(.*?)(\n# What must hold\.)`)
@@ -84,8 +86,12 @@ func (r Recorded) In(file []byte) []byte {
 	if r.AssumedRate {
 		assumed = append(assumed, AssumedRate)
 	}
+	keys := assumption(assumed)
+	if r.Learned {
+		keys += "\n  # These requests are those of the live Pods, and go only to the copy.\n  learned: true"
+	}
 	// Recorded hits are HTTP, even if a probe is gRPC.
-	traffic := strings.NewReplacer("\ntraffic:", "\ntraffic:"+assumption(assumed), "\n  protocol: "+string(GRPCP), "\n  protocol: "+string(HTTP1)).
+	traffic := strings.NewReplacer("\ntraffic:", "\ntraffic:"+keys, "\n  protocol: "+string(GRPCP), "\n  protocol: "+string(HTTP1)).
 		Replace(guessedAssumption.ReplaceAllLiteralString(part(1), ""))
 	return []byte(string(file[:m[0]]) + traffic + "\n" + strings.TrimSuffix(r.Hits, "\n") + part(3) + load + part(5) + string(file[m[1]:]))
 }

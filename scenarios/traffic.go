@@ -40,6 +40,8 @@ type Traffic struct {
 	TLS             TLS  `json:"tls"`
 	// Assumed lists what Plimsoll guessed and nobody confirmed: "path", "rate". Such results can't be applied.
 	Assumed []string `json:"assumed,omitempty"`
+	// Learned: the hits are those of the live Pods, which get none of them from a test of a copy.
+	Learned bool `json:"learned,omitempty"`
 	// GRPC is nil for other protocols, and for server reflection.
 	GRPC *GRPC `json:"grpc,omitempty"`
 	// Command is a program that sends the hits, with its arguments; empty: Plimsoll sends Hits. ${NAME} is replaced from
@@ -160,6 +162,8 @@ func trafficFields(t *Traffic, messages *[]Hit) []field {
 			doc: "The base URL of the requests. When testing a copy in Kubernetes or Docker, Plimsoll connects to the copy instead of the URL's host."},
 		{key: "assumed", value: list(&t.Assumed, 0, func(s *string) value { return scalar(s, choice(AssumedPath, AssumedRate)) }),
 			doc: "What Plimsoll [guessed](kubernetes.md#what-is-sent). Guessed traffic may be too light, so Plimsoll recommends no less than the live Pods use. Delete this key once the traffic is realistic."},
+		{key: "learned", value: scalar(&t.Learned, yesNo()),
+			doc: "The requests come from the live Pods' logs or metrics. Before it tests a copy, Plimsoll then does not try each GET on a live Pod."},
 		{key: "protocol", value: scalar(&t.Protocol, choice(HTTP1, HTTP2, GRPCP)),
 			doc: "How requests are sent. http/2 and grpc use TLS for https URLs, and cleartext HTTP/2 (h2c) otherwise."},
 		{key: "timeout", value: scalar(&t.Timeout, duration(time.Millisecond, time.Hour)), doc: "How long a request may take once it is sent."},
@@ -372,7 +376,7 @@ func validPath(text string) bool {
 // Digest is a SHA-256 in hex, equal for traffic that loads a workload equally. Addresses, folders and secrets are not
 // in it: of headers, data and marked bodies it has only names, counts and lengths.
 func (t Traffic) Digest() string {
-	t.URL, t.TLS.CAFile, t.TLS.CertFile, t.TLS.KeyFile, t.Assumed = "", "", "", "", nil
+	t.URL, t.TLS.CAFile, t.TLS.CertFile, t.TLS.KeyFile, t.Assumed, t.Learned = "", "", "", "", nil, false
 	if t.GRPC != nil {
 		t.GRPC = &GRPC{ProtoFiles: bases(t.GRPC.ProtoFiles)}
 	}

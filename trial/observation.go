@@ -31,6 +31,8 @@ type Observation struct {
 	NotBegun string `json:"not_begun,omitempty"`
 	// Refusal is why the last readiness probe of a replica that was not Ready failed.
 	Refusal string `json:"refusal,omitempty"`
+	// Refused are the kinds of hit whose first answer kept the load from beginning.
+	Refused []KindLoad `json:"refused_kinds,omitempty"`
 	// Applying is the time until the settings were in force and all replicas Ready; 0: not measured.
 	Applying time.Duration `json:"applying_ns,omitempty"`
 	// Fresh: every replica was started for this trial.
@@ -182,6 +184,9 @@ type KindLoad struct {
 	// Hits of this kind, late ones left out; OK of them were answered as expected.
 	Hits int64 `json:"hits"`
 	OK   int64 `json:"ok_hits"`
+	// ExtraHits were sent after the load, because this kind is rare; ExtraOK of them were answered as expected.
+	ExtraHits int64 `json:"extra_hits,omitempty"`
+	ExtraOK   int64 `json:"extra_ok_hits,omitempty"`
 	// Statuses counts the replies by status of HTTP, or of gRPC (0–16).
 	Statuses map[int]int64 `json:"replies_by_status"`
 	// Unexpected is the first reply that did not count as ok: status, address of a redirect, beginning of the body. FirstError

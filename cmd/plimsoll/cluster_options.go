@@ -50,10 +50,13 @@ func (o *clusterOptions) register(f *pflag.FlagSet, s *session.Config) {
 	f.StringVar(&c.AbortWhen, "abort-when", "", "kubernetes: stop and clean up as soon as this `PromQL` alert expression returns a result; needs --prometheus-url")
 	f.StringToStringVar(&c.NodeSelector, "node-selector", nil, "kubernetes: test the copy on nodes with this `label=value`, such as node.kubernetes.io/instance-type=m7i.large; can be repeated")
 	registerHistory(f, s)
+	f.Lookup("prometheus-url").Usage += " (default: one among the cluster's Services; none: no search)"
+	f.BoolVar(&s.Learn, "learn", false, "kubernetes: with --yes, replay the live Pods' GET requests to the copy, as a run without --yes and --path does")
 	f.BoolVar(&s.Uncompared, "ignore-production", false, "give the values of the test alone, also below what the live Pods have needed or a configured cache holds")
 	f.BoolVar(&o.exec, "exec", true, "kubernetes: run cat in the live Pods, to read their memory peak from the kernel")
 	registerLoadPlace(f, &c.Load)
 	registerRestore(f, c)
+	s.Prometheus.Services = kubernetes.Services(c.Kubectl)
 }
 
 func (o clusterOptions) complete(c *cluster.Config) error {
@@ -98,7 +101,7 @@ func registerKubectl(f *pflag.FlagSet, c *cluster.Config) {
 func sameHelp(f *pflag.FlagSet) { f.Lookup("cache-dir").DefValue = "$HOME/.kube/cache" }
 
 func registerPrometheus(f *pflag.FlagSet, p *prometheus.Config) {
-	f.StringVar(&p.URL, "prometheus-url", "", "`address` of Prometheus, for production's history, SLOs in PromQL and --metrics prometheus")
+	f.StringVar(&p.URL, "prometheus-url", "", "`address` of Prometheus, or svc/NAME.NAMESPACE:PORT, for production's history, SLOs in PromQL and --metrics prometheus")
 	f.StringVar(&p.TokenFile, "prometheus-token-file", "", "`file` with a bearer token for Prometheus")
 	f.StringVar(&p.UserFile, "prometheus-user-file", "", "`file` with USER:PASSWORD for Prometheus")
 	f.StringArrayVar(&p.Headers, "prometheus-header", nil, "a `header` for Prometheus, such as 'X-Scope-OrgID: shop'; can be repeated")

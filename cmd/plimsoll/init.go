@@ -109,6 +109,7 @@ left out, guessed or changed.`,
 	from.addFlags(c.Flags())
 	c.Flags().StringVarP(&out, "output", "o", "-", "`file` to write, never overwritten; - is standard output")
 	registerHistory(c.Flags(), &config)
+	config.Prometheus.Services = kubernetes.Services(kubectl)
 	c.Flags().StringVar(&worker, "worker", "", "send messages to a worker of this `kind`: "+strings.Join(scenarios.WorkerKinds(), ", "))
 	for _, other := range []string{"ci", "from", "job", "prometheus-url"} {
 		c.MarkFlagsMutuallyExclusive("worker", other)

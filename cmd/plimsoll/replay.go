@@ -83,6 +83,7 @@ func (o *replayOptions) register(f *pflag.FlagSet) {
 	o.outputs.register(f, []string{"html", "json", "manifest", "table"})
 
 	registerPrometheus(f, &h.Prometheus)
+	h.Prometheus.Services = kubernetes.Services(o.kubectl)
 	f.Lookup("prometheus-url").Usage = "`address` of a Prometheus that holds the past traffic"
 	f.StringVar(&h.RateQuery, "rate-query", "", "`PromQL` for the past requests per second; a suggested ScaledObject uses it too (default: detected from well-known metrics)")
 	registerHistogram(f, &h.Histogram)

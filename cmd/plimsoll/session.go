@@ -28,7 +28,7 @@ type sessionOptions struct {
 func (o *sessionOptions) register(command *cobra.Command, c *session.Config, formats []string) {
 	f := command.Flags()
 	registerFiles(f, c, "the scenario `file` (default scenarios.yaml, or NAME.plimsoll.yaml for deploy/NAME), or a Compose file; can be repeated for Compose files")
-	f.StringVar(&c.Path, "path", "", "URL `path` to request (default: from the scenario file or the readiness probe, or /)")
+	f.StringVar(&c.Path, "path", "", "URL `path` to request (default: from the scenario file, the live Pods or the readiness probe, or /)")
 	f.StringVar(&c.Rate, "rate", "", "peak request `rate` over all replicas, such as 200/s; overrides the scenario file. --rate production reads the peak from Prometheus")
 	f.StringArrayVar(&c.SLOs, "slo", nil, "an `SLO` such as \"p99 < 200ms\"; replaces the file's top-level SLOs; can be repeated")
 	f.BoolVar(&o.servers.Serve, "serve", false, "serve a live HTML report on localhost, and print its address")
@@ -47,6 +47,9 @@ func registerListen(f *pflag.FlagSet, s *livepage.Servers) {
 
 // complete adds to c what the arguments and the flags without a field in it say.
 func (o *sessionOptions) complete(c *session.Config, args []string) error {
+	if c.FindsPrometheus = c.Prometheus.URL == ""; c.Prometheus.URL == "none" {
+		c.Prometheus.URL = ""
+	}
 	if err := cmp.Or(o.outputs.validate(), o.cluster.complete(&c.Cluster)); err != nil || len(args) == 0 || c.Docker.Given() {
 		return err
 	}
@@ -75,6 +78,7 @@ func (o *sessionOptions) complete(c *session.Config, args []string) error {
 // runSession completes c, calls run with the terminal and the browser as listeners, and delivers the result, even after an error.
 func (a *app) runSession(o *sessionOptions, c *session.Config, run func(event.Listener) (*session.Result, error)) error {
 	c.Reports, c.Version, c.LookupEnv, c.Stdin = a.reports(), version(), a.lookupEnv, a.In
+	c.Prompt = a.prompt
 	view := a.newView(&o.servers)
 	result, err := run(event.All(o.servers.Listen, view.listen))
 	view.end()

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/plimsoll/plimsoll/internal/display/livepage"
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
@@ -68,6 +69,7 @@ Exit codes: 0 it holds · 1 undo it; the command is printed · 3 too early to te
 	f.StringVarP(&format, "output", "o", "table", "`format`: table, json")
 	registerHistory(f, &config.Config)
 	registerKubectl(f, &config.Cluster)
+	config.Prometheus.Services = kubernetes.Services(config.Cluster.Kubectl)
 	return c
 }
 

@@ -48,6 +48,7 @@ Without a terminal it prints one reading and ends.`,
 	sameHelp(c.Flags())
 	c.Flags().BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "look in all namespaces")
 	registerPrometheus(c.Flags(), &o.prometheus)
+	o.prometheus.Services = kubernetes.Services(o.kubectl)
 	c.Flags().Lookup("prometheus-url").Usage = "`address` of a Prometheus that scrapes the kubelets, if you lack permission to read the kubelets directly"
 	return c
 }

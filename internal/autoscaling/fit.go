@@ -77,11 +77,6 @@ func (f Finding) Same(other Finding) bool {
 	return f.Rule == other.Rule && f.Object == other.Object && f.Field == other.Field && f.Severity == other.Severity
 }
 
-// PatchOf is the patch of a change, for the cluster of that context.
-func PatchOf(c trial.AutoscalerChange, context string) Patch {
-	return Patch{Object: Ref{c.APIVersion, c.Kind, c.Namespace, c.Name}, How: MergePatch, YAML: c.Patch, Context: context}
-}
-
 func changeOf(p *Patch, values []trial.ChangedValue) trial.AutoscalerChange {
 	o := p.Object
 	return trial.AutoscalerChange{APIVersion: o.APIVersion, Kind: o.Kind, Namespace: o.Namespace, Name: o.Name, Values: values, Patch: p.YAML}

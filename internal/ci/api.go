@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"github.com/plimsoll/plimsoll/internal/sleep"
 )
 
 // api calls that of GitHub or GitLab. key is the header that has the token.
@@ -59,10 +61,8 @@ func (a api) call(ctx context.Context, method, url string, body, into any) error
 		if !limited || try == retries || pause > longestPause {
 			return fmt.Errorf("%s %s: %s: %.200s", method, url, reply.Status, text)
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, pause) {
 			return ctx.Err()
-		case <-time.After(pause):
 		}
 	}
 }

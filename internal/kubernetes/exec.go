@@ -27,7 +27,7 @@ func (c *Client) Exec(ctx context.Context, pod *core.Pod, container string, comm
 	if err != nil {
 		return "", err
 	}
-	either, err := remotecommand.NewFallbackExecutor(modern, older, func(err error) bool { return httpstream.IsUpgradeFailure(err) || httpstream.IsHTTPSProxyError(err) })
+	either, err := remotecommand.NewFallbackExecutor(modern, older, needsSPDY)
 	if err != nil {
 		return "", err
 	}
@@ -36,6 +36,10 @@ func (c *Client) Exec(ctx context.Context, pod *core.Pod, container string, comm
 		return "", err
 	}
 	return string(out), nil
+}
+
+func needsSPDY(err error) bool {
+	return httpstream.IsUpgradeFailure(err) || httpstream.IsHTTPSProxyError(err)
 }
 
 // output drops what exceeds mostOutput.

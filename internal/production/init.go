@@ -22,8 +22,8 @@ func (p Peak) String() string {
 
 const minute = "2006-01-02 15:04 UTC"
 
-// enoughCovered is the share of production's hits from which a mix is no longer a guess.
-const enoughCovered = 0.5
+// EnoughCovered is the share of production's hits from which a mix is no longer a guess.
+const EnoughCovered = 0.5
 
 // ScenarioFile is that of scenarios.InitObject, with production's peak rate and its mix of routes. The notes are for the user.
 func (r *Reader) ScenarioFile(ctx context.Context, w scenarios.Workload, g scenarios.Guess) (text []byte, notes []string, err error) {
@@ -59,5 +59,5 @@ func (r *Reader) ScenarioFile(ctx context.Context, w scenarios.Workload, g scena
 	}
 	head := fmt.Sprintf("    # From %s: %s of production's requests. Metrics show no query strings, headers or bodies: add those that matter.\n",
 		r.source.Name, units.Percent(covered))
-	return scenarios.Recorded{Hits: head + hits, AssumedPath: covered < enoughCovered}.In(scenarios.InitObject(w, g)), append(notes, note), nil
+	return scenarios.Recorded{Hits: head + hits, AssumedPath: covered < EnoughCovered}.In(scenarios.InitObject(w, g)), append(notes, note), nil
 }

@@ -78,7 +78,9 @@ func stepFor(length time.Duration) time.Duration {
 
 // Peak is the highest rate of all Pods together, as a mean over Window.
 type Peak struct {
-	Rate   float64
+	Rate float64
+	// Last is the newest rate that is known.
+	Last   float64
 	At     time.Time
 	Window time.Duration
 	// Pods ran then; 0: not known.
@@ -102,6 +104,9 @@ func (r *Reader) peakOf(ctx context.Context, rates []float64) (Peak, error) {
 	for i, rate := range rates {
 		if p.Since.IsZero() && !math.IsNaN(rate) {
 			p.Since = r.span.At(i)
+		}
+		if !math.IsNaN(rate) {
+			p.Last = rate
 		}
 		if rate > p.Rate {
 			p.Rate, p.At = rate, r.span.At(i)

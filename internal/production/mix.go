@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/input/recorded"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -42,32 +43,60 @@ func (r *Reader) Mix(ctx context.Context) (Mix, error) {
 	if err != nil {
 		return nil, err
 	}
-	var mix Mix
-	total := 0.0
+	counts := map[Route]float64{}
 	for _, series := range all {
-		route := Route{Method: strings.ToUpper(series.Labels[s.method]), Path: series.Labels[label]}
-		if method, path, ok := strings.Cut(route.Path, " /"); ok && methodShape.MatchString(method) { // Linkerd's names, and Go's patterns
-			route.Method, route.Path = method, "/"+path
-		}
 		for _, v := range series.Values {
 			if v > 0 {
-				route.Share += v
+				counts[routeOf(series.Labels[s.method], series.Labels[label])] += v
 			}
 		}
-		if probe := route.Path == "/metrics" || route.Path != "/" && slices.Contains(r.Probes, route.Path); !probe && route.Share > 0 {
-			mix, total = append(mix, route), total+route.Share
+	}
+	return MixOf(counts, r.Probes), nil
+}
+
+func routeOf(method, path string) Route {
+	if first, rest, ok := strings.Cut(path, " /"); ok && methodShape.MatchString(first) { // Linkerd's names, and Go's patterns
+		method, path = first, "/"+rest
+	}
+	return Route{Method: strings.ToUpper(method), Path: path}
+}
+
+// RouteIn is that of a series. It has no path unless a usual label holds one.
+func RouteIn(labels map[string]string) Route {
+	method := cmp.Or(labels["method"], labels["http_request_method"], labels["http_method"], labels["request_method"])
+	for _, label := range append(slices.Clone(routeLabels), "rt_route", "request_operation", "url", "url_rule") {
+		if r := routeOf(method, labels[label]); strings.HasPrefix(r.Path, "/") {
+			return r
+		}
+	}
+	return routeOf(method, "")
+}
+
+// Monitoring is true for a scrape, and for one of these probes.
+func (r Route) Monitoring(probes []string) bool { return recorded.Monitoring(r.Path, probes) }
+
+// MixOf leaves out probes and scrapes. It is nil if no route has a path.
+func MixOf(counts map[Route]float64, probes []string) Mix {
+	var mix Mix
+	total := 0.0
+	for route, n := range counts {
+		if route.Share = n; !route.Monitoring(probes) {
+			mix = append(mix, route)
 		}
 	}
 	if !slices.ContainsFunc(mix, func(r Route) bool { return r.Path != "" }) {
-		return nil, nil
-	}
-	for i := range mix {
-		mix[i].Share /= total
+		return nil
 	}
 	slices.SortFunc(mix, func(a, b Route) int {
 		return cmp.Or(cmp.Compare(b.Share, a.Share), cmp.Compare(a.String(), b.String()))
 	})
-	return mix, nil
+	for _, r := range mix {
+		total += r.Share
+	}
+	for i := range mix {
+		mix[i].Share /= total
+	}
+	return mix
 }
 
 // routeLabel is "" if the source has none. Of several, the first that holds a path counts: "endpoint" also names the port of a scrape.
@@ -104,6 +133,9 @@ var (
 	plainPath = regexp.MustCompile(`^/[\pL\pN/._~@,=-]*$`)
 )
 
+// Plain is true if its path can be sent as it is.
+func (r Route) Plain() bool { return plainPath.MatchString(r.Path) }
+
 // lacks says what a route needs before it can be sent; empty: nothing.
 func (r Route) lacks() string {
 	switch {
@@ -111,7 +143,7 @@ func (r Route) lacks() string {
 		return "needs a path"
 	case r.Method != "" && r.Method != "GET" && r.Method != "HEAD":
 		return "may write, and needs a body"
-	case !plainPath.MatchString(r.Path):
+	case !r.Plain():
 		return "needs values"
 	}
 	return ""
@@ -143,19 +175,34 @@ func (m Mix) Hits() (hits string, covered float64, missing []string) {
 	return sent.String() + left.String(), min(math.Round(covered*1e6)/1e6, 1), missing
 }
 
-var parameter = regexp.MustCompile(`\{[^/]*\}|<[^/]*>|\[[^/]*\]|:[^/]+|\*+`)
+var parameter = regexp.MustCompile(`\(\.:format\)|#val|\{[^/]*\}|<[^/]*>|\[[^/]*\]|:[^/]+|\*+\w*`)
+
+// Matcher tells whether a request goes to the route. Its path may have a query.
+func (r Route) Matcher() func(method, path string) bool {
+	parts := parameter.Split(r.Path, -1)
+	for i := range parts {
+		parts[i] = regexp.QuoteMeta(parts[i])
+	}
+	rest := `(\?|$)`
+	if len(parts) > 1 && wildEnd.MatchString(r.Path) {
+		rest = ""
+	}
+	shape, err := regexp.Compile("^" + strings.Join(parts, "[^/]*") + rest)
+	return func(method, path string) bool {
+		return err == nil && (r.Method == "" || r.Method == method) && shape.MatchString(path)
+	}
+}
+
+// Literal counts the characters of its path that are no parameter.
+func (r Route) Literal() int { return len(parameter.ReplaceAllLiteralString(r.Path, "")) }
+
+// wildEnd takes all that follows, as in /static/** or /static/*filepath.
+var wildEnd = regexp.MustCompile(`/\*+\w*$`)
 
 // Covered is the share of production's hits whose routes some of these hits go to.
 func (m Mix) Covered(hits []scenarios.Hit) (share float64) {
 	for _, r := range m {
-		parts := parameter.Split(r.Path, -1)
-		for i := range parts {
-			parts[i] = regexp.QuoteMeta(parts[i])
-		}
-		shape, err := regexp.Compile("^" + strings.Join(parts, "[^/]*") + `(\?|$)`)
-		if err == nil && slices.ContainsFunc(hits, func(h scenarios.Hit) bool {
-			return (r.Method == "" || r.Method == cmp.Or(h.Method, "GET")) && shape.MatchString(h.Path)
-		}) {
+		if matches := r.Matcher(); slices.ContainsFunc(hits, func(h scenarios.Hit) bool { return matches(cmp.Or(h.Method, "GET"), h.Path) }) {
 			share += r.Share
 		}
 	}

@@ -86,7 +86,39 @@ func (m Metrics) FindSource(ctx context.Context, w Workload, span prometheus.Spa
 			}
 		}
 	}
+	if s, found := m.prefixed(ctx, w, span); found {
+		return s, m.Prometheus.OneCluster(ctx, s.counter+"{"+s.matchers+"}", hours, prometheus.ClusterLabels())
+	}
 	return Source{}, fmt.Errorf("%s in namespace %s: %w in %s: %s", w.Name, w.Namespace, ErrNoSource, m.Prometheus.Scope(), none)
+}
+
+// prefixed finds the usual histogram under the name of a program, such as grafana_http_request_duration_seconds. Some managed services
+// refuse a pattern for the name; then there is none.
+func (m Metrics) prefixed(ctx context.Context, w Workload, span prometheus.Span) (Source, bool) {
+	if m.Histogram != "" {
+		return Source{}, false
+	}
+	now := prometheus.Instant(span.To)
+	all, _ := m.Prometheus.History()(ctx, `count by (__name__) ({__name__=~".+_http_request_duration_seconds_count",__name__!~".*client.*",`+w.Pods()+"})", now)
+	var group []Source
+	for _, series := range all {
+		name := strings.TrimSuffix(series.Labels["__name__"], "_count")
+		group = append(group, w.ofPods(custom(name, name, time.Second))[0])
+	}
+	s, found, err := busiest(ctx, m.Prometheus.History(), group, now)
+	return s, found && err == nil
+}
+
+// Knows returns nil if Prometheus answers, and has series of the Pods of w, from one cluster.
+func (m Metrics) Knows(ctx context.Context, w Workload, now time.Time) error {
+	all, err := m.Prometheus.History()(ctx, fmt.Sprintf("count(last_over_time(container_memory_working_set_bytes{%s}[1d])) or count(up{%[1]s})", w.Pods()), prometheus.Instant(now))
+	if err == nil && len(all) == 0 {
+		return errors.New("it has no series of these Pods")
+	}
+	if err != nil {
+		return err
+	}
+	return m.OneCluster(ctx, w, hoursOf(prometheus.Last(lookBack, now, time.Hour)))
 }
 
 // busiest is the source with the most hits: a gRPC server also counts the few HTTP requests of its probes.

@@ -36,10 +36,12 @@ func histogram(title, name string, unit time.Duration) Source {
 	return Source{Name: title, counter: name + "_count", buckets: name + "_bucket", unit: unit}
 }
 
+var routeLabels = []string{"route", "http_route", "path", "handler", "uri", "endpoint"}
+
 // custom is a histogram whose labels each program names in its own way.
 func custom(title, name string, unit time.Duration) Source {
 	s := histogram(title, name, unit)
-	s.method, s.routes = "method", []string{"route", "http_route", "path", "handler", "uri", "endpoint"}
+	s.method, s.routes = "method", routeLabels
 	s.statuses = append(httpStatus("code", "status", "status_code", "statusCode", "http_status", "http_status_code", "http_response_status_code", "response_code"),
 		grpcStatus("grpc_code"), grpcStatus("grpc_status"))
 	return s

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/queue/brokers"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -138,7 +139,7 @@ func (c Config) Await(ctx context.Context) error {
 	const every = 500 * time.Millisecond
 	b, err := c.connect(ctx)
 	for c.InPod && (errors.As(err, new(net.Error)) || errors.Is(err, io.EOF)) { // it starts with the Pod
-		if !pause(ctx, every) {
+		if !sleep.For(ctx, every) {
 			return fmt.Errorf("%w: %w", ErrUnread, err)
 		}
 		b, err = c.connect(context.WithoutCancel(ctx))
@@ -147,7 +148,7 @@ func (c Config) Await(ctx context.Context) error {
 		defer b.close()
 		err = b.prepare(ctx)
 	}
-	for read := false; err == nil && ctx.Err() == nil; pause(ctx, every) {
+	for read := false; err == nil && ctx.Err() == nil; sleep.For(ctx, every) {
 		if read, err = c.read(context.WithoutCancel(ctx), b); read {
 			return err
 		}
@@ -183,14 +184,4 @@ func (c Config) purge(ctx context.Context, b broker) error {
 		}
 	}
 	return nil
-}
-
-// pause returns false if ctx is done before.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }

@@ -16,6 +16,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -129,7 +130,7 @@ const statisticsAge = 6 * time.Second
 
 // acknowledged first waits until the count stands still: an acknowledgement of an earlier load would make this one look fast.
 func (r *rabbit) acknowledged(ctx context.Context) (func(position) bool, error) {
-	for before := int64(-1); ; pause(ctx, statisticsAge) {
+	for before := int64(-1); ; sleep.For(ctx, statisticsAge) {
 		var queue struct {
 			Stats struct{ Ack int64 } `json:"message_stats"`
 		}

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/plimsoll/plimsoll/internal/sleep"
 )
 
 // ErrFailed is the end of a message that the worker has given up.
@@ -77,7 +79,7 @@ func (t *Tracker) alone(ctx context.Context) error {
 
 func (t *Tracker) repeat(ctx context.Context, every time.Duration, do func(context.Context) error) {
 	t.watching.Go(func() {
-		for pause(ctx, every) {
+		for sleep.For(ctx, every) {
 			if err := do(ctx); err != nil && ctx.Err() == nil {
 				t.abort(err)
 				return

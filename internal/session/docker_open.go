@@ -15,6 +15,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/internal/workload/container"
 	"github.com/plimsoll/plimsoll/internal/workload/container/compose"
@@ -82,8 +83,8 @@ func (s *session) openDocker(ctx context.Context, file scenarios.File, p plan) (
 	}
 	t := &dockerTrials{project: project}
 	t.Runner = runner.Runner{Workload: project, File: b.file, Goal: b.goal, Load: t.afterQuiet(runner.Rehearsed(project.Load)), Watch: t.watch,
-		QueryExtreme: p.QueryExtreme, Progress: s.tell.Progress}
-	b.runner = patientOnNodes(t, b.goal, func(ctx context.Context, d time.Duration) error { sleep(ctx, d); return nil }, s.tell.Status)
+		QueryExtreme: p.QueryExtreme, Progress: s.tell.Progress, SendsRare: p.Search}
+	b.runner = patientOnNodes(t, b.goal, pause, s.tell.Status)
 	return b, nil
 }
 
@@ -154,7 +155,7 @@ func (t *dockerTrials) afterQuiet(send runner.LoadFunc) runner.LoadFunc {
 			return runner.AfterAnswers(send, t.project.Exits)(ctx, plan)
 		}
 		if began := time.Now(); t.Goal.Application != nil {
-			sleep(ctx, quietFor+time.Second)
+			sleep.For(ctx, quietFor+time.Second)
 			for _, s := range t.watching.Series() {
 				t.idle = append(t.idle, runner.IdleTraffic([]observer.Series{s}, began.Add(time.Second), began.Add(quietFor)))
 			}
@@ -185,11 +186,4 @@ func (t *dockerTrials) RunTrial(ctx context.Context, step trial.Step) (trial.Obs
 		}
 	}
 	return o, nil
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
 }

@@ -25,10 +25,12 @@ type Files struct {
 	// Warn gets what is accepted, but may not be meant. With Lenient, that includes a variable that is not set.
 	Warn    func(text string)
 	Lenient bool
+	// unsaved are files that are not written yet, by path.
+	unsaved map[string][]byte
 }
 
 func (s *session) files() Files {
-	return Files{LookupEnv: s.LookupEnv, Stdin: s.Stdin, Warn: s.tell.Notice}
+	return Files{LookupEnv: s.LookupEnv, Stdin: s.Stdin, Warn: s.tell.Notice, unsaved: cmp.Or(s.learned, &learned{}).files}
 }
 
 // Read also returns the text.
@@ -54,6 +56,14 @@ func (f Files) parse(path string, text []byte) (scenarios.File, error) {
 		f.Warn(p.String())
 	}
 	env := scenarios.Environment{Dir: filepath.Dir(path), LookupEnv: f.LookupEnv, Warn: warn}
+	if len(f.unsaved) > 0 {
+		env.ReadFile = func(path string) ([]byte, error) {
+			if content, has := f.unsaved[filepath.Clean(path)]; has {
+				return content, nil
+			}
+			return input.ReadBytes(path, nil, input.MaxDataFile)
+		}
+	}
 	if f.Lenient {
 		env.Unset = warn
 	}

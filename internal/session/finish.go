@@ -36,6 +36,12 @@ func (r *run) finish(ctx context.Context, trials []trial.Trial, a answer) {
 	}
 	if values != nil && !b.simulated {
 		r.finishLive(trials, a)
+		if at := slices.IndexFunc(trials, func(t trial.Trial) bool { return t.Verdict.Judgement == trial.Pass }); at >= 0 {
+			if why := trial.RareFailure(trials[at], values.At(trials)); why != "" {
+				a.doubt(why)
+			}
+		}
+		r.compareMix(ctx, trials, values)
 	}
 	if b.deployed == nil {
 		return

@@ -12,6 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/internal/workload/local"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -75,11 +76,8 @@ func (s *session) openLocalJob(ctx context.Context, file scenarios.File, p plan,
 	return b, nil
 }
 
-// pause needs no alarms: between the runs of a Job, no copy exists.
+// pause has no alarms: they guard a copy in a cluster, and none exists between the runs of a Job.
 func pause(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
+	sleep.For(ctx, d)
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -86,7 +87,7 @@ func (w withLive) RunTrial(ctx context.Context, step trial.Step) (trial.Observat
 	stopped := make(chan struct{})
 	go func() {
 		defer close(stopped)
-		for sleep(during, liveUseEvery); during.Err() == nil; sleep(during, liveUseEvery) {
+		for sleep.For(during, liveUseEvery); during.Err() == nil; sleep.For(during, liveUseEvery) {
 			w.run.eachCopied(func(r *run) { r.readLiveUse(during) })
 		}
 	}()

@@ -87,8 +87,11 @@ func (s *session) openURL(ctx context.Context, file scenarios.File, p plan) (*te
 
 func (s *session) request(p plan) cluster.Request {
 	p.Compared = recommends(p.command) && !s.Uncompared
-	return cluster.Request{Config: s.Cluster, Version: s.Version, Prometheus: s.Prometheus, Trials: p.Trials,
-		Unattended: s.Yes, Again: s.again, Confirm: s.confirm, Tell: s.tell}
+	r := cluster.Request{Config: s.Cluster, Version: s.Version, Trials: p.Trials, Unattended: s.Yes, Again: s.again, Confirm: s.confirm, Tell: s.tell}
+	if !s.foundPrometheus { // the trials rely only on one that the user has named
+		r.Prometheus = s.Prometheus
+	}
+	return r
 }
 
 func (s *session) openCluster(ctx context.Context, file scenarios.File, p plan) (*testbed, error) {
@@ -123,7 +126,7 @@ func (s *session) loadedFromHere(file scenarios.File, goal trial.Goal, w workloa
 	return &testbed{
 		file: file, goal: goal, clock: stopwatch(), machine: runlog.ThisMachine, boosts: true, notes: hiddenStalls(file.Traffic),
 		runner: &runner.Runner{Workload: w, File: file, Goal: goal, Watch: watch, Load: runner.Rehearsed(loadgen.Run),
-			QueryExtreme: p.QueryExtreme, Progress: s.tell.Progress},
+			QueryExtreme: p.QueryExtreme, Progress: s.tell.Progress, SendsRare: p.Search},
 		close: sync.OnceValue(func() error {
 			ctx, cancel := context.WithTimeout(context.Background(), closeTime)
 			defer cancel()

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
@@ -52,8 +53,8 @@ func InitFromProduction(ctx context.Context, c Config, w scenarios.Workload, g s
 
 // productionRate is the peak of w, and the number of Pods that share it.
 func (s *session) productionRate(ctx context.Context, w scenarios.Workload) (rate float64, replicas int, err error) {
-	if !s.kindOf(w).deployed || s.Prometheus.URL == "" {
-		return 0, 0, fault.BadInput(errors.New("--rate production needs a workload in a cluster, and --prometheus-url"))
+	if s.findPrometheus(ctx, w); !s.kindOf(w).deployed || s.Prometheus.URL == "" {
+		return 0, 0, fault.BadInput(errors.New(strings.TrimSuffix("--rate production needs a workload in a cluster, and --prometheus-url: "+s.noPrometheus, ": ")))
 	}
 	ctx, cancel := context.WithTimeout(ctx, historyTime)
 	defer cancel()
@@ -94,6 +95,10 @@ func (r *run) readPast(ctx context.Context, p plan) error {
 	history, err := r.openHistory(ctx, b.file.Workload)
 	if err == nil {
 		found.usage, err = history.Usage(ctx)
+	}
+	if err != nil && r.foundPrometheus { // it may still know the memory peaks
+		b.notes = append(b.notes, "the cost of a request was not compared with Prometheus: "+err.Error())
+		return nil
 	}
 	if fault.KindOf(err) == fault.Input {
 		return err

@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/redact"
+	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
@@ -54,6 +56,24 @@ type run struct {
 // run has no result if it ended before its first trial could begin.
 func (s *session) run(ctx context.Context, subject subject, c command) (result *Result, err error) {
 	defer func() { result, err = redact.Value(s.secrets, result), s.secrets.Error(err) }()
+	for {
+		if err := s.refit(&subject); err != nil {
+			return nil, err
+		}
+		result, err = s.openAndRun(ctx, subject, c)
+		if s.learned == nil || !s.learned.stale || result == nil || fault.KindOf(err) == fault.Restore {
+			return result, err
+		}
+		if err := os.RemoveAll(result.Folder); err != nil { // its log has no trial
+			return nil, err
+		}
+	}
+}
+
+func (s *session) openAndRun(ctx context.Context, subject subject, c command) (*Result, error) {
+	if w := subject.file.Workload; s.kindOf(w).deployed && !s.Uncompared { // it may ask, so it comes before the plan
+		s.findPrometheus(ctx, w)
+	}
 	bed, err := s.open(ctx, subject, c.plan())
 	if errors.Is(err, cluster.ErrDryRun) {
 		s.tell.Notice(err.Error())
@@ -68,8 +88,13 @@ func (s *session) run(ctx context.Context, subject subject, c command) (result *
 // runOn restores the workload on every way out.
 func (s *session) runOn(ctx context.Context, bed *testbed, subject subject, c command) (_ *Result, err error) {
 	defer func() { err = errors.Join(err, bed.close()) }()
-	subject.save(s.tell)
 	r, p := &run{session: s, subject: subject, bed: bed}, c.plan()
+	if l := s.learned; l != nil {
+		bed.runner, bed.warnings = fitting{bed.runner, r}, append(bed.warnings, l.changes...)
+		bed.notes = append(bed.notes, fmt.Sprintf("the test has the routes of %s of production's requests, by %s", units.Percent(l.Covered()), l.Source))
+	} else {
+		subject.save(s.tell)
+	}
 	if err := r.readPast(ctx, p); err != nil {
 		return nil, err
 	}

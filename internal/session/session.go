@@ -60,9 +60,15 @@ type Config struct {
 	LookupEnv func(string) (string, bool)
 	Stdin     io.Reader
 	// Yes agrees to the plan without asking.
-	Yes        bool
+	Yes bool
+	// Learn replays the requests of the live Pods to the copy, also with Yes.
+	Learn bool
+	// Prompt returns the user's answer to a question, or ErrNobodyToAsk. It may be nil.
+	Prompt     func(ctx context.Context, question string) (string, error)
 	Prometheus prometheus.Config
-	Cluster    cluster.Config
+	// FindsPrometheus looks for one among the cluster's Services, if Prometheus has no URL.
+	FindsPrometheus bool
+	Cluster         cluster.Config
 }
 
 // Ask returns nil if the user agrees to what the last notice said. A nil Ask agrees to nothing.
@@ -87,8 +93,13 @@ type session struct {
 	tell event.Listener
 	// secrets filters all that leaves the session: events, the log, the result and the error. It is set before anything runs.
 	secrets *redact.Filter
-	// again: the run starts over after a deploy.
+	// again: the run starts over, and the user has agreed already.
 	again bool
+	// learned is nil unless the traffic comes from the live Pods.
+	learned *learned
+	// foundPrometheus: the user has not named it. noPrometheus is why a search for one has none.
+	foundPrometheus bool
+	noPrometheus    string
 }
 
 func newSession(c Config, ask Ask, listen event.Listener) *session {
@@ -112,4 +123,11 @@ func (s *session) confirm(ctx context.Context) error {
 		return ErrNobodyToAsk
 	}
 	return s.ask(ctx)
+}
+
+func (s *session) prompt(ctx context.Context, question string) (string, error) {
+	if s.Yes || s.Prompt == nil {
+		return "", ErrNobodyToAsk
+	}
+	return s.Prompt(ctx, question)
 }

@@ -124,6 +124,9 @@ func (c Config) parse() (rate float64, slos []scenarios.SLO, err error) {
 	if c.Path != "" && !strings.HasPrefix(c.Path, "/") {
 		return 0, nil, fmt.Errorf("--path: %q given; write it like /orders?page=2", c.Path)
 	}
+	if c.Learn && (c.Object == "" || c.Path != "" || c.Cluster.Live) {
+		return 0, nil, errors.New("--learn replays the requests of a workload such as deploy/web to its copy: name one, and leave out --path and --live")
+	}
 	if c.Rate != "" && c.Rate != ProductionRate {
 		if rate, err = scenarios.ParseRate(c.Rate); err != nil || rate <= 0 {
 			return 0, nil, fmt.Errorf("--rate: %q given; write it like 200/s or 90/m, or \"production\"", c.Rate)
@@ -176,6 +179,11 @@ func (s *session) guess(ctx context.Context, path string, rate float64) ([]byte,
 	}
 	if len(c.SLOs) > 0 {
 		g.SLOs = c.SLOs
+	}
+	if c.learns() {
+		if text, err := s.learn(ctx, path, w, g); text != nil || err != nil {
+			return text, err
+		}
 	}
 	return scenarios.InitObject(w, g), nil
 }

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/loadgen/wire"
 )
@@ -51,7 +52,7 @@ func (a Agent) Run(ctx context.Context) error { return a.run(ctx, messages{wire.
 
 func (a Agent) run(ctx context.Context, out messages) error {
 	next := 1
-	for waiting := time.Now(); ctx.Err() == nil && time.Since(waiting) < a.Idle; sleep(ctx, lookPause) {
+	for waiting := time.Now(); ctx.Err() == nil && time.Since(waiting) < a.Idle; sleep.For(ctx, lookPause) {
 		plan, err := a.Entry(PlanName(next))
 		if err != nil {
 			continue
@@ -126,7 +127,7 @@ func (a Agent) begin(ctx context.Context, out messages, number int) (time.Time, 
 		out.ticks(waiting, tickInterval, ticksFirst)
 		out.ticks(waiting, time.Second, a.Idle) // a silent Pod is given up
 	})
-	for ; waiting.Err() == nil; sleep(waiting, lookPause) {
+	for ; waiting.Err() == nil; sleep.For(waiting, lookPause) {
 		text, err := a.Entry(BeginName(number))
 		if err != nil {
 			continue
@@ -145,7 +146,7 @@ func (a Agent) begin(ctx context.Context, out messages, number int) (time.Time, 
 
 // awaitStop returns when the load is to end early, or ctx is done.
 func (a Agent) awaitStop(ctx context.Context, out messages, number int) {
-	for ; ctx.Err() == nil; sleep(ctx, lookPause) {
+	for ; ctx.Err() == nil; sleep.For(ctx, lookPause) {
 		if _, err := a.Entry(StopName(number)); err == nil {
 			_ = out.write(wire.Message{Ending: new(time.Now())})
 			return
@@ -176,14 +177,5 @@ func (w messages) ticks(ctx context.Context, interval, during time.Duration) {
 			return
 		case <-next.C:
 		}
-	}
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-	case <-timer.C:
 	}
 }

@@ -35,6 +35,7 @@ type plan struct {
 	Connections int                `json:"connections"`
 	Streams     int                `json:"streams"`
 	Once        bool               `json:"once"`
+	Volley      bool               `json:"volley,omitempty"`
 	Part        int                `json:"part"`
 	Of          int                `json:"of"`
 	Run         loadgen.RunID      `json:"run"`
@@ -82,7 +83,7 @@ func hidden(all []header) []scenarios.Variable {
 func EncodePlan(p loadgen.Plan, version string) ([]byte, error) {
 	out := plan{
 		Format: Version, Plimsoll: version, Traffic: p.Traffic, Scenario: p.Scenario, Addresses: p.Addresses,
-		TightestSLO: p.TightestSLO, Closed: p.Closed, Connections: p.Connections, Streams: p.Streams, Once: p.Once, Grace: p.Grace, Finish: p.Finish,
+		TightestSLO: p.TightestSLO, Closed: p.Closed, Connections: p.Connections, Streams: p.Streams, Once: p.Once, Volley: p.Volley, Grace: p.Grace, Finish: p.Finish,
 		Uncounted: p.Uncounted, Env: revealed(p.Traffic.Env), Part: p.Part, Of: p.Of, Run: p.Run,
 	}
 	if q := p.Traffic.Queue; q != nil {
@@ -121,7 +122,7 @@ func DecodePlan(b []byte, version, dir string) (loadgen.Plan, error) {
 	}
 	p := loadgen.Plan{
 		Traffic: in.Traffic, Scenario: in.Scenario, Addresses: in.Addresses, TightestSLO: in.TightestSLO,
-		Closed: in.Closed, Connections: in.Connections, Streams: in.Streams, Once: in.Once, Grace: in.Grace, Finish: in.Finish,
+		Closed: in.Closed, Connections: in.Connections, Streams: in.Streams, Once: in.Once, Volley: in.Volley, Grace: in.Grace, Finish: in.Finish,
 		Uncounted: in.Uncounted, Part: in.Part, Of: in.Of, Run: in.Run,
 	}
 	p.Traffic.Env = hidden(in.Env)

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/remoteload/clock"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -243,10 +244,8 @@ func (c *collector) follow(ctx context.Context, node string) error {
 		if err := c.write(r); err != nil {
 			return fmt.Errorf("write the metrics of node %s: %w", node, err)
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, pause-time.Since(began)) {
 			return nil
-		case <-time.After(pause - time.Since(began)):
 		}
 	}
 }

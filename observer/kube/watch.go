@@ -13,6 +13,7 @@ import (
 
 	metricsv1beta1 "k8s.io/metrics/pkg/apis/metrics/v1beta1"
 
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -141,10 +142,8 @@ func (w *Watch) settle(ctx context.Context, end time.Time) {
 		if w.settled(end) {
 			return
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, closingPace) {
 			return
-		case <-time.After(closingPace):
 		}
 	}
 }

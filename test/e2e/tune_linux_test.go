@@ -167,3 +167,23 @@ func TestRuntimeAdviceIsTested(t *testing.T) {
 		t.Errorf("the run log lacks that soak: %d extra trials, %v", len(log.Extra), err)
 	}
 }
+
+// One request in 30,000 needs 60Mi, and no load of these trials holds one.
+func TestARareRequestIsTested(t *testing.T) {
+	f := newFolder(t, "two-containers.yaml")
+	f.replace(t, "[./demoservice]", "[./demoservice, -memory-per-hit=60MiB, -cache=1MiB, -cpu-per-hit=100ms]", "start: conservative", "start: ample",
+		"[{name: work, path: /work}]", "[{name: usual, path: /healthz, weight: 30000}, {name: rare, path: /work}]")
+	code, printed := finish(t, f.plimsoll(t.Context(), "reports", "tune"))
+	if code != 0 && tier.Busy(printed) {
+		tier.SkipBusy(t, printed)
+	}
+	r := f.report(t, "reports")
+	if web := r.Result.Settings[0]; code != 0 || web.MemoryLimit < 2*60<<20 || len(r.Result.Warnings) > 0 {
+		t.Fatalf("exit code %d with %+v\n%s", code, web, printed)
+	}
+	for _, tried := range r.Trials {
+		if o := tried.Observation; tried.Step.Soak() && tried.Verdict.Judgement == trial.Pass && (o.Load.Kinds[1].ExtraOK < 20 || *o.Containers[0].CPU > 0.1) {
+			t.Errorf("trial %d has %+v, and used %v cores", tried.Number, o.Load.Kinds[1], *o.Containers[0].CPU)
+		}
+	}
+}

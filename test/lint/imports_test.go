@@ -12,6 +12,7 @@ import (
 // a row of its own, and always the packages that it lies in.
 var mayImport = map[string][]string{
 	"fault":                 {},
+	"sleep":                 {}, // all may import it that are not pure
 	"input/packed":          {},
 	"input":                 {},
 	"remoteload/clock":      {},
@@ -74,13 +75,13 @@ var mayImport = map[string][]string{
 	"display/livepage":      {"fault", "scenarios", "trial", "session/event", "session/runner", "reports"},
 	"display/screen":        {"scenarios", "display/units", "trial", "trial/metric", "tuner", "session/runner", "display/watch", "reports"},
 	"production/prometheus": {"fault", "input", "observer/kube"},
-	"production":            {"fault", "display/document", "display/printable", "production/prometheus", "scenarios", "display/units", "trial", "trial/metric"},
+	"production":            {"fault", "input/recorded", "display/document", "display/printable", "production/prometheus", "scenarios", "display/units", "trial", "trial/metric"},
 	"store/reportdir":       {"fault", "input", "store/oldkeys", "display/units", "scenarios", "trial", "sizing/baseline", "autoscaling", "autoscaling/replay", "sizing/capacity", "sizing/envelope", "store/runlog", "reports"},
 	"session": {"sizing/policy", "display/redact", "fault", "input", "scenarios", "display/units", "trial", "trial/metric", "tuner", "sizing/baseline", "sizing/capacity", "sizing/envelope", "autoscaling", "sizing/runtimes", "workload/sim",
-		"observer", "loadgen", "workload", "workload/local", "workload/kube", "workload/external", "workload/container", "workload/container/compose", "kubernetes", "production", "production/prometheus", "store/runlog", "store/reportdir", "reports",
+		"observer", "loadgen", "workload", "workload/local", "workload/kube", "workload/external", "workload/container", "workload/container/compose", "kubernetes", "production", "production/traffic", "production/prometheus", "store/runlog", "store/reportdir", "reports",
 		"session/cluster", "session/event", "session/runner", "display/shell", "session/cluster/counters", "queue/brokers"},
 	"session/cluster": {"workload/group", "kubernetes/sidecar", "deploy", "fault", "input", "kubernetes/image", "scenarios", "display/units", "trial", "tuner", "autoscaling", "sizing/runtimes", "observer", "observer/kube", "loadgen",
-		"workload/kube", "kubernetes", "kubernetes/agent", "kubernetes/manifest", "kubernetes/preflight", "kubernetes/snapshot", "production", "production/prometheus", "store/reportdir", "reports",
+		"workload/kube", "kubernetes", "kubernetes/agent", "kubernetes/manifest", "kubernetes/preflight", "kubernetes/snapshot", "production", "production/traffic", "production/prometheus", "store/reportdir", "reports",
 		"session/event", "session/runner", "display/shell", "session/cluster/counters", "session/cluster/load", "workload", "display/redact"},
 	"session/fleet": {"display/redact", "fault", "input", "scenarios", "display/units", "trial", "sizing/baseline", "kubernetes/scan", "kubernetes", "workload/kube", "store/runlog", "store/reportdir", "reports",
 		"session", "session/cluster", "session/event", "sizing/ranking"},
@@ -144,7 +145,8 @@ func TestImports(t *testing.T) {
 		}
 		ours, others := f.imports()
 		for _, name := range ours {
-			if !slices.Contains(allowed, name) && !inside(f.dir, name) {
+			_, isPure := nearestRow(pure, f.dir)
+			if !slices.Contains(allowed, name) && !inside(f.dir, name) && (name != "sleep" || isPure) {
 				t.Errorf("%s imports %s: %s may import %v", f.path, name, f.dir, allowed)
 			}
 		}
@@ -193,7 +195,7 @@ func TestNoBareSleep(t *testing.T) {
 			continue
 		}
 		for _, where := range uses(f, "time", "Sleep") {
-			t.Errorf("%s: time.Sleep can't be interrupted; wait for a context too", where)
+			t.Errorf("%s: time.Sleep can't be interrupted; use sleep.For", where)
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 )
 
@@ -164,10 +165,7 @@ func (r *rollout) undo(ctx context.Context) error {
 	}
 	o, pods, err := r.look(ctx)
 	for err == nil && !kube.ProgressOf(r.target, o, nil, "").Observed { // or a Pod would come back as it is
-		select {
-		case <-time.After(time.Second):
-		case <-ctx.Done():
-		}
+		sleep.For(ctx, time.Second)
 		o, pods, err = r.look(ctx)
 	}
 	for _, p := range kube.Running(pods) {

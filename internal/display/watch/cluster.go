@@ -13,6 +13,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/observer/kube"
 )
 
@@ -63,10 +64,7 @@ func (c Cluster) Watch(ctx context.Context, tell func(Reading)) error {
 		case last = <-counts:
 			last.into(h)
 		case <-changed:
-			select {
-			case <-ctx.Done():
-			case <-time.After(together):
-			}
+			sleep.For(ctx, together)
 		}
 	}
 }

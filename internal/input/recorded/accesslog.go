@@ -96,7 +96,9 @@ func (l *log) take(n int64, line string) {
 		l.refuse(n, err)
 		return
 	}
-	l.calls++
+	if l.calls++; l.traffic.takes != nil && !l.traffic.takes(&c, line) {
+		return
+	}
 	l.traffic.formats.add(format)
 	if l.decided {
 		l.add(c)

@@ -21,6 +21,8 @@ type Traffic struct {
 	file string
 	// described is true for OpenAPI and curl, which tell no shares or rates.
 	described bool
+	// takes chooses the calls of a log, and may change them; nil: all are taken.
+	takes func(c *call, line string) bool
 
 	calls int64
 	hosts map[string]*host

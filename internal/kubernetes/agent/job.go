@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 )
 
 const (
@@ -162,7 +163,7 @@ func (j *agentJob) remove() error {
 			return fmt.Errorf("job %s/%s could not be deleted; it ends by itself, or run: kubectl delete job %s%s: %w",
 				j.namespace, j.name, j.name, j.client.Context.Flags(j.namespace), err)
 		}
-		sleep(ctx, retryAfter)
+		sleep.For(ctx, retryAfter)
 	}
 }
 
@@ -181,7 +182,7 @@ func (j *agentJob) awaitStart(ctx context.Context) (*corev1.Pod, error) {
 func (j *agentJob) awaitPod(ctx context.Context) (*corev1.Pod, error) {
 	waiting, said := "its Pod was not made", ""
 	var stuckSince time.Time
-	for began := time.Now(); ctx.Err() == nil; sleep(ctx, retryAfter) {
+	for began := time.Now(); ctx.Err() == nil; sleep.For(ctx, retryAfter) {
 		if j.notice != nil && waiting != said && time.Since(began) > patientFor {
 			said = waiting
 			j.notice(fmt.Sprintf("%s: %s (up to %v)", j.name, waiting, j.within))

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/loadgen/remote"
 )
 
@@ -94,7 +95,7 @@ func (l *load) steer(loading, reading context.Context) {
 		p.removed = true
 		_ = p.remove() // SIGTERM: the agent ends the load and writes its result
 	}
-	sleep(reading, endWithin)
+	sleep.For(reading, endWithin)
 }
 
 func isClosed(c <-chan struct{}) bool {

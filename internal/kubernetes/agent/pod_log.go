@@ -14,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/loadgen/wire"
 )
 
@@ -62,7 +63,7 @@ func (l *podLog) follow(ctx context.Context, each func(content []byte) (done boo
 		if l.next > before {
 			wait = retryAfter
 		}
-		sleep(ctx, wait)
+		sleep.For(ctx, wait)
 		wait = min(2*wait, retryAtMost)
 	}
 	return "", ctx.Err()
@@ -150,13 +151,4 @@ func (l *podLog) last(ctx context.Context) (content []byte, err error) {
 		return nil, errors.New("the log has no rows yet")
 	}
 	return content, lines.Err()
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-	case <-timer.C:
-	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/sidecar"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/observer"
 )
 
@@ -106,7 +107,7 @@ func (s Sidecars) Follow(ctx context.Context, pod observer.Pod, container string
 		if log.next > before {
 			wait = retryAfter
 		}
-		sleep(ctx, wait)
+		sleep.For(ctx, wait)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/observer"
 )
 
@@ -27,7 +28,7 @@ func RunForJob(ctx context.Context, containers []string, emit func(row []byte) e
 	}
 	began, written, before := time.Now(), -time.Second, make([]reading, len(containers))
 	for more := true; more; {
-		more = pause(ctx, jobLook)
+		more = sleep.For(ctx, jobLook)
 		now := p.read(began)
 		r := row{Readings: slices.Clone(now), Written: time.Since(began)}
 		due := r.Written-written >= time.Second || !more
@@ -54,7 +55,7 @@ func RunForJob(ctx context.Context, containers []string, emit func(row []byte) e
 
 // Await returns once so many sidecars of this Pod watch. As an init container it keeps a short Job from ending before they have started.
 func Await(ctx context.Context, sidecars int) error {
-	for pause(ctx, jobLook) {
+	for sleep.For(ctx, jobLook) {
 		names, _ := filepath.Glob("/proc/[0-9]*/comm") // the pattern is valid
 		if len(slices.DeleteFunc(names, func(name string) bool { return content(name) != watching+"\n" })) >= sidecars {
 			return nil
@@ -70,7 +71,7 @@ func (w *Watch) StopAfterJob(ctx context.Context, ended []string) []observer.Ser
 	behind := func(s observer.Series) bool {
 		return slices.Contains(ended, s.Container) && s.Ended == 0 && (len(s.Samples) > 0 || time.Since(end) < steadyFor)
 	}
-	for slices.ContainsFunc(w.Series(), behind) && pause(ctx, look) {
+	for slices.ContainsFunc(w.Series(), behind) && sleep.For(ctx, look) {
 	}
 	cancel()
 	return w.Stop(ctx)

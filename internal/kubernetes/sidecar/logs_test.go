@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/observer/connections"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -24,7 +25,7 @@ func logsOf(t *testing.T, change func(second int, r *row)) *Logs {
 	began := time.Now().Add(-3 * time.Second)
 	l := &Logs{SidecarOf: func(string) string { return "sidecar" }}
 	l.Follow = func(ctx context.Context, _ observer.Pod, _ string, each func([]byte)) {
-		for second := 0; pause(ctx, time.Until(began.Add(time.Duration(second)*time.Second))); second++ {
+		for second := 0; sleep.For(ctx, time.Until(began.Add(time.Duration(second)*time.Second))); second++ {
 			at := time.Duration(second) * time.Second
 			r := row{Written: at, Received: new(scenarios.Bytes(1000 * second)), Readings: []reading{{Container: "app", At: at, Sample: &observer.Sample{
 				CPU: new(at / 10), Periods: new(int64(10 * second)), ThrottledPeriods: new(int64), OOMKills: new(int64), WorkingSet: new(scenarios.MiB),

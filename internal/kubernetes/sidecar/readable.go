@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -51,7 +52,7 @@ func (l *Logs) AwaitReadable(ctx context.Context, targets func() []observer.Targ
 			return nil
 		case !waits:
 			return &Unreadable{strings.Join(whys[:min(len(whys), 2)], "; "), users}
-		case !pause(ctx, look):
+		case !sleep.For(ctx, look):
 			return ctx.Err()
 		}
 	}

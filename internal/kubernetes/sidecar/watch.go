@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/observer"
 )
 
@@ -36,21 +37,11 @@ func (l *Logs) Watch(targets func() []observer.Target) *Watch {
 	w := &Watch{logs: l, targets: targets, stop: stop, done: make(chan struct{})}
 	go func() {
 		defer close(w.done)
-		for l.follow(targets()); pause(ctx, 4*look); {
+		for l.follow(targets()); sleep.For(ctx, 4*look); {
 			l.follow(targets())
 		}
 	}()
 	return w
-}
-
-// pause is false if ctx is done.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }
 
 // Series has the order of the targets.
@@ -72,7 +63,7 @@ func (w *Watch) Stop(ctx context.Context) []observer.Series {
 			heard := w.logs.heard(t)
 			return t.Pod.ContainerID != "" && !heard.IsZero() && heard.Before(end)
 		}
-		for slices.ContainsFunc(w.targets(), behind) && pause(ctx, look) {
+		for slices.ContainsFunc(w.targets(), behind) && sleep.For(ctx, look) {
 		}
 		w.stop()
 		<-w.done

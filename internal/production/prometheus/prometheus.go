@@ -20,14 +20,25 @@ const Timeout = 15 * time.Second
 
 // Config names a Prometheus, and files with what it asks for. Nothing of these files is ever printed.
 type Config struct {
-	// URL is empty if there is none.
+	// URL is empty if there is none. After ServicePrefix it names a Service, which Services reaches.
 	URL                 string
+	Services            http.RoundTripper `json:"-"`
 	TokenFile, UserFile string
 	Headers             []string
 	// Selector has label matchers that every query gets, such as cluster="prod".
 	Selector string
 	// Partial accepts answers that lack the series of some stores.
 	Partial bool
+}
+
+// ServicePrefix begins an address such as svc/prometheus.monitoring:9090.
+const ServicePrefix = "svc/"
+
+func (c Config) base() (address string, through http.RoundTripper) {
+	if service, is := strings.CutPrefix(c.URL, ServicePrefix); is && c.Services != nil {
+		return "http://" + service, c.Services
+	}
+	return c.URL, nil
 }
 
 // Validate also reads the files. Every error is the user's.
@@ -38,8 +49,9 @@ func (c Config) Validate() error {
 		}
 		return nil
 	}
-	if u, err := url.Parse(c.URL); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
-		return fault.BadInput(fmt.Errorf("--prometheus-url: %q given; allowed: an http or https address", withoutPassword(c.URL)))
+	address, _ := c.base()
+	if u, err := url.Parse(address); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+		return fault.BadInput(fmt.Errorf("--prometheus-url: %q given; allowed: an http or https address, or a Service such as svc/prometheus.monitoring:9090", withoutPassword(c.URL)))
 	}
 	if c.TokenFile != "" && c.UserFile != "" {
 		return fault.BadInput(errors.New("--prometheus-token-file and --prometheus-user-file are given; one is allowed"))
@@ -82,7 +94,8 @@ func (c Config) headers() (http.Header, error) {
 
 // Client gives up on a query after timeout.
 func (c Config) Client(timeout time.Duration) *kube.Prometheus {
-	return &kube.Prometheus{Client: &http.Client{Timeout: timeout}, Base: c.URL, Headers: c.headers, Rewrite: c.Narrow, AllowPartial: c.Partial}
+	address, through := c.base()
+	return &kube.Prometheus{Client: &http.Client{Timeout: timeout, Transport: through}, Base: address, Headers: c.headers, Rewrite: c.Narrow, AllowPartial: c.Partial}
 }
 
 // withoutPassword also works for an address that can't be parsed.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -138,10 +139,8 @@ func (c *calls) afterLightLoad(send runner.LoadFunc) runner.LoadFunc {
 		if err != nil || !result.Complete {
 			return result, err
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, rowWithin) {
 			return result, nil
-		case <-time.After(rowWithin):
 		}
 		blind, err := c.look(ctx)
 		if blind != "" {

@@ -44,7 +44,7 @@ func (s *copied) traits() traits {
 func (s *copied) harmless() (now, later []scenarios.Hit) {
 	traffic := s.file.Traffic
 	around := traffic.Login != nil || len(traffic.Setup)+len(traffic.Teardown) > 0 // these may write too
-	none := s.OnlyCopy || around || isPatched(s.file) || s.template.InMesh() || traffic.Protocol == scenarios.GRPCP
+	none := s.OnlyCopy || traffic.Learned || around || isPatched(s.file) || s.template.InMesh() || traffic.Protocol == scenarios.GRPCP
 	for _, h := range traffic.Hits {
 		if !none && slices.Contains([]string{"", "GET", "HEAD"}, h.Method) {
 			now = append(now, h)

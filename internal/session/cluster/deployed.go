@@ -26,6 +26,7 @@ import (
 type Deployed struct {
 	production.Live
 	present kube.Present
+	client  *kubernetes.Client
 	// flags reach its cluster and namespace.
 	flags string
 }
@@ -43,7 +44,7 @@ func (c Config) ReadDeployed(ctx context.Context, w scenarios.Workload) (d Deplo
 	if err != nil {
 		return d, err
 	}
-	d.flags = client.Context.Flags(t.Namespace)
+	d.client, d.flags = client, client.Context.Flags(t.Namespace)
 	d.Workload = production.Workload{Namespace: t.Namespace, Kind: t.Name, Name: t.Object, Services: d.present.Services, PortNames: d.present.PortNames}
 	d.NodeKinds = nodeKinds(ctx, client)
 	containers := kubernetes.LongRunning(d.present.Template.Spec)

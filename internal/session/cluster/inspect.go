@@ -13,6 +13,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
 	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
 	"github.com/plimsoll/plimsoll/internal/session/cluster/load"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -132,10 +133,8 @@ func (r Request) awaitReady(ctx context.Context, w *kube.Kube) error {
 		if waited := time.Since(began); waited > deployWithin || waited > settleWithin && !r.Again && !killed {
 			return errors.New(why + "\nNothing was started: a test needs a workload that works")
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, time.Second) {
 			return errors.New(trial.Interruption(ctx))
-		case <-time.After(time.Second):
 		}
 	}
 }

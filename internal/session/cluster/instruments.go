@@ -44,7 +44,7 @@ func (i inspection) openInstruments() (instruments, error) {
 		tools.notice("load: " + where)
 	}
 	tools.load, tools.runner = generator, &runner.Runner{File: file, Goal: i.goal, Watch: i.counters.Watch, Load: load.ForTrials(generator.Run, i.waiting, tools.notice),
-		QueryExtreme: i.Trials.QueryExtreme, Progress: i.Tell.Progress, Heaps: runtimes.Readings{}}
+		QueryExtreme: i.Trials.QueryExtreme, Progress: i.Tell.Progress, Heaps: runtimes.Readings{}, SendsRare: i.Trials.Search}
 	slow := func() {
 		if i.Trials.Stretch {
 			tools.runner.LeastWindow = counters.MinWindow

@@ -7,15 +7,13 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 )
 
 // Pause waits between two trials, within the budget. The alarms stay on, because the Pods keep the limits of the last trial.
 func (b *Testbed) Pause(ctx context.Context, length time.Duration) error {
 	wait := func(ctx context.Context) error {
-		select {
-		case <-ctx.Done():
-		case <-time.After(min(length, time.Until(b.evictions.budgetEnds))):
-		}
+		sleep.For(ctx, min(length, time.Until(b.evictions.budgetEnds)))
 		return nil
 	}
 	err := under(ctx, b.alarms.always, func(ctx context.Context) error {

@@ -7,7 +7,9 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -39,6 +41,9 @@ func (i inspection) plan(ctx context.Context) (kube.Plan, error) {
 }
 
 func (i inspection) agree(ctx context.Context, text *planLines) error {
+	if rare := runner.RareHits(i.workload.File()); len(rare) > 0 && i.Trials.Search {
+		text.line("repeats", "%s %d times after each trial, %d at the same time", units.Count(len(rare), "rare request"), loadgen.VolleyRounds*loadgen.VolleyAtOnce, loadgen.VolleyAtOnce)
+	}
 	if i.execs() {
 		text.line("runs", "cat in the live Pods, to read their memory peak from the kernel; --exec=false turns that off")
 	}

@@ -39,6 +39,7 @@ type activeTrial struct {
 	// result is nil without a load; notBegun is why the service got none although it was Ready; stopped says why the trial ended early.
 	result    *loadgen.Result
 	notBegun  string
+	rare      []loadgen.KindResult
 	peers     []trial.Peer
 	seconds   []trial.Second
 	stopped   string
@@ -274,6 +275,7 @@ func (t *activeTrial) addLoad(o *trial.Observation) {
 	o.Complete, o.Settled = t.result.Complete || t.enough, t.settled
 	if !t.result.Uncounted {
 		o.Load = LoadOf(*t.result, t.Goal.SLOs[t.step.Scenario])
+		t.addRare(o.Load)
 	}
 	o.Notes = append(o.Notes, t.result.Notes...)
 	for _, why := range t.result.Invalid {

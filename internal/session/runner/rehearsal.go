@@ -88,6 +88,7 @@ func Hits(ctx context.Context, load LoadFunc, traffic scenarios.Traffic, address
 		return fmt.Errorf("the requests got no answers: %s", strings.Join(result.Invalid, "; "))
 	}
 	wrong, cause := "", ErrNoReply
+	var kinds []trial.KindLoad
 	for _, a := range result.Answers {
 		if a.Expected {
 			say(a.String())
@@ -95,14 +96,22 @@ func Hits(ctx context.Context, load LoadFunc, traffic scenarios.Traffic, address
 		}
 		wrong += fmt.Sprintf("\n  %s\n    %s", a, advice(a))
 		if a.Replied && (a.Again || !a.Failing()) {
-			cause = ErrUnexpected
+			cause, kinds = ErrUnexpected, append(kinds, trial.KindLoad{Name: a.Hit, Hits: 1, Statuses: map[int]int64{a.Status: 1}})
 		}
 	}
 	if wrong != "" {
-		return fmt.Errorf("%w:%s", cause, wrong)
+		return wrongAnswers{fmt.Errorf("%w:%s", cause, wrong), kinds}
 	}
 	return nil
 }
+
+// wrongAnswers has the kinds that were refused.
+type wrongAnswers struct {
+	error
+	kinds []trial.KindLoad
+}
+
+func (w wrongAnswers) Unwrap() error { return w.error }
 
 func advice(a loadgen.Answer) string {
 	if !a.Replied {

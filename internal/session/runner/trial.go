@@ -30,6 +30,8 @@ type Runner struct {
 	QueryExtreme QueryExtreme
 	// LeastWindow makes shorter loads stay in their last stage until so much is judged; 0: none is changed.
 	LeastWindow time.Duration
+	// SendsRare: RareHits follow each load, as a search has to know their memory.
+	SendsRare bool
 	// Progress is called once a second and at each change of phase; may be nil.
 	Progress func(Progress)
 	// Heaps grow with each trial. A Runner that is copied needs them from the start.
@@ -109,11 +111,13 @@ func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 	if ctx.Err() != nil || !t.ready {
 		return t.observation(ctx), nil
 	}
-	err = t.load(ctx)
+	if err = t.load(ctx); err == nil {
+		err = t.sendRare(ctx)
+	}
 	switch {
 	case errors.Is(err, ErrUnexpected):
-		text := inOneLine(err.Error())
-		return trial.Observation{Start: t.applied, Invalid: []trial.Doubt{{Kind: trial.HitsRefused, Text: text}}}, nil
+		wrong, _ := errors.AsType[wrongAnswers](err)
+		return trial.Observation{Start: t.applied, Refused: wrong.kinds, Invalid: []trial.Doubt{{Kind: trial.HitsRefused, Text: inOneLine(err.Error())}}}, nil
 	case err != nil:
 		return trial.Observation{}, fmt.Errorf("load: %w", err)
 	}

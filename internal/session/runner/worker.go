@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -96,10 +97,8 @@ func (t *activeTrial) awaitExitOrRest(ctx context.Context) {
 	rest, began := max(5*time.Second, t.File.Workload.Startup/10), time.Now()
 	busy := func(u trial.ContainerUse) bool { return u.CPU == nil || *u.CPU > 0.01 }
 	for len(t.Workload.Exits()) == 0 && (t.hasRead || time.Since(began) < rest || t.anyUse(time.Now().Add(-rest), busy)) {
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, time.Second) {
 			return
-		case <-time.After(time.Second):
 		}
 	}
 }

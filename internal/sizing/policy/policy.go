@@ -279,7 +279,7 @@ func (s sizing) keptCPULimit(request float64) Value {
 // warmCPURequest:
 //
 //	tested      what the warm service uses at the highest rate, plus headroom
-//	production  what the live Pods use
+//	production  what the live Pods use, plus headroom
 func (s sizing) warmCPURequest(limit int64) Value {
 	l := floors{sizing: s}
 	if s.Warm == nil {
@@ -313,6 +313,8 @@ func (l *floors) request(limit int64) Value {
 			used := float64(use.Amount)
 			if rest, excused := l.besideHeap(used); excused && limit > 0 && rest+l.Ceiling(limit) < used {
 				l.add(trial.FromProduction, rest+l.Ceiling(limit), "%s used %s more than its heap can hold, plus a full heap", use.Source, l.text(rest))
+			} else if l.Resource == trial.CPU {
+				l.add(trial.FromProduction, used*(1+l.headroom), "%s used %s, plus %s", use.Source, l.text(used), units.Percent(l.headroom))
 			} else {
 				l.add(trial.FromProduction, used, "%s used %s", use.Source, l.text(used))
 			}

@@ -12,6 +12,7 @@ import (
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/internal/workload/container/inside"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/loadgen/remote"
@@ -123,7 +124,7 @@ func (p *Project) refusal(ctx context.Context, id string, command ...string) str
 		case err != nil:
 			return err.Error()
 		case state.Running:
-			pause(ctx, look)
+			sleep.For(ctx, look)
 		case state.ExitCode == 0:
 			return ""
 		case said != nil:

@@ -17,6 +17,7 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 )
 
 const (
@@ -120,7 +121,7 @@ func (e *Engine) removeRuns(ctx context.Context, chosen func(run string, h *hold
 				err = errors.Join(err, remove())
 			}
 		}
-		if err != nil && !pause(ctx, time.Second) {
+		if err != nil && !sleep.For(ctx, time.Second) {
 			break
 		}
 	}
@@ -156,7 +157,7 @@ func (e *Engine) Restore(ctx context.Context, say func(string)) error {
 	if wait > settling {
 		say(fmt.Sprintf("a run may still be starting; waiting %.0f s to tell", wait.Seconds()))
 	}
-	pause(ctx, wait)
+	sleep.For(ctx, wait)
 	removed, err := e.removeRuns(ctx, func(run string, h *holdings) bool { return before[run] != nil && !h.alive() })
 	if err != nil {
 		return err
@@ -173,14 +174,4 @@ func (e *Engine) Restore(ctx context.Context, say func(string)) error {
 
 func removedText(run string) string {
 	return "removed what the killed run " + run + " left in the container engine"
-}
-
-// pause is false if ctx is done.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }

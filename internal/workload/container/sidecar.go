@@ -11,6 +11,7 @@ import (
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/loadgen/wire"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/trial"
@@ -32,7 +33,7 @@ func (p *Project) startSidecar(ctx, running context.Context, s *service, id stri
 		_, err = p.api.ContainerStart(ctx, sidecar, client.ContainerStartOptions{})
 	}
 	p.update(s, func(i *instance) { i.sidecar = sidecar })
-	if err != nil && ctx.Err() == nil && pause(running, 2*settling) { // nothing can join a container that has ended
+	if err != nil && ctx.Err() == nil && sleep.For(running, 2*settling) { // nothing can join a container that has ended
 		return fmt.Errorf("start the container that reads its metrics: %w", err)
 	}
 	return nil
@@ -40,7 +41,7 @@ func (p *Project) startSidecar(ctx, running context.Context, s *service, id stri
 
 // follow implements sidecar.Logs.Follow.
 func (p *Project) follow(ctx context.Context, pod observer.Pod, _ string, each func(row []byte)) {
-	for next, more := int64(0), true; more; more = pause(ctx, time.Second) {
+	for next, more := int64(0), true; more; more = sleep.For(ctx, time.Second) {
 		for line := range p.lines(ctx, pod.ContainerID, false, client.ContainerLogsOptions{Follow: true}) {
 			if row, is, err := wire.ParseRow(line); is && err == nil && row.Number >= next {
 				each(row.Content)

@@ -13,6 +13,7 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/internal/workload/container/compose"
 	"github.com/plimsoll/plimsoll/internal/workload/container/inside"
@@ -173,7 +174,7 @@ func (p *Project) awaitPort(ctx context.Context, s *service, address netip.Addr)
 // repeat runs a command in a container until it succeeds. If ctx is done first, it returns the last refusal.
 func (p *Project) repeat(ctx context.Context, between time.Duration, id string, command ...string) string {
 	last := "no answer"
-	for more := true; more; more = pause(ctx, between) {
+	for more := true; more; more = sleep.For(ctx, between) {
 		attempt, cancel := context.WithTimeout(ctx, answerAfter)
 		why := p.refusal(attempt, id, command...)
 		if cancel(); why == "" {

@@ -140,7 +140,7 @@ func (a *Application) portsOf(t *twin) (all []core.ServicePort) {
 	headless, pod := t.live.Spec.ClusterIP == core.ClusterIPNone, a.copies[t.selects[0]].Template().Spec
 	for _, p := range t.live.Spec.Ports {
 		if headless {
-			p.Port = int32(portOf(pod, p.TargetPort))
+			p.Port = int32(kubernetes.PortOf(pod, p.TargetPort))
 		}
 		add(p.Protocol, p.Port, p.TargetPort)
 	}

@@ -81,7 +81,7 @@ func guess(spec core.PodSpec) (port int, g scenarios.Guess) {
 	for _, c := range containers {
 		for _, p := range []*core.Probe{c.ReadinessProbe, c.StartupProbe, c.LivenessProbe} {
 			if p != nil && p.TCPSocket != nil {
-				if port := portOf(spec, p.TCPSocket.Port); port > 0 {
+				if port := kubernetes.PortOf(spec, p.TCPSocket.Port); port > 0 {
 					return port, g
 				}
 			}
@@ -112,5 +112,5 @@ func read(g *scenarios.Guess, spec core.PodSpec, p core.Probe) (port int) {
 	for _, h := range p.HTTPGet.HTTPHeaders {
 		g.Headers = append(g.Headers, [2]string{h.Name, h.Value}) // InitObject leaves out the secret ones
 	}
-	return portOf(spec, p.HTTPGet.Port)
+	return kubernetes.PortOf(spec, p.HTTPGet.Port)
 }

@@ -33,7 +33,7 @@ func (k *Kube) ServiceAddress(ctx context.Context) (name, address string, err er
 			continue
 		}
 		for _, p := range s.Spec.Ports {
-			if to := portOf(t.Spec, p.TargetPort); (p.Protocol == "" || p.Protocol == core.ProtocolTCP) && to == k.file.Workload.Port {
+			if to := kubernetes.PortOf(t.Spec, p.TargetPort); (p.Protocol == "" || p.Protocol == core.ProtocolTCP) && to == k.file.Workload.Port {
 				return s.Name, hostPort(s.Spec.ClusterIP, int(p.Port)), nil
 			}
 		}
@@ -41,26 +41,11 @@ func (k *Kube) ServiceAddress(ctx context.Context) (name, address string, err er
 	return "", "", fmt.Errorf("no Service with an address of its own sends to port %d of its Pods", k.file.Workload.Port)
 }
 
-// portOf returns 0 if no container has a port of that name.
-func portOf(spec core.PodSpec, p intstr.IntOrString) int {
-	if p.Type == intstr.Int {
-		return p.IntValue()
-	}
-	for _, c := range kubernetes.LongRunning(spec) {
-		for _, x := range c.Ports {
-			if x.Name == p.StrVal {
-				return int(x.ContainerPort)
-			}
-		}
-	}
-	return 0
-}
-
 // servedPort prefers a port named for HTTP or gRPC; 0 if no Service sends to one.
 func servedPort(spec core.PodSpec, services []core.Service) (port int) {
 	for _, s := range services {
 		for _, p := range s.Spec.Ports {
-			to := portOf(spec, cmp.Or(p.TargetPort, intstr.FromInt32(p.Port)))
+			to := kubernetes.PortOf(spec, cmp.Or(p.TargetPort, intstr.FromInt32(p.Port)))
 			if cmp.Or(p.Protocol, core.ProtocolTCP) != core.ProtocolTCP || to == 0 {
 				continue
 			}

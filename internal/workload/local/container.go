@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/redact"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -77,10 +78,8 @@ func (c *container) keepRunning(soft, hard context.Context, state *state, begun 
 		}
 		ends++
 		state.ended(c, code, lines)
-		select {
-		case <-soft.Done():
+		if !sleep.For(soft, backOff(ends)) {
 			return nil
-		case <-time.After(backOff(ends)):
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 )
 
 // From these shares of all CPU time on, a machine counts as busy: stolen by its host, or used by other programs.
@@ -28,10 +29,8 @@ func AwaitCalm(ctx context.Context, most time.Duration) {
 	defer cancel()
 	for {
 		others := WatchOthers()
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, 2*time.Second) {
 			return
-		case <-time.After(2 * time.Second):
 		}
 		if others() == "" {
 			return
