@@ -171,7 +171,7 @@ days: build ## five services, or SERVICES=a,b, live through a day that tune neve
 learned: build ## three services under a mixed load are tuned without --path: from logs, from /metrics and from a Prometheus; 20 minutes
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
 	@$(call install,radicale httpbin prometheus)
-	@test/need.sh pip3 python3-pip && pip3 install --quiet --upgrade --no-deps --target .cache/oracle/httpbin prometheus-flask-exporter==0.23.2 prometheus-client==0.21.1
+	@test/oracle/services/httpbin/install.sh metrics
 	$(GO) test -count=1 -v -timeout 2h -parallel 3 -run TestLearned ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/learned' -services='$(SERVICES)' -learn -hold=4m
 
 # Its steps are kept beside those of hold.

@@ -92,6 +92,7 @@ spec:
     spec:
       containers:
         - name: worker
+          image: worker:1
           resources:
             requests: {cpu: 100m, memory: 512Mi}
             limits: {memory: 512Mi}
