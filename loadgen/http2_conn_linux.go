@@ -202,7 +202,7 @@ func (c *http2Conn) complete(s *stream, now time.Duration) {
 		_ = c.framer.WriteRSTStream(s.id, http2.ErrCodeCancel)
 	}
 	var err error
-	if s.received < s.head.length && !s.request.headOnly && s.head.status != 304 {
+	if s.received < s.head.length && !s.request.headOnly && s.head.status != 204 && s.head.status != 304 { // RFC 9113 8.1.1
 		err = fmt.Errorf("the reply is shorter than it says: %w", io.ErrUnexpectedEOF)
 	}
 	c.end(s, err, now)

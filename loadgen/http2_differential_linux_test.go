@@ -543,3 +543,10 @@ func TestNghttpdAlike(t *testing.T) {
 		})
 	}
 }
+
+func TestALengthWithoutABodyAlike(t *testing.T) {
+	for _, status := range []int{204, 304} {
+		url := rawServer(t, scripted(func(s *script) { s.head(false, ":status", fmt.Sprint(status), "content-length", "9").data(true, "") }))
+		wantAlike(t, shortPlan(url, scenarios.Hit{Path: "/", Status: []int{status}}), OK)
+	}
+}

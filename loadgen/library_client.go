@@ -188,7 +188,7 @@ func (c *libraryClient) read(w *worker, reply *http.Response, hit *hitState, tak
 		n, err = reply.Body.Read(w.buffer)
 		take(packed, w.buffer[:n])
 	}
-	if err == io.EOF {
+	if err == io.EOF || reply.StatusCode == http.StatusNoContent || reply.StatusCode == http.StatusNotModified { // these may state a length
 		return nil
 	}
 	return err

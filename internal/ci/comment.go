@@ -3,7 +3,6 @@ package ci
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -70,16 +69,25 @@ func Comment(ctx context.Context, lookupEnv func(string) (string, bool), key, ma
 		return fmt.Errorf("read the comments: %w", err)
 	}
 	head, foot := d.mark+"\n", "\n\n[Report and log]("+d.job+")\n"
-	body := map[string]string{"body": head + shortened(strings.TrimSpace(markdown), longestComment-len(head)-len(foot)) + foot}
-	method, url := http.MethodPost, d.comments
-	if id != "" {
-		method, url = d.edit, d.one+id
+	body := map[string]string{"body": head + shortened(asText(strings.TrimSpace(markdown)), longestComment-len(head)-len(foot)) + foot}
+	if id > 0 {
+		_, err = d.call(ctx, d.edit, fmt.Sprint(d.one, id), body, nil)
 	}
-	if err := d.call(ctx, method, url, body, nil); err != nil {
+	if id == 0 || errors.Is(err, errForbidden) { // another user wrote it
+		_, err = d.call(ctx, http.MethodPost, d.comments, body, nil)
+	}
+	if err != nil {
 		return fmt.Errorf("write the comment: %w", err)
 	}
 	return nil
 }
+
+// asText keeps GitLab from running a line such as /close as the token's user. It drops carriage returns before it looks.
+func asText(markdown string) string {
+	return quickAction.ReplaceAllString(strings.ReplaceAll(markdown, "\r", ""), "$1&#47;")
+}
+
+var quickAction = regexp.MustCompile(`(?m)^([ \t]*)/`)
 
 // longestComment is GitHub's limit. It counts characters, so this many bytes always fit.
 const longestComment = 65536
@@ -107,12 +115,15 @@ func shortened(markdown string, most int) string {
 	return markdown[:kept] + fence + more
 }
 
-// find returns the ID of the comment with our mark; "" if there is none.
-func (d discussion) find(ctx context.Context) (string, error) {
+// find returns the ID of the newest comment with our mark; 0 if there is none.
+func (d discussion) find(ctx context.Context) (newest int64, err error) {
 	type comment struct {
-		ID   json.Number `json:"id"`
-		Body string      `json:"body"`
+		ID   int64  `json:"id"`
+		Body string `json:"body"`
 	}
-	found, err := first(ctx, d.api, d.comments+"?", func(c comment) bool { return strings.HasPrefix(c.Body, d.mark) })
-	return found.ID.String(), err
+	all, err := matching(ctx, d.api, d.comments+"?", func(c comment) bool { return strings.HasPrefix(c.Body, d.mark) })
+	for _, c := range all {
+		newest = max(newest, c.ID)
+	}
+	return newest, err
 }

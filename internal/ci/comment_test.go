@@ -38,7 +38,11 @@ func (h *host) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		var page int
 		fmt.Sscan(r.FormValue("page"), &page) //nolint:errcheck // 0 fails below
 		rest := h.comments[min(len(h.comments), 100*(page-1)):]
-		_ = json.NewEncoder(w).Encode(rest[:min(100, len(rest))])
+		if len(rest) > 100 { // GitLab hides some after paging
+			w.Header().Set("Link", `<next>; rel="next"`)
+			rest = rest[1:100]
+		}
+		_ = json.NewEncoder(w).Encode(rest)
 		return
 	case http.MethodPost:
 		_ = json.NewDecoder(r.Body).Decode(&sent)
@@ -48,6 +52,10 @@ func (h *host) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		_ = json.NewDecoder(r.Body).Decode(&sent)
 		for _, c := range h.comments {
 			if strings.HasSuffix(r.URL.Path, "/"+fmt.Sprint(c["id"])) {
+				if c["author"] != nil {
+					http.Error(w, `{"message": "403 Forbidden"}`, http.StatusForbidden)
+					return
+				}
 				c["body"] = sent.Body
 			}
 		}
@@ -123,5 +131,26 @@ func TestShortenedClosesItsCodeBlock(t *testing.T) {
 	text := "```\nfirst\n```\n````yaml\n```\n" + strings.Repeat("line\n", 100) + "````"
 	if got := shortened(text, 120); len(got) > 120 || !strings.Contains(got, "line\n````\n\nThis comment is cut short") {
 		t.Errorf("%q", got)
+	}
+}
+
+func TestCommentOnGitLab(t *testing.T) {
+	h := &host{token: "t", comments: []map[string]any{{"id": 1, "author": "another bot", "body": markOf("limits", "")}}}
+	server := httptest.NewServer(h)
+	defer server.Close()
+	env := map[string]string{"CI_API_V4_URL": server.URL, "CI_MERGE_REQUEST_IID": "7", "CI_PROJECT_ID": "3", "GITLAB_TOKEN": "t", "CI_JOB_NAME": "limits"}
+	for range 2 {
+		if err := Comment(t.Context(), func(name string) (string, bool) { return env[name], true }, "", "/close\nGET /a\n\r/merge"); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if text := fmt.Sprint(h.comments[len(h.comments)-1]["body"]); len(h.comments) != 2 || !strings.Contains(text, "\n&#47;close\nGET /a\n&#47;merge") {
+		t.Errorf("%d comments, the last %q", len(h.comments), text)
+	}
+}
+
+func TestSecondaryRateLimitWithoutHeaders(t *testing.T) {
+	if _, limited := rateLimit(&http.Response{StatusCode: http.StatusForbidden}, []byte("You have exceeded a secondary rate limit")); !limited {
+		t.Error("the call is not repeated")
 	}
 }

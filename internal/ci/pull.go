@@ -41,6 +41,11 @@ func ProjectOf(remote string, lookupEnv func(string) (string, bool)) (Project, e
 	case "gitlab.com", "altssh.gitlab.com":
 		hub, lab = "", "https://gitlab.com/api/v4"
 	}
+	if u, err := url.Parse(lab); err == nil && server != "" && u.Hostname() == server {
+		if hub = ""; strings.HasPrefix(remote, "http") { // GitLab may live under a path, which is no part of a project's
+			path = strings.TrimPrefix(path, strings.TrimSuffix(strings.Trim(u.Path, "/"), "api/v4"))
+		}
+	}
 	switch {
 	case hub != "" && cmp.Or(path, env("GITHUB_REPOSITORY")) != "":
 		token := cmp.Or(env("GITHUB_TOKEN"), env("GH_TOKEN"))
@@ -87,26 +92,32 @@ type side struct {
 func (r Project) Propose(ctx context.Context, p PullRequest) (page string, updated bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Minute)
 	defer cancel()
-	body := shortened(p.Body, longestComment)
+	body := shortened(asText(p.Body), longestComment)
 	query, edit, branchKey := "?state=open&", http.MethodPatch, "head"
 	fields := map[string]string{"title": p.Title, "body": body, "base": p.Base}
 	if r.onGitLab {
+		var project struct{ ID int64 } // one that was moved takes no writes under its old path
+		if _, err := r.call(ctx, http.MethodGet, strings.TrimSuffix(r.pulls, "/merge_requests"), nil, &project); err != nil {
+			return "", false, fmt.Errorf("read the project: %w", err)
+		}
+		r.pulls = fmt.Sprintf("%s/projects/%d/merge_requests", r.pulls[:strings.LastIndex(r.pulls, "/projects/")], project.ID)
 		query, edit, branchKey = "?state=opened&source_branch="+url.QueryEscape(p.Branch)+"&", http.MethodPut, "source_branch"
 		fields = map[string]string{"title": p.Title, "description": body, "target_branch": p.Base}
 	}
 	// A fork may have a branch of the same name.
-	open, err := first(ctx, r.api, r.pulls+query, func(o pull) bool {
+	all, err := matching(ctx, r.api, r.pulls+query, func(o pull) bool {
 		return cmp.Or(o.Head.Ref, o.SourceBranch) == p.Branch && o.Head.Repo == o.Base.Repo && o.SourceProject == o.TargetProject
 	})
 	if err != nil {
 		return "", false, fmt.Errorf("read the pull requests: %w", err)
 	}
+	open := cmp.Or(all...)
 	number := cmp.Or(open.Number, open.IID).String()
 	if number != "" {
-		err = r.call(ctx, edit, r.pulls+"/"+number, fields, &open)
+		_, err = r.call(ctx, edit, r.pulls+"/"+number, fields, &open)
 	} else {
 		fields[branchKey] = p.Branch
-		err = r.call(ctx, http.MethodPost, r.pulls, fields, &open)
+		_, err = r.call(ctx, http.MethodPost, r.pulls, fields, &open)
 	}
 	if err != nil {
 		return "", false, fmt.Errorf("write the pull request: %w", err)

@@ -84,7 +84,7 @@ func (f *forge) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case r.Method == http.MethodGet:
 		all := []map[string]any{}
 		for i, text := range f.comments {
-			all = append(all, map[string]any{"id": i, "body": text})
+			all = append(all, map[string]any{"id": i + 1, "body": text})
 		}
 		_ = json.NewEncoder(w).Encode(all)
 	default:
@@ -93,7 +93,7 @@ func (f *forge) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		f.written = append(f.written, r.Method)
 		if r.Method == http.MethodPost {
 			f.comments = append(f.comments, sent.Body)
-		} else if i := int(name[0] - '0'); i < len(f.comments) {
+		} else if i := int(name[0] - '1'); i < len(f.comments) {
 			f.comments[i] = sent.Body
 		}
 		_, _ = io.WriteString(w, "{}")

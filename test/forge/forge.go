@@ -63,9 +63,10 @@ func Start(t testing.TB, kind Kind, bare string) *Forge {
 	f := &Forge{kind: kind, bare: bare}
 	pulls, edit := "/repos/shop/deploy/pulls", "PATCH "
 	if kind == GitLab {
-		pulls, edit = "/api/v4/projects/shop%2Fdeploy/merge_requests", "PUT "
+		pulls, edit = "/api/v4/projects/1/merge_requests", "PUT "
 	}
 	mux := http.NewServeMux()
+	mux.HandleFunc("GET /api/v4/projects/shop%2Fdeploy", f.guarded(func(*http.Request) (int, any) { return http.StatusOK, map[string]int{"id": 1} }))
 	mux.HandleFunc("GET "+pulls, f.guarded(f.list))
 	mux.HandleFunc("POST "+pulls, f.guarded(f.write))
 	mux.HandleFunc(edit+pulls+"/{number}", f.guarded(f.write))
