@@ -96,6 +96,9 @@ func (r *run) readPast(ctx context.Context, p plan) error {
 	if err == nil {
 		found.usage, err = history.Usage(ctx)
 	}
+	if err == nil && r.foundPrometheus && len(found.usage.Groups) == 0 {
+		err = errors.New("it has no CPU usage of the present image")
+	}
 	if err != nil && r.foundPrometheus { // it may still know the memory peaks
 		b.notes = append(b.notes, "the cost of a request was not compared with Prometheus: "+err.Error())
 		return nil

@@ -13,7 +13,7 @@ export PATH=$PATH:/usr/sbin:/usr/lib/qemu:/usr/libexec
 
 system=${XDG_CACHE_HOME:-$HOME/.cache}/plimsoll/engine-vm
 if [ ! -d "$system" ]; then
-  mmdebstrap --quiet --variant=extract --include=base-files,coreutils,dash,docker.io,iproute2,iptables,kmod,linux-image-cloud-amd64,mount,socat trixie "$system.$$"
+  mmdebstrap --quiet --variant=extract --include=base-files,coreutils,dash,docker.io,iproute2,iptables,kmod,liblzma5,linux-image-cloud-amd64,mount,socat trixie "$system.$$"
   chroot "$system.$$" /usr/sbin/depmod "$(ls "$system.$$/usr/lib/modules")"
   ln -s xtables-nft-multi "$system.$$/usr/sbin/iptables" # no script of a package has run
   mv -T "$system.$$" "$system"
@@ -65,7 +65,7 @@ socat -t 3600 "UNIX-LISTEN:$work/docker.sock,fork,group=nogroup,mode=660" "TCP:1
 started+=("$machine" $!)
 until curl -fs -m 5 -o /dev/null --unix-socket "$work/docker.sock" http://localhost/_ping; do
   if ! kill -0 "$machine" 2>/dev/null; then
-    tail -n 20 "$work/log"
+    grep -v "^\[" "$work/log" | tail -n 20
     exit 1
   fi
   sleep 1

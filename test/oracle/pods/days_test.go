@@ -197,6 +197,7 @@ func (v visitor) send(method, path, body string) {
 	var reply *http.Response
 	call, err := http.NewRequestWithContext(ctx, method, v.url+path, strings.NewReader(body))
 	if err == nil {
+		call.Header["Idempotency-Key"] = nil            // so that it is sent again if the server has just closed an idle connection
 		defer http.DefaultClient.CloseIdleConnections() // not by a header, with which Webdis never answers a PUT
 		reply, err = http.DefaultClient.Do(call)
 	}
