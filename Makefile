@@ -40,10 +40,10 @@ IMAGE ?= ghcr.io/plimsoll/plimsoll:$(subst +,-,$(VERSION))
 BUILD = CGO_ENABLED=0 $(GO) build -trimpath -ldflags '-buildid= -s -w -X main.buildVersion=$(VERSION)'
 
 # These tests start the programs of `make build`; without the variables each test builds its own.
-kill check-noise restore e2e-v2 e2e-long oracle-pods hold days learned compare: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
+kill check-noise check-versions restore e2e-v2 e2e-long oracle-pods hold days learned compare: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
 kill check-noise restore e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
 
-.PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-pods hold days learned compare oracle-soak oracle-capacity full-node kill check-noise screenshots restore test-v2 oracle-v2
+.PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-pods hold days learned compare oracle-soak oracle-capacity full-node kill check-noise check-versions screenshots restore test-v2 oracle-v2
 .PHONY: site examples cluster cluster-down cluster-needs vm-needs e2e e2e-engine e2e-v2 e2e-kind e2e-long image image-push release release-tools release-dry-run clean
 
 help: ## print this list
@@ -54,7 +54,7 @@ build: ## bin/plimsoll, bin/kubectl-plimsoll (the same, as a kubectl plugin) and
 	$(BUILD) -o bin/demoservice ./demo
 	ln -sf plimsoll bin/kubectl-plimsoll
 
-demo: build ## find the limits of the bundled demo service, on this machine, in about three minutes
+demo: build ## find the limits of the bundled demo service, on this machine, in about four minutes
 	bin/plimsoll demo
 
 test: ## lint, unit tests and real runs on this machine. CI=true adds those that need a cluster, Helm or Prometheus
@@ -191,6 +191,9 @@ kill: build ## kill -9 plimsoll at KILLS (200) random instants; nothing may be l
 
 check-noise: build ## CHECKS (30) checks of an unchanged service, and ten pull requests that change nothing; none may be red (30 minutes)
 	$(GO) test -count=1 -v -timeout 60m -run 'TestCheckNoise|TestStageOfARealService' ./test/e2e -args -checks=$(CHECKS) -unchanged=10
+
+check-versions: build ## the CI stage with default settings on ten unchanged versions and twelve worse ones, in LANES (8) repositories at once (45 minutes)
+	$(GO) test -count=1 -v -timeout 6h -parallel $(or $(LANES),8) -run TestStageJudgesVersions ./test/e2e -args -lanes=$(or $(LANES),8)
 
 restore: build ## restoring proven in a real API server: killed at every call, every fault; table to OUT
 	@$(MAKE) cluster-needs

@@ -46,20 +46,20 @@ traffic:
 
 # The load shapes. Each begins with a warm-up that is not judged on latency, but on kills and restarts.
 scenarios:
-  # Short: one for each limit that is tried. It begins with the whole rate, as a new Pod gets its share at once. 10 s of it are judged:
-  # 100 periods of the CPU quota.
+  # Short: one for each limit that is tried. It begins with the whole rate, as a new Pod gets its share at once.
+  # auto: the first trial shows how long the service warms up, and how many requests the SLOs need. A length such as 30s is kept.
   - name: short
     kind: ramp
     from: 200/s
-    warmup: 3s
+    warmup: auto
     stages:
-      - {to: 200/s, for: 13s}
-  # Long and steady: confirms the limits that will be printed, and looks for leaks.
+      - {to: 200/s, for: auto}
+  # Long and steady: confirms the limits that will be printed, and looks for leaks. auto goes on until memory has settled.
   - name: soak
     kind: soak
     rate: 200/s
-    warmup: 4s
-    for: 30s
+    warmup: auto
+    for: auto
 
 # What must hold in every scenario. A kill for memory or a restart fails a trial even without a line here.
 slos:
@@ -77,8 +77,8 @@ tuning:
     memory: {min: 16Mi, max: 1Gi}
   # Added to the least limits that passed.
   headroom: {cpu: 20%, memory: 20%}
-  # Requests come from the usage that was measured; guaranteed makes them equal to the limits.
-  qos: burstable
+  # A CPU limit above the request stays. guaranteed makes the requests equal to the limits.
+  qos: keep
   budget:
     trials: 24
-    time: 10m
+    time: 20m

@@ -30,7 +30,7 @@ func dearerBecause(r Run, s savingField) string {
 	for _, e := range result.Evidence {
 		before := setAside(r.Goal.Before, e.Limit)
 		if more := float64(setAside(result.Settings, e.Limit)-before) * unit[e.Resource] * float64(s.Replicas); more > max(most, 0) {
-			why, most = fmt.Sprintf("%s requests %s of %s today, and needs %s", e.Container, e.Resource.Text(before), e.Resource.Name(), e.Resource.Text(setAside(result.Settings, e.Limit))), more
+			why, most = fmt.Sprintf("%s requests %s of %s today, and would request %s", e.Container, e.Resource.Text(before), e.Resource.Name(), e.Resource.Text(setAside(result.Settings, e.Limit))), more
 		}
 	}
 	if why == "" {

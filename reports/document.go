@@ -30,6 +30,7 @@ func documentOf(r Run) document.Document {
 	if result, _ := r.ended(); result.Verified && result.OnlyTested {
 		d.Why = append(d.Why, "The memory limit covers only the tested traffic: it was compared with no day of production.")
 	}
+	d.Why = append(d.Why, slowGrowth(r)...)
 	for _, c := range caveats(r) {
 		d.Why = append(d.Why, c.more)
 	}

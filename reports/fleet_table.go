@@ -14,7 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-const fleetLegend = "Amounts are CPU and memory of one replica; Tested has the requests that passed. Used is one reading of the busiest live replica, not its peak. " +
+const fleetLegend = "Amounts are CPU and memory of one replica; New has the recommended requests. Used is one reading of the busiest live replica, not its peak. " +
 	"Money is for a month and all replicas."
 
 func fleetDocument(f Fleet) document.Document {
@@ -34,7 +34,7 @@ func fleetDocument(f Fleet) document.Document {
 
 // fleetTable links to the report of each workload, from the fleet's folder.
 func fleetTable(f Fleet) document.Table {
-	t := document.Table{Head: []string{"Workload", "Replicas", "Requested", "Used", "VPA", "Tested", "Not used", "Saves", "Result"}, Amounts: true, Note: fleetLegend}
+	t := document.Table{Head: []string{"Workload", "Replicas", "Requested", "Used", "VPA", "New", "Not used", "Saves", "Result"}, Amounts: true, Note: fleetLegend}
 	for _, r := range f.Rows {
 		requested, tested := r.settings()
 		if !slices.ContainsFunc(r.Containers, func(c FleetContainer) bool { return c.Tested != nil }) {
@@ -145,9 +145,9 @@ func fleetSaving(f Fleet) string {
 	}
 	var all []string
 	for _, currency := range slices.Sorted(maps.Keys(sums)) {
-		format := "The tested requests save %s a month."
+		format := "The new requests save %s a month."
 		if sums[currency] < 0 {
-			format = "The tested requests cost %s a month more."
+			format = "The new requests cost %s a month more."
 		}
 		all = append(all, Clean(fmt.Sprintf(format, money(math.Abs(sums[currency]), scenarios.Prices{Currency: currency}))))
 	}

@@ -26,7 +26,7 @@ func addJob(d *document.Document, r Run) {
 	if found.Slowest > 0 && result.Verified {
 		d.Why[0] += " The slowest took " + units.Time(found.Slowest) + "."
 	}
-	because := "1.5 times its duration with generous limits. --max-duration changes that"
+	because := "because it has no deadline. For a quicker run, set --max-duration"
 	switch found.Within {
 	case r.Goal.Job.MaxDuration:
 		because = "as you asked"
@@ -34,6 +34,8 @@ func addJob(d *document.Document, r Run) {
 		because = "because of its activeDeadlineSeconds"
 	case time.Second:
 		because = "the least that is judged. --max-duration allows more"
+	case r.Goal.JobWithin(r.Trials):
+		because = "1.5 times its duration with generous limits. --max-duration changes that"
 	}
 	d.Why = append(d.Why, fmt.Sprintf("A run may take %s, %s.", units.Time(found.Within), because))
 	runs, per := pricedRuns(r)
@@ -81,7 +83,7 @@ func jobCost(r Run) string {
 	result, _ := r.ended()
 	runs, per := pricedRuns(r)
 	price := func(s trial.Settings, took time.Duration) string {
-		cpu, memory := s.Requested()
+		cpu, memory := r.Goal.Reserved.With(s).Requested()
 		if amount := runs * trial.PriceOfRun(r.Goal.Tuning.Prices, cpu, memory, took); amount > 0 && cpu > 0 && memory > 0 {
 			return smallMoney(amount, r.Goal.Tuning.Prices)
 		}

@@ -129,7 +129,7 @@ func afterCheck(r Run) []document.Step {
 	case c.Judgement == trial.Inconclusive:
 		return advice("run it again when the cause above is gone")
 	case r.Next != nil:
-		return command(r.Next.Command, fmt.Sprintf("finds tested values in about %.0f min or more", max(1, r.Next.Time.Minutes())))
+		return command(r.Next.Command, fmt.Sprintf("finds requests and limits in about %.0f min or more", max(1, r.Next.Time.Minutes())))
 	case found(baseline.Failed) && !slices.ContainsFunc(r.Trials, func(t trial.Trial) bool { return t.Verdict.Culprit != nil || len(t.Verdict.Suspects) > 0 }):
 		return advice("find out why it failed before you ship this version")
 	case found(baseline.Failed):

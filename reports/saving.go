@@ -23,7 +23,7 @@ func saving(r Run) *savingField {
 func savingOfOne(r Run) *savingField {
 	result, _ := r.ended()
 	pods := cmp.Or(r.Goal.Pods, r.Goal.Replicas)
-	s := save(r.Goal.Before, result.Settings, *cmp.Or(result.Kept, &trial.KeptPods{Before: pods, After: pods}), r.Goal.Tuning.Prices)
+	s := save(r.Goal.Reserved.With(r.Goal.Before), r.Goal.Reserved.With(result.Settings), *cmp.Or(result.Kept, &trial.KeptPods{Before: pods, After: pods}), r.Goal.Tuning.Prices)
 	s.all, s.Text = s.Text, strings.TrimSpace(s.Text+" "+dearerBecause(r, s))
 	return &s
 }
@@ -43,7 +43,8 @@ func priced(r Run) savingField {
 		return *s
 	}
 	pods := cmp.Or(r.Goal.Pods, r.Goal.Replicas)
-	return save(r.Goal.Before, r.Goal.Before, trial.KeptPods{Before: pods, After: pods}, r.Goal.Tuning.Prices)
+	today := r.Goal.Reserved.With(r.Goal.Before)
+	return save(today, today, trial.KeptPods{Before: pods, After: pods}, r.Goal.Tuning.Prices)
 }
 
 func costText(r Run, s savingField) string {
@@ -139,7 +140,7 @@ func save(before, after trial.Settings, pods trial.KeptPods, p scenarios.Prices)
 		for _, c := range after {
 			l := trial.Limit{Container: c.Container, Resource: r}
 			a, b := setAside(before, l), setAside(after, l)
-			if (a == 0) != (b == 0) {
+			if (a == 0) != (b == 0) && c.Container != "" {
 				known, missing = false, append(missing, l.Resource.Name()+" of "+c.Container)
 			}
 			was, is = was+a*int64(pods.Before), is+b*int64(pods.After)
@@ -158,7 +159,7 @@ func save(before, after trial.Settings, pods trial.KeptPods, p scenarios.Prices)
 	s.After.count(pods.After, p)
 	if s.Before.CPU != nil || s.Before.Memory != nil {
 		change := cmp.Or(strings.Join(changes, ", "), "reserves as much as before")
-		for _, verb := range []string{"saves", "needs"} {
+		for _, verb := range []string{"saves", "reserves"} {
 			if strings.Count(change, verb) == 2 {
 				change = strings.Replace(change, ", "+verb, " and", 1)
 			}
@@ -197,13 +198,13 @@ func (x *reserved) count(replicas int, p scenarios.Prices) {
 	}
 }
 
-// changed adds "saves 500m of 1000m", "needs 2Gi instead of 1Gi", or nothing.
+// changed adds "saves 500m of 1000m", "reserves 2Gi instead of 1Gi", or nothing.
 func changed(changes []string, was, is int64, text func(int64) string) []string {
 	switch {
 	case was > is:
 		return append(changes, fmt.Sprintf("saves %s of %s", text(was-is), text(was)))
 	case was < is:
-		return append(changes, fmt.Sprintf("needs %s instead of %s", text(is), text(was)))
+		return append(changes, fmt.Sprintf("reserves %s instead of %s", text(is), text(was)))
 	}
 	return changes
 }

@@ -96,9 +96,9 @@ func TestSaveText(t *testing.T) {
 		{"less of both", pod(1000, gib), pod(500, 512*mib), 40, usual,
 			"In requests, this saves 20000m of 40000m and 20Gi of 40Gi over 40 replicas: $390 of $780 a month; 6 whole nodes instead of 14."},
 		{"more of both, no nodes", pod(500, 512*mib), pod(1000, gib), 2, euro,
-			"In requests, this needs 2000m instead of 1000m and 2Gi instead of 1Gi over 2 replicas: 22 EUR a month instead of 11 EUR."},
+			"In requests, this reserves 2000m instead of 1000m and 2Gi instead of 1Gi over 2 replicas: 22 EUR a month instead of 11 EUR."},
 		{"less CPU, more memory", pod(1000, gib), pod(500, 2*gib), 1, euro,
-			"In requests, this saves 500m of 1000m, needs 2Gi instead of 1Gi over 1 replica: 4 EUR of 11 EUR a month."},
+			"In requests, this saves 500m of 1000m, reserves 2Gi instead of 1Gi over 1 replica: 4 EUR of 11 EUR a month."},
 		{"cents", pod(1000, gib), pod(720, 832*mib), 2, usual,
 			"In requests, this saves 560m of 2000m and 384Mi of 2Gi over 2 replicas: $10.46 of $39 a month."},
 		{"no prices at all", pod(1000, gib), pod(500, gib), 2, scenarios.Prices{}, "In requests, this saves 1000m of 2000m over 2 replicas."},
@@ -123,5 +123,19 @@ func TestWhatWasNotSetIsUnknown(t *testing.T) {
 	s := save(trial.Settings{{Container: "app"}}, pod(500, scenarios.GiB), trial.KeptPods{Before: 2, After: 2}, scenarios.DefaultPrices())
 	if s.Before != (reserved{}) || s.After != (reserved{}) {
 		t.Errorf("nothing set before is no saving: %+v", s)
+	}
+}
+
+func TestAnInitContainerSavesNothing(t *testing.T) {
+	r := fixtureRun()
+	cpu, memory := r.Goal.Before.Requested()
+	plain := saving(r)
+	r.Goal.Reserved.Beside = scenarios.Resources{CPURequest: 100}
+	if s := saving(r); *s.After.CPU != *plain.After.CPU+100*scenarios.MilliCPU(s.Replicas) || initFact(r) != "" {
+		t.Errorf("with an injected sidecar: %+v", s)
+	}
+	r.Goal.Reserved = trial.Reserved{Least: scenarios.Resources{CPURequest: cpu, MemoryRequest: memory}}
+	if s := saving(r); *s.After.Month < *s.Before.Month || *plain.After.Month >= *plain.Before.Month || initFact(r) == "" {
+		t.Errorf("with an init container as large as the service: %+v", s)
 	}
 }

@@ -15,7 +15,7 @@ import (
 func addSearch(d *document.Document, r Run) {
 	result, _ := r.ended()
 	d.Why, d.Tables = []string{whyFound(r)}, []document.Table{changesTable(r)}
-	d.Facts = []string{Cost(r), whyDearer(r), coldFact(r)}
+	d.Facts = []string{Cost(r), whyDearer(r), coldFact(r), initFact(r)}
 	if result.Covered != "" {
 		d.Detail(document.Section{Title: "What was tested", Lines: append([]string{"Tested with: " + result.Covered + ".", "Not tested: " + result.NotCovered + "."}, confirmingLines(r)...)})
 	}
@@ -46,6 +46,26 @@ func whyFound(r Run) string {
 		text += " An earlier soak lasted " + units.Time(longest) + "."
 	}
 	return text
+}
+
+// initFact is empty unless an init container keeps the Pod from saving what its new requests would.
+func initFact(r Run) string {
+	result, _ := r.ended()
+	if x := r.Goal.Reserved; result.Settings != nil && x.With(result.Settings)[len(result.Settings)].Resources != x.Beside {
+		return "An init container requests more than the new values, and the Pod reserves that for its whole life. Lower it to save more."
+	}
+	return ""
+}
+
+// slowGrowth has a sentence for each container whose memory still rose at the end of the last soak that waited for it.
+func slowGrowth(r Run) (all []string) {
+	soak, _ := lastOf(r.Trials, func(t trial.Trial) bool { return passed(t) && t.Step.Settle != nil && t.Step.PlateauIn == 0 })
+	for _, g := range soak.Verdict.Growth {
+		if g.Trend == trial.Slow && trialsTone(r) == document.Good {
+			all = append(all, Clean("At the end of the soak, "+g.Why+"."))
+		}
+	}
+	return all
 }
 
 // changesTable has all that the user has to set: requests and limits, autoscalers, and runtimes. It has no rows if the search found nothing.

@@ -57,7 +57,7 @@ func TestAResultSaysWhyItCostsMoreAndWhatAStartTakes(t *testing.T) {
 			}
 		}
 	}
-	says("It costs more because app requests 100m of CPU today, and needs 180m.", "factor: 7, durationSeconds: 60",
+	says("It costs more because app requests 100m of CPU today, and would request 180m.", "factor: 7, durationSeconds: 60",
 		"percentageIncrease: {value: 600}, fixedDuration: {unit: Seconds, value: 67}", "failureThreshold: 19")
 	result.Kept.After, result.Settings = 5, pod(90, 64<<20)
 	says("the 5 replicas that the HPA will keep instead of 2", "It costs more because the HPA will keep 5 Pods")

@@ -3,6 +3,7 @@ package reports
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -33,7 +34,7 @@ func SoakNotes(goal trial.Goal, tr trial.Trial, next *trial.Step) (notes []strin
 		return nil
 	}
 	length := (tr.Observation.Warmup + tr.Observation.Window).Round(time.Second)
-	if tr.Observation.Settled && tr.WentOn() {
+	if tr.Observation.Settled && tr.WentOn() && !slices.ContainsFunc(tr.Verdict.Growth, func(g trial.Growth) bool { return g.Trend == trial.Slow }) {
 		notes = append(notes, "usage had settled after "+units.Time(length))
 	}
 	if next == nil || next.Purpose != trial.Confirm {

@@ -136,6 +136,13 @@ func caveats(r Run) (all []caveat) {
 	add(together(r) == trial.Fail, "the trial with the autoscalers failed", whyTogether(r))
 	add(together(r) == trial.Inconclusive, "the trial with the autoscalers could not be judged", whyTogether(r))
 	add(r.searches() && result.Outcome != trial.Derived, "they may be larger than needed", "")
+	if c := r.Check; c != nil {
+		add(c.Unseen != "", "a regression could have gone unseen", sentence(c.Unseen))
+	}
+	if c := r.Capacity; c != nil {
+		add(c.FailedIn > 0, "that rate also failed once", fmt.Sprintf("The same rate failed in trial %d, so leave room below it.", c.FailedIn))
+	}
+	add(r.File.Workload.MaySwap, "the container may have used swap", "")
 	add(grows(true, trial.Grows), "memory still grows", "")
 	add(grows(false, trial.Grows), "the service got slower during the soak", "")
 	add(grows(true, trial.Unclear) && !grows(true, trial.Grows) && soak.Step.PlateauIn == 0, "a memory leak is not ruled out",

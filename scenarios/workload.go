@@ -40,6 +40,8 @@ type Workload struct {
 	Empty []string `json:"empty,omitempty"`
 	// Emulated names the containers whose image is for another architecture than the engine's. A run finds that out.
 	Emulated []string `json:"emulated,omitempty"`
+	// MaySwap: the engine can't keep its containers from using swap. A run finds that out too.
+	MaySwap bool `json:"may_swap,omitempty"`
 	// Port that serves the traffic. Local replica n, from 0, has Port + n, or any free port if Port is 0. It finds its
 	// port in the variable PORT, and in ${PORT} in its command.
 	Port int `json:"port"`

@@ -16,7 +16,8 @@ type FloorSource string
 
 // These values are in report.json: never change them.
 const (
-	FromTest       FloorSource = "tested"     // the least that passed, or what the trials used
+	FromTest       FloorSource = "tested"     // the least that passed, or what the trials held
+	FromUsage      FloorSource = "used"       // a request that is computed from usage, which no trial tests
 	FromHeap       FloorSource = "heap"       // room for a full heap, or a heap with room for its data
 	FromFailure    FloorSource = "failed"     // a step above a value that should have passed, and did not
 	FromProduction FloorSource = "production" // what the live Pods need

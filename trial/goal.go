@@ -23,6 +23,8 @@ type Goal struct {
 	Replicas int   `json:"replicas"`
 	// Pods that the workload has in its cluster, also if a copy of one is tested.
 	Pods int `json:"workload_replicas,omitempty"`
+	// Reserved for each of them beyond Before.
+	Reserved Reserved `json:"reserved,omitzero"`
 	// Startup is how long a replica may take to become Ready; 0: not known.
 	Startup time.Duration `json:"startup_ns,omitempty"`
 	// Shaped: the load can take shapes that the file does not have, such as a burst. That of another program can't.

@@ -35,6 +35,7 @@ type Trend string
 const (
 	Grows   Trend = "grows" // steadily, by more than noise or a filling cache
 	Flat    Trend = "flat"  // by less than half of that, in a soak of leastSoak or more
+	Slow    Trend = "slow"  // memory still rose at the end of a soak, but stays within its headroom for hours
 	Unclear Trend = "unclear"
 )
 

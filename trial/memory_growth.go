@@ -32,13 +32,15 @@ type memoryTrend struct {
 	course
 	// overall is the growth per hour through the whole course; nil: too few samples.
 	overall *float64
-	// lasting: it grew steadily through the whole course, by more than a heap or a cache does that still fills.
-	lasting, settled bool
+	// lasting: it grew steadily through the whole course, by more than a heap or a cache does that still fills. sloped: its end rises
+	// beyond doubt, however little.
+	lasting, sloped, settled bool
 }
 
 // judgeMemory is the one judge of memory growth, for every command; i is the index of a container.
 //
 //   - Under a given limit, memory has settled unless it grows steadily, and would reach the limit within an hour.
+//     Nor has it while it seems to grow faster than a baseline allows.
 //   - If the trial sizes it, even the upper bound of its slope must leave the headroom for an hour.
 //   - The heap of a JVM that is made to collect is full from the start. Its live data and the memory beside it must both have settled.
 func judgeMemory(goal Goal, step Step, o Observation, i int) memoryTrend {
@@ -50,7 +52,7 @@ func judgeMemory(goal Goal, step Step, o Observation, i int) memoryTrend {
 	}
 	at := slices.IndexFunc(goal.Limits, func(l Searched) bool { return l.Limit == Limit{c.Container, Memory} })
 	if !step.sizes() || at < 0 {
-		m.settled = !m.aboutToFill()
+		m.settled = !m.aboutToFill() && !(step.growsFaster(m.Unsettled) && (m.Steady || step.Settle != nil))
 		return m
 	}
 	var ceiling float64
@@ -105,6 +107,7 @@ func trendOf(c course, use ContainerUse) memoryTrend {
 		steady = slope > 2*doubt
 	}
 	m.Level, m.PerHour, m.Steady = slices.Max(end.values), slope, steady && slope > doubt && slope*end.hours() > memoryNoise
+	m.sloped = steady && slope > max(2*doubt, memoryNoise)
 	if len(c.at) >= growthSamples {
 		whole, steady := riseOf(c.at, c.values, slices.Min[[]float64])
 		m.overall = &whole
@@ -149,6 +152,9 @@ func (m memoryTrend) growth(step Step, o Observation, i int) Growth {
 	switch {
 	case step.PlateauIn > 0:
 		g.Why = fmt.Sprintf("trial %d has shown where %s settles", step.PlateauIn, m.name())
+	case step.sizes() && o.Complete && (m.settled || o.Settled) && m.sloped:
+		m.Steady = true
+		g.Trend, g.PerHour, g.Why = Slow, &m.PerHour, m.String()
 	case step.sizes() && o.Complete && (m.settled || o.Settled):
 		g.Trend, g.Why = Flat, fmt.Sprintf("%s had settled after %s", m.name(), units.Time((o.Warmup+o.Window).Round(time.Second)))
 	case m.Steady && (unsettled || m.lasting):
@@ -156,13 +162,13 @@ func (m memoryTrend) growth(step Step, o Observation, i int) Growth {
 			m.Limit = 0 // it has reached it
 		}
 		g.Trend, g.PerHour, g.Why = Grows, &m.PerHour, m.String()
-		if left, reaches := m.TimeToLimit(); reaches {
-			g.TimeToLimit = &left
-		}
 	case unsettled && len(o.Kills) == 0:
 		g.PerHour, g.Why = &m.PerHour, m.String()
 	default:
 		return g.notGrowing("rule out a memory leak of "+m.Container, hours, m.least())
+	}
+	if left, reaches := m.TimeToLimit(); reaches && (g.Trend == Grows || g.Trend == Slow) {
+		g.TimeToLimit = &left
 	}
 	return g
 }

@@ -108,7 +108,7 @@ func GoesOn(goal Goal, step Step, soFar Observation) (why string, settled bool) 
 		return goal.Application.goesOn(step, soFar)
 	}
 	all := UnsettledIn(goal, step, soFar)
-	if len(all) == 0 || slices.ContainsFunc(all, func(u Unsettled) bool { return u.Outgrows(goal, step) }) {
+	if len(all) == 0 || slices.ContainsFunc(all, func(u Unsettled) bool { return u.Outgrows(goal, step) || u.IsNewLeak(step, soFar.Window) }) {
 		return "", len(all) == 0
 	}
 	return all[0].String(), false
@@ -123,6 +123,16 @@ func (u Unsettled) Outgrows(goal Goal, step Step) bool {
 	}
 	return u.Metric == metric.MemoryUse && u.Steady && step.sizes() && goal.mayGrow(step.Settings, l) && limit > 0 &&
 		u.Level*(1+goal.Tuning.Headroom.Memory/2) > float64(limit)
+}
+
+// IsNewLeak is true if memory grows steadily, faster than a baseline allows, and after more time than a service needs to warm up.
+func (u Unsettled) IsNewLeak(step Step, after time.Duration) bool {
+	return u.Steady && step.growsFaster(u) && after >= leastSoak
+}
+
+func (s Step) growsFaster(u Unsettled) bool {
+	allowed, known := s.GrowthAllowed[u.Container]
+	return known && u.Metric == metric.MemoryUse && u.PerHour > allowed
 }
 
 // Risk is false for a service that still gets faster.

@@ -57,6 +57,8 @@ type Step struct {
 	Lengths *Lengths `json:"lengths,omitempty"`
 	// Settle lets the load go on past these lengths; nil: it does not.
 	Settle *Settle `json:"settle,omitempty"`
+	// GrowthAllowed is how fast the memory of a container may grow before it is worse than in a baseline, in bytes an hour.
+	GrowthAllowed map[string]float64 `json:"growth_allowed_bytes_per_hour,omitempty"`
 	// PlateauIn is the number of the trial that has shown where memory settles, so that this soak need not; 0: none has.
 	PlateauIn int `json:"plateau_in_trial,omitempty"`
 	// Within is how long the run of a Job may take; 0: any time.

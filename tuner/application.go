@@ -156,6 +156,18 @@ func (a application) abandon(why string) trial.Step {
 		}
 		parts = append(parts, *m.next.Result)
 	}
+	var last *trial.Trial // only this soak had all workloads at their final values
+	covered := ""
+	for i, m := range a.members {
+		if parts[i].Verified && (last == nil || m.soaks.passed.Number > last.Number) {
+			last, covered = m.soaks.passed, parts[i].Covered
+		}
+	}
+	for i := range parts {
+		if parts[i].Verified {
+			parts[i].Covered = covered
+		}
+	}
 	result := a.Result(parts)
 	return trial.Step{Reason: result.Why, Result: &result}
 }

@@ -236,6 +236,14 @@ func onTop(step trial.Step) bool {
 	return slices.Contains([]trial.Purpose{trial.Validate, trial.Shape, trial.Quota, trial.Burst, trial.Scaling}, step.Purpose)
 }
 
+// OnTopText follows the number of trials in a budget.
+func OnTopText(g trial.Goal) string {
+	if g.Job != nil {
+		return ""
+	}
+	return ", plus the short ones that confirm,"
+}
+
 // Counted is how many of the trials count against the budget's number. Those that a busy machine spoilt cost only time.
 func Counted(trials []trial.Trial) (n int) {
 	for i := range trials {

@@ -99,8 +99,22 @@ func (s *jobSearch) decide() trial.Step {
 	if step.Result != nil {
 		return s.completed(step)
 	}
-	step.Settings, step.Within = s.goal.Allowed(step.Settings), s.within
+	if step.Settings, step.Within = s.goal.Allowed(step.Settings), s.within; step.Change == nil {
+		step.Within = s.finalWithin()
+	}
 	return step
+}
+
+// finalWithin is longer than within if a CPU request stays as it is today, although it is too low for that.
+func (s *jobSearch) finalWithin() time.Duration {
+	within := s.within
+	for _, l := range s.limits {
+		if today := policy.MostForJob(s.goal, l.Limit); today > 0 && l.sizes.Tested.Amount == today {
+			cpu, _ := usageOf(s.firstPass, l.Container)
+			within += time.Duration(cpu / float64(today) * float64(s.within))
+		}
+	}
+	return within
 }
 
 func (s *jobSearch) nextRun() trial.Step {
@@ -150,7 +164,7 @@ func (s *jobSearch) nextJobProbe() (step trial.Step, open bool) {
 			if b.Resource != resource {
 				continue
 			}
-			if value := s.toTry(&b); value > 0 {
+			if value := s.toTry(&b); value > 0 && !policy.StaysAsToday(s.goal, b.Limit, b.low) {
 				step = trial.Step{Purpose: trial.Probe, Settings: settings, Fresh: true, Reason: fmt.Sprintf("%s: %s", b.Limit, b.question())}
 				return s.withChange(step, b.Limit, value), true
 			}
@@ -203,7 +217,7 @@ func (s *jobSearch) completed(last trial.Step) trial.Step {
 		s.keepMemory("no repeated runs have confirmed less", func(today trial.ContainerSettings) bool { return today.MemoryLimit > 0 })
 		s.addValues(r)
 	}
-	r.Job = &trial.JobResult{Within: s.within, Sizes: s.sizes()}
+	r.Job = &trial.JobResult{Within: s.finalWithin(), Sizes: s.sizes()}
 	for _, t := range s.heldAt(r.Settings) {
 		if r.Job.Runs++; !t.Observation.Job.Brief {
 			r.Job.Slowest = max(r.Job.Slowest, t.Observation.Window)

@@ -109,3 +109,12 @@ func TestJobThatFindsItsWorkDoneGetsNoValues(t *testing.T) {
 		t.Errorf("%d runs: %+v", len(trials), r)
 	}
 }
+
+func TestJobRequestRisesOnlyForADeadline(t *testing.T) {
+	for job, rises := range map[string]bool{"{}": false, "{max_duration: 15s}": true} {
+		_, r := new(batchJob).search(t, "requests: {cpu: 500m}", "job: "+job+"\ntuning: {qos: keep}")
+		if got := r.Settings[0].CPURequest; r.Outcome != trial.Derived || got < 500 || rises != (got > 500) {
+			t.Errorf("job: %s gets %v: %s", job, got, r.Why)
+		}
+	}
+}

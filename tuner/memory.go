@@ -182,6 +182,9 @@ func (s *search) memoryEvidence() string {
 		return ""
 	}
 	if t := s.soaks.plateau; t != nil {
+		if at := slices.IndexFunc(t.Verdict.Growth, func(g trial.Growth) bool { return g.Trend == trial.Slow }); at >= 0 {
+			return fmt.Sprintf("; at the end of trial %d, %s", t.Number, t.Verdict.Growth[at].Why)
+		}
 		return fmt.Sprintf("; memory had settled after %s in trial %d", units.Time((t.Observation.Warmup + t.Observation.Window).Round(time.Second)), t.Number)
 	}
 	o := s.soaks.passed.Observation

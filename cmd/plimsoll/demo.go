@@ -15,9 +15,9 @@ func (a *app) demoCommand() *cobra.Command {
 	var config session.TuneConfig
 	c := &cobra.Command{
 		Use:   "demo",
-		Short: "Tune a bundled example service, in about three minutes",
+		Short: "Tune a bundled example service, in about four minutes",
 		Long: `Starts a small HTTP service on this machine, tests it under load, and ends with
-its tested requests and limits. It needs no cluster and no file.
+its requests and limits. It needs no cluster and no file.
 
 It sets real limits with a cgroup of Linux, or else with Docker or Podman. Without
 either, it simulates the service and says so. On a busy machine it lowers the load.

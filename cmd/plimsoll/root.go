@@ -52,7 +52,7 @@ func (a *app) rootCommand() *cobra.Command {
 		Example: `  plimsoll demo                      see it work, on this machine
   plimsoll scan -n shop              find waste and risks; changes nothing
   plimsoll check deploy/web -n shop  a first answer, from a copy of web
-  plimsoll tune deploy/web -n shop   the smallest limits that pass`,
+  plimsoll tune deploy/web -n shop   new requests and limits`,
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		Args: func(c *cobra.Command, args []string) error {

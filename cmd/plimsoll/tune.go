@@ -17,8 +17,8 @@ func (a *app) tuneCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "tune [deploy/NAME | docker://IMAGE | FILE | FOLDER]",
 		Short: "Find the CPU and memory requests and limits that a workload needs",
-		Long: `Finds the smallest CPU and memory values that pass, and adds headroom. With qos: keep, a CPU limit
-above its request is not lowered.
+		Long: `Finds the memory limit that a workload needs, and computes its requests from what it used. A CPU limit is
+searched only if it equals the request. Each value has headroom, and is no less than production has needed.
 
 Each trial tries a value for one limit under load, and watches response times, OOM kills and throttling. Then
 every scenario and a short burst run on fresh replicas, at exactly the limits that are printed.
@@ -63,7 +63,7 @@ func registerSearch(f *pflag.FlagSet, config *session.TuneConfig) {
 	f.BoolVar(&config.Resume, "resume", false, "continue the latest unfinished search")
 	f.StringVar(&config.From, "from", "", "retest the values in this `report.json` of an earlier tune, which takes only a few trials")
 	f.StringVar((*string)(&config.Start), "start", "", "`limits` of the first trial: ample (the highest allowed), current, or conservative (100m and 50Mi) (default: from the scenario file)")
-	f.IntVar(&config.MaxTrials, "max-trials", 0, "largest number of trials (default: from the scenario file)")
+	f.IntVar(&config.MaxTrials, "max-trials", 0, "most trials for the search and its soak; the short ones that confirm come on top (default: from the scenario file)")
 	f.DurationVar(&config.MaxTime, "max-time", 0, "time limit for all trials (default: from the scenario file)")
 }
 

@@ -75,7 +75,7 @@ func (v *view) begin(e event.Began) {
 	model := screen.Trials{Budget: e.Budget, Ended: r.Trials}
 	switch e.Command {
 	case runlog.Tune:
-		v.keep(fmt.Sprintf("tuning %s: at most %s in %s", name, units.Count(r.Goal.Tuning.MaxTrials, "trial"), units.Time(e.Budget)))
+		v.keep(fmt.Sprintf("tuning %s: at most %s%s in %s", name, units.Count(r.Goal.Tuning.MaxTrials, "trial"), tuner.OnTopText(r.Goal), units.Time(e.Budget)))
 		model.Title, model.Searches = "tuning "+name, true
 	case runlog.Check:
 		v.keep(fmt.Sprintf("checking %s at its current limits", name))

@@ -279,12 +279,12 @@ func Compare(s Snapshot, m *Measured) []Comparison {
 
 func compared(container string, r trial.Resource, would int64, tested scenarios.Resources) Comparison {
 	c := Comparison{Limit: trial.Limit{Container: container, Resource: r}, Uncapped: would, Tested: requestOf(tested, r), TestedLimit: limitOf(tested, r)}
-	c.Text = fmt.Sprintf("the VPA would request %s for %s; tested was a request of %s with a limit of %s", r.Text(would), container, r.Text(c.Tested), r.Text(c.TestedLimit))
+	c.Text = fmt.Sprintf("the VPA would request %s for %s; Plimsoll recommends a request of %s with a limit of %s", r.Text(would), container, r.Text(c.Tested), r.Text(c.TestedLimit))
 	switch {
 	case c.TestedLimit > 0 && would > c.TestedLimit:
 		c.Text += fmt.Sprintf(": %s more than the limit that passed", units.Percent(float64(would)/float64(c.TestedLimit)-1))
 	case would > c.Tested && c.Tested > 0:
-		c.Text += fmt.Sprintf(": %s more than the tested request", units.Percent(float64(would)/float64(c.Tested)-1))
+		c.Text += fmt.Sprintf(": %s more than that request", units.Percent(float64(would)/float64(c.Tested)-1))
 	case would < c.Tested:
 		c.Text += fmt.Sprintf(": %s less; the VPA saw a lighter load, or its percentile ignores peaks that the SLOs do not allow", units.Percent(1-float64(would)/float64(c.Tested)))
 	}

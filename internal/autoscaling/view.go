@@ -150,7 +150,11 @@ func (v view) podNeeds(all []Container, r trial.Resource, limit bool) int64 {
 	if limit && together == 0 {
 		return 0
 	}
-	start, sidecars := int64(0), int64(0)
+	return max(together, whileStarting(all, r, limit)) + overhead
+}
+
+func whileStarting(all []Container, r trial.Resource, limit bool) (start int64) {
+	sidecars := int64(0)
 	for _, c := range all {
 		value := valueOf(c.Resources, r, limit)
 		switch c.Role {
@@ -161,7 +165,21 @@ func (v view) podNeeds(all []Container, r trial.Resource, limit bool) int64 {
 		case App:
 		}
 	}
-	return max(together, start) + overhead
+	return start
+}
+
+// ReservedBeside takes the containers of a live Pod if there is one, as it has those that a webhook injects.
+func ReservedBeside(own trial.Settings, s Snapshot) trial.Reserved {
+	all := newView(s, nil).now
+	if len(s.Pods) > 0 && len(s.Pods[0].Containers) > len(all) {
+		all = s.Pods[0].Containers
+	}
+	others := slices.DeleteFunc(slices.Clone(all), func(c Container) bool { _, has := own.Of(c.Name); return has })
+	both := func(of func([]Container, trial.Resource, bool) int64, all []Container) scenarios.Resources {
+		return scenarios.Resources{CPURequest: scenarios.MilliCPU(of(all, trial.CPU, false) + s.Workload.Overhead.of(trial.CPU)),
+			MemoryRequest: scenarios.Bytes(of(all, trial.Memory, false) + s.Workload.Overhead.of(trial.Memory))}
+	}
+	return trial.Reserved{Beside: both(sum, others), Least: both(whileStarting, all)}
 }
 
 func (v view) replicas() int {

@@ -13,7 +13,8 @@ type Prediction struct {
 	Soak trial.Trial
 	Pods int
 	// Saving is the money of a month.
-	Saving float64
+	Saving   float64
+	Reserved trial.Reserved
 }
 
 func (p *Prediction) pods() float64 {

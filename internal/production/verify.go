@@ -303,7 +303,8 @@ func (v *Verification) addUse(ctx context.Context, before, after *period, predic
 }
 
 func saved(c Change, pods Figure, prices scenarios.Prices, predicted *Prediction, since time.Duration) *Saved {
-	was, is := Price(c.Before, prices), Price(c.After, prices)
+	reserved := cmp.Or(predicted, &Prediction{}).Reserved
+	was, is := Price(reserved.With(c.Before), prices), Price(reserved.With(c.After), prices)
 	if pods.Before == nil || pods.After == nil || math.IsNaN(was+is) {
 		return nil
 	}
@@ -318,11 +319,8 @@ func saved(c Change, pods Figure, prices scenarios.Prices, predicted *Prediction
 // Price is that of one Pod's requests for a month. A limit counts where there is no request. It is NaN without prices, or if a
 // resource has neither in any container.
 func Price(settings trial.Settings, p scenarios.Prices) float64 {
-	var cores, gib float64
-	for _, c := range settings {
-		cores += cmp.Or(c.CPURequest, c.CPULimit).Cores()
-		gib += float64(cmp.Or(c.MemoryRequest, c.MemoryLimit)) / float64(scenarios.GiB)
-	}
+	cpu, memory := settings.Requested()
+	cores, gib := cpu.Cores(), float64(memory)/float64(scenarios.GiB)
 	if cores == 0 || gib == 0 || p.Core == 0 && p.GiB == 0 {
 		return math.NaN()
 	}

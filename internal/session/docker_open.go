@@ -68,14 +68,14 @@ func (s *session) openDocker(ctx context.Context, file scenarios.File, p plan) (
 		engine.Close()
 		return nil, err
 	}
-	w.Emulated = project.Emulated()
+	w.Emulated, w.MaySwap = project.Emulated(), project.MaySwap()
 	b := &testbed{file: file, build: project.Build(), clock: stopwatch(), machine: func() trial.Machine { return project.Machine }, boosts: true,
 		advise: project.Advise, close: sync.OnceValue(func() error { defer engine.Close(); return project.Close(context.Background()) })}
 	b.follow = func(_ context.Context, limits trial.Settings, soak func(*testbed) error) error {
 		project.FollowAdvice(project.Advise(limits))
 		return soak(b)
 	}
-	if project.MaySwap() {
+	if w.MaySwap {
 		b.warnings = []string{"the engine can't limit swap, so too little memory may pass: turn swap off on its machine"}
 	}
 	if err := b.setServices(project); err != nil {

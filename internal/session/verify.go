@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -118,13 +119,12 @@ func prediction(r reports.Run) *production.Prediction {
 			p.Soak = t
 		}
 	}
-	prices := r.File.Tuning.Prices
-	p.Saving = float64(p.Pods) * (production.Price(r.Goal.Before, prices) - production.Price(r.Result.Result.Settings, prices))
+	price := func(s trial.Settings) float64 { return production.Price(r.Goal.Reserved.With(s), r.File.Tuning.Prices) }
+	before := p.Pods
 	if k := r.Result.Result.Kept; k != nil {
-		p.Pods, p.Saving = k.After, float64(k.Before)*production.Price(r.Goal.Before, prices)-float64(k.After)*production.Price(r.Result.Result.Settings, prices)
+		before, p.Pods = k.Before, k.After
 	}
-	if n := r.Result.Result.Replicas; n > 0 {
-		p.Saving, p.Pods = p.Saving+float64(p.Pods-n)*production.Price(r.Result.Result.Settings, prices), n
-	}
+	p.Pods = cmp.Or(r.Result.Result.Replicas, p.Pods)
+	p.Saving, p.Reserved = float64(before)*price(r.Goal.Before)-float64(p.Pods)*price(r.Result.Result.Settings), r.Goal.Reserved
 	return p
 }

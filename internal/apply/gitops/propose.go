@@ -96,7 +96,7 @@ func (p *proposer) propose(ctx context.Context, r change) error {
 		w.Kind = "application"
 	}
 	request := ci.PullRequest{Base: p.Base, Branch: fmt.Sprintf("%s/%s/%s-%s", p.BranchPrefix, cmp.Or(w.Namespace, "default"), strings.ToLower(w.Kind), w.Name),
-		Title: reports.Clean(fmt.Sprintf("Set tested resources for %s in %s", r, cmp.Or(w.Namespace, "default")))}
+		Title: reports.Clean(fmt.Sprintf("Set the requests and limits of %s in %s", r, cmp.Or(w.Namespace, "default")))}
 	if request.Body, err = description(r, e); err != nil {
 		return err
 	}
@@ -132,7 +132,7 @@ func description(r change, e sources.Edit) (string, error) {
 		return "`" + strings.NewReplacer("`", "'", "|", `\|`).Replace(reports.Clean(cmp.Or(text, "none"))) + "`"
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "Tested values for %s, in %s.\n\n| | before | after |\n|---|---|---|\n", code(r.String()), code(e.Place))
+	fmt.Fprintf(&b, "Requests and limits for %s, in %s.\n\n| | before | after |\n|---|---|---|\n", code(r.String()), code(e.Place))
 	for _, v := range e.Values {
 		fmt.Fprintf(&b, "| %s | %s | %s |\n", code(v.Name), code(v.From), code(v.To))
 	}

@@ -46,6 +46,7 @@ type Measured struct {
 	Capacity capacity.Capacity
 	Trials   []trial.Trial
 	Prices   scenarios.Prices
+	Reserved trial.Reserved
 }
 
 // Stated is what the user says of a Pod. It overrides what was measured; nil and 0 say nothing.
@@ -121,8 +122,6 @@ func settingsOf(w autoscaling.Workload, tested trial.Settings) (all trial.Settin
 	return all, changed
 }
 
-const hoursInMonth = 730
-
 func (p *Pod) setResources(settings trial.Settings, m Measured) {
 	used, sum := map[string]float64{}, 0.0
 	for _, t := range m.Trials {
@@ -132,17 +131,16 @@ func (p *Pod) setResources(settings trial.Settings, m Measured) {
 			}
 		}
 	}
-	month := 0.0
 	for _, s := range settings {
 		c := container{name: s.Container, request: float64(cmp.Or(s.CPURequest, s.CPULimit)), limit: float64(s.CPULimit), share: 1 / float64(len(settings))}
 		if sum > 0 {
 			c.share = used[c.name] / sum
 		}
 		p.containers = append(p.containers, c)
-		month += c.request/1000*m.Prices.Core + float64(cmp.Or(s.MemoryRequest, s.MemoryLimit))/float64(scenarios.GiB)*m.Prices.GiB
 	}
-	if month > 0 {
-		p.HourPrice, p.Currency = new(month/hoursInMonth), m.Prices.Currency
+	cpu, memory := m.Reserved.With(settings).Requested()
+	if hour := trial.PriceOfRun(m.Prices, cpu, memory, time.Hour); hour > 0 {
+		p.HourPrice, p.Currency = &hour, m.Prices.Currency
 	}
 }
 

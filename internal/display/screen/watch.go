@@ -195,7 +195,7 @@ func cpuColumn(bars int) column {
 
 func memoryColumn(bars int) column {
 	return column{"  MEMORY / LIMIT", 13 + bars, func(c watch.Container) string {
-		return "  " + used(memoryText(c.Now()), of(memoryOf(c.Now()), float64(c.MemoryLimit)), c.MemoryLimit == 0, bars)
+		return used(right(memoryText(c.Now()), 7), of(memoryOf(c.Now()), float64(c.MemoryLimit)), c.MemoryLimit == 0, bars)
 	}}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
+	"github.com/plimsoll/plimsoll/scenarios"
 )
 
 // gather groups running Pods by workload, sorted by namespace, kind and name. The newest Pod has the resources that count in a
@@ -26,7 +27,12 @@ func gather(pods []corev1.Pod, used map[containerKey]usage, throttled map[contai
 			i, all = len(all), append(all, ranking.Workload{Namespace: p.Namespace, Kind: kind, Name: name})
 			index[[3]string{p.Namespace, kind, name}] = i
 		}
-		all[i].Replicas++
+		all[i].Replicas, all[i].Init = all[i].Replicas+1, scenarios.Resources{}
+		for _, c := range p.Spec.InitContainers {
+			if own, most := kubernetes.Resources(c.Resources), &all[i].Init; c.RestartPolicy == nil {
+				most.CPURequest, most.MemoryRequest = max(most.CPURequest, own.CPURequest), max(most.MemoryRequest, own.MemoryRequest)
+			}
+		}
 		for _, c := range kubernetes.LongRunning(p.Spec) {
 			add(&all[i], p, c, used, throttled)
 		}

@@ -86,6 +86,7 @@ func split(text []byte) (sheet, error) {
 			break
 		}
 	}
+	best.preferVaryingTime()
 	best.findHeader(rows[:len(rows)-len(best.rows)])
 	return best, nil
 }

@@ -35,6 +35,7 @@ var saved = map[string]string{
 	"milliseconds":  "id,timestamp,requests per minute\n1,1773403200000,72030\n2,1773403260000,1800\n",
 	"serial dates":  "time,RequestCount\n46094.5,72030\n46094.50069444,1800\n",
 	"row of units":  "time,load\nUTC,1/min\n1773403200,72030\n1773403260,1800\n",
+	"two times":     "exported_at,bucket,requests_per_second\n2026-03-14T08:00:00Z,2026-03-13T12:00:00Z,1200.5\n2026-03-14T08:00:00Z,2026-03-13T12:01:00Z,30\n",
 	"two exports":   "time,rate\n13 Mar 2026 12:00,1200.5\ntime,rate\n13 Mar 2026 12:00,1200.5\n\"Mar 13, 2026 12:01\",30\n13 Mar 2026 12:02,NaN\n",
 }
 

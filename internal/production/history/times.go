@@ -49,6 +49,32 @@ func findWhen(cells []string) (when, bool) {
 	return when{}, false
 }
 
+// preferVaryingTime takes a later column of times if that has far more values: the first may say when the file was exported.
+func (s *sheet) preferVaryingTime() {
+	values := func(w when) int {
+		seen := map[string]bool{}
+		for _, r := range s.rows {
+			seen[w.text(r)] = true
+		}
+		return len(seen)
+	}
+	cells := slices.Clone(s.rows[0].cells)
+	for w, tries := s.when, 0; tries < 8; tries++ {
+		for i := range cells {
+			if w.has(i) {
+				cells[i] = ""
+			}
+		}
+		var found bool
+		if w, found = findWhen(cells); !found {
+			return
+		}
+		if !isNumber(cells[w.column]) && values(w) >= 2*values(s.when) {
+			s.when = w
+		}
+	}
+}
+
 // timed are the rows that have a time, in their order.
 type timed struct {
 	input.Times

@@ -220,7 +220,7 @@ func sent(file scenarios.File) string {
 	}
 	var names []string
 	for _, h := range file.Traffic.Hits {
-		names = append(names, strings.TrimSpace(reports.Clean(h.Method+" "+h.Path)))
+		names = append(names, strings.TrimSpace(reports.Clean(h.Method+" "+strings.ReplaceAll(h.Path, "{{.path}}", "…"))))
 	}
 	if most := 3; len(names) > most {
 		names = append(names[:most], fmt.Sprintf("%d more", len(names)-most))

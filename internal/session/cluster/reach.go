@@ -42,9 +42,12 @@ const mostUnreached = 2
 // checkReached voids a trial in which the copy shows no sign of the load. An idle copy would pass at any limits.
 func (t *copyTrials) checkReached(o *trial.Observation) {
 	why := noSignOfLoad(*o, t.copy.File().Traffic.Protocol)
+	blind := o.Load != nil && len(o.Invalid)+len(o.Kills) == 0 && len(o.Containers) > 0 && o.Containers[0].PodReceived == nil
+	if why == "" && blind && t.inMesh && t.copy.Address() == "" {
+		why = "a mesh may have sent the load to the live Pods, and the metrics don't say what the copy received"
+	}
 	if why == "" {
-		t.unreached = nil
-		if o.Load != nil && len(o.Invalid)+len(o.Kills) == 0 && len(o.Containers) > 0 && o.Containers[0].PodReceived == nil {
+		if t.unreached = nil; blind {
 			const unseen = "whether the load reached the copy could not be checked: the metrics lack container_network_receive_bytes_total"
 			o.Notes = append(o.Notes, unseen)
 			t.sayUnseen.Do(func() { t.notice("warning: " + unseen + "; look for the requests in the copy's log") })

@@ -22,6 +22,8 @@ type Check struct {
 	Why       string          `json:"why"`
 	// Filling: memory was about to reach its limit, so the check does not pass.
 	Filling bool `json:"memory_about_to_fill,omitempty"`
+	// Unseen names the regressions that a check which passed can't rule out.
+	Unseen string `json:"could_not_see,omitempty"`
 	// Findings, errors first.
 	Findings []Finding `json:"findings"`
 	// Differences from the baseline; null if there was none.
@@ -35,7 +37,7 @@ type Rule string
 const (
 	Failed     Rule = "failed"     // an SLO missed, a kill
 	Regression Rule = "regression" // worse than the baseline, beyond the noise
-	Growth     Rule = "growth"     // through a soak; a warning, but see Check.Filling
+	Growth     Rule = "growth"     // through a soak; a warning, unless it is new; see also Check.Filling
 	TooLarge   Rule = "too-large"  // more than twice what was used
 )
 
@@ -92,6 +94,9 @@ func (loaded) next(g Goal, trials []trial.Trial, elapsed time.Duration) (trial.S
 	if cold && len(trials) == 0 {
 		step.Reason += ", after a longer warm-up"
 	}
+	if step.Soak() && g.Baseline != nil {
+		step.GrowthAllowed = g.growthAllowed()
+	}
 	return g.settling(g.Timed(step), elapsed), ok
 }
 
@@ -102,8 +107,8 @@ const (
 	longestFirst = 5 * time.Minute
 )
 
-// settling lets the soak, or the one trial of a first answer, go on while memory is about to reach its limit. The other scenarios keep
-// their time.
+// settling lets the soak, or the one trial of a first answer, go on while memory is about to reach its limit, or grows faster
+// than in the baseline. The other scenarios keep their time.
 func (g Goal) settling(step trial.Step, elapsed time.Duration) trial.Step {
 	if step.Purpose != trial.Confirm && !g.First || !g.MayGoOn(step.Scenario) {
 		return step
@@ -201,7 +206,8 @@ func nextOfTwo(g Goal, trials []trial.Trial, elapsed time.Duration) (step trial.
 			Reason: "the short scenario on fresh replicas at the current limits"}, n == 0 || again
 	}
 	compared := n >= 2 && g.Baseline != nil && !singleRepeat(g.Baseline, trials) && undecided(g, trials) == ""
-	enough := n >= mostTrials || settled(trials) || n >= 2 && g.filling(trials) != "" || compared
+	growing := n >= 2 && (g.filling(trials) != "" || g.leaks(trials))
+	enough := settled(trials) || growing || (n >= mostTrials || compared) && !g.wantsMore(trials)
 	if enough || n >= 2 && elapsed+trials[n-2].Elapsed > g.MaxTime {
 		return trial.Step{}, false
 	}
@@ -215,6 +221,12 @@ func nextOfTwo(g Goal, trials []trial.Trial, elapsed time.Duration) (step trial.
 		step.Reason += ", again, to learn how noisy the service is"
 	}
 	return step, true
+}
+
+func (g Goal) leaks(trials []trial.Trial) bool {
+	var c Check
+	c.compareGrowth(g, trials)
+	return len(c.Findings) > 0
 }
 
 // singleRepeat is true if the noise would be measured from one pair of trials, which hides almost any regression.
@@ -306,7 +318,7 @@ func (loaded) conclude(g Goal, trials []trial.Trial, stopped error) Check {
 		doubts = append(doubts, "there was no time left for the trials that would decide: "+why)
 	}
 	if g.Baseline != nil {
-		doubts = append(doubts, c.compare(g, trials))
+		doubts = append(doubts, c.compareGrowth(g, trials), c.compare(g, trials))
 	} else if stopped == nil && !g.First && len(trials) < mostTrials && !settled(trials) && !c.Filling {
 		c.note("there was time for only %s; as a baseline they will show only larger changes", units.Count(len(trials), "trial"))
 	}
@@ -327,6 +339,7 @@ func (loaded) conclude(g Goal, trials []trial.Trial, stopped error) Check {
 		c.Judgement, c.Why = trial.Pass, "every SLO held; there is no baseline to compare with"
 	default:
 		c.Judgement, c.Why = trial.Pass, "every SLO held, and nothing got worse than the baseline beyond the noise"
+		c.Unseen = unseen(c.Differences, trials)
 	}
 	return c
 }
@@ -422,6 +435,7 @@ func (c *Check) findGrowth(trials []trial.Trial) {
 		}
 		for _, g := range t.Verdict.Growth {
 			switch {
+			case slices.ContainsFunc(c.Findings, func(f Finding) bool { return strings.HasPrefix(f.Text, g.Why) }): // as a new leak
 			case g.Trend == trial.Grows:
 				c.find(Growth, false, g.Container, g.Why, []trial.Trial{t})
 			case g.Trend == trial.Unclear && g.Metric == metric.MemoryUse && t.Verdict.Judgement == trial.Pass:

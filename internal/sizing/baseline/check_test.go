@@ -73,7 +73,7 @@ func TestCheck(t *testing.T) {
 		{"as good as the baseline", fourTrials(), []trial.Trial{at(1)}, 2, trial.Pass, "nothing got worse"},
 		{"no baseline yet", nil, []trial.Trial{at(1)}, 4, trial.Pass, "no baseline"},
 		{"30% more CPU per request", fourTrials(), []trial.Trial{at(1.3)}, 4, trial.Fail, "app CPU per request 30% worse"},
-		{"worse once", fourTrials(), []trial.Trial{at(1.3), at(1)}, 3, trial.Pass, ""},
+		{"worse once", fourTrials(), []trial.Trial{at(1.3), at(1)}, 8, trial.Pass, ""},
 		{"better", fourTrials(), []trial.Trial{at(0.7)}, 2, trial.Pass, ""},
 		{"killed", fourTrials(), []trial.Trial{killed}, 1, trial.Fail, "OOM-killed"},
 		{"a starved generator", fourTrials(), []trial.Trial{starved}, 4, trial.Inconclusive, "the generator fell behind"},
@@ -377,7 +377,7 @@ func TestTheNoiseOfAFallIsNoLessThanTheSmallestRegression(t *testing.T) {
 }
 
 func TestACheckDoesNotEndWithASingleRepeat(t *testing.T) {
-	for names, want := range map[string]int{"soak ramp spike": 2, "ramp soak ramp spike": 3, "ramp ramp": 4} {
+	for names, want := range map[string]int{"soak ramp spike": 4, "ramp soak ramp spike": 3, "ramp ramp": 4} {
 		g := checkGoal()
 		for i, name := range strings.Fields(names) {
 			g.Baseline = append(g.Baseline, comparableTrial(i+1, name, 1, 10))

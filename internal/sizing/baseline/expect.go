@@ -26,11 +26,13 @@ func LeastTime(g Goal) time.Duration {
 	return least + g.Scenario(g.Tuning.Confirm).Duration()
 }
 
+const defaultTime = 10 * time.Minute
+
 // DefaultTime is the time limit of a check if the user gives none, in whole minutes. Each scenario may have to run twice.
 func DefaultTime(g Goal) time.Duration { return checkerOf(g).defaultTime(g) }
 
 func (loaded) defaultTime(g Goal) time.Duration {
 	g.Goal = g.fitted(nil)
 	starts := aroundTrials + time.Duration(len(g.Scenarios))*time.Minute
-	return max(10*time.Minute, (2*LeastTime(g) + starts).Round(time.Minute))
+	return max(defaultTime, (2*LeastTime(g) + starts).Round(time.Minute))
 }

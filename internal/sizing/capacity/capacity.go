@@ -23,6 +23,8 @@ type Capacity struct {
 	// Held: they passed for a minute, in Trial.
 	Held  bool `json:"held"`
 	Trial int  `json:"trial"`
+	// FailedIn is a trial in which the same rate failed; 0: it never did.
+	FailedIn int `json:"also_failed_in_trial,omitempty"`
 	// Cold is what a fresh Pod answered at this rate, if it fell behind while a warm one kept up; else null.
 	Cold *float64 `json:"fresh_pod_answered_hits_per_second"`
 	// Breaks is the lowest rate per Pod that failed; null if none did.
@@ -96,6 +98,9 @@ func (c Search) Conclude(trials []trial.Trial, stopped error) Capacity {
 			continue
 		}
 		o := t.Observation
+		if t.Verdict.Judgement == trial.Fail {
+			out.FailedIn = t.Number
+		}
 		switch {
 		case t.Verdict.Judgement == trial.Pass:
 			out.Trial = t.Number

@@ -158,7 +158,7 @@ func TestCapacitySearch(t *testing.T) {
 			}
 			return upTo(340)(rate, step, times)
 		})
-		if !near(c.Hits, 340) || !c.Held || c.Cold == nil || *c.Cold != 20 {
+		if !near(c.Hits, 340) || !c.Held || c.Cold == nil || *c.Cold != 20 || c.FailedIn == 0 {
 			t.Errorf("%v", c)
 		}
 	})

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // Estimate is what a shape handles.
@@ -169,7 +170,8 @@ func (e Envelope) Cost(s Shape, memory scenarios.Bytes) float64 {
 	if !e.Priced() {
 		p = scenarios.DefaultPrices()
 	}
-	return float64(s.Replicas) * ((s.CPU+e.OtherCPU).Cores()*p.Core + float64(memory+e.OtherMemory)/float64(scenarios.GiB)*p.GiB)
+	cpu, memory := e.Reserved.With(trial.Settings{{Resources: scenarios.Resources{CPURequest: s.CPU + e.OtherCPU, MemoryRequest: memory + e.OtherMemory}}}).Requested()
+	return float64(s.Replicas) * (cpu.Cores()*p.Core + float64(memory)/float64(scenarios.GiB)*p.GiB)
 }
 
 // Priced is false if the user counts no money.

@@ -42,6 +42,7 @@ type Envelope struct {
 	RateFactor   float64          `json:"rate_factor"`
 	MemoryFactor float64          `json:"memory_factor"`
 	Prices       scenarios.Prices `json:"prices"`
+	Reserved     trial.Reserved   `json:"reserved,omitzero"`
 	// OtherCPU and OtherMemory are what the other containers of a Pod request.
 	OtherCPU    scenarios.MilliCPU `json:"other_cpu_millicores"`
 	OtherMemory scenarios.Bytes    `json:"other_memory_bytes"`
@@ -99,7 +100,7 @@ type Drift struct {
 }
 
 func (s Search) unmeasured() Envelope {
-	e := Envelope{Plan: s.Plan, RateFactor: 1, MemoryFactor: 1, Prices: s.Goal.Tuning.Prices}
+	e := Envelope{Plan: s.Plan, RateFactor: 1, MemoryFactor: 1, Prices: s.Goal.Tuning.Prices, Reserved: s.Goal.Reserved}
 	for _, c := range s.Goal.Before {
 		if c.Container != s.Plan.Container {
 			e.OtherCPU += cmp.Or(c.CPURequest, c.CPULimit)

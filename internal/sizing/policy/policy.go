@@ -183,7 +183,7 @@ func (s sizing) roomForHeap(least int64, rest float64) int64 {
 
 // memoryRequest is what the scheduler should count:
 //
-//	tested      the working set at the stated load, and half the headroom: another Pod settles a little higher
+//	used        the working set at the stated load, and half the headroom: another Pod settles a little higher
 //	heap        a JVM's heap and the rest. Garbage fills the whole heap sooner or later, unless the collector keeps it lean
 //	configured  a cache, which will fill, and half the headroom
 //	production  what the live Pods usually use
@@ -201,7 +201,7 @@ func (s sizing) memoryRequest(limit int64) Value {
 	}
 	if s.Used.Amount > 0 {
 		margin := max(s.Used.Amount*s.headroom/2, leastMargin)
-		l.add(trial.FromTest, s.Used.Amount+margin+s.Shared, "it used %s %s, plus %s%s", s.text(s.Used.Amount), inTrial(s.Used), s.text(margin), s.forWorkers())
+		l.add(trial.FromUsage, s.Used.Amount+margin+s.Shared, "it used %s %s, plus %s%s", s.text(s.Used.Amount), inTrial(s.Used), s.text(margin), s.forWorkers())
 	}
 	if s.Heap != nil && s.Heap.Fillable && (limit > 0 || !s.heapFollowsLimit()) {
 		heap, why := s.Ceiling(limit), "its heap of %s will fill"
@@ -221,6 +221,8 @@ func (s sizing) memoryRequest(limit int64) Value {
 //	tested      the least that passed, plus headroom
 //	failed      a step above each value that failed
 //	production  what the live Pods use, plus headroom
+//
+// A Job that nobody has given a deadline gets no more than it requests today.
 func (s sizing) testedCPU() Value {
 	l := floors{sizing: s}
 	if s.Earlier == 0 {
@@ -230,7 +232,24 @@ func (s sizing) testedCPU() Value {
 	l.addFailures(func(f Failure) bool { return !f.AboveRequest })
 	l.addLive()
 	l.atLeast(s.Min)
+	if today := MostForJob(s.goal, s.Limit); today > 0 && today < min(l.top(), s.Max) {
+		return Value{today, []trial.Floor{{Source: trial.FromTest, Amount: today, Why: "not raised: more would be faster, but the Job has no deadline"}}}
+	}
 	return l.largest(s.Max, cutToBounds)
+}
+
+// StaysAsToday is true if a Job that needs more than tooLittle keeps its CPU request, whatever further runs show.
+func StaysAsToday(g trial.Goal, l trial.Limit, tooLittle int64) bool {
+	today := MostForJob(g, l)
+	return today > 0 && float64(tooLittle)*(1+g.Tuning.Headroom.CPU) >= float64(today)
+}
+
+// MostForJob is today's CPU request of a Job without a deadline; else 0.
+func MostForJob(g trial.Goal, l trial.Limit) int64 {
+	if g.Job == nil || g.Job.MaxDuration+g.Job.Deadline > 0 || l.Resource != trial.CPU {
+		return 0
+	}
+	return g.Steps.Down(trial.CPU, cmp.Or(g.Before.Request(l), g.Before.Limit(l)))
 }
 
 // keptCPULimit is a limit above the request, or none. If a LimitRange has a default, there can't be none.
@@ -278,7 +297,7 @@ func (s sizing) keptCPULimit(request float64) Value {
 
 // warmCPURequest:
 //
-//	tested      what the warm service uses at the highest rate, plus headroom
+//	used        what the warm service uses at the highest rate, plus headroom
 //	production  what the live Pods use, plus headroom
 func (s sizing) warmCPURequest(limit int64) Value {
 	l := floors{sizing: s}
@@ -295,7 +314,7 @@ func (s sizing) warmCPURequest(limit int64) Value {
 	if s.Warm.AtPeak > s.Warm.P95 {
 		why = "it would use %s at the peak rate%s"
 	}
-	l.exactly(trial.FromTest, steps.RoundUp(trial.CPU, used*(1+s.headroom)), why, s.text(used), s.onTop())
+	l.exactly(trial.FromUsage, steps.RoundUp(trial.CPU, used*(1+s.headroom)), why, s.text(used), s.onTop())
 	l.atLeast(leastRequest)
 	return l.request(limit)
 }

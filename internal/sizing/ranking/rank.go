@@ -89,8 +89,10 @@ func monthOf(r Row) float64 {
 func newRow(w Workload, at time.Time, prices scenarios.Prices) Row {
 	row := Row{Namespace: w.Namespace, Kind: w.Kind, Name: w.Name, Replicas: w.Replicas, Dangers: []Danger{}}
 	cpu, memory, known := scenarios.MilliCPU(0), scenarios.Bytes(0), len(w.Containers) > 0
+	mostCPU, mostMemory := -w.Init.CPURequest, -w.Init.MemoryRequest
 	for _, c := range w.Containers {
 		row.Dangers = append(row.Dangers, dangers(c, w, at)...)
+		mostCPU, mostMemory = mostCPU+c.CPURequest, mostMemory+c.MemoryRequest
 		if c.UsedCPU == nil || c.UsedMemory == nil {
 			known = false
 			continue
@@ -102,6 +104,7 @@ func newRow(w Workload, at time.Time, prices scenarios.Prices) Row {
 		row.Danger += weights[d.Kind]
 	}
 	if known && !Ends(w.Kind) {
+		cpu, memory = min(cpu, max(mostCPU, 0)), min(memory, max(mostMemory, 0))
 		row.SpareCPU, row.SpareMemory = new(cpu*scenarios.MilliCPU(w.Replicas)), new(memory*scenarios.Bytes(w.Replicas))
 		row.Month = new(row.SpareCPU.Cores()*prices.Core + float64(*row.SpareMemory)/float64(scenarios.GiB)*prices.GiB)
 	}

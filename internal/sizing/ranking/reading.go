@@ -26,6 +26,8 @@ type Workload struct {
 	Name       string      `json:"name"`
 	Replicas   int         `json:"replicas"` // running Pods
 	Containers []Container `json:"containers"`
+	// Init has the largest requests of an init container. The Pod reserves that much in any case.
+	Init scenarios.Resources `json:"init,omitzero"`
 	// Schedule is that of a CronJob. LastRun is how long its last Job that completed took, or a Job itself; nil: not known.
 	Schedule string         `json:"schedule,omitempty"`
 	LastRun  *time.Duration `json:"last_run_ns,omitempty"`

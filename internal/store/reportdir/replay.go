@@ -42,5 +42,5 @@ func (d Dir) ReadCapacity(path, workload string, say func(string)) (*replay.Meas
 	case r.File.Workload.Name != workload:
 		say(fmt.Sprintf("warning: %s is about %s, not %s", path, r.File.Workload.Name, workload))
 	}
-	return &replay.Measured{Capacity: *r.Capacity, Trials: r.Trials, Prices: r.File.Tuning.Prices}, nil
+	return &replay.Measured{Capacity: *r.Capacity, Trials: r.Trials, Prices: r.File.Tuning.Prices, Reserved: r.Goal.Reserved}, nil
 }

@@ -76,7 +76,8 @@ func SuspendedJob(o objects.Object, name string) objects.Object {
 // JobCopy is the copy of a Job or of a CronJob. Each run creates a Job with one Pod, which is never started again.
 type JobCopy struct {
 	*Copy
-	// Completions is the number of Pods of the original's run. LastRun is how long its last run took; 0: not known.
+	// Completions is the number of Pods of the original's run; 1 if they share one piece of work, all of which the copy does.
+	// LastRun is how long its last run took; 0: not known.
 	Completions int64
 	LastRun     time.Duration
 	// pod is the newest state of the running Pod; nil between runs.
@@ -94,7 +95,7 @@ func OpenJob(ctx context.Context, client *kubernetes.Client, file scenarios.File
 	if err := kubernetes.Convert(map[string]any{"spec": c.live.Object["spec"]}, &live); err != nil {
 		return nil, fmt.Errorf("read %s: %w", c.original, err)
 	}
-	k := &JobCopy{Copy: c, Completions: int64(*cmp.Or(live.Spec.Completions, live.Spec.Parallelism, new(int32(1))))}
+	k := &JobCopy{Copy: c, Completions: int64(*cmp.Or(live.Spec.Completions, new(int32(1))))}
 	began, _ := time.Parse(time.RFC3339, c.live.Text("status", "startTime"))
 	if ended, err := time.Parse(time.RFC3339, c.live.Text("status", "completionTime")); err == nil {
 		k.LastRun = ended.Sub(began)
@@ -121,12 +122,16 @@ func OpenJob(ctx context.Context, client *kubernetes.Client, file scenarios.File
 	return k, nil
 }
 
-// deadlineOf one Pod is its share of the Job's deadline if Pods run one after the other; 0: none.
+// deadlineOf one Pod is its share of the Job's deadline if Pods run one after the other; 0: none. Without completions the
+// Pods share their work, so the one that does it all has the time of all.
 func deadlineOf(spec batch.JobSpec, pods int64) time.Duration {
 	parallel := max(int64(*cmp.Or(spec.Parallelism, new(int32))), 1)
 	seconds := func(n *int64) time.Duration { return time.Duration(*cmp.Or(n, new(int64))) * time.Second }
 	share := seconds(spec.ActiveDeadlineSeconds) / time.Duration(max((pods+parallel-1)/parallel, 1))
 	own := seconds(spec.Template.Spec.ActiveDeadlineSeconds)
+	if spec.Completions == nil {
+		share, own = share*time.Duration(parallel), own*time.Duration(parallel)
+	}
 	return min(cmp.Or(share, own), cmp.Or(own, share))
 }
 

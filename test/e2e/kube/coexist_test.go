@@ -283,7 +283,7 @@ func TestCompatWithVPA(t *testing.T) {
 	before := s.snapshot(t)
 	args := []string{"compat", "deploy/web", "-n", s.ns, "--as", user, "--run", "plimsoll-report/2026-01-01-000000/run.plimsoll", "--with-vpa", "-o", "json"}
 	code, printed := s.run(t, args...)
-	if want := fmt.Sprintf("the VPA would request 250Mi for app; tested was a request of %v", derived.MemoryRequest); code != 0 || !strings.Contains(printed, want) {
+	if want := fmt.Sprintf("the VPA would request 250Mi for app; Plimsoll recommends a request of %v", derived.MemoryRequest); code != 0 || !strings.Contains(printed, want) {
 		t.Errorf("code %d, want %q in\n%s", code, want, printed)
 	}
 	s.unchanged(t, before, printed)

@@ -1,0 +1,77 @@
+package sim
+
+import (
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+	"github.com/plimsoll/plimsoll/trial/metric"
+	"github.com/plimsoll/plimsoll/tuner"
+)
+
+// leaking has a generated file, 100Mi at the start, and a limit that it fills in more than an hour.
+func leaking(t *testing.T, miPerHour float64) (Service, trial.Goal) {
+	t.Helper()
+	file, err := scenarios.Read("scenarios.yaml", scenarios.InitCommand([]string{"./app"}, ""), scenarios.Environment{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	file.Workload.Containers[0].Resources = scenarios.Resources{CPURequest: 500, MemoryLimit: scenarios.GiB}
+	rate := file.PeakRate()
+	return Service{Replicas: 1, Rate: rate, Timeout: time.Second, Containers: []Container{{Name: "app", Usage: 100, Base: time.Millisecond, Curve: Queue(1),
+		Anon: 100 * scenarios.MiB, Leak: scenarios.Bytes(miPerHour * float64(scenarios.MiB) / 3600 / rate)}}}, trial.NewGoal(file)
+}
+
+func TestCheckFailsOnlyANewLeak(t *testing.T) {
+	for _, c := range []struct {
+		before, now float64
+		want        trial.Judgement
+	}{{0, 0, trial.Pass}, {0, 422, trial.Fail}, {0, 60, trial.Fail}, {100, 100, trial.Pass}, {100, 422, trial.Fail}} {
+		s, goal := leaking(t, c.before)
+		earlier, _ := checkOf(t, s, goal, nil, 1)
+		s, _ = leaking(t, c.now)
+		trials, check := checkOf(t, s, goal, earlier, 2)
+		if soak := trials[0].Observation.Window; check.Judgement != c.want || (soak >= 5*time.Minute) != (c.want == trial.Fail) || soak > 6*time.Minute {
+			t.Errorf("from %vMi to %vMi an hour, after a soak of %v: %s: %s", c.before, c.now, soak, check.Judgement, check.Why)
+		}
+	}
+}
+
+func TestNoDoubledP99IsPlainlyGreen(t *testing.T) {
+	random, blind := rand.New(rand.NewPCG(3, 5)), 0
+	for i := range uint64(200) {
+		s, goal := checkedService(random)
+		s.LatencyNoise = 0.5 * random.Float64()
+		earlier, _ := checkOf(t, s, goal, nil, 2*i)
+		s.Containers[0].Base *= 2
+		trials, check := checkOf(t, s, goal, earlier, 2*i+1)
+		if check.Judgement == trial.Pass && (check.Unseen == "" || len(trials) <= 4) {
+			t.Errorf("noise of %.2f: passed after %d trials: %q", s.LatencyNoise, len(trials), check.Unseen)
+		}
+		if check.Unseen != "" && !slices.ContainsFunc(check.Findings, func(f baseline.Finding) bool { return f.Error }) {
+			blind++
+		}
+	}
+	if blind == 0 {
+		t.Error("no service was noisy enough to hide it")
+	}
+}
+
+func TestAMeasuredSlopeIsNotSettled(t *testing.T) {
+	for perHour, want := range map[float64]trial.Trend{0: trial.Flat, 5: trial.Slow} {
+		s, goal := leaking(t, perHour)
+		r := NewRunner(s, goal.Scenarios, 1)
+		trials, last, err := tuner.Search(t.Context(), goal, nil, r, r.Elapsed, func(trial.Trial) error { return nil })
+		if err != nil || !last.Result.Verified {
+			t.Fatal(err, last.Reason)
+		}
+		g := trials[slices.IndexFunc(trials, func(t trial.Trial) bool { return t.Step.Soak() })].Verdict.Growth[0]
+		if g.Metric != metric.MemoryUse || g.Trend != want || (g.TimeToLimit != nil) != (want == trial.Slow) {
+			t.Errorf("%vMi an hour: %+v", perHour, g)
+		}
+	}
+}

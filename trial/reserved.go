@@ -1,0 +1,22 @@
+package trial
+
+import (
+	"slices"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+// Reserved is what the scheduler counts for a Pod besides the containers of a goal. Only the requests are set.
+type Reserved struct {
+	// Beside them run injected sidecars, and the overhead of a runtime class.
+	Beside scenarios.Resources `json:"beside"`
+	// Least is what the Pod reserves in any case, for its init containers.
+	Least scenarios.Resources `json:"least"`
+}
+
+// With adds a container without a name, so that the requests add up to what the scheduler reserves.
+func (x Reserved) With(s Settings) Settings {
+	cpu, memory := s.Requested()
+	return append(slices.Clone(s), ContainerSettings{Resources: scenarios.Resources{
+		CPURequest: max(x.Beside.CPURequest, x.Least.CPURequest-cpu), MemoryRequest: max(x.Beside.MemoryRequest, x.Least.MemoryRequest-memory)}})
+}
