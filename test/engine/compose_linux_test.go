@@ -79,7 +79,7 @@ func (l laptop) stop(id string) {
 
 func (l laptop) await(what string, happened func() bool) {
 	l.Helper()
-	for end := time.Now().Add(3 * time.Minute); !happened(); time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(3 * time.Minute); !happened(); time.Sleep(200 * time.Millisecond) {
 		if time.Now().After(end) {
 			l.Fatal("waited in vain for", what)
 		}
