@@ -30,9 +30,6 @@ const (
 // LabelNamespace names that of a Job's workload: loads of several namespaces may run in one. Jobs of earlier versions lack it.
 const LabelNamespace = "plimsoll.dev/namespace"
 
-// Selector finds the Jobs, Secrets and Pods of all agents.
-const Selector = labelManaged + "=" + kubernetes.FieldManager + "," + labelComponent
-
 // StartWithin is the default: a cluster takes a minute or two to add a node.
 const StartWithin = 5 * time.Minute
 
@@ -53,7 +50,6 @@ type agentJob struct {
 	adapt           PodTemplate
 	retries         int32         // 0 for a load: a new Pod would be another load
 	keep            time.Duration // of the finished Job
-	created         time.Time
 }
 
 func newAgentJob(c *kubernetes.Client, namespace, agent string, labels map[string]string, adapt PodTemplate, notice func(string)) *agentJob {
@@ -66,7 +62,6 @@ func newAgentJob(c *kubernetes.Client, namespace, agent string, labels map[strin
 
 // The Job owns the Secret and has a deadline: both end even if this program dies.
 func (j *agentJob) create(ctx context.Context, pod corev1.PodSpec, deadline time.Duration, secret map[string][]byte) error {
-	j.created = time.Now()
 	template, err := j.template(ctx, pod)
 	if err != nil {
 		return err

@@ -39,7 +39,6 @@ type LoadJob struct {
 	Grows          bool              // twice as many Pods share the next load if these had too little CPU
 	AtMost         time.Duration     // for all loads; the Pod ends then, also if this program has died
 	StartWithin    time.Duration     // 0: StartWithin
-	Notice         func(text string) // gets where the load ran; may be nil
 	Waits          func(text string) // gets what its Pods wait for; may be nil
 
 	senders []*sender
@@ -394,14 +393,8 @@ func (l *load) finish(ctx context.Context, interrupted bool) loadgen.Result {
 	if l.Plan.Begin != nil && !l.Began.IsZero() {
 		r.Invalid = append(r.Invalid, l.beganApart()...)
 	}
-	clock := "can't be compared with this one"
 	if r.Remote.ClockOffset == nil {
 		r.Invalid = append(r.Invalid, "the clock of the load Pod could not be compared with this machine's")
-	} else {
-		clock = fmt.Sprintf("differs from this one by %v (within %v)", r.Remote.ClockOffset.Abs().Round(time.Millisecond), r.Remote.ClockWithin.Round(time.Millisecond))
-	}
-	if l.Notice != nil {
-		l.Notice(fmt.Sprintf("load from %s, whose clock %s", l.pod.where, clock))
 	}
 	return r
 }

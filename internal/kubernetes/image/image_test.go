@@ -84,7 +84,7 @@ func TestPushAndPull(t *testing.T) {
 	}))
 	defer server.Close()
 	host := strings.TrimPrefix(server.URL, "http://")
-	own, err := PackOwn(p)
+	own, err := PackOwn(p, p.Path)
 	if err != nil || own.Other != "" {
 		t.Fatalf("%v, %+v", err, own)
 	}
@@ -124,7 +124,7 @@ func TestPushAndPull(t *testing.T) {
 
 func TestArchive(t *testing.T) {
 	p := build(t, mainPackage)
-	own, err := PackOwn(p)
+	own, err := PackOwn(p, p.Path)
 	if err != nil {
 		t.Fatal(err)
 	}

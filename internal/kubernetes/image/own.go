@@ -45,11 +45,8 @@ func Running(version string) (Program, error) {
 	return p, err
 }
 
-// PackOwn packs the builds of plimsoll at paths, or the running one if there are none. It refuses one that can't run on a node.
+// PackOwn packs the builds of plimsoll at paths. It refuses one that can't run on a node.
 func PackOwn(running Program, paths ...string) (Own, error) {
-	if len(paths) == 0 {
-		paths = []string{running.Path}
-	}
 	var own Own
 	for _, path := range paths {
 		p, err := ReadProgram(path)

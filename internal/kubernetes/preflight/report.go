@@ -6,19 +6,16 @@ import (
 	"slices"
 	"time"
 
-	"k8s.io/apimachinery/pkg/labels"
-
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 )
 
 type Question struct {
 	Namespace      string
-	Pods           labels.Selector // nil: all of the namespace
-	Needed         []Mode          // what other modes lack does not block the run
-	Resource, Name string          // e.g. deployments, web; empty: every workload
-	CopyLease      string          // Name is a copy, with this Lease; empty: it is the workload itself
-	LoadNamespace  string          // empty: Namespace
-	ReaderAccount  string          // the ServiceAccount of the reader's Pod
+	Needed         []Mode // what other modes lack does not block the run
+	Resource, Name string // e.g. deployments, web; empty: every workload
+	CopyLease      string // Name is a copy, with this Lease; empty: it is the workload itself
+	LoadNamespace  string // empty: Namespace
+	ReaderAccount  string // the ServiceAccount of the reader's Pod
 	Now            time.Time
 }
 

@@ -9,7 +9,6 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 )
@@ -38,11 +37,7 @@ func metricsServer(ctx context.Context, c *kubernetes.Client, q Question, groups
 		s.Detail = "not installed: the cluster has no metrics.k8s.io"
 		return s
 	}
-	pods := q.Pods
-	if pods == nil {
-		pods = labels.Everything()
-	}
-	list, err := c.Metrics.MetricsV1beta1().PodMetricses(q.Namespace).List(ctx, metav1.ListOptions{LabelSelector: pods.String()})
+	list, err := c.Metrics.MetricsV1beta1().PodMetricses(q.Namespace).List(ctx, metav1.ListOptions{})
 	if err != nil {
 		if s.Detail = err.Error(); apierrors.IsForbidden(err) {
 			s.unknown = s.Name

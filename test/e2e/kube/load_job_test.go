@@ -173,7 +173,7 @@ func TestLoadJobIsRefused(t *testing.T) {
 // loadPod is the one Pod of a load.
 func (p place) loadPod(t *testing.T) corev1.Pod {
 	t.Helper()
-	pods, err := p.Typed.CoreV1().Pods(p.Namespace).List(t.Context(), metav1.ListOptions{LabelSelector: agent.Selector})
+	pods, err := p.Typed.CoreV1().Pods(p.Namespace).List(t.Context(), metav1.ListOptions{LabelSelector: agentSelector})
 	if err != nil || len(pods.Items) != 1 {
 		t.Fatalf("%d load Pods: %v", len(pods.Items), err)
 	}
@@ -183,7 +183,7 @@ func (p place) loadPod(t *testing.T) corev1.Pod {
 // loadPods are the names of those that run.
 func (p place) loadPods(t *testing.T) []string {
 	t.Helper()
-	pods, err := p.Typed.CoreV1().Pods(p.Namespace).List(t.Context(), metav1.ListOptions{LabelSelector: agent.Selector})
+	pods, err := p.Typed.CoreV1().Pods(p.Namespace).List(t.Context(), metav1.ListOptions{LabelSelector: agentSelector})
 	if err != nil {
 		t.Error(err)
 	}

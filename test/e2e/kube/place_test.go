@@ -16,6 +16,9 @@ import (
 	"github.com/plimsoll/plimsoll/test/kube"
 )
 
+// agentSelector finds the Jobs, Secrets and Pods of all agents.
+const agentSelector = "app.kubernetes.io/managed-by=" + kubernetes.FieldManager + ",app.kubernetes.io/component"
+
 // place is a namespace of the cluster for one test, with a client of Plimsoll's own, and the image of a plimsoll.
 type place struct {
 	*kubernetes.Client
@@ -105,7 +108,7 @@ func (p place) loadJob() *agent.LoadJob {
 // left fails where something of an agent is still there.
 func (p place) left(t *testing.T) {
 	t.Helper()
-	of := metav1.ListOptions{LabelSelector: agent.Selector}
+	of := metav1.ListOptions{LabelSelector: agentSelector}
 	kube.Await(t, "the end of every Job, Pod and Secret", func(ctx context.Context) bool {
 		jobs, err1 := p.Typed.BatchV1().Jobs(p.Namespace).List(ctx, of)
 		pods, err2 := p.Typed.CoreV1().Pods(p.Namespace).List(ctx, of)
