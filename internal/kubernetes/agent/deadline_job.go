@@ -27,7 +27,7 @@ type DeadlineJob struct {
 func (j DeadlineJob) Deadline(ctx context.Context) (kubernetes.Deadline, error) {
 	job := newAgentJob(j.Client, j.Namespace, "deadline", j.Labels, j.Template, nil)
 	job.labels[labelRun] = j.Run
-	spec := restricted(corev1.Container{Image: j.Image, Args: []string{"version"}, Resources: guardNeeds()})
+	spec := Restricted(corev1.Container{Image: j.Image, Args: []string{"version"}, Resources: guardNeeds()})
 	spec.AutomountServiceAccountToken = new(false)
 	template, err := job.template(ctx, spec)
 	return kubernetes.Deadline{Say: j.Notice, Job: &batchv1.Job{

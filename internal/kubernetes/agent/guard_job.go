@@ -58,7 +58,7 @@ func (j *GuardJob) Refused(ctx context.Context) error {
 }
 
 func (j *GuardJob) pod() corev1.PodSpec {
-	spec := restricted(corev1.Container{
+	spec := Restricted(corev1.Container{
 		Image: j.Image, Args: append([]string{"agent", guard}, j.Args...), Resources: guardNeeds(),
 	})
 	spec.ServiceAccountName = GuardAccount

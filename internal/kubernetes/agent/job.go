@@ -140,7 +140,7 @@ func (j *agentJob) template(ctx context.Context, pod corev1.PodSpec) (corev1.Pod
 	labels["sidecar.istio.io/inject"] = "false" // unless the user's template says otherwise, few meshes need it
 	annotations := map[string]string{"linkerd.io/inject": "disabled"}
 	maps.Copy(annotations, j.client.Undisturbed(ctx, j.namespace))
-	return j.adapt.merge(corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels, Annotations: annotations}, Spec: pod})
+	return j.adapt.Merge(corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels, Annotations: annotations}, Spec: pod})
 }
 
 // remove works even if the run was cancelled.

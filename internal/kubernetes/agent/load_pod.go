@@ -108,7 +108,7 @@ func isClosed(c <-chan struct{}) bool {
 }
 
 func loadPodSpec(j *LoadJob, secret string) corev1.PodSpec {
-	spec := restricted(corev1.Container{
+	spec := Restricted(corev1.Container{
 		Image:     j.Image,
 		Args:      []string{"agent", "load", "--plan", planDir, "--scratch", scratch},
 		Resources: j.Size.needs(),
@@ -146,9 +146,9 @@ func awayFrom(pods []*metav1.LabelSelector, namespace string) *corev1.Affinity {
 	return &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{PreferredDuringSchedulingIgnoredDuringExecution: terms}}
 }
 
-// restricted satisfies the "restricted" Pod Security Standard
+// Restricted satisfies the "restricted" Pod Security Standard
 // (https://kubernetes.io/docs/concepts/security/pod-security-standards/).
-func restricted(c corev1.Container) corev1.PodSpec {
+func Restricted(c corev1.Container) corev1.PodSpec {
 	c.Name, c.ImagePullPolicy = Container, corev1.PullIfNotPresent
 	c.TerminationMessagePolicy = corev1.TerminationMessageFallbackToLogsOnError
 	c.SecurityContext = &corev1.SecurityContext{

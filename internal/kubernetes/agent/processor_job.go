@@ -27,7 +27,7 @@ type ProcessorJob struct {
 func (j ProcessorJob) Run(ctx context.Context, node string) (model string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, processorWithin)
 	defer cancel()
-	spec := restricted(corev1.Container{Image: j.Image, Args: []string{"agent", "processor"}, Resources: needs("10m", "500m", "48Mi", "128Mi")})
+	spec := Restricted(corev1.Container{Image: j.Image, Args: []string{"agent", "processor"}, Resources: needs("10m", "500m", "48Mi", "128Mi")})
 	spec.NodeName, spec.Tolerations, spec.AutomountServiceAccountToken = node, j.Tolerations, new(false)
 	job := newAgentJob(j.Client, j.Namespace, "processor", j.Labels, j.Template, nil)
 	job.within = processorWithin

@@ -69,7 +69,7 @@ func (j *ReadJob) read(ctx context.Context, job *agentJob) error {
 }
 
 func (j *ReadJob) pod() corev1.PodSpec {
-	spec := restricted(corev1.Container{
+	spec := Restricted(corev1.Container{
 		Image: j.Image, Args: append([]string{"agent", "read"}, j.Args...), Resources: readerNeeds(),
 	})
 	spec.ServiceAccountName = ReaderAccount

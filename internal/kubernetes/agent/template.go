@@ -49,7 +49,7 @@ func (t PodTemplate) InMesh() bool {
 
 // ownContainer is c as a Pod of Plimsoll's would have it, and that Pod.
 func (t PodTemplate) ownContainer(c corev1.Container) (corev1.Container, corev1.PodSpec, error) {
-	pod, err := t.merge(corev1.PodTemplateSpec{Spec: restricted(c)})
+	pod, err := t.Merge(corev1.PodTemplateSpec{Spec: Restricted(c)})
 	if err != nil {
 		return c, pod.Spec, err
 	}
@@ -60,8 +60,8 @@ func (t PodTemplate) ownContainer(c corev1.Container) (corev1.Container, corev1.
 	return pod.Spec.Containers[at], pod.Spec, nil
 }
 
-// merge keeps what Plimsoll finds its Pods by, and the account whose rights they need.
-func (t PodTemplate) merge(pod corev1.PodTemplateSpec) (corev1.PodTemplateSpec, error) {
+// Merge keeps what Plimsoll finds its Pods by, and the account whose rights they need.
+func (t PodTemplate) Merge(pod corev1.PodTemplateSpec) (corev1.PodTemplateSpec, error) {
 	if t == nil {
 		return pod, nil
 	}

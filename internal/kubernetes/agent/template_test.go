@@ -24,7 +24,7 @@ func TestPodTemplate(t *testing.T) {
 		ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{labelManaged: "plimsoll", labelComponent: "read", "sidecar.istio.io/inject": "false"}},
 		Spec:       (&ReadJob{Image: "plimsoll:1"}).pod(),
 	}
-	got, err := template.merge(pod)
+	got, err := template.Merge(pod)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,7 +59,7 @@ func TestPodTemplateRemoves(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, err := template.merge(corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"a": "b"}}, Spec: (&GuardJob{}).pod()})
+	got, err := template.Merge(corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"a": "b"}}, Spec: (&GuardJob{}).pod()})
 	if err != nil || got.Spec.SecurityContext.RunAsUser != nil || got.Spec.SecurityContext.RunAsNonRoot == nil {
 		t.Errorf("%v: %+v", err, got.Spec.SecurityContext)
 	}
@@ -71,7 +71,7 @@ func TestPodTemplateKeepsOwnLabels(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, err := template.merge(corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{labelManaged: "plimsoll", "a": "b"}}})
+	got, err := template.Merge(corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{labelManaged: "plimsoll", "a": "b"}}})
 	if err != nil || got.Labels[labelManaged] != "plimsoll" || got.Labels["a"] != "" {
 		t.Errorf("%v: %v", err, got.Labels)
 	}
