@@ -139,7 +139,5 @@ func PortOf(spec core.PodSpec, p intstr.IntOrString) int {
 
 // Serves is true if a Pod is Ready, and stays.
 func Serves(pod *core.Pod) bool {
-	return !Leaving(pod) && slices.ContainsFunc(pod.Status.Conditions, func(c core.PodCondition) bool {
-		return c.Type == core.PodReady && c.Status == core.ConditionTrue
-	})
+	return !Leaving(pod) && Condition(pod, core.PodReady, core.ConditionTrue) != nil
 }

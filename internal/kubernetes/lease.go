@@ -302,8 +302,7 @@ func HolderOf(ctx context.Context, c *Client, namespace, name string) (h Holder,
 
 // Release deletes the Lease if it is still this run's.
 func (l *Lease) Release(ctx context.Context) error {
-	l.stop()
-	<-l.done
+	l.Stop()
 	err := Retry(ctx, func(ctx context.Context) error {
 		now, err := l.leases.Get(ctx, l.name, meta.GetOptions{})
 		if err != nil || holderOf(now) != l.holder {

@@ -98,10 +98,7 @@ const mostRead = 1_000_000
 
 func (r *redisList) take(ctx context.Context, name string) ([]string, error) {
 	all, err := r.client.RPopCount(ctx, r.key(name), mostRead).Result()
-	if errors.Is(err, redis.Nil) {
-		return nil, nil
-	}
-	return all, err
+	return all, unless(err, redis.Nil)
 }
 
 func (r *redisList) events(ctx context.Context, each func([]byte)) error {

@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -40,10 +41,7 @@ func (j *ReadJob) Run(ctx context.Context) error {
 	if ctx.Err() != nil {
 		err = nil
 	}
-	if removeErr := job.remove(); err == nil {
-		err = removeErr
-	}
-	return err
+	return cmp.Or(err, job.remove())
 }
 
 // Refused is as for LoadJob.

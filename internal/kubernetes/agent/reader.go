@@ -69,12 +69,7 @@ func (r *Reader) Read(ctx context.Context, targets []observer.Target) ([]kube.Ro
 
 // ended is true if the Job ended by itself and may be started again.
 func (r *Reader) ended() bool {
-	select {
-	case <-r.done:
-		return time.Since(r.began) > readerPause
-	default:
-		return false
-	}
+	return isClosed(r.done) && time.Since(r.began) > readerPause
 }
 
 func (r *Reader) restart() {

@@ -1,6 +1,7 @@
 package snapshot
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 
@@ -35,10 +36,7 @@ func Scaled(set manifest.Set) ([]autoscaling.Snapshot, error) {
 func targetOf(autoscaler unstructured.Unstructured) unstructured.Unstructured {
 	kind, name := kubernetes.Target(autoscaler)
 	version, _, _ := unstructured.NestedString(autoscaler.Object, "spec", "scaleTargetRef", "apiVersion")
-	if version == "" {
-		version = "apps/v1"
-	}
-	w := unstructured.Unstructured{Object: map[string]any{"apiVersion": version, "kind": kind,
+	w := unstructured.Unstructured{Object: map[string]any{"apiVersion": cmp.Or(version, "apps/v1"), "kind": kind,
 		"spec": map[string]any{"template": map[string]any{"spec": map[string]any{}}}}}
 	w.SetName(name)
 	w.SetNamespace(autoscaler.GetNamespace())
