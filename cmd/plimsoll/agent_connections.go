@@ -19,8 +19,7 @@ func (a *app) agentConnectionsCommand() *cobra.Command {
 		Short: "Write the connections that were opened in this Pod to standard output, once a second",
 		Args:  cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			rows, tick := wire.NewRowWriter(unmuted(a.Out)), time.NewTicker(time.Second)
-			defer tick.Stop()
+			rows, tick := wire.NewRowWriter(unmuted(a.Out)), time.Tick(time.Second)
 			for {
 				all, err := connections.Opened()
 				if err != nil {
@@ -36,7 +35,7 @@ func (a *app) agentConnectionsCommand() *cobra.Command {
 				select {
 				case <-c.Context().Done():
 					return nil
-				case <-tick.C:
+				case <-tick:
 				}
 			}
 		},

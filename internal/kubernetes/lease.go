@@ -14,6 +14,8 @@ import (
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	typed "k8s.io/client-go/kubernetes/typed/coordination/v1"
+
+	"github.com/plimsoll/plimsoll/internal/sleep"
 )
 
 // leaseTime is how long a Lease is valid without renewal. It is renewed three times as often.
@@ -143,11 +145,7 @@ func (l *Lease) takeOver(ctx context.Context, waiting func(Holder)) error {
 		waiting(holderOf(seen))
 	}
 	for deadline := time.Now().Add(leaseTime); time.Now().Before(deadline); {
-		timer := time.NewTimer(time.Second)
-		select {
-		case <-timer.C:
-		case <-ctx.Done():
-			timer.Stop()
+		if !sleep.For(ctx, time.Second) {
 			return ctx.Err()
 		}
 		asked := time.Now()
@@ -232,13 +230,12 @@ func holderOf(lease *coordination.Lease) Holder {
 
 func (l *Lease) keep(ctx context.Context) {
 	defer close(l.done)
-	tick := time.NewTicker(leaseTime / 3)
-	defer tick.Stop()
+	tick := time.Tick(leaseTime / 3)
 	for l.Lost() == nil {
 		select {
 		case <-ctx.Done():
 			return
-		case <-tick.C:
+		case <-tick:
 		}
 		l.expiry.renew(ctx)
 		if err := l.renew(ctx); ctx.Err() == nil {

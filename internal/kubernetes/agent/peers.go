@@ -86,12 +86,10 @@ func (p *Peers) add(ctx context.Context, namespace, pod string) error {
 // follow returns with the first row. It is false if none comes.
 func (p *Peers) follow(ctx context.Context, namespace, pod string) bool {
 	first := p.read(namespace, pod)
-	late := time.NewTimer(peersWithin)
-	defer late.Stop()
 	select {
 	case <-first:
 		return true
-	case <-late.C:
+	case <-time.After(peersWithin):
 		return false
 	case <-ctx.Done():
 		return true // the trial is over

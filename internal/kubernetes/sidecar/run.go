@@ -26,8 +26,7 @@ func RunInEngine(ctx context.Context, container string, emit func(row []byte) er
 
 func (p *pod) run(ctx context.Context, opened bool, emit func(row []byte) error) error {
 	defer p.close()
-	began, tick := time.Now(), time.NewTicker(time.Second)
-	defer tick.Stop()
+	began, tick := time.Now(), time.Tick(time.Second)
 	for {
 		r := row{Readings: p.read(began), Received: p.proc.received()}
 		if opened {
@@ -49,7 +48,7 @@ func (p *pod) run(ctx context.Context, opened bool, emit func(row []byte) error)
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-tick.C:
+		case <-tick:
 		}
 	}
 }

@@ -49,13 +49,12 @@ func (a *alarms) setAbortWhen(ctx context.Context, r Request) error {
 
 // whenTrue waits until the condition of --abort-when is true.
 func (r Request) whenTrue(ctx context.Context, prometheus *kubelets.Prometheus) error {
-	next := time.NewTicker(time.Second)
-	defer next.Stop()
+	next := time.Tick(time.Second)
 	for answered := time.Now(); ; {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-next.C:
+		case <-next:
 		}
 		is, err := prometheus.True(ctx, r.AbortWhen)
 		switch {

@@ -50,18 +50,16 @@ func (c Config) CompareWithVPA(ctx context.Context, object string, s autoscaling
 
 func awaitRecommendation(ctx context.Context, client *kubernetes.Client, t kube.Target, m *autoscaling.Measured, wait time.Duration, say func(string)) ([]autoscaling.Comparison, error) {
 	say(fmt.Sprintf("made a VPA in Off mode for %s; waiting for its recommendation, %v at most", t, wait))
-	over := time.NewTimer(wait)
-	defer over.Stop()
-	next := time.NewTicker(vpaLook)
-	defer next.Stop()
+	over := time.After(wait)
+	next := time.Tick(vpaLook)
 	for {
 		s, err := snapshot.Read(ctx, client, t.Namespace, t.String())
 		if compared := autoscaling.Compare(s, m); err == nil && len(compared) > 0 {
 			return compared, nil
 		}
 		select {
-		case <-next.C:
-		case <-over.C:
+		case <-next:
+		case <-over:
 			return nil, fmt.Errorf("the VPA recommended nothing within %v: its recommender does not run, or has no metrics of the Pods yet; --vpa-wait waits longer", wait)
 		case <-ctx.Done():
 			return nil, ctx.Err()

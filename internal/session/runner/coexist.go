@@ -65,17 +65,15 @@ func (b Coexistence) Run(ctx context.Context, t autoscaling.Trajectory) (autosca
 
 // rest waits until there are no more than Begin replicas. A failed look is repeated.
 func (b Coexistence) rest(ctx context.Context) error {
-	over := time.NewTimer(b.Rest)
-	defer over.Stop()
-	next := time.NewTicker(lookEvery)
-	defer next.Stop()
+	over := time.After(b.Rest)
+	next := time.Tick(lookEvery)
 	for {
 		if sight, err := b.Look(ctx, false); err == nil && sight.Desired <= b.Begin && len(sight.Pods) <= b.Begin && sight.Ready == len(sight.Pods) {
 			return nil
 		}
 		select {
-		case <-next.C:
-		case <-over.C:
+		case <-next:
+		case <-over:
 			return nil
 		case <-ctx.Done():
 			return ctx.Err()
@@ -142,14 +140,13 @@ type stateReading struct {
 }
 
 func (w *stateWatch) follow(ctx context.Context) {
-	next := time.NewTicker(lookEvery)
-	defer next.Stop()
+	next := time.Tick(lookEvery)
 	for {
 		w.take(ctx, false)
 		select {
 		case <-ctx.Done():
 			return
-		case <-next.C:
+		case <-next:
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/observer"
@@ -152,10 +153,7 @@ func AfterAnswers(load LoadFunc, exits func() []workload.Exit) LoadFunc {
 			if !errors.Is(Hits(ctx, load, plan.Traffic, plan.Addresses, func(string) {}), ErrNoReply) {
 				break
 			}
-			select {
-			case <-ctx.Done(): // Hits then reports the interruption
-			case <-time.After(time.Second):
-			}
+			sleep.For(ctx, time.Second) // if ctx ends, Hits reports the interruption
 		}
 		return load(ctx, plan)
 	}
@@ -174,8 +172,7 @@ func (r Rehearsal) count(ctx context.Context) error {
 		watch.Stop(over)
 	}()
 	began, failing := time.Now(), time.Time{}
-	next := time.NewTicker(samplePoll)
-	defer next.Stop()
+	next := time.Tick(samplePoll)
 	for {
 		missing, problems := unread(watch.Series())
 		switch {
@@ -192,7 +189,7 @@ func (r Rehearsal) count(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return errors.New(trial.Interruption(ctx))
-		case <-next.C:
+		case <-next:
 		}
 	}
 }

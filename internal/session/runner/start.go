@@ -38,13 +38,12 @@ func (t *activeTrial) awaitReady(ctx context.Context) (startup time.Duration, re
 
 // whyStartLost returns "" once ctx is done.
 func (t *activeTrial) whyStartLost(ctx context.Context) string {
-	next := time.NewTicker(time.Second)
-	defer next.Stop()
+	next := time.Tick(time.Second)
 	for {
 		select {
 		case <-ctx.Done():
 			return ""
-		case <-next.C:
+		case <-next:
 		}
 		for _, s := range t.watch.Series() {
 			use, span, ok := observer.Newest(s, trial.StartSpan)

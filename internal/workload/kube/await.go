@@ -148,11 +148,9 @@ func (k *Kube) mayRestart() bool {
 
 // wait returns at the next change, after limit at the latest.
 func (s scene) wait(ctx context.Context, limit time.Duration) error {
-	timer := time.NewTimer(limit)
-	defer timer.Stop()
 	select {
 	case <-s.changed:
-	case <-timer.C:
+	case <-time.After(limit):
 	case <-ctx.Done():
 		return ctx.Err()
 	}

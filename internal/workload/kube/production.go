@@ -72,15 +72,14 @@ func (k *Kube) othersOf(ctx context.Context, p *Production) (*Production, error)
 // Disturbed returns an error when one of the Pods restarts or is no longer Ready, or nil once ctx is done. The error is
 // kubernetes.Evicted if a Pod has left, and the others have to carry its traffic.
 func (p *Production) Disturbed(ctx context.Context) error {
-	next := time.NewTicker(lookEvery)
-	defer next.Stop()
+	next := time.Tick(lookEvery)
 	for ctx.Err() == nil {
 		if why, err := p.look(ctx); err == nil && why != nil { // an API server that is away harms nobody
 			return why
 		}
 		select {
 		case <-ctx.Done():
-		case <-next.C:
+		case <-next:
 		}
 	}
 	return nil

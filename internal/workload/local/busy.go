@@ -15,13 +15,12 @@ func WatchBusy() func(from, to time.Time) *float64 {
 	var reading sync.WaitGroup
 	stop := make(chan struct{})
 	reading.Go(func() {
-		next := time.NewTicker(time.Second)
-		defer next.Stop()
+		next := time.Tick(time.Second)
 		for stopped := false; !stopped; {
 			select {
 			case <-stop:
 				stopped = true
-			case <-next.C:
+			case <-next:
 			}
 			if stat, err := os.ReadFile("/proc/stat"); err == nil {
 				samples = append(samples, machineTimeOf(string(stat), time.Now()))

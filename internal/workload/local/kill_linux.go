@@ -93,9 +93,8 @@ func within(limit time.Duration) func() bool {
 
 // retry repeats try until it returns nil or goOn returns false.
 func retry(goOn func() bool, try func() error) error {
-	pause := time.NewTicker(2 * time.Millisecond)
-	defer pause.Stop()
-	for ; ; <-pause.C {
+	pause := time.Tick(2 * time.Millisecond)
+	for ; ; <-pause {
 		if err := try(); err == nil || !goOn() {
 			return err
 		}

@@ -202,14 +202,11 @@ func (r *replica) awaitReady(ctx context.Context, limit time.Duration) (startup 
 		if now.ready || now.crashLoop {
 			return now.startup, now.ready, nil
 		}
-		late := time.NewTimer(time.Until(now.begun.Add(limit)))
 		select {
 		case <-changed:
-			late.Stop()
-		case <-late.C:
+		case <-time.After(time.Until(now.begun.Add(limit))):
 			return 0, false, nil
 		case <-ctx.Done():
-			late.Stop()
 			return 0, false, ctx.Err()
 		}
 	}

@@ -29,10 +29,7 @@ func AwaitCalm(ctx context.Context, most time.Duration) {
 	defer cancel()
 	for {
 		others := WatchOthers()
-		if !sleep.For(ctx, 2*time.Second) {
-			return
-		}
-		if others() == "" {
+		if !sleep.For(ctx, 2*time.Second) || others() == "" {
 			return
 		}
 	}
