@@ -54,6 +54,14 @@ type Instance struct {
 	Refusal string
 }
 
+// Targets are what an observer reads of instances.
+func Targets(instances []Instance) (all []observer.Target) {
+	for _, i := range instances {
+		all = append(all, i.Target)
+	}
+	return all
+}
+
 type ExitReason = observer.EndReason
 
 // A workload in a cluster also has the other reasons of observer.

@@ -3,6 +3,7 @@ package runner
 import (
 	"context"
 
+	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/internal/workload/group"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/trial"
@@ -19,7 +20,7 @@ type GroupWatch struct {
 func WatchGroup(g group.Group, watch func(member int, targets func() []observer.Target) Watching) GroupWatch {
 	w := GroupWatch{group: g}
 	for i, m := range g {
-		w.Members = append(w.Members, watch(i, func() []observer.Target { return targetsOf(m.Instances()) }))
+		w.Members = append(w.Members, watch(i, func() []observer.Target { return workload.Targets(m.Instances()) }))
 	}
 	return w
 }

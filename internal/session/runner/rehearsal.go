@@ -161,11 +161,7 @@ func AfterAnswers(load LoadFunc, exits func() []workload.Exit) LoadFunc {
 
 // count waits for a sample of each counter that a verdict needs.
 func (r Rehearsal) count(ctx context.Context) error {
-	var targets []observer.Target
-	for _, i := range r.Instances {
-		targets = append(targets, i.Target)
-	}
-	watch := r.Watch(func() []observer.Target { return targets })
+	watch := r.Watch(func() []observer.Target { return workload.Targets(r.Instances) })
 	defer func() {
 		over, cancel := context.WithCancel(ctx)
 		cancel() // later samples are not needed

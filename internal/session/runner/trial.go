@@ -157,15 +157,7 @@ func (r *Runner) scenario(name string) (scenarios.Scenario, error) {
 	return scenarios.Scenario{}, fmt.Errorf("no scenario is named %q", name)
 }
 
-func (r *Runner) targets() []observer.Target { return targetsOf(r.Workload.Instances()) }
-
-func targetsOf(instances []workload.Instance) []observer.Target {
-	var targets []observer.Target
-	for _, i := range instances {
-		targets = append(targets, i.Target)
-	}
-	return targets
-}
+func (r *Runner) targets() []observer.Target { return workload.Targets(r.Workload.Instances()) }
 
 func (r *Runner) tell(p Progress) {
 	if r.Progress != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/plimsoll/plimsoll/internal/sleep"
+	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/loadgen/wire"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/trial"
@@ -52,12 +53,7 @@ func (p *Project) follow(ctx context.Context, pod observer.Pod, _ string, each f
 }
 
 func (p *Project) awaitSidecars(ctx context.Context) error {
-	return p.Logs.AwaitReadable(ctx, func() (all []observer.Target) {
-		for _, i := range p.Instances() {
-			all = append(all, i.Target)
-		}
-		return all
-	})
+	return p.Logs.AwaitReadable(ctx, func() []observer.Target { return workload.Targets(p.Instances()) })
 }
 
 // serviceAt is nil for an address outside of the project.

@@ -24,11 +24,7 @@ func (l *Local) RunOnce(ctx context.Context, settings trial.Settings, longest ti
 	if err != nil {
 		return run, err
 	}
-	var targets []observer.Target
-	for _, i := range r.instances() {
-		targets = append(targets, i.Target)
-	}
-	watch, errs := observer.Start(targets, TrialReader()), make([]error, len(r.containers))
+	watch, errs := observer.Start(workload.Targets(r.instances()), TrialReader()), make([]error, len(r.containers))
 	running, stop := context.WithTimeout(ctx, longest)
 	defer stop()
 	var all sync.WaitGroup

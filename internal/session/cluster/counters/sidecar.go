@@ -157,12 +157,7 @@ func (s *sidecars) awaitReady(ctx context.Context) (time.Duration, bool, error) 
 	return startup, ready && err == nil, err
 }
 
-func (s *sidecars) targets() (all []observer.Target) {
-	for _, i := range s.pods.Instances() {
-		all = append(all, i.Target)
-	}
-	return all
-}
+func (s *sidecars) targets() []observer.Target { return workload.Targets(s.pods.Instances()) }
 
 // neverEnded are the targets whose containers have not ended in this trial.
 func (s *sidecars) neverEnded() []observer.Target {
