@@ -40,13 +40,8 @@ func BuildOf(o objects.Object) string {
 			delete(template["spec"].(map[string]any), "resources")
 		}
 	}
-	for _, list := range []string{"initContainers", "containers"} {
-		containers, _ := objects.Path{"spec", list}.At(template).([]any)
-		for _, c := range containers {
-			if c, ok := c.(map[string]any); ok {
-				delete(c, "resources")
-			}
-		}
+	for _, c := range containersIn(template, "spec") {
+		delete(c, "resources")
 	}
 	text, _ := json.Marshal(template) // it came out of JSON
 	hash := sha256.Sum256(text)

@@ -117,9 +117,7 @@ func emptied(pod map[string]any, claims []string) []any {
 	}
 	var all []any
 	empty := func(name any) { all = append(all, map[string]any{"name": name, "emptyDir": map[string]any{}}) }
-	list, _ := pod["volumes"].([]any)
-	for _, v := range list {
-		v, _ := v.(map[string]any)
+	for _, v := range entries(pod, "volumes") {
 		if v["persistentVolumeClaim"] != nil || v["ephemeral"] != nil && !devices[v["name"]] {
 			empty(v["name"])
 		} else {
@@ -221,9 +219,7 @@ func renamed(all map[string]string, selectors []labels.Selector, needed map[stri
 
 // claimsOf names the volumes for which each Pod of a StatefulSet gets a claim of its own.
 func claimsOf(o objects.Object) (names []string) {
-	list, _ := objects.Path{"spec", "volumeClaimTemplates"}.At(o.Object).([]any)
-	for _, c := range list {
-		c, _ := c.(map[string]any)
+	for _, c := range entries(o.Object, "spec", "volumeClaimTemplates") {
 		names = append(names, objects.Of(c).Text("metadata", "name"))
 	}
 	return names

@@ -56,16 +56,12 @@ func separateMetrics(copied objects.Object) {
 			delete(annotations, key)
 		}
 	}
-	for _, list := range []string{"initContainers", "containers"} {
-		containers, _ := objects.Path{"spec", "template", "spec", list}.At(copied.Object).([]any)
-		for _, c := range containers {
-			c, _ := c.(map[string]any)
-			variables, _ := c["env"].([]any)
-			for i, v := range variables {
-				v, _ := v.(map[string]any)
-				if name, _ := v["name"].(string); slices.Contains(nameVariables, name) {
-					variables[i] = map[string]any{"name": name, "value": copied.GetName()}
-				}
+	for _, c := range containersIn(copied.Object, "spec", "template", "spec") {
+		variables, _ := c["env"].([]any)
+		for i, v := range variables {
+			v, _ := v.(map[string]any)
+			if name, _ := v["name"].(string); slices.Contains(nameVariables, name) {
+				variables[i] = map[string]any{"name": name, "value": copied.GetName()}
 			}
 		}
 	}

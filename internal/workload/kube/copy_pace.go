@@ -23,12 +23,9 @@ func endAtOnce(manifest objects.Object) {
 		return
 	}
 	pod["terminationGracePeriodSeconds"] = int64(1)
-	for _, list := range []string{"initContainers", "containers"} {
-		containers, _ := pod[list].([]any)
-		for _, c := range containers {
-			if hooks, ok := (objects.Path{"lifecycle"}).At(c.(map[string]any)).(map[string]any); ok {
-				delete(hooks, "preStop")
-			}
+	for _, c := range containersIn(pod) {
+		if hooks, ok := c["lifecycle"].(map[string]any); ok {
+			delete(hooks, "preStop")
 		}
 	}
 }

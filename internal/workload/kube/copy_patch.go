@@ -59,7 +59,7 @@ func patched(template map[string]any, text string) (map[string]any, error) {
 	if err := json.Unmarshal([]byte(text), &patch); err != nil {
 		return nil, err
 	}
-	for _, c := range slices.Concat(entries(patch, "spec", "initContainers"), entries(patch, "spec", "containers")) {
+	for _, c := range containersIn(patch, "spec") {
 		for _, v := range entries(c, "env") {
 			for has, lacks := range map[string]string{"value": "valueFrom", "valueFrom": "value"} {
 				if v[has] != nil && v[lacks] == nil {
@@ -98,6 +98,12 @@ func patched(template map[string]any, text string) (map[string]any, error) {
 		return nil, errors.New(strings.Join(all, ", "))
 	}
 	return merged, nil
+}
+
+// containersIn are the init containers and the containers of the Pod spec at a place.
+func containersIn(in map[string]any, at ...string) []map[string]any {
+	spec, _ := objects.Path(at).At(in).(map[string]any)
+	return slices.Concat(entries(spec, "initContainers"), entries(spec, "containers"))
 }
 
 // entries are the mappings of the list at a place.

@@ -109,7 +109,7 @@ func OpenJob(ctx context.Context, client *kubernetes.Client, file scenarios.File
 	pod := template["spec"].(map[string]any)
 	pod["restartPolicy"] = string(core.RestartPolicyNever)
 	delete(pod, "activeDeadlineSeconds") // the trial judges it
-	for _, container := range slices.Concat(entries(pod, "initContainers"), entries(pod, "containers")) {
+	for _, container := range containersIn(pod) {
 		container["terminationMessagePolicy"] = string(core.TerminationMessageFallbackToLogsOnError)
 		delete(container, "restartPolicyRules")
 	}

@@ -111,9 +111,7 @@ func returnOwnership(e *objects.Edit, r record) {
 			lost[owner] = append(lost[owner], f.At)
 		}
 	}
-	list, _ := objects.Path{"metadata", "managedFields"}.At(e.Object).([]any)
-	for i, entry := range list {
-		m, _ := entry.(map[string]any)
+	for i, m := range entries(e.Object, "metadata", "managedFields") {
 		owner := ownerName(m["operation"], m["subresource"], m["manager"])
 		fields, ok := m["fieldsV1"].(map[string]any)
 		if !ok || lost[owner] == nil {
@@ -157,10 +155,8 @@ func appendOwners(e *objects.Edit, lost map[string][]objects.Path) {
 
 // disown removes Plimsoll from the managed fields.
 func disown(e *objects.Edit) {
-	list, _ := objects.Path{"metadata", "managedFields"}.At(e.Object).([]any)
 	removed := 0
-	for i, entry := range list {
-		m, _ := entry.(map[string]any)
+	for i, m := range entries(e.Object, "metadata", "managedFields") {
 		if m["manager"] != kubernetes.FieldManager {
 			continue
 		}
