@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -171,11 +172,8 @@ func whyUnready(p *core.Pod) string {
 		if w := s.State.Waiting; w != nil {
 			text = kubernetes.Reason(w.Reason, w.Message)
 		}
-		for _, t := range []*core.ContainerStateTerminated{s.State.Terminated, s.LastTerminationState.Terminated} {
-			if t != nil {
-				text += fmt.Sprintf("; it ended with exit code %d (%s)", t.ExitCode, t.Reason)
-				break
-			}
+		if t := cmp.Or(s.State.Terminated, s.LastTerminationState.Terminated); t != nil {
+			text += fmt.Sprintf("; it ended with exit code %d (%s)", t.ExitCode, t.Reason)
 		}
 		all = append(all, "container "+s.Name+": "+text)
 	}

@@ -25,11 +25,8 @@ func Describe(ctx context.Context, c *kubernetes.Client, t Target, worker string
 	if err != nil {
 		return scenarios.Workload{}, scenarios.Guess{}, err
 	}
-	w := scenarios.Workload{Kind: scenarios.Kubernetes, Object: t.String(), Namespace: t.Namespace, Replicas: int(o.Number(1, "spec", "replicas"))}
-	if t.OnEveryNode {
-		w.Replicas = int(o.Number(1, "status", "desiredNumberScheduled"))
-	}
-	w.Replicas = max(w.Replicas, 1)
+	k.live = o
+	w := scenarios.Workload{Kind: scenarios.Kubernetes, Object: t.String(), Namespace: t.Namespace, Replicas: max(k.OriginalReplicas(), 1)}
 	for _, x := range kubernetes.LongRunning(template.Spec) {
 		w.Containers = append(w.Containers, scenarios.Container{Name: x.Name, Resources: kubernetes.Resources(x.Resources), Tune: true})
 	}

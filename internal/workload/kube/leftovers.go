@@ -56,12 +56,8 @@ func Leftovers(ctx context.Context, c *kubernetes.Client, namespace string) ([]T
 	return all, nil
 }
 
-// Restore first waits to see whether the run is alive. If so, the error wraps kubernetes.ErrHeld and nothing changes.
+// restoreBy first waits to see whether the run is alive. If so, the error wraps kubernetes.ErrHeld and nothing changes.
 // If not, also removes what else the run left.
-func Restore(ctx context.Context, c *kubernetes.Client, t Target, say func(string), also func(context.Context, Target) error) error {
-	return restoreBy(ctx, kubernetes.Acquire, c, t, say, also)
-}
-
 func restoreBy(ctx context.Context, by acquirer, c *kubernetes.Client, t Target, say func(string), also func(context.Context, Target) error) error {
 	k := heldOf(c, t, Options{Notice: say})
 	err := k.acquire(ctx, by)
@@ -79,7 +75,7 @@ func RestoreAll(ctx context.Context, c *kubernetes.Client, targets []Target, say
 	targets, err := withCopies(ctx, c, targets)
 	errs := []error{err}
 	for _, t := range targets {
-		err := Restore(ctx, c, t, say, also)
+		err := restoreBy(ctx, kubernetes.Acquire, c, t, say, also)
 		if err == nil {
 			say(fmt.Sprintf("%s in namespace %s is restored", t, t.Namespace))
 		}

@@ -66,10 +66,8 @@ func livePod(pod *core.Pod) string { return "live Pod " + pod.Name }
 
 // memoryLimit is 0 if neither the container nor its Pod has one.
 func memoryLimit(pod *core.Pod, container string) int64 {
-	for _, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
-		if c.Name == container {
-			return int64(Inherited(pod.Spec, c).MemoryLimit)
-		}
+	if c, found := containerOf(pod.Spec, container); found {
+		return int64(Inherited(pod.Spec, c).MemoryLimit)
 	}
 	return 0
 }
