@@ -55,7 +55,7 @@ func (t *trialRun) run() trial.Observation {
 	var offered, ok float64
 	for n := 1; n <= length; n++ {
 		at := time.Duration(n) * time.Second
-		rate := rateAt(load, at-time.Second/2) / float64(s.Replicas)
+		rate := load.RateAt(at-time.Second/2) / float64(s.Replicas)
 		t.draws.minutes = at.Minutes()
 		now := s.at(t.step.Settings, t.draws, rate, t.leaked)
 		t.second(at, rate, now)
@@ -166,23 +166,6 @@ func (t *trialRun) neverReady(o *trial.Observation, peak outcome) {
 }
 
 func (t *trialRun) peakRate() float64 { return t.scenario.PeakRate() / float64(t.service.Replicas) }
-
-// rateAt is over all replicas.
-func rateAt(s scenarios.Scenario, at time.Duration) float64 {
-	for _, stage := range s.Stages {
-		if at >= stage.For {
-			at -= stage.For
-			continue
-		}
-		share := at.Seconds() / stage.For.Seconds()
-		rate := stage.From + share*(stage.To-stage.From)
-		if stage.Period > 0 {
-			rate += stage.Amplitude * math.Sin(2*math.Pi*at.Seconds()/stage.Period.Seconds())
-		}
-		return rate
-	}
-	return 0
-}
 
 func (t *trialRun) second(at time.Duration, rate float64, now outcome) {
 	all := rate * float64(t.service.Replicas)

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
@@ -62,16 +63,9 @@ func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 // of it.
 func New(f scenarios.File) *Runner {
 	m := f.Workload.Simulated
-	rate := 1.0
-	for _, s := range f.Scenarios {
-		rate = max(rate, s.PeakRate())
-	}
-	rate /= float64(max(1, f.Workload.Replicas))
-	s := Service{Replicas: max(1, f.Workload.Replicas), Rate: rate, Timeout: f.Traffic.Timeout, LatencyNoise: m.Noise,
+	rate := max(1, f.PeakRate()) / float64(max(1, f.Workload.Replicas))
+	s := Service{Replicas: max(1, f.Workload.Replicas), Rate: rate, Timeout: cmp.Or(f.Traffic.Timeout, 10*time.Second), LatencyNoise: m.Noise,
 		MemoryNoise: m.Noise, UsageNoise: m.Noise / 10, StartTimeout: f.Workload.Startup}
-	if s.Timeout == 0 {
-		s.Timeout = 10 * time.Second
-	}
 	for i, c := range f.Workload.Containers {
 		share := 1.0
 		if i > 0 {

@@ -6,6 +6,7 @@
 package sim
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -79,9 +80,4 @@ type Container struct {
 // Curve returns the factor on latency and the throttled ratio at depth = limit / usage, above 1. Below, a container can't keep up.
 type Curve func(depth float64) (stretch, throttled float64)
 
-func (s *Service) startTimeout() time.Duration {
-	if s.StartTimeout == 0 {
-		return time.Minute
-	}
-	return s.StartTimeout
-}
+func (s *Service) startTimeout() time.Duration { return cmp.Or(s.StartTimeout, time.Minute) }
