@@ -146,8 +146,7 @@ func (c *container) awaitEnd(soft, hard context.Context, cmd *exec.Cmd) error {
 
 // reap is cmd.Wait without an error for a bad exit code.
 func reap(cmd *exec.Cmd) error {
-	var failed *exec.ExitError
-	if err := cmd.Wait(); err != nil && !errors.As(err, &failed) {
+	if err := cmd.Wait(); err != nil && !errors.As(err, new(*exec.ExitError)) {
 		return err
 	}
 	return nil

@@ -37,10 +37,7 @@ func openTree() (*tree, error) {
 	if err != nil {
 		return nil, err
 	}
-	name, err := runName()
-	if err != nil {
-		return nil, err
-	}
+	name := runName()
 	if hasV1(v1) {
 		return openV1(v1, name)
 	}
@@ -73,12 +70,10 @@ func hasV1(v1 map[string]hierarchy) bool {
 }
 
 // runName has the process ID for people; the rest makes it unique.
-func runName() (string, error) {
+func runName() string {
 	unique := make([]byte, 4)
-	if _, err := rand.Read(unique); err != nil {
-		return "", err
-	}
-	return fmt.Sprintf("plimsoll-%d-%s", os.Getpid(), hex.EncodeToString(unique)), nil
+	_, _ = rand.Read(unique) // it never fails
+	return fmt.Sprintf("plimsoll-%d-%s", os.Getpid(), hex.EncodeToString(unique))
 }
 
 func openV1(v1 map[string]hierarchy, name string) (*tree, error) {
