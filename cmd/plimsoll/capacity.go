@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 
@@ -84,10 +85,7 @@ func autoscalerFormats() map[string]func(autoscaling.Combination) *autoscaling.P
 }
 
 func capacityFormats() []string {
-	all := []string{"html", "json", "markdown", "table"}
-	for name := range autoscalerFormats() {
-		all = append(all, name)
-	}
+	all := slices.AppendSeq([]string{"html", "json", "markdown", "table"}, maps.Keys(autoscalerFormats()))
 	slices.Sort(all)
 	return all
 }

@@ -1,8 +1,10 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -24,7 +26,7 @@ func writePreflight(out io.Writer, r preflight.Report) error {
 	fmt.Fprintln(w)
 	row("MODE", "NEEDED", "ACCESS")
 	for _, m := range preflight.Modes() {
-		row(string(m), neededText(r, m), accessText(r, m))
+		row(string(m), yesNo(slices.Contains(r.Needed, m)), accessText(r, m))
 	}
 	fmt.Fprintln(w)
 	row("METRICS FROM", "ANSWERS", "NEWEST SAMPLE", "WHAT")
@@ -36,7 +38,7 @@ func writePreflight(out io.Writer, r preflight.Report) error {
 		row("NODE", "STATE", "KUBELET", "CGROUP", "KERNEL", "RUNTIME", "CPU", "MEMORY")
 	}
 	for _, n := range r.Nodes {
-		row(n.Name, n.Condition, n.Kubelet, orUnknown(n.Cgroup), n.Kernel, n.Runtime, n.CPU, n.Memory)
+		row(n.Name, n.Condition, n.Kubelet, cmp.Or(n.Cgroup, "not known"), n.Kernel, n.Runtime, n.CPU, n.Memory)
 	}
 	list(row, "BOUNDS OF THE NAMESPACE", r.Bounds)
 	list(row, "WHAT ACTS ON IT", r.Acting)
@@ -71,15 +73,6 @@ func list(row func(...string), title string, entries []string) {
 	for _, e := range entries {
 		row("  " + e)
 	}
-}
-
-func neededText(r preflight.Report, m preflight.Mode) string {
-	for _, n := range r.Needed {
-		if n == m {
-			return "yes"
-		}
-	}
-	return "no"
 }
 
 // accessText sums up the rules of one mode.
@@ -117,11 +110,4 @@ func yesNo(b bool) string {
 		return "yes"
 	}
 	return "no"
-}
-
-func orUnknown(text string) string {
-	if text == "" {
-		return "not known"
-	}
-	return text
 }
