@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -148,9 +149,4 @@ func (s *search) scaleOut() *trial.ScaleOut {
 }
 
 // peakRate is the highest of the file.
-func (s *search) peakRate() (peak float64) {
-	for _, scenario := range s.goal.Scenarios {
-		peak = max(peak, scenario.PeakRate())
-	}
-	return peak
-}
+func (s *search) peakRate() float64 { return scenarios.File{Scenarios: s.goal.Scenarios}.PeakRate() }
