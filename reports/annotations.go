@@ -71,8 +71,7 @@ func GitHubAnnotations(w io.Writer, r Run, file string) error {
 		}
 		fmt.Fprintf(&b, "::%s %stitle=%s::%s\n", n.level, where, property(n.title), commandEscapes.Replace(Clean(n.text)))
 	}
-	_, err := io.WriteString(w, b.String())
-	return err
+	return write(w, b.String())
 }
 
 // https://github.com/actions/toolkit/blob/main/packages/core/src/command.ts
@@ -96,8 +95,7 @@ func GitHubSummary(w io.Writer, r Run, held int64) error {
 	if held+int64(len(text)) > githubSummary {
 		return nil
 	}
-	_, err := io.WriteString(w, text+"\n")
-	return err
+	return write(w, text+"\n")
 }
 
 // GitLabAnnotations writes links that GitLab shows beside a job. link is the address of report.html.

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/display/document"
@@ -135,21 +134,11 @@ func peakText(p capacity.PeakPods) string {
 func ratesTable(points []capacity.CapacityPoint) document.Table {
 	g := document.Table{Head: []string{"Per Pod", "Answered", "p50", "p99", "CPU", "Verdict"}, Amounts: true}
 	for _, p := range points {
-		cpu := unknown
-		if p.CPU != nil {
-			cpu = units.Cores(*p.CPU)
-		}
-		g.Rows = append(g.Rows, []string{units.Rate(p.Offered), units.Rate(p.Throughput), timeText(p.P50), strings.Repeat("≥ ", map[bool]int{true: 1}[p.AtLeast]) + timeText(p.P99), cpu, judgement(p.Judgement)})
+		p99 := strings.Repeat("≥ ", map[bool]int{true: 1}[p.AtLeast]) + orUnknown(p.P99, units.Time)
+		g.Add(units.Rate(p.Offered), units.Rate(p.Throughput), orUnknown(p.P50, units.Time), p99, orUnknown(p.CPU, units.Cores), judgement(p.Judgement))
 		g.Mark(5, toneOf(p.Judgement))
 	}
 	return g
-}
-
-func timeText(d *time.Duration) string {
-	if d == nil {
-		return unknown
-	}
-	return units.Time(*d)
 }
 
 // capacityNotes say what the autoscalers can follow.

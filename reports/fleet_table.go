@@ -58,12 +58,8 @@ func podRequests(s trial.Settings) string {
 	if len(s) == 0 {
 		return noFigure
 	}
-	var cpu, memory int64
-	for _, c := range s {
-		cpu += setAside(s, trial.Limit{Container: c.Container, Resource: trial.CPU})
-		memory += setAside(s, trial.Limit{Container: c.Container, Resource: trial.Memory})
-	}
-	return trial.CPU.Text(cpu) + " " + trial.Memory.Text(memory)
+	cpu, memory := s.Requested()
+	return trial.CPU.Text(int64(cpu)) + " " + trial.Memory.Text(int64(memory))
 }
 
 // podSum adds up the containers. If only some have a figure, the sum is a lower bound, and says so.

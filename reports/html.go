@@ -204,10 +204,8 @@ func subtitle(r Run) string {
 	switch n := cmp.Or(r.Goal.Pods, r.Goal.Replicas); {
 	case r.work().several: // its table has the replicas
 	case r.Envelope != nil:
-	case n == 1:
-		parts = append(parts, "1 replica")
-	case n > 1:
-		parts = append(parts, fmt.Sprintf("%d replicas", n))
+	case n > 0:
+		parts = append(parts, units.Count(n, "replica"))
 	}
 	if len(r.Trials) > 0 {
 		parts = append(parts, extent(r))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/trial"
@@ -82,7 +83,7 @@ func workloadBoxes(r Run) (all []*box) {
 		if month := cost.After.Month; month != nil {
 			b.Cost += ", " + money(*month, r.Goal.Tuning.Prices) + " a month"
 		}
-		if cores, known := coresOf(w.Observation(o)); known && o.Load != nil && o.Load.Throughput > 0 {
+		if cores, known := autoscaling.CPUUsed(w.Observation(o).Containers); known && o.Load != nil && o.Load.Throughput > 0 {
 			b.Work = units.Time(time.Duration(cores/o.Load.Throughput*float64(time.Second))) + " CPU per request"
 		}
 		switch {
@@ -97,16 +98,6 @@ func workloadBoxes(r Run) (all []*box) {
 		all = append(all, b)
 	}
 	return all
-}
-
-func coresOf(o trial.Observation) (cores float64, known bool) {
-	for _, c := range o.Containers {
-		if c.CPU == nil {
-			return 0, false
-		}
-		cores += *c.CPU
-	}
-	return cores, len(o.Containers) > 0
 }
 
 func (m *callMap) box(name string, shared bool) *box {

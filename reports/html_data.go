@@ -112,10 +112,6 @@ const (
 func newTrialData(r Run, t trial.Trial) trialData {
 	o := t.Observation
 	d := trialData{Warmup: o.Warmup.Seconds(), Skew: newSkewData(t)}
-	d.T = make(column, len(o.Seconds))
-	for i, s := range o.Seconds {
-		d.T[i] = s.At.Seconds()
-	}
 	pick := func(value func(trial.Second) float64) column {
 		c := make(column, len(o.Seconds))
 		for i, s := range o.Seconds {
@@ -123,6 +119,7 @@ func newTrialData(r Run, t trial.Trial) trialData {
 		}
 		return c
 	}
+	d.T = pick(func(s trial.Second) float64 { return s.At.Seconds() })
 	d.Offered = pick(func(s trial.Second) float64 { return s.Offered })
 	d.Throughput = pick(func(s trial.Second) float64 { return s.Throughput })
 	d.Failed = pick(func(s trial.Second) float64 { return float64(s.Failed) })

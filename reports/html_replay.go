@@ -100,18 +100,12 @@ func viewOf(x namedRehearsal) rehearsalView {
 }
 
 func linesOfRehearsal(timeline []replay.Moment) (d rehearsalData) {
-	add := func(to *column, value *float64) {
-		if value == nil {
-			value = new(math.NaN())
-		}
-		*to = append(*to, *value)
-	}
 	for _, m := range timeline {
-		add(&d.Load, m.Load)
-		add(&d.Capacity, m.Capacity)
-		add(&d.Replicas, m.Replicas)
-		add(&d.Real, m.Real)
-		add(&d.Over, &m.MinutesOver)
+		d.Load = append(d.Load, scaled(m.Load, 1))
+		d.Capacity = append(d.Capacity, scaled(m.Capacity, 1))
+		d.Replicas = append(d.Replicas, scaled(m.Replicas, 1))
+		d.Real = append(d.Real, scaled(m.Real, 1))
+		d.Over = append(d.Over, m.MinutesOver)
 	}
 	return d
 }

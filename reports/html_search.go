@@ -3,6 +3,7 @@ package reports
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -201,16 +202,8 @@ func rampTrials(r Run) (first, last trial.Trial, ok bool) {
 }
 
 func sameStages(a, b trial.Trial) bool {
-	x, y := a.Observation.Load.Stages, b.Observation.Load.Stages
-	if len(x) != len(y) || a.Step.Scenario != b.Step.Scenario {
-		return false
-	}
-	for i := range x {
-		if math.Abs(x[i].Offered-y[i].Offered) > 0.02*x[i].Offered {
-			return false
-		}
-	}
-	return true
+	alike := func(x, y trial.StageLoad) bool { return math.Abs(x.Offered-y.Offered) <= 0.02*x.Offered }
+	return a.Step.Scenario == b.Step.Scenario && slices.EqualFunc(a.Observation.Load.Stages, b.Observation.Load.Stages, alike)
 }
 
 func find(quantiles []trial.Quantile, q float64) (trial.Quantile, bool) {

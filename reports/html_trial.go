@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"html/template"
 	"maps"
@@ -203,10 +204,7 @@ func marginViews(verdict trial.Verdict) []marginView {
 // outcomeFacts has the most frequent outcome first.
 func outcomeFacts(l trial.Load) []fact {
 	names := slices.SortedFunc(maps.Keys(l.Outcomes), func(a, b string) int {
-		if l.Outcomes[a] != l.Outcomes[b] {
-			return int(l.Outcomes[b] - l.Outcomes[a])
-		}
-		return strings.Compare(a, b)
+		return cmp.Or(cmp.Compare(l.Outcomes[b], l.Outcomes[a]), cmp.Compare(a, b))
 	})
 	var all []fact
 	for _, name := range names {
@@ -262,7 +260,7 @@ func uses(o trial.Observation) document.Table {
 	return g
 }
 
-func orUnknown[T float64 | int64 | scenarios.Bytes | scenarios.MilliCPU](p *T, print func(T) string) string {
+func orUnknown[T any](p *T, print func(T) string) string {
 	if p == nil {
 		return unknown
 	}

@@ -157,12 +157,8 @@ func jobsTable(r ranking.Ranking) document.Table {
 			all = append(all, trial.ContainerSettings{Resources: c.Resources})
 		}
 		cpu, memory := all.Requested()
-		took := unknown
-		if w.LastRun != nil {
-			took = units.Startup(*w.LastRun)
-		}
 		t.Add(workloadName(ranking.Row{Namespace: w.Namespace, Kind: w.Kind, Name: w.Name}), Clean(cmp.Or(w.Schedule, noFigure)),
-			trial.CPU.Text(int64(cpu)), trial.Memory.Text(int64(memory)), took)
+			trial.CPU.Text(int64(cpu)), trial.Memory.Text(int64(memory)), orUnknown(w.LastRun, units.Startup))
 	}
 	return t
 }

@@ -69,8 +69,7 @@ func JUnit(w io.Writer, r Run) error {
 	if err := e.Encode(all); err != nil {
 		return err
 	}
-	_, err := io.WriteString(w, "\n")
-	return err
+	return write(w, "\n")
 }
 
 func newSuite(name string, r Run, cases []testCase) suite {

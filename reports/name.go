@@ -20,8 +20,7 @@ func ScanName(w io.Writer, r Ranking) error {
 	for _, row := range r.BySpare {
 		b.WriteString(workloadName(row) + "\n")
 	}
-	_, err := io.WriteString(w, b.String())
-	return err
+	return write(w, b.String())
 }
 
 // FindingsName writes a line like "R3 horizontalpodautoscaler/web" for each finding.
@@ -32,6 +31,5 @@ func FindingsName(w io.Writer, all []Compat) error {
 			fmt.Fprintf(&b, "%s %s\n", f.Rule, Clean(strings.ToLower(f.Object.Kind)+"/"+f.Object.Name))
 		}
 	}
-	_, err := io.WriteString(w, b.String())
-	return err
+	return write(w, b.String())
 }

@@ -33,8 +33,7 @@ func OpenMetrics(w io.Writer, r Run) error {
 	if t, ok := deciding(r); ok {
 		m.load(t)
 	}
-	_, err := io.WriteString(w, m.text.String()+"# EOF\n")
-	return err
+	return write(w, m.text.String()+"# EOF\n")
 }
 
 func (m *metrics) search(r Run) {

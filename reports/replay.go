@@ -2,7 +2,6 @@ package reports
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
@@ -20,9 +19,7 @@ const replayVersion = 1
 
 // ReplayJSON has all that the page shows.
 func ReplayJSON(w io.Writer, r Replay) error {
-	out := json.NewEncoder(w)
-	out.SetIndent("", "  ")
-	return out.Encode(struct {
+	return indented(w, struct {
 		SchemaVersion int `json:"schema_version"`
 		replay.Result
 	}{replayVersion, r})
@@ -33,8 +30,7 @@ func ReplayManifest(w io.Writer, r Replay) error {
 	if r.Manifest == nil {
 		return nil
 	}
-	_, err := io.WriteString(w, WithCommand(*r.Manifest))
-	return err
+	return write(w, WithCommand(*r.Manifest))
 }
 
 // ReplayText writes a replay for a terminal, with its details.
@@ -131,10 +127,7 @@ func rehearsals(r replay.Result) (all []namedRehearsal) {
 func outcomeGrid(r replay.Result) document.Table {
 	g := document.Table{Head: []string{"Settings", "Days", "Minutes over", "Requests at risk", "Pod-hours", "Money", "Changes", "Flaps"}, Amounts: true}
 	add := func(name string, o replay.Outcome) {
-		money := unknown
-		if o.Money != nil {
-			money = Clean(units.Money(*o.Money, r.Pod.Currency))
-		}
+		money := orUnknown(o.Money, func(x float64) string { return Clean(units.Money(x, r.Pod.Currency)) })
 		g.Rows = append(g.Rows, []string{name, units.Number(o.Days), units.Number(o.MinutesOver), fmt.Sprintf("%.0f", o.HitsAtRisk), units.Number(o.PodHours),
 			money, fmt.Sprint(o.Changes), fmt.Sprint(o.Flaps)})
 	}

@@ -178,12 +178,7 @@ func save(before, after trial.Settings, pods trial.KeptPods, p scenarios.Prices)
 }
 
 // setAside is the request, or else the limit; 0: neither is set.
-func setAside(s trial.Settings, l trial.Limit) int64 {
-	if request := s.Request(l); request > 0 {
-		return request
-	}
-	return s.Limit(l)
-}
+func setAside(s trial.Settings, l trial.Limit) int64 { return cmp.Or(s.Request(l), s.Limit(l)) }
 
 func (x *reserved) count(replicas int, p scenarios.Prices) {
 	if x.CPU == nil || x.Memory == nil {

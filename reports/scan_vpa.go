@@ -71,6 +71,5 @@ func ScanVPAs(w io.Writer, r Ranking) error {
 			return fmt.Errorf("write a VPA: %w", err)
 		}
 	}
-	_, err := io.WriteString(w, b.String())
-	return err
+	return write(w, b.String())
 }

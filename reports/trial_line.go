@@ -130,6 +130,5 @@ func Margins(w io.Writer, margins []trial.Margin, unjudged []string) error {
 	for _, slo := range unjudged {
 		fmt.Fprintf(&b, "%-8s %s: needs container metrics, which \"load\" does not read\n", "unjudged", Clean(slo))
 	}
-	_, err := io.WriteString(w, b.String())
-	return err
+	return write(w, b.String())
 }
