@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"slices"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
@@ -216,9 +215,7 @@ func perPod(g trial.Goal, rate float64) string {
 func partCaveats(r Run) (all []caveat) {
 	for _, part := range r.Parts() {
 		for _, c := range caveats(part) {
-			if !slices.Contains(all, c) {
-				all = append(all, c)
-			}
+			all = appendNew(all, c)
 		}
 	}
 	return all

@@ -86,9 +86,7 @@ func capacityWhy(c capacity.Capacity) (all []string) {
 func sloTexts(r Run) string {
 	var texts []string
 	for _, slo := range r.File.SLOs {
-		if !slices.Contains(texts, slo.Text) {
-			texts = append(texts, slo.Text)
-		}
+		texts = appendNew(texts, slo.Text)
 	}
 	return strings.Join(texts, ", ")
 }

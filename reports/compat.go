@@ -62,15 +62,11 @@ func uncheckedLines(r autoscaling.Report) []string {
 	var reasons []string
 	kinds, rules := map[string][]string{}, map[string][]string{}
 	for _, u := range r.Unchecked {
-		if !slices.Contains(reasons, u.Why) {
-			reasons = append(reasons, u.Why)
-		}
+		reasons = appendNew(reasons, u.Why)
 		if kind := string(u.Kind); kind != "" && !slices.Contains(kinds[u.Why], kind) {
 			kinds[u.Why] = append(kinds[u.Why], kind)
 		}
-		if !slices.Contains(rules[u.Why], u.Rule) {
-			rules[u.Why] = append(rules[u.Why], u.Rule)
-		}
+		rules[u.Why] = appendNew(rules[u.Why], u.Rule)
 	}
 	var lines []string
 	for _, why := range reasons {

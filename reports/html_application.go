@@ -46,9 +46,7 @@ func newCallMap(r Run) *callMap {
 	var calls []trial.Call
 	for _, t := range r.Trials {
 		for _, c := range t.Observation.Calls {
-			if !slices.Contains(calls, c) {
-				calls = append(calls, c)
-			}
+			calls = appendNew(calls, c)
 		}
 	}
 	m := &callMap{Boxes: workloadBoxes(r), Table: document.Table{Head: []string{"Workload", "Calls", "Cost", "CPU"}}}

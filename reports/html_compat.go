@@ -214,9 +214,7 @@ func carriedText(pods []autoscaling.PodSettings) string {
 	for _, p := range pods {
 		for _, c := range p.Settings {
 			text := Clean(c.Container) + " " + trial.CPU.Text(int64(c.CPURequest)) + " " + trial.Memory.Text(int64(c.MemoryRequest))
-			if !slices.Contains(all, text) {
-				all = append(all, text)
-			}
+			all = appendNew(all, text)
 		}
 	}
 	return strings.Join(all, ", ")

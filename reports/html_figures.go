@@ -86,26 +86,21 @@ func responseSentence(r Run, t trial.Trial) string {
 }
 
 // busiest is the replica of a container with the largest measure.
-func busiest(o trial.Observation, container string, measure func(trial.ContainerUse) (float64, bool)) (worst trial.ContainerUse, ok bool) {
+func busiest(o trial.Observation, container string, measure func(trial.ContainerUse) *float64) (worst trial.ContainerUse, ok bool) {
 	top := 0.0
 	for _, c := range o.Containers {
 		if c.Container != container {
 			continue
 		}
-		if x, known := measure(c); known && (!ok || x > top) {
-			worst, top, ok = c, x, true
+		if x := measure(c); x != nil && (!ok || *x > top) {
+			worst, top, ok = c, *x, true
 		}
 	}
 	return worst, ok
 }
 
 func cpuSentence(o trial.Observation, container string) string {
-	c, ok := busiest(o, container, func(c trial.ContainerUse) (float64, bool) {
-		if c.CPU == nil {
-			return 0, false
-		}
-		return *c.CPU, true
-	})
+	c, ok := busiest(o, container, func(c trial.ContainerUse) *float64 { return c.CPU })
 	if !ok {
 		return "Its CPU usage is not known."
 	}
@@ -137,12 +132,7 @@ func memorySentence(o trial.Observation, container string) string {
 	if killed > 0 {
 		end = fmt.Sprintf("it was killed %s.", times(killed))
 	}
-	c, ok := busiest(o, container, func(c trial.ContainerUse) (float64, bool) {
-		if c.WorkingSet == nil {
-			return 0, false
-		}
-		return float64(*c.WorkingSet), true
-	})
+	c, ok := busiest(o, container, func(c trial.ContainerUse) *float64 { return bytesOf(c.WorkingSet) })
 	if !ok {
 		return "Its working set is not known; " + end
 	}

@@ -165,8 +165,8 @@ func newRampLine(t trial.Trial, table *document.Table) rampLine {
 	line := rampLine{Number: t.Number, Name: fmt.Sprintf("trial %d", t.Number), Knee: column{}}
 	table.Head = append(table.Head, "Throughput, "+line.Name, "p50, "+line.Name, "p99, "+line.Name)
 	for i, s := range t.Observation.Load.Stages {
-		p50, median := stageTime(s, 0.5)
-		p99, tail := stageTime(s, 0.99)
+		p50, median := timeAt(s.Response, 0.5)
+		p99, tail := timeAt(s.Response, 0.99)
 		line.Throughput, line.P50, line.P99 = append(line.Throughput, s.Throughput), append(line.P50, p50), append(line.P99, p99)
 		table.Rows[i] = append(table.Rows[i], units.Rate(s.Throughput), median, tail)
 	}
@@ -176,9 +176,9 @@ func newRampLine(t trial.Trial, table *document.Table) rampLine {
 	return line
 }
 
-// stageTime is in milliseconds and in words; NaN and "unknown" if not recorded.
-func stageTime(s trial.StageLoad, q float64) (float64, string) {
-	x, ok := find(s.Response, q)
+// timeAt a quantile is in milliseconds and in words; NaN and "unknown" if not recorded.
+func timeAt(quantiles []trial.Quantile, q float64) (float64, string) {
+	x, ok := find(quantiles, q)
 	if !ok {
 		return math.NaN(), unknown
 	}
@@ -280,10 +280,7 @@ func distribution(r Run) ([]figure, distributionData) {
 		}
 		table.Head = append(table.Head, name)
 		for i, q := range chosen[0].Observation.Load.Response {
-			text := unknown
-			if x, ok := t.Observation.Load.Quantile(q.Q); ok {
-				text = quantileTime(x)
-			}
+			_, text := timeAt(t.Observation.Load.Response, q.Q)
 			table.Rows[i] = append(table.Rows[i], text)
 		}
 		d.Trials = append(d.Trials, distLine{Name: name})
@@ -325,10 +322,7 @@ func (d *distributionData) fill(chosen []trial.Trial) {
 		}
 		d.X = append(d.X, nines(q.Q))
 		for i, t := range chosen {
-			y := math.NaN()
-			if x, ok := t.Observation.Load.Quantile(q.Q); ok {
-				y = x.Time.Seconds() * 1e3
-			}
+			y, _ := timeAt(t.Observation.Load.Response, q.Q)
 			d.Trials[i].Time = append(d.Trials[i].Time, y)
 		}
 	}

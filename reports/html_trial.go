@@ -228,16 +228,9 @@ func repliesGrid(l trial.Load) document.Table {
 func quantileGrid(l trial.Load) document.Table {
 	g := document.Table{Head: []string{"", "Response", "Service", "Generator lag"}, Amounts: true}
 	for _, q := range l.Response {
-		row := []string{quantileName(q.Q), quantileTime(q)}
-		for _, other := range [][]trial.Quantile{l.Service, l.Lag} {
-			i := slices.IndexFunc(other, func(x trial.Quantile) bool { return x.Q == q.Q })
-			if i < 0 {
-				row = append(row, unknown)
-			} else {
-				row = append(row, quantileTime(other[i]))
-			}
-		}
-		g.Rows = append(g.Rows, row)
+		_, service := timeAt(l.Service, q.Q)
+		_, lag := timeAt(l.Lag, q.Q)
+		g.Add(quantileName(q.Q), quantileTime(q), service, lag)
 	}
 	return g
 }
