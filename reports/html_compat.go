@@ -114,9 +114,7 @@ func (v *compatView) addTrial(x autoscaling.Coexistence) {
 		v.Checks.Rows = append(v.Checks.Rows, []string{check.Name, judgement(check.Judgement), Clean(check.Why)})
 	}
 	for i := range x.Trajectory.Suggested {
-		if text := copied(&x.Trajectory.Suggested[i]); text != nil {
-			v.InForce = append(v.InForce, *text)
-		}
+		v.InForce = append(v.InForce, *copied(&x.Trajectory.Suggested[i]))
 	}
 	v.Trajectory, v.data = besideFigures(x)
 }

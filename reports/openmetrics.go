@@ -161,21 +161,17 @@ func (m *metrics) differences(all []baseline.Difference) {
 		return
 	}
 	for _, f := range []struct {
-		name, help string
-		of         func(baseline.Difference) float64
+		name, unit, help string
+		of               func(baseline.Difference) float64
 	}{
-		{"plimsoll_check_change_ratio", "Change against the baseline: 0.1 is 10% more, or 10 points more if the figure is a ratio itself.",
+		{"plimsoll_check_change_ratio", "ratio", "Change against the baseline: 0.1 is 10% more, or 10 points more if the figure is a ratio itself.",
 			func(d baseline.Difference) float64 { return d.Change }},
-		{"plimsoll_check_noise_ratio", "How far the change may be from 0 by chance, in the same unit.",
+		{"plimsoll_check_noise_ratio", "ratio", "How far the change may be from 0 by chance, in the same unit.",
 			func(d baseline.Difference) float64 { return d.Noise }},
-		{"plimsoll_check_regression", "1 if the change is for the worse and beyond the noise.",
+		{"plimsoll_check_regression", "", "1 if the change is for the worse and beyond the noise.",
 			func(d baseline.Difference) float64 { return oneIf(d.Worse) }},
 	} {
-		unit := "ratio"
-		if f.name == "plimsoll_check_regression" {
-			unit = ""
-		}
-		m.family(f.name, unit, f.help)
+		m.family(f.name, f.unit, f.help)
 		for _, d := range all {
 			m.sample(f.name, f.of(d), "figure", d.Metric, "container", d.Container)
 		}

@@ -218,8 +218,8 @@ func writePatch(w io.Writer, r Run, v any) error {
 	for _, c := range result.Autoscalers {
 		note += "# These values go with " + ChangeText(c) + ".\n"
 	}
-	for _, text := range conflicts(r) {
-		note += "# Error: " + sentence(text) + "\n"
+	for _, c := range result.Conflicts {
+		note += "# Error: " + sentence(Clean(conflictText(c))) + "\n"
 	}
 	_, err = fmt.Fprintf(w, "%s# Plimsoll %s, %s: %s.\n%s", note, Clean(r.Version), units.Count(len(r.Trials), "trial"), headline(r), text)
 	return err

@@ -21,25 +21,17 @@ func (r Run) production() *trial.Production {
 	return cmp.Or(result.Production, r.Production)
 }
 
-// surroundingFacts name the nodes of a cluster that ran the trials, and compare the run with production.
-func surroundingFacts(r Run) (all []fact) {
+// surroundings name the nodes of a cluster that ran the trials, and compare the run with production.
+func surroundings(r Run) (all []string) {
 	if m := r.machine(); m.NodeKind != "" || m.Processor != "" {
-		all = append(all, fact{"Node", cmp.Or(m.NodeKind, "kind not known") + "; " + cmp.Or(m.Processor, "processor not known"), ""})
+		all = append(all, "Node: "+cmp.Or(m.NodeKind, "kind not known")+"; "+cmp.Or(m.Processor, "processor not known"))
 	}
 	if p := r.production(); p != nil {
 		for _, line := range p.Lines {
-			all = append(all, fact{"Production", "", line})
+			all = append(all, "Production: "+line)
 		}
 	}
 	return all
-}
-
-// surroundings are the same as lines of text.
-func surroundings(r Run) (lines []string) {
-	for _, f := range surroundingFacts(r) {
-		lines = append(lines, f.Label+": "+f.Value+f.Note)
-	}
-	return lines
 }
 
 // uncompared says why a run with a Prometheus was not compared with production; empty if it was, or has none.

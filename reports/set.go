@@ -55,15 +55,6 @@ func confirmingLines(r Run) (all []string) {
 	return append(all, coldLines(r)...)
 }
 
-// conflicts are the errors that remain with the recommended values.
-func conflicts(r Run) (all []string) {
-	result, _ := r.ended()
-	for _, c := range result.Conflicts {
-		all = append(all, Clean(conflictText(c)))
-	}
-	return all
-}
-
 func conflictText(c trial.Conflict) string {
 	if c.New {
 		return fmt.Sprintf("with these values: %s (%s)", c.Text, c.Rule)
