@@ -1,6 +1,7 @@
 package autoscaling
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -284,9 +285,7 @@ func (i *Incidents) Add(now State) {
 	if now.Refusals != nil {
 		i.refusals, i.evictions = now.Refusals, now.Evictions
 	}
-	if now.EventsUnread != "" {
-		i.unread = now.EventsUnread
-	}
+	i.unread = cmp.Or(now.EventsUnread, i.unread)
 }
 
 // AddTo t what happened. Events of other workloads do not count.

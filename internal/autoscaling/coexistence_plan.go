@@ -1,6 +1,7 @@
 package autoscaling
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -46,7 +47,7 @@ func Autoscaled(s Snapshot) bool {
 //
 // Worked: a start of 10 s (lead 60 s), 1 Pod more, rounds of 1 min → a ramp of 60 s, a hold of 180 s.
 func PlanCoexistence(s Snapshot, m Measured, o CoexistenceOptions) CoexistencePlan {
-	p := CoexistencePlan{HoldRate: m.Loads.Peak, LeastRate: min(m.Loads.Minimum, m.Loads.Peak/4), Ramp: o.Ramp, Hold: o.Hold, Scaler: scalerOf(s, &m, o.Hits)}
+	p := CoexistencePlan{HoldRate: m.Loads.Peak, LeastRate: min(m.Loads.Minimum, m.Loads.Peak/4), Scaler: scalerOf(s, &m, o.Hits)}
 	for _, c := range m.Settings {
 		c.Resources = admitted(c.Resources, s.LimitRanges)
 		p.Derived = append(p.Derived, c)
@@ -68,12 +69,7 @@ func PlanCoexistence(s Snapshot, m Measured, o CoexistenceOptions) CoexistencePl
 		}
 		ramp, hold = min(time.Duration(more)*lead, longestRamp), max(hold, 2*(lead+hpaSync))
 	}
-	if p.Ramp == 0 {
-		p.Ramp = ramp
-	}
-	if p.Hold == 0 {
-		p.Hold = hold
-	}
+	p.Ramp, p.Hold = cmp.Or(o.Ramp, ramp), cmp.Or(o.Hold, hold)
 	return p
 }
 

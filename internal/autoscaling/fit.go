@@ -84,7 +84,6 @@ func changeOf(p *Patch, values []trial.ChangedValue) trial.AutoscalerChange {
 
 func (v view) fitHPA(h HPA) (HPA, trial.AutoscalerChange) {
 	var values []trial.ChangedValue
-	var written []any
 	h.Metrics = slices.Clone(h.Metrics)
 	for i, m := range h.Metrics {
 		if fitted := v.fitMetric(h, m); fitted.Utilization != m.Utilization || fitted.Average != m.Average {
@@ -95,11 +94,10 @@ func (v view) fitHPA(h HPA) (HPA, trial.AutoscalerChange) {
 			fitted.Written = fitted.write(h.Kind)
 			h.Metrics[i], values = fitted, append(values, trial.ChangedValue{Name: name, Field: h.fieldOf(i), From: m.value(), To: fitted.value()})
 		}
-		written = append(written, h.Metrics[i].Written)
 	}
 	spec := object{}
 	if len(values) > 0 {
-		spec = metricsSpec(h, written)
+		spec = metricsSpec(h, written(h))
 	}
 	if window, was := v.coldWindow(h), int(h.upWindow().Seconds()); window > was {
 		behavior := *cmp.Or(h.Behavior, new(DefaultBehavior()))

@@ -226,9 +226,4 @@ func riseOf(all []scenarios.Scenario) float64 {
 }
 
 // maxHits that one Pod can take: the knee, else what was tested.
-func (m *Measured) maxHits() *float64 {
-	if m.Knee != nil {
-		return m.Knee
-	}
-	return m.HitsPerPod
-}
+func (m *Measured) maxHits() *float64 { return cmp.Or(m.Knee, m.HitsPerPod) }

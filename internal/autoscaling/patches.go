@@ -128,7 +128,7 @@ func patchReplicas(h HPA, least, most int) *Patch {
 // patchHPA sets targets that can be reached (R3) and are early enough (R4, R5), and drops metrics on containers without a request
 // (R6) and on memory that is never released (R19). nil if nothing would change.
 func (v view) patchHPA(h HPA) *Patch {
-	var metrics []any
+	var metrics []object
 	changed := false
 	for _, m := range h.Metrics {
 		if v.keepsMemory(m) != "" && len(h.Metrics) > 1 {
@@ -145,12 +145,10 @@ func (v view) patchHPA(h HPA) *Patch {
 	if !changed || len(metrics) == 0 {
 		return nil
 	}
-	return patchMetrics(h, metrics)
+	return mergePatch(h.Ref, metricsSpec(h, metrics))
 }
 
-func patchMetrics(h HPA, metrics []any) *Patch { return mergePatch(h.Ref, metricsSpec(h, metrics)) }
-
-func metricsSpec(h HPA, metrics []any) object {
+func metricsSpec(h HPA, metrics []object) object {
 	if h.Kind == "ScaledObject" {
 		return object{"triggers": metrics}
 	}
@@ -164,15 +162,11 @@ func (m Metric) write(kind string) object {
 		target = object{"type": "AverageValue", "averageValue": value}
 	}
 	if kind == "ScaledObject" {
-		trigger, metadata := maps.Clone(m.Written), object{}
-		if old, ok := trigger["metadata"].(object); ok {
-			maps.Copy(metadata, old)
+		trigger := with(m.Written, value, "metadata", "value")
+		if m.Type == ContainerResourceMetric {
+			trigger = with(trigger, m.Container, "metadata", "containerName")
 		}
-		if metadata["value"] = value; m.Type == ContainerResourceMetric {
-			metadata["containerName"] = m.Container
-		}
-		trigger["metadata"], trigger["metricType"] = metadata, string(m.Target)
-		return trigger
+		return with(trigger, string(m.Target), "metricType")
 	}
 	source := object{"name": string(m.Resource), "target": target}
 	if m.Type == ContainerResourceMetric {
@@ -308,14 +302,9 @@ func (v view) patchRange(lr LimitRange) *Patch {
 		if !ok {
 			continue
 		}
-		entry = maps.Clone(entry)
 		for _, r := range both {
 			for _, b := range v.worstViolations(l, r) {
-				bound := object{}
-				if old, ok := entry[b.field].(object); ok {
-					maps.Copy(bound, old)
-				}
-				bound[string(r)], entry[b.field] = b.needed, bound
+				entry = with(entry, b.needed, b.field, string(r))
 			}
 		}
 		limits[l.Index] = entry

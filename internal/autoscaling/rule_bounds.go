@@ -1,6 +1,7 @@
 package autoscaling
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -292,10 +293,7 @@ func (v view) worstViolations(l LimitRange, r trial.Resource) []violation {
 
 func (v view) defaultLimit(lr LimitRange, c Container, r trial.Resource) []Finding {
 	written, _ := find(v.Workload.Containers, c.Name)
-	value := lr.Default.of(r)
-	if value == 0 {
-		value = lr.Max.of(r)
-	}
+	value := cmp.Or(lr.Default.of(r), lr.Max.of(r))
 	if value == 0 || limitOf(v.stated(written).Resources, r) != 0 {
 		return nil
 	}

@@ -51,12 +51,7 @@ func twoAutoscalers(v view) []Finding {
 	own := ownHPAs(v.HPAs)
 	if len(own) > 1 {
 		a, b := own[0], own[1]
-		var metrics []any
-		for _, h := range []HPA{a, b} {
-			for _, m := range h.Metrics {
-				metrics = append(metrics, m.Written)
-			}
-		}
+		metrics := append(written(a), written(b)...)
 		add(b.Ref, "spec.scaleTargetRef", fmt.Sprintf("%s and %s both scale %s: each undoes the other, or neither acts (AmbiguousSelector)", a.Ref, b.Ref, v.Workload.Ref),
 			fmt.Sprintf("give the metrics of both to %s, and delete the other", a.Name),
 			mergePatch(a.Ref, object{"minReplicas": min(a.Min, b.Min), "maxReplicas": max(a.Max, b.Max), "metrics": metrics}))

@@ -1,6 +1,7 @@
 package autoscaling
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -96,11 +97,8 @@ func runtimeSizes(v view) []Finding {
 	var all []Finding
 	for _, c := range v.next {
 		for _, a := range runtimes.Advise(trial.ContainerSettings{Container: c.Name, Resources: c.Resources}, c.Env, c.Command) {
-			f := Finding{Severity: Warning, Object: v.Workload.Ref, Field: fmt.Sprintf("spec.template.spec.containers[%s] %s", c.Name, a.Setting), Value: a.Now,
+			f := Finding{Severity: Warning, Object: v.Workload.Ref, Field: fmt.Sprintf("spec.template.spec.containers[%s] %s", c.Name, a.Setting), Value: cmp.Or(a.Now, "not set"),
 				Why: "container " + c.Name + ": " + a.Why}
-			if f.Value == "" {
-				f.Value = "not set"
-			}
 			switch {
 			case v.measured == nil || !slices.Contains(v.measured.advice, a):
 				f.Fix = "choose a value that fits the limit; plimsoll tune names one if it passes a soak on a copy"

@@ -1,6 +1,7 @@
 package autoscaling
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -63,11 +64,7 @@ const (
 
 // Matters is true if a check is inconclusive without k. A least-privilege role need not read the others.
 func (k Kind) Matters() bool {
-	switch k {
-	case HPAs, VPAs, ScaledObjects, LimitRanges, Quotas:
-		return true
-	}
-	return false
+	return slices.Contains([]Kind{HPAs, VPAs, ScaledObjects, LimitRanges, Quotas}, k)
 }
 
 // Workload is the object whose Pods are checked.
@@ -256,26 +253,18 @@ type HPA struct {
 	Formula string `json:",omitempty"`
 }
 
-func (h HPA) tolerance() float64 {
-	if h.UpTolerance != nil {
-		return *h.UpTolerance
-	}
-	return hpaTolerance
-}
+func (h HPA) tolerance() float64 { return *cmp.Or(h.UpTolerance, new(hpaTolerance)) }
 
 // fieldOf returns the path of the target of metric i.
 func (h HPA) fieldOf(i int) string {
 	if h.Kind == "ScaledObject" {
 		return fmt.Sprintf("spec.triggers[%d].metadata.value", i)
 	}
-	kind, key := "resource", "averageUtilization"
-	if h.Metrics[i].Type == ContainerResourceMetric {
-		kind = "containerResource"
-	}
+	key := "averageUtilization"
 	if h.Metrics[i].Target == AverageValue {
 		key = "averageValue"
 	}
-	return fmt.Sprintf("spec.metrics[%d].%s.target.%s", i, kind, key)
+	return fmt.Sprintf("spec.metrics[%d].%s.target.%s", i, h.Metrics[i].Source(), key)
 }
 
 type MetricType string

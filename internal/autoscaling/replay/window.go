@@ -1,5 +1,7 @@
 package replay
 
+import "math/bits"
+
 // highest knows the largest value of the last ticks, in constant time.
 type highest struct {
 	ticks int
@@ -20,13 +22,7 @@ func newHighest(ticks int) highest {
 }
 
 // ringSize is the least power of two above n.
-func ringSize(n int) int {
-	size := 1
-	for size <= n {
-		size *= 2
-	}
-	return size
-}
+func ringSize(n int) int { return 1 << bits.Len(uint(n)) }
 
 // add returns the largest value in the window that ends at tick.
 func (h *highest) add(tick int, value float64) float64 {
