@@ -1,6 +1,7 @@
 package baseline
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -28,10 +29,7 @@ func SameKind(a, b trial.Machine) bool {
 
 // MachineText names what SameKind compares.
 func MachineText(m trial.Machine) string {
-	cpu := m.CPU
-	if cpu == "" {
-		cpu = "a processor that is not known"
-	}
+	cpu := cmp.Or(m.CPU, "a processor that is not known")
 	return fmt.Sprintf("%s, %d cores, %s", cpu, m.Cores, m.Arch)
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
@@ -163,12 +164,7 @@ func (c Search) read(trials []trial.Trial) climb {
 }
 
 func (c Search) index(scenario string) int {
-	for i, s := range c.Scenarios {
-		if s.Name == scenario {
-			return i
-		}
-	}
-	return 0
+	return max(slices.IndexFunc(c.Scenarios, func(s scenarios.Scenario) bool { return s.Name == scenario }), 0)
 }
 
 // Next returns the trial after these; more is false at the end.

@@ -13,6 +13,7 @@
 package envelope
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -101,10 +102,7 @@ func (p Plan) Fitted(goal trial.Goal) (Plan, error) {
 // cpuToday is what a container can count on: its limit, or else its request; 0 if it has neither.
 func cpuToday(goal trial.Goal, container string) scenarios.MilliCPU {
 	c, _ := goal.Before.Of(container)
-	if c.CPULimit > 0 {
-		return c.CPULimit
-	}
-	return c.CPURequest
+	return cmp.Or(c.CPULimit, c.CPURequest)
 }
 
 // Dependencies says in a sentence what load they will get.

@@ -136,10 +136,7 @@ const ampleReach = 1.5
 
 // firstSize is the index of the size nearest to that of today, or to 500m.
 func (s Search) firstSize() int {
-	today, first := cpuToday(s.Goal, s.Plan.Container), 0
-	if today == 0 {
-		today = 500
-	}
+	today, first := cmp.Or(cpuToday(s.Goal, s.Plan.Container), 500), 0
 	distance := func(i int) float64 { return math.Abs(math.Log(float64(s.Plan.CPUs[i]) / float64(today))) }
 	for i := range s.Plan.CPUs {
 		if distance(i) < distance(first) {
@@ -319,14 +316,8 @@ func (w *walk) sizeToScale(all []Point, farthest float64) Point {
 	if len(small) == 0 {
 		return all[0]
 	}
-	best := small[0]
 	worth := func(p Point) float64 { return *p.Hits / w.found.Cost(p.Shape, w.memoryFor(p.Memory)) }
-	for _, p := range small {
-		if worth(p) > worth(best) {
-			best = p
-		}
-	}
-	return best
+	return slices.MaxFunc(small, func(a, b Point) int { return cmp.Compare(worth(a), worth(b)) })
 }
 
 // prove measures a point that was only computed: the cheapest for the peak, or the one nearest to it in rate. If it handles less than was
