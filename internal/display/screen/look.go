@@ -74,10 +74,14 @@ func of(part *float64, whole float64) *float64 {
 
 // percent has at most four characters.
 func percent(share *float64) string {
-	if share == nil {
+	return orNotKnown(share, func(x float64) string { return fmt.Sprintf("%.0f%%", min(x*100, 999)) })
+}
+
+func orNotKnown[T any](x *T, text func(T) string) string {
+	if x == nil {
 		return notKnown
 	}
-	return fmt.Sprintf("%.0f%%", min(*share*100, 999))
+	return text(*x)
 }
 
 func right(text string, width int) string {

@@ -1,6 +1,7 @@
 package screen
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -22,10 +23,7 @@ func Plain(w io.Writer, r watch.Reading) error {
 			percent(now.Throttled), memoryText(now), set(units.Memory(c.MemoryRequest), c.MemoryRequest == 0), set(units.Memory(c.MemoryLimit), c.MemoryLimit == 0),
 			restarts(c), c.Danger.Why}
 		for i := range cells {
-			cells[i] = reports.Clean(cells[i])
-			if cells[i] == "" {
-				cells[i] = notSet
-			}
+			cells[i] = cmp.Or(reports.Clean(cells[i]), notSet)
 		}
 		fmt.Fprintln(t, strings.Join(cells, "\t"))
 	}

@@ -243,10 +243,7 @@ func (m Trials) containers() []string {
 	bars := 6 + max(0, m.width-LeastWidth)/8
 	lines := []string{faint.Render(left("CONTAINER", m.width-2*bars-40) + "  " + left("CPU / LIMIT", bars+12) + "THROTTLED  " + left("MEMORY / LIMIT", bars+12))}
 	for _, r := range rows[:min(room, len(rows))] {
-		memory := notKnown
-		if r.use.Memory != nil {
-			memory = units.Memory(*r.use.Memory)
-		}
+		memory := orNotKnown(r.use.Memory, units.Memory)
 		name := fmt.Sprintf("%s %d", reports.Clean(r.of.Container), r.of.Replica)
 		if r.use.Restarts > 0 {
 			name += bad.Render("  " + units.Count(r.use.Restarts, "restart"))

@@ -3,6 +3,7 @@ package screen
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"charm.land/bubbles/v2/key"
@@ -49,7 +50,6 @@ func (w Watch) Init() tea.Cmd { return nil }
 
 // Update implements tea.Model.
 func (w Watch) Update(event tea.Msg) (tea.Model, tea.Cmd) {
-	var do tea.Cmd
 	chosen, _ := w.chosen()
 	switch e := event.(type) {
 	case tea.WindowSizeMsg:
@@ -74,7 +74,7 @@ func (w Watch) Update(event tea.Msg) (tea.Model, tea.Cmd) {
 		}
 	}
 	w.fill(chosen)
-	return w, do
+	return w, nil
 }
 
 func (w Watch) chosen() (watch.Container, bool) {
@@ -207,12 +207,7 @@ func used(text string, share *float64, unlimited bool, bars int) string {
 	return right(text, 5) + " " + bar(share, bars) + right(percent(share), 5)
 }
 
-func cpuText(cores *float64) string {
-	if cores == nil {
-		return notKnown
-	}
-	return units.Cores(*cores)
-}
+func cpuText(cores *float64) string { return orNotKnown(cores, units.Cores) }
 
 func memoryOf(p watch.Point) *float64 {
 	if p.Memory == nil {
@@ -221,19 +216,9 @@ func memoryOf(p watch.Point) *float64 {
 	return new(float64(*p.Memory))
 }
 
-func memoryText(p watch.Point) string {
-	if p.Memory == nil {
-		return notKnown
-	}
-	return units.Memory(*p.Memory)
-}
+func memoryText(p watch.Point) string { return orNotKnown(p.Memory, units.Memory) }
 
-func restarts(c watch.Container) string {
-	if c.Restarts == nil {
-		return notKnown
-	}
-	return fmt.Sprint(*c.Restarts)
-}
+func restarts(c watch.Container) string { return orNotKnown(c.Restarts, strconv.Itoa) }
 
 // next is the command that tests the workload of a container; empty if there is none.
 func next(c watch.Container) string {

@@ -120,22 +120,16 @@ func compare(all []Container) {
 		sum   float64
 		known int
 	}
-	groups := map[[3]string]*group{}
-	of := func(c Container) *group {
-		key := [3]string{c.Namespace, c.Workload, c.Name}
-		if groups[key] == nil {
-			groups[key] = &group{}
-		}
-		return groups[key]
-	}
+	groups := map[[3]string]group{}
+	key := func(c Container) [3]string { return [3]string{c.Namespace, c.Workload, c.Name} }
 	for _, c := range all {
 		if cpu := c.Now().CPU; cpu != nil && c.Workload != "" {
-			g := of(c)
-			g.sum, g.known = g.sum+*cpu, g.known+1
+			g := groups[key(c)]
+			groups[key(c)] = group{g.sum + *cpu, g.known + 1}
 		}
 	}
 	for i := range all {
-		cpu, g := all[i].Now().CPU, of(all[i])
+		cpu, g := all[i].Now().CPU, groups[key(all[i])]
 		if cpu == nil || g.known < 2 || all[i].Workload == "" {
 			continue
 		}

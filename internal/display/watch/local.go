@@ -78,13 +78,11 @@ func groupsIn(top observer.Cgroup) []string {
 			return nil
 		}
 		if ids, _ := os.ReadFile(filepath.Join(path, "cgroup.procs")); len(bytes.TrimSpace(ids)) > 0 {
-			all = append(all, strings.TrimPrefix(strings.TrimPrefix(path, folderOf(top)), "/"))
+			name := strings.TrimPrefix(strings.TrimPrefix(path, folderOf(top)), "/")
+			all = append(all, filepath.Clean(name))
 		}
 		return nil
 	})
-	for i := range all {
-		all[i] = filepath.Clean(all[i])
-	}
 	return all
 }
 

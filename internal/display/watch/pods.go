@@ -51,10 +51,7 @@ func containerOf(p *corev1.Pod, c corev1.Container, workload string) Container {
 }
 
 func endOf(s corev1.ContainerStatus) *End {
-	t := s.State.Terminated
-	if t == nil {
-		t = s.LastTerminationState.Terminated
-	}
+	t := cmp.Or(s.State.Terminated, s.LastTerminationState.Terminated)
 	switch {
 	case t == nil || t.FinishedAt.IsZero():
 		return nil
