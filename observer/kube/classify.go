@@ -2,6 +2,7 @@ package kube
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -212,14 +213,7 @@ func (p *pod) smallest() string {
 	return name
 }
 
-func (p *pod) names() []string {
-	var all []string
-	for name := range p.containers {
-		all = append(all, name)
-	}
-	slices.Sort(all)
-	return all
-}
+func (p *pod) names() []string { return slices.Sorted(maps.Keys(p.containers)) }
 
 func (t *Tracker) disturbed() []trial.Doubt {
 	hosts := map[string]bool{}

@@ -278,13 +278,8 @@ func (c *container) end(fresh []*ended, number int32, t *corev1.ContainerStateTe
 	if id == "" { // the kubelet lost the container
 		id = fmt.Sprintf("lost:%d:%d", number, t.FinishedAt.Unix())
 	}
-	if c.before[id] {
+	if c.before[id] || slices.ContainsFunc(c.ends, func(e *ended) bool { return e.id == id }) {
 		return fresh
-	}
-	for _, e := range c.ends {
-		if e.id == id {
-			return fresh
-		}
 	}
 	c.see(id, number)
 	e := &ended{id: id, number: number, state: *t, beforeReady: !c.ready[id]}

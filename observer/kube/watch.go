@@ -139,10 +139,7 @@ func (w *Watch) settle(ctx context.Context, end time.Time) {
 	defer cancel()
 	for {
 		w.read(ctx)
-		if w.settled(end) {
-			return
-		}
-		if !sleep.For(ctx, closingPace) {
+		if w.settled(end) || !sleep.For(ctx, closingPace) {
 			return
 		}
 	}
