@@ -119,9 +119,7 @@ func (j *judging) sloFailure(missed []scenarios.SLO, why string) failure {
 	if len(j.near) > 0 {
 		near := &j.near[0]
 		f.culprit, f.why = &near.Limit, near.text+"; "+f.why
-		if near.mode != "" {
-			f.mode = near.mode
-		}
+		f.mode = cmp.Or(near.mode, f.mode)
 	}
 	for _, g := range j.growth {
 		if g.Metric != metric.MemoryUse && g.Trend == Grows {

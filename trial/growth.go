@@ -130,8 +130,8 @@ func (g Growth) notGrowing(question string, hours, least float64) Growth {
 	return g
 }
 
-// series runs from the warm-up to the first kill; at is in hours.
-func (g Growth) series(o Observation, i int) (at, values []float64) {
+// courseOf a figure runs from the warm-up to the first kill; at is in hours.
+func courseOf(g Growth, o Observation, i int) (c course) {
 	end := time.Duration(math.MaxInt64)
 	for _, k := range killsOf(o.Kills, g.Container, g.Replica, endsContainer) {
 		end = min(end, k.At)
@@ -152,9 +152,9 @@ func (g Growth) series(o Observation, i int) (at, values []float64) {
 		default:
 			continue
 		}
-		at, values = append(at, s.At.Hours()), append(values, value)
+		c.at, c.values = append(c.at, s.At.Hours()), append(c.values, value)
 	}
-	return at, values
+	return c
 }
 
 // riseOf returns the growth per hour. steady means more than chance (1%), and in both halves: a filling cache grows in the first

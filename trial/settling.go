@@ -228,11 +228,6 @@ func (u Unsettled) name() string {
 // course is a figure over time; at is in hours, ascending.
 type course struct{ at, values []float64 }
 
-func courseOf(g Growth, o Observation, container int) course {
-	at, values := g.series(o, container)
-	return course{at, values}
-}
-
 func (c course) between(from, to float64) course {
 	i, _ := slices.BinarySearch(c.at, from)
 	j, _ := slices.BinarySearch(c.at, to)

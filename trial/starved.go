@@ -1,6 +1,7 @@
 package trial
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -53,10 +54,7 @@ func (o Observation) starved() (why string, waited bool) {
 
 // cpuWait is in seconds a second, without the time that the container's own limit made it wait; nil: not known.
 func cpuWait(c ContainerUse, o Observation) *float64 {
-	wait := c.CPUWait
-	if wait == nil {
-		wait = c.CPUStall
-	}
+	wait := cmp.Or(c.CPUWait, c.CPUStall)
 	if wait == nil || c.ThrottledTime == nil || o.Window <= 0 {
 		return wait
 	}
