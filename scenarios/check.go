@@ -28,9 +28,7 @@ func (r *reader) finish(d *draft) {
 
 func (r *reader) finishWorkload(d *draft) {
 	w := &d.Workload
-	if w.Name == "" {
-		w.Name = path.Base(w.Object)
-	}
+	w.Name = cmp.Or(w.Name, path.Base(w.Object))
 	if w.Kind == Docker {
 		r.finishDocker(d)
 	}

@@ -178,11 +178,18 @@ func yesNo() form[bool] {
 	}
 }
 
-func within[T cmp.Ordered](v, low, high T, given string, show func(T) string) error {
-	if v < low || v > high {
-		return fmt.Errorf("%q is out of range; from %s to %s is allowed", given, show(low), show(high))
+// within parses a value, and refuses one that is out of range.
+func within[T cmp.Ordered](parse func(string) (T, error), low, high T, show func(T) string) func(*yaml.Node) (T, error) {
+	return func(n *yaml.Node) (none T, _ error) {
+		v, err := parse(n.Value)
+		if err != nil {
+			return none, err
+		}
+		if v < low || v > high {
+			err = fmt.Errorf("%q is out of range; from %s to %s is allowed", n.Value, show(low), show(high))
+		}
+		return v, err
 	}
-	return nil
 }
 
 var (
@@ -211,11 +218,7 @@ func duration(low, high time.Duration) form[time.Duration] {
 			if n.Tag == "!!int" || n.Tag == "!!float" {
 				return 0, fmt.Errorf("%s has no unit; write it like %sms, %ss or %sm", n.Value, n.Value, n.Value, n.Value)
 			}
-			d, err := parseDuration(n.Value)
-			if err != nil {
-				return 0, err
-			}
-			return d, within(d, low, high, n.Value, shortDuration)
+			return within(parseDuration, low, high, shortDuration)(n)
 		},
 	}
 }
@@ -253,13 +256,7 @@ func rate() form[float64] {
 		schema:      schema{"anyOf": []schema{{"type": "number", "minimum": 0}, {"type": "string", "pattern": rateShape.String()}}},
 		text:        func(v float64) string { return strconv.FormatFloat(v, 'g', -1, 64) + "/s" },
 		zeroIsValue: true,
-		parse: func(n *yaml.Node) (float64, error) {
-			v, err := ParseRate(n.Value)
-			if err != nil {
-				return 0, err
-			}
-			return v, within(v, 0, fastest, n.Value, func(v float64) string { return fmt.Sprintf("%.0f/s", v) })
-		},
+		parse:       within(ParseRate, 0, fastest, func(v float64) string { return fmt.Sprintf("%.0f/s", v) }),
 	}
 }
 
@@ -302,13 +299,7 @@ func cpu(low, high MilliCPU) form[MilliCPU] {
 		words:  fmt.Sprintf("an amount of CPU from %s to %s, such as 250m, 0.5 or 2", low, high),
 		schema: schema{"anyOf": []schema{{"type": "number", "exclusiveMinimum": 0}, {"type": "string", "pattern": quantityShape.String()}}},
 		text:   MilliCPU.String,
-		parse: func(n *yaml.Node) (MilliCPU, error) {
-			v, err := ParseMilliCPU(n.Value)
-			if err != nil {
-				return 0, err
-			}
-			return v, within(v, low, high, n.Value, MilliCPU.String)
-		},
+		parse:  within(ParseMilliCPU, low, high, MilliCPU.String),
 	}
 }
 
@@ -317,13 +308,7 @@ func memory(low, high Bytes) form[Bytes] {
 		words:  fmt.Sprintf("an amount of memory from %s to %s, such as 96Mi or 1Gi", low, high),
 		schema: schema{"anyOf": []schema{{"type": "number", "minimum": 0}, {"type": "string", "pattern": quantityShape.String()}}},
 		text:   Bytes.String,
-		parse: func(n *yaml.Node) (Bytes, error) {
-			v, err := ParseBytes(n.Value)
-			if err != nil {
-				return 0, err
-			}
-			return v, within(v, low, high, n.Value, Bytes.String)
-		},
+		parse:  within(ParseBytes, low, high, Bytes.String),
 	}
 }
 

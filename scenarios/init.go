@@ -75,10 +75,7 @@ var guessedAssumption = regexp.MustCompile(`\n  # Plimsoll guessed this.*\n  ass
 func (r Recorded) In(file []byte) []byte {
 	m := guessedTraffic.FindSubmatchIndex(file)
 	part := func(i int) string { return string(file[m[2*i]:m[2*i+1]]) }
-	load := part(4)
-	if r.Load != "" {
-		load = r.Load
-	}
+	load := cmp.Or(r.Load, part(4))
 	var assumed []string
 	if r.AssumedPath {
 		assumed = append(assumed, AssumedPath)

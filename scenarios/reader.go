@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v4"
@@ -88,12 +89,7 @@ func (r *reader) given(to any) bool {
 
 // sound tells whether all variables could be read: only then is it worth comparing them.
 func (r *reader) sound(to ...any) bool {
-	for _, t := range to {
-		if r.failed[t] {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(to, func(t any) bool { return r.failed[t] })
 }
 
 // at is the place of the first variable that the file has.
