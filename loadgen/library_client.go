@@ -52,9 +52,7 @@ func (h *hitKind) header(v values) http.Header {
 	for _, line := range h.headers {
 		given.Add(line.name, string(line.value.append(nil, v)))
 	}
-	for name, values := range given {
-		header[name] = values
-	}
+	maps.Copy(header, given)
 	return header
 }
 

@@ -64,10 +64,7 @@ func newLogin(plan Plan, t *traffic) (*login, error) {
 		if err != nil {
 			return nil, err
 		}
-		port := u.Port()
-		if port == "" {
-			port = defaultPort(u.Scheme)
-		}
+		port := cmp.Or(u.Port(), defaultPort(u.Scheme))
 		plan.Traffic.URL, plan.Traffic.Protocol, plan.Traffic.TLS.ServerName = l.URL, scenarios.HTTP1, ""
 		plan.Addresses = []string{net.JoinHostPort(u.Hostname(), port)}
 	}
@@ -175,10 +172,7 @@ func (l *login) keep(ctx context.Context) {
 	}
 	for i := 0; ; i = (i + 1) % len(l.users) {
 		every := cmp.Or(l.every, l.users[i].Load().lifetime/2)
-		if every == 0 {
-			return
-		}
-		if !sleep.For(ctx, every/time.Duration(len(l.users))) {
+		if every == 0 || !sleep.For(ctx, every/time.Duration(len(l.users))) {
 			return
 		}
 		select {

@@ -71,9 +71,7 @@ func (r *Result) mergeKind(other KindResult) error {
 	k := &r.Kinds[i]
 	k.Outcomes = joined(k.Outcomes, other.Outcomes, plus)
 	k.Statuses = joined(k.Statuses, other.Statuses, plus)
-	if k.Unexpected == nil {
-		k.Unexpected = other.Unexpected
-	}
+	k.Unexpected = cmp.Or(k.Unexpected, other.Unexpected)
 	if k.FirstError == "" {
 		k.FirstError = other.FirstError
 	}

@@ -1,6 +1,9 @@
 package loadgen
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // notSent is hitRecord.sent of a hit that was never sent, and firstByte of one without a reply.
 const notSent time.Duration = -1
@@ -96,9 +99,7 @@ func newRecorder(plan Plan) *recorder {
 	for i := range r.statuses {
 		r.statuses[i] = map[int]int64{}
 	}
-	if r.timeout == 0 {
-		r.timeout = r.end
-	}
+	r.timeout = cmp.Or(r.timeout, r.end)
 	var end time.Duration
 	for _, stage := range plan.Scenario.Stages {
 		end += stage.For

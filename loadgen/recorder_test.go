@@ -39,7 +39,7 @@ func resultOf(plan Plan, recorders ...*recorder) Result {
 	for _, r := range recorders {
 		go func() { r.finish(end) }()
 	}
-	return summarize(plan, recorders, runStats{ended: end, drained: end, complete: true, maxInFlight: forwardSeconds(recorders, nil)})
+	return summarize(plan, recorders, runStats{ended: end, complete: true, maxInFlight: forwardSeconds(recorders, nil)})
 }
 
 // frozenServer replays rate hits a second for run. The server answers after service, but not for freeze from the middle

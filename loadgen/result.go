@@ -132,9 +132,9 @@ type runStats struct {
 	started time.Time
 	// late is how long after started the first hit could be sent.
 	late time.Duration
-	// ended is when the schedule ended or was interrupted, drained when the last hit had ended.
-	ended, drained time.Duration
-	complete       bool
+	// ended is when the schedule ended or was interrupted.
+	ended    time.Duration
+	complete bool
 	// busy is as in ending, of the engine that was busy least.
 	busy          time.Duration
 	maxInFlight   int64

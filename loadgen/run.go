@@ -223,9 +223,7 @@ func defaultPort(scheme string) string {
 func newRunState(ctx context.Context, plan Plan, t *traffic) (*runState, error) {
 	run := &runState{plan: plan, timeout: plan.Traffic.Timeout, loops: loopsFor(plan), secure: strings.HasPrefix(plan.Traffic.URL, "https:"),
 		failures: newFailures(t), login: t.login, cookies: newCookieWatch(), cookieRoom: newCookieRoom(plan)}
-	if run.timeout == 0 {
-		run.timeout = never
-	}
+	run.timeout = cmp.Or(run.timeout, never)
 	run.timedOut = fmt.Errorf("%w within %v", errNoReply, plan.Traffic.Timeout)
 	ctx, cancel := context.WithTimeout(ctx, resolveEvery)
 	defer cancel()
@@ -307,7 +305,6 @@ func (run *runState) offerAll(ctx context.Context, engines []engine, recorders [
 		})
 	}
 	offering.Wait()
-	ran.drained = run.now()
 	endHelpers()
 	helpers.Wait()
 	ran.after = readProcessCounters()

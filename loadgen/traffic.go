@@ -1,6 +1,7 @@
 package loadgen
 
 import (
+	"cmp"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -234,9 +235,7 @@ func newKind(hit scenarios.Hit, base *url.URL, protocol scenarios.Protocol, n *v
 	if !(hit.Weight > 0) {
 		return kind, fmt.Errorf("weight %v must be above 0", hit.Weight)
 	}
-	if kind.method == "" {
-		kind.method = "GET"
-	}
+	kind.method = cmp.Or(kind.method, "GET")
 	kind.headOnly = kind.method == "HEAD"
 	switch kind.method {
 	case "GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE":
