@@ -7,6 +7,7 @@ package recorded
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -88,9 +89,7 @@ func (t *Traffic) readFile(name string, stdin io.Reader) error {
 	}
 	if errors.As(err, &noCallError{}) { // a log that was just rotated must not stop the others
 		t.empty.add(t.file)
-		if t.firstEmpty == nil {
-			t.firstEmpty = fmt.Errorf("%s: %w", t.file, err)
-		}
+		t.firstEmpty = cmp.Or(t.firstEmpty, fmt.Errorf("%s: %w", t.file, err))
 		return nil
 	}
 	if err != nil {

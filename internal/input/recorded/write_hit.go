@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"encoding/base64"
 	"encoding/csv"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"regexp"
@@ -231,14 +230,12 @@ func (h *hit) csv() []byte {
 func (h *hit) jsonLines() []byte {
 	h.numberRows()
 	var b bytes.Buffer
-	out := json.NewEncoder(&b)
-	out.SetEscapeHTML(false)
 	for i := range h.rows {
 		object := map[string]string{}
 		for j, name := range h.columns {
 			object[name] = h.values[j][i]
 		}
-		_ = out.Encode(object) // texts, to memory
+		b.WriteString(jsonText(object) + "\n")
 	}
 	return b.Bytes()
 }

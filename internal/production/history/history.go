@@ -2,6 +2,7 @@
 package history
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -92,9 +93,6 @@ func (c Config) Read(ctx context.Context, w autoscaling.Ref, stdin io.Reader, no
 
 // guessQuery takes the counter that most services have.
 func (c Config) guessQuery(w production.Workload) string {
-	query := c.RateQuery
-	if query == "" {
-		query = fmt.Sprintf("rate(http_requests_total{%s}[1m])", podsOf(w))
-	}
+	query := cmp.Or(c.RateQuery, fmt.Sprintf("rate(http_requests_total{%s}[1m])", podsOf(w)))
 	return production.QuerySource(query).RateQuery(time.Minute)
 }

@@ -4,6 +4,7 @@
 package oldkeys
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
@@ -216,9 +217,7 @@ func (stored *Result) of(r *trial.Result) *Result {
 	if r == nil {
 		return nil
 	}
-	if stored == nil {
-		stored = &Result{}
-	}
+	stored = cmp.Or(stored, &Result{})
 	old := Result{Sigma: stored.Sigma, Confidence: stored.Confidence}
 	for i, e := range r.Evidence {
 		one := at(stored.Evidence, i)
