@@ -72,9 +72,7 @@ func (r *Result) mergeKind(other KindResult) error {
 	k.Outcomes = joined(k.Outcomes, other.Outcomes, plus)
 	k.Statuses = joined(k.Statuses, other.Statuses, plus)
 	k.Unexpected = cmp.Or(k.Unexpected, other.Unexpected)
-	if k.FirstError == "" {
-		k.FirstError = other.FirstError
-	}
+	k.FirstError = cmp.Or(k.FirstError, other.FirstError)
 	return k.Response.Merge(other.Response)
 }
 
