@@ -47,7 +47,6 @@ type Instance struct {
 	observer.Target
 	// Address is host:port.
 	Address string
-	Started time.Time
 	// Restarts since the last Apply.
 	Restarts int
 	// Refusal is why the last readiness probe failed.

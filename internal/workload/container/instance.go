@@ -103,7 +103,7 @@ func (p *Project) Instances() (all []workload.Instance) {
 		if now.started.IsZero() {
 			continue
 		}
-		i := workload.Instance{Target: targetOf(s, now), Started: now.started, Refusal: now.refusal}
+		i := workload.Instance{Target: targetOf(s, now), Refusal: now.refusal}
 		if n == 0 && len(now.addresses) > 0 {
 			i.Address = netip.AddrPortFrom(now.addresses[0], uint16(p.Workload.Port)).String()
 		}

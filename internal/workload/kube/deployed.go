@@ -197,9 +197,6 @@ func (k *deployed) running(replica int, pod *core.Pod, container string) workloa
 		x.Pod.CPULimit, x.Pod.MemoryLimit = &c.CPULimit, &c.MemoryLimit
 	}
 	x.Pod.ContainerID = kubernetes.ContainerID(s.ContainerID)
-	if s.State.Running != nil {
-		x.Started = s.State.Running.StartedAt.Time
-	}
 	return x
 }
 

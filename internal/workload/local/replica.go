@@ -159,7 +159,7 @@ func (r *replica) instances() []workload.Instance {
 	for _, c := range r.containers {
 		i := workload.Instance{Address: r.address,
 			Target: observer.Target{Container: c.spec.Name, Replica: r.number, Cgroup: c.group.at}}
-		i.Started, i.Restarts, i.Refusal = r.state.container(c)
+		i.Restarts, i.Refusal = r.state.container(c)
 		instances = append(instances, i)
 	}
 	return instances

@@ -31,7 +31,6 @@ type state struct {
 }
 
 type containerState struct {
-	started  time.Time
 	starts   int
 	running  bool
 	liveness bool   // being killed for its liveness probe
@@ -57,7 +56,7 @@ func (s *state) starting(c *container) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	l := s.containers[c]
-	l.started, l.running, l.liveness, l.oomKills = time.Now(), true, false, kills
+	l.running, l.liveness, l.oomKills = true, false, kills
 	l.starts++
 	s.notify()
 }
@@ -140,12 +139,12 @@ func (s *state) now() (progress, <-chan struct{}) {
 	return st, s.changed
 }
 
-// container returns when c was last started, how often it was restarted, and why its replica's last probe failed.
-func (s *state) container(c *container) (started time.Time, restarts int, refusal string) {
+// container returns how often c was restarted, and why its replica's last probe failed.
+func (s *state) container(c *container) (restarts int, refusal string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	l := s.containers[c]
-	return l.started, max(0, l.starts-1), s.refusal
+	return max(0, l.starts-1), s.refusal
 }
 
 // exitsSoFar is in order of time. forget drops them and counts restarts from now.
