@@ -32,7 +32,7 @@ func notices(r Run) []notice {
 			}
 			all = append(all, notice{level, name + ": " + string(f.Rule), f.Text})
 		}
-		if r.Check.Judgement == trial.Inconclusive {
+		if r.Check.Judgement == trial.Inconclusive || r.Check.Unseen != "" {
 			all = append(all, notice{"warning", name, headline(r) + ": " + r.Check.Why})
 		}
 	default:

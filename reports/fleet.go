@@ -140,7 +140,9 @@ func (r *FleetRow) SetRun(run Run) {
 		return
 	}
 	before, after := r.settings()
-	if s := save(before, after, *cmp.Or(result.Kept, &trial.KeptPods{Before: r.Replicas, After: r.Replicas}), r.Prices); s.Before.Month != nil && s.After.Month != nil {
+	reserved := run.Goal.Reserved
+	reserved.Beside = scenarios.Resources{} // the row has these containers
+	if s := save(reserved.With(before), reserved.With(after), *cmp.Or(result.Kept, &trial.KeptPods{Before: r.Replicas, After: r.Replicas}), r.Prices); s.Before.Month != nil && s.After.Month != nil {
 		r.Saving = new(math.Round(100*(*s.Before.Month-*s.After.Month)) / 100)
 	}
 }

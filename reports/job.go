@@ -131,7 +131,7 @@ func afterJob(r Run) []document.Step {
 	result, _ := r.ended()
 	switch kind, _, _ := objectOf(r); {
 	case r.Next != nil && r.Check.Judgement != trial.Inconclusive:
-		return command(r.Next.Command, "finds tested values")
+		return command(r.Next.Command, "finds requests and limits")
 	case result.Verified && kind == "Job":
 		return command(use(r).Command, "asks, and creates a suspended Job with these values")
 	case result.Verified && kind == "CronJob":

@@ -137,7 +137,7 @@ func caveats(r Run) (all []caveat) {
 	add(together(r) == trial.Inconclusive, "the trial with the autoscalers could not be judged", whyTogether(r))
 	add(r.searches() && result.Outcome != trial.Derived, "they may be larger than needed", "")
 	if c := r.Check; c != nil {
-		add(c.Unseen != "", "a regression could have gone unseen", sentence(c.Unseen))
+		add(c.Unseen != "", "a regression could have gone unseen", "")
 	}
 	if c := r.Capacity; c != nil {
 		add(c.FailedIn > 0, "that rate also failed once", fmt.Sprintf("The same rate failed in trial %d, so leave room below it.", c.FailedIn))

@@ -69,7 +69,7 @@ func growthOf(goal Goal, step Step, o Observation, margins []sloMargin) []Growth
 					continue
 				}
 				g := judge(i, c)
-				if worst == nil || g.Trend == Grows && worst.Trend != Grows || worst.Trend == Flat {
+				if worst == nil || g.Trend == Grows && worst.Trend != Grows || worst.Trend == Flat || worst.Trend == Slow && g.Trend == Unclear {
 					worst = &g
 				}
 			}

@@ -141,7 +141,7 @@ func (s *jobSearch) nextRun() trial.Step {
 	}
 	step, runs := s.step(trial.Confirm, "", "a run at exactly "+s.textOf(s.printed())), s.goal.Job.Runs
 	switch step.Settings = s.printed(); {
-	case !s.quotas().SameLimits(s.printed()) && len(s.heldAt(s.quotas())) == 0:
+	case !s.quotas().SameLimits(s.printed()) && len(s.heldAt(s.quotas())) == 0 && s.finalWithin() == s.within: // else it is known to be slow
 		step.Purpose, step.Settings = trial.Quota, s.quotas()
 		step.Reason = "a Pod on a full node gets only its request: a run at " + s.textOf(step.Settings)
 	case len(s.heldAt(s.printed())) < runs:
@@ -231,7 +231,7 @@ func (s *jobSearch) completed(last trial.Step) trial.Step {
 
 // sizes leave out the runs that were killed, tried less memory, or could use more CPU than the request under test.
 func (s *jobSearch) sizes() []trial.JobSize {
-	_, memory := s.printed().Requested()
+	_, memory := s.goal.Reserved.With(s.printed()).Requested()
 	slowest := map[scenarios.MilliCPU]trial.JobSize{}
 	for _, t := range s.trials {
 		o := t.Observation
@@ -247,8 +247,9 @@ func (s *jobSearch) sizes() []trial.JobSize {
 			}
 		}
 		if cpu, _ := tested.Requested(); o.Window > slowest[cpu].Duration {
+			reserved, _ := s.goal.Reserved.With(tested).Requested()
 			slowest[cpu] = trial.JobSize{CPU: cpu, Duration: o.Window, Stopped: !o.Complete, Trial: t.Number,
-				Price: trial.PriceOfRun(s.goal.Tuning.Prices, cpu, memory, o.Window)}
+				Price: trial.PriceOfRun(s.goal.Tuning.Prices, reserved, memory, o.Window)}
 		}
 	}
 	return slices.SortedFunc(maps.Values(slowest), func(a, b trial.JobSize) int { return cmp.Compare(a.CPU, b.CPU) })

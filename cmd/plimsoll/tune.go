@@ -16,7 +16,7 @@ func (a *app) tuneCommand() *cobra.Command {
 	var config session.TuneConfig
 	c := &cobra.Command{
 		Use:   "tune [deploy/NAME | docker://IMAGE | FILE | FOLDER]",
-		Short: "Find the CPU and memory requests and limits that a workload needs",
+		Short: "Find the CPU and memory requests and limits for a workload",
 		Long: `Finds the memory limit that a workload needs, and computes its requests from what it used. A CPU limit is
 searched only if it equals the request. Each value has headroom, and is no less than production has needed.
 

@@ -179,7 +179,13 @@ func ReservedBeside(own trial.Settings, s Snapshot) trial.Reserved {
 		return scenarios.Resources{CPURequest: scenarios.MilliCPU(of(all, trial.CPU, false) + s.Workload.Overhead.of(trial.CPU)),
 			MemoryRequest: scenarios.Bytes(of(all, trial.Memory, false) + s.Workload.Overhead.of(trial.Memory))}
 	}
-	return trial.Reserved{Beside: both(sum, others), Least: both(whileStarting, all)}
+	x := trial.Reserved{Beside: both(sum, others), Least: both(whileStarting, others)}
+	for i, c := range all {
+		if _, has := own.Of(c.Name); has && slices.ContainsFunc(all[i:], func(later Container) bool { return later.Role == Init }) {
+			x.Sidecars = append(x.Sidecars, c.Name)
+		}
+	}
+	return x
 }
 
 func (v view) replicas() int {

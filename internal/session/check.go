@@ -130,7 +130,7 @@ func (c *check) nodesUnknown(b *testbed) bool {
 }
 
 func (c *check) goal(g trial.Goal) baseline.Goal {
-	goal := baseline.Goal{Goal: g, FailOnTooLarge: c.FailOnTooLarge, MaxTime: c.MaxTime, First: c.first}
+	goal := baseline.Goal{Goal: g, FailOnTooLarge: c.FailOnTooLarge, MaxTime: c.MaxTime, First: c.first, BaselineFollows: c.before != nil}
 	if c.earlier != nil {
 		goal.Baseline = reportdir.Comparable(*c.earlier)
 	}

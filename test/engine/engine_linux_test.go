@@ -178,7 +178,7 @@ func TestDemoWithoutCgroups(t *testing.T) {
 	tier.E2E(t)
 	l := newLaptop(t)
 	defer l.holds(l.contents())
-	if l.run("demo", 0, "confirmed"); l.report().Simulated {
+	if l.run("demo", 0, "confirmed ·"); l.report().Simulated {
 		t.Error("it was simulated")
 	}
 }

@@ -127,6 +127,9 @@ func describe(r *api.Result, report reports.Run) {
 		if hits := report.Capacity.Hits; hits != nil {
 			r.HitsPerSecond = strconv.FormatFloat(*hits, 'f', -1, 64)
 			r.Message = fmt.Sprintf("one Pod handles %s/s; beyond that: %s", units.Number(*hits), r.Message)
+			if report.Capacity.FailedIn > 0 {
+				r.Message += "; that rate also failed once"
+			}
 		}
 	case report.Result != nil && report.Result.Result != nil:
 		found := report.Result.Result

@@ -54,10 +54,11 @@ type Finding struct {
 
 type Goal struct {
 	trial.Goal
-	Baseline       []trial.Trial // at the same settings; nil if there are none
-	FailOnTooLarge bool
-	MaxTime        time.Duration // for all trials together
-	First          bool          // one short trial is enough: a first answer about a workload
+	Baseline        []trial.Trial // at the same settings; nil if there are none
+	BaselineFollows bool          // if there is none, the version before is measured afterwards
+	FailOnTooLarge  bool
+	MaxTime         time.Duration // for all trials together
+	First           bool          // one short trial is enough: a first answer about a workload
 }
 
 // Two trials, a soak and the short scenario, are enough if both pass and nothing seems worse.
@@ -94,7 +95,7 @@ func (loaded) next(g Goal, trials []trial.Trial, elapsed time.Duration) (trial.S
 	if cold && len(trials) == 0 {
 		step.Reason += ", after a longer warm-up"
 	}
-	if step.Soak() && g.Baseline != nil {
+	if step.Soak() && (g.Baseline != nil || g.BaselineFollows) {
 		step.GrowthAllowed = g.growthAllowed()
 	}
 	return g.settling(g.Timed(step), elapsed), ok
@@ -226,7 +227,7 @@ func nextOfTwo(g Goal, trials []trial.Trial, elapsed time.Duration) (step trial.
 func (g Goal) leaks(trials []trial.Trial) bool {
 	var c Check
 	c.compareGrowth(g, trials)
-	return len(c.Findings) > 0
+	return g.Baseline != nil && len(c.Findings) > 0
 }
 
 // singleRepeat is true if the noise would be measured from one pair of trials, which hides almost any regression.
@@ -339,7 +340,10 @@ func (loaded) conclude(g Goal, trials []trial.Trial, stopped error) Check {
 		c.Judgement, c.Why = trial.Pass, "every SLO held; there is no baseline to compare with"
 	default:
 		c.Judgement, c.Why = trial.Pass, "every SLO held, and nothing got worse than the baseline beyond the noise"
-		c.Unseen = unseen(c.Differences, trials)
+		if c.Unseen = unseen(c.Differences, trials); c.Unseen == "" && len(g.growthAllowed()) == 0 && g.MayGoOn(g.Tuning.Confirm) {
+			c.Unseen = "The growth of memory was not compared, as the baseline has no soak of the usual length. Make one with \"plimsoll check\""
+		}
+		c.Why = strings.TrimSuffix(c.Why+". "+c.Unseen, ". ")
 	}
 	return c
 }

@@ -120,7 +120,7 @@ func Comparable(trials []trial.Trial) []trial.Trial {
 // Compare compares Comparable trials by scenario.
 func Compare(before, after []trial.Trial) Comparison {
 	c := Comparison{Differences: []Difference{}}
-	before, after = Comparable(before), Comparable(after)
+	before, after = Comparable(before), slices.DeleteFunc(Comparable(after), trial.Trial.WentOn) // see Of
 	if len(before) == 0 || len(after) == 0 {
 		return c
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
@@ -15,9 +16,17 @@ import (
 // Memory may grow by fasterGrowth times as much as in the baseline, and by hourlyGrowth of its size on top: 5% in ten minutes.
 const fasterGrowth, hourlyGrowth = 1.5, 0.3
 
+// blindGrowth is allowed while the baseline is still to be measured.
+const blindGrowth = float64(30 * scenarios.MiB)
+
 // growthAllowed lacks the containers whose growth the baseline did not measure.
 func (g Goal) growthAllowed() map[string]float64 {
 	allowed := map[string]float64{}
+	if g.Baseline == nil && g.BaselineFollows {
+		for _, c := range g.Before {
+			allowed[c.Container] = blindGrowth
+		}
+	}
 	for _, t := range Comparable(g.Baseline) {
 		for _, was := range t.Verdict.Growth {
 			for _, c := range replicas(t.Observation, was.Container) {
@@ -30,24 +39,26 @@ func (g Goal) growthAllowed() map[string]float64 {
 	return allowed
 }
 
-// compareGrowth judges the last soak. One that ran before the baseline was known could not go on, so only steady growth counts in it.
+// compareGrowth judges the soaks. If one has settled, only steady growth in another is a doubt.
 func (c *Check) compareGrowth(g Goal, trials []trial.Trial) (doubt string) {
-	for _, t := range slices.Backward(Comparable(trials)) {
+	settled := false
+	for _, t := range Comparable(trials) {
 		if !t.Step.Soak() {
 			continue
 		}
-		if len(t.Step.GrowthAllowed) == 0 {
-			t.Step.Settle, t.Observation.Settled = nil, false
-		}
 		t.Step.GrowthAllowed = g.growthAllowed()
-		for _, u := range trial.UnsettledIn(g.Goal, t.Step, t.Observation) {
+		growing := trial.UnsettledIn(g.Goal, t.Step, t.Observation)
+		if len(growing) == 0 {
+			settled, doubt = true, ""
+		}
+		for _, u := range growing {
 			if u.IsNewLeak(t.Step, t.Observation.Window) {
 				c.find(Growth, true, u.Container, u.String()+"; it did not in the baseline", []trial.Trial{t})
-			} else {
+				return ""
+			} else if u.Steady || !settled {
 				doubt = u.String() + ". To tell whether that is a new leak, the soak needs \"for: auto\" and more time (--max-time)"
 			}
 		}
-		break
 	}
 	return doubt
 }

@@ -244,12 +244,15 @@ func StaysAsToday(g trial.Goal, l trial.Limit, tooLittle int64) bool {
 	return today > 0 && float64(tooLittle)*(1+g.Tuning.Headroom.CPU) >= float64(today)
 }
 
-// MostForJob is today's CPU request of a Job without a deadline; else 0.
+// MostForJob is 0 if it has a deadline. Else it is today's CPU request, or today's limit if the request is to equal the limit.
 func MostForJob(g trial.Goal, l trial.Limit) int64 {
 	if g.Job == nil || g.Job.MaxDuration+g.Job.Deadline > 0 || l.Resource != trial.CPU {
 		return 0
 	}
-	return g.Steps.Down(trial.CPU, cmp.Or(g.Before.Request(l), g.Before.Limit(l)))
+	if NeedsQuota(g, l.Container) {
+		return g.Steps.Down(trial.CPU, cmp.Or(g.Before.Request(l), g.Before.Limit(l)))
+	}
+	return g.Steps.Down(trial.CPU, g.Before.Limit(l))
 }
 
 // keptCPULimit is a limit above the request, or none. If a LimitRange has a default, there can't be none.

@@ -41,6 +41,17 @@ func TestCheckFailsOnlyANewLeak(t *testing.T) {
 	}
 }
 
+func TestASoakGoesOnBeforeItsBaselineIsMeasured(t *testing.T) {
+	s, goal := leaking(t, 422)
+	r, g := NewRunner(s, goal.Scenarios, 1), baseline.Goal{Goal: goal, BaselineFollows: true, MaxTime: 10 * time.Minute}
+	trials, err := baseline.Run(t.Context(), g, r, r.Elapsed, func(trial.Trial) error { return nil })
+	s, _ = leaking(t, 0)
+	g.Baseline, _ = checkOf(t, s, goal, nil, 2)
+	if check := baseline.Conclude(g, trials, err); check.Judgement != trial.Fail {
+		t.Errorf("%s: %s", check.Judgement, check.Why)
+	}
+}
+
 func TestNoDoubledP99IsPlainlyGreen(t *testing.T) {
 	random, blind := rand.New(rand.NewPCG(3, 5)), 0
 	for i := range uint64(200) {
