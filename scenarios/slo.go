@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -28,6 +29,17 @@ type SLO struct {
 	// Query is PromQL whose values all have to keep the bound; empty for other metrics.
 	Query string `json:"query,omitempty"`
 	Text  string `json:"text"`
+}
+
+// SLOsOf returns the SLOs of the file and of the named scenarios; without a name, of all scenarios.
+func (f File) SLOsOf(names ...string) []SLO {
+	all := slices.Clone(f.SLOs)
+	for _, s := range f.Scenarios {
+		if len(names) == 0 || slices.Contains(names, s.Name) {
+			all = append(all, s.SLOs...)
+		}
+	}
+	return all
 }
 
 // sloPattern is for editors; ParseSLO checks the rest.

@@ -252,15 +252,7 @@ func (v *Verification) addKills(ctx context.Context, before, after *period, c Ch
 const defaultThrottled = 0.1
 
 // slosOf are those of the file and of its soak.
-func slosOf(file scenarios.File) []scenarios.SLO {
-	slos := slices.Clone(file.SLOs)
-	for _, s := range file.Scenarios {
-		if s.Name == file.Tuning.Confirm {
-			slos = append(slos, s.SLOs...)
-		}
-	}
-	return slos
-}
+func slosOf(file scenarios.File) []scenarios.SLO { return file.SLOsOf(file.Tuning.Confirm) }
 
 // addBounds adds throttling and the SLOs.
 func (v *Verification) addBounds(ctx context.Context, before, after *period, file scenarios.File, predicted *Prediction) {

@@ -93,13 +93,7 @@ func (c *climb) setRates(s *subject) error {
 
 // steadySLOs are those that a constant load must meet: of the file, of its probe and of its soak. A spike may have looser ones.
 func steadySLOs(file scenarios.File) []scenarios.SLO {
-	all := slices.Clone(file.SLOs)
-	for _, s := range file.Scenarios {
-		if s.Name == file.Tuning.Probe || s.Name == file.Tuning.Confirm {
-			all = append(all, s.SLOs...)
-		}
-	}
-	return all
+	return file.SLOsOf(file.Tuning.Probe, file.Tuning.Confirm)
 }
 
 func isP99(slo scenarios.SLO) bool { return slo.Metric == metric.ResponseTime && slo.Quantile == 0.99 }

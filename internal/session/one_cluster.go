@@ -22,7 +22,7 @@ func (s *session) oneCluster(ctx context.Context, file scenarios.File) error {
 	if err := s.Prometheus.OneClusterIn(ctx, s.Cluster.AbortWhen, now); err != nil {
 		return fmt.Errorf("--abort-when: %w", err)
 	}
-	for _, slo := range allSLOs(file) {
+	for _, slo := range file.SLOsOf() {
 		if err := s.Prometheus.OneClusterIn(ctx, slo.Query, now); err != nil {
 			return fmt.Errorf("the SLO %q: %w", slo.Text, err)
 		}

@@ -94,7 +94,7 @@ func (b *testbed) snapshot() autoscaling.Snapshot {
 
 // queryExtreme answers the SLOs on queries; nil without any.
 func (s *session) queryExtreme(file scenarios.File) (runner.QueryExtreme, error) {
-	slos := allSLOs(file)
+	slos := file.SLOsOf()
 	at := slices.IndexFunc(slos, func(slo scenarios.SLO) bool { return slo.Query != "" })
 	switch {
 	case at < 0:
@@ -105,12 +105,4 @@ func (s *session) queryExtreme(file scenarios.File) (runner.QueryExtreme, error)
 		return nil, fmt.Errorf("the SLO %q needs --prometheus-url", slos[at].Text)
 	}
 	return s.Prometheus.Client(prometheus.Timeout).QueryExtreme, nil
-}
-
-func allSLOs(file scenarios.File) []scenarios.SLO {
-	slos := slices.Clone(file.SLOs)
-	for _, scenario := range file.Scenarios {
-		slos = append(slos, scenario.SLOs...)
-	}
-	return slos
 }

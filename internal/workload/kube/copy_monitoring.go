@@ -24,11 +24,7 @@ var (
 
 // monitored is true if an SLO is a query, which may need the copy's metrics under the usual labels.
 func (k *Copy) monitored() bool {
-	slos := slices.Clone(k.file.SLOs)
-	for _, s := range k.file.Scenarios {
-		slos = append(slos, s.SLOs...)
-	}
-	return slices.ContainsFunc(slos, func(s scenarios.SLO) bool { return s.Query != "" })
+	return slices.ContainsFunc(k.file.SLOsOf(), func(s scenarios.SLO) bool { return s.Query != "" })
 }
 
 // withOwnName returns labels in which the service is called name, unless a policy needs the label as it is.
