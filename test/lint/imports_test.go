@@ -29,7 +29,7 @@ var mayImport = map[string][]string{
 	"apply/gitops/yamledit": {"input"},
 	"apply/gitops/sources":  {"fault", "input", "trial", "sizing/runtimes", "apply/gitops/yamledit", "autoscaling", "scenarios"},
 	"apply/gitops":          {"fault", "display/units", "ci", "apply/gitops/sources", "reports", "apply/gitops/yamledit", "autoscaling", "kubernetes/manifest", "kubernetes/snapshot", "trial"},
-	"input/recorded":        {"input", "scenarios"},
+	"input/recorded":        {"input", "scenarios", "display/units"},
 	"trial/metric":          {},
 	"scenarios":             {"input", "trial/metric", "queue/brokers"},
 	"":                      {}, // the example that is built in

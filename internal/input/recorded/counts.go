@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"errors"
 	"slices"
+
+	"github.com/plimsoll/plimsoll/internal/display/units"
 )
 
 // Counts are the calls to one service over time.
@@ -31,7 +33,7 @@ func (t *Traffic) Counts() (Counts, error) {
 		c.Notes = append(c.Notes, "only the calls to "+printable(chosen.main.name)+" count, "+chosen.why+"; --host takes others")
 	}
 	if most := slices.MaxFunc(chosen.hosts, func(a, b *host) int { return cmp.Compare(a.untimed, b.untimed) }); most.untimed > 0 {
-		c.Notes = append(c.Notes, "no time can be read in "+plural(most.untimed, "call")+", so the rate is too low")
+		c.Notes = append(c.Notes, "no time can be read in "+units.Count(most.untimed, "call")+", so the rate is too low")
 	}
 	return c, nil
 }

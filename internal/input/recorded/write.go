@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -50,7 +51,7 @@ func (t *Traffic) Write(prefix string) (Written, error) {
 	slices.Sort(w.Variables)
 	w.Variables = slices.Compact(w.Variables)
 
-	w.Notes = append(w.Notes, fmt.Sprintf("%d of %d calls became %s", taken, t.calls, plural(int64(len(kinds)), "kind")+" of request"))
+	w.Notes = append(w.Notes, fmt.Sprintf("%d of %d calls became %s", taken, t.calls, units.Count(len(kinds), "kind")+" of request"))
 	if chosen.main != nil {
 		w.Notes[0] += fmt.Sprintf(": those to %s, %s", printable(chosen.main.name), chosen.why)
 	}
@@ -82,7 +83,7 @@ func (t *Traffic) writeLoad(w *Written, hosts []*host, taken int64) []string {
 	var note string
 	w.Load, note = t.timelineOf(hosts).scenarios()
 	if left := timed + untimed - taken; left > 0 {
-		note += fmt.Sprintf("; it includes the %s that the service got but that can't be sent again", plural(left, "call"))
+		note += fmt.Sprintf("; it includes the %s that the service got but that can't be sent again", units.Count(left, "call"))
 	}
 	if t.pages != [pageClues]string{} {
 		return []string{note, "a HAR file has the rates of one browser; multiply them by the number of users"}
@@ -93,25 +94,18 @@ func (t *Traffic) writeLoad(w *Written, hosts []*host, taken int64) []string {
 // unread are notes on the files and lines that gave no call.
 func (t *Traffic) unread() (notes []string) {
 	if t.unreadable.total > 0 {
-		notes = append(notes, fmt.Sprintf("no call can be read in %s; the first is %s", plural(t.unreadable.total, "line"), &t.unreadable))
+		notes = append(notes, fmt.Sprintf("no call can be read in %s; the first is %s", units.Count(t.unreadable.total, "line"), &t.unreadable))
 		if t.unreadable.total > t.calls {
 			notes[0] += ". That is most lines: if they are calls, describe them with --field or --pattern"
 		}
 	}
 	if t.notCurl.total > 0 {
-		notes = append(notes, fmt.Sprintf("only curl is read, and not %s: %s", plural(t.notCurl.total, "other command"), &t.notCurl))
+		notes = append(notes, fmt.Sprintf("only curl is read, and not %s: %s", units.Count(t.notCurl.total, "other command"), &t.notCurl))
 	}
 	if t.empty.total > 0 {
-		notes = append(notes, fmt.Sprintf("no call can be read in %s: %s. The first is %s", plural(t.empty.total, "file"), &t.empty, t.firstEmpty))
+		notes = append(notes, fmt.Sprintf("no call can be read in %s: %s. The first is %s", units.Count(t.empty.total, "file"), &t.empty, t.firstEmpty))
 	}
 	return notes
-}
-
-func plural(n int64, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
 }
 
 func short(v float64) string { return strconv.FormatFloat(math.Round(v*100)/100, 'f', -1, 64) }
