@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // Generator runs its part of a plan as Run does, here or on another machine. It asks Plan.Begin when to begin.
@@ -248,9 +249,7 @@ func (j *joint) gaveUp(i int) bool {
 
 func (j *joint) blame(i int, why string) {
 	j.sum.Invalid = append(j.sum.Invalid, j.name(i)+": "+why)
-	if !slices.Contains(j.sum.Blamed, i) {
-		j.sum.Blamed = append(j.sum.Blamed, i)
-	}
+	j.sum.Blamed = lists.AppendNew(j.sum.Blamed, i)
 }
 
 func (j *joint) name(i int) string {
@@ -348,9 +347,7 @@ func (j *joint) allNotes() []string {
 			if slices.ContainsFunc(j.notes, func(others []string) bool { return !slices.Contains(others, note) }) {
 				note = j.name(i) + ": " + note
 			}
-			if !slices.Contains(all, note) {
-				all = append(all, note)
-			}
+			all = lists.AppendNew(all, note)
 		}
 	}
 	return all

@@ -9,6 +9,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -215,7 +216,7 @@ func perPod(g trial.Goal, rate float64) string {
 func partCaveats(r Run) (all []caveat) {
 	for _, part := range r.Parts() {
 		for _, c := range caveats(part) {
-			all = appendNew(all, c)
+			all = lists.AppendNew(all, c)
 		}
 	}
 	return all

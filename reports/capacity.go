@@ -8,6 +8,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/capacity"
 	"github.com/plimsoll/plimsoll/internal/sizing/envelope"
 	"github.com/plimsoll/plimsoll/trial"
@@ -86,7 +87,7 @@ func capacityWhy(c capacity.Capacity) (all []string) {
 func sloTexts(r Run) string {
 	var texts []string
 	for _, slo := range r.File.SLOs {
-		texts = appendNew(texts, slo.Text)
+		texts = lists.AppendNew(texts, slo.Text)
 	}
 	return strings.Join(texts, ", ")
 }

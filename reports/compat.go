@@ -9,6 +9,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // Compat is what was found about one workload and the autoscalers, budgets, ranges and quotas around it.
@@ -62,11 +63,11 @@ func uncheckedLines(r autoscaling.Report) []string {
 	var reasons []string
 	kinds, rules := map[string][]string{}, map[string][]string{}
 	for _, u := range r.Unchecked {
-		reasons = appendNew(reasons, u.Why)
+		reasons = lists.AppendNew(reasons, u.Why)
 		if kind := string(u.Kind); kind != "" && !slices.Contains(kinds[u.Why], kind) {
 			kinds[u.Why] = append(kinds[u.Why], kind)
 		}
-		rules[u.Why] = appendNew(rules[u.Why], u.Rule)
+		rules[u.Why] = lists.AppendNew(rules[u.Why], u.Rule)
 	}
 	var lines []string
 	for _, why := range reasons {

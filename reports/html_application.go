@@ -12,6 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -46,7 +47,7 @@ func newCallMap(r Run) *callMap {
 	var calls []trial.Call
 	for _, t := range r.Trials {
 		for _, c := range t.Observation.Calls {
-			calls = appendNew(calls, c)
+			calls = lists.AppendNew(calls, c)
 		}
 	}
 	m := &callMap{Boxes: workloadBoxes(r), Table: document.Table{Head: []string{"Workload", "Calls", "Cost", "CPU"}}}
@@ -112,9 +113,7 @@ func (m *callMap) place(calls []trial.Call) {
 	var placed []*box
 	for _, root := range m.Boxes {
 		next := len(placed)
-		if !slices.Contains(placed, root) {
-			placed = append(placed, root)
-		}
+		placed = lists.AppendNew(placed, root)
 		for ; next < len(placed); next++ {
 			for _, c := range calls {
 				if from, to := placed[next], m.box(c.To, c.Shared); m.box(c.From, false) == from && !slices.Contains(placed, to) {

@@ -9,6 +9,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -212,7 +213,7 @@ func carriedText(pods []autoscaling.PodSettings) string {
 	for _, p := range pods {
 		for _, c := range p.Settings {
 			text := Clean(c.Container) + " " + trial.CPU.Text(int64(c.CPURequest)) + " " + trial.Memory.Text(int64(c.MemoryRequest))
-			all = appendNew(all, text)
+			all = lists.AppendNew(all, text)
 		}
 	}
 	return strings.Join(all, ", ")

@@ -68,13 +68,6 @@ func sentences(clauses []string) (all []string) {
 	return all
 }
 
-func appendNew[T comparable](all []T, x T) []T {
-	if slices.Contains(all, x) {
-		return all
-	}
-	return append(all, x)
-}
-
 // limitName is like "app CPU limit".
 func limitName(l trial.Limit) string {
 	return Clean(l.Container) + " " + Clean(l.Resource.Name()) + " limit"

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -274,12 +275,12 @@ func (i *Incidents) Add(now State) {
 	i.waiting = now.Waiting
 	for _, text := range now.Disrupted {
 		if !slices.Contains(i.first.Disrupted, text) {
-			i.disrupted = appendNew(i.disrupted, text)
+			i.disrupted = lists.AppendNew(i.disrupted, text)
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(now.Restarts)) {
 		if now.Restarts[name].Count > i.first.Restarts[name].Count {
-			i.restarted = appendNew(i.restarted, now.Restarts[name].Text)
+			i.restarted = lists.AppendNew(i.restarted, now.Restarts[name].Text)
 		}
 	}
 	if now.Refusals != nil {
@@ -294,7 +295,7 @@ func (i *Incidents) AddTo(t *Trajectory) {
 	t.Refused = append(i.since(i.first.Refusals, i.refusals), i.waiting...)
 	t.Evicted = i.disrupted
 	for _, text := range i.since(i.first.Evictions, i.evictions) {
-		t.Evicted = appendNew(t.Evicted, text)
+		t.Evicted = lists.AppendNew(t.Evicted, text)
 	}
 }
 
@@ -302,15 +303,8 @@ func (i *Incidents) since(before, now map[string]Event) []string {
 	var all []string
 	for _, name := range slices.Sorted(maps.Keys(now)) {
 		if e := now[name]; i.own[e.Object] && e.Count > before[name].Count {
-			all = appendNew(all, e.Text)
+			all = lists.AppendNew(all, e.Text)
 		}
 	}
 	return all
-}
-
-func appendNew(all []string, text string) []string {
-	if slices.Contains(all, text) {
-		return all
-	}
-	return append(all, text)
 }

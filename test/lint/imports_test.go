@@ -13,6 +13,7 @@ import (
 var mayImport = map[string][]string{
 	"fault":                 {},
 	"sleep":                 {}, // all may import it that are not pure
+	"lists":                 {}, // all may import it
 	"input/packed":          {},
 	"input":                 {},
 	"remoteload/clock":      {},
@@ -103,6 +104,7 @@ var pure = map[string][]string{
 	"tuner":           {"context"}, // for Search, which waits for a Runner
 	"sizing/baseline": {"context"}, // likewise
 	"display/units":   {},
+	"lists":           {},
 	"reports":         {},
 	"sizing/capacity": {"context"}, // likewise
 	"sizing/envelope": {"context"}, // likewise
@@ -146,7 +148,7 @@ func TestImports(t *testing.T) {
 		ours, others := f.imports()
 		for _, name := range ours {
 			_, isPure := nearestRow(pure, f.dir)
-			if !slices.Contains(allowed, name) && !inside(f.dir, name) && (name != "sleep" || isPure) {
+			if !slices.Contains(allowed, name) && !inside(f.dir, name) && name != "lists" && (name != "sleep" || isPure) {
 				t.Errorf("%s imports %s: %s may import %v", f.path, name, f.dir, allowed)
 			}
 		}

@@ -2,20 +2,14 @@ package replay
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // note says each thing once.
-func (r *Result) note(notes ...string) {
-	for _, n := range notes {
-		if !slices.Contains(r.Notes, n) {
-			r.Notes = append(r.Notes, n)
-		}
-	}
-}
+func (r *Result) note(notes ...string) { r.Notes = lists.AppendNew(r.Notes, notes...) }
 
 // metricNotes say what a metric on requests is taken for.
 func (w *world) metricNotes(m Metric, name string) []string {

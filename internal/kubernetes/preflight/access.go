@@ -12,6 +12,7 @@ import (
 	"k8s.io/client-go/discovery"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // Access is a rule and whether it is granted.
@@ -121,12 +122,8 @@ func askRule(ctx context.Context, c *kubernetes.Client, rule Rule, a *Access) {
 				return
 			case !review.Status.Allowed:
 				a.Denied = append(a.Denied, verb+" "+resource)
-				if !slices.Contains(missing.Resources, resource) {
-					missing.Resources = append(missing.Resources, resource)
-				}
-				if !slices.Contains(missing.Verbs, verb) {
-					missing.Verbs = append(missing.Verbs, verb)
-				}
+				missing.Resources = lists.AppendNew(missing.Resources, resource)
+				missing.Verbs = lists.AppendNew(missing.Verbs, verb)
 			}
 		}
 	}

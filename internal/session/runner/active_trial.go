@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/observer"
@@ -320,16 +321,8 @@ func (t *activeTrial) addContainers(o *trial.Observation, series []observer.Seri
 		for _, p := range problems {
 			o.Invalid = append(o.Invalid, trial.Doubt{Kind: trial.CountersMissing, Text: p})
 		}
-		for _, d := range s.Doubts {
-			if !slices.Contains(o.Invalid, d) {
-				o.Invalid = append(o.Invalid, d)
-			}
-		}
-		for _, n := range s.Notes {
-			if !slices.Contains(o.Notes, n) {
-				o.Notes = append(o.Notes, n)
-			}
-		}
+		o.Invalid = lists.AppendNew(o.Invalid, s.Doubts...)
+		o.Notes = lists.AppendNew(o.Notes, s.Notes...)
 		if text := otherLimits(t.Goal, t.step, s); text != "" {
 			o.Invalid = append(o.Invalid, trial.Doubt{Kind: trial.SettingsDiffer, Text: text})
 		}

@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/loadgen"
@@ -200,11 +200,7 @@ func unread(all []observer.Series) (missing, problems []string) {
 		if len(names) > 0 {
 			missing = append(missing, fmt.Sprintf("container %s of Pod %s: %s", s.Container, s.Pod.Name, strings.Join(names, ", ")))
 		}
-		for _, p := range s.Problems {
-			if !slices.Contains(problems, p) {
-				problems = append(problems, p)
-			}
-		}
+		problems = lists.AppendNew(problems, s.Problems...)
 	}
 	return missing, problems
 }

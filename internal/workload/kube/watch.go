@@ -16,6 +16,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/observer/kube"
 )
 
@@ -135,11 +136,7 @@ func (w *watch) seeObject(x any, gone, _ bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.object, w.gone = objects.Of(u.Object), gone
-	for _, text := range foreign(w.object, gone) {
-		if !slices.Contains(w.foreign, text) {
-			w.foreign = append(w.foreign, text)
-		}
-	}
+	w.foreign = lists.AppendNew(w.foreign, foreign(w.object, gone)...)
 	w.tell()
 }
 
