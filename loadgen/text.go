@@ -10,6 +10,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -156,10 +157,7 @@ func writeReplicas(b *strings.Builder, r Result) {
 	if len(r.ReplicaOK) < 2 {
 		return
 	}
-	counts := make([]string, len(r.ReplicaOK))
-	for i, n := range r.ReplicaOK {
-		counts[i] = formatCount(n)
-	}
+	counts := lists.Map(r.ReplicaOK, formatCount)
 	fmt.Fprintf(b, "\nok by replica: %s\n", strings.Join(counts, ", "))
 }
 

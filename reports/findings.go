@@ -8,6 +8,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/display/document"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -40,11 +41,7 @@ func FindingsMarkdown(w io.Writer, all []Compat) error {
 }
 
 func writeFindings(w io.Writer, all []Compat, draw func(Compat) string) error {
-	var texts []string
-	for _, c := range all {
-		texts = append(texts, draw(c))
-	}
-	return write(w, strings.Join(texts, "\n"))
+	return write(w, strings.Join(lists.Map(all, draw), "\n"))
 }
 
 // compatDocument is the result of compat.

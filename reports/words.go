@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -61,12 +62,7 @@ func sentence(clause string) string {
 	return string(unicode.ToUpper(first)) + strings.TrimSuffix(clause[size:], ".") + "."
 }
 
-func sentences(clauses []string) (all []string) {
-	for _, clause := range clauses {
-		all = append(all, sentence(clause))
-	}
-	return all
-}
+func sentences(clauses []string) []string { return lists.Map(clauses, sentence) }
 
 // limitName is like "app CPU limit".
 func limitName(l trial.Limit) string {

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"go.yaml.in/yaml/v4"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // form is a way to write a single value.
@@ -87,10 +89,7 @@ func objectName() form[string] {
 }
 
 func choice[T ~string](words ...T) form[T] {
-	plain := make([]string, len(words))
-	for i, w := range words {
-		plain[i] = string(w)
-	}
+	plain := lists.Map(words, func(w T) string { return string(w) })
 	return form[T]{
 		words:  "one of " + strings.Join(plain, ", "),
 		schema: schema{"enum": plain},

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"go.yaml.in/yaml/v4"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // InitURL writes a commented scenario file for a running service. CheckURL must accept text.
@@ -34,10 +36,7 @@ func InitCommand(command []string, directory string) []byte {
 
 func initCommand(text string, command []string, directory string) []byte {
 	command, secrets := withoutSecrets(command)
-	quoted := make([]string, len(command))
-	for i, word := range command {
-		quoted[i] = strconv.Quote(word)
-	}
+	quoted := lists.Map(command, strconv.Quote)
 	if directory != "" {
 		directory = "\n      directory: " + strconv.Quote(directory)
 	}

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 type Problem struct {
@@ -38,11 +40,7 @@ func (p Problem) String() string {
 type Errors []Problem
 
 func (e Errors) Error() string {
-	lines := make([]string, len(e))
-	for i, p := range e {
-		lines[i] = p.String()
-	}
-	return strings.Join(lines, "\n")
+	return strings.Join(lists.Map(e, Problem.String), "\n")
 }
 
 func (e Errors) sorted(file string) Errors {

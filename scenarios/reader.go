@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v4"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // field is one key of a mapping, for the reader, the schema and the reference.
@@ -200,11 +202,7 @@ func lookup(fields []field, key string) (field, bool) {
 }
 
 func keys(fields []field) []string {
-	names := make([]string, len(fields))
-	for i, f := range fields {
-		names[i] = f.key
-	}
-	return names
+	return lists.Map(fields, func(f field) string { return f.key })
 }
 
 // describe says what kind of node was given, but not its text, which may be secret.
@@ -313,11 +311,7 @@ func variants(to any, title string, tables func() []variant) value {
 		to:    to,
 		words: "a mapping with a kind",
 		schema: func() schema {
-			var kinds []schema
-			for _, v := range tables() {
-				kinds = append(kinds, variantSchema(v))
-			}
-			return schema{"oneOf": kinds}
+			return schema{"oneOf": lists.Map(tables(), variantSchema)}
 		},
 		read: func(r *reader, n node) bool {
 			fields, known := choose(n, tables())

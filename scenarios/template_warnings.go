@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // A value is pasted into a template as it is. The warnings here find those that would then mean something else.
@@ -34,10 +36,7 @@ func (r *reader) warnOfValues(h *Hit, t *Traffic, login []string) {
 	if login != nil {
 		sources = append(sources, t.Login.Hit.Data)
 	}
-	columns := []map[string]int{}
-	for _, data := range sources {
-		columns = append(columns, data.columnIndex())
-	}
+	columns := lists.Map(sources, (*Data).columnIndex)
 	told := map[string]bool{}
 	check := func(to any, p Piece, s spot) {
 		if p.Function != "" || p.Random() || told[p.Name+" "+s.name] {

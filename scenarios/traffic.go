@@ -15,6 +15,8 @@ import (
 
 	"go.yaml.in/yaml/v4"
 	"golang.org/x/net/http/httpguts"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 type Traffic struct {
@@ -378,7 +380,7 @@ func validPath(text string) bool {
 func (t Traffic) Digest() string {
 	t.URL, t.TLS.CAFile, t.TLS.CertFile, t.TLS.KeyFile, t.Assumed, t.Learned = "", "", "", "", nil, false
 	if t.GRPC != nil {
-		t.GRPC = &GRPC{ProtoFiles: bases(t.GRPC.ProtoFiles)}
+		t.GRPC = &GRPC{ProtoFiles: lists.Map(t.GRPC.ProtoFiles, filepath.Base)}
 	}
 	if t.Queue != nil {
 		t.Queue = new(*t.Queue)
@@ -418,12 +420,4 @@ func unprintedOf(h Hit) unprinted {
 		u.Body = h.Body.Reveal()
 	}
 	return u
-}
-
-func bases(paths []string) []string {
-	var all []string
-	for _, p := range paths {
-		all = append(all, filepath.Base(p))
-	}
-	return all
 }

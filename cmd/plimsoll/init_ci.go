@@ -10,6 +10,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/ci"
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // shellLine quotes words for a shell. A single word is a whole line already.
@@ -17,11 +18,7 @@ func shellLine(words []string) string {
 	if len(words) == 1 {
 		return words[0]
 	}
-	quoted := make([]string, len(words))
-	for i, word := range words {
-		quoted[i] = shell.Word(word)
-	}
-	return strings.Join(quoted, " ")
+	return strings.Join(lists.Map(words, shell.Word), " ")
 }
 
 // initStage is a pipeline's file that installs this version of Plimsoll. from is --install-from, build the command that builds the service.

@@ -12,3 +12,11 @@ func AppendNew[T comparable](all []T, more ...T) []T {
 	}
 	return all
 }
+
+// Map returns what convert makes of each entry; nil if there is none.
+func Map[From, To any](all []From, convert func(From) To) (converted []To) {
+	for _, x := range all {
+		converted = append(converted, convert(x))
+	}
+	return converted
+}

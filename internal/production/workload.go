@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 )
 
@@ -57,11 +58,7 @@ func (w Workload) servicePattern() string {
 	if len(w.Services) == 0 {
 		return regexp.QuoteMeta(w.Name)
 	}
-	quoted := make([]string, len(w.Services))
-	for i, name := range w.Services {
-		quoted[i] = regexp.QuoteMeta(name)
-	}
-	return strings.Join(quoted, "|")
+	return strings.Join(lists.Map(w.Services, regexp.QuoteMeta), "|")
 }
 
 // PodsQuery counts the Pods whose containers run. It needs only the kubelets' series. These have times of their own, so Prometheus

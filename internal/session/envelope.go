@@ -7,11 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/sizing/envelope"
@@ -204,12 +206,6 @@ func (c *envelopeSearch) runTrials(ctx context.Context, r *run) (Result, error) 
 }
 
 func sizesText(all []scenarios.MilliCPU) string {
-	text := ""
-	for i, cpu := range all {
-		if i > 0 {
-			text += ", "
-		}
-		text += trial.CPU.Text(int64(cpu))
-	}
-	return text
+	texts := lists.Map(all, func(cpu scenarios.MilliCPU) string { return trial.CPU.Text(int64(cpu)) })
+	return strings.Join(texts, ", ")
 }

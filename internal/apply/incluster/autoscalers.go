@@ -13,6 +13,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -110,12 +111,7 @@ func (all autoscalers) undo(ctx context.Context) (err error) {
 }
 
 // undoCommands do what undo does.
-func (all autoscalers) undoCommands() (commands []string) {
-	for _, a := range all {
-		commands = append(commands, a.undoCommand())
-	}
-	return commands
-}
+func (all autoscalers) undoCommands() []string { return lists.Map(all, autoscalerChange.undoCommand) }
 
 func (a autoscalerChange) undoCommand() string {
 	return fmt.Sprintf("kubectl patch %s/%s --type merge%s%s", a.Kind, a.Name, shell.Flag("-p", string(a.undo)), a.flags)

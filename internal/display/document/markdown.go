@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/display/printable"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // Markdown draws the document for a pull request or the summary of a pipeline, with the details folded.
@@ -33,7 +34,7 @@ func (d Document) Markdown() string {
 func (s Section) markdown() []string {
 	parts := []string{"### " + Escape(s.Title) + "\n"}
 	if len(s.Lines) > 0 {
-		parts = append(parts, "- "+strings.Join(escapeAll(s.Lines), "\n- ")+"\n")
+		parts = append(parts, "- "+strings.Join(lists.Map(s.Lines, Escape), "\n- ")+"\n")
 	}
 	parts = slices.Concat(parts, warningsMarkdown(s.Warnings), tablesMarkdown(s.Tables))
 	for _, c := range s.Code {
@@ -44,7 +45,7 @@ func (s Section) markdown() []string {
 
 // paragraph is empty without sentences.
 func paragraph(sentences []string) []string {
-	if text := strings.TrimSpace(strings.Join(escapeAll(sentences), " ")); text != "" {
+	if text := strings.TrimSpace(strings.Join(lists.Map(sentences, Escape), " ")); text != "" {
 		return []string{text + "\n"}
 	}
 	return nil
@@ -56,7 +57,7 @@ func warningsMarkdown(all []Warning) (parts []string) {
 		if w.Link != "" {
 			word = "[" + word + "](" + w.Link + ")"
 		}
-		parts = append(parts, fmt.Sprintf("> **%s:** %s\n", word, strings.Join(escapeAll(append([]string{w.Text}, w.More...)), "<br>")))
+		parts = append(parts, fmt.Sprintf("> **%s:** %s\n", word, strings.Join(lists.Map(append([]string{w.Text}, w.More...), Escape), "<br>")))
 	}
 	return parts
 }
@@ -74,12 +75,7 @@ func stepsMarkdown(all []Step) (parts []string) {
 	return parts
 }
 
-func tablesMarkdown(all []Table) (parts []string) {
-	for _, t := range withRows(all) {
-		parts = append(parts, t.Markdown())
-	}
-	return parts
-}
+func tablesMarkdown(all []Table) []string { return lists.Map(withRows(all), Table.Markdown) }
 
 // Markdown draws the table.
 func (t Table) Markdown() string {
@@ -90,7 +86,7 @@ func (t Table) Markdown() string {
 			rule[column] = "--:"
 		}
 	}
-	text := row(escapeAll(t.Head)) + row(rule)
+	text := row(lists.Map(t.Head, Escape)) + row(rule)
 	for _, cells := range t.Rows {
 		cells = slices.Clone(cells)
 		for i := range cells {
@@ -114,10 +110,3 @@ func Escape(text string) string { return escapes.Replace(printable.Line(text)) }
 
 var escapes = strings.NewReplacer("&", "&amp;", "::", "&#58;&#58;", "<", "&lt;", ">", "&gt;", "|", "&#124;", "`", "&#96;",
 	"*", "&#42;", "_", "&#95;", "[", "&#91;", "]", "&#93;", "\\", "&#92;", "~", "&#126;", "@", "&#64;", "#", "&#35;", "$", "&#36;")
-
-func escapeAll(texts []string) (all []string) {
-	for _, text := range texts {
-		all = append(all, Escape(text))
-	}
-	return all
-}

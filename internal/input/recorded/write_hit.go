@@ -13,6 +13,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -99,11 +100,7 @@ func (h *hit) addColumn(name string, value func(row) string) string {
 	if slices.Contains(h.columns, name) {
 		name += "_" + strconv.Itoa(len(h.columns)+1)
 	}
-	values := make([]string, len(h.rows))
-	for i, r := range h.rows {
-		values[i] = value(r)
-	}
-	h.columns, h.values = append(h.columns, name), append(h.values, values)
+	h.columns, h.values = append(h.columns, name), append(h.values, lists.Map(h.rows, value))
 	return name
 }
 

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/observer"
 )
@@ -46,11 +47,7 @@ func (l *Logs) Watch(targets func() []observer.Target) *Watch {
 
 // Series has the order of the targets.
 func (w *Watch) Series() []observer.Series {
-	var all []observer.Series
-	for _, t := range w.targets() {
-		all = append(all, w.logs.series(t))
-	}
-	return all
+	return lists.Map(w.targets(), w.logs.series)
 }
 
 // Stop waits for the next row of each sidecar that has written any, as long as ctx allows. Further calls return the same.

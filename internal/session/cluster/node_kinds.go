@@ -12,6 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 )
 
@@ -37,10 +38,8 @@ func nodeKinds(ctx context.Context, client *kubernetes.Client) map[string]string
 }
 
 // TestedKinds are those of the nodes that ran the Pods under test.
-func (all *Nodes) TestedKinds() (kinds []string) {
-	for _, n := range all.seen {
-		kinds = append(kinds, kindOf(n))
-	}
+func (all *Nodes) TestedKinds() []string {
+	kinds := lists.Map(all.seen, kindOf)
 	return slices.Compact(slices.Sorted(slices.Values(kinds)))
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/loadgen"
@@ -233,9 +234,5 @@ func sent(file scenarios.File) string {
 }
 
 func sloText(all []scenarios.SLO) string {
-	var texts []string
-	for _, s := range all {
-		texts = append(texts, s.Text)
-	}
-	return strings.Join(texts, ", ")
+	return strings.Join(lists.Map(all, func(s scenarios.SLO) string { return s.Text }), ", ")
 }

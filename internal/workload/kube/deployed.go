@@ -12,6 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -81,11 +82,7 @@ func complete(file scenarios.File, o objects.Object) (scenarios.File, error) {
 }
 
 func names(containers []core.Container) []string {
-	var all []string
-	for _, c := range containers {
-		all = append(all, c.Name)
-	}
-	return all
+	return lists.Map(containers, func(c core.Container) string { return c.Name })
 }
 
 // livePods are the Pods of the user's own object, whether it or a copy is tested.

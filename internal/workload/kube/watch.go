@@ -164,11 +164,7 @@ func foreign(o objects.Object, gone bool) []string {
 	if r == nil {
 		return nil // not begun, or restored
 	}
-	var all []string
-	for _, d := range r.differences(o.Object) {
-		all = append(all, d.String())
-	}
-	return all
+	return lists.Map(r.differences(o.Object), Difference.String)
 }
 
 func (w *watch) now() scene {

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/observer"
 )
 
@@ -143,11 +144,7 @@ func (t *tree) claim(name string, parents ...string) (string, error) {
 }
 
 func (t *tree) made() []string {
-	var made []string
-	for _, lock := range t.locks {
-		made = append(made, lock.Name())
-	}
-	return made
+	return lists.Map(t.locks, (*os.File).Name)
 }
 
 // makeLocked tries again if another run took the new folder for a leftover before it was locked.

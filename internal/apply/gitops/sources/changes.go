@@ -12,6 +12,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/yamledit"
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -203,12 +204,7 @@ func amount(s trial.ContainerSettings, bound string, r trial.Resource) string {
 	return map[string]fmt.Stringer{"request": s.MemoryRequest, "limit": s.MemoryLimit}[bound].String()
 }
 
-func texts(all []any) (words []string) {
-	for _, v := range all {
-		words = append(words, text(v))
-	}
-	return words
-}
+func texts(all []any) []string { return lists.Map(all, text) }
 
 func runtimeOf(container any) (env map[string]string, command []string) {
 	env = map[string]string{}
