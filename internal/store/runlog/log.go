@@ -55,8 +55,8 @@ func (l *Log) Append(tr trial.Trial) error {
 	if tr.Number != l.trials+1 {
 		return fmt.Errorf("append to run log: trial %d where trial %d belongs", tr.Number, l.trials+1)
 	}
-	if err := l.append(payload{Trial: &tr}); err != nil {
-		return fmt.Errorf("append trial %d to %s: %w", tr.Number, l.file.Name(), err)
+	if err := l.appendNamed(fmt.Sprintf("trial %d", tr.Number), payload{Trial: &tr}); err != nil {
+		return err
 	}
 	l.trials++
 	return nil
@@ -64,10 +64,7 @@ func (l *Log) Append(tr trial.Trial) error {
 
 // AppendExtra writes one of Contents.Extra. Its number is the caller's to choose.
 func (l *Log) AppendExtra(tr trial.Trial) error {
-	if err := l.append(payload{Extra: &tr}); err != nil {
-		return fmt.Errorf("append trial %d to %s: %w", tr.Number, l.file.Name(), err)
-	}
-	return nil
+	return l.appendNamed(fmt.Sprintf("trial %d", tr.Number), payload{Extra: &tr})
 }
 
 // AppendResult writes the step that ended the search. More trials may follow if the search is resumed.
@@ -75,10 +72,7 @@ func (l *Log) AppendResult(step trial.Step) error {
 	if step.Result == nil {
 		return errors.New("append to run log: a step without a result")
 	}
-	if err := l.append(payload{Result: &step}); err != nil {
-		return fmt.Errorf("append result to %s: %w", l.file.Name(), err)
-	}
-	return nil
+	return l.appendNamed("result", payload{Result: &step})
 }
 
 // AppendBeside writes Contents.Coexistence, after a result.
@@ -86,10 +80,7 @@ func (l *Log) AppendCoexistence(verdict []byte) error {
 	if len(verdict) == 0 {
 		return errors.New("append to run log: a verdict on coexistence without a text")
 	}
-	if err := l.append(payload{Coexistence: verdict}); err != nil {
-		return fmt.Errorf("append the verdict on coexistence to %s: %w", l.file.Name(), err)
-	}
-	return nil
+	return l.appendNamed("the verdict on coexistence", payload{Coexistence: verdict})
 }
 
 // AppendReport writes Contents.Report. It is the last record of a run: whatever is appended later outdates it.
@@ -97,8 +88,13 @@ func (l *Log) AppendReport(report []byte) error {
 	if len(report) == 0 {
 		return errors.New("append to run log: the report is empty")
 	}
-	if err := l.append(payload{Report: report}); err != nil {
-		return fmt.Errorf("append the report to %s: %w", l.file.Name(), err)
+	return l.appendNamed("the report", payload{Report: report})
+}
+
+// appendNamed says in its error what could not be appended.
+func (l *Log) appendNamed(what string, p payload) error {
+	if err := l.append(p); err != nil {
+		return fmt.Errorf("append %s to %s: %w", what, l.file.Name(), err)
 	}
 	return nil
 }
