@@ -207,8 +207,7 @@ func parseHit(rendered []byte) (*http.Request, []byte, error) {
 }
 
 func whyNoReply(err error, after time.Duration) string {
-	var late net.Error
-	if errors.As(err, &late) && late.Timeout() {
+	if late, is := errors.AsType[net.Error](err); is && late.Timeout() {
 		return fmt.Sprintf("%v within %s", errNoReply, units.Time(after))
 	}
 	if cause, is := err.(*url.Error); is { // its text repeats the address, which may hold a secret

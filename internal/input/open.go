@@ -159,8 +159,7 @@ func named(name string, err error) error {
 	if err == nil {
 		return nil
 	}
-	var withPath *fs.PathError
-	if errors.As(err, &withPath) {
+	if withPath, is := errors.AsType[*fs.PathError](err); is {
 		return &fs.PathError{Op: "open", Path: Name(name), Err: withPath.Err}
 	}
 	return fmt.Errorf("%s: %w", Name(name), err)

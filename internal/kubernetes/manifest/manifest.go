@@ -176,8 +176,7 @@ func (d *document) place(line int) string {
 
 func (d *document) explain(err error) error {
 	at := lineError{line: 1}
-	var wrong kubernetes.TypeError
-	if errors.As(err, &wrong) {
+	if wrong, is := errors.AsType[kubernetes.TypeError](err); is {
 		if line, word := d.unquoted(wrong); word != "" {
 			return fmt.Errorf("%s: %w; write %q, in quotes", d.place(line), err, word)
 		}
