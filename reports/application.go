@@ -215,9 +215,7 @@ func perPod(g trial.Goal, rate float64) string {
 // partCaveats are those of the workloads that get new values, each once.
 func partCaveats(r Run) (all []caveat) {
 	for _, part := range r.Parts() {
-		for _, c := range caveats(part) {
-			all = lists.AppendNew(all, c)
-		}
+		all = lists.AppendNew(all, caveats(part)...)
 	}
 	return all
 }

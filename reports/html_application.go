@@ -46,9 +46,7 @@ func newCallMap(r Run) *callMap {
 	}
 	var calls []trial.Call
 	for _, t := range r.Trials {
-		for _, c := range t.Observation.Calls {
-			calls = lists.AppendNew(calls, c)
-		}
+		calls = lists.AppendNew(calls, t.Observation.Calls...)
 	}
 	m := &callMap{Boxes: workloadBoxes(r), Table: document.Table{Head: []string{"Workload", "Calls", "Cost", "CPU"}}}
 	for _, b := range m.Boxes {

@@ -294,9 +294,7 @@ func (i *Incidents) AddTo(t *Trajectory) {
 	t.Restarted, t.EventsUnread = i.restarted, i.unread
 	t.Refused = append(i.since(i.first.Refusals, i.refusals), i.waiting...)
 	t.Evicted = i.disrupted
-	for _, text := range i.since(i.first.Evictions, i.evictions) {
-		t.Evicted = lists.AppendNew(t.Evicted, text)
-	}
+	t.Evicted = lists.AppendNew(t.Evicted, i.since(i.first.Evictions, i.evictions)...)
 }
 
 func (i *Incidents) since(before, now map[string]Event) []string {
