@@ -78,7 +78,7 @@ func TestJobGetsValues(t *testing.T) {
 
 func TestJobNeverRunsMoreOftenThanPlanned(t *testing.T) {
 	for most := 1; most <= 14; most++ {
-		trials, r := new(batchJob).search(t, "requests: {cpu: 1}", fmt.Sprintf("job: {}\ntuning: {qos: keep, budget: {trials: %d}}", most))
+		trials, r := new(batchJob).search(t, "requests: {cpu: 3}", fmt.Sprintf("job: {}\ntuning: {qos: keep, budget: {trials: %d}}", most))
 		if len(trials) > most || r.Verified != (most >= 5) { // generous limits, the request as a limit, and three runs
 			t.Errorf("budget %d: %d runs; %s", most, len(trials), r.Why)
 		}
