@@ -118,6 +118,8 @@ func (k KindLoad) String() string {
 	text := k.Name + ": " + scenarios.StatusCounts(k.Statuses)
 	if k.Statuses == nil && k.Hits > 0 { // messages have none
 		text += fmt.Sprintf("%d of %d ok", k.OK, k.Hits)
+	} else if k.Hits == 0 && k.ExtraHits > 0 {
+		text += fmt.Sprintf("%d of %d ok, after the load", k.ExtraOK, k.ExtraHits)
 	} else if len(k.Statuses) == 0 {
 		text += "no reply"
 	}

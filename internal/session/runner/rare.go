@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -28,6 +29,9 @@ func (t *activeTrial) sendRare(ctx context.Context) error {
 	traffic.Hits = RareHits(t.File)
 	if !t.SendsRare || len(traffic.Hits) == 0 || t.result == nil || t.stopped != "" || ctx.Err() != nil ||
 		t.step.Purpose == trial.Burst || t.step.Purpose == trial.Scaling {
+		return nil
+	}
+	if !sleep.For(ctx, time.Second) { // the window's last sample may be taken just after its end
 		return nil
 	}
 	result, err := t.Load(ctx, loadgen.Plan{Once: true, Volley: true, Traffic: traffic, Addresses: addresses(t.Workload.Instances()), Grace: time.Minute})

@@ -183,7 +183,7 @@ func TestLongWorkers(t *testing.T) {
 func (s workerSite) soakForAnHour(t *testing.T, file string) {
 	file = regexp.MustCompile(`(?s)\nscenarios:.*?\nslos:`).ReplaceAllString(file, "\nscenarios: [{name: soak, kind: soak, rate: 10/s, warmup: 10s, for: 1h}]\nslos:")
 	s.writeAll(t, map[string]string{"hour.yaml": regexp.MustCompile(`(?m)^    time: .*`).ReplaceAllString(file, "    time: 3h")})
-	code, printed := s.run(t, "check", "hour.yaml", "--yes", "-n", s.ns, "--slo", "p90 < 5s", "--slo", "errors < 1%",
+	code, printed := s.run(t, "check", s.object, "-f", "hour.yaml", "--yes", "-n", s.ns, "--slo", "p90 < 5s", "--slo", "errors < 1%",
 		"--load-from", "job", "--metrics", "sidecar", "--image", kube.PlimsollImage)
 	if t.Logf("exit code %d\n%s", code, printed); code != 0 {
 		t.FailNow()
