@@ -21,7 +21,7 @@ type version struct{ name, from, to string }
 // The slow ones come first. At 50 requests/s, 2,460 bytes are 422Mi an hour.
 var versions = slices.Concat(
 	[]version{{"a leak of 422Mi/h", "lostEach = 0", "lostEach = 2460"}, {"a leak of 200Mi/h", "lostEach = 0", "lostEach = 1165"}, {"a leak of 100Mi/h", "lostEach = 0", "lostEach = 583"}},
-	slices.Repeat([]version{{"more CPU", "10_000", "13_500"}, {"more memory", "cacheMi  = 40", "cacheMi  = 54"}, {"a doubled p99", "slowMs   = 20", "slowMs   = 42"}}, 3),
+	slices.Repeat([]version{{"more CPU", "6_000", "8_600"}, {"more memory", "cacheMi  = 40", "cacheMi  = 53"}, {"a doubled p99", "slowMs   = 20", "slowMs   = 42"}}, 3),
 	slices.Repeat([]version{{"unchanged", "// Command", "// The command"}}, 10))
 
 // TestStageJudgesVersions runs the generated pipeline with a generated scenario file. Each lane has its own repository and baseline.

@@ -13,15 +13,17 @@ import (
 )
 
 const (
-	rounds   = 10_000
+	rounds   = 6_000
 	cacheMi  = 40
 	lostEach = 0
 	slowMs   = 20
 )
 
+var kept = [][]byte{bytes.Repeat([]byte{1}, cacheMi<<20)}
+
 func main() {
 	debug.SetGCPercent(10)
-	kept, hits := [][]byte{bytes.Repeat([]byte{1}, cacheMi<<20)}, 0
+	hits := 0
 	var mutex sync.Mutex
 	http.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		sum := sha256.Sum256([]byte(r.URL.Path))
