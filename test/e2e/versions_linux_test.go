@@ -27,7 +27,7 @@ var versions = slices.Concat(
 // TestStageJudgesVersions runs the generated pipeline with a generated scenario file. Each lane has its own repository and baseline.
 func TestStageJudgesVersions(t *testing.T) {
 	if *lanes == 0 {
-		t.Skip("it takes 45 minutes: make check-versions")
+		t.Skip("it takes 25 minutes: make check-versions")
 	}
 	newFolder(t, "check.yaml") // skips if no cgroup can be written
 	source, err := os.ReadFile(filepath.Join("testdata", "versions", "main.go"))

@@ -120,7 +120,7 @@ func Comparable(trials []trial.Trial) []trial.Trial {
 // Compare compares Comparable trials by scenario.
 func Compare(before, after []trial.Trial) Comparison {
 	c := Comparison{Differences: []Difference{}}
-	before, after = Comparable(before), slices.DeleteFunc(Comparable(after), trial.Trial.WentOn) // see Of
+	before, after = Comparable(before), slices.DeleteFunc(Comparable(after), wentFarOn)
 	if len(before) == 0 || len(after) == 0 {
 		return c
 	}
@@ -157,6 +157,11 @@ func Compare(before, after []trial.Trial) Comparison {
 		c.Differences = append(c.Differences, s.difference(FalseAlarms/float64(len(shifts))))
 	}
 	return c
+}
+
+// wentFarOn is true of a soak whose service was much warmer and fuller than in one of the planned length.
+func wentFarOn(t trial.Trial) bool {
+	return t.WentOn() && t.Observation.Window > 2*t.Step.Lengths.Window
 }
 
 func sourceOf(t trial.Trial) string {

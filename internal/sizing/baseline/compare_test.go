@@ -278,3 +278,15 @@ func TestCompareAcrossSourcesOfCounters(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 }
+
+func TestASoakThatWentOnALittleIsCompared(t *testing.T) {
+	for window, want := range map[time.Duration]int{150 * time.Second: 4, 5 * time.Minute: 2} {
+		after := fourTrials()
+		for _, i := range []int{0, 2} {
+			after[i].Step.Settle, after[i].Step.Lengths, after[i].Observation.Window = &trial.Settle{}, &trial.Lengths{Window: 2 * time.Minute}, window
+		}
+		if got := find(t, Compare(fourTrials(), after).Differences, "CPU per hit").AfterTrials; got != want {
+			t.Errorf("soaks of %v: %d trials are compared, want %d", window, got, want)
+		}
+	}
+}

@@ -28,7 +28,7 @@ func TestAServiceIsReachedThroughAPortForward(t *testing.T) {
 	flags.KubeConfig = &s.Kubeconfig
 	client := http.Client{Transport: kubernetes.Services(flags)}
 	for address, works := range map[string]bool{"front." + s.ns + ":9090": true, "front." + s.ns: true, "front." + s.ns + ":1": false, "back." + s.ns: false} {
-		reply, err := client.Get("http://" + address + "/healthz")
+		reply, err := client.Get("http://" + address + "/ready")
 		if err == nil {
 			err = reply.Body.Close()
 		}
