@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -96,7 +97,7 @@ func levelsOf(r Run, l trial.Limit) (all []level) {
 	add("limit", r.Goal.Before.Limit(l), result.Settings.Limit(l))
 	add("request", r.Goal.Before.Request(l), result.Settings.Request(l))
 	if l.Resource == trial.Memory {
-		all = append(all, level{"live", "production's peak", livePeak(r, l)})
+		all = append(all, level{"live", "live peak", livePeak(r, l)})
 	}
 	all = slices.DeleteFunc(all, func(x level) bool { return x.value <= 0 })
 	slices.SortStableFunc(all, func(a, b level) int { return cmp.Compare(b.value, a.value) })
@@ -112,7 +113,7 @@ func livePeak(r Run, l trial.Limit) (most int64) {
 			}
 		}
 	}
-	return most
+	return most - most%int64(scenarios.MiB) // a label has no room for fractions
 }
 
 // highest names the top of a drawing. Tables have other maxima: with the start, without the warm-up, or with the page cache.
