@@ -192,8 +192,8 @@ kill: build ## kill -9 plimsoll at KILLS (200) random instants; nothing may be l
 check-noise: build ## CHECKS (30) checks of an unchanged service, and ten pull requests that change nothing; none may be red (30 minutes)
 	$(GO) test -count=1 -v -timeout 60m -run 'TestCheckNoise|TestStageOfARealService' ./test/e2e -args -checks=$(CHECKS) -unchanged=10
 
-check-versions: build ## the CI stage with default settings on ten unchanged versions and twelve worse ones, in LANES (8) repositories at once (45 minutes)
-	$(GO) test -count=1 -v -timeout 6h -parallel $(or $(LANES),8) -run TestStageJudgesVersions ./test/e2e -args -lanes=$(or $(LANES),8)
+check-versions: build ## the CI stage with default settings on ten unchanged versions and twelve worse ones, in LANES (11) repositories at once (25 minutes)
+	$(GO) test -count=1 -v -timeout 6h -parallel $(or $(LANES),11) -run TestStageJudgesVersions ./test/e2e -args -lanes=$(or $(LANES),11)
 
 restore: build ## restoring proven in a real API server: killed at every call, every fault; table to OUT
 	@$(MAKE) cluster-needs
