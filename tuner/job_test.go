@@ -118,3 +118,10 @@ func TestJobRequestRisesOnlyForADeadline(t *testing.T) {
 		}
 	}
 }
+
+func TestJobWithoutADeadlineStaysWithinItsBounds(t *testing.T) {
+	_, r := new(batchJob).search(t, "limits: {cpu: 100m}", "job: {}\ntuning: {qos: guaranteed, bounds: {cpu: {min: 200m, max: 2}}}")
+	if !r.Verified || r.Settings[0].CPULimit != 200 {
+		t.Errorf("%+v: %s", r.Settings, r.Why)
+	}
+}

@@ -252,7 +252,11 @@ func MostForJob(g trial.Goal, l trial.Limit) int64 {
 	if NeedsQuota(g, l.Container) {
 		return g.Steps.Down(trial.CPU, cmp.Or(g.Before.Request(l), g.Before.Limit(l)))
 	}
-	return g.Steps.Down(trial.CPU, g.Before.Limit(l))
+	today := g.Steps.Down(trial.CPU, g.Before.Limit(l))
+	if at := slices.IndexFunc(g.Limits, func(s trial.Searched) bool { return s.Limit == l }); at >= 0 && today > 0 {
+		return max(today, g.Limits[at].Min)
+	}
+	return today
 }
 
 // keptCPULimit is a limit above the request, or none. If a LimitRange has a default, there can't be none.
