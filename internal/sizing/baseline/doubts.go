@@ -53,7 +53,7 @@ func (c *Check) compareGrowth(g Goal, trials []trial.Trial) (doubt string) {
 		}
 		for _, u := range growing {
 			if u.IsNewLeak(t.Step, t.Observation.Window) {
-				c.find(Growth, true, u.Container, u.String()+"; it did not in the baseline", []trial.Trial{t})
+				c.find(Growth, true, u.Container, u.String()+"; that is faster than in the baseline", []trial.Trial{t})
 				return ""
 			} else if u.Steady || !settled {
 				doubt = u.String() + ". To tell whether that is a new leak, the soak needs \"for: auto\" and more time (--max-time)"
@@ -85,9 +85,11 @@ func unseen(all []Difference, trials []trial.Trial) string {
 	for _, t := range trials {
 		took += t.Elapsed
 	}
-	needed := time.Duration(min(longer*float64(took), float64(24*time.Hour))) + defaultTime
-	return fmt.Sprintf("The trials varied too much: %s. To see less, give both the baseline and the check about %s (--max-time)",
-		strings.Join(hidden, ", and "), units.Time(needed.Round(time.Minute)))
+	needed := "more than a day"
+	if all := longer * float64(took); all < float64(24*time.Hour) {
+		needed = "about " + units.Time((time.Duration(all) + defaultTime).Round(time.Minute))
+	}
+	return fmt.Sprintf("The trials varied too much: %s. To rule that out, the baseline and the check each need %s (--max-time)", strings.Join(hidden, ", and "), needed)
 }
 
 // wantsMore is true if more trials than usual are worth their time. A baseline gets them only if the user has allowed extra time.
