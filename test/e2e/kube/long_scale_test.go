@@ -100,7 +100,7 @@ func TestLongSuggestedScaledObject(t *testing.T) {
 	t.Parallel()
 	s, scaled := risingSite(t, "keda")
 	s.KEDA(t, s.ns)
-	prometheus := "http://" + startPrometheus(t, fmt.Sprintf(scrapingPods, s.listPods(t)))
+	prometheus := "http://" + kube.StartPrometheus(t, fmt.Sprintf(scrapingPods, s.listPods(t)))
 	s.Apply(t, s.ns, strings.ReplaceAll(scaled, "http://prometheus-operated.monitoring:9090", prometheus))
 	kube.Await(t, "the HPA of KEDA", func(ctx context.Context) bool {
 		_, err := s.Clients.AutoscalingV2().HorizontalPodAutoscalers(s.ns).Get(ctx, "keda-hpa-web", metav1.GetOptions{})

@@ -78,7 +78,7 @@ func TestVerifyWithTraefik(t *testing.T) {
 	if s.Machine == "" {
 		t.Skip("Pods can be reached only on a cluster of ours")
 	}
-	front, metrics := freeAddress(t), freeAddress(t)
+	front, metrics := kube.FreeAddress(t), kube.FreeAddress(t)
 	traefik := exec.CommandContext(t.Context(), program, "--providers.kubernetesingress.namespaces="+s.ns, "--entrypoints.web.address="+front,
 		"--entrypoints.metrics.address="+metrics, "--metrics.prometheus.entrypoint=metrics", "--global.checknewversion=false")
 	traefik.Env = s.Environment()
@@ -86,7 +86,7 @@ func TestVerifyWithTraefik(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = traefik.Wait() }) // the end of the test kills it
-	address := startPrometheus(t, fmt.Sprintf("scrape_configs: [{job_name: traefik, scrape_interval: 1s, static_configs: [{targets: [%q]}]}]", metrics))
+	address := kube.StartPrometheus(t, fmt.Sprintf("scrape_configs: [{job_name: traefik, scrape_interval: 1s, static_configs: [{targets: [%q]}]}]", metrics))
 	s.Kubectl(t, "-n", s.ns, "set", "resources", "deploy/web", "--limits=memory=100Mi")
 	s.awaitReady(t)
 	if code, printed := s.run(t, "init", "deploy/web", "-n", s.ns, "-o", "web.plimsoll.yaml"); code != 0 {

@@ -1,43 +1,20 @@
 package kube
 
 import (
-	"context"
-	"fmt"
 	"io/fs"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/trial"
 )
-
-// scraping is what the chart kube-prometheus-stack drops of cAdvisor's series, as of its version 62.
-const scraping = `
-global: {scrape_interval: 30s}
-scrape_configs:
-- job_name: kubelet
-  scheme: https
-  metrics_path: /metrics/cadvisor
-  authorization: {credentials_file: %s}
-  tls_config: {insecure_skip_verify: true}
-  static_configs: [{targets: ["%s:10250"]}]
-  metric_relabel_configs:
-  - {source_labels: [__name__], action: drop, regex: "container_cpu_(cfs_throttled_seconds_total|load_average_10s|system_seconds_total|user_seconds_total)"}
-  - {source_labels: [__name__], action: drop, regex: "container_memory_(mapped_file|swap)"}
-  - {source_labels: [__name__], action: drop, regex: "container_(file_descriptors|tasks_state|threads_max)"}
-  - {source_labels: [__name__], action: drop, regex: "container_spec.*"}
-  - {source_labels: [id, pod], action: drop, regex: ".+;"}
-`
 
 // A real Prometheus with the relabelings of kube-prometheus-stack, behind a proxy that asks for a token and a tenant, is
 // enough to judge a trial. Neither is printed or saved.
@@ -90,65 +67,6 @@ func TestRealPrometheus(t *testing.T) {
 // prometheus scrapes the kubelet with the rights of a ServiceAccount, and returns its own address.
 func (s site) prometheus(t *testing.T) string {
 	t.Helper()
-	if s.Machine == "" {
-		t.Skip("the node's address is known only on a cluster of ours")
-	}
 	grantReader(t, s.Clients, s.ns, true)
-	token := strings.TrimSpace(s.Kubectl(t, "-n", s.ns, "create", "token", "plimsoll-reader", "--duration", "1h"))
-	node := s.Kubectl(t, "get", "nodes", "-o", `jsonpath={.items[0].status.addresses[?(@.type=="InternalIP")].address}`)
-	file := filepath.Join(t.TempDir(), "token")
-	if err := os.WriteFile(file, []byte(token), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return startPrometheus(t, fmt.Sprintf(scraping, file, node))
-}
-
-// startPrometheus starts a real one until the test ends, and returns its address.
-func startPrometheus(t *testing.T, config string) string {
-	t.Helper()
-	program, err := exec.LookPath("prometheus")
-	if err != nil {
-		t.Skip("there is no prometheus: apt-get install prometheus")
-	}
-	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, "prometheus.yml"), []byte(config), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	address := freeAddress(t)
-	cmd := exec.Command(program, "--config.file", filepath.Join(dir, "prometheus.yml"), "--storage.tsdb.path", filepath.Join(dir, "data"), "--web.listen-address", address)
-	var log strings.Builder
-	cmd.Stdout, cmd.Stderr = &log, &log
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		_ = cmd.Process.Kill()
-		_ = cmd.Wait()
-		if t.Failed() {
-			t.Log(log.String())
-		}
-	})
-	kube.Await(t, "Prometheus", func(ctx context.Context) bool {
-		request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+"/-/ready", nil)
-		if err != nil {
-			t.Fatal(err)
-		}
-		reply, err := http.DefaultClient.Do(request)
-		if err != nil {
-			return false
-		}
-		_ = reply.Body.Close()
-		return reply.StatusCode == http.StatusOK
-	})
-	return address
-}
-
-func freeAddress(t *testing.T) string {
-	t.Helper()
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer free.Close()
-	return free.Addr().String()
+	return s.ScrapeKubelet(t, s.ns, "plimsoll-reader")
 }

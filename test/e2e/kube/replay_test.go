@@ -300,7 +300,7 @@ func TestLongForecastIsEarlier(t *testing.T) {
 		rising, held := min(max(at-quiet, 0), surgeTime).Seconds(), max(at-quiet-surgeTime, 0).Seconds()
 		return fmt.Sprintf("http_requests_total %.0f", surgeFrom*at.Seconds()+surgeRise*rising*(rising/2+held))
 	})
-	prometheus := "http://" + startPrometheus(t, fmt.Sprintf(`{global: {scrape_interval: 15s}, scrape_configs: [{job_name: web, static_configs: [{targets: ["%s:%d"]}]}]}`, s.Machine, port))
+	prometheus := "http://" + kube.StartPrometheus(t, fmt.Sprintf(`{global: {scrape_interval: 15s}, scrape_configs: [{job_name: web, static_configs: [{targets: ["%s:%d"]}]}]}`, s.Machine, port))
 	for _, name := range []string{"reactive", "ahead"} {
 		s.Apply(t, s.ns, fmt.Sprintf(unplaced, name, 6, port)+fmt.Sprintf(reactiveScaledObject, name, prometheus))
 	}

@@ -177,7 +177,7 @@ func TestProductionSuffers(t *testing.T) {
 		var failed atomic.Int64
 		shop := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "orders_failed", failed.Load()) }))
 		defer shop.Close()
-		address := startPrometheus(t, "scrape_configs: [{job_name: shop, scrape_interval: 1s, static_configs: [{targets: ["+shop.Listener.Addr().String()+"]}]}]")
+		address := kube.StartPrometheus(t, "scrape_configs: [{job_name: shop, scrape_interval: 1s, static_configs: [{targets: ["+shop.Listener.Addr().String()+"]}]}]")
 		s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
 		s.stopsLoad(t, "--abort-when is true: orders_failed > 0", func() { failed.Add(1) },
 			"--metrics", "metrics-server", "--prometheus-url", "http://"+address, "--abort-when", "orders_failed > 0")
@@ -194,7 +194,7 @@ func TestARunReadsOneCluster(t *testing.T) {
 		}
 	}))
 	defer both.Close()
-	url := "http://" + startPrometheus(t,
+	url := "http://" + kube.StartPrometheus(t,
 		"scrape_configs: [{job_name: both, scrape_interval: 1s, static_configs: [{targets: ["+both.Listener.Addr().String()+"]}]}]")
 	kube.Await(t, "a scrape", func(ctx context.Context) bool {
 		is, _ := prometheus.Config{URL: url}.Client(time.Second).True(ctx, "orders_failed offset 2s")
