@@ -10,6 +10,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -153,7 +154,7 @@ func (r Run) exceedsRequest(t trial.Trial) bool {
 	return t.Step.Soak() && passed(t) && slices.ContainsFunc(t.Observation.Containers, func(c trial.ContainerUse) bool {
 		s, _ := t.Step.Settings.Of(c.Container)
 		warm := trial.WarmUseOf(r.Goal, t, c.Container, 0)
-		return s.CPURequest > 0 && warm != nil && warm.Mean > s.CPURequest.Cores() ||
+		return warm != nil && policy.ExceedsRequest(r.Goal, s.CPURequest, warm.Mean) ||
 			s.MemoryRequest > 0 && c.WorkingSet != nil && *c.WorkingSet > s.MemoryRequest
 	})
 }

@@ -238,8 +238,8 @@ tuning:
   bounds:
     cpu: {min: 50m, max: 4}
     memory: {min: 16Mi, max: 4Gi}
-  # Added to the lowest limits that passed.
-  headroom: {cpu: @HEADROOM_CPU@, memory: @HEADROOM_MEMORY@}
+  # Added to the lowest limits that passed. A CPU request below its limit needs less, because the Pod may exceed it.
+  headroom: {cpu: @HEADROOM_CPU@, memory: @HEADROOM_MEMORY@, cpu_request: 5%}
   # keep: a Guaranteed Pod stays so, a CPU request without a limit gets none, and a CPU limit above the request keeps its room.
   # Or one for all containers: guaranteed, burstable, no-cpu-limit.
   qos: keep

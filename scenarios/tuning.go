@@ -58,6 +58,8 @@ type Tuning struct {
 type Headroom struct {
 	CPU    float64 `json:"cpu_ratio"`
 	Memory float64 `json:"memory_ratio"`
+	// CPURequest replaces CPU for a request that follows the warm usage; nil: it does not.
+	CPURequest *float64 `json:"cpu_request_ratio,omitempty"`
 }
 
 // DefaultHeadroom is that of a file that names none.
@@ -95,6 +97,8 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 		{key: "headroom", value: object(nil, "tuning.headroom", func() []field {
 			return []field{
 				{key: "cpu", value: scalar(&t.Headroom.CPU, percent(0, 2)), doc: "The margin for CPU requests and limits."},
+				{key: "cpu_request", value: optional(&t.Headroom.CPURequest, func(ratio *float64) value { return scalar(ratio, percent(0, 2)) }),
+					doc: "The margin for a CPU request that follows the warm usage. Default: the same as `cpu`."},
 				{key: "memory", value: scalar(&t.Headroom.Memory, percent(0, 2)), doc: "The margin for memory limits. Memory requests normally get half this margin."},
 			}
 		}), doc: "The safety margin on top of what the trials needed. Plimsoll raises it if a trial at the recommended value fails."},

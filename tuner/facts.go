@@ -73,6 +73,7 @@ func figureOf(t *trial.Trial, amount float64) policy.Figure {
 }
 
 // liveUses are the newest facts from production. A figure that has hardly grown stays as it was, or the confirming trials would never end.
+// A warm CPU request needs no new trial.
 func (s *search) liveUses(l trial.Limit) (all []trial.LiveUse) {
 	sizedFor := map[trial.LiveKind]trial.LiveUse{}
 	for _, t := range s.trials {
@@ -83,7 +84,7 @@ func (s *search) liveUses(l trial.Limit) (all []trial.LiveUse) {
 			if use.Limit != l {
 				continue
 			}
-			if so, seen := sizedFor[use.Kind]; !seen || policy.Outgrew(s.goal, l.Resource, float64(so.Amount), float64(use.Amount)) {
+			if so, seen := sizedFor[use.Kind]; !seen || use.Amount > so.Amount && policy.IsWarm(s.goal, l) || policy.Outgrew(s.goal, l.Resource, float64(so.Amount), float64(use.Amount)) {
 				sizedFor[use.Kind] = use
 			}
 			all = append(slices.DeleteFunc(all, func(u trial.LiveUse) bool { return u.Kind == use.Kind }), sizedFor[use.Kind])

@@ -92,7 +92,7 @@ var mayImport = map[string][]string{
 		"operator/api", "operator/policy", "operator/archive", "session/cluster/load", "sizing/baseline", "loadgen"},
 	"session/event":  {"trial", "autoscaling", "store/runlog", "reports", "session/runner"},
 	"session/runner": {"workload/group", "scenarios", "trial", "trial/metric", "sizing/runtimes", "autoscaling", "observer", "loadgen", "workload"},
-	"reports":        {"display/document", "display/printable", "scenarios", "display/units", "trial", "trial/metric", "sizing/baseline", "autoscaling", "autoscaling/replay", "sizing/capacity", "sizing/envelope", "store/oldkeys", "display/shell", "sizing/ranking"},
+	"reports":        {"display/document", "display/printable", "scenarios", "display/units", "trial", "trial/metric", "sizing/baseline", "autoscaling", "autoscaling/replay", "sizing/capacity", "sizing/envelope", "store/oldkeys", "display/shell", "sizing/ranking", "sizing/policy"},
 }
 
 // unrestricted folders may import everything.

@@ -81,6 +81,15 @@ func headroomOf(g trial.Goal, r trial.Resource) float64 {
 	return g.Tuning.Headroom.Memory
 }
 
+func warmHeadroom(g trial.Goal) float64 {
+	return *cmp.Or(g.Tuning.Headroom.CPURequest, &g.Tuning.Headroom.CPU)
+}
+
+// ExceedsRequest is true if a warm container uses more cores than its CPU request was sized for, by more than runs differ: the headroom of a limit.
+func ExceedsRequest(g trial.Goal, request scenarios.MilliCPU, cores float64) bool {
+	return request > 0 && cores > request.Cores()*max((1+g.Tuning.Headroom.CPU)/(1+warmHeadroom(g)), 1)
+}
+
 // WorthATrial is true if the limit would be clearly lower with the facts that a trial might bring.
 func WorthATrial(g trial.Goal, now, hoped Facts) bool {
 	return float64(Size(g, now).Limit.Amount) > worthATrial*float64(Size(g, hoped).Limit.Amount)
@@ -302,26 +311,27 @@ func (s sizing) keptCPULimit(request float64) Value {
 	return l.largest(s.goal.Steps.Down(trial.CPU, most), cutToBounds)
 }
 
-// warmCPURequest:
+// warmCPURequest has a headroom of its own, because a Pod that exceeds its request is not throttled:
 //
 //	used        what the warm service uses at the highest rate, plus headroom
 //	production  what the live Pods use, plus headroom
 func (s sizing) warmCPURequest(limit int64) Value {
+	s.headroom = warmHeadroom(s.goal)
 	l := floors{sizing: s}
 	if s.Warm == nil {
 		today := cmp.Or(s.goal.Before.Request(s.Limit), s.goal.Before.Limit(s.Limit), int64(scenarios.ConservativeCPU))
 		l.exactly(trial.FromToday, today, "kept: its usage is not known")
 		return l.request(limit)
 	}
-	used, steps := 1000*s.Warm.AtPeak, s.goal.Steps
+	used := 1000 * s.Warm.AtPeak
 	if used*(1+s.headroom) < smallRequest {
-		steps.CPU = smallSteps
+		l.goal.Steps.CPU = smallSteps
 	}
 	why := "it used %s when warm%s"
 	if s.Warm.AtPeak > s.Warm.P95 {
 		why = "it would use %s at the peak rate%s"
 	}
-	l.exactly(trial.FromUsage, steps.RoundUp(trial.CPU, used*(1+s.headroom)), why, s.text(used), s.onTop())
+	l.add(trial.FromUsage, used*(1+s.headroom), why, s.text(used), s.onTop())
 	l.atLeast(leastRequest)
 	return l.request(limit)
 }

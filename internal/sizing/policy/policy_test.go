@@ -131,3 +131,28 @@ func TestAJobThatEndsFarSoonerThanItsRealRunsIsNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestAWarmCPURequestHasItsOwnHeadroom(t *testing.T) {
+	for name, c := range map[string]struct {
+		headroom      *float64
+		live, request int64
+	}{
+		"a file without the key": {nil, 0, 480},
+		"a generated file":       {new(0.05), 0, 420},
+		"none":                   {new(0.0), 0, 400},
+		"the live Pods use more": {new(0.05), 600, 630},
+	} {
+		goal := today()
+		goal.Limits = []trial.Searched{{Limit: trial.Limit{Container: "app", Resource: trial.CPU}, Min: 50, Max: 4000}}
+		goal.Before[0].CPURequest, goal.Before[0].CPULimit = 1000, 2000
+		goal.Tuning.QoS, goal.Tuning.CPURequest, goal.Tuning.Headroom.CPURequest = scenarios.Keep, scenarios.WarmUsage, c.headroom
+		got := Size(goal, Facts{Searched: goal.Limits[0], Warm: &trial.WarmUse{P95: 0.4, AtPeak: 0.4}, Live: []trial.LiveUse{{Kind: trial.LiveUsage, Amount: c.live}}})
+		if got.Request.Amount != c.request || got.Limit.Amount != 2000 {
+			t.Errorf("%s: %+v", name, got)
+		}
+		used, request := float64(max(c.live, 400))/1000, scenarios.MilliCPU(c.request)
+		if ExceedsRequest(goal, request, 1.15*used) || !ExceedsRequest(goal, request, 1.25*used) {
+			t.Errorf("%s: a check should name 25%% more usage, and not 15%%", name)
+		}
+	}
+}
