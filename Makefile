@@ -40,10 +40,10 @@ IMAGE ?= ghcr.io/plimsoll/plimsoll:$(subst +,-,$(VERSION))
 BUILD = CGO_ENABLED=0 $(GO) build -trimpath -ldflags '-buildid= -s -w -X main.buildVersion=$(VERSION)'
 
 # These tests start the programs of `make build`; without the variables each test builds its own.
-kill check-noise check-versions restore e2e-v2 e2e-long oracle-pods hold days learned compare: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
+kill check-noise check-versions restore e2e-v2 e2e-long oracle-pods hold days learned compare rollout: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
 kill check-noise restore e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
 
-.PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-pods hold days learned compare oracle-soak oracle-capacity full-node kill check-noise check-versions screenshots restore test-v2 oracle-v2
+.PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-pods hold days learned compare rollout oracle-soak oracle-capacity full-node kill check-noise check-versions screenshots restore test-v2 oracle-v2
 .PHONY: site examples cluster cluster-down cluster-needs vm-needs e2e e2e-engine e2e-v2 e2e-kind e2e-long image image-push release release-tools release-dry-run clean
 
 help: ## print this list
@@ -174,11 +174,16 @@ learned: build ## three services under a mixed load are tuned without --path: fr
 	@test/oracle/services/httpbin/install.sh metrics
 	$(GO) test -count=1 -v -timeout 2h -parallel 3 -run TestLearned ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/learned' -services='$(SERVICES)' -learn -hold=4m
 
-# Its steps are kept beside those of hold.
-compare: build ## after make hold: our values, KRR's and the VPA's each carry the load for COMPARE (15m) on a busy node, TOGETHER (1) sets at a time
+# Steps that have ended are kept in .cache/oracle/compare/SERVICE: remove a folder to run its step again.
+compare: build ## our values, KRR's and the VPA's live through eight hard days, or DAYS=2,5, twice; then four CPU headrooms do. 90 minutes
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
-	$(GO) test -count=1 -v -timeout 12h -parallel 25 -run TestCompare ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/hold' -services='$(SERVICES)' -hold='$(HOLD)' \
-		-compare='$(or $(COMPARE),15m)' -together='$(or $(TOGETHER),1)'
+	@$(call install,nodejs httpbin caddy radicale tomcat-g1-17 webdis prometheus)
+	$(GO) test -count=1 -v -timeout 12h -parallel 25 -run TestCompare ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/compare' -compare -days='$(DAYS)' -hold=4m
+
+rollout: build ## tune Tomcat with its HPA, and replace its Pods under load: the HPA must add none; 30 minutes
+	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
+	@test/oracle/services/tomcat/install.sh
+	$(GO) test -count=1 -v -timeout 3h -run TestRolloutUnderHPA ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/rollout'
 
 oracle-capacity: ORACLE = -capacity
 oracle-capacity: oracle ## plimsoll capacity, then a sweep for the highest rate that passes

@@ -3,11 +3,11 @@ package pods
 import (
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 func writeRow(w io.Writer, cells ...string) {
@@ -20,58 +20,57 @@ func writeHead(w io.Writer, cells ...string) {
 }
 
 // monthly is the price of the requests.
-func monthly(r scenarios.Resources) float64 {
+func monthly(settings trial.Settings) (sum float64) {
 	p := scenarios.DefaultPrices()
-	return r.CPURequest.Cores()*p.Core + float64(r.MemoryRequest)/float64(scenarios.GiB)*p.GiB
+	for _, c := range settings {
+		sum += c.CPURequest.Cores()*p.Core + float64(c.MemoryRequest)/float64(scenarios.GiB)*p.GiB
+	}
+	return sum
 }
 
-// tally sums up one set of values.
-type tally struct {
-	ran, held int
-	cost      float64
-	// overUsage are the CPU requests over the warm p95.
-	overUsage []float64
-}
-
-// writeCompareTables writes a row for each service and set of values that has run, then one for each set.
+// writeCompareTables writes a row for each run of a set of values, and the sums of the ordinary day. It fails the test for a day that Plimsoll lost.
 func writeCompareTables(t *testing.T, w io.Writer) {
-	tallies := make([]tally, len(valueSets))
-	writeHead(w, "service", "values", "CPU request", "÷ warm p95", "memory request / limit", "a month", "kills", "SLOs", "held", "node busy", "machine's load, mean / most")
-	for _, h := range heldServices {
-		for i, set := range valueSets {
-			r := h.result(t, set.name)
-			if r == nil || h.result(t, "hold") == nil {
-				continue
+	writeHead(w, "day", "service", "run", "values", "CPU and memory: request / limit", "a month", "held", "SLOs", "node busy", "machine's load")
+	for _, d := range hardDays {
+		sized := d.sized(t)
+		if sized != nil && sized.Exit != 0 {
+			t.Errorf("day %s: tune ended with exit code %d: %s", d.id, sized.Exit, sized.Result.Why)
+		}
+		for _, s := range passes {
+			for _, set := range s.sets {
+				r := d.result(t, s.step(d, set))
+				if r == nil || sized == nil {
+					continue
+				}
+				settings, load := set.values(t, sized), ""
+				if r.Took > 0 { // else it was killed before its load
+					load = fmt.Sprintf("%.1f", r.Load)
+				}
+				writeRow(w, d.id+": "+d.title, d.name, s.name, set.name, settingsText(settings), fmt.Sprintf("$%.2f", monthly(settings)), r.heldText(), r.slosText(),
+					fmt.Sprintf("%.0f%%", 100*r.Busy), load)
+				if set.name == tools[0].name && len(r.faults()) > 0 {
+					t.Errorf("day %s, %s run: %s", d.id, s.name, strings.Join(r.faults(), "; "))
+				}
 			}
-			values, kills := r.Hold.Containers[0].Applied.Resources, int64(0)
-			for _, u := range r.Hold.Containers {
-				kills += max(u.kills(), int64(u.Restarts))
-			}
-			over, sum := float64(values.CPURequest)/h.history(t, "hold").cpu(0.95, cpuWindow), &tallies[i]
-			sum.ran, sum.cost, sum.overUsage = sum.ran+1, sum.cost+monthly(values), append(sum.overUsage, over)
-			if len(r.faults()) == 0 {
-				sum.held++
-			}
-			writeRow(w, h.name, set.title, values.CPURequest.String(), fmt.Sprintf("%.2f", over), fmt.Sprintf("%v / %v", values.MemoryRequest, values.MemoryLimit),
-				fmt.Sprintf("$%.2f", monthly(values)), fmt.Sprint(kills), r.slosText(), r.heldText(), fmt.Sprintf("%.0f%%", 100*r.Busy), fmt.Sprintf("%.1f / %.1f", r.Load, r.MostLoad))
 		}
 	}
 	_, _ = fmt.Fprintln(w)
-	writeHead(w, "values", "held", "a month", "Plimsoll's cost ÷ this", "CPU request ÷ warm p95: median / most")
-	for i, sum := range tallies {
-		if sum.ran == 0 {
-			continue
+	writeHead(w, "values", "containers of the ordinary day", "a month")
+	for _, set := range append(headroomSets(), tools...) {
+		var all trial.Settings
+		for _, d := range hardDays {
+			if sized := d.sized(t); d.id == ordinary && sized != nil {
+				all = append(all, set.values(t, sized)...)
+			}
 		}
-		slices.Sort(sum.overUsage)
-		ratio := "" // only of the same services
-		if tallies[0].ran == sum.ran {
-			ratio = fmt.Sprintf("%.2f", tallies[0].cost/sum.cost)
-		}
-		writeRow(w, valueSets[i].title, fmt.Sprintf("%d of %d", sum.held, sum.ran), fmt.Sprintf("$%.2f", sum.cost), ratio,
-			fmt.Sprintf("%.2f / %.2f", (sum.overUsage[(sum.ran-1)/2]+sum.overUsage[sum.ran/2])/2, sum.overUsage[sum.ran-1]))
+		writeRow(w, set.name, settingsText(all), fmt.Sprintf("$%.2f", monthly(all)))
 	}
-	if r := autoscaled().result(t, "hpa"); r != nil {
-		_, _ = fmt.Fprintf(w, "\nA rollout under the HPA: %d Pods before, %d at most; without the behavior, %d. %s. Machine's load %.1f / %.1f\n",
-			r.Rollouts.Before, r.Rollouts.With, r.Rollouts.Without, r.slosText(), r.Load, r.MostLoad)
+}
+
+func settingsText(settings trial.Settings) string {
+	var all []string
+	for _, c := range settings {
+		all = append(all, fmt.Sprintf("%v / %s, %v / %v", c.CPURequest, trial.CPU.Text(int64(c.CPULimit)), c.MemoryRequest, c.MemoryLimit))
 	}
+	return strings.Join(all, "; ")
 }

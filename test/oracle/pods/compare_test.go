@@ -1,201 +1,186 @@
 package pods
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
 	"os"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/trial"
+	"github.com/plimsoll/plimsoll/tuner"
 )
 
 var (
-	compared = flag.Duration("compare", 0, "how long each set of values carries the load; 0: TestCompare does not run")
-	together = flag.Int("together", 1, "how many sets of values run at the same time")
+	compares = flag.Bool("compare", false, "run TestCompare; each day is judged for as long as -hold says")
+	dayIDs   = flag.String("days", "", "days of TestCompare, separated by commas; all if empty")
 )
 
-// valueSet is one way to size a service. Its name is that of its step.
+// valueSet is one way to size a service.
 type valueSet struct {
-	name, title string
-	// needs is the step that its values come from.
-	needs  string
-	values func(*testing.T, held) scenarios.Resources
+	name   string
+	values func(t *testing.T, sized *result) trial.Settings
 }
 
-var valueSets = []valueSet{
-	{"ours", "Plimsoll", "tune", func(t *testing.T, h held) scenarios.Resources {
-		return h.result(t, "tune").Result.Settings[0].Resources
-	}},
-	{"krr-half", "KRR, history at half the peak", "half", func(t *testing.T, h held) scenarios.Resources { return h.history(t, "half").krr() }},
-	{"krr", "KRR", "hold", func(t *testing.T, h held) scenarios.Resources { return h.history(t, "hold").krr() }},
-	{"vpa", "VPA", "hold", func(t *testing.T, h held) scenarios.Resources {
-		return h.history(t, "hold").vpa(h.result(t, "tune").Goal.Before[0].Resources)
-	}},
+var tools = []valueSet{
+	{"Plimsoll", func(_ *testing.T, r *result) trial.Settings { return r.Result.Settings }},
+	{"KRR", func(_ *testing.T, r *result) trial.Settings { return r.KRR }},
+	{"VPA", func(_ *testing.T, r *result) trial.Settings { return r.VPA }},
 }
+
+// headroomSets are what the tuner makes of the same trials with each headroom. No trial depends on a warm CPU request.
+func headroomSets() (sets []valueSet) {
+	for _, ratio := range headrooms {
+		sets = append(sets, valueSet{fmt.Sprintf("%.0f-percent", 100*ratio), func(t *testing.T, r *result) trial.Settings {
+			r.Goal.Tuning.Headroom.CPURequest = &ratio
+			step := tuner.Decide(r.Goal, r.Trials)
+			if step.Result == nil {
+				t.Fatalf("the search would go on: %s", step.Reason)
+			}
+			return step.Result.Settings
+		}})
+	}
+	return sets
+}
+
+// pass runs some days once, with several sets of values.
+type pass struct {
+	name   string
+	rounds [][]string
+	sets   []valueSet
+	// greedy: the neighbour takes all the CPU that it can get. Otherwise it uses what it requests.
+	greedy bool
+}
+
+var passes = []pass{
+	{name: "first", rounds: rounds, sets: tools},
+	{name: "second", rounds: rounds, sets: tools},
+	{name: "headroom", rounds: [][]string{{ordinary}}, sets: headroomSets()},
+	{name: "headroom-greedy", rounds: [][]string{{ordinary}}, sets: headroomSets(), greedy: true},
+}
+
+func (s pass) step(d hardDay, set valueSet) string { return d.step(s.name + "-" + set.name) }
 
 const (
-	// compareWarmup is not judged. The rollout later on is.
-	compareWarmup = time.Minute
-	// apart is the time between the loads of a round, and so between its rollouts: nobody deploys everything at once.
-	apart = 10 * time.Second
-	// busyShare of the node's CPU is what the neighbour fills up to.
-	busyShare = 0.7
+	// dayWarmup is not judged on the SLOs. Kills count from a Pod's start.
+	dayWarmup = time.Minute
+	// apart is the time between the services of a round, and so between their rollouts: nobody deploys everything at once.
+	apart = 15 * time.Second
 )
 
-// TestCompare needs the results of TestHold.
+// TestCompare sizes each of hardDays in three ways, and lets all three live through the day at the same time.
 func TestCompare(t *testing.T) {
-	if *state == "" || *compared == 0 || *length == 0 {
-		t.Skip("it takes hours: make compare")
+	if *state == "" || !*compares {
+		t.Skip("it takes 90 minutes: make compare")
 	}
 	t.Cleanup(func() { writeCompareTables(t, os.Stdout) })
 	start := newProofs(t)
-	t.Run("half", func(t *testing.T) {
-		for i, h := range tunedServices(t) {
-			t.Run(h.name, func(t *testing.T) {
+	days := slices.DeleteFunc(slices.Clone(hardDays), func(d hardDay) bool { return !chosen(*dayIDs, d.id) || !chosen(*names, d.name) })
+	if chosen(*steps, "tune") {
+		t.Run("tune", func(t *testing.T) { sizeDays(t, start, days) })
+	}
+	for _, s := range passes {
+		for _, round := range s.rounds {
+			due := slices.DeleteFunc(slices.Clone(days), func(d hardDay) bool { return !slices.Contains(round, d.id) || !s.isDue(t, d) })
+			if len(due) > 0 {
+				t.Run(s.name, func(t *testing.T) { s.run(t, start, due) })
+			}
+		}
+	}
+}
+
+// isDue is true if any set lacks its result. Then all run again, because they must run at the same time.
+func (s pass) isDue(t *testing.T, d hardDay) bool {
+	return chosen(*steps, s.name) && d.sized(t) != nil && slices.ContainsFunc(s.sets, func(set valueSet) bool { return d.result(t, s.step(d, set)) == nil })
+}
+
+func (s pass) run(t *testing.T, start starter, days []hardDay) {
+	s.addNeighbour(t, days[0].service)
+	for i, d := range days {
+		for _, set := range s.sets {
+			t.Run(s.step(d, set)+"-"+d.name, func(t *testing.T) {
 				t.Parallel()
-				if p := start(t, h, "half"); p.due("half") {
-					p.wait(time.Duration(i) * apart)
-					p.hold("half", p.result(t, "tune").Goal.Before)
-				}
+				p := start(t, held{service: d.service}, s.name)
+				p.wait(time.Duration(i) * apart)
+				d.live(p, s.step(d, set), set.values(t, d.sized(t)))
 			})
 		}
-	})
-	t.Run("hpa", func(t *testing.T) { rollOutUnderHPA(t, start) })
-	for sets := range slices.Chunk(valueSets, *together) {
-		t.Run(sets[0].name, func(t *testing.T) { compareRound(t, start, sets) })
 	}
 }
 
-// tunedServices are those of the chosen ones that have confirmed values.
-func tunedServices(t *testing.T) []held {
-	return slices.DeleteFunc(chosenServices(t), func(h held) bool {
-		r := h.result(t, "tune")
-		if r == nil || r.Exit != 0 {
-			t.Errorf("%s has no confirmed values", h.name)
+// addNeighbour starts a Pod that requests a quarter of the node, and does not give way to a start or a burst.
+func (s pass) addNeighbour(t *testing.T, withShell service) {
+	c, cpu := shared.Start(t), 250*runtime.NumCPU()
+	key, loops := "limits", cpu/1000+1
+	if s.greedy {
+		key, loops = "requests", runtime.NumCPU()
+	}
+	namespace := c.Namespace(t, nil)
+	c.Apply(t, namespace, fmt.Sprintf(`{apiVersion: v1, kind: Pod, metadata: {name: neighbour}, spec: {terminationGracePeriodSeconds: 0, activeDeadlineSeconds: %.0f,
+  containers: [{name: spin, image: %q, command: [sh, -c, '%swait'], resources: {%s: {cpu: %dm}}}]}}`,
+		(*length+10*time.Minute).Seconds(), withShell.loadImage(t, c), strings.Repeat("while :; do :; done & ", loops), key, cpu))
+	c.Kubectl(t, "-n", namespace, "wait", "pod/neighbour", "--for=condition=Ready", "--timeout=2m")
+}
+
+// live runs the day with one set of values. It ends at the first kill: a Pod that restarts all the time would disturb the others.
+func (d hardDay) live(p *proof, step string, settings trial.Settings) {
+	t, alive := p.t, *p
+	var end context.CancelFunc
+	alive.ctx, end = context.WithCancel(p.ctx)
+	defer end()
+	d.deploy(&alive, settings, cmp.Or(d.release, d.env))
+	dir, pod, busy := alive.begin(step), alive.livePod(), watchBusy(t)
+	watch := func(pod, file string) *liveWatch {
+		w := watchLive(t, alive.cluster, pod, settings, filepath.Join(dir, file))
+		context.AfterFunc(w.unharmed, end)
+		return w
+	}
+	w, v := watch(pod, "use.csv"), alive.visitor()
+	var r result
+	var replaced []*liveUse
+	if alive.awaitService(); alive.ctx.Err() == nil {
+		loaded := d.startLoad(&alive, dir, d.scenario())
+		select {
+		case <-alive.ctx.Done():
+		case <-time.After(dayWarmup + *length/4):
+			if d.event != nil {
+				d.event(&alive, v, true)
+			} else if d.id == ordinary {
+				replaced = w.end(dayWarmup).Containers
+				alive.cluster.Kubectl(t, "-n", alive.namespace, "rollout", "restart", "deploy/web")
+				w = watch(alive.podBesides(pod), "use-after.csv")
+			}
 		}
-		return r == nil || r.Exit != 0
-	})
-}
-
-// contender is one service with one set of values.
-type contender struct {
-	*proof
-	step, dir string
-	settings  trial.Settings
-}
-
-// compareRound runs all services side by side, with each of the sets.
-func compareRound(t *testing.T, start starter, sets []valueSet) {
-	var all []contender
-	for _, set := range sets {
-		for _, h := range tunedServices(t) {
-			p := start(t, h, set.name)
-			if !p.due(set.name) {
-				continue
-			}
-			if h.result(t, set.needs) == nil {
-				t.Errorf("%s: %s needs the step %s", h.name, set.name, set.needs)
-				continue
-			}
-			values := set.values(t, h)
-			p.owned.resources, p.owned.rolling = resourcesText(values), true
-			all = append(all, contender{p, set.name, p.begin(set.name), trial.Settings{{Container: "app", Resources: values}}})
+		r, _ = loaded()
+		if alive.ctx.Err() == nil { // a rollout that waits for room has tested nothing
+			alive.cluster.Kubectl(t, "-n", alive.namespace, "rollout", "status", "deploy/web", "--timeout=1m")
 		}
 	}
-	if len(all) == 0 {
+	must(t, p.ctx.Err())
+	r.Busy, r.Hold = busy(), w.end(dayWarmup)
+	r.Hold.Containers = append(r.Hold.Containers, replaced...)
+	if r.Hold.killed() {
+		r.save(t, dir)
 		return
 	}
-	t.Run("load", func(t *testing.T) {
-		t.Run("neighbour", func(t *testing.T) {
-			t.Parallel()
-			p := *all[0].proof
-			p.t = t
-			p.wait(time.Duration(len(all))*apart + compareWarmup)
-			p.addNeighbour()
-		})
-		for i, c := range all {
-			t.Run(c.step+"-"+c.name, func(t *testing.T) {
-				t.Parallel()
-				p := *c.proof
-				p.t, c.proof = t, &p
-				c.wait(time.Duration(i) * apart)
-				c.carry()
-			})
-		}
-	})
-}
-
-func resourcesText(r scenarios.Resources) string {
-	limit := ""
-	if r.CPULimit > 0 {
-		limit = fmt.Sprintf("cpu: %dm, ", r.CPULimit)
+	if len(v.failures) > 0 {
+		r.Hold.FailedEvent = (<-v.failures).Error()
 	}
-	return fmt.Sprintf("{requests: {cpu: %dm, memory: %d}, limits: {%smemory: %d}}", r.CPURequest, r.MemoryRequest, limit, r.MemoryLimit)
+	p.finish(r, dir)
 }
 
-// carry sends Poisson arrivals to the Service. In the middle the Pod is replaced, and after three quarters the rate doubles for 15 s.
-func (c contender) carry() {
-	t := c.t
-	c.writeLoad(c.dir, "tune", "poisson", fmt.Sprintf("{name: hold, kind: spike, base: %d/s, peak: %d/s, warmup: %v, at: %v, for: 15s, total: %v}",
-		c.rate, 2*c.rate, compareWarmup, compareWarmup+*compared*3/4, compareWarmup+*compared))
-	old := c.livePod()
-	first := watchLive(t, c.cluster, old, c.settings, c.dir+"/use.csv")
-	loaded := c.startLoad(c.dir, c.serviceURL())
-	c.wait(compareWarmup + *compared/4)
-	busy := watchBusy(t)
-	c.wait(*compared / 4)
-	before := first.end(compareWarmup)
-	c.cluster.Kubectl(t, "-n", c.namespace, "rollout", "restart", "deploy/web")
-	second := watchLive(t, c.cluster, c.podBesides(old), c.settings, c.dir+"/use-after.csv")
-	r := loaded()
-	r.Busy, r.Hold = busy(), second.end(0)
-	r.Hold.Containers, r.Hold.Gone = append(before.Containers, r.Hold.Containers...), before.Gone || r.Hold.Gone
-	c.finish(r, c.dir)
-}
-
-func (p *proof) serviceURL() string {
-	return "http://" + strings.TrimSpace(p.cluster.Kubectl(p.t, "-n", p.namespace, "get", "service", "web", "-o", "jsonpath={.spec.clusterIP}"))
-}
-
-// podBesides waits for another Pod than old, Ready or not.
-func (p *proof) podBesides(old string) (pod string) {
-	kube.Await(p.t, "the new Pod", func(context.Context) bool {
-		for name := range strings.FieldsSeq(p.cluster.Kubectl(p.t, "-n", p.namespace, "get", "pods", "-l", "app=web", "-o", "jsonpath={.items[*].metadata.name}")) {
-			if name = p.namespace + "/" + name; name != old {
-				pod = name
-			}
-		}
-		return pod != ""
-	})
-	return pod
-}
-
-// addNeighbour starts a Pod that requests and uses what the node lacks to busyShare. It does not give way to a start or a burst.
-func (p *proof) addNeighbour() {
-	busy := watchBusy(p.t)
-	p.wait(30 * time.Second)
-	cpu := max(int((busyShare-busy())*float64(runtime.NumCPU())*100)*10, 50)
-	p.t.Logf("%s the neighbour takes %dm", time.Now().Format(time.TimeOnly), cpu)
-	p.cluster.Apply(p.t, p.namespace, fmt.Sprintf(`
-apiVersion: v1
-kind: Pod
-metadata: {name: neighbour}
-spec:
-  terminationGracePeriodSeconds: 0
-  activeDeadlineSeconds: %.0f
-  containers:
-  - name: spin
-    image: %s
-    command: [sh, -c, '%swait']
-    resources: {limits: {cpu: %dm, memory: 32Mi}}`,
-		(*compared+compareWarmup).Seconds(), p.loadImage(p.t, p.cluster), strings.Repeat("while :; do :; done & ", cpu/1000+1), cpu))
+// scenario of the ordinary day doubles the rate for 15 s.
+func (d hardDay) scenario() string {
+	if d.id == ordinary {
+		return fmt.Sprintf("kind: spike, base: %d/s, peak: %d/s, warmup: %v, at: %v, for: 15s, total: %v", d.rate, 2*d.rate, dayWarmup, dayWarmup+*length*3/4, dayWarmup+*length)
+	}
+	return fmt.Sprintf("kind: soak, rate: %d/s, warmup: %v, for: %v", cmp.Or(d.launch, d.rate), dayWarmup, dayWarmup+*length)
 }
 
 // watchBusy returns the share of the machine's CPU time that has been in use since.

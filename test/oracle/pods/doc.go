@@ -2,4 +2,5 @@
 // good the values are. `make oracle-pods` runs it; docs/internals/oracle.md has the method.
 //
 // `make hold` tunes services, applies the values, and shows whether the live Pods then carry the tested load for long.
+// `make compare` sets the values beside those of KRR and the VPA, on the days of compare_days_test.go.
 package pods

@@ -73,7 +73,7 @@ func TestHold(t *testing.T) {
 }
 
 // searchesApart keeps the short trials of one service, which start Pods all the time, from those of the next.
-const searchesApart = 3 * time.Minute
+const searchesApart = 90 * time.Second
 
 func chosenServices(t *testing.T) []held {
 	for name := range strings.SplitSeq(*names, ",") {
@@ -121,7 +121,7 @@ func (p *proof) prove() {
 		p.search("check", "check")
 	}
 	if p.due("tune") {
-		for _, step := range []string{"apply", "hold", "ours", "krr", "vpa"} { // they were of other values
+		for _, step := range []string{"apply", "hold"} { // they were of other values
 			must(t, os.RemoveAll(p.folder(step)))
 		}
 		p.search("tune", "tune")
@@ -245,11 +245,7 @@ func (p *proof) hold(step string, settings trial.Settings) {
 			warmup = tried.Observation.Warmup.Round(time.Second)
 		}
 	}
-	rate := float64(p.rate)
-	if step == "half" {
-		rate /= 2
-	}
-	p.writeLoad(dir, "tune", "uniform", fmt.Sprintf("{name: hold, kind: soak, rate: %v/s, warmup: %v, for: %v}", rate, warmup, warmup+*length))
+	p.writeLoad(dir, "tune", "uniform", fmt.Sprintf("{name: hold, kind: soak, rate: %v/s, warmup: %v, for: %v}", p.rate, warmup, warmup+*length))
 	w := watchLive(t, p.cluster, p.livePod(), settings, filepath.Join(dir, "use.csv"))
 	r := p.startLoad(dir, "http://"+w.pod.Status.PodIP+":8080")()
 	r.Hold = w.end(warmup)

@@ -28,6 +28,8 @@ type holding struct {
 	Containers []*liveUse `json:"containers"`
 	// Gone: the Pod was deleted or evicted.
 	Gone bool `json:"gone"`
+	// FailedEvent is the first error of what happened beside the load, such as an upload.
+	FailedEvent string `json:"failed_event,omitempty"`
 	// Load is a part of what "plimsoll load" wrote.
 	Load struct {
 		Complete bool           `json:"complete"`
@@ -68,6 +70,8 @@ type liveWatch struct {
 	asked   time.Time
 	rows    *os.File
 	stop    func()
+	// unharmed ends with the first kill.
+	unharmed context.Context
 }
 
 // watchLive watches the Pod namespace/name, which must have the settings. It writes a row a second to the file.
@@ -90,13 +94,17 @@ func watchLive(t *testing.T, c *kube.Cluster, pod string, settings trial.Setting
 	must(t, err)
 	fmt.Fprintln(w.rows, "seconds,container,restarts,oom_kills,cpu_seconds,working_set_bytes")
 	latest := w.pod
+	var harmed context.CancelFunc
+	w.unharmed, harmed = context.WithCancel(t.Context())
 	w.stop = every(time.Second, func() {
 		if time.Since(w.asked) > 5*time.Second {
 			if now, err := w.readStatus(); err == nil {
 				latest = now
 			}
 		}
-		w.readCounters(latest)
+		if w.readCounters(latest); w.killed() {
+			harmed()
+		}
 	})
 	t.Cleanup(func() { w.stop(); _ = w.rows.Close() })
 	return w
@@ -228,6 +236,9 @@ func (r *result) faults() (all []string) {
 		} else if !*m.Met {
 			all = append(all, "missed: "+m.Name)
 		}
+	}
+	if h.FailedEvent != "" {
+		all = append(all, h.FailedEvent)
 	}
 	all = append(all, h.Load.Invalid...)
 	if len(all) == 0 && r.Exit != 0 {

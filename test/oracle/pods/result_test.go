@@ -30,6 +30,9 @@ type result struct {
 	// Busy is the share of the machine's CPU that was in use beside a neighbour.
 	Busy     float64   `json:"busy_ratio,omitempty"`
 	Rollouts *rollouts `json:"rollouts,omitempty"`
+	// KRR and VPA are the values from the history that ran beside a search.
+	KRR trial.Settings `json:"krr,omitempty"`
+	VPA trial.Settings `json:"vpa,omitempty"`
 
 	Goal   trial.Goal    `json:"goal"`
 	Result trial.Result  `json:"result"`

@@ -7,7 +7,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"sigs.k8s.io/yaml"
@@ -56,6 +58,12 @@ func (s service) read(t *testing.T) scenarios.File {
 	return file
 }
 
+// images were loaded by this run. The node's status lists them only later.
+var images struct {
+	sync.Mutex
+	loaded []string
+}
+
 // loadImage makes the image without some of its files, unless the node has it from an earlier run.
 func (s service) loadImage(t *testing.T, c *kube.Cluster, without ...string) (image string) {
 	const script = "test/oracle/pods/image.sh"
@@ -69,7 +77,9 @@ func (s service) loadImage(t *testing.T, c *kube.Cluster, without ...string) (im
 		hash.Write(text)
 	}
 	image = fmt.Sprintf("localhost/oracle-%s:%.6x", s.name, hash.Sum(nil))
-	if strings.Contains(c.Kubectl(t, "get", "nodes", "-o", "jsonpath={..images}"), image) {
+	images.Lock()
+	defer images.Unlock()
+	if slices.Contains(images.loaded, image) || strings.Contains(c.Kubectl(t, "get", "nodes", "-o", "jsonpath={..images}"), image) {
 		return image
 	}
 	files := filepath.Join(t.TempDir(), "files.tar")
@@ -82,6 +92,7 @@ func (s service) loadImage(t *testing.T, c *kube.Cluster, without ...string) (im
 		must(t, exec.CommandContext(t.Context(), "tar", append([]string{"--delete", "-f", files}, without...)...).Run())
 	}
 	c.LoadFiles(t, image, files, "1000:1000")
+	images.loaded = append(images.loaded, image)
 	return image
 }
 
@@ -145,10 +156,14 @@ func (s service) complete(t *testing.T, path, more string) {
 	writeKeys(t, path, file, more)
 }
 
-func readKeys(t *testing.T, path string) (keys map[string]any) {
+func readKeys(t *testing.T, path string) map[string]any {
 	text, err := os.ReadFile(path)
 	must(t, err)
-	must(t, yaml.Unmarshal(text, &keys))
+	return parseKeys(t, string(text))
+}
+
+func parseKeys(t *testing.T, text string) (keys map[string]any) {
+	must(t, yaml.Unmarshal([]byte(text), &keys))
 	return keys
 }
 

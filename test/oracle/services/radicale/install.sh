@@ -3,6 +3,7 @@
 set -eu
 [ -d /usr/lib/python3/dist-packages/radicale ] || test/oracle/services/quiet-install.sh radicale python3-radicale
 test/need.sh gunicorn gunicorn
+test/need.sh xz xz-utils
 data=.cache/oracle/radicale
 if [ -d "$data" ]; then exit 0; fi
 trap 'rm -rf "$data.new"' EXIT

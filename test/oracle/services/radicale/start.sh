@@ -12,4 +12,4 @@ filesystem_folder = $dir
 level = warning
 CONF
 export RADICALE_CONFIG="$dir/config"
-exec gunicorn --workers 3 --bind "${ADDRESS:-127.0.0.1}:$PORT" radicale
+exec gunicorn --workers "${WORKERS:-3}" --bind "${ADDRESS:-127.0.0.1}:$PORT" radicale

@@ -10,5 +10,6 @@ esac
 mkdir -p "$dir/conf/Catalina/localhost" "$dir/logs" "$dir/temp" "$dir/webapps" "$dir/work"
 cp "$CATALINA_HOME"/etc/* "$dir/conf"
 sed -i "s/port=\"8080\"/address=\"${ADDRESS:-127.0.0.1}\" port=\"$PORT\"/" "$dir/conf/server.xml"
+sed -i "s/<session-timeout>30</<session-timeout>${SESSION_MINUTES:-30}</" "$dir/conf/web.xml"
 cp /etc/tomcat10/Catalina/localhost/examples.xml "$dir/conf/Catalina/localhost"
 exec "$CATALINA_HOME/bin/catalina.sh" run

@@ -24,14 +24,13 @@ func autoscaled() held {
 	return h
 }
 
-// rollOutUnderHPA tunes two replicas with their HPA, applies the result, and then replaces the Pods twice under the tested load.
-func rollOutUnderHPA(t *testing.T, start starter) {
-	const warm, steady, watched = 5 * time.Minute, 30 * time.Second, 4 * time.Minute
-	h := autoscaled()
-	p := start(t, h, "hpa")
-	if !chosen(*names, h.name) || !p.due("hpa") {
-		return
+// TestRolloutUnderHPA tunes two replicas with their HPA, applies the result, and then replaces the Pods twice under the tested load.
+func TestRolloutUnderHPA(t *testing.T) {
+	if *state == "" {
+		t.Skip("it takes half an hour: make rollout")
 	}
+	const warm, steady, watched = 5 * time.Minute, 30 * time.Second, 4 * time.Minute
+	p := newProofs(t)(t, autoscaled(), "hpa")
 	dir := p.begin("hpa")
 	kubectl := func(args ...string) string {
 		return strings.TrimSpace(p.cluster.Kubectl(t, append([]string{"-n", p.namespace}, args...)...))
@@ -81,4 +80,8 @@ spec:
 	seen.Without = most(watched / 2)
 	loaded()
 	p.finish(r, dir)
+	t.Logf("%d Pods before the rollout, %d at most; without the behavior, %d. %s. Machine's load %.1f", seen.Before, seen.With, seen.Without, r.slosText(), r.Load)
+	if seen.With > seen.Before {
+		t.Error("the HPA added Pods for a rollout")
+	}
 }

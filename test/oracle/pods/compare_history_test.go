@@ -1,0 +1,99 @@
+package pods
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+const (
+	// historyLength passes before the search. The history goes on until the search has ended, so that all three see the same hour.
+	historyLength = 10 * time.Minute
+	// coldStart is left out of the history's CPU usage: in a history of weeks, a start does not count.
+	coldStart = 3 * time.Minute
+)
+
+// sizeDays gives each day that has none its three sets of values.
+func sizeDays(t *testing.T, start starter, days []hardDay) {
+	days = slices.DeleteFunc(slices.Clone(days), func(d hardDay) bool { return d.sized(t) != nil })
+	if len(days) == 0 {
+		return
+	}
+	c := shared.Start(t)
+	monitoring := c.Namespace(t, nil)
+	c.Kubectl(t, "create", "clusterrolebinding", monitoring, "--clusterrole=system:kubelet-api-admin", "--serviceaccount="+monitoring+":default")
+	t.Cleanup(func() { c.Kubectl(t, "delete", "clusterrolebinding", monitoring) })
+	prometheus := c.ScrapeKubelet(t, monitoring, "default")
+	for i, d := range days {
+		t.Run(d.step(d.name), func(t *testing.T) {
+			t.Parallel()
+			p := start(t, held{service: d.service}, "history")
+			p.wait(time.Duration(i) * time.Minute) // so that few Pods start at once
+			d.size(p, prometheus)
+		})
+	}
+}
+
+// sized is nil until the day has its values.
+func (d hardDay) sized(t *testing.T) *result { return d.result(t, d.step("tune")) }
+
+func (d hardDay) size(p *proof, prometheus string) {
+	before := trial.Settings{{Container: "app", Resources: d.before}}
+	if d.redis != "" {
+		before = append(before, trial.ContainerSettings{Container: "redis", Resources: d.before})
+	}
+	d.deploy(p, before, d.env)
+	p.loadProgram()
+	p.cluster.Kubectl(p.t, "-n", p.namespace, "create", "rolebinding", developer, "--clusterrole=edit", "--user="+developer)
+	p.awaitService()
+	h := history{t: p.t, prometheus: prometheus, pod: p.livePod(), began: time.Now()}
+
+	live := *p
+	var end context.CancelFunc
+	live.ctx, end = context.WithCancel(p.ctx)
+	loaded := d.startLoad(&live, p.begin(d.step("history")), fmt.Sprintf("kind: soak, rate: %d/s, for: 2h", d.rate))
+	defer func() { end(); loaded() }()
+	v := p.visitor()
+	for at := time.Minute; at < historyLength && d.event != nil; at += 3 * time.Minute {
+		p.wait(time.Until(h.began.Add(at)))
+		d.event(p, v, false)
+	}
+	p.wait(time.Until(h.began.Add(historyLength)))
+	if len(v.failures) > 0 {
+		p.t.Fatalf("in the history: %v", <-v.failures)
+	}
+	if d.throttled && h.throttled() < 0.5 {
+		p.t.Fatalf("only %.0f%% of the history was throttled: this machine needs a higher rate", 100*h.throttled())
+	}
+
+	dir := p.begin(d.step("tune"))
+	r := d.tune(p, dir)
+	for _, c := range before {
+		used := h.usage(c.Container)
+		r.KRR = append(r.KRR, trial.ContainerSettings{Container: c.Container, Resources: used.krr()})
+		r.VPA = append(r.VPA, trial.ContainerSettings{Container: c.Container, Resources: used.vpa(d.before, len(before))})
+	}
+	r.save(p.t, dir)
+}
+
+// tune may end without confirmed values. Plimsoll has then lost the day.
+func (d hardDay) tune(p *proof, dir string) result {
+	if d.release != "" {
+		path := p.generate(dir)
+		file := readKeys(p.t, path)
+		file["workload"].(map[string]any)["copy_patch"] = parseKeys(p.t, "spec: {containers: [{name: app, env: ["+d.release+"]}]}")
+		writeKeys(p.t, path, file, "traffic: {hits: [{name: page, path: "+d.path+"}]}")
+	}
+	r, printed := p.plimsoll(dir, "tune", "deploy/web", "--path", d.path, "--rate", fmt.Sprintf("%d/s", cmp.Or(d.launch, d.rate)),
+		"--slo", daySLOs[0], "--slo", daySLOs[1], "--slo", "throttled < 10%", "--yes", "--as", developer,
+		"-n", p.namespace, "--kubeconfig", p.cluster.Aged(p.t, 2*24*time.Hour), "--image", p.image, "--load-from", "here")
+	if err := r.readReport(dir); err != nil {
+		p.t.Fatalf("tune ended with exit code %d: %v\n%s", r.Exit, err, printed)
+	}
+	return r
+}
