@@ -9,11 +9,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session"
 )
 
-const applicationHelp = `
-
-With -l and --entry it tests these workloads as one application: their copies call each other, and only the entry
-gets a load (docs/application.md).`
-
 // chooseApplication checks the flags of a run with --entry, which c has as its Object.
 func chooseApplication(f *pflag.FlagSet, args []string, selector string, c *session.Config) error {
 	switch {

@@ -67,6 +67,7 @@ its noise · 3 it could not be measured or compared, memory is about to run out,
 		}
 		return nil
 	})
+	shortenHelp(c, "file", "path", "rate", "slo", "output", "max-time", "baseline", "before", "dry-run", "yes")
 	a.oldClusterFlags(c, &config.Config)
 	return c
 }

@@ -52,13 +52,14 @@ func kept(t *testing.T, what string, data []byte) {
 
 func TestDeprecatedFlagsNameTheNewWay(t *testing.T) {
 	inEarlierFolder(t)
+	wholeHelp := map[string]string{"check": "check --help-all", "tune": "tune --help-all", "demo": "demo --help"}
 	for line, newWays := range map[string][]string{
 		"check -f scenarios.yaml --on-copy --in-place=false":                         {"--live", "--in-place is deprecated"},
 		"tune -f scenarios.yaml --on-copy --in-place --overwrite --start relaxed":    {"--live", "a folder of its own", "--start ample"},
 		"tune -f scenarios.yaml --apply":                                             {`"plimsoll apply"`},
 		"demo -f scenarios.yaml --max-trials 20 --max-time 20m --helm-path a -o csv": {`--file is deprecated: "plimsoll tune"`, "--output is"},
 	} {
-		got, help := typed(t, line), typed(t, strings.Fields(line)[0]+" --help")
+		got, help := typed(t, line), typed(t, wholeHelp[strings.Fields(line)[0]])
 		for _, newWay := range newWays {
 			if !strings.Contains(got.Err, newWay) || strings.Contains(got.Out, "deprecated") {
 				t.Errorf("%s: standard error, and no other, should say %q:\n%s", line, newWay, got.Err)

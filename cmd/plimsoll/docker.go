@@ -12,8 +12,7 @@ import (
 
 const dockerHelp = `
 
-With docker://IMAGE or a Compose file it tests containers of its own in Docker or Podman, and needs no cluster
-(docs/docker.md).`
+With docker://IMAGE or a Compose file it tests in Docker or Podman, and needs no cluster (docs/docker.md).`
 
 // registerFiles adds -f. A scenario file is its last value, and Compose files are all of them.
 func registerFiles(f *pflag.FlagSet, c *session.Config, help string) {

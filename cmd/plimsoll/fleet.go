@@ -26,14 +26,14 @@ import (
 
 const fleetHelp = `
 
-With a folder of scenario files, or with -l, it tests several workloads: in a cluster the most wasteful first, all within --max-time.
-If a workload fails, the others still run. The report has a row for each workload (docs/fleet.md).`
+With a folder of scenario files, or with -l, it tests several workloads, all within --max-time (docs/fleet.md).
+With -l and --entry it tests them as one application, and only the entry gets a load (docs/application.md).`
 
 // takeFleets lets c take a folder or a selector, for which it calls run instead of its own RunE.
 func (a *app) takeFleets(c *cobra.Command, o *sessionOptions, each *session.Config, run func(context.Context, fleet.Config, event.Listener) (*fleet.Result, error)) {
 	var config fleet.Config
 	f, single := c.Flags(), c.RunE
-	c.Long += fleetHelp + applicationHelp
+	c.Long += fleetHelp
 	f.StringVar(&each.Object, "entry", "", "with -l or a Compose file: the `workload` that gets the load, such as deploy/frontend or web. It then calls the other workloads")
 	f.StringSliceVar(&each.Keep, "keep", nil, "with --entry: `workloads` that are copied, but keep their requests and limits")
 	f.StringVarP(&config.Selector, "selector", "l", "", "test the workloads of the namespace that have these `labels`, such as team=shop")

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -85,17 +86,27 @@ func writeCommands(b *strings.Builder, root *cobra.Command) {
 `, root.CommandPath())
 }
 
+// helpAll is a flag, and the annotation that lists the flags shown without it.
+const helpAll = "help-all"
+
+// shortenHelp lets --help show only these flags of c.
+func shortenHelp(c *cobra.Command, flags ...string) {
+	c.Annotations = map[string]string{helpAll: strings.Join(flags, " ")}
+	c.Flags().BoolFunc(helpAll, "show the help with all flags", func(value string) error { return c.Flags().Set("help", value) })
+}
+
 // writeFlags leaves out the flags that "plimsoll options" explains.
 func (a *app) writeFlags(b *strings.Builder, c *cobra.Command) {
 	width := newTerminal(a.Out, a.settings, a.lookupEnv).width
 	if width == 0 {
 		width = helpWidth
 	}
-	kubectl := kubectlFlags()
+	kubectl, usual := kubectlFlags(), strings.Fields(c.Annotations[helpAll])
+	all := len(usual) == 0 || c.Flags().Changed(helpAll)
 	for _, heading := range []string{ownFlags, clusterFlags, besideFlags} {
 		flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
-			if in, text := headingOf(f); in == heading && kubectl.Lookup(f.Name) == nil {
+			if in, text := headingOf(f); in == heading && kubectl.Lookup(f.Name) == nil && (all || slices.Contains(usual, f.Name)) {
 				shown := *f
 				shown.Usage = text
 				flags.AddFlag(&shown)
@@ -108,6 +119,9 @@ func (a *app) writeFlags(b *strings.Builder, c *cobra.Command) {
 		also = "-n, --context and the other flags of kubectl"
 	}
 	fmt.Fprintf(b, "It also takes %s: see \"%s options\".\n", also, c.Root().CommandPath())
+	if !all {
+		fmt.Fprintf(b, "These are the usual flags. \"%s --%s\" lists all.\n", c.CommandPath(), helpAll)
+	}
 }
 
 // optionsCommand explains the flags that the help of commands leaves out.

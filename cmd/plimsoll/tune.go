@@ -17,8 +17,8 @@ func (a *app) tuneCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "tune [deploy/NAME | docker://IMAGE | FILE | FOLDER]",
 		Short: "Find the CPU and memory requests and limits for a workload",
-		Long: `Finds the memory limit that a workload needs, and computes its requests from what it used. A CPU limit is
-searched only if it equals the request. Each value has headroom, and is no less than production has needed.
+		Long: `Finds the memory limit that a workload needs, and computes its CPU and memory requests from its usage. A CPU limit
+is searched only if it equals the CPU request. Each value has headroom, and is no less than production has needed.
 
 Each trial tries a value for one limit under load, and watches response times, OOM kills and throttling. Then
 every scenario and a short burst run on fresh replicas, at exactly the limits that are printed.
@@ -30,7 +30,6 @@ Every trial is saved as it ends. After a crash or Ctrl-C, "plimsoll tune --resum
 		Example: `  plimsoll tune deploy/web                             on a copy, which gets no live traffic
   plimsoll tune deploy/web --path /orders --rate 300/s
   plimsoll tune -f scenarios.yaml
-  plimsoll tune -f scenarios.yaml --start current      begin with the limits in the file
   plimsoll tune -f scenarios.yaml --resume             continue after a crash
   plimsoll tune -f scenarios.yaml --from old.json      is an earlier result still right?
   plimsoll tune -l team=shop --max-time 6h             several workloads, in one night
@@ -53,6 +52,7 @@ Every trial is saved as it ends. After a crash or Ctrl-C, "plimsoll tune --resum
 	})
 	c.Long += dockerHelp
 	takeDocker(c, &config.Config)
+	shortenHelp(c, "file", "path", "rate", "slo", "output", "max-time", "resume", "from", "dry-run", "yes")
 	a.oldApplyFlag(c, &config)
 	a.oldSearchFlags(c, &config)
 	a.oldClusterFlags(c, &config.Config)
