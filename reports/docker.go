@@ -100,7 +100,7 @@ func useFromEngine(r Run) []document.Step {
 	if len(r.File.Workload.Emulated) > 0 {
 		return steps
 	}
-	report := path.Join(cmp.Or(r.Saved.Folder, r.Saved.Directory, "plimsoll-report"), "report.json")
+	report := cmp.Or(r.Saved.Folder, path.Join(cmp.Or(r.Saved.Directory, "plimsoll-report"), "report.json"))
 	return append(steps, command("plimsoll tune "+shell.Word("deploy/"+r.File.Workload.Name)+shell.Flag("--from", report),
 		"confirms them in a cluster; add --path and --rate")...)
 }

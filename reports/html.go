@@ -144,7 +144,7 @@ func newPage(r Run) (page, error) {
 	if err != nil {
 		return page{}, err
 	}
-	r.Saved = Saved{Folder: "."} // a page is read later, when another run may be the latest
+	r.Saved = Saved{Folder: "report.json"} // a page is read later, when another run may be the latest
 	p := page{inlined: assets, Title: title(r), Subtitle: subtitle(r), Document: documentOf(r), Usage: usageDrawings(r),
 		Failures: failures(r), Setting: setting(r), Compat: newCompatView(r.Compat), Calls: newCallMap(r)}
 	for i, step := range p.Document.Next {

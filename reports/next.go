@@ -3,7 +3,6 @@ package reports
 import (
 	"cmp"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 
@@ -87,7 +86,7 @@ func beforeUse(r Run) (all []document.Step) {
 func use(r Run) document.Step {
 	step := document.Step{Command: r.Saved.report("patch"), Text: "prints these values for your manifest"}
 	if r.File.Workload.Kind == scenarios.Kubernetes {
-		step = document.Step{Command: r.Saved.apply() + cmp.Or(r.Saved.Cluster, whereFlags(r)), Text: "rolls these values out"}
+		step = document.Step{Command: r.Saved.line("apply") + cmp.Or(r.Saved.Cluster, whereFlags(r)), Text: "rolls these values out"}
 	}
 	if len(caveats(r)) > 0 {
 		step.Text += ", if you accept that risk"
@@ -99,25 +98,20 @@ func use(r Run) document.Step {
 
 // Saved says how the commands that a result suggests find its run. The zero value is the latest run in the default directory.
 type Saved struct {
-	// Folder is that of the run; empty: it is the latest in Directory, which is empty for the default.
+	// Folder is that of the run, or one of its files; empty: it is the latest in Directory, which is empty for the default.
 	Folder, Directory string
 	// Cluster has the flags that reach its cluster, each after a space; empty: the namespace and the context that the run has.
 	Cluster string
 }
 
-func (s Saved) apply() string {
+func (s Saved) line(command string) string {
 	if s.Folder != "" {
-		return "plimsoll apply " + shell.Word(path.Join(s.Folder, "report.json"))
+		return "plimsoll " + command + " " + shell.Word(s.Folder)
 	}
-	return "plimsoll apply" + shell.Flag("--report-dir", s.Directory)
+	return "plimsoll " + command + shell.Flag("--report-dir", s.Directory)
 }
 
-func (s Saved) report(format string) string {
-	if s.Folder != "" {
-		return "plimsoll report " + shell.Word(s.Folder) + " -o " + format
-	}
-	return "plimsoll report" + shell.Flag("--report-dir", s.Directory) + " -o " + format
-}
+func (s Saved) report(format string) string { return s.line("report") + " -o " + format }
 
 func afterCheck(r Run) []document.Step {
 	c := r.Check

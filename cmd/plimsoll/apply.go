@@ -20,12 +20,12 @@ func (a *app) applyCommand() *cobra.Command {
 	var config cluster.Config
 	var to gitops.Config
 	c := &cobra.Command{
-		Use:   "apply [REPORT.json...]",
+		Use:   "apply [RUN...]",
 		Short: "Apply the result of tune to the cluster, or write it into Git",
 		Long: `Shows how the requests and limits of the workload would change, asks, and changes them. Then it follows the
 rollout, and undoes it if the new Pods do not become Ready.
 
-It takes the latest tune or envelope, unless you name a report. It refuses a result that:
+It takes the latest tune or envelope, or RUN: a folder, report.json or run.plimsoll. It refuses a result that:
   - is not confirmed, or was tested with a path or rate that plimsoll assumed
   - comes from another cluster or image, or is older than 30 days
   - conflicts with an autoscaler or a heap size

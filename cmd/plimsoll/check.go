@@ -24,7 +24,7 @@ func (a *app) checkCommand() *cobra.Command {
 With deploy/NAME (also sts, ds, rollout) it runs one trial on a copy that gets no live traffic. That takes about a minute,
 and longer at low rates. Give --path and --rate for realistic traffic.
 
-With only a scenario file, or with --baseline, it runs every scenario. --baseline, the report.json of an earlier check or tune,
+With only a scenario file, or with --baseline, it runs every scenario. --baseline, a saved run of an earlier check or tune,
 shows what got worse since. For a local or Docker service, --before measures the version before your change if no baseline fits.
 
 After a soak, it warns if memory or response times kept growing.
@@ -47,7 +47,7 @@ its noise · 3 it could not be measured or compared, memory is about to run out,
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&config.Baseline, "baseline", "", "`report.json` of an earlier check or tune to compare with")
+	f.StringVar(&config.Baseline, "baseline", "", "compare with this `run` of check or tune (its folder, report.json or run.plimsoll)")
 	f.StringVar(&config.Before, "before", "", "scenario `file` of a local or Docker service before your change; tested to confirm a regression, or if no --baseline fits")
 	f.StringSliceVar(&failOn, "fail-on", nil, "also fail on these `findings`: too-large (a request or limit is more than twice the peak usage)")
 	f.BoolVar(&config.OtherMachine, "allow-other-machine", false, "compare even if the reports were measured on different kinds of machine")

@@ -20,11 +20,11 @@ func (a *app) compareCommand() *cobra.Command {
 	var format string
 	var otherMachine bool
 	c := &cobra.Command{
-		Use:   "compare BEFORE.json [AFTER.json]",
+		Use:   "compare BEFORE [AFTER]",
 		Short: "Compare two reports, and separate real changes from noise",
 		Long: `Compares two reports as "plimsoll check --baseline" does, and runs nothing.
-Without AFTER.json it takes the report of the latest run. A change within the
-noise shows as ~.
+Name a run by its folder, report.json or run.plimsoll. Without AFTER it takes
+the latest. A change within the noise shows as ~.
 
 Exits 1 if a figure is worse by more than its noise, and 3 if the two can't be
 compared: they come from different kinds of machine, from different loads, or

@@ -26,7 +26,7 @@ type compatOptions struct {
 	// Files may be directories, or "-" for standard input; none: a live cluster.
 	Files  []string
 	Output string
-	// Run is the log of a search whose recommended settings are judged; empty: the workload's own.
+	// Run is a saved search whose recommended settings are judged; empty: the workload's own.
 	Run string
 	// Hits is the name of hits per second in the custom-metrics API.
 	Hits string
@@ -58,7 +58,7 @@ Exit codes: 0 no error found · 1 errors found · 2 a wrong flag or a mistake in
 		Example: `  plimsoll compat deploy/web -n shop
   plimsoll compat web.yaml hpa.yaml
   helm template chart | plimsoll compat -f - -o markdown
-  plimsoll compat deploy/web --run plimsoll-report/latest/run.plimsoll -o markdown`,
+  plimsoll compat deploy/web --run plimsoll-report/latest -o markdown`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(c *cobra.Command, args []string) error {
 			var workloads []string
@@ -78,7 +78,7 @@ Exit codes: 0 no error found · 1 errors found · 2 a wrong flag or a mistake in
 	f := c.Flags()
 	f.StringArrayVarP(&o.Files, "filename", "f", nil, "`file`, directory or - (standard input) with manifests; can be repeated")
 	f.StringVarP(&o.Output, "output", "o", compatOutputs()[0], "`format`: "+strings.Join(compatOutputs(), ", "))
-	f.StringVar(&o.Run, "run", "", "check the values that tune recommended, given the file `run.plimsoll` from its report folder")
+	f.StringVar(&o.Run, "run", "", "check the values of this `run` of tune (its folder, report.json or run.plimsoll)")
 	f.StringVar(&o.Hits, "hits-metric", autoscaling.HitsMetric, "with --run: `name` of the custom metric for requests per second")
 	f.BoolVar(&o.WithVPA, "with-vpa", false, "with --run: compare with the VPA's recommendation; creates a temporary VPA in Off mode if you have none")
 	f.DurationVar(&o.Wait, "vpa-wait", 3*time.Minute, "with --with-vpa: how long to wait for the VPA's recommendation")

@@ -134,7 +134,7 @@ func (o outputs) validate() error {
 }
 
 // deliver writes the result to standard output, saves it in the folder of the run, and writes the files asked for and the summary for
-// GitHub Actions. If one fails, the others are still written.
+// GitHub Actions. If one fails, the others are still written. save may be nil.
 func (a *app) deliver(run reports.Run, o outputs, save func(folder string, run reports.Run) error) error {
 	if a.settings.ReportDir != defaultReportDir {
 		run.Saved.Directory = a.settings.ReportDir
@@ -152,7 +152,9 @@ func (a *app) deliver(run reports.Run, o outputs, save func(folder string, run r
 	if err := formats[stdout](a.Out, run); err != nil {
 		all = append(all, fmt.Errorf("print the result: %w", err))
 	}
-	all = append(all, save(a.runDir, run))
+	if save != nil {
+		all = append(all, save(a.runDir, run))
+	}
 	for _, f := range files {
 		name, path, _ := strings.Cut(f, "=")
 		all = append(all, writeWhole(path, run, formats[name]))
@@ -163,7 +165,7 @@ func (a *app) deliver(run reports.Run, o outputs, save func(folder string, run r
 	if text := reports.BesidePatch(run); text != "" && slices.ContainsFunc(o.Given, oneObject) {
 		fmt.Fprintln(a.Err, text)
 	}
-	if !a.settings.Quiet && errors.Join(all...) == nil {
+	if save != nil && !a.settings.Quiet && errors.Join(all...) == nil {
 		to := a.Err
 		if stdout == "table" || stdout == "wide" {
 			to = a.Out

@@ -103,7 +103,7 @@ func (o *replayOptions) register(f *pflag.FlagSet) {
 	f.StringArrayVar(&h.Log.Fields, "field", nil, "with --log: which log field holds a part of the request, as `part=name`, such as time=ts; can be repeated")
 	f.StringVar(&h.Log.Pattern, "pattern", "", "with --log: a `regexp` for the log's lines, like init --pattern")
 
-	f.StringVar(&o.capacity, "capacity", "", "`report.json` of \"plimsoll capacity\" (default: this workload's newest report, unless --per-pod is given)")
+	f.StringVar(&o.capacity, "capacity", "", "a `run` of \"plimsoll capacity\": its folder, report.json or run.plimsoll (default: this workload's newest, unless --per-pod is given)")
 	f.StringVar(&o.perPod, "per-pod", "", "`rate` that one Pod can handle, such as 200/s (default: from the capacity report)")
 	o.Stated.Start = f.Duration("start", 0, "time until a new Pod is Ready (default: from the capacity report)")
 	o.Stated.WarmUp = f.Duration("warm-up", 0, "how long a new Pod is slow after it is Ready (default: 1m if new Pods were slow in the capacity report)")

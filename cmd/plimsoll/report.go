@@ -27,8 +27,8 @@ func (a *app) reportCommand() *cobra.Command {
 		Use:   "report [RUN]",
 		Short: "Print the result of a saved run again, in any format",
 		Long: `Prints the result of the latest tune, check, capacity or envelope, and rewrites its
-report.html and report.json. RUN names another run, by its folder or its run.plimsoll.
-A run that was killed is reported as far as it got.
+report.html and report.json. RUN names another run, by its folder, run.plimsoll or report.json.
+Given a report.json, it rewrites nothing. A run that was killed is reported as far as it got.
 
 With run/NAME it fetches the report of a LoadTestRun from the cluster, and
 writes it into a new folder.
@@ -55,24 +55,33 @@ or envelope for -o patch, and the newest capacity or envelope for -o hpa.`,
 			if err != nil {
 				return err
 			}
-			path = reportdir.OriginalLog(path)
-			command, report, err := reportdir.ReadLog(path, a.notice)
+			saved, err := reportdir.Read(path)
 			if err != nil {
 				return err
 			}
-			if !o.fit(command) {
-				return usage(fmt.Errorf("--output: %s is the log of \"plimsoll %s\"; allowed: %s", path, command, strings.Join(formatsOf(command), ", ")))
+			if len(args) > 0 || latest != "" { // the next command would take the latest
+				saved.Run.Saved.Folder = filepath.ToSlash(saved.Path)
 			}
-			if a.runDir = filepath.Dir(path); len(args) > 0 || latest != "" { // the next command would take the latest
-				report.Saved.Folder = filepath.ToSlash(a.runDir)
-			}
-			return a.deliver(report, o, func(folder string, run reports.Run) error { return reportdir.SaveAgain(folder, run, a.notice) })
+			return a.reportAgain(saved, o)
 		},
 	}
 	o.register(c.Flags(), slices.Sorted(maps.Keys(a.formats(""))))
 	c.Flags().StringVar(&latest, "latest", "", "print the latest run of this `command`: tune, check, capacity or envelope")
 	registerKubectl(c.Flags(), &kubectl)
 	return c
+}
+
+func (a *app) reportAgain(s reportdir.Saved, o outputs) error {
+	if command := s.Command(); !o.fit(command) {
+		return usage(fmt.Errorf("--output: %s is a run of \"plimsoll %s\", which has only these formats: %s", s.Path, command, strings.Join(formatsOf(command), ", ")))
+	}
+	if s.Repair != nil {
+		a.notice(fmt.Sprintf("%s: read without its last %d bytes: %s", s.Path, s.Repair.Dropped, s.Repair.Reason))
+	}
+	if a.runDir = filepath.Dir(s.Path); !s.IsLog { // a report may be a baseline among the user's own files
+		return a.deliver(s.Run, o, nil)
+	}
+	return a.deliver(s.Run, o, func(folder string, run reports.Run) error { return reportdir.SaveAgain(folder, run, a.notice) })
 }
 
 // loadTestRun is the name in run/NAME, or as kubectl prints it; "" for anything else, and for a path that exists.
@@ -103,7 +112,7 @@ func (a *app) reportFromCluster(ctx context.Context, kubectl cluster.Config, nam
 	return a.deliver(report, o, a.reports().Save)
 }
 
-// savedRun is the named run log, or the one in the named folder, else the newest of the command, else the newest that has the outputs.
+// savedRun is the named run, else the newest of the command, else the newest that has the outputs.
 func (a *app) savedRun(args []string, command runlog.Command, o outputs) (string, error) {
 	switch command {
 	case "":
@@ -112,13 +121,13 @@ func (a *app) savedRun(args []string, command runlog.Command, o outputs) (string
 	default:
 		return "", usage(fmt.Errorf("--latest: %q given; allowed: tune, check, capacity, envelope", command))
 	}
-	if len(args) == 0 {
-		return a.reports().LatestLog(a.notice, o.fit)
+	if len(args) > 0 {
+		return args[0], nil
 	}
-	if info, err := os.Stat(args[0]); err == nil && info.IsDir() {
-		return filepath.Join(args[0], reportdir.LogName), nil
+	if path, err := a.reports().LatestLog(a.notice, o.fit); err == nil {
+		return path, nil
 	}
-	return args[0], nil
+	return a.reports().LatestLog(func(string) {}, func(runlog.Command) bool { return true }) // to say which formats it has
 }
 
 func formatsOf(command runlog.Command) []string {

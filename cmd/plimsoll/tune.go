@@ -61,7 +61,7 @@ Every trial is saved as it ends. After a crash or Ctrl-C, "plimsoll tune --resum
 
 func registerSearch(f *pflag.FlagSet, config *session.TuneConfig) {
 	f.BoolVar(&config.Resume, "resume", false, "continue the latest unfinished search")
-	f.StringVar(&config.From, "from", "", "retest the values in this `report.json` of an earlier tune, which takes only a few trials")
+	f.StringVar(&config.From, "from", "", "retest the values of this `run` of tune (its folder, report.json or run.plimsoll), which takes only a few trials")
 	f.StringVar((*string)(&config.Start), "start", "", "`limits` of the first trial: ample (the highest allowed), current, or conservative (100m and 50Mi) (default: from the scenario file)")
 	f.IntVar(&config.MaxTrials, "max-trials", 0, "most trials for the search and its soak; the short ones that confirm come on top (default: from the scenario file)")
 	f.DurationVar(&config.MaxTime, "max-time", 0, "time limit for all trials (default: from the scenario file)")

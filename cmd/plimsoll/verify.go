@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -21,14 +20,14 @@ func (a *app) verifyCommand() *cobra.Command {
 	var config session.VerifyConfig
 	var since, format string
 	c := &cobra.Command{
-		Use:   "verify [REPORT.json | deploy/NAME]",
+		Use:   "verify [RUN | deploy/NAME]",
 		Short: "Check how new requests and limits perform in production",
 		Long: `Compares production before and after the last change of a workload's requests and limits: OOM kills, restarts,
 throttling, the SLOs, CPU per request, replicas and money. It reads the cluster and Prometheus, and changes nothing.
 
 It counts from the end of the rollout, and says "holds" only if it could judge every SLO.
-It takes the latest search, unless you name a report, and shows its predictions too. With deploy/NAME it needs no
-search, and takes SLOs and prices from the scenario file if there is one.
+It takes the latest search, or the RUN that you name (its folder, report.json or run.plimsoll), and shows its predictions.
+With deploy/NAME it needs no search, and takes SLOs and prices from the scenario file if there is one.
 
 Exit codes: 0 it holds · 1 undo it; the command is printed · 3 too early to tell, or not known.`,
 		Example: `  plimsoll verify --prometheus-url http://127.0.0.1:9090
@@ -84,19 +83,17 @@ func registerHistogram(f *pflag.FlagSet, name *string) {
 	f.StringVar(name, "request-histogram", "", "`name` of the workload's histogram of response times, such as api_latency_seconds, if plimsoll finds none. You can append label matchers in braces")
 }
 
-func (a *app) whatToVerify(c *session.VerifyConfig, args []string) error {
+func (a *app) whatToVerify(c *session.VerifyConfig, args []string) (err error) {
 	switch {
-	case len(args) == 1 && !isFile(args[0]) && filepath.Ext(args[0]) != ".json":
+	case len(args) == 1 && !isFile(args[0]) && !reportdir.NamesRun(args[0]):
 		c.Object = args[0]
-		return nil
 	case c.File != "":
-		return usage(errors.New("--file is for a workload such as deploy/web; a report has its own scenario file"))
+		err = usage(errors.New("--file is for a workload such as deploy/web; a report has its own scenario file"))
 	case len(args) == 1:
 		c.Report = args[0]
-		return nil
+	default:
+		c.Report, err = a.reports().LatestLog(a.notice, func(c runlog.Command) bool { return c == runlog.Tune })
 	}
-	search, err := a.reports().LatestLog(a.notice, func(c runlog.Command) bool { return c == runlog.Tune })
-	c.Report = filepath.Join(filepath.Dir(search), reportdir.ReportName)
 	return err
 }
 

@@ -72,7 +72,7 @@ func TestSearchIsFitted(t *testing.T) {
 	if !strings.Contains(told, "short warms up for 3 s and is judged for 12 s") {
 		t.Errorf("it told: %s", told)
 	}
-	_, saved, err := reportdir.ReadLog(filepath.Join(result.Folder, reportdir.LogName), nil)
+	saved, err := reportdir.ReadReport(filepath.Join(result.Folder, reportdir.LogName))
 	if short, soak := plannedOf(saved.Trials, "short"), plannedOf(saved.Trials, "soak"); err != nil || !slices.Equal(short, []int{40, 15}) || !slices.Equal(soak, []int{123}) {
 		t.Fatalf("%v: short trials of %v s, soaks of %v s", err, short, soak)
 	}

@@ -27,7 +27,7 @@ func TestWholeCheck(t *testing.T) {
 	if got := strings.Join(heard, " "); got != want || len(result.Report.Trials) < 2 {
 		t.Errorf("heard %s, want %s", got, want)
 	}
-	_, saved, err := reportdir.ReadLog(filepath.Join(result.Folder, reportdir.LogName), nil)
+	saved, err := reportdir.ReadReport(filepath.Join(result.Folder, reportdir.LogName))
 	if err != nil || len(saved.Trials) != len(result.Report.Trials) || saved.Check.Judgement != trial.Pass {
 		t.Errorf("the run log: %v: %+v", err, saved.Check)
 	}

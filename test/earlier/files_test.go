@@ -101,7 +101,7 @@ func TestLogsOpenWhole(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
 			Copy(t, name, dir, "run.plimsoll")
-			_, run, err := reportdir.ReadLog(filepath.Join(dir, "run.plimsoll"), func(repair string) { t.Error(repair) })
+			run, err := reportdir.ReadReport(filepath.Join(dir, "run.plimsoll"))
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -135,10 +135,9 @@ func (r *batch) share(m member, own, earlier time.Duration) (budget time.Duratio
 
 // trialTime is what the trials of the latest search in d took; 0 if its log can't be read, which the session then reports.
 func trialTime(d reportdir.Dir) (sum time.Duration) {
-	quiet := func(string) {}
-	path, _ := d.LatestLog(quiet, func(runlog.Command) bool { return true })
-	_, report, _ := reportdir.ReadLog(path, quiet)
-	for _, t := range report.Trials {
+	path, _ := d.LatestLog(func(string) {}, func(runlog.Command) bool { return true })
+	log, _ := runlog.Open(path)
+	for _, t := range log.Trials {
 		sum += t.Elapsed
 	}
 	return sum

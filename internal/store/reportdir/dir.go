@@ -141,11 +141,11 @@ func (d Dir) latest(file string, fits func(path string) bool, say func(string)) 
 		all = append(all, top)
 	}
 	if i := slices.IndexFunc(all, fits); i >= 0 {
-		say("the latest run has no data for this output, so it comes from the earlier run " + filepath.Dir(all[i]))
+		say("the latest run has no such result, so this uses the earlier run " + filepath.Dir(all[i]))
 		return all[i], nil
 	}
 	if len(all) > 0 {
-		return "", fault.BadInput(fmt.Errorf("no run in %s has data for this output yet: run \"plimsoll tune\" for limits, or \"plimsoll capacity\" for an autoscaler", d))
+		return "", fault.BadInput(fmt.Errorf("%s has no run of \"plimsoll tune\"; run that first, or name another directory with --report-dir", d))
 	}
 	return "", fault.BadInput(fmt.Errorf("there is nothing to report in %s yet; --report-dir names another directory", d))
 }

@@ -47,29 +47,20 @@ func CapacityReport(c runlog.Contents, found *capacity.Capacity) reports.Run {
 	return report
 }
 
-// ReadLog returns the report of the log at path. A run that was killed is reported as far as it got. Every error is the user's.
-func ReadLog(path string, say func(string)) (runlog.Command, reports.Run, error) {
-	c, err := runlog.Open(path)
-	if err != nil {
-		return "", reports.Run{}, fault.BadInput(err)
-	}
-	if c.Repair != nil {
-		say(fmt.Sprintf("%s: read without its last %d bytes: %s", path, c.Repair.Dropped, c.Repair.Reason))
-	}
+// wholeReport is that of any command. A run that was killed is reported as far as it got.
+func wholeReport(c runlog.Contents) (reports.Run, error) {
 	report, unended := ReportOf(c), errors.New("the run has not ended, or was killed")
 	switch {
 	case len(c.Report) > 0:
-		if report, err = reports.ReadJSON(c.Report); err != nil {
-			err = fmt.Errorf("the report in %s: %w", path, err)
-		}
+		return reports.ReadJSON(c.Report)
 	case c.Header.Command == runlog.Check:
 		report.Check = new(baseline.Conclude(baseline.Goal{Goal: c.Header.Goal}, c.Trials, unended))
 	case c.Header.Command == runlog.Envelope:
-		report, err = unendedEnvelope(c, unended)
+		return unendedEnvelope(c, unended)
 	case c.Header.Command == runlog.Capacity:
 		report = CapacityReport(c, new(capacity.Search{Goal: c.Header.Goal}.Conclude(c.Trials, unended)))
 	}
-	return c.Header.Command, report, fault.BadInput(err)
+	return report, nil
 }
 
 // compatOf judges what acted on the workload of a run; nil if that is unknown.
@@ -93,22 +84,20 @@ func compatOf(c runlog.Contents) *reports.Compat {
 	return &all
 }
 
-// ReadMeasured reads what the search in the log at path derived. If it derived nothing, there is nothing to judge: an error.
+// ReadMeasured reads what the search saved at path derived. If it derived nothing, there is nothing to judge: an error.
 func ReadMeasured(path string) (*autoscaling.Measured, error) {
-	contents, err := runlog.Open(path)
-	if err != nil {
-		return nil, fault.BadInput(err)
-	}
-	if command := contents.Header.Command; command != runlog.Tune {
-		return nil, fault.BadInput(fmt.Errorf("%s is the log of \"plimsoll %s\"; name the log of a search, which \"plimsoll tune\" writes", path, command))
-	}
-	if contents.Result == nil || contents.Result.Result == nil {
+	s, err := Read(path)
+	switch {
+	case err != nil:
+		return nil, err
+	case s.Command() != runlog.Tune:
+		return nil, fault.BadInput(fmt.Errorf("%s is a run of \"plimsoll %s\"; name one of \"plimsoll tune\"", path, s.Command()))
+	case s.Result == nil || s.Result.Result == nil:
 		return nil, fault.BadInput(fmt.Errorf("%s: the search has not ended; continue it with \"plimsoll tune --resume\"", path))
-	}
-	if contents.Header.Goal.Application != nil {
+	case s.Goal.Application != nil:
 		return nil, fault.BadInput(fmt.Errorf("%s is the search of an application; \"plimsoll report\" has the findings of its workloads", path))
 	}
-	m := autoscaling.FromTrials(contents.Header.File, contents.Trials, *contents.Result.Result)
+	m := autoscaling.FromTrials(s.File, s.Trials, *s.Result.Result)
 	if m == nil {
 		return nil, fault.BadInput(fmt.Errorf("%s: the search found no settings", path))
 	}

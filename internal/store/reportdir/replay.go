@@ -2,7 +2,6 @@ package reportdir
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling/replay"
@@ -16,7 +15,7 @@ const (
 	ReplayName     = "replay.json"
 )
 
-// ReadCapacity reads the report of `capacity` at path, or in that folder. Without a path it takes the newest on the workload of that name.
+// ReadCapacity reads the run of `capacity` saved at path. Without a path it takes the newest on the workload of that name.
 func (d Dir) ReadCapacity(path, workload string, say func(string)) (*replay.Measured, error) {
 	if path == "" {
 		log, err := d.latest(LogName, func(path string) bool {
@@ -26,10 +25,7 @@ func (d Dir) ReadCapacity(path, workload string, say func(string)) (*replay.Meas
 		if err != nil {
 			return nil, fault.BadInput(fmt.Errorf("%s has no run of \"plimsoll capacity\" on %s; run that first, name its %s with --capacity, or give --per-pod and --start", d, workload, ReportName))
 		}
-		path = filepath.Dir(log)
-	}
-	if info, err := os.Stat(path); err == nil && info.IsDir() {
-		path = filepath.Join(path, ReportName)
+		path = filepath.Join(filepath.Dir(log), ReportName)
 	}
 	r, err := ReadReport(path)
 	switch {

@@ -2,6 +2,7 @@ package reportdir
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -59,12 +60,10 @@ func (d Dir) original(file string) string {
 	return ""
 }
 
-// OriginalLog is the log in the folder of its run, if path is the one at the top of a directory; else path.
-func OriginalLog(path string) string {
+// originalLog is the log in the folder of its run, if path is the one at the top of a directory; else path.
+func originalLog(path string) string {
 	if filepath.Base(path) == LogName {
-		if original := Dir(filepath.Dir(path)).original(LogName); original != "" {
-			return original
-		}
+		return cmp.Or(Dir(filepath.Dir(path)).original(LogName), path)
 	}
 	return path
 }
@@ -91,12 +90,11 @@ func (d Dir) keepTop() error {
 
 // started is when the run of a file at the top began; otherwise if the file does not tell.
 func (d Dir) started(file string, otherwise time.Time) time.Time {
-	if file == LogName {
-		if c, err := runlog.Open(filepath.Join(string(d), LogName)); err == nil {
-			return c.Header.Started
-		}
-	} else if report, err := ReadReport(filepath.Join(string(d), ReportName)); err == nil {
-		return report.Started
+	if file == PageName {
+		file = ReportName
+	}
+	if s, err := Read(filepath.Join(string(d), file)); err == nil {
+		return s.Started
 	}
 	return otherwise
 }

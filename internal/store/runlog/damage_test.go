@@ -45,7 +45,7 @@ func whole(ends []int, n int) int {
 func TestTruncatedAtEveryOffset(t *testing.T) {
 	log, ends := smallLog(t)
 	for n := range len(log) + 1 {
-		c, err := decodeLog(log[:n])
+		c, err := Parse(log[:n])
 		records := whole(ends, n)
 		if records == 0 {
 			if !errors.Is(err, ErrEmpty) {
@@ -72,7 +72,7 @@ func TestEveryBitFlipped(t *testing.T) {
 		at := bit / 8
 		damaged := bytes.Clone(log)
 		damaged[at] ^= 1 << (bit % 8)
-		c, err := decodeLog(damaged)
+		c, err := Parse(damaged)
 		record := whole(ends, at)
 		if record == len(ends)-1 { // the last record: dropped, and said
 			if err != nil || len(c.Trials) != len(ends)-2 || c.Repair == nil {
@@ -95,7 +95,7 @@ func TestZeroedTail(t *testing.T) { // what a lost machine leaves where the leng
 	log, ends := smallLog(t)
 	for at := ends[2]; at < len(bytes.TrimRight(log, "\x00")); at++ {
 		damaged := append(bytes.Clone(log[:at]), make([]byte, len(log)-at+4096)...)
-		if c, err := decodeLog(damaged); err != nil || len(c.Trials) != 2 || c.Repair == nil {
+		if c, err := Parse(damaged); err != nil || len(c.Trials) != 2 || c.Repair == nil {
 			t.Fatalf("zeros from %d: %d trials, repair %v, error %v", at, len(c.Trials), c.Repair, err)
 		}
 	}
@@ -109,7 +109,7 @@ func TestRecordsMovedAbout(t *testing.T) {
 		"swapped": join(log[:ends[0]], two, one, three),
 		"no head": join(one, two, three),
 	} {
-		if c, err := decodeLog(b); err == nil && c.Repair == nil {
+		if c, err := Parse(b); err == nil && c.Repair == nil {
 			t.Errorf("%s: neither an error nor a repair", name)
 		}
 	}
@@ -195,7 +195,7 @@ func FuzzDecode(f *testing.F) {
 	f.Add(full)
 	f.Add(log[:ends[1]+9])
 	f.Fuzz(func(t *testing.T, b []byte) {
-		c, err := decodeLog(b)
+		c, err := Parse(b)
 		if err == nil && c.Repair != nil && c.Repair.Offset+c.Repair.Dropped != int64(len(b)) {
 			t.Errorf("repair %+v does not reach the end at %d", *c.Repair, len(b))
 		}

@@ -96,7 +96,7 @@ var (
 	// errNewerFormat is returned by Open and Resume for a newer format.
 	errNewerFormat = errors.New("the run log was written by a newer plimsoll")
 	// ErrEmpty is returned by Open and Resume if not even the header is whole.
-	ErrEmpty = errors.New("this is not a run log, or its run ended before it recorded anything; name the folder of a run, or its run.plimsoll")
+	ErrEmpty = errors.New("this is not a run log, or its run ended before it recorded anything; name the folder of a run, its report.json, or its run.plimsoll (unpacked)")
 )
 
 // damageError is damage before the last record. Open and Resume return it and leave the file as it is.

@@ -15,7 +15,7 @@ func Open(path string) (Contents, error) {
 	if err != nil {
 		return Contents{}, fmt.Errorf("open run log: %w", err)
 	}
-	c, err := decodeLog(b)
+	c, err := Parse(b)
 	if err != nil {
 		return Contents{}, fmt.Errorf("open run log %s: %w", path, err)
 	}
@@ -44,7 +44,7 @@ func (l *Log) recover() (Contents, error) {
 	if err != nil {
 		return Contents{}, err
 	}
-	c, err := decodeLog(b)
+	c, err := Parse(b)
 	if err != nil {
 		return Contents{}, err
 	}
@@ -60,8 +60,8 @@ func (l *Log) recover() (Contents, error) {
 	return c, err
 }
 
-// decodeLog reads a whole log from memory. Errors as Open.
-func decodeLog(log []byte) (Contents, error) {
+// Parse reads a whole log from memory. Errors as Open.
+func Parse(log []byte) (Contents, error) {
 	payloads, repair, err := split(log)
 	if err != nil {
 		return Contents{}, err
