@@ -1,8 +1,6 @@
 package main
 
 import (
-	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,7 +17,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/fleet"
-	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -109,7 +106,8 @@ func (a *app) runFleet(o *sessionOptions, each *session.Config, run func(event.L
 		err = errors.Join(judged(j), err)
 	}
 	view.keep("")
-	err = errors.Join(err, a.deliverFleet(report, o.outputs))
+	formats := a.fleetFormats()
+	err = errors.Join(err, writeFiles(o.outputs.Given, report, formats), formats[o.outputs.stdout()](a.Out, report))
 	if result.Dir == "" {
 		return err
 	}
@@ -122,23 +120,4 @@ func (a *app) runFleet(o *sessionOptions, each *session.Config, run func(event.L
 		a.notice("The same command with --resume goes on with the workloads that are not finished.")
 	}
 	return err
-}
-
-// deliverFleet writes all outputs, also if one fails.
-func (a *app) deliverFleet(report reports.Fleet, o outputs) (err error) {
-	formats, stdout := a.fleetFormats(), ""
-	for _, given := range o.Given {
-		name, path, toFile := strings.Cut(given, "=")
-		if !toFile {
-			stdout = name
-			continue
-		}
-		var b bytes.Buffer
-		failed := formats[name](&b, report)
-		if failed == nil {
-			failed = reportdir.WriteFile(path, b.Bytes())
-		}
-		err = errors.Join(err, failed)
-	}
-	return errors.Join(err, formats[cmp.Or(stdout, "table")](a.Out, report))
 }

@@ -44,7 +44,7 @@ func (o outputs) of(file string) outputs {
 	return o
 }
 
-type format func(io.Writer, reports.Run) error
+type format = func(io.Writer, reports.Run) error
 
 // formats by the names that --output takes.
 func (a *app) formats(helmPath string) map[string]format {
@@ -140,25 +140,14 @@ func (a *app) deliver(run reports.Run, o outputs, save func(folder string, run r
 		run.Saved.Directory = a.settings.ReportDir
 	}
 	formats := a.formats(o.HelmPath)
-	stdout, all := "table", []error{}
-	var files []string
-	for _, given := range o.Given {
-		if strings.Contains(given, "=") {
-			files = append(files, given)
-		} else {
-			stdout = given
-		}
-	}
+	stdout, all := o.stdout(), []error{}
 	if err := formats[stdout](a.Out, run); err != nil {
 		all = append(all, fmt.Errorf("print the result: %w", err))
 	}
 	if save != nil {
 		all = append(all, save(a.runDir, run))
 	}
-	for _, f := range files {
-		name, path, _ := strings.Cut(f, "=")
-		all = append(all, writeWhole(path, run, formats[name]))
-	}
+	all = append(all, writeFiles(o.Given, run, formats))
 	oneObject := func(given string) bool {
 		return strings.HasPrefix(given, "patch") || strings.HasPrefix(given, "helm-values")
 	}
@@ -175,13 +164,27 @@ func (a *app) deliver(run reports.Run, o outputs, save func(folder string, run r
 	return errors.Join(append(all, a.tellGitHub(run, o.Annotate))...)
 }
 
-// writeWhole renders a report before it touches path.
-func writeWhole(path string, run reports.Run, render func(io.Writer, reports.Run) error) error {
-	var b bytes.Buffer
-	if err := render(&b, run); err != nil {
-		return fmt.Errorf("render %s: %w", path, err)
+// stdout is the format for standard output.
+func (o outputs) stdout() string {
+	if i := slices.IndexFunc(o.Given, func(given string) bool { return !strings.Contains(given, "=") }); i >= 0 {
+		return o.Given[i]
 	}
-	return reportdir.WriteFile(path, b.Bytes())
+	return "table"
+}
+
+// writeFiles writes each FORMAT=FILE, also if one fails. It renders a file before it touches its path.
+func writeFiles[T any](given []string, value T, formats map[string]func(io.Writer, T) error) (all error) {
+	for _, output := range given {
+		if name, path, toFile := strings.Cut(output, "="); toFile {
+			var b bytes.Buffer
+			if err := formats[name](&b, value); err != nil {
+				all = errors.Join(all, fmt.Errorf("render %s: %w", path, err))
+			} else {
+				all = errors.Join(all, reportdir.WriteFile(path, b.Bytes()))
+			}
+		}
+	}
+	return all
 }
 
 func (a *app) tellGitHub(run reports.Run, file string) error {

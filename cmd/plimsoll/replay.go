@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -213,24 +212,13 @@ func (a *app) deliverReplay(r replay.Result, o outputs) error {
 		"manifest": func(w io.Writer, _ replay.Result) error { return reports.ReplayManifest(w, whole) },
 		"table":    func(w io.Writer, r replay.Result) error { return printed(a, w, r, text) }}
 	page := filepath.Join(a.settings.ReportDir, reportdir.ReplayPageName)
-	all, stdout := []error{a.reports().Create()}, "table"
-	for _, given := range append([]string{"html=" + page, "json=" + filepath.Join(a.settings.ReportDir, reportdir.ReplayName)}, o.Given...) {
-		name, path, toFile := strings.Cut(given, "=")
-		var b bytes.Buffer
-		if name == "manifest" && r.Manifest == nil { // the format does not change the exit code
-			a.notice("no manifest is written: " + r.Advice)
-			if !toFile {
-				stdout = ""
-			}
-		} else if !toFile {
-			stdout = name
-		} else if err := formats[name](&b, r); err != nil {
-			all = append(all, err)
-		} else {
-			all = append(all, reportdir.WriteFile(path, b.Bytes()))
-		}
+	given := append([]string{"html=" + page, "json=" + filepath.Join(a.settings.ReportDir, reportdir.ReplayName)}, o.Given...)
+	missing := func(output string) bool { return r.Manifest == nil && strings.HasPrefix(output, "manifest") }
+	if slices.ContainsFunc(given, missing) { // the format does not change the exit code
+		a.notice("no manifest is written: " + r.Advice)
 	}
-	if stdout != "" {
+	all := []error{a.reports().Create(), writeFiles(slices.DeleteFunc(given, missing), r, formats)}
+	if stdout := o.stdout(); !missing(stdout) {
 		all = append(all, formats[stdout](a.Out, r))
 	}
 	if errors.Join(all...) == nil {
