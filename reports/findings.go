@@ -50,7 +50,7 @@ func compatDocument(c Compat) document.Document {
 	important.Unchecked = slices.DeleteFunc(slices.Clone(c.Unchecked), func(u autoscaling.Unchecked) bool { return !u.Matters })
 	d := document.Document{Verdict: compatTitle(c), Warnings: allFindings(c), Facts: append(uncheckedLines(important), suggestions(c)...)}
 	if len(c.Findings) > 0 {
-		d.Next = advice(c.Findings[0].Rule + " is explained at " + c.Findings[0].Page())
+		d.Next = advice(c.Findings[0].Rule + " is explained in Plimsoll's " + c.Findings[0].Page())
 	}
 	d.Detail(document.Section{Title: "Patches", Code: patchCodes(c)})
 	return d
@@ -69,7 +69,7 @@ func addCompat(d *document.Document, c *Compat) {
 
 func allFindings(c Compat) (all []document.Warning) {
 	for _, f := range c.Findings {
-		all = append(all, document.Warning{Level: document.Level(f.Severity), Link: f.Page(),
+		all = append(all, document.Warning{Level: document.Level(f.Severity),
 			Text: fmt.Sprintf("%s  %s  %s: %s", f.Rule, f.Object, f.Field, f.Value), More: []string{f.Why, "→ " + f.Fix}})
 	}
 	return all
@@ -98,7 +98,7 @@ func urgentFindings(r Run) (all []document.Warning) {
 		conflict := slices.ContainsFunc(result.Conflicts, func(c trial.Conflict) bool { return c.Rule == f.Rule && f.Severity == autoscaling.Error })
 		advised := f.Rule == autoscaling.RuntimeRule && r.searches() && result.Verified
 		if f.Severity != autoscaling.Info && !conflict && !advised && !f.Untested {
-			all = append(all, document.Warning{Level: document.Warn, Link: f.Page(), Text: fmt.Sprintf("%s (%s)", f.Why, f.Rule),
+			all = append(all, document.Warning{Level: document.Warn, Text: fmt.Sprintf("%s (%s)", f.Why, f.Rule),
 				More: []string{fmt.Sprintf("→ %s: %s", shortKind(f.Object.String()), f.Fix)}})
 		}
 	}

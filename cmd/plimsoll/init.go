@@ -55,7 +55,7 @@ left out, guessed or changed.`,
   plimsoll init -o scenarios.yaml -- bin/myservice --listen '127.0.0.1:${PORT}'
   plimsoll init http://127.0.0.1:8080/ -o scenarios.yaml
   plimsoll init --from access.log http://127.0.0.1:8080 -o recorded.yaml
-  plimsoll init --ci github -o .github/workflows/limits.yml -- make build`,
+  plimsoll init --ci github --install-from tools/plimsoll.tar.gz -o .github/workflows/limits.yml -- make build`,
 		Args: func(c *cobra.Command, args []string) error {
 			if host != "" || len(from.files) > 0 || c.Flags().Changed("file") {
 				return nil

@@ -32,8 +32,8 @@ func (a *app) initStage(host, from string, build []string) ([]byte, error) {
 		return nil, usage(fmt.Errorf("--ci: %q given; allowed: %s", host, strings.Join(ci.Stages(), ", ")))
 	}
 	if install.From != from {
-		a.notice(fmt.Sprintf("This plimsoll is not a release, so the stage builds %s of %s. If your clone is from elsewhere, "+
-			"give --install-from its Git address, or a built package.", cmp.Or(install.Version, "the default branch"), install.From))
+		a.notice(fmt.Sprintf("warning: the stage builds %s of %s, where Plimsoll is not published yet. Before you commit it, "+
+			"run this again with --install-from and the Git address of your copy, or a built package.", cmp.Or(install.Version, "the default branch"), install.From))
 	}
 	return text, nil
 }

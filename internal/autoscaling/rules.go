@@ -5,7 +5,6 @@ package autoscaling
 
 import (
 	"cmp"
-	"net/url"
 	"slices"
 	"strings"
 
@@ -51,9 +50,9 @@ func Rules() []Rule {
 	}
 }
 
-// Page explains the rule.
+// Page explains the rule. It is a path in the source, as the manual has no public address.
 func (f Finding) Page() string {
-	return "https://github.com/plimsoll/plimsoll/blob/main/docs/rules/" + url.PathEscape(strings.ToLower(f.Rule)) + ".md"
+	return "docs/rules/" + strings.ToLower(f.Rule) + ".md"
 }
 
 type Severity string

@@ -31,8 +31,6 @@ type Warning struct {
 	Text  string
 	// More are further lines, such as the remedy.
 	More []string
-	// Link leads to a page that explains it; may be empty.
-	Link string
 }
 
 // Level is the word before a warning.

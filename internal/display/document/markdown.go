@@ -54,9 +54,6 @@ func paragraph(sentences []string) []string {
 func warningsMarkdown(all []Warning) (parts []string) {
 	for _, w := range all {
 		word := cmp.Or(map[Level]string{Error: "Error", Info: "Info"}[w.Level], "Warning")
-		if w.Link != "" {
-			word = "[" + word + "](" + w.Link + ")"
-		}
 		parts = append(parts, fmt.Sprintf("> **%s:** %s\n", word, strings.Join(lists.Map(append([]string{w.Text}, w.More...), Escape), "<br>")))
 	}
 	return parts
