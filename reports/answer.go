@@ -18,11 +18,11 @@ type Answer struct {
 	Setting string `json:"setting"`
 	// Before is the value in the file or on the object; 0: not set.
 	Before int64 `json:"before"`
-	// Need is the least value that passed; null for a request, and if not known.
+	// Need is the least value that passed, or the measured usage; null for a CPU or memory request, and if not known.
 	Need *int64 `json:"need"`
 	// Recommended is the value to set; 0: not set; null: none found.
 	Recommended *int64 `json:"recommended"`
-	// Searched is true if this limit was searched; a request follows its limit.
+	// Searched is true for a limit that tune was asked to size, also if it then kept or computed the value; false for a CPU or memory request.
 	Searched bool `json:"searched"`
 	// Trials that the answer rests on, ascending.
 	Trials []int `json:"trials"`

@@ -153,7 +153,7 @@ func totalCost(r Run) (total savingField) {
 		total.After.add(s.After)
 	}
 	if total.Text = costText(r, total); len(unknown) > 0 {
-		total.Text = strings.TrimSpace(total.Text + " No cost is known of " + strings.Join(unknown, ", ") + ", for lack of a request or a price.")
+		total.Text = strings.TrimSpace(total.Text + " No cost is known of " + strings.Join(unknown, ", ") + ", for lack of a price, or of a CPU or memory request.")
 	}
 	return total
 }

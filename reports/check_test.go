@@ -76,6 +76,13 @@ func TestAssumedTraffic(t *testing.T) {
 	}
 }
 
+func TestGrowingMemoryIsNotCalledUnmeasured(t *testing.T) {
+	got := outcomeText(Run{Check: &baseline.Check{Judgement: trial.Inconclusive, Filling: true}})
+	if got == checked[trial.Inconclusive] {
+		t.Errorf("the headline is %q", got)
+	}
+}
+
 func TestOnlyALargeRequestIsWorthASearch(t *testing.T) {
 	for onlyLimit, want := range map[bool]string{true: "keep these", false: "plimsoll tune"} {
 		check := baseline.Check{Judgement: trial.Pass, Findings: []baseline.Finding{{Rule: baseline.TooLarge, OnlyLimit: onlyLimit}}}
@@ -91,8 +98,8 @@ func TestARequestBelowTheUsageIsNotKept(t *testing.T) {
 		use  trial.ContainerUse
 		want string
 	}{
-		"CPU":           {trial.ContainerUse{CPU: new(0.15)}, "more than it requests"},
-		"memory":        {trial.ContainerUse{WorkingSet: new(65 * scenarios.MiB)}, "more than it requests"},
+		"CPU":           {trial.ContainerUse{CPU: new(0.15)}, "than it requests"},
+		"memory":        {trial.ContainerUse{WorkingSet: new(65 * scenarios.MiB)}, "than it requests"},
 		"a peak of CPU": {trial.ContainerUse{CPU: new(0.08), CPUMax: new(0.15)}, "keep these"},
 	} {
 		c.use.Container = "app"

@@ -141,9 +141,9 @@ func fleetSaving(f Fleet) string {
 	}
 	var all []string
 	for _, currency := range slices.Sorted(maps.Keys(sums)) {
-		format := "The new requests save %s a month."
+		format := "The new CPU and memory requests save %s a month."
 		if sums[currency] < 0 {
-			format = "The new requests cost %s a month more."
+			format = "The new CPU and memory requests cost %s a month more."
 		}
 		all = append(all, Clean(fmt.Sprintf(format, money(math.Abs(sums[currency]), scenarios.Prices{Currency: currency}))))
 	}

@@ -92,7 +92,7 @@ func jobCost(r Run) string {
 	last, _ := lastOf(r.Trials, passed)
 	quickest := last.Observation.Window
 	if today := price(r.Goal.Before, quickest); r.Check != nil && r.Check.Judgement == trial.Pass && today != "" {
-		return fmt.Sprintf("The requests cost %s %s.", today, per)
+		return fmt.Sprintf("The CPU and memory requests cost %s %s.", today, per)
 	}
 	if !result.Verified || result.Job == nil || price(result.Settings, result.Job.Slowest) == "" {
 		return ""
@@ -102,7 +102,7 @@ func jobCost(r Run) string {
 			quickest = min(quickest, t.Observation.Window)
 		}
 	}
-	text := fmt.Sprintf("The new requests cost %s %s", price(result.Settings, result.Job.Slowest), per)
+	text := fmt.Sprintf("The new CPU and memory requests cost %s %s", price(result.Settings, result.Job.Slowest), per)
 	if today := price(r.Goal.Before, quickest); today != "" {
 		text += "; the current ones cost at least " + today
 	}
@@ -146,7 +146,7 @@ func afterJob(r Run) []document.Step {
 
 // jobsTable has the Jobs and CronJobs of a scan. One reading can't tell what they waste.
 func jobsTable(r ranking.Ranking) document.Table {
-	t := document.Table{Title: "Jobs and CronJobs, which pay for their requests only while they run",
+	t := document.Table{Title: "Jobs and CronJobs, which pay for CPU and memory only while they run",
 		Head: []string{"Workload", "Schedule", "CPU", "Memory", "Last run"}, Amounts: true, Words: []int{1}}
 	for _, w := range r.Reading.Workloads {
 		if !ranking.Ends(w.Kind) {

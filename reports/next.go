@@ -134,9 +134,9 @@ func afterCheck(r Run) []document.Step {
 	case found(baseline.Growth):
 		return advice("find out why it grows before you ship this version")
 	case c.Judgement == trial.Pass && slices.ContainsFunc(r.Trials, r.exceedsRequest):
-		return advice("it uses more than it requests, which is a risk on a full node. \"plimsoll tune\" finds requests that fit")
+		return advice("it uses more CPU or memory than it requests, which is a risk on a full node. Run \"plimsoll tune\"")
 	case slices.ContainsFunc(c.Findings, func(f baseline.Finding) bool { return f.Rule == baseline.TooLarge && !f.OnlyLimit }):
-		return advice("it uses less than half of a request. \"plimsoll tune\" finds what is enough")
+		return advice("usage is under half of the CPU or memory request. Run \"plimsoll tune\" to lower it")
 	case found(baseline.TooLarge) && c.Judgement == trial.Fail:
 		return advice("lower the limit, or leave out --fail-on too-large")
 	}

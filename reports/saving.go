@@ -53,15 +53,15 @@ func costText(r Run, s savingField) string {
 	if s.Replicas != s.ReplicasBefore {
 		pods += fmt.Sprintf(" instead of %d", s.ReplicasBefore)
 	}
-	these := "The new requests"
+	these := "The new CPU and memory requests"
 	if result, _ := r.ended(); !result.Verified || result.Breaks() {
-		these = "These requests would"
+		these = "These CPU and memory requests would"
 	}
 	switch {
 	case before == nil || after == nil:
 		return s.all
 	case *after == *before:
-		return fmt.Sprintf("The requests cost %s a month, for %s.", money(*after, p), pods)
+		return fmt.Sprintf("The CPU and memory requests cost %s a month, for %s.", money(*after, p), pods)
 	case *after < *before:
 		return fmt.Sprintf("%s save %s a month: %s instead of %s, for %s.", these, money(*before-*after, p), money(*after, p), money(*before, p), pods)
 	}

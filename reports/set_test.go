@@ -62,5 +62,5 @@ func TestAResultSaysWhyItCostsMoreAndWhatAStartTakes(t *testing.T) {
 	result.Kept.After, result.Settings = 5, pod(90, 64<<20)
 	says("the 5 replicas that the HPA will keep instead of 2", "It costs more because the HPA will keep 5 Pods")
 	result.Settings, result.Evidence[0], result.Cold[0].WarmRequest = pod(580, 64<<20), trial.Evidence{Limit: cpu, Below: &trial.Below{Value: 450, Trial: 4}}, 180
-	says("a request of 180m might do instead of 580m, and save $34 a month. That was not tested.")
+	says("a CPU request of 180m might do instead of 580m, and save $34 a month. That was not tested.")
 }

@@ -41,6 +41,8 @@ func outcomeText(r Run) string {
 	switch {
 	case result.Verified && result.Breaks():
 		return "Limits found, but they conflict with the cluster's settings: do not apply them yet"
+	case r.Check != nil && r.Check.Filling && r.Check.Judgement == trial.Inconclusive:
+		return "Memory keeps growing towards its limit"
 	case r.Check != nil:
 		return named(checked, r.Check.Judgement)
 	case r.Envelope != nil:

@@ -27,7 +27,7 @@ func proofsOf(g trial.Goal) (before, after []trial.Step) {
 		before = append(before, trial.Step{Purpose: trial.Shape, Scenario: scenario.Name, Reason: "scenario " + scenario.Name})
 	}
 	if slices.ContainsFunc(g.Before, func(c trial.ContainerSettings) bool { return policy.NeedsQuota(g, c.Container) }) {
-		after = append(after, trial.Step{Purpose: trial.Quota, Scenario: g.Tuning.Confirm, Reason: "a Pod on a full node gets only its request: the soak"})
+		after = append(after, trial.Step{Purpose: trial.Quota, Scenario: g.Tuning.Confirm, Reason: "a Pod on a full node gets only its CPU request: the soak"})
 	}
 	if g.Tuning.Probe != g.Tuning.Confirm {
 		before = append(before, trial.Step{Purpose: trial.Shape, Scenario: g.Tuning.Probe, Reason: "scenario " + g.Tuning.Probe})

@@ -143,11 +143,11 @@ func (s *jobSearch) nextRun() trial.Step {
 	switch step.Settings = s.printed(); {
 	case !s.quotas().SameLimits(s.printed()) && len(s.heldAt(s.quotas())) == 0 && s.finalWithin() == s.within: // else it is known to be slow
 		step.Purpose, step.Settings = trial.Quota, s.quotas()
-		step.Reason = "a Pod on a full node gets only its request: a run at " + s.textOf(step.Settings)
+		step.Reason = "a Pod on a full node gets only its CPU request: a run at " + s.textOf(step.Settings)
 	case len(s.heldAt(s.printed())) < runs:
 	case open:
-		step = s.end(trial.BudgetSpent, fmt.Sprintf("%s before %s was narrowed down; %d runs in a row passed at these values",
-			s.budgetText(), probe.Change.Limit, runs))
+		step = s.end(trial.BudgetSpent, fmt.Sprintf("%d runs in a row passed at these values. A lower limit for %s may pass too, but %s; raise it to try more values",
+			runs, probe.Change.Limit, s.budgetText()))
 		step.Result.Verified = true
 	default:
 		step = s.end(trial.Derived, fmt.Sprintf("%d runs in a row passed at these values", runs))

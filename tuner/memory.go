@@ -159,7 +159,7 @@ func (s *search) notSettled() trial.Step {
 	r.Covered, r.NotCovered = s.covered(t, nil)
 	r.Warnings, r.Notes = trial.Warnings(*t), trial.Notes(*t) // a session for each hit may be why it grows
 	if len(t.Observation.Kills) > 0 || slices.ContainsFunc(r.Unsettled, func(u trial.Unsettled) bool { return u.Metric == metric.MemoryUse }) {
-		r.Warnings = append(r.Warnings, "no memory limit is enough for a leak: compare heap profiles from the start and the end of a soak")
+		r.Warnings = append(r.Warnings, "if this is a leak, a higher memory limit only delays the OOM kill: compare heap profiles from the start and the end of a soak")
 	}
 	step.Reason = r.Why
 	return step

@@ -17,9 +17,8 @@ func (s *search) derived() trial.Step {
 	why := fmt.Sprintf("every scenario passed at exactly these limits, on fresh replicas; the soak is trial %d%s", soak.Number, s.memoryEvidence())
 	outcome := trial.Derived
 	if i, value := s.nextProbe(); value > 0 {
-		l := &s.limits[i]
 		outcome = trial.BudgetSpent
-		why = fmt.Sprintf("%s before %s was narrowed down (%s), so it may be larger than needed; %s", s.budgetText(), l.Limit, l.question(), why)
+		why = fmt.Sprintf("%s. A lower limit for %s may pass too, but %s; raise it to try more values", why, s.limits[i].Limit, s.budgetText())
 	}
 	step := s.end(outcome, why)
 	r := step.Result

@@ -296,11 +296,11 @@ func missingRequest(v view) []Finding {
 			f.Why += fmt.Sprintf(" (it reports: %s)", h.Inactive)
 		}
 		if changed := v.recommended(m, missing); len(changed) == len(missing) {
-			f.Fix, f.Patch = "give them a request; these are what the VPA recommends", patchResources(v.Workload, changed)
+			f.Fix, f.Patch = "give them a "+m.Resource.Name()+" request; these are what the VPA recommends", patchResources(v.Workload, changed)
 		} else if narrow := v.narrowed(m); narrow.Type != m.Type {
-			f.Fix, f.Patch = fmt.Sprintf("give %s a request, or let the HPA measure container %s alone", list(missing), narrow.Container), v.patchHPA(h)
+			f.Fix, f.Patch = fmt.Sprintf("give %s a %s request, or let the HPA measure container %s alone", list(missing), m.Resource.Name(), narrow.Container), v.patchHPA(h)
 		} else {
-			f.Fix = fmt.Sprintf("give %s a request: plimsoll tune derives one", list(missing))
+			f.Fix = fmt.Sprintf("give %s a %s request: plimsoll tune derives one", list(missing), m.Resource.Name())
 		}
 		all = append(all, f)
 	})

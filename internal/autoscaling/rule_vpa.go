@@ -246,14 +246,14 @@ func sidecars(v view) []Finding {
 		for _, name := range v.injected() {
 			if !a.policy(name).Off {
 				all = append(all, Finding{Severity: Warning, Object: a.Ref, Field: a.fieldOf(name, "mode"), Value: "Auto",
-					Why: fmt.Sprintf("container %s is injected into the Pods and missing in the template, and %s changes its requests too: Pods may be evicted again and again, because they never match", name, a.Ref),
+					Why: fmt.Sprintf("container %s is injected into the Pods and missing in the template, and %s changes its CPU or memory requests too: Pods may be evicted again and again, because they never match", name, a.Ref),
 					Fix: "exclude it from the VPA", Patch: v.patchVPA(a)})
 			}
 		}
 		for _, c := range v.next {
 			if c.Role == Sidecar {
 				all = append(all, Finding{Severity: Info, Object: v.Workload.Ref, Field: "spec.template.spec.initContainers[" + c.Name + "]", Value: "restartPolicy: Always",
-					Why: fmt.Sprintf("%s ignores sidecars that are init containers: the requests of %s stay as in the template", a.Ref, c.Name), Fix: "set them by hand, or by plimsoll tune"})
+					Why: fmt.Sprintf("%s ignores sidecars that are init containers: the CPU and memory requests of %s stay as in the template", a.Ref, c.Name), Fix: "set them by hand, or by plimsoll tune"})
 			}
 		}
 	}
@@ -287,7 +287,7 @@ func (v view) largeInits() []Finding {
 				all = append(all, Finding{Severity: Info, Object: v.Workload.Ref, Field: "spec.template.spec.initContainers[" + c.Name + "].resources.requests." + string(r), Value: r.Text(request),
 					Why: fmt.Sprintf("init container %s requests %s of %s, more than everything that runs after it (%s): the scheduler and quotas count %s for the Pod, however low the other requests are",
 						c.Name, r.Text(request), r.Name(), r.Text(together), r.Text(pod)),
-					Fix: "lower the request of the init container"})
+					Fix: "lower the " + r.Name() + " request of the init container"})
 			}
 		}
 	}

@@ -24,7 +24,7 @@ import (
 // CheckConfig is for trials at the limits that the workload has.
 type CheckConfig struct {
 	Config
-	// Baseline is the report.json of an earlier check or search, to compare with. OtherMachine allows one from another kind of machine.
+	// Baseline is a saved check or search, to compare with. OtherMachine allows one from another kind of machine.
 	Baseline     string
 	OtherMachine bool
 	// BaselineIfItFits goes on without a baseline of another load or machine, instead of refusing it.

@@ -28,7 +28,7 @@ type TuneConfig struct {
 	// Resume continues the newest unfinished search of the same file.
 	Resume bool
 	Start  scenarios.Start
-	// From is the report.json of an earlier search, whose result is tested first.
+	// From is a saved search, whose result is tested first.
 	From      string
 	MaxTrials int
 	MaxTime   time.Duration
@@ -37,7 +37,7 @@ type TuneConfig struct {
 // mostSearches limits how often a search starts over because another version was deployed.
 const mostSearches = 3
 
-// Tune finds the smallest limits that pass, and confirms them. The result is nil if no trial could begin, and after a dry run.
+// Tune finds requests and limits, and confirms them. The result is nil if no trial could begin, and after a dry run.
 func Tune(ctx context.Context, c TuneConfig, ask Ask, listen event.Listener) (*Result, error) {
 	s := newSession(c.Config, ask, listen)
 	subject, err := s.readSubject(ctx)

@@ -22,7 +22,7 @@ import (
 // VerifyConfig is for a look at production after its requests or limits have changed.
 type VerifyConfig struct {
 	Config
-	// Report is the report.json of the search, which has the workload, the SLOs and the prediction. Without it, Object names the workload.
+	// Report is the saved search, which has the workload, the SLOs and the prediction. Without it, Object names the workload.
 	Report string
 	// Since is the time of the change; zero: the revisions of the workload tell it.
 	Since time.Time

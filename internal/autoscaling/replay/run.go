@@ -211,7 +211,7 @@ func (c Config) advise(r *Result, s *search, h autoscaling.HPA) {
 			continue
 		}
 		r.Suggested, _ = s.rehearse(best.Settings, s.split, false)
-		r.Advice = "change to " + best.Settings.String()
+		r.Advice = "change to " + best.Settings.changedFrom(present)
 		r.suggestionNotes(rateTrigger(h, present) != nil)
 		break
 	}

@@ -138,6 +138,16 @@ func (s Settings) String() string {
 	return strings.Join(parts, ", ")
 }
 
+// changedFrom is String without the parts that stay; all of it if a part is dropped.
+func (s Settings) changedFrom(before Settings) string {
+	was, is := strings.Split(before.String(), ", "), strings.Split(s.String(), ", ")
+	changed := slices.DeleteFunc(is, func(part string) bool { return slices.Contains(was, part) })
+	if len(changed) == 0 || len(s.Metrics) < len(before.Metrics) {
+		return s.String()
+	}
+	return strings.NewReplacer("up ", "scale up ", "down ", "scale down ").Replace(strings.Join(changed, ", and "))
+}
+
 func rulesText(direction string, r autoscaling.ScalingRules) string {
 	if r.Select == "Disabled" {
 		return "never " + direction

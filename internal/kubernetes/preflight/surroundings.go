@@ -27,7 +27,7 @@ func (r *Report) AddSnapshot(s autoscaling.Snapshot) {
 		act("HPA %s scales it between %d and %d replicas: pinned during the search, then restored", h.Name, h.Min, h.Max)
 	}
 	for _, v := range s.VPAs {
-		act("VPA %s changes its requests (mode %s): set to Off during the search, then restored", v.Name, v.Mode)
+		act("VPA %s changes its CPU or memory requests (mode %s): set to Off during the search, then restored", v.Name, v.Mode)
 	}
 	for _, o := range s.ScaledObjects {
 		act("KEDA's ScaledObject %s scales it: paused during the search, then restored", o.Name)

@@ -141,7 +141,7 @@ func (g Goal) filling(trials []trial.Trial) string {
 		if t.Step.Settle == nil || g.First {
 			remedy = "run \"plimsoll tune\", with \"for: auto\" in its soak"
 		}
-		return fmt.Sprintf("every SLO held, but %s; to see whether that stops, %s", u, remedy)
+		return fmt.Sprintf("%s. No SLO is missed yet; to see whether the growth stops, %s", u, remedy)
 	}
 	return ""
 }

@@ -73,7 +73,7 @@ func (k *Kube) admitted(ctx context.Context, settings trial.Settings) trial.Sett
 		got, ok := k.withRequestsOf(made, asked)
 		if ok && !slices.Equal(got, settings) && !k.toldRaised {
 			k.toldRaised = true
-			k.say(fmt.Sprintf("the cluster changes the requests of Pods, so trials run with requests that it allows; their limits are those under test; %s%s",
+			k.say(fmt.Sprintf("the cluster changes the CPU or memory requests of Pods, so trials run with requests that it allows; their limits are those under test; %s%s",
 				suspect(made), k.webhooks(ctx)))
 		}
 		if ok {

@@ -125,7 +125,7 @@ func (s *search) changes(edit *Edit, workload object, rendered []object) ([][]ch
 	for _, scaler := range s.want.Autoscalers {
 		found := slices.DeleteFunc(slices.Clone(rendered), func(o object) bool { return !s.is(o, scaler.Kind, scaler.Name) })
 		if len(found) != 1 {
-			edit.Unwritten = append(edit.Unwritten, fmt.Sprintf("%s %s must change with the requests, but is rendered %d times here", scaler.Kind, scaler.Name, len(found)))
+			edit.Unwritten = append(edit.Unwritten, fmt.Sprintf("%s %s must change with the CPU and memory requests, but is rendered %d times here", scaler.Kind, scaler.Name, len(found)))
 			continue
 		}
 		c := changer{object: found[0]}
