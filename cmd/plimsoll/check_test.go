@@ -179,7 +179,7 @@ func TestCompareAnotherMachine(t *testing.T) {
 		report := savedIn(t, dir)
 		report.Simulated, report.Machine.CPU = false, cpu
 		path := filepath.Join(dir, cpu+".json")
-		if err := writeWhole(path, report, reports.JSON); err != nil {
+		if err := writeFiles([]string{"json=" + path}, report, map[string]format{"json": reports.JSON}); err != nil {
 			t.Fatal(err)
 		}
 		return path

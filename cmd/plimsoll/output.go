@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -96,6 +97,13 @@ func printed[T any](a *app, w io.Writer, value T, write func(io.Writer, T, repor
 func writeDocument(w io.Writer, d document.Document, style reports.Style) error {
 	_, err := io.WriteString(w, d.Text(func(role document.Role, text string) string { return style(reports.Role(role), text) }))
 	return err
+}
+
+func writeJSON(w io.Writer, value any) error {
+	e := json.NewEncoder(w)
+	e.SetIndent("", "  ")
+	e.SetEscapeHTML(false)
+	return e.Encode(value)
 }
 
 func writeCommand(w io.Writer, r reports.Run) error {

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
@@ -77,12 +76,7 @@ func (a *app) preflight(ctx context.Context, o preflightOptions, args []string) 
 		return err
 	}
 	if o.Output == "json" {
-		text, err := json.MarshalIndent(preflightJSON{report, report.Missing()}, "", "  ")
-		if err != nil {
-			return fmt.Errorf("encode the report: %w", err)
-		}
-		_, err = a.Out.Write(append(text, '\n'))
-		return errors.Join(err, preflightError(report))
+		return errors.Join(writeJSON(a.Out, preflightJSON{report, report.Missing()}), preflightError(report))
 	}
 	return errors.Join(writePreflight(a.Out, report), preflightError(report))
 }

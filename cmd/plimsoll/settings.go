@@ -58,18 +58,13 @@ func (s *settings) load(c *cobra.Command, lookupEnv func(string) (string, bool))
 		return v.GetString(key)
 	}
 	s.ReportDir, s.Color = get("report-dir"), get("color")
-	noColor, err := parseBool("no-color", get("no-color"))
-	if err != nil {
-		return usage(err)
-	}
-	if s.Quiet, err = parseBool("quiet", get("quiet")); err != nil {
-		return usage(err)
-	}
-	if s.Verbose, err = parseBool("verbose", get("verbose")); err != nil {
-		return usage(err)
-	}
-	if s.Plain, err = parseBool("plain", get("plain")); err != nil {
-		return usage(err)
+	var noColor bool
+	for key, to := range map[string]*bool{"no-color": &noColor, "quiet": &s.Quiet, "verbose": &s.Verbose, "plain": &s.Plain} {
+		value := strings.ToLower(get(key))
+		*to = slices.Contains([]string{"true", "1", "yes"}, value)
+		if !*to && !slices.Contains([]string{"false", "0", "no", ""}, value) {
+			return usage(fmt.Errorf("%s: %q given; allowed: true, false", key, get(key)))
+		}
 	}
 	if value, ok := lookupEnv("NO_COLOR"); noColor || ok && value != "" && !flags.Changed("color") {
 		s.Color = "never"
@@ -91,16 +86,6 @@ func (s *settings) validate() error {
 		return usage(fmt.Errorf("report-dir: empty; give a directory to write reports to"))
 	}
 	return nil
-}
-
-func parseBool(name, value string) (bool, error) {
-	switch strings.ToLower(value) {
-	case "true", "1", "yes":
-		return true, nil
-	case "false", "0", "no", "":
-		return false, nil
-	}
-	return false, fmt.Errorf("%s: %q given; allowed: true, false", name, value)
 }
 
 // settingsKeys are what a settings file may hold; anything else is an error.

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
@@ -49,10 +48,7 @@ Exit codes: 0 it holds · 1 undo it; the command is printed · 3 too early to te
 				return err
 			}
 			if format == "json" {
-				e := json.NewEncoder(a.Out)
-				e.SetIndent("", "  ")
-				e.SetEscapeHTML(false)
-				err = e.Encode(v)
+				err = writeJSON(a.Out, v)
 			} else {
 				err = printed(a, a.Out, v.Document(), writeDocument)
 			}
