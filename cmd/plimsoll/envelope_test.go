@@ -56,7 +56,7 @@ func TestEnvelopeRefusesBadFlags(t *testing.T) {
 	for flags, says := range map[string]string{
 		"--live": "only a copy", "--cpu 500m": "two CPU sizes", "--cpu 1,lots": `"lots" given`, "--cpu 1,900": "outside of", "--zones 1": "2 or more",
 		"--max-replicas 1": "2 to 200", "--headroom 10": "like 10%", "--headroom NaN%": "from 0% to 200%", "--container db": `no container "db"`,
-		"--peak 100/s --max-rate 100/s": "below the peak", "--resume": "has no envelope",
+		"--peak 100/s --max-rate 100/s": "below the peak", "--resume": "has no run of",
 	} {
 		args := append([]string{"envelope", file, "--report-dir", t.TempDir()}, strings.Fields(flags)...)
 		if got := plimsoll(t, nil, args...); got.Code != 2 || !strings.Contains(got.Err, says) {

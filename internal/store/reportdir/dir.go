@@ -2,7 +2,6 @@
 package reportdir
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -158,18 +157,11 @@ func (d Dir) Unfinished(hash string) (folder string, err error) {
 	}
 	for _, path := range d.pathsOf(LogName) {
 		contents, err := runlog.Open(path)
-		if err != nil || contents.Header.Command != runlog.Tune || contents.Header.FileSHA256 != hash {
-			continue
-		}
-		if unfinished(contents) {
+		if err == nil && contents.Header.Command == runlog.Tune && contents.Header.FileSHA256 == hash && unfinished(contents) {
 			return filepath.Dir(path), nil
 		}
-		folder = cmp.Or(folder, filepath.Dir(path))
 	}
-	if folder == "" {
-		return "", fault.BadInput(fmt.Errorf("--resume: %s has no search with this scenario file, or the file has changed since; leave out --resume to start one", d))
-	}
-	return folder, nil
+	return d.NewestOf(runlog.Tune, hash)
 }
 
 // unfinished: killed, interrupted, or ended without an answer.

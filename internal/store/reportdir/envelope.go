@@ -43,5 +43,5 @@ func (d Dir) NewestOf(command runlog.Command, hash string) (folder string, err e
 			return filepath.Dir(path), nil
 		}
 	}
-	return "", fault.BadInput(fmt.Errorf("--resume: %s has no %s with this scenario file, or the file has changed since; leave out --resume to start one", d, command))
+	return "", fault.BadInput(fmt.Errorf("--resume: %s has no run of \"plimsoll %s\" with this scenario file, or the file has changed since; leave out --resume to start one", d, command))
 }

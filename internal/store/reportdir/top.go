@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"time"
 
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
@@ -76,7 +75,14 @@ func (d Dir) keepTop() error {
 		if err != nil || info.Size() == 0 || d.original(file) != "" {
 			continue
 		}
-		began := d.folderAt(d.started(file, info.ModTime()))
+		started, source := info.ModTime(), top
+		if file == PageName {
+			source = filepath.Join(string(d), ReportName)
+		}
+		if s, err := Read(source); err == nil {
+			started = s.Started
+		}
+		began := d.folderAt(started)
 		folder := began
 		for n := 2; exists(filepath.Join(folder, file)); n++ {
 			folder = fmt.Sprintf("%s-%d", began, n)
@@ -86,17 +92,6 @@ func (d Dir) keepTop() error {
 		}
 	}
 	return nil
-}
-
-// started is when the run of a file at the top began; otherwise if the file does not tell.
-func (d Dir) started(file string, otherwise time.Time) time.Time {
-	if file == PageName {
-		file = ReportName
-	}
-	if s, err := Read(filepath.Join(string(d), file)); err == nil {
-		return s.Started
-	}
-	return otherwise
 }
 
 func exists(path string) bool {
