@@ -178,7 +178,7 @@ learned: build ## three services under a mixed load are tuned without --path: fr
 compare: build ## our values, KRR's and the VPA's live through eight hard days, or DAYS=2,5, twice; then four CPU headrooms do. 90 minutes
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
 	@$(call install,nodejs httpbin caddy radicale tomcat-g1-17 webdis prometheus)
-	$(GO) test -count=1 -v -timeout 12h -parallel 25 -run TestCompare ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/compare' -compare -days='$(DAYS)' -hold=4m
+	$(GO) test -count=1 -v -timeout 12h -parallel 25 -run TestCompare ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/compare' -compare -days='$(DAYS)' -hold=3m
 
 rollout: build ## tune Tomcat with its HPA, and replace its Pods under load: the HPA must add none; 30 minutes
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi

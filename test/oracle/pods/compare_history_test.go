@@ -33,7 +33,7 @@ func sizeDays(t *testing.T, start starter, days []hardDay) {
 		t.Run(d.step(d.name), func(t *testing.T) {
 			t.Parallel()
 			p := start(t, held{service: d.service}, "history")
-			p.wait(time.Duration(i) * time.Minute) // so that few Pods start at once
+			p.wait(time.Duration(i) * searchesApart)
 			d.size(p, prometheus)
 		})
 	}
