@@ -1,4 +1,5 @@
 # CI calls the same targets as everyone. Actions are pinned by commit, tokens can only read.
+# This workflow has never run, because the repository is not on GitHub yet.
 name: ci
 on:
   push:

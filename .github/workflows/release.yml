@@ -1,4 +1,5 @@
 # A tag v* publishes everything that `make release-dry-run` builds. docs/internals/release.md says what has to be there once.
+# This workflow has never run, because the repository is not on GitHub yet.
 name: release
 on:
   push:

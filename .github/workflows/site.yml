@@ -1,4 +1,5 @@
 # Publishes the documentation (`make site`) to GitHub Pages, whose source has to be "GitHub Actions" in the settings of the repository.
+# This workflow has never run, because the repository is not on GitHub yet.
 name: site
 on:
   push:
