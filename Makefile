@@ -156,12 +156,12 @@ oracle-pods: build ## six of the services as Pods, or SERVICES=a,b: how long che
 	@$(call install,tomcat pushgateway webdis httpbin prometheus caddy)
 	$(GO) test -count=1 -v -timeout 5h -parallel 3 -run TestServicesAsPods ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/pods' -services='$(SERVICES)'
 
-# All run side by side. Steps that have ended are kept in .cache/oracle/hold/SERVICE: remove a folder to run its step again.
+# LANES (4) run side by side: all nine overload two cores. Steps that have ended are kept in .cache/oracle/hold/SERVICE: remove a folder to run its step again.
 HOLD ?= 45m
 hold: build ## tune and apply nine services in a cluster, or SERVICES=a,b; then each live Pod carries the tested load for HOLD (45m)
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
 	@$(call install,tomcat tomcat-g1-17 tomcat-g1-25 dotnet nodejs radicale httpbin pushgateway caddy)
-	$(GO) test -count=1 -v -timeout 12h -parallel 9 -run TestHold ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/hold' -services='$(SERVICES)' -hold='$(HOLD)'
+	$(GO) test -count=1 -v -timeout 12h -parallel $(or $(LANES),4) -run TestHold ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/hold' -services='$(SERVICES)' -hold='$(HOLD)'
 
 days: build ## five services, or SERVICES=a,b, live through a day that tune never sends, before and after apply; 35 minutes. VM=1: on cgroup v2
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs $(if $(VM),vm-needs); fi
@@ -205,11 +205,12 @@ restore: build ## restoring proven in a real API server: killed at every call, e
 	$(GO) test -count=1 -v -timeout 60m ./test/restore -args -all \
 	  -state='$(CURDIR)/.cache/restore' -seed=$(or $(SEED),0) $(if $(OUT),-out='$(abspath $(OUT))') $(if $(ONLY),-only='$(ONLY)')
 
-screenshots: build ## run the demo, and photograph its report for README (docs/images); needs Chromium and a cgroup
+screenshots: build ## run the demo, and photograph a failed trial for docs/troubleshooting.md; needs Chromium and a cgroup
 	@test/need.sh chromium chromium
 	@report=$$(mktemp -d); trap 'rm -rf "$$report"' EXIT; \
 	bin/plimsoll demo --report-dir "$$report"; \
-	REPORT_PAGE="$$report/latest/report.html" REPORT_SCREENSHOTS='$(CURDIR)/docs/images' $(GO) test -count=1 -run TestScreenshots ./reports
+	REPORT_PAGE="$$report/latest/report.html" REPORT_SCREENSHOTS="$$report" $(GO) test -count=1 -run TestScreenshots ./reports; \
+	cp "$$report/trial.png" docs/images
 
 site: ## the documentation as a static site with a search, in dist/site; needs MkDocs
 	@test/need.sh mkdocs mkdocs-material

@@ -39,7 +39,7 @@ const (
 	newSessions = "[{name: page, path: /examples/jsp/jsp2/el/basic-arithmetic.jsp, expect: {body_contains: Basic Arithmetic}}]"
 )
 
-// Their rates fit on two cores together.
+// Any four of them fit on two cores.
 var heldServices = []held{
 	{service: service{name: "tomcat", rate: 150, slo: "p95 < 500ms"},
 		owned: owned{resources: forTomcat, env: ", {name: JAVA_TOOL_OPTIONS, value: -XX:MaxRAMPercentage=75}"}, hits: newSessions},
@@ -65,7 +65,7 @@ func TestHold(t *testing.T) {
 			t.Parallel()
 			p := start(t, h, "hold")
 			if p.due("tune") {
-				p.wait(time.Duration(i) * searchesApart)
+				p.wait(time.Duration(i%4) * searchesApart)
 			}
 			p.prove()
 		})
