@@ -1,5 +1,6 @@
 #!/bin/bash
 # record.sh cluster|laptop: follows that tutorial in a clean copy of HEAD, and writes the outputs into its page.
+# The cluster's report also becomes the picture of README.
 # The first needs the cluster of "make cluster" in PLIMSOLL_CLUSTER and KUBECONFIG, which stands in for kind. The second needs the docker command.
 set -euo pipefail
 top=$PWD work=$(mktemp -d)
@@ -20,3 +21,8 @@ kind() {
 export -f kind
 : "${PLIMSOLL_CLUSTER:?name the cluster of make cluster}"
 "${follow[@]}"
+# A reader has kind, and would stumble over the name and the address of the test cluster.
+sed -i -E "s/--context '$PLIMSOLL_CLUSTER'/--context 'kind-kind'/; s|https://198\.18\.[0-9.]+|https://127.0.0.1|" "$top/docs/tutorial-cluster.md"
+test/need.sh chromium chromium
+REPORT_PAGE=$PWD/plimsoll-report/latest/report.html REPORT_SCREENSHOTS=$work go test -count=1 -run TestScreenshots ./reports
+cp "$work"/answer*.png "$top/docs/images"
