@@ -25,7 +25,7 @@ type hardDay struct {
 	before scenarios.Resources
 	// launch is the rate of the day, if it differs. Plimsoll is told it.
 	launch int
-	// throttled: the history must have been throttled most of the time, or the day shows nothing.
+	// throttled: the history must have been throttled most of the time, or the day shows nothing. Its clients wait, so the limit holds demand back.
 	throttled bool
 	// event comes three times in the history, never during the search, and once on the day.
 	event func(p *proof, v visitor, today bool)
@@ -48,7 +48,7 @@ var hardDays = []hardDay{
 	{id: "2", title: "a launch at three times the load", service: service{name: "caddy", rate: 4}, launch: 12, path: "/docs/active_help", before: ownersValues(100, 200)},
 	{id: "3", title: "a release that needs more memory", service: service{name: "radicale", rate: 5}, path: "/.web/", before: ownersValues(50, 0),
 		env: `{name: WORKERS, value: "3"}`, release: `{name: WORKERS, value: "12"}`},
-	{id: "4", title: "a history under a CPU limit that throttled", service: service{name: "httpbin", rate: 80}, path: "/gzip", before: ownersValues(50, 50), throttled: true},
+	{id: "4", title: "a history under a CPU limit that throttled", service: service{name: "httpbin", rate: 40}, path: "/gzip", before: ownersValues(50, 50), throttled: true},
 	{id: "5", title: "a JVM whose heap is a share of its limit", service: service{name: "tomcat-g1-17", rate: 60}, path: "/examples/jsp/jsp2/el/basic-arithmetic.jsp",
 		before: ownersValues(100, 0), env: `{name: SESSION_MINUTES, value: "2"}`},
 	{id: "6", title: "a large request between two scrapes", service: service{name: "httpbin", rate: 5}, path: "/get", before: ownersValues(50, 0),

@@ -56,7 +56,7 @@ func (d hardDay) size(p *proof, prometheus string) {
 	live := *p
 	var end context.CancelFunc
 	live.ctx, end = context.WithCancel(p.ctx)
-	loaded := d.startLoad(&live, p.begin(d.step("history")), fmt.Sprintf("kind: soak, rate: %d/s, for: 2h", d.rate))
+	loaded := d.startLoad(&live, p.begin(d.step("history")), fmt.Sprintf("kind: soak, rate: %d/s, for: 2h", d.rate), d.throttled)
 	defer func() { end(); loaded() }()
 	v := p.visitor()
 	for at := time.Minute; at < historyLength && d.event != nil; at += 3 * time.Minute {

@@ -47,13 +47,16 @@ func resourcesText(r scenarios.Resources) string {
 	return fmt.Sprintf("{requests: {cpu: %dm, memory: %d}, limits: {%smemory: %d}}", r.CPURequest, r.MemoryRequest, limit, r.MemoryLimit)
 }
 
-// startLoad sends Poisson arrivals to the Service, in a scenario with these keys.
-func (d hardDay) startLoad(p *proof, dir, scenario string) (wait func() (result, []byte)) {
+// startLoad sends Poisson arrivals to the Service, in a scenario with these keys. Patient clients have only a few hits in flight.
+func (d hardDay) startLoad(p *proof, dir, scenario string, patient bool) (wait func() (result, []byte)) {
 	file := readKeys(p.t, d.file())
 	if d.id != ordinary {
 		file["traffic"] = parseKeys(p.t, "{timeout: 5s, hits: [{name: page, path: "+d.path+"}]}")
 	}
 	file["traffic"].(map[string]any)["arrivals"] = "poisson"
+	if patient {
+		file["traffic"].(map[string]any)["max_in_flight"] = 8
+	}
 	file["slos"], file["tuning"] = daySLOs, parseKeys(p.t, "budget: {time: 100h}") // a file must leave time for a search
 	writeKeys(p.t, filepath.Join(dir, generated), file, "scenarios: [{name: day, "+scenario+"}]")
 	return launch(p.t, p.command("load", "-f", generated, "-o", "load.json", p.serviceURL()), dir)

@@ -145,7 +145,7 @@ func (d hardDay) live(p *proof, step string, settings trial.Settings) {
 	var r result
 	var replaced []*liveUse
 	if alive.awaitService(); alive.ctx.Err() == nil {
-		loaded := d.startLoad(&alive, dir, d.scenario())
+		loaded := d.startLoad(&alive, dir, d.scenario(), false)
 		select {
 		case <-alive.ctx.Done():
 		case <-time.After(dayWarmup + *length/4):
