@@ -73,7 +73,7 @@ var hardDays = []hardDay{
 }
 
 // rounds are the days that share the node. More at once would overload two cores.
-var rounds = [][]string{{ordinary}, {"2", "3", "8"}, {"4", "7"}, {"5", "6"}}
+var rounds = [][]string{{ordinary}, {"2"}, {"3", "6", "8"}, {"4", "7"}, {"5"}}
 
 // headrooms of the CPU request are tried on the ordinary day.
 var headrooms = []float64{0, 0.05, 0.1, 0.2}
