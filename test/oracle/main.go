@@ -1,5 +1,6 @@
 // Command oracle finds the least limits that pass, and the highest rate, by a sweep without the tuner's code, and compares them with
-// what plimsoll recommends. docs/internals/oracle.md has the method.
+// what plimsoll recommends.
+// It lowers each limit while the others are generous, until one passes two trials and a soak, and 5% less fails.
 package main
 
 import (
