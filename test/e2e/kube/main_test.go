@@ -24,6 +24,7 @@ var shared kube.Shared
 var firstTier = []func(*testing.T){
 	TestTunedOnCopyThenApplied, TestSetup, TestOutOfMemory, TestRefusedOnCopy, TestDryRunChangesNothing,
 	TestTunedAndRestored, TestKilledRunIsRestored, TestNextRunRestores, TestGuardRestores, TestForeignChangeIsNamedAndLeft,
+	TestKindServiceWithALivePeak, TestKindApplication, TestKindJob,
 }
 
 // pattern matches these tests and no others.

@@ -1,0 +1,80 @@
+package kube
+
+import (
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// These are short runs for the first tier, each of another kind of workload.
+
+// confirmed runs a search, which must end with exit code 0.
+func (s site) confirmed(t *testing.T, args ...string) saved {
+	t.Helper()
+	code, printed := s.run(t, args...)
+	r := s.report(t, printed)
+	if code == 3 && len(r.Trials) > 0 && tooBusy(r) {
+		tier.SkipBusy(t, r.Result.Why)
+	}
+	if code != 0 || !r.Result.Verified {
+		t.Fatalf("exit code %d\n%s", code, printed)
+	}
+	return r
+}
+
+// tuneCopy writes shopScenarios with these replacements, and returns the arguments of a search.
+func (s site) tuneCopy(t *testing.T, replacements ...string) []string {
+	t.Helper()
+	s.loadPlimsoll(t)
+	s.writeAll(t, map[string]string{"web.plimsoll.yaml": strings.NewReplacer(replacements...).Replace(shopScenarios("web", s.ns))})
+	return []string{"tune", s.object, "-n", s.ns, "--yes", "--metrics", "sidecar", "--image", kube.PlimsollImage}
+}
+
+// oracleService is deploy/web with a service of test/oracle, for a user with the role edit.
+func oracleService(t *testing.T, name, probe string) site {
+	t.Helper()
+	c, files, image := shared.Start(t), filepath.Join(t.TempDir(), "files.tar"), "localhost/"+name+":1"
+	pack := exec.CommandContext(t.Context(), "sh", "-c", `"test/oracle/services/$0/install.sh" && test/oracle/pods/image.sh "$0" "$1"`, name, files)
+	pack.Dir = "../../.."
+	if out, err := pack.CombinedOutput(); err != nil {
+		t.Skipf("no image of %s: %s", name, out)
+	}
+	c.LoadFiles(t, image, files, "1000:1000")
+	return newSite(t, "deploy/web", strings.NewReplacer("/ready", probe, kube.VictimImage, image+`
+          command: [./start.sh]
+          workingDir: /test/oracle/services/`+name+`
+          env: [{name: PORT, value: "8080"}, {name: ADDRESS, value: 0.0.0.0}]`,
+	).Replace(shopService("web", "shop", " {requests: {cpu: 50m, memory: 256Mi}, limits: {memory: 1Gi}}"))).asEditor(t)
+}
+
+// A task has held 100Mi for a moment. Only the kernel remembers it.
+func TestKindServiceWithALivePeak(t *testing.T) {
+	s := oracleService(t, "pushgateway", "/-/ready")
+	s.Kubectl(t, "-n", s.ns, "exec", s.object, "--", "bash", "-c", `printf -v held '%104857600s' ''`)
+	r := s.confirmed(t, s.tuneCopy(t, "/orders", "/-/healthy", "64Mi", "1Gi")...)
+	if e := r.Result.Evidence[0]; e.Floors[0].Source != trial.FromProduction || e.Recommended < 120<<20 || e.Request > 80<<20 {
+		t.Errorf("want a limit above the peak, and a request below it: %+v", e)
+	}
+}
+
+func TestKindApplication(t *testing.T) {
+	s := newApplication(t, caller("cart", "")+caller("web", "-calls=http://cart/"))
+	r := s.confirmed(t, s.asApplication("tune")...)
+	if calls := r.Trials[len(r.Trials)-1].Observation.Calls; len(r.Result.Parts) != 2 || len(calls) != 1 || calls[0] != (trial.Call{From: "web", To: "cart"}) {
+		t.Errorf("%d workloads, with the calls %v", len(r.Result.Parts), calls)
+	}
+	s.awaitNoCopies(t)
+}
+
+func TestKindJob(t *testing.T) {
+	s, tune := newJobSite(t, "cronjob/report", cronJobManifest)
+	if limit := s.confirmed(t, tune...).Result.Settings[0].MemoryLimit; limit < 64*scenarios.MiB || limit > 128*scenarios.MiB {
+		t.Errorf("a limit of %v for a Job that takes 60Mi", limit)
+	}
+}
