@@ -50,7 +50,7 @@ func resourcesText(r scenarios.Resources) string {
 // startLoad sends Poisson arrivals to the Service, in a scenario with these keys. Patient clients have only a few hits in flight.
 func (d hardDay) startLoad(p *proof, dir, scenario string, patient bool) (wait func() (result, []byte)) {
 	file := readKeys(p.t, d.file())
-	if d.id != ordinary {
+	if !d.isOrdinary() {
 		file["traffic"] = parseKeys(p.t, "{timeout: 5s, hits: [{name: page, path: "+d.path+"}]}")
 	}
 	file["traffic"].(map[string]any)["arrivals"] = "poisson"

@@ -51,18 +51,19 @@ func headroomSets() (sets []valueSet) {
 
 // pass runs some days once, with several sets of values.
 type pass struct {
-	name   string
-	rounds [][]string
-	sets   []valueSet
+	name string
+	// days are separated by commas; all if empty.
+	days string
+	sets []valueSet
 	// greedy: the neighbour takes all the CPU that it can get. Otherwise it uses what it requests.
 	greedy bool
 }
 
 var passes = []pass{
-	{name: "first", rounds: rounds, sets: tools},
-	{name: "second", rounds: rounds, sets: tools},
-	{name: "headroom", rounds: [][]string{{ordinary}}, sets: headroomSets()},
-	{name: "headroom-greedy", rounds: [][]string{{ordinary}}, sets: headroomSets(), greedy: true},
+	{name: "first", sets: tools},
+	{name: "second", sets: tools},
+	{name: "headroom", days: ordinary, sets: headroomSets()},
+	{name: "headroom-greedy", days: ordinary, sets: headroomSets(), greedy: true},
 }
 
 func (s pass) step(d hardDay, set valueSet) string { return d.step(s.name + "-" + set.name) }
@@ -77,17 +78,19 @@ const (
 // TestCompare sizes each of hardDays in three ways, and lets all three live through the day at the same time.
 func TestCompare(t *testing.T) {
 	if *state == "" || !*compares {
-		t.Skip("it takes 90 minutes: make compare")
+		t.Skip("it takes 150 minutes: make compare")
 	}
 	t.Cleanup(func() { writeCompareTables(t, os.Stdout) })
 	start := newProofs(t)
 	days := slices.DeleteFunc(slices.Clone(hardDays), func(d hardDay) bool { return !chosen(*dayIDs, d.id) || !chosen(*names, d.name) })
 	if chosen(*steps, "tune") {
-		t.Run("tune", func(t *testing.T) { sizeDays(t, start, days) })
+		for some := range slices.Chunk(days, sizedAtOnce) {
+			t.Run("tune", func(t *testing.T) { sizeDays(t, start, some) })
+		}
 	}
 	for _, s := range passes {
-		for _, round := range s.rounds {
-			due := slices.DeleteFunc(slices.Clone(days), func(d hardDay) bool { return !slices.Contains(round, d.id) || !s.isDue(t, d) })
+		for round := 1; round <= len(hardDays); round++ {
+			due := slices.DeleteFunc(slices.Clone(days), func(d hardDay) bool { return d.round != round || !s.isDue(t, d) })
 			if len(due) > 0 {
 				t.Run(s.name, func(t *testing.T) { s.run(t, start, due) })
 			}
@@ -97,7 +100,8 @@ func TestCompare(t *testing.T) {
 
 // isDue is true if any set lacks its result. Then all run again, because they must run at the same time.
 func (s pass) isDue(t *testing.T, d hardDay) bool {
-	return chosen(*steps, s.name) && d.sized(t) != nil && slices.ContainsFunc(s.sets, func(set valueSet) bool { return d.result(t, s.step(d, set)) == nil })
+	return chosen(*steps, s.name) && chosen(s.days, d.id) && d.sized(t) != nil &&
+		slices.ContainsFunc(s.sets, func(set valueSet) bool { return d.result(t, s.step(d, set)) == nil })
 }
 
 func (s pass) run(t *testing.T, start starter, days []hardDay) {
@@ -151,7 +155,7 @@ func (d hardDay) live(p *proof, step string, settings trial.Settings) {
 		case <-time.After(dayWarmup + *length/4):
 			if d.event != nil {
 				d.event(&alive, v, true)
-			} else if d.id == ordinary {
+			} else if d.isOrdinary() {
 				replaced = w.end(dayWarmup).Containers
 				alive.cluster.Kubectl(t, "-n", alive.namespace, "rollout", "restart", "deploy/web")
 				w = watch(alive.podBesides(pod), "use-after.csv")
@@ -177,7 +181,7 @@ func (d hardDay) live(p *proof, step string, settings trial.Settings) {
 
 // scenario of the ordinary day doubles the rate for 15 s.
 func (d hardDay) scenario() string {
-	if d.id == ordinary {
+	if d.isOrdinary() {
 		return fmt.Sprintf("kind: spike, base: %d/s, peak: %d/s, warmup: %v, at: %v, for: 15s, total: %v", d.rate, 2*d.rate, dayWarmup, dayWarmup+*length*3/4, dayWarmup+*length)
 	}
 	return fmt.Sprintf("kind: soak, rate: %d/s, warmup: %v, for: %v", cmp.Or(d.launch, d.rate), dayWarmup, dayWarmup+*length)
