@@ -7,6 +7,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -69,12 +70,8 @@ func Answers(r Run) []Answer {
 
 // evidence is zero if the limit was not searched.
 func evidence(result trial.Result, l trial.Limit) trial.Evidence {
-	for _, e := range result.Evidence {
-		if e.Limit == l {
-			return e
-		}
-	}
-	return trial.Evidence{}
+	found, _ := lists.Find(result.Evidence, func(e trial.Evidence) bool { return e.Limit == l })
+	return found
 }
 
 // evidenceTable has the limits that were searched; no rows if the search found nothing.

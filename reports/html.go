@@ -187,10 +187,7 @@ func newPage(r Run) (page, error) {
 }
 
 func title(r Run) string {
-	if r.File.Workload.Name != "" {
-		return r.File.Workload.Name
-	}
-	return "Plimsoll"
+	return cmp.Or(r.File.Workload.Name, "Plimsoll")
 }
 
 // dateFormat is for instants in UTC.

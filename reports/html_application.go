@@ -98,12 +98,8 @@ func workloadBoxes(r Run) (all []*box) {
 }
 
 func (m *callMap) box(name string, shared bool) *box {
-	for _, b := range m.Boxes {
-		if b.Name == name && shared == (b.Kind == "shared") {
-			return b
-		}
-	}
-	return nil
+	found, _ := lists.Find(m.Boxes, func(b *box) bool { return b.Name == name && shared == (b.Kind == "shared") })
+	return found
 }
 
 // place gives each box the column of its distance from the entry. One that no call leads to stands below the entry.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/trial/metric"
@@ -288,10 +289,7 @@ func replicaFigures(t trial.Trial) []replicaFigure {
 	var all []replicaFigure
 	o := t.Observation
 	if o.Load != nil && len(o.Load.Replicas) > 1 {
-		var hits []*float64
-		for _, n := range o.Load.Replicas {
-			hits = append(hits, new(float64(n)))
-		}
+		hits := lists.Map(o.Load.Replicas, func(n int64) *float64 { return new(float64(n)) })
 		all = append(all, replicaFigure{"requests answered", hits, units.Number})
 	}
 	for _, c := range t.Step.Settings {

@@ -3,6 +3,7 @@ package reports
 import (
 	"io"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/store/oldkeys"
 )
 
@@ -29,9 +30,6 @@ type findingsDocument struct {
 
 // FindingsJSON writes {"schema_version": 1, "workloads": […]}.
 func FindingsJSON(w io.Writer, all []Compat) error {
-	var old []*oldkeys.Compat
-	for _, c := range all {
-		old = append(old, new(oldkeys.Compat).For(c.Findings))
-	}
+	old := lists.Map(all, func(c Compat) *oldkeys.Compat { return new(oldkeys.Compat).For(c.Findings) })
 	return withRetired(w, findingsDocument{FindingsVersion, all}, map[string]any{"workloads": old}, false)
 }

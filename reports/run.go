@@ -3,6 +3,7 @@ package reports
 import (
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/internal/sizing/capacity"
 	"github.com/plimsoll/plimsoll/internal/sizing/envelope"
@@ -64,12 +65,7 @@ func (r Run) ended() (result trial.Result, ok bool) {
 }
 
 func (r Run) trial(number int) (trial.Trial, bool) {
-	for _, t := range r.Trials {
-		if t.Number == number {
-			return t, true
-		}
-	}
-	return trial.Trial{}, false
+	return lists.Find(r.Trials, func(t trial.Trial) bool { return t.Number == number })
 }
 
 // elapsed is the sum over all trials.

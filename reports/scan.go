@@ -10,6 +10,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -37,10 +38,7 @@ func scanTables(r ranking.Ranking, rows int) []document.Table {
 	}
 	danger := document.Table{Title: "At risk", Head: []string{"Workload", "Replicas", "Why"}}
 	for _, row := range r.ByDanger {
-		var texts []string
-		for _, d := range row.Dangers {
-			texts = append(texts, Clean(d.Text))
-		}
+		texts := lists.Map(row.Dangers, func(d ranking.Danger) string { return Clean(d.Text) })
 		danger.Rows = append(danger.Rows, []string{workloadName(row), fmt.Sprint(row.Replicas), strings.Join(texts, "\n")})
 	}
 	all := []document.Table{danger, spare, jobsTable(r), vpaTable(r)}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/display/document"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/store/oldkeys"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/trial/metric"
@@ -25,10 +26,7 @@ var outcomes = map[trial.Outcome]string{
 
 // headline says how a run ended, and what weakens that.
 func headline(r Run) string {
-	var buts []string
-	for _, c := range caveats(r) {
-		buts = append(buts, c.but)
-	}
+	buts := lists.Map(caveats(r), func(c caveat) string { return c.but })
 	if len(buts) == 0 {
 		return outcomeText(r)
 	}

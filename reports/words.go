@@ -194,11 +194,7 @@ func replies(r Run) []string {
 		if t.Observation.Load == nil {
 			continue
 		}
-		var all []string
-		for _, k := range t.Observation.Load.Kinds {
-			all = append(all, fmt.Sprintf("%s (trial %d)", Clean(k.String()), t.Number))
-		}
-		return all
+		return lists.Map(t.Observation.Load.Kinds, func(k trial.KindLoad) string { return fmt.Sprintf("%s (trial %d)", Clean(k.String()), t.Number) })
 	}
 	return nil
 }

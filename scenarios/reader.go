@@ -193,12 +193,7 @@ func join(path, key string) string {
 }
 
 func lookup(fields []field, key string) (field, bool) {
-	for _, f := range fields {
-		if f.key == key {
-			return f, true
-		}
-	}
-	return field{}, false
+	return lists.Find(fields, func(f field) bool { return f.key == key })
 }
 
 func keys(fields []field) []string {
@@ -321,11 +316,7 @@ func variants(to any, title string, tables func() []variant) value {
 			return r.mapping(n, fields)
 		},
 		parts: func() []part {
-			var parts []part
-			for _, v := range tables() {
-				parts = append(parts, part{title + " of kind `" + v.kind + "`: " + v.doc, v.fields})
-			}
-			return parts
+			return lists.Map(tables(), func(v variant) part { return part{title + " of kind `" + v.kind + "`: " + v.doc, v.fields} })
 		},
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // grpcStatuses by number (github.com/grpc/grpc, doc/statuscodes.md).
@@ -30,9 +32,6 @@ func StatusCounts(counts map[int]int64) string {
 	statuses := slices.SortedFunc(maps.Keys(counts), func(a, b int) int {
 		return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b))
 	})
-	var texts []string
-	for _, status := range statuses {
-		texts = append(texts, fmt.Sprintf("%s ×%d", StatusText(status), counts[status]))
-	}
+	texts := lists.Map(statuses, func(status int) string { return fmt.Sprintf("%s ×%d", StatusText(status), counts[status]) })
 	return strings.Join(texts, ", ")
 }

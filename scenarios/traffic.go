@@ -386,10 +386,7 @@ func (t Traffic) Digest() string {
 		t.Queue = new(*t.Queue)
 		t.Queue.URL, t.Queue.Management = "", ""
 	}
-	var hidden []unprinted
-	for _, h := range t.AllHits() {
-		hidden = append(hidden, unprintedOf(*h))
-	}
+	hidden := lists.Map(t.AllHits(), func(h *Hit) unprinted { return unprintedOf(*h) })
 	text, err := json.Marshal(struct {
 		Traffic Traffic
 		Hidden  []unprinted

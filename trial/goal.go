@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -110,12 +111,8 @@ func NewGoal(f scenarios.File) Goal {
 
 // Scenario returns one without stages if there is none of that name.
 func (g Goal) Scenario(name string) scenarios.Scenario {
-	for _, s := range g.Scenarios {
-		if s.Name == name {
-			return s
-		}
-	}
-	return scenarios.Scenario{}
+	found, _ := lists.Find(g.Scenarios, func(s scenarios.Scenario) bool { return s.Name == name })
+	return found
 }
 
 // Further are the scenarios that neither search nor soak, the heaviest first.

@@ -1,6 +1,9 @@
 package trial
 
-import "github.com/plimsoll/plimsoll/scenarios"
+import (
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/scenarios"
+)
 
 // Heap is how large the runtime of a container lets its heap grow. It may take hours to get there.
 type Heap struct {
@@ -50,10 +53,5 @@ func (h Heap) Ceiling(limit scenarios.Bytes) scenarios.Bytes {
 
 // HeapOf a container; known is false if nothing says how large it may grow.
 func (g Goal) HeapOf(container string) (_ Heap, known bool) {
-	for _, h := range g.Heaps {
-		if h.Container == container {
-			return h, true
-		}
-	}
-	return Heap{}, false
+	return lists.Find(g.Heaps, func(h Heap) bool { return h.Container == container })
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -207,12 +208,7 @@ func (l *Load) Quantile(q float64) (Quantile, bool) {
 	if l == nil {
 		return Quantile{}, false
 	}
-	for _, x := range l.Response {
-		if x.Q == q {
-			return x, true
-		}
-	}
-	return Quantile{}, false
+	return lists.Find(l.Response, func(x Quantile) bool { return x.Q == q })
 }
 
 // ContainerUse is what one container of one replica used over the judged window.

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -28,12 +29,7 @@ type Settings []ContainerSettings
 
 // Of returns the settings of one container; ok is false if there are none.
 func (s Settings) Of(container string) (c ContainerSettings, ok bool) {
-	for _, c := range s {
-		if c.Container == container {
-			return c, true
-		}
-	}
-	return ContainerSettings{}, false
+	return lists.Find(s, func(c ContainerSettings) bool { return c.Container == container })
 }
 
 // Limit names one limit of one container. A step changes one at most.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -97,10 +98,7 @@ func shortenHelp(c *cobra.Command, flags ...string) {
 
 // writeFlags leaves out the flags that "plimsoll options" explains.
 func (a *app) writeFlags(b *strings.Builder, c *cobra.Command) {
-	width := newTerminal(a.Out, a.settings, a.lookupEnv).width
-	if width == 0 {
-		width = helpWidth
-	}
+	width := cmp.Or(newTerminal(a.Out, a.settings, a.lookupEnv).width, helpWidth)
 	kubectl, usual := kubectlFlags(), strings.Fields(c.Annotations[helpAll])
 	all := len(usual) == 0 || c.Flags().Changed(helpAll)
 	for _, heading := range []string{ownFlags, clusterFlags, besideFlags} {

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/plimsoll/plimsoll/internal/display/livepage"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/loadgen"
@@ -108,10 +109,7 @@ func (o loadOptions) send(ctx context.Context, plan loadgen.Plan) (loadgen.Resul
 	if len(o.On) == 0 {
 		return loadgen.Run(ctx, plan)
 	}
-	var all []loadgen.Generator
-	for _, host := range o.On {
-		all = append(all, remote.Host{Name: host, Version: version()}.Run)
-	}
+	all := lists.Map(o.On, func(host string) loadgen.Generator { return remote.Host{Name: host, Version: version()}.Run })
 	return loadgen.RunTogether(ctx, plan, all, remote.BeginAhead)
 }
 

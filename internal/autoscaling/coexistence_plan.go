@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -86,10 +87,7 @@ func (p CoexistencePlan) Scenario(warmup time.Duration) scenarios.Scenario {
 
 // AutoscalerPatches are the patches of existing autoscalers, each once. With c they are only its HPA on hits and its VPA.
 func AutoscalerPatches(r Report, c *Combination) []Patch {
-	var candidates []*Patch
-	for _, f := range r.Findings {
-		candidates = append(candidates, f.Patch)
-	}
+	candidates := lists.Map(r.Findings, func(f Finding) *Patch { return f.Patch })
 	if c != nil {
 		candidates = []*Patch{c.OnHits, c.VPA}
 	}

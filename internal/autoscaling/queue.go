@@ -1,6 +1,7 @@
 package autoscaling
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -24,10 +25,7 @@ type worker struct {
 // SetTraffic makes the autoscalers those of a worker, if the file has a queue. m may be nil.
 func (m *Measured) SetTraffic(f scenarios.File) {
 	if q := f.Traffic.Queue; q != nil && m != nil {
-		m.worker = &worker{*q, f.SLOs, scenarios.TightestSLO(f.SLOs)}
-		if m.worker.within == 0 {
-			m.worker.within = f.Traffic.Timeout
-		}
+		m.worker = &worker{*q, f.SLOs, cmp.Or(scenarios.TightestSLO(f.SLOs), f.Traffic.Timeout)}
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -63,11 +64,7 @@ func kedaSpec(h HPA, config object) object {
 }
 
 func written(h HPA) []object {
-	var all []object
-	for _, m := range h.Metrics {
-		all = append(all, m.Written)
-	}
-	return all
+	return lists.Map(h.Metrics, func(m Metric) object { return m.Written })
 }
 
 // RateTrigger gives each Pod perPod of what query answers. An empty address is that of the Prometheus operator.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -100,11 +101,7 @@ func valueOf(r scenarios.Resources, name trial.Resource, limit bool) int64 {
 }
 
 func find(all []Container, name string) (Container, bool) {
-	i := slices.IndexFunc(all, func(c Container) bool { return c.Name == name })
-	if i < 0 {
-		return Container{}, false
-	}
-	return all[i], true
+	return lists.Find(all, func(c Container) bool { return c.Name == name })
 }
 
 // running are the containers that run together.

@@ -20,3 +20,11 @@ func Map[From, To any](all []From, convert func(From) To) (converted []To) {
 	}
 	return converted
 }
+
+// Find returns the first entry that matches, or the zero value.
+func Find[T any](all []T, matches func(T) bool) (first T, found bool) {
+	if at := slices.IndexFunc(all, matches); at >= 0 {
+		return all[at], true
+	}
+	return first, false
+}

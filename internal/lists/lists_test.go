@@ -20,3 +20,13 @@ func TestMap(t *testing.T) {
 		t.Errorf("got %#v for no entry, want nil", got)
 	}
 }
+
+func TestFind(t *testing.T) {
+	even := func(n int) bool { return n%2 == 0 }
+	if got, found := Find([]int{1, 4, 2}, even); got != 4 || !found {
+		t.Errorf("got %v, %v; want the first match", got, found)
+	}
+	if got, found := Find([]int{1}, even); got != 0 || found {
+		t.Errorf("got %v, %v; want none", got, found)
+	}
+}

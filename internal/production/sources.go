@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 )
 
@@ -17,11 +18,8 @@ const usualSources = "OpenTelemetry, Istio, Linkerd, ingress-nginx, Micrometer, 
 // status is a label that tells how a hit ended. It counts only if some value matches known: a label "status" may hold anything.
 type status struct{ label, known, failed string }
 
-func httpStatus(labels ...string) (all []status) {
-	for _, label := range labels {
-		all = append(all, status{label, "[1-5](?i:[0-9x]{2})", "5.."})
-	}
-	return all
+func httpStatus(labels ...string) []status {
+	return lists.Map(labels, func(label string) status { return status{label, "[1-5](?i:[0-9x]{2})", "5.."} })
 }
 
 // grpcStatus counts the codes that blame the server, by name or by number, as 5xx does.

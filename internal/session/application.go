@@ -12,6 +12,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -87,10 +88,7 @@ func (a *application) resume(begun *trial.Application) {
 	if a == nil || begun == nil || len(begun.Workloads) != len(a.files) {
 		return
 	}
-	var pods []int
-	for _, w := range begun.Workloads {
-		pods = append(pods, w.Goal.Replicas)
-	}
+	pods := lists.Map(begun.Workloads, func(w trial.Workload) int { return w.Goal.Replicas })
 	a.scale(begun.Share, pods)
 }
 

@@ -6,6 +6,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/trial"
@@ -54,11 +55,8 @@ type Instance struct {
 }
 
 // Targets are what an observer reads of instances.
-func Targets(instances []Instance) (all []observer.Target) {
-	for _, i := range instances {
-		all = append(all, i.Target)
-	}
-	return all
+func Targets(instances []Instance) []observer.Target {
+	return lists.Map(instances, func(i Instance) observer.Target { return i.Target })
 }
 
 type ExitReason = observer.EndReason

@@ -14,6 +14,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/input/packed"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -63,11 +64,7 @@ type header struct {
 }
 
 func revealed(all []scenarios.Variable) []header {
-	var out []header
-	for _, v := range all {
-		out = append(out, header{v.Name, v.Value.Reveal(), v.Marked})
-	}
-	return out
+	return lists.Map(all, func(v scenarios.Variable) header { return header{v.Name, v.Value.Reveal(), v.Marked} })
 }
 
 func hidden(all []header) []scenarios.Variable {

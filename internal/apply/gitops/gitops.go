@@ -15,6 +15,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/reports"
 )
 
@@ -182,11 +183,8 @@ func (c Config) plan(ctx context.Context, r result, where sources.Where) (source
 	return e, nil
 }
 
-func paths(e sources.Edit) (all []string) {
-	for _, f := range e.Files {
-		all = append(all, f.Path)
-	}
-	return all
+func paths(e sources.Edit) []string {
+	return lists.Map(e.Files, func(f sources.File) string { return f.Path })
 }
 
 func changes(e sources.Edit) (all []string) {

@@ -10,6 +10,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/autoscaling/replay/meaning"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // Settings of an autoscaler, as far as they are played.
@@ -103,12 +104,8 @@ func (s Settings) steady(load float64, tick int) int {
 
 // Forecast is nil if s has none.
 func (s Settings) Forecast() *Forecast {
-	for _, m := range s.Metrics {
-		if m.Forecast != nil {
-			return m.Forecast
-		}
-	}
-	return nil
+	found, _ := lists.Find(s.Metrics, func(m Metric) bool { return m.Forecast != nil })
+	return found.Forecast
 }
 
 // String is "2 to 20 Pods, CPU 60%, up by 4 Pods/15s or 100%/15s, down after 300s by 100%/15s".

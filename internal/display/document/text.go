@@ -8,6 +8,7 @@ import (
 	"charm.land/lipgloss/v2/table"
 
 	"github.com/plimsoll/plimsoll/internal/display/printable"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // Style colours text and must not change its width. nil: no colours.
@@ -144,10 +145,7 @@ func (t Table) Text(style Style) string {
 		}
 		return cell
 	})
-	var head []string
-	for _, h := range t.Head {
-		head = append(head, style.apply(Faint, strings.ToUpper(h)))
-	}
+	head := lists.Map(t.Head, func(h string) string { return style.apply(Faint, strings.ToUpper(h)) })
 	for i := range t.Rows {
 		drawn.Rows(t.linesOf(i, style)...)
 	}

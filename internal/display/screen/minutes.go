@@ -7,6 +7,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/display/watch"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -38,11 +39,7 @@ func limitOr(text string, limited bool) string {
 }
 
 func valuesOf(c watch.Container, pick func(watch.Point) *float64) []value {
-	var all []value
-	for _, p := range c.Points {
-		all = append(all, value{p.At, pick(p)})
-	}
-	return all
+	return lists.Map(c.Points, func(p watch.Point) value { return value{p.At, pick(p)} })
 }
 
 func cpuValues(c watch.Container) []value {

@@ -12,6 +12,7 @@ import (
 	"charm.land/lipgloss/v2"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
@@ -200,10 +201,7 @@ func (m Trials) load() []string {
 func whole(rate float64) float64 { return float64(int(rate + 0.5)) }
 
 func (m Trials) course(pick func(trial.Second) *float64, width, height int, colour lipgloss.Style) []string {
-	var values []value
-	for _, s := range m.seconds {
-		values = append(values, value{time.Time{}.Add(s.At), pick(s)})
-	}
+	values := lists.Map(m.seconds, func(s trial.Second) value { return value{time.Time{}.Add(s.At), pick(s)} })
 	return chart(values, time.Time{}.Add(max(m.now.Planned, time.Second)), max(m.now.Planned, time.Second), top(0, values), width, height, colour)
 }
 
@@ -289,9 +287,5 @@ func (m Trials) found() []string {
 
 // chain has the newest trials that fit.
 func (m Trials) chain(room int) []string {
-	var lines []string
-	for _, t := range m.Ended[max(0, len(m.Ended)-max(room, 0)):] {
-		lines = append(lines, reports.TrialSummary(m.Goal, t, style))
-	}
-	return lines
+	return lists.Map(m.Ended[max(0, len(m.Ended)-max(room, 0)):], func(t trial.Trial) string { return reports.TrialSummary(m.Goal, t, style) })
 }

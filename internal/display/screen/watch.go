@@ -14,6 +14,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/display/watch"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/reports"
 )
 
@@ -104,10 +105,7 @@ func (w *Watch) fill(chosen watch.Container) {
 		}
 		rows = append(rows, row)
 	}
-	var heads []table.Column
-	for _, c := range columns {
-		heads = append(heads, table.Column{Title: c.title, Width: c.width})
-	}
+	heads := lists.Map(columns, func(c column) table.Column { return table.Column{Title: c.title, Width: c.width} })
 	w.table.SetRows(nil) // no row may have more cells than there are columns
 	w.table.SetColumns(heads)
 	w.table.SetRows(rows)

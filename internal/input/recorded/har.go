@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // harEntry is what is needed of an entry (HAR 1.2). Names that begin with _ are those of browsers.
@@ -215,10 +216,7 @@ func (b harBody) putInto(c *call) bool {
 		c.setMultipart(form, parameters["boundary"])
 		return true
 	}
-	var pairs []string
-	for _, p := range b.Params {
-		pairs = append(pairs, escapeOnce(string(p.Name))+"="+escapeOnce(string(p.Value)))
-	}
+	pairs := lists.Map(b.Params, func(p harPair) string { return escapeOnce(string(p.Name)) + "=" + escapeOnce(string(p.Value)) })
 	c.body = strings.Join(pairs, "&")
 	c.defaultHeader("Content-Type", formType)
 	return true

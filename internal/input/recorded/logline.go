@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // readLine returns the name of the line's format. A line may lie in the message of another, which depth counts.
@@ -127,10 +129,7 @@ type missingField struct {
 }
 
 func (e missingField) Error() string {
-	var names []string
-	for _, f := range e.fields[:min(len(e.fields), 40)] {
-		names = append(names, printable(f.name[:min(len(f.name), 60)]))
-	}
+	names := lists.Map(e.fields[:min(len(e.fields), 40)], func(f field) string { return printable(f.name[:min(len(f.name), 60)]) })
 	what := partNames[e.part]
 	if e.given != "" {
 		return fmt.Sprintf("has no field %s; its fields are %s", e.given, strings.Join(names, ", "))

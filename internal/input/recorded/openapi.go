@@ -13,6 +13,8 @@ import (
 	"strings"
 
 	"github.com/getkin/kin-openapi/openapi3"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // readOpenAPI makes one call of each operation, with the parameters that it requires.
@@ -179,10 +181,7 @@ func (c *call) setBodyAs(kind string, media *openapi3.MediaType) bool {
 	case isObject && strings.HasPrefix(kind, formType):
 		c.body = strings.Join(queryPairs("", object, "", true), "&")
 	case isObject && strings.HasPrefix(kind, "multipart/"):
-		var form []formPart
-		for _, name := range slices.Sorted(maps.Keys(object)) {
-			form = append(form, formPart{name: name, value: joined(object[name], ",")})
-		}
+		form := lists.Map(slices.Sorted(maps.Keys(object)), func(name string) formPart { return formPart{name: name, value: joined(object[name], ",")} })
 		c.setMultipart(form, "")
 	case isText && (len(made.remarks) == 0 || kind == "text/plain"):
 		c.body = text

@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -218,12 +219,8 @@ func (s *secrets) cleanPath(c *call, path string) string {
 
 // linkAmong returns the segment that announces a token; empty: none does.
 func (s *secrets) linkAmong(segments []string) string {
-	for _, segment := range segments {
-		if beforeToken.MatchString(segment) && !s.spared(segment) {
-			return segment
-		}
-	}
-	return ""
+	found, _ := lists.Find(segments, func(segment string) bool { return beforeToken.MatchString(segment) && !s.spared(segment) })
+	return found
 }
 
 func (s *secrets) cleanQuery(c *call, query string) string {

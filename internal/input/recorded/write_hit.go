@@ -213,10 +213,7 @@ func (h *hit) csv() []byte {
 	h.numberRows()
 	records := [][]string{h.columns}
 	for i := range h.rows {
-		var record []string
-		for _, column := range h.values {
-			record = append(record, column[i])
-		}
+		record := lists.Map(h.values, func(column []string) string { return column[i] })
 		records = append(records, record)
 	}
 	var b bytes.Buffer

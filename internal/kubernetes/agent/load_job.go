@@ -14,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/remoteload"
 	"github.com/plimsoll/plimsoll/internal/remoteload/clock"
 	"github.com/plimsoll/plimsoll/loadgen"
@@ -84,10 +85,7 @@ func (j *LoadJob) Run(ctx context.Context, plan loadgen.Plan) (loadgen.Result, e
 	if plan.Once {
 		return j.once(ctx, plan)
 	}
-	var all []loadgen.Generator
-	for _, p := range j.senders {
-		all = append(all, p.load)
-	}
+	all := lists.Map(j.senders, func(p *sender) loadgen.Generator { return p.load })
 	result, err := loadgen.RunTogether(ctx, plan, all, beginAhead)
 	var useless []*sender
 	for _, i := range result.Blamed { // the next load has another Pod there

@@ -7,6 +7,8 @@ import (
 	"os"
 	"runtime/debug"
 	"slices"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // largestProgram is several times the size of plimsoll with its debug information.
@@ -48,12 +50,8 @@ func ReadProgram(path string) (Program, error) {
 }
 
 func setting(info *debug.BuildInfo, key string) string {
-	for _, s := range info.Settings {
-		if s.Key == key {
-			return s.Value
-		}
-	}
-	return ""
+	found, _ := lists.Find(info.Settings, func(s debug.BuildSetting) bool { return s.Key == key })
+	return found.Value
 }
 
 // unfit says why the program can't run on a node; "" if it can.

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/observer/connections"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -67,12 +68,8 @@ func (g *log) forget() {
 }
 
 func (r row) of(container string) reading {
-	for _, c := range r.Readings {
-		if c.Container == container {
-			return c
-		}
-	}
-	return reading{}
+	found, _ := lists.Find(r.Readings, func(c reading) bool { return c.Container == container })
+	return found
 }
 
 // follow reads the logs of these targets, and no others. A sidecar runs once any other container of its Pod does.

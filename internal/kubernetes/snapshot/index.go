@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // index finds the few objects that may concern a workload, so that the time for thousands of manifests does not grow with their
@@ -117,11 +118,7 @@ func (x index) around(w unstructured.Unstructured) []unstructured.Unstructured {
 		positions = append(append(positions, found[0]...), found[1]...)
 	}
 	slices.Sort(positions)
-	var all []unstructured.Unstructured
-	for _, i := range slices.Compact(positions) {
-		all = append(all, x.objects[i])
-	}
-	return all
+	return lists.Map(slices.Compact(positions), func(i int) unstructured.Unstructured { return x.objects[i] })
 }
 
 func (x index) hasTarget(autoscaler unstructured.Unstructured) bool {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling/replay/meaning"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 var (
@@ -29,10 +30,7 @@ func (c column) hasReplicas() bool {
 // listed names the first columns.
 func listed(all []column) string {
 	const most = 6
-	var names []string
-	for _, c := range all[:min(len(all), most)] {
-		names = append(names, fmt.Sprintf(`"%.200s"`, c.name))
-	}
+	names := lists.Map(all[:min(len(all), most)], func(c column) string { return fmt.Sprintf(`"%.200s"`, c.name) })
 	if len(all) > most {
 		return fmt.Sprintf("%s and %d more", strings.Join(names, ", "), len(all)-most)
 	}

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // column is a series of a file: a column of a table, the rows of it that have the same labels, or a series of Prometheus.
@@ -27,10 +29,7 @@ func (c column) title() string {
 }
 
 func withLabels(name string, labels map[string]string) string {
-	var all []string
-	for _, label := range slices.Sorted(maps.Keys(labels)) {
-		all = append(all, fmt.Sprintf("%s=%q", label, labels[label]))
-	}
+	all := lists.Map(slices.Sorted(maps.Keys(labels)), func(label string) string { return fmt.Sprintf("%s=%q", label, labels[label]) })
 	if len(all) == 0 {
 		return name
 	}

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/VictoriaMetrics/metricsql"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // unquoted is a matcher as people type it in a shell: cluster=prod.
@@ -44,10 +46,7 @@ func names(matchers []metricsql.LabelFilter, label string) bool {
 // Matchers checks the user's label matchers, and returns them as they are written between the braces of a query.
 func Matchers(text string) (string, error) {
 	all, err := parseMatchers(text)
-	var parts []string
-	for _, m := range all {
-		parts = append(parts, string(m.AppendString(nil)))
-	}
+	parts := lists.Map(all, func(m metricsql.LabelFilter) string { return string(m.AppendString(nil)) })
 	return strings.Join(parts, ","), err
 }
 

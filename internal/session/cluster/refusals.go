@@ -12,6 +12,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 )
 
@@ -109,10 +110,7 @@ var registries = regexp.MustCompile(`(?i)eureka[._](client|instance|server|ur[il
 // registration says why users could reach a copy without a Service; "" if the Pod shows no sign of that. It can't see what a ConfigMap or
 // the image sets.
 func registration(pod corev1.PodTemplateSpec) string {
-	var settings []string
-	for _, key := range slices.Sorted(maps.Keys(pod.Annotations)) {
-		settings = append(settings, key+"="+pod.Annotations[key])
-	}
+	settings := lists.Map(slices.Sorted(maps.Keys(pod.Annotations)), func(key string) string { return key + "=" + pod.Annotations[key] })
 	for _, c := range kubernetes.LongRunning(pod.Spec) {
 		settings = slices.Concat(settings, c.Command, c.Args)
 		for _, v := range c.Env {

@@ -3,6 +3,7 @@ package runner
 import (
 	"slices"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -57,11 +58,7 @@ func LoadOf(r loadgen.Result, slos []scenarios.SLO) *trial.Load {
 }
 
 func quantiles(d loadgen.Distribution, at []float64) []trial.Quantile {
-	var all []trial.Quantile
-	for _, q := range d.Quantiles(at...) {
-		all = append(all, trial.Quantile(q))
-	}
-	return all
+	return lists.Map(d.Quantiles(at...), func(q loadgen.Quantile) trial.Quantile { return trial.Quantile(q) })
 }
 
 // SecondOf leaves the containers to the caller.

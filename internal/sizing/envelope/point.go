@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/capacity"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -264,12 +265,7 @@ func (s Search) memoryLimit() trial.Limit {
 }
 
 func (s Search) memoryBounds() (_ trial.Searched, derived bool) {
-	for _, l := range s.Goal.Limits {
-		if l.Limit == s.memoryLimit() {
-			return l, true
-		}
-	}
-	return trial.Searched{}, false
+	return lists.Find(s.Goal.Limits, func(l trial.Searched) bool { return l.Limit == s.memoryLimit() })
 }
 
 // firstMemory is the limit of today, with which the workload runs; without one, 1Gi or twice its request.

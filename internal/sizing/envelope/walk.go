@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/capacity"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -404,12 +405,8 @@ func leakOf(t trial.Trial, unsettled []trial.Unsettled) string {
 	case len(unsettled) > 0:
 		return unsettled[0].String()
 	}
-	for _, g := range t.Verdict.Growth {
-		if g.Trend == trial.Grows && !g.Metric.OfHits() {
-			return g.Why
-		}
-	}
-	return ""
+	found, _ := lists.Find(t.Verdict.Growth, func(g trial.Growth) bool { return g.Trend == trial.Grows && !g.Metric.OfHits() })
+	return found.Why
 }
 
 // repeatFirst measures the first point again: a machine or a database may have changed meanwhile.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // Application is copies in one namespace that call each other. Each Service of the originals gets a twin that selects the copies, and in
@@ -60,11 +61,8 @@ func NewApplication(ctx context.Context, copies []*Copy) (*Application, error) {
 func (t Target) Stateful() bool { return t.Name == statefulSet.Name }
 
 // Services names the live Services that get a twin.
-func (a *Application) Services() (names []string) {
-	for _, t := range a.twins {
-		names = append(names, t.live.Name)
-	}
-	return names
+func (a *Application) Services() []string {
+	return lists.Map(a.twins, func(t *twin) string { return t.live.Name })
 }
 
 // HasTwin is true if a Service sends to copy i.

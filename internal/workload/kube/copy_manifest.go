@@ -16,6 +16,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // A copy is tested instead of the workload: a Deployment of one Pod that no live Service selects. Its annotation
@@ -218,9 +219,6 @@ func renamed(all map[string]string, selectors []labels.Selector, needed map[stri
 }
 
 // claimsOf names the volumes for which each Pod of a StatefulSet gets a claim of its own.
-func claimsOf(o objects.Object) (names []string) {
-	for _, c := range entries(o.Object, "spec", "volumeClaimTemplates") {
-		names = append(names, objects.Of(c).Text("metadata", "name"))
-	}
-	return names
+func claimsOf(o objects.Object) []string {
+	return lists.Map(entries(o.Object, "spec", "volumeClaimTemplates"), func(c map[string]any) string { return objects.Of(c).Text("metadata", "name") })
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -118,12 +119,7 @@ func entries(in map[string]any, at ...string) (all []map[string]any) {
 }
 
 func containerOf(spec core.PodSpec, name string) (core.Container, bool) {
-	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
-		if c.Name == name {
-			return c, true
-		}
-	}
-	return core.Container{}, false
+	return lists.Find(slices.Concat(spec.InitContainers, spec.Containers), func(c core.Container) bool { return c.Name == name })
 }
 
 // patchLines tell a variable that is replaced from one that is added: a misspelt name would leave the live database in place.

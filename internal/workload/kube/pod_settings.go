@@ -16,6 +16,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // podSetting is a variable, a word of a command with its flag as the name, or a line of a mounted file with its key as the name.
@@ -72,11 +73,8 @@ func (p podSettings) container(name string) containerSettings {
 	return containerSettings{}
 }
 
-func (p podSettings) longRunning() (all []containerSettings) {
-	for _, c := range kubernetes.LongRunning(p.PodSpec) {
-		all = append(all, p.container(c.Name))
-	}
-	return all
+func (p podSettings) longRunning() []containerSettings {
+	return lists.Map(kubernetes.LongRunning(p.PodSpec), func(c core.Container) containerSettings { return p.container(c.Name) })
 }
 
 // settingSources reads each ConfigMap and Secret once. The API server limits each to 1 MiB.

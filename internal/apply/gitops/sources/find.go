@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -32,10 +33,7 @@ func (s *search) find() (object, error) {
 	f.matches = prefer(f.matches, func(o object) bool {
 		return slices.ContainsFunc(o.root.chain(), func(r *root) bool { return r.path != "" && within(s.where.Path, r.path) })
 	})
-	var places []string
-	for _, o := range f.matches {
-		places = append(places, s.describe(o.root))
-	}
+	places := lists.Map(f.matches, func(o object) string { return s.describe(o.root) })
 	switch {
 	case s.ctx.Err() != nil:
 		return object{}, s.ctx.Err()

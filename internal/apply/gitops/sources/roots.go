@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -267,12 +268,7 @@ func (s *search) takesOver(r *root) bool {
 func (s *search) lookUp(r *root, wanted id, e edits) (found object, ok bool) {
 	in := func(r *root) (object, bool) {
 		rendered, _ := s.render(r, e) // a broken root provides nothing
-		for _, o := range rendered {
-			if o.is(wanted) {
-				return o, true
-			}
-		}
-		return object{}, false
+		return lists.Find(rendered, func(o object) bool { return o.is(wanted) })
 	}
 	for _, above := range r.chain() {
 		if o, ok := in(above); ok {

@@ -12,6 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/sidecar"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
@@ -77,11 +78,8 @@ func newSidecars(ctx context.Context, c Config, pods Copy, raised bool) (_ *side
 func (s *sidecars) Name() string { return "a sidecar in the copy's Pod, every second" }
 func (s *sidecars) Close()       { s.logs.Close() }
 
-func (s *sidecars) containerNames() (names []string) {
-	for _, c := range s.pods.File().Workload.Containers {
-		names = append(names, c.Name)
-	}
-	return names
+func (s *sidecars) containerNames() []string {
+	return lists.Map(s.pods.File().Workload.Containers, func(c scenarios.Container) string { return c.Name })
 }
 
 // addToPods gives the next Pods sidecars for the users as they are known now, or says why it can't.

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/observer"
 )
@@ -60,9 +61,6 @@ func kinds() []kind {
 }
 
 // Names are those of all sources.
-func Names() (all []string) {
-	for _, k := range kinds() {
-		all = append(all, k.name)
-	}
-	return all
+func Names() []string {
+	return lists.Map(kinds(), func(k kind) string { return k.name })
 }
