@@ -38,6 +38,12 @@ func parseCounters(file string) (c counters) {
 	return c
 }
 
+// complete is false while the JVM starts. It adds its options only after it has called itself initialised.
+func (c counters) complete() bool {
+	_, hasOptions := c.texts["java.rt.vmArgs"]
+	return hasOptions && c.numbers["sun.rt.vmInitDoneTime"] != 0
+}
+
 // capacity is the ceiling of the heap. A policy like "Copy:MSC" divides it in two; the others let each generation have all of it.
 func (c counters) capacity() scenarios.Bytes {
 	young, old := c.numbers["sun.gc.generation.0.maxCapacity"], c.numbers["sun.gc.generation.1.maxCapacity"]

@@ -16,6 +16,16 @@ func countersWith(name string, kind byte, value []byte) string {
 	return string(file) + name + "\x00" + string(value)
 }
 
+func TestCountersAreCompleteOnlyWithTheOptions(t *testing.T) {
+	initialised := countersWith("sun.rt.vmInitDoneTime", 'J', binary.NativeEndian.AppendUint64(nil, 7))
+	if parseCounters(initialised).complete() {
+		t.Error("complete before the JVM has added its options")
+	}
+	if noOptions := countersWith("java.rt.vmArgs", 'B', []byte{0}); !parseCounters(initialised + noOptions[32:]).complete() {
+		t.Error("a JVM without options is never complete")
+	}
+}
+
 func FuzzParseCounters(f *testing.F) {
 	number, text := countersWith("n", 'J', binary.NativeEndian.AppendUint64(nil, 7)), countersWith("t", 'B', []byte("G1\x00x"))
 	if c := parseCounters(number + text[32:]); c.numbers["n"] != 7 || c.texts["t"] != "G1" {

@@ -144,7 +144,7 @@ func (p *process) readCounters(seen *runtimes.Process, maps string) (starting bo
 	}
 	path := p.dir + "/root" + found[1]
 	c := parseCounters(content(path))
-	if c.numbers["sun.rt.vmInitDoneTime"] == 0 {
+	if !c.complete() {
 		return c.numbers != nil
 	}
 	seen.Arguments, seen.Capacity, seen.Serial = c.texts["java.rt.vmArgs"], c.capacity(), c.texts["sun.gc.policy.name"] == "Copy:MSC"
