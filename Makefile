@@ -175,7 +175,7 @@ learned: build ## three services under a mixed load are tuned without --path: fr
 	$(GO) test -count=1 -v -timeout 2h -parallel 3 -run TestLearned ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/learned' -services='$(SERVICES)' -learn -hold=4m
 
 # Steps that have ended are kept in .cache/oracle/compare/SERVICE: remove a folder to run its step again.
-compare: build ## our values, KRR's and the VPA's live through eight hard days, or DAYS=2,5, twice; then four CPU headrooms do. 150 minutes
+compare: build ## our values, KRR's and the VPA's live through eight hard days, or DAYS=2,5, twice; then the least CPU headroom is found. Two hours
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
 	@$(call install,nodejs httpbin caddy radicale tomcat-g1-17 webdis prometheus)
 	$(GO) test -count=1 -v -timeout 12h -parallel 25 -run TestCompare ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/compare' -compare -days='$(DAYS)' -hold=3m

@@ -52,20 +52,20 @@ var hardDays = []hardDay{
 	{id: ordinary, round: 2, title: "an ordinary day", service: service{name: "caddy", rate: 6}, path: "/docs/fish", before: ownersValues(100, 0)},
 	{id: "1b", round: 3, title: "another ordinary day", service: service{name: "nodejs", rate: 5}, path: "/", before: ownersValues(100, 0)},
 	{id: "2", round: 4, title: "a launch at three times the load", service: service{name: "caddy", rate: 4}, launch: 12, path: "/docs/active_help", before: ownersValues(100, 200)},
-	{id: "3", round: 5, title: "a release that needs more memory", service: service{name: "radicale", rate: 5}, path: "/.web/", before: ownersValues(50, 0),
+	{id: "3", round: 4, title: "a release that needs more memory", service: service{name: "radicale", rate: 5}, path: "/.web/", before: ownersValues(50, 0),
 		env: `{name: WORKERS, value: "3"}`, release: `{name: WORKERS, value: "12"}`},
-	{id: "4", round: 6, title: "a history under a CPU limit that throttled", service: service{name: "httpbin", rate: 40}, path: "/gzip", before: ownersValues(50, 50), throttled: true},
-	{id: "5", round: 7, title: "a JVM whose heap is a share of its limit", service: service{name: "tomcat-g1-17", rate: 60}, path: "/examples/jsp/jsp2/el/basic-arithmetic.jsp",
+	{id: "4", round: 5, title: "a history under a CPU limit that throttled", service: service{name: "httpbin", rate: 40}, path: "/gzip", before: ownersValues(50, 50), throttled: true},
+	{id: "5", round: 6, title: "a JVM whose heap is a share of its limit", service: service{name: "tomcat-g1-17", rate: 60}, path: "/examples/jsp/jsp2/el/basic-arithmetic.jsp",
 		before: ownersValues(100, 0), env: `{name: SESSION_MINUTES, value: "2"}`},
 	{id: "6", round: 5, title: "a large request between two scrapes", service: service{name: "httpbin", rate: 5}, path: "/get", before: ownersValues(50, 0),
 		event: func(_ *proof, v visitor, _ bool) {
 			v.send(http.MethodPost, "/post", strings.Repeat("an upload ", 6_000_000))
 		}},
-	{id: "7", round: 6, title: "a periodic task", service: service{name: "radicale", rate: 5}, path: "/.web/", before: ownersValues(50, 0),
+	{id: "7", round: 5, title: "a periodic task", service: service{name: "radicale", rate: 5}, path: "/.web/", before: ownersValues(50, 0),
 		event: func(p *proof, v visitor, _ bool) { // a backup that lasts long enough for every history to see it
 			p.runTask(v, "(cat /usr/bin/python3; sleep 90) | xz -9 >/tmp/backup.xz")
 		}},
-	{id: "8", round: 5, title: "a cache that is still filling", service: service{name: "webdis", rate: 5}, path: "/EXISTS/page", before: ownersValues(50, 0),
+	{id: "8", round: 3, title: "a cache that is still filling", service: service{name: "webdis", rate: 5}, path: "/EXISTS/page", before: ownersValues(50, 0),
 		redis: `redis-server, --bind, 127.0.0.2, --port, "8080", --save, "", --maxmemory, 400mb, --maxmemory-policy, allkeys-lru`,
 		event: func(_ *proof, v visitor, today bool) { // a fifth of it fills in the history, and all on the day
 			pages := 130
@@ -78,5 +78,5 @@ var hardDays = []hardDay{
 		}},
 }
 
-// headrooms of the CPU request are tried on the ordinary day.
+// headrooms of the CPU request are tried on the ordinary day, until one holds.
 var headrooms = []float64{0, 0.05, 0.1, 0.2}

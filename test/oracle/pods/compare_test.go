@@ -49,22 +49,16 @@ func headroomSets() (sets []valueSet) {
 	return sets
 }
 
-// pass runs some days once, with several sets of values.
+// pass runs days once, with several sets of values.
 type pass struct {
 	name string
-	// days are separated by commas; all if empty.
-	days string
 	sets []valueSet
-	// greedy: the neighbour takes all the CPU that it can get. Otherwise it uses what it requests.
-	greedy bool
 }
 
-var passes = []pass{
-	{name: "first", sets: tools},
-	{name: "second", sets: tools},
-	{name: "headroom", days: ordinary, sets: headroomSets()},
-	{name: "headroom-greedy", days: ordinary, sets: headroomSets(), greedy: true},
-}
+var (
+	passes = []pass{{"first", tools}, {"second", tools}}
+	sweep  = pass{"headroom", headroomSets()}
+)
 
 func (s pass) step(d hardDay, set valueSet) string { return d.step(s.name + "-" + set.name) }
 
@@ -78,7 +72,7 @@ const (
 // TestCompare sizes each of hardDays in three ways, and lets all three live through the day at the same time.
 func TestCompare(t *testing.T) {
 	if *state == "" || !*compares {
-		t.Skip("it takes 150 minutes: make compare")
+		t.Skip("it takes two hours: make compare")
 	}
 	t.Cleanup(func() { writeCompareTables(t, os.Stdout) })
 	start := newProofs(t)
@@ -90,22 +84,40 @@ func TestCompare(t *testing.T) {
 	}
 	for _, s := range passes {
 		for round := 1; round <= len(hardDays); round++ {
-			due := slices.DeleteFunc(slices.Clone(days), func(d hardDay) bool { return d.round != round || !s.isDue(t, d) })
-			if len(due) > 0 {
-				t.Run(s.name, func(t *testing.T) { s.run(t, start, due) })
-			}
+			s.runDue(t, start, slices.DeleteFunc(slices.Clone(days), func(d hardDay) bool { return d.round != round }))
 		}
+	}
+	findHeadroom(t, start, slices.DeleteFunc(days, func(d hardDay) bool { return d.id != ordinary }))
+}
+
+// findHeadroom runs all days at once with one headroom after the other, until they hold.
+func findHeadroom(t *testing.T, start starter, days []hardDay) {
+	for _, set := range sweep.sets {
+		pass{sweep.name, []valueSet{set}}.runDue(t, start, days)
+		lost := slices.ContainsFunc(days, func(d hardDay) bool {
+			r := d.result(t, sweep.step(d, set))
+			return r != nil && len(r.faults()) > 0
+		})
+		if !lost {
+			return
+		}
+	}
+}
+
+func (s pass) runDue(t *testing.T, start starter, days []hardDay) {
+	if due := slices.DeleteFunc(slices.Clone(days), func(d hardDay) bool { return !s.isDue(t, d) }); len(due) > 0 {
+		t.Run(s.name, func(t *testing.T) { s.run(t, start, due) })
 	}
 }
 
 // isDue is true if any set lacks its result. Then all run again, because they must run at the same time.
 func (s pass) isDue(t *testing.T, d hardDay) bool {
-	return chosen(*steps, s.name) && chosen(s.days, d.id) && d.sized(t) != nil &&
+	return chosen(*steps, s.name) && d.sized(t) != nil &&
 		slices.ContainsFunc(s.sets, func(set valueSet) bool { return d.result(t, s.step(d, set)) == nil })
 }
 
 func (s pass) run(t *testing.T, start starter, days []hardDay) {
-	s.addNeighbour(t, days[0].service)
+	addNeighbour(t, days[0].service)
 	for i, d := range days {
 		for _, set := range s.sets {
 			t.Run(s.step(d, set)+"-"+d.name, func(t *testing.T) {
@@ -119,16 +131,12 @@ func (s pass) run(t *testing.T, start starter, days []hardDay) {
 }
 
 // addNeighbour starts a Pod that requests a quarter of the node, and does not give way to a start or a burst.
-func (s pass) addNeighbour(t *testing.T, withShell service) {
+func addNeighbour(t *testing.T, withShell service) {
 	c, cpu := shared.Start(t), 250*runtime.NumCPU()
-	key, loops := "limits", cpu/1000+1
-	if s.greedy {
-		key, loops = "requests", runtime.NumCPU()
-	}
 	namespace := c.Namespace(t, nil)
 	c.Apply(t, namespace, fmt.Sprintf(`{apiVersion: v1, kind: Pod, metadata: {name: neighbour}, spec: {terminationGracePeriodSeconds: 0, activeDeadlineSeconds: %.0f,
-  containers: [{name: spin, image: %q, command: [sh, -c, '%swait'], resources: {%s: {cpu: %dm}}}]}}`,
-		(*length+10*time.Minute).Seconds(), withShell.loadImage(t, c), strings.Repeat("while :; do :; done & ", loops), key, cpu))
+  containers: [{name: spin, image: %q, command: [sh, -c, '%swait'], resources: {limits: {cpu: %dm}}}]}}`,
+		(*length+10*time.Minute).Seconds(), withShell.loadImage(t, c), strings.Repeat("while :; do :; done & ", cpu/1000+1), cpu))
 	c.Kubectl(t, "-n", namespace, "wait", "pod/neighbour", "--for=condition=Ready", "--timeout=2m")
 }
 
