@@ -74,6 +74,18 @@ func TestEveryNameOfARunWorksAlike(t *testing.T) {
 	}
 }
 
+func TestADirectoryNamesItsSearchAfterACheck(t *testing.T) {
+	dir, _, _ := simulatedRun(t, "tune")
+	for _, args := range [][]string{{"check", "--report-dir", dir}, {"tune", "--from", dir, "--report-dir", t.TempDir()}} {
+		if got := plimsoll(t, nil, append(args, "testdata/simulated.yaml")...); got.Code != 0 {
+			t.Errorf("%v: %+v", args, got)
+		}
+	}
+	if baseline, err := reportdir.ReadBaseline(dir); err != nil || baseline.Check == nil {
+		t.Errorf("the baseline is not the newest run: %v", err)
+	}
+}
+
 func TestALogOrAFolderAsBaseline(t *testing.T) {
 	_, _, log := simulatedRun(t, "check")
 	for _, path := range []string{log, filepath.Dir(log)} {

@@ -80,15 +80,20 @@ func Read(path string) (Saved, error) {
 // ReadReport is Read for commands that act on a result. In a folder it prefers the report, and it refuses a log that has lost its end.
 func ReadReport(path string) (reports.Run, error) {
 	s, err := Read(fileIn(path, ReportName))
+	if s.Check != nil { // the top of a directory keeps the log of the last search beside the report of a later check
+		if search, err := Read(path); err == nil && search.Command() == runlog.Tune {
+			s = search
+		}
+	}
 	if s.Repair != nil {
 		err = fault.BadInput(fmt.Errorf("%s is damaged: %s; name the run's %s, which \"plimsoll report\" can write from the rest", s.Path, s.Repair.Reason, ReportName))
 	}
 	return s.Run, err
 }
 
-// ReadBaseline is ReadReport, but fails if the report holds nothing to compare with.
+// ReadBaseline is ReadReport for the newest run of any command. It fails if the report holds nothing to compare with.
 func ReadBaseline(path string) (reports.Run, error) {
-	report, err := ReadReport(path)
+	report, err := ReadReport(fileIn(path, ReportName))
 	if err == nil && len(Comparable(report)) == 0 {
 		err = fault.BadInput(fmt.Errorf("%s has no trial at the settings it ended with, so there is nothing to compare with", path))
 	}
