@@ -20,9 +20,12 @@ kind() {
 }
 export -f kind
 : "${PLIMSOLL_CLUSTER:?name the cluster of make cluster}"
-"${follow[@]}"
 # A reader has kind, and would stumble over the name and the address of the test cluster.
-sed -i -E "s/--context '$PLIMSOLL_CLUSTER'/--context 'kind-kind'/; s|https://198\.18\.[0-9.]+|https://127.0.0.1|" "$top/docs/tutorial-cluster.md"
+cp "$KUBECONFIG" "$work/kubeconfig"
+export KUBECONFIG=$work/kubeconfig
+kubectl config rename-context "$PLIMSOLL_CLUSTER" kind-kind
+"${follow[@]}"
+sed -i -E 's|https://198\.18\.[0-9.]+|https://127.0.0.1|' "$top/docs/tutorial-cluster.md"
 test/need.sh chromium chromium
 REPORT_PAGE=$PWD/plimsoll-report/latest/report.html REPORT_SCREENSHOTS=$work go test -count=1 -run TestScreenshots ./reports
 cp "$work"/answer*.png "$top/docs/images"
