@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -142,7 +143,7 @@ func (r *FleetRow) SetRun(run Run) {
 	before, after := r.settings()
 	reserved := run.Goal.Reserved
 	reserved.Beside = scenarios.Resources{} // the row has these containers
-	if s := save(reserved.With(before), reserved.With(after), *cmp.Or(result.Kept, &trial.KeptPods{Before: r.Replicas, After: r.Replicas}), r.Prices); s.Before.Month != nil && s.After.Month != nil {
+	if s := save(policy.Scheduled(reserved, before), policy.Scheduled(reserved, after), *cmp.Or(result.Kept, &trial.KeptPods{Before: r.Replicas, After: r.Replicas}), r.Prices); s.Before.Month != nil && s.After.Month != nil {
 		r.Saving = new(math.Round(100*(*s.Before.Month-*s.After.Month)) / 100)
 	}
 }

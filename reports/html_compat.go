@@ -101,11 +101,8 @@ func TogetherLine(x Coexistence, style Style) string {
 
 // decidingCheck is the reason of the first check with the same judgement as the whole.
 func decidingCheck(x autoscaling.Coexistence) string {
-	at := slices.IndexFunc(x.Checks, func(c autoscaling.Check) bool { return c.Judgement == x.Judgement })
-	if at < 0 {
-		return ""
-	}
-	return x.Checks[at].Why
+	found, _ := lists.Find(x.Checks, func(c autoscaling.Check) bool { return c.Judgement == x.Judgement })
+	return found.Why
 }
 
 func (v *compatView) addTrial(x autoscaling.Coexistence) {

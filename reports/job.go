@@ -11,6 +11,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -83,7 +84,7 @@ func jobCost(r Run) string {
 	result, _ := r.ended()
 	runs, per := pricedRuns(r)
 	price := func(s trial.Settings, took time.Duration) string {
-		cpu, memory := r.Goal.Reserved.With(s).Requested()
+		cpu, memory := policy.Scheduled(r.Goal.Reserved, s).Requested()
 		if amount := runs * trial.PriceOfRun(r.Goal.Tuning.Prices, cpu, memory, took); amount > 0 && cpu > 0 && memory > 0 {
 			return smallMoney(amount, r.Goal.Tuning.Prices)
 		}

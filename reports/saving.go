@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -23,7 +24,7 @@ func saving(r Run) *savingField {
 func savingOfOne(r Run) *savingField {
 	result, _ := r.ended()
 	pods := cmp.Or(r.Goal.Pods, r.Goal.Replicas)
-	s := save(r.Goal.Reserved.With(r.Goal.Before), r.Goal.Reserved.With(result.Settings), *cmp.Or(result.Kept, &trial.KeptPods{Before: pods, After: pods}), r.Goal.Tuning.Prices)
+	s := save(policy.Scheduled(r.Goal.Reserved, r.Goal.Before), policy.Scheduled(r.Goal.Reserved, result.Settings), *cmp.Or(result.Kept, &trial.KeptPods{Before: pods, After: pods}), r.Goal.Tuning.Prices)
 	s.all, s.Text = s.Text, strings.TrimSpace(s.Text+" "+dearerBecause(r, s))
 	return &s
 }
@@ -43,7 +44,7 @@ func priced(r Run) savingField {
 		return *s
 	}
 	pods := cmp.Or(r.Goal.Pods, r.Goal.Replicas)
-	today := r.Goal.Reserved.With(r.Goal.Before)
+	today := policy.Scheduled(r.Goal.Reserved, r.Goal.Before)
 	return save(today, today, trial.KeptPods{Before: pods, After: pods}, r.Goal.Tuning.Prices)
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -51,7 +52,7 @@ func whyFound(r Run) string {
 // initFact is empty unless an init container keeps the Pod from saving what its new requests would.
 func initFact(r Run) string {
 	result, _ := r.ended()
-	if x := r.Goal.Reserved; result.Settings != nil && x.With(result.Settings)[len(result.Settings)].Resources != x.Beside {
+	if x := r.Goal.Reserved; result.Settings != nil && policy.Scheduled(x, result.Settings)[len(result.Settings)].Resources != x.Beside {
 		return "An init container requests more than the new values, and the Pod reserves that for its whole life. Lower it to save more."
 	}
 	return ""

@@ -24,7 +24,7 @@ type work struct {
 	several bool
 }
 
-// workOf is the one place that tells them apart.
+// workOf tells them apart.
 func workOf(g trial.Goal) work {
 	w := work{cost: func(r Run) string { return costText(r, priced(r)) }, saving: savingOfOne, add: func(*document.Document, Run) {},
 		caveats: queueCaveats, next: func(Run) []document.Step { return nil }, apiVersion: "apps/v1"}

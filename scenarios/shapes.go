@@ -52,6 +52,15 @@ func (s Scenario) Duration() time.Duration {
 	return sum
 }
 
+// Lengthened stays in the last stage until so much is judged.
+func (s Scenario) Lengthened(window time.Duration) Scenario {
+	if lacking := window - (s.Duration() - s.Warmup); lacking > 0 && len(s.Stages) > 0 {
+		s.Stages = slices.Clone(s.Stages)
+		s.Stages[len(s.Stages)-1].For += lacking
+	}
+	return s
+}
+
 // SteadyRate is the rate of a scenario that keeps it from beginning to end.
 func (s Scenario) SteadyRate() (rate float64, steady bool) {
 	for i, stage := range s.Stages {

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // Application is several workloads under one load. Its goal, steps and observations name a container like "web/app". Each Step, Verdict
@@ -171,10 +173,8 @@ func (a Application) Trials(i int, all []Trial) (own []Trial) {
 
 // Unreached names the workloads that the load hardly reached in the first trial that passed.
 func Unreached(trials []Trial) []string {
-	if at := slices.IndexFunc(trials, func(t Trial) bool { return t.Verdict.Judgement == Pass }); at >= 0 {
-		return trials[at].Observation.Unreached
-	}
-	return nil
+	found, _ := lists.Find(trials, func(t Trial) bool { return t.Verdict.Judgement == Pass })
+	return found.Observation.Unreached
 }
 
 // IsUnreached takes the name of a workload, or the qualified name of a container.

@@ -76,23 +76,6 @@ func rareKinds(trials []Trial) (all []string) {
 	return all
 }
 
-// RareFailure names a rare kind of hit that mostly failed in one of the last trials, although it had worked in the first; "" if none did.
-// A service that catches the lack of memory is not killed, and answers with an error.
-func RareFailure(first Trial, last []Trial) string {
-	for _, t := range last {
-		if t.Verdict.Judgement != Pass || t.Observation.Load == nil || first.Observation.Load == nil {
-			continue
-		}
-		for _, k := range t.Observation.Load.Kinds {
-			if 2*k.ExtraOK < k.ExtraHits && slices.ContainsFunc(first.Observation.Load.Kinds, func(was KindLoad) bool { return was.Name == k.Name && 2*was.ExtraOK > was.ExtraHits }) {
-				return fmt.Sprintf("%d of %d rare requests of kind %q failed at these limits in trial %d, and most had worked in trial %d: "+
-					"raise its weight, so that the search has to meet the SLOs with it", k.ExtraHits-k.ExtraOK, k.ExtraHits, k.Name, t.Number, first.Number)
-			}
-		}
-	}
-	return ""
-}
-
 func roundedQuota(t Trial, c ContainerUse) string {
 	set, _ := t.Step.Settings.Of(c.Container)
 	if !roundedUp(set.CPULimit, c.CPULimit) {

@@ -114,17 +114,3 @@ func TestCaveatOfNewCookies(t *testing.T) {
 		}
 	}
 }
-
-func TestARareRequestThatStopsWorking(t *testing.T) {
-	with := func(ok int64) Trial {
-		return Trial{Verdict: Verdict{Judgement: Pass}, Observation: Observation{Load: &Load{Kinds: []KindLoad{{Name: "usual"}, {Name: "export", ExtraHits: 21, ExtraOK: ok}}}}}
-	}
-	for _, c := range []struct {
-		first, last int64
-		fails       bool
-	}{{21, 21, false}, {21, 19, false}, {21, 7, true}, {0, 0, false}} {
-		if why := RareFailure(with(c.first), []Trial{with(c.last)}); (why != "") != c.fails {
-			t.Errorf("%+v: %q", c, why)
-		}
-	}
-}

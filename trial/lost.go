@@ -27,7 +27,7 @@ func Lost(goal Goal, step Step, soFar Observation) (why string, killed bool) {
 func (j *judging) lost() (slo scenarios.SLO, why string) {
 	plan := j.step.Load(j.goal.Scenario(j.step.Scenario))
 	if j.step.Settle != nil { // a trial that is failing does not go on
-		plan = lengthened(plan, j.o.Window)
+		plan = plan.Lengthened(j.o.Window)
 	}
 	hits := mostHits(plan)
 	for _, slo := range j.goal.slos(j.step) {

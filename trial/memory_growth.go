@@ -37,7 +37,7 @@ type memoryTrend struct {
 	lasting, sloped, settled bool
 }
 
-// judgeMemory is the one judge of memory growth, for every command; i is the index of a container.
+// judgeMemory is the one judge of memory growth in a trial, for every command; i is the index of a container.
 //
 //   - Under a given limit, memory has settled unless it grows steadily, and would reach the limit within an hour.
 //     Nor has it while it seems to grow faster than a baseline allows.

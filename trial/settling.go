@@ -57,16 +57,7 @@ func (s Step) Longest(least scenarios.Scenario) scenarios.Scenario {
 	if s.Settle == nil {
 		return least
 	}
-	return lengthened(least, s.Settle.Most)
-}
-
-// lengthened stays in the last stage until so much is judged.
-func lengthened(s scenarios.Scenario, window time.Duration) scenarios.Scenario {
-	if lacking := window - (s.Duration() - s.Warmup); lacking > 0 && len(s.Stages) > 0 {
-		s.Stages = slices.Clone(s.Stages)
-		s.Stages[len(s.Stages)-1].For += lacking
-	}
-	return s
+	return least.Lengthened(s.Settle.Most)
 }
 
 // WentOn is true if the trial lasted clearly longer than its planned lengths.

@@ -146,7 +146,7 @@ func (s *jobSearch) nextRun() trial.Step {
 		step.Reason = "a Pod on a full node gets only its CPU request: a run at " + s.textOf(step.Settings)
 	case len(s.heldAt(s.printed())) < runs:
 	case open:
-		step = s.end(trial.BudgetSpent, fmt.Sprintf("%d runs in a row passed at these values. A lower limit for %s may pass too, but %s; raise it to try more values",
+		step = s.end(trial.BudgetSpent, fmt.Sprintf("%d runs in a row passed at these values. A lower limit for %s may pass too, but %s; raise --max-trials or --max-time to try more values",
 			runs, probe.Change.Limit, s.budgetText()))
 		step.Result.Verified = true
 	default:
@@ -231,7 +231,7 @@ func (s *jobSearch) completed(last trial.Step) trial.Step {
 
 // sizes leave out the runs that were killed, tried less memory, or could use more CPU than the request under test.
 func (s *jobSearch) sizes() []trial.JobSize {
-	_, memory := s.goal.Reserved.With(s.printed()).Requested()
+	_, memory := policy.Scheduled(s.goal.Reserved, s.printed()).Requested()
 	slowest := map[scenarios.MilliCPU]trial.JobSize{}
 	for _, t := range s.trials {
 		o := t.Observation
@@ -247,7 +247,7 @@ func (s *jobSearch) sizes() []trial.JobSize {
 			}
 		}
 		if cpu, _ := tested.Requested(); o.Window > slowest[cpu].Duration {
-			reserved, _ := s.goal.Reserved.With(tested).Requested()
+			reserved, _ := policy.Scheduled(s.goal.Reserved, tested).Requested()
 			slowest[cpu] = trial.JobSize{CPU: cpu, Duration: o.Window, Stopped: !o.Complete, Trial: t.Number,
 				Price: trial.PriceOfRun(s.goal.Tuning.Prices, reserved, memory, o.Window)}
 		}

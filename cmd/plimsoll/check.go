@@ -49,7 +49,7 @@ its noise · 3 it could not be measured or compared, memory is about to run out,
 	f := c.Flags()
 	f.StringVar(&config.Baseline, "baseline", "", "compare with this `run` of check or tune (its folder, report.json or run.plimsoll)")
 	f.StringVar(&config.Before, "before", "", "scenario `file` of a local or Docker service before your change; tested to confirm a regression, or if no --baseline fits")
-	f.StringSliceVar(&failOn, "fail-on", nil, "also fail on these `findings`: too-large (a request or limit is more than twice the peak usage)")
+	f.StringSliceVar(&failOn, "fail-on", nil, "also fail on these `findings`: too-large (a CPU or memory setting is more than twice the peak usage)")
 	f.BoolVar(&config.OtherMachine, "allow-other-machine", false, "compare even if the reports were measured on different kinds of machine")
 	f.DurationVar(&config.MaxTime, "max-time", 0, "time limit for all trials (default per workload: 10m, or more for long scenarios; for a Job, tuning.budget.time)")
 	registerMaxDuration(c.Flags(), &config.Config)

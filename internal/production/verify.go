@@ -11,6 +11,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/trial/metric"
@@ -296,7 +297,7 @@ func (v *Verification) addUse(ctx context.Context, before, after *period, predic
 
 func saved(c Change, pods Figure, prices scenarios.Prices, predicted *Prediction, since time.Duration) *Saved {
 	reserved := cmp.Or(predicted, &Prediction{}).Reserved
-	was, is := Price(reserved.With(c.Before), prices), Price(reserved.With(c.After), prices)
+	was, is := Price(policy.Scheduled(reserved, c.Before), prices), Price(policy.Scheduled(reserved, c.After), prices)
 	if pods.Before == nil || pods.After == nil || math.IsNaN(was+is) {
 		return nil
 	}

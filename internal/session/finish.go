@@ -8,6 +8,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/production"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -37,7 +38,7 @@ func (r *run) finish(ctx context.Context, trials []trial.Trial, a answer) {
 	if values != nil && !b.simulated {
 		r.finishLive(trials, a)
 		if at := slices.IndexFunc(trials, func(t trial.Trial) bool { return t.Verdict.Judgement == trial.Pass }); at >= 0 {
-			if why := trial.RareFailure(trials[at], values.At(trials)); why != "" {
+			if why := runner.RareFailure(trials[at], values.At(trials)); why != "" {
 				a.doubt(why)
 			}
 		}
@@ -57,7 +58,7 @@ func addDrift(goal trial.Goal, trials []trial.Trial, result *trial.Result) {
 	result.Drift = trial.DriftOf(trials, goal.Before)
 	if d := result.Drift; d != nil && d.Ratio() > goal.Tuning.Headroom.CPU && goal.Derives(trial.Limit{Container: d.Container, Resource: trial.CPU}) {
 		result.Warnings = append(result.Warnings, fmt.Sprintf("the same requests cost %s %s more CPU in trial %d than in trial %d, which is more than the headroom of %s: "+
-			"the machine or the service is not steady; raise tuning.headroom.cpu to be safe", d.Container, units.Percent(d.Ratio()), d.MostTrial, d.LeastTrial, units.Percent(goal.Tuning.Headroom.CPU)))
+			"the machine or the service is not steady; raise tuning.headroom.cpu, and cpu_request if it is set", d.Container, units.Percent(d.Ratio()), d.MostTrial, d.LeastTrial, units.Percent(goal.Tuning.Headroom.CPU)))
 	}
 }
 

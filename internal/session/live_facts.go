@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -68,10 +69,8 @@ func (m *liveUse) addSeenIn(programs []trial.Program, earlier []trial.LiveUse) {
 
 // most is zero if nothing of that kind was seen.
 func (m liveUse) most(l trial.Limit, kind trial.LiveKind) trial.LiveUse {
-	if at := slices.IndexFunc(m.largest, func(u trial.LiveUse) bool { return u.Limit == l && u.Kind == kind }); at >= 0 {
-		return m.largest[at]
-	}
-	return trial.LiveUse{}
+	found, _ := lists.Find(m.largest, func(u trial.LiveUse) bool { return u.Limit == l && u.Kind == kind })
+	return found
 }
 
 // usually is the median reading: a request is not for a rare spike.

@@ -13,6 +13,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/production"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -119,7 +120,9 @@ func prediction(r reports.Run) *production.Prediction {
 			p.Soak = t
 		}
 	}
-	price := func(s trial.Settings) float64 { return production.Price(r.Goal.Reserved.With(s), r.File.Tuning.Prices) }
+	price := func(s trial.Settings) float64 {
+		return production.Price(policy.Scheduled(r.Goal.Reserved, s), r.File.Tuning.Prices)
+	}
 	before := p.Pods
 	if k := r.Result.Result.Kept; k != nil {
 		before, p.Pods = k.Before, k.After

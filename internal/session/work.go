@@ -18,7 +18,7 @@ type work struct {
 	readsQueue bool
 }
 
-// workOf is the one place that tells from a file what its workload is.
+// workOf tells from a file what its workload is.
 func workOf(file scenarios.File) work {
 	switch {
 	case file.Job != nil:

@@ -10,6 +10,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/sizing/capacity"
+	sizing "github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -138,7 +139,7 @@ func (p *Pod) setResources(settings trial.Settings, m Measured) {
 		}
 		p.containers = append(p.containers, c)
 	}
-	cpu, memory := m.Reserved.With(settings).Requested()
+	cpu, memory := sizing.Scheduled(m.Reserved, settings).Requested()
 	if hour := trial.PriceOfRun(m.Prices, cpu, memory, time.Hour); hour > 0 {
 		p.HourPrice, p.Currency = &hour, m.Prices.Currency
 	}

@@ -315,9 +315,7 @@ func (t *activeTrial) addContainers(o *trial.Observation, series []observer.Seri
 			use.StartupCPU, use.StartupThrottled = observer.StartUp(s, to)
 		}
 		o.Containers = append(o.Containers, use)
-		if o.Reader == nil {
-			o.Reader = s.Reader
-		}
+		o.Reader = cmp.Or(o.Reader, s.Reader)
 		for _, p := range problems {
 			o.Invalid = append(o.Invalid, trial.Doubt{Kind: trial.CountersMissing, Text: p})
 		}

@@ -2,6 +2,7 @@ package runner
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -52,4 +53,21 @@ func (t *activeTrial) addRare(load *trial.Load) {
 			load.Kinds[at].ExtraHits = sent.Outcomes[loadgen.OK] + sent.Outcomes[loadgen.UnexpectedStatus]
 		}
 	}
+}
+
+// RareFailure names a rare kind of hit that mostly failed in one of the last trials, although it had worked in the first; "" if none did.
+// A service that catches the lack of memory is not killed, and answers with an error.
+func RareFailure(first trial.Trial, last []trial.Trial) string {
+	for _, t := range last {
+		if t.Verdict.Judgement != trial.Pass || t.Observation.Load == nil || first.Observation.Load == nil {
+			continue
+		}
+		for _, k := range t.Observation.Load.Kinds {
+			if 2*k.ExtraOK < k.ExtraHits && slices.ContainsFunc(first.Observation.Load.Kinds, func(was trial.KindLoad) bool { return was.Name == k.Name && 2*was.ExtraOK > was.ExtraHits }) {
+				return fmt.Sprintf("%d of %d rare requests of kind %q failed at these limits in trial %d, and most had worked in trial %d: "+
+					"raise its weight, so that the search has to meet the SLOs with it", k.ExtraHits-k.ExtraOK, k.ExtraHits, k.Name, t.Number, first.Number)
+			}
+		}
+	}
+	return ""
 }

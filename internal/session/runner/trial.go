@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -81,7 +80,8 @@ func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 	if err != nil {
 		return trial.Observation{}, err
 	}
-	scenario, stretched := stretch(step.Load(scenario), r.LeastWindow)
+	planned := step.Load(scenario)
+	scenario = planned.Lengthened(r.LeastWindow)
 	r.tell(Progress{Step: step, Phase: Starting, Planned: scenario.Duration()})
 	if err := errors.Join(r.scale(step.Replicas), r.changeHeaps(step)); err != nil {
 		return trial.Observation{}, err
@@ -94,7 +94,7 @@ func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 		}
 		return trial.Observation{}, fmt.Errorf("apply settings: %w", err)
 	}
-	t := &activeTrial{Runner: r, step: step, scenario: scenario, stretched: stretched, fresh: fresh, applied: time.Now()}
+	t := &activeTrial{Runner: r, step: step, scenario: scenario, stretched: scenario.Duration() > planned.Duration(), fresh: fresh, applied: time.Now()}
 	t.watch = r.Watch(r.targets)
 	defer t.watch.Stop(ctx)
 	startup, ready, err := t.awaitReady(ctx)
@@ -123,17 +123,6 @@ func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 	}
 	r.tell(Progress{Step: step, Phase: Closing, Planned: scenario.Duration()})
 	return t.observation(ctx), nil
-}
-
-// stretch is false if s is judged for long enough.
-func stretch(s scenarios.Scenario, window time.Duration) (scenarios.Scenario, bool) {
-	lacking := window - (s.Duration() - s.Warmup)
-	if lacking <= 0 || len(s.Stages) == 0 {
-		return s, false
-	}
-	s.Stages = slices.Clone(s.Stages)
-	s.Stages[len(s.Stages)-1].For += lacking
-	return s, true
 }
 
 // scale does nothing for 0 replicas.

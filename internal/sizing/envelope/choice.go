@@ -64,18 +64,18 @@ func (w *walk) toProve() (best Estimate, ok bool) {
 	return best, ok
 }
 
-// memoryFor adds the headroom of the file to what a container held. If that is not known, it keeps the memory that it was measured with.
+// memoryFor is the policy's limit for what a container held. If that is not known, it keeps the memory that it was measured with.
 func (w *walk) memoryFor(held *scenarios.Bytes) scenarios.Bytes {
 	bounds, derived := w.memoryBounds()
 	if !derived || held == nil {
 		return w.memory
 	}
-	limit := w.Goal.Steps.RoundUp(trial.Memory, float64(*held)*(1+w.Goal.Tuning.Headroom.Memory)*w.found.MemoryFactor)
-	limit = max(limit, w.productionNeeds(bounds, *held).Amount)
+	tested := policy.Facts{Searched: bounds, Need: policy.Figure{Amount: max(float64(*held)*w.found.MemoryFactor, 1)}}
+	limit := max(policy.Size(w.Goal, tested).Limit.Amount, w.productionNeeds(bounds, *held).Amount)
 	if w.keepsMemory {
 		limit = max(limit, int64(float64(w.memory)*w.found.MemoryFactor))
 	}
-	return scenarios.Bytes(min(max(limit, bounds.Min), bounds.Max))
+	return scenarios.Bytes(min(limit, bounds.Max))
 }
 
 // productionNeeds is the memory limit with the floors of production and of configured sizes.

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -170,7 +171,7 @@ func (e Envelope) Cost(s Shape, memory scenarios.Bytes) float64 {
 	if !e.Priced() {
 		p = scenarios.DefaultPrices()
 	}
-	cpu, memory := e.Reserved.With(trial.Settings{{Resources: scenarios.Resources{CPURequest: s.CPU + e.OtherCPU, MemoryRequest: memory + e.OtherMemory}}}).Requested()
+	cpu, memory := policy.Scheduled(e.Reserved, trial.Settings{{Resources: scenarios.Resources{CPURequest: s.CPU + e.OtherCPU, MemoryRequest: memory + e.OtherMemory}}}).Requested()
 	return float64(s.Replicas) * (cpu.Cores()*p.Core + float64(memory)/float64(scenarios.GiB)*p.GiB)
 }
 

@@ -67,10 +67,8 @@ type podSettings struct {
 }
 
 func (p podSettings) container(name string) containerSettings {
-	if at := slices.IndexFunc(p.containers, func(c containerSettings) bool { return c.Name == name }); at >= 0 {
-		return p.containers[at]
-	}
-	return containerSettings{}
+	found, _ := lists.Find(p.containers, func(c containerSettings) bool { return c.Name == name })
+	return found
 }
 
 func (p podSettings) longRunning() []containerSettings {
