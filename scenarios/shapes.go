@@ -52,7 +52,7 @@ func (s Scenario) Duration() time.Duration {
 	return sum
 }
 
-// Lengthened stays in the last stage until so much is judged.
+// Lengthened extends the last stage, so that the load after the warm-up lasts at least as long as window.
 func (s Scenario) Lengthened(window time.Duration) Scenario {
 	if lacking := window - (s.Duration() - s.Warmup); lacking > 0 && len(s.Stages) > 0 {
 		s.Stages = slices.Clone(s.Stages)

@@ -38,7 +38,7 @@ func parseCounters(file string) (c counters) {
 	return c
 }
 
-// complete is false while the JVM starts. It adds its options only after it has called itself initialised.
+// complete is false while the JVM starts. HotSpot sets vmInitDoneTime before it shares its options.
 func (c counters) complete() bool {
 	_, hasOptions := c.texts["java.rt.vmArgs"]
 	return hasOptions && c.numbers["sun.rt.vmInitDoneTime"] != 0

@@ -58,7 +58,7 @@ func addDrift(goal trial.Goal, trials []trial.Trial, result *trial.Result) {
 	result.Drift = trial.DriftOf(trials, goal.Before)
 	if d := result.Drift; d != nil && d.Ratio() > goal.Tuning.Headroom.CPU && goal.Derives(trial.Limit{Container: d.Container, Resource: trial.CPU}) {
 		result.Warnings = append(result.Warnings, fmt.Sprintf("the same requests cost %s %s more CPU in trial %d than in trial %d, which is more than the headroom of %s: "+
-			"the machine or the service is not steady; raise tuning.headroom.cpu, and cpu_request if it is set", d.Container, units.Percent(d.Ratio()), d.MostTrial, d.LeastTrial, units.Percent(goal.Tuning.Headroom.CPU)))
+			"the machine or the service is not steady; raise tuning.headroom.cpu and tuning.headroom.cpu_request", d.Container, units.Percent(d.Ratio()), d.MostTrial, d.LeastTrial, units.Percent(goal.Tuning.Headroom.CPU)))
 	}
 }
 
