@@ -17,7 +17,7 @@ const (
 	// coldStart is left out of the history's CPU usage: in a history of weeks, a start does not count.
 	coldStart = 3 * time.Minute
 	// sizedAtOnce is how many histories and searches fit on two cores.
-	sizedAtOnce = 4
+	sizedAtOnce = 3
 )
 
 // sizeDays gives each day that has none its three sets of values.
