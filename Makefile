@@ -124,12 +124,13 @@ bench-files: build ## how reading grows with the size of a file, and what refusi
 bench-tuner: ## the tuner on a fleet of simulated services; rows to OUT
 	$(GO) run ./bench/tuner $(if $(OUT),-out '$(OUT)')
 
-loadtest-tools: ## JMeter, Locust and Artillery, which the tests of traffic.command run if they are there
+loadtest-tools: ## JMeter, Locust, Artillery and k6, which the tests of traffic.command run if they are there
 	@test/need.sh jmeter jmeter jmeter-http && test/need.sh javac default-jdk-headless && \
 	  javac -nowarn -cp /usr/share/java/xstream.jar -d .cache/jmeter loadgen/testdata/jmeter/NoTypePermission.java
 	@test/need.sh locust python3-locust
 	@if command -v npm >/dev/null; then npm install --prefix .cache/artillery --ignore-scripts --no-audit --no-fund --loglevel=error artillery@2.0.34; \
 	  else echo 'no Artillery: npm is missing'; fi
+	@test/oracle/services/conda-install.sh .cache/k6 k6=1.2.3
 
 loadtest-compare: ## the shop loaded by each of these programs for COMPARE (1m), and by 200 clients; prints the tables of docs/load.md
 	PATH="$$PATH:$(CURDIR)/.cache/artillery/node_modules/.bin" JAVA_CLASSPATH=$(CURDIR)/.cache/jmeter:/usr/share/java/xstream.jar \

@@ -30,9 +30,10 @@ func TestRealTools(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Setenv("PATH", os.Getenv("PATH")+":"+cache+"/artillery/node_modules/.bin")
+	t.Setenv("PATH", os.Getenv("PATH")+":"+cache+"/artillery/node_modules/.bin:"+cache+"/k6/bin")
+	t.Setenv("K6_NO_USAGE_REPORT", "true")
 	t.Setenv("JAVA_CLASSPATH", cache+"/jmeter:/usr/share/java/xstream.jar") // see testdata/jmeter
-	for _, tool := range []string{"jmeter", "locust", "artillery"} {
+	for _, tool := range []string{"jmeter", "locust", "artillery", "k6"} {
 		t.Run(tool, func(t *testing.T) {
 			_, err := exec.LookPath(tool)
 			if err == nil && tool == "jmeter" {
