@@ -51,6 +51,19 @@ func (c *conn) queueRaw(b []byte) {
 	}
 }
 
+// hangUp closes the socket. Over HTTP/2 it first sends GOAWAY (RFC 9113 6.8), but does not wait for a server that does not read.
+func (c *conn) hangUp() {
+	const goAway = "\x00\x00\x08\x07\x00\x00\x00\x00\x00" + "\x00\x00\x00\x00\x00\x00\x00\x00" // last stream 0, NO_ERROR
+	if c.shared != nil && c.phase == busy {
+		if c.queue([]byte(goAway)); len(c.unsent) > 0 {
+			_, _ = transfer(unix.SYS_SENDTO, c.fd, c.unsent)
+		}
+	}
+	if c.fd >= 0 { // else its handshake goes on
+		_ = unix.Close(c.fd)
+	}
+}
+
 type phase uint8
 
 const (
@@ -148,9 +161,7 @@ func (l *eventLoop) slot(r *replica, fd int) *conn {
 
 // release closes c and frees its slot.
 func (l *eventLoop) release(c *conn) {
-	if c.fd >= 0 { // else its handshake goes on
-		_ = unix.Close(c.fd)
-	}
+	c.hangUp()
 	c.fd, c.phase, c.secure, c.shared, c.unsent = -1, closed, nil, nil, nil
 	c.generation++
 	l.free = append(l.free, c.slot)
@@ -158,9 +169,7 @@ func (l *eventLoop) release(c *conn) {
 
 func (l *eventLoop) close() {
 	for _, c := range l.conns {
-		if c.fd >= 0 {
-			_ = unix.Close(c.fd)
-		}
+		c.hangUp()
 	}
 	if l.handshakes != nil {
 		l.handshakes.close()

@@ -320,6 +320,8 @@ func TestRequestsAlike(t *testing.T) {
 		{Path: "/empty", Method: "POST"},
 		{Path: "/a%2Fb?n={{.hit}}", Method: "PUT", Body: scenarios.NewSecret(`{"n": {{.hit}}}`), Headers: headers("X-Hit", "n{{.hit}}", "X-Empty", "")},
 		{Path: "/own", Headers: headers("Host", "shop.test", "User-Agent", "mine", "Accept-Encoding", "br", "Connection", "keep-alive", "Cookie", "a=1; b=2", "X-Two", "1", "x-two", "2")},
+		{Path: "/te-gzip", Headers: headers("TE", "gzip")},
+		{Path: "/te-trailers", Headers: headers("TE", "trailers")},
 		// These push the others out of the table, and the last needs several frames.
 		{Path: "/large", Headers: headers("X-Large", strings.Repeat("a", 3000))},
 		{Path: "/larger", Headers: headers("X-Large", strings.Repeat("b", 3500))},
@@ -495,7 +497,7 @@ func filesAlike(t *testing.T, url string) {
 func TestNginxAlike(t *testing.T) {
 	tier.E2E(t)
 	checkLeaks(t)
-	dir, plain, secure, brief := servedFiles(t), freeAddress(t), freeAddress(t), freeAddress(t)
+	dir, plain, secure, brief, single := servedFiles(t), freeAddress(t), freeAddress(t), freeAddress(t), freeAddress(t)
 	cert, key := writePEM(t, secureServer(t, func(*tls.Config) {}, nil))
 	sink := testServer(t, func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
@@ -511,8 +513,9 @@ http {
     location /upload { proxy_pass %[6]s; }
     location /limited { client_max_body_size 1k; }
   }
+  server { listen %[8]s http2; keepalive_timeout 0; }
   server { listen %[7]s http2; keepalive_requests 10; }
-}`, dir, plain, secure, cert, key, sink, brief)
+}`, dir, plain, secure, cert, key, sink, brief, single)
 	if err := os.WriteFile(dir+"/nginx.conf", []byte(settings), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -521,6 +524,9 @@ http {
 	t.Run("https", func(t *testing.T) { filesAlike(t, "https://"+secure) })
 	t.Run("GOAWAY", func(t *testing.T) {
 		wantAlike(t, together(shortPlan("http://"+brief, scenarios.Hit{Path: "/small"}), 1, 1), OK)
+	})
+	t.Run("one request on each connection", func(t *testing.T) {
+		wantAll(t, together(shortPlan("http://"+single, scenarios.Hit{Path: "/small"}), 1, 6), OK, "")
 	})
 	t.Run("reply before the upload has ended", func(t *testing.T) {
 		hit := scenarios.Hit{Path: "/limited", Method: "POST", Body: scenarios.NewSecret(strings.Repeat("x", 1<<20))}
@@ -549,4 +555,35 @@ func TestALengthWithoutABodyAlike(t *testing.T) {
 		url := rawServer(t, scripted(func(s *script) { s.head(false, ":status", fmt.Sprint(status), "content-length", "9").data(true, "") }))
 		wantAlike(t, shortPlan(url, scenarios.Hit{Path: "/", Status: []int{status}}), OK)
 	}
+}
+
+func TestAConnectionEndsWithGoAway(t *testing.T) {
+	for name, hits := range map[string]int{"at the end of the load": 0, "after its last request": 1} {
+		t.Run(name, func(t *testing.T) {
+			received := make(chan []byte, 100)
+			plan := shortPlan(rawServer(t, func(conn net.Conn) {
+				heard := &recordedConn{Conn: conn}
+				scripted(func(s *script) { s.head(true, ":status", "200") })(heard)
+				received <- heard.all
+			}), scenarios.Hit{})
+			plan.Traffic.HitsPerConnection = hits
+			wantAll(t, plan, OK, "")
+			var want bytes.Buffer
+			http2.NewFramer(&want, nil).WriteGoAway(0, http2.ErrCodeNo, nil)
+			if got := <-received; !bytes.HasSuffix(got, want.Bytes()) {
+				t.Errorf("the server received %q", got)
+			}
+		})
+	}
+}
+
+type recordedConn struct {
+	net.Conn
+	all []byte
+}
+
+func (c *recordedConn) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	c.all = append(c.all, b[:n]...)
+	return n, err
 }

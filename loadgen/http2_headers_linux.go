@@ -67,9 +67,6 @@ func newHTTP2Request(kind *hitKind, scheme string, method *grpcMethod) http2Requ
 	}
 	for _, h := range kind.headers {
 		name := strings.ToLower(h.name)
-		if name == "te" && h.value.fixed() && string(h.value.append(nil, values{})) != "trailers" {
-			continue
-		}
 		if !slices.Contains(leftOut, name) && (name != "user-agent" || len(h.value) > 0) {
 			r.fields = append(r.fields, headerTemplate{name, h.value})
 		}

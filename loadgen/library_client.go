@@ -214,8 +214,7 @@ var _ client = (*libraryClient)(nil)
 var errGoneAway = errors.New("the server did not take the request, and sent a graceful shutdown GOAWAY")
 
 func unprocessed(err error) bool {
-	var stream http2.StreamError
-	if errors.As(err, &stream) {
+	if stream, is := errors.AsType[http2.StreamError](err); is {
 		return stream.Code == http2.ErrCodeRefusedStream
 	}
 	// The library has no exported names for these.
@@ -223,7 +222,6 @@ func unprocessed(err error) bool {
 }
 
 func isHTTP2Reset(err error) bool {
-	var stream http2.StreamError
-	return errors.As(err, &stream) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) ||
+	return errors.As(err, new(http2.StreamError)) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) ||
 		strings.Contains(err.Error(), "GOAWAY")
 }

@@ -69,8 +69,6 @@ var (
 
 func outcomeOf(err error) outcomeIndex {
 	var number syscall.Errno
-	var dns *net.DNSError
-	var handshake *tlsError
 	switch {
 	case errors.Is(err, errNoReply):
 		return outcomeTimeout
@@ -78,9 +76,9 @@ func outcomeOf(err error) outcomeIndex {
 		return outcomeUnfinished
 	case errors.Is(err, queue.ErrFailed):
 		return outcomeFailed
-	case errors.As(err, &dns):
+	case errors.As(err, new(*net.DNSError)):
 		return outcomeResolve
-	case errors.As(err, &handshake):
+	case errors.As(err, new(*tlsError)):
 		return outcomeTLSFailure
 	case errors.Is(err, errGone):
 		return outcomeReset
