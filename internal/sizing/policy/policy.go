@@ -242,7 +242,7 @@ func (s sizing) testedCPU() Value {
 	l.addLive()
 	l.atLeast(s.Min)
 	if today := MostForJob(s.goal, s.Limit); today > 0 && today < min(l.top(), s.Max) {
-		return Value{today, []trial.Floor{{Source: trial.FromTest, Amount: today, Why: "not raised: more would be faster, but the Job has no deadline"}}}
+		return l.largest(today, "; cut to today's value, as the Job has no deadline")
 	}
 	return l.largest(s.Max, cutToBounds)
 }
@@ -491,8 +491,9 @@ func ShorterRun(g trial.Goal, generous trial.Trial) string {
 
 // Unmet says that a limit is below what production has used or will fill, because no more is allowed; "" if it is not.
 func Unmet(g trial.Goal, l trial.Searched, limit Value) string {
+	bounded := limit.Amount > 0 && limit.Amount != MostForJob(g, l.Limit)
 	for _, f := range limit.Floors {
-		if (f.Source == trial.FromProduction || f.Source == trial.FromConfigured) && limit.Amount > 0 && float64(f.Amount) > float64(limit.Amount)*(1+headroomOf(g, l.Resource)) {
+		if (f.Source == trial.FromProduction || f.Source == trial.FromConfigured) && bounded && float64(f.Amount) > float64(limit.Amount)*(1+headroomOf(g, l.Resource)) {
 			return fmt.Sprintf("%s may be %s at most, and production needs more (%s). Raise tuning.bounds, or pass --ignore-production",
 				l.Limit, l.Resource.Text(l.Max), strings.TrimSuffix(f.Why, cutToBounds))
 		}

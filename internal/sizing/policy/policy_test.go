@@ -132,6 +132,15 @@ func TestAJobThatEndsFarSoonerThanItsRealRunsIsNamed(t *testing.T) {
 	}
 }
 
+func TestAJobWithoutADeadlineKeepsItsCPUAndAllFloors(t *testing.T) {
+	goal, cpu := today(), trial.Searched{Limit: trial.Limit{Container: "app", Resource: trial.CPU}, Min: 50, Max: 4000}
+	goal.Job, goal.Before[0].CPURequest, goal.Before[0].CPULimit = &scenarios.Job{}, 200, 200
+	got := Size(goal, Facts{Searched: cpu, Need: Figure{Amount: 500}, Live: []trial.LiveUse{{Kind: trial.LiveUsage, Amount: 400}}}).Tested
+	if got.Amount != 200 || len(got.Floors) != 2 || got.Floors[0].Amount != 600 || Unmet(goal, cpu, got) != "" {
+		t.Errorf("%+v; unmet: %q", got, Unmet(goal, cpu, got))
+	}
+}
+
 func TestAWarmCPURequestHasItsOwnHeadroom(t *testing.T) {
 	for name, c := range map[string]struct {
 		headroom      *float64
