@@ -135,14 +135,14 @@ func (s Settings) String() string {
 	return strings.Join(parts, ", ")
 }
 
-// changedFrom is String without the parts that stay; all of it if a part is dropped.
+// changedFrom is like "CPU 75% (today: CPU 60%)". It leaves out the parts that stay, unless one side would be empty.
 func (s Settings) changedFrom(before Settings) string {
 	was, is := strings.Split(before.String(), ", "), strings.Split(s.String(), ", ")
-	changed := slices.DeleteFunc(is, func(part string) bool { return slices.Contains(was, part) })
-	if len(changed) == 0 || len(s.Metrics) < len(before.Metrics) {
-		return s.String()
+	stays := func(part string) bool { return slices.Contains(was, part) && slices.Contains(is, part) }
+	if gone, added := slices.DeleteFunc(slices.Clone(was), stays), slices.DeleteFunc(slices.Clone(is), stays); len(gone) > 0 && len(added) > 0 {
+		was, is = gone, added
 	}
-	return strings.NewReplacer("up ", "scale up ", "down ", "scale down ").Replace(strings.Join(changed, ", and "))
+	return strings.NewReplacer("up ", "scale up ", "down ", "scale down ").Replace(strings.Join(is, ", and ") + " (today: " + strings.Join(was, ", ") + ")")
 }
 
 func rulesText(direction string, r autoscaling.ScalingRules) string {
