@@ -133,7 +133,7 @@ func memorySentence(o trial.Observation, container string) string {
 	if killed > 0 {
 		end = fmt.Sprintf("it was killed %s.", times(killed))
 	}
-	c, ok := busiest(o, container, func(c trial.ContainerUse) *float64 { return bytesOf(c.WorkingSet) })
+	c, ok := busiest(o, container, func(c trial.ContainerUse) *float64 { return units.Float(c.WorkingSet) })
 	if !ok {
 		return "Its working set is not known; " + end
 	}
@@ -297,7 +297,7 @@ func replicaFigures(t trial.Trial) []replicaFigure {
 		for _, use := range o.Containers {
 			if use.Container == c.Container {
 				cpu, throttled = append(cpu, use.CPU), append(throttled, use.ThrottledRatio())
-				memories = append(memories, bytesOf(use.WorkingSet))
+				memories = append(memories, units.Float(use.WorkingSet))
 			}
 		}
 		if len(cpu) < 2 {
@@ -370,13 +370,6 @@ func skew(t trial.Trial) document.Table {
 		g.Rows = append(g.Rows, skewRow(f.name, f.values, f.print))
 	}
 	return g
-}
-
-func bytesOf(b *scenarios.Bytes) *float64 {
-	if b == nil {
-		return nil
-	}
-	return new(float64(*b))
 }
 
 // skewRow is unknown if one replica is.

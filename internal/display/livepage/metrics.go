@@ -13,8 +13,8 @@ import (
 	dto "github.com/prometheus/client_model/go"
 	"github.com/prometheus/common/expfmt"
 
+	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
-	"github.com/plimsoll/plimsoll/scenarios"
 )
 
 // Metrics serves the newest second of a running load to Prometheus, at /metrics.
@@ -95,7 +95,7 @@ func write(w io.Writer, workload string, now runner.Progress, failed int64) {
 		{"container_cpu_cores", "CPU used.", func(i int) *float64 { return s.Containers[i].CPU }},
 		{"container_cpu_limit_cores", "CPU limit under test.", func(i int) *float64 { return limit(now.Containers[i].CPULimit.Cores()) }},
 		{"container_throttled_ratio", "Throttled periods over all periods.", func(i int) *float64 { return s.Containers[i].Throttled }},
-		{"container_working_set_bytes", "Memory without inactive file pages.", func(i int) *float64 { return inBytes(s.Containers[i].Memory) }},
+		{"container_working_set_bytes", "Memory without inactive file pages.", func(i int) *float64 { return units.Float(s.Containers[i].Memory) }},
 		{"container_memory_limit_bytes", "Memory limit under test.", func(i int) *float64 { return limit(float64(now.Containers[i].MemoryLimit)) }},
 		{"container_restarts", "Restarts in this trial.", func(i int) *float64 { return new(float64(s.Containers[i].Restarts)) }},
 	} {
@@ -114,13 +114,6 @@ func seconds(d *time.Duration) *float64 {
 		return nil
 	}
 	return new(d.Seconds())
-}
-
-func inBytes(b *scenarios.Bytes) *float64 {
-	if b == nil {
-		return nil
-	}
-	return new(float64(*b))
 }
 
 // limit is nil if there is none.

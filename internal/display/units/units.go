@@ -121,3 +121,11 @@ func Money(amount float64, currency string) string {
 	}
 	return currency + text
 }
+
+// Float is nil for an amount that is not known.
+func Float[T ~int64](amount *T) *float64 {
+	if amount == nil {
+		return nil
+	}
+	return new(float64(*amount))
+}
