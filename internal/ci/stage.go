@@ -2,6 +2,7 @@
 package ci
 
 import (
+	"cmp"
 	_ "embed"
 	"regexp"
 	"strconv"
@@ -24,9 +25,6 @@ var baseline string
 // build is a shell command that builds the service, "" if there is nothing to build. false if the host is none of Stages.
 func Stage(host string, install Install, build string) (text []byte, ok bool) {
 	template, ok := map[string]string{"github": github, "gitlab": gitlab}[host]
-	if build == "" {
-		build = "true"
-	}
 	if host == "gitlab" {
 		build = strings.ReplaceAll(build, "$", "$$") // which GitLab would expand itself
 	}
@@ -36,7 +34,7 @@ func Stage(host string, install Install, build string) (text []byte, ok bool) {
 		lines := map[string]string{"VARIABLES@": variables, "INSTALL@": script, "CHECK@": check, "BASELINE@": baseline}[name]
 		return indent + strings.ReplaceAll(strings.TrimSpace(lines), "\n", "\n"+indent)
 	})
-	return []byte(strings.NewReplacer("@BUILD@", strconv.Quote(build), "@IMAGE@", image).Replace(template)), ok
+	return []byte(strings.NewReplacer("@BUILD@", strconv.Quote(cmp.Or(build, "true")), "@IMAGE@", image).Replace(template)), ok
 }
 
 // Stages are the hosts that Stage knows, ascending.
