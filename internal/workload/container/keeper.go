@@ -1,6 +1,7 @@
 package container
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -51,8 +52,9 @@ func (p *Project) startKeeper(ctx context.Context) (err error) {
 		return p.withLimitsRemedy(err)
 	}
 	attached, err := p.api.ContainerAttach(ctx, p.keeper, client.ContainerAttachOptions{Stream: true, Stdin: true, Stdout: true, Stderr: true})
-	if err != nil {
-		return err
+	if err != nil { // Podman prepares the container here, and the client drops its reason. A start gives it again.
+		_, reason := p.api.ContainerStart(ctx, p.keeper, client.ContainerStartOptions{})
+		return p.withLimitsRemedy(fmt.Errorf("the engine can't start plimsoll's own container: %w", cmp.Or(reason, err)))
 	}
 	p.lifeline = newStream(attached.HijackedResponse)
 	if _, err := p.api.ContainerStart(ctx, p.keeper, client.ContainerStartOptions{}); err != nil {
