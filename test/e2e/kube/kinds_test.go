@@ -78,3 +78,24 @@ func TestKindJob(t *testing.T) {
 		t.Errorf("a limit of %v for a Job that takes 60Mi", limit)
 	}
 }
+
+// The image sets the heap's share of the limit, so only the running process shows it.
+func TestKindJVM(t *testing.T) {
+	const page = "/examples/servlets/servlet/HelloWorldExample"
+	s := oracleService(t, "tomcat-g1-17", page)
+	r := s.confirmed(t, s.tuneCopy(t, "/orders", page, "64Mi", "2Gi", "for: 5s", "for: 14s")...)
+	if e := r.Result.Evidence[0]; e.Floors[0].Source != trial.FromHeap || len(r.Trials) > 8 {
+		t.Errorf("want a limit for a full heap, within 8 trials; %d trials gave %+v", len(r.Trials), e)
+	}
+}
+
+// The copy takes its messages from a broker of its own, while the live worker goes on.
+func TestKindWorker(t *testing.T) {
+	s, file := newWorkerSite(t).of(t, "sidekiq", "sidekiq", sidekiqJob)
+	stop := s.feed(t, "sidekiq")
+	code, printed := s.tuneWith(t, file, 1, "--max-time", "8m")
+	s.handledOnce(t, stop())
+	if load := s.shortSearch(t, 1, code, printed).Trials[0].Observation.Load; load == nil || load.Hits == 0 || load.Outcomes["ok"] != load.Hits {
+		t.Errorf("not all messages are done: %+v", load)
+	}
+}

@@ -24,7 +24,7 @@ var shared kube.Shared
 var firstTier = []func(*testing.T){
 	TestTunedOnCopyThenApplied, TestSetup, TestOutOfMemory, TestRefusedOnCopy, TestDryRunChangesNothing,
 	TestTunedAndRestored, TestKilledRunIsRestored, TestNextRunRestores, TestGuardRestores, TestForeignChangeIsNamedAndLeft,
-	TestKindServiceWithALivePeak, TestKindApplication, TestKindJob,
+	TestKindServiceWithALivePeak, TestKindApplication, TestKindJob, TestKindJVM, TestKindWorker,
 }
 
 // pattern matches these tests and no others.
