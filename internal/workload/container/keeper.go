@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/compose-spec/compose-go/v2/types"
@@ -86,7 +87,8 @@ const limitsRemedy = "\n  A rootless engine needs cgroup v2, with the controller
 
 // withLimitsRemedy is for an engine that refuses limits instead of ignoring them.
 func (e *Engine) withLimitsRemedy(err error) error {
-	if e.info.CPUCfsQuota && e.info.MemoryLimit {
+	rootfulPodman := e.podman && !slices.Contains(e.info.SecurityOptions, "name=rootless") // on cgroup v2 it reports no quota, but sets one
+	if (e.info.CPUCfsQuota || rootfulPodman) && e.info.MemoryLimit {
 		return err
 	}
 	return fmt.Errorf("%w%s", err, limitsRemedy)
