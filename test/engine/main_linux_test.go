@@ -87,7 +87,7 @@ func (l laptop) importImage() {
 	files, err := exec.Command("tar", "-C", root, "-cf", "-", ".").Output()
 	l.must(err)
 	progress, err := l.api.ImageImport(l.Context(), client.ImageImportSource{Source: bytes.NewReader(files), SourceName: "-"}, "localhost/shop",
-		client.ImageImportOptions{Changes: []string{`CMD ["/demo", "-host", "0.0.0.0"]`, "EXPOSE 8080", "USER 999:999", "ENV PORT=8080 PATH=/usr/bin:/bin"}})
+		client.ImageImportOptions{Changes: []string{`CMD ["/demo", "-host", "0.0.0.0"]`, "EXPOSE 8080", "USER 999:999", "ENV PORT=8080", "ENV PATH=/usr/bin:/bin"}})
 	l.must(err)
 	_, err = io.Copy(io.Discard, progress)
 	l.must(errors.Join(err, progress.Close()))

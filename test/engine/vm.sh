@@ -1,6 +1,7 @@
 #!/bin/bash
 # vm.sh COMMAND...: like engine.sh, but the engine runs in a virtual machine with cgroup v2, as Docker Desktop's does. It sees one folder of
 # this machine through virtiofs, and has no route to anywhere. It needs root on Debian or Ubuntu, on amd64.
+# With ENGINE=podman, the engine is conda-forge's Podman with Debian's crun. That of conda-forge lacks eBPF, which root needs on cgroup v2.
 set -euo pipefail
 need=$(dirname "$0")/../need.sh
 export PATH=$PATH:/usr/sbin:/usr/lib/qemu:/usr/libexec
@@ -11,9 +12,9 @@ export PATH=$PATH:/usr/sbin:/usr/lib/qemu:/usr/libexec
 "$need" socat socat
 "$need" curl curl
 
-system=${XDG_CACHE_HOME:-$HOME/.cache}/plimsoll/engine-vm
+system=${XDG_CACHE_HOME:-$HOME/.cache}/plimsoll/engines-vm
 if [ ! -d "$system" ]; then
-  mmdebstrap --quiet --variant=extract --include=base-files,coreutils,dash,docker.io,iproute2,iptables,kmod,liblzma5,linux-image-cloud-amd64,mount,socat trixie "$system.$$"
+  mmdebstrap --quiet --variant=extract --include=base-files,coreutils,crun,dash,docker.io,iproute2,iptables,kmod,liblzma5,linux-image-cloud-amd64,mount,socat trixie "$system.$$"
   chroot "$system.$$" /usr/sbin/depmod "$(ls "$system.$$/usr/lib/modules")"
   ln -s xtables-nft-multi "$system.$$/usr/sbin/iptables" # no script of a package has run
   mv -T "$system.$$" "$system"
@@ -33,6 +34,26 @@ chmod 711 "$work"
 
 cp --archive "$system" "$work/root"
 mkdir -p "$work/root$PLIMSOLL_ENGINE" "$work"/root/{dev,proc,run,sys}
+engine='dockerd --host unix:///run/docker.sock --ip6tables=false'
+if [ "${ENGINE:-}" = podman ]; then
+  repository=$(realpath "$(dirname "$0")/../..")
+  podman=$repository/.cache/podman # its programs know this path, so the virtual machine has it too
+  (cd "$repository" && test/oracle/services/conda-install.sh .cache/podman podman=5.8.2 aardvark-dns libsqlite)
+  mkdir -p "$work/root$podman"
+  cp --archive "$podman/." "$work/root$podman"
+  cp --archive "$podman/etc/containers" "$work/root/etc"
+  touch "$work"/root/etc/{hosts,resolv.conf}
+  cat >"$work/root/podman.conf" <<SETTINGS
+[engine]
+runtime = "/usr/bin/crun"
+cgroup_manager = "cgroupfs"
+events_logger = "file"
+helper_binaries_dir = ["$podman/bin", "$podman/lib/podman"]
+[network]
+firewall_driver = "none"
+SETTINGS
+  engine="HOME=/root PATH=$podman/bin:\$PATH CONTAINERS_CONF=/podman.conf podman system service --time 0 unix:///run/docker.sock"
+fi
 install /dev/stdin "$work/root/init" <<INIT
 #!/bin/sh -e
 export PATH=/usr/sbin:/usr/bin
@@ -40,13 +61,14 @@ mount -t proc proc /proc
 mount -t sysfs sysfs /sys
 mount -t cgroup2 cgroup2 /sys/fs/cgroup
 mount -t tmpfs tmpfs /run
+mount --mkdir -t tmpfs tmpfs /dev/shm
 modprobe -a virtio_pci virtio_net virtiofs overlay bridge veth
 mount -t virtiofs shared $PLIMSOLL_ENGINE
 ip link set lo up
 ip link set eth0 up
 ip address add 10.0.2.15/24 dev eth0
 socat -t 3600 TCP-LISTEN:2375,fork UNIX-CONNECT:/run/docker.sock &
-dockerd --host unix:///run/docker.sock --ip6tables=false
+$engine
 INIT
 mke2fs -q -t ext4 -d "$work/root" "$work/disk" 8G
 
