@@ -73,7 +73,7 @@ var mayImport = map[string][]string{
 	"workload/local":        {"process", "display/redact", "display/units", "scenarios", "trial", "sizing/runtimes", "observer", "observer/cgroup", "observer/connections"},
 	"workload/kube":         {"fault", "scenarios", "trial", "trial/metric", "autoscaling", "sizing/runtimes", "observer", "observer/kube", "kubernetes", "kubernetes/objects", "queue/brokers"},
 	"display/watch":         {"scenarios", "display/units", "kubernetes", "observer", "observer/kube", "observer/cgroup", "workload/local", "sizing/ranking"},
-	"display/livepage":      {"fault", "scenarios", "trial", "session/event", "session/runner", "reports"},
+	"display/livepage":      {"fault", "display/units", "scenarios", "trial", "session/event", "session/runner", "reports"},
 	"display/screen":        {"scenarios", "display/units", "trial", "trial/metric", "tuner", "session/runner", "display/watch", "reports"},
 	"production/prometheus": {"fault", "input", "observer/kube"},
 	"production":            {"fault", "input/recorded", "display/document", "display/printable", "production/prometheus", "scenarios", "display/units", "trial", "trial/metric", "sizing/policy"},
