@@ -203,10 +203,10 @@ func (l *http2Loop) take(socket *conn, b []byte, _ bool) bool {
 
 // ended takes a stream that c is done with.
 func (l *http2Loop) ended(c *sharedConn, s *stream, err error, now time.Duration) {
+	l.pools[s.hit.replica].limit = max(c.limit, 1) // before a repeat or the next hit opens a connection
 	// RFC 9113 8.7. A server that takes one hit on each connection needs as many repeats as there were hits.
 	if err != nil && (!s.repeated || c.goAway != nil && c.goAway.last > 0) && unprocessed(err) {
 		s.repeated, s.hit.firstByte = true, notSent
-		l.pools[s.hit.replica].limit = max(c.limit, 1)
 		// Connections that are used in turn reach a server's limit of hits together.
 		l.place(s, l.choose(&l.replicas[s.hit.replica], now, c.closing), false)
 		return
