@@ -130,7 +130,7 @@ loadtest-tools: ## JMeter, Locust, Artillery and k6, which the tests of traffic.
 	@test/need.sh locust python3-locust
 	@if command -v npm >/dev/null; then npm install --prefix .cache/artillery --ignore-scripts --no-audit --no-fund --loglevel=error artillery@2.0.34; \
 	  else echo 'no Artillery: npm is missing'; fi
-	@test/oracle/services/conda-install.sh .cache/k6 k6=1.2.3
+	@test/oracle/services/conda-install.sh .cache/k6 k6=1.2.3 || echo 'no k6: its test will be skipped'
 
 loadtest-compare: ## the shop loaded by each of these programs for COMPARE (1m), and by 200 clients; prints the tables of docs/load.md
 	PATH="$$PATH:$(CURDIR)/.cache/artillery/node_modules/.bin" JAVA_CLASSPATH=$(CURDIR)/.cache/jmeter:/usr/share/java/xstream.jar \
