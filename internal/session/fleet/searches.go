@@ -16,11 +16,10 @@ import (
 // envelope in d, of one workload or of a fleet.
 func Searches(d reportdir.Dir, named []string, say func(string)) (all []string, err error) {
 	if len(named) == 0 {
-		isSearch := func(c runlog.Command) bool { return c == runlog.Tune || c == runlog.Envelope }
-		search, _ := d.LatestLog(func(string) {}, isSearch) // a fleet may be all there is
+		search, _ := d.LatestLog(func(string) {}, reportdir.IsSearch) // a fleet may be all there is
 		path := later(d, search)
 		if path == "" {
-			if search, err = d.LatestLog(say, isSearch); err != nil {
+			if search, err = d.LatestLog(say, reportdir.IsSearch); err != nil {
 				return nil, err
 			}
 			return []string{filepath.Join(filepath.Dir(search), reportdir.ReportName)}, nil

@@ -27,7 +27,7 @@ func (d Dir) ReadCapacity(path, workload string, say func(string)) (*replay.Meas
 		}
 		path = filepath.Join(filepath.Dir(log), ReportName)
 	}
-	r, err := ReadReport(path)
+	r, err := ReadReport(fileIn(path, ReportName))
 	switch {
 	case err != nil:
 		return nil, err

@@ -37,6 +37,9 @@ func (s Saved) Command() runlog.Command {
 	return runlog.Tune
 }
 
+// IsSearch is true for the commands that end with values to apply.
+func IsSearch(c runlog.Command) bool { return c == runlog.Tune || c == runlog.Envelope }
+
 // fileIn is the file of that name if path is a folder that has it; else path.
 func fileIn(path, name string) string {
 	if file := filepath.Join(path, name); exists(file) {
@@ -80,9 +83,9 @@ func Read(path string) (Saved, error) {
 // ReadReport is Read for commands that act on a result. In a folder it prefers the report, and it refuses a log that has lost its end.
 func ReadReport(path string) (reports.Run, error) {
 	s, err := Read(fileIn(path, ReportName))
-	if s.Check != nil { // the top of a directory keeps the log of the last search beside the report of a later check
-		if search, err := Read(path); err == nil && search.Command() == runlog.Tune {
-			s = search
+	if err == nil && !IsSearch(s.Command()) { // a directory of runs may have a search from before this one
+		if log, none := Dir(path).LatestLog(func(string) {}, IsSearch); none == nil {
+			s, err = Read(log)
 		}
 	}
 	if s.Repair != nil {
