@@ -127,14 +127,18 @@ func reasons(r Run) (all []string) {
 	result, _ := r.ended()
 	for _, e := range result.Evidence {
 		name := e.Container + " " + e.Resource.Name()
-		add := func(winner string, floors []trial.Floor) {
+		add := func(amount int64, winner string, floors []trial.Floor) {
 			all = append(all, name+winner+".")
 			for _, f := range floors[min(1, len(floors)):] {
-				all = append(all, fmt.Sprintf("  It covers %s too: %s.", e.Resource.Text(f.Amount), f.Why))
+				sentence := "  It covers %s too: %s."
+				if amount > 0 && f.Amount > amount {
+					sentence = "  It does not cover %s: %s."
+				}
+				all = append(all, fmt.Sprintf(sentence, e.Resource.Text(f.Amount), f.Why))
 			}
 		}
-		add(" request "+e.RequestReason, e.RequestFloors)
-		add(fmt.Sprintf(" limit %s: %s", e.Resource.Text(e.Recommended), e.LimitReason), e.Floors)
+		add(e.Request, " request "+e.RequestReason, e.RequestFloors)
+		add(e.Recommended, fmt.Sprintf(" limit %s: %s", e.Resource.Text(e.Recommended), e.LimitReason), e.Floors)
 		if e.LeastSafe > 0 && len(e.Floors) > 0 && e.Warm == nil {
 			all = append(all, fmt.Sprintf("  The lowest safe limit is %s.", e.Resource.Text(e.LeastSafe)))
 		}

@@ -17,3 +17,13 @@ func TestAnEarlierSoakIsNotClaimedForTheFinalValues(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestACutValueDoesNotClaimAHigherFloor(t *testing.T) {
+	about := func(request int64) string {
+		e := trial.Evidence{Request: request, RequestFloors: []trial.Floor{{Amount: 600}, {Amount: 480}}}
+		return reasons(Run{Result: &trial.Step{Result: &trial.Result{Evidence: []trial.Evidence{e}}}})[1]
+	}
+	if about(200) == about(600) || about(480) != about(600) {
+		t.Errorf("below the floor: %q; at it: %q; above it: %q", about(200), about(480), about(600))
+	}
+}
