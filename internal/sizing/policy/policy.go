@@ -241,7 +241,7 @@ func (s sizing) testedCPU() Value {
 	l.addFailures(func(f Failure) bool { return !f.AboveRequest })
 	l.addLive()
 	l.atLeast(s.Min)
-	if today := MostForJob(s.goal, s.Limit); today > 0 && today < min(l.top(), s.Max) {
+	if today := MostForJob(s.goal, s.Limit); today > 0 && today < l.top() && today <= s.Max {
 		return l.largest(today, "; cut to today's value, as the Job has no deadline")
 	}
 	return l.largest(s.Max, cutToBounds)
