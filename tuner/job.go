@@ -146,7 +146,7 @@ func (s *jobSearch) nextRun() trial.Step {
 		step.Reason = "a Pod on a full node gets only its CPU request: a run at " + s.textOf(step.Settings)
 	case len(s.heldAt(s.printed())) < runs:
 	case open:
-		step = s.end(trial.BudgetSpent, fmt.Sprintf("%d runs in a row passed at these values. A lower limit for %s may pass too, but %s; raise --max-trials or --max-time to try more values",
+		step = s.end(trial.BudgetSpent, fmt.Sprintf("%d runs in a row passed at these values. A lower limit for %s may pass too, but %s; raise tuning.budget (--max-trials, --max-time) to try more values",
 			runs, probe.Change.Limit, s.budgetText()))
 		step.Result.Verified = true
 	default:

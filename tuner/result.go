@@ -18,7 +18,7 @@ func (s *search) derived() trial.Step {
 	outcome := trial.Derived
 	if i, value := s.nextProbe(); value > 0 {
 		outcome = trial.BudgetSpent
-		why = fmt.Sprintf("%s. A lower limit for %s may pass too, but %s; raise --max-trials or --max-time to try more values", why, s.limits[i].Limit, s.budgetText())
+		why = fmt.Sprintf("%s. A lower limit for %s may pass too, but %s; raise tuning.budget (--max-trials, --max-time) to try more values", why, s.limits[i].Limit, s.budgetText())
 	}
 	step := s.end(outcome, why)
 	r := step.Result
