@@ -1,7 +1,6 @@
 package container
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -54,8 +53,10 @@ func (p *Project) startKeeper(ctx context.Context) (err error) {
 	}
 	attached, err := p.api.ContainerAttach(ctx, p.keeper, client.ContainerAttachOptions{Stream: true, Stdin: true, Stdout: true, Stderr: true})
 	if err != nil { // Podman prepares the container here, and the client drops its reason. A start gives it again.
-		_, reason := p.api.ContainerStart(ctx, p.keeper, client.ContainerStartOptions{})
-		return p.withLimitsRemedy(fmt.Errorf("the engine can't start plimsoll's own container: %w", cmp.Or(reason, err)))
+		if _, reason := p.api.ContainerStart(ctx, p.keeper, client.ContainerStartOptions{}); reason != nil {
+			return p.withLimitsRemedy(fmt.Errorf("the engine can't start plimsoll's own container: %w", reason))
+		}
+		return fmt.Errorf("attach to plimsoll's own container: %w", err)
 	}
 	p.lifeline = newStream(attached.HijackedResponse)
 	if _, err := p.api.ContainerStart(ctx, p.keeper, client.ContainerStartOptions{}); err != nil {
