@@ -216,9 +216,9 @@ func TestLimits(t *testing.T) {
 	nested := func(levels int) string {
 		return web + "a: " + strings.Repeat("[", levels) + strings.Repeat("]", levels)
 	}
-	example{files: files{"web.yaml": nested(190)}, edited: "web.yaml"}.run(t)
+	example{files: files{"web.yaml": nested(1000)}, edited: "web.yaml"}.run(t)
 	for _, around := range []files{{}, overlays} {
-		for _, levels := range []int{0, 210, 20_000} {
+		for _, levels := range []int{0, 1010, 20_000} {
 			folder := checkoutOf(t, with(around, "base/web.yaml", nested(levels)))
 			if levels == 0 {
 				if err := os.Truncate(filepath.Join(folder, "base/web.yaml"), input.MaxManifests+1); err != nil {

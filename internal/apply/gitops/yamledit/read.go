@@ -9,17 +9,17 @@ import (
 
 	"go.yaml.in/yaml/v4"
 	"go.yaml.in/yaml/v4/plugin/loaderlimits"
-
-	"github.com/plimsoll/plimsoll/internal/input"
 )
 
-// mostValues limits what the aliases of one file may expand to.
-const mostValues = 5_000_000
+const (
+	mostValues = 5_000_000 // that the aliases of one file may expand to
+	mostLevels = 1000      // of nesting
+)
 
 // ErrOverLimit is in the error for a file that is nested too deeply, or whose aliases expand too far.
 var ErrOverLimit = errors.New("the limit")
 
-var errTooDeep = fmt.Errorf("it is nested deeper than %w of %d levels", ErrOverLimit, input.MaxDepth)
+var errTooDeep = fmt.Errorf("it is nested deeper than %w of %d levels", ErrOverLimit, mostLevels)
 
 // Read returns the documents of a file as maps, lists and scalars, with aliases and merge keys resolved.
 func Read(text []byte) ([]any, error) {
@@ -33,7 +33,7 @@ func Read(text []byte) ([]any, error) {
 func parse(text []byte) (roots []*yaml.Node, err error) {
 	tooDeep := false
 	limit := loaderlimits.DepthFunc(func(depth int, _ *loaderlimits.DepthContext) error {
-		if tooDeep = depth > input.MaxDepth; tooDeep {
+		if tooDeep = depth > mostLevels; tooDeep {
 			return errTooDeep
 		}
 		return nil
@@ -77,8 +77,8 @@ type reader struct {
 }
 
 func (r *reader) value(n *yaml.Node, depth int) any {
-	if r.left--; r.left < 0 || depth > input.MaxDepth { // an alias may lie inside its own anchor
-		r.left, r.tooDeep = -1, r.tooDeep || depth > input.MaxDepth
+	if r.left--; r.left < 0 || depth > mostLevels { // an alias may lie inside its own anchor
+		r.left, r.tooDeep = -1, r.tooDeep || depth > mostLevels
 		return nil
 	}
 	switch n.Kind {
