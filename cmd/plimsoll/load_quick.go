@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -52,12 +53,8 @@ func (q *quickHit) register(f *pflag.FlagSet) {
 
 // given returns a flag of q that was set; empty: none.
 func (q *quickHit) given(f *pflag.FlagSet) string {
-	for _, name := range []string{"rate", "duration", "timeout", "protocol", "method", "header", "data", "data-binary", "insecure"} {
-		if f.Changed(name) {
-			return name
-		}
-	}
-	return ""
+	name, _ := lists.Find([]string{"rate", "duration", "timeout", "protocol", "method", "header", "data", "data-binary", "insecure"}, f.Changed)
+	return name
 }
 
 // file returns what a scenario file for q would say.

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/loadgen"
@@ -76,9 +77,9 @@ type Progress struct {
 // RunTrial returns an error for a broken instrument. A service that failed, was never Ready or was killed is an
 // Observation. If ctx is cancelled, the trial ends gracefully and is marked as interrupted.
 func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
-	scenario, err := r.scenario(step.Scenario)
-	if err != nil {
-		return trial.Observation{}, err
+	scenario, found := lists.Find(r.File.Scenarios, func(s scenarios.Scenario) bool { return s.Name == step.Scenario })
+	if !found {
+		return trial.Observation{}, fmt.Errorf("no scenario is named %q", step.Scenario)
 	}
 	planned := step.Load(scenario)
 	scenario = planned.Lengthened(r.LeastWindow)
@@ -135,15 +136,6 @@ func (r *Runner) scale(replicas int) error {
 		return errors.New("the number of replicas of this workload can't be changed")
 	}
 	return scaler.Scale(replicas)
-}
-
-func (r *Runner) scenario(name string) (scenarios.Scenario, error) {
-	for _, s := range r.File.Scenarios {
-		if s.Name == name {
-			return s, nil
-		}
-	}
-	return scenarios.Scenario{}, fmt.Errorf("no scenario is named %q", name)
 }
 
 func (r *Runner) targets() []observer.Target { return workload.Targets(r.Workload.Instances()) }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -35,9 +36,9 @@ func (r *Runner) Elapsed() time.Duration { return r.elapsed }
 
 // RunTrial fails only if the scenario does not exist.
 func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
-	scenario, err := r.scenario(step.Scenario)
-	if err != nil {
-		return trial.Observation{}, err
+	scenario, found := lists.Find(r.scenarios, func(s scenarios.Scenario) bool { return s.Name == step.Scenario })
+	if !found {
+		return trial.Observation{}, fmt.Errorf("simulate: no scenario named %q", step.Scenario)
 	}
 	draws := r.service.draw(r.random)
 	fresh := step.Fresh || !slices.Equal(r.running, step.Settings)
@@ -91,13 +92,4 @@ func fromFile(name string, m *scenarios.SimulatedService, rate, share float64) C
 		Anon:     scenarios.Bytes(share * (float64(m.MemoryBase) + inFlight*float64(m.MemoryPerHit) + float64(m.MemoryCache))),
 		Leak:     scenarios.Bytes(share * float64(m.MemoryLeakPerHit)),
 	}
-}
-
-func (r *Runner) scenario(name string) (scenarios.Scenario, error) {
-	for _, s := range r.scenarios {
-		if s.Name == name {
-			return s, nil
-		}
-	}
-	return scenarios.Scenario{}, fmt.Errorf("simulate: no scenario named %q", name)
 }
