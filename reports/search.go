@@ -3,6 +3,7 @@ package reports
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -143,5 +144,5 @@ func reasons(r Run) (all []string) {
 			all = append(all, fmt.Sprintf("  The lowest safe limit is %s.", e.Resource.Text(e.LeastSafe)))
 		}
 	}
-	return all
+	return slices.Compact(all) // a live Pod's peak and its usage can give the same sentence
 }

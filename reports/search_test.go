@@ -27,3 +27,13 @@ func TestACutValueDoesNotClaimAHigherFloor(t *testing.T) {
 		t.Errorf("below the floor: %q; at it: %q; above it: %q", about(200), about(480), about(600))
 	}
 }
+
+func TestEqualFloorsAreListedOnce(t *testing.T) {
+	lines := func(floors ...trial.Floor) int {
+		return len(reasons(Run{Result: &trial.Step{Result: &trial.Result{Evidence: []trial.Evidence{{Floors: floors}}}}}))
+	}
+	won, lost := trial.Floor{Amount: 600}, trial.Floor{Amount: 480}
+	if once, twice := lines(won, lost), lines(won, lost, lost); once != twice {
+		t.Errorf("%d lines with the floor once, and %d with it twice", once, twice)
+	}
+}
