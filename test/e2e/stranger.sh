@@ -1,5 +1,5 @@
 #!/bin/bash
-# Types the README's check and tune as they stand, as somebody who has the built-in role "edit" in one namespace and nothing else.
+# Types the tutorial's check and the README's tune, as somebody who has the built-in role "edit" in one namespace and nothing else.
 # After each step every object of the namespace has to be what it was: the same Pods, not restarted; no object changed, none
 # left behind.
 #
@@ -18,8 +18,8 @@ mkdir -p "$WORK"
 cd "$WORK"
 PATH=$(dirname "${PLIMSOLL_BIN:-$root/bin/plimsoll}"):$PATH
 
-# commands of the README that begin like $1
-commands() { sed -n "s/^    \($1.*\)/\1/p" "$root/README.md"; }
+# commands of those pages that begin like $1 and need no scenario file. Without --yes, they ask first.
+commands() { sed -n -e 's/ --yes//' -e "s/^    \($1 .*--rate.*\)/\1/p" "$root/docs/tutorial-cluster.md" "$root/README.md"; }
 
 # objects of the namespace: a change of what the user wrote counts up the generation; objects without one have no status, so
 # that any change counts up the resourceVersion.

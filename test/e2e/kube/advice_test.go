@@ -24,10 +24,10 @@ func TestRuntimeAdviceIsTestedOnTheCopy(t *testing.T) {
 	if !r.Result.Verified && tooBusy(r) {
 		tier.SkipBusy(t, r.Result.Why)
 	}
-	if a := r.Result.Advice; code != 0 || len(a) != 1 || a[0].Suggest != "57MiB" { // 90% of 64Mi
+	if a := r.Result.Advice; code != 0 || len(a) != 1 || a[0].Suggest != "54MiB" { // 90% of the lower bound
 		t.Errorf("code %d, advice %+v", code, a)
 	}
-	if seen := ranWith(); !seen["GOMEMLIMIT=57MiB"] {
+	if seen := ranWith(); !seen["GOMEMLIMIT=54MiB"] {
 		t.Errorf("Pods ran only with %v", seen)
 	}
 }

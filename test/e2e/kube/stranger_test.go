@@ -14,7 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/test/kube"
 )
 
-// The README's commands need only the role edit, and do no harm whatever happens to them. See ../stranger.sh.
+// The first commands of the docs need only the role edit, and do no harm whatever happens to them. See ../stranger.sh.
 // With -vm the service runs on the node with systemd and cgroup v2: make e2e-v2 ONLY=TestStranger.
 func TestStranger(t *testing.T) {
 	t.Parallel() // nothing is measured
