@@ -476,13 +476,13 @@ func Lighter(r trial.Resource, tested, live float64) bool {
 // less CPU, so the CPU time counts at today's limit.
 func ShorterRun(g trial.Goal, generous trial.Trial) string {
 	o := generous.Observation
-	took := o.Window + o.Job.Overhead
+	took := o.Window
 	for _, c := range o.Containers {
 		if today, _ := g.Before.Of(c.Container); c.CPU != nil && today.CPULimit > 0 {
-			took = max(took, time.Duration(*c.CPU/today.CPULimit.Cores()*float64(o.Window))+o.Job.Overhead)
+			took = max(took, time.Duration(*c.CPU/today.CPULimit.Cores()*float64(o.Window)))
 		}
 	}
-	if g.Job.LastRun <= max(shorterRun*took, took+idleRun) {
+	if g.Job.LastRun <= max(shorterRun*took, took+idleRun)+o.Job.Overhead { // the time of a real run may include its start
 		return ""
 	}
 	return fmt.Sprintf("the copy ended after %s, but a real run took %s, so the copy did not do the same work. "+

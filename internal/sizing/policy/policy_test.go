@@ -132,6 +132,15 @@ func TestAJobThatEndsFarSoonerThanItsRealRunsIsNamed(t *testing.T) {
 	}
 }
 
+func TestASlowStartDoesNotHideAnIdleJob(t *testing.T) {
+	generous := trial.Trial{Observation: trial.Observation{Window: time.Second, Job: &trial.JobRun{Overhead: time.Minute}}}
+	for lastRun, named := range map[time.Duration]bool{62 * time.Second: false, 3 * time.Minute: true} {
+		if why := ShorterRun(trial.Goal{Job: &scenarios.Job{LastRun: lastRun}}, generous); (why != "") != named {
+			t.Errorf("after a real run of %v: %q", lastRun, why)
+		}
+	}
+}
+
 func TestAJobWithoutADeadlineKeepsItsCPUAndAllFloors(t *testing.T) {
 	goal, cpu := today(), trial.Searched{Limit: trial.Limit{Container: "app", Resource: trial.CPU}, Min: 50, Max: 4000}
 	goal.Job, goal.Before[0].CPURequest, goal.Before[0].CPULimit = &scenarios.Job{}, 200, 200
