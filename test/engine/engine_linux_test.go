@@ -166,8 +166,8 @@ func TestSearchIsResumedAndGivesAnOverride(t *testing.T) {
 	p, err := compose.Read(t.Context(), scenarios.Workload{Compose: compose.WithOverride(l.folder + "/compose.yaml"), Containers: []scenarios.Container{{Name: "web"}}},
 		nil, func(string) {})
 	l.must(err)
-	for _, name := range []string{"web", "db"} {
-		if want, _ := l.report().Result.Result.Settings.Of(name + "/" + name); compose.Resources(p.Services[name]) != want.Resources || want.MemoryLimit == 0 {
+	for name, limited := range map[string]bool{"web": true, "db": false} { // the size of the database's cache is not known
+		if want, _ := l.report().Result.Result.Settings.Of(name + "/" + name); compose.Resources(p.Services[name]) != want.Resources || (want.MemoryLimit > 0) != limited {
 			t.Errorf("%s has %+v, want %+v", name, compose.Resources(p.Services[name]), want)
 		}
 	}

@@ -162,7 +162,7 @@ func TestLoadJobIsRefused(t *testing.T) {
 			if err == nil || !strings.Contains(err.Error(), c.says) {
 				t.Errorf("error %v says nothing of %q", err, c.says)
 			}
-			if took := time.Since(began); took > 30*time.Second { // a Pod may take 20 s to start beside other tests
+			if took := time.Since(began); took > agent.StartWithin/2 { // it must not wait for a Pod that can never start
 				t.Errorf("it took %v to say so", took)
 			}
 			p.left(t)

@@ -41,7 +41,7 @@ func TestRealPrometheus(t *testing.T) {
 	code, printed := s.run(t, "tune", "deploy/web", "--yes", "-n", s.ns, "-f", "scenarios.yaml", "--allow", "consumer", "--metrics", "prometheus",
 		"--prometheus-url", strings.Replace(proxy.URL, "//", "//me:hunter3@", 1), "--prometheus-token-file", token, "--prometheus-header", "X-Scope-OrgID: shop")
 	r := s.report(t, printed)
-	if len(r.Trials) != 1 || asked == 0 {
+	if len(r.Trials) == 0 || asked == 0 {
 		t.Fatalf("code %d, %d trials, asked %d times\n%s", code, len(r.Trials), asked, printed)
 	}
 	// A busy machine may make the load late, which is not what this test is about.

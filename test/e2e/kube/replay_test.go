@@ -202,8 +202,9 @@ func TestReplayMatchesTheHPA(t *testing.T) {
 		{"rise-behavior", 1, rise, `{scaleUp: {stabilizationWindowSeconds: 20, selectPolicy: Min,
       policies: [{type: Pods, value: 2, periodSeconds: 40}, {type: Percent, value: 50, periodSeconds: 20}]}}`},
 		{"spike-behavior", 1, spike, "{scaleDown: {stabilizationWindowSeconds: 60}}"},
+		// No period is a multiple of the round: the controller's delays would decide on which side of its end a round falls.
 		{"fall-behavior", 12, fall, `{scaleDown: {stabilizationWindowSeconds: 30,
-      policies: [{type: Percent, value: 20, periodSeconds: 60}, {type: Pods, value: 1, periodSeconds: 40}]}}`},
+      policies: [{type: Percent, value: 20, periodSeconds: 50}, {type: Pods, value: 1, periodSeconds: 40}]}}`},
 	}
 	rateAt := func(rates []float64, at time.Duration) float64 { return rates[min(int(at/(3*round)), len(rates)-1)] }
 	s, hpas := newPlayedPods(t, 20*time.Second), ""
