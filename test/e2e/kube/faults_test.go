@@ -52,7 +52,7 @@ func TestOutOfMemory(t *testing.T) {
 		container       string
 		kind            trial.KillKind
 	}{
-		{"main process", workloadOf("Deployment", ""), file{Hit: "/eat?mib=20", For: 6 * time.Second}, nil, "app", trial.OOMKill},
+		{"main process", workloadOf("Deployment", ""), file{Hit: "/eat?mib=20", For: 30 * time.Second}, nil, "app", trial.OOMKill},
 		{"sidecar", withSidecar(), file{Containers: "[{name: app}, {name: proxy}]", For: 10 * time.Second}, nil, "proxy", trial.OOMKill},
 		{"child process", workloadOf("Deployment", ""), children,
 			[]string{"--metrics", "reader", "--image", kube.PlimsollImage}, "app", child},
