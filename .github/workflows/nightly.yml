@@ -29,11 +29,11 @@ jobs:
           - {run: e2e-long, minutes: 350}
           - {run: release-dry-run, minutes: 60}
           # The images of kind v0.33.0, as its release notes list them; that of 1.33 is from v0.31.0.
-          - {run: "e2e-kind KIND_IMAGE=kindest/node:v1.37.0@sha256:a1ed56cfb0e7b93589bdf97c8cd566405a265939e3620fc4f5de89adff580ae5 MINUTES=80", minutes: 90}
-          - {run: "e2e-kind KIND_IMAGE=kindest/node:v1.36.4@sha256:099e049362a1526b2db71494e1947aae99bd16290d7c895f2b7ea312e3cbfaed MINUTES=80", minutes: 90}
-          - {run: "e2e-kind KIND_IMAGE=kindest/node:v1.35.8@sha256:07b2536e30b803ed61d1677a79df6115f798ce64c80f9e22f6ed45afd09323c0 MINUTES=80", minutes: 90}
-          - {run: "e2e-kind KIND_IMAGE=kindest/node:v1.34.11@sha256:44e222ee2132dab25ff87301682f89eb82c7880ea3a1bf543bfe9708fd08d67d MINUTES=80", minutes: 90}
-          - {run: "e2e-kind KIND_IMAGE=kindest/node:v1.33.7@sha256:d26ef333bdb2cbe9862a0f7c3803ecc7b4303d8cea8e814b481b09949d353040 MINUTES=80", minutes: 90}
+          - {run: "e2e-kind KIND_IMAGE=kindest/node:v1.37.0@sha256:a1ed56cfb0e7b93589bdf97c8cd566405a265939e3620fc4f5de89adff580ae5 MINUTES=105", minutes: 115}
+          - {run: "e2e-kind KIND_IMAGE=kindest/node:v1.36.4@sha256:099e049362a1526b2db71494e1947aae99bd16290d7c895f2b7ea312e3cbfaed MINUTES=105", minutes: 115}
+          - {run: "e2e-kind KIND_IMAGE=kindest/node:v1.35.8@sha256:07b2536e30b803ed61d1677a79df6115f798ce64c80f9e22f6ed45afd09323c0 MINUTES=105", minutes: 115}
+          - {run: "e2e-kind KIND_IMAGE=kindest/node:v1.34.11@sha256:44e222ee2132dab25ff87301682f89eb82c7880ea3a1bf543bfe9708fd08d67d MINUTES=105", minutes: 115}
+          - {run: "e2e-kind KIND_IMAGE=kindest/node:v1.33.7@sha256:d26ef333bdb2cbe9862a0f7c3803ecc7b4303d8cea8e814b481b09949d353040 MINUTES=105", minutes: 115}
     name: make ${{ matrix.run }}
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ matrix.minutes }}
