@@ -167,7 +167,7 @@ func TestSearchIsResumedAndGivesAnOverride(t *testing.T) {
 		nil, func(string) {})
 	l.must(err)
 	for name, limited := range map[string]bool{"web": true, "db": false} { // the size of the database's cache is not known
-		if want, _ := l.report().Result.Result.Settings.Of(name + "/" + name); compose.Resources(p.Services[name]) != want.Resources || (want.MemoryLimit > 0) != limited {
+		if want, _ := l.report().Result.Result.Settings.Of(name + "/" + name); compose.Resources(p.Services[name]) != want.Resources || (want.MemoryLimit > 0) != limited || want.MemoryRequest == 0 {
 			t.Errorf("%s has %+v, want %+v", name, compose.Resources(p.Services[name]), want)
 		}
 	}

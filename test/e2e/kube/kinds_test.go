@@ -65,6 +65,7 @@ func TestKindServiceWithALivePeak(t *testing.T) {
 
 func TestKindApplication(t *testing.T) {
 	s := newApplication(t, caller("cart", "")+caller("web", "-calls=http://cart/"))
+	s.awaitAnswer(t, "web", "/orders")
 	r := s.confirmed(t, s.asApplication("tune")...)
 	if calls := r.Trials[len(r.Trials)-1].Observation.Calls; len(r.Result.Parts) != 2 || len(calls) != 1 || calls[0] != (trial.Call{From: "web", To: "cart"}) {
 		t.Errorf("%d workloads, with the calls %v", len(r.Result.Parts), calls)

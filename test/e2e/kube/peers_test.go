@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"testing"
@@ -37,6 +38,7 @@ func namesItsDependency(t *testing.T, source string, judged time.Duration) {
 	s.loadPlimsoll(t)
 	s.awaitReady(t)
 	s.Kubectl(t, "-n", s.ns, "rollout", "status", "deploy/db", "--timeout=90s")
+	s.awaitAnswer(t, "web", "/work")
 	s.write(t, file{Trials: 4, Hit: "/work", Rate: 40, Warmup: 3 * time.Second, For: judged, Start: "ample",
 		Tuning: "bounds: {cpu: {min: 50m, max: 1}, memory: {min: 64Mi, max: 256Mi}}"})
 	grantReader(t, s.Clients, s.ns, true)
@@ -46,4 +48,13 @@ func namesItsDependency(t *testing.T, source string, judged time.Duration) {
 		t.Errorf("code %d, and the dependency is not named:\n%s", code, printed)
 	}
 	s.unchanged(t, before, printed)
+}
+
+// awaitAnswer waits until a request to the Service succeeds. kube-proxy routes to its dependencies only a moment after they are Ready.
+func (s site) awaitAnswer(t *testing.T, service, path string) {
+	t.Helper()
+	kube.Await(t, "an answer from "+service, func(ctx context.Context) bool {
+		_, err := s.Clients.CoreV1().Services(s.ns).ProxyGet("", service, "80", path, nil).DoRaw(ctx)
+		return err == nil
+	})
 }

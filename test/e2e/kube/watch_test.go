@@ -38,12 +38,15 @@ func TestWatch(t *testing.T) {
 		t.Run("as "+c.user, func(t *testing.T) {
 			s := s
 			s.user = c.user
+			row := regexp.MustCompile(`deploy/web +` + other + ` app +\d+m +100m +1 +` + c.throttled + ` +[\d.]+Mi +128Mi +128Mi +0 `)
 			code, printed := s.run(t, "watch", s.object, "-n", s.ns)
+			if !row.MatchString(printed) { // the kubelet's samples may have been older than the requests
+				code, printed = s.run(t, "watch", s.object, "-n", s.ns)
+			}
 			lines := strings.Split(printed, "\n")
 			if code != 0 || len(lines) < 3 || !regexp.MustCompile(killed.Name+` app .* 1 +OOM-killed .* ago`).MatchString(lines[1]) {
 				t.Errorf("code %d, and %s comes not first, as OOM-killed:\n%s", code, killed.Name, printed)
 			}
-			row := regexp.MustCompile(`deploy/web +` + other + ` app +\d+m +100m +1 +` + c.throttled + ` +[\d.]+Mi +128Mi +128Mi +0 `)
 			if !row.MatchString(printed) {
 				t.Errorf("no row like %s:\n%s", row, printed)
 			}
