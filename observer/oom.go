@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -54,10 +55,7 @@ const codeKilled = 137
 // Other kills by SIGKILL stay unknown: it may have been the node's memory, or a person. fresh is as for Use; times
 // count from start.
 func Classify(ends []End, series []Series, fresh bool, start time.Time) []trial.Kill {
-	counted := make([][]time.Time, len(series))
-	for i, s := range series {
-		counted[i] = killTimes(s.Samples, fresh)
-	}
+	counted := lists.Map(series, func(s Series) []time.Time { return killTimes(s.Samples, fresh) })
 	// Certain OOM kills use up counts before doubtful ends do.
 	ends = slices.Clone(ends)
 	slices.SortStableFunc(ends, func(a, b End) int { return a.At.Compare(b.At) })

@@ -195,19 +195,14 @@ func newContainerSeries(c trial.ContainerUse, index int, seconds []trial.Second)
 }
 
 // scaled is NaN for nil.
-func scaled[T float64 | scenarios.Bytes](p *T, factor float64) float64 {
+func scaled[T float64 | ~int64](p *T, factor float64) float64 {
 	if p == nil {
 		return math.NaN()
 	}
 	return float64(*p) * factor
 }
 
-func milliseconds(d *time.Duration) float64 {
-	if d == nil {
-		return math.NaN()
-	}
-	return float64(*d) / float64(time.Millisecond)
-}
+func milliseconds(d *time.Duration) float64 { return scaled(d, 1) / float64(time.Millisecond) }
 
 func (d *trialData) columns() []*column {
 	all := []*column{&d.Offered, &d.Throughput, &d.Failed, &d.P50, &d.P99}

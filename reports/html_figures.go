@@ -174,17 +174,9 @@ func hitsTable(o trial.Observation) document.Table {
 func responseTable(o trial.Observation) document.Table {
 	g := document.Table{Head: []string{"Time", "p50", "p99"}, Amounts: true}
 	for _, s := range sampled(o.Seconds) {
-		g.Rows = append(g.Rows, []string{clock(s.At), orNone(s.P50), orNone(s.P99)})
+		g.Rows = append(g.Rows, []string{clock(s.At), units.Or(s.P50, units.Time, "no request"), units.Or(s.P99, units.Time, "no request")})
 	}
 	return g
-}
-
-// orNone takes nil for a second in which no hit ended.
-func orNone(d *time.Duration) string {
-	if d == nil {
-		return "no request"
-	}
-	return units.Time(*d)
 }
 
 // containerTable has one column per replica that the chart shows.

@@ -253,12 +253,7 @@ func uses(o trial.Observation) document.Table {
 	return g
 }
 
-func orUnknown[T any](p *T, print func(T) string) string {
-	if p == nil {
-		return unknown
-	}
-	return print(*p)
-}
+func orUnknown[T any](p *T, print func(T) string) string { return units.Or(p, print, unknown) }
 
 func killViews(t trial.Trial) []killView {
 	var all []killView

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
@@ -244,12 +245,10 @@ func (j *judging) littleLoad() (Verdict, bool) {
 
 // usedUpAtMax describes a searched limit that is used up at its upper bound.
 func (j *judging) usedUpAtMax() string {
-	for _, near := range j.near {
-		if near.mode != "" && slices.ContainsFunc(j.goal.Limits, func(l Searched) bool { return l.Limit == near.Limit }) {
-			return near.text
-		}
-	}
-	return ""
+	found, _ := lists.Find(j.near, func(near nearLimit) bool {
+		return near.mode != "" && slices.ContainsFunc(j.goal.Limits, func(l Searched) bool { return l.Limit == near.Limit })
+	})
+	return found.text
 }
 
 // whyPassed names the SLO nearest its bound, and growth found or not ruled out.

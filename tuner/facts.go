@@ -137,12 +137,7 @@ func mostOf(t *trial.Trial, container string, figure func(trial.ContainerUse) fl
 }
 
 // known is 0 for a figure that is not.
-func known[T float64 | scenarios.Bytes](figure *T) float64 {
-	if figure == nil {
-		return 0
-	}
-	return float64(*figure)
-}
+func known[T float64 | scenarios.Bytes](figure *T) float64 { return float64(*cmp.Or(figure, new(T))) }
 
 // usageOf is the mean CPU in millicores and the largest working set in bytes.
 func usageOf(t *trial.Trial, container string) (cpu, memory float64) {

@@ -243,11 +243,7 @@ func (v view) qos(all []Container) QoS {
 	if v.Workload.PodLevel != nil {
 		return QoSOf([]scenarios.Resources{*v.Workload.PodLevel})
 	}
-	resources := make([]scenarios.Resources, 0, len(all))
-	for _, c := range all {
-		resources = append(resources, c.Resources)
-	}
-	return QoSOf(resources)
+	return QoSOf(lists.Map(all, func(c Container) scenarios.Resources { return c.Resources }))
 }
 
 // list joins names: "app", "app and proxy", "app, proxy and log".

@@ -68,11 +68,9 @@ func revealed(all []scenarios.Variable) []header {
 }
 
 func hidden(all []header) []scenarios.Variable {
-	var out []scenarios.Variable
-	for _, v := range all {
-		out = append(out, scenarios.Variable{Name: v.Name, Value: scenarios.NewSecret(v.Value), Marked: v.Marked})
-	}
-	return out
+	return lists.Map(all, func(v header) scenarios.Variable {
+		return scenarios.Variable{Name: v.Name, Value: scenarios.NewSecret(v.Value), Marked: v.Marked}
+	})
 }
 
 // EncodePlan returns p as bytes for the plimsoll of that version, with its secrets and the files it names readable. It

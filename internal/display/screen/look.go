@@ -15,6 +15,7 @@ import (
 	"charm.land/lipgloss/v2"
 	"github.com/charmbracelet/x/ansi"
 
+	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/reports"
 )
 
@@ -77,12 +78,7 @@ func percent(share *float64) string {
 	return orNotKnown(share, func(x float64) string { return fmt.Sprintf("%.0f%%", min(x*100, 999)) })
 }
 
-func orNotKnown[T any](x *T, text func(T) string) string {
-	if x == nil {
-		return notKnown
-	}
-	return text(*x)
-}
+func orNotKnown[T any](x *T, text func(T) string) string { return units.Or(x, text, notKnown) }
 
 func right(text string, width int) string {
 	return strings.Repeat(" ", max(0, width-ansi.StringWidth(text))) + text

@@ -129,3 +129,11 @@ func Float[T ~int64](amount *T) *float64 {
 	}
 	return new(float64(*amount))
 }
+
+// Or is the text of a figure, or otherwise for nil.
+func Or[T any](figure *T, text func(T) string, otherwise string) string {
+	if figure == nil {
+		return otherwise
+	}
+	return text(*figure)
+}

@@ -222,11 +222,7 @@ func joined(value any, between string) string {
 	case string:
 		return v
 	case []any:
-		texts := make([]string, len(v))
-		for i, element := range v {
-			texts[i] = joined(element, between)
-		}
-		return strings.Join(texts, between)
+		return strings.Join(lists.Map(v, func(element any) string { return joined(element, between) }), between)
 	}
 	return jsonText(value)
 }

@@ -219,10 +219,9 @@ func sent(file scenarios.File) string {
 	if file.Traffic.Queue != nil {
 		return sentMessages(file)
 	}
-	var names []string
-	for _, h := range file.Traffic.Hits {
-		names = append(names, strings.TrimSpace(reports.Clean(h.Method+" "+strings.ReplaceAll(h.Path, "{{.path}}", "…"))))
-	}
+	names := lists.Map(file.Traffic.Hits, func(h scenarios.Hit) string {
+		return strings.TrimSpace(reports.Clean(h.Method + " " + strings.ReplaceAll(h.Path, "{{.path}}", "…")))
+	})
 	if most := 3; len(names) > most {
 		names = append(names[:most], fmt.Sprintf("%d more", len(names)-most))
 	}

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/trial/metric"
@@ -48,11 +49,7 @@ func (k *Kube) AwaitReady(ctx context.Context) (took time.Duration, ready bool, 
 		}
 	}
 	pods := of(k.watch.now().pods, k.mark)
-	replicas := make([]types.UID, len(pods))
-	for i, p := range pods {
-		replicas[i] = p.UID
-	}
-	k.replicas.Store(&replicas)
+	k.replicas.Store(new(lists.Map(pods, func(p *core.Pod) types.UID { return p.UID })))
 	k.unplaced = false
 	k.doubts = k.readBack(pods)
 	if k.kept {

@@ -8,11 +8,13 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 type scaler struct {
@@ -84,11 +86,7 @@ func (s scaler) list(ctx context.Context, c *kubernetes.Client, namespace string
 	if err != nil {
 		return nil, fmt.Errorf("list %ss in namespace %s: %w", s.Name, namespace, err)
 	}
-	var all []objects.Object
-	for _, u := range found.Items {
-		all = append(all, objects.Of(u.Object))
-	}
-	return all, nil
+	return lists.Map(found.Items, func(u unstructured.Unstructured) objects.Object { return objects.Of(u.Object) }), nil
 }
 
 // pinned calls each for the autoscalers of the workload. hidden are the kinds that this user may not
@@ -235,10 +233,6 @@ func forget(o objects.Object, e *objects.Edit) error {
 
 // AutoscalerResource is false for a kind that is no autoscaler.
 func AutoscalerResource(kind string) (schema.GroupVersionResource, bool) {
-	for _, s := range scalers() {
-		if s.Name == kind {
-			return s.Resource, true
-		}
-	}
-	return schema.GroupVersionResource{}, false
+	found, known := lists.Find(scalers(), func(s scaler) bool { return s.Name == kind })
+	return found.Resource, known
 }

@@ -16,6 +16,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/observer/cgroup"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -97,10 +98,10 @@ func (g *group) verify(want scenarios.Resources) error {
 	page := scenarios.Bytes(os.Getpagesize())
 	rounded := want.MemoryLimit / page * page
 	if s.CPULimit == nil || *s.CPULimit != want.CPULimit {
-		return fmt.Errorf("CPU limit reads back as %s millicores, not %d", shown(s.CPULimit), want.CPULimit)
+		return fmt.Errorf("CPU limit reads back as %s, not %v", units.Or(s.CPULimit, scenarios.MilliCPU.String, "unknown"), want.CPULimit)
 	}
 	if s.MemoryLimit == nil || *s.MemoryLimit != rounded {
-		return fmt.Errorf("memory limit reads back as %s bytes, not %d", shown(s.MemoryLimit), rounded)
+		return fmt.Errorf("memory limit reads back as %s, not %v", units.Or(s.MemoryLimit, scenarios.Bytes.String, "unknown"), rounded)
 	}
 	return allowedAbove(g.at, want)
 }
@@ -157,13 +158,6 @@ func above(c observer.Cgroup) observer.Cgroup {
 	}
 	c.CPU, c.CPUAcct, c.Memory = filepath.Dir(c.CPU), filepath.Dir(c.CPUAcct), filepath.Dir(c.Memory)
 	return c
-}
-
-func shown[N ~int64](n *N) string {
-	if n == nil {
-		return "unknown"
-	}
-	return strconv.FormatInt(int64(*n), 10)
 }
 
 // oomKills is the kernel's count; nil: not known.

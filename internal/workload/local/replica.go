@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/redact"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -101,11 +102,7 @@ func (r *replica) stop(ctx context.Context) error {
 }
 
 func (r *replica) remove() error {
-	var errs []error
-	for _, c := range r.containers {
-		errs = append(errs, c.group.remove())
-	}
-	return errors.Join(errs...)
+	return errors.Join(lists.Map(r.containers, func(c *container) error { return c.group.remove() })...)
 }
 
 // keepProbing asks whether the replica is Ready until ctx is done. After that, only a liveness probe goes on; if it fails too often

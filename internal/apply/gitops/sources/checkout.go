@@ -146,12 +146,7 @@ func (c *checkout) real(path string) string {
 
 // linked is true if a link leads to a file or to a folder above it.
 func (c *checkout) linked(file string) bool {
-	for _, target := range c.links {
-		if within(target, file) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(slices.Collect(maps.Values(c.links)), func(target string) bool { return within(target, file) })
 }
 
 // under returns the paths below a folder.
