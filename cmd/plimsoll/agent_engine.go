@@ -16,6 +16,11 @@ func (a *app) agentEngineCommands() []*cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE:  func(c *cobra.Command, _ []string) error { return inside.Keep(c.Context(), a.In, unmuted(a.Out)) },
 	}, {
+		Use:   "owners ORIGINAL COPY",
+		Short: "Give each file of a copy the owner of its original",
+		Args:  cobra.ExactArgs(2),
+		RunE:  func(_ *cobra.Command, args []string) error { return inside.CopyOwners(args[0], args[1]) },
+	}, {
 		Use:   "probe JSON",
 		Short: "Wait until a service is Ready",
 		Args:  cobra.ExactArgs(1),

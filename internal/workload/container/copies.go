@@ -46,7 +46,10 @@ func (p *Project) save(ctx context.Context, o *compose.Original, to string) erro
 	}
 	size, remedy := int64(0), "add --empty "+shell.Word(o.Name)+" to start with an empty volume there"
 	check := func(h *tar.Header) error {
-		part := strings.TrimPrefix(path.Clean(h.Name), "data/")
+		_, part, _ := strings.Cut(path.Clean(h.Name), "/") // Docker begins a name with data/, and Podman with /
+		if slices.ContainsFunc(o.Empty, func(empty string) bool { return strings.HasPrefix(part, empty+"/") }) {
+			return filepath.SkipDir // Podman reads through the volume that hides it
+		}
 		if size == 0 && h.Typeflag != tar.TypeDir {
 			h.Name, o.IsFile = "data/file", true
 		}
@@ -56,8 +59,8 @@ func (p *Project) save(ctx context.Context, o *compose.Original, to string) erro
 		if h.Size > 0 && locks.MatchString(part) {
 			p.Say(fmt.Sprintf("warning: %s holds %s, so a database may be running there, and its copy may be damaged. Stop it first, or %s", o.Name, part, remedy))
 		}
-		// All may write a folder that a virtual machine shares, and Podman gives all files to root. MySQL ignores settings that all may write.
-		if slices.Contains(o.Empty, part) || (p.podman || runtime.GOOS != "linux" && !o.IsVolume) && path.Ext(part) != ".cnf" {
+		// All may write a folder that a virtual machine shares. MySQL ignores settings that all may write.
+		if slices.Contains(o.Empty, part) || runtime.GOOS != "linux" && !o.IsVolume && path.Ext(cmp.Or(part, o.Source)) != ".cnf" {
 			h.Mode |= h.Mode&0o700>>3 | h.Mode&0o700>>6
 		}
 		if h.Typeflag == tar.TypeSymlink && slices.ContainsFunc(o.Mounted, func(m string) bool { return strings.HasPrefix(m+"/", part+"/") }) {
@@ -113,7 +116,30 @@ func (p *Project) copy(ctx context.Context, from []mount.Mount, at, to string, f
 	}()
 	err = repack(tar.NewReader(read.Content), tar.NewWriter(packing), into, folders, check)
 	if unwritten := errors.Join(packing.Close(), <-written); err == nil || errors.Is(err, io.ErrClosedPipe) {
-		return unwritten
+		err = unwritten
+	}
+	if err == nil && p.podman {
+		return p.copyOwners(ctx, from[0], at, to, read.Stat.Mode.IsDir())
+	}
+	return err
+}
+
+// copyOwners corrects a copy of Podman, whose archives give all files to root. PostgreSQL would refuse them.
+func (p *Project) copyOwners(ctx context.Context, from mount.Mount, at, to string, isFolder bool) (err error) {
+	from.Target = "/original/data"
+	config := &container.Config{Image: p.ownImage(), User: "0:0", Cmd: []string{"agent", "owners", "/original" + at, "/data" + map[bool]string{false: "/file"}[isFolder]}}
+	host := &container.HostConfig{Mounts: []mount.Mount{from, p.data(ctx, to, "")}, SecurityOpt: []string{"label=disable"}} // SELinux would hide the user's files
+	id, err := p.create(ctx, "owners", config, host, map[string][]string{"none": nil})
+	defer func() { err = errors.Join(err, p.remove(context.WithoutCancel(ctx), id)) }()
+	if err == nil {
+		_, err = p.api.ContainerStart(ctx, id, client.ContainerStartOptions{})
+	}
+	if err != nil {
+		return err
+	}
+	exit, err := p.awaitExit(ctx, &service{}, id)
+	if err == nil && exit.Code != 0 {
+		return fmt.Errorf("the copy did not get the owners of its files: exit code %d: %s", exit.Code, strings.Join(exit.Output, " "))
 	}
 	return err
 }
@@ -129,7 +155,9 @@ func repack(in *tar.Reader, out *tar.Writer, into string, folders []string, chec
 		} else if err != nil {
 			return err
 		}
-		err = check(h)
+		if err = check(h); errors.Is(err, filepath.SkipDir) {
+			continue
+		}
 		if h.Name, h.Format = strings.TrimPrefix(h.Name, into), tar.FormatPAX; h.Typeflag == tar.TypeLink {
 			h.Linkname = strings.TrimPrefix(h.Linkname, into)
 		}

@@ -85,6 +85,9 @@ func (p *Project) createService(ctx context.Context, s *service) (string, error)
 		ReadonlyRootfs: s.ReadOnly, SecurityOpt: s.SecurityOpt, ShmSize: int64(s.ShmSize), Sysctls: s.Sysctls, Tmpfs: map[string]string{}}
 	host.Mounts, host.Binds = p.mounts(s)
 	host.CpusetCpus = s.CPUSet
+	if file := s.CustomLabels[compose.SeccompFile]; file != "" && p.podman { // Docker takes the text of a profile, and Podman its path
+		host.SecurityOpt = append(withoutSeccompProfile(s.SecurityOpt), "seccomp="+file)
+	}
 	if pids := cmp.Or(s.PidsLimit, cmp.Or(cmp.Or(s.Deploy, &types.DeployConfig{}).Resources.Limits, &types.Resource{}).Pids); pids != 0 {
 		host.PidsLimit = &pids
 	}
@@ -110,6 +113,10 @@ func (p *Project) createService(ctx context.Context, s *service) (string, error)
 		return id, err
 	}
 	return id, p.copyFiles(ctx, id, s)
+}
+
+func withoutSeccompProfile(options []string) []string {
+	return slices.DeleteFunc(slices.Clone(options), func(option string) bool { return strings.HasPrefix(option, "seccomp={") })
 }
 
 // aliases are by network. In an external network a service has none, or the user's containers would call it.

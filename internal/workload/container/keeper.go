@@ -70,6 +70,7 @@ func (p *Project) startKeeper(ctx context.Context) (err error) {
 		return fmt.Errorf("plimsoll's own container does not answer: %w", errors.Join(err, p.lifeline.Close()))
 	}
 	p.Machine = greeting.Machine
+	p.info.SwapLimit = p.info.SwapLimit || greeting.NoSwap // on cgroup v2, Podman reports no such limit, but sets one
 	return enforced(p.whole(), greeting.Cgroup)
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/sidecar"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/internal/workload/container/compose"
@@ -110,10 +111,8 @@ func (p *Project) removeDead(ctx context.Context) {
 }
 
 func (p *Project) inspectAll(ctx context.Context) error {
-	var measured, secrets []string
-	for _, c := range p.Workload.Containers {
-		measured = append(measured, c.Name)
-	}
+	var secrets []string
+	measured := lists.Map(p.Workload.Containers, func(c scenarios.Container) string { return c.Name })
 	others := slices.DeleteFunc(p.source.ServiceNames(), func(name string) bool { return slices.Contains(measured, name) })
 	for i, name := range slices.Concat(measured, others) {
 		if config := p.source.Services[name]; config.Image == OwnImage {

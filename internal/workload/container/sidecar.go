@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/loadgen/wire"
@@ -27,8 +27,7 @@ func (p *Project) startSidecar(ctx, running context.Context, s *service, id stri
 	}
 	config := &container.Config{Image: p.ownImage(), User: "0:0", Cmd: []string{"agent", "sidecar", "--process-1", s.measuredAs}}
 	host := &container.HostConfig{PidMode: container.PidMode("container:" + id), CapDrop: []string{"ALL"}, CapAdd: []string{"SYS_PTRACE", "DAC_OVERRIDE"},
-		ReadonlyRootfs: true, Privileged: s.Privileged, SecurityOpt: s.SecurityOpt} // AppArmor hides processes of another profile
-	host.SecurityOpt = slices.DeleteFunc(slices.Clone(s.SecurityOpt), func(option string) bool { return strings.HasPrefix(option, "seccomp={") })
+		ReadonlyRootfs: true, Privileged: s.Privileged, SecurityOpt: withoutSeccompProfile(s.SecurityOpt)} // AppArmor hides processes of another profile
 	sidecar, err := p.create(ctx, "sidecar-"+s.Name, config, host, map[string][]string{"container:" + id: nil})
 	if err == nil {
 		_, err = p.api.ContainerStart(ctx, sidecar, client.ContainerStartOptions{})
@@ -58,12 +57,10 @@ func (p *Project) awaitSidecars(ctx context.Context) error {
 
 // serviceAt is nil for an address outside of the project.
 func (p *Project) serviceAt(address netip.Addr) *service {
-	for _, s := range p.services {
-		if !address.IsLoopback() && slices.Contains(p.instanceOf(s).addresses, address.Unmap()) {
-			return s
-		}
-	}
-	return nil
+	found, _ := lists.Find(p.services, func(s *service) bool {
+		return !address.IsLoopback() && slices.Contains(p.instanceOf(s).addresses, address.Unmap())
+	})
+	return found
 }
 
 // WatchPeers sees nobody if several services are measured: the entry always waits for the others, which explains no failure.

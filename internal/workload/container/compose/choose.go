@@ -113,10 +113,14 @@ func completed(p *types.Project, s types.ServiceConfig) (types.ServiceConfig, er
 				return s, fmt.Errorf("security_opt: %w", err)
 			}
 			s.SecurityOpt[i] = "seccomp=" + strings.TrimSpace(string(profile))
+			s.CustomLabels = s.CustomLabels.Add(SeccompFile, p.RelativePath(m[1]))
 		}
 	}
 	return s, nil
 }
+
+// SeccompFile is the key in a service's CustomLabels for the path of the profile whose text is in its SecurityOpt.
+const SeccompFile = "seccomp-file"
 
 var (
 	seccompOption = regexp.MustCompile(`^seccomp[:=](.+)`)

@@ -9,6 +9,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"os"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
@@ -21,12 +22,14 @@ import (
 type Greeting struct {
 	Machine trial.Machine
 	Cgroup  observer.Sample
+	NoSwap  bool
 }
 
 // Keep writes a Greeting, and returns when in ends. The engine ends in when the run dies, so the container lives as long as its run.
 func Keep(ctx context.Context, in io.Reader, out io.Writer) error {
 	const root = "/sys/fs/cgroup"
-	g := Greeting{Machine: runlog.ThisMachine()}
+	swap, _ := os.ReadFile(root + "/memory.swap.max") // only cgroup v2 has it
+	g := Greeting{Machine: runlog.ThisMachine(), NoSwap: string(swap) == "0\n"}
 	// Without a cgroup the limits stay unknown, and the run refuses the engine.
 	g.Cgroup, _ = cgroup.Read(observer.Cgroup{Version: g.Machine.Cgroup, Unified: root, CPU: root + "/cpu", CPUAcct: root + "/cpuacct", Memory: root + "/memory"})
 	if err := json.NewEncoder(out).Encode(g); err != nil {
