@@ -257,8 +257,8 @@ cluster-down: ## end it and remove every trace, also after a kill -9
 e2e: ## all tests, also the slow ones (RESUME=yes goes on); on a cluster of its own, PLIMSOLL_CLUSTER=NAME or PLIMSOLL_KUBECONFIG=FILE (test/kube)
 	@GO='$(GO)' test/all.sh e2e $(PACKAGES)
 
-e2e-engine: build ## images and Compose files on a Docker engine that it starts and removes, with 20 killed runs; needs root. VM=1: in a VM; ENGINE=podman: on Podman, in a VM
-	PLIMSOLL_BIN='$(CURDIR)/bin/plimsoll' $(if $(VM)$(ENGINE),test/engine/vm.sh) $(GO) test -count=1 -v -timeout 60m -run '$(ONLY)' ./test/engine -args -kills=20 -seed=$(or $(SEED),1)
+e2e-engine: build ## images and Compose files on a Docker engine that it starts and removes, with 20 killed runs; needs root. VM=1: in a VM; ENGINE=podman: on Podman
+	PLIMSOLL_BIN='$(CURDIR)/bin/plimsoll' $(if $(VM),test/engine/vm.sh) $(GO) test -count=1 -v -timeout 60m -run '$(ONLY)' ./test/engine -args -kills=20 -seed=$(or $(SEED),1)
 
 e2e-v2: build ## check, tune and capacity on a second node with systemd and cgroup v2, in a VM that ends with them
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs vm-needs; fi

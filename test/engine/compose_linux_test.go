@@ -79,7 +79,7 @@ func (l laptop) stop(id string) {
 
 func (l laptop) await(what string, happened func() bool) {
 	l.Helper()
-	for end := time.Now().Add(3 * time.Minute); !happened(); time.Sleep(200 * time.Millisecond) {
+	for end := time.Now().Add(10 * time.Minute); !happened(); time.Sleep(200 * time.Millisecond) { // an emulated machine is slow
 		if time.Now().After(end) {
 			l.Fatal("waited in vain for", what)
 		}
@@ -191,10 +191,27 @@ func TestLargeFolderNeedsAFlag(t *testing.T) {
 	l.must(err)
 }
 
+// The link is absolute, so in the copy it would lead back to the user's own files.
+func TestMountDoesNotFollowALinkOutOfACopy(t *testing.T) {
+	l := newLaptop(t)
+	defer l.holds(l.contents())
+	l.must(os.MkdirAll(l.folder+"/site/real", 0o755))
+	l.must(os.Symlink(l.folder+"/site/real", l.folder+"/site/current"))
+	l.must(os.Chmod(l.folder+"/site", 0o700)) // only the engine sees the link
+	defer l.hasFiles(l.files())
+	l.write("web.plimsoll.compose.yaml", `services: {web: {image: localhost/shop, user: "0", volumes: ["./site:/site", "./site/current:/current"],
+  command: [sh, -c, 'echo >/current/new; exit 1']}}`)
+	l.run("check web.plimsoll.compose.yaml --service web", 2, "link current")
+}
+
 func TestContainerIsThatOfCompose(t *testing.T) {
 	l := newLaptop(t)
 	defer l.holds(l.contents())
 	const profile = `{"defaultAction": "SCMP_ACT_ALLOW"}`
+	option, port := "seccomp="+profile, ""
+	if os.Getenv("ENGINE") == "podman" { // it can't unset a variable of the image through Docker's API
+		option, port = "seccomp="+l.folder+"/profile.json", "8080"
+	}
 	l.write("profile.json", profile)
 	l.must(os.Mkdir(l.folder+"/site", 0o755))
 	l.write("site/page", "")
@@ -202,14 +219,14 @@ func TestContainerIsThatOfCompose(t *testing.T) {
 name: shop
 services:
   web: {image: localhost/shop, network_mode: bridge, depends_on: {look: {condition: service_completed_successfully}}}
-  look: {image: localhost/shop, volumes_from: [sick], environment: {PORT: null}, command: [sh, -c, '[ -e /site/page ] && [ -z "$$PORT" ]']}
+  look: {image: localhost/shop, volumes_from: [sick], environment: {PORT: null}, command: [sh, -c, '[ -e /site/page ] && [ "$$PORT" = "`+port+`" ]']}
   sick: {image: localhost/shop, healthcheck: {test: exit 1}, volumes: ["site:/site:ro", /unnamed]}
   e2e: {image: localhost/missing, ipc: host, depends_on: [web]}
 volumes:
   site: {driver_opts: {type: none, o: bind, device: ./site}}`)
 	l.write("prod.yaml", `services: {web: {cpu_quota: 25000, cpu_period: 50000, security_opt: ["seccomp:./profile.json"], deploy: {resources: {limits: {pids: 99}}}}}`)
 	web, _ := l.killAt("check -f compose.yaml -f prod.yaml --service web", "web")
-	if h := web.HostConfig; h.CPUQuota*2 != h.CPUPeriod || h.PidsLimit == nil || *h.PidsLimit != 99 || !slices.Contains(h.SecurityOpt, "seccomp="+profile) {
+	if h := web.HostConfig; h.CPUQuota*2 != h.CPUPeriod || h.PidsLimit == nil || *h.PidsLimit != 99 || !slices.Contains(h.SecurityOpt, option) {
 		t.Errorf("%+v", h)
 	}
 	for name, n := range web.NetworkSettings.Networks {

@@ -2,6 +2,7 @@
 # engine.sh COMMAND...: runs the command beside a Docker engine of its own, which DOCKER_HOST names, and then removes that engine.
 # Like an engine in a virtual machine, it has its own network, mounts and processes, and no route to anywhere. It needs root, and Debian's
 # or Ubuntu's packages, which it unpacks into the cache without installing them. Exit code 77: no engine can run here.
+# With ENGINE=podman, the engine is conda-forge's Podman with runc. vm.sh has crun, which refuses a machine with both versions of cgroups.
 set -euo pipefail
 need=$(dirname "$0")/../need.sh
 if [ "$(uname) $(id -u)" != 'Linux 0' ] || ! command -v apt-get >/dev/null; then
@@ -40,14 +41,23 @@ fi
 export DOCKER_HOST=unix://$work/docker.sock PLIMSOLL_ENGINE=$work
 mkdir "$work/etc" "$work/overlay"
 echo '{}' >"$work/daemon.json"
+engine=(dockerd --host "$DOCKER_HOST" --config-file "$work/daemon.json" --data-root "$work/data" --cgroup-parent "/$name"
+  --exec-opt native.cgroupdriver=cgroupfs)
+if [ "${ENGINE:-}" = podman ]; then
+  if [ -n "$(find /sys/fs/cgroup -maxdepth 2 -name libpod_parent)" ]; then
+    echo 'another Podman has the cgroup libpod_parent: add VM=1'
+    exit 1
+  fi
+  name=libpod_parent podman=$("$(dirname "$0")/podman.sh" "$work/etc" runc)
+  engine=(env "PATH=$podman/bin:$PATH" CONTAINERS_CONF=/etc/podman.conf podman --root "$work/data" system service --time 0 "$DOCKER_HOST")
+fi
 # shellcheck disable=SC2016 # the inner shell expands them
 PATH=$programs/usr/sbin:$programs/usr/bin:$PATH unshare --net --pid --mount-proc --kill-child bash -ec '
-  for folder in /run /opt; do mount -t tmpfs tmpfs $folder; done
+  for folder in /run /opt /var/lib /var/cache /dev/shm; do mount -t tmpfs tmpfs $folder; done
   mount -t overlay -o "lowerdir=/etc,upperdir=$0/etc,workdir=$0/overlay" overlay /etc # dockerd writes a key there
   ip link set lo up
-  dockerd --host "$DOCKER_HOST" --group nogroup --config-file "$0/daemon.json" --data-root "$0/data" --cgroup-parent "/$1" \
-    --exec-opt native.cgroupdriver=cgroupfs &
-  wait' "$work" "$name" >"$work/log" 2>&1 &
+  "$@" &
+  wait' "$work" "${engine[@]}" >"$work/log" 2>&1 &
 daemon=$!
 chmod 711 "$work"
 until curl -fs -o /dev/null --unix-socket "$work/docker.sock" http://localhost/_ping; do
@@ -57,4 +67,6 @@ until curl -fs -o /dev/null --unix-socket "$work/docker.sock" http://localhost/_
   fi
   sleep 0.2
 done
+chgrp nogroup "$work/docker.sock"
+chmod 660 "$work/docker.sock"
 "$@"

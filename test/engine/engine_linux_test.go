@@ -114,12 +114,14 @@ func TestQuestionsAndRefusals(t *testing.T) {
 	}
 }
 
-// TestKills runs beside a container and a volume of the user, which have the names of the Compose file.
+// TestKills runs beside a container, a network and a volume of the user, which have the names of the Compose file.
 func TestKills(t *testing.T) {
 	l := newLaptop(t)
 	l.writeShop()
+	_, err := l.api.NetworkCreate(t.Context(), "users-network", client.NetworkCreateOptions{Driver: "bridge"})
+	l.must(err)
 	users, err := l.api.ContainerCreate(t.Context(), client.ContainerCreateOptions{Name: "users-db", Config: &container.Config{Image: "localhost/shop"},
-		HostConfig: &container.HostConfig{Binds: []string{"users-data:/tmp"}}})
+		HostConfig: &container.HostConfig{Binds: []string{"users-data:/tmp"}, NetworkMode: "users-network"}})
 	l.must(err)
 	_, err = l.api.ContainerStart(t.Context(), users.ID, client.ContainerStartOptions{})
 	l.must(err)
@@ -128,7 +130,7 @@ func TestKills(t *testing.T) {
 	defer l.holds(l.contents())
 	l.write("shared.yaml", "services: {db: {image: localhost/shop, volumes: ['users-data:/tmp']}}\nvolumes: {users-data: {external: true}}")
 	l.run("check shared.yaml --service db --allow volumes", 2, "users-db writes to users-data")
-	l.write("joined.yaml", "services: {users-db: {image: localhost/shop}}\nnetworks: {default: {external: true, name: bridge}}")
+	l.write("joined.yaml", "services: {users-db: {image: localhost/shop}}\nnetworks: {default: {external: true, name: users-network}}")
 	l.run("check joined.yaml --service users-db --allow networks", 2, "has the name users-db")
 	instants := rand.New(rand.NewPCG(*seed, 0))
 	for range *kills {

@@ -27,8 +27,11 @@ func TestJVMOfAnImageIsRead(t *testing.T) {
 	l.must(err)
 	defer tar.Close()
 	options := runtimes.HeapChanges{Collected: []string{"app"}}.Options("app", runtimes.Program{}, 0)
+	if os.Getenv("ENGINE") != "podman" { // it would keep the quotes
+		options = `"` + options + `"`
+	}
 	progress, err := l.api.ImageImport(l.Context(), client.ImageImportSource{Source: tar, SourceName: "-"}, "localhost/examples", client.ImageImportOptions{Changes: []string{
-		`CMD ["./start.sh"]`, "WORKDIR /test/oracle/services/tomcat-g1-17", "USER 1000:1000", `ENV PORT=8080 ADDRESS=0.0.0.0 PATH=/usr/bin _JAVA_OPTIONS="` + options + `"`}})
+		`CMD ["./start.sh"]`, "WORKDIR /test/oracle/services/tomcat-g1-17", "USER 1000:1000", "ENV PORT=8080", "ENV ADDRESS=0.0.0.0", "ENV PATH=/usr/bin", "ENV _JAVA_OPTIONS=" + options}})
 	l.must(err)
 	_, err = io.Copy(io.Discard, progress)
 	l.must(errors.Join(err, progress.Close()))

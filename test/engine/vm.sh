@@ -36,23 +36,11 @@ cp --archive "$system" "$work/root"
 mkdir -p "$work/root$PLIMSOLL_ENGINE" "$work"/root/{dev,proc,run,sys}
 engine='dockerd --host unix:///run/docker.sock --ip6tables=false'
 if [ "${ENGINE:-}" = podman ]; then
-  repository=$(realpath "$(dirname "$0")/../..")
-  podman=$repository/.cache/podman # its programs know this path, so the virtual machine has it too
-  (cd "$repository" && test/oracle/services/conda-install.sh .cache/podman podman=5.8.2 aardvark-dns libsqlite)
+  podman=$("$(dirname "$0")/podman.sh" "$work/root/etc" /usr/bin/crun) # its programs know this path, so the virtual machine has it too
   mkdir -p "$work/root$podman"
   cp --archive "$podman/." "$work/root$podman"
-  cp --archive "$podman/etc/containers" "$work/root/etc"
   touch "$work"/root/etc/{hosts,resolv.conf}
-  cat >"$work/root/podman.conf" <<SETTINGS
-[engine]
-runtime = "/usr/bin/crun"
-cgroup_manager = "cgroupfs"
-events_logger = "file"
-helper_binaries_dir = ["$podman/bin", "$podman/lib/podman"]
-[network]
-firewall_driver = "none"
-SETTINGS
-  engine="HOME=/root PATH=$podman/bin:\$PATH CONTAINERS_CONF=/podman.conf podman system service --time 0 unix:///run/docker.sock"
+  engine="HOME=/root PATH=$podman/bin:\$PATH CONTAINERS_CONF=/etc/podman.conf podman system service --time 0 unix:///run/docker.sock"
 fi
 install /dev/stdin "$work/root/init" <<INIT
 #!/bin/sh -e
