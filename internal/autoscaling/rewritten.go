@@ -113,12 +113,9 @@ func (m Metric) WithTarget(target float64) Metric {
 // TargetKey is the key of a trigger's metadata that has its target. KEDA's scalers differ in it.
 func (m Metric) TargetKey() string {
 	metadata, _ := m.Written["metadata"].(object)
-	for _, key := range []string{"threshold", "targetValue", "queryValue", "targetMetricValue", "thresholdValue", "targetQueryValue", "value"} {
-		if metadata[key] != nil {
-			return key
-		}
-	}
-	return "threshold"
+	keys := []string{"threshold", "targetValue", "queryValue", "targetMetricValue", "thresholdValue", "targetQueryValue", "value"}
+	key, _ := lists.Find(keys, func(key string) bool { return metadata[key] != nil })
+	return cmp.Or(key, "threshold")
 }
 
 // Source is the key under which an HPA describes m: "pods" for the type Pods.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -68,11 +69,10 @@ func write(r *record, e *objects.Edit, spec core.PodSpec, tuned []scenarios.Cont
 }
 
 // SettingsIn are the requests and limits of the containers that run as long as the Pod.
-func SettingsIn(spec core.PodSpec) (all trial.Settings) {
-	for _, c := range kubernetes.LongRunning(spec) {
-		all = append(all, trial.ContainerSettings{Container: c.Name, Resources: kubernetes.Resources(c.Resources)})
-	}
-	return all
+func SettingsIn(spec core.PodSpec) trial.Settings {
+	return lists.Map(kubernetes.LongRunning(spec), func(c core.Container) trial.ContainerSettings {
+		return trial.ContainerSettings{Container: c.Name, Resources: kubernetes.Resources(c.Resources)}
+	})
 }
 
 // requested takes the limit for a request that is not set, as the API server does.
@@ -105,10 +105,9 @@ func inWords(r scenarios.Resources) string {
 // WriteSettings changes these containers without a record. It returns the requests of the whole Pod that it removes, because they
 // would hide the new ones.
 func WriteSettings(e *objects.Edit, spec core.PodSpec, settings trial.Settings) (removed map[trial.Resource]int64, err error) {
-	var containers []scenarios.Container
-	for _, s := range settings {
-		containers = append(containers, scenarios.Container{Name: s.Container, Tune: true})
-	}
+	containers := lists.Map(settings, func(s trial.ContainerSettings) scenarios.Container {
+		return scenarios.Container{Name: s.Container, Tune: true}
+	})
 	removed = map[trial.Resource]int64{}
 	for _, r := range overriding(spec, containers, settings) {
 		removed[r] = trial.Settings{{Resources: podLevel(spec)}}.Request(trial.Limit{Resource: r})
