@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -91,7 +92,8 @@ func (l laptop) files() (all []string) {
 	l.must(filepath.Walk(l.folder, func(path string, info fs.FileInfo, err error) error {
 		if name := strings.TrimPrefix(path, l.folder); err == nil && name != "" && !strings.Contains(name, "plimsoll") && !strings.HasPrefix(name, "/.") {
 			content, _ := os.ReadFile(path)
-			all = append(all, fmt.Sprintf("%s %x %v %v", name, sha256.Sum256(content), fs.FormatFileInfo(info), info.ModTime()))
+			owner := info.Sys().(*syscall.Stat_t)
+			all = append(all, fmt.Sprintf("%s %x %v %v %d:%d", name, sha256.Sum256(content), fs.FormatFileInfo(info), info.ModTime(), owner.Uid, owner.Gid))
 		}
 		return err
 	}))
@@ -135,6 +137,9 @@ func TestMountedFilesOutliveAKill(t *testing.T) {
 	db := l.writeMounted()
 	if _, out := l.killAt("check compose.yaml --service web", "db"); !strings.Contains(out, "my-db") || !strings.Contains(out, "postmaster.pid") {
 		t.Errorf("the running database is not named:\n%s", out)
+	}
+	if _, err := os.Stat(l.folder + "/logs"); err == nil {
+		t.Error("the missing folder was made")
 	}
 	l.stop(db)
 	defer l.hasFiles(l.files())
@@ -202,6 +207,24 @@ func TestMountDoesNotFollowALinkOutOfACopy(t *testing.T) {
 	l.write("web.plimsoll.compose.yaml", `services: {web: {image: localhost/shop, user: "0", volumes: ["./site:/site", "./site/current:/current"],
   command: [sh, -c, 'echo >/current/new; exit 1']}}`)
 	l.run("check web.plimsoll.compose.yaml --service web", 2, "link current")
+}
+
+func TestUnusedVolumeAndItsCopyKeepTheOwner(t *testing.T) {
+	l := newLaptop(t)
+	made, err := l.api.VolumeCreate(t.Context(), client.VolumeCreateOptions{Name: "unused"})
+	l.must(err)
+	if !strings.HasPrefix(made.Volume.Mountpoint, engineFolder) {
+		t.Skip("the volume is in a virtual machine")
+	}
+	defer l.holds(l.contents())
+	l.must(os.Chown(made.Volume.Mountpoint, 999, 999))
+	l.write("compose.yaml", `services: {web: {image: localhost/shop, volumes: ["unused:/mine"], command: [sh, -c, '[ -O /mine ] && echo is mine; exit 1']}}
+volumes: {unused: {external: true}}`)
+	l.run("check compose.yaml --service web", 1, "is mine")
+	info, err := os.Stat(made.Volume.Mountpoint)
+	if l.must(err); info.Sys().(*syscall.Stat_t).Uid != 999 {
+		t.Error("the user's volume has another owner")
+	}
 }
 
 func TestContainerIsThatOfCompose(t *testing.T) {

@@ -44,8 +44,8 @@ echo '{}' >"$work/daemon.json"
 engine=(dockerd --host "$DOCKER_HOST" --config-file "$work/daemon.json" --data-root "$work/data" --cgroup-parent "/$name"
   --exec-opt native.cgroupdriver=cgroupfs)
 if [ "${ENGINE:-}" = podman ]; then
-  if [ -n "$(find /sys/fs/cgroup -maxdepth 2 -name libpod_parent)" ]; then
-    echo 'another Podman has the cgroup libpod_parent: add VM=1'
+  if [ -n "$(find /sys/fs/cgroup -name libpod_parent)" ]; then
+    echo 'the cgroup libpod_parent exists, from another Podman or a killed test: add VM=1, or remove it'
     exit 1
   fi
   name=libpod_parent podman=$("$(dirname "$0")/podman.sh" "$work/etc" runc)
@@ -53,7 +53,7 @@ if [ "${ENGINE:-}" = podman ]; then
 fi
 # shellcheck disable=SC2016 # the inner shell expands them
 PATH=$programs/usr/sbin:$programs/usr/bin:$PATH unshare --net --pid --mount-proc --kill-child bash -ec '
-  for folder in /run /opt /var/lib /var/cache /dev/shm; do mount -t tmpfs tmpfs $folder; done
+  for folder in /run /opt ${ENGINE:+/var/lib /var/cache /dev/shm}; do mount -t tmpfs tmpfs $folder; done
   mount -t overlay -o "lowerdir=/etc,upperdir=$0/etc,workdir=$0/overlay" overlay /etc # dockerd writes a key there
   ip link set lo up
   "$@" &

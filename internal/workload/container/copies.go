@@ -37,9 +37,13 @@ func (p *Project) save(ctx context.Context, o *compose.Original, to string) erro
 	from := []mount.Mount{{Type: mount.TypeBind, Source: o.Source, Target: "/data", ReadOnly: true}}
 	if o.IsVolume {
 		from[0].Type = mount.TypeVolume
-		if _, err := p.api.VolumeInspect(ctx, o.Source, client.VolumeInspectOptions{}); err != nil { // a mount would make it
+		if found, err := p.api.VolumeInspect(ctx, o.Source, client.VolumeInspectOptions{}); err != nil { // a mount would make it
 			return fault.BadInput(fmt.Errorf("%w: make it, or add --empty %s", err, shell.Word(o.Name)))
+		} else if v := found.Volume; p.podman && v.Driver == "local" && len(v.Options) == 0 { // Podman gives an unused volume to its first user
+			from[0].Type, from[0].Source = mount.TypeBind, v.Mountpoint
 		}
+	} else if _, missing := os.Stat(o.Source); p.podman && runtime.GOOS == "linux" && errors.Is(missing, os.ErrNotExist) {
+		from = nil // Podman would make the folder. Without the mount, the copy fails as with Docker.
 	}
 	for _, part := range slices.DeleteFunc(slices.Clone(o.Empty), func(part string) bool { return part == "." }) { // an empty volume hides it
 		from = append(from, p.data(ctx, "nothing", part))
@@ -51,7 +55,7 @@ func (p *Project) save(ctx context.Context, o *compose.Original, to string) erro
 			return filepath.SkipDir // Podman reads through the volume that hides it
 		}
 		if size == 0 && h.Typeflag != tar.TypeDir {
-			h.Name, o.IsFile = "data/file", true
+			h.Name, o.IsFile, part = "data/file", true, filepath.Base(o.Source)
 		}
 		if o.IsFile && len(o.Empty) > 0 {
 			h.Size = 0
@@ -60,7 +64,7 @@ func (p *Project) save(ctx context.Context, o *compose.Original, to string) erro
 			p.Say(fmt.Sprintf("warning: %s holds %s, so a database may be running there, and its copy may be damaged. Stop it first, or %s", o.Name, part, remedy))
 		}
 		// All may write a folder that a virtual machine shares. MySQL ignores settings that all may write.
-		if slices.Contains(o.Empty, part) || runtime.GOOS != "linux" && !o.IsVolume && path.Ext(cmp.Or(part, o.Source)) != ".cnf" {
+		if slices.Contains(o.Empty, part) || runtime.GOOS != "linux" && !o.IsVolume && path.Ext(part) != ".cnf" {
 			h.Mode |= h.Mode&0o700>>3 | h.Mode&0o700>>6
 		}
 		if h.Typeflag == tar.TypeSymlink && slices.ContainsFunc(o.Mounted, func(m string) bool { return strings.HasPrefix(m+"/", part+"/") }) {
