@@ -20,6 +20,8 @@ type call struct {
 	host string
 	// origin such as https://shop.example; empty: not known.
 	origin string
+	// client is the end user as well as a log tells: the first of X-Forwarded-For, else the sender. Empty: not known.
+	client string
 	// target is the path with the query, as sent.
 	target string
 	// status is 0 if it is not known, or noReply.

@@ -6,36 +6,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/input/recorded"
 	"github.com/plimsoll/plimsoll/internal/production"
 )
-
-// Pod is a live one.
-type Pod struct {
-	Name       string
-	Started    time.Time
-	Containers []string
-	// Metrics are where it may serve them, such as "9090/metrics", the likeliest first.
-	Metrics []string
-	// Log has the kubelet's time in each line. Get takes one of Metrics.
-	Log, Get func(ctx context.Context, which string) (io.ReadCloser, error)
-}
-
-// Workload has the sources.
-type Workload struct {
-	production.Live
-	// Ready are all Pods that serve, the oldest first.
-	Ready []Pod
-	// History is nil unless a Prometheus counts its requests; NoHistory says why.
-	History   *production.Reader
-	NoHistory string
-}
 
 // mostPods are read. The others are taken to get as many requests each.
 const mostPods = 3
@@ -54,6 +31,8 @@ type Seen struct {
 	Peak *production.Peak
 	// Looked has a line for each source that had nothing.
 	Looked []string
+	// Doubts are sentences about what may have been misread in the logs.
+	Doubts []string
 }
 
 // Look asks all sources. If none has a request that can be sent, the routes cover nothing.
@@ -61,7 +40,8 @@ func (w Workload) Look(ctx context.Context) Seen {
 	s := Seen{Pods: len(w.Ready)}
 	pods := w.Ready[:min(len(w.Ready), mostPods)]
 	all := float64(len(w.Ready)) / float64(max(len(pods), 1))
-	logs, container, err := w.readLogs(ctx, pods)
+	logs, container, doubts, err := w.readLogs(ctx, pods)
+	s.Doubts = doubts
 	if err != nil {
 		s.Looked = append(s.Looked, "logs: "+err.Error())
 	} else {
@@ -97,30 +77,6 @@ func (w Workload) Look(ctx context.Context) Seen {
 	})
 	s.Routes = joinRarest(s.Routes)
 	return s
-}
-
-// readLogs takes the container that has logged the most requests: a proxy and its service log the same ones.
-func (w Workload) readLogs(ctx context.Context, pods []Pod) (most *recorded.Live, container string, err error) {
-	if len(pods) == 0 {
-		return nil, "", errors.New("no Pod is Ready")
-	}
-	for _, name := range pods[0].Containers {
-		logs := recorded.NewLive(w.Probes, w.Services)
-		for _, pod := range pods {
-			log, failed := pod.Log(ctx, name)
-			if failed == nil {
-				failed = cmp.Or(logs.Read(log), log.Close())
-			}
-			err = cmp.Or(err, failed)
-		}
-		if logs.Calls() > 0 && (most == nil || logs.Calls() > most.Calls()) {
-			most, container = logs, name
-		}
-	}
-	if most == nil {
-		return nil, "", cmp.Or(err, fmt.Errorf("%s logged no request, besides probes and scrapes", strings.Join(pods[0].Containers, " and ")))
-	}
-	return most, container, nil
 }
 
 // fromPrometheus returns no mix if its metric has no routes.
