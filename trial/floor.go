@@ -54,4 +54,5 @@ const (
 	LiveLimit   LiveKind = "limit"   // a higher memory limit that a LimitRange or a VPA gave the live Pods: it counts as today's
 	LiveCache   LiveKind = "cache"   // the configured size of a cache, which will fill: the request and the limit
 	LiveTmpfs   LiveKind = "tmpfs"   // the sizes of its volumes in memory: the limit
+	LiveSaving  LiveKind = "saving"  // what a cache may copy while it saves itself to disk: the limit
 )

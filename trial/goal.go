@@ -26,6 +26,8 @@ type Goal struct {
 	Pods int `json:"workload_replicas,omitempty"`
 	// Reserved for each of them beyond Before.
 	Reserved Reserved `json:"reserved,omitzero"`
+	// GuaranteedPod: the requests and limits of the Pod as a whole make it Guaranteed, whatever its containers have.
+	GuaranteedPod bool `json:"guaranteed_pod,omitempty"`
 	// Startup is how long a replica may take to become Ready; 0: not known.
 	Startup time.Duration `json:"startup_ns,omitempty"`
 	// Shaped: the load can take shapes that the file does not have, such as a burst. That of another program can't.

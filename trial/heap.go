@@ -30,6 +30,8 @@ type Program struct {
 	Heap *Heap `json:"heap,omitempty"`
 	// Cache is absent unless a process is a cache or a database. Its kind is "cache", or "unseen" if its size could not be read.
 	Cache *LiveUse `json:"cache,omitempty"`
+	// Saving is absent unless that cache has a known size, and saves itself to disk. Its kind is "saving".
+	Saving *LiveUse `json:"saving,omitempty"`
 }
 
 // smallHeap is HotSpot's default heap: 96Mi, and 30% more on 64 bits.

@@ -9,4 +9,8 @@ type Reserved struct {
 	// Least is what the Pod reserves in any case, for its init containers. The goal's Sidecars run beside those too.
 	Least    scenarios.Resources `json:"least"`
 	Sidecars []string            `json:"sidecars,omitempty"`
+	// Own are the requests of the Pod as a whole, if they have to stay for it to stay Guaranteed.
+	Own scenarios.Resources `json:"own,omitzero"`
+	// Fargate: each Pod gets a machine of its own from EKS Fargate. Its requests choose the size, and it can't use more.
+	Fargate bool `json:"fargate,omitempty"`
 }

@@ -58,10 +58,12 @@ func (m *liveUse) add(seen ...trial.LiveUse) {
 // addSeenIn takes from a trial the caches that its processes showed, and the peaks and kills of Pods that may be gone since.
 func (m *liveUse) addSeenIn(programs []trial.Program, earlier []trial.LiveUse) {
 	for _, p := range programs {
-		if p.Cache != nil {
-			use := *p.Cache
-			use.Container = p.Container
-			m.add(use)
+		for _, seen := range []*trial.LiveUse{p.Cache, p.Saving} {
+			if seen != nil {
+				use := *seen
+				use.Container = p.Container
+				m.add(use)
+			}
 		}
 	}
 	m.add(slices.DeleteFunc(slices.Clone(earlier), func(u trial.LiveUse) bool { return u.Kind != trial.LivePeak && u.Kind != trial.LiveKilled })...)
@@ -102,7 +104,7 @@ func (r *run) liveFacts() (all []trial.LiveUse) {
 			continue
 		}
 		add(trial.LiveHeld, most)
-		for _, kind := range []trial.LiveKind{trial.LivePeak, trial.LiveKilled, trial.LiveCache, trial.LiveTmpfs} {
+		for _, kind := range []trial.LiveKind{trial.LivePeak, trial.LiveKilled, trial.LiveCache, trial.LiveSaving, trial.LiveTmpfs} {
 			add(kind, r.live.most(l, kind))
 		}
 		if given := r.live.most(l, trial.LiveLimit); given.Amount > r.bed.goal.Before.Limit(l) {

@@ -60,6 +60,8 @@ type sizing struct {
 func Size(g trial.Goal, f Facts) Sizes {
 	s := sizing{f, g, headroomOf(g, f.Resource)}
 	switch {
+	case g.Reserved.Fargate:
+		return s.onFargate()
 	case f.Resource == trial.Memory:
 		limit := s.memoryLimit()
 		return Sizes{s.memoryRequest(limit.Amount), limit, limit}
@@ -144,7 +146,7 @@ func (s sizing) memoryLimit() Value {
 func (s sizing) configured() (size float64, names string) {
 	var all []string
 	for _, use := range s.Live {
-		if use.Kind == trial.LiveCache || use.Kind == trial.LiveTmpfs {
+		if use.Kind == trial.LiveCache || use.Kind == trial.LiveSaving || use.Kind == trial.LiveTmpfs {
 			size, all = size+float64(use.Amount), append(all, s.text(float64(use.Amount))+" for "+use.Source)
 		}
 	}

@@ -8,8 +8,43 @@ import (
 )
 
 // Scheduled adds a container without a name, so that the requests add up to what the scheduler reserves.
+// On Fargate that is a whole machine.
 func Scheduled(x trial.Reserved, s trial.Settings) trial.Settings {
 	cpu, memory := slices.DeleteFunc(slices.Clone(s), func(c trial.ContainerSettings) bool { return slices.Contains(x.Sidecars, c.Container) }).Requested()
-	return append(slices.Clone(s), trial.ContainerSettings{Resources: scenarios.Resources{
-		CPURequest: max(x.Beside.CPURequest, x.Least.CPURequest-cpu), MemoryRequest: max(x.Beside.MemoryRequest, x.Least.MemoryRequest-memory)}})
+	allCPU, allMemory := s.Requested()
+	rest := scenarios.Resources{
+		CPURequest:    max(x.Beside.CPURequest, x.Least.CPURequest-cpu, x.Own.CPURequest-allCPU),
+		MemoryRequest: max(x.Beside.MemoryRequest, x.Least.MemoryRequest-memory, x.Own.MemoryRequest-allMemory),
+	}
+	if x.Fargate {
+		machineCPU, machineMemory := fargateMachine(allCPU+rest.CPURequest, allMemory+rest.MemoryRequest)
+		rest = scenarios.Resources{CPURequest: machineCPU - allCPU, MemoryRequest: machineMemory - allMemory}
+	}
+	return append(slices.Clone(s), trial.ContainerSettings{Resources: rest})
+}
+
+// fargateMachine is the smallest that holds these requests, or the requests themselves if none does.
+// Source: Amazon EKS User Guide, "Understand Fargate Pod configuration details".
+func fargateMachine(cpu scenarios.MilliCPU, memory scenarios.Bytes) (scenarios.MilliCPU, scenarios.Bytes) {
+	const gib, forKubelet = scenarios.GiB, 256 * scenarios.MiB
+	for _, size := range []struct {
+		cpu               scenarios.MilliCPU
+		least, most, step scenarios.Bytes
+	}{
+		{250, gib / 2, gib / 2, gib},
+		{250, gib, 2 * gib, gib},
+		{500, gib, 4 * gib, gib},
+		{1000, 2 * gib, 8 * gib, gib},
+		{2000, 4 * gib, 16 * gib, gib},
+		{4000, 8 * gib, 30 * gib, gib},
+		{8000, 16 * gib, 60 * gib, 4 * gib},
+		{16000, 32 * gib, 120 * gib, 8 * gib},
+	} {
+		for offered := size.least; offered <= size.most; offered += size.step {
+			if size.cpu >= cpu && offered >= memory+forKubelet {
+				return size.cpu, offered
+			}
+		}
+	}
+	return cpu, memory
 }
