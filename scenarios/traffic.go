@@ -44,6 +44,10 @@ type Traffic struct {
 	Assumed []string `json:"assumed,omitempty"`
 	// Learned: the hits are those of the live Pods, which get none of them from a test of a copy.
 	Learned bool `json:"learned,omitempty"`
+	// RateAccepted: the rate is one that Plimsoll suggested, and that the user accepted with Enter. Results say so.
+	RateAccepted bool `json:"rate_accepted,omitempty"`
+	// RepeatRare says which rare hits a search sends again after each load; empty: those that read.
+	RepeatRare Repeat `json:"repeat_rare,omitempty"`
 	// GRPC is nil for other protocols, and for server reflection.
 	GRPC *GRPC `json:"grpc,omitempty"`
 	// Command is a program that sends the hits, with its arguments; empty: Plimsoll sends Hits. ${NAME} is replaced from
@@ -82,6 +86,15 @@ type Arrivals string
 const (
 	Uniform Arrivals = "uniform" // equal gaps
 	Poisson Arrivals = "poisson" // independent exponential gaps with the same mean
+)
+
+// Repeat chooses among rare hits.
+type Repeat string
+
+const (
+	RepeatReads Repeat = "reads"
+	RepeatAll   Repeat = "all"
+	RepeatNone  Repeat = "none"
 )
 
 // Scheme of replicas, which are loaded by their addresses: whoever configures TLS expects it, unless only a log-in elsewhere needs it.
@@ -165,7 +178,13 @@ func trafficFields(t *Traffic, messages *[]Hit) []field {
 		{key: "assumed", value: list(&t.Assumed, 0, func(s *string) value { return scalar(s, choice(AssumedPath, AssumedRate)) }),
 			doc: "What Plimsoll [guessed](kubernetes.md#what-is-sent). Guessed traffic may be too light, so Plimsoll recommends no less than the live Pods use. Delete this key once the traffic is realistic."},
 		{key: "learned", value: scalar(&t.Learned, yesNo()),
-			doc: "The requests come from the live Pods' logs or metrics. Before it tests a copy, Plimsoll then does not try each GET on a live Pod."},
+			doc: "The requests come from the live Pods' logs or metrics. Plimsoll then lists them all in its plan, tries none on a live Pod, and keeps their data out of reports."},
+		{key: "rate_accepted", value: scalar(&t.RateAccepted, yesNo()),
+			doc: "The rate is one that Plimsoll suggested and you accepted with Enter, so results warn of it. " +
+				"Delete this key once you know the peak."},
+		{key: "repeat_rare", value: scalar(&t.RepeatRare, choice(RepeatReads, RepeatAll, RepeatNone)),
+			doc: "Which [rare requests](rate-and-slos.md#rare-requests) `tune` repeats after each trial. " +
+				"Default: reads, so no write is repeated."},
 		{key: "protocol", value: scalar(&t.Protocol, choice(HTTP1, HTTP2, GRPCP)),
 			doc: "How requests are sent. http/2 and grpc use TLS for https URLs, and cleartext HTTP/2 (h2c) otherwise."},
 		{key: "timeout", value: scalar(&t.Timeout, duration(time.Millisecond, time.Hour)), doc: "How long a request may take once it is sent."},
@@ -379,6 +398,7 @@ func validPath(text string) bool {
 // in it: of headers, data and marked bodies it has only names, counts and lengths.
 func (t Traffic) Digest() string {
 	t.URL, t.TLS.CAFile, t.TLS.CertFile, t.TLS.KeyFile, t.Assumed, t.Learned = "", "", "", "", nil, false
+	t.RateAccepted, t.RepeatRare = false, ""
 	if t.GRPC != nil {
 		t.GRPC = &GRPC{ProtoFiles: lists.Map(t.GRPC.ProtoFiles, filepath.Base)}
 	}

@@ -58,7 +58,7 @@ func (s *session) openDocker(ctx context.Context, file scenarios.File, p plan) (
 	if err != nil {
 		return nil, err
 	}
-	s.tell.Notice(dockerPlan(engine.Host, source, file, originals, risks))
+	s.tell.Notice(dockerPlan(engine.Host, source, file, p, originals, risks))
 	options := container.Options{Workload: *w, Originals: originals, Version: s.Version, Say: s.tell.Notice, NameOf: func(service string) string { return service }}
 	if len(w.Containers) > 1 {
 		options.NameOf = func(service string) string { return trial.Workload{Name: service}.Qualified(service) }
@@ -88,7 +88,10 @@ func (s *session) openDocker(ctx context.Context, file scenarios.File, p plan) (
 	return b, nil
 }
 
-func dockerPlan(host string, source *types.Project, file scenarios.File, originals map[string]*compose.Original, risks []compose.Risk) string {
+func dockerPlan(
+	host string, source *types.Project, file scenarios.File, p plan,
+	originals map[string]*compose.Original, risks []compose.Risk,
+) string {
 	var tested, copied, warnings []string
 	for _, c := range file.Workload.Containers {
 		tested = append(tested, c.Name)
@@ -105,7 +108,7 @@ func dockerPlan(host string, source *types.Project, file scenarios.File, origina
 	}
 	return cluster.EnginePlan(host, [][3]string{{"reads", strings.Join(file.Workload.Compose, ", ")}, {"starts", starts},
 		{"skips", strings.Join(source.DisabledServiceNames(), ", "), ". If the test needs such a service, add --with NAME"},
-		{"copies", strings.Join(slices.Sorted(slices.Values(copied)), ", "), "; the trials write only to the copies"}}, file, warnings)
+		{"copies", strings.Join(slices.Sorted(slices.Values(copied)), ", "), "; the trials write only to the copies"}}, file, p.Search, warnings)
 }
 
 // setServices sets the goal. Several services are an application, in which each is a workload with one container.

@@ -42,8 +42,8 @@ func (i inspection) plan(ctx context.Context) (kube.Plan, error) {
 }
 
 func (i inspection) agree(ctx context.Context, text *planLines) error {
-	if rare := runner.RareHits(i.workload.File()); len(rare) > 0 && i.Trials.Search {
-		text.line("repeats", "%s %d times after each trial, %d at the same time", units.Count(len(rare), "rare request"), loadgen.VolleyRounds*loadgen.VolleyAtOnce, loadgen.VolleyAtOnce)
+	if i.Trials.Search {
+		text.repeats(i.workload.File())
 	}
 	if i.execs() {
 		text.line("runs", "cat in the live Pods, to read their memory peak from the kernel; --exec=false turns that off")
@@ -95,6 +95,25 @@ func (b *planLines) sends(file scenarios.File, estimate Estimate) {
 		text += fmt.Sprintf("; briefly up to %s (%s if it has an HPA)", units.Rate(trial.BurstFactor*peak), units.Rate(tuner.MostScaling*peak))
 	}
 	b.line("sends", "%s", text)
+}
+
+// repeats names the rare requests that a search sends again, and those that the file would have to allow.
+func (b *planLines) repeats(file scenarios.File) {
+	names := func(hits []scenarios.Hit) string {
+		return reports.Clean(strings.Join(lists.Map(hits, scenarios.Hit.Route), ", "))
+	}
+	repeated, spared := runner.RareHits(file)
+	word := "repeats"
+	if len(repeated) > 0 {
+		b.line(word, "each rare request %d times after each trial, %d at once: %s",
+			loadgen.VolleyRounds*loadgen.VolleyAtOnce, loadgen.VolleyAtOnce, names(repeated))
+		b.line("", "\"traffic.repeat_rare: none\" in the scenario file turns that off")
+		word = ""
+	}
+	if len(spared) > 0 {
+		b.line(word, "no write, so the memory limit may not cover these rare requests: %s", names(spared))
+		b.line("", "\"traffic.repeat_rare: all\" repeats them too, with any log-in, setup and teardown")
+	}
 }
 
 // alerts says what monitoring sees of a copy, whose trials fail on purpose.
@@ -195,7 +214,7 @@ func (b *planLines) assumed(file scenarios.File) {
 }
 
 // EnginePlan is that of a run in a container engine, in the same shape as the plans for a cluster.
-func EnginePlan(host string, rows [][3]string, file scenarios.File, warnings []string) string {
+func EnginePlan(host string, rows [][3]string, file scenarios.File, search bool, warnings []string) string {
 	b := &planLines{}
 	fmt.Fprintf(&b.short, "plimsoll tests containers of its own in the engine at %s, and removes them\n", host)
 	for _, row := range rows { // a word, names, and a remark on them
@@ -205,6 +224,9 @@ func EnginePlan(host string, rows [][3]string, file scenarios.File, warnings []s
 	}
 	b.sends(file, Estimate{})
 	b.assumed(file)
+	if search {
+		b.repeats(file)
+	}
 	b.line("expects", "%s", sloText(file.SLOs))
 	b.line("shares", "whatever these containers call outside. What the requests do there is real")
 	b.line("", "timers, consumers and migrations also run in these containers")
@@ -219,9 +241,7 @@ func sent(file scenarios.File) string {
 	if file.Traffic.Queue != nil {
 		return sentMessages(file)
 	}
-	names := lists.Map(file.Traffic.Hits, func(h scenarios.Hit) string {
-		return strings.TrimSpace(reports.Clean(h.Method + " " + strings.ReplaceAll(h.Path, "{{.path}}", "…")))
-	})
+	names := lists.Map(file.Traffic.Hits, func(h scenarios.Hit) string { return reports.Clean(h.Route()) })
 	if most := 3; len(names) > most {
 		names = append(names[:most], fmt.Sprintf("%d more", len(names)-most))
 	}

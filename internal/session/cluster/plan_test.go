@@ -101,3 +101,16 @@ func TestPlanStatesTheUsers(t *testing.T) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
+
+func TestPlanNamesTheRareRequests(t *testing.T) {
+	file := guessed(t)
+	file.Traffic.Hits = []scenarios.Hit{{Method: "GET", Path: "/", Weight: 1000},
+		{Method: "GET", Path: "/export/{{.id}}{{.query}}", Weight: 1}, {Method: "POST", Path: "/orders", Weight: 1}}
+	text := &planLines{}
+	text.repeats(file)
+	golden(t, "plan-rare.txt", text.short.String())
+	file.Traffic.RepeatRare, text = scenarios.RepeatNone, &planLines{}
+	if text.repeats(file); text.short.Len() > 0 {
+		t.Errorf("nothing is repeated, and the plan says %q", text.short.String())
+	}
+}

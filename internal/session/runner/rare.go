@@ -3,6 +3,8 @@ package runner
 import (
 	"context"
 	"fmt"
+	"math"
+	"net/http"
 	"slices"
 	"time"
 
@@ -12,22 +14,61 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// RareHits are the kinds of a mix that come less than once a second, so that a short trial says little about them.
-func RareHits(file scenarios.File) []scenarios.Hit {
-	if len(file.Traffic.Hits) < 2 || file.Traffic.Queue != nil {
-		return nil
+// A kind of hit is rare if the busiest is so many times as frequent, and a trial sends it less often than a volley.
+const rareRatio, volleyHits = 10, loadgen.VolleyRounds * loadgen.VolleyAtOnce
+
+// RareHits are the kinds of a mix that a short trial says little about. The file allows a search to send the
+// repeated ones again after each load, and not the spared ones.
+func RareHits(file scenarios.File) (repeated, spared []scenarios.Hit) {
+	traffic := file.Traffic
+	if traffic.Queue != nil || traffic.RepeatRare == scenarios.RepeatNone {
+		return nil, nil
 	}
-	all := 0.0
-	for _, h := range file.Traffic.Hits {
-		all += h.Weight
+	var all, busiest float64
+	for _, h := range traffic.Hits {
+		all, busiest = all+h.Weight, max(busiest, h.Weight)
 	}
-	return slices.DeleteFunc(slices.Clone(file.Traffic.Hits), func(h scenarios.Hit) bool { return h.Weight/all*file.PeakRate() >= 1 })
+	for _, h := range traffic.Hits {
+		inTrial := h.Weight / all * leastHits(file.Scenarios)
+		switch {
+		case h.Weight*rareRatio >= busiest, inTrial >= volleyHits:
+		case traffic.RepeatRare == scenarios.RepeatAll, reads(h) && !writesAround(traffic):
+			repeated = append(repeated, h)
+		default:
+			spared = append(spared, h)
+		}
+	}
+	return repeated, spared
+}
+
+// leastHits is how many hits the smallest of the scenarios sends.
+func leastHits(all []scenarios.Scenario) float64 {
+	least := math.Inf(1)
+	for _, s := range all {
+		hits := 0.0
+		for _, stage := range s.Stages {
+			hits += (stage.From + stage.To) / 2 * stage.For.Seconds()
+		}
+		least = min(least, hits)
+	}
+	return least
+}
+
+// reads is false for a call of gRPC, which may write.
+func reads(h scenarios.Hit) bool {
+	return slices.Contains([]string{"", http.MethodGet, http.MethodHead, http.MethodOptions}, h.Method)
+}
+
+// writesAround is true if the log-in, the setup or the teardown writes. Each volley sends them once more.
+func writesAround(t scenarios.Traffic) bool {
+	t.Hits = nil
+	return slices.ContainsFunc(t.AllHits(), func(h *scenarios.Hit) bool { return !reads(*h) })
 }
 
 // sendRare follows a whole load. So the kernel's peak and the kills of the trial count these hits, and its usage and response times do not.
 func (t *activeTrial) sendRare(ctx context.Context) error {
 	traffic := t.File.Traffic
-	traffic.Hits = RareHits(t.File)
+	traffic.Hits, _ = RareHits(t.File)
 	if !t.SendsRare || len(traffic.Hits) == 0 || t.result == nil || t.stopped != "" || ctx.Err() != nil ||
 		t.step.Purpose == trial.Burst || t.step.Purpose == trial.Scaling {
 		return nil
