@@ -71,6 +71,9 @@ type Plan struct {
 func Run(ctx context.Context, plan Plan) (Result, error) {
 	secrets := redact.New(plan.Traffic.Secrets())
 	r, err := runLoad(ctx, plan, secrets)
+	if plan.Traffic.Learned {
+		r.hideLearned(plan.Traffic.Hits)
+	}
 	return redact.Value(secrets, r), secrets.Error(err)
 }
 

@@ -33,9 +33,18 @@ func warnings(r Run) []string {
 // actionable are the warnings of the start, the last step and its result. Each says what to do.
 func actionable(r Run) []string {
 	if result, ended := r.ended(); ended {
-		return slices.Concat(r.Warnings, r.Result.Warnings, result.Warnings)
+		return slices.Concat(acceptedRate(r), r.Warnings, r.Result.Warnings, result.Warnings)
 	}
-	return r.Warnings
+	return slices.Concat(acceptedRate(r), r.Warnings)
+}
+
+// acceptedRate is a warning if the user has only pressed Enter for the peak rate.
+func acceptedRate(r Run) []string {
+	if !r.File.Traffic.RateAccepted {
+		return nil
+	}
+	return []string{"the tested rate is a suggestion that was accepted with Enter, and not a measured peak: " +
+		"if your peak is higher, run it again with --rate"}
 }
 
 // notes are worth knowing, and ask nothing of the user.

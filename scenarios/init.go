@@ -62,8 +62,8 @@ type Recorded struct {
 	Hits, Load string
 	// AssumedPath and AssumedRate are true for what the recording does not tell; see Traffic.Assumed.
 	AssumedPath, AssumedRate bool
-	// Learned is as in Traffic.
-	Learned bool
+	// Learned and RateAccepted are as in Traffic.
+	Learned, RateAccepted bool
 }
 
 var guessedTraffic = regexp.MustCompile(`(?s)(\ntraffic:.*\n  hits:)(.*?)(\n\n# How much is sent\..*?\nscenarios:\n)(.*?)(\n# What must hold\.)`)
@@ -85,6 +85,9 @@ func (r Recorded) In(file []byte) []byte {
 	keys := assumption(assumed)
 	if r.Learned {
 		keys += "\n  # These requests are those of the live Pods, and go only to the copy.\n  learned: true"
+	}
+	if r.RateAccepted {
+		keys += "\n  # You accepted the suggested rate with Enter. Set the real peak below, then delete this.\n  rate_accepted: true"
 	}
 	// Recorded hits are HTTP, even if a probe is gRPC.
 	traffic := strings.NewReplacer("\ntraffic:", "\ntraffic:"+keys, "\n  protocol: "+string(GRPCP), "\n  protocol: "+string(HTTP1)).
@@ -269,6 +272,8 @@ type Guess struct {
 	Rate    float64
 	SLOs    []string
 	Assumed []string
+	// RateAccepted is as in Traffic. Only Recorded writes it.
+	RateAccepted bool
 	// Worker is for InitWorker.
 	Worker WorkerGuess
 }

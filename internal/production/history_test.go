@@ -50,6 +50,11 @@ func TestWithPrometheus(t *testing.T) {
 			`http_server_requests_seconds_count{kubernetes_namespace="shop",kubernetes_pod_name=%q,method="GET",uri="/actuator/health"}`: 0.5}),
 		one("traefik", map[string]float64{`traefik_service_request_duration_seconds_count{service="traefik",exported_service="shop-traefik-80@kubernetes",pod="of-%s"}`: 1,
 			`traefik_service_request_duration_seconds_count{service="traefik",exported_service="shop-traefik-api-80@kubernetes",pod="of-%s"}`: 5}),
+		one("aspnet", map[string]float64{otel("GET", "books"): 1}),
+		one("older", map[string]float64{`http_server_duration_milliseconds_count{namespace="shop",pod=%q,http_method="GET",http_route="/books"}`: 1}),
+		one("operator", map[string]float64{`http_request_duration_seconds_count{namespace="shop",pod=%q,endpoint="http",method="GET",exported_endpoint="/books"}`: 1}),
+		one("caddy", map[string]float64{`caddy_http_request_duration_seconds_count{namespace="shop",pod=%q,handler="subroute"}`: 1,
+			`caddy_http_request_duration_seconds_count{namespace="shop",pod=%q,handler="reverse_proxy"}`: 1}),
 		one("own.v2", map[string]float64{`hits_total{of=%q}`: 1}),
 	}
 	history := serve(t, end, 30*time.Second, pods...)
@@ -86,7 +91,8 @@ func TestWithPrometheus(t *testing.T) {
 	})
 
 	for name, source := range map[string]string{"istio": "Istio", "linkerd": "Linkerd", "nginx": "ingress-nginx", "own.v2": "--rate-query",
-		"ambient": "Istio", "library": "a Prometheus client library", "grpc": "gRPC", "spring": "Micrometer", "traefik": "Traefik"} {
+		"ambient": "Istio", "library": "a Prometheus client library", "grpc": "gRPC", "spring": "Micrometer", "traefik": "Traefik",
+		"aspnet": "OpenTelemetry", "older": "OpenTelemetry", "operator": "a Prometheus client library", "caddy": "caddy_http_request_duration_seconds"} {
 		t.Run(name, func(t *testing.T) {
 			r, u := open(t, name, map[string]string{"own.v2": "rate(hits_total[2m]) # mine"}[name])
 			if u.Peak.Source != source || len(u.Groups) != 1 {
@@ -95,7 +101,11 @@ func TestWithPrometheus(t *testing.T) {
 			near(t, "peak", u.Peak.Rate, 60, 0.02)
 			near(t, "per hit", u.Groups[0].Fit.PerHit, 0.004, 0.01)
 			mix, err := r.Mix(t.Context())
-			if want := map[string]string{"linkerd": "GET /books", "library": "GET /books", "spring": "GET /books"}[name]; err != nil || fmt.Sprint(mix) != "["+want+"]" {
+			want := ""
+			if strings.Contains("linkerd library spring aspnet older operator", name) {
+				want = "GET /books"
+			}
+			if err != nil || fmt.Sprint(mix) != "["+want+"]" {
 				t.Errorf("mix %v: %v", mix, err)
 			}
 		})

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
-	"github.com/plimsoll/plimsoll/internal/input/recorded"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -22,6 +22,8 @@ type Route struct {
 	Method, Path string
 	// Share of all hits, 0–1.
 	Share float64
+	// Statuses counts its hits by their status of HTTP, or under 0 if that is not known.
+	Statuses map[int]float64
 }
 
 // Mix are the routes, the busiest first.
@@ -39,50 +41,38 @@ func (r *Reader) Mix(ctx context.Context) (Mix, error) {
 	if span.Len() > 1000 && s.query == "" { // the user's query has a window of its own
 		span = prometheus.Last(span.To.Sub(span.From), span.To, 12*span.Step)
 	}
-	all, err := r.history(ctx, s.rateBy(Window(span.Step), label, s.method), span)
+	by := lists.AppendNew([]string{label, s.method}, lists.Map(s.statuses, func(s status) string { return s.label })...)
+	all, err := r.history(ctx, s.rateBy(Window(span.Step), by...), span)
 	if err != nil {
 		return nil, err
 	}
-	counts := map[Route]float64{}
+	counts := map[Series]float64{}
 	for _, series := range all {
+		one := seriesOf(series.Labels[s.method], label, series.Labels)
 		for _, v := range series.Values {
 			if v > 0 {
-				counts[routeOf(series.Labels[s.method], series.Labels[label])] += v
+				counts[one] += v * span.Step.Seconds()
 			}
 		}
 	}
 	return MixOf(counts, r.Probes), nil
 }
 
-func routeOf(method, path string) Route {
-	if first, rest, ok := strings.Cut(path, " /"); ok && methodShape.MatchString(first) { // Linkerd's names, and Go's patterns
-		method, path = first, "/"+rest
-	}
-	return Route{Method: strings.ToUpper(method), Path: path}
-}
-
-// RouteIn is that of a series. It has no path unless a usual label holds one.
-func RouteIn(labels map[string]string) Route {
-	method := cmp.Or(labels["method"], labels["http_request_method"], labels["http_method"], labels["request_method"])
-	for _, label := range append(slices.Clone(routeLabels), "rt_route", "request_operation", "url", "url_rule") {
-		if r := routeOf(method, labels[label]); strings.HasPrefix(r.Path, "/") {
-			return r
-		}
-	}
-	return routeOf(method, "")
-}
-
-// Monitoring is true for a scrape, and for one of these probes.
-func (r Route) Monitoring(probes []string) bool { return recorded.Monitoring(r.Path, probes) }
-
 // MixOf leaves out probes and scrapes. It is nil if no route has a path.
-func MixOf(counts map[Route]float64, probes []string) Mix {
+func MixOf(counts map[Series]float64, probes []string) Mix {
 	var mix Mix
-	total := 0.0
-	for route, n := range counts {
-		if route.Share = n; !route.Monitoring(probes) {
-			mix = append(mix, route)
+	total, places := 0.0, map[Series]int{}
+	for series, n := range counts {
+		if series.Monitoring(probes) {
+			continue
 		}
+		route := Series{Method: series.Method, Path: series.Path}
+		if _, known := places[route]; !known {
+			places[route] = len(mix)
+			mix = append(mix, Route{Method: route.Method, Path: route.Path, Statuses: map[int]float64{}})
+		}
+		mix[places[route]].Share += n
+		mix[places[route]].Statuses[series.Status] += n
 	}
 	if !slices.ContainsFunc(mix, func(r Route) bool { return r.Path != "" }) {
 		return nil
@@ -127,8 +117,7 @@ func (r Route) name() string {
 }
 
 var (
-	notInName   = regexp.MustCompile(`[^a-z0-9]+`)
-	methodShape = regexp.MustCompile(`^[A-Z]+$`)
+	notInName = regexp.MustCompile(`[^a-z0-9]+`)
 	// plainPath has none of the ways in which frameworks write a parameter: {id}, :id, <int:id>, [id], *, or a regular expression.
 	plainPath = regexp.MustCompile(`^/[\pL\pN/._~@,=-]*$`)
 )
@@ -136,11 +125,23 @@ var (
 // Plain is true if its path can be sent as it is.
 func (r Route) Plain() bool { return plainPath.MatchString(r.Path) }
 
+// Succeeded counts its hits that are not known to have failed.
+func (r Route) Succeeded() (hits float64) {
+	for status, n := range r.Statuses {
+		if status < 400 {
+			hits += n
+		}
+	}
+	return hits
+}
+
 // lacks says what a route needs before it can be sent; empty: nothing.
 func (r Route) lacks() string {
 	switch {
 	case !strings.HasPrefix(r.Path, "/"):
 		return "needs a path"
+	case r.Succeeded() == 0:
+		return "always fails in production"
 	case r.Method != "" && r.Method != "GET" && r.Method != "HEAD":
 		return "may write, and needs a body"
 	case !r.Plain():
@@ -177,17 +178,19 @@ func (m Mix) Hits() (hits string, covered float64, missing []string) {
 
 var parameter = regexp.MustCompile(`\(\.:format\)|#val|\{[^/]*\}|<[^/]*>|\[[^/]*\]|:[^/]+|\*+\w*`)
 
-// Matcher tells whether a request goes to the route. Its path may have a query.
+// Matcher tells whether a request goes to the route. Its path may have a query. ASP.NET and Express
+// ignore case.
 func (r Route) Matcher() func(method, path string) bool {
-	parts := parameter.Split(r.Path, -1)
+	required := optionalEnd.ReplaceAllLiteralString(r.Path, "")
+	parts := parameter.Split(required, -1)
 	for i := range parts {
 		parts[i] = regexp.QuoteMeta(parts[i])
 	}
-	rest := `(\?|$)`
+	rest := fmt.Sprintf(`(/[^/]*){0,%d}(\?|$)`, strings.Count(r.Path[len(required):], "/"))
 	if len(parts) > 1 && wildEnd.MatchString(r.Path) {
 		rest = ""
 	}
-	shape, err := regexp.Compile("^" + strings.Join(parts, "[^/]*") + rest)
+	shape, err := regexp.Compile("(?i)^" + strings.Join(parts, "[^/]*") + rest)
 	return func(method, path string) bool {
 		return err == nil && (r.Method == "" || r.Method == method) && shape.MatchString(path)
 	}
@@ -196,8 +199,12 @@ func (r Route) Matcher() func(method, path string) bool {
 // Literal counts the characters of its path that are no parameter.
 func (r Route) Literal() int { return len(parameter.ReplaceAllLiteralString(r.Path, "")) }
 
-// wildEnd takes all that follows, as in /static/** or /static/*filepath.
-var wildEnd = regexp.MustCompile(`/\*+\w*$`)
+var (
+	// wildEnd takes all that follows, as in /static/**, /static/*filepath, /{**rest}, /{rest...} or /<path:rest>.
+	wildEnd = regexp.MustCompile(`/(\*+\w*|\{\*+\w*\}|\{\w+(\.\.\.|:path)\}|<path:\w+>)$`)
+	// optionalEnd may be left out, as in /{action=Index}/{id?} or /:id?.
+	optionalEnd = regexp.MustCompile(`(/(\{[\w:]+(\?|=\w*)\}|:\w+\?))+$`)
+)
 
 // Covered is the share of production's hits whose routes some of these hits go to.
 func (m Mix) Covered(hits []scenarios.Hit) (share float64) {

@@ -147,6 +147,9 @@ func (s Source) rateBy(window time.Duration, labels ...string) string {
 	rates := s.query + "\n" // it may end with a comment
 	if s.query == "" {
 		rates = fmt.Sprintf("rate(%s{%s}[%s])", s.counter, s.matchers, prometheus.Range(window))
+		if label := RepeatedBy(s.counter); label != "" {
+			rates = fmt.Sprintf("max without (%s) (%s)", label, rates)
+		}
 	} else if !strings.Contains(s.query, "#") {
 		rates = s.query
 	}

@@ -34,14 +34,11 @@ func histogram(title, name string, unit time.Duration) Source {
 	return Source{Name: title, counter: name + "_count", buckets: name + "_bucket", unit: unit}
 }
 
-var routeLabels = []string{"route", "http_route", "path", "handler", "uri", "endpoint"}
-
 // custom is a histogram whose labels each program names in its own way.
 func custom(title, name string, unit time.Duration) Source {
 	s := histogram(title, name, unit)
 	s.method, s.routes = "method", routeLabels
-	s.statuses = append(httpStatus("code", "status", "status_code", "statusCode", "http_status", "http_status_code", "http_response_status_code", "response_code"),
-		grpcStatus("grpc_code"), grpcStatus("grpc_status"))
+	s.statuses = append(httpStatus(statusLabels...), grpcStatus("grpc_code"), grpcStatus("grpc_status"))
 	return s
 }
 
@@ -61,8 +58,12 @@ func (w Workload) ofPods(sources ...Source) (all []Source) {
 func (w Workload) sources() [][]Source {
 	otel := histogram("OpenTelemetry", "http_server_request_duration_seconds", time.Second)
 	otel.routes, otel.method, otel.statuses = []string{"http_route"}, "http_request_method", httpStatus("http_response_status_code")
-	pushed := otel // its job is service.namespace/service.name, which a copy has too
-	pushed.matchers = prometheus.Is("job", w.Namespace+"/"+w.Name) + `,instance!~".*-plimsoll-.*"`
+	older := histogram("OpenTelemetry", "http_server_duration_milliseconds", time.Millisecond)
+	older.routes, older.method, older.statuses = otel.routes, "http_method", httpStatus("http_status_code")
+	pushed := []Source{otel, older}
+	for i := range pushed { // their job is service.namespace/service.name, which a copy has too
+		pushed[i].matchers = prometheus.Is("job", w.Namespace+"/"+w.Name) + `,instance!~".*-plimsoll-.*"`
+	}
 
 	// 4191 is the proxy's own port, for probes and scrapes.
 	linkerd := Source{Name: "Linkerd", counter: "response_total", pod: "pod", routes: []string{"rt_route"}, routeCounter: "route_response_total",
@@ -70,7 +71,7 @@ func (w Workload) sources() [][]Source {
 		matchers: `direction="inbound",target_port!="4191",` + w.Pods(), buckets: "response_latency_ms_bucket", unit: time.Millisecond}
 
 	// Both ends of a call report it to Istio. In ambient mode a waypoint does, and the label pod names the waypoint.
-	return [][]Source{w.ofPods(otel), {pushed}, {w.istio("destination", "pod")}, {w.istio("waypoint", "")}, {linkerd},
+	return [][]Source{w.ofPods(otel, older), pushed, {w.istio("destination", "pod")}, {w.istio("waypoint", "")}, {linkerd},
 		w.nginx(), w.ofPods(libraries()...), w.traefik()}
 }
 

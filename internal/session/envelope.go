@@ -104,7 +104,7 @@ type envelopeSearch struct {
 func (c *envelopeSearch) complete(s *subject) error {
 	p, file := &c.Plan, &s.file
 	if p.Peak > 0 {
-		file.Traffic.Assumed = without(file.Traffic.Assumed, scenarios.AssumedRate)
+		confirmRate(&file.Traffic)
 	}
 	p.Peak, p.Today = cmp.Or(p.Peak, file.PeakRate()*float64(s.pods)), max(s.pods, file.Workload.Replicas)
 	p.MaxRate, p.Zones = cmp.Or(p.MaxRate, envelope.DefaultReach*p.Peak), cmp.Or(p.Zones, envelope.DefaultZones)

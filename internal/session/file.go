@@ -25,12 +25,10 @@ type Files struct {
 	// Warn gets what is accepted, but may not be meant. With Lenient, that includes a variable that is not set.
 	Warn    func(text string)
 	Lenient bool
-	// unsaved are files that are not written yet, by path.
-	unsaved map[string][]byte
 }
 
 func (s *session) files() Files {
-	return Files{LookupEnv: s.LookupEnv, Stdin: s.Stdin, Warn: s.tell.Notice, unsaved: cmp.Or(s.learned, &learned{}).files}
+	return Files{LookupEnv: s.LookupEnv, Stdin: s.Stdin, Warn: s.tell.Notice}
 }
 
 // Read also returns the text.
@@ -56,14 +54,6 @@ func (f Files) parse(path string, text []byte) (scenarios.File, error) {
 		f.Warn(p.String())
 	}
 	env := scenarios.Environment{Dir: filepath.Dir(path), LookupEnv: f.LookupEnv, Warn: warn}
-	if len(f.unsaved) > 0 {
-		env.ReadFile = func(path string) ([]byte, error) {
-			if content, has := f.unsaved[filepath.Clean(path)]; has {
-				return content, nil
-			}
-			return input.ReadBytes(path, nil, input.MaxDataFile)
-		}
-	}
 	if f.Lenient {
 		env.Unset = warn
 	}
@@ -78,11 +68,13 @@ func (f Files) parse(path string, text []byte) (scenarios.File, error) {
 }
 
 // WriteNew writes a file, with its folder. It refuses to overwrite one.
-func WriteNew(path string, text []byte) error {
+func WriteNew(path string, text []byte) error { return writeNew(path, text, 0o644) }
+
+func writeNew(path string, text []byte, mode fs.FileMode) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return fault.BadInput(fmt.Errorf("write the file: %w", err))
 	}
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
 	if err != nil {
 		return fault.BadInput(fmt.Errorf("write the file: %w", err))
 	}

@@ -97,6 +97,8 @@ type session struct {
 	again bool
 	// learned is nil unless the traffic comes from the live Pods.
 	learned *learned
+	// shown are the files of learned traffic, as the plan describes them.
+	shown fileSnapshot
 	// foundPrometheus: the user has not named it. noPrometheus is why a search for one has none.
 	foundPrometheus bool
 	noPrometheus    string
@@ -122,7 +124,10 @@ func (s *session) confirm(ctx context.Context) error {
 	case s.ask == nil:
 		return ErrNobodyToAsk
 	}
-	return s.ask(ctx)
+	if err := s.ask(ctx); err != nil {
+		return err
+	}
+	return s.shown.unchanged()
 }
 
 func (s *session) prompt(ctx context.Context, question string) (string, error) {

@@ -26,7 +26,7 @@ type subject struct {
 	file scenarios.File
 	// text of file and flags identifies the run for --resume.
 	text []byte
-	// unsaved: the file was made for an object, and is not written yet.
+	// unsaved: this run has made the file for an object. Unless its traffic was learned, it is not written yet.
 	unsaved bool
 	// pods that the load of the file is for. file has the share of one if a copy is tested.
 	pods int
@@ -49,6 +49,9 @@ func (s *session) readSubject(ctx context.Context) (subject, error) {
 		return subject{}, fault.BadInput(err)
 	}
 	found, err := s.find(ctx, rate)
+	if err == nil && found.file.Traffic.Learned && s.Text == nil {
+		s.shown = snapshotOf(found)
+	}
 	if err == nil {
 		err = fault.BadInput(found.work().override(s.Config, &found))
 	}
@@ -99,7 +102,10 @@ func (s *session) find(ctx context.Context, rate float64) (found subject, err er
 		if found.work().runsToEnd {
 			used = "is used"
 		}
-		s.tell.Notice(found.path + " already exists, and " + used + ". To start over, delete it")
+		if s.File == "" { // a file that the user has named is the user's own
+			used += ". To start over, delete it"
+		}
+		s.tell.Notice(found.path + " already exists, and " + used)
 		return found, nil
 	}
 	found.file, err = s.files().parse(cmp.Or(found.path, s.URL), found.text)
@@ -188,6 +194,11 @@ func (s *session) guess(ctx context.Context, path string, rate float64) ([]byte,
 	return scenarios.InitObject(w, g), nil
 }
 
+// confirmRate is for a rate that the user has given.
+func confirmRate(t *scenarios.Traffic) {
+	t.Assumed, t.RateAccepted = without(t.Assumed, scenarios.AssumedRate), false
+}
+
 func without(all []string, some ...string) []string {
 	return slices.DeleteFunc(slices.Clone(all), func(s string) bool { return slices.Contains(some, s) })
 }
@@ -236,7 +247,7 @@ func (c Config) override(s *subject, rate float64, slos []scenarios.SLO) error {
 	if rate > 0 {
 		s.raised = rate / s.file.PeakRate()
 		s.file = s.file.WithPeak(rate)
-		s.file.Traffic.Assumed = without(s.file.Traffic.Assumed, scenarios.AssumedRate)
+		confirmRate(t)
 		note("--rate", c.Rate)
 	}
 	if len(slos) > 0 {

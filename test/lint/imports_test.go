@@ -91,7 +91,7 @@ var mayImport = map[string][]string{
 	"operator/pod": {"display/redact", "fault", "scenarios", "display/units", "trial", "kubernetes", "workload/kube", "apply/gitops/sources", "apply/gitops", "store/reportdir", "reports", "session", "session/cluster", "session/event",
 		"operator/api", "operator/policy", "operator/archive", "session/cluster/load", "sizing/baseline", "loadgen"},
 	"session/event":  {"trial", "autoscaling", "store/runlog", "reports", "session/runner"},
-	"session/runner": {"workload/group", "scenarios", "trial", "trial/metric", "sizing/runtimes", "autoscaling", "observer", "loadgen", "workload"},
+	"session/runner": {"workload/group", "display/redact", "scenarios", "trial", "trial/metric", "sizing/runtimes", "autoscaling", "observer", "loadgen", "workload"},
 	"reports":        {"display/document", "display/printable", "scenarios", "display/units", "trial", "trial/metric", "sizing/baseline", "autoscaling", "autoscaling/replay", "sizing/capacity", "sizing/envelope", "store/oldkeys", "display/shell", "sizing/ranking", "sizing/policy"},
 }
 

@@ -63,6 +63,17 @@ func (t *Traffic) timelineOf(hosts []*host) timeline {
 
 func (l timeline) seconds() int64 { return l.starts[len(l.starts)-1] - l.starts[0] + l.interval }
 
+// mean is the rate between two times, in seconds since 1970.
+func (l timeline) mean(from, to int64) float64 {
+	var sum int64
+	for start, calls := range l.calls {
+		if start >= from {
+			sum += calls
+		}
+	}
+	return float64(sum) / float64(max(to-from, 1))
+}
+
 // peak is the busiest stretch of a timeline.
 type peak struct{ start, seconds, calls int64 }
 

@@ -24,6 +24,9 @@ type Traffic struct {
 	// takes chooses the calls of a log, and may change them; nil: all are taken.
 	takes func(c *call, line string) bool
 
+	// live is filled if there is takes.
+	live liveSample
+
 	calls int64
 	hosts map[string]*host
 	// pages are the hosts that a HAR file may be about, the most likely first.
@@ -87,6 +90,9 @@ func (t *Traffic) add(c call) {
 	h.calls++
 	if !c.unsent && !t.described {
 		t.count(h, &c)
+	}
+	if t.takes != nil {
+		t.keepLive(&c)
 	}
 	var k *kind
 	switch {

@@ -17,22 +17,38 @@ import (
 // mostPods are read. The others are taken to get as many requests each.
 const mostPods = 3
 
+// mostSent routes become hits, so that a person still reads them all.
+const mostSent = 50
+
+const tooMany = "a test has only the 50 busiest routes"
+
 // Seen is the traffic of a live workload.
 type Seen struct {
 	// Routes begin with the busiest. Source says where their shares come from, and Over how much time that covers.
 	Routes []recorded.Route
 	Source string
 	Over   time.Duration
-	// Highest and Lately are requests per second of all Pods; 0: not known. IsPeak: Highest is that of a day at least.
+	// Highest and Lately are requests per second of all Pods; 0: not known.
 	Highest, Lately float64
-	IsPeak          bool
+	// NoPeak says why Highest may not be the peak of a day; empty: it is.
+	NoPeak string
 	// Pods serve now, and Peak is set if Prometheus tells it.
 	Pods int
 	Peak *production.Peak
 	// Looked has a line for each source that had nothing.
 	Looked []string
-	// Doubts are sentences about what may have been misread in the logs.
+	// Doubts are sentences about what may have been misread, or was guessed.
 	Doubts []string
+	// unusual is the share of the logged requests that are left out for their query or their values.
+	unusual float64
+}
+
+// metric is what Prometheus or the Pods have counted.
+type metric struct {
+	// mix is nil if it has no routes.
+	mix    production.Mix
+	source string
+	over   time.Duration
 }
 
 // Look asks all sources. If none has a request that can be sent, the routes cover nothing.
@@ -40,6 +56,8 @@ func (w Workload) Look(ctx context.Context) Seen {
 	s := Seen{Pods: len(w.Ready)}
 	pods := w.Ready[:min(len(w.Ready), mostPods)]
 	all := float64(len(w.Ready)) / float64(max(len(pods), 1))
+
+	var logged, counted *rates
 	logs, container, doubts, err := w.readLogs(ctx, pods)
 	s.Doubts = doubts
 	if err != nil {
@@ -48,51 +66,89 @@ func (w Workload) Look(ctx context.Context) Seen {
 		s.Routes, s.Over = logs.Routes(), time.Since(logs.Since)
 		s.Source = fmt.Sprintf("the logs of %s in %s", container, units.Count(len(pods), "Pod"))
 		highest, lately := logs.Rates(time.Now())
-		s.Highest, s.Lately, s.IsPeak = all*highest, all*lately, s.Over >= 24*time.Hour
+		logged = &rates{all * highest, all * lately, all * logs.MeanRate(time.Now()), s.Over}
 	}
-	logged := s
-	mix, err := w.fromPrometheus(ctx, &s)
+	for _, r := range s.Routes {
+		s.unusual += r.Unusual
+	}
+
+	m, peak, err := w.fromPrometheus(ctx)
 	if err != nil {
 		s.Looked = append(s.Looked, "Prometheus: "+err.Error())
 	}
-	if mix == nil {
-		if mix, err = w.fromPods(ctx, pods, all, &s); err != nil {
+	if m.mix == nil {
+		if m, counted, err = w.fromPods(ctx, pods, all); err != nil {
 			s.Looked = append(s.Looked, "/metrics: "+err.Error())
 		}
 	}
-	switch joined, fits := join(mix, s.Routes); {
-	case mix == nil:
-	case len(s.Routes) == 0:
-		s.Routes = joined
-	case fits:
-		s.Routes, s.Source = joined, s.Source+", with paths from the logs of "+container
-	default:
-		s.Source, s.Over = logged.Source, logged.Over
+	s.setRates(logged, counted, peak)
+	if !s.takeShares(m, container) && thinLogs(logged, counted) {
+		s.Doubts = append(s.Doubts, "the logs have under half of the requests that the Pods count, "+
+			"so their routes may not be the usual ones")
 	}
 	if len(s.Routes) == 1 && s.Routes[0].Path == "/" && slices.Contains(w.Probes, "/") {
 		s.Routes, s.Looked = nil, append(s.Looked, s.Source+": only the path of the probes")
 	}
-	slices.SortFunc(s.Routes, func(a, b recorded.Route) int {
-		return cmp.Or(cmp.Compare(b.Share, a.Share), cmp.Compare(a.Method+a.Path, b.Method+b.Path))
-	})
-	s.Routes = joinRarest(s.Routes)
+	s.chooseSent()
 	return s
 }
 
-// fromPrometheus returns no mix if its metric has no routes.
-func (w Workload) fromPrometheus(ctx context.Context, s *Seen) (production.Mix, error) {
+// takeShares is false if the routes stay those of the logs.
+func (s *Seen) takeShares(m metric, container string) bool {
+	if m.mix == nil {
+		return false
+	}
+	joined, fits := join(routesOf(m.mix), s.Routes)
+	if !fits {
+		return false
+	}
+	if s.Covered() > 0 {
+		m.source += ", with paths from the logs of " + container
+	}
+	s.Routes, s.Source, s.Over = joined, m.source, m.over
+	return true
+}
+
+// chooseSent keeps the busiest routes, and names them.
+func (s *Seen) chooseSent() {
+	recorded.SortRoutes(s.Routes)
+	sent := 0
+	for i, r := range s.Routes {
+		if r.Unsent != "" {
+			continue
+		}
+		if sent++; sent > mostSent {
+			s.Routes[i].Unsent = tooMany
+		}
+	}
+	if guessed := guessMethods(s.Routes); guessed > 0 {
+		s.Doubts = append(s.Doubts, "the metric names no method, so GET is a guess for "+units.Count(guessed, "route"))
+	}
+	recorded.NameRoutes(s.Routes)
+}
+
+// Covered is the share of production's requests whose routes are sent.
+func (s Seen) Covered() (share float64) {
+	for _, r := range s.Routes {
+		if r.Unsent == "" {
+			share += r.Share
+		}
+	}
+	return min(share, 1)
+}
+
+// fromPrometheus may return a peak with an error: its metric has no routes.
+func (w Workload) fromPrometheus(ctx context.Context) (metric, *production.Peak, error) {
 	if w.History == nil {
-		return nil, errors.New(w.NoHistory)
+		return metric{}, nil, errors.New(w.NoHistory)
 	}
 	peak, err := w.History.Peak(ctx)
 	if err != nil {
-		return nil, err
+		return metric{}, nil, err
 	}
-	s.Peak, s.Highest, s.Lately, s.IsPeak = &peak, peak.Rate, peak.Last, time.Since(peak.Since) >= 24*time.Hour
 	mix, err := w.History.Mix(ctx)
 	if mix == nil {
-		return nil, cmp.Or(err, fmt.Errorf("its metric (%s) names no routes", peak.Source))
+		return metric{}, &peak, cmp.Or(err, fmt.Errorf("its metric (%s) names no routes", peak.Source))
 	}
-	s.Source, s.Over = "Prometheus ("+peak.Source+")", time.Since(peak.Since)
-	return mix, nil
+	return metric{mix, "Prometheus (" + peak.Source + ")", time.Since(peak.Since)}, &peak, nil
 }

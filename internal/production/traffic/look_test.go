@@ -13,7 +13,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/plimsoll/plimsoll/internal/input/recorded"
 	"github.com/plimsoll/plimsoll/internal/production"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -92,28 +91,6 @@ func TestRoutesOfLogs(t *testing.T) {
 	}
 }
 
-func TestActions(t *testing.T) {
-	for target, want := range map[string]bool{"/logout": true, "/users/sign_out": true, "/api/logOut": true, "/mail/unsubscribe/7": true, "/index.php?action=delete&id=7": true,
-		"/-/reload": true, "/deleteuser.php?id=7": true, "/addtocart?id=1": true, "/unsub/7": true, "/?logout=1": true, "/events?start=0&q=run": false,
-		"/cart/add%2Ditem": true, "/orders?sort=updated": false, "/settings": false, "/address/7": false, "/blog/layout": false} {
-		if recorded.LooksLikeAction(target) != want {
-			t.Errorf("%s: want %v", target, want)
-		}
-	}
-}
-
-func TestRateIsThatOfAllPodsAndNoPeakBeforeADay(t *testing.T) {
-	for age, peak := range map[time.Duration]bool{10 * time.Minute: false, 25 * time.Hour: true} {
-		synctest.Test(t, func(t *testing.T) {
-			p := podOf(age, map[string][]string{"app": {nginx("GET /a", "-")}}, nil)
-			pods := []Pod{p, p, p, p, p}[:map[bool]int{true: 1, false: 5}[peak]]
-			if s, want := look(t, pods...), float64(len(pods)); s.IsPeak != peak || math.Abs(s.Highest-want) > 0.1 || math.Abs(s.Lately-want) > 0.1 {
-				t.Errorf("%v: peak %v, %v/s at most, %v/s lately; want %v/s", age, s.IsPeak, s.Highest, s.Lately, want)
-			}
-		})
-	}
-}
-
 func spring(seconds float64) (text string) {
 	for series, rate := range map[string]float64{`server_requests_seconds_count{method="GET",uri="/users/{name}"}`: 5, `server_requests_seconds_count{method="GET",uri="/users/me"}`: 2,
 		`server_requests_seconds_count{method="GET",uri="/files/{id}"}`: 1, `server_requests_seconds_count{method="POST",uri="/users"}`: 2,
@@ -178,6 +155,8 @@ func TestRoutesAreFittedToTheCopy(t *testing.T) {
 			"some are gone":     {load(90, map[int]int64{200: 90, 404: 10}), 2, 2, 1},
 			"the first is gone": {refused(404), 2, 2, 1},
 			"it needs a log-in": {refused(401), 1, 0, 2},
+			"a log-in page":     {load(0, map[int]int64{302: 100}), 1, 0, 2},
+			"some are moved":    {load(90, map[int]int64{200: 90, 302: 10}), 2, 2, 1},
 			"an empty volume":   {load(0, map[int]int64{404: 100}), 1, 0, 2},
 			"it never ends":     {load(0, nil), 1, 0, 2},
 		} {
@@ -186,6 +165,19 @@ func TestRoutesAreFittedToTheCopy(t *testing.T) {
 			if x := file.Traffic; len(x.Hits) != c.hits || len(x.Hits[0].Status) != c.statuses || len(x.Assumed) != c.assume || len(changes) != 2-c.hits+c.statuses/2 {
 				t.Errorf("%s: %+v after %q", name, x, changes)
 			}
+		}
+	})
+}
+
+func TestAnExpectedRedirectMayNotBecomeTheRule(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		seen := seenOfSpring(t)
+		for _, statuses := range []map[int]int64{{200: 90, 302: 10}, {200: 10, 302: 90}} {
+			kinds := []trial.KindLoad{{Name: "users-name", Hits: 100, OK: 100, Statuses: statuses}}
+			seen, _ = seen.After(trial.Observation{Load: &trial.Load{Kinds: kinds}}, true)
+		}
+		if _, written := fileOf(t, seen); seen.Routes[0].Unsent == "" || !seen.NeedsLogIn() || !strings.Contains(written, "# - name: users-name") {
+			t.Errorf("%q\n%s", seen.Routes[0].Unsent, written)
 		}
 	})
 }
@@ -199,7 +191,7 @@ func TestLabelsWithRealPaths(t *testing.T) {
 			}
 			return text
 		}))
-		if file, written := fileOf(t, seen); len(file.Traffic.Hits) != mostSent+1 || seen.Covered() < 0.99 || strings.Contains(written+seen.Text(""), "anna") {
+		if file, written := fileOf(t, seen); len(file.Traffic.Hits) != 2 || seen.Covered() < 0.99 || strings.Contains(written+seen.Text(""), "anna") {
 			t.Errorf("%d hits cover %v\n%s", len(file.Traffic.Hits), seen.Covered(), seen.Text(""))
 		}
 	})

@@ -29,20 +29,56 @@ const (
 )
 
 var (
-	requestCounter = regexp.MustCompile(`^[\w:]*(requests?|response)_[\w:]*(total|count)[{ ]`)
-	otherCounter   = regexp.MustCompile(`^[\w:]*(client|outbound|outgoing|upstream|promhttp|size|bytes|error|exception|fail|active)`)
+	requestCounter = regexp.MustCompile(`^[\w:]*(requests?|response|http_server_duration)_[\w:]*(total|count)[{ ]`)
+	otherCounter   = regexp.MustCompile(`^[\w:]*(client|outbound|outgoing|upstream|promhttp|size|bytes|error|exception|fail|active|_admin_)`)
 	servedCounter  = regexp.MustCompile(`http|^istio_requests_total$|^response_total$`)
 )
 
 // counts are the requests of a Pod since its start, by route.
-type counts map[production.Route]float64
+type counts map[production.Series]float64
 
-// fromPods reads the Pods' own metrics twice. The mix is nil if they have no routes. all Pods get so many times their requests.
-func (w Workload) fromPods(ctx context.Context, pods []Pod, all float64, s *Seen) (production.Mix, error) {
-	if len(pods) == 0 || len(pods[0].Metrics) == 0 {
-		return nil, errors.New("no Ready Pod has a port")
+// fromPods reads the Pods' own metrics twice. all Pods get so many times their requests. It may return rates with an
+// error: the metric has no routes.
+func (w Workload) fromPods(ctx context.Context, pods []Pod, all float64) (metric, *rates, error) {
+	at, name, err := w.findCounter(ctx, pods)
+	if err != nil {
+		return metric{}, nil, err
 	}
-	var at, metric string
+	var readings [2]counts
+	var times [2]time.Time
+	r := &rates{over: time.Since(pods[0].Started)}
+	for i := range readings {
+		sleep.For(ctx, time.Duration(i)*readingsApart)
+		readings[i], r.mean = counts{}, 0
+		for _, pod := range pods {
+			page, err := w.scrape(ctx, pod, at)
+			if err != nil || page == nil {
+				return metric{}, nil, cmp.Or(err, fmt.Errorf("the Pod %s does not answer at port %s", pod.Name, at))
+			}
+			for series, n := range page[name] {
+				readings[i][series] += n
+			}
+			r.mean += all * page[name].sum() / max(time.Since(pod.Started), readingsApart).Seconds()
+		}
+		times[i] = time.Now()
+	}
+	r.lately = all * (readings[1].sum() - readings[0].sum()) / times[1].Sub(times[0]).Seconds()
+	if r.lately < 0 { // a Pod has restarted
+		r.lately = r.mean
+	}
+	r.highest = r.lately
+	mix := production.MixOf(readings[1], w.Probes)
+	if mix == nil {
+		return metric{}, r, fmt.Errorf("%s names no routes", name)
+	}
+	return metric{mix, fmt.Sprintf("/metrics of %s (%s)", units.Count(len(pods), "Pod"), name), r.over}, r, nil
+}
+
+// findCounter tells where the Pods count their requests, and in which metric. One with routes is the best.
+func (w Workload) findCounter(ctx context.Context, pods []Pod) (at, metric string, err error) {
+	if len(pods) == 0 || len(pods[0].Metrics) == 0 {
+		return "", "", errors.New("no Ready Pod has a port")
+	}
 	var refused error
 	for _, where := range pods[0].Metrics {
 		page, err := w.scrape(ctx, pods[0], where)
@@ -54,33 +90,10 @@ func (w Workload) fromPods(ctx context.Context, pods []Pod, all float64, s *Seen
 		refused = cmp.Or(refused, err)
 	}
 	if metric == "" {
-		return nil, cmp.Or(refused, fmt.Errorf("no metric at port %s counts requests", strings.Join(pods[0].Metrics, " or ")))
+		ports := strings.Join(pods[0].Metrics, " or ")
+		return "", "", cmp.Or(refused, fmt.Errorf("no metric at port %s counts requests", ports))
 	}
-	var readings [2]counts
-	var times [2]time.Time
-	for i := range readings {
-		sleep.For(ctx, time.Duration(i)*readingsApart)
-		readings[i] = counts{}
-		for _, pod := range pods {
-			page, err := w.scrape(ctx, pod, at)
-			if err != nil || page == nil {
-				return nil, cmp.Or(err, fmt.Errorf("the Pod %s does not answer at port %s", pod.Name, at))
-			}
-			for route, n := range page[metric] {
-				readings[i][route] += n
-			}
-		}
-		times[i] = time.Now()
-	}
-	if lately := all * (readings[1].sum() - readings[0].sum()) / times[1].Sub(times[0]).Seconds(); lately >= 0 && s.Peak == nil { // else one has restarted
-		s.Lately, s.Highest = lately, max(s.Highest, lately)
-	}
-	mix := production.MixOf(readings[1], w.Probes)
-	if mix == nil {
-		return nil, fmt.Errorf("%s names no routes", metric)
-	}
-	s.Source, s.Over = fmt.Sprintf("/metrics of %s (%s)", units.Count(len(pods), "Pod"), metric), time.Since(pods[0].Started)
-	return mix, nil
+	return at, metric, nil
 }
 
 func (c counts) sum() (all float64) {
@@ -108,7 +121,7 @@ func (w Workload) scrape(ctx context.Context, pod Pod, where string) (map[string
 		return nil, err
 	}
 	defer body.Close()
-	page, lines := map[string]counts{}, bufio.NewScanner(io.LimitReader(body, mostBytes))
+	page, lines := newMetricsPage(), bufio.NewScanner(io.LimitReader(body, mostBytes))
 	for lines.Buffer(nil, 1<<20); lines.Scan(); {
 		if !requestCounter.Match(lines.Bytes()) || otherCounter.Match(lines.Bytes()) {
 			continue
@@ -121,15 +134,36 @@ func (w Workload) scrape(ctx context.Context, pod Pod, where string) (map[string
 				for _, l := range m.GetLabel() {
 					labels[l.GetName()] = l.GetValue()
 				}
-				route := production.RouteIn(labels)
-				if n := m.GetUntyped().GetValue(); n > 0 && n < 1e18 && labels["reporter"] != "source" && labels["direction"] != "outbound" && !route.Monitoring(w.Probes) {
-					if page[name] == nil {
-						page[name] = counts{}
-					}
-					page[name][route] += n
-				}
+				page.add(name, labels, m.GetUntyped().GetValue(), w.Probes)
 			}
 		}
 	}
-	return page, nil
+	return page.counters, nil
+}
+
+// metricsPage adds up the lines of one scrape.
+type metricsPage struct {
+	counters map[string]counts
+	// repeated has the most that one of the lines has counted that count the same requests.
+	repeated map[string]float64
+}
+
+func newMetricsPage() metricsPage { return metricsPage{map[string]counts{}, map[string]float64{}} }
+
+func (p metricsPage) add(name string, labels map[string]string, n float64, probes []string) {
+	series := production.SeriesIn(labels)
+	outgoing := labels["reporter"] == "source" || labels["direction"] == "outbound"
+	isCount := n > 0 && n < 1e18
+	if !isCount || outgoing || series.Monitoring(probes) {
+		return
+	}
+	if label := production.RepeatedBy(name); label != "" {
+		delete(labels, label)
+		key := fmt.Sprint(name, labels)
+		n, p.repeated[key] = max(n-p.repeated[key], 0), max(n, p.repeated[key])
+	}
+	if p.counters[name] == nil {
+		p.counters[name] = counts{}
+	}
+	p.counters[name][series] += n
 }

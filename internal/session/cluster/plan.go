@@ -8,6 +8,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/production/traffic"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/loadgen"
@@ -95,6 +96,11 @@ func (b *planLines) sends(file scenarios.File, estimate Estimate) {
 		text += fmt.Sprintf("; briefly up to %s (%s if it has an HPA)", units.Rate(trial.BurstFactor*peak), units.Rate(tuner.MostScaling*peak))
 	}
 	b.line("sends", "%s", text)
+	if file.Traffic.Learned {
+		for _, line := range traffic.Listed(file.Traffic.Hits) {
+			b.line("", "%s", line)
+		}
+	}
 }
 
 // repeats names the rare requests that a search sends again, and those that the file would have to allow.
@@ -242,7 +248,9 @@ func sent(file scenarios.File) string {
 		return sentMessages(file)
 	}
 	names := lists.Map(file.Traffic.Hits, func(h scenarios.Hit) string { return reports.Clean(h.Route()) })
-	if most := 3; len(names) > most {
+	if most := 3; file.Traffic.Learned { // each gets a line of its own
+		names = []string{"these requests of the live Pods"}
+	} else if len(names) > most {
 		names = append(names[:most], fmt.Sprintf("%d more", len(names)-most))
 	}
 	text := fmt.Sprintf("%s, at up to %s/s", strings.Join(names, ", "), units.Number(file.PeakRate()))

@@ -326,6 +326,7 @@ func (t *activeTrial) addContainers(o *trial.Observation, series []observer.Seri
 		}
 	}
 	o.Kills = observer.Classify(ends(t.Workload.Exits()), series, t.fresh, o.Start)
+	hideLearned(o.Kills, t.File.Traffic)
 }
 
 // otherLimits compares the limits in force with those under test; "" if they agree. A limit that could not be read is a

@@ -1,0 +1,88 @@
+package session
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// mostAttempts to fit the expected statuses to the copy: its first answers, its first load, and one to spare.
+// A route that has to go is worth another attempt, as there are only so many.
+const mostAttempts = 3
+
+// fitting ends the run after its first trial, if that shows routes that don't work in the copy.
+type fitting struct {
+	trial.Runner
+	run *run
+}
+
+var errRoutesChanged = errors.New("some routes don't work in the copy")
+
+func (f fitting) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
+	o, err := f.Runner.RunTrial(ctx, step)
+	l := f.run.learned
+	if err != nil || l.fitted || ctx.Err() != nil {
+		return o, err
+	}
+	after, changes := l.After(o, f.run.contents.Header.Goal.AllAtMax(step.Settings))
+	switch {
+	case after.Covered() == 0:
+		o.Invalid = []trial.Doubt{{Kind: trial.HitsRefused, Text: l.noneWorks(after.NeedsLogIn(), changes)}}
+		return o, nil
+	case after.Covered() == l.Covered() && (len(changes) == 0 || l.attempts >= mostAttempts):
+		l.fitted = o.Load != nil && len(o.Kills) == 0
+		return o, nil
+	}
+	l.Seen, l.changes, l.attempts, l.stale = after, append(l.changes, changes...), l.attempts+1, true
+	f.run.tell.Notice(fmt.Sprintf("%s\nthe test starts over, with the routes of %s of production's requests",
+		strings.Join(changes, "\n"), units.Percent(l.Covered())))
+	if err := l.rewrite(); err != nil {
+		f.run.tell.Notice(err.Error())
+	}
+	return o, errRoutesChanged
+}
+
+// noneWorks is one line, as it becomes the verdict of the trial. The file keeps the routes.
+func (l *learned) noneWorks(needsLogIn bool, changes []string) string {
+	if needsLogIn {
+		return fmt.Sprintf("the service needs a log-in, so the copy refuses the live requests. They are saved in %s: "+
+			"add traffic.login there, or an Authorization header with a test user's token", l.path)
+	}
+	return fmt.Sprintf("none of the live requests works in the copy: %s. They are saved in %s",
+		strings.Join(changes[:min(len(changes), 3)], "; "), l.path)
+}
+
+// refit gives a subject the routes that are left.
+func (s *session) refit(subject *subject) error {
+	l := s.learned
+	if l == nil || l.attempts == 0 {
+		return nil
+	}
+	if l.stale {
+		l.stale, s.again = false, true
+	}
+	subject.text = l.text
+	file, err := s.files().parse(subject.path, subject.text)
+	was := subject.file.Traffic
+	if !slices.Contains(was.Assumed, scenarios.AssumedRate) && !was.RateAccepted { // a flag may have given it
+		confirmRate(&file.Traffic)
+	}
+	for i, h := range file.Traffic.Hits { // the rows that the user has agreed to, whatever the files have by now
+		if at := slices.IndexFunc(was.Hits, func(w scenarios.Hit) bool { return w.Name == h.Name }); at >= 0 {
+			file.Traffic.Hits[i].Data = was.Hits[at].Data
+		}
+	}
+	subject.file.Traffic = file.Traffic
+	if a := subject.application; a != nil {
+		for i := range a.files {
+			a.files[i].Traffic = file.Traffic
+		}
+	}
+	return err
+}

@@ -1,0 +1,29 @@
+package runner
+
+import (
+	"regexp"
+
+	"github.com/plimsoll/plimsoll/internal/display/redact"
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// ofMemory is in the lines by which a runtime says that it lacks memory. A verdict needs their words.
+var ofMemory = regexp.MustCompile(`(?i)memory|bad_alloc|reserve enough`)
+
+// hideLearned takes the values of real URLs out of the last output of containers, which often is their access log.
+func hideLearned(kills []trial.Kill, traffic scenarios.Traffic) {
+	if !traffic.Learned || len(kills) == 0 {
+		return
+	}
+	values := redact.LearnedIn(traffic.Hits)
+	for i, k := range kills {
+		kills[i].Output = lists.Map(k.Output, func(line string) string {
+			if ofMemory.MatchString(line) {
+				return redact.Paths(line)
+			}
+			return values.Hide(line)
+		})
+	}
+}
