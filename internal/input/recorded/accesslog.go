@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/input"
 )
 
@@ -19,17 +20,24 @@ type log struct {
 	traffic *Traffic
 	clock   clock
 	table   *table // nil: no line has named columns
-	fields  []field
+	// live is nil unless the log is that of a live Pod.
+	live   *Live
+	doubts *doubts
+	// fields and words are those of the last line.
+	fields []field
+	words  []lineWord
 
 	calls, unreadable int64
 	// problem is that of the first line that gave no call, or of the first with fields.
 	problem error
-	// held are the first calls, until it is known whether this log has statuses.
-	held                 []call
-	decided, hasStatuses bool
+	// held lines wait for the others of their batch.
+	held      []*mention
+	heldBytes int
+	// awaitsStatus is true once a line has had a request without one.
+	awaitsStatus bool
 }
 
-func newLog(t *Traffic) *log { return &log{traffic: t} }
+func newLog(t *Traffic) *log { return &log{traffic: t, doubts: new(doubts)} }
 
 func (l *log) readLines(in *bufio.Reader) error {
 	for n := int64(1); ; n++ {
@@ -85,25 +93,50 @@ func (l *log) take(n int64, line string) {
 		l.table = cmp.Or(l.traffic.fields.tableOf(line), l.table)
 		return
 	}
-	var c call
-	format, err := l.readLine(&c, line, 0)
-	if err != nil {
-		if l.calls == 0 && l.table == nil && n <= 20 && line[0] != '{' {
-			if l.table = l.traffic.fields.tableOf(line); l.table != nil {
-				return
-			}
+	if strings.Contains(line, "\x1b") {
+		line = colours.ReplaceAllLiteralString(line, "")
+	}
+	bare, stamp := cutPrefix(line)
+	var m mention
+	err := l.readLine(&m, line, bare, 0)
+	if err != nil && l.calls == 0 && l.table == nil && n <= 20 && !strings.HasPrefix(bare, "{") {
+		if l.table = l.traffic.fields.tableOf(line); l.table != nil {
+			return
 		}
+	}
+	if err == nil {
+		l.calls++
+		l.awaitsStatus = l.awaitsStatus || m.status == 0
+	} else if !l.awaitsStatus || l.traffic.pattern != nil || !l.readEnding(&m, bare) {
 		l.refuse(n, err)
+		l.doubt(bare, err)
 		return
 	}
-	if l.calls++; l.traffic.takes != nil && !l.traffic.takes(&c, line) {
-		return
+	if l.live != nil {
+		l.live.setTime(&m, stamp)
 	}
-	l.traffic.formats.add(format)
-	if l.decided {
-		l.add(c)
-	} else if l.held = append(l.held, c); len(l.held) == 1000 || len(line) > 4*maxTarget {
-		l.decide()
+	if m.at.IsZero() {
+		m.at = l.clock.read(stamp)
+	}
+	m.line = line
+	m.settleClient()
+	l.hold(m)
+}
+
+// doubt takes a line that gave nothing.
+func (l *log) doubt(line string, problem error) {
+	l.doubts.unread.add(line)
+	l.words = appendWords(l.words[:0], line)
+	isSuspect := looksLikeRequest(l.words)
+	switch {
+	case isErrorOfNginx(line), strings.Contains(line, "OPTIONS * "): // by the latter, Apache wakes its processes
+		isSuspect = false
+	case errors.Is(problem, errRoutePattern): // a list of the routes has no status
+		status, numbers := statusAmong(l.words, 0, 0)
+		isSuspect = status != 0 || len(numbers) > 0
+	}
+	if isSuspect {
+		l.doubts.suspects.add(line)
 	}
 }
 
@@ -114,38 +147,10 @@ func (l *log) refuse(n int64, err error) {
 	}
 }
 
-// decide finds out whether a call without a status is usual in this log. If not, it is the line that announces a call, or
-// a message about one.
-func (l *log) decide() {
-	without := 0
-	for _, c := range l.held {
-		if c.status == 0 {
-			without++
-		}
-	}
-	l.decided, l.hasStatuses = true, without*10 <= len(l.held)*9
-	for _, c := range l.held {
-		l.add(c)
-	}
-	l.held = nil
-}
-
-func (l *log) add(c call) {
-	switch {
-	case c.status == 0 && l.hasStatuses:
-		c.leftOut, c.unsent = withoutStatus, true
-	case c.writes():
-		c.leftOut = noBodies
-	case c.status == 0:
-		c.remark(noStatus, "")
-	}
-	c.headers = nil
-	l.traffic.add(c)
-}
-
 func (l *log) end() error {
-	if !l.decided {
-		l.decide()
+	l.settle(len(l.held))
+	if l.calls > 0 && l.live == nil {
+		l.noteDoubts()
 	}
 	switch {
 	case l.calls == 0 && l.problem == nil:
@@ -154,11 +159,33 @@ func (l *log) end() error {
 		return noCallError{fmt.Errorf("no call can be read: %w", l.problem)}
 	case l.calls == 0:
 		return noCallError{fmt.Errorf("no call can be read: %w. Give an access log, a HAR file, an OpenAPI document or curl commands. "+
-			"For a log in a format of your own, describe a line, as in --pattern %s", l.problem, patternExample)}
+			"For a log in a format of your own, describe a line, as in --pattern %s%s", l.problem, patternExample, l.sample())}
 	case l.problem != nil:
 		l.traffic.unreadable.total += l.unreadable
 		first, _, _ := strings.Cut(l.problem.Error(), ";") // a warning has no room for the list of fields
 		l.traffic.unreadable.name(fmt.Sprintf("%s (%s)", filepath.Base(l.traffic.file), first), 1)
 	}
 	return nil
+}
+
+// sample ends an error with a line that looks like a request, if there is one.
+func (l *log) sample() string {
+	if l.doubts.suspects.lines == 0 {
+		return ""
+	}
+	return "\n  " + l.doubts.notUnderstood()
+}
+
+// noteDoubts adds them to the notes of a recording.
+func (l *log) noteDoubts() {
+	said := l.doubts.ofCounting()
+	if text := l.doubts.notUnderstood(); text != "" {
+		said = append(said, text+". Describe such lines with --field or --pattern")
+	}
+	if l.doubts.repeated > 0 {
+		said = append(said, "each call counts once, and not the "+units.Count(l.doubts.repeated, "further line")+" about them")
+	}
+	for _, text := range said {
+		l.traffic.remarks.of(aboutLogs).nameWhole(filepath.Base(l.traffic.file)+": "+text, 1)
+	}
 }

@@ -18,7 +18,7 @@ type Counts struct {
 	Notes []string
 }
 
-// Counts has every call that the service got, also those that failed. It takes the same host as Write.
+// Counts has every call that users made to the service, also those that failed. It takes the same host as Write.
 func (t *Traffic) Counts() (Counts, error) {
 	chosen, err := t.choose()
 	if err != nil {
@@ -31,6 +31,9 @@ func (t *Traffic) Counts() (Counts, error) {
 	c := Counts{Calls: l.calls, Interval: l.interval, Notes: t.unread()}
 	if chosen.main != nil && len(chosen.hosts) < len(t.hosts) {
 		c.Notes = append(c.Notes, "only the calls to "+printable(chosen.main.name)+" count, "+chosen.why+"; --host takes others")
+	}
+	if probes := t.remarksOn(chosen)[monitoring]; probes != nil {
+		c.Notes = append(c.Notes, "probes, health checks and scrapes do not count: "+units.Count(probes.total, "call"))
 	}
 	if most := slices.MaxFunc(chosen.hosts, func(a, b *host) int { return cmp.Compare(a.untimed, b.untimed) }); most.untimed > 0 {
 		c.Notes = append(c.Notes, "no time can be read in "+units.Count(most.untimed, "call")+", so the rate is too low")

@@ -1,14 +1,16 @@
 package recorded
 
 import (
-	"errors"
 	"fmt"
+	"hash/crc32"
 	"net/url"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/buger/jsonparser"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // field is a named value of a line. The name of one in a JSON object is its path, with dots.
@@ -83,8 +85,17 @@ func (f *fieldNames) meanings(name string) []meaning {
 	return found
 }
 
-// pick takes the best field for each part. A field counts only if its value fits: "status" is often the level of a message.
-func (l *log) pick(fields []field) (e entry) {
+func (e *entry) hasRequest() bool {
+	return e[partRequest] != "" || e[partPath] != "" && e[partMethod] != ""
+}
+
+func (l *log) pick(fields []field) entry {
+	e, _ := l.pickNamed(fields)
+	return e
+}
+
+// pickNamed takes the best field for each part. A field counts only if its value fits: "status" is often the level of a message.
+func (l *log) pickNamed(fields []field) (e, names entry) {
 	var ranks [parts]int
 	for _, f := range fields {
 		if f.value = strings.TrimSpace(f.value); f.value == "" || f.value == "-" {
@@ -92,14 +103,50 @@ func (l *log) pick(fields []field) (e entry) {
 		}
 		for _, m := range l.traffic.fields.meanings(f.name) {
 			if (e[m.part] == "" || m.rank < ranks[m.part]) && (l.traffic.fields.given[m.part] != "" || l.fits(m.part, f)) {
-				e[m.part], ranks[m.part] = f.value, m.rank
+				e[m.part], names[m.part], ranks[m.part] = f.value, f.name, m.rank
 			}
 		}
 	}
 	if e[partQuery] == "" && !strings.Contains(e[partPath], "?") {
 		e[partQuery] = queryObject(fields)
 	}
-	return e
+	return e, names
+}
+
+// pickByValue finds a method and a path under unusual names, if only one value can be each.
+func pickByValue(fields []field, e *entry) bool {
+	var verbs, paths []string
+	for _, f := range fields {
+		if isCommonMethod(f.value) {
+			verbs = lists.AppendNew(verbs[:min(len(verbs), 2)], f.value)
+		}
+		if strings.HasPrefix(f.value, "/") && !strings.Contains(f.value, " ") && !namesFile(f.name) {
+			paths = lists.AppendNew(paths[:min(len(paths), 2)], f.value)
+		}
+	}
+	if len(verbs) != 1 || len(paths) != 1 && e[partPath] == "" {
+		return false
+	}
+	if e[partMethod] = verbs[0]; e[partPath] == "" {
+		e[partPath] = paths[0]
+	}
+	return true
+}
+
+func namesFile(name string) bool {
+	return slices.ContainsFunc([]string{"file", "caller", "source", "refer"}, func(part string) bool {
+		return strings.Contains(strings.ToLower(name), part)
+	})
+}
+
+// numbersAmong may be the status under an unusual name. The name stands in for their column, as fields come and go.
+func numbersAmong(fields []field) (numbers []number) {
+	for _, f := range fields {
+		if value := statusOf(f.value); value != 0 && !namesAmount(f.name) {
+			numbers = append(numbers, number{mostWords + int(crc32.ChecksumIEEE([]byte(f.name))>>2), value})
+		}
+	}
+	return numbers
 }
 
 var methods = []string{"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "CONNECT", "TRACE", "QUERY",
@@ -120,6 +167,8 @@ func (l *log) fits(p part, f field) bool {
 		return len(f.name) > len("query") && !strings.Contains(f.value, " ") || strings.Contains(strings.SplitN(f.value, " ", 2)[0], "=")
 	case partStatus:
 		return readStatus(f.value) != 0 && (f.value != "0" || !strings.EqualFold(f.name, "code"))
+	case partClient, partForwarded:
+		return findAddress(f.value) != ""
 	case partHost: // a bare "host" is as often the machine that logged
 		return !strings.EqualFold(f.name, "host") || strings.Contains(f.value, ".")
 	}
@@ -127,8 +176,11 @@ func (l *log) fits(p part, f field) bool {
 }
 
 func isTarget(text string) bool {
-	start := strings.ToLower(text[:min(len(text), 8)])
-	return strings.HasPrefix(text, "/") || strings.HasPrefix(start, "http://") || start == "https://" || strings.HasPrefix(start, "wss://")
+	if text == "" || text[0] == '/' {
+		return text != ""
+	}
+	scheme, _, has := strings.Cut(text[:min(len(text), len("https://"))], "://")
+	return has && isOneOf(scheme, "http", "https", "wss")
 }
 
 // queryObject writes {"query": {"q": "tea"}} as q=tea.
@@ -152,6 +204,10 @@ func appendJSON(fields []field, path string, object []byte) ([]field, error) {
 			if strings.Count(path, ".") < 6 && len(path)+len(key) < 200 {
 				fields, err = appendJSON(fields, path+string(key)+".", value)
 			}
+		case jsonparser.Array: // as of a header
+			if first, wrong := jsonparser.GetString(value, "[0]"); wrong == nil && strings.HasSuffix(path, "headers.") {
+				fields = append(fields, field{path + string(key), first})
+			}
 		case jsonparser.String:
 			text, wrong := jsonparser.ParseString(value)
 			if wrong != nil { // nginx writes \xHH unless it is told to escape for JSON
@@ -164,7 +220,7 @@ func appendJSON(fields []field, path string, object []byte) ([]field, error) {
 		return err
 	})
 	if err != nil {
-		return fields, errors.New("is not a whole JSON object")
+		return fields, errNoJSON
 	}
 	return fields, nil
 }
@@ -177,7 +233,10 @@ func appendPairs(fields []field, line string) []field {
 	}
 	for _, pair := range splitQuoted(line, between, true) {
 		if name, value, has := strings.Cut(pair, within); has {
-			fields = append(fields, field{name, strings.TrimSuffix(value, ",")})
+			if value = strings.TrimSuffix(value, ","); isTarget(value) { // perhaps the last in braces
+				value = trimTarget(value)
+			}
+			fields = append(fields, field{name, value})
 		}
 	}
 	return fields

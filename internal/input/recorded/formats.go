@@ -31,27 +31,17 @@ const (
 	bareCloudFront = "CloudFront without #Fields"
 )
 
-// formats are tried in order. A line may have any prefix, unless the pattern begins with ^.
+// formats have a host, a cache or a status that only its place tells. Other lines are read word by word.
+// They are tried in order. A line may have any prefix, unless the pattern begins with ^.
 var formats = []format{
 	newFormat("Envoy or Istio", `Z] "`, `^[TIME] REQUEST (?P<status>\d+) [A-Z,-]+ (?:.*" "(?P<host>[^"]*)" "(?:-|[^" ]*[:/][^" ]*)"(?: (?P<upstream>[^" ]+)[^"]*)?$)?`),
 	newFormat("ingress-nginx", `] [`, `[TIME] REQUEST STATUS \S+ "[^"]*" "[^"]*" \d+ [\d.]+ \[(?P<host>[^\]]*)\] \[`),
-	newFormat(commonFormat, `] "`, `^(?P<host>[\d.-]*[A-Za-z][\w-]*[.:][\w.:-]+) [\da-fA-F:.]+(?: \S+){2,3} [TIME] REQUEST STATUS`),
-	newFormat(commonFormat, `] "`, `[TIME] REQUEST (?P<status>\d+)\b`),
+	newFormat(commonFormat, `] "`, `^(?P<host>[\d.-]*[A-Za-z][\w-]*[.:][\w.:-]+) [\da-fA-F:.]+(?: \S+){2,3} [TIME] REQUEST STATUS(?: (?P<size>\d+))?`),
+	newFormat(commonFormat, `] "`, `[TIME] REQUEST (?P<status>\d+)\b(?: (?P<size>\d+))?`),
 	newFormat("HAProxy", `/`, `[TIME] \S+ \S+ (?:-?\d+/){4}\+?\d+ (?P<status>-?\d+) [^"]*REQUEST`),
 	newFormat("AWS load balancer", ` HTTP/`, `:\d+ \S+ -?[\d.]+ -?[\d.]+ -?[\d.]+ (?P<status>\d+|-) \S+ \d+ \d+ REQUEST`),
 	newFormat(bareCloudFront, "\t", `^(?P<date>\S+)\t(?P<time>\S+)(?:\t\S+){3}\tMETHOD\t\S+\tPATH\t(?P<status>\d+)\t\S+\t\S+\t(?P<query>\S+)\t\S+\t(?P<cache>\S+)\t\S+\t(?P<host>\S+)`),
 	newFormat("Nginx Proxy Manager", `[Client `, `[TIME] (?:(?P<cache>\S+) \S+ )?STATUS - METHOD https? (?P<host>\S+) "PATH"`),
-	newFormat("Gin", `[GIN]`, `\[GIN\] (?P<time>[^|]+?) \| *STATUS.*\| *METHOD +"?PATH`),
-	newFormat("a quoted request and its status", `"`, `REQUEST(?: from \S+ -)?[ \t,;|"]+STATUS`), // uvicorn, Django, S3, PHP-FPM, chi
-}
-
-// looseFormats would also match a message within a line of fields, so they are tried after those.
-var looseFormats = []format{
-	newFormat("a status and a quoted request", ` HTTP/`, `\sSTATUS"?(?: \d+| -)? REQUEST`),
-	newFormat("method, path and status", ` `, `\bMETHOD"? +"?PATH"?(?: HTTP/[\d.]+)?(?: -)*(?: responded| status:?| ->| =>)? +STATUS(?:[^.]|$)`), // morgan, Serilog, ASP.NET
-	newFormat("status, method and path", ` `, `\s\[?STATUS\]?:? +METHOD +PATH`),                                                                  // Tornado, PHP
-	newFormat("Rails", `Started `, `Started METHOD "PATH" for `),
-	newFormat("a request without a status", ` HTTP/`, `\bMETHOD PATH HTTP/\d`),
 }
 
 // prefix is what kubectl logs (--prefix, --timestamps), a container runtime or Compose put before a line.
@@ -85,12 +75,21 @@ const (
 	partUpstream // Envoy's cluster
 	partCache
 	partMessage // a whole line of another format
+	partClient
+	partForwarded
+	partAgent
+	partSize
+	partID // of the request
+	partThread
+	partLogger
+	partDirection
 	parts
 )
 
-var partNames = [parts]string{"time", "date", "request", "method", "path", "query", "status", "host", "upstream", "cache", "message"}
+var partNames = [parts]string{"time", "date", "request", "method", "path", "query", "status", "host", "upstream", "cache", "message",
+	"client", "forwarded", "agent", "size", "id", "thread", "logger", "direction"}
 
-const userParts = "time, date, request, method, path, query, status, host"
+const userParts = "time, date, request, method, path, query, status, host, client, agent"
 
 // usualNames of fields, the best first: in lower case, with only their letters and digits. A name may span objects, so urlpath
 // is also {"url": {"path": …}}.
@@ -108,12 +107,22 @@ var usualNames = [parts]string{
 	partHost:     "authority xhostheader httphost vhost requesthost clientrequesthost originalhost cshost urldomain domainname headershost reqhost servername host",
 	partUpstream: "upstreamcluster",
 	partCache:    "xedgeresulttype cachecachestatus upstreamcachestatus cachehit",
-	partMessage:  "log textpayload message msg line body content raw",
+	partMessage:  "log textpayload message msg line body content raw event m",
+	partClient: "clientip clientaddr clientaddress remoteip remoteaddr remoteaddress remotehost remote peerip peeraddr peer " +
+		"downstreamremoteaddress sourceip srcip cip ipaddress ip client clienthost addr from",
+	partForwarded: "xforwardedfor headersxforwardedfor httpxforwardedfor forwardedfor xff xrealip headersxrealip realip",
+	partAgent:     "useragent httpuseragent headersuseragent requestuseragent useragentoriginal csuseragent ua agent",
+	partSize: "bodybytessent bytessent responsesize responsebytes bytesout responsewritten respcontentlength " +
+		"downstreamcontentsize scbytes size bytes",
+	partID:        "requestid reqid xrequestid headersxrequestid correlationid rid traceid id",
+	partThread:    "threadname thread threadid pid",
+	partLogger:    "loggername logger sourcecontext category component name",
+	partDirection: "direction spankind kind type",
 }
 
 // otherObjects describe something else than the call, though their fields have the same names.
 var otherObjects = []string{"body", "params", "query", "file", "upstream", "referer", "referrer", "kubernetes", "resource", "route", "service",
-	"user", "error", "err", "db", "agent", "headers"}
+	"user", "error", "err", "db", "agent", "headers", "order", "session"}
 
 func userPattern(text string) (*regexp.Regexp, error) {
 	pattern, err := regexp.Compile(text)

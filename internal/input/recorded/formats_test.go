@@ -174,7 +174,7 @@ func randomTraffic(random *rand.Rand) (calls []known, peak float64) {
 		case i == 2:
 			c.path = fmt.Sprint("/wiki/page", random.IntN(1000))
 		case i == 3:
-			c.method, c.path = "HEAD", "/health"
+			c.method, c.path = "HEAD", "/feed"
 		}
 		if calls = append(calls, c); from <= s && s < from+70 {
 			s += 1 / peak

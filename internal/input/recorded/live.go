@@ -6,34 +6,45 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/plimsoll/plimsoll/internal/display/units"
 )
 
 // Live reads the logs of one container in the live Pods of a workload. Each line begins with the time that the kubelet gave it.
 type Live struct {
 	traffic *Traffic
-	// probes are paths, and own the names of its Services.
-	probes, own []string
+	probes  []Probe
+	// own are the names of its Services.
+	own []string
 	// Since is when the shortest of the logs begins.
-	Since time.Time
-	first time.Time
+	Since  time.Time
+	first  time.Time
+	doubts doubts
 }
 
-// NewLive leaves out calls to these paths of probes, and those to other hosts than these Services.
+// NewLive leaves out the requests of probes to these paths, and calls to other hosts than these Services.
 func NewLive(probes, services []string) *Live {
 	t, _ := newTraffic(Options{}) // which has nothing to be wrong
-	l := &Live{traffic: t, probes: probes, own: services}
+	l := &Live{traffic: t, own: services}
+	for _, path := range probes {
+		l.probes = append(l.probes, Probe{Path: path})
+	}
 	t.takes = l.takes
 	return l
 }
 
+// Expect replaces the paths of the probes with all that is known of them. Their periods tell them from users.
+func (l *Live) Expect(probes []Probe) { l.probes = probes }
+
 // Read takes the log of one Pod. A log without calls is no error.
 func (l *Live) Read(from io.Reader) error {
 	l.first = time.Time{}
-	err := newLog(l.traffic).readLines(bufio.NewReaderSize(from, maxLine+1))
+	log := &log{traffic: l.traffic, live: l, doubts: &l.doubts}
+	err := log.readLines(bufio.NewReaderSize(from, maxLine+1))
+	log.settle(len(log.held)) // what came before an error
 	if l.first.After(l.Since) {
 		l.Since = l.first
 	}
@@ -43,32 +54,48 @@ func (l *Live) Read(from io.Reader) error {
 	return err
 }
 
-// Calls counts what was read.
+// setTime prefers the kubelet's, as the line's own may lack its zone.
+func (l *Live) setTime(m *mention, stamp string) {
+	if at, err := time.Parse(time.RFC3339Nano, stamp); err == nil {
+		m.at, l.first = at, cmp.Or(l.first, at)
+	}
+}
+
+// Calls counts the requests of users.
 func (l *Live) Calls() int64 { return l.traffic.calls }
 
-// Doubts are sentences for the user about what may have been misread.
-func (l *Live) Doubts() []string { return nil }
+// LogsRequests is true if the container has an access log, even if only probes are in it.
+func (l *Live) LogsRequests() bool { return l.doubts.users+l.doubts.monitors > 0 }
 
-// monitors are the User-Agents of probes, scrapes and Plimsoll itself.
-var monitors = regexp.MustCompile(`kube-probe/|Prometheus/\d|vm_promscrape|vmagent|Alloy/|Datadog Agent/|ELB-HealthChecker/|GoogleHC/|Blackbox.Exporter/|"plimsoll"`)
-
-// Clients log whole URLs. So do ASP.NET and chi, which are servers. Python's urllib3 logs the host before the request.
-var serverWithURL, clientWithHost = regexp.MustCompile(`Request finished|HTTP/[\d.]+" from `), regexp.MustCompile(`https?://[^/\s"]+ "[A-Z]+ /`)
-
-// takes is true for a call that a client made to the workload.
-func (l *Live) takes(c *call, line string) bool {
-	_, stamp := cutPrefix(line)
-	if at, err := time.Parse(time.RFC3339Nano, stamp); err == nil { // the line's own time may lack its zone
-		c.at, l.first = at, cmp.Or(l.first, at)
+// LeftOut is like "40 requests of probes and scrapes and 2 outgoing calls"; empty: the logs had neither.
+func (l *Live) LeftOut() string {
+	var parts []string
+	if n := l.doubts.monitors; n > 0 {
+		parts = append(parts, units.Count(n, "request")+" of probes and scrapes")
 	}
-	path, _, _ := strings.Cut(c.target, "?")
-	toOwn := slices.ContainsFunc(l.own, func(name string) bool { return sameService(name, withoutPort(hostName(c.host))) })
+	if n := l.doubts.outgoing; n > 0 {
+		parts = append(parts, units.Count(n, "outgoing call"))
+	}
+	return strings.Join(parts, " and ")
+}
+
+// Doubts are sentences for the user about what may have been misread. The last names the remedy.
+func (l *Live) Doubts() []string {
+	all := slices.Concat(l.doubts.ofLiveLog(), l.doubts.ofCounting())
+	if text := l.doubts.notUnderstood(); text != "" {
+		all = slices.Insert(all, 0, text)
+	}
+	if len(all) == 0 {
+		return nil
+	}
+	return append(all, `to read it your way, save it with "kubectl logs --timestamps", and give it to `+
+		`"plimsoll init --from FILE" with --pattern or --field`)
+}
+
+// takes gets the requests of users, and of Plimsoll itself.
+func (l *Live) takes(c *call, line string) bool {
 	switch {
-	case monitors.MatchString(line), Monitoring(path, l.probes):
-		return false
-	case c.host != inbound && (strings.Contains(line, "outbound|") || strings.Contains(line, "PassthroughCluster")):
-		return false
-	case c.origin != "" && !toOwn && !serverWithURL.MatchString(line), clientWithHost.MatchString(line):
+	case strings.Contains(line, `"plimsoll"`):
 		return false
 	case LooksLikeAction(c.target):
 		c.leftOut = action
@@ -77,9 +104,4 @@ func (l *Live) takes(c *call, line string) bool {
 	}
 	c.host = ""
 	return true
-}
-
-// Monitoring is true for the path of a scrape, or of one of these probes. Users ask for "/" too.
-func Monitoring(path string, probes []string) bool {
-	return path == "/metrics" || path == "/stats/prometheus" || strings.HasPrefix(path, "/actuator/") || path != "/" && slices.Contains(probes, path)
 }

@@ -12,17 +12,13 @@ import (
 	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
-// readLine returns the name of the line's format. A line may lie in the message of another, which depth counts.
-func (l *log) readLine(c *call, line string, depth int) (name string, err error) {
-	if strings.Contains(line, "\x1b") {
-		line = colours.ReplaceAllLiteralString(line, "")
-	}
-	bare, prefixTime := cutPrefix(line)
+// readLine gets a line with and without its prefix. A line may lie in the message of another, which depth counts.
+func (l *log) readLine(m *mention, line, bare string, depth int) (err error) {
 	switch {
 	case l.traffic.pattern != nil:
 		own := []format{{name: "that of --pattern", pattern: l.traffic.pattern}}
-		if name, err = l.readText(c, line, own); err != nil {
-			name, err = l.readText(c, bare, own)
+		if err = l.readText(m, line, own); err != nil {
+			err = l.readText(m, bare, own)
 		}
 		if errors.Is(err, errNoFormat) {
 			err = errors.New("does not match --pattern")
@@ -32,93 +28,144 @@ func (l *log) readLine(c *call, line string, depth int) (name string, err error)
 			l.fields, err = l.table.appendRow(l.fields[:0], bare)
 		}
 		if err == nil {
-			name, err = l.readFields(c, l.table.format, depth)
+			err = l.readFields(m, l.table.format, depth)
 		}
-		if err != nil && l.calls == 0 { // a message may have looked like a header line
-			if other, wrong := l.readUnknown(c, bare, depth); wrong == nil {
-				name, err, l.table = other, nil, nil
-			}
+		if err != nil && l.calls == 0 && l.readUnknown(m, bare, depth) == nil { // a message looked like a header line
+			err, l.table = nil, nil
 		}
 	default:
-		name, err = l.readUnknown(c, bare, depth)
+		err = l.readUnknown(m, bare, depth)
 	}
-	if err == nil && c.at.IsZero() {
-		c.at = l.clock.read(prefixTime)
-	}
-	return name, err
+	return err
 }
 
-func (l *log) readUnknown(c *call, line string, depth int) (string, error) {
-	problem := errNoFormat
+// jsonIn returns the fields of a line that is a JSON object, or ends with one.
+func (l *log) jsonIn(line string) (_ []field, is bool) {
 	start := strings.IndexByte(line, '{')
-	if start == 0 || start > 0 && strings.HasPrefix(line[start:], `{"`) && strings.HasSuffix(line, "}") {
-		var name string
-		if l.fields, problem = appendJSON(l.fields[:0], "", []byte(line[start:])); problem == nil {
-			name, problem = l.readFields(c, "JSON", depth)
-		}
-		if problem == nil && c.at.IsZero() {
-			c.at = l.clock.read(timeInText.FindString(line[:start]))
-		}
-		if problem == nil || start == 0 {
-			return name, problem
-		}
+	if start < 0 || start > 0 && (!strings.HasPrefix(line[start:], `{"`) || !strings.HasSuffix(line, "}")) {
+		return nil, false
 	}
-	if name, err := l.readText(c, line, formats); !errors.Is(err, errNoFormat) {
-		return name, err
+	var err error
+	l.fields, err = appendJSON(l.fields[:0], "", []byte(line[start:]))
+	return l.fields, err == nil
+}
+
+// longestText of a line is searched for a request.
+const longestText = 4 * maxTarget
+
+// readUnknown tries what is surest first: JSON, the formats of servers and proxies, names and values, and any words.
+func (l *log) readUnknown(m *mention, line string, depth int) error {
+	problem := errNoFormat
+	if _, isJSON := l.jsonIn(line); isJSON {
+		problem = l.readFields(m, jsonFormat, depth)
+		if problem == nil && m.at.IsZero() && l.live == nil {
+			m.at = l.clock.read(timeInText.FindString(line[:strings.IndexByte(line, '{')]))
+		}
+		if problem == nil || line[0] == '{' {
+			return problem
+		}
+	} else if strings.HasPrefix(line, "{") {
+		problem = errNoJSON
+	}
+	line = line[:min(len(line), longestText)]
+	if err := l.readText(m, line, formats); !errors.Is(err, errNoFormat) {
+		return err
+	}
+	if isErrorOfNginx(line) {
+		return errNoFormat
 	}
 	if l.fields = appendPairs(l.fields[:0], line); len(l.fields) > 1 {
-		name, err := l.readFields(c, "names and values", depth)
-		if err == nil && c.at.IsZero() {
-			c.at = l.clock.find(line, c.target)
-		}
-		if problem = err; err == nil {
-			return name, nil
+		if problem = l.readFields(m, "names and values", depth); problem == nil {
+			l.addWordsAround(m, line)
+			return nil
 		}
 	}
-	if strings.Contains(line, ", request: \"") { // nginx's error log, about a call that the access log has too
-		return "", errNoFormat
+	if err := l.readWords(m, line); !errors.Is(err, errNoFormat) {
+		return err
 	}
-	if name, err := l.readText(c, line, looseFormats); !errors.Is(err, errNoFormat) {
-		return name, err
-	}
-	return "", problem
+	return problem
 }
 
-var errNoFormat = errors.New("is in no known format")
+// isErrorOfNginx is true for a line about a request that the access log has too.
+func isErrorOfNginx(line string) bool { return strings.Contains(line, `, request: "`) }
 
-func (l *log) readText(c *call, line string, table []format) (string, error) {
-	line = line[:min(len(line), 4*maxTarget)]
+// addWordsAround takes from the text between names and values what those lack.
+func (l *log) addWordsAround(m *mention, line string) {
+	l.findTime(m, line)
+	lead, _, _ := strings.Cut(line, "=")
+	l.words = appendWords(l.words[:0], lead)
+	m.readDirection(l.words)
+	if m.status != 0 || len(m.numbers) > 0 {
+		return
+	}
+	l.words = appendWords(l.words[:0], line)
+	if method, target, found := findRequest(l.words); found {
+		m.status, m.numbers = statusAmong(l.words, min(method, target), max(method, target))
+		id, thread := idsAmong(l.words, min(method, target))
+		m.id, m.thread = cmp.Or(m.id, id), cmp.Or(m.thread, thread)
+	}
+}
+
+// findTime is slow, and a live Pod's lines have the kubelet's time.
+func (l *log) findTime(m *mention, line string) {
+	if m.at.IsZero() && l.live == nil {
+		m.at = l.clock.find(line, m.target)
+	}
+}
+
+const jsonFormat = "JSON"
+
+var (
+	errNoFormat     = errors.New("is in no known format")
+	errNoJSON       = errors.New("is not a whole JSON object")
+	errRoutePattern = errors.New("has the pattern of a route in place of a path")
+)
+
+func (l *log) readText(m *mention, line string, table []format) error {
+	line = line[:min(len(line), longestText)]
 	for _, f := range table {
 		if !strings.Contains(line, f.mark) {
 			continue
 		}
-		m := f.pattern.FindStringSubmatch(line)
-		if m == nil {
+		found := f.pattern.FindStringSubmatchIndex(line)
+		if found == nil {
 			continue
 		}
 		var e entry
+		start, end := 0, 0 // of the target
 		for i, group := range f.pattern.SubexpNames() {
-			if p := slices.Index(partNames[:], group); p >= 0 && m[i] != "" && m[i] != "-" {
-				e[p] = unescape(m[i])
+			p := part(slices.Index(partNames[:], group))
+			if p < 0 || found[2*i] < 0 {
+				continue
 			}
+			if text := line[found[2*i]:found[2*i+1]]; text != "" && text != "-" {
+				e[p] = unescape(text)
+			}
+			if p == partRequest || p == partPath {
+				start, end = found[2*i], found[2*i+1]
+			}
+		}
+		if f.name == commonFormat && statusOf(e[partStatus]) == 0 && strings.Trim(e[partStatus], "0") != "" {
+			continue // a size or a time stands where the status usually does
 		}
 		if f.name == bareCloudFront {
 			e[partPath], e[partQuery] = escapedOnce(e[partPath]), escapedOnce(e[partQuery])
 		}
-		*c = call{}
+		*m = mention{}
 		if f.pattern.SubexpIndex("method") < 0 && e[partRequest] == "" {
 			e[partMethod] = "GET"
-			c.remark(noMethod, "")
+			m.remark(noMethod, "")
 		}
-		if err := l.fill(c, e); err != nil {
-			return "", err
+		if err := l.fill(m, e); err != nil {
+			return err
 		}
-		if c.at.IsZero() {
-			c.at = l.clock.find(line, c.target)
-		}
-		return f.name, nil
+		l.addFields(m, e)
+		m.readParties(line[:start], line[end:])
+		m.voice.format, m.voice.quotes = f.name, strings.Count(line[end:], `"`)
+		l.findTime(m, line)
+		return nil
 	}
-	return "", errNoFormat
+	return errNoFormat
 }
 
 // missingField says which fields a line has instead.
@@ -138,48 +185,103 @@ func (e missingField) Error() string {
 		what+map[part]string{partPath: " such as /items", partMethod: " such as GET"}[e.part], cmp.Or(strings.Join(names, ", "), "none"), what)
 }
 
-func (l *log) readFields(c *call, name string, depth int) (string, error) {
+func (l *log) readFields(m *mention, format string, depth int) error {
 	fields := l.fields
-	e, given := l.pick(fields), l.traffic.fields.given
-	*c = call{}
-	if e[partRequest] != "" || e[partPath] != "" && e[partMethod] != "" {
-		if err := l.fill(c, e); err != nil {
-			return "", err
-		}
-	} else {
+	e, names := l.pickNamed(fields)
+	given := l.traffic.fields.given
+	*m = mention{}
+	if !e.hasRequest() {
 		missing := missingField{partPath, cmp.Or(given[partPath], given[partRequest]), fields}
 		if e[partPath] != "" {
 			missing.part, missing.given = partMethod, given[partMethod]
 		}
 		l.fields = nil // missing keeps them
-		if e[partMessage] == "" || depth > 1 {
-			return "", missing
-		}
-		var err error
-		if name, err = l.readLine(c, strings.TrimSpace(e[partMessage]), depth+1); err != nil {
-			return "", missing
-		}
-		c.status = cmp.Or(c.status, readStatus(e[partStatus]))
-		if c.at.IsZero() {
-			l.setTime(c, e)
-		}
-	}
-	for _, f := range fields {
-		if c.at.IsZero() && given[partTime] == "" && len(f.value) < 50 && strings.Count(f.value, ":") > 1 && timeInText.MatchString(f.value) {
-			if c.at = l.clock.read(f.value); !c.at.IsZero() {
-				c.remark(timeGuessed, f.name)
+		if !l.readMessage(m, e[partMessage], depth) {
+			if missing.given != "" || format != jsonFormat || !pickByValue(fields, &e) {
+				return missing
 			}
 		}
 	}
-	return name, nil
+	if e.hasRequest() {
+		*m = mention{}
+		if err := l.fill(m, e); err != nil {
+			return err
+		}
+		if isRoutePattern(m.path()) {
+			return errRoutePattern
+		}
+		m.voice.format, m.voice.fields = format, [2]string{names[partMethod], cmp.Or(names[partRequest], names[partPath])}
+	} else if m.at.IsZero() {
+		l.setTime(&m.call, e)
+	}
+	l.addFields(m, e)
+	if m.status == 0 {
+		m.status = readStatus(e[partStatus])
+	}
+	if m.status == 0 && len(m.numbers) == 0 && given[partStatus] == "" {
+		l.words = appendWords(l.words[:0], e[partMessage])
+		m.status, m.numbers = statusAmong(l.words, 0, 0)
+		m.numbers = append(m.numbers, numbersAmong(fields)...)
+	}
+	if m.at.IsZero() && given[partTime] == "" && l.live == nil {
+		l.guessTime(m, fields)
+	}
+	return nil
 }
 
-func (l *log) fill(c *call, e entry) error {
+// readMessage reads a field that holds a whole line of another format.
+func (l *log) readMessage(m *mention, message string, depth int) bool {
+	if message == "" || depth > 1 {
+		return false
+	}
+	if strings.Contains(message, "\x1b") {
+		message = colours.ReplaceAllLiteralString(message, "")
+	}
+	bare, stamp := cutPrefix(message)
+	if l.readLine(m, message, bare, depth+1) != nil {
+		return false
+	}
+	if m.at.IsZero() {
+		m.at = l.clock.read(stamp)
+	}
+	return true
+}
+
+// addFields takes what a line says besides its request.
+func (l *log) addFields(m *mention, e entry) {
+	m.id, m.thread = cmp.Or(e[partID], m.id), cmp.Or(e[partThread], m.thread)
+	m.agent, m.size = cmp.Or(e[partAgent], m.agent), cmp.Or(bytesOf(e[partSize]), m.size)
+	m.sender = cmp.Or(findAddress(e[partClient]), m.sender)
+	m.forwardedFor = cmp.Or(findAddress(e[partForwarded]), m.forwardedFor)
+	for _, text := range []string{e[partLogger], e[partDirection], e[partMessage]} {
+		lead, _, _ := strings.Cut(text[:min(len(text), 100)], "/")
+		m.readDirection(appendWords(l.words[len(l.words):], lead))
+	}
+	if isOneOf(e[partDirection], "client", "out") {
+		m.role = outgoing
+	}
+}
+
+func (l *log) guessTime(m *mention, fields []field) {
+	for _, f := range fields {
+		if len(f.value) < 50 && strings.Count(f.value, ":") > 1 && timeInText.MatchString(f.value) {
+			if m.at = l.clock.read(f.value); !m.at.IsZero() {
+				m.remark(timeGuessed, f.name)
+				return
+			}
+		}
+	}
+}
+
+func (l *log) fill(m *mention, e entry) error {
+	c := &m.call
 	method, target := e[partMethod], e[partPath]
 	if e[partRequest] != "" {
 		method, target, _ = strings.Cut(e[partRequest], " ")
 		if i := strings.LastIndex(target, " HTTP/"); i >= 0 {
 			target = target[:i]
+		} else { // Hypercorn writes only the version's number
+			target, _, _ = strings.Cut(target, " ")
 		}
 	}
 	if query := strings.TrimPrefix(e[partQuery], "?"); query != "" && !strings.Contains(target, "?") {
@@ -188,6 +290,7 @@ func (l *log) fill(c *call, e entry) error {
 	if err := c.setTarget(method, target); err != nil {
 		return err
 	}
+	c.site, m.voice.namesHost = cmp.Or(e[partHost], c.host), e[partHost] != "" || c.host != ""
 	c.host = cmp.Or(loggedHost(e[partHost]), loggedHost(c.host))
 	if strings.HasPrefix(strings.ToLower(e[partUpstream]), inbound) {
 		c.host = inbound

@@ -7,26 +7,32 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // remark says what was left out, guessed or changed. It follows "3 of 10 calls", and its %s lists what it concerns.
 type remark string
 
 const (
-	otherHosts    remark = "are left out: they went to other hosts: %s. --host NAME takes one of those, and --host all takes all"
-	failed        remark = "are left out: they failed: %s"
-	noBodies      remark = "are left out: they change something, and a log has no bodies: %s"
-	writesOff     remark = "are left out: they change something: %s. --writes takes them too"
-	action        remark = "are left out: they look like an action: %s"
-	notGET        remark = "are left out: they are neither GET nor HEAD: %s"
-	upgraded      remark = "are left out: they open a WebSocket or a stream of events: %s"
-	cached        remark = "are left out: the browser answered them itself, as from its cache: %s"
-	notHTTP       remark = "are left out: they are not HTTP: %s"
-	bodyMissing   remark = "are left out: the file does not have their whole body: %s"
-	bodyUnknown   remark = "are left out: no example says what their body is: %s"
-	tooLarge      remark = "are left out: their path is over 16 KiB, or their body over 8 MiB: %s"
-	tooMany       remark = "are left out: there are too many kinds of request: %s"
-	withoutStatus remark = "are left out: they have no status while others have one, so they are likely logged twice: %s"
+	otherHosts  remark = "are left out: they went to other hosts: %s. --host NAME takes one of those, and --host all takes all"
+	failed      remark = "are left out: they failed: %s"
+	noBodies    remark = "are left out: they change something, and a log has no bodies: %s"
+	writesOff   remark = "are left out: they change something: %s. --writes takes them too"
+	action      remark = "are left out: they look like an action: %s"
+	notGET      remark = "are left out: they are neither GET nor HEAD: %s"
+	upgraded    remark = "are left out: they open a WebSocket or a stream of events: %s"
+	cached      remark = "are left out: the browser answered them itself, as from its cache: %s"
+	notHTTP     remark = "are left out: they are not HTTP: %s"
+	bodyMissing remark = "are left out: the file does not have their whole body: %s"
+	bodyUnknown remark = "are left out: no example says what their body is: %s"
+	tooLarge    remark = "are left out: their path is over 16 KiB, or their body over 8 MiB: %s"
+	tooMany     remark = "are left out: there are too many kinds of request: %s"
+	monitoring  remark = "are left out: they are probes, health checks or scrapes: %s"
+	ownCalls    remark = "are left out: the service made them itself: %s"
+
+	// aboutLogs has whole sentences as its names.
+	aboutLogs remark = ""
 
 	noHost         remark = "name no host, and are taken as calls to this one"
 	noStatus       remark = "have no status that can be read, and are taken as successful. --field status=NAME or --pattern says where it is"
@@ -76,7 +82,7 @@ func (r remarks) join(other remarks) {
 		sum := r.of(text)
 		sum.total, sum.more = sum.total+c.total, sum.more || c.more
 		for _, name := range slices.Sorted(maps.Keys(c.names)) {
-			sum.name(name, c.names[name])
+			sum.nameWhole(name, c.names[name])
 		}
 	}
 }
@@ -88,6 +94,10 @@ func (r remarks) lines(calls int64) []string {
 	for _, text := range slices.SortedFunc(maps.Keys(r), func(a, b remark) int {
 		return cmp.Or(cmp.Compare(kept(a), kept(b)), cmp.Compare(r[b].total, r[a].total), cmp.Compare(a, b))
 	}) {
+		if text == aboutLogs {
+			lines = append(lines, lists.Map(slices.Sorted(maps.Keys(r[text].names)), printable)...)
+			continue
+		}
 		lines = append(lines, fmt.Sprintf("%d of %d calls %s", r[text].total, calls, strings.Replace(string(text), "%s", r[text].String(), 1)))
 	}
 	return lines
@@ -110,8 +120,9 @@ func (c *counted) add(name string) {
 	c.name(name, 1)
 }
 
-func (c *counted) name(name string, n int64) {
-	name = name[:min(len(name), 100)]
+func (c *counted) name(name string, n int64) { c.nameWhole(name[:min(len(name), 100)], n) }
+
+func (c *counted) nameWhole(name string, n int64) {
 	switch _, known := c.names[name]; {
 	case name == "":
 	case !known && len(c.names) == maxNames:

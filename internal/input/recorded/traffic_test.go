@@ -108,7 +108,7 @@ func TestLogs(t *testing.T) {
 		"no time": {log: `INFO:     10.0.0.1:5 - "GET /a?at=2026-03-02T10:00:00Z HTTP/1.1" 200 OK`, requests: []string{"GET /a?at=2026-03-02T10:00:00Z"},
 			assumed: true, notes: []string{"no time can be read"}},
 		"each call twice": {log: `{"ts":1772445600,"msg":"begun","method":"GET","path":"/a"}` + "\n" + `{"ts":1772445600,"method":"GET","path":"/a","status":200}`,
-			requests: []string{"GET /a"}, notes: []string{"the highest rate is 1/s", "likely logged twice"}},
+			requests: []string{"GET /a"}, notes: []string{"the highest rate is 1/s", "each call counts once, and not the 1 further line"}},
 		"other lines between": {log: "starting\n" + common(0, "GET /a", 200) + `2026/03/02 10:00:00 [error] 7#7: failed, request: "GET /b HTTP/1.1"`,
 			requests: []string{"GET /a"}, notes: []string{"no call can be read in 2 lines; the first is standard input (line 1"}},
 		"a message like a header line": {log: "checking port,path,user\n" + common(0, "GET /a", 200), requests: []string{"GET /a"}},

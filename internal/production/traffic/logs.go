@@ -6,10 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/input/recorded"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/production"
 )
 
@@ -18,11 +20,20 @@ type Pod struct {
 	Name       string
 	Started    time.Time
 	Containers []string
+	// Serving is the container that owns the served port; empty: not known. Proxies pass requests on to it, and
+	// OtherServers own other ports.
+	Serving               string
+	Proxies, OtherServers []string
+	// Probes are its probes and scrapes. If there are none, Workload.Probes count.
+	Probes []Probe
 	// Metrics are where it may serve them, such as "9090/metrics", the likeliest first.
 	Metrics []string
 	// Log has the kubelet's time in each line. Get takes one of Metrics.
 	Log, Get func(ctx context.Context, which string) (io.ReadCloser, error)
 }
+
+// Probe is a probe or a scrape.
+type Probe = recorded.Probe
 
 // Workload has the sources.
 type Workload struct {
@@ -34,28 +45,102 @@ type Workload struct {
 	NoHistory string
 }
 
-// readLogs takes the container that has logged the most requests: a proxy and its service log the same ones.
+// containerLog is what one container has logged in all Pods that are read.
+type containerLog struct {
+	*recorded.Live
+	name string
+	err  error
+}
+
+func (c containerLog) doubts() []string {
+	return lists.Map(c.Doubts(), func(doubt string) string { return "the log of " + c.name + ": " + doubt })
+}
+
+func (w Workload) readLog(ctx context.Context, pods []Pod, container string) containerLog {
+	c := containerLog{Live: recorded.NewLive(w.Probes, w.Services), name: container}
+	if len(pods[0].Probes) > 0 {
+		c.Expect(pods[0].Probes)
+	}
+	for _, pod := range pods {
+		log, err := pod.Log(ctx, container)
+		if err == nil {
+			err = cmp.Or(c.Read(log), log.Close())
+		}
+		c.err = cmp.Or(c.err, err)
+	}
+	return c
+}
+
+// readLogs takes the container that owns the served port, or else its proxy. Another one may log requests that users never
+// sent, as PHP-FPM does, so it counts only if the owner has no access log.
 func (w Workload) readLogs(
 	ctx context.Context, pods []Pod,
-) (most *recorded.Live, container string, doubts []string, err error) {
+) (logs *recorded.Live, container string, doubts []string, err error) {
 	if len(pods) == 0 {
 		return nil, "", nil, errors.New("no Pod is Ready")
 	}
-	for _, name := range pods[0].Containers {
-		logs := recorded.NewLive(w.Probes, w.Services)
-		for _, pod := range pods {
-			log, failed := pod.Log(ctx, name)
-			if failed == nil {
-				failed = cmp.Or(logs.Read(log), log.Close())
+	owner, proxies, others := pods[0].containersByRole()
+	var read []containerLog
+	for _, name := range slices.Concat(owner, proxies) {
+		c := w.readLog(ctx, pods, name)
+		if read = append(read, c); c.Calls() > 0 {
+			return c.Live, name, c.doubts(), nil
+		}
+	}
+	if !slices.ContainsFunc(read, containerLog.LogsRequests) {
+		var withCalls []containerLog
+		for _, name := range others {
+			c := w.readLog(ctx, pods, name)
+			if read = append(read, c); c.Calls() > 0 {
+				withCalls = append(withCalls, c)
 			}
-			err = cmp.Or(err, failed)
 		}
-		if logs.Calls() > 0 && (most == nil || logs.Calls() > most.Calls()) {
-			most, container = logs, name
+		if len(withCalls) > 0 {
+			c := likeliest(withCalls)
+			if doubts = c.doubts(); len(owner) > 0 || len(withCalls) > 1 {
+				doubts = append(doubts, "the requests are those that "+c.name+" logged, but nothing shows that it owns "+
+					"the served port; check that users send them")
+			}
+			return c.Live, c.name, doubts, nil
 		}
 	}
-	if most == nil {
-		return nil, "", nil, cmp.Or(err, fmt.Errorf("%s logged no request, besides probes and scrapes", strings.Join(pods[0].Containers, " and ")))
+	for _, c := range read {
+		if c.name == pods[0].Serving || len(owner) == 0 && slices.Contains(others, c.name) {
+			doubts = append(doubts, c.doubts()...)
+		}
+		err = cmp.Or(err, c.err)
 	}
-	return most, container, most.Doubts(), nil
+	return nil, "", doubts, cmp.Or(err, noRequest(read))
+}
+
+// containersByRole leaves out those with a server of their own. owner has one name at most.
+func (p Pod) containersByRole() (owner, proxies, others []string) {
+	for _, name := range p.Containers {
+		switch {
+		case name == p.Serving:
+			owner = append(owner, name)
+		case slices.Contains(p.Proxies, name):
+			proxies = append(proxies, name)
+		case !slices.Contains(p.OtherServers, name):
+			others = append(others, name)
+		}
+	}
+	return owner, proxies, others
+}
+
+// likeliest is the log that raises the fewest doubts, and of those the busiest.
+func likeliest(logs []containerLog) containerLog {
+	return slices.MinFunc(logs, func(a, b containerLog) int {
+		return cmp.Or(cmp.Compare(len(a.Doubts()), len(b.Doubts())), cmp.Compare(b.Calls(), a.Calls()))
+	})
+}
+
+func noRequest(read []containerLog) error {
+	for _, c := range read {
+		if c.LeftOut() != "" {
+			return fmt.Errorf("no request of a user was read in the log of %s, only %s", c.name, c.LeftOut())
+		}
+	}
+	names := lists.Map(read, func(c containerLog) string { return c.name })
+	return errors.New("no request was read in the log of " + cmp.Or(strings.Join(names, " or "), "any container"))
 }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	core "k8s.io/api/core/v1"
@@ -47,16 +46,10 @@ func (c Config) ReadDeployed(ctx context.Context, w scenarios.Workload) (d Deplo
 	d.client, d.flags = client, client.Context.Flags(t.Namespace)
 	d.Workload = production.Workload{Namespace: t.Namespace, Kind: t.Name, Name: t.Object, Services: d.present.Services, PortNames: d.present.PortNames}
 	d.NodeKinds = nodeKinds(ctx, client)
-	containers := kubernetes.LongRunning(d.present.Template.Spec)
-	for _, c := range containers {
+	for _, c := range kubernetes.LongRunning(d.present.Template.Spec) {
 		d.Images = append(d.Images, c.Image)
-		for _, p := range []*core.Probe{c.ReadinessProbe, c.LivenessProbe, c.StartupProbe} {
-			if p != nil && p.HTTPGet != nil {
-				path, _, _ := strings.Cut(p.HTTPGet.Path, "?")
-				d.Probes = append(d.Probes, path)
-			}
-		}
 	}
+	d.Probes = probedPaths(d.present.Template.Annotations, d.present.Template.Spec)
 	d.Pods = newestPods(d.present.Pods)
 	if s, err := snapshot.Read(ctx, client, t.Namespace, t.String()); err == nil {
 		d.Autoscaled = len(s.HPAs) > 0 || len(s.ScaledObjects) > 0

@@ -29,6 +29,8 @@ func (d Deployed) Traffic(port int, secure bool) traffic.Workload {
 	slices.SortFunc(pods, func(a, b *core.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
 	for _, pod := range pods {
 		p := traffic.Pod{Name: pod.Name, Started: pod.CreationTimestamp.Time, Metrics: metricsOf(pod, port)}
+		p.Serving, p.Proxies, p.OtherServers = rolesOf(pod.Spec, port)
+		p.Probes = probesOf(pod.Annotations, pod.Spec)
 		for _, s := range kubernetes.ContainerStatuses(pod) {
 			if s.State.Running == nil {
 				continue

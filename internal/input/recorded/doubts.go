@@ -1,0 +1,172 @@
+package recorded
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/display/units"
+)
+
+// doubts count the signs that a log was misread.
+type doubts struct {
+	// unread lines gave no request, and suspects are those of them that look like one.
+	unread, suspects sampled
+	// Lines by what they turned out to be.
+	users, monitors, outgoing, repeated int
+	// Of the users' requests: those without a status, those that failed, those for the script in front of all pages,
+	// and those that a second logger has.
+	withoutStatus, failed, toScript, ofSecondLogger int
+	// unanswered lines were taken for messages, byOrder statuses were guessed, and wholeURLs taken for outgoing calls.
+	unanswered, byOrder, wholeURLs int
+}
+
+// sampled counts lines, and keeps the form of the first.
+type sampled struct {
+	lines  int
+	sample string
+}
+
+func (s *sampled) add(line string) {
+	if s.lines++; s.lines == 1 {
+		s.sample = masked(line)
+	}
+}
+
+// looksLikeRequest is true for words with a method, or with a path and a status.
+func looksLikeRequest(words []lineWord) bool {
+	for i, w := range words {
+		if isCommonMethod(w.text) && isMethodAt(words, i) {
+			return true
+		}
+	}
+	status, numbers := statusAmong(words, 0, 0)
+	hasPath := slices.ContainsFunc(words, func(w lineWord) bool { return w.isTarget && w.text[0] == '/' })
+	return hasPath && (status != 0 || len(numbers) > 0)
+}
+
+func (d *doubts) count(batch []*mention) {
+	for _, m := range batch {
+		switch m.role {
+		case byMonitor:
+			d.monitors++
+		case outgoing:
+			d.outgoing++
+		case repeated:
+			d.repeated++
+		case byUser:
+			d.countUser(m)
+		}
+	}
+	loggers := groupsOf(batch, (*mention).isUsers, func(m *mention) voice {
+		v := m.voice
+		v.from = min(v.from, samePod) // only whether it is known
+		return v
+	})
+	if len(loggers) > 1 {
+		d.ofSecondLogger += len(loggers[1])
+	}
+}
+
+func (d *doubts) countUser(m *mention) {
+	d.users++
+	if m.status == 0 {
+		d.withoutStatus++
+	} else if !m.succeeded() {
+		d.failed++
+	}
+	if strings.HasSuffix(m.target, "/index.php") {
+		d.toScript++
+	}
+}
+
+// many is true for more than a twentieth of the users' requests.
+func (d *doubts) many(n int) bool { return 20*n > d.users }
+
+// notUnderstood is empty if the lines that gave no request are unlikely to have one.
+func (d *doubts) notUnderstood() string {
+	const form = "; with its values masked, the first is: "
+	switch {
+	case d.many(d.suspects.lines):
+		return "no request could be read in " + units.Count(d.suspects.lines, "line") + " that may have one" + form + d.suspects.sample
+	case d.users+d.monitors == 0 && d.unread.lines >= 10:
+		return "no method and path were found in " + units.Count(d.unread.lines, "line") + form + d.unread.sample
+	}
+	return ""
+}
+
+// ofCounting are sentences on requests that may count twice, not at all, or with the wrong status.
+func (d *doubts) ofCounting() (all []string) {
+	if 4*d.unanswered > d.users {
+		all = append(all, fmt.Sprintf("%s with a request but no status did not count; if those are requests of their own, "+
+			"the rate is too low", units.Count(d.unanswered, "line")))
+	}
+	if d.many(d.byOrder) && d.failed > 0 {
+		all = append(all, "statuses come on later lines without a request id, and requests overlap, so some may have "+
+			"got another's status; log the id in both lines")
+	}
+	return all
+}
+
+// ofLiveLog are sentences on what a recording's notes say in their own way.
+func (d *doubts) ofLiveLog() (all []string) {
+	of := func(n int) string { return fmt.Sprintf("%d of %s", n, units.Count(d.users, "request")) }
+	if d.many(d.withoutStatus) {
+		all = append(all, "no status was found for "+of(d.withoutStatus)+", so those that failed are learned too")
+	}
+	if 2*d.failed > d.users {
+		all = append(all, of(d.failed)+" failed; if the log has only errors, it does not show the traffic")
+	}
+	if d.many(d.ofSecondLogger) {
+		all = append(all, "a second logger wrote "+of(d.ofSecondLogger)+"; if it repeats the first, or logs outgoing "+
+			"calls, the shares are wrong and the rate is too high")
+	}
+	if 10*d.toScript > 9*d.users {
+		all = append(all, of(d.toScript)+" ask for index.php; PHP-FPM logs that in place of the real path")
+	}
+	if d.many(d.wholeURLs) {
+		all = append(all, units.Count(d.wholeURLs, "line")+" with another host's URL and no client did not count, as "+
+			"clients log their outgoing calls so")
+	}
+	return all
+}
+
+const longestSample = 200
+
+// masked keeps the form of a line: its punctuation, the names of its fields, its method and its status. Every other letter
+// becomes x and every digit 0, as no list would find all that is secret or personal.
+func masked(line string) string {
+	line = line[:min(len(line), 2*longestSample)]
+	shown := []byte(line)
+	for i, c := range shown {
+		switch {
+		case isDigit(c):
+			shown[i] = '0'
+		case c == '\t':
+			shown[i] = ' '
+		case isAlphanumeric(rune(c)) || c < ' ' || c > '~':
+			shown[i] = 'x'
+		}
+	}
+	for _, w := range appendWords(nil, line) {
+		isKnown := isCommonMethod(w.text) || statusOf(w.text) != 0 ||
+			isOneOf(w.text, "HTTP/1.0", "HTTP/1.1", "HTTP/2.0", "debug", "info", "warn", "error", "OK", "ms", "bytes")
+		if isKnown || isFieldName(w, line) {
+			copy(shown[w.start:], w.text)
+		}
+	}
+	if len(shown) > longestSample {
+		return string(shown[:longestSample]) + "..."
+	}
+	return string(shown)
+}
+
+// isFieldName knows names by a list, as a key of JSON may be a user's name, and a token may end with "=".
+func isFieldName(w lineWord, line string) bool {
+	if !w.isName || w.start > 0 && line[w.start-1] == '/' {
+		return false
+	}
+	name := plainName(w.text)
+	return slices.ContainsFunc(usualNames[:], func(names string) bool { return slices.Contains(strings.Fields(names), name) }) ||
+		isOneOf(name, "level", "route", "handler", "endpoint", "duration", "latency", "user", "http", "res", "response")
+}
