@@ -53,7 +53,11 @@ func (k *held) deleteRevisions(ctx context.Context, o objects.Object) error {
 			if n := (objects.Of(now.Object)).Number(0, "status", "replicas"); n > 0 {
 				return fmt.Errorf("it still has %d Pods", n) // the Pods are gone; its controller reports that soon
 			}
-			return store.ResourceInterface.Delete(ctx, now.GetName(), meta.DeleteOptions{PropagationPolicy: new(meta.DeletePropagationBackground), Preconditions: &meta.Preconditions{UID: new(now.GetUID())}})
+			options := meta.DeleteOptions{
+				PropagationPolicy: new(meta.DeletePropagationBackground),
+				Preconditions:     &meta.Preconditions{UID: new(now.GetUID())},
+			}
+			return store.ResourceInterface.Delete(ctx, now.GetName(), options)
 		})
 		if err != nil && !apierrors.IsNotFound(err) {
 			return fmt.Errorf("delete %s %s: %w", revision.GetKind(), revision.GetName(), err)

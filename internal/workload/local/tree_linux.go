@@ -62,7 +62,12 @@ func ownHierarchies() (unified hierarchy, v1 map[string]hierarchy, err error) {
 }
 
 func hasV1(v1 map[string]hierarchy) bool {
-	return !slices.ContainsFunc(controllersV1[:], func(controller string) bool { return v1[controller].root == "" })
+	for _, controller := range controllersV1 {
+		if v1[controller].root == "" {
+			return false
+		}
+	}
+	return true
 }
 
 // runName has the process ID for people; the rest makes it unique.

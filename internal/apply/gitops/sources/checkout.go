@@ -146,7 +146,12 @@ func (c *checkout) real(path string) string {
 
 // linked is true if a link leads to a file or to a folder above it.
 func (c *checkout) linked(file string) bool {
-	return slices.ContainsFunc(slices.Collect(maps.Values(c.links)), func(target string) bool { return within(target, file) })
+	for _, target := range c.links {
+		if within(target, file) {
+			return true
+		}
+	}
+	return false
 }
 
 // under returns the paths below a folder.
