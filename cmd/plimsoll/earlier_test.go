@@ -14,9 +14,16 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
+// wholeReleases have their flags, and the files of every command.
+var wholeReleases = []string{"a5042d0a", "1aff9347", "f89d3560"}
+
 func TestEarlierFlagsAreTaken(t *testing.T) {
 	root := (&app{}).rootCommand()
-	for line := range strings.Lines(string(earlier.Read(t, "a5042d0a", "flags.txt")) + string(earlier.Read(t, "1aff9347", "flags.txt"))) {
+	var flags []byte
+	for _, release := range wholeReleases {
+		flags = append(flags, earlier.Read(t, release, "flags.txt")...)
+	}
+	for line := range strings.Lines(string(flags)) {
 		command, flag, _ := strings.Cut(strings.TrimSpace(line), " --")
 		if c, rest, err := root.Find(strings.Fields(command)); err != nil || len(rest) > 0 || c.Flag(flag) == nil {
 			t.Errorf("%s --%s is gone; keep it, and deprecate it", command, flag)
@@ -24,9 +31,9 @@ func TestEarlierFlagsAreTaken(t *testing.T) {
 	}
 }
 
-// eachRelease runs a test in an empty folder, for the releases that have the files of every command.
+// eachRelease runs a test in an empty folder, for each of wholeReleases.
 func eachRelease(t *testing.T, test func(t *testing.T, release string)) {
-	for _, release := range []string{"a5042d0a", "1aff9347"} {
+	for _, release := range wholeReleases {
 		t.Run(release, func(t *testing.T) {
 			t.Chdir(t.TempDir())
 			test(t, release)
