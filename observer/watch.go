@@ -79,8 +79,9 @@ type Sample struct {
 type Runtime struct {
 	// Heap has no container; nil: no process has one with a known ceiling.
 	Heap *trial.Heap `json:",omitempty"`
-	// Cache is as in trial.Program.
-	Cache *trial.LiveUse `json:",omitempty"`
+	// Cache and Saving are as in trial.Program.
+	Cache  *trial.LiveUse `json:",omitempty"`
+	Saving *trial.LiveUse `json:",omitempty"`
 	// LastOptions are those in a JVM's _JAVA_OPTIONS that size its heap or choose its collector.
 	LastOptions string `json:",omitempty"`
 	// LiveData is what a JVM's heap held after the last of so many Collections.

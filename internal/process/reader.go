@@ -60,7 +60,7 @@ func (r *Reader) Read(pids []string, limit *scenarios.Bytes) *observer.Runtime {
 	before, most := r.known, int64(-1)
 	r.known, r.looked, r.found = map[[2]string]*process{}, time.Now(), nil
 	var chosen *process
-	var cache *trial.LiveUse // of any process
+	var cache, saving *trial.LiveUse // of any process
 	for _, pid := range pids[:min(len(pids), mostProcesses)] {
 		dir := filepath.Join("/proc", pid)
 		executable, _ := os.Readlink(dir + "/exe") // then nothing else can be read either
@@ -77,12 +77,12 @@ func (r *Reader) Read(pids []string, limit *scenarios.Bytes) *observer.Runtime {
 			chosen, most = p, size
 		}
 		if p.runtime != nil && p.runtime.Cache != nil && (cache == nil || p.runtime.Cache.Amount > cache.Amount) {
-			cache = p.runtime.Cache
+			cache, saving = p.runtime.Cache, p.runtime.Saving
 		}
 	}
 	if chosen != nil && chosen.runtime != nil {
 		r.found = new(*chosen.runtime)
-		r.found.Cache = cache
+		r.found.Cache, r.found.Saving = cache, saving
 		r.found.LiveData, r.found.Collections = chosen.collector.liveData()
 	}
 	return r.found
@@ -115,6 +115,7 @@ func (p *process) read(executable string, limit scenarios.Bytes) {
 		name, value, _ := strings.Cut(entry, "=")
 		seen.Env[name] = value
 	}
+	seen.Executable = filepath.Base(executable)
 	starting := false
 	switch name := filepath.Base(executable); {
 	case strings.Contains(maps, "/libj9vm"):
@@ -132,7 +133,7 @@ func (p *process) read(executable string, limit scenarios.Bytes) {
 	p.recognised = seen.Kind != runtimes.Other
 	p.runtime, p.settled = nil, p.recognised && !starting
 	if heap, read := seen.Heap(); read && !starting {
-		p.runtime = &observer.Runtime{Heap: heap, Cache: seen.Cache(), LastOptions: seen.LastOptions()}
+		p.runtime = &observer.Runtime{Heap: heap, Cache: seen.Cache(), Saving: seen.Saving(), LastOptions: seen.LastOptions()}
 	}
 }
 

@@ -54,7 +54,8 @@ func programs(step trial.Step, series []observer.Series, started bool, earlier r
 		case !started || now.Heap != nil:
 			continue
 		}
-		all = append(all, trial.Program{Container: s.Container, Heap: now.Heap, Cache: sample.Runtime.Cache})
+		read := sample.Runtime
+		all = append(all, trial.Program{Container: s.Container, Heap: now.Heap, Cache: read.Cache, Saving: read.Saving})
 	}
 	return all
 }

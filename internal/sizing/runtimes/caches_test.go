@@ -1,6 +1,7 @@
 package runtimes
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 
@@ -41,6 +42,76 @@ func TestTheSizeOfACacheIsRead(t *testing.T) {
 		case got == nil && c.mib == none:
 		case got == nil || got.Amount != c.mib<<20 || (got.Kind == trial.LiveUnseen) != (c.mib == unread):
 			t.Errorf("%s: %+v, want %dMi", name, got, c.mib)
+		}
+	}
+}
+
+func TestTheBufferPoolIsRoundedAsItsServerDoes(t *testing.T) {
+	for _, c := range []struct {
+		image, executable, options string
+		mib                        int64
+	}{
+		{"mysql:8.0", "", "size=1536M", 2048},
+		{"mysql:8.0", "", "size=1536M instances=2", 1536},
+		{"mysql:8.0", "", "size=9G instances=16", 10240},
+		{"mysql:8.0", "", "size=1536M chunk-size=64M", 1536},
+		{"mysql:8.0", "", "size=300M instances=8", 384}, // below 1G there is one instance
+		{"mysql:8.0", "", "size=64M", 64},
+		{"percona/percona-xtradb-cluster:8.0", "", "size=1100M", 2048},
+		{"mariadb:10.4", "", "size=1100M", 2048},
+		{"mariadb:10.6.20", "", "size=1100M", 1152},
+		{"bitnami/mariadb-galera:11.4", "", "size=1100M", 1100},
+		{"", "mariadbd", "size=1100M", 1100},
+		{"", "mysqld", "size=1100M", 2048},
+	} {
+		p := Program{Image: c.image, Executable: c.executable, Command: []string{"mysqld"}}
+		for option := range strings.FieldsSeq(c.options) {
+			p.Command = append(p.Command, "--innodb-buffer-pool-"+option)
+		}
+		if got := p.Cache(); got.Amount != c.mib<<20 {
+			t.Errorf("%+v: got %dMi", c, got.Amount>>20)
+		}
+	}
+}
+
+func TestARedisThatSavesNeedsRoomForACopy(t *testing.T) {
+	for name, c := range map[string]struct {
+		program Program
+		saves   bool
+	}{
+		"by default":            {Program{}, true},
+		"an empty argument":     {Program{Command: []string{"--save", "", "--appendonly", "no"}}, false},
+		"the last argument":     {Program{Command: []string{"--save", ""}}, false},
+		"in a shell":            {Program{Command: []string{"sh", "-c", "redis-server --save '' --port 6380"}}, false},
+		"in a variable":         {Program{Env: map[string]string{"REDIS_ARGS": `--save ""`}}, false},
+		"in a file":             {Program{Files: "# save 60 1\nsave \"\"\r\nstop-writes-on-bgsave-error yes\n"}, false},
+		"only the log":          {Program{Files: "save \"\"\nappendonly yes\n"}, true},
+		"only the log is off":   {Program{Files: "appendonly no\n"}, true},
+		"the command overrides": {Program{Files: "save \"\"\n", Command: []string{"--save", "60 1"}}, true},
+		"an unread variable":    {Program{Command: []string{"--save", "$(SAVE)"}}, true},
+		"Bitnami's log":         {Program{Image: "bitnami/redis-cluster", Command: []string{"--save", ""}}, true},
+	} {
+		p := c.program
+		p.Image, p.Files = cmp.Or(p.Image, "redis:7"), p.Files+"maxmemory 100mb\n"
+		all := p.Configured("app")
+		saves := len(all) == 2
+		if saves != c.saves || saves && (all[1].Kind != trial.LiveSaving || all[1].Amount != 100<<20) {
+			t.Errorf("%s: %+v", name, all)
+		}
+	}
+	if use := (Program{Image: "redis"}).Saving(); use != nil {
+		t.Errorf("without a size: %+v", use)
+	}
+}
+
+func TestClusteredImagesAreCaches(t *testing.T) {
+	for image, want := range map[string]bool{
+		"bitnami/redis-cluster:7.4": true, "bitnami/valkey-cluster": true, "bitnami/mariadb-galera": true,
+		"bitnami/postgresql-repmgr:17": true, "ghcr.io/zalando/spilo-17:4.0-p2": true,
+		"bitnami/redis-sentinel": false, "bitnami/pgpool": false, "percona/percona-xtradb-cluster-operator": false,
+	} {
+		if got := (Program{Image: image}).Cache(); (got != nil) != want {
+			t.Errorf("%s: %+v", image, got)
 		}
 	}
 }

@@ -17,6 +17,8 @@ import (
 type Program struct {
 	Image   string
 	Command []string
+	// Executable is the name of the file that a running process was started from.
+	Executable string
 	// Env are its own variables. Inherited ones count as options, but do not tell which runtime it has.
 	Env, Inherited map[string]string
 	// Files is the text of the files with its settings. Tmpfs is the sum of the sizes of its volumes in memory.
