@@ -37,7 +37,7 @@ func gather(pods []corev1.Pod, used map[containerKey]usage, throttled map[contai
 			add(&all[i], p, c, used, throttled)
 		}
 	}
-	return sorted(all)
+	return withEvictions(all, pods)
 }
 
 func sorted(all []ranking.Workload) []ranking.Workload {

@@ -56,6 +56,7 @@ func withJobs(all []ranking.Workload, crons []batch.CronJob, jobs []batch.Job, p
 	}
 	for _, p := range pods {
 		if at, ofJob := index[controllerOf(&p)]; ofJob && p.Status.Phase != corev1.PodRunning {
+			addEviction(&all[at], &p)
 			for _, s := range kubernetes.ContainerStatuses(&p) {
 				if i := slices.IndexFunc(all[at].Containers, func(c ranking.Container) bool { return c.Name == s.Name }); i >= 0 {
 					countKill(&all[at].Containers[i], cmp.Or(s.LastTerminationState.Terminated, s.State.Terminated))
@@ -72,11 +73,16 @@ func controllerOf(o meta.Object) types.UID {
 
 // idle is a workload without a running Pod.
 func idle(kind string, o meta.ObjectMeta, spec batch.JobSpec) ranking.Workload {
-	w := ranking.Workload{Namespace: o.Namespace, Kind: kind, Name: o.Name}
-	for _, c := range kubernetes.LongRunning(spec.Template.Spec) {
+	containers := unmeasured(spec.Template.Spec)
+	return ranking.Workload{Namespace: o.Namespace, Kind: kind, Name: o.Name, Containers: containers}
+}
+
+// unmeasured are containers of which only the requests and limits are known.
+func unmeasured(spec corev1.PodSpec) (all []ranking.Container) {
+	for _, c := range kubernetes.LongRunning(spec) {
 		r := kubernetes.Resources(c.Resources)
 		r.CPURequest, r.MemoryRequest = cmp.Or(r.CPURequest, r.CPULimit), cmp.Or(r.MemoryRequest, r.MemoryLimit) // as in its Pods
-		w.Containers = append(w.Containers, ranking.Container{Name: c.Name, Resources: r})
+		all = append(all, ranking.Container{Name: c.Name, Resources: r})
 	}
-	return w
+	return all
 }

@@ -14,6 +14,7 @@ type DangerKind string
 // The worst first.
 const (
 	OOMKilled       DangerKind = "oom-killed"
+	Evicted         DangerKind = "evicted-for-memory"
 	NearMemoryLimit DangerKind = "near-memory-limit"
 	Throttled       DangerKind = "throttled"
 	NoMemoryLimit   DangerKind = "no-memory-limit"
@@ -21,7 +22,9 @@ const (
 )
 
 // weights: what kills, then what slows down, then what is only not set.
-var weights = map[DangerKind]int{OOMKilled: 100, NearMemoryLimit: 40, Throttled: 20, NoMemoryLimit: 5, NoRequests: 2}
+var weights = map[DangerKind]int{
+	OOMKilled: 100, Evicted: 80, NearMemoryLimit: 40, Throttled: 20, NoMemoryLimit: 5, NoRequests: 2,
+}
 
 // Our choice.
 const (
@@ -90,6 +93,9 @@ func newRow(w Workload, at time.Time, prices scenarios.Prices) Row {
 	row := Row{Namespace: w.Namespace, Kind: w.Kind, Name: w.Name, Replicas: w.Replicas, Dangers: []Danger{}}
 	cpu, memory, known := scenarios.MilliCPU(0), scenarios.Bytes(0), len(w.Containers) > 0
 	mostCPU, mostMemory := -w.Init.CPURequest, -w.Init.MemoryRequest
+	if danger, found := evictionDanger(w, at); found {
+		row.Dangers = append(row.Dangers, danger)
+	}
 	for _, c := range w.Containers {
 		row.Dangers = append(row.Dangers, dangers(c, w, at)...)
 		mostCPU, mostMemory = mostCPU+c.CPURequest, mostMemory+c.MemoryRequest

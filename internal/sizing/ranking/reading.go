@@ -28,6 +28,8 @@ type Workload struct {
 	Containers []Container `json:"containers"`
 	// Init has the largest requests of an init container. The Pod reserves that much in any case.
 	Init scenarios.Resources `json:"init,omitzero"`
+	// Evictions for memory, of the Pods that the cluster still lists.
+	Evictions []Eviction `json:"memory_evictions,omitempty"`
 	// Schedule is that of a CronJob. LastRun is how long its last Job that completed took, or a Job itself; nil: not known.
 	Schedule string         `json:"schedule,omitempty"`
 	LastRun  *time.Duration `json:"last_run_ns,omitempty"`
