@@ -24,9 +24,18 @@ func saving(r Run) *savingField {
 func savingOfOne(r Run) *savingField {
 	result, _ := r.ended()
 	pods := cmp.Or(r.Goal.Pods, r.Goal.Replicas)
-	s := save(policy.Scheduled(r.Goal.Reserved, r.Goal.Before), policy.Scheduled(r.Goal.Reserved, result.Settings), *cmp.Or(result.Kept, &trial.KeptPods{Before: pods, After: pods}), r.Goal.Tuning.Prices)
+	s := save(policy.Scheduled(r.Goal.Reserved, r.Goal.Before), policy.Scheduled(r.Goal.Reserved, result.Settings), *cmp.Or(result.Kept, &trial.KeptPods{Before: pods, After: pods}), pricesOf(r.Goal))
 	s.all, s.Text = s.Text, strings.TrimSpace(s.Text+" "+dearerBecause(r, s))
 	return &s
+}
+
+// pricesOf has no size of a node on Fargate, where Pods share none.
+func pricesOf(g trial.Goal) scenarios.Prices {
+	prices := g.Tuning.Prices
+	if g.Reserved.Fargate {
+		prices.NodePods = 0
+	}
+	return prices
 }
 
 // Cost is a sentence on what the requests cost: those of a search and those of today, or else those of today alone. It is empty if
@@ -45,7 +54,7 @@ func priced(r Run) savingField {
 	}
 	pods := cmp.Or(r.Goal.Pods, r.Goal.Replicas)
 	today := policy.Scheduled(r.Goal.Reserved, r.Goal.Before)
-	return save(today, today, trial.KeptPods{Before: pods, After: pods}, r.Goal.Tuning.Prices)
+	return save(today, today, trial.KeptPods{Before: pods, After: pods}, pricesOf(r.Goal))
 }
 
 func costText(r Run, s savingField) string {

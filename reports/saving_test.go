@@ -131,11 +131,37 @@ func TestAnInitContainerSavesNothing(t *testing.T) {
 	cpu, memory := r.Goal.Before.Requested()
 	plain := saving(r)
 	r.Goal.Reserved.Beside = scenarios.Resources{CPURequest: 100}
-	if s := saving(r); *s.After.CPU != *plain.After.CPU+100*scenarios.MilliCPU(s.Replicas) || initFact(r) != "" {
+	if s := saving(r); *s.After.CPU != *plain.After.CPU+100*scenarios.MilliCPU(s.Replicas) || reservedFact(r) != "" {
 		t.Errorf("with an injected sidecar: %+v", s)
 	}
 	r.Goal.Reserved = trial.Reserved{Least: scenarios.Resources{CPURequest: cpu, MemoryRequest: memory}}
-	if s := saving(r); *s.After.Month < *s.Before.Month || *plain.After.Month >= *plain.Before.Month || initFact(r) == "" {
+	if s := saving(r); *s.After.Month < *s.Before.Month || *plain.After.Month >= *plain.Before.Month || reservedFact(r) == "" {
 		t.Errorf("with an init container as large as the service: %+v", s)
+	}
+}
+
+func TestThePriceFollowsTheSizesOfFargate(t *testing.T) {
+	r := fixtureRun()
+	r.Goal.Reserved.Fargate, r.Goal.Before = true, pod(500, 700*scenarios.MiB)
+	r.Result.Result.Settings = pod(300, 300*scenarios.MiB)
+	if s := saving(r); *s.After.Month != *s.Before.Month || s.After.Nodes != nil {
+		t.Errorf("on a machine of the same size: %+v", s)
+	}
+	r.Result.Result.Settings = pod(200, 200*scenarios.MiB)
+	if s := saving(r); *s.After.Month != *s.Before.Month/2 {
+		t.Errorf("on a machine of half the size: %+v", s)
+	}
+	got := reservedFact(r)
+	if !strings.Contains(got, "0.25 vCPU and 0.5 GB with the new values, and 0.5 vCPU and 1 GB today") {
+		t.Error(got)
+	}
+}
+
+func TestAPodThatKeepsItsOwnRequestsSavesNothing(t *testing.T) {
+	r := fixtureRun()
+	cpu, memory := r.Goal.Before.Requested()
+	r.Goal.Reserved.Own = scenarios.Resources{CPURequest: 2 * cpu, MemoryRequest: 2 * memory}
+	if s := saving(r); *s.After.Month != *s.Before.Month || !strings.Contains(reservedFact(r), "spec.resources") {
+		t.Errorf("%+v: %s", s, reservedFact(r))
 	}
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
-	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -17,7 +16,7 @@ import (
 func addSearch(d *document.Document, r Run) {
 	result, _ := r.ended()
 	d.Why, d.Tables = []string{whyFound(r)}, []document.Table{changesTable(r)}
-	d.Facts = []string{Cost(r), whyDearer(r), coldFact(r), initFact(r)}
+	d.Facts = []string{Cost(r), whyDearer(r), coldFact(r), reservedFact(r)}
 	if result.Covered != "" {
 		d.Detail(document.Section{Title: "What was tested", Lines: append([]string{"Tested with: " + result.Covered + ".", "Not tested: " + result.NotCovered + "."}, confirmingLines(r)...)})
 	}
@@ -48,15 +47,6 @@ func whyFound(r Run) string {
 		text += " An earlier soak lasted " + units.Time(longest) + "."
 	}
 	return text
-}
-
-// initFact is empty unless an init container keeps the Pod from saving what its new requests would.
-func initFact(r Run) string {
-	result, _ := r.ended()
-	if x := r.Goal.Reserved; result.Settings != nil && policy.Scheduled(x, result.Settings)[len(result.Settings)].Resources != x.Beside {
-		return "An init container requests more than the new values, and the Pod reserves that for its whole life. Lower it to save more."
-	}
-	return ""
 }
 
 // slowGrowth has a sentence for each container whose memory still rose at the end of the last soak that waited for it.

@@ -10,7 +10,9 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/display/document"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -160,6 +162,15 @@ func (f *Fit) checkAutoscalers(report reports.Run, s autoscaling.Snapshot) {
 	if c := report.Compat; c != nil && c.Coexistence != nil && c.Coexistence.Judgement == trial.Fail {
 		f.Refuse(AllowAutoscalers, "%s", reports.TogetherLine(*c.Coexistence, nil))
 	}
+}
+
+// PodLevelChanges are those that the requests and limits of the Pod as a whole need beside the result; "" if none.
+func (r Result) PodLevelChanges(s autoscaling.Snapshot) string {
+	if s.Workload.PodLevel == nil {
+		return ""
+	}
+	fields := kube.PodLevelFields(*s.Workload.PodLevel, autoscaling.OwnAfter(s, r.Report.Goal, r.Settings))
+	return strings.Join(lists.Map(fields, kube.PodLevelField.String), ", ")
 }
 
 // Refusal is nil if all fits, or is allowed. words are all that --allow needs to write the result anyway.

@@ -129,7 +129,7 @@ func scalerOf(s Snapshot, m *Measured, hits string) *Scaler {
 	case metric.Type == PodsMetric && metric.Name == hits:
 		out.Target = float64(metric.Average)
 	case metric.Resource == trial.CPU && m != nil && m.CPUPerHit != nil && *m.CPUPerHit > 0:
-		request, _, _ := v.counted(metric, v.next)
+		request, _, _ := v.after.counted(metric)
 		cores := scenarios.MilliCPU(metric.Average).Cores()
 		if metric.Target == Utilization {
 			cores = float64(metric.Utilization) / 100 * scenarios.MilliCPU(request).Cores()

@@ -119,13 +119,19 @@ func (m Metric) value() string {
 	return strconv.Itoa(m.Utilization)
 }
 
-// fitMetric raises a target on CPU to what a warm Pod uses at the stated load, and lowers it to what a trial has shown. A target
-// on memory follows its request, which is now what a Pod uses.
+// fitMetric fits a target to the test, and then raises it so that the HPA adds no Pods under production's usage.
 func (v view) fitMetric(h HPA, m Metric) Metric {
-	request, limit, missing := v.counted(m, v.next)
+	request, _, missing := v.after.counted(m)
 	if !m.onResource() || m.Target == Value || m.Target == Utilization && (len(missing) > 0 || request == 0) {
 		return m
 	}
+	return v.fitToTest(h, m).atLeast(v.targetForProduction(h, m))
+}
+
+// fitToTest raises a target on CPU to what a warm Pod uses at the stated load, and lowers it to what a trial has
+// shown. A target on memory follows its request, which is now what a Pod uses.
+func (v view) fitToTest(h HPA, m Metric) Metric {
+	request, limit, _ := v.after.counted(m)
 	tolerance, fitted := h.tolerance(), m
 	switch highest := maxUtilization(limit, request); {
 	case m.Target == AverageValue && unreachable(maxUtilization(limit, m.Average), 1, tolerance):

@@ -41,6 +41,9 @@ type Measured struct {
 	// stated is the CPU at the stated load, and cold that of new Pods whose request follows it.
 	stated []statedUse
 	cold   []trial.ColdUse
+	// live is the usage of a live Pod. searched are the limits that were derived; nil: all of Settings.
+	live     map[trial.Limit]float64
+	searched []trial.Limit
 	// Rise is the steepest planned rise, over all replicas.
 	Rise  float64 `json:"rise_hits_per_second_per_second"`
 	Loads Loads   `json:"loads"`
@@ -87,6 +90,11 @@ func FromTrials(f scenarios.File, trials []trial.Trial, result trial.Result) *Me
 	m.untested = TargetUntested(trials, result)
 	if result.Replicas > 0 {
 		m.Replicas, m.all = result.Replicas, true
+	} else { // with other replicas, a Pod would have another load than it has today
+		m.live = liveUsage(trials)
+	}
+	for _, e := range result.Evidence {
+		m.searched = append(m.searched, e.Limit)
 	}
 	for _, t := range trials { // a start with less CPU was no faster
 		if t.Observation.Startup != nil && t.Verdict.Judgement != trial.Inconclusive && noMoreCPU(t.Step.Settings, result.Settings) {
@@ -110,6 +118,10 @@ func FromTrials(f scenarios.File, trials []trial.Trial, result trial.Result) *Me
 		}
 	}
 	return m
+}
+
+func (m *Measured) derives(l trial.Limit) bool {
+	return m.searched == nil || slices.Contains(m.searched, l)
 }
 
 func noMoreCPU(tried, than trial.Settings) bool {

@@ -186,19 +186,19 @@ func (v view) betterMetric(h HPA, m Metric) Metric {
 		m.Utilization = v.bestTarget(h, m)
 		return m
 	}
-	_, limit, _ := v.counted(m, v.next)
+	_, limit, _ := v.after.counted(m)
 	if limit > 0 && unreachable(maxUtilization(limit, m.Average), 1, h.tolerance()) {
 		m.Average = reachableAverage(limit, h.tolerance())
 	}
 	if most, ok := v.maxCPU(h, m); ok {
-		m.Average = max(1, min(m.Average, most))
+		m.Average = max(1, min(m.Average, most), v.targetForProduction(h, m))
 	}
 	return m
 }
 
 // narrowed is m on one container with a request, if another has none and no VPA recommends one.
 func (v view) narrowed(m Metric) Metric {
-	_, _, missing := v.counted(m, v.next)
+	_, _, missing := v.after.counted(m)
 	if m.Target != Utilization || m.Type != ResourceMetric || len(missing) == 0 || len(v.recommended(m, missing)) == len(missing) {
 		return m
 	}

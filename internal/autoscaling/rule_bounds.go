@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -61,7 +62,7 @@ func (v view) overNodes(h HPA) []Finding {
 	}
 	f := Finding{Severity: Warning, Object: h.Ref, Field: "spec.maxReplicas", Value: fmt.Sprint(h.Max), Why: fmt.Sprintf(
 		"at most %s that request %s CPU and %s memory fit on %s, even if nothing else ran there, and maxReplicas is %d: the rest stays Pending unless a cluster autoscaler adds nodes",
-		units.Count(room, "Pod"), trial.CPU.Text(v.podNeeds(v.next, trial.CPU, false)), trial.Memory.Text(v.podNeeds(v.next, trial.Memory, false)), units.Count(len(v.Nodes), "node"), h.Max),
+		units.Count(room, "Pod"), trial.CPU.Text(v.podNeeds(v.after, trial.CPU, false)), trial.Memory.Text(v.podNeeds(v.after, trial.Memory, false)), units.Count(len(v.Nodes), "node"), h.Max),
 		Fix: "add nodes, or lower maxReplicas"}
 	if room < max(h.Min, 1) {
 		f.Severity, f.Fix = Error, "add nodes: not even minReplicas fit"
@@ -72,7 +73,7 @@ func (v view) overNodes(h HPA) []Finding {
 }
 
 func (v view) podsOnNodes() int {
-	return podsOn(v.Nodes, v.podNeeds(v.next, trial.CPU, false), v.podNeeds(v.next, trial.Memory, false))
+	return podsOn(v.Nodes, v.podNeeds(v.after, trial.CPU, false), v.podNeeds(v.after, trial.Memory, false))
 }
 
 // patchMaxReplicas lowers maxReplicas to what fits into all quotas and on the nodes.
@@ -124,7 +125,7 @@ func (v view) eachCounted(do func(q Quota, i QuotaItem, perPod int64, what strin
 			if r, limit, pods, ok := i.counts(); pods {
 				do(q, i, 1, "Pods")
 			} else if ok {
-				do(q, i, v.podNeeds(v.next, r, limit), i.Name)
+				do(q, i, v.podNeeds(v.after, r, limit), i.Name)
 			}
 		}
 	}
@@ -134,9 +135,9 @@ func (v view) in(s Scope) bool {
 	class := v.Workload.PriorityClass
 	switch s.Name {
 	case "BestEffort":
-		return v.qos(v.next) == BestEffort
+		return v.after.qos() == BestEffort
 	case "NotBestEffort":
-		return v.qos(v.next) != BestEffort
+		return v.after.qos() != BestEffort
 	case "NotTerminating": // workloads that serve have no deadline
 		return true
 	case "PriorityClass":
@@ -164,7 +165,7 @@ func (v view) free(i QuotaItem) int64 {
 		if pods {
 			own++
 		} else {
-			own += v.podNeeds(p.Containers, r, limit)
+			own += v.podNeeds(pod{p.Containers, v.before.own}, r, limit)
 		}
 	}
 	return i.Hard - max(0, *i.Used-own)
@@ -190,7 +191,7 @@ func overQuota(v view) []Finding {
 	v.eachCounted(func(q Quota, i QuotaItem, perPod int64, what string) {
 		f := Finding{Severity: Error, Object: q.Ref, Field: "spec.hard." + i.Name, Value: i.text(i.Hard)}
 		r, limit, pods, _ := i.counts()
-		if unset := lacking(v.next, r, limit); !pods && v.Workload.PodLevel == nil && len(unset) > 0 {
+		if unset := lacking(v.next, r, limit); !pods && v.after.own == (scenarios.Resources{}) && len(unset) > 0 {
 			kind := r.Name() + " request"
 			if limit {
 				kind = r.Name() + " limit"
@@ -247,7 +248,7 @@ type violation struct {
 
 func (v view) violations(lr LimitRange, r trial.Resource) []violation {
 	if lr.Pod {
-		return lr.violations(r, "the Pod as a whole", v.podNeeds(v.next, r, false), v.podNeeds(v.next, r, true))
+		return lr.violations(r, "the Pod as a whole", v.podNeeds(v.after, r, false), v.podNeeds(v.after, r, true))
 	}
 	var all []violation
 	for _, c := range v.next {

@@ -21,22 +21,6 @@ func (v view) eachResourceMetric(do func(h HPA, i int, m Metric)) {
 	}
 }
 
-// counted are the request and limit (0: none) of the containers that m measures. If a request is missing, the HPA has no
-// utilization at all.
-func (v view) counted(m Metric, all []Container) (request, limit int64, missing []string) {
-	if m.Type == ContainerResourceMetric {
-		c, ok := find(running(all), m.Container)
-		if !ok {
-			return 0, 0, []string{m.Container}
-		}
-		return requestOf(c.Resources, m.Resource), limitOf(c.Resources, m.Resource), lacking([]Container{c}, m.Resource, false)
-	}
-	if p := v.Workload.PodLevel; p != nil && requestOf(*p, m.Resource) > 0 {
-		return requestOf(*p, m.Resource), limitOf(*p, m.Resource), nil
-	}
-	return sum(all, m.Resource, false), sum(all, m.Resource, true), lacking(running(all), m.Resource, false)
-}
-
 // eachShared calls do for every metric that a VPA influences, with the containers that both act on.
 func (v view) eachShared(target TargetType, do func(h HPA, i int, m Metric, a VPA, containers []string)) {
 	v.eachResourceMetric(func(h HPA, i int, m Metric) {
@@ -88,7 +72,7 @@ func sharedAverage(v view) []Finding {
 	v.eachShared(AverageValue, func(h HPA, i int, m Metric, a VPA, containers []string) {
 		r := m.Resource
 		f := Finding{Severity: Info, Object: h.Ref, Field: h.fieldOf(i), Value: r.Text(m.Average)}
-		_, limit, _ := v.counted(m, v.next)
+		_, limit, _ := v.after.counted(m)
 		least := int64(0)
 		for _, c := range containers {
 			least += a.policy(c).Min.of(r)
@@ -116,7 +100,7 @@ func sharedAverage(v view) []Finding {
 func unreachableTarget(v view) []Finding {
 	var all []Finding
 	v.eachResourceMetric(func(h HPA, i int, m Metric) {
-		request, limit, missing := v.counted(m, v.next)
+		request, limit, missing := v.after.counted(m)
 		r, tolerance := m.Resource, h.tolerance()
 		f := Finding{Severity: Error, Object: h.Ref, Field: h.fieldOf(i)}
 		switch {
@@ -151,8 +135,8 @@ func unreachableTarget(v view) []Finding {
 // that works.
 func (v view) bestTarget(h HPA, m Metric) int {
 	target := m.Utilization
-	before, _, _ := v.counted(m, v.now)
-	request, limit, _ := v.counted(m, v.next)
+	before, _, _ := v.before.counted(m)
+	request, limit, _ := v.after.counted(m)
 	if before > 0 && request > 0 && before != request {
 		target = movedTarget(target, before, request)
 	}
@@ -162,7 +146,7 @@ func (v view) bestTarget(h HPA, m Metric) int {
 	if most, ok := v.maxCPU(h, m); ok && request > 0 {
 		target = max(1, min(target, int(100*most/request)))
 	}
-	return target
+	return max(target, int(v.targetForProduction(h, m)))
 }
 
 // maxCPU is the largest mean usage per Pod at which the HPA acts before a Pod is full, and early enough for the planned rise if
@@ -189,8 +173,8 @@ func (v view) knowsCPUPerHit(m Metric) bool {
 func movedScaleOut(v view) []Finding {
 	var all []Finding
 	v.eachResourceMetric(func(h HPA, i int, m Metric) {
-		before, _, _ := v.counted(m, v.now)
-		after, _, _ := v.counted(m, v.next)
+		before, _, _ := v.before.counted(m)
+		after, _, _ := v.after.counted(m)
 		// An HPA ignores changes within its tolerance.
 		if m.Target != Utilization || slices.Contains(v.fitted, h.Ref) || before == 0 || after == 0 || math.Abs(float64(before)/float64(after)-1) <= h.tolerance() {
 			return
@@ -199,6 +183,9 @@ func movedScaleOut(v view) []Finding {
 		best, reason := v.bestTarget(h, m), "keeps the scale-out point"
 		if moved := movedTarget(m.Utilization, before, after); best < moved {
 			reason = fmt.Sprintf("is the most that a Pod can handle; %d%% would keep the scale-out point", moved)
+			if int64(best) == v.targetForProduction(h, m) {
+				reason = "adds no Pods at what the live Pods use"
+			}
 		}
 		severity := Warning
 		if r == trial.CPU && v.measured.scaleOut != nil && v.fitMetric(h, m).Utilization == m.Utilization { // a trial has shown that this target works
@@ -241,8 +228,11 @@ func replicaChange(h HPA, before, after int64) string {
 func lateScaleOut(v view) []Finding {
 	var all []Finding
 	v.eachResourceMetric(func(h HPA, i int, m Metric) {
-		request, _, missing := v.counted(m, v.next)
+		request, _, missing := v.after.counted(m)
 		if !v.knowsCPUPerHit(m) || len(missing) > 0 {
+			return
+		}
+		if m.target() <= v.targetForProduction(h, m) { // the live Pods carry that, and a lower target would add Pods
 			return
 		}
 		cores, value := float64(m.Average)/1000, m.Resource.Text(m.Average)
@@ -286,7 +276,7 @@ func (v view) whyTooLate(h HPA, target float64) string {
 func missingRequest(v view) []Finding {
 	var all []Finding
 	v.eachResourceMetric(func(h HPA, _ int, m Metric) {
-		_, _, missing := v.counted(m, v.next)
+		_, _, missing := v.after.counted(m)
 		if m.Target != Utilization || len(missing) == 0 {
 			return
 		}

@@ -9,12 +9,13 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 // changedQoS is R13.
 func changedQoS(v view) []Finding {
-	before, after := v.qos(v.now), v.qos(v.next)
+	before, after := v.before.qos(), v.after.qos()
 	if before == after {
 		return nil
 	}
@@ -37,7 +38,7 @@ func changedQoS(v view) []Finding {
 			paired[i], changed = c, append(changed, c)
 		}
 	}
-	if v.qos(paired) == Guaranteed {
+	if newPod(paired, v.after.own).qos() == Guaranteed {
 		f.Fix, f.Patch = "to stay Guaranteed, request what the limits allow", patchResources(v.Workload, changed)
 	}
 	return []Finding{f}
@@ -182,8 +183,24 @@ func podLevel(v view) []Finding {
 	for _, r := range both {
 		parts = append(parts, fmt.Sprintf("%s %s/%s", r.Name(), r.Text(requestOf(*p, r)), r.Text(limitOf(*p, r))))
 	}
+	fix := "change the Pod's own values together with the recommended ones"
+	if v.measured != nil {
+		fix = v.whatApplyLeaves()
+	}
 	return []Finding{{Severity: Info, Object: v.Workload.Ref, Field: "spec.template.spec.resources", Value: list(parts),
 		Why: fmt.Sprintf("the Pod as a whole has requests and limits (%s): schedulers, quotas and HPAs count these, not the sum over its containers (CPU %s, memory %s), which may use each other's share",
 			list(parts), trial.CPU.Text(sum(v.next, trial.CPU, false)), trial.Memory.Text(sum(v.next, trial.Memory, false))),
-		Fix: "change the Pod's own values together with the recommended ones"}}
+		Fix: fix}}
+}
+
+// whatApplyLeaves of the Pod's own values. The other rules count on it.
+func (v view) whatApplyLeaves() string {
+	const byHand = "; do the same if you write the values in another way"
+	switch {
+	case v.after.own == scenarios.Resources{}:
+		return "\"plimsoll apply\" removes the Pod's own values" + byHand
+	case v.after.own == v.before.own:
+		return "the Pod keeps its own values, so it reserves as much as before"
+	}
+	return "\"plimsoll apply\" removes the Pod's own requests that would hide the new ones" + byHand
 }

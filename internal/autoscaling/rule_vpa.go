@@ -281,7 +281,7 @@ func (v view) injected() []string {
 func (v view) largeInits() []Finding {
 	var all []Finding
 	for _, r := range both {
-		pod, together := v.podNeeds(v.next, r, false)-v.Workload.Overhead.of(r), sum(v.next, r, false)
+		pod, together := v.podNeeds(v.after, r, false)-v.Workload.Overhead.of(r), sum(v.next, r, false)
 		for _, c := range v.next {
 			if request := requestOf(c.Resources, r); c.Role == Init && request > together && v.Workload.PodLevel == nil {
 				all = append(all, Finding{Severity: Info, Object: v.Workload.Ref, Field: "spec.template.spec.initContainers[" + c.Name + "].resources.requests." + string(r), Value: r.Text(request),

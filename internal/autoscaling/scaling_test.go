@@ -98,16 +98,17 @@ func TestPodNeeds(t *testing.T) {
 	} {
 		v := view{}
 		for _, limit := range []bool{false, true} {
-			if got := v.podNeeds(c.all, trial.CPU, limit); got != c.want {
+			if got := v.podNeeds(pod{containers: c.all}, trial.CPU, limit); got != c.want {
 				t.Errorf("%s: %d, want %d", c.name, got, c.want)
 			}
 		}
 	}
 	v := view{Snapshot: Snapshot{Workload: Workload{Overhead: Amounts{CPU: 10}}}}
-	if got := v.podNeeds([]Container{cpu("a", App, 100), {Name: "b", Role: App}}, trial.CPU, true); got != 0 {
+	unlimited := pod{containers: []Container{cpu("a", App, 100), {Name: "b", Role: App}}}
+	if got := v.podNeeds(unlimited, trial.CPU, true); got != 0 {
 		t.Errorf("a limit of a Pod with a container without: %d, want none", got)
 	}
-	if got := v.podNeeds([]Container{cpu("a", App, 100)}, trial.CPU, false); got != 110 {
+	if got := v.podNeeds(pod{containers: []Container{cpu("a", App, 100)}}, trial.CPU, false); got != 110 {
 		t.Errorf("with overhead: %d, want 110", got)
 	}
 }

@@ -80,6 +80,7 @@ type Workload struct {
 	PriorityClass    string
 	Containers       []Container          // init and sidecar containers first
 	PodLevel         *scenarios.Resources // spec.resources
+	Fargate          bool                 `json:",omitempty"` // its Pods run on EKS Fargate
 	Overhead         Amounts              // of the runtime class
 	SidecarsExpected []string             // that webhooks will inject, by the template's annotations
 	Refused          string               // the API server's message if it refuses Pods now

@@ -59,11 +59,11 @@ func (m *Measured) atStatedLoad(by Metric) (sum statedUse) {
 	return sum
 }
 
-// point is the usage of a Pod at which a metric on CPU is on target, in millicores; 0: it has none.
-func (v view) point(m Metric, containers []Container) float64 {
-	request, _, missing := v.counted(m, containers)
+// point is the usage of a Pod at which a metric is on target, in millicores or bytes; 0: it has none.
+func (p pod) point(m Metric) float64 {
+	request, _, missing := p.counted(m)
 	switch {
-	case !m.onResource() || m.Resource != trial.CPU:
+	case !m.onResource():
 	case m.Target == AverageValue:
 		return float64(m.Average)
 	case m.Target == Utilization && len(missing) == 0:
@@ -72,15 +72,19 @@ func (v view) point(m Metric, containers []Container) float64 {
 	return 0
 }
 
-// kept is how many Pods h keeps at the load that pods share in the test; 0 if it does not scale on CPU, or the usage is not known.
-// Another metric may keep those that there are.
-func (v view) kept(h HPA, containers []Container, pods int) (n int) {
+// kept is how many Pods h keeps at the load that pods share in the test, or at production's if that needs more. It is 0 if
+// h does not scale on CPU, or the usage is not known. Another metric may keep those that there are.
+func (v view) kept(h HPA, p pod, pods int) (n int) {
 	others := false
 	for _, m := range h.Metrics {
-		if point, used := v.point(m, containers), v.measured.atStatedLoad(m).mean; point > 0 && used > 0 {
+		point, used := p.point(m), v.measured.atStatedLoad(m).mean
+		if point > 0 && used > 0 && m.Resource == trial.CPU {
 			n = max(n, desired(pods, used, point, h.tolerance()))
 		} else {
 			others = true
+		}
+		if live := v.measured.inProduction(m); point > 0 && live > 0 && m.Resource == trial.CPU {
+			n = max(n, desired(v.replicas(), live, point, h.tolerance()))
 		}
 	}
 	switch {
@@ -98,8 +102,8 @@ func KeptPods(s Snapshot, m *Measured, pods int) *trial.KeptPods {
 	v := newView(s, m)
 	for _, h := range v.scalers {
 		fitted, _ := v.fitHPA(h)
-		if after := v.kept(fitted, v.next, pods); after > 0 {
-			before := v.kept(h, v.now, pods)
+		if after := v.kept(fitted, v.after, pods); after > 0 {
+			before := v.kept(h, v.before, pods)
 			if before == 0 { // without a request it has no metric, and does not scale
 				before = pods
 			}
@@ -119,12 +123,15 @@ const longestWindow = 3600
 func (v view) coldWindow(h HPA) int {
 	var warmAfter, ready time.Duration
 	for _, m := range h.Metrics {
+		if m.Resource != trial.CPU {
+			continue
+		}
 		used := v.measured.atStatedLoad(m)
 		cold := slices.DeleteFunc(slices.Clone(v.measured.cold), func(c trial.ColdUse) bool { return !m.counts(c.Container) || c.WarmAfter == 0 })
 		for _, c := range cold {
 			used.p95 += c.Warming*1000 - v.measured.atStatedLoad(Metric{Type: ContainerResourceMetric, Container: c.Container}).p95
 		}
-		if point := v.point(m, v.next); point > 0 && used.p95 > point*(1+h.tolerance()) {
+		if point := v.after.point(m); point > 0 && used.p95 > point*(1+h.tolerance()) {
 			for _, c := range cold {
 				warmAfter, ready = max(warmAfter, c.WarmAfter), max(ready, c.Ready)
 			}

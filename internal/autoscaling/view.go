@@ -16,6 +16,8 @@ type view struct {
 	measured *Measured
 	// now are the template's containers with the API server's defaults; next the same with the derived settings.
 	now, next []Container
+	// before and after are the Pods with these containers. after is as apply leaves it.
+	before, after pod
 	// scalers has the ScaledObject instead of an HPA made by KEDA, which reverts changes of its HPAs.
 	scalers []HPA
 	// fitted are the scalers whose targets were chosen for next.
@@ -24,12 +26,20 @@ type view struct {
 
 func newView(s Snapshot, m *Measured) view {
 	v := view{Snapshot: s, measured: m, scalers: ownHPAs(s.HPAs)}
-	for _, c := range s.Workload.Containers {
+	change := s.podChange(nil, nil)
+	if m != nil {
+		change = s.podChange(m.Settings, m.derives)
+	}
+	for i, c := range s.Workload.Containers {
 		next := v.stated(c)
+		if s.Workload.PodLevel != nil {
+			next = change.After[i] // what is not derived stays the Pod's, although the settings show it
+		}
 		next.Resources = admitted(next.Resources, s.LimitRanges)
 		c.Resources = admitted(c.Resources, s.LimitRanges)
 		v.now, v.next = append(v.now, c), append(v.next, next)
 	}
+	v.before, v.after = newPod(v.now, change.Own), newPod(v.next, change.OwnAfter())
 	for _, o := range s.ScaledObjects {
 		h := o.HPA
 		for _, made := range s.HPAs {
@@ -76,11 +86,7 @@ func admitted(r scenarios.Resources, ranges []LimitRange) scenarios.Resources {
 				request = cmp.Or(request, lr.DefaultRequest.of(name), lr.Default.of(name), lr.Max.of(name), lr.Min.of(name))
 			}
 		}
-		if name == trial.CPU {
-			r.CPURequest, r.CPULimit = scenarios.MilliCPU(request), scenarios.MilliCPU(limit)
-		} else {
-			r.MemoryRequest, r.MemoryLimit = scenarios.Bytes(request), scenarios.Bytes(limit)
-		}
+		r = withAmounts(r, name, request, limit)
 	}
 	return r
 }
@@ -138,10 +144,10 @@ func sum(all []Container, r trial.Resource, limit bool) int64 {
 //	need = max(Σ app + Σ sidecar, max over init i: init_i + Σ sidecars before i) + overhead
 //
 // Worked: app 100, sidecar 50 before an init of 300 → 350. Source: k8s.io/component-helpers resource.PodRequests.
-func (v view) podNeeds(all []Container, r trial.Resource, limit bool) int64 {
-	overhead := v.Workload.Overhead.of(r)
-	if p := v.Workload.PodLevel; p != nil && valueOf(*p, r, limit) > 0 {
-		return valueOf(*p, r, limit) + overhead
+func (v view) podNeeds(p pod, r trial.Resource, limit bool) int64 {
+	all, overhead := p.containers, v.Workload.Overhead.of(r)
+	if own := valueOf(p.own, r, limit); own > 0 {
+		return own + overhead
 	}
 	together := sum(all, r, limit)
 	if limit && together == 0 {
@@ -176,7 +182,7 @@ func ReservedBeside(own trial.Settings, s Snapshot) trial.Reserved {
 		return scenarios.Resources{CPURequest: scenarios.MilliCPU(of(all, trial.CPU, false) + s.Workload.Overhead.of(trial.CPU)),
 			MemoryRequest: scenarios.Bytes(of(all, trial.Memory, false) + s.Workload.Overhead.of(trial.Memory))}
 	}
-	x := trial.Reserved{Beside: both(sum, others), Least: both(whileStarting, others)}
+	x := trial.Reserved{Beside: both(sum, others), Least: both(whileStarting, others), Fargate: s.Workload.Fargate}
 	for i, c := range all {
 		if _, has := own.Of(c.Name); has && slices.ContainsFunc(all[i:], func(later Container) bool { return later.Role == Init }) {
 			x.Sidecars = append(x.Sidecars, c.Name)
@@ -237,13 +243,6 @@ func QoSOf(containers []scenarios.Resources) QoS {
 		return Guaranteed
 	}
 	return Burstable
-}
-
-func (v view) qos(all []Container) QoS {
-	if v.Workload.PodLevel != nil {
-		return QoSOf([]scenarios.Resources{*v.Workload.PodLevel})
-	}
-	return QoSOf(lists.Map(all, func(c Container) scenarios.Resources { return c.Resources }))
 }
 
 // list joins names: "app", "app and proxy", "app, proxy and log".

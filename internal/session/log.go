@@ -34,8 +34,8 @@ func (r *run) newHeader(command runlog.Command) runlog.Header {
 		h.Build, h.Goal.Pods = d.Build(), d.Replicas()
 	}
 	if around := r.bed.around; around != nil {
-		r.bed.goal.Reserved = autoscaling.ReservedBeside(h.Goal.Before, *around)
-		if h.Goal.Reserved = r.bed.goal.Reserved; command == runlog.Tune {
+		r.bed.goal, h.Goal = autoscaling.WithPod(r.bed.goal, *around), autoscaling.WithPod(h.Goal, *around)
+		if command == runlog.Tune {
 			h.Goal = autoscaling.WithScalers(h.Goal, *around)
 		}
 		h.Around, _ = json.Marshal(redact.Value(r.secrets, around)) // if that fails, the report says that autoscalers are not known

@@ -34,6 +34,7 @@ func (r result) fit(e sources.Edit) apply.Fit {
 		s.Workload.Containers[at].Env, s.Workload.Containers[at].Command = c.Env, c.Command // the edit follows the advice on heaps
 	}
 	fit := r.Fit(s, now, time.Now())
+	r.checkPodLevel(&fit, s)
 	if r.want.Kind == "Job" && len(e.Files) > 0 {
 		fit.Warn("a Job can't change: delete the old Job before you deploy this, which runs it again")
 	}
@@ -53,6 +54,18 @@ func (r result) fit(e sources.Edit) apply.Fit {
 		fit.Warn("an init container shares the values; check that they are enough for it: %s", strings.Join(e.Shared, ", "))
 	}
 	return fit
+}
+
+// checkPodLevel names the changes of the Pod's own values that apply makes in a cluster. No edit of a checkout makes
+// them, and the targets of autoscalers count on them.
+func (r result) checkPodLevel(fit *apply.Fit, s autoscaling.Snapshot) {
+	switch changes := r.PodLevelChanges(s); {
+	case changes == "":
+	case len(fit.Autoscalers) > 0:
+		fit.Refuse(apply.AllowAutoscalers, "the new targets hold only if you also change spec.resources: %s", changes)
+	default:
+		fit.Warn("the Pod's own values hide the new ones, so change spec.resources yourself: %s", changes)
+	}
 }
 
 // snapshotOf fails if a number is left to another tool, as in "replicas: ${REPLICAS}". The workload is the first object.

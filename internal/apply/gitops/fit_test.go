@@ -66,3 +66,14 @@ func TestCheckoutSharesTheRefusalsOfACluster(t *testing.T) {
 		})
 	}
 }
+
+func TestACheckoutIsToldOfThePodsOwnValues(t *testing.T) {
+	c := cloneOf(t)
+	const own = "resources: {requests: {memory: 1000Mi}}\n      containers:"
+	c.write("web.yaml", strings.Replace(webManifest, "containers:", own, 1))
+	must(t, Apply(t.Context(), c.Config, []string{reportOf(t, "web", 96, func(*reports.Run) {})}))
+	said := strings.Join(strings.Fields(c.said.String()), " ")
+	if !strings.Contains(said, "Pod memory request 1000Mi → the sum of its containers") {
+		t.Error(said)
+	}
+}

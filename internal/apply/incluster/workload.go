@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -41,6 +40,8 @@ type workloadChange struct {
 	say      func(string)
 	// unfollowed is set if the rollout can't be followed.
 	unfollowed *bool
+	// doubts are set if the rollout has ended, and may not be fine.
+	doubts *[]string
 }
 
 func replicasPath() objects.Path { return objects.Path{"spec", "replicas"} }
@@ -203,11 +204,13 @@ func applied(o objects.Object, e *objects.Edit, settings trial.Settings, goal tr
 			}
 		}
 	}
-	removed, err := kube.WriteSettings(e, template.Spec, settings)
-	for _, r := range slices.Sorted(maps.Keys(removed)) {
-		changes = append(changes, fmt.Sprintf("Pod %s request %s → the sum of its containers", r.Name(), r.Text(removed[r])))
+	if err := kube.WriteSettings(e, template.Spec, settings); err != nil {
+		return nil, err
 	}
-	return changes, err
+	// The template does not show injected containers. If there are any, the search has kept the Pod's own requests.
+	injected := goal.Reserved.Own.CPURequest > 0
+	ofPod, err := kube.WritePodLevel(e, template.Spec, settings, injected)
+	return append(changes, ofPod...), err
 }
 
 // settingsOf counts requests and limits as a search does.

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"k8s.io/apimachinery/pkg/api/equality"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -49,4 +50,39 @@ func web() objects.Object {
 
 func resourcesOf(e *objects.Edit) any {
 	return objects.Path{"spec", "template", "spec", "containers", "[app]", "resources"}.At(e.Object)
+}
+
+func TestAppliedToAGuaranteedPod(t *testing.T) {
+	type fields = map[string]any
+	size := func() fields { return fields{"cpu": "1", "memory": "256Mi"} }
+	equal := scenarios.Resources{CPURequest: 200, CPULimit: 200, MemoryRequest: 64 << 20, MemoryLimit: 64 << 20}
+	goal := trial.Goal{Limits: []trial.Searched{
+		{Limit: trial.Limit{Container: "app", Resource: trial.CPU}},
+		{Limit: trial.Limit{Container: "app", Resource: trial.Memory}},
+	}}
+	for name, c := range map[string]struct {
+		containers []any
+		own        fields
+		podCPU     int64
+	}{
+		"its container takes over": {[]any{fields{"name": "app"}}, fields{"requests": size(), "limits": size()}, 0},
+		"a proxy shares its values": {
+			[]any{fields{"name": "app"}, fields{"name": "proxy"}}, fields{"requests": size(), "limits": size()}, 1000,
+		},
+		"its requests were only defaults": {
+			[]any{fields{"name": "app"}, fields{"name": "proxy"}}, fields{"limits": size()}, 1000,
+		},
+	} {
+		spec := fields{"containers": c.containers, "resources": c.own}
+		o := objects.Of(fields{"kind": "Deployment", "spec": fields{"template": fields{"spec": spec}}})
+		e := objects.NewEdit(o.Object)
+		if _, err := applied(o, e, trial.Settings{{Container: "app", Resources: equal}}, goal); err != nil {
+			t.Fatal(err)
+		}
+		after, _ := objects.Of(e.Object).Template()
+		own := after.Spec.Resources
+		if own.Requests.Cpu().MilliValue() != c.podCPU || !equality.Semantic.DeepEqual(own.Requests, own.Limits) {
+			t.Errorf("%s: the Pod has %+v", name, own)
+		}
+	}
 }

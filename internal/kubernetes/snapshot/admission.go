@@ -116,7 +116,13 @@ func (b builder) pod(o unstructured.Unstructured) error {
 	if err != nil {
 		return err
 	}
-	if len(p.OwnerReferences) == 0 || !selector.Matches(labels.Set(p.Labels)) || ended(p) {
+	if len(p.OwnerReferences) == 0 || !selector.Matches(labels.Set(p.Labels)) {
+		return nil
+	}
+	if kubernetes.OnFargate(p.ObjectMeta, p.Spec) {
+		b.to.Workload.Fargate = true
+	}
+	if ended(p) {
 		return nil
 	}
 	out := autoscaling.Pod{Name: p.Name, Containers: containers(p.Spec)}

@@ -20,6 +20,7 @@ func workload(w unstructured.Unstructured, t corev1.PodTemplateSpec) (autoscalin
 		Ref: ref(w), Untunable: kubernetes.Untunable(w), Uncopied: kubernetes.Uncopied(t), ReplicasFrom: replicasFrom(w), PriorityClass: t.Spec.PriorityClassName,
 		Containers: containers(t.Spec), Overhead: amounts(t.Spec.Overhead), SidecarsExpected: expected(t), Refused: kubernetes.PodsRefused(w),
 	}
+	out.Fargate = kubernetes.OnFargate(t.ObjectMeta, t.Spec)
 	if p := t.Spec.Resources; p != nil {
 		out.PodLevel = new(kubernetes.Resources(*p))
 	}

@@ -109,6 +109,7 @@ func (j *Job) inspect(ctx context.Context, c connection, file scenarios.File) (e
 		}
 	}
 	j.Snapshot, err = snapshot.OfJob(c.client, w.Object().Unstructured)
+	j.Snapshot.Workload.Fargate = w.OnFargate(ctx)
 	return err
 }
 

@@ -2,10 +2,12 @@ package kube
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	core "k8s.io/api/core/v1"
 
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -14,6 +16,7 @@ import (
 
 // A Pod may have requests and limits of its own (spec.resources). Its limits stay in force and bound the search. Its
 // requests count instead of those of its containers, so they go as soon as a container gets another request.
+// That is how trials run. autoscaling.PodChange says what apply leaves.
 
 var podRequestsPath = objects.Path{"spec", "template", "spec", "resources", "requests"}
 
@@ -77,6 +80,64 @@ func overriding(spec core.PodSpec, tuned []scenarios.Container, settings trial.S
 	return all
 }
 
+// WritePodLevel makes the Pod's own values fit the new settings of its containers, and returns each change as text.
+// injected says that its Pods get containers that spec lacks.
+func WritePodLevel(e *objects.Edit, spec core.PodSpec, settings trial.Settings, injected bool) ([]string, error) {
+	change := autoscaling.PodChange{Own: podLevel(spec), Injected: injected}
+	for i, c := range slices.Concat(spec.InitContainers, spec.Containers) {
+		container := autoscaling.Container{Name: c.Name, Resources: kubernetes.Resources(c.Resources)}
+		if i < len(spec.InitContainers) && !kubernetes.IsSidecar(c) {
+			container.Role = autoscaling.Init
+		}
+		change.Before = append(change.Before, container)
+		if given, found := settings.Of(c.Name); found {
+			container.Resources = given.Resources
+		}
+		change.After = append(change.After, container)
+	}
+	var changes []string
+	for _, field := range PodLevelFields(change.Own, change.OwnAfter()) {
+		path := objects.Path{"spec", "template", "spec", "resources", field.kind + "s", string(field.resource)}
+		if err := (&record{}).set(e, path, field.value()); err != nil {
+			return nil, err
+		}
+		changes = append(changes, field.String())
+	}
+	return changes, nil
+}
+
+// PodLevelField is a change of one request or limit of the Pod as a whole.
+type PodLevelField struct {
+	kind     string
+	resource trial.Resource
+	was, is  int64
+}
+
+// PodLevelFields are those that differ.
+func PodLevelFields(was, is scenarios.Resources) []PodLevelField {
+	return slices.DeleteFunc([]PodLevelField{
+		{"request", trial.CPU, int64(was.CPURequest), int64(is.CPURequest)},
+		{"limit", trial.CPU, int64(was.CPULimit), int64(is.CPULimit)},
+		{"request", trial.Memory, int64(was.MemoryRequest), int64(is.MemoryRequest)},
+		{"limit", trial.Memory, int64(was.MemoryLimit), int64(is.MemoryLimit)},
+	}, func(f PodLevelField) bool { return f.was == f.is })
+}
+
+func (f PodLevelField) value() any {
+	if f.resource == trial.CPU {
+		return milliOf(scenarios.MilliCPU(f.is))
+	}
+	return bytesOf(scenarios.Bytes(f.is))
+}
+
+func (f PodLevelField) String() string {
+	is := "the sum of its containers"
+	if f.is > 0 {
+		is = f.resource.Text(f.is)
+	}
+	return fmt.Sprintf("Pod %s %s %s → %s", f.resource.Name(), f.kind, f.resource.Text(f.was), is)
+}
+
 func podLevelNotes(spec core.PodSpec) (all []string) {
 	pod := podLevel(spec)
 	if pod.CPULimit > 0 || pod.MemoryLimit > 0 {
@@ -84,7 +145,7 @@ func podLevelNotes(spec core.PodSpec) (all []string) {
 	}
 	if pod.CPURequest > 0 || pod.MemoryRequest > 0 {
 		all = append(all, "its Pods have requests of their own (spec.resources), which count instead of those of their containers. "+
-			"Remove them when you apply new values, as the trials and \"plimsoll apply\" do")
+			"The trials remove them, and so does \"plimsoll apply\", unless the Pod needs them to stay Guaranteed")
 	}
 	return all
 }

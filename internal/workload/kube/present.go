@@ -94,7 +94,7 @@ func (p Present) LastChange(ctx context.Context) (at time.Time, before trial.Set
 // of the template, which had those of before.
 func (p Present) RolledOut(before trial.Settings) (ready time.Time, pending string) {
 	running := Running(p.Pods)
-	fresh := slices.DeleteFunc(slices.Clone(running), func(pod *core.Pod) bool { return !changedAlike(SettingsIn(pod.Spec), before, p.Settings()) })
+	fresh, _ := p.Split(before)
 	for _, pod := range fresh {
 		if since := ReadySince(pod); since.After(ready) {
 			ready = since
@@ -112,6 +112,18 @@ func (p Present) RolledOut(before trial.Settings) (ready time.Time, pending stri
 		pending += ". " + why
 	}
 	return time.Time{}, pending
+}
+
+// Split parts its running Pods into those that have the change from before to its template, and the others.
+func (p Present) Split(before trial.Settings) (fresh, old []*core.Pod) {
+	for _, pod := range Running(p.Pods) {
+		if changedAlike(SettingsIn(pod.Spec), before, p.Settings()) {
+			fresh = append(fresh, pod)
+		} else {
+			old = append(old, pod)
+		}
+	}
+	return fresh, old
 }
 
 // changedAlike is true if a Pod has each value that changed. One that was removed may have a default by now, but not its old amount.

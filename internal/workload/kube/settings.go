@@ -37,8 +37,22 @@ func listOf(spec core.PodSpec, name string) string {
 	return "containers"
 }
 
-// write changes the tuned containers in the template and records that in r.
+// write changes the tuned containers in the template for a trial, and records that in r.
 func write(r *record, e *objects.Edit, spec core.PodSpec, tuned []scenarios.Container, settings trial.Settings) error {
+	if err := writeContainers(r, e, spec, tuned, settings); err != nil {
+		return err
+	}
+	for _, of := range overriding(spec, tuned, settings) {
+		if err := r.set(e, append(slices.Clone(podRequestsPath), string(of)), nil); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func writeContainers(
+	r *record, e *objects.Edit, spec core.PodSpec, tuned []scenarios.Container, settings trial.Settings,
+) error {
 	for _, c := range tuned {
 		want, ok := settings.Of(c.Name)
 		if !c.Tune {
@@ -58,11 +72,6 @@ func write(r *record, e *objects.Edit, spec core.PodSpec, tuned []scenarios.Cont
 			if err := r.set(e, append(slices.Clone(at), x.of, x.name), x.value); err != nil {
 				return err
 			}
-		}
-	}
-	for _, of := range overriding(spec, tuned, settings) {
-		if err := r.set(e, append(slices.Clone(podRequestsPath), string(of)), nil); err != nil {
-			return err
 		}
 	}
 	return nil
@@ -102,17 +111,12 @@ func inWords(r scenarios.Resources) string {
 	return fmt.Sprintf("CPU %v/%v and memory %v/%v (request/limit)", r.CPURequest, r.CPULimit, r.MemoryRequest, r.MemoryLimit)
 }
 
-// WriteSettings changes these containers without a record. It returns the requests of the whole Pod that it removes, because they
-// would hide the new ones.
-func WriteSettings(e *objects.Edit, spec core.PodSpec, settings trial.Settings) (removed map[trial.Resource]int64, err error) {
+// WriteSettings changes these containers without a record.
+func WriteSettings(e *objects.Edit, spec core.PodSpec, settings trial.Settings) error {
 	containers := lists.Map(settings, func(s trial.ContainerSettings) scenarios.Container {
 		return scenarios.Container{Name: s.Container, Tune: true}
 	})
-	removed = map[trial.Resource]int64{}
-	for _, r := range overriding(spec, containers, settings) {
-		removed[r] = trial.Settings{{Resources: podLevel(spec)}}.Request(trial.Limit{Resource: r})
-	}
-	return removed, write(&record{}, e, spec, containers, settings)
+	return writeContainers(&record{}, e, spec, containers, settings)
 }
 
 // ResourcesPath leads to the requests and limits of a container in the Pod template.

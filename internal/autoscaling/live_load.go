@@ -1,0 +1,93 @@
+package autoscaling
+
+import (
+	"math"
+	"slices"
+
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// liveUsage is what one live Pod uses, as the policy knew it when it set the requests.
+func liveUsage(trials []trial.Trial) map[trial.Limit]float64 {
+	for _, t := range slices.Backward(trials) {
+		if len(t.Observation.Live) == 0 {
+			continue
+		}
+		usage := map[trial.Limit]float64{}
+		for _, use := range t.Observation.Live {
+			if use.Kind == trial.LiveUsage {
+				usage[use.Limit] = max(usage[use.Limit], float64(use.Amount))
+			}
+		}
+		return usage
+	}
+	return nil
+}
+
+// inProduction is what the containers that a metric counts use in a live Pod, in millicores or bytes. It is 0 unless
+// one of them uses more there than in the test: then the requests follow production, and so must the HPA.
+func (m *Measured) inProduction(by Metric) float64 {
+	if m == nil || !by.onResource() {
+		return 0
+	}
+	total, heavier := 0.0, false
+	for _, c := range m.Settings {
+		if !by.counts(c.Container) {
+			continue
+		}
+		one := Metric{Type: ContainerResourceMetric, Container: c.Container, Resource: by.Resource}
+		tested := m.atStatedLoad(one).mean
+		if by.Resource == trial.Memory {
+			tested, _ = m.used(one)
+		}
+		live := m.live[trial.Limit{Container: c.Container, Resource: by.Resource}]
+		total, heavier = total+max(live, tested), heavier || live > tested
+	}
+	if !heavier {
+		return 0
+	}
+	return total
+}
+
+// targetForProduction is the lowest at which the HPA adds no Pods to those that production has: a percentage or an
+// average value, as m has. It is 0 if production's usage does not count.
+//
+// The live Pods show that they carry this usage. Nothing shows that for more, so the HPA never acts later than today.
+func (v view) targetForProduction(h HPA, m Metric) int64 {
+	used := v.measured.inProduction(m)
+	if today := v.before.point(m); today > 0 {
+		used = min(used, today)
+	}
+	request, limit, _ := v.after.counted(m)
+	least := int64(math.Ceil(used))
+	most := reachableAverage(limit, h.tolerance())
+	if m.Target == Utilization {
+		if request == 0 {
+			return 0
+		}
+		least = int64(math.Ceil(100*used/float64(request) - 1e-9))
+		most = int64(reachableTarget(float64(limit)/float64(request), h.tolerance()))
+	}
+	if limit > 0 {
+		return min(least, most)
+	}
+	return least
+}
+
+// target is its percentage or its average value.
+func (m Metric) target() int64 {
+	if m.Target == Utilization {
+		return int64(m.Utilization)
+	}
+	return m.Average
+}
+
+// atLeast raises the target of m to least.
+func (m Metric) atLeast(least int64) Metric {
+	if m.Target == Utilization {
+		m.Utilization = max(m.Utilization, int(least))
+	} else {
+		m.Average = max(m.Average, least)
+	}
+	return m
+}
