@@ -23,7 +23,7 @@ func (a *app) applyCommand() *cobra.Command {
 		Use:   "apply [RUN...]",
 		Short: "Apply the result of tune to the cluster, or write it into Git",
 		Long: `Shows how the requests and limits of the workload would change, asks, and changes them. Then it follows the
-rollout, and undoes it if the new Pods do not become Ready.
+rollout, and undoes it if the new Pods do not become Ready, are OOM-killed, or log that a heap ran out.
 
 It takes the latest tune or envelope, or RUN: a folder, report.json or run.plimsoll. It refuses a result that:
   - is not confirmed, or was tested with a path or rate that plimsoll assumed

@@ -22,7 +22,8 @@ func (a *app) verifyCommand() *cobra.Command {
 		Use:   "verify [RUN | deploy/NAME]",
 		Short: "Check how new requests and limits perform in production",
 		Long: `Compares production before and after the last change of a workload's requests and limits: OOM kills, restarts,
-throttling, the SLOs, CPU per request, replicas and money. It reads the cluster and Prometheus, and changes nothing.
+heap errors in the logs, throttling, the SLOs, CPU per request, replicas and money.
+It reads the cluster and Prometheus, and changes nothing.
 
 It counts from the end of the rollout, and says "holds" only if it could judge every SLO.
 It takes the latest search, or the RUN that you name (its folder, report.json or run.plimsoll), and shows its predictions.

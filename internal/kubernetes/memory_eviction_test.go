@@ -53,9 +53,13 @@ func TestTheTimeOfAnEviction(t *testing.T) {
 	started := time.Date(2026, 3, 1, 0, 0, 0, 0, time.UTC)
 	evicted, ended := started.Add(time.Hour), started.Add(time.Hour+time.Minute)
 	pod := evictedPod(lowOnMemory)
-	pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, LastTransitionTime: metav1.NewTime(started)}}
+	pod.Status.Conditions = []corev1.PodCondition{
+		{Type: corev1.PodScheduled, LastTransitionTime: metav1.NewTime(started)},
+	}
 	pod.Status.ContainerStatuses = make([]corev1.ContainerStatus, 1)
-	pod.Status.ContainerStatuses[0].State.Terminated = &corev1.ContainerStateTerminated{FinishedAt: metav1.NewTime(ended)}
+	pod.Status.ContainerStatuses[0].State.Terminated = &corev1.ContainerStateTerminated{
+		FinishedAt: metav1.NewTime(ended),
+	}
 	if got := MemoryEvictions(pod); !slices.Equal(got, []Eviction{{At: ended}}) {
 		t.Errorf("by the end of its container: got %v", got)
 	}

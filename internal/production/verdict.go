@@ -50,6 +50,9 @@ func (v *Verification) judge(f findings) {
 		say(Unknown, addMetric, strings.Join(unjudged, " and ")+" could not be judged", needs...)
 	case f.gaps != "":
 		say(Unknown, "check the scrapes and run it again later, or begin after the gap with --since", "the metrics have gaps", f.gaps)
+	case v.unreadLog != "":
+		say(Unknown, "read the logs yourself, or run it again with the right to get pods/log",
+			"only the logs show a heap that runs out", v.unreadLog)
 	case f.since >= week:
 		say(Holds, "", "a whole week has passed, with a peak of "+peak.text(peak.After))
 	case peak.Before == nil:

@@ -12,6 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
+	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/trial/metric"
@@ -28,6 +29,10 @@ type Change struct {
 	Undo string
 	// Restarts and OOMKills since then are what the present Pods show. Prometheus misses a container that dies between two scrapes.
 	Restarts, OOMKills int
+	// Heaps is what the logs of the present Pods say.
+	Heaps runtimes.HeapChange
+	// Fargate: each Pod pays for a whole machine.
+	Fargate bool
 }
 
 // Verdict is the answer of Verify.
@@ -68,6 +73,8 @@ type Verification struct {
 	missed []string
 	// noSLOs: nobody has said what the service owes.
 	noSLOs bool
+	// unreadLog is why a log of a new Pod could not be read.
+	unreadLog string
 }
 
 // schemaVersion is that of the JSON. Earlier releases wrote the same keys without a number.
@@ -144,6 +151,7 @@ func Verify(ctx context.Context, m Metrics, live Live, c Change, file scenarios.
 	p := r.periodsOf(ctx, c, serving, now)
 	v.Before, v.After = [2]time.Time{p.before.span.From.UTC(), p.before.span.To.UTC()}, [2]time.Time{later(serving, now.Add(-lookBack)).UTC(), now.UTC()}
 	v.addKills(ctx, p.before, p.whole, c, predicted)
+	v.addHeapErrors(c.Heaps)
 	v.addBounds(ctx, p.before, p.after, file, predicted)
 	f := findings{pending: c.Pending, since: now.Sub(serving), noSource: missing, pods: v.addUse(ctx, p.before, p.after, predicted), rising: p.after.rising(ctx),
 		peak: v.add("peak rate", "hits_per_second", quantile(p.earlier.rates(ctx), 1), quantile(p.alike.rates(ctx), 1), predicted.peak())}
@@ -297,6 +305,7 @@ func (v *Verification) addUse(ctx context.Context, before, after *period, predic
 
 func saved(c Change, pods Figure, prices scenarios.Prices, predicted *Prediction, since time.Duration) *Saved {
 	reserved := cmp.Or(predicted, &Prediction{}).Reserved
+	reserved.Fargate = c.Fargate
 	was, is := Price(policy.Scheduled(reserved, c.Before), prices), Price(policy.Scheduled(reserved, c.After), prices)
 	if pods.Before == nil || pods.After == nil || math.IsNaN(was+is) {
 		return nil

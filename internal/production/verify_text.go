@@ -1,6 +1,7 @@
 package production
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -54,7 +55,7 @@ func (v Verification) Document() document.Document {
 		}
 	case Undo:
 		d.Tone, d.Facts = document.Bad, append(d.Facts, "To undo it: "+v.Undo)
-		d.Next = []document.Step{{Text: "run that command, and undo the change in the manifest and the autoscalers too"}}
+		d.Next = []document.Step{{Text: cmp.Or(v.next, "run that command, and undo the change in the manifest and the autoscalers too")}}
 	}
 	return d
 }

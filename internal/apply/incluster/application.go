@@ -46,6 +46,7 @@ func applyApplication(ctx context.Context, c Config, client *kubernetes.Client, 
 			return fmt.Errorf("%s: %w", result.Target, err)
 		}
 		all.undo, all.unfollowed = append(all.undo, a.undo...), all.unfollowed || a.unfollowed
+		all.doubts = append(all.doubts, a.doubts...)
 	}
 	c.Say(all.outcome("Changed: the new values are on "+units.Count(len(changing), "workload"), reports.Cost(whole.Report)).Text(nil))
 	return nil

@@ -75,7 +75,7 @@ func (a *applying) write(ctx context.Context) error {
 	a.result.Target.Namespace = cmp.Or(a.result.Target.Namespace, a.client.Namespace)
 	report, t := a.result.Report, a.result.Target
 	err := workloadChange{client: a.client, target: t, settings: a.result.Settings, goal: report.Goal, replicas: report.Replicas(), patience: a.Patience, say: a.Say,
-		agree: a.agree, unfollowed: &a.unfollowed}.write(ctx)
+		agree: a.agree, unfollowed: &a.unfollowed, doubts: &a.doubts}.write(ctx)
 	if err == nil && a.undo == nil && len(report.Result.Result.Autoscalers) > 0 { // the workload has its values, its autoscalers may not
 		err = a.agree(ctx, t, report.Goal.Before, nil)
 	}
@@ -99,6 +99,8 @@ type applying struct {
 	undo        []string
 	// unfollowed: nobody has seen whether the new Pods become Ready.
 	unfollowed bool
+	// doubts say why the new Pods may not be fine, although they are Ready.
+	doubts []string
 	// agreed: the user has seen the changes, and said yes.
 	agreed bool
 }
@@ -113,6 +115,9 @@ func (a *applying) outcome(verdict, cost string) document.Document {
 				Text: "says tomorrow whether they hold in production"}}}
 	if a.Patience == 0 || a.unfollowed {
 		d.Verdict += ", but its rollout was not followed"
+	}
+	if len(a.doubts) > 0 {
+		d.Tone, d.Facts = document.Doubt, slices.Concat(a.doubts, d.Facts)
 	}
 	lead := "To undo it: "
 	for _, command := range a.undo {

@@ -18,7 +18,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 )
 
-// ErrUndone means that the new Pods did not become Ready, and that the workload has its earlier requests and limits again.
+// ErrUndone means that the new Pods did not become Ready or ran out of memory, and that the workload has its earlier requests and limits again.
 var ErrUndone = errors.New("the change was undone")
 
 // rollout replaces the Pods of before by those of after.
@@ -26,12 +26,14 @@ type rollout struct {
 	workloadChange
 	before, after objects.Object
 	// old are the revisions of the Pods from before.
-	old map[string]bool
+	old   map[string]bool
+	heaps *heapWatch
 }
 
 // follow calls send, waits until the new Pods are Ready, and undoes the change if they fail. An interrupt leaves the change in place.
 func (r *rollout) follow(ctx context.Context, send func() error) error {
 	pods, unread := kube.PodsOf(ctx, r.client, r.target, r.before)
+	r.heaps = r.watchHeaps(ctx, pods)
 	if err := send(); err != nil {
 		return err
 	}
@@ -44,9 +46,11 @@ func (r *rollout) follow(ctx context.Context, send func() error) error {
 	for _, p := range pods {
 		r.old[revisionOf(p)] = true
 	}
-	r.say(fmt.Sprintf("following the rollout of %s; it is undone if the new Pods do not become Ready", r.target))
+	r.say(fmt.Sprintf("following the rollout of %s; it is undone if the new Pods do not become Ready, or run out of memory",
+		r.target))
 	why, err := r.await(ctx)
 	if why == "" {
+		*r.doubts = r.heaps.doubts(r.target)
 		return err
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTime)
@@ -92,12 +96,13 @@ func (r *rollout) await(ctx context.Context) (why string, err error) {
 		if now.Ready > best.Ready {
 			best, moved = now, time.Now()
 		}
-		switch why := crashing(fresh); {
+		ended := now.Done() && time.Since(unsteady) > steadyTime
+		switch why := cmp.Or(r.heaps.ranOut(ctx, fresh, ended), crashing(fresh)); {
 		case why != "":
 			return why, nil
 		case !now.Done():
 			unsteady = time.Now()
-		case time.Since(unsteady) > steadyTime:
+		case ended:
 			return "", nil
 		}
 		if !now.Done() && time.Since(moved) > r.patience {

@@ -16,6 +16,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/production"
+	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -104,7 +105,17 @@ func (d Deployed) LastChange(ctx context.Context, since time.Time, earlier trial
 	}
 	c.Ready, c.Pending = d.present.RolledOut(c.Before)
 	c.Undo = d.undoCommand(c.Before)
+	c.Heaps, c.Fargate = d.readHeaps(ctx, c), d.present.OnFargate()
 	return c, nil
+}
+
+// readHeaps can read the logs from before a change only while its rollout has left old Pods.
+func (d Deployed) readHeaps(ctx context.Context, c production.Change) runtimes.HeapChange {
+	heaps := runtimes.HeapChange{Before: c.Before, After: c.After}
+	fresh, old := d.present.Split(c.Before)
+	heaps.LogBefore = d.client.HeapErrors(ctx, old, heaps.Containers(), time.Time{})
+	heaps.LogAfter = d.client.HeapErrors(ctx, fresh, heaps.Containers(), c.At)
+	return heaps
 }
 
 // undoCommand patches the amounts alone: "kubectl rollout undo" would also take back an image that was deployed since.
