@@ -72,7 +72,9 @@ func isRelativeRoute(text string) bool {
 }
 
 // Monitoring is true for a scrape, and for one of these probes.
-func (s Series) Monitoring(probes []string) bool { return recorded.Monitoring(s.Path, probes) }
+func (s Series) Monitoring(probes []string) bool {
+	return s.Path != "" && recorded.Monitoring(s.Path, probes)
+}
 
 // RepeatedBy is the label for each of whose values this metric counts the same hit once more; empty: it has none.
 // Caddy counts a hit in every handler that it passes.

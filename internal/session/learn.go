@@ -89,7 +89,7 @@ func (s *session) adopt(ctx context.Context, l *learned) ([]byte, error) {
 			return nil, err
 		}
 	}
-	if err := l.write(s.tell); err != nil {
+	if err := l.write(s.tell, !s.Yes && !s.Cluster.DryRun); err != nil {
 		return nil, err
 	}
 	s.learned = l

@@ -17,7 +17,7 @@ import (
 
 // write saves the scenario file and its data files before the plan, so that the user can read all that will be sent.
 // They stay, however the run ends.
-func (l *learned) write(tell event.Listener) error {
+func (l *learned) write(tell event.Listener, asks bool) error {
 	data := l.chooseNames()
 	for _, name := range slices.Sorted(maps.Keys(data)) {
 		if err := writeNew(l.beside(name), data[name], 0o600); err != nil {
@@ -27,8 +27,10 @@ func (l *learned) write(tell event.Listener) error {
 	if err := WriteNew(l.path, l.text); err != nil {
 		return err
 	}
-	text := "wrote " + l.path + ": the next run reads it, also if you stop now. To start over, delete it\n" +
-		"to change what is sent, answer no below, edit the files, and run the same command again"
+	text := "wrote " + l.path + ": the next run reads it, also if you stop now. To start over, delete it"
+	if asks {
+		text += "\nto change what is sent, answer no, edit the files, and run the same command again"
+	}
 	if len(data) > 0 {
 		text += fmt.Sprintf("\nthe data files %s-*.csv have real URLs, which may hold personal data: "+
 			"only you can read them, so check them before you commit them", l.beside(l.prefix))

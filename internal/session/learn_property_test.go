@@ -85,6 +85,7 @@ func plant(seed uint64) *planted {
 	for _, place := range []string{"/", "/admin/", "/api/", "/category/", "/people/", "/orders/", "/orders/7/", "/feed?", "/search?q=a&"} {
 		p.add(1+p.IntN(4), "", always("GET "+place+p.action()))
 	}
+	p.add(30, "10.0.0.9", always("GET /jobs/"+p.action()))
 	p.add(8, "198.51.100.1", always("GET /search?q=1%27%20OR%20SLEEP(30)--"))
 	p.add(3, "198.51.100.1", always("GET /search?q=%60"+p.action()+"%60"))
 	for range 50 {

@@ -24,7 +24,7 @@ type Traffic struct {
 	// takes chooses the calls of a log, and may change them; nil: all are taken.
 	takes func(c *call, line string) bool
 
-	// live is filled if there is takes.
+	// live has the calls in place of the kinds of hosts, if there is takes.
 	live liveSample
 
 	calls int64
@@ -93,6 +93,7 @@ func (t *Traffic) add(c call) {
 	}
 	if t.takes != nil {
 		t.keepLive(&c)
+		return
 	}
 	var k *kind
 	switch {

@@ -156,7 +156,7 @@ func TestRoutesAreFittedToTheCopy(t *testing.T) {
 			"the first is gone": {refused(404), 2, 2, 1},
 			"it needs a log-in": {refused(401), 1, 0, 2},
 			"a log-in page":     {load(0, map[int]int64{302: 100}), 1, 0, 2},
-			"some are moved":    {load(90, map[int]int64{200: 90, 302: 10}), 2, 2, 1},
+			"some are moved":    {load(90, map[int]int64{200: 90, 302: 10}), 1, 0, 2},
 			"an empty volume":   {load(0, map[int]int64{404: 100}), 1, 0, 2},
 			"it never ends":     {load(0, nil), 1, 0, 2},
 		} {
@@ -172,6 +172,7 @@ func TestRoutesAreFittedToTheCopy(t *testing.T) {
 func TestAnExpectedRedirectMayNotBecomeTheRule(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		seen := seenOfSpring(t)
+		seen.Routes[0].Statuses = nil // as from a log without statuses
 		for _, statuses := range []map[int]int64{{200: 90, 302: 10}, {200: 10, 302: 90}} {
 			kinds := []trial.KindLoad{{Name: "users-name", Hits: 100, OK: 100, Statuses: statuses}}
 			seen, _ = seen.After(trial.Observation{Load: &trial.Load{Kinds: kinds}}, true)

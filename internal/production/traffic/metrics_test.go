@@ -1,7 +1,9 @@
 package traffic
 
 import (
+	"context"
 	"fmt"
+	"io"
 	"math"
 	"strings"
 	"testing"
@@ -69,4 +71,23 @@ func TestMetricsOfLibraries(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestMetricsOfQuarkusWithAProbeAtTheRoot(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const series = `http_server_requests_seconds_count{method="GET",status="200",uri=%q}`
+		pod := podOf(time.Hour, nil, counting(map[string]float64{fmt.Sprintf(series, "root"): 0.3, fmt.Sprintf(series, "/a"): 0.3}))
+		pod.Metrics, pod.Probes = []string{"8080/metrics", "8080/actuator/prometheus"}, []Probe{{Path: "/", Period: 5 * time.Second}}
+		get := pod.Get
+		pod.Get = func(ctx context.Context, where string) (io.ReadCloser, error) {
+			if where != "8080/q/metrics" {
+				return nil, nil
+			}
+			return get(ctx, where)
+		}
+		seen := look(t, pod) // 0.3/s - 0.2/s of the probe, beside 0.3/s
+		if got := routes(seen); !cmp.Equal(got, []string{"75 GET /a", "25 GET /"}) || math.Abs(seen.Lately-0.4) > 0.01 {
+			t.Errorf("%q at %v/s", got, seen.Lately)
+		}
+	})
 }

@@ -33,6 +33,9 @@ func (s Seen) After(o trial.Observation, ample bool) (_ Seen, changes []string) 
 		switch {
 		case 2*refused > k.Hits && !oneOfMany:
 			r.Unsent = fmt.Sprintf("the copy answers %d%s", status, hint(status))
+		case slices.ContainsFunc(unexpected, recorded.IsRedirect) && onlyAnswered(*r):
+			// To expect a redirect would let a later run pass that sends everybody to the log-in.
+			r.Unsent = "the copy redirects some of its requests, and production does not"
 		case ample && k.OK+k.ExtraOK == 0 && k.Hits+k.ExtraHits >= 3 && len(unexpected) == 0:
 			r.Unsent = "it always fails in the copy"
 		case len(unexpected) > 0:
@@ -47,6 +50,11 @@ func (s Seen) After(o trial.Observation, ample bool) (_ Seen, changes []string) 
 			name(*r), units.Percent(r.Share), r.Unsent))
 	}
 	return s, changes
+}
+
+// onlyAnswered is true if production is known to have redirected none of the targets of r.
+func onlyAnswered(r recorded.Route) bool {
+	return !r.Redirects && slices.ContainsFunc(r.Statuses, func(status int) bool { return status/100 == 2 })
 }
 
 // repliesTo counts the refusals of a route, also those that its hit expects, and tells the most frequent one. A

@@ -17,6 +17,8 @@ import (
 	"github.com/prometheus/common/model"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/input/recorded"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/production"
 	"github.com/plimsoll/plimsoll/internal/sleep"
 )
@@ -55,6 +57,7 @@ func (w Workload) fromPods(ctx context.Context, pods []Pod, all float64) (metric
 			if err != nil || page == nil {
 				return metric{}, nil, cmp.Or(err, fmt.Errorf("the Pod %s does not answer at port %s", pod.Name, at))
 			}
+			page[name].dropRootProbes(pod)
 			for series, n := range page[name] {
 				readings[i][series] += n
 			}
@@ -80,7 +83,8 @@ func (w Workload) findCounter(ctx context.Context, pods []Pod) (at, metric strin
 		return "", "", errors.New("no Ready Pod has a port")
 	}
 	var refused error
-	for _, where := range pods[0].Metrics {
+	places := withQuarkus(pods[0].Metrics)
+	for _, where := range places {
 		page, err := w.scrape(ctx, pods[0], where)
 		if name, routed := busiest(page); name != "" && (routed || metric == "") {
 			if at, metric = where, name; routed {
@@ -90,10 +94,45 @@ func (w Workload) findCounter(ctx context.Context, pods []Pod) (at, metric strin
 		refused = cmp.Or(refused, err)
 	}
 	if metric == "" {
-		ports := strings.Join(pods[0].Metrics, " or ")
+		ports := strings.Join(places, " or ")
 		return "", "", cmp.Or(refused, fmt.Errorf("no metric at port %s counts requests", ports))
 	}
 	return at, metric, nil
+}
+
+// withQuarkus adds its path at each port at which Spring's is tried.
+func withQuarkus(places []string) []string {
+	all := slices.Clone(places)
+	for _, where := range places {
+		if port, is := strings.CutSuffix(where, "/actuator/prometheus"); is {
+			all = lists.AppendNew(all, port+"/q/metrics")
+		}
+	}
+	return all
+}
+
+// dropRootProbes takes as many requests from "/" as the probes of pod have sent there. Users ask for it too.
+func (c counts) dropRootProbes(pod Pod) {
+	var probed, all float64
+	for _, p := range pod.Probes {
+		if p.Path == "/" && p.Period > 0 {
+			probed += time.Since(pod.Started).Seconds() / p.Period.Seconds()
+		}
+	}
+	isRoot := func(s production.Series) bool { return s.Path == "/" && recorded.Reads(s.Method) }
+	for series, n := range c {
+		if isRoot(series) {
+			all += n
+		}
+	}
+	for series := range c {
+		if !isRoot(series) {
+			continue
+		}
+		if c[series] *= 1 - probed/all; c[series] <= 0 {
+			delete(c, series)
+		}
+	}
 }
 
 func (c counts) sum() (all float64) {

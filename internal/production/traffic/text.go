@@ -29,8 +29,9 @@ func (s Seen) Text(object string) string {
 	leftOut := func(share float64, what, why string) {
 		lines = append(lines, fmt.Sprintf("  %6s  %s (not sent: %s)", units.Percent(share), what, why))
 	}
-	counted := map[string][]recorded.Route{}
+	counted, failed := map[string][]recorded.Route{}, 1.0
 	for _, r := range s.Routes {
+		failed -= r.Share + r.Unusual
 		switch {
 		case r.Unsent == "":
 		case r.Proven() && len(lines) <= mostShown:
@@ -48,6 +49,9 @@ func (s Seen) Text(object string) string {
 	}
 	if s.unusual > 0 {
 		leftOut(s.unusual, "requests to good routes", "their query or a value is unusual")
+	}
+	if failed > 1e-6 { // more than an error of rounding
+		leftOut(failed, "other requests", "they failed in production")
 	}
 	return strings.Join(lines, "\n")
 }

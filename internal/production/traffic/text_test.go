@@ -26,14 +26,16 @@ func TestEveryRouteIsListedOrCounted(t *testing.T) {
 	add("POST", "/s/Xk3fQ9zLm2", 15)
 	add("GET", "/admin/reindex", 3)
 	add("GET", "/users/anna", 1)
-	seen := Seen{Routes: recorded.RoutesOf(requests, 100), Source: "the logs", Over: time.Hour, unusual: 0.01}
+	requests = append(requests, recorded.Request{Method: "GET", Target: "/wp-admin.php", Status: 404, Calls: 25})
+	seen := Seen{Routes: recorded.RoutesOf(requests, 125), Source: "the logs", Over: time.Hour, unusual: 0.008}
 	seen.chooseSent()
 	file, _ := fileOf(t, seen)
 	got := seen.Text("deploy/web") + "\n" + strings.Join(Listed(file.Traffic.Hits), "\n")
-	const want = `the test has the routes of 80% of the requests that deploy/web got in the last 1 h, by the logs
-     15%  POST /s/{id} (not sent: only GET and HEAD are sent)
-      4%  2 routes (not sent: each was seen only a few times)
-      1%  requests to good routes (not sent: their query or a value is unusual)
+	const want = `the test has the routes of 64% of the requests that deploy/web got in the last 1 h, by the logs
+     12%  POST /s/{id} (not sent: only GET and HEAD are sent)
+    3.2%  2 routes (not sent: each was seen only a few times)
+    0.8%  requests to good routes (not sent: their query or a value is unusual)
+     20%  other requests (not sent: they failed in production)
    50%  GET /category/{name} (8 rows in web-category-name.csv)
           name: cups, jars, mugs, pots, spoons, tea, tins, trays
    25%  GET /?… (1 row in web-root.csv)

@@ -190,6 +190,18 @@ func (m mixed) tune(p *proof) result {
 		if hit.Method != "GET" && hit.Method != "HEAD" {
 			p.t.Errorf("it has sent %s %s", hit.Method, hit.Path)
 		}
+		if !strings.Contains(string(printed), "%  "+hit.Route()) {
+			p.t.Errorf("the plan lacks %s", hit.Route())
+		}
+		if hit.Data != nil {
+			info, err := os.Stat(hit.Data.File)
+			if must(p.t, err); info.Mode().Perm() != 0o600 {
+				p.t.Errorf("%s has mode %v", hit.Data.File, info.Mode())
+			}
+		}
+	}
+	if !file.Traffic.RateAccepted {
+		p.t.Error("the file does not say that its rate was only accepted")
 	}
 	return r
 }
