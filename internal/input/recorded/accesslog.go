@@ -133,7 +133,7 @@ func (l *log) doubt(line string, problem error) {
 		isSuspect = false
 	case errors.Is(problem, errRoutePattern): // a list of the routes has no status
 		status, numbers := statusAmong(l.words, 0, 0)
-		isSuspect = status != 0 || len(numbers) > 0
+		isSuspect = status != 0 || hasStatusAmong(numbers)
 	}
 	if isSuspect {
 		l.doubts.suspects.add(line)
@@ -159,7 +159,8 @@ func (l *log) end() error {
 		return noCallError{fmt.Errorf("no call can be read: %w", l.problem)}
 	case l.calls == 0:
 		return noCallError{fmt.Errorf("no call can be read: %w. Give an access log, a HAR file, an OpenAPI document or curl commands. "+
-			"For a log in a format of your own, describe a line, as in --pattern %s%s", l.problem, patternExample, l.sample())}
+			"For a log in a format of your own, describe a line, as in --pattern %s%s",
+			l.problem, patternExample, l.sample())}
 	case l.problem != nil:
 		l.traffic.unreadable.total += l.unreadable
 		first, _, _ := strings.Cut(l.problem.Error(), ";") // a warning has no room for the list of fields
@@ -183,7 +184,8 @@ func (l *log) noteDoubts() {
 		said = append(said, text+". Describe such lines with --field or --pattern")
 	}
 	if l.doubts.repeated > 0 {
-		said = append(said, "each call counts once, and not the "+units.Count(l.doubts.repeated, "further line")+" about them")
+		further := units.Count(l.doubts.repeated, "further line")
+		said = append(said, "each call counts once, and not the "+further+" about them")
 	}
 	for _, text := range said {
 		l.traffic.remarks.of(aboutLogs).nameWhole(filepath.Base(l.traffic.file)+": "+text, 1)

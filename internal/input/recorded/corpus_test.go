@@ -15,11 +15,12 @@ import (
 	"time"
 )
 
-// A file in testdata/formats is a template for the lines that some software logs for one request, which it gets as a visit.
-// To add a format, add a file:
+// A file in testdata/formats is a template for the lines that some software logs for one request, a visit.
+// To add a format, add a file NAME.txt:
 //
-//   - Its first line begins with # and names the software and its logger.
-//   - Lines before a line "---" are logged when the request comes, and the others when it ends. Empty lines are dropped.
+//   - Its first line begins with "# " and names the software and its logger.
+//   - Lines before a line "---" are logged when the request comes, and the others when it ends.
+//   - Empty lines are dropped.
 //   - A line "# not understood" says that the reader gets it wrong and says so. No file may be wrong in silence.
 //
 // "go test -run TestFormats -v" prints the outcome of each, and their counts.
@@ -97,7 +98,9 @@ func knownVisits() (all []visit) {
 // podLog writes the visits in a format, with the kubelet's times.
 func podLog(t testing.TB, format string, visits []visit) string {
 	t.Helper()
-	lines := slices.DeleteFunc(strings.Split(format, "\n"), func(line string) bool { return strings.HasPrefix(line, "# ") })
+	lines := slices.DeleteFunc(strings.Split(format, "\n"), func(line string) bool {
+		return strings.HasPrefix(line, "# ")
+	})
 	parted := slices.Index(lines, "---")
 	type entry struct {
 		at   time.Time
@@ -149,7 +152,8 @@ func differences(visits []visit, calls []call) (wrong []string) {
 		if status >= 400 || status == noReply {
 			status = 404
 		}
-		return fmt.Sprint(method, " ", strings.TrimSuffix(target, "?q=tea&page=2"), " ", status) // not every log has queries
+		target = strings.TrimSuffix(target, "?q=tea&page=2") // not every log has queries
+		return fmt.Sprint(method, " ", target, " ", status)
 	}
 	surplus, users := map[string]int{}, 0
 	for _, v := range visits {
@@ -163,8 +167,10 @@ func differences(visits []visit, calls []call) (wrong []string) {
 	}
 	size := func(request string) int { return max(surplus[request], -surplus[request]) }
 	sum := 0
-	for _, request := range slices.SortedFunc(maps.Keys(surplus), func(a, b string) int { return cmp.Compare(size(b), size(a)) }) {
-		if sum += size(request); size(request) > 0 && len(wrong) < 6 {
+	largestFirst := func(a, b string) int { return cmp.Compare(size(b), size(a)) }
+	for _, request := range slices.SortedFunc(maps.Keys(surplus), largestFirst) {
+		sum += size(request)
+		if size(request) > 0 && len(wrong) < 6 {
 			wrong = append(wrong, fmt.Sprintf("%+d of %s", surplus[request], request))
 		}
 	}
@@ -232,8 +238,9 @@ func TestFormats(t *testing.T) {
 func TestAnyOrderOfMethodPathAndStatus(t *testing.T) {
 	const combined = `[{{.CLF}}] "{{.Method}} {{.Target}} HTTP/1.1" {{.Status}} {{.Bytes}} "-" "{{.Agent}}"`
 	for name, format := range map[string]string{
-		"the path first":         `{{.Target}} {{.Method}} {{.Status}}`,
-		"the status first":       `[I 260302 10:00:00 web:2348] {{.Status}} {{.Method}} {{.Target}} ({{.Sender}}) {{.Millis}}.52ms`,
+		"the path first": `{{.Target}} {{.Method}} {{.Status}}`,
+		"the status first": `[I 260302 10:00:00 web:2348] {{.Status}} {{.Method}} {{.Target}} ` +
+			`({{.Sender}}) {{.Millis}}.52ms`,
 		"the size first":         `{{.Method}} {{.Target}} {{.Bytes}} {{.Status}} {{.Millis}}`,
 		"a size in its place":    `{{.Sender}} [{{.CLF}}] {{.Method}} "{{.Target}}" {{.Millis}} {{.Status}}`,
 		"a process like a 302":   `[302] {{.Method}} {{.Target}} -> {{.Status}}`,
@@ -247,21 +254,38 @@ func TestAnyOrderOfMethodPathAndStatus(t *testing.T) {
 		"a host between":         `{{.Sender}} {{.Method}} {{.Host}} {{.Target}} {{.Status}}`,
 		"a URL without a scheme": `{{.Method}} {{.Host}}{{.Target}} {{.Status}}`,
 		"a server's whole URLs":  `{{.Method}} http://{{.Host}}{{.Target}} {{.Status}}`,
-		"a referrer first":       `referer=https://shop.example/a verb: {{.Method}} where: {{.Target}} got: {{.Status}}`,
-		"Python's repr":          `{'method': '{{.Method}}', 'size': {{.Bytes}}, 'path': '{{.Target}}', 'status_code': {{.Status}}}`,
-		"pairs in braces":        `request{id={{.N}} method={{.Method}} uri={{.Target}}}: done with {{.Status}} {{.Reason}}`,
-		"JSON with odd names":    `{"n":{{.N}},"call":{"how":"{{.Method}}","where":"{{.Target}}"},"out":{{.Bytes}},"rc":{{.Status}}}`,
-		"JSON with a message":    `{"level":"info","message":"{{.Method}} {{.Target}} {{.Millis}}ms","res":{"statusCode":{{.Status}}}}`,
-		"a status in a message":  `{"method":"{{.Method}}","path":"{{.Target}}","msg":"{{.Status}} {{.Reason}}"}`,
+		"a referrer first": `referer=https://shop.example/a verb: {{.Method}} where: {{.Target}} got: ` +
+			`{{.Status}}`,
+		"Python's repr": `{'method': '{{.Method}}', 'size': {{.Bytes}}, 'path': '{{.Target}}', ` +
+			`'status_code': {{.Status}}}`,
+		"pairs in braces": `request{id={{.N}} method={{.Method}} uri={{.Target}}}: done with ` +
+			`{{.Status}} {{.Reason}}`,
+		"JSON with odd names": `{"n":{{.N}},"call":{"how":"{{.Method}}","where":"{{.Target}}"},` +
+			`"out":{{.Bytes}},"rc":{{.Status}}}`,
+		"JSON with a message": `{"level":"info","message":"{{.Method}} {{.Target}} ` +
+			`{{.Millis}}ms","res":{"statusCode":{{.Status}}}}`,
+		"a status in a message": `{"method":"{{.Method}}","path":"{{.Target}}","msg":"{{.Status}} {{.Reason}}"}`,
 		"arrows": "<-- {{.Method}} {{.Target}}\n---\n" +
 			`--> {{.Method}} {{.Target}} {{.Colour 32 .Status}} {{.Millis}}ms {{.Bytes}}b`,
-		"joined by order":        "Started {{.Method}} {{.Target}}\nCompleted {{.Status}} in {{.Millis}}ms",
-		"nginx before gunicorn":  "127.0.0.1 - - " + combined + "\n{{.Sender}} - - " + combined,
-		"one logger, twice":      "{{.Sender}} - - " + combined + "\n{{.Sender}} - - " + combined,
-		"errors are logged anew": "{{.Sender}} - - " + combined + "\n{{if eq .Status 404}}WARN {{.Method}} {{.Path}} 404{{end}}",
-		"outgoing, by its words": "{{.Sender}} - - " + combined + "\n" + `msg="outbound call" method=GET path=/v1/stock status=200`,
-		"outgoing, by its host":  "{{.Sender}} - - " + combined + "\n" + `method=GET host=api.pay.example path=/v1/rates status=200`,
-		"a list of routes":       "{{if eq .N 1}}GET /api/items/:id\nGET /admin\n{{end}}{{.Method}} {{.Target}} {{.Status}}",
+		"joined by order": "Started {{.Method}} {{.Target}}\nCompleted {{.Status}} in {{.Millis}}ms",
+		"joined by the time taken": "Started {{.Method}} {{.Target}}\n---\nCompleted {{.Status}} {{.Reason}} " +
+			"in {{.Millis}}ms",
+		"a message without an id": "{{.Method}} {{.Target}}\nmatched {{.Method}} {{.Path}}\n---\nSent " +
+			"{{.Status}} in {{.Millis}} ms",
+		"a host after two slashes": `"{{.Method}} //{{.Host}}{{.Target}} HTTP/1.1" {{.Status}}`,
+		"a route before the path":  `{{.Method}} / "{{.Target}}" HTTP/1.1 {{.Status}}`,
+		"the verdict of a cache": `{{.Sender}} TCP_MISS/{{.Status}} {{.Bytes}} {{.Method}} ` +
+			`http://{{.Host}}{{.Target}}`,
+		"nginx before gunicorn": "127.0.0.1 - - " + combined + "\n{{.Sender}} - - " + combined,
+		"one logger, twice":     "{{.Sender}} - - " + combined + "\n{{.Sender}} - - " + combined,
+		"errors are logged anew": "{{.Sender}} - - " + combined +
+			"\n{{if eq .Status 404}}WARN {{.Method}} {{.Path}} 404{{end}}",
+		"outgoing, by its words": "{{.Sender}} - - " + combined + "\n" +
+			`msg="outbound call" method=GET path=/v1/stock status=200`,
+		"outgoing, by its host": "{{.Sender}} - - " + combined + "\n" +
+			`method=GET host=api.pay.example path=/v1/rates status=200`,
+		"a list of routes": "{{if eq .N 1}}GET /api/items/:id\nGET /admin\n{{end}}{{.Method}} " +
+			"{{.Target}} {{.Status}}",
 	} {
 		if outcome, wrong, doubts := outcomeOf(t, format); outcome != right || doubts != nil {
 			t.Errorf("%s: %s: %q\n%s", name, outcome, wrong, strings.Join(doubts, "\n"))
@@ -275,13 +299,17 @@ func TestWhatIsNotUnderstoodIsSaid(t *testing.T) {
 		"the first is: 200 /":                  `{{.Status}} {{.Path}} {{.Millis}}ms`,
 		"the first is: method=GET path=/xxxxx": `method={{.Method}} path=/items/:id status={{.Status}}`,
 		"no method and path were found in":     `served in {{.Millis}}ms`,
+		"for 584 of 584 requests":              `{{.Method}} {{.Target}} {{.Bytes}}`,
 		"no status was found for":              `{{.Method}} {{.Target}} {{.Millis}}`,
-		"if the log has only errors":           `{{if ge .Status 400}}{{.Method}} {{.Target}} {{.Status}}{{end}}`,
-		"ask for index.php":                    `127.0.0.1 -  {{.CLF}} "{{.Method}} /index.php" {{.Status}}`,
+		"if the log has only those":            `{{if ne .Status 200}}{{.Method}} {{.Target}} {{.Status}}{{end}}`,
+		"have the same path":                   `{{.Method}} /dispatch {{.Status}}`,
+		"in the log of PHP-FPM":                `127.0.0.1 -  {{.CLF}} "{{.Method}} /index.php" {{.Status}}`,
 		"another host's URL":                   `{{.Method}} https://api.pay.example/v1/rates {{.Status}}`,
-		"requests overlap":                     "Started {{.Method}} {{.Target}}\n---\nCompleted {{.Status}} {{.Reason}}",
-		"a second logger wrote":                "{{.Method}} {{.Target}} {{.Status}}\napi: GET /v1/stock 200",
-		"but no status did not count":          "{{.Method}} {{.Target}} {{if ne .Path \"/api/items\"}}{{.Status}}{{end}}",
+		"requests overlap": "Started {{.Method}} {{.Target}}\n---\nCompleted {{.Status}} " +
+			"{{.Reason}}",
+		"a second logger wrote": "{{.Method}} {{.Target}} {{.Status}}\napi: GET /v1/stock 200",
+		"but no status did not count": "{{.Method}} {{.Target}} " +
+			"{{if ne .Path \"/api/items\"}}{{.Status}}{{end}}",
 	} {
 		outcome, _, doubts := outcomeOf(t, format)
 		text := strings.Join(doubts, "\n")
@@ -292,8 +320,10 @@ func TestWhatIsNotUnderstoodIsSaid(t *testing.T) {
 }
 
 func TestSampleOfALineHasNoValues(t *testing.T) {
-	line := `user=anna@example.org {"bob": "Bearer hunter2", "method": "GET", "status": 200} c2VjcmV0= /reset/SeCrEt?id=4711 Müller` + "\x1b]0;"
-	want := `user=xxxx@xxxxxxx.xxx {"xxx": "xxxxxx xxxxxx0", "method": "GET", "status": 200} x0xxxxx0= /xxxxx/xxxxxx?xx=0000 xxxxxxxx]0;`
+	line := `user=anna@example.org {"bob": "Bearer hunter2", "method": "GET", "status": 200} c2VjcmV0= ` +
+		`/reset/SeCrEt?id=4711 Müller` + "\x1b]0;"
+	want := `user=xxxx@xxxxxxx.xxx {"xxx": "xxxxxx xxxxxx0", "method": "GET", "status": 200} x0xxxxx0= ` +
+		`/xxxxx/xxxxxx?xx=0000 xxxxxxxx]0;`
 	if got := masked(line); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
@@ -310,7 +340,8 @@ func TestLongLogsLoseFewRequestsBetweenBatches(t *testing.T) {
 	}
 	log := podLog(t, formatFiles(t)["rails-thruster"], visits)
 	calls, l := readLive(t, log, knownProbes)
-	if wrong := differences(visits, calls); wrong != nil || l.Doubts() != nil || strings.Count(log, "\n") < 3*batchLines {
+	wrong := differences(visits, calls)
+	if wrong != nil || l.Doubts() != nil || strings.Count(log, "\n") < 3*batchLines {
 		t.Errorf("%q, %q in %d lines", wrong, l.Doubts(), strings.Count(log, "\n"))
 	}
 }

@@ -2,6 +2,7 @@ package recorded
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -14,9 +15,11 @@ type doubts struct {
 	unread, suspects sampled
 	// Lines by what they turned out to be.
 	users, monitors, outgoing, repeated int
-	// Of the users' requests: those without a status, those that failed, those for the script in front of all pages,
-	// and those that a second logger has.
-	withoutStatus, failed, toScript, ofSecondLogger int
+	// Of the users' requests: those without a status, those that failed, those with a path that may stand for all
+	// pages, and those that a second logger has.
+	withoutStatus, failed, toOnePath, ofSecondLogger int
+	// reads have a status, and pages are those that got neither an error nor a redirect.
+	reads, pages int
 	// unanswered lines were taken for messages, byOrder statuses were guessed, and wholeURLs taken for outgoing calls.
 	unanswered, byOrder, wholeURLs int
 }
@@ -28,7 +31,8 @@ type sampled struct {
 }
 
 func (s *sampled) add(line string) {
-	if s.lines++; s.lines == 1 {
+	s.lines++
+	if s.lines == 1 {
 		s.sample = masked(line)
 	}
 }
@@ -42,7 +46,7 @@ func looksLikeRequest(words []lineWord) bool {
 	}
 	status, numbers := statusAmong(words, 0, 0)
 	hasPath := slices.ContainsFunc(words, func(w lineWord) bool { return w.isTarget && w.text[0] == '/' })
-	return hasPath && (status != 0 || len(numbers) > 0)
+	return hasPath && (status != 0 || hasStatusAmong(numbers))
 }
 
 func (d *doubts) count(batch []*mention) {
@@ -66,17 +70,47 @@ func (d *doubts) count(batch []*mention) {
 	if len(loggers) > 1 {
 		d.ofSecondLogger += len(loggers[1])
 	}
+	d.toOnePath += countStandIn(batch)
+}
+
+// countStandIn counts the requests of a path that most have, if it is a script's, or is found only at times.
+func countStandIn(batch []*mention) int {
+	path, lead := "", 0 // by Boyer and Moore's vote
+	for _, m := range batch {
+		switch {
+		case !m.isUsers():
+		case lead == 0:
+			path, lead = m.path(), 1
+		case m.path() == path:
+			lead++
+		default:
+			lead--
+		}
+	}
+	asks := func(m *mention) bool { return m.isUsers() && m.path() == path }
+	all := countOf(batch, asks)
+	missing := countOf(batch, func(m *mention) bool { return m.status == http.StatusNotFound && asks(m) })
+	if strings.HasSuffix(path, ".php") || 50*missing > all && missing < all {
+		return all
+	}
+	return 0
 }
 
 func (d *doubts) countUser(m *mention) {
 	d.users++
+	if m.byOrder {
+		d.byOrder++
+	}
 	if m.status == 0 {
 		d.withoutStatus++
 	} else if !m.succeeded() {
 		d.failed++
 	}
-	if strings.HasSuffix(m.target, "/index.php") {
-		d.toScript++
+	if m.status != 0 && !m.writes() {
+		d.reads++
+		if m.status/100 == 2 || m.status == http.StatusNotModified {
+			d.pages++
+		}
 	}
 }
 
@@ -88,7 +122,8 @@ func (d *doubts) notUnderstood() string {
 	const form = "; with its values masked, the first is: "
 	switch {
 	case d.many(d.suspects.lines):
-		return "no request could be read in " + units.Count(d.suspects.lines, "line") + " that may have one" + form + d.suspects.sample
+		return "no request could be read in " + units.Count(d.suspects.lines, "line") + " that may have one" + form +
+			d.suspects.sample
 	case d.users+d.monitors == 0 && d.unread.lines >= 10:
 		return "no method and path were found in " + units.Count(d.unread.lines, "line") + form + d.unread.sample
 	}
@@ -98,8 +133,8 @@ func (d *doubts) notUnderstood() string {
 // ofCounting are sentences on requests that may count twice, not at all, or with the wrong status.
 func (d *doubts) ofCounting() (all []string) {
 	if 4*d.unanswered > d.users {
-		all = append(all, fmt.Sprintf("%s with a request but no status did not count; if those are requests of their own, "+
-			"the rate is too low", units.Count(d.unanswered, "line")))
+		all = append(all, units.Count(d.unanswered, "line")+" with a request but no status did not count; "+
+			"if those are requests of their own, the rate is too low")
 	}
 	if d.many(d.byOrder) && d.failed > 0 {
 		all = append(all, "statuses come on later lines without a request id, and requests overlap, so some may have "+
@@ -114,15 +149,17 @@ func (d *doubts) ofLiveLog() (all []string) {
 	if d.many(d.withoutStatus) {
 		all = append(all, "no status was found for "+of(d.withoutStatus)+", so those that failed are learned too")
 	}
-	if 2*d.failed > d.users {
-		all = append(all, of(d.failed)+" failed; if the log has only errors, it does not show the traffic")
+	if 2*d.pages < d.reads {
+		all = append(all, of(d.reads-d.pages)+" got an error or a redirect; if the log has only those, it does not "+
+			"show the traffic")
 	}
 	if d.many(d.ofSecondLogger) {
 		all = append(all, "a second logger wrote "+of(d.ofSecondLogger)+"; if it repeats the first, or logs outgoing "+
 			"calls, the shares are wrong and the rate is too high")
 	}
-	if 10*d.toScript > 9*d.users {
-		all = append(all, of(d.toScript)+" ask for index.php; PHP-FPM logs that in place of the real path")
+	if 10*d.toOnePath > 9*d.users {
+		all = append(all, of(d.toOnePath)+" have the same path; it may stand in place of the real ones, as "+
+			"index.php does in the log of PHP-FPM")
 	}
 	if d.many(d.wholeURLs) {
 		all = append(all, units.Count(d.wholeURLs, "line")+" with another host's URL and no client did not count, as "+
@@ -133,8 +170,8 @@ func (d *doubts) ofLiveLog() (all []string) {
 
 const longestSample = 200
 
-// masked keeps the form of a line: its punctuation, the names of its fields, its method and its status. Every other letter
-// becomes x and every digit 0, as no list would find all that is secret or personal.
+// masked keeps the form of a line: its punctuation, the names of its fields, its method and its status. Every other
+// letter becomes x and every digit 0, as no list would find all that is secret or personal.
 func masked(line string) string {
 	line = line[:min(len(line), 2*longestSample)]
 	shown := []byte(line)
@@ -151,7 +188,7 @@ func masked(line string) string {
 	for _, w := range appendWords(nil, line) {
 		isKnown := isCommonMethod(w.text) || statusOf(w.text) != 0 ||
 			isOneOf(w.text, "HTTP/1.0", "HTTP/1.1", "HTTP/2.0", "debug", "info", "warn", "error", "OK", "ms", "bytes")
-		if isKnown || isFieldName(w, line) {
+		if isKnown || isFieldName(w) {
 			copy(shown[w.start:], w.text)
 		}
 	}
@@ -162,11 +199,11 @@ func masked(line string) string {
 }
 
 // isFieldName knows names by a list, as a key of JSON may be a user's name, and a token may end with "=".
-func isFieldName(w lineWord, line string) bool {
-	if !w.isName || w.start > 0 && line[w.start-1] == '/' {
+func isFieldName(w lineWord) bool {
+	if !w.isName || w.text != printable(w.text) {
 		return false
 	}
 	name := plainName(w.text)
-	return slices.ContainsFunc(usualNames[:], func(names string) bool { return slices.Contains(strings.Fields(names), name) }) ||
-		isOneOf(name, "level", "route", "handler", "endpoint", "duration", "latency", "user", "http", "res", "response")
+	has := func(names string) bool { return slices.Contains(strings.Fields(names), name) }
+	return slices.ContainsFunc(usualNames[:], has) || has("level route handler endpoint duration latency user http res")
 }

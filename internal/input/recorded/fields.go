@@ -94,7 +94,8 @@ func (l *log) pick(fields []field) entry {
 	return e
 }
 
-// pickNamed takes the best field for each part. A field counts only if its value fits: "status" is often the level of a message.
+// pickNamed takes the best field for each part. A field counts only if its value fits: "status" is often the level of a
+// message.
 func (l *log) pickNamed(fields []field) (e, names entry) {
 	var ranks [parts]int
 	for _, f := range fields {
@@ -142,8 +143,8 @@ func namesFile(name string) bool {
 // numbersAmong may be the status under an unusual name. The name stands in for their column, as fields come and go.
 func numbersAmong(fields []field) (numbers []number) {
 	for _, f := range fields {
-		if value := statusOf(f.value); value != 0 && !namesAmount(f.name) {
-			numbers = append(numbers, number{mostWords + int(crc32.ChecksumIEEE([]byte(f.name))>>2), value})
+		if f.value != "" && isDigit(f.value[0]) && !namesAmount(f.name) {
+			numbers = appendNumber(numbers, mostWords+int(crc32.ChecksumIEEE([]byte(f.name))>>2), statusOf(f.value))
 		}
 	}
 	return numbers

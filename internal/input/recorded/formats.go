@@ -86,8 +86,8 @@ const (
 	parts
 )
 
-var partNames = [parts]string{"time", "date", "request", "method", "path", "query", "status", "host", "upstream", "cache", "message",
-	"client", "forwarded", "agent", "size", "id", "thread", "logger", "direction"}
+var partNames = [parts]string{"time", "date", "request", "method", "path", "query", "status", "host", "upstream",
+	"cache", "message", "client", "forwarded", "agent", "size", "id", "thread", "logger", "direction"}
 
 const userParts = "time, date, request, method, path, query, status, host, client, agent"
 
@@ -108,13 +108,14 @@ var usualNames = [parts]string{
 	partUpstream: "upstreamcluster",
 	partCache:    "xedgeresulttype cachecachestatus upstreamcachestatus cachehit",
 	partMessage:  "log textpayload message msg line body content raw event m",
-	partClient: "clientip clientaddr clientaddress remoteip remoteaddr remoteaddress remotehost remote peerip peeraddr peer " +
-		"downstreamremoteaddress sourceip srcip cip ipaddress ip client clienthost addr from",
-	partForwarded: "xforwardedfor headersxforwardedfor httpxforwardedfor forwardedfor xff xrealip headersxrealip realip",
-	partAgent:     "useragent httpuseragent headersuseragent requestuseragent useragentoriginal csuseragent ua agent",
+	partClient: "clientip clientaddr clientaddress remoteip remoteaddr remoteaddress remotehost remote " +
+		"peerip peeraddr peer downstreamremoteaddress sourceip srcip cip ipaddress ip client clienthost addr from",
+	partForwarded: "xforwardedfor headersxforwardedfor httpxforwardedfor forwardedfor xff xrealip " +
+		"headersxrealip realip",
+	partAgent: "useragent httpuseragent headersuseragent requestuseragent useragentoriginal csuseragent ua agent",
 	partSize: "bodybytessent bytessent responsesize responsebytes bytesout responsewritten respcontentlength " +
 		"downstreamcontentsize scbytes size bytes",
-	partID:        "requestid reqid xrequestid headersxrequestid correlationid rid traceid id",
+	partID:        "requestid reqid xrequestid headersxrequestid correlationid correlation rid traceid id",
 	partThread:    "threadname thread threadid pid",
 	partLogger:    "loggername logger sourcecontext category component name",
 	partDirection: "direction spankind kind type",

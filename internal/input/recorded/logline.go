@@ -95,7 +95,7 @@ func (l *log) addWordsAround(m *mention, line string) {
 	lead, _, _ := strings.Cut(line, "=")
 	l.words = appendWords(l.words[:0], lead)
 	m.readDirection(l.words)
-	if m.status != 0 || len(m.numbers) > 0 {
+	if m.status != 0 || hasStatusAmong(m.numbers) {
 		return
 	}
 	l.words = appendWords(l.words[:0], line)
@@ -210,7 +210,8 @@ func (l *log) readFields(m *mention, format string, depth int) error {
 		if isRoutePattern(m.path()) {
 			return errRoutePattern
 		}
-		m.voice.format, m.voice.fields = format, [2]string{names[partMethod], cmp.Or(names[partRequest], names[partPath])}
+		m.voice.format = format
+		m.voice.fields = [2]string{names[partMethod], cmp.Or(names[partRequest], names[partPath])}
 	} else if m.at.IsZero() {
 		l.setTime(&m.call, e)
 	}
@@ -218,7 +219,7 @@ func (l *log) readFields(m *mention, format string, depth int) error {
 	if m.status == 0 {
 		m.status = readStatus(e[partStatus])
 	}
-	if m.status == 0 && len(m.numbers) == 0 && given[partStatus] == "" {
+	if m.status == 0 && !hasStatusAmong(m.numbers) && given[partStatus] == "" {
 		l.words = appendWords(l.words[:0], e[partMessage])
 		m.status, m.numbers = statusAmong(l.words, 0, 0)
 		m.numbers = append(m.numbers, numbersAmong(fields)...)
@@ -286,6 +287,10 @@ func (l *log) fill(m *mention, e entry) error {
 	}
 	if query := strings.TrimPrefix(e[partQuery], "?"); query != "" && !strings.Contains(target, "?") {
 		target += "?" + query
+	}
+	if rest, is := strings.CutPrefix(target, "//"); is && beginsWithHost(rest) { // as Jetty writes it
+		e[partHost], target, _ = strings.Cut(rest, "/")
+		target = "/" + target
 	}
 	if err := c.setTarget(method, target); err != nil {
 		return err

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 )
 
 // mention is what one line says of a request. A request may have several, and not every one is about a user's.
@@ -19,6 +20,10 @@ type mention struct {
 	agent                string
 	// served is true if the line's words say that a server wrote it.
 	served bool
+	// byOrder is true if the status came from a later line that may have ended another request.
+	byOrder bool
+	// took is how long the request took, as an ending says; 0: not known.
+	took time.Duration
 	// numbers may be the status, if the line does not say which is.
 	numbers []number
 }

@@ -83,7 +83,11 @@ func findMonitors(all []*mention, probes []Probe) {
 		}
 		path := m.path()
 		sent := func(p Probe) bool {
-			return samePath(p.Path, path) && (p.Agent != "" && p.Agent == m.agent || !m.byBrowser() && soundsLikeProbe(path))
+			if !samePath(p.Path, path) {
+				return false
+			}
+			hasItsAgent := p.Agent != "" && p.Agent == m.agent
+			return hasItsAgent || !m.byBrowser() && soundsLikeProbe(path)
 		}
 		if is || !m.byBrowser() && isMonitorsPath(path) || slices.ContainsFunc(probes, sent) {
 			m.role = byMonitor

@@ -8,9 +8,10 @@ import (
 )
 
 const (
-	withAgents = `{{.Sender}} - - [{{.CLF}}] "{{.Method}} {{.Target}} HTTP/1.1" {{.Status}} 5 "-" "{{.Agent}}" "{{.Client}}"`
-	noAgents   = `INFO:     {{.Sender}}:{{.Port}} - "{{.Method}} {{.Target}} HTTP/1.1" {{.Status}} {{.Reason}}`
-	noSenders  = `{{.Method}} {{.Target}} {{.Status}} {{.Millis}} ms`
+	withAgents = `{{.Sender}} - - [{{.CLF}}] "{{.Method}} {{.Target}} HTTP/1.1" {{.Status}} 5 "-" ` +
+		`"{{.Agent}}" "{{.Client}}"`
+	noAgents  = `INFO:     {{.Sender}}:{{.Port}} - "{{.Method}} {{.Target}} HTTP/1.1" {{.Status}} {{.Reason}}`
+	noSenders = `{{.Method}} {{.Target}} {{.Status}} {{.Millis}} ms`
 )
 
 // every returns the requests of a monitor during knownVisits.
@@ -31,7 +32,8 @@ func TestOnlyUsersCount(t *testing.T) {
 		redirected[i].Status = 302
 		redirected = append(redirected, v)
 	}
-	all, agents, senders := []string{withAgents, noAgents, noSenders}, []string{withAgents}, []string{withAgents, noAgents}
+	all := []string{withAgents, noAgents, noSenders}
+	agents, senders := all[:1], all[:2]
 	for name, c := range map[string]struct {
 		monitors []visit
 		probes   []Probe
@@ -42,14 +44,16 @@ func TestOnlyUsersCount(t *testing.T) {
 		"a probe that is sent on": {redirected, []Probe{{Path: "/", Period: often}}, senders},
 		"a probe from the users' address": {every(often, "/", "10.42.0.7", "kube-probe/1.34"),
 			[]Probe{{Path: "/", Period: often}}, all},
-		"two probes at one page": {append(kubelet("/api/items"), every(7*time.Second, "/api/items", node, "kube-probe/1.34")...),
+		"two probes at one page": {append(kubelet("/api/items"),
+			every(7*time.Second, "/api/items", node, "kube-probe/1.34")...),
 			[]Probe{{Path: "/api/items", Period: often}, {Path: "/api/items", Period: 7 * time.Second}}, all},
 		"a probe that is not logged": {nil, []Probe{{Path: "/account", Period: time.Second}}, all},
 		"a probe with its own agent": {every(often, "/api/items", node, "ours/1"),
 			[]Probe{{Path: "/api/items", Period: often, Agent: "ours/1"}}, all},
 		"curl at a real page": {every(often, "/api/items", pod, "curl/8.5.0"),
 			[]Probe{{Path: "/api/items", Period: often, ByCommand: true}}, all},
-		"a script":            {every(often, "/version", pod, "Wget"), []Probe{{Period: often, ByCommand: true}}, senders},
+		"a script": {every(often, "/version", pod, "Wget"), []Probe{{Period: often, ByCommand: true}},
+			senders},
 		"an exporter":         {every(often, "/basic", node, "NGINX-Prometheus-Exporter/v1.4.0"), nil, agents},
 		"a nameless exporter": {every(often, "/fpm", pod, "Go-http-client/1.1"), nil, senders},
 		"an annotated path":   {every(often, "/stats/", node, "Go-http-client/1.1"), []Probe{{Path: "/stats"}}, all},
@@ -59,7 +63,8 @@ func TestOnlyUsersCount(t *testing.T) {
 	} {
 		for _, format := range c.formats {
 			users := slices.DeleteFunc(knownVisits(), func(v visit) bool { return v.isProbe })
-			for what, visits := range map[string][]visit{"with users": append(users, c.monitors...), "alone": c.monitors} {
+			logs := map[string][]visit{"with users": append(users, c.monitors...), "alone": c.monitors}
+			for what, visits := range logs {
 				if what == "alone" && name == "a nameless exporter" { // it may be a user behind a proxy in the Pod
 					continue
 				}
@@ -73,19 +78,23 @@ func TestOnlyUsersCount(t *testing.T) {
 }
 
 func TestRecordingLeavesOutProbesAndSaysSo(t *testing.T) {
-	visits := slices.Concat(every(time.Second, "/a", "10.0.0.1", browser), every(5*time.Second, "/healthz", "10.0.0.2", "-"),
-		every(5*time.Second, "/a", "10.0.0.2", "kube-probe/1.34"), every(10*time.Second, "/stats", "10.0.0.3", "Prometheus/3.1.0"))
+	visits := slices.Concat(every(time.Second, "/a", "10.0.0.1", browser),
+		every(5*time.Second, "/healthz", "10.0.0.2", "-"),
+		every(5*time.Second, "/a", "10.0.0.2", "kube-probe/1.34"),
+		every(10*time.Second, "/stats", "10.0.0.3", "Prometheus/3.1.0"))
 	log := podLog(t, withAgents, visits)
 	r := initFrom(t, Options{}, log)
 	r.wantRequests(t, "GET /a")
 	r.wantRate(t, 1)
-	r.wantNotes(t, "150 of 450 calls are left out: they are probes, health checks or scrapes: GET /a (60), GET /healthz (60), GET /stats (30)")
+	r.wantNotes(t, "150 of 450 calls are left out: they are probes, health checks or scrapes: GET /a (60), "+
+		"GET /healthz (60), GET /stats (30)")
 
 	traffic, err := Read([]string{"-"}, strings.NewReader(log), Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if counts, err := traffic.Counts(); err != nil || !slices.Contains(counts.Notes, "probes, health checks and scrapes do not count: 150 calls") {
+	counts, err := traffic.Counts()
+	if err != nil || !slices.Contains(counts.Notes, "probes, health checks and scrapes do not count: 150 calls") {
 		t.Errorf("%q, %v", counts.Notes, err)
 	}
 }
@@ -93,13 +102,17 @@ func TestRecordingLeavesOutProbesAndSaysSo(t *testing.T) {
 func TestRecordingCountsEachRequestOnce(t *testing.T) {
 	users := slices.DeleteFunc(knownVisits(), func(v visit) bool { return v.isProbe })[:40]
 	for _, name := range []string{"rails-thruster", "pino-http", "registry"} {
-		initFrom(t, Options{}, podLog(t, formatFiles(t)[name], users)).wantNotes(t, " of 40 calls became", "each call counts once")
+		initFrom(t, Options{}, podLog(t, formatFiles(t)[name], users)).wantNotes(t, " of 40 calls became",
+			"each call counts once")
 	}
 }
 
 func TestRecordingShowsALineThatIsNotUnderstood(t *testing.T) {
-	const odd, says = "GET items#hunter2 200\n", "no request could be read in 1 line that may have one; with its values masked, the first is: GET xxxxx#xxxxxx0 200"
-	initFrom(t, Options{}, common(0, "GET /a", 200)+odd).wantNotes(t, says+". Describe such lines with --field or --pattern")
+	const odd = "GET items#hunter2 200\n"
+	const says = "no request could be read in 1 line that may have one; with its values masked, the first " +
+		"is: GET xxxxx#xxxxxx0 200"
+	initFrom(t, Options{}, common(0, "GET /a", 200)+odd).wantNotes(t,
+		says+". Describe such lines with --field or --pattern")
 	if _, err := tryInit(t, Options{}, odd); err == nil || !strings.Contains(err.Error(), says) {
 		t.Error(err)
 	}
@@ -122,7 +135,8 @@ func TestClientSizeAndHost(t *testing.T) {
 		`GET /a 200 Chrome/140.0.0.0 10:00:00`: {},
 	} {
 		calls, _ := readLive(t, podLog(t, format, []visit{v}), nil)
-		if len(calls) != 1 || calls[0].client != want.client || calls[0].size != want.size || calls[0].site != want.site {
+		if len(calls) != 1 || calls[0].client != want.client || calls[0].size != want.size ||
+			calls[0].site != want.site {
 			t.Errorf("%s gives %+v", format, calls)
 		}
 	}

@@ -15,7 +15,8 @@ func (m *mention) readDirection(words []lineWord) {
 		if i+1 < len(words) {
 			next = words[i+1].text
 		}
-		isReply := hasOneOf(words[i+1:min(len(words), i+3)], "response") && isOneOf(w.text, "outgoing", "outbound", "sending")
+		isReply := hasOneOf(words[i+1:min(len(words), i+3)], "response") &&
+			isOneOf(w.text, "outgoing", "outbound", "sending")
 		if saysOutgoing(w.text, next) && !isReply {
 			m.role = outgoing
 		}
@@ -28,7 +29,8 @@ func saysOutgoing(text, next string) bool {
 		if isOneOf(piece, "outgoing", "outbound", "egress") {
 			return !strings.HasSuffix(text, "response")
 		}
-		if isOneOf(piece, "httpclient", "http-client", "httpx", "urllib3", "okhttpclient", "feign", "resttemplate", "faraday") {
+		if isOneOf(piece, "httpclient", "http-client", "httpx", "urllib3", "okhttpclient", "feign", "resttemplate",
+			"faraday") {
 			return true
 		}
 	}

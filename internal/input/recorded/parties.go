@@ -38,7 +38,11 @@ func (m *mention) readParties(before, after string) {
 
 // looksLikeAgent wants a version, unless the text stands by itself as in the combined format.
 func looksLikeAgent(text string, needsVersion bool) bool {
-	if len(text) < 3 || isDigit(text[0]) || isTarget(text) || isID(text) || strings.Contains(text[:min(len(text), 20)], "://") {
+	isURL := isTarget(text) || strings.Contains(text[:min(len(text), 20)], "://")
+	if isURL || len(text) < 3 {
+		return false
+	}
+	if isDigit(text[0]) || isID(text) {
 		return false
 	}
 	_, version, _ := strings.Cut(text, "/")

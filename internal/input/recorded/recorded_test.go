@@ -193,7 +193,8 @@ func TestErrorsNameTheCause(t *testing.T) {
 		{says: "line 2 is in no known format. Give an access log, a HAR file, an OpenAPI document or curl commands. For a log in a format of your own, describe a line, as in --pattern", in: "\nhello\n"},
 		{says: "line 1 has a path that does not begin with /", in: common(0, "GET x", 200)},
 		{says: "1 of 1 calls are left out: they change something, and a log has no bodies: POST /", in: common(0, "POST /", 200)},
-		{says: "line 2 has no field that holds a path such as /items; its fields are verb, where.to, or. Name it with --field path=NAME", in: "starting\n" + `{"verb":"GET","where":{"to":"/a"},"or":"/b"}`},
+		{says: "line 2 has no field that holds a path such as /items; its fields are verb, where.to, or. " +
+			"Name it with --field path=NAME", in: "starting\n" + `{"verb":"GET","where":{"to":"/a"},"or":"/b"}`},
 		{says: "has no field that holds a method", in: `{"how":"write","path":"/a"}`},
 		{says: "has no field there; its fields are method, path", in: `{"method":"GET","path":"/a"}`, options: Options{Fields: []string{"path=there"}}},
 		{says: "line 1 is not a whole JSON object", in: `{"a": `},

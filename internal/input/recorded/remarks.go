@@ -28,8 +28,9 @@ const (
 	bodyUnknown remark = "are left out: no example says what their body is: %s"
 	tooLarge    remark = "are left out: their path is over 16 KiB, or their body over 8 MiB: %s"
 	tooMany     remark = "are left out: there are too many kinds of request: %s"
-	monitoring  remark = "are left out: they are probes, health checks or scrapes: %s"
-	ownCalls    remark = "are left out: the service made them itself: %s"
+	monitoring  remark = "are left out: they are probes, health checks or scrapes: %s. To test one, add it " +
+		"to traffic.hits"
+	ownCalls remark = "are left out: the service made them itself: %s"
 
 	// aboutLogs has whole sentences as its names.
 	aboutLogs remark = ""

@@ -73,7 +73,8 @@ func detail(lines []*mention) (score int) {
 		func(m *mention) bool { return m.agent != "" },
 		func(m *mention) bool { return m.voice.from == elsewhere },
 	} {
-		if score *= 2; slices.ContainsFunc(lines, has) {
+		score *= 2
+		if slices.ContainsFunc(lines, has) {
 			score++
 		}
 	}
@@ -101,7 +102,9 @@ func hasStatus(m *mention) bool { return m.status != 0 }
 
 // isAnsweredIn is true if the requests that lines announce come again with a status.
 func isAnsweredIn(all, lines []*mention) bool {
-	answers := slices.DeleteFunc(slices.Clone(all), func(m *mention) bool { return m.status == 0 || m.voice == lines[0].voice })
+	answers := slices.DeleteFunc(slices.Clone(all), func(m *mention) bool {
+		return m.status == 0 || m.voice == lines[0].voice
+	})
 	answered, _ := tally(answers, false)
 	counts, total := tally(lines, false)
 	each := mostMessages
@@ -115,7 +118,8 @@ func isAnsweredIn(all, lines []*mention) bool {
 	return total > 0 && 10*found >= 8*total
 }
 
-// isBehind is true if proxy has passed the requests of lines on within the Pod. It may change their paths, as for PHP-FPM.
+// isBehind is true if proxy has passed the requests of lines on within the Pod. It may change their paths, as for
+// PHP-FPM.
 func isBehind(all, lines, proxy []*mention) bool {
 	if lines[0].voice.from == elsewhere || proxy[0].voice.from != elsewhere || 10*len(proxy) < 8*len(lines) {
 		return false
@@ -123,9 +127,11 @@ func isBehind(all, lines, proxy []*mention) bool {
 	passed := 0
 	for i, m := range all {
 		passes := func(p *mention) bool {
-			return p.voice == proxy[0].voice && p.method == m.method && p.status == m.status && p.at.Sub(m.at).Abs() <= nearTime
+			isSame := p.method == m.method && p.status == m.status
+			return isSame && p.voice == proxy[0].voice && p.at.Sub(m.at).Abs() <= nearTime
 		}
-		if m.voice == lines[0].voice && slices.ContainsFunc(all[max(0, i-nearLines):min(len(all), i+nearLines)], passes) {
+		around := all[max(0, i-nearLines):min(len(all), i+nearLines)]
+		if m.voice == lines[0].voice && slices.ContainsFunc(around, passes) {
 			passed++
 		}
 	}
@@ -141,18 +147,20 @@ type instant struct {
 
 func instantOf(m *mention) instant { return instant{m.method, m.target, m.status, m.at.Unix()} }
 
-// saysAllTwice is true if the requests of one logger come in pairs, which chance does not do. The first of them show it.
+// saysAllTwice is true if the first requests of a logger come in pairs, which chance does not do.
 func saysAllTwice(lines []*mention) bool {
 	counts, targets := map[instant]int{}, map[string]bool{}
 	for _, m := range lines {
-		if counts[instantOf(m)]++; len(counts) > 100 {
+		counts[instantOf(m)]++
+		if len(counts) > 100 {
 			break
 		}
 		targets[m.target] = true
 	}
 	pairs, odd := 0, 0
 	for _, n := range counts {
-		if odd += n % 2; n == 2 {
+		odd += n % 2
+		if n == 2 {
 			pairs++
 		}
 	}
@@ -162,7 +170,8 @@ func saysAllTwice(lines []*mention) bool {
 func dropSeconds(lines []*mention) {
 	counts := map[instant]int{}
 	for _, m := range lines {
-		if counts[instantOf(m)]++; counts[instantOf(m)]%2 == 0 {
+		counts[instantOf(m)]++
+		if counts[instantOf(m)]%2 == 0 {
 			m.role = repeated
 		}
 	}

@@ -2,13 +2,14 @@ package recorded
 
 import "slices"
 
-// The lines of a log are compared in batches, so that its length does not matter. Twice as much is held, so that the last
-// batch is not too short to tell anything.
+// The lines of a log are compared in batches, so that its length does not matter. Twice as much is held, so that the
+// last batch is not too short to tell anything.
 const batchLines, batchBytes = 10_000, 4 << 20
 
 func (l *log) hold(m mention) {
 	l.held = append(l.held, &m)
-	if l.heldBytes += len(m.line); len(l.held) >= 2*batchLines || l.heldBytes >= 2*batchBytes {
+	l.heldBytes += len(m.line)
+	if len(l.held) >= 2*batchLines || l.heldBytes >= 2*batchBytes {
 		l.settle((len(l.held) + 1) / 2)
 	}
 }
@@ -25,7 +26,7 @@ func (l *log) settle(n int) {
 	if l.live != nil {
 		doubts.wholeURLs += l.live.findOutgoing(batch)
 	}
-	doubts.byOrder += joinLines(batch)
+	joinLines(batch)
 	findRepeats(batch)
 	findPeriodic(batch, probes)
 	doubts.unanswered += settleUnanswered(batch)

@@ -7,8 +7,28 @@ import (
 	"strings"
 )
 
-// number may be the status of its line. Its column is negative before the request, and positive after it.
-type number struct{ column, value int }
+// number may be the status of its line. Its value is 0 if it is none, which speaks against its spot.
+type number struct {
+	spot
+	value int
+}
+
+// spot is the nth number in a column. Columns are negative before the request, and positive after it.
+type spot struct{ column, nth int }
+
+func appendNumber(numbers []number, column, value int) []number {
+	at := spot{column: column}
+	if n := len(numbers); n > 0 && numbers[n-1].column == column {
+		at.nth = numbers[n-1].nth + 1
+	}
+	return append(numbers, number{at, value})
+}
+
+const mostNumbers = 20
+
+func hasStatusAmong(numbers []number) bool {
+	return slices.ContainsFunc(numbers, func(n number) bool { return n.value != 0 })
+}
 
 // statusOf is 0 unless the text is a status that servers send.
 func statusOf(text string) int {
@@ -45,8 +65,12 @@ func namesAmount(name string) bool {
 // The request reaches from words[first] to words[last].
 func statusAmong(words []lineWord, first, last int) (status int, numbers []number) {
 	for i, w := range words {
-		value := statusOf(w.text)
-		if value == 0 {
+		text := w.text
+		if verdict, code, has := strings.Cut(text, "/"); has && !w.isTarget && strings.Contains(verdict, "_") {
+			text = code // of a cache, as in TCP_MISS/200
+		}
+		value := statusOf(text)
+		if value == 0 && count(text, '0', '9') < len(text) {
 			continue
 		}
 		var before, after lineWord
@@ -57,14 +81,17 @@ func statusAmong(words []lineWord, first, last int) (status int, numbers []numbe
 			after = words[i+1]
 		}
 		reason, _, _ := strings.Cut(http.StatusText(value), " ")
+		hasReason := reason != "" && i+1 < len(words) && isOneOf(words[i+1].text, reason)
 		switch {
-		case isStatusName(before.text), reason != "" && i+1 < len(words) && isOneOf(words[i+1].text, reason):
+		case hasReason, value != 0 && isStatusName(before.text):
 			return value, nil
-		case isUnit(after.text), before.isName && namesAmount(before.text), isOneOf(before.text, "in", "pid", "tid", "port"):
+		case isUnit(after.text), before.isName && namesAmount(before.text):
+		case isOneOf(before.text, "in", "pid", "tid", "port"):
+		case len(numbers) == mostNumbers:
 		case i < first:
-			numbers = append(numbers, number{w.column - words[first].column - 1, value})
+			numbers = appendNumber(numbers, w.column-words[first].column-1, value)
 		default:
-			numbers = append(numbers, number{w.column - words[last].column + 1, value})
+			numbers = appendNumber(numbers, w.column-words[last].column+1, value)
 		}
 	}
 	return 0, numbers
@@ -73,15 +100,15 @@ func statusAmong(words []lineWord, first, last int) (status int, numbers []numbe
 // settleStatuses finds the status where a line only has numbers. One line can't tell it from a size or a process's id,
 // but all lines of a logger have it in the same column.
 func settleStatuses(all []*mention) {
-	if !slices.ContainsFunc(all, func(m *mention) bool { return len(m.numbers) > 0 }) {
+	if !slices.ContainsFunc(all, func(m *mention) bool { return hasStatusAmong(m.numbers) }) {
 		return
 	}
 	for _, lines := range byVoice(all, func(m *mention) bool { return m.role != ending && m.status == 0 }) {
-		scores := scoreColumns(lines)
+		scores := scoreSpots(lines)
 		for _, m := range lines {
 			best := 0
 			for _, n := range m.numbers {
-				if score := scores[n.column]; score > best {
+				if score := scores[n.spot]; score > best && n.value != 0 {
 					best, m.status = score, n.value
 				}
 			}
@@ -89,153 +116,41 @@ func settleStatuses(all []*mention) {
 	}
 }
 
-// scoreColumns has those that hold a status in a third of the lines at least: the others may announce requests.
-func scoreColumns(lines []*mention) map[int]int {
-	type tally struct{ all, ok, successes int }
-	tallies := map[int]tally{}
+// scoreSpots has those that hold a status in a third of the lines at least: the others may announce requests.
+func scoreSpots(lines []*mention) map[spot]int {
+	type tally struct{ all, ok, successes, others int }
+	tallies := map[spot]tally{}
 	for _, m := range lines {
 		for _, n := range m.numbers {
-			t := tallies[n.column]
-			t.all++
+			t := tallies[n.spot]
+			if n.value == 0 {
+				t.others++
+			} else {
+				t.all++
+			}
 			if n.value == http.StatusOK {
 				t.ok++
 			}
 			if n.value/100 == 2 || n.value == http.StatusNotModified {
 				t.successes++
 			}
-			tallies[n.column] = t
+			tallies[n.spot] = t
 		}
 	}
-	scores := map[int]int{}
-	for column, t := range tallies {
-		besideRequest := -2 <= column && column <= 2
-		if 3*t.all < len(lines) || t.successes == 0 && !besideRequest {
+	scores := map[spot]int{}
+	for at, t := range tallies {
+		besideRequest := -2 <= at.column && at.column <= 2
+		isStatus := 3*t.all >= len(lines) && 5*t.others <= t.all
+		if !isStatus || t.successes == 0 && !besideRequest {
 			continue
 		}
-		scores[column] = 4 * t.all
+		scores[at] = 4 * t.all
 		if t.ok > 0 {
-			scores[column] += 2 * t.all
+			scores[at] += 2 * t.all
 		}
 		if 0 < t.ok && t.ok < t.all { // a number that never changes may be anything
-			scores[column] += t.all
+			scores[at] += t.all
 		}
 	}
 	return scores
-}
-
-var endWords = []string{"completed", "finished", "sent", "chunked", "response", "responded", "returned", "outcome", "done"}
-
-// readEnding reads a line such as "Completed 200 OK", which gives the status of an earlier one.
-func (l *log) readEnding(m *mention, line string) bool {
-	*m = mention{}
-	var e entry
-	if fields, isJSON := l.jsonIn(line); isJSON {
-		e = l.pick(fields)
-		line = e[partMessage]
-	}
-	l.words = appendWords(l.words[:0], line)
-	words := l.words
-	if slices.ContainsFunc(words, func(w lineWord) bool { return w.isTarget && strings.HasPrefix(w.text, "http") }) {
-		return false // the reply to a call of its own
-	}
-	status, numbers := statusAmong(words, 0, 0)
-	if len(numbers) > 0 && hasOneOf(words, endWords...) {
-		status = numbers[len(numbers)-1].value
-		for i := len(words) - 1; i > 0; i-- {
-			if isOneOf(words[i-1].text, endWords...) && statusOf(words[i].text) != 0 {
-				status = statusOf(words[i].text)
-			}
-		}
-	}
-	if e[partStatus] != "" {
-		status = readStatus(e[partStatus])
-	}
-	m.id, m.thread = idsAmong(words, slices.IndexFunc(words, func(w lineWord) bool { return statusOf(w.text) == status }))
-	m.readDirection(words)
-	l.addFields(m, e)
-	if status <= 0 || m.role == outgoing {
-		return false
-	}
-	m.status, m.role = status, ending
-	return true
-}
-
-// mostOpen requests wait for their status at a time.
-const mostOpen = 200
-
-// joinLines gives the status of an ending to the request that it ends, and finds the further lines that have a request's
-// id. It returns how many statuses it had to give by order while requests overlapped.
-func joinLines(all []*mention) (guessed int) {
-	var open []*mention
-	var latest *mention
-	for _, m := range all {
-		m.voice.announces = m.status == 0
-		if m.role == ending {
-			if i, sure := endedBy(open, m); i >= 0 {
-				if !sure && open[i] != latest {
-					guessed++
-				}
-				open[i].status = m.status
-				open = slices.Delete(open, i, i+1)
-			}
-			continue
-		}
-		if !m.received() {
-			continue
-		}
-		i := -1
-		if m.id != "" {
-			i = slices.IndexFunc(open, m.sameRequest)
-		}
-		switch {
-		case i >= 0 && m.status == 0:
-			m.role = repeated
-		case i >= 0:
-			m.learnFrom(open[i])
-			open[i].role = repeated
-			open = slices.Delete(open, i, i+1)
-		case m.status == 0:
-			open, latest = append(open[max(0, len(open)-mostOpen):], m), m
-		}
-	}
-	return guessed
-}
-
-// sameRequest needs the path too, as each process may count its own ids.
-func (m *mention) sameRequest(other *mention) bool {
-	return m.id == other.id && m.method == other.method && m.path() == other.path()
-}
-
-// learnFrom takes what only the first line of the request has.
-func (m *mention) learnFrom(first *mention) {
-	if len(first.target) > len(m.target) {
-		m.target = first.target
-	}
-	if m.client == "" {
-		m.client = first.client
-	}
-	if first.role == byMonitor {
-		m.role = byMonitor
-	}
-}
-
-// endedBy is -1 if the ending fits no request. Without an id it takes the latest: the oldest may never have ended.
-func endedBy(open []*mention, end *mention) (index int, sure bool) {
-	index, best := -1, -1
-	for i, m := range slices.Backward(open) {
-		rank := 0
-		if m.id != "" && end.id != "" {
-			if m.id != end.id {
-				continue
-			}
-			rank += 2
-		}
-		if m.thread != "" && m.thread == end.thread {
-			rank++
-		}
-		if rank > best {
-			index, best = i, rank
-		}
-	}
-	return index, best > 0
 }

@@ -3,6 +3,7 @@ package recorded
 import (
 	"slices"
 	"strings"
+	"unicode"
 )
 
 // lineWord is a name, a number or a target in a line of text.
@@ -73,7 +74,10 @@ func wordAt(line string, start int) string {
 // beginsWithHost is true for a URL without a scheme, such as shop.example/items or web:8080/items.
 func beginsWithHost(text string) bool {
 	host, _, has := strings.Cut(text[:min(len(text), 260)], "/")
-	return has && validHost(host) && strings.ContainsAny(host, ".:") && !strings.HasSuffix(host, ":")
+	if !has || strings.HasSuffix(host, ":") || strings.HasSuffix(host, ".php") {
+		return false
+	}
+	return validHost(host) && strings.ContainsAny(host, ".:")
 }
 
 // targetAt ends at a space or a quote, or at the mark that matches the one before it.
@@ -177,6 +181,9 @@ func targetNear(words []lineWord, method int) int {
 		return 0 <= i && i < len(words) && words[i].isTarget && !strings.HasPrefix(words[i].text, "/*") &&
 			!isOneOf(nameOf(words, i), "referer", "referrer", "ref", "origin", "file", "caller", "upstream")
 	}
+	if fits(method+1) && fits(method+2) && words[method+2].text[0] == '/' { // a proxy's route, and then the path
+		return method + 2
+	}
 	if fits(method + 1) {
 		return method + 1
 	}
@@ -229,13 +236,17 @@ func (l *log) readWords(m *mention, line string) error {
 	m.readParties(line[:words[target].start], line[words[target].start+len(words[target].text):])
 	m.readDirection(words[:first])
 	lead := words[:first+1]
-	if i := slices.IndexFunc(lead, func(w lineWord) bool { return m.status != 0 && statusOf(w.text) == m.status }); i >= 0 {
+	if i := indexOfStatus(lead, m.status); i >= 0 {
 		lead = lead[:i+1] // "OK" and "Not Found" differ in length
 	}
 	m.voice.format, m.voice.words = "text", lead[len(lead)-1].column
 	m.voice.begins = hasOneOf(words[:first], "start", "started", "starting", "begin", "incoming", "received")
 	l.findTime(m, line)
 	return nil
+}
+
+func indexOfStatus(words []lineWord, status int) int {
+	return slices.IndexFunc(words, func(w lineWord) bool { return status != 0 && statusOf(w.text) == status })
 }
 
 func isOrigin(w lineWord) bool {
@@ -252,17 +263,19 @@ func isRoutePattern(path string) bool {
 	return false
 }
 
+var idNames = []string{"request_id", "request-id", "requestid", "req_id", "reqid", "rid"}
+
 // idsAmong returns the id of the request, and the name of its thread. Without a name, they stand before words[message].
 func idsAmong(words []lineWord, message int) (id, thread string) {
 	for i, w := range words {
 		switch {
 		case w.isTarget:
-		case i > 0 && words[i-1].isName && isOneOf(words[i-1].text, "request_id", "requestid", "req_id", "reqid", "rid"):
+		case i > 0 && words[i-1].isName && isOneOf(words[i-1].text, idNames...):
 			return w.text, thread
 		case i >= message || w.isName || len(w.text) < 5 || strings.ContainsAny(w.text, ":./"):
 		case len(w.text) >= 16 && isID(w.text) && id == "":
 			id = w.text
-		case !isDigit(w.text[0]) && isDigit(w.text[len(w.text)-1]):
+		case isDigit(w.text[len(w.text)-1]) && strings.ContainsFunc(w.text, unicode.IsLower):
 			thread = w.text
 		}
 	}

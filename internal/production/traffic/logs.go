@@ -71,9 +71,9 @@ func (w Workload) readLog(ctx context.Context, pods []Pod, container string) con
 	return c
 }
 
-// readLogs takes the container that owns the served port, or else its proxy. Another one may log requests that users never
-// sent, as PHP-FPM does, so it counts only if the owner has no access log.
-func (w Workload) readLogs(
+// readLogs takes the container that owns the served port, or else its proxy. Another one may log requests that users
+// never sent, as PHP-FPM does, so it counts only if the owner has no access log. It may shorten w.Probes.
+func (w *Workload) readLogs(
 	ctx context.Context, pods []Pod,
 ) (logs *recorded.Live, container string, doubts []string, err error) {
 	if len(pods) == 0 {
@@ -83,7 +83,9 @@ func (w Workload) readLogs(
 	var read []containerLog
 	for _, name := range slices.Concat(owner, proxies) {
 		c := w.readLog(ctx, pods, name)
-		if read = append(read, c); c.Calls() > 0 {
+		read = append(read, c)
+		if c.Calls() > 0 {
+			w.keepUsersPages(pods[0], c.Live)
 			return c.Live, name, c.doubts(), nil
 		}
 	}
@@ -91,15 +93,18 @@ func (w Workload) readLogs(
 		var withCalls []containerLog
 		for _, name := range others {
 			c := w.readLog(ctx, pods, name)
-			if read = append(read, c); c.Calls() > 0 {
+			read = append(read, c)
+			if c.Calls() > 0 {
 				withCalls = append(withCalls, c)
 			}
 		}
 		if len(withCalls) > 0 {
 			c := likeliest(withCalls)
-			if doubts = c.doubts(); len(owner) > 0 || len(withCalls) > 1 {
-				doubts = append(doubts, "the requests are those that "+c.name+" logged, but nothing shows that it owns "+
-					"the served port; check that users send them")
+			w.keepUsersPages(pods[0], c.Live)
+			doubts = c.doubts()
+			if len(owner) > 0 || len(withCalls) > 1 {
+				doubts = append(doubts, "the requests are those that "+c.name+" logged, "+
+					"but nothing shows that it owns the served port; check that users send them")
 			}
 			return c.Live, c.name, doubts, nil
 		}
@@ -111,6 +116,22 @@ func (w Workload) readLogs(
 		err = cmp.Or(err, c.err)
 	}
 	return nil, "", doubts, cmp.Or(err, noRequest(read))
+}
+
+// keepUsersPages takes from w.Probes the pages that the logs show users to ask for. Metrics can't tell who asked, and
+// would lose those routes.
+func (w *Workload) keepUsersPages(pod Pod, logs *recorded.Live) {
+	if len(pod.Probes) == 0 { // without their periods, probes may have passed for users
+		return
+	}
+	routes := logs.Routes()
+	w.Probes = slices.DeleteFunc(slices.Clone(w.Probes), func(path string) bool {
+		return slices.ContainsFunc(routes, func(r recorded.Route) bool { return r.Path == path && r.Unsent == "" })
+	})
+	if w.History != nil {
+		history := *w.History
+		history.Probes, w.History = w.Probes, &history
+	}
 }
 
 // containersByRole leaves out those with a server of their own. owner has one name at most.

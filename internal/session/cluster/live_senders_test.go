@@ -23,8 +23,10 @@ func TestPathOfAProbeByCommand(t *testing.T) {
 		"curl --unix-socket /run/app.sock http://app/status; test $? -eq 0": "/status",
 		"/usr/bin/check.sh":                                                 "",
 	} {
-		p := &core.Probe{ProbeHandler: core.ProbeHandler{Exec: &core.ExecAction{Command: []string{"sh", "-c", command}}}}
-		if got := requestsOf(p); !slices.Equal(got, []traffic.Probe{{Path: want, Period: 10 * time.Second, ByCommand: true}}) {
+		p := &core.Probe{ProbeHandler: core.ProbeHandler{Exec: &core.ExecAction{Command: []string{"sh", "-c",
+			command}}}}
+		got := requestsOf(p)
+		if !slices.Equal(got, []traffic.Probe{{Path: want, Period: 10 * time.Second, ByCommand: true}}) {
 			t.Errorf("%s: %+v, want %s", command, got, want)
 		}
 	}
@@ -55,10 +57,11 @@ func TestWhichContainerOwnsThePort(t *testing.T) {
 		return core.Container{Name: name, Image: image, Ports: []core.ContainerPort{{ContainerPort: port}}}
 	}
 	for want, containers := range map[string][]core.Container{
-		"app [mesh] [admin]": {at("admin", "a", 9000), at("app", "b", 80), at("mesh", "envoyproxy/envoy:v1", 9901), {Name: "tail"}},
-		"web [] []":          {at("web", "nginx:1@sha256:0", 80), at("php", "php:fpm", 9000)},
-		"probed [] []":       {{Name: "php"}, {Name: "probed", LivenessProbe: httpProbe("/", 80)}},
-		" [] []":             {at("a", "a", 9000), {Name: "b"}},
+		"app [mesh] [admin]": {at("admin", "a", 9000), at("app", "b", 80), at("mesh", "envoyproxy/envoy:v1", 9901),
+			{Name: "tail"}},
+		"web [] []":    {at("web", "nginx:1@sha256:0", 80), at("php", "php:fpm", 9000)},
+		"probed [] []": {{Name: "php"}, {Name: "probed", LivenessProbe: httpProbe("/", 80)}},
+		" [] []":       {at("a", "a", 9000), {Name: "b"}},
 	} {
 		serving, proxies, others := rolesOf(core.PodSpec{Containers: containers}, 80)
 		if got := fmt.Sprintf("%s %v %v", serving, proxies, others); got != want {
