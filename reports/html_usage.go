@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -108,7 +109,7 @@ func levelsOf(r Run, l trial.Limit) (all []level) {
 func livePeak(r Run, l trial.Limit) (most int64) {
 	for _, t := range r.Trials {
 		for _, use := range t.Observation.Live {
-			if use.Limit == l && slices.Contains([]trial.LiveKind{trial.LiveUsage, trial.LiveHeld, trial.LivePeak, trial.LiveKilled}, use.Kind) {
+			if use.Limit == l && (policy.IsUsed(use.Kind) || use.Kind == trial.LiveKilled) {
 				most = max(most, use.Amount)
 			}
 		}

@@ -38,6 +38,10 @@ type LiveUse struct {
 	Source string `json:"source"`
 	// Covers is for how long the source has watched.
 	Covers time.Duration `json:"covers_ns,omitempty"`
+	// Ago is the time since a kill or an eviction; 0: not known.
+	Ago time.Duration `json:"ago_ns,omitempty"`
+	// Rate is how many requests a second a live Pod got while it used that CPU; 0: not known.
+	Rate float64 `json:"hits_per_second,omitempty"`
 }
 
 // LiveKind says which values a LiveUse bears on.
@@ -47,12 +51,18 @@ type LiveKind string
 const (
 	LiveUsage   LiveKind = "usage"   // at a load that the values have to carry: the request and the limit
 	LiveHeld    LiveKind = "held"    // a working set at any load: the limit
-	LiveUnknown LiveKind = "unknown" // the usage under assumed traffic, or the size of a cache, can't be read: the request stays
+	LiveUnknown LiveKind = "unknown" // production's usage, or the size of a cache, is not known: the request stays
 	LivePeak    LiveKind = "peak"    // the most memory so far, page cache included: the limit, but never above today's
 	LiveKilled  LiveKind = "killed"  // the limit at which it was OOM-killed
-	LiveUnseen  LiveKind = "unseen"  // its past or its cache is not known, so the limit stays
+	LiveUnseen  LiveKind = "unseen"  // its past, its cache or its JVM's live data is not known: the limit stays
 	LiveLimit   LiveKind = "limit"   // a higher memory limit that a LimitRange or a VPA gave the live Pods: it counts as today's
 	LiveCache   LiveKind = "cache"   // the configured size of a cache, which will fill: the request and the limit
 	LiveTmpfs   LiveKind = "tmpfs"   // the sizes of its volumes in memory: the limit
 	LiveSaving  LiveKind = "saving"  // what a cache may copy while it saves itself to disk: the limit
+
+	LiveSampled    LiveKind = "sampled"     // the largest sample, without the kernel's peak: the limit, with more room
+	LiveEvicted    LiveKind = "evicted"     // what it used when a node evicted it: the limit, and the request stays
+	LiveHeapData   LiveKind = "heap_data"   // the most that a JVM's heap held after a garbage collection: the heap
+	LiveHeapSize   LiveKind = "heap_size"   // what that JVM had taken for its heap: the request
+	LiveBesideHeap LiveKind = "beside_heap" // the most that it held beside that heap: the limit
 )

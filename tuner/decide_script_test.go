@@ -25,7 +25,7 @@ var update = flag.Bool("update", false, "rewrite the golden files")
 //
 // Containers need 300m (and use 240m) and 60Mi, unless "search" says "NAME.cpu=…" or "NAME.memory=…". With less CPU p99 is
 // 120 ms and the container is throttled in 40% of periods; with less memory it is killed after a second. "trial" can say
-// otherwise: p99, kill (after so many seconds), killed (a container), never-ready, doubt, growth (Mi an hour), live (Mi that a live Pod holds), and for a container NAME.throttled, NAME.used, NAME.held and NAME.shared (Mi),
+// otherwise: p99, kill (after so many seconds), killed (a container), never-ready, doubt, growth (Mi an hour), live (Mi that a live Pod holds), usual (Mi that it usually does), and for a container NAME.throttled, NAME.used, NAME.held and NAME.shared (Mi),
 // and for a cluster NAME.mapped and NAME.beside (Mi), the mapped files for which it pays and for which others do.
 func TestDecideScripts(t *testing.T) {
 	script.Run(t, "testdata/decide/*.txt", *update, func() script.Answer {
@@ -200,8 +200,11 @@ func (p *play) observation(fields map[string]string) (o trial.Observation, err e
 			o.NeverReady = true
 		case "doubt":
 			o.Invalid = []trial.Doubt{{Kind: trial.DoubtKind(value), Text: strings.ReplaceAll(value, "_", " ")}}
-		case "live":
+		case "live", "usual":
 			o.Live = []trial.LiveUse{{Limit: trial.Limit{Container: "app", Resource: trial.Memory}, Kind: trial.LiveHeld, Amount: int64(x) << 20, Source: "live Pod web-1"}}
+			if key == "usual" {
+				o.Live[0].Kind = trial.LiveUsage
+			}
 		case "growth":
 			o.Seconds = growing(o, x)
 		default:

@@ -54,6 +54,7 @@ func (s *search) size() {
 		l := &s.limits[i]
 		f, shownBy := &l.facts, cmp.Or(l.passed, s.firstPass)
 		f.Need, f.Measured, f.Live = figureOf(shownBy, float64(l.high)), l.measured, s.liveUses(l.Limit)
+		f.Soak = policy.LightestSoak(s.trials, l.Limit)
 		f.Passed = l.passed != nil && l.passed.Step.Settings.Limit(l.Limit) == l.high
 		if stepDown*float64(l.high) <= float64(l.earlierNeed) {
 			f.Earlier = 0
@@ -87,7 +88,9 @@ func (s *search) liveUses(l trial.Limit) (all []trial.LiveUse) {
 			if so, seen := sizedFor[use.Kind]; !seen || use.Amount > so.Amount && policy.IsWarm(s.goal, l) || policy.Outgrew(s.goal, l.Resource, float64(so.Amount), float64(use.Amount)) {
 				sizedFor[use.Kind] = use
 			}
-			all = append(slices.DeleteFunc(all, func(u trial.LiveUse) bool { return u.Kind == use.Kind }), sizedFor[use.Kind])
+			kept := sizedFor[use.Kind]
+			kept.Rate = use.Rate // it is read after the first soak
+			all = append(slices.DeleteFunc(all, func(u trial.LiveUse) bool { return u.Kind == use.Kind }), kept)
 		}
 	}
 	return all
@@ -137,7 +140,12 @@ func mostOf(t *trial.Trial, container string, figure func(trial.ContainerUse) fl
 }
 
 // known is 0 for a figure that is not.
-func known[T float64 | scenarios.Bytes](figure *T) float64 { return float64(*cmp.Or(figure, new(T))) }
+func known[T float64 | scenarios.Bytes](figure *T) float64 {
+	if figure == nil {
+		return 0
+	}
+	return float64(*figure)
+}
 
 // usageOf is the mean CPU in millicores and the largest working set in bytes.
 func usageOf(t *trial.Trial, container string) (cpu, memory float64) {

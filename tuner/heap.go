@@ -28,8 +28,7 @@ type jvm struct {
 	later  float64
 }
 
-// findHeap trusts the running process most, then the workload's definition. A JVM that only names itself in its log counts with its
-// default, which gives the smallest heap for a limit, so the limit errs on the large side.
+// findHeap trusts the running process most, then the workload's definition.
 func (s *search) findHeap(l *limit) {
 	lean := false
 	if heap, known := s.goal.HeapOf(l.Container); known {
@@ -45,7 +44,7 @@ func (s *search) findHeap(l *limit) {
 			}
 		}
 		if l.facts.Heap == nil && slices.Contains(t.Observation.JVMs, l.Container) {
-			l.facts.Heap = &trial.Heap{Container: l.Container, Source: "a JVM", Share: 0.25, Fillable: true}
+			l.facts.Heap = policy.DefaultJVM(l.Container)
 		}
 	}
 	if heap := l.facts.Heap; heap == nil {

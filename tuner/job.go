@@ -60,6 +60,9 @@ func (s *jobSearch) readPass(t *trial.Trial) {
 func (s *jobSearch) guess(l trial.Searched) limit {
 	b, took := s.newLimit(l), s.firstPass.Observation.Window
 	b.facts.Shared = 0 // a whole run has copied all that its forks ever copy
+	if l.Resource == trial.CPU {
+		b.facts.Keep = policy.LighterRun(s.goal, *s.firstPass)
+	}
 	switch cpu, memory := usageOf(s.firstPass, l.Container); {
 	case memory == 0: // too brief to be measured
 		b.low, b.high, b.held, b.measured = l.Min, l.Min, 0, false

@@ -1,6 +1,7 @@
 package policy
 
 import (
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -17,7 +18,9 @@ type Facts struct {
 	// Earlier is the limit of an earlier search, until a trial passes with less than that search needed.
 	Earlier int64
 	Live    []trial.LiveUse
-	// Keep is why today's memory must not be lowered; empty: it may be.
+	// Soak is what the test is compared with production by.
+	Soak SoakUse
+	// Keep is why today's memory, or a Job's CPU, must not be lowered; empty: it may be.
 	Keep string
 
 	// Level is the memory at which a long soak has settled, and Used the working set at the stated load.
@@ -56,3 +59,19 @@ func (f Facts) Ceiling(limit int64) float64 { return float64(f.Heap.Ceiling(scen
 
 // heapFollowsLimit is true if a smaller limit makes the heap smaller.
 func (f Facts) heapFollowsLimit() bool { return f.Heap != nil && f.Heap.Share > 0 }
+
+// live is production's fact of that kind. There is one at most.
+func (f Facts) live(kind trial.LiveKind) (_ trial.LiveUse, has bool) {
+	return lists.Find(f.Live, func(use trial.LiveUse) bool { return use.Kind == kind })
+}
+
+func (f Facts) has(kind trial.LiveKind) bool {
+	_, has := f.live(kind)
+	return has
+}
+
+// DefaultJVM is the heap of a JVM that only names itself in its log. The default gives the smallest heap for a limit,
+// so the limit errs on the large side.
+func DefaultJVM(container string) *trial.Heap {
+	return &trial.Heap{Container: container, Source: "a JVM", Share: 0.25, Fillable: true}
+}

@@ -1,5 +1,6 @@
 // Package policy turns what is known of a container into its requests and limits. Each value is the largest of a few floors, and nothing
-// changes it afterwards. This file has all the rules; docs/values.md has them for users. It is pure.
+// changes it afterwards. This file lists the floors of each value, and production.go has those that production sets.
+// docs/values.md has the rules for users. The package is pure.
 package policy
 
 import (
@@ -9,7 +10,6 @@ import (
 	"slices"
 	"sort"
 	"strings"
-	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -23,16 +23,6 @@ const (
 	// failureStep is the raise after the first failure. The second is its square, and so on: in a soak, a database may need three times
 	// as much as in a short trial.
 	failureStep = 1.25
-	// A limit at which a live Pod was OOM-killed is doubled, and rises by leastKillStep at least, as with a VPA. Nobody knows how much more
-	// the Pod wanted, and a limit costs nothing.
-	leastKillStep = int64(100 * scenarios.MiB)
-	// EnoughPast holds the nightly task and the daily peak. A workload that is younger has no past.
-	EnoughPast = 24 * time.Hour
-	// A test is clearly lighter than production if production takes lighterBy times as much. Starts and idle threads explain less than
-	// idleCPU millicores, idleMemory bytes or idleRun.
-	lighterBy, idleCPU, idleMemory, idleRun = 1.5, 20, float64(16 * scenarios.MiB), 5 * time.Second
-	// shorterRun is the same factor for the duration of a Job, which varies more.
-	shorterRun = 3
 	// heapPerLiveData leaves the serial collector's old generation 60% full, at which it stops growing. G1 starts to mark at 45%.
 	heapPerLiveData = 2.5
 	// leastMargin of a memory request is one step of a small heap: Go's grows by 4Mi.
@@ -108,9 +98,9 @@ func Outgrew(g trial.Goal, r trial.Resource, sizedFor, now float64) bool {
 //	tested      what it needed, or its level in a long soak; plus headroom, program files and what forked workers will copy
 //	failed      a step above each limit that failed
 //	configured  its cache and its tmpfs, beside what it needed; plus headroom
-//	production  what the live Pods use, and their peak, plus headroom; a step above a limit at which one was killed
+//	production  see addProductionToLimit
 //	heap        a heap with room for its data, and room for that heap when it is full
-//	today       today's limit, if its past or the size of its cache is not known, or if memory has not settled
+//	today       today's limit, if memory has not settled
 func (s sizing) memoryLimit() Value {
 	l := floors{sizing: s}
 	switch more := s.Files + s.Shared; {
@@ -122,13 +112,12 @@ func (s sizing) memoryLimit() Value {
 	}
 	l.addEarlier()
 	l.addFailures(func(Failure) bool { return true })
-	if size, names := s.configured(); size > 0 {
-		l.add(trial.FromConfigured, (size+s.Need.Amount)*(1+s.headroom)+s.Files, "%s, and %s beside that%s", names, s.text(s.Need.Amount), s.withFiles())
-	}
-	l.addLive()
+	l.addConfigured()
+	l.addProductionToLimit()
 	l.atLeast(s.Min)
 	if s.Heap != nil && l.top() < unlimited {
 		l.addHeap()
+		l.addBesideHeap(l.top())
 	}
 	if s.Keep != "" {
 		l.exactly(trial.FromToday, s.goal.Before.Limit(s.Limit), "not lowered: %s", s.Keep)
@@ -140,6 +129,13 @@ func (s sizing) memoryLimit() Value {
 		}
 	}
 	return l.largest(most, cutToBounds)
+}
+
+func (l *floors) addConfigured() {
+	if size, names := l.configured(); size > 0 {
+		l.add(trial.FromConfigured, (size+l.Need.Amount)*(1+l.headroom)+l.Files,
+			"%s, and %s beside that%s", names, l.text(l.Need.Amount), l.withFiles())
+	}
 }
 
 // configured is the sum of the sizes that the user has set, and their names.
@@ -197,12 +193,13 @@ func (s sizing) roomForHeap(least int64, rest float64) int64 {
 //	used        the working set at the stated load, and half the headroom: another Pod settles a little higher
 //	heap        a JVM's heap and the rest. Garbage fills the whole heap sooner or later, unless the collector keeps it lean
 //	configured  a cache, which will fill, and half the headroom
-//	production  what the live Pods usually use
+//	production  see addProductionToRequest
 //	today       today's request, if memory has not settled
 func (s sizing) memoryRequest(limit int64) Value {
 	l, today := floors{sizing: s}, cmp.Or(s.goal.Before.Request(s.Limit), s.goal.Before.Limit(s.Limit))
 	switch {
 	case limit == 0, s.Keep != "" && limit == s.goal.Before.Limit(s.Limit):
+	case s.goal.Job != nil && s.has(trial.LiveUnknown) && limit == s.goal.Before.Limit(s.Limit):
 	case s.goal.Job != nil:
 		return s.sameAsLimit(limit, "the same as the limit: an evicted Job loses its work")
 	case guaranteed(s.goal):
@@ -231,7 +228,7 @@ func (s sizing) memoryRequest(limit int64) Value {
 //
 //	tested      the least that passed, plus headroom
 //	failed      a step above each value that failed
-//	production  what the live Pods use, plus headroom
+//	production  what the live Pods use, plus headroom; today's request if that is not known, or the test is lighter
 //
 // A Job that nobody has given a deadline gets no more than it requests today.
 func (s sizing) testedCPU() Value {
@@ -241,7 +238,10 @@ func (s sizing) testedCPU() Value {
 	}
 	l.addEarlier()
 	l.addFailures(func(f Failure) bool { return !f.AboveRequest })
-	l.addLive()
+	l.addProductionToRequest(0)
+	if s.Keep != "" {
+		l.keepRequest(s.Keep)
+	}
 	l.atLeast(s.Min)
 	if today := MostForJob(s.goal, s.Limit); today > 0 && today < l.top() && today <= s.Max {
 		return l.largest(today, "; cut to today's value, as the Job has no deadline")
@@ -316,7 +316,7 @@ func (s sizing) keptCPULimit(request float64) Value {
 // warmCPURequest has a headroom of its own, because a Pod that exceeds its request is not throttled:
 //
 //	used        what the warm service uses at the highest rate, plus headroom
-//	production  what the live Pods use, plus headroom
+//	production  see addProductionToRequest
 func (s sizing) warmCPURequest(limit int64) Value {
 	s.headroom = warmHeadroom(s.goal)
 	l := floors{sizing: s}
@@ -345,22 +345,11 @@ func WarmRequest(g trial.Goal, f Facts) int64 {
 
 // request adds the floors that every request has.
 func (l *floors) request(limit int64) Value {
-	for _, use := range l.Live {
-		switch use.Kind {
-		case trial.LiveUsage:
-			used := float64(use.Amount)
-			if rest, excused := l.besideHeap(used); excused && limit > 0 && rest+l.Ceiling(limit) < used {
-				l.add(trial.FromProduction, rest+l.Ceiling(limit), "%s used %s more than its heap can hold, plus a full heap", use.Source, l.text(rest))
-			} else if l.Resource == trial.CPU {
-				l.add(trial.FromProduction, used*(1+l.headroom), "%s used %s, plus %s", use.Source, l.text(used), units.Percent(l.headroom))
-			} else {
-				l.add(trial.FromProduction, used, "%s used %s", use.Source, l.text(used))
-			}
-		case trial.LiveCache:
-			l.add(trial.FromConfigured, float64(use.Amount)*(1+l.headroom/2), "%s will fill its %s, plus %s", use.Source, l.text(float64(use.Amount)), units.Percent(l.headroom/2))
-		case trial.LiveUnknown:
-			l.add(trial.FromToday, float64(l.goal.Before.Request(l.Limit)), "not lowered: %s", use.Source)
-		}
+	l.addProductionToRequest(limit)
+	if cache, has := l.live(trial.LiveCache); has {
+		size := float64(cache.Amount)
+		l.add(trial.FromConfigured, size*(1+l.headroom/2),
+			"%s will fill its %s, plus %s", cache.Source, l.text(size), units.Percent(l.headroom/2))
 	}
 	for _, r := range l.ranges() {
 		least := r.Min
@@ -391,116 +380,6 @@ func (l *floors) addFailures(counts func(Failure) bool) {
 			l.add(trial.FromFailure, factor*float64(f.Value), "%s failed in trial %d, plus %s", l.Resource.Text(f.Value), f.Trial, units.Percent(factor-1))
 		}
 	}
-}
-
-// addLive adds production's floors of a limit.
-func (l *floors) addLive() {
-	today := l.goal.Before.Limit(l.Limit)
-	for _, use := range l.Live {
-		if use.Kind == trial.LiveLimit {
-			today = max(today, use.Amount)
-		}
-	}
-	for _, use := range l.Live {
-		switch need, why := l.liveNeed(use); use.Kind {
-		case trial.LiveUsage, trial.LiveHeld:
-			l.add(trial.FromProduction, need, "%s", why)
-		case trial.LivePeak: // it counts page cache, which fills any limit, so it never proves one too low
-			switch {
-			case today > 0 && need > float64(today):
-				l.exactly(trial.FromToday, today, "not lowered: %s reached %s", use.Source, l.text(float64(use.Amount)))
-			case today == 0 && need > float64(l.Max):
-				l.exactly(trial.FromToday, 0, "none, as today: %s reached %s", use.Source, l.text(float64(use.Amount)))
-			default:
-				l.add(trial.FromProduction, need, "%s", why)
-			}
-		case trial.LiveKilled:
-			step := max(use.Amount, leastKillStep)
-			why = fmt.Sprintf("%s was OOM-killed at %s; plus %s", use.Source, l.text(float64(use.Amount)), l.text(float64(step)))
-			switch {
-			case today > 0 && use.Amount >= today:
-				l.add(trial.FromProduction, float64(use.Amount+step), "today's limit is too low: %s", why)
-			case today == 0 || use.Amount+step < today:
-				l.add(trial.FromProduction, float64(use.Amount+step), "%s", why)
-			default: // the user has raised it since
-				l.exactly(trial.FromToday, today, "not lowered: %s was OOM-killed at %s", use.Source, l.text(float64(use.Amount)))
-			}
-		case trial.LiveUnseen:
-			alone := l.sizing
-			alone.Live, alone.Keep = nil, ""
-			l.exactly(trial.FromToday, today, "not lowered: %s. The test alone gives %s", use.Source, l.text(float64(alone.memoryLimit().Amount)))
-		case trial.LiveUnknown:
-			l.add(trial.FromProduction, float64(l.goal.Before.Request(l.Limit)), "not below today's request: %s", use.Source)
-		}
-	}
-}
-
-// liveNeed is the limit for what production has used.
-func (s sizing) liveNeed(use trial.LiveUse) (need float64, why string) {
-	used, verb := float64(use.Amount), "used"
-	if use.Kind == trial.LivePeak {
-		verb = "reached"
-	}
-	need = used * (1 + s.headroom)
-	if rest, excused := s.besideHeap(used); excused {
-		if less := float64(s.roomForHeap(0, rest*(1+s.headroom))); less < need {
-			return less, fmt.Sprintf("%s %s %s more than its heap can hold, plus %s and a full heap", use.Source, verb, s.text(rest), units.Percent(s.headroom))
-		}
-	}
-	return need, fmt.Sprintf("%s %s %s, plus %s", use.Source, verb, s.text(used), units.Percent(s.headroom))
-}
-
-// besideHeap is the part of the live memory that today's heap can't hold. Only a JVM's heap excuses the other part: garbage fills it, and
-// it shrinks with the limit. Node.js and .NET grow their heaps for data, or keep that data beside them.
-func (s sizing) besideHeap(used float64) (rest float64, excused bool) {
-	today := s.goal.Before.Limit(s.Limit)
-	if !s.heapFollowsLimit() || !s.Heap.Fillable || today == 0 {
-		return used, false
-	}
-	return max(used-s.Ceiling(today), 0), true
-}
-
-// StaysUnlimited is true if a container without a memory limit gets none, whatever the trials show.
-func StaysUnlimited(g trial.Goal, f Facts) bool {
-	return sizing{Facts{Searched: f.Searched, Need: Figure{Amount: 1}, Live: f.Live}, g, g.Tuning.Headroom.Memory}.memoryLimit().Amount == 0
-}
-
-// Lighter is true if a test that used so many millicores or bytes is clearly lighter than production.
-func Lighter(r trial.Resource, tested, live float64) bool {
-	idle := idleMemory
-	if r == trial.CPU {
-		idle = idleCPU
-	}
-	return live > max(lighterBy*tested, tested+idle)
-}
-
-// ShorterRun says why the generous run of a Job did not do the work of its real runs; "" if it may have. A real run is slower if it has
-// less CPU, so the CPU time counts at today's limit.
-func ShorterRun(g trial.Goal, generous trial.Trial) string {
-	o := generous.Observation
-	took := o.Window
-	for _, c := range o.Containers {
-		if today, _ := g.Before.Of(c.Container); c.CPU != nil && today.CPULimit > 0 {
-			took = max(took, time.Duration(*c.CPU/today.CPULimit.Cores()*float64(o.Window)))
-		}
-	}
-	if g.Job.LastRun <= max(shorterRun*took, took+idleRun)+o.Job.Overhead { // the time of a real run may include its start
-		return ""
-	}
-	return fmt.Sprintf("the copy ended after %s, but a real run took %s, so the copy did not do the same work. "+
-		"Give it data in workload.copy_patch (docs/jobs.md), or pass --ignore-production", units.Time(o.Window), units.Time(g.Job.LastRun))
-}
-
-// Unmet says that a limit is below what production has used or will fill, because no more is allowed; "" if it is not.
-func Unmet(g trial.Goal, l trial.Searched, limit Value) string {
-	bounded := limit.Amount > 0 && limit.Amount != MostForJob(g, l.Limit)
-	for _, f := range limit.Floors {
-		if (f.Source == trial.FromProduction || f.Source == trial.FromConfigured) && bounded && float64(f.Amount) > float64(limit.Amount)*(1+headroomOf(g, l.Resource)) {
-			return fmt.Sprintf("%s may be %s at most, and production needs more (%s). Raise tuning.bounds, or pass --ignore-production",
-				l.Limit, l.Resource.Text(l.Max), strings.TrimSuffix(f.Why, cutToBounds))
-		}
-	}
-	return ""
 }
 
 func (s sizing) ranges() []trial.Range {

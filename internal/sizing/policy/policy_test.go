@@ -2,6 +2,7 @@ package policy
 
 import (
 	"cmp"
+	"slices"
 	"testing"
 	"time"
 
@@ -30,6 +31,14 @@ func TestTheLargestFloorWins(t *testing.T) {
 		return &trial.Heap{Share: share, SmallShare: 0.5, Fillable: true, Lean: lean}
 	}
 	node := &trial.Heap{Share: 0.5, Least: 259 * mi}
+	ofJVM := func(facts ...[]trial.LiveUse) Facts {
+		return Facts{Heap: jvm(0.75, false), LiveData: figure(20), Rest: figure(125), Live: slices.Concat(facts...)}
+	}
+	measured := func(data, beside int64) []trial.LiveUse {
+		return slices.Concat(live(trial.LiveHeapData, data), live(trial.LiveHeapSize, 1400), live(trial.LiveBesideHeap, beside))
+	}
+	soak := SoakUse{Amount: 100 * mi}
+	aDay := trial.LiveUse{Kind: trial.LivePeak, Amount: 250 * mi, Covers: EnoughPast}
 	// The container needs and uses 100Mi, unless a row says otherwise.
 	for name, c := range map[string]struct {
 		facts          Facts
@@ -58,9 +67,24 @@ func TestTheLargestFloorWins(t *testing.T) {
 		"a cache":                    {Facts{Live: live(trial.LiveCache, 200)}, 220, 360, trial.FromConfigured}, // (200 + 100) × 1.2
 		"a tmpfs":                    {Facts{Live: live(trial.LiveTmpfs, 200)}, 110, 360, trial.FromConfigured},
 
-		"the heap of Node.js excuses nothing": {Facts{Heap: node, Live: live(trial.LivePeak, 1000)}, 110, 1200, trial.FromProduction},
-		"that of a JVM explains it":           {Facts{Heap: jvm(0.75, false), LiveData: figure(20), Rest: figure(125), Live: live(trial.LiveUsage, 1500)}, 588, 600, trial.FromHeap},
-		"or only a part":                      {Facts{Heap: jvm(0.75, false), LiveData: figure(20), Rest: figure(125), Live: live(trial.LivePeak, 1786)}, 1040, 1200, trial.FromProduction}, // (1786 − 1536) × 1.2 / 0.25
+		"a working set raises nothing": {Facts{Live: live(trial.LiveHeld, 1990)}, 110, 2048, trial.FromToday},
+		"samples get more room":        {Facts{Live: live(trial.LiveSampled, 300)}, 110, 450, trial.FromProduction},
+		"an eviction":                  {Facts{Live: live(trial.LiveEvicted, 1000)}, 512, 1200, trial.FromProduction},
+		"the test is lighter":          {Facts{Soak: soak, Live: live(trial.LiveUsage, 200)}, 512, 2048, trial.FromToday},
+		"but a day is known": {Facts{Soak: soak, Live: append(live(trial.LiveUsage, 200), aDay)},
+			200, 300, trial.FromProduction},
+
+		"the heap of Node.js holds all": {Facts{Heap: node, Live: live(trial.LivePeak, 700)}, 110, 1400, trial.FromProduction},
+		"an unmeasured JVM": {ofJVM(live(trial.LiveUsage, 1500)),
+			1640, 2000, trial.FromProduction}, // 1500 / 0.75
+		"garbage is excused": {ofJVM(live(trial.LiveUsage, 1500), measured(30, 100)),
+			588, 600, trial.FromHeap},
+		"what is beside the heap is not": {ofJVM(live(trial.LivePeak, 1786), measured(30, 250)),
+			1040, 1200, trial.FromProduction}, // 250 × 1.2 / 0.25
+		"nor is live data": {ofJVM(live(trial.LivePeak, 1600), measured(300, 100)),
+			888, 1000, trial.FromProduction}, // 300 × 2.5 / 0.75
+		"which does not enlarge the heap": {ofJVM(live(trial.LivePeak, 1600), measured(1400, 100)),
+			1675, 2048, trial.FromToday},
 
 		"G1":                      {Facts{Heap: jvm(0.75, false), LiveData: figure(20), Rest: figure(125)}, 588, 600, trial.FromHeap}, // 150 / 0.25; 450 + 137.5
 		"a lean heap":             {Facts{Heap: jvm(0.75, true), LiveData: figure(20), Rest: figure(125)}, 188, 600, trial.FromHeap},  // 50 + 137.5
@@ -86,8 +110,10 @@ func TestTheLargestFloorWins(t *testing.T) {
 
 func TestProductionAboveTheBoundsIsUnmet(t *testing.T) {
 	for mib, unmet := range map[int64]bool{4000: false, 4200: true} {
-		limit := Size(today(), Facts{Searched: memory, Need: figure(100), Live: live(trial.LiveHeld, mib)}).Limit
-		if why := Unmet(today(), memory, limit); (why != "") != unmet {
+		goal := today()
+		goal.Before[0].MemoryLimit = 0
+		limit := Size(goal, Facts{Searched: memory, Need: figure(100), Live: live(trial.LiveUsage, mib)}).Limit
+		if why := Unmet(goal, memory, limit); (why != "") != unmet {
 			t.Errorf("%dMi: %q", mib, why)
 		}
 	}
@@ -171,6 +197,50 @@ func TestAWarmCPURequestHasItsOwnHeadroom(t *testing.T) {
 		used, request := float64(max(c.live, 400))/1000, scenarios.MilliCPU(c.request)
 		if ExceedsRequest(goal, request, 1.15*used) || !ExceedsRequest(goal, request, 1.25*used) {
 			t.Errorf("%s: a check should name 25%% more usage, and not 15%%", name)
+		}
+	}
+}
+
+func TestALighterTestLowersNoCPURequest(t *testing.T) {
+	goal := today()
+	goal.Limits = []trial.Searched{{Limit: trial.Limit{Container: "app", Resource: trial.CPU}, Min: 50, Max: 4000}}
+	goal.Before[0].CPURequest = 1000
+	goal.Tuning.QoS, goal.Tuning.CPURequest = scenarios.Keep, scenarios.WarmUsage
+	// The soak used 100m at 100 requests a second.
+	for name, c := range map[string]struct {
+		live    trial.LiveUse
+		request int64
+	}{
+		"a little more":                   {trial.LiveUse{Amount: 125}, 150},
+		"twice as much":                   {trial.LiveUse{Amount: 200}, 1000},
+		"in a history of a day":           {trial.LiveUse{Amount: 200, Covers: EnoughPast}, 240},
+		"as much, at a third of the rate": {trial.LiveUse{Amount: 100, Rate: 33}, 1000},
+		"nearly idle":                     {trial.LiveUse{Amount: 50, Rate: 5}, 120},
+	} {
+		c.live.Kind = trial.LiveUsage
+		f := Facts{Searched: goal.Limits[0], Live: []trial.LiveUse{c.live}}
+		f.Warm, f.Soak = &trial.WarmUse{P95: 0.1, AtPeak: 0.1}, SoakUse{Amount: 100, Rate: 100}
+		if got := Size(goal, f).Request; got.Amount != c.request {
+			t.Errorf("%s: %+v, want %dm", name, got, c.request)
+		}
+	}
+}
+
+func TestAJobWhoseRunsWereNotMeasuredKeepsItsMemory(t *testing.T) {
+	goal := today()
+	goal.Job = &scenarios.Job{}
+	unmeasured := append(live(trial.LiveUnseen, 0), live(trial.LiveUnknown, 0)...)
+	got := Size(goal, Facts{Searched: memory, Need: figure(100), Used: figure(100), Live: unmeasured})
+	if got.Request.Amount != 512*mi || got.Limit.Amount != 2048*mi {
+		t.Errorf("%+v", got)
+	}
+}
+
+func TestAJobThatDoesAPartOfTheWorkIsLighter(t *testing.T) {
+	generous := trial.Trial{Observation: trial.Observation{Window: 9600 * time.Millisecond, Job: &trial.JobRun{}}}
+	for lastRun, lighter := range map[time.Duration]bool{12 * time.Second: false, 28 * time.Second: true} {
+		if why := LighterRun(trial.Goal{Job: &scenarios.Job{LastRun: lastRun}}, generous); (why != "") != lighter {
+			t.Errorf("after a real run of %v: %q", lastRun, why)
 		}
 	}
 }

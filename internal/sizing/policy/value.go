@@ -69,10 +69,12 @@ func (l *floors) largest(most int64, cut string) Value {
 
 func (s sizing) roundUp(x float64) int64 { return s.goal.Steps.RoundUp(s.Resource, x) }
 
-// text is in whole millicores or Mi.
-func (s sizing) text(amount float64) string {
-	unit := float64(s.Resource.RoundUp(1))
-	return s.Resource.Text(int64(max(math.Round(amount/unit), 1) * unit))
+func (s sizing) text(amount float64) string { return AmountText(s.Resource, amount) }
+
+// AmountText is in whole millicores or Mi.
+func AmountText(r trial.Resource, amount float64) string {
+	unit := float64(r.RoundUp(1))
+	return r.Text(int64(max(math.Round(amount/unit), 1) * unit))
 }
 
 func inTrial(f Figure) string { return fmt.Sprintf("in trial %d", f.Trial) }

@@ -1,0 +1,68 @@
+package policy
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// heapIsMeasured is true if production has shown the live data of a JVM whose heap shrinks with the limit. Only then
+// is the other part of that heap excused: it is garbage, or room for garbage.
+func (f Facts) heapIsMeasured() bool {
+	return f.heapFollowsLimit() && f.has(trial.LiveHeapData) && f.has(trial.LiveBesideHeap)
+}
+
+// addProductionsHeap is for a heap that shrinks with the limit, and so can run out without a kill. Unless its live
+// data was measured, all that the container held may be in it.
+func (l *floors) addProductionsHeap() {
+	var most trial.LiveUse
+	for _, use := range l.Live {
+		if IsUsed(use.Kind) && use.Amount > most.Amount {
+			most = use
+		}
+	}
+	heap, why := float64(most.Amount), "all that "+most.Source+" held"
+	if data, _ := l.live(trial.LiveHeapData); l.heapIsMeasured() {
+		heap = heapPerLiveData * float64(data.Amount)
+		why = fmt.Sprintf("%v times the %s of live data in %s", heapPerLiveData, l.text(float64(data.Amount)), data.Source)
+	}
+	if today := l.todaysLimit(); today > 0 && heap > l.Ceiling(today) {
+		l.keepLimit("its heap of %s is not larger than %s", l.text(l.Ceiling(today)), why)
+		return
+	}
+	l.addUpToToday(l.limitForHeap(heap), fmt.Sprintf("a heap of %s for %s", l.text(heap), why), "")
+}
+
+// addBesideHeap makes room for a full heap, and for what a measured JVM held beside its heap. A larger limit may have
+// less room, so it is asked again for the limit that the other floors give. Before those, limit is 0.
+func (l *floors) addBesideHeap(limit int64) {
+	if !l.heapIsMeasured() || limit == unlimited {
+		return
+	}
+	headroom := l.headroom
+	if l.has(trial.LiveSampled) {
+		headroom += betweenSamples
+	}
+	beside, _ := l.live(trial.LiveBesideHeap)
+	why := fmt.Sprintf("a full heap, and the %s that %s held beside it", l.text(float64(beside.Amount)), beside.Source)
+	if room := l.roomForHeap(limit, float64(beside.Amount)*(1+headroom)); room > limit && !l.keepsLimit() {
+		l.addUpToToday(float64(room), why, plus(headroom))
+	}
+}
+
+func (l *floors) keepsLimit() bool {
+	return slices.ContainsFunc(l.all, func(f trial.Floor) bool { return f.Source == trial.FromToday })
+}
+
+// addUsualUseOfJVM replaces today's heap with the one that the JVM will have under the new limit.
+func (l *floors) addUsualUseOfJVM(use trial.LiveUse, limit int64) {
+	size, _ := l.live(trial.LiveHeapSize)
+	heap := l.Ceiling(limit)
+	if l.Heap.Lean {
+		heap = min(heap, float64(size.Amount), float64(use.Amount))
+	}
+	rest := float64(max(use.Amount-size.Amount, 0))
+	l.add(trial.FromProduction, heap+rest,
+		"a heap of %s, and the %s that %s used beside it", l.text(heap), l.text(rest), use.Source)
+}
