@@ -3,6 +3,7 @@ package process
 import (
 	"encoding/binary"
 	"testing"
+	"time"
 )
 
 // countersWith has one counter of that type.
@@ -37,6 +38,9 @@ func FuzzParseCounters(f *testing.F) {
 		c, size := parseCounters(file), 0
 		for name, text := range c.texts {
 			size += len(name) + len(text)
+		}
+		if h, known := HeapIn(file, time.Now()); known && (h.Data <= 0 || h.Data > h.Size) {
+			t.Errorf("%+v", h)
 		}
 		if c.capacity(); size > 2*len(file) {
 			t.Errorf("%d bytes of text from a file of %d", size, len(file))

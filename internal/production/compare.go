@@ -25,25 +25,21 @@ type Test struct {
 	Covered *float64
 }
 
-// Floors are what production has used at this rate for one Pod, as the least values of requests and limits.
-func (u Usage) Floors(rate float64) []trial.Range {
-	var all []trial.Range
-	for _, g := range u.Groups {
-		cores, memory := g.usedAt(rate)
-		for resource, used := range map[trial.Resource]float64{trial.CPU: 1000 * cores, trial.Memory: memory} {
-			at := slices.IndexFunc(all, func(r trial.Range) bool { return r.Container == g.Container && r.Resource == resource })
-			switch {
-			case !(used > 0):
-			case at < 0:
-				all = append(all, trial.Range{Container: g.Container, Resource: resource, Min: int64(math.Ceil(used))})
-			default:
-				all[at].Min = max(all[at].Min, int64(math.Ceil(used)))
-			}
+// Floors are what production has used at this rate for one Pod, or a lower one. The requests have to cover it.
+func (u Usage) Floors(rate float64) (all []trial.LiveUse) {
+	add := func(container string, r trial.Resource, used float64) {
+		if used > 0 { // and not NaN
+			all = append(all, trial.LiveUse{
+				Limit: trial.Limit{Container: container, Resource: r}, Kind: trial.LiveUsage,
+				Amount: int64(math.Ceil(used)), Source: inPrometheus, Covers: u.To.Sub(u.Peak.Since),
+			})
 		}
 	}
-	slices.SortFunc(all, func(a, b trial.Range) int {
-		return cmp.Or(cmp.Compare(a.Container, b.Container), cmp.Compare(a.Resource, b.Resource))
-	})
+	for _, g := range u.Groups {
+		cores, memory := g.usedAt(rate)
+		add(g.Container, trial.CPU, 1000*cores)
+		add(g.Container, trial.Memory, memory)
+	}
 	return all
 }
 
@@ -198,7 +194,8 @@ func (t Test) scaled(costs []trial.Cost) trial.Settings {
 				now.CPULimit = max(now.CPULimit, scale(was.CPULimit))
 			}
 		}
-		if c.Memory == nil || c.TestMemory == nil || !t.Goal.Derives(trial.Limit{Container: c.Container, Resource: trial.Memory}) {
+		memory := trial.Limit{Container: c.Container, Resource: trial.Memory}
+		if c.Memory == nil || c.TestMemory == nil || !t.Goal.Derives(memory) || t.hasProductionsFloors(memory) {
 			continue
 		}
 		wanted := float64(*c.Memory) * (1 + headroom.Memory)
@@ -210,6 +207,15 @@ func (t Test) scaled(costs []trial.Cost) trial.Settings {
 		}
 	}
 	return out
+}
+
+// hasProductionsFloors is true if the policy has already judged what production holds. It knows of page cache and of
+// garbage, which a working set does not tell.
+func (t Test) hasProductionsFloors(l trial.Limit) bool {
+	ofProduction := func(f trial.Floor) bool { return f.Source == trial.FromProduction || f.Source == trial.FromToday }
+	return slices.ContainsFunc(t.Result.Evidence, func(e trial.Evidence) bool {
+		return e.Limit == l && slices.ContainsFunc(e.Floors, ofProduction)
+	})
 }
 
 // atFloor is true if the search ended at the least value that it may try.

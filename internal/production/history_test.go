@@ -86,8 +86,8 @@ func TestWithPrometheus(t *testing.T) {
 			near(t, "idle", u.Groups[i].Fit.Idle, 0.01, 0.1)
 		}
 		floors := u.Floors(40) // the slow node: 10m + 40 × 8 ms
-		near(t, "least CPU", float64(floors[0].Min), 330, 0.03)
-		near(t, "least memory", float64(floors[1].Min), 140<<20, 0.03)
+		near(t, "least CPU", float64(floors[0].Amount), 330, 0.03)
+		near(t, "least memory", float64(floors[1].Amount), 140<<20, 0.03)
 	})
 
 	for name, source := range map[string]string{"istio": "Istio", "linkerd": "Linkerd", "nginx": "ingress-nginx", "own.v2": "--rate-query",

@@ -23,12 +23,16 @@ func TestPeaks(t *testing.T) {
 		pod{name: "web-5c6b7d8f9b-b2b4z", image: "web:2", from: 10 * time.Hour, rate: idle},
 		pod{name: "web-plimsoll-5c6b7d8f9b-c2c4z", image: "web:2", from: time.Hour, rate: idle, leak: 900},
 		pod{name: "young-5c6b7d8f9b-d2d4z", image: "young:1", from: 5 * time.Hour, rate: idle},
+		pod{name: "old-5c6b7d8f9b-g2g4z", image: "old:1", from: 15 * 24 * time.Hour, to: 13 * 24 * time.Hour, rate: idle,
+			throttled: 0.1, restart: 14*24*time.Hour + 3*time.Hour},
 		pod{name: "report-29100200-f2f4z", image: "report:1", from: 9 * time.Hour, to: 8 * time.Hour, rate: idle, leak: 60})
 	for _, c := range []struct {
 		kind, name   string
 		peak, killed int64 // in Mi
 		aDay         bool
-	}{{"Deployment", "web", 250, memoryLimitMi, true}, {"Deployment", "young", 100, 0, false}, {"CronJob", "report", 160, 0, false}, {"Deployment", "other", 0, 0, false}} {
+	}{{"Deployment", "web", 250, memoryLimitMi, true}, {"Deployment", "young", 100, 0, false}, {"CronJob", "report", 160, 0, false}, {"Deployment", "other", 0, 0, false},
+		{"Deployment", "old", 100, 0, true}, // its last end is still an OOM kill, which lies before the two weeks
+	} {
 		all, err := m.Peaks(t.Context(), Workload{Namespace: "shop", Kind: c.kind, Name: c.name}, end)
 		if err != nil {
 			t.Fatal(err)
@@ -39,8 +43,43 @@ func TestPeaks(t *testing.T) {
 			}
 			return trial.LiveUse{}
 		}
-		if peak := of(trial.LivePeak); peak.Amount>>20 != c.peak || of(trial.LiveKilled).Amount>>20 != c.killed || peak.Covers >= 24*time.Hour != c.aDay {
+		if peak := of(trial.LiveSampled); peak.Amount>>20 != c.peak || of(trial.LiveKilled).Amount>>20 != c.killed || peak.Covers >= 24*time.Hour != c.aDay {
 			t.Errorf("%s: %+v", c.name, all)
+		}
+	}
+}
+
+// Each JVM has 60Mi in its old generation, and an eden that fills to 400Mi every five minutes.
+func TestHeaps(t *testing.T) {
+	end := time.Now().Truncate(time.Minute)
+	jvm := func(name, used, committed, labels string) pod {
+		series := func(metric, pool string) string {
+			return metric + `{namespace="shop",pod=%q,pool="` + pool + `",` + labels + "}"
+		}
+		always := func(mib float64) func(time.Duration) float64 {
+			return func(time.Duration) float64 { return mib * (1 << 20) }
+		}
+		eden := func(ago time.Duration) float64 { return float64(int(ago.Minutes())%5) * (100 << 20) }
+		return pod{name: name + "-7d9f8b6c5d-x2x4z", image: "web:1", from: 26 * time.Hour, rate: always(0),
+			gauges: map[string]func(time.Duration) float64{
+				series(used, "old"): always(60), series(used, "eden"): eden,
+				series(committed, "old"): always(200), series(committed, "eden"): always(400),
+			}}
+	}
+	m := serve(t, end, time.Minute,
+		jvm("micrometer", "jvm_memory_used_bytes", "jvm_memory_committed_bytes", `area="heap",container="app"`),
+		jvm("otel", "jvm_memory_used_bytes", "jvm_memory_committed_bytes", `jvm_memory_type="heap"`),
+		jvm("client", "jvm_memory_bytes_used", "jvm_memory_bytes_committed", `area="heap"`),
+		jvm("nonheap", "jvm_memory_used_bytes", "jvm_memory_committed_bytes", `area="nonheap"`))
+	for name, count := range map[string]int{"micrometer": 1, "otel": 1, "client": 1, "nonheap": 0} {
+		all, err := m.Heaps(t.Context(), Workload{Namespace: "shop", Kind: "Deployment", Name: name}, end)
+		if err != nil || len(all) != count {
+			t.Fatalf("%s: %+v, %v", name, all, err)
+		}
+		for _, h := range all {
+			if h.Data != 60<<20 || h.Size != 600<<20 || h.Covers < 24*time.Hour {
+				t.Errorf("%s: %+v", name, h)
+			}
 		}
 	}
 }

@@ -25,6 +25,8 @@ type pod struct {
 	perHit float64
 	// counters are series that count a share of its hits, with %s for its name.
 	counters map[string]float64
+	// gauges are series with a value for each time, with %s for its name.
+	gauges map[string]func(ago time.Duration) float64
 	// throttled is the share of its periods. It is killed for memory at restart, and not scraped during gap.
 	throttled float64
 	restart   time.Duration
@@ -70,6 +72,9 @@ func (p pod) write(w io.Writer, end time.Time, scrape time.Duration) {
 			put("kube_pod_container_status_restarts_total"+state+"}", restarts)
 			put("kube_pod_container_status_last_terminated_reason"+state+`,reason="OOMKilled"}`, restarts)
 			put("kube_pod_container_resource_limits"+state+`,resource="memory"}`, memoryLimitMi<<20)
+		}
+		for series, value := range p.gauges {
+			put(fmt.Sprintf(series, p.name), value(ago))
 		}
 		for series, share := range p.counters {
 			put(fmt.Sprintf(series, p.name), hits*share)

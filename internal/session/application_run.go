@@ -72,7 +72,7 @@ func (r *run) openMembers(ctx context.Context) {
 	a := *h.Goal.Application
 	a.Workloads = slices.Clone(a.Workloads)
 	for i, bed := range r.bed.members {
-		m := &run{session: r.session, subject: r.subject, bed: bed}
+		m := r.newRun(r.subject, bed)
 		if i > 0 {
 			bed.nodes = nil // each would start a Pod to ask for the processor
 		}

@@ -42,7 +42,6 @@ func (r *run) finish(ctx context.Context, trials []trial.Trial, a answer) {
 				a.doubt(why)
 			}
 		}
-		r.compareMix(ctx, trials, values)
 	}
 	if b.deployed == nil {
 		return

@@ -13,7 +13,7 @@ import (
 
 const (
 	// liveUseTime limits one reading of the metrics, and livePeakTime one of all peaks.
-	liveUseTime, livePeakTime = 20 * time.Second, time.Minute
+	liveUseTime, livePeakTime = 20 * time.Second, 2 * time.Minute
 	// liveUseEvery is the pace of metrics-server.
 	liveUseEvery = 15 * time.Second
 )
@@ -22,9 +22,10 @@ const (
 func (r *run) readProduction(ctx context.Context) {
 	r.readLiveUse(ctx)
 	if !r.Uncompared {
-		r.live.add(r.bed.known...)
-		r.readLivePeaks(ctx)
-		r.readRecordedPeaks(ctx)
+		r.live.Add(r.bed.known...)
+		r.readKernel(ctx)
+		r.readHistory(ctx)
+		r.readVPAs()
 	}
 }
 
@@ -35,20 +36,26 @@ func (r *run) readLiveUse(ctx context.Context) {
 	limited, cancel := context.WithTimeout(ctx, liveUseTime)
 	defer cancel()
 	seen, err := r.bed.deployed.LiveUse(limited)
-	if r.live.add(seen...); ctx.Err() == nil {
-		r.live.unread = cmp.Or(r.live.unread, err)
+	if ctx.Err() != nil { // the trial has ended, which is no failure of the metrics
+		err = nil
 	}
+	r.live.AddMetrics(seen, err)
 }
 
-func (r *run) readLivePeaks(ctx context.Context) {
-	if r.bed.deployed == nil || r.Uncompared {
+// readKernel runs cat in the live Pods: for their peaks, and for the heaps that would shrink with the limit.
+func (r *run) readKernel(ctx context.Context) {
+	if r.bed.deployed == nil || r.Uncompared || !r.live.ReadsKernel() {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, livePeakTime)
 	defer cancel()
-	seen, err := r.bed.deployed.LivePeaks(ctx)
-	r.live.add(seen...)
-	r.live.noPeak = cmp.Or(r.live.noPeak, err)
+	r.live.AddKernel(r.bed.deployed.LivePeaks(ctx))
+	r.heapsRead = r.live.ShrinkingHeaps()
+	for _, container := range r.heapsRead {
+		if r.live.ReadsKernel() {
+			r.live.AddHeaps(r.bed.deployed.LiveHeaps(ctx, container))
+		}
+	}
 }
 
 // watchLive reads production before anything changes. A command that recommends nothing takes the usage of the live Pods as its least
@@ -65,7 +72,7 @@ func (r *run) watchLive(ctx context.Context, p plan) (err error) {
 	}
 	var least []trial.Range
 	for _, l := range r.bed.goal.Limits {
-		used := r.bed.goal.Steps.RoundUp(l.Resource, float64(cmp.Or(r.live.most(l.Limit, trial.LiveUsage).Amount, r.bed.goal.Before.Request(l.Limit))))
+		used := r.bed.goal.Steps.RoundUp(l.Resource, float64(cmp.Or(r.live.Most(l.Limit, trial.LiveUsage).Amount, r.bed.goal.Before.Request(l.Limit))))
 		least = append(least, trial.Range{Container: l.Container, Resource: l.Resource, Min: min(used, l.Max)})
 	}
 	r.bed.goal, err = r.bed.goal.Within(least...)
@@ -94,15 +101,23 @@ func (w withLive) RunTrial(ctx context.Context, step trial.Step) (trial.Observat
 	o, err := w.Runner.RunTrial(ctx, step)
 	stop()
 	<-stopped
+	w.run.addTrial(o)
 	if ctx.Err() == nil {
-		w.run.eachCopied(func(r *run) {
-			if r.readLiveUse(ctx); step.Soak() && r.live.noPeak == nil { // each command shows in the audit log, so there are few
-				r.readLivePeaks(ctx)
-			}
-		})
+		w.run.eachCopied(func(r *run) { r.readAfter(ctx, step) })
 	}
-	o.Live = w.run.allLiveFacts(o)
+	o.Live = w.run.liveFacts()
 	return o, err
+}
+
+// readAfter runs few commands, because each shows in the audit log: after a soak, and when a trial has found a JVM.
+func (r *run) readAfter(ctx context.Context, step trial.Step) {
+	r.readLiveUse(ctx)
+	if step.Soak() || !slices.Equal(r.heapsRead, r.live.ShrinkingHeaps()) {
+		r.readKernel(ctx)
+	}
+	if step.Soak() {
+		r.readLiveTraffic(ctx)
+	}
 }
 
 // eachCopied calls read for each workload whose live Pods the trials leave alone.
@@ -116,31 +131,53 @@ func (r *run) eachCopied(read func(*run)) {
 
 // resumedTrials are the trials of the log, with what production shows today. The search may end without a new trial, and the logs of
 // earlier versions know nothing of production.
-func (r *run) resumedTrials() []trial.Trial {
+func (r *run) resumedTrials(ctx context.Context) []trial.Trial {
 	trials := slices.Clone(r.contents.Trials)
-	var live []trial.LiveUse
 	for i := range trials {
-		if live = r.allLiveFacts(trials[i].Observation); r.Uncompared {
+		r.addTrial(trials[i].Observation)
+		if r.Uncompared {
 			trials[i].Observation.Live = nil
 		}
 	}
-	if len(live) > 0 {
-		trials[len(trials)-1].Observation.Live = live
+	if len(trials) == 0 {
+		return trials
+	}
+	r.eachCopied(func(r *run) {
+		if !slices.Equal(r.heapsRead, r.live.ShrinkingHeaps()) {
+			r.readKernel(ctx)
+		}
+	})
+	if facts := r.liveFacts(); len(facts) > 0 {
+		trials[len(trials)-1].Observation.Live = facts
 	}
 	return trials
 }
 
-// allLiveFacts include the workloads of an application, and what the trial o has read of their caches.
-func (r *run) allLiveFacts(o trial.Observation) (all []trial.LiveUse) {
+// addTrial gives each workload of an application its own part of the observation.
+func (r *run) addTrial(o trial.Observation) {
 	if len(r.members) == 0 {
-		r.live.addSeenIn(o.Programs, o.Live)
-		return r.liveFacts()
+		r.live.AddTrial(o)
 	}
-	container := func(u *trial.LiveUse) *string { return &u.Container }
 	for i, m := range r.members {
 		w := r.contents.Header.Goal.Application.Workloads[i]
-		m.live.addSeenIn(trial.OwnOf(w, o.Programs, func(p *trial.Program) *string { return &p.Container }), trial.OwnOf(w, o.Live, container))
-		all = append(all, trial.QualifiedIn(w, m.liveFacts(), container)...)
+		m.live.AddTrial(trial.Observation{
+			Programs: trial.OwnOf(w, o.Programs, func(p *trial.Program) *string { return &p.Container }),
+			JVMs:     trial.OwnOf(w, o.JVMs, func(container *string) *string { return container }),
+			Live:     trial.OwnOf(w, o.Live, containerOf),
+		})
+	}
+}
+
+// liveFacts include those of the workloads of an application.
+func (r *run) liveFacts() (all []trial.LiveUse) {
+	if len(r.members) == 0 {
+		return r.live.Facts()
+	}
+	for i, m := range r.members {
+		w := r.contents.Header.Goal.Application.Workloads[i]
+		all = append(all, trial.QualifiedIn(w, m.live.Facts(), containerOf)...)
 	}
 	return all
 }
+
+func containerOf(use *trial.LiveUse) *string { return &use.Container }

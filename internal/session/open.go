@@ -12,6 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/internal/workload/external"
@@ -107,7 +108,8 @@ func (s *session) openCluster(ctx context.Context, file scenarios.File, p plan) 
 func testbedOf(c *cluster.Testbed) *testbed {
 	b := &testbed{file: c.File(), goal: c.Goal, runner: c, clock: stopwatch(), machine: c.Nodes.Machine, close: sync.OnceValue(c.Close),
 		warnings: c.Warnings, notes: slices.Concat(c.Notes, hiddenStalls(c.File().Traffic)), watchBusy: func() func(trial.Observation) *float64 { return c.Nodes.Busy },
-		boosts: c.Disposable, advise: c.Advise, coexist: c.Coexist, around: c.Snapshot, deployed: c, nodes: c.Nodes, known: c.Configured, age: c.Age()}
+		boosts: c.Disposable, advise: c.Advise, coexist: c.Coexist, around: c.Snapshot, deployed: c, nodes: c.Nodes, known: c.Configured,
+		hasPast: c.Age() > policy.EnoughPast}
 	if c.FollowAdvice != nil {
 		b.follow = func(_ context.Context, limits trial.Settings, soak func(*testbed) error) error {
 			c.FollowAdvice(c.Advise(limits))

@@ -5,16 +5,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/production"
+	"github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/trial"
 )
 
 // ProductionRate as Config.Rate takes the peak of the live workload.
@@ -78,8 +79,6 @@ type past struct {
 	usage production.Usage
 	// covered is the share of its hits whose routes the run sends to; nil: not known.
 	covered *float64
-	// used is what it has used at the rate of the run, or below.
-	used []trial.LiveUse
 }
 
 // readPast reads it before the first trial, whose load would be part of the history with --live. If it can't, the run goes on, and says so.
@@ -115,44 +114,48 @@ func (r *run) readPast(ctx context.Context, p plan) error {
 	}
 	r.past = found
 	rate, peak := b.file.PeakRate(), found.usage.Peak
+	upTo := rate / float64(max(b.goal.Replicas, 1))
 	if all := rate * float64(r.subject.pods); (p.command == runlog.Tune || p.command == runlog.Check) && all < 0.9*peak.Rate {
 		text := fmt.Sprintf("%s, and this run sends %s at most; --rate production tests the peak", peak, units.Rate(all))
 		b.warnings = append(b.warnings, text)
+		upTo = math.Inf(1) // the test does not show the peak, so production has to
 	}
 	if p.Search {
-		for _, least := range found.usage.Floors(rate / float64(max(b.goal.Replicas, 1))) {
-			found.used = append(found.used, trial.LiveUse{Limit: trial.Limit{Container: least.Container, Resource: least.Resource}, Kind: trial.LiveUsage,
-				Amount: least.Min, Source: "production, by Prometheus,"})
-		}
+		r.live.AddRecordedUsage(found.usage.Floors(upTo)...)
 	}
 	return nil
 }
 
-// readRecordedPeaks asks those who have watched the memory of the workload: a Prometheus, and its VPAs.
-func (r *run) readRecordedPeaks(ctx context.Context) {
+// inPrometheus is how metrics name the workload. found is false if there is no Prometheus to ask.
+func (r *run) inPrometheus() (_ production.Workload, found bool) {
 	w := r.bed.file.Workload
-	if t, err := kube.ParseTarget(w.Namespace, w.Object); err == nil && r.Prometheus.URL != "" && r.kindOf(w).deployed {
-		ctx, cancel := context.WithTimeout(ctx, historyTime)
-		defer cancel()
-		seen, err := r.metrics().Peaks(ctx, production.Workload{Namespace: t.Namespace, Kind: t.Name, Name: t.Object}, time.Now())
-		r.live.add(seen...)
-		r.live.unrecorded = err
-	}
-	for _, vpa := range r.bed.snapshot().VPAs {
-		for _, c := range vpa.Recommendations {
-			memory, target := trial.Limit{Container: c.Container, Resource: trial.Memory}, int64(cmp.Or(c.Uncapped.Memory, c.Target.Memory))
-			// At its least target it says only that the peak was lower, which helps if nothing else does.
-			if target > leastVPATarget/int64(len(vpa.Recommendations)) || target > 0 && r.unseen(memory) != "" {
-				use := trial.LiveUse{Limit: memory, Kind: trial.LivePeak, Amount: int64(float64(target) / vpaMargin), Source: "by VPA " + vpa.Name + ", a Pod may have"}
-				if !vpa.Created.IsZero() && r.bed.goal.Pods < fewPods {
-					use.Covers = time.Since(vpa.Created)
-				}
-				r.live.add(use)
-			}
-		}
-	}
+	t, err := kube.ParseTarget(w.Namespace, w.Object)
+	found = err == nil && r.Prometheus.URL != "" && r.kindOf(w).deployed
+	return production.Workload{Namespace: t.Namespace, Kind: t.Name, Name: t.Object}, found
 }
 
-// A VPA's target for memory is the 90th percentile of all Pods' daily peaks times vpaMargin, and at least leastVPATarget for a whole Pod.
-// From fewPods on, it leaves out the one Pod that runs the nightly task.
-const vpaMargin, leastVPATarget, fewPods = 1.15, 250 << 20, 10
+// readHistory asks Prometheus what it has seen of the workload's memory.
+func (r *run) readHistory(ctx context.Context) {
+	w, found := r.inPrometheus()
+	if !found {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, historyTime)
+	defer cancel()
+	r.live.AddHistory(r.metrics().Peaks(ctx, w, time.Now()))
+	r.live.AddHeaps(r.metrics().Heaps(ctx, w, time.Now()))
+}
+
+// readVPAs comes after the other sources, which are more exact.
+func (r *run) readVPAs() {
+	for _, vpa := range r.bed.snapshot().VPAs {
+		seen := live.VPA{Name: vpa.Name, Targets: map[string]int64{}}
+		if !vpa.Created.IsZero() {
+			seen.Age = time.Since(vpa.Created)
+		}
+		for _, c := range vpa.Recommendations {
+			seen.Targets[c.Container] = int64(cmp.Or(c.Uncapped.Memory, c.Target.Memory))
+		}
+		r.live.AddVPA(seen)
+	}
+}

@@ -11,6 +11,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/production/live"
+	"github.com/plimsoll/plimsoll/internal/production/traffic"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
@@ -48,9 +50,25 @@ type run struct {
 	contents runlog.Contents
 	// past is nil unless a Prometheus knows the live workload.
 	past *past
-	live liveUse
+	live *live.Evidence
+	// heapsRead are the containers whose live JVMs have been asked.
+	heapsRead []string
+	// liveTraffic is nil until a soak has been compared with the requests of the live Pods.
+	liveTraffic *traffic.Seen
 	// members has a run for each workload of an application.
 	members []*run
+}
+
+func (s *session) newRun(subject subject, bed *testbed) *run {
+	evidence := live.New(live.Workload{
+		Goal:          bed.goal,
+		Deployed:      bed.deployed != nil,
+		HasPast:       bed.hasPast,
+		Assumed:       len(bed.file.Traffic.Assumed) > 0 && bed.deployed != nil,
+		Ignored:       s.Uncompared,
+		HasPrometheus: s.Prometheus.URL != "",
+	})
+	return &run{session: s, subject: subject, bed: bed, live: evidence}
 }
 
 // run has no result if it ended before its first trial could begin.
@@ -88,7 +106,7 @@ func (s *session) openAndRun(ctx context.Context, subject subject, c command) (*
 // runOn restores the workload on every way out.
 func (s *session) runOn(ctx context.Context, bed *testbed, subject subject, c command) (_ *Result, err error) {
 	defer func() { err = errors.Join(err, bed.close()) }()
-	r, p := &run{session: s, subject: subject, bed: bed}, c.plan()
+	r, p := s.newRun(subject, bed), c.plan()
 	if l := s.learned; l != nil {
 		bed.runner, bed.warnings = fitting{bed.runner, r}, append(bed.warnings, l.changes...)
 		bed.notes = append(bed.notes, fmt.Sprintf("the test has the routes of %s of production's requests, by %s", units.Percent(l.Covered()), l.Source))

@@ -8,6 +8,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -50,8 +51,8 @@ type testbed struct {
 	nodes    nodes
 	// known is what its settings, or the last runs of a Job, say of its memory.
 	known []trial.LiveUse
-	// age is the length of its past. It is 0 for a Job that has not run, or whose last run is known: the copy is compared with that.
-	age time.Duration
+	// hasPast: it is older than a day, or it is a Job that has run.
+	hasPast bool
 	// members are the workloads of an application.
 	members []*testbed
 }
@@ -61,9 +62,10 @@ type deployed interface {
 	// Build identifies what it runs, and Replicas counts them, as they were when the run began.
 	Build() string
 	Replicas() int
-	// LiveUse is what its Pods use now, and their OOM kills. LivePeaks runs a command in them.
+	// LiveUse is what its Pods use now, and their OOM kills. LivePeaks and LiveHeaps run a command in them.
 	LiveUse(context.Context) ([]trial.LiveUse, error)
 	LivePeaks(context.Context) ([]trial.LiveUse, error)
+	LiveHeaps(ctx context.Context, container string) ([]live.Heap, error)
 }
 
 // nodes are other machines than this one.

@@ -121,7 +121,7 @@ func (c *search) openLog(r *run) (err error) {
 }
 
 func (c *search) runTrials(ctx context.Context, r *run) (Result, error) {
-	goal, known := r.contents.Header.Goal, r.resumedTrials()
+	goal, known := r.contents.Header.Goal, r.resumedTrials(ctx)
 	trials, last, err := tuner.Search(ctx, goal, slices.Clip(known), r.bed.runner, r.bed.clock, func(t trial.Trial) error {
 		known = append(known, t)
 		next := tuner.Decide(goal, known)

@@ -19,6 +19,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
+	evidence "github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
@@ -168,10 +169,20 @@ func (i inspection) execs() bool {
 // LivePeaks are the kernel's records of the live containers whose memory is tuned. The error says why some are missing.
 func (b *Testbed) LivePeaks(ctx context.Context) ([]trial.LiveUse, error) {
 	if !b.execs {
-		return nil, errors.New("this run may start no command in the live Pods")
+		return nil, errNoExec
 	}
 	return b.workload.LivePeaks(ctx, b.Goal)
 }
+
+// LiveHeaps are those of the live JVMs in that container. The error says why there are none.
+func (b *Testbed) LiveHeaps(ctx context.Context, container string) ([]evidence.Heap, error) {
+	if !b.execs {
+		return nil, errNoExec
+	}
+	return b.workload.LiveHeaps(ctx, container)
+}
+
+var errNoExec = errors.New("this run may start no command in the live Pods")
 
 // Age is for how long the workload has existed.
 func (b *Testbed) Age() time.Duration { return b.workload.Age() }

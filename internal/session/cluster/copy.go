@@ -20,6 +20,8 @@ type copied struct {
 	name string
 	// workload is nil before open.
 	workload *kube.Copy
+	// killed: the live Pods run out of memory at every start. A search needs none of them, as it begins generously.
+	killed bool
 }
 
 func newCopy(c connection, file scenarios.File) (subject, error) {
@@ -28,7 +30,7 @@ func newCopy(c connection, file scenarios.File) (subject, error) {
 }
 
 func (s *copied) traits() traits {
-	t := traits{fillsHeaps: true, ownNodes: true, replicas: s.Trials.Replicas, rehearsed: s.file.Traffic}
+	t := traits{fillsHeaps: true, ownNodes: true, replicas: s.Trials.Replicas, rehearsed: s.file.Traffic, unrehearsed: s.killed}
 	if image.Choose(s.Image, s.Version).Missing != nil && s.Prometheus.URL != "" { // which may need no image at all
 		t.noSidecar = `it needs plimsoll's image, which "plimsoll image" makes`
 	}
@@ -44,7 +46,7 @@ func (s *copied) traits() traits {
 func (s *copied) harmless() (now, later []scenarios.Hit) {
 	traffic := s.file.Traffic
 	around := traffic.Login != nil || len(traffic.Setup)+len(traffic.Teardown) > 0 // these may write too
-	none := s.OnlyCopy || traffic.Learned || around || isPatched(s.file) || s.template.InMesh() || traffic.Protocol == scenarios.GRPCP
+	none := s.OnlyCopy || s.killed || traffic.Learned || around || isPatched(s.file) || s.template.InMesh() || traffic.Protocol == scenarios.GRPCP
 	for _, h := range traffic.Hits {
 		if !none && slices.Contains([]string{"", "GET", "HEAD"}, h.Method) {
 			now = append(now, h)
@@ -74,10 +76,20 @@ func (s *copied) open(ctx context.Context, options kube.Options, c *counters.Cou
 	if err := s.checkIsolated(); err != nil {
 		return nil, err
 	}
-	if err := s.awaitReady(ctx, s.workload.Kube); err != nil {
+	if err := s.awaitLive(ctx); err != nil {
 		return nil, err
 	}
 	return s.workload.Kube, c.Join(ctx, s.workload, s.Trials.Search || s.Trials.Stretch) // capacity and envelope raise limits too
+}
+
+func (s *copied) awaitLive(ctx context.Context) (err error) {
+	if s.Trials.Search {
+		s.killed, err = s.workload.KeepsBeingKilled(ctx)
+	}
+	if err != nil || s.killed {
+		return err
+	}
+	return s.awaitReady(ctx, s.workload.Kube)
 }
 
 func (s *copied) planText(plan kube.Plan, estimate Estimate, missing []preflight.Missing) *planLines {

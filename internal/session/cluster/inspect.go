@@ -72,6 +72,7 @@ func (c connection) openSubject(ctx context.Context, file scenarios.File) (i ins
 	if i.workload, err = i.subject.open(ctx, i.options(file), i.counters); err != nil {
 		return i, err
 	}
+	i.traits = i.subject.traits() // opening has shown the state of the live Pods
 	if text := i.staleReplicas(); text != "" && i.planIsRead() {
 		c.Tell.Notice("warning: " + text)
 	}

@@ -34,8 +34,8 @@ type Job struct {
 	Warnings []string
 	// Known are its configured sizes, and the OOM kills of its last runs.
 	Known []trial.LiveUse
-	// Age is 0 unless it has had runs, of which nothing is known.
-	Age time.Duration
+	// HasRun: the real Job has begun a run, which the values have to cover.
+	HasRun bool
 
 	copy     *kube.JobCopy
 	counters counters.Job
@@ -104,9 +104,7 @@ func (j *Job) inspect(ctx context.Context, c connection, file scenarios.File) (e
 	if c.Trials.Compared {
 		j.Goal.Job.LastRun, j.Known = w.LastRuns(ctx)
 		j.Known = append(j.Known, w.Configured(ctx)...)
-		if j.Goal.Job.LastRun == 0 && w.HasRun() {
-			j.Age = w.Age()
-		}
+		j.HasRun = w.HasRun()
 	}
 	j.Snapshot, err = snapshot.OfJob(c.client, w.Object().Unstructured)
 	j.Snapshot.Workload.Fargate = w.OnFargate(ctx)

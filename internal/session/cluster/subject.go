@@ -40,6 +40,8 @@ type traits struct {
 	// rehearsed is the traffic that the live Pods get before the first change. The waiting hits are first tried in a trial.
 	rehearsed scenarios.Traffic
 	waiting   []scenarios.Hit
+	// unrehearsed: no live Pod can be relied on to run, so nothing is tried on one.
+	unrehearsed bool
 }
 
 // trials are run on a subject, one at a time.

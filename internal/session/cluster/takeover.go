@@ -42,6 +42,9 @@ func (i inspection) takeover(tools instruments) takeover {
 	t := takeover{target: i.workload.Target(), config: i.Config, image: i.image(), notice: i.Tell.Notice, removeEarlier: i.removeEarlier,
 		rehearse:  func(ctx context.Context) error { return tools.rehearse(ctx, i.rehearsed) },
 		setAlarms: func(ctx context.Context) error { return tools.alarms.set(ctx, i.Request, i.workload) }}
+	if i.unrehearsed {
+		t.rehearse = func(context.Context) error { return nil }
+	}
 	i.subject.protect(&t, tools)
 	return t
 }

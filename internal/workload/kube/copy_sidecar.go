@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	core "k8s.io/api/core/v1"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -31,7 +33,8 @@ func (k *Copy) LivePod(ctx context.Context) *core.Pod {
 	if at := slices.IndexFunc(pods, func(p *core.Pod) bool { return !ReadySince(p).IsZero() }); at >= 0 {
 		return pods[at]
 	}
-	return nil
+	killed, _ := lists.Find(pods, wasOOMKilled)
+	return killed
 }
 
 // SetSidecars takes effect with the next Pods.

@@ -12,6 +12,7 @@ import (
 
 	core "k8s.io/api/core/v1"
 
+	"github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -25,24 +26,29 @@ const (
 	page = 64 << 10
 )
 
-// cgroupFiles are the limit, the events and the peak, for cgroup v2 and v1. A container has those of one version.
+// A container has the files of one version of cgroups.
+const cgroupV2, cgroupV1 = "/sys/fs/cgroup/", "/sys/fs/cgroup/memory/"
+
+// cgroupFiles are the limit, the events, the kinds of memory and the peak.
 func cgroupFiles() []string {
-	const v2, v1 = "/sys/fs/cgroup/memory.", "/sys/fs/cgroup/memory/memory."
-	return []string{v2 + "max", v2 + "events", v2 + "peak", v1 + "limit_in_bytes", v1 + "oom_control", v1 + "max_usage_in_bytes"}
+	const v2, v1 = cgroupV2 + "memory.", cgroupV1 + "memory."
+	return []string{
+		v2 + "max", v2 + "events", v2 + "stat", v2 + "peak",
+		v1 + "limit_in_bytes", v1 + "oom_control", v1 + "stat", v1 + "max_usage_in_bytes",
+	}
 }
 
-// LivePeaks runs cat in the live containers whose memory is tuned. It returns the kernel's high-water marks, and the OOM kills of
-// processes whose container lived on. The error says why the first that is missing could not be read.
+// LivePeaks runs cat in the live containers whose memory is tuned. It returns the kernel's high-water marks, the memory
+// that can't be reclaimed as their usage, and the OOM kills of processes whose container lived on. The error says why
+// the first that is missing could not be read.
 func (k *deployed) LivePeaks(ctx context.Context, goal trial.Goal) (all []trial.LiveUse, missing error) {
 	pods, err := k.livePods(ctx)
 	if err != nil {
 		return nil, err
 	}
-	now, _ := k.LiveUse(ctx) // without metrics, no container is known to be full
-	slices.SortStableFunc(pods, func(a, b *core.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
 	for _, l := range goal.Limits {
-		if l.Resource == trial.Memory && len(pods) > 0 {
-			found, err := k.peaksOf(ctx, l.Limit, pods, now)
+		if l.Resource == trial.Memory {
+			found, err := k.peaksOf(ctx, l.Container, pods)
 			all, missing = append(all, found...), cmp.Or(missing, err)
 		}
 	}
@@ -50,40 +56,92 @@ func (k *deployed) LivePeaks(ctx context.Context, goal trial.Goal) (all []trial.
 }
 
 // peaksOf one container cover no time if a Pod could not be read: that one may be the leader.
-func (k *deployed) peaksOf(ctx context.Context, l trial.Limit, oldestFirst []*core.Pod, now []trial.LiveUse) (all []trial.LiveUse, err error) {
-	used := map[string]int64{}
-	for _, u := range now {
-		if u.Limit == l && u.Kind == trial.LiveUsage {
-			used[u.Source] = u.Amount
+func (k *deployed) peaksOf(ctx context.Context, container string, pods []*core.Pod) (all []trial.LiveUse, err error) {
+	used := k.workingSets(ctx, container)
+	for _, pod := range podsToAsk(pods, container, used) {
+		limit := memoryLimit(pod, container)
+		add := func(kind trial.LiveKind, amount int64) {
+			if amount > 0 {
+				all = append(all, memoryUse(pod, container, kind, amount))
+			}
 		}
-	}
-	pods := slices.Clone(oldestFirst)
-	slices.SortStableFunc(pods[1:], func(a, b *core.Pod) int { return cmp.Compare(used[livePod(b)], used[livePod(a)]) })
-	for _, pod := range pods[:min(len(pods), mostPeaks)] {
-		limit := memoryLimit(pod, l.Container)
-		if statusOf(pod, l.Container).State.Running == nil {
-			continue
-		} else if limit > 0 && used[livePod(pod)] > max(limit-roomForCat, 0) {
-			all = append(all, memoryUse(pod, l.Container, trial.LivePeak, limit))
+		if isFull(pod, container, used) {
+			add(trial.LivePeak, limit)
+			add(trial.LiveUsage, used[livePod(pod)])
+			all = append(all, memoryUse(pod, container, live.CacheInPeak, 0))
 			continue
 		}
-		text, refused := k.cluster.Exec(ctx, pod, l.Container, append([]string{"cat"}, cgroupFiles()...)...)
+		text, refused := k.cat(ctx, pod, container, cgroupFiles()...)
+		if refused == nil && limit == 0 && isPrivileged(pod, container) {
+			refused = errForeignCgroup // without a limit, nothing tells the node's from its own
+		}
 		if refused != nil { // the other Pods have the same image, and the user the same rights
-			err = whyNoCat(l.Container, refused)
+			all, err = withoutUsage(all), refused
 			break
 		}
-		peak, killed, unread := parsePeak(text, limit)
-		if killed {
-			all = append(all, memoryUse(pod, l.Container, trial.LiveKilled, limit))
-		}
-		if err = cmp.Or(err, unread); unread == nil {
-			all = append(all, memoryUse(pod, l.Container, trial.LivePeak, peak))
+		memory, unread := parseMemory(text, limit)
+		err = cmp.Or(err, unread)
+		add(trial.LivePeak, memory.peak)
+		add(trial.LiveUsage, memory.held)
+		add(live.CacheInWorkingSet, memory.activeCache)
+		all = append(all, memoryUse(pod, container, live.CacheInPeak, memory.pageCacheInPeak(limit)))
+		if memory.killed {
+			add(trial.LiveKilled, limit)
 		}
 	}
 	for i := 0; err != nil && i < len(all); i++ {
 		all[i].Covers = 0
 	}
 	return all, err
+}
+
+// withoutUsage is for a reading of only some Pods: the metrics API has the busiest of all.
+func withoutUsage(all []trial.LiveUse) []trial.LiveUse {
+	return slices.DeleteFunc(all, func(use trial.LiveUse) bool { return use.Kind == trial.LiveUsage })
+}
+
+// workingSets are those of one container, by livePod. Without metrics there are none.
+func (k *deployed) workingSets(ctx context.Context, container string) map[string]int64 {
+	now, _ := k.LiveUse(ctx)
+	used := map[string]int64{}
+	for _, u := range now {
+		if u.Container == container && u.Resource == trial.Memory && u.Kind == trial.LiveUsage {
+			used[u.Source] = u.Amount
+		}
+	}
+	return used
+}
+
+// podsToAsk are the oldest Pod in which the container runs, and then those in which it uses the most memory.
+func podsToAsk(pods []*core.Pod, container string, used map[string]int64) []*core.Pod {
+	pods = slices.DeleteFunc(slices.Clone(pods), func(p *core.Pod) bool {
+		return statusOf(p, container).State.Running == nil
+	})
+	if len(pods) == 0 {
+		return nil
+	}
+	slices.SortStableFunc(pods, func(a, b *core.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
+	slices.SortStableFunc(pods[1:], func(a, b *core.Pod) int { return cmp.Compare(used[livePod(b)], used[livePod(a)]) })
+	return pods[:min(len(pods), mostPeaks)]
+}
+
+func isFull(pod *core.Pod, container string, used map[string]int64) bool {
+	limit := memoryLimit(pod, container)
+	return limit > 0 && used[livePod(pod)] > max(limit-roomForCat, 0)
+}
+
+func isPrivileged(pod *core.Pod, container string) bool {
+	c, _ := containerOf(pod.Spec, container)
+	return c.SecurityContext != nil && c.SecurityContext.Privileged != nil && *c.SecurityContext.Privileged
+}
+
+// cat returns the text of those files that the container has.
+func (k *deployed) cat(ctx context.Context, pod *core.Pod, container string, files ...string) (string, error) {
+	text, err := k.cluster.Exec(ctx, pod, container, append([]string{"cat"}, files...)...)
+	if err != nil {
+		return "", whyNoCat(container, err)
+	}
+	return text, nil
 }
 
 func whyNoCat(container string, err error) error {
@@ -96,21 +154,59 @@ func whyNoCat(container string, err error) error {
 	return fmt.Errorf("cat failed in %s: %w", container, err)
 }
 
-var cgroupText = regexp.MustCompile(`^(max|\d+)\n((?:\w+ \d+\n)+)(?:(\d+)\n)?$`)
+// cgroupMemory is what the kernel has counted for a container. Amounts are bytes, and 0 is "not known".
+type cgroupMemory struct {
+	// peak includes page cache. held is what the container can't give back now, and pageCache what it can.
+	peak, held, pageCache int64
+	// activeCache is the part of pageCache that counts as working set.
+	activeCache int64
+	killed      bool
+}
 
-// parsePeak reads what cat prints of cgroupFiles. A privileged container sees the cgroup of its node, which has another limit.
-func parsePeak(text string, limit int64) (peak int64, killed bool, err error) {
+// pageCacheInPeak is as live.CacheInPeak says.
+func (m cgroupMemory) pageCacheInPeak(limit int64) int64 {
+	if m.peak == 0 || limit > 0 && m.peak > limit-roomForCat {
+		return 0
+	}
+	return m.pageCache
+}
+
+var (
+	cgroupText       = regexp.MustCompile(`^(max|\d+)\n((?:\w+ \d+\n)+)(?:(\d+)\n)?$`)
+	errForeignCgroup = errors.New("the live containers see another cgroup than their own")
+)
+
+// parseMemory reads what cat prints of cgroupFiles. A privileged container sees the cgroup of its node, which has
+// another limit. The error says why there is no peak.
+func parseMemory(text string, limit int64) (m cgroupMemory, err error) {
 	found := cgroupText.FindStringSubmatch(text)
 	if found == nil {
-		return 0, false, errors.New("the live containers can't see their cgroups")
+		return m, errors.New("the live containers can't see their cgroups")
 	}
 	if own, _ := strconv.ParseInt(found[1], 10, 64); limit > 0 && (own > limit || own < limit-page) {
-		return 0, false, errors.New("the live containers see another cgroup than their own")
+		return m, errForeignCgroup
 	}
-	events := "\n" + found[2]
-	killed = strings.Contains(events, "\noom_kill ") && !strings.Contains(events, "\noom_kill 0\n")
-	if peak, err = strconv.ParseInt(found[3], 10, 64); err != nil || peak == 0 {
-		return 0, killed, errors.New("the kernel records no peak; with cgroup v2 that takes Linux 5.19")
+	counters := map[string]int64{}
+	for line := range strings.Lines(found[2]) {
+		name, number, _ := strings.Cut(strings.TrimSpace(line), " ")
+		counters[name], _ = strconv.ParseInt(number, 10, 56) // so that their sum can't overflow
 	}
-	return peak, killed, nil
+	m.killed = counters["oom_kill"] > 0
+	m.held, m.pageCache = kindsOfMemory(counters)
+	m.activeCache = min(counters["active_file"], m.pageCache) // both versions have this name
+	if m.peak, err = strconv.ParseInt(found[3], 10, 64); err != nil || m.peak == 0 {
+		m.peak = 0
+		return m, errors.New("the kernel records no peak; with cgroup v2 that takes Linux 5.19")
+	}
+	return m, nil
+}
+
+// kindsOfMemory counts mapped files as held, as a trial does: a program can't run without them. Shared memory is mostly
+// mapped, so only the larger of the two counts. The names with "total_" are those of cgroup v1.
+func kindsOfMemory(stat map[string]int64) (held, pageCache int64) {
+	anonymous := stat["anon"] + stat["total_rss"]
+	kernel := stat["kernel_stack"] + stat["pagetables"] + stat["slab_unreclaimable"] + stat["sock"]
+	files := stat["file"] + stat["total_cache"]
+	inUse := max(stat["shmem"]+stat["total_shmem"], stat["file_mapped"]+stat["total_mapped_file"])
+	return anonymous + kernel + inUse, max(files-inUse, 0)
 }

@@ -18,17 +18,31 @@ func TestTheKernelsPeakIsRead(t *testing.T) {
 		"the cgroup of the node":  {"9223372036854771712\n" + v1 + "oom_kill 3\n8192\n", 512 << 20, 0, false},
 		"a sandbox without files": {"", 512 << 20, 0, false},
 	} {
-		if peak, killed, err := parsePeak(c.text, c.limit); peak != c.peak || killed != c.killed || (err != nil) != (c.peak == 0) {
-			t.Errorf("%s: %d, %v, %v", name, peak, killed, err)
+		m, err := parseMemory(c.text, c.limit)
+		if m.peak != c.peak || m.killed != c.killed || (err != nil) != (c.peak == 0) {
+			t.Errorf("%s: %+v, %v", name, m, err)
 		}
 	}
 }
 
-func FuzzParsePeak(f *testing.F) {
+// A database has 20Mi of its own and 128Mi of shared buffers, and its files fill the rest of the limit.
+func TestPageCacheIsNotHeld(t *testing.T) {
+	const v2 = "1073741824\noom_kill 0\nanon 20971520\nfile 1040187392\nshmem 134217728\nfile_mapped 146800640\n" +
+		"active_file 880803840\npagetables 2097152\nslab_reclaimable 8388608\n"
+	const v1 = "1073741824\noom_kill 0\ncache 1040187392\nrss 20971520\nhierarchical_memsw_limit 9223372036854771712\n" +
+		"total_rss 20971520\ntotal_shmem 134217728\ntotal_mapped_file 4096\ntotal_active_file 880803840\n1073741824\n"
+	for text, mib := range map[string]int64{v2: 20 + 140 + 2, v1: 20 + 128} {
+		if m, _ := parseMemory(text, 1<<30); m.held != mib<<20 { // v2 has no peak before Linux 5.19
+			t.Errorf("%dMi, want %dMi, of\n%s", m.held>>20, mib, text)
+		}
+	}
+}
+
+func FuzzParseMemory(f *testing.F) {
 	f.Add("max\noom_kill 1\n4096\n", int64(0))
 	f.Fuzz(func(t *testing.T, text string, limit int64) {
-		if peak, _, err := parsePeak(text, limit); (err == nil) != (peak > 0) {
-			t.Errorf("%d, %v", peak, err)
+		if m, err := parseMemory(text, limit); (err == nil) != (m.peak > 0) || m.held < 0 {
+			t.Errorf("%+v, %v", m, err)
 		}
 	})
 }

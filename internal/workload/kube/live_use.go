@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -23,7 +25,7 @@ func since(t meta.Time) time.Duration {
 	return time.Since(t.Time)
 }
 
-// LiveUse is what the Pods of the user's own object use now, with the ages of their containers, and their OOM kills. It lacks the usage of
+// LiveUse is what the Pods of the user's own object use now, with the ages of their containers, their OOM kills and evictions. It lacks the usage of
 // those that the metrics API has not seen yet. It has their memory limits too.
 func (k *deployed) LiveUse(ctx context.Context) (all []trial.LiveUse, err error) {
 	pods, err := k.livePods(ctx)
@@ -31,7 +33,11 @@ func (k *deployed) LiveUse(ctx context.Context) (all []trial.LiveUse, err error)
 		return nil, err
 	}
 	for _, pod := range pods {
-		all = append(all, oomKills(pod)...)
+		all = append(all, k.oomKills(pod)...)
+		all = append(all, evictions(pod)...)
+		if pod.Status.Phase == core.PodFailed { // its limits are not today's
+			continue
+		}
 		for _, c := range kubernetes.LongRunning(pod.Spec) {
 			all = append(all, memoryUse(pod, c.Name, trial.LiveLimit, memoryLimit(pod, c.Name)))
 		}
@@ -55,19 +61,34 @@ func (k *deployed) LiveUse(ctx context.Context) (all []trial.LiveUse, err error)
 
 // memoryUse covers the time since the container started.
 func memoryUse(pod *core.Pod, container string, kind trial.LiveKind, amount int64) trial.LiveUse {
-	use := trial.LiveUse{Limit: trial.Limit{Container: container, Resource: trial.Memory}, Kind: kind, Amount: amount, Source: livePod(pod)}
-	if running := statusOf(pod, container).State.Running; running != nil {
-		use.Covers = since(running.StartedAt)
+	return trial.LiveUse{
+		Limit: trial.Limit{Container: container, Resource: trial.Memory},
+		Kind:  kind, Amount: amount, Source: livePod(pod), Covers: ageOf(pod, container),
 	}
-	return use
+}
+
+// ageOf is 0 unless the container runs.
+func ageOf(pod *core.Pod, container string) time.Duration {
+	if running := statusOf(pod, container).State.Running; running != nil {
+		return since(running.StartedAt)
+	}
+	return 0
 }
 
 func livePod(pod *core.Pod) string { return "live Pod " + pod.Name }
 
-// memoryLimit is 0 if neither the container nor its Pod has one.
+// memoryLimit is the one in force, which differs from the spec while a resize is pending. It is 0 if neither the
+// container nor its Pod has one.
 func memoryLimit(pod *core.Pod, container string) int64 {
-	if c, found := containerOf(pod.Spec, container); found {
-		return int64(Inherited(pod.Spec, c).MemoryLimit)
+	if inForce := statusOf(pod, container).Resources; inForce != nil && !inForce.Limits.Memory().IsZero() {
+		return inForce.Limits.Memory().Value()
+	}
+	return specifiedLimit(pod.Spec, container)
+}
+
+func specifiedLimit(spec core.PodSpec, container string) int64 {
+	if c, found := containerOf(spec, container); found {
+		return int64(Inherited(spec, c).MemoryLimit)
 	}
 	return 0
 }
@@ -75,12 +96,69 @@ func memoryLimit(pod *core.Pod, container string) int64 {
 // oomKills has the containers whose last end was one. Without a limit it was the node that ran out, and the amount is 0.
 func oomKills(pod *core.Pod) (all []trial.LiveUse) {
 	for _, s := range kubernetes.ContainerStatuses(pod) {
-		if slices.ContainsFunc([]*core.ContainerStateTerminated{s.State.Terminated, s.LastTerminationState.Terminated},
-			func(t *core.ContainerStateTerminated) bool { return t != nil && t.Reason == "OOMKilled" }) {
-			all = append(all, memoryUse(pod, s.Name, trial.LiveKilled, memoryLimit(pod, s.Name)))
+		for _, end := range []*core.ContainerStateTerminated{s.State.Terminated, s.LastTerminationState.Terminated} {
+			if end != nil && end.Reason == "OOMKilled" {
+				kill := memoryUse(pod, s.Name, trial.LiveKilled, memoryLimit(pod, s.Name))
+				kill.Ago = since(end.FinishedAt)
+				all = append(all, kill)
+				break
+			}
 		}
 	}
 	return all
+}
+
+// oomKills blames the template's limit if the Pod has been given more in place. The Pod does not say when that was,
+// and a kill is the usual reason. A Pod of generation 1 has never changed: it got its limit when it was admitted.
+func (k *deployed) oomKills(pod *core.Pod) []trial.LiveUse {
+	kills := oomKills(pod)
+	for i, kill := range kills {
+		first := specifiedLimit(k.Template().Spec, kill.Container)
+		if pod.Generation != 1 && first > 0 && first < kill.Amount {
+			kills[i].Amount = first
+		}
+	}
+	return kills
+}
+
+// evictions has the containers for whose memory a node evicted the Pod. If the node did not say how much one used, its
+// request stands in: it has used more.
+func evictions(pod *core.Pod) (all []trial.LiveUse) {
+	for _, e := range kubernetes.MemoryEvictions(pod) {
+		c, _ := containerOf(pod.Spec, e.Container)
+		used := cmp.Or(e.Used, c.Resources.Requests.Memory().Value())
+		eviction := memoryUse(pod, e.Container, trial.LiveEvicted, used)
+		eviction.Ago = since(meta.NewTime(e.At))
+		all = append(all, eviction)
+	}
+	return all
+}
+
+// justKilled is longer than the kubelet waits before it starts a container again.
+const justKilled = 10 * time.Minute
+
+// KeepsBeingKilled is true if OOM kills explain why live Pods are not Ready, or may not be in a moment.
+func (k *deployed) KeepsBeingKilled(ctx context.Context) (killed bool, err error) {
+	pods, err := k.livePods(ctx)
+	if err != nil {
+		return false, err
+	}
+	for _, pod := range pods {
+		lately := slices.ContainsFunc(oomKills(pod), func(kill trial.LiveUse) bool {
+			return kill.Amount > 0 && kill.Ago < justKilled && k.tunes(kill.Container)
+		})
+		if !lately && ReadySince(pod).IsZero() && !kubernetes.Leaving(pod) {
+			return false, nil
+		}
+		killed = killed || lately
+	}
+	return killed, nil
+}
+
+func (k *deployed) tunes(container string) bool {
+	return slices.ContainsFunc(k.file.Workload.Containers, func(c scenarios.Container) bool {
+		return c.Name == container && c.Tune
+	})
 }
 
 // Configured are the sizes of the caches and the tmpfs in the settings of the user's own Pods. No Secret is read.

@@ -107,6 +107,18 @@ func TestJobIsComparedWithItsLastRun(t *testing.T) {
 	}
 }
 
+// The copy does the same work, but nothing shows how much memory the real run took.
+func TestAJobWhoseRunWasNotMeasuredKeepsItsValues(t *testing.T) {
+	t.Parallel()
+	manifest := strings.NewReplacer("suspend: true, ", "", "-no-such-flag", `-last-mib, "60"`).Replace(jobManifest)
+	s, tune := newJobSite(t, "job/report", manifest)
+	s.Kubectl(t, "-n", s.ns, "wait", "--for=condition=Complete", s.object, "--timeout=5m")
+	r := s.confirmed(t, tune...)
+	if e := r.Result.Evidence[0]; e.Recommended != 256<<20 || !strings.Contains(e.LimitReason, "were not measured") {
+		t.Errorf("%+v", e)
+	}
+}
+
 func TestJobOfAKilledRunIsRemoved(t *testing.T) {
 	t.Parallel()
 	s, tune := newJobSite(t, "cronjob/report", cronJobManifest)

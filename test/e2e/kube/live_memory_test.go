@@ -2,6 +2,7 @@ package kube
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"time"
 
@@ -26,16 +27,19 @@ func TestALivePodThatUsesMoreIsAFloor(t *testing.T) {
 	args := append([]string{"tune", s.object, "-f", "scenarios.yaml", "--yes"}, s.swiftly(t)...)
 	for _, c := range []struct {
 		flag, most string
+		age        time.Duration
 		code       int
 		from, to   int64 // the limit, in Mi
 		floor      trial.FloorSource
 	}{
-		{"--ignore-production=false", "256Mi", 0, 96, 127, trial.FromProduction},
-		{"--ignore-production=false", "64Mi", 3, 128, 128, trial.FromToday},
-		{"--ignore-production", "64Mi", 0, 60, 64, trial.FromBounds},
+		{"--ignore-production=false", "256Mi", 48 * time.Hour, 0, 96, 127, trial.FromProduction},
+		{"--ignore-production=false", "256Mi", 0, 0, 128, 128, trial.FromToday}, // the test is lighter, and no day is known
+		{"--ignore-production=false", "64Mi", 0, 3, 128, 128, trial.FromToday},
+		{"--ignore-production", "64Mi", 0, 0, 60, 64, trial.FromBounds},
 	} {
 		s.write(t, file{Trials: 10, Rate: 60, Start: "ample", For: 5 * time.Second, SLOs: "[p90 < 4s]", Time: 10 * time.Minute,
 			Tuning: "limits: [memory], bounds: {cpu: {min: 50m, max: 1}, memory: {min: 60Mi, max: " + c.most + "}}"})
+		s.aged = s.Aged(t, c.age)
 		code, printed := s.run(t, append(args, c.flag)...)
 		t.Logf("it printed:\n%s", printed)
 		r := s.report(t, printed)
@@ -46,4 +50,23 @@ func TestALivePodThatUsesMoreIsAFloor(t *testing.T) {
 			t.Errorf("%s, at most %s: code %d, %+v", c.flag, c.most, code, e)
 		}
 	}
+}
+
+// The live Pods need 150Mi for their start, and have a limit of 128Mi.
+func TestAPodThatIsKilledAtEveryStartGetsValues(t *testing.T) {
+	s := newUnreadySite(t, "deploy/web", workloadOf("Deployment", "-start-mib=150")+withService)
+	kube.Await(t, "a kill for memory", func(context.Context) bool {
+		ends := "jsonpath={.items[*].status.containerStatuses[*].lastState.terminated.reason}"
+		return strings.Count(s.Kubectl(t, "-n", s.ns, "get", "pods", "-o", ends), "OOMKilled") == 2
+	})
+	s.write(t, file{Trials: 10, Rate: 60, Start: "ample", For: 5 * time.Second, SLOs: "[p90 < 4s]", Time: 10 * time.Minute,
+		Tuning: "limits: [memory], bounds: {cpu: {min: 50m, max: 1}, memory: {min: 60Mi, max: 512Mi}}"})
+	r := s.confirmed(t, append([]string{"tune", s.object, "-f", "scenarios.yaml", "--yes"}, s.swiftly(t)...)...)
+	if e := r.Result.Evidence[0]; e.Recommended < 256<<20 || e.Floors[0].Source != trial.FromProduction {
+		t.Errorf("want twice the limit that killed: %+v", e)
+	}
+	if code, printed := s.run(t, "apply", "--yes"); code != 0 {
+		t.Fatalf("apply: exit code %d\n%s", code, printed)
+	}
+	s.awaitReady(t)
 }

@@ -26,6 +26,8 @@ type site struct {
 	ns, dir, object string
 	// user is who runs plimsoll: somebody with the roles of deploy/rbac.yaml in the namespace, and nothing else.
 	user string
+	// aged is a kubeconfig of Cluster.Aged for plimsoll; empty: it sees the true ages.
+	aged string
 }
 
 // pod is the template of every workload here; the name of the label and the container's arguments are given.
@@ -61,7 +63,7 @@ func newUnreadySite(t *testing.T, object, manifests string) site {
 	t.Helper()
 	c := shared.Start(t)
 	c.Victim(t)
-	s := site{c, c.Namespace(t, nil), t.TempDir(), object, ""}
+	s := site{Cluster: c, ns: c.Namespace(t, nil), dir: t.TempDir(), object: object}
 	s.user = grant(t, c.Clients, s.ns, preflight.Read, preflight.Nodes, preflight.Tune, preflight.Copy, preflight.Load, preflight.Reader)
 	if strings.Contains(manifests, "kind: VerticalPodAutoscaler") && !testing.Short() { // short runs have the object without its controllers
 		c.AwaitVPA(t)
@@ -128,7 +130,7 @@ const wideBounds = "bounds: {cpu: {min: 50m, max: 1}, memory: {min: 24Mi, max: 1
 // are about that.
 func (s site) command(t *testing.T, args ...string) (*exec.Cmd, *strings.Builder) {
 	t.Helper()
-	args = append(args, "--kubeconfig", s.Kubeconfig, "--as", s.user)
+	args = append(args, "--kubeconfig", cmp.Or(s.aged, s.Kubeconfig), "--as", s.user)
 	if args[0] == "tune" && !slices.Contains(args, "--load-from") { // most tests are about the workload; the machine has a route to its Pods
 		args = append(args, "--load-from", "here")
 	}

@@ -1,0 +1,45 @@
+package process
+
+import (
+	"path/filepath"
+	"testing"
+	"time"
+)
+
+// Holder keeps 40Mi alive, and makes garbage of it all the time.
+func TestTheCountersOfARunningJVMCoverItsLiveData(t *testing.T) {
+	classes := holder(t)
+	for _, java := range javas(t) {
+		for _, collector := range []string{"Serial", "Parallel", "G1"} {
+			t.Run(filepath.Base(filepath.Dir(filepath.Dir(java)))+"/"+collector, func(t *testing.T) {
+				r := start(t, nil, java, "-XX:+Use"+collector+"GC", "-Xms400m", "-Xmx400m", "-Xmn40m", "-cp", classes, "Holder", "40")
+				files := CountersFiles(content("/proc/" + r.pid + "/maps"))
+				if len(files) != 1 {
+					t.Fatalf("files of counters: %q", files)
+				}
+				h := awaitCollection(t, files[0])
+				if h.Data < int64(40*mib) || h.Size < int64(380*mib) || h.Size > int64(401*mib) {
+					t.Errorf("%dMi of data in a heap of %dMi", h.Data>>20, h.Size>>20)
+				}
+				if stale, _ := HeapIn(content(files[0]), time.Now().Add(24*time.Hour)); stale.Data != stale.Size {
+					t.Errorf("after a day without a collection, %dMi of %dMi count", stale.Data>>20, stale.Size>>20)
+				}
+			})
+		}
+	}
+}
+
+// awaitCollection returns the heap after the second collection since now, so that one has seen all that Holder made.
+func awaitCollection(t *testing.T, path string) Heap {
+	const young = "sun.gc.collector.0.invocations"
+	before := parseCounters(content(path)).numbers[young]
+	for began := time.Now(); time.Since(began) < 2*time.Minute; time.Sleep(20 * time.Millisecond) {
+		file := content(path)
+		h, known := HeapIn(file, time.Now())
+		if known && h.Data < h.Size && parseCounters(file).numbers[young] >= before+2 {
+			return h
+		}
+	}
+	t.Fatal("the counters never showed less data than the whole heap")
+	return Heap{}
+}

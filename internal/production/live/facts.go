@@ -1,0 +1,193 @@
+package live
+
+import (
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// Facts are what the policy has to know of production: at most one of each kind for each limit.
+func (e *Evidence) Facts() (all []trial.LiveUse) {
+	for _, l := range e.Goal.Limits {
+		all = append(all, e.factsOf(l.Limit)...)
+	}
+	return all
+}
+
+func (e *Evidence) factsOf(l trial.Limit) (all []trial.LiveUse) {
+	add := func(uses ...trial.LiveUse) {
+		for _, use := range uses {
+			if use.Amount > 0 {
+				all = append(all, use)
+			}
+		}
+	}
+	unknown := func(kind trial.LiveKind, why string) {
+		if why != "" {
+			all = append(all, trial.LiveUse{Limit: l, Kind: kind, Source: why})
+		}
+	}
+	add(e.Usage(l))
+	unknown(trial.LiveUnknown, e.whyRequestStays(l))
+	if e.Ignored || l.Resource != trial.Memory {
+		return all
+	}
+	held := e.Most(l, trial.LiveUsage)
+	held.Kind, held.Covers = trial.LiveHeld, 0
+	add(held)
+	add(e.peaks(l)...)
+	add(e.worstHarm(l, trial.LiveKilled), e.worstHarm(l, trial.LiveEvicted))
+	add(e.Most(l, trial.LiveCache), e.Most(l, trial.LiveSaving), e.Most(l, trial.LiveTmpfs))
+	if given := e.Most(l, trial.LiveLimit); given.Amount > e.Goal.Before.Limit(l) {
+		add(given)
+	}
+	if e.heapIsMeasured(l) {
+		add(e.Most(l, trial.LiveHeapData), e.Most(l, trial.LiveHeapSize), e.Most(l, trial.LiveBesideHeap))
+	}
+	unknown(trial.LiveUnseen, e.whyLimitStays(l))
+	return all
+}
+
+// Usage is what a request has to cover; zero if that is not known. It is the median reading, because a request is not
+// for a rare spike. Memory counts without its page cache, if the kernel could be asked.
+func (e *Evidence) Usage(l trial.Limit) trial.LiveUse {
+	quantile := 0.5
+	switch {
+	case e.Assumed:
+		quantile = 1
+	case e.Ignored:
+		return trial.LiveUse{}
+	}
+	use := e.workingSets.at(l, quantile)
+	if e.Assumed && use.Amount == 0 { // even a start says more than an assumed test
+		use = e.Most(l, trial.LiveUsage)
+	}
+	if own := e.unreclaimable.at(l, quantile); own.Amount > 0 {
+		use = own
+	}
+	use.Covers = 0 // a reading tells nothing of the container's past
+	if l.Resource == trial.CPU {
+		use.Rate = e.Rate
+	}
+	for _, past := range e.recorded {
+		if past.Limit == l {
+			past.Amount -= e.Most(l, CacheInWorkingSet).Amount
+			use = larger(use, past)
+		}
+	}
+	return use
+}
+
+// peaks are the kernel's peak and the largest sample. If the kernel has watched for a day, it shows what lies between
+// two samples, so they need no more room than its own peak.
+func (e *Evidence) peaks(l trial.Limit) []trial.LiveUse {
+	kernel, sampled := e.Most(l, trial.LivePeak), e.Most(l, trial.LiveSampled)
+	if !e.isLongEnough(kernel) {
+		return []trial.LiveUse{kernel, sampled}
+	}
+	both := larger(kernel, sampled)
+	both.Kind = trial.LivePeak
+	return []trial.LiveUse{both}
+}
+
+// peak is the highest of any source, for the longest time of any.
+func (e *Evidence) peak(l trial.Limit) trial.LiveUse {
+	return larger(e.Most(l, trial.LivePeak), e.Most(l, trial.LiveSampled))
+}
+
+// isLongEnough: the source has watched for a day. For a Job, one run is enough.
+func (e *Evidence) isLongEnough(peak trial.LiveUse) bool {
+	return peak.Covers >= policy.EnoughPast || peak.Amount > 0 && e.Goal.Job != nil
+}
+
+// PastIsUnknown is true if the workload has a past, and no source shows its memory in it.
+func (e *Evidence) PastIsUnknown(l trial.Limit) bool {
+	memory := trial.Limit{Container: l.Container, Resource: trial.Memory}
+	return e.HasPast && !e.isLongEnough(e.peak(memory))
+}
+
+// A kill or an eviction no longer counts if it is older than the history that Prometheus is asked for, and if memory
+// has stayed well below it for a week.
+const oldHarm, longPeak = 14 * 24 * time.Hour, 7 * 24 * time.Hour
+
+func (e *Evidence) isOutlived(harm trial.LiveUse) bool {
+	peak := e.peak(harm.Limit)
+	low := float64(peak.Amount)*(1+e.Goal.Tuning.Headroom.Memory) < float64(harm.Amount)
+	return harm.Ago > oldHarm && peak.Covers >= longPeak && low
+}
+
+// worstHarm is zero if none of that kind counts.
+func (e *Evidence) worstHarm(l trial.Limit, kind trial.LiveKind) (worst trial.LiveUse) {
+	for _, harm := range e.harms {
+		if harm.Limit == l && harm.Kind == kind && harm.Amount > worst.Amount && !e.isOutlived(harm) {
+			worst = harm
+		}
+	}
+	worst.Covers = 0 // it is an instant
+	return worst
+}
+
+// whyLimitStays says why nothing shows how much memory production may need; "" if something does, or if there is no
+// production yet.
+func (e *Evidence) whyLimitStays(l trial.Limit) string {
+	switch {
+	case e.cacheIsUnsized(l):
+		return e.unsized[l.Container]
+	case e.PastIsUnknown(l) && e.Goal.Job != nil:
+		return unmeasuredRuns
+	case e.PastIsUnknown(l):
+		return "its last day is not known"
+	case e.heapIsUnknown(l):
+		return unmeasuredHeap
+	}
+	return ""
+}
+
+const (
+	unmeasuredRuns = "its real runs were not measured"
+	unmeasuredHeap = "the live data in its heap is not known"
+)
+
+// whyRequestStays says why nothing shows what production usually needs; "" if something does, or if there is no
+// production yet.
+func (e *Evidence) whyRequestStays(l trial.Limit) string {
+	unread := e.Deployed && e.Usage(l).Amount == 0
+	switch {
+	case e.Assumed && unread:
+		return "the traffic is assumed, and the live Pods' usage is not known"
+	case e.Ignored:
+		return ""
+	case l.Resource == trial.Memory && e.cacheIsUnsized(l):
+		return e.unsized[l.Container]
+	case e.Goal.Job != nil && e.PastIsUnknown(l):
+		return unmeasuredRuns
+	case e.HasPast && unread:
+		return "the live Pods' usage is not known"
+	case e.HasPast && l.Resource == trial.Memory && e.podsAreNew(l):
+		return "its live Pods are less than an hour old"
+	case l.Resource == trial.Memory && e.heapIsUnknown(l):
+		return unmeasuredHeap
+	}
+	return ""
+}
+
+// podsAreNew: their memory may still grow to what the Pods before them held, and no history shows that.
+func (e *Evidence) podsAreNew(l trial.Limit) bool {
+	age := e.Most(l, trial.LiveUsage).Covers
+	return age > 0 && age < time.Hour && e.Usage(l).Covers == 0
+}
+
+// cacheIsUnsized: the container has a cache, and neither its settings nor its processes tell the size.
+func (e *Evidence) cacheIsUnsized(l trial.Limit) bool {
+	return e.unsized[l.Container] != "" && e.Most(l, trial.LiveCache).Amount == 0
+}
+
+// policyFacts are those of one limit, for the questions that the policy answers after the trials.
+func (e *Evidence) policyFacts(l trial.Searched, trials []trial.Trial) policy.Facts {
+	f := policy.Facts{Searched: l, Live: e.factsOf(l.Limit), Soak: policy.LightestSoak(trials, l.Limit)}
+	if l.Resource == trial.Memory {
+		f.Heap = e.heaps[l.Container].ceiling
+	}
+	return f
+}

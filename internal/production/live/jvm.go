@@ -1,0 +1,94 @@
+package live
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// Heap is one reading of the heap of a live JVM.
+type Heap struct {
+	// Container is empty if the source does not say. The heap then counts only if one container is tuned.
+	Container string
+	// Source is where it was read, like "live Pod web-1". Covers is for how long that has run, or was recorded.
+	Source string
+	Covers time.Duration
+	// Data is the most bytes that can be live. Size is what the JVM has taken from the system for its heap.
+	Data, Size int64
+}
+
+// ShrinkingHeaps are the containers with a JVM whose heap gets smaller with its limit, if that limit is tuned.
+func (e *Evidence) ShrinkingHeaps() (containers []string) {
+	for _, l := range e.Goal.Limits {
+		if l.Resource == trial.Memory && e.heapShrinks(l.Container) {
+			containers = append(containers, l.Container)
+		}
+	}
+	return containers
+}
+
+func (e *Evidence) heapShrinks(container string) bool {
+	h := e.heaps[container].ceiling
+	return h != nil && h.Fillable && h.Share > 0
+}
+
+// AddHeaps takes the heaps of all live JVMs. Call it right after the peaks of the same time were added, because what
+// lies beside a heap is the difference of the two. err is why they could not be read.
+func (e *Evidence) AddHeaps(heaps []Heap, err error) {
+	e.noCounters = cmp.Or(e.noCounters, err)
+	for _, h := range heaps {
+		l := e.memoryOf(h)
+		e.keepLargest(trial.LiveUse{Limit: l, Kind: trial.LiveHeapData, Amount: h.Data, Source: h.Source, Covers: h.Covers})
+		e.keepLargest(trial.LiveUse{Limit: l, Kind: trial.LiveHeapSize, Amount: h.Size})
+	}
+	for _, l := range e.Goal.Limits {
+		if e.Most(l.Limit, trial.LiveHeapSize).Amount > 0 {
+			e.setBesideHeap(l.Limit)
+		}
+	}
+}
+
+func (e *Evidence) memoryOf(h Heap) trial.Limit {
+	tuned := slices.DeleteFunc(slices.Clone(e.Goal.Limits), func(l trial.Searched) bool {
+		return l.Resource != trial.Memory
+	})
+	if h.Container == "" && len(tuned) == 1 {
+		return tuned[0].Limit
+	}
+	return trial.Limit{Container: h.Container, Resource: trial.Memory}
+}
+
+// setBesideHeap leaves out the page cache. A heap that takes 75% would make each byte of it cost five of the limit.
+func (e *Evidence) setBesideHeap(l trial.Limit) {
+	var most trial.LiveUse
+	for _, use := range slices.Concat(e.largest, e.recorded) {
+		if use.Limit == l && policy.IsUsed(use.Kind) {
+			most = larger(most, use)
+		}
+	}
+	e.largest = slices.DeleteFunc(e.largest, func(u trial.LiveUse) bool {
+		return u.Limit == l && u.Kind == trial.LiveBesideHeap
+	})
+	if most.Amount == 0 {
+		return
+	}
+	held := max(most.Amount-e.cacheInPeak[l], e.unreclaimable.at(l, 1).Amount)
+	// A heap that the JVM has not yet touched is larger than the container. The test then shows what is beside it.
+	beside := max(held-e.Most(l, trial.LiveHeapSize).Amount, 1)
+	e.keepLargest(trial.LiveUse{Limit: l, Kind: trial.LiveBesideHeap, Amount: beside, Source: most.Source})
+}
+
+// heapIsMeasured needs a day of a workload that has one: the sessions of yesterday's users are not in a new Pod.
+func (e *Evidence) heapIsMeasured(l trial.Limit) bool {
+	data := e.Most(l, trial.LiveHeapData)
+	return data.Amount > 0 && (!e.HasPast || data.Covers >= policy.EnoughPast)
+}
+
+// heapIsUnknown is true for a JVM that has served users, and may need the heap that it has.
+func (e *Evidence) heapIsUnknown(l trial.Limit) bool {
+	served := e.HasPast || e.Most(l, trial.LiveUsage).Amount > 0 || e.peak(l).Amount > 0
+	return served && e.heapShrinks(l.Container) && !e.heapIsMeasured(l)
+}

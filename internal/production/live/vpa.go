@@ -1,0 +1,44 @@
+package live
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// VPA is the recommendation of one.
+type VPA struct {
+	Name string
+	// Age is for how long it has watched; 0: not known.
+	Age time.Duration
+	// Targets are the memory of each container, before the VPA's own bounds.
+	Targets map[string]int64
+}
+
+const (
+	// A VPA's target is the 90th percentile of all Pods' daily peaks times vpaMargin. Those peaks are samples.
+	vpaMargin = 1.15
+	// leastVPATarget is for a whole Pod.
+	leastVPATarget = 250 << 20
+	// From manyPods on, that percentile leaves out the one Pod that runs the nightly task.
+	manyPods = 10
+)
+
+// AddVPA comes after the other sources. At its least target a VPA says only that the peak was lower, which helps if
+// nothing else does.
+func (e *Evidence) AddVPA(vpa VPA) {
+	for _, container := range slices.Sorted(maps.Keys(vpa.Targets)) {
+		l, target := trial.Limit{Container: container, Resource: trial.Memory}, vpa.Targets[container]
+		if target == 0 || target <= leastVPATarget/int64(len(vpa.Targets)) && !e.PastIsUnknown(l) {
+			continue
+		}
+		use := trial.LiveUse{Limit: l, Kind: trial.LiveSampled, Amount: int64(float64(target) / vpaMargin)}
+		use.Source = "a Pod of VPA " + vpa.Name
+		if e.Goal.Pods < manyPods {
+			use.Covers = vpa.Age
+		}
+		e.Add(use)
+	}
+}
