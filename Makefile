@@ -40,10 +40,10 @@ IMAGE ?= ghcr.io/plimsoll/plimsoll:$(subst +,-,$(VERSION))
 BUILD = CGO_ENABLED=0 $(GO) build -trimpath -ldflags '-buildid= -s -w -X main.buildVersion=$(VERSION)'
 
 # These tests start the programs of `make build`; without the variables each test builds its own.
-kill check-noise check-versions restore e2e-v2 e2e-long oracle-pods hold days learned compare rollout: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
+kill check-noise check-versions restore e2e-v2 e2e-long oracle-pods hold days evidence learned compare rollout: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
 kill check-noise restore e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
 
-.PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-pods hold days learned compare rollout oracle-soak oracle-capacity full-node kill check-noise check-versions screenshots restore test-v2 oracle-v2
+.PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-pods hold days evidence learned compare rollout oracle-soak oracle-capacity full-node kill check-noise check-versions screenshots restore test-v2 oracle-v2
 .PHONY: site examples cluster cluster-down cluster-needs vm-needs e2e e2e-engine e2e-v2 e2e-kind e2e-long image image-push release release-tools release-dry-run clean
 
 help: ## print this list
@@ -137,8 +137,8 @@ loadtest-compare: ## the shop loaded by each of these programs for COMPARE (1m),
 	  $(GO) test -count=1 -v -run 'TestSameLoad|TestConnections' ./examples/shop -args -compare $(or $(COMPARE),1m)
 
 comma = ,
-# Three services are for make hold, and run here only if they are named.
-SWEPT = $(filter-out dotnet tomcat-g1-%,$(notdir $(patsubst %/,%,$(wildcard test/oracle/services/*/))))
+# Four services are for make hold and make evidence, and run here only if they are named.
+SWEPT = $(filter-out dotnet postgres tomcat-g1-%,$(notdir $(patsubst %/,%,$(wildcard test/oracle/services/*/))))
 # One service takes about ten minutes. What an earlier run has done is kept in .cache/oracle.
 oracle: build ## sixteen real services, or SERVICES=a,b: plimsoll tune, then a sweep for the least limits that pass; prints a table of all
 	@for name in $(or $(subst $(comma), ,$(SERVICES)),$(SWEPT)); do \
@@ -168,6 +168,13 @@ days: build ## five services, or SERVICES=a,b, live through a day that tune neve
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs $(if $(VM),vm-needs); fi
 	@$(call install,httpbin radicale webdis pushgateway caddy)
 	$(GO) test -count=1 -v -timeout 3h -parallel 5 -run TestDays ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/days' -services='$(SERVICES)' -day=11m $(if $(VM),-vm)
+
+# What has passed is kept in .cache/oracle/evidence.
+evidence: build ## a full heap keeps its size, one with garbage shrinks, and page cache raises nothing; DAYS=5,garbage,cache. 25 minutes
+	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
+	@$(call install,tomcat-g1-17 postgres)
+	$(GO) test -count=1 -v -timeout 3h -parallel 3 -run TestEvidence ./test/oracle/pods \
+	  -args -state='$(CURDIR)/.cache/oracle/evidence' -evidence -days='$(DAYS)'
 
 learned: build ## three services under a mixed load are tuned without --path: from logs, from /metrics and from a Prometheus; 20 minutes
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi

@@ -55,8 +55,7 @@ var hardDays = []hardDay{
 	{id: "3", round: 4, title: "a release that needs more memory", service: service{name: "radicale", rate: 5}, path: "/.web/", before: ownersValues(50, 0),
 		env: `{name: WORKERS, value: "3"}`, release: `{name: WORKERS, value: "12"}`},
 	{id: "4", round: 5, title: "a history under a CPU limit that throttled", service: service{name: "httpbin", rate: 40}, path: "/gzip", before: ownersValues(50, 50), throttled: true},
-	{id: "5", round: 6, title: "a JVM whose heap is a share of its limit", service: service{name: "tomcat-g1-17", rate: 60}, path: "/examples/jsp/jsp2/el/basic-arithmetic.jsp",
-		before: ownersValues(100, 0), env: `{name: SESSION_MINUTES, value: "2"}`},
+	tomcatWithDocuments,
 	{id: "6", round: 5, title: "a large request between two scrapes", service: service{name: "httpbin", rate: 5}, path: "/get", before: ownersValues(50, 0),
 		event: func(_ *proof, v visitor, _ bool) {
 			v.send(http.MethodPost, "/post", strings.Repeat("an upload ", 6_000_000))
@@ -77,6 +76,37 @@ var hardDays = []hardDay{
 			}
 		}},
 }
+
+// tomcatWithDocuments has users who keep documents in their sessions, which live for 30 minutes. They fill its heap.
+var tomcatWithDocuments = hardDay{
+	id: "5", round: 6, title: "a JVM whose users fill its heap", before: ownersValues(100, 0),
+	service: service{name: "tomcat-g1-17", rate: 20}, path: "/examples/servlets/servlet/HelloWorldExample",
+	event: func(_ *proof, v visitor, today bool) {
+		documents := documentsOfADay / 3
+		if today {
+			documents = documentsOfADay
+		}
+		sendDocuments(v, documents, true)
+	},
+}
+
+// documentsOfADay take 480Mi of a heap of 768Mi.
+const documentsOfADay = 2460
+
+// sendDocuments posts 200Ki for each, without a cookie. Tomcat's example keeps those that have a name in a new session.
+func sendDocuments(v visitor, documents int, kept bool) {
+	form := "datavalue=" + strings.Repeat("word", 50<<10)
+	if kept {
+		form += "&dataname=document"
+	}
+	v.contentType = "application/x-www-form-urlencoded"
+	for sent := 0; sent < documents && len(v.failures) < mostFailures; sent++ {
+		v.send(http.MethodPost, "/examples/servlets/servlet/SessionExample", form)
+	}
+}
+
+// mostFailures end the documents: a JVM without room takes seconds for each.
+const mostFailures = 20
 
 // headrooms of the CPU request are tried on the ordinary day, until one holds.
 var headrooms = []float64{0, 0.05, 0.1, 0.2}

@@ -189,6 +189,8 @@ type visitor struct {
 	ctx      context.Context
 	url      string
 	failures chan error
+	// contentType is that of the bodies; "": none is named.
+	contentType string
 }
 
 func (v visitor) send(method, path, body string) {
@@ -196,6 +198,9 @@ func (v visitor) send(method, path, body string) {
 	defer cancel()
 	var reply *http.Response
 	call, err := http.NewRequestWithContext(ctx, method, v.url+path, strings.NewReader(body))
+	if err == nil && v.contentType != "" {
+		call.Header.Set("Content-Type", v.contentType)
+	}
 	if err == nil {
 		call.Header["Idempotency-Key"] = nil            // so that it is sent again if the server has just closed an idle connection
 		defer http.DefaultClient.CloseIdleConnections() // not by a header, with which Webdis never answers a PUT

@@ -1,0 +1,4 @@
+#!/bin/sh
+set -eu
+test/oracle/services/quiet-install.sh pg_ctlcluster postgresql
+test/need.sh busybox busybox
