@@ -250,6 +250,8 @@ func sent(file scenarios.File) string {
 	names := lists.Map(file.Traffic.Hits, func(h scenarios.Hit) string { return reports.Clean(h.Route()) })
 	if most := 3; file.Traffic.Learned { // each gets a line of its own
 		names = []string{"these requests of the live Pods"}
+	} else if command := file.Traffic.Command; len(command) > 0 { // its arguments may hold secrets
+		names = []string{"the requests of " + reports.Clean(command[0])}
 	} else if len(names) > most {
 		names = append(names[:most], fmt.Sprintf("%d more", len(names)-most))
 	}

@@ -85,6 +85,9 @@ func Hits(ctx context.Context, load LoadFunc, traffic scenarios.Traffic, address
 		return errors.New(trial.Interruption(ctx))
 	case err != nil:
 		return err
+	case len(traffic.Command) > 0 && len(result.Invalid) == 0:
+		say(traffic.Command[0] + " is found") // it sends nothing before its first load
+		return nil
 	case len(result.Answers) == 0:
 		return fmt.Errorf("the requests got no answers: %s", strings.Join(result.Invalid, "; "))
 	}
