@@ -71,8 +71,7 @@ const (
 	// beginAhead is the time in which all Pods get to know when to begin: a kubelet takes 1 to 2 seconds.
 	beginAhead = 4 * time.Second
 	// clockMoved is how much the offset of a clock may seem to change during a load.
-	clockMoved    = 100 * time.Millisecond
-	largestSecret = 1 << 20 // of the API server
+	clockMoved = 100 * time.Millisecond
 )
 
 // Run returns the result with times by this machine's clock, also if ctx is cancelled. A Pod that never starts is an
@@ -150,13 +149,9 @@ func tooSmall(r loadgen.Result) bool {
 
 // load is Run for one Pod.
 func (j *sender) load(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
-	content, err := wire.EncodePlan(plan, j.Version)
+	content, err := encodeForSecret(plan, j.Version)
 	if err != nil {
 		return loadgen.Result{}, err
-	}
-	if len(content) > largestSecret {
-		return loadgen.Result{}, fmt.Errorf("the requests with their data rows take %d bytes compressed, and a Pod can get %d: use fewer rows, or --load-from here",
-			len(content), largestSecret)
 	}
 	used := j.pod != nil
 	result, taken, err := j.run(ctx, plan, content)

@@ -59,6 +59,9 @@ func (c connection) openSubject(ctx context.Context, file scenarios.File) (i ins
 	}
 	i.connection, i.traits = c, i.subject.traits()
 	i.route = c.Load.Route(i.hasURL, c.client.Inside())
+	if err := i.route.Carries(file.Traffic); err != nil {
+		return i, err
+	}
 	if i.counters, err = counters.Choose(ctx, counters.Config{Source: c.askedCounters(), NoSidecar: i.noSidecar, Client: c.client, Namespace: c.namespace,
 		Image: c.image(), Template: c.template, Prometheus: c.Prometheus, InsecureTLS: c.KubeletInsecureTLS, DryRun: c.DryRun, Notice: c.Tell.Notice}); err != nil {
 		return i, err

@@ -59,6 +59,14 @@ func (c Config) Route(hasURL, inside bool) Route {
 	return Route{FromPods: c.From != Here && !inside}
 }
 
+// Carries refuses traffic that no trial could send by this route.
+func (r Route) Carries(traffic scenarios.Traffic) error {
+	if !r.FromPods {
+		return nil
+	}
+	return fault.BadInput(agent.FitsALoadPod(traffic))
+}
+
 // Generator sends one load after the other.
 type Generator interface {
 	// Expire makes the cluster remove the generator's Pods if the run dies, as far as they are outside of the namespace home.
