@@ -106,6 +106,10 @@ func (c Config) ContextFlags(namespace string) string {
 // Flags are those with which a printed command runs as this one did. Each begins with a space.
 func (c Config) Flags(namespace string) string {
 	text := c.ContextFlags(namespace) + shell.Flag("--pod-template", c.PodTemplate) + shell.Flag("--image", c.Image)
+	text += shell.Flag("--load-namespace", c.Load.Namespace) + shell.Flag("--as", *c.kubectl().Impersonate)
+	for _, group := range *c.kubectl().ImpersonateGroup {
+		text += shell.Flag("--as-group", group)
+	}
 	for _, key := range slices.Sorted(maps.Keys(c.NodeSelector)) {
 		text += shell.Flag("--node-selector", key+"="+c.NodeSelector[key])
 	}
