@@ -24,6 +24,28 @@ func liveUsage(trials []trial.Trial) map[trial.Limit]float64 {
 	return nil
 }
 
+// keptRequests are those that the test was not allowed to lower, because it may be far lighter than production.
+func keptRequests(result trial.Result) (kept []trial.Limit) {
+	isToday := func(f trial.Floor) bool { return f.Source == trial.FromToday }
+	for _, e := range result.Evidence {
+		floors := e.RequestFloors
+		if len(floors) == 1 && floors[0].Source == trial.FromLimit {
+			floors = e.Floors
+		}
+		if slices.ContainsFunc(floors, isToday) {
+			kept = append(kept, e.Limit)
+		}
+	}
+	return kept
+}
+
+// keeps is true if the metric counts such a request.
+func (m *Measured) keeps(by Metric) bool {
+	return m != nil && slices.ContainsFunc(m.kept, func(l trial.Limit) bool {
+		return l.Resource == by.Resource && by.counts(l.Container)
+	})
+}
+
 // inProduction is what the containers that a metric counts use in a live Pod, in millicores or bytes. It is 0 unless
 // one of them uses more there than in the test: then the requests follow production, and so must the HPA.
 func (m *Measured) inProduction(by Metric) float64 {
@@ -53,9 +75,14 @@ func (m *Measured) inProduction(by Metric) float64 {
 // average value, as m has. It is 0 if production's usage does not count.
 //
 // The live Pods show that they carry this usage. Nothing shows that for more, so the HPA never acts later than today.
+// If the test may not lower a request, it may not make the HPA act earlier either.
 func (v view) targetForProduction(h HPA, m Metric) int64 {
 	used := v.measured.inProduction(m)
-	if today := v.before.point(m); today > 0 {
+	switch today := v.before.point(m); {
+	case today == 0:
+	case v.measured.keeps(m):
+		used = today
+	default:
 		used = min(used, today)
 	}
 	request, limit, _ := v.after.counted(m)

@@ -65,6 +65,17 @@ func TestAnHPAThatIsBehindActsNoLaterThanToday(t *testing.T) {
 	}
 }
 
+func TestATestThatMayNotLowerTheRequestLeavesTheTarget(t *testing.T) {
+	s, m := app().limits(1000, 0, 256*mi, 256*mi).hpa(trial.CPU, 70), lighterTest(45, 150, 0)
+	m.Settings[0].CPURequest = 1000
+	cpu := trial.Limit{Container: "app", Resource: trial.CPU}
+	kept := trial.Evidence{Limit: cpu, RequestFloors: []trial.Floor{{Source: trial.FromToday, Amount: 1000}}}
+	m.kept = keptRequests(trial.Result{Evidence: []trial.Evidence{kept}})
+	if target := fittedTarget(s, m); target != 70 {
+		t.Errorf("a target of %d%%", target)
+	}
+}
+
 func TestAMemoryTargetFollowsProduction(t *testing.T) {
 	s := app().limits(500, 500, 1024*mi, 1024*mi).hpa(trial.Memory, 80)
 	m := derived(500, 500, 700*mi, 1024*mi)

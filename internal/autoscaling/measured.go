@@ -44,6 +44,8 @@ type Measured struct {
 	// live is the usage of a live Pod. searched are the limits that were derived; nil: all of Settings.
 	live     map[trial.Limit]float64
 	searched []trial.Limit
+	// kept are the requests that stay for lack of evidence.
+	kept []trial.Limit
 	// Rise is the steepest planned rise, over all replicas.
 	Rise  float64 `json:"rise_hits_per_second_per_second"`
 	Loads Loads   `json:"loads"`
@@ -91,7 +93,7 @@ func FromTrials(f scenarios.File, trials []trial.Trial, result trial.Result) *Me
 	if result.Replicas > 0 {
 		m.Replicas, m.all = result.Replicas, true
 	} else { // with other replicas, a Pod would have another load than it has today
-		m.live = liveUsage(trials)
+		m.live, m.kept = liveUsage(trials), keptRequests(result)
 	}
 	for _, e := range result.Evidence {
 		m.searched = append(m.searched, e.Limit)
