@@ -107,7 +107,8 @@ func (c HeapChange) Lowered() bool {
 
 // Blamed is true if undoing the change may help. It can't if the old Pods had the same errors, and no more memory.
 func (c HeapChange) Blamed() bool {
-	isNew := func(e HeapError) bool { return c.linesBefore(e) == 0 }
+	_, known := c.LogBefore.Lines()
+	isNew := func(e HeapError) bool { return known && c.linesBefore(e) == 0 }
 	return c.Lowered() || slices.ContainsFunc(c.LogAfter.Errors, isNew)
 }
 
