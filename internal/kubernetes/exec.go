@@ -13,7 +13,7 @@ import (
 )
 
 // mostOutput of a command is kept.
-const mostOutput = 2 << 20
+const mostOutput = 16 << 20
 
 // Exec returns what a command in a container prints, whatever its exit code is.
 func (c *Client) Exec(ctx context.Context, pod *core.Pod, container string, command ...string) (string, error) {

@@ -1,6 +1,7 @@
 package process
 
 import (
+	"os"
 	"path/filepath"
 	"testing"
 	"time"
@@ -20,6 +21,11 @@ func TestTheCountersOfARunningJVMCoverItsLiveData(t *testing.T) {
 				h := awaitCollection(t, files[0])
 				if h.Data < int64(40*mib) || h.Size < int64(380*mib) || h.Size > int64(401*mib) {
 					t.Errorf("%dMi of data in a heap of %dMi", h.Data>>20, h.Size>>20)
+				}
+				// It has touched its young generation and its data, and little more of the 400Mi.
+				smaps, err := os.ReadFile("/proc/" + r.pid + "/smaps")
+				if used := h.Without(Untouched(string(smaps))).Size; err != nil || used < int64(40*mib) || used > int64(300*mib) {
+					t.Errorf("%dMi of the heap count as used: %v", used>>20, err)
 				}
 				if stale, _ := HeapIn(content(files[0]), time.Now().Add(24*time.Hour)); stale.Data != stale.Size {
 					t.Errorf("after a day without a collection, %dMi of %dMi count", stale.Data>>20, stale.Size>>20)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/production/live"
@@ -30,8 +31,10 @@ func (m Metrics) Peaks(ctx context.Context, w Workload, now time.Time) (all []tr
 		{trial.LiveSampled, "max_over_time(container_memory_working_set_bytes{%s}[1h])"},
 		{trial.LivePeak, "max_over_time(container_memory_max_usage_bytes{%s}[1h])"}, // 0 without the kernel's peak
 		{trial.LiveKilled, killsQuery},
+		{live.WithoutCache, "max_over_time(container_memory_rss{%[1]s}[1h])" +
+			" + max_over_time(container_memory_mapped_file{%[1]s}[1h])"},
 	} {
-		found, err := m.mostByContainer(ctx, fmt.Sprintf(q.query, w.containers()), now, time.Hour)
+		found, err := m.mostByContainer(ctx, fmt.Sprintf(q.query, w.containers()), now)
 		if err != nil {
 			return nil, err
 		}
@@ -43,22 +46,21 @@ func (m Metrics) Peaks(ctx context.Context, w Workload, now time.Time) (all []tr
 	return all, nil
 }
 
-// liveDataStep is the time within which a heap's lowest use counts as its live data.
-const liveDataStep = 15 * time.Minute
-
 // Heaps are those of the JVMs that export their pools as Micrometer, OpenTelemetry and Prometheus's client do. The
-// live data is the highest of a heap's low points in the last two weeks.
+// live data is the most that the pools beside eden held in the last two weeks.
 func (m Metrics) Heaps(ctx context.Context, w Workload, now time.Time) (all []live.Heap, err error) {
-	data, err := m.mostByContainer(ctx, w.heapQuery("min_over_time", "used"), now, liveDataStep)
+	const withoutEden = `,id!~".*Eden.*",pool!~".*Eden.*",jvm_memory_pool_name!~".*Eden.*"`
+	data, err := m.mostByContainer(ctx, w.heapQuery("used", withoutEden), now)
 	if err != nil || len(data) == 0 {
 		return nil, err
 	}
-	sizes, err := m.mostByContainer(ctx, w.heapQuery("max_over_time", "committed"), now, liveDataStep)
+	sizes, err := m.mostByContainer(ctx, w.heapQuery("committed", ""), now)
 	for _, d := range data {
 		for _, size := range sizes {
-			if size.Container == d.Container && d.Covers >= liveDataStep {
+			if size.Container == d.Container {
 				all = append(all, live.Heap{
-					Container: d.Container, Source: d.Source, Covers: d.Covers, Data: d.Amount, Size: size.Amount,
+					Container: d.Container, Source: d.Source, Covers: d.Covers, Recorded: true,
+					Data: d.Amount, Size: size.Amount,
 				})
 			}
 		}
@@ -66,19 +68,27 @@ func (m Metrics) Heaps(ctx context.Context, w Workload, now time.Time) (all []li
 	return all, err
 }
 
-// heapQuery adds up the pools of each JVM. Two jobs may scrape one Pod, so each has a sum of its own.
-func (w Workload) heapQuery(overTime, measure string) string {
-	sum := func(metric, heap string) string {
-		return fmt.Sprintf(`sum by (job,instance,pod,container) (%s(%s{%s,%s="heap"}[%s]))`,
-			overTime, metric, w.Pods(), heap, prometheus.Range(liveDataStep))
+// heapQuery adds up the pools of each JVM before it takes the hour's largest value, because G1 moves memory between
+// them. Two jobs may scrape one Pod, so each has a sum of its own. The first metric that a JVM has counts.
+func (w Workload) heapQuery(measure, pools string) string {
+	// Prometheus's client gives its pools no area, so their names have to tell.
+	const ofHeap = `pool=~".*(Eden|Survivor|Old|Tenured|ZHeap|Young|Shenandoah).*"`
+	var sums []string
+	for _, series := range [][2]string{
+		{"jvm_memory_pool_" + measure + "_bytes", ofHeap},
+		{"jvm_memory_pool_bytes_" + measure, ofHeap},
+		{"jvm_memory_" + measure + "_bytes", `area="heap"`},
+		{"jvm_memory_" + measure + "_bytes", `jvm_memory_type="heap"`},
+	} {
+		sums = append(sums, fmt.Sprintf("sum by (job,instance,pod,container) (%s{%s,%s%s})",
+			series[0], w.Pods(), series[1], pools))
 	}
-	return sum("jvm_memory_"+measure+"_bytes", "area") +
-		" or " + sum("jvm_memory_"+measure+"_bytes", "jvm_memory_type") +
-		" or " + sum("jvm_memory_bytes_"+measure, "area")
+	return "max_over_time((" + strings.Join(sums, " or ") + ")[1h:1m])"
 }
 
 // mostByContainer has the largest value of the last two weeks, and for how long there were values.
-func (m Metrics) mostByContainer(ctx context.Context, query string, now time.Time, step time.Duration) ([]trial.LiveUse, error) {
+func (m Metrics) mostByContainer(ctx context.Context, query string, now time.Time) ([]trial.LiveUse, error) {
+	const step = time.Hour
 	span := prometheus.Span{From: now.Add(-lookBack), To: now, Step: step}
 	found, err := m.Prometheus.History()(ctx, "max by (container) ("+query+")", span)
 	if err != nil {

@@ -52,9 +52,9 @@ func TestPeaks(t *testing.T) {
 // Each JVM has 60Mi in its old generation, and an eden that fills to 400Mi every five minutes.
 func TestHeaps(t *testing.T) {
 	end := time.Now().Truncate(time.Minute)
-	jvm := func(name, used, committed, labels string) pod {
+	jvm := func(name, used, committed, poolLabel, more string) pod {
 		series := func(metric, pool string) string {
-			return metric + `{namespace="shop",pod=%q,pool="` + pool + `",` + labels + "}"
+			return metric + `{namespace="shop",pod=%q,` + poolLabel + `="` + pool + `"` + more + "}"
 		}
 		always := func(mib float64) func(time.Duration) float64 {
 			return func(time.Duration) float64 { return mib * (1 << 20) }
@@ -62,15 +62,16 @@ func TestHeaps(t *testing.T) {
 		eden := func(ago time.Duration) float64 { return float64(int(ago.Minutes())%5) * (100 << 20) }
 		return pod{name: name + "-7d9f8b6c5d-x2x4z", image: "web:1", from: 26 * time.Hour, rate: always(0),
 			gauges: map[string]func(time.Duration) float64{
-				series(used, "old"): always(60), series(used, "eden"): eden,
-				series(committed, "old"): always(200), series(committed, "eden"): always(400),
+				series(used, "G1 Old Gen"): always(60), series(used, "G1 Eden Space"): eden,
+				series(committed, "G1 Old Gen"): always(200), series(committed, "G1 Eden Space"): always(400),
 			}}
 	}
+	const used, committed = "jvm_memory_used_bytes", "jvm_memory_committed_bytes"
 	m := serve(t, end, time.Minute,
-		jvm("micrometer", "jvm_memory_used_bytes", "jvm_memory_committed_bytes", `area="heap",container="app"`),
-		jvm("otel", "jvm_memory_used_bytes", "jvm_memory_committed_bytes", `jvm_memory_type="heap"`),
-		jvm("client", "jvm_memory_bytes_used", "jvm_memory_bytes_committed", `area="heap"`),
-		jvm("nonheap", "jvm_memory_used_bytes", "jvm_memory_committed_bytes", `area="nonheap"`))
+		jvm("micrometer", used, committed, "id", `,area="heap",container="app"`),
+		jvm("otel", used, committed, "jvm_memory_pool_name", `,jvm_memory_type="heap"`),
+		jvm("client", "jvm_memory_pool_bytes_used", "jvm_memory_pool_bytes_committed", "pool", ""),
+		jvm("nonheap", used, committed, "id", `,area="nonheap"`))
 	for name, count := range map[string]int{"micrometer": 1, "otel": 1, "client": 1, "nonheap": 0} {
 		all, err := m.Heaps(t.Context(), Workload{Namespace: "shop", Kind: "Deployment", Name: name}, end)
 		if err != nil || len(all) != count {

@@ -39,8 +39,12 @@ type Evidence struct {
 	harms []trial.LiveUse
 	// workingSets and unreclaimable have the busiest Pod of each reading: of the metrics API, and of the kernel.
 	workingSets, unreclaimable usages
-	// cacheInPeak is the least of any Pod in the last reading of the kernel.
-	cacheInPeak map[trial.Limit]int64
+	// lastOfKernel is its newest reading.
+	lastOfKernel []trial.LiveUse
+	// heapIsRecorded: a history of a day has shown a JVM's heap.
+	heapIsRecorded bool
+	// tested is the working set of each container in its first trial.
+	tested map[string]int64
 	// recorded is the usage in Prometheus.
 	recorded []trial.LiveUse
 	// unsized says, by container, which setting of a cache could not be read.
@@ -61,6 +65,7 @@ type heap struct {
 func New(w Workload) *Evidence {
 	e := &Evidence{Workload: w, workingSets: usages{}, unreclaimable: usages{}}
 	e.unsized, e.heaps = map[string]string{}, map[string]heap{}
+	e.tested = map[string]int64{}
 	for _, h := range w.Goal.Heaps {
 		e.heaps[h.Container] = heap{ceiling: &h}
 	}
@@ -88,24 +93,18 @@ func (e *Evidence) AddMetrics(seen []trial.LiveUse, err error) {
 	e.noMetrics = cmp.Or(e.noMetrics, err)
 }
 
-// These are kinds of the kernel's readings, and no facts.
+// These are kinds of readings, and no facts.
 const (
 	// CacheInPeak is the page cache that a container's peak includes. It is 0 if the container has reached its limit:
 	// a spike may then have pushed the cache out.
 	CacheInPeak trial.LiveKind = "cache in peak"
-	// CacheInWorkingSet is the page cache that its working set includes.
-	CacheInWorkingSet trial.LiveKind = "cache in working set"
+	// WithoutCache is the most memory in a history that could not be reclaimed.
+	WithoutCache trial.LiveKind = "without cache"
 )
 
 // AddKernel takes one reading of the live containers' cgroups. Their usage is the memory that can't be reclaimed.
 func (e *Evidence) AddKernel(seen []trial.LiveUse, err error) {
-	e.cacheInPeak = map[trial.Limit]int64{}
-	for _, use := range seen {
-		least, known := e.cacheInPeak[use.Limit]
-		if use.Kind == CacheInPeak && (!known || use.Amount < least) {
-			e.cacheInPeak[use.Limit] = use.Amount
-		}
-	}
+	e.lastOfKernel = seen
 	e.Add(seen...)
 	e.unreclaimable.add(seen)
 	e.noKernel = cmp.Or(e.noKernel, err)
@@ -140,6 +139,11 @@ func (e *Evidence) AddTrial(o trial.Observation) {
 		}
 		if p.Heap != nil || !e.heaps[p.Container].running {
 			e.heaps[p.Container] = heap{ceiling: p.Heap, running: p.Heap != nil}
+		}
+	}
+	for _, c := range o.Containers {
+		if c.WorkingSet != nil && e.tested[c.Container] == 0 {
+			e.tested[c.Container] = int64(*c.WorkingSet)
 		}
 	}
 	for _, container := range o.JVMs {

@@ -56,7 +56,7 @@ func vpa(target int64, age time.Duration) step {
 
 func counters(data, size int64, age time.Duration) step {
 	return func(e *Evidence) {
-		e.AddHeaps([]Heap{{Container: "app", Data: data * mib, Size: size * mib, Covers: age}}, nil)
+		e.AddHeaps([]Heap{{Container: "app", Data: data * mib, Size: size * mib, Covers: age, Source: "it"}}, nil)
 	}
 }
 
@@ -64,6 +64,14 @@ func runs(h trial.Heap) step {
 	return func(e *Evidence) {
 		e.AddTrial(trial.Observation{Programs: []trial.Program{{Container: "app", Heap: &h}}})
 	}
+}
+
+func recorded(workingSet int64) step {
+	return func(e *Evidence) { e.AddRecordedUsage(memory(trial.LiveUsage, workingSet, week)) }
+}
+
+func copyHeld(amount float64) step {
+	return func(e *Evidence) { e.AddTrial(soakThatUsed(1, amount*mib)[0].Observation) }
 }
 
 func old(e *Evidence)       { e.HasPast = true }
@@ -133,6 +141,9 @@ func TestWhatProductionTellsThePolicy(t *testing.T) {
 		"page cache": {[]step{metrics(70, 994, week), kernel(memory(trial.LiveUsage, 80, week))},
 			facts{"cpu usage": 70, "usage": 80, "held": 994}, nil},
 
+		"page cache in a history": {[]step{calm, recorded(994), known(memory(WithoutCache, 80, week))},
+			usual.with(facts{"usage": 80}), nil},
+
 		"a peak of a week": {[]step{old, calm, peak(158, week)}, usual.with(facts{"peak": 158}), nil},
 		"young Pods": {[]step{old, metrics(70, 50, 2*time.Hour), peak(158, 2*time.Hour)},
 			usual.with(facts{"peak": 158, "unseen": 0}), []string{"peak of the last day"}},
@@ -168,7 +179,9 @@ func TestWhatProductionTellsThePolicy(t *testing.T) {
 		"an unmeasured JVM": {[]step{fullJVM, peak(820, week), runs(jvmHeap)},
 			full.with(facts{"unseen": 0, "unknown": 0}), []string{"keeps its size"}},
 		"a measured JVM": {[]step{old, fullJVM, peak(820, week), runs(jvmHeap), counters(40, 700, week)},
-			full.with(facts{"heap_data": 40, "heap_size": 700, "beside_heap": 120}), nil},
+			full.with(facts{"heap_data": 40, "heap_size": 700, "beside_heap": 120}), []string{"is small now"}},
+		"a heap that is larger than its container": {[]step{fullJVM, peak(820, week), runs(jvmHeap), counters(40, 3072, week)},
+			full.with(facts{"unseen": 0, "unknown": 0}), []string{"keeps its size"}},
 		"with files in its page cache": {[]step{fullJVM, runs(jvmHeap), withPageCache, counters(40, 700, week)},
 			full.with(facts{"peak": 920, "heap_data": 40, "heap_size": 700, "beside_heap": 120}), nil},
 		"a JVM that has not met yesterday's users": {
@@ -177,7 +190,9 @@ func TestWhatProductionTellsThePolicy(t *testing.T) {
 
 		"a CronJob that has not run": {[]step{cronJob}, facts{}, nil},
 		"a CronJob that has":         {[]step{cronJob, old}, unknown.with(facts{"unseen": 0}), []string{"real runs"}},
-		"whose peak is recorded":     {[]step{cronJob, old, known(memory(trial.LivePeak, 99, 0))}, facts{"peak": 99}, nil},
+		"of which a sample has the start": {[]step{cronJob, old, copyHeld(300), known(memory(trial.LiveSampled, 6, 0))},
+			unknown.with(facts{"unseen": 0, "sampled": 6}), []string{"real runs"}},
+		"whose peak is recorded": {[]step{cronJob, old, known(memory(trial.LivePeak, 99, 0))}, facts{"peak": 99}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			e := after(c.steps...)
@@ -208,6 +223,7 @@ func TestALimitThatProductionOutgrowsIsDoubted(t *testing.T) {
 		"below":                   {[]step{uses}, 480, false},
 		"a late peak":             {[]step{uses, peak(600, week)}, 480, true},
 		"a late peak of Node.js":  {[]step{uses, node, peak(900, week)}, 800, true},
+		"Node.js grew a little":   {[]step{uses, node, peak(402, week)}, 764, false},
 		"the garbage of a JVM":    {[]step{uses, runs(jvmHeap), peak(900, week), counters(40, 768, week)}, 600, false},
 		"its late data":           {[]step{uses, runs(jvmHeap), peak(900, week), counters(300, 768, week)}, 600, true},
 		"a late kill":             {[]step{uses, known(harm(trial.LiveKilled, 1024, 0))}, 1024, true},

@@ -1,6 +1,7 @@
 package live
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
@@ -72,7 +73,7 @@ func (e *Evidence) Usage(l trial.Limit) trial.LiveUse {
 	}
 	for _, past := range e.recorded {
 		if past.Limit == l {
-			past.Amount -= e.Most(l, CacheInWorkingSet).Amount
+			past.Amount = min(past.Amount, cmp.Or(e.Most(l, WithoutCache).Amount, past.Amount))
 			use = larger(use, past)
 		}
 	}
@@ -96,9 +97,13 @@ func (e *Evidence) peak(l trial.Limit) trial.LiveUse {
 	return larger(e.Most(l, trial.LivePeak), e.Most(l, trial.LiveSampled))
 }
 
-// isLongEnough: the source has watched for a day. For a Job, one run is enough.
+// isLongEnough: the source has watched for a day. For a Job, one run is enough. But a figure far below the copy's
+// has caught only the start of a run.
 func (e *Evidence) isLongEnough(peak trial.LiveUse) bool {
-	return peak.Covers >= policy.EnoughPast || peak.Amount > 0 && e.Goal.Job != nil
+	if e.Goal.Job != nil {
+		return peak.Amount > 0 && 2*peak.Amount >= e.tested[peak.Container]
+	}
+	return peak.Covers >= policy.EnoughPast
 }
 
 // PastIsUnknown is true if the workload has a past, and no source shows its memory in it.

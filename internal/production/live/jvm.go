@@ -16,8 +16,10 @@ type Heap struct {
 	// Source is where it was read, like "live Pod web-1". Covers is for how long that has run, or was recorded.
 	Source string
 	Covers time.Duration
-	// Data is the most bytes that can be live. Size is what the JVM has taken from the system for its heap.
+	// Data is the most bytes that can be live. Size is the memory that the heap takes.
 	Data, Size int64
+	// Recorded: it is the most of a history, and not one instant.
+	Recorded bool
 }
 
 // ShrinkingHeaps are the containers with a JVM whose heap gets smaller with its limit, if that limit is tuned.
@@ -43,10 +45,12 @@ func (e *Evidence) AddHeaps(heaps []Heap, err error) {
 		l := e.memoryOf(h)
 		e.keepLargest(trial.LiveUse{Limit: l, Kind: trial.LiveHeapData, Amount: h.Data, Source: h.Source, Covers: h.Covers})
 		e.keepLargest(trial.LiveUse{Limit: l, Kind: trial.LiveHeapSize, Amount: h.Size})
+		e.keepLargest(e.besideHeapOf(l, h))
+		e.heapIsRecorded = e.heapIsRecorded || h.Recorded && h.Covers >= policy.EnoughPast
 	}
 	for _, l := range e.Goal.Limits {
 		if e.Most(l.Limit, trial.LiveHeapSize).Amount > 0 {
-			e.setBesideHeap(l.Limit)
+			e.keepLargest(e.besideLargestHeap(l.Limit))
 		}
 	}
 }
@@ -61,30 +65,51 @@ func (e *Evidence) memoryOf(h Heap) trial.Limit {
 	return trial.Limit{Container: h.Container, Resource: trial.Memory}
 }
 
-// setBesideHeap leaves out the page cache. A heap that takes 75% would make each byte of it cost five of the limit.
-func (e *Evidence) setBesideHeap(l trial.Limit) {
+// besideHeapOf is what the kernel has just shown of the same Pod, without the heap and the page cache. A heap that
+// takes 75% would make each byte of that cache cost five of the limit.
+func (e *Evidence) besideHeapOf(l trial.Limit, h Heap) trial.LiveUse {
+	own := map[trial.LiveKind]int64{}
+	for _, use := range e.lastOfKernel {
+		if use.Limit == l && use.Source == h.Source {
+			own[use.Kind] = use.Amount
+		}
+	}
+	held := max(own[trial.LivePeak]-own[CacheInPeak], own[trial.LiveUsage])
+	return besideHeap(l, held-h.Size, h.Source)
+}
+
+// besideLargestHeap is for the sources that do not tell Pods apart, and for Pods that are gone.
+func (e *Evidence) besideLargestHeap(l trial.Limit) trial.LiveUse {
 	var most trial.LiveUse
 	for _, use := range slices.Concat(e.largest, e.recorded) {
 		if use.Limit == l && policy.IsUsed(use.Kind) {
 			most = larger(most, use)
 		}
 	}
-	e.largest = slices.DeleteFunc(e.largest, func(u trial.LiveUse) bool {
-		return u.Limit == l && u.Kind == trial.LiveBesideHeap
-	})
-	if most.Amount == 0 {
-		return
+	var pageCache int64
+	for _, use := range e.lastOfKernel {
+		if use.Limit == l && use.Kind == CacheInPeak {
+			pageCache = max(pageCache, use.Amount)
+		}
 	}
-	held := max(most.Amount-e.cacheInPeak[l], e.unreclaimable.at(l, 1).Amount)
-	// A heap that the JVM has not yet touched is larger than the container. The test then shows what is beside it.
-	beside := max(held-e.Most(l, trial.LiveHeapSize).Amount, 1)
-	e.keepLargest(trial.LiveUse{Limit: l, Kind: trial.LiveBesideHeap, Amount: beside, Source: most.Source})
+	return besideHeap(l, most.Amount-pageCache-e.Most(l, trial.LiveHeapSize).Amount, most.Source)
+}
+
+// leastBesideHeap is less than any JVM holds. A smaller figure shows only that it has not touched all of its heap.
+const leastBesideHeap = 24 << 20
+
+func besideHeap(l trial.Limit, bytes int64, source string) trial.LiveUse {
+	if bytes < leastBesideHeap {
+		bytes = 0
+	}
+	return trial.LiveUse{Limit: l, Kind: trial.LiveBesideHeap, Amount: bytes, Source: source}
 }
 
 // heapIsMeasured needs a day of a workload that has one: the sessions of yesterday's users are not in a new Pod.
 func (e *Evidence) heapIsMeasured(l trial.Limit) bool {
 	data := e.Most(l, trial.LiveHeapData)
-	return data.Amount > 0 && (!e.HasPast || data.Covers >= policy.EnoughPast)
+	known := data.Amount > 0 && e.Most(l, trial.LiveBesideHeap).Amount > 0
+	return known && (!e.HasPast || data.Covers >= policy.EnoughPast)
 }
 
 // heapIsUnknown is true for a JVM that has served users, and may need the heap that it has.

@@ -101,9 +101,9 @@ func (s service) evidence(goal trial.Goal, age time.Duration) *Evidence {
 	if s.prometheus && s.hasPast {
 		cpu.Covers = week
 		e.AddRecordedUsage(cpu, reading(trial.LiveUsage, workingSet, week))
-		e.AddHistory([]trial.LiveUse{reading(trial.LiveSampled, workingSet, week)}, nil)
+		e.AddHistory([]trial.LiveUse{reading(trial.LiveSampled, workingSet, week), reading(WithoutCache, held, week)}, nil)
 	}
-	seen := []trial.LiveUse{reading(trial.LiveUsage, held, age), reading(CacheInWorkingSet, workingSet-held, age)}
+	seen := []trial.LiveUse{reading(trial.LiveUsage, held, age)}
 	switch {
 	case !s.cat:
 		e.AddKernel(nil, errors.New("no cat"))

@@ -38,7 +38,7 @@ func (e *Evidence) Review(t Tested) (r Review) {
 		if facts.TestIsLighter() && (l.Resource == trial.Memory || !t.Scaled) {
 			r.warn(e.lighterWarning(facts, t))
 		}
-		if why := e.unreadWarning(l, t.Values); why != "" && !unread[l.Container] {
+		if why := e.unreadWarning(l, t); why != "" && !unread[l.Container] {
 			unread[l.Container] = true
 			r.warn(why)
 		}
@@ -68,23 +68,30 @@ func (e *Evidence) lighterWarning(f policy.Facts, t Tested) string {
 		tested += " at " + units.Rate(f.Soak.Rate)
 		used += " at " + units.Rate(live.Rate)
 	}
-	return fmt.Sprintf("the test is lighter than production, so it does not lower the %s of %s: the soak used %s, and %s used %s. %s",
+	before, effect := e.Goal.Before, "so it does not lower the %s of %s"
+	if t.Values.Request(f.Limit) < before.Request(f.Limit) || t.Values.Limit(f.Limit) < before.Limit(f.Limit) {
+		effect = "so production's usage sets the %s of %s"
+	}
+	return fmt.Sprintf("the test is lighter than production, "+effect+": the soak used %s, and %s used %s. %s",
 		f.Resource.Name(), f.Container, tested, live.Source, used,
 		cmp.Or(t.Heavier, "Add the requests that production gets, or raise --rate"))
 }
 
 // unreadWarning is about the requests of a container whose usage is not known; "" if it is.
-func (e *Evidence) unreadWarning(l trial.Limit, values trial.Settings) string {
+func (e *Evidence) unreadWarning(l trial.Limit, t Tested) string {
 	if e.Ignored || !e.Deployed || e.Usage(l).Amount > 0 {
 		return ""
 	}
 	why := cmp.Or(e.noMetrics, errors.New("the metrics API has no usage of a live Pod that has finished its start"))
 	switch {
+	case t.Scaled:
+		return fmt.Sprintf("the values of %s were not compared with what the live Pods use now: %v. "+
+			"Compare them with your monitoring before you apply them", l.Container, why)
 	case e.whyRequestStays(l) != "":
 		return fmt.Sprintf("a request of %s is not lowered, because what the live Pods use is not known: %v. "+
 			"To lower it, %s; --ignore-production gives the values of the test alone",
 			l.Container, why, e.orPrometheus("let plimsoll read metrics-server"))
-	case values.Request(l) < e.Goal.Before.Request(l) && e.Most(l, trial.LiveUsage).Amount == 0:
+	case t.Values.Request(l) < e.Goal.Before.Request(l) && e.Most(l, trial.LiveUsage).Amount == 0:
 		return fmt.Sprintf("%s is less than a day old, so its test sizes it. What its live Pods use is not known: %v. "+
 			"If they serve users, compare the values with your monitoring", l.Container, why)
 	}
@@ -119,6 +126,9 @@ func (e *Evidence) limitWarning(l trial.Limit, limit int64) string {
 	case lowered && e.noHistory != nil:
 		return fmt.Sprintf("the memory limit of %s was not compared with the peaks in Prometheus: %v",
 			l.Container, e.noHistory)
+	case lowered && e.HasPast && e.heapShrinks(l.Container) && !e.heapIsRecorded:
+		return fmt.Sprintf("the heap of %s shrinks, because its live data is small now. If it holds far more at "+
+			"other times, tune at such a time, or give Prometheus its metrics (docs/runtimes.md)", l.Container)
 	case lowered && e.Most(l, trial.LiveSampled).Amount > 0 && !e.isLongEnough(e.Most(l, trial.LivePeak)):
 		return fmt.Sprintf("only samples show the past memory of %s, so its limit has a wider margin: %v. "+
 			"Watch for OOM kills after you apply it", l.Container, e.whyNoKernelPeak())
@@ -127,6 +137,9 @@ func (e *Evidence) limitWarning(l trial.Limit, limit int64) string {
 }
 
 func (e *Evidence) whyNoKernelPeak() error {
+	if e.Goal.Job != nil {
+		return errors.New("nothing has recorded the kernel's peak")
+	}
 	return cmp.Or(e.noKernel, errors.New("no live container has run for a day"))
 }
 
@@ -142,7 +155,7 @@ func (e *Evidence) unknownPastWarning(l trial.Limit) string {
 }
 
 func (e *Evidence) unknownHeapWarning(l trial.Limit) string {
-	why := cmp.Or(e.noCounters, e.noKernel, errors.New("no live JVM has run for a day"))
+	why := cmp.Or(e.noCounters, e.noKernel, errors.New("no live JVM has shown its heap for a day"))
 	return fmt.Sprintf("the heap of %s keeps its size, because its live data in production is not known: %v. "+
 		"To shrink it, %s (docs/runtimes.md); --ignore-production gives the value of the test alone", l.Container, why,
 		"let plimsoll read the JVM's counters in a Pod that is a day old, or its metrics in Prometheus")

@@ -60,7 +60,7 @@ func Size(g trial.Goal, f Facts) Sizes {
 		return Sizes{s.warmCPURequest(limit.Amount), limit, limit}
 	}
 	tested := s.testedCPU()
-	if NeedsQuota(g, f.Container) {
+	if NeedsQuota(g, f.Container) || s.staysWithoutCPULimit() {
 		return Sizes{tested, s.keptCPULimit(float64(tested.Amount)), tested}
 	}
 	return Sizes{s.sameAsLimit(tested.Amount, "the same as the limit"), tested, tested}
@@ -122,13 +122,18 @@ func (s sizing) memoryLimit() Value {
 	if s.Keep != "" {
 		l.exactly(trial.FromToday, s.goal.Before.Limit(s.Limit), "not lowered: %s", s.Keep)
 	}
-	most := s.Max
+	return l.largest(l.mostAllowed(), cutToBounds)
+}
+
+// mostAllowed is above the bounds if today's value is, and has to stay.
+func (l *floors) mostAllowed() int64 {
+	most := l.Max
 	for _, f := range l.all {
 		if f.Source == trial.FromToday {
 			most = max(most, f.Amount)
 		}
 	}
-	return l.largest(most, cutToBounds)
+	return most
 }
 
 func (l *floors) addConfigured() {
@@ -246,7 +251,7 @@ func (s sizing) testedCPU() Value {
 	if today := MostForJob(s.goal, s.Limit); today > 0 && today < l.top() && today <= s.Max {
 		return l.largest(today, "; cut to today's value, as the Job has no deadline")
 	}
-	return l.largest(s.Max, cutToBounds)
+	return l.largest(l.mostAllowed(), cutToBounds)
 }
 
 // StaysAsToday is true if a Job that needs more than tooLittle keeps its CPU request, whatever further runs show.

@@ -62,10 +62,12 @@ func TestTheLargestFloorWins(t *testing.T) {
 		"page cache raises nothing":  {Facts{Live: live(trial.LivePeak, 2048)}, 110, 2048, trial.FromToday},
 		"a kill at today's limit":    {Facts{Live: live(trial.LiveKilled, 2048)}, 110, 4096, trial.FromProduction},
 		"at a much lower limit":      {Facts{Live: live(trial.LiveKilled, 64)}, 110, 164, trial.FromProduction},
-		"which was raised since":     {Facts{Live: live(trial.LiveKilled, 1500)}, 110, 2048, trial.FromToday},
-		"the past is unknown":        {Facts{Live: live(trial.LiveUnseen, 0)}, 110, 2048, trial.FromToday},
-		"a cache":                    {Facts{Live: live(trial.LiveCache, 200)}, 220, 360, trial.FromConfigured}, // (200 + 100) × 1.2
-		"a tmpfs":                    {Facts{Live: live(trial.LiveTmpfs, 200)}, 110, 360, trial.FromConfigured},
+		"or resized in place": {Facts{Live: append(live(trial.LiveKilled, 64), live(trial.LiveLimit, 3000)...)},
+			110, 3000, trial.FromToday},
+		"which was raised since": {Facts{Live: live(trial.LiveKilled, 1500)}, 110, 2048, trial.FromToday},
+		"the past is unknown":    {Facts{Live: live(trial.LiveUnseen, 0)}, 110, 2048, trial.FromToday},
+		"a cache":                {Facts{Live: live(trial.LiveCache, 200)}, 220, 360, trial.FromConfigured}, // (200 + 100) × 1.2
+		"a tmpfs":                {Facts{Live: live(trial.LiveTmpfs, 200)}, 110, 360, trial.FromConfigured},
 
 		"a working set raises nothing": {Facts{Live: live(trial.LiveHeld, 1990)}, 110, 2048, trial.FromToday},
 		"samples get more room":        {Facts{Live: live(trial.LiveSampled, 300)}, 110, 450, trial.FromProduction},
@@ -241,6 +243,19 @@ func TestAJobThatDoesAPartOfTheWorkIsLighter(t *testing.T) {
 	for lastRun, lighter := range map[time.Duration]bool{12 * time.Second: false, 28 * time.Second: true} {
 		if why := LighterRun(trial.Goal{Job: &scenarios.Job{LastRun: lastRun}}, generous); (why != "") != lighter {
 			t.Errorf("after a real run of %v: %q", lastRun, why)
+		}
+	}
+}
+
+func TestUnknownUsageLowersNoCPULimit(t *testing.T) {
+	cpu := trial.Searched{Limit: trial.Limit{Container: "app", Resource: trial.CPU}, Min: 10, Max: 4000}
+	for _, limit := range []scenarios.MilliCPU{0, 500, 8000} { // none, within the bounds, and above them
+		goal := today()
+		goal.Limits, goal.Tuning.QoS = []trial.Searched{cpu}, scenarios.Burstable
+		goal.Before[0].CPULimit = limit
+		got := Size(goal, Facts{Searched: cpu, Need: Figure{Amount: 15, Trial: 1}, Live: live(trial.LiveUnknown, 0)})
+		if got.Limit.Amount != int64(limit) {
+			t.Errorf("today %v: %+v", limit, got)
 		}
 	}
 }

@@ -44,8 +44,8 @@ func (l *floors) addProductionToLimit() {
 			l.addKill(use)
 		case use.Kind == trial.LiveUnseen:
 			l.keepLimit("%s%s", use.Source, l.testAloneText())
-		case use.Kind == trial.LiveUnknown:
-			l.add(trial.FromProduction, float64(l.todaysRequest()), "not below today's request: %s", use.Source)
+		case use.Kind == trial.LiveUnknown && l.todaysRequest() > 0:
+			l.exactly(trial.FromProduction, l.todaysRequest(), "not below today's request: %s", use.Source)
 		}
 	}
 	if l.lowersNothing() {
@@ -75,6 +75,12 @@ func (l *floors) addProductionToRequest(limit int64) {
 	if l.lowersNothing() {
 		l.keepRequest(lighterTest)
 	}
+}
+
+// staysWithoutCPULimit is true for a container that has none, if nothing shows which one production could bear.
+func (s sizing) staysWithoutCPULimit() bool {
+	unknown := s.has(trial.LiveUnknown) || s.lowersNothing() || s.Keep != ""
+	return unknown && s.goal.Before.Limit(s.Limit) == 0 && !guaranteed(s.goal)
 }
 
 func (l *floors) addUsualUse(use trial.LiveUse, limit int64) {
@@ -128,10 +134,12 @@ func (l *floors) addKill(use trial.LiveUse) {
 	killed := fmt.Sprintf("%s was OOM-killed at %s%s", use.Source, l.text(float64(use.Amount)), Since(use))
 	step := max(use.Amount, leastKillStep)
 	raised, more := float64(use.Amount+step), l.text(float64(step))
+	// A Pod that has been resized does not say at which of its limits it was killed.
+	maybeAtToday := l.has(trial.LiveLimit)
 	switch today := l.todaysLimit(); {
 	case today > 0 && use.Amount >= today:
 		l.add(trial.FromProduction, raised, "today's limit is too low: %s; plus %s", killed, more)
-	case today == 0 || use.Amount+step < today:
+	case today == 0 || use.Amount+step < today && !maybeAtToday:
 		l.add(trial.FromProduction, raised, "%s; plus %s", killed, more)
 	default: // the user has raised it since
 		l.keepLimit("%s", killed)
@@ -221,12 +229,6 @@ func Outgrown(g trial.Goal, f Facts, limit int64) string {
 		return ""
 	}
 	l := floors{sizing: sizing{Facts: f, goal: g}}
-	l.Live = slices.Clone(f.Live)
-	for i, use := range l.Live {
-		if use.Kind == trial.LiveHeapData { // its factor includes the headroom
-			l.Live[i].Amount = int64(float64(use.Amount) / (1 + g.Tuning.Headroom.Memory))
-		}
-	}
 	size, names := l.configured()
 	l.add(trial.FromConfigured, size, "%s", names)
 	l.addProductionToLimit()

@@ -25,10 +25,12 @@ func (l *floors) addProductionsHeap() {
 	heap, why := float64(most.Amount), "all that "+most.Source+" held"
 	if data, _ := l.live(trial.LiveHeapData); l.heapIsMeasured() {
 		heap = heapPerLiveData * float64(data.Amount)
-		why = fmt.Sprintf("%v times the %s of live data in %s", heapPerLiveData, l.text(float64(data.Amount)), data.Source)
+		why = fmt.Sprintf("%v times the live data in %s (%s at most)",
+			heapPerLiveData, data.Source, l.text(float64(data.Amount)))
 	}
+	heap *= (1 + l.headroom) / (1 + l.goal.Tuning.Headroom.Memory) // Outgrown asks without headroom
 	if today := l.todaysLimit(); today > 0 && heap > l.Ceiling(today) {
-		l.keepLimit("its heap of %s is not larger than %s", l.text(l.Ceiling(today)), why)
+		l.keepLimit("its heap of %s is needed for %s", l.text(l.Ceiling(today)), why)
 		return
 	}
 	l.addUpToToday(l.limitForHeap(heap), fmt.Sprintf("a heap of %s for %s", l.text(heap), why), "")

@@ -69,15 +69,15 @@ func (k *deployed) heapOf(ctx context.Context, pod *core.Pod, container string) 
 	if largest.Size == 0 {
 		return largest, fmt.Errorf("the JVM of %s shares no counters in /tmp", livePod(pod))
 	}
-	return largest, nil
+	return largest.Without(process.Untouched(maps)), nil
 }
 
 // mapsOf takes the text of cgroup.procs. Process 1 is always among them, so that cat has a file to read.
 func mapsOf(ids string) []string {
-	paths := []string{"/proc/1/maps"}
+	paths := []string{"/proc/1/smaps"}
 	for id := range strings.FieldsSeq(ids) {
 		if n, err := strconv.Atoi(id); err == nil && n > 1 && len(paths) < mostProcesses {
-			paths = append(paths, fmt.Sprintf("/proc/%d/maps", n))
+			paths = append(paths, fmt.Sprintf("/proc/%d/smaps", n))
 		}
 	}
 	return paths

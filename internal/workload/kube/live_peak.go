@@ -68,7 +68,6 @@ func (k *deployed) peaksOf(ctx context.Context, container string, pods []*core.P
 		if isFull(pod, container, used) {
 			add(trial.LivePeak, limit)
 			add(trial.LiveUsage, used[livePod(pod)])
-			all = append(all, memoryUse(pod, container, live.CacheInPeak, 0))
 			continue
 		}
 		text, refused := k.cat(ctx, pod, container, cgroupFiles()...)
@@ -83,8 +82,7 @@ func (k *deployed) peaksOf(ctx context.Context, container string, pods []*core.P
 		err = cmp.Or(err, unread)
 		add(trial.LivePeak, memory.peak)
 		add(trial.LiveUsage, memory.held)
-		add(live.CacheInWorkingSet, memory.activeCache)
-		all = append(all, memoryUse(pod, container, live.CacheInPeak, memory.pageCacheInPeak(limit)))
+		add(live.CacheInPeak, memory.pageCacheInPeak(limit))
 		if memory.killed {
 			add(trial.LiveKilled, limit)
 		}
@@ -158,9 +156,7 @@ func whyNoCat(container string, err error) error {
 type cgroupMemory struct {
 	// peak includes page cache. held is what the container can't give back now, and pageCache what it can.
 	peak, held, pageCache int64
-	// activeCache is the part of pageCache that counts as working set.
-	activeCache int64
-	killed      bool
+	killed                bool
 }
 
 // pageCacheInPeak is as live.CacheInPeak says.
@@ -193,7 +189,6 @@ func parseMemory(text string, limit int64) (m cgroupMemory, err error) {
 	}
 	m.killed = counters["oom_kill"] > 0
 	m.held, m.pageCache = kindsOfMemory(counters)
-	m.activeCache = min(counters["active_file"], m.pageCache) // both versions have this name
 	if m.peak, err = strconv.ParseInt(found[3], 10, 64); err != nil || m.peak == 0 {
 		m.peak = 0
 		return m, errors.New("the kernel records no peak; with cgroup v2 that takes Linux 5.19")

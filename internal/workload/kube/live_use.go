@@ -109,12 +109,12 @@ func oomKills(pod *core.Pod) (all []trial.LiveUse) {
 }
 
 // oomKills blames the template's limit if the Pod has been given more in place. The Pod does not say when that was,
-// and a kill is the usual reason. A Pod of generation 1 has never changed: it got its limit when it was admitted.
+// and a kill is the usual reason. Any other Pod got its limit when it was admitted.
 func (k *deployed) oomKills(pod *core.Pod) []trial.LiveUse {
 	kills := oomKills(pod)
 	for i, kill := range kills {
 		first := specifiedLimit(k.Template().Spec, kill.Container)
-		if pod.Generation != 1 && first > 0 && first < kill.Amount {
+		if pod.Generation > 1 && first > 0 && first < kill.Amount {
 			kills[i].Amount = first
 		}
 	}

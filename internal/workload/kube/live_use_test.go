@@ -25,12 +25,12 @@ func TestAKillIsBlamedOnTheLimitOfItsTime(t *testing.T) {
 		spec, inForce string
 		mib           int64
 	}{
-		"as the template says":   {1, "512Mi", "512Mi", 512},
-		"raised at admission":    {1, "1Gi", "1Gi", 1024},
-		"raised in place":        {2, "1Gi", "1Gi", 512},
-		"a resize is pending":    {2, "1Gi", "512Mi", 512},
-		"lowered in place":       {2, "256Mi", "256Mi", 256},
-		"an older cluster's 1Gi": {0, "1Gi", "1Gi", 512},
+		"as the template says": {1, "512Mi", "512Mi", 512},
+		"raised at admission":  {1, "1Gi", "1Gi", 1024},
+		"raised in place":      {2, "1Gi", "1Gi", 512},
+		"a resize is pending":  {2, "1Gi", "512Mi", 512},
+		"lowered in place":     {2, "256Mi", "256Mi", 256},
+		"before generations":   {0, "1Gi", "1Gi", 1024},
 	} {
 		end := &core.ContainerStateTerminated{Reason: "OOMKilled", FinishedAt: meta.NewTime(time.Now().Add(-time.Hour))}
 		pod := &core.Pod{ObjectMeta: meta.ObjectMeta{Generation: c.generation}}

@@ -81,6 +81,7 @@ var hardDays = []hardDay{
 var tomcatWithDocuments = hardDay{
 	id: "5", round: 6, title: "a JVM whose users fill its heap", before: ownersValues(100, 0),
 	service: service{name: "tomcat-g1-17", rate: 20}, path: "/examples/servlets/servlet/HelloWorldExample",
+	env: `{name: CATALINA_OPTS, value: "-XX:InitialRAMPercentage=75"}`, // so that garbage fills it too
 	event: func(_ *proof, v visitor, today bool) {
 		documents := documentsOfADay / 3
 		if today {

@@ -42,7 +42,7 @@ func filledServices() []filled {
 		before: ownersValues(100, 0), event: func(p *proof, v visitor, _ bool) { p.runTask(v, "./fill.sh") }}
 	return []filled{
 		{hardDay: tomcatWithDocuments, rounds: 1, least: 700 * scenarios.MiB},
-		{hardDay: garbage, rounds: 1, judge: func(t *testing.T, rounds []scenarios.Resources) {
+		{hardDay: garbage, rounds: 1, least: 500 * scenarios.MiB, judge: func(t *testing.T, rounds []scenarios.Resources) {
 			if limit := rounds[0].MemoryLimit; 3*limit > 2*garbage.before.MemoryLimit {
 				t.Errorf("a limit of %v is not a third less", limit)
 			}
