@@ -87,7 +87,8 @@ func (r Recorded) In(file []byte) []byte {
 		keys += "\n  # These requests are those of the live Pods, and go only to the copy.\n  learned: true"
 	}
 	if r.RateAccepted {
-		keys += "\n  # You accepted the suggested rate with Enter. Set the real peak below, then delete this.\n  rate_accepted: true"
+		keys += "\n  # You accepted the suggested rate with Enter. Set the real peak below, then delete this." +
+			"\n  rate_accepted: true"
 	}
 	// Recorded hits are HTTP, even if a probe is gRPC.
 	traffic := strings.NewReplacer("\ntraffic:", "\ntraffic:"+keys, "\n  protocol: "+string(GRPCP), "\n  protocol: "+string(HTTP1)).

@@ -178,7 +178,9 @@ func trafficFields(t *Traffic, messages *[]Hit) []field {
 		{key: "assumed", value: list(&t.Assumed, 0, func(s *string) value { return scalar(s, choice(AssumedPath, AssumedRate)) }),
 			doc: "What Plimsoll [guessed](kubernetes.md#what-is-sent). Guessed traffic may be too light, so Plimsoll recommends no less than the live Pods use. Delete this key once the traffic is realistic."},
 		{key: "learned", value: scalar(&t.Learned, yesNo()),
-			doc: "The requests come from the live Pods' logs or metrics. Plimsoll then lists them all in its plan, tries none on a live Pod, and keeps their data out of reports."},
+			doc: "The requests come from the live Pods' logs or metrics. " +
+				"Plimsoll then lists them all in its plan, tries none on a live Pod, " +
+				"and keeps their data out of reports."},
 		{key: "rate_accepted", value: scalar(&t.RateAccepted, yesNo()),
 			doc: "The rate is one that Plimsoll suggested and you accepted with Enter, so results warn of it. " +
 				"Delete this key once you know the peak."},

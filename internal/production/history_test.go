@@ -51,9 +51,13 @@ func TestWithPrometheus(t *testing.T) {
 		one("traefik", map[string]float64{`traefik_service_request_duration_seconds_count{service="traefik",exported_service="shop-traefik-80@kubernetes",pod="of-%s"}`: 1,
 			`traefik_service_request_duration_seconds_count{service="traefik",exported_service="shop-traefik-api-80@kubernetes",pod="of-%s"}`: 5}),
 		one("aspnet", map[string]float64{otel("GET", "books"): 1}),
-		one("older", map[string]float64{`http_server_duration_milliseconds_count{namespace="shop",pod=%q,http_method="GET",http_route="/books"}`: 1}),
-		one("operator", map[string]float64{`http_request_duration_seconds_count{namespace="shop",pod=%q,endpoint="http",method="GET",exported_endpoint="/books"}`: 1}),
-		one("caddy", map[string]float64{`caddy_http_request_duration_seconds_count{namespace="shop",pod=%q,handler="subroute"}`: 1,
+		one("older", map[string]float64{
+			`http_server_duration_milliseconds_count{namespace="shop",pod=%q,` +
+				`http_method="GET",http_route="/books"}`: 1}),
+		one("operator", map[string]float64{`http_request_duration_seconds_count{namespace="shop",pod=%q,` +
+			`endpoint="http",method="GET",exported_endpoint="/books"}`: 1}),
+		one("caddy", map[string]float64{
+			`caddy_http_request_duration_seconds_count{namespace="shop",pod=%q,handler="subroute"}`:      1,
 			`caddy_http_request_duration_seconds_count{namespace="shop",pod=%q,handler="reverse_proxy"}`: 1}),
 		one("own.v2", map[string]float64{`hits_total{of=%q}`: 1}),
 	}
@@ -91,8 +95,10 @@ func TestWithPrometheus(t *testing.T) {
 	})
 
 	for name, source := range map[string]string{"istio": "Istio", "linkerd": "Linkerd", "nginx": "ingress-nginx", "own.v2": "--rate-query",
-		"ambient": "Istio", "library": "a Prometheus client library", "grpc": "gRPC", "spring": "Micrometer", "traefik": "Traefik",
-		"aspnet": "OpenTelemetry", "older": "OpenTelemetry", "operator": "a Prometheus client library", "caddy": "caddy_http_request_duration_seconds"} {
+		"ambient": "Istio", "library": "a Prometheus client library", "grpc": "gRPC", "spring": "Micrometer",
+		"traefik": "Traefik",
+		"aspnet":  "OpenTelemetry", "older": "OpenTelemetry", "operator": "a Prometheus client library",
+		"caddy": "caddy_http_request_duration_seconds"} {
 		t.Run(name, func(t *testing.T) {
 			r, u := open(t, name, map[string]string{"own.v2": "rate(hits_total[2m]) # mine"}[name])
 			if u.Peak.Source != source || len(u.Groups) != 1 {

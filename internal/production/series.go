@@ -17,7 +17,8 @@ type Series struct {
 	Status       int
 }
 
-// The labels in which libraries have the route and the status. Prometheus puts exported_ before one that its target has too.
+// The labels in which libraries have the route and the status.
+// Prometheus puts exported_ before one that its target has too.
 var (
 	routeLabels  = []string{"route", "http_route", "path", "handler", "uri", "endpoint", "exported_endpoint"}
 	statusLabels = []string{"code", "status", "status_code", "statusCode", "http_status", "http_status_code",

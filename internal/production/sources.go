@@ -71,8 +71,8 @@ func (w Workload) sources() [][]Source {
 		matchers: `direction="inbound",target_port!="4191",` + w.Pods(), buckets: "response_latency_ms_bucket", unit: time.Millisecond}
 
 	// Both ends of a call report it to Istio. In ambient mode a waypoint does, and the label pod names the waypoint.
-	return [][]Source{w.ofPods(otel, older), pushed, {w.istio("destination", "pod")}, {w.istio("waypoint", "")}, {linkerd},
-		w.nginx(), w.ofPods(libraries()...), w.traefik()}
+	return [][]Source{w.ofPods(otel, older), pushed, {w.istio("destination", "pod")}, {w.istio("waypoint", "")},
+		{linkerd}, w.nginx(), w.ofPods(libraries()...), w.traefik()}
 }
 
 func (w Workload) istio(reporter, pod string) Source {

@@ -19,7 +19,8 @@ type learned struct {
 	traffic.Seen
 	workload scenarios.Workload
 	guess    scenarios.Guess
-	// path is that of the scenario file, and text what the run last made of it. prefix begins the names of its data files.
+	// path is that of the scenario file, and text what the run last made of it.
+	// prefix begins the names of its data files.
 	path, prefix string
 	text         []byte
 	// changes are what the copy has shown of the routes, in so many attempts.

@@ -24,8 +24,9 @@ func (s *session) choosePeak(ctx context.Context, seen traffic.Seen, g *scenario
 	}
 	s.tell.Notice(fmt.Sprintf("the highest rate that was seen is %s, but the peak may be far higher: %s",
 		units.Rate(seen.Highest), seen.NoPeak))
+	question := fmt.Sprintf("What is the peak rate of all replicas together? [%s] ", units.Rate(g.Rate))
 	for {
-		answer, err := s.prompt(ctx, fmt.Sprintf("What is the peak rate of all replicas together? [%s] ", units.Rate(g.Rate)))
+		answer, err := s.prompt(ctx, question)
 		switch {
 		case errors.Is(err, ErrNobodyToAsk):
 			return nil

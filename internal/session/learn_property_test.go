@@ -82,14 +82,16 @@ func plant(seed uint64) *planted {
 	p.add(20, "", always("POST /hooks/"+p.token()))
 	p.add(2, "", always("GET /members/"+p.value(p.word())))
 
-	for _, place := range []string{"/", "/admin/", "/api/", "/category/", "/people/", "/orders/", "/orders/7/", "/feed?", "/search?q=a&"} {
+	for _, place := range []string{"/", "/admin/", "/api/", "/category/", "/people/", "/orders/", "/orders/7/",
+		"/feed?", "/search?q=a&"} {
 		p.add(1+p.IntN(4), "", always("GET "+place+p.action()))
 	}
 	p.add(30, "10.0.0.9", always("GET /jobs/"+p.action()))
 	p.add(8, "198.51.100.1", always("GET /search?q=1%27%20OR%20SLEEP(30)--"))
 	p.add(3, "198.51.100.1", always("GET /search?q=%60"+p.action()+"%60"))
 	for range 50 {
-		p.lines = append(p.lines, logged{"10.0.0.1", "GET /ready", "kube-probe/1.34"}, logged{"10.0.0.2", "GET /metrics", "Prometheus/3.1.0"})
+		p.lines = append(p.lines, logged{"10.0.0.1", "GET /ready", "kube-probe/1.34"},
+			logged{"10.0.0.2", "GET /metrics", "Prometheus/3.1.0"})
 	}
 	p.Shuffle(len(p.lines), func(i, j int) { p.lines[i], p.lines[j] = p.lines[j], p.lines[i] })
 	return p
@@ -162,11 +164,13 @@ func TestNothingIsSentUnseenAndNoValueIsReported(t *testing.T) {
 				}
 			}
 			for _, part := range log.forbidden {
-				if at := slices.IndexFunc(shown, func(request string) bool { return strings.Contains(request, part) }); at >= 0 {
+				if at := slices.IndexFunc(shown,
+					func(request string) bool { return strings.Contains(request, part) }); at >= 0 {
 					t.Errorf("it sends %s", shown[at])
 				}
 			}
-			for _, route := range []string{"/api/", "/category/", "/orders/", "/search", "/people/", "/s/", "/feed", "/files/"} {
+			for _, route := range []string{"/api/", "/category/", "/orders/", "/search", "/people/", "/s/", "/feed",
+				"/files/"} {
 				if !strings.Contains(strings.Join(got, "\n"), "GET "+route) {
 					t.Errorf("the copy got nothing under %s:\n%s", route, plan)
 				}

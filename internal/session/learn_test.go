@@ -48,8 +48,9 @@ type learner struct {
 func learnFrom(t *testing.T, lines []logged, peak string) learner {
 	t.Helper()
 	l := learner{dir: t.TempDir(), told: &strings.Builder{}}
-	config := Config{File: filepath.Join(l.dir, "web.plimsoll.yaml"), Reports: reportdir.Dir(filepath.Join(l.dir, "reports")),
-		Prompt: func(context.Context, string) (string, error) { return peak, nil }}
+	config := Config{File: filepath.Join(l.dir, "web.plimsoll.yaml"),
+		Reports: reportdir.Dir(filepath.Join(l.dir, "reports")),
+		Prompt:  func(context.Context, string) (string, error) { return peak, nil }}
 	l.session = newSession(config, func(context.Context) error { return nil }, func(e event.Event) error {
 		if notice, is := e.(event.Notice); is {
 			l.told.WriteString(notice.Text + "\n")
@@ -61,14 +62,18 @@ func learnFrom(t *testing.T, lines []logged, peak string) learner {
 		var log bytes.Buffer
 		for i, line := range lines {
 			at := time.Now().Add(time.Duration(i-len(lines)) * time.Second).UTC()
-			fmt.Fprintf(&log, "%s %s - - [%s] \"%s HTTP/1.1\" 200 5 \"-\" %q\n", at.Format(time.RFC3339Nano), line.client,
+			fmt.Fprintf(&log, "%s %s - - [%s] \"%s HTTP/1.1\" 200 5 \"-\" %q\n", at.Format(time.RFC3339Nano),
+				line.client,
 				at.Format("02/Jan/2006:15:04:05 -0700"), line.request, line.agent)
 		}
 		return io.NopCloser(&log), nil
 	}
-	live := traffic.Workload{Live: production.Live{Probes: []string{"/ready"}}, Ready: []traffic.Pod{pod}, NoHistory: "none"}
-	w := scenarios.Workload{Object: "deploy/web", Namespace: "shop", Replicas: 1, Port: 8080, Containers: []scenarios.Container{{Name: "app"}}}
-	g := scenarios.Guess{Path: "/ready", Rate: 50, SLOs: []string{"errors < 0.1%"}, Assumed: []string{scenarios.AssumedPath, scenarios.AssumedRate}}
+	live := traffic.Workload{Live: production.Live{Probes: []string{"/ready"}}, Ready: []traffic.Pod{pod},
+		NoHistory: "none"}
+	w := scenarios.Workload{Object: "deploy/web", Namespace: "shop", Replicas: 1, Port: 8080,
+		Containers: []scenarios.Container{{Name: "app"}}}
+	g := scenarios.Guess{Path: "/ready", Rate: 50, SLOs: []string{"errors < 0.1%"},
+		Assumed: []string{scenarios.AssumedPath, scenarios.AssumedRate}}
 	text, err := l.adopt(t.Context(), &learned{Seen: live.Look(t.Context()), workload: w, guess: g, path: config.File})
 	if err != nil || text == nil {
 		t.Fatalf("%v\n%s", err, l.told)
@@ -84,7 +89,8 @@ func (l learner) plan() string {
 	return l.told.String() + cluster.EnginePlan("", nil, l.subject.file, true, nil)
 }
 
-// loggingCopy remembers the targets that it got. At the end of a trial it has crashed, with the last of them as its output.
+// loggingCopy remembers the targets that it got. At the end of a trial it has crashed, with the last of them as its
+// output.
 type loggingCopy struct {
 	external.External
 	mu      sync.Mutex
@@ -105,7 +111,8 @@ func (c *loggingCopy) Exits() []workload.Exit {
 	}
 	var output []string
 	for _, target := range got[len(got)-20:] {
-		output = append(output, fmt.Sprintf("error in GET %s: no row %s", target, target[strings.LastIndexAny(target, "/=")+1:]))
+		output = append(output, fmt.Sprintf("error in GET %s: no row %s", target,
+			target[strings.LastIndexAny(target, "/=")+1:]))
 	}
 	return []workload.Exit{{Container: "app", At: time.Now(), Code: 1, Output: output}}
 }
@@ -127,7 +134,8 @@ func (l learner) test(t *testing.T, c *loggingCopy, answer http.HandlerFunc) *Re
 		file := l.subject.file
 		file.Traffic.URL, file.Scenarios = server.URL, slices.Clone(file.Scenarios)
 		for i, s := range file.Scenarios {
-			file.Scenarios[i] = scenarios.Scenario{Name: s.Name, Kind: s.Kind, Stages: []scenarios.Stage{{From: 200, To: 200, For: time.Second}}}
+			file.Scenarios[i] = scenarios.Scenario{Name: s.Name, Kind: s.Kind,
+				Stages: []scenarios.Stage{{From: 200, To: 200, For: time.Second}}}
 		}
 		command := &check{CheckConfig: CheckConfig{Config: l.Config, MaxTime: time.Hour}, first: true}
 		if err := command.prepare(l.session, file); err != nil {
@@ -146,7 +154,8 @@ func (l learner) test(t *testing.T, c *loggingCopy, answer http.HandlerFunc) *Re
 	}
 }
 
-// public is all that may reach Git or a CI job: the scenario file, the names of the files, the reports and the run logs.
+// public is all that may reach Git or a CI job: the scenario file, the names of the files, the reports and the run
+// logs.
 func (l learner) public(t *testing.T, result *Result) string {
 	t.Helper()
 	var all bytes.Buffer
@@ -161,7 +170,8 @@ func (l learner) public(t *testing.T, result *Result) string {
 		}
 		return appendFile(&all, path)
 	})
-	err = errors.Join(err, reports.Verbose(&all, result.Report, nil), reports.JSON(&all, result.Report), reports.HTML(&all, result.Report))
+	err = errors.Join(err, reports.Verbose(&all, result.Report, nil), reports.JSON(&all, result.Report),
+		reports.HTML(&all, result.Report))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -178,7 +188,8 @@ func appendFile(to *bytes.Buffer, path string) error {
 func shopLog() (lines []logged) {
 	for i := range 30 {
 		client := fmt.Sprint("203.0.113.", i)
-		lines = append(lines, logged{client, "GET /items", "Firefox"}, logged{client, fmt.Sprint("GET /orders/", 100+i), "Firefox"})
+		lines = append(lines, logged{client, "GET /items", "Firefox"},
+			logged{client, fmt.Sprint("GET /orders/", 100+i), "Firefox"})
 	}
 	return lines
 }
@@ -190,7 +201,8 @@ func TestLearnedFilesAreWrittenBeforeThePlan(t *testing.T) {
 	if err != nil || info.Mode().Perm() != 0o600 && runtime.GOOS != "windows" {
 		t.Fatalf("%v, %v", info, err)
 	}
-	for _, want := range []string{"wrote " + l.File, "answer no", "50%  GET /items\n", "50%  GET /orders/{id} (30 rows in " + data + ")"} {
+	for _, want := range []string{"wrote " + l.File, "answer no", "50%  GET /items\n",
+		"50%  GET /orders/{id} (30 rows in " + data + ")"} {
 		if !strings.Contains(l.plan(), want) {
 			t.Errorf("no %q in\n%s", want, l.plan())
 		}
@@ -205,7 +217,8 @@ func TestLearnedFilesAreWrittenBeforeThePlan(t *testing.T) {
 	if err := l.confirm(t.Context()); err == nil || !strings.Contains(err.Error(), "nothing was sent, because "+data) {
 		t.Errorf("a yes after an edit: %v", err)
 	}
-	if l.subject, err = l.readSubject(t.Context()); err != nil || l.confirm(t.Context()) != nil || !strings.Contains(l.plan(), "(1 row in") {
+	if l.subject, err = l.readSubject(t.Context()); err != nil || l.confirm(t.Context()) != nil ||
+		!strings.Contains(l.plan(), "(1 row in") {
 		t.Errorf("the next run: %v\n%s", err, l.plan())
 	}
 }
@@ -239,13 +252,15 @@ func TestAServiceThatNeedsALogInIsToldSo(t *testing.T) {
 			t.Fatal(err)
 		}
 		printed := strings.Join(strings.Fields(text.String()), " ")
-		for part, want := range map[string]bool{"needs a log-in": true, "traffic.login": true, "web.plimsoll.yaml": true,
-			"nterrupted": false, "--resume": false, `\x0a`: false} {
+		for part, want := range map[string]bool{"needs a log-in": true, "traffic.login": true,
+			"web.plimsoll.yaml": true,
+			"nterrupted":        false, "--resume": false, `\x0a`: false} {
 			if strings.Contains(printed, part) != want {
 				t.Errorf("%d: %q in\n%s", status, part, &text)
 			}
 		}
-		if kept, _, err := l.files().Read(l.File); err != nil || len(kept.Traffic.Hits) != 2 || len(result.Report.Trials) != 1 {
+		if kept, _, err := l.files().Read(l.File); err != nil || len(kept.Traffic.Hits) != 2 ||
+			len(result.Report.Trials) != 1 {
 			t.Errorf("%d: %v; it keeps %+v after %d trials", status, err, kept.Traffic.Hits, len(result.Report.Trials))
 		}
 	}

@@ -20,7 +20,8 @@ func isPlaceholder(segment string) bool {
 }
 
 var (
-	staticFile = regexp.MustCompile(`(?i)\.(css|m?js|map|wasm|png|jpe?g|gif|svg|webp|avif|ico|woff2?|ttf|otf|eot|mp[34]|webm)$`)
+	staticFile = regexp.MustCompile(`(?i)\.(css|m?js|map|wasm|png|jpe?g|gif|svg|webp|avif|ico|` +
+		`woff2?|ttf|otf|eot|mp[34]|webm)$`)
 	// word is like orders, oauth2, v12, getUser or exportCSV.
 	word = regexp.MustCompile(`^(v\d+|[A-Z]?[a-z]{1,24}\d?|[A-Z]?[a-z]{2,}([A-Z][a-z]+){0,4}([A-Z]{2,4})?)$`)
 	// unspeakable is in most random texts, and in few words.

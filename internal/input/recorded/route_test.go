@@ -15,7 +15,8 @@ import (
 func visits(times int, targets ...string) (all []Request) {
 	for i := range times {
 		for j, target := range targets {
-			all = append(all, Request{Method: "GET", Target: target, Client: fmt.Sprint(i, ".", j), Status: 200, Calls: 1})
+			all = append(all, Request{Method: "GET", Target: target, Client: fmt.Sprint(i, ".", j), Status: 200,
+				Calls: 1})
 		}
 	}
 	return all
@@ -47,7 +48,8 @@ func sentOf(requests []Request) (paths, targets []string) {
 
 func TestWhatIsSent(t *testing.T) {
 	const things = "tea cups pots mugs spoons trays tins kettles jars cloths boxes bowls"
-	const products = "red-pot blue-pot old-cup new-cup big-mug tin-tray tea-box tea-jar oak-spoon red-cloth big-bowl old-kettle"
+	const products = "red-pot blue-pot old-cup new-cup big-mug tin-tray tea-box tea-jar " +
+		"oak-spoon red-cloth big-bowl old-kettle"
 	usual := visits(20, "/items", "/tags")
 	for name, c := range map[string]struct {
 		requests [][]Request
@@ -55,33 +57,45 @@ func TestWhatIsSent(t *testing.T) {
 		want, never string
 	}{
 		"a route that was seen a few times": {[][]Request{usual, visits(4, "/frobnicate")}, "/items /tags", "frob"},
-		"a route of one client":             {[][]Request{usual, by("cron", visits(30, "/digest"))}, "/items /tags", "digest"},
-		"all lines have the ingress":        {[][]Request{by("ingress", visits(9, "/items", "/tags"))}, "/items /tags", "-"},
-		"no line has a client":              {[][]Request{by("", visits(9, "/items", "/tags"))}, "/items /tags", "-"},
-		"others call beside the ingress": {[][]Request{by("ingress", visits(20, "/items", "/tags")), by("a", visits(2, "/items")),
+		"a route of one client": {[][]Request{usual, by("cron", visits(30, "/digest"))}, "/items /tags",
+			"digest"},
+		"all lines have the ingress": {[][]Request{by("ingress", visits(9, "/items", "/tags"))}, "/items /tags",
+			"-"},
+		"no line has a client": {[][]Request{by("", visits(9, "/items", "/tags"))}, "/items /tags", "-"},
+		"others call beside the ingress": {[][]Request{by("ingress", visits(20, "/items", "/tags")),
+			by("a", visits(2, "/items")),
 			by("cron", visits(9, "/digest"))}, "/items /tags", "digest"},
 		"categories": {[][]Request{visits(15, below("/category/", things)...), visits(3, "/admin/reindex")},
 			"/category/{name}", "reindex"},
-		"a rare name among usual ones": {[][]Request{visits(15, below("/category/", things)...), visits(1, "/category/wipe")},
+		"a rare name among usual ones": {[][]Request{visits(15, below("/category/", things)...),
+			visits(1, "/category/wipe")},
 			"/category/{name}", "wipe"},
-		"a word among rare products": {[][]Request{visits(1, below("/products/", products)...), visits(1, "/products/wipe")},
+		"a word among rare products": {[][]Request{visits(1, below("/products/", products)...),
+			visits(1, "/products/wipe")},
 			"/products/{name}", "wipe"},
-		"rare pages of an administrator": {[][]Request{usual, visits(2, below("/admin/", things+" "+products)...)}, "/items /tags", "admin"},
+		"rare pages of an administrator": {[][]Request{usual, visits(2, below("/admin/", things+" "+products)...)},
+			"/items /tags", "admin"},
 		"usual routes of an API": {[][]Request{visits(5, below("/api/", things)...)},
 			strings.Join(slices.Sorted(slices.Values(below("/api/", things))), " "), "-"},
 		"articles": {[][]Request{visits(3, "/blog/how-to-set-up-dns", "/blog/why-we-run-on-arm")}, "/blog/{slug}", "?"},
 		"files and pages are no actions": {[][]Request{visits(30, "/assets/create-C3x9.js", "/blog/how-to-set-up-dns",
 			"/docs/install.html", "/api/items")}, "/api/items /assets/{file} /blog/{slug} /docs/install.html", "?"},
-		"a token is a value, even the only one": {[][]Request{visits(9, "/s/Xk3fQ9zLm2", "/t/XkfQzLmw", "/coupons/SPRING")},
+		"a token is a value, even the only one": {[][]Request{visits(9, "/s/Xk3fQ9zLm2", "/t/XkfQzLmw",
+			"/coupons/SPRING")},
 			"/coupons/{name} /s/{id} /t/{name}", "?"},
-		"an action with a number among ids": {[][]Request{visits(3, "/orders/1", "/orders/2"), visits(1, "/orders/wipe2024")},
+		"an action with a number among ids": {[][]Request{visits(3, "/orders/1", "/orders/2"),
+			visits(1, "/orders/wipe2024")},
 			"/orders/{id}", "wipe"},
-		"a rare parameter":        {[][]Request{visits(9, "/orders/7?page=2"), visits(2, "/orders/7?wipe=1")}, "/orders/{id}", "wipe"},
+		"a rare parameter": {[][]Request{visits(9, "/orders/7?page=2"), visits(2, "/orders/7?wipe=1")},
+			"/orders/{id}", "wipe"},
 		"a parameter of a client": {[][]Request{usual, by("x", visits(9, "/items?wipe=1"))}, "/items /tags", "wipe"},
-		"a rare action by name":   {[][]Request{visits(9, "/x.php?do=list"), visits(2, "/x.php?do=wipe")}, "/x.php", "wipe"},
+		"a rare action by name": {[][]Request{visits(9, "/x.php?do=list"), visits(2, "/x.php?do=wipe")}, "/x.php",
+			"wipe"},
 		"a scanner's values": {[][]Request{visits(9, "/find?q=tea", "/orders/7"),
-			visits(1, "/find?q=wipe%3Bls", "/find?q=http://wipe.example", "/orders/7%27wipe", "/find?q=wipe+or+1%3D1")}, "/find /orders/{id}", "wipe"},
-		"many scanners": {[][]Request{visits(9, "/find?q=tea", "/find?q=1%27%20OR%20SLEEP(30)--", "/.env")}, "/find", "SLEEP"},
+			visits(1, "/find?q=wipe%3Bls", "/find?q=http://wipe.example", "/orders/7%27wipe", "/find?q=wipe+or+1%3D1")},
+			"/find /orders/{id}", "wipe"},
+		"many scanners": {[][]Request{visits(9, "/find?q=tea", "/find?q=1%27%20OR%20SLEEP(30)--", "/.env")}, "/find",
+			"SLEEP"},
 	} {
 		paths, targets := sentOf(slices.Concat(c.requests...))
 		if got := strings.Join(paths, " "); got != c.want || strings.Contains(strings.Join(targets, " "), c.never) {
@@ -103,7 +117,8 @@ func TestARouteIsAnsweredAsMostOfItsCallsWere(t *testing.T) {
 		30: {Targets: []string{"/cart?from=mail"}, Statuses: []int{302}, Redirects: true},
 	} {
 		r := RoutesOf(append(visits(20, "/cart"), redirected(times)...), 1)[0]
-		if diff := cmp.Diff(want, Route{Targets: slices.Compact(r.Targets), Statuses: r.Statuses, Redirects: r.Redirects}); diff != "" {
+		if diff := cmp.Diff(want, Route{Targets: slices.Compact(r.Targets), Statuses: r.Statuses,
+			Redirects: r.Redirects}); diff != "" {
 			t.Errorf("%d redirects (-want +got):\n%s", times, diff)
 		}
 	}
@@ -111,10 +126,12 @@ func TestARouteIsAnsweredAsMostOfItsCallsWere(t *testing.T) {
 
 func TestLooksLikeAction(t *testing.T) {
 	const acts = `/logout /users/sign_out /api/logOut /mail/unsubscribe/7 /index.php?action=delete&id=7 /-/reload
-		/deleteuser.php?id=7 /addtocart?id=1 /unsub/7 /?logout=1 /cart/add%2Ditem /orders/77?approve=1 /logout.html /removeDog
+		/deleteuser.php?id=7 /addtocart?id=1 /unsub/7 /?logout=1 /cart/add%2Ditem
+		/orders/77?approve=1 /logout.html /removeDog
 		/orders/7/cancel.html /api/send-all-pending-invoices /users/delete-all-my-data /a.gif?action=track`
-	const shows = `/events?start=0&q=run /list?start=1 /orders?sort=updated /settings /address/7 /blog/layout /me?token=removed
-		/assets/create-C3x9.js /style.min.css /icons/delete.svg /blog/how-to-set-up-dns /docs/install.html /docs/install`
+	const shows = `/events?start=0&q=run /list?start=1 /orders?sort=updated /settings /address/7 /blog/layout
+		/me?token=removed /assets/create-C3x9.js /style.min.css /icons/delete.svg
+		/blog/how-to-set-up-dns /docs/install.html /docs/install`
 	for targets, want := range map[string]bool{acts: true, shows: false} {
 		for target := range strings.FieldsSeq(targets) {
 			if LooksLikeAction(target) != want {
@@ -125,7 +142,8 @@ func TestLooksLikeAction(t *testing.T) {
 }
 
 func TestWordsAndValues(t *testing.T) {
-	const words = "orders v1 v12 oauth2 getUser exportCSV Products index.html sign_in .well-known healthz graphql search lengths"
+	const words = "orders v1 v12 oauth2 getUser exportCSV Products index.html sign_in " +
+		".well-known healthz graphql search lengths"
 	const values = "Xk3fQ9zLm2 XkfQzLmw qzkfhwpxnb SPRING 17 anna@example.org a%20b event-12.ics dGhpcyBpcw"
 	for texts, want := range map[string]bool{words: true, values: false} {
 		for text := range strings.FieldsSeq(texts) {
@@ -142,7 +160,8 @@ func sentBy(t *testing.T, r Route) (template string, targets []string) {
 	r.Name, r.Method = "hit", "GET"
 	entry, files := r.Hit("web", "")
 	text := scenarios.Recorded{Hits: entry}.In(scenarios.InitURL("http://web"))
-	file, err := scenarios.Read("web.yaml", text, scenarios.Environment{ReadFile: func(name string) ([]byte, error) { return files[name], nil }})
+	file, err := scenarios.Read("web.yaml", text,
+		scenarios.Environment{ReadFile: func(name string) ([]byte, error) { return files[name], nil }})
 	if err != nil {
 		t.Fatalf("%v\n%s\n%s", err, entry, files)
 	}
@@ -195,7 +214,8 @@ func FuzzRoutes(f *testing.F) {
 			if r.Unsent != "" {
 				continue
 			}
-			if _, targets := sentBy(t, r); slices.ContainsFunc(targets, func(s string) bool { return !slices.Contains(logged, s) }) {
+			if _, targets := sentBy(t, r); slices.ContainsFunc(targets,
+				func(s string) bool { return !slices.Contains(logged, s) }) {
 				t.Errorf("%q became %q", logged, targets)
 			}
 		}
@@ -208,7 +228,8 @@ func TestSharesStayInAFullSample(t *testing.T) {
 	for i := range 12_000 { // 48 MB
 		l.traffic.keepLive(&call{method: "GET", target: []string{"/a", "/a", "/a", "/b"}[i%4] + long, status: 200})
 	}
-	if routes := l.Routes(); l.traffic.live.bytes > maxRowBytes || len(routes) != 2 || routes[0].Share < 0.72 || routes[0].Share > 0.78 {
+	if routes := l.Routes(); l.traffic.live.bytes > maxRowBytes || len(routes) != 2 || routes[0].Share < 0.72 ||
+		routes[0].Share > 0.78 {
 		t.Errorf("%d bytes, %d routes, the first with %v", l.traffic.live.bytes, len(routes), routes[0].Share)
 	}
 }

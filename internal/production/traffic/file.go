@@ -12,7 +12,8 @@ import (
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
-const logInHint = `    # If the service needs a log-in, add traffic.login (docs/load.md), or give each request a test user's token:
+const logInHint = `    # If the service needs a log-in, add traffic.login (docs/load.md),
+    # or give each request a test user's token:
     #   headers: {Authorization: {env: API_TOKEN}}
 `
 
@@ -31,7 +32,8 @@ func (s Seen) File(w scenarios.Workload, g scenarios.Guess, prefix string) (text
 	files = map[string][]byte{}
 	for i, r := range s.Routes {
 		if r.Unsent != "" && r.Proven() && (i < mostSent || r.Name != "") {
-			fmt.Fprintf(&unsent, "    # Not sent: %+q, %s of the requests; %s.\n", name(r), units.Percent(r.Share), r.Unsent)
+			fmt.Fprintf(&unsent, "    # Not sent: %+q, %s of the requests; %s.\n", name(r), units.Percent(r.Share),
+				r.Unsent)
 		}
 		if r.Name == "" {
 			continue
@@ -47,6 +49,7 @@ func (s Seen) File(w scenarios.Workload, g scenarios.Guess, prefix string) (text
 		}
 	}
 	learned := scenarios.Recorded{Hits: sent.String() + unsent.String(), Learned: true, RateAccepted: g.RateAccepted,
-		AssumedPath: s.Covered() < production.EnoughCovered, AssumedRate: slices.Contains(g.Assumed, scenarios.AssumedRate)}
+		AssumedPath: s.Covered() < production.EnoughCovered,
+		AssumedRate: slices.Contains(g.Assumed, scenarios.AssumedRate)}
 	return learned.In(scenarios.InitObject(w, g)), files
 }

@@ -177,7 +177,8 @@ func TestAnExpectedRedirectMayNotBecomeTheRule(t *testing.T) {
 			kinds := []trial.KindLoad{{Name: "users-name", Hits: 100, OK: 100, Statuses: statuses}}
 			seen, _ = seen.After(trial.Observation{Load: &trial.Load{Kinds: kinds}}, true)
 		}
-		if _, written := fileOf(t, seen); seen.Routes[0].Unsent == "" || !seen.NeedsLogIn() || !strings.Contains(written, "# - name: users-name") {
+		if _, written := fileOf(t, seen); seen.Routes[0].Unsent == "" || !seen.NeedsLogIn() ||
+			!strings.Contains(written, "# - name: users-name") {
 			t.Errorf("%q\n%s", seen.Routes[0].Unsent, written)
 		}
 	})
@@ -192,7 +193,8 @@ func TestLabelsWithRealPaths(t *testing.T) {
 			}
 			return text
 		}))
-		if file, written := fileOf(t, seen); len(file.Traffic.Hits) != 2 || seen.Covered() < 0.99 || strings.Contains(written+seen.Text(""), "anna") {
+		if file, written := fileOf(t, seen); len(file.Traffic.Hits) != 2 || seen.Covered() < 0.99 ||
+			strings.Contains(written+seen.Text(""), "anna") {
 			t.Errorf("%d hits cover %v\n%s", len(file.Traffic.Hits), seen.Covered(), seen.Text(""))
 		}
 	})

@@ -47,7 +47,8 @@ func TestAPeakNeedsEvidence(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			seen := look(t, loggingEvery(20*time.Second, c.metrics))
 			seen.CheckUsage(c.cores)
-			if (seen.NoPeak == "") != (c.noPeak == "") || !strings.Contains(seen.NoPeak, c.noPeak) || seen.Highest < c.least {
+			if (seen.NoPeak == "") != (c.noPeak == "") || !strings.Contains(seen.NoPeak, c.noPeak) ||
+				seen.Highest < c.least {
 				t.Errorf("%s: %v/s, %q", name, seen.Highest, seen.NoPeak)
 			}
 		})
@@ -57,7 +58,8 @@ func TestAPeakNeedsEvidence(t *testing.T) {
 func TestAPeakOfPrometheusNeedsADay(t *testing.T) {
 	for history, want := range map[time.Duration]float64{time.Hour: 30, 2 * day: 12} {
 		var s Seen
-		s.setRates(&rates{highest: 30, over: time.Hour}, nil, &production.Peak{Rate: 12, Since: time.Now().Add(-history)})
+		s.setRates(&rates{highest: 30, over: time.Hour}, nil,
+			&production.Peak{Rate: 12, Since: time.Now().Add(-history)})
 		if s.Highest != want || (s.NoPeak == "") != (history > day) {
 			t.Errorf("%v: %v/s, %q", history, s.Highest, s.NoPeak)
 		}

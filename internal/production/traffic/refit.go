@@ -13,8 +13,8 @@ import (
 )
 
 // After returns the routes as the first trial shows them in the copy, and a sentence for each that has changed. It adds
-// no request. A route that is mostly refused is no longer sent, nor is one that always fails with ample limits. One that
-// is refused now and then, as for a deleted item, expects that status.
+// no request. A route that is mostly refused is no longer sent, nor is one that always fails with ample limits.
+// One that is refused now and then, as for a deleted item, expects that status.
 func (s Seen) After(o trial.Observation, ample bool) (_ Seen, changes []string) {
 	kinds := o.Refused
 	if o.Load != nil && len(o.Kills) == 0 {

@@ -32,8 +32,9 @@ const (
 
 var (
 	requestCounter = regexp.MustCompile(`^[\w:]*(requests?|response|http_server_duration)_[\w:]*(total|count)[{ ]`)
-	otherCounter   = regexp.MustCompile(`^[\w:]*(client|outbound|outgoing|upstream|promhttp|size|bytes|error|exception|fail|active|_admin_)`)
-	servedCounter  = regexp.MustCompile(`http|^istio_requests_total$|^response_total$`)
+	otherCounter   = regexp.MustCompile(`^[\w:]*(client|outbound|outgoing|upstream|promhttp|` +
+		`size|bytes|error|exception|fail|active|_admin_)`)
+	servedCounter = regexp.MustCompile(`http|^istio_requests_total$|^response_total$`)
 )
 
 // counts are the requests of a Pod since its start, by route.

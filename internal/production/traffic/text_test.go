@@ -51,7 +51,8 @@ func TestOnlyTheBusiestRoutesAreSent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		series := map[string]float64{}
 		for i := range 60 {
-			series[`http_requests_total{method="GET",route="/api/`+string([]byte{'a' + byte(i/10), 'a' + byte(i%10)})+`"}`] = 1
+			name := string([]byte{'a' + byte(i/10), 'a' + byte(i%10)})
+			series[`http_requests_total{method="GET",route="/api/`+name+`"}`] = 1
 		}
 		seen := look(t, podOf(time.Minute, nil, counting(series)))
 		file, _ := fileOf(t, seen)

@@ -30,18 +30,23 @@ func TestRareHits(t *testing.T) {
 		"ten falling routes at 2/s": {scenarios.Traffic{Hits: falling}, 2, "[] []"},
 		"no write by default":       {scenarios.Traffic{Hits: mix}, 50, "[HEAD] [POST]"}, // 1% of 50/s × 40s = 20
 		"a trial sends enough":      {scenarios.Traffic{Hits: mix}, 60, "[] []"},         // 24
-		"reads":                     {scenarios.Traffic{Hits: mix, RepeatRare: scenarios.RepeatReads}, 2, "[HEAD] [POST]"},
-		"all":                       {scenarios.Traffic{Hits: mix, RepeatRare: scenarios.RepeatAll}, 2, "[HEAD POST] []"},
-		"none":                      {scenarios.Traffic{Hits: mix, RepeatRare: scenarios.RepeatNone}, 2, "[] []"},
-		"a setup that reads":        {scenarios.Traffic{Hits: mix, Setup: mix[:1]}, 2, "[HEAD] [POST]"},
-		"a teardown that writes":    {scenarios.Traffic{Hits: mix, Teardown: mix[2:]}, 2, "[] [HEAD POST]"},
-		"a log-in that writes":      {scenarios.Traffic{Hits: mix, Login: &scenarios.Login{Hit: mix[2]}}, 2, "[] [HEAD POST]"},
-		"gRPC may write":            {scenarios.Traffic{Hits: []scenarios.Hit{hit("a.B/C", 99), hit("a.B/D", 1)}}, 2, "[] [a.B/D]"},
+		"reads": {scenarios.Traffic{Hits: mix, RepeatRare: scenarios.RepeatReads}, 2,
+			"[HEAD] [POST]"},
+		"all": {scenarios.Traffic{Hits: mix, RepeatRare: scenarios.RepeatAll}, 2,
+			"[HEAD POST] []"},
+		"none":                   {scenarios.Traffic{Hits: mix, RepeatRare: scenarios.RepeatNone}, 2, "[] []"},
+		"a setup that reads":     {scenarios.Traffic{Hits: mix, Setup: mix[:1]}, 2, "[HEAD] [POST]"},
+		"a teardown that writes": {scenarios.Traffic{Hits: mix, Teardown: mix[2:]}, 2, "[] [HEAD POST]"},
+		"a log-in that writes": {scenarios.Traffic{Hits: mix, Login: &scenarios.Login{Hit: mix[2]}}, 2,
+			"[] [HEAD POST]"},
+		"gRPC may write": {scenarios.Traffic{Hits: []scenarios.Hit{hit("a.B/C", 99), hit("a.B/D", 1)}}, 2,
+			"[] [a.B/D]"},
 	} {
 		lasting := func(length time.Duration) scenarios.Scenario {
 			return scenarios.Scenario{Stages: []scenarios.Stage{{From: c.rate, To: c.rate, For: length}}}
 		}
-		file := scenarios.File{Traffic: c.Traffic, Scenarios: []scenarios.Scenario{lasting(time.Hour), lasting(40 * time.Second)}}
+		file := scenarios.File{Traffic: c.Traffic,
+			Scenarios: []scenarios.Scenario{lasting(time.Hour), lasting(40 * time.Second)}}
 		method := func(h scenarios.Hit) string { return h.Method }
 		repeated, spared := RareHits(file)
 		if got := fmt.Sprint(lists.Map(repeated, method), lists.Map(spared, method)); got != c.want {
