@@ -35,7 +35,9 @@ func (d Deployed) Traffic(port int, secure bool) traffic.Workload {
 			if s.State.Running == nil {
 				continue
 			}
-			if p.Containers = append(p.Containers, s.Name); s.State.Running.StartedAt.After(p.Started) {
+			p.Containers = append(p.Containers, s.Name)
+			mayCount := p.Serving == "" || s.Name == p.Serving // a sidecar's restart does not reset the counters
+			if mayCount && s.State.Running.StartedAt.After(p.Started) {
 				p.Started = s.State.Running.StartedAt.Time
 			}
 		}
