@@ -201,7 +201,7 @@ func outcomeOf(t *testing.T, format string) (outcome string, wrong, doubts []str
 func formatFiles(t testing.TB) map[string]string {
 	t.Helper()
 	names, err := filepath.Glob("testdata/formats/*.txt")
-	if err != nil || len(names) < 20 {
+	if err != nil || len(names) < 40 {
 		t.Fatal(names, err)
 	}
 	files := map[string]string{}
@@ -273,7 +273,10 @@ func TestAnyOrderOfMethodPathAndStatus(t *testing.T) {
 		"a message without an id": "{{.Method}} {{.Target}}\nmatched {{.Method}} {{.Path}}\n---\nSent " +
 			"{{.Status}} in {{.Millis}} ms",
 		"a host after two slashes": `"{{.Method}} //{{.Host}}{{.Target}} HTTP/1.1" {{.Status}}`,
-		"a route before the path":  `{{.Method}} / "{{.Target}}" HTTP/1.1 {{.Status}}`,
+		"a host in the request line": `{{.Sender}} - - [{{.CLF}}] "{{.Method}} {{.Host}}{{.Target}} HTTP/2.0" ` +
+			`{{.Status}}`,
+		"a host in a field's request": `{"request":"{{.Method}} {{.Host}}{{.Target}} HTTP/2.0","status":{{.Status}}}`,
+		"a route before the path":     `{{.Method}} / "{{.Target}}" HTTP/1.1 {{.Status}}`,
 		"the verdict of a cache": `{{.Sender}} TCP_MISS/{{.Status}} {{.Bytes}} {{.Method}} ` +
 			`http://{{.Host}}{{.Target}}`,
 		"nginx before gunicorn": "127.0.0.1 - - " + combined + "\n{{.Sender}} - - " + combined,

@@ -159,7 +159,7 @@ func (l *log) fits(p part, f field) bool {
 		return !l.clock.read(f.value).IsZero() || strings.Count(f.value, ":") == 2 && len(f.value) < 20 // perhaps beside a date
 	case partRequest:
 		method, target, _ := strings.Cut(f.value, " ")
-		return slices.Contains(methods, method) && isTarget(target)
+		return slices.Contains(methods, method) && (isTarget(target) || beginsWithHost(target))
 	case partMethod:
 		return slices.Contains(methods, strings.ToUpper(f.value))
 	case partPath:

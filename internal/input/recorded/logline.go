@@ -288,7 +288,7 @@ func (l *log) fill(m *mention, e entry) error {
 	if query := strings.TrimPrefix(e[partQuery], "?"); query != "" && !strings.Contains(target, "?") {
 		target += "?" + query
 	}
-	if rest, is := strings.CutPrefix(target, "//"); is && beginsWithHost(rest) { // as Jetty writes it
+	if rest := strings.TrimPrefix(target, "//"); beginsWithHost(rest) { // a URL without its scheme
 		e[partHost], target, _ = strings.Cut(rest, "/")
 		target = "/" + target
 	}

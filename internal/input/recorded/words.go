@@ -215,10 +215,6 @@ func (l *log) readWords(m *mention, line string) error {
 		return errNoFormat
 	}
 	e := entry{partMethod: words[method].text, partPath: unescape(words[target].text)}
-	if !isTarget(e[partPath]) {
-		host, path, _ := strings.Cut(e[partPath], "/")
-		e[partHost], e[partPath] = host, "/"+path
-	}
 	if method > 0 && target > method && isOrigin(words[method-1]) && e[partPath][0] == '/' { // as urllib3 writes it
 		e[partPath] = words[method-1].text + e[partPath]
 	}
