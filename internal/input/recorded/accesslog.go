@@ -129,7 +129,7 @@ func (l *log) doubt(line string, problem error) {
 	l.words = appendWords(l.words[:0], line)
 	isSuspect := looksLikeRequest(l.words)
 	switch {
-	case isErrorOfNginx(line), strings.Contains(line, "OPTIONS * "): // by the latter, Apache wakes its processes
+	case isErrorOfNginx(line), strings.Contains(line, "OPTIONS * "): // Apache wakes its processes with OPTIONS *
 		isSuspect = false
 	case errors.Is(problem, errRoutePattern): // a list of the routes has no status
 		status, numbers := statusAmong(l.words, 0, 0)

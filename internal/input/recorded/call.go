@@ -22,9 +22,6 @@ type call struct {
 	origin string
 	// client is the end user as well as a log tells: the first of X-Forwarded-For, else the sender. Empty: not known.
 	client string
-	// site is the Host as a log has it, and size that of the reply in bytes. Empty and 0: not known.
-	site string
-	size int64
 	// target is the path with the query, as sent.
 	target string
 	// status is 0 if it is not known, or noReply.

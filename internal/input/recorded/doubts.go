@@ -73,7 +73,8 @@ func (d *doubts) count(batch []*mention) {
 	d.toOnePath += countStandIn(batch)
 }
 
-// countStandIn counts the requests of a path that most have, if it is a script's, or is found only at times.
+// countStandIn counts the requests to the most frequent path, if that may be logged in place of the real ones: it
+// names a PHP script, or only some of its requests got 404.
 func countStandIn(batch []*mention) int {
 	path, lead := "", 0 // by Boyer and Moore's vote
 	for _, m := range batch {
@@ -143,7 +144,7 @@ func (d *doubts) ofCounting() (all []string) {
 	return all
 }
 
-// ofLiveLog are sentences on what a recording's notes say in their own way.
+// ofLiveLog are sentences for the plan. A recording does not need them, as its notes list what was read.
 func (d *doubts) ofLiveLog() (all []string) {
 	of := func(n int) string { return fmt.Sprintf("%d of %s", n, units.Count(d.users, "request")) }
 	if d.many(d.withoutStatus) {
@@ -205,5 +206,5 @@ func isFieldName(w lineWord) bool {
 	}
 	name := plainName(w.text)
 	has := func(names string) bool { return slices.Contains(strings.Fields(names), name) }
-	return slices.ContainsFunc(usualNames[:], has) || has("level route handler endpoint duration latency user http res")
+	return slices.ContainsFunc(usualNames[:], has) || has("level route handler endpoint duration latency size user http res")
 }

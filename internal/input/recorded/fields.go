@@ -140,7 +140,8 @@ func namesFile(name string) bool {
 	})
 }
 
-// numbersAmong may be the status under an unusual name. The name stands in for their column, as fields come and go.
+// numbersAmong returns the numbers that may be the status under an unusual name. A hash of the name serves as the
+// column, because a field's position differs from line to line.
 func numbersAmong(fields []field) (numbers []number) {
 	for _, f := range fields {
 		if f.value != "" && isDigit(f.value[0]) && !namesAmount(f.name) {

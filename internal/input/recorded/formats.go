@@ -36,8 +36,9 @@ const (
 var formats = []format{
 	newFormat("Envoy or Istio", `Z] "`, `^[TIME] REQUEST (?P<status>\d+) [A-Z,-]+ (?:.*" "(?P<host>[^"]*)" "(?:-|[^" ]*[:/][^" ]*)"(?: (?P<upstream>[^" ]+)[^"]*)?$)?`),
 	newFormat("ingress-nginx", `] [`, `[TIME] REQUEST STATUS \S+ "[^"]*" "[^"]*" \d+ [\d.]+ \[(?P<host>[^\]]*)\] \[`),
-	newFormat(commonFormat, `] "`, `^(?P<host>[\d.-]*[A-Za-z][\w-]*[.:][\w.:-]+) [\da-fA-F:.]+(?: \S+){2,3} [TIME] REQUEST STATUS(?: (?P<size>\d+))?`),
-	newFormat(commonFormat, `] "`, `[TIME] REQUEST (?P<status>\d+)\b(?: (?P<size>\d+))?`),
+	newFormat(commonFormat, `] "`,
+		`^(?P<host>[\d.-]*[A-Za-z][\w-]*[.:][\w.:-]+) [\da-fA-F:.]+(?: \S+){2,3} [TIME] REQUEST STATUS`),
+	newFormat(commonFormat, `] "`, `[TIME] REQUEST (?P<status>\d+)\b`),
 	newFormat("HAProxy", `/`, `[TIME] \S+ \S+ (?:-?\d+/){4}\+?\d+ (?P<status>-?\d+) [^"]*REQUEST`),
 	newFormat("AWS load balancer", ` HTTP/`, `:\d+ \S+ -?[\d.]+ -?[\d.]+ -?[\d.]+ (?P<status>\d+|-) \S+ \d+ \d+ REQUEST`),
 	newFormat(bareCloudFront, "\t", `^(?P<date>\S+)\t(?P<time>\S+)(?:\t\S+){3}\tMETHOD\t\S+\tPATH\t(?P<status>\d+)\t\S+\t\S+\t(?P<query>\S+)\t\S+\t(?P<cache>\S+)\t\S+\t(?P<host>\S+)`),
@@ -78,7 +79,6 @@ const (
 	partClient
 	partForwarded
 	partAgent
-	partSize
 	partID // of the request
 	partThread
 	partLogger
@@ -87,7 +87,7 @@ const (
 )
 
 var partNames = [parts]string{"time", "date", "request", "method", "path", "query", "status", "host", "upstream",
-	"cache", "message", "client", "forwarded", "agent", "size", "id", "thread", "logger", "direction"}
+	"cache", "message", "client", "forwarded", "agent", "id", "thread", "logger", "direction"}
 
 const userParts = "time, date, request, method, path, query, status, host, client, agent"
 
@@ -112,9 +112,7 @@ var usualNames = [parts]string{
 		"peerip peeraddr peer downstreamremoteaddress sourceip srcip cip ipaddress ip client clienthost addr from",
 	partForwarded: "xforwardedfor headersxforwardedfor httpxforwardedfor forwardedfor xff xrealip " +
 		"headersxrealip realip",
-	partAgent: "useragent httpuseragent headersuseragent requestuseragent useragentoriginal csuseragent ua agent",
-	partSize: "bodybytessent bytessent responsesize responsebytes bytesout responsewritten respcontentlength " +
-		"downstreamcontentsize scbytes size bytes",
+	partAgent:     "useragent httpuseragent headersuseragent requestuseragent useragentoriginal csuseragent ua agent",
 	partID:        "requestid reqid xrequestid headersxrequestid correlationid correlation rid traceid id",
 	partThread:    "threadname thread threadid pid",
 	partLogger:    "loggername logger sourcecontext category component name",

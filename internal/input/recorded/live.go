@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"errors"
 	"io"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -92,16 +91,8 @@ func (l *Live) Doubts() []string {
 		`"plimsoll init --from FILE" with --pattern or --field`)
 }
 
-// takes gets the requests of users, and of Plimsoll itself.
+// takes leaves out the requests that Plimsoll itself sent. All others count as calls to one host.
 func (l *Live) takes(c *call, line string) bool {
-	switch {
-	case strings.Contains(line, `"plimsoll"`):
-		return false
-	case LooksLikeAction(c.target):
-		c.leftOut = action
-	case c.method == http.MethodOptions:
-		c.leftOut = notGET
-	}
 	c.host = ""
-	return true
+	return !strings.Contains(line, `"plimsoll"`)
 }

@@ -106,7 +106,7 @@ func (l *log) addWordsAround(m *mention, line string) {
 	}
 }
 
-// findTime is slow, and a live Pod's lines have the kubelet's time.
+// findTime skips a live Pod's lines: the search is slow, and they have the kubelet's time.
 func (l *log) findTime(m *mention, line string) {
 	if m.at.IsZero() && l.live == nil {
 		m.at = l.clock.find(line, m.target)
@@ -195,7 +195,7 @@ func (l *log) readFields(m *mention, format string, depth int) error {
 		if e[partPath] != "" {
 			missing.part, missing.given = partMethod, given[partMethod]
 		}
-		l.fields = nil // missing keeps them
+		l.fields = nil // the error holds this slice, so the next line must not reuse it
 		if !l.readMessage(m, e[partMessage], depth) {
 			if missing.given != "" || format != jsonFormat || !pickByValue(fields, &e) {
 				return missing
@@ -251,7 +251,7 @@ func (l *log) readMessage(m *mention, message string, depth int) bool {
 // addFields takes what a line says besides its request.
 func (l *log) addFields(m *mention, e entry) {
 	m.id, m.thread = cmp.Or(e[partID], m.id), cmp.Or(e[partThread], m.thread)
-	m.agent, m.size = cmp.Or(e[partAgent], m.agent), cmp.Or(bytesOf(e[partSize]), m.size)
+	m.agent = cmp.Or(e[partAgent], m.agent)
 	m.sender = cmp.Or(findAddress(e[partClient]), m.sender)
 	m.forwardedFor = cmp.Or(findAddress(e[partForwarded]), m.forwardedFor)
 	for _, text := range []string{e[partLogger], e[partDirection], e[partMessage]} {
@@ -295,7 +295,7 @@ func (l *log) fill(m *mention, e entry) error {
 	if err := c.setTarget(method, target); err != nil {
 		return err
 	}
-	c.site, m.voice.namesHost = cmp.Or(e[partHost], c.host), e[partHost] != "" || c.host != ""
+	m.voice.namesHost = e[partHost] != "" || c.host != ""
 	c.host = cmp.Or(loggedHost(e[partHost]), loggedHost(c.host))
 	if strings.HasPrefix(strings.ToLower(e[partUpstream]), inbound) {
 		c.host = inbound

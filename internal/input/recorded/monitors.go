@@ -110,10 +110,10 @@ func findPeriodic(all []*mention, probes []Probe) {
 
 func trimmedPath(m *mention) string { return strings.TrimSuffix(m.path(), "/") }
 
-// mayBeMonitor is true for a user's request that nothing shows to be one.
+// mayBeMonitor is true for a request that counts as a user's so far, but is no write and comes from no browser.
 func mayBeMonitor(m *mention) bool { return m.role == byUser && !m.writes() && !m.byBrowser() }
 
-// usualPeriod is the least of a monitor that the Pod's spec does not name.
+// usualPeriod is the shortest period that is expected of a monitor that the Pod's spec does not name.
 const usualPeriod = 5 * time.Second
 
 // findSteadySenders marks those that ask like a clock: for probed paths and nothing else, or from within the Pod.
@@ -183,7 +183,9 @@ func takeProbesDue(lines []*mention, probes []Probe, end time.Time) {
 	if areFound, notLogged := found > due/2, float64(len(open)) < due/2; areFound || notLogged {
 		return
 	}
-	most := 2 * float64(len(probes)) // a probe that comes late has to find its credit
+	// Credit grows at the probes' rate, and each request that is marked spends one. It may last for two periods, as
+	// probes come late at times.
+	most := 2 * float64(len(probes))
 	credit, last := most, open[0].at
 	for _, m := range open {
 		credit, last = min(most, credit+perSecond*m.at.Sub(last).Seconds()), m.at

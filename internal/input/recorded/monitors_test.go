@@ -118,25 +118,24 @@ func TestRecordingShowsALineThatIsNotUnderstood(t *testing.T) {
 	}
 }
 
-func TestClientSizeAndHost(t *testing.T) {
+func TestClient(t *testing.T) {
 	v := visit{at: start, Method: "GET", Path: "/a", Status: 200, Bytes: 615, Agent: browser, Host: "shop.example",
 		Client: "203.0.113.9", Sender: "10.42.0.7", Port: 40000, ID: "97bc32ee-42f5-42f1-b6d8-698f4f0dcf3c", Millis: 99}
 	files := formatFiles(t)
-	for format, want := range map[string]call{
-		withAgents:                             {client: v.Client, size: 5},
-		noAgents:                               {client: v.Sender},
-		noSenders:                              {},
-		files["caddy"]:                         {client: v.Client, size: 615, site: v.Host},
-		files["linkerd"]:                       {client: v.Sender, site: v.Host},
-		files["uwsgi"]:                         {client: v.Sender, size: 615},
-		files["redmine"]:                       {client: v.Client},
-		files["pino-http"]:                     {client: v.Sender, site: v.Host},
-		`[2001:db8::7]:4000 GET /a 200`:        {client: "2001:db8::7"},
-		`GET /a 200 Chrome/140.0.0.0 10:00:00`: {},
+	for format, want := range map[string]string{
+		withAgents:                             v.Client,
+		noAgents:                               v.Sender,
+		noSenders:                              "",
+		files["caddy"]:                         v.Client,
+		files["linkerd"]:                       v.Sender,
+		files["uwsgi"]:                         v.Sender,
+		files["redmine"]:                       v.Client,
+		files["pino-http"]:                     v.Sender,
+		`[2001:db8::7]:4000 GET /a 200`:        "2001:db8::7",
+		`GET /a 200 Chrome/140.0.0.0 10:00:00`: "",
 	} {
 		calls, _ := readLive(t, podLog(t, format, []visit{v}), nil)
-		if len(calls) != 1 || calls[0].client != want.client || calls[0].size != want.size ||
-			calls[0].site != want.site {
+		if len(calls) != 1 || calls[0].client != want {
 			t.Errorf("%s gives %+v", format, calls)
 		}
 	}

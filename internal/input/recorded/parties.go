@@ -3,7 +3,6 @@ package recorded
 import (
 	"cmp"
 	"net/netip"
-	"strconv"
 	"strings"
 )
 
@@ -63,7 +62,7 @@ func unquotedAgent(text string) string {
 }
 
 func isAddress(text string) bool {
-	if text == "" || strings.Trim(text, "0123456789abcdef.:") != "" { // failing is slow
+	if text == "" || strings.Trim(text, "0123456789abcdef.:") != "" { // ParseAddr is slow to fail
 		return false
 	}
 	_, err := netip.ParseAddr(text)
@@ -115,13 +114,4 @@ func (m *mention) settleClient() {
 	default:
 		m.voice.from = elsewhere
 	}
-}
-
-// bytesOf is 0 for a text that is no count of bytes.
-func bytesOf(text string) int64 {
-	if text == "" || !isDigit(text[0]) {
-		return 0
-	}
-	size, _ := strconv.ParseInt(text, 10, 64)
-	return size
 }

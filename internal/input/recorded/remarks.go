@@ -15,12 +15,11 @@ import (
 type remark string
 
 const (
-	otherHosts  remark = "are left out: they went to other hosts: %s. --host NAME takes one of those, and --host all takes all"
+	otherHosts remark = "are left out: they went to other hosts: %s. --host NAME takes one of those, and " +
+		"--host all takes all"
 	failed      remark = "are left out: they failed: %s"
 	noBodies    remark = "are left out: they change something, and a log has no bodies: %s"
 	writesOff   remark = "are left out: they change something: %s. --writes takes them too"
-	action      remark = "are left out: they look like an action: %s"
-	notGET      remark = "are left out: they are neither GET nor HEAD: %s"
 	upgraded    remark = "are left out: they open a WebSocket or a stream of events: %s"
 	cached      remark = "are left out: the browser answered them itself, as from its cache: %s"
 	notHTTP     remark = "are left out: they are not HTTP: %s"

@@ -116,7 +116,8 @@ func settleStatuses(all []*mention) {
 	}
 }
 
-// scoreSpots has those that hold a status in a third of the lines at least: the others may announce requests.
+// scoreSpots rates the spots that hold a status in at least a third of the lines. The other lines may only announce
+// requests. The spot with the highest score is the likeliest.
 func scoreSpots(lines []*mention) map[spot]int {
 	type tally struct{ all, ok, successes, others int }
 	tallies := map[spot]tally{}

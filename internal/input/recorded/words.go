@@ -166,7 +166,7 @@ func isMethodAt(words []lineWord, i int) bool {
 		return false
 	case isCommonMethod(text):
 		return true
-	case len(rest) == 0 || !rest[0].isTarget || text == "TRACE": // the level of a message
+	case len(rest) == 0 || !rest[0].isTarget || text == "TRACE": // TRACE is more often the level of a message
 		return false
 	case slices.Contains(methods, text):
 		return true
@@ -228,7 +228,6 @@ func (l *log) readWords(m *mention, line string) error {
 	first, last := min(method, target), max(method, target)
 	m.status, m.numbers = statusAmong(words, first, last)
 	m.id, m.thread = idsAmong(words, first)
-	m.size = sizeAmong(words[last:])
 	m.readParties(line[:words[target].start], line[words[target].start+len(words[target].text):])
 	m.readDirection(words[:first])
 	lead := words[:first+1]
@@ -276,14 +275,4 @@ func idsAmong(words []lineWord, message int) (id, thread string) {
 		}
 	}
 	return id, thread
-}
-
-// sizeAmong is that of "512 bytes"; 0: not known.
-func sizeAmong(words []lineWord) int64 {
-	for i := 1; i < len(words); i++ {
-		if words[i].text == "bytes" && !words[i].isName {
-			return bytesOf(words[i-1].text)
-		}
-	}
-	return 0
 }
