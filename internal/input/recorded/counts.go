@@ -25,6 +25,12 @@ func (t *Traffic) Counts() (Counts, error) {
 		return Counts{}, err
 	}
 	l := t.timelineOf(chosen.hosts)
+	probes := t.remarksOn(chosen)[monitoring]
+	hasUntimed := slices.ContainsFunc(chosen.hosts, func(h *host) bool { return h.untimed > 0 })
+	if len(l.starts) == 0 && probes != nil && !hasUntimed {
+		return Counts{}, errors.New("it has only probes, health checks and scrapes, which do not show the demand; " +
+			"give a log with requests of users")
+	}
 	if len(l.starts) == 0 {
 		return Counts{}, errors.New("no call has a time that can be read; name its field with --field time=NAME or --pattern")
 	}
@@ -32,7 +38,7 @@ func (t *Traffic) Counts() (Counts, error) {
 	if chosen.main != nil && len(chosen.hosts) < len(t.hosts) {
 		c.Notes = append(c.Notes, "only the calls to "+printable(chosen.main.name)+" count, "+chosen.why+"; --host takes others")
 	}
-	if probes := t.remarksOn(chosen)[monitoring]; probes != nil {
+	if probes != nil {
 		c.Notes = append(c.Notes, "probes, health checks and scrapes do not count: "+units.Count(probes.total, "call"))
 	}
 	if most := slices.MaxFunc(chosen.hosts, func(a, b *host) int { return cmp.Compare(a.untimed, b.untimed) }); most.untimed > 0 {

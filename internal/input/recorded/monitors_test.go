@@ -99,6 +99,28 @@ func TestRecordingLeavesOutProbesAndSaysSo(t *testing.T) {
 	}
 }
 
+func TestRecordingOfOnlyProbesIsAssumed(t *testing.T) {
+	const wholeURLs = `{{.Sender}} "{{.Method}} http://web:8080{{.Target}} HTTP/1.1" {{.Status}}`
+	probes := podLog(t, wholeURLs, every(5*time.Second, "/healthz", "10.0.0.2", "-"))
+	failed := podLog(t, wholeURLs, []visit{{at: start, Method: "GET", Path: "/gone", Status: 404, Sender: "10.0.0.1"}})
+	for _, log := range []string{probes, failed + probes} {
+		r := initFrom(t, Options{}, log)
+		r.wantRequests(t, "GET /healthz")
+		r.wantNotes(t, "only probes, health checks and scrapes can be replayed")
+		if assumed := r.file.Traffic.Assumed; len(assumed) != 2 || r.Load != "" || r.URL != "http://web:8080" {
+			t.Errorf("%q is assumed, the URL is %q, and the load is %q", assumed, r.URL, r.Load)
+		}
+	}
+
+	traffic, err := Read([]string{"-"}, strings.NewReader(probes), Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := traffic.Counts(); err == nil || !strings.Contains(err.Error(), "it has only probes") {
+		t.Error(err)
+	}
+}
+
 func TestRecordingCountsEachRequestOnce(t *testing.T) {
 	users := slices.DeleteFunc(knownVisits(), func(v visit) bool { return v.isProbe })[:40]
 	for _, name := range []string{"rails-thruster", "pino-http", "registry"} {

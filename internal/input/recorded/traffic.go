@@ -53,6 +53,8 @@ type kind struct {
 	// shape is the path with anID in place of each id; empty: any path.
 	shape      string
 	secretBody bool
+	// ofMonitors is true for probes and scrapes. They become hits only if no other call can.
+	ofMonitors bool
 	calls      int64
 	statuses   []int
 	sample
@@ -97,6 +99,8 @@ func (t *Traffic) add(c call) {
 	}
 	var k *kind
 	switch {
+	case c.leftOut == monitoring:
+		t.keepMonitors(h, &c)
 	case c.unsent:
 	case c.status == noReply:
 		h.remarks.of(failed).add("no reply")
@@ -117,16 +121,32 @@ func (t *Traffic) add(c call) {
 		return
 	}
 	h.keep(&c)
+	t.addTo(k, &c)
+}
+
+func (t *Traffic) addTo(k *kind, c *call) {
 	k.calls++
 	if c.status >= 200 && !slices.Contains(k.statuses, c.status) {
 		k.statuses = append(k.statuses, c.status)
 	}
-	t.offer(k, &c)
+	t.offer(k, c)
+}
+
+// keepMonitors keeps a probe or a scrape that did not fail, in case the log has nothing else to send.
+func (t *Traffic) keepMonitors(h *host, c *call) {
+	if c.status == noReply || c.status >= 400 {
+		return
+	}
+	if k := t.kindOf(h, c); k != nil {
+		h.origin = cmp.Or(h.origin, c.origin)
+		t.addTo(k, c)
+	}
 }
 
 // kindOf is nil if there is no room for one more kind, and c can't join the others.
 func (t *Traffic) kindOf(h *host, c *call) *kind {
 	k := kind{method: c.method, name: c.name, shape: shapeOf(c.target), secretBody: c.secretBody}
+	k.ofMonitors = c.leftOut == monitoring
 	if c.name != "" {
 		k.shape, _, _ = strings.Cut(c.target, "?")
 	}
@@ -147,7 +167,8 @@ func (t *Traffic) kindOf(h *host, c *call) *kind {
 }
 
 func (k *kind) key() string {
-	return k.method + " " + k.shape + " " + k.name + " " + strconv.FormatBool(k.secretBody)
+	return k.method + " " + k.shape + " " + k.name + " " + strconv.FormatBool(k.secretBody) +
+		strconv.FormatBool(k.ofMonitors)
 }
 
 // joinsOthers reports whether k may share a hit with other rare kinds. A write needs its own, so that a user can delete it.
@@ -192,11 +213,14 @@ const (
 )
 
 // hitsOf returns the kinds of the hosts, the busiest first. Rare ones are joined into one for each method.
-func (t *Traffic) hitsOf(hosts []*host, said remarks) []*kind {
+// It takes either those of users or those of monitors.
+func (t *Traffic) hitsOf(hosts []*host, said remarks, ofMonitors bool) []*kind {
 	alike := map[string][]*kind{}
 	for _, h := range hosts {
 		for key, k := range h.kinds {
-			alike[key] = append(alike[key], k)
+			if k.ofMonitors == ofMonitors {
+				alike[key] = append(alike[key], k)
+			}
 		}
 	}
 	var all []*kind

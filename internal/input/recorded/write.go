@@ -32,7 +32,11 @@ func (t *Traffic) Write(prefix string) (Written, error) {
 		return Written{}, err
 	}
 	said := t.remarksOn(chosen)
-	kinds := t.hitsOf(chosen.hosts, said)
+	kinds := t.hitsOf(chosen.hosts, said, false)
+	onlyMonitors := len(kinds) == 0
+	if onlyMonitors {
+		kinds = t.hitsOf(chosen.hosts, said, true)
+	}
 	if len(kinds) == 0 {
 		return Written{}, errors.New("none of the calls can be replayed:\n  " + strings.Join(slices.Concat(said.lines(t.calls), t.unread()), "\n  "))
 	}
@@ -61,9 +65,19 @@ func (t *Traffic) Write(prefix string) (Written, error) {
 	case n == 1:
 		w.Notes = append(w.Notes, fmt.Sprintf("the format of the log: %s", &t.formats))
 	}
-	w.Notes = slices.Concat(w.Notes, t.writeLoad(&w, chosen.hosts, taken), t.unread(), said.lines(t.calls))
+	if onlyMonitors {
+		w.AssumedPath, w.AssumedRate = true, true
+		w.Notes = append(w.Notes, onlyMonitorsNote)
+		delete(said, monitoring) // it says that they are left out
+	} else {
+		w.Notes = append(w.Notes, t.writeLoad(&w, chosen.hosts, taken)...)
+	}
+	w.Notes = slices.Concat(w.Notes, t.unread(), said.lines(t.calls))
 	return w, nil
 }
+
+const onlyMonitorsNote = "only probes, health checks and scrapes can be replayed, and they do not show what users " +
+	`ask for or how often; set the paths and the rate, then delete "assumed" in the file`
 
 // writeLoad sets the load and what is assumed, and returns notes on them.
 func (t *Traffic) writeLoad(w *Written, hosts []*host, taken int64) []string {
