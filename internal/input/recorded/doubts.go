@@ -206,5 +206,6 @@ func isFieldName(w lineWord) bool {
 	}
 	name := plainName(w.text)
 	has := func(names string) bool { return slices.Contains(strings.Fields(names), name) }
-	return slices.ContainsFunc(usualNames[:], has) || has("level route handler endpoint duration latency size user http res")
+	return slices.ContainsFunc(usualNames[:], has) ||
+		has("level route handler endpoint duration latency size user http res")
 }
