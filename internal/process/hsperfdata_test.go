@@ -27,6 +27,28 @@ func TestCountersAreCompleteOnlyWithTheOptions(t *testing.T) {
 	}
 }
 
+// The JVM is a day old. Its last collection ended after ten seconds, and left 20Mi of a heap of 700Mi.
+func TestTheCollectionsOfAStartDoNotShowTheLiveData(t *testing.T) {
+	now := time.Now()
+	for collections, mib := range map[uint64]int64{3: 700, 30: 20} {
+		file := countersWith("java.rt.vmArgs", 'B', []byte{0})
+		for name, value := range map[string]uint64{
+			"sun.rt.vmInitDoneTime":            1,
+			"sun.rt.createVmBeginTime":         uint64(now.Add(-24 * time.Hour).UnixMilli()),
+			"sun.os.hrt.frequency":             1000,
+			"sun.gc.collector.0.lastExitTime":  10_000,
+			"sun.gc.collector.0.invocations":   collections,
+			"sun.gc.generation.1.capacity":     700 << 20,
+			"sun.gc.generation.1.space.0.used": 20 << 20,
+		} {
+			file += countersWith(name, 'J', binary.NativeEndian.AppendUint64(nil, value))[32:]
+		}
+		if h, known := HeapIn(file, "", now); !known || h.Data != mib<<20 {
+			t.Errorf("after %d collections: %+v", collections, h)
+		}
+	}
+}
+
 func FuzzParseCounters(f *testing.F) {
 	number, text := countersWith("n", 'J', binary.NativeEndian.AppendUint64(nil, 7)), countersWith("t", 'B', []byte("G1\x00x"))
 	if c := parseCounters(number + text[32:]); c.numbers["n"] != 7 || c.texts["t"] != "G1" {
@@ -39,7 +61,7 @@ func FuzzParseCounters(f *testing.F) {
 		for name, text := range c.texts {
 			size += len(name) + len(text)
 		}
-		if h, known := HeapIn(file, time.Now()); known && (h.Data <= 0 || h.Data > h.Size) {
+		if h, known := HeapIn(file, "", time.Now()); known && (h.Data <= 0 || h.Data > h.Size) {
 			t.Errorf("%+v", h)
 		}
 		if c.capacity(); size > 2*len(file) {

@@ -2,7 +2,6 @@ package process
 
 import (
 	"regexp"
-	"strconv"
 	"time"
 )
 
@@ -14,28 +13,11 @@ func CountersFiles(maps string) (paths []string) {
 	return paths
 }
 
-// anonymousMapping is writable, and followed by its counters. The groups are its size and its resident part.
-var anonymousMapping = regexp.MustCompile(`(?m)^\S+ rw-p 0+ 00:00 0 *(?:\[anon:.*)?\nSize: +(\d+) kB\n(?:\w+: .*\n)*?Rss: +(\d+) kB$`)
-
-// Untouched is the most that a JVM with this /proc/PID/smaps can have taken for its heap, and not yet used. Nothing
-// marks the heap, so all mappings count that are larger than a thread's stack.
-func Untouched(smaps string) (bytes int64) {
-	const largestStack = 8 << 10 // kB
-	for _, found := range anonymousMapping.FindAllStringSubmatch(smaps, -1) {
-		size, _ := strconv.ParseInt(found[1], 10, 40) // too large is the largest
-		resident, _ := strconv.ParseInt(found[2], 10, 40)
-		if size > largestStack {
-			bytes += max(size-resident, 0) << 10
-		}
-	}
-	return bytes
-}
-
 // Heap is that of a JVM that serves users, and so may not be made to collect. Amounts are bytes.
 type Heap struct {
 	// Data is the most that can be live. It includes the garbage in the old generation.
 	Data int64
-	// Size is what the JVM has taken from the system.
+	// Size is the part of the heap that takes memory.
 	Size int64
 }
 
@@ -44,14 +26,16 @@ var (
 	collectorEnded = regexp.MustCompile(`^sun\.gc\.collector\.\d\.lastExitTime$`)
 )
 
-// HeapIn reads a file of counters at the time now. known is false if it is none, or if its JVM is still starting.
-func HeapIn(file string, now time.Time) (h Heap, known bool) {
+// HeapIn reads a file of counters, and the /proc/PID/smaps of its JVM at the time now. known is false if the file is
+// none, or if its JVM is still starting.
+func HeapIn(file, smaps string, now time.Time) (h Heap, known bool) {
 	const eden = "sun.gc.generation.0.space.0.used"
 	c := parseCounters(file)
 	h.Size = c.numbers["sun.gc.generation.0.capacity"] + c.numbers["sun.gc.generation.1.capacity"]
 	if !c.complete() || h.Size <= 0 {
 		return Heap{}, false
 	}
+	h.Size = max(h.Size-untouchedHeap(smaps, int64(c.capacity()), h.Size), 1)
 	// Each collection empties eden, so the other spaces hold all that survived it. ZGC and Shenandoah have no eden.
 	hasEden := c.texts["sun.gc.policy.name"] != ""
 	for name, bytes := range c.numbers {
@@ -59,15 +43,21 @@ func HeapIn(file string, now time.Time) (h Heap, known bool) {
 			h.Data += bytes
 		}
 	}
-	if h.Data <= 0 || h.Data > h.Size || !c.collectedLately(now) {
+	if h.Data <= 0 || h.Data > h.Size || !c.collectedUsersData(now) {
 		h.Data = h.Size
 	}
 	return h, true
 }
 
-// collectedLately is true if a collection ended in the later half of the JVM's life. The collections of a start tell
-// nothing of the data that users have brought since.
-func (c counters) collectedLately(now time.Time) bool {
+// manyCollections are more than the start of a JVM with a large eden causes. A small eden can hide little.
+const manyCollections = 10
+
+// collectedUsersData is false if all collections may be those of the start, and the users' data still lies in eden.
+// It is true after many, or after one in the later half of the JVM's life.
+func (c counters) collectedUsersData(now time.Time) bool {
+	if c.numbers["sun.gc.collector.0.invocations"] >= manyCollections {
+		return true
+	}
 	var ticks int64
 	for name, at := range c.numbers {
 		if collectorEnded.MatchString(name) {
@@ -77,14 +67,4 @@ func (c counters) collectedLately(now time.Time) bool {
 	ticksPerSecond := c.numbers["sun.os.hrt.frequency"]
 	age := now.Sub(time.UnixMilli(c.numbers["sun.rt.createVmBeginTime"]))
 	return ticksPerSecond > 0 && float64(ticks)/float64(ticksPerSecond) > age.Seconds()/2
-}
-
-// Without leaves out the part that the JVM has never used, which takes no memory, and can't hold data.
-func (h Heap) Without(untouched int64) Heap {
-	used := max(h.Size-untouched, 1)
-	if h.Data == h.Size {
-		h.Data = used
-	}
-	h.Size = used
-	return h
 }

@@ -24,11 +24,9 @@ func TestTheCountersOfARunningJVMCoverItsLiveData(t *testing.T) {
 				}
 				// It has touched its young generation and its data, and little more of the 400Mi.
 				smaps, err := os.ReadFile("/proc/" + r.pid + "/smaps")
-				if used := h.Without(Untouched(string(smaps))).Size; err != nil || used < int64(40*mib) || used > int64(300*mib) {
-					t.Errorf("%dMi of the heap count as used: %v", used>>20, err)
-				}
-				if stale, _ := HeapIn(content(files[0]), time.Now().Add(24*time.Hour)); stale.Data != stale.Size {
-					t.Errorf("after a day without a collection, %dMi of %dMi count", stale.Data>>20, stale.Size>>20)
+				touched, _ := HeapIn(content(files[0]), string(smaps), time.Now())
+				if err != nil || touched.Size < int64(60*mib) || touched.Size > int64(350*mib) {
+					t.Errorf("%dMi of the heap count as touched: %v", touched.Size>>20, err)
 				}
 			})
 		}
@@ -41,7 +39,7 @@ func awaitCollection(t *testing.T, path string) Heap {
 	before := parseCounters(content(path)).numbers[young]
 	for began := time.Now(); time.Since(began) < 2*time.Minute; time.Sleep(20 * time.Millisecond) {
 		file := content(path)
-		h, known := HeapIn(file, time.Now())
+		h, known := HeapIn(file, "", time.Now())
 		if known && h.Data < h.Size && parseCounters(file).numbers[young] >= before+2 {
 			return h
 		}

@@ -22,18 +22,18 @@ func (l *floors) addProductionsHeap() {
 			most = use
 		}
 	}
-	heap, why := float64(most.Amount), "all that "+most.Source+" held"
+	heap, factor := float64(most.Amount), 1.0
+	why := fmt.Sprintf("%s may hold %s of live data", most.Source, l.text(heap))
 	if data, _ := l.live(trial.LiveHeapData); l.heapIsMeasured() {
-		heap = heapPerLiveData * float64(data.Amount)
-		why = fmt.Sprintf("%v times the live data in %s (%s at most)",
-			heapPerLiveData, data.Source, l.text(float64(data.Amount)))
+		heap, factor = float64(data.Amount), heapPerLiveData
+		why = fmt.Sprintf("%s has up to %s of live data", data.Source, l.text(heap))
 	}
-	heap *= (1 + l.headroom) / (1 + l.goal.Tuning.Headroom.Memory) // Outgrown asks without headroom
+	heap *= factor * (1 + l.headroom) / (1 + l.goal.Tuning.Headroom.Memory) // Outgrown asks without headroom
 	if today := l.todaysLimit(); today > 0 && heap > l.Ceiling(today) {
-		l.keepLimit("its heap of %s is needed for %s", l.text(l.Ceiling(today)), why)
+		l.keepLimit("%s", why)
 		return
 	}
-	l.addUpToToday(l.limitForHeap(heap), fmt.Sprintf("a heap of %s for %s", l.text(heap), why), "")
+	l.addUpToToday(l.limitForHeap(heap), why, ", which needs a heap of "+l.text(heap))
 }
 
 // addBesideHeap makes room for a full heap, and for what a measured JVM held beside its heap. A larger limit may have
@@ -47,7 +47,7 @@ func (l *floors) addBesideHeap(limit int64) {
 		headroom += betweenSamples
 	}
 	beside, _ := l.live(trial.LiveBesideHeap)
-	why := fmt.Sprintf("a full heap, and the %s that %s held beside it", l.text(float64(beside.Amount)), beside.Source)
+	why := fmt.Sprintf("a full heap, and %s beside it in %s", l.text(float64(beside.Amount)), beside.Source)
 	if room := l.roomForHeap(limit, float64(beside.Amount)*(1+headroom)); room > limit && !l.keepsLimit() {
 		l.addUpToToday(float64(room), why, plus(headroom))
 	}
@@ -66,5 +66,5 @@ func (l *floors) addUsualUseOfJVM(use trial.LiveUse, limit int64) {
 	}
 	rest := float64(max(use.Amount-size.Amount, 0))
 	l.add(trial.FromProduction, heap+rest,
-		"a heap of %s, and the %s that %s used beside it", l.text(heap), l.text(rest), use.Source)
+		"a heap of %s, and %s beside it in %s", l.text(heap), l.text(rest), use.Source)
 }

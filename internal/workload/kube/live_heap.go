@@ -62,14 +62,14 @@ func (k *deployed) heapOf(ctx context.Context, pod *core.Pod, container string) 
 		if err != nil {
 			return largest, err
 		}
-		if h, known := process.HeapIn(counters, time.Now()); known && h.Size > largest.Size {
+		if h, known := process.HeapIn(counters, maps, time.Now()); known && h.Size > largest.Size {
 			largest = h
 		}
 	}
 	if largest.Size == 0 {
 		return largest, fmt.Errorf("the JVM of %s shares no counters in /tmp", livePod(pod))
 	}
-	return largest.Without(process.Untouched(maps)), nil
+	return largest, nil
 }
 
 // mapsOf takes the text of cgroup.procs. Process 1 is always among them, so that cat has a file to read.

@@ -202,6 +202,6 @@ func kindsOfMemory(stat map[string]int64) (held, pageCache int64) {
 	anonymous := stat["anon"] + stat["total_rss"]
 	kernel := stat["kernel_stack"] + stat["pagetables"] + stat["slab_unreclaimable"] + stat["sock"]
 	files := stat["file"] + stat["total_cache"]
-	inUse := max(stat["shmem"]+stat["total_shmem"], stat["file_mapped"]+stat["total_mapped_file"])
+	inUse := max(stat["shmem"], stat["total_shmem"], stat["file_mapped"], stat["total_mapped_file"])
 	return anonymous + kernel + inUse, max(files-inUse, 0)
 }

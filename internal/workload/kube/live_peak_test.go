@@ -29,7 +29,8 @@ func TestTheKernelsPeakIsRead(t *testing.T) {
 func TestPageCacheIsNotHeld(t *testing.T) {
 	const v2 = "1073741824\noom_kill 0\nanon 20971520\nfile 1040187392\nshmem 134217728\nfile_mapped 146800640\n" +
 		"active_file 880803840\npagetables 2097152\nslab_reclaimable 8388608\n"
-	const v1 = "1073741824\noom_kill 0\ncache 1040187392\nrss 20971520\nhierarchical_memsw_limit 9223372036854771712\n" +
+	const v1 = "1073741824\noom_kill 0\ncache 1040187392\nrss 20971520\nshmem 134217728\n" +
+		"hierarchical_memsw_limit 9223372036854771712\n" +
 		"total_rss 20971520\ntotal_shmem 134217728\ntotal_mapped_file 4096\ntotal_active_file 880803840\n1073741824\n"
 	for text, mib := range map[string]int64{v2: 20 + 140 + 2, v1: 20 + 128} {
 		if m, _ := parseMemory(text, 1<<30); m.held != mib<<20 { // v2 has no peak before Linux 5.19

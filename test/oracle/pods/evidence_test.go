@@ -38,7 +38,7 @@ func filledServices() []filled {
 	garbage := tomcatWithDocuments
 	garbage.id = "garbage"
 	garbage.event = func(_ *proof, v visitor, _ bool) { sendDocuments(v, documentsOfADay, false) }
-	database := hardDay{id: "cache", service: service{name: "postgres", rate: 4}, path: "/cgi-bin/relations",
+	database := hardDay{id: "cache", service: service{name: "postgres", rate: 15}, path: "/",
 		before: ownersValues(100, 0), event: func(p *proof, v visitor, _ bool) { p.runTask(v, "./fill.sh") }}
 	return []filled{
 		{hardDay: tomcatWithDocuments, rounds: 1, least: 700 * scenarios.MiB},

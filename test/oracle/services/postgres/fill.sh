@@ -4,4 +4,4 @@ set -eu
 . ./environment.sh
 pgbench --initialize --quiet --unlogged-tables --scale=55
 for _ in 1 2 3; do psql --quiet --command='SELECT sum(abalance) FROM pgbench_accounts'; done
-pgbench --select-only --no-vacuum --transactions=30000
+pgbench --select-only --no-vacuum --transactions=10000
