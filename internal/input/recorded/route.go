@@ -50,6 +50,7 @@ const (
 	Streams   = "it opens a stream"
 	IsAction  = "it looks like an action"
 	IsAttack  = "it looks like an attack"
+	OddValues = "its values are unusual"
 )
 
 // Proven is false if too little was seen of r to know that Path is a route, and holds no value.
@@ -128,16 +129,20 @@ func refusalOf(r Request, acts bool) string {
 func routeOf(path string, requests []Request, refusal string, calls float64) Route {
 	var all, kept evidence
 	all.add(requests...)
-	r := Route{Method: requests[0].Method, Path: path, Share: all.calls / calls, Unsent: cmp.Or(all.lacks(), refusal)}
+	r := Route{Method: requests[0].Method, Path: path, Share: all.calls / calls}
+	r.Unsent = cmp.Or(all.lacksForRoute(path, calls), refusal)
 	if r.Unsent != "" {
 		return r
 	}
 	sent := usual(requests)
 	kept.add(sent...)
-	if r.Unsent = kept.lacks(); r.Unsent == "" {
+	switch {
+	case kept.lacks() == "":
 		r.Share, r.Unusual = kept.calls/calls, (all.calls-kept.calls)/calls
 		r.take(sent)
-	} else if !slices.ContainsFunc(requests, func(r Request) bool { return !looksLikeAttack(r.Target) }) {
+	case slices.ContainsFunc(requests, func(r Request) bool { return !looksLikeAttack(r.Target) }):
+		r.Unsent = OddValues
+	default:
 		r.Unsent = IsAttack
 	}
 	return r

@@ -9,7 +9,7 @@ import (
 // The words in this file are a second defence, and never complete. The first is in route_evidence.go.
 var (
 	// sureActions begin a word anywhere. "removed" stands for a secret. The other actions are whole words.
-	sureActions = regexp.MustCompile(`-((log|sign|opt)-?(out|off)|unsub|end-?session|delete|destroy|purge|` +
+	sureActions = regexp.MustCompile(`-((log|sign|opt)-?(out|off)|unsub|end-?session|delete(d?[^d-]|-)|destroy|purge|` +
 		`remove(d?[^d-]|-)|flush|revoke|addto|send-?mail|shutdown)`)
 	actions = regexp.MustCompile(`-((log|sign|opt|check)-?(out|in|on|up)|(de|re)?activate|` +
 		`(un)?(subscribe|follow|like|lock|block|ban|publish|install|link)|` +
@@ -19,30 +19,33 @@ var (
 		`(re)?run|exec|execute|trigger|cron|sync|import|migrate|refresh|reload|reindex|rebuild|restore|rotate|` +
 		`(re)?start|stop|pause|resume|retry|quit|kill|panic)-`)
 	// actionKey is a parameter whose value says what the service is to do.
-	actionKey = regexp.MustCompile(`(?i)^(action|act|do|cmd|command|op|operation|task|mode|_?method)$`)
+	actionKey = regexp.MustCompile(`(?i)^(action|act|do|cmd|command|op|operation|task|mode|_?method|route|controller)$`)
 	// manual is the first segment of pages that explain actions.
 	manual = regexp.MustCompile(`(?i)^/(docs?|help|guides?)/`)
-	attack = regexp.MustCompile(`(?i)\.\.[/\\]|/\.(env|git|svn|aws|ssh|ht)|/etc/passwd|<script|\$\{|\x00|` +
-		`\bunion\b.+\bselect\b|(sleep|benchmark)\s*\(|waitfor\s+delay|['"]\s*(or|and)\b`)
+	// cacheBuster is an empty query, or one that only names a version.
+	cacheBuster = regexp.MustCompile(`^((v|ver|version|t|_|hash)=[\w.-]*|[\d.a-f]*)$`)
+	attack      = regexp.MustCompile(`(?i)\.\.[/\\]|/\.(env|git|svn|aws|ssh|ht)|/etc/passwd|<script|\$\{|\x00|` +
+		`\bunion\b.+\b(all|select)\b|/\*.*\*/|(sleep|benchmark)\s*\(|waitfor\s+delay|['"]\s*(or|and)\b`)
 )
 
 // LooksLikeAction is true if a word of a path or its query says that even a GET may change something.
 func LooksLikeAction(target string) bool {
 	path, query, _ := strings.Cut(target, "?")
-	return queryActs(query) || pathActs(path, query != "")
+	return queryActs(query) || pathActs(path, !cacheBuster.MatchString(query))
 }
 
 func pathActs(path string, hasQuery bool) bool {
 	segments := strings.Split(path, "/")
-	if IsStaticFile(path) {
+	mayAct := hasQuery || isOperation(path)
+	if IsStaticFile(path) && !mayAct {
 		return false
 	}
 	isPage := strings.HasSuffix(path, ".html") || manual.MatchString(path)
-	onlyShows := isPage && !hasQuery && !slices.ContainsFunc(segments, isID)
+	onlyShows := isPage && !mayAct && !slices.ContainsFunc(segments, isID)
 	for i, segment := range segments {
 		words := wordsOf(segment)
 		if isTitle(segments, i) { // any word may be in a title, but an order begins with its verb
-			if at := sureActions.FindStringIndex(words); at != nil && at[0] == 0 {
+			if begins(words, sureActions) || !onlyShows && begins(words, actions) {
 				return true
 			}
 			continue
@@ -52,6 +55,11 @@ func pathActs(path string, hasQuery bool) bool {
 		}
 	}
 	return false
+}
+
+func begins(words string, verbs *regexp.Regexp) bool {
+	at := verbs.FindStringIndex(words)
+	return at != nil && at[0] == 0
 }
 
 func queryActs(query string) bool {

@@ -1,10 +1,6 @@
 package recorded
 
-import (
-	"regexp"
-	"slices"
-	"strings"
-)
+import "slices"
 
 // LeastCalls make a route, a name in its path or a parameter usual. What users do is done again and again, and by
 // several of them; an operator's action and a scanner's trick are not.
@@ -16,11 +12,14 @@ type evidence struct {
 	// client made all of them, unless there were several or it is not known.
 	client  string
 	several bool
+	// anonymous: a client is not known, so several is only a hope.
+	anonymous bool
 }
 
 func (e *evidence) add(requests ...Request) {
 	for _, r := range requests {
 		e.several = e.several || r.Client == "" || e.calls > 0 && r.Client != e.client
+		e.anonymous = e.anonymous || r.Client == ""
 		e.calls, e.client = e.calls+r.Calls, r.Client
 	}
 }
@@ -36,14 +35,29 @@ func (e evidence) lacks() string {
 	return ""
 }
 
-// A log tells clients apart if it has leastClients. One with proxyShare of the requests, to several routes, is a proxy.
+// Without clients, only its share tells a route of users from that of a nightly task. Below /admin it has to be larger.
+const leastShare, leastShareOfOperation = 0.001, 0.05
+
+// lacksForRoute is like lacks, for the route with this path among so many calls.
+func (e evidence) lacksForRoute(path string, calls float64) string {
+	least := leastShare
+	if isOperation(path) {
+		least = leastShareOfOperation
+	}
+	if e.anonymous && e.calls < least*calls {
+		return Seldom
+	}
+	return e.lacks()
+}
+
+// A log tells clients apart if it has leastClients. One with proxyShare of the requests, to several URLs, is a proxy.
 const leastClients, proxyShare = 3, 1.0 / 3
 
 // withoutProxies forgets each client that may stand for many: behind an ingress, all lines have its address.
 func withoutProxies(requests []Request) []Request {
 	type client struct {
 		calls    float64
-		route    string
+		target   string
 		hasOther bool
 	}
 	clients, all := map[string]client{}, 0.0
@@ -51,8 +65,8 @@ func withoutProxies(requests []Request) []Request {
 		if r.Client == "" {
 			continue
 		}
-		c, route := clients[r.Client], shapeOf(r.Target)
-		clients[r.Client] = client{c.calls + r.Calls, route, c.hasOther || c.calls > 0 && route != c.route}
+		c := clients[r.Client]
+		clients[r.Client] = client{c.calls + r.Calls, r.Target, c.hasOther || c.calls > 0 && r.Target != c.target}
 		all += r.Calls
 	}
 	requests = slices.Clone(requests)
@@ -63,59 +77,4 @@ func withoutProxies(requests []Request) []Request {
 		}
 	}
 	return requests
-}
-
-// usual returns the requests of one route, without those that have something that too few others have.
-func usual(requests []Request) []Request {
-	seen := map[string]*evidence{}
-	particulars := map[string][]string{} // by target
-	for _, r := range requests {
-		if _, known := particulars[r.Target]; !known {
-			particulars[r.Target] = particularsOf(r.Target)
-		}
-		for _, p := range particulars[r.Target] {
-			if seen[p] == nil {
-				seen[p] = &evidence{}
-			}
-			seen[p].add(r)
-		}
-	}
-	unusual := func(p string) bool { return p == anAttack || seen[p].lacks() != "" }
-	return slices.DeleteFunc(slices.Clone(requests), func(r Request) bool {
-		return slices.ContainsFunc(particulars[r.Target], unusual)
-	})
-}
-
-// anAttack is a particular that no evidence makes usual.
-const anAttack = "attack"
-
-// particularsOf are the parts of a target that need evidence of their own: the name of each parameter, and each
-// value that chooses an action or is more than text and numbers.
-func particularsOf(target string) (all []string) {
-	if looksLikeAttack(target) {
-		return []string{anAttack}
-	}
-	path, query, _ := strings.Cut(target, "?")
-	for segment := range strings.SplitSeq(path, "/") {
-		if !isPlain(unescapePercent(segment)) {
-			all = append(all, "/"+segment)
-		}
-	}
-	for key, value := range parametersOf(query) {
-		if value == "" && isID(key) { // as in /logo.png?1712345678
-			key = anyID
-		}
-		all = append(all, "?"+key)
-		if actionKey.MatchString(key) || !isPlain(value) {
-			all = append(all, "?"+key+"="+value)
-		}
-	}
-	slices.Sort(all)
-	return slices.Compact(all)
-}
-
-var plainValue = regexp.MustCompile(`^[\pL\pN\pM_.,:@+~*/ -]*=*$`)
-
-func isPlain(value string) bool {
-	return plainValue.MatchString(value) && !strings.Contains(value, "//")
 }

@@ -57,8 +57,7 @@ func thingsAmong(alike []*page, i int) map[string]bool {
 		}
 		names[name].add(p.requests...)
 	}
-	type tally struct{ names, calls float64 }
-	rare, usualNames, allCalls := map[nameForm]tally{}, 0, 0.0
+	rare, usualNames, allCalls := map[nameForm]nameCount{}, 0, 0.0
 	for name, e := range names {
 		allCalls += e.calls
 		if e.lacks() == "" {
@@ -66,7 +65,7 @@ func thingsAmong(alike []*page, i int) map[string]bool {
 			continue
 		}
 		form := formOf(name)
-		rare[form] = tally{rare[form].names + 1, rare[form].calls + e.calls}
+		rare[form] = nameCount{rare[form].names + 1, rare[form].calls + e.calls}
 	}
 	segments := alike[0].segments
 	operation := namesOperation(segments, i)

@@ -31,8 +31,10 @@ var (
 	title   = regexp.MustCompile(`^[A-Za-z\d%]+([-_][a-zA-Z\d%]+){3,}(\.html?)?$`)
 
 	// The segments below these name what a service can do, however many there are: anywhere below, or right below.
-	operations = regexp.MustCompile(`(?i)^_*(admin\w*|internal|manage(ment)?|ops|debug|system|cron|tasks?|-)$`)
+	operations = regexp.MustCompile(`(?i)^_*(admin\w*|internal|manage(ment)?|ops|debug|system|cron|-)$`)
 	api        = regexp.MustCompile(`(?i)^(api|rest|rpc|v\d+\w*)$`)
+	// The segment right below these is a person or a token, even if it looks like a word.
+	personal = regexp.MustCompile(`(?i)^(u|users?|people|members?|profiles?|authors?|s|t|shared?|tokens?|invites?)$`)
 )
 
 // IsWords is true for a segment or a parameter's name that a programmer may have written. Any other is taken
@@ -61,6 +63,11 @@ func namesOperation(segments []string, i int) bool {
 	return i > 0 && api.MatchString(segments[i-1]) || slices.ContainsFunc(segments[:i], operations.MatchString)
 }
 
+// isOperation is true for a path such as /admin/reindex.
+func isOperation(path string) bool {
+	return slices.ContainsFunc(strings.Split(path, "/"), operations.MatchString)
+}
+
 // segmentsOf has placeholders for all that can't be the name of an action. The first segment is empty.
 func segmentsOf(path string) []string {
 	real := strings.Split(path, "/")
@@ -82,7 +89,8 @@ func segmentsOf(path string) []string {
 func withoutValues(segments []string) string {
 	shown := slices.Clone(segments)
 	for i, s := range shown {
-		if !isPlaceholder(s) && !IsWords(s) {
+		isPersonal := i > 0 && personal.MatchString(segments[i-1]) && s != "" && s != "me"
+		if !isPlaceholder(s) && (isPersonal || !IsWords(s)) {
 			shown[i] = anyName
 		}
 	}

@@ -77,7 +77,18 @@ func TestWhatIsSent(t *testing.T) {
 			"/items /tags", "admin"},
 		"usual routes of an API": {[][]Request{visits(5, below("/api/", things)...)},
 			strings.Join(slices.Sorted(slices.Values(below("/api/", things))), " "), "-"},
-		"articles": {[][]Request{visits(3, "/blog/how-to-set-up-dns", "/blog/why-we-run-on-arm")}, "/blog/{slug}", "?"},
+		"articles": {[][]Request{visits(1, below("/blog/how-to-set-up-", things)...)}, "/blog/{slug}", "?"},
+		"an order that looks like a title": {[][]Request{visits(9, "/how-to-make-good-tea"),
+			visits(1, "/wipe-all-user-scores")}, "/{slug}", "wipe"},
+		"searches":             {[][]Request{visits(1, below("/find?q=", things)...), visits(1, "/find?q=1+or+wipe--")}, "/find", "wipe"},
+		"a word among numbers": {[][]Request{visits(3, below("/?p=", "1 2 3")...), visits(1, "/?p=wipe-all")}, "/", "wipe"},
+		"a rare view":          {[][]Request{visits(9, "/x?view=list"), visits(1, "/x?view=wipe")}, "/x", "wipe"},
+		"users send JSON":      {[][]Request{visits(1, below("/orders?filter=%7B", things)...)}, "/orders", "wipe"},
+		"one route behind an ingress": {[][]Request{by("ingress", visits(9, below("/?p=", "1 2 3")...)),
+			visits(2, "/robots.txt")}, "/", "robots"},
+		"an operation behind an ingress": {[][]Request{by("", visits(200, "/items")), by("", visits(6, "/admin/warm"))},
+			"/items", "warm"},
+		"a person": {[][]Request{visits(9, "/users/anna.schmidt"), visits(1, "/users/wipe")}, "/users/{name}", "wipe"},
 		"files and pages are no actions": {[][]Request{visits(30, "/assets/create-C3x9.js", "/blog/how-to-set-up-dns",
 			"/docs/install.html", "/api/items")}, "/api/items /assets/{file} /blog/{slug} /docs/install.html", "?"},
 		"a token is a value, even the only one": {[][]Request{visits(9, "/s/Xk3fQ9zLm2", "/t/XkfQzLmw",
@@ -128,10 +139,11 @@ func TestLooksLikeAction(t *testing.T) {
 	const acts = `/logout /users/sign_out /api/logOut /mail/unsubscribe/7 /index.php?action=delete&id=7 /-/reload
 		/deleteuser.php?id=7 /addtocart?id=1 /unsub/7 /?logout=1 /cart/add%2Ditem
 		/orders/77?approve=1 /logout.html /removeDog
-		/orders/7/cancel.html /api/send-all-pending-invoices /users/delete-all-my-data /a.gif?action=track`
+		/orders/7/cancel.html /api/send-all-pending-invoices /users/delete-all-my-data /a.gif?action=track
+		/unsubscribe.png?u=1 /admin/purge.png /admin/reindex.html /orders/7/cancel-and-refund-order`
 	const shows = `/events?start=0&q=run /list?start=1 /orders?sort=updated /settings /address/7 /blog/layout
 		/me?token=removed /assets/create-C3x9.js /style.min.css /icons/delete.svg
-		/blog/how-to-set-up-dns /docs/install.html /docs/install`
+		/blog/how-to-set-up-dns /docs/install.html /docs/install /create-C3x9.js?v=1.2 /items?include_deleted=false`
 	for targets, want := range map[string]bool{acts: true, shows: false} {
 		for target := range strings.FieldsSeq(targets) {
 			if LooksLikeAction(target) != want {
