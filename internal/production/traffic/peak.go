@@ -24,19 +24,23 @@ const (
 // setRates takes what each source says; nil: nothing.
 func (s *Seen) setRates(logged, counted *rates, history *production.Peak) {
 	s.Peak = history
-	if history != nil && time.Since(history.Since) >= day {
-		s.Highest, s.Lately = history.Rate, history.Last
-		return
-	}
+	var mean float64
 	for _, r := range []*rates{logged, counted} {
 		if r != nil {
+			mean = max(mean, r.mean)
 			s.Highest, s.Lately = max(s.Highest, r.highest, r.mean), r.lately
 		}
 	}
 	if history != nil {
 		s.Highest, s.Lately = max(s.Highest, history.Rate), history.Last
 	}
+	hasADay := history != nil && time.Since(history.Since) >= day
 	switch {
+	case hasADay && mean*completeLogs <= history.Rate:
+		s.Highest = max(history.Rate, mean)
+	case hasADay: // as if only the ingress is scraped, and most callers are in the cluster
+		s.NoPeak = fmt.Sprintf("the peak in Prometheus is %s, but the Pods get %s on average",
+			units.Rate(history.Rate), units.Rate(mean))
 	case logged == nil || logged.over < day:
 		s.NoPeak = "no source shows the rates of a whole day"
 	case counted == nil:

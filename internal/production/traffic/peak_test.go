@@ -66,6 +66,14 @@ func TestAPeakOfPrometheusNeedsADay(t *testing.T) {
 	}
 }
 
+func TestAPeakOfPrometheusIsNotBelowThePodsMean(t *testing.T) {
+	var s Seen
+	s.setRates(nil, &rates{highest: 50, mean: 50}, &production.Peak{Rate: 2, Since: time.Now().Add(-2 * day)})
+	if s.Highest != 50 || s.NoPeak == "" {
+		t.Errorf("%v/s, %q", s.Highest, s.NoPeak)
+	}
+}
+
 func TestRateIsThatOfAllPods(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := podOf(10*time.Minute, map[string][]string{"app": {nginx("GET /a", "Firefox")}}, nil)
