@@ -28,6 +28,8 @@ type learned struct {
 	attempts int
 	// stale: the run has to start over with these changes. fitted: a load has shown no more.
 	stale, fitted bool
+	// saved: an earlier run wrote the file, and the user may have edited it. The changes then hold for this run only.
+	saved bool
 }
 
 // learns is true if the run looks at the requests of the live Pods. Nobody would see the plan of an unattended run.

@@ -31,9 +31,9 @@ func (l *learned) write(tell event.Listener, asks bool) error {
 	if asks {
 		text += "\nto change what is sent, answer no, edit the files, and run the same command again"
 	}
+	text += "\nits paths are real, and may name people: read it before you commit it"
 	if len(data) > 0 {
-		text += fmt.Sprintf("\nthe data files %s-*.csv have real URLs, which may hold personal data: "+
-			"only you can read them, so check them before you commit them", l.beside(l.prefix))
+		text += fmt.Sprintf("\nso are the ids and queries in %s-*.csv, which only you can read", l.beside(l.prefix))
 	}
 	tell.Notice(text)
 	return nil

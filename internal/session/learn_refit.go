@@ -8,6 +8,9 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/production"
+	"github.com/plimsoll/plimsoll/internal/production/traffic"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -42,10 +45,25 @@ func (f fitting) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 	l.Seen, l.changes, l.attempts, l.stale = after, append(l.changes, changes...), l.attempts+1, true
 	f.run.tell.Notice(fmt.Sprintf("%s\nthe test starts over, with the routes of %s of production's requests",
 		strings.Join(changes, "\n"), units.Percent(l.Covered())))
+	if l.saved {
+		return o, errRoutesChanged
+	}
 	if err := l.rewrite(); err != nil {
 		f.run.tell.Notice(err.Error())
 	}
 	return o, errRoutesChanged
+}
+
+// fitSaved lets a search fit the routes of a file that an earlier run has learned. Other commands don't: they are to
+// notice a release that refuses a route.
+func (s *session) fitSaved(subject subject, p plan) {
+	if s.learned != nil || !p.Search || !subject.file.Traffic.Learned {
+		return
+	}
+	if seen := traffic.Saved(subject.file.Traffic.Hits); len(seen.Routes) > 0 {
+		seen.Source = subject.path
+		s.learned = &learned{Seen: seen, path: subject.path, saved: true}
+	}
 }
 
 // noneWorks is one line, as it becomes the verdict of the trial. The file keeps the routes.
@@ -67,6 +85,15 @@ func (s *session) refit(subject *subject) error {
 	if l.stale {
 		l.stale, s.again = false, true
 	}
+	if l.saved {
+		fitted := subject.file.Traffic
+		fitted.Hits = l.Fitted(fitted.Hits)
+		if l.Covered() < production.EnoughCovered {
+			fitted.Assumed = lists.AppendNew(slices.Clone(fitted.Assumed), scenarios.AssumedPath)
+		}
+		subject.setTraffic(fitted)
+		return nil
+	}
 	subject.text = l.text
 	file, err := s.files().parse(subject.path, subject.text)
 	was := subject.file.Traffic
@@ -78,11 +105,15 @@ func (s *session) refit(subject *subject) error {
 			file.Traffic.Hits[i].Data = was.Hits[at].Data
 		}
 	}
-	subject.file.Traffic = file.Traffic
-	if a := subject.application; a != nil {
+	subject.setTraffic(file.Traffic)
+	return err
+}
+
+func (s *subject) setTraffic(t scenarios.Traffic) {
+	s.file.Traffic = t
+	if a := s.application; a != nil {
 		for i := range a.files {
-			a.files[i].Traffic = file.Traffic
+			a.files[i].Traffic = t
 		}
 	}
-	return err
 }

@@ -266,6 +266,25 @@ func TestAServiceThatNeedsALogInIsToldSo(t *testing.T) {
 	}
 }
 
+// The run that learned has ended at its question.
+func TestASearchFitsAFileThatWasSaved(t *testing.T) {
+	l := learnFrom(t, shopLog(), "20")
+	saved := l.subject.text
+	l.learned = nil
+	l.fitSaved(l.subject, plan{Trials: cluster.Trials{Search: true}})
+	result := l.test(t, &loggingCopy{}, func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != "/items" {
+			w.WriteHeader(http.StatusForbidden)
+		}
+	})
+	if hits := result.Report.File.Traffic.Hits; len(hits) != 1 || hits[0].Path != "/items" {
+		t.Errorf("it tested %+v", hits)
+	}
+	if text, err := os.ReadFile(l.File); err != nil || !bytes.Equal(text, saved) {
+		t.Errorf("the user's file has changed: %v\n%s", err, text)
+	}
+}
+
 func TestARefusedRouteLeavesTheFile(t *testing.T) {
 	l := learnFrom(t, shopLog(), "20")
 	l.test(t, &loggingCopy{}, func(w http.ResponseWriter, r *http.Request) {

@@ -74,6 +74,7 @@ func (s *session) newRun(subject subject, bed *testbed) *run {
 // run has no result if it ended before its first trial could begin.
 func (s *session) run(ctx context.Context, subject subject, c command) (result *Result, err error) {
 	defer func() { result, err = redact.Value(s.secrets, result), s.secrets.Error(err) }()
+	s.fitSaved(subject, c.plan())
 	for {
 		if err := s.refit(&subject); err != nil {
 			return nil, err
@@ -82,7 +83,10 @@ func (s *session) run(ctx context.Context, subject subject, c command) (result *
 		if s.learned == nil || !s.learned.stale || result == nil || fault.KindOf(err) == fault.Restore {
 			return result, err
 		}
-		if err := os.RemoveAll(result.Folder); err != nil { // its log has no trial
+		if len(result.Report.Trials) > 0 { // a resumed search goes on in its log
+			continue
+		}
+		if err := os.RemoveAll(result.Folder); err != nil {
 			return nil, err
 		}
 	}

@@ -86,7 +86,7 @@ var mayImport = map[string][]string{
 		"workload/kube", "kubernetes", "kubernetes/agent", "kubernetes/manifest", "kubernetes/preflight", "kubernetes/snapshot", "production", "production/live", "production/traffic", "production/prometheus", "store/reportdir", "reports",
 		"session/event", "session/runner", "display/shell", "session/cluster/counters", "session/cluster/load", "workload", "display/redact"},
 	"session/fleet": {"display/redact", "fault", "input", "scenarios", "display/units", "trial", "sizing/baseline", "kubernetes/scan", "kubernetes", "workload/kube", "store/runlog", "store/reportdir", "reports",
-		"session", "session/cluster", "session/event", "sizing/ranking"},
+		"session", "session/cluster", "session/event", "sizing/ranking", "production/traffic"},
 	"operator": {"display/redact", "fault", "input", "scenarios", "display/units", "trial", "sizing/baseline", "loadgen", "kubernetes", "kubernetes/agent", "workload/kube", "reports",
 		"operator/api", "operator/policy"}, // no session: it decides nothing about a trial
 	"operator/pod": {"display/redact", "fault", "scenarios", "display/units", "trial", "kubernetes", "workload/kube", "apply/gitops/sources", "apply/gitops", "store/reportdir", "reports", "session", "session/cluster", "session/event",

@@ -35,13 +35,10 @@ func LearnedIn(hits []scenarios.Hit) Learned {
 
 // Hide replaces each path and query, and the values wherever they stand.
 func (l Learned) Hide(text string) string {
-	return wordOrNumber.ReplaceAllStringFunc(Paths(text), func(word string) string {
+	return wordOrNumber.ReplaceAllStringFunc(pathOrQuery.ReplaceAllString(text, "$1…"), func(word string) string {
 		if l[word] {
 			return "…"
 		}
 		return word
 	})
 }
-
-// Paths replaces each path and query.
-func Paths(text string) string { return pathOrQuery.ReplaceAllString(text, "$1…") }

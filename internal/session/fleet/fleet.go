@@ -19,10 +19,12 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/production/traffic"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -120,6 +122,7 @@ func (r *batch) confirm(ctx context.Context, ask session.Ask) error {
 		case m.inCluster():
 			inCluster = true
 			fmt.Fprintf(&b, "\n  %s: %s, %s", row.Workload(), row.File, how)
+			b.WriteString(learnedRoutes(m.file.Traffic))
 		default:
 			fmt.Fprintf(&b, "\n  %s: %s", row.Workload(), row.File)
 		}
@@ -132,6 +135,17 @@ func (r *batch) confirm(ctx context.Context, ask session.Ask) error {
 		return session.ErrNobodyToAsk
 	}
 	return ask(ctx)
+}
+
+// learnedRoutes lists what a run has learned: the user may have answered no to its plan.
+func learnedRoutes(t scenarios.Traffic) (text string) {
+	if !t.Learned {
+		return ""
+	}
+	for _, line := range traffic.Listed(t.Hits) {
+		text += "\n    " + line
+	}
+	return text
 }
 
 // mostRuns is how often a Job may do its work.

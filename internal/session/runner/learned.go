@@ -1,7 +1,7 @@
 package runner
 
 import (
-	"regexp"
+	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/lists"
@@ -9,8 +9,9 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// ofMemory is in the lines by which a runtime says that it lacks memory. A verdict needs their words.
-var ofMemory = regexp.MustCompile(`(?i)memory|bad_alloc|reserve enough`)
+// memoryWords are those by which runtimes say that they lack memory. A verdict needs them, even if a URL has them too.
+const memoryWords = "java lang insufficient memory for the Java Runtime Could not reserve enough space JavaScript " +
+	"heap out of std bad alloc cannot Cannot allocate runtime"
 
 // hideLearned takes the values of real URLs out of the last output of containers, which often is their access log.
 func hideLearned(kills []trial.Kill, traffic scenarios.Traffic) {
@@ -18,12 +19,10 @@ func hideLearned(kills []trial.Kill, traffic scenarios.Traffic) {
 		return
 	}
 	values := redact.LearnedIn(traffic.Hits)
+	for word := range strings.FieldsSeq(memoryWords) {
+		delete(values, word)
+	}
 	for i, k := range kills {
-		kills[i].Output = lists.Map(k.Output, func(line string) string {
-			if ofMemory.MatchString(line) {
-				return redact.Paths(line)
-			}
-			return values.Hide(line)
-		})
+		kills[i].Output = lists.Map(k.Output, values.Hide)
 	}
 }
