@@ -24,7 +24,9 @@ func saving(r Run) *savingField {
 func savingOfOne(r Run) *savingField {
 	result, _ := r.ended()
 	pods := cmp.Or(r.Goal.Pods, r.Goal.Replicas)
-	s := save(policy.Scheduled(r.Goal.Reserved, r.Goal.Before), policy.Scheduled(r.Goal.Reserved, result.Settings), *cmp.Or(result.Kept, &trial.KeptPods{Before: pods, After: pods}), pricesOf(r.Goal))
+	before := policy.Scheduled(r.Goal.Reserved, r.Goal.Before)
+	after := policy.Scheduled(r.Goal.Reserved, result.Settings)
+	s := save(before, after, *cmp.Or(result.Kept, &trial.KeptPods{Before: pods, After: pods}), pricesOf(r.Goal))
 	s.all, s.Text = s.Text, strings.TrimSpace(s.Text+" "+dearerBecause(r, s))
 	return &s
 }

@@ -135,7 +135,8 @@ func TestAnInitContainerSavesNothing(t *testing.T) {
 		t.Errorf("with an injected sidecar: %+v", s)
 	}
 	r.Goal.Reserved = trial.Reserved{Least: scenarios.Resources{CPURequest: cpu, MemoryRequest: memory}}
-	if s := saving(r); *s.After.Month < *s.Before.Month || *plain.After.Month >= *plain.Before.Month || reservedFact(r) == "" {
+	s := saving(r)
+	if *s.After.Month < *s.Before.Month || *plain.After.Month >= *plain.Before.Month || reservedFact(r) == "" {
 		t.Errorf("with an init container as large as the service: %+v", s)
 	}
 }

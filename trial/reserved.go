@@ -11,6 +11,6 @@ type Reserved struct {
 	Sidecars []string            `json:"sidecars,omitempty"`
 	// Own are the requests of the Pod as a whole, if they have to stay for it to stay Guaranteed.
 	Own scenarios.Resources `json:"own,omitzero"`
-	// Fargate: each Pod gets a machine of its own from EKS Fargate. Its requests choose the size, and it can't use more.
+	// Fargate: each Pod gets its own machine from EKS Fargate. Its requests choose the size, and it can't use more.
 	Fargate bool `json:"fargate,omitempty"`
 }

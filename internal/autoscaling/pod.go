@@ -45,8 +45,8 @@ func (p pod) qos() QoS {
 	return QoSOf(lists.Map(p.containers, func(c Container) scenarios.Resources { return c.Resources }))
 }
 
-// counted are the request and limit (0: none) of the containers that m measures. If a request is missing, the HPA has no
-// utilization at all.
+// counted are the request and limit (0: none) of the containers that m measures. If a request is missing, the HPA has
+// no utilization at all.
 func (p pod) counted(m Metric) (request, limit int64, missing []string) {
 	r, all := m.Resource, running(p.containers)
 	if m.Type == ContainerResourceMetric {

@@ -62,7 +62,8 @@ func (v view) overNodes(h HPA) []Finding {
 	}
 	f := Finding{Severity: Warning, Object: h.Ref, Field: "spec.maxReplicas", Value: fmt.Sprint(h.Max), Why: fmt.Sprintf(
 		"at most %s that request %s CPU and %s memory fit on %s, even if nothing else ran there, and maxReplicas is %d: the rest stays Pending unless a cluster autoscaler adds nodes",
-		units.Count(room, "Pod"), trial.CPU.Text(v.podNeeds(v.after, trial.CPU, false)), trial.Memory.Text(v.podNeeds(v.after, trial.Memory, false)), units.Count(len(v.Nodes), "node"), h.Max),
+		units.Count(room, "Pod"), trial.CPU.Text(v.podNeeds(v.after, trial.CPU, false)),
+		trial.Memory.Text(v.podNeeds(v.after, trial.Memory, false)), units.Count(len(v.Nodes), "node"), h.Max),
 		Fix: "add nodes, or lower maxReplicas"}
 	if room < max(h.Min, 1) {
 		f.Severity, f.Fix = Error, "add nodes: not even minReplicas fit"

@@ -72,8 +72,8 @@ func (p pod) point(m Metric) float64 {
 	return 0
 }
 
-// kept is how many Pods h keeps at the load that pods share in the test, or at production's if that needs more. It is 0 if
-// h does not scale on CPU, or the usage is not known. Another metric may keep those that there are.
+// kept is how many Pods h keeps at the load that pods share in the test, or at production's if that needs more.
+// It is 0 if h does not scale on CPU, or the usage is not known. Another metric may keep those that there are.
 func (v view) kept(h HPA, p pod, pods int) (n int) {
 	others := false
 	for _, m := range h.Metrics {

@@ -13,7 +13,8 @@ func TestTheCountersOfARunningJVMCoverItsLiveData(t *testing.T) {
 	for _, java := range javas(t) {
 		for _, collector := range []string{"Serial", "Parallel", "G1"} {
 			t.Run(filepath.Base(filepath.Dir(filepath.Dir(java)))+"/"+collector, func(t *testing.T) {
-				r := start(t, nil, java, "-XX:+Use"+collector+"GC", "-Xms400m", "-Xmx400m", "-Xmn40m", "-cp", classes, "Holder", "40")
+				r := start(t, nil, java, "-XX:+Use"+collector+"GC", "-Xms400m", "-Xmx400m", "-Xmn40m",
+					"-cp", classes, "Holder", "40")
 				files := CountersFiles(content("/proc/" + r.pid + "/maps"))
 				if len(files) != 1 {
 					t.Fatalf("files of counters: %q", files)

@@ -133,7 +133,8 @@ func (p *process) read(executable string, limit scenarios.Bytes) {
 	p.recognised = seen.Kind != runtimes.Other
 	p.runtime, p.settled = nil, p.recognised && !starting
 	if heap, read := seen.Heap(); read && !starting {
-		p.runtime = &observer.Runtime{Heap: heap, Cache: seen.Cache(), Saving: seen.Saving(), LastOptions: seen.LastOptions()}
+		p.runtime = &observer.Runtime{Heap: heap, Cache: seen.Cache(), Saving: seen.Saving(),
+			LastOptions: seen.LastOptions()}
 	}
 }
 

@@ -23,14 +23,18 @@ func TestPeaks(t *testing.T) {
 		pod{name: "web-5c6b7d8f9b-b2b4z", image: "web:2", from: 10 * time.Hour, rate: idle},
 		pod{name: "web-plimsoll-5c6b7d8f9b-c2c4z", image: "web:2", from: time.Hour, rate: idle, leak: 900},
 		pod{name: "young-5c6b7d8f9b-d2d4z", image: "young:1", from: 5 * time.Hour, rate: idle},
-		pod{name: "old-5c6b7d8f9b-g2g4z", image: "old:1", from: 15 * 24 * time.Hour, to: 13 * 24 * time.Hour, rate: idle,
-			throttled: 0.1, restart: 14*24*time.Hour + 3*time.Hour},
+		pod{name: "old-5c6b7d8f9b-g2g4z", image: "old:1", from: 15 * 24 * time.Hour, to: 13 * 24 * time.Hour,
+			rate: idle, throttled: 0.1, restart: 14*24*time.Hour + 3*time.Hour},
 		pod{name: "report-29100200-f2f4z", image: "report:1", from: 9 * time.Hour, to: 8 * time.Hour, rate: idle, leak: 60})
 	for _, c := range []struct {
 		kind, name   string
 		peak, killed int64 // in Mi
 		aDay         bool
-	}{{"Deployment", "web", 250, memoryLimitMi, true}, {"Deployment", "young", 100, 0, false}, {"CronJob", "report", 160, 0, false}, {"Deployment", "other", 0, 0, false},
+	}{
+		{"Deployment", "web", 250, memoryLimitMi, true},
+		{"Deployment", "young", 100, 0, false},
+		{"CronJob", "report", 160, 0, false},
+		{"Deployment", "other", 0, 0, false},
 		{"Deployment", "old", 100, 0, true}, // its last end is still an OOM kill, which lies before the two weeks
 	} {
 		all, err := m.Peaks(t.Context(), Workload{Namespace: "shop", Kind: c.kind, Name: c.name}, end)
@@ -43,7 +47,8 @@ func TestPeaks(t *testing.T) {
 			}
 			return trial.LiveUse{}
 		}
-		if peak := of(trial.LiveSampled); peak.Amount>>20 != c.peak || of(trial.LiveKilled).Amount>>20 != c.killed || peak.Covers >= 24*time.Hour != c.aDay {
+		peak, killed := of(trial.LiveSampled), of(trial.LiveKilled)
+		if peak.Amount>>20 != c.peak || killed.Amount>>20 != c.killed || peak.Covers >= 24*time.Hour != c.aDay {
 			t.Errorf("%s: %+v", c.name, all)
 		}
 	}

@@ -55,7 +55,8 @@ func (v Verification) Document() document.Document {
 		}
 	case Undo:
 		d.Tone, d.Facts = document.Bad, append(d.Facts, "To undo it: "+v.Undo)
-		d.Next = []document.Step{{Text: cmp.Or(v.next, "run that command, and undo the change in the manifest and the autoscalers too")}}
+		next := cmp.Or(v.next, "run that command, and undo the change in the manifest and the autoscalers too")
+		d.Next = []document.Step{{Text: next}}
 	}
 	return d
 }

@@ -108,7 +108,8 @@ func dockerPlan(
 	}
 	return cluster.EnginePlan(host, [][3]string{{"reads", strings.Join(file.Workload.Compose, ", ")}, {"starts", starts},
 		{"skips", strings.Join(source.DisabledServiceNames(), ", "), ". If the test needs such a service, add --with NAME"},
-		{"copies", strings.Join(slices.Sorted(slices.Values(copied)), ", "), "; the trials write only to the copies"}}, file, p.Search, warnings)
+		{"copies", strings.Join(slices.Sorted(slices.Values(copied)), ", "), "; the trials write only to the copies"}},
+		file, p.Search, warnings)
 }
 
 // setServices sets the goal. Several services are an application, in which each is a workload with one container.

@@ -56,8 +56,8 @@ func (s *session) openClusterJob(ctx context.Context, file scenarios.File, p pla
 	runs.Workload, runs.Goal = j, j.Goal
 	waits := patientOnNodes(runs, j.Goal, pause, s.tell.Status)
 	return &testbed{file: j.File, goal: j.Goal, runner: waits, clock: stopwatch(), close: sync.OnceValue(j.Close), build: j.Build,
-		machine: func() trial.Machine { return trial.Machine{} }, warnings: j.Warnings, around: &j.Snapshot, known: j.Known,
-		hasPast: j.HasRun}, nil
+		machine: func() trial.Machine { return trial.Machine{} }, warnings: j.Warnings, around: &j.Snapshot,
+		known: j.Known, hasPast: j.HasRun}, nil
 }
 
 func (s *session) openLocalJob(ctx context.Context, file scenarios.File, p plan, runs runner.Job) (*testbed, error) {

@@ -72,7 +72,8 @@ func (r *run) watchLive(ctx context.Context, p plan) (err error) {
 	}
 	var least []trial.Range
 	for _, l := range r.bed.goal.Limits {
-		used := r.bed.goal.Steps.RoundUp(l.Resource, float64(cmp.Or(r.live.Most(l.Limit, trial.LiveUsage).Amount, r.bed.goal.Before.Request(l.Limit))))
+		usage := cmp.Or(r.live.Most(l.Limit, trial.LiveUsage).Amount, r.bed.goal.Before.Request(l.Limit))
+		used := r.bed.goal.Steps.RoundUp(l.Resource, float64(usage))
 		least = append(least, trial.Range{Container: l.Container, Resource: l.Resource, Min: min(used, l.Max)})
 	}
 	r.bed.goal, err = r.bed.goal.Within(least...)

@@ -32,7 +32,9 @@ func goOn(t *testing.T, c runlog.Contents, before []trial.Trial) trial.Result {
 
 // The search of c28e9f3 chose other trials than today's would. Wherever it was killed, today's goes on from there.
 func TestEarlierSearchesGoOn(t *testing.T) {
-	for _, name := range []string{"c28e9f3/tune", "c28e9f3/failed-soak", "9e34f44/tune", "a5042d0a/tune", "1aff9347/tune", "f89d3560/tune"} {
+	for _, name := range []string{
+		"c28e9f3/tune", "c28e9f3/failed-soak", "9e34f44/tune", "a5042d0a/tune", "1aff9347/tune", "f89d3560/tune",
+	} {
 		t.Run(name, func(t *testing.T) {
 			c := open(t, name)
 			for n := range len(c.Trials) + 1 {

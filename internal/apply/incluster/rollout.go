@@ -18,7 +18,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 )
 
-// ErrUndone means that the new Pods did not become Ready or ran out of memory, and that the workload has its earlier requests and limits again.
+// ErrUndone means that the new Pods did not become Ready or ran out of memory, and that the workload has its
+// earlier requests and limits again.
 var ErrUndone = errors.New("the change was undone")
 
 // rollout replaces the Pods of before by those of after.
@@ -46,8 +47,8 @@ func (r *rollout) follow(ctx context.Context, send func() error) error {
 	for _, p := range pods {
 		r.old[revisionOf(p)] = true
 	}
-	r.say(fmt.Sprintf("following the rollout of %s; it is undone if the new Pods do not become Ready, or run out of memory",
-		r.target))
+	r.say(fmt.Sprintf("following the rollout of %s; it is undone if the new Pods do not become Ready, "+
+		"or run out of memory", r.target))
 	why, err := r.await(ctx)
 	if why == "" {
 		*r.doubts = r.heaps.doubts(r.target)

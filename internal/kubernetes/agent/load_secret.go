@@ -22,8 +22,9 @@ func encodeForSecret(plan loadgen.Plan, version string) ([]byte, error) {
 	if err != nil || len(content) <= largestSecret {
 		return content, err
 	}
-	return nil, fmt.Errorf("the requests take %.1f MiB compressed, and a load Pod can get 1 MiB. The largest part is %s. "+
-		"Make it smaller, or pass --load-from here", float64(len(content))/(1<<20), largestPart(plan.Traffic))
+	return nil, fmt.Errorf("the requests take %.1f MiB compressed, and a load Pod can get 1 MiB. "+
+		"The largest part is %s. Make it smaller, or pass --load-from here",
+		float64(len(content))/(1<<20), largestPart(plan.Traffic))
 }
 
 func largestPart(traffic scenarios.Traffic) string {

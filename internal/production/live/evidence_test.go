@@ -131,10 +131,12 @@ func TestWhatProductionTellsThePolicy(t *testing.T) {
 		warns []string
 	}{
 		"a spike counts for the limit alone": {[]step{spike}, facts{"cpu usage": 90, "usage": 60, "held": 392}, nil},
-		"the CPU of a start":                 {[]step{metrics(900, 50, time.Minute)}, facts{"usage": 50, "held": 50}, nil},
-		"assumed traffic":                    {[]step{assumed, spike}, facts{"cpu usage": 900, "usage": 392, "held": 392}, nil},
-		"assumed, and unread":                {[]step{assumed, noMetrics}, unknown, []string{"no metrics-server"}},
-		"new, and unread":                    {[]step{noMetrics}, facts{}, []string{"its test sizes it"}},
+		"the CPU of a start": {[]step{metrics(900, 50, time.Minute)},
+			facts{"usage": 50, "held": 50}, nil},
+		"assumed traffic": {[]step{assumed, spike},
+			facts{"cpu usage": 900, "usage": 392, "held": 392}, nil},
+		"assumed, and unread": {[]step{assumed, noMetrics}, unknown, []string{"no metrics-server"}},
+		"new, and unread":     {[]step{noMetrics}, facts{}, []string{"its test sizes it"}},
 		"old, and unread": {[]step{old, noMetrics}, unknown.with(facts{"unseen": 0}),
 			[]string{"no metrics-server", "peak of the last day"}},
 		"ignored": {[]step{old, ignored, metrics(70, 900, week)}, facts{}, []string{"--ignore-production"}},
@@ -149,8 +151,9 @@ func TestWhatProductionTellsThePolicy(t *testing.T) {
 			usual.with(facts{"peak": 158, "unseen": 0}), []string{"peak of the last day"}},
 		"new Pods": {[]step{old, metrics(70, 50, 10*time.Minute)},
 			usual.with(facts{"unknown": 0, "unseen": 0}), []string{"peak of the last day"}},
-		"a higher limit": {[]step{calm, known(memory(trial.LiveLimit, 2048, 0))}, usual.with(facts{"limit": 2048}), nil},
-		"only samples":   {[]step{old, calm, samples}, usual.with(facts{"sampled": 300}), []string{"only samples"}},
+		"a higher limit": {[]step{calm, known(memory(trial.LiveLimit, 2048, 0))},
+			usual.with(facts{"limit": 2048}), nil},
+		"only samples": {[]step{old, calm, samples}, usual.with(facts{"sampled": 300}), []string{"only samples"}},
 		"samples beside the kernel's peak": {[]step{old, calm, samples, peak(158, week)},
 			usual.with(facts{"peak": 300}), nil},
 
@@ -180,7 +183,8 @@ func TestWhatProductionTellsThePolicy(t *testing.T) {
 			full.with(facts{"unseen": 0, "unknown": 0}), []string{"keeps its size"}},
 		"a measured JVM": {[]step{old, fullJVM, peak(820, week), runs(jvmHeap), counters(40, 700, week)},
 			full.with(facts{"heap_data": 40, "heap_size": 700, "beside_heap": 120}), []string{"is small now"}},
-		"a heap that is larger than its container": {[]step{fullJVM, peak(820, week), runs(jvmHeap), counters(40, 3072, week)},
+		"a heap that is larger than its container": {
+			[]step{fullJVM, peak(820, week), runs(jvmHeap), counters(40, 3072, week)},
 			full.with(facts{"unseen": 0, "unknown": 0}), []string{"keeps its size"}},
 		"with files in its page cache": {[]step{fullJVM, runs(jvmHeap), withPageCache, counters(40, 700, week)},
 			full.with(facts{"peak": 920, "heap_data": 40, "heap_size": 700, "beside_heap": 120}), nil},
@@ -264,7 +268,8 @@ func soakThatUsed(millicores, bytes float64) []trial.Trial {
 
 func TestALighterTestIsNamed(t *testing.T) {
 	for millicores, count := range map[int64]int{140: 0, 900: 1} {
-		review := after(metrics(millicores, 50, week)).Review(Tested{soakThatUsed(100, 50*mib), valuesOf(1024), false, ""})
+		tested := Tested{soakThatUsed(100, 50*mib), valuesOf(1024), false, ""}
+		review := after(metrics(millicores, 50, week)).Review(tested)
 		if len(review.Warnings) != count {
 			t.Errorf("100m in the test, %dm in production: %q", millicores, review.Warnings)
 		}

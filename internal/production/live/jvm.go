@@ -43,7 +43,8 @@ func (e *Evidence) AddHeaps(heaps []Heap, err error) {
 	e.noCounters = cmp.Or(e.noCounters, err)
 	for _, h := range heaps {
 		l := e.memoryOf(h)
-		e.keepLargest(trial.LiveUse{Limit: l, Kind: trial.LiveHeapData, Amount: h.Data, Source: h.Source, Covers: h.Covers})
+		e.keepLargest(trial.LiveUse{Limit: l, Kind: trial.LiveHeapData, Amount: h.Data,
+			Source: h.Source, Covers: h.Covers})
 		e.keepLargest(trial.LiveUse{Limit: l, Kind: trial.LiveHeapSize, Amount: h.Size})
 		e.keepLargest(e.besideHeapOf(l, h))
 		e.heapIsRecorded = e.heapIsRecorded || h.Recorded && h.Covers >= policy.EnoughPast

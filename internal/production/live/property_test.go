@@ -101,7 +101,8 @@ func (s service) evidence(goal trial.Goal, age time.Duration) *Evidence {
 	if s.prometheus && s.hasPast {
 		cpu.Covers = week
 		e.AddRecordedUsage(cpu, reading(trial.LiveUsage, workingSet, week))
-		e.AddHistory([]trial.LiveUse{reading(trial.LiveSampled, workingSet, week), reading(WithoutCache, held, week)}, nil)
+		history := []trial.LiveUse{reading(trial.LiveSampled, workingSet, week), reading(WithoutCache, held, week)}
+		e.AddHistory(history, nil)
 	}
 	seen := []trial.LiveUse{reading(trial.LiveUsage, held, age)}
 	switch {
@@ -205,7 +206,8 @@ func TestNoConfirmedValueIsBelowWhatProductionHasNeeded(t *testing.T) {
 			excused++
 		}
 	}
-	t.Logf("of %d, %d are confirmed, %d get a lower limit, and %d one below today's use", *services, confirmed, lowered, excused)
+	t.Logf("of %d, %d are confirmed, %d get a lower limit, and %d one below today's use",
+		*services, confirmed, lowered, excused)
 	// A policy that keeps or doubts everything would pass the checks above.
 	if confirmed < *services*99/100 || lowered < *services/5 || excused == 0 {
 		t.Error("too few")

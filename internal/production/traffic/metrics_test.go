@@ -49,7 +49,8 @@ func TestMetricsOfLibraries(t *testing.T) {
 			fmt.Sprintf(flask, "/wp-admin.php", 404): 2},
 			want: []string{"80 GET /api/items"}},
 		"classes of statuses": {series: map[string]float64{
-			`http_requests_total{handler="/a",method="GET",status="2xx"}`: 8, `http_requests_total{handler="/b",method="GET",status="4xx"}`: 2},
+			`http_requests_total{handler="/a",method="GET",status="2xx"}`: 8,
+			`http_requests_total{handler="/b",method="GET",status="4xx"}`: 2},
 			want: []string{"80 GET /a"}},
 		"a route that was counted three times": {series: map[string]float64{fmt.Sprintf(flask, "/a", 200): 10,
 			fmt.Sprintf(flask, "/admin/wipe", 200): 3.0 / 600},
@@ -63,7 +64,8 @@ func TestMetricsOfLibraries(t *testing.T) {
 			`http_server_duration_milliseconds_count{http_method="GET",http_route="/a",http_status_code="200"}`: 10},
 			want: []string{"100 GET /a"}},
 		"Micrometer's root": {series: map[string]float64{
-			`http_server_requests_seconds_count{method="GET",uri="root"}`: 5, `http_server_requests_seconds_count{method="GET",uri="/a"}`: 5},
+			`http_server_requests_seconds_count{method="GET",uri="root"}`: 5,
+			`http_server_requests_seconds_count{method="GET",uri="/a"}`:   5},
 			want: []string{"50 GET /", "50 GET /a"}},
 		"Caddy counts in each handler": {series: map[string]float64{
 			`caddy_http_requests_total{handler="subroute",server="srv0"}`:                   10,

@@ -30,7 +30,8 @@ func newCopy(c connection, file scenarios.File) (subject, error) {
 }
 
 func (s *copied) traits() traits {
-	t := traits{fillsHeaps: true, ownNodes: true, replicas: s.Trials.Replicas, rehearsed: s.file.Traffic, unrehearsed: s.killed}
+	t := traits{fillsHeaps: true, ownNodes: true, replicas: s.Trials.Replicas, rehearsed: s.file.Traffic,
+		unrehearsed: s.killed}
 	if image.Choose(s.Image, s.Version).Missing != nil && s.Prometheus.URL != "" { // which may need no image at all
 		t.noSidecar = `it needs plimsoll's image, which "plimsoll image" makes`
 	}
@@ -46,7 +47,8 @@ func (s *copied) traits() traits {
 func (s *copied) harmless() (now, later []scenarios.Hit) {
 	traffic := s.file.Traffic
 	around := traffic.Login != nil || len(traffic.Setup)+len(traffic.Teardown) > 0 // these may write too
-	none := s.OnlyCopy || s.killed || traffic.Learned || around || isPatched(s.file) || s.template.InMesh() || traffic.Protocol == scenarios.GRPCP
+	none := s.OnlyCopy || s.killed || traffic.Learned || around || isPatched(s.file) || s.template.InMesh() ||
+		traffic.Protocol == scenarios.GRPCP
 	for _, h := range traffic.Hits {
 		if !none && slices.Contains([]string{"", "GET", "HEAD"}, h.Method) {
 			now = append(now, h)

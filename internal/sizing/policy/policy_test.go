@@ -35,7 +35,8 @@ func TestTheLargestFloorWins(t *testing.T) {
 		return Facts{Heap: jvm(0.75, false), LiveData: figure(20), Rest: figure(125), Live: slices.Concat(facts...)}
 	}
 	measured := func(data, beside int64) []trial.LiveUse {
-		return slices.Concat(live(trial.LiveHeapData, data), live(trial.LiveHeapSize, 1400), live(trial.LiveBesideHeap, beside))
+		return slices.Concat(live(trial.LiveHeapData, data), live(trial.LiveHeapSize, 1400),
+			live(trial.LiveBesideHeap, beside))
 	}
 	soak := SoakUse{Amount: 100 * mi}
 	aDay := trial.LiveUse{Kind: trial.LivePeak, Amount: 250 * mi, Covers: EnoughPast}
@@ -66,17 +67,20 @@ func TestTheLargestFloorWins(t *testing.T) {
 			110, 3000, trial.FromToday},
 		"which was raised since": {Facts{Live: live(trial.LiveKilled, 1500)}, 110, 2048, trial.FromToday},
 		"the past is unknown":    {Facts{Live: live(trial.LiveUnseen, 0)}, 110, 2048, trial.FromToday},
-		"a cache":                {Facts{Live: live(trial.LiveCache, 200)}, 220, 360, trial.FromConfigured}, // (200 + 100) × 1.2
-		"a tmpfs":                {Facts{Live: live(trial.LiveTmpfs, 200)}, 110, 360, trial.FromConfigured},
+		"a cache": {Facts{Live: live(trial.LiveCache, 200)},
+			220, 360, trial.FromConfigured}, // (200 + 100) × 1.2
+		"a tmpfs": {Facts{Live: live(trial.LiveTmpfs, 200)}, 110, 360, trial.FromConfigured},
 
 		"a working set raises nothing": {Facts{Live: live(trial.LiveHeld, 1990)}, 110, 2048, trial.FromToday},
 		"samples get more room":        {Facts{Live: live(trial.LiveSampled, 300)}, 110, 450, trial.FromProduction},
 		"an eviction":                  {Facts{Live: live(trial.LiveEvicted, 1000)}, 512, 1200, trial.FromProduction},
-		"the test is lighter":          {Facts{Soak: soak, Live: live(trial.LiveUsage, 200)}, 512, 2048, trial.FromToday},
+		"the test is lighter": {Facts{Soak: soak, Live: live(trial.LiveUsage, 200)},
+			512, 2048, trial.FromToday},
 		"but a day is known": {Facts{Soak: soak, Live: append(live(trial.LiveUsage, 200), aDay)},
 			200, 300, trial.FromProduction},
 
-		"the heap of Node.js holds all": {Facts{Heap: node, Live: live(trial.LivePeak, 700)}, 110, 1400, trial.FromProduction},
+		"the heap of Node.js holds all": {Facts{Heap: node, Live: live(trial.LivePeak, 700)},
+			110, 1400, trial.FromProduction},
 		"an unmeasured JVM": {ofJVM(live(trial.LiveUsage, 1500)),
 			1640, 2000, trial.FromProduction}, // 1500 / 0.75
 		"garbage is excused": {ofJVM(live(trial.LiveUsage, 1500), measured(30, 100)),

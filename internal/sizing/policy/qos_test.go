@@ -80,7 +80,8 @@ func TestFargateReservesAWholeMachine(t *testing.T) {
 		{5000, 8000, 17000, 20480},
 		{17000, 17000, 64, 64}, // too large for any
 	} {
-		pod := trial.Settings{{Container: "app", Resources: scenarios.Resources{CPURequest: c.cpu, MemoryRequest: c.mib * mi}}}
+		requests := scenarios.Resources{CPURequest: c.cpu, MemoryRequest: c.mib * mi}
+		pod := trial.Settings{{Container: "app", Resources: requests}}
 		cpu, memory := Scheduled(trial.Reserved{Fargate: true}, pod).Requested()
 		if cpu != c.machineCPU || memory != c.machineMiB*mi {
 			t.Errorf("%+v: got %v and %v", c, cpu, memory)

@@ -118,7 +118,9 @@ func podsToAsk(pods []*core.Pod, container string, used map[string]int64) []*cor
 	if len(pods) == 0 {
 		return nil
 	}
-	slices.SortStableFunc(pods, func(a, b *core.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
+	slices.SortStableFunc(pods, func(a, b *core.Pod) int {
+		return a.CreationTimestamp.Compare(b.CreationTimestamp.Time)
+	})
 	slices.SortStableFunc(pods[1:], func(a, b *core.Pod) int { return cmp.Compare(used[livePod(b)], used[livePod(a)]) })
 	return pods[:min(len(pods), mostPeaks)]
 }

@@ -25,8 +25,8 @@ func since(t meta.Time) time.Duration {
 	return time.Since(t.Time)
 }
 
-// LiveUse is what the Pods of the user's own object use now, with the ages of their containers, their OOM kills and evictions. It lacks the usage of
-// those that the metrics API has not seen yet. It has their memory limits too.
+// LiveUse is what the Pods of the user's own object use now, with the ages of their containers, their memory
+// limits, OOM kills and evictions. It lacks the usage of those that the metrics API has not seen yet.
 func (k *deployed) LiveUse(ctx context.Context) (all []trial.LiveUse, err error) {
 	pods, err := k.livePods(ctx)
 	if err != nil {

@@ -36,7 +36,8 @@ func TestAKillIsBlamedOnTheLimitOfItsTime(t *testing.T) {
 		pod := &core.Pod{ObjectMeta: meta.ObjectMeta{Generation: c.generation}}
 		pod.Spec.Containers = []core.Container{{Name: "app", Resources: limitedTo(c.spec)}}
 		pod.Status.ContainerStatuses = []core.ContainerStatus{{
-			Name: "app", Resources: new(limitedTo(c.inForce)), LastTerminationState: core.ContainerState{Terminated: end},
+			Name: "app", Resources: new(limitedTo(c.inForce)),
+			LastTerminationState: core.ContainerState{Terminated: end},
 		}}
 		kills := k.oomKills(pod)
 		if len(kills) != 1 || kills[0].Amount != c.mib<<20 || kills[0].Ago < time.Hour {

@@ -16,7 +16,8 @@ func TestOnFargateEverySearchRequestsItsLimits(t *testing.T) {
 	confirmed := 0
 	for seed := range uint64(100) {
 		f := randomFile(rand.New(rand.NewPCG(seed, 7)))
-		goal := autoscaling.WithPod(trial.NewGoal(f), autoscaling.Snapshot{Workload: autoscaling.Workload{Fargate: true}})
+		onFargate := autoscaling.Snapshot{Workload: autoscaling.Workload{Fargate: true}}
+		goal := autoscaling.WithPod(trial.NewGoal(f), onFargate)
 		_, step := searched(t, goal, New(f))
 		if !step.Result.Verified {
 			continue

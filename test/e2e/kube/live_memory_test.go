@@ -33,7 +33,8 @@ func TestALivePodThatUsesMoreIsAFloor(t *testing.T) {
 		floor      trial.FloorSource
 	}{
 		{"--ignore-production=false", "256Mi", 48 * time.Hour, 0, 96, 127, trial.FromProduction},
-		{"--ignore-production=false", "256Mi", 0, 0, 128, 128, trial.FromToday}, // the test is lighter, and no day is known
+		// The test is lighter, and no day is known.
+		{"--ignore-production=false", "256Mi", 0, 0, 128, 128, trial.FromToday},
 		{"--ignore-production=false", "64Mi", 0, 3, 128, 128, trial.FromToday},
 		{"--ignore-production", "64Mi", 0, 0, 60, 64, trial.FromBounds},
 	} {
@@ -59,7 +60,8 @@ func TestAPodThatIsKilledAtEveryStartGetsValues(t *testing.T) {
 		ends := "jsonpath={.items[*].status.containerStatuses[*].lastState.terminated.reason}"
 		return strings.Count(s.Kubectl(t, "-n", s.ns, "get", "pods", "-o", ends), "OOMKilled") == 2
 	})
-	s.write(t, file{Trials: 10, Rate: 60, Start: "ample", For: 5 * time.Second, SLOs: "[p90 < 4s]", Time: 10 * time.Minute,
+	s.write(t, file{Trials: 10, Rate: 60, Start: "ample", For: 5 * time.Second, SLOs: "[p90 < 4s]",
+		Time:   10 * time.Minute,
 		Tuning: "limits: [memory], bounds: {cpu: {min: 50m, max: 1}, memory: {min: 60Mi, max: 512Mi}}"})
 	r := s.confirmed(t, append([]string{"tune", s.object, "-f", "scenarios.yaml", "--yes"}, s.swiftly(t)...)...)
 	if e := r.Result.Evidence[0]; e.Recommended < 256<<20 || e.Floors[0].Source != trial.FromProduction {

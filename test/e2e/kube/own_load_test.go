@@ -10,7 +10,8 @@ import (
 
 // withTraffic is a short scenario file for deploy/web.
 func (s site) withTraffic(traffic string) string {
-	return `workload: {kind: kubernetes, object: deploy/web, namespace: ` + s.ns + `, port: 8080, containers: [{name: app}]}
+	return `workload: {kind: kubernetes, object: deploy/web, namespace: ` + s.ns + `,
+  port: 8080, containers: [{name: app}]}
 traffic: ` + traffic + `
 scenarios: [{name: short, kind: soak, rate: 20/s, warmup: 2s, for: 10s}]
 slos: [p90 < 4s]`

@@ -42,12 +42,14 @@ func filledServices() []filled {
 		before: ownersValues(100, 0), event: func(p *proof, v visitor, _ bool) { p.runTask(v, "./fill.sh") }}
 	return []filled{
 		{hardDay: tomcatWithDocuments, rounds: 1, least: 700 * scenarios.MiB},
-		{hardDay: garbage, rounds: 1, least: 500 * scenarios.MiB, judge: func(t *testing.T, rounds []scenarios.Resources) {
-			if limit := rounds[0].MemoryLimit; 3*limit > 2*garbage.before.MemoryLimit {
-				t.Errorf("a limit of %v is not a third less", limit)
-			}
-		}},
+		{hardDay: garbage, rounds: 1, least: 500 * scenarios.MiB, judge: judgeAThirdLess},
 		{hardDay: database, rounds: 3, least: 855 * scenarios.MiB, judge: judgeUnmoved}, // with 20%, that is above 1Gi
+	}
+}
+
+func judgeAThirdLess(t *testing.T, rounds []scenarios.Resources) {
+	if limit := rounds[0].MemoryLimit; 3*limit > 2*tomcatWithDocuments.before.MemoryLimit {
+		t.Errorf("a limit of %v is not a third less", limit)
 	}
 }
 
@@ -94,12 +96,14 @@ func (f filled) prove(p *proof) (rounds []scenarios.Resources) {
 	t := p.t
 	f.deploy(p, trial.Settings{{Container: "app", Resources: f.before}}, f.env)
 	p.loadProgram()
-	p.cluster.Kubectl(t, "-n", p.namespace, "create", "rolebinding", developer, "--clusterrole=edit", "--user="+developer)
+	p.cluster.Kubectl(t, "-n", p.namespace, "create", "rolebinding", developer,
+		"--clusterrole=edit", "--user="+developer)
 	p.awaitService()
 	users := *p
 	var end context.CancelFunc
 	users.ctx, end = context.WithCancel(p.ctx)
-	loaded := f.startLoad(&users, p.begin(f.step("users")), fmt.Sprintf("kind: soak, rate: %d/s, for: 2h", f.rate), false)
+	soak := fmt.Sprintf("kind: soak, rate: %d/s, for: 2h", f.rate)
+	loaded := f.startLoad(&users, p.begin(f.step("users")), soak, false)
 	defer func() { end(); loaded() }()
 
 	if used := f.visit(p); used < f.least {
