@@ -28,6 +28,7 @@ func (a *app) capacityCommand() *cobra.Command {
 		Long: `Raises the rate until an SLO fails twice or the CPU limit is used up, and then holds a rate just below for a minute.
 It tests the present requests and limits. In a cluster it loads a copy that gets no live traffic, as check does.
 If the copy starts slowly, it also tries a start with more CPU.
+The copy uses the workload's real database (docs/safety.md).
 
 It names the bottleneck (CPU, memory, a lock or a dependency, the load generator). It says how many Pods a peak needs,
 and which HPA or ScaledObject fits.

@@ -23,6 +23,7 @@ func (a *app) checkCommand() *cobra.Command {
 
 With deploy/NAME (also sts, ds, rollout) it runs one trial on a copy that gets no live traffic. That takes about a minute,
 and longer at low rates. Give --path and --rate for realistic traffic.
+The copy uses the workload's real database (docs/safety.md).
 
 With only a scenario file, or with --baseline, it runs every scenario. --baseline, a saved run of an earlier check or tune,
 shows what got worse since. For a local or Docker service, --before measures the version before your change if no baseline fits.

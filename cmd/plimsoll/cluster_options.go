@@ -53,7 +53,8 @@ func (o *clusterOptions) register(f *pflag.FlagSet, s *session.Config) {
 	f.Lookup("prometheus-url").Usage += " (default: one among the cluster's Services; none: no search)"
 	f.BoolVar(&s.Learn, "learn", false, "kubernetes: with --yes, replay the live Pods' GET requests to the copy, as a run without --yes and --path does")
 	f.BoolVar(&s.Uncompared, "ignore-production", false, "give the values of the test alone, also below what the live Pods have needed or a configured cache holds")
-	f.BoolVar(&o.exec, "exec", true, "kubernetes: run cat in the live Pods, to read their memory peak from the kernel")
+	f.BoolVar(&o.exec, "exec", true,
+		"kubernetes: let tune and envelope run cat in the live Pods, to read their memory peak from the kernel")
 	registerLoadPlace(f, &c.Load)
 	registerRestore(f, c)
 	s.Prometheus.Services = kubernetes.Services(c.Kubectl)

@@ -27,6 +27,7 @@ func (a *app) envelopeCommand() *cobra.Command {
 		Short: "Find the cheapest size and number of Pods for a peak load",
 		Long: `Few large Pods or many small ones? It measures what one Pod handles at several CPU sizes, and what 2, 4 and more
 Pods handle together, and interpolates the rest. In a cluster it loads a copy that gets no live traffic.
+The copy uses the workload's real database (docs/safety.md).
 
 It prints the cheapest replicas, CPU and memory for the peak, half the peak and twice the peak. It names the bottleneck,
 and says whether the Pods hold the load if a Pod or a zone fails. A trial checks the interpolation, and a soak

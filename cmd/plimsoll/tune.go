@@ -24,6 +24,7 @@ Each trial tries a value for one limit under load, and watches response times, O
 every scenario and a short burst run on fresh replicas, at exactly the limits that are printed.
 
 With deploy/NAME (also sts, ds, rollout) it tests a copy that gets no live traffic, and deletes it at the end.
+The copy uses the workload's real database (docs/safety.md).
 With job/NAME or cronjob/NAME each trial is one run of a copy, which does the work again (docs/jobs.md).
 
 Every trial is saved as it ends. After a crash or Ctrl-C, "plimsoll tune --resume" continues where it stopped.`,
