@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 func otel(method, route string) string {
@@ -89,9 +90,12 @@ func TestWithPrometheus(t *testing.T) {
 			near(t, "per hit", u.Groups[i].Fit.PerHit, perHit, 0.01)
 			near(t, "idle", u.Groups[i].Fit.Idle, 0.01, 0.1)
 		}
-		floors := u.Floors(40) // the slow node: 10m + 40 × 8 ms
-		near(t, "least CPU", float64(floors[0].Amount), 330, 0.03)
-		near(t, "least memory", float64(floors[1].Amount), 140<<20, 0.03)
+		most := map[trial.Resource]float64{}
+		for _, floor := range u.Floors(40) {
+			most[floor.Resource] = max(most[floor.Resource], float64(floor.Amount))
+		}
+		near(t, "least CPU", most[trial.CPU], 330, 0.03) // the slow node: 10m + 40 × 8 ms
+		near(t, "least memory", most[trial.Memory], 140<<20, 0.03)
 	})
 
 	for name, source := range map[string]string{"istio": "Istio", "linkerd": "Linkerd", "nginx": "ingress-nginx", "own.v2": "--rate-query",
