@@ -8,6 +8,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -70,10 +71,8 @@ func TestEvidence(t *testing.T) {
 		t.Skip("it takes 25 minutes: make evidence")
 	}
 	start := newProofs(t)
-	for i, f := range filledServices() {
-		if !chosen(*dayIDs, f.id) {
-			continue
-		}
+	services := slices.DeleteFunc(filledServices(), func(f filled) bool { return !chosen(*dayIDs, f.id) })
+	for i, f := range services {
 		t.Run(f.id, func(t *testing.T) {
 			t.Parallel()
 			passed := filepath.Join(f.folder(f.step("round1")), "passed")
