@@ -48,7 +48,7 @@ func (s Seen) Text(object string) string {
 		leftOut(shareOf(counted[why]), what, reason)
 	}
 	if s.unusual > 0 {
-		leftOut(s.unusual, "requests to good routes", "their query or a value is unusual")
+		leftOut(s.unusual, "requests to tested routes", "their query or a value is unusual")
 	}
 	if failed > 1e-6 { // more than an error of rounding
 		leftOut(failed, "other requests", "they failed in production")
