@@ -43,7 +43,7 @@ func TestTheCollectionsOfAStartDoNotShowTheLiveData(t *testing.T) {
 		} {
 			file += countersWith(name, 'J', binary.NativeEndian.AppendUint64(nil, value))[32:]
 		}
-		if h, known := HeapIn(file, "", now); !known || h.Data != mib<<20 {
+		if h, known := HeapIn(file, "", now); !known || h.Data != mib<<20 || h.Uncollected != (collections == 3) {
 			t.Errorf("after %d collections: %+v", collections, h)
 		}
 	}

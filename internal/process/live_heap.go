@@ -19,6 +19,8 @@ type Heap struct {
 	Data int64
 	// Size is the part of the heap that takes memory.
 	Size int64
+	// Uncollected: no collection has told data from garbage, so Data is the whole heap.
+	Uncollected bool
 }
 
 var (
@@ -43,7 +45,8 @@ func HeapIn(file, smaps string, now time.Time) (h Heap, known bool) {
 			h.Data += bytes
 		}
 	}
-	if h.Data <= 0 || h.Data > h.Size || !c.collectedUsersData(now) {
+	h.Uncollected = !c.collectedUsersData(now)
+	if h.Data <= 0 || h.Data > h.Size || h.Uncollected {
 		h.Data = h.Size
 	}
 	return h, true

@@ -43,6 +43,8 @@ type Evidence struct {
 	lastOfKernel []trial.LiveUse
 	// heapIsRecorded: a history of a day has shown a JVM's heap.
 	heapIsRecorded bool
+	// collected has the JVMs whose live data a reading has shown.
+	collected map[string]bool
 	// tested is the working set of each container in its first trial.
 	tested map[string]int64
 	// recorded is the usage in Prometheus.
@@ -65,7 +67,7 @@ type heap struct {
 func New(w Workload) *Evidence {
 	e := &Evidence{Workload: w, workingSets: usages{}, unreclaimable: usages{}}
 	e.unsized, e.heaps = map[string]string{}, map[string]heap{}
-	e.tested = map[string]int64{}
+	e.tested, e.collected = map[string]int64{}, map[string]bool{}
 	for _, h := range w.Goal.Heaps {
 		e.heaps[h.Container] = heap{ceiling: &h}
 	}

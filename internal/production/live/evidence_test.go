@@ -60,6 +60,11 @@ func counters(data, size int64, age time.Duration) step {
 	}
 }
 
+func uncollected(pod string, size int64) step {
+	h := Heap{Container: "app", Data: size * mib, Size: size * mib, Covers: week, Source: pod, Uncollected: true}
+	return func(e *Evidence) { e.AddHeaps([]Heap{h}, nil) }
+}
+
 func runs(h trial.Heap) step {
 	return func(e *Evidence) {
 		e.AddTrial(trial.Observation{Programs: []trial.Program{{Container: "app", Heap: &h}}})
@@ -183,6 +188,12 @@ func TestWhatProductionTellsThePolicy(t *testing.T) {
 			full.with(facts{"unseen": 0, "unknown": 0}), []string{"keeps its size"}},
 		"a measured JVM": {[]step{old, fullJVM, peak(820, week), runs(jvmHeap), counters(40, 700, week)},
 			full.with(facts{"heap_data": 40, "heap_size": 700, "beside_heap": 120}), []string{"is small now"}},
+		"that has been idle since": {
+			[]step{old, fullJVM, peak(820, week), runs(jvmHeap), counters(40, 700, week), uncollected("it", 700)},
+			full.with(facts{"heap_data": 40, "heap_size": 700, "beside_heap": 120}), []string{"is small now"}},
+		"beside one that has not collected": {
+			[]step{old, fullJVM, peak(820, week), runs(jvmHeap), counters(40, 700, week), uncollected("other", 700)},
+			full.with(facts{"heap_data": 700, "heap_size": 700, "beside_heap": 120}), []string{"is small now"}},
 		"a heap that is larger than its container": {
 			[]step{fullJVM, peak(820, week), runs(jvmHeap), counters(40, 3072, week)},
 			full.with(facts{"unseen": 0, "unknown": 0}), []string{"keeps its size"}},

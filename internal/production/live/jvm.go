@@ -20,6 +20,8 @@ type Heap struct {
 	Data, Size int64
 	// Recorded: it is the most of a history, and not one instant.
 	Recorded bool
+	// Uncollected: the JVM has not collected lately, so Data is only the size of its heap.
+	Uncollected bool
 }
 
 // ShrinkingHeaps are the containers with a JVM whose heap gets smaller with its limit, if that limit is tuned.
@@ -43,8 +45,7 @@ func (e *Evidence) AddHeaps(heaps []Heap, err error) {
 	e.noCounters = cmp.Or(e.noCounters, err)
 	for _, h := range heaps {
 		l := e.memoryOf(h)
-		e.keepLargest(trial.LiveUse{Limit: l, Kind: trial.LiveHeapData, Amount: h.Data,
-			Source: h.Source, Covers: h.Covers})
+		e.addHeapData(l, h)
 		e.keepLargest(trial.LiveUse{Limit: l, Kind: trial.LiveHeapSize, Amount: h.Size})
 		e.keepLargest(e.besideHeapOf(l, h))
 		e.heapIsRecorded = e.heapIsRecorded || h.Recorded && h.Covers >= policy.EnoughPast
@@ -54,6 +55,16 @@ func (e *Evidence) AddHeaps(heaps []Heap, err error) {
 			e.keepLargest(e.besideLargestHeap(l.Limit))
 		}
 	}
+}
+
+// addHeapData does not let a JVM that has been idle since take back what an earlier reading of it has measured.
+func (e *Evidence) addHeapData(l trial.Limit, h Heap) {
+	jvm := h.Source + "/" + l.Container
+	if h.Uncollected && e.collected[jvm] {
+		return
+	}
+	e.collected[jvm] = !h.Uncollected
+	e.keepLargest(trial.LiveUse{Limit: l, Kind: trial.LiveHeapData, Amount: h.Data, Source: h.Source, Covers: h.Covers})
 }
 
 func (e *Evidence) memoryOf(h Heap) trial.Limit {

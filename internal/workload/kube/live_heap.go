@@ -38,7 +38,7 @@ func (k *deployed) LiveHeaps(ctx context.Context, container string) (all []live.
 			return nil, err
 		}
 		all = append(all, live.Heap{Container: container, Source: livePod(pod), Covers: ageOf(pod, container),
-			Data: h.Data, Size: h.Size})
+			Data: h.Data, Size: h.Size, Uncollected: h.Uncollected})
 	}
 	if len(all) == 0 {
 		return nil, errors.New("no live Pod is Ready")

@@ -38,7 +38,8 @@ type filled struct {
 func filledServices() []filled {
 	garbage := tomcatWithDocuments
 	garbage.id = "garbage"
-	garbage.event = func(_ *proof, v visitor, _ bool) { sendDocuments(v, documentsOfADay, false) }
+	// The Pod looks two days old, so its JVM gets the garbage of two days.
+	garbage.event = func(_ *proof, v visitor, _ bool) { sendDocuments(v, 2*documentsOfADay, false) }
 	database := hardDay{id: "cache", service: service{name: "postgres", rate: 15}, path: "/",
 		before: ownersValues(100, 0), event: func(p *proof, v visitor, _ bool) { p.runTask(v, "./fill.sh") }}
 	return []filled{
