@@ -74,7 +74,8 @@ func figureOf(t *trial.Trial, amount float64) policy.Figure {
 }
 
 // liveUses are the newest facts from production. A figure that has hardly grown stays as it was, or the confirming trials would never end.
-// A warm CPU request needs no new trial.
+// A warm CPU request needs no new trial, so it follows the newest figure: the median of the first readings may be a
+// spike.
 func (s *search) liveUses(l trial.Limit) (all []trial.LiveUse) {
 	sizedFor := map[trial.LiveKind]trial.LiveUse{}
 	for _, t := range s.trials {
@@ -85,7 +86,9 @@ func (s *search) liveUses(l trial.Limit) (all []trial.LiveUse) {
 			if use.Limit != l {
 				continue
 			}
-			if so, seen := sizedFor[use.Kind]; !seen || use.Amount > so.Amount && policy.IsWarm(s.goal, l) || policy.Outgrew(s.goal, l.Resource, float64(so.Amount), float64(use.Amount)) {
+			so, seen := sizedFor[use.Kind]
+			outgrew := policy.Outgrew(s.goal, l.Resource, float64(so.Amount), float64(use.Amount))
+			if !seen || outgrew || policy.IsWarm(s.goal, l) {
 				sizedFor[use.Kind] = use
 			}
 			kept := sizedFor[use.Kind]

@@ -55,12 +55,16 @@ func judgeAThirdLess(t *testing.T, rounds []scenarios.Resources) {
 	}
 }
 
+// smallCPUStep is the least by which a small CPU request can move, in millicores.
+const smallCPUStep = 5
+
 func judgeUnmoved(t *testing.T, rounds []scenarios.Resources) {
 	first := rounds[0]
 	for i, r := range rounds {
 		moved := math.Abs(float64(r.MemoryRequest-first.MemoryRequest)) > 0.1*float64(first.MemoryRequest)
-		if moved || r.MemoryLimit != scenarios.GiB {
-			t.Errorf("round %d gives %v and %v", i+1, r.MemoryRequest, r.MemoryLimit)
+		cpuMoved := math.Abs(float64(r.CPURequest-first.CPURequest)) > max(0.1*float64(first.CPURequest), smallCPUStep)
+		if moved || cpuMoved || r.MemoryLimit != scenarios.GiB {
+			t.Errorf("round %d gives %v, %v and %v", i+1, r.CPURequest, r.MemoryRequest, r.MemoryLimit)
 		}
 	}
 }
