@@ -64,6 +64,8 @@ type Result struct {
 	Evidence []Evidence `json:"evidence,omitempty"`
 	// Advice passed a soak of its own, with Settings and all of it followed.
 	Advice []RuntimeAdvice `json:"advice,omitempty"`
+	// Untested has the values that production alone gives; absent unless the search of a live workload found none.
+	Untested *Proposal `json:"untested,omitempty"`
 	// Parts has the result of each workload of an application.
 	Parts []Result `json:"parts,omitempty"`
 	// Warnings say what the user should do. Notes ask for nothing.

@@ -7,6 +7,21 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
+// FromProposal is for values that no trial has run at. The targets of autoscalers then follow production alone.
+func FromProposal(p trial.Proposal) *Measured {
+	m := &Measured{Settings: p.Settings(), Replicas: max(p.Replicas, 1), searched: p.Changed()}
+	m.live = map[trial.Limit]float64{}
+	for _, use := range p.Usage {
+		m.live[use.Limit] = float64(use.Amount)
+	}
+	for _, v := range p.Values {
+		if v.Setting == trial.RequestSetting && v.RestsOn == trial.OnToday {
+			m.kept = append(m.kept, v.Limit)
+		}
+	}
+	return m
+}
+
 // liveUsage is what one live Pod uses, as the policy knew it when it set the requests.
 func liveUsage(trials []trial.Trial) map[trial.Limit]float64 {
 	for _, t := range slices.Backward(trials) {

@@ -91,6 +91,26 @@ func admitted(r scenarios.Resources, ranges []LimitRange) scenarios.Resources {
 	return r
 }
 
+// Admitted are settings as the API server completes them for a Pod.
+func (s Snapshot) Admitted(settings trial.Settings) trial.Settings {
+	return lists.Map(settings, func(c trial.ContainerSettings) trial.ContainerSettings {
+		c.Resources = admitted(c.Resources, s.LimitRanges)
+		return c
+	})
+}
+
+// Ranges are what the LimitRanges allow a container.
+func (s Snapshot) Ranges() (all []trial.Range) {
+	for _, l := range s.LimitRanges {
+		for _, r := range both {
+			if !l.Pod {
+				all = append(all, trial.Range{Resource: r, Min: l.Min.of(r), Max: l.Max.of(r), MaxRatio: l.ratio(r)})
+			}
+		}
+	}
+	return all
+}
+
 func requestOf(r scenarios.Resources, name trial.Resource) int64 {
 	return Amounts{r.CPURequest, r.MemoryRequest}.of(name)
 }

@@ -52,6 +52,10 @@ type Evidence struct {
 	// unsized says, by container, which setting of a cache could not be read.
 	unsized map[string]string
 	heaps   map[string]heap
+	vpas    []VPA
+	// throttled and keptLimits are by container. They count only without a test.
+	throttled  map[string]float64
+	keptLimits map[string]string
 	// These say why a reading failed: of the metrics API, of the kernel, of Prometheus, and of a JVM's counters.
 	noMetrics, noKernel, noHistory, noCounters error
 }
@@ -68,6 +72,7 @@ func New(w Workload) *Evidence {
 	e := &Evidence{Workload: w, workingSets: usages{}, unreclaimable: usages{}}
 	e.unsized, e.heaps = map[string]string{}, map[string]heap{}
 	e.tested, e.collected = map[string]int64{}, map[string]bool{}
+	e.throttled, e.keptLimits = map[string]float64{}, map[string]string{}
 	for _, h := range w.Goal.Heaps {
 		e.heaps[h.Container] = heap{ceiling: &h}
 	}

@@ -123,12 +123,17 @@ func (s service) evidence(goal trial.Goal, age time.Duration) *Evidence {
 	return e
 }
 
-// tune is the policy after a test whose trials all passed. confirmed is false if it would exit with 3.
-func (s service) tune(today scenarios.Resources, age time.Duration) (values scenarios.Resources, confirmed bool) {
+func (s service) goal(today scenarios.Resources) trial.Goal {
 	goal := trial.Goal{Before: trial.Settings{{Container: "app", Resources: today}}, Limits: []trial.Searched{
 		{Limit: appCPU, Min: 10, Max: 16_000}, {Limit: appMemory, Min: 16 * mib, Max: 64 << 30},
 	}}
 	goal.Tuning = scenarios.Tuning{QoS: s.qos, CPURequest: scenarios.WarmUsage, Headroom: scenarios.DefaultHeadroom()}
+	return goal
+}
+
+// tune is the policy after a test whose trials all passed. confirmed is false if it would exit with 3.
+func (s service) tune(today scenarios.Resources, age time.Duration) (values scenarios.Resources, confirmed bool) {
+	goal := s.goal(today)
 	e := s.evidence(goal, age)
 	cpu, own, data := s.tested*s.cpu, s.tested*s.own, s.tested*s.data
 	trials := soakThatUsed(cpu, own+data)

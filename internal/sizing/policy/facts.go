@@ -70,6 +70,16 @@ func (f Facts) has(kind trial.LiveKind) bool {
 	return has
 }
 
+// mostUsed is the largest of production's facts that say how much it has used.
+func (f Facts) mostUsed() (most trial.LiveUse) {
+	for _, use := range f.Live {
+		if IsUsed(use.Kind) && use.Amount > most.Amount {
+			most = use
+		}
+	}
+	return most
+}
+
 // DefaultJVM is the heap of a JVM that only names itself in its log. The default gives the smallest heap for a limit,
 // so the limit errs on the large side.
 func DefaultJVM(container string) *trial.Heap {

@@ -1,6 +1,6 @@
 // Package policy turns what is known of a container into its requests and limits. Each value is the largest of a few floors, and nothing
 // changes it afterwards. This file lists the floors of each value, and production.go has those that production sets.
-// docs/values.md has the rules for users. The package is pure.
+// untested.go has the values without a test. docs/values.md has the rules for users. The package is pure.
 package policy
 
 import (

@@ -16,12 +16,7 @@ func (f Facts) heapIsMeasured() bool {
 // addProductionsHeap is for a heap that shrinks with the limit, and so can run out without a kill. Unless its live
 // data was measured, all that the container held may be in it.
 func (l *floors) addProductionsHeap() {
-	var most trial.LiveUse
-	for _, use := range l.Live {
-		if IsUsed(use.Kind) && use.Amount > most.Amount {
-			most = use
-		}
-	}
+	most := l.mostUsed()
 	heap, factor := float64(most.Amount), 1.0
 	why := fmt.Sprintf("%s may hold %s of live data", most.Source, l.text(heap))
 	if data, _ := l.live(trial.LiveHeapData); l.heapIsMeasured() {

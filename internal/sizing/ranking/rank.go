@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 type DangerKind string
@@ -64,6 +65,17 @@ type Ranking struct {
 	// BySpare has the most expensive first and unknown ones last. ByDanger has only workloads in danger.
 	BySpare  []Row `json:"by_spare"`
 	ByDanger []Row `json:"by_danger"`
+	// Proposals have the workload that saves most first. Rank makes none.
+	Proposals []trial.Proposal `json:"proposals,omitempty"`
+	// Saved is the path of its scan.json, and Flags name its Prometheus, each after a space. Both are for the next
+	// command, and may be empty.
+	Saved string `json:"-"`
+	Flags string `json:"-"`
+}
+
+// HasValues is true if production gives values for a workload.
+func (r Ranking) HasValues() bool {
+	return slices.ContainsFunc(r.Proposals, func(p trial.Proposal) bool { return p.Missing == "" })
 }
 
 func Rank(r Reading, prices scenarios.Prices) Ranking {

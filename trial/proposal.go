@@ -1,0 +1,179 @@
+package trial
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+// Basis is what a request or a limit rests on.
+type Basis string
+
+// These values are in report.json, scan.json and fleet.json: never change them.
+const (
+	OnProduction Basis = "production" // what the live workload has used; no test has run at this value
+	OnTest       Basis = "test"       // a load test, which nothing of production was compared with
+	OnBoth       Basis = "both"       // a load test, and what the live workload has used
+	OnToday      Basis = "today"      // it stays as it is, and no test has run at it
+)
+
+// Proposal has the new values of one workload in a cluster, and what they rest on.
+type Proposal struct {
+	Namespace string `json:"namespace"`
+	// Kind is like Deployment.
+	Kind     string `json:"kind"`
+	Name     string `json:"name"`
+	Replicas int    `json:"replicas"`
+	// Made is when production was read. Origin is the object that was read.
+	Made   time.Time `json:"made"`
+	Origin *Origin   `json:"origin,omitempty"`
+	// Confirmed: a load test has passed at exactly these values.
+	Confirmed bool `json:"confirmed"`
+	// Missing says why there are no new values, and how to get some. Values then has those of today.
+	Missing string `json:"missing,omitempty"`
+	// Values are the CPU request and limit, and the memory request and limit of each container.
+	Values []ProposedValue `json:"values"`
+	// Autoscalers must change together with Values. Conflicts remain after that.
+	Autoscalers []AutoscalerChange `json:"autoscalers,omitempty"`
+	Conflicts   []Conflict         `json:"conflicts,omitempty"`
+	// Saving is what the new requests cost less in a month, over all replicas; null: not known.
+	Saving   *float64 `json:"saving_month"`
+	Currency string   `json:"currency"`
+	// Injected are containers of its Pods that its manifest lacks, such as a mesh's proxy. They get no values.
+	Injected []string `json:"injected_containers,omitempty"`
+	// Risks are those that it runs today, such as OOM kills.
+	Risks []string `json:"risks,omitempty"`
+	// WorthATest says why a load test could change these values.
+	WorthATest []TestReason `json:"worth_a_test,omitempty"`
+	// Usage is that of the busiest live Pod, which the requests and the targets of autoscalers follow.
+	Usage   []LiveUse      `json:"usage,omitempty"`
+	History []UsageHistory `json:"history,omitempty"`
+}
+
+// ProposedValue is one request or limit, in millicores or bytes; 0 is "not set".
+type ProposedValue struct {
+	Limit
+	// Setting is "request" or "limit".
+	Setting string `json:"setting"`
+	Now     int64  `json:"now"`
+	New     int64  `json:"new"`
+	RestsOn Basis  `json:"rests_on"`
+	Why     string `json:"why"`
+}
+
+// The values of ProposedValue.Setting.
+const (
+	RequestSetting = "request"
+	LimitSetting   = "limit"
+)
+
+// TestReason is something that a history can't answer, and a load test can.
+type TestReason struct {
+	Kind TestReasonKind `json:"kind"`
+	Text string         `json:"text"`
+}
+
+// TestReasonKind names a TestReason for programs.
+type TestReasonKind string
+
+// These values are in report.json, scan.json and fleet.json: never change them.
+const (
+	ForKills      TestReasonKind = "kills"       // nobody knows how much memory a killed container wanted
+	ForHeap       TestReasonKind = "heap"        // its heap follows its memory limit
+	ForThrottling TestReasonKind = "throttling"  // its CPU limit has held its usage back
+	ForGuaranteed TestReasonKind = "guaranteed"  // its requests equal its limits
+	ForLimit      TestReasonKind = "limit"       // a limit stays until a test lowers it
+	ForEvidence   TestReasonKind = "no_evidence" // no day of production is known
+)
+
+// UsageHistory is what the busiest Pod of a workload has used of one resource.
+type UsageHistory struct {
+	Limit
+	// Most has the highest usage within each Step, in millicores or bytes, until End; null: not known.
+	Most []*int64      `json:"most"`
+	Step time.Duration `json:"step_ns"`
+	End  time.Time     `json:"end"`
+}
+
+// Object is like deployment/web.
+func (p Proposal) Object() string { return strings.ToLower(p.Kind) + "/" + p.Name }
+
+// Today are the settings that the workload has.
+func (p Proposal) Today() Settings { return p.settings(func(v ProposedValue) int64 { return v.Now }) }
+
+// Settings are the new ones.
+func (p Proposal) Settings() Settings {
+	return p.settings(func(v ProposedValue) int64 { return v.New })
+}
+
+func (p Proposal) settings(amount func(ProposedValue) int64) (all Settings) {
+	for _, v := range p.Values {
+		at := slices.IndexFunc(all, func(c ContainerSettings) bool { return c.Container == v.Container })
+		if at < 0 {
+			at, all = len(all), append(all, ContainerSettings{Container: v.Container})
+		}
+		switch c := &all[at]; {
+		case v.Resource == CPU && v.Setting == RequestSetting:
+			c.CPURequest = scenarios.MilliCPU(amount(v))
+		case v.Resource == CPU:
+			c.CPULimit = scenarios.MilliCPU(amount(v))
+		case v.Setting == RequestSetting:
+			c.MemoryRequest = scenarios.Bytes(amount(v))
+		default:
+			c.MemoryLimit = scenarios.Bytes(amount(v))
+		}
+	}
+	return all
+}
+
+// Changed are the resources whose request or limit gets another value.
+func (p Proposal) Changed() (all []Limit) {
+	for _, v := range p.Values {
+		if v.New != v.Now {
+			all = lists.AppendNew(all, v.Limit)
+		}
+	}
+	return all
+}
+
+// RestsOn is the basis of the proposal as a whole: OnBoth if some values rest on a test, and some on production.
+func (p Proposal) RestsOn() Basis {
+	test, production := false, false
+	for _, v := range p.Values {
+		test = test || v.RestsOn == OnTest || v.RestsOn == OnBoth
+		production = production || v.RestsOn == OnProduction || v.RestsOn == OnBoth
+	}
+	switch {
+	case test && production:
+		return OnBoth
+	case test:
+		return OnTest
+	case production:
+		return OnProduction
+	}
+	return OnToday
+}
+
+// Urgency orders workloads for a load test: 2 after a kill, 1 if a test is worth its time, and else 0.
+func (p Proposal) Urgency() int {
+	if slices.ContainsFunc(p.WorthATest, func(r TestReason) bool { return r.Kind == ForKills }) {
+		return 2
+	}
+	return min(len(p.WorthATest), 1)
+}
+
+// UnchangedValues are those of settings that stay as they are.
+func UnchangedValues(s Settings, why string) (all []ProposedValue) {
+	for _, c := range s {
+		for _, r := range []Resource{CPU, Memory} {
+			l := Limit{Container: c.Container, Resource: r}
+			all = append(all,
+				ProposedValue{l, RequestSetting, s.Request(l), s.Request(l), OnToday, why},
+				ProposedValue{l, LimitSetting, s.Limit(l), s.Limit(l), OnToday, why})
+		}
+	}
+	return all
+}
