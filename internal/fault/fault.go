@@ -18,10 +18,18 @@ const (
 type (
 	inputError   struct{ error }
 	restoreError struct{ error }
+	untestable   struct{ error }
 )
 
 func (e inputError) Unwrap() error   { return e.error }
 func (e restoreError) Unwrap() error { return e.error }
+func (e untestable) Unwrap() error   { return e.error }
+
+// Untestable marks err as a trait of the workload that keeps it from being tested. Its kind stays.
+func Untestable(err error) error { return untestable{err} }
+
+// IsUntestable looks at err and at all that it wraps or joins.
+func IsUntestable(err error) bool { return errors.As(err, new(untestable)) }
 
 // BadInput marks err as the user's mistake. nil stays nil.
 func BadInput(err error) error {

@@ -3,6 +3,7 @@ package kubernetes
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"fmt"
 	"io"
 	"net"
@@ -84,7 +85,7 @@ func (c *Client) forward(pod *core.Pod, port int) (net.Conn, error) {
 // Services sends a request for NAME.NAMESPACE:PORT to a Pod of that Service, through a port-forward. It connects when it is first used.
 func Services(flags *genericclioptions.ConfigFlags) http.RoundTripper {
 	client := sync.OnceValues(func() (*Client, error) { return New(flags) })
-	return &http.Transport{IdleConnTimeout: time.Minute, DialContext: func(ctx context.Context, _, address string) (net.Conn, error) {
+	dial := func(ctx context.Context, _, address string) (net.Conn, error) {
 		c, err := client()
 		if err != nil {
 			return nil, err
@@ -100,7 +101,10 @@ func Services(flags *genericclioptions.ConfigFlags) http.RoundTripper {
 			return nil, err
 		}
 		return c.Forward(ctx, pod, target)
-	}}
+	}
+	// The API server has chosen the Pod and protects the way there, so the Pod's own certificate proves no more.
+	unchecked := &tls.Config{InsecureSkipVerify: true}
+	return &http.Transport{IdleConnTimeout: time.Minute, DialContext: dial, TLSClientConfig: unchecked}
 }
 
 // Backend is the first Ready Pod of a Service, and the port there. 80, which a URL leaves out, may stand for the Service's first port.

@@ -18,6 +18,11 @@ const (
 	loginTime  = 5 * time.Minute
 )
 
+// Unreachable is the error of Reach.
+type Unreachable struct{ error }
+
+func (e Unreachable) Unwrap() error { return e.error }
+
 // Reach fails if the API server does not answer or credentials are missing; Retry would wait for both. A refusal is an
 // answer.
 func (c *Client) Reach(ctx context.Context) error {
@@ -28,7 +33,8 @@ func (c *Client) Reach(ctx context.Context) error {
 		err = answers(ctx, c.Config, loginTime)
 	}
 	if err != nil {
-		return fmt.Errorf("no connection to the API server %s: %w; is the VPN on, and the context the right one?", c.Config.Host, err)
+		const text = "no connection to the API server %s: %w; is the VPN on, and the context the right one?"
+		return Unreachable{fmt.Errorf(text, c.Config.Host, err)}
 	}
 	return nil
 }

@@ -17,23 +17,30 @@ const inPrometheus = "a Pod in Prometheus"
 // killsQuery has the limits at which containers were OOM-killed in an hour. The reason of the last end stays for as
 // long as the Pod does, so a restart has to confirm it. The lowest limit is the one before a resize.
 const killsQuery = `min_over_time(kube_pod_container_resource_limits{%[1]s,resource="memory"}[70m])` +
-	` and on (pod,container)` +
+	` and on (namespace,pod,container)` +
 	` max_over_time(kube_pod_container_status_last_terminated_reason{%[1]s,reason="OOMKilled"}[1h]) > 0` +
-	` unless on (pod,container) changes(kube_pod_container_status_restarts_total{%[1]s}[65m]) == 0`
+	` unless on (namespace,pod,container) changes(kube_pod_container_status_restarts_total{%[1]s}[65m]) == 0`
 
-// Peaks are the most memory that each container had in the last two weeks, and the limits at which it was OOM-killed. Unlike Usage they
-// need no metric of requests, and keep the minutes around restarts, in which the peak that matters most lies.
-func (m Metrics) Peaks(ctx context.Context, w Workload, now time.Time) (all []trial.LiveUse, err error) {
-	for _, q := range []struct {
-		kind  trial.LiveKind
-		query string
-	}{
+// memoryQuery has %s for the matchers of the containers, and a value for each hour.
+type memoryQuery struct {
+	kind  trial.LiveKind
+	query string
+}
+
+func memoryQueries() []memoryQuery {
+	return []memoryQuery{
 		{trial.LiveSampled, "max_over_time(container_memory_working_set_bytes{%s}[1h])"},
 		{trial.LivePeak, "max_over_time(container_memory_max_usage_bytes{%s}[1h])"}, // 0 without the kernel's peak
 		{trial.LiveKilled, killsQuery},
 		{live.WithoutCache, "max_over_time(container_memory_rss{%[1]s}[1h])" +
 			" + max_over_time(container_memory_mapped_file{%[1]s}[1h])"},
-	} {
+	}
+}
+
+// Peaks are the most memory that each container had in the last two weeks, and the limits at which it was OOM-killed. Unlike Usage they
+// need no metric of requests, and keep the minutes around restarts, in which the peak that matters most lies.
+func (m Metrics) Peaks(ctx context.Context, w Workload, now time.Time) (all []trial.LiveUse, err error) {
+	for _, q := range memoryQueries() {
 		found, err := m.mostByContainer(ctx, fmt.Sprintf(q.query, w.containers()), now)
 		if err != nil {
 			return nil, err
@@ -49,15 +56,21 @@ func (m Metrics) Peaks(ctx context.Context, w Workload, now time.Time) (all []tr
 // Heaps are those of the JVMs that export their pools as Micrometer, OpenTelemetry and Prometheus's client do. The
 // live data is the most that the pools beside eden held in the last two weeks.
 func (m Metrics) Heaps(ctx context.Context, w Workload, now time.Time) (all []live.Heap, err error) {
-	const withoutEden = `,id!~".*Eden.*",pool!~".*Eden.*",jvm_memory_pool_name!~".*Eden.*"`
-	data, err := m.mostByContainer(ctx, w.heapQuery("used", withoutEden), now)
+	data, err := m.mostByContainer(ctx, heapQuery(w.Pods(), "used", withoutEden), now)
 	if err != nil || len(data) == 0 {
 		return nil, err
 	}
-	sizes, err := m.mostByContainer(ctx, w.heapQuery("committed", ""), now)
+	sizes, err := m.mostByContainer(ctx, heapQuery(w.Pods(), "committed", ""), now)
+	return heapsOf(data, sizes), err
+}
+
+const withoutEden = `,id!~".*Eden.*",pool!~".*Eden.*",jvm_memory_pool_name!~".*Eden.*"`
+
+// heapsOf pairs the live data and the size of each container's heap.
+func heapsOf(data, sizes []trial.LiveUse) (all []live.Heap) {
 	for _, d := range data {
 		for _, size := range sizes {
-			if size.Container == d.Container {
+			if size.Container == d.Container && d.Amount > 0 && size.Amount > 0 {
 				all = append(all, live.Heap{
 					Container: d.Container, Source: d.Source, Covers: d.Covers, Recorded: true,
 					Data: d.Amount, Size: size.Amount,
@@ -65,12 +78,12 @@ func (m Metrics) Heaps(ctx context.Context, w Workload, now time.Time) (all []li
 			}
 		}
 	}
-	return all, err
+	return all
 }
 
 // heapQuery adds up the pools of each JVM before it takes the hour's largest value, because G1 moves memory between
 // them. Two jobs may scrape one Pod, so each has a sum of its own. The first metric that a JVM has counts.
-func (w Workload) heapQuery(measure, pools string) string {
+func heapQuery(pods, measure, pools string) string {
 	// Prometheus's client gives its pools no area, so their names have to tell.
 	const ofHeap = `pool=~".*(Eden|Survivor|Old|Tenured|ZHeap|Young|Shenandoah).*"`
 	var sums []string
@@ -80,32 +93,36 @@ func (w Workload) heapQuery(measure, pools string) string {
 		{"jvm_memory_" + measure + "_bytes", `area="heap"`},
 		{"jvm_memory_" + measure + "_bytes", `jvm_memory_type="heap"`},
 	} {
-		sums = append(sums, fmt.Sprintf("sum by (job,instance,pod,container) (%s{%s,%s%s})",
-			series[0], w.Pods(), series[1], pools))
+		sums = append(sums, fmt.Sprintf("sum by (job,instance,namespace,pod,container) (%s{%s,%s%s})",
+			series[0], pods, series[1], pools))
 	}
 	return "max_over_time((" + strings.Join(sums, " or ") + ")[1h:1m])"
 }
 
 // mostByContainer has the largest value of the last two weeks, and for how long there were values.
 func (m Metrics) mostByContainer(ctx context.Context, query string, now time.Time) ([]trial.LiveUse, error) {
-	const step = time.Hour
-	span := prometheus.Span{From: now.Add(-lookBack), To: now, Step: step}
+	span := prometheus.Span{From: now.Add(-lookBack), To: now, Step: time.Hour}
 	found, err := m.Prometheus.History()(ctx, "max by (container) ("+query+")", span)
 	if err != nil {
 		return nil, err
 	}
 	var all []trial.LiveUse
 	for _, s := range found {
-		use := trial.LiveUse{Limit: trial.Limit{Container: s.Labels["container"], Resource: trial.Memory}}
-		use.Source, use.Covers = inPrometheus, -step // the first step may have one sample
-		for _, bytes := range s.Values {
-			if bytes > 0 && bytes < math.MaxInt64/4 {
-				use.Amount, use.Covers = max(use.Amount, int64(bytes)), use.Covers+step
-			}
-		}
-		if use.Amount > 0 {
+		if use := mostOfHours(s); use.Amount > 0 {
 			all = append(all, use)
 		}
 	}
 	return all, nil
+}
+
+// mostOfHours is the largest of the bytes that a series has for each hour, and for how long it has some.
+func mostOfHours(s prometheus.Series) trial.LiveUse {
+	use := trial.LiveUse{Limit: trial.Limit{Container: s.Labels["container"], Resource: trial.Memory}}
+	use.Source, use.Covers = inPrometheus, -time.Hour // the first hour may have one sample
+	for _, bytes := range s.Values {
+		if bytes > 0 && bytes < math.MaxInt64/4 {
+			use.Amount, use.Covers = max(use.Amount, int64(bytes)), use.Covers+time.Hour
+		}
+	}
+	return use
 }

@@ -30,18 +30,24 @@ const (
 
 // podPattern matches the names of all Pods that the workload ever had.
 func (w Workload) podPattern() string {
-	prefix := w.Name + "-"
+	prefix, suffix := w.podName()
+	return regexp.QuoteMeta(prefix) + suffix
+}
+
+// podName is the text that the names of its Pods begin with, and a pattern for the rest.
+func (w Workload) podName() (prefix, suffix string) {
+	prefix = w.Name + "-"
 	switch {
 	case strings.EqualFold(w.Kind, "StatefulSet"):
-		return regexp.QuoteMeta(prefix) + "[0-9]+"
+		return prefix, "[0-9]+"
 	case strings.EqualFold(w.Kind, "Job"), strings.EqualFold(w.Kind, "CronJob"): // with the time of a run, and the index of a Pod
-		return regexp.QuoteMeta(prefix) + "([0-9]+-){0,2}" + hashed + "{5}"
+		return prefix, "([0-9]+-){0,2}" + hashed + "{5}"
 	case strings.EqualFold(w.Kind, "DaemonSet") || len(prefix) >= keptOfName:
-		return regexp.QuoteMeta(prefix[:min(len(prefix), keptOfName)]) + hashed + "{5}"
+		return prefix[:min(len(prefix), keptOfName)], hashed + "{5}"
 	case len(prefix)+len("0123456789-") > keptOfName: // the hash may be cut, with its dash
-		return regexp.QuoteMeta(prefix) + hashed + "{1,10}-?" + hashed + "{5}"
+		return prefix, hashed + "{1,10}-?" + hashed + "{5}"
 	}
-	return regexp.QuoteMeta(prefix) + hashed + "{5,10}-" + hashed + "{5}"
+	return prefix, hashed + "{5,10}-" + hashed + "{5}"
 }
 
 // Pods are the label matchers of its Pods, for the series of kubelets and kube-state-metrics.
@@ -51,8 +57,10 @@ func (w Workload) podsBy(namespace, pod string) string {
 	return prometheus.Is(namespace, w.Namespace) + "," + prometheus.Matches(pod, w.podPattern())
 }
 
-// containers leaves out the series of a whole Pod and of its sandbox.
-func (w Workload) containers() string { return w.Pods() + `,container!="",container!="POD"` }
+// onlyContainers leaves out the series of a whole Pod and of its sandbox.
+const onlyContainers = `,container!="",container!="POD"`
+
+func (w Workload) containers() string { return w.Pods() + onlyContainers }
 
 func (w Workload) servicePattern() string {
 	if len(w.Services) == 0 {

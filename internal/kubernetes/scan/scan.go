@@ -24,21 +24,23 @@ import (
 
 // Read reads the Pods of a namespace, or of all if it is empty, with usage from metrics-server, throttling from the kubelets, and
 // the VPAs. If only the Pods can be read, Unread says so. It does not set Reading.At.
-func Read(ctx context.Context, c *kubernetes.Client, namespace string) (ranking.Reading, error) {
+func Read(ctx context.Context, c *kubernetes.Client, namespace string) (ranking.Reading, []corev1.Pod, error) {
 	return read(ctx, c, namespace, nodesOf)
 }
 
 // ReadWaste is Read without throttling: it asks no kubelet.
 func ReadWaste(ctx context.Context, c *kubernetes.Client, namespace string) (ranking.Reading, error) {
-	return read(ctx, c, namespace, func([]corev1.Pod) []string { return nil })
+	reading, _, err := read(ctx, c, namespace, func([]corev1.Pod) []string { return nil })
+	return reading, err
 }
 
 // read asks the kubelets of the nodes that asked returns.
-func read(ctx context.Context, c *kubernetes.Client, namespace string, asked func([]corev1.Pod) []string) (ranking.Reading, error) {
+func read(ctx context.Context, c *kubernetes.Client, namespace string, asked func([]corev1.Pod) []string,
+) (ranking.Reading, []corev1.Pod, error) {
 	reading := ranking.Reading{Namespace: namespace, Context: c.Context.Name, Unread: []string{}}
 	pods, err := allPods(ctx, c.Typed.CoreV1().Pods(namespace).List)
 	if err != nil {
-		return reading, fmt.Errorf("list the Pods: %w", err)
+		return reading, nil, fmt.Errorf("list the Pods: %w", err)
 	}
 	used := map[containerKey]usage{}
 	metrics, err := c.Metrics.MetricsV1beta1().PodMetricses(namespace).List(ctx, metav1.ListOptions{})
@@ -58,7 +60,7 @@ func read(ctx context.Context, c *kubernetes.Client, namespace string, asked fun
 	reading.Workloads = gather(pods, used, throttled)
 	readJobs(ctx, c, &reading, pods)
 	readVPAs(ctx, c, &reading)
-	return reading, nil
+	return reading, pods, nil
 }
 
 // allPods lists in pages: one list of all Pods of a large cluster can take longer than the API server allows.
@@ -66,6 +68,7 @@ func allPods(ctx context.Context, list func(context.Context, metav1.ListOptions)
 	var all []corev1.Pod
 	pages := pager.New(func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) { return list(ctx, o) })
 	err := pages.EachListItem(ctx, metav1.ListOptions{}, func(pod runtime.Object) error {
+		pod.(*corev1.Pod).ManagedFields = nil // they are half of its size
 		all = append(all, *pod.(*corev1.Pod))
 		return nil
 	})

@@ -83,12 +83,15 @@ func Sum(all []Series, span Span) []float64 {
 type History func(ctx context.Context, query string, span Span) ([]Series, error)
 
 // History asks for a long span in pieces.
-func (c Config) History() History {
+func (c Config) History() History { return c.HistoryInPieces(pieceTime) }
+
+// HistoryInPieces is for a caller that knows how many series its queries read.
+func (c Config) HistoryInPieces(longest time.Duration) History {
 	client := c.Client(HistoryTimeout)
 	return func(ctx context.Context, query string, span Span) ([]Series, error) {
 		joined := joining{span: span, index: map[model.Fingerprint]int{}}
 		for first := 0; first < span.Len(); {
-			end := min(first+max(1, min(piecePoints, int(pieceTime/span.Step))), span.Len())
+			end := min(first+max(1, min(piecePoints, int(longest/span.Step))), span.Len())
 			piece, err := client.QueryRange(ctx, query, span.At(first), span.At(end-1), span.Step)
 			if err != nil {
 				return nil, err

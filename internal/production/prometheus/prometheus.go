@@ -31,11 +31,14 @@ type Config struct {
 	Partial bool
 }
 
-// ServicePrefix begins an address such as svc/prometheus.monitoring:9090.
-const ServicePrefix = "svc/"
+// ServicePrefix begins an address such as svc/prometheus.monitoring:9090. WithTLS may follow it, and a path the port.
+const ServicePrefix, WithTLS = "svc/", "https:"
 
 func (c Config) base() (address string, through http.RoundTripper) {
 	if service, is := strings.CutPrefix(c.URL, ServicePrefix); is && c.Services != nil {
+		if service, secure := strings.CutPrefix(service, WithTLS); secure {
+			return "https://" + service, c.Services
+		}
 		return "http://" + service, c.Services
 	}
 	return c.URL, nil

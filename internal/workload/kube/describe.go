@@ -26,20 +26,25 @@ func Describe(ctx context.Context, c *kubernetes.Client, t Target, worker string
 		return scenarios.Workload{}, scenarios.Guess{}, err
 	}
 	k.live = o
-	w := scenarios.Workload{Kind: scenarios.Kubernetes, Object: t.String(), Namespace: t.Namespace, Replicas: max(k.OriginalReplicas(), 1)}
-	for _, x := range kubernetes.LongRunning(template.Spec) {
-		w.Containers = append(w.Containers, scenarios.Container{Name: x.Name, Resources: kubernetes.Resources(x.Resources), Tune: true})
-	}
-	var g scenarios.Guess
-	w.Startup = longestStart(template.Spec)
-	w.Port, g = guess(template.Spec)
+	w, g := k.describe(template)
 	services, _ := k.servicesOf(ctx, template) // without the right to see them the probe decides
 	g.ServedPort = servedPort(template.Spec, services)
 	if worker != "" || w.Port == 0 {
 		g.Worker = k.settingSources(ctx, worker != "").of(template.Spec).guessWorker(worker)
 	}
-	g.Rate = float64(scenarios.PodRate * w.Replicas)
 	return w, g, nil
+}
+
+// describe is what the object alone says.
+func (k *deployed) describe(template core.PodTemplateSpec) (w scenarios.Workload, g scenarios.Guess) {
+	w = scenarios.Workload{Kind: scenarios.Kubernetes, Object: k.original.String(), Namespace: k.original.Namespace}
+	w.Replicas, w.Startup = max(k.OriginalReplicas(), 1), longestStart(template.Spec)
+	for _, x := range kubernetes.LongRunning(template.Spec) {
+		w.Containers = append(w.Containers, scenarios.Container{Name: x.Name, Resources: kubernetes.Resources(x.Resources), Tune: true})
+	}
+	w.Port, g = guess(template.Spec)
+	g.Rate = float64(scenarios.PodRate * w.Replicas)
+	return w, g
 }
 
 // longestStart is what the startup probes allow; 0 if there are none.

@@ -32,16 +32,7 @@ func (k *deployed) LiveUse(ctx context.Context) (all []trial.LiveUse, err error)
 	if err != nil {
 		return nil, err
 	}
-	for _, pod := range pods {
-		all = append(all, k.oomKills(pod)...)
-		all = append(all, evictions(pod)...)
-		if pod.Status.Phase == core.PodFailed { // its limits are not today's
-			continue
-		}
-		for _, c := range kubernetes.LongRunning(pod.Spec) {
-			all = append(all, memoryUse(pod, c.Name, trial.LiveLimit, memoryLimit(pod, c.Name)))
-		}
-	}
+	all = k.statusOfPods(pods)
 	list, err := k.cluster.Metrics.MetricsV1beta1().PodMetricses(k.original.Namespace).List(ctx, meta.ListOptions{})
 	if err != nil {
 		return all, fmt.Errorf("read the metrics API: %w", err)
@@ -57,6 +48,21 @@ func (k *deployed) LiveUse(ctx context.Context) (all []trial.LiveUse, err error)
 		}
 	}
 	return all, nil
+}
+
+// statusOfPods has their memory limits, OOM kills and evictions.
+func (k *deployed) statusOfPods(pods []*core.Pod) (all []trial.LiveUse) {
+	for _, pod := range pods {
+		all = append(all, k.oomKills(pod)...)
+		all = append(all, evictions(pod)...)
+		if pod.Status.Phase == core.PodFailed { // its limits are not today's
+			continue
+		}
+		for _, c := range kubernetes.LongRunning(pod.Spec) {
+			all = append(all, memoryUse(pod, c.Name, trial.LiveLimit, memoryLimit(pod, c.Name)))
+		}
+	}
+	return all
 }
 
 // memoryUse covers the time since the container started.
@@ -162,9 +168,13 @@ func (k *deployed) tunes(container string) bool {
 }
 
 // Configured are the sizes of the caches and the tmpfs in the settings of the user's own Pods. No Secret is read.
-func (k *deployed) Configured(ctx context.Context) (all []trial.LiveUse) {
+func (k *deployed) Configured(ctx context.Context) []trial.LiveUse {
+	return k.configuredBy(k.settingSources(ctx, false))
+}
+
+func (k *deployed) configuredBy(sources settingSources) (all []trial.LiveUse) {
 	spec := k.Template().Spec
-	for _, c := range k.settingSources(ctx, false).of(spec).longRunning() {
+	for _, c := range sources.of(spec).longRunning() {
 		p := programOf(c.Container)
 		if p.Command, p.Files = []string{c.line}, c.configMaps; k.original.Ends() {
 			p.Image = "" // a Job has the image of a database for its client

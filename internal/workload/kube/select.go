@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 )
@@ -14,23 +16,41 @@ import (
 // ErrRolloutsUnseen comes with the workloads of all other kinds.
 var ErrRolloutsUnseen = errors.New("the Rollouts are not known")
 
-// Select lists the workloads of a namespace whose own labels match selector. Copies under test are left out.
+func serviceKinds() []kind { return []kind{deployment, statefulSet, daemonSet, rollout} }
+
+// Select lists the workloads of a namespace whose own labels match selector. Copies under test are left out. An empty
+// namespace stands for all, and an empty selector matches all.
 func Select(ctx context.Context, c *kubernetes.Client, namespace, selector string) ([]Target, error) {
 	var all []Target
-	for _, k := range []kind{deployment, statefulSet, daemonSet, rollout} {
-		list, err := c.Dynamic.Resource(k.Resource).Namespace(namespace).List(ctx, meta.ListOptions{LabelSelector: selector + ",!" + copyLabel})
-		if c.Lacks(ctx, k.Resource, err) {
-			continue
-		}
-		if apierrors.IsForbidden(err) && k.Name == rollout.Name {
-			return all, fmt.Errorf("%w: %w", ErrRolloutsUnseen, err)
+	for _, k := range serviceKinds() {
+		items, err := listKind(ctx, c, k, namespace, selector)
+		if errors.Is(err, ErrRolloutsUnseen) {
+			return all, err
 		}
 		if err != nil {
-			return nil, fmt.Errorf("list the %s of namespace %s: %w", k.Resource.Resource, namespace, err)
+			return nil, err
 		}
-		for _, o := range list.Items {
-			all = append(all, Target{kind: k, Namespace: namespace, Object: o.GetName()})
+		for _, o := range items {
+			all = append(all, Target{kind: k, Namespace: o.GetNamespace(), Object: o.GetName()})
 		}
 	}
 	return all, nil
+}
+
+// listKind returns none of a kind that the cluster lacks.
+func listKind(ctx context.Context, c *kubernetes.Client, k kind, namespace, selector string,
+) ([]unstructured.Unstructured, error) {
+	options := meta.ListOptions{LabelSelector: strings.TrimPrefix(selector+",!"+copyLabel, ",")}
+	list, err := c.Dynamic.Resource(k.Resource).Namespace(namespace).List(ctx, options)
+	switch {
+	case err == nil:
+		return list.Items, nil
+	case c.Lacks(ctx, k.Resource, err):
+		return nil, nil
+	case apierrors.IsForbidden(err) && k.Name == rollout.Name:
+		return nil, fmt.Errorf("%w: %w", ErrRolloutsUnseen, err)
+	case namespace == "":
+		return nil, fmt.Errorf("list the %s of all namespaces: %w", k.Resource.Resource, err)
+	}
+	return nil, fmt.Errorf("list the %s of namespace %s: %w", k.Resource.Resource, namespace, err)
 }
