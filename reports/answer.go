@@ -2,6 +2,7 @@ package reports
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -31,6 +32,8 @@ type Answer struct {
 	Below  *trial.Below `json:"failure_below"`
 	Soak   *trial.Below `json:"soak_failure"`
 	Reason string       `json:"reason"`
+	// RestsOn is "test", or "both" if production was compared too; absent if the value was not derived.
+	RestsOn trial.Basis `json:"rests_on,omitempty"`
 	// kept: a CPU limit that was not bisected, because its request follows usage.
 	kept bool
 }
@@ -54,6 +57,9 @@ func Answers(r Run) []Answer {
 				if found && (a.Before > 0 || r.Goal.Derives(limit)) { // else it is a default that nobody tested
 					a.Recommended = new(of(result.Settings, limit))
 				}
+				if a.Recommended != nil && r.Goal.Derives(limit) {
+					a.RestsOn = basisOf(e, setting)
+				}
 				if setting == "limit" {
 					a.Searched, a.kept = r.Goal.Derives(limit), e.Warm != nil
 					a.Below, a.Soak, a.Reason = e.Below, e.Soak, e.LimitReason
@@ -66,6 +72,18 @@ func Answers(r Run) []Answer {
 		}
 	}
 	return all
+}
+
+// basisOf a value that a search has found.
+func basisOf(e trial.Evidence, setting string) trial.Basis {
+	floors := e.RequestFloors
+	if setting == trial.LimitSetting || len(floors) > 0 && floors[0].Source == trial.FromLimit {
+		floors = e.Floors
+	}
+	if slices.ContainsFunc(floors, func(f trial.Floor) bool { return f.Source == trial.FromProduction }) {
+		return trial.OnBoth
+	}
+	return trial.OnTest
 }
 
 // evidence is zero if the limit was not searched.

@@ -26,14 +26,15 @@ type Fleet struct {
 	Version string    `json:"plimsoll"`
 	Command string    `json:"command"`
 	Started time.Time `json:"started"`
-	// Folder has the scenario files. Selector chooses among the workloads of Namespace; both are empty without -l.
+	// Folder has the scenario files. Selector chooses among the workloads of Namespace; both are empty without -l, -n
+	// and -A. Namespace is "*" for all.
 	Folder    string `json:"folder"`
 	Selector  string `json:"selector"`
 	Namespace string `json:"namespace"`
 	// Budget and Spent are those of the last call: a resumed run has a budget of its own. Budget is 0 if none was given.
 	Budget time.Duration `json:"budget_ns"`
 	Spent  time.Duration `json:"spent_ns"`
-	// Rows have the most wasteful workload first.
+	// Rows are in the order of their tests.
 	Rows []FleetRow `json:"workloads"`
 	// Unread says what the rows lack, and why.
 	Unread []string `json:"unread"`
@@ -49,7 +50,7 @@ const (
 	FleetNotConfirmed FleetState = "not_confirmed" // its trials gave no answer
 	FleetError        FleetState = "error"         // a bad file, a refusal, a broken instrument
 	FleetWaiting      FleetState = "waiting"       // the time or the run ended first
-	FleetNotTested    FleetState = "not_tested"    // nobody has said what its traffic is
+	FleetNotTested    FleetState = "not_tested"    // its traffic is not known, or it may not be tested in bulk
 )
 
 // FleetRow is one workload of a fleet.
@@ -80,6 +81,39 @@ type FleetRow struct {
 	Reported  bool `json:"reported"`
 	Trials    int  `json:"trials"`
 	Simulated bool `json:"simulated"`
+	// Learned: the user has no scenario file for it, so the run has tried to learn its traffic.
+	Learned bool `json:"learned,omitempty"`
+	// Values are the confirmed ones, or else those of production; absent for a check, and outside a cluster.
+	Values *trial.Proposal `json:"values,omitempty"`
+}
+
+// proposal has only today's values if the row has no others.
+func (r FleetRow) proposal() trial.Proposal {
+	if r.Values != nil {
+		return *r.Values
+	}
+	requested, _ := r.settings()
+	p := trial.Proposal{Namespace: r.Namespace, Kind: r.Kind, Name: r.Name, Replicas: r.Replicas}
+	p.Values, p.Missing = trial.UnchangedValues(requested, ""), cmp.Or(r.Why, "it was not tuned")
+	return p
+}
+
+// Untested is nil unless the row has values from production alone.
+func (r FleetRow) Untested() *trial.Proposal {
+	if p := r.Values; p != nil && !p.Confirmed && p.Missing == "" {
+		return p
+	}
+	return nil
+}
+
+// setValues keeps production's values unless the run has better ones.
+func (r *FleetRow) setValues(run Run) {
+	switch result, _ := run.ended(); {
+	case result.Verified && r.Namespace != "" && run.Origin != nil:
+		r.Values = new(ProposalOf(run, r.proposal()))
+	case result.Untested != nil && (result.Untested.Missing == "" || r.Values == nil):
+		r.Values = result.Untested
+	}
 }
 
 // FleetContainer has what one replica requests and uses, and what a VPA recommends. nil is "not known".
@@ -115,6 +149,7 @@ func (r *FleetRow) SetScanned(w ScannedWorkload) {
 func (r *FleetRow) SetRun(run Run) {
 	result, _ := run.ended()
 	r.Trials, r.Simulated, r.Why = len(run.Trials), run.Simulated, result.Why
+	r.setValues(run)
 	var tested trial.Settings
 	switch {
 	case result.Verified:

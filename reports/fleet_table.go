@@ -10,6 +10,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -19,7 +20,7 @@ const fleetLegend = "Amounts are CPU and memory of one replica; New has the reco
 
 func fleetDocument(f Fleet) document.Document {
 	d := document.Document{Verdict: fleetHeadline(f), Tone: toneOf(f.Judgement()), Extent: fleetTime(f), Tables: []document.Table{fleetTable(f)},
-		Facts: []string{fleetSaving(f)}}
+		Facts: []string{strings.TrimSpace(fleetSaving(f) + " " + untestedSaving(f))}}
 	if slices.ContainsFunc(f.Rows, func(r FleetRow) bool { return r.Simulated }) {
 		d.Banner = simulatedText
 	}
@@ -28,6 +29,9 @@ func fleetDocument(f Fleet) document.Document {
 	}
 	for _, reason := range fleetReasons(f) {
 		d.Facts, d.Next = append(d.Facts, strings.TrimSuffix(reason, ".")+"."), advice("keep the present values of the workloads that did not pass, and test each alone")
+	}
+	if untestedSaving(f) != "" { // the command names the next step, which takes these values too
+		d.Next = nil
 	}
 	return d
 }
@@ -40,15 +44,45 @@ func fleetTable(f Fleet) document.Table {
 		if !slices.ContainsFunc(r.Containers, func(c FleetContainer) bool { return c.Tested != nil }) {
 			tested = nil
 		}
+		saving, result := Clean(signedMoney(r.Saving, r.Prices)), f.word(r.State)
+		if p := r.Untested(); p != nil {
+			tested, saving, result = r.withInjected(p.Settings()), savingText(*p), result+"; New is from production"
+		}
 		t.Add(r.Workload(), fmt.Sprint(r.Replicas), podRequests(requested),
 			podSum(r, func(c FleetContainer) (*scenarios.MilliCPU, *scenarios.Bytes) { return c.UsedCPU, c.UsedMemory }),
 			podSum(r, func(c FleetContainer) (*scenarios.MilliCPU, *scenarios.Bytes) { return c.VPACPU, c.VPAMemory }),
-			podRequests(tested), Clean(signedMoney(r.Spare, r.Prices)), Clean(signedMoney(r.Saving, r.Prices)), f.word(r.State))
+			podRequests(tested), Clean(signedMoney(r.Spare, r.Prices)), saving, result)
 		if t.Mark(len(t.Head)-1, r.State.tone()); r.Reported {
 			t.Link(0, "./"+r.Runs+"/report.html")
 		}
 	}
 	return t
+}
+
+// withInjected adds the containers of the row that s lacks, as they are.
+func (r FleetRow) withInjected(s trial.Settings) trial.Settings {
+	requested, _ := r.settings()
+	for _, c := range requested {
+		if _, has := s.Of(c.Container); !has {
+			s = append(s, c)
+		}
+	}
+	return s
+}
+
+// untestedSaving is empty if no workload has values from production alone.
+func untestedSaving(f Fleet) string {
+	var all []trial.Proposal
+	for _, r := range f.Rows {
+		if p := r.Untested(); p != nil {
+			all = append(all, *p)
+		}
+	}
+	if len(all) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("Production gives values for %s without a confirmed test. They would %s.",
+		units.Count(len(all), "workload"), totalSaving(all))
 }
 
 // noFigure stands in a cell whose figure is not known.
@@ -176,7 +210,24 @@ func FleetText(w io.Writer, f Fleet, style Style) error {
 // FleetMarkdown writes a fleet for an issue, or the summary of a pipeline.
 func FleetMarkdown(w io.Writer, f Fleet) error { return write(w, fleetDocument(f).Markdown()) }
 
-// FleetHTML writes a page that needs no script and no network. Its links lead to the report of each workload, from the fleet's folder.
+// FleetHTML writes a page that needs no network. Its links lead to the report of each workload, from the fleet's folder.
 func FleetHTML(w io.Writer, f Fleet) error {
-	return writePlainPage(w, "Fleet "+f.Command, f.Started.UTC().Format(dateFormat)+" · "+fleetTime(f), fleetDocument(f))
+	title, subtitle := "Fleet "+f.Command, f.Started.UTC().Format(dateFormat)+" · "+fleetTime(f)
+	d := fleetDocument(f)
+	if !slices.ContainsFunc(f.Rows, func(r FleetRow) bool { return r.Values != nil }) {
+		return writePlainPage(w, title, subtitle, d)
+	}
+	d.Tables, d.Next, d.Facts = nil, nil, d.Facts[:len(d.Facts)-len(fleetReasons(f))] // each row has its reason
+	p := teamPage{page: page{Title: title, Subtitle: subtitle, Document: d}}
+	for _, r := range f.Rows {
+		row := newTeamRow(r.proposal())
+		if r.State != FleetPassed || !r.Done {
+			row.Notes = lists.AppendNew(row.Notes, sentence(Clean(f.word(r.State)+": "+r.Why)))
+		}
+		if r.Reported {
+			row.Report = "./" + r.Runs + "/report.html"
+		}
+		p.Rows = append(p.Rows, row)
+	}
+	return writeTeamPage(w, p)
 }

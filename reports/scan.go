@@ -43,9 +43,7 @@ func scanTables(r ranking.Ranking, rows int) []document.Table {
 	}
 	all := []document.Table{danger, spare, jobsTable(r), vpaTable(r)}
 	for i := range all {
-		if n := len(all[i].Rows); n > rows {
-			all[i].Rows, all[i].Note = all[i].Rows[:rows], fmt.Sprintf("and %d more: --output wide", n-rows)
-		}
+		all[i] = firstRows(all[i], rows)
 	}
 	return all
 }
@@ -124,6 +122,7 @@ func scanDocument(r ranking.Ranking, rows int) document.Document {
 	} else {
 		d.Facts = append(d.Facts, scanNext(r))
 	}
+	addProposals(&d, r, rows)
 	return d
 }
 
@@ -140,10 +139,11 @@ func ScanWide(w io.Writer, r Ranking, style Style) error {
 // ScanJSON writes the whole ranking.
 func ScanJSON(w io.Writer, r Ranking) error {
 	return indented(w, struct {
+		Format int `json:"scan_format"`
 		ranking.Ranking
 		Unknown string `json:"not_known"`
 		Next    string `json:"next"`
-	}{r, strings.Join(scanUnknown(), " "), scanNext(r)})
+	}{scanFormat, r, strings.Join(scanUnknown(), " "), scanNext(r)})
 }
 
 // ScanMarkdown writes a ranking for a merge request or an issue.
@@ -151,8 +151,11 @@ func ScanMarkdown(w io.Writer, r Ranking) error {
 	return write(w, scanDocument(r, scanRows).Markdown())
 }
 
-// ScanHTML writes a page that needs no script and no network.
+// ScanHTML writes a page that needs no network.
 func ScanHTML(w io.Writer, r Ranking) error {
+	if len(r.Proposals) > 0 {
+		return writeScanPage(w, r)
+	}
 	return writePlainPage(w, "Scan", r.Reading.At.UTC().Format(dateFormat), scanDocument(r, scanRows))
 }
 

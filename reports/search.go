@@ -16,7 +16,8 @@ import (
 func addSearch(d *document.Document, r Run) {
 	result, _ := r.ended()
 	d.Why, d.Tables = []string{whyFound(r)}, []document.Table{changesTable(r)}
-	d.Facts = []string{Cost(r), whyDearer(r), coldFact(r), reservedFact(r)}
+	d.Facts = []string{Cost(r), basisFact(r), whyDearer(r), coldFact(r), reservedFact(r)}
+	addUntested(d, r)
 	if result.Covered != "" {
 		d.Detail(document.Section{Title: "What was tested", Lines: append([]string{"Tested with: " + result.Covered + ".", "Not tested: " + result.NotCovered + "."}, confirmingLines(r)...)})
 	}
@@ -26,6 +27,24 @@ func addSearch(d *document.Document, r Run) {
 	}
 	d.Detail(document.Section{Title: "Settings of the runtime", Lines: advices(r)})
 	d.Detail(document.Section{Title: "YAML", Code: pasted(r)})
+}
+
+// basisFact says which values of a live workload rest on production too.
+func basisFact(r Run) string {
+	if result, _ := r.ended(); !result.Verified || r.Origin == nil {
+		return ""
+	}
+	var both []string
+	p := ProposalOf(r, Proposal{})
+	for _, v := range p.Values {
+		if v.RestsOn == trial.OnBoth {
+			both = append(both, qualifiedName(p, v))
+		}
+	}
+	if len(both) == 0 {
+		return "All values rest on the test alone."
+	}
+	return "All values rest on the test, and these on production too: " + strings.Join(both, ", ") + "."
 }
 
 // whyFound is the sentence below the verdict.
@@ -87,7 +106,7 @@ func changesTable(r Run) document.Table {
 	for _, c := range result.Autoscalers {
 		t.Head[0] = "For"
 		for _, v := range c.Values {
-			add(shortKind(c.Kind)+" "+c.Name, v.Name, cmp.Or(v.From, notSet), v.To, "fits the new requests; apply sets it too")
+			add(shortKind(c.Kind)+" "+c.Name, v.Name, cmp.Or(v.From, notSet), v.To, fitsRequests)
 		}
 	}
 	return t

@@ -8,6 +8,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/sizing/envelope"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/internal/store/oldkeys"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // Public names for the types that the functions and fields of this package take from inside Plimsoll.
@@ -34,6 +35,8 @@ type (
 	Ranking = ranking.Ranking
 	// ScannedWorkload is one workload of a scan.
 	ScannedWorkload = ranking.Workload
+	// Proposal has the new values of one workload, and what they rest on.
+	Proposal = trial.Proposal
 	// RetiredKeys are values of an older report that have no field any more.
 	RetiredKeys = oldkeys.Keys
 )

@@ -1,0 +1,284 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/display/document"
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// basisText is for a cell of a table.
+func basisText(b trial.Basis) string {
+	if b == trial.OnToday {
+		return "stays"
+	}
+	return Clean(string(b))
+}
+
+// proposalBasis says what a whole proposal rests on.
+func proposalBasis(p trial.Proposal) string {
+	switch {
+	case p.Missing != "" || len(p.Values) == 0:
+		return "no values"
+	case !p.Confirmed:
+		return "production"
+	case p.RestsOn() == trial.OnBoth:
+		return "test and production"
+	}
+	return "test"
+}
+
+func proposalName(p trial.Proposal) string {
+	return strings.TrimSpace(Clean(p.Namespace + " " + p.Object()))
+}
+
+// valueName is like "CPU request".
+func valueName(v trial.ProposedValue) string { return Clean(v.Resource.Name() + " " + v.Setting) }
+
+// amountText is "none" for a value that is not set.
+func amountText(v trial.ProposedValue, amount int64) string { return Clean(v.Resource.Text(amount)) }
+
+func savingText(p trial.Proposal) string {
+	return Clean(signedMoney(p.Saving, scenarios.Prices{Currency: p.Currency}))
+}
+
+// withValues are the proposals that have new values.
+func withValues(all []trial.Proposal) []trial.Proposal {
+	return slices.DeleteFunc(slices.Clone(all), func(p trial.Proposal) bool { return p.Missing != "" })
+}
+
+// valuesTable has a row for each value of each container, and for what the autoscalers need.
+func valuesTable(p trial.Proposal) document.Table {
+	t := document.Table{Head: []string{"For", "Setting", "Now", "New", "Rests on", "Why"}}
+	t.Amounts, t.Words = true, []int{1, 4, 5}
+	last := ""
+	add := func(owner string, cells ...string) {
+		shown := owner
+		if owner == last {
+			shown = ""
+		}
+		last = owner
+		t.Add(lists.Map(append([]string{shown}, cells...), Clean)...)
+	}
+	for _, v := range p.Values {
+		add(v.Container, valueName(v), amountText(v, v.Now), amountText(v, v.New), basisText(v.RestsOn), v.Why)
+	}
+	for _, c := range p.Autoscalers {
+		for _, v := range c.Values {
+			add(shortKind(c.Kind)+" "+c.Name, v.Name, cmp.Or(v.From, notSet), v.To, basisText(p.RestsOn()), fitsRequests)
+		}
+	}
+	return t
+}
+
+const fitsRequests = "fits the new requests; apply sets it too"
+
+// proposalsTable has the values of the first workloads. With onlyChanges it leaves out the values that stay.
+func proposalsTable(all []trial.Proposal, workloads int, onlyChanges bool) document.Table {
+	t := document.Table{Title: "Proposed from production, not tested", Amounts: true, Words: []int{1, 4}}
+	t.Head = []string{"Workload", "Setting", "Now", "New", "Why"}
+	all = slices.DeleteFunc(withValues(all), func(p trial.Proposal) bool { return onlyChanges && len(p.Changed()) == 0 })
+	if len(all) > workloads {
+		t.Note = fmt.Sprintf("and %d more: --output wide", len(all)-workloads)
+	}
+	for _, p := range all[:min(len(all), workloads)] {
+		title := proposalName(p)
+		add := func(cells ...string) {
+			t.Add(lists.Map(append([]string{title}, cells...), Clean)...)
+			title = ""
+		}
+		for _, v := range p.Values {
+			if v.New != v.Now || !onlyChanges {
+				add(qualifiedName(p, v), amountText(v, v.Now), amountText(v, v.New), v.Why)
+			}
+		}
+		for _, c := range p.Autoscalers {
+			for _, v := range c.Values {
+				add(shortKind(c.Kind)+" "+v.Name, cmp.Or(v.From, notSet), v.To, fitsRequests)
+			}
+		}
+	}
+	return t
+}
+
+// qualifiedName names the container too, if the workload has several.
+func qualifiedName(p trial.Proposal, v trial.ProposedValue) string {
+	if len(p.Today()) > 1 {
+		return Clean(v.Container) + " " + valueName(v)
+	}
+	return valueName(v)
+}
+
+// worthATest are the workloads that have values which a test could change, the most urgent first.
+func worthATest(all []trial.Proposal) []trial.Proposal {
+	worth := slices.DeleteFunc(slices.Clone(all), func(p trial.Proposal) bool {
+		return !slices.ContainsFunc(p.WorthATest, func(r trial.TestReason) bool { return r.Kind != trial.ForEvidence })
+	})
+	slices.SortStableFunc(worth, func(a, b trial.Proposal) int { return b.Urgency() - a.Urgency() })
+	return worth
+}
+
+func reasonTexts(p trial.Proposal) []string {
+	return lists.Map(p.WorthATest, func(r trial.TestReason) string { return Clean(r.Text) })
+}
+
+func worthATestTable(all []trial.Proposal) document.Table {
+	t := document.Table{Title: "Worth a load test", Head: []string{"Workload", "Why"}}
+	for _, p := range worthATest(all) {
+		t.Add(proposalName(p), strings.Join(reasonTexts(p), "\n"))
+	}
+	return t
+}
+
+// totalSaving is like "save $12.50 a month"; empty if no saving is known.
+func totalSaving(all []trial.Proposal) string {
+	sums := map[string]float64{}
+	for _, p := range all {
+		if p.Saving != nil {
+			sums[p.Currency] += *p.Saving
+		}
+	}
+	var parts []string
+	for _, currency := range slices.Sorted(maps.Keys(sums)) {
+		format := "save %s a month"
+		if sums[currency] < 0 {
+			format = "cost %s a month more"
+		}
+		parts = append(parts, fmt.Sprintf(format, units.Money(math.Abs(sums[currency]), currency)))
+	}
+	return Clean(strings.Join(parts, ", and "))
+}
+
+// proposalFacts say once which workloads have no values for the same reason, and which containers are injected.
+func proposalFacts(all []trial.Proposal) (facts []string) {
+	var reasons, injected []string
+	missing, withInjected := map[string][]string{}, 0
+	for _, p := range all {
+		if p.Missing != "" {
+			reasons = lists.AppendNew(reasons, p.Missing)
+			missing[p.Missing] = append(missing[p.Missing], proposalName(p))
+		}
+		injected, withInjected = lists.AppendNew(injected, p.Injected...), withInjected+min(len(p.Injected), 1)
+	}
+	for _, why := range reasons {
+		who := missing[why][0]
+		if more := len(missing[why]) - 1; more > 0 {
+			who += fmt.Sprintf(" and %d more", more)
+		}
+		facts = append(facts, Clean(fmt.Sprintf("No values for %s: %s.", who, why)))
+	}
+	if withInjected > 0 {
+		facts = append(facts, Clean(fmt.Sprintf("Injected into %s, and so in no manifest and without values: %s.",
+			units.Count(withInjected, "workload"), strings.Join(injected, ", "))))
+	}
+	return facts
+}
+
+// conflictTexts are the conflicts that the new values would bring.
+func conflictTexts(p trial.Proposal) (all []string) {
+	for _, c := range p.Conflicts {
+		if c.New {
+			all = append(all, Clean(conflictText(c)))
+		}
+	}
+	return all
+}
+
+// addUntested adds production's values to the result of a search that has found none.
+func addUntested(d *document.Document, r Run) {
+	result, _ := r.ended()
+	p := result.Untested
+	if p == nil {
+		return
+	}
+	d.Facts = proposalFacts([]trial.Proposal{*p})
+	if p.Missing != "" {
+		return
+	}
+	t := valuesTable(*p)
+	t.Title, t.Head[3] = "From production alone", "Not tested"
+	d.Tables = []document.Table{t}
+	if total := totalSaving([]trial.Proposal{*p}); total != "" {
+		d.Facts = append(d.Facts, "These CPU and memory requests would "+total+".")
+	}
+	d.Warn(conflictTexts(*p)...)
+	if len(r.Trials) == 0 {
+		d.Next = nil
+	}
+	line := r.Saved.line("apply") + " --allow untested" + cmp.Or(r.Saved.Cluster, whereFlags(r))
+	d.Next = append(d.Next, document.Step{Command: line, Text: "rolls out production's values, if you want no test"})
+}
+
+// ProposalOf has the values of a confirmed search. known is what production has shown of the workload; it may be empty.
+func ProposalOf(r Run, known Proposal) Proposal {
+	result, _ := r.ended()
+	p := known
+	p.Made, p.Origin, p.Confirmed, p.Missing, p.WorthATest = r.Started, r.Origin, result.Verified, "", nil
+	p.Autoscalers, p.Conflicts, p.Values = result.Autoscalers, result.Conflicts, nil
+	for _, a := range Answers(r) {
+		v := trial.ProposedValue{Limit: trial.Limit{Container: a.Container, Resource: a.Resource}, Setting: a.Setting}
+		v.Now, v.New = a.Before, *cmp.Or(a.Recommended, &a.Before)
+		v.RestsOn, v.Why = cmp.Or(a.RestsOn, trial.OnToday), winningFloor(r, a)
+		p.Values = append(p.Values, v)
+	}
+	p.Saving, p.Currency = nil, r.Goal.Tuning.Prices.Currency
+	if s := saving(r); s != nil && s.Before.Month != nil && s.After.Month != nil {
+		p.Saving = new(math.Round(100*(*s.Before.Month-*s.After.Month)) / 100)
+	}
+	return p
+}
+
+// ProposalsPullRequest writes the text of a pull request for several workloads. The total comes first, because a host
+// cuts a long text.
+func ProposalsPullRequest(w io.Writer, all []Proposal) error {
+	untested := len(slices.DeleteFunc(slices.Clone(all), func(p Proposal) bool { return p.Confirmed }))
+	d := document.Document{Verdict: "New requests and limits for " + units.Count(len(all), "workload")}
+	if total := totalSaving(all); total != "" {
+		d.Why = append(d.Why, "In total, the new CPU and memory requests "+total+".")
+	}
+	d.Why = append(d.Why, fmt.Sprintf("Confirmed by a load test: %d. From production alone, not tested: %d.",
+		len(all)-untested, untested))
+	t := document.Table{Head: slices.Concat([]string{"Workload"}, valueColumns(), []string{"Rests on", "Saves"})}
+	t.Amounts, t.Words = true, []int{5}
+	for _, p := range all {
+		t.Add(slices.Concat([]string{proposalName(p)}, valueCells(p), []string{proposalBasis(p), savingText(p)})...)
+	}
+	d.Tables = []document.Table{t}
+	return write(w, d.Markdown())
+}
+
+func valueColumns() []string {
+	return []string{"CPU request", "CPU limit", "Memory request", "Memory limit"}
+}
+
+// valueCells are for valueColumns. Each has a line for each container, like "500m → 120m".
+func valueCells(p trial.Proposal) []string {
+	lines := make([][]string, len(valueColumns()))
+	for _, v := range p.Values {
+		text := amountText(v, v.Now)
+		if v.New != v.Now {
+			text += " → " + amountText(v, v.New)
+		}
+		lines[columnOf(v)] = append(lines[columnOf(v)], text)
+	}
+	return lists.Map(lines, func(cell []string) string { return strings.Join(cell, "\n") })
+}
+
+func columnOf(v trial.ProposedValue) (column int) {
+	if v.Resource != trial.CPU {
+		column = 2
+	}
+	if v.Setting == trial.LimitSetting {
+		column++
+	}
+	return column
+}

@@ -1,0 +1,98 @@
+package reports
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/plimsoll/plimsoll/internal/display/document"
+	"github.com/plimsoll/plimsoll/internal/display/shell"
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
+)
+
+// scanFormat is the number of the shape of scan.json.
+const scanFormat = 1
+
+// ErrNoScan means that a text is not the result of a scan.
+var ErrNoScan = errors.New("it is not the result of a scan")
+
+// ReadScan reads the proposals of what ScanJSON wrote.
+func ReadScan(text []byte) ([]Proposal, error) {
+	var head struct {
+		Format int `json:"scan_format"`
+	}
+	if err := json.Unmarshal(text, &head); err != nil || head.Format == 0 {
+		return nil, ErrNoScan
+	}
+	if head.Format > scanFormat {
+		return nil, fmt.Errorf("it has format %d, and this version reads %d; upgrade plimsoll", head.Format, scanFormat)
+	}
+	var scan struct {
+		Proposals []Proposal `json:"proposals"`
+	}
+	err := json.Unmarshal(text, &scan)
+	return scan.Proposals, err
+}
+
+// shownProposals is how many workloads have their values in a short table.
+const shownProposals = 10
+
+// addProposals puts the values before the rankings of a scan. rows is the length of its tables.
+func addProposals(d *document.Document, r ranking.Ranking, rows int) {
+	valued := withValues(r.Proposals)
+	if len(valued) == 0 {
+		d.Facts = append(d.Facts, proposalFacts(r.Proposals)...)
+		d.Tables = append(d.Tables, firstRows(worthATestTable(r.Proposals), rows))
+		return
+	}
+	values := proposalsTable(r.Proposals, shownProposals, true)
+	if rows > scanRows {
+		values = proposalsTable(r.Proposals, rows, false)
+	}
+	d.Tables = append(d.Tables, values, firstRows(worthATestTable(r.Proposals), rows))
+	const oneReading = "What is requested and not used is one reading, and not the peak."
+	lead := fmt.Sprintf("Production gives values for %s. They are not tested, and would %s.",
+		units.Count(len(valued), "workload"), totalSaving(valued))
+	d.Facts = slices.Concat([]string{lead, oneReading}, proposalFacts(r.Proposals), d.Facts[len(scanUnknown()):])
+	for _, p := range valued {
+		for _, text := range conflictTexts(p) {
+			d.Warn(proposalName(p) + ": " + text)
+		}
+	}
+	d.Warnings = d.Warnings[:min(len(d.Warnings), rows)]
+	d.Next = afterProposals(r)
+}
+
+func afterProposals(r ranking.Ranking) (steps []document.Step) {
+	where := " -A"
+	if r.Reading.Namespace != "" {
+		where = " -n " + shell.Word(Clean(r.Reading.Namespace))
+	}
+	tune := "plimsoll tune" + where + " --max-time 2h" + contextFlag(Clean(r.Reading.Context)) + r.Flags
+	steps = command(tune, "load-tests copies, first where that is worth its time")
+	if r.Saved != "" {
+		line := "plimsoll apply " + shell.Word(r.Saved) + " --to CHECKOUT --branch new-sizes --allow untested"
+		steps = append(steps, document.Step{Command: line, Text: "commits these values, if you want no test"})
+	}
+	return steps
+}
+
+// firstRows keeps the first rows.
+func firstRows(t document.Table, rows int) document.Table {
+	if n := len(t.Rows); n > rows {
+		t.Rows, t.Note = t.Rows[:rows], fmt.Sprintf("and %d more: --output wide", n-rows)
+	}
+	return t
+}
+
+// writeScanPage has the rankings of one reading below the table of all workloads.
+func writeScanPage(w io.Writer, r ranking.Ranking) error {
+	p := teamPage{Rows: lists.Map(r.Proposals, newTeamRow), Rest: scanTables(r, scanRows)}
+	p.Title, p.Subtitle, p.Document = "Scan", r.Reading.At.UTC().Format(dateFormat), scanDocument(r, scanRows)
+	p.Document.Tables, p.Document.Warnings = nil, nil
+	return writeTeamPage(w, p)
+}
