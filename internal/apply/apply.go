@@ -24,6 +24,7 @@ const (
 	AllowResources   = "resources"
 	AllowAutoscalers = "autoscalers"
 	AllowHeap        = "heap"
+	AllowUntested    = "untested"
 	// These two are only for a checkout.
 	AllowDerived = "derived"
 	AllowReaders = "readers"
@@ -31,7 +32,8 @@ const (
 
 // CheckAllowed refuses a word that is none of these.
 func CheckAllowed(words []string) error {
-	known := []string{AllowCluster, AllowImage, AllowAge, AllowResources, AllowAutoscalers, AllowHeap, AllowDerived, AllowReaders}
+	known := []string{AllowCluster, AllowImage, AllowAge, AllowResources, AllowAutoscalers, AllowHeap, AllowUntested,
+		AllowDerived, AllowReaders}
 	for _, word := range words {
 		if word != "" && !slices.Contains(known, word) {
 			return fault.BadInput(fmt.Errorf("--allow: %q given; allowed: %s", word, strings.Join(known, ", ")))
@@ -61,6 +63,11 @@ func Read(path, namespace string, allow []string) (w Whole, err error) {
 	if w.Report, err = reportdir.ReadReport(path); err != nil {
 		return w, err
 	}
+	if step := w.Report.Result; step != nil && step.Result != nil {
+		if p := step.Result.Untested; p != nil && p.Missing == "" {
+			return FromProposal(*p, namespace, allow)
+		}
+	}
 	runs := slices.DeleteFunc(w.Report.Parts(), reports.Run.Kept)
 	if len(runs) == 0 {
 		runs = []reports.Run{w.Report}
@@ -80,13 +87,19 @@ func resultOf(run reports.Run, path, namespace string, allow []string) (r Result
 	if r.Settings, err = Applicable(r.Report, path); err != nil {
 		return r, err
 	}
+	err = r.setTarget(path, namespace)
+	return r, err
+}
+
+// setTarget takes the workload of the report, which source names in errors.
+func (r *Result) setTarget(source, namespace string) (err error) {
 	w := r.Report.File.Workload
-	if namespace != "" && w.Namespace != "" && namespace != w.Namespace && !slices.Contains(allow, AllowCluster) {
-		return r, fault.WithRemedy(fault.BadInput(fmt.Errorf("-n %s given, but %s is for namespace %s", namespace, path, w.Namespace)),
-			fault.Allow("leave out -n, or", AllowCluster))
+	if namespace != "" && w.Namespace != "" && namespace != w.Namespace && !slices.Contains(r.Allow, AllowCluster) {
+		other := fmt.Errorf("-n %s given, but %s is for namespace %s", namespace, source, w.Namespace)
+		return fault.WithRemedy(fault.BadInput(other), fault.Allow("leave out -n, or", AllowCluster))
 	}
 	r.Target, err = kube.ParseTarget(cmp.Or(namespace, w.Namespace), w.Object)
-	return r, err
+	return err
 }
 
 // Applicable are the settings of the containers that were searched. A live workload gets only what was confirmed under
@@ -103,7 +116,11 @@ func Applicable(r reports.Run, path string) (trial.Settings, error) {
 		return nil, fault.WithRemedy(fmt.Errorf("nothing is applied: plimsoll assumed the %s of %s, and a health check does less than the service; set them in its file",
 			strings.Join(assumed, " and "), path), fault.Remedy{Flag: "--rate", Text: ", or tune again with --path and --rate"})
 	}
+	return searchedSettings(r), nil
+}
+
+func searchedSettings(r reports.Run) trial.Settings {
 	return slices.DeleteFunc(slices.Clone(r.Result.Result.Settings), func(s trial.ContainerSettings) bool {
 		return !slices.ContainsFunc(r.Goal.Limits, func(l trial.Searched) bool { return l.Container == s.Container })
-	}), nil
+	})
 }

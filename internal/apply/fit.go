@@ -51,13 +51,16 @@ func (f *Fit) Refuse(word, format string, args ...any) {
 // as the search did. What a report lacks is only a warning. A new refusal is one more check here.
 func (r Result) Fit(s autoscaling.Snapshot, now trial.Settings, today time.Time) Fit {
 	f := Fit{allowed: r.Allow, ofSearch: r.Report.Result.Result.Warnings}
+	if r.Untested() != nil {
+		f.ofSearch = []string{"these values rest on production alone: no load test has confirmed them"}
+	}
 	f.checkAge(r.Report.Started, today)
 	f.checkImages(r.Report.Origin, s)
 	if f.checkCluster(r, s) {
 		f.checkResources(r, now)
 	}
 	if !r.Target.Ends() {
-		f.checkAutoscalers(r.Report, s)
+		f.checkAutoscalers(r.Report, r.measured(), s)
 	}
 	f.checkReplicas(r.Report, s)
 	f.checkHeaps(r, s)
@@ -131,9 +134,8 @@ func (f *Fit) checkHeaps(r Result, s autoscaling.Snapshot) {
 
 // checkAutoscalers judges the result by the rules of compat, as the autoscalers are now. An error that the present values have too is not the
 // result's fault. Heap settings, R20, are judged apart.
-func (f *Fit) checkAutoscalers(report reports.Run, s autoscaling.Snapshot) {
+func (f *Fit) checkAutoscalers(report reports.Run, measured *autoscaling.Measured, s autoscaling.Snapshot) {
 	before := autoscaling.Evaluate(s, nil).Findings
-	measured := autoscaling.FromTrials(report.File, report.Trials, *report.Result.Result)
 	after := autoscaling.Evaluate(s, measured)
 	if len(report.Result.Result.Autoscalers) > 0 { // fitted anew: a patch repeats whole lists, which may have changed since
 		set := autoscaling.Fit(s, measured)

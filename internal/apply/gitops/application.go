@@ -1,10 +1,12 @@
 package gitops
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/reports"
@@ -20,7 +22,29 @@ func (c change) String() string {
 	if len(c.results) > 1 {
 		return "the application behind " + c.report.File.Workload.Object
 	}
+	if r := c.results[0]; r.Untested() != nil { // a scan has the same name in several namespaces
+		return r.want.String() + " of namespace " + r.want.Namespace
+	}
 	return c.results[0].want.String()
+}
+
+// title is that of its commit, and of a pull request of its own.
+func (c change) title() string {
+	first := c.results[0].want
+	what := first.String()
+	if len(c.results) > 1 {
+		what = c.String()
+	}
+	return reports.Clean(fmt.Sprintf("Set the requests and limits of %s in %s", what, cmp.Or(first.Namespace, "default")))
+}
+
+// message is that of its commit.
+func (c change) message(e sources.Edit) string {
+	text := c.title() + "\n\n" + strings.Join(changes(e), "\n")
+	if c.results[0].Untested() != nil {
+		text += "\n\nThese values rest on production alone. No load test has confirmed them."
+	}
+	return text
 }
 
 // planAll returns one edit for all workloads, or none if any is refused. They may share a file, so each is planned on the files as those

@@ -22,7 +22,7 @@ const (
 	treeTrailer  = "\nPlimsoll-Tree: "
 )
 
-// repository runs the user's git. It never changes their index, files, HEAD or branches.
+// repository runs the user's git. It never changes their index, files or HEAD, and no branch but one that they name.
 type repository struct{ root, index, remote string }
 
 // git gives our own index only to the commands that need an index, and runs them without hooks. Any other command may start a
@@ -113,44 +113,73 @@ func (r repository) tree(ctx context.Context, commit string, files []sources.Fil
 	return r.git(ctx, nil, "write-tree")
 }
 
-// push makes a branch of the remote one commit on top of base. It replaces only a commit of ours for the same place.
-func (r repository) push(ctx context.Context, branch, base, message, place string, files []sources.File) error {
-	tree, err := r.tree(ctx, base, files)
-	if err != nil {
-		return err
+// commit is one of ours, which no branch has yet.
+func (r repository) commit(ctx context.Context, parent, tree, message, place string) (string, error) {
+	args := []string{"commit-tree", tree, "-p", parent}
+	if signs, _ := r.git(ctx, nil, "config", "--bool", "commit.gpgSign"); signs == "true" { // not set is an error
+		args = append(args, "-S")
 	}
+	return r.git(ctx, []byte(message+"\n"+placeTrailer+place+treeTrailer+tree+rootsTrailer+"\n"), args...)
+}
+
+// push moves a branch of the remote to tip, whose commits build on base. files are those that they edit.
+func (r repository) push(ctx context.Context, branch, base, tip, place string, files []sources.File) error {
 	old, err := r.fetch(ctx, branch)
 	if err != nil {
 		return err
 	}
-	if old != "" {
-		was, err := r.git(ctx, nil, "rev-parse", old+"^{tree}")
-		if err != nil || was == tree {
-			return err
-		}
-		// Our branch has one commit, so its last one tells; a shallow clone knows no more.
-		last, err := r.git(ctx, nil, "show", "--no-patch", "--no-show-signature", "--format=%B", old)
-		if err != nil {
-			return err
-		}
-		switch _, unmerged := r.git(ctx, nil, "merge-base", "--is-ancestor", old, base); {
-		case unmerged == nil:
-		case !strings.Contains(last, treeTrailer+was):
-			return fmt.Errorf("the branch %s has commits of others; merge or delete it", branch)
-		case !strings.Contains(last, placeTrailer+place+"\n") && !r.earlierFor(ctx, old, last, place, files):
-			return fmt.Errorf("the branch %s is for another environment or base; give this one its own --branch-prefix", branch)
-		}
-	}
-	args := []string{"commit-tree", tree, "-p", base}
-	if signs, _ := r.git(ctx, nil, "config", "--bool", "commit.gpgSign"); signs == "true" { // not set is an error
-		args = append(args, "-S")
-	}
-	commit, err := r.git(ctx, []byte(message+"\n"+placeTrailer+place+treeTrailer+tree+rootsTrailer+"\n"), args...)
-	if err != nil {
+	if moves, err := r.mayMove(ctx, move{branch, old, base, tip, place}, files); !moves {
 		return err
 	}
-	_, err = r.git(ctx, nil, "push", "--quiet", "--force-with-lease=refs/heads/"+branch+":"+old, "--", r.remote, commit+":refs/heads/"+branch)
+	_, err = r.git(ctx, nil, "push", "--quiet", "--force-with-lease=refs/heads/"+branch+":"+old, "--", r.remote, tip+":refs/heads/"+branch)
 	return err
+}
+
+// makeBranch is push for a branch of the checkout. Git refuses one that a work tree has checked out.
+func (r repository) makeBranch(ctx context.Context, branch, base, tip, place string) error {
+	old, _ := r.git(ctx, nil, "rev-parse", "--verify", "--quiet", "refs/heads/"+branch) // it may not exist
+	if moves, err := r.mayMove(ctx, move{branch, old, base, tip, place}, nil); !moves {
+		return err
+	}
+	_, err := r.git(ctx, nil, "branch", "--force", "--no-track", "--", branch, tip)
+	return err
+}
+
+// move takes a branch from the commit old, which is empty for a new one, to tip.
+type move struct{ branch, old, base, tip, place string }
+
+// mayMove lets a branch lose only our commits for the same place. It is false without an error if the branch has the
+// new files already.
+func (r repository) mayMove(ctx context.Context, m move, files []sources.File) (bool, error) {
+	if m.old == "" {
+		return true, nil
+	}
+	trees, err := r.git(ctx, nil, "rev-parse", m.old+"^{tree}", m.tip+"^{tree}")
+	was, tree, _ := strings.Cut(trees, "\n")
+	if err != nil || was == tree {
+		return false, err
+	}
+	// Our last commit names its tree, so it tells of the whole branch; a shallow clone knows no more.
+	last, err := r.git(ctx, nil, "show", "--no-patch", "--no-show-signature", "--format=%B", m.old)
+	if err != nil {
+		return false, err
+	}
+	switch _, unmerged := r.git(ctx, nil, "merge-base", "--is-ancestor", m.old, m.base); {
+	case unmerged == nil:
+	case !strings.Contains(last, treeTrailer+was):
+		return false, fmt.Errorf("the branch %s has commits of others; merge or delete it", m.branch)
+	case !strings.Contains(last, placeTrailer+m.place+"\n") && !r.earlierFor(ctx, m.old, last, m.place, files):
+		return false, fmt.Errorf("the branch %s is for another environment or base; give this one its own %s",
+			m.branch, flagOfBranch(m.place))
+	}
+	return true, nil
+}
+
+func flagOfBranch(place string) string {
+	if strings.HasPrefix(place, severalPlaces) {
+		return "--branch"
+	}
+	return "--branch-prefix"
 }
 
 // earlierFor is true of a commit for the same place by a version that did not name roots. The base and an edited file tell.

@@ -1,4 +1,5 @@
-// Package gitops takes the results of searches to a Git checkout: it edits the files, or opens a pull request for each workload.
+// Package gitops takes the results of searches to a Git checkout: it edits the files, opens a pull request for
+// each workload, or makes one branch for all.
 package gitops
 
 import (
@@ -17,6 +18,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // DefaultNoise is in percent: a search knows the need of a workload to about so much.
@@ -36,6 +38,8 @@ type Config struct {
 	Remote, Base string
 	// BranchPrefix is followed by /NAMESPACE/KIND-NAME.
 	BranchPrefix string
+	// OneBranch, unless it is empty, gets a commit for each workload: in the checkout, or with one pull request.
+	OneBranch string
 	// Noise in percent: no pull request is opened if all values change by less.
 	Noise float64
 
@@ -45,34 +49,61 @@ type Config struct {
 	Say func(string)
 }
 
-// Apply takes the search in each report to the checkout. One that fails does not stop the others.
-func Apply(ctx context.Context, c Config, paths []string) error {
+// Apply takes the search in each report, and the untested values, to the checkout. One that fails does not stop the
+// others.
+func Apply(ctx context.Context, c Config, paths []string, untested ...trial.Proposal) error {
 	if err := errors.Join(c.resolve(), apply.CheckAllowed(c.Allow)); err != nil {
 		return fault.BadInput(err)
 	}
 	c.Remotes, c.Branch = repository{root: c.Root}.identity(ctx)
-	deliver := c.edit
-	if c.PullRequest {
-		p, err := newProposer(ctx, c)
-		if err != nil {
-			return err
-		}
-		defer p.close()
-		deliver = p.propose
+	if !c.PullRequest && c.OneBranch == "" {
+		return errors.Join(c.deliverAll(ctx, paths, untested, c.edit)...)
 	}
-	var failures []error
-	for _, path := range paths {
-		r, err := c.read(path)
-		if err == nil {
+	p, err := newProposer(ctx, c)
+	if err != nil {
+		return err
+	}
+	defer p.close()
+	if c.OneBranch == "" {
+		return errors.Join(c.deliverAll(ctx, paths, untested, p.propose)...)
+	}
+	b := p.newBranch()
+	failures := c.deliverAll(ctx, paths, untested, b.add)
+	for _, err := range failures {
+		b.leave(err)
+	}
+	if ctx.Err() == nil {
+		failures = append(failures, b.finish(ctx))
+	}
+	return errors.Join(failures...)
+}
+
+// deliverAll returns the error of each that has failed.
+func (c Config) deliverAll(ctx context.Context, paths []string, untested []trial.Proposal,
+	deliver func(context.Context, change) error,
+) (failures []error) {
+	one := func(whole apply.Whole, err error) {
+		r := change{report: whole.Report}
+		if err == nil && ctx.Err() == nil {
+			r.results = lists.Map(whole.Results, c.resultOf)
 			if err = deliver(ctx, r); err != nil {
 				err = fmt.Errorf("%s is left as it was: %w", r, err)
 			}
 		}
-		if failures = append(failures, err); ctx.Err() != nil {
-			break
+		if err != nil {
+			failures = append(failures, err)
 		}
 	}
-	return errors.Join(failures...)
+	for _, path := range paths {
+		one(apply.Read(path, c.Namespace, c.Allow))
+	}
+	for _, p := range untested {
+		one(apply.FromProposal(p, c.Namespace, c.Allow))
+	}
+	if len(failures) == 0 && ctx.Err() != nil {
+		return []error{ctx.Err()}
+	}
+	return failures
 }
 
 func (c *Config) resolve() (err error) {
@@ -102,15 +133,6 @@ func (c *Config) resolve() (err error) {
 type result struct {
 	apply.Result
 	want sources.Want
-}
-
-func (c Config) read(path string) (change, error) {
-	whole, err := apply.Read(path, c.Namespace, c.Allow)
-	all := change{report: whole.Report}
-	for _, r := range whole.Results {
-		all.results = append(all.results, c.resultOf(r))
-	}
-	return all, err
 }
 
 func (c Config) resultOf(r apply.Result) result {

@@ -19,7 +19,8 @@ import (
 	"github.com/plimsoll/plimsoll/reports"
 )
 
-// proposer edits a copy of the base branch as the remote has it, whatever the checkout holds.
+// proposer edits a copy of the base branch as the remote has it, whatever the checkout holds. Without a pull request,
+// the base is the checkout's last commit.
 type proposer struct {
 	Config
 	repository repository
@@ -44,20 +45,21 @@ func newProposer(ctx context.Context, c Config) (_ *proposer, err error) {
 		return nil, err
 	}
 	p.repository = repository{c.Root, filepath.Join(scratch, "index"), c.Remote}
-	address, err := p.repository.git(ctx, nil, "remote", "get-url", "--", c.Remote)
+	if c.PullRequest {
+		err = p.fetchBase(ctx)
+	} else {
+		err = p.takeHead(ctx)
+	}
 	if err != nil {
-		return nil, fault.BadInput(fmt.Errorf("--pull-request needs a Git checkout with the remote %s, or another in --remote: %w", c.Remote, err))
+		return nil, err
 	}
-	if p.host, err = ci.ProjectOf(address, c.LookupEnv); err != nil && !c.DryRun {
-		return nil, fault.BadInput(err)
-	}
-	if p.Base == "" {
-		if p.Base, err = p.repository.defaultBranch(ctx); err != nil {
-			return nil, err
+	if c.OneBranch != "" {
+		if _, err := p.repository.git(ctx, nil, "check-ref-format", "--branch", c.OneBranch); err != nil {
+			return nil, fault.BadInput(fmt.Errorf("--branch: %q is no name of a branch", c.OneBranch))
 		}
 	}
-	if p.commit, err = p.repository.fetch(ctx, p.Base); err != nil || p.commit == "" {
-		return nil, cmp.Or(err, fault.BadInput(fmt.Errorf("%s has no branch %s; name another with --base", c.Remote, p.Base)))
+	if c.OneBranch != "" && c.OneBranch == p.Base {
+		return nil, fault.BadInput(fmt.Errorf("--branch: the commits build on %s; name a new branch", p.Base))
 	}
 	root := filepath.Join(scratch, "checkout")
 	moved := func(path string) string {
@@ -72,6 +74,33 @@ func newProposer(ctx context.Context, c Config) (_ *proposer, err error) {
 		p.inCopy.Values = append(p.inCopy.Values, moved(file))
 	}
 	return p, p.repository.export(ctx, p.commit, root)
+}
+
+func (p *proposer) fetchBase(ctx context.Context) error {
+	address, err := p.repository.git(ctx, nil, "remote", "get-url", "--", p.Remote)
+	if err != nil {
+		return fault.BadInput(fmt.Errorf("--pull-request needs a Git checkout with the remote %s, or another in --remote: %w", p.Remote, err))
+	}
+	if p.host, err = ci.ProjectOf(address, p.LookupEnv); err != nil && !p.DryRun {
+		return fault.BadInput(err)
+	}
+	if p.Base == "" {
+		if p.Base, err = p.repository.defaultBranch(ctx); err != nil {
+			return err
+		}
+	}
+	if p.commit, err = p.repository.fetch(ctx, p.Base); err != nil || p.commit == "" {
+		return cmp.Or(err, fault.BadInput(fmt.Errorf("%s has no branch %s; name another with --base", p.Remote, p.Base)))
+	}
+	return nil
+}
+
+func (p *proposer) takeHead(ctx context.Context) (err error) {
+	p.Base = p.Branch
+	if p.commit, err = p.repository.git(ctx, nil, "rev-parse", "--verify", "HEAD"); err != nil {
+		return fault.BadInput(fmt.Errorf("--branch needs a Git checkout with a commit: %w", err))
+	}
+	return nil
 }
 
 func (p *proposer) close() { _ = os.RemoveAll(p.scratch) } // the system cleans up what stays
@@ -96,14 +125,27 @@ func (p *proposer) propose(ctx context.Context, r change) error {
 		w.Kind = "application"
 	}
 	request := ci.PullRequest{Base: p.Base, Branch: fmt.Sprintf("%s/%s/%s-%s", p.BranchPrefix, cmp.Or(w.Namespace, "default"), strings.ToLower(w.Kind), w.Name),
-		Title: reports.Clean(fmt.Sprintf("Set the requests and limits of %s in %s", r, cmp.Or(w.Namespace, "default")))}
+		Title: r.title()}
 	if request.Body, err = description(r, e); err != nil {
 		return err
 	}
-	message := request.Title + "\n\n" + strings.Join(changes(e), "\n")
-	if err := p.repository.push(ctx, request.Branch, p.commit, message, reports.Clean(e.Place+" on "+p.Base), e.Files); err != nil {
+	place := reports.Clean(e.Place + " on " + p.Base)
+	tree, err := p.repository.tree(ctx, p.commit, e.Files)
+	if err != nil {
 		return err
 	}
+	commit, err := p.repository.commit(ctx, p.commit, tree, r.message(e), place)
+	if err != nil {
+		return err
+	}
+	if err := p.repository.push(ctx, request.Branch, p.commit, commit, place, e.Files); err != nil {
+		return err
+	}
+	return p.open(ctx, request)
+}
+
+// open opens or updates the pull request of a branch that is pushed.
+func (p *proposer) open(ctx context.Context, request ci.PullRequest) error {
 	page, updated, err := p.host.Propose(ctx, request)
 	if err != nil {
 		return fmt.Errorf("the branch %s is pushed, and the same command tries the rest again: %w", request.Branch, err)
@@ -128,9 +170,6 @@ func withinNoise(values []sources.Value, percent float64) bool {
 
 // description has before and after, and the report of the search with its saving and trials.
 func description(r change, e sources.Edit) (string, error) {
-	code := func(text string) string {
-		return "`" + strings.NewReplacer("`", "'", "|", `\|`).Replace(reports.Clean(cmp.Or(text, "none"))) + "`"
-	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "Requests and limits for %s, in %s.\n\n| | before | after |\n|---|---|---|\n", code(r.String()), code(e.Place))
 	for _, v := range e.Values {
@@ -140,6 +179,16 @@ func description(r change, e sources.Edit) (string, error) {
 	for _, warning := range e.Warnings {
 		fmt.Fprintf(&b, "> **Warning:** %s\n\n", code(warning))
 	}
-	err := reports.PullRequest(&b, r.report)
+	var err error
+	if p := r.results[0].Untested(); p != nil {
+		err = reports.ProposalsPullRequest(&b, []reports.Proposal{*p})
+	} else {
+		err = reports.PullRequest(&b, r.report)
+	}
 	return b.String(), err
+}
+
+// code keeps a text from being read as Markdown.
+func code(text string) string {
+	return "`" + strings.NewReplacer("`", "'", "|", `\|`).Replace(reports.Clean(cmp.Or(text, "none"))) + "`"
 }
