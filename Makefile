@@ -43,7 +43,7 @@ BUILD = CGO_ENABLED=0 $(GO) build -trimpath -ldflags '-buildid= -s -w -X main.bu
 kill check-noise check-versions restore e2e-v2 e2e-long oracle-pods hold days evidence learned compare rollout: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
 kill check-noise restore e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
 
-.PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-pods hold days evidence learned compare rollout oracle-soak oracle-capacity full-node kill check-noise check-versions screenshots restore test-v2 oracle-v2
+.PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-pods hold days evidence whole-cluster learned compare rollout oracle-soak oracle-capacity full-node kill check-noise check-versions screenshots restore test-v2 oracle-v2
 .PHONY: site examples cluster cluster-down cluster-needs vm-needs e2e e2e-engine e2e-v2 e2e-kind e2e-long image image-push release release-tools release-dry-run clean
 
 help: ## print this list
@@ -73,7 +73,10 @@ lint cluster cluster-needs hold compare: export GOFLAGS := $(shell $(GO) env GOF
 SCRIPTS = .ci/run $(shell git ls-files '*.sh' ':!test/oracle/services' ':!test/oracle/envelope' ':!internal/ci')
 SCRIPT_PARTS = $(shell git ls-files 'internal/ci/*.sh' ':!internal/ci/check.sh' ':!internal/ci/install_release.sh')
 
-lint: ## gofmt, go vet, staticcheck, ineffassign, errcheck, shellcheck, pyflakes, RuboCop, ESLint, apidiff, go.mod, and the rules on imports and links (test/lint)
+LINT_PAGE = npx --yes --loglevel=error eslint@8.57.1 -c test/grpc/testdata/.eslintrc.json --env browser reports/page/team.js \
+  && npx --yes --loglevel=error -p typescript@5.6.3 tsc --allowJs --checkJs --noEmit --strict --target es2022 reports/page/team.js
+
+lint: ## gofmt, go vet, staticcheck, ineffassign, errcheck, shellcheck, pyflakes, RuboCop, ESLint, tsc, apidiff, go.mod, and the rules on imports and links (test/lint)
 	@files=$$(gofmt -l $$($(GO) list -f '{{.Dir}}' ./...)); \
 	if [ -n "$$files" ]; then echo "not formatted, run gofmt -w on:"; echo "$$files"; exit 1; fi
 	$(GO) vet ./...
@@ -84,6 +87,7 @@ lint: ## gofmt, go vet, staticcheck, ineffassign, errcheck, shellcheck, pyflakes
 	@if test/need.sh pyflakes3 pyflakes3; then pyflakes3 test/grpc/testdata test/workers/apps; else [ "$$CI" != true ]; fi
 	@if test/need.sh rubocop rubocop; then rubocop --lint --disable-pending-cops --format quiet test/workers/apps scenarios; else [ "$$CI" != true ]; fi
 	@if test/need.sh npx npm; then npx --yes --loglevel=error eslint@8.57.1 test/grpc/testdata; else [ "$$CI" != true ]; fi
+	@if test/need.sh npx npm; then $(LINT_PAGE); else [ "$$CI" != true ]; fi
 	$(GO) -C test/tools run ./apidiff ../..
 	$(GO) test -count=1 ./test/lint
 	@$(GO) mod tidy -diff >/dev/null || { echo "go.mod is not tidy, run: go mod tidy"; exit 1; }
@@ -175,6 +179,12 @@ evidence: build ## a full heap keeps its size, one with garbage shrinks, and pag
 	@$(call install,tomcat-g1-17 postgres)
 	$(GO) test -count=1 -v -timeout 3h -parallel 3 -run TestEvidence ./test/oracle/pods \
 	  -args -state='$(CURDIR)/.cache/oracle/evidence' -evidence -days='$(DAYS)'
+
+whole-cluster: build ## scan sizes 150 recorded workloads beside KRR's queries, then 1,500; TRACES=FOLDER [SKIP_DAYS=15]. 15 minutes
+	@$(MAKE) cluster-needs
+	@test/need.sh prometheus prometheus && test/oracle/services/quiet-install.sh victoria-metrics victoria-metrics
+	PLIMSOLL_BIN='$(CURDIR)/bin/plimsoll' $(GO) test -count=1 -v -timeout 2h -run 'BesideKRR|TenTimes' ./test/scan \
+	  -args -traces='$(abspath $(TRACES))' -skip-days=$(or $(SKIP_DAYS),0)
 
 learned: build ## three services under a mixed load are tuned without --path: from logs, from /metrics and from a Prometheus; 20 minutes
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi

@@ -27,13 +27,15 @@ rollout, and undoes it if the new Pods do not become Ready, are OOM-killed, or l
 
 It takes the latest tune or envelope, or RUN: a folder, report.json or run.plimsoll. It refuses a result that:
   - is not confirmed, or was tested with a path or rate that plimsoll assumed
+  - rests on production alone, unless you add --allow untested
   - comes from another cluster or image, or is older than 30 days
   - conflicts with an autoscaler or a heap size
 
 With --to it edits a Git checkout instead, and needs no cluster: plain manifests, a Kustomize overlay, Helm values, a Flux
 HelmRelease or an Argo CD Application. It renders the manifests before and after the edit, and refuses
 an edit that would also change something else.
-After a tune of several workloads, or given its fleet.json, --to applies every confirmed result.
+After a tune of several workloads, or given a fleet.json or a scan.json, --to applies all their results.
+--branch then makes one branch with a commit for each workload, and with --pull-request one pull request.
 
 Exit codes: 0 changed, or nothing to change · 1 the new Pods failed, and it was undone · 2 bad input ·
 3 refused, or the end of the rollout is not known · 4 it could not be undone.`,
@@ -41,7 +43,8 @@ Exit codes: 0 changed, or nothing to change · 1 the new Pods failed, and it was
   plimsoll apply plimsoll-report/2026-12-17-114700/report.json --yes
   plimsoll apply --context production --allow cluster     what was tested in staging
   plimsoll apply --to ../deploy/overlays/prod --dry-run
-  plimsoll apply --to ../deploy --pull-request`,
+  plimsoll apply --to ../deploy --pull-request
+  plimsoll apply plimsoll-report/scan/latest --to ../deploy --branch new-sizes --allow untested`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := checkApplyTo(c, to, args); err != nil {
@@ -50,20 +53,26 @@ Exit codes: 0 changed, or nothing to change · 1 the new Pods failed, and it was
 			if timeout <= 0 {
 				return usage(errors.New("--timeout must be above 0; --wait=false does not follow the rollout"))
 			}
-			args, err := fleet.Searches(a.reports(), args, a.notice)
+			results, err := fleet.Searches(a.reports(), args, a.notice)
+			if err == nil {
+				results, err = results.Allowed(config.Allow, a.notice)
+			}
 			if err != nil {
 				return err
 			}
-			if err := checkApplyTo(c, to, args); err != nil { // a fleet has several
-				return usage(err)
-			}
 			if to.Allow = config.Allow; to.Path != "" {
-				return a.applyTo(c, to, args)
+				return a.applyTo(c, to, results)
+			}
+			if len(results.Untested) > 0 {
+				return usage(errors.New("the values of a scan or a fleet need --to; a cluster gets one run at a time"))
+			}
+			if err := checkApplyTo(c, to, results.Reports); err != nil { // a fleet has several
+				return usage(err)
 			}
 			if !wait {
 				timeout = 0
 			}
-			err = applyInCluster(c.Context(), a.request(config, yes), args[0], timeout)
+			err = applyInCluster(c.Context(), a.request(config, yes), results.Reports[0], timeout)
 			if errors.Is(err, incluster.ErrUndone) {
 				return errors.Join(judged(trial.Fail), err)
 			}
@@ -74,7 +83,8 @@ Exit codes: 0 changed, or nothing to change · 1 the new Pods failed, and it was
 	c.Flags().StringSliceVar(&config.Allow, "allow", nil,
 		"skip these safety `checks`: cluster (tested in another cluster or namespace), image (tested with another image), "+
 			"age (result older than 30 days), resources (changed since the test), autoscalers (conflict with an autoscaler), "+
-			"heap (may outgrow the memory limit). With --to: derived (the chart computes other fields from the resources), "+
+			"heap (may outgrow the memory limit), untested (values from production alone). "+
+			"With --to: derived (the chart computes other fields from the resources), "+
 			"readers (a tool such as Jsonnet may read the edited file)")
 	c.Flags().BoolVar(&wait, "wait", true, "follow the rollout, and undo it if it fails")
 	c.Flags().DurationVar(&timeout, "timeout", incluster.DefaultRolloutTimeout, "how long the rollout may make no progress before it is undone")

@@ -1,18 +1,23 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops"
+	"github.com/plimsoll/plimsoll/internal/session/fleet"
 )
 
 func registerApplyTo(flags *pflag.FlagSet, to *gitops.Config) {
 	flags.StringVar(&to.Path, "to", "", "edit the Git checkout in this `folder`, or one file of it, instead of the cluster")
 	flags.BoolVar(&to.DryRun, "dry-run", false, "with --to: print the diff, and change nothing")
 	flags.BoolVar(&to.PullRequest, "pull-request", false, "with --to: push a branch and open a pull request, and leave the checkout as it is")
+	flags.StringVar(&to.OneBranch, "branch", "",
+		"with --to: commit each workload to one branch of this `name`, and leave the files as they are "+
+			"(default with --pull-request, for a scan or learned traffic: PREFIX/all-workloads)")
 	flags.StringVar(&to.Remote, "remote", "origin", "the Git `remote` of a pull request")
 	flags.StringVar(&to.Base, "base", "", "the target `branch` of the pull request (default: the remote's default branch)")
 	flags.StringVar(&to.BranchPrefix, "branch-prefix", "plimsoll", "name the pull request's branch `prefix`/NAMESPACE/KIND-NAME")
@@ -24,13 +29,14 @@ func registerApplyTo(flags *pflag.FlagSet, to *gitops.Config) {
 
 // checkApplyTo refuses flags that would have no effect: above all --dry-run on a cluster.
 func checkApplyTo(c *cobra.Command, to gitops.Config, args []string) error {
-	for _, name := range []string{"to", "dry-run", "pull-request", "chart", "values", "release"} {
+	for _, name := range []string{"to", "dry-run", "pull-request", "branch", "chart", "values", "release"} {
 		if c.Flags().Changed(name) && to.Path == "" {
 			return fmt.Errorf("--%s needs --to with a folder", name)
 		}
 	}
 	for _, name := range []string{"remote", "base", "branch-prefix", "noise"} {
-		if c.Flags().Changed(name) && !to.PullRequest {
+		ofBranch := name == "noise" && to.OneBranch != ""
+		if c.Flags().Changed(name) && !to.PullRequest && !ofBranch {
 			return fmt.Errorf("--%s needs --pull-request", name)
 		}
 	}
@@ -40,8 +46,11 @@ func checkApplyTo(c *cobra.Command, to gitops.Config, args []string) error {
 	return nil
 }
 
-func (a *app) applyTo(c *cobra.Command, to gitops.Config, reports []string) error {
+func (a *app) applyTo(c *cobra.Command, to gitops.Config, results fleet.Results) error {
+	if results.InBulk && to.PullRequest {
+		to.OneBranch = cmp.Or(to.OneBranch, to.BranchPrefix+"/all-workloads")
+	}
 	to.Namespace = c.Flags().Lookup("namespace").Value.String()
 	to.LookupEnv, to.Out, to.Say = a.lookupEnv, a.Out, a.notice
-	return gitops.Apply(c.Context(), to, reports)
+	return gitops.Apply(c.Context(), to, results.Reports, results.Untested...)
 }

@@ -50,7 +50,7 @@ func (o *clusterOptions) register(f *pflag.FlagSet, s *session.Config) {
 	f.StringVar(&c.AbortWhen, "abort-when", "", "kubernetes: stop and clean up as soon as this `PromQL` alert expression returns a result; needs --prometheus-url")
 	f.StringToStringVar(&c.NodeSelector, "node-selector", nil, "kubernetes: test the copy on nodes with this `label=value`, such as node.kubernetes.io/instance-type=m7i.large; can be repeated")
 	registerHistory(f, s)
-	f.Lookup("prometheus-url").Usage += " (default: one among the cluster's Services; none: no search)"
+	f.Lookup("prometheus-url").Usage += foundPrometheusHelp
 	f.BoolVar(&s.Learn, "learn", false, "kubernetes: with --yes, replay the live Pods' GET requests to the copy, as a run without --yes and --path does")
 	f.BoolVar(&s.Uncompared, "ignore-production", false, "give the values of the test alone, also below what the live Pods have needed or a configured cache holds")
 	f.BoolVar(&o.exec, "exec", true,
@@ -100,6 +100,16 @@ func registerKubectl(f *pflag.FlagSet, c *cluster.Config) {
 
 // sameHelp hides the one default that is a path of the user's own.
 func sameHelp(f *pflag.FlagSet) { f.Lookup("cache-dir").DefValue = "$HOME/.kube/cache" }
+
+const foundPrometheusHelp = " (default: one among the cluster's Services; none: no search)"
+
+// chooseSearchForPrometheus reads --prometheus-url as foundPrometheusHelp says.
+func chooseSearchForPrometheus(c *session.Config) {
+	c.FindsPrometheus = c.Prometheus.URL == ""
+	if c.Prometheus.URL == "none" {
+		c.Prometheus.URL = ""
+	}
+}
 
 func registerPrometheus(f *pflag.FlagSet, p *prometheus.Config) {
 	f.StringVar(&p.URL, "prometheus-url", "", "`address` of Prometheus, or svc/NAME.NAMESPACE:PORT, for production's history, SLOs in PromQL and --metrics prometheus")

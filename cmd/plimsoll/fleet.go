@@ -38,9 +38,19 @@ func (a *app) takeFleets(c *cobra.Command, o *sessionOptions, each *session.Conf
 	if onlyFleetsResume {
 		f.Bool("resume", false, "with a folder or -l: continue with the workloads that the last run did not finish")
 	}
+	tunes := !onlyFleetsResume
+	if tunes {
+		f.BoolVarP(&config.AllNamespaces, "all-namespaces", "A", false, "test the workloads of all namespaces")
+	}
 	c.RunE = func(c *cobra.Command, args []string) error {
 		named := slices.DeleteFunc(append([]string{each.File}, args...), func(name string) bool { return name == "" })
 		config.Resume, _ = f.GetBool("resume") // it exists
+		oneRun := each.Docker.Given() || f.Changed("entry") || f.Changed("keep")
+		if config.AllNamespaces && (oneRun || f.Changed("namespace")) {
+			return usage(errors.New("-A tests each workload of all namespaces; leave it out, or -n, --entry and Compose"))
+		}
+		_, noDefaultFile := os.Stat(session.DefaultFile)
+		config.WholeNamespace = tunes && f.Changed("namespace") && len(named) == 0 && noDefaultFile != nil
 		if each.Docker.Given() {
 			return single(c, nil)
 		}
@@ -50,7 +60,8 @@ func (a *app) takeFleets(c *cobra.Command, o *sessionOptions, each *session.Conf
 			}
 			return single(c, nil) // a check has nothing to resume, and starts over
 		}
-		switch isFleet := slices.ContainsFunc(named, isFolder) || f.Changed("selector"); {
+		selects := f.Changed("selector") || config.WholeNamespace || config.AllNamespaces
+		switch isFleet := slices.ContainsFunc(named, isFolder) || selects; {
 		case !isFleet && config.Resume && onlyFleetsResume:
 			return usage(errors.New("--resume continues a run of several workloads; name their folder or -l, or leave it out"))
 		case !isFleet:
@@ -87,12 +98,14 @@ func (a *app) fleetFormats() map[string]func(io.Writer, reports.Fleet) error {
 	return map[string]func(io.Writer, reports.Fleet) error{
 		"table": func(w io.Writer, f reports.Fleet) error { return printed(a, w, f, reports.FleetText) },
 		"json":  reports.FleetJSON, "yaml": reports.AsYAML(reports.FleetJSON), "markdown": reports.FleetMarkdown, "html": reports.FleetHTML,
+		"csv": reports.FleetCSV,
 	}
 }
 
 // runFleet is runSession for a fleet.
 func (a *app) runFleet(o *sessionOptions, each *session.Config, run func(event.Listener) (*fleet.Result, error)) error {
 	each.Reports, each.Version, each.LookupEnv = a.reports(), version(), a.lookupEnv
+	each.Prompt = a.prompt
 	view := a.newView(&o.servers)
 	result, err := run(event.All(o.servers.Listen, view.listen))
 	view.end()
@@ -112,12 +125,23 @@ func (a *app) runFleet(o *sessionOptions, each *session.Config, run func(event.L
 		return err
 	}
 	a.notice("Report: " + filepath.Join(result.Dir, fleet.PageName))
-	if len(fleet.Confirmed(report, result.Dir)) > 0 {
-		a.notice("Next: plimsoll apply" + shell.Flag("", filepath.Join(result.Dir, fleet.ReportName))[1:] +
-			" --to . --pull-request   # in your Git checkout, opens a pull request for each workload")
-	}
+	a.sayHowToApply(*result)
 	if fleet.Unfinished(report) {
 		a.notice("The same command with --resume goes on with the workloads that are not finished.")
 	}
 	return err
+}
+
+func (a *app) sayHowToApply(result fleet.Result) {
+	apply := "Next: plimsoll apply" + shell.Flag("", filepath.Join(result.Dir, fleet.ReportName))[1:] + " --to ."
+	switch confirmed := fleet.Confirmed(result.Report, result.Dir); {
+	case len(fleet.Untested(result.Report)) > 0:
+		a.notice(apply + " --branch new-sizes --allow untested\n" +
+			"      # in your Git checkout, commits each workload; without --allow, only the confirmed ones")
+	case len(confirmed) == 0:
+	case fleet.IsLearned(result.Report):
+		a.notice(apply + " --branch new-sizes   # in your Git checkout, commits each workload")
+	default:
+		a.notice(apply + " --pull-request   # in your Git checkout, opens a pull request for each workload")
+	}
 }

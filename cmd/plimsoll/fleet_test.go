@@ -20,7 +20,7 @@ func TestFleetFlagsAndExitCodes(t *testing.T) {
 		{[]string{"check", folder, "--fail-on", "too-large"}, 1, "1 workload: 1 failed"},
 		{[]string{"tune", folder, "--resume"}, 2, "has no tune of these workloads"},
 		{[]string{"tune", folder, "--rate", "5/s"}, 2, "--rate is for one workload"},
-		{[]string{"tune", folder, "-o", "patch"}, 2, "allowed: one of html, json"},
+		{[]string{"tune", folder, "-o", "patch"}, 2, "allowed: one of csv, html, json"},
 		{[]string{"tune", "deploy/web", "-l", "team=a"}, 2, "one folder of scenario files"},
 		{[]string{"tune", "-l", "team in"}, 2, "write it as for kubectl"},
 		{[]string{"tune", "-l", ""}, 2, "--selector is empty"},

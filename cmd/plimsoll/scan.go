@@ -5,42 +5,46 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
-	"k8s.io/cli-runtime/pkg/genericclioptions"
 
+	"github.com/plimsoll/plimsoll/internal/display/livepage"
+	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/kubernetes/scan"
+	"github.com/plimsoll/plimsoll/internal/production/prometheus"
+	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/survey"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
-	"github.com/plimsoll/plimsoll/scenarios"
 )
 
 type scanOptions struct {
-	kubectl       *genericclioptions.ConfigFlags
-	AllNamespaces bool
-	Output        string
+	session.Config
+	AllNamespaces, Exec bool
+	Output              string
 }
 
-const scanTime = 2 * time.Minute
-
 func (a *app) scanCommand() *cobra.Command {
-	o := scanOptions{kubectl: kubernetes.Flags()}
+	var o scanOptions
 	c := &cobra.Command{
 		Use:   "scan [-n NAMESPACE | -A]",
-		Short: "Find wasted resources and workloads at risk; changes nothing",
-		Long: `Ranks the workloads of a namespace or a cluster by unused CPU and memory requests, and
-by risk: OOM-killed, near the memory limit, throttled, without limits or requests. It
-reads everything once and changes nothing.
+		Short: "Propose requests and limits from production, and find waste and risk; changes nothing",
+		Long: `Proposes requests and limits for the workloads of a namespace or a cluster, from what they
+have used: two weeks in Prometheus, or a VPA's figures. It needs a day of evidence. These
+values are not tested, so it also says where a load test is worth its time.
+
+It ranks the workloads by unused CPU and memory requests, and by risk: OOM-killed, near the
+memory limit, throttled, without limits or requests. It changes nothing in the cluster.
 
 It shows what VPAs recommend beside usage. -o vpa prints a VPA in mode Off for each
 workload that has none: such a VPA gathers data, and changes no Pod.
 
-It needs the right to list Pods. Usage comes from metrics-server, throttling from the
-kubelets. If a permission is missing, scan says which.`,
+It needs the right to list Pods, and for values their workloads. Usage comes from
+metrics-server, throttling from the kubelets. If a permission is missing, scan says which.`,
 		Example: `  plimsoll scan -n shop              one namespace
   plimsoll scan -A                   the whole cluster
   plimsoll scan -A -o html > scan.html
@@ -48,9 +52,14 @@ kubelets. If a permission is missing, scan says which.`,
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return a.scan(c.Context(), o) },
 	}
-	o.kubectl.AddFlags(c.Flags())
-	c.Flags().BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "look in all namespaces")
-	c.Flags().StringVarP(&o.Output, "output", "o", "table", "`format`: "+strings.Join(slices.Sorted(maps.Keys(a.scanFormats())), ", "))
+	f := c.Flags()
+	registerKubectl(f, &o.Cluster)
+	registerPrometheus(f, &o.Prometheus)
+	o.Prometheus.Services = kubernetes.Services(o.Cluster.Kubectl)
+	f.Lookup("prometheus-url").Usage = "`address` of Prometheus, or svc/NAME.NAMESPACE:PORT" + foundPrometheusHelp
+	f.BoolVar(&o.Exec, "exec", false, "run cat in the live Pods, to read their memory peak from the kernel")
+	f.BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "look in all namespaces")
+	f.StringVarP(&o.Output, "output", "o", "table", "`format`: "+strings.Join(slices.Sorted(maps.Keys(a.scanFormats())), ", "))
 	return c
 }
 
@@ -60,6 +69,7 @@ func (a *app) scanFormats() map[string]func(io.Writer, ranking.Ranking) error {
 		"wide":  func(w io.Writer, r ranking.Ranking) error { return printed(a, w, r, reports.ScanWide) },
 		"yaml":  reports.AsYAML(reports.ScanJSON), "name": reports.ScanName,
 		"json": reports.ScanJSON, "markdown": reports.ScanMarkdown, "html": reports.ScanHTML, "vpa": reports.ScanVPAs,
+		"csv": reports.ScanCSV,
 	}
 }
 
@@ -68,20 +78,48 @@ func (a *app) scan(ctx context.Context, o scanOptions) error {
 	if !ok {
 		return usage(fmt.Errorf("--output: %q given; allowed: %s", o.Output, strings.Join(slices.Sorted(maps.Keys(a.scanFormats())), ", ")))
 	}
-	c, err := connect(ctx, o.kubectl)
+	chooseSearchForPrometheus(&o.Config)
+	forPeople := o.Output == "table" || o.Output == "wide"
+	if forPeople {
+		o.Prompt = a.prompt
+	}
+	if o.Output == "vpa" || o.Output == "name" { // these have no values
+		o.FindsPrometheus = false
+	}
+	flags := prometheusFlags(o.Prometheus)
+	namespace, err := o.Cluster.Namespace()
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, scanTime)
-	defer cancel()
-	namespace := c.Namespace
 	if o.AllNamespaces {
 		namespace = ""
 	}
-	reading, err := scan.Read(ctx, c, namespace)
+	view := a.newView(&livepage.Servers{})
+	ranked, err := session.Survey(ctx, &o.Config, survey.Scope{Namespace: namespace}, o.Exec, view.listen)
+	view.end()
 	if err != nil {
 		return err
 	}
-	reading.At = time.Now().UTC()
-	return write(a.Out, ranking.Rank(reading, scenarios.DefaultPrices()))
+	ranked.Flags = flags
+	if !forPeople || !ranked.HasValues() {
+		return write(a.Out, ranked)
+	}
+	folder, unsaved := a.reports().SaveScan(&ranked)
+	err = write(a.Out, ranked)
+	if unsaved != nil { // a scan needs no place to write to
+		a.notice("The result is not saved: " + unsaved.Error())
+	} else {
+		a.notice("Report: " + filepath.Join(folder, reportdir.ScanPageName))
+	}
+	return err
+}
+
+// prometheusFlags are for a printed command, each after a space. They are empty if the address or a header may hold a
+// secret.
+func prometheusFlags(p prometheus.Config) string {
+	if strings.Contains(p.URL, "@") || len(p.Headers) > 0 {
+		return ""
+	}
+	return shell.Flag("--prometheus-url", p.URL) + shell.Flag("--prometheus-selector", p.Selector) +
+		shell.Flag("--prometheus-token-file", p.TokenFile) + shell.Flag("--prometheus-user-file", p.UserFile)
 }

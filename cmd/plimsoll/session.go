@@ -47,9 +47,7 @@ func registerListen(f *pflag.FlagSet, s *livepage.Servers) {
 
 // complete adds to c what the arguments and the flags without a field in it say.
 func (o *sessionOptions) complete(c *session.Config, args []string) error {
-	if c.FindsPrometheus = c.Prometheus.URL == ""; c.Prometheus.URL == "none" {
-		c.Prometheus.URL = ""
-	}
+	chooseSearchForPrometheus(c)
 	if err := cmp.Or(o.outputs.validate(), o.cluster.complete(&c.Cluster)); err != nil || len(args) == 0 || c.Docker.Given() {
 		return err
 	}

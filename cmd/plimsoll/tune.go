@@ -13,7 +13,7 @@ import (
 
 func (a *app) tuneCommand() *cobra.Command {
 	var o sessionOptions
-	var config session.TuneConfig
+	config := session.TuneConfig{Config: session.Config{FallsBack: true}}
 	c := &cobra.Command{
 		Use:   "tune [deploy/NAME | docker://IMAGE | FILE | FOLDER]",
 		Short: "Find the CPU and memory requests and limits for a workload",
@@ -26,6 +26,9 @@ every scenario and a short burst run on fresh replicas, at exactly the limits th
 With deploy/NAME (also sts, ds, rollout) it tests a copy that gets no live traffic, and deletes it at the end.
 The copy uses the workload's real database (docs/safety.md).
 With job/NAME or cronjob/NAME each trial is one run of a copy, which does the work again (docs/jobs.md).
+If it can't test a workload, it prints the values that production alone gives, and exits with code 3.
+
+With -n, -l or -A and no workload, it learns the traffic of each workload there, shows one plan, and asks once.
 
 Every trial is saved as it ends. After a crash or Ctrl-C, "plimsoll tune --resume" continues where it stopped.`,
 		Example: `  plimsoll tune deploy/web                             on a copy, which gets no live traffic
@@ -33,7 +36,7 @@ Every trial is saved as it ends. After a crash or Ctrl-C, "plimsoll tune --resum
   plimsoll tune -f scenarios.yaml
   plimsoll tune -f scenarios.yaml --resume             continue after a crash
   plimsoll tune -f scenarios.yaml --from old.json      is an earlier result still right?
-  plimsoll tune -l team=shop --max-time 6h             several workloads, in one night
+  plimsoll tune -n shop --max-time 6h                  a whole namespace, in one night
   plimsoll tune -l part-of=shop --entry deploy/web     a whole application, under one load`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -53,7 +56,7 @@ Every trial is saved as it ends. After a crash or Ctrl-C, "plimsoll tune --resum
 	})
 	c.Long += dockerHelp
 	takeDocker(c, &config.Config)
-	shortenHelp(c, "file", "path", "rate", "slo", "output", "max-time", "resume", "from", "dry-run", "yes")
+	shortenHelp(c, "file", "path", "rate", "slo", "output", "max-time", "all-namespaces", "resume", "from", "dry-run", "yes")
 	a.oldApplyFlag(c, &config)
 	a.oldSearchFlags(c, &config)
 	a.oldClusterFlags(c, &config.Config)

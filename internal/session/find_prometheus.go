@@ -3,37 +3,66 @@ package session
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/production"
+	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
+const noneAmongServices = "none is among the Services that you may see"
+
 // findPrometheus chooses the one that knows w, unless the user has named one. A run goes on without.
 func (s *session) findPrometheus(ctx context.Context, w scenarios.Workload) {
-	asked := !s.Yes || s.Learn || s.Rate == ProductionRate                                                                // a pipeline's verdict must not change because a Prometheus was installed
-	if !s.FindsPrometheus || !asked || s.Prometheus.URL != "" || s.noPrometheus != "" || s.Prometheus.Validate() != nil { // no token goes to a stranger
-		return
-	}
 	namespace, _ := s.Cluster.Namespace() // the next step reports what is wrong
-	t, err := kube.ParseTarget(cmp.Or(w.Namespace, namespace), w.Object)
-	if err != nil || t.Namespace == "" {
+	if t, err := kube.ParseTarget(cmp.Or(w.Namespace, namespace), w.Object); err == nil && t.Namespace != "" {
+		s.findPrometheusOf(ctx, production.Workload{Namespace: t.Namespace, Kind: t.Name, Name: t.Object})
+	}
+}
+
+// looksForPrometheus is false in most pipelines, whose verdict must not change because a Prometheus was installed.
+func (s *session) looksForPrometheus() bool {
+	asked := !s.Yes || s.Learn || s.Rate == ProductionRate
+	hasSecrets := s.Prometheus.Validate() != nil // no token goes to a stranger
+	return s.FindsPrometheus && asked && s.Prometheus.URL == "" && s.noPrometheus == "" && !hasSecrets
+}
+
+// whyUnused is nil if the Prometheus at that address knows one of the workloads.
+func (s *session) whyUnused(ctx context.Context, address string, workloads []production.Workload) (err error) {
+	if strings.HasPrefix(address, prometheus.ServicePrefix+prometheus.WithTLS) {
+		return errors.New("it wants a token; name it with --prometheus-url, and add --prometheus-token-file")
+	}
+	m := s.metrics()
+	m.Prometheus.URL = address
+	for _, w := range workloads {
+		if err = m.Knows(ctx, w, time.Now()); err == nil {
+			break
+		}
+	}
+	return err
+}
+
+// findPrometheusOf chooses the one that knows one of the workloads.
+func (s *session) findPrometheusOf(ctx context.Context, workloads ...production.Workload) {
+	if !s.looksForPrometheus() || len(workloads) == 0 {
 		return
 	}
+	first := workloads[0]
+	t, _ := kube.ParseTarget(first.Namespace, first.Kind+"/"+first.Name) // it comes from one
 	limited, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	services, _ := s.Cluster.PrometheusServices(limited, t.Namespace) // the next step reports a cluster that is away
 	var knowing []string
-	s.noPrometheus = "none is among the Services that you may see"
+	s.noPrometheus = noneAmongServices
 	for _, service := range services {
-		m := s.metrics()
-		m.Prometheus.URL = service
-		if err := m.Knows(limited, production.Workload{Namespace: t.Namespace, Kind: t.Name, Name: t.Object}, time.Now()); err != nil {
-			s.noPrometheus = fmt.Sprintf("%s is not used: %v", service, err)
+		if err := s.whyUnused(limited, service, workloads); err != nil {
+			s.noPrometheus = fmt.Sprintf("%s is not used: %s", service, fault.Message(err))
 			s.tell.Detail("Prometheus: " + s.noPrometheus)
 			continue
 		}

@@ -1,7 +1,6 @@
 package session
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,7 +11,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/production"
-	"github.com/plimsoll/plimsoll/internal/production/live"
+	"github.com/plimsoll/plimsoll/internal/session/survey"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -149,13 +148,6 @@ func (r *run) readHistory(ctx context.Context) {
 // readVPAs comes after the other sources, which are more exact.
 func (r *run) readVPAs() {
 	for _, vpa := range r.bed.snapshot().VPAs {
-		seen := live.VPA{Name: vpa.Name, Targets: map[string]int64{}}
-		if !vpa.Created.IsZero() {
-			seen.Age = time.Since(vpa.Created)
-		}
-		for _, c := range vpa.Recommendations {
-			seen.Targets[c.Container] = int64(cmp.Or(c.Uncapped.Memory, c.Target.Memory))
-		}
-		r.live.AddVPA(seen)
+		r.live.AddVPA(survey.VPAOf(vpa))
 	}
 }

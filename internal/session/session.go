@@ -68,7 +68,14 @@ type Config struct {
 	Prometheus prometheus.Config
 	// FindsPrometheus looks for one among the cluster's Services, if Prometheus has no URL.
 	FindsPrometheus bool
+	// foundPrometheus: the user has not named it. noPrometheus is why a search for one has none.
+	foundPrometheus bool
+	noPrometheus    string
 	Cluster         cluster.Config
+	// FallsBack gives a search that finds no values those of production.
+	FallsBack bool
+	// AcceptsRate: the user has seen the rate of the learned traffic in a plan, which said that it may be too low.
+	AcceptsRate bool
 }
 
 // Ask returns nil if the user agrees to what the last notice said. A nil Ask agrees to nothing.
@@ -99,9 +106,10 @@ type session struct {
 	learned *learned
 	// shown are the files of learned traffic, as the plan describes them.
 	shown fileSnapshot
-	// foundPrometheus: the user has not named it. noPrometheus is why a search for one has none.
-	foundPrometheus bool
-	noPrometheus    string
+	// agreed and declined are the user's answers to the plan, or to an earlier question.
+	agreed, declined bool
+	// watched is what the live Pods have used during the last search.
+	watched []trial.LiveUse
 }
 
 func newSession(c Config, ask Ask, listen event.Listener) *session {
@@ -117,7 +125,8 @@ func (s *session) filtered(listen event.Listener) event.Listener {
 	return func(e event.Event) error { return listen(redact.Value(s.secrets, e)) }
 }
 
-func (s *session) confirm(ctx context.Context) error {
+func (s *session) confirm(ctx context.Context) (err error) {
+	defer func() { s.agreed, s.declined = err == nil, err != nil }()
 	switch {
 	case s.Yes:
 		return nil
@@ -134,5 +143,7 @@ func (s *session) prompt(ctx context.Context, question string) (string, error) {
 	if s.Yes || s.Prompt == nil {
 		return "", ErrNobodyToAsk
 	}
-	return s.Prompt(ctx, question)
+	answer, err := s.Prompt(ctx, question)
+	s.declined = err != nil && !errors.Is(err, ErrNobodyToAsk)
+	return answer, err
 }

@@ -64,6 +64,9 @@ func (s *session) readSubject(ctx context.Context) (subject, error) {
 	if err == nil && !found.unsaved {
 		err = fault.BadInput(s.override(&found, rate, slos))
 	}
+	if t := &found.file.Traffic; s.AcceptsRate && t.Learned && slices.Contains(t.Assumed, scenarios.AssumedRate) {
+		t.Assumed, t.RateAccepted = without(t.Assumed, scenarios.AssumedRate), true
+	}
 	if err == nil && s.demoInEngine {
 		moveIntoEngine(&found.file.Workload)
 	}
@@ -115,6 +118,9 @@ func (s *session) find(ctx context.Context, rate float64) (found subject, err er
 // named is true if the user has named the workload, and not only its file.
 func (c Config) named() bool { return c.Object != "" || c.Docker.Given() }
 
+// DefaultFile is the scenario file of a command that names no file and no workload.
+const DefaultFile = "scenarios.yaml"
+
 // defaultFile is File, or the one that is meant without it.
 func (c Config) defaultFile() string {
 	if c.Docker.Given() { // the same service in a cluster has a file of its own
@@ -123,7 +129,7 @@ func (c Config) defaultFile() string {
 	if _, name, _ := strings.Cut(c.Object, "/"); name != "" {
 		return cmp.Or(c.File, name+".plimsoll.yaml")
 	}
-	return cmp.Or(c.File, "scenarios.yaml")
+	return cmp.Or(c.File, DefaultFile)
 }
 
 func (c Config) parse() (rate float64, slos []scenarios.SLO, err error) {
@@ -168,7 +174,7 @@ func (s *session) guess(ctx context.Context, path string, rate float64) ([]byte,
 		w.Port = cmp.Or(g.ServedPort, w.Port)
 	}
 	if w.Port == 0 {
-		return nil, noPort(c.Object+c.Cluster.ContextFlags(w.Namespace), path, g.Worker)
+		return nil, fault.Untestable(noPort(c.Object+c.Cluster.ContextFlags(w.Namespace), path, g.Worker))
 	}
 	if c.Path != "" {
 		g.Path, g.Protocol, g.Source = c.Path, scenarios.HTTP1, ""

@@ -42,8 +42,13 @@ func Tune(ctx context.Context, c TuneConfig, ask Ask, listen event.Listener) (*R
 	s := newSession(c.Config, ask, listen)
 	subject, err := s.readSubject(ctx)
 	if err != nil {
-		return nil, err
+		return s.withProductionsValues(ctx, nil, nil, err)
 	}
+	result, err := s.tune(ctx, c, subject)
+	return s.withProductionsValues(ctx, &subject.file, result, err)
+}
+
+func (s *session) tune(ctx context.Context, c TuneConfig, subject subject) (_ *Result, err error) {
 	if err := c.override(&subject.file.Tuning); err != nil {
 		return nil, fault.BadInput(err)
 	}
@@ -141,6 +146,7 @@ func (c *search) runTrials(ctx context.Context, r *run) (Result, error) {
 	default:
 		last = tuner.Abandon(goal, trials, err.Error())
 	}
+	r.watched = r.watchedUsage()
 	r.finishMembers(ctx, last.Result)
 	if len(last.Result.Unsettled) > 0 {
 		last.Result.Why += c.howToGoOn(r, trials)

@@ -23,6 +23,8 @@ import (
 type Config struct {
 	// Kubectl names the cluster and the namespace; nil: as the kubeconfig does.
 	Kubectl *genericclioptions.ConfigFlags
+	// InNamespace, unless it is empty, replaces the namespace that Kubectl names.
+	InNamespace string
 	// DryRun lets the cluster check the first changes, and stops.
 	DryRun bool
 	// Live changes the object itself, not a copy.

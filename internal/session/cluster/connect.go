@@ -15,7 +15,11 @@ import (
 
 // Connect fails within ten seconds if the server does not answer.
 func (c Config) Connect(ctx context.Context) (*kubernetes.Client, error) {
-	return kubernetes.Connect(ctx, c.kubectl())
+	client, err := kubernetes.Connect(ctx, c.kubectl())
+	if err == nil {
+		client.Namespace = cmp.Or(c.InNamespace, client.Namespace)
+	}
+	return client, err
 }
 
 // connectTo refuses a -n that differs from the namespace that a file names.
@@ -32,7 +36,7 @@ func (c Config) Namespace() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return client.Namespace, nil
+	return cmp.Or(c.InNamespace, client.Namespace), nil
 }
 
 // Describe reads what a scenario file needs from an object, such as deploy/web.

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -47,7 +48,7 @@ func (i inspection) agree(ctx context.Context, text *planLines) error {
 		text.repeats(i.workload.File())
 	}
 	if i.execs() {
-		text.line("runs", "cat in the live Pods, to read their memory peak from the kernel; --exec=false turns that off")
+		text.line("runs", runsCat)
 	}
 	if i.DryRun { // which is for those who want to know all
 		i.Tell.Notice(text.short.String() + text.details.String())
@@ -64,14 +65,27 @@ func (i inspection) agree(ctx context.Context, text *planLines) error {
 }
 
 // planLines are a word each, and what it is about. The user has to read the short ones before agreeing.
-type planLines struct{ short, details strings.Builder }
+type planLines struct {
+	short, details strings.Builder
+	// byWord has the short lines. One without a word belongs to the last word.
+	byWord   map[string][]string
+	lastWord string
+}
 
 const planFormat = "  %-8s %s\n"
 
 const alsoRun = "timers, consumers and migrations inside the workload also run in the copy"
 
+const runsCat = "cat in the live Pods, to read their memory peak from the kernel; --exec=false turns that off"
+
 func (b *planLines) line(word, format string, args ...any) {
-	fmt.Fprintf(&b.short, planFormat, word, fmt.Sprintf(format, args...))
+	line := PlanLine(word, fmt.Sprintf(format, args...))
+	b.short.WriteString(line + "\n")
+	if b.byWord == nil {
+		b.byWord = map[string][]string{}
+	}
+	b.lastWord = cmp.Or(word, b.lastWord)
+	b.byWord[b.lastWord] = append(b.byWord[b.lastWord], line)
 }
 
 func (b *planLines) detail(word, format string, args ...any) {

@@ -66,7 +66,7 @@ func (c Config) allows(r risk) bool {
 // uncopyable says why a workload with such Pods may not be copied; nil if it may. It warns of what the user has allowed.
 func (r Request) uncopyable(t kube.Target, pod corev1.PodTemplateSpec, liveClaims ...string) error {
 	if why := kubernetes.Uncopied(pod); why != "" { // preflight reports the same
-		return fault.WithRemedy(fault.BadInput(fmt.Errorf("a copy of %s would not work: %s", t, why)),
+		return fault.WithRemedy(fault.BadInput(fault.Untestable(fmt.Errorf("a copy of %s would not work: %s", t, why))),
 			fault.Remedy{Flag: "--live", Text: "; --live tests the object itself"})
 	}
 	for _, risk := range []struct{ word, why string }{{allowVolumes, sharedVolumes(pod.Spec, liveClaims)}, {allowRegistry, registration(pod)}} {
@@ -138,5 +138,5 @@ func (r Request) refusal(plan kube.Plan) error {
 
 // refuse is the error for what the user may allow with word.
 func refuse(word, why string) error {
-	return fault.WithRemedy(fault.BadInput(errors.New(why)), fault.Allow("to test it anyway,", word))
+	return fault.WithRemedy(fault.BadInput(fault.Untestable(errors.New(why))), fault.Allow("to test it anyway,", word))
 }

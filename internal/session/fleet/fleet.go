@@ -1,7 +1,9 @@
-// Package fleet checks or tunes several workloads, one after the other: the most wasteful first, within one budget of time.
+// Package fleet checks or tunes several workloads, one after the other, within one budget of time.
 //
 //	members.go  which workloads there are, and which of them can be tested
 //	order.go    what a scan knows of them
+//	learn.go    the traffic of those without a scenario file
+//	plan.go     what the user agrees to, once
 //	fleet.go    the loop; one failure does not end it
 //	turn.go     the session of one workload, and its share of the time
 //	store.go    the folder of a fleet, from which a run resumes
@@ -9,7 +11,6 @@
 package fleet
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,28 +18,29 @@ import (
 	"strings"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
-	"github.com/plimsoll/plimsoll/internal/production/traffic"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/reports"
-	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/trial"
 )
 
-// Config says which workloads are tested. A Folder or a Selector is needed.
+// Config says which workloads are tested. A Folder, a Selector, WholeNamespace or AllNamespaces is needed.
 type Config struct {
 	// Folder has the scenario files, in it and below. Empty: those in the working directory itself.
 	Folder string
 	// Selector chooses workloads of the namespace by their labels. Empty: the workload of every file.
 	Selector string
+	// WholeNamespace chooses all workloads of the namespace. AllNamespaces chooses in all of them.
+	WholeNamespace, AllNamespaces bool
 	// MaxTime limits the whole run, but for restoring. 0: each workload has only its own budget.
 	MaxTime time.Duration
 	// Resume goes on with the newest run over the same workloads.
 	Resume bool
 }
+
+// selects is true if the cluster says which workloads there are, and not the files.
+func (c Config) selects() bool { return c.Selector != "" || c.WholeNamespace || c.AllNamespaces }
 
 // Result is the report of a fleet. Dir has it as JSON and HTML; it is empty after a dry run.
 type Result struct {
@@ -100,62 +102,6 @@ func (r *batch) all(ctx context.Context, ask session.Ask) (*Result, error) {
 // due is true if this call is to test workload i.
 func (r *batch) due(i int) bool { return r.members[i].testable() && !r.Report.Rows[i].Done }
 
-// confirm asks once. Nobody reads the plans of the single workloads then, so they run as with --yes: a warning stops that workload.
-func (r *batch) confirm(ctx context.Context, ask session.Ask) error {
-	var b strings.Builder
-	fmt.Fprintf(&b, "plimsoll will %s these workloads, one after the other", r.command)
-	if r.MaxTime > 0 {
-		b.WriteString(", within " + units.Time(r.MaxTime))
-	}
-	b.WriteString(":")
-	inCluster, how := false, "on a copy"
-	if r.each.Cluster.Live {
-		how = "LIVE: the workload itself is changed and loaded"
-	}
-	for i, m := range r.members {
-		switch row := r.Report.Rows[i]; {
-		case !r.due(i):
-			fmt.Fprintf(&b, "\n  %s: skipped (%s)", row.Workload(), strings.ReplaceAll(string(row.State), "_", " "))
-		case m.file.Job != nil:
-			inCluster = inCluster || m.inCluster()
-			fmt.Fprintf(&b, "\n  %s: %s, REPEATS its work up to %d times", row.Workload(), row.File, r.mostRuns(m))
-		case m.inCluster():
-			inCluster = true
-			fmt.Fprintf(&b, "\n  %s: %s, %s", row.Workload(), row.File, how)
-			b.WriteString(learnedRoutes(m.file.Traffic))
-		default:
-			fmt.Fprintf(&b, "\n  %s: %s", row.Workload(), row.File)
-		}
-	}
-	r.tell.Notice(b.String())
-	switch {
-	case !inCluster || r.each.Yes || r.each.Cluster.DryRun:
-		return nil
-	case ask == nil:
-		return session.ErrNobodyToAsk
-	}
-	return ask(ctx)
-}
-
-// learnedRoutes lists what a run has learned: the user may have answered no to its plan.
-func learnedRoutes(t scenarios.Traffic) (text string) {
-	if !t.Learned {
-		return ""
-	}
-	for _, line := range traffic.Listed(t.Hits) {
-		text += "\n    " + line
-	}
-	return text
-}
-
-// mostRuns is how often a Job may do its work.
-func (r *batch) mostRuns(m member) int {
-	if r.command == runlog.Check {
-		return 1 + m.file.Job.Runs + trial.JobRepeats
-	}
-	return cmp.Or(r.tune.MaxTrials, m.file.Tuning.MaxTrials)
-}
-
 // testAll returns what a caller must act on. The rows have all other errors.
 func (r *batch) testAll(ctx context.Context) error {
 	if r.began = time.Now(); r.MaxTime > 0 {
@@ -174,7 +120,9 @@ func (r *batch) testAll(ctx context.Context) error {
 		case fault.Restore:
 			all = append(all, fmt.Errorf("%s: %w", m.row.Workload(), err))
 		case fault.Input:
-			mistaken = append(mistaken, m.row.Workload())
+			if !m.row.Learned { // else the user has written nothing that could be wrong
+				mistaken = append(mistaken, m.row.Workload())
+			}
 		}
 		if err := r.save(); err != nil { // without its report, the run could not be resumed
 			return errors.Join(append(all, err)...)

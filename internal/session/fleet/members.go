@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"regexp"
@@ -18,6 +19,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -29,9 +31,13 @@ type member struct {
 	row  reports.FleetRow
 	file scenarios.File
 	text []byte
+	// plan has the lines of the plan for learned traffic.
+	plan []string
 	// mistake is what is wrong with its file.
 	mistake error
 }
+
+const notItsTurn = "its turn has not come"
 
 func (m member) testable() bool  { return m.row.State == reports.FleetWaiting }
 func (m member) inCluster() bool { return m.file.Workload.Kind == scenarios.Kubernetes }
@@ -62,24 +68,20 @@ func (r *batch) gather(ctx context.Context) (err error) {
 	if r.members, err = r.readFiles(); err != nil {
 		return fault.BadInput(err)
 	}
-	if len(r.members) == 0 && r.Selector == "" {
+	if len(r.members) == 0 && !r.selects() {
 		return fault.BadInput(fmt.Errorf("%s has no scenario file; \"plimsoll init\" writes one", r.Folder))
 	}
 	r.Report.Folder, r.Report.Selector = filepath.ToSlash(filepath.Clean(r.Folder)), r.Selector
 	server := ""
-	if r.Selector != "" || slices.ContainsFunc(r.members, member.inCluster) {
+	if r.selects() || slices.ContainsFunc(r.members, member.inCluster) {
 		client, err := r.each.Cluster.Connect(ctx)
 		if err != nil {
 			return err
 		}
 		server = client.Server
-		r.nameObjects(client.Namespace)
-		if r.Selector != "" {
-			if err := r.choose(ctx, client); err != nil {
-				return err
-			}
+		if err := r.gatherInCluster(ctx, client); err != nil {
+			return err
 		}
-		r.order(ctx, client)
 	}
 	for i := range r.members {
 		m := &r.members[i]
@@ -91,6 +93,32 @@ func (r *batch) gather(ctx context.Context) (err error) {
 		r.Report.Rows = append(r.Report.Rows, m.row)
 	}
 	return nil
+}
+
+func (r *batch) gatherInCluster(ctx context.Context, client *kubernetes.Client) error {
+	r.nameObjects(client.Namespace)
+	if r.selects() {
+		if err := r.choose(ctx, client); err != nil {
+			return err
+		}
+	}
+	if !r.selects() || r.command != runlog.Tune || r.each.Uncompared {
+		r.order(ctx, client)
+	} else if err := r.survey(ctx, client); err != nil {
+		return err
+	}
+	if !r.learns() {
+		return nil
+	}
+	return r.learnAll(ctx)
+}
+
+// namespace is where workloads are chosen; empty: everywhere.
+func (r *batch) namespace(client *kubernetes.Client) string {
+	if r.AllNamespaces {
+		return ""
+	}
+	return client.Namespace
 }
 
 // A folder may hold manifests and values too. A file that can't be read is a scenario file if its name or its keys say so.
@@ -131,7 +159,7 @@ func newMember(path string, file scenarios.File, text []byte, mistake error) mem
 	}
 	w := file.Workload
 	m.file, m.row.Kind, m.row.Name, m.row.Replicas, m.row.Prices = file, string(w.Kind), w.Name, w.Replicas, file.Tuning.Prices
-	m.row.State, m.row.Why = reports.FleetWaiting, "its turn has not come"
+	m.row.State, m.row.Why = reports.FleetWaiting, notItsTurn
 	switch assumed := file.Traffic.Assumed; {
 	case w.Kind == scenarios.External:
 		m.row.State, m.row.Why = reports.FleetNotTested, "its file names only a URL, whose limits can't be read; \"plimsoll load\" judges its response times"
@@ -165,14 +193,16 @@ func (r *batch) nameObjects(namespace string) {
 
 // choose makes the workloads that the selector matches the members. A file with a mistake stays: it may be that of any of them.
 func (r *batch) choose(ctx context.Context, client *kubernetes.Client) error {
-	r.Report.Namespace = client.Namespace
-	targets, err := kube.Select(ctx, client, client.Namespace, r.Selector)
+	r.Report.Namespace = cmp.Or(r.namespace(client), "*")
+	targets, err := kube.Select(ctx, client, r.namespace(client), r.Selector)
+	if errors.Is(err, kube.ErrRolloutsUnseen) && r.Selector == "" { // most who may not list them have none
+		err = nil
+	}
 	if err != nil {
 		return err
 	}
 	if len(targets) == 0 {
-		return fault.BadInput(fmt.Errorf("no workload in namespace %s has the labels %s; \"kubectl get deploy,sts,ds --show-labels%s\" shows theirs",
-			client.Namespace, r.Selector, client.Context.Flags(client.Namespace)))
+		return fault.BadInput(r.noneChosen(client))
 	}
 	var all []member
 	for _, t := range targets {
@@ -180,6 +210,9 @@ func (r *batch) choose(ctx context.Context, client *kubernetes.Client) error {
 			Prices: scenarios.DefaultPrices(), State: reports.FleetNotTested,
 			Why: fmt.Sprintf("no real traffic: it has no scenario file; \"plimsoll init %s%s -o %s\" writes one", t,
 				client.Context.Flags(t.Namespace), filepath.Join(r.Folder, t.Object+".plimsoll.yaml"))}}
+		if r.command == runlog.Tune && r.each.Yes && !r.each.Cluster.Live {
+			m.row.Why += ", and --learn learns its traffic"
+		}
 		if i := slices.IndexFunc(r.members, func(other member) bool { return other.id() == m.id() }); i >= 0 {
 			m = r.members[i]
 		}
@@ -187,4 +220,16 @@ func (r *batch) choose(ctx context.Context, client *kubernetes.Client) error {
 	}
 	r.members = append(all, slices.DeleteFunc(r.members, func(m member) bool { return m.mistake == nil || m.row.Namespace != "" })...)
 	return nil
+}
+
+func (r *batch) noneChosen(client *kubernetes.Client) error {
+	where, flags := "namespace "+client.Namespace, client.Context.Flags(client.Namespace)
+	if r.AllNamespaces {
+		where, flags = "any namespace", " -A"+client.Context.Flags("")
+	}
+	if r.Selector == "" {
+		return fmt.Errorf("no Deployment, StatefulSet, DaemonSet or Rollout is in %s", where)
+	}
+	return fmt.Errorf("no workload in %s has the labels %s; \"kubectl get deploy,sts,ds --show-labels%s\" shows theirs",
+		where, r.Selector, flags)
 }

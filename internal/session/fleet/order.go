@@ -1,6 +1,7 @@
 package fleet
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -8,8 +9,11 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/scan"
+	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/survey"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // scanTime limits the scans of all namespaces. Without them the order is worse, and nothing else.
@@ -34,6 +38,27 @@ func (r *batch) order(ctx context.Context, client *kubernetes.Client) {
 		workloads, r.Report.Unread = append(workloads, reading.Workloads...), append(r.Report.Unread, reading.Unread...)
 	}
 	sortByWaste(r.members, workloads)
+}
+
+// survey gives each member the values of production, and puts first those whose values a test may change.
+func (r *batch) survey(ctx context.Context, client *kubernetes.Client) error {
+	scope := survey.Scope{Namespace: r.namespace(client), Selector: r.Selector}
+	ranked, err := session.Survey(ctx, &r.each, scope, false, r.tell)
+	if err != nil {
+		return err
+	}
+	r.Report.Unread = append(r.Report.Unread, ranked.Reading.Unread...)
+	proposals := map[id]*trial.Proposal{}
+	for i, p := range ranked.Proposals {
+		proposals[objectID(p.Namespace, p.Kind, p.Name)] = &ranked.Proposals[i]
+	}
+	for i, m := range r.members {
+		r.members[i].row.Values = proposals[m.id()]
+	}
+	sortByWaste(r.members, ranked.Reading.Workloads)
+	urgency := func(m member) int { return cmp.Or(m.row.Values, &trial.Proposal{}).Urgency() }
+	slices.SortStableFunc(r.members, func(a, b member) int { return urgency(b) - urgency(a) })
+	return nil
 }
 
 // sortByWaste gives members the order of a scan, and what it found. Those of which no Pod runs come last.

@@ -1,65 +1,131 @@
 package fleet
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
+	"github.com/plimsoll/plimsoll/internal/apply"
+	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
-// Searches are the reports to apply. A fleet among named stands for its confirmed searches. Without names it takes the latest tune or
-// envelope in d, of one workload or of a fleet.
-func Searches(d reportdir.Dir, named []string, say func(string)) (all []string, err error) {
+// Results are what apply takes.
+type Results struct {
+	// Reports are the paths of single runs, and of the confirmed searches of fleets.
+	Reports []string
+	// Untested are the values of scans and fleets that rest on production alone, and differ from today's.
+	Untested []trial.Proposal
+	// InBulk: they come from a scan or from learned traffic, and so may be too many for a pull request each.
+	InBulk bool
+}
+
+// Searches reads what named stands for. Without names it takes the latest tune or envelope in d, of one workload or
+// of a fleet.
+func Searches(d reportdir.Dir, named []string, say func(string)) (all Results, err error) {
 	if len(named) == 0 {
 		search, _ := d.LatestLog(func(string) {}, reportdir.IsSearch) // a fleet may be all there is
 		path := later(d, search)
 		if path == "" {
 			if search, err = d.LatestLog(say, reportdir.IsSearch); err != nil {
-				return nil, err
+				return all, err
 			}
-			return []string{filepath.Join(filepath.Dir(search), reportdir.ReportName)}, nil
+			return Results{Reports: []string{filepath.Join(filepath.Dir(search), reportdir.ReportName)}}, nil
 		}
 		say("the latest tune is that of " + path)
 		named = []string{path}
 	}
 	for _, path := range named {
-		paths, isFleet, err := reportsOf(path)
-		if err != nil {
-			return nil, err
+		if err := all.add(path); err != nil {
+			return all, err
 		}
-		if !isFleet {
-			paths = []string{path}
-		}
-		all = append(all, paths...)
 	}
 	return all, nil
 }
 
-// reportsOf returns the report.json of each confirmed search of the fleet whose fleet.json, or folder, is path. ok is false if path is
-// something else.
-func reportsOf(path string) (paths []string, ok bool, err error) {
-	if info, err := os.Stat(path); err == nil && info.IsDir() {
-		path = filepath.Join(path, ReportName)
+// add takes a fleet or a scan by its file or its folder. Any other path is a report.
+func (all *Results) add(path string) error {
+	file := path
+	for _, name := range []string{ReportName, reportdir.ScanName} {
+		if _, err := os.Stat(filepath.Join(path, name)); err == nil {
+			file = filepath.Join(path, name)
+		}
 	}
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
-		return nil, false, nil
+	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
+		all.Reports = append(all.Reports, path)
+		return nil
 	}
-	f, err := read(path)
-	switch {
-	case errors.Is(err, reports.ErrNoFleet) && filepath.Base(path) != ReportName:
-		return nil, false, nil
-	case err != nil:
-		return nil, true, fault.BadInput(err)
+	text, unread := input.ReadText(file, nil, input.MaxReport)
+	f, noFleet := reports.ReadFleet(text)
+	proposals, noScan := reports.ReadScan(text)
+	switch name := filepath.Base(file); {
+	case noFleet == nil:
+		return all.addFleet(f, file)
+	case noScan == nil:
+		return all.addScan(proposals, file)
+	case name == ReportName || !errors.Is(noFleet, reports.ErrNoFleet):
+		return fault.BadInput(cmp.Or(unread, fmt.Errorf("%s: %w", file, noFleet)))
+	case name == reportdir.ScanName || !errors.Is(noScan, reports.ErrNoScan):
+		return fault.BadInput(cmp.Or(unread, fmt.Errorf("%s: %w", file, noScan)))
 	}
-	if paths = Confirmed(f, filepath.Dir(path)); len(paths) == 0 {
-		return nil, true, fmt.Errorf("%s has no workload in a cluster whose limits \"plimsoll tune\" confirmed, so nothing is applied", path)
+	all.Reports = append(all.Reports, path)
+	return nil
+}
+
+func (all *Results) addFleet(f reports.Fleet, path string) error {
+	confirmed, untested := Confirmed(f, filepath.Dir(path)), Untested(f)
+	if len(confirmed)+len(untested) == 0 {
+		return fmt.Errorf("%s has no workload in a cluster whose limits \"plimsoll tune\" confirmed, so nothing is applied", path)
 	}
-	return paths, true, nil
+	all.Reports, all.Untested = append(all.Reports, confirmed...), append(all.Untested, untested...)
+	all.InBulk = all.InBulk || IsLearned(f)
+	return nil
+}
+
+func (all *Results) addScan(proposals []trial.Proposal, path string) error {
+	proposals = slices.DeleteFunc(proposals, func(p trial.Proposal) bool { return len(p.Changed()) == 0 })
+	if len(proposals) == 0 {
+		return fmt.Errorf("%s proposes no new values, so nothing is applied", path)
+	}
+	all.Untested, all.InBulk = append(all.Untested, proposals...), true
+	return nil
+}
+
+// Allowed leaves out the untested values unless allow has their word, and says so. It fails if nothing else is left.
+func (all Results) Allowed(allow []string, say func(string)) (Results, error) {
+	if len(all.Untested) == 0 || slices.Contains(allow, apply.AllowUntested) {
+		return all, nil
+	}
+	what := "the values of " + units.Count(len(all.Untested), "workload")
+	if len(all.Reports) == 0 {
+		return all, apply.NotTested(what)
+	}
+	say(what + " are left out, because they are not tested; --allow untested takes them too")
+	all.Untested = nil
+	return all, nil
+}
+
+// IsLearned is true if the run has tried to learn the traffic of a workload.
+func IsLearned(f reports.Fleet) bool {
+	return slices.ContainsFunc(f.Rows, func(row reports.FleetRow) bool { return row.Learned })
+}
+
+// Untested are production's values for the workloads without confirmed ones, where they differ from today's.
+func Untested(f reports.Fleet) (all []trial.Proposal) {
+	for _, row := range f.Rows {
+		if p := row.Untested(); p != nil && len(p.Changed()) > 0 {
+			all = append(all, *p)
+		}
+	}
+	return all
 }
 
 // Confirmed are the reports of the searches that confirmed limits for a workload in a cluster. folder is that of f.

@@ -38,8 +38,7 @@ func (r *batch) turn(ctx context.Context, i int) error {
 		row.State, row.Why = reports.FleetNotTested, "dry run: it is in no cluster"
 		return nil
 	}
-	config := r.each
-	config.File, config.Yes = row.File, true
+	config := r.configOf(m)
 	if m.file.Job != nil {
 		config.SLOs = nil
 	} else {

@@ -1,0 +1,51 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+// Preview changes nothing. It returns the lines of the plan that differ between workloads, or why Open would fail.
+func Preview(ctx context.Context, request Request, file scenarios.File) ([]string, error) {
+	c, err := request.connect(ctx, &file)
+	if err != nil {
+		return nil, err
+	}
+	found, err := c.inspect(ctx, file)
+	if err != nil {
+		return nil, err
+	}
+	plan, err := found.plan(ctx)
+	if err != nil {
+		return nil, err
+	}
+	text := found.subject.planText(plan, found.estimate(plan), found.missing)
+	text.repeats(found.workload.File())
+	var lines []string
+	for _, word := range []string{"sends", "repeats", "expects", "patches", "takes", "missing", "WARNING"} {
+		lines = append(lines, text.byWord[word]...)
+	}
+	return lines, nil
+}
+
+// PlanLine is a word and what it is about, as a plan has them.
+func PlanLine(word, text string) string {
+	return strings.TrimSuffix(fmt.Sprintf(planFormat, word, text), "\n")
+}
+
+// SharedPlan has the lines that the plans of all copies have in common.
+func (c Config) SharedPlan() []string {
+	lines := []string{
+		PlanLine("creates", "a copy of one Pod that gets no live traffic, and Pods for the load; deleted at the end"),
+		PlanLine("shares", "the live databases, queues and mail server. What the requests do there is real"),
+		PlanLine("", alsoRun),
+		PlanLine("alerts", "may see the restarts, throttling and logs of the copy"),
+	}
+	if !c.NoExec {
+		lines = append(lines, PlanLine("runs", runsCat))
+	}
+	return lines
+}

@@ -1,0 +1,105 @@
+package fleet
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/production/traffic"
+	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/cluster"
+	"github.com/plimsoll/plimsoll/internal/store/runlog"
+	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// confirm asks once. Nobody reads the plans of the single workloads then, so they run as with --yes: a warning stops that workload.
+func (r *batch) confirm(ctx context.Context, ask session.Ask) error {
+	var b strings.Builder
+	fmt.Fprintf(&b, "plimsoll will %s these workloads, one after the other", r.command)
+	if r.MaxTime > 0 {
+		b.WriteString(", within " + units.Time(r.MaxTime))
+	}
+	b.WriteString(":")
+	inCluster, learned, how := false, false, "on a copy"
+	if r.each.Cluster.Live {
+		how = "LIVE: the workload itself is changed and loaded"
+	}
+	for i, m := range r.members {
+		switch row := r.Report.Rows[i]; {
+		case row.Learned && !m.testable():
+			fmt.Fprintf(&b, "\n  %s: left out: %s", row.Workload(), reports.Clean(row.Why))
+		case !r.due(i):
+			fmt.Fprintf(&b, "\n  %s: skipped (%s)", row.Workload(), strings.ReplaceAll(string(row.State), "_", " "))
+		case m.file.Job != nil:
+			inCluster = inCluster || m.inCluster()
+			fmt.Fprintf(&b, "\n  %s: %s, REPEATS its work up to %d times", row.Workload(), row.File, r.mostRuns(m))
+		case row.Learned:
+			inCluster, learned = true, true
+			fmt.Fprintf(&b, "\n  %s: %s", row.Workload(), row.File)
+			b.WriteString(indented(slices.Concat(whyTested(row), m.plan)))
+		case m.inCluster():
+			inCluster = true
+			fmt.Fprintf(&b, "\n  %s: %s, %s", row.Workload(), row.File, how)
+			b.WriteString(learnedRoutes(m.file.Traffic))
+		default:
+			fmt.Fprintf(&b, "\n  %s: %s", row.Workload(), row.File)
+		}
+	}
+	if learned {
+		b.WriteString("\nEach test:" + indented(r.each.Cluster.SharedPlan()))
+		fmt.Fprintf(&b, "\nThe learned traffic is in %s. Its paths and ids are real, and may name people.\n"+
+			"To change what is sent, answer no, edit those files, and run the same command again. "+
+			"To learn anew, delete them", r.learnedFolder())
+	}
+	r.tell.Notice(b.String())
+	switch {
+	case !inCluster || r.each.Yes || r.each.Cluster.DryRun:
+		return nil
+	case ask == nil:
+		return session.ErrNobodyToAsk
+	}
+	return ask(ctx)
+}
+
+func indented(lines []string) (text string) {
+	for _, line := range lines {
+		text += "\n  " + line
+	}
+	return text
+}
+
+// whyTested is what a test may change in the values that production gives.
+func whyTested(row reports.FleetRow) (lines []string) {
+	if row.Values == nil {
+		return nil
+	}
+	word := "because"
+	for _, reason := range row.Values.WorthATest {
+		lines, word = append(lines, cluster.PlanLine(word, reports.Clean(reason.Text))), ""
+	}
+	return lines
+}
+
+// learnedRoutes lists what a run has learned: the user may have answered no to its plan.
+func learnedRoutes(t scenarios.Traffic) (text string) {
+	if !t.Learned {
+		return ""
+	}
+	for _, line := range traffic.Listed(t.Hits) {
+		text += "\n    " + line
+	}
+	return text
+}
+
+// mostRuns is how often a Job may do its work.
+func (r *batch) mostRuns(m member) int {
+	if r.command == runlog.Check {
+		return 1 + m.file.Job.Runs + trial.JobRepeats
+	}
+	return cmp.Or(r.tune.MaxTrials, m.file.Tuning.MaxTrials)
+}

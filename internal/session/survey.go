@@ -1,0 +1,48 @@
+package session
+
+import (
+	"context"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/survey"
+	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
+)
+
+const (
+	// listTime limits reading the API server and the kubelets, and surveyTime the histories and the commands in Pods.
+	listTime, surveyTime = 2 * time.Minute, 20 * time.Minute
+)
+
+// Survey ranks the workloads of a scope, and proposes values for them from production alone. It changes nothing, and
+// runs cat in the live Pods only with exec. c keeps the Prometheus that was found, for the runs that follow.
+func Survey(ctx context.Context, c *Config, scope survey.Scope, exec bool, tell event.Listener) (ranking.Ranking, error) {
+	s := newSession(*c, nil, tell)
+	ranked, err := s.survey(ctx, scope, survey.Sources{Exec: exec})
+	c.Prometheus, c.foundPrometheus, c.noPrometheus = s.Prometheus, s.foundPrometheus, s.noPrometheus
+	return ranked, err
+}
+
+func (s *session) survey(ctx context.Context, scope survey.Scope, from survey.Sources) (ranking.Ranking, error) {
+	if err := s.Prometheus.Validate(); err != nil {
+		return ranking.Ranking{}, err
+	}
+	client, err := s.Cluster.Connect(ctx)
+	if err != nil {
+		return ranking.Ranking{}, err
+	}
+	listing, cancel := context.WithTimeout(ctx, listTime)
+	defer cancel()
+	read, err := survey.Read(listing, client, scope)
+	if err != nil {
+		return ranking.Ranking{}, err
+	}
+	s.findPrometheusOf(ctx, read.Oldest()...)
+	if s.Prometheus.URL == "" && s.noPrometheus != "" && s.noPrometheus != noneAmongServices {
+		read.Reading.Unread = append(read.Reading.Unread, "history: "+s.noPrometheus)
+	}
+	from.Metrics, from.Named = s.metrics(), !s.foundPrometheus
+	ctx, cancel = context.WithTimeout(ctx, surveyTime)
+	defer cancel()
+	return read.Propose(ctx, from)
+}

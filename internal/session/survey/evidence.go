@@ -1,0 +1,138 @@
+package survey
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/production"
+	"github.com/plimsoll/plimsoll/internal/production/live"
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
+	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// workload is one of a survey, with what was read for all.
+type workload struct {
+	*kube.Listed
+	from    Sources
+	scanned ranking.Workload
+	history production.History
+	// noHistory is why Prometheus has not answered for all workloads.
+	noHistory error
+}
+
+// catTime limits all commands in the Pods of one workload.
+const catTime = time.Minute
+
+// readEvidence holds every workload to the rules for one with a past: no test stands in for what is not known.
+func (w workload) readEvidence(ctx context.Context, goal trial.Goal, s autoscaling.Snapshot) *live.Evidence {
+	e := live.New(live.Workload{Goal: goal, Deployed: true, HasPast: true})
+	e.AddMetrics(slices.Concat(w.Known(ctx), w.workingSets()), nil)
+	for _, container := range w.JVMs() {
+		e.AddJVM(container)
+	}
+	for _, c := range w.scanned.Containers {
+		if c.Throttled != nil {
+			e.AddThrottling(c.Name, *c.Throttled)
+		}
+	}
+	if w.from.Exec {
+		w.readKernel(ctx, e)
+	}
+	w.addHistory(e)
+	for _, vpa := range s.VPAs {
+		e.AddVPA(VPAOf(vpa))
+	}
+	e.CompleteUsage()
+	if w.followsWatched(e) {
+		for _, use := range w.from.Watched {
+			use.Covers = w.Age()
+			e.AddRecordedUsage(use)
+		}
+	}
+	return e
+}
+
+// followsWatched is true for a workload that is too young to have a day of evidence.
+func (w workload) followsWatched(e *live.Evidence) bool {
+	return !e.KnowsUsage() && w.Age() < policy.EnoughPast
+}
+
+// workingSets are those of now. The CPU of one instant says too little to count.
+func (w workload) workingSets() (all []trial.LiveUse) {
+	for _, c := range w.scanned.Containers {
+		if c.UsedMemory != nil {
+			l := trial.Limit{Container: c.Name, Resource: trial.Memory}
+			use := trial.LiveUse{Limit: l, Kind: trial.LiveUsage, Amount: int64(*c.UsedMemory), Source: "a live Pod"}
+			all = append(all, use)
+		}
+	}
+	return all
+}
+
+// readKernel asks every container for a JVM's counters, because an image need not show that it has one.
+func (w workload) readKernel(ctx context.Context, e *live.Evidence) {
+	ctx, cancel := context.WithTimeout(ctx, catTime)
+	defer cancel()
+	e.AddKernel(w.LivePeaks(ctx, e.Goal))
+	for _, l := range e.Goal.Limits {
+		if l.Resource != trial.Memory || !e.ReadsKernel() {
+			continue
+		}
+		if heaps, err := w.LiveHeaps(ctx, l.Container); err == nil {
+			e.AddJVM(l.Container)
+			e.AddHeaps(heaps, nil)
+		}
+	}
+}
+
+func (w workload) addHistory(e *live.Evidence) {
+	e.AddHistory(w.history.Peaks, nil)
+	for _, use := range w.history.Usage {
+		if e.Goal.Derives(use.Limit) {
+			e.AddRecordedUsage(use)
+		}
+	}
+	for container, share := range w.history.Throttled {
+		e.AddThrottling(container, share)
+	}
+	for _, heap := range w.history.Heaps {
+		e.AddJVM(heap.Container)
+	}
+	e.AddHeaps(w.history.Heaps, nil)
+}
+
+// VPAOf is what a VPA recommends, before its own bounds.
+func VPAOf(vpa autoscaling.VPA) live.VPA {
+	seen := live.VPA{Name: vpa.Name, Targets: map[string]int64{}, CPUTargets: map[string]int64{}}
+	if !vpa.Created.IsZero() {
+		seen.Age = time.Since(vpa.Created)
+	}
+	for _, c := range vpa.Recommendations {
+		seen.Targets[c.Container] = int64(cmp.Or(c.Uncapped.Memory, c.Target.Memory))
+		seen.CPUTargets[c.Container] = int64(cmp.Or(c.Uncapped.CPU, c.Target.CPU))
+	}
+	return seen
+}
+
+// howToGetEvidence is the same for most workloads, so that a result can say it once.
+func (w workload) howToGetEvidence() string {
+	const none = "no day of its usage is known"
+	switch {
+	case w.from.Metrics.Prometheus.URL == "":
+		text := none + `. Name a Prometheus with --prometheus-url, or let the VPAs of "plimsoll scan -o vpa" watch for a day`
+		if !w.from.Exec {
+			text += `; for memory alone, "plimsoll scan --exec" reads the peaks of Pods that are a day old`
+		}
+		return text
+	case w.noHistory != nil && len(w.history.Peaks) == 0:
+		return "its history could not be read from Prometheus"
+	case len(w.history.Peaks) == 0:
+		return none + ": Prometheus has no series of its containers. Let it scrape the kubelets' cAdvisor for a day"
+	}
+	return none + ": Prometheus has recorded less. Scan again tomorrow"
+}

@@ -1,0 +1,176 @@
+// Package survey proposes requests and limits for live workloads from production's evidence alone. It only reads.
+//
+//	survey.go    what is read once for all workloads
+//	evidence.go  the readings of one workload
+//	proposal.go  its values, its autoscalers and its saving
+package survey
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/scan"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/production"
+	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// Scope chooses workloads.
+type Scope struct {
+	// Namespace is empty for all.
+	Namespace string
+	// Selector has labels of the workloads, and Only names one; both may be empty.
+	Selector string
+	Only     kube.Target
+}
+
+// Survey is what the API server says of the workloads in a scope.
+type Survey struct {
+	// Reading has all workloads of the namespaces, also those that the scope leaves out.
+	Reading   ranking.Reading
+	scope     Scope
+	workloads []*kube.Listed
+	around    snapshot.Around
+}
+
+// Read needs only the right to list Pods. Reading.Unread names what else is missing.
+func Read(ctx context.Context, c *kubernetes.Client, scope Scope) (*Survey, error) {
+	reading, pods, err := scan.Read(ctx, c, scope.Namespace)
+	if err != nil {
+		return nil, err
+	}
+	s := &Survey{Reading: reading, scope: scope}
+	s.Reading.At = time.Now().UTC()
+	if s.workloads, err = kube.List(ctx, c, scope.Namespace, scope.Selector, pods); err != nil {
+		s.unread("workloads, which get no values", err)
+	}
+	if scope.Only.Object != "" {
+		s.workloads = slices.DeleteFunc(s.workloads, func(w *kube.Listed) bool { return w.Original() != scope.Only })
+	}
+	s.around = snapshot.ReadAround(ctx, c, scope.Namespace)
+	return s, nil
+}
+
+func (s *Survey) unread(what string, err error) {
+	s.Reading.Unread = append(s.Reading.Unread, what+": "+strings.ReplaceAll(fault.Message(err), "\n", "; "))
+}
+
+// Oldest are a few workloads with running Pods. A Prometheus of this cluster should know one of them.
+func (s *Survey) Oldest() []production.Workload {
+	const few = 3
+	running := slices.DeleteFunc(slices.Clone(s.workloads), func(w *kube.Listed) bool { return len(w.Pods) == 0 })
+	slices.SortStableFunc(running, func(a, b *kube.Listed) int { return cmp.Compare(b.Age(), a.Age()) })
+	return lists.Map(running[:min(len(running), few)], inMetrics)
+}
+
+func inMetrics(w *kube.Listed) production.Workload {
+	t := w.Original()
+	return production.Workload{Namespace: t.Namespace, Kind: t.Name, Name: t.Object}
+}
+
+// Sources say where else the evidence comes from.
+type Sources struct {
+	// Metrics has no URL if there is no Prometheus. NoPrometheus may then say why.
+	Metrics      production.Metrics
+	NoPrometheus string
+	// Named: the user has named that Prometheus, so a mistake in its flags is an error.
+	Named bool
+	// Exec allows cat in the live Pods.
+	Exec bool
+	// File has the user's settings for Scope.Only; nil: the defaults.
+	File *scenarios.File
+	// Watched is what Scope.Only has used while a test was tried. Its requests follow that if it has no past.
+	Watched []trial.LiveUse
+}
+
+// workloadsAtOnce may run cat, or read their ConfigMaps.
+const workloadsAtOnce = 4
+
+// Propose ranks the workloads, and has a proposal for each in the scope. The one that saves most comes first.
+func (s *Survey) Propose(ctx context.Context, from Sources) (ranking.Ranking, error) {
+	histories, err := s.readHistories(ctx, from.Metrics)
+	if fault.KindOf(err) == fault.Input && from.Named {
+		return ranking.Ranking{}, err
+	}
+	if err != nil {
+		s.unread("history", err)
+	}
+	for _, u := range s.around.Unread {
+		if u.Kind != autoscaling.VPAs && len(s.workloads) > 0 { // the reading names those
+			s.unread("what new values may conflict with", errors.New(u.Why))
+		}
+	}
+	scanned := map[name]ranking.Workload{}
+	for _, w := range s.Reading.Workloads {
+		scanned[name{w.Namespace, w.Kind, w.Name}] = w
+	}
+	proposals := make([]trial.Proposal, len(s.workloads))
+	var group errgroup.Group
+	group.SetLimit(workloadsAtOnce)
+	for i, w := range s.workloads {
+		t := w.Original()
+		one := workload{Listed: w, from: from, history: histories[i], noHistory: err}
+		one.scanned = scanned[name{t.Namespace, t.Name, t.Object}]
+		group.Go(func() error {
+			proposals[i] = one.propose(ctx, s.around)
+			return nil
+		})
+	}
+	_ = group.Wait() // each proposal says what it lacks
+	ranked := ranking.Rank(s.Reading, scenarios.DefaultPrices())
+	ranked.Proposals = s.complete(proposals, ranked)
+	return ranked, ctx.Err()
+}
+
+type name struct{ namespace, kind, name string }
+
+func (s *Survey) readHistories(ctx context.Context, m production.Metrics) ([]production.History, error) {
+	if m.Prometheus.URL == "" {
+		return make([]production.History, len(s.workloads)), nil
+	}
+	scaled := lists.Map(s.workloads, func(w *kube.Listed) production.Scaled {
+		return production.Scaled{Workload: inMetrics(w), Pods: len(w.Pods)}
+	})
+	return m.Histories(ctx, scaled, s.Reading.At)
+}
+
+// complete adds the risks, and the workloads that have no template to propose values for.
+func (s *Survey) complete(proposals []trial.Proposal, ranked ranking.Ranking) []trial.Proposal {
+	listed := map[name]bool{}
+	for _, p := range proposals {
+		listed[name{p.Namespace, p.Kind, p.Name}] = true
+	}
+	if s.scope == (Scope{Namespace: s.scope.Namespace}) {
+		for _, w := range s.Reading.Workloads {
+			if !listed[name{w.Namespace, w.Kind, w.Name}] {
+				proposals = append(proposals, unlisted(w))
+			}
+		}
+	}
+	risks := map[name][]string{}
+	for _, row := range ranked.ByDanger {
+		texts := lists.Map(row.Dangers, func(d ranking.Danger) string { return d.Text })
+		risks[name{row.Namespace, row.Kind, row.Name}] = texts
+	}
+	for i := range proposals {
+		p := &proposals[i]
+		p.Made, p.Risks = s.Reading.At, risks[name{p.Namespace, p.Kind, p.Name}]
+	}
+	saving := func(p trial.Proposal) float64 { return *cmp.Or(p.Saving, new(math.Inf(-1))) }
+	slices.SortStableFunc(proposals, func(a, b trial.Proposal) int { return cmp.Compare(saving(b), saving(a)) })
+	return proposals
+}
