@@ -1,0 +1,4 @@
+#!/bin/sh
+set -eu
+test/oracle/services/quiet-install.sh mariadbd mariadb-server-core
+test/oracle/services/quiet-install.sh mariadb mariadb-client-core

@@ -1,0 +1,5 @@
+#!/bin/sh
+# With SQLite too, because services/redmine shares these packages and needs it.
+set -eu
+test/oracle/services/quiet-install.sh /usr/share/redmine/bin/rails redmine redmine-sqlite puma
+/usr/bin/ruby -e 'require "mysql2"' 2>/dev/null || test/need.sh ruby-mysql2 ruby-mysql2

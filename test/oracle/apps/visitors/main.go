@@ -1,0 +1,144 @@
+// Command visitors browses the applications of test/oracle/apps, or those that are named. visit.sh starts it.
+//
+// It prints each failed hit with its time, and keeps a file of the hits and failures of each application up to date.
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"log"
+	"maps"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"os/signal"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+)
+
+func main() {
+	length := flag.Duration("for", 2*time.Hour, "end after this time")
+	services := flag.String("services", "", "NAME=ADDRESS of each Service, with spaces between them")
+	file := flag.String("counts", "visitors.json", "file of the counts since the start, written each second")
+	flag.Parse()
+	names := flag.Args()
+	if len(names) == 0 {
+		names = slices.Sorted(maps.Keys(sites))
+	}
+	addresses := map[string]string{}
+	for service := range strings.FieldsSeq(*services) {
+		name, address, _ := strings.Cut(service, "=")
+		addresses[name] = address
+	}
+	for _, name := range names {
+		if sites[name].routes == nil || addresses[name] == "" {
+			log.Fatalf("%s is no application, or has no Service", name)
+		}
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	ctx, cancel := context.WithTimeout(ctx, *length)
+	defer cancel()
+
+	all := &counts{of: map[string]count{}}
+	var visitors sync.WaitGroup
+	for _, name := range names {
+		visitors.Go(func() { visit(ctx, name, addresses[name], all) })
+	}
+	for ctx.Err() == nil {
+		all.write(*file)
+		time.Sleep(time.Second)
+	}
+	visitors.Wait()
+	all.write(*file)
+	for _, name := range names {
+		fmt.Printf("%-10s %6d hits, %d failed\n", name, all.of[name].Hits, all.of[name].Failed)
+	}
+}
+
+// visit sends hits at random instants. As with people, a slow reply does not delay the next hit.
+func visit(ctx context.Context, name, address string, all *counts) {
+	client := &http.Client{
+		// A kept connection would stay with one Pod, whatever the Service has.
+		Transport: &http.Transport{DisableKeepAlives: true},
+		// A redirect is a failure: it leads to a log-in, an installer or another host.
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+		Timeout:       30 * time.Second,
+	}
+	s := sites[name]
+	var hits sync.WaitGroup
+	defer hits.Wait()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(time.Duration(rand.ExpFloat64() / s.rate * float64(time.Second))):
+		}
+		hits.Go(func() {
+			path := s.path()
+			err := s.get(client, "http://"+address+path, cmp.Or(s.host, name))
+			if err != nil {
+				log.Printf("%s %s: %v", name, path, err)
+			}
+			all.add(name, err != nil)
+		})
+	}
+}
+
+func (s site) get(client *http.Client, url, host string) error {
+	hit, err := http.NewRequest(http.MethodGet, url, nil)
+	if err != nil {
+		return err
+	}
+	hit.Host, hit.URL.User = host, s.login
+	hit.Header.Set("User-Agent", "Mozilla/5.0 (X11; Linux x86_64; rv:128.0) Gecko/20100101 Firefox/128.0")
+	reply, err := client.Do(hit)
+	if err != nil {
+		return err
+	}
+	defer reply.Body.Close()
+	if reply.StatusCode != http.StatusOK {
+		return errors.New(reply.Status)
+	}
+	_, err = io.Copy(io.Discard, reply.Body)
+	return err
+}
+
+type count struct {
+	Hits   int `json:"hits"`
+	Failed int `json:"failed"`
+}
+
+type counts struct {
+	sync.Mutex
+	of map[string]count
+}
+
+func (c *counts) add(name string, failed bool) {
+	c.Lock()
+	defer c.Unlock()
+	n := c.of[name]
+	n.Hits++
+	if failed {
+		n.Failed++
+	}
+	c.of[name] = n
+}
+
+// write replaces the file at once, so that nobody reads half of it.
+func (c *counts) write(file string) {
+	c.Lock()
+	defer c.Unlock()
+	text, err := json.Marshal(c.of)
+	if err := errors.Join(err, os.WriteFile(file+".new", text, 0o644), os.Rename(file+".new", file)); err != nil {
+		log.Fatal(err)
+	}
+}

@@ -1,0 +1,3 @@
+#!/bin/sh
+set -eu
+kubectl -n apps exec -i deploy/wordpress -- php <test/oracle/apps/wordpress/seed.php
