@@ -180,7 +180,7 @@ evidence: build ## a full heap keeps its size, one with garbage shrinks, and pag
 	$(GO) test -count=1 -v -timeout 3h -parallel 3 -run TestEvidence ./test/oracle/pods \
 	  -args -state='$(CURDIR)/.cache/oracle/evidence' -evidence -days='$(DAYS)'
 
-whole-cluster: build ## scan sizes 150 recorded workloads beside KRR's queries, then 1,500; TRACES=FOLDER [SKIP_DAYS=15]. 15 minutes
+whole-cluster: build ## scan sizes 150 recorded workloads beside KRR's queries, then 1,500; TRACES=FOLDER [SKIP_DAYS=14]. 15 minutes
 	@$(MAKE) cluster-needs
 	@test/need.sh prometheus prometheus && test/oracle/services/quiet-install.sh victoria-metrics victoria-metrics
 	PLIMSOLL_BIN='$(CURDIR)/bin/plimsoll' $(GO) test -count=1 -v -timeout 2h -run 'BesideKRR|TenTimes' ./test/scan \

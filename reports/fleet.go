@@ -106,13 +106,15 @@ func (r FleetRow) Untested() *trial.Proposal {
 	return nil
 }
 
-// setValues keeps production's values unless the run has better ones.
+// setValues keeps production's values unless the run has better ones, or contradicts them.
 func (r *FleetRow) setValues(run Run) {
 	switch result, _ := run.ended(); {
 	case result.Verified && r.Namespace != "" && run.Origin != nil:
 		r.Values = new(ProposalOf(run, r.proposal()))
 	case result.Untested != nil && (result.Untested.Missing == "" || r.Values == nil):
 		r.Values = result.Untested
+	case r.Values != nil:
+		r.Values = new(r.Values.After(run.Trials))
 	}
 }
 

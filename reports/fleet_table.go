@@ -210,7 +210,7 @@ func FleetText(w io.Writer, f Fleet, style Style) error {
 // FleetMarkdown writes a fleet for an issue, or the summary of a pipeline.
 func FleetMarkdown(w io.Writer, f Fleet) error { return write(w, fleetDocument(f).Markdown()) }
 
-// FleetHTML writes a page that needs no network. Its links lead to the report of each workload, from the fleet's folder.
+// FleetHTML writes a page that needs no network. Its links lead from the fleet's folder to each workload's report.
 func FleetHTML(w io.Writer, f Fleet) error {
 	title, subtitle := "Fleet "+f.Command, f.Started.UTC().Format(dateFormat)+" · "+fleetTime(f)
 	d := fleetDocument(f)

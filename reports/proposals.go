@@ -250,10 +250,21 @@ func ProposalsPullRequest(w io.Writer, all []Proposal) error {
 	t := document.Table{Head: slices.Concat([]string{"Workload"}, valueColumns(), []string{"Rests on", "Saves"})}
 	t.Amounts, t.Words = true, []int{5}
 	for _, p := range all {
-		t.Add(slices.Concat([]string{proposalName(p)}, valueCells(p), []string{proposalBasis(p), savingText(p)})...)
+		name := proposalName(p)
+		if containers := containersOf(p); len(containers) > 1 {
+			name += Clean(" (" + strings.Join(containers, ", ") + ")")
+		}
+		t.Add(slices.Concat([]string{name}, valueCells(p), []string{proposalBasis(p), savingText(p)})...)
+		for _, c := range p.Autoscalers {
+			d.Facts = append(d.Facts, "In "+Clean(p.Namespace)+", "+ChangeText(c)+".")
+		}
 	}
 	d.Tables = []document.Table{t}
 	return write(w, d.Markdown())
+}
+
+func containersOf(p trial.Proposal) []string {
+	return lists.Map(p.Today(), func(c trial.ContainerSettings) string { return c.Container })
 }
 
 func valueColumns() []string {

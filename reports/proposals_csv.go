@@ -31,7 +31,7 @@ func proposalsCSV(w io.Writer, all []trial.Proposal) error {
 		"injected_containers", "missing"}
 	rows := [][]string{append(head, ofWorkload...)}
 	for _, p := range all {
-		containers := lists.Map(p.Today(), func(c trial.ContainerSettings) string { return c.Container })
+		containers := containersOf(p)
 		if len(containers) == 0 {
 			containers = []string{""}
 		}

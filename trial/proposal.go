@@ -1,6 +1,7 @@
 package trial
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -44,11 +45,14 @@ type Proposal struct {
 	Currency string   `json:"currency"`
 	// Injected are containers of its Pods that its manifest lacks, such as a mesh's proxy. They get no values.
 	Injected []string `json:"injected_containers,omitempty"`
+	// InjectedRequests are theirs together, which an HPA counts too.
+	InjectedRequests scenarios.Resources `json:"injected_requests,omitzero"`
 	// Risks are those that it runs today, such as OOM kills.
 	Risks []string `json:"risks,omitempty"`
 	// WorthATest says why a load test could change these values.
 	WorthATest []TestReason `json:"worth_a_test,omitempty"`
-	// Usage is that of the busiest live Pod, which the requests and the targets of autoscalers follow.
+	// Usage is that of the busiest live Pod, which the requests and the targets of autoscalers follow. It
+	// includes the injected containers.
 	Usage   []LiveUse      `json:"usage,omitempty"`
 	History []UsageHistory `json:"history,omitempty"`
 }
@@ -163,6 +167,31 @@ func (p Proposal) Urgency() int {
 		return 2
 	}
 	return min(len(p.WorthATest), 1)
+}
+
+// After takes the values back if one of the trials needed more memory than a lowered limit gives.
+func (p Proposal) After(trials []Trial) Proposal {
+	for _, v := range p.Values {
+		lowered := v.Resource == Memory && v.Setting == LimitSetting && v.New > 0 && (v.New < v.Now || v.Now == 0)
+		needsMore := func(t Trial) bool { return t.needsMoreThan(v.Limit, v.New) }
+		if t, found := lists.Find(trials, needsMore); found && lowered {
+			p.Values, p.Autoscalers, p.Conflicts, p.Saving = UnchangedValues(p.Today(), ""), nil, nil, nil
+			p.Missing = fmt.Sprintf("production suggests a memory limit of %s for %s, but trial %d needed more",
+				Memory.Text(v.New), v.Container, t.Number)
+			return p
+		}
+	}
+	return p
+}
+
+func (t Trial) needsMoreThan(l Limit, bytes int64) bool {
+	killed := slices.ContainsFunc(t.Observation.Kills, func(k Kill) bool {
+		return k.Kind == OOMKill && k.Container == l.Container
+	})
+	return killed && t.Step.Settings.Limit(l) >= bytes ||
+		slices.ContainsFunc(t.Observation.Containers, func(c ContainerUse) bool {
+			return c.Container == l.Container && c.WorkingSet != nil && int64(*c.WorkingSet) > bytes
+		})
 }
 
 // UnchangedValues are those of settings that stay as they are.

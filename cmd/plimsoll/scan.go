@@ -59,7 +59,8 @@ metrics-server, throttling from the kubelets. If a permission is missing, scan s
 	f.Lookup("prometheus-url").Usage = "`address` of Prometheus, or svc/NAME.NAMESPACE:PORT" + foundPrometheusHelp
 	f.BoolVar(&o.Exec, "exec", false, "run cat in the live Pods, to read their memory peak from the kernel")
 	f.BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "look in all namespaces")
-	f.StringVarP(&o.Output, "output", "o", "table", "`format`: "+strings.Join(slices.Sorted(maps.Keys(a.scanFormats())), ", "))
+	formats := strings.Join(slices.Sorted(maps.Keys(a.scanFormats())), ", ")
+	f.StringVarP(&o.Output, "output", "o", "table", "`format`: "+formats)
 	return c
 }
 

@@ -14,12 +14,27 @@ func FromProposal(p trial.Proposal) *Measured {
 	for _, use := range p.Usage {
 		m.live[use.Limit] = float64(use.Amount)
 	}
+	m.injected, m.injectedRequests = p.Injected, p.InjectedRequests
 	for _, v := range p.Values {
 		if v.Setting == trial.RequestSetting && v.RestsOn == trial.OnToday {
 			m.kept = append(m.kept, v.Limit)
 		}
 	}
 	return m
+}
+
+// ofInjected is what the injected containers that a metric counts request and use. known is false if the usage of one
+// is not.
+func (m *Measured) ofInjected(by Metric) (request int64, used float64, known bool) {
+	if m == nil || by.Type != ResourceMetric {
+		return 0, 0, true
+	}
+	known = true
+	for _, container := range m.injected {
+		own := m.live[trial.Limit{Container: container, Resource: by.Resource}]
+		used, known = used+own, known && own > 0
+	}
+	return requestOf(m.injectedRequests, by.Resource), used, known
 }
 
 // liveUsage is what one live Pod uses, as the policy knew it when it set the requests.
@@ -92,10 +107,14 @@ func (m *Measured) inProduction(by Metric) float64 {
 // The live Pods show that they carry this usage. Nothing shows that for more, so the HPA never acts later than today.
 // If the test may not lower a request, it may not make the HPA act earlier either.
 func (v view) targetForProduction(h HPA, m Metric) int64 {
-	used := v.measured.inProduction(m)
-	switch today := v.before.point(m); {
+	injectedRequest, injectedUse, known := v.measured.ofInjected(m)
+	used, today := v.measured.inProduction(m)+injectedUse, v.before.point(m)
+	if today > 0 && m.Target == Utilization {
+		today += float64(m.Utilization) / 100 * float64(injectedRequest)
+	}
+	switch {
 	case today == 0:
-	case v.measured.keeps(m):
+	case v.measured.keeps(m) || !known:
 		used = today
 	default:
 		used = min(used, today)
@@ -107,7 +126,7 @@ func (v view) targetForProduction(h HPA, m Metric) int64 {
 		if request == 0 {
 			return 0
 		}
-		least = int64(math.Ceil(100*used/float64(request) - 1e-9))
+		least = int64(math.Ceil(100*used/float64(request+injectedRequest) - 1e-9))
 		most = int64(reachableTarget(float64(limit)/float64(request), h.tolerance()))
 	}
 	if limit > 0 {

@@ -46,6 +46,9 @@ type Measured struct {
 	searched []trial.Limit
 	// kept are the requests that stay for lack of evidence.
 	kept []trial.Limit
+	// injected containers are in the live Pods, and not in Settings. Only a proposal knows them.
+	injected         []string
+	injectedRequests scenarios.Resources
 	// Rise is the steepest planned rise, over all replicas.
 	Rise  float64 `json:"rise_hits_per_second_per_second"`
 	Loads Loads   `json:"loads"`

@@ -3,6 +3,7 @@ package production
 import (
 	"context"
 	"fmt"
+	"maps"
 	"math"
 	"regexp"
 	"slices"
@@ -43,11 +44,13 @@ const (
 	batchPods = 100
 	// batchNames keeps the address of a query below the 8 KiB that proxies allow.
 	batchNames    = 950
-	batchesAtOnce = 2
+	batchesAtOnce = 4
 
 	// A CPU request covers the busiest Pod in usualShare of all steps of cpuStep. For the rest, a Pod may exceed it.
 	usualShare, cpuStep = 0.95, 5 * time.Minute
 	chartStep           = 3 * time.Hour
+	// One hour in five shows the share of throttled periods, and comes round to every hour of the day.
+	throttlingStep = 5 * time.Hour
 )
 
 // Histories has one for each workload, in their order. It asks for many workloads in one query, and lets the server
@@ -98,16 +101,18 @@ func batchesOf(all []Scaled) (batches []*batch) {
 	return batches
 }
 
-// patterns match the namespaces and the Pods. The first group of pods is the prefix.
-func (b *batch) patterns() (namespaces, pods string) {
+// podsOf are the matchers for the Pods of these members. The first group of pattern is their prefix.
+func (b *batch) podsOf(names []podPrefix) (matchers, pattern string) {
 	var inNamespaces, prefixes []string
-	for name := range b.members {
+	for _, name := range names {
 		inNamespaces = lists.AppendNew(inNamespaces, regexp.QuoteMeta(name.namespace))
 		prefixes = lists.AppendNew(prefixes, regexp.QuoteMeta(name.prefix))
 	}
 	slices.Sort(inNamespaces)
 	slices.Sort(prefixes)
-	return strings.Join(inNamespaces, "|"), "(" + strings.Join(prefixes, "|") + ")" + b.suffix
+	pattern = "(" + strings.Join(prefixes, "|") + ")" + b.suffix
+	matchers = prometheus.Matches("namespace", strings.Join(inNamespaces, "|")) + "," + prometheus.Matches("pod", pattern)
+	return matchers, pattern
 }
 
 // batchReader fills the histories of a batch. After an error it asks no more.
@@ -121,8 +126,7 @@ type batchReader struct {
 
 // read returns nothing with an error: a history without its kills would mislead.
 func (b *batch) read(ctx context.Context, m Metrics, now time.Time) (map[podPrefix]*History, error) {
-	namespaces, podPattern := b.patterns()
-	pods := prometheus.Matches("namespace", namespaces) + "," + prometheus.Matches("pod", podPattern)
+	pods, podPattern := b.podsOf(slices.Collect(maps.Keys(b.members)))
 	containers := pods + onlyContainers
 	r := batchReader{podPattern: podPattern, now: now, read: map[podPrefix]*History{}}
 	r.history = m.Prometheus.HistoryInPieces((lookBack + time.Hour) / time.Duration(1+(b.pods-1)/batchPods))
@@ -131,7 +135,14 @@ func (b *batch) read(ctx context.Context, m Metrics, now time.Time) (map[podPref
 	}
 	r.err = m.Prometheus.OneCluster(ctx, "container_memory_working_set_bytes{"+containers+"}",
 		prometheus.Instant(now), prometheus.PlaceLabels())
-	r.readMemory(ctx, containers)
+	for _, q := range memoryQueries() {
+		if q.kind != trial.LiveKilled {
+			r.readMemory(ctx, q, containers)
+		} else if names := r.killed(ctx, containers); len(names) > 0 {
+			killedPods, _ := b.podsOf(names)
+			r.readMemory(ctx, q, killedPods+onlyContainers)
+		}
+	}
 	r.readCPU(ctx, containers)
 	r.readHeaps(ctx, pods)
 	if r.err != nil {
@@ -152,27 +163,39 @@ func (r *batchReader) each(ctx context.Context, query string, step time.Duration
 	var all []prometheus.Series
 	all, r.err = r.history(ctx, query, prometheus.Span{From: r.now.Add(-lookBack), To: r.now, Step: step})
 	for _, s := range all {
-		if h := r.read[podPrefix{s.Labels["namespace"], s.Labels["pod_prefix"]}]; h != nil {
+		if h := r.read[prefixOf(s)]; h != nil {
 			take(h, s)
 		}
 	}
 }
 
-func (r *batchReader) readMemory(ctx context.Context, containers string) {
-	for _, q := range memoryQueries() {
-		r.each(ctx, fmt.Sprintf(q.query, containers), time.Hour, func(h *History, s prometheus.Series) {
-			most := mostOfHours(s)
-			if most.Amount == 0 {
-				return
-			}
-			most.Kind = q.kind
-			h.Peaks = append(h.Peaks, most)
-			if q.kind == trial.LiveSampled {
-				h.addUsage(most, "the peak")
-				h.Charts = append(h.Charts, r.chart(most.Limit, s, time.Hour))
-			}
-		})
-	}
+// killed are the members that were ever OOM-killed. Few have such a series, so this spares the server the limits and
+// the restarts of all others.
+func (r *batchReader) killed(ctx context.Context, containers string) (names []podPrefix) {
+	const query = `max_over_time(kube_pod_container_status_last_terminated_reason{%s,reason="OOMKilled"}[1h]) > 0`
+	r.each(ctx, fmt.Sprintf(query, containers), time.Hour, func(_ *History, s prometheus.Series) {
+		names = append(names, prefixOf(s))
+	})
+	return names
+}
+
+func prefixOf(s prometheus.Series) podPrefix {
+	return podPrefix{s.Labels["namespace"], s.Labels["pod_prefix"]}
+}
+
+func (r *batchReader) readMemory(ctx context.Context, q memoryQuery, containers string) {
+	r.each(ctx, fmt.Sprintf(q.query, containers), time.Hour, func(h *History, s prometheus.Series) {
+		most := mostOfHours(s)
+		if most.Amount == 0 {
+			return
+		}
+		most.Kind = q.kind
+		h.Peaks = append(h.Peaks, most)
+		if q.kind == trial.LiveSampled {
+			h.addUsage(most, "the peak")
+			h.Charts = append(h.Charts, r.chart(most.Limit, s, time.Hour))
+		}
+	})
 }
 
 func (r *batchReader) readCPU(ctx context.Context, containers string) {
@@ -187,7 +210,7 @@ func (r *batchReader) readCPU(ctx context.Context, containers string) {
 	})
 	const throttled = "rate(container_cpu_cfs_throttled_periods_total{%[1]s}[1h])" +
 		" / rate(container_cpu_cfs_periods_total{%[1]s}[1h])"
-	r.each(ctx, fmt.Sprintf(throttled, containers), time.Hour, func(h *History, s prometheus.Series) {
+	r.each(ctx, fmt.Sprintf(throttled, containers), throttlingStep, func(h *History, s prometheus.Series) {
 		h.Throttled[s.Labels["container"]] = mean(s.Values)
 	})
 }

@@ -2,8 +2,10 @@ package production
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"net/url"
+	"slices"
 	"testing"
 	"time"
 )
@@ -19,9 +21,9 @@ func TestFewQueriesOfBoundedSizeCoverAllWorkloads(t *testing.T) {
 	}
 	batches, covered := batchesOf(all), 0
 	for _, b := range batches {
-		namespaces, pods := b.patterns()
-		longest := url.QueryEscape(heapQuery(namespaces+pods, "used", withoutEden) + pods)
-		if len(longest) > 7000 || b.pods > batchPods && len(b.members) > 1 {
+		pods, pattern := b.podsOf(slices.Collect(maps.Keys(b.members)))
+		longest := url.QueryEscape(heapQuery(pods, "used", withoutEden) + pattern)
+		if len(longest) > 7500 || b.pods > batchPods && len(b.members) > 1 {
 			t.Errorf("a query of %d bytes for %d Pods", len(longest), b.pods)
 		}
 		covered += len(b.members)

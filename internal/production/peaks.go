@@ -37,8 +37,9 @@ func memoryQueries() []memoryQuery {
 	}
 }
 
-// Peaks are the most memory that each container had in the last two weeks, and the limits at which it was OOM-killed. Unlike Usage they
-// need no metric of requests, and keep the minutes around restarts, in which the peak that matters most lies.
+// Peaks are the most memory that each container had in the last two weeks, and the limits at which it was OOM-killed.
+// Unlike Usage they need no metric of requests, and keep the minutes around restarts, in which the peak that matters
+// most lies.
 func (m Metrics) Peaks(ctx context.Context, w Workload, now time.Time) (all []trial.LiveUse, err error) {
 	for _, q := range memoryQueries() {
 		found, err := m.mostByContainer(ctx, fmt.Sprintf(q.query, w.containers()), now)

@@ -23,7 +23,7 @@ type Prepared struct {
 // Prepare learns the traffic of c.Object into c.File, unless that file exists. It changes nothing in the cluster, and
 // asks nothing. The error says why an unattended search would not begin.
 func Prepare(ctx context.Context, c Config) (Prepared, error) {
-	c.Yes, c.Learn, c.Cluster.Setup = true, true, false
+	c.Yes, c.Learn = true, true
 	s := newSession(c, nil, func(event.Event) error { return nil })
 	if _, err := os.Stat(c.File); err != nil { // the logs of a workload that is refused are not read
 		if err := s.previewGuess(ctx); err != nil {

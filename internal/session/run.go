@@ -104,6 +104,7 @@ func (s *session) openAndRun(ctx context.Context, subject subject, c command) (*
 	if err != nil {
 		return nil, err
 	}
+	s.agreed = true
 	return s.runOn(ctx, bed, subject, c)
 }
 

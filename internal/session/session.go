@@ -106,7 +106,7 @@ type session struct {
 	learned *learned
 	// shown are the files of learned traffic, as the plan describes them.
 	shown fileSnapshot
-	// agreed and declined are the user's answers to the plan, or to an earlier question.
+	// agreed: the user has agreed to the plan. declined: the user has ended the run at a question.
 	agreed, declined bool
 	// watched is what the live Pods have used during the last search.
 	watched []trial.LiveUse
@@ -126,7 +126,7 @@ func (s *session) filtered(listen event.Listener) event.Listener {
 }
 
 func (s *session) confirm(ctx context.Context) (err error) {
-	defer func() { s.agreed, s.declined = err == nil, err != nil }()
+	defer func() { s.declined = err != nil }()
 	switch {
 	case s.Yes:
 		return nil

@@ -16,7 +16,8 @@ const (
 
 // Survey ranks the workloads of a scope, and proposes values for them from production alone. It changes nothing, and
 // runs cat in the live Pods only with exec. c keeps the Prometheus that was found, for the runs that follow.
-func Survey(ctx context.Context, c *Config, scope survey.Scope, exec bool, tell event.Listener) (ranking.Ranking, error) {
+func Survey(ctx context.Context, c *Config, scope survey.Scope, exec bool, tell event.Listener,
+) (ranking.Ranking, error) {
 	s := newSession(*c, nil, tell)
 	ranked, err := s.survey(ctx, scope, survey.Sources{Exec: exec})
 	c.Prometheus, c.foundPrometheus, c.noPrometheus = s.Prometheus, s.foundPrometheus, s.noPrometheus

@@ -31,7 +31,7 @@ func (s *session) withProductionsValues(ctx context.Context, file *scenarios.Fil
 	case !found:
 		return result, err
 	case result != nil:
-		return result, errors.Join(err, addUntested(result, proposal))
+		return result, errors.Join(err, addUntested(result, proposal.After(result.Report.Trials)))
 	case proposal.Missing != "":
 		return nil, fmt.Errorf("%w\nProduction gives no values either: %s", err, proposal.Missing)
 	}

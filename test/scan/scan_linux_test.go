@@ -112,7 +112,8 @@ func checkValues(s site) {
 	}
 	table := s.plimsoll(0, "scan", "-n", "shop", "--prometheus-url", s.metrics).printed
 	s.expect(table, "1000m 110m at the p95 of 3 days, a Pod used 100m, plus 5%",
-		"HPA CPU target in % 60 91", // 100m of 110m
+		// Nothing shows what its proxy uses, so the HPA keeps its point: 60% of 1000m and 100m is 315% of 210m.
+		"HPA CPU target in % 60 315",
 		"without values: istio-proxy", "No values for shop deployment/young", "Next: plimsoll tune -n shop")
 }
 
@@ -159,7 +160,7 @@ func (s site) checkBranch(applied ran) {
 	s.expect(applied.out, "New requests and limits for 5 workloads", "In total, the new CPU and memory requests save",
 		"Left as they were - `Deployment slow of namespace shop")
 	s.expect(s.git("rev-list --count main..new"), "5")
-	s.expect(s.git("diff main new"), "+ averageUtilization: 91", "+ memory: 600Mi", `+ cpu: "110m"`)
+	s.expect(s.git("diff main new"), "+ averageUtilization: 315", "+ memory: 600Mi", `+ cpu: "110m"`)
 	s.git("diff --exit-code HEAD")
 }
 

@@ -42,6 +42,7 @@ func readTraces(t *testing.T, folder string, count int) (all []recorded) {
 	if len(machines) == 0 {
 		t.Fatalf("%s has no trace of 15 days in 1.csv and the following files", folder)
 	}
+	t.Logf("%d workloads follow %d machines", count, len(machines))
 	for i := range count {
 		w := machines[i%len(machines)]
 		w.namespace, w.name, w.replicas = fmt.Sprint("team-", i*20/150), fmt.Sprint("service-", i), 1

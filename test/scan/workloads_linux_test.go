@@ -92,7 +92,9 @@ func (w workload) create(ctx context.Context, c clients.Interface) error {
 			{APIVersion: "apps/v1", Kind: "ReplicaSet", Name: w.name + "-" + hash, UID: d.UID, Controller: new(true)},
 		}
 		if w.injected != "" {
-			pod.Spec.Containers = append(pod.Spec.Containers, core.Container{Name: w.injected, Image: "mesh/proxy:1"})
+			proxy := core.Container{Name: w.injected, Image: "mesh/proxy:1"}
+			proxy.Resources.Requests = amounts(100, 0)
+			pod.Spec.Containers = append(pod.Spec.Containers, proxy)
 		}
 		if pod, err = c.CoreV1().Pods(w.namespace).Create(ctx, pod, meta.CreateOptions{}); err != nil {
 			return err

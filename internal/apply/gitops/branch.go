@@ -44,7 +44,9 @@ func (b *branch) add(ctx context.Context, r change) error {
 	case err != nil || len(e.Files) == 0:
 		return err
 	case withinNoise(e.Values, b.Noise):
-		b.Say(fmt.Sprintf("No commit: each value changes by less than %g%%, which is within the noise.", b.Noise))
+		why := fmt.Sprintf("%s gets no commit: each value changes by less than %g%%, which is noise", r, b.Noise)
+		b.Say(why)
+		b.left = append(b.left, why)
 		return nil
 	}
 	if err := b.commitEdit(ctx, r, e); err != nil {

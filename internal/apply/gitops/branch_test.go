@@ -78,10 +78,13 @@ func TestABranchOfTheCheckoutKeepsTheUsersWork(t *testing.T) {
 		t.Errorf("a second call leaves %s commits", count)
 	}
 
-	for _, line := range []string{"checkout -qf sizes", "commit -qm mine --allow-empty", "checkout -q main"} {
+	for _, line := range []string{"checkout -qf sizes", "commit -qm mine --allow-empty", "checkout -q main",
+		"branch production main~1"} {
 		c.git(line)
 	}
-	for name, want := range map[string]string{"sizes": "commits of others", "main": "a new branch", "a..b": "no name"} {
+	for name, want := range map[string]string{
+		"sizes": "commits of others", "production": "commits of others", "main": "a new branch", "a..b": "no name",
+	} {
 		c.OneBranch = name
 		err := Apply(t.Context(), c.Config, nil, proposalOf("api", 400))
 		if err == nil || !strings.Contains(err.Error(), want) {
@@ -95,6 +98,16 @@ func TestUntestedValuesNeedTheirFlag(t *testing.T) {
 	c.OneBranch, c.Allow = "", nil
 	err := Apply(t.Context(), c.Config, nil, proposalOf("api", 200))
 	if err == nil || !strings.Contains(fault.Message(err), "--allow untested") || c.git("status --short") != "" {
+		t.Error(err)
+	}
+}
+
+func TestAManifestWithoutANamespaceIsNotGivenTheValuesOfANamesake(t *testing.T) {
+	c := cloneOfThree(t)
+	staging := proposalOf("api", 50)
+	staging.Namespace = "staging"
+	err := Apply(t.Context(), c.Config, nil, staging, proposalOf("api", 200), proposalOf("mail", 200))
+	if err == nil || !strings.Contains(err.Error(), "names no namespace") || c.git("rev-list --count main..sizes") != "1\n" {
 		t.Error(err)
 	}
 }

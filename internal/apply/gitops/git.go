@@ -131,7 +131,8 @@ func (r repository) push(ctx context.Context, branch, base, tip, place string, f
 	if moves, err := r.mayMove(ctx, move{branch, old, base, tip, place}, files); !moves {
 		return err
 	}
-	_, err = r.git(ctx, nil, "push", "--quiet", "--force-with-lease=refs/heads/"+branch+":"+old, "--", r.remote, tip+":refs/heads/"+branch)
+	ref := "refs/heads/" + branch
+	_, err = r.git(ctx, nil, "push", "--quiet", "--force-with-lease="+ref+":"+old, "--", r.remote, tip+":"+ref)
 	return err
 }
 
@@ -164,23 +165,25 @@ func (r repository) mayMove(ctx context.Context, m move, files []sources.File) (
 	if err != nil {
 		return false, err
 	}
+	remedy, flag := "merge or delete it", "--branch-prefix"
+	if namedByUser(m.place) {
+		remedy, flag = "name a new one with --branch", "--branch"
+	}
 	switch _, unmerged := r.git(ctx, nil, "merge-base", "--is-ancestor", m.old, m.base); {
-	case unmerged == nil:
+	case unmerged == nil && !namedByUser(m.place):
 	case !strings.Contains(last, treeTrailer+was):
-		return false, fmt.Errorf("the branch %s has commits of others; merge or delete it", m.branch)
+		return false, fmt.Errorf("the branch %s has commits of others; %s", m.branch, remedy)
+	case unmerged == nil && strings.Contains(last, placeTrailer+severalPlaces):
 	case !strings.Contains(last, placeTrailer+m.place+"\n") && !r.earlierFor(ctx, m.old, last, m.place, files):
 		return false, fmt.Errorf("the branch %s is for another environment or base; give this one its own %s",
-			m.branch, flagOfBranch(m.place))
+			m.branch, flag)
 	}
 	return true, nil
 }
 
-func flagOfBranch(place string) string {
-	if strings.HasPrefix(place, severalPlaces) {
-		return "--branch"
-	}
-	return "--branch-prefix"
-}
+// namedByUser is true for the place of a branch that --branch names. One that is merged may be in use, like
+// "production", so it has to be ours too.
+func namedByUser(place string) bool { return strings.HasPrefix(place, severalPlaces) }
 
 // earlierFor is true of a commit for the same place by a version that did not name roots. The base and an edited file tell.
 func (r repository) earlierFor(ctx context.Context, commit, message, place string, files []sources.File) bool {

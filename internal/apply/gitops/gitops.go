@@ -82,28 +82,48 @@ func Apply(ctx context.Context, c Config, paths []string, untested ...trial.Prop
 func (c Config) deliverAll(ctx context.Context, paths []string, untested []trial.Proposal,
 	deliver func(context.Context, change) error,
 ) (failures []error) {
-	one := func(whole apply.Whole, err error) {
-		r := change{report: whole.Report}
-		if err == nil && ctx.Err() == nil {
-			r.results = lists.Map(whole.Results, c.resultOf)
-			if err = deliver(ctx, r); err != nil {
-				err = fmt.Errorf("%s is left as it was: %w", r, err)
-			}
-		}
+	var all []change
+	take := func(whole apply.Whole, err error) {
 		if err != nil {
 			failures = append(failures, err)
+			return
 		}
+		all = append(all, change{whole.Report, lists.Map(whole.Results, c.resultOf)})
 	}
 	for _, path := range paths {
-		one(apply.Read(path, c.Namespace, c.Allow))
+		take(apply.Read(path, c.Namespace, c.Allow))
 	}
 	for _, p := range untested {
-		one(apply.FromProposal(p, c.Namespace, c.Allow))
+		take(apply.FromProposal(p, c.Namespace, c.Allow))
 	}
-	if len(failures) == 0 && ctx.Err() != nil {
-		return []error{ctx.Err()}
+	if c.OneBranch != "" || len(untested) > 0 {
+		markNamesakes(all)
+	}
+	for _, r := range all {
+		if err := deliver(ctx, r); err != nil {
+			failures = append(failures, fmt.Errorf("%s is left as it was: %w", r, err))
+		}
+		if ctx.Err() != nil {
+			return append(failures, ctx.Err())
+		}
 	}
 	return failures
+}
+
+// markNamesakes finds the workloads that several namespaces have, such as those of staging and of production.
+func markNamesakes(all []change) {
+	namespaces := map[string][]string{}
+	for _, c := range all {
+		for _, r := range c.results {
+			namespaces[r.want.String()] = lists.AppendNew(namespaces[r.want.String()], r.want.Namespace)
+		}
+	}
+	for _, c := range all {
+		for i := range c.results {
+			want := &c.results[i].want
+			want.HasNamesakes = len(namespaces[want.String()]) > 1
+		}
+	}
 }
 
 func (c *Config) resolve() (err error) {

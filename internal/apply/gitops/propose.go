@@ -79,7 +79,8 @@ func newProposer(ctx context.Context, c Config) (_ *proposer, err error) {
 func (p *proposer) fetchBase(ctx context.Context) error {
 	address, err := p.repository.git(ctx, nil, "remote", "get-url", "--", p.Remote)
 	if err != nil {
-		return fault.BadInput(fmt.Errorf("--pull-request needs a Git checkout with the remote %s, or another in --remote: %w", p.Remote, err))
+		const needs = "--pull-request needs a Git checkout with the remote %s, or another in --remote: %w"
+		return fault.BadInput(fmt.Errorf(needs, p.Remote, err))
 	}
 	if p.host, err = ci.ProjectOf(address, p.LookupEnv); err != nil && !p.DryRun {
 		return fault.BadInput(err)

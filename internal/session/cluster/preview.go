@@ -22,11 +22,15 @@ func Preview(ctx context.Context, request Request, file scenarios.File) ([]strin
 	if err != nil {
 		return nil, err
 	}
-	text := found.subject.planText(plan, found.estimate(plan), found.missing)
+	estimate := found.estimate(plan)
+	text := found.subject.planText(plan, estimate, found.missing)
 	text.repeats(found.workload.File())
 	var lines []string
 	for _, word := range []string{"sends", "repeats", "expects", "patches", "takes", "missing", "WARNING"} {
 		lines = append(lines, text.byWord[word]...)
+	}
+	if estimate.Dependencies != "" {
+		lines = append(lines, PlanLine("shares", estimate.Dependencies))
 	}
 	return lines, nil
 }

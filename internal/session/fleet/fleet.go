@@ -112,7 +112,7 @@ func (r *batch) testAll(ctx context.Context) error {
 	var all []error
 	var mistaken []string
 	for i, m := range r.members {
-		err := m.mistake
+		err, begins := m.mistake, r.due(i) && r.noTime(ctx, m) == ""
 		if r.due(i) {
 			err = r.turn(ctx, i)
 		}
@@ -123,6 +123,9 @@ func (r *batch) testAll(ctx context.Context) error {
 			if !m.row.Learned { // else the user has written nothing that could be wrong
 				mistaken = append(mistaken, m.row.Workload())
 			}
+		}
+		if !begins && i < len(r.members)-1 { // a save writes all rows
+			continue
 		}
 		if err := r.save(); err != nil { // without its report, the run could not be resumed
 			return errors.Join(append(all, err)...)

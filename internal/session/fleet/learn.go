@@ -2,7 +2,9 @@ package fleet
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -26,15 +28,16 @@ func (r *batch) learns() bool {
 	return r.command == runlog.Tune && r.selects() && !r.each.Cluster.Live && (r.each.Learn || !r.each.Yes)
 }
 
-// learnedFile is apart from the user's own files. It stays, so that the user can edit it before the next call.
-func (r *batch) learnedFile(row reports.FleetRow) string {
+// learnedFolder is apart from the user's own files, and from the reports, which pipelines publish.
+const learnedFolder = "plimsoll-learned"
+
+// learnedFile stays, so that the user can edit it before the next call.
+func learnedFile(row reports.FleetRow) string {
 	name := strings.ToLower(row.Kind) + "-" + row.Name + ".plimsoll.yaml"
-	return filepath.Join(r.learnedFolder(), row.Namespace, name)
+	return filepath.Join(learnedFolder, row.Namespace, name)
 }
 
-func (r *batch) learnedFolder() string { return filepath.Join(string(r.each.Reports), "learned") }
-
-// learnAll prepares the search of each member that has no file. One that can't be tested keeps its row, with the reason.
+// learnAll prepares the search of each member that has no file. The row of one that can't be tested gets the reason.
 func (r *batch) learnAll(ctx context.Context) error {
 	var group errgroup.Group
 	group.SetLimit(learnedAtOnce)
@@ -53,13 +56,21 @@ func (r *batch) learnAll(ctx context.Context) error {
 			return ctx.Err()
 		})
 	}
-	return group.Wait()
+	return errors.Join(group.Wait(), keepOutOfGit(learnedFolder))
+}
+
+// keepOutOfGit is for a folder whose files may name people. The run may be in a checkout.
+func keepOutOfGit(folder string) error {
+	if _, err := os.Stat(folder); err != nil {
+		return nil // nothing was learned
+	}
+	return os.WriteFile(filepath.Join(folder, ".gitignore"), []byte("*\n"), 0o644)
 }
 
 func (r *batch) learn(ctx context.Context, m *member) {
 	m.row.Learned = true
 	config := r.configOf(*m)
-	config.File, config.Object = r.learnedFile(m.row), strings.ToLower(m.row.Kind)+"/"+m.row.Name
+	config.File, config.Object = learnedFile(m.row), strings.ToLower(m.row.Kind)+"/"+m.row.Name
 	prepared, err := session.Prepare(ctx, config)
 	alone := "plimsoll tune " + config.Object + config.Cluster.ContextFlags(m.row.Namespace)
 	switch assumed := prepared.File.Traffic.Assumed; {
@@ -86,13 +97,13 @@ func whyLeftOut(err error) string {
 	return strings.Join(strings.Fields(text), " ")
 }
 
-// configOf gives no --allow to a workload whose file the user has not written.
+// configOf gives no --allow and no --setup to a workload whose file the user has not written.
 func (r *batch) configOf(m member) session.Config {
 	config := r.each
 	config.File, config.Yes = m.row.File, true
 	config.FindsPrometheus = config.FindsPrometheus && !r.learns() // the survey has looked for one
 	if m.row.Learned {
-		config.Cluster.InNamespace, config.Cluster.Allow = m.row.Namespace, nil
+		config.Cluster.InNamespace, config.Cluster.Allow, config.Cluster.Setup = m.row.Namespace, nil, false
 		config.AcceptsRate = !r.each.Yes
 	}
 	return config

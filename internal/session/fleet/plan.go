@@ -17,7 +17,8 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// confirm asks once. Nobody reads the plans of the single workloads then, so they run as with --yes: a warning stops that workload.
+// confirm asks once. Nobody reads the plans of the single workloads then, so they run as with --yes: a warning stops
+// that workload.
 func (r *batch) confirm(ctx context.Context, ask session.Ask) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "plimsoll will %s these workloads, one after the other", r.command)
@@ -31,8 +32,8 @@ func (r *batch) confirm(ctx context.Context, ask session.Ask) error {
 	}
 	for i, m := range r.members {
 		switch row := r.Report.Rows[i]; {
-		case row.Learned && !m.testable():
-			fmt.Fprintf(&b, "\n  %s: left out: %s", row.Workload(), reports.Clean(row.Why))
+		case m.row.Learned && !m.testable() && !row.Done:
+			fmt.Fprintf(&b, "\n  %s: left out: %s", row.Workload(), reports.Clean(m.row.Why))
 		case !r.due(i):
 			fmt.Fprintf(&b, "\n  %s: skipped (%s)", row.Workload(), strings.ReplaceAll(string(row.State), "_", " "))
 		case m.file.Job != nil:
@@ -54,7 +55,7 @@ func (r *batch) confirm(ctx context.Context, ask session.Ask) error {
 		b.WriteString("\nEach test:" + indented(r.each.Cluster.SharedPlan()))
 		fmt.Fprintf(&b, "\nThe learned traffic is in %s. Its paths and ids are real, and may name people.\n"+
 			"To change what is sent, answer no, edit those files, and run the same command again. "+
-			"To learn anew, delete them", r.learnedFolder())
+			"To learn anew, delete them", learnedFolder)
 	}
 	r.tell.Notice(b.String())
 	switch {

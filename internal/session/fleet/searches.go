@@ -83,7 +83,8 @@ func (all *Results) add(path string) error {
 func (all *Results) addFleet(f reports.Fleet, path string) error {
 	confirmed, untested := Confirmed(f, filepath.Dir(path)), Untested(f)
 	if len(confirmed)+len(untested) == 0 {
-		return fmt.Errorf("%s has no workload in a cluster whose limits \"plimsoll tune\" confirmed, so nothing is applied", path)
+		const none = "%s has no workload in a cluster whose limits \"plimsoll tune\" confirmed, so nothing is applied"
+		return fmt.Errorf(none, path)
 	}
 	all.Reports, all.Untested = append(all.Reports, confirmed...), append(all.Untested, untested...)
 	all.InBulk = all.InBulk || IsLearned(f)

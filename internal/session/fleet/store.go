@@ -10,6 +10,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
 )
@@ -70,14 +71,23 @@ func (r *batch) resume() error {
 		case was.Command == is.Command && was.Folder == is.Folder && was.Selector == is.Selector && was.Namespace == is.Namespace:
 			r.Dir, r.Report.Started = folder, was.Started
 			for i, m := range r.members {
-				if at := slices.IndexFunc(was.Rows, func(row reports.FleetRow) bool { return row.Digest == m.row.Digest }); at >= 0 && m.testable() {
-					r.Report.Rows[i] = was.Rows[at]
+				if row, found := lists.Find(was.Rows, m.continues); found {
+					r.Report.Rows[i] = row
 				}
 			}
 			return nil
 		}
 	}
 	return fault.BadInput(fmt.Errorf("--resume: %s has no %s of these workloads; name them as you did then, or leave out --resume to start one", within(r.each.Reports), r.command))
+}
+
+// continues is true if a row of the earlier run counts for m. A result with learned traffic also counts while m can't
+// be tested, as when its Pods are not Ready or this call learns nothing.
+func (m member) continues(row reports.FleetRow) bool {
+	if m.testable() {
+		return row.Digest == m.row.Digest
+	}
+	return row.Learned && row.Runs != "" && m.row.File == "" && objectID(row.Namespace, row.Kind, row.Name) == m.id()
 }
 
 func read(path string) (reports.Fleet, error) {

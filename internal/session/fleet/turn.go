@@ -51,7 +51,7 @@ func (r *batch) turn(ctx context.Context, i int) error {
 	result, cut, err := r.session(ctx, m, config, begun != "" && r.Dir != "", listen)
 	if result != nil {
 		saved := config.Reports.Save(result.Folder, result.Report)
-		row.Reported, err = saved == nil, errors.Join(err, saved)
+		row.Reported, err = saved == nil && row.Runs != "", errors.Join(err, saved)
 	}
 	conclude(row, result, err, cut, ctx.Err() != nil)
 	r.tell.Status(fmt.Sprintf("%s: %s", row.Workload(), row.Why))

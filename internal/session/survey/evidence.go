@@ -50,7 +50,7 @@ func (w workload) readEvidence(ctx context.Context, goal trial.Goal, s autoscali
 	e.CompleteUsage()
 	if w.followsWatched(e) {
 		for _, use := range w.from.Watched {
-			use.Covers = w.Age()
+			use.Covers, use.Source = w.Age(), "in the last minutes, "+use.Source
 			e.AddRecordedUsage(use)
 		}
 	}

@@ -3,6 +3,7 @@ package survey
 import (
 	"context"
 	"math"
+	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
@@ -20,7 +21,8 @@ import (
 func (w workload) propose(ctx context.Context, around snapshot.Around) trial.Proposal {
 	t := w.Original()
 	p := trial.Proposal{Namespace: t.Namespace, Kind: t.Name, Name: t.Object, Replicas: w.OriginalReplicas()}
-	p.Injected, p.History = w.Injected(), w.history.Charts
+	p.Injected, p.InjectedRequests = w.Injected()
+	p.History = w.history.Charts
 	p.Values = trial.UnchangedValues(kube.SettingsIn(w.Template().Spec), "")
 	s, err := around.Of(w.Object(), w.NewestPod())
 	if err != nil {
@@ -42,6 +44,11 @@ func (w workload) propose(ctx context.Context, around snapshot.Around) trial.Pro
 		return p
 	}
 	p.Values, p.Usage = withUntuned(untested.Values, goal), untested.Usage
+	for _, use := range w.history.Usage {
+		if slices.Contains(p.Injected, use.Container) {
+			p.Usage = append(p.Usage, use)
+		}
+	}
 	fitted := autoscaling.Fit(s, autoscaling.FromProposal(p))
 	p.Conflicts = fitted.Conflicts
 	if len(p.Changed()) > 0 {

@@ -56,7 +56,11 @@ func (s sizing) untestedMemoryLimit() Value {
 	if sample, has := s.live(trial.LiveSampled); has && !s.heapIsMeasured() && !guaranteed(s.goal) {
 		l.addUpToToday(overSamples*float64(sample.Amount), s.usedText(sample), plus(overSamples-1))
 	}
-	held := float64(s.mostUsed().Amount)
+	most := s.mostUsed()
+	held := float64(most.Amount)
+	if s.todaysLimit() == 0 && !s.heapIsMeasured() { // a first limit is a new way to be killed
+		l.add(trial.FromProduction, overSamples*held, "%s%s", s.usedText(most), plus(overSamples-1))
+	}
 	if size, names := s.configured(); size > 0 {
 		why := fmt.Sprintf("%s, and up to %s beside that", names, s.text(held))
 		l.addUpToToday((size+held)*(1+s.headroom), why, plus(s.headroom))

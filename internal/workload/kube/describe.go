@@ -40,7 +40,8 @@ func (k *deployed) describe(template core.PodTemplateSpec) (w scenarios.Workload
 	w = scenarios.Workload{Kind: scenarios.Kubernetes, Object: k.original.String(), Namespace: k.original.Namespace}
 	w.Replicas, w.Startup = max(k.OriginalReplicas(), 1), longestStart(template.Spec)
 	for _, x := range kubernetes.LongRunning(template.Spec) {
-		w.Containers = append(w.Containers, scenarios.Container{Name: x.Name, Resources: kubernetes.Resources(x.Resources), Tune: true})
+		tuned := scenarios.Container{Name: x.Name, Resources: kubernetes.Resources(x.Resources), Tune: true}
+		w.Containers = append(w.Containers, tuned)
 	}
 	w.Port, g = guess(template.Spec)
 	g.Rate = float64(scenarios.PodRate * w.Replicas)

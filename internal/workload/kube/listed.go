@@ -66,7 +66,8 @@ func (l *Listed) NewestPod() (newest *core.Pod) {
 	return newest
 }
 
-// unbounded is more memory than any container has. The bounds of a generated file only limit its trials.
+// unbounded is more memory than any container has. The bounds of a file limit its trials, and not what
+// production needs.
 const unbounded = 1 << 42
 
 // Goal is that of a search of this workload. Without a file, it has the defaults of one that tune would write.
@@ -81,13 +82,13 @@ func (l *Listed) Goal(file *scenarios.File) (trial.Goal, error) {
 		if err != nil {
 			return trial.Goal{}, err
 		}
-		for i := range generated.Workload.Containers {
-			generated.Workload.Containers[i].Bounds.MemoryMax = unbounded
-		}
 		file = &generated
 	}
 	if l.file, err = complete(*file, before); err != nil {
 		return trial.Goal{}, err
+	}
+	for i := range l.file.Workload.Containers {
+		l.file.Workload.Containers[i].Bounds.MemoryMax = unbounded
 	}
 	goal := trial.NewGoal(l.file)
 	goal.Pods, goal.Heaps = l.OriginalReplicas(), l.Heaps()
@@ -116,16 +117,18 @@ func (l *Listed) JVMs() (containers []string) {
 	return containers
 }
 
-// Injected are the containers of its newest Pod that its template lacks.
-func (l *Listed) Injected() (containers []string) {
+// Injected are the containers of its newest Pod that its template lacks, and their requests together.
+func (l *Listed) Injected() (containers []string, requests scenarios.Resources) {
 	pod, own := l.NewestPod(), names(kubernetes.LongRunning(l.Template().Spec))
 	if pod == nil {
-		return nil
+		return nil, requests
 	}
 	for _, c := range kubernetes.LongRunning(pod.Spec) {
 		if !slices.Contains(own, c.Name) {
 			containers = append(containers, c.Name)
+			requests.CPURequest += kubernetes.CPU(c.Resources.Requests)
+			requests.MemoryRequest += kubernetes.Memory(c.Resources.Requests)
 		}
 	}
-	return containers
+	return containers, requests
 }

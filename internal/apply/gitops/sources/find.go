@@ -62,6 +62,9 @@ func (s *search) confirm(o object) error {
 	case r.guessed() && !s.tied(o) && (!isDefaults(r.path) || by != nil && by.Kind != trial.ByHelm):
 		return fmt.Errorf("nothing ties %s to %s of namespace %s; point --to at the file of values that it is installed with",
 			s.describe(r), s.want, s.want.Namespace)
+	case s.want.HasNamesakes && (o.namespace == "" || r.guessed()) && !s.marked(r):
+		return fmt.Errorf("several namespaces have %s, and %s names no namespace; scan or tune one of them with -n",
+			s.want, s.describe(r))
 	case !s.fitsMarks(o):
 		return fault.WithRemedy(fmt.Errorf("%s deploys the tested workload, but --to leads to %s", by, s.describe(r)),
 			fault.Allow("name another folder, or", "cluster"))
