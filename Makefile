@@ -76,7 +76,7 @@ SCRIPT_PARTS = $(shell git ls-files 'internal/ci/*.sh' ':!internal/ci/check.sh' 
 LINT_PAGE = npx --yes --loglevel=error eslint@8.57.1 -c test/grpc/testdata/.eslintrc.json --env browser reports/page/team.js \
   && npx --yes --loglevel=error -p typescript@5.6.3 tsc --allowJs --checkJs --noEmit --strict --target es2022 reports/page/team.js
 
-lint: ## gofmt, go vet, staticcheck, ineffassign, errcheck, shellcheck, pyflakes, RuboCop, ESLint, tsc, apidiff, go.mod, and the rules on imports and links (test/lint)
+lint: ## gofmt, go vet, staticcheck, ineffassign, errcheck, shellcheck, pyflakes, RuboCop, php -l, ESLint, tsc, apidiff, go.mod, and the rules on imports and links (test/lint)
 	@files=$$(gofmt -l $$($(GO) list -f '{{.Dir}}' ./...)); \
 	if [ -n "$$files" ]; then echo "not formatted, run gofmt -w on:"; echo "$$files"; exit 1; fi
 	$(GO) vet ./...
@@ -86,6 +86,7 @@ lint: ## gofmt, go vet, staticcheck, ineffassign, errcheck, shellcheck, pyflakes
 	@if test/need.sh shellcheck shellcheck; then shellcheck $(SCRIPTS) && shellcheck --shell=sh $(SCRIPT_PARTS); else [ "$$CI" != true ]; fi
 	@if test/need.sh pyflakes3 pyflakes3; then pyflakes3 test/grpc/testdata test/workers/apps; else [ "$$CI" != true ]; fi
 	@if test/need.sh rubocop rubocop; then rubocop --lint --disable-pending-cops --format quiet test/workers/apps scenarios; else [ "$$CI" != true ]; fi
+	@if test/need.sh php php-cli; then git ls-files 'test/oracle/apps/*.php' | xargs -n1 php -l; else [ "$$CI" != true ]; fi
 	@if test/need.sh npx npm; then npx --yes --loglevel=error eslint@8.57.1 test/grpc/testdata; else [ "$$CI" != true ]; fi
 	@if test/need.sh npx npm; then $(LINT_PAGE); else [ "$$CI" != true ]; fi
 	$(GO) -C test/tools run ./apidiff ../..

@@ -9,6 +9,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -45,6 +46,8 @@ type Survey struct {
 	scope     Scope
 	workloads []*kube.Listed
 	around    snapshot.Around
+	// copies are under test now. They get no row.
+	copies map[name]bool
 }
 
 // Read needs only the right to list Pods. Reading.Unread names what else is missing.
@@ -53,8 +56,14 @@ func Read(ctx context.Context, c *kubernetes.Client, scope Scope) (*Survey, erro
 	if err != nil {
 		return nil, err
 	}
-	s := &Survey{Reading: reading, scope: scope}
+	s := &Survey{Reading: reading, scope: scope, copies: map[name]bool{}}
 	s.Reading.At = time.Now().UTC()
+	for i := range pods {
+		if pod := &pods[i]; kube.IsOfACopy(pod) {
+			kind, owner := kubernetes.Owner(pod)
+			s.copies[name{pod.Namespace, kind, owner}] = true
+		}
+	}
 	if s.workloads, err = kube.List(ctx, c, scope.Namespace, scope.Selector, pods); err != nil {
 		s.unread("workloads, which get no values", err)
 	}
@@ -150,7 +159,7 @@ func (s *Survey) readHistories(ctx context.Context, m production.Metrics) ([]pro
 
 // complete adds the risks, and the workloads that have no template to propose values for.
 func (s *Survey) complete(proposals []trial.Proposal, ranked ranking.Ranking) []trial.Proposal {
-	listed := map[name]bool{}
+	listed := maps.Clone(s.copies)
 	for _, p := range proposals {
 		listed[name{p.Namespace, p.Kind, p.Name}] = true
 	}

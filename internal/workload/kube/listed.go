@@ -52,6 +52,9 @@ func List(ctx context.Context, c *kubernetes.Client, namespace, selector string,
 	return all, errors.Join(missing...)
 }
 
+// IsOfACopy is true for a Pod that a run has made for its trials.
+func IsOfACopy(pod *core.Pod) bool { return pod.Labels[copyLabel] != "" }
+
 // Object is the workload as the cluster has it.
 func (l *Listed) Object() unstructured.Unstructured { return l.live.Unstructured }
 
