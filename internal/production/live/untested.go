@@ -61,8 +61,11 @@ func (e *Evidence) CompleteUsage() {
 	}
 }
 
+// isRecorded is true if a day of its usage is known.
 func (e *Evidence) isRecorded(l trial.Limit) bool {
-	return slices.ContainsFunc(e.recorded, func(use trial.LiveUse) bool { return use.Limit == l })
+	return slices.ContainsFunc(e.recorded, func(use trial.LiveUse) bool {
+		return use.Limit == l && use.Covers >= policy.EnoughPast
+	})
 }
 
 // Untested applies the policy to the readings alone.

@@ -35,6 +35,10 @@ func TestWhatProductionAloneGives(t *testing.T) {
 		"or may be page cache": {[]step{peak(1020, week)}, 1000, 512, 1024},
 		"a VPA":                {[]step{watching(115, 460, week)}, 120, 400, 800}, // less its 15%; CPU plus 20%
 		"of an hour":           {[]step{watching(115, 460, time.Hour)}, 1000, 512, 1024},
+		"minutes of little usage": {
+			[]step{func(e *Evidence) { e.AddRecordedUsage(memory(trial.LiveUsage, 90, 0)) }}, 1000, 512, 1024},
+		"minutes of much usage": {
+			[]step{func(e *Evidence) { e.AddRecordedUsage(memory(trial.LiveUsage, 600, 0)) }}, 1000, 600, 1024},
 		"a cache": {
 			[]step{sampled, recorded(200), known(memory(trial.LiveCache, 400, 0))}, 1000, 440, 720},
 		"a fixed heap":      {[]step{sampled, recorded(200), fixedHeap}, 1000, 200, 840},

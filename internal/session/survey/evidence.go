@@ -9,7 +9,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/production"
 	"github.com/plimsoll/plimsoll/internal/production/live"
-	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/trial"
@@ -48,18 +47,10 @@ func (w workload) readEvidence(ctx context.Context, goal trial.Goal, s autoscali
 		e.AddVPA(VPAOf(vpa))
 	}
 	e.CompleteUsage()
-	if w.followsWatched(e) {
-		for _, use := range w.from.Watched {
-			use.Covers, use.Source = w.Age(), "in the last minutes, "+use.Source
-			e.AddRecordedUsage(use)
-		}
+	if !e.KnowsUsage() {
+		e.AddRecordedUsage(w.from.Watched...)
 	}
 	return e
-}
-
-// followsWatched is true for a workload that is too young to have a day of evidence.
-func (w workload) followsWatched(e *live.Evidence) bool {
-	return !e.KnowsUsage() && w.Age() < policy.EnoughPast
 }
 
 // workingSets are those of now. The CPU of one instant says too little to count.

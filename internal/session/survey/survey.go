@@ -102,7 +102,8 @@ type Sources struct {
 	Exec bool
 	// File has the user's settings for Scope.Only; nil: the defaults.
 	File *scenarios.File
-	// Watched is what Scope.Only has used while a test was tried. Its requests follow that if it has no past.
+	// Watched is what Scope.Only has used while a test was tried. Without a day of evidence, that may
+	// raise its requests, and never lowers them.
 	Watched []trial.LiveUse
 }
 
