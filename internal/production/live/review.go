@@ -131,12 +131,13 @@ func (e *Evidence) limitWarning(l trial.Limit, limit int64) string {
 			"other times, tune at such a time, or give Prometheus its metrics (docs/runtimes.md)", l.Container)
 	case lowered && e.Most(l, trial.LiveSampled).Amount > 0 && !e.isLongEnough(e.Most(l, trial.LivePeak)):
 		return fmt.Sprintf("only samples show the past memory of %s, so its limit has a wider margin: %v. "+
-			"Watch for OOM kills after you apply it", l.Container, e.whyNoKernelPeak())
+			"Watch for OOM kills after you apply it", l.Container, e.WhyNoKernelPeak())
 	}
 	return ""
 }
 
-func (e *Evidence) whyNoKernelPeak() error {
+// WhyNoKernelPeak is the reason if the kernel's peak of a day is not known.
+func (e *Evidence) WhyNoKernelPeak() error {
 	if e.Goal.Job != nil {
 		return errors.New("nothing has recorded the kernel's peak")
 	}
@@ -151,7 +152,7 @@ func (e *Evidence) unknownPastWarning(l trial.Limit) string {
 	}
 	return fmt.Sprintf("the memory limit of %s is not lowered, because nothing shows its peak of the last day: %v. "+
 		"To lower it, %s; --ignore-production gives the value of the test alone",
-		l.Container, cmp.Or(e.noHistory, e.whyNoKernelPeak()), e.orPrometheus("let a VPA in Off mode watch for a day"))
+		l.Container, cmp.Or(e.noHistory, e.WhyNoKernelPeak()), e.orPrometheus("let a VPA in Off mode watch for a day"))
 }
 
 func (e *Evidence) unknownHeapWarning(l trial.Limit) string {

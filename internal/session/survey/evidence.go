@@ -111,15 +111,15 @@ func VPAOf(vpa autoscaling.VPA) live.VPA {
 }
 
 // howToGetEvidence is the same for most workloads, so that a result can say it once.
-func (w workload) howToGetEvidence() string {
+func (w workload) howToGetEvidence(e *live.Evidence) string {
 	const none = "no day of its usage is known"
 	switch {
 	case w.from.Metrics.Prometheus.URL == "":
 		text := none + `. Name a Prometheus with --prometheus-url, or let the VPAs of "plimsoll scan -o vpa" watch for a day`
-		if !w.from.Exec {
-			text += `; for memory alone, "plimsoll scan --exec" reads the peaks of Pods that are a day old`
+		if w.from.Exec {
+			return text + "; --exec did not help: " + e.WhyNoKernelPeak().Error()
 		}
-		return text
+		return text + `; for memory alone, "plimsoll scan --exec" reads the peaks of Pods that are a day old`
 	case w.noHistory != nil && len(w.history.Peaks) == 0:
 		return "its history could not be read from Prometheus"
 	case len(w.history.Peaks) == 0:

@@ -40,7 +40,7 @@ func (w workload) propose(ctx context.Context, around snapshot.Around) trial.Pro
 	untested := evidence.Untested()
 	p.WorthATest = untested.WorthATest
 	if !evidence.KnowsUsage() {
-		p.Missing = w.howToGetEvidence()
+		p.Missing = w.howToGetEvidence(evidence)
 		return p
 	}
 	p.Values, p.Usage = withUntuned(untested.Values, goal), untested.Usage

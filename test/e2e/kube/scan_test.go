@@ -9,23 +9,35 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
+// proposal is what scan gives the only workload of the site, whose Pods look two days old.
+func (s site) proposal(t *testing.T, flags ...string) trial.Proposal {
+	t.Helper()
+	s.aged = s.Aged(t, 48*time.Hour)
+	code, printed := s.run(t, append([]string{"scan", "-n", s.ns, "-o", "json"}, flags...)...)
+	all, err := reports.ReadScan([]byte(printed))
+	if code != 0 || err != nil || len(all) != 1 {
+		t.Fatalf("exit code %d, %v:\n%s", code, err, printed)
+	}
+	return all[0]
+}
+
 func TestScanRunsCatOnlyIfAsked(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, "deploy/web", workloadOf("Deployment", "-start-mib=30")).asEditor(t)
-	s.aged = s.Aged(t, 48*time.Hour)
-	proposal := func(flags ...string) trial.Proposal {
-		code, printed := s.run(t, append([]string{"scan", "-n", s.ns, "-o", "json"}, flags...)...)
-		all, err := reports.ReadScan([]byte(printed))
-		if code != 0 || err != nil || len(all) != 1 {
-			t.Fatalf("exit code %d, %v:\n%s", code, err, printed)
-		}
-		return all[0]
-	}
-	if p := proposal(); !strings.Contains(p.Missing, "--exec") || len(p.Changed()) > 0 {
+	s := oracleService(t, "pushgateway", "/-/ready")
+	s.Kubectl(t, "-n", s.ns, "exec", s.object, "--", "bash", "-c", `printf -v held '%52428800s' ''`)
+	if p := s.proposal(t); !strings.Contains(p.Missing, "--exec") || len(p.Changed()) > 0 {
 		t.Errorf("without evidence: %+v", p)
 	}
-	p := proposal("--exec")
-	if c := p.Settings()[0]; c.MemoryLimit < 36<<20 || c.MemoryLimit > 100<<20 || c.CPURequest != 100 {
-		t.Errorf("a peak of 30Mi, and no history of CPU: %+v", p)
+	p := s.proposal(t, "--exec")
+	if c := p.Settings()[0]; c.MemoryLimit < 60<<20 || c.MemoryLimit > 512<<20 || c.CPURequest != 50 {
+		t.Errorf("want a limit that follows a peak of over 50Mi, and the CPU of today: %+v", p)
+	}
+}
+
+func TestScanSaysThatAnImageHasNoCat(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, "deploy/web", workloadOf("Deployment", "")).asEditor(t)
+	if p := s.proposal(t, "--exec"); !strings.Contains(p.Missing, "has no cat") || len(p.Changed()) > 0 {
+		t.Errorf("%+v", p)
 	}
 }
