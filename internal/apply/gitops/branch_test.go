@@ -107,7 +107,8 @@ func TestAManifestWithoutANamespaceIsNotGivenTheValuesOfANamesake(t *testing.T) 
 	staging := proposalOf("api", 50)
 	staging.Namespace = "staging"
 	err := Apply(t.Context(), c.Config, nil, staging, proposalOf("api", 200), proposalOf("mail", 200))
-	if err == nil || !strings.Contains(err.Error(), "names no namespace") || c.git("rev-list --count main..sizes") != "1\n" {
+	if err == nil || !strings.Contains(err.Error(), "names no namespace") ||
+		c.git("rev-list --count main..sizes") != "1\n" {
 		t.Error(err)
 	}
 }
