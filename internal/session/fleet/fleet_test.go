@@ -197,10 +197,12 @@ func TestCheck(t *testing.T) {
 	if c := r.Report.Rows[1].Containers[0]; c.Tested == nil || *c.Tested != c.Requested {
 		t.Errorf("%+v", c)
 	}
-	if _, isFleet, err := reportsOf(r.Dir); !isFleet || err == nil {
+	var all Results
+	if err := all.add(r.Dir); err == nil || !strings.Contains(err.Error(), "nothing is applied") {
 		t.Errorf("a check has something to apply: %v", err)
 	}
-	if _, isFleet, err := reportsOf(filepath.Join(r.Dir, r.Report.Rows[1].Runs, reportdir.ReportName)); isFleet || err != nil {
+	single := filepath.Join(r.Dir, r.Report.Rows[1].Runs, reportdir.ReportName)
+	if err := all.add(single); err != nil || len(all.Reports) != 1 || all.Reports[0] != single {
 		t.Errorf("the report of one workload is taken for a fleet: %v", err)
 	}
 }
