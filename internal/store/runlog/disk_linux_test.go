@@ -13,13 +13,13 @@ import (
 
 func TestDiskFull(t *testing.T) {
 	dir := t.TempDir()
-	if err := unix.Mount("tmpfs", dir, "tmpfs", 0, "size=64k"); err != nil {
+	if err := unix.Mount("tmpfs", dir, "tmpfs", 0, "size=1m"); err != nil {
 		t.Skipf("needs to mount a small tmpfs (root): %v", err)
 	}
 	defer unix.Unmount(dir, 0)
 	path := filepath.Join(dir, "run.plimsoll")
 	large := fullHeader()
-	large.RunID = strings.Repeat("x", 100_000)
+	large.RunID = strings.Repeat("x", 2<<20)
 	if _, err := Create(path, large); !errors.Is(err, unix.ENOSPC) {
 		t.Fatalf("a header larger than the disk: %v, want ENOSPC", err)
 	}
