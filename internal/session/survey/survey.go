@@ -93,9 +93,8 @@ func inMetrics(w *kube.Listed) production.Workload {
 
 // Sources say where else the evidence comes from.
 type Sources struct {
-	// Metrics has no URL if there is no Prometheus. NoPrometheus may then say why.
-	Metrics      production.Metrics
-	NoPrometheus string
+	// Metrics has no URL if there is no Prometheus.
+	Metrics production.Metrics
 	// Named: the user has named that Prometheus, so a mistake in its flags is an error.
 	Named bool
 	// Exec allows cat in the live Pods.
