@@ -211,7 +211,9 @@ func (r *batchReader) readCPU(ctx context.Context, containers string) {
 	const throttled = "rate(container_cpu_cfs_throttled_periods_total{%[1]s}[1h])" +
 		" / rate(container_cpu_cfs_periods_total{%[1]s}[1h])"
 	r.each(ctx, fmt.Sprintf(throttled, containers), throttlingStep, func(h *History, s prometheus.Series) {
-		h.Throttled[s.Labels["container"]] = mean(s.Values)
+		if share := mean(s.Values); !math.IsNaN(share) { // an idle container has no periods to divide by
+			h.Throttled[s.Labels["container"]] = share
+		}
 	})
 }
 
