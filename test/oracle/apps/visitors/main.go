@@ -12,16 +12,16 @@ import (
 	"fmt"
 	"io"
 	"log"
-	"maps"
 	"math/rand/v2"
 	"net/http"
 	"os"
 	"os/signal"
-	"slices"
 	"strings"
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/plimsoll/plimsoll/test/oracle/apps/catalog"
 )
 
 func main() {
@@ -29,18 +29,18 @@ func main() {
 	services := flag.String("services", "", "NAME=ADDRESS of each Service, with spaces between them")
 	file := flag.String("counts", "visitors.json", "file of the counts since the start, written each second")
 	flag.Parse()
-	names := flag.Args()
-	if len(names) == 0 {
-		names = slices.Sorted(maps.Keys(sites))
+	apps, err := catalog.Choose(flag.Args())
+	if err != nil {
+		log.Fatal(err)
 	}
 	addresses := map[string]string{}
 	for service := range strings.FieldsSeq(*services) {
 		name, address, _ := strings.Cut(service, "=")
 		addresses[name] = address
 	}
-	for _, name := range names {
-		if sites[name].routes == nil || addresses[name] == "" {
-			log.Fatalf("%s is no application, or has no Service", name)
+	for _, app := range apps {
+		if addresses[app.Name] == "" {
+			log.Fatalf("%s has no Service", app.Name)
 		}
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -50,8 +50,8 @@ func main() {
 
 	all := &counts{of: map[string]count{}}
 	var visitors sync.WaitGroup
-	for _, name := range names {
-		visitors.Go(func() { visit(ctx, name, addresses[name], all) })
+	for _, app := range apps {
+		visitors.Go(func() { visit(ctx, app, addresses[app.Name], all) })
 	}
 	for ctx.Err() == nil {
 		all.write(*file)
@@ -59,13 +59,13 @@ func main() {
 	}
 	visitors.Wait()
 	all.write(*file)
-	for _, name := range names {
-		fmt.Printf("%-10s %6d hits, %d failed\n", name, all.of[name].Hits, all.of[name].Failed)
+	for _, app := range apps {
+		fmt.Printf("%-10s %6d hits, %d failed\n", app.Name, all.of[app.Name].Hits, all.of[app.Name].Failed)
 	}
 }
 
 // visit sends hits at random instants. As with people, a slow reply does not delay the next hit.
-func visit(ctx context.Context, name, address string, all *counts) {
+func visit(ctx context.Context, app catalog.App, address string, all *counts) {
 	client := &http.Client{
 		// A kept connection would stay with one Pod, whatever the Service has.
 		Transport: &http.Transport{DisableKeepAlives: true},
@@ -73,32 +73,31 @@ func visit(ctx context.Context, name, address string, all *counts) {
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		Timeout:       30 * time.Second,
 	}
-	s := sites[name]
 	var hits sync.WaitGroup
 	defer hits.Wait()
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(time.Duration(rand.ExpFloat64() / s.rate * float64(time.Second))):
+		case <-time.After(time.Duration(rand.ExpFloat64() / app.Rate * float64(time.Second))):
 		}
 		hits.Go(func() {
-			path := s.path()
-			err := s.get(client, "http://"+address+path, cmp.Or(s.host, name))
+			path := app.Path()
+			err := get(client, app, "http://"+address+path)
 			if err != nil {
-				log.Printf("%s %s: %v", name, path, err)
+				log.Printf("%s %s: %v", app.Name, path, err)
 			}
-			all.add(name, err != nil)
+			all.add(app.Name, err != nil)
 		})
 	}
 }
 
-func (s site) get(client *http.Client, url, host string) error {
+func get(client *http.Client, app catalog.App, url string) error {
 	hit, err := http.NewRequest(http.MethodGet, url, nil)
 	if err != nil {
 		return err
 	}
-	hit.Host, hit.URL.User = host, s.login
+	hit.Host, hit.URL.User = cmp.Or(app.Host, app.Name), app.Login
 	hit.Header.Set("User-Agent", "Mozilla/5.0 (X11; Linux x86_64; rv:128.0) Gecko/20100101 Firefox/128.0")
 	reply, err := client.Do(hit)
 	if err != nil {
