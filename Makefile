@@ -43,7 +43,7 @@ BUILD = CGO_ENABLED=0 $(GO) build -trimpath -ldflags '-buildid= -s -w -X main.bu
 kill check-noise check-versions restore e2e-v2 e2e-long oracle-pods hold days evidence learned compare rollout: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
 kill check-noise restore e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
 
-.PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-pods hold days evidence whole-cluster learned compare rollout oracle-soak oracle-capacity full-node kill check-noise check-versions screenshots restore test-v2 oracle-v2
+.PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-pods hold days evidence whole-cluster learned ordinary compare rollout oracle-soak oracle-capacity full-node kill check-noise check-versions screenshots restore test-v2 oracle-v2
 .PHONY: site examples cluster cluster-down cluster-needs vm-needs e2e e2e-engine e2e-v2 e2e-kind e2e-long image image-push release release-tools release-dry-run clean
 
 help: ## print this list
@@ -192,6 +192,13 @@ learned: build ## three services under a mixed load are tuned without --path: fr
 	@$(call install,radicale httpbin prometheus)
 	@test/oracle/services/httpbin/install.sh metrics
 	$(GO) test -count=1 -v -timeout 2h -parallel 3 -run TestLearned ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/learned' -services='$(SERVICES)' -learn -hold=4m
+
+# Stages that have ended are kept in .cache/oracle/ordinary/APP.json: remove a file to tune its application again.
+# up.sh gets only those that are not tuned yet, because it would undo what was applied. PROVE has more flags.
+ordinary: build ## tune and apply ordinary applications, or APPS=a,b, as a new user; prints a table. Needs PLIMSOLL_CLUSTER
+	@untuned=$$($(GO) run ./test/oracle/apps/prove $(PROVE) -list untuned $(subst $(comma), ,$(APPS))); \
+	if [ -n "$$untuned" ]; then test/oracle/apps/up.sh $$untuned; fi
+	test/oracle/apps/prove.sh -plimsoll bin/plimsoll $(PROVE) $(subst $(comma), ,$(APPS))
 
 # Steps that have ended are kept in .cache/oracle/compare/SERVICE: remove a folder to run its step again.
 compare: build ## our values, KRR's and the VPA's live through eight hard days, or DAYS=2,5, twice; then the least CPU headroom is found. Two hours

@@ -1,6 +1,7 @@
 #!/bin/bash
-# PLIMSOLL_CLUSTER=NAME up.sh: runs six applications that others wrote, and their MariaDB, in the namespace "apps" of a
-# test cluster. It skips what is done, and sets requests and limits back to the overlay's. visit.sh sends visitors.
+# PLIMSOLL_CLUSTER=NAME up.sh [APPLICATION...]: runs applications that others wrote, by default all of catalog/apps.go,
+# and their database servers in the namespace "apps" of a test cluster. It skips what is done, and sets their requests
+# and limits back to the overlay's. It leaves the other applications alone. visit.sh sends visitors.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 here=test/oracle/apps
@@ -29,12 +30,24 @@ load() {
   kubectl -n apps delete pods -l "app=$1" --ignore-not-found # they run the earlier image
 }
 
-apps=(wordpress redmine gitea influxdb datasette verdaccio)
-for app in mariadb "${apps[@]}"; do load "$app"; done
+# manifests prints the objects of the named workloads. Settings may be shared, and new ones restart nothing.
+manifests() {
+  kubectl create --dry-run=client -k $here/kustomize/overlays/prod -o json | jq '.items[]? // . | select(
+    (.kind | IN("ConfigMap", "Secret")) or (.metadata.name + "-" | startswith($ARGS.positional[] + "-"))
+  )' --args "$@"
+}
+
+go build -o "$work/prove" ./$here/prove
+names=$("$work/prove" -list names "$@")
+read -ra apps <<<"$names"
+names=$("$work/prove" -list databases "$@")
+read -ra databases <<<"$names"
+
+for name in "${databases[@]}" "${apps[@]}"; do load "$name"; done
 install -d -o 1000 -g 1000 "$cluster"/var/lib/apps/{mariadb,gitea} # the kubelet would make them root's
 kubectl apply -f $here/cluster.yaml
-kubectl apply -k $here/kustomize/overlays/prod
-kubectl -n apps rollout status statefulset/mariadb --timeout=5m
+manifests "${databases[@]}" "${apps[@]}" | kubectl apply -f -
+for name in "${databases[@]}"; do kubectl -n apps rollout status "statefulset/$name" --timeout=5m; done
 for app in "${apps[@]}"; do
   kubectl -n apps rollout status "deploy/$app" --timeout=10m
   if [ -e "$here/$app/seed.sh" ]; then "$here/$app/seed.sh"; fi
