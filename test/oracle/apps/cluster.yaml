@@ -20,3 +20,21 @@ spec:
   accessModes: [ReadWriteOnce]
   hostPath: {path: /var/lib/apps/gitea}
   claimRef: {namespace: apps, name: gitea}
+---
+apiVersion: v1
+kind: PersistentVolume
+metadata: {name: apps-postgresql}
+spec:
+  capacity: {storage: 1Gi}
+  accessModes: [ReadWriteOnce]
+  hostPath: {path: /var/lib/apps/postgresql}
+  claimRef: {namespace: apps, name: data-postgresql-0}
+---
+apiVersion: v1
+kind: PersistentVolume
+metadata: {name: apps-meilisearch}
+spec:
+  capacity: {storage: 1Gi}
+  accessModes: [ReadWriteOnce]
+  hostPath: {path: /var/lib/apps/meilisearch}
+  claimRef: {namespace: apps, name: meilisearch}

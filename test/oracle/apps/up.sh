@@ -44,7 +44,8 @@ names=$("$work/prove" -list databases "$@")
 read -ra databases <<<"$names"
 
 for name in "${databases[@]}" "${apps[@]}"; do load "$name"; done
-install -d -o 1000 -g 1000 "$cluster"/var/lib/apps/{mariadb,gitea} # the kubelet would make them root's
+# The kubelet would make these folders root's.
+install -d -o 1000 -g 1000 "$cluster"/var/lib/apps/{mariadb,gitea,postgresql,meilisearch}
 kubectl apply -f $here/cluster.yaml
 manifests "${databases[@]}" "${apps[@]}" | kubectl apply -f -
 for name in "${databases[@]}"; do kubectl -n apps rollout status "statefulset/$name" --timeout=5m; done

@@ -88,12 +88,72 @@ func All() []App {
 			{40, "/crane-{20}"},
 			{30, "/crane-{20}/-/crane-{=}-1.{5}.0.tgz"},
 		}},
+		{Name: "mediawiki", Runtime: "PHP", Database: "postgresql", Later: true, Rate: 1, Host: "wiki.example.test",
+			routes: []route{
+				{10, "/wiki/Main_Page"},
+				{45, "/wiki/Crane_{60}"},
+				{5, "/wiki/Special:RecentChanges"},
+				{5, "/index.php?title=Crane_{60}&action=history"},
+				{5, "/index.php?search=cargo+{60}&fulltext=1"},
+				{10, "/api.php?action=opensearch&search=Crane+{6}"},
+				{10, "/load.php?lang=en&modules=skins.vector.styles.legacy&only=styles&skin=vector"},
+				{10, "/resources/assets/poweredby_mediawiki_88x31.png"},
+			}},
+		{Name: "cgit", Runtime: "C", Later: true, Rate: 6, routes: []route{
+			{10, "/cgit/"},
+			{15, "/cgit/{shop|docs-site|tools}/"},
+			{15, "/cgit/{shop|docs-site|tools}/log/?ofs={0|50|100|150}"},
+			{25, "/cgit/{shop|docs-site|tools}/tree/src/crane{20}.py"},
+			{10, "/cgit/{shop|docs-site|tools}/commit/?h=v{5}"},
+			{8, "/cgit/{shop|docs-site|tools}/plain/src/crane{20}.py"},
+			{2, "/cgit/{shop|docs-site|tools}/snapshot/{=}-5.tar"},
+			{15, "/cgit-css/cgit.css"},
+		}},
+		// The page is the whole wiki; it then polls for the list of notes, and loads those that have changed.
+		{Name: "tiddlywiki", Runtime: "Node.js", Later: true, Rate: 4, Login: anna, routes: []route{
+			{3, "/"},
+			{12, "/status"},
+			{35, "/recipes/default/tiddlers.json"},
+			{40, "/recipes/default/tiddlers/Crane%20{300}"},
+			{10, "/Crane%20{300}"},
+		}},
+		// What the search box of a shop asks.
+		{Name: "meilisearch", Runtime: "Rust", Later: true, Claim: true, Rate: 20, routes: []route{
+			{35, products + "search?q={ro|rop|anc|anchor|cha|win|buoy|lant|pad}"},
+			{20, products + "search?q={steel|brass|heavy}+{rope|ancor|chain|lantren}&attributesToHighlight=name"},
+			{15, products + "search?q={steel|red|small}&filter=price%3C{500}&facets=kind"},
+			{10, products + "search?filter=kind%3D{rope|winch|buoy}&sort=price:asc&hitsPerPage=50&page={5}"},
+			{20, products + "documents/{5000}"},
+		}},
+		// Pulls, and tools that look for new tags. The digests are those of the two layers in its install.sh.
+		{Name: "docker-registry", Runtime: "Go", Later: true, Rate: 10, routes: []route{
+			{25, "/v2/"},
+			{3, "/v2/_catalog"},
+			{17, "/v2/harbour/crane-{10}/tags/list"},
+			{35, "/v2/harbour/crane-{10}/manifests/1.{3}"},
+			{5, "/v2/harbour/crane-{10}/blobs/sha256:" + baseLayer},
+			{15, "/v2/harbour/crane-{10}/blobs/sha256:" + topLayer},
+		}},
+		{Name: "mailpit", Runtime: "Go", Later: true, Rate: 2, routes: []route{
+			{10, "/"},
+			{30, "/api/v1/messages?limit=50&start={0|50|100}"},
+			{20, "/api/v1/search?query=to:reader{20}@example.test"},
+			{5, "/api/v1/search?query=crane+{300}+tag:pier-{5}"},
+			{15, "/api/v1/message/latest"},
+			{5, "/api/v1/message/latest/html-check"},
+			{5, "/api/v1/tags"},
+			{10, "/dist/app.css"},
+		}},
 	}
 }
 
 const (
 	query = "/query?db=telegraf&q="
 	day   = "time%3E='2026-01-01'+AND+time%3C'2026-01-02'"
+
+	products  = "/indexes/products/"
+	baseLayer = "18c68655ed84064b77ff577ca9275d99a308ad9603eda1201b9cd1670ad755f3"
+	topLayer  = "f6351f5ead9a700e34275480b3856ea738122a7c57bdeb744a631251c069587a"
 )
 
 // Choose returns the named applications in the order of All, or all if there is no name.
