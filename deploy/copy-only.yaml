@@ -31,7 +31,10 @@ rules:
 - {apiGroups: [""], resources: [pods, events], verbs: [get, list, watch]}
 - {apiGroups: [""], resources: [pods/log, serviceaccounts], verbs: [get]}
 - {apiGroups: [""], resources: [services, limitranges, resourcequotas], verbs: [get, list]}
-- {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [list]}
+- {apiGroups: [networking.k8s.io], resources: [networkpolicies, ingresses], verbs: [list]}
+- {apiGroups: [gateway.networking.k8s.io], resources: [httproutes], verbs: [list]}
+- {apiGroups: [gateway.networking.k8s.io], resources: [gateways], verbs: [get]}
+- {apiGroups: [route.openshift.io], resources: [routes], verbs: [list]}
 - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, list]}
 - {apiGroups: [autoscaling], resources: [horizontalpodautoscalers], verbs: [get, list]}
 - {apiGroups: [autoscaling.k8s.io], resources: [verticalpodautoscalers], verbs: [get, list]}

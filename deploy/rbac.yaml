@@ -110,6 +110,11 @@ rules:
 # The copy's own Service, by which a service mesh routes to it. The copy owns it, so the cluster deletes both together.
 # May be left out; then the load goes to the address of the copy's Pod.
 - {apiGroups: [""], resources: [services], verbs: [create]}
+# The requests to the copy carry the host name by which users reach the workload; may be left out.
+- {apiGroups: [networking.k8s.io], resources: [ingresses], verbs: [list]}
+- {apiGroups: [gateway.networking.k8s.io], resources: [httproutes], verbs: [list]}
+- {apiGroups: [gateway.networking.k8s.io], resources: [gateways], verbs: [get]}
+- {apiGroups: [route.openshift.io], resources: [routes], verbs: [list]}
 # The copy's Pod keeps the labels by which no budget selects it.
 - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list]}
 # If no limit explains why the copy fails, a container of Plimsoll's in its Pod sees for whom it waits; may be left out.

@@ -32,6 +32,10 @@ type Answer struct {
 	Replied bool `json:"replied"`
 	// Status of HTTP or gRPC; 0 without a reply.
 	Status int `json:"status"`
+	// BodyBytes is the size of the reply's body, unpacked.
+	BodyBytes int `json:"body_bytes,omitempty"`
+	// RedirectsTo is like https://shop.example; empty unless a redirect leads to another host or scheme.
+	RedirectsTo string `json:"redirects_to,omitempty"`
 	// Expected is true if the file counts it as ok.
 	Expected bool `json:"expected"`
 	// Again: the same hit was ok before, in an earlier run.
@@ -185,7 +189,9 @@ func (s *single) send(ctx context.Context, kind *hitKind, v values) (a Answer, r
 	text, _ = came.coding.unpacked(text, longestBody)
 	outcome := kind.judge(reply.StatusCode, bytes.Contains(text, []byte(kind.search.text)))
 	a.Replied, a.Status, a.Got, a.Expected = true, reply.StatusCode, strconv.Itoa(reply.StatusCode), outcome == outcomeOK
+	a.BodyBytes = len(text)
 	if !a.Expected {
+		a.RedirectsTo = without(s.secrets(), otherOrigin(request, reply))
 		a.Got = newReply(s.secrets(), reply.StatusCode, reply.Header.Get("Location"), came).String()
 	}
 	if outcome == outcomeUnexpectedBody {

@@ -54,6 +54,19 @@ func redirected(from *http.Request, status int, location string, body []byte) (*
 	return next, nil
 }
 
+// otherOrigin is the scheme and host to which a reply redirects; empty if the request had both already.
+func otherOrigin(request *http.Request, reply *http.Response) string {
+	to, err := url.Parse(reply.Header.Get("Location"))
+	if !isRedirect(reply.StatusCode) || err != nil || to.Host == "" || to.Scheme != "http" && to.Scheme != "https" {
+		return ""
+	}
+	named := &url.URL{Scheme: cmp.Or(request.Header.Get("X-Forwarded-Proto"), request.URL.Scheme), Host: request.Host}
+	if sameHost(named, to) {
+		return ""
+	}
+	return to.Scheme + "://" + to.Host
+}
+
 func sameHost(a, b *url.URL) bool { return a.Scheme == b.Scheme && strings.EqualFold(a.Host, b.Host) }
 
 func hostAndPort(u *url.URL) string {

@@ -23,6 +23,7 @@ func documentOf(r Run) document.Document {
 	default:
 		addSearch(&d, r)
 	}
+	d.Why = append(d.Why, defaultSLOs(r)...)
 	r.work().add(&d, r)
 	if r.inEngine() {
 		addDocker(&d, r)

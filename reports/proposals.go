@@ -200,6 +200,10 @@ func addUntested(d *document.Document, r Run) {
 	if p == nil {
 		return
 	}
+	if result.Settings != nil {
+		d.Why, d.Next = append(d.Why, changesOf(*p)), append(d.Next, applyUntested(r))
+		return
+	}
 	d.Facts = proposalFacts([]trial.Proposal{*p})
 	if p.Missing != "" {
 		return
@@ -214,8 +218,26 @@ func addUntested(d *document.Document, r Run) {
 	if len(r.Trials) == 0 {
 		d.Next = nil
 	}
+	d.Next = append(d.Next, applyUntested(r))
+}
+
+func applyUntested(r Run) document.Step {
 	line := r.Saved.line("apply") + " --allow untested" + cmp.Or(r.Saved.Cluster, whereFlags(r))
-	d.Next = append(d.Next, document.Step{Command: line, Text: "rolls out production's values, if you want no test"})
+	return document.Step{Command: line, Text: "rolls out production's values, if you want no test"}
+}
+
+// changesOf a proposal are one sentence, for a result whose table has the values of a test.
+func changesOf(p trial.Proposal) string {
+	var changes []string
+	for _, v := range p.Values {
+		if v.New != v.Now {
+			changes = append(changes, qualifiedName(p, v)+" "+v.Resource.Text(v.New))
+		}
+	}
+	if len(changes) == 0 {
+		return "From production alone, all values would stay as they are."
+	}
+	return "From production alone, and not tested: " + strings.Join(changes, ", ") + "."
 }
 
 // ProposalOf has the values of a confirmed search. known is what production has shown of the workload; it may be empty.

@@ -15,7 +15,7 @@ import (
 // addSearch adds the result of tune.
 func addSearch(d *document.Document, r Run) {
 	result, _ := r.ended()
-	d.Why, d.Tables = []string{whyFound(r)}, []document.Table{changesTable(r)}
+	d.Why, d.Tables = append([]string{whyFound(r)}, derivedSLOs(r)...), []document.Table{changesTable(r)}
 	d.Facts = []string{Cost(r), basisFact(r), whyDearer(r), coldFact(r), reservedFact(r)}
 	addUntested(d, r)
 	if result.Covered != "" {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -50,7 +51,15 @@ const simulatedText = "SIMULATED: a model was measured, not a real service. Do n
 
 // Text writes the result for a terminal: the verdict, a table, the money, warnings and the next command. Nothing in it acts on the
 // terminal.
-func Text(w io.Writer, r Run, style Style) error { return write(w, documentOf(r).Text(style.inner())) }
+func Text(w io.Writer, r Run, style Style) error {
+	if r.searches() && r.Envelope == nil && r.File.Workload.Kind == scenarios.Kubernetes && !r.work().several {
+		return write(w, documentOf(r).Brief(style.inner(), briefLines))
+	}
+	return write(w, documentOf(r).Text(style.inner()))
+}
+
+// briefLines leave one of 15 for the path of the report, which has all that they lack.
+const briefLines = 14
 
 // Verbose writes what Text does, and the details.
 func Verbose(w io.Writer, r Run, style Style) error {

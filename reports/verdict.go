@@ -49,7 +49,7 @@ func outcomeText(r Run) string {
 		return capacityHeadline(*r.Capacity, r.File.Traffic.Queue != nil)
 	case !ended:
 		return "The search has not ended"
-	case result.Untested != nil && result.Untested.Missing == "":
+	case result.Untested != nil && result.Untested.Missing == "" && result.Settings == nil:
 		return text + ": these values are from production, and not tested"
 	case result.Outcome == trial.Derived, result.Outcome == trial.NotConfirmed, result.Settings == nil:
 		return text

@@ -23,6 +23,8 @@ func (r *reader) finish(d *draft) {
 	r.checkSteady(d)
 	unique(r, "scenario", d.shapes, func(s *shapeDraft) *string { return &s.scenario.Name })
 	r.checkSLOs(d.SLOs)
+	r.finishAutoSLOs(d)
+	r.shareHeaders(d)
 	r.finishTuning(d)
 }
 

@@ -20,8 +20,12 @@ type File struct {
 	Scenarios []Scenario `json:"scenarios"`
 	// SLOs of every scenario; Scenario.SLOs adds to them. OOM kills and restarts fail a trial unless an SLO allows
 	// some.
-	SLOs   []SLO  `json:"slos"`
-	Tuning Tuning `json:"tuning"`
+	SLOs []SLO `json:"slos"`
+	// AutoSLOs: the file gives none. A search derives them, and other commands use defaults. AutoTimeout: the same
+	// holds for the timeout.
+	AutoSLOs    bool   `json:"auto_slos,omitempty"`
+	AutoTimeout bool   `json:"auto_timeout,omitempty"`
+	Tuning      Tuning `json:"tuning"`
 	// Job is nil for a service. With it there are no traffic, scenarios and SLOs.
 	Job *Job `json:"job,omitempty"`
 }
@@ -30,6 +34,7 @@ type File struct {
 type draft struct {
 	File
 	messages []Hit
+	headers  []Variable
 	tuning   tuningDraft
 	shapes   []shapeDraft
 }
@@ -55,12 +60,13 @@ func fileFields(d *draft) []field {
 		{key: "version", value: scalar(&d.Version, version()), doc: "Version of this format."},
 		must(field{key: "workload", value: variants(&d.Workload, "workload", func() []variant { return workloadVariants(&d.Workload) }),
 			doc: "What is under test."}),
-		must(field{key: "traffic", value: object(&d.Traffic, "traffic", func() []field { return trafficFields(&d.Traffic, &d.messages) }),
+		must(field{key: "traffic", value: object(&d.Traffic, "traffic", func() []field { return trafficFields(d) }),
 			doc: "The requests or messages that the workload gets."}),
 		must(field{key: "scenarios", value: list(&d.shapes, 1, scenarioValue),
 			doc: "The load patterns to test."}),
-		must(field{key: "slos", value: list(&d.SLOs, 1, sloValue),
-			doc: "The conditions that every scenario must meet. OOM kills and restarts also fail a trial, unless an SLO allows them."}),
+		must(field{key: "slos", value: slosOrAuto(&d.File),
+			doc: "The conditions that every scenario must meet, or [auto](rate-and-slos.md#without-an-slo). " +
+				"OOM kills and restarts also fail a trial, unless an SLO allows them."}),
 		jobField(d),
 		{key: "tuning", value: object(&d.tuning, "tuning", func() []field { return tuningFields(&d.Tuning, &d.tuning) }),
 			doc: "The range, safety margin and time budget of the search for limits."},

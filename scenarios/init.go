@@ -270,11 +270,14 @@ type Guess struct {
 	// MaxDuration is that of a Job; 0: not given.
 	MaxDuration time.Duration
 	// Rate over all replicas, in hits per second.
-	Rate    float64
+	Rate float64
+	// SLOs are the user's. Without any, InitObject leaves them to Plimsoll.
 	SLOs    []string
 	Assumed []string
 	// RateAccepted is as in Traffic. Only Recorded writes it.
 	RateAccepted bool
+	// Public is zero if no host name is known.
+	Public PublicAddress
 	// Worker is for InitWorker.
 	Worker WorkerGuess
 }
@@ -291,19 +294,20 @@ func NameText(name string) string {
 // PodRate is the assumed rate of one replica, in hits per second.
 const PodRate = 50
 
-func GuessedSLOs() []string { return []string{"p99 < 200ms", "errors < 0.1%", "throttled < 10%"} }
-
 // InitObject writes a commented scenario file for a workload in a cluster. If w has no port, the file asks for one.
 func InitObject(w Workload, g Guess) []byte {
-	var containers, slos, headers, secrets strings.Builder
+	var containers, headers, secrets strings.Builder
 	for _, c := range w.Containers {
 		fmt.Fprintf(&containers, "\n    - name: %s", NameText(c.Name))
 	}
 	if w.IsJob() {
 		return initJobOf(w, containers.String(), g.MaxDuration)
 	}
-	for _, s := range g.SLOs {
-		fmt.Fprintf(&slos, "\n  - %s", strconv.Quote(s))
+	slos, timeout := slosText(g.SLOs)
+	shared := ""
+	if g.Protocol != GRPCP {
+		g = g.WithProbesHost()
+		shared = g.Public.headersText()
 	}
 	for _, h := range g.Headers {
 		if holdsSecret(h[0], h[1]) {
@@ -334,7 +338,8 @@ func InitObject(w Workload, g Guess) []byte {
 	}
 	return fill(initHead+initObject+initTuning, "TIME", "90m", "OBJECT", w.Object, "NAMESPACE", NameText(w.Namespace), "REPLICAS", strconv.Itoa(w.Replicas),
 		"PORT", port, "STARTUP", strconv.Itoa(min(max(2, int(math.Ceil(w.Startup.Minutes()))), 60)), "CONTAINERS", containers.String(), "BASE", base, "ASSUMED", assumption(g.Assumed), "PROTOCOL", string(cmp.Or(g.Protocol, HTTP1)),
-		"SOURCE", source, "HIT", hit+secrets.String(), "RATE", strconv.FormatFloat(g.Rate, 'f', -1, 64)+"/s", "SLOS", slos.String())
+		"SOURCE", source, "HIT", hit+secrets.String(), "RATE", strconv.FormatFloat(g.Rate, 'f', -1, 64)+"/s",
+		"SLOS", slos, "TIMEOUT", timeout, "HEADERS", shared)
 }
 
 const initObject = `
@@ -359,7 +364,7 @@ traffic:@BASE@@ASSUMED@
   # http/1.1, http/2 or grpc.
   protocol: @PROTOCOL@
   # How long one request may take before it counts as an error.
-  timeout: 5s
+  @TIMEOUT@@HEADERS@
   hits:@SOURCE@
     - name: main
       @HIT@
@@ -373,5 +378,5 @@ traffic:@BASE@@ASSUMED@
 # How much is sent. Set the rates to what your service has to carry at its peak, over all replicas.
 ` + initFitted + `
 # What must hold. Kills for memory and restarts fail a trial even without a line here.
-slos:@SLOS@
+@SLOS@
 `

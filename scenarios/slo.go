@@ -29,6 +29,8 @@ type SLO struct {
 	// Query is PromQL whose values all have to keep the bound; empty for other metrics.
 	Query string `json:"query,omitempty"`
 	Text  string `json:"text"`
+	// Derived from a trial, and not given by the user. It is judged on as many requests as there are.
+	Derived bool `json:"derived,omitempty"`
 }
 
 // SLOsOf returns the SLOs of the file and of the named scenarios; without a name, of all scenarios.

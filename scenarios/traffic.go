@@ -171,7 +171,8 @@ func defaultTraffic() Traffic {
 	return Traffic{Protocol: HTTP1, Timeout: 10 * time.Second, MaxInFlight: 1000, Arrivals: Uniform, Seed: 1}
 }
 
-func trafficFields(t *Traffic, messages *[]Hit) []field {
+func trafficFields(d *draft) []field {
+	t, messages := &d.Traffic, &d.messages
 	return []field{
 		{key: "url", value: scalar(&t.URL, baseURL()),
 			doc: "The base URL of the requests. When testing a copy in Kubernetes or Docker, Plimsoll connects to the copy instead of the URL's host."},
@@ -201,6 +202,9 @@ func trafficFields(t *Traffic, messages *[]Hit) []field {
 		{key: "follow_redirects", value: scalar(&t.FollowRedirects, yesNo()), doc: "Follows up to 10 redirects within one request."},
 		{key: "tls", value: object(&t.TLS, "traffic.tls", func() []field { return tlsFields(&t.TLS) }), doc: "TLS settings, with PEM files relative to the scenario file. This key turns on HTTPS, unless `traffic.url` sets the scheme."},
 		{key: "grpc", value: optional(&t.GRPC, grpcValue), doc: "The .proto files that describe the gRPC service. Default: server reflection."},
+		{key: "headers", value: variables(&d.headers, headerNames),
+			doc: "Headers for every request to the workload, such as Host or Authorization. " +
+				"A request's own header of the same name wins."},
 		{key: "hits", value: list(&t.Hits, 1, hitValue), doc: "The requests to send, mixed according to their `weight`. Required unless you set `traffic.command` or `traffic.queue`."},
 		{key: "queue", value: optional(&t.Queue, func(q *Queue) value { return queueValue(q, messages) }),
 			doc: "Sends messages to a [worker](workers.md), in place of requests."},

@@ -43,6 +43,7 @@ const calmSeconds = 3
 // RecoveryOf a trial with a burst; nil if the workload did not recover. It has once hits are answered within the SLOs, or nearly as
 // before the burst.
 func RecoveryOf(goal Goal, t Trial) *Recovery {
+	goal = goal.HeldTo(t.Step.Standard)
 	stages := t.Step.Load(goal.Scenario(t.Step.Scenario)).Stages
 	began, ended := stages[0].For, stages[0].For+stages[1].For
 	allowed, tail := time.Duration(0), true

@@ -28,6 +28,9 @@ const (
 // Fitted gives the open scenarios the lengths that these trials ask for. The first that passed shows how long the service warms up, and
 // whether its response times are so near an SLO that they need more hits.
 func (g Goal) Fitted(trials []Trial) Goal {
+	if standard := StandardOf(g, trials); !standard.open() {
+		g = g.HeldTo(standard)
+	}
 	if n := len(trials); n > 0 {
 		g.LeastWindow = max(g.LeastWindow, trials[n-1].Observation.LeastWindow)
 	}
@@ -62,13 +65,24 @@ func (g Goal) lasting(warmup, window time.Duration, hits float64) Goal {
 		if !s.Open() || len(s.Stages) == 0 {
 			continue
 		}
-		judged := max(window, g.LeastWindow, timeFor(hits*EnoughHits(g.SLOs[s.Name]), s))
+		judged, warm := timeFor(hits*EnoughHits(g.SLOs[s.Name]), s), warmup
+		if g.onlyDerives(s.Name) {
+			// A quiet service is judged on the same requests as in the first trial, and not for longer.
+			judged = max(min(judged, scenarios.FirstWindow), timeFor(1, s))
+			warm = max(warm, min(timeFor(ratioHits, s), scenarios.FirstWarmup))
+		}
+		judged = max(judged, window, g.LeastWindow)
 		if s.Kind == scenarios.Soak {
 			judged = max(judged, scenarios.SoakWindow)
 		}
-		g.Scenarios[i] = s.Lasting(warmup, judged)
+		g.Scenarios[i] = s.Lasting(warm, judged)
 	}
 	return g
+}
+
+// onlyDerives is true if the user has given no SLO for that scenario.
+func (g Goal) onlyDerives(scenario string) bool {
+	return g.AutoSLOs && !slices.ContainsFunc(g.SLOs[scenario], func(s scenarios.SLO) bool { return !s.Derived })
 }
 
 // timeFor is how long the last stage takes for so many hits, and four standard deviations of a Poisson count: 500 at 50/s take 12 s.

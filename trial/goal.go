@@ -40,8 +40,10 @@ type Goal struct {
 	Heaps      []Heap `json:"heaps,omitempty"`
 	FillsHeaps bool   `json:"fills_heaps,omitempty"`
 	// SLOs by scenario name: those of the file, then the scenario's own.
-	SLOs   map[string][]scenarios.SLO `json:"slos"`
-	Tuning scenarios.Tuning           `json:"tuning"`
+	SLOs map[string][]scenarios.SLO `json:"slos"`
+	// AutoSLOs: the user gave none, so the first trial sets a Standard.
+	AutoSLOs bool             `json:"auto_slos,omitempty"`
+	Tuning   scenarios.Tuning `json:"tuning"`
 	// ResumedAt is the number of trials at the last resume. Doubtful ones before that no longer count.
 	ResumedAt int                  `json:"resumed_at,omitempty"`
 	Scenarios []scenarios.Scenario `json:"scenarios"`
@@ -83,6 +85,7 @@ func NewGoal(f scenarios.File) Goal {
 	g := Goal{
 		Replicas:  f.Workload.Replicas,
 		SLOs:      map[string][]scenarios.SLO{},
+		AutoSLOs:  f.AutoSLOs && len(f.SLOs) == 0,
 		Tuning:    f.Tuning,
 		Scenarios: f.Scenarios,
 		Traffic:   f.Traffic.Digest(),

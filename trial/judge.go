@@ -55,6 +55,7 @@ type judging struct {
 }
 
 func newJudging(goal Goal, step Step, o Observation) *judging {
+	goal = goal.HeldTo(step.Standard)
 	goal.Replicas = cmp.Or(step.Replicas, goal.Replicas)
 	o.Kills = inferOOM(goal, step, o)
 	return &judging{goal: goal, step: step, o: o, margins: measure(goal, step, o), near: nearLimits(o, scenarios.TightestSLO(goal.SLOs[step.Scenario]))}
@@ -65,7 +66,8 @@ func (j *judging) verdict() Verdict {
 		return j.jobVerdict()
 	}
 	for _, ask := range []func() (Verdict, bool){
-		j.voided, j.killed, j.neverReady, j.thrashed, j.recovered, j.doubted, j.endedEarly, j.missed, j.usedUp, j.littleLoad,
+		j.voided, j.killed, j.neverReady, j.thrashed, j.recovered, j.doubted, j.endedEarly, j.noStandard,
+		j.missed, j.usedUp, j.littleLoad,
 	} {
 		if v, answered := ask(); answered {
 			return v
@@ -95,6 +97,8 @@ func (j *judging) differs(l Limit, inForce int64) bool {
 func (j *judging) voided() (Verdict, bool) {
 	for _, d := range j.o.Invalid {
 		switch d.Kind {
+		case UnlikeLive: // its text has the remedy
+			return Verdict{Judgement: Inconclusive, Why: d.Text, Fix: "Then run it again."}, true
 		case HitsRefused:
 			return mistaken(d)
 		case Elsewhere:
@@ -254,6 +258,9 @@ func (j *judging) usedUpAtMax() string {
 // whyPassed names the SLO nearest its bound, and growth found or not ruled out.
 func (j *judging) whyPassed() string {
 	why, most := "every SLO met", -1.0
+	if j.step.Standard.open() {
+		why = "this is the standard: " + Standard{SLOs: SLOsThatFit(j.o.Load)}.String()
+	}
 	for _, m := range j.margins {
 		if m.slo != nil && m.Bound > 0 && *m.Ratio > most {
 			why, most = "every SLO met; "+marginText(m.Margin), *m.Ratio

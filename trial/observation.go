@@ -100,6 +100,7 @@ const (
 	NotReached      DoubtKind = "not_reached"      // the hits were answered, but not by the Pods under test
 	StoppedByUser   DoubtKind = "interrupted"      // or by a deadline
 	HitsRefused     DoubtKind = "hits_refused"     // before the load, for a mistake in the scenario file
+	UnlikeLive      DoubtKind = "unlike_live"      // the copy does not do the work of the live Pods
 	Elsewhere       DoubtKind = "elsewhere"        // the service runs outside its limits, or listens on another port
 	TooShort        DoubtKind = "too_short"        // too few hits or periods
 	LittleLoad      DoubtKind = "little_load"      // fewer hits than planned, which the service may have slowed down: a pass says nothing

@@ -116,7 +116,7 @@ func readHits(slo scenarios.SLO, load *Load) reading {
 	default:
 		return reading{unknown: "nothing measures " + string(slo.Metric)}
 	}
-	if !enough {
+	if !enough && !slo.Derived {
 		r.unknown = fmt.Sprintf("only %s in the judged time, and it needs %d: use a higher rate, or more time", units.Count(hits, "request"), needs)
 		// A service that meets the SLO exceeds this less than once in 10,000 times.
 		r.certain = float64(bad) > forgiven+4*math.Sqrt(forgiven)+5

@@ -2,6 +2,7 @@ package trial
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial/metric"
@@ -94,6 +95,14 @@ func Advice(status int) string {
 		return "The service refuses this request. Correct its method, path, headers, body or data."
 	}
 	return "The service fails without any load. Look at its log first."
+}
+
+// RedirectAdvice is for a service that sends its callers to an address such as https://shop.example.
+func RedirectAdvice(public string) string {
+	scheme, host, _ := strings.Cut(public, "://")
+	return fmt.Sprintf("It redirects to %s. If that is its own address, add "+
+		"\"headers: {Host: %s, X-Forwarded-Proto: %s}\" to traffic in the scenario file; "+
+		"if it is a log-in, add traffic.login.", public, host, scheme)
 }
 
 // repliesText tells what the worst kind of hit was answered with; "" if all hits were ok or nothing is known.

@@ -37,6 +37,8 @@ type Result struct {
 	Replicas int `json:"replicas,omitempty"`
 	// Verified: every scenario passed on fresh replicas at exactly these limits, and the soak at Tested too.
 	Verified bool `json:"verified"`
+	// Standard has the SLOs that the trials were held to; absent if the user gave them.
+	Standard *Standard `json:"standard,omitempty"`
 	// Covered says what Settings were tested with, NotCovered what is untested.
 	Covered    string `json:"covered,omitempty"`
 	NotCovered string `json:"not_covered,omitempty"`
@@ -64,7 +66,7 @@ type Result struct {
 	Evidence []Evidence `json:"evidence,omitempty"`
 	// Advice passed a soak of its own, with Settings and all of it followed.
 	Advice []RuntimeAdvice `json:"advice,omitempty"`
-	// Untested has the values that production alone gives; absent unless the search of a live workload found none.
+	// Untested has the values that production alone gives; absent unless a search has none that apply would take.
 	Untested *Proposal `json:"untested,omitempty"`
 	// Parts has the result of each workload of an application.
 	Parts []Result `json:"parts,omitempty"`

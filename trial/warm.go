@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"github.com/plimsoll/plimsoll/internal/display/units"
 )
 
 // WarmUse is the CPU that a container used at the end of a trial, in cores.
@@ -13,6 +15,8 @@ type WarmUse struct {
 	// Mean and P95 are of the busiest replica. P95 is of the means over 15 s, as metrics-server reports them.
 	Mean float64 `json:"mean_cores"`
 	P95  float64 `json:"p95_cores"`
+	// Window replaces these 15 s at a low rate; 0: it does not.
+	Window time.Duration `json:"window_ns,omitempty"`
 	// Rate of all replicas under test meanwhile; 0: not known.
 	Rate float64 `json:"hits_per_second"`
 	// AtPeak is P95 at the highest rate of the file. It is more if another scenario is heavier than the trial was.
@@ -22,6 +26,8 @@ type WarmUse struct {
 const (
 	// usageWindow is the resolution of metrics-server.
 	usageWindow = 15 * time.Second
+	// An average has windowHits at least. With fewer, it mostly shows which routes were drawn.
+	windowHits = 300
 	// sameRate is what the mean of a short Poisson load may differ from its plan by.
 	sameRate = 1.15
 )
@@ -41,10 +47,14 @@ func WarmUseOf(goal Goal, t Trial, container string, peak float64) (busiest *War
 		}
 		if cpu := usageOf(o, i, false).between(from, to); len(cpu.at) >= leastSamples {
 			cpu = cpu.last(0.25)
-			windows := cpu.means(usageWindow)
+			use.Rate = offered(o, cpu.at[0], cpu.at[len(cpu.at)-1])
+			perPod := use.Rate / float64(max(goal.Replicas, 1))
+			if perPod > 0 && perPod*usageWindow.Seconds() < windowHits {
+				use.Window = time.Duration(math.Ceil(windowHits/perPod)) * time.Second
+			}
+			windows := cpu.means(max(use.Window, usageWindow))
 			slices.Sort(windows)
 			use.Mean, use.P95 = mean(cpu.values), windows[int(math.Ceil(0.95*float64(len(windows))))-1]
-			use.Rate = offered(o, cpu.at[0], cpu.at[len(cpu.at)-1])
 		}
 		if use.AtPeak = use.P95; use.Rate > 0 && peak > sameRate*use.Rate {
 			use.AtPeak *= peak / use.Rate
@@ -58,7 +68,7 @@ func WarmUseOf(goal Goal, t Trial, container string, peak float64) (busiest *War
 
 // String is like "it used 145m when warm (p95 of 15 s averages late in trial 7)".
 func (u WarmUse) String() string {
-	method := "p95 of 15 s averages late in"
+	method := "p95 of " + units.Time(max(u.Window, usageWindow)) + " averages late in"
 	if u.P95 == u.Mean { // a short trial has only one average
 		method = "an average from"
 	}

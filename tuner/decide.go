@@ -9,6 +9,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -24,7 +25,8 @@ import (
 // A trial tries one limit. Those found before it are at their recommended values, the others are ample. Of an application, it tries one
 // limit of each workload.
 func Decide(goal trial.Goal, trials []trial.Trial) trial.Step {
-	return searcherOf(goal, trials).decide()
+	standard := trial.StandardOf(goal, trials)
+	return searcherOf(goal.HeldTo(standard), trials).decide().HeldTo(standard)
 }
 
 // searcher is the search of a service or a worker, of a Job, or of an application, after some trials.
@@ -121,7 +123,15 @@ func (s *search) toTry(l *limit) int64 {
 func (s *search) begin() trial.Step {
 	step := trial.Step{Purpose: trial.Begin, Settings: ampleSettings(s.goal), Scenario: s.goal.Tuning.Probe, Fresh: true}
 	last := s.last()
+	if last != nil && s.onlySetsStandard(last) {
+		last = nil
+	}
 	switch earlier := earlierSettings(s.goal); {
+	case last == nil && s.goal.AwaitsStandard():
+		generous := s.goal
+		generous.Tuning.Start = scenarios.Ample
+		step.Settings = firstSettings(generous)
+		step.Reason = "generous limits, to see what the workload uses and how fast it is: " + s.textOf(step.Settings)
 	case last == nil && earlier != nil:
 		step.Settings, step.Scenario, step.Whole = earlier, s.goal.Tuning.Confirm, true
 		step.Reason = "do the limits found earlier still hold? The soak at exactly these values"
@@ -138,6 +148,11 @@ func (s *search) begin() trial.Step {
 		step.Reason = last.Verdict.Why + ": once more with generous limits, to be sure"
 	}
 	return step
+}
+
+// onlySetsStandard is true for the trial with generous limits if the search itself is to begin with others.
+func (s *search) onlySetsStandard(t *trial.Trial) bool {
+	return t.SetsStandard() && (s.goal.Tuning.Start != scenarios.Ample || earlierSettings(s.goal) != nil)
 }
 
 func (s *search) failsWithAmple(v trial.Verdict) trial.Step {

@@ -150,7 +150,8 @@ func (s *search) startup() (start *trial.Startup, warning string) {
 
 // Abandon ends a search from outside, with the safest values known.
 func Abandon(goal trial.Goal, trials []trial.Trial, why string) trial.Step {
-	return searcherOf(goal, trials).abandon(why)
+	standard := trial.StandardOf(goal, trials)
+	return searcherOf(goal.HeldTo(standard), trials).abandon(why).HeldTo(standard)
 }
 
 func (s *search) abandon(why string) trial.Step {

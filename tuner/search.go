@@ -54,7 +54,7 @@ func newSearch(goal trial.Goal, trials []trial.Trial) *search {
 	for i := range trials {
 		t := &trials[i]
 		switch {
-		case t.Verdict.Judgement == trial.Inconclusive:
+		case t.Verdict.Judgement == trial.Inconclusive, s.onlySetsStandard(t):
 		case t.Step.Purpose == "repeat", t.Step.Purpose == trial.Room && !t.Step.Whole: // short trials of earlier versions
 		case s.firstPass == nil:
 			s.readBegin(t)

@@ -64,7 +64,9 @@ func Read(path, namespace string, allow []string) (w Whole, err error) {
 		return w, err
 	}
 	if step := w.Report.Result; step != nil && step.Result != nil {
-		if p := step.Result.Untested; p != nil && p.Missing == "" {
+		// If the test has values too, the user is told why they can't be applied.
+		wanted := step.Result.Settings == nil || slices.Contains(allow, AllowUntested)
+		if p := step.Result.Untested; p != nil && p.Missing == "" && wanted {
 			return FromProposal(*p, namespace, allow)
 		}
 	}

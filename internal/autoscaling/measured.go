@@ -14,6 +14,8 @@ import (
 type Measured struct {
 	Settings trial.Settings `json:"settings"`
 	Replicas int            `json:"replicas"` // under test
+	// Standard is that of the search; nil if the user gave SLOs.
+	Standard *trial.Standard `json:"-"`
 	// HitsPerPod, CPUPerHit (core-seconds, all containers) and P99 are of Trial, which passed at Settings: the one for an HPA, else the soak.
 	HitsPerPod *float64       `json:"hits_per_second_per_pod"`
 	CPUPerHit  *float64       `json:"cpu_seconds_per_hit"`
@@ -91,7 +93,7 @@ func FromTrials(f scenarios.File, trials []trial.Trial, result trial.Result) *Me
 	}
 	m := NewMeasured(result.Settings, max(1, f.Workload.Replicas), f.Scenarios)
 	m.SetTraffic(f)
-	m.advice, m.scaleOut = result.Advice, result.ScaleOut
+	m.advice, m.scaleOut, m.Standard = result.Advice, result.ScaleOut, result.Standard
 	m.untested = TargetUntested(trials, result)
 	if result.Replicas > 0 {
 		m.Replicas, m.all = result.Replicas, true

@@ -55,7 +55,7 @@ func (r *run) soakWith(ctx context.Context, all []trial.RuntimeAdvice, b *testbe
 			step.FullHeaps = append(step.FullHeaps, l.Container)
 		}
 	}
-	step = b.goal.Fitted(r.contents.Trials).Timed(step)
+	step = b.goal.Fitted(r.contents.Trials).Timed(step).HeldTo(result.Standard)
 	verdict := trial.Verdict{Judgement: trial.Inconclusive, Why: "interrupted"}
 	for n := 0; n < mostAdviceSoaks && verdict.Judgement == trial.Inconclusive && ctx.Err() == nil; n++ {
 		t, err := trial.RunTrial(ctx, b.goal, step, len(r.contents.Trials)+len(r.contents.Extra)+1, b.runner, b.clock)

@@ -26,6 +26,8 @@ type learned struct {
 	// changes are what the copy has shown of the routes, in so many attempts.
 	changes  []string
 	attempts int
+	// atFirst is the share of production's requests that the test had before these changes.
+	atFirst float64
 	// stale: the run has to start over with these changes. fitted: a load has shown no more.
 	stale, fitted bool
 	// saved: an earlier run wrote the file, and the user may have edited it. The changes then hold for this run only.
@@ -45,6 +47,11 @@ func (s *session) look(ctx context.Context, w scenarios.Workload, secure bool) (
 		return traffic.Seen{}, nil, err
 	}
 	live := d.Traffic(w.Port, secure)
+	for i := range live.Ready {
+		if !s.learns() { // only the plan of learned traffic says that the live Pods are asked for their metrics
+			live.Ready[i].Metrics = nil
+		}
+	}
 	if live.NoHistory = cmp.Or(s.noPrometheus, "not asked"); s.Prometheus.URL != "" {
 		if live.History, err = production.Open(ctx, s.metrics(), d.Live, time.Now()); fault.KindOf(err) == fault.Input && !s.foundPrometheus {
 			return traffic.Seen{}, nil, err
@@ -87,6 +94,8 @@ func (s *session) adopt(ctx context.Context, l *learned) ([]byte, error) {
 		s.tell.Notice(strings.Join(append([]string{none}, l.Looked...), "\n  "))
 		return nil, nil
 	}
+	l.guess.Protocol = scenarios.HTTP1 // even if the probe is gRPC
+	l.guess = s.asUsers(l.guess, l.Public)
 	if slices.Contains(l.guess.Assumed, scenarios.AssumedRate) {
 		if err := s.choosePeak(ctx, l.Seen, &l.guess); err != nil {
 			return nil, err

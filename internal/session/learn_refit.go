@@ -34,17 +34,23 @@ func (f fitting) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 		return o, err
 	}
 	after, changes := l.After(o, f.run.contents.Header.Goal.AllAtMax(step.Settings))
-	switch {
-	case after.Covered() == 0:
-		o.Invalid = []trial.Doubt{{Kind: trial.HitsRefused, Text: l.noneWorks(after.NeedsLogIn(), changes)}}
+	l.atFirst = max(l.atFirst, l.Covered())
+	if doubt, refused := after.Refused(l.atFirst, o, f.run.copyIn(o)); refused {
+		f.run.bed.notes = append(f.run.bed.notes, changes...)
+		o.Invalid = []trial.Doubt{doubt}
 		return o, nil
-	case after.Covered() == l.Covered() && (len(changes) == 0 || l.attempts >= mostAttempts):
+	}
+	if after.Covered() == l.Covered() && (len(changes) == 0 || l.attempts >= mostAttempts) {
 		l.fitted = o.Load != nil && len(o.Kills) == 0
 		return o, nil
 	}
 	l.Seen, l.changes, l.attempts, l.stale = after, append(l.changes, changes...), l.attempts+1, true
+	if len(changes) > 1 {
+		f.run.tell.Detail(strings.Join(changes, "\n"))
+		changes = []string{fmt.Sprintf("%s; and %s", changes[0], units.Count(len(changes)-1, "more route"))}
+	}
 	f.run.tell.Notice(fmt.Sprintf("%s\nthe test starts over, with the routes of %s of production's requests",
-		strings.Join(changes, "\n"), units.Percent(l.Covered())))
+		strings.Join(changes, ""), units.Percent(l.Covered())))
 	if l.saved {
 		return o, errRoutesChanged
 	}
@@ -66,14 +72,13 @@ func (s *session) fitSaved(subject subject, p plan) {
 	}
 }
 
-// noneWorks is one line, as it becomes the verdict of the trial. The file keeps the routes.
-func (l *learned) noneWorks(needsLogIn bool, changes []string) string {
-	if needsLogIn {
-		return fmt.Sprintf("the service needs a log-in, so the copy refuses the live requests. They are saved in %s: "+
-			"add traffic.login there, or an Authorization header with a test user's token", l.path)
+// warnings has one line, however many routes have changed.
+func (l *learned) warnings() []string {
+	if len(l.changes) <= 1 {
+		return l.changes
 	}
-	return fmt.Sprintf("none of the live requests works in the copy: %s. They are saved in %s",
-		strings.Join(changes[:min(len(changes), 3)], "; "), l.path)
+	const text = "the copy answers %d routes differently, so the test has %s of production's requests; see the report"
+	return []string{fmt.Sprintf(text, len(l.changes), units.Percent(l.Covered()))}
 }
 
 // refit gives a subject the routes that are left.

@@ -109,7 +109,7 @@ func testbedOf(c *cluster.Testbed) *testbed {
 	b := &testbed{file: c.File(), goal: c.Goal, runner: c, clock: stopwatch(), machine: c.Nodes.Machine, close: sync.OnceValue(c.Close),
 		warnings: c.Warnings, notes: slices.Concat(c.Notes, hiddenStalls(c.File().Traffic)), watchBusy: func() func(trial.Observation) *float64 { return c.Nodes.Busy },
 		boosts: c.Disposable, advise: c.Advise, coexist: c.Coexist, around: c.Snapshot, deployed: c, nodes: c.Nodes,
-		known: c.Configured, hasPast: c.Age() > policy.EnoughPast}
+		known: c.Configured, hasPast: c.Age() > policy.EnoughPast, replies: c.Replies, emptyVolumes: c.EmptyVolumes}
 	if c.FollowAdvice != nil {
 		b.follow = func(_ context.Context, limits trial.Settings, soak func(*testbed) error) error {
 			c.FollowAdvice(c.Advise(limits))

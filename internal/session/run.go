@@ -113,7 +113,10 @@ func (s *session) runOn(ctx context.Context, bed *testbed, subject subject, c co
 	defer func() { err = errors.Join(err, bed.close()) }()
 	r, p := s.newRun(subject, bed), c.plan()
 	if l := s.learned; l != nil {
-		bed.runner, bed.warnings = fitting{bed.runner, r}, append(bed.warnings, l.changes...)
+		bed.runner, bed.warnings = fitting{bed.runner, r}, append(bed.warnings, l.warnings()...)
+		if len(l.changes) > 1 {
+			bed.notes = append(bed.notes, l.changes...)
+		}
 		bed.notes = append(bed.notes, fmt.Sprintf("the test has the routes of %s of production's requests, by %s", units.Percent(l.Covered()), l.Source))
 	} else {
 		subject.save(s.tell)
@@ -129,6 +132,9 @@ func (s *session) runOn(ctx context.Context, bed *testbed, subject subject, c co
 	r.openMembers(ctx)
 	if recommends(p.command) {
 		bed.runner = withLive{bed.runner, r}
+	}
+	if r.comparesCopy(p) {
+		bed.runner = &comparing{Runner: bed.runner, run: r}
 	}
 	if err := c.openLog(r); err != nil {
 		return nil, err

@@ -15,6 +15,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -197,7 +198,15 @@ func (s *session) guess(ctx context.Context, path string, rate float64) ([]byte,
 			return text, err
 		}
 	}
-	return scenarios.InitObject(w, g), nil
+	return scenarios.InitObject(w, s.asUsers(g, s.loggedAddress(ctx, w, g))), nil
+}
+
+// forSearch drops the SLOs that nobody gave.
+func (s *subject) forSearch() {
+	s.file = s.file.ForSearch()
+	if a := s.application; a != nil {
+		a.files = lists.Map(a.files, scenarios.File.ForSearch)
+	}
 }
 
 // confirmRate is for a rate that the user has given.
@@ -257,7 +266,7 @@ func (c Config) override(s *subject, rate float64, slos []scenarios.SLO) error {
 		note("--rate", c.Rate)
 	}
 	if len(slos) > 0 {
-		s.file.SLOs = slos
+		s.file.SLOs, s.file.AutoSLOs, s.file.AutoTimeout = slos, false, false
 		note("--slo", c.SLOs)
 	}
 	return nil

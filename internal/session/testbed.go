@@ -10,6 +10,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
+	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -53,6 +54,9 @@ type testbed struct {
 	known []trial.LiveUse
 	// hasPast: it is older than a day, or it is a Job that has run.
 	hasPast bool
+	// replies is nil unless a copy is tested. emptyVolumes are those of the copy that are claims in the live Pods.
+	replies      *cluster.Replies
+	emptyVolumes []string
 	// members are the workloads of an application.
 	members []*testbed
 }

@@ -55,6 +55,7 @@ func (s *session) tune(ctx context.Context, c TuneConfig, subject subject) (_ *R
 	if subject.work().runsToEnd && (c.Start != "" || c.From != "") {
 		return nil, fault.BadInput(errors.New("the search for a Job begins with generous limits: leave out --start and --from"))
 	}
+	subject.forSearch()
 	search := &search{TuneConfig: c, pods: subject.pods}
 	if c.Resume {
 		if search.resumed, err = c.Reports.Unfinished(subject.hash()); err != nil {

@@ -19,8 +19,8 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// withProductionsValues gives a search that found no values those of production. If it could not even begin, that
-// makes a run without trials, provided that production has values.
+// withProductionsValues gives a search that has no values to apply those of production. If it could not even
+// begin, that makes a run without trials, provided that production has values.
 func (s *session) withProductionsValues(ctx context.Context, file *scenarios.File, result *Result, err error,
 ) (*Result, error) {
 	if !s.couldNotTest(ctx, file, result, err) {
@@ -29,6 +29,8 @@ func (s *session) withProductionsValues(ctx context.Context, file *scenarios.Fil
 	proposal, found := s.proposeFor(ctx, file)
 	switch {
 	case !found:
+		return result, err
+	case result != nil && proposal.Missing != "" && result.Report.Result.Result.Settings != nil:
 		return result, err
 	case result != nil:
 		return result, errors.Join(err, addUntested(result, proposal.After(result.Report.Trials)))
@@ -48,7 +50,11 @@ func (s *session) couldNotTest(ctx context.Context, file *scenarios.File, result
 	}
 	if result != nil {
 		step := result.Report.Result
-		return step != nil && step.Result != nil && step.Result.Settings == nil
+		if step == nil || step.Result == nil {
+			return false
+		}
+		unusable := !step.Result.Verified || len(result.Report.File.Traffic.Assumed) > 0 // apply refuses both
+		return unusable && result.Report.Goal.Job == nil || step.Result.Settings == nil
 	}
 	unreachable := errors.As(err, new(kubernetes.Unreachable))
 	return fault.IsUntestable(err) || err != nil && fault.KindOf(err) != fault.Input && !unreachable

@@ -29,6 +29,8 @@ traffic:
   protocol: http/1.1
   # How long one request may take before it counts as an error.
   timeout: 5s
+  # Headers for every request.
+  # headers: {Host: shop.example, Authorization: {env: API_TOKEN}}
   hits:
     # From the readiness probe.
     - name: main

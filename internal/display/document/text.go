@@ -45,7 +45,7 @@ func (d Document) Verbose(style Style) string {
 	for _, s := range d.Details {
 		parts = append(parts, s.text(style))
 	}
-	end += stepsText(d.Next, style)
+	end += stepsText(d.Next, style, columns)
 	if len(parts) == 2 && len(withRows(d.Tables)) == 0 { // a few sentences need no gap
 		parts[1], end = parts[1]+end, ""
 	}
@@ -88,11 +88,13 @@ func warningsText(all []Warning, style Style) (text string) {
 }
 
 // Wrapped draws the warning for a terminal.
-func (w Warning) Wrapped(style Style) string {
+func (w Warning) Wrapped(style Style) string { return w.wrapped(style, columns) }
+
+func (w Warning) wrapped(style Style, width int) string {
 	word := string(w.Level) + ": "
 	var all []string
 	for _, text := range append([]string{w.Text}, w.More...) {
-		all = append(all, wrap(printable.Line(text), columns-len(word))...)
+		all = append(all, wrap(printable.Line(text), width-len(word))...)
 	}
 	return style.apply(w.Level.role(), word) + strings.Join(all, "\n"+strings.Repeat(" ", len(word))) + "\n"
 }
@@ -112,11 +114,11 @@ func wrap(text string, width int) (all []string) {
 	return all
 }
 
-func stepsText(all []Step, style Style) (text string) {
+func stepsText(all []Step, style Style, width int) (text string) {
 	word := "Next: "
 	for _, s := range all {
 		gap := "   "
-		if lipgloss.Width(word+s.Command+gap+"# "+s.Text) > columns {
+		if lipgloss.Width(word+s.Command+gap+"# "+s.Text) > width {
 			gap = "\n" + strings.Repeat(" ", len(word))
 		}
 		if text += word; s.Command != "" {

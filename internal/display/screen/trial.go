@@ -177,7 +177,7 @@ func (m Trials) load() []string {
 	if s.P50 != nil && s.P99 != nil {
 		times = "p50 " + units.Time(*s.P50) + " · p99 " + units.Time(*s.P99)
 	}
-	for _, slo := range m.Goal.SLOs[m.now.Step.Scenario] {
+	for _, slo := range m.Goal.HeldTo(m.now.Step.Standard).SLOs[m.now.Step.Scenario] {
 		if slo.Metric == metric.ResponseTime {
 			times += faint.Render(" · " + reports.Clean(slo.Text))
 			break

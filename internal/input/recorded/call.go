@@ -25,7 +25,10 @@ type call struct {
 	// target is the path with the query, as sent.
 	target string
 	// status is 0 if it is not known, or noReply.
-	status  int
+	status int
+	// bytes of the reply; 0: not known. secure: a field says that the user called over HTTPS.
+	bytes   int
+	secure  bool
 	headers []header
 	body    string
 	// secretBody is true if the user has to supply the body.

@@ -22,6 +22,7 @@ func newFormat(name, mark, pattern string) format {
 		"METHOD", `(?P<method>GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS)`,
 		"PATH", `(?P<path>(?:/|https?://)[^\s"]*)`,
 		"STATUS", `(?P<status>[1-5]\d\d)\b`,
+		"SIZE", `(?: (?P<size>\d+)(?: "|$))?`,
 		"[TIME]", `\[(?P<time>[^\]\[]+)\]`,
 	).Replace(pattern))}
 }
@@ -37,8 +38,8 @@ var formats = []format{
 	newFormat("Envoy or Istio", `Z] "`, `^[TIME] REQUEST (?P<status>\d+) [A-Z,-]+ (?:.*" "(?P<host>[^"]*)" "(?:-|[^" ]*[:/][^" ]*)"(?: (?P<upstream>[^" ]+)[^"]*)?$)?`),
 	newFormat("ingress-nginx", `] [`, `[TIME] REQUEST STATUS \S+ "[^"]*" "[^"]*" \d+ [\d.]+ \[(?P<host>[^\]]*)\] \[`),
 	newFormat(commonFormat, `] "`,
-		`^(?P<host>[\d.-]*[A-Za-z][\w-]*[.:][\w.:-]+) [\da-fA-F:.]+(?: \S+){2,3} [TIME] REQUEST STATUS`),
-	newFormat(commonFormat, `] "`, `[TIME] REQUEST (?P<status>\d+)\b`),
+		`^(?P<host>[\d.-]*[A-Za-z][\w-]*[.:][\w.:-]+) [\da-fA-F:.]+(?: \S+){2,3} [TIME] REQUEST STATUSSIZE`),
+	newFormat(commonFormat, `] "`, `[TIME] REQUEST (?P<status>\d+)\bSIZE`),
 	newFormat("HAProxy", `/`, `[TIME] \S+ \S+ (?:-?\d+/){4}\+?\d+ (?P<status>-?\d+) [^"]*REQUEST`),
 	newFormat("AWS load balancer", ` HTTP/`, `:\d+ \S+ -?[\d.]+ -?[\d.]+ -?[\d.]+ (?P<status>\d+|-) \S+ \d+ \d+ REQUEST`),
 	newFormat(bareCloudFront, "\t", `^(?P<date>\S+)\t(?P<time>\S+)(?:\t\S+){3}\tMETHOD\t\S+\tPATH\t(?P<status>\d+)\t\S+\t\S+\t(?P<query>\S+)\t\S+\t(?P<cache>\S+)\t\S+\t(?P<host>\S+)`),
@@ -83,11 +84,13 @@ const (
 	partThread
 	partLogger
 	partDirection
+	partSize // of the reply
+	partScheme
 	parts
 )
 
 var partNames = [parts]string{"time", "date", "request", "method", "path", "query", "status", "host", "upstream",
-	"cache", "message", "client", "forwarded", "agent", "id", "thread", "logger", "direction"}
+	"cache", "message", "client", "forwarded", "agent", "id", "thread", "logger", "direction", "size", "scheme"}
 
 const userParts = "time, date, request, method, path, query, status, host, client, agent"
 
@@ -117,6 +120,9 @@ var usualNames = [parts]string{
 	partThread:    "threadname thread threadid pid",
 	partLogger:    "loggername logger sourcecontext category component name",
 	partDirection: "direction spankind kind type",
+	partSize: "bodybytessent responsebodysize responsebodybytes responsesize responsebytes bytessent bytesout " +
+		"downstreamcontentsize scbytes bytes size",
+	partScheme: "xforwardedproto headersxforwardedproto httpxforwardedproto forwardedproto requestscheme scheme",
 }
 
 // otherObjects describe something else than the call, though their fields have the same names.

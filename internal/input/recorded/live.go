@@ -19,9 +19,10 @@ type Live struct {
 	// own are the names of its Services.
 	own []string
 	// Since is when the shortest of the logs begins.
-	Since  time.Time
-	first  time.Time
-	doubts doubts
+	Since     time.Time
+	first     time.Time
+	doubts    doubts
+	addresses addresses
 }
 
 // NewLive leaves out the requests of probes to these paths, and calls to other hosts than these Services.
@@ -93,6 +94,10 @@ func (l *Live) Doubts() []string {
 
 // takes leaves out the requests that Plimsoll itself sent. All others count as calls to one host.
 func (l *Live) takes(c *call, line string) bool {
+	if strings.Contains(line, `"plimsoll"`) {
+		return false
+	}
+	l.addresses.add(c)
 	c.host = ""
-	return !strings.Contains(line, `"plimsoll"`)
+	return true
 }

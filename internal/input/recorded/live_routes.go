@@ -16,7 +16,7 @@ type liveSample struct {
 	halved int
 }
 
-func sizeOf(r Request) int { return 80 + len(r.Target) + len(r.Client) }
+func sizeOf(r Request) int { return 88 + len(r.Target) + len(r.Client) }
 
 func (t *Traffic) keepLive(c *call) {
 	s := &t.live
@@ -24,7 +24,7 @@ func (t *Traffic) keepLive(c *call) {
 		return
 	}
 	// The copies let go of the line. A call stands for itself alone, so a sample is never more evidence than its log.
-	r := Request{strings.Clone(c.method), strings.Clone(c.target), strings.Clone(c.client), c.status, 1}
+	r := Request{strings.Clone(c.method), strings.Clone(c.target), strings.Clone(c.client), c.status, 1, c.bytes}
 	switch c.leftOut {
 	case upgraded:
 		r.Status = http.StatusSwitchingProtocols

@@ -303,7 +303,10 @@ func (l *log) fill(m *mention, e entry) error {
 	if cache := strings.ToLower(e[partCache]); strings.HasSuffix(cache, "hit") || cache == "true" {
 		c.remark(proxyCached, "")
 	}
-	c.status = readStatus(e[partStatus])
+	c.status, c.secure = readStatus(e[partStatus]), strings.EqualFold(e[partScheme], "https")
+	if e[partSize] != "" {
+		c.bytes, _ = strconv.Atoi(e[partSize]) // anything else is no size
+	}
 	l.setTime(c, e)
 	return nil
 }

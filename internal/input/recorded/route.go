@@ -17,6 +17,8 @@ type Request struct {
 	Status int
 	// Calls is how many it stands for.
 	Calls float64
+	// Bytes of the reply; 0: not known.
+	Bytes int
 }
 
 // Failed is true if the workload refused it, or gave no reply.
@@ -34,6 +36,8 @@ type Route struct {
 	// Targets are real paths with their queries, and Statuses what they may be answered with besides 2xx.
 	Targets  []string
 	Statuses []int
+	// LeastBytes is the smallest logged size of a reply with 200; 0: not known.
+	LeastBytes int
 	// Redirects is true if most calls got a redirect. Targets are then only those, and else only the others.
 	Redirects bool
 	// Unsent says why a test does not send it; empty: it does.
@@ -163,6 +167,9 @@ func (r *Route) take(requests []Request) {
 	for _, one := range requests {
 		if one.Status >= http.StatusOK {
 			r.Statuses = lists.AppendNew(r.Statuses, one.Status)
+		}
+		if one.Status == http.StatusOK && one.Method == http.MethodGet && one.Bytes > 0 {
+			r.LeastBytes = min(cmp.Or(r.LeastBytes, one.Bytes), one.Bytes)
 		}
 	}
 	r.Targets = FewTargets(lists.Map(requests, func(one Request) string { return one.Target }))

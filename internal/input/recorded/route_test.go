@@ -172,7 +172,7 @@ func TestWordsAndValues(t *testing.T) {
 func sentBy(t *testing.T, r Route) (template string, targets []string) {
 	t.Helper()
 	r.Name, r.Method = "hit", "GET"
-	entry, files := r.Hit("web", "")
+	entry, files := r.Hit("web")
 	text := scenarios.Recorded{Hits: entry}.In(scenarios.InitURL("http://web"))
 	file, err := scenarios.Read("web.yaml", text,
 		scenarios.Environment{ReadFile: func(name string) ([]byte, error) { return files[name], nil }})

@@ -1,7 +1,6 @@
 package recorded
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
@@ -22,9 +21,9 @@ func NameRoutes(routes []Route) {
 	}
 }
 
-// Hit is r as an entry of traffic.hits, with this Host header unless that is empty. The entry has only what r.Path
-// has. All else is in its data file, if it needs one, whose name begins with prefix.
-func (r Route) Hit(prefix, host string) (entry string, files map[string][]byte) {
+// Hit is r as an entry of traffic.hits. The entry has only what r.Path has. All else is in its data file, if it needs
+// one, whose name begins with prefix.
+func (r Route) Hit(prefix string) (entry string, files map[string][]byte) {
 	targets := r.Targets
 	if !slices.ContainsFunc(targets, func(t string) bool { return t != targets[0] }) {
 		targets = targets[:1]
@@ -35,9 +34,6 @@ func (r Route) Hit(prefix, host string) (entry string, files map[string][]byte) 
 	}
 	lines := []string{"- name: " + scenarios.NameText(r.Name), "weight: " + short(max(0.01, 100*r.Share)),
 		"method: " + r.Method, "path: " + strconv.Quote(h.pathOf(r.Path))}
-	if host != "" {
-		lines = append(lines, fmt.Sprintf("headers: {Host: %q}", scenarios.Literal(host)))
-	}
 	if len(h.columns) > 0 {
 		lines = append(lines, "data: "+h.addFile(prefix+"-"+r.Name+".csv", h.csv()))
 	}

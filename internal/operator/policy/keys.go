@@ -16,7 +16,8 @@ type rule struct {
 
 const (
 	hit    = `traffic\.(hits|setup|teardown|login|queue\.messages)`
-	source = `(` + hit + `\.(body|headers\.\*)|(traffic|workload\.containers)\.env\.\*|traffic\.queue\.password)`
+	source = `(` + hit + `\.(body|headers\.\*)|(traffic|workload\.containers)\.env\.\*|` +
+		`traffic\.headers\.\*|traffic\.queue\.password)`
 	bounds = `(tuning|workload\.containers)\.bounds`
 	slos   = `(scenarios\.)?slos`
 	// never is no word that the administrator can give.
@@ -39,7 +40,7 @@ func rules() []rule {
 		{`workload\.readiness`, "http interval timeout liveness_failures", ""},
 		{`workload\.simulated`, "cpu_per_hit base_service startup_cpu memory_base memory_per_hit memory_cache memory_leak_per_hit noise seed", ""},
 		{`traffic`, "assumed learned protocol timeout connections max_in_flight arrivals seed hits_per_connection connection_lifetime tls grpc hits login users setup teardown", ""},
-		{`traffic`, "rate_accepted repeat_rare", ""},
+		{`traffic`, "rate_accepted repeat_rare headers", ""},
 		{`traffic`, "url follow_redirects queue", Addresses},
 		{`traffic\.queue`, "broker url password name group framework replies failures management taken_is_done consumers partitions id_field messages", ""},
 		{`traffic`, "command env image", Commands},

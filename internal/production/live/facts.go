@@ -80,6 +80,11 @@ func (e *Evidence) Usage(l trial.Limit) trial.LiveUse {
 	return use
 }
 
+// Median is that of the readings of the metrics API so far; zero if there is none.
+func (e *Evidence) Median(l trial.Limit) trial.LiveUse {
+	return e.workingSets.at(l, 0.49) // of two readings the lower, as one may be a spike
+}
+
 // peaks are the kernel's peak and the largest sample. If the kernel has watched for a day, it shows what lies between
 // two samples, so they need no more room than its own peak.
 func (e *Evidence) peaks(l trial.Limit) []trial.LiveUse {

@@ -13,19 +13,12 @@ import (
 )
 
 const logInHint = `    # If the service needs a log-in, add traffic.login (docs/load.md),
-    # or give each request a test user's token:
-    #   headers: {Authorization: {env: API_TOKEN}}
+    # or a test user's token to traffic.headers: {Authorization: {env: API_TOKEN}}
 `
 
 // File is the scenario file with these routes as its hits, and its data files, whose names begin with prefix. A route
 // that the copy has refused stays as a comment, with its data file.
 func (s Seen) File(w scenarios.Workload, g scenarios.Guess, prefix string) (text []byte, files map[string][]byte) {
-	host := ""
-	for _, h := range g.Headers { // a service that refuses other names has its own in the probe
-		if strings.EqualFold(h[0], "Host") {
-			host = h[1]
-		}
-	}
 	var sent, unsent strings.Builder
 	fmt.Fprintf(&sent, "    # From %s: %s of production's requests. Each weight is a percentage of all.\n%s",
 		printable.Line(s.Source), units.Percent(s.Covered()), logInHint)
@@ -38,7 +31,7 @@ func (s Seen) File(w scenarios.Workload, g scenarios.Guess, prefix string) (text
 		if r.Name == "" {
 			continue
 		}
-		entry, data := r.Hit(prefix, host)
+		entry, data := r.Hit(prefix)
 		maps.Copy(files, data)
 		if r.Unsent == "" {
 			sent.WriteString(entry)

@@ -140,10 +140,11 @@ func shareOf(routes []recorded.Route) (sum float64) {
 func withParts(r recorded.Route, parts []recorded.Route) recorded.Route {
 	recorded.SortRoutes(parts)
 	r.Method, r.Redirects, r.Unsent = parts[0].Method, parts[0].Redirects, ""
-	r.Targets, r.Statuses = nil, nil
+	r.Targets, r.Statuses, r.LeastBytes = nil, nil, parts[0].LeastBytes
 	for _, part := range parts {
 		if part.Method == r.Method && part.Redirects == r.Redirects {
 			r.Targets, r.Statuses = append(r.Targets, part.Targets...), lists.AppendNew(r.Statuses, part.Statuses...)
+			r.LeastBytes = min(r.LeastBytes, part.LeastBytes)
 		}
 	}
 	r.Targets = recorded.FewTargets(r.Targets)

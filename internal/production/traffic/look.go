@@ -12,6 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/input/recorded"
 	"github.com/plimsoll/plimsoll/internal/production"
+	"github.com/plimsoll/plimsoll/scenarios"
 )
 
 // mostPods are read. The others are taken to get as many requests each.
@@ -35,6 +36,8 @@ type Seen struct {
 	// Pods serve now, and Peak is set if Prometheus tells it.
 	Pods int
 	Peak *production.Peak
+	// Public is zero unless the logs name a host.
+	Public scenarios.PublicAddress
 	// Looked has a line for each source that had nothing.
 	Looked []string
 	// Doubts are sentences about what may have been misread, or was guessed.
@@ -65,6 +68,9 @@ func (w Workload) Look(ctx context.Context) Seen {
 	} else {
 		s.Routes, s.Over = logs.Routes(), time.Since(logs.Since)
 		s.Source = fmt.Sprintf("the logs of %s in %s", container, units.Count(len(pods), "Pod"))
+		if host, scheme := logs.PublicAddress(); host != "" {
+			s.Public = scenarios.PublicAddress{Host: host, Scheme: scheme, Source: "the log of " + container}
+		}
 		highest, lately := logs.Rates(time.Now())
 		logged = &rates{all * highest, all * lately, all * logs.MeanRate(time.Now()), s.Over}
 	}

@@ -177,7 +177,7 @@ func TestAnExpectedRedirectMayNotBecomeTheRule(t *testing.T) {
 			kinds := []trial.KindLoad{{Name: "users-name", Hits: 100, OK: 100, Statuses: statuses}}
 			seen, _ = seen.After(trial.Observation{Load: &trial.Load{Kinds: kinds}}, true)
 		}
-		if _, written := fileOf(t, seen); seen.Routes[0].Unsent == "" || !seen.NeedsLogIn() ||
+		if _, written := fileOf(t, seen); !strings.HasSuffix(seen.Routes[0].Unsent, "needs a log-in") ||
 			!strings.Contains(written, "# - name: users-name") {
 			t.Errorf("%q\n%s", seen.Routes[0].Unsent, written)
 		}

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"net/http"
 	"slices"
-	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/input/recorded"
@@ -16,12 +15,8 @@ import (
 // no request. A route that is mostly refused is no longer sent, nor is one that always fails with ample limits.
 // One that is refused now and then, as for a deleted item, expects that status.
 func (s Seen) After(o trial.Observation, ample bool) (_ Seen, changes []string) {
-	kinds := o.Refused
-	if o.Load != nil && len(o.Kills) == 0 {
-		kinds = o.Load.Kinds
-	}
 	s.Routes = slices.Clone(s.Routes)
-	for _, k := range kinds {
+	for _, k := range kindsOf(o) {
 		at := slices.IndexFunc(s.Routes, func(r recorded.Route) bool { return r.Name == k.Name })
 		if at < 0 {
 			continue
@@ -52,6 +47,14 @@ func (s Seen) After(o trial.Observation, ample bool) (_ Seen, changes []string) 
 	return s, changes
 }
 
+// kindsOf are the replies of the load, or else those that kept it from beginning.
+func kindsOf(o trial.Observation) []trial.KindLoad {
+	if o.Load != nil && len(o.Kills) == 0 {
+		return o.Load.Kinds
+	}
+	return o.Refused
+}
+
 // onlyAnswered is true if production is known to have redirected none of the targets of r.
 func onlyAnswered(r recorded.Route) bool {
 	return !r.Redirects && slices.ContainsFunc(r.Statuses, func(status int) bool { return status/100 == 2 })
@@ -80,14 +83,12 @@ func repliesTo(r recorded.Route, k trial.KindLoad) (refused int64, most int, une
 	return refused, most, unexpected
 }
 
-const needsLogIn = "needs a log-in"
-
 func hint(status int) string {
 	switch {
 	case status == http.StatusUnauthorized, status == http.StatusForbidden:
-		return ", so it " + needsLogIn
+		return ", so it needs a log-in"
 	case recorded.IsRedirect(status):
-		return " and production does not, so it probably " + needsLogIn
+		return " and production does not, so it probably needs a log-in"
 	case status == http.StatusBadRequest:
 		return ", so it may need a query or a header"
 	case status == http.StatusNotFound:
@@ -96,9 +97,4 @@ func hint(status int) string {
 		return ", so it takes another method"
 	}
 	return ""
-}
-
-// NeedsLogIn is true if the copy has refused a route for the lack of one.
-func (s Seen) NeedsLogIn() bool {
-	return slices.ContainsFunc(s.Routes, func(r recorded.Route) bool { return strings.HasSuffix(r.Unsent, needsLogIn) })
 }

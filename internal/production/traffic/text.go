@@ -11,7 +11,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/input/recorded"
 	"github.com/plimsoll/plimsoll/internal/lists"
-	"github.com/plimsoll/plimsoll/internal/production"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -112,11 +111,7 @@ func (s Seen) Missing(hits []scenarios.Hit) (missing []string) {
 		if len(missing) == mostShown/2 {
 			break
 		}
-		isNamed := func(h scenarios.Hit) bool { return h.Name == r.Name }
-		if !r.Proven() || slices.ContainsFunc(hits, isNamed) {
-			continue
-		}
-		if (production.Mix{{Method: r.Method, Path: r.Path, Share: 1}}).Covered(hits) == 0 {
+		if r.Proven() && !slices.ContainsFunc(hits, func(h scenarios.Hit) bool { return goesTo(h, r) }) {
 			missing = append(missing, fmt.Sprintf("%s (%s)", name(r), units.Percent(r.Share)))
 		}
 	}

@@ -94,6 +94,9 @@ type Abilities struct {
 	Coexist func(context.Context, autoscaling.Measured) autoscaling.Coexistence
 	// Disposable: the Pods under test serve nobody, so a trial may start them in any way.
 	Disposable bool
+	// Replies is nil unless a copy is tested. EmptyVolumes are those of the copy that are claims in the live Pods.
+	Replies      *Replies
+	EmptyVolumes []string
 }
 
 // Open inspects the workload of file, shows the plan, asks, and takes the workload over. The caller calls Close, unless Open fails.

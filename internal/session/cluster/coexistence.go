@@ -147,7 +147,8 @@ func (x coexisting) loadAutoscaled(ctx context.Context, m autoscaling.Measured, 
 		x.Tell.Status(fmt.Sprintf("waiting until %d replicas are left, %v at most", plan.StartReplicas, plan.StartWait))
 	}
 	load := runner.Coexistence{
-		Traffic: file.Traffic, Address: address, Scenario: scenario, SLOs: x.tools.runner.Goal.SLOs[x.tools.runner.Goal.Tuning.Confirm],
+		Traffic: m.Standard.WithTimeout(file).Traffic, Address: address, Scenario: scenario,
+		SLOs:  x.tools.runner.Goal.HeldTo(m.Standard).SLOs[x.tools.runner.Goal.Tuning.Confirm],
 		Load:  runner.Alarmed(x.tools.runner.Load, slices.Concat(x.tools.alarms.onPods, x.tools.alarms.always)...),
 		Begin: plan.StartReplicas, Rest: plan.StartWait,
 		Look: func(ctx context.Context, events bool) (autoscaling.State, error) {

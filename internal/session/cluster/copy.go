@@ -116,5 +116,9 @@ func (s *copied) trials(tools instruments) (trials, Abilities) {
 		w := &watchedWorker{counted: counted{s.workload, tools.counters}, request: s.Request, liveBroker: s.workload.LiveBroker()}
 		tools.runner.Workload, t.alarms.onCopy = w, []runner.Alarm{w.awaitLiveBroker}
 	}
-	return t, Abilities{FollowAdvice: s.workload.FollowAdvice, Disposable: true}
+	can := Abilities{FollowAdvice: s.workload.FollowAdvice, Disposable: true, Replies: tools.replies}
+	if !isPatched(s.file) { // a patch may give it data
+		can.EmptyVolumes = s.workload.Claims()
+	}
+	return t, can
 }

@@ -22,6 +22,7 @@ type instruments struct {
 	load     load.Generator
 	route    load.Route
 	alarms   *alarms
+	replies  *Replies
 	// runner gets its Workload from the subject.
 	runner *runner.Runner
 	// podsLiveFor is how long the Pods that load, read and guard may live.
@@ -43,7 +44,12 @@ func (i inspection) openInstruments() (instruments, error) {
 	if !i.inner {
 		tools.notice("load: " + where)
 	}
-	tools.load, tools.runner = generator, &runner.Runner{File: file, Goal: i.goal, Watch: i.counters.Watch, Load: load.ForTrials(generator.Run, i.waiting, tools.notice),
+	send := runner.LoadFunc(generator.Run)
+	if tools.replies = new(Replies); i.Trials.Compared && !i.Live {
+		send = tools.replies.askingCopy(send)
+	}
+	tools.load, tools.runner = generator, &runner.Runner{File: file, Goal: i.goal, Watch: i.counters.Watch,
+		Load:         load.ForTrials(send, i.waiting, tools.notice),
 		QueryExtreme: i.Trials.QueryExtreme, Progress: i.Tell.Progress, Heaps: runtimes.Readings{}, SendsRare: i.Trials.Search}
 	slow := func() {
 		if i.Trials.Stretch {
@@ -62,7 +68,9 @@ func (tools instruments) rehearse(ctx context.Context, traffic scenarios.Traffic
 	if err != nil {
 		return err
 	}
-	x := runner.Rehearsal{Traffic: traffic, Instances: pods, Load: tools.load.Run, FallBack: tools.counters.FallBack, Say: func(text string) { tools.notice("✓ " + text) }}
+	send := heard(tools.load.Run, &tools.replies.Live)
+	x := runner.Rehearsal{Traffic: traffic, Instances: pods, Load: send, FallBack: tools.counters.FallBack,
+		Say: func(text string) { tools.notice("✓ " + text) }}
 	if tools.counters.Traits().ReadsLivePods {
 		x.Watch = tools.counters.Watch
 	}

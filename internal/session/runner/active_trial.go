@@ -21,6 +21,9 @@ const drain = time.Second
 
 type activeTrial struct {
 	*Runner
+	// Goal and File are those of the Runner, with the SLOs and the timeout of the step's standard.
+	Goal     trial.Goal
+	File     scenarios.File
 	step     trial.Step
 	scenario scenarios.Scenario
 	// stretched: the scenario is longer than the step says.
@@ -62,14 +65,15 @@ func (t *activeTrial) load(ctx context.Context) error {
 	ctx, end := context.WithCancel(ctx)
 	defer end()
 	slos := t.Goal.SLOs[t.step.Scenario]
+	judgesHits := slices.ContainsFunc(slos, func(s scenarios.SLO) bool { return s.Metric.OfHits() })
 	t.loadBegan = time.Now() // until the load gives the exact time
 	result, err := t.Load(ctx, loadgen.Plan{
 		Traffic:     t.File.Traffic,
 		Scenario:    t.step.Longest(t.scenario),
 		Addresses:   addresses(t.Workload.Instances()),
 		Queue:       t.queuePlan(""),
-		TightestSLO: scenarios.TightestSLO(slos),
-		Uncounted:   !slices.ContainsFunc(slos, func(s scenarios.SLO) bool { return s.Metric.OfHits() }),
+		TightestSLO: max(scenarios.TightestSLO(slos), t.step.Standard.LagScale()),
+		Uncounted:   !judgesHits && t.step.Standard == nil,
 		Grace:       t.File.Traffic.Timeout + drain,
 		Finish:      t.finish(),
 		OnStart:     func(began time.Time) { t.loadBegan = began },

@@ -98,7 +98,9 @@ func Hits(ctx context.Context, load LoadFunc, traffic scenarios.Traffic, address
 			say(a.String())
 			continue
 		}
-		wrong += fmt.Sprintf("\n  %s\n    %s", a, advice(a))
+		if wrong += fmt.Sprintf("\n  %s", a); !strings.Contains(wrong, advice(a)) {
+			wrong += "\n    " + advice(a)
+		}
 		if a.Replied && (a.Again || !a.Failing()) {
 			cause, kinds = ErrUnexpected, append(kinds, trial.KindLoad{Name: a.Hit, Hits: 1, Statuses: map[int]int64{a.Status: 1}})
 		}
@@ -124,6 +126,8 @@ func advice(a loadgen.Answer) string {
 	switch {
 	case a.Again:
 		return "The same request was ok a moment ago, so it works in one trial only. Send values that never repeat: {{.uuid}}, or {{.run}} with {{.hit}}."
+	case a.RedirectsTo != "":
+		return trial.RedirectAdvice(a.RedirectsTo)
 	case a.Hit == loadgen.LoginName && a.Status >= 300 && a.Status < 500:
 		return "The log-in was refused. Correct user, password, path, headers or body in traffic.login."
 	case a.Hit == loadgen.LoginName && a.Status < 300:

@@ -96,6 +96,7 @@ func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 		return trial.Observation{}, fmt.Errorf("apply settings: %w", err)
 	}
 	t := &activeTrial{Runner: r, step: step, scenario: scenario, stretched: scenario.Duration() > planned.Duration(), fresh: fresh, applied: time.Now()}
+	t.Goal, t.File = r.Goal.HeldTo(step.Standard), step.Standard.WithTimeout(r.File)
 	t.watch = r.Watch(r.targets)
 	defer t.watch.Stop(ctx)
 	startup, ready, err := t.awaitReady(ctx)

@@ -19,6 +19,7 @@ import (
 // ReportOf has the trials of a log, and the result if it is that of a search.
 func ReportOf(c runlog.Contents) reports.Run {
 	h := c.Header
+	h.Goal = h.Goal.HeldTo(trial.StandardOf(h.Goal, c.Trials))
 	if slices.ContainsFunc(h.Goal.Scenarios, scenarios.Scenario.Open) {
 		h.Goal = h.Goal.Fitted(c.Trials).AsRun(c.Trials)
 		h.File.Scenarios = h.Goal.Scenarios

@@ -218,6 +218,17 @@ func renamed(all map[string]string, selectors []labels.Selector, needed map[stri
 	}
 }
 
+// Claims names the volumes that the live Pods get from claims. Those of a copy are empty.
+func (k *deployed) Claims() []string {
+	names := claimsOf(k.live)
+	for _, v := range k.Template().Spec.Volumes {
+		if v.PersistentVolumeClaim != nil {
+			names = append(names, v.Name)
+		}
+	}
+	return names
+}
+
 // claimsOf names the volumes for which each Pod of a StatefulSet gets a claim of its own.
 func claimsOf(o objects.Object) []string {
 	return lists.Map(entries(o.Object, "spec", "volumeClaimTemplates"), func(c map[string]any) string { return objects.Of(c).Text("metadata", "name") })

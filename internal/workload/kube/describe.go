@@ -28,7 +28,7 @@ func Describe(ctx context.Context, c *kubernetes.Client, t Target, worker string
 	k.live = o
 	w, g := k.describe(template)
 	services, _ := k.servicesOf(ctx, template) // without the right to see them the probe decides
-	g.ServedPort = servedPort(template.Spec, services)
+	g.ServedPort, g.Public = servedPort(template.Spec, services), k.publicAddress(ctx, services)
 	if worker != "" || w.Port == 0 {
 		g.Worker = k.settingSources(ctx, worker != "").of(template.Spec).guessWorker(worker)
 	}
@@ -61,7 +61,8 @@ func longestStart(spec core.PodSpec) (longest time.Duration) {
 // guess reads port and path from the first probe: readiness before startup before liveness, and containers before
 // sidecars. Without one, it takes the first port named http or grpc, else the first port.
 func guess(spec core.PodSpec) (port int, g scenarios.Guess) {
-	g = scenarios.Guess{Protocol: scenarios.HTTP1, Path: "/", SLOs: scenarios.GuessedSLOs(), Assumed: []string{scenarios.AssumedPath, scenarios.AssumedRate}}
+	g = scenarios.Guess{Protocol: scenarios.HTTP1, Path: "/"}
+	g.Assumed = []string{scenarios.AssumedPath, scenarios.AssumedRate}
 	containers := slices.Concat(spec.Containers, spec.InitContainers)
 	for _, source := range []struct {
 		name string

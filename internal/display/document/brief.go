@@ -1,0 +1,97 @@
+package document
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/charmbracelet/x/ansi"
+)
+
+// widest is the number of columns that a brief text keeps to.
+const widest = 120
+
+// Brief is Text in so many lines of 120 columns at most. It gives up what matters least, until the rest fits. The
+// verdict, its first reason, the rows of the table, errors and the next command always stay, even if they need more.
+func (d Document) Brief(style Style, most int) string {
+	fits := func(text string) bool { return strings.Count(text, "\n") <= most }
+	if text := d.Text(style); fits(text) && widthOf(text) <= widest {
+		return text
+	}
+	b := brief{Document: d}
+	b.Why, b.Facts = withoutEmpty(d.Why), withoutEmpty(d.Facts)
+	for !fits(b.text(style)) && b.shorten() {
+	}
+	return b.text(style)
+}
+
+func withoutEmpty(all []string) []string {
+	return slices.DeleteFunc(slices.Clone(all), func(text string) bool { return text == "" })
+}
+
+func widthOf(text string) (most int) {
+	for row := range strings.Lines(text) {
+		most = max(most, ansi.StringWidth(row))
+	}
+	return most
+}
+
+// brief is a document that is being shortened.
+type brief struct {
+	Document
+	// cut counts the last warnings, which get one line each. folded counts those that only the report has.
+	cut, folded int
+}
+
+// mainFacts outlast the second line of a warning. The first of them, the money, also outlasts the warnings.
+const mainFacts = 2
+
+// shorten is false if nothing more may go.
+func (b *brief) shorten() bool {
+	last := len(b.Warnings) - 1
+	switch {
+	case len(b.Facts) > mainFacts:
+		b.Facts = b.Facts[:len(b.Facts)-1]
+	case b.cut < len(b.Warnings):
+		b.cut++
+	case len(b.Facts) > 1:
+		b.Facts = b.Facts[:len(b.Facts)-1]
+	case last >= 0 && b.Warnings[last].Level != Error:
+		b.Warnings, b.folded = b.Warnings[:last], b.folded+1
+	case len(b.Facts) > 0:
+		b.Facts = nil
+	case len(b.Why) > 1:
+		b.Why = b.Why[:len(b.Why)-1]
+	default:
+		return false
+	}
+	return true
+}
+
+func (b brief) text(style Style) string {
+	text := line(style.apply(Doubt, b.Banner))
+	verdict := Document{Verdict: b.Verdict, Extent: b.Extent}.Text(style)
+	text += ansi.Wordwrap(verdict, widest, "") + wrapped(b.Why)
+	for row := range strings.Lines(tablesText(b.Tables, style)) {
+		text += line(ansi.Truncate(strings.TrimSuffix(row, "\n"), widest, "…"))
+	}
+	text += wrapped(b.Facts)
+	for i, w := range b.Warnings {
+		rows := w.wrapped(style, widest)
+		if first, rest, _ := strings.Cut(rows, "\n"); rest != "" && i >= len(b.Warnings)-b.cut && w.Level != Error {
+			rows = line(ansi.Truncate(first, widest-1, "") + "…")
+		}
+		text += rows
+	}
+	if b.folded > 0 {
+		text += Warning{Level: Warn, Text: fmt.Sprintf("the report has %d more", b.folded)}.Wrapped(style)
+	}
+	return text + stepsText(b.Next, style, widest)
+}
+
+func wrapped(sentences []string) (text string) {
+	for _, sentence := range sentences {
+		text += lines(wrap(sentence, widest))
+	}
+	return text
+}

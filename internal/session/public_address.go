@@ -1,0 +1,30 @@
+package session
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+// asUsers gives the requests of g the address by which users reach the workload. An Ingress or a route is the surest
+// source, then the log, and then the probe.
+func (s *session) asUsers(g scenarios.Guess, logged scenarios.PublicAddress) scenarios.Guess {
+	if g.Public.Host == "" || g.Public.Host == logged.Host && g.Public.Scheme == "" {
+		g.Public = logged
+	}
+	if g = g.WithProbesHost(); g.Public.Host != "" && g.Protocol != scenarios.GRPCP {
+		const text = "the requests name %s, as those of users do (%s), but they go only to the Pods under test"
+		s.tell.Notice(fmt.Sprintf(text, g.Public, g.Public.Source))
+	}
+	return g
+}
+
+// loggedAddress reads the logs only if nothing else has named a host, and the user has named a path.
+func (s *session) loggedAddress(ctx context.Context, w scenarios.Workload, g scenarios.Guess) scenarios.PublicAddress {
+	if g.Public.Host != "" || s.Path == "" {
+		return scenarios.PublicAddress{}
+	}
+	seen, _, _ := s.look(ctx, w, g.HTTPS) // without logs, the probe decides
+	return seen.Public
+}

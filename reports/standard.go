@@ -1,0 +1,36 @@
+package reports
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/display/shell"
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// derivedSLOs says where the SLOs of a search came from; empty if the user gave them.
+func derivedSLOs(r Run) []string {
+	result, _ := r.ended()
+	if result.Standard == nil {
+		return nil
+	}
+	const text = "You gave no SLO, so trial %d with generous limits set the standard: %s."
+	return []string{fmt.Sprintf(text, result.Standard.Trial, result.Standard)}
+}
+
+// defaultSLOs says that nobody has asked for the SLOs of a run, and which would fit its last trial.
+func defaultSLOs(r Run) []string {
+	if !r.File.AutoSLOs || len(r.File.SLOs) == 0 {
+		return nil
+	}
+	said := []string{"You gave no SLO, so these are defaults: " + strings.Join(scenarios.GuessedSLOs(), ", ") + "."}
+	last, _ := lastOf(r.Trials)
+	fitting := trial.SLOsThatFit(last.Observation.Load)
+	if r.Check == nil || fitting == nil {
+		return said
+	}
+	flags := lists.Map(fitting, func(s scenarios.SLO) string { return shell.Flag("--slo", s.Text) })
+	return append(said, "These would fit what it did:"+strings.Join(flags, ""))
+}
