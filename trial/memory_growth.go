@@ -67,7 +67,6 @@ func judgeMemory(goal Goal, step Step, o Observation, i int) memoryTrend {
 		}
 	}
 	room := max(goal.Tuning.Headroom.Memory*(m.Level-ceiling), float64(goal.Limits[at].Min)-m.Level)
-	room = max(room, float64(step.Covered[c.Container])-m.Level)
 	if m.Limit > 0 {
 		room = min(room, float64(m.Limit)-m.Level)
 	}

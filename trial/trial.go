@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
-	"github.com/plimsoll/plimsoll/scenarios"
 )
 
 // Trial is the one record of the program: tuner decides on it, runlog saves it, reports draw it.
@@ -60,8 +59,6 @@ type Step struct {
 	Standard *Standard `json:"standard,omitempty"`
 	// Settle lets the load go on past these lengths; nil: it does not.
 	Settle *Settle `json:"settle,omitempty"`
-	// Covered is, by container, the memory limit that production asks for in any case. Growth below it changes nothing.
-	Covered map[string]scenarios.Bytes `json:"covered_bytes,omitempty"`
 	// GrowthAllowed is how fast the memory of a container may grow before it is worse than in a baseline, in bytes an hour.
 	GrowthAllowed map[string]float64 `json:"growth_allowed_bytes_per_hour,omitempty"`
 	// PlateauIn is the number of the trial that has shown where memory settles, so that this soak need not; 0: none has.

@@ -8,14 +8,13 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
-	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
 
 // settling lets a soak go on until the service has settled, as far as the budget allows, unless an earlier soak has shown the plateau.
 func (s *search) settling(step trial.Step) trial.Step {
-	step.Settle, step.Covered, step.PlateauIn = nil, nil, 0
+	step.Settle, step.PlateauIn = nil, 0
 	switch {
 	case !step.Soak() || !s.goal.MayGoOn(step.Scenario):
 	case step.Purpose == trial.Confirm && s.plateauHolds(step.Settings):
@@ -25,25 +24,9 @@ func (s *search) settling(step trial.Step) trial.Step {
 		if step.Purpose == trial.Room && s.soaks.last != nil { // it has to outlast the soak that it is to explain
 			step.Lengths = &trial.Lengths{Warmup: step.Lengths.Warmup, Window: min(max(step.Lengths.Window, s.soaks.last.Observation.Window.Round(time.Second)), most)}
 		}
-		step.Settle, step.Covered = &trial.Settle{Most: most, Sizing: true}, s.coveredByProduction()
+		step.Settle = &trial.Settle{Most: most, Sizing: true}
 	}
 	return step
-}
-
-// coveredByProduction has the memory limits that the live Pods' usage asks for; nil if it is not known.
-func (s *search) coveredByProduction() (covered map[string]scenarios.Bytes) {
-	for _, l := range s.limits {
-		for _, f := range l.sizes.Limit.Floors {
-			if l.Resource != trial.Memory || f.Source != trial.FromProduction {
-				continue
-			}
-			if covered == nil {
-				covered = map[string]scenarios.Bytes{}
-			}
-			covered[l.Container] = max(covered[l.Container], scenarios.Bytes(f.Amount))
-		}
-	}
-	return covered
 }
 
 // timeToSettle is the judged time that the budget has for a soak. The trials after it keep theirs, and one soak more: its limits may go up.
