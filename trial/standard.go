@@ -168,7 +168,8 @@ func (s Standard) String() string {
 	return strings.Join(lists.Map(s.SLOs, func(slo scenarios.SLO) string { return slo.Text }), ", ")
 }
 
-// noStandard ends a search if the service is overloaded or broken with generous limits. Anything would be no worse.
+// noStandard fails the trial that is to set the standard if the service is overloaded or broken. Any limit would
+// meet such a standard.
 func (j *judging) noStandard() (Verdict, bool) {
 	if !j.step.Standard.open() {
 		return Verdict{}, false
@@ -179,15 +180,12 @@ func (j *judging) noStandard() (Verdict, bool) {
 	}
 	most := mostUnanswered * float64(hits)
 	behind := float64(good) - j.o.Load.Throughput*j.o.Window.Seconds()
-	v := Verdict{Judgement: Inconclusive}
-	switch overloaded := j.o.Load.Outcomes["timeout"]+j.o.Load.Outcomes["dropped"] > 0; {
-	case float64(hits-good) > most && !overloaded:
-		v.Why = fmt.Sprintf("%d of %d requests failed with generous limits", hits-good, hits)
-		v.Why, v.Fix = v.Why+prefixed(": ", repliesText(j.o.Load)), "Look at the log of the service."
-	case float64(hits-good) > most, behind > max(most, inFlightAtEnd):
-		v.Why = fmt.Sprintf("with generous limits it answered only %s of %s",
-			units.Rate(j.o.Load.Throughput), units.Rate(j.o.Load.Offered))
-		v.Fix = "Give the real peak with --rate, or run more replicas."
+	switch {
+	case float64(hits-good) > most:
+		return j.failedBy(nil, fmt.Sprintf("%d of %d requests failed", hits-good, hits))
+	case behind > max(most, inFlightAtEnd):
+		answered, offered := units.Rate(j.o.Load.Throughput), units.Rate(j.o.Load.Offered)
+		return j.failedBy(nil, fmt.Sprintf("it answered only %s of %s", answered, offered))
 	}
-	return v, v.Why != ""
+	return Verdict{}, false
 }

@@ -88,9 +88,9 @@ func TestTheFirstTrialSetsTheStandard(t *testing.T) {
 func TestABrokenOrOverloadedServiceIsNoStandard(t *testing.T) {
 	behind := loadOfHits(100, 0)
 	behind.Throughput = 3
-	for fix, load := range map[string]*Load{"log of the service": loadOfHits(40, 5), "--rate": behind} {
-		if v := judgedWithoutSLOs(nil, load).Verdict; v.Judgement != Inconclusive || !strings.Contains(v.Fix, fix) {
-			t.Errorf("%+v, want a remedy with %q", v, fix)
+	for why, load := range map[string]*Load{"5 of 40 requests failed": loadOfHits(40, 5), "only 3/s of 5/s": behind} {
+		if v := judgedWithoutSLOs(nil, load).Verdict; v.Judgement != Fail || !strings.Contains(v.Why, why) {
+			t.Errorf("%+v, want a failure with %q", v, why)
 		}
 	}
 }

@@ -128,9 +128,6 @@ func (s *search) begin() trial.Step {
 	}
 	switch earlier := earlierSettings(s.goal); {
 	case last == nil && s.goal.AwaitsStandard():
-		generous := s.goal
-		generous.Tuning.Start = scenarios.Ample
-		step.Settings = firstSettings(generous)
 		step.Reason = "generous limits, to see what the workload uses and how fast it is: " + s.textOf(step.Settings)
 	case last == nil && earlier != nil:
 		step.Settings, step.Scenario, step.Whole = earlier, s.goal.Tuning.Confirm, true
