@@ -19,11 +19,13 @@ type comparing struct {
 }
 
 // comparesCopy is false for the path of a probe, which nobody takes for the work of the live Pods.
+// Nor is a patched copy compared: the user has chosen its data.
 func (r *run) comparesCopy(p plan) bool {
 	t := r.bed.file.Traffic
 	probe := slices.Contains(t.Assumed, scenarios.AssumedPath) && !t.Learned
 	sendsHTTP := len(t.Hits) > 0 && t.Queue == nil && t.Protocol != scenarios.GRPCP
-	return p.Search && r.bed.replies != nil && !r.Uncompared && len(r.bed.members) == 0 && sendsHTTP && !probe
+	plainCopy := r.bed.replies != nil && len(r.bed.members) == 0 && r.bed.file.Workload.CopyPatch.Reveal() == ""
+	return p.Search && plainCopy && !r.Uncompared && sendsHTTP && !probe
 }
 
 func (c *comparing) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
@@ -35,7 +37,7 @@ func (c *comparing) RunTrial(ctx context.Context, step trial.Step) (trial.Observ
 	if doubt, unlike := r.seenLive(ctx).Unlike(r.copyIn(o)); unlike {
 		o.Invalid = slices.Insert(o.Invalid, 0, doubt)
 	} else {
-		c.alike = true
+		c.alike = o.Complete // else its CPU was not compared
 	}
 	return o, nil
 }
@@ -53,6 +55,7 @@ func (r *run) seenLive(ctx context.Context) traffic.Seen {
 func (r *run) copyIn(o trial.Observation) traffic.Copy {
 	b := r.bed
 	c := traffic.Copy{Hits: b.file.Traffic.Hits, EmptyVolumes: b.emptyVolumes, File: r.subject.path}
+	c.Learned = b.file.Traffic.Learned
 	if b.replies != nil {
 		c.Replies, c.LiveReplies = repliesOf(b.replies.Copy), repliesOf(b.replies.Live)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -26,6 +27,8 @@ type Reply struct {
 // Copy is what the first trial has shown of the copy.
 type Copy struct {
 	Hits []scenarios.Hit
+	// Learned: they come from the live Pods.
+	Learned bool
 	// Replies are by the name of the hit. LiveReplies has those that a live Pod was asked too.
 	Replies, LiveReplies map[string]Reply
 	// Cores at Rate are those of its Pod, and LiveCores those of a live one; 0: not known.
@@ -51,7 +54,7 @@ func (s Seen) Unlike(c Copy) (_ trial.Doubt, is bool) {
 	if sign == "" {
 		return trial.Doubt{}, false
 	}
-	return c.doubt("the copy does other work than the live Pods: "+sign, 0), true
+	return c.doubt("the copy does not do the work of the live Pods: "+sign, 0), true
 }
 
 // otherReplies describes the busiest route whose reply differs, if those of most requests do.
@@ -80,8 +83,8 @@ func (s Seen) otherReply(c Copy, h scenarios.Hit) string {
 		return ""
 	case asked && got.Status/100 != live.Status/100:
 		return fmt.Sprintf("%s gets %d from the copy, and %d from a live Pod", h.Route(), got.Status, live.Status)
-	case !asked:
-		live.Bytes = s.routeOf(h).LeastBytes
+	case !asked && got.Status == http.StatusOK:
+		live.Bytes = s.routeOf(c, h).LeastBytes
 	}
 	// A log may count compressed bytes, so a larger reply of the copy proves nothing there.
 	differs := isSmaller(got.Bytes, live.Bytes) || asked && isSmaller(live.Bytes, got.Bytes)
@@ -97,7 +100,7 @@ func isSmaller(bytes, than int) bool { return otherSize*bytes < than && bytes+le
 func (s Seen) isOnePage(c Copy, bytes int) bool {
 	var live []int
 	for _, h := range c.Hits {
-		got, logged := c.Replies[h.Name].Bytes, s.routeOf(h).LeastBytes
+		got, logged := c.Replies[h.Name].Bytes, s.routeOf(c, h).LeastBytes
 		if logged > 0 && float64(max(got, bytes)) < sameSize*float64(min(got, bytes)) {
 			live = append(live, logged)
 		}
@@ -105,9 +108,10 @@ func (s Seen) isOnePage(c Copy, bytes int) bool {
 	return len(live) >= samePages && isSmaller(slices.Min(live), slices.Max(live))
 }
 
-// routeOf is zero if the hit goes to no route of the live Pods.
-func (s Seen) routeOf(h scenarios.Hit) recorded.Route {
-	found, _ := lists.Find(s.Routes, func(r recorded.Route) bool { return r.Unsent == "" && goesTo(h, r) })
+// routeOf is the route that a hit was learned from; zero if there is none. The user's own request to the same path
+// may ask for less.
+func (s Seen) routeOf(c Copy, h scenarios.Hit) recorded.Route {
+	found, _ := lists.Find(s.Routes, func(r recorded.Route) bool { return r.Name == h.Name && c.Learned })
 	return found
 }
 

@@ -12,7 +12,7 @@ import (
 
 // site gets three requests a second, to pages of 9,000, 30,000 and 4,000 bytes. Its copy is like it.
 func site(t *testing.T) (Seen, Copy) {
-	c := Copy{Cores: 0.2, Rate: 3, LiveCores: 0.2, File: "web.yaml", Replies: map[string]Reply{}}
+	c := Copy{Learned: true, Cores: 0.2, Rate: 3, LiveCores: 0.2, File: "web.yaml", Replies: map[string]Reply{}}
 	var lines []string
 	for i, name := range []string{"news", "shop", "about"} {
 		bytes := []int{9000, 30000, 4000}[i]
@@ -33,6 +33,7 @@ func answering(sizes ...int) func(*Copy) {
 
 func TestUnlike(t *testing.T) {
 	onePath := func(c *Copy) { c.Hits, c.LiveReplies = c.Hits[:1], map[string]Reply{"news": c.Replies["news"]} }
+	byHand := func(c *Copy) { c.Learned = false }
 	noData := func(c *Copy) { c.EmptyVolumes = []string{"data"} }
 	cheap := func(c *Copy) { c.Cores /= 7 }
 	faster := func(c *Copy) { c.Cores, c.Rate = 10*c.Cores, 10*c.Rate }
@@ -44,6 +45,7 @@ func TestUnlike(t *testing.T) {
 		"the same":                    {},
 		"the log has compressed size": {changes: []func(*Copy){answering(54000, 180000, 24000)}},
 		"one page is smaller":         {changes: []func(*Copy){answering(9000, 900, 4000)}},
+		"the user's own requests":     {changes: []func(*Copy){answering(900, 950, 4000), byHand}},
 		"small error pages":           {[]func(*Copy){answering(900, 950, 4000)}, "GET /news gets 900 bytes"},
 		"one large log-in page":       {[]func(*Copy){answering(40000, 40010, 40020)}, "log-in: add traffic.login"},
 		"a seventh of the CPU":        {[]func(*Copy){cheap}, "of CPU in the copy"},
