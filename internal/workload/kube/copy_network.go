@@ -13,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
@@ -70,19 +69,9 @@ type securityGroupPolicy struct {
 }
 
 // readSecurityGroups finds none outside of EKS, or without the right. The error of a copy that does not start then names the kind.
-func (k *Copy) readSecurityGroups(ctx context.Context) (all []securityGroupPolicy) {
+func (k *Copy) readSecurityGroups(ctx context.Context) []securityGroupPolicy {
 	resource := schema.GroupVersionResource{Group: "vpcresources.k8s.aws", Version: "v1beta1", Resource: "securitygrouppolicies"}
-	list, err := objects.ListAll(ctx, objects.StoreOf(k.client, resource, k.original.Namespace).List)
-	if err != nil {
-		return nil
-	}
-	for _, o := range list.Items {
-		var policy securityGroupPolicy
-		if kubernetes.Convert(o.Object, &policy) == nil {
-			all = append(all, policy)
-		}
-	}
-	return all
+	return objectsOf[securityGroupPolicy](ctx, &k.deployed, resource)
 }
 
 // differences names each policy that treats Pods with these two sets of labels differently.

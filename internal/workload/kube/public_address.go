@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -20,7 +21,6 @@ import (
 const gatewayAPI = "gateway.networking.k8s.io"
 
 // publicAddress is that of the first Ingress, HTTPRoute or Route which names a host and leads to one of these Services.
-// A kind that the cluster lacks, or that the user may not list, has none.
 func (k *deployed) publicAddress(ctx context.Context, services []core.Service) scenarios.PublicAddress {
 	names := lists.Map(services, func(s core.Service) string { return s.Name })
 	if len(names) == 0 {
@@ -49,8 +49,9 @@ func schemeOf(secure bool) string {
 }
 
 // objectsOf a kind are those in the workload's namespace.
+// There are none if the cluster lacks the kind, or if the user may not list it.
 func objectsOf[T any](ctx context.Context, k *deployed, resource schema.GroupVersionResource) (all []T) {
-	list, err := k.cluster.Dynamic.Resource(resource).Namespace(k.original.Namespace).List(ctx, meta.ListOptions{})
+	list, err := objects.ListAll(ctx, objects.StoreOf(k.cluster, resource, k.original.Namespace).List)
 	if err != nil {
 		return nil
 	}
