@@ -201,7 +201,9 @@ func addUntested(d *document.Document, r Run) {
 		return
 	}
 	if result.Settings != nil {
-		d.Why, d.Next = append(d.Why, changesOf(*p)), append(d.Next, applyUntested(r))
+		if len(p.Changed()) > 0 {
+			d.Why, d.Next = append(d.Why, changesOf(*p)), append(d.Next, applyUntested(r))
+		}
 		return
 	}
 	d.Facts = proposalFacts([]trial.Proposal{*p})
@@ -233,9 +235,6 @@ func changesOf(p trial.Proposal) string {
 		if v.New != v.Now {
 			changes = append(changes, qualifiedName(p, v)+" "+v.Resource.Text(v.New))
 		}
-	}
-	if len(changes) == 0 {
-		return "From production alone, all values would stay as they are."
 	}
 	return "From production alone, and not tested: " + strings.Join(changes, ", ") + "."
 }

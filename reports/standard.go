@@ -32,5 +32,5 @@ func defaultSLOs(r Run) []string {
 		return said
 	}
 	flags := lists.Map(fitting, func(s scenarios.SLO) string { return shell.Flag("--slo", s.Text) })
-	return append(said, "These would fit what it did:"+strings.Join(flags, ""))
+	return append(said, "These SLOs would fit this service:"+strings.Join(flags, ""))
 }

@@ -43,8 +43,8 @@ func acceptedRate(r Run) []string {
 	if !r.File.Traffic.RateAccepted {
 		return nil
 	}
-	return []string{"the rate was accepted with Enter, and is no measured peak: " +
-		"if yours is higher, run it again with --rate"}
+	return []string{"the rate was accepted with Enter, and was not measured: " +
+		"if your peak is higher, run it again with --rate"}
 }
 
 // notes are worth knowing, and ask nothing of the user.

@@ -42,7 +42,7 @@ func (r *reader) shareHeaders(d *draft) {
 	for i := range d.headers {
 		value := &d.headers[i].Value
 		if r.sound(value) && action.MatchString(value.Reveal()) {
-			r.problem(r.at(value), "a template belongs into the headers of the request that has its values")
+			r.problem(r.at(value), "a template belongs in the headers of the request that has its values")
 		}
 	}
 	for _, h := range t.AllHits() {

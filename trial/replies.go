@@ -100,9 +100,8 @@ func Advice(status int) string {
 // RedirectAdvice is for a service that sends its callers to an address such as https://shop.example.
 func RedirectAdvice(public string) string {
 	scheme, host, _ := strings.Cut(public, "://")
-	return fmt.Sprintf("It redirects to %s. If that is its own address, add "+
-		"\"headers: {Host: %s, X-Forwarded-Proto: %s}\" to traffic in the scenario file; "+
-		"if it is a log-in, add traffic.login.", public, host, scheme)
+	return fmt.Sprintf("It redirects to %s. If that is its own address, set traffic.headers to "+
+		"{Host: %s, X-Forwarded-Proto: %s}; if it is a log-in, add traffic.login.", public, host, scheme)
 }
 
 // repliesText tells what the worst kind of hit was answered with; "" if all hits were ok or nothing is known.
