@@ -196,7 +196,7 @@ learned: build ## three services under a mixed load are tuned without --path: fr
 # Stages that have ended are kept in .cache/oracle/ordinary/APP.json: remove a file to tune its application again.
 # up.sh gets only those that are not tuned yet, because it would undo what was applied. PROVE has more flags.
 ordinary: build ## tune and apply ordinary applications, or APPS=a,b, as a new user; prints a table. Needs PLIMSOLL_CLUSTER
-	@untuned=$$($(GO) run ./test/oracle/apps/prove $(PROVE) -list untuned $(subst $(comma), ,$(APPS))); \
+	@untuned=$$($(GO) run ./test/oracle/apps/prove $(PROVE) -list untuned $(subst $(comma), ,$(APPS))) || exit; \
 	if [ -n "$$untuned" ]; then test/oracle/apps/up.sh $$untuned; fi
 	test/oracle/apps/prove.sh -plimsoll bin/plimsoll $(PROVE) $(subst $(comma), ,$(APPS))
 
