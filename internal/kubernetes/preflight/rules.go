@@ -32,7 +32,7 @@ type Rule struct {
 	Cluster   bool   // outside of namespaces
 	Gives     string // what the result lacks without it
 	Optional  bool   // the mode works without it
-	Seldom    bool   // only some failures need it, so most results lack nothing
+	Seldom    bool   // only some clusters or failures need it, so most results lack nothing
 	Shows     string // what is unknown without it, in a word or two; empty if it is not only about knowing
 	cleanUp   bool   // it is for the Job with the deadline
 	name      string // of the one object; empty: any
@@ -75,7 +75,7 @@ func Rules(m Mode) []Rule {
 	case Tune:
 		return tuneRules(follow)
 	case Copy:
-		return []Rule{
+		return append([]Rule{
 			{Group: "apps", Resources: []string{"deployments"}, Verbs: []string{"create", "delete"}, Gives: "a copy to test, and its removal"},
 			{Group: "batch", Resources: []string{"jobs"}, Verbs: []string{"create"}, Gives: "the removal of the copy by the cluster if the run is killed", Optional: true, cleanUp: true},
 			{Group: "batch", Resources: []string{"jobs"}, Verbs: []string{"list", "delete"}, Gives: "the removal of that Job before its deadline", Optional: true, Seldom: true},
@@ -83,7 +83,7 @@ func Rules(m Mode) []Rule {
 			{Group: "policy", Resources: []string{"poddisruptionbudgets"}, Verbs: []string{"list"}, Gives: "the labels by which network policies select the copy's Pod", Optional: true},
 			{Resources: []string{"pods/ephemeralcontainers"}, Verbs: []string{"patch"}, Gives: "the name of a slow dependency", Optional: true, Seldom: true},
 			{Resources: []string{"pods/log"}, Verbs: []string{"get"}, Gives: "the name of a slow dependency", Optional: true, Seldom: true},
-		}
+		}, hostNameRules()...)
 	case VPA:
 		return []Rule{{Group: "autoscaling.k8s.io", Resources: []string{"verticalpodautoscalers"}, Verbs: []string{"create", "delete"},
 			Gives: "what a VPA would recommend, if there is none yet", Optional: true}}
@@ -117,6 +117,20 @@ func tuneRules(follow []string) []Rule {
 		{Group: "keda.sh", Resources: []string{"scaledobjects"}, Verbs: []string{"get", "list", "patch"}, Gives: "KEDA that does not scale during the search", Optional: true, Shows: "KEDA"},
 		{Group: "coordination.k8s.io", Resources: []string{"leases"}, Verbs: []string{"get", "list", "create", "update", "delete"}, Gives: "protection from a second run on the same workload"},
 		{Group: "metrics.k8s.io", Resources: []string{"pods"}, Verbs: []string{"get", "list"}, Gives: "usage by metrics-server", Optional: true, Shows: "metrics-server"},
+	}
+}
+
+// hostNameRules are for the objects that lead users to a workload. Most clusters have only one kind of them.
+func hostNameRules() []Rule {
+	rule := func(group, resource, verb string) Rule {
+		return Rule{Group: group, Resources: []string{resource}, Verbs: []string{verb},
+			Gives: "the host name by which users reach the workload", Optional: true, Seldom: true}
+	}
+	return []Rule{
+		rule("networking.k8s.io", "ingresses", "list"),
+		rule("gateway.networking.k8s.io", "httproutes", "list"),
+		rule("gateway.networking.k8s.io", "gateways", "get"),
+		rule("route.openshift.io", "routes", "list"),
 	}
 }
 
