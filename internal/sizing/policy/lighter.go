@@ -28,6 +28,9 @@ type SoakUse struct {
 	Amount float64
 	// Rate is the requests a second of one Pod; 0: not known.
 	Rate float64
+	// Unpaid is memory that an older Pod holds for the same work: the pages that its forked workers have copied by now,
+	// and the program files that it was the first on its node to read.
+	Unpaid float64
 }
 
 // LightestSoak takes the least of the soaks that passed, so that a later soak can't take back what it has shown.
@@ -36,7 +39,7 @@ func LightestSoak(trials []trial.Trial, l trial.Limit) (least SoakUse) {
 		if !t.Step.Soak() || t.Verdict.Judgement != trial.Pass {
 			continue
 		}
-		use := SoakUse{Amount: busiestReplica(t, l)}
+		use := SoakUse{Amount: busiestReplica(t, l), Unpaid: unpaidMemory(t, l)}
 		use.Rate, _, _ = t.PodUse(l.Container)
 		if use.Amount > 0 && (least.Amount == 0 || use.Amount < least.Amount) {
 			least = use
@@ -58,6 +61,23 @@ func busiestReplica(t trial.Trial, l trial.Limit) (most float64) {
 	return most
 }
 
+func unpaidMemory(t trial.Trial, l trial.Limit) (most float64) {
+	for _, c := range t.Observation.Containers {
+		if c.Container != l.Container || l.Resource != trial.Memory {
+			continue
+		}
+		var unpaid scenarios.Bytes
+		if c.Shared != nil {
+			unpaid += *c.Shared
+		}
+		if c.MappedBeside != nil && c.MappedFile != nil {
+			unpaid += max(*c.MappedBeside-*c.MappedFile, 0)
+		}
+		most = max(most, float64(unpaid))
+	}
+	return most
+}
+
 // TestIsLighter is true if the live Pods use clearly more than the soak did, or would at the soak's rate. A JVM whose
 // heap was measured is compared by its live data instead, which is a floor of its own.
 func (f Facts) TestIsLighter() bool {
@@ -72,7 +92,7 @@ func (f Facts) TestIsLighter() bool {
 	if live.Rate < f.Soak.Rate && live.Rate >= idleRate*f.Soak.Rate {
 		tested *= live.Rate / f.Soak.Rate
 	}
-	return float64(live.Amount) > max(lighterBy*tested, tested+idle)
+	return float64(live.Amount)-f.Soak.Unpaid > max(lighterBy*tested, tested+idle)
 }
 
 // lowersNothing is true if the test is lighter, and production was not watched for long enough to stand in for it.
