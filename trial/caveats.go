@@ -3,6 +3,7 @@ package trial
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -51,7 +52,7 @@ func sessions(trials []Trial) []string {
 // fewHits of a kind show too little of what it costs.
 const fewHits = 20
 
-// rareKinds names the kinds of hit that SLOs over all hits say nothing about.
+// rareKinds names the kinds of hit that SLOs over all hits say nothing about. Several of them share one warning.
 func rareKinds(trials []Trial) (all []string) {
 	var kinds []KindLoad
 	for _, t := range trials {
@@ -65,13 +66,26 @@ func rareKinds(trials []Trial) (all []string) {
 			kinds[i].Hits, kinds[i].OK = kinds[i].Hits+k.Hits+k.ExtraHits, kinds[i].OK+k.OK+k.ExtraOK
 		}
 	}
+	var failing, few []string
 	for _, k := range kinds {
+		hits := units.Count(k.Hits, "request")
 		switch {
 		case 2*k.OK < k.Hits:
-			all = append(all, fmt.Sprintf("%d of %s of kind %q failed, but the SLOs were met because that kind is rare: correct that request, or the service", k.Hits-k.OK, units.Count(k.Hits, "request"), k.Name))
+			failing = append(failing, fmt.Sprintf("%d of %s of kind %q", k.Hits-k.OK, hits, k.Name))
 		case k.Hits < fewHits:
-			all = append(all, fmt.Sprintf("kind %q got only %s, so it is hardly tested: raise its weight, or soak for longer", k.Name, units.Count(k.Hits, "request")))
+			few = append(few, fmt.Sprintf("kind %q got only %s", k.Name, hits))
 		}
+	}
+	if len(failing) > 0 {
+		all = append(all, strings.Join(failing, " and ")+
+			" failed, but the SLOs were met because they are rare: correct them, or the service")
+	}
+	switch {
+	case len(few) == 1:
+		all = append(all, few[0]+", so it is hardly tested: raise its weight, or soak for longer")
+	case len(few) > 1:
+		const text = "%d kinds of request are hardly tested: raise their weights, or soak for longer (%s)"
+		all = append(all, fmt.Sprintf(text, len(few), strings.Join(few, "; ")))
 	}
 	return all
 }

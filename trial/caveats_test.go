@@ -114,3 +114,13 @@ func TestCaveatOfNewCookies(t *testing.T) {
 		}
 	}
 }
+
+func TestRareKindsShareOneWarning(t *testing.T) {
+	kinds := []KindLoad{{Name: "list", Hits: 900, OK: 900},
+		{Name: "feed", Hits: 15, OK: 15}, {Name: "page", Hits: 3, OK: 3}}
+	got := Warnings(Trial{Verdict: Verdict{Judgement: Pass}, Observation: Observation{Load: &Load{Kinds: kinds}}})
+	const list = `(kind "feed" got only 15 requests; kind "page" got only 3 requests)`
+	if len(got) != 1 || !strings.HasPrefix(got[0], "2 kinds of request") || !strings.HasSuffix(got[0], list) {
+		t.Errorf("%q", got)
+	}
+}
