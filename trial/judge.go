@@ -259,7 +259,7 @@ func (j *judging) usedUpAtMax() string {
 func (j *judging) whyPassed() string {
 	why, most := "every SLO met", -1.0
 	if j.step.Standard.open() {
-		why = "this is the standard: " + Standard{SLOs: SLOsThatFit(j.o.Load)}.String()
+		why = "it measured the standard: " + Standard{SLOs: SLOsThatFit(j.o.Load)}.String()
 	}
 	for _, m := range j.margins {
 		if m.slo != nil && m.Bound > 0 && *m.Ratio > most {

@@ -1,6 +1,7 @@
 package trial
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -35,23 +36,44 @@ const (
 	inFlightAtEnd = 5
 )
 
+// OpenStandard is that of a trial that is to measure one.
+func OpenStandard() *Standard { return &Standard{Timeout: firstTimeout} }
+
 // StandardOf a search after these trials; nil if the user has given SLOs.
+// If several trials have measured it, the slowest counts.
 func StandardOf(g Goal, trials []Trial) *Standard {
 	if !g.AutoSLOs {
 		return nil
 	}
-	t, found := lists.Find(trials, Trial.SetsStandard)
-	if !found {
-		return &Standard{Timeout: firstTimeout}
+	measured := slices.DeleteFunc(slices.Clone(trials), func(t Trial) bool { return !t.SetsStandard() })
+	if len(measured) == 0 {
+		return OpenStandard()
 	}
+	t := slices.MaxFunc(measured, func(a, b Trial) int {
+		return cmp.Compare(replyTime(a.Observation.Load, 0.9), replyTime(b.Observation.Load, 0.9))
+	})
 	slowest := replyTime(t.Observation.Load, 1)
 	timeout := max((timeoutFactor * slowest).Round(time.Second), leastTimeout)
 	return &Standard{Trial: t.Number, SLOs: SLOsThatFit(t.Observation.Load), Timeout: timeout}
 }
 
-// SetsStandard is true for the trial with generous limits that passed while no standard was known.
+// MeasuresStandard is true for a trial with generous limits that is held to no standard.
+func (s Step) MeasuresStandard() bool { return s.Standard.open() }
+
+// SetsStandard is true if such a trial passed.
 func (t Trial) SetsStandard() bool {
-	return t.Step.Standard.open() && t.Verdict.Judgement == Pass
+	return t.Step.MeasuresStandard() && t.Verdict.Judgement == Pass
+}
+
+// SlowerThanStandard is true if the trial failed, and missed a response time that its standard had set.
+func (t Trial) SlowerThanStandard() bool {
+	if t.Step.Standard == nil || t.Verdict.Judgement != Fail {
+		return false
+	}
+	return slices.ContainsFunc(t.Step.Standard.SLOs, func(slo scenarios.SLO) bool {
+		margin, _ := lists.Find(t.Verdict.Margins, func(m Margin) bool { return m.Name == slo.Text })
+		return slo.Quantile > 0 && margin.Met != nil && !*margin.Met
+	})
 }
 
 func (s *Standard) open() bool { return s != nil && s.Trial == 0 }
@@ -131,7 +153,7 @@ func (g Goal) HeldTo(s *Standard) Goal {
 // HeldTo gives the standard to a trial and its parts, or to the result if a trial has set it.
 func (s Step) HeldTo(standard *Standard) Step {
 	switch {
-	case standard == nil:
+	case standard == nil, s.MeasuresStandard() && !standard.open(): // it measures the standard again
 	case s.Result == nil:
 		s.Standard = standard
 		if s.Parts != nil {

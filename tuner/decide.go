@@ -73,6 +73,9 @@ func (s *search) next() trial.Step {
 	if step, ends := s.belowProduction(); ends {
 		return step
 	}
+	if step, due := s.standardAgain(); due {
+		return step
+	}
 	short := trial.Step{Purpose: trial.Validate, Settings: s.firstPass.Step.Settings, Scenario: s.goal.Tuning.Probe, Fresh: true,
 		Reason: "the soak passes at the limits found earlier; does the short scenario?"}
 	if s.firstPass.Step.Soak() && s.passed(short) == nil && s.fitsBudget(short, false) {

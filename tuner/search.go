@@ -55,6 +55,7 @@ func newSearch(goal trial.Goal, trials []trial.Trial) *search {
 		t := &trials[i]
 		switch {
 		case t.Verdict.Judgement == trial.Inconclusive, s.onlySetsStandard(t):
+		case s.firstPass != nil && t.Step.MeasuresStandard():
 		case t.Step.Purpose == "repeat", t.Step.Purpose == trial.Room && !t.Step.Whole: // short trials of earlier versions
 		case s.firstPass == nil:
 			s.readBegin(t)

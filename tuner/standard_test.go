@@ -1,6 +1,8 @@
 package tuner_test
 
 import (
+	"context"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -50,6 +52,50 @@ func TestASearchWithoutSLOs(t *testing.T) {
 			if later.Step.Standard.Trial != 1 || !later.Step.Soak() && later.Observation.Planned > time.Minute {
 				t.Errorf("start %s: trial %d took %v, with %+v", start, later.Number, later.Elapsed, later.Step.Standard)
 			}
+		}
+	}
+}
+
+// changing answers from slow whenever isSlow says so.
+type changing struct {
+	quick, slow trial.Runner
+	isSlow      func(trial.Step) bool
+}
+
+func (c changing) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
+	if c.isSlow(step) {
+		return c.slow.RunTrial(ctx, step)
+	}
+	return c.quick.RunTrial(ctx, step)
+}
+
+func TestAnUnexplainedSlowTrialIsComparedWithGenerousLimitsAgain(t *testing.T) {
+	read := func(service string) scenarios.File {
+		text := strings.NewReplacer("START", "ample", "400ms", service).Replace(slowAndQuiet)
+		file, err := scenarios.Read("slow.yaml", []byte(text), scenarios.Environment{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return file.ForSearch()
+	}
+	goal, begun := trial.NewGoal(read("400ms")), 0
+	for name, c := range map[string]struct {
+		isSlow    func(trial.Step) bool
+		confirmed bool
+		standards int
+	}{
+		"the database gets slower": {func(trial.Step) bool { begun++; return begun > 1 }, true, 2},
+		"only the new values slow": {func(s trial.Step) bool { return !goal.AllAtMax(s.Settings) }, false, 3},
+	} {
+		runner := changing{sim.New(read("400ms")), sim.New(read("1500ms")), c.isSlow}
+		clock, forget := func() time.Duration { return 0 }, func(trial.Trial) error { return nil }
+		trials, end, err := tuner.Search(t.Context(), goal, nil, runner, clock, forget)
+		if err != nil {
+			t.Fatal(err)
+		}
+		standards := slices.DeleteFunc(trials, func(t trial.Trial) bool { return !t.SetsStandard() })
+		if end.Result.Verified != c.confirmed || len(standards) != c.standards {
+			t.Errorf("%s: %d trials measured the standard; %s", name, len(standards), end.Result.Why)
 		}
 	}
 }
