@@ -146,7 +146,12 @@ func (j *job) runHold(ctx context.Context) error {
 	}
 	j.Hold = &s
 	log.Printf("%s: finished", j.app.Name)
-	return j.save()
+	if err := j.save(); err != nil {
+		return err
+	}
+	// The node has no room for the new requests of all applications, and for a copy beside them.
+	_, err = kubectl("delete", "deploy/"+j.app.Name)
+	return err
 }
 
 func (j *job) deployment(jsonPath string) (string, error) {
