@@ -78,3 +78,24 @@ func TestOnceUnanswered(t *testing.T) {
 		t.Errorf("%+v, %v", r.Answers, err)
 	}
 }
+
+func TestOnceNamesAPublicAddress(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		http.Redirect(w, r, r.URL.Query().Get("to"), http.StatusMovedPermanently)
+	}))
+	defer server.Close()
+	for location, want := range map[string]string{
+		"/login":                     "",
+		"http://shop.example/login":  "",
+		"https://shop.example/cart":  "https://shop.example",
+		"http://www.shop.example/go": "http://www.shop.example",
+	} {
+		traffic := scenarios.Traffic{Protocol: scenarios.HTTP1, URL: "http://shop.example", Timeout: time.Second,
+			MaxInFlight: 1, Hits: []scenarios.Hit{{Name: "hit", Weight: 1, Path: "/?to=" + location}}}
+		plan := Plan{Once: true, Addresses: []string{server.Listener.Addr().String()}, Traffic: traffic}
+		r, err := Run(t.Context(), plan)
+		if err != nil || len(r.Answers) != 1 || r.Answers[0].RedirectsTo != want {
+			t.Errorf("a redirect to %s: %+v, %v; want %q", location, r.Answers, err, want)
+		}
+	}
+}

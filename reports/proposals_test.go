@@ -163,3 +163,15 @@ func TestTheTeamsPageSortsAndFilters1500Rows(t *testing.T) {
 	}
 	p.check(t)
 }
+
+func TestAnAssumedResultAlsoOffersProductionsValues(t *testing.T) {
+	r := fixtureRun()
+	r.File.Traffic.Assumed = []string{scenarios.AssumedPath}
+	r.Result.Result.Untested = new(proposed(1))
+	text := strings.Join(strings.Fields(string(render(t, textOnly, r))), " ")
+	for _, want := range []string{"From production alone, and not tested: ", "210m", "apply --allow untested"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("%q is missing:\n%s", want, text)
+		}
+	}
+}
