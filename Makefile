@@ -46,24 +46,31 @@ kill check-noise restore e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/b
 .PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-pods hold days evidence whole-cluster learned ordinary compare rollout oracle-soak oracle-capacity full-node kill check-noise check-versions screenshots restore test-v2 oracle-v2
 .PHONY: site examples cluster cluster-down cluster-needs vm-needs e2e e2e-engine e2e-v2 e2e-kind e2e-long image image-push release release-tools release-dry-run clean
 
-help: ## print this list
-	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-15s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+# A target is listed under the group that its "##" comment begins with.
+help: ## Everyday: print this list
+	@list() { printf '\n%s\n' "$$2"; sed -nE "s/^([a-z0-9-]+):.*## $$1: /\1\t/p" $(MAKEFILE_LIST) | \
+		awk -F '\t' '{printf "  make %-16s %s\n", $$1, $$2}'; }; \
+	list Everyday 'Everyday work'; \
+	list Behaviour 'Proofs that Plimsoll works'; \
+	list Values 'Proofs that its values hold (docs/evidence.md)'; \
+	list Speed 'Benchmarks'; \
+	list Publishing 'Publishing'
 
-build: ## bin/plimsoll, bin/kubectl-plimsoll (the same, as a kubectl plugin) and bin/demoservice (for tests)
+build: ## Everyday: build bin/plimsoll, the kubectl plugin and the demo service
 	$(BUILD) -o bin/plimsoll ./cmd/plimsoll
 	$(BUILD) -o bin/demoservice ./demo
 	ln -sf plimsoll bin/kubectl-plimsoll
 
-demo: build ## find the limits of the bundled demo service, on this machine, in about four minutes
+demo: build ## Everyday: find the demo service's limits on this machine, in about four minutes
 	bin/plimsoll demo
 
-test: ## lint, unit tests and real runs on this machine. CI=true adds those that need a cluster, Helm or Prometheus
+test: ## Everyday: lint, unit tests and real runs. CI=true adds a cluster, Helm and Prometheus
 	@GO='$(GO)' test/all.sh test $(PACKAGES)
 
-race: ## the unit tests with the race detector
+race: ## Behaviour: the unit tests have no data race
 	@GO='$(GO)' test/all.sh race $(PACKAGES)
 
-test-fresh: ## make demo and make test in a clean clone of HEAD with empty caches, as on a new machine
+test-fresh: ## Behaviour: make demo and make test work in a clean clone with empty caches
 	@test/fresh.sh demo test
 
 # As `make build` compiles, so that nothing is compiled twice.
@@ -76,7 +83,7 @@ SCRIPT_PARTS = $(shell git ls-files 'internal/ci/*.sh' ':!internal/ci/check.sh' 
 LINT_PAGE = npx --yes --loglevel=error eslint@8.57.1 -c test/grpc/testdata/.eslintrc.json --env browser reports/page/team.js \
   && npx --yes --loglevel=error -p typescript@5.6.3 tsc --allowJs --checkJs --noEmit --strict --target es2022 reports/page/team.js
 
-lint: ## gofmt, go vet, staticcheck, ineffassign, errcheck, shellcheck, pyflakes, RuboCop, php -l, ESLint, tsc, apidiff, go.mod, and the rules on imports and links (test/lint)
+lint: ## Everyday: the linters of each language, apidiff, and the rules on imports and links
 	@files=$$(gofmt -l $$($(GO) list -f '{{.Dir}}' ./...)); \
 	if [ -n "$$files" ]; then echo "not formatted, run gofmt -w on:"; echo "$$files"; exit 1; fi
 	$(GO) vet ./...
@@ -93,27 +100,27 @@ lint: ## gofmt, go vet, staticcheck, ineffassign, errcheck, shellcheck, pyflakes
 	$(GO) test -count=1 ./test/lint
 	@$(GO) mod tidy -diff >/dev/null || { echo "go.mod is not tidy, run: go mod tidy"; exit 1; }
 
-platforms: ## what other systems compile: go vet for macOS, builds for Windows and for Linux on arm64
+platforms: ## Behaviour: the code compiles for macOS, Windows and Linux on arm64
 	GOOS=darwin GOARCH=arm64 CGO_ENABLED=0 $(GO) vet ./...
 	GOOS=windows CGO_ENABLED=0 $(GO) build -o /dev/null ./cmd/plimsoll
 	GOOS=linux GOARCH=arm64 CGO_ENABLED=0 $(GO) build ./...
 
-fuzz: ## every fuzz target for FUZZTIME (30s)
+fuzz: ## Behaviour: no input crashes a parser; FUZZTIME (30s) for each
 	@for package in $$(grep -rl --include='*_test.go' '^func Fuzz' . | xargs -r -n1 dirname | sort -u); do \
 	  for target in $$(grep -rhoE --include='*_test.go' '^func Fuzz[A-Za-z0-9_]*' $$package | sed 's/func //' | sort -u); do \
 	    echo "== $$package $$target for $(FUZZTIME)"; \
 	    $(GO) test -run '^$$' -fuzz "^$$target\$$" -fuzztime $(FUZZTIME) $$package; \
 	  done; done
 
-golden: ## rewrite the golden files (-update); read the diff before you commit it
+golden: ## Everyday: rewrite the golden files; read the diff before you commit it
 	@for package in $$(grep -rlE --include='*_test.go' 'Bool(Var)?\(.*"update"' . | xargs -r -n1 dirname | sort -u); do \
 	  $(GO) test -count=1 $$package -update; done
 	@git --no-pager diff --stat -- '*testdata*'
 
-bench: ## all Go benchmarks
+bench: ## Speed: all Go benchmarks
 	$(GO) test -run '^$$' -bench . -benchmem ./...
 
-bench-load: build $(PEERS:%=.cache/bin/%) ## the load generator beside wrk, h2load, vegeta, bombardier and ghz; rows to OUT
+bench-load: build $(PEERS:%=.cache/bin/%) ## Speed: our load generator beside five others; rows to OUT
 	@test/need.sh nginx nginx || true
 	@test/need.sh wrk wrk || true
 	@test/need.sh h2load nghttp2-client || true
@@ -123,13 +130,13 @@ bench-load: build $(PEERS:%=.cache/bin/%) ## the load generator beside wrk, h2lo
 .cache/bin/%:
 	GOBIN='$(CURDIR)/.cache/bin' $(GO) install $($*) || true
 
-bench-files: build ## how reading grows with the size of a file, and what refusing one costs
+bench-files: build ## Speed: how reading grows with the size of a file, and what a refusal costs
 	$(GO) run ./bench/files
 
-bench-tuner: ## the tuner on a fleet of simulated services; rows to OUT
+bench-tuner: ## Speed: the trials and errors of the tuner on simulated services; rows to OUT
 	$(GO) run ./bench/tuner $(if $(OUT),-out '$(OUT)')
 
-loadtest-tools: ## JMeter, Locust, Artillery and k6, which the tests of traffic.command run if they are there
+loadtest-tools: ## Speed: install JMeter, Locust, Artillery and k6, for the tests of traffic.command
 	@test/need.sh jmeter jmeter jmeter-http && test/need.sh javac default-jdk-headless && \
 	  javac -nowarn -cp /usr/share/java/xstream.jar -d .cache/jmeter loadgen/testdata/jmeter/NoTypePermission.java
 	@test/need.sh locust python3-locust
@@ -137,7 +144,7 @@ loadtest-tools: ## JMeter, Locust, Artillery and k6, which the tests of traffic.
 	  else echo 'no Artillery: npm is missing'; fi
 	@test/oracle/services/conda-install.sh .cache/k6 k6=1.2.3 || echo 'no k6: its test will be skipped'
 
-loadtest-compare: ## the shop loaded by each of these programs for COMPARE (1m), and by 200 clients; prints the tables of docs/load.md
+loadtest-compare: ## Speed: the same load from each of them; prints the tables of docs/load.md
 	PATH="$$PATH:$(CURDIR)/.cache/artillery/node_modules/.bin" JAVA_CLASSPATH=$(CURDIR)/.cache/jmeter:/usr/share/java/xstream.jar \
 	  $(GO) test -count=1 -v -run 'TestSameLoad|TestConnections' ./examples/shop -args -compare $(or $(COMPARE),1m)
 
@@ -145,49 +152,49 @@ comma = ,
 # Four services are for make hold and make evidence, and run here only if they are named.
 SWEPT = $(filter-out dotnet postgres tomcat-g1-%,$(notdir $(patsubst %/,%,$(wildcard test/oracle/services/*/))))
 # One service takes about ten minutes. What an earlier run has done is kept in .cache/oracle.
-oracle: build ## sixteen real services, or SERVICES=a,b: plimsoll tune, then a sweep for the least limits that pass; prints a table of all
+oracle: build ## Values: tune comes near the least limits that pass, for sixteen services or SERVICES=a,b
 	@for name in $(or $(subst $(comma), ,$(SERVICES)),$(SWEPT)); do \
 	  test/oracle/services/$$name/install.sh || exit 1; done
 	$(GO) run ./test/oracle $(ORACLE) -services '$(or $(SERVICES),$(subst $() ,$(comma),$(SWEPT)))' -limits '$(LIMITS)'
 
 oracle-soak: ORACLE = -soak
-oracle-soak: oracle ## one later soak of every service at the limits that plimsoll tune printed
+oracle-soak: oracle ## Values: those limits pass a later soak
 
 # $(call install,a b) installs SERVICES, or else these.
 install = for name in $(or $(subst $(comma), ,$(SERVICES)),$(1)); do test/oracle/services/$$name/install.sh || exit 1; done
 
 # What an earlier run has done is kept in .cache/oracle/pods. Three services run side by side.
-oracle-pods: build ## six of the services as Pods, or SERVICES=a,b: how long check and tune take in a cluster, and how good the values are
+oracle-pods: build ## Values: check and tune are quick and right for six services as Pods, or SERVICES=a,b
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
 	@$(call install,tomcat pushgateway webdis httpbin prometheus caddy)
 	$(GO) test -count=1 -v -timeout 5h -parallel 3 -run TestServicesAsPods ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/pods' -services='$(SERVICES)'
 
 # LANES (4) run side by side: all nine overload two cores. Steps that have ended are kept in .cache/oracle/hold/SERVICE: remove a folder to run its step again.
 HOLD ?= 45m
-hold: build ## tune and apply nine services in a cluster, or SERVICES=a,b; then each live Pod carries the tested load for HOLD (45m)
+hold: build ## Values: applied values carry the tested load for HOLD (45m); nine services, or SERVICES=a,b
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
 	@$(call install,tomcat tomcat-g1-17 tomcat-g1-25 dotnet nodejs radicale httpbin pushgateway caddy)
 	$(GO) test -count=1 -v -timeout 12h -parallel $(or $(LANES),4) -run TestHold ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/hold' -services='$(SERVICES)' -hold='$(HOLD)'
 
-days: build ## five services, or SERVICES=a,b, live through a day that tune never sends, before and after apply; 35 minutes. VM=1: on cgroup v2
+days: build ## Values: values hold on a day that tune never sends; 35 minutes. SERVICES=a,b; VM=1: cgroup v2
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs $(if $(VM),vm-needs); fi
 	@$(call install,httpbin radicale webdis pushgateway caddy)
 	$(GO) test -count=1 -v -timeout 3h -parallel 5 -run TestDays ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/days' -services='$(SERVICES)' -day=11m $(if $(VM),-vm)
 
 # What has passed is kept in .cache/oracle/evidence.
-evidence: build ## a full heap keeps its size, one with garbage shrinks, and page cache raises nothing; DAYS=5,garbage,cache. 25 minutes
+evidence: build ## Values: a full heap stays, garbage goes, and page cache raises nothing; 25 minutes
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
 	@$(call install,tomcat-g1-17 postgres)
 	$(GO) test -count=1 -v -timeout 3h -parallel 3 -run TestEvidence ./test/oracle/pods \
 	  -args -state='$(CURDIR)/.cache/oracle/evidence' -evidence -days='$(DAYS)'
 
-whole-cluster: build ## scan sizes 150 recorded workloads beside KRR's queries, then 1,500; TRACES=FOLDER [SKIP_DAYS=14]. 15 minutes
+whole-cluster: build ## Values: scan is safe beside KRR's queries; TRACES=FOLDER [SKIP_DAYS=14]; 15 minutes
 	@$(MAKE) cluster-needs
 	@test/need.sh prometheus prometheus && test/oracle/services/quiet-install.sh victoria-metrics victoria-metrics
 	PLIMSOLL_BIN='$(CURDIR)/bin/plimsoll' $(GO) test -count=1 -v -timeout 2h -run 'BesideKRR|TenTimes' ./test/scan \
 	  -args -traces='$(abspath $(TRACES))' -skip-days=$(or $(SKIP_DAYS),0)
 
-learned: build ## three services under a mixed load are tuned without --path: from logs, from /metrics and from a Prometheus; 20 minutes
+learned: build ## Values: traffic from logs, /metrics and Prometheus gives values that hold; 20 minutes
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
 	@$(call install,radicale httpbin prometheus)
 	@test/oracle/services/httpbin/install.sh metrics
@@ -195,68 +202,68 @@ learned: build ## three services under a mixed load are tuned without --path: fr
 
 # Stages that have ended are kept in .cache/oracle/ordinary/APP.json: remove a file to tune its application again.
 # up.sh gets only those that are not tuned yet, because it would undo what was applied. PROVE has more flags.
-ordinary: build ## tune and apply ordinary applications, or APPS=a,b, as a new user; prints a table. Needs PLIMSOLL_CLUSTER
+ordinary: build ## Values: twelve applications, or APPS=a,b, get values at once; needs PLIMSOLL_CLUSTER
 	@untuned=$$($(GO) run ./test/oracle/apps/prove $(PROVE) -list untuned $(subst $(comma), ,$(APPS))) || exit; \
 	if [ -n "$$untuned" ]; then test/oracle/apps/up.sh $$untuned; fi
 	test/oracle/apps/prove.sh -plimsoll bin/plimsoll $(PROVE) $(subst $(comma), ,$(APPS))
 
 # Steps that have ended are kept in .cache/oracle/compare/SERVICE: remove a folder to run its step again.
-compare: build ## our values, KRR's and the VPA's live through eight hard days, or DAYS=2,5, twice; then the least CPU headroom is found. Two hours
+compare: build ## Values: ours, KRR's and the VPA's values meet eight hard days, or DAYS=2,5; two hours
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
 	@$(call install,nodejs httpbin caddy radicale tomcat-g1-17 webdis prometheus)
 	$(GO) test -count=1 -v -timeout 12h -parallel 25 -run TestCompare ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/compare' -compare -days='$(DAYS)' -hold=3m
 
-rollout: build ## tune Tomcat with its HPA, and replace its Pods under load: the HPA must add none; 30 minutes
+rollout: build ## Values: a rollout at Tomcat's new values makes its HPA add no Pod; 30 minutes
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
 	@test/oracle/services/tomcat/install.sh
 	$(GO) test -count=1 -v -timeout 3h -run TestRolloutUnderHPA ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/rollout'
 
 oracle-capacity: ORACLE = -capacity
-oracle-capacity: oracle ## plimsoll capacity, then a sweep for the highest rate that passes
+oracle-capacity: oracle ## Values: capacity comes near the highest rate that passes
 
-full-node: build ## is a CPU quota a fair stand-in for a node whose neighbours take everything? Needs root; 8 minutes
+full-node: build ## Values: a CPU quota is a fair stand-in for a full node; as root, 8 minutes
 	$(GO) run ./test/fullnode
 
-kill: build ## kill -9 plimsoll at KILLS (200) random instants; nothing may be left behind
+kill: build ## Behaviour: a kill -9 at KILLS (200) random instants leaves nothing behind
 	$(GO) test -count=1 -v -timeout 60m ./test/kill -args -kills=$(KILLS)
 
-check-noise: build ## CHECKS (30) checks of an unchanged service, and ten pull requests that change nothing; none may be red (30 minutes)
+check-noise: build ## Behaviour: none of CHECKS (30) checks of an unchanged service is red; 30 minutes
 	$(GO) test -count=1 -v -timeout 60m -run 'TestCheckNoise|TestStageOfARealService' ./test/e2e -args -checks=$(CHECKS) -unchanged=10
 
-check-versions: build ## the CI stage with default settings on ten unchanged versions and twelve worse ones, in LANES (11) repositories at once (25 minutes)
+check-versions: build ## Behaviour: the CI stage tells ten unchanged versions from twelve worse ones; 25 minutes
 	$(GO) test -count=1 -v -timeout 6h -parallel $(or $(LANES),11) -run TestStageJudgesVersions ./test/e2e -args -lanes=$(or $(LANES),11)
 
-restore: build ## restoring proven in a real API server: killed at every call, every fault; table to OUT
+restore: build ## Behaviour: a workload is restored after a kill or a fault at every API call; table to OUT
 	@$(MAKE) cluster-needs
 	$(GO) test -count=1 -v -timeout 60m ./test/restore -args -all \
 	  -state='$(CURDIR)/.cache/restore' -seed=$(or $(SEED),0) $(if $(OUT),-out='$(abspath $(OUT))') $(if $(ONLY),-only='$(ONLY)')
 
-screenshots: build ## run the demo, and photograph a failed trial for docs/troubleshooting.md; needs Chromium and a cgroup
+screenshots: build ## Publishing: photograph a failed trial of the demo; needs Chromium and a cgroup
 	@test/need.sh chromium chromium
 	@report=$$(mktemp -d); trap 'rm -rf "$$report"' EXIT; \
 	bin/plimsoll demo --report-dir "$$report"; \
 	REPORT_PAGE="$$report/latest/report.html" REPORT_SCREENSHOTS="$$report" $(GO) test -count=1 -run TestScreenshots ./reports; \
 	cp "$$report/trial.png" docs/images
 
-site: ## the documentation as a static site with a search, in dist/site; needs MkDocs
+site: ## Publishing: build the manual as a site in dist/site; needs MkDocs
 	@test/need.sh mkdocs mkdocs-material
 	mkdocs build --quiet --strict --config-file deploy/site/mkdocs.yml
 
 # Each language takes about four minutes.
 EXAMPLES = java nodejs python go php ruby
-examples: build ## find the limits of the examples in EXAMPLES (java nodejs python go php ruby; also dotnet)
+examples: build ## Behaviour: tune works on the examples in EXAMPLES; dotnet runs only if you name it
 	@test/need.sh javac default-jdk-headless && test/need.sh node nodejs && test/need.sh gunicorn gunicorn && test/need.sh php php-cli && test/need.sh puma puma
 	javac examples/runtimes/java/Server.java
 	$(GO) build -o examples/runtimes/go/server examples/runtimes/go/main.go
 	@case ' $(EXAMPLES) ' in *' dotnet '*) cd examples/runtimes/dotnet && dotnet publish -o out ;; esac
 	@for name in $(EXAMPLES); do bin/plimsoll tune -f examples/runtimes/$$name/scenarios.yaml; done
 
-test-v2: ## prove limits, OOM, throttling, delegation and clean-up on cgroup v2, in a small VM
+test-v2: ## Behaviour: limits, OOM kills, throttling and clean-up work on cgroup v2, in a VM
 	@test/need.sh qemu-system-x86_64 qemu-system-x86
 	$(GO) run ./test/vm
 
 oracle-v2: SERVICES = leak,webdis
-oracle-v2: build ## two of the oracle's services on cgroup v2, in the same VM
+oracle-v2: build ## Values: tune is right on cgroup v2 too, for two services in a VM
 	@test/need.sh qemu-system-x86_64 qemu-system-x86
 	@for name in $(subst $(comma), ,$(SERVICES)); do test/oracle/services/$$name/install.sh || exit 1; done
 	$(GO) run ./test/vm -services '$(SERVICES)' -- -limits '$(LIMITS)'
@@ -273,35 +280,35 @@ vm-needs:
 	@test/need.sh qemu-system-x86_64 qemu-system-x86 && test/need.sh mke2fs e2fsprogs && \
 	test/need.sh mmdebstrap mmdebstrap debian-archive-keyring
 
-cluster: cluster-needs $(if $(VM),vm-needs) ## a real Kubernetes on this machine, as root; prints how to use it. VM=1 adds the node of e2e-v2
+cluster: cluster-needs $(if $(VM),vm-needs) ## Everyday: start Kubernetes, as root. VM=1 adds a node
 	$(GO) run ./test/kube/cluster up $(if $(VM),-vm)
 
-cluster-down: ## end it and remove every trace, also after a kill -9
+cluster-down: ## Everyday: remove that cluster, also after a kill -9
 	$(GO) run ./test/kube/cluster down
 
-e2e: ## all tests, also the slow ones (RESUME=yes goes on); on a cluster of its own, PLIMSOLL_CLUSTER=NAME or PLIMSOLL_KUBECONFIG=FILE (test/kube)
+e2e: ## Behaviour: all tests pass, also the slow ones on a cluster (test/kube); RESUME=yes goes on
 	@GO='$(GO)' test/all.sh e2e $(PACKAGES)
 
-e2e-engine: build ## images and Compose files on a Docker engine that it starts and removes, with 20 killed runs; needs root. VM=1: in a VM; ENGINE=podman: on Podman
+e2e-engine: build ## Behaviour: images and Compose files work on Docker, or ENGINE=podman; as root, or VM=1
 	PLIMSOLL_BIN='$(CURDIR)/bin/plimsoll' $(if $(VM),test/engine/vm.sh) $(GO) test -count=1 -v -timeout 60m -run '$(ONLY)' ./test/engine -args -kills=20 -seed=$(or $(SEED),1)
 
-e2e-v2: build ## check, tune and capacity on a second node with systemd and cgroup v2, in a VM that ends with them
+e2e-v2: build ## Behaviour: check, tune and capacity work on a node with systemd and cgroup v2, in a VM
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs vm-needs; fi
 	$(GO) test -count=1 -v -timeout 150m -parallel 2 -run '$(or $(ONLY),^TestV2)' ./test/e2e/kube -args -vm
 
-e2e-kind: build .cache/bin/kind ## the tests of test/e2e/kube on a cluster of kind, with the Kubernetes of KIND_IMAGE; needs Docker and root
+e2e-kind: build .cache/bin/kind ## Behaviour: the cluster tests pass on KIND_IMAGE; needs Docker and root
 	test/kube/kind.sh '$(KIND_IMAGE)'
 
-e2e-long: build ## whole searches on a real cluster, and 50 runs killed and restored: two hours on a quiet machine
+e2e-long: build ## Behaviour: whole searches work on a cluster, and 50 killed runs are restored; two hours
 	@if [ -z "$$PLIMSOLL_CLUSTER$$PLIMSOLL_KUBECONFIG" ]; then $(MAKE) cluster-needs; fi
 	$(GO) test -count=1 -v -timeout 5h -run '$(or $(ONLY),^TestLong)' ./test/e2e/kube -args -long -seed=$(or $(SEED),0)
 
-image: ## bin/plimsoll-image.tar: the image that a load in the cluster runs, made without a container engine
+image: ## Publishing: build bin/plimsoll-image.tar, without a container engine
 	@mkdir -p bin
 	GOOS=linux $(BUILD) -o .cache/image/plimsoll ./cmd/plimsoll
 	$(GO) run ./deploy/image -name '$(IMAGE)' -out bin/plimsoll-image.tar .cache/image/plimsoll
 
-image-push: ## the same image for amd64 and arm64, pushed to the registry in IMAGE; it prints the name with the digest
+image-push: ## Publishing: push that image for amd64 and arm64 to the registry in IMAGE
 	@for arch in amd64 arm64; do GOOS=linux GOARCH=$$arch $(BUILD) -o .cache/image/$$arch/plimsoll ./cmd/plimsoll; done
 	@$(GO) run ./deploy/image -name '$(IMAGE)' -push .cache/image/amd64/plimsoll .cache/image/arm64/plimsoll
 
@@ -313,12 +320,12 @@ release-dry-run: export VERSION := v0.0.0-dryrun
 release-tools:
 	GOBIN='$(CURDIR)/.cache/bin' $(GO) -C deploy/release install tool
 
-release-dry-run: release-tools ## all that a release holds, in dist/, and each Linux package installed and used in an empty root
+release-dry-run: release-tools ## Publishing: build a release in dist/, and try each Linux package
 	goreleaser release --snapshot --clean --skip=sign
 	@test/need.sh rpm rpm || true
 	PLIMSOLL_DIST='$(CURDIR)/dist' $(GO) test -count=1 -v ./test/release
 
-release: release-tools ## publish: for .github/workflows/release.yml, which has the rights
+release: release-tools ## Publishing: publish; only .github/workflows/release.yml has the rights
 	@grep -m1 '^## ' CHANGELOG.md | grep -qxF '## $(VERSION:v%=%)' || { echo 'CHANGELOG.md does not begin with $(VERSION)'; exit 1; }
 	@mkdir -p .cache/image
 	$(MAKE) image-push | tee .cache/image/pushed
@@ -326,5 +333,5 @@ release: release-tools ## publish: for .github/workflows/release.yml, which has 
 	awk '/^## /{n++; next} n==1' CHANGELOG.md >.cache/notes.md
 	goreleaser release --clean --release-notes .cache/notes.md
 
-clean: ## remove what the targets made
+clean: ## Everyday: remove what the targets made
 	rm -rf bin dist .cache plimsoll-report
