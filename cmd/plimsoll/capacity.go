@@ -61,6 +61,7 @@ Exits 1 if even the lowest rate fails, and 3 if the capacity could not be measur
 	f.DurationVar(&config.MaxTime, "max-time", session.DefaultCapacityTime, "time limit for all trials")
 	c.Long += dockerHelp
 	takeDocker(c, &config.Config)
+	shortenHelp(c, "file", "path", "rate", "slo", "output", "max-time", "max-rate", "peak", "zones", "dry-run", "yes")
 	return c
 }
 

@@ -8,7 +8,7 @@ import (
 )
 
 func TestShortHelpLosesNoFlag(t *testing.T) {
-	for _, name := range []string{"tune", "check"} {
+	for _, name := range []string{"tune", "check", "capacity", "envelope"} {
 		short, all, completed := typed(t, name+" --help").Out, typed(t, name+" --help-all").Out, typed(t, "__complete "+name+" --").Out
 		if lines := strings.Count(short, "\n"); lines > 60 || !strings.Contains(short, "--help-all") {
 			t.Errorf("%s --help has %d lines; want at most 60, which name --help-all:\n%s", name, lines, short)
