@@ -48,8 +48,8 @@ kill check-noise restore e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/b
 
 # A target is listed under the group that its "##" comment begins with.
 help: ## Everyday: print this list
-	@list() { printf '\n%s\n' "$$2"; sed -nE "s/^([a-z0-9-]+):.*## $$1: /\1\t/p" $(MAKEFILE_LIST) | \
-		awk -F '\t' '{printf "  make %-16s %s\n", $$1, $$2}'; }; \
+	@list() { printf '\n%s\n' "$$2"; sed -nE "s/^([a-z0-9-]+):.*## $$1: /\1|/p" $(MAKEFILE_LIST) | \
+		awk -F '|' '{printf "  make %-16s %s\n", $$1, $$2}'; }; \
 	list Everyday 'Everyday work'; \
 	list Behaviour 'Proofs that Plimsoll works'; \
 	list Values 'Proofs that its values hold (docs/evidence.md)'; \
@@ -181,7 +181,7 @@ days: build ## Values: values hold on a day that tune never sends; 35 minutes. S
 	@$(call install,httpbin radicale webdis pushgateway caddy)
 	$(GO) test -count=1 -v -timeout 3h -parallel 5 -run TestDays ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/days' -services='$(SERVICES)' -day=11m $(if $(VM),-vm)
 
-# What has passed is kept in .cache/oracle/evidence.
+# What has passed is kept in .cache/oracle/evidence. DAYS=5,garbage,cache chooses among its days.
 evidence: build ## Values: a full heap stays, garbage goes, and page cache raises nothing; 25 minutes
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
 	@$(call install,tomcat-g1-17 postgres)
