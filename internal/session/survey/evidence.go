@@ -48,9 +48,16 @@ func (w workload) readEvidence(ctx context.Context, goal trial.Goal, s autoscali
 	}
 	e.CompleteUsage()
 	if !e.KnowsUsage() {
-		e.AddRecordedUsage(w.from.Watched...)
+		e.AddRecordedUsage(w.watched()...)
 	}
 	return e
+}
+
+func (w workload) watched() []trial.LiveUse {
+	if w.from.Tried && len(w.from.Watched) == 0 {
+		return w.workingSets()
+	}
+	return w.from.Watched
 }
 
 // workingSets are those of now. The CPU of one instant says too little to count.

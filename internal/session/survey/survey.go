@@ -104,6 +104,8 @@ type Sources struct {
 	// Watched is what Scope.Only has used while a test was tried. Without a day of evidence, that may
 	// raise its requests, and never lowers them.
 	Watched []trial.LiveUse
+	// Tried: a test was begun. If it ended before anything was watched, the usage of now stands in.
+	Tried bool
 }
 
 // workloadsAtOnce may run cat, or read their ConfigMaps.
