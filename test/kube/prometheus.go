@@ -48,6 +48,26 @@ func (c *Cluster) ScrapeKubelet(t *testing.T, namespace, account string) string 
 // StartPrometheus starts a real one until the test ends, and returns its address.
 func StartPrometheus(t *testing.T, config string) string {
 	t.Helper()
+	return startPrometheus(t, config, filepath.Join(t.TempDir(), "data"))
+}
+
+// ServeSamples starts a Prometheus that scrapes nothing, and has the samples of a text in the format OpenMetrics.
+func ServeSamples(t *testing.T, samples string) string {
+	t.Helper()
+	file, data := filepath.Join(t.TempDir(), "samples"), filepath.Join(t.TempDir(), "data")
+	if err := os.WriteFile(file, []byte(samples), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	load := exec.CommandContext(t.Context(), "promtool", "tsdb", "create-blocks-from", "openmetrics",
+		"--max-block-duration=100h", file, data)
+	if out, err := load.CombinedOutput(); err != nil {
+		t.Fatalf("promtool: %v\n%s", err, out)
+	}
+	return startPrometheus(t, "", data)
+}
+
+func startPrometheus(t *testing.T, config, data string) string {
+	t.Helper()
 	program, err := exec.LookPath("prometheus")
 	if err != nil {
 		t.Skip("there is no prometheus: apt-get install prometheus")
@@ -57,7 +77,8 @@ func StartPrometheus(t *testing.T, config string) string {
 		t.Fatal(err)
 	}
 	address := FreeAddress(t)
-	cmd := exec.Command(program, "--config.file", filepath.Join(dir, "prometheus.yml"), "--storage.tsdb.path", filepath.Join(dir, "data"), "--web.listen-address", address)
+	cmd := exec.Command(program, "--config.file", filepath.Join(dir, "prometheus.yml"),
+		"--storage.tsdb.path", data, "--web.listen-address", address)
 	var log strings.Builder
 	cmd.Stdout, cmd.Stderr = &log, &log
 	if err := cmd.Start(); err != nil {

@@ -51,7 +51,7 @@ var hardDays = []hardDay{
 	{id: ordinary, round: 2, title: "an ordinary day", service: service{name: "httpbin", rate: 30}, path: "/get", before: ownersValues(100, 0)},
 	{id: ordinary, round: 2, title: "an ordinary day", service: service{name: "caddy", rate: 6}, path: "/docs/fish", before: ownersValues(100, 0)},
 	{id: "1b", round: 3, title: "another ordinary day", service: service{name: "nodejs", rate: 5}, path: "/", before: ownersValues(100, 0)},
-	{id: "2", round: 4, title: "a launch at three times the load", service: service{name: "caddy", rate: 4}, launch: 12, path: "/docs/active_help", before: ownersValues(100, 200)},
+	{id: "2", round: 4, title: "a launch at three times the load", service: service{name: "caddy", rate: 4}, launch: 12, path: "/docs/active_help", before: ownersValues(100, 0)},
 	{id: "3", round: 4, title: "a release that needs more memory", service: service{name: "radicale", rate: 5}, path: "/.web/", before: ownersValues(50, 0),
 		env: `{name: WORKERS, value: "3"}`, release: `{name: WORKERS, value: "12"}`},
 	{id: "4", round: 5, title: "a history under a CPU limit that throttled", service: service{name: "httpbin", rate: 40}, path: "/gzip", before: ownersValues(50, 50), throttled: true},

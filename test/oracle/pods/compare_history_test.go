@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// historyLength passes before the search. The history goes on until the search has ended, so that all three see the same hour.
+	// historyLength passes before the search. The history goes on until the search has ended, so that all see the same hour.
 	historyLength = 10 * time.Minute
 	// coldStart is left out of the history's CPU usage: in a history of weeks, a start does not count.
 	coldStart = 3 * time.Minute
@@ -20,7 +20,7 @@ const (
 	sizedAtOnce = 3
 )
 
-// sizeDays gives each day that has none its three sets of values.
+// sizeDays gives each day that has none its four sets of values.
 func sizeDays(t *testing.T, start starter, days []hardDay) {
 	days = slices.DeleteFunc(slices.Clone(days), func(d hardDay) bool { return d.sized(t) != nil })
 	if len(days) == 0 {
@@ -80,6 +80,7 @@ func (d hardDay) size(p *proof, prometheus string) {
 		r.KRR = append(r.KRR, trial.ContainerSettings{Container: c.Container, Resources: used.krr()})
 		r.VPA = append(r.VPA, trial.ContainerSettings{Container: c.Container, Resources: used.vpa(d.before, len(before))})
 	}
+	r.Scan = p.scan(p.begin(d.step("scan")), h)
 	r.save(p.t, dir)
 }
 

@@ -30,6 +30,7 @@ type valueSet struct {
 
 var tools = []valueSet{
 	{"Plimsoll", func(_ *testing.T, r *result) trial.Settings { return r.Result.Settings }},
+	{"scan", func(_ *testing.T, r *result) trial.Settings { return r.Scan.Settings() }},
 	{"KRR", func(_ *testing.T, r *result) trial.Settings { return r.KRR }},
 	{"VPA", func(_ *testing.T, r *result) trial.Settings { return r.VPA }},
 }
@@ -69,7 +70,7 @@ const (
 	apart = 15 * time.Second
 )
 
-// TestCompare sizes each of hardDays in three ways, and lets all three live through the day at the same time.
+// TestCompare sizes each of hardDays in four ways, and lets all four live through the day at the same time.
 func TestCompare(t *testing.T) {
 	if *state == "" || !*compares {
 		t.Skip("it takes two hours: make compare")

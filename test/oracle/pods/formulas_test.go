@@ -71,11 +71,11 @@ func (u usage) krr() scenarios.Resources {
 }
 
 // vpa is the recommender's target with its defaults: p90 of the CPU and the peak of memory, each plus 15%. The containers of a Pod share
-// its minimum, and a limit keeps its ratio to the request.
+// its minimum, and the memory limit keeps its ratio to the request. Like KRR's, these values have no CPU limit.
 func (u usage) vpa(before scenarios.Resources, containers int) scenarios.Resources {
 	cpu := scenarios.MilliCPU(max(1.15*math.Floor(bucketEnd(1000*u.p90, 10)), 25/float64(containers)))
 	memory := wholeMi(max(1.15*bucketEnd(u.memory, 1e7), 250<<20/float64(containers)))
-	return scenarios.Resources{CPURequest: cpu, CPULimit: cpu * before.CPULimit / before.CPURequest,
+	return scenarios.Resources{CPURequest: cpu,
 		MemoryRequest: memory, MemoryLimit: wholeMi(float64(memory) * float64(before.MemoryLimit) / float64(before.MemoryRequest))}
 }
 
@@ -95,7 +95,7 @@ func TestFormulas(t *testing.T) {
 		t.Errorf("KRR: %+v", got)
 	}
 	// The ninth bucket ends at 110m, and 1.15 × 110m = 126m. Memory is below the minimum.
-	if got, want := u.vpa(ownersValues(100, 200), 1), (scenarios.Resources{CPURequest: 126, CPULimit: 252, MemoryRequest: 250 << 20, MemoryLimit: 500 << 20}); got != want {
+	if got, want := u.vpa(ownersValues(100, 200), 1), (scenarios.Resources{CPURequest: 126, MemoryRequest: 250 << 20, MemoryLimit: 500 << 20}); got != want {
 		t.Errorf("VPA: %+v", got)
 	}
 }

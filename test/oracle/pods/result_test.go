@@ -33,6 +33,8 @@ type result struct {
 	// KRR and VPA are the values from the history that ran beside a search.
 	KRR trial.Settings `json:"krr,omitempty"`
 	VPA trial.Settings `json:"vpa,omitempty"`
+	// Scan is what Plimsoll makes of the same history without a test.
+	Scan *trial.Proposal `json:"scan,omitempty"`
 
 	Goal   trial.Goal    `json:"goal"`
 	Result trial.Result  `json:"result"`
