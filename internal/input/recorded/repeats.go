@@ -149,13 +149,19 @@ func instantOf(m *mention) instant { return instant{m.method, m.target, m.status
 
 // saysAllTwice is true if the first requests of a logger come in pairs, which chance does not do.
 func saysAllTwice(lines []*mention) bool {
-	counts, targets := map[instant]int{}, map[string]bool{}
+	const sample, ofOneTarget = 100, 30 // a log may begin with hours of one probe
+	counts, targets := map[instant]int{}, map[string]int{}
 	for _, m := range lines {
+		if counts[instantOf(m)] == 0 {
+			if targets[m.target] == ofOneTarget {
+				continue
+			}
+			targets[m.target]++
+		}
 		counts[instantOf(m)]++
-		if len(counts) > 100 {
+		if len(counts) > sample {
 			break
 		}
-		targets[m.target] = true
 	}
 	pairs, odd := 0, 0
 	for _, n := range counts {

@@ -131,6 +131,7 @@ func TestLogsGiveTheSharesAndTheRateOfUsers(t *testing.T) {
 		"uWSGI": app(lines(`[pid: 9|app: 0|req: 12/60] 10.42.0.7 () METHOD TARGET => ` +
 			`generated 585 bytes in 6 msecs (HTTP/1.1 200)`)),
 		"Verdaccio": app(lines(`info <-- 10.42.0.7 requested 'METHOD TARGET'`,
+			`http <-- 200, user: null(10.42.0.7), req: 'METHOD TARGET', bytes: 0/0`,
 			`http <-- 200, user: null(10.42.0.7), req: 'METHOD TARGET', bytes: 0/1204`)),
 	} {
 		logs, _, doubts, err := readLogsOf(t, p)
@@ -149,6 +150,26 @@ func TestLogsGiveTheSharesAndTheRateOfUsers(t *testing.T) {
 		if highest, _ := logs.Rates(time.Now()); math.Abs(highest-1) > 0.05 {
 			t.Errorf("%s: %v/s", name, highest)
 		}
+	}
+}
+
+func TestRepliesThatAreLoggedTwiceCountOnceAfterALongQuiet(t *testing.T) {
+	const quietSeconds = 150
+	twice := lines(`http <-- 200, user: null(10.42.0.7), req: 'METHOD TARGET', bytes: 0/0`,
+		`http <-- 200, user: null(10.42.0.7), req: 'METHOD TARGET', bytes: 0/1204`)
+	quietAtFirst := func(second int, request string) []string {
+		if second < quietSeconds {
+			request = "GET /-/ping"
+		}
+		return twice(second, request)
+	}
+	probe := recorded.Probe{Path: "/-/ping", Period: time.Second}
+	logs, _, _, err := readLogsOf(t, loggingPod(map[string]logger{"app": quietAtFirst}, probe))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := logs.Calls(), int64(loggedSeconds-quietSeconds); got != want {
+		t.Errorf("%d requests, want %d", got, want)
 	}
 }
 
