@@ -71,6 +71,9 @@ func valuesTable(p trial.Proposal) document.Table {
 	}
 	for _, v := range p.Values {
 		add(v.Container, valueName(v), amountText(v, v.Now), amountText(v, v.New), basisText(v.RestsOn), v.Why)
+		if namesNobody := t.Rows[len(t.Rows)-1][0] == ""; namesNobody && v.New == v.Now {
+			t.Minor()
+		}
 	}
 	for _, c := range p.Autoscalers {
 		for _, v := range c.Values {

@@ -93,6 +93,9 @@ func changesTable(r Run) document.Table {
 		}
 		t.Add(Clean(owner), Clean(setting), Clean(now), Clean(next), Clean(why))
 		t.Mark(3, tone)
+		if owner == "" && now == next {
+			t.Minor()
+		}
 		last = cmp.Or(owner, last)
 	}
 	for _, a := range Answers(r) {

@@ -12,14 +12,14 @@ import (
 const widest = 120
 
 // Brief is Text in so many lines of 120 columns at most. It gives up what matters least, until the rest fits. The
-// verdict, its first reason, the rows of the table, errors and the next command always stay, even if they need more.
+// verdict, its first reason, errors and the next command always stay, even if they need more.
 func (d Document) Brief(style Style, most int) string {
 	fits := func(text string) bool { return strings.Count(text, "\n") <= most }
 	if text := d.Text(style); fits(text) && widthOf(text) <= widest {
 		return text
 	}
 	b := brief{Document: d}
-	b.Why, b.Facts = withoutEmpty(d.Why), withoutEmpty(d.Facts)
+	b.Why, b.Facts, b.Tables = withoutEmpty(d.Why), withoutEmpty(d.Facts), withRows(d.Tables)
 	for !fits(b.text(style)) && b.shorten() {
 	}
 	return b.text(style)
@@ -41,10 +41,15 @@ type brief struct {
 	Document
 	// cut counts the last warnings, which get one line each. folded counts those that only the report has.
 	cut, folded int
+	// foldedRows counts the rows of the last table that only the report has.
+	foldedRows int
 }
 
 // mainFacts outlast the second line of a warning. The first of them, the money, also outlasts the warnings.
 const mainFacts = 2
+
+// fewestRows are the values of one container.
+const fewestRows = 4
 
 // shorten is false if nothing more may go.
 func (b *brief) shorten() bool {
@@ -62,17 +67,32 @@ func (b *brief) shorten() bool {
 		b.Facts = nil
 	case len(b.Why) > 1:
 		b.Why = b.Why[:len(b.Why)-1]
+	case len(b.Tables) > 0 && b.keptRows() > fewestRows:
+		b.foldedRows++
 	default:
 		return false
 	}
 	return true
 }
 
+func (b brief) keptRows() int { return len(b.Tables[len(b.Tables)-1].Rows) - b.foldedRows }
+
+func (b brief) tables() []Table {
+	if b.foldedRows == 0 {
+		return b.Tables
+	}
+	all := slices.Clone(b.Tables)
+	last := &all[len(all)-1]
+	*last = last.only(b.keptRows())
+	last.Note = fmt.Sprintf("The report has all %d rows, and so has --verbose.", b.keptRows()+b.foldedRows)
+	return all
+}
+
 func (b brief) text(style Style) string {
 	text := line(style.apply(Doubt, b.Banner))
 	verdict := Document{Verdict: b.Verdict, Extent: b.Extent}.Text(style)
 	text += ansi.Wordwrap(verdict, widest, "") + wrapped(b.Why)
-	for row := range strings.Lines(tablesText(b.Tables, style)) {
+	for row := range strings.Lines(tablesText(b.tables(), style)) {
 		text += line(ansi.Truncate(strings.TrimSuffix(row, "\n"), widest, "…"))
 	}
 	text += wrapped(b.Facts)

@@ -1,6 +1,7 @@
 package document
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -36,5 +37,28 @@ func TestAShortTextStaysAsItIs(t *testing.T) {
 	d := Document{Verdict: "Confirmed", Why: []string{"why"}, Facts: []string{"money"}}
 	if got := d.Brief(nil, 14); got != d.Text(nil) {
 		t.Errorf("%q", got)
+	}
+}
+
+func TestALongTableLosesItsMinorRowsFirst(t *testing.T) {
+	const changes = 9 // all of three containers
+	for _, containers := range []int{3, 6} {
+		table := Table{Head: []string{"Setting"}}
+		for range containers {
+			table.Add("changes")
+			table.Add("stays")
+			table.Minor()
+			table.Add("changes")
+			table.Add("changes")
+		}
+		d := Document{Verdict: "Confirmed", Why: []string{"why"}, Tables: []Table{table}}
+		d.Next = []Step{{Command: "plimsoll apply"}}
+		text := d.Brief(nil, 14)
+		if strings.Count(text, "\n") != 14 || strings.Count(text, "changes") != changes {
+			t.Errorf("%d containers: want 14 lines with %d changes:\n%s", containers, changes, text)
+		}
+		if want := fmt.Sprintf("all %d rows", 4*containers); !strings.Contains(text, want) {
+			t.Errorf("%q is missing:\n%s", want, text)
+		}
 	}
 }

@@ -14,6 +14,7 @@ type Table struct {
 
 	roles map[cell]Role
 	links map[cell]string
+	minor []int
 }
 
 type cell struct{ row, column int }
@@ -35,6 +36,28 @@ func (t *Table) Link(column int, address string) {
 		t.links = map[cell]string{}
 	}
 	t.links[cell{len(t.Rows) - 1, column}] = address
+}
+
+// Minor makes the last row one that a brief text leaves out before the others.
+func (t *Table) Minor() { t.minor = append(t.minor, len(t.Rows)-1) }
+
+// only keeps so many rows. The minor ones go first, and then the last.
+func (t Table) only(rows int) Table {
+	gone := t.minor[max(len(t.minor)-(len(t.Rows)-rows), 0):]
+	short := t
+	short.Rows, short.roles, short.links, short.minor = nil, nil, nil, nil
+	for row, cells := range t.Rows {
+		if slices.Contains(gone, row) || len(short.Rows) == rows {
+			continue
+		}
+		short.Add(cells...)
+		for column := range cells {
+			if role, marked := t.roles[cell{row, column}]; marked {
+				short.Mark(column, role)
+			}
+		}
+	}
+	return short
 }
 
 func withRows(all []Table) []Table {
