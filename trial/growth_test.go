@@ -106,3 +106,28 @@ func TestGrowthOfReplicas(t *testing.T) {
 		t.Errorf("a probe: %+v", v.Growth)
 	}
 }
+
+func TestASoakWaitsOnlyForGrowthThatMatters(t *testing.T) {
+	wandering := func(u float64) float64 { return 30 + 1.5*math.Sin(5*math.Pi*u) }
+	for _, c := range []struct {
+		name           string
+		memory         shape
+		request, limit scenarios.Bytes
+		settled        bool
+	}{
+		{"noise near the request", wandering, 38, 256, false},
+		{"noise far below the request", wandering, 200, 256, true},
+		{"noise below a request that follows the limit", wandering, 256, 256, false},
+		{"a leak far below the request", line(30, 33), 200, 256, false},
+	} {
+		resources := scenarios.Resources{MemoryRequest: c.request * scenarios.MiB, MemoryLimit: c.limit * scenarios.MiB}
+		step := Step{Purpose: Confirm, Settle: &Settle{Most: time.Hour, Sizing: true}}
+		step.Settings = Settings{{Container: "app", Resources: resources}}
+		goal := Goal{Limits: []Searched{{Limit: Limit{"app", Memory}}}}
+		goal.Tuning.Headroom = scenarios.DefaultHeadroom()
+		soak := memorySoak(2*time.Minute, time.Second, c.memory, float64(c.limit))
+		if why, settled := GoesOn(goal, step, soak); settled != c.settled {
+			t.Errorf("%s: settled is %v: %s", c.name, settled, why)
+		}
+	}
+}

@@ -41,7 +41,8 @@ type memoryTrend struct {
 //
 //   - Under a given limit, memory has settled unless it grows steadily, and would reach the limit within an hour.
 //     Nor has it while it seems to grow faster than a baseline allows.
-//   - If the trial sizes it, even the upper bound of its slope must leave the headroom for an hour.
+//   - If the trial sizes it, even the upper bound of its slope must leave the headroom for an hour,
+//     or stay below the memory request. Growth that is certain must leave the headroom for three hours.
 //   - The heap of a JVM that is made to collect is full from the start. Its live data and the memory beside it must both have settled.
 func judgeMemory(goal Goal, step Step, o Observation, i int) memoryTrend {
 	c := o.Containers[i]
@@ -62,7 +63,7 @@ func judgeMemory(goal Goal, step Step, o Observation, i int) memoryTrend {
 		if heap.Share > 0 {
 			data.Limit = scenarios.Bytes(fullHeap * ceiling)
 		}
-		if !data.staysWithin(max(heapRoom*data.Level, leastHeapRoom)) {
+		if room := max(heapRoom*data.Level, leastHeapRoom); data.surelyExceeds(room) || !data.staysWithin(room) {
 			return data
 		}
 	}
@@ -70,8 +71,19 @@ func judgeMemory(goal Goal, step Step, o Observation, i int) memoryTrend {
 	if m.Limit > 0 {
 		room = min(room, float64(m.Limit)-m.Level)
 	}
-	m.settled = m.staysWithin(max(room, leastHeadroom*m.Level, memoryNoise))
+	room = max(room, leastHeadroom*m.Level, memoryNoise)
+	m.settled = !m.surelyExceeds(room) && m.staysWithin(max(room, step.requestToConfirm(c.Container)-m.Level))
 	return m
+}
+
+// requestToConfirm may lie far above what the copy holds, as when production uses more. Noise below it changes no
+// value, so no soak waits for it to calm down. It is 0 for a request that only follows the limit.
+func (s Step) requestToConfirm(container string) float64 {
+	l := Limit{container, Memory}
+	if s.Purpose != Confirm || s.Settings.Request(l) == s.Settings.Limit(l) {
+		return 0
+	}
+	return float64(s.Settings.Request(l))
 }
 
 func liveDataOf(o Observation, container int) (c course) {
@@ -124,6 +136,17 @@ const flatter, wholeDoubts = 1.1, 4
 
 func (m memoryTrend) least() float64 { return m.leastGrowth(memoryGrowth, memoryNoise) }
 
+// surelyExceeds is true if the figure is certain to grow by more than room within steadyHorizon.
+func (c course) surelyExceeds(room float64) bool {
+	if len(c.at) < leastSamples {
+		return false
+	}
+	end := c.last(0.25)
+	slope, doubt := end.slope()
+	certain := slope - doubt
+	return certain*steadyHorizon.Hours() > room && certain*end.hours() > memoryNoise
+}
+
 // staysWithin is true if the figure surely grows by less than room in an hour. Noise may hide that in the last quarter: then a longer
 // part may show it, unless the last quarter has grown faster than that.
 func (c course) staysWithin(room float64) bool {
@@ -131,9 +154,7 @@ func (c course) staysWithin(room float64) bool {
 		return false
 	}
 	allowed := room / horizon.Hours()
-	end := c.last(0.25)
-	slope, doubt := end.slope()
-	if certain := slope - doubt; slope > allowed || certain*steadyHorizon.Hours() > room && certain*end.hours() > memoryNoise {
+	if slope, _ := c.last(0.25).slope(); slope > allowed {
 		return false
 	}
 	return slices.ContainsFunc([]float64{0.25, 0.5, 1}, func(share float64) bool {
