@@ -75,8 +75,8 @@ tuning:
   bounds:
     cpu: {min: 50m, max: "2"}
     memory: {min: 16Mi, max: 1Gi}
-  # Added to the least limits that passed.
-  headroom: {cpu: 20%, memory: 20%}
+  # Added to the least limits that passed, and to the CPU that the warm service uses.
+  headroom: {cpu: 20%, memory: 20%, cpu_request: 5%}
   # A CPU limit above the request stays. guaranteed makes the requests equal to the limits.
   qos: keep
   budget:
