@@ -43,7 +43,8 @@ func (o *clusterOptions) register(f *pflag.FlagSet, s *session.Config) {
 		"For a local worker: consumer. With a Compose file: volumes (your own folders and external volumes, instead of copies), networks (host or external), privileged (access to the host)")
 	f.StringVar(&c.Image, "image", "", imageHelp)
 	f.StringVar(&c.PodTemplate, "pod-template", "", podTemplateHelp)
-	f.StringVar(&c.Counters, "metrics", cluster.Auto, "kubernetes: `source` of CPU and memory metrics: sidecar, reader (a Pod that reads the kubelets), prometheus, proxy (nodes/proxy), metrics-server, or auto (the best available)")
+	f.StringVar(&c.Counters, "metrics", cluster.Auto, "kubernetes: `source` of CPU and memory metrics: sidecar, "+
+		"reader (a Pod that reads the kubelets), prometheus, proxy (nodes/proxy), or auto (the best available)")
 	f.BoolVar(&c.KubeletInsecureTLS, "kubelet-insecure-tls", false, "kubernetes: do not check the kubelets' certificates")
 	f.BoolVar(&c.Setup, "setup", false, "kubernetes: first create the ServiceAccounts and roles that --live and --metrics reader need; asks for confirmation")
 	f.BoolVar(&o.guard, "guard", true, "kubernetes: clean up even if Plimsoll is killed. The cluster deletes the copy; with --live, a small Pod restores the workload")
@@ -51,10 +52,11 @@ func (o *clusterOptions) register(f *pflag.FlagSet, s *session.Config) {
 	f.StringToStringVar(&c.NodeSelector, "node-selector", nil, "kubernetes: test the copy on nodes with this `label=value`, such as node.kubernetes.io/instance-type=m7i.large; can be repeated")
 	registerHistory(f, s)
 	f.Lookup("prometheus-url").Usage += foundPrometheusHelp
-	f.BoolVar(&s.Learn, "learn", false, "kubernetes: with --yes, replay the live Pods' GET requests to the copy, as a run without --yes and --path does")
+	f.BoolVar(&s.Learn, "learn", false,
+		"kubernetes: send the copy the GET requests that the live Pods get, although --yes skips your review of them")
 	f.BoolVar(&s.Uncompared, "ignore-production", false, "give the values of the test alone, also below what the live Pods have needed or a configured cache holds")
 	f.BoolVar(&o.exec, "exec", true,
-		"kubernetes: let tune and envelope run cat in the live Pods, to read their memory peak from the kernel")
+		"kubernetes: run cat in the live Pods, to read their memory peak from the kernel")
 	registerLoadPlace(f, &c.Load)
 	registerRestore(f, c)
 	s.Prometheus.Services = kubernetes.Services(c.Kubectl)

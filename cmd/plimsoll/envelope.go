@@ -61,7 +61,6 @@ Exits 1 if the Pods can't reach the peak together, and 3 if no answer was confir
 	f.BoolVar(&config.Resume, "resume", false, "continue the latest envelope run of this scenario file; pass the same flags again")
 	o.register(c, &config.Config, envelopeFormats())
 	f.Lookup("rate").Usage = "the same as --peak: a `rate` over all replicas"
-	f.Lookup("live").Hidden = true // it is refused, with the reason
 	shortenHelp(c, "file", "path", "slo", "output", "max-time", "peak", "cpu", "max-replicas", "resume",
 		"dry-run", "yes")
 	return c

@@ -93,7 +93,8 @@ const helpAll = "help-all"
 // shortenHelp lets --help show only these flags of c.
 func shortenHelp(c *cobra.Command, flags ...string) {
 	c.Annotations = map[string]string{helpAll: strings.Join(flags, " ")}
-	c.Flags().BoolFunc(helpAll, "show the help with all flags", func(value string) error { return c.Flags().Set("help", value) })
+	c.Flags().BoolFunc(helpAll, "show the help with more flags; docs/flags.md also has those that hardly anybody needs",
+		func(value string) error { return c.Flags().Set("help", value) })
 }
 
 // writeFlags leaves out the flags that "plimsoll options" explains.
@@ -118,7 +119,7 @@ func (a *app) writeFlags(b *strings.Builder, c *cobra.Command) {
 	}
 	fmt.Fprintf(b, "It also takes %s: see \"%s options\".\n", also, c.Root().CommandPath())
 	if !all {
-		fmt.Fprintf(b, "These are the usual flags. \"%s --%s\" lists all.\n", c.CommandPath(), helpAll)
+		fmt.Fprintf(b, "These are the usual flags. \"%s --%s\" lists more.\n", c.CommandPath(), helpAll)
 	}
 }
 

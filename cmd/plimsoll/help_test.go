@@ -33,3 +33,20 @@ func TestShortHelpLosesNoFlag(t *testing.T) {
 		})
 	}
 }
+
+func TestRareFlagsAreHiddenAndWork(t *testing.T) {
+	for _, hidden := range []map[string][]string{rareFlags(), idleFlags()} {
+		delete(hidden, "plimsoll")
+		for command, flags := range hidden {
+			completed := typed(t, "__complete "+command+" --").Out // it has what the fullest help has
+			for _, flag := range flags {
+				if strings.Contains(completed, "--"+flag+"\t") {
+					t.Errorf("%s offers --%s", command, flag)
+				}
+			}
+		}
+	}
+	if refused := plimsoll(t, nil, "tune", "--restore-timeout", "0s").Err; !strings.Contains(refused, "above 0") {
+		t.Errorf("a hidden flag was not read: %s", refused)
+	}
+}

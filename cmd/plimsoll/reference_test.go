@@ -44,6 +44,7 @@ const (
 		"`plimsoll COMMAND --help` adds examples and exit codes. See also [what each command is for](commands.md), and\n" +
 		"[the deprecated flags](upgrade.md#deprecated-flags-and-keys).\n\n## Commands\n" +
 		"Flags that several commands take, such as `--path` and `--live`, are under [Shared flags](#shared-flags).\n" +
+		"The help leaves out the flags that are marked as rare.\n" +
 		"Where a table shows `-o FORMAT` in capitals, you can repeat the flag, and save to a file with `-o FORMAT=FILE`.\n"
 	settingsHead = "\n## Settings and environment variables\n" +
 		"Every command takes these flags. A flag overrides its variable, and the variable overrides the key in settings.yaml.\n" +
@@ -83,7 +84,7 @@ func flagRows(commands []*cobra.Command) map[string][]string {
 	kubectl, takers := kubectlFlags(), map[string][]string{}
 	for _, c := range commands {
 		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
-			if !f.Hidden && kubectl.Lookup(f.Name) == nil {
+			if (!f.Hidden || isRare(f)) && kubectl.Lookup(f.Name) == nil {
 				takers[flagRow(f)] = append(takers[flagRow(f)], c.Name())
 			}
 		})
@@ -104,6 +105,9 @@ func flagRow(f *pflag.Flag) string {
 	value, text := pflag.UnquoteUsage(f)
 	if !slices.Contains([]string{"0", "0s", "false", "[]"}, cmp.Or(f.DefValue, "0")) {
 		text += " (default: " + f.DefValue + ")"
+	}
+	if isRare(f) {
+		text = "Rare: " + text
 	}
 	markdown := strings.NewReplacer("kubernetes: ", "Kubernetes: ", "autoscalers: ", "[autoscaler trial](compat.md#a-trial-with-the-autoscalers): ",
 		"FORMAT to print, or FORMAT=FILE to save; can be repeated. Formats: ", "", "can be repeated", "repeatable",

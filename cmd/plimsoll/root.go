@@ -47,8 +47,8 @@ func (a *app) rootCommand() *cobra.Command {
 		Use:         "plimsoll",
 		Annotations: map[string]string{cobra.CommandDisplayNameAnnotation: calledAs(os.Args[0])},
 		Version:     versionLine(),
-		Short:       "Find CPU and memory limits by testing them under load",
-		Long:        "Plimsoll finds the CPU and memory limits that a service needs, by testing\nit under load.",
+		Short:       "Find CPU and memory requests and limits by testing them under load",
+		Long:        "Plimsoll finds the CPU and memory requests and limits that a service needs,\nby testing it under load.",
 		Example: `  plimsoll demo                      see it work, on this machine
   plimsoll scan -n shop              find waste and risks; changes nothing
   plimsoll check deploy/web -n shop  a first answer, from a copy of web
@@ -84,6 +84,7 @@ func (a *app) rootCommand() *cobra.Command {
 	add("Clusters", a.preflightCommand(), a.compatCommand(), a.replayCommand(), a.imageCommand(), a.restoreCommand(), a.operatorCommand())
 	add("More", a.demoCommand(), a.loadCommand(), a.versionCommand())
 	root.AddCommand(a.agentCommand(), a.optionsCommand())
+	hideFlags(root)
 	return root
 }
 

@@ -57,7 +57,7 @@ Every trial is saved as it ends. After a crash or Ctrl-C, "plimsoll tune --resum
 	c.Long += dockerHelp
 	takeDocker(c, &config.Config)
 	shortenHelp(c, "file", "path", "rate", "slo", "output", "max-time", "all-namespaces", "resume",
-		"from", "dry-run", "yes")
+		"from", "entry", "dry-run", "yes")
 	a.oldApplyFlag(c, &config)
 	a.oldSearchFlags(c, &config)
 	a.oldClusterFlags(c, &config.Config)

@@ -1,0 +1,51 @@
+package main
+
+import (
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// rare is the annotation of a flag that only docs/flags.md lists.
+const rare = "rare"
+
+// rareFlags are those that hardly anybody needs, by command. Some are named by the message that calls for them.
+func rareFlags() map[string][]string {
+	history := []string{"prometheus-allow-partial", "request-histogram"}
+	trials := append([]string{"agents", "guard", "kubelet-insecure-tls", "listen", "restore-timeout"}, history...)
+	return map[string][]string{
+		"plimsoll": {"no-color"},
+		"check":    trials,
+		"tune":     append([]string{"coexistence-hold", "coexistence-ramp", "start", "vpa-round"}, trials...),
+		"capacity": trials,
+		"envelope": append([]string{"rate"}, trials...),
+		"verify":   history,
+		"init":     history,
+		"compat":   {"vpa-wait"},
+		"replay":   append([]string{"decimal", "metric-delay", "sync-period"}, history...),
+		"load":     {"hdr-log"},
+	}
+}
+
+// idleFlags do nothing for their command, or are refused with a reason. It takes them because it shares its other
+// flags with tune.
+func idleFlags() map[string][]string {
+	return map[string][]string{"check": {"exec"}, "capacity": {"exec"}, "envelope": {"live"}}
+}
+
+// hideFlags takes them out of the help and the completion. They keep working.
+func hideFlags(root *cobra.Command) {
+	for _, c := range append(root.Commands(), root) {
+		for _, name := range rareFlags()[c.Name()] {
+			c.Flag(name).Hidden = true
+			c.Flag(name).Annotations = map[string][]string{rare: nil}
+		}
+		for _, name := range idleFlags()[c.Name()] {
+			c.Flag(name).Hidden = true
+		}
+	}
+}
+
+func isRare(f *pflag.Flag) bool {
+	_, marked := f.Annotations[rare]
+	return marked
+}
