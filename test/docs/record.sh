@@ -1,6 +1,5 @@
 #!/bin/bash
 # record.sh cluster|laptop: follows that tutorial in a clean copy of HEAD, and writes the outputs into its page.
-# The cluster's report also becomes the picture of README.
 # The first needs the cluster of "make cluster" in PLIMSOLL_CLUSTER and KUBECONFIG, which stands in for kind. The second needs the docker command.
 set -euo pipefail
 top=$PWD work=$(mktemp -d)
@@ -26,6 +25,3 @@ export KUBECONFIG=$work/kubeconfig
 kubectl config rename-context "$PLIMSOLL_CLUSTER" kind-kind
 "${follow[@]}"
 sed -i -E 's|https://198\.18\.[0-9.]+|https://127.0.0.1|' "$top/docs/tutorial-cluster.md"
-test/need.sh chromium chromium
-REPORT_PAGE=$PWD/plimsoll-report/latest/report.html REPORT_SCREENSHOTS=$work go test -count=1 -run TestScreenshots ./reports
-cp "$work"/answer*.png "$top/docs/images"
