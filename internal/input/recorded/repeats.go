@@ -170,7 +170,8 @@ func saysAllTwice(lines []*mention) bool {
 			pairs++
 		}
 	}
-	return len(targets) >= 3 && pairs >= 5 && 10*odd <= len(counts)
+	// By chance, half of the counts or more are odd. A logger that says all twice may still skip some second lines.
+	return len(targets) >= 3 && pairs >= 5 && 4*odd <= len(counts)
 }
 
 func dropSeconds(lines []*mention) {

@@ -153,13 +153,16 @@ func TestLogsGiveTheSharesAndTheRateOfUsers(t *testing.T) {
 	}
 }
 
-func TestRepliesThatAreLoggedTwiceCountOnceAfterALongQuiet(t *testing.T) {
+func TestRepliesThatAreMostlyLoggedTwiceCountOnce(t *testing.T) {
 	const quietSeconds = 150
 	twice := lines(`http <-- 200, user: null(10.42.0.7), req: 'METHOD TARGET', bytes: 0/0`,
 		`http <-- 200, user: null(10.42.0.7), req: 'METHOD TARGET', bytes: 0/1204`)
 	quietAtFirst := func(second int, request string) []string {
 		if second < quietSeconds {
 			request = "GET /-/ping"
+		}
+		if second%7 == 0 {
+			return twice(second, request)[:1]
 		}
 		return twice(second, request)
 	}
