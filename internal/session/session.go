@@ -108,6 +108,8 @@ type session struct {
 	shown fileSnapshot
 	// agreed: the user has agreed to the plan. declined: the user has ended the run at a question.
 	agreed, declined bool
+	// saidYes comes before agreed: it is also true if the copy then failed to start or to answer.
+	saidYes bool
 	// watched is what the live Pods have used during the last search.
 	watched []trial.LiveUse
 }
@@ -126,7 +128,7 @@ func (s *session) filtered(listen event.Listener) event.Listener {
 }
 
 func (s *session) confirm(ctx context.Context) (err error) {
-	defer func() { s.declined = err != nil }()
+	defer func() { s.saidYes, s.declined = err == nil, err != nil }()
 	switch {
 	case s.Yes:
 		return nil

@@ -71,7 +71,7 @@ func (s *session) proposeFor(ctx context.Context, file *scenarios.File) (_ trial
 	if err != nil || namespace == "" || target.Ends() {
 		return trial.Proposal{}, false
 	}
-	from := survey.Sources{Exec: s.agreed && !s.Cluster.NoExec, File: file, Watched: s.watched, Tried: s.agreed}
+	from := survey.Sources{Exec: s.agreed && !s.Cluster.NoExec, File: file, Watched: s.watched, Tried: s.saidYes}
 	ranked, err := s.survey(ctx, survey.Scope{Namespace: namespace, Only: target}, from)
 	if err != nil || len(ranked.Proposals) == 0 {
 		return trial.Proposal{}, false
