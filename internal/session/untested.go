@@ -96,8 +96,7 @@ func (s *session) runWithoutTrials(proposal trial.Proposal, why error) (*Result,
 	workload.Namespace, workload.Object = proposal.Namespace, proposal.Object()
 	header := runlog.Header{Command: runlog.Tune, Plimsoll: s.Version, RunID: rand.Text()[:12], Started: proposal.Made}
 	header.File.Workload, header.Goal.Before = workload, proposal.Today()
-	cause, _, _ := strings.Cut(why.Error(), "\n")
-	step := trial.Step{Result: &trial.Result{Outcome: trial.NotMeasured, Why: cause, Untested: &proposal}}
+	step := trial.Step{Result: &trial.Result{Outcome: trial.NotMeasured, Why: causeOf(why), Untested: &proposal}}
 	folder, err := s.Reports.New()
 	if err != nil {
 		return nil, err
@@ -109,6 +108,15 @@ func (s *session) runWithoutTrials(proposal trial.Proposal, why error) (*Result,
 	report := reportdir.ReportOf(runlog.Contents{Header: header, Result: &step})
 	result := &Result{Judgement: trial.Inconclusive, Report: report, Folder: folder}
 	return result, errors.Join(log.AppendResult(step), log.Close(), s.Reports.ShowLog(folder, runlog.Tune))
+}
+
+// causeOf is the first line of an error, and the first item if that line opens a list.
+func causeOf(err error) string {
+	cause, rest, _ := strings.Cut(err.Error(), "\n")
+	if item, _, _ := strings.Cut(rest, "\n"); strings.HasSuffix(cause, ":") {
+		return cause + " " + strings.TrimSpace(item)
+	}
+	return cause
 }
 
 // watchedUsage is what the live Pods have used during the trials.
