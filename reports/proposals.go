@@ -78,6 +78,7 @@ func valuesTable(p trial.Proposal) document.Table {
 	for _, c := range p.Autoscalers {
 		for _, v := range c.Values {
 			add(shortKind(c.Kind)+" "+c.Name, v.Name, cmp.Or(v.From, notSet), v.To, basisText(p.RestsOn()), fitsRequests)
+			t.Essential()
 		}
 	}
 	return t

@@ -105,11 +105,13 @@ func changesTable(r Run) document.Table {
 	}
 	for _, a := range result.Advice {
 		add(a.Container, a.Setting, cmp.Or(a.Now, notSet), cmp.Or(a.Suggest, notSet), "set it yourself; a soak passed with it")
+		t.Essential()
 	}
 	for _, c := range result.Autoscalers {
 		t.Head[0] = "For"
 		for _, v := range c.Values {
 			add(shortKind(c.Kind)+" "+c.Name, v.Name, cmp.Or(v.From, notSet), v.To, fitsRequests)
+			t.Essential()
 		}
 	}
 	return t

@@ -67,8 +67,8 @@ func (b *brief) shorten() bool {
 		b.Facts = nil
 	case len(b.Why) > 1:
 		b.Why = b.Why[:len(b.Why)-1]
-	case len(b.Tables) > 0 && b.keptRows() > fewestRows:
-		b.foldedRows++
+	case len(b.Tables) > 0 && b.keptRows() > fewestRows+1:
+		b.foldedRows = max(b.foldedRows+1, 2) // the note takes the place of one
 	default:
 		return false
 	}

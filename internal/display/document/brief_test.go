@@ -51,14 +51,18 @@ func TestALongTableLosesItsMinorRowsFirst(t *testing.T) {
 			table.Add("changes")
 			table.Add("changes")
 		}
-		d := Document{Verdict: "Confirmed", Why: []string{"why"}, Tables: []Table{table}}
+		table.Add("set it yourself")
+		table.Essential()
+		d := Document{Verdict: "Confirmed", Tables: []Table{table}}
 		d.Next = []Step{{Command: "plimsoll apply"}}
 		text := d.Brief(nil, 14)
 		if strings.Count(text, "\n") != 14 || strings.Count(text, "changes") != changes {
 			t.Errorf("%d containers: want 14 lines with %d changes:\n%s", containers, changes, text)
 		}
-		if want := fmt.Sprintf("all %d rows", 4*containers); !strings.Contains(text, want) {
-			t.Errorf("%q is missing:\n%s", want, text)
+		for _, want := range []string{fmt.Sprintf("all %d rows", 4*containers+1), "set it yourself"} {
+			if !strings.Contains(text, want) {
+				t.Errorf("%q is missing:\n%s", want, text)
+			}
 		}
 	}
 }

@@ -14,7 +14,8 @@ type Table struct {
 
 	roles map[cell]Role
 	links map[cell]string
-	minor []int
+	// minor and essential are rows.
+	minor, essential []int
 }
 
 type cell struct{ row, column int }
@@ -41,13 +42,22 @@ func (t *Table) Link(column int, address string) {
 // Minor makes the last row one that a brief text leaves out before the others.
 func (t *Table) Minor() { t.minor = append(t.minor, len(t.Rows)-1) }
 
-// only keeps so many rows. The minor ones go first, and then the last.
+// Essential makes the last row one that a brief text leaves out after all others.
+func (t *Table) Essential() { t.essential = append(t.essential, len(t.Rows)-1) }
+
+// only keeps so many rows. Of those that matter equally, it keeps the first.
 func (t Table) only(rows int) Table {
-	gone := t.minor[max(len(t.minor)-(len(t.Rows)-rows), 0):]
+	var usual []int
+	for row := range t.Rows {
+		if !slices.Contains(t.essential, row) && !slices.Contains(t.minor, row) {
+			usual = append(usual, row)
+		}
+	}
+	kept := slices.Concat(t.essential, usual, t.minor)[:rows]
 	short := t
-	short.Rows, short.roles, short.links, short.minor = nil, nil, nil, nil
+	short.Rows, short.roles, short.links, short.minor, short.essential = nil, nil, nil, nil, nil
 	for row, cells := range t.Rows {
-		if slices.Contains(gone, row) || len(short.Rows) == rows {
+		if !slices.Contains(kept, row) {
 			continue
 		}
 		short.Add(cells...)
