@@ -1,4 +1,4 @@
-// Plimsoll finds the CPU and memory limits of a service by testing them under load.
+// Plimsoll finds the CPU and memory requests and limits of a service by testing them under load.
 //
 //	plimsoll --help           lists the commands, with examples
 //	plimsoll COMMAND --help   explains one

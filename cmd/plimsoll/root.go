@@ -48,7 +48,8 @@ func (a *app) rootCommand() *cobra.Command {
 		Annotations: map[string]string{cobra.CommandDisplayNameAnnotation: calledAs(os.Args[0])},
 		Version:     versionLine(),
 		Short:       "Find CPU and memory requests and limits by testing them under load",
-		Long:        "Plimsoll finds the CPU and memory requests and limits that a service needs,\nby testing it under load.",
+		Long: `Plimsoll finds the CPU and memory requests and limits that a service needs,
+by testing it under load.`,
 		Example: `  plimsoll demo                      see it work, on this machine
   plimsoll scan -n shop              find waste and risks; changes nothing
   plimsoll check deploy/web -n shop  a first answer, from a copy of web
