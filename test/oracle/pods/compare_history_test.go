@@ -12,7 +12,8 @@ import (
 )
 
 const (
-	// historyLength passes before the search. The history goes on until the search has ended, so that all see the same hour.
+	// historyLength passes before the search. The history goes on until the search has ended,
+	// so that all see the same hour.
 	historyLength = 10 * time.Minute
 	// coldStart is left out of the history's CPU usage: in a history of weeks, a start does not count.
 	coldStart = 3 * time.Minute
@@ -41,8 +42,13 @@ func sizeDays(t *testing.T, start starter, days []hardDay) {
 	}
 }
 
-// sized is nil until the day has its values.
-func (d hardDay) sized(t *testing.T) *result { return d.result(t, d.step("tune")) }
+// sized is nil until the day has all its values.
+func (d hardDay) sized(t *testing.T) *result {
+	if r := d.result(t, d.step("tune")); r != nil && r.Scan != nil {
+		return r
+	}
+	return nil
+}
 
 func (d hardDay) size(p *proof, prometheus string) {
 	before := trial.Settings{{Container: "app", Resources: d.before}}

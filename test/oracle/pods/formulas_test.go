@@ -95,7 +95,8 @@ func TestFormulas(t *testing.T) {
 		t.Errorf("KRR: %+v", got)
 	}
 	// The ninth bucket ends at 110m, and 1.15 × 110m = 126m. Memory is below the minimum.
-	if got, want := u.vpa(ownersValues(100, 200), 1), (scenarios.Resources{CPURequest: 126, MemoryRequest: 250 << 20, MemoryLimit: 500 << 20}); got != want {
+	want := scenarios.Resources{CPURequest: 126, MemoryRequest: 250 << 20, MemoryLimit: 500 << 20}
+	if got := u.vpa(ownersValues(100, 200), 1); got != want {
 		t.Errorf("VPA: %+v", got)
 	}
 }
