@@ -1,9 +1,6 @@
 package main
 
-import (
-	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
-)
+import "github.com/spf13/cobra"
 
 // rare is the annotation of a flag that only docs/flags.md lists.
 const rare = "rare"
@@ -26,15 +23,15 @@ func rareFlags() map[string][]string {
 	}
 }
 
-// idleFlags do nothing for their command, or are refused with a reason. It takes them because it shares its other
-// flags with tune.
+// idleFlags do nothing for their command, or are refused with a reason. The command takes them only because it
+// shares its flags with tune.
 func idleFlags() map[string][]string {
 	return map[string][]string{"check": {"exec"}, "capacity": {"exec"}, "envelope": {"live"}}
 }
 
 // hideFlags takes them out of the help and the completion. They keep working.
 func hideFlags(root *cobra.Command) {
-	for _, c := range append(root.Commands(), root) {
+	for _, c := range append([]*cobra.Command{root}, root.Commands()...) {
 		for _, name := range rareFlags()[c.Name()] {
 			c.Flag(name).Hidden = true
 			c.Flag(name).Annotations = map[string][]string{rare: nil}
@@ -43,9 +40,4 @@ func hideFlags(root *cobra.Command) {
 			c.Flag(name).Hidden = true
 		}
 	}
-}
-
-func isRare(f *pflag.Flag) bool {
-	_, marked := f.Annotations[rare]
-	return marked
 }

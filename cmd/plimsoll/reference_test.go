@@ -115,3 +115,8 @@ func flagRow(f *pflag.Flag) string {
 		"|", `\|`, "<", "&lt;", "*", `\*`, `\`, `\\`)
 	return fmt.Sprintf("|`%s`|%s|", strings.TrimSpace(spelled(f)+" "+value), markdown.Replace(text))
 }
+
+func isRare(f *pflag.Flag) bool {
+	_, marked := f.Annotations[rare]
+	return marked
+}
