@@ -11,10 +11,8 @@ import (
 
 // hardDay is a service with a history, and what happens to it on the day after it was sized.
 type hardDay struct {
-	// id is the number of the day, and a letter for a later variant. The services of the ordinary day share one.
+	// id is the number of the day. The services of the ordinary day share one.
 	id, title string
-	// round: the days of one round share the node. More at once would overload two cores.
-	round int
 	// service has the rate of the history.
 	service
 	// path is the one GET that Plimsoll is given. The history and the day have the same, unless the day is ordinary.
@@ -36,8 +34,7 @@ type hardDay struct {
 // ordinary is the day with the mixed traffic of each service's own file, a rollout and a burst.
 const ordinary = "1"
 
-// isOrdinary is true for its variants too.
-func (d hardDay) isOrdinary() bool { return strings.HasPrefix(d.id, ordinary) }
+func (d hardDay) isOrdinary() bool { return d.id == ordinary }
 
 // daySLOs judge each day.
 var daySLOs = []string{"p95 < 500ms", "errors < 1%"}
@@ -47,26 +44,33 @@ func ownersValues(cpuRequest, cpuLimit scenarios.MilliCPU) scenarios.Resources {
 }
 
 var hardDays = []hardDay{
-	{id: ordinary, round: 1, title: "an ordinary day", service: service{name: "nodejs", rate: 4}, path: "/usage/creating-pages", before: ownersValues(100, 0)},
-	{id: ordinary, round: 2, title: "an ordinary day", service: service{name: "httpbin", rate: 30}, path: "/get", before: ownersValues(100, 0)},
-	{id: ordinary, round: 2, title: "an ordinary day", service: service{name: "caddy", rate: 6}, path: "/docs/fish", before: ownersValues(100, 0)},
-	{id: "1b", round: 3, title: "another ordinary day", service: service{name: "nodejs", rate: 5}, path: "/", before: ownersValues(100, 0)},
-	{id: "2", round: 4, title: "a launch at three times the load",
-		service: service{name: "caddy", rate: 4}, launch: 12,
-		path: "/docs/active_help", before: ownersValues(100, 0)},
-	{id: "3", round: 4, title: "a release that needs more memory", service: service{name: "radicale", rate: 5}, path: "/.web/", before: ownersValues(50, 0),
+	{id: ordinary, title: "an ordinary day",
+		service: service{name: "nodejs", rate: 4}, path: "/usage/creating-pages", before: ownersValues(100, 0)},
+	{id: ordinary, title: "an ordinary day",
+		service: service{name: "httpbin", rate: 30}, path: "/get", before: ownersValues(100, 0)},
+	{id: ordinary, title: "an ordinary day",
+		service: service{name: "caddy", rate: 6}, path: "/docs/fish", before: ownersValues(100, 0)},
+	{id: "2", title: "a launch at three times the load",
+		service: service{name: "caddy", rate: 4}, path: "/docs/active_help", before: ownersValues(100, 0),
+		launch: 12},
+	{id: "3", title: "a release that needs more memory",
+		service: service{name: "radicale", rate: 5}, path: "/.web/", before: ownersValues(50, 0),
 		env: `{name: WORKERS, value: "3"}`, release: `{name: WORKERS, value: "12"}`},
-	{id: "4", round: 5, title: "a history under a CPU limit that throttled", service: service{name: "httpbin", rate: 40}, path: "/gzip", before: ownersValues(50, 50), throttled: true},
+	{id: "4", title: "a history under a CPU limit that throttled",
+		service: service{name: "httpbin", rate: 40}, path: "/gzip", before: ownersValues(50, 50), throttled: true},
 	tomcatWithDocuments,
-	{id: "6", round: 5, title: "a large request between two scrapes", service: service{name: "httpbin", rate: 5}, path: "/get", before: ownersValues(50, 0),
+	{id: "6", title: "a large request between two scrapes",
+		service: service{name: "httpbin", rate: 5}, path: "/get", before: ownersValues(50, 0),
 		event: func(_ *proof, v visitor, _ bool) {
 			v.send(http.MethodPost, "/post", strings.Repeat("an upload ", 6_000_000))
 		}},
-	{id: "7", round: 5, title: "a periodic task", service: service{name: "radicale", rate: 5}, path: "/.web/", before: ownersValues(50, 0),
+	{id: "7", title: "a periodic task",
+		service: service{name: "radicale", rate: 5}, path: "/.web/", before: ownersValues(50, 0),
 		event: func(p *proof, v visitor, _ bool) { // a backup that lasts long enough for every history to see it
 			p.runTask(v, "(cat /usr/bin/python3; sleep 90) | xz -9 >/tmp/backup.xz")
 		}},
-	{id: "8", round: 3, title: "a cache that is still filling", service: service{name: "webdis", rate: 5}, path: "/EXISTS/page", before: ownersValues(50, 0),
+	{id: "8", title: "a cache that is still filling",
+		service: service{name: "webdis", rate: 5}, path: "/EXISTS/page", before: ownersValues(50, 0),
 		redis: `redis-server, --bind, 127.0.0.2, --port, "8080", --save, "", --maxmemory, 400mb, --maxmemory-policy, allkeys-lru`,
 		event: func(_ *proof, v visitor, today bool) { // a fifth of it fills in the history, and all on the day
 			pages := 130
@@ -81,7 +85,7 @@ var hardDays = []hardDay{
 
 // tomcatWithDocuments has users who keep documents in their sessions, which live for 30 minutes. They fill its heap.
 var tomcatWithDocuments = hardDay{
-	id: "5", round: 6, title: "a JVM whose users fill its heap", before: ownersValues(100, 0),
+	id: "5", title: "a JVM whose users fill its heap", before: ownersValues(100, 0),
 	service: service{name: "tomcat-g1-17", rate: 20}, path: "/examples/servlets/servlet/HelloWorldExample",
 	env: `{name: CATALINA_OPTS, value: "-XX:InitialRAMPercentage=75"}`, // so that garbage fills it too
 	event: func(_ *proof, v visitor, today bool) {

@@ -17,8 +17,8 @@ const (
 	historyLength = 10 * time.Minute
 	// coldStart is left out of the history's CPU usage: in a history of weeks, a start does not count.
 	coldStart = 3 * time.Minute
-	// sizedAtOnce is how many histories and searches fit on two cores.
-	sizedAtOnce = 3
+	// historiesApart is nearly the length of a search, so that two cores run two searches at most.
+	historiesApart = 4 * time.Minute
 )
 
 // sizeDays gives each day that has none its four sets of values.
@@ -28,6 +28,13 @@ func sizeDays(t *testing.T, start starter, days []hardDay) {
 		return
 	}
 	c := shared.Start(t)
+	for _, d := range days {
+		d.loadImage(t, c) // later, it would disturb a history or a search
+	}
+	// Throttled workers raise the machine's load. If they come first, they meet other histories and no other search.
+	if i := slices.IndexFunc(days, func(d hardDay) bool { return d.throttled }); i > 0 {
+		days[0], days[i] = days[i], days[0]
+	}
 	monitoring := c.Namespace(t, nil)
 	c.Kubectl(t, "create", "clusterrolebinding", monitoring, "--clusterrole=system:kubelet-api-admin", "--serviceaccount="+monitoring+":default")
 	t.Cleanup(func() { c.Kubectl(t, "delete", "clusterrolebinding", monitoring) })
@@ -36,7 +43,7 @@ func sizeDays(t *testing.T, start starter, days []hardDay) {
 		t.Run(d.step(d.name), func(t *testing.T) {
 			t.Parallel()
 			p := start(t, held{service: d.service}, "history")
-			p.wait(time.Duration(i) * searchesApart)
+			p.wait(time.Duration(i) * historiesApart)
 			d.size(p, prometheus)
 		})
 	}

@@ -66,26 +66,24 @@ func (s pass) step(d hardDay, set valueSet) string { return d.step(s.name + "-" 
 const (
 	// dayWarmup is not judged on the SLOs. Kills count from a Pod's start.
 	dayWarmup = time.Minute
-	// apart is the time between the services of a round, and so between their rollouts: nobody deploys everything at once.
+	// apart is the time between the rollouts of days that run together: nobody deploys everything at once.
 	apart = 15 * time.Second
 )
 
 // TestCompare sizes each of hardDays in four ways, and lets all four live through the day at the same time.
 func TestCompare(t *testing.T) {
 	if *state == "" || !*compares {
-		t.Skip("it takes two hours: make compare")
+		t.Skip("it takes three hours: make compare")
 	}
 	t.Cleanup(func() { writeCompareTables(t, os.Stdout) })
 	start := newProofs(t)
 	days := slices.DeleteFunc(slices.Clone(hardDays), func(d hardDay) bool { return !chosen(*dayIDs, d.id) || !chosen(*names, d.name) })
 	if chosen(*steps, "tune") {
-		for some := range slices.Chunk(days, sizedAtOnce) {
-			t.Run("tune", func(t *testing.T) { sizeDays(t, start, some) })
-		}
+		t.Run("tune", func(t *testing.T) { sizeDays(t, start, days) })
 	}
 	for _, s := range passes {
-		for round := 1; round <= len(hardDays); round++ {
-			s.runDue(t, start, slices.DeleteFunc(slices.Clone(days), func(d hardDay) bool { return d.round != round }))
+		for _, d := range days { // four sets of two days would overload two cores
+			s.runDue(t, start, []hardDay{d})
 		}
 	}
 	findHeadroom(t, start, slices.DeleteFunc(days, func(d hardDay) bool { return d.id != ordinary }))
