@@ -13,6 +13,10 @@ import (
 type hardDay struct {
 	// id is the number of the day. The services of the ordinary day share one.
 	id, title string
+	// light days share the node. The others have it for themselves, or two cores would be overloaded.
+	light bool
+	// apart is the time between its sets of values, if their events would take both cores together.
+	apart time.Duration
 	// service has the rate of the history.
 	service
 	// path is the one GET that Plimsoll is given. The history and the day have the same, unless the day is ordinary.
@@ -59,17 +63,17 @@ var hardDays = []hardDay{
 	{id: "4", title: "a history under a CPU limit that throttled",
 		service: service{name: "httpbin", rate: 40}, path: "/gzip", before: ownersValues(50, 50), throttled: true},
 	tomcatWithDocuments,
-	{id: "6", title: "a large request between two scrapes",
+	{id: "6", title: "a large request between two scrapes", light: true,
 		service: service{name: "httpbin", rate: 5}, path: "/get", before: ownersValues(50, 0),
 		event: func(_ *proof, v visitor, _ bool) {
 			v.send(http.MethodPost, "/post", strings.Repeat("an upload ", 6_000_000))
 		}},
-	{id: "7", title: "a periodic task",
+	{id: "7", title: "a periodic task", light: true,
 		service: service{name: "radicale", rate: 5}, path: "/.web/", before: ownersValues(50, 0),
 		event: func(p *proof, v visitor, _ bool) { // a backup that lasts long enough for every history to see it
 			p.runTask(v, "(cat /usr/bin/python3; sleep 90) | xz -9 >/tmp/backup.xz")
 		}},
-	{id: "8", title: "a cache that is still filling",
+	{id: "8", title: "a cache that is still filling", light: true,
 		service: service{name: "webdis", rate: 5}, path: "/EXISTS/page", before: ownersValues(50, 0),
 		redis: `redis-server, --bind, 127.0.0.2, --port, "8080", --save, "", --maxmemory, 400mb, --maxmemory-policy, allkeys-lru`,
 		event: func(_ *proof, v visitor, today bool) { // a fifth of it fills in the history, and all on the day
@@ -85,7 +89,7 @@ var hardDays = []hardDay{
 
 // tomcatWithDocuments has users who keep documents in their sessions, which live for 30 minutes. They fill its heap.
 var tomcatWithDocuments = hardDay{
-	id: "5", title: "a JVM whose users fill its heap", before: ownersValues(100, 0),
+	id: "5", title: "a JVM whose users fill its heap", before: ownersValues(100, 0), apart: 50 * time.Second,
 	service: service{name: "tomcat-g1-17", rate: 20}, path: "/examples/servlets/servlet/HelloWorldExample",
 	env: `{name: CATALINA_OPTS, value: "-XX:InitialRAMPercentage=75"}`, // so that garbage fills it too
 	event: func(_ *proof, v visitor, today bool) {

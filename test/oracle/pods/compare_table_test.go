@@ -36,7 +36,7 @@ func writeCompareTables(t *testing.T, w io.Writer) {
 		if sized != nil && sized.Exit != 0 {
 			t.Errorf("day %s: tune ended with exit code %d: %s", d.id, sized.Exit, sized.Result.Why)
 		}
-		for _, s := range append(passes, sweep) {
+		for _, s := range []pass{comparison, sweep} {
 			for _, set := range s.sets {
 				r := d.result(t, s.step(d, set))
 				if r == nil || sized == nil {

@@ -54,11 +54,13 @@ func headroomSets() (sets []valueSet) {
 type pass struct {
 	name string
 	sets []valueSet
+	// neighbour adds a busy Pod. Four sets are each other's neighbours, and one more would overload two cores.
+	neighbour bool
 }
 
 var (
-	passes = []pass{{"first", tools}, {"second", tools}}
-	sweep  = pass{"headroom", headroomSets()}
+	comparison = pass{name: "day", sets: tools}
+	sweep      = pass{name: "headroom", sets: headroomSets()}
 )
 
 func (s pass) step(d hardDay, set valueSet) string { return d.step(s.name + "-" + set.name) }
@@ -66,14 +68,14 @@ func (s pass) step(d hardDay, set valueSet) string { return d.step(s.name + "-" 
 const (
 	// dayWarmup is not judged on the SLOs. Kills count from a Pod's start.
 	dayWarmup = time.Minute
-	// apart is the time between the rollouts of days that run together: nobody deploys everything at once.
-	apart = 15 * time.Second
+	// apart is the time between the Pods of a pass, and so between their rollouts: nobody deploys everything at once.
+	apart = 10 * time.Second
 )
 
-// TestCompare sizes each of hardDays in four ways, and lets all four live through the day at the same time.
+// TestCompare sizes each of hardDays in four ways, and lets all four live through the day side by side.
 func TestCompare(t *testing.T) {
 	if *state == "" || !*compares {
-		t.Skip("it takes three hours: make compare")
+		t.Skip("it takes two hours: make compare")
 	}
 	t.Cleanup(func() { writeCompareTables(t, os.Stdout) })
 	start := newProofs(t)
@@ -81,18 +83,22 @@ func TestCompare(t *testing.T) {
 	if chosen(*steps, "tune") {
 		t.Run("tune", func(t *testing.T) { sizeDays(t, start, days) })
 	}
-	for _, s := range passes {
-		for _, d := range days { // four sets of two days would overload two cores
-			s.runDue(t, start, []hardDay{d})
+	var light []hardDay
+	for _, d := range days {
+		if d.light {
+			light = append(light, d)
+		} else {
+			comparison.runDue(t, start, []hardDay{d})
 		}
 	}
+	comparison.runDue(t, start, light)
 	findHeadroom(t, start, slices.DeleteFunc(days, func(d hardDay) bool { return d.id != ordinary }))
 }
 
 // findHeadroom runs all days at once with one headroom after the other, until they hold.
 func findHeadroom(t *testing.T, start starter, days []hardDay) {
 	for _, set := range sweep.sets {
-		pass{sweep.name, []valueSet{set}}.runDue(t, start, days)
+		pass{name: sweep.name, sets: []valueSet{set}, neighbour: true}.runDue(t, start, days)
 		lost := slices.ContainsFunc(days, func(d hardDay) bool {
 			r := d.result(t, sweep.step(d, set))
 			return r != nil && len(r.faults()) > 0
@@ -116,13 +122,15 @@ func (s pass) isDue(t *testing.T, d hardDay) bool {
 }
 
 func (s pass) run(t *testing.T, start starter, days []hardDay) {
-	addNeighbour(t, days[0].service)
+	if s.neighbour {
+		addNeighbour(t, days[0].service)
+	}
 	for i, d := range days {
-		for _, set := range s.sets {
+		for j, set := range s.sets {
 			t.Run(s.step(d, set)+"-"+d.name, func(t *testing.T) {
 				t.Parallel()
 				p := start(t, held{service: d.service}, s.name)
-				p.wait(time.Duration(i) * apart)
+				p.wait(time.Duration(i*len(s.sets)+j) * cmp.Or(d.apart, apart))
 				d.live(p, s.step(d, set), set.values(t, d.sized(t)))
 			})
 		}
