@@ -82,7 +82,7 @@ func unpaidMemory(t trial.Trial, l trial.Limit) (most float64) {
 // heap was measured is compared by its live data instead, which is a floor of its own.
 func (f Facts) TestIsLighter() bool {
 	live, _ := f.live(trial.LiveUsage)
-	if f.heapIsMeasured() || f.Soak.Amount == 0 {
+	if f.hasLiveData() || f.Soak.Amount == 0 {
 		return false
 	}
 	tested, idle := f.Soak.Amount, idleMemory

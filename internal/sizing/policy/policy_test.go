@@ -91,6 +91,9 @@ func TestTheLargestFloorWins(t *testing.T) {
 			888, 1000, trial.FromProduction}, // 300 × 2.5 / 0.75
 		"which does not enlarge the heap": {ofJVM(live(trial.LivePeak, 1600), measured(1400, 100)),
 			1675, 2048, trial.FromToday},
+		"a heap above its known share is not excused": {
+			Facts{Heap: jvm(0.25, false), Live: append(live(trial.LiveUsage, 1500), measured(30, 100)...)},
+			1500, 2048, trial.FromToday},
 
 		"G1":                      {Facts{Heap: jvm(0.75, false), LiveData: figure(20), Rest: figure(125)}, 588, 600, trial.FromHeap}, // 150 / 0.25; 450 + 137.5
 		"a lean heap":             {Facts{Heap: jvm(0.75, true), LiveData: figure(20), Rest: figure(125)}, 188, 600, trial.FromHeap},  // 50 + 137.5

@@ -7,10 +7,23 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// heapIsMeasured is true if production has shown the live data of a JVM whose heap shrinks with the limit. Only then
-// is the other part of that heap excused: it is garbage, or room for garbage.
-func (f Facts) heapIsMeasured() bool {
+// hasLiveData is true if production has shown the live data of a JVM whose heap shrinks with the limit.
+func (f Facts) hasLiveData() bool {
 	return f.heapFollowsLimit() && f.has(trial.LiveHeapData) && f.has(trial.LiveBesideHeap)
+}
+
+// heapIsMeasured is true if the other part of that heap is excused: it is garbage, or room for garbage.
+func (s sizing) heapIsMeasured() bool { return s.hasLiveData() && !s.heapExceedsItsShare() }
+
+// heapRounding allows for a JVM that rounds its heap up to whole regions.
+const heapRounding = 1.1
+
+// heapExceedsItsShare is true if the live heap is larger than its known options allow, as when a start script sets
+// others. Then nobody knows what heap another limit would give.
+func (s sizing) heapExceedsItsShare() bool {
+	size, _ := s.live(trial.LiveHeapSize)
+	today := s.todaysLimit()
+	return today > 0 && float64(size.Amount) > heapRounding*s.Ceiling(today)
 }
 
 // addProductionsHeap is for a heap that shrinks with the limit, and so can run out without a kill. Unless its live
@@ -42,7 +55,7 @@ func (l *floors) addBesideHeap(limit int64) {
 		headroom += betweenSamples
 	}
 	beside, _ := l.live(trial.LiveBesideHeap)
-	why := fmt.Sprintf("a full heap, and %s beside it in %s", l.text(float64(beside.Amount)), beside.Source)
+	why := fmt.Sprintf("%s used %s beside a heap that may fill", beside.Source, l.text(float64(beside.Amount)))
 	if room := l.roomForHeap(limit, float64(beside.Amount)*(1+headroom)); room > limit && !l.keepsLimit() {
 		l.addUpToToday(float64(room), why, plus(headroom))
 	}
@@ -61,5 +74,5 @@ func (l *floors) addUsualUseOfJVM(use trial.LiveUse, limit int64) {
 	}
 	rest := float64(max(use.Amount-size.Amount, 0))
 	l.add(trial.FromProduction, heap+rest,
-		"a heap of %s, and %s beside it in %s", l.text(heap), l.text(rest), use.Source)
+		"%s used %s beside its heap, which will take %s", use.Source, l.text(rest), l.text(heap))
 }
