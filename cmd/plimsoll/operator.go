@@ -30,6 +30,7 @@ func (a *app) operatorCommand() *cobra.Command {
 		Short: "Run the LoadTests that teams declare in a cluster",
 		Long: `Runs the LoadTests of a cluster: on a schedule, for each new image, as a gate of a rollout, or when a person
 creates a LoadTestRun. Each run is a Job that tests a copy of the workload.
+The copy uses the workload's real database (docs/safety.md).
 
 The chart or deploy/operator.yaml starts it in the cluster: docs/operator.md.`,
 		Args: cobra.NoArgs,

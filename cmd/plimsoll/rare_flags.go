@@ -16,6 +16,8 @@ func rareFlags() map[string][]string {
 		"capacity": trials,
 		"envelope": append([]string{"rate"}, trials...),
 		"verify":   history,
+		"scan":     {"prometheus-allow-partial"},
+		"watch":    {"prometheus-allow-partial"},
 		"init":     history,
 		"compat":   {"vpa-wait"},
 		"replay":   append([]string{"decimal", "metric-delay", "sync-period"}, history...),

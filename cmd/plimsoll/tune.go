@@ -18,13 +18,13 @@ func (a *app) tuneCommand() *cobra.Command {
 		Use:   "tune [deploy/NAME | docker://IMAGE | FILE | FOLDER]",
 		Short: "Find the CPU and memory requests and limits for a workload",
 		Long: `Finds the memory limit that a workload needs, and computes its CPU and memory requests from its usage. A CPU limit
-is searched only if it equals the CPU request. Each value has headroom, and is no less than production has needed.
+is searched only if it equals the CPU request. Each value has headroom, and covers the live Pods' use, less garbage.
 
 Each trial tries a value for one limit under load, and watches response times, OOM kills and throttling. Then
 every scenario and a short burst run on fresh replicas, at exactly the limits that are printed.
 
 With deploy/NAME (also sts, ds, rollout) it tests a copy that gets no live traffic, and deletes it at the end.
-The copy uses the workload's real database (docs/safety.md).
+The copy uses the workload's real database (docs/safety.md). It runs cat in the live Pods, unless --exec=false.
 With job/NAME or cronjob/NAME each trial is one run of a copy, which does the work again (docs/jobs.md).
 If it can't test a workload, it prints the values that production alone gives, and exits with code 3.
 
