@@ -152,7 +152,7 @@ comma = ,
 # Four services are for make hold and make evidence, and run here only if they are named.
 SWEPT = $(filter-out dotnet postgres tomcat-g1-%,$(notdir $(patsubst %/,%,$(wildcard test/oracle/services/*/))))
 # One service takes about ten minutes. What an earlier run has done is kept in .cache/oracle.
-oracle: build ## Values: tune comes near the least limits that pass, for sixteen services or SERVICES=a,b
+oracle: build ## Values: how near tune comes to the least limits that pass; sixteen services, or SERVICES=a,b
 	@for name in $(or $(subst $(comma), ,$(SERVICES)),$(SWEPT)); do \
 	  test/oracle/services/$$name/install.sh || exit 1; done
 	$(GO) run ./test/oracle $(ORACLE) -services '$(or $(SERVICES),$(subst $() ,$(comma),$(SWEPT)))' -limits '$(LIMITS)'
@@ -202,13 +202,13 @@ learned: build ## Values: traffic from logs, /metrics and Prometheus gives value
 
 # Stages that have ended are kept in .cache/oracle/ordinary/APP.json: remove a file to tune its application again.
 # up.sh gets only those that are not tuned yet, because it would undo what was applied. PROVE has more flags.
-ordinary: build ## Values: twelve applications, or APPS=a,b, get values at once; needs PLIMSOLL_CLUSTER
+ordinary: build ## Values: what twelve applications, or APPS=a,b, get with no flag; needs PLIMSOLL_CLUSTER
 	@untuned=$$($(GO) run ./test/oracle/apps/prove $(PROVE) -list untuned $(subst $(comma), ,$(APPS))) || exit; \
 	if [ -n "$$untuned" ]; then test/oracle/apps/up.sh $$untuned; fi
 	test/oracle/apps/prove.sh -plimsoll bin/plimsoll $(PROVE) $(subst $(comma), ,$(APPS))
 
 # Steps that have ended are kept in .cache/oracle/compare/SERVICE: remove a folder to run its step again.
-compare: build ## Values: ours, KRR's and the VPA's values meet eight hard days, or DAYS=2,5; two hours
+compare: build ## Values: whose values survive eight hard days, or DAYS=2,5: ours, KRR's or the VPA's; 2 hours
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
 	@$(call install,nodejs httpbin caddy radicale tomcat-g1-17 webdis prometheus)
 	$(GO) test -count=1 -v -timeout 12h -parallel 25 -run TestCompare ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/compare' -compare -days='$(DAYS)' -hold=3m
@@ -219,9 +219,9 @@ rollout: build ## Values: a rollout at Tomcat's new values makes its HPA add no 
 	$(GO) test -count=1 -v -timeout 3h -run TestRolloutUnderHPA ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/rollout'
 
 oracle-capacity: ORACLE = -capacity
-oracle-capacity: oracle ## Values: capacity comes near the highest rate that passes
+oracle-capacity: oracle ## Values: how near capacity comes to the highest rate that passes
 
-full-node: build ## Values: a CPU quota is a fair stand-in for a full node; as root, 8 minutes
+full-node: build ## Values: when a CPU quota is a fair stand-in for a full node; as root, 8 minutes
 	$(GO) run ./test/fullnode
 
 kill: build ## Behaviour: a kill -9 at KILLS (200) random instants leaves nothing behind
@@ -230,7 +230,7 @@ kill: build ## Behaviour: a kill -9 at KILLS (200) random instants leaves nothin
 check-noise: build ## Behaviour: none of CHECKS (30) checks of an unchanged service is red; 30 minutes
 	$(GO) test -count=1 -v -timeout 60m -run 'TestCheckNoise|TestStageOfARealService' ./test/e2e -args -checks=$(CHECKS) -unchanged=10
 
-check-versions: build ## Behaviour: the CI stage tells ten unchanged versions from twelve worse ones; 25 minutes
+check-versions: build ## Behaviour: how well the CI stage tells unchanged versions from worse ones; 25 minutes
 	$(GO) test -count=1 -v -timeout 6h -parallel $(or $(LANES),11) -run TestStageJudgesVersions ./test/e2e -args -lanes=$(or $(LANES),11)
 
 restore: build ## Behaviour: a workload is restored after a kill or a fault at every API call; table to OUT
@@ -296,7 +296,7 @@ e2e-v2: build ## Behaviour: check, tune and capacity work on a node with systemd
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs vm-needs; fi
 	$(GO) test -count=1 -v -timeout 150m -parallel 2 -run '$(or $(ONLY),^TestV2)' ./test/e2e/kube -args -vm
 
-e2e-kind: build .cache/bin/kind ## Behaviour: the cluster tests pass on KIND_IMAGE; needs Docker and root
+e2e-kind: build .cache/bin/kind ## Behaviour: whether the cluster tests pass on KIND_IMAGE; needs Docker and root
 	test/kube/kind.sh '$(KIND_IMAGE)'
 
 e2e-long: build ## Behaviour: whole searches work on a cluster, and 50 killed runs are restored; two hours
