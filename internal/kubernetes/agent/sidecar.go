@@ -53,7 +53,7 @@ func (s Sidecars) For(ctx context.Context, spec corev1.PodSpec, names []string, 
 		if read < 0 {
 			return SidecarSet{}, fmt.Errorf("the Pod has no container %s", name)
 		}
-		security := mayRead(all[read], users[name])
+		security := mayRead(spec.SecurityContext, all[read], users[name])
 		at := slices.IndexFunc(set.Containers, func(c corev1.Container) bool { return reflect.DeepEqual(c.SecurityContext, security) })
 		if at < 0 {
 			at = len(set.Containers)
@@ -72,14 +72,17 @@ func (s Sidecars) For(ctx context.Context, spec corev1.PodSpec, names []string, 
 
 // mayRead is the least with which the kernel lets a process look at the files of c: the same user, group and profiles, and no fewer
 // capabilities (ptrace(2), "Ptrace access mode checking"). Only root has any. So it passes every Pod Security Standard that c passes.
-func mayRead(c corev1.Container, user sidecar.User) *corev1.SecurityContext {
+func mayRead(pod *corev1.PodSecurityContext, c corev1.Container, user sidecar.User) *corev1.SecurityContext {
 	theirs := cmp.Or(c.SecurityContext, &corev1.SecurityContext{})
 	own := &corev1.SecurityContext{
 		RunAsUser: &user.UID, RunAsGroup: &user.GID, RunAsNonRoot: new(user.UID != 0),
 		AllowPrivilegeEscalation: new(false), ReadOnlyRootFilesystem: new(true),
 		Capabilities:   &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
-		SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
 		SELinuxOptions: theirs.SELinuxOptions, AppArmorProfile: theirs.AppArmorProfile,
+	}
+	// OpenShift's anyuid allows no profile. The workload's own may lack system calls that the sidecar needs.
+	if theirs.SeccompProfile != nil || pod != nil && pod.SeccompProfile != nil {
+		own.SeccompProfile = &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault}
 	}
 	if user.UID == 0 {
 		own.Capabilities, own.AllowPrivilegeEscalation = theirs.Capabilities, theirs.AllowPrivilegeEscalation
