@@ -9,6 +9,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
 	"github.com/plimsoll/plimsoll/reports"
 )
@@ -61,7 +62,24 @@ func writePreflight(out io.Writer, r preflight.Report) error {
 			fmt.Fprintln(w, "  "+reports.Clean(line))
 		}
 	}
+	if r.Adaptation != nil {
+		list(row, "THE CLUSTER ACCEPTS PLIMSOLL'S PODS WITH", adaptationLines(*r.Adaptation))
+	}
 	return w.Flush()
+}
+
+// adaptationLines end with the file, so that it is easy to copy.
+func adaptationLines(a preflight.Adaptation) (lines []string) {
+	if a.Repository != "" {
+		lines = append(lines, "an image from an allowed registry: plimsoll image --push "+shell.Word(a.Repository))
+	}
+	if a.PodTemplate != "" {
+		lines = append(lines, "this file for --pod-template:")
+	}
+	for line := range strings.Lines(a.PodTemplate) {
+		lines = append(lines, "  "+strings.TrimSuffix(line, "\n"))
+	}
+	return lines
 }
 
 func list(row func(...string), title string, entries []string) {

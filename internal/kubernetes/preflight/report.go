@@ -31,6 +31,16 @@ type Report struct {
 	Acting    []string  `json:"acting_on_it"`        // autoscalers, GitOps, webhooks
 	Unknown   []string  `json:"unknown,omitempty"`   // what could not be read, and why
 	Refused   []Refusal `json:"pods_refused,omitempty"`
+	// Adaptation is nil if no Pod is refused, or if nothing was found that helps.
+	Adaptation *Adaptation `json:"pods_accepted_with,omitempty"`
+}
+
+// Adaptation has made the cluster accept the refused Pods in a dry run. Either part may be empty.
+type Adaptation struct {
+	// PodTemplate is a whole file for --pod-template.
+	PodTemplate string `json:"pod_template,omitempty"`
+	// Repository is an allowed place for Plimsoll's image.
+	Repository string `json:"image_repository,omitempty"`
 }
 
 // Refusal is what the cluster has against a Pod that a run makes.

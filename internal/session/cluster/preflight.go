@@ -42,19 +42,24 @@ func Preflight(ctx context.Context, request Request, file scenarios.File) (prefl
 		}
 		report.AddSnapshot(s)
 	}
-	report.Refused = c.refusedPods(ctx, w.Namespace, report)
-	return report, nil
+	if report.Refused = c.refusedPods(ctx, file, report); len(report.Refused) > 0 {
+		report.Adaptation, err = c.adaptation(ctx, file, report)
+	}
+	return report, err
 }
 
 // refusedPods is what the cluster has against the Pods that a run makes.
-func (c connection) refusedPods(ctx context.Context, namespace string, report preflight.Report) []preflight.Refusal {
+func (c connection) refusedPods(ctx context.Context, file scenarios.File, report preflight.Report) []preflight.Refusal {
+	namespace := file.Workload.Namespace
 	var all []preflight.Refusal
 	add := func(mode preflight.Mode, err error) {
 		if err != nil {
 			all = append(all, preflight.Refusal{Mode: mode, Why: err.Error()})
 		}
 	}
-	add(preflight.Load, (&agent.LoadJob{Client: c.client, Namespace: c.Load.In(namespace), Image: c.image(), Template: c.template}).Refused(ctx))
+	load := agent.LoadJob{Client: c.client, Namespace: c.Load.In(namespace), Image: c.image(), Template: c.template,
+		CommandImage: file.Traffic.Image}
+	add(preflight.Load, load.Refused(ctx))
 	if report.Answers(preflight.Reader) {
 		add(preflight.Reader, (&agent.ReadJob{Client: c.client, Namespace: namespace, Image: c.image(), Template: c.template}).Refused(ctx))
 	}
