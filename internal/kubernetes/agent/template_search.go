@@ -41,7 +41,8 @@ func (s TemplateSearch) Run() (*Adaptation, error) {
 	if !s.Accepts(template, image) {
 		found.Repository = repositoryBeside(s.AllowedImage)
 		image = found.Repository + ":1.0.0" // a dry run pulls nothing
-		if !s.Accepts(template, image) {
+		// Nobody can push beside an official image such as nginx.
+		if !strings.Contains(s.AllowedImage, "/") || !s.Accepts(template, image) {
 			return nil, nil
 		}
 	}

@@ -43,9 +43,11 @@ func Preflight(ctx context.Context, request Request, file scenarios.File) (prefl
 		report.AddSnapshot(s)
 	}
 	if report.Refused = c.refusedPods(ctx, file, report); len(report.Refused) > 0 {
-		report.Adaptation, err = c.adaptation(ctx, file, report)
+		if report.Adaptation, err = c.adaptation(ctx, file, report); err != nil {
+			report.Unknown = append(report.Unknown, "a Pod template that the cluster accepts: "+err.Error())
+		}
 	}
-	return report, err
+	return report, nil
 }
 
 // refusedPods is what the cluster has against the Pods that a run makes.
