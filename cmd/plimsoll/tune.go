@@ -18,7 +18,7 @@ func (a *app) tuneCommand() *cobra.Command {
 		Use:   "tune [deploy/NAME | docker://IMAGE | FILE | FOLDER]",
 		Short: "Find the CPU and memory requests and limits for a workload",
 		Long: `Finds the memory limit that a workload needs, and computes its CPU and memory requests from its usage. A CPU limit
-is searched only if it equals the CPU request. Each value has headroom, and covers the live Pods' use, less garbage.
+is searched only if it equals the CPU request. Each value has headroom, and covers what the live Pods need.
 
 Each trial tries a value for one limit under load, and watches response times, OOM kills and throttling. Then
 every scenario and a short burst run on fresh replicas, at exactly the limits that are printed.
