@@ -61,7 +61,7 @@ func (c connection) harmlessLabels(
 	selecting, err := c.selectingLabels(ctx, workload)
 	labels := maps.Clone(pod.Labels)
 	for key := range labels {
-		if err != nil || selecting[key] {
+		if err != nil || selecting[key] { // if the selectors are not known, any label may be in one
 			labels[key] = kubernetes.FieldManager
 		}
 	}
