@@ -2,13 +2,11 @@ package cluster
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
-	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -74,19 +72,4 @@ func (e Estimate) String() string {
 		text += fmt.Sprintf(", or up to %.0f min if memory is slow to settle", e.Most.Minutes())
 	}
 	return text
-}
-
-// tooShort names the scenarios whose judged time has too few samples from a kubelet.
-func tooShort(all []scenarios.Scenario) string {
-	var names []string
-	for _, s := range all {
-		if s.Duration()-s.Warmup < counters.MinWindow && !s.AutoLength {
-			names = append(names, s.Name)
-		}
-	}
-	if len(names) == 0 {
-		return ""
-	}
-	return "scenario " + strings.Join(names, ", ") + ": judged for less than 1m; a kubelet samples every 10 to 20 s, so that its trials may stay " +
-		"inconclusive: let it hold its rate for longer"
 }

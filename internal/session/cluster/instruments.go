@@ -54,8 +54,6 @@ func (i inspection) openInstruments() (instruments, error) {
 	slow := func() {
 		if i.Trials.Stretch {
 			tools.runner.LeastWindow = counters.MinWindow
-		} else if text := tooShort(file.Scenarios); text != "" {
-			tools.notice(text)
 		}
 	}
 	return tools, i.counters.Open(counters.Pods{Prefixes: []string{w.Original().PodPrefix(), w.Target().PodPrefix()}, Live: w.Live,

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -22,8 +23,17 @@ func (b *Testbed) runOnce(ctx context.Context, step trial.Step) (trial.Observati
 	}
 	o, err := b.trials.RunTrial(ctx, step)
 	o.LeastWindow = b.counters.Traits().LeastWindow
+	b.lengthenAfter(o)
 	b.Nodes.add(ctx, &o)
 	return o, b.workload.Explained(cmp.Or(b.workload.Redeployed(ctx), err)) // a deploy may be why there is an error
+}
+
+// lengthenAfter gives later trials the time that a kubelet needs. A short scenario keeps its length while that works.
+func (tools instruments) lengthenAfter(o trial.Observation) {
+	if tools.runner.LeastWindow == 0 && tools.counters.Traits().NeedsLongerThan(o) {
+		tools.runner.LeastWindow = counters.MinWindow
+		tools.notice("a kubelet samples only every 10 to 20 s, so each further trial is judged for a minute or more")
+	}
 }
 
 // runUnderAlarms ends also while Pods are replaced: with Live a limit that is too low harms users before there is any load.

@@ -476,13 +476,18 @@ func (c *Check) findTooLarge(g Goal, trials []trial.Trial) {
 	}
 }
 
+// measured leaves out the trials that were repeated because they show no usage.
+func measured(trials []trial.Trial) []trial.Trial {
+	return slices.DeleteFunc(slices.Clone(trials), func(t trial.Trial) bool {
+		o := t.Observation
+		return t.Verdict.Judgement == trial.Inconclusive && (o.Job != nil || o.Has(trial.CountersMissing))
+	})
+}
+
 // MostUsed is the most that any replica used, starting included, in cores and bytes (page cache too); NaN if it is not known.
 func MostUsed(trials []trial.Trial, container string) (cores, memory float64) {
 	started := false
-	for _, t := range trials {
-		if t.Observation.Job != nil && t.Verdict.Judgement == trial.Inconclusive { // it was repeated
-			continue
-		}
+	for _, t := range measured(trials) {
 		for _, c := range replicas(t.Observation, container) {
 			cores, memory = max(cores, known(c.CPUMax)), max(memory, known(c.WorkingSet))
 			if t.Observation.Fresh {
@@ -500,7 +505,7 @@ func MostUsed(trials []trial.Trial, container string) (cores, memory float64) {
 // MostCoresUnderLoad leaves the start out; NaN if it is not known.
 func MostCoresUnderLoad(trials []trial.Trial, container string) float64 {
 	var cores []float64
-	for _, t := range trials {
+	for _, t := range measured(trials) {
 		for _, c := range replicas(t.Observation, container) {
 			cores = append(cores, known(c.CPUMax))
 		}

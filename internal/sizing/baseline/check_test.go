@@ -3,6 +3,7 @@ package baseline
 import (
 	"context"
 	"errors"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -385,5 +386,20 @@ func TestACheckDoesNotEndWithASingleRepeat(t *testing.T) {
 		if trials, _ := ran(t, g, comparableTrial(1, "ramp", 1, 10)); len(trials) != want {
 			t.Errorf("a baseline of %s: %d trials, want %d", names, len(trials), want)
 		}
+	}
+}
+
+func TestATrialWithoutCountersHidesNoUsage(t *testing.T) {
+	unread := trial.Trial{Verdict: trial.Verdict{Judgement: trial.Inconclusive}, Observation: trial.Observation{
+		Containers: []trial.ContainerUse{{Container: "app"}}, Invalid: []trial.Doubt{{Kind: trial.CountersMissing}},
+	}}
+	repeated := trial.Trial{Observation: trial.Observation{
+		Containers: []trial.ContainerUse{{Container: "app", CPUMax: new(0.25)}},
+	}}
+	if cores := MostCoresUnderLoad([]trial.Trial{unread, repeated}, "app"); cores != 0.25 {
+		t.Errorf("%v cores, want those of the repeated trial", cores)
+	}
+	if cores := MostCoresUnderLoad([]trial.Trial{unread}, "app"); !math.IsNaN(cores) {
+		t.Errorf("%v cores, although none are known", cores)
 	}
 }

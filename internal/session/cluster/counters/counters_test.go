@@ -173,3 +173,18 @@ func TestReaderFallsBackToPrometheusOnce(t *testing.T) {
 		t.Errorf("a reader that the user has asked for was replaced, or: %v", err)
 	}
 }
+
+func TestOnlyAKubeletNeedsALongerTrial(t *testing.T) {
+	unread := []trial.Doubt{{Kind: trial.CountersMissing}}
+	for _, k := range kinds() {
+		want := k.name != Sidecar && k.name != MetricsServer
+		if got := k.NeedsLongerThan(trial.Observation{Window: 2 * time.Second, Invalid: unread}); got != want {
+			t.Errorf("%s, after a short trial without counters: %t", k.name, got)
+		}
+		for _, o := range []trial.Observation{{Window: 2 * time.Second}, {Window: MinWindow, Invalid: unread}} {
+			if k.NeedsLongerThan(o) {
+				t.Errorf("%s needs longer than %v with the doubts %v", k.name, o.Window, o.Invalid)
+			}
+		}
+	}
+}

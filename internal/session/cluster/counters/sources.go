@@ -7,6 +7,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/observer"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // The names of the sources, as --metrics takes them.
@@ -38,6 +39,11 @@ type Traits struct {
 	WantsReader bool
 	// ReadsLivePods: it can be tried before the first change.
 	ReadsLivePods bool
+}
+
+// NeedsLongerThan is true if the trial lacks counters that a longer one may get.
+func (t Traits) NeedsLongerThan(o trial.Observation) bool {
+	return t.ReadsLivePods && o.Window > 0 && o.Window < t.LeastWindow && o.Has(trial.CountersMissing)
 }
 
 // MinWindow is the least judged time that surely holds two samples of a kubelet, near both ends.
