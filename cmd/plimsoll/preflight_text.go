@@ -50,18 +50,17 @@ func writePreflight(out io.Writer, r preflight.Report) error {
 		if m.Blocks {
 			what = "NEEDED: " + what
 		}
-		missing = append(missing, what+"\n    "+m.Fix)
+		missing = append(missing, what)
+		for line := range strings.Lines(m.Fix) {
+			if strings.TrimSpace(line) != "" {
+				missing = append(missing, "    "+strings.TrimRight(line, " \n"))
+			}
+		}
 	}
 	if len(missing) == 0 {
 		missing = []string{"nothing"}
 	}
-	fmt.Fprintln(w)
-	fmt.Fprintln(w, "MISSING FROM THE RESULT")
-	for _, m := range missing {
-		for line := range strings.SplitSeq(m, "\n") {
-			fmt.Fprintln(w, "  "+reports.Clean(line))
-		}
-	}
+	list(row, "MISSING FROM THE RESULT", missing)
 	if r.Adaptation != nil {
 		list(row, "THE CLUSTER ACCEPTS PLIMSOLL'S PODS WITH", adaptationLines(*r.Adaptation))
 	}

@@ -31,6 +31,7 @@ func (j DeadlineJob) Deadline(ctx context.Context) (kubernetes.Deadline, error) 
 	spec.AutomountServiceAccountToken = new(false)
 	template, err := job.template(ctx, spec)
 	return kubernetes.Deadline{Say: j.Notice, Job: &batchv1.Job{
-		ObjectMeta: metav1.ObjectMeta{Name: "plimsoll-deadline", Labels: job.labels}, Spec: batchv1.JobSpec{Template: template},
+		ObjectMeta: metav1.ObjectMeta{Name: "plimsoll-deadline", Labels: job.jobLabels()},
+		Spec:       batchv1.JobSpec{Template: template},
 	}}, err
 }

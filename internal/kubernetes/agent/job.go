@@ -66,16 +66,7 @@ func (j *agentJob) create(ctx context.Context, pod corev1.PodSpec, deadline time
 	if err != nil {
 		return err
 	}
-	job := &batchv1.Job{
-		ObjectMeta: metav1.ObjectMeta{Name: j.name, Labels: j.labels, OwnerReferences: j.client.Owners[j.namespace]},
-		Spec: batchv1.JobSpec{
-			BackoffLimit:            new(j.retries),
-			ActiveDeadlineSeconds:   new(int64((j.within + deadline).Seconds())),
-			TTLSecondsAfterFinished: new(int32(j.keep.Seconds())),
-			Template:                template,
-		},
-	}
-	job, err = createPatiently(ctx, j.client.Typed.BatchV1().Jobs(j.namespace).Create, job)
+	job, err := createPatiently(ctx, j.client.Typed.BatchV1().Jobs(j.namespace).Create, j.manifest(template, deadline))
 	if apierrors.IsAlreadyExists(err) { // its name is random, so the reply to an earlier try was lost
 		job, err = j.job(ctx)
 	}
@@ -93,6 +84,26 @@ func (j *agentJob) create(ctx context.Context, pod corev1.PodSpec, deadline time
 		return fmt.Errorf("its Secret: %w", err)
 	}
 	return nil
+}
+
+func (j *agentJob) manifest(template corev1.PodTemplateSpec, deadline time.Duration) *batchv1.Job {
+	return &batchv1.Job{
+		ObjectMeta: metav1.ObjectMeta{Name: j.name, Labels: j.jobLabels(), OwnerReferences: j.client.Owners[j.namespace]},
+		Spec: batchv1.JobSpec{
+			BackoffLimit:            new(j.retries),
+			ActiveDeadlineSeconds:   new(int64((j.within + deadline).Seconds())),
+			TTLSecondsAfterFinished: new(int32(j.keep.Seconds())),
+			Template:                template,
+		},
+	}
+}
+
+// jobLabels include those of the user's template, because policies ask a Job for labels too.
+func (j *agentJob) jobLabels() map[string]string {
+	all := map[string]string{}
+	maps.Copy(all, j.adapt.labels())
+	maps.Copy(all, j.labels)
+	return all
 }
 
 // createPatiently tries again while the API server is away.
@@ -241,7 +252,7 @@ func (j *agentJob) refusal(ctx context.Context) string {
 	return events.Items[0].Message
 }
 
-// refused asks in a dry run what the cluster has against the Job's Pod. It is nil if this user may not ask.
+// refused asks in a dry run what the cluster has against the Job or its Pod. It is nil if this user may not ask.
 func (j *agentJob) refused(ctx context.Context, spec corev1.PodSpec) error {
 	template, err := j.template(ctx, spec)
 	if err != nil {
@@ -251,7 +262,11 @@ func (j *agentJob) refused(ctx context.Context, spec corev1.PodSpec) error {
 	pod.GenerateName = j.name + "-"
 	// Policies refuse Pods without an owner. This one does not exist, which nobody checks.
 	pod.OwnerReferences = []metav1.OwnerReference{{APIVersion: "batch/v1", Kind: "Job", Name: j.name, UID: "00000000-0000-0000-0000-000000000000"}}
-	_, err = j.client.Typed.CoreV1().Pods(j.namespace).Create(ctx, pod, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}, FieldManager: kubernetes.FieldManager})
+	dryRun := metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}, FieldManager: kubernetes.FieldManager}
+	_, err = j.client.Typed.CoreV1().Pods(j.namespace).Create(ctx, pod, dryRun)
+	if err == nil || kubernetes.MayNotCreate(err) {
+		_, err = j.client.Typed.BatchV1().Jobs(j.namespace).Create(ctx, j.manifest(template, time.Hour), dryRun)
+	}
 	if kubernetes.MayNotCreate(err) {
 		return nil
 	}

@@ -47,6 +47,21 @@ func (t PodTemplate) InMesh() bool {
 	return json.Unmarshal(t, &pod) == nil && kubernetes.InMesh(&pod)
 }
 
+// labels are those that it sets.
+func (t PodTemplate) labels() map[string]string {
+	var pod struct {
+		Metadata struct{ Labels map[string]*string }
+	}
+	_ = json.Unmarshal(t, &pod) // a nil template has none
+	set := map[string]string{}
+	for key, value := range pod.Metadata.Labels {
+		if value != nil {
+			set[key] = *value
+		}
+	}
+	return set
+}
+
 // ownContainer is c as a Pod of Plimsoll's would have it, and that Pod.
 func (t PodTemplate) ownContainer(c corev1.Container) (corev1.Container, corev1.PodSpec, error) {
 	pod, err := t.Merge(corev1.PodTemplateSpec{Spec: Restricted(c)})

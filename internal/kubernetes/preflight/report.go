@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
@@ -100,7 +101,7 @@ func (r Report) Missing() []Missing {
 	}
 	for _, x := range r.Refused {
 		m := Missing{What: fmt.Sprintf("a Pod that the cluster accepts (%s)", x.Mode), Mode: x.Mode,
-			Fix: x.Why + "; --pod-template FILE gives the Pods what is asked for", Blocks: needs(x.Mode)}
+			Fix: strings.TrimSpace(x.Why) + "\n--pod-template FILE gives the Pods what is asked for", Blocks: needs(x.Mode)}
 		if m.Blocks {
 			blocks = append(blocks, m)
 		} else {

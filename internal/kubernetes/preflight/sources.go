@@ -64,6 +64,16 @@ func (r Report) sidecarSource() Source {
 	return s
 }
 
+// RefuseSidecar notes why the copy of the workload can have none.
+func (r *Report) RefuseSidecar(why string) {
+	for i, s := range r.Sources {
+		if s.Mode == Copy && s.Answers {
+			r.Sources[i] = Source{Name: s.Name, Mode: Copy, Detail: "can't run in this workload", Fix: why,
+				Lacks: "a sidecar in the copy; without it, a run needs the reader or Prometheus"}
+		}
+	}
+}
+
 // readerSource does not start the reader's Pod; it says whether it could run.
 func readerSource(ctx context.Context, c *kubernetes.Client, q Question, granted bool) Source {
 	s := Source{

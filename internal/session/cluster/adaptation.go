@@ -54,12 +54,15 @@ func (c connection) adaptation(
 	return adaptation, nil
 }
 
-// harmlessLabels are those of pod. A label that selects Pods gets another value, or users would reach Plimsoll's Pods.
+// harmlessLabels are those of the workload and its Pod. A label that selects Pods gets another value, or users would
+// reach Plimsoll's Pods.
 func (c connection) harmlessLabels(
 	ctx context.Context, workload unstructured.Unstructured, pod corev1.PodTemplateSpec,
 ) map[string]string {
 	selecting, err := c.selectingLabels(ctx, workload)
-	labels := maps.Clone(pod.Labels)
+	labels := map[string]string{}
+	maps.Copy(labels, workload.GetLabels())
+	maps.Copy(labels, pod.Labels)
 	for key := range labels {
 		if err != nil || selecting[key] { // if the selectors are not known, any label may be in one
 			labels[key] = kubernetes.FieldManager

@@ -7,6 +7,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
+	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -41,6 +42,9 @@ func Preflight(ctx context.Context, request Request, file scenarios.File) (prefl
 			return report, err
 		}
 		report.AddSnapshot(s)
+		if err := c.tryCopy(ctx, file, &report); err != nil {
+			report.Unknown = append(report.Unknown, "whether the cluster accepts a copy: "+err.Error())
+		}
 	}
 	if report.Refused = c.refusedPods(ctx, file, report); len(report.Refused) > 0 {
 		if report.Adaptation, err = c.adaptation(ctx, file, report); err != nil {
@@ -48,6 +52,33 @@ func Preflight(ctx context.Context, request Request, file scenarios.File) (prefl
 		}
 	}
 	return report, nil
+}
+
+// tryCopy adds what keeps the workload from getting a copy with sidecars.
+func (c connection) tryCopy(ctx context.Context, file scenarios.File, report *preflight.Report) error {
+	if report.Uncopied != "" {
+		return nil
+	}
+	target, err := kube.ParseTarget(c.namespace, file.Workload.Object)
+	if err == nil && len(file.Workload.Containers) == 0 {
+		file.Workload, _, err = kube.Describe(ctx, c.client, target, "")
+	}
+	if err != nil {
+		return err
+	}
+	tested, err := kube.OpenCopy(ctx, c.client, file, kube.CopyName(target.Object), kube.Options{Notice: c.Tell.Notice})
+	if err != nil {
+		return err
+	}
+	if err := tested.Refused(ctx); err != nil {
+		report.Uncopied = "the cluster refuses the copy: " + err.Error()
+		return nil
+	}
+	config := counters.Config{Client: c.client, Namespace: c.namespace, Image: c.image(), Template: c.template}
+	if why := counters.WhyNoSidecar(ctx, config, tested); why != "" {
+		report.RefuseSidecar(why)
+	}
+	return nil
 }
 
 // refusedPods is what the cluster has against the Pods that a run makes.

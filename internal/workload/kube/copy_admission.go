@@ -26,6 +26,18 @@ func (k *Copy) admit(ctx context.Context) error {
 	return err
 }
 
+// Refused is what a policy has against the copy or its Pod, asked in dry runs; nil if nothing.
+func (k *Copy) Refused(ctx context.Context) error {
+	err := k.admit(ctx)
+	if err == nil {
+		_, _, err = k.dryPod(ctx, k.manifest)
+	}
+	if !kubernetes.RefusedByPolicy(err) {
+		return nil
+	}
+	return err
+}
+
 // deployerDomains are in the labels by which a tool claims an object, and may prune it.
 var deployerDomains = []string{"argocd.argoproj.io/", "fluxcd.io/", "helm.sh/", "kapp.k14s.io/", "applyset.kubernetes.io/"}
 

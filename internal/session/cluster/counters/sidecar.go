@@ -75,6 +75,12 @@ func newSidecars(ctx context.Context, c Config, pods Copy, raised bool) (_ *side
 	return s, s.addToPods(ctx)
 }
 
+// WhyNoSidecar is empty if the copy may get its sidecars. It changes nothing in the cluster.
+func WhyNoSidecar(ctx context.Context, c Config, pods Copy) string {
+	_, why := newSidecars(ctx, c, pods, true)
+	return why
+}
+
 func (s *sidecars) Name() string { return "a sidecar in the copy's Pod, every second" }
 func (s *sidecars) Close()       { s.logs.Close() }
 
