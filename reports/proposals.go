@@ -224,7 +224,9 @@ func addUntested(d *document.Document, r Run) {
 	if len(r.Trials) == 0 {
 		d.Next = nil
 	}
-	d.Next = append(d.Next, applyUntested(r))
+	if len(p.Changed()) > 0 {
+		d.Next = append(d.Next, applyUntested(r))
+	}
 }
 
 func applyUntested(r Run) document.Step {

@@ -75,8 +75,8 @@ func afterProposals(r ranking.Ranking) (steps []document.Step) {
 	tune := "plimsoll tune" + where + " --max-time 2h" + contextFlag(Clean(r.Reading.Context)) + r.Flags
 	steps = command(tune, "load-tests copies, first where that is worth its time")
 	if r.Saved != "" {
-		line := "plimsoll apply " + shell.Word(r.Saved) + " --to CHECKOUT --branch new-sizes --allow untested"
-		steps = append(steps, document.Step{Command: line, Text: "commits these values, if you want no test"})
+		line := "plimsoll apply " + shell.Word(r.Saved) + " --to . --branch new-sizes --allow untested"
+		steps = append(steps, document.Step{Command: line, Text: "in your Git checkout, commits them untested"})
 	}
 	return steps
 }

@@ -43,7 +43,8 @@ Exit codes: 0 it holds · 1 undo it; the command is printed · 3 too early to te
 			if err := a.whatToVerify(&config, args); err != nil {
 				return err
 			}
-			config.LookupEnv, config.Stdin = a.lookupEnv, a.In
+			config.LookupEnv, config.Stdin, config.Prompt = a.lookupEnv, a.In, a.prompt
+			chooseSearchForPrometheus(&config.Config)
 			v, err := session.Verify(c.Context(), config, a.newView(&livepage.Servers{}).listen)
 			if err != nil {
 				return err
@@ -64,6 +65,7 @@ Exit codes: 0 it holds · 1 undo it; the command is printed · 3 too early to te
 	f.StringVar(&since, "since", "", "`time` when the new values were rolled out, such as 2026-12-17T11:47:00Z, or 26h for 26 hours ago (default: read from the workload's revisions)")
 	f.StringVarP(&format, "output", "o", "table", "`format`: table, json")
 	registerHistory(f, &config.Config)
+	f.Lookup("prometheus-url").Usage += foundPrometheusHelp
 	registerKubectl(f, &config.Cluster)
 	config.Prometheus.Services = kubernetes.Services(config.Cluster.Kubectl)
 	return c

@@ -176,8 +176,9 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 	if c.nodesUnknown(r.bed) {
 		report.Check.Notes = append(report.Check.Notes, "whether the baseline ran on the same kind of node is unknown, without the right to read nodes; --node-selector chooses one kind")
 	}
-	if c.first {
-		report.Next = &reports.Next{Command: c.tuneCommand(r.subject, r.bed.file.Workload.Namespace), Time: expectSearch(r.bed.goal.Fitted(trials)).Time}
+	tune := c.tuneCommand(r.subject, r.bed.file.Workload.Namespace)
+	if report.Saved.Tune = tune; c.first {
+		report.Next = &reports.Next{Command: tune, Time: expectSearch(r.bed.goal.Fitted(trials)).Time}
 	}
 	if err == nil && c.before != nil && needsBefore(*report.Check) && r.bed.close() == nil {
 		err = c.compareWithBefore(ctx, r, &report)
@@ -197,7 +198,7 @@ func (c Config) tuneCommand(s subject, namespace string) string {
 	if c.Docker.Given() {
 		command += c.Docker.arguments() + shell.Flag("--allow", strings.Join(c.Cluster.Allow, ",")) + shell.Flag("--keep", strings.Join(c.Keep, ","))
 	} else {
-		command += c.Object + c.Cluster.Flags(namespace)
+		command = strings.TrimSpace(command+c.Object) + c.Cluster.Flags(namespace)
 	}
 	command += shell.Flag("--file", c.File)
 	if !s.unsaved {

@@ -228,8 +228,12 @@ func (c Config) belongs(s subject) error {
 	if err != nil {
 		return err
 	}
+	if w.Kind != scenarios.Kubernetes {
+		return fmt.Errorf("%s is for a workload of kind %s, and %s is in a cluster; choose another file with --file",
+			s.path, w.Kind, c.Object)
+	}
 	if in, err := kube.ParseTarget("", w.Object); err != nil || in.String() != named.String() {
-		return fmt.Errorf("%s already exists, and is for %s; choose another file with --file", s.path, cmp.Or(w.Object, string(w.Kind)))
+		return fmt.Errorf("%s already exists, and is for %s; choose another file with --file", s.path, w.Object)
 	}
 	if c.File != "" || w.Namespace == "" {
 		return nil

@@ -32,10 +32,7 @@ type VerifyConfig struct {
 // Verify says whether the last change of a workload's requests and limits holds in production. It only reads.
 func Verify(ctx context.Context, c VerifyConfig, listen event.Listener) (v production.Verification, err error) {
 	now := time.Now()
-	switch {
-	case c.Prometheus.URL == "":
-		return v, fault.BadInput(errors.New("verify reads production's history, and needs --prometheus-url"))
-	case c.Since.After(now):
+	if c.Since.After(now) {
 		return v, fault.BadInput(fmt.Errorf("--since: %s is in the future", c.Since.Format(time.RFC3339)))
 	}
 	if err := c.Prometheus.Validate(); err != nil {
@@ -44,6 +41,12 @@ func Verify(ctx context.Context, c VerifyConfig, listen event.Listener) (v produ
 	report, err := c.searched(listen)
 	if err != nil {
 		return v, err
+	}
+	s := newSession(c.Config, nil, listen)
+	s.findPrometheus(ctx, report.File.Workload)
+	if c.Config = s.Config; c.Prometheus.URL == "" {
+		return v, fault.BadInput(fmt.Errorf("verify reads production's history, and needs --prometheus-url: %s",
+			cmp.Or(c.noPrometheus, "none was looked for")))
 	}
 	ctx, cancel := context.WithTimeout(ctx, historyTime)
 	defer cancel()

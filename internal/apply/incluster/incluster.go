@@ -110,9 +110,9 @@ func (a *applying) outcome(verdict, cost string) document.Document {
 	d := document.Document{Verdict: verdict, Tone: document.Good,
 		Facts: []string{cost},
 		Next: []document.Step{
-			{Command: "plimsoll apply " + shell.Word(a.path) + " --to CHECKOUT", Text: "writes them to Git, or the next deploy reverts them"},
-			{Command: "plimsoll verify " + a.result.Target.String() + a.client.Context.Flags(a.result.Target.Namespace) + " --prometheus-url URL",
-				Text: "says tomorrow whether they hold in production"}}}
+			a.toGit(),
+			{Command: "plimsoll verify " + a.result.Target.String() + a.client.Context.Flags(a.result.Target.Namespace),
+				Text: "says tomorrow whether they hold in production, if Prometheus watches it"}}}
 	if a.Patience == 0 || a.unfollowed {
 		d.Verdict += ", but its rollout was not followed"
 	}
@@ -124,6 +124,11 @@ func (a *applying) outcome(verdict, cost string) document.Document {
 		d.Facts, lead = append(d.Facts, lead+command), "  and: "
 	}
 	return d
+}
+
+func (a *applying) toGit() document.Step {
+	return document.Step{Command: "plimsoll apply " + shell.Word(a.path) + " --to .",
+		Text: "in your Git checkout, writes them to the manifests, or the next deploy reverts them"}
 }
 
 // agree shows the changes and asks. Then it changes the autoscalers, before the workload: a VPA would change the new Pods.

@@ -68,8 +68,7 @@ func (a *applying) writeJob(ctx context.Context) error {
 	if err := change.send(ctx); err != nil {
 		return err
 	}
-	toGit := document.Step{Command: "plimsoll apply " + shell.Word(a.path) + " --to CHECKOUT", Text: "writes them to Git"}
-	a.Say(document.Document{Verdict: change.done, Tone: document.Good, Next: append(change.next, toGit),
+	a.Say(document.Document{Verdict: change.done, Tone: document.Good, Next: append(change.next, a.toGit()),
 		Facts: []string{reports.Cost(a.result.Report), "To undo it: " + change.undo + a.client.Context.Flags(t.Namespace)}}.Text(nil))
 	return nil
 }

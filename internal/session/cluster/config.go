@@ -105,13 +105,19 @@ func (c Config) ContextFlags(namespace string) string {
 	return kubernetes.ContextOf(c.kubectl()).Flags(namespace)
 }
 
-// Flags are those with which a printed command runs as this one did. Each begins with a space.
-func (c Config) Flags(namespace string) string {
-	text := c.ContextFlags(namespace) + shell.Flag("--pod-template", c.PodTemplate) + shell.Flag("--image", c.Image)
-	text += shell.Flag("--load-namespace", c.Load.Namespace) + shell.Flag("--as", *c.kubectl().Impersonate)
+// UserFlags are those with which a printed command acts as the same user. Each begins with a space.
+func (c Config) UserFlags() string {
+	text := shell.Flag("--as", *c.kubectl().Impersonate)
 	for _, group := range *c.kubectl().ImpersonateGroup {
 		text += shell.Flag("--as-group", group)
 	}
+	return text
+}
+
+// Flags are those with which a printed command runs as this one did. Each begins with a space.
+func (c Config) Flags(namespace string) string {
+	text := c.ContextFlags(namespace) + shell.Flag("--pod-template", c.PodTemplate) + shell.Flag("--image", c.Image)
+	text += shell.Flag("--load-namespace", c.Load.Namespace) + c.UserFlags()
 	for _, key := range slices.Sorted(maps.Keys(c.NodeSelector)) {
 		text += shell.Flag("--node-selector", key+"="+c.NodeSelector[key])
 	}

@@ -102,6 +102,14 @@ func TestPlanStatesTheUsers(t *testing.T) {
 	}
 }
 
+func TestPlanNamesTheLoadTool(t *testing.T) {
+	file := guessed(t)
+	file.Traffic.Hits, file.Traffic.Command = nil, []string{"k6", "run", "test.js"}
+	if got, want := sent(file), "the requests of k6, at up to 50/s"; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
 func TestPlanNamesTheRareRequests(t *testing.T) {
 	file := guessed(t)
 	file.Traffic.Hits = []scenarios.Hit{{Method: "GET", Path: "/", Weight: 1000},

@@ -1,0 +1,37 @@
+package reports
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+func TestAnUnfinishedSearchSuggestsTheTypedCommand(t *testing.T) {
+	const typed = "plimsoll tune deploy/web -n shop"
+	for outcome, flags := range map[trial.Outcome]string{
+		trial.Interrupted: " --resume",
+		trial.BudgetSpent: " --max-time 1h0m0s --max-trials 14 --resume",
+	} {
+		r := fixtures()["interrupted"]
+		r.Saved.Typed, r.Result.Result.Outcome = typed, outcome
+		r.Goal.Tuning.MaxTime, r.Goal.Tuning.MaxTrials = 30*time.Minute, 7
+		if steps := nextSteps(r); len(steps) != 1 || steps[0].Command != typed+flags {
+			t.Errorf("%v: %+v", outcome, steps)
+		}
+	}
+}
+
+func TestValuesThatStayAreNotRolledOut(t *testing.T) {
+	p := proposed(1)
+	for i, v := range p.Values {
+		p.Values[i].New = v.Now
+	}
+	r := fixtures()["interrupted"]
+	r.Result.Result.Settings, r.Result.Result.Untested = nil, &p
+	text := string(render(t, textOnly, r))
+	if !strings.Contains(text, "From production alone") || strings.Contains(text, "plimsoll apply") {
+		t.Error(text)
+	}
+}
