@@ -14,6 +14,7 @@ const (
 	VictimImage   = "localhost/victim:1"
 	DemoImage     = "localhost/demoservice:1"
 	HitterImage   = "localhost/hitter:1"
+	PickyImage    = "localhost/picky:1"
 	AheadImage    = "localhost/ahead:1"
 	PlimsollImage = "localhost/plimsoll:test"
 	MeshImage     = "localhost/mesh:1"
@@ -50,6 +51,12 @@ func (c *Cluster) Demo(t *testing.T) {
 func (c *Cluster) Hitter(t *testing.T) {
 	t.Helper()
 	c.loadOnce(t, HitterImage, func() string { return built.Program(t, "test/kube/hitter") })
+}
+
+// Picky loads the image of test/features/picky, which fails the requests of a feature that does not work.
+func (c *Cluster) Picky(t *testing.T) {
+	t.Helper()
+	c.loadOnce(t, PickyImage, func() string { return built.Program(t, "test/features/picky") })
 }
 
 // Ahead loads the image of test/kube/ahead, a load Pod's agent whose clock is off.

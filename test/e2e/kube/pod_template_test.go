@@ -65,3 +65,12 @@ func TestPreflightPrintsAPodTemplateThatWorks(t *testing.T) {
 		t.Errorf("%v:\n%s", err, out)
 	}
 }
+
+// withTraffic is a short scenario file for deploy/web.
+func (s site) withTraffic(traffic string) string {
+	return `workload: {kind: kubernetes, object: deploy/web, namespace: ` + s.ns + `,
+  port: 8080, containers: [{name: app}]}
+traffic: ` + traffic + `
+scenarios: [{name: short, kind: soak, rate: 20/s, warmup: 2s, for: 10s}]
+slos: [p90 < 4s]`
+}

@@ -24,7 +24,7 @@ type set struct {
 	packages map[string]string
 	// links are further names of a program that acts by its name.
 	links map[string]string
-	// files to copy from modules that the set requires, as "module:file".
+	// files to copy from modules that the set requires, as "module:pattern".
 	files []string
 	cgo   bool
 	tags  string
@@ -83,6 +83,10 @@ var sets = map[string]set{
 	"flagger": {
 		packages: map[string]string{"flagger": "github.com/fluxcd/flagger/cmd/flagger"},
 		files:    []string{"github.com/fluxcd/flagger:artifacts/flagger/crd.yaml"},
+	},
+	"kyverno": {
+		packages: map[string]string{"kyverno": "github.com/kyverno/kyverno/cmd/kyverno"},
+		files:    []string{"github.com/kyverno/kyverno:config/crds/*/*.yaml"},
 	},
 	"crds": {files: []string{
 		"github.com/kedacore/keda/v2:config/crd/bases/keda.sh_scaledobjects.yaml",
@@ -251,9 +255,9 @@ func (s set) compile(ctx context.Context, from, to, source string) error {
 	return nil
 }
 
-// fetch copies a file out of a module that the module at from pins.
+// fetch copies files out of a module that the module at from pins.
 func fetch(ctx context.Context, from, to, file string) error {
-	module, name, _ := strings.Cut(file, ":")
+	module, pattern, _ := strings.Cut(file, ":")
 	cmd := exec.CommandContext(ctx, "go", "mod", "download", "-json", module)
 	cmd.Dir = from
 	cmd.Env = append(os.Environ(), "GOFLAGS=-mod=readonly", "GOWORK=off")
@@ -265,11 +269,17 @@ func fetch(ctx context.Context, from, to, file string) error {
 	if err := json.Unmarshal(out, &found); err != nil {
 		return fmt.Errorf("go mod download %s: %w", module, err)
 	}
-	text, err := os.ReadFile(filepath.Join(found.Dir, name))
-	if err != nil {
-		return err
+	paths, err := filepath.Glob(filepath.Join(found.Dir, pattern))
+	if err != nil || len(paths) == 0 {
+		return errors.Join(fmt.Errorf("module %s has no %s", module, pattern), err)
 	}
-	return os.WriteFile(filepath.Join(to, filepath.Base(name)), text, 0o644)
+	for _, path := range paths {
+		text, err := os.ReadFile(path)
+		if err := errors.Join(err, os.WriteFile(filepath.Join(to, filepath.Base(path)), text, 0o644)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func tail(text []byte, n int) []byte { return text[max(0, len(text)-n):] }
