@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -225,6 +226,8 @@ func images(w *world) {
 		verdict api.Phase
 		passed  string
 	}{{"web:1", api.Passed, "1"}, {"web:2", api.Failed, "0"}, {"web:1", api.NotMeasured, "0"}} {
+		// Timestamps count whole seconds, and no two real runs end within one.
+		time.Sleep(time.Until(time.Now().Truncate(time.Second).Add(time.Second)))
 		w.deploy("shop", c.image)
 		w.rollOut("shop")
 		w.end(w.awaitOpen(i+1), c.verdict)
