@@ -1,6 +1,6 @@
 #!/bin/bash
 # record.sh cluster|laptop: follows that tutorial in a clean copy of HEAD, and writes the outputs into its page.
-# The first needs the cluster of "make cluster" in PLIMSOLL_CLUSTER and KUBECONFIG, which stands in for kind. The second needs the docker command.
+# Both start a Docker engine of their own, so they need root and the docker command. The first runs kind in it.
 set -euo pipefail
 top=$PWD work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -13,15 +13,15 @@ if [ "$1" = laptop ]; then
   test/engine/engine.sh "${follow[@]}"
   exit
 fi
+make .cache/bin/kind
+kubernetes=$(go run ./test/kube/cluster build kubernetes)
+export PATH=$PWD/.cache/bin:$kubernetes:$PATH KUBECONFIG=$work/kubeconfig
+# The engine reaches no registry, so kind gets another node image than its default.
 kind() {
-  local ctr=("${XDG_CACHE_HOME:-$HOME/.cache}"/plimsoll/cluster/containerd-*/ctr)
-  if [ "$1" = load ]; then "${ctr[0]}" -a "/tmp/plimsoll-cluster-$PLIMSOLL_CLUSTER/run/containerd/containerd.sock" -n k8s.io images import "$3"; fi
+  if [ "$1" = create ]; then set -- "$@" --image localhost/kind-node; fi
+  command kind "$@"
 }
 export -f kind
-: "${PLIMSOLL_CLUSTER:?name the cluster of make cluster}"
-# A reader has kind, and would stumble over the name and the address of the test cluster.
-cp "$KUBECONFIG" "$work/kubeconfig"
-export KUBECONFIG=$work/kubeconfig
-kubectl config rename-context "$PLIMSOLL_CLUSTER" kind-kind
-"${follow[@]}"
-sed -i -E 's|https://198\.18\.[0-9.]+|https://127.0.0.1|' "$top/docs/tutorial-cluster.md"
+# shellcheck disable=SC2016 # the inner shell expands them
+ENGINE=docker-26 test/engine/engine.sh bash -ec 'test/kube/kind_image.sh localhost/kind-node >/dev/null
+  nsenter --net="$PLIMSOLL_ENGINE_NETWORK" "$@"' bash "${follow[@]}"
