@@ -67,6 +67,8 @@ type storedRun struct {
 	Extra []trial.Trial `json:"extra_trials,omitempty"`
 	// Next is the search that a first check suggests.
 	Next *Next `json:"next,omitempty"`
+	// The search that follows a check which is no first answer.
+	TuneCommand string `json:"tune_command,omitempty"`
 }
 
 // JSON writes report.json, as schema.json describes.
@@ -75,7 +77,8 @@ func JSON(w io.Writer, r Run) error {
 		SchemaVersion: SchemaVersion, Plimsoll: r.Version, RunID: r.RunID, Started: r.Started.UTC(), Elapsed: r.elapsed(),
 		Simulated: r.Simulated, Machine: r.machine(), Production: r.production(), Headline: headline(r), Limits: Answers(r), Check: r.Check, Capacity: r.Capacity,
 		Saving: saving(r), Compat: newCompatField(r.Compat), Warnings: warnings(r), Notes: notes(r), File: r.File, Goal: r.Goal, Trials: r.Trials,
-		Origin: r.Origin, Extra: r.Extra, Next: r.Next, Envelope: r.Envelope, Members: r.Members,
+		Origin: r.Origin, Extra: r.Extra, Next: r.Next, TuneCommand: r.TuneCommand,
+		Envelope: r.Envelope, Members: r.Members,
 	}
 	if r.Result != nil {
 		d.Result = r.Result.Result

@@ -49,7 +49,7 @@ func afterSearch(r Run) []document.Step {
 	case together(r) == trial.Fail:
 		return advice(keepValues + "correct the autoscalers first: the report has their findings")
 	case together(r) != trial.Pass, !ended, r.Envelope != nil && !r.Envelope.Ended && !result.Verified, result.Outcome == trial.Interrupted && !result.Verified:
-		return resume(r.Saved.Typed, "", "")
+		return r.Saved.resume("", "")
 	case result.Verified && r.Simulated:
 		return nil
 	case result.Verified && r.inEngine():
@@ -57,7 +57,8 @@ func afterSearch(r Run) []document.Step {
 	case result.Verified:
 		return append(beforeUse(r), use(r))
 	case result.Outcome == trial.BudgetSpent:
-		return resume(r.Saved.Typed, doubledBudget(r), " and a larger --max-time or --max-trials")
+		doubled := fmt.Sprintf(" --max-time %v --max-trials %d", 2*r.Goal.Tuning.MaxTime, 2*r.Goal.Tuning.MaxTrials)
+		return r.Saved.resume(doubled, " and a larger --max-time or --max-trials")
 	case result.Outcome == trial.Infeasible:
 		return advice("raise tuning.bounds in the scenario file, or give each Pod less load, and run it again")
 	case result.Outcome == trial.Unexplained:
@@ -66,22 +67,6 @@ func afterSearch(r Run) []document.Step {
 		return advice(keepValues + "look for a leak or run a longer soak")
 	}
 	return advice(keepValues + "run it again when the cause above is gone")
-}
-
-// resume goes on with the command that was typed. If that is not known, it names the further flags in words.
-func resume(typed, flags, inWords string) []document.Step {
-	if typed == "" {
-		return advice(keepValues + "run the same command with --resume" + inWords)
-	}
-	return command(typed+flags+" --resume", "goes on; keep your present values until then")
-}
-
-// doubledBudget overrides the flags before it.
-func doubledBudget(r Run) string {
-	if r.Envelope != nil {
-		return " --max-time " + (2 * r.Envelope.Plan.Budget).String()
-	}
-	return fmt.Sprintf(" --max-time %v --max-trials %d", 2*r.Goal.Tuning.MaxTime, 2*r.Goal.Tuning.MaxTrials)
 }
 
 // beforeUse is what has to be done before confirmed values are used.
@@ -118,10 +103,8 @@ type Saved struct {
 	Folder, Directory string
 	// Cluster has the flags that reach its cluster, each after a space; empty: the namespace and the context that the run has.
 	Cluster string
-	// Typed is the command line of the run, without --resume. It may be empty.
-	Typed string
-	// Tune is the search that follows a check. It may be empty.
-	Tune string
+	// Resume is the command that finishes a search. It may be empty.
+	Resume string
 }
 
 func (s Saved) line(command string) string {
@@ -133,12 +116,20 @@ func (s Saved) line(command string) string {
 
 func (s Saved) report(format string) string { return s.line("report") + " -o " + format }
 
+// resume adds flags, which override earlier ones. If the command is not known, it names them in words.
+func (s Saved) resume(flags, inWords string) []document.Step {
+	if s.Resume == "" {
+		return advice(keepValues + "run the same command with --resume" + inWords)
+	}
+	return command(s.Resume+flags, "finishes the search; keep your present values until then")
+}
+
 // tune says why a search should follow, and what it does.
-func (s Saved) tune(why, does string) []document.Step {
-	if s.Tune == "" {
+func (r Run) tune(why, does string) []document.Step {
+	if r.TuneCommand == "" {
 		return advice(why + `. "plimsoll tune" ` + does)
 	}
-	return command(s.Tune, why+"; this "+does)
+	return command(r.TuneCommand, why+"; this "+does)
 }
 
 func afterCheck(r Run) []document.Step {
@@ -156,15 +147,15 @@ func afterCheck(r Run) []document.Step {
 	case found(baseline.Failed) && !slices.ContainsFunc(r.Trials, func(t trial.Trial) bool { return t.Verdict.Culprit != nil || len(t.Verdict.Suspects) > 0 }):
 		return advice("find out why it failed before you ship this version")
 	case found(baseline.Failed):
-		return r.Saved.tune("do not ship this version with these limits", "looks for limits that hold")
+		return r.tune("do not ship this version with these limits", "looks for limits that hold")
 	case found(baseline.Regression):
 		return advice("find out what made this version worse. If that is intended, make this run the new baseline")
 	case found(baseline.Growth):
 		return advice("find out why it grows before you ship this version")
 	case c.Judgement == trial.Pass && slices.ContainsFunc(r.Trials, r.exceedsRequest):
-		return r.Saved.tune("it uses more CPU or memory than it requests, a risk on a full node", "corrects that")
+		return r.tune("it uses more CPU or memory than it requests, a risk on a full node", "corrects that")
 	case slices.ContainsFunc(c.Findings, func(f baseline.Finding) bool { return f.Rule == baseline.TooLarge && !f.OnlyLimit }):
-		return r.Saved.tune("usage is under half of the CPU or memory request", "lowers it")
+		return r.tune("usage is under half of the CPU or memory request", "lowers it")
 	case found(baseline.TooLarge) && c.Judgement == trial.Fail:
 		return advice("lower the limit, or leave out --fail-on too-large")
 	}

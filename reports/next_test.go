@@ -9,13 +9,13 @@ import (
 )
 
 func TestAnUnfinishedSearchSuggestsTheTypedCommand(t *testing.T) {
-	const typed = "plimsoll tune deploy/web -n shop"
+	const typed = "plimsoll tune deploy/web -n shop --resume"
 	for outcome, flags := range map[trial.Outcome]string{
-		trial.Interrupted: " --resume",
-		trial.BudgetSpent: " --max-time 1h0m0s --max-trials 14 --resume",
+		trial.Interrupted: "",
+		trial.BudgetSpent: " --max-time 1h0m0s --max-trials 14",
 	} {
 		r := fixtures()["interrupted"]
-		r.Saved.Typed, r.Result.Result.Outcome = typed, outcome
+		r.Saved.Resume, r.Result.Result.Outcome = typed, outcome
 		r.Goal.Tuning.MaxTime, r.Goal.Tuning.MaxTrials = 30*time.Minute, 7
 		if steps := nextSteps(r); len(steps) != 1 || steps[0].Command != typed+flags {
 			t.Errorf("%v: %+v", outcome, steps)

@@ -32,7 +32,7 @@ func ReadJSON(data []byte) (Run, error) {
 	}
 	r.Version, r.RunID, r.Started, r.Simulated, r.Machine = d.Plimsoll, d.RunID, d.Started, d.Simulated, d.Machine
 	r.File, r.Goal, r.Trials, r.Check, r.Capacity = d.File, d.Goal, d.Trials, d.Check, d.Capacity
-	r.Origin, r.Extra, r.Next = d.Origin, d.Extra, d.Next
+	r.Origin, r.Extra, r.Next, r.TuneCommand = d.Origin, d.Extra, d.Next, d.TuneCommand
 	r.Envelope, r.Members = d.Envelope, d.Members
 	if d.Result == nil {
 		r.Production = d.Production

@@ -41,6 +41,8 @@ type Run struct {
 	Envelope *envelope.Envelope
 	// Next is set for a check that gives a first answer about a workload.
 	Next *Next
+	// TuneCommand is the search that follows any other check; it may be empty.
+	TuneCommand string
 	// Compat is nil if the workload is in no cluster.
 	Compat *Compat
 	// Production compares a run other than a search with the live workload; nil without a Prometheus.

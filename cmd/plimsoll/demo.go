@@ -38,6 +38,7 @@ func (a *app) demo(ctx context.Context, o *sessionOptions, config *session.TuneC
 	if config.File == "" {
 		config.Text = example.Scenarios
 	}
+	a.resumeLine = "plimsoll demo" // it begins anew
 	return a.runSession(o, &config.Config, func(listen event.Listener) (*session.Result, error) {
 		return session.Demo(ctx, *config, a.ask, listen)
 	})

@@ -20,14 +20,14 @@ type app struct {
 	settings  settings
 	// runDir is the folder of this run, with its log and reports.
 	runDir string
-	// args are those of the command line.
-	args []string
+	// resumeLine is the command that finishes this one; it may be empty.
+	resumeLine string
 }
 
 // run is the whole program: it runs the command in args and returns the exit code.
 func run(ctx context.Context, args []string, s streams, lookupEnv func(string) (string, bool)) int {
 	s = s.muted(lookupEnv)
-	a := &app{streams: s, lookupEnv: lookupEnv, args: args}
+	a := &app{streams: s, lookupEnv: lookupEnv, resumeLine: resumeLine(args)}
 	root := a.rootCommand()
 	root.SetArgs(append([]string{}, args...)) // nil would mean os.Args
 	root.SetIn(s.In)

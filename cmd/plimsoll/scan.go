@@ -12,9 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/plimsoll/plimsoll/internal/display/livepage"
-	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/survey"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
@@ -87,7 +85,7 @@ func (a *app) scan(ctx context.Context, o scanOptions) error {
 	if o.Output == "vpa" || o.Output == "name" { // these have no values
 		o.FindsPrometheus = false
 	}
-	flags := prometheusFlags(o.Prometheus)
+	flags := o.Prometheus.Flags()
 	namespace, err := o.Cluster.Namespace()
 	if err != nil {
 		return err
@@ -113,14 +111,4 @@ func (a *app) scan(ctx context.Context, o scanOptions) error {
 		a.notice("Report: " + filepath.Join(folder, reportdir.ScanPageName))
 	}
 	return err
-}
-
-// prometheusFlags are for a printed command, each after a space. They are empty if the address or a header may hold a
-// secret.
-func prometheusFlags(p prometheus.Config) string {
-	if strings.Contains(p.URL, "@") || len(p.Headers) > 0 {
-		return ""
-	}
-	return shell.Flag("--prometheus-url", p.URL) + shell.Flag("--prometheus-selector", p.Selector) +
-		shell.Flag("--prometheus-token-file", p.TokenFile) + shell.Flag("--prometheus-user-file", p.UserFile)
 }

@@ -177,8 +177,10 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 		report.Check.Notes = append(report.Check.Notes, "whether the baseline ran on the same kind of node is unknown, without the right to read nodes; --node-selector chooses one kind")
 	}
 	tune := c.tuneCommand(r.subject, r.bed.file.Workload.Namespace)
-	if report.Saved.Tune = tune; c.first {
+	if c.first {
 		report.Next = &reports.Next{Command: tune, Time: expectSearch(r.bed.goal.Fitted(trials)).Time}
+	} else if c.File != "-" { // standard input can't be read again
+		report.TuneCommand = tune
 	}
 	if err == nil && c.before != nil && needsBefore(*report.Check) && r.bed.close() == nil {
 		err = c.compareWithBefore(ctx, r, &report)
@@ -188,19 +190,21 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 	return result, err
 }
 
-// tuneCommand is the search after a first answer: the same object, and the flags that its file lacks.
+// tuneCommand is the search after a check: the same object, and the flags that its file lacks.
 func (c Config) tuneCommand(s subject, namespace string) string {
-	command := "plimsoll tune "
+	command := "plimsoll tune"
 	if c.Selector != "" {
-		command += "-l " + shell.Word(c.Selector) + shell.Flag("--allow", strings.Join(c.Cluster.Allow, ",")) +
-			shell.Flag("--keep", strings.Join(c.Keep, ",")) + " --entry "
+		command += " -l " + shell.Word(c.Selector) + " --entry"
 	}
-	if c.Docker.Given() {
-		command += c.Docker.arguments() + shell.Flag("--allow", strings.Join(c.Cluster.Allow, ",")) + shell.Flag("--keep", strings.Join(c.Keep, ","))
-	} else {
-		command = strings.TrimSpace(command+c.Object) + c.Cluster.Flags(namespace)
+	switch {
+	case c.Docker.Given():
+		command += " " + c.Docker.arguments()
+	case s.file.Workload.Kind == scenarios.Kubernetes:
+		command = strings.TrimSpace(command+" "+c.Object) + c.Cluster.Flags(namespace)
 	}
-	command += shell.Flag("--file", c.File)
+	command += shell.Flag("--allow", strings.Join(c.Cluster.Allow, ","))
+	command += shell.Flag("--keep", strings.Join(c.Keep, ","))
+	command += c.Prometheus.Flags() + shell.Flag("--file", c.File)
 	if !s.unsaved {
 		command += shell.Flag("--path", c.Path) + shell.Flag("--rate", c.Rate)
 		if c.MaxDuration > 0 {

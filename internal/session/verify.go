@@ -42,16 +42,13 @@ func Verify(ctx context.Context, c VerifyConfig, listen event.Listener) (v produ
 	if err != nil {
 		return v, err
 	}
-	s := newSession(c.Config, nil, listen)
-	s.findPrometheus(ctx, report.File.Workload)
-	if c.Config = s.Config; c.Prometheus.URL == "" {
-		return v, fault.BadInput(fmt.Errorf("verify reads production's history, and needs --prometheus-url: %s",
-			cmp.Or(c.noPrometheus, "none was looked for")))
-	}
 	ctx, cancel := context.WithTimeout(ctx, historyTime)
 	defer cancel()
 	d, err := c.Cluster.ReadDeployed(ctx, report.File.Workload)
 	if err != nil {
+		return v, err
+	}
+	if c.Config, err = c.withPrometheus(ctx, report.File.Workload, listen); err != nil {
 		return v, err
 	}
 	change, err := d.LastChange(ctx, c.Since, report.Goal.Before)
@@ -70,6 +67,16 @@ func Verify(ctx context.Context, c VerifyConfig, listen event.Listener) (v produ
 	v, err = production.Verify(ctx, c.metrics(), d.Live, change, report.File, predicted, now)
 	v.Notes = append(v.Notes, notes...)
 	return v, err
+}
+
+// withPrometheus has the one that the user has named, or else the one that knows w.
+func (c Config) withPrometheus(ctx context.Context, w scenarios.Workload, listen event.Listener) (Config, error) {
+	s := newSession(c, nil, listen)
+	if s.findPrometheus(ctx, w); s.Prometheus.URL == "" {
+		why := cmp.Or(s.noPrometheus, "none was looked for")
+		return c, fault.BadInput(errors.New("verify reads production's history, and needs --prometheus-url: " + why))
+	}
+	return s.Config, nil
 }
 
 // searched is the report, or one that has only the scenario file of the object.

@@ -54,7 +54,8 @@ prepare() {
     place="      nodeSelector: {kubernetes.io/hostname: $NODE}\n"
   fi
   # A small CPU request leaves room for the other tests on the node.
-  sed -e "s|image: .*|image: $WEB|" -e 's|cpu: 500m|cpu: 50m|' -e "s|^      containers:|$place&|" "$root/examples/web.yaml" | kubectl -n shop create -f -
+  sed -e "s|image: .*|image: $WEB|" -e 's|cpu: 500m|cpu: 50m|' -e "s|^      containers:|$place&|" \
+    "$root/examples/web.yaml" | kubectl -n shop create -f -
   kubectl -n shop rollout status deploy/web --timeout=10m
   kubectl -n shop create rolebinding stranger --clusterrole=edit --user=stranger
   kubectl config view --raw --flatten | sed 's/^  user:$/&\n    as: stranger/' > stranger.kubeconfig

@@ -53,6 +53,12 @@ message Answer { int32 status = 1; }
 service Health { rpc Check(Question) returns (Answer); }
 `
 
+// TemplateContainer is the init container that the Pod template adds.
+const TemplateContainer = "from-the-template"
+
+const podTemplate = "spec: {initContainers: [{name: " + TemplateContainer + ", image: " + kube.PickyImage +
+	", args: [-mode=job]}]}"
+
 func startPrometheus(t *testing.T) (url string) {
 	t.Helper()
 	tier.CI(t)

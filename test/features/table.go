@@ -43,12 +43,13 @@ func requests() []Feature {
 		traffic: upload, scenario: fewUploads, files: uploaded,
 		cells: byFlagInACluster(),
 	}, {
+		// A write is rehearsed twice, and the second setup fails unless the teardown has arrived.
 		Name: "sessions", Text: "log-in, cookies, setup and teardown",
 		traffic: `users: {count: 2, hits_per_visit: 100000},
   login: {method: POST, path: /login, body: ann, save: [{name: token, json: token}]},
   setup: [{method: POST, path: /setup}], teardown: [{method: POST, path: /clear}],
   hits: [{name: account, path: /account, headers: {Authorization: "Bearer {{.token}}"}},
-    {name: visit, path: /visit}, {name: stock, path: /stock}]`,
+    {name: visit, path: /visit}, {name: stock, method: POST, path: /stock}]`,
 	}, {
 		Name: "host", Text: "a host name, redirects, and a spike",
 		traffic: `headers: {Host: shop.example}, follow_redirects: true,
@@ -112,12 +113,15 @@ func workloads() []Feature {
 		Name: "patch", Text: "`workload.copy_patch`",
 		workload: "copy_patch: {spec: {containers: [{name: app, env: [{name: PATCHED, value: there}]}]}},",
 		traffic:  "hits: [{name: patched, path: /patched}]",
-		cells:    map[Place]Cell{Local: refused("copy_patch"), Docker: refused("copy_patch"), Live: refused("copy_patch")},
-	}, {
-		Name: "application", Text: "a whole application: `--entry`", Flags: []string{"-l", "app", "--entry", "deploy/web"},
 		cells: map[Place]Cell{
-			Local: refused("is in a cluster"), Docker: testedBy("TestCheckOfAllServices"), Copy: testedBy("TestKindApplication"),
-			Live: refused("--live"), Operator: notOffered,
+			Local: refused("copy_patch"), Docker: refused("copy_patch"), Live: refused("copy_patch"),
+		},
+	}, {
+		Name: "application", Text: "a whole application: `--entry`",
+		Flags: []string{"-l", "app", "--entry", "deploy/web"},
+		cells: map[Place]Cell{
+			Local: refused("is in a cluster"), Docker: testedBy("TestCheckOfAllServices"),
+			Copy: testedBy("TestKindApplication"), Live: refused("--live"), Operator: notOffered,
 		},
 	}}
 }
@@ -133,7 +137,8 @@ func commands() []Feature {
 		tuning: onlyMemory, again: pasteNext, resumes: true,
 		cells: map[Place]Cell{Operator: notOffered},
 	}, {
-		Name: "baseline", Text: "a check against a baseline", again: compareWithLatest, prints: "CPU per request", slow: true,
+		Name: "baseline", Text: "a check against a baseline",
+		again: compareWithLatest, prints: "CPU per request", slow: true,
 		cells: map[Place]Cell{Operator: testedBy("TestOperatorByTheDocs")},
 	}, {
 		Name: "folder", Text: "a folder of scenario files", Folder: true, slow: true,
@@ -149,7 +154,7 @@ func commands() []Feature {
 	}, {
 		Name: "agents", Text: "`--agents`, `--load-namespace` and `--pod-template`", LoadNamespace: true,
 		Flags: []string{"--agents", "2", "--pod-template", "pod.yaml"}, prints: "from 2 Pods",
-		files: func() map[string]string { return map[string]string{"pod.yaml": "metadata: {labels: {team: shop}}"} },
+		files: func() map[string]string { return map[string]string{"pod.yaml": podTemplate} },
 		cells: byFlagInACluster(),
 	}}
 }

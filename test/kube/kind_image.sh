@@ -1,7 +1,8 @@
 #!/bin/bash
-# kind_image.sh NAME: builds a node image for kind without a registry, in the engine of DOCKER_HOST. It needs root on Debian
-# or Ubuntu for amd64, and micromamba. The image has the entry point and units of kind's own, Debian 12, and the programs of our test
-# cluster. Its network is a fixed file in place of kindnet, so it serves one node. Run it at the top of the repository.
+# kind_image.sh NAME: builds a node image for kind without a registry, in the engine of DOCKER_HOST. Run it at the top
+# of the repository. It needs root on Debian or Ubuntu for amd64, and micromamba.
+# The image has the entry point and units of kind's own, Debian 12, and the programs of our test cluster.
+# Its network is a fixed file in place of kindnet, so it serves one node.
 set -euo pipefail
 export PATH=$PATH:/usr/sbin CGO_ENABLED=0
 test/need.sh mmdebstrap mmdebstrap debian-archive-keyring
@@ -39,7 +40,8 @@ pack() {
     tar -C / --dereference -cf "$files" lib64/ld-linux-x86-64.so.2
   fi
   tar -C "$(dirname "$2")" -rf "$files" --transform 's|^|usr/local/bin/|' "$name"
-  docker import --change "ENTRYPOINT [\"/usr/local/bin/$name\"]" --change 'ENV PATH=/usr/local/bin:/usr/sbin:/usr/bin' "$files" "$1"
+  docker import --change "ENTRYPOINT [\"/usr/local/bin/$name\"]" \
+    --change 'ENV PATH=/usr/local/bin:/usr/sbin:/usr/bin' "$files" "$1"
   docker save --output "$root/kind/images/$name.tar" "$1"
   rm "$files"
 }
@@ -59,13 +61,15 @@ cp "$kubernetes"/{kubeadm,kubelet,kubectl} "$root/usr/bin"
 cp "$containerd"/* "$runc/runc" "$root/usr/local/bin"
 cp -r "$root/usr/lib/cni" "$root/opt/cni/bin"
 printf %s "$version" >"$root/kind/version"
-echo '{apiVersion: v1, kind: ConfigMap, metadata: {name: no-kindnet, namespace: kube-system}}' >"$root/kind/manifests/default-cni.yaml"
+echo '{apiVersion: v1, kind: ConfigMap, metadata: {name: no-kindnet, namespace: kube-system}}' \
+  >"$root/kind/manifests/default-cni.yaml"
 echo '{"cniVersion": "1.0.0", "name": "kind", "plugins": [{"type": "ptp", "ipMasq": true,
-  "ipam": {"type": "host-local", "subnet": "10.244.0.0/24", "routes": [{"dst": "0.0.0.0/0"}]}}]}' >"$root/etc/cni/net.d/kind.conflist"
+  "ipam": {"type": "host-local", "subnet": "10.244.0.0/24", "routes": [{"dst": "0.0.0.0/0"}]}}]}' \
+  >"$root/etc/cni/net.d/kind.conflist"
 "$containerd/ctr" oci spec | chroot "$root" jq 'del(.process.rlimits)' >"$root/etc/containerd/cri-base.json"
-# The second and third change let it run without CAP_SYS_RESOURCE.
-sed -i -e "s|sandbox_image = .*|sandbox_image = \"$sandbox\"|" -e 's/restrict_oom_score_adj = false/restrict_oom_score_adj = true/' \
-  "$root/etc/containerd/config.toml"
+sed -i "s|sandbox_image = .*|sandbox_image = \"$sandbox\"|" "$root/etc/containerd/config.toml"
+# Root may lack CAP_SYS_RESOURCE.
+sed -i 's/restrict_oom_score_adj = false/restrict_oom_score_adj = true/' "$root/etc/containerd/config.toml"
 sed -i '/^Limit/d; /^OOMScoreAdjust/d' "$root/etc/systemd/system/containerd.service"
 cat >"$root/etc/systemd/system/kubelet.service.d/20-images.conf" <<'UNIT'
 [Unit]

@@ -76,7 +76,7 @@ var mayImport = map[string][]string{
 	"display/livepage":      {"fault", "display/units", "scenarios", "trial", "session/event", "session/runner", "reports"},
 	"display/screen":        {"scenarios", "display/units", "trial", "trial/metric", "tuner", "session/runner", "display/watch", "reports"},
 	"production/live":       {"scenarios", "display/units", "trial", "sizing/policy"},
-	"production/prometheus": {"fault", "input", "observer/kube"},
+	"production/prometheus": {"display/shell", "fault", "input", "observer/kube"},
 	"production":            {"sizing/runtimes", "fault", "input/recorded", "display/document", "display/printable", "production/prometheus", "production/live", "scenarios", "display/units", "trial", "trial/metric", "sizing/policy"},
 	"store/reportdir":       {"fault", "input", "store/oldkeys", "display/units", "scenarios", "trial", "sizing/baseline", "autoscaling", "autoscaling/replay", "sizing/capacity", "sizing/envelope", "store/runlog", "reports"},
 	"session": {"sizing/policy", "display/redact", "fault", "input", "scenarios", "display/units", "trial", "trial/metric", "tuner", "sizing/baseline", "sizing/capacity", "sizing/envelope", "autoscaling", "sizing/runtimes", "workload/sim",

@@ -88,7 +88,9 @@ func (j *agentJob) create(ctx context.Context, pod corev1.PodSpec, deadline time
 
 func (j *agentJob) manifest(template corev1.PodTemplateSpec, deadline time.Duration) *batchv1.Job {
 	return &batchv1.Job{
-		ObjectMeta: metav1.ObjectMeta{Name: j.name, Labels: j.jobLabels(), OwnerReferences: j.client.Owners[j.namespace]},
+		ObjectMeta: metav1.ObjectMeta{
+			Name: j.name, Labels: j.jobLabels(), OwnerReferences: j.client.Owners[j.namespace],
+		},
 		Spec: batchv1.JobSpec{
 			BackoffLimit:            new(j.retries),
 			ActiveDeadlineSeconds:   new(int64((j.within + deadline).Seconds())),
@@ -99,9 +101,13 @@ func (j *agentJob) manifest(template corev1.PodTemplateSpec, deadline time.Durat
 }
 
 // jobLabels include those of the user's template, because policies ask a Job for labels too.
+// None may let a tool take the Job for its own, and prune it.
 func (j *agentJob) jobLabels() map[string]string {
-	all := map[string]string{}
-	maps.Copy(all, j.adapt.labels())
+	all := j.adapt.labels()
+	maps.DeleteFunc(all, func(key, _ string) bool { return kubernetes.IsDeployersLabel(key) })
+	if _, has := all[kubernetes.InstanceLabel]; has {
+		all[kubernetes.InstanceLabel] = j.name
+	}
 	maps.Copy(all, j.labels)
 	return all
 }

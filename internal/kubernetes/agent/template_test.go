@@ -2,6 +2,7 @@ package agent
 
 import (
 	"cmp"
+	"maps"
 	"os"
 	"strings"
 	"testing"
@@ -95,5 +96,17 @@ func TestTemplateAdaptsTheContainerThatSeesPeers(t *testing.T) {
 		if s := c.SecurityContext; *cmp.Or(s.RunAsUser, new(int64)) != want || !*s.RunAsNonRoot || c.Resources.Limits != nil {
 			t.Errorf("%s: %+v", text, c)
 		}
+	}
+}
+
+func TestAJobGetsTheLabelsThatNoDeployerClaims(t *testing.T) {
+	template := PodTemplate(`{"metadata": {"labels": {"team": "shop", "gone": null, "helm.sh/chart": "shop-1",
+		"app.kubernetes.io/instance": "shop", "app.kubernetes.io/managed-by": "Helm"}}}`)
+	job := newAgentJob(nil, "shop", "load", nil, template, nil)
+	want := map[string]string{
+		"team": "shop", "app.kubernetes.io/instance": job.name, labelManaged: "plimsoll", labelComponent: "load",
+	}
+	if got := job.jobLabels(); !maps.Equal(got, want) {
+		t.Errorf("%v, want %v", got, want)
 	}
 }

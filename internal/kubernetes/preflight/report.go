@@ -101,7 +101,8 @@ func (r Report) Missing() []Missing {
 	}
 	for _, x := range r.Refused {
 		m := Missing{What: fmt.Sprintf("a Pod that the cluster accepts (%s)", x.Mode), Mode: x.Mode,
-			Fix: strings.TrimSpace(x.Why) + "\n--pod-template FILE gives the Pods what is asked for", Blocks: needs(x.Mode)}
+			Fix:    strings.TrimSpace(x.Why) + "\n--pod-template FILE gives the Pods what is asked for",
+			Blocks: needs(x.Mode)}
 		if m.Blocks {
 			blocks = append(blocks, m)
 		} else {
@@ -127,16 +128,17 @@ func (r Report) Missing() []Missing {
 	return append(blocks, rest...)
 }
 
-// tunable says why the workload or a copy of it can't be tuned. That blocks a run only if neither can.
+// tunable says why the workload or a copy of it can't be tuned. That blocks a run only if neither is left.
 func (r Report) tunable() (blocks, rest []Missing) {
 	var all []Missing
 	for _, why := range r.Untunable {
 		all = append(all, Missing{What: "trials of the workload itself (--live)", Mode: Tune, Fix: why, Blocks: r.Uncopied != ""})
 	}
+	onlyCopies := len(r.Untunable) > 0 || slices.Contains(r.Needed, Copy)
 	if r.Uncopied != "" {
-		all = append(all, Missing{What: "trials of a copy", Mode: Tune, Fix: r.Uncopied, Blocks: len(r.Untunable) > 0})
+		all = append(all, Missing{What: "trials of a copy", Mode: Tune, Fix: r.Uncopied, Blocks: onlyCopies})
 	}
-	if len(r.Untunable) > 0 && r.Uncopied != "" {
+	if onlyCopies && r.Uncopied != "" {
 		return all, nil
 	}
 	return nil, all

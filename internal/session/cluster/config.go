@@ -118,6 +118,10 @@ func (c Config) UserFlags() string {
 func (c Config) Flags(namespace string) string {
 	text := c.ContextFlags(namespace) + shell.Flag("--pod-template", c.PodTemplate) + shell.Flag("--image", c.Image)
 	text += shell.Flag("--load-namespace", c.Load.Namespace) + c.UserFlags()
+	if c.Load.From == load.Here || c.Load.From == load.Job {
+		text += shell.Flag("--load-from", c.Load.From)
+	}
+	text += shell.Flag("--abort-when", c.AbortWhen)
 	for _, key := range slices.Sorted(maps.Keys(c.NodeSelector)) {
 		text += shell.Flag("--node-selector", key+"="+c.NodeSelector[key])
 	}

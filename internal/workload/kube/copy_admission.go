@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -38,18 +37,15 @@ func (k *Copy) Refused(ctx context.Context) error {
 	return err
 }
 
-// deployerDomains are in the labels by which a tool claims an object, and may prune it.
-var deployerDomains = []string{"argocd.argoproj.io/", "fluxcd.io/", "helm.sh/", "kapp.k14s.io/", "applyset.kubernetes.io/"}
-
 // inheritedLabels are those of the original, without any that say who deploys it or which service it is.
 func inheritedLabels(original map[string]string, name string) map[string]string {
 	all := map[string]string{copyLabel: name}
 	for key, value := range original {
 		switch {
-		case slices.ContainsFunc(deployerDomains, func(domain string) bool { return strings.Contains(key, domain) }):
+		case kubernetes.IsDeployersLabel(key):
 		case key == "app.kubernetes.io/managed-by":
 			all[key] = kubernetes.FieldManager
-		case key == "app.kubernetes.io/instance", slices.Contains(nameLabels, key): // Argo CD may track by the first
+		case key == kubernetes.InstanceLabel, slices.Contains(nameLabels, key):
 			all[key] = name
 		default:
 			all[key] = value

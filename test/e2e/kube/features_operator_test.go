@@ -60,7 +60,8 @@ func (s site) tryInOperator(t *testing.T, f features.Feature) features.Outcome {
 	if printed, err := create.CombinedOutput(); err != nil { // the API server refuses it
 		return features.Outcome{Code: codeOfPhase["Refused"], Printed: string(printed), Created: s.created(t)}
 	}
-	run := strings.TrimSpace(s.Kubectl(t, "-n", s.ns, "create", "-f", "../../../examples/operator/run.yaml", "-o", "name"))
+	const oneRun = "../../../examples/operator/run.yaml"
+	run := strings.TrimSpace(s.Kubectl(t, "-n", s.ns, "create", "-f", oneRun, "-o", "name"))
 	s.Kubectl(t, "-n", s.ns, "wait", run, "--for=condition=Finished", "--timeout=20m")
 	status := s.Kubectl(t, "-n", s.ns, "get", run, "-o", "jsonpath={.status.phase} {.status.message}")
 	phase, _, _ := strings.Cut(status, " ")

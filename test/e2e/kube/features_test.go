@@ -77,7 +77,8 @@ func newPickySite(t *testing.T, f features.Feature) (_ site, files map[string]st
 		given.Workload = "port: 8080, "
 	}
 	if f.Kind == "Rollout" { // edit covers Rollouts only after Argo's installation has added them
-		s.user = grant(t, c.Clients, s.ns, preflight.Read, preflight.Tune, preflight.Copy, preflight.Load, preflight.Reader)
+		s.user = grant(t, c.Clients, s.ns,
+			preflight.Read, preflight.Tune, preflight.Copy, preflight.Load, preflight.Reader)
 		c.PlayRollouts(t, s.ns)
 	}
 	var manifests string
@@ -111,13 +112,20 @@ func (s site) created(t *testing.T) (names string) {
 
 func (s site) tryFeature(t *testing.T, f features.Feature, flags ...string) features.Outcome {
 	t.Helper()
-	flags = append(flags, "--yes", "-n", s.ns, "--image", kube.PlimsollImage, "--kubeconfig", s.Kubeconfig, "--as", s.user)
+	flags = append(flags, "--yes", "-n", s.ns, "--image", kube.PlimsollImage,
+		"--kubeconfig", s.Kubeconfig, "--as", s.user)
 	if f.IsOneCheck() { // a check that names its object has only one trial
 		flags = append(flags, s.object)
 	}
 	if f.LoadNamespace {
 		other := site{Cluster: s.Cluster, ns: s.Namespace(t, nil)}.asEditor(t)
 		flags = append(flags, "--load-namespace", other.ns)
+		defer func() {
+			events := s.Kubectl(t, "-n", other.ns, "get", "events")
+			if !strings.Contains(events, features.TemplateContainer) {
+				t.Errorf("no Pod with the template has run in the other namespace:\n%s", events)
+			}
+		}()
 	}
 	program := built.Program(t, "cmd/plimsoll")
 	o := f.Run(t, func(args ...string) *exec.Cmd {

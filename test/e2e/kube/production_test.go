@@ -23,6 +23,9 @@ func TestVerifySaysHowToUndo(t *testing.T) {
 	if code, printed := s.run(t, verify...); code != 3 || !strings.Contains(printed, "no change to verify") {
 		t.Fatalf("before a change: code %d\n%s", code, printed)
 	}
+	if code, printed := s.run(t, verify[:4]...); code != 2 || !strings.Contains(printed, "none is among the Services") {
+		t.Errorf("without --prometheus-url: code %d\n%s", code, printed)
+	}
 	s.Kubectl(t, "-n", s.ns, "set", "resources", "deploy/web", "--limits=memory=32Mi")
 	kube.Await(t, "a kill for memory", func(context.Context) bool {
 		return strings.Contains(s.Kubectl(t, "-n", s.ns, "get", "pods", "-o", "jsonpath={.items[*].status.containerStatuses[*].lastState.terminated.reason}"), "OOMKilled")

@@ -1,0 +1,32 @@
+package main
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/display/redact"
+	"github.com/plimsoll/plimsoll/internal/display/shell"
+)
+
+// unrepeatable arguments may hold a secret, end the flags, or read standard input.
+var unrepeatable = regexp.MustCompile(`^--(token|prometheus-header)(=|$)|://.*[@?]|^--?$|^(-f=?|--file=)-$`)
+
+// resumeLine is the command line with --resume, ready to be pasted. It is empty if it may not be printed.
+func resumeLine(args []string) string {
+	line := "plimsoll"
+	for i := 0; i < len(args); i++ {
+		arg := args[i]
+		switch name, _, hasValue := strings.Cut(arg, "="); {
+		case unrepeatable.MatchString(arg), redact.New(nil).Text(arg) != arg:
+			return ""
+		case name == "--resume":
+		case name == "--from", name == "--start": // they say how a search begins
+			if !hasValue {
+				i++
+			}
+		default:
+			line += " " + shell.Word(arg)
+		}
+	}
+	return line + " --resume"
+}

@@ -1,0 +1,24 @@
+package main
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestResumeLine(t *testing.T) {
+	for typed, want := range map[string]string{
+		"tune,deploy/web,--resume,--slo,p99 < 1s":        "plimsoll tune deploy/web --slo 'p99 < 1s' --resume",
+		"tune,--from,report.json,--start=current,--yes":  "plimsoll tune --yes --resume",
+		"tune,--prometheus-url,http://127.0.0.1:9":       "plimsoll tune --prometheus-url http://127.0.0.1:9 --resume",
+		"tune,--prometheus-url=http://me:pw@127.0.0.1:9": "",
+		"tune,--prometheus-header,X-Key: secret":         "",
+		"tune,--path,/orders?api_key=0123456789":         "",
+		"tune,--token=secret":                            "",
+		"tune,-f,-":                                      "",
+		"tune,--file=-":                                  "",
+	} {
+		if got := resumeLine(strings.Split(typed, ",")); got != want {
+			t.Errorf("%s: %q, want %q", typed, got, want)
+		}
+	}
+}
