@@ -120,13 +120,22 @@ func TestFirstAnswerIsQuick(t *testing.T) {
 func TestTuneCommand(t *testing.T) {
 	c := Config{Object: "deploy/web", Path: "/a?b='c'", SLOs: []string{"p99 < 1s"}, Cluster: cluster.Config{Kubectl: kubernetes.Flags()}}
 	*c.Cluster.Kubectl.Context = "prod"
-	if got, want := c.tuneCommand(subject{}, "shop"), `plimsoll tune deploy/web -n shop --context 'prod' --path '/a?b='\''c'\''' --slo 'p99 < 1s'`; got != want {
+	inCluster := subject{file: scenarios.File{Workload: scenarios.Workload{Kind: scenarios.Kubernetes}}}
+	want := `plimsoll tune deploy/web -n shop --context 'prod' --path '/a?b='\''c'\''' --slo 'p99 < 1s'`
+	if got := c.tuneCommand(inCluster, "shop"); got != want {
 		t.Errorf("%s, want %s", got, want)
 	}
 	*c.Cluster.Kubectl.Context, *c.Cluster.Kubectl.KubeConfig, c.File = "test", "~/k", "web.yaml"
 	c.Cluster.Image, c.Cluster.KubeletInsecureTLS = "registry.shop/plimsoll:1", true
-	const want = "plimsoll tune deploy/web -n shop --context 'test' --kubeconfig '~/k' --image 'registry.shop/plimsoll:1' --kubelet-insecure-tls --file 'web.yaml'"
-	if got := c.tuneCommand(subject{unsaved: true}, "shop"); got != want { // its new file has path and SLO
+	c.Cluster.Load.From, c.Cluster.Allow, c.Prometheus.URL = "here", []string{"volumes"}, "http://127.0.0.1:9"
+	const anywhere = " --allow 'volumes' --prometheus-url 'http://127.0.0.1:9' --file 'web.yaml'"
+	want = "plimsoll tune deploy/web -n shop --context 'test' --kubeconfig '~/k' --image 'registry.shop/plimsoll:1'" +
+		" --load-from 'here' --kubelet-insecure-tls" + anywhere
+	inCluster.unsaved = true // its new file has path and SLO
+	if got := c.tuneCommand(inCluster, "shop"); got != want {
 		t.Errorf("%s, want %s", got, want)
+	}
+	if got := c.tuneCommand(subject{unsaved: true}, ""); got != "plimsoll tune"+anywhere {
+		t.Errorf("outside of a cluster: %s", got)
 	}
 }
