@@ -398,6 +398,8 @@ func TestTutorialInACluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	text, _, _ = bytes.Cut(text, []byte("    plimsoll tune "))
+	// This cluster has the metrics-server that kind lacks.
+	text = regexp.MustCompile(`warning: this result lacks usage .*\n( .*\n)*`).ReplaceAll(text, nil)
 	r := newReader(t, c)
 	r.dir = t.TempDir()
 	began, all := time.Now(), ""

@@ -29,27 +29,21 @@ func TestLongTuneUnderALoadTool(t *testing.T) {
 		t.Fatal(err)
 	}
 	scripts, k6 := filepath.Join(top, "examples/loadtests"), filepath.Join(top, ".cache/k6/bin/k6")
-	for _, tool := range []struct {
-		name, command string
-		// files begin with the program.
-		files []string
-	}{
-		{"k6", fmt.Sprintf(`[%q, run, --quiet, --no-usage-report, --out, "csv=${HITS}", "%s/k6.js"]`, k6, scripts),
-			[]string{k6}},
-		{"locust", fmt.Sprintf(`[locust, --headless, -f, "%s/locustfile.py,${LOCUST}", --host, "${URL}",
-			-u, "${RATE}", -r, "${RATE}", -t, "${DURATION}"]`, scripts),
-			[]string{"/usr/bin/locust", "/usr/bin/python3", "/usr/lib/python3.*", "/usr/lib/python3/dist-packages"}},
+	for _, tool := range []struct{ name, program, arguments string }{
+		{"k6", k6, `run, --quiet, --no-usage-report, --out, "csv=${HITS}", "SCRIPTS/k6.js"`},
+		{"locust", "/usr/bin/locust", `--headless, -f, "SCRIPTS/locustfile.py,${LOCUST}", --host, "${URL}", ` +
+			`-u, "${RATE}", -r, "${RATE}", -t, "${DURATION}"`},
 	} {
 		t.Run(tool.name, func(t *testing.T) {
-			if _, err := os.Stat(tool.files[0]); err != nil {
+			if _, err := os.Stat(tool.program); err != nil {
 				t.Skipf("%v: make loadtest-tools", err)
 			}
 			s := newUnreadySite(t, "deploy/web", demoOf("Deployment")+withService).asEditor(t)
 			s.Demo(t)
 			s.loadPlimsoll(t)
-			image := s.loadToolImage(t, top, tool.name, append(tool.files, scripts))
+			image := s.loadToolImage(t, top, tool.name)
 			s.awaitReady(t)
-			command := strings.Join(strings.Fields(tool.command), " ")
+			command := fmt.Sprintf("[%q, %s]", tool.program, strings.ReplaceAll(tool.arguments, "SCRIPTS", scripts))
 			s.writeAll(t, map[string]string{"own.yaml": fmt.Sprintf(underTool, s.ns, command, image)})
 			code, printed := s.run(t, "tune", s.object, "-f", "own.yaml", "--yes",
 				"--image", kube.PlimsollImage, "--load-from", "job", "--metrics", "sidecar")
@@ -61,12 +55,11 @@ func TestLongTuneUnderALoadTool(t *testing.T) {
 	}
 }
 
-// loadToolImage makes an image that has these files of this machine at the same paths.
-func (s site) loadToolImage(t *testing.T, top, name string, files []string) (image string) {
+// loadToolImage makes an image that has the files of testdata/NAME/image.txt, at their paths on this machine.
+func (s site) loadToolImage(t *testing.T, top, name string) (image string) {
 	t.Helper()
-	s.writeAll(t, map[string]string{"image/image.txt": strings.Join(files, "\n")})
 	tar := filepath.Join(t.TempDir(), "files.tar")
-	pack := exec.CommandContext(t.Context(), "test/oracle/pods/image.sh", name, tar, filepath.Join(s.dir, "image"))
+	pack := exec.CommandContext(t.Context(), "test/oracle/pods/image.sh", name, tar, "test/e2e/kube/testdata/"+name)
 	pack.Dir = top
 	if out, err := pack.CombinedOutput(); err != nil {
 		t.Fatalf("the image of %s: %v\n%s", name, err, out)
