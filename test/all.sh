@@ -20,7 +20,7 @@ minutes=80
 case $PLIMSOLL_TIER in
 test) if [ -n "$ci" ]; then RACE='/(loadgen(/.*)?|observer|internal/session/runner|internal/workload/local)$'; fi ;;
 race) RACE=. PACKAGES=$(grep -v /test/ <<<"$PACKAGES") ;; # those below test/ only start programs
-e2e) minutes=160 ;;
+e2e) minutes=270 ;;
 esac
 export DEADLINE=$(($(date +%s) + 60 * ${MINUTES:-$minutes}))
 

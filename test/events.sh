@@ -17,7 +17,7 @@ run() {
   mapfile -t names <<<"$1"
   shift
   flags=(-json -vet=off "$@") # vet is part of lint
-  if [ "$PLIMSOLL_TIER" = e2e ]; then limit=100; else flags+=(-short); fi
+  if [ "$PLIMSOLL_TIER" = e2e ]; then limit=180; else flags+=(-short); fi
   # At its timeout go test names the tests that still run. No package gets more than the whole run has left.
   left=$(((DEADLINE - $(date +%s)) / 60))
   if ((left < 1)); then

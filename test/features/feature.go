@@ -72,6 +72,15 @@ type Site struct {
 	Tool string
 	// Broker is the URL of a Redis.
 	Broker string
+	// Kubelets is true if they are the source of the metrics, so that a trial needs a minute.
+	Kubelets bool
+}
+
+func (s Site) soak() string {
+	if s.Kubelets {
+		return "kind: soak, rate: 15/s, for: 62s"
+	}
+	return "kind: soak, rate: 15/s, for: 10s"
 }
 
 // SecretName and SecretValue are of the variable that plimsoll needs in its environment.
@@ -90,8 +99,7 @@ func (f Feature) Files(s Site) map[string]string {
 		text += "job: {max_duration: 1m}\n"
 	} else {
 		text += fmt.Sprintf("traffic: {%s}\n", cmp.Or(f.traffic, "hits: [{name: work, path: /work}]"))
-		text += fmt.Sprintf("scenarios: [{name: short, warmup: 2s, %s}]\n",
-			cmp.Or(f.scenario, "kind: soak, rate: 15/s, for: 10s"))
+		text += fmt.Sprintf("scenarios: [{name: short, warmup: 2s, %s}]\n", cmp.Or(f.scenario, s.soak()))
 		text += fmt.Sprintf("slos: [%s]\ntuning: {%s}\n", cmp.Or(f.slo, "p50 < 3s"), f.tuning)
 	}
 	all := map[string]string{FileName: strings.NewReplacer("$TOOL", s.Tool, "$BROKER", s.Broker).Replace(text)}

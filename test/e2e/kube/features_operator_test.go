@@ -77,7 +77,7 @@ func (s site) tryInOperator(t *testing.T, f features.Feature) features.Outcome {
 func TestFeaturesOfTheOperator(t *testing.T) {
 	installPermissiveOperator(t)
 	features.Try(t, features.Operator, func(t *testing.T, f features.Feature) features.Outcome {
-		s, files := newPickySite(t, f)
+		s, files := newPickySite(t, f, features.Operator)
 		s.prepareForOperator(t, files)
 		return s.tryInOperator(t, f)
 	})

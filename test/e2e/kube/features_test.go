@@ -59,14 +59,14 @@ func pickyManifests(f features.Feature, broker string) (object, manifests string
 }
 
 // newPickySite deploys picky for a feature, and writes its files. Its user has the role edit.
-func newPickySite(t *testing.T, f features.Feature) (_ site, files map[string]string) {
+func newPickySite(t *testing.T, f features.Feature, place features.Place) (_ site, files map[string]string) {
 	t.Helper()
 	c := shared.Start(t)
 	c.Picky(t)
 	c.Hitter(t)
 	s := site{Cluster: c, ns: c.Namespace(t, nil), dir: t.TempDir()}.asEditor(t)
 	s.loadPlimsoll(t)
-	given := features.Site{Tool: "command: [/hitter], image: " + kube.HitterImage}
+	given := features.Site{Tool: "command: [/hitter], image: " + kube.HitterImage, Kubelets: place == features.Live}
 	switch {
 	case f.IsWorker() && c.Machine == "":
 		t.Skip("Pods reach a Redis on this machine only in a cluster of ours")
@@ -76,9 +76,12 @@ func newPickySite(t *testing.T, f features.Feature) (_ site, files map[string]st
 	case !f.IsJob():
 		given.Workload = "port: 8080, "
 	}
-	if f.Kind == "Rollout" { // edit covers Rollouts only after Argo's installation has added them
+	// The role edit knows no Rollouts, and may not remove the revisions that --live adds to the other kinds.
+	if f.Kind == "Rollout" && place == features.Copy || f.Kind != "" && place == features.Live {
 		s.user = grant(t, c.Clients, s.ns,
 			preflight.Read, preflight.Tune, preflight.Copy, preflight.Load, preflight.Reader)
+	}
+	if f.Kind == "Rollout" {
 		c.PlayRollouts(t, s.ns)
 	}
 	var manifests string
@@ -139,15 +142,15 @@ func (s site) tryFeature(t *testing.T, f features.Feature, flags ...string) feat
 
 func TestFeaturesOnACopy(t *testing.T) {
 	features.Try(t, features.Copy, func(t *testing.T, f features.Feature) features.Outcome {
-		s, _ := newPickySite(t, f)
+		s, _ := newPickySite(t, f, features.Copy)
 		return s.tryFeature(t, f)
 	})
 }
 
-// Most scenarios are too short for the reader, so they also show that a trial is repeated for longer.
+// The spike and the upload are too short for the reader, so they also show that a trial is repeated for longer.
 func TestFeaturesLive(t *testing.T) {
 	features.Try(t, features.Live, func(t *testing.T, f features.Feature) features.Outcome {
-		s, _ := newPickySite(t, f)
+		s, _ := newPickySite(t, f, features.Live)
 		makeRoles(t, s.Clients, s.ns)
 		grantReader(t, s.Clients, s.ns, true)
 		before := s.snapshot(t)

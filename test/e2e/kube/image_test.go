@@ -29,7 +29,7 @@ func TestOwnImage(t *testing.T) {
 	s.LoadArchive(t, archive)
 	_, printed = s.run(t, args...)
 	if r := s.report(t, printed); !strings.Contains(printed, "image "+strings.TrimSpace(string(name))) ||
-		len(r.Trials) != 1 || r.Trials[0].Observation.Load == nil || r.Trials[0].Observation.Load.From == nil {
+		!r.searchedOnce() || r.Trials[0].Observation.Load == nil || r.Trials[0].Observation.Load.From == nil {
 		t.Errorf("no load came from a Pod with the image %s\n%s", name, printed)
 	}
 }
@@ -44,7 +44,8 @@ func TestAutoFallsBackToPrometheus(t *testing.T) {
 	prometheus := s.swiftly(t)
 	_, printed := s.tune(t, append(prometheus, "--metrics", "auto", "--image", kube.PlimsollImage)...)
 	r := s.report(t, printed)
-	if !strings.Contains(printed, "metrics: Prometheus, because") || len(r.Trials) != 1 || r.Trials[0].Observation.Containers[0].Source != "Prometheus" {
+	if !strings.Contains(printed, "metrics: Prometheus, because") || !r.searchedOnce() ||
+		r.Trials[0].Observation.Containers[0].Source != "Prometheus" {
 		t.Error(printed)
 	}
 }

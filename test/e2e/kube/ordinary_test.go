@@ -128,7 +128,7 @@ func TestDeployedInTheMiddle(t *testing.T) {
 	if code := cmd.ProcessState.ExitCode(); code != 3 || strings.Count(printed, "The search starts over") != 1 {
 		t.Errorf("code %d, want 3, as one trial finds nothing, and a second search:\n%s", code, printed)
 	}
-	if r := s.report(t, printed); len(r.Trials) != 1 || r.Trials[0].Observation.Load == nil {
+	if r := s.report(t, printed); !r.searchedOnce() || r.Trials[0].Observation.Load == nil {
 		t.Errorf("the second search has no loaded trial: %s\n%s", brief(r), printed)
 	}
 	s.Kubectl(t, "-n", s.ns, "set", "env", s.object, "VERSION=3")
@@ -168,7 +168,7 @@ func TestLateVolumeAndNode(t *testing.T) {
 			x.come(s)
 			_ = cmd.Wait() // its result is looked at
 			r := s.report(t, out.String())
-			if len(r.Trials) != 1 || r.Trials[0].Verdict.Judgement == trial.Fail || r.Trials[0].Observation.Load == nil {
+			if !r.searchedOnce() || r.Trials[0].Verdict.Judgement == trial.Fail || r.Trials[0].Observation.Load == nil {
 				t.Errorf("want a trial with load that did not fail: %s\n%s", brief(r), out)
 			}
 		})
@@ -186,7 +186,8 @@ func TestSidecarWithDefaults(t *testing.T) {
 	s.write(t, file{Trials: 1, Start: "current", For: 5 * time.Second})
 	_, printed := s.tune(t, args...)
 	r := s.report(t, printed)
-	if len(r.Trials) != 1 || r.Trials[0].Observation.Has(trial.SettingsDiffer) || strings.Contains(r.Trials[0].Verdict.Why, "limits under test") {
+	if !r.searchedOnce() || r.Trials[0].Observation.Has(trial.SettingsDiffer) ||
+		strings.Contains(r.Trials[0].Verdict.Why, "limits under test") {
 		t.Fatalf("the sidecar's limits are taken for a change: %s\n%s", brief(r), printed)
 	}
 	if !strings.Contains(fmt.Sprintf("%+v", r.Trials[0].Observation.Containers), "proxy") {
@@ -269,7 +270,7 @@ func TestRaisedByWebhook(t *testing.T) {
 	before := s.snapshot(t)
 	code, printed := s.tune(t)
 	r := s.report(t, printed)
-	if code == 2 || !strings.Contains(printed, "nothing below this is tried: app CPU 200m") || len(r.Trials) != 1 {
+	if code == 2 || !strings.Contains(printed, "nothing below this is tried: app CPU 200m") || !r.searchedOnce() {
 		t.Fatalf("code %d, want a trial within what is allowed:\n%s", code, printed)
 	}
 	if c, _ := r.Trials[0].Step.Settings.Of("app"); c.CPULimit != 200 || c.CPURequest != 200 || r.Trials[0].Observation.Has(trial.SettingsDiffer) {

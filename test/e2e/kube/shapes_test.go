@@ -34,11 +34,11 @@ func (s site) onBoth(t *testing.T, f file, check func(t *testing.T, tried trial.
 	}
 }
 
-// loadedTrial is the only trial of a run, which had its settings and answered hits.
+// loadedTrial is the first trial of a run, which had its settings and answered hits.
 func (s site) loadedTrial(t *testing.T, code int, printed string) trial.Trial {
 	t.Helper()
 	r := s.report(t, printed)
-	if code != 3 || len(r.Trials) != 1 || !strings.Contains(printed, "  1  ") {
+	if code != 3 || !r.searchedOnce() || !strings.Contains(printed, "  1  ") {
 		t.Fatalf("code %d, want 3, as one trial finds no limits: %s\n%s", code, brief(r), printed)
 	}
 	if o := r.Trials[0].Observation; o.Load == nil || o.Load.Throughput == 0 || o.Has(trial.SettingsDiffer) || o.Has(trial.NotReached) {

@@ -202,7 +202,9 @@ func TestSidecarFallsBack(t *testing.T) {
 			told := slices.ContainsFunc(strings.Split(printed, "\n"), func(line string) bool {
 				return strings.Contains(line, "metrics: kubelet") && strings.Contains(line, "no sidecar: ")
 			})
-			if !told || len(r.Trials) != 1 || r.Trials[0].Observation.Load == nil || !strings.HasPrefix(r.Trials[0].Observation.Containers[0].Source, "kubelet") || len(pod.Spec.InitContainers) > 0 {
+			if !told || !r.searchedOnce() || r.Trials[0].Observation.Load == nil ||
+				!strings.HasPrefix(r.Trials[0].Observation.Containers[0].Source, "kubelet") ||
+				len(pod.Spec.InitContainers) > 0 {
 				t.Errorf("want a trial without a sidecar, read from the kubelet: %s", brief(r))
 			}
 		})
@@ -216,7 +218,8 @@ func TestSidecarDoesNotStart(t *testing.T) {
 	s.write(t, file{Trials: 1, Start: "current"})
 	_, printed, _ := s.auto(t, "tune", append(s.swiftly(t)[2:], "--image", "localhost/nothing:1")...)
 	r := s.report(t, printed)
-	if !strings.Contains(printed, "no sidecar: it does not start") || len(r.Trials) != 1 || r.Trials[0].Observation.Containers[0].Source != "Prometheus" {
+	if !strings.Contains(printed, "no sidecar: it does not start") || !r.searchedOnce() ||
+		r.Trials[0].Observation.Containers[0].Source != "Prometheus" {
 		t.Errorf("want a trial that Prometheus read: %s", brief(r))
 	}
 }

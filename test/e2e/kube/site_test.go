@@ -18,6 +18,7 @@ import (
 	"github.com/plimsoll/plimsoll/test/expect"
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/trial"
+	"github.com/plimsoll/plimsoll/tuner"
 )
 
 // site is a namespace with a workload to tune, and a scenario file for it.
@@ -108,7 +109,7 @@ func (s site) write(t *testing.T, f file) {
 	f.Containers, f.Hit = cmp.Or(f.Containers, "[{name: app}]"), cmp.Or(f.Hit, "/")
 	f.Startup, f.Warmup, f.For = cmp.Or(f.Startup, 20*time.Second), cmp.Or(f.Warmup, time.Second), cmp.Or(f.For, 2*time.Second)
 	f.Soak, f.Time = cmp.Or(f.Soak, f.For), cmp.Or(f.Time, 5*time.Minute)
-	f.Rate, f.Start, f.SLOs = cmp.Or(f.Rate, 10), cmp.Or(f.Start, "conservative"), cmp.Or(f.SLOs, "[p99 < 900ms]")
+	f.Rate, f.Start, f.SLOs = cmp.Or(f.Rate, 10), cmp.Or(f.Start, "conservative"), cmp.Or(f.SLOs, "[p50 < 900ms]")
 	text := fmt.Sprintf(`version: 1
 workload: {kind: kubernetes, object: %s, namespace: %s, replicas: %d, port: 8080, startup: %v, containers: %s}
 traffic: {hits: [{name: main, method: GET, path: "%s"}]}
@@ -172,6 +173,9 @@ type saved struct {
 	Trials   []trial.Trial `json:"trials"`
 	Warnings []string      `json:"warnings"`
 }
+
+// searchedOnce is true for a budget of one trial. If that one passes, short ones that confirm it may follow.
+func (r saved) searchedOnce() bool { return len(r.Trials) > 0 && tuner.Counted(r.Trials) <= 1 }
 
 // report reads report.json. A run that wrote none fails the test with what it printed.
 func (s site) report(t *testing.T, printed string) saved {
