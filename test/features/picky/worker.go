@@ -14,7 +14,7 @@ func work(url, queue string) error {
 	}
 	client := redis.NewClient(options)
 	for err == nil {
-		err = client.BRPopLPush(context.Background(), queue, queue+"-replies", 0).Err()
+		err = client.BLMove(context.Background(), queue, queue+"-replies", "RIGHT", "LEFT", 0).Err()
 	}
 	return err
 }
