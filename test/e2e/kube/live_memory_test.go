@@ -2,6 +2,7 @@ package kube
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -32,8 +33,9 @@ func TestALivePodThatUsesMoreIsAFloor(t *testing.T) {
 		from, to   int64 // the limit, in Mi
 		floor      trial.FloorSource
 	}{
-		{"--ignore-production=false", "256Mi", 48 * time.Hour, 0, 96, 127, trial.FromProduction},
-		// The test is lighter, and no day is known.
+		// The image has no cat, so the peak of the last day is not known.
+		{"--ignore-production=false", "256Mi", 48 * time.Hour, 0, 128, 128, trial.FromToday},
+		// The test is lighter than production.
 		{"--ignore-production=false", "256Mi", 0, 0, 128, 128, trial.FromToday},
 		{"--ignore-production=false", "64Mi", 0, 3, 128, 128, trial.FromToday},
 		{"--ignore-production", "64Mi", 0, 0, 60, 64, trial.FromBounds},
@@ -49,6 +51,10 @@ func TestALivePodThatUsesMoreIsAFloor(t *testing.T) {
 		}
 		if e := r.Result.Evidence[0]; code != c.code || e.Recommended < c.from<<20 || e.Recommended > c.to<<20 || e.Floors[0].Source != c.floor {
 			t.Errorf("%s, at most %s: code %d, %+v", c.flag, c.most, code, e)
+		}
+		isLivePod := func(f trial.Floor) bool { return f.Source == trial.FromProduction && f.Amount >= 96<<20 }
+		if floors := r.Result.Evidence[0].Floors; c.most == "256Mi" && !slices.ContainsFunc(floors, isLivePod) {
+			t.Errorf("the live Pod is no floor: %+v", floors)
 		}
 	}
 }
