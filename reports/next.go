@@ -46,6 +46,8 @@ func afterSearch(r Run) []document.Step {
 	switch result, ended := r.ended(); {
 	case result.Breaks():
 		return advice(keepValues + "resolve the conflict above first")
+	case result.ByError && !result.Verified:
+		return append(advice("correct the cause above"), r.Saved.resume("", "")...)
 	case together(r) == trial.Fail:
 		return advice(keepValues + "correct the autoscalers first: the report has their findings")
 	case together(r) != trial.Pass, !ended, r.Envelope != nil && !r.Envelope.Ended && !result.Verified, result.Outcome == trial.Interrupted && !result.Verified:

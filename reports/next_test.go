@@ -35,3 +35,12 @@ func TestValuesThatStayAreNotRolledOut(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+func TestAnErrorIsNoInterruption(t *testing.T) {
+	r := fixtures()["interrupted"]
+	r.Result.Result.ByError, r.Result.Result.Why = true, "the cluster refuses the Pods"
+	text := string(render(t, textOnly, r))
+	if !strings.HasPrefix(text, "Stopped by an error") || !strings.Contains(text, "Next: correct the cause above") {
+		t.Error(text)
+	}
+}

@@ -37,6 +37,8 @@ func outcomeText(r Run) string {
 	result, ended := r.ended()
 	text := cmp.Or(oldkeys.Outcomes()[result.Outcome], named(outcomes, result.Outcome))
 	switch {
+	case result.ByError && !result.Verified:
+		return "Stopped by an error"
 	case result.Verified && result.Breaks():
 		return "Limits found, but they conflict with the cluster's settings: do not apply them yet"
 	case r.Check != nil && r.Check.Filling && r.Check.Judgement == trial.Inconclusive:

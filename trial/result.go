@@ -24,6 +24,8 @@ const (
 type Result struct {
 	Outcome Outcome `json:"outcome"`
 	Why     string  `json:"why"`
+	// ByError is true if an error has ended the search, and not the user or a signal. Outcome is then Interrupted.
+	ByError bool `json:"by_error,omitempty"`
 	// Settings recommended, requests included; nil if the workload never passed.
 	Settings Settings `json:"settings,omitempty"`
 	// Autoscalers must change together with Settings; empty: they work as they are.

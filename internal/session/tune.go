@@ -146,6 +146,7 @@ func (c *search) runTrials(ctx context.Context, r *run) (Result, error) {
 		last = tuner.Abandon(goal, trials, "interrupted")
 	default:
 		last = tuner.Abandon(goal, trials, err.Error())
+		last.Result.ByError = true
 	}
 	r.watched = r.watchedUsage()
 	r.finishMembers(ctx, last.Result)

@@ -268,6 +268,9 @@ func TestRefusals(t *testing.T) {
 			if took := time.Since(began); code != c.code || took > time.Minute || !strings.Contains(printed, c.says) {
 				t.Errorf("code %d after %v, want %d within seconds and %q:\n%s", code, took, c.code, c.says, printed)
 			}
+			if strings.Contains(printed, "Interrupted") {
+				t.Errorf("nobody has interrupted it:\n%s", printed)
+			}
 			s.unchanged(t, before, printed)
 		})
 	}
