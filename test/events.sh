@@ -12,7 +12,7 @@ if [ "$PLIMSOLL_TIER" = e2e ]; then alone="$alone|$waiting"; fi
 
 # run tests the packages in $1, with the flags that follow.
 run() {
-  local names flags left limit=15
+  local names flags left limit=25
   if [ -z "$1" ]; then return 0; fi
   mapfile -t names <<<"$1"
   shift
