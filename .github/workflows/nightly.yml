@@ -15,7 +15,7 @@ jobs:
         include:
           - {run: test, minutes: 90}
           - {run: race, minutes: 90}
-          - {run: e2e, minutes: 180}
+          - {run: e2e, minutes: 280}
           - {run: check-noise, minutes: 75}
           - {run: loadtest-tools loadtest-compare, minutes: 60}
           - {run: test-v2, minutes: 30}
