@@ -28,6 +28,9 @@ func TestLongTuneUnderALoadTool(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if strings.HasPrefix(top, "/tmp/") {
+		t.Skip("the images hold files of the checkout, and the load Pod's volume hides /tmp: clone it elsewhere")
+	}
 	scripts, k6 := filepath.Join(top, "examples/loadtests"), filepath.Join(top, ".cache/k6/bin/k6")
 	for _, tool := range []struct{ name, program, arguments string }{
 		{"k6", k6, `run, --quiet, --no-usage-report, --out, "csv=${HITS}", "SCRIPTS/k6.js"`},
