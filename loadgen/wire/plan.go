@@ -37,6 +37,7 @@ type plan struct {
 	Streams     int                `json:"streams"`
 	Once        bool               `json:"once"`
 	Volley      bool               `json:"volley,omitempty"`
+	PileUp      int                `json:"pile_up,omitempty"`
 	Part        int                `json:"part"`
 	Of          int                `json:"of"`
 	Run         loadgen.RunID      `json:"run"`
@@ -79,7 +80,7 @@ func EncodePlan(p loadgen.Plan, version string) ([]byte, error) {
 	out := plan{
 		Format: Version, Plimsoll: version, Traffic: p.Traffic, Scenario: p.Scenario, Addresses: p.Addresses,
 		TightestSLO: p.TightestSLO, Closed: p.Closed, Connections: p.Connections, Streams: p.Streams, Once: p.Once, Volley: p.Volley, Grace: p.Grace, Finish: p.Finish,
-		Uncounted: p.Uncounted, Env: revealed(p.Traffic.Env), Part: p.Part, Of: p.Of, Run: p.Run,
+		Uncounted: p.Uncounted, Env: revealed(p.Traffic.Env), Part: p.Part, Of: p.Of, Run: p.Run, PileUp: p.PileUp,
 	}
 	if q := p.Traffic.Queue; q != nil {
 		out.Queue, out.Password = p.Queue, q.Password.Reveal()
@@ -118,7 +119,7 @@ func DecodePlan(b []byte, version, dir string) (loadgen.Plan, error) {
 	p := loadgen.Plan{
 		Traffic: in.Traffic, Scenario: in.Scenario, Addresses: in.Addresses, TightestSLO: in.TightestSLO,
 		Closed: in.Closed, Connections: in.Connections, Streams: in.Streams, Once: in.Once, Volley: in.Volley, Grace: in.Grace, Finish: in.Finish,
-		Uncounted: in.Uncounted, Part: in.Part, Of: in.Of, Run: in.Run,
+		Uncounted: in.Uncounted, Part: in.Part, Of: in.Of, Run: in.Run, PileUp: in.PileUp,
 	}
 	p.Traffic.Env = hidden(in.Env)
 	if q := p.Traffic.Queue; q != nil {
