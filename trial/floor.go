@@ -65,4 +65,6 @@ const (
 	LiveHeapData   LiveKind = "heap_data"   // the most that a JVM's heap held after a garbage collection: the heap
 	LiveHeapSize   LiveKind = "heap_size"   // what that JVM had taken for its heap: the request
 	LiveBesideHeap LiveKind = "beside_heap" // the most that it held beside that heap: the limit
+
+	LiveUnreclaimable LiveKind = "unreclaimable" // the most that was no page cache: it raises a limit that it nears
 )
