@@ -35,6 +35,28 @@ const (
 	FullNode  CPURequest = "full-node" // the least CPU limit at which a new Pod passes, plus headroom
 )
 
+// MemoryLimit says what becomes of a memory limit that is above its request.
+type MemoryLimit string
+
+// The choices for a memory limit. Results of earlier versions have none: their search took the lowest limit.
+const (
+	KeepLimit   MemoryLimit = "keep"   // it stays, unless a lower one saves something
+	LowestLimit MemoryLimit = "lowest" // it falls to the least safe limit
+)
+
+// PileUp is about the requests that wait in a service while a dependency stalls. The zero value covers no stall.
+type PileUp struct {
+	// Requests is the most that a search sends at once, to measure their memory; 0: it sends none.
+	Requests int `json:"requests"`
+	// Stall is how long a memory limit has to bear such a wait, at the peak rate.
+	Stall time.Duration `json:"stall_ns"`
+	// MaxInFlight is the most requests that can wait in one Pod.
+	MaxInFlight int `json:"max_in_flight"`
+}
+
+// DefaultPileUp spares a shared database, which allows some 100 connections. Envoy admits 1,024 requests by default.
+func DefaultPileUp() PileUp { return PileUp{Requests: 16, Stall: 30 * time.Second, MaxInFlight: 1024} }
+
 type Tuning struct {
 	Start Start `json:"start"`
 	// CPU and Memory say which limits may change.
@@ -43,6 +65,9 @@ type Tuning struct {
 	QoS    QoS  `json:"qos"`
 	// CPURequest matters only where QoS leaves the CPU limit above the request, or sets none.
 	CPURequest CPURequest `json:"cpu_request,omitempty"`
+	// MemoryLimit and PileUp are absent in the results of earlier versions.
+	MemoryLimit MemoryLimit `json:"memory_limit,omitempty"`
+	PileUp      PileUp      `json:"pile_up,omitzero"`
 	// MaxTrials includes the confirming soak, MaxTime all trials; both > 0.
 	MaxTrials int           `json:"max_trials"`
 	MaxTime   time.Duration `json:"max_time_ns"`
@@ -66,7 +91,10 @@ type Headroom struct {
 func DefaultHeadroom() Headroom { return Headroom{CPU: 0.2, Memory: 0.2} }
 
 func defaultTuning() Tuning {
-	return Tuning{Start: Ample, QoS: Burstable, CPURequest: WarmUsage, MaxTrials: 24, MaxTime: 30 * time.Minute, Headroom: DefaultHeadroom(), Prices: DefaultPrices()}
+	return Tuning{
+		Start: Ample, QoS: Burstable, CPURequest: WarmUsage, MemoryLimit: KeepLimit, PileUp: DefaultPileUp(),
+		MaxTrials: 24, MaxTime: 30 * time.Minute, Headroom: DefaultHeadroom(), Prices: DefaultPrices(),
+	}
 }
 
 // tuningDraft holds the values that end up outside Tuning, or in another form.
@@ -88,6 +116,11 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 			doc: "How recommended requests relate to limits. See [QoS classes](values.md#qos-classes)."},
 		{key: "cpu_request", value: scalar(&t.CPURequest, choice(WarmUsage, FullNode)),
 			doc: "How to size the CPU request if the CPU limit is higher or unset. `warm` takes the usage after warm-up; `full-node` requests more, for [nodes without spare CPU](values.md#full-nodes)."},
+		{key: "memory_limit", value: scalar(&t.MemoryLimit, choice(KeepLimit, LowestLimit)),
+			doc: "`keep` leaves a memory limit above its request as it is, unless a lower one " +
+				"[saves something](values.md#the-memory-limit). `lowest` asks for the least safe limit."},
+		{key: "pile_up", value: object(nil, "tuning.pile_up", func() []field { return pileUpFields(&t.PileUp) }),
+			doc: "How `tune` makes room for the requests that [wait while a dependency stalls](memory.md#a-stall)."},
 		{key: "budget", value: object(nil, "tuning.budget", func() []field {
 			return []field{
 				{key: "trials", value: scalar(&t.MaxTrials, whole(1, 1000)), doc: "The maximum number of trials in a search. A few final checks, such as the burst, run on top of this number."},
@@ -107,6 +140,18 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 		{key: "prices", value: object(&t.Prices, "tuning.prices", func() []field { return pricesFields(&t.Prices) }),
 			doc: "The prices from which reports compute costs and savings. The defaults are estimates from the vendor StormForge, so set your own."},
 		safetyField(),
+	}
+}
+
+func pileUpFields(p *PileUp) []field {
+	return []field{
+		{key: "requests", value: scalar(&p.Requests, whole(0, 256)),
+			doc: "The most requests that are sent at once, to measure their memory. " +
+				"Each may take a connection to your database. With fewer than 4, none are sent."},
+		{key: "stall", value: scalar(&p.Stall, duration(0, time.Hour)),
+			doc: "How long a stall the least safe limit covers, at the peak rate. `0s` covers none, and sends nothing."},
+		{key: "max_in_flight", value: scalar(&p.MaxInFlight, whole(1, 1_000_000)),
+			doc: "The most requests that can wait in one Pod: the cap of your gateway, or of your server's workers."},
 	}
 }
 

@@ -49,6 +49,8 @@ type Observation struct {
 	Programs []Program `json:"programs,omitempty"`
 	// Kills that nobody asked for, in order of time.
 	Kills []Kill `json:"kills,omitempty"`
+	// PileUp followed the load, and no other figure counts it. It is absent unless the step asked for one.
+	PileUp *PileUp `json:"pile_up,omitempty"`
 	// Live is what production had shown by the end of the trial.
 	Live []LiveUse `json:"live,omitempty"`
 	// Queries has the results for the SLOs on queries.

@@ -224,6 +224,8 @@ type Evidence struct {
 	// LeastSafe is the least limit that a soak confirmed, if Recommended is larger or not set. For a CPU limit that was not searched, it is
 	// the least at which a trial passed.
 	LeastSafe int64 `json:"least_safe_limit,omitempty"`
+	// Safe is absent for CPU, and in the results of earlier versions.
+	Safe *SafeLimit `json:"safe_limit,omitempty"`
 	// Warm is the usage that a CPU request follows; nil if the request was tested as a limit.
 	Warm *WarmUse `json:"warm_usage,omitempty"`
 	// Trials of this limit, by number; Passed is the one at Need, 0 if none.

@@ -79,6 +79,8 @@ type Step struct {
 	FullHeaps []string `json:"full_heaps,omitempty"`
 	// CollectedHeaps names those in which a JVM is made to collect all its garbage now and then, so that its live data can be read.
 	CollectedHeaps []string `json:"collected_heaps,omitempty"`
+	// PileUp is the most requests that are sent at once after a load that passed, to measure their memory; 0: none.
+	PileUp int `json:"pile_up_requests,omitempty"`
 	// TightHeaps is set only in run logs of earlier versions, whose soak kept the heap of a JVM small instead.
 	TightHeaps []string `json:"tight_heaps,omitempty"`
 	// Whole marks the soak at values that may be printed.

@@ -27,6 +27,13 @@ func burstable(c trial.ContainerSettings) bool {
 	return cmp.Or(c.CPURequest, c.CPULimit) != c.CPULimit || cmp.Or(c.MemoryRequest, c.MemoryLimit) != c.MemoryLimit
 }
 
+// memoryIsEqual is true if the memory request of a container is to equal its limit, as it may today.
+func memoryIsEqual(g trial.Goal, container string) bool {
+	c, _ := g.Before.Of(container)
+	equalToday := c.MemoryLimit > 0 && cmp.Or(c.MemoryRequest, c.MemoryLimit) == c.MemoryLimit
+	return guaranteed(g) || equalToday && g.Tuning.MemoryLimit != ""
+}
+
 // hasRoom: the CPU limit of the container is to be above its request, or not set.
 func hasRoom(g trial.Goal, container string) bool {
 	if guaranteed(g) {

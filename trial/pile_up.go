@@ -1,0 +1,32 @@
+package trial
+
+import (
+	"time"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+// PileUp is what requests that were sent at once did to the memory of the first replica.
+type PileUp struct {
+	// Share of the traffic is slow enough to wait for a dependency, 0–1. The rest is like static files.
+	Share float64      `json:"waiting_ratio,omitempty"`
+	Lines []PileUpLine `json:"lines,omitempty"`
+	// Unmeasured says why there are no Lines.
+	Unmeasured string        `json:"unmeasured,omitempty"`
+	Took       time.Duration `json:"took_ns,omitempty"`
+}
+
+// PileUpLine is the memory of one container, without page cache.
+type PileUpLine struct {
+	Container string `json:"container"`
+	// Points ascend by their requests, and begin with one.
+	Points []PileUpPoint `json:"points"`
+	// Garbage is what each request left behind when they came one after the other.
+	Garbage scenarios.Bytes `json:"garbage_per_hit_bytes,omitempty"`
+}
+
+// PileUpPoint is the most that a container held with so many requests in flight.
+type PileUpPoint struct {
+	InFlight int             `json:"in_flight"`
+	Memory   scenarios.Bytes `json:"memory_bytes"`
+}
