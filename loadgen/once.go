@@ -76,6 +76,9 @@ func runOnce(ctx context.Context, plan Plan) (Result, error) {
 	if plan.Volley {
 		return runVolley(ctx, plan, r)
 	}
+	if plan.PileUp > 0 {
+		return runPileUp(ctx, plan, r, usualPileUpPace())
+	}
 	for _, again := range []bool{false, true} {
 		answers, err := rehearse(ctx, plan, again)
 		if err != nil {
@@ -222,8 +225,20 @@ func whyNoReply(err error, after time.Duration) string {
 	return err.Error()
 }
 
-// onceClient sends what is for home to the first replica.
-func onceClient(plan Plan, home *url.URL) (_ *http.Client, err error) {
+func onceClient(plan Plan, home *url.URL) (*http.Client, error) {
+	transport, err := onceTransport(plan, home)
+	if err != nil {
+		return nil, err
+	}
+	client := &http.Client{Transport: transport, Timeout: max(plan.Traffic.Timeout, onceWithin)}
+	if !plan.Traffic.FollowRedirects {
+		client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+	}
+	return client, nil
+}
+
+// onceTransport sends what is for home to the first replica.
+func onceTransport(plan Plan, home *url.URL) (_ *http.Transport, err error) {
 	protocols, name := new(http.Protocols), "http/1.1"
 	protocols.SetHTTP1(plan.Traffic.Protocol != scenarios.HTTP2)
 	if plan.Traffic.Protocol == scenarios.HTTP2 {
@@ -238,7 +253,7 @@ func onceClient(plan Plan, home *url.URL) (_ *http.Client, err error) {
 		}
 	}
 	base := hostAndPort(home)
-	transport := &http.Transport{
+	return &http.Transport{
 		TLSClientConfig: secure, Protocols: protocols, DisableCompression: true,
 		IdleConnTimeout: time.Second, // an open connection may hold a worker of the service
 		DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
@@ -247,12 +262,7 @@ func onceClient(plan Plan, home *url.URL) (_ *http.Client, err error) {
 			}
 			return new(net.Dialer).DialContext(ctx, network, address)
 		},
-	}
-	client := &http.Client{Transport: transport, Timeout: max(plan.Traffic.Timeout, onceWithin)}
-	if !plan.Traffic.FollowRedirects {
-		client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
-	}
-	return client, nil
+	}, nil
 }
 
 // callOnce makes hit i over gRPC, by a load of one hit. Its error is for a plan that can't be run.

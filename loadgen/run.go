@@ -84,6 +84,9 @@ func runLoad(ctx context.Context, plan Plan, secrets *redact.Filter) (Result, er
 	if err := checkUsers(plan.Traffic); err != nil {
 		return Result{}, err
 	}
+	if err := checkPileUp(plan); err != nil {
+		return Result{}, fmt.Errorf("loadgen: %w", err)
+	}
 	if plan.Traffic.Queue != nil {
 		return runQueue(ctx, plan)
 	}

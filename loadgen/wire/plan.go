@@ -74,11 +74,22 @@ func hidden(all []header) []scenarios.Variable {
 	})
 }
 
+// formatOf gives a plan with a pile-up a number of its own. A program that does not know the key would skip it, and
+// send one hit of each kind instead; builds from source may all have the same version.
+func formatOf(pileUp int) int {
+	if pileUp != 0 {
+		return pileUpFormat
+	}
+	return Version
+}
+
+const pileUpFormat = 1000 + Version
+
 // EncodePlan returns p as bytes for the plimsoll of that version, with its secrets and the files it names readable. It
 // leaves out Begin, OnStart and OnSecond. The limit is 64 MiB.
 func EncodePlan(p loadgen.Plan, version string) ([]byte, error) {
 	out := plan{
-		Format: Version, Plimsoll: version, Traffic: p.Traffic, Scenario: p.Scenario, Addresses: p.Addresses,
+		Format: formatOf(p.PileUp), Plimsoll: version, Traffic: p.Traffic, Scenario: p.Scenario, Addresses: p.Addresses,
 		TightestSLO: p.TightestSLO, Closed: p.Closed, Connections: p.Connections, Streams: p.Streams, Once: p.Once, Volley: p.Volley, Grace: p.Grace, Finish: p.Finish,
 		Uncounted: p.Uncounted, Env: revealed(p.Traffic.Env), Part: p.Part, Of: p.Of, Run: p.Run, PileUp: p.PileUp,
 	}
@@ -112,7 +123,7 @@ func DecodePlan(b []byte, version, dir string) (loadgen.Plan, error) {
 	if err != nil {
 		return loadgen.Plan{}, fmt.Errorf("decode the plan of the load: %w", err)
 	}
-	if in.Format != Version || in.Plimsoll != version {
+	if in.Format != formatOf(in.PileUp) || in.Plimsoll != version {
 		return loadgen.Plan{}, fmt.Errorf("the plan is of plimsoll %q (format %d), this is plimsoll %q (format %d): use the image of the same version",
 			in.Plimsoll, in.Format, version, Version)
 	}
