@@ -79,6 +79,8 @@ tuning:
   headroom: {cpu: 20%, memory: 20%, cpu_request: 5%}
   # A CPU limit above the request stays. guaranteed makes the requests equal to the limits.
   qos: keep
+  # By default a memory limit above its request stays too, as lowering it saves nothing. The demo asks for the least safe one.
+  memory_limit: lowest
   budget:
     trials: 24
     time: 20m

@@ -34,6 +34,8 @@ type Goal struct {
 	Shaped bool `json:"shaped_load,omitempty"`
 	// DefaultCPULimit is what a LimitRange gives a container without a CPU limit; 0: none.
 	DefaultCPULimit scenarios.MilliCPU `json:"default_cpu_limit_millicores,omitempty"`
+	// DefaultMemoryLimit is the same for memory.
+	DefaultMemoryLimit scenarios.Bytes `json:"default_memory_limit_bytes,omitempty"`
 	// Scalers are the targets of autoscalers on CPU.
 	Scalers []Scaler `json:"scalers,omitempty"`
 	// Heaps whose ceiling is known. FillsHeaps: the workload obeys Step.FullHeaps and Step.TightHeaps.
@@ -92,6 +94,9 @@ func NewGoal(f scenarios.File) Goal {
 		Job:       f.Job,
 		Startup:   f.Workload.Startup,
 		Shaped:    len(f.Traffic.Command) == 0,
+	}
+	if f.Job != nil || f.Traffic.Queue != nil { // no requests wait in a Job, and messages wait in their broker
+		g.Tuning.PileUp = scenarios.PileUp{}
 	}
 	if f.Workload.Kind == scenarios.Kubernetes || f.Workload.Kind == scenarios.Docker {
 		g.Steps = clusterSteps()

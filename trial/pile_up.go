@@ -30,3 +30,15 @@ type PileUpPoint struct {
 	InFlight int             `json:"in_flight"`
 	Memory   scenarios.Bytes `json:"memory_bytes"`
 }
+
+// leastPileUp gives a line with more than one step.
+const leastPileUp = 4
+
+// PileUpRequests is the most that a search sends at once; 0: it sends no pile-up.
+func (g Goal) PileUpRequests() int {
+	asked := g.Tuning.PileUp
+	if !g.Tuning.Memory || asked.Stall == 0 || asked.Requests < leastPileUp {
+		return 0
+	}
+	return asked.Requests
+}

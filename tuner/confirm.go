@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -42,6 +43,9 @@ func proofsOf(g trial.Goal) (before, after []trial.Step) {
 // raise all run again, the one that failed first.
 func (s *search) confirm() trial.Step {
 	before, after := proofsOf(s.goal)
+	if !s.tightensALimit() { // a burst would show only what today's Pods do too
+		after = slices.DeleteFunc(after, func(step trial.Step) bool { return step.Purpose == trial.Burst })
+	}
 	if s.goal.Tuning.Probe == s.goal.Tuning.Confirm && slices.ContainsFunc(s.limits, func(l limit) bool { return l.fills && l.facts.Heap != nil }) {
 		before = append(before, trial.Step{Purpose: trial.Shape, Scenario: s.goal.Tuning.Probe, Reason: "scenario " + s.goal.Tuning.Probe + " with a full heap"})
 	}
@@ -72,6 +76,14 @@ func (s *search) confirm() trial.Step {
 		return step
 	}
 	return s.derived()
+}
+
+// tightensALimit is true if a limit is lowered or added, or if the user has asked for the lowest.
+func (s *search) tightensALimit() bool {
+	return s.goal.Tuning.MemoryLimit != scenarios.KeepLimit || slices.ContainsFunc(s.limits, func(l limit) bool {
+		limit, today := l.sizes.Limit.Amount, s.goal.Before.Limit(l.Limit)
+		return limit > 0 && (today == 0 || limit < today)
+	})
 }
 
 // unproven returns the first of steps that has not passed at the recommended values.

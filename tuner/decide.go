@@ -16,6 +16,7 @@ import (
 // Decide returns the next step of a search, or its result. The same trials always give the same step.
 //
 //  1. One trial with ample limits shows what the workload uses, and how long trials have to be if the file leaves that open.
+//     A pile-up follows it, and shows what requests in flight cost.
 //  2. Each limit in turn is searched, as long as that can change its value. Memory goes down from what was used, and CPU is bisected.
 //  3. internal/sizing/policy turns all that is known into values.
 //  4. Every scenario, a soak and a burst confirm exactly these values, on fresh replicas. The soak lasts until the service has settled.
@@ -50,7 +51,7 @@ func searcherOf(goal trial.Goal, trials []trial.Trial) searcher {
 func (s *search) decide() trial.Step {
 	step := s.settling(s.goal.Timed(s.next()))
 	step.FullHeaps, step.CollectedHeaps, step.TightHeaps = s.fullHeaps(step), s.collectedHeaps(step), nil
-	step.Settings = s.goal.Allowed(step.Settings)
+	step.Settings, step.PileUp = s.goal.Allowed(step.Settings), s.pileUpOf(step)
 	return step
 }
 
@@ -240,7 +241,11 @@ func (s *search) spent() (all, overhead time.Duration) {
 		t := &s.trials[i]
 		all += t.Elapsed
 		if t.Observation.Complete && !t.OnBusyMachine() { // which includes a wait
-			overhead = max(overhead, t.Elapsed-t.Observation.LostToEvictions-t.Observation.Planned)
+			once := t.Observation.LostToEvictions
+			if p := t.Observation.PileUp; p != nil {
+				once += p.Took
+			}
+			overhead = max(overhead, t.Elapsed-once-t.Observation.Planned)
 		}
 	}
 	return all, overhead

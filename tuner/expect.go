@@ -8,7 +8,8 @@ import (
 )
 
 // Expect guesses how many trials a search needs within its budget, and the time of their loads: one with ample limits, four for each
-// CPU limit that is searched, one for each memory limit, and those that confirm. Only the first is not fitted to the service.
+// CPU limit that is searched, one for each memory limit that does not stay, and those that confirm.
+// Only the first is not fitted to the service.
 func Expect(g trial.Goal) (trials int, load time.Duration) { return searcherOf(g, nil).expect() }
 
 func (s *search) expect() (int, time.Duration) { return expectWith(s.given, expectedProbes(s.goal)) }
@@ -31,15 +32,20 @@ func expectWith(g trial.Goal, probes int) (trials int, load time.Duration) {
 	for _, step := range confirming {
 		load += lengthOf(g, step)
 	}
+	if g.PileUpRequests() > 0 {
+		load += pileUpTakes
+	}
 	probes = min(probes, max(g.Tuning.MaxTrials-2, 0))
 	return 1 + probes + len(confirming), load + g.Fitted(nil).Scenario(g.Tuning.Probe).Duration() + time.Duration(probes)*g.Scenario(g.Tuning.Probe).Duration()
 }
 
 func expectedProbes(g trial.Goal) (n int) {
 	for _, l := range g.Limits {
-		if l.Resource == trial.Memory {
+		switch {
+		case policy.IsWarm(g, l.Limit), policy.LimitStays(g, policy.Facts{Searched: l}):
+		case l.Resource == trial.Memory:
 			n++
-		} else if !policy.IsWarm(g, l.Limit) {
+		default:
 			n += 4
 		}
 	}

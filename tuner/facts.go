@@ -19,6 +19,8 @@ type limit struct {
 	warm bool
 	// ranOut: memory has grown into its limit in a soak. hadAmple: a soak has had ample memory since.
 	ranOut, hadAmple bool
+	// unsettled: the search has ended before a trial showed where the memory settles.
+	unsettled bool
 	jvm
 }
 
@@ -27,8 +29,10 @@ func (s *search) newLimit(searched trial.Searched) limit {
 	l.facts.Searched = searched
 	if l.Resource == trial.Memory {
 		l.facts.Shared = sharedOf(s.firstPass, l.Container)
-		if l.facts.Live = s.liveUses(l.Limit); !policy.StaysUnlimited(s.goal, l.facts) { // without a limit, a full heap is a share of the node
-			s.findHeap(&l)
+		l.facts.Live, l.facts.PileUp = s.liveUses(l.Limit), s.pileUpIn(l.Container)
+		s.findHeap(&l)
+		if policy.StaysUnlimited(s.goal, l.facts) { // without a limit, a full heap is a share of the node
+			l.jvm, l.facts.Heap = jvm{unlimitedHeap: l.facts.Heap}, nil
 		}
 	}
 	return l
@@ -61,6 +65,7 @@ func (s *search) size() {
 		}
 		if l.Resource == trial.Memory {
 			f.Unread = l.collects && l.filled == nil
+			f.FillsLimit = f.FillsLimit || f.Passed && float64(l.high) < l.held && l.earlierNeed == 0
 			f.Used, f.Files = s.memoryUsed(l.Container), s.filesBeyond(l, cmp.Or(l.filled, shownBy))
 		} else if f.Warm = s.warmUse(l.Container); l.warm {
 			f.Need.Amount, _ = usageOf(s.firstPass, l.Container)

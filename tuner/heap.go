@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -26,6 +27,8 @@ type jvm struct {
 	// filled is the trial that has shown what it holds beside a full heap. later is what a long soak has added to that after the start.
 	filled *trial.Trial
 	later  float64
+	// unlimitedHeap is the heap of a container that stays without a memory limit. Only its least safe limit counts it.
+	unlimitedHeap *trial.Heap
 }
 
 // findHeap trusts the running process most, then the workload's definition.
@@ -54,7 +57,24 @@ func (s *search) findHeap(l *limit) {
 		l.fills = s.goal.FillsHeaps && heap.Fillable && l.facts.Ceiling(l.Max) < float64(l.Max)
 		l.collects, l.facts.Heap = l.fills && l.readIn > 0, new(*heap)
 		l.facts.Heap.Lean = lean
+		l.facts.FillsLimit = heap.Fillable && heap.Share > 0 && !s.staysLean(l)
 	}
+}
+
+// staysLean is true if a JVM keeps its heap small under today's limit. It chooses its collector by its limits. So once
+// it has been lean under any, today's limit is tried, and a trial at that limit has the last word.
+func (s *search) staysLean(l *limit) (lean bool) {
+	for _, t := range s.trials {
+		p, _ := lists.Find(t.Observation.Programs, func(p trial.Program) bool { return p.Container == l.Container })
+		switch atToday := t.Step.Settings.Limit(l.Limit) == s.goal.Before.Limit(l.Limit); {
+		case p.Heap == nil || len(t.Step.FullHeaps) > 0:
+		case p.Heap.Lean:
+			lean = true
+		case atToday && t.Step.Purpose != trial.Begin:
+			return false
+		}
+	}
+	return lean
 }
 
 // hadJVM is true if an earlier result or the workload's definition shows a JVM whose heap can be filled.

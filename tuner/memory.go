@@ -25,8 +25,23 @@ func (s *search) settling(step trial.Step) trial.Step {
 			step.Lengths = &trial.Lengths{Warmup: step.Lengths.Warmup, Window: min(max(step.Lengths.Window, s.soaks.last.Observation.Window.Round(time.Second)), most)}
 		}
 		step.Settle = &trial.Settle{Most: most, Sizing: true}
+		s.addKeptLimits(step.Settle)
 	}
 	return step
+}
+
+// addKeptLimits spares a soak the wait for a level that no limit depends on. The request still does, unless the live
+// Pods have shown it.
+func (s *search) addKeptLimits(settle *trial.Settle) {
+	for _, l := range s.limits {
+		if !policy.LimitStays(s.goal, l.facts) || l.sizes.Limit.Floors[0].Source != trial.FromToday {
+			continue
+		}
+		settle.KeptLimits = append(settle.KeptLimits, l.Container)
+		if policy.ProductionShowsLevel(l.facts, mostInSeconds(s.firstPass, l.Container, 0, anonymous)) {
+			settle.KnownLevels = append(settle.KnownLevels, l.Container)
+		}
+	}
 }
 
 // timeToSettle is the judged time that the budget has for a soak. The trials after it keep theirs, and one soak more: its limits may go up.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -105,7 +106,7 @@ func (s *search) keepMemory(why string, applies func(today trial.ContainerSettin
 				f = policy.Facts{Searched: f.Searched, Need: f.Need, Passed: f.Passed, Measured: f.Measured, Live: f.Live}
 				f.Used = figureOf(s.firstPass, workingSetOf(s.firstPass, l.Container))
 			}
-			f.Keep, f.Unread = why, false
+			f.Keep, f.Unread, l.unsettled = why, false, true
 			l.sizes = policy.Size(s.goal, f)
 		}
 	}
@@ -117,7 +118,11 @@ func (s *search) addValues(r *trial.Result) {
 		r.Tested = s.quotas()
 	}
 	for i := range s.limits {
-		r.Evidence = append(r.Evidence, s.evidence(&s.limits[i], r.Settings))
+		e := s.evidence(&s.limits[i], r.Settings)
+		r.Evidence = append(r.Evidence, e)
+		if warning := tooLowForStall(e); warning != "" {
+			r.Warnings = lists.AppendNew(r.Warnings, warning)
+		}
 	}
 }
 
@@ -165,6 +170,7 @@ func (s *search) evidence(l *limit, printed trial.Settings) trial.Evidence {
 	e := trial.Evidence{Limit: l.Limit, Recommended: v.Limit.Amount, Request: printed.Request(l.Limit), Floors: v.Limit.Floors, RequestFloors: v.Request.Floors,
 		LimitReason: v.Limit.Why(), Files: int64(l.facts.Files)}
 	e.RequestReason = l.Resource.Text(e.Request) + ": " + v.Request.Why()
+	e.Safe = s.safeLimit(l)
 	switch {
 	case l.warm:
 		e.Warm = l.facts.Warm

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -106,7 +107,7 @@ func (s *search) readBegin(t *trial.Trial) {
 	s.firstPass = t
 	for _, searched := range s.goal.Limits {
 		l := s.newLimit(searched)
-		if t.Step.Soak() {
+		if t.Step.Soak() && !policy.LimitStays(s.goal, l.facts) {
 			l.adopt(s.goal.Earlier, t)
 		}
 		s.limits = append(s.limits, l)

@@ -98,6 +98,10 @@ func earlierSettings(g trial.Goal) trial.Settings {
 			settings = withLimit(settings, l.Limit, policy.Size(g, policy.Facts{Searched: l, Earlier: g.Earlier.Settings.Limit(l.Limit)}).Limit.Amount)
 			continue
 		}
+		if facts := (policy.Facts{Searched: l}); policy.LimitStays(g, facts) {
+			settings = withLimit(settings, l.Limit, policy.Size(g, facts).Limit.Amount)
+			continue
+		}
 		value := g.Steps.Up(l.Resource, g.Earlier.Under().Limit(l.Limit))
 		if value < l.Min || value > l.Max {
 			return nil

@@ -28,7 +28,8 @@ func WithScalers(g trial.Goal, s Snapshot) trial.Goal {
 		}
 		g.Scalers = append(g.Scalers, scaler)
 	})
-	g.DefaultCPULimit = admitted(scenarios.Resources{}, s.LimitRanges).CPULimit
+	defaults := admitted(scenarios.Resources{}, s.LimitRanges)
+	g.DefaultCPULimit, g.DefaultMemoryLimit = defaults.CPULimit, defaults.MemoryLimit
 	return g
 }
 

@@ -46,6 +46,9 @@ func (i inspection) plan(ctx context.Context) (kube.Plan, error) {
 func (i inspection) agree(ctx context.Context, text *planLines) error {
 	if i.Trials.Search {
 		text.repeats(i.workload.File())
+		if !i.Live {
+			text.pileUp(i.workload.File())
+		}
 	}
 	if i.execs() {
 		text.line("runs", runsCat)
@@ -133,6 +136,15 @@ func (b *planLines) repeats(file scenarios.File) {
 	if len(spared) > 0 {
 		b.line(word, "no write, so the memory limit may not cover these rare requests: %s", names(spared))
 		b.line("", "\"traffic.repeat_rare: all\" repeats them too, with any log-in, setup and teardown")
+	}
+}
+
+// pileUp names the requests that a search sends at once.
+func (b *planLines) pileUp(file scenarios.File) {
+	most := trial.NewGoal(file).PileUpRequests()
+	if hits, _ := runner.PileUpHits(file.Traffic); most > 0 && len(hits) > 0 {
+		b.line("pile-up", "once, up to %d reads at the same time, to see what a stall needs; "+
+			"--pile-up=false turns that off", most)
 	}
 }
 
@@ -246,6 +258,7 @@ func EnginePlan(host string, rows [][3]string, file scenarios.File, search bool,
 	b.assumed(file)
 	if search {
 		b.repeats(file)
+		b.pileUp(file)
 	}
 	b.line("expects", "%s", sloText(file.SLOs))
 	b.line("shares", "whatever these containers call outside. What the requests do there is real")

@@ -25,8 +25,9 @@ func Preview(ctx context.Context, request Request, file scenarios.File) ([]strin
 	estimate := found.estimate(plan)
 	text := found.subject.planText(plan, estimate, found.missing)
 	text.repeats(found.workload.File())
+	text.pileUp(found.workload.File())
 	var lines []string
-	for _, word := range []string{"sends", "repeats", "expects", "patches", "takes", "missing", "WARNING"} {
+	for _, word := range []string{"sends", "repeats", "pile-up", "expects", "patches", "takes", "missing", "WARNING"} {
 		lines = append(lines, text.byWord[word]...)
 	}
 	if estimate.Dependencies != "" {

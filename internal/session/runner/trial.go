@@ -32,6 +32,8 @@ type Runner struct {
 	LeastWindow time.Duration
 	// SendsRare: RareHits follow each load, as a search has to know their memory.
 	SendsRare bool
+	// NoPileUp says why no requests may be sent at once, whatever a step asks; empty: they may.
+	NoPileUp string
 	// Progress is called once a second and at each change of phase; may be nil.
 	Progress func(Progress)
 	// Heaps grow with each trial. A Runner that is copied needs them from the start.
@@ -124,6 +126,9 @@ func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 		return trial.Observation{}, fmt.Errorf("load: %w", err)
 	}
 	r.tell(Progress{Step: step, Phase: Closing, Planned: scenario.Duration()})
+	if step.PileUp > 0 && t.result != nil && t.stopped == "" && ctx.Err() == nil {
+		return t.observationWithPileUp(ctx)
+	}
 	return t.observation(ctx), nil
 }
 

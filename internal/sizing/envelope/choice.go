@@ -71,7 +71,7 @@ func (w *walk) memoryFor(held *scenarios.Bytes) scenarios.Bytes {
 		return w.memory
 	}
 	tested := policy.Facts{Searched: bounds, Need: policy.Figure{Amount: max(float64(*held)*w.found.MemoryFactor, 1)}}
-	limit := max(policy.Size(w.Goal, tested).Limit.Amount, w.productionNeeds(bounds, *held).Amount)
+	limit := max(policy.Size(w.sizingGoal(), tested).Limit.Amount, w.productionNeeds(bounds, *held).Amount)
 	if w.keepsMemory {
 		limit = max(limit, int64(float64(w.memory)*w.found.MemoryFactor))
 	}
@@ -84,7 +84,14 @@ func (w *walk) productionNeeds(bounds trial.Searched, held scenarios.Bytes) poli
 	if len(f.Live) == 0 {
 		return policy.Value{}
 	}
-	return policy.Size(w.Goal, f).Limit
+	return policy.Size(w.sizingGoal(), f).Limit
+}
+
+// sizingGoal asks for the lowest memory limit, because the Pods of an envelope request all of it.
+func (w *walk) sizingGoal() trial.Goal {
+	g := w.Goal
+	g.Tuning.MemoryLimit = scenarios.LowestLimit
+	return g
 }
 
 func (w *walk) row(rate float64) Row {

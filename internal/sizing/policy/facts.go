@@ -33,6 +33,10 @@ type Facts struct {
 	LiveData, Rest Figure
 	// Unread: a trial is still to read them, and needs a heap in which live data can grow.
 	Unread bool
+	// FillsLimit: the container takes more memory under a higher limit, so a lower limit lowers its request.
+	FillsLimit bool
+	// PileUp is nil if the limit is to cover no stall.
+	PileUp *PileUp
 
 	// Warm is the CPU usage at the end of the longest soak; nil: not known.
 	Warm *trial.WarmUse

@@ -1,5 +1,6 @@
 // Package policy turns what is known of a container into its requests and limits. Each value is the largest of a few floors, and nothing
 // changes it afterwards. This file lists the floors of each value, and production.go has those that production sets.
+// kept.go says when a memory limit stays, and pile_up.go what a stall needs.
 // untested.go has the values without a test. docs/values.md has the rules for users. The package is pure.
 package policy
 
@@ -99,13 +100,17 @@ func Outgrew(g trial.Goal, r trial.Resource, sizedFor, now float64) bool {
 //	failed      a step above each limit that failed
 //	configured  its cache and its tmpfs, beside what it needed; plus headroom
 //	production  see addProductionToLimit
+//	pile-up     the requests that wait in a stall; see pile_up.go
 //	heap        a heap with room for its data, and room for that heap when it is full
-//	today       today's limit, if memory has not settled
+//	today       today's limit, if a lower one would save nothing, or if memory has not settled
 func (s sizing) memoryLimit() Value {
 	l := floors{sizing: s}
+	if LimitStays(s.goal, s.Facts) { // first, so that it gives the reason if other floors keep the limit too
+		l.addKept()
+	}
 	switch more := s.Files + s.Shared; {
 	case s.LiveData.Amount > 0: // what a JVM holds depends on its limit, so the heap's floors replace this one
-	case Outgrew(s.goal, trial.Memory, max(s.Need.Amount, float64(s.Earlier)/(1+s.headroom)), s.Level.Amount):
+	case s.levelCounts():
 		l.add(trial.FromTest, s.Level.Amount*(1+s.headroom)+more, "it held %s in the soak of trial %d%s", s.text(s.Level.Amount), s.Level.Trial, s.onTop())
 	case s.Earlier == 0:
 		l.add(trial.FromTest, s.Need.Amount*(1+s.headroom)+more, "%s%s", s.needText(), s.onTop())
@@ -114,6 +119,7 @@ func (s sizing) memoryLimit() Value {
 	l.addFailures(func(Failure) bool { return true })
 	l.addConfigured()
 	l.addProductionToLimit()
+	l.addPileUp()
 	l.atLeast(s.Min)
 	if s.Heap != nil && l.top() < unlimited {
 		l.addHeap()
@@ -123,6 +129,19 @@ func (s sizing) memoryLimit() Value {
 		l.exactly(trial.FromToday, s.goal.Before.Limit(s.Limit), "not lowered: %s", s.Keep)
 	}
 	return l.largest(l.mostAllowed(), cutToBounds)
+}
+
+// levelCounts is true if a long soak has settled clearly above what the short trials needed.
+func (s sizing) levelCounts() bool {
+	return Outgrew(s.goal, trial.Memory, max(s.Need.Amount, float64(s.Earlier)/(1+s.headroom)), s.Level.Amount)
+}
+
+// tested is the memory that the trials have needed.
+func (s sizing) tested() Figure {
+	if s.levelCounts() {
+		return s.Level
+	}
+	return s.Need
 }
 
 // mostAllowed is above the bounds if today's value is, and has to stay.
@@ -203,13 +222,17 @@ func (s sizing) roomForHeap(least int64, rest float64) int64 {
 func (s sizing) memoryRequest(limit int64) Value {
 	l, today := floors{sizing: s}, cmp.Or(s.goal.Before.Request(s.Limit), s.goal.Before.Limit(s.Limit))
 	switch {
+	case s.goal.Job != nil && LimitStays(s.goal, s.Facts):
+		return s.jobRequest(limit)
 	case limit == 0, s.Keep != "" && limit == s.goal.Before.Limit(s.Limit):
 	case s.goal.Job != nil && s.has(trial.LiveUnknown) && limit == s.goal.Before.Limit(s.Limit):
 	case s.goal.Job != nil:
 		return s.sameAsLimit(limit, "the same as the limit: an evicted Job loses its work")
 	case guaranteed(s.goal):
 		return s.sameAsLimit(limit, "the same as the limit (Guaranteed)")
-	case s.Used.Amount == 0:
+	case memoryIsEqual(s.goal, s.Container):
+		return s.sameAsLimit(limit, "the same as the limit, as today")
+	case s.Used.Amount == 0 && !LimitStays(s.goal, s.Facts):
 		return s.sameAsLimit(limit, "the same as the limit: its usage is not known")
 	}
 	if s.Used.Amount > 0 {
@@ -225,6 +248,21 @@ func (s sizing) memoryRequest(limit int64) Value {
 	}
 	if s.Keep != "" || len(l.all) == 0 {
 		l.exactly(trial.FromToday, today, "not lowered: %s", cmp.Or(s.Keep, "its usage is not known"))
+	}
+	return l.request(limit)
+}
+
+// jobRequest is for a Job whose limit stays. It covers the peak, as a limit would: an evicted Job loses its work.
+func (s sizing) jobRequest(limit int64) Value {
+	l := floors{sizing: s}
+	if s.Measured || s.Passed {
+		needed, _ := s.neededLimit()
+		l.exactly(needed.Floors[0].Source, needed.Amount, "%s", needed.Why())
+	} else {
+		l.keepRequest("its usage is not known")
+	}
+	if s.Keep != "" {
+		l.keepRequest(s.Keep)
 	}
 	return l.request(limit)
 }

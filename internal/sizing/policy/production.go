@@ -201,7 +201,7 @@ func plus(headroom float64) string {
 
 // StaysUnlimited is true if a container without a memory limit gets none, whatever the trials show.
 func StaysUnlimited(g trial.Goal, f Facts) bool {
-	least := Facts{Searched: f.Searched, Need: Figure{Amount: 1}, Live: f.Live}
+	least := Facts{Searched: f.Searched, Need: Figure{Amount: 1}, Live: f.Live, FillsLimit: f.FillsLimit}
 	return sizing{least, g, g.Tuning.Headroom.Memory}.memoryLimit().Amount == 0
 }
 

@@ -119,11 +119,20 @@ func (s *sidecars) Watch(targets func() []observer.Target) runner.Watching {
 	return sidecarWatch{s.logs.Watch(targets), kubelets.Start(metrics, targets)}
 }
 
+func (w sidecarWatch) Series() []observer.Series {
+	return withMetrics(w.Watch.Series(), w.metrics.Series())
+}
+
 func (w sidecarWatch) Stop(ctx context.Context) []observer.Series {
-	all := slices.Clone(w.Watch.Stop(ctx))
+	all := w.Watch.Stop(ctx)
 	now, cancel := context.WithCancel(ctx)
 	cancel() // a cross-check is not waited for
-	for i, m := range w.metrics.Stop(now) {
+	return withMetrics(all, w.metrics.Stop(now))
+}
+
+func withMetrics(all, metrics []observer.Series) []observer.Series {
+	all = slices.Clone(all)
+	for i, m := range metrics {
 		if i < len(all) && all[i].Pod.UID == m.Pod.UID {
 			all[i].Metrics, all[i].Notes = m.Metrics, m.Notes
 		}

@@ -1,0 +1,152 @@
+package policy
+
+import (
+	"fmt"
+	"math"
+
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// docs/internals/sizing.md says where these come from.
+const (
+	// realStall is how much more a real stall takes than the line: staged requests overlap only briefly.
+	realStall = 1.5
+	// leastPerRequest is a connection with its buffers and its stack. A few of them hide in the spare memory of any
+	// runtime, so the line can't show that.
+	leastPerRequest = 96 * 1024
+	// A line levels off if its last step is that many times flatter than the whole.
+	levelsOffBy = 4
+	// Without a line, a stall gets as much again as the container holds, and wideMargin at least.
+	wideMargin = float64(256 * scenarios.MiB)
+)
+
+// PileUp is what is known of the requests that wait in a container while a dependency stalls.
+type PileUp struct {
+	// Rate is how many requests a second begin to wait in one Pod, at the peak.
+	Rate float64
+	// Line has two points at least, unless Unmeasured says why not.
+	Line       trial.PileUpLine
+	Unmeasured string
+}
+
+// inFlight is how many requests wait at the end of the stall.
+func (s sizing) inFlight() int {
+	asked := s.goal.Tuning.PileUp
+	return min(int(math.Ceil(s.PileUp.Rate*asked.Stall.Seconds())), asked.MaxInFlight)
+}
+
+// perRequest is the slope at which the line goes on. Spare workers and spare memory hide the first requests, so the
+// last step counts if it is the steepest.
+func (s sizing) perRequest() (bytes float64, levelsOff bool) {
+	points := s.PileUp.Line.Points
+	last := points[len(points)-1]
+	slopeFrom := func(p trial.PileUpPoint) float64 {
+		grown := float64(last.Memory - p.Memory)
+		if s.Heap != nil { // under a generous limit, a heap grows by garbage that it would otherwise collect
+			grown -= float64(s.PileUp.Line.Garbage) * float64(requestsAfter(points, p))
+		}
+		return max(grown, 0) / float64(last.InFlight-p.InFlight)
+	}
+	whole, end := slopeFrom(points[0]), slopeFrom(points[len(points)-2])
+	if levelsOffBy*end <= whole {
+		return end, true
+	}
+	return max(whole, end), false
+}
+
+// requestsAfter is how many requests the steps after p have sent.
+func requestsAfter(points []trial.PileUpPoint, p trial.PileUpPoint) (sent int) {
+	for _, later := range points {
+		if later.InFlight > p.InFlight {
+			sent += later.InFlight
+		}
+	}
+	return sent
+}
+
+// onLine is how much more memory the line has at n requests in flight than at one.
+func (s sizing) onLine(n int) float64 {
+	points := s.PileUp.Line.Points
+	for _, p := range points {
+		if p.InFlight >= n {
+			return float64(p.Memory - points[0].Memory)
+		}
+	}
+	last := points[len(points)-1]
+	slope, _ := s.perRequest()
+	return float64(last.Memory-points[0].Memory) + slope*float64(n-last.InFlight)
+}
+
+// piledUp is the memory that n requests in flight add in a real stall.
+func (s sizing) piledUp(n int) float64 {
+	least := float64(n) * leastPerRequest
+	if s.PileUp.Unmeasured != "" {
+		return max(s.usual(), wideMargin, least)
+	}
+	return max(realStall*s.onLine(n), least)
+}
+
+// usual is what a container holds before a stall, in the test or in production. A JVM's garbage does not count.
+func (s sizing) usual() float64 {
+	if s.LiveData.Amount > 0 {
+		return s.usualInHeap() + s.rest()
+	}
+	configured, _ := s.configured()
+	held := max(s.tested().Amount, s.Need.Amount+configured)
+	if used, _ := s.live(trial.LiveUsage); !s.heapIsMeasured() {
+		held = max(held, float64(used.Amount))
+	}
+	return held
+}
+
+// usualInHeap is all that it holds, unless a JVM's live data was read.
+func (s sizing) usualInHeap() float64 {
+	if s.LiveData.Amount == 0 {
+		return s.usual()
+	}
+	live, _ := s.live(trial.LiveHeapData)
+	return max(s.LiveData.Amount, float64(live.Amount))
+}
+
+// limitForPileUp is the least limit with room for n requests in flight. Their data may be in the heap, and their
+// connections are beside it.
+func (s sizing) limitForPileUp(n int) int64 {
+	s.Max = beyondAnyNode // the figure is named even if the bounds do not allow it
+	more := s.piledUp(n)
+	limit := s.roundUp((s.usual()+more)*(1+s.headroom) + s.Files + s.Shared)
+	if s.Heap == nil {
+		return limit
+	}
+	if s.heapFollowsLimit() {
+		heap := min((s.usualInHeap()+more)*(1+s.headroom), s.Ceiling(s.Max))
+		limit = max(limit, s.roundUp(s.limitForHeap(heap)))
+	}
+	return s.roomForHeap(limit, (s.rest()+float64(n)*leastPerRequest)*(1+s.headroom)+s.Files)
+}
+
+const beyondAnyNode = int64(16 * 1024 * scenarios.GiB)
+
+func (s sizing) pileUpText() string {
+	if s.PileUp.Unmeasured != "" {
+		return "a wide margin for a stall, which was not measured"
+	}
+	return fmt.Sprintf("computed for the %s that wait in a stall of %s",
+		units.Count(s.inFlight(), "request"), units.Time(s.goal.Tuning.PileUp.Stall))
+}
+
+// addPileUp never raises today's limit, and adds none above the bounds: the figure is computed, and no trial has run it.
+func (l *floors) addPileUp() {
+	if l.PileUp == nil {
+		return
+	}
+	switch need, today := l.limitForPileUp(l.inFlight()), l.todaysLimit(); {
+	case today > 0 && need >= today, today > 0 && need > l.Max:
+		l.keepLimit("a stall may need %s", l.text(float64(need)))
+	case need > l.Max && !guaranteed(l.goal):
+		l.keepLimit("a stall may need %s, which is more than is allowed", l.text(float64(need)))
+	default:
+		l.exactly(trial.FromPileUp, need, "%s", l.pileUpText())
+	}
+}

@@ -1,0 +1,151 @@
+package policy
+
+import (
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// asking is today's goal with the defaults of a scenario file, and that choice for the limit.
+func asking(limit scenarios.MemoryLimit) trial.Goal {
+	g := today()
+	g.Tuning.MemoryLimit, g.Tuning.PileUp = limit, scenarios.DefaultPileUp()
+	return g
+}
+
+// lineAt has the memory in Mi with 1, 4, 8 and 16 requests at once.
+func lineAt(rate float64, mib ...float64) *PileUp {
+	p := &PileUp{Rate: rate}
+	for i, n := range []int{1, 4, 8, 16} {
+		p.Line.Points = append(p.Line.Points, trial.PileUpPoint{InFlight: n, Memory: scenarios.Bytes(mib[i] * mi)})
+	}
+	return p
+}
+
+// uses100 needs and uses 100Mi.
+func uses100(p *PileUp) Facts {
+	return Facts{Searched: memory, Need: figure(100), Used: figure(100), Measured: true, PileUp: p}
+}
+
+func TestWhatAStallNeeds(t *testing.T) {
+	for name, c := range map[string]struct {
+		pileUp *PileUp
+		want   int64
+	}{
+		"no stall is asked for": {nil, 120},
+		// 2Mi for each of 59 more requests: (100 + 1.5 × 118) × 1.2
+		"a worker for each request": {lineAt(2, 50, 56, 64, 80), 333},
+		// 16Mi, and 2Mi for each of 44 more: (100 + 1.5 × 104) × 1.2
+		"spare workers hide the first": {lineAt(2, 50, 50, 50, 66), 308},
+		// (100 + 1.5 × 30) × 1.2
+		"a fixed pool levels off": {lineAt(2, 50, 80, 80, 80), 174},
+		// 6 requests: (100 + 1.5 × 14) × 1.2
+		"a quiet service stays on the line": {lineAt(0.2, 50, 56, 64, 80), 146},
+		// 1,024 connections of 96Ki: (100 + 96) × 1.2
+		"a flat line at a high rate": {lineAt(5000, 50, 50, 50, 50), 236},
+		// (100 + 1.5 × (1 + 1008 / 8)) × 1.2; without the bound it would be 33Gi
+		"noise at a high rate": {lineAt(5000, 50, 50, 50, 51), 349},
+		// (100 + 256) × 1.2
+		"not measured": {&PileUp{Rate: 2, Unmeasured: "it is switched off"}, 428},
+	} {
+		g, f := asking(scenarios.LowestLimit), uses100(c.pileUp)
+		got, least := Size(g, f).Limit, LeastSafe(g, f, 0).Least
+		if !roundsUpTo(got.Amount, c.want) || int64(least) != got.Amount {
+			t.Errorf("%s: a limit of %dMi (%s), and %v is safe; want %dMi", name, got.Amount/mi, got.Why(), least, c.want)
+		}
+	}
+}
+
+func roundsUpTo(got, wantMi int64) bool { return got >= (wantMi-1)*mi && got <= (wantMi+1)*mi }
+
+func TestGarbageIsNoPileUp(t *testing.T) {
+	// Each request leaves 1Mi in a heap with room, however many are in flight.
+	f := uses100(lineAt(500, 50, 54, 62, 78))
+	f.PileUp.Line.Garbage, f.Heap = mi, &trial.Heap{Least: 100 * mi, Most: 100 * mi}
+	if got := Size(asking(scenarios.LowestLimit), f).Limit; got.Amount > 340*mi { // 100 + (100 + 96) × 1.2
+		t.Errorf("%dMi: %s", got.Amount/mi, got.Why())
+	}
+}
+
+func TestAStallNeverRaisesTodaysLimit(t *testing.T) {
+	g, f := asking(scenarios.LowestLimit), uses100(lineAt(2, 50, 56, 64, 80))
+	g.Before[0].MemoryRequest, g.Before[0].MemoryLimit = 100*mi, 240*mi
+	limit := Size(g, f).Limit.Amount
+	safe := LeastSafe(g, f, limit)
+	// 240 / 1.2 leaves 100Mi. Each request takes 3Mi, so 33 fit beside the first.
+	if limit != 240*mi || !roundsUpTo(int64(safe.Least), 333) || safe.Stall.Fits != 34 ||
+		safe.Stall.Covers != 17*time.Second {
+		t.Errorf("a limit of %dMi; %+v, %+v", limit/mi, safe, safe.Stall)
+	}
+}
+
+func TestWhenAMemoryLimitStays(t *testing.T) {
+	has := func(request, limit scenarios.Bytes) func(*trial.Goal, *Facts) {
+		return func(g *trial.Goal, _ *Facts) {
+			g.Before[0].MemoryRequest, g.Before[0].MemoryLimit = request*mi, limit*mi
+		}
+	}
+	within := func(r trial.Range) func(*trial.Goal, *Facts) {
+		r.Resource = trial.Memory
+		return func(g *trial.Goal, _ *Facts) { g.Ranges = []trial.Range{r} }
+	}
+	// It uses 100Mi, and the least safe limit is 174Mi.
+	for name, c := range map[string]struct {
+		change         func(*trial.Goal, *Facts)
+		request, limit int64
+	}{
+		"above its request":           {has(512, 2048), 110, 2048},
+		"above the bounds too":        {has(512, 8192), 110, 8192},
+		"none beside a request":       {has(512, 0), 110, 0},
+		"too low for the test":        {has(64, 105), 110, 120},
+		"too low only for a stall":    {has(64, 150), 110, 150},
+		"equal to its request":        {has(2048, 2048), 174, 174},
+		"without a request":           {has(0, 2048), 174, 174},
+		"neither a request nor limit": {has(0, 0), 110, 174},
+		"a heap fills it":             {func(_ *trial.Goal, f *Facts) { f.FillsLimit = true }, 110, 174},
+		"its usage is not known":      {func(_ *trial.Goal, f *Facts) { f.Used = Figure{} }, 512, 2048},
+		"a LimitRange's maximum":      {within(trial.Range{Max: 1024 * mi}), 110, 1024},
+		"a LimitRange's ratio":        {within(trial.Range{MaxRatio: 4}), 110, 400},
+		"a ratio that a stall breaks": {within(trial.Range{MaxRatio: 1.2}), 145, 174},
+		"a LimitRange's default": {func(g *trial.Goal, _ *Facts) {
+			g.Before[0].MemoryLimit, g.DefaultMemoryLimit = 0, 1024*mi
+		}, 110, 1024},
+		"a Job requests its peak": {func(g *trial.Goal, f *Facts) {
+			g.Job, f.PileUp = &scenarios.Job{}, nil
+		}, 120, 2048},
+	} {
+		g, f := asking(scenarios.KeepLimit), uses100(lineAt(2, 50, 80, 80, 80))
+		c.change(&g, &f)
+		if got := Size(g, f); !roundsUpTo(got.Request.Amount, c.request) || !roundsUpTo(got.Limit.Amount, c.limit) {
+			t.Errorf("%s: %dMi and %dMi (%s), want %dMi and %dMi",
+				name, got.Request.Amount/mi, got.Limit.Amount/mi, got.Limit.Why(), c.request, c.limit)
+		}
+	}
+}
+
+func TestNoLimitIsLoweredOrAddedBelowTheLeastSafeOne(t *testing.T) {
+	for seed := range uint64(3000) {
+		r := rand.New(rand.NewPCG(seed, 111))
+		g := asking([]scenarios.MemoryLimit{scenarios.KeepLimit, scenarios.LowestLimit}[r.IntN(2)])
+		now := &g.Before[0]
+		now.MemoryLimit = scenarios.Bytes(r.IntN(5) * (1 + r.IntN(2000)) * mi)
+		now.MemoryRequest = now.MemoryLimit / 2 * scenarios.Bytes(r.IntN(3))
+		step := r.Float64() * r.Float64() * 10
+		f := uses100(lineAt(1+r.Float64()*r.Float64()*500, 50, 50+3*step, 50+7*step, 50+(7+8*r.Float64())*step))
+		f.Heap = []*trial.Heap{nil, {Share: 0.5, Least: 259 * mi}, {Least: 200 * mi, Most: 200 * mi}}[r.IntN(3)]
+		f.Live = live([]trial.LiveKind{trial.LivePeak, trial.LiveUsage, trial.LiveUnseen}[r.IntN(3)], r.Int64N(500)+1)
+
+		limit, today := Size(g, f).Limit.Amount, int64(now.MemoryLimit)
+		least := int64(LeastSafe(g, f, limit).Least)
+		if tighter := limit > 0 && (today == 0 || limit < today); tighter && limit < least {
+			t.Errorf("seed %d: %dMi became %dMi, and %dMi is safe", seed, today/mi, limit/mi, least/mi)
+		}
+		f.PileUp = nil
+		if without := Size(g, f).Limit.Amount; today > 0 && limit > max(today, without) && f.Heap == nil {
+			t.Errorf("seed %d: the stall alone raised %dMi to %dMi", seed, today/mi, limit/mi)
+		}
+	}
+}

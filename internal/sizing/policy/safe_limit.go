@@ -1,0 +1,59 @@
+package policy
+
+import (
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// LeastSafe is the memory limit that the floors give if today's does not count. limit is the recommended one; 0: none.
+func LeastSafe(g trial.Goal, f Facts, limit int64) *trial.SafeLimit {
+	s := sizing{f, g, g.Tuning.Headroom.Memory}
+	needed, testAlone := s.neededLimit()
+	safe := &trial.SafeLimit{Least: scenarios.Bytes(needed.Amount), Why: needed.Why(), TestAlone: testAlone}
+	if s.PileUp == nil {
+		return safe
+	}
+	if need := s.limitForPileUp(s.inFlight()); need > needed.Amount {
+		safe.Least, safe.Why = scenarios.Bytes(need), s.pileUpText()
+	}
+	safe.Stall = s.stall(limit)
+	return safe
+}
+
+// neededLimit has the floors that say what the container needs without a stall. testAlone is true if today's limit
+// would stay for lack of evidence.
+func (s sizing) neededLimit() (_ Value, testAlone bool) {
+	testAlone = s.has(trial.LiveUnseen) || s.lowersNothing()
+	s.Live = slices.DeleteFunc(slices.Clone(s.Live), func(use trial.LiveUse) bool {
+		return use.Kind == trial.LiveUnseen || use.Kind == trial.LiveUnknown
+	})
+	s.Soak, s.PileUp, s.Earlier, s.Keep = SoakUse{}, nil, 0, ""
+	s.goal.Tuning.MemoryLimit = scenarios.LowestLimit
+	if s.todaysLimit() == 0 {
+		s.Max = beyondAnyNode
+	}
+	return s.memoryLimit(), testAlone
+}
+
+func (s sizing) stall(limit int64) *trial.Stall {
+	p, asked := s.PileUp, s.goal.Tuning.PileUp
+	stall := &trial.Stall{Length: asked.Stall, Rate: p.Rate, InFlight: s.inFlight(), Unmeasured: p.Unmeasured}
+	if p.Unmeasured != "" {
+		return stall
+	}
+	stall.Line = p.Line.Points
+	stall.Computed = stall.Line[0].Memory + scenarios.Bytes(s.onLine(stall.InFlight))
+	_, stall.LevelsOff = s.perRequest()
+	stall.Fits = asked.MaxInFlight
+	if limit > 0 {
+		stall.Fits = sort.Search(asked.MaxInFlight, func(n int) bool { return s.limitForPileUp(n+1) > limit })
+	}
+	if stall.CoversAny = stall.Fits == asked.MaxInFlight; !stall.CoversAny {
+		stall.Covers = time.Duration(float64(stall.Fits)/p.Rate) * time.Second
+	}
+	return stall
+}

@@ -1,0 +1,130 @@
+package sim
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+	"github.com/plimsoll/plimsoll/tuner"
+)
+
+// byDefault is openSoak with the defaults of a generated file. The CPU limit is above its request too.
+func byDefault(change func(*Container)) *Runner {
+	r := openSoak(change)
+	r.Goal.Before[0].CPULimit = 2000
+	t := &r.Goal.Tuning
+	t.QoS, t.CPURequest = scenarios.Keep, scenarios.WarmUsage
+	t.MemoryLimit, t.PileUp = scenarios.KeepLimit, scenarios.DefaultPileUp()
+	return r
+}
+
+func purposes(trials []trial.Trial) (all []trial.Purpose) {
+	for _, t := range trials {
+		all = append(all, t.Step.Purpose)
+	}
+	return all
+}
+
+func TestALimitThatStaysIsNotSearched(t *testing.T) {
+	r := byDefault(func(*Container) {})
+	trials, step := searched(t, r.Goal, r)
+	c, safe := step.Result.Settings[0], step.Result.Evidence[1].Safe
+	if got := purposes(trials); !slices.Equal(got, []trial.Purpose{trial.Begin, trial.Shape, trial.Confirm}) {
+		t.Errorf("trials: %v", got)
+	}
+	if c.MemoryLimit != present.MemoryLimit || c.MemoryRequest > 110*scenarios.MiB || !safe.Stall.CoversAny {
+		t.Errorf("%+v; %+v", c, safe.Stall)
+	}
+	lasts(t, r, step.Result)
+
+	r = byDefault(func(*Container) {})
+	r.Goal.Tuning.MemoryLimit = scenarios.LowestLimit
+	trials, step = searched(t, r.Goal, r)
+	if got := step.Result.Settings[0].MemoryLimit; got != safe.Least || !slices.Contains(purposes(trials), trial.Burst) {
+		t.Errorf("the lowest limit is %v, and the least safe one was %v; trials: %v", got, safe.Least, purposes(trials))
+	}
+}
+
+func TestAnEarlierResultDoesNotLowerALimitThatStays(t *testing.T) {
+	r := byDefault(func(*Container) {})
+	r.Goal.Tuning.MemoryLimit = scenarios.LowestLimit
+	_, earlier := searched(t, r.Goal, r)
+
+	r = byDefault(func(*Container) {})
+	r.Goal.Earlier = earlier.Result
+	trials, step := searched(t, r.Goal, r)
+	if got := step.Result.Settings[0].MemoryLimit; !step.Result.Verified || got != present.MemoryLimit || len(trials) > 2 {
+		t.Errorf("%v after %v: %s", got, purposes(trials), step.Result.Why)
+	}
+}
+
+func TestALimitFallsOnlyForAHeapThatFillsIt(t *testing.T) {
+	for name, c := range map[string]struct {
+		garbage scenarios.Bytes
+		falls   bool
+	}{"G1": {20 * scenarios.MiB, true}, "the serial collector": {0, false}} {
+		r := byDefault(func(app *Container) { jvm(app, 0.5); app.Garbage, app.PerRequest = c.garbage, 0 })
+		_, step := searched(t, r.Goal, r)
+		if limit := step.Result.Settings[0].MemoryLimit; (limit < present.MemoryLimit) != c.falls {
+			t.Errorf("%s: a limit of %v: %s", name, limit, step.Result.Evidence[1].LimitReason)
+		}
+		lasts(t, r, step.Result)
+	}
+}
+
+func TestALimitThatIsTooLowForAStallIsNamed(t *testing.T) {
+	r := byDefault(func(c *Container) { c.PerRequest = 4 * scenarios.MiB })
+	_, step := searched(t, r.Goal, r)
+	warnings := strings.Join(step.Result.Warnings, "\n")
+	if step.Result.Settings[0].MemoryLimit != present.MemoryLimit || !strings.Contains(warnings, "cap its workers at 1") {
+		t.Errorf("%+v: %s", step.Result.Settings, warnings)
+	}
+}
+
+// besideLivePod adds a live Pod that uses 100Mi, as the tested one does at first.
+type besideLivePod struct{ *Runner }
+
+func (r besideLivePod) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
+	o, err := r.Runner.RunTrial(ctx, step)
+	memory := trial.Limit{Container: "app", Resource: trial.Memory}
+	o.Live = []trial.LiveUse{{Limit: memory, Kind: trial.LiveUsage, Amount: int64(100 * scenarios.MiB)}}
+	return o, err
+}
+
+func TestASoakWaitsOnlyForWhatCanChangeAValue(t *testing.T) {
+	leaks := func(perHour scenarios.Bytes) func(*Container) {
+		return func(c *Container) { c.Leak = perHour / (3600 * 200) }
+	}
+	for name, c := range map[string]struct {
+		change           func(*Container)
+		live             bool
+		waits, confirmed bool
+		named            string
+	}{
+		"noise":                       {change: func(*Container) {}, confirmed: true},
+		"a cache without a live Pod":  {change: func(c *Container) { fills(c, 50*scenarios.MiB, 10) }, waits: true, confirmed: true},
+		"a slow leak":                 {change: leaks(150 * scenarios.MiB), live: true, confirmed: true, named: "grows by"},
+		"a leak that fills the limit": {change: leaks(600 * scenarios.MiB), live: true, waits: true, named: "grows by"},
+	} {
+		r := byDefault(c.change)
+		if name == "noise" {
+			r.service.Jitter = 0.03
+		}
+		var runner trial.Runner = r
+		if c.live {
+			runner = besideLivePod{r}
+		}
+		trials, step, err := tuner.Search(t.Context(), r.Goal, nil, runner, r.Elapsed, func(trial.Trial) error { return nil })
+		if err != nil {
+			t.Fatal(err)
+		}
+		waited := slices.ContainsFunc(trials, func(t trial.Trial) bool { return t.Observation.Window > 3*time.Minute })
+		if result := step.Result; waited != c.waits || result.Verified != c.confirmed || !strings.Contains(result.Why, c.named) {
+			t.Errorf("%s: waited: %v, after %v: %s", name, waited, purposes(trials), result.Why)
+		}
+	}
+}
