@@ -64,6 +64,8 @@ func rules() []rule {
 		{``, "job", never},
 		{`job`, "max_duration confirm_runs", ""},
 		{`tuning`, "start limits bounds qos cpu_request budget headroom probe confirm prices safety", ""},
+		{`tuning`, "memory_limit pile_up", ""},
+		{`tuning\.pile_up`, "requests stall max_in_flight", ""},
 		{`tuning\.budget`, "trials time", ""},
 		{`tuning\.prices`, "cpu memory currency node", ""},
 		{`tuning\.prices\.node`, "cpu memory pods", ""},

@@ -92,6 +92,7 @@ func (a Allowed) Check(namespace string, test api.TestSpec, files map[string][]b
 	all := append(w.refusals, cmp.Or(mistakes, err))
 	if mistakes == nil {
 		all = append(all, a.workload(namespace, test.Workload, file.Workload), a.load(test, file), gate(test.Gate, file))
+		all = append(all, pileUp(file.Tuning.PileUp))
 	}
 	if t := file.Traffic; len(t.Hits) > 0 {
 		t.URL = cmp.Or(t.URL, "http://replica") // the copy will tell its address
@@ -142,6 +143,15 @@ func gate(g api.Gate, file scenarios.File) error {
 	case file.Workload.Kind != scenarios.Kubernetes && !g.AnyCaller:
 		return fmt.Errorf("%s: workload.kind %s does not test the version that a gate asks about; write kubernetes, or set spec.gate.anyCaller",
 			FileName, file.Workload.Kind)
+	}
+	return nil
+}
+
+// pileUp spares a database that the copy shares with the live Pods.
+func pileUp(asked scenarios.PileUp) error {
+	if most := scenarios.DefaultPileUp().Requests; asked.Requests > most {
+		return fmt.Errorf("%s: tuning.pile_up.requests is %d, and a run of the operator sends at most %d at once",
+			FileName, asked.Requests, most)
 	}
 	return nil
 }

@@ -83,6 +83,7 @@ func TestRefusedAlways(t *testing.T) {
 		{"traffic: {", "traffic: {<<: {url: 'http://other.example'}, ", "merge"},
 		{"rate: 20/s", "rate: fast", "scenarios.yaml:3"},
 		{"path: /work", "data: packed.csv", "4 MiB in all"},
+		{"slos:", "tuning: {memory_limit: lowest, pile_up: {requests: 17}}\nslos:", "at most 16 at once"},
 		{plain, "", "the file is empty"},
 	} {
 		if err := check(Words(), strings.Replace(plain, c.was, c.is, 1), api.TestSpec{}); err == nil || !strings.Contains(err.Error(), c.want) {
