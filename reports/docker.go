@@ -101,6 +101,24 @@ func useFromEngine(r Run) []document.Step {
 		return steps
 	}
 	report := cmp.Or(r.Saved.Folder, path.Join(cmp.Or(r.Saved.Directory, "plimsoll-report"), "report.json"))
-	return append(steps, command("plimsoll tune "+shell.Word("deploy/"+r.File.Workload.Name)+shell.Flag("--from", report),
-		"confirms them in a cluster; add --path and --rate")...)
+	tune := "plimsoll tune " + shell.Word("deploy/"+r.File.Workload.Name) + shell.Flag("--from", report)
+	return append(steps, command(tune+memoryFlags(r), "confirms them in a cluster; add --path and --rate")...)
+}
+
+// memoryFlags carry the choices of this search to one that has another scenario file.
+func memoryFlags(r Run) (flags string) {
+	t := r.Goal.Tuning
+	if t.MemoryLimit == scenarios.LowestLimit {
+		flags += " --memory-limit lowest"
+	}
+	if t.PileUp == (scenarios.PileUp{}) { // an earlier version, or no requests wait
+		return flags
+	}
+	if t.PileUp.Stall != scenarios.DefaultPileUp().Stall {
+		flags += fmt.Sprintf(" --stall %v", t.PileUp.Stall)
+	}
+	if t.PileUp.Requests == 0 {
+		flags += " --pile-up=false"
+	}
+	return flags
 }

@@ -54,6 +54,9 @@ type PileUp struct {
 	MaxInFlight int `json:"max_in_flight"`
 }
 
+// LongestStall bounds PileUp.Stall.
+const LongestStall = time.Hour
+
 // DefaultPileUp spares a shared database, which allows some 100 connections. Envoy admits 1,024 requests by default.
 func DefaultPileUp() PileUp { return PileUp{Requests: 16, Stall: 30 * time.Second, MaxInFlight: 1024} }
 
@@ -148,7 +151,7 @@ func pileUpFields(p *PileUp) []field {
 		{key: "requests", value: scalar(&p.Requests, whole(0, 256)),
 			doc: "The most requests that are sent at once, to measure their memory. " +
 				"Each may take a connection to your database. With fewer than 4, none are sent."},
-		{key: "stall", value: scalar(&p.Stall, duration(0, time.Hour)),
+		{key: "stall", value: scalar(&p.Stall, duration(0, LongestStall)),
 			doc: "How long a stall the least safe limit covers, at the peak rate. `0s` covers none, and sends nothing."},
 		{key: "max_in_flight", value: scalar(&p.MaxInFlight, whole(1, 1_000_000)),
 			doc: "The most requests that can wait in one Pod: the cap of your gateway, or of your server's workers."},

@@ -54,10 +54,11 @@ Every trial is saved as it ends. After a crash or Ctrl-C, "plimsoll tune --resum
 	a.takeFleets(c, &o, &config.Config, func(ctx context.Context, which fleet.Config, listen event.Listener) (*fleet.Result, error) {
 		return fleet.Tune(ctx, which, config, a.ask, listen)
 	})
+	takeMemoryFlags(c, &config.Config)
 	c.Long += dockerHelp
 	takeDocker(c, &config.Config)
 	shortenHelp(c, "file", "path", "rate", "slo", "output", "max-time", "all-namespaces", "resume",
-		"from", "entry", "dry-run", "yes")
+		"from", "entry", "memory-limit", "dry-run", "yes")
 	a.oldApplyFlag(c, &config)
 	a.oldSearchFlags(c, &config)
 	a.oldClusterFlags(c, &config.Config)
@@ -70,6 +71,26 @@ func registerSearch(f *pflag.FlagSet, config *session.TuneConfig) {
 	f.StringVar((*string)(&config.Start), "start", "", "`limits` of the first trial: ample (the highest allowed), current, or conservative (100m and 50Mi) (default: from the scenario file)")
 	f.IntVar(&config.MaxTrials, "max-trials", 0, "most trials for the search and its soak; the short ones that confirm come on top (default: from the scenario file)")
 	f.DurationVar(&config.MaxTime, "max-time", 0, "time limit for all trials (default: from the scenario file)")
+}
+
+// takeMemoryFlags leaves to the scenario file what is not given.
+func takeMemoryFlags(c *cobra.Command, config *session.Config) {
+	const fromFile = " (default: from the scenario file, or "
+	f := c.Flags()
+	f.StringVar((*string)(&config.MemoryLimit), "memory-limit", "",
+		"`keep` a memory limit that is above its request, or lowest: take the least safe one"+fromFile+"keep)")
+	stall := f.Duration("stall", 0,
+		"how long a stall of a dependency the least safe memory limit covers; 0s covers none"+fromFile+"30s)")
+	pileUp := f.Bool("pile-up", true,
+		"send up to 16 reads at once, to measure what a stall needs; --pile-up=false sends none")
+	c.PreRun = func(*cobra.Command, []string) {
+		if f.Changed("stall") {
+			config.Stall = stall
+		}
+		if f.Changed("pile-up") {
+			config.PileUp = pileUp
+		}
+	}
 }
 
 func (a *app) tune(ctx context.Context, o *sessionOptions, config *session.TuneConfig) error {

@@ -37,6 +37,7 @@ func Prepare(ctx context.Context, c Config) (Prepared, error) {
 	if subject.unsaved && s.learned == nil {
 		return Prepared{}, errors.New("its logs and metrics show no request that a test can send")
 	}
+	c.overrideMemory(subject.tunings())
 	lines, err := cluster.Preview(ctx, s.request((&search{pods: subject.pods}).plan()), subject.file.ForSearch())
 	if err != nil {
 		return Prepared{}, s.secrets.Error(err)

@@ -30,6 +30,7 @@ func (c *search) resume(r *run) error {
 	}
 	t := &r.contents.Header.Goal.Tuning
 	t.MaxTrials, t.MaxTime = cmp.Or(c.MaxTrials, t.MaxTrials), cmp.Or(c.MaxTime, t.MaxTime)
+	c.stopPileUp(tuningsOf(&r.contents.Header.Goal))
 	return nil
 }
 

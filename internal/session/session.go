@@ -43,8 +43,13 @@ type Config struct {
 	SLOs       []string
 	// RateQuery and Histogram find the hits of the live workload, as in production.Metrics.
 	RateQuery, Histogram string
+	// Stall replaces tuning.pile_up.stall, and PileUp says whether a search sends a pile-up. nil: the file decides.
+	Stall  *time.Duration
+	PileUp *bool
 	// MaxDuration replaces job.max_duration of the file.
 	MaxDuration time.Duration
+	// MemoryLimit replaces tuning.memory_limit, unless it is empty.
+	MemoryLimit scenarios.MemoryLimit
 	// Uncompared gives the values of the test alone: neither production nor configured sizes are floors, and a Prometheus is not asked.
 	Uncompared bool
 	// Model is tested instead of the workload, if it is set.

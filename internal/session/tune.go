@@ -39,11 +39,15 @@ const mostSearches = 3
 
 // Tune finds requests and limits, and confirms them. The result is nil if no trial could begin, and after a dry run.
 func Tune(ctx context.Context, c TuneConfig, ask Ask, listen event.Listener) (*Result, error) {
+	if err := c.CheckMemoryFlags(); err != nil {
+		return nil, err
+	}
 	s := newSession(c.Config, ask, listen)
 	subject, err := s.readSubject(ctx)
 	if err != nil {
 		return s.withProductionsValues(ctx, nil, nil, err)
 	}
+	c.overrideMemory(subject.tunings())
 	result, err := s.tune(ctx, c, subject)
 	return s.withProductionsValues(ctx, &subject.file, result, err)
 }
@@ -63,6 +67,9 @@ func (s *session) tune(ctx context.Context, c TuneConfig, subject subject) (_ *R
 		}
 		if log, err := runlog.Open(filepath.Join(search.resumed, reportdir.LogName)); err == nil { // resuming reports the error
 			subject.application.resume(log.Header.Goal.Application)
+			if err := c.resumeMemory(&subject, log.Header.Goal); err != nil {
+				return nil, err
+			}
 			// The Pods of the run get their deadlines before the log is continued.
 			subject.file.Tuning.MaxTime = cmp.Or(c.MaxTime, log.Header.Goal.Tuning.MaxTime)
 			subject.file.Tuning.MaxTrials = cmp.Or(c.MaxTrials, log.Header.Goal.Tuning.MaxTrials) // the plan of a Job promises it

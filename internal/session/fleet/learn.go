@@ -72,7 +72,7 @@ func (r *batch) learn(ctx context.Context, m *member) {
 	config := r.configOf(*m)
 	config.File, config.Object = learnedFile(m.row), strings.ToLower(m.row.Kind)+"/"+m.row.Name
 	prepared, err := session.Prepare(ctx, config)
-	alone := "plimsoll tune " + config.Object + config.Cluster.ContextFlags(m.row.Namespace)
+	alone := "plimsoll tune " + config.Object + config.Cluster.ContextFlags(m.row.Namespace) + config.MemoryFlags()
 	switch assumed := prepared.File.Traffic.Assumed; {
 	case err != nil:
 		m.row.Why = fmt.Sprintf("%s. Test it alone: %s", whyLeftOut(err), alone)
