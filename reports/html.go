@@ -91,6 +91,8 @@ type page struct {
 	Live *liveView
 	// Usage is the picture beside the verdict: CPU and memory.
 	Usage []drawing
+	// Stalls show the memory of requests that wait.
+	Stalls []drawing
 	// Calls is nil for one workload.
 	Calls *callMap
 	// Capacity puts the figures of the load before the trials.
@@ -158,6 +160,7 @@ func newPage(r Run) (page, error) {
 	var data pageData
 	if r.searches() {
 		p.Chain, data.Chain = chain(r)
+		p.Stalls = stallDrawings(r)
 	}
 	switch {
 	case r.Envelope != nil:

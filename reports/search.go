@@ -17,6 +17,7 @@ func addSearch(d *document.Document, r Run) {
 	result, _ := r.ended()
 	d.Why, d.Tables = append([]string{whyFound(r)}, derivedSLOs(r)...), []document.Table{changesTable(r)}
 	d.Facts = []string{Cost(r), basisFact(r), whyDearer(r), coldFact(r), reservedFact(r)}
+	d.Safety = safeLimits(r)
 	addUntested(d, r)
 	if result.Covered != "" {
 		d.Detail(document.Section{Title: "What was tested", Lines: append([]string{"Tested with: " + result.Covered + ".", "Not tested: " + result.NotCovered + "."}, confirmingLines(r)...)})
@@ -154,7 +155,9 @@ func reasons(r Run) (all []string) {
 		}
 		add(e.Request, " request "+e.RequestReason, e.RequestFloors)
 		add(e.Recommended, fmt.Sprintf(" limit %s: %s", e.Resource.Text(e.Recommended), e.LimitReason), e.Floors)
-		if e.LeastSafe > 0 && len(e.Floors) > 0 && e.Warm == nil {
+		if s := e.Safe; s != nil {
+			all = append(all, fmt.Sprintf("  The least safe limit is %s: %s.", e.Resource.Text(int64(s.Least)), s.Why))
+		} else if e.LeastSafe > 0 && len(e.Floors) > 0 && e.Warm == nil {
 			all = append(all, fmt.Sprintf("  The lowest safe limit is %s.", e.Resource.Text(e.LeastSafe)))
 		}
 	}

@@ -12,7 +12,7 @@ import (
 const widest = 120
 
 // Brief is Text in so many lines of 120 columns at most. It gives up what matters least, until the rest fits. The
-// verdict, its first reason, errors and the next command always stay, even if they need more.
+// verdict, its first reason, Safety, errors and the next command always stay, even if they need more.
 func (d Document) Brief(style Style, most int) string {
 	fits := func(text string) bool { return strings.Count(text, "\n") <= most }
 	if text := d.Text(style); fits(text) && widthOf(text) <= widest {
@@ -95,7 +95,7 @@ func (b brief) text(style Style) string {
 	for row := range strings.Lines(tablesText(b.tables(), style)) {
 		text += line(ansi.Truncate(strings.TrimSuffix(row, "\n"), widest, "…"))
 	}
-	text += wrapped(b.Facts)
+	text += wrapped(b.Facts) + wrapped(b.Safety)
 	for i, w := range b.Warnings {
 		rows := w.wrapped(style, widest)
 		if first, rest, _ := strings.Cut(rows, "\n"); rest != "" && i >= len(b.Warnings)-b.cut && w.Level != Error {

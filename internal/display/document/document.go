@@ -18,6 +18,8 @@ type Document struct {
 	Tables []Table
 	// Facts are the money, and then what else the reader must know.
 	Facts []string
+	// Safety says what the values withstand. Brief never shortens it.
+	Safety []string
 	// Warnings are only for what the reader should act on. Each says how.
 	Warnings []Warning
 	Next     []Step
