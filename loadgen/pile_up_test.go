@@ -226,6 +226,20 @@ func TestPileUpRepeatsAStepThatTheServerDrops(t *testing.T) {
 	})
 }
 
+// The client of single hits closes a connection that is idle for a second.
+func TestPileUpWaitsLongerThanASecond(t *testing.T) {
+	inEachProtocol(t, func(t *testing.T, server *http.Server, start func(int) Plan) {
+		server.Handler = http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})
+		pace := quickPace()
+		pace.wait = 1200 * time.Millisecond
+		r := pileUpAt(t.Context(), t, start(2), pace)
+		wantSteps(t, r, "1: 2/2, 2: 2/2")
+		if step := r.PileUp.Steps[1]; step.To-step.From < pace.wait {
+			t.Errorf("the step was repeated with a shorter wait: %+v", step)
+		}
+	})
+}
+
 func TestPileUpEndsWhenCancelled(t *testing.T) {
 	inEachProtocol(t, func(t *testing.T, server *http.Server, start func(int) Plan) {
 		ctx, cancel := context.WithCancel(t.Context())

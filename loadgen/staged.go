@@ -57,10 +57,14 @@ func newStagingClient(plan Plan, secrets func() *redact.Filter) (*stagingClient,
 		return nil, err
 	}
 	transport, err := onceTransport(plan, home)
+	if err != nil {
+		return nil, err
+	}
+	transport.IdleConnTimeout = 0 // a staged connection of HTTP/2 is idle
 	return &stagingClient{
 		home: home, address: plan.Addresses[0], transport: transport, secrets: secrets,
 		http2: plan.Traffic.Protocol == scenarios.HTTP2, follow: plan.Traffic.FollowRedirects,
-	}, err
+	}, nil
 }
 
 func (c *stagingClient) checkRedirect(next *http.Request, before []*http.Request) error {
@@ -130,7 +134,11 @@ func (h *stagedHit) overHTTP1(request *http.Request) (*http.Response, error) {
 		if _, err := conn.Write(whole.Next(lastLine)); err != nil {
 			return nil, err
 		}
-		if !h.waitsQuietly(conn, in) {
+		quiet := h.waitsQuietly(conn, in)
+		if err := request.Context().Err(); err != nil { // we have hung up, and the others are not to be completed
+			return nil, err
+		}
+		if !quiet {
 			h.gate.drop()
 			return nil, errDropped
 		}
