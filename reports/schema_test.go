@@ -14,6 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/internal/store/oldkeys"
+	"github.com/plimsoll/plimsoll/scenarios"
 )
 
 // generated is the JSON Schema of report.json, made from the types and their comments.
@@ -68,6 +69,8 @@ func definitionName(t reflect.Type) string {
 		return "CheckFinding"
 	case reflect.TypeFor[autoscaling.Check]():
 		return "CoexistenceCheck"
+	case reflect.TypeFor[scenarios.PileUp]():
+		return "TuningPileUp"
 	}
 	return t.Name()
 }

@@ -148,6 +148,7 @@ scenarios: [{name: s, kind: soak, rate: 90/m, for: 1m}, {name: r, kind: steps, f
 		},
 		SLOs: []SLO{{Metric: metric.ResponseTime, Quantile: 0.999, Strict: true, Time: time.Second, Text: "p99.9 < 1s"}},
 		Tuning: Tuning{Start: Ample, CPU: true, Memory: true, QoS: Burstable, CPURequest: WarmUsage, MaxTrials: 24, MaxTime: 30 * time.Minute,
+			MemoryLimit: KeepLimit, PileUp: PileUp{Requests: 16, Stall: 30 * time.Second, MaxInFlight: 1024},
 			Headroom: Headroom{CPU: 0.2, Memory: 0.2}, Probe: "r", Confirm: "s", Prices: DefaultPrices()},
 	}
 	if diff := cmp.Diff(want, f, cmp.Comparer(Secret.Equal)); diff != "" {

@@ -85,6 +85,8 @@ tuning:
   bounds:
     memory: {min: 32Mi}
   qos: guaranteed
+  memory_limit: lowest
+  pile_up: {requests: 0, stall: 2m, max_in_flight: 150}
   budget: {trials: 40, time: 1h}
   headroom: {cpu: 25%, memory: 30%}
   probe: stairs
