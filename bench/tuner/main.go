@@ -37,6 +37,7 @@ func run(args []string, w io.Writer) error {
 	worst := flags.Int("worst", 0, "list this many services that ended worst")
 	growth := flags.Bool("growth", false, "measure only the verdict on growth over a soak")
 	memory := flags.Bool("memory", false, "measure only whether memory limits last, on services that fill or leak")
+	kept := flags.Bool("kept", false, "-memory: each service has a generous limit above its request, which stays")
 	applications := flags.Int("applications", 0, "measure only the search of whole applications, with so many of each size")
 	if err := flags.Parse(args); err != nil {
 		return err
@@ -45,7 +46,7 @@ func run(args []string, w io.Writer) error {
 		return measureApplications(w, *applications, *seed, *show)
 	}
 	if *memory {
-		return measureMemory(w, *services, *seed, *show)
+		return measureMemory(w, *services, *seed, *show, *kept)
 	}
 	if *show >= 0 {
 		f := fleets()[0]

@@ -71,6 +71,13 @@ func newLasting(r *rand.Rand, kind trait, jitter float64) *specimen {
 	return &s
 }
 
+// keepGenerousLimit gives the service a request of three times its first need, and a limit of twice that.
+func (s *specimen) keepGenerousLimit() {
+	c, today := s.service.Containers[0], &s.goal.Before[0]
+	today.MemoryRequest = 3 * (c.Anon + c.File + c.BesideHeap)
+	today.MemoryLimit, s.goal.Tuning.MemoryLimit = 2*today.MemoryRequest, scenarios.KeepLimit
+}
+
 // lasted is what became of one result in an hour at the tested load.
 type lasted struct {
 	ending
@@ -99,10 +106,14 @@ func anHourLater(e ending) (lasted, error) {
 
 // measureMemory prints a row for each kind of service, with exact counters and with memory that wanders by 0.5%. If show is 0 or more, it
 // prints the trials of that service instead.
-func measureMemory(w io.Writer, services int, seed uint64, show int) error {
+func measureMemory(w io.Writer, services int, seed uint64, show int, kept bool) error {
 	kinds := memoryKinds()
 	run := func(i int) (lasted, error) {
-		e, err := search(newLasting(rand.New(rand.NewPCG(seed, uint64(i))), kinds[i%len(kinds)], 0.005*float64(i/len(kinds)%2)))
+		s := newLasting(rand.New(rand.NewPCG(seed, uint64(i))), kinds[i%len(kinds)], 0.005*float64(i/len(kinds)%2))
+		if kept {
+			s.keepGenerousLimit()
+		}
+		e, err := search(s)
 		if err != nil {
 			return lasted{}, err
 		}

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"context"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -126,5 +127,40 @@ func TestASoakWaitsOnlyForWhatCanChangeAValue(t *testing.T) {
 		if result := step.Result; waited != c.waits || result.Verified != c.confirmed || !strings.Contains(result.Why, c.named) {
 			t.Errorf("%s: waited: %v, after %v: %s", name, waited, purposes(trials), result.Why)
 		}
+	}
+}
+
+// Whatever today's values and the budget are, a search ends, and takes no risk that saves nothing.
+func TestRandomSearchesTakeNoNeedlessRisk(t *testing.T) {
+	kept := 0
+	for seed := range uint64(200) {
+		r := rand.New(rand.NewPCG(seed, 2))
+		goal, service := randomSearch(r)
+		goal.Tuning.MemoryLimit, goal.Tuning.PileUp = scenarios.KeepLimit, scenarios.DefaultPileUp()
+		for i := range goal.Before {
+			today := &goal.Before[i]
+			today.MemoryLimit = scenarios.Bytes(r.IntN(4)*(16+r.IntN(600))) * scenarios.MiB
+			today.MemoryRequest = today.MemoryLimit / 2 * scenarios.Bytes(r.IntN(3))
+			service.Containers[i].PerRequest = scenarios.Bytes(r.IntN(300)) * scenarios.KiB
+			service.Containers[i].HeapShare = 0
+		}
+		result := checkSearch(t, seed, goal, NewRunner(service, goal.Scenarios, r.Uint64()))
+		for _, e := range result.Evidence {
+			request, limit := goal.Before.Request(e.Limit), goal.Before.Limit(e.Limit)
+			switch tighter := e.Recommended > 0 && (limit == 0 || e.Recommended < limit); {
+			case e.Resource != trial.Memory:
+			case tighter && request > 0 && request < limit && goal.Tuning.QoS != scenarios.Guaranteed:
+				t.Errorf("seed %d: %s fell from %d to %d: %s", seed, e.Limit, limit, e.Recommended, e.LimitReason)
+			case tighter && e.Recommended < min(int64(e.Safe.Least), int64(2*scenarios.GiB)):
+				t.Errorf("seed %d: %s is %d, and %v is safe", seed, e.Limit, e.Recommended, e.Safe.Least)
+			case limit > 0 && request == limit && e.Request != e.Recommended:
+				t.Errorf("seed %d: a request of %d no longer equals its limit of %d", seed, e.Request, e.Recommended)
+			case e.Recommended == limit && result.Verified:
+				kept++
+			}
+		}
+	}
+	if kept < 10 {
+		t.Errorf("only %d confirmed limits stayed", kept)
 	}
 }

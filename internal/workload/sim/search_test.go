@@ -206,7 +206,8 @@ func checkStep(t *testing.T, seed uint64, goal trial.Goal, trials []trial.Trial,
 		t.Fatalf("seed %d: step %d has no reason", seed, i+1)
 	}
 	for _, l := range goal.Limits {
-		if now := value(step.Settings, l.Limit); now < l.Min && (now > 0 || goal.Tuning.QoS != scenarios.NoCPULimit) || now > l.Max {
+		mayBeUnset := goal.Tuning.QoS == scenarios.NoCPULimit || l.Resource == trial.Memory && goal.Tuning.MemoryLimit != ""
+		if now := value(step.Settings, l.Limit); now < l.Min && (now > 0 || !mayBeUnset) || now > l.Max {
 			t.Fatalf("seed %d: step %d: %v = %d is out of %d–%d", seed, i+1, l.Limit, now, l.Min, l.Max)
 		}
 	}
