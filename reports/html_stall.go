@@ -152,7 +152,7 @@ func stallSentence(c safeContainer) string {
 	if s.InFlight > last.InFlight {
 		text += ", for which the line gives " + units.Memory(s.Computed)
 	}
-	return text + ". The least safe limit adds a margin and headroom, and covers the test and production too."
+	return text + ". The least safe limit adds a margin and headroom."
 }
 
 func stallTable(c safeContainer) document.Table {
