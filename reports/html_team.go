@@ -65,6 +65,9 @@ func newTeamRow(p trial.Proposal) teamRow {
 	} else {
 		row.Notes = append(row.Notes, sentence(Clean("no values: "+p.Missing)))
 	}
+	if saves := testSavingText(p); saves != "" {
+		row.Notes = append(row.Notes, "A load test could save "+saves+" more on memory.")
+	}
 	if len(p.Injected) > 0 {
 		row.Notes = append(row.Notes, Clean("Injected, and so without values: "+strings.Join(p.Injected, ", ")+"."))
 	}

@@ -127,7 +127,10 @@ func worthATest(all []trial.Proposal) []trial.Proposal {
 	worth := slices.DeleteFunc(slices.Clone(all), func(p trial.Proposal) bool {
 		return !slices.ContainsFunc(p.WorthATest, func(r trial.TestReason) bool { return r.Kind != trial.ForEvidence })
 	})
-	slices.SortStableFunc(worth, func(a, b trial.Proposal) int { return b.Urgency() - a.Urgency() })
+	saves := func(p trial.Proposal) float64 { return *cmp.Or(p.TestCouldSave, new(0.0)) }
+	slices.SortStableFunc(worth, func(a, b trial.Proposal) int {
+		return cmp.Or(b.Urgency()-a.Urgency(), cmp.Compare(saves(b), saves(a)))
+	})
 	return worth
 }
 
@@ -137,8 +140,16 @@ func reasonTexts(p trial.Proposal) []string {
 
 func worthATestTable(all []trial.Proposal) document.Table {
 	t := document.Table{Title: "Worth a load test", Head: []string{"Workload", "Why"}}
+	saves, _ := testCouldSave(all)
+	if saves != nil {
+		t.Head = slices.Insert(t.Head, 1, "Could save on memory")
+	}
 	for _, p := range worthATest(all) {
-		t.Add(proposalName(p), strings.Join(reasonTexts(p), "\n"))
+		row := []string{proposalName(p), strings.Join(reasonTexts(p), "\n")}
+		if saves != nil {
+			row = slices.Insert(row, 1, testSavingText(p))
+		}
+		t.Add(row...)
 	}
 	return t
 }
@@ -187,8 +198,9 @@ func proposalFacts(all []trial.Proposal) (facts []string) {
 	return facts
 }
 
-// conflictTexts are the conflicts that the new values would bring.
-func conflictTexts(p trial.Proposal) (all []string) {
+// warningTexts are those of the proposal, and the conflicts that the new values would bring.
+func warningTexts(p trial.Proposal) []string {
+	all := lists.Map(p.Warnings, Clean)
 	for _, c := range p.Conflicts {
 		if c.New {
 			all = append(all, Clean(conflictText(c)))
@@ -220,7 +232,7 @@ func addUntested(d *document.Document, r Run) {
 	if total := totalSaving([]trial.Proposal{*p}); total != "" {
 		d.Facts = append(d.Facts, "These CPU and memory requests would "+total+".")
 	}
-	d.Warn(conflictTexts(*p)...)
+	d.Warn(warningTexts(*p)...)
 	if len(r.Trials) == 0 {
 		d.Next = nil
 	}
@@ -251,6 +263,7 @@ func ProposalOf(r Run, known Proposal) Proposal {
 	p := known
 	p.Made, p.Origin, p.Confirmed, p.Missing, p.WorthATest = r.Started, r.Origin, result.Verified, "", nil
 	p.Autoscalers, p.Conflicts, p.Values = result.Autoscalers, result.Conflicts, nil
+	p.TestCouldSave, p.Warnings = nil, nil
 	for _, a := range Answers(r) {
 		v := trial.ProposedValue{Limit: trial.Limit{Container: a.Container, Resource: a.Resource}, Setting: a.Setting}
 		v.Now, v.New = a.Before, *cmp.Or(a.Recommended, &a.Before)

@@ -48,6 +48,7 @@ func proposed(i int) trial.Proposal {
 	}
 	if i%7 == 0 {
 		p.WorthATest = []trial.TestReason{{Kind: trial.ForHeap, Text: "the heap of app follows its memory limit"}}
+		p.TestCouldSave = new(float64(i) / 2)
 	}
 	if i%100 == 0 {
 		p.Values, p.Saving, p.Missing = trial.UnchangedValues(p.Today(), ""), nil, "no day of its usage is known"
@@ -58,6 +59,7 @@ func proposed(i int) trial.Proposal {
 func scannedWith(numbers ...int) ranking.Ranking {
 	r := scanned(false)
 	r.Proposals, r.Saved = lists.Map(numbers, proposed), "plimsoll-report/scan/latest/scan.json"
+	r.Overcommit = ranking.OvercommitOf(r.Reading, r.Proposals)
 	return r
 }
 

@@ -113,7 +113,8 @@ func scanCommand(r ranking.Ranking) string {
 }
 
 func scanDocument(r ranking.Ranking, rows int) document.Document {
-	d := document.Document{Verdict: scanHeadline(r), Tone: scanTone(r), Tables: scanTables(r, rows), Facts: append(scanUnknown(), vpaHint(r))}
+	d := document.Document{Verdict: scanHeadline(r), Tone: scanTone(r), Tables: scanTables(r, rows)}
+	d.Facts = slices.Concat(scanUnknown(), overcommitFacts(r), []string{vpaHint(r)})
 	for _, u := range r.Reading.Unread {
 		d.Facts = append(d.Facts, "Not read: "+u)
 	}
@@ -138,12 +139,14 @@ func ScanWide(w io.Writer, r Ranking, style Style) error {
 
 // ScanJSON writes the whole ranking.
 func ScanJSON(w io.Writer, r Ranking) error {
+	couldSave, _ := testCouldSave(r.Proposals)
 	return indented(w, struct {
 		Format int `json:"scan_format"`
 		ranking.Ranking
-		Unknown string `json:"not_known"`
-		Next    string `json:"next"`
-	}{scanFormat, r, strings.Join(scanUnknown(), " "), scanNext(r)})
+		TestCouldSave *float64 `json:"test_could_save_month,omitempty"`
+		Unknown       string   `json:"not_known"`
+		Next          string   `json:"next"`
+	}{scanFormat, r, couldSave, strings.Join(scanUnknown(), " "), scanNext(r)})
 }
 
 // ScanMarkdown writes a ranking for a merge request or an issue.

@@ -44,6 +44,15 @@ const shownProposals = 10
 // addProposals puts the values before the rankings of a scan. rows is the length of its tables.
 func addProposals(d *document.Document, r ranking.Ranking, rows int) {
 	valued := withValues(r.Proposals)
+	for _, p := range r.Proposals {
+		for _, text := range warningTexts(p) {
+			d.Warn(proposalName(p) + ": " + text)
+		}
+	}
+	if more := len(d.Warnings) - rows; more > 0 {
+		d.Warnings = d.Warnings[:rows]
+		d.Warn(fmt.Sprintf("and %d more: --output wide", more))
+	}
 	if len(valued) == 0 {
 		d.Facts = append(d.Facts, proposalFacts(r.Proposals)...)
 		d.Tables = append(d.Tables, firstRows(worthATestTable(r.Proposals), rows))
@@ -57,13 +66,8 @@ func addProposals(d *document.Document, r ranking.Ranking, rows int) {
 	const oneReading = "What is requested and not used is one reading, and not the peak."
 	lead := fmt.Sprintf("Production gives values for %s. They are not tested, and would %s.",
 		units.Count(len(valued), "workload"), totalSaving(valued))
-	d.Facts = slices.Concat([]string{lead, oneReading}, proposalFacts(r.Proposals), d.Facts[len(scanUnknown()):])
-	for _, p := range valued {
-		for _, text := range conflictTexts(p) {
-			d.Warn(proposalName(p) + ": " + text)
-		}
-	}
-	d.Warnings = d.Warnings[:min(len(d.Warnings), rows)]
+	d.Facts = slices.Concat([]string{lead}, testSavingFacts(valued), []string{oneReading},
+		proposalFacts(r.Proposals), d.Facts[len(scanUnknown()):])
 	d.Next = afterProposals(r)
 }
 

@@ -51,6 +51,10 @@ type Proposal struct {
 	Risks []string `json:"risks,omitempty"`
 	// WorthATest says why a load test could change these values.
 	WorthATest []TestReason `json:"worth_a_test,omitempty"`
+	// TestCouldSave is the most that a load test could save in a month beyond Saving, by lowering memory limits.
+	TestCouldSave *float64 `json:"test_could_save_month,omitempty"`
+	// Warnings say what the evidence leaves open, and how to settle it.
+	Warnings []string `json:"warnings,omitempty"`
 	// Usage is that of the busiest live Pod, which the requests and the targets of autoscalers follow. It
 	// includes the injected containers.
 	Usage   []LiveUse      `json:"usage,omitempty"`
@@ -89,7 +93,7 @@ const (
 	ForHeap       TestReasonKind = "heap"        // its heap follows its memory limit
 	ForThrottling TestReasonKind = "throttling"  // its CPU limit has held its usage back
 	ForGuaranteed TestReasonKind = "guaranteed"  // its requests equal its limits
-	ForLimit      TestReasonKind = "limit"       // a limit stays until a test lowers it
+	ForLimit      TestReasonKind = "limit"       // a request falls only if a test lowers its limit
 	ForEvidence   TestReasonKind = "no_evidence" // no day of production is known
 )
 

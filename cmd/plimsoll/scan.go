@@ -33,7 +33,8 @@ func (a *app) scanCommand() *cobra.Command {
 		Short: "Propose requests and limits from production, and find waste and risk; changes nothing",
 		Long: `Proposes requests and limits for the workloads of a namespace or a cluster, from what they
 have used: two weeks in Prometheus, or a VPA's figures. It needs a day of evidence. These
-values are not tested, so it also says where a load test is worth its time.
+values are not tested, so no memory limit is lowered or added unless you ask for that. It
+also says where a load test is worth its time, and what it could save.
 
 It ranks the workloads by unused CPU and memory requests, and by risk: OOM-killed, near the
 memory limit, throttled, without limits or requests. It changes nothing in the cluster.
@@ -56,6 +57,8 @@ metrics-server, throttling from the kubelets. If a permission is missing, scan s
 	o.Prometheus.Services = kubernetes.Services(o.Cluster.Kubectl)
 	f.Lookup("prometheus-url").Usage = "`address` of Prometheus, or svc/NAME.NAMESPACE:PORT" + foundPrometheusHelp
 	f.BoolVar(&o.Exec, "exec", false, "run cat in the live Pods, to read their memory peak from the kernel")
+	f.StringVar((*string)(&o.MemoryLimit), "memory-limit", "",
+		"`keep` memory limits, or lowest: lower and add them too, without a test (default: keep)")
 	f.BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "look in all namespaces")
 	formats := strings.Join(slices.Sorted(maps.Keys(a.scanFormats())), ", ")
 	f.StringVarP(&o.Output, "output", "o", "table", "`format`: "+formats)
@@ -85,7 +88,7 @@ func (a *app) scan(ctx context.Context, o scanOptions) error {
 	if o.Output == "vpa" || o.Output == "name" { // these have no values
 		o.FindsPrometheus = false
 	}
-	flags := o.Prometheus.Flags()
+	flags := o.Prometheus.Flags() + o.MemoryFlags()
 	namespace, err := o.Cluster.Namespace()
 	if err != nil {
 		return err

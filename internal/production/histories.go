@@ -185,15 +185,11 @@ func prefixOf(s prometheus.Series) podPrefix {
 
 func (r *batchReader) readMemory(ctx context.Context, q memoryQuery, containers string) {
 	r.each(ctx, fmt.Sprintf(q.query, containers), time.Hour, func(h *History, s prometheus.Series) {
-		most := mostOfHours(s)
-		if most.Amount == 0 {
-			return
-		}
-		most.Kind = q.kind
-		h.Peaks = append(h.Peaks, most)
-		if q.kind == trial.LiveSampled {
-			h.addUsage(most, "the peak")
-			h.Charts = append(h.Charts, r.chart(most.Limit, s, time.Hour))
+		readings := q.readings(s)
+		h.Peaks = append(h.Peaks, readings...)
+		if q.kind == trial.LiveSampled && len(readings) > 0 {
+			h.addUsage(readings[0], "the peak")
+			h.Charts = append(h.Charts, r.chart(readings[0].Limit, s, time.Hour))
 		}
 	})
 }

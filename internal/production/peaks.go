@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -32,9 +33,33 @@ func memoryQueries() []memoryQuery {
 		{trial.LiveSampled, "max_over_time(container_memory_working_set_bytes{%s}[1h])"},
 		{trial.LivePeak, "max_over_time(container_memory_max_usage_bytes{%s}[1h])"}, // 0 without the kernel's peak
 		{trial.LiveKilled, killsQuery},
+		{trial.LiveUnreclaimable, "max_over_time(container_memory_rss{%s}[1h])"}, // it lacks shared memory
 		{live.WithoutCache, "max_over_time(container_memory_rss{%[1]s}[1h])" +
 			" + max_over_time(container_memory_mapped_file{%[1]s}[1h])"},
 	}
+}
+
+// readings has the largest value first, and is empty without one. Memory that can't be reclaimed also gets the largest
+// value after each of them, because the first may be from before its limit was lowered.
+func (q memoryQuery) readings(s prometheus.Series) (all []trial.LiveUse) {
+	most := mostOfHours(s)
+	most.Kind = q.kind
+	if most.Amount == 0 {
+		return nil
+	}
+	if q.kind != trial.LiveUnreclaimable {
+		return []trial.LiveUse{most}
+	}
+	high := most
+	high.Amount = 0
+	for _, bytes := range slices.Backward(s.Values) {
+		if bytes >= float64(high.Amount+1) && bytes <= float64(most.Amount) {
+			high.Amount = int64(bytes)
+			all = append(all, high)
+		}
+	}
+	slices.Reverse(all)
+	return all
 }
 
 // Peaks are the most memory that each container had in the last two weeks, and the limits at which it was OOM-killed.
@@ -42,13 +67,12 @@ func memoryQueries() []memoryQuery {
 // most lies.
 func (m Metrics) Peaks(ctx context.Context, w Workload, now time.Time) (all []trial.LiveUse, err error) {
 	for _, q := range memoryQueries() {
-		found, err := m.mostByContainer(ctx, fmt.Sprintf(q.query, w.containers()), now)
+		found, err := m.hoursByContainer(ctx, fmt.Sprintf(q.query, w.containers()), now)
 		if err != nil {
 			return nil, err
 		}
-		for _, use := range found {
-			use.Kind = q.kind
-			all = append(all, use)
+		for _, s := range found {
+			all = append(all, q.readings(s)...)
 		}
 	}
 	return all, nil
@@ -102,8 +126,7 @@ func heapQuery(pods, measure, pools string) string {
 
 // mostByContainer has the largest value of the last two weeks, and for how long there were values.
 func (m Metrics) mostByContainer(ctx context.Context, query string, now time.Time) ([]trial.LiveUse, error) {
-	span := prometheus.Span{From: now.Add(-lookBack), To: now, Step: time.Hour}
-	found, err := m.Prometheus.History()(ctx, "max by (container) ("+query+")", span)
+	found, err := m.hoursByContainer(ctx, query, now)
 	if err != nil {
 		return nil, err
 	}
@@ -114,6 +137,11 @@ func (m Metrics) mostByContainer(ctx context.Context, query string, now time.Tim
 		}
 	}
 	return all, nil
+}
+
+func (m Metrics) hoursByContainer(ctx context.Context, query string, now time.Time) ([]prometheus.Series, error) {
+	span := prometheus.Span{From: now.Add(-lookBack), To: now, Step: time.Hour}
+	return m.Prometheus.History()(ctx, "max by (container) ("+query+")", span)
 }
 
 // mostOfHours is the largest of the bytes that a series has for each hour, and for how long it has some.

@@ -1,10 +1,13 @@
 package production
 
 import (
+	"math"
 	"slices"
 	"testing"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -86,6 +89,18 @@ func TestHeaps(t *testing.T) {
 			if h.Data != 60<<20 || h.Size != 600<<20 || h.Covers < 24*time.Hour {
 				t.Errorf("%s: %+v", name, h)
 			}
+		}
+	}
+}
+
+func TestUnreclaimableMemoryHasEachLaterHigh(t *testing.T) {
+	hours := prometheus.Series{Values: []float64{100, 900, 300, math.NaN(), 580, 200, 200}}
+	for kind, want := range map[trial.LiveKind][]int64{
+		trial.LiveUnreclaimable: {900, 580, 200}, trial.LiveSampled: {900},
+	} {
+		got := lists.Map(memoryQuery{kind: kind}.readings(hours), func(use trial.LiveUse) int64 { return use.Amount })
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: got %v, want %v", kind, got, want)
 		}
 	}
 }

@@ -28,6 +28,9 @@ func (s *session) survey(ctx context.Context, scope survey.Scope, from survey.So
 	if err := s.Prometheus.Validate(); err != nil {
 		return ranking.Ranking{}, err
 	}
+	if err := s.CheckMemoryFlags(); err != nil {
+		return ranking.Ranking{}, err
+	}
 	client, err := s.Cluster.Connect(ctx)
 	if err != nil {
 		return ranking.Ranking{}, err
@@ -42,7 +45,7 @@ func (s *session) survey(ctx context.Context, scope survey.Scope, from survey.So
 	if s.Prometheus.URL == "" && s.noPrometheus != "" && s.noPrometheus != noneAmongServices {
 		read.Reading.Unread = append(read.Reading.Unread, "history: "+s.noPrometheus)
 	}
-	from.Metrics, from.Named = s.metrics(), !s.foundPrometheus
+	from.Metrics, from.Named, from.MemoryLimit = s.metrics(), !s.foundPrometheus, s.MemoryLimit
 	ctx, cancel = context.WithTimeout(ctx, surveyTime)
 	defer cancel()
 	return read.Propose(ctx, from)

@@ -54,7 +54,7 @@ func TestBesideKRR(t *testing.T) {
 			var ourTimes, theirTimes []time.Duration
 			var peaks []int64
 			for range rounds {
-				proposals, r := s.scan()
+				proposals, r := s.scan("--memory-limit", "lowest") // KRR lowers them too
 				ours = lists.Map(workloads, func(w workload) scenarios.Resources { return valuesOf(t, proposals, w) })
 				values, took := askAsKRR(t, s.metrics, workloads)
 				theirs, theirTimes = values, append(theirTimes, took)

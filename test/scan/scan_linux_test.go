@@ -42,7 +42,10 @@ func shop() []workload {
 	jvm.image, killed.killed, slow.throttled = "tomcat:10", true, 0.3
 	fixed.today = scenarios.Resources{CPURequest: 1000, CPULimit: 1000, MemoryRequest: 1024 * mib, MemoryLimit: 1024 * mib}
 	young.cores, young.bytes = young.cores[:stepsOfADay/2], young.bytes[:stepsOfADay/2]
-	return []workload{web, other, usual("web-api"), jvm, fixed, killed, slow, young}
+	full, open := usual("full"), usual("open")
+	full.today.MemoryLimit, full.bytes = 600*mib, slices.Repeat([]float64{580 * mib}, len(full.bytes))
+	open.today.MemoryLimit = 0
+	return []workload{web, other, usual("web-api"), jvm, fixed, killed, slow, young, full, open}
 }
 
 func scalerOfWeb() *scaling.HorizontalPodAutoscaler {
@@ -88,19 +91,24 @@ func (s site) expect(printed string, parts ...string) {
 
 func checkValues(s site) {
 	proposals, _ := s.scan()
+	lowest, _ := s.scan("--memory-limit", "lowest")
 	for name, want := range map[string]struct {
 		// The CPU request and limit in millicores, and the memory request and limit in Mi.
 		values [4]int64
+		// lowest are the memory request and limit with --memory-limit lowest.
+		lowest [2]int64
 		reason trial.TestReasonKind
 	}{
-		"shop/web":     {values: [4]int64{110, 2000, 300, 600}}, // 100m plus 5%; twice a sample of 300Mi
-		"shop/web-api": {values: [4]int64{110, 2000, 300, 600}},
-		"other/web":    {values: [4]int64{110, 2000, 100, 200}},
-		"shop/jvm":     {[4]int64{110, 2000, 512, 1024}, trial.ForHeap},
-		"shop/fixed":   {[4]int64{1000, 1000, 450, 450}, trial.ForGuaranteed},
-		"shop/killed":  {[4]int64{110, 2000, 300, 2050}, trial.ForKills}, // twice 1024Mi, rounded up
-		"shop/slow":    {[4]int64{1000, 2000, 300, 600}, trial.ForThrottling},
-		"shop/young":   {[4]int64{1000, 2000, 512, 1024}, trial.ForEvidence},
+		"shop/web":     {[4]int64{110, 2000, 300, 1024}, [2]int64{300, 600}, ""}, // 100m plus 5%; twice 300Mi
+		"shop/web-api": {[4]int64{110, 2000, 300, 1024}, [2]int64{300, 600}, ""},
+		"other/web":    {[4]int64{110, 2000, 100, 1024}, [2]int64{100, 200}, ""},
+		"shop/full":    {[4]int64{110, 2000, 580, 870}, [2]int64{580, 870}, ""}, // 580Mi plus 50%
+		"shop/open":    {[4]int64{110, 2000, 300, 0}, [2]int64{300, 600}, ""},
+		"shop/jvm":     {[4]int64{110, 2000, 512, 1024}, [2]int64{512, 1024}, trial.ForHeap},
+		"shop/fixed":   {[4]int64{1000, 1000, 1024, 1024}, [2]int64{450, 450}, trial.ForGuaranteed},
+		"shop/killed":  {[4]int64{110, 2000, 300, 2050}, [2]int64{300, 2050}, trial.ForKills}, // twice 1024Mi
+		"shop/slow":    {[4]int64{1000, 2000, 300, 1024}, [2]int64{300, 600}, trial.ForThrottling},
+		"shop/young":   {[4]int64{1000, 2000, 512, 1024}, [2]int64{512, 1024}, trial.ForEvidence},
 	} {
 		p := proposals[name]
 		c, _ := p.Settings().Of("app")
@@ -109,16 +117,23 @@ func checkValues(s site) {
 		if got != want.values || reason.Kind != want.reason || p.Confirmed || (p.Missing != "") != (name == "shop/young") {
 			s.t.Errorf("%s: got %v and %v, want %v; missing: %q", name, got, p.WorthATest, want, p.Missing)
 		}
+		c, _ = lowest[name].Settings().Of("app")
+		if got := [2]int64{int64(c.MemoryRequest / mib), int64(c.MemoryLimit / mib)}; got != want.lowest {
+			s.t.Errorf("%s, at the lowest limit: got %v, want %v", name, got, want.lowest)
+		}
 	}
+	s.expect(s.plimsoll(0, "scan", "-n", "shop", "--prometheus-url", s.metrics, "--memory-limit", "lowest").printed,
+		"--memory-limit 'lowest' # load-tests copies")
 	table := s.plimsoll(0, "scan", "-n", "shop", "--prometheus-url", s.metrics).printed
 	s.expect(table, "1000m 110m at the p95 of 3 days, a Pod used 100m, plus 5%",
 		// Nothing shows what its proxy uses, so the HPA keeps its point: 60% of 1000m and 100m is 315% of 210m.
 		"HPA CPU target in % 60 315",
+		"600Mi 870Mi nearly full", "Load tests could save up to", "of their requests today",
 		"without values: istio-proxy", "No values for shop deployment/young", "Next: plimsoll tune -n shop")
 }
 
 func checkNoEvidence(s site) {
-	s.expect(s.plimsoll(0, "scan", "-A").printed, "and 7 more: no day of its usage is known. Name a Prometheus")
+	s.expect(s.plimsoll(0, "scan", "-A").printed, "and 9 more: no day of its usage is known. Name a Prometheus")
 	if saved, _ := os.ReadDir(s.dir); len(saved) > 0 {
 		s.t.Errorf("a scan without values has saved %v", saved)
 	}
@@ -157,10 +172,10 @@ func (s site) git(line string) string {
 // checkBranch expects a commit for each workload with values that the checkout has.
 func (s site) checkBranch(applied ran) {
 	s.t.Helper()
-	s.expect(applied.out, "New requests and limits for 5 workloads", "In total, the new CPU and memory requests save",
+	s.expect(applied.out, "New requests and limits for 6 workloads", "In total, the new CPU and memory requests save",
 		"Left as they were - `Deployment slow of namespace shop")
-	s.expect(s.git("rev-list --count main..new"), "5")
-	s.expect(s.git("diff main new"), "+ averageUtilization: 315", "+ memory: 600Mi", `+ cpu: "110m"`)
+	s.expect(s.git("rev-list --count main..new"), "6")
+	s.expect(s.git("diff main new"), "+ averageUtilization: 315", "+ memory: 300Mi", "+ memory: 870Mi", `+ cpu: "110m"`)
 	s.git("diff --exit-code HEAD")
 }
 
@@ -183,6 +198,9 @@ func checkTuneFallsBack(s site) {
 	s.expect(s.plimsoll(3, "apply", "--to", ".").printed, "--allow untested")
 	s.plimsoll(0, "apply", "--to", ".", "--allow", "untested")
 	s.expect(s.git("diff"), `+ cpu: "110m"`)
+	lowest := s.plimsoll(3, "tune", "deploy/web-api", "-n", "shop", "--prometheus-url", s.metrics,
+		"--memory-limit", "lowest")
+	s.expect(lowest.printed, "memory limit 1024Mi 600Mi production")
 	young := s.plimsoll(2, "tune", "deploy/young", "-n", "shop", "--prometheus-url", s.metrics).printed
 	s.expect(young, "has no port", "Production gives no values either")
 }
@@ -191,7 +209,7 @@ func checkFleet(s site) {
 	s.commitShop()
 	tuned := s.plimsoll(3, "tune", "-n", "shop", "--prometheus-url", s.metrics).printed
 	s.expect(tuned, "one after the other: shop deployment/killed: left out: it has no port",
-		"Production gives values for 6 workloads", "--branch new-sizes --allow untested")
+		"Production gives values for 8 workloads", "--branch new-sizes --allow untested")
 	s.checkBranch(s.plimsoll(3, "apply", "--to", ".", "--branch", "new", "--allow", "untested"))
 	s.expect(s.plimsoll(3, "tune", "-A", "-l", "app=web", "--prometheus-url", s.metrics).printed,
 		"2 workloads", "other deployment/web")

@@ -173,9 +173,9 @@ func (s site) plimsoll(code int, args ...string) ran {
 }
 
 // scan returns the proposals for all namespaces, by the names of their workloads.
-func (s site) scan() (map[string]trial.Proposal, ran) {
+func (s site) scan(flags ...string) (map[string]trial.Proposal, ran) {
 	s.t.Helper()
-	r := s.plimsoll(0, "scan", "-A", "--prometheus-url", s.metrics, "-o", "json")
+	r := s.plimsoll(0, append([]string{"scan", "-A", "--prometheus-url", s.metrics, "-o", "json"}, flags...)...)
 	all, err := reports.ReadScan([]byte(r.out))
 	must(s.t, err)
 	byName := map[string]trial.Proposal{}

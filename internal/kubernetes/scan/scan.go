@@ -25,10 +25,14 @@ import (
 // Read reads the Pods of a namespace, or of all if it is empty, with usage from metrics-server, throttling from the kubelets, and
 // the VPAs. If only the Pods can be read, Unread says so. It does not set Reading.At.
 func Read(ctx context.Context, c *kubernetes.Client, namespace string) (ranking.Reading, []corev1.Pod, error) {
-	return read(ctx, c, namespace, nodesOf)
+	reading, pods, err := read(ctx, c, namespace, nodesOf)
+	if err == nil {
+		readNodeMemory(ctx, c.Typed.CoreV1().Nodes().List, &reading)
+	}
+	return reading, pods, err
 }
 
-// ReadWaste is Read without throttling: it asks no kubelet.
+// ReadWaste is Read without throttling and the nodes' memory: it asks no kubelet.
 func ReadWaste(ctx context.Context, c *kubernetes.Client, namespace string) (ranking.Reading, error) {
 	reading, _, err := read(ctx, c, namespace, func([]corev1.Pod) []string { return nil })
 	return reading, err

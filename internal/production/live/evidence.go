@@ -37,6 +37,8 @@ type Evidence struct {
 	largest []trial.LiveUse
 	// harms are the OOM kills and the evictions.
 	harms []trial.LiveUse
+	// highs are the readings of the kind trial.LiveUnreclaimable.
+	highs []trial.LiveUse
 	// workingSets and unreclaimable have the busiest Pod of each reading: of the metrics API, and of the kernel.
 	workingSets, unreclaimable usages
 	// lastOfKernel is its newest reading.
@@ -87,6 +89,8 @@ func (e *Evidence) Add(seen ...trial.LiveUse) {
 			e.unsized[use.Container] = use.Source
 		case trial.LiveKilled, trial.LiveEvicted:
 			e.addHarm(use)
+		case trial.LiveUnreclaimable:
+			e.addUnreclaimable(use)
 		default:
 			e.keepLargest(use)
 		}
@@ -158,7 +162,9 @@ func (e *Evidence) AddTrial(o trial.Observation) {
 			e.heaps[container] = heap{ceiling: policy.DefaultJVM(container)}
 		}
 	}
-	lasting := []trial.LiveKind{trial.LivePeak, trial.LiveSampled, trial.LiveKilled, trial.LiveEvicted}
+	lasting := []trial.LiveKind{
+		trial.LivePeak, trial.LiveSampled, trial.LiveUnreclaimable, trial.LiveKilled, trial.LiveEvicted,
+	}
 	for _, use := range o.Live {
 		if slices.Contains(lasting, use.Kind) {
 			e.Add(use)

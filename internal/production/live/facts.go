@@ -38,6 +38,7 @@ func (e *Evidence) factsOf(l trial.Limit) (all []trial.LiveUse) {
 	held.Kind, held.Covers = trial.LiveHeld, 0
 	add(held)
 	add(e.peaks(l)...)
+	add(e.mostUnreclaimable(l))
 	add(e.worstHarm(l, trial.LiveKilled), e.worstHarm(l, trial.LiveEvicted))
 	add(e.Most(l, trial.LiveCache), e.Most(l, trial.LiveSaving), e.Most(l, trial.LiveTmpfs))
 	if given := e.Most(l, trial.LiveLimit); given.Amount > e.Goal.Before.Limit(l) {

@@ -102,9 +102,9 @@ func (s service) evidence(goal trial.Goal, age time.Duration) *Evidence {
 		cpu.Covers = week
 		e.AddRecordedUsage(cpu, reading(trial.LiveUsage, workingSet, week))
 		history := []trial.LiveUse{reading(trial.LiveSampled, workingSet, week), reading(WithoutCache, held, week)}
-		e.AddHistory(history, nil)
+		e.AddHistory(append(history, reading(trial.LiveUnreclaimable, held, week)), nil)
 	}
-	seen := []trial.LiveUse{reading(trial.LiveUsage, held, age)}
+	seen := []trial.LiveUse{reading(trial.LiveUsage, held, age), reading(trial.LiveUnreclaimable, held, 0)}
 	switch {
 	case !s.cat:
 		e.AddKernel(nil, errors.New("no cat"))

@@ -48,6 +48,9 @@ func (e *Evidence) Review(t Tested) (r Review) {
 		r.warn(e.limitWarning(l, t.Values.Limit(l)))
 		r.OnlyTested = r.OnlyTested || e.Ignored || !e.isLongEnough(e.peak(l)) && e.whyLimitStays(l) == ""
 		if !e.Ignored {
+			if t.Values.Limit(l) == e.Goal.Before.Limit(l) {
+				r.warn(e.nearlyFullWarning(l))
+			}
 			r.Doubt = cmp.Or(r.Doubt, policy.Outgrown(e.Goal, facts, t.Values.Limit(l)))
 			r.Notes = append(r.Notes, e.outlivedNotes(l)...)
 		}

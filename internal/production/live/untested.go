@@ -17,6 +17,9 @@ type Untested struct {
 	// Usage is what the requests follow.
 	Usage      []trial.LiveUse
 	WorthATest []trial.TestReason
+	// HopedRequests are, by container, the lower memory requests that a test could give by lowering the limit.
+	HopedRequests map[string]int64
+	Warnings      []string
 }
 
 // muchThrottled is the share of its periods from which a container's usage may be less than it wanted.
@@ -69,21 +72,45 @@ func (e *Evidence) isRecorded(l trial.Limit) bool {
 }
 
 // Untested applies the policy to the readings alone.
-func (e *Evidence) Untested() (u Untested) {
+func (e *Evidence) Untested() Untested {
+	u := Untested{HopedRequests: map[string]int64{}}
 	for _, l := range e.Goal.Limits {
 		facts := e.policyFacts(l, nil)
 		facts.Keep = e.whyNotLoweredUntested(l.Limit)
-		if why := e.keptLimits[l.Container]; why != "" && l.Resource == trial.Memory {
-			facts.Live = append(facts.Live, trial.LiveUse{Limit: l.Limit, Kind: trial.LiveUnseen, Source: why})
+		var sizes policy.Sizes
+		if l.Resource == trial.Memory {
+			sizes = e.untestedMemory(&u, facts)
+		} else {
+			sizes = policy.SizeUntested(e.Goal, facts)
 		}
-		sizes := policy.SizeUntested(e.Goal, facts)
 		u.Values = append(u.Values, e.proposed(l.Limit, sizes)...)
 		if use := e.Usage(l.Limit); use.Amount > 0 {
 			u.Usage = append(u.Usage, use)
 		}
 	}
-	u.WorthATest = e.reasonsToTest()
+	u.WorthATest = e.reasonsToTest(u.HopedRequests)
 	return u
+}
+
+// worthATest is the share of a request from which a saving is more than runs differ.
+const worthATest = 0.1
+
+// untestedMemory also adds to u what a test could save, and what the readings leave open.
+func (e *Evidence) untestedMemory(u *Untested, facts policy.Facts) policy.Sizes {
+	l := facts.Limit
+	facts = e.withoutPageCache(facts)
+	hoped := policy.HopedRequest(e.Goal, facts)
+	if why := e.keptLimits[l.Container]; why != "" {
+		facts.Live = append(facts.Live, trial.LiveUse{Limit: l, Kind: trial.LiveUnseen, Source: why})
+	}
+	sizes := policy.SizeUntested(e.Goal, facts)
+	if hoped > 0 && e.isRecorded(l) && float64(hoped) < (1-worthATest)*float64(sizes.Request.Amount) {
+		u.HopedRequests[l.Container] = hoped
+	}
+	if text := e.nearlyFullWarning(l); text != "" && sizes.Limit.Amount == e.todaysLimit(l) {
+		u.Warnings = append(u.Warnings, text)
+	}
+	return sizes
 }
 
 func (e *Evidence) whyNotLoweredUntested(l trial.Limit) string {
@@ -123,11 +150,11 @@ func (e *Evidence) proposed(l trial.Limit, sizes policy.Sizes) []trial.ProposedV
 }
 
 // reasonsToTest are the questions that the readings leave open, and a test answers.
-func (e *Evidence) reasonsToTest() (all []trial.TestReason) {
+func (e *Evidence) reasonsToTest(hopedRequests map[string]int64) (all []trial.TestReason) {
 	add := func(kind trial.TestReasonKind, format string, args ...any) {
 		all = append(all, trial.TestReason{Kind: kind, Text: fmt.Sprintf(format, args...)})
 	}
-	guaranteed := policy.IsGuaranteed(e.Goal)
+	guaranteed, ofGuaranteed := policy.IsGuaranteed(e.Goal), "CPU"
 	for _, searched := range e.Goal.Limits {
 		l, name := searched.Limit, searched.Container
 		if l.Resource == trial.CPU {
@@ -144,15 +171,17 @@ func (e *Evidence) reasonsToTest() (all []trial.TestReason) {
 			add(trial.ForKills, "%s was OOM-killed at %s, and nobody knows how much it wanted",
 				name, policy.AmountText(l.Resource, float64(killed.Amount)))
 		}
-		switch h, stays := e.heaps[name].ceiling, cmp.Or(e.keptLimits[name], e.whyLimitStays(l)); {
-		case h != nil && h.Share > 0:
-			add(trial.ForHeap, "the heap of %s follows its memory limit (%s)", name, h.Source)
-		case stays != "" && e.KnowsUsage():
-			add(trial.ForLimit, "the memory limit of %s stays: %s", name, stays)
+		switch saves := hopedRequests[name] > 0; {
+		case e.heapShrinks(name) && (saves || !e.isRecorded(l)):
+			add(trial.ForHeap, "the heap of %s follows its memory limit (%s)", name, e.heaps[name].ceiling.Source)
+		case saves && guaranteed:
+			ofGuaranteed = "CPU and memory"
+		case saves:
+			add(trial.ForLimit, "the memory request of %s is also its limit, which only a test can lower", name)
 		}
 	}
 	if guaranteed {
-		add(trial.ForGuaranteed, "its Pods are Guaranteed, so only a test can lower their CPU")
+		add(trial.ForGuaranteed, "its Pods are Guaranteed, so only a test can lower their %s", ofGuaranteed)
 	}
 	if !e.KnowsUsage() {
 		add(trial.ForEvidence, "no day of its usage is known")

@@ -1,6 +1,7 @@
 package survey
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"slices"
@@ -38,7 +39,7 @@ func (w workload) propose(ctx context.Context, around snapshot.Around) trial.Pro
 	evidence := w.readEvidence(ctx, goal, s)
 	keepLimitsOfRuntimes(evidence, s)
 	untested := evidence.Untested()
-	p.WorthATest = untested.WorthATest
+	p.WorthATest, p.Warnings = untested.WorthATest, untested.Warnings
 	if !evidence.KnowsUsage() {
 		p.Missing = w.howToGetEvidence(evidence)
 		return p
@@ -54,7 +55,10 @@ func (w workload) propose(ctx context.Context, around snapshot.Around) trial.Pro
 	if len(p.Changed()) > 0 {
 		p.Autoscalers = fitted.Changes
 	}
-	p.Saving = saving(p, goal, s)
+	p.Saving = new(saving(p.Today(), p.Settings(), goal, s))
+	if more := saving(p.Settings(), withMemoryRequests(p.Settings(), untested.HopedRequests), goal, s); more > 0 {
+		p.TestCouldSave = &more
+	}
 	return p
 }
 
@@ -64,6 +68,7 @@ func (w workload) goal(s autoscaling.Snapshot) (trial.Goal, error) {
 	if err != nil {
 		return goal, err
 	}
+	goal.Tuning.MemoryLimit = cmp.Or(w.from.MemoryLimit, goal.Tuning.MemoryLimit)
 	return autoscaling.WithScalers(autoscaling.WithPod(goal, s), s).Within(s.Ranges()...)
 }
 
@@ -92,14 +97,22 @@ func withUntuned(tuned []trial.ProposedValue, goal trial.Goal) []trial.ProposedV
 }
 
 // saving counts what the scheduler reserves. The replicas stay, because the HPA's new target sees to that.
-func saving(p trial.Proposal, goal trial.Goal, s autoscaling.Snapshot) *float64 {
+func saving(before, after trial.Settings, goal trial.Goal, s autoscaling.Snapshot) float64 {
 	price := func(settings trial.Settings) float64 {
 		cpu, memory := policy.Scheduled(goal.Reserved, s.Admitted(settings)).Requested()
 		prices := goal.Tuning.Prices
 		return cpu.Cores()*prices.Core + float64(memory)/float64(scenarios.GiB)*prices.GiB
 	}
-	saved := (price(p.Today()) - price(p.Settings())) * float64(p.Replicas)
-	return new(math.Round(100*saved) / 100)
+	saved := (price(before) - price(after)) * float64(goal.Pods)
+	return math.Round(100*saved) / 100
+}
+
+// withMemoryRequests takes the requests by container.
+func withMemoryRequests(settings trial.Settings, requests map[string]int64) trial.Settings {
+	return lists.Map(settings, func(c trial.ContainerSettings) trial.ContainerSettings {
+		c.MemoryRequest = cmp.Or(scenarios.Bytes(requests[c.Container]), c.MemoryRequest)
+		return c
+	})
 }
 
 // unlisted is a workload of which only its Pods are known, or one that runs to its end.

@@ -101,6 +101,8 @@ type Sources struct {
 	Exec bool
 	// File has the user's settings for Scope.Only; nil: the defaults.
 	File *scenarios.File
+	// MemoryLimit replaces tuning.memory_limit, unless it is empty.
+	MemoryLimit scenarios.MemoryLimit
 	// Watched is what Scope.Only has used while a test was tried. Without a day of evidence, that may
 	// raise its requests, and never lowers them.
 	Watched []trial.LiveUse
@@ -144,6 +146,7 @@ func (s *Survey) Propose(ctx context.Context, from Sources) (ranking.Ranking, er
 	_ = group.Wait() // each proposal says what it lacks
 	ranked := ranking.Rank(s.Reading, scenarios.DefaultPrices())
 	ranked.Proposals = s.complete(proposals, ranked)
+	ranked.Overcommit = ranking.OvercommitOf(s.Reading, ranked.Proposals)
 	return ranked, ctx.Err()
 }
 

@@ -31,7 +31,8 @@ func IsUsed(kind trial.LiveKind) bool {
 
 // addProductionToLimit adds production's floors of a memory limit:
 //
-//	production  what it has used, plus headroom; but only a kill raises today's limit
+//	production  what it has used, plus headroom; that never raises today's limit
+//	production  more than today's limit, if that is nearly full. See production_full.go
 //	production  a step above a limit at which it was killed
 //	production  a heap for its live data. See production_heap.go
 //	today       today's limit, if something of production is not known, or if the test is lighter
@@ -40,6 +41,8 @@ func (l *floors) addProductionToLimit() {
 		switch {
 		case use.Kind == trial.LiveEvicted, IsUsed(use.Kind) && !l.heapIsMeasured():
 			l.addUsed(use)
+		case use.Kind == trial.LiveUnreclaimable:
+			l.addUnreclaimable(use)
 		case use.Kind == trial.LiveKilled:
 			l.addKill(use)
 		case use.Kind == trial.LiveUnseen:

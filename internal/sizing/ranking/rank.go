@@ -67,8 +67,10 @@ type Ranking struct {
 	ByDanger []Row `json:"by_danger"`
 	// Proposals have the workload that saves most first. Rank makes none.
 	Proposals []trial.Proposal `json:"proposals,omitempty"`
-	// Saved is the path of its scan.json, and Flags name its Prometheus, each after a space. Both are for the next
-	// command, and may be empty.
+	// Overcommit is absent if no Pod runs. Rank makes none.
+	Overcommit *Overcommit `json:"memory_overcommit,omitempty"`
+	// Saved is the path of its scan.json, and Flags are those of the scan that tune takes too, each after a
+	// space. Both are for the next command, and may be empty.
 	Saved string `json:"-"`
 	Flags string `json:"-"`
 }

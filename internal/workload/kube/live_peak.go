@@ -83,6 +83,11 @@ func (k *deployed) peaksOf(ctx context.Context, container string, pods []*core.P
 		add(trial.LivePeak, memory.peak)
 		add(trial.LiveUsage, memory.held)
 		add(live.CacheInPeak, memory.pageCacheInPeak(limit))
+		if memory.own > 0 {
+			own := memoryUse(pod, container, trial.LiveUnreclaimable, memory.own)
+			own.Covers = 0 // it is an instant
+			all = append(all, own)
+		}
 		if memory.killed {
 			add(trial.LiveKilled, limit)
 		}
@@ -158,7 +163,9 @@ func whyNoCat(container string, err error) error {
 type cgroupMemory struct {
 	// peak includes page cache. held is what the container can't give back now, and pageCache what it can.
 	peak, held, pageCache int64
-	killed                bool
+	// own is held without the mapped files: they can fill any limit, as a database's do.
+	own    int64
+	killed bool
 }
 
 // pageCacheInPeak is as live.CacheInPeak says.
@@ -190,7 +197,7 @@ func parseMemory(text string, limit int64) (m cgroupMemory, err error) {
 		counters[name], _ = strconv.ParseInt(number, 10, 56) // so that their sum can't overflow
 	}
 	m.killed = counters["oom_kill"] > 0
-	m.held, m.pageCache = kindsOfMemory(counters)
+	m.own, m.held, m.pageCache = kindsOfMemory(counters)
 	if m.peak, err = strconv.ParseInt(found[3], 10, 64); err != nil || m.peak == 0 {
 		m.peak = 0
 		return m, errors.New("the kernel records no peak; with cgroup v2 that takes Linux 5.19")
@@ -200,10 +207,11 @@ func parseMemory(text string, limit int64) (m cgroupMemory, err error) {
 
 // kindsOfMemory counts mapped files as held, as a trial does: a program can't run without them. Shared memory is mostly
 // mapped, so only the larger of the two counts. The names with "total_" are those of cgroup v1.
-func kindsOfMemory(stat map[string]int64) (held, pageCache int64) {
+func kindsOfMemory(stat map[string]int64) (own, held, pageCache int64) {
 	anonymous := stat["anon"] + stat["total_rss"]
 	kernel := stat["kernel_stack"] + stat["pagetables"] + stat["slab_unreclaimable"] + stat["sock"]
 	files := stat["file"] + stat["total_cache"]
-	inUse := max(stat["shmem"], stat["total_shmem"], stat["file_mapped"], stat["total_mapped_file"])
-	return anonymous + kernel + inUse, max(files-inUse, 0)
+	shared := max(stat["shmem"], stat["total_shmem"])
+	inUse := max(shared, stat["file_mapped"], stat["total_mapped_file"])
+	return anonymous + kernel + shared, anonymous + kernel + inUse, max(files-inUse, 0)
 }

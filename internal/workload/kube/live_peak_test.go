@@ -47,3 +47,14 @@ func FuzzParseMemory(f *testing.F) {
 		}
 	})
 }
+
+func TestOwnMemoryHasNoMappedFiles(t *testing.T) {
+	for version, stat := range map[string]map[string]int64{
+		"v1": {"total_rss": 110, "total_shmem": 20, "total_mapped_file": 400, "total_cache": 500},
+		"v2": {"anon": 100, "pagetables": 10, "shmem": 20, "file_mapped": 400, "file": 500},
+	} {
+		if own, held, _ := kindsOfMemory(stat); own != 130 || held != 510 {
+			t.Errorf("%s: %d of its own, and %d held", version, own, held)
+		}
+	}
+}

@@ -28,8 +28,8 @@ func TestScanRunsCatOnlyIfAsked(t *testing.T) {
 	if p := s.proposal(t); !strings.Contains(p.Missing, "--exec") || len(p.Changed()) > 0 {
 		t.Errorf("without evidence: %+v", p)
 	}
-	p := s.proposal(t, "--exec")
-	if c := p.Settings()[0]; c.MemoryLimit < 60<<20 || c.MemoryLimit > 512<<20 || c.CPURequest != 50 {
+	p := s.proposal(t, "--exec", "--memory-limit", "lowest")
+	if c := p.Settings()[0]; c.MemoryLimit < 128<<20 || c.MemoryLimit > 512<<20 || c.CPURequest != 50 {
 		t.Errorf("want a limit that follows a peak of over 50Mi, and the CPU of today: %+v", p)
 	}
 }
