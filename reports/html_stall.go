@@ -61,7 +61,7 @@ func stallDrawing(c safeContainer) drawing {
 	if end < (x.from+x.to)/2 {
 		class = "stall"
 	}
-	d.label(class, end, y.to, fmt.Sprintf("%s in a stall of %s", units.Count(s.InFlight, "request"), units.Time(s.Length)))
+	d.label(class, end, y.to, units.Count(s.InFlight, "request")+" in a stall of "+units.Time(s.Length))
 
 	var measured []float64
 	for _, p := range s.Line {

@@ -35,7 +35,8 @@ func safeContainers(r Run) (all []safeContainer) {
 	}
 	for _, e := range result.Evidence {
 		if e.Safe != nil {
-			all = append(all, safeContainer{*e.Safe, Clean(e.Container), scenarios.Bytes(result.Settings.Limit(e.Limit))})
+			limit := scenarios.Bytes(result.Settings.Limit(e.Limit))
+			all = append(all, safeContainer{*e.Safe, Clean(e.Container), limit})
 		}
 	}
 	return all

@@ -18,7 +18,8 @@ func forking() trial.SafeLimit {
 	stall := trial.Stall{Length: 30 * time.Second, Rate: 1.56, InFlight: 47, Computed: 241 * scenarios.MiB}
 	stall.Fits, stall.Covers = 118, 75*time.Second
 	for i, memory := range []scenarios.Bytes{36, 51, 70, 103} {
-		stall.Line = append(stall.Line, trial.PileUpPoint{InFlight: []int{1, 4, 8, 16}[i], Memory: memory * scenarios.MiB})
+		point := trial.PileUpPoint{InFlight: []int{1, 4, 8, 16}[i], Memory: memory * scenarios.MiB}
+		stall.Line = append(stall.Line, point)
 	}
 	return trial.SafeLimit{Least: 470 * scenarios.MiB, Why: "computed for a stall", Stall: &stall}
 }

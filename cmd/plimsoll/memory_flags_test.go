@@ -70,7 +70,8 @@ func TestResumeKeepsMemoryFlags(t *testing.T) {
 			}
 			continue
 		}
-		if got.Code != 0 || !strings.Contains(got.Out, `"lowest"`) || strings.Contains(got.Out, `"stall_ns": 30000000000`) {
+		usualStall := strings.Contains(got.Out, `"stall_ns": 30000000000`)
+		if got.Code != 0 || !strings.Contains(got.Out, `"lowest"`) || usualStall {
 			t.Errorf("%q: exit code %d, or other choices: %s", flags, got.Code, got.Err)
 		}
 		log, err := runlog.Open(filepath.Join(dir, "latest", "run.plimsoll"))
