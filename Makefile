@@ -44,6 +44,7 @@ kill check-noise check-versions restore e2e-v2 e2e-long oracle-pods hold days ev
 kill check-noise restore e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
 
 .PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-pods hold days evidence whole-cluster learned ordinary compare rollout oracle-soak oracle-capacity full-node kill check-noise check-versions screenshots restore test-v2 oracle-v2
+.PHONY: stall
 .PHONY: site examples cluster cluster-down cluster-needs vm-needs e2e e2e-engine e2e-v2 e2e-kind e2e-long image image-push release release-tools release-dry-run clean
 
 # A target is listed under the group that its "##" comment begins with.
@@ -74,8 +75,8 @@ test-fresh: ## Behaviour: make demo and make test work in a clean clone with emp
 	@test/fresh.sh demo test
 
 # As `make build` compiles, so that nothing is compiled twice.
-lint cluster cluster-needs hold compare: export CGO_ENABLED = 0
-lint cluster cluster-needs hold compare: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
+lint cluster cluster-needs hold stall compare: export CGO_ENABLED = 0
+lint cluster cluster-needs hold stall compare: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 # The scripts in internal/ci are parts of one, without a first line of their own.
 SCRIPTS = .ci/run $(shell git ls-files '*.sh' ':!test/oracle/services' ':!test/oracle/envelope' ':!internal/ci')
 SCRIPT_PARTS = $(shell git ls-files 'internal/ci/*.sh' ':!internal/ci/check.sh' ':!internal/ci/install_release.sh')
@@ -91,7 +92,8 @@ lint: ## Everyday: the linters of each language, apidiff, and the rules on impor
 	$$($(GO) tool -n -modfile=test/tools/go.mod ineffassign) ./...
 	$$($(GO) tool -n -modfile=test/tools/go.mod errcheck) -ignoretests -exclude test/tools/errcheck.txt ./...
 	@if test/need.sh shellcheck shellcheck; then shellcheck $(SCRIPTS) && shellcheck --shell=sh $(SCRIPT_PARTS); else [ "$$CI" != true ]; fi
-	@if test/need.sh pyflakes3 pyflakes3; then pyflakes3 test/grpc/testdata test/workers/apps; else [ "$$CI" != true ]; fi
+	@if test/need.sh pyflakes3 pyflakes3; then pyflakes3 test/grpc/testdata test/workers/apps test/oracle/apps; \
+	  else [ "$$CI" != true ]; fi
 	@if test/need.sh rubocop rubocop; then rubocop --lint --disable-pending-cops --format quiet test/workers/apps scenarios; else [ "$$CI" != true ]; fi
 	@if test/need.sh php php-cli; then git ls-files 'test/oracle/apps/*.php' | xargs -n1 php -l; else [ "$$CI" != true ]; fi
 	@if test/need.sh npx npm; then npx --yes --loglevel=error eslint@8.57.1 test/grpc/testdata; else [ "$$CI" != true ]; fi
@@ -207,10 +209,25 @@ ordinary: build ## Values: what twelve applications, or APPS=a,b, get with no fl
 	if [ -n "$$untuned" ]; then test/oracle/apps/up.sh $$untuned; fi
 	test/oracle/apps/prove.sh -plimsoll bin/plimsoll $(PROVE) $(subst $(comma), ,$(APPS))
 
+# $(call install_apps,a b) installs these of test/oracle/apps.
+install_apps = for name in $(1); do test/oracle/apps/$$name/install.sh || exit 1; done
+STALLED = $(or $(SERVICES),$(if $(VM),wordpress,wordpress,tracker,redis-commander,mediawiki,redmine,django))
+
+# Steps that have ended are kept in STATE/SERVICE: remove a folder to run its step again. LANES (3) run side by side.
+# PROGRAM tests another build, LOWEST=false one without --memory-limit. STALL has more flags.
+stall: export PLIMSOLL_BIN = $(abspath $(or $(PROGRAM),bin/plimsoll))
+stall: $(if $(PROGRAM),,build) ## Values: memory limits survive a stalled database; SERVICES=a,b; VM=1: cgroup v2
+	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs $(if $(VM),vm-needs); fi
+	@$(call install_apps,mariadb postgresql redis $(subst $(comma), ,$(STALLED)))
+	$(GO) test -count=1 -v -timeout 3h -run TestStall ./test/oracle/pods -args -stall=30s -services='$(STALLED)' \
+	  -state='$(abspath $(or $(STATE),.cache/oracle/stall))' -lanes=$(or $(LANES),3) -lowest=$(or $(LOWEST),true) \
+	  $(if $(VM),-vm) $(STALL)
+
 # Steps that have ended are kept in .cache/oracle/compare/SERVICE: remove a folder to run its step again.
-compare: build ## Values: whose values survive eight hard days, or DAYS=2,5: ours, KRR's or the VPA's; 2 hours
+compare: build ## Values: whose values survive nine hard days, or DAYS=2,5: ours, KRR's or the VPA's; 2 hours
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
-	@$(call install,nodejs httpbin caddy radicale tomcat-g1-17 webdis prometheus)
+	@$(call install,$(if $(filter 9,$(DAYS)),,nodejs httpbin caddy radicale tomcat-g1-17 webdis))
+	@test/oracle/services/quiet-install.sh prometheus prometheus && $(call install_apps,mariadb wordpress)
 	$(GO) test -count=1 -v -timeout 12h -parallel 25 -run TestCompare ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/compare' -compare -days='$(DAYS)' -hold=3m
 
 rollout: build ## Values: a rollout at Tomcat's new values makes its HPA add no Pod; 30 minutes

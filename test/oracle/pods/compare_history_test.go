@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -35,10 +36,7 @@ func sizeDays(t *testing.T, start starter, days []hardDay) {
 	if i := slices.IndexFunc(days, func(d hardDay) bool { return d.throttled }); i > 0 {
 		days[0], days[i] = days[i], days[0]
 	}
-	monitoring := c.Namespace(t, nil)
-	c.Kubectl(t, "create", "clusterrolebinding", monitoring, "--clusterrole=system:kubelet-api-admin", "--serviceaccount="+monitoring+":default")
-	t.Cleanup(func() { c.Kubectl(t, "delete", "clusterrolebinding", monitoring) })
-	prometheus := c.ScrapeKubelet(t, monitoring, "default")
+	prometheus := startPrometheus(t, c)
 	for i, d := range days {
 		t.Run(d.step(d.name), func(t *testing.T) {
 			t.Parallel()
@@ -47,6 +45,15 @@ func sizeDays(t *testing.T, start starter, days []hardDay) {
 			d.size(p, prometheus)
 		})
 	}
+}
+
+// startPrometheus returns the address of one that scrapes the kubelet.
+func startPrometheus(t *testing.T, c *kube.Cluster) string {
+	monitoring := c.Namespace(t, nil)
+	c.Kubectl(t, "create", "clusterrolebinding", monitoring, "--clusterrole=system:kubelet-api-admin",
+		"--serviceaccount="+monitoring+":default")
+	t.Cleanup(func() { c.Kubectl(t, "delete", "clusterrolebinding", monitoring) })
+	return c.ScrapeKubelet(t, monitoring, "default")
 }
 
 // sized is nil until the day has all its values.
@@ -88,13 +95,19 @@ func (d hardDay) size(p *proof, prometheus string) {
 
 	dir := p.begin(d.step("tune"))
 	r := d.tune(p, dir)
-	for _, c := range before {
-		used := h.usage(c.Container)
-		r.KRR = append(r.KRR, trial.ContainerSettings{Container: c.Container, Resources: used.krr()})
-		r.VPA = append(r.VPA, trial.ContainerSettings{Container: c.Container, Resources: used.vpa(d.before, len(before))})
-	}
+	r.addFormulas(h, before)
 	r.Scan = p.scan(p.begin(d.step("scan")), h)
 	r.save(p.t, dir)
+}
+
+// addFormulas adds the values of KRR and the VPA.
+func (r *result) addFormulas(h history, before trial.Settings) {
+	for _, c := range before {
+		used := h.usage(c.Container)
+		vpa := used.vpa(c.Resources, len(before))
+		r.KRR = append(r.KRR, trial.ContainerSettings{Container: c.Container, Resources: used.krr()})
+		r.VPA = append(r.VPA, trial.ContainerSettings{Container: c.Container, Resources: vpa})
+	}
 }
 
 // tune may end without confirmed values. Plimsoll has then lost the day.

@@ -39,12 +39,12 @@ func (p *proof) scan(dir string, h history) *trial.Proposal {
 	}
 	var scanned struct{ Proposals []trial.Proposal }
 	must(p.t, json.Unmarshal(text, &scanned))
-	isWeb := func(proposal trial.Proposal) bool { return proposal.Name == "web" && proposal.Missing == "" }
-	web := slices.IndexFunc(scanned.Proposals, isWeb)
-	if web < 0 {
-		p.t.Fatalf("scan has no values for web:\n%s", printed)
+	isOurs := func(proposal trial.Proposal) bool { return proposal.Name == p.workload && proposal.Missing == "" }
+	ours := slices.IndexFunc(scanned.Proposals, isOurs)
+	if ours < 0 {
+		p.t.Fatalf("scan has no values for %s:\n%s", p.workload, printed)
 	}
-	return &scanned.Proposals[web]
+	return &scanned.Proposals[ours]
 }
 
 // repeated is the history again and again until now, as OpenMetrics. As in the formulas, CPU lacks the cold start.

@@ -92,6 +92,9 @@ func TestCompare(t *testing.T) {
 		}
 	}
 	comparison.runDue(t, start, light)
+	if chosen(*dayIDs, stallDay) {
+		t.Run("stall", func(t *testing.T) { compareStall(t, start) })
+	}
 	findHeadroom(t, start, slices.DeleteFunc(days, func(d hardDay) bool { return d.id != ordinary }))
 }
 

@@ -93,7 +93,8 @@ func newProofs(t *testing.T) starter {
 	t.Cleanup(stop)
 	program := keep(t, built.Program(t, "cmd/plimsoll"))
 	return func(t *testing.T, h held, purpose string) *proof {
-		return &proof{bench: bench{service: h.service, t: t, program: program, namespace: purpose + "-" + h.name}, owned: h.owned, hits: h.hits, ctx: ctx}
+		b := bench{service: h.service, t: t, program: program, namespace: purpose + "-" + h.name}
+		return &proof{bench: b, owned: h.owned, hits: h.hits, workload: "web", ctx: ctx}
 	}
 }
 
@@ -111,6 +112,8 @@ type proof struct {
 	bench
 	owned owned
 	hits  string
+	// workload is the name of its Deployment, and the label "app" of its Pods.
+	workload string
 	// ctx ends with an interrupt.
 	ctx context.Context
 }
@@ -284,7 +287,8 @@ func (p *proof) finish(r result, dir string) {
 
 func (p *proof) livePod() (name string) {
 	kube.Await(p.t, "one live Pod", func(context.Context) bool {
-		name = p.cluster.Kubectl(p.t, "-n", p.namespace, "get", "pods", "-l", "app=web", "-o", "jsonpath={.items[*].metadata.name}")
+		name = p.cluster.Kubectl(p.t, "-n", p.namespace, "get", "pods", "-l", "app="+p.workload,
+			"-o", "jsonpath={.items[*].metadata.name}")
 		return len(strings.Fields(name)) == 1
 	})
 	return p.namespace + "/" + name

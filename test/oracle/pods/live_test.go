@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -72,6 +73,9 @@ type liveWatch struct {
 	stop    func()
 	// unharmed ends with the first kill.
 	unharmed context.Context
+	// current is the cgroup of the first container; reading guards it.
+	reading sync.Mutex
+	current observer.Cgroup
 }
 
 // watchLive watches the Pod namespace/name, which must have the settings. It writes a row a second to the file.
@@ -147,6 +151,11 @@ func statusOf(pod *core.Pod, container string) core.ContainerStatus {
 }
 
 func (w *liveWatch) readCounters(pod *core.Pod) {
+	if id := statusOf(pod, pod.Spec.Containers[0].Name).ContainerID; id != "" {
+		w.reading.Lock()
+		w.current = w.cgroupOf(pod, id)
+		w.reading.Unlock()
+	}
 	for _, u := range w.Containers {
 		status := statusOf(pod, u.Applied.Container)
 		s, err := cgroup.Read(w.cgroupOf(pod, status.ContainerID))

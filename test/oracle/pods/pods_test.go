@@ -26,7 +26,7 @@ var (
 var shared kube.Shared
 
 func TestMain(m *testing.M) {
-	flag.BoolVar(&shared.VM, "vm", false, "add the node with cgroup v2 to the cluster that is started, and let TestDays use it")
+	flag.BoolVar(&shared.VM, "vm", false, "add the node with cgroup v2 to a new cluster, for TestDays and TestStall")
 	code := m.Run()
 	shared.Close()
 	os.Exit(code)
@@ -92,7 +92,10 @@ func (b *bench) step(name string, prepare func(dir string) []string) {
 func (b *bench) emptyFolder(step string) string {
 	dir := b.folder(step)
 	must(b.t, os.RemoveAll(dir))
-	must(b.t, os.CopyFS(dir, os.DirFS(filepath.Dir(b.file())))) // the bodies of its hits
+	must(b.t, os.MkdirAll(dir, 0o755))
+	if _, err := os.Stat(b.file()); err == nil { // an application of test/oracle/apps has none
+		must(b.t, os.CopyFS(dir, os.DirFS(filepath.Dir(b.file())))) // the bodies of its hits
+	}
 	return dir
 }
 

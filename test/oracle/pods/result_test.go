@@ -27,6 +27,8 @@ type result struct {
 	MostLoad float64 `json:"machine_load_max"`
 	// Hold is nil in other steps.
 	Hold *holding `json:"hold,omitempty"`
+	// Stall is nil in other steps.
+	Stall *stallRecord `json:"stall,omitempty"`
 	// Busy is the share of the machine's CPU that was in use beside a neighbour.
 	Busy     float64   `json:"busy_ratio,omitempty"`
 	Rollouts *rollouts `json:"rollouts,omitempty"`

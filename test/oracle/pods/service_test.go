@@ -64,10 +64,14 @@ var images struct {
 	loaded []string
 }
 
-// loadImage makes the image without some of its files, unless the node has it from an earlier run.
 func (s service) loadImage(t *testing.T, c *kube.Cluster, without ...string) (image string) {
+	return loadFolder(t, c, s.name, "test/oracle/services/"+s.name, without...)
+}
+
+// loadFolder makes the image of a folder without some of its files, unless the node has it from an earlier run.
+func loadFolder(t *testing.T, c *kube.Cluster, name, folder string, without ...string) (image string) {
 	const script = "test/oracle/pods/image.sh"
-	sources, err := filepath.Glob(filepath.Join(filepath.Dir(s.file()), "*"))
+	sources, err := filepath.Glob(filepath.Join(top, folder, "*"))
 	must(t, err)
 	hash := sha256.New()
 	hash.Write([]byte(strings.Join(without, " ")))
@@ -76,17 +80,17 @@ func (s service) loadImage(t *testing.T, c *kube.Cluster, without ...string) (im
 		must(t, err)
 		hash.Write(text)
 	}
-	image = fmt.Sprintf("localhost/oracle-%s:%.6x", s.name, hash.Sum(nil))
+	image = fmt.Sprintf("localhost/oracle-%s:%.6x", name, hash.Sum(nil))
 	images.Lock()
 	defer images.Unlock()
 	if slices.Contains(images.loaded, image) || strings.Contains(c.Kubectl(t, "get", "nodes", "-o", "jsonpath={..images}"), image) {
 		return image
 	}
 	files := filepath.Join(t.TempDir(), "files.tar")
-	pack := exec.CommandContext(t.Context(), script, s.name, files)
+	pack := exec.CommandContext(t.Context(), script, name, files, folder)
 	pack.Dir = top
 	if out, err := pack.CombinedOutput(); err != nil {
-		t.Fatalf("image of %s: %v\n%s", s.name, err, out)
+		t.Fatalf("image of %s: %v\n%s", name, err, out)
 	}
 	if len(without) > 0 {
 		must(t, exec.CommandContext(t.Context(), "tar", append([]string{"--delete", "-f", files}, without...)...).Run())

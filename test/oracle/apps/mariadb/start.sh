@@ -12,4 +12,4 @@ GRANT ALL ON wordpress.* TO wordpress IDENTIFIED BY '$WORDPRESS_PASSWORD';
 GRANT ALL ON redmine.* TO redmine IDENTIFIED BY '$REDMINE_PASSWORD';
 SQL
 exec /usr/sbin/mariadbd --datadir=$data --socket=/tmp/mysqld.sock --init-file=/tmp/init.sql --skip-name-resolve \
-  --character-set-server=utf8mb4
+  --character-set-server=utf8mb4 "$@"

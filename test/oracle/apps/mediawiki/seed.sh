@@ -1,7 +1,7 @@
 #!/bin/bash
 # 60 articles in 5 categories, with a template, a table and links. The import skips pages that exist.
 set -euo pipefail
-kubectl -n apps exec -i deploy/mediawiki -- bash -eu <<'SCRIPT'
+kubectl -n "${NAMESPACE:-apps}" exec -i deploy/mediawiki -- bash -eu <<'SCRIPT'
 . /tmp/environment.sh
 cd "$(mktemp -d)"
 echo '<div style="float:right">Crane {{{1}}} lifts {{formatnum:{{{1}}}000}} kg.</div>' >Template:Crane

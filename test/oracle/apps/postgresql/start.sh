@@ -8,4 +8,4 @@ if [ ! -d $PGDATA ]; then
   echo 'host all all all scram-sha-256' >>$PGDATA/pg_hba.conf
   echo "CREATE DATABASE $POSTGRES_USER" | postgres --single postgres
 fi
-exec postgres -c listen_addresses='*' -c unix_socket_directories=/tmp -c jit=off # the image has no LLVM
+exec postgres -c listen_addresses='*' -c unix_socket_directories=/tmp -c jit=off "$@" # the image has no LLVM

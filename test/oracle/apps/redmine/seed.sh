@@ -1,7 +1,8 @@
 #!/bin/sh
 # Redmine's default data, then the project of services/redmine.
 set -eu
-kubectl -n apps exec -i deploy/redmine -- env -C /usr/share/redmine ruby bin/rails runner -e production - <<RUBY
+kubectl -n "${NAMESPACE:-apps}" exec -i deploy/redmine -- \
+  env -C /usr/share/redmine ruby bin/rails runner -e production - <<RUBY
 exit if Project.exists?
 Redmine::DefaultData::Loader.load("en") if Redmine::DefaultData::Loader.no_data?
 $(cat test/oracle/services/redmine/seed.rb)

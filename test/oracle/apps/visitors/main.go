@@ -4,16 +4,12 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
-	"io"
 	"log"
-	"math/rand/v2"
-	"net/http"
 	"os"
 	"os/signal"
 	"strings"
@@ -22,6 +18,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/test/oracle/apps/catalog"
+	"github.com/plimsoll/plimsoll/test/oracle/apps/gateway"
 )
 
 func main() {
@@ -64,51 +61,13 @@ func main() {
 	}
 }
 
-// visit sends hits at random instants. As with people, a slow reply does not delay the next hit.
 func visit(ctx context.Context, app catalog.App, address string, all *counts) {
-	client := &http.Client{
-		// A kept connection would stay with one Pod, whatever the Service has.
-		Transport: &http.Transport{DisableKeepAlives: true},
-		// A redirect is a failure: it leads to a log-in, an installer or another host.
-		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-		Timeout:       30 * time.Second,
-	}
-	var hits sync.WaitGroup
-	defer hits.Wait()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(time.Duration(rand.ExpFloat64() / app.Rate * float64(time.Second))):
+	gateway.Gateway{Timeout: 30 * time.Second}.Visit(ctx, app, address, func(hit gateway.Hit) {
+		if hit.Err != nil {
+			log.Printf("%s %s: %v", app.Name, hit.Path, hit.Err)
 		}
-		hits.Go(func() {
-			path := app.Path()
-			err := get(client, app, "http://"+address+path)
-			if err != nil {
-				log.Printf("%s %s: %v", app.Name, path, err)
-			}
-			all.add(app.Name, err != nil)
-		})
-	}
-}
-
-func get(client *http.Client, app catalog.App, url string) error {
-	hit, err := http.NewRequest(http.MethodGet, url, nil)
-	if err != nil {
-		return err
-	}
-	hit.Host, hit.URL.User = cmp.Or(app.Host, app.Name), app.Login
-	hit.Header.Set("User-Agent", "Mozilla/5.0 (X11; Linux x86_64; rv:128.0) Gecko/20100101 Firefox/128.0")
-	reply, err := client.Do(hit)
-	if err != nil {
-		return err
-	}
-	defer reply.Body.Close()
-	if reply.StatusCode != http.StatusOK {
-		return errors.New(reply.Status)
-	}
-	_, err = io.Copy(io.Discard, reply.Body)
-	return err
+		all.add(app.Name, hit.Err != nil)
+	})
 }
 
 type count struct {

@@ -1,3 +1,3 @@
 #!/bin/sh
 set -eu
-kubectl -n apps exec -i deploy/wordpress -- php <test/oracle/apps/wordpress/seed.php
+kubectl -n "${NAMESPACE:-apps}" exec -i deploy/wordpress -- php <test/oracle/apps/wordpress/seed.php

@@ -1,0 +1,59 @@
+package catalog
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// Stalled is a service of "make stall". Its manifests are in kustomize/overlays/stall.
+type Stalled struct {
+	App
+	// Kind is how it serves many hits at once.
+	Kind string
+	// Table is what a stall locks. Redis has none, and pauses.
+	Table string
+	// TunedPath is given to tune, with the rate, if there is no access log to learn from.
+	TunedPath string
+	// Heap: its limit must hold a full heap, which no stall has to fill.
+	Heap bool
+}
+
+// AllStalled returns the services in the order in which they begin.
+func AllStalled() []Stalled {
+	const key = "/apiv2/key/R:redis:6379:0/"
+	return []Stalled{
+		{Kind: "forks", App: named("wordpress"), Table: "wp_posts"},
+		{Kind: "Go", TunedPath: "/parcels/1", App: App{
+			Name: "tracker", Database: "redis", Rate: 500, routes: []route{{1, "/parcels/{1000}"}},
+		}},
+		{Kind: "Node.js", TunedPath: key + "crane-1", Heap: true, App: App{
+			Name: "redis-commander", Database: "redis", Rate: 30, routes: []route{{1, key + "crane-{100}"}},
+		}},
+		{Kind: "forks", App: named("mediawiki"), Table: "mediawiki.page"},
+		{Kind: "threads", App: named("redmine"), Table: "projects"},
+		{Kind: "a fixed pool", Table: "django_flatpage", App: App{
+			Name: "django", Database: "postgresql", Rate: 10, routes: []route{{1, "/cranes/{100}/"}},
+		}},
+	}
+}
+
+func named(name string) App {
+	all := All()
+	return all[slices.IndexFunc(all, func(a App) bool { return a.Name == name })]
+}
+
+// Stall is the command that makes the database wait, for its container. It may end before the stall does.
+func (s Stalled) Stall(length time.Duration) []string {
+	seconds := length.Seconds()
+	switch s.Database {
+	case "mariadb":
+		lock := fmt.Sprintf("LOCK TABLES %s WRITE; DO SLEEP(%v)", s.Table, seconds)
+		return []string{"mariadb", "--socket=/tmp/mysqld.sock", "--user=service", "--execute=" + lock, s.Name}
+	case "postgresql":
+		lock := fmt.Sprintf("LOCK TABLE %s; SELECT pg_sleep(%v)", s.Table, seconds)
+		const psql = `PGPASSWORD=$POSTGRES_PASSWORD /usr/lib/postgresql/*/bin/psql -h /tmp -U "$POSTGRES_USER" -c "$0"`
+		return []string{"sh", "-c", psql, lock}
+	}
+	return []string{"redis-cli", "client", "pause", fmt.Sprint(length.Milliseconds())}
+}

@@ -1,0 +1,49 @@
+# Several Pods wait for one server at once, and must not take each other's connections.
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: mariadb
+spec:
+  template:
+    spec:
+      containers:
+        - name: mariadb
+          args: [--max-connections=800]
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: postgresql
+spec:
+  template:
+    spec:
+      containers:
+        - name: postgresql
+          args: [--max_connections=500]
+---
+# Guaranteed.
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: mediawiki
+spec:
+  template:
+    spec:
+      containers:
+        - name: mediawiki
+          resources:
+            requests: {cpu: 250m, memory: 1Gi}
+            limits: {cpu: 250m, memory: 1Gi}
+---
+# Puma starts threads as it needs them.
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: redmine
+spec:
+  template:
+    spec:
+      containers:
+        - name: redmine
+          env:
+            - {name: MAX_THREADS, value: "32"}

@@ -1,0 +1,67 @@
+package pods
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"sync"
+	"time"
+
+	"github.com/plimsoll/plimsoll/test/oracle/apps/gateway"
+)
+
+var mostInFlight = flag.Int64("in-flight", 1024, "most hits that the visitors of TestStall have in flight for one Pod")
+
+const (
+	gatewayTimeout = time.Minute
+	// keepAliveFrom is a rate. Above it, new connections would cost more than the hits.
+	keepAliveFrom = 20
+)
+
+// visits are those of one Pod.
+type visits struct {
+	Hits   int `json:"hits"`
+	Failed int `json:"failed"`
+	// Refused never reached the Pod, because too many were in flight.
+	Refused      int           `json:"refused"`
+	MostInFlight int64         `json:"most_in_flight"`
+	Longest      time.Duration `json:"longest_ns"`
+	FirstFailure string        `json:"first_failure,omitempty"`
+}
+
+func (v *visits) add(hit gateway.Hit) {
+	v.Hits++
+	v.MostInFlight, v.Longest = max(v.MostInFlight, hit.InFlight), max(v.Longest, hit.Took)
+	switch {
+	case errors.Is(hit.Err, gateway.ErrFull):
+		v.Refused++
+	case hit.Err != nil:
+		if v.Failed++; v.Failed == 1 {
+			v.FirstFailure = hit.Path + ": " + hit.Err.Error()
+		}
+	}
+}
+
+// visit sends visitors until end is called, which waits for the last of them.
+func (s *stallSite) visit(p *proof, address string) (end func() visits) {
+	ctx, stop := context.WithCancel(p.ctx)
+	g := gateway.Gateway{Timeout: gatewayTimeout, MostInFlight: *mostInFlight, KeepAlive: s.app.Rate >= keepAliveFrom}
+	var (
+		all      visits
+		counting sync.Mutex
+		visitors sync.WaitGroup
+	)
+	visitors.Go(func() {
+		g.Visit(ctx, s.app.App, address, func(hit gateway.Hit) {
+			counting.Lock()
+			defer counting.Unlock()
+			all.add(hit)
+		})
+	})
+	p.t.Cleanup(stop)
+	return func() visits {
+		stop()
+		visitors.Wait()
+		return all
+	}
+}
