@@ -20,6 +20,8 @@ spec:
       containers:
         - name: postgresql
           args: [--max_connections=500]
+          # As process 1, PostgreSQL takes the orphan of a probe that has timed out for a crash of its own.
+          readinessProbe: {exec: null, tcpSocket: {port: postgresql}}
 ---
 # Guaranteed.
 apiVersion: apps/v1
