@@ -44,7 +44,7 @@ type memoryTrend struct {
 //     Nor has it while it seems to grow faster than a baseline allows.
 //   - If the trial sizes it, even the upper bound of its slope must leave the headroom for an hour,
 //     or stay below the memory request. Growth that is certain must leave the headroom for three hours.
-//   - If its limit stays, the room below that limit replaces the headroom. See Settle.
+//   - If its limit stays, the room below that limit replaces the headroom. See Step.KeptLimits.
 //   - The heap of a JVM that is made to collect is full from the start. Its live data and the memory beside it must both have settled.
 func judgeMemory(goal Goal, step Step, o Observation, i int) memoryTrend {
 	c := o.Containers[i]
@@ -76,10 +76,10 @@ func judgeMemory(goal Goal, step Step, o Observation, i int) memoryTrend {
 	room = max(room, leastHeadroom*m.Level, memoryNoise)
 	forNoise := max(room, step.requestToConfirm(c.Container)-m.Level)
 	belowLimit := float64(cmp.Or(int64(m.Limit), goal.Limits[at].Max)) - m.Level
-	if slices.Contains(step.Settle.KeptLimits, c.Container) {
+	if slices.Contains(step.KeptLimits, c.Container) {
 		forNoise = max(forNoise, belowLimit)
 	}
-	if slices.Contains(step.Settle.KnownLevels, c.Container) {
+	if slices.Contains(step.KnownLevels, c.Container) {
 		room = max(room, belowLimit)
 	}
 	m.settled = !m.surelyExceeds(room) && m.staysWithin(forNoise)

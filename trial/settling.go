@@ -18,10 +18,6 @@ type Settle struct {
 	// Sizing: memory values will be derived from the trial, so it has to show the level at which memory stays. Otherwise the limits are
 	// given, and it goes on only while memory is about to reach one.
 	Sizing bool `json:"sizing,omitempty"`
-	// KeptLimits names the containers whose memory limit stays. Noise that can't reach it is not waited for.
-	KeptLimits []string `json:"kept_limits,omitempty"`
-	// KnownLevels names those of them whose request production sets. Nor is growth waited for that can't reach it.
-	KnownLevels []string `json:"known_levels,omitempty"`
 }
 
 // Unsettled is a figure that was still changing at the end of a trial.

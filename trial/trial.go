@@ -59,6 +59,10 @@ type Step struct {
 	Standard *Standard `json:"standard,omitempty"`
 	// Settle lets the load go on past these lengths; nil: it does not.
 	Settle *Settle `json:"settle,omitempty"`
+	// KeptLimits names the containers whose memory limit stays. The load does not go on for noise that can't reach it.
+	KeptLimits []string `json:"kept_limits,omitempty"`
+	// KnownLevels names those of them whose request production sets. Nor does it go on for growth that can't reach it.
+	KnownLevels []string `json:"known_levels,omitempty"`
 	// GrowthAllowed is how fast the memory of a container may grow before it is worse than in a baseline, in bytes an hour.
 	GrowthAllowed map[string]float64 `json:"growth_allowed_bytes_per_hour,omitempty"`
 	// PlateauIn is the number of the trial that has shown where memory settles, so that this soak need not; 0: none has.

@@ -14,7 +14,7 @@ import (
 
 // settling lets a soak go on until the service has settled, as far as the budget allows, unless an earlier soak has shown the plateau.
 func (s *search) settling(step trial.Step) trial.Step {
-	step.Settle, step.PlateauIn = nil, 0
+	step.Settle, step.PlateauIn, step.KeptLimits, step.KnownLevels = nil, 0, nil, nil
 	switch {
 	case !step.Soak() || !s.goal.MayGoOn(step.Scenario):
 	case step.Purpose == trial.Confirm && s.plateauHolds(step.Settings):
@@ -25,21 +25,21 @@ func (s *search) settling(step trial.Step) trial.Step {
 			step.Lengths = &trial.Lengths{Warmup: step.Lengths.Warmup, Window: min(max(step.Lengths.Window, s.soaks.last.Observation.Window.Round(time.Second)), most)}
 		}
 		step.Settle = &trial.Settle{Most: most, Sizing: true}
-		s.addKeptLimits(step.Settle)
+		s.addKeptLimits(&step)
 	}
 	return step
 }
 
 // addKeptLimits spares a soak the wait for a level that no limit depends on. The request still does, unless the live
 // Pods have shown it.
-func (s *search) addKeptLimits(settle *trial.Settle) {
+func (s *search) addKeptLimits(soak *trial.Step) {
 	for _, l := range s.limits {
 		if !policy.LimitStays(s.goal, l.facts) || l.sizes.Limit.Floors[0].Source != trial.FromToday {
 			continue
 		}
-		settle.KeptLimits = append(settle.KeptLimits, l.Container)
+		soak.KeptLimits = append(soak.KeptLimits, l.Container)
 		if policy.ProductionShowsLevel(l.facts, mostInSeconds(s.firstPass, l.Container, 0, anonymous)) {
-			settle.KnownLevels = append(settle.KnownLevels, l.Container)
+			soak.KnownLevels = append(soak.KnownLevels, l.Container)
 		}
 	}
 }

@@ -45,8 +45,11 @@ func (e *Evidence) Review(t Tested) (r Review) {
 		if l.Resource != trial.Memory {
 			continue
 		}
-		r.warn(e.limitWarning(l, t.Values.Limit(l)))
-		r.OnlyTested = r.OnlyTested || e.Ignored || !e.isLongEnough(e.peak(l)) && e.whyLimitStays(l) == ""
+		// A limit that stays anyway rests on neither the test nor the past, so nothing is missing.
+		stays := e.staysAnyway(facts) && t.Values.Limit(l) == e.Goal.Before.Limit(l)
+		r.warn(e.limitWarning(l, t.Values.Limit(l), stays))
+		unknownDay := e.Ignored || !e.isLongEnough(e.peak(l)) && e.whyLimitStays(l) == ""
+		r.OnlyTested = r.OnlyTested || unknownDay && !stays
 		if !e.Ignored {
 			if t.Values.Limit(l) == e.Goal.Before.Limit(l) {
 				r.warn(e.nearlyFullWarning(l))
@@ -56,6 +59,12 @@ func (e *Evidence) Review(t Tested) (r Review) {
 		}
 	}
 	return r
+}
+
+// staysAnyway is true of a memory limit that no evidence of production would lower.
+func (e *Evidence) staysAnyway(f policy.Facts) bool {
+	f.FillsLimit = f.Heap != nil && f.Heap.Fillable && f.Heap.Share > 0
+	return policy.LimitStays(e.Goal, f)
 }
 
 func (r *Review) warn(text string) {
@@ -102,7 +111,7 @@ func (e *Evidence) unreadWarning(l trial.Limit, t Tested) string {
 }
 
 // limitWarning says the most important thing about a new memory limit; "" if there is none.
-func (e *Evidence) limitWarning(l trial.Limit, limit int64) string {
+func (e *Evidence) limitWarning(l trial.Limit, limit int64, stays bool) string {
 	today := e.Goal.Before.Limit(l)
 	used, killed := e.Most(l, trial.LiveUsage), e.worstHarm(l, trial.LiveKilled)
 	lowered := limit > 0 && (today == 0 || limit < today)
@@ -122,6 +131,8 @@ func (e *Evidence) limitWarning(l trial.Limit, limit int64) string {
 	case e.cacheIsUnsized(l):
 		return fmt.Sprintf("the memory of %s is not lowered: %s, and a test does not fill it. "+
 			"Set that size in its command, or pass --ignore-production", l.Container, e.unsized[l.Container])
+	case stays && e.Goal.Job == nil:
+		return ""
 	case e.PastIsUnknown(l):
 		return e.unknownPastWarning(l)
 	case e.heapIsUnknown(l):

@@ -46,7 +46,7 @@ func (l *floors) addProductionToLimit() {
 		case use.Kind == trial.LiveKilled:
 			l.addKill(use)
 		case use.Kind == trial.LiveUnseen:
-			l.keepLimit("%s%s", use.Source, l.testAloneText())
+			l.keepLimit("%s", use.Source)
 		case use.Kind == trial.LiveUnknown && l.todaysRequest() > 0:
 			l.exactly(trial.FromProduction, l.todaysRequest(), "not below today's request: %s", use.Source)
 		}
@@ -183,15 +183,6 @@ func (s sizing) todaysRequest() int64 {
 		return cmp.Or(limit, request)
 	}
 	return cmp.Or(request, limit)
-}
-
-// testAloneText is empty without a test.
-func (s sizing) testAloneText() string {
-	if s.Need.Trial == 0 {
-		return ""
-	}
-	s.Live, s.Keep = nil, ""
-	return ". The test alone gives " + s.text(float64(s.memoryLimit().Amount))
 }
 
 // plus is like ", plus 20%".
