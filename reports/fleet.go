@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -128,6 +129,8 @@ type FleetContainer struct {
 	VPAMemory  *scenarios.Bytes    `json:"vpa_memory_bytes"`
 	// Tested are the settings at which a soak or a check passed.
 	Tested *scenarios.Resources `json:"tested"`
+	// Safe is absent unless a search has confirmed its memory.
+	Safe *trial.SafeLimit `json:"safe_limit,omitempty"`
 }
 
 // Workload is like "shop deployment/web".
@@ -171,7 +174,9 @@ func (r *FleetRow) SetRun(run Run) {
 	}
 	for i := range r.Containers {
 		if c, ok := tested.Of(r.Containers[i].Name); ok {
-			r.Containers[i].Tested = &c.Resources
+			memory := trial.Limit{Container: c.Container, Resource: trial.Memory}
+			e, _ := lists.Find(result.Evidence, func(e trial.Evidence) bool { return e.Limit == memory })
+			r.Containers[i].Tested, r.Containers[i].Safe = &c.Resources, e.Safe
 		}
 	}
 	if tested == nil || run.Check != nil || run.work().saving == nil {

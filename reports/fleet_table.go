@@ -24,6 +24,7 @@ func fleetDocument(f Fleet) document.Document {
 	if slices.ContainsFunc(f.Rows, func(r FleetRow) bool { return r.Simulated }) {
 		d.Banner = simulatedText
 	}
+	d.Safety = fleetSafeLimits(f)
 	for _, u := range f.Unread {
 		d.Facts = append(d.Facts, "Not read: "+u)
 	}

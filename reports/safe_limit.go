@@ -127,3 +127,20 @@ func noSafeLimit(r Run) []string {
 	}
 	return nil
 }
+
+// fleetSafeLimits has the sentences of each container whose memory a search has confirmed.
+func fleetSafeLimits(f Fleet) (sentences []string) {
+	for _, r := range f.Rows {
+		for _, c := range r.Containers {
+			if c.Safe == nil || c.Tested == nil {
+				continue
+			}
+			of := " of " + r.Workload()
+			if len(r.Containers) > 1 {
+				of = " of " + Clean(c.Name) + " in " + r.Workload()
+			}
+			sentences = append(sentences, lists.Map(c.Safe.Sentences(of, c.Tested.MemoryLimit), Clean)...)
+		}
+	}
+	return sentences
+}

@@ -61,11 +61,14 @@ func (s SafeLimit) Sentences(of string, limit scenarios.Bytes) []string {
 	if limit == 0 {
 		return []string{least}
 	}
-	return []string{least, s.Stall.coveredBy(limit)}
+	return []string{least, s.Stall.coveredBy(limit, limit < s.Least)}
 }
 
-func (s Stall) coveredBy(limit scenarios.Bytes) string {
+func (s Stall) coveredBy(limit scenarios.Bytes, tooLow bool) string {
 	covers := "The limit of " + Memory.Text(int64(limit)) + " covers "
+	if tooLow {
+		covers = "The limit of " + Memory.Text(int64(limit)) + " is below that: it covers "
+	}
 	switch {
 	case s.CoversAny:
 		return covers + "any stall, if at most " + units.Count(s.Fits, "request") + " can wait in a Pod."

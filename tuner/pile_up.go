@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/trial"
@@ -69,13 +68,13 @@ func tooLowForStall(e trial.Evidence) string {
 		return ""
 	}
 	stall, least := e.Safe.Stall, trial.Memory.Text(int64(e.Safe.Least))
-	below := fmt.Sprintf("the memory limit of %s is below the least safe one", e.Container)
+	below := fmt.Sprintf("the memory limit of %s is too low for a stall", e.Container)
 	switch {
 	case stall.Unmeasured != "":
-		return fmt.Sprintf("%s: raise it to %s, unless its workers have a cap that fits", below, least)
+		return fmt.Sprintf("the memory limit of %s may be too low for a stall: raise it to %s, unless its workers are capped",
+			e.Container, least)
 	case stall.Fits == 0:
-		return fmt.Sprintf("%s, and has no room for a stall: raise it to %s", below, least)
+		return fmt.Sprintf("%s: raise it to %s", below, least)
 	}
-	return fmt.Sprintf("%s: raise it to %s, or cap its workers at %s at once",
-		below, least, units.Count(stall.Fits, "request"))
+	return fmt.Sprintf("%s: raise it to %s, or cap its workers at %d", below, least, stall.Fits)
 }

@@ -39,6 +39,12 @@ func (c Config) MemoryFlags() string {
 	return flags
 }
 
+// WithMemoryFlags is the file as a search takes it.
+func (c Config) WithMemoryFlags(file scenarios.File) scenarios.File {
+	c.overrideMemory([]*scenarios.Tuning{&file.Tuning})
+	return file
+}
+
 // overrideMemory puts MemoryLimit, Stall and PileUp over the tuning of each workload.
 func (c Config) overrideMemory(all []*scenarios.Tuning) {
 	for _, t := range all {

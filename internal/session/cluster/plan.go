@@ -141,11 +141,19 @@ func (b *planLines) repeats(file scenarios.File) {
 
 // pileUp names the requests that a search sends at once.
 func (b *planLines) pileUp(file scenarios.File) {
-	most := trial.NewGoal(file).PileUpRequests()
-	if hits, _ := runner.PileUpHits(file.Traffic); most > 0 && len(hits) > 0 {
-		b.line("pile-up", "once, up to %d reads at the same time, to see what a stall needs; "+
-			"--pile-up=false turns that off", most)
+	if text := PileUpText(file); text != "" {
+		b.line("pile-up", "%s", text)
 	}
+}
+
+// PileUpText is for the plan of a search on a copy. It is empty if the search sends no pile-up.
+func PileUpText(file scenarios.File) string {
+	most := trial.NewGoal(file).PileUpRequests()
+	if hits, _ := runner.PileUpHits(file.Traffic); most == 0 || len(hits) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("once, up to %d reads at the same time, to see what a stall needs; "+
+		"--pile-up=false turns that off", most)
 }
 
 // alerts says what monitoring sees of a copy, whose trials fail on purpose.

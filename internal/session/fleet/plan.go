@@ -46,7 +46,7 @@ func (r *batch) confirm(ctx context.Context, ask session.Ask) error {
 		case m.inCluster():
 			inCluster = true
 			fmt.Fprintf(&b, "\n  %s: %s, %s", row.Workload(), row.File, how)
-			b.WriteString(learnedRoutes(m.file.Traffic))
+			b.WriteString(learnedRoutes(m.file.Traffic) + indented(r.pileUp(m)))
 		default:
 			fmt.Fprintf(&b, "\n  %s: %s", row.Workload(), row.File)
 		}
@@ -95,6 +95,15 @@ func learnedRoutes(t scenarios.Traffic) (text string) {
 		text += "\n    " + line
 	}
 	return text
+}
+
+// pileUp is the line of the plan for a workload with a file of its own, if it gets a pile-up.
+func (r *batch) pileUp(m member) []string {
+	text := cluster.PileUpText(r.each.WithMemoryFlags(m.file))
+	if r.command != runlog.Tune || r.each.Cluster.Live || text == "" {
+		return nil
+	}
+	return []string{cluster.PlanLine("pile-up", text)}
 }
 
 // mostRuns is how often a Job may do its work.
