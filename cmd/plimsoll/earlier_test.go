@@ -20,7 +20,7 @@ var wholeReleases = []string{"a5042d0a", "1aff9347", "f89d3560"}
 func TestEarlierFlagsAreTaken(t *testing.T) {
 	root := (&app{}).rootCommand()
 	var flags []byte
-	for _, release := range wholeReleases {
+	for _, release := range append([]string{"1ce321eb"}, wholeReleases...) {
 		flags = append(flags, earlier.Read(t, release, "flags.txt")...)
 	}
 	for line := range strings.Lines(string(flags)) {
@@ -76,6 +76,28 @@ func TestEarlierRunsAreResumed(t *testing.T) {
 	})
 }
 
+// A search of 1ce321eb goes on by its own rules: it sends no pile-up, and names no least safe limit.
+func TestASearchFromBeforeKeptLimitsIsResumed(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const run, folder = "1ce321eb/tune", "plimsoll-report/2026-12-31-160000"
+	earlier.Copy(t, run, ".", "scenarios.yaml")
+	earlier.Copy(t, run, folder, "run.plimsoll")
+	half := int64(len(earlier.Read(t, run, "run.plimsoll")) / 2) // as after a kill
+	if err := os.Truncate(folder+"/run.plimsoll", half); err != nil {
+		t.Fatal(err)
+	}
+	got := plimsoll(t, nil, "tune", "--resume")
+	report, err := os.ReadFile(folder + "/report.json")
+	if got.Code != 0 || err != nil {
+		t.Fatalf("%v: %+v", err, got)
+	}
+	for _, key := range []string{`"pile_up"`, `"safe_limit"`} {
+		if strings.Contains(string(report), key) {
+			t.Errorf("report.json has %s", key)
+		}
+	}
+}
+
 func TestEarlierFilesOfEachKindAreValid(t *testing.T) {
 	t.Chdir(t.TempDir())
 	names := []string{"compose-application.yaml", "cronjob.yaml", "docker-image.yaml", "job-local.yaml", "worker-celery.yaml", "worker-cluster.yaml",
@@ -110,6 +132,28 @@ spec:
 	got := plimsoll(t, nil, "apply", "report.json", "--to", "deploy", "--yes", "--allow", "image")
 	if now, _ := os.ReadFile("deploy/worker.yaml"); got.Code != 0 || !strings.Contains(string(now), "requests: {cpu: 280m, memory: 109Mi}") {
 		t.Errorf("%+v\n%s", got, now)
+	}
+}
+
+// The values are applied as they were saved, although today's scan would keep these limits.
+func TestAnEarlierScanIsApplied(t *testing.T) {
+	t.Chdir(t.TempDir())
+	earlier.Copy(t, "1ce321eb/scan", ".", "scan.json")
+	earlier.Copy(t, "1ce321eb/scan/deploy", "deploy", "shop-cart.yaml", "shop-web.yaml")
+	got := plimsoll(t, nil, "apply", "scan.json", "--to", "deploy", "--yes", "--allow", "untested,age")
+	if got.Code != 0 {
+		t.Fatalf("%+v", got)
+	}
+	for name, values := range map[string][]string{
+		"shop-cart.yaml": {"210m", "memory: 300Mi", "memory: 400Mi"},
+		"shop-web.yaml":  {"220m", "memory: 300Mi", "memory: 424Mi"},
+	} {
+		now, err := os.ReadFile("deploy/" + name)
+		for _, value := range values {
+			if !strings.Contains(string(now), value) {
+				t.Errorf("%s lacks %q: %v\n%s", name, value, err, now)
+			}
+		}
 	}
 }
 

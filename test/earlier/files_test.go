@@ -2,12 +2,14 @@ package earlier
 
 import (
 	"bytes"
+	"encoding/csv"
 	"encoding/json"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -120,6 +122,47 @@ func TestFleetsOpenWhole(t *testing.T) {
 			t.Fatalf("%s: %v", name, err)
 		}
 		writesAll(t, stored, fleet, reports.FleetJSON)
+	}
+}
+
+func openScan(t *testing.T, run string) (scan reports.Ranking) {
+	t.Helper()
+	stored := Read(t, run, "scan.json")
+	err := json.Unmarshal(stored, &scan)
+	if err == nil {
+		scan.Proposals, err = reports.ReadScan(stored) // as apply reads them
+	}
+	if err != nil {
+		t.Fatalf("%s: %v", run, err)
+	}
+	return scan
+}
+
+// The two sentences are written anew each time.
+func TestScansOpenWhole(t *testing.T) {
+	for _, name := range RunsWith(t, "scan.json") {
+		writesAll(t, Read(t, name, "scan.json"), openScan(t, name), reports.ScanJSON, "not_known", "next")
+	}
+}
+
+// A spreadsheet may refer to a column by its place, so new ones come last.
+func TestColumnsOfScansStay(t *testing.T) {
+	for _, name := range RunsWith(t, "scan.csv") {
+		var today bytes.Buffer
+		if err := reports.ScanCSV(&today, openScan(t, name)); err != nil {
+			t.Fatal(err)
+		}
+		was, err := csv.NewReader(bytes.NewReader(Read(t, name, "scan.csv"))).ReadAll()
+		if err != nil {
+			t.Fatal(err)
+		}
+		is, err := csv.NewReader(&today).ReadAll()
+		if err != nil || len(is) != len(was) {
+			t.Fatalf("%s: %d rows, want %d: %v", name, len(is), len(was), err)
+		}
+		if len(is[0]) < len(was[0]) || !slices.Equal(is[0][:len(was[0])], was[0]) {
+			t.Errorf("%s: the columns were %q, and are %q", name, was[0], is[0])
+		}
 	}
 }
 

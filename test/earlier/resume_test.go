@@ -34,6 +34,7 @@ func goOn(t *testing.T, c runlog.Contents, before []trial.Trial) trial.Result {
 func TestEarlierSearchesGoOn(t *testing.T) {
 	for _, name := range []string{
 		"c28e9f3/tune", "c28e9f3/failed-soak", "9e34f44/tune", "a5042d0a/tune", "1aff9347/tune", "f89d3560/tune",
+		"1ce321eb/tune",
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := open(t, name)
