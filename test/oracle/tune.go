@@ -20,6 +20,7 @@ func tune(ctx context.Context, s *service, name string) (*tuned, error) {
 		return nil, err // an older result would pass for this one's if the search ends without
 	}
 	args := append([]string{"tune", "-f", scenarioFile(name), "--report-dir", dir}, s.flags...)
+	args = append(args, "--memory-limit", "lowest", "--stall", "0s") // the sweep finds what the load alone needs
 	cmd := exec.CommandContext(ctx, filepath.Join("bin", "plimsoll"), args...)
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // so that it ends the service

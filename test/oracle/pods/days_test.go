@@ -133,8 +133,10 @@ func (d day) deploy(p *proof) {
 
 func (d day) tune(p *proof) result {
 	dir := p.begin("tune")
-	r, printed := p.plimsoll(dir, "tune", "deploy/web", "--path", d.path, "--rate", "5/s", "--slo", "p90 < 2s", "--slo", "errors < 1%", "--yes", "--as", developer,
-		"-n", p.namespace, "--kubeconfig", p.cluster.Aged(p.t, 2*24*time.Hour), "--image", p.image, "--load-from", "here")
+	args := []string{"tune", "deploy/web", "--path", d.path, "--rate", "5/s", "--slo", "p90 < 2s",
+		"--slo", "errors < 1%", "--yes", "--as", developer, "-n", p.namespace,
+		"--kubeconfig", p.cluster.Aged(p.t, 2*24*time.Hour), "--image", p.image, "--load-from", "here"}
+	r, printed := p.plimsoll(dir, append(args, tightestLimit()...)...)
 	if err := r.readReport(dir); err != nil || r.Exit != 0 {
 		p.t.Fatalf("tune ended with exit code %d: %v\n%s", r.Exit, err, printed)
 	}

@@ -220,8 +220,12 @@ func (p *proof) search(command, step string) {
 	}
 	writeKeys(t, path, file, more)
 	// Six load Pods would request 1.5 of the node's cores, and still be late beside services that start.
-	r, printed := p.plimsoll(dir, p.asDeveloper(command, "deploy/web", "--rate", fmt.Sprintf("%d/s", p.rate), "--image", p.image, "--load-from", "here",
-		"--allow", "stateful")...)
+	args := p.asDeveloper(command, "deploy/web", "--rate", fmt.Sprintf("%d/s", p.rate), "--image", p.image,
+		"--load-from", "here", "--allow", "stateful")
+	if command == "tune" {
+		args = append(args, tightestLimit()...)
+	}
+	r, printed := p.plimsoll(dir, args...)
 	if err := r.readReport(dir); err != nil {
 		t.Fatalf("%s: %v\n%s", command, err, printed)
 	}

@@ -35,6 +35,9 @@ func TestMain(m *testing.M) {
 // developer has the role "edit" in the namespace, and nothing else.
 const developer = "developer"
 
+// tightestLimit are the flags of a proof about the search for a memory limit. A kept one would hold in any case.
+func tightestLimit() []string { return []string{"--memory-limit", "lowest", "--stall", "0s"} }
+
 const (
 	longSoak = "{name: soak, kind: soak, rate: 1/s, warmup: 1m, for: 6m}"
 	// longTrials are what the kubelet's counters got before lengths were fitted. --rate scales the rates.
@@ -56,7 +59,9 @@ func TestServicesAsPods(t *testing.T) {
 			b := &bench{service: s, t: t, program: program}
 			b.step("reference", b.reference)
 			b.step("check", func(dir string) []string { return b.inCluster(dir, "check", "", "--as", developer) })
-			b.step("tune", func(dir string) []string { return b.inCluster(dir, "tune", "", "--as", developer) })
+			b.step("tune", func(dir string) []string {
+				return append(b.inCluster(dir, "tune", "", "--as", developer), tightestLimit()...)
+			})
 			if tuned := s.result(t, "tune"); tuned != nil && tuned.Result.Verified {
 				b.step("soak", func(dir string) []string { return b.laterSoak(dir, tuned.Result.Settings) })
 			}
@@ -103,13 +108,13 @@ func (b *bench) reference(dir string) []string {
 	if !b.long {
 		file, err := filepath.Abs(b.file())
 		must(b.t, err)
-		return []string{"tune", "-f", file}
+		return append([]string{"tune", "-f", file}, tightestLimit()...)
 	}
 	args := b.inCluster(dir, "tune", longTrials, "--metrics", "reader", "--setup", "--kubelet-insecure-tls")
 	b.t.Cleanup(func() {
 		b.cluster.Kubectl(b.t, "delete", "clusterrolebinding", "plimsoll-kubelets-"+b.namespace, "--ignore-not-found")
 	})
-	return args
+	return append(args, tightestLimit()...)
 }
 
 // laterSoak gives the Deployment the printed values. A check of a file with one scenario runs that.
