@@ -59,7 +59,7 @@ func TestExampleNeedsNoOtherProgram(t *testing.T) {
 	if err := os.Remove(filepath.Join(string(f), "demoservice")); err != nil {
 		t.Fatal(err)
 	}
-	code, printed := finish(t, f.plimsoll(t.Context(), "reports", "tune", "--max-trials", "1"))
+	code, printed := finish(t, f.plimsoll(t.Context(), "reports", "tune", "--max-trials", "1", "--stall", "0s"))
 	if r := f.shortSearch(t, 1, code, printed); r.Trials[0].Observation.Load == nil || r.Trials[0].Observation.Load.Outcomes["ok"] == 0 {
 		if tier.Busy(printed) {
 			tier.SkipBusy(t, printed)

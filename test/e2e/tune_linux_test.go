@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/expect"
 	"github.com/plimsoll/plimsoll/test/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -33,6 +35,28 @@ func TestTuneChangesOneLimitPerTrial(t *testing.T) {
 	}
 	if _, err := os.Stat(filepath.Join(string(f), "reports", "latest", "report.html")); err != nil {
 		t.Error(err)
+	}
+}
+
+// By default only the request falls. No trial has to fail for that, and a pile-up gives the least safe limit.
+func TestALimitAboveItsRequestStays(t *testing.T) {
+	f := newFolder(t, "two-containers.yaml")
+	f.replace(t, "resources: {", "resources: {requests: {memory: 256Mi}, ", "start: conservative", "start: ample",
+		"  memory_limit: lowest\n  pile_up: {stall: 0s}\n", "")
+	code, printed := finish(t, f.plimsoll(t.Context(), "reports", "tune"))
+	if code != 0 && tier.Busy(printed) {
+		tier.SkipBusy(t, printed)
+	}
+	if code != 0 {
+		t.Fatalf("exit code %d\n%s", code, printed)
+	}
+	r := f.report(t, "reports")
+	expect.KeptLimit(t, r.Result, 256*scenarios.MiB, 512*scenarios.MiB)
+	expect.MeasuredStall(t, r.Result, printed)
+	for _, tried := range r.Trials {
+		if p := tried.Step.Purpose; p == trial.Probe || p == trial.Burst || len(tried.Observation.Kills) > 0 {
+			t.Errorf("trial %d is a %s, with the kills %+v", tried.Number, p, tried.Observation.Kills)
+		}
 	}
 }
 

@@ -63,7 +63,7 @@ scenarios:
   - {name: short, kind: ramp, from: 5/s, warmup: 1s, stages: [{to: 5/s, for: 7s}]}
   - {name: soak, kind: soak, rate: 5/s, warmup: 1s, for: 10s}
 slos: ["p50 < 3s"]
-tuning: {qos: keep, limits: [memory]}
+tuning: {qos: keep, limits: [memory], memory_limit: lowest, pile_up: {stall: 0s}}
 `
 
 func (l laptop) writeShop() {

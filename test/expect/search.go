@@ -2,8 +2,10 @@
 package expect
 
 import (
+	"strings"
 	"testing"
 
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/tuner"
 )
@@ -33,4 +35,34 @@ func ShortSearch(t testing.TB, budget, code int, result trial.Result, trials []t
 		}
 	}
 	t.Fatalf("no trial sent a request or saw a kill: %s", result.Why)
+}
+
+// KeptLimit is for a search of one container's memory, which had this request and limit. The request must fall, the
+// limit must stay, and the result must name the least safe one.
+func KeptLimit(t testing.TB, result trial.Result, request, limit scenarios.Bytes) trial.Evidence {
+	t.Helper()
+	if len(result.Evidence) != 1 {
+		t.Fatalf("want the evidence of one limit: %+v", result)
+	}
+	e := result.Evidence[0]
+	if e.Recommended != int64(limit) || e.Request <= 0 || e.Request >= int64(request) {
+		t.Errorf("want a request below %v, and a limit of %v as before: %+v", request, limit, e)
+	}
+	if e.Safe == nil || e.Safe.Least == 0 {
+		t.Fatalf("no least safe limit: %+v", e)
+	}
+	return e
+}
+
+// MeasuredStall fails unless a pile-up has given each memory limit its line, and the printed result says so.
+func MeasuredStall(t testing.TB, result trial.Result, printed string) {
+	t.Helper()
+	for _, e := range result.Evidence {
+		if e.Resource == trial.Memory && (e.Safe == nil || e.Safe.Stall == nil || len(e.Safe.Stall.Line) < 2) {
+			t.Errorf("no pile-up of %s was measured:\n%s", e.Container, printed)
+		}
+	}
+	if !strings.Contains(strings.Join(strings.Fields(printed), " "), "computed for a dependency that stalls") {
+		t.Errorf("the result does not name the stall:\n%s", printed)
+	}
 }

@@ -134,7 +134,8 @@ func commands() []Feature {
 		tuning: onlyMemory + ", budget: {trials: 2}",
 	}, {
 		Name: "resume", Text: "`--resume`, pasted from `Next:`", Command: "tune", Flags: []string{"--max-trials", "1"},
-		tuning: onlyMemory, again: pasteNext, resumes: true,
+		// With room for a stall the limit would stay, and its first trial would leave nothing to resume.
+		tuning: onlyMemory + ", pile_up: {stall: 0s}", again: pasteNext, resumes: true,
 		cells: map[Place]Cell{Operator: notOffered},
 	}, {
 		Name: "baseline", Text: "a check against a baseline",

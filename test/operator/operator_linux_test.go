@@ -376,7 +376,8 @@ func callers(w *world) {
 func sessions(w *world) {
 	text, err := os.ReadFile("../../cmd/plimsoll/testdata/simulated.yaml")
 	w.must(err)
-	model := string(text)
+	// With room for a stall, its memory limit would not fall.
+	model := strings.Replace(string(text), "tuning:\n", "tuning:\n  pile_up: {stall: 0s}\n", 1)
 	operator := w.startOperator("--allow=local")
 	w.setFile("model", model)
 	for _, mode := range []api.Mode{api.Check, api.Tune, api.Capacity} {

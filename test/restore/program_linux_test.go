@@ -127,5 +127,7 @@ scenarios:
 slos: [p99 < 1s, errors < 50%%]
 tuning:
   start: conservative
+  memory_limit: lowest
+  pile_up: {stall: 0s}
   budget: {trials: 2, time: 2m}
 `

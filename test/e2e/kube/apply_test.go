@@ -17,6 +17,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/expect"
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/tier"
 	"github.com/plimsoll/plimsoll/trial"
@@ -131,13 +132,18 @@ func TestARefusedApplyLeavesTheHPAAsItWas(t *testing.T) {
 }
 
 // The three commands of the guide, with a shorter load: what was found on a copy ends on the workload.
+// The memory request falls, and the limit above it stays.
 func TestTunedOnCopyThenApplied(t *testing.T) {
-	s := newSite(t, "deploy/web", workloadOf("Deployment", "")+withService)
-	args := s.swiftly(t)
+	memory := strings.NewReplacer("{cpu: 100m}", "{cpu: 100m, memory: 128Mi}", "memory: 128Mi", "memory: 256Mi")
+	s := newSite(t, "deploy/web", memory.Replace(workloadOf("Deployment", ""))+withService)
+	s.loadPlimsoll(t)
 	s.write(t, file{Trials: 10, Rate: 60, Start: "ample", For: 5 * time.Second, SLOs: "[p90 < 4s]",
-		Tuning: "limits: [memory], bounds: {cpu: {min: 50m, max: 1}, memory: {min: 60Mi, max: 64Mi}}"})
+		Startup: time.Minute, Time: 10 * time.Minute, DefaultMemory: true,
+		Tuning: "limits: [memory], bounds: {cpu: {min: 50m, max: 1}, memory: {min: 60Mi, max: 256Mi}}"})
 	before := s.snapshot(t)
-	code, printed := s.run(t, append([]string{"tune", s.object, "-f", "scenarios.yaml", "--yes"}, args...)...)
+	// Only the sidecar has samples enough for a pile-up.
+	code, printed := s.run(t, "tune", s.object, "-f", "scenarios.yaml", "--yes",
+		"--metrics", "sidecar", "--image", kube.PlimsollImage)
 	s.unchanged(t, before, printed)
 	r := s.report(t, printed)
 	if !r.Result.Verified && tooBusy(r) {
@@ -146,13 +152,20 @@ func TestTunedOnCopyThenApplied(t *testing.T) {
 	if code != 0 || !r.Result.Verified || !strings.Contains(printed, "Next: plimsoll apply") {
 		t.Fatalf("code %d, want 0 and a confirmed result: %s\n%s", code, brief(r), printed)
 	}
+	expect.KeptLimit(t, r.Result, 128*scenarios.MiB, 256*scenarios.MiB)
+	expect.MeasuredStall(t, r.Result, printed)
+	if !strings.Contains(printed, "--pile-up=false turns that off") {
+		t.Errorf("the plan does not name the pile-up:\n%s", printed)
+	}
 	if code, printed := s.run(t, "apply", "--yes"); code != 0 {
 		t.Fatalf("apply: code %d\n%s", code, printed)
 	}
 	found, _ := r.Result.Settings.Of("app")
-	limit := s.Kubectl(t, "-n", s.ns, "get", s.object, "-o", "jsonpath={.spec.template.spec.containers[0].resources.limits.memory}")
-	if want := fmt.Sprintf("%dMi", found.MemoryLimit>>20); limit != want {
-		t.Errorf("the memory limit is %s, found was %s", limit, want)
+	const resources = ".spec.template.spec.containers[0].resources"
+	applied := s.Kubectl(t, "-n", s.ns, "get", s.object, "-o",
+		"jsonpath={"+resources+".requests.memory} {"+resources+".limits.memory}")
+	if want := fmt.Sprintf("%dMi 256Mi", found.MemoryRequest>>20); applied != want {
+		t.Errorf("the memory request and limit are %s, want %s", applied, want)
 	}
 	s.awaitReady(t)
 }

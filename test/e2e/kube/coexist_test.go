@@ -57,7 +57,8 @@ scenarios:
   - {name: ramp, kind: ramp, warmup: 1s, stages: [{to: 40/s, for: 1s}, {to: 40/s, for: 12s}]}
   - {name: soak, kind: soak, rate: 40/s, warmup: 1s, for: 30s}
 slos: [p90 < 900ms, errors < 1%%]
-tuning: {start: conservative, bounds: {cpu: {min: 50m, max: 200m}, memory: {min: 24Mi, max: 64Mi}}, budget: {trials: 40, time: 1h}}
+tuning: {start: conservative, bounds: {cpu: {min: 50m, max: 200m}, memory: {min: 24Mi, max: 64Mi}},
+  ` + lowestLimit + `, budget: {trials: 40, time: 1h}}
 `
 
 // beside is a site whose search has ended, all but for the trial with its autoscalers. The trials of that search are

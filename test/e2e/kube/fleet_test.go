@@ -56,7 +56,7 @@ spec: {selector: {app: NAME}, ports: [{port: 80, targetPort: 8080}]}
 `)
 }
 
-// shopScenarios has narrow bounds, so that a search takes few trials.
+// shopScenarios has narrow bounds, so that a search takes few trials. They have no room for a stall.
 func shopScenarios(name, namespace string) string {
 	return fmt.Sprintf(`version: 1
 workload: {kind: kubernetes, object: deploy/%s, namespace: %s, port: 8080, startup: 60s, containers: [{name: app}]}
@@ -65,7 +65,8 @@ scenarios:
   - {name: ramp, kind: ramp, warmup: 1s, stages: [{to: 60/s, for: 1s}, {to: 60/s, for: 5s}]}
   - {name: soak, kind: soak, rate: 60/s, warmup: 1s, for: 6s}
 slos: [p90 < 4s]
-tuning: {limits: [memory], bounds: {cpu: {min: 50m, max: 1}, memory: {min: 60Mi, max: 64Mi}}, budget: {trials: 12, time: 10m}}
+tuning: {limits: [memory], bounds: {cpu: {min: 50m, max: 1}, memory: {min: 60Mi, max: 64Mi}},
+  pile_up: {stall: 0s}, budget: {trials: 12, time: 10m}}
 `, name, namespace)
 }
 

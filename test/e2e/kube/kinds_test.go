@@ -3,10 +3,12 @@ package kube
 import (
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/expect"
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/tier"
 	"github.com/plimsoll/plimsoll/trial"
@@ -58,29 +60,52 @@ func TestKindServiceWithALivePeak(t *testing.T) {
 	s := oracleService(t, "pushgateway", "/-/ready")
 	s.Kubectl(t, "-n", s.ns, "exec", s.object, "--", "bash", "-c", `printf -v held '%104857600s' ''`)
 	r := s.confirmed(t, s.tuneCopy(t, "/orders", "/-/healthy", "64Mi", "1Gi")...)
-	if e := r.Result.Evidence[0]; e.Floors[0].Source != trial.FromProduction || e.Recommended < 120<<20 || e.Request > 80<<20 {
-		t.Errorf("want a limit above the peak, and a request below it: %+v", e)
+	e := expect.KeptLimit(t, r.Result, 256*scenarios.MiB, scenarios.GiB)
+	isPeak := func(f trial.Floor) bool { return f.Source == trial.FromProduction && f.Amount >= 120<<20 }
+	if !slices.ContainsFunc(e.Floors, isPeak) || e.Safe.Least < 120*scenarios.MiB || e.Request > 80<<20 {
+		t.Errorf("want a least safe limit above the peak, and a request below it: %+v, %+v", e.Safe, e)
 	}
 }
 
 func TestKindApplication(t *testing.T) {
-	s := newApplication(t, caller("cart", "")+caller("web", "-calls=http://cart/"))
+	// The limit of cart is above its request, and that of web equals it.
+	cart := strings.Replace(caller("cart", ""), "10m, memory: 128Mi", "10m, memory: 96Mi", 1)
+	s := newApplication(t, cart+caller("web", "-calls=http://cart/"))
+	wider := strings.Replace(shopScenarios("cart", s.ns), "64Mi", "128Mi", 1)
+	s.writeAll(t, map[string]string{"cart.plimsoll.yaml": wider})
 	s.awaitAnswer(t, "web", "/orders")
 	r := s.confirmed(t, s.asApplication("tune")...)
 	if calls := r.Trials[len(r.Trials)-1].Observation.Calls; len(r.Result.Parts) != 2 || len(calls) != 1 || calls[0] != (trial.Call{From: "web", To: "cart"}) {
 		t.Errorf("%d workloads, with the calls %v", len(r.Result.Parts), calls)
 	}
+	kept, lowered := 0, 0
+	for _, part := range r.Result.Parts {
+		for _, c := range part.Settings {
+			switch {
+			case c.MemoryLimit == 128*scenarios.MiB && c.MemoryRequest < 96*scenarios.MiB:
+				kept++
+			case c.MemoryLimit <= 64*scenarios.MiB && c.MemoryRequest == c.MemoryLimit:
+				lowered++
+			}
+		}
+	}
+	if kept != 1 || lowered != 1 {
+		t.Errorf("want one limit that stays, and one that falls with its request: %+v", r.Result.Parts)
+	}
 	s.awaitNoCopies(t)
 }
 
 func TestKindJob(t *testing.T) {
-	s, tune := newJobSite(t, "cronjob/report", cronJobManifest)
-	if limit := s.confirmed(t, tune...).Result.Settings[0].MemoryLimit; limit < 64*scenarios.MiB || limit > 128*scenarios.MiB {
-		t.Errorf("a limit of %v for a Job that takes 60Mi", limit)
+	manifest := strings.Replace(cronJobManifest, "{cpu: 50m}", "{cpu: 50m, memory: 200Mi}", 1)
+	s, tune := newJobSite(t, "cronjob/report", manifest)
+	e := expect.KeptLimit(t, s.confirmed(t, tune...).Result, 200*scenarios.MiB, 256*scenarios.MiB)
+	if e.Request < 64<<20 || e.Request > 128<<20 || e.Safe.Stall != nil {
+		t.Errorf("want a request for a Job that takes 60Mi, and no stall: %+v, %+v", e.Safe, e)
 	}
 }
 
 // The image sets the heap's share of the limit, so only the running process shows it.
+// That heap would fill any limit, so the limit is searched although it is above the request.
 func TestKindJVM(t *testing.T) {
 	const page = "/examples/servlets/servlet/HelloWorldExample"
 	s := oracleService(t, "tomcat-g1-17", page)

@@ -29,7 +29,7 @@ data:
       - {name: short, kind: ramp, warmup: 2s, stages: [{to: 20/s, for: 2s}, {to: 20/s, for: 8s}]}
       - {name: soak, kind: soak, rate: 20/s, warmup: 2s, for: 20s}
     slos: [p95 < 1s, errors < 5%]
-    tuning: {bounds: {cpu: {min: 100m, max: 200m}, memory: {min: 64Mi, max: 128Mi}}}
+    tuning: {bounds: {cpu: {min: 100m, max: 200m}, memory: {min: 64Mi, max: 128Mi}}, ` + lowestLimit + `}
 ---
 apiVersion: plimsoll.dev/v1alpha1
 kind: LoadTest

@@ -101,7 +101,12 @@ type file struct {
 	Start, Tuning        string        // what tuning.start is, and more of tuning
 	SLOs                 string        // as in the file
 	Time                 time.Duration // of the budget
+	// DefaultMemory leaves out lowestLimit, and so shows what a user gets.
+	DefaultMemory bool
 }
+
+// lowestLimit searches for the least memory limit that the load needs. It sends no pile-up, which takes 20 s.
+const lowestLimit = "memory_limit: lowest, pile_up: {stall: 0s}"
 
 // write writes the file.
 func (s site) write(t *testing.T, f file) {
@@ -110,6 +115,9 @@ func (s site) write(t *testing.T, f file) {
 	f.Startup, f.Warmup, f.For = cmp.Or(f.Startup, 20*time.Second), cmp.Or(f.Warmup, time.Second), cmp.Or(f.For, 2*time.Second)
 	f.Soak, f.Time = cmp.Or(f.Soak, f.For), cmp.Or(f.Time, 5*time.Minute)
 	f.Rate, f.Start, f.SLOs = cmp.Or(f.Rate, 10), cmp.Or(f.Start, "conservative"), cmp.Or(f.SLOs, "[p50 < 900ms]")
+	if f.Tuning = cmp.Or(f.Tuning, wideBounds); !f.DefaultMemory {
+		f.Tuning += ", " + lowestLimit
+	}
 	text := fmt.Sprintf(`version: 1
 workload: {kind: kubernetes, object: %s, namespace: %s, replicas: %d, port: 8080, startup: %v, containers: %s}
 traffic: {hits: [{name: main, method: GET, path: "%s"}]}
@@ -119,7 +127,7 @@ scenarios:
 slos: %[11]s
 tuning: {start: %[12]s, %[13]s, budget: {trials: %[14]d, time: %[15]v}}
 `, s.object, s.ns, max(f.Replicas, 1), f.Startup, f.Containers, f.Hit, f.Warmup, f.Rate, f.For, f.Warmup+f.Soak, f.SLOs, f.Start,
-		cmp.Or(f.Tuning, wideBounds), f.Trials, f.Time)
+		f.Tuning, f.Trials, f.Time)
 	if err := os.WriteFile(filepath.Join(s.dir, "scenarios.yaml"), []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}

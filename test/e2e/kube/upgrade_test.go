@@ -87,7 +87,7 @@ func TestRecordAKilledRun(t *testing.T) {
 		t.Skip("it only records; give -record-with and -record-to")
 	}
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "")+autoscalers)
-	s.write(t, file{Trials: 3})
+	s.write(t, file{Trials: 3, DefaultMemory: true}) // an earlier version may not know the keys
 	command := strings.Fields(*recordWith)
 	image := kube.PlimsollImage + "-" + filepath.Base(command[0])
 	s.PlimsollAs(t, command[0], image)

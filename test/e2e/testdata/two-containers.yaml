@@ -22,6 +22,8 @@ slos: [p99 < 500ms, errors < 5%]
 tuning:
   start: conservative
   limits: [memory]
+  memory_limit: lowest
+  pile_up: {stall: 0s}
   bounds:
     cpu: {min: 50m, max: "2"}
     memory: {min: 16Mi, max: 1Gi}

@@ -31,6 +31,8 @@ slos:
   - errors < 50%
 tuning:
   start: ample
+  # A pile-up would outlast every run, so no trial would ever be saved.
+  pile_up: {stall: 0s}
   bounds:
     cpu: {min: 100m, max: "1"}
     memory: {min: 32Mi, max: 256Mi}
