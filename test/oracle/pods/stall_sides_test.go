@@ -2,6 +2,7 @@ package pods
 
 import (
 	"cmp"
+	"flag"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -11,6 +12,9 @@ import (
 
 	"github.com/plimsoll/plimsoll/trial"
 )
+
+// slower keeps the number of hits that pile up, on a node that can't carry their rate.
+var slower = flag.Int("slower", 1, "the sides of a stall get so many times fewer visitors, and wait so much longer")
 
 const (
 	// usualStall is that of the day in make compare.
@@ -66,9 +70,9 @@ func (s *stallSite) stall(t *testing.T, sides []stallSide, node string) {
 	}
 	for _, pod := range pods {
 		awaitReadyOrKilled(pod.proof, pod.live)
-		pod.endVisits = s.visit(pod.proof, pod.address)
+		pod.endVisits = s.visit(pod.proof, pod.address, *slower)
 	}
-	p, load, length := pods[0], watchLoad(), cmp.Or(*stallLength, usualStall)
+	p, load, length := pods[0], watchLoad(), cmp.Or(*stallLength, usualStall)*time.Duration(*slower)
 	p.wait(aroundStall)
 	began := time.Now()
 	t.Logf("%s %s: the stall begins", began.Format(time.TimeOnly), s.name)

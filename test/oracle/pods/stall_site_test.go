@@ -176,7 +176,7 @@ func (s *stallSite) visited(t *testing.T) *proof {
 	p.cluster.Kubectl(t, "-n", p.namespace, "create", "rolebinding", developer,
 		"--clusterrole=edit", "--user="+developer)
 	s.deploy(p, nil, "")
-	end := s.visit(p, s.awaitReady(p))
+	end := s.visit(p, s.awaitReady(p), 1)
 	t.Cleanup(func() { t.Logf("the visitors of the live Pod: %+v", end()) })
 	return p
 }

@@ -42,17 +42,19 @@ func (v *visits) add(hit gateway.Hit) {
 	}
 }
 
-// visit sends visitors until end is called, which waits for the last of them.
-func (s *stallSite) visit(p *proof, address string) (end func() visits) {
+// visit sends visitors until end is called, which waits for the last of them. Time passes so many times slower.
+func (s *stallSite) visit(p *proof, address string, slower int) (end func() visits) {
 	ctx, stop := context.WithCancel(p.ctx)
-	g := gateway.Gateway{Timeout: gatewayTimeout, MostInFlight: *mostInFlight, KeepAlive: s.app.Rate >= keepAliveFrom}
+	app, timeout := s.app.App, gatewayTimeout*time.Duration(slower)
+	app.Rate /= float64(slower)
+	g := gateway.Gateway{Timeout: timeout, MostInFlight: *mostInFlight, KeepAlive: s.app.Rate >= keepAliveFrom}
 	var (
 		all      visits
 		counting sync.Mutex
 		visitors sync.WaitGroup
 	)
 	visitors.Go(func() {
-		g.Visit(ctx, s.app.App, address, func(hit gateway.Hit) {
+		g.Visit(ctx, app, address, func(hit gateway.Hit) {
 			counting.Lock()
 			defer counting.Unlock()
 			all.add(hit)
