@@ -103,8 +103,10 @@ func proveStall(t *testing.T, start starter, s catalog.Stalled) {
 func (s *stallSite) tune(p *proof, dir, kubeconfig string, flags ...string) result {
 	traffic := []string{"--learn"} // what it does unasked at a terminal
 	if s.app.TunedPath != "" {
-		traffic = []string{"--path", s.app.TunedPath, "--rate", fmt.Sprintf("%v/s", s.app.Rate)}
+		traffic = []string{"--path", s.app.TunedPath}
 	}
+	// With --yes, nobody would answer its question for the peak, and the rate would count as assumed.
+	traffic = append(traffic, "--rate", fmt.Sprintf("%v/s", s.app.Rate))
 	flags = slices.Concat(traffic, flags, strings.Fields(*tuneFlags))
 	// The node has no room for the requests of so many load Pods.
 	r, printed := p.plimsoll(dir, slices.Concat([]string{"tune", "deploy/" + s.name}, flags, []string{
