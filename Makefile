@@ -255,10 +255,11 @@ restore: build ## Behaviour: a workload is restored after a kill or a fault at e
 	$(GO) test -count=1 -v -timeout 60m ./test/restore -args -all \
 	  -state='$(CURDIR)/.cache/restore' -seed=$(or $(SEED),0) $(if $(OUT),-out='$(abspath $(OUT))') $(if $(ONLY),-only='$(ONLY)')
 
+# With room for a stall, no trial of the demo fails.
 screenshots: build ## Publishing: photograph a failed trial of the demo; needs Chromium and a cgroup
 	@test/need.sh chromium chromium
 	@report=$$(mktemp -d); trap 'rm -rf "$$report"' EXIT; \
-	bin/plimsoll demo --report-dir "$$report"; \
+	PATH='$(CURDIR)/bin':$$PATH plimsoll tune -f scenarios.yaml --stall 0s --report-dir "$$report"; \
 	REPORT_PAGE="$$report/latest/report.html" REPORT_SCREENSHOTS="$$report" $(GO) test -count=1 -run TestScreenshots ./reports; \
 	cp "$$report/trial.png" docs/images
 

@@ -111,16 +111,17 @@ func (r *result) addFormulas(h history, before trial.Settings) {
 }
 
 // tune may end without confirmed values. Plimsoll has then lost the day.
-func (d hardDay) tune(p *proof, dir string) result {
+func (d hardDay) tune(p *proof, dir string, more ...string) result {
 	if d.release != "" {
 		path := p.generate(dir)
 		file := readKeys(p.t, path)
 		file["workload"].(map[string]any)["copy_patch"] = parseKeys(p.t, "spec: {containers: [{name: app, env: ["+d.release+"]}]}")
 		writeKeys(p.t, path, file, "traffic: {hits: [{name: page, path: "+d.path+"}]}")
 	}
-	r, printed := p.plimsoll(dir, "tune", "deploy/web", "--path", d.path, "--rate", fmt.Sprintf("%d/s", cmp.Or(d.launch, d.rate)),
+	args := []string{"tune", "deploy/web", "--path", d.path, "--rate", fmt.Sprintf("%d/s", cmp.Or(d.launch, d.rate)),
 		"--slo", daySLOs[0], "--slo", daySLOs[1], "--slo", "throttled < 10%", "--yes", "--as", developer,
-		"-n", p.namespace, "--kubeconfig", p.cluster.Aged(p.t, 2*24*time.Hour), "--image", p.image, "--load-from", "here")
+		"-n", p.namespace, "--kubeconfig", p.cluster.Aged(p.t, 2*24*time.Hour), "--image", p.image, "--load-from", "here"}
+	r, printed := p.plimsoll(dir, append(args, more...)...)
 	if err := r.readReport(dir); err != nil {
 		p.t.Fatalf("tune ended with exit code %d: %v\n%s", r.Exit, err, printed)
 	}

@@ -116,7 +116,7 @@ func (f filled) prove(p *proof) (rounds []scenarios.Resources) {
 	for round := 1; round <= f.rounds; round++ {
 		step := f.step(fmt.Sprint("round", round))
 		dir := p.begin(step)
-		r := f.tune(p, dir)
+		r := f.tune(p, dir, tightestLimit()...)
 		r.save(t, dir)
 		if r.Exit != 0 {
 			t.Fatalf("tune ended with exit code %d: %s", r.Exit, r.Result.Why)
