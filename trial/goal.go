@@ -34,8 +34,9 @@ type Goal struct {
 	Shaped bool `json:"shaped_load,omitempty"`
 	// DefaultCPULimit is what a LimitRange gives a container without a CPU limit; 0: none.
 	DefaultCPULimit scenarios.MilliCPU `json:"default_cpu_limit_millicores,omitempty"`
-	// DefaultMemoryLimit is the same for memory.
-	DefaultMemoryLimit scenarios.Bytes `json:"default_memory_limit_bytes,omitempty"`
+	// DefaultMemoryLimit and DefaultMemoryRequest are the same for memory.
+	DefaultMemoryLimit   scenarios.Bytes `json:"default_memory_limit_bytes,omitempty"`
+	DefaultMemoryRequest scenarios.Bytes `json:"default_memory_request_bytes,omitempty"`
 	// Scalers are the targets of autoscalers on CPU.
 	Scalers []Scaler `json:"scalers,omitempty"`
 	// Heaps whose ceiling is known. FillsHeaps: the workload obeys Step.FullHeaps and Step.TightHeaps.

@@ -75,6 +75,9 @@ func judgeMemory(goal Goal, step Step, o Observation, i int) memoryTrend {
 	}
 	room = max(room, leastHeadroom*m.Level, memoryNoise)
 	forNoise := max(room, step.requestToConfirm(c.Container)-m.Level)
+	if headroom := goal.Tuning.Headroom.Memory; goal.Tuning.PileUp.Stall > 0 && step.Purpose == Confirm {
+		forNoise = max(forNoise, float64(m.Limit)*headroom/(1+headroom)) // the room for a stall has headroom too
+	}
 	belowLimit := float64(cmp.Or(int64(m.Limit), goal.Limits[at].Max)) - m.Level
 	if slices.Contains(step.KeptLimits, c.Container) {
 		forNoise = max(forNoise, belowLimit)

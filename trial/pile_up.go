@@ -11,7 +11,7 @@ type PileUp struct {
 	// Share of the traffic is slow enough to wait for a dependency, 0–1. The rest is like static files.
 	Share float64      `json:"waiting_ratio,omitempty"`
 	Lines []PileUpLine `json:"lines,omitempty"`
-	// Unmeasured says why there are no Lines.
+	// Unmeasured says why no line has points.
 	Unmeasured string        `json:"unmeasured,omitempty"`
 	Took       time.Duration `json:"took_ns,omitempty"`
 }
@@ -20,7 +20,9 @@ type PileUp struct {
 type PileUpLine struct {
 	Container string `json:"container"`
 	// Points ascend by their requests, and begin with one.
-	Points []PileUpPoint `json:"points"`
+	Points []PileUpPoint `json:"points,omitempty"`
+	// OOMKilled: the pile-up ran it out of memory, so it has no Points.
+	OOMKilled bool `json:"oom_killed,omitempty"`
 	// Garbage is what each request left behind when they came one after the other.
 	Garbage scenarios.Bytes `json:"garbage_per_hit_bytes,omitempty"`
 }

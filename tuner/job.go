@@ -66,6 +66,8 @@ func (s *jobSearch) guess(l trial.Searched) limit {
 	switch cpu, memory := usageOf(s.firstPass, l.Container); {
 	case memory == 0: // too brief to be measured
 		b.low, b.high, b.held, b.measured = l.Min, l.Min, 0, false
+	case policy.LimitStays(s.goal, b.facts) && b.held > 0: // no run tries less, and page cache needs no request
+		b.high = b.roundUp(b.held)
 	case l.Resource == trial.CPU:
 		work := cpu * took.Seconds()
 		b.low = max(b.steps.Down(trial.CPU, int64(work/s.within.Seconds())), l.Min)

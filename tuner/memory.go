@@ -33,6 +33,11 @@ func (s *search) settling(step trial.Step) trial.Step {
 // addKeptLimits spares a soak the wait for a level that no limit depends on. The request still does, unless the live
 // Pods have shown it.
 func (s *search) addKeptLimits(soak *trial.Step) {
+	for _, l := range s.goal.Limits {
+		if s.firstPass == nil && policy.LimitStays(s.goal, policy.Facts{Searched: l}) { // the soak of an earlier result
+			soak.KeptLimits = append(soak.KeptLimits, l.Container)
+		}
+	}
 	for _, l := range s.limits {
 		if !policy.LimitStays(s.goal, l.facts) || l.sizes.Limit.Floors[0].Source != trial.FromToday {
 			continue

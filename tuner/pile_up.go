@@ -16,16 +16,16 @@ const pileUpTakes = 20 * time.Second
 // pileUpOf is how many requests are sent at once after step. The first trial that passes gets them, because every
 // later limit depends on what they show.
 func (s *search) pileUpOf(step trial.Step) int {
-	if step.Purpose != trial.Begin || s.firstPass != nil || s.pileUpSeen() != nil {
+	if step.Purpose != trial.Begin || s.firstPass != nil || s.withPileUp().Observation.PileUp != nil {
 		return 0
 	}
 	return s.goal.PileUpRequests()
 }
 
-// pileUpSeen is nil if no trial has had one.
-func (s *search) pileUpSeen() *trial.PileUp {
+// withPileUp is the trial that has had one; zero if none has.
+func (s *search) withPileUp() trial.Trial {
 	t, _ := lists.Find(s.trials, func(t trial.Trial) bool { return t.Observation.PileUp != nil })
-	return t.Observation.PileUp
+	return t
 }
 
 // leastPerHit is less CPU time than any server takes for a request. A container that uses less gets none.
@@ -38,7 +38,8 @@ func (s *search) pileUpIn(container string) *policy.PileUp {
 	if s.goal.Tuning.PileUp.Stall == 0 || measured && cores < tested*leastPerHit.Seconds() {
 		return nil
 	}
-	seen := s.pileUpSeen()
+	t := s.withPileUp()
+	seen := t.Observation.PileUp
 	switch {
 	case s.goal.PileUpRequests() == 0:
 		return &policy.PileUp{Rate: rate, Unmeasured: "the pile-up is switched off"}
@@ -46,6 +47,10 @@ func (s *search) pileUpIn(container string) *policy.PileUp {
 		return &policy.PileUp{Rate: rate, Unmeasured: "no requests were sent at once"}
 	}
 	line, _ := lists.Find(seen.Lines, func(l trial.PileUpLine) bool { return l.Container == container })
+	if line.OOMKilled {
+		limit := t.Step.Settings.Limit(trial.Limit{Container: container, Resource: trial.Memory})
+		return &policy.PileUp{Rate: rate, Unmeasured: seen.Unmeasured, KilledAt: limit}
+	}
 	if len(line.Points) < 2 {
 		return &policy.PileUp{Rate: rate, Unmeasured: cmp.Or(seen.Unmeasured, "its memory could not be read")}
 	}

@@ -30,6 +30,7 @@ func WithScalers(g trial.Goal, s Snapshot) trial.Goal {
 	})
 	defaults := admitted(scenarios.Resources{}, s.LimitRanges)
 	g.DefaultCPULimit, g.DefaultMemoryLimit = defaults.CPULimit, defaults.MemoryLimit
+	g.DefaultMemoryRequest = defaults.MemoryRequest
 	return g
 }
 

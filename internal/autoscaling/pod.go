@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -160,9 +161,8 @@ func willRequestItsLimits(g trial.Goal) bool {
 	switch {
 	case g.Reserved.Fargate:
 		return true
-	case g.Tuning.QoS == scenarios.Burstable: // only the memory request of a service is below its limit
-		isMemory := func(l trial.Searched) bool { return l.Resource == trial.Memory }
-		return g.Job != nil || !slices.ContainsFunc(g.Limits, isMemory)
+	case g.Tuning.QoS == scenarios.Burstable: // only a memory request may be below its limit
+		return !slices.ContainsFunc(g.Limits, func(l trial.Searched) bool { return policy.MayRequestLess(g, l) })
 	}
 	return g.Tuning.QoS != scenarios.NoCPULimit
 }

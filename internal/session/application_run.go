@@ -19,7 +19,7 @@ func (s *session) openApplication(ctx context.Context, entry subject, p plan) (*
 	for i := range files {
 		t := &files[i].Tuning
 		t.Start, t.MaxTrials, t.MaxTime = entry.file.Tuning.Start, entry.file.Tuning.MaxTrials, entry.file.Tuning.MaxTime
-		t.PileUp.Requests = entry.file.Tuning.PileUp.Requests // only the entry gets them
+		t.PileUp.Requests = trial.NewGoal(entry.file).PileUpRequests() // only the entry gets them
 	}
 	p.Replicas = 0 // the plan has those of each workload
 	a, err := cluster.OpenApplication(ctx, s.request(p), entry.application.Application, files)

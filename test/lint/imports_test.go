@@ -44,7 +44,7 @@ var mayImport = map[string][]string{
 	"tuner":                 {"sizing/policy", "scenarios", "display/units", "trial", "trial/metric"},
 	"sizing/baseline":       {"scenarios", "display/units", "trial", "trial/metric"},
 	"sizing/runtimes":       {"scenarios", "display/units", "trial"},
-	"autoscaling":           {"scenarios", "display/units", "trial", "trial/metric", "sizing/runtimes", "queue/brokers"},
+	"autoscaling":           {"scenarios", "display/units", "trial", "trial/metric", "sizing/policy", "sizing/runtimes", "queue/brokers"},
 	"sizing/capacity":       {"scenarios", "display/units", "trial", "trial/metric", "autoscaling"},
 	"sizing/envelope":       {"scenarios", "display/units", "trial", "autoscaling", "sizing/capacity", "sizing/policy"},
 	"autoscaling/replay":    {"autoscaling/replay/meaning", "scenarios", "display/units", "trial", "sizing/capacity", "sizing/policy"},

@@ -64,7 +64,8 @@ func (t *activeTrial) observationWithPileUp(ctx context.Context) (trial.Observat
 	}
 	series := watch.Stop(ctx)
 	o.PileUp = &trial.PileUp{Took: time.Since(began)}
-	if len(observer.Classify(ends(t.Workload.Exits()), series, t.fresh, o.Start)) > 0 {
+	if kills := observer.Classify(ends(t.Workload.Exits()), series, t.fresh, o.Start); len(kills) > 0 {
+		o.PileUp.Lines = killedLines(kills)
 		o.PileUp.Unmeasured = fmt.Sprintf("it was killed with up to %d requests at once", t.step.PileUp)
 	} else if o.PileUp.Unmeasured = whyUnanswered(sent, t.step.PileUp); o.PileUp.Unmeasured == "" {
 		o.PileUp.Share = 1 - (1-sent.PileUp.Share)*weightOf(hits)/weightOf(t.File.Traffic.Hits)

@@ -31,6 +31,16 @@ func linesOf(series []observer.Series, sent loadgen.Result) (lines []trial.PileU
 	return slices.DeleteFunc(lines, func(l trial.PileUpLine) bool { return unread[l.Container] })
 }
 
+// killedLines name the containers that ran out of memory.
+func killedLines(kills []trial.Kill) (lines []trial.PileUpLine) {
+	for _, k := range kills {
+		if k.Kind == trial.OOMKill || k.Kind == trial.OOMChild {
+			lines = append(lines, trial.PileUpLine{Container: k.Container, OOMKilled: true})
+		}
+	}
+	return lines
+}
+
 // lineOf never falls: memory that a runtime gives back meanwhile says nothing about the requests.
 func lineOf(s observer.Series, sent loadgen.Result) (line trial.PileUpLine, known bool) {
 	line.Container = s.Container

@@ -89,7 +89,8 @@ func TestAPileUpThatShowsNothingSaysWhy(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			o := c.run(t, c.change)
-			if o.PileUp.Unmeasured != want || len(o.PileUp.Lines) > 0 || len(o.Kills)+len(o.Invalid) > 0 {
+			killed := len(o.PileUp.Lines) == 1 && o.PileUp.Lines[0].OOMKilled
+			if o.PileUp.Unmeasured != want || killed != (c.killedFrom > 0) || len(o.Kills)+len(o.Invalid) > 0 {
 				t.Errorf("%s: %+v, kills %v, doubts %v", want, o.PileUp, o.Kills, o.Invalid)
 			}
 		})

@@ -64,6 +64,9 @@ func (f Facts) Ceiling(limit int64) float64 { return float64(f.Heap.Ceiling(scen
 // heapFollowsLimit is true if a smaller limit makes the heap smaller.
 func (f Facts) heapFollowsLimit() bool { return f.Heap != nil && f.Heap.Share > 0 }
 
+// restIsFixed is true if the heap takes all that a higher limit adds, as under Paketo's launcher.
+func (f Facts) restIsFixed() bool { return f.Heap != nil && f.Heap.Share >= 1 }
+
 // live is production's fact of that kind. There is one at most.
 func (f Facts) live(kind trial.LiveKind) (_ trial.LiveUse, has bool) {
 	return lists.Find(f.Live, func(use trial.LiveUse) bool { return use.Kind == kind })

@@ -18,6 +18,8 @@ const (
 	leastPerRequest = 96 * 1024
 	// A line levels off if its last step is that many times flatter than the whole.
 	levelsOffBy = 4
+	// linesDiffer by that factor from run to run. A limit is not lowered by less, or each run would change it.
+	linesDiffer = 1.1
 	// Without a line, a stall gets as much again as the container holds, and wideMargin at least.
 	wideMargin = float64(256 * scenarios.MiB)
 )
@@ -29,6 +31,8 @@ type PileUp struct {
 	// Line has two points at least, unless Unmeasured says why not.
 	Line       trial.PileUpLine
 	Unmeasured string
+	// KilledAt is the limit at which the pile-up was OOM-killed; 0: it was not.
+	KilledAt int64
 }
 
 // inFlight is how many requests wait at the end of the stall.
@@ -83,7 +87,7 @@ func (s sizing) onLine(n int) float64 {
 func (s sizing) piledUp(n int) float64 {
 	least := float64(n) * leastPerRequest
 	if s.PileUp.Unmeasured != "" {
-		return max(s.usual(), wideMargin, least)
+		return max(s.usual(), wideMargin, least, realStall*float64(s.PileUp.KilledAt))
 	}
 	return max(realStall*s.onLine(n), least)
 }
@@ -123,6 +127,9 @@ func (s sizing) limitForPileUp(n int) int64 {
 		heap := min((s.usualInHeap()+more)*(1+s.headroom), s.Ceiling(s.Max))
 		limit = max(limit, s.roundUp(s.limitForHeap(heap)))
 	}
+	if s.restIsFixed() {
+		return limit
+	}
 	return s.roomForHeap(limit, (s.rest()+float64(n)*leastPerRequest)*(1+s.headroom)+s.Files)
 }
 
@@ -136,14 +143,17 @@ func (s sizing) pileUpText() string {
 		units.Count(s.inFlight(), "request"), units.Time(s.goal.Tuning.PileUp.Stall))
 }
 
-// addPileUp never raises today's limit, and adds none above the bounds: the figure is computed, and no trial has run it.
+// addPileUp never raises today's limit, because no trial has run the figure. If the bounds do not allow it, today's
+// limit stays too, unless the Pod is to become Guaranteed.
 func (l *floors) addPileUp() {
 	if l.PileUp == nil {
 		return
 	}
 	switch need, today := l.limitForPileUp(l.inFlight()), l.todaysLimit(); {
-	case today > 0 && need >= today, today > 0 && need > l.Max:
+	case today > 0 && float64(need)*linesDiffer >= float64(today), today > 0 && need > l.Max:
 		l.keepLimit("a stall may need %s", l.text(float64(need)))
+	case today == 0 && l.goal.Reserved.Fargate && l.todaysRequest() > 0 && need > l.todaysRequest():
+		l.keepLimit("a stall may need %s", l.text(float64(need))) // there the request is what limits a Pod
 	case need > l.Max && !guaranteed(l.goal):
 		l.keepLimit("a stall may need %s, which is more than is allowed", l.text(float64(need)))
 	default:

@@ -108,11 +108,23 @@ func TestWhenAMemoryLimitStays(t *testing.T) {
 		"a heap fills it":             {func(_ *trial.Goal, f *Facts) { f.FillsLimit = true }, 110, 174},
 		"its usage is not known":      {func(_ *trial.Goal, f *Facts) { f.Used = Figure{} }, 512, 2048},
 		"a LimitRange's maximum":      {within(trial.Range{Max: 1024 * mi}), 110, 1024},
-		"a LimitRange's ratio":        {within(trial.Range{MaxRatio: 4}), 110, 400},
+		"a LimitRange's ratio":        {within(trial.Range{MaxRatio: 4}), 110, 440},
+		"and its minimum":             {within(trial.Range{MaxRatio: 4, Min: 512 * mi}), 512, 2048},
 		"a ratio that a stall breaks": {within(trial.Range{MaxRatio: 1.2}), 145, 174},
 		"a LimitRange's default": {func(g *trial.Goal, _ *Facts) {
 			g.Before[0].MemoryLimit, g.DefaultMemoryLimit = 0, 1024*mi
 		}, 110, 1024},
+		"and its default request": {func(g *trial.Goal, _ *Facts) {
+			g.Before[0].Resources, g.DefaultMemoryRequest, g.DefaultMemoryLimit = scenarios.Resources{}, 128*mi, 1024*mi
+		}, 110, 1024},
+		"within the noise of a line": {has(185, 185), 185, 185},
+		"a pile-up was killed at it": {func(g *trial.Goal, f *Facts) {
+			g.Before[0].MemoryRequest, f.PileUp = 2048*mi, &PileUp{Unmeasured: "a kill", KilledAt: 2048 * mi}
+		}, 2048, 2048},
+		"page cache raises no request of a Job": {func(g *trial.Goal, f *Facts) {
+			g.Job, g.Before[0].MemoryLimit = &scenarios.Job{}, 0
+			f.PileUp, f.Live = nil, live(trial.LivePeak, 20000)
+		}, 120, 0},
 		"a Job requests its peak": {func(g *trial.Goal, f *Facts) {
 			g.Job, f.PileUp = &scenarios.Job{}, nil
 		}, 120, 2048},
@@ -147,5 +159,17 @@ func TestNoLimitIsLoweredOrAddedBelowTheLeastSafeOne(t *testing.T) {
 		if without := Size(g, f).Limit.Amount; today > 0 && limit > max(today, without) && f.Heap == nil {
 			t.Errorf("seed %d: the stall alone raised %dMi to %dMi", seed, today/mi, limit/mi)
 		}
+	}
+}
+
+// Paketo's launcher gives the heap all but 600Mi, so no limit has more room beside it.
+func TestNoLimitRisesForAFixedRest(t *testing.T) {
+	g := asking(scenarios.KeepLimit)
+	g.Before[0].MemoryLimit = 1024 * mi
+	f := Facts{Searched: memory, LiveData: figure(50), Rest: figure(490), PileUp: lineAt(500, 50, 50, 50, 50)}
+	f.Heap, f.Live = &trial.Heap{Share: 1, Less: 600 * mi, Fillable: true}, live(trial.LiveUnreclaimable, 990)
+	limit := Size(g, f).Limit
+	if least := LeastSafe(g, f, limit.Amount).Least; limit.Amount != 1024*mi || least > 1024*mi {
+		t.Errorf("a limit of %dMi (%s), and %v is safe", limit.Amount/mi, limit.Why(), least)
 	}
 }

@@ -98,17 +98,25 @@ func (l *floors) addUsualUse(use trial.LiveUse, limit int64) {
 }
 
 func (l *floors) addUsed(use trial.LiveUse) {
-	headroom := l.headroom
-	if use.Kind == trial.LiveSampled {
-		headroom += betweenSamples
-	}
-	need := float64(use.Amount) * (1 + headroom)
-	mayBePageCache := use.Kind != trial.LiveUsage
-	if l.todaysLimit() == 0 && need > float64(l.Max) && mayBePageCache {
+	if l.outgrowsAnyLimit(use) {
 		l.exactly(trial.FromToday, 0, "none, as today: %s", l.usedText(use))
 		return
 	}
-	l.addUpToToday(need, l.usedText(use), plus(headroom))
+	headroom := l.headroomOver(use)
+	l.addUpToToday(float64(use.Amount)*(1+headroom), l.usedText(use), plus(headroom))
+}
+
+func (s sizing) headroomOver(use trial.LiveUse) float64 {
+	if use.Kind == trial.LiveSampled {
+		return s.headroom + betweenSamples
+	}
+	return s.headroom
+}
+
+// outgrowsAnyLimit is true if a container without a limit has used more than any may be, and that may be page cache.
+func (s sizing) outgrowsAnyLimit(use trial.LiveUse) bool {
+	mayBePageCache := IsUsed(use.Kind) && use.Kind != trial.LiveUsage
+	return s.todaysLimit() == 0 && mayBePageCache && float64(use.Amount)*(1+s.headroomOver(use)) > float64(s.Max)
 }
 
 // addUpToToday never raises today's limit. Page cache and garbage fill any limit, so each run would raise it again.

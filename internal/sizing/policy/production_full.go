@@ -36,7 +36,7 @@ func (l *floors) addUnreclaimable(use trial.LiveUse) {
 	headroom := l.headroom + betweenSamples
 	why := fmt.Sprintf("%s held %s that can't be reclaimed", use.Source, l.text(used))
 	switch {
-	case !IsNearlyFull(l.goal, held, room):
+	case !IsNearlyFull(l.goal, held, room), hasHeap && l.restIsFixed():
 	case hasHeap:
 		l.add(trial.FromProduction, float64(l.roomForHeap(today, held*(1+headroom))),
 			"nearly full: %s held %s beside a full heap%s", use.Source, l.text(held), plus(headroom))

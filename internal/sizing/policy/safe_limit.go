@@ -27,15 +27,13 @@ func LeastSafe(g trial.Goal, f Facts, limit int64) *trial.SafeLimit {
 // neededLimit has the floors that say what the container needs without a stall. testAlone is true if today's limit
 // would stay for lack of evidence.
 func (s sizing) neededLimit() (_ Value, testAlone bool) {
-	testAlone = s.has(trial.LiveUnseen) || s.lowersNothing()
+	unclear := func(use trial.LiveUse) bool { return use.Kind == trial.LiveUnseen || s.outgrowsAnyLimit(use) }
+	testAlone = slices.ContainsFunc(s.Live, unclear) || s.lowersNothing()
 	s.Live = slices.DeleteFunc(slices.Clone(s.Live), func(use trial.LiveUse) bool {
-		return use.Kind == trial.LiveUnseen || use.Kind == trial.LiveUnknown
+		return unclear(use) || use.Kind == trial.LiveUnknown
 	})
 	s.Soak, s.PileUp, s.Earlier, s.Keep = SoakUse{}, nil, 0, ""
 	s.goal.Tuning.MemoryLimit = scenarios.LowestLimit
-	if s.todaysLimit() == 0 {
-		s.Max = beyondAnyNode
-	}
 	return s.memoryLimit(), testAlone
 }
 
