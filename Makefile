@@ -213,14 +213,15 @@ ordinary: build ## Values: what twelve applications, or APPS=a,b, get with no fl
 install_apps = for name in $(1); do test/oracle/apps/$$name/install.sh || exit 1; done
 STALLED = $(or $(SERVICES),$(if $(VM),wordpress,wordpress,tracker,redis-commander,mediawiki,redmine,django))
 
-# Steps that have ended are kept in STATE/SERVICE: remove a folder to run its step again. LANES (3) run side by side.
+# Steps that have ended are kept in STATE/SERVICE: remove a folder to run its step again. LANES (1) run side by side: two
+# overload two cores.
 # PROGRAM tests another build, LOWEST=false one without --memory-limit. STALL has more flags.
 stall: export PLIMSOLL_BIN = $(abspath $(or $(PROGRAM),bin/plimsoll))
 stall: $(if $(PROGRAM),,build) ## Values: memory limits survive a stalled database; SERVICES=a,b; VM=1: cgroup v2
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs $(if $(VM),vm-needs); fi
 	@$(call install_apps,mariadb postgresql redis $(subst $(comma), ,$(STALLED)))
 	$(GO) test -count=1 -v -timeout 3h -run TestStall ./test/oracle/pods -args -stall=30s -services='$(STALLED)' \
-	  -state='$(abspath $(or $(STATE),.cache/oracle/stall))' -lanes=$(or $(LANES),3) -lowest=$(or $(LOWEST),true) \
+	  -state='$(abspath $(or $(STATE),.cache/oracle/stall))' -lanes=$(or $(LANES),1) -lowest=$(or $(LOWEST),true) \
 	  $(if $(VM),-vm) $(STALL)
 
 # Steps that have ended are kept in .cache/oracle/compare/SERVICE: remove a folder to run its step again.

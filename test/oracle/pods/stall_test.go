@@ -18,7 +18,7 @@ import (
 var (
 	stallLength = flag.Duration("stall", 0, "how long a database waits; 0: TestStall does not run")
 	withLowest  = flag.Bool("lowest", true, "false: TestStall leaves out \"tune --memory-limit lowest\"")
-	lanes       = flag.Int("lanes", 3, "how many services of TestStall run side by side")
+	lanes       = flag.Int("lanes", 1, "how many services of TestStall run side by side")
 	visitsFirst = flag.Duration("before", 3*time.Minute, "how long a live Pod of TestStall has visitors before tune")
 	tuneFlags   = flag.String("tune-flags", "", "more flags for tune in TestStall, such as --max-time=15m")
 )
@@ -54,7 +54,7 @@ func stallStep(side string) string {
 // With -vm the stall is on the node with cgroup v2; tune is not.
 func TestStall(t *testing.T) {
 	if *state == "" || *stallLength == 0 {
-		t.Skip("it takes half an hour: make stall")
+		t.Skip("it takes over an hour: make stall")
 	}
 	t.Cleanup(func() { writeStallTables(t, os.Stdout) })
 	start := newProofs(t)
