@@ -1,5 +1,5 @@
 #!/bin/bash
-# picture.sh REPORT.html: photographs the top of a report for README, whose example is a run of "make ordinary".
+# picture.sh REPORT.html: photographs the top of a report for README, whose example is a run of "make stall".
 set -euo pipefail
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
