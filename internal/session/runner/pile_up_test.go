@@ -51,7 +51,8 @@ func (p *piling) run(t *testing.T, change func(*Runner)) trial.Observation {
 	r := p.runner()
 	r.Load, r.File.Traffic.Hits = p.load, []scenarios.Hit{{Method: "GET", Weight: 3}, {Method: "POST", Weight: 1}}
 	change(r)
-	o, err := r.RunTrial(t.Context(), trial.Step{Purpose: trial.Begin, Settings: settings, Scenario: shape.Name, PileUp: 16})
+	step := trial.Step{Purpose: trial.Begin, Settings: settings, Scenario: shape.Name, PileUp: 16}
+	o, err := r.RunTrial(t.Context(), step)
 	if err != nil || o.PileUp == nil {
 		t.Fatalf("%v, %+v", err, o)
 	}

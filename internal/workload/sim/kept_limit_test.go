@@ -97,6 +97,7 @@ func (r besideLivePod) RunTrial(ctx context.Context, step trial.Step) (trial.Obs
 }
 
 func TestASoakWaitsOnlyForWhatCanChangeAValue(t *testing.T) {
+	cache := func(c *Container) { fills(c, 50*scenarios.MiB, 10) }
 	leaks := func(perHour scenarios.Bytes) func(*Container) {
 		return func(c *Container) { c.Leak = perHour / (3600 * 200) }
 	}
@@ -107,7 +108,7 @@ func TestASoakWaitsOnlyForWhatCanChangeAValue(t *testing.T) {
 		named            string
 	}{
 		"noise":                       {change: func(*Container) {}, confirmed: true},
-		"a cache without a live Pod":  {change: func(c *Container) { fills(c, 50*scenarios.MiB, 10) }, waits: true, confirmed: true},
+		"a cache without a live Pod":  {change: cache, waits: true, confirmed: true},
 		"a slow leak":                 {change: leaks(150 * scenarios.MiB), live: true, confirmed: true, named: "grows by"},
 		"a leak that fills the limit": {change: leaks(600 * scenarios.MiB), live: true, waits: true, named: "grows by"},
 	} {
@@ -124,7 +125,8 @@ func TestASoakWaitsOnlyForWhatCanChangeAValue(t *testing.T) {
 			t.Fatal(err)
 		}
 		waited := slices.ContainsFunc(trials, func(t trial.Trial) bool { return t.Observation.Window > 3*time.Minute })
-		if result := step.Result; waited != c.waits || result.Verified != c.confirmed || !strings.Contains(result.Why, c.named) {
+		result := step.Result
+		if waited != c.waits || result.Verified != c.confirmed || !strings.Contains(result.Why, c.named) {
 			t.Errorf("%s: waited: %v, after %v: %s", name, waited, purposes(trials), result.Why)
 		}
 	}
