@@ -3,6 +3,7 @@ package runner
 import (
 	"context"
 	"fmt"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -16,10 +17,10 @@ import (
 // piling is a service whose handlers take 2Mi each, for less time than lies between two samples.
 type piling struct {
 	fake
-	mostAtOnce int
-	// refusedFrom so many requests at once, and killedFrom; 0: never.
-	refusedFrom, killedFrom int
-	sent                    []scenarios.Hit
+	mostAtOnce atomic.Int64
+	// refusedFrom so many requests at once; 0: never.
+	refusedFrom int
+	sent        []scenarios.Hit
 }
 
 func (p *piling) load(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
@@ -31,10 +32,8 @@ func (p *piling) load(ctx context.Context, plan loadgen.Plan) (loadgen.Result, e
 	for _, n := range []int{1, 4, 8, 16} {
 		step := loadgen.PileUpStep{AtOnce: n, Sent: n, Answered: n, From: time.Since(r.Started)}
 		time.Sleep(1100 * time.Millisecond)
-		if p.mostAtOnce = n; n == p.refusedFrom {
+		if p.mostAtOnce.Store(int64(n)); n == p.refusedFrom {
 			step.Answered = 0
-		} else if n == p.killedFrom {
-			p.killed = time.Now()
 		}
 		time.Sleep(1200 * time.Millisecond)
 		step.To = time.Since(r.Started)
@@ -46,7 +45,7 @@ func (p *piling) load(ctx context.Context, plan loadgen.Plan) (loadgen.Result, e
 func (p *piling) run(t *testing.T, change func(*Runner)) trial.Observation {
 	p.sample = func(s *observer.Sample) {
 		s.Usage, s.File = new(40*scenarios.MiB), new(8*scenarios.MiB)
-		s.Peak = new(*s.Usage + 2*scenarios.MiB*scenarios.Bytes(p.mostAtOnce))
+		s.Peak = new(*s.Usage + 2*scenarios.MiB*scenarios.Bytes(p.mostAtOnce.Load()))
 	}
 	r := p.runner()
 	r.Load, r.File.Traffic.Hits = p.load, []scenarios.Hit{{Method: "GET", Weight: 3}, {Method: "POST", Weight: 1}}
@@ -78,20 +77,25 @@ func TestAPileUpIsReadFromTheKernelsPeak(t *testing.T) {
 
 func TestAPileUpThatShowsNothingSaysWhy(t *testing.T) {
 	for want, c := range map[string]struct {
-		piling
-		change func(*Runner)
+		killed      bool
+		refusedFrom int
+		change      func(*Runner)
 	}{
-		"it was killed with up to 16 requests at once": {piling{killedFrom: 8}, func(*Runner) {}},
-		"8 of 8 requests failed, with 8 at once":       {piling{refusedFrom: 8}, func(*Runner) {}},
+		"it was killed with up to 16 requests at once": {killed: true, change: func(*Runner) {}},
+		"8 of 8 requests failed, with 8 at once":       {refusedFrom: 8, change: func(*Runner) {}},
 		"the Pods are live":                            {change: func(r *Runner) { r.NoPileUp = "the Pods are live" }},
 		"every request may write": {change: func(r *Runner) {
 			r.File.Traffic.Hits = r.File.Traffic.Hits[1:]
 		}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			o := c.run(t, c.change)
+			p := &piling{refusedFrom: c.refusedFrom}
+			if c.killed {
+				p.killed = time.Now().Add(shape.Duration() + 6*time.Second) // in the middle of the pile-up
+			}
+			o := p.run(t, c.change)
 			killed := len(o.PileUp.Lines) == 1 && o.PileUp.Lines[0].OOMKilled
-			if o.PileUp.Unmeasured != want || killed != (c.killedFrom > 0) || len(o.Kills)+len(o.Invalid) > 0 {
+			if o.PileUp.Unmeasured != want || killed != c.killed || len(o.Kills)+len(o.Invalid) > 0 {
 				t.Errorf("%s: %+v, kills %v, doubts %v", want, o.PileUp, o.Kills, o.Invalid)
 			}
 		})
