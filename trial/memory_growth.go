@@ -45,6 +45,7 @@ type memoryTrend struct {
 //   - If the trial sizes it, even the upper bound of its slope must leave the headroom for an hour,
 //     or stay below the memory request. Growth that is certain must leave the headroom for three hours.
 //   - If its limit stays, the room below that limit replaces the headroom. See Step.KeptLimits.
+//   - Noise is not excused while it may hide a leak: the soak goes on for up to leastSoak to tell.
 //   - The heap of a JVM that is made to collect is full from the start. Its live data and the memory beside it must both have settled.
 func judgeMemory(goal Goal, step Step, o Observation, i int) memoryTrend {
 	c := o.Containers[i]
@@ -74,6 +75,7 @@ func judgeMemory(goal Goal, step Step, o Observation, i int) memoryTrend {
 		room = min(room, float64(m.Limit)-m.Level)
 	}
 	room = max(room, leastHeadroom*m.Level, memoryNoise)
+	rise, sure := m.riseUnderNoise(room)
 	forNoise := max(room, step.requestToConfirm(c.Container)-m.Level)
 	if headroom := goal.Tuning.Headroom.Memory; goal.Tuning.PileUp.Stall > 0 && step.Purpose == Confirm {
 		forNoise = max(forNoise, float64(m.Limit)*headroom/(1+headroom)) // the room for a stall has headroom too
@@ -86,7 +88,31 @@ func judgeMemory(goal Goal, step Step, o Observation, i int) memoryTrend {
 		room = max(room, belowLimit)
 	}
 	m.settled = !m.surelyExceeds(room) && m.staysWithin(forNoise)
+	switch {
+	case !m.settled, rise == 0:
+	case sure:
+		if !m.sloped {
+			m.PerHour, m.sloped = rise, true
+		}
+		m.settled = rise*steadyHorizon.Hours() <= room
+	default:
+		m.settled = m.sloped || m.hours() >= leastSoak.Hours()
+	}
 	return m
+}
+
+// riseUnderNoise is the growth per hour of the whole course, if that would use up room and the end is too noisy to
+// show that it has stopped. Else it is 0. sure: it is more than chance.
+func (c course) riseUnderNoise(room float64) (perHour float64, sure bool) {
+	if len(c.at) < leastSamples || c.staysWithin(room) {
+		return 0, false
+	}
+	whole, doubt := c.slope()
+	end, doubtOfEnd := c.last(0.25).slope()
+	if whole*steadyHorizon.Hours() <= room || whole >= flatter*end+wholeDoubts*doubtOfEnd {
+		return 0, false
+	}
+	return whole, whole > 2*doubt
 }
 
 // requestToConfirm may lie far above what the copy holds, as when production uses more. Noise below it changes no

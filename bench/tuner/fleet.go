@@ -13,6 +13,8 @@ import (
 
 // specimen is one service of a fleet.
 type specimen struct {
+	hasLivePod bool
+
 	service  sim.Service
 	goal     trial.Goal
 	bound    float64 // of p99, in seconds

@@ -38,6 +38,7 @@ func run(args []string, w io.Writer) error {
 	growth := flags.Bool("growth", false, "measure only the verdict on growth over a soak")
 	memory := flags.Bool("memory", false, "measure only whether memory limits last, on services that fill or leak")
 	kept := flags.Bool("kept", false, "-memory: each service has a generous limit above its request, which stays")
+	live := flags.Bool("live", false, "-memory: a live Pod holds as much as the tested one does at first")
 	applications := flags.Int("applications", 0, "measure only the search of whole applications, with so many of each size")
 	if err := flags.Parse(args); err != nil {
 		return err
@@ -46,7 +47,7 @@ func run(args []string, w io.Writer) error {
 		return measureApplications(w, *applications, *seed, *show)
 	}
 	if *memory {
-		return measureMemory(w, *services, *seed, *show, *kept)
+		return measureMemory(w, *services, *seed, *show, *kept, *live)
 	}
 	if *show >= 0 {
 		f := fleets()[0]

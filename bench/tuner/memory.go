@@ -6,6 +6,7 @@ import (
 	"io"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -78,10 +79,25 @@ func (s *specimen) keepGenerousLimit() {
 	today.MemoryLimit, s.goal.Tuning.MemoryLimit = 2*today.MemoryRequest, scenarios.KeepLimit
 }
 
+// besideLivePod adds a live Pod that holds what the tested one does at first.
+type besideLivePod struct {
+	trial.Runner
+	app sim.Container
+}
+
+func (r besideLivePod) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
+	o, err := r.Runner.RunTrial(ctx, step)
+	memory := trial.Limit{Container: r.app.Name, Resource: trial.Memory}
+	o.Live = []trial.LiveUse{{Limit: memory, Kind: trial.LiveUsage, Amount: int64(r.app.Anon + r.app.BesideHeap)}}
+	return o, err
+}
+
 // lasted is what became of one result in an hour at the tested load.
 type lasted struct {
 	ending
 	killed bool
+	// named: the result says that memory grows.
+	named bool
 	// aboveRequest: it used more memory than it requests. limit is over the most that it used.
 	aboveRequest bool
 	limit        float64
@@ -92,6 +108,7 @@ func anHourLater(e ending) (lasted, error) {
 	if !e.result.Verified {
 		return l, nil
 	}
+	l.named = strings.Contains(e.result.Why, " an hour")
 	service := s.service
 	service.MemoryNoise = 0 // a Pod that is larger by chance is the other fleets' subject
 	hour := []scenarios.Scenario{flat("hour", scenarios.Soak, time.Hour)}
@@ -106,13 +123,14 @@ func anHourLater(e ending) (lasted, error) {
 
 // measureMemory prints a row for each kind of service, with exact counters and with memory that wanders by 0.5%. If show is 0 or more, it
 // prints the trials of that service instead.
-func measureMemory(w io.Writer, services int, seed uint64, show int, kept bool) error {
+func measureMemory(w io.Writer, services int, seed uint64, show int, kept, live bool) error {
 	kinds := memoryKinds()
 	run := func(i int) (lasted, error) {
 		s := newLasting(rand.New(rand.NewPCG(seed, uint64(i))), kinds[i%len(kinds)], 0.005*float64(i/len(kinds)%2))
 		if kept {
 			s.keepGenerousLimit()
 		}
+		s.hasLivePod = live
 		e, err := search(s)
 		if err != nil {
 			return lasted{}, err
@@ -135,7 +153,8 @@ func measureMemory(w io.Writer, services int, seed uint64, show int, kept bool) 
 		return errs[at]
 	}
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	fmt.Fprintf(table, "seed %d\tnoise\tservices\tconfirmed\tkilled in an hour\tabove the request\tlimit / usage, median\tminutes, median\tOOM kills, median\tmost\ttrials, median\n", seed)
+	fmt.Fprintf(table, "seed %d\tnoise\tservices\tconfirmed\twith growth named\tkilled in an hour\t"+
+		"above the request\tlimit / usage, median\tminutes, median\tOOM kills, median\tmost\ttrials, median\n", seed)
 	for _, kind := range kinds {
 		for _, noisy := range []bool{false, true} {
 			memoryRow(table, kind.name, fmt.Sprint(noisy), slices.DeleteFunc(slices.Clone(all), func(l lasted) bool {
@@ -153,13 +172,16 @@ func measureMemory(w io.Writer, services int, seed uint64, show int, kept bool) 
 }
 
 func memoryRow(w io.Writer, name, noise string, all []lasted) {
-	var killed, above int
+	var named, killed, above int
 	limits, minutes, kills, trials := []float64{}, []float64{}, []float64{0}, []float64{}
 	for _, l := range all {
 		if minutes = append(minutes, l.minutes); l.result.Verified {
 			limits = append(limits, l.limit)
 		}
 		kills, trials = append(kills, float64(l.kills)/float64(len(l.specimen.service.Containers))), append(trials, float64(l.trials))
+		if l.named {
+			named++
+		}
 		if l.killed {
 			killed++
 		}
@@ -167,8 +189,8 @@ func memoryRow(w io.Writer, name, noise string, all []lasted) {
 			above++
 		}
 	}
-	fmt.Fprintf(w, "%s\t%s\t%d\t%d\t%d\t%d\t%s\t%s\t%s\t%.1f\t%s\n", name, noise, len(all), len(limits), killed, above, middle(limits), middle(minutes),
-		middle(kills[1:]), slices.Max(kills), middle(trials))
+	fmt.Fprintf(w, "%s\t%s\t%d\t%d\t%d\t%d\t%d\t%s\t%s\t%s\t%.1f\t%s\n", name, noise, len(all), len(limits),
+		named, killed, above, middle(limits), middle(minutes), middle(kills[1:]), slices.Max(kills), middle(trials))
 }
 
 func middle(x []float64) string {

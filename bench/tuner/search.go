@@ -29,7 +29,12 @@ type ending struct {
 func search(s *specimen) (ending, error) {
 	runner := sim.NewRunner(s.service, s.goal.Scenarios, s.seed)
 	runner.Goal = s.goal
-	trials, step, err := tuner.Search(context.Background(), s.goal, nil, runner, runner.Elapsed, func(trial.Trial) error { return nil })
+	var tested trial.Runner = runner
+	if s.hasLivePod {
+		tested = besideLivePod{runner, s.service.Containers[0]}
+	}
+	unsaved := func(trial.Trial) error { return nil }
+	trials, step, err := tuner.Search(context.Background(), s.goal, nil, tested, runner.Elapsed, unsaved)
 	if err != nil {
 		return ending{}, err
 	}
