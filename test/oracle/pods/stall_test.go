@@ -78,7 +78,7 @@ func proveStall(t *testing.T, start starter, s catalog.Stalled) {
 	if len(ways) > 0 {
 		site.startDatabase()
 	}
-	together(t, len(ways), ways, tuneWay.step, func(t *testing.T, w tuneWay) {
+	together(t, 1, ways, tuneWay.step, func(t *testing.T, w tuneWay) {
 		earlier, err := filepath.Glob(site.folder("stall-*" + w.name))
 		must(t, err)
 		for _, dir := range earlier { // they were of other values
