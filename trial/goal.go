@@ -174,6 +174,8 @@ type Range struct {
 	Min       int64    `json:"min"`
 	Max       int64    `json:"max"`
 	MaxRatio  float64  `json:"max_limit_request_ratio"`
+	// Spare is true if Max is what a quota or a node has room for in a test. A higher limit of today may stay.
+	Spare bool `json:"spare,omitempty"`
 }
 
 // Within returns the goal with its limits narrowed to the ranges, or an error if no value is left for one.

@@ -33,7 +33,7 @@ type Result struct {
 	// Conflicts are the errors of the rules of compat that remain with Settings and Autoscalers.
 	Conflicts []Conflict `json:"conflicts,omitempty"`
 	// Tested is Settings with the CPU request as limit, if that is how a request below the limit was found; else nil. A Pod on a full node
-	// gets its request and no more.
+	// gets its request and no more. It also has a lower limit where the cluster had no room to test one that stays.
 	Tested Settings `json:"tested,omitempty"`
 	// Replicas that Settings need for the peak; 0: the number of replicas is no part of the result.
 	Replicas int `json:"replicas,omitempty"`

@@ -67,6 +67,9 @@ func (s *search) size() {
 			f.Unread = l.collects && l.filled == nil
 			f.FillsLimit = f.FillsLimit || f.Passed && float64(l.high) < l.held && l.earlierNeed == 0
 			f.Used, f.Files = s.memoryUsed(l.Container), s.filesBeyond(l, cmp.Or(l.filled, shownBy))
+			if soak := s.soaks.passed; soak != nil {
+				f.Soaked = soak.Step.Settings.Limit(l.Limit)
+			}
 		} else if f.Warm = s.warmUse(l.Container); l.warm {
 			f.Need.Amount, _ = usageOf(s.firstPass, l.Container)
 		}

@@ -173,7 +173,7 @@ func (s *jobSearch) nextJobProbe() (step trial.Step, open bool) {
 				step = trial.Step{Purpose: trial.Probe, Settings: settings, Fresh: true, Reason: fmt.Sprintf("%s: %s", b.Limit, b.question())}
 				return s.withChange(step, b.Limit, value), true
 			}
-			settings = withLimit(settings, b.Limit, b.sizes.Tested.Amount)
+			settings = withLimit(settings, b.Limit, policy.Testable(s.goal, b.Limit, b.sizes.Tested.Amount))
 		}
 	}
 	return step, false

@@ -113,7 +113,7 @@ func (s *search) keepMemory(why string, applies func(today trial.ContainerSettin
 }
 
 func (s *search) addValues(r *trial.Result) {
-	r.Settings, r.Tested, r.Evidence = s.printed(), nil, nil
+	r.Settings, r.Tested, r.Evidence = s.recommended(), nil, nil
 	if !r.Settings.SameLimits(s.quotas()) {
 		r.Tested = s.quotas()
 	}
@@ -122,6 +122,11 @@ func (s *search) addValues(r *trial.Result) {
 		r.Evidence = append(r.Evidence, e)
 		if warning := tooLowForStall(e); warning != "" {
 			r.Warnings = lists.AppendNew(r.Warnings, warning)
+		}
+		if tested := s.printed().Limit(e.Limit); tested < e.Recommended {
+			const text = "%s keeps its limit of %s, but was tested at %s: a quota or the nodes had no room for more"
+			r.Warnings = lists.AppendNew(r.Warnings,
+				fmt.Sprintf(text, e.Limit, e.Resource.Text(e.Recommended), e.Resource.Text(tested)))
 		}
 	}
 }

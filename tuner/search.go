@@ -153,7 +153,7 @@ func (s *search) values() trial.Settings {
 	for _, l := range s.limits {
 		settings = withLimit(settings, l.Limit, l.sizes.Tested.Amount)
 	}
-	return settings
+	return testable(s.goal, settings)
 }
 
 // quotas are the values with their requests: a Pod on a full node gets its CPU request and no more.
@@ -162,14 +162,25 @@ func (s *search) quotas() trial.Settings {
 	for _, l := range s.limits {
 		settings = withRequest(settings, l.Limit, l.sizes.Request.Amount)
 	}
-	return s.goal.Allowed(settings)
+	return s.goal.Allowed(testable(s.goal, settings))
 }
 
-// printed are the values to recommend.
-func (s *search) printed() trial.Settings {
+// printed are the values of the confirming trials.
+func (s *search) printed() trial.Settings { return testable(s.goal, s.recommended()) }
+
+// recommended differ from those only in a limit that stays, although the cluster has no room to test it.
+func (s *search) recommended() trial.Settings {
 	settings := s.quotas()
 	for _, l := range s.limits {
+		settings = withRequest(settings, l.Limit, max(settings.Request(l.Limit), l.sizes.Request.Amount))
 		settings = withLimit(settings, l.Limit, l.sizes.Limit.Amount)
+	}
+	return settings
+}
+
+func testable(g trial.Goal, settings trial.Settings) trial.Settings {
+	for _, l := range g.Limits {
+		settings = withLimit(settings, l.Limit, policy.Testable(g, l.Limit, settings.Limit(l.Limit)))
 	}
 	return settings
 }

@@ -108,7 +108,7 @@ func earlierSettings(g trial.Goal) trial.Settings {
 		}
 		settings = settings.With(l.Limit, value)
 	}
-	return settings
+	return testable(g, settings)
 }
 
 // adopt takes over an earlier result after a soak passed at its values. Each limit is tried once below what it needed then, and searched

@@ -37,6 +37,8 @@ type Facts struct {
 	FillsLimit bool
 	// PileUp is nil if the limit is to cover no stall.
 	PileUp *PileUp
+	// Soaked is the limit at which the last soak has passed.
+	Soaked int64
 
 	// Warm is the CPU usage at the end of the longest soak; nil: not known.
 	Warm *trial.WarmUse

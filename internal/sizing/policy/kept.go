@@ -28,7 +28,7 @@ func (l *floors) addKept() {
 	allowed, why := today, "kept: a lower limit would save nothing"
 	for _, r := range l.ranges() {
 		if r.Max > 0 && r.Max < allowed {
-			allowed, why = l.goal.Steps.Down(trial.Memory, r.Max), "the most that the cluster allows the tested Pod"
+			allowed, why = l.goal.Steps.Down(trial.Memory, r.Max), "the most that the cluster allows"
 		}
 		if r.MaxRatio == 0 {
 			continue
@@ -38,6 +38,16 @@ func (l *floors) addKept() {
 		}
 	}
 	l.exactly(trial.FromToday, allowed, "%s", why)
+}
+
+// Testable is as much of a limit as a quota and the nodes have room for in a trial.
+func Testable(g trial.Goal, l trial.Limit, limit int64) int64 {
+	for _, r := range rangesOf(g, l) {
+		if r.Spare && r.Max > 0 && r.Max < limit {
+			limit = g.Steps.Down(l.Resource, r.Max)
+		}
+	}
+	return limit
 }
 
 // untiedRequest is the request under that limit if no LimitRange had a ratio. It does not count the soak's usage: that

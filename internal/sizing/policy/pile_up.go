@@ -133,6 +133,16 @@ func (s sizing) limitForPileUp(n int) int64 {
 	return s.roomForHeap(limit, (s.rest()+float64(n)*leastPerRequest)*(1+s.headroom)+s.Files)
 }
 
+// limitForStall stays at the limit of a soak that has passed, unless the figure has outgrown it. A few Mi more of an
+// estimate are not worth another soak.
+func (s sizing) limitForStall() int64 {
+	limit := s.limitForPileUp(s.inFlight())
+	if s.Soaked != s.todaysLimit() && !Outgrew(s.goal, trial.Memory, float64(s.Soaked), float64(limit)) {
+		return min(limit, s.Soaked)
+	}
+	return limit
+}
+
 const beyondAnyNode = int64(16 * 1024 * scenarios.GiB)
 
 func (s sizing) pileUpText() string {
@@ -149,7 +159,7 @@ func (l *floors) addPileUp() {
 	if l.PileUp == nil {
 		return
 	}
-	switch need, today := l.limitForPileUp(l.inFlight()), l.todaysLimit(); {
+	switch need, today := l.limitForStall(), l.todaysLimit(); {
 	case today > 0 && float64(need)*linesDiffer >= float64(today), today > 0 && need > l.Max:
 		l.keepLimit("a stall may need %s", l.text(float64(need)))
 	case today == 0 && l.goal.Reserved.Fargate && l.todaysRequest() > 0 && need > l.todaysRequest():

@@ -425,9 +425,20 @@ func (l *floors) addFailures(counts func(Failure) bool) {
 	}
 }
 
+// ranges are those of the recommended values: too little room for a test lowers no limit.
 func (s sizing) ranges() []trial.Range {
-	return slices.DeleteFunc(slices.Clone(s.goal.Ranges), func(r trial.Range) bool {
-		return r.Resource != s.Resource || r.Container != "" && r.Container != s.Container
+	all := rangesOf(s.goal, s.Limit)
+	for i, r := range all {
+		if r.Spare && r.Max > 0 {
+			all[i].Max = max(r.Max, s.todaysLimit())
+		}
+	}
+	return all
+}
+
+func rangesOf(g trial.Goal, l trial.Limit) []trial.Range {
+	return slices.DeleteFunc(slices.Clone(g.Ranges), func(r trial.Range) bool {
+		return r.Resource != l.Resource || r.Container != "" && r.Container != l.Container
 	})
 }
 

@@ -17,7 +17,7 @@ func LeastSafe(g trial.Goal, f Facts, limit int64) *trial.SafeLimit {
 	if s.PileUp == nil {
 		return safe
 	}
-	if need := s.limitForPileUp(s.inFlight()); need > needed.Amount {
+	if need := s.limitForStall(); need > needed.Amount {
 		safe.Least, safe.Why = scenarios.Bytes(need), s.pileUpText()
 	}
 	safe.Stall = s.stall(limit)
@@ -49,6 +49,9 @@ func (s sizing) stall(limit int64) *trial.Stall {
 	stall.Fits = asked.MaxInFlight
 	if limit > 0 {
 		stall.Fits = sort.Search(asked.MaxInFlight, func(n int) bool { return s.limitForPileUp(n+1) > limit })
+	}
+	if limit >= s.limitForStall() {
+		stall.Fits = max(stall.Fits, stall.InFlight)
 	}
 	if stall.CoversAny = stall.Fits == asked.MaxInFlight; !stall.CoversAny {
 		stall.Covers = time.Duration(float64(stall.Fits)/p.Rate) * time.Second

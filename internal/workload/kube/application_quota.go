@@ -92,7 +92,7 @@ func (a *Application) share(ranges [][]trial.Range, today []trial.Settings, r tr
 	for i, k := range a.copies {
 		for _, c := range k.file.Workload.Containers {
 			most := today[i].Limit(trial.Limit{Container: c.Name, Resource: r}) + spare/int64(containers)
-			ranges[i] = append(ranges[i], trial.Range{Container: c.Name, Resource: r, Max: most})
+			ranges[i] = append(ranges[i], trial.Range{Container: c.Name, Resource: r, Max: most, Spare: true})
 		}
 	}
 }

@@ -49,7 +49,7 @@ func rangesOf(item core.LimitRangeItem) []trial.Range {
 }
 
 func largestNode(nodes []core.Node) []trial.Range {
-	cpu, memory := trial.Range{Resource: trial.CPU}, trial.Range{Resource: trial.Memory}
+	cpu, memory := trial.Range{Resource: trial.CPU, Spare: true}, trial.Range{Resource: trial.Memory, Spare: true}
 	for _, n := range nodes {
 		cpu.Max = max(cpu.Max, n.Status.Allocatable.Cpu().MilliValue())
 		memory.Max = max(memory.Max, n.Status.Allocatable.Memory().Value())
@@ -89,7 +89,7 @@ func (k *Kube) underQuota(q core.ResourceQuota) []trial.Range {
 		more := k.subject.room(of.value(hard)-of.value(q.Status.Used[of.name])-of.value(of.own), pod)
 		for _, c := range w.Containers {
 			if most := of.limit(c.Resources) + more/max(tuned, 1); c.Tune && most > 0 {
-				all = append(all, trial.Range{Container: c.Name, Resource: of.r, Max: most})
+				all = append(all, trial.Range{Container: c.Name, Resource: of.r, Max: most, Spare: true})
 			}
 		}
 	}

@@ -120,15 +120,73 @@ func TestASoakWaitsOnlyForWhatCanChangeAValue(t *testing.T) {
 		if c.live {
 			runner = besideLivePod{r}
 		}
-		trials, step, err := tuner.Search(t.Context(), r.Goal, nil, runner, r.Elapsed, func(trial.Trial) error { return nil })
+		trials, step, err := tuner.Search(t.Context(), r.Goal, nil, runner, r.Elapsed, unsaved)
 		if err != nil {
 			t.Fatal(err)
 		}
-		waited := slices.ContainsFunc(trials, func(t trial.Trial) bool { return t.Observation.Window > 3*time.Minute })
+		waited := slices.ContainsFunc(trials, func(t trial.Trial) bool { return t.Observation.Window > 6*time.Minute })
 		result := step.Result
 		if waited != c.waits || result.Verified != c.confirmed || !strings.Contains(result.Why, c.named) {
 			t.Errorf("%s: waited: %v, after %v: %s", name, waited, purposes(trials), result.Why)
 		}
+	}
+}
+
+func TestNoiseHidesNoLeakBelowAKeptLimit(t *testing.T) {
+	for seed := range uint64(20) {
+		first := byDefault(func(c *Container) { c.Leak = 90 * scenarios.MiB / (3600 * 200) })
+		first.service.Jitter = 0.01
+		r := NewRunner(first.service, first.Goal.Scenarios, seed)
+		r.Goal = first.Goal
+		_, step, err := tuner.Search(t.Context(), r.Goal, nil, besideLivePod{r}, r.Elapsed, unsaved)
+		if err != nil || !strings.Contains(step.Result.Why, "grows by") {
+			t.Errorf("seed %d: %v: %s", seed, err, step.Result.Why)
+		}
+	}
+}
+
+func unsaved(trial.Trial) error { return nil }
+
+func TestAQuotaThatLeavesTheCopyLessLowersNoLimit(t *testing.T) {
+	r, room := byDefault(func(*Container) {}), present.MemoryLimit/2
+	var err error
+	if r.Goal, err = r.Goal.Within(trial.Range{Resource: trial.Memory, Max: int64(room), Spare: true}); err != nil {
+		t.Fatal(err)
+	}
+	trials, step := searched(t, r.Goal, r)
+	for _, tried := range trials {
+		if limit := tried.Step.Settings[0].MemoryLimit; limit > room {
+			t.Errorf("trial %d has a limit of %v", tried.Number, limit)
+		}
+	}
+	result := step.Result
+	warned := strings.Contains(strings.Join(result.Warnings, "\n"), "was tested at 512Mi")
+	if !result.Verified || result.Settings[0].MemoryLimit != present.MemoryLimit || !warned {
+		t.Errorf("%+v: %s; %q", result.Settings, result.Why, result.Warnings)
+	}
+}
+
+// besideGrowingPod has a live Pod that holds a fifth more once a soak has run.
+type besideGrowingPod struct{ besideLivePod }
+
+func (r besideGrowingPod) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
+	o, err := r.besideLivePod.RunTrial(ctx, step)
+	if step.Soak() || step.Purpose == trial.Burst {
+		o.Live[0].Amount += o.Live[0].Amount / 5
+	}
+	return o, err
+}
+
+func TestALittleMoreForAStallNeedsNoSecondSoak(t *testing.T) {
+	r := byDefault(func(c *Container) { c.PerRequest = 300 * scenarios.KiB })
+	r.Goal.Tuning.MemoryLimit = scenarios.LowestLimit
+	trials, step, err := tuner.Search(t.Context(), r.Goal, nil, besideGrowingPod{besideLivePod{r}}, r.Elapsed, unsaved)
+	if err != nil {
+		t.Fatal(err)
+	}
+	soaks := slices.DeleteFunc(purposes(trials), func(p trial.Purpose) bool { return p != trial.Confirm })
+	if e := step.Result.Evidence[1]; len(soaks) != 1 || e.Recommended != int64(e.Safe.Least) {
+		t.Errorf("%v gave %d, and %v is safe", purposes(trials), e.Recommended, e.Safe.Least)
 	}
 }
 
