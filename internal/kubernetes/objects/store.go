@@ -8,6 +8,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/dynamic"
@@ -23,14 +24,14 @@ func StoreOf(c *kubernetes.Client, resource schema.GroupVersionResource, namespa
 }
 
 // ListAll tries again until the API server answers.
-func ListAll[L any](ctx context.Context, list func(context.Context, meta.ListOptions) (L, error)) (L, error) {
+func ListAll[L runtime.Object](ctx context.Context, list kubernetes.Lister[L]) (L, error) {
 	return ListSome(ctx, list, "")
 }
 
 // ListSome is ListAll for the objects with these labels.
-func ListSome[L any](ctx context.Context, list func(context.Context, meta.ListOptions) (L, error), selector string) (found L, err error) {
+func ListSome[L runtime.Object](ctx context.Context, list kubernetes.Lister[L], selector string) (found L, err error) {
 	err = kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
-		found, err = list(ctx, meta.ListOptions{LabelSelector: selector})
+		found, err = kubernetes.Paged(ctx, list, selector)
 		return err
 	})
 	return found, err

@@ -18,8 +18,8 @@ import (
 // readJobs adds the Jobs and CronJobs, which mostly have no running Pod. The runs of a CronJob become one workload.
 func readJobs(ctx context.Context, c *kubernetes.Client, reading *ranking.Reading, pods []corev1.Pod) {
 	api := c.Typed.BatchV1()
-	crons, cronsErr := api.CronJobs(reading.Namespace).List(ctx, meta.ListOptions{})
-	jobs, err := api.Jobs(reading.Namespace).List(ctx, meta.ListOptions{LabelSelector: "!plimsoll.dev/copy,!plimsoll.dev/workload"})
+	crons, cronsErr := kubernetes.Paged(ctx, api.CronJobs(reading.Namespace).List, "")
+	jobs, err := kubernetes.Paged(ctx, api.Jobs(reading.Namespace).List, "!plimsoll.dev/copy,!plimsoll.dev/workload")
 	if err = cmp.Or(cronsErr, err); err != nil {
 		reading.Unread = append(reading.Unread, fmt.Sprintf("Jobs and CronJobs that do not run now: %v", err))
 		return

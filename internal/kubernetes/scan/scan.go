@@ -47,7 +47,7 @@ func read(ctx context.Context, c *kubernetes.Client, namespace string, asked fun
 		return reading, nil, fmt.Errorf("list the Pods: %w", err)
 	}
 	used := map[containerKey]usage{}
-	metrics, err := c.Metrics.MetricsV1beta1().PodMetricses(namespace).List(ctx, metav1.ListOptions{})
+	metrics, err := kubernetes.Paged(ctx, c.Metrics.MetricsV1beta1().PodMetricses(namespace).List, "")
 	if err != nil {
 		reading.Unread = append(reading.Unread, fmt.Sprintf("usage: metrics-server could not be read: %v", err))
 	} else {
@@ -99,14 +99,20 @@ func nodesOf(pods []corev1.Pod) []string {
 const (
 	// nodesAtOnce kubelets are read at the same time.
 	nodesAtOnce = 8
+	// namedNodes of those that fail get a line each.
+	namedNodes = 3
 	// A kubelet with 500 Pods answers in a second or two.
 	nodeTime = 8 * time.Second
+	// allNodesTime leaves a scan the time to list its workloads, however many kubelets are away.
+	allNodesTime = 40 * time.Second
 )
 
 // readNodes returns the throttled ratio of all containers with a CPU limit. read gets the metrics of one node; unread says which
 // nodes failed.
 func readNodes(ctx context.Context, nodes []string, read func(ctx context.Context, node string) ([]byte, error)) (throttled map[containerKey]float64, unread []string) {
 	rows, failed := make([][]kube.Row, len(nodes)), make([]error, len(nodes))
+	ctx, cancel := context.WithTimeout(ctx, allNodesTime)
+	defer cancel()
 	var g errgroup.Group
 	g.SetLimit(nodesAtOnce)
 	for i, node := range nodes {
@@ -129,6 +135,9 @@ func readNodes(ctx context.Context, nodes []string, read func(ctx context.Contex
 				throttled[containerKey{r.Namespace, r.Pod, r.Container}] = *ratio
 			}
 		}
+	}
+	if more := len(unread) - namedNodes; more > 1 {
+		unread = append(unread[:namedNodes], fmt.Sprintf("throttling on %d more nodes", more))
 	}
 	if forbidden > 0 {
 		unread = append(unread, fmt.Sprintf("throttling on %d of %d nodes: that takes nodes/proxy, which is not granted", forbidden, len(nodes)))

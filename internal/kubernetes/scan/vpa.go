@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
@@ -16,7 +15,7 @@ import (
 
 // readVPAs adds the VPAs, and what they recommend, to the workloads of r.
 func readVPAs(ctx context.Context, c *kubernetes.Client, r *ranking.Reading) {
-	list, err := c.Dynamic.Resource(kubernetes.VPAs).Namespace(r.Namespace).List(ctx, metav1.ListOptions{})
+	list, err := kubernetes.Paged(ctx, c.Dynamic.Resource(kubernetes.VPAs).Namespace(r.Namespace).List, "")
 	switch {
 	case err == nil:
 		addVPAs(r, list.Items)

@@ -8,7 +8,6 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/dynamic"
@@ -79,7 +78,7 @@ func list(ctx context.Context, c *kubernetes.Client, resource schema.GroupVersio
 	if namespace != "" {
 		api, where = c.Dynamic.Resource(resource).Namespace(namespace), where+" in namespace "+namespace
 	}
-	all, err := api.List(ctx, metav1.ListOptions{})
+	all, err := kubernetes.Paged(ctx, api.List, "")
 	switch {
 	case err == nil:
 		return all.Items, nil

@@ -9,6 +9,7 @@ import (
 	core "k8s.io/api/core/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 )
 
@@ -78,7 +79,7 @@ func (c Config) PrometheusServices(ctx context.Context, namespace string) (all [
 	}
 	var services []core.Service
 	for _, in := range slices.Concat([]string{meta.NamespaceAll, namespace}, usualNamespaces) {
-		if list, err := client.Typed.CoreV1().Services(in).List(ctx, meta.ListOptions{}); err == nil {
+		if list, err := kubernetes.Paged(ctx, client.Typed.CoreV1().Services(in).List, ""); err == nil {
 			if services = append(services, list.Items...); in == meta.NamespaceAll {
 				break
 			}

@@ -5,14 +5,13 @@ import (
 	"slices"
 
 	core "k8s.io/api/core/v1"
-	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 )
 
 // Cores is the CPU that all its Pods use now, by the metrics API.
 func (d Deployed) Cores(ctx context.Context) (cores float64, err error) {
-	list, err := d.client.Metrics.MetricsV1beta1().PodMetricses(d.Namespace).List(ctx, meta.ListOptions{})
+	list, err := kubernetes.Paged(ctx, d.client.Metrics.MetricsV1beta1().PodMetricses(d.Namespace).List, "")
 	if err != nil {
 		return 0, err
 	}

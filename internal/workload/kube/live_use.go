@@ -33,7 +33,7 @@ func (k *deployed) LiveUse(ctx context.Context) (all []trial.LiveUse, err error)
 		return nil, err
 	}
 	all = k.statusOfPods(pods)
-	list, err := k.cluster.Metrics.MetricsV1beta1().PodMetricses(k.original.Namespace).List(ctx, meta.ListOptions{})
+	list, err := kubernetes.Paged(ctx, k.cluster.Metrics.MetricsV1beta1().PodMetricses(k.original.Namespace).List, "")
 	if err != nil {
 		return all, fmt.Errorf("read the metrics API: %w", err)
 	}

@@ -44,7 +44,7 @@ func TestUnderQuota(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var want []trial.Range
 			if c.want > 0 {
-				want = []trial.Range{{Container: "app", Resource: trial.CPU, Max: c.want}}
+				want = []trial.Range{{Container: "app", Resource: trial.CPU, Max: c.want, Spare: true}}
 			}
 			k := &Kube{held: held{options: c.options}, deployed: deployed{file: scenarios.File{Workload: w}}}
 			if k.subject = (&Live{k}); c.onCopy {

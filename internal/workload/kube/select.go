@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
@@ -40,8 +39,8 @@ func Select(ctx context.Context, c *kubernetes.Client, namespace, selector strin
 // listKind returns none of a kind that the cluster lacks.
 func listKind(ctx context.Context, c *kubernetes.Client, k kind, namespace, selector string,
 ) ([]unstructured.Unstructured, error) {
-	options := meta.ListOptions{LabelSelector: strings.TrimPrefix(selector+",!"+copyLabel, ",")}
-	list, err := c.Dynamic.Resource(k.Resource).Namespace(namespace).List(ctx, options)
+	selector = strings.TrimPrefix(selector+",!"+copyLabel, ",")
+	list, err := kubernetes.Paged(ctx, c.Dynamic.Resource(k.Resource).Namespace(namespace).List, selector)
 	switch {
 	case err == nil:
 		return list.Items, nil
