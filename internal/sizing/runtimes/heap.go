@@ -51,7 +51,8 @@ type signs struct {
 
 var knownRuntimes = []signs{
 	{[]string{"java", "catalina.sh"}, regexp.MustCompile(`(^|[^a-z])(java|jvm|(open)?jdk|jre|temurin|(amazon)?corretto|tomcat|jetty|wildfly)([^a-z/][^/]*)?$`),
-		regexp.MustCompile(`^(JAVA_TOOL_OPTIONS|JDK_JAVA_OPTIONS|_JAVA_OPTIONS|JAVA_OPTS|CATALINA_OPTS)$`), Program.javaHeap},
+		regexp.MustCompile(`^(JAVA_TOOL_OPTIONS|JDK_JAVA_OPTIONS|_JAVA_OPTIONS|JAVA_OPTS|CATALINA_OPTS|` +
+			strings.Join(productOptions, "|") + `)$`), Program.javaHeap},
 	// The tag keeps out others of that name, such as calico/node:v3.
 	{[]string{"node", "nodejs", "npm", "npx", "yarn", "pnpm"}, regexp.MustCompile(`(^|/)(node($|@|:(\d|lts|current|latest|alpine|slim))|nodejs[^/]*$)`),
 		regexp.MustCompile(`^NODE_(OPTIONS|ENV)$`), Program.nodeHeap},

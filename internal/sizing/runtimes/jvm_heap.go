@@ -54,7 +54,7 @@ func javaHeap(options []string) (trial.Heap, bool) {
 // heapOptions: later ones win. JAVA_OPTS and CATALINA_OPTS are for start scripts; java itself does not read them.
 func (p Program) heapOptions() []string {
 	text, words := p.variable("JAVA_TOOL_OPTIONS")+" "+p.variable("JDK_JAVA_OPTIONS"), p.words()
-	for _, name := range []string{"JAVA_OPTS", "CATALINA_OPTS"} {
+	for _, name := range append([]string{"JAVA_OPTS", "CATALINA_OPTS"}, productOptions...) {
 		if len(words) == 0 || path.Base(words[0]) != "java" || strings.Contains(strings.Join(words, " "), name) {
 			text += " " + p.variable(name)
 		}

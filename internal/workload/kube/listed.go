@@ -11,8 +11,6 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
-	"github.com/plimsoll/plimsoll/internal/lists"
-	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -112,8 +110,7 @@ func (l *Listed) Known(ctx context.Context) []trial.LiveUse {
 // JVMs are the containers whose image, command or variables suggest one.
 func (l *Listed) JVMs() (containers []string) {
 	for _, c := range kubernetes.LongRunning(l.Template().Spec) {
-		variables := lists.Map(c.Env, func(v core.EnvVar) string { return v.Name })
-		if runtimes.LooksLikeJVM(slices.Concat([]string{c.Image}, c.Command, c.Args, variables)...) {
+		if looksLikeJVM(c) {
 			containers = append(containers, c.Name)
 		}
 	}

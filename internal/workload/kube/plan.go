@@ -13,6 +13,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -103,11 +104,8 @@ func (k *Kube) liveStartup(ctx context.Context) (quickest time.Duration) {
 }
 
 func looksLikeJVM(c core.Container) bool {
-	texts := slices.Concat([]string{c.Image}, c.Command, c.Args)
-	for _, v := range c.Env {
-		texts = append(texts, v.Name)
-	}
-	return runtimes.LooksLikeJVM(texts...)
+	variables := lists.Map(c.Env, func(v core.EnvVar) string { return v.Name })
+	return runtimes.LooksLikeJVM(c.Image, slices.Concat(c.Command, c.Args, variables)...)
 }
 
 func system(t Target, template core.PodTemplateSpec) string {
