@@ -11,9 +11,10 @@ import (
 // foreignWords are the files that may look into the text of an error, because its library or server tells the cause in no other way.
 func foreignWords() []string {
 	return []string{
-		"internal/kubernetes/errors.go",        // the API server
-		"internal/workload/kube/copy_patch.go", // strategicpatch
-		"loadgen/library_client.go",            // net/http
+		"internal/kubernetes/errors.go",           // the API server
+		"internal/workload/kube/copy_patch.go",    // strategicpatch
+		"internal/production/prometheus/retry.go", // Prometheus and its kin
+		"loadgen/library_client.go",               // net/http
 	}
 }
 

@@ -37,16 +37,22 @@ func (e ClustersError) Error() string {
 // OneCluster fails with a ClustersError if one of labels has several values among the series of selector. A label that the user's
 // Selector names is their choice. The steps of hours are an hour apart.
 func (c Config) OneCluster(ctx context.Context, selector string, hours Span, labels []string) error {
-	chosen, err := parseMatchers(c.Selector)
-	if err != nil {
-		return err
-	}
-	labels = slices.DeleteFunc(labels, func(l string) bool { return names(chosen, l) })
 	all, err := c.History()(ctx, fmt.Sprintf("count by (%s) (last_over_time(%s[1h]))", strings.Join(labels, ","), selector), hours)
 	if err != nil {
 		return err
 	}
-	for _, label := range labels {
+	return c.OneClusterAmong(all, labels)
+}
+
+// Chooses is true if the user's Selector names that label.
+func (c Config) Chooses(label string) bool {
+	chosen, _ := parseMatchers(c.Selector) // no query passes with a wrong one
+	return names(chosen, label)
+}
+
+// OneClusterAmong is OneCluster for series that are read already.
+func (c Config) OneClusterAmong(all []Series, labels []string) error {
+	for _, label := range slices.DeleteFunc(labels, c.Chooses) {
 		var values []string
 		for _, s := range all {
 			if v := s.Labels[label]; v != "unknown" { // Istio writes that for a call that reached no Pod

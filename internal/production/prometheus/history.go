@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"slices"
 	"strconv"
 	"time"
 
@@ -64,41 +63,34 @@ func (s Series) At(i int) float64 {
 	return s.Values[i-s.First]
 }
 
-// Sum adds series for each instant of their span. It is NaN where none has a value.
-func Sum(all []Series, span Span) []float64 {
-	sum := slices.Repeat([]float64{math.NaN()}, span.Len())
-	for _, s := range all {
-		for i, v := range s.Values {
-			if at := &sum[s.First+i]; math.IsNaN(*at) {
-				*at = v
-			} else if !math.IsNaN(v) {
-				*at += v
-			}
-		}
-	}
-	return sum
-}
-
 // History evaluates a query over a span.
 type History func(ctx context.Context, query string, span Span) ([]Series, error)
 
-// History asks for a long span in pieces.
+// History asks for a long span in pieces. It repeats a piece that may pass, and halves one that is too large.
 func (c Config) History() History { return c.HistoryInPieces(pieceTime) }
 
 // HistoryInPieces is for a caller that knows how many series its queries read.
 func (c Config) HistoryInPieces(longest time.Duration) History {
-	client := c.Client(HistoryTimeout)
 	return func(ctx context.Context, query string, span Span) ([]Series, error) {
+		client := c.Client(HistoryTimeout)
+		tried := &attempts{through: client.Client.Transport}
+		client.Client.Transport = tried
 		joined := joining{span: span, index: map[model.Fingerprint]int{}}
+		instants := max(1, min(piecePoints, int(longest/span.Step)))
 		for first := 0; first < span.Len(); {
-			end := min(first+max(1, min(piecePoints, int(longest/span.Step))), span.Len())
+			end := min(first+instants, span.Len())
 			piece, err := client.QueryRange(ctx, query, span.At(first), span.At(end-1), span.Step)
 			if err != nil {
-				return nil, err
+				if instants, err = tried.after(ctx, err, end-first); err != nil {
+					return nil, err
+				}
+				continue
 			}
+			tried.retries = 0
 			for _, s := range piece {
 				if joined.add(s); joined.values > mostValues {
-					return nil, fmt.Errorf("the answer of Prometheus to %q has more than %d values; ask for fewer series or a shorter time", query, mostValues)
+					cause := fmt.Errorf("it has more than %d values; ask for fewer series or a shorter time", mostValues)
+					return nil, tooLarge{fmt.Errorf("the answer of Prometheus to %q: %w", query, cause)}
 				}
 			}
 			first = end
