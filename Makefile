@@ -40,11 +40,11 @@ IMAGE ?= ghcr.io/plimsoll/plimsoll:$(subst +,-,$(VERSION))
 BUILD = CGO_ENABLED=0 $(GO) build -trimpath -ldflags '-buildid= -s -w -X main.buildVersion=$(VERSION)'
 
 # These tests start the programs of `make build`; without the variables each test builds its own.
-kill check-noise check-versions restore e2e-v2 e2e-long oracle-pods hold days evidence learned compare rollout: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
+kill check-noise check-versions restore e2e-v2 e2e-long oracle-pods hold days evidence history learned compare rollout: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
 kill check-noise restore e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
 
 .PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-pods hold days evidence whole-cluster learned ordinary compare rollout oracle-soak oracle-capacity full-node kill check-noise check-versions screenshots restore test-v2 oracle-v2
-.PHONY: stall
+.PHONY: stall history
 .PHONY: site examples cluster cluster-down cluster-needs vm-needs e2e e2e-engine e2e-v2 e2e-kind e2e-long image image-push release release-tools release-dry-run clean
 
 # A target is listed under the group that its "##" comment begins with.
@@ -75,8 +75,8 @@ test-fresh: ## Behaviour: make demo and make test work in a clean clone with emp
 	@test/fresh.sh demo test
 
 # As `make build` compiles, so that nothing is compiled twice.
-lint cluster cluster-needs hold stall compare: export CGO_ENABLED = 0
-lint cluster cluster-needs hold stall compare: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
+lint cluster cluster-needs hold stall history compare: export CGO_ENABLED = 0
+lint cluster cluster-needs hold stall history compare: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 # The scripts in internal/ci are parts of one, without a first line of their own.
 SCRIPTS = .ci/run $(shell git ls-files '*.sh' ':!test/oracle/services' ':!test/oracle/envelope' ':!internal/ci')
 SCRIPT_PARTS = $(shell git ls-files 'internal/ci/*.sh' ':!internal/ci/check.sh' ':!internal/ci/install_release.sh')
@@ -195,6 +195,10 @@ whole-cluster: build ## Values: scan is safe beside KRR's queries; TRACES=FOLDER
 	@test/need.sh prometheus prometheus && test/oracle/services/quiet-install.sh victoria-metrics victoria-metrics
 	PLIMSOLL_BIN='$(CURDIR)/bin/plimsoll' $(GO) test -count=1 -v -timeout 2h -run 'BesideKRR|TenTimes' ./test/scan \
 	  -args -traces='$(abspath $(TRACES))' -skip-days=$(or $(SKIP_DAYS),0)
+
+history: build ## Values: scan and tune read a real kubelet right, and real HPAs behave as before; 45 minutes
+	@$(MAKE) cluster-needs && test/need.sh prometheus prometheus
+	$(GO) test -count=1 -v -timeout 2h -run TestRealHistory ./test/scan -args -real
 
 learned: build ## Values: traffic from logs, /metrics and Prometheus gives values that hold; 20 minutes
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi

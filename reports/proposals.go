@@ -185,17 +185,21 @@ func proposalFacts(all []trial.Proposal) (facts []string) {
 		injected, withInjected = lists.AppendNew(injected, p.Injected...), withInjected+min(len(p.Injected), 1)
 	}
 	for _, why := range reasons {
-		who := missing[why][0]
-		if more := len(missing[why]) - 1; more > 0 {
-			who += fmt.Sprintf(" and %d more", more)
-		}
-		facts = append(facts, Clean(fmt.Sprintf("No values for %s: %s.", who, why)))
+		facts = append(facts, Clean(fmt.Sprintf("No values for %s: %s.", firstAndMore(missing[why]), why)))
 	}
 	if withInjected > 0 {
 		facts = append(facts, Clean(fmt.Sprintf("Injected into %s, and so in no manifest and without values: %s.",
 			units.Count(withInjected, "workload"), strings.Join(injected, ", "))))
 	}
 	return facts
+}
+
+// firstAndMore is like "shop deployment/web and 9 more".
+func firstAndMore(names []string) string {
+	if len(names) == 1 {
+		return names[0]
+	}
+	return fmt.Sprintf("%s and %d more", names[0], len(names)-1)
 }
 
 // warningTexts are those of the proposal, and the conflicts that the new values would bring.
@@ -263,7 +267,7 @@ func ProposalOf(r Run, known Proposal) Proposal {
 	p := known
 	p.Made, p.Origin, p.Confirmed, p.Missing, p.WorthATest = r.Started, r.Origin, result.Verified, "", nil
 	p.Autoscalers, p.Conflicts, p.Values = result.Autoscalers, result.Conflicts, nil
-	p.TestCouldSave, p.Warnings = nil, nil
+	p.TestCouldSave, p.Warnings, p.Added = nil, nil, 0
 	for _, a := range Answers(r) {
 		v := trial.ProposedValue{Limit: trial.Limit{Container: a.Container, Resource: a.Resource}, Setting: a.Setting}
 		v.Now, v.New = a.Before, *cmp.Or(a.Recommended, &a.Before)

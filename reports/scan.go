@@ -27,8 +27,12 @@ const scanRows = 20
 // scanTables have this many rows at most.
 func scanTables(r ranking.Ranking, rows int) []document.Table {
 	spare := document.Table{Title: "Requested and not used, over all replicas", Head: []string{"Workload", "Replicas", "CPU", "Memory", "A month"}, Amounts: true}
+	valued := map[string]bool{}
+	for _, p := range withValues(r.Proposals) {
+		valued[proposalName(p)], spare.Title = true, "Without a history: requested and not used now, over all replicas"
+	}
 	for _, row := range r.BySpare {
-		if ranking.Ends(row.Kind) {
+		if ranking.Ends(row.Kind) || valued[workloadName(row)] {
 			continue
 		}
 		spare.Rows = append(spare.Rows, []string{workloadName(row), fmt.Sprint(row.Replicas),
@@ -57,8 +61,10 @@ func scanHeadline(r ranking.Ranking) string {
 	if r.Reading.Namespace != "" {
 		where = "namespace " + Clean(r.Reading.Namespace)
 	}
-	text := units.Count(int64(len(r.BySpare)), "workload") + " in " + where
-	if waste := scanWaste(r); waste != "" {
+	text := units.Count(max(len(r.BySpare), len(r.Proposals)), "workload") + " in " + where
+	if r.HasValues() {
+		text += ": " + savedAndAdded(r)
+	} else if waste := scanWaste(r); waste != "" {
 		text += ": " + waste
 	}
 	return text + fmt.Sprintf(" · %d at risk", len(r.ByDanger))
@@ -120,7 +126,7 @@ func scanDocument(r ranking.Ranking, rows int) document.Document {
 	}
 	if line := scanCommand(r); line != "" {
 		d.Next = command(line, "load-tests a copy of the first")
-	} else {
+	} else if !r.HasValues() {
 		d.Facts = append(d.Facts, scanNext(r))
 	}
 	addProposals(&d, r, rows)
@@ -140,13 +146,16 @@ func ScanWide(w io.Writer, r Ranking, style Style) error {
 // ScanJSON writes the whole ranking.
 func ScanJSON(w io.Writer, r Ranking) error {
 	couldSave, _ := testCouldSave(r.Proposals)
+	saved, added := sumsOf(r.Proposals)
 	return indented(w, struct {
 		Format int `json:"scan_format"`
 		ranking.Ranking
+		Saves         float64  `json:"saved_month,omitempty"`
+		Adds          float64  `json:"added_month,omitempty"`
 		TestCouldSave *float64 `json:"test_could_save_month,omitempty"`
 		Unknown       string   `json:"not_known"`
 		Next          string   `json:"next"`
-	}{scanFormat, r, couldSave, strings.Join(scanUnknown(), " "), scanNext(r)})
+	}{scanFormat, r, saved, added, couldSave, strings.Join(scanUnknown(), " "), scanNext(r)})
 }
 
 // ScanMarkdown writes a ranking for a merge request or an issue.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
@@ -44,11 +45,7 @@ const shownProposals = 10
 // addProposals puts the values before the rankings of a scan. rows is the length of its tables.
 func addProposals(d *document.Document, r ranking.Ranking, rows int) {
 	valued := withValues(r.Proposals)
-	for _, p := range r.Proposals {
-		for _, text := range warningTexts(p) {
-			d.Warn(proposalName(p) + ": " + text)
-		}
-	}
+	d.Warn(sharedWarnings(r.Proposals)...)
 	if more := len(d.Warnings) - rows; more > 0 {
 		d.Warnings = d.Warnings[:rows]
 		d.Warn(fmt.Sprintf("and %d more: --output wide", more))
@@ -63,12 +60,45 @@ func addProposals(d *document.Document, r ranking.Ranking, rows int) {
 		values = proposalsTable(r.Proposals, rows, false)
 	}
 	d.Tables = append(d.Tables, values, firstRows(worthATestTable(r.Proposals), rows))
-	const oneReading = "What is requested and not used is one reading, and not the peak."
-	lead := fmt.Sprintf("Production gives values for %s. They are not tested, and would %s.",
-		units.Count(len(valued), "workload"), totalSaving(valued))
-	d.Facts = slices.Concat([]string{lead}, testSavingFacts(valued), []string{oneReading},
+	lead := fmt.Sprintf("Production gives values for %s. They are not tested.", units.Count(len(valued), "workload"))
+	d.Facts = slices.Concat([]string{lead}, testSavingFacts(valued),
 		proposalFacts(r.Proposals), d.Facts[len(scanUnknown()):])
 	d.Next = afterProposals(r)
+}
+
+// sharedWarnings has each warning once, behind the first workload that it is about.
+func sharedWarnings(all []Proposal) []string {
+	var texts []string
+	about := map[string][]string{}
+	for _, p := range all {
+		for _, text := range warningTexts(p) {
+			texts, about[text] = lists.AppendNew(texts, text), append(about[text], proposalName(p))
+		}
+	}
+	return lists.Map(texts, func(text string) string { return firstAndMore(about[text]) + ": " + text })
+}
+
+// sumsOf are what the requests that fall save in a month, and what those that rise add.
+func sumsOf(all []Proposal) (saved, added float64) {
+	for _, p := range all {
+		if p.Saving != nil {
+			saved, added = saved+*p.Saving+p.Added, added+p.Added
+		}
+	}
+	return math.Round(100*saved) / 100, math.Round(100*added) / 100
+}
+
+// savedAndAdded is the answer of a scan with values.
+func savedAndAdded(r ranking.Ranking) string {
+	saved, added := sumsOf(r.Proposals)
+	text := "nothing to save"
+	if saved > 0 {
+		text = money(saved, r.Prices) + " a month to save"
+	}
+	if added > 0 {
+		text += " · " + money(added, r.Prices) + " a month to add"
+	}
+	return text
 }
 
 func afterProposals(r ranking.Ranking) (steps []document.Step) {

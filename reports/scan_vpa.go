@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v4"
@@ -40,7 +41,11 @@ func millicores(m scenarios.MilliCPU) string { return units.Cores(m.Cores()) }
 
 // vpaHint is empty unless the cluster could gather more recommendations.
 func vpaHint(r ranking.Ranking) string {
-	missing := len(r.Reading.MissingVPAs())
+	missing := len(slices.DeleteFunc(r.Reading.MissingVPAs(), func(v ranking.VPA) bool {
+		return slices.ContainsFunc(r.Proposals, func(p Proposal) bool {
+			return p.Missing == "" && p.Namespace == v.Namespace && p.Kind == v.TargetKind && p.Name == v.TargetName
+		})
+	}))
 	if r.Reading.VPAs == nil || missing == 0 {
 		return ""
 	}

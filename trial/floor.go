@@ -39,7 +39,7 @@ type LiveUse struct {
 	Source string `json:"source"`
 	// Covers is for how long the source has watched.
 	Covers time.Duration `json:"covers_ns,omitempty"`
-	// Ago is the time since a kill or an eviction; 0: not known.
+	// Ago is the time since a kill, an eviction or a peak; 0: not known, or less than an hour.
 	Ago time.Duration `json:"ago_ns,omitempty"`
 	// Rate is how many requests a second a live Pod got while it used that CPU; 0: not known.
 	Rate float64 `json:"hits_per_second,omitempty"`
@@ -68,4 +68,8 @@ const (
 	LiveBesideHeap LiveKind = "beside_heap" // the most that it held beside that heap: the limit
 
 	LiveUnreclaimable LiveKind = "unreclaimable" // the most that was no page cache: it raises a limit that it nears
+
+	LiveScaled    LiveKind = "scaled"     // the usage up to which an HPA must add no Pod: a CPU request, and the limit
+	LiveLeft      LiveKind = "left"       // the request stays as it is, as under an active VPA; the limit may only rise
+	LiveLeftLimit LiveKind = "left_limit" // the limit stays as it is too
 )

@@ -43,6 +43,8 @@ type Proposal struct {
 	// Saving is what the new requests cost less in a month, over all replicas; null: not known.
 	Saving   *float64 `json:"saving_month"`
 	Currency string   `json:"currency"`
+	// Added is what the requests that rise cost more in a month. Saving is what remains after that.
+	Added float64 `json:"added_month,omitempty"`
 	// Injected are containers of its Pods that its manifest lacks, such as a mesh's proxy. They get no values.
 	Injected []string `json:"injected_containers,omitempty"`
 	// InjectedRequests are theirs together, which an HPA counts too.
@@ -180,6 +182,7 @@ func (p Proposal) After(trials []Trial) Proposal {
 		needsMore := func(t Trial) bool { return t.needsMoreThan(v.Limit, v.New) }
 		if t, found := lists.Find(trials, needsMore); found && lowered {
 			p.Values, p.Autoscalers, p.Conflicts, p.Saving = UnchangedValues(p.Today(), ""), nil, nil, nil
+			p.Added = 0
 			p.Missing = fmt.Sprintf("production suggests a memory limit of %s for %s, but trial %d needed more",
 				Memory.Text(v.New), v.Container, t.Number)
 			return p

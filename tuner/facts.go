@@ -98,7 +98,7 @@ func (s *search) liveUses(l trial.Limit) (all []trial.LiveUse) {
 			outgrew := policy.Outgrew(s.goal, l.Resource, float64(so.Amount), float64(use.Amount))
 			mayFill := use.Kind == trial.LiveUnreclaimable && // until it raises the limit, it changes no value
 				!policy.IsNearlyFull(s.goal, float64(so.Amount), float64(s.goal.Before.Limit(l)))
-			if !seen || outgrew || mayFill || policy.IsWarm(s.goal, l) {
+			if !seen || outgrew || use.Amount == 0 || mayFill || policy.IsWarm(s.goal, l) {
 				sizedFor[use.Kind] = use
 			}
 			kept := sizedFor[use.Kind]

@@ -123,12 +123,22 @@ func (s *search) addValues(r *trial.Result) {
 		if warning := tooLowForStall(e); warning != "" {
 			r.Warnings = lists.AppendNew(r.Warnings, warning)
 		}
-		if tested := s.printed().Limit(e.Limit); tested < e.Recommended {
-			const text = "%s keeps its limit of %s, but was tested at %s: a quota or the nodes had no room for more"
-			r.Warnings = lists.AppendNew(r.Warnings,
-				fmt.Sprintf(text, e.Limit, e.Resource.Text(e.Recommended), e.Resource.Text(tested)))
+		if warning := s.testedAtAnother(&s.limits[i], e); warning != "" {
+			r.Warnings = lists.AppendNew(r.Warnings, warning)
 		}
 	}
+}
+
+// testedAtAnother is a warning if the trials did not run at the recommended limit; "" if they did.
+func (s *search) testedAtAnother(l *limit, e trial.Evidence) string {
+	tested, why := s.printed().Limit(l.Limit), "a quota or the nodes had no room for more"
+	if tested == e.Recommended {
+		return ""
+	}
+	if tested == l.sizes.Limit.Amount {
+		why = "that is what it would get without its VPA"
+	}
+	return fmt.Sprintf("the limit of %s stays as it is, but was tested at %s: %s", l.Limit, l.Resource.Text(tested), why)
 }
 
 // slowerStart is how much longer than with ample limits a start may take, and nearAllowed how much of its time, without a warning.
@@ -171,7 +181,7 @@ func (s *search) abandon(why string) trial.Step {
 }
 
 func (s *search) evidence(l *limit, printed trial.Settings) trial.Evidence {
-	v := l.sizes
+	v := policy.Recommended(s.goal, l.facts, l.sizes)
 	e := trial.Evidence{Limit: l.Limit, Recommended: v.Limit.Amount, Request: printed.Request(l.Limit), Floors: v.Limit.Floors, RequestFloors: v.Request.Floors,
 		LimitReason: v.Limit.Why(), Files: int64(l.facts.Files)}
 	e.RequestReason = l.Resource.Text(e.Request) + ": " + v.Request.Why()

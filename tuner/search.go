@@ -166,14 +166,23 @@ func (s *search) quotas() trial.Settings {
 }
 
 // printed are the values of the confirming trials.
-func (s *search) printed() trial.Settings { return testable(s.goal, s.recommended()) }
-
-// recommended differ from those only in a limit that stays, although the cluster has no room to test it.
-func (s *search) recommended() trial.Settings {
+func (s *search) printed() trial.Settings {
 	settings := s.quotas()
 	for _, l := range s.limits {
-		settings = withRequest(settings, l.Limit, max(settings.Request(l.Limit), l.sizes.Request.Amount))
 		settings = withLimit(settings, l.Limit, l.sizes.Limit.Amount)
+	}
+	return testable(s.goal, settings)
+}
+
+// recommended differ from those in what stays as it is: a limit that the cluster has no room to test, and what a VPA
+// manages.
+func (s *search) recommended() trial.Settings {
+	settings := s.printed()
+	for _, l := range s.limits {
+		sizes := policy.Recommended(s.goal, l.facts, l.sizes)
+		if sizes.Limit.Amount != settings.Limit(l.Limit) || sizes.Request.Amount != l.sizes.Request.Amount {
+			settings = withRequest(withLimit(settings, l.Limit, sizes.Limit.Amount), l.Limit, sizes.Request.Amount)
+		}
 	}
 	return settings
 }

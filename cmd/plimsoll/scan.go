@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -36,8 +37,9 @@ have used: two weeks in Prometheus, or a VPA's figures. It needs a day of eviden
 values are not tested, so no memory limit is lowered or added unless you ask for that. It
 also says where a load test is worth its time, and what it could save.
 
-It ranks the workloads by unused CPU and memory requests, and by risk: OOM-killed, near the
-memory limit, throttled, without limits or requests. It changes nothing in the cluster.
+It ranks the workloads by what they would save, and by risk: OOM-killed, near the memory limit,
+throttled, above their requests, without limits or requests. It changes nothing in the cluster.
+It exits with 3 if the Prometheus that you name gives no history.
 
 It shows what VPAs recommend beside usage. -o vpa prints a VPA in mode Off for each
 workload that has none: such a VPA gathers data, and changes no Pod.
@@ -104,7 +106,7 @@ func (a *app) scan(ctx context.Context, o scanOptions) error {
 	}
 	ranked.Flags = flags
 	if !forPeople || !ranked.HasValues() {
-		return write(a.Out, ranked)
+		return cmp.Or(write(a.Out, ranked), ranked.Failure())
 	}
 	folder, unsaved := a.reports().SaveScan(&ranked)
 	err = write(a.Out, ranked)
@@ -113,5 +115,5 @@ func (a *app) scan(ctx context.Context, o scanOptions) error {
 	} else {
 		a.notice("Report: " + filepath.Join(folder, reportdir.ScanPageName))
 	}
-	return err
+	return cmp.Or(err, ranked.Failure())
 }

@@ -140,6 +140,10 @@ func (f *Fit) checkAutoscalers(report reports.Run, measured *autoscaling.Measure
 	if len(report.Result.Result.Autoscalers) > 0 { // fitted anew: a patch repeats whole lists, which may have changed since
 		set := autoscaling.Fit(s, measured)
 		after, f.Autoscalers = set.Report, set.Changes
+	} else if report.Result.Result.Untested != nil {
+		for _, unseen := range autoscaling.Fit(s, measured).Changes {
+			f.Refuse(AllowAutoscalers, "%s %s needs a new target, and the scan did not see it", unseen.Kind, unseen.Name)
+		}
 	}
 	for _, found := range after.Findings {
 		old := slices.ContainsFunc(before, found.Same)

@@ -54,10 +54,14 @@ func Fit(s Snapshot, m *Measured) Set {
 		}
 	}
 	for i, a := range v.VPAs {
-		if !slices.ContainsFunc(errors, func(f Finding) bool { return f.Patch != nil && f.Patch.Object == a.Ref && f.Patch.How == MergePatch }) {
+		patchesIt := func(f Finding) bool { return f.Patch != nil && f.Patch.Object == a.Ref && f.Patch.How == MergePatch }
+		fit := v.fitVPA
+		if m.asToday.vpas {
+			fit = v.widenVPA
+		} else if !slices.ContainsFunc(errors, patchesIt) {
 			continue
 		}
-		if fitted, change := v.fitVPA(a); len(change.Values) > 0 {
+		if fitted, change := fit(a); len(change.Values) > 0 {
 			v.VPAs[i], set.Changes = fitted, append(set.Changes, change)
 		}
 	}
@@ -86,9 +90,12 @@ func changeOf(p *Patch, values []trial.ChangedValue) trial.AutoscalerChange {
 
 func (v view) fitHPA(h HPA) (HPA, trial.AutoscalerChange) {
 	var values []trial.ChangedValue
+	actsEarlier := !v.measured.asToday.hpas // else cold Pods drive it no more than today
 	h.Metrics = slices.Clone(h.Metrics)
 	for i, m := range h.Metrics {
-		if fitted := v.fitMetric(h, m); fitted.Utilization != m.Utilization || fitted.Average != m.Average {
+		fitted := v.fitMetric(h, m)
+		actsEarlier = actsEarlier || v.pointOf(v.after, fitted)+1 < v.pointOf(v.before, m)
+		if fitted.Utilization != m.Utilization || fitted.Average != m.Average {
 			name := m.Resource.Name() + " target"
 			if m.Target == Utilization {
 				name += " in %"
@@ -101,7 +108,7 @@ func (v view) fitHPA(h HPA) (HPA, trial.AutoscalerChange) {
 	if len(values) > 0 {
 		spec = metricsSpec(h, written(h))
 	}
-	if window, was := v.coldWindow(h), int(h.upWindow().Seconds()); window > was {
+	if window, was := v.coldWindow(h), int(h.upWindow().Seconds()); window > was && actsEarlier {
 		behavior := *cmp.Or(h.Behavior, new(DefaultBehavior()))
 		behavior.Up.Window, h.Behavior = window, &behavior
 		field, change := "behavior.scaleUp.stabilizationWindowSeconds", object{"behavior": object{"scaleUp": object{"stabilizationWindowSeconds": window}}}
@@ -126,6 +133,9 @@ func (v view) fitMetric(h HPA, m Metric) Metric {
 	request, _, missing := v.after.counted(m)
 	if !m.onResource() || m.Target == Value || m.Target == Utilization && (len(missing) > 0 || request == 0) {
 		return m
+	}
+	if v.keepsPoint(m) {
+		return v.atTodaysPoint(h, m)
 	}
 	return v.fitToTest(h, m).atLeast(v.targetForProduction(h, m))
 }
@@ -186,8 +196,7 @@ func (v view) fitVPA(a VPA) (VPA, trial.AutoscalerChange) {
 	set := func(was, is Policy) {
 		add := func(field, from, to string) {
 			if from != to && to != "" {
-				values = append(values, trial.ChangedValue{Name: is.Container + " " + field, From: from, To: to,
-					Field: fmt.Sprintf("spec.resourcePolicy.containerPolicies[%s].%s", is.Container, field)})
+				values = append(values, policyValue(is.Container, field, from, to))
 			}
 		}
 		from, to := was.fields(), is.fields()
@@ -216,6 +225,11 @@ func (v view) fitVPA(a VPA) (VPA, trial.AutoscalerChange) {
 		}
 	}
 	return fitted, changeOf(v.patchVPA(a), values)
+}
+
+func policyValue(container, field, from, to string) trial.ChangedValue {
+	return trial.ChangedValue{Name: container + " " + field, From: from, To: to,
+		Field: fmt.Sprintf("spec.resourcePolicy.containerPolicies[%s].%s", container, field)}
 }
 
 // fields are names and values as in YAML; empty: not set.

@@ -7,19 +7,14 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// FromProposal is for values that no trial has run at. The targets of autoscalers then follow production alone.
+// FromProposal is for values that no trial has run at. The autoscalers then behave as they did.
 func FromProposal(p trial.Proposal) *Measured {
 	m := &Measured{Settings: p.Settings(), Replicas: max(p.Replicas, 1), searched: p.Changed()}
-	m.live = map[trial.Limit]float64{}
+	m.live, m.asToday = map[trial.Limit]float64{}, asToday{hpas: true, vpas: true}
 	for _, use := range p.Usage {
 		m.live[use.Limit] = float64(use.Amount)
 	}
 	m.injected, m.injectedRequests = p.Injected, p.InjectedRequests
-	for _, v := range p.Values {
-		if v.Setting == trial.RequestSetting && v.RestsOn == trial.OnToday {
-			m.kept = append(m.kept, v.Limit)
-		}
-	}
 	return m
 }
 
@@ -37,21 +32,25 @@ func (m *Measured) ofInjected(by Metric) (request int64, used float64, known boo
 	return requestOf(m.injectedRequests, by.Resource), used, known
 }
 
-// liveUsage is what one live Pod uses, as the policy knew it when it set the requests.
-func liveUsage(trials []trial.Trial) map[trial.Limit]float64 {
+// newestFacts are those of production, as the policy knew them when it set the requests.
+func newestFacts(trials []trial.Trial) []trial.LiveUse {
 	for _, t := range slices.Backward(trials) {
-		if len(t.Observation.Live) == 0 {
-			continue
+		if len(t.Observation.Live) > 0 {
+			return t.Observation.Live
 		}
-		usage := map[trial.Limit]float64{}
-		for _, use := range t.Observation.Live {
-			if use.Kind == trial.LiveUsage {
-				usage[use.Limit] = max(usage[use.Limit], float64(use.Amount))
-			}
-		}
-		return usage
 	}
 	return nil
+}
+
+// liveUsage is what one live Pod uses.
+func liveUsage(trials []trial.Trial) map[trial.Limit]float64 {
+	usage := map[trial.Limit]float64{}
+	for _, use := range newestFacts(trials) {
+		if use.Kind == trial.LiveUsage {
+			usage[use.Limit] = max(usage[use.Limit], float64(use.Amount))
+		}
+	}
+	return usage
 }
 
 // keptRequests are those that the test was not allowed to lower, because it may be far lighter than production.
@@ -108,10 +107,7 @@ func (m *Measured) inProduction(by Metric) float64 {
 // If the test may not lower a request, it may not make the HPA act earlier either.
 func (v view) targetForProduction(h HPA, m Metric) int64 {
 	injectedRequest, injectedUse, known := v.measured.ofInjected(m)
-	used, today := v.measured.inProduction(m)+injectedUse, v.before.point(m)
-	if today > 0 && m.Target == Utilization {
-		today += float64(m.Utilization) / 100 * float64(injectedRequest)
-	}
+	used, today := v.measured.inProduction(m)+injectedUse, v.pointOf(v.before, m)
 	switch {
 	case today == 0:
 	case v.measured.keeps(m) || !known:

@@ -47,7 +47,8 @@ type Measured struct {
 	live     map[trial.Limit]float64
 	searched []trial.Limit
 	// kept are the requests that stay for lack of evidence.
-	kept []trial.Limit
+	kept    []trial.Limit
+	asToday asToday
 	// injected containers are in the live Pods, and not in Settings. Only a proposal knows them.
 	injected         []string
 	injectedRequests scenarios.Resources
@@ -99,6 +100,7 @@ func FromTrials(f scenarios.File, trials []trial.Trial, result trial.Result) *Me
 		m.Replicas, m.all = result.Replicas, true
 	} else { // with other replicas, a Pod would have another load than it has today
 		m.live, m.kept = liveUsage(trials), keptRequests(result)
+		m.asToday = asTodayIn(trials, result)
 	}
 	for _, e := range result.Evidence {
 		m.searched = append(m.searched, e.Limit)

@@ -232,6 +232,9 @@ func lateScaleOut(v view) []Finding {
 		if !v.knowsCPUPerHit(m) || len(missing) > 0 {
 			return
 		}
+		if v.keepsPoint(m) && !v.measured.asToday.tooLate && v.measured.Knee == nil { // nothing speaks against it
+			return
+		}
 		if m.target() <= v.targetForProduction(h, m) { // the live Pods carry that, and a lower target would add Pods
 			return
 		}

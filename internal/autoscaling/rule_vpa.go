@@ -31,7 +31,7 @@ func overrides(v view) []Finding {
 	var all []Finding
 	for _, a := range v.VPAs {
 		for _, c := range v.next {
-			if free := v.movable(a, c); len(free) > 0 {
+			if free := v.movable(a, c); len(free) > 0 && !v.leaves(a, c) {
 				all = append(all, v.overriding(a, c, free))
 			}
 		}
@@ -134,6 +134,9 @@ func outsidePolicy(v view) []Finding {
 	var all []Finding
 	v.eachControlled(func(a VPA, c Container, p Policy, r trial.Resource) {
 		f := Finding{Severity: Warning, Object: a.Ref, Fix: "let the VPA allow what the workload needs"}
+		if v.leaves(a, c) {
+			return
+		}
 		if v.derived(c.Name) {
 			f.Severity = Error
 		}
@@ -190,7 +193,7 @@ func growingLimits(v view) []Finding {
 	var all []Finding
 	v.eachControlled(func(a VPA, c Container, p Policy, r trial.Resource) {
 		request, limit := requestOf(c.Resources, r), limitOf(c.Resources, r)
-		if !p.Limits || request == 0 || limit <= request {
+		if !p.Limits || request == 0 || limit <= request || v.leaves(a, c) {
 			return
 		}
 		ratio, most := float64(limit)/float64(request), p.Max.of(r)

@@ -334,7 +334,7 @@ type VPA struct {
 	Policies        []Policy
 	Recommendations []Recommendation
 	Boost           bool      // it raises CPU while a Pod starts
-	Created         time.Time `json:"-"` // zero in a stored snapshot
+	Since           time.Time `json:"-"` // it has recommended; zero in a stored snapshot
 }
 
 // Policy is for one container, or for all without their own ("*").

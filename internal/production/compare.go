@@ -25,24 +25,6 @@ type Test struct {
 	Covered *float64
 }
 
-// Floors are what production has used at this rate for one Pod, or a lower one. The requests have to cover it.
-func (u Usage) Floors(rate float64) (all []trial.LiveUse) {
-	add := func(container string, r trial.Resource, used float64) {
-		if used > 0 { // and not NaN
-			all = append(all, trial.LiveUse{
-				Limit: trial.Limit{Container: container, Resource: r}, Kind: trial.LiveUsage,
-				Amount: int64(math.Ceil(used)), Source: inPrometheus, Covers: u.To.Sub(u.Peak.Since),
-			})
-		}
-	}
-	for _, g := range u.Groups {
-		cores, memory := g.usedAt(rate)
-		add(g.Container, trial.CPU, 1000*cores)
-		add(g.Container, trial.Memory, memory)
-	}
-	return all
-}
-
 // leastGap is the difference in cores that is too small to matter, as that of an idle sidecar.
 const leastGap = 0.005
 
@@ -121,7 +103,7 @@ func (g Group) cost(t trial.Trial, rate, cores float64) trial.Cost {
 	c := trial.Cost{Container: g.Container, NodeKind: g.NodeKind, Idle: g.Fit.Idle, PerHit: g.Fit.PerHit, Samples: g.Fit.Samples,
 		CPU: g.Fit.At(rate), TestCPU: cores, Noise: g.Fit.noise(rate)}
 	c.Dearer = c.CPU > cores*(1+c.Noise) && c.CPU > cores+leastGap
-	if _, memory := g.usedAt(rate); memory > 0 {
+	if memory := g.memoryAt(rate); memory > 0 {
 		c.Memory = new(scenarios.Bytes(memory))
 	}
 	for _, use := range t.Observation.Containers {

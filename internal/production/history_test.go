@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/trial"
 )
 
 func otel(method, route string) string {
@@ -90,12 +89,7 @@ func TestWithPrometheus(t *testing.T) {
 			near(t, "per hit", u.Groups[i].Fit.PerHit, perHit, 0.01)
 			near(t, "idle", u.Groups[i].Fit.Idle, 0.01, 0.1)
 		}
-		most := map[trial.Resource]float64{}
-		for _, floor := range u.Floors(40) {
-			most[floor.Resource] = max(most[floor.Resource], float64(floor.Amount))
-		}
-		near(t, "least CPU", most[trial.CPU], 330, 0.03) // the slow node: 10m + 40 × 8 ms
-		near(t, "least memory", most[trial.Memory], 140<<20, 0.03)
+		near(t, "memory", u.Groups[1].memoryAt(40), 140<<20, 0.03)
 	})
 
 	for name, source := range map[string]string{"istio": "Istio", "linkerd": "Linkerd", "nginx": "ingress-nginx", "own.v2": "--rate-query",
@@ -169,7 +163,8 @@ func BenchmarkTwoWeeks(b *testing.B) {
 			b.Fatal(err)
 		}
 		u, err := r.Usage(b.Context())
-		if _, failed := r.Mix(b.Context()); err != nil || failed != nil || len(u.Floors(50)) != 2 || u.Groups[0].Fit.Samples < 400_000 {
+		_, failed := r.Mix(b.Context())
+		if err != nil || failed != nil || len(u.Groups) != 1 || u.Groups[0].Fit.Samples < 400_000 {
 			b.Fatal(err, failed, len(u.Groups))
 		}
 	}

@@ -137,14 +137,13 @@ func (r *Reader) whole(s prometheus.Series, i, reach int) bool {
 	return true
 }
 
-// usedAt is what the container has used at this rate for one Pod, or a lower one: the CPU that 99% of the samples stay below, and the most
-// memory. Each is NaN if there is no such sample.
-func (g Group) usedAt(rate float64) (cores, memory float64) {
-	var allCores, allMemory []float64
+// memoryAt is the most that the container has used at this rate for one Pod, or a lower one; NaN without such a sample.
+func (g Group) memoryAt(rate float64) float64 {
+	var all []float64
 	for _, s := range g.samples {
 		if s.rate <= rate {
-			allCores, allMemory = append(allCores, s.cores), append(allMemory, s.memory)
+			all = append(all, s.memory)
 		}
 	}
-	return quantile(allCores, 0.99), quantile(allMemory, 1)
+	return quantile(all, 1)
 }

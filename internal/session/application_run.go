@@ -80,7 +80,7 @@ func (r *run) openMembers(ctx context.Context) {
 		own := m.newHeader(h.Command)
 		m.contents.Header, a.Workloads[i].Goal = own, own.Goal
 		if recommends(h.Command) {
-			m.readProduction(ctx)
+			m.readProduction(ctx, h.Command)
 		}
 		r.members, h.Build = append(r.members, m), h.Build+own.Build
 		h.Members = append(h.Members, runlog.Member{Workload: redact.Value(r.secrets, bed.file.Workload), Around: own.Around})

@@ -44,7 +44,7 @@ func (r *run) costOfARequest(trials []trial.Trial) string {
 	for _, l := range r.bed.goal.Limits {
 		if soak := policy.LightestSoak(trials, l.Limit); l.Resource == trial.CPU && soak.Rate > 0 {
 			tested += soak.Amount
-			live += float64(r.live.Usage(l.Limit).Amount)
+			live += float64(r.live.Median(l.Limit).Amount)
 			rate = soak.Rate
 		}
 	}

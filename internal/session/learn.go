@@ -75,6 +75,10 @@ func (s *session) learn(ctx context.Context, path string, w scenarios.Workload, 
 	if err != nil {
 		return nil, err
 	}
+	if slices.Contains(g.Assumed, scenarios.AssumedRate) && !s.Uncompared {
+		past := s.historyOf(ctx, w)
+		seen.CheckBusiestHour(past.BusierThan(seen.Over), past.BusiestHour.Ago)
+	}
 	if slices.Contains(g.Assumed, scenarios.AssumedRate) && seen.NoPeak == "" && seen.Peak != nil {
 		w.Replicas = history.Sharing(*seen.Peak, w.Replicas)
 	}

@@ -19,13 +19,12 @@ const (
 )
 
 // readProduction is called before the first trial. With --live nothing is read later: the trials replace the Pods.
-func (r *run) readProduction(ctx context.Context) {
+func (r *run) readProduction(ctx context.Context, command runlog.Command) {
 	r.readLiveUse(ctx)
 	if !r.Uncompared {
 		r.live.Add(r.bed.known...)
 		r.readKernel(ctx)
-		r.readHistory(ctx)
-		r.readVPAs()
+		r.readHistory(ctx, command)
 	}
 }
 
@@ -63,7 +62,7 @@ func (r *run) readKernel(ctx context.Context) {
 func (r *run) watchLive(ctx context.Context, p plan) (err error) {
 	assumed := len(r.bed.file.Traffic.Assumed) > 0
 	if recommends(p.command) && len(r.bed.members) == 0 {
-		r.readProduction(ctx)
+		r.readProduction(ctx, p.command)
 	} else if assumed {
 		r.readLiveUse(ctx)
 	}

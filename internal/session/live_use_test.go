@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/production/live"
+	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -45,7 +46,7 @@ func liveRun(t *testing.T, pods *livePods, ignored bool) *run {
 	s := &session{}
 	s.Uncompared = ignored
 	r := s.newRun(subject{}, &testbed{goal: goal, deployed: pods})
-	r.readProduction(t.Context())
+	r.readProduction(t.Context(), runlog.Tune)
 	return r
 }
 

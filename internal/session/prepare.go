@@ -46,6 +46,9 @@ func Prepare(ctx context.Context, c Config) (Prepared, error) {
 		lines = append(lines, cluster.PlanLine("rate", "the highest that was seen; the real peak may be far higher"))
 	}
 	if s.learned != nil {
+		if busier := s.learned.Busier; busier != "" {
+			lines = append(lines, cluster.PlanLine("peak", busier))
+		}
 		for _, doubt := range s.learned.Doubts {
 			lines = append(lines, cluster.PlanLine("WARNING", doubt))
 		}

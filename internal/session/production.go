@@ -4,16 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/production"
-	"github.com/plimsoll/plimsoll/internal/session/survey"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -97,7 +94,8 @@ func (r *run) readPast(ctx context.Context, p plan) error {
 	if err == nil && r.foundPrometheus && len(found.usage.Groups) == 0 {
 		err = errors.New("it has no CPU usage of the present image")
 	}
-	if err != nil && r.foundPrometheus { // it may still know the memory peaks
+	onlyUsage := errors.Is(err, production.ErrNoSource) && p.Search && r.Histogram == ""
+	if err != nil && (r.foundPrometheus || onlyUsage) { // the history of its usage still counts
 		b.notes = append(b.notes, "the cost of a request was not compared with Prometheus: "+err.Error())
 		return nil
 	}
@@ -113,41 +111,9 @@ func (r *run) readPast(ctx context.Context, p plan) error {
 	}
 	r.past = found
 	rate, peak := b.file.PeakRate(), found.usage.Peak
-	upTo := rate / float64(max(b.goal.Replicas, 1))
 	if all := rate * float64(r.subject.pods); (p.command == runlog.Tune || p.command == runlog.Check) && all < 0.9*peak.Rate {
 		text := fmt.Sprintf("%s, and this run sends %s at most; --rate production tests the peak", peak, units.Rate(all))
 		b.warnings = append(b.warnings, text)
-		upTo = math.Inf(1) // the test does not show the peak, so production has to
-	}
-	if p.Search {
-		r.live.AddRecordedUsage(found.usage.Floors(upTo)...)
 	}
 	return nil
-}
-
-// inPrometheus is how metrics name the workload. found is false if there is no Prometheus to ask.
-func (r *run) inPrometheus() (_ production.Workload, found bool) {
-	w := r.bed.file.Workload
-	t, err := kube.ParseTarget(w.Namespace, w.Object)
-	found = err == nil && r.Prometheus.URL != "" && r.kindOf(w).deployed
-	return production.Workload{Namespace: t.Namespace, Kind: t.Name, Name: t.Object}, found
-}
-
-// readHistory asks Prometheus what it has seen of the workload's memory.
-func (r *run) readHistory(ctx context.Context) {
-	w, found := r.inPrometheus()
-	if !found {
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, historyTime)
-	defer cancel()
-	r.live.AddHistory(r.metrics().Peaks(ctx, w, time.Now()))
-	r.live.AddHeaps(r.metrics().Heaps(ctx, w, time.Now()))
-}
-
-// readVPAs comes after the other sources, which are more exact.
-func (r *run) readVPAs() {
-	for _, vpa := range r.bed.snapshot().VPAs {
-		r.live.AddVPA(survey.VPAOf(vpa))
-	}
 }

@@ -49,8 +49,9 @@ type run struct {
 	// contents are what the log holds so far.
 	contents runlog.Contents
 	// past is nil unless a Prometheus knows the live workload.
-	past *past
-	live *live.Evidence
+	past    *past
+	live    *live.Evidence
+	history live.History
 	// heapsRead are the containers whose live JVMs have been asked.
 	heapsRead []string
 	// liveTraffic is nil until a soak has been compared with the requests of the live Pods.

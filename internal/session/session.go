@@ -6,6 +6,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -17,6 +18,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/survey"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -76,7 +78,9 @@ type Config struct {
 	// foundPrometheus: the user has not named it. noPrometheus is why a search for one has none.
 	foundPrometheus bool
 	noPrometheus    string
-	Cluster         cluster.Config
+	// histories has what it has answered.
+	histories *survey.Histories
+	Cluster   cluster.Config
 	// FallsBack gives a search that finds no values those of production.
 	FallsBack bool
 	// AcceptsRate: the user has seen the rate of the learned traffic in a plan, which said that it may be too low.
@@ -123,6 +127,7 @@ func newSession(c Config, ask Ask, listen event.Listener) *session {
 	if c.LookupEnv == nil {
 		c.LookupEnv = os.LookupEnv
 	}
+	c.histories = cmp.Or(c.histories, &survey.Histories{})
 	s := &session{Config: c, ask: ask}
 	s.tell = s.filtered(event.All(listen))
 	return s

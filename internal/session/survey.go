@@ -15,12 +15,13 @@ const (
 )
 
 // Survey ranks the workloads of a scope, and proposes values for them from production alone. It changes nothing, and
-// runs cat in the live Pods only with exec. c keeps the Prometheus that was found, for the runs that follow.
+// runs cat in the live Pods only with exec. c keeps the Prometheus and its answers, for the runs that follow.
 func Survey(ctx context.Context, c *Config, scope survey.Scope, exec bool, tell event.Listener,
 ) (ranking.Ranking, error) {
 	s := newSession(*c, nil, tell)
 	ranked, err := s.survey(ctx, scope, survey.Sources{Exec: exec})
 	c.Prometheus, c.foundPrometheus, c.noPrometheus = s.Prometheus, s.foundPrometheus, s.noPrometheus
+	c.histories = s.histories
 	return ranked, err
 }
 
@@ -46,6 +47,7 @@ func (s *session) survey(ctx context.Context, scope survey.Scope, from survey.So
 		read.Reading.Unread = append(read.Reading.Unread, "history: "+s.noPrometheus)
 	}
 	from.Metrics, from.Named, from.MemoryLimit = s.metrics(), !s.foundPrometheus, s.MemoryLimit
+	from.Histories = s.histories
 	ctx, cancel = context.WithTimeout(ctx, surveyTime)
 	defer cancel()
 	return read.Propose(ctx, from)

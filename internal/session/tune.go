@@ -212,6 +212,7 @@ func (r *run) fitAutoscalers(result *trial.Result, pods int) {
 		result.Autoscalers, result.Conflicts = set.Changes, set.Conflicts
 		if result.Verified {
 			result.Kept = autoscaling.KeptPods(around, measured, pods)
+			r.replayHistory(result, around, measured)
 		}
 	}
 }

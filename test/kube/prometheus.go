@@ -33,6 +33,22 @@ scrape_configs:
 // ScrapeKubelet starts a Prometheus that reads the first node with the rights of a ServiceAccount, and returns its address.
 func (c *Cluster) ScrapeKubelet(t *testing.T, namespace, account string) string {
 	t.Helper()
+	return StartPrometheus(t, c.kubeletConfig(t, namespace, account))
+}
+
+// ScrapeWithState is ScrapeKubelet, with a real kube-state-metrics for the Pods of the namespace.
+func (c *Cluster) ScrapeWithState(t *testing.T, namespace, account string) string {
+	t.Helper()
+	config, port := c.kubeletConfig(t, namespace, account), freePort(t)
+	c.runBeside(t, namespace, filepath.Join(build(t, "kube-state-metrics"), "kube-state-metrics"),
+		"--kubeconfig="+c.Kubeconfig, "--namespaces="+namespace, "--resources=pods",
+		"--host=127.0.0.1", "--port="+port, "--telemetry-host=127.0.0.1", "--telemetry-port="+freePort(t))
+	const job = "- {job_name: kube-state-metrics, honor_labels: true, static_configs: [{targets: ['127.0.0.1:%s']}]}\n"
+	return StartPrometheus(t, config+fmt.Sprintf(job, port))
+}
+
+func (c *Cluster) kubeletConfig(t *testing.T, namespace, account string) string {
+	t.Helper()
 	if c.Machine == "" {
 		t.Skip("the node's address is known only on a cluster of ours")
 	}
@@ -42,7 +58,7 @@ func (c *Cluster) ScrapeKubelet(t *testing.T, namespace, account string) string 
 	if err := os.WriteFile(file, []byte(token), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	return StartPrometheus(t, fmt.Sprintf(scraping, file, node))
+	return fmt.Sprintf(scraping, file, node)
 }
 
 // StartPrometheus starts a real one until the test ends, and returns its address.

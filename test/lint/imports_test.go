@@ -86,7 +86,7 @@ var mayImport = map[string][]string{
 		"session/survey", "sizing/ranking"},
 	"session/survey": {"fault", "scenarios", "trial", "autoscaling", "kubernetes", "kubernetes/scan",
 		"kubernetes/snapshot", "workload/kube", "production", "production/live", "sizing/policy", "sizing/ranking",
-		"sizing/runtimes"},
+		"sizing/runtimes", "autoscaling/replay"},
 	"session/cluster": {"workload/group", "kubernetes/sidecar", "deploy", "fault", "input", "kubernetes/image", "scenarios", "display/units", "trial", "tuner", "autoscaling", "sizing/runtimes", "observer", "observer/kube", "loadgen",
 		"workload/kube", "kubernetes", "kubernetes/agent", "kubernetes/manifest", "kubernetes/preflight", "kubernetes/snapshot", "production", "production/live", "production/traffic", "production/prometheus", "store/reportdir", "reports",
 		"session/event", "session/runner", "display/shell", "session/cluster/counters", "session/cluster/load", "workload", "display/redact"},

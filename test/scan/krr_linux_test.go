@@ -16,6 +16,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/past"
 )
 
 // KRR's simple strategy with its defaults, as of July 2026: two weeks in steps of 75 s, and ten workers.
@@ -32,7 +33,7 @@ type answer struct {
 }
 
 func ask(ctx context.Context, metrics, query string) ([]answer, error) {
-	text, err := call(ctx, http.MethodGet, metrics+"/api/v1/query?query="+url.QueryEscape(query), nil)
+	text, err := past.Call(ctx, http.MethodGet, metrics+"/api/v1/query?query="+url.QueryEscape(query), nil)
 	if err != nil {
 		return nil, err
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/past"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -23,6 +24,9 @@ var (
 
 // rounds of each measurement. The middle one counts.
 const rounds = 3
+
+// mostOfKRR is the share of its cost that docs/internals/scan.md records, and two points more.
+const mostOfKRR = 0.95
 
 func workloadsOfTraces(t *testing.T, count int) ([]recorded, []workload) {
 	if *traces == "" {
@@ -40,16 +44,17 @@ func machineLoad() string {
 	return load
 }
 
-// TestBesideKRR sizes 150 workloads on 14 days, and judges the values on the next. It reports, and fails only if a
-// workload gets no values.
+// TestBesideKRR sizes 150 workloads on 14 days, and judges the values on the next. It fails if one is above its
+// memory limit on that day, or if the requests cost more than mostOfKRR. It only reports the times.
 func TestBesideKRR(t *testing.T) {
 	all, workloads := workloadsOfTraces(t, 150)
 	for name, start := range map[string]func(*testing.T) string{
-		"Prometheus": startPrometheus, "VictoriaMetrics": startVictoriaMetrics,
+		"Prometheus":      func(t *testing.T) string { return past.StartPrometheus(t) },
+		"VictoriaMetrics": past.StartVictoriaMetrics,
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newSite(t, start(t), 30*time.Second, workloads)
-			_, _ = call(t.Context(), http.MethodGet, s.metrics+"/internal/force_flush", nil) // VictoriaMetrics has it
+			_, _ = past.Call(t.Context(), http.MethodGet, s.metrics+"/internal/force_flush", nil) // VictoriaMetrics has it
 			var ours, theirs []scenarios.Resources
 			var ourTimes, theirTimes []time.Duration
 			var peaks []int64
@@ -63,6 +68,9 @@ func TestBesideKRR(t *testing.T) {
 			t.Logf("scan: %.1f s, %dMi; %s", median(ourTimes).Seconds(), median(peaks)/mib, judged(all, ours))
 			t.Logf("KRR's queries: %.1f s; %s", median(theirTimes).Seconds(), judged(all, theirs))
 			t.Logf("load of the machine: %s", machineLoad())
+			if got, krr := judged(all, ours), judged(all, theirs); got.above > 0 || got.cost > mostOfKRR*krr.cost {
+				t.Errorf("want no workload above its limit, and a cost of $%.0f at most", mostOfKRR*krr.cost)
+			}
 		})
 	}
 }
@@ -75,7 +83,17 @@ func valuesOf(t *testing.T, proposals map[string]trial.Proposal, w workload) sce
 	return p.Settings()[0].Resources
 }
 
-func judged(all []recorded, values []scenarios.Resources) string {
+type judgement struct {
+	above        int
+	cost, limits float64
+}
+
+func (j judgement) String() string {
+	return fmt.Sprintf("%d above their memory limit on the last day; requests cost $%.0f; memory limits of %.0fGi",
+		j.above, j.cost, j.limits)
+}
+
+func judged(all []recorded, values []scenarios.Resources) judgement {
 	prices := scenarios.DefaultPrices()
 	var above int
 	var cost, limits float64
@@ -88,8 +106,7 @@ func judged(all []recorded, values []scenarios.Resources) string {
 		cost += pods * (cmp.Or(v.CPURequest, v.CPULimit).Cores()*prices.Core + request/(1<<30)*prices.GiB)
 		limits += pods * float64(v.MemoryLimit) / (1 << 30)
 	}
-	return fmt.Sprintf("%d above their memory limit on the last day; requests cost $%.0f; memory limits of %.0fGi",
-		above, cost, limits)
+	return judgement{above, cost, limits}
 }
 
 // TestTenTimesTheWorkloads scrapes every two minutes, so that the larger history fits a small machine.
@@ -97,7 +114,7 @@ func TestTenTimesTheWorkloads(t *testing.T) {
 	for _, count := range []int{150, 1500} {
 		t.Run(fmt.Sprint(count), func(t *testing.T) {
 			_, workloads := workloadsOfTraces(t, count)
-			s := newSite(t, startPrometheus(t), 2*time.Minute, workloads)
+			s := newSite(t, past.StartPrometheus(t), 2*time.Minute, workloads)
 			var times []time.Duration
 			var peaks []int64
 			for range rounds {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/past"
 	"github.com/plimsoll/plimsoll/test/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -25,7 +26,7 @@ var generous = scenarios.Resources{CPURequest: 1000, CPULimit: 2000, MemoryReque
 func usual(name string) workload {
 	w := workload{namespace: "shop", name: name, replicas: 1, today: generous}
 	for step := range 3 * stepsOfADay {
-		cores, bytes := 0.0995, 200.0*mib
+		cores, bytes := 0.1, 200.0*mib
 		if step%stepsOfADay/6 == 20 {
 			cores, bytes = 0.9, 300*mib
 		}
@@ -61,7 +62,7 @@ func scalerOfWeb() *scaling.HorizontalPodAutoscaler {
 
 func TestProductionGivesValues(t *testing.T) {
 	tier.CI(t)
-	s := newSite(t, startPrometheus(t), time.Minute, shop())
+	s := newSite(t, past.StartPrometheus(t), time.Minute, shop())
 	scalers := s.clients.AutoscalingV2().HorizontalPodAutoscalers("shop")
 	_, err := scalers.Create(t.Context(), scalerOfWeb(), meta.CreateOptions{})
 	must(t, err)
@@ -99,8 +100,8 @@ func checkValues(s site) {
 		lowest [2]int64
 		reason trial.TestReasonKind
 	}{
-		"shop/web":     {[4]int64{110, 2000, 300, 1024}, [2]int64{300, 600}, ""}, // 100m plus 5%; twice 300Mi
-		"shop/web-api": {[4]int64{110, 2000, 300, 1024}, [2]int64{300, 600}, ""},
+		"shop/web":     {[4]int64{630, 2000, 300, 1024}, [2]int64{300, 600}, ""}, // its HPA aims at 600m
+		"shop/web-api": {[4]int64{110, 2000, 300, 1024}, [2]int64{300, 600}, ""}, // 100m plus 5%; twice 300Mi
 		"other/web":    {[4]int64{110, 2000, 100, 1024}, [2]int64{100, 200}, ""},
 		"shop/full":    {[4]int64{110, 2000, 580, 870}, [2]int64{580, 870}, ""}, // 580Mi plus 50%
 		"shop/open":    {[4]int64{110, 2000, 300, 0}, [2]int64{300, 600}, ""},
@@ -126,8 +127,8 @@ func checkValues(s site) {
 		"--memory-limit 'lowest' # load-tests copies")
 	table := s.plimsoll(0, "scan", "-n", "shop", "--prometheus-url", s.metrics).printed
 	s.expect(table, "1000m 110m at the p95 of 3 days, a Pod used 100m, plus 5%",
-		// Nothing shows what its proxy uses, so the HPA keeps its point: 60% of 1000m and 100m is 315% of 210m.
-		"HPA CPU target in % 60 315",
+		// The HPA keeps its point, which counts the proxy: 60% of 1100m is 91% of 730m.
+		"HPA CPU target in % 60 91",
 		"600Mi 870Mi nearly full", "Load tests could save up to", "of their requests today",
 		"without values: istio-proxy", "No values for shop deployment/young", "Next: plimsoll tune -n shop")
 }
@@ -154,6 +155,10 @@ func (s site) commitShop() {
 		text = fmt.Appendf(text, "---\n%s", document)
 	}
 	must(s.t, os.WriteFile(filepath.Join(s.dir, "shop.yaml"), text, 0o600))
+	s.commit()
+}
+
+func (s site) commit() {
 	for _, line := range []string{"init -q -b main", "config user.name Test", "config user.email test@example.com",
 		"add shop.yaml", "commit -qm first"} {
 		s.git(line)
@@ -175,7 +180,7 @@ func (s site) checkBranch(applied ran) {
 	s.expect(applied.out, "New requests and limits for 6 workloads", "In total, the new CPU and memory requests save",
 		"Left as they were - `Deployment slow of namespace shop")
 	s.expect(s.git("rev-list --count main..new"), "6")
-	s.expect(s.git("diff main new"), "+ averageUtilization: 315", "+ memory: 300Mi", "+ memory: 870Mi", `+ cpu: "110m"`)
+	s.expect(s.git("diff main new"), "+ averageUtilization: 91", "+ memory: 300Mi", "+ memory: 870Mi", `+ cpu: "110m"`)
 	s.git("diff --exit-code HEAD")
 }
 

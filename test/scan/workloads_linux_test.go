@@ -16,7 +16,6 @@ import (
 	"golang.org/x/sync/errgroup"
 	apps "k8s.io/api/apps/v1"
 	core "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clients "k8s.io/client-go/kubernetes"
 
@@ -24,6 +23,7 @@ import (
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/built"
 	"github.com/plimsoll/plimsoll/test/controlplane"
+	"github.com/plimsoll/plimsoll/test/past"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -55,22 +55,11 @@ func (w workload) podName(hash string, replica int) string {
 	return fmt.Sprintf("%s-%s-x7kq%c", w.name, hash, "bcdfg"[replica])
 }
 
-func amounts(cpu scenarios.MilliCPU, memory scenarios.Bytes) core.ResourceList {
-	list := core.ResourceList{}
-	if cpu > 0 {
-		list[core.ResourceCPU] = *resource.NewMilliQuantity(int64(cpu), resource.DecimalSI)
-	}
-	if memory > 0 {
-		list[core.ResourceMemory] = *resource.NewQuantity(int64(memory), resource.BinarySI)
-	}
-	return list
-}
-
 func (w workload) deployment() *apps.Deployment {
 	labels := map[string]string{"app": w.name}
 	app := core.Container{Name: "app", Image: cmp.Or(w.image, "shop/"+w.name+":1")}
-	app.Resources.Requests = amounts(w.today.CPURequest, w.today.MemoryRequest)
-	app.Resources.Limits = amounts(w.today.CPULimit, w.today.MemoryLimit)
+	app.Resources.Requests = past.Amounts(w.today.CPURequest, w.today.MemoryRequest)
+	app.Resources.Limits = past.Amounts(w.today.CPULimit, w.today.MemoryLimit)
 	d := &apps.Deployment{ObjectMeta: meta.ObjectMeta{Namespace: w.namespace, Name: w.name, Labels: labels}}
 	d.APIVersion, d.Kind = "apps/v1", "Deployment"
 	d.Spec.Replicas, d.Spec.Selector = new(int32(w.replicas)), &meta.LabelSelector{MatchLabels: labels}
@@ -93,7 +82,7 @@ func (w workload) create(ctx context.Context, c clients.Interface) error {
 		}
 		if w.injected != "" {
 			proxy := core.Container{Name: w.injected, Image: "mesh/proxy:1"}
-			proxy.Resources.Requests = amounts(100, 0)
+			proxy.Resources.Requests = past.Amounts(100, 0)
 			pod.Spec.Containers = append(pod.Spec.Containers, proxy)
 		}
 		if pod, err = c.CoreV1().Pods(w.namespace).Create(ctx, pod, meta.CreateOptions{}); err != nil {

@@ -16,10 +16,16 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
+// boundsOf are the settings of an autoscaler without its metrics.
+func boundsOf(h autoscaling.HPA) Settings {
+	usual := new(autoscaling.DefaultTolerance)
+	return Settings{Min: max(h.Min, 1), Max: h.Max, Behavior: h.Behavior,
+		UpTolerance: *cmp.Or(h.UpTolerance, usual), DownTolerance: *cmp.Or(h.DownTolerance, usual)}
+}
+
 // settingsOf reads an autoscaler. Its notes say what each metric is taken for, or why it is left out.
 func (w *world) settingsOf(h autoscaling.HPA, c Config) (s Settings, notes []string, err error) {
-	s = Settings{Min: max(h.Min, 1), Max: h.Max, Behavior: h.Behavior,
-		UpTolerance: *cmp.Or(h.UpTolerance, new(autoscaling.DefaultTolerance)), DownTolerance: *cmp.Or(h.DownTolerance, new(autoscaling.DefaultTolerance))}
+	s = boundsOf(h)
 	if err := s.validate(); err != nil {
 		return s, nil, fmt.Errorf("%s: %w", h.Ref, err)
 	}

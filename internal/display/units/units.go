@@ -137,3 +137,14 @@ func Or[T any](figure *T, text func(T) string, otherwise string) string {
 	}
 	return text(*figure)
 }
+
+// Ago is like "5 h ago" or "3 days ago".
+func Ago(d time.Duration) string {
+	switch {
+	case d < time.Hour:
+		return "in the last hour"
+	case d < 48*time.Hour:
+		return fmt.Sprintf("%.0f h ago", d.Hours())
+	}
+	return fmt.Sprintf("%.0f days ago", d.Hours()/24)
+}

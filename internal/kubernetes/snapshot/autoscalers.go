@@ -8,6 +8,7 @@ import (
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
@@ -255,6 +256,7 @@ type vpa struct {
 		} `json:"resourcePolicy"`
 	} `json:"spec"`
 	Status struct {
+		Conditions     []metav1.Condition `json:"conditions"`
 		Recommendation struct {
 			ContainerRecommendations []struct {
 				ContainerName  string              `json:"containerName"`
@@ -274,7 +276,13 @@ func (b builder) vpa(o unstructured.Unstructured) error {
 		return err
 	}
 	out := autoscaling.VPA{Ref: ref(o), Mode: autoscaling.Mode(cmp.Or(v.Spec.UpdatePolicy.UpdateMode, string(autoscaling.Recreate))),
-		MinReplicas: v.Spec.UpdatePolicy.MinReplicas, Boost: v.Spec.StartupBoost != nil, Created: o.GetCreationTimestamp().Time}
+		MinReplicas: v.Spec.UpdatePolicy.MinReplicas, Boost: v.Spec.StartupBoost != nil}
+	out.Since = o.GetCreationTimestamp().Time
+	for _, c := range v.Status.Conditions {
+		if c.Type == "RecommendationProvided" && c.LastTransitionTime.After(out.Since) {
+			out.Since = c.LastTransitionTime.Time
+		}
+	}
 	out.APIVersion = "autoscaling.k8s.io/v1"
 	written, _, err := unstructured.NestedSlice(o.Object, "spec", "resourcePolicy", "containerPolicies")
 	if err != nil {

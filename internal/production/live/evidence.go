@@ -49,13 +49,23 @@ type Evidence struct {
 	collected map[string]bool
 	// tested is the working set of each container in its first trial.
 	tested map[string]int64
-	// recorded is the usage in Prometheus.
-	recorded []trial.LiveUse
+	// demands are the recorded usage. failed, blind and gaps say what the history lacks, and aims and left are of Past.
+	demands map[trial.Limit]Demand
+	failed  map[trial.Resource]string
+	blind   string
+	gaps    []string
+	aims    map[trial.Limit]int64
+	left    []trial.LiveUse
+	// leastTargets are those of VPAs that recommend their minimum.
+	leastTargets []trial.LiveUse
+	// watched: the demands are those of a test's few minutes.
+	watched bool
+	// cpuNow is one reading, which can only cast doubt on a history.
+	cpuNow map[trial.Limit]int64
 	// unsized says, by container, which setting of a cache could not be read.
 	unsized map[string]string
 	heaps   map[string]heap
-	vpas    []VPA
-	// throttled and keptLimits are by container. They count only without a test.
+	// throttled and keptLimits are by container. The latter count only without a test.
 	throttled  map[string]float64
 	keptLimits map[string]string
 	// These say why a reading failed: of the metrics API, of the kernel, of Prometheus, and of a JVM's counters.
@@ -75,6 +85,7 @@ func New(w Workload) *Evidence {
 	e.unsized, e.heaps = map[string]string{}, map[string]heap{}
 	e.tested, e.collected = map[string]int64{}, map[string]bool{}
 	e.throttled, e.keptLimits = map[string]float64{}, map[string]string{}
+	e.demands, e.cpuNow = map[trial.Limit]Demand{}, map[trial.Limit]int64{}
 	for _, h := range w.Goal.Heaps {
 		e.heaps[h.Container] = heap{ceiling: &h}
 	}
@@ -104,14 +115,9 @@ func (e *Evidence) AddMetrics(seen []trial.LiveUse, err error) {
 	e.noMetrics = cmp.Or(e.noMetrics, err)
 }
 
-// These are kinds of readings, and no facts.
-const (
-	// CacheInPeak is the page cache that a container's peak includes. It is 0 if the container has reached its limit:
-	// a spike may then have pushed the cache out.
-	CacheInPeak trial.LiveKind = "cache in peak"
-	// WithoutCache is the most memory in a history that could not be reclaimed.
-	WithoutCache trial.LiveKind = "without cache"
-)
+// CacheInPeak is the page cache that a container's peak includes. It is 0 if the container has reached its limit:
+// a spike may then have pushed the cache out. The policy never sees this kind.
+const CacheInPeak trial.LiveKind = "cache in peak"
 
 // AddKernel takes one reading of the live containers' cgroups. Their usage is the memory that can't be reclaimed.
 func (e *Evidence) AddKernel(seen []trial.LiveUse, err error) {
@@ -124,17 +130,6 @@ func (e *Evidence) AddKernel(seen []trial.LiveUse, err error) {
 // ReadsKernel is false once a reading has brought nothing: the next would only show in the audit log.
 func (e *Evidence) ReadsKernel() bool {
 	return e.noKernel == nil || len(e.unreclaimable) > 0
-}
-
-// AddHistory takes the peaks and kills that Prometheus has recorded.
-func (e *Evidence) AddHistory(seen []trial.LiveUse, err error) {
-	e.Add(seen...)
-	e.noHistory = cmp.Or(e.noHistory, err)
-}
-
-// AddRecordedUsage takes the usage in Prometheus that the requests have to cover.
-func (e *Evidence) AddRecordedUsage(used ...trial.LiveUse) {
-	e.recorded = append(e.recorded, used...)
 }
 
 // AddTrial takes the heaps and caches that the processes of a trial showed. From the log of an earlier run, it also

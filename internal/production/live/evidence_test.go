@@ -51,7 +51,8 @@ func peak(amount int64, covers time.Duration) step {
 }
 
 func vpa(target int64, age time.Duration) step {
-	return func(e *Evidence) { e.AddVPA(VPA{Age: age, Targets: map[string]int64{"app": target * mib}}) }
+	past := Past{VPAs: []VPA{{Age: age, Targets: map[string]int64{"app": target * mib}}}}
+	return func(e *Evidence) { e.AddPast(past) }
 }
 
 func counters(data, size int64, age time.Duration) step {
@@ -72,7 +73,11 @@ func runs(h trial.Heap) step {
 }
 
 func recorded(workingSet int64) step {
-	return func(e *Evidence) { e.AddRecordedUsage(memory(trial.LiveUsage, workingSet, week)) }
+	return demands(Demand{LiveUse: memory(trial.LiveUsage, workingSet, week)})
+}
+
+func demands(all ...Demand) step {
+	return func(e *Evidence) { e.AddPast(Past{History: History{Demands: all}}) }
 }
 
 func copyHeld(amount float64) step {
@@ -148,8 +153,17 @@ func TestWhatProductionTellsThePolicy(t *testing.T) {
 		"page cache": {[]step{metrics(70, 994, week), kernel(memory(trial.LiveUsage, 80, week))},
 			facts{"cpu usage": 70, "usage": 80, "held": 994}, nil},
 
-		"page cache in a history": {[]step{calm, recorded(994), known(memory(WithoutCache, 80, week))},
-			usual.with(facts{"usage": 80}), nil},
+		"page cache in a history": {
+			[]step{calm, demands(Demand{LiveUse: memory(trial.LiveUsage, 994, week), Own: 80 * mib})},
+			usual.with(facts{"usage": 80, "unknown": 0}), nil},
+		"that nothing can tell": {[]step{calm, recorded(994)},
+			facts{"cpu usage": 70, "held": 50, "unknown": 0}, []string{"may be page cache"}},
+		"more CPU than ever": {
+			[]step{metrics(800, 50, week), demands(Demand{LiveUse: trial.LiveUse{Limit: appCPU}, Earlier: 20})},
+			usual.with(facts{"cpu usage": 800, "cpu unknown": 0}), nil},
+		"a history that failed": {
+			[]step{old, calm, peak(158, week), func(e *Evidence) { e.AddPast(Past{History: Unread("429")}) }},
+			usual.with(unknown).with(facts{"peak": 158}), []string{"not compared", "429"}},
 
 		"a peak of a week": {[]step{old, calm, peak(158, week)}, usual.with(facts{"peak": 158}), nil},
 		"young Pods": {[]step{old, metrics(70, 50, 2*time.Hour), peak(158, 2*time.Hour)},
@@ -172,12 +186,10 @@ func TestWhatProductionTellsThePolicy(t *testing.T) {
 			usual.with(facts{"killed": 1024}), []string{"too low"}},
 		"an eviction": {[]step{calm, known(harm(trial.LiveEvicted, 900, day))}, usual.with(facts{"evicted": 900}), nil},
 
-		"an old VPA": {[]step{old, calm, vpa(460, week)}, usual.with(facts{"sampled": 400}), []string{"only samples"}},
-		"a VPA of many Pods": {[]step{old, calm, func(e *Evidence) { e.Goal.Pods = 20 }, vpa(460, week)},
-			usual.with(facts{"sampled": 400, "unseen": 0}), []string{"peak of the last day"}},
-		"a VPA's least target": {[]step{old, calm, peak(60, week), vpa(250, week)}, usual.with(facts{"peak": 60}), nil},
-		"which beats no source": {[]step{old, calm, vpa(250, week)},
-			usual.with(facts{"sampled": 217}), []string{"only samples"}},
+		"a VPA's target is no peak": {[]step{old, calm, vpa(460, week)},
+			usual.with(facts{"usage": 400, "sampled": 400, "unseen": 0}), []string{"peak of the last day"}},
+		"a VPA's least target": {[]step{old, calm, peak(60, week), vpa(250, week)},
+			usual.with(facts{"peak": 60}), nil},
 
 		"a cache without a size": {[]step{calm, known(unsized)},
 			usual.with(facts{"unseen": 0, "unknown": 0}), []string{"does not fill it"}},

@@ -29,8 +29,10 @@ func (e *Evidence) factsOf(l trial.Limit) (all []trial.LiveUse) {
 			all = append(all, trial.LiveUse{Limit: l, Kind: kind, Source: why})
 		}
 	}
-	add(e.Usage(l))
-	unknown(trial.LiveUnknown, e.whyRequestStays(l))
+	needed := e.needOf(l)
+	add(needed.use)
+	unknown(trial.LiveUnknown, cmp.Or(e.whyRequestStays(l), needed.whyKept))
+	all = append(all, e.ofAutoscalers(l)...)
 	if e.Ignored || l.Resource != trial.Memory {
 		return all
 	}
@@ -51,8 +53,8 @@ func (e *Evidence) factsOf(l trial.Limit) (all []trial.LiveUse) {
 	return all
 }
 
-// Usage is what a request has to cover; zero if that is not known. It is the median reading, because a request is not
-// for a rare spike. Memory counts without its page cache, if the kernel could be asked.
+// Usage is that of the history or of the readings; zero if neither is known. The median reading counts, because a
+// request is not for a rare spike. Its memory is without its page cache, if the kernel could be asked.
 func (e *Evidence) Usage(l trial.Limit) trial.LiveUse {
 	quantile := 0.5
 	switch {
@@ -72,11 +74,8 @@ func (e *Evidence) Usage(l trial.Limit) trial.LiveUse {
 	if l.Resource == trial.CPU {
 		use.Rate = e.Rate
 	}
-	for _, past := range e.recorded {
-		if past.Limit == l {
-			past.Amount = min(past.Amount, cmp.Or(e.Most(l, WithoutCache).Amount, past.Amount))
-			use = larger(use, past)
-		}
+	if past := e.demands[l].LiveUse; past.Amount > 0 {
+		return larger(past, use)
 	}
 	return use
 }

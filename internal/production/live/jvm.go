@@ -92,8 +92,8 @@ func (e *Evidence) besideHeapOf(l trial.Limit, h Heap) trial.LiveUse {
 
 // besideLargestHeap is for the sources that do not tell Pods apart, and for Pods that are gone.
 func (e *Evidence) besideLargestHeap(l trial.Limit) trial.LiveUse {
-	var most trial.LiveUse
-	for _, use := range slices.Concat(e.largest, e.recorded) {
+	most := e.demands[l].LiveUse
+	for _, use := range e.largest {
 		if use.Limit == l && policy.IsUsed(use.Kind) {
 			most = larger(most, use)
 		}

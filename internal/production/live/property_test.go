@@ -100,9 +100,9 @@ func (s service) evidence(goal trial.Goal, age time.Duration) *Evidence {
 	e.AddTrial(trial.Observation{Programs: []trial.Program{{Container: "app", Heap: s.heap}}})
 	if s.prometheus && s.hasPast {
 		cpu.Covers = week
-		e.AddRecordedUsage(cpu, reading(trial.LiveUsage, workingSet, week))
-		history := []trial.LiveUse{reading(trial.LiveSampled, workingSet, week), reading(WithoutCache, held, week)}
-		e.AddHistory(append(history, reading(trial.LiveUnreclaimable, held, week)), nil)
+		used := Demand{LiveUse: reading(trial.LiveUsage, workingSet, week), Own: min(int64(held), int64(limit))}
+		peaks := []trial.LiveUse{reading(trial.LiveSampled, workingSet, week), reading(trial.LiveUnreclaimable, held, week)}
+		e.AddPast(Past{History: History{Demands: []Demand{{LiveUse: cpu}, used}, Peaks: peaks}})
 	}
 	seen := []trial.LiveUse{reading(trial.LiveUsage, held, age), reading(trial.LiveUnreclaimable, held, 0)}
 	switch {

@@ -58,6 +58,9 @@ func (e *Evidence) Review(t Tested) (r Review) {
 			r.Notes = append(r.Notes, e.outlivedNotes(l)...)
 		}
 	}
+	if !e.Ignored && !t.Scaled {
+		r.Warnings = append(r.Warnings, e.warningsOfPast(t.Values)...)
+	}
 	return r
 }
 
@@ -74,7 +77,7 @@ func (r *Review) warn(text string) {
 }
 
 func (e *Evidence) lighterWarning(f policy.Facts, t Tested) string {
-	live := e.Usage(f.Limit)
+	live := e.needOf(f.Limit).use
 	tested, used := policy.AmountText(f.Resource, f.Soak.Amount), policy.AmountText(f.Resource, float64(live.Amount))
 	if live.Rate > 0 && f.Soak.Rate > 0 {
 		tested += " at " + units.Rate(f.Soak.Rate)
@@ -140,6 +143,8 @@ func (e *Evidence) limitWarning(l trial.Limit, limit int64, stays bool) string {
 	case lowered && e.noHistory != nil:
 		return fmt.Sprintf("the memory limit of %s was not compared with the peaks in Prometheus: %v",
 			l.Container, e.noHistory)
+	case lowered && e.blind != "":
+		return fmt.Sprintf("the memory limit of %s is lowered, although %s", l.Container, e.blind)
 	case lowered && e.HasPast && e.heapShrinks(l.Container) && !e.heapIsRecorded:
 		return fmt.Sprintf("the heap of %s shrinks, because its live data is small now. If it holds far more at "+
 			"other times, tune at such a time, or give Prometheus its metrics (docs/runtimes.md)", l.Container)
@@ -166,7 +171,7 @@ func (e *Evidence) unknownPastWarning(l trial.Limit) string {
 	}
 	return fmt.Sprintf("the memory limit of %s is not lowered, because nothing shows its peak of the last day: %v. "+
 		"To lower it, %s; --ignore-production gives the value of the test alone",
-		l.Container, cmp.Or(e.noHistory, e.WhyNoKernelPeak()), e.orPrometheus("let a VPA in Off mode watch for a day"))
+		l.Container, cmp.Or(e.noHistory, e.WhyNoKernelPeak()), e.orPrometheus("let plimsoll run cat in a day-old Pod"))
 }
 
 func (e *Evidence) unknownHeapWarning(l trial.Limit) string {

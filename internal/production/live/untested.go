@@ -15,19 +15,21 @@ type Untested struct {
 	// Values are those of the limits of the goal.
 	Values []trial.ProposedValue
 	// Usage is what the requests follow.
-	Usage      []trial.LiveUse
+	Usage []trial.LiveUse
+	// Facts are those of the limits of which a day is known.
+	Facts      []trial.LiveUse
 	WorthATest []trial.TestReason
 	// HopedRequests are, by container, the lower memory requests that a test could give by lowering the limit.
 	HopedRequests map[string]int64
 	Warnings      []string
 }
 
-// muchThrottled is the share of its periods from which a container's usage may be less than it wanted.
-const muchThrottled = 0.1
+// AddThrottling takes the share of its periods in which a container was throttled. A history replaces it.
+func (e *Evidence) AddThrottling(container string, share float64) { e.throttled[container] = share }
 
-// AddThrottling takes the share of its periods in which a container was throttled.
-func (e *Evidence) AddThrottling(container string, share float64) {
-	e.throttled[container] = max(e.throttled[container], share)
+// AddCPUOfNow takes one reading of the busiest Pod.
+func (e *Evidence) AddCPUOfNow(container string, millicores int64) {
+	e.cpuNow[trial.Limit{Container: container, Resource: trial.CPU}] = millicores
 }
 
 // AddJVM says that a container runs one. Its heap follows its limit, unless its settings say otherwise.
@@ -38,45 +40,50 @@ func (e *Evidence) AddJVM(container string) {
 // KeepLimit says why the memory limit of a container must not be lowered without a test.
 func (e *Evidence) KeepLimit(container, why string) { e.keptLimits[container] = why }
 
-// KnowsUsage is true if a request can follow production. Call CompleteUsage first.
-func (e *Evidence) KnowsUsage() bool { return len(e.recorded) > 0 }
+// AddWatched takes what the live Pods have used while a test was tried. It counts where no day is known.
+func (e *Evidence) AddWatched(used ...trial.LiveUse) {
+	e.addUpperBounds()
+	if e.KnowsUsage() {
+		return
+	}
+	for _, use := range used {
+		d := e.demands[use.Limit]
+		d.LiveUse = larger(use, d.LiveUse)
+		e.demands[use.Limit], e.watched = d, true
+	}
+}
 
-// CompleteUsage comes after all readings. A request without recorded usage gets that of a VPA which has watched for a
-// day, or else the kernel's peak of a day.
-func (e *Evidence) CompleteUsage() {
+// KnowsUsage is true if a request can follow production.
+func (e *Evidence) KnowsUsage() bool {
+	return e.watched || slices.ContainsFunc(e.Goal.Limits, func(l trial.Searched) bool { return e.isRecorded(l.Limit) })
+}
+
+// addUpperBounds lets a VPA's minimum or the kernel's peak stand in for a history. The usage may have been far less,
+// so they raise no request, and a test may find a lower one.
+func (e *Evidence) addUpperBounds() {
+	bounds := slices.Clone(e.leastTargets)
 	for _, l := range e.Goal.Limits {
-		if e.isRecorded(l.Limit) {
-			continue
-		}
-		use, isUpperBound := e.usageOfVPAs(l.Limit)
-		if peak := e.Most(l.Limit, trial.LivePeak); use.Amount == 0 && peak.Covers >= policy.EnoughPast {
-			use, isUpperBound = peak, true
-			use.Amount -= e.Most(l.Limit, CacheInPeak).Amount
-		}
-		today := cmp.Or(e.Goal.Before.Request(l.Limit), e.Goal.Before.Limit(l.Limit))
-		if isUpperBound && today > 0 && use.Amount > today {
-			continue // it may have used far less, so it is no reason to raise the request
-		}
-		if use.Amount > 0 {
-			use.Kind = trial.LiveUsage
-			e.AddRecordedUsage(use)
+		peak := e.Most(l.Limit, trial.LivePeak)
+		peak.Amount -= e.Most(l.Limit, CacheInPeak).Amount
+		bounds = append(bounds, peak)
+	}
+	for _, use := range bounds {
+		if today := e.todaysRequest(use.Limit); today == 0 || use.Amount <= today {
+			use.Source = "at most, " + use.Source
+			e.addInsteadOfHistory(use)
 		}
 	}
 }
 
-// isRecorded is true if a day of its usage is known.
-func (e *Evidence) isRecorded(l trial.Limit) bool {
-	return slices.ContainsFunc(e.recorded, func(use trial.LiveUse) bool {
-		return use.Limit == l && use.Covers >= policy.EnoughPast
-	})
-}
-
 // Untested applies the policy to the readings alone.
 func (e *Evidence) Untested() Untested {
+	e.addUpperBounds()
 	u := Untested{HopedRequests: map[string]int64{}}
 	for _, l := range e.Goal.Limits {
 		facts := e.policyFacts(l, nil)
-		facts.Keep = e.whyNotLoweredUntested(l.Limit)
+		if facts.Keep = e.needOf(l.Limit).whyKept; !e.isRecorded(l.Limit) {
+			facts.Keep = cmp.Or(facts.Keep, "its usage over a day is not known")
+		}
 		var sizes policy.Sizes
 		if l.Resource == trial.Memory {
 			sizes = e.untestedMemory(&u, facts)
@@ -87,8 +94,15 @@ func (e *Evidence) Untested() Untested {
 		if use := e.Usage(l.Limit); use.Amount > 0 {
 			u.Usage = append(u.Usage, use)
 		}
+		if e.isRecorded(l.Limit) {
+			u.Facts = append(u.Facts, facts.Live...)
+		}
 	}
 	u.WorthATest = e.reasonsToTest(u.HopedRequests)
+	u.Warnings = append(u.Warnings, e.warningsOfPast(trial.Proposal{Values: u.Values}.Settings())...)
+	if e.blind != "" {
+		u.Warnings = append(u.Warnings, e.blind)
+	}
 	return u
 }
 
@@ -98,29 +112,23 @@ const worthATest = 0.1
 // untestedMemory also adds to u what a test could save, and what the readings leave open.
 func (e *Evidence) untestedMemory(u *Untested, facts policy.Facts) policy.Sizes {
 	l := facts.Limit
-	facts = e.withoutPageCache(facts)
 	hoped := policy.HopedRequest(e.Goal, facts)
-	if why := e.keptLimits[l.Container]; why != "" {
+	why := e.keptLimits[l.Container]
+	if e.blind != "" {
+		why = cmp.Or(why, "its history may lack OOM kills or peaks")
+	}
+	if why != "" {
 		facts.Live = append(facts.Live, trial.LiveUse{Limit: l, Kind: trial.LiveUnseen, Source: why})
 	}
 	sizes := policy.SizeUntested(e.Goal, facts)
-	if hoped > 0 && e.isRecorded(l) && float64(hoped) < (1-worthATest)*float64(sizes.Request.Amount) {
+	request := cmp.Or(sizes.Request.Amount, sizes.Limit.Amount)
+	if hoped > 0 && e.isRecorded(l) && float64(hoped) < (1-worthATest)*float64(request) {
 		u.HopedRequests[l.Container] = hoped
 	}
-	if text := e.nearlyFullWarning(l); text != "" && sizes.Limit.Amount == e.todaysLimit(l) {
+	if text := e.nearlyFullWarning(l); text != "" && sizes.Limit.Amount == e.Goal.Before.Limit(l) {
 		u.Warnings = append(u.Warnings, text)
 	}
 	return sizes
-}
-
-func (e *Evidence) whyNotLoweredUntested(l trial.Limit) string {
-	switch share := e.throttled[l.Container]; {
-	case !e.isRecorded(l):
-		return "its usage over a day is not known"
-	case l.Resource == trial.CPU && share >= muchThrottled:
-		return "it was throttled in " + units.Percent(share) + " of its periods"
-	}
-	return ""
 }
 
 func (e *Evidence) proposed(l trial.Limit, sizes policy.Sizes) []trial.ProposedValue {
@@ -136,15 +144,6 @@ func (e *Evidence) proposed(l trial.Limit, sizes policy.Sizes) []trial.ProposedV
 	limit := value(trial.LimitSetting, e.Goal.Before.Limit(l), sizes.Limit)
 	if sizes.Request.Floors[0].Source == trial.FromLimit {
 		request.RestsOn = limit.RestsOn
-	}
-	if limit.RestsOn == trial.OnToday {
-		limit.New = limit.Now // a higher one that a LimitRange or a VPA gives the Pods stays theirs to give
-		if limit.Now > 0 {
-			request.New = min(request.New, limit.Now)
-		}
-	}
-	if request.Now == 0 && request.New == limit.New { // a missing request is the limit already
-		request.New = 0
 	}
 	return []trial.ProposedValue{request, limit}
 }

@@ -9,7 +9,6 @@ import (
 )
 
 func untestedOf(e *Evidence) (scenarios.Resources, Untested) {
-	e.CompleteUsage()
 	u := e.Untested()
 	return trial.Proposal{Values: u.Values}.Settings()[0].Resources, u
 }
@@ -32,8 +31,8 @@ func TestWhatProductionAloneGives(t *testing.T) {
 	sampled := known(memory(trial.LiveSampled, 200, week))
 	watching := func(cpu, mebibytes int64, age time.Duration) step {
 		return func(e *Evidence) {
-			e.AddVPA(VPA{Age: age, Targets: map[string]int64{"app": mebibytes * mib},
-				CPUTargets: map[string]int64{"app": cpu}})
+			e.AddPast(Past{VPAs: []VPA{{Age: age, Targets: map[string]int64{"app": mebibytes * mib},
+				CPUTargets: map[string]int64{"app": cpu}}}})
 		}
 	}
 	// Today it requests 1000m and 512Mi, with a limit of 1024Mi. That limit stays, unless the lowest is asked for.
@@ -47,12 +46,12 @@ func TestWhatProductionAloneGives(t *testing.T) {
 		"a small service":      {[]step{peak(12, week)}, 1000, 12, 128},
 		"which is too young":   {[]step{peak(200, time.Hour)}, 1000, 512, 1024},
 		"or may be page cache": {[]step{peak(1020, week)}, 1000, 512, 1024},
-		"a VPA":                {[]step{watching(115, 460, week)}, 120, 400, 800}, // less its 15%; CPU plus 20%
+		"a VPA":                {[]step{watching(115, 460, week)}, 120, 400, 1024}, // less its 15%; CPU plus 20%
 		"of an hour":           {[]step{watching(115, 460, time.Hour)}, 1000, 512, 1024},
 		"minutes of little usage": {
-			[]step{func(e *Evidence) { e.AddRecordedUsage(memory(trial.LiveUsage, 90, 0)) }}, 1000, 512, 1024},
+			[]step{func(e *Evidence) { e.AddWatched(memory(trial.LiveUsage, 90, 0)) }}, 1000, 512, 1024},
 		"minutes of much usage": {
-			[]step{func(e *Evidence) { e.AddRecordedUsage(memory(trial.LiveUsage, 600, 0)) }}, 1000, 600, 1024},
+			[]step{func(e *Evidence) { e.AddWatched(memory(trial.LiveUsage, 600, 0)) }}, 1000, 600, 1024},
 		"a cache": {
 			[]step{sampled, recorded(200), known(memory(trial.LiveCache, 400, 0))}, 1000, 440, 720},
 		"a fixed heap":      {[]step{sampled, recorded(200), fixedHeap(400)}, 1000, 400, 640},
@@ -87,7 +86,7 @@ func guaranteed(e *Evidence) { e.Goal.Before[0].CPULimit = e.Goal.Before[0].CPUR
 // history is a week in Prometheus. own is the part of the working set that can't be reclaimed; 0: not known.
 func history(workingSet, own int64) step {
 	return func(e *Evidence) {
-		recorded(workingSet)(e)
+		demands(Demand{LiveUse: memory(trial.LiveUsage, workingSet, week), Own: own * mib})(e)
 		e.Add(memory(trial.LiveSampled, workingSet, week), memory(trial.LiveUnreclaimable, own, week))
 	}
 }
@@ -166,5 +165,14 @@ func TestNoUntestedValueIsBelowWhatProductionNeeds(t *testing.T) {
 				t.Errorf("seed %d, %s: %+v becomes %+v", seed, choice, today, values)
 			}
 		}
+	}
+}
+
+func TestAVPAIsAFloorWithAndWithoutATest(t *testing.T) {
+	past := Past{VPAs: []VPA{{Age: week, CPUTargets: map[string]int64{"app": 920}}}}
+	e := after(scanned(keep), metrics(100, 50, week), func(e *Evidence) { e.AddPast(past) })
+	tested := factsIn(e)["cpu usage"]
+	if values, _ := untestedOf(e); tested != 800 || values.CPURequest != 960 { // plus 20%
+		t.Errorf("a search is told %dm, and scan requests %v", tested, values.CPURequest)
 	}
 }

@@ -23,14 +23,11 @@ const (
 	vpaMargin = 1.15
 	// leastVPATarget and leastVPACPU are for a whole Pod.
 	leastVPATarget, leastVPACPU = 250 << 20, 25
-	// From manyPods on, that percentile leaves out the one Pod that runs the nightly task.
-	manyPods = 10
 )
 
-// AddVPA comes after the other sources. At its least target a VPA says only that the peak was lower, which helps if
-// nothing else does.
-func (e *Evidence) AddVPA(vpa VPA) {
-	e.vpas = append(e.vpas, vpa)
+// addVPA takes a target for a sample, and not for the peak of a day: it forgets a weekly peak within days, and leaves
+// out the one Pod that runs the nightly task. At its least target a VPA says only that the usage was lower.
+func (e *Evidence) addVPA(vpa VPA) {
 	for _, container := range slices.Sorted(maps.Keys(vpa.Targets)) {
 		l, target := trial.Limit{Container: container, Resource: trial.Memory}, vpa.Targets[container]
 		if target == 0 || target <= leastVPATarget/int64(len(vpa.Targets)) && !e.PastIsUnknown(l) {
@@ -38,17 +35,14 @@ func (e *Evidence) AddVPA(vpa VPA) {
 		}
 		use := trial.LiveUse{Limit: l, Kind: trial.LiveSampled, Amount: int64(float64(target) / vpaMargin)}
 		use.Source = "a Pod of VPA " + vpa.Name
-		if e.Goal.Pods < manyPods {
-			use.Covers = vpa.Age
-		}
 		e.Add(use)
 	}
 }
 
-// usageOfVPAs is the most that a VPA has seen in a day or more; zero if none has. A VPA at its least target says only
+// usageOf is the most that a VPA has seen in a day or more; zero if none has. A VPA at its least target says only
 // that the usage was lower.
-func (e *Evidence) usageOfVPAs(l trial.Limit) (most trial.LiveUse, isUpperBound bool) {
-	for _, vpa := range e.vpas {
+func usageOf(vpas []VPA, l trial.Limit) (most trial.LiveUse, isUpperBound bool) {
+	for _, vpa := range vpas {
 		targets, least := vpa.Targets, int64(leastVPATarget)
 		if l.Resource == trial.CPU {
 			targets, least = vpa.CPUTargets, leastVPACPU

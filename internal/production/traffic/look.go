@@ -33,6 +33,8 @@ type Seen struct {
 	Highest, Lately float64
 	// NoPeak says why Highest may not be the peak of a day; empty: it is.
 	NoPeak string
+	// Busier names the rate that the CPU of an earlier hour suggests; empty: none was clearly busier.
+	Busier string
 	// Pods serve now, and Peak is set if Prometheus tells it.
 	Pods int
 	Peak *production.Peak

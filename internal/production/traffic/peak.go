@@ -66,6 +66,17 @@ func (s *Seen) CheckUsage(cores float64) {
 	s.NoPeak += fmt.Sprintf("the Pods use %s of CPU, which so few requests hardly explain", units.Cores(cores))
 }
 
+// CheckBusiestHour doubts the peak of the logs if the Pods have used so many times as much CPU in an earlier hour.
+// The rate does not rise by itself: that hour may have been a backup, and the test shares the live database.
+func (s *Seen) CheckBusiestHour(times float64, ago time.Duration) {
+	if times == 0 || s.Highest == 0 || s.Peak != nil && s.NoPeak == "" {
+		return
+	}
+	s.Busier = fmt.Sprintf("its Pods used %.1f times as much CPU %s, which suggests %s",
+		times, units.Ago(ago), units.Rate(production.Peak{Rate: times * s.Highest}.Tested()))
+	s.NoPeak = s.Busier
+}
+
 // thinLogs is true if the logs have under half of the counted requests, in the long run and lately.
 func thinLogs(logged, counted *rates) bool {
 	return logged != nil && counted != nil && 2*logged.mean < counted.mean && 2*logged.lately < counted.lately

@@ -58,6 +58,9 @@ func (c Config) ReadDeployed(ctx context.Context, w scenarios.Workload) (d Deplo
 	return d, nil
 }
 
+// AllPods are those of every image.
+func (d Deployed) AllPods() []*core.Pod { return d.present.Pods }
+
 // newestPods run the same images as the newest. Those of the template may differ from all: a webhook can name a mirror or a digest.
 func newestPods(pods []*core.Pod) (names []string) {
 	if len(pods) == 0 {

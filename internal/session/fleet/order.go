@@ -57,7 +57,10 @@ func (r *batch) survey(ctx context.Context, client *kubernetes.Client) error {
 	}
 	sortByWaste(r.members, ranked.Reading.Workloads)
 	urgency := func(m member) int { return cmp.Or(m.row.Values, &trial.Proposal{}).Urgency() }
-	slices.SortStableFunc(r.members, func(a, b member) int { return urgency(b) - urgency(a) })
+	saving := func(m member) float64 { return *cmp.Or(cmp.Or(m.row.Values, &trial.Proposal{}).Saving, new(0.0)) }
+	slices.SortStableFunc(r.members, func(a, b member) int {
+		return cmp.Or(urgency(b)-urgency(a), cmp.Compare(saving(b), saving(a)))
+	})
 	return nil
 }
 

@@ -18,10 +18,12 @@ import (
 type workload struct {
 	*kube.Listed
 	from    Sources
-	scanned ranking.Workload
-	history production.History
-	// noHistory is why Prometheus has not answered for all workloads.
-	noHistory error
+	scanned *ranking.Workload
+	running production.Running
+	history live.History
+	// around is what acts on it, unless unread says why that is not known.
+	around autoscaling.Snapshot
+	unread error
 }
 
 // catTime limits all commands in the Pods of one workload.
@@ -38,17 +40,19 @@ func (w workload) readEvidence(ctx context.Context, goal trial.Goal, s autoscali
 		if c.Throttled != nil {
 			e.AddThrottling(c.Name, *c.Throttled)
 		}
+		if c.UsedCPU != nil && !w.running.HasNewPods() {
+			e.AddCPUOfNow(c.Name, int64(*c.UsedCPU))
+		}
 	}
 	if w.from.Exec {
 		w.readKernel(ctx, e)
 	}
-	w.addHistory(e)
-	for _, vpa := range s.VPAs {
-		e.AddVPA(VPAOf(vpa))
-	}
-	e.CompleteUsage()
-	if !e.KnowsUsage() {
-		e.AddRecordedUsage(w.watched()...)
+	e.AddPast(PastOf(w.history, s))
+	e.AddWatched(w.watched()...)
+	for _, l := range goal.Limits {
+		if s.MayHideAnHPA() {
+			e.Leave(l.Limit, "an HPA may depend on it, and the autoscalers could not be listed")
+		}
 	}
 	return e
 }
@@ -60,7 +64,7 @@ func (w workload) watched() []trial.LiveUse {
 	return w.from.Watched
 }
 
-// workingSets are those of now. The CPU of one instant says too little to count.
+// workingSets are those of now. The CPU of one instant says too little to size a request.
 func (w workload) workingSets() (all []trial.LiveUse) {
 	for _, c := range w.scanned.Containers {
 		if c.UsedMemory != nil {
@@ -88,35 +92,6 @@ func (w workload) readKernel(ctx context.Context, e *live.Evidence) {
 	}
 }
 
-func (w workload) addHistory(e *live.Evidence) {
-	e.AddHistory(w.history.Peaks, nil)
-	for _, use := range w.history.Usage {
-		if e.Goal.Derives(use.Limit) {
-			e.AddRecordedUsage(use)
-		}
-	}
-	for container, share := range w.history.Throttled {
-		e.AddThrottling(container, share)
-	}
-	for _, heap := range w.history.Heaps {
-		e.AddJVM(heap.Container)
-	}
-	e.AddHeaps(w.history.Heaps, nil)
-}
-
-// VPAOf is what a VPA recommends, before its own bounds.
-func VPAOf(vpa autoscaling.VPA) live.VPA {
-	seen := live.VPA{Name: vpa.Name, Targets: map[string]int64{}, CPUTargets: map[string]int64{}}
-	if !vpa.Created.IsZero() {
-		seen.Age = time.Since(vpa.Created)
-	}
-	for _, c := range vpa.Recommendations {
-		seen.Targets[c.Container] = int64(cmp.Or(c.Uncapped.Memory, c.Target.Memory))
-		seen.CPUTargets[c.Container] = int64(cmp.Or(c.Uncapped.CPU, c.Target.CPU))
-	}
-	return seen
-}
-
 // howToGetEvidence is the same for most workloads, so that a result can say it once.
 func (w workload) howToGetEvidence(e *live.Evidence) string {
 	const none = "no day of its usage is known"
@@ -127,10 +102,12 @@ func (w workload) howToGetEvidence(e *live.Evidence) string {
 			return text + "; --exec did not help: " + e.WhyNoKernelPeak().Error()
 		}
 		return text + `; for memory alone, "plimsoll scan --exec" reads the peaks of Pods that are a day old`
-	case w.noHistory != nil && len(w.history.Peaks) == 0:
-		return "its history could not be read from Prometheus"
-	case len(w.history.Peaks) == 0:
-		return none + ": Prometheus has no series of its containers. Let it scrape the kubelets' cAdvisor for a day"
+	case w.history.Unusable != "":
+		return w.history.Unusable
+	case len(w.history.Failed) > 0:
+		return cmp.Or(w.history.Failed[trial.CPU], w.history.Failed[trial.Memory])
+	case len(w.running.Pods) == 0:
+		return none + ": its Pods ran for less than that, and on fewer than three occasions"
 	}
 	return none + ": Prometheus has recorded less. Scan again tomorrow"
 }

@@ -5,9 +5,9 @@ import (
 	"context"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
-	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
@@ -19,47 +19,66 @@ import (
 )
 
 // propose says in Missing what keeps the workload from getting values.
-func (w workload) propose(ctx context.Context, around snapshot.Around) trial.Proposal {
-	t := w.Original()
-	p := trial.Proposal{Namespace: t.Namespace, Kind: t.Name, Name: t.Object, Replicas: w.OriginalReplicas()}
+func (w workload) propose(ctx context.Context) (p trial.Proposal, past ranking.Past) {
+	t, s := w.Original(), w.around
+	p = trial.Proposal{Namespace: t.Namespace, Kind: t.Name, Name: t.Object, Replicas: w.OriginalReplicas()}
 	p.Injected, p.InjectedRequests = w.Injected()
 	p.History = w.history.Charts
 	p.Values = trial.UnchangedValues(kube.SettingsIn(w.Template().Spec), "")
-	s, err := around.Of(w.Object(), w.NewestPod())
-	if err != nil {
-		p.Missing = err.Error()
-		return p
-	}
 	goal, err := w.goal(s)
-	if err != nil {
+	if err := cmp.Or(w.unread, err); err != nil {
 		p.Missing = err.Error()
-		return p
+		return p, past
 	}
 	p.Origin, p.Currency = s.Origin, goal.Tuning.Prices.Currency
 	evidence := w.readEvidence(ctx, goal, s)
 	keepLimitsOfRuntimes(evidence, s)
+	if evidence.KnowsUsage() {
+		w.leaveWhatAddsPods(evidence, p)
+	}
 	untested := evidence.Untested()
+	past = ranking.Past{Facts: slices.Concat(untested.Facts, w.history.Peaks), Throttled: w.history.Throttled}
 	p.WorthATest, p.Warnings = untested.WorthATest, untested.Warnings
 	if !evidence.KnowsUsage() {
 		p.Missing = w.howToGetEvidence(evidence)
-		return p
+		p.Warnings = slices.DeleteFunc(p.Warnings, func(text string) bool { return strings.HasSuffix(text, p.Missing) })
+		return p, past
 	}
-	p.Values, p.Usage = withUntuned(untested.Values, goal), untested.Usage
-	for _, use := range w.history.Usage {
-		if slices.Contains(p.Injected, use.Container) {
-			p.Usage = append(p.Usage, use)
-		}
-	}
+	p = w.withValues(p, untested, goal)
 	fitted := autoscaling.Fit(s, autoscaling.FromProposal(p))
 	p.Conflicts = fitted.Conflicts
 	if len(p.Changed()) > 0 {
 		p.Autoscalers = fitted.Changes
 	}
-	p.Saving = new(saving(p.Today(), p.Settings(), goal, s))
-	if more := saving(p.Settings(), withMemoryRequests(p.Settings(), untested.HopedRequests), goal, s); more > 0 {
-		p.TestCouldSave = &more
+	w.addSaving(&p, goal, untested.HopedRequests)
+	return p, past
+}
+
+func (w workload) withValues(p trial.Proposal, untested live.Untested, goal trial.Goal) trial.Proposal {
+	p.Values, p.Usage = withUntuned(untested.Values, goal), untested.Usage
+	for _, d := range w.history.Demands {
+		if slices.Contains(p.Injected, d.Container) {
+			p.Usage = append(p.Usage, d.LiveUse)
+		}
 	}
 	return p
+}
+
+// leaveWhatAddsPods keeps the values by which the HPA would act earlier, if it then runs more Pods than it did.
+func (w workload) leaveWhatAddsPods(e *live.Evidence, p trial.Proposal) {
+	values := autoscaling.FromProposal(w.withValues(p, e.Untested(), e.Goal))
+	played := Replay(w.history, w.around, values)
+	if played.Added == 0 && played.After <= played.Before {
+		return
+	}
+	_, moves := autoscaling.Moves(w.around, values)
+	for _, m := range moves {
+		for _, l := range e.Goal.Limits {
+			if m.Counts(l.Limit) && (m.Before == 0 || m.After < m.Before) {
+				e.Leave(l.Limit, "with a new value, its HPA would run more Pods")
+			}
+		}
+	}
 }
 
 // goal is within the LimitRanges. A quota that the new values would exceed shows as a conflict.
@@ -96,15 +115,21 @@ func withUntuned(tuned []trial.ProposedValue, goal trial.Goal) []trial.ProposedV
 	return all
 }
 
-// saving counts what the scheduler reserves. The replicas stay, because the HPA's new target sees to that.
-func saving(before, after trial.Settings, goal trial.Goal, s autoscaling.Snapshot) float64 {
-	price := func(settings trial.Settings) float64 {
-		cpu, memory := policy.Scheduled(goal.Reserved, s.Admitted(settings)).Requested()
-		prices := goal.Tuning.Prices
-		return cpu.Cores()*prices.Core + float64(memory)/float64(scenarios.GiB)*prices.GiB
+// addSaving counts what the scheduler reserves, for as many Pods as an autoscaler has run on average.
+func (w workload) addSaving(p *trial.Proposal, goal trial.Goal, hopedRequests map[string]int64) {
+	pods := cmp.Or(Replay(w.history, w.around, autoscaling.FromProposal(*p)).Before, float64(goal.Pods))
+	saved := func(before, after trial.Settings) (cpu, memory float64) {
+		cpuBefore, memoryBefore := policy.Scheduled(goal.Reserved, w.around.Admitted(before)).Requested()
+		cpuAfter, memoryAfter := policy.Scheduled(goal.Reserved, w.around.Admitted(after)).Requested()
+		gib, prices := float64(memoryBefore-memoryAfter)/float64(scenarios.GiB), goal.Tuning.Prices
+		return pods * (cpuBefore - cpuAfter).Cores() * prices.Core, pods * gib * prices.GiB
 	}
-	saved := (price(before) - price(after)) * float64(goal.Pods)
-	return math.Round(100*saved) / 100
+	cents := func(sum float64) float64 { return math.Round(100*sum) / 100 }
+	cpu, memory := saved(p.Today(), p.Settings())
+	p.Saving, p.Added = new(cents(cpu+memory)), cents(max(-cpu, 0)+max(-memory, 0))
+	if cpu, memory := saved(p.Settings(), withMemoryRequests(p.Settings(), hopedRequests)); cents(cpu+memory) > 0 {
+		p.TestCouldSave = new(cents(cpu + memory))
+	}
 }
 
 // withMemoryRequests takes the requests by container.

@@ -1,6 +1,7 @@
 // Package survey proposes requests and limits for live workloads from production's evidence alone. It only reads.
 //
 //	survey.go    what is read once for all workloads
+//	past.go      the past of a workload, which "tune" shares
 //	evidence.go  the readings of one workload
 //	proposal.go  its values, its autoscalers and its saving
 package survey
@@ -52,12 +53,13 @@ type Survey struct {
 
 // Read needs only the right to list Pods. Reading.Unread names what else is missing.
 func Read(ctx context.Context, c *kubernetes.Client, scope Scope) (*Survey, error) {
+	began := time.Now().UTC() // later samples may be of Pods that the list lacks
 	reading, pods, err := scan.Read(ctx, c, scope.Namespace)
 	if err != nil {
 		return nil, err
 	}
 	s := &Survey{Reading: reading, scope: scope, copies: map[name]bool{}}
-	s.Reading.At = time.Now().UTC()
+	s.Reading.At = began
 	for i := range pods {
 		if pod := &pods[i]; kube.IsOfACopy(pod) {
 			kind, owner := kubernetes.Owner(pod)
@@ -83,18 +85,16 @@ func (s *Survey) Oldest() []production.Workload {
 	const few = 3
 	running := slices.DeleteFunc(slices.Clone(s.workloads), func(w *kube.Listed) bool { return len(w.Pods) == 0 })
 	slices.SortStableFunc(running, func(a, b *kube.Listed) int { return cmp.Compare(b.Age(), a.Age()) })
-	return lists.Map(running[:min(len(running), few)], inMetrics)
-}
-
-func inMetrics(w *kube.Listed) production.Workload {
-	t := w.Original()
-	return production.Workload{Namespace: t.Namespace, Kind: t.Name, Name: t.Object}
+	return lists.Map(running[:min(len(running), few)], func(w *kube.Listed) production.Workload {
+		return inMetrics(w.Original())
+	})
 }
 
 // Sources say where else the evidence comes from.
 type Sources struct {
 	// Metrics has no URL if there is no Prometheus.
-	Metrics production.Metrics
+	Metrics   production.Metrics
+	Histories *Histories
 	// Named: the user has named that Prometheus, so a mistake in its flags is an error.
 	Named bool
 	// Exec allows cat in the live Pods.
@@ -115,31 +115,21 @@ const workloadsAtOnce = 4
 
 // Propose ranks the workloads, and has a proposal for each in the scope. The one that saves most comes first.
 func (s *Survey) Propose(ctx context.Context, from Sources) (ranking.Ranking, error) {
-	histories, err := s.readHistories(ctx, from.Metrics)
-	if fault.KindOf(err) == fault.Input && from.Named {
+	all, err := s.withHistories(ctx, from)
+	if err != nil && from.Named {
 		return ranking.Ranking{}, err
-	}
-	if err != nil {
-		s.unread("history", err)
 	}
 	for _, u := range s.around.Unread {
 		if u.Kind != autoscaling.VPAs && len(s.workloads) > 0 { // the reading names those
 			s.unread("what new values may conflict with", errors.New(u.Why))
 		}
 	}
-	scanned := map[name]ranking.Workload{}
-	for _, w := range s.Reading.Workloads {
-		scanned[name{w.Namespace, w.Kind, w.Name}] = w
-	}
-	proposals := make([]trial.Proposal, len(s.workloads))
+	proposals := make([]trial.Proposal, len(all))
 	var group errgroup.Group
 	group.SetLimit(workloadsAtOnce)
-	for i, w := range s.workloads {
-		t := w.Original()
-		one := workload{Listed: w, from: from, history: histories[i], noHistory: err}
-		one.scanned = scanned[name{t.Namespace, t.Name, t.Object}]
+	for i, w := range all {
 		group.Go(func() error {
-			proposals[i] = one.propose(ctx, s.around)
+			proposals[i], w.scanned.Past = w.propose(ctx)
 			return nil
 		})
 	}
@@ -147,19 +137,52 @@ func (s *Survey) Propose(ctx context.Context, from Sources) (ranking.Ranking, er
 	ranked := ranking.Rank(s.Reading, scenarios.DefaultPrices())
 	ranked.Proposals = s.complete(proposals, ranked)
 	ranked.Overcommit = ranking.OvercommitOf(s.Reading, ranked.Proposals)
+	if from.Named && from.Metrics.Prometheus.URL != "" {
+		ranked.NoHistory = whyNoHistory(all)
+	}
 	return ranked, ctx.Err()
 }
 
 type name struct{ namespace, kind, name string }
 
-func (s *Survey) readHistories(ctx context.Context, m production.Metrics) ([]production.History, error) {
-	if m.Prometheus.URL == "" {
-		return make([]production.History, len(s.workloads)), nil
+// withHistories joins all that was read of each workload. The error is that of production.Metrics.Histories.
+func (s *Survey) withHistories(ctx context.Context, from Sources) ([]workload, error) {
+	scanned := map[name]*ranking.Workload{}
+	for i, w := range s.Reading.Workloads {
+		scanned[name{w.Namespace, w.Kind, w.Name}] = &s.Reading.Workloads[i]
 	}
-	scaled := lists.Map(s.workloads, func(w *kube.Listed) production.Scaled {
-		return production.Scaled{Workload: inMetrics(w), Pods: len(w.Pods)}
+	all := lists.Map(s.workloads, func(listed *kube.Listed) workload {
+		t, w := listed.Original(), workload{Listed: listed, from: from}
+		w.scanned = cmp.Or(scanned[name{t.Namespace, t.Name, t.Object}], &ranking.Workload{})
+		w.around, w.unread = s.around.Of(w.Object(), w.NewestPod())
+		w.running = RunningOf(t, w.Pods, len(w.around.HPAs)+len(w.around.ScaledObjects) > 0)
+		return w
 	})
-	return m.Histories(ctx, scaled, s.Reading.At)
+	ctx, cancel := context.WithTimeout(ctx, historiesTime)
+	defer cancel()
+	running := lists.Map(all, func(w workload) production.Running { return w.running })
+	histories, err := from.Histories.Of(ctx, from.Metrics, s.Reading.At, running...)
+	for i, h := range histories {
+		all[i].history = h
+		if why := cmp.Or(h.Failed[trial.CPU], h.Failed[trial.Memory]); why != "" {
+			s.Reading.Unread = lists.AppendNew(s.Reading.Unread, "history: "+why)
+		}
+	}
+	return all, err
+}
+
+// historiesTime leaves a survey time for the histories that were read until then.
+const historiesTime = 15 * time.Minute
+
+// whyNoHistory is empty if one of the workloads has some, or if there are none.
+func whyNoHistory(all []workload) (why string) {
+	for _, w := range all {
+		if len(w.history.Demands) > 0 {
+			return ""
+		}
+		why = cmp.Or(why, w.history.Unusable, w.history.Failed[trial.CPU], w.history.Failed[trial.Memory])
+	}
+	return why
 }
 
 // complete adds the risks, and the workloads that have no template to propose values for.

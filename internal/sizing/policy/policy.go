@@ -1,6 +1,6 @@
 // Package policy turns what is known of a container into its requests and limits. Each value is the largest of a few floors, and nothing
 // changes it afterwards. This file lists the floors of each value, and production.go has those that production sets.
-// kept.go says when a memory limit stays, and pile_up.go what a stall needs.
+// kept.go says when a memory limit stays, and pile_up.go what a stall needs. autoscaled.go is for HPAs and VPAs.
 // untested.go has the values without a test. docs/values.md has the rules for users. The package is pure.
 package policy
 
@@ -369,9 +369,7 @@ func (s sizing) warmCPURequest(limit int64) Value {
 		return l.request(limit)
 	}
 	used := 1000 * s.Warm.AtPeak
-	if used*(1+s.headroom) < smallRequest {
-		l.goal.Steps.CPU = smallSteps
-	}
+	l.goal.Steps = s.stepsOfRequest(used)
 	why := "it used %s when warm%s"
 	if s.Warm.AtPeak > s.Warm.P95 {
 		why = "it would use %s at the peak rate%s"
@@ -379,6 +377,16 @@ func (s sizing) warmCPURequest(limit int64) Value {
 	l.add(trial.FromUsage, used*(1+s.headroom), why, s.text(used), s.onTop())
 	l.atLeast(leastRequest)
 	return l.request(limit)
+}
+
+// stepsOfRequest are small if the CPU of the test and that of production both are.
+func (s sizing) stepsOfRequest(tested float64) trial.Steps {
+	used, _ := s.live(trial.LiveUsage)
+	carried, _ := s.live(trial.LiveScaled)
+	if max(tested, float64(used.Amount), float64(carried.Amount))*(1+s.headroom) < smallRequest {
+		s.goal.Steps.CPU = smallSteps
+	}
+	return s.goal.Steps
 }
 
 // WarmRequest is the CPU request that the container would get if only its warm usage counted.

@@ -45,6 +45,8 @@ func (l *floors) addProductionToLimit() {
 			l.addUnreclaimable(use)
 		case use.Kind == trial.LiveKilled:
 			l.addKill(use)
+		case use.Kind == trial.LiveScaled:
+			l.addRoomForHPA(use)
 		case use.Kind == trial.LiveUnseen:
 			l.keepLimit("%s", use.Source)
 		case use.Kind == trial.LiveUnknown && l.todaysRequest() > 0:
@@ -63,12 +65,15 @@ func (l *floors) addProductionToLimit() {
 // addProductionToRequest adds production's floors of a request. limit is the new one; 0: none.
 //
 //	production  what the live Pods usually use; CPU gets its headroom
+//	production  the CPU that an HPA lets a Pod use. See autoscaled.go
 //	today       today's request, if that usage is not known, if the test is lighter, or after an eviction
 func (l *floors) addProductionToRequest(limit int64) {
 	for _, use := range l.Live {
 		switch use.Kind {
 		case trial.LiveUsage:
 			l.addUsualUse(use, limit)
+		case trial.LiveScaled:
+			l.addCarried(use)
 		case trial.LiveUnknown:
 			l.keepRequest(use.Source)
 		case trial.LiveEvicted: // a node first evicts the Pods that exceed their requests the most
@@ -132,9 +137,9 @@ func (s sizing) usedText(use trial.LiveUse) string {
 	amount := s.text(float64(use.Amount))
 	switch use.Kind {
 	case trial.LivePeak:
-		return use.Source + " reached " + amount
+		return use.Source + " reached " + amount + Since(use)
 	case trial.LiveSampled:
-		return use.Source + " reached " + amount + " in a sample"
+		return use.Source + " reached " + amount + " in a sample" + Since(use)
 	case trial.LiveEvicted:
 		return use.Source + " used at least " + amount + " when it was evicted" + Since(use)
 	}

@@ -30,7 +30,7 @@ func (s sizing) neededLimit() (_ Value, testAlone bool) {
 	unclear := func(use trial.LiveUse) bool { return use.Kind == trial.LiveUnseen || s.outgrowsAnyLimit(use) }
 	testAlone = slices.ContainsFunc(s.Live, unclear) || s.lowersNothing()
 	s.Live = slices.DeleteFunc(slices.Clone(s.Live), func(use trial.LiveUse) bool {
-		return unclear(use) || use.Kind == trial.LiveUnknown
+		return unclear(use) || use.Kind == trial.LiveUnknown || use.Kind == trial.LiveScaled
 	})
 	s.Soak, s.PileUp, s.Earlier, s.Keep = SoakUse{}, nil, 0, ""
 	s.goal.Tuning.MemoryLimit = scenarios.LowestLimit

@@ -9,6 +9,19 @@ import (
 // SizeUntested applies the policy to a container that no trial has run. It has the floors of Size that production and
 // the settings give. What only a test can find stays as it is. Facts.Keep is why the request must not be lowered.
 func SizeUntested(g trial.Goal, f Facts) Sizes {
+	sizes := Recommended(g, f, untested(g, f))
+	request, limit := &sizes.Request.Amount, &sizes.Limit.Amount
+	if sizes.Limit.Floors[0].Source == trial.FromToday {
+		*limit = g.Before.Limit(f.Limit) // a higher one that a LimitRange or a VPA gives the Pods stays theirs to give
+		*request = min(*request, cmp.Or(*limit, *request))
+	}
+	if g.Before.Request(f.Limit) == 0 && *request == *limit { // a missing request is the limit already
+		*request = 0
+	}
+	return sizes
+}
+
+func untested(g trial.Goal, f Facts) Sizes {
 	s := sizing{f, g, headroomOf(g, f.Resource)}
 	if f.Resource == trial.Memory {
 		return s.untestedMemory()
@@ -40,9 +53,7 @@ func asToday(amount int64, why string) Value {
 
 func (s sizing) untestedCPURequest(limit int64) Value {
 	s.headroom = warmHeadroom(s.goal)
-	if used, _ := s.live(trial.LiveUsage); float64(used.Amount)*(1+s.headroom) < smallRequest {
-		s.goal.Steps.CPU = smallSteps
-	}
+	s.goal.Steps = s.stepsOfRequest(0)
 	l := floors{sizing: s}
 	return l.untestedRequest(limit, leastRequest)
 }

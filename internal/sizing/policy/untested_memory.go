@@ -128,7 +128,7 @@ func (f Facts) isShrinkingJVM() bool { return f.heapFollowsLimit() && f.Heap.Fil
 func HopedRequest(g trial.Goal, f Facts) int64 {
 	g.Tuning.MemoryLimit = scenarios.LowestLimit
 	s := sizing{f, g, headroomOf(g, f.Resource)}
-	if !s.isShrinkingJVM() && !memoryIsEqual(g, f.Container) {
+	if f.has(trial.LiveLeft) || !s.isShrinkingJVM() && !memoryIsEqual(g, f.Container) {
 		return 0
 	}
 	sizes := s.untestedMemory()

@@ -2,10 +2,12 @@ package ranking
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -18,13 +20,14 @@ const (
 	Evicted         DangerKind = "evicted-for-memory"
 	NearMemoryLimit DangerKind = "near-memory-limit"
 	Throttled       DangerKind = "throttled"
+	AboveRequest    DangerKind = "above-request"
 	NoMemoryLimit   DangerKind = "no-memory-limit"
 	NoRequests      DangerKind = "no-requests"
 )
 
 // weights: what kills, then what slows down, then what is only not set.
 var weights = map[DangerKind]int{
-	OOMKilled: 100, Evicted: 80, NearMemoryLimit: 40, Throttled: 20, NoMemoryLimit: 5, NoRequests: 2,
+	OOMKilled: 100, Evicted: 80, NearMemoryLimit: 40, Throttled: 20, AboveRequest: 10, NoMemoryLimit: 5, NoRequests: 2,
 }
 
 // Our choice.
@@ -69,6 +72,8 @@ type Ranking struct {
 	Proposals []trial.Proposal `json:"proposals,omitempty"`
 	// Overcommit is absent if no Pod runs. Rank makes none.
 	Overcommit *Overcommit `json:"memory_overcommit,omitempty"`
+	// NoHistory says why a Prometheus that the user has named gave nothing; it is empty if it gave something.
+	NoHistory string `json:"no_history,omitempty"`
 	// Saved is the path of its scan.json, and Flags are those of the scan that tune takes too, each after a
 	// space. Both are for the next command, and may be empty.
 	Saved string `json:"-"`
@@ -78,6 +83,14 @@ type Ranking struct {
 // HasValues is true if production gives values for a workload.
 func (r Ranking) HasValues() bool {
 	return slices.ContainsFunc(r.Proposals, func(p trial.Proposal) bool { return p.Missing == "" })
+}
+
+// Failure is nil unless the scan lacks the history that the user has asked for.
+func (r Ranking) Failure() error {
+	if r.NoHistory == "" {
+		return nil
+	}
+	return errors.New("--prometheus-url gave no history: " + r.NoHistory)
 }
 
 func Rank(r Reading, prices scenarios.Prices) Ranking {
@@ -143,13 +156,10 @@ func dangers(c Container, w Workload, at time.Time) []Danger {
 			add(OOMKilled, "%s was OOM-killed when it last ended in %d of %d replicas%s; %d restarts",
 				c.Name, c.OOMKills, w.Replicas, ago(c.LastOOMKill, at), c.Restarts)
 		}
+	} else if kill, killed := w.Past.lastKill(c); killed {
+		add(OOMKilled, "%s was OOM-killed %s", c.Name, units.Ago(kill.Ago))
 	}
-	if c.MemoryLimit > 0 && c.UsedMemory != nil && float64(*c.UsedMemory) >= NearLimit*float64(c.MemoryLimit) {
-		add(NearMemoryLimit, "%s uses %.0f%% of its memory limit", c.Name, 100*float64(*c.UsedMemory)/float64(c.MemoryLimit))
-	}
-	if c.Throttled != nil && *c.Throttled >= MuchThrottled {
-		add(Throttled, "%s was throttled in %.0f%% of its periods since its start", c.Name, 100**c.Throttled)
-	}
+	dangersOfUsage(c, w.Past, add)
 	if c.MemoryLimit == 0 {
 		add(NoMemoryLimit, "%s has no memory limit", c.Name)
 	}
@@ -164,12 +174,9 @@ func ago(then *time.Time, at time.Time) string {
 	if then == nil {
 		return ""
 	}
-	switch passed := at.Sub(*then); {
-	case passed < time.Hour:
+	passed := at.Sub(*then)
+	if passed < time.Hour {
 		return fmt.Sprintf(", %.0f min ago", passed.Minutes())
-	case passed < 48*time.Hour:
-		return fmt.Sprintf(", %.0f h ago", passed.Hours())
-	default:
-		return fmt.Sprintf(", %.0f days ago", passed.Hours()/24)
 	}
+	return ", " + units.Ago(passed)
 }

@@ -35,6 +35,8 @@ type Workload struct {
 	// Schedule is that of a CronJob. LastRun is how long its last Job that completed took, or a Job itself; nil: not known.
 	Schedule string         `json:"schedule,omitempty"`
 	LastRun  *time.Duration `json:"last_run_ns,omitempty"`
+	// Past is empty without a history.
+	Past Past `json:"-"`
 }
 
 // Ends is true for the kinds whose Pods do not run all month.

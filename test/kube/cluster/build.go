@@ -84,6 +84,7 @@ var sets = map[string]set{
 		packages: map[string]string{"flagger": "github.com/fluxcd/flagger/cmd/flagger"},
 		files:    []string{"github.com/fluxcd/flagger:artifacts/flagger/crd.yaml"},
 	},
+	"kube-state-metrics": {packages: map[string]string{"kube-state-metrics": "k8s.io/kube-state-metrics/v2"}},
 	"kyverno": {
 		packages: map[string]string{"kyverno": "github.com/kyverno/kyverno/cmd/kyverno"},
 		files:    []string{"github.com/kyverno/kyverno:config/crds/*/*.yaml"},

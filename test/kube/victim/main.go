@@ -26,6 +26,8 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"runtime/debug"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -125,6 +127,7 @@ func (v *victim) handler() http.Handler {
 		v.keep(number(r, "mib") << 20)
 		fmt.Fprintln(w, "eaten")
 	})
+	mux.HandleFunc("/keep", v.keepOnly)
 	mux.HandleFunc("/child", child)
 	mux.HandleFunc("/dial", dial)
 	mux.HandleFunc("/java-options", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, os.Getenv("_JAVA_OPTIONS")) })
@@ -216,6 +219,18 @@ func (v *victim) keep(bytes int) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.kept = append(v.kept, taken)
+}
+
+// keepOnly takes or gives back memory, as a store of sessions does when its users come and go.
+func (v *victim) keepOnly(_ http.ResponseWriter, r *http.Request) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	mib := max(number(r, "mib"), 0)
+	for len(v.kept) < mib {
+		v.kept = append(v.kept, take(1<<20))
+	}
+	v.kept = slices.Delete(v.kept, mib, len(v.kept))
+	debug.FreeOSMemory()
 }
 
 func (v *victim) count(second int64) {

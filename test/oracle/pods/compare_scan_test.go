@@ -25,6 +25,7 @@ var repeatedMetrics = []string{
 	"container_cpu_cfs_periods_total",
 	"container_cpu_cfs_throttled_periods_total",
 	"container_memory_working_set_bytes",
+	"container_memory_rss",
 	"container_memory_max_usage_bytes",
 }
 

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/lists"
-	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -40,7 +39,8 @@ func TestPeaks(t *testing.T) {
 		{"Deployment", "other", 0, 0, false},
 		{"Deployment", "old", 100, 0, true}, // its last end is still an OOM kill, which lies before the two weeks
 	} {
-		all, err := m.Peaks(t.Context(), Workload{Namespace: "shop", Kind: c.kind, Name: c.name}, end)
+		read, err := m.Histories(t.Context(), []Running{inShop(c.kind, c.name)}, end)
+		all := read[0].Peaks
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -81,7 +81,8 @@ func TestHeaps(t *testing.T) {
 		jvm("client", "jvm_memory_pool_bytes_used", "jvm_memory_pool_bytes_committed", "pool", ""),
 		jvm("nonheap", used, committed, "id", `,area="nonheap"`))
 	for name, count := range map[string]int{"micrometer": 1, "otel": 1, "client": 1, "nonheap": 0} {
-		all, err := m.Heaps(t.Context(), Workload{Namespace: "shop", Kind: "Deployment", Name: name}, end)
+		read, err := m.Histories(t.Context(), []Running{inShop("Deployment", name)}, end)
+		all := read[0].Heaps
 		if err != nil || len(all) != count {
 			t.Fatalf("%s: %+v, %v", name, all, err)
 		}
@@ -94,13 +95,9 @@ func TestHeaps(t *testing.T) {
 }
 
 func TestUnreclaimableMemoryHasEachLaterHigh(t *testing.T) {
-	hours := prometheus.Series{Values: []float64{100, 900, 300, math.NaN(), 580, 200, 200}}
-	for kind, want := range map[trial.LiveKind][]int64{
-		trial.LiveUnreclaimable: {900, 580, 200}, trial.LiveSampled: {900},
-	} {
-		got := lists.Map(memoryQuery{kind: kind}.readings(hours), func(use trial.LiveUse) int64 { return use.Amount })
-		if !slices.Equal(got, want) {
-			t.Errorf("%s: got %v, want %v", kind, got, want)
-		}
+	highs := laterHighs(trial.LiveUse{}, []float64{100, 900, 300, math.NaN(), 580, 200, 200})
+	got := lists.Map(highs, func(use trial.LiveUse) int64 { return use.Amount })
+	if !slices.Equal(got, []int64{900, 580, 200}) || highs[1].Ago != 2*time.Hour {
+		t.Errorf("got %+v", highs)
 	}
 }

@@ -1,0 +1,95 @@
+package replay
+
+import (
+	"cmp"
+	"math"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// Usage is what the Pods of a workload have used at each Step.
+type Usage struct {
+	Step time.Duration
+	Pods []float64
+	// Mean is that of a Pod, in millicores or bytes; NaN: not known.
+	Mean map[trial.Limit][]float64
+}
+
+// Compared is what an HPA does on the same usage with today's values, and with new ones.
+type Compared struct {
+	// Before and After are the mean number of Pods.
+	Before, After float64
+	// Added is the most Pods that it would add at a load which today's Pods have carried.
+	Added int
+}
+
+// Compare plays the usage through the controller twice. More Pods share the CPU, but each holds as much memory.
+func Compare(h autoscaling.HPA, moves []autoscaling.Move, u Usage) (c Compared) {
+	before := u.play(h, moves, func(m autoscaling.Move) float64 { return m.Before })
+	after := u.play(h, moves, func(m autoscaling.Move) float64 {
+		if m.Before > 0 { // a target that was rounded up saves no Pods
+			return min(m.Before, m.After)
+		}
+		return m.After
+	})
+	var real, playedBefore, playedAfter, steps float64
+	for i, pods := range u.Pods {
+		if real += pods; real > 0 {
+			steps++
+		}
+		playedBefore, playedAfter = playedBefore+float64(before[i]), playedAfter+float64(after[i])
+		c.Added = max(c.Added, after[i]-max(before[i], int(pods)))
+	}
+	if playedBefore > 0 {
+		c.Before, c.After = real/steps, real/steps*playedAfter/playedBefore
+	}
+	return c
+}
+
+// play has the replicas at the end of each step. A metric without a point stands for the Pods that really ran. It
+// begins with one Pod more than ran, so that an HPA shows if it can't scale in.
+func (u Usage) play(h autoscaling.HPA, moves []autoscaling.Move, point func(autoscaling.Move) float64) []int {
+	settings, minutes := boundsOf(h), clock{tick: time.Minute}
+	for _, m := range moves {
+		settings.Metrics = append(settings.Metrics, Metric{Kind: Millicores, Target: cmp.Or(point(m), 1), most: math.Inf(1)})
+	}
+	var hpa controller
+	replicas, n, tick := make([]int, len(u.Pods)), 0, 0
+	for step, pods := range u.Pods {
+		if pods == 0 {
+			continue
+		}
+		if n == 0 {
+			n = int(pods) + 1
+			hpa = newController(settings, minutes, tick, n)
+		}
+		for range minutes.ticks(u.Step) {
+			for i, m := range moves {
+				hpa.Metrics[i].idle = u.shown(m, point(m), step, n)
+			}
+			n = max(hpa.round(&sight{tick: tick, replicas: n, ready: n, sampled: n}), 1)
+			tick++
+		}
+		replicas[step] = n
+	}
+	return replicas
+}
+
+// shown is what the metric would have shown for one of so many Pods.
+func (u Usage) shown(m autoscaling.Move, point float64, step, replicas int) (used float64) {
+	share := u.Pods[step] / float64(replicas)
+	if point == 0 {
+		return share
+	}
+	for l, mean := range u.Mean {
+		if m.Counts(l) && !math.IsNaN(mean[step]) {
+			used += mean[step]
+		}
+	}
+	if m.Resource == trial.CPU {
+		return used * share
+	}
+	return used
+}

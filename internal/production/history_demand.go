@@ -1,0 +1,140 @@
+package production
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/production/live"
+	"github.com/plimsoll/plimsoll/internal/production/prometheus"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// docs/internals/scan.md says what these bring.
+const (
+	// A CPU request covers the busiest replica in usualShare of all steps. For the rest, a Pod may exceed it.
+	usualShare = 0.95
+	// The last day has a p95 of its own, which counts if it is so many times that of the two weeks.
+	risenBy = 1.25
+	// startTime is left out of each run. The first step may have begun before the run did.
+	startTime = 15 * time.Minute
+	// A rise within the lastHours is too short for the p95 of a day.
+	lastHours = 2 * time.Hour
+	// The Pods of a DaemonSet are alike up to alikeBy times the smallest.
+	alikeBy = 1.5
+	// A workload that has run leastRuns times has been watched in between too.
+	leastRuns = 3
+	oneDay    = 24 * time.Hour
+)
+
+// cpuDemand takes the p95 of each replica, so Pods that burst in turn don't add up to one that is always busy.
+func cpuDemand(warm []prometheus.Series, span prometheus.Span, covers time.Duration) live.Demand {
+	var usual, lately float64
+	idlest := prometheus.Min(warm, span)
+	for _, replica := range replicasOf(warm) {
+		used := slices.Clone(idlest) // it stands in while this replica does not run
+		for i := range used {
+			if own := replica.At(i); !math.IsNaN(own) {
+				used[i] = own
+			}
+		}
+		usual = max(usual, quantile(used, usualShare))
+		lately = max(lately, quantile(lastOf(used, oneDay, span), usualShare))
+	}
+	d := live.Demand{Carried: max(int64(quantile(prometheus.Mean(warm, span), 1)), 1)}
+	d.Kind, d.Covers, d.Source = trial.LiveUsage, covers, "at the p95 of "+lengthText(covers)+", a Pod"
+	if lately > risenBy*usual {
+		usual, d.Source = lately, "at the p95 of the last day, a Pod"
+	}
+	d.Amount = max(int64(usual), 1)
+	if earlier := quantile(prometheus.Max(warm, span)[:span.Len()-int(lastHours/span.Step)], 1); earlier >= 0 {
+		d.Earlier = max(int64(earlier), 1)
+	}
+	return d
+}
+
+// replicasOf lets each Pod take the place of one that has ended. Otherwise a Pod that lived only through a peak
+// would have that peak as its p95.
+func replicasOf(pods []prometheus.Series) []prometheus.Series {
+	var places [][]prometheus.Series
+	byStart := func(a, b prometheus.Series) int { return a.First - b.First }
+	for _, pod := range slices.SortedStableFunc(slices.Values(pods), byStart) {
+		at := slices.IndexFunc(places, func(p []prometheus.Series) bool { return p[len(p)-1].End() <= pod.First })
+		if at < 0 {
+			at, places = len(places), append(places, nil)
+		}
+		places[at] = append(places[at], pod)
+	}
+	return lists.Map(places, func(p []prometheus.Series) prometheus.Series { return prometheus.Highest(p...) })
+}
+
+// withoutStarts keeps the runs whole if they are so short that their starts are most of the work.
+func withoutStarts(runs []prometheus.Series, span prometheus.Span) (warm []prometheus.Series) {
+	steps := max(int(startTime/span.Step), 1)
+	for _, run := range runs {
+		if len(run.Values) > steps {
+			run.First, run.Values = run.First+steps, run.Values[steps:]
+			warm = append(warm, run)
+		}
+	}
+	if 2*knownSteps(prometheus.Max(warm, span)) < knownSteps(prometheus.Max(runs, span)) {
+		return runs
+	}
+	return warm
+}
+
+// smallest is what the smaller Pods of a DaemonSet use at that quantile; 0 if all are alike. Young Pods don't count.
+func (w *member) smallest(pods []prometheus.Series, share float64) int64 {
+	if w.Kind != "DaemonSet" {
+		return 0
+	}
+	usualLife := quantile(lists.Map(pods, func(s prometheus.Series) float64 { return float64(len(s.Values)) }), 0.5)
+	var used []float64
+	for _, pod := range pods {
+		if 4*float64(len(pod.Values)) >= usualLife {
+			used = append(used, max(quantile(pod.Values, share), 1))
+		}
+	}
+	slices.Sort(used)
+	if at := slices.IndexFunc(used, func(u float64) bool { return u > alikeBy*used[0] }); at > 0 {
+		return int64(used[at-1])
+	}
+	return 0
+}
+
+// covered is for how long a workload was watched. For a worker that comes and goes, that is since its first run.
+func covered(values []float64, step time.Duration) time.Duration {
+	var starts []int
+	for i, value := range values {
+		if !math.IsNaN(value) && (i == 0 || math.IsNaN(values[i-1])) {
+			starts = append(starts, i)
+		}
+	}
+	if len(starts) >= leastRuns && time.Duration(starts[len(starts)-1]-starts[0])*step >= oneDay {
+		return time.Duration(len(values)-1-starts[0]) * step
+	}
+	return time.Duration(max(knownSteps(values)-1, 0)) * step // the first step may have one sample
+}
+
+func knownSteps(values []float64) (n int) {
+	for _, value := range values {
+		if !math.IsNaN(value) {
+			n++
+		}
+	}
+	return n
+}
+
+func lastOf(values []float64, length time.Duration, span prometheus.Span) []float64 {
+	return values[max(len(values)-max(int(length/span.Step), 1), 0):]
+}
+
+// lengthText is like "5 hours" or "14 days".
+func lengthText(d time.Duration) string {
+	if d < oneDay {
+		return units.Count(max(int(d.Hours()), 1), "hour")
+	}
+	return units.Count(int(d.Round(oneDay)/oneDay), "day")
+}

@@ -1,0 +1,110 @@
+package live
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+const (
+	// muchThrottled is the share of its periods from which a container's usage may be less than it wanted.
+	muchThrottled = 0.1
+	// programFiles is the share by which a working set exceeds a container's own memory even without a cache of data.
+	programFiles = 0.05
+	// The CPU of now contradicts a history if it is aboveHistory times its highest, and by leastRise millicores.
+	aboveHistory, leastRise = 2, 100
+	// wholeWeek allows for the hours that the first and the last step lack.
+	wholeWeek = 7*24*time.Hour - 3*time.Hour
+)
+
+// need is what production asks of a request, with or without a test.
+type need struct {
+	// use is zero if no amount is certain.
+	use trial.LiveUse
+	// whyKept says why the request is not lowered, and warning what the user can do about that.
+	whyKept, warning string
+}
+
+func (e *Evidence) needOf(l trial.Limit) need {
+	n, past := need{use: e.Usage(l)}, e.demands[l]
+	if l.Resource == trial.Memory {
+		n = e.withoutPageCache(n)
+	}
+	if past.Smallest > 0 && n.use.Amount > max(past.Smallest, e.todaysRequest(l)) {
+		n.whyKept = "its Pods differ from node to node"
+		n.warning = fmt.Sprintf("its Pods differ: %s uses %s on some nodes and %s on others, which may not fit "+
+			"every node. Give each kind of node its own DaemonSet", l.Container, text(l, past.Smallest), text(l, n.use.Amount))
+		n.use.Amount, n.use.Source = past.Smallest, "its smallest Pods"
+	}
+	now := cmp.Or(e.Median(l).Amount, e.cpuNow[l])
+	switch share := e.throttled[l.Container]; {
+	case e.failed[l.Resource] != "" && e.HasPast:
+		n.whyKept, n.warning = "its history could not be read", e.failed[l.Resource]
+	case l.Resource == trial.CPU && share >= muchThrottled:
+		n.whyKept = "it was throttled in " + units.Percent(share) + " of its periods"
+	case past.Earlier > 0 && now > aboveHistory*max(past.Earlier, past.Amount)+leastRise:
+		n.whyKept = "it uses " + text(l, now) + " now, far more than ever in its history"
+	}
+	return n
+}
+
+// withoutPageCache keeps page cache from raising a request. Shared memory looks like page cache, so today's request
+// stays. A workload without a history has only its working set to go by, unless the kernel could be asked.
+func (e *Evidence) withoutPageCache(n need) need {
+	l := n.use.Limit
+	own, today := max(e.demands[l].Own, e.unreclaimable.at(l, 1).Amount), e.todaysRequest(l)
+	switch {
+	case float64(n.use.Amount) <= float64(own)*(1+programFiles):
+		return n
+	case e.heapIsMeasured(l): // its request follows its new heap, and not today's
+		n.use.Amount = cmp.Or(own, n.use.Amount)
+		return n
+	case n.use.Amount <= today, own == 0 && e.heapShrinks(l.Container):
+		return n
+	}
+	if own == 0 && today > 0 {
+		n.warning = fmt.Sprintf("%s has used %s, more than it requests today, but that may be page cache. To tell, %s",
+			l.Container, text(l, n.use.Amount), e.howToTellPageCache())
+	}
+	if own > 0 || today > 0 && e.isRecorded(l) {
+		n.use.Amount, n.whyKept = own, "the rest of its working set may be page cache"
+	}
+	return n
+}
+
+func (e *Evidence) howToTellPageCache() string {
+	const byHistory = "give Prometheus container_memory_rss"
+	if e.lastOfKernel == nil && e.noKernel == nil {
+		return "pass --exec, or " + byHistory
+	}
+	return byHistory
+}
+
+// warningsOfPast say what the past leaves open about these values.
+func (e *Evidence) warningsOfPast(values trial.Settings) []string {
+	all := slices.Clone(e.gaps)
+	for _, searched := range e.Goal.Limits {
+		l := searched.Limit
+		if warning := e.needOf(l).warning; warning != "" {
+			all = lists.AppendNew(all, warning)
+		}
+		lowered := cmp.Or(values.Request(l), values.Limit(l)) < e.todaysRequest(l)
+		if lowered && e.isRecorded(l) && e.demands[l].Covers < wholeWeek {
+			all = lists.AppendNew(all, "its history is shorter than a week, so a weekly peak may be missing")
+		}
+	}
+	return all
+}
+
+// todaysRequest is the limit if the request is missing, as in Kubernetes.
+func (e *Evidence) todaysRequest(l trial.Limit) int64 {
+	return cmp.Or(e.Goal.Before.Request(l), e.Goal.Before.Limit(l))
+}
+
+func text(l trial.Limit, amount int64) string { return policy.AmountText(l.Resource, float64(amount)) }

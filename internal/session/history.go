@@ -1,0 +1,56 @@
+package session
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/production/live"
+	"github.com/plimsoll/plimsoll/internal/session/survey"
+	"github.com/plimsoll/plimsoll/internal/store/runlog"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// historyOf is empty without a Prometheus.
+func (s *session) historyOf(ctx context.Context, w scenarios.Workload) live.History {
+	t, err := kube.ParseTarget(w.Namespace, w.Object)
+	if err != nil || s.Prometheus.URL == "" || !s.kindOf(w).deployed {
+		return live.History{}
+	}
+	ctx, cancel := context.WithTimeout(ctx, historyTime)
+	defer cancel()
+	running := survey.RunningOf(t, nil, false)
+	if !t.Ends() {
+		d, err := s.Cluster.ReadDeployed(ctx, w)
+		if err != nil {
+			return live.Unread(err.Error())
+		}
+		t.Namespace = d.Namespace
+		running = survey.RunningOf(t, d.AllPods(), d.Autoscaled)
+	}
+	all, _ := s.histories.Of(ctx, s.metrics(), time.Now(), running) // the history has the error too
+	return all[0]
+}
+
+// readHistory gives a search the past that "scan" goes by.
+func (r *run) readHistory(ctx context.Context, command runlog.Command) {
+	r.history = r.historyOf(ctx, r.bed.file.Workload)
+	past := survey.PastOf(r.history, r.bed.snapshot())
+	if command != runlog.Tune || r.bed.goal.Job != nil {
+		r.live.AddPeaks(past)
+		return
+	}
+	r.live.AddPast(past)
+}
+
+// replayHistory warns if the HPA would run more Pods with the result than it did.
+func (r *run) replayHistory(result *trial.Result, around autoscaling.Snapshot, values *autoscaling.Measured) {
+	if added := survey.Replay(r.history, around, values).Added; added > 0 {
+		const text = "on the usage in its history, the HPA would run up to %s more than it did: check its new target"
+		result.Warnings = append(result.Warnings, fmt.Sprintf(text, units.Count(added, "Pod")))
+	}
+}

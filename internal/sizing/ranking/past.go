@@ -1,0 +1,68 @@
+package ranking
+
+import (
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// Past is what a history of a day or more shows of a workload.
+type Past struct {
+	// Facts are those that its values rest on, and all its OOM kills.
+	Facts []trial.LiveUse
+	// Throttled is the share of its periods, by container.
+	Throttled map[string]float64
+}
+
+// A container is at risk if it needs aboveRequest times its request, and by more than an idle one uses.
+const aboveRequest, idleCPU, idleMemory = 1.25, 20, int64(16 * scenarios.MiB)
+
+// dangersOfUsage go by the history where there is one, and else by the one reading.
+func dangersOfUsage(c Container, past Past, add func(kind DangerKind, format string, args ...any)) {
+	held := past.fact(c, trial.Memory, trial.LiveUnreclaimable)
+	if held.Amount == 0 {
+		held = past.fact(c, trial.Memory, trial.LiveSampled)
+	}
+	switch limit := float64(c.MemoryLimit); {
+	case limit == 0:
+	case held.Amount > 0 && float64(held.Amount) <= limit:
+		if share := float64(held.Amount) / limit; share >= NearLimit {
+			add(NearMemoryLimit, "%s used %.0f%% of its memory limit %s", c.Name, 100*share, units.Ago(held.Ago))
+		}
+	case c.UsedMemory != nil && float64(*c.UsedMemory) >= NearLimit*limit:
+		add(NearMemoryLimit, "%s uses %.0f%% of its memory limit", c.Name, 100*float64(*c.UsedMemory)/limit)
+	}
+	if share, known := past.Throttled[c.Name]; share >= MuchThrottled {
+		add(Throttled, "%s was throttled in %.0f%% of its periods", c.Name, 100*share)
+	} else if !known && c.Throttled != nil && *c.Throttled >= MuchThrottled {
+		add(Throttled, "%s was throttled in %.0f%% of its periods since its start", c.Name, 100**c.Throttled)
+	}
+	exceeds := func(r trial.Resource, request, idle int64) {
+		used := past.fact(c, r, trial.LiveUsage).Amount
+		if times := float64(used) / float64(request); request > 0 && times >= aboveRequest && used > request+idle {
+			add(AboveRequest, "%s needs %.1f times its %s request of %s", c.Name, times, r.Name(), r.Text(request))
+		}
+	}
+	exceeds(trial.CPU, int64(c.CPURequest), idleCPU)
+	exceeds(trial.Memory, int64(c.MemoryRequest), idleMemory)
+}
+
+// lastKill is the newest that no higher limit has answered since.
+func (p Past) lastKill(c Container) (last trial.LiveUse, killed bool) {
+	for _, use := range p.Facts {
+		answered := use.Amount > 0 && use.Amount < int64(c.MemoryLimit)
+		if use.Container == c.Name && use.Kind == trial.LiveKilled && !answered && (!killed || use.Ago < last.Ago) {
+			last, killed = use, true
+		}
+	}
+	return last, killed
+}
+
+// fact is zero if there is none.
+func (p Past) fact(c Container, r trial.Resource, kind trial.LiveKind) trial.LiveUse {
+	found, _ := lists.Find(p.Facts, func(u trial.LiveUse) bool {
+		return u.Container == c.Name && u.Resource == r && u.Kind == kind
+	})
+	return found
+}
