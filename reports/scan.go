@@ -67,7 +67,11 @@ func scanHeadline(r ranking.Ranking) string {
 	} else if waste := scanWaste(r); waste != "" {
 		text += ": " + waste
 	}
-	return text + fmt.Sprintf(" · %d at risk", len(r.ByDanger))
+	text += fmt.Sprintf(" · %d at risk", len(r.ByDanger))
+	if r.Incomplete > 0 {
+		text += fmt.Sprintf(" · %d not fully read", r.Incomplete)
+	}
+	return text
 }
 
 // scanWaste adds up what is known of all workloads; empty if that is nothing.

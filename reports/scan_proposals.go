@@ -108,7 +108,7 @@ func afterProposals(r ranking.Ranking) (steps []document.Step) {
 	}
 	tune := "plimsoll tune" + where + " --max-time 2h" + contextFlag(Clean(r.Reading.Context)) + r.Flags
 	steps = command(tune, "load-tests copies, first where that is worth its time")
-	if r.Saved != "" {
+	if r.Saved != "" && slices.ContainsFunc(r.Proposals, func(p Proposal) bool { return len(p.Changed()) > 0 }) {
 		line := "plimsoll apply " + shell.Word(r.Saved) + " --to . --branch new-sizes --allow untested"
 		steps = append(steps, document.Step{Command: line, Text: "in your Git checkout, commits them untested"})
 	}

@@ -71,5 +71,5 @@ const (
 
 	LiveScaled    LiveKind = "scaled"     // the usage up to which an HPA must add no Pod: a CPU request, and the limit
 	LiveLeft      LiveKind = "left"       // the request stays as it is, as under an active VPA; the limit may only rise
-	LiveLeftLimit LiveKind = "left_limit" // the limit stays as it is too
+	LiveLeftLimit LiveKind = "left_limit" // the limit rises only if a test needs more
 )

@@ -136,7 +136,7 @@ func (s *search) testedAtAnother(l *limit, e trial.Evidence) string {
 		return ""
 	}
 	if tested == l.sizes.Limit.Amount {
-		why = "that is what it would get without its VPA"
+		why = "it would get that without its autoscaler"
 	}
 	return fmt.Sprintf("the limit of %s stays as it is, but was tested at %s: %s", l.Limit, l.Resource.Text(tested), why)
 }

@@ -3,7 +3,9 @@ package autoscaling
 import (
 	"math"
 	"slices"
+	"strconv"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -29,9 +31,18 @@ func Aims(s Snapshot) map[trial.Limit]int64 {
 	return aims
 }
 
-// LeftToVPAs are the requests and limits that an active VPA sets, whatever the manifest says.
-func LeftToVPAs(s Snapshot) (all []trial.LiveUse) {
-	newView(s, nil).eachControlled(func(a VPA, c Container, p Policy, r trial.Resource) {
+// LeftAlone are the requests and limits that an active VPA sets, and the requests that an unseen HPA may divide by.
+func LeftAlone(s Snapshot) (all []trial.LiveUse) {
+	v := newView(s, nil)
+	for _, r := range both {
+		for _, c := range running(v.now) {
+			if kind, hides := s.hidesTarget(r); hides {
+				all = append(all, trial.LiveUse{Limit: trial.Limit{Container: c.Name, Resource: r}, Kind: trial.LiveLeft,
+					Source: "an HPA may depend on it, and " + string(kind) + " can't be listed"})
+			}
+		}
+	}
+	v.eachControlled(func(a VPA, c Container, p Policy, r trial.Resource) {
 		use := trial.LiveUse{Limit: trial.Limit{Container: c.Name, Resource: r}, Kind: trial.LiveLeft}
 		use.Source = "VPA " + a.Name + " manages it"
 		all = append(all, use)
@@ -42,11 +53,14 @@ func LeftToVPAs(s Snapshot) (all []trial.LiveUse) {
 	return all
 }
 
-// MayHideAnHPA is true if the workload may have one whose target could not be read.
-func (s Snapshot) MayHideAnHPA() bool {
-	return s.Workload.Kind != "DaemonSet" && slices.ContainsFunc(s.Unread, func(u Unread) bool {
-		return u.Kind == HPAs || u.Kind == ScaledObjects && len(ownHPAs(s.HPAs)) < len(s.HPAs)
+// hidesTarget names a kind that could not be read, and that may have a target on r.
+func (s Snapshot) hidesTarget(r trial.Resource) (Kind, bool) {
+	byKEDA := slices.ContainsFunc(s.HPAs, func(h HPA) bool {
+		return h.MadeBy != nil && slices.ContainsFunc(h.Metrics, func(m Metric) bool { return m.Resource == r })
 	})
+	matters := func(u Unread) bool { return u.Kind == HPAs || u.Kind == ScaledObjects && byKEDA }
+	unread, found := lists.Find(s.Unread, matters)
+	return unread.Kind, found && s.Workload.Kind != "DaemonSet"
 }
 
 // asToday says which autoscalers keep their behaviour.
@@ -57,11 +71,13 @@ type asToday struct {
 	tooLate bool
 	// carried is the usage up to which an HPA has added no Pod, and needed the request that a test has found.
 	carried, needed map[trial.Limit]int64
+	// recorded are the changes of a saved result.
+	recorded []trial.AutoscalerChange
 }
 
 // asTodayIn reads what the policy was told. That is nothing with --ignore-production, and in older results.
 func asTodayIn(trials []trial.Trial, result trial.Result) asToday {
-	a := asToday{carried: map[trial.Limit]int64{}, needed: map[trial.Limit]int64{}}
+	a := asToday{carried: map[trial.Limit]int64{}, needed: map[trial.Limit]int64{}, recorded: result.Autoscalers}
 	for _, use := range newestFacts(trials) {
 		if a.vpas = a.vpas || use.Kind == trial.LiveLeft; use.Kind == trial.LiveScaled {
 			a.hpas, a.carried[use.Limit] = true, use.Amount
@@ -84,9 +100,21 @@ func asTodayIn(trials []trial.Trial, result trial.Result) asToday {
 	return a
 }
 
+// LeavesToVPA is true if a VPA goes on setting some of the values, so that no Pod will have them all.
+func (m Measured) LeavesToVPA(s Snapshot) bool {
+	return m.asToday.vpas && slices.ContainsFunc(s.VPAs, VPA.active)
+}
+
 // pointOf counts the injected containers too. It is 0 if the HPA can't read the metric.
 func (v view) pointOf(p pod, m Metric) float64 {
 	injected, _, _ := v.measured.ofInjected(m)
+	if injected == 0 && m.Type == ResourceMetric && len(v.Pods) > 0 && requestOf(p.own, m.Resource) == 0 {
+		for _, c := range running(v.Pods[0].Containers) {
+			if _, inTemplate := find(v.now, c.Name); !inTemplate {
+				injected += requestOf(c.Resources, m.Resource)
+			}
+		}
+	}
 	if p.point(m) > 0 && m.Target == Utilization {
 		return p.point(m) + float64(m.Utilization)/100*float64(injected)
 	}
@@ -101,6 +129,10 @@ func (v view) keepsPoint(m Metric) bool {
 // atTodaysPoint acts earlier than today only if a lower limit or a failed trial demands it. Even then it adds no Pods
 // at a load that today's Pods have carried, if the limit allows.
 func (v view) atTodaysPoint(h HPA, m Metric) Metric {
+	if target, found := v.recordedTarget(h, m); found {
+		m.Utilization = target
+		return m
+	}
 	point := v.pointOf(v.before, m)
 	_, limitBefore, _ := v.before.counted(m)
 	_, limit, _ := v.after.counted(m)
@@ -120,6 +152,24 @@ func (v view) atTodaysPoint(h HPA, m Metric) Metric {
 	target := int64(math.Ceil(float64(m.target())*point/v.pointOf(v.after, m) - 1e-9))
 	m.Utilization, m.Average = 0, 0
 	return m.atLeast(target)
+}
+
+// recordedTarget is the percentage that a saved result has for m, unless somebody has set another since. If half of
+// the result is applied already, the cluster no longer shows where the HPA acted.
+func (v view) recordedTarget(h HPA, m Metric) (int, bool) {
+	at := slices.IndexFunc(h.Metrics, func(other Metric) bool {
+		return other.Type == m.Type && other.Resource == m.Resource && other.Container == m.Container
+	})
+	for _, change := range v.measured.asToday.recorded {
+		for _, value := range change.Values {
+			same := change.Name == h.Name && value.Field == h.fieldOf(at) && m.Target == Utilization
+			if same && (m.value() == value.From || m.value() == value.To) {
+				target, err := strconv.Atoi(value.To)
+				return target, err == nil
+			}
+		}
+	}
+	return 0, false
 }
 
 // leaves is true if the new values leave to a VPA all requests of the container that it manages.
@@ -142,8 +192,13 @@ func (v view) widenVPA(a VPA) (VPA, trial.AutoscalerChange) {
 	for _, c := range v.next {
 		p := a.policy(c.Name)
 		for _, r := range both {
-			most, needed := p.Max.of(r), v.measured.asToday.needed[trial.Limit{Container: c.Name, Resource: r}]
-			if !a.controls(c, r) || most == 0 || most >= needed {
+			needed, tested := v.measured.asToday.needed[trial.Limit{Container: c.Name, Resource: r}]
+			if needed == 0 { // production has decided, so the limit was not searched
+				used, _ := v.measured.used(Metric{Type: ContainerResourceMetric, Container: c.Name, Resource: r})
+				needed = r.RoundUp(used)
+			}
+			most := p.Max.of(r)
+			if !tested || !a.controls(c, r) || most == 0 || most >= needed {
 				continue
 			}
 			if r == trial.CPU {

@@ -10,7 +10,7 @@ import (
 // FromProposal is for values that no trial has run at. The autoscalers then behave as they did.
 func FromProposal(p trial.Proposal) *Measured {
 	m := &Measured{Settings: p.Settings(), Replicas: max(p.Replicas, 1), searched: p.Changed()}
-	m.live, m.asToday = map[trial.Limit]float64{}, asToday{hpas: true, vpas: true}
+	m.live, m.asToday = map[trial.Limit]float64{}, asToday{hpas: true, vpas: true, recorded: p.Autoscalers}
 	for _, use := range p.Usage {
 		m.live[use.Limit] = float64(use.Amount)
 	}

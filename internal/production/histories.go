@@ -27,13 +27,13 @@ type Running struct {
 // Pod is one that the API server lists.
 type Pod struct {
 	Name, UID, Node string
-	// Age is for how long a container of it has run; 0: none runs.
-	Age time.Duration
+	// Age is for how long a container of it has run; 0: none runs. Made is how long ago it was created.
+	Age, Made time.Duration
 }
 
 // HasNewPods is true if one may still be starting, and may have no series yet.
 func (w Running) HasNewPods() bool {
-	return slices.ContainsFunc(w.Pods, func(p Pod) bool { return p.Age < surelyScraped })
+	return slices.ContainsFunc(w.Pods, func(p Pod) bool { return max(p.Age, p.Made) < surelyScraped })
 }
 
 const batchesAtOnce = 4
@@ -99,7 +99,7 @@ func (r historyReader) read(ctx context.Context, b batch) error {
 	b = b.where(func(w *member) bool { return w.Unusable == "" })
 	r.readCPU(ctx, b, scrape)
 	r.readMemory(ctx, b)
-	b = b.where(func(w *member) bool { return len(w.Peaks) > 0 })
+	b = b.where(func(w *member) bool { return len(w.Demands)+len(w.Failed) > 0 })
 	r.readKills(ctx, b)
 	r.readHeaps(ctx, b)
 	return err

@@ -51,7 +51,8 @@ func (r historyReader) readCPU(ctx context.Context, b batch, scrape time.Duratio
 			w.Failed[trial.CPU] = cmp.Or(w.Failed[trial.CPU], unanswered("throttling", a.err))
 		}
 		for container, pods := range a.by("container") {
-			w.Throttled[container] = mean(prometheus.Max(pods, span))
+			shares := prometheus.Max(pods, span)
+			w.Throttled[container] = larger(mean(shares), mean(lastOf(shares, oneDay, span)))
 		}
 	}
 }
@@ -65,11 +66,11 @@ func (w *member) addCPU(a answer, span prometheus.Span) {
 	for container, runs := range a.by("container") {
 		l := trial.Limit{Container: container, Resource: trial.CPU}
 		warm, busiest := byPod(withoutStarts(runs, span)), prometheus.Max(runs, span)
-		d := cpuDemand(warm, span, covered(busiest, span.Step))
+		d := cpuDemand(warm, span, w.covered(busiest, span.Step))
 		d.Limit, d.Smallest = l, w.smallest(warm, usualShare)
 		w.Demands, w.Charts = append(w.Demands, d), append(w.Charts, chart(l, busiest, span))
 		if allWarm = append(allWarm, warm...); w.Autoscaled {
-			w.Load.Mean[l] = prometheus.Mean(byPod(runs), span)
+			w.Load.Mean[l] = prometheus.Mean(warm, span)
 		}
 	}
 	w.addBusyTimes(prometheus.Sum(allWarm, span), span)

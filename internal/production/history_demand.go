@@ -22,6 +22,8 @@ const (
 	startTime = 15 * time.Minute
 	// A rise within the lastHours is too short for the p95 of a day.
 	lastHours = 2 * time.Hour
+	// What lasts for dailyWork on most days counts if it is idleBy times the p95.
+	dailyWork, idleBy = 40 * time.Minute, 4
 	// The Pods of a DaemonSet are alike up to alikeBy times the smallest.
 	alikeBy = 1.5
 	// A workload that has run leastRuns times has been watched in between too.
@@ -43,16 +45,38 @@ func cpuDemand(warm []prometheus.Series, span prometheus.Span, covers time.Durat
 		usual = max(usual, quantile(used, usualShare))
 		lately = max(lately, quantile(lastOf(used, oneDay, span), usualShare))
 	}
-	d := live.Demand{Carried: max(int64(quantile(prometheus.Mean(warm, span), 1)), 1)}
+	var d live.Demand
 	d.Kind, d.Covers, d.Source = trial.LiveUsage, covers, "at the p95 of "+lengthText(covers)+", a Pod"
 	if lately > risenBy*usual {
 		usual, d.Source = lately, "at the p95 of the last day, a Pod"
 	}
 	d.Amount = max(int64(usual), 1)
+	if covers < oneDay {
+		return d
+	}
+	ofAll := prometheus.Mean(warm, span)
+	d.Carried, d.Busy = max(int64(quantile(ofAll, 1)), 1), busyBeyond(usual, ofAll, span)
 	if earlier := quantile(prometheus.Max(warm, span)[:span.Len()-int(lastHours/span.Step)], 1); earlier >= 0 {
 		d.Earlier = max(int64(earlier), 1)
 	}
 	return d
+}
+
+// busyBeyond finds what a p95 hides: the daily work of an otherwise idle worker, and a rise that has just begun.
+func busyBeyond(usual float64, ofAll []float64, span prometheus.Span) (busy trial.LiveUse) {
+	var days []float64
+	for day := range slices.Chunk(ofAll[1:], int(oneDay/span.Step)) {
+		if time.Duration(knownSteps(day))*span.Step > oneDay/2 {
+			days = append(days, slices.Sorted(slices.Values(day))[len(day)-max(int(dailyWork/span.Step), 1)])
+		}
+	}
+	if daily := quantile(days, 0.5); daily > idleBy*usual {
+		busy.Amount, busy.Source = int64(daily), "in its daily busy time, a Pod"
+	}
+	if now := slices.Min(lastOf(ofAll, startTime, span)); now > max(risenBy*usual, float64(busy.Amount)) {
+		busy.Amount, busy.Source = int64(now), "for the last 15 minutes, a Pod"
+	}
+	return busy
 }
 
 // replicasOf lets each Pod take the place of one that has ended. Otherwise a Pod that lived only through a peak
@@ -105,14 +129,16 @@ func (w *member) smallest(pods []prometheus.Series, share float64) int64 {
 }
 
 // covered is for how long a workload was watched. For a worker that comes and goes, that is since its first run.
-func covered(values []float64, step time.Duration) time.Duration {
+// Beside an old Pod, gaps are those of Prometheus.
+func (w *member) covered(values []float64, step time.Duration) time.Duration {
 	var starts []int
 	for i, value := range values {
 		if !math.IsNaN(value) && (i == 0 || math.IsNaN(values[i-1])) {
 			starts = append(starts, i)
 		}
 	}
-	if len(starts) >= leastRuns && time.Duration(starts[len(starts)-1]-starts[0])*step >= oneDay {
+	stays := slices.ContainsFunc(w.Pods, func(p Pod) bool { return p.Age >= oneDay })
+	if !stays && len(starts) >= leastRuns && time.Duration(starts[len(starts)-1]-starts[0])*step >= oneDay {
 		return time.Duration(len(values)-1-starts[0]) * step
 	}
 	return time.Duration(max(knownSteps(values)-1, 0)) * step // the first step may have one sample

@@ -53,7 +53,7 @@ func (r historyReader) askState(ctx context.Context, b batch, prefix, query stri
 	answers := r.ask(ctx, b, podQuery{query, r.span(step), prefix})
 	for w, a := range answers {
 		if a.err != nil {
-			w.Blind = cmp.Or(w.Blind, "earlier OOM kills are not known: "+unanswered("answer", a.err))
+			w.Blind = "earlier OOM kills are not known: " + unanswered("answer", a.err)
 		}
 	}
 	return answers

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
@@ -21,7 +22,8 @@ const inPrometheus = "a Pod in Prometheus"
 
 // askHours has the highest value of a metric in each hour.
 func (r historyReader) askHours(ctx context.Context, b batch, metric string) map[*member]answer {
-	query := byContainer("max_over_time(" + metric + ofContainers + "[1h])")
+	labels := strings.Join(append(podLabels(), prometheus.PlaceLabels()...), ",")
+	query := "max by (" + labels + ") (max_over_time(" + metric + ofContainers + "[1h]))"
 	return r.ask(ctx, b, podQuery{text: query, span: r.span(time.Hour)})
 }
 
@@ -35,23 +37,27 @@ func (r historyReader) readMemory(ctx context.Context, b batch) {
 	withoutRSS := seen.where(func(w *member) bool { return len(rss[w].series) == 0 })
 	caches := r.askHours(ctx, withoutRSS, "container_memory_cache")
 	for _, w := range b {
+		if err := r.oneClusterEver(sets[w].series); err != nil {
+			w.History = live.History{Unusable: fault.Message(err)}
+			continue
+		}
 		if err := sets[w].err; err != nil {
 			w.Failed[trial.Memory] = unanswered("memory usage", err)
 		}
 		if err := cmp.Or(peaks[w].err, rss[w].err); err != nil {
-			w.Blind = unanswered("memory peaks", err)
+			w.Blind = unanswered("RSS or kernel's peak", err)
 		}
 		own := besideCache(sets[w], caches[w])
 		for container, pods := range rss[w].by("container") { // it lacks shared memory
 			values := prometheus.Max(pods, hours)
-			most := mostOfHours(container, trial.LiveUnreclaimable, values)
+			most := w.mostOfHours(container, trial.LiveUnreclaimable, values)
 			own[container], w.Peaks = most.Amount, append(w.Peaks, laterHighs(most, values)...)
 		}
 		for container, pods := range sets[w].by("container") {
 			w.addWorkingSet(container, pods, own[container], hours)
 		}
 		for container, pods := range peaks[w].by("container") { // 0 without the kernel's peak
-			if peak := mostOfHours(container, trial.LivePeak, prometheus.Max(pods, hours)); peak.Amount > 0 {
+			if peak := w.mostOfHours(container, trial.LivePeak, prometheus.Max(pods, hours)); peak.Amount > 0 {
 				w.Peaks = append(w.Peaks, peak)
 			}
 		}
@@ -76,7 +82,7 @@ func besideCache(sets, caches answer) map[string]int64 {
 
 func (w *member) addWorkingSet(container string, pods []prometheus.Series, own int64, hours prometheus.Span) {
 	busiest := prometheus.Max(pods, hours)
-	peak := mostOfHours(container, trial.LiveSampled, busiest)
+	peak := w.mostOfHours(container, trial.LiveSampled, busiest)
 	if peak.Amount == 0 {
 		return
 	}
@@ -116,7 +122,7 @@ func (r historyReader) readHeaps(ctx context.Context, b batch) {
 				w.Blind = cmp.Or(w.Blind, unanswered("JVM heaps", a.err))
 			}
 			for container, pods := range a.by("container") {
-				most[w] = append(most[w], mostOfHours(container, trial.LiveHeapData, prometheus.Max(pods, hours)))
+				most[w] = append(most[w], w.mostOfHours(container, trial.LiveHeapData, prometheus.Max(pods, hours)))
 			}
 		}
 		return most
@@ -163,7 +169,7 @@ func heapQuery(pods, measure, pools string) string {
 }
 
 // mostOfHours is the largest of the bytes of each hour, when it was last reached, and for how long there are some.
-func mostOfHours(container string, kind trial.LiveKind, hours []float64) trial.LiveUse {
+func (w *member) mostOfHours(container string, kind trial.LiveKind, hours []float64) trial.LiveUse {
 	use := trial.LiveUse{Limit: memoryOf(container), Kind: kind, Source: inPrometheus}
 	hours = slices.Clone(hours)
 	for i, bytes := range hours {
@@ -173,7 +179,7 @@ func mostOfHours(container string, kind trial.LiveKind, hours []float64) trial.L
 			use.Amount, use.Ago = int64(bytes), time.Duration(len(hours)-1-i)*time.Hour
 		}
 	}
-	use.Covers = covered(hours, time.Hour)
+	use.Covers = w.covered(hours, time.Hour)
 	return use
 }
 

@@ -34,7 +34,7 @@ func (r historyReader) recognise(ctx context.Context, b batch) (scrape time.Dura
 	for _, w := range b {
 		a := answers[w]
 		if a.err != nil {
-			w.History = live.Unread(unanswered("history", a.err))
+			w.History = live.Unread(unanswered("answer", a.err))
 			continue
 		}
 		if err := r.OneClusterAmong(a.series, prometheus.PlaceLabels()); err != nil {
@@ -47,6 +47,15 @@ func (r historyReader) recognise(ctx context.Context, b batch) (scrape time.Dura
 		r.compare(w, a.series)
 	}
 	return scrape, mixed
+}
+
+// oneClusterEver finds a cluster whose Pods don't run now. A label that was added on some day is no sign of one.
+func (r historyReader) oneClusterEver(all []prometheus.Series) (err error) {
+	for _, label := range prometheus.PlaceLabels() {
+		with := slices.DeleteFunc(slices.Clone(all), func(s prometheus.Series) bool { return s.Labels[label] == "" })
+		err = cmp.Or(err, r.OneClusterAmong(with, []string{label}))
+	}
+	return err
 }
 
 // shortestGap is in steps; 0 for a single value.
@@ -117,7 +126,7 @@ func (w *member) mayJustHaveLost(pod string) bool {
 
 // ofPodOrNode matches the labels that differ within a cluster.
 var ofPodOrNode = regexp.MustCompile(`^(id|name)$|pod|uid|container|image|` +
-	`node|host|instance|zone|pool|_(io|com|sh|aws)_`)
+	`node|host|instance|zone|pool|role|lifecycle|_(io|com|sh|aws)_`)
 
 // labelsBetween are those that have one value in all own series, and another in one of the others.
 func labelsBetween(own, others []prometheus.Series) (labels []string) {

@@ -44,13 +44,16 @@ func (r *run) readHistory(ctx context.Context, command runlog.Command) {
 		r.live.AddPeaks(past)
 		return
 	}
+	if r.bed.coexist != nil && r.Cluster.Coexistence.Fits() {
+		past.Aims, past.Left = nil, nil
+	}
 	r.live.AddPast(past)
 }
 
-// replayHistory warns if the HPA would run more Pods with the result than it did.
+// replayHistory confirms no values with which the HPA would run more Pods than it did.
 func (r *run) replayHistory(result *trial.Result, around autoscaling.Snapshot, values *autoscaling.Measured) {
 	if added := survey.Replay(r.history, around, values).Added; added > 0 {
-		const text = "on the usage in its history, the HPA would run up to %s more than it did: check its new target"
-		result.Warnings = append(result.Warnings, fmt.Sprintf(text, units.Count(added, "Pod")))
+		const why = "the trials passed, but on the usage in its history the HPA would run up to %s more than it did"
+		unconfirm(result, fmt.Sprintf(why, units.Count(added, "Pod")))
 	}
 }

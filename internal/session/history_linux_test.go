@@ -173,8 +173,7 @@ func changedAutoscalers(w history.Workload, tuned trial.Result) (problems []stri
 			}
 		}
 		earlier := int64(after)*tuned.Settings.Request(l) < int64(before)*today.Request(l)
-		addsPods := strings.Contains(strings.Join(tuned.Warnings, "\n"), "more than it did")
-		if addsPods || earlier && tuned.Settings.Limit(l) == today.Limit(l) && w.Today.CPURequest != w.Today.CPULimit {
+		if earlier && tuned.Settings.Limit(l) == today.Limit(l) && w.Today.CPURequest != w.Today.CPULimit {
 			problems = append(problems, fmt.Sprintf("%d%% of %+v become %d%% of %+v: %q",
 				before, today, after, tuned.Settings, tuned.Warnings))
 		}

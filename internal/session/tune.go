@@ -236,6 +236,11 @@ func (r *run) coexist(ctx context.Context, result trial.Result) (trial.Judgement
 	if r.bed.coexist == nil || measured == nil {
 		return trial.Pass, nil
 	}
+	if measured.LeavesToVPA(r.bed.snapshot()) {
+		r.tell.Notice("no trial with the autoscalers runs, because the VPA keeps setting the values; " +
+			"--coexistence suggested tests one that is bounded")
+		return trial.Pass, nil
+	}
 	var verdict autoscaling.Coexistence
 	if json.Unmarshal(r.contents.Coexistence, &verdict) != nil || verdict.Judgement == trial.Inconclusive {
 		if verdict = r.bed.coexist(ctx, *measured); verdict.Judgement == "" {

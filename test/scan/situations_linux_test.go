@@ -57,7 +57,7 @@ func autoscaled() map[string]situation {
 		"hpa-memory": {Workload: onMemory, want: [3]int64{210, 300, 2048}, says: []string{`"to":"274"`}},
 		"hpa-lowest": {Workload: onMemory, lowest: true, want: [3]int64{210, 300, 1040}, says: []string{`"to":"274"`}},
 		"hpa-asleep": {Workload: past.Workload{Pods: quiet, Targets: onCPU, Today: requesting(0, 512, 1024)},
-			want: [3]int64{0, 300, 1024}, says: []string{"its HPA would run more Pods"}},
+			want: [3]int64{0, 300, 1024}, says: []string{"would begin to act"}},
 		"vpa": {Workload: past.Workload{Pods: quiet, VPA: "2"},
 			want: [3]int64{1000, 512, 1024}, says: []string{"VPA vpa manages it", `"saving_month":0`}},
 	}
@@ -76,7 +76,7 @@ func uneven() map[string]situation {
 		starts = append(starts, past.Pod{From: (hour + 1) * time.Hour, Until: hour*time.Hour + 30*time.Minute, Use: slowly})
 	}
 	for i := range time.Duration(8) {
-		inTurn = append(inTurn, past.Pod{Use: bursting(50, 1000, 20*time.Minute, 2*i*time.Hour)})
+		inTurn = append(inTurn, past.Pod{Use: bursting(50, 1000, 20*time.Minute, (2*i+1)*time.Hour)})
 		worker = append(worker, past.Pod{From: i*day + 6*time.Hour, Until: i*day + 5*time.Hour, Use: using(300, 300)})
 	}
 	release := func(ago time.Duration, before, after past.Usage) past.Workload {
@@ -90,6 +90,9 @@ func uneven() map[string]situation {
 		"worker": {Workload: past.Workload{Pods: worker}, want: [3]int64{320, 300, 1024}},
 		"rise": {Workload: release(12*time.Hour, using(100, 300), using(800, 300)),
 			want: [3]int64{840, 300, 1024}, says: []string{"of the last day"}},
+		"just-risen": {Workload: release(50*time.Minute, using(400, 300), using(750, 300)), want: [3]int64{790, 300, 1024}},
+		"standby": {Workload: past.Workload{Pods: pods(1, bursting(5, 700, time.Hour, 5*time.Hour))},
+			want: [3]int64{740, 300, 1024}},
 		"cured": {Workload: release(12*day, using(100, 800), using(100, 300)),
 			want: [3]int64{110, 800, 1024}, says: []string{"12 days ago"}},
 		"agent": {Workload: past.Workload{Kind: "DaemonSet", Today: requesting(100, 256, 6144),
@@ -140,12 +143,18 @@ func incomplete() map[string]situation {
 func ofOthers() map[string]situation {
 	staging := past.Pod{Elsewhere: "staging", Use: using(20, 100)}
 	unscraped := []past.Pod{{Unscraped: true, Use: using(800, 500)}, staging}
+	withEnv := func(s *past.Series) bool {
+		s.Labels["env"] = s.Labels["prometheus"]
+		return true
+	}
 	long := strings.Repeat("a", 58)
 	return map[string]situation{
 		"staging":    {Workload: past.Workload{Pods: unscraped}, says: []string{"none of its running Pods"}},
 		"same-names": {Workload: past.Workload{Kind: "StatefulSet", Pods: unscraped}, says: []string{"another cluster"}},
 		"stateful": {Workload: past.Workload{Kind: "StatefulSet", Pods: pods(1, using(200, 300))},
 			want: [3]int64{210, 300, 1024}},
+		"asleep": {says: []string{"the label env"}, Workload: past.Workload{Relabel: withEnv,
+			Pods: append(pods(1, using(200, 300)), past.Pod{Elsewhere: "perf", Until: day, Use: using(900, 900)})}},
 		"mixed": {Workload: past.Workload{Pods: append(pods(1, using(200, 300)), staging)},
 			says: []string{"the label prometheus"}},
 		long + "-api": {Workload: past.Workload{Pods: pods(1, using(50, 100))},

@@ -40,7 +40,9 @@ func Compare(h autoscaling.HPA, moves []autoscaling.Move, u Usage) (c Compared) 
 			steps++
 		}
 		playedBefore, playedAfter = playedBefore+float64(before[i]), playedAfter+float64(after[i])
-		c.Added = max(c.Added, after[i]-max(before[i], int(pods)))
+		if i > 0 && after[i-1] > 0 && after[i] > after[i-1] {
+			c.Added = max(c.Added, after[i]-max(before[i], int(pods)))
+		}
 	}
 	if playedBefore > 0 {
 		c.Before, c.After = real/steps, real/steps*playedAfter/playedBefore

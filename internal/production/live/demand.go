@@ -18,15 +18,15 @@ const (
 	// programFiles is the share by which a working set exceeds a container's own memory even without a cache of data.
 	programFiles = 0.05
 	// The CPU of now contradicts a history if it is aboveHistory times its highest, and by leastRise millicores.
-	aboveHistory, leastRise = 2, 100
+	aboveHistory, leastRise = 1.5, 50
 	// wholeWeek allows for the hours that the first and the last step lack.
 	wholeWeek = 7*24*time.Hour - 3*time.Hour
 )
 
 // need is what production asks of a request, with or without a test.
 type need struct {
-	// use is zero if no amount is certain.
-	use trial.LiveUse
+	// use is zero if no amount is certain. largest is more if the Pods of a DaemonSet differ.
+	use, largest trial.LiveUse
 	// whyKept says why the request is not lowered, and warning what the user can do about that.
 	whyKept, warning string
 }
@@ -36,20 +36,28 @@ func (e *Evidence) needOf(l trial.Limit) need {
 	if l.Resource == trial.Memory {
 		n = e.withoutPageCache(n)
 	}
+	n.largest = n.use
 	if past.Smallest > 0 && n.use.Amount > max(past.Smallest, e.todaysRequest(l)) {
 		n.whyKept = "its Pods differ from node to node"
 		n.warning = fmt.Sprintf("its Pods differ: %s uses %s on some nodes and %s on others, which may not fit "+
 			"every node. Give each kind of node its own DaemonSet", l.Container, text(l, past.Smallest), text(l, n.use.Amount))
 		n.use.Amount, n.use.Source = past.Smallest, "its smallest Pods"
 	}
-	now := cmp.Or(e.Median(l).Amount, e.cpuNow[l])
+	if busy := past.Busy; busy.Amount > n.use.Amount {
+		if float64(busy.Amount)*(1+e.Goal.Tuning.Headroom.CPU) < float64(e.todaysRequest(l)) {
+			n.use.Amount, n.use.Source = busy.Amount, busy.Source
+		} else {
+			n.whyKept = busy.Source + " used " + text(l, busy.Amount)
+		}
+	}
+	now, highest := cmp.Or(e.Median(l).Amount, e.cpuNow[l]), float64(max(past.Earlier, past.Amount))
 	switch share := e.throttled[l.Container]; {
 	case e.failed[l.Resource] != "" && e.HasPast:
 		n.whyKept, n.warning = "its history could not be read", e.failed[l.Resource]
 	case l.Resource == trial.CPU && share >= muchThrottled:
 		n.whyKept = "it was throttled in " + units.Percent(share) + " of its periods"
-	case past.Earlier > 0 && now > aboveHistory*max(past.Earlier, past.Amount)+leastRise:
-		n.whyKept = "it uses " + text(l, now) + " now, far more than ever in its history"
+	case l.Resource == trial.CPU && e.isRecorded(l) && float64(now) > aboveHistory*highest+leastRise:
+		n.whyKept = "it uses " + text(l, now) + " now, far more than its history shows"
 	}
 	return n
 }
@@ -73,7 +81,7 @@ func (e *Evidence) withoutPageCache(n need) need {
 			l.Container, text(l, n.use.Amount), e.howToTellPageCache())
 	}
 	if own > 0 || today > 0 && e.isRecorded(l) {
-		n.use.Amount, n.whyKept = own, "the rest of its working set may be page cache"
+		n.use.Amount, n.whyKept = own, "its working set of "+text(l, n.use.Amount)+" may include page cache"
 	}
 	return n
 }
@@ -90,14 +98,27 @@ func (e *Evidence) howToTellPageCache() string {
 func (e *Evidence) warningsOfPast(values trial.Settings) []string {
 	all := slices.Clone(e.gaps)
 	for _, searched := range e.Goal.Limits {
-		l := searched.Limit
-		if warning := e.needOf(l).warning; warning != "" {
-			all = lists.AppendNew(all, warning)
+		l, past := searched.Limit, e.demands[searched.Limit]
+		warn := func(applies bool, warning string) {
+			if applies && !e.isLeft(l) {
+				all = lists.AppendNew(all, warning)
+			}
 		}
-		lowered := cmp.Or(values.Request(l), values.Limit(l)) < e.todaysRequest(l)
-		if lowered && e.isRecorded(l) && e.demands[l].Covers < wholeWeek {
-			all = lists.AppendNew(all, "its history is shorter than a week, so a weekly peak may be missing")
+		needed := e.needOf(l)
+		warn(needed.warning != "", needed.warning)
+		if !e.isRecorded(l) {
+			continue
 		}
+		warn(e.aims[l] > 0 && past.Amount > 2*e.aims[l], fmt.Sprintf("%s has used %s, and its HPA aims at %s: "+
+			"check its target and its maxReplicas", l.Container, text(l, past.Amount), text(l, e.aims[l])))
+		if cmp.Or(values.Request(l), values.Limit(l)) >= e.todaysRequest(l) {
+			continue
+		}
+		warn(past.coarse, "no history shows a week of its usage, so a weekly peak may be missing")
+		warn(!past.coarse && past.Covers < wholeWeek, "its history is shorter than a week, so a weekly peak may be missing")
+		_, counted := e.throttled[l.Container] // an idle container has no periods to count
+		warn(!counted && e.Goal.Before.Limit(l) > 0 && past.Carried > leastRise,
+			"past throttling is not known: let Prometheus keep the series container_cpu_cfs_*")
 	}
 	return all
 }

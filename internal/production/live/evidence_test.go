@@ -159,7 +159,7 @@ func TestWhatProductionTellsThePolicy(t *testing.T) {
 		"that nothing can tell": {[]step{calm, recorded(994)},
 			facts{"cpu usage": 70, "held": 50, "unknown": 0}, []string{"may be page cache"}},
 		"more CPU than ever": {
-			[]step{metrics(800, 50, week), demands(Demand{LiveUse: trial.LiveUse{Limit: appCPU}, Earlier: 20})},
+			[]step{metrics(800, 50, week), demands(Demand{LiveUse: trial.LiveUse{Limit: appCPU, Covers: week}})},
 			usual.with(facts{"cpu usage": 800, "cpu unknown": 0}), nil},
 		"a history that failed": {
 			[]step{old, calm, peak(158, week), func(e *Evidence) { e.AddPast(Past{History: Unread("429")}) }},
@@ -187,7 +187,7 @@ func TestWhatProductionTellsThePolicy(t *testing.T) {
 		"an eviction": {[]step{calm, known(harm(trial.LiveEvicted, 900, day))}, usual.with(facts{"evicted": 900}), nil},
 
 		"a VPA's target is no peak": {[]step{old, calm, vpa(460, week)},
-			usual.with(facts{"usage": 400, "sampled": 400, "unseen": 0}), []string{"peak of the last day"}},
+			usual.with(facts{"usage": 400, "sampled": 400, "unseen": 0}), []string{"peak of the last day", "weekly peak"}},
 		"a VPA's least target": {[]step{old, calm, peak(60, week), vpa(250, week)},
 			usual.with(facts{"peak": 60}), nil},
 

@@ -2,6 +2,7 @@ package live
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
@@ -141,6 +142,7 @@ func (e *Evidence) worstHarm(l trial.Limit, kind trial.LiveKind) (worst trial.Li
 // whyLimitStays says why nothing shows how much memory production may need; "" if something does, or if there is no
 // production yet.
 func (e *Evidence) whyLimitStays(l trial.Limit) string {
+	unsizedKill := func(harm trial.LiveUse) bool { return harm.Limit == l && harm.Amount == 0 }
 	switch {
 	case e.cacheIsUnsized(l):
 		return e.unsized[l.Container]
@@ -150,6 +152,8 @@ func (e *Evidence) whyLimitStays(l trial.Limit) string {
 		return "its last day is not known"
 	case e.heapIsUnknown(l):
 		return unmeasuredHeap
+	case e.blind != "" && slices.ContainsFunc(e.harms, unsizedKill):
+		return "it was OOM-killed, at a limit that is not known"
 	}
 	return ""
 }

@@ -44,8 +44,13 @@ type Demand struct {
 	Own int64
 	// Smallest is what the smallest Pods of a DaemonSet use, if others use far more; else 0.
 	Smallest int64
-	// Carried is the highest mean of the warm Pods. Earlier is the highest of any, before the last hours. Both are CPU.
+	// Carried is the highest mean of the warm Pods. Earlier is the highest of any, before the last hours. Both are CPU,
+	// and 0 with less than a day.
 	Carried, Earlier int64
+	// Busy is CPU that lasts, but is too rare for a p95. It keeps a request from falling, and raises none.
+	Busy trial.LiveUse
+	// coarse: it is that of a VPA, or of the kernel's peak.
+	coarse bool
 }
 
 // Load is what an autoscaler has seen at each Step.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"maps"
+	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
@@ -63,6 +64,7 @@ func (e *Evidence) addInsteadOfHistory(use trial.LiveUse) {
 	}
 	shorter := e.demands[use.Limit]
 	use.Kind = trial.LiveUsage
+	shorter.coarse = true
 	shorter.LiveUse = larger(use, shorter.LiveUse)
 	e.demands[use.Limit] = shorter
 }
@@ -86,8 +88,14 @@ func (e *Evidence) ofAutoscalers(l trial.Limit) (all []trial.LiveUse) {
 	if aim == 0 || !e.HasPast && !e.isRecorded(l) {
 		return all
 	}
-	if l.Resource == trial.CPU { // more Pods would not share their memory
-		aim = min(aim, cmp.Or(e.demands[l].Carried, e.Usage(l).Amount, aim))
+	scaled := trial.LiveUse{Limit: l, Kind: trial.LiveScaled, Amount: aim}
+	if past := e.demands[l]; past.Carried > 0 {
+		scaled.Amount, scaled.Covers = min(aim, past.Carried), past.Covers
 	}
-	return append(all, trial.LiveUse{Limit: l, Kind: trial.LiveScaled, Amount: aim})
+	return append(all, scaled)
+}
+
+// isLeft is true if its values are left to somebody else.
+func (e *Evidence) isLeft(l trial.Limit) bool {
+	return slices.ContainsFunc(e.left, func(use trial.LiveUse) bool { return use.Limit == l })
 }

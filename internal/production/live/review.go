@@ -42,7 +42,7 @@ func (e *Evidence) Review(t Tested) (r Review) {
 			unread[l.Container] = true
 			r.warn(why)
 		}
-		if l.Resource != trial.Memory {
+		if l.Resource != trial.Memory || e.isLeft(l) && t.Values.Limit(l) == e.Goal.Before.Limit(l) {
 			continue
 		}
 		// A limit that stays anyway rests on neither the test nor the past, so nothing is missing.

@@ -16,7 +16,7 @@ type Untested struct {
 	Values []trial.ProposedValue
 	// Usage is what the requests follow.
 	Usage []trial.LiveUse
-	// Facts are those of the limits of which a day is known.
+	// Facts are those of the limits of which a day is known. The usage of the largest Pod comes first.
 	Facts      []trial.LiveUse
 	WorthATest []trial.TestReason
 	// HopedRequests are, by container, the lower memory requests that a test could give by lowering the limit.
@@ -95,7 +95,7 @@ func (e *Evidence) Untested() Untested {
 			u.Usage = append(u.Usage, use)
 		}
 		if e.isRecorded(l.Limit) {
-			u.Facts = append(u.Facts, facts.Live...)
+			u.Facts = append(append(u.Facts, e.needOf(l.Limit).largest), facts.Live...)
 		}
 	}
 	u.WorthATest = e.reasonsToTest(u.HopedRequests)

@@ -77,6 +77,7 @@ func (c Config) HistoryInPieces(longest time.Duration) History {
 		client.Client.Transport = tried
 		joined := joining{span: span, index: map[model.Fingerprint]int{}}
 		instants := max(1, min(piecePoints, int(longest/span.Step)))
+		tried.most = instants
 		for first := 0; first < span.Len(); {
 			end := min(first+instants, span.Len())
 			piece, err := client.QueryRange(ctx, query, span.At(first), span.At(end-1), span.Step)
@@ -86,7 +87,7 @@ func (c Config) HistoryInPieces(longest time.Duration) History {
 				}
 				continue
 			}
-			tried.retries = 0
+			instants = tried.afterSuccess()
 			for _, s := range piece {
 				if joined.add(s); joined.values > mostValues {
 					cause := fmt.Errorf("it has more than %d values; ask for fewer series or a shorter time", mostValues)

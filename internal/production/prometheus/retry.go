@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -31,6 +32,14 @@ type tooLarge struct{ error }
 func (tooLarge) Is(target error) bool { return target == ErrTooLarge }
 func (e tooLarge) Unwrap() error      { return errors.Unwrap(e.error) }
 
+// explained has a remedy in its cause.
+type explained struct {
+	error
+	cause error
+}
+
+func (e explained) Unwrap() error { return e.cause }
+
 // overALimit is how Prometheus, Thanos, Mimir, VictoriaMetrics and our own client refuse a large query.
 var overALimit = regexp.MustCompile(`(?i)too (many|large|long)|exceed|more than|larger than|time(d )?out|limit`)
 
@@ -40,6 +49,8 @@ type attempts struct {
 	status            int // of the last reply; 0: there was none
 	retryAfter        time.Duration
 	retries, halvings int
+	// most is the largest piece that is not known to be too large, in instants.
+	most int
 }
 
 func (a *attempts) RoundTrip(request *http.Request) (*http.Response, error) {
@@ -63,7 +74,8 @@ func (a *attempts) after(ctx context.Context, err error, instants int) (int, err
 		if a.retries += 2; a.retries > mostRetries || instants == 1 {
 			return 0, err
 		}
-		return (instants + 3) / 4, nil
+		a.most = (instants + 3) / 4
+		return a.most, nil
 	case busy, isCutOff(err):
 		if a.retries >= mostRetries || !sleep.For(ctx, min(max(a.retryAfter, firstWait<<a.retries), longestWait)) {
 			return 0, err
@@ -72,6 +84,8 @@ func (a *attempts) after(ctx context.Context, err error, instants int) (int, err
 			return instants, nil
 		}
 		return (instants + 1) / 2, nil
+	case a.status == http.StatusUnauthorized, a.status == http.StatusForbidden:
+		return 0, explained{err, fmt.Errorf("%w; check --prometheus-token-file or --prometheus-header", Cause(err))}
 	case a.status == http.StatusRequestURITooLong:
 		return 0, tooLarge{err}
 	case a.status != http.StatusRequestEntityTooLarge && !overALimit.MatchString(Cause(err).Error()):
@@ -80,7 +94,15 @@ func (a *attempts) after(ctx context.Context, err error, instants int) (int, err
 		return 0, tooLarge{err}
 	}
 	a.halvings++
-	return (instants + 1) / 2, nil
+	a.most = (instants + 1) / 2
+	return a.most, nil
+}
+
+// afterSuccess takes back the halvings of a server that was only busy. A limit on the rate of queries would else make
+// ever more of them.
+func (a *attempts) afterSuccess() (instants int) {
+	a.retries = 0
+	return a.most
 }
 
 func isCutOff(err error) bool {

@@ -38,6 +38,9 @@ type Coexistence struct {
 
 func (c Coexistence) wanted() bool { return c.Mode == CoexistAsIs || c.Mode == coexistSuggested }
 
+// Fits is true if the user has asked to test autoscalers that are fitted to the result.
+func (c Coexistence) Fits() bool { return c.Mode == coexistSuggested }
+
 func (c Coexistence) validate() error {
 	if c.Mode != "" && (c.Ramp < 0 || c.Hold < 0 || c.Round <= 0) {
 		return errors.New("--coexistence-ramp and --coexistence-hold must not be below 0, --vpa-round must be above 0")

@@ -49,11 +49,6 @@ func (w workload) readEvidence(ctx context.Context, goal trial.Goal, s autoscali
 	}
 	e.AddPast(PastOf(w.history, s))
 	e.AddWatched(w.watched()...)
-	for _, l := range goal.Limits {
-		if s.MayHideAnHPA() {
-			e.Leave(l.Limit, "an HPA may depend on it, and the autoscalers could not be listed")
-		}
-	}
 	return e
 }
 

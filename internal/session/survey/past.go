@@ -19,7 +19,7 @@ import (
 // PastOf is what "scan" and "tune" both know of a workload's past.
 func PastOf(h live.History, s autoscaling.Snapshot) live.Past {
 	return live.Past{History: h, VPAs: lists.Map(s.VPAs, vpaOf),
-		Aims: autoscaling.Aims(s), Left: autoscaling.LeftToVPAs(s)}
+		Aims: autoscaling.Aims(s), Left: autoscaling.LeftAlone(s)}
 }
 
 // vpaOf is what a VPA recommends, before its own bounds.
@@ -43,6 +43,7 @@ func RunningOf(t kube.Target, pods []*core.Pod, autoscaled bool) production.Runn
 			continue
 		}
 		seen := production.Pod{Name: pod.Name, UID: string(pod.UID), Node: pod.Spec.NodeName}
+		seen.Made = time.Since(pod.CreationTimestamp.Time)
 		for _, c := range pod.Status.ContainerStatuses {
 			if running := c.State.Running; running != nil {
 				seen.Age = max(seen.Age, time.Since(running.StartedAt.Time))

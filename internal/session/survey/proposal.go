@@ -68,13 +68,15 @@ func (w workload) withValues(p trial.Proposal, untested live.Untested, goal tria
 func (w workload) leaveWhatAddsPods(e *live.Evidence, p trial.Proposal) {
 	values := autoscaling.FromProposal(w.withValues(p, e.Untested(), e.Goal))
 	played := Replay(w.history, w.around, values)
-	if played.Added == 0 && played.After <= played.Before {
-		return
-	}
+	addsPods := played.Added > 0 || played.After > played.Before
 	_, moves := autoscaling.Moves(w.around, values)
 	for _, m := range moves {
 		for _, l := range e.Goal.Limits {
-			if m.Counts(l.Limit) && (m.Before == 0 || m.After < m.Before) {
+			switch {
+			case !m.Counts(l.Limit):
+			case m.Before == 0 && m.After > 0:
+				e.Leave(l.Limit, "its HPA lacks a request today, and would begin to act")
+			case addsPods && m.After < m.Before:
 				e.Leave(l.Limit, "with a new value, its HPA would run more Pods")
 			}
 		}

@@ -137,6 +137,9 @@ func (s *Survey) Propose(ctx context.Context, from Sources) (ranking.Ranking, er
 	ranked := ranking.Rank(s.Reading, scenarios.DefaultPrices())
 	ranked.Proposals = s.complete(proposals, ranked)
 	ranked.Overcommit = ranking.OvercommitOf(s.Reading, ranked.Proposals)
+	for _, w := range all {
+		ranked.Incomplete += min(len(w.history.Failed), 1)
+	}
 	if from.Named && from.Metrics.Prometheus.URL != "" {
 		ranked.NoHistory = whyNoHistory(all)
 	}

@@ -13,14 +13,18 @@ const limitOverAim = 1.1 * 1.15
 // addCarried lets a CPU request cover the load at which the HPA has added no Pod. On a busy node, a Pod with less
 // would never reach the HPA's target. It raises no request.
 func (l *floors) addCarried(use trial.LiveUse) {
-	if l.Resource != trial.CPU {
+	testShowsPeak := use.Covers < EnoughPast && l.Warm != nil && IsWarm(l.goal, l.Limit)
+	if l.Resource != trial.CPU || testShowsPeak {
 		return
 	}
 	over := 1 + l.headroom
 	if !hasRoom(l.goal, l.Container) {
 		over = max(over, limitOverAim)
 	}
-	const why = "its HPA lets a Pod use %s at the peak"
+	why := "its HPA lets a Pod use %s at the peak"
+	if use.Covers < EnoughPast {
+		why = "no history shows its peak, and its HPA aims at %s"
+	}
 	if carried := float64(use.Amount); l.roundUp(carried*over) < l.todaysRequest() {
 		l.add(trial.FromProduction, carried*over, why+"%s", l.text(carried), plus(over-1))
 	} else {
@@ -45,7 +49,10 @@ func Recommended(g trial.Goal, f Facts, needed Sizes) Sizes {
 		return Value{today, slices.Concat(asToday(today, "left as it is: "+left.Source).Floors, v.Floors)}
 	}
 	s, today := sizing{Facts: f, goal: g}, g.Before.Limit(f.Limit)
-	rises := today > 0 && needed.Limit.Amount > s.todaysLimit() && !f.has(trial.LiveLeftLimit)
+	testNeedsMore := f.Need.Amount > 0 && slices.ContainsFunc(needed.Limit.Floors, func(floor trial.Floor) bool {
+		return floor.Source != trial.FromProduction && floor.Amount > s.todaysLimit()
+	})
+	rises := today > 0 && needed.Limit.Amount > s.todaysLimit() && (testNeedsMore || !f.has(trial.LiveLeftLimit))
 	if !rises {
 		needed.Limit = stays(today, needed.Limit)
 	}

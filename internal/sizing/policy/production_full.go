@@ -34,7 +34,7 @@ func (l *floors) addUnreclaimable(use trial.LiveUse) {
 		held = min(held, most) // use may be of a larger heap, under an earlier limit
 	}
 	headroom := l.headroom + betweenSamples
-	why := fmt.Sprintf("%s held %s that can't be reclaimed", use.Source, l.text(used))
+	why := fmt.Sprintf("%s held %s that can't be reclaimed", use.Source, l.text(used)+Since(use))
 	switch {
 	case !IsNearlyFull(l.goal, held, room), hasHeap && l.restIsFixed():
 	case hasHeap:

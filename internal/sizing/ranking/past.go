@@ -26,7 +26,7 @@ func dangersOfUsage(c Container, past Past, add func(kind DangerKind, format str
 	}
 	switch limit := float64(c.MemoryLimit); {
 	case limit == 0:
-	case held.Amount > 0 && float64(held.Amount) <= limit:
+	case held.Covers > 0 && float64(held.Amount) <= limit:
 		if share := float64(held.Amount) / limit; share >= NearLimit {
 			add(NearMemoryLimit, "%s used %.0f%% of its memory limit %s", c.Name, 100*share, units.Ago(held.Ago))
 		}

@@ -72,6 +72,8 @@ type Ranking struct {
 	Proposals []trial.Proposal `json:"proposals,omitempty"`
 	// Overcommit is absent if no Pod runs. Rank makes none.
 	Overcommit *Overcommit `json:"memory_overcommit,omitempty"`
+	// Incomplete is the number of workloads for whose requests a query has failed.
+	Incomplete int `json:"incomplete_histories,omitempty"`
 	// NoHistory says why a Prometheus that the user has named gave nothing; it is empty if it gave something.
 	NoHistory string `json:"no_history,omitempty"`
 	// Saved is the path of its scan.json, and Flags are those of the scan that tune takes too, each after a

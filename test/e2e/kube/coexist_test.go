@@ -127,7 +127,7 @@ func (s site) searched(t *testing.T, file scenarios.File, text []byte, around au
 // resume goes on with the search as user, to the trial with the autoscalers.
 func resume(user, mode string) []string {
 	return []string{"tune", "--yes", "--resume", "--as", user, "--coexistence", mode, "--coexistence-ramp", "10s", "--coexistence-hold", "80s",
-		"--vpa-round", "15s", "--hits-metric", "hits_per_second"}
+		"--vpa-round", "15s", "--hits-metric", "hits_per_second", "--ignore-production"}
 }
 
 // nodeOf is the one node of the cluster as a run log has it; not known where the snapshot may not read nodes.
