@@ -224,7 +224,7 @@ stall: export PLIMSOLL_BIN = $(abspath $(or $(PROGRAM),bin/plimsoll))
 stall: $(if $(PROGRAM),,build) ## Values: memory limits survive a stalled database; SERVICES=a,b; VM=1: cgroup v2
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs $(if $(VM),vm-needs); fi
 	@$(call install_apps,mariadb postgresql redis $(subst $(comma), ,$(STALLED)))
-	$(GO) test -count=1 -v -timeout 3h -run TestStall ./test/oracle/pods -args -stall=30s -services='$(STALLED)' \
+	$(GO) test -count=1 -v -timeout 8h -run TestStall ./test/oracle/pods -args -stall=30s -services='$(STALLED)' \
 	  -state='$(abspath $(or $(STATE),.cache/oracle/stall))' -lanes=$(or $(LANES),1) -lowest=$(or $(LOWEST),true) \
 	  $(if $(VM),-vm) $(STALL)
 

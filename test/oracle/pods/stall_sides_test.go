@@ -37,42 +37,33 @@ type stallRecord struct {
 	Visits visits        `json:"visits"`
 }
 
-// stallIfDue runs all sides again if one lacks its result, because they must have the same stall.
+// stallIfDue runs one side at a time: after a stall, the backlog of two would overload the machine.
 func (s *stallSite) stallIfDue(t *testing.T, sides []stallSide) {
-	if !slices.ContainsFunc(sides, func(side stallSide) bool { return s.due(t, side.step) }) {
-		return
-	}
-	s.startDatabase()
-	if !shared.VM {
-		t.Run("stall", func(t *testing.T) { s.stall(t, sides, "") })
-		return
-	}
-	node := s.database.cluster.VM
-	if node == "" {
-		t.Fatal("this cluster has no node with cgroup v2: make cluster VM=1")
-	}
-	for _, side := range sides { // an emulator can carry only one
-		if s.due(t, side.step) {
-			t.Run(side.step, func(t *testing.T) { s.stall(t, []stallSide{side}, node) })
+	for _, side := range sides {
+		if !s.due(t, side.step) {
+			continue
 		}
+		s.startDatabase()
+		node := ""
+		if shared.VM {
+			if node = s.database.cluster.VM; node == "" {
+				t.Fatal("this cluster has no node with cgroup v2: make cluster VM=1")
+			}
+		}
+		t.Run(side.step, func(t *testing.T) { s.stall(t, side, node) })
 	}
 }
 
-// stall starts a Pod for each side, and makes their database wait once they are warm.
-func (s *stallSite) stall(t *testing.T, sides []stallSide, node string) {
-	var pods []*stallPod
-	for _, side := range sides {
-		p := s.open(t)
-		pods = append(pods, &stallPod{proof: p, dir: p.begin(side.step), settings: s.deploy(p, side.settings, node)})
-	}
-	for _, pod := range pods {
-		pod.watch()
-	}
-	for _, pod := range pods {
-		awaitReadyOrKilled(pod.proof, pod.live)
-		pod.endVisits = s.visit(pod.proof, pod.address, *slower)
-	}
-	p, load, length := pods[0], watchLoad(), cmp.Or(*stallLength, usualStall)*time.Duration(*slower)
+// stall starts the Pod of a side, and makes its database wait once it is warm.
+func (s *stallSite) stall(t *testing.T, side stallSide, node string) {
+	p := s.open(t)
+	dir, settings := p.begin(side.step), s.deploy(p, side.settings, node)
+	address := addressOf(p)
+	live := watchLive(t, p.cluster, p.livePod(), settings, filepath.Join(dir, "use.csv"))
+	endPeaks := watchPeaks(p, live)
+	awaitReadyOrKilled(p, live)
+	endVisits := s.visit(p, address, *slower)
+	load, length := watchLoad(), cmp.Or(*stallLength, usualStall)*time.Duration(*slower)
 	p.wait(aroundStall)
 	began := time.Now()
 	t.Logf("%s %s: the stall begins", began.Format(time.TimeOnly), s.name)
@@ -81,28 +72,10 @@ func (s *stallSite) stall(t *testing.T, sides []stallSide, node string) {
 	p.wait(time.Until(began.Add(length)))
 	p.wait(aroundStall)
 	mean, most := load()
-	for _, pod := range pods {
-		record := stallRecord{Length: length, Visits: pod.endVisits(), Peaks: pod.endPeaks()}
-		r := result{Stall: &record, Hold: pod.live.end(0), Load: mean, MostLoad: most}
-		must(t, p.ctx.Err())
-		r.save(t, pod.dir)
-	}
-}
-
-// stallPod is a side that runs.
-type stallPod struct {
-	*proof
-	dir, address string
-	settings     trial.Settings
-	live         *liveWatch
-	endPeaks     func() peaks
-	endVisits    func() visits
-}
-
-func (p *stallPod) watch() {
-	p.address = addressOf(p.proof)
-	p.live = watchLive(p.t, p.cluster, p.livePod(), p.settings, filepath.Join(p.dir, "use.csv"))
-	p.endPeaks = watchPeaks(p.proof, p.live)
+	record := stallRecord{Length: length, Visits: endVisits(), Peaks: endPeaks()}
+	r := result{Stall: &record, Hold: live.end(0), Load: mean, MostLoad: most}
+	must(t, p.ctx.Err())
+	r.save(t, dir)
 }
 
 // awaitReadyOrKilled does not fail for values with which the Pod can't start: that is a result.

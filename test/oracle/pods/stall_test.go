@@ -50,7 +50,7 @@ func stallStep(side string) string {
 	return "stall-" + side
 }
 
-// TestStall tunes each service, and lets the old and the new values live through the same stall of its database.
+// TestStall tunes each service, and lets the old and the new values live through a stall of its database.
 // With -vm the stall is on the node with cgroup v2; tune is not.
 func TestStall(t *testing.T) {
 	if *state == "" || *stallLength == 0 {
