@@ -16,7 +16,9 @@ const (
 	cpuStep = 5 * time.Minute
 	// A step is longer by cpuStep for each podsPerStep, which keeps the answer for a large DaemonSet small.
 	podsPerStep = 500
-	chartStep   = 3 * time.Hour
+	// A run with wholeStepFrom values has lasted through one of their steps.
+	wholeStepFrom = 3
+	chartStep     = 3 * time.Hour
 	// One hour in five shows the share of throttled periods, and comes round to every hour of the day.
 	throttlingStep = 5 * time.Hour
 )
@@ -68,6 +70,7 @@ func (w *member) addCPU(a answer, span prometheus.Span) {
 		warm, busiest := byPod(withoutStarts(runs, span)), prometheus.Max(runs, span)
 		d := cpuDemand(warm, span, w.covered(busiest, span.Step))
 		d.Limit, d.Smallest = l, w.smallest(warm, usualShare)
+		d.Brief = !slices.ContainsFunc(runs, func(run prometheus.Series) bool { return len(run.Values) >= wholeStepFrom })
 		w.Demands, w.Charts = append(w.Demands, d), append(w.Charts, chart(l, busiest, span))
 		if allWarm = append(allWarm, warm...); w.Autoscaled {
 			w.Load.Mean[l] = prometheus.Mean(warm, span)

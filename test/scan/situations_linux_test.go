@@ -65,7 +65,7 @@ func autoscaled() map[string]situation {
 
 func uneven() map[string]situation {
 	starts := pods(2, using(60, 300))
-	var inTurn, worker []past.Pod
+	var inTurn, worker, brief []past.Pod
 	for hour := range time.Duration(60) {
 		slowly := func(age, _ time.Duration) past.Use {
 			if age < 6*time.Minute {
@@ -77,6 +77,7 @@ func uneven() map[string]situation {
 	}
 	for i := range time.Duration(8) {
 		inTurn = append(inTurn, past.Pod{Use: bursting(50, 1000, 20*time.Minute, (2*i+1)*time.Hour)})
+		brief = append(brief, past.Pod{From: i*day + 66*time.Minute, Until: i*day + time.Hour, Use: using(700, 300)})
 		worker = append(worker, past.Pod{From: i*day + 6*time.Hour, Until: i*day + 5*time.Hour, Use: using(300, 300)})
 	}
 	release := func(ago time.Duration, before, after past.Usage) past.Workload {
@@ -88,6 +89,7 @@ func uneven() map[string]situation {
 		"leader": {Workload: past.Workload{Pods: append(pods(5, using(50, 300)), pods(1, using(600, 300))...)},
 			want: [3]int64{630, 300, 1024}},
 		"worker": {Workload: past.Workload{Pods: worker}, want: [3]int64{320, 300, 1024}},
+		"brief":  {Workload: past.Workload{Pods: brief}, want: [3]int64{1000, 300, 1024}},
 		"rise": {Workload: release(12*time.Hour, using(100, 300), using(800, 300)),
 			want: [3]int64{840, 300, 1024}, says: []string{"of the last day"}},
 		"just-risen": {Workload: release(50*time.Minute, using(400, 300), using(750, 300)), want: [3]int64{790, 300, 1024}},

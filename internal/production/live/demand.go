@@ -56,6 +56,8 @@ func (e *Evidence) needOf(l trial.Limit) need {
 		n.whyKept, n.warning = "its history could not be read", e.failed[l.Resource]
 	case l.Resource == trial.CPU && share >= muchThrottled:
 		n.whyKept = "it was throttled in " + units.Percent(share) + " of its periods"
+	case past.Brief && e.isRecorded(l):
+		n.whyKept = "its Pods run for only minutes, so its history shows too little CPU"
 	case l.Resource == trial.CPU && e.isRecorded(l) && float64(now) > aboveHistory*highest+leastRise:
 		n.whyKept = "it uses " + text(l, now) + " now, far more than its history shows"
 	}

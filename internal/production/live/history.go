@@ -49,6 +49,8 @@ type Demand struct {
 	Carried, Earlier int64
 	// Busy is CPU that lasts, but is too rare for a p95. It keeps a request from falling, and raises none.
 	Busy trial.LiveUse
+	// Brief: its runs are too short for a rate of CPU, which then reads too low.
+	Brief bool
 	// coarse: it is that of a VPA, or of the kernel's peak.
 	coarse bool
 }
