@@ -16,8 +16,8 @@ const (
 	cpuStep = 5 * time.Minute
 	// A step is longer by cpuStep for each podsPerStep, which keeps the answer for a large DaemonSet small.
 	podsPerStep = 500
-	// A run with wholeStepFrom values has lasted through one of their steps.
-	wholeStepFrom = 3
+	// A run with wholeStepFrom values has lasted through a step. The wider window of cpuQuery adds two after its end.
+	wholeStepFrom = 5
 	chartStep     = 3 * time.Hour
 	// One hour in five shows the share of throttled periods, and comes round to every hour of the day.
 	throttlingStep = 5 * time.Hour

@@ -94,7 +94,7 @@ func replicasOf(pods []prometheus.Series) []prometheus.Series {
 	return lists.Map(places, func(p []prometheus.Series) prometheus.Series { return prometheus.Highest(p...) })
 }
 
-// withoutStarts keeps the runs whole if they are so short that their starts are most of the work.
+// withoutStarts keeps the runs whole if they are so short that their starts are half of the work or more.
 func withoutStarts(runs []prometheus.Series, span prometheus.Span) (warm []prometheus.Series) {
 	steps := max(int(startTime/span.Step), 1)
 	for _, run := range runs {
@@ -103,7 +103,7 @@ func withoutStarts(runs []prometheus.Series, span prometheus.Span) (warm []prome
 			warm = append(warm, run)
 		}
 	}
-	if 2*knownSteps(prometheus.Max(warm, span)) < knownSteps(prometheus.Max(runs, span)) {
+	if 2*knownSteps(prometheus.Max(warm, span)) <= knownSteps(prometheus.Max(runs, span)) {
 		return runs
 	}
 	return warm

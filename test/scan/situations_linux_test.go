@@ -212,6 +212,30 @@ func TestUntidyHistories(t *testing.T) {
 	checkFailures(s)
 }
 
+// Runs begin at any minute of a step, and a rate reads too low in a step that a run does not fill.
+func TestShortRunsGetEnoughCPU(t *testing.T) {
+	tier.CI(t)
+	s := newSite(t, past.StartPrometheus(t), 0, nil)
+	for length := 4 * time.Minute; length <= 32*time.Minute; length += 2 * time.Minute {
+		for ended := time.Hour; ended < 65*time.Minute; ended += time.Minute {
+			var runs []past.Pod
+			for ago := ended; ago < past.Length; ago += day {
+				runs = append(runs, past.Pod{From: ago + length, Until: ago, Use: using(700, 300)})
+			}
+			s.add("for-"+length.String()+"-until-"+ended.String(), past.Workload{Pods: runs, Scrape: time.Minute})
+		}
+	}
+	proposals, _ := s.scan()
+	requests := map[int64][]string{}
+	for name, p := range proposals {
+		cpu := requestsOf(p)[0]
+		requests[cpu] = append(requests[cpu], name)
+	}
+	if !slices.Equal(slices.Sorted(maps.Keys(requests)), []int64{740, 1000}) {
+		t.Errorf("want 740m for the longer runs, and today's 1000m for the others: %v", requests)
+	}
+}
+
 // refusing puts a gateway before Prometheus, which answers with the status that refuse returns, unless that is 0.
 func (s site) refusing(refuse func(query string) int) site {
 	address, err := url.Parse(s.metrics)
