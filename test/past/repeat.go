@@ -33,17 +33,19 @@ func repeated(recorded *model.SampleStream, period time.Duration) (all []*Series
 	first, last := recorded.Values[0], recorded.Values[len(recorded.Values)-1]
 	name := string(recorded.Metric[model.MetricNameLabel])
 	goesOn := last.Timestamp.Sub(first.Timestamp) > period-scrapes || recorded.Metric["name"] == ""
-	var counted float64
+	countsOn, counted := goesOn && strings.HasSuffix(name, "_total"), 0.0
 	for round := Length / period; round >= 0; round-- {
 		if len(all) == 0 || !goesOn {
 			all = append(all, &Series{Name: name, Labels: labelsOf(recorded.Metric, int(round))})
 		}
 		for _, sample := range recorded.Values {
-			all[len(all)-1].Add(counted+float64(sample.Value), sample.Timestamp.Time().Add(-round*period))
+			value := float64(sample.Value)
+			if countsOn { // in this order, no rounding lets it fall, which would be a reset
+				value = counted + float64(sample.Value-first.Value)
+			}
+			all[len(all)-1].Add(value, sample.Timestamp.Time().Add(-round*period))
 		}
-		if goesOn && strings.HasSuffix(name, "_total") {
-			counted += float64(last.Value - first.Value)
-		}
+		counted += float64(last.Value - first.Value)
 	}
 	return all
 }

@@ -140,7 +140,7 @@ func (s realSite) checkRealValues(proposals map[string]trial.Proposal) {
 	}
 	files := proposals[s.namespace+"/files"]
 	if got := of("files"); got[1] != 64 || files.Usage[1].Amount < 100*mib {
-		s.t.Errorf("a file server that requests 64Mi: %v, for %+v", got, files.Usage)
+		s.t.Errorf("a file server that requests 64Mi: %v, for a working set of %d", got, files.Usage[1].Amount)
 	}
 	if got := of("slow"); got[0] < 20 || got[0] > 35 {
 		s.t.Errorf("20m when warm, and 400m at the start: %v", got)
@@ -206,9 +206,11 @@ func pathOf(workload string, peak, starts bool, pods int) string {
 	return "/work?burn=20ms"
 }
 
-// accidents are an OOM kill in a Pod that is then replaced, and a second Pod that starts slowly.
+// accidents are a popular file, an OOM kill in a Pod that is then replaced, and a second Pod that starts slowly.
 func (s realSite) accidents(passed time.Duration) {
 	switch passed {
+	case 10 * time.Second, 15 * time.Second, 20 * time.Second: // a file that is read again joins the working set
+		s.get(s.readyPods()["files"][0], "/file")
 	case time.Minute:
 		s.get(s.readyPods()["killed"][0], "/eat?mib=300")
 	case 4 * time.Minute:

@@ -6,6 +6,8 @@
 //	/ready       503 until -ready-after has passed; for ever with -never-ready
 //	/alive       503 once -die-after has passed: a liveness probe then kills the container
 //	/eat?mib=64  takes memory and keeps it
+//	/keep?mib=64  takes or gives back memory until it keeps so much
+//	/file        sends the file of -map
 //	/child?mib=64  a child process takes memory; the child, not process 1, is what the kernel kills
 //	/dial?to=10.0.0.1:8080  502 unless it can connect to that Pod within a second
 //	/crash       ends the process with exit code 3
@@ -128,6 +130,7 @@ func (v *victim) handler() http.Handler {
 		fmt.Fprintln(w, "eaten")
 	})
 	mux.HandleFunc("/keep", v.keepOnly)
+	mux.HandleFunc("/file", func(w http.ResponseWriter, r *http.Request) { http.ServeFile(w, r, v.mapped) })
 	mux.HandleFunc("/child", child)
 	mux.HandleFunc("/dial", dial)
 	mux.HandleFunc("/java-options", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, os.Getenv("_JAVA_OPTIONS")) })
