@@ -65,6 +65,9 @@ func newTeamRow(p trial.Proposal) teamRow {
 	} else {
 		row.Notes = append(row.Notes, sentence(Clean("no values: "+p.Missing)))
 	}
+	for _, warning := range p.Warnings {
+		row.Notes = append(row.Notes, sentence(Clean("warning: "+warning)))
+	}
 	if saves := testSavingText(p); saves != "" {
 		row.Notes = append(row.Notes, "A load test could save "+saves+" more on memory.")
 	}

@@ -204,7 +204,10 @@ func firstAndMore(names []string) string {
 
 // warningTexts are those of the proposal, and the conflicts that the new values would bring.
 func warningTexts(p trial.Proposal) []string {
-	all := lists.Map(p.Warnings, Clean)
+	return append(lists.Map(p.Warnings, Clean), conflictTexts(p)...)
+}
+
+func conflictTexts(p trial.Proposal) (all []string) {
 	for _, c := range p.Conflicts {
 		if c.New {
 			all = append(all, Clean(conflictText(c)))

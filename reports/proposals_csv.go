@@ -80,5 +80,5 @@ func workloadCells(p trial.Proposal) []string {
 
 // risksOf are those that the workload runs today, and the conflicts that its new values would bring.
 func risksOf(p trial.Proposal) []string {
-	return append(lists.Map(p.Risks, Clean), warningTexts(p)...)
+	return append(lists.Map(p.Risks, Clean), conflictTexts(p)...)
 }

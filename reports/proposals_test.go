@@ -56,6 +56,19 @@ func proposed(i int) trial.Proposal {
 	return p
 }
 
+func TestAWarningPutsNoWorkloadAtRisk(t *testing.T) {
+	r := scannedWith(1, 10)
+	r.Proposals[0].Warnings = []string{"a weekly peak may be missing"}
+	var page strings.Builder
+	if err := writeScanPage(&page, r); err != nil {
+		t.Fatal(err)
+	}
+	risky, warned := strings.Count(page.String(), " data-risky"), strings.Count(page.String(), "a weekly peak")
+	if risky != 1 || warned != 2 {
+		t.Errorf("%d at risk, want 1; %d warnings, want one above the table and one in its row", risky, warned)
+	}
+}
+
 func scannedWith(numbers ...int) ranking.Ranking {
 	r := scanned(false)
 	r.Proposals, r.Saved = lists.Map(numbers, proposed), "plimsoll-report/scan/latest/scan.json"

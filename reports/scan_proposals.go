@@ -127,6 +127,6 @@ func firstRows(t document.Table, rows int) document.Table {
 func writeScanPage(w io.Writer, r ranking.Ranking) error {
 	p := teamPage{Rows: lists.Map(r.Proposals, newTeamRow), Rest: scanTables(r, scanRows)}
 	p.Title, p.Subtitle, p.Document = "Scan", r.Reading.At.UTC().Format(dateFormat), scanDocument(r, scanRows)
-	p.Document.Tables, p.Document.Warnings = nil, nil
+	p.Document.Tables = nil
 	return writeTeamPage(w, p)
 }
