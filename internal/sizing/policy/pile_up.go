@@ -18,6 +18,8 @@ const (
 	leastPerRequest = 96 * 1024
 	// A line levels off if its last step is that many times flatter than the whole.
 	levelsOffBy = 4
+	// A runtime takes memory from the kernel in pieces, so a step of less than onePiece is no bend in the line.
+	onePiece = 4 * scenarios.MiB
 	// linesDiffer by that factor from run to run. A limit is not lowered by less, or each run would change it.
 	linesDiffer = 1.1
 	// Without a line, a stall gets as much again as the container holds, and wideMargin at least.
@@ -45,7 +47,7 @@ func (s sizing) inFlight() int {
 // last step counts if it is the steepest.
 func (s sizing) perRequest() (bytes float64, levelsOff bool) {
 	points := s.PileUp.Line.Points
-	last := points[len(points)-1]
+	before, last := points[len(points)-2], points[len(points)-1]
 	slopeFrom := func(p trial.PileUpPoint) float64 {
 		grown := float64(last.Memory - p.Memory)
 		if s.Heap != nil { // under a generous limit, a heap grows by garbage that it would otherwise collect
@@ -53,9 +55,12 @@ func (s sizing) perRequest() (bytes float64, levelsOff bool) {
 		}
 		return max(grown, 0) / float64(last.InFlight-p.InFlight)
 	}
-	whole, end := slopeFrom(points[0]), slopeFrom(points[len(points)-2])
+	whole, end := slopeFrom(points[0]), slopeFrom(before)
 	if levelsOffBy*end <= whole {
 		return end, true
+	}
+	if last.Memory-before.Memory < onePiece {
+		return whole, false
 	}
 	return max(whole, end), false
 }

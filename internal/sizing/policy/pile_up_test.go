@@ -46,8 +46,10 @@ func TestWhatAStallNeeds(t *testing.T) {
 		"a quiet service stays on the line": {lineAt(0.2, 50, 56, 64, 80), 146},
 		// 1,024 connections of 96Ki: (100 + 96) × 1.2
 		"a flat line at a high rate": {lineAt(5000, 50, 50, 50, 50), 236},
-		// (100 + 1.5 × (1 + 1008 / 8)) × 1.2; without the bound it would be 33Gi
-		"noise at a high rate": {lineAt(5000, 50, 50, 50, 51), 349},
+		// (100 + 1.5 × (1 + 1008 / 15)) × 1.2; without the bound it would be 18Gi
+		"noise at a high rate": {lineAt(5000, 50, 50, 50, 51), 243},
+		// 900 requests: (100 + 1.5 × (3 + 884 × 3 / 15)) × 1.2
+		"one piece in the last step is no bend": {lineAt(30, 50, 50, 50, 53), 444},
 		// (100 + 256) × 1.2
 		"not measured": {&PileUp{Rate: 2, Unmeasured: "it is switched off"}, 428},
 	} {
