@@ -2,6 +2,7 @@ package kubernetes
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -55,7 +56,7 @@ func (c *Client) HeapErrors(
 			result.Skipped++
 		}
 	}
-	counts, failures := make([]map[string]int, len(logs)), make([]error, len(logs))
+	counts, failures := make([]logCount, len(logs)), make([]error, len(logs))
 	var group errgroup.Group
 	group.SetLimit(heapLogsAtOnce)
 	for i, log := range logs {
@@ -66,7 +67,11 @@ func (c *Client) HeapErrors(
 	}
 	_ = group.Wait() // the errors are in failures
 	for i, log := range logs {
-		result.Add(log.options.Container, counts[i])
+		result.Add(log.options.Container, counts[i].errors)
+		result.Read += counts[i].lines
+		if !log.options.Previous && counts[i].begins.After(result.Since) {
+			result.Since = counts[i].begins
+		}
 		if failures[i] != nil && result.Unread == "" {
 			result.Unread = fmt.Sprintf("the log of container %s of Pod %s can't be read: %v",
 				log.options.Container, log.pod.Name, failures[i])
@@ -83,6 +88,7 @@ func logsOf(pod *corev1.Pod, containers []string, since time.Time) (all []contai
 		}
 		options := corev1.PodLogOptions{
 			Container:  s.Name,
+			Timestamps: true,
 			TailLines:  new(int64(heapLogLines)),
 			LimitBytes: new(int64(heapLogBytes)),
 		}
@@ -101,10 +107,10 @@ func logsOf(pod *corev1.Pod, containers []string, since time.Time) (all []contai
 	return all
 }
 
-func (c *Client) readHeapErrors(ctx context.Context, log containerLog) (map[string]int, error) {
+func (c *Client) readHeapErrors(ctx context.Context, log containerLog) (logCount, error) {
 	stream, err := c.Typed.CoreV1().Pods(log.pod.Namespace).GetLogs(log.pod.Name, &log.options).Stream(ctx)
 	if err != nil {
-		return nil, err
+		return logCount{}, err
 	}
 	defer stream.Close()
 	return countHeapErrors(stream)
@@ -113,19 +119,31 @@ func (c *Client) readHeapErrors(ctx context.Context, log containerLog) (map[stri
 // lostLog is what a kubelet sends, with status 200, instead of a log that it has removed.
 const lostLog = "unable to retrieve container logs for "
 
-// countHeapErrors counts lines by the name of their error. If it fails, it still returns what it has counted.
-func countHeapErrors(log io.Reader) (map[string]int, error) {
-	counts := map[string]int{}
+// logCount is what one log has.
+type logCount struct {
+	// errors are lines, by the name of their error.
+	errors map[string]int
+	lines  int
+	begins time.Time
+}
+
+// countHeapErrors returns what it has counted, also if it fails.
+func countHeapErrors(log io.Reader) (logCount, error) {
+	counts := logCount{errors: map[string]int{}}
 	limited := &io.LimitedReader{R: log, N: heapLogBytes}
 	lines := bufio.NewScanner(limited)
 	lines.Buffer(nil, heapLogBytes+1)
-	for first := true; lines.Scan(); first = false {
+	for ; lines.Scan(); counts.lines++ {
 		line := lines.Text()
-		if first && strings.HasPrefix(line, lostLog) {
+		if counts.lines == 0 && strings.HasPrefix(line, lostLog) {
 			return counts, errors.New("the kubelet no longer has it")
 		}
+		stamp, text, _ := strings.Cut(line, " ")
+		if at, err := time.Parse(time.RFC3339, stamp); err == nil {
+			line, counts.begins = text, cmp.Or(counts.begins, at)
+		}
 		if name := runtimes.HeapErrorIn(line); name != "" {
-			counts[name]++
+			counts.errors[name]++
 		}
 	}
 	if limited.N == 0 {

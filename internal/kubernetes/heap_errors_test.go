@@ -53,14 +53,22 @@ func TestHeapErrorsOfAContainerThatEnded(t *testing.T) {
 func TestALogThatIsNotWholeIsNotFine(t *testing.T) {
 	const ranOut = "java.lang.OutOfMemoryError: Java heap space\n"
 	counts, err := countHeapErrors(strings.NewReader(ranOut + strings.Repeat("x", heapLogBytes)))
-	if err == nil || len(counts) != 1 {
+	if err == nil || len(counts.errors) != 1 {
 		t.Errorf("too large: %v, %v", counts, err)
 	}
 	if _, err := countHeapErrors(strings.NewReader(lostLog + "containerd://0123")); err == nil {
 		t.Error("a log that the kubelet has removed is read")
 	}
 	counts, err = countHeapErrors(strings.NewReader(strings.Repeat("x", 1<<20) + "\n" + ranOut))
-	if err != nil || len(counts) != 1 {
+	if err != nil || len(counts.errors) != 1 {
 		t.Errorf("after a long line: %v, %v", counts, err)
+	}
+}
+
+func TestALogSaysWhenItBegins(t *testing.T) {
+	log := "2026-12-17T11:47:00.123456789Z started\n2026-12-17T12:00:00Z Out of memory.\n"
+	got, err := countHeapErrors(strings.NewReader(log))
+	if err != nil || got.lines != 2 || got.begins.Minute() != 47 || len(got.errors) != 1 {
+		t.Errorf("%+v, %v", got, err)
 	}
 }

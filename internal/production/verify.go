@@ -66,6 +66,8 @@ type Verification struct {
 	// Undo is the command that brings the earlier values back.
 	Undo  string   `json:"undo_command"`
 	Notes []string `json:"notes"`
+	// Warnings do not change the verdict.
+	Warnings []string `json:"warnings,omitempty"`
 
 	// headline is the verdict for people, and next what they should do.
 	headline, next string
@@ -73,7 +75,7 @@ type Verification struct {
 	missed []string
 	// noSLOs: nobody has said what the service owes.
 	noSLOs bool
-	// unreadLog is why a log of a new Pod could not be read.
+	// unreadLog is why a log of a new Pod could not be read, if the change has shrunk a heap.
 	unreadLog string
 }
 

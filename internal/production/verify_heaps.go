@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 
+	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 )
 
@@ -16,7 +17,15 @@ func (v *Verification) addHeapErrors(heaps runtimes.HeapChange) {
 		return math.NaN()
 	}
 	v.add("heap errors in the logs", "count", lines(heaps.LogBefore), lines(heaps.LogAfter), math.NaN())
-	v.unreadLog = heaps.LogAfter.Unread
+	if unread := heaps.LogAfter.Unread; heaps.Shrunk() {
+		v.unreadLog = unread
+	} else if unread != "" {
+		v.Warnings = append(v.Warnings, "a heap that runs out would go unseen: "+unread)
+	}
+	if log := heaps.LogAfter; !log.Since.IsZero() {
+		const seen = "The logs had %s, and the shortest begins at %s. A kubelet serves only the newest file of a log."
+		v.Notes = append(v.Notes, fmt.Sprintf(seen, units.Count(log.Read, "line"), log.Since.UTC().Format(minute)))
+	}
 	if log := heaps.LogAfter; log.Skipped > 0 {
 		v.Notes = append(v.Notes, fmt.Sprintf("The logs of %d of %d Pods were read.", log.Pods, log.Pods+log.Skipped))
 	}

@@ -3,6 +3,7 @@ package production
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -26,10 +27,17 @@ func TestVerifyFailsOnAHeapThatRunsOut(t *testing.T) {
 		"less memory": {1, ranOut, Undo, []string{"OutOfMemoryError 84 times", "Undo the change, and tune again"}},
 		"more memory": {4, ranOut, Undo, []string{"old Pods logged it is not known", "raise the memory limit"}},
 		"no log":      {1, runtimes.HeapLog{Pods: 2, Unread: "forbidden"}, Unknown, []string{"forbidden", "pods/log"}},
-		"many Pods":   {1, runtimes.HeapLog{Pods: 20, Skipped: 5}, Holds, []string{"20 of 25 Pods"}},
+
+		"no log, and the same heap": {2, runtimes.HeapLog{Pods: 2, Unread: "forbidden"}, Holds, []string{"forbidden"}},
+
+		"a rotated log": {1, runtimes.HeapLog{Pods: 2, Read: 80, Since: time.Unix(0, 0)}, Holds, []string{"80 lines"}},
+
+		"many Pods": {1, runtimes.HeapLog{Pods: 20, Skipped: 5}, Holds, []string{"20 of 25 Pods"}},
 	} {
 		var v Verification
-		v.addHeapErrors(runtimes.HeapChange{Before: limit(2), After: limit(c.gib), LogAfter: c.log})
+		change := runtimes.HeapChange{Before: limit(2), After: limit(c.gib), LogAfter: c.log}
+		change.Following = []string{"app"}
+		v.addHeapErrors(change)
 		v.judge(findings{since: week, pods: Figure{After: new(2.0)}, peak: Figure{After: new(60.0)}})
 		text := strings.Join(strings.Fields(v.Document().Text(nil)), " ")
 		if v.Verdict != c.verdict {

@@ -17,6 +17,7 @@ import (
 func (v Verification) Document() document.Document {
 	d := document.Document{Verdict: map[Verdict]string{Holds: "Holds", TooEarly: "Too early to tell", Unknown: "Not known", Undo: "Undo"}[v.Verdict] + ": " + v.headline,
 		Facts: slices.Clone(v.Notes), Next: []document.Step{{Text: v.next}}}
+	d.Warn(v.Warnings...)
 	if v.Verdict != Undo {
 		for _, why := range v.Why[1:] {
 			d.Why = append(d.Why, strings.TrimSuffix(why, ".")+".")

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/production"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
@@ -54,6 +55,9 @@ func Verify(ctx context.Context, c VerifyConfig, listen event.Listener) (v produ
 	change, err := d.LastChange(ctx, c.Since, report.Goal.Before)
 	if err != nil {
 		return v, err
+	}
+	for _, t := range report.Trials { // a test finds a JVM that the image hides
+		change.Heaps.Following = lists.AppendNew(change.Heaps.Following, t.Observation.JVMs...)
 	}
 	var notes []string
 	predicted := prediction(report)

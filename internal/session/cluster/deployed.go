@@ -114,7 +114,7 @@ func (d Deployed) LastChange(ctx context.Context, since time.Time, earlier trial
 
 // readHeaps can read the logs from before a change only while its rollout has left old Pods.
 func (d Deployed) readHeaps(ctx context.Context, c production.Change) runtimes.HeapChange {
-	heaps := runtimes.HeapChange{Before: c.Before, After: c.After}
+	heaps := runtimes.HeapChange{Before: c.Before, After: c.After, Following: d.present.HeapsThatFollow()}
 	fresh, old := d.present.Split(c.Before)
 	heaps.LogBefore = d.client.HeapErrors(ctx, old, heaps.Containers(), time.Time{})
 	heaps.LogAfter = d.client.HeapErrors(ctx, fresh, heaps.Containers(), c.At)

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -58,6 +59,9 @@ type HeapLog struct {
 	Pods, Skipped int
 	// Unread says why a log could not be read to its end; "": all were.
 	Unread string
+	// Read is how many lines the logs had. Since is the time of the first line in the one that begins last.
+	Read  int
+	Since time.Time
 }
 
 // Add takes the lines of one log, by the name of their error.
@@ -84,6 +88,8 @@ func (l HeapLog) Lines() (n int, known bool) {
 type HeapChange struct {
 	Before, After       trial.Settings
 	LogBefore, LogAfter HeapLog
+	// Following are the containers whose heap is known to follow their memory limit.
+	Following []string
 }
 
 // Containers are those whose values have changed.
@@ -98,11 +104,16 @@ func (c HeapChange) Containers() (names []string) {
 
 // Lowered is true if a container with an error has a lower memory limit than before.
 func (c HeapChange) Lowered() bool {
-	return slices.ContainsFunc(c.LogAfter.Errors, func(e HeapError) bool {
-		memory := trial.Limit{Container: e.Container, Resource: trial.Memory}
-		was, is := c.Before.Limit(memory), c.After.Limit(memory)
-		return is > 0 && (was == 0 || is < was)
-	})
+	return slices.ContainsFunc(c.LogAfter.Errors, func(e HeapError) bool { return c.hasLowerLimit(e.Container) })
+}
+
+// Shrunk is true if the change has made a heap smaller.
+func (c HeapChange) Shrunk() bool { return slices.ContainsFunc(c.Following, c.hasLowerLimit) }
+
+func (c HeapChange) hasLowerLimit(container string) bool {
+	memory := trial.Limit{Container: container, Resource: trial.Memory}
+	was, is := c.Before.Limit(memory), c.After.Limit(memory)
+	return is > 0 && (was == 0 || is < was)
 }
 
 // Blamed is true if undoing the change may help. It can't if the old Pods had the same errors, and no more memory.

@@ -26,6 +26,16 @@ func (k *deployed) Heaps() (all []trial.Heap) {
 	return all
 }
 
+// HeapsThatFollow are the containers whose settings or image suggest a heap that follows their memory limit.
+func (p Present) HeapsThatFollow() (containers []string) {
+	for _, c := range kubernetes.LongRunning(p.Template.Spec) {
+		if h, known := programOf(c).Heap(c.Name); h.Share > 0 || !known && looksLikeJVM(c) {
+			containers = append(containers, c.Name)
+		}
+	}
+	return containers
+}
+
 // ChangeHeaps implements workload.HeapChanger, which only a copy does.
 func (k *Copy) ChangeHeaps(changes runtimes.HeapChanges) error {
 	k.nextHeaps = changes
