@@ -31,6 +31,7 @@ rules:
 - {apiGroups: [""], resources: [pods, events], verbs: [get, list, watch]}
 - {apiGroups: [""], resources: [pods/log, serviceaccounts], verbs: [get]}
 - {apiGroups: [""], resources: [services, limitranges, resourcequotas], verbs: [get, list]}
+- {apiGroups: [""], resources: [namespaces], verbs: [get]} # the annotations of its owners
 - {apiGroups: [networking.k8s.io], resources: [networkpolicies, ingresses], verbs: [list]}
 - {apiGroups: [gateway.networking.k8s.io], resources: [httproutes], verbs: [list]}
 - {apiGroups: [gateway.networking.k8s.io], resources: [gateways], verbs: [get]}

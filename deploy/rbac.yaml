@@ -46,6 +46,7 @@ rules:
 - {apiGroups: [argoproj.io], resources: [rollouts], verbs: [get, list]}
 - {apiGroups: [""], resources: [pods], verbs: [get, list]}
 - {apiGroups: [""], resources: [limitranges, resourcequotas], verbs: [get, list]}
+- {apiGroups: [""], resources: [namespaces], verbs: [get]} # the annotations of its owners
 - {apiGroups: [autoscaling], resources: [horizontalpodautoscalers], verbs: [get, list]}
 - {apiGroups: [autoscaling.k8s.io], resources: [verticalpodautoscalers], verbs: [get, list]}
 - {apiGroups: [keda.sh], resources: [scaledobjects], verbs: [get, list]}
@@ -89,6 +90,7 @@ rules:
 - {apiGroups: [""], resources: [events], verbs: [list, watch]}
 - {apiGroups: [""], resources: [services], verbs: [list]}
 - {apiGroups: [""], resources: [limitranges, resourcequotas], verbs: [list]}
+- {apiGroups: [""], resources: [namespaces], verbs: [get]} # the annotations of its owners
 # For the reason if the load does not reach the Pods; may be left out.
 - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [list]}
 # Autoscalers are pinned for the search, and restored.

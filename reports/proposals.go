@@ -3,7 +3,6 @@ package reports
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"maps"
 	"math"
 	"slices"
@@ -154,6 +153,19 @@ func worthATestTable(all []trial.Proposal) document.Table {
 	return t
 }
 
+// leftTable lists the workloads that others size. Those that the owners have chosen come first.
+func leftTable(all []trial.Proposal) document.Table {
+	t := document.Table{Title: "Left alone", Head: []string{"Workload", "Why"}}
+	for _, to := range []trial.LeftTo{trial.LeftByOwners, trial.LeftToManager} {
+		for _, p := range all {
+			if p.Left == to {
+				t.Add(proposalName(p), Clean(p.Missing))
+			}
+		}
+	}
+	return t
+}
+
 // totalSaving is like "save $12.50 a month"; empty if no saving is known.
 func totalSaving(all []trial.Proposal) string {
 	sums := map[string]float64{}
@@ -178,7 +190,7 @@ func proposalFacts(all []trial.Proposal) (facts []string) {
 	var reasons, injected []string
 	missing, withInjected := map[string][]string{}, 0
 	for _, p := range all {
-		if p.Missing != "" {
+		if p.Missing != "" && p.Left == "" {
 			reasons = lists.AppendNew(reasons, p.Missing)
 			missing[p.Missing] = append(missing[p.Missing], proposalName(p))
 		}
@@ -270,7 +282,7 @@ func ProposalOf(r Run, known Proposal) Proposal {
 	p := known
 	p.Made, p.Origin, p.Confirmed, p.Missing, p.WorthATest = r.Started, r.Origin, result.Verified, "", nil
 	p.Autoscalers, p.Conflicts, p.Values = result.Autoscalers, result.Conflicts, nil
-	p.TestCouldSave, p.Warnings, p.Added = nil, nil, 0
+	p.TestCouldSave, p.Warnings, p.Added, p.Left = nil, nil, 0, ""
 	for _, a := range Answers(r) {
 		v := trial.ProposedValue{Limit: trial.Limit{Container: a.Container, Resource: a.Resource}, Setting: a.Setting}
 		v.Now, v.New = a.Before, *cmp.Or(a.Recommended, &a.Before)
@@ -282,32 +294,6 @@ func ProposalOf(r Run, known Proposal) Proposal {
 		p.Saving = new(math.Round(100*(*s.Before.Month-*s.After.Month)) / 100)
 	}
 	return p
-}
-
-// ProposalsPullRequest writes the text of a pull request for several workloads. The total comes first, because a host
-// cuts a long text.
-func ProposalsPullRequest(w io.Writer, all []Proposal) error {
-	untested := len(slices.DeleteFunc(slices.Clone(all), func(p Proposal) bool { return p.Confirmed }))
-	d := document.Document{Verdict: "New requests and limits for " + units.Count(len(all), "workload")}
-	if total := totalSaving(all); total != "" {
-		d.Why = append(d.Why, "In total, the new CPU and memory requests "+total+".")
-	}
-	d.Why = append(d.Why, fmt.Sprintf("Confirmed by a load test: %d. From production alone, not tested: %d.",
-		len(all)-untested, untested))
-	t := document.Table{Head: slices.Concat([]string{"Workload"}, valueColumns(), []string{"Rests on", "Saves"})}
-	t.Amounts, t.Words = true, []int{5}
-	for _, p := range all {
-		name := proposalName(p)
-		if containers := containersOf(p); len(containers) > 1 {
-			name += Clean(" (" + strings.Join(containers, ", ") + ")")
-		}
-		t.Add(slices.Concat([]string{name}, valueCells(p), []string{proposalBasis(p), savingText(p)})...)
-		for _, c := range p.Autoscalers {
-			d.Facts = append(d.Facts, "In "+Clean(p.Namespace)+", "+ChangeText(c)+".")
-		}
-	}
-	d.Tables = []document.Table{t}
-	return write(w, d.Markdown())
 }
 
 func containersOf(p trial.Proposal) []string {

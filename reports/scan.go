@@ -27,12 +27,15 @@ const scanRows = 20
 // scanTables have this many rows at most.
 func scanTables(r ranking.Ranking, rows int) []document.Table {
 	spare := document.Table{Title: "Requested and not used, over all replicas", Head: []string{"Workload", "Replicas", "CPU", "Memory", "A month"}, Amounts: true}
-	valued := map[string]bool{}
-	for _, p := range withValues(r.Proposals) {
-		valued[proposalName(p)], spare.Title = true, "Without a history: requested and not used now, over all replicas"
+	listed := map[string]bool{} // in the tables of the proposals
+	if r.HasValues() {
+		spare.Title = "Without a history: requested and not used now, over all replicas"
+		for _, p := range r.Proposals {
+			listed[proposalName(p)] = p.Missing == "" || p.Left != ""
+		}
 	}
 	for _, row := range r.BySpare {
-		if ranking.Ends(row.Kind) || valued[workloadName(row)] {
+		if ranking.Ends(row.Kind) || listed[workloadName(row)] {
 			continue
 		}
 		spare.Rows = append(spare.Rows, []string{workloadName(row), fmt.Sprint(row.Replicas),

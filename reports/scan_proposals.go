@@ -50,16 +50,17 @@ func addProposals(d *document.Document, r ranking.Ranking, rows int) {
 		d.Warnings = d.Warnings[:rows]
 		d.Warn(fmt.Sprintf("and %d more: --output wide", more))
 	}
+	others := []document.Table{firstRows(worthATestTable(r.Proposals), rows), firstRows(leftTable(r.Proposals), rows)}
 	if len(valued) == 0 {
 		d.Facts = append(d.Facts, proposalFacts(r.Proposals)...)
-		d.Tables = append(d.Tables, firstRows(worthATestTable(r.Proposals), rows))
+		d.Tables = append(d.Tables, others...)
 		return
 	}
 	values := proposalsTable(r.Proposals, shownProposals, true)
 	if rows > scanRows {
 		values = proposalsTable(r.Proposals, rows, false)
 	}
-	d.Tables = append(d.Tables, values, firstRows(worthATestTable(r.Proposals), rows))
+	d.Tables = append(append(d.Tables, values), others...)
 	lead := fmt.Sprintf("Production gives values for %s. They are not tested.", units.Count(len(valued), "workload"))
 	d.Facts = slices.Concat([]string{lead}, testSavingFacts(valued),
 		proposalFacts(r.Proposals), d.Facts[len(scanUnknown()):])
@@ -68,14 +69,19 @@ func addProposals(d *document.Document, r ranking.Ranking, rows int) {
 
 // sharedWarnings has each warning once, behind the first workload that it is about.
 func sharedWarnings(all []Proposal) []string {
-	var texts []string
-	about := map[string][]string{}
+	texts, about := groupedTexts(all, warningTexts)
+	return lists.Map(texts, func(text string) string { return firstAndMore(about[text]) + ": " + text })
+}
+
+// groupedTexts has each text once, and the names of the workloads that have it.
+func groupedTexts(all []Proposal, textsOf func(Proposal) []string) (texts []string, about map[string][]string) {
+	about = map[string][]string{}
 	for _, p := range all {
-		for _, text := range warningTexts(p) {
-			texts, about[text] = lists.AppendNew(texts, text), append(about[text], proposalName(p))
+		for _, text := range textsOf(p) {
+			texts, about[text] = lists.AppendNew(texts, text), lists.AppendNew(about[text], proposalName(p))
 		}
 	}
-	return lists.Map(texts, func(text string) string { return firstAndMore(about[text]) + ": " + text })
+	return texts, about
 }
 
 // sumsOf are what the requests that fall save in a month, and what those that rise add.
@@ -110,7 +116,7 @@ func afterProposals(r ranking.Ranking) (steps []document.Step) {
 	steps = command(tune, "load-tests copies, first where that is worth its time")
 	if r.Saved != "" && slices.ContainsFunc(r.Proposals, func(p Proposal) bool { return len(p.Changed()) > 0 }) {
 		line := "plimsoll apply " + shell.Word(r.Saved) + " --to . --branch new-sizes --allow untested"
-		steps = append(steps, document.Step{Command: line, Text: "in your Git checkout, commits them untested"})
+		steps = append(steps, document.Step{Command: line, Text: "commits them untested; run it in your Git checkout"})
 	}
 	return steps
 }

@@ -78,6 +78,7 @@ func (w Workload) Containers(all []string) []string { return OwnOf(w, all, inNam
 func (a Application) Goal() Goal {
 	g := a.Workloads[0].Goal
 	g.Application, g.Before, g.Limits, g.Ranges, g.Heaps, g.Scalers = &a, nil, nil, nil, nil, nil
+	g.Minimums = nil
 	for _, w := range a.Workloads {
 		g.Before = append(g.Before, QualifiedIn(w, w.Goal.Before, inSettings)...)
 		g.Limits = append(g.Limits, QualifiedIn(w, w.Goal.Limits, func(l *Searched) *string { return &l.Container })...)

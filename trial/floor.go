@@ -27,7 +27,16 @@ const (
 	FromToday      FloorSource = "today"      // the present value, which nothing justifies lowering
 	FromLimit      FloorSource = "limit"      // a request that has to equal its limit
 	FromBounds     FloorSource = "bounds"     // the least that tuning.bounds and the cluster allow
+	FromOwners     FloorSource = "owners"     // the least request that an annotation asks for
 )
+
+// Minimum is the least request that the owners of a workload allow, in millicores or bytes.
+type Minimum struct {
+	Limit
+	Amount int64 `json:"amount"`
+	// Why names the annotation.
+	Why string `json:"why"`
+}
 
 // LiveUse is one thing that production, or the settings of a workload, show of one resource of a container, and a trial may not.
 type LiveUse struct {

@@ -19,6 +19,8 @@ type Goal struct {
 	Limits []Searched `json:"limits"`
 	// Ranges that requests must respect too.
 	Ranges []Range `json:"ranges,omitempty"`
+	// Minimums are the least requests that the owners of the workload allow.
+	Minimums []Minimum `json:"minimums,omitempty"`
 	// Steps of the values that are tried and recommended; absent: every value.
 	Steps    Steps `json:"steps,omitzero"`
 	Replicas int   `json:"replicas"`

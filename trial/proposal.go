@@ -1,6 +1,7 @@
 package trial
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -35,6 +36,10 @@ type Proposal struct {
 	Confirmed bool `json:"confirmed"`
 	// Missing says why there are no new values, and how to get some. Values then has those of today.
 	Missing string `json:"missing,omitempty"`
+	// Left is set if it has no new values on purpose. Missing then names who decides.
+	Left LeftTo `json:"left,omitempty"`
+	// HasNamesakes: another namespace runs a workload of this kind and name.
+	HasNamesakes bool `json:"has_namesakes,omitempty"`
 	// Values are the CPU request and limit, and the memory request and limit of each container.
 	Values []ProposedValue `json:"values"`
 	// Autoscalers must change together with Values. Conflicts remain after that.
@@ -51,6 +56,8 @@ type Proposal struct {
 	InjectedRequests scenarios.Resources `json:"injected_requests,omitzero"`
 	// Risks are those that it runs today, such as OOM kills.
 	Risks []string `json:"risks,omitempty"`
+	// LastKill is the time of an OOM kill among them. It is Made if that time is not known.
+	LastKill time.Time `json:"last_kill,omitzero"`
 	// WorthATest says why a load test could change these values.
 	WorthATest []TestReason `json:"worth_a_test,omitempty"`
 	// TestCouldSave is the most that a load test could save in a month beyond Saving, by lowering memory limits.
@@ -62,6 +69,15 @@ type Proposal struct {
 	Usage   []LiveUse      `json:"usage,omitempty"`
 	History []UsageHistory `json:"history,omitempty"`
 }
+
+// LeftTo says who sizes a workload in place of Plimsoll.
+type LeftTo string
+
+// These values are in scan.json and fleet.json: never change them.
+const (
+	LeftByOwners  LeftTo = "skipped" // an annotation says to leave it alone
+	LeftToManager LeftTo = "managed" // it is part of the cluster, an add-on, or an operator's
+)
 
 // ProposedValue is one request or limit, in millicores or bytes; 0 is "not set".
 type ProposedValue struct {
@@ -173,6 +189,36 @@ func (p Proposal) Urgency() int {
 		return 2
 	}
 	return min(len(p.WorthATest), 1)
+}
+
+// ByWeight orders proposals by how much they matter: a raise after a kill, a raise for another risk, and then by the
+// saving.
+func ByWeight(a, b Proposal) int {
+	saving := func(p Proposal) float64 { return *cmp.Or(p.Saving, new(0.0)) }
+	return cmp.Or(b.removedRisk()-a.removedRisk(), cmp.Compare(saving(b), saving(a)))
+}
+
+// removedRisk is 0 unless a value rises because of a risk or a test.
+func (p Proposal) removedRisk() int {
+	rises := slices.ContainsFunc(p.Values, func(v ProposedValue) bool { return v.New > v.Now })
+	if !rises || len(p.Risks) == 0 && !p.Confirmed {
+		return 0
+	}
+	return max(p.Urgency(), 1)
+}
+
+// IsAnswer is false if a lack of evidence, and no decision, has left all workloads without values.
+func IsAnswer(all []Proposal) bool {
+	hasValues := slices.ContainsFunc(all, func(p Proposal) bool { return p.Missing == "" })
+	return hasValues || len(all) > 0 && !slices.ContainsFunc(all, func(p Proposal) bool { return p.Left == "" })
+}
+
+// Without takes back the new values, and all advice on them. It says why in Missing.
+func (p Proposal) Without(why string) Proposal {
+	p.Values, p.Missing = UnchangedValues(p.Today(), why), why
+	p.Autoscalers, p.Conflicts, p.Warnings, p.WorthATest = nil, nil, nil, nil
+	p.Saving, p.TestCouldSave, p.Added = nil, nil, 0
+	return p
 }
 
 // After takes the values back if one of the trials needed more memory than a lowered limit gives.

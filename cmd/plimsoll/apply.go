@@ -36,6 +36,7 @@ HelmRelease or an Argo CD Application. It renders the manifests before and after
 an edit that would also change something else.
 After a tune of several workloads, or given a fleet.json or a scan.json, --to applies all their results.
 --branch then makes one branch with a commit for each workload, and with --pull-request one pull request.
+-n selects the workloads of one namespace. What your team has reverted or closed does not come again.
 
 Exit codes: 0 changed, or nothing to change · 1 the new Pods failed, and it was undone · 2 bad input ·
 3 refused, or the end of the rollout is not known · 4 it could not be undone.`,
@@ -55,6 +56,9 @@ Exit codes: 0 changed, or nothing to change · 1 the new Pods failed, and it was
 			}
 			results, err := fleet.Searches(a.reports(), args, a.notice)
 			if err == nil {
+				results, err = results.In(*config.Kubectl.Namespace, config.Allow)
+			}
+			if err == nil {
 				results, err = results.Allowed(config.Allow, a.notice)
 			}
 			if err != nil {
@@ -63,7 +67,7 @@ Exit codes: 0 changed, or nothing to change · 1 the new Pods failed, and it was
 			if to.Allow = config.Allow; to.Path != "" {
 				return a.applyTo(c, to, results)
 			}
-			if len(results.Untested) > 0 {
+			if len(results.Untested) > 0 || len(results.Reports) == 0 {
 				return usage(errors.New("the values of a scan or a fleet need --to; a cluster gets one run at a time"))
 			}
 			if err := checkApplyTo(c, to, results.Reports); err != nil { // a fleet has several
@@ -85,7 +89,8 @@ Exit codes: 0 changed, or nothing to change · 1 the new Pods failed, and it was
 			"age (result older than 30 days), resources (changed since the test), autoscalers (conflict with an autoscaler), "+
 			"heap (may outgrow the memory limit), untested (values from production alone). "+
 			"With --to: derived (the chart computes other fields from the resources), "+
-			"readers (a tool such as Jsonnet may read the edited file)")
+			"readers (a tool such as Jsonnet may read the edited file), generated (a build writes the edited file), "+
+			"declined (reverted before, or in a closed pull request), below-test (less than a load test has confirmed)")
 	c.Flags().BoolVar(&wait, "wait", true, "follow the rollout, and undo it if it fails")
 	c.Flags().DurationVar(&timeout, "timeout", incluster.DefaultRolloutTimeout, "how long the rollout may make no progress before it is undone")
 	registerApplyTo(c.Flags(), &to)

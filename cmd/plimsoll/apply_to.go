@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -22,6 +23,8 @@ func registerApplyTo(flags *pflag.FlagSet, to *gitops.Config) {
 	flags.StringVar(&to.Base, "base", "", "the target `branch` of the pull request (default: the remote's default branch)")
 	flags.StringVar(&to.BranchPrefix, "branch-prefix", "plimsoll", "name the pull request's branch `prefix`/NAMESPACE/KIND-NAME")
 	flags.Float64Var(&to.Noise, "noise", gitops.DefaultNoise, "open no pull request if each value changes by less than this `percent`")
+	flags.IntVar(&to.MaxChanges, "max-changes", 0,
+		"with --branch: change only this `number` of workloads, first those at risk, then those that save most")
 	flags.StringVar(&to.Chart, "chart", "", "with --to: the `folder` of the Helm chart, if the checkout does not have it")
 	flags.StringArrayVar(&to.Values, "values", nil, "with --to: a `file` of Helm values; can be repeated")
 	flags.StringVar(&to.Release, "release", "", "with --to: the `name` of the Helm release, if it can't be derived from the workload's name")
@@ -29,7 +32,7 @@ func registerApplyTo(flags *pflag.FlagSet, to *gitops.Config) {
 
 // checkApplyTo refuses flags that would have no effect: above all --dry-run on a cluster.
 func checkApplyTo(c *cobra.Command, to gitops.Config, args []string) error {
-	for _, name := range []string{"to", "dry-run", "pull-request", "branch", "chart", "values", "release"} {
+	for _, name := range []string{"to", "dry-run", "pull-request", "branch", "max-changes", "chart", "values", "release"} {
 		if c.Flags().Changed(name) && to.Path == "" {
 			return fmt.Errorf("--%s needs --to with a folder", name)
 		}
@@ -47,10 +50,17 @@ func checkApplyTo(c *cobra.Command, to gitops.Config, args []string) error {
 }
 
 func (a *app) applyTo(c *cobra.Command, to gitops.Config, results fleet.Results) error {
-	if results.InBulk && to.PullRequest {
-		to.OneBranch = cmp.Or(to.OneBranch, to.BranchPrefix+"/all-workloads")
-	}
 	to.Namespace = c.Flags().Lookup("namespace").Value.String()
+	to.Namesakes, to.Judged = results.Namesakes(), results.Judged
+	if results.InBulk && to.PullRequest {
+		to.OneBranch = cmp.Or(to.OneBranch, results.Branch(to.BranchPrefix, to.Namespace))
+	}
+	if to.MaxChanges < 0 || to.MaxChanges > 0 && to.OneBranch == "" {
+		return usage(errors.New("--max-changes needs a number above 0, and --branch"))
+	}
+	if len(results.Reports)+len(results.Untested) == 0 {
+		a.notice("Nothing to change: no workload gets new values.")
+	}
 	to.LookupEnv, to.Out, to.Say = a.lookupEnv, a.Out, a.notice
 	return gitops.Apply(c.Context(), to, results.Reports, results.Untested...)
 }

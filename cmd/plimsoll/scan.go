@@ -13,18 +13,21 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/plimsoll/plimsoll/internal/display/livepage"
+	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/survey"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 type scanOptions struct {
 	session.Config
 	AllNamespaces, Exec bool
 	Output              string
+	Scope               survey.Scope
 }
 
 func (a *app) scanCommand() *cobra.Command {
@@ -39,7 +42,11 @@ also says where a load test is worth its time, and what it could save.
 
 It ranks the workloads by what they would save, and by risk: OOM-killed, near the memory limit,
 throttled, above their requests, without limits or requests. It changes nothing in the cluster.
-It exits with 3 if the Prometheus that you name gives no history.
+It exits with 3 if the Prometheus that you name gives no history, and with 2 on a mistyped annotation.
+
+Owners decide with two annotations, on a workload or its namespace:
+  plimsoll.dev/skip: "true"
+  plimsoll.dev/min-requests: cpu=200m, memory=512Mi
 
 It shows what VPAs recommend beside usage. -o vpa prints a VPA in mode Off for each
 workload that has none: such a VPA gathers data, and changes no Pod.
@@ -62,6 +69,9 @@ metrics-server, throttling from the kubelets. If a permission is missing, scan s
 	f.StringVar((*string)(&o.MemoryLimit), "memory-limit", "",
 		"`keep` memory limits, or lowest: lower and add them too, without a test (default: keep)")
 	f.BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "look in all namespaces")
+	f.StringVarP(&o.Scope.Selector, "selector", "l", "", "scan only the workloads with these `labels`, such as team=shop")
+	f.BoolVar(&o.Scope.WithManaged, "include-managed", false,
+		"also propose values for system components, managed add-ons, and workloads that an operator owns")
 	formats := strings.Join(slices.Sorted(maps.Keys(a.scanFormats())), ", ")
 	f.StringVarP(&o.Output, "output", "o", "table", "`format`: "+formats)
 	return c
@@ -86,27 +96,33 @@ func (a *app) scan(ctx context.Context, o scanOptions) error {
 	forPeople := o.Output == "table" || o.Output == "wide"
 	if forPeople {
 		o.Prompt = a.prompt
+		if err := a.reports().ForgetLatestScan(); err != nil {
+			a.notice("warning: " + err.Error())
+		}
 	}
 	if o.Output == "vpa" || o.Output == "name" { // these have no values
 		o.FindsPrometheus = false
 	}
 	flags := o.Prometheus.Flags() + o.MemoryFlags()
+	if o.Scope.Selector != "" {
+		flags += " -l " + shell.Word(o.Scope.Selector)
+	}
 	namespace, err := o.Cluster.Namespace()
 	if err != nil {
 		return err
 	}
-	if o.AllNamespaces {
-		namespace = ""
+	if !o.AllNamespaces {
+		o.Scope.Namespace = namespace
 	}
 	view := a.newView(&livepage.Servers{})
-	ranked, err := session.Survey(ctx, &o.Config, survey.Scope{Namespace: namespace}, o.Exec, view.listen)
+	ranked, err := session.Survey(ctx, &o.Config, o.Scope, o.Exec, view.listen)
 	view.end()
 	if err != nil {
 		return err
 	}
 	ranked.Flags = flags
-	if !forPeople || !ranked.HasValues() {
-		return cmp.Or(write(a.Out, ranked), ranked.Failure())
+	if !forPeople || !trial.IsAnswer(ranked.Proposals) {
+		return cmp.Or(write(a.Out, ranked), session.ScanFailure(ranked))
 	}
 	folder, unsaved := a.reports().SaveScan(&ranked)
 	err = write(a.Out, ranked)
@@ -115,5 +131,5 @@ func (a *app) scan(ctx context.Context, o scanOptions) error {
 	} else {
 		a.notice("Report: " + filepath.Join(folder, reportdir.ScanPageName))
 	}
-	return cmp.Or(err, ranked.Failure())
+	return cmp.Or(err, session.ScanFailure(ranked))
 }

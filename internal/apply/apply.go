@@ -25,15 +25,18 @@ const (
 	AllowAutoscalers = "autoscalers"
 	AllowHeap        = "heap"
 	AllowUntested    = "untested"
-	// These two are only for a checkout.
-	AllowDerived = "derived"
-	AllowReaders = "readers"
+	// These are only for a checkout.
+	AllowDerived   = "derived"
+	AllowReaders   = "readers"
+	AllowGenerated = "generated"
+	AllowDeclined  = "declined"
+	AllowBelowTest = "below-test"
 )
 
 // CheckAllowed refuses a word that is none of these.
 func CheckAllowed(words []string) error {
 	known := []string{AllowCluster, AllowImage, AllowAge, AllowResources, AllowAutoscalers, AllowHeap, AllowUntested,
-		AllowDerived, AllowReaders}
+		AllowDerived, AllowReaders, AllowGenerated, AllowDeclined, AllowBelowTest}
 	for _, word := range words {
 		if word != "" && !slices.Contains(known, word) {
 			return fault.BadInput(fmt.Errorf("--allow: %q given; allowed: %s", word, strings.Join(known, ", ")))

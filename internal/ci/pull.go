@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"path"
 	"regexp"
 	"strings"
 	"time"
@@ -69,12 +70,18 @@ type PullRequest struct{ Branch, Base, Title, Body string }
 
 // pull is a pull request of GitHub, or a merge request of GitLab.
 type pull struct {
-	Number json.Number `json:"number"`
-	URL    string      `json:"html_url"`
-	Head   side        `json:"head"`
-	Base   side        `json:"base"`
+	Number   json.Number `json:"number"`
+	URL      string      `json:"html_url"`
+	Head     side        `json:"head"`
+	Base     side        `json:"base"`
+	Title    string      `json:"title"`
+	State    string      `json:"state"`
+	Body     string      `json:"body"`
+	MergedAt string      `json:"merged_at"`
 
 	IID           json.Number `json:"iid"`
+	SHA           string      `json:"sha"`
+	Description   string      `json:"description"`
 	WebURL        string      `json:"web_url"`
 	SourceBranch  string      `json:"source_branch"`
 	SourceProject json.Number `json:"source_project_id"`
@@ -83,31 +90,113 @@ type pull struct {
 
 type side struct {
 	Ref  string `json:"ref"`
+	SHA  string `json:"sha"`
 	Repo struct {
 		ID json.Number `json:"id"`
 	} `json:"repo"`
 }
 
+// isFrom is false of a fork's branch with the same name.
+func (p pull) isFrom(branch string) bool {
+	return cmp.Or(p.Head.Ref, p.SourceBranch) == branch && p.Head.Repo == p.Base.Repo && p.SourceProject == p.TargetProject
+}
+
+// Pull is a pull request that exists.
+type Pull struct {
+	Page, Title, Body string
+	// Commit is its last one; empty if the host does not say.
+	Commit       string
+	Open, Merged bool
+
+	number string
+}
+
+const (
+	// pullsTime limits all calls for one step, with the pauses of a rate limit.
+	pullsTime = 10 * time.Minute
+	// longestOnGitLab is a little below the 1,048,576 characters that it allows a description.
+	longestOnGitLab = 1_000_000
+)
+
+var commitID = regexp.MustCompile(`^[0-9a-f]{40,64}$`)
+
+// Pulls are those from a branch in any state, the newest first.
+func (r Project) Pulls(ctx context.Context, branch string) (all []Pull, err error) {
+	ctx, cancel := context.WithTimeout(ctx, pullsTime)
+	defer cancel()
+	if r, err = r.resolved(ctx); err != nil {
+		return nil, err
+	}
+	filter := "source_branch=" + url.QueryEscape(branch)
+	if !r.onGitLab {
+		owner := path.Base(path.Dir(path.Dir(r.pulls))) // of …/OWNER/NAME/pulls
+		filter = "head=" + url.QueryEscape(owner+":"+branch)
+	}
+	found, err := matching(ctx, r.api, r.pulls+"?state=all&"+filter+"&", func(p pull) bool { return p.isFrom(branch) })
+	if err != nil {
+		return nil, fmt.Errorf("read the pull requests: %w", err)
+	}
+	for _, p := range found {
+		all = append(all, Pull{
+			Page:   cmp.Or(p.URL, p.WebURL),
+			Title:  p.Title,
+			Commit: commitID.FindString(cmp.Or(p.Head.SHA, p.SHA)),
+			Open:   p.State != "closed" && p.State != "merged",
+			Merged: p.State == "merged" || p.MergedAt != "",
+			Body:   cmp.Or(p.Body, p.Description),
+			number: cmp.Or(p.Number, p.IID).String(),
+		})
+	}
+	return all, nil
+}
+
+// Close closes a pull request, and gives it a new title.
+func (r Project) Close(ctx context.Context, p Pull, title string) error {
+	ctx, cancel := context.WithTimeout(ctx, pullsTime)
+	defer cancel()
+	r, err := r.resolved(ctx)
+	if err != nil {
+		return err
+	}
+	edit, fields := http.MethodPatch, map[string]string{"title": title, "state": "closed"}
+	if r.onGitLab {
+		edit, fields = http.MethodPut, map[string]string{"title": title, "state_event": "close"}
+	}
+	if _, err := r.call(ctx, edit, r.pulls+"/"+p.number, fields, nil); err != nil {
+		return fmt.Errorf("close the pull request: %w", err)
+	}
+	return nil
+}
+
+// resolved names a project on GitLab by its number: one that was moved takes no writes under its old path.
+func (r Project) resolved(ctx context.Context) (Project, error) {
+	if !r.onGitLab {
+		return r, nil
+	}
+	var project struct{ ID int64 }
+	if _, err := r.call(ctx, http.MethodGet, strings.TrimSuffix(r.pulls, "/merge_requests"), nil, &project); err != nil {
+		return r, fmt.Errorf("read the project: %w", err)
+	}
+	r.pulls = fmt.Sprintf("%s/projects/%d/merge_requests", r.pulls[:strings.LastIndex(r.pulls, "/projects/")], project.ID)
+	return r, nil
+}
+
 // Propose opens the pull request, or updates the one that is open for its branch. It returns the address of its page.
 func (r Project) Propose(ctx context.Context, p PullRequest) (page string, updated bool, err error) {
-	ctx, cancel := context.WithTimeout(ctx, 10*time.Minute)
+	ctx, cancel := context.WithTimeout(ctx, pullsTime)
 	defer cancel()
+	if r, err = r.resolved(ctx); err != nil {
+		return "", false, err
+	}
 	body := shortened(asText(p.Body), longestComment)
 	query, edit, branchKey := "?state=open&", http.MethodPatch, "head"
 	fields := map[string]string{"title": p.Title, "body": body, "base": p.Base}
 	if r.onGitLab {
-		var project struct{ ID int64 } // one that was moved takes no writes under its old path
-		if _, err := r.call(ctx, http.MethodGet, strings.TrimSuffix(r.pulls, "/merge_requests"), nil, &project); err != nil {
-			return "", false, fmt.Errorf("read the project: %w", err)
-		}
-		r.pulls = fmt.Sprintf("%s/projects/%d/merge_requests", r.pulls[:strings.LastIndex(r.pulls, "/projects/")], project.ID)
+		body = shortened(asText(p.Body), longestOnGitLab)
 		query, edit, branchKey = "?state=opened&source_branch="+url.QueryEscape(p.Branch)+"&", http.MethodPut, "source_branch"
 		fields = map[string]string{"title": p.Title, "description": body, "target_branch": p.Base}
 	}
-	// A fork may have a branch of the same name.
-	all, err := matching(ctx, r.api, r.pulls+query, func(o pull) bool {
-		return cmp.Or(o.Head.Ref, o.SourceBranch) == p.Branch && o.Head.Repo == o.Base.Repo && o.SourceProject == o.TargetProject
-	})
+	all, err := matching(ctx, r.api, r.pulls+query, func(o pull) bool { return o.isFrom(p.Branch) })
 	if err != nil {
 		return "", false, fmt.Errorf("read the pull requests: %w", err)
 	}

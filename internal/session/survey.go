@@ -2,8 +2,11 @@ package session
 
 import (
 	"context"
+	"errors"
+	"strings"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/survey"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
@@ -51,4 +54,12 @@ func (s *session) survey(ctx context.Context, scope survey.Scope, from survey.So
 	ctx, cancel = context.WithTimeout(ctx, surveyTime)
 	defer cancel()
 	return read.Propose(ctx, from)
+}
+
+// ScanFailure is nil unless a scan lacks the history that the user has named, or has met a mistyped annotation.
+func ScanFailure(r ranking.Ranking) error {
+	if err := r.Failure(); err != nil || len(r.Mistakes) == 0 {
+		return err
+	}
+	return fault.BadInput(errors.New(strings.Join(r.Mistakes, "\n")))
 }

@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -37,11 +38,14 @@ const (
 // Repository is the path to clone.
 const Repository = "/shop/deploy.git"
 
-// Pull is an open request.
+// Pull is a pull request or a merge request.
 type Pull struct {
 	Number                    int
 	Branch, Base, Title, Body string
 	Updates                   int
+	Closed                    bool
+	// commit is the last one before it was closed.
+	commit string
 }
 
 // Forge has one repository, shop/deploy.
@@ -103,6 +107,18 @@ func (f *Forge) Pulls() []Pull {
 	return slices.Clone(f.pulls)
 }
 
+// Close closes a request, as a reviewer does.
+func (f *Forge) Close(number int) {
+	f.mutex.Lock()
+	defer f.mutex.Unlock()
+	f.close(&f.pulls[number-1])
+}
+
+func (f *Forge) close(p *Pull) {
+	commit, _ := exec.Command("git", "-C", f.bare, "rev-parse", "refs/heads/"+p.Branch).Output() // write has found it
+	p.Closed, p.commit = true, strings.TrimSpace(string(commit))
+}
+
 // Met counts the calls that met the rate limit, and those for a page after the first.
 func (f *Forge) Met() (refused, laterPages int) {
 	f.mutex.Lock()
@@ -138,21 +154,36 @@ func message(text string) map[string]string { return map[string]string{"message"
 
 func (f *Forge) encoded(p Pull, repository int) map[string]any {
 	page := fmt.Sprintf("%s/shop/deploy/pull/%d", f.url, p.Number)
+	fields := map[string]any{"id": 9000 + p.Number, "title": p.Title, "state": f.stateOf(p)}
 	if f.kind == GitLab {
-		return map[string]any{"id": 9000 + p.Number, "iid": p.Number, "web_url": page, "source_branch": p.Branch, "source_project_id": repository, "target_project_id": 1}
+		fields["iid"], fields["web_url"], fields["source_branch"], fields["sha"] = p.Number, page, p.Branch, p.commit
+		fields["source_project_id"], fields["target_project_id"], fields["description"] = repository, 1, p.Body
+		return fields
 	}
-	side := func(ref string, id int) any { return map[string]any{"ref": ref, "repo": map[string]int{"id": id}} }
-	return map[string]any{"id": 9000 + p.Number, "number": p.Number, "html_url": page, "head": side(p.Branch, repository), "base": side(p.Base, 1)}
+	fields["number"], fields["html_url"], fields["body"] = p.Number, page, p.Body
+	fields["head"] = map[string]any{"ref": p.Branch, "sha": p.commit, "repo": map[string]int{"id": repository}}
+	fields["base"] = map[string]any{"ref": p.Base, "repo": map[string]int{"id": 1}}
+	return fields
+}
+
+func (f *Forge) stateOf(p Pull) string {
+	switch {
+	case p.Closed:
+		return "closed"
+	case f.kind == GitLab:
+		return "opened"
+	}
+	return "open"
 }
 
 func (f *Forge) list(r *http.Request) (int, any) {
 	query, all := r.URL.Query(), []any{}
-	branch := query.Get("source_branch")
+	branch := cmp.Or(query.Get("source_branch"), strings.TrimPrefix(query.Get("head"), "shop:"))
 	for i := range strangers {
 		all = append(all, f.encoded(Pull{Number: 1000 + i, Branch: cmp.Or(branch, "fix"), Base: "main"}, 2+i))
 	}
-	for _, p := range f.pulls {
-		if branch == "" || branch == p.Branch {
+	for _, p := range slices.Backward(f.pulls) {
+		if state := query.Get("state"); (branch == "" || branch == p.Branch) && (state == "all" || state == f.stateOf(p)) {
 			all = append(all, f.encoded(p, 1))
 		}
 	}
@@ -169,7 +200,8 @@ func (f *Forge) write(r *http.Request) (int, any) {
 	if err := json.NewDecoder(r.Body).Decode(&fields); err != nil {
 		return http.StatusBadRequest, message(err.Error())
 	}
-	p := Pull{len(f.pulls) + 1, fields["head"], fields["base"], fields["title"], fields["body"], 0}
+	p := Pull{Number: len(f.pulls) + 1, Branch: fields["head"], Base: fields["base"]}
+	p.Title, p.Body = fields["title"], fields["body"]
 	if f.kind == GitLab {
 		p.Branch, p.Base, p.Body = fields["source_branch"], fields["target_branch"], fields["description"]
 	}
@@ -179,14 +211,18 @@ func (f *Forge) write(r *http.Request) (int, any) {
 			return http.StatusNotFound, message("Not Found")
 		}
 		old := &f.pulls[n-1]
-		old.Title, old.Body, old.Base, old.Updates = p.Title, p.Body, p.Base, old.Updates+1
+		old.Title, old.Body, old.Base = p.Title, cmp.Or(p.Body, old.Body), cmp.Or(p.Base, old.Base)
+		old.Updates++
+		if f.kind == GitHub && fields["state"] == "closed" || f.kind == GitLab && fields["state_event"] == "close" {
+			f.close(old)
+		}
 		return http.StatusOK, f.encoded(*old, 1)
 	}
 	ahead, err := exec.Command("git", "-C", f.bare, "rev-list", "refs/heads/"+p.Base+"..refs/heads/"+p.Branch).Output()
 	switch {
 	case err != nil || len(ahead) == 0 || p.Title == "" || len(p.Body) > 65536:
 		return http.StatusUnprocessableEntity, message("Validation Failed")
-	case slices.ContainsFunc(f.pulls, func(o Pull) bool { return o.Branch == p.Branch }):
+	case slices.ContainsFunc(f.pulls, func(o Pull) bool { return o.Branch == p.Branch && !o.Closed }):
 		return http.StatusUnprocessableEntity, message("A pull request already exists")
 	}
 	f.pulls = append(f.pulls, p)

@@ -41,6 +41,7 @@ rules:
 - {apiGroups: [""], resources: [pods, events], verbs: [get, list, watch]}
 - {apiGroups: [""], resources: [pods/log, serviceaccounts], verbs: [get]}
 - {apiGroups: [""], resources: [services, limitranges, resourcequotas], verbs: [get, list]}
+- {apiGroups: [""], resources: [namespaces], verbs: [get]} # the annotations of its owners
 - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [list]}
 - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, list]}
 - {apiGroups: [autoscaling], resources: [horizontalpodautoscalers], verbs: [get, list]}

@@ -9,7 +9,9 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // change is all that one report asks for: the values of one workload, or of all of an application.
@@ -41,17 +43,38 @@ func (c change) title() string {
 // message is that of its commit.
 func (c change) message(e sources.Edit) string {
 	text := c.title() + "\n\n" + strings.Join(changes(e), "\n")
-	if c.results[0].Untested() != nil {
-		text += "\n\nThese values rest on production alone. No load test has confirmed them."
+	if p := c.results[0].Untested(); p != nil {
+		text += "\n\nThese values rest on production alone. No load test has confirmed them.\n"
+		text += strings.Join(append(reports.EvidenceOf(*p), reasonsOf(*p)...), "\n")
 	}
-	return text
+	return strings.TrimSpace(text)
+}
+
+func reasonsOf(p trial.Proposal) (all []string) {
+	for _, risk := range p.Risks {
+		all = append(all, "- Risk today: "+risk)
+	}
+	for _, v := range p.Values {
+		if v.New != v.Now {
+			all = append(all, fmt.Sprintf("- %s %s %s: %s", v.Container, v.Resource.Name(), v.Setting, v.Why))
+		}
+	}
+	return lists.Map(all, reports.Clean)
+}
+
+// records are known once it is planned.
+func (c change) records() (all []record) {
+	for _, r := range c.results {
+		all = append(all, r.records...)
+	}
+	return all
 }
 
 // planAll returns one edit for all workloads, or none if any is refused. They may share a file, so each is planned on the files as those
 // before it leave them. In the end the files are as they were.
 func (c Config) planAll(ctx context.Context, results []result, where sources.Where) (all sources.Edit, err error) {
 	if len(results) == 1 {
-		return c.plan(ctx, results[0], where)
+		return c.plan(ctx, &results[0], where)
 	}
 	defer func() {
 		var undo sources.Edit
@@ -61,7 +84,7 @@ func (c Config) planAll(ctx context.Context, results []result, where sources.Whe
 		err = errors.Join(err, undo.Write(where.Root))
 	}()
 	for i, r := range results {
-		e, err := c.plan(ctx, r, where)
+		e, err := c.plan(ctx, &results[i], where)
 		if err == nil {
 			err = e.Write(where.Root)
 		}

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/apply"
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/ci"
 	"github.com/plimsoll/plimsoll/internal/display/units"
@@ -22,14 +23,27 @@ const severalPlaces = "several workloads"
 // branch collects a commit for each workload. Each is planned on the files as those before it leave them.
 type branch struct {
 	*proposer
+	earlier earlier
 	// tip is the newest commit.
 	tip string
-	// values are those of its commits. left says why the other workloads have none.
-	values         []trial.Proposal
-	left, warnings []string
+	// values, records and files are those of its commits.
+	values  []trial.Proposal
+	records []record
+	files   []string
+	// left says why the other workloads have none. failed is true if an error is among these reasons.
+	left   []string
+	failed bool
+	// waiting is the number of workloads beyond MaxChanges.
+	waiting int
 }
 
-func (p *proposer) newBranch() *branch { return &branch{proposer: p, tip: p.commit} }
+func (p *proposer) newBranch(ctx context.Context) (b *branch, err error) {
+	b = &branch{proposer: p}
+	if b.earlier, err = p.recall(ctx, p.OneBranch); err == nil {
+		b.tip, err = p.firstParent(ctx, b.earlier, b.place())
+	}
+	return b, err
+}
 
 // place tells the branches of two environments apart, as far as --to does.
 func (b *branch) place() string {
@@ -39,25 +53,28 @@ func (b *branch) place() string {
 
 // add commits the change of one workload, or of one application.
 func (b *branch) add(ctx context.Context, r change) error {
+	if b.MaxChanges > 0 && len(b.values) >= b.MaxChanges {
+		b.waiting += len(r.results)
+		return nil
+	}
 	e, err := b.planAll(ctx, r.results, b.inCopy)
 	switch {
 	case err != nil || len(e.Files) == 0:
 		return err
 	case withinNoise(e.Values, b.Noise):
-		why := fmt.Sprintf("%s gets no commit: each value changes by less than %g%%, which is noise", r, b.Noise)
-		b.Say(why)
-		b.left = append(b.left, why)
-		return nil
+		return apply.Left(fmt.Errorf("each value changes by less than %g%%, which is noise", b.Noise))
 	}
 	if err := b.commitEdit(ctx, r, e); err != nil {
 		return err
 	}
-	for _, result := range r.results {
-		b.values = append(b.values, result.Proposal())
+	for i, result := range r.results {
+		p := result.Proposal()
+		if i == 0 {
+			p.Warnings = append(e.Warnings, p.Warnings...)
+		}
+		b.values = append(b.values, p)
 	}
-	for _, warning := range e.Warnings {
-		b.warnings = append(b.warnings, r.String()+": "+warning)
-	}
+	b.records, b.files = append(b.records, r.records()...), lists.AppendNew(b.files, paths(e)...)
 	return e.Write(b.inCopy.Root)
 }
 
@@ -70,15 +87,18 @@ func (b *branch) commitEdit(ctx context.Context, r change, e sources.Edit) error
 	if err != nil {
 		return err
 	}
-	commit, err := b.repository.commit(ctx, b.tip, tree, r.message(e), b.place())
+	commit, err := b.repository.commit(ctx, b.tip, tree, r.message(e), b.place(), r.records())
 	if err == nil {
 		b.tip = commit
 	}
 	return err
 }
 
-// leave lists a workload that can't be edited.
-func (b *branch) leave(why error) { b.left = append(b.left, fault.Message(why)) }
+// leave lists a workload that gets no commit.
+func (b *branch) leave(why error) {
+	b.left = append(b.left, strings.ReplaceAll(fault.Message(why), "\n", "; "))
+	b.failed = b.failed || !apply.IsLeft(why)
+}
 
 // finish makes the branch in the checkout, or pushes it and opens its pull request.
 func (b *branch) finish(ctx context.Context) error {
@@ -86,26 +106,72 @@ func (b *branch) finish(ctx context.Context) error {
 	switch {
 	case len(b.values) == 0:
 		b.Say("No branch is made, because no workload gets a commit.")
-		return nil
+		return b.closeOutdated(ctx)
 	case b.DryRun:
 		b.Say(fmt.Sprintf("No branch is made, because of --dry-run. It would change %s.", count))
 		return nil
+	case b.isUpToDate(ctx):
+		b.Say(fmt.Sprintf("The pull request stays as it is: it has these values to within %g%%.", b.Noise))
+		_, err := fmt.Fprintln(b.Out, reports.Clean(b.earlier.open.Page))
+		return err
 	case !b.PullRequest:
-		if err := b.repository.makeBranch(ctx, b.OneBranch, b.commit, b.tip, b.place()); err != nil {
+		if err := b.repository.makeBranch(ctx, b.move()); err != nil {
 			return err
 		}
 		b.Say(fmt.Sprintf("The branch %s has the new values of %s. Review it, and push it:", b.OneBranch, count))
 		return b.describe(b.Out)
 	}
 	var body strings.Builder
+	body.WriteString(b.markOf(ctx, b.tip) + "\n\n")
 	if err := b.describe(&body); err != nil {
 		return err
 	}
-	if err := b.repository.push(ctx, b.OneBranch, b.commit, b.tip, b.place(), nil); err != nil {
+	if err := b.repository.push(ctx, b.move(), nil); err != nil {
 		return err
 	}
 	title := "Set the requests and limits of " + count
 	return b.open(ctx, ci.PullRequest{Base: b.Base, Branch: b.OneBranch, Title: title, Body: body.String()})
+}
+
+func (b *branch) move() move { return b.moveOf(b.OneBranch, b.earlier, b.tip, b.place()) }
+
+// markOf is hidden in the text of a pull request, and says which files that text describes.
+func (b *branch) markOf(ctx context.Context, tip string) string {
+	tree, _ := b.repository.git(ctx, nil, "rev-parse", tip+"^{tree}") // a wrong mark costs one more update
+	return "<!-- plimsoll tree " + tree + " -->"
+}
+
+// isUpToDate is true if a push would only cost the reviewers their approvals. If the base has changed the edited
+// files, the branch may conflict with it.
+func (b *branch) isUpToDate(ctx context.Context) bool {
+	open := b.earlier.open
+	if open == nil || !b.earlier.has(b.records, b.Noise) || !strings.Contains(open.Body, b.markOf(ctx, b.earlier.tip)) {
+		return false
+	}
+	if _, err := b.repository.mayMove(ctx, b.move(), nil); err != nil {
+		return false
+	}
+	diff := []string{"--literal-pathspecs", "diff", "--quiet", b.earlier.tip + "..." + b.commit, "--"}
+	_, changed := b.repository.git(ctx, nil, append(diff, b.files...)...)
+	return changed == nil
+}
+
+// closeOutdated closes our pull request when nothing is left to change.
+// That is not known after an error, or if this run has not judged all its workloads.
+func (b *branch) closeOutdated(ctx context.Context) error {
+	open := b.earlier.open
+	if open == nil || !b.earlier.isWithin(b.Judged) || b.failed || b.DryRun {
+		return nil
+	}
+	if _, err := b.repository.mayMove(ctx, b.move(), nil); err != nil {
+		b.Say(reports.Clean(fmt.Sprintf("%s stays open: %v", open.Page, err)))
+		return nil
+	}
+	if err := b.host.Close(ctx, *open, open.Title+outdatedMark); err != nil {
+		return err
+	}
+	b.Say("Closed the pull request, whose values are outdated: " + reports.Clean(open.Page))
+	return nil
 }
 
 // describe writes the text of the pull request.
@@ -113,14 +179,13 @@ func (b *branch) describe(w io.Writer) error {
 	if err := reports.ProposalsPullRequest(w, b.values); err != nil {
 		return err
 	}
-	var text strings.Builder
-	list := func(title string, items []string) {
-		if len(items) > 0 {
-			fmt.Fprintf(&text, "\n### %s\n\n- %s\n", title, strings.Join(lists.Map(items, code), "\n- "))
-		}
+	left := b.left
+	if b.waiting > 0 {
+		left = append(left, units.Count(b.waiting, "more workload")+", because of --max-changes")
 	}
-	list("Left as they were", b.left)
-	list("Warnings", b.warnings)
-	_, err := io.WriteString(w, text.String())
+	if len(left) == 0 {
+		return nil
+	}
+	_, err := fmt.Fprintf(w, "\n### Left as they were\n\n- %s\n", strings.Join(lists.Map(left, code), "\n- "))
 	return err
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/manifest"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -22,9 +23,7 @@ func (r result) fit(e sources.Edit) apply.Fit {
 	if unread != nil {
 		s = autoscaling.Snapshot{Offline: true, Workload: autoscaling.Workload{Ref: autoscaling.Ref{Kind: r.want.Kind, Name: r.want.Name}}}
 	}
-	var now trial.Settings
 	for _, c := range e.Containers {
-		now = append(now, trial.ContainerSettings{Container: c.Name, Resources: c.Resources})
 		at := slices.IndexFunc(s.Workload.Containers, func(other autoscaling.Container) bool { return other.Name == c.Name })
 		if at < 0 {
 			s.Workload.Containers = append(s.Workload.Containers, c)
@@ -33,7 +32,7 @@ func (r result) fit(e sources.Edit) apply.Fit {
 		s.Workload.Containers[at].Image = c.Image
 		s.Workload.Containers[at].Env, s.Workload.Containers[at].Command = c.Env, c.Command // the edit follows the advice on heaps
 	}
-	fit := r.Fit(s, now, time.Now())
+	fit := r.Fit(s, settingsBefore(e), time.Now())
 	r.checkPodLevel(&fit, s)
 	if r.want.Kind == "Job" && len(e.Files) > 0 {
 		fit.Warn("a Job can't change: delete the old Job before you deploy this, which runs it again")
@@ -54,6 +53,13 @@ func (r result) fit(e sources.Edit) apply.Fit {
 		fit.Warn("an init container shares the values; check that they are enough for it: %s", strings.Join(e.Shared, ", "))
 	}
 	return fit
+}
+
+// settingsBefore are those that the checkout has without the edit.
+func settingsBefore(e sources.Edit) trial.Settings {
+	return lists.Map(e.Containers, func(c autoscaling.Container) trial.ContainerSettings {
+		return trial.ContainerSettings{Container: c.Name, Resources: c.Resources}
+	})
 }
 
 // checkPodLevel names the changes of the Pod's own values that apply makes in a cluster. No edit of a checkout makes

@@ -114,66 +114,76 @@ func (r repository) tree(ctx context.Context, commit string, files []sources.Fil
 }
 
 // commit is one of ours, which no branch has yet.
-func (r repository) commit(ctx context.Context, parent, tree, message, place string) (string, error) {
+func (r repository) commit(ctx context.Context, parent, tree, message, place string, records []record,
+) (string, error) {
 	args := []string{"commit-tree", tree, "-p", parent}
 	if signs, _ := r.git(ctx, nil, "config", "--bool", "commit.gpgSign"); signs == "true" { // not set is an error
 		args = append(args, "-S")
 	}
-	return r.git(ctx, []byte(message+"\n"+placeTrailer+place+treeTrailer+tree+rootsTrailer+"\n"), args...)
+	trailers := trailersOf(records) + placeTrailer + place + treeTrailer + tree + rootsTrailer
+	return r.git(ctx, []byte(message+"\n"+trailers+"\n"), args...)
 }
 
-// push moves a branch of the remote to tip, whose commits build on base. files are those that they edit.
-func (r repository) push(ctx context.Context, branch, base, tip, place string, files []sources.File) error {
-	old, err := r.fetch(ctx, branch)
-	if err != nil {
+// push moves a branch of the remote. files are those that the new commits edit.
+func (r repository) push(ctx context.Context, m move, files []sources.File) error {
+	if moves, err := r.mayMove(ctx, m, files); !moves {
 		return err
 	}
-	if moves, err := r.mayMove(ctx, move{branch, old, base, tip, place}, files); !moves {
-		return err
-	}
-	ref := "refs/heads/" + branch
-	_, err = r.git(ctx, nil, "push", "--quiet", "--force-with-lease="+ref+":"+old, "--", r.remote, tip+":"+ref)
+	ref := "refs/heads/" + m.branch
+	_, err := r.git(ctx, nil, "push", "--quiet", "--force-with-lease="+ref+":"+m.old, "--", r.remote, m.tip+":"+ref)
 	return err
 }
 
 // makeBranch is push for a branch of the checkout. Git refuses one that a work tree has checked out.
-func (r repository) makeBranch(ctx context.Context, branch, base, tip, place string) error {
-	old, _ := r.git(ctx, nil, "rev-parse", "--verify", "--quiet", "refs/heads/"+branch) // it may not exist
-	if moves, err := r.mayMove(ctx, move{branch, old, base, tip, place}, nil); !moves {
+func (r repository) makeBranch(ctx context.Context, m move) error {
+	m.old = r.tipOf(ctx, m.branch) // the user may have committed meanwhile
+	if moves, err := r.mayMove(ctx, m, nil); !moves {
 		return err
 	}
-	_, err := r.git(ctx, nil, "branch", "--force", "--no-track", "--", branch, tip)
+	_, err := r.git(ctx, nil, "branch", "--force", "--no-track", "--", m.branch, m.tip)
 	return err
 }
 
-// move takes a branch from the commit old, which is empty for a new one, to tip.
-type move struct{ branch, old, base, tip, place string }
+// tipOf is empty if the checkout has no such branch.
+func (r repository) tipOf(ctx context.Context, branch string) string {
+	tip, _ := r.git(ctx, nil, "rev-parse", "--verify", "--quiet", "refs/heads/"+branch)
+	return tip
+}
 
-// mayMove lets a branch lose only our commits for the same place. It is false without an error if the branch has the
-// new files already.
+// move takes a branch from the commit old, which is empty for a new one, to tip. That builds on base.
+type move struct {
+	branch, old, base, tip, place string
+	// spent: the branch has one of our names, and all its commits were merged, if only by a squash.
+	spent bool
+}
+
+// mayMove lets a branch lose only our commits for the same place, and reverts of them. It is false without an error if
+// the branch has the new files already.
 func (r repository) mayMove(ctx context.Context, m move, files []sources.File) (bool, error) {
-	if m.old == "" {
+	if m.old == "" || m.spent {
 		return true, nil
 	}
 	trees, err := r.git(ctx, nil, "rev-parse", m.old+"^{tree}", m.tip+"^{tree}")
-	was, tree, _ := strings.Cut(trees, "\n")
-	if err != nil || was == tree {
-		return false, err
-	}
-	// Our last commit names its tree, so it tells of the whole branch; a shallow clone knows no more.
-	last, err := r.git(ctx, nil, "show", "--no-patch", "--no-show-signature", "--format=%B", m.old)
 	if err != nil {
 		return false, err
 	}
+	// Our last commit names its tree, so it tells of the whole branch; a shallow clone knows no more.
+	ours, reverted, err := r.belowReverts(ctx, m.base, m.old)
+	merged := r.isMerged(ctx, m.old, m.base)
+	was, tree, _ := strings.Cut(trees, "\n")
+	if err != nil || was == tree && !merged && len(reverted) == 0 {
+		return false, err
+	}
+	last := ours.message
 	remedy, flag := "merge or delete it", "--branch-prefix"
 	if namedByUser(m.place) {
 		remedy, flag = "name a new one with --branch", "--branch"
 	}
-	switch _, unmerged := r.git(ctx, nil, "merge-base", "--is-ancestor", m.old, m.base); {
-	case unmerged == nil && !namedByUser(m.place):
-	case !strings.Contains(last, treeTrailer+was):
+	switch {
+	case merged && !namedByUser(m.place):
+	case !ours.isOurs():
 		return false, fmt.Errorf("the branch %s has commits of others; %s", m.branch, remedy)
-	case unmerged == nil && strings.Contains(last, placeTrailer+severalPlaces):
+	case merged && strings.Contains(last, placeTrailer+severalPlaces):
 	case !strings.Contains(last, placeTrailer+m.place+"\n") && !r.earlierFor(ctx, m.old, last, m.place, files):
 		return false, fmt.Errorf("the branch %s is for another environment or base; give this one its own %s",
 			m.branch, flag)

@@ -3,7 +3,6 @@
 package gitops
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,10 +13,8 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/apply"
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
-	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/lists"
-	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -42,11 +39,19 @@ type Config struct {
 	OneBranch string
 	// Noise in percent: no pull request is opened if all values change by less.
 	Noise float64
+	// MaxChanges is how many workloads OneBranch gets, those that matter most; 0: all.
+	MaxChanges int
+	// Namesakes are like "Deployment web": several namespaces have these, whether or not all get new values.
+	Namesakes []string
+	// Judged are the workloads that had enough evidence, whether or not they get new values.
+	Judged []trial.Proposal
 
 	LookupEnv func(string) (string, bool)
 	// Out gets diffs and the addresses of pull requests, Say all else.
 	Out io.Writer
 	Say func(string)
+
+	memory memory
 }
 
 // Apply takes the search in each report, and the untested values, to the checkout. One that fails does not stop the
@@ -55,9 +60,19 @@ func Apply(ctx context.Context, c Config, paths []string, untested ...trial.Prop
 	if err := errors.Join(c.resolve(), apply.CheckAllowed(c.Allow)); err != nil {
 		return fault.BadInput(err)
 	}
-	c.Remotes, c.Branch = repository{root: c.Root}.identity(ctx)
+	checkout := repository{root: c.Root}
+	c.Remotes, c.Branch = checkout.identity(ctx)
+	if len(untested) > 0 && checkout.isShallow(ctx) {
+		c.Say(`warning: this shallow clone may lack earlier tests and reverts; "git fetch --unshallow" gets them`)
+	}
+	all, unread := c.readAll(paths, untested)
 	if !c.PullRequest && c.OneBranch == "" {
-		return errors.Join(c.deliverAll(ctx, paths, untested, c.edit)...)
+		c.memory, _ = checkout.remember(ctx, "HEAD") // a folder without commits has none
+		problems := append(unread, c.deliverAll(ctx, all, c.edit)...)
+		if len(paths) == 1 && len(untested) == 0 { // the user has asked for this one workload
+			return errors.Join(problems...)
+		}
+		return c.failuresAmong(problems)
 	}
 	p, err := newProposer(ctx, c)
 	if err != nil {
@@ -65,24 +80,37 @@ func Apply(ctx context.Context, c Config, paths []string, untested ...trial.Prop
 	}
 	defer p.close()
 	if c.OneBranch == "" {
-		return errors.Join(c.deliverAll(ctx, paths, untested, p.propose)...)
+		return c.failuresAmong(append(unread, c.deliverAll(ctx, all, p.propose)...))
 	}
-	b := p.newBranch()
-	failures := c.deliverAll(ctx, paths, untested, b.add)
-	for _, err := range failures {
+	b, err := p.newBranch(ctx)
+	if err != nil {
+		return err
+	}
+	problems := append(unread, c.deliverAll(ctx, all, b.add)...)
+	for _, err := range problems {
 		b.leave(err)
 	}
-	if ctx.Err() == nil {
-		failures = append(failures, b.finish(ctx))
+	if err = c.failuresAmong(problems); ctx.Err() != nil {
+		return err
+	}
+	return errors.Join(err, b.finish(ctx))
+}
+
+// failuresAmong only tells of the workloads that are left on purpose.
+func (c Config) failuresAmong(problems []error) error {
+	var failures []error
+	for _, err := range problems {
+		if apply.IsLeft(err) {
+			c.Say(fault.Message(err))
+		} else {
+			failures = append(failures, err)
+		}
 	}
 	return errors.Join(failures...)
 }
 
-// deliverAll returns the error of each that has failed.
-func (c Config) deliverAll(ctx context.Context, paths []string, untested []trial.Proposal,
-	deliver func(context.Context, change) error,
-) (failures []error) {
-	var all []change
+// readAll returns the changes in the order in which they are made.
+func (c Config) readAll(paths []string, untested []trial.Proposal) (all []change, failures []error) {
 	take := func(whole apply.Whole, err error) {
 		if err != nil {
 			failures = append(failures, err)
@@ -96,34 +124,54 @@ func (c Config) deliverAll(ctx context.Context, paths []string, untested []trial
 	for _, p := range untested {
 		take(apply.FromProposal(p, c.Namespace, c.Allow))
 	}
-	if c.OneBranch != "" || len(untested) > 0 {
-		markNamesakes(all)
+	if err := markNamesakes(all); err != nil {
+		return nil, append(failures, err)
 	}
-	for _, r := range all {
-		if err := deliver(ctx, r); err != nil {
-			failures = append(failures, fmt.Errorf("%s is left as it was: %w", r, err))
-		}
-		if ctx.Err() != nil {
-			return append(failures, ctx.Err())
-		}
+	if c.MaxChanges > 0 {
+		slices.SortStableFunc(all, func(a, b change) int {
+			return trial.ByWeight(a.results[0].Proposal(), b.results[0].Proposal())
+		})
 	}
-	return failures
+	return all, failures
 }
 
-// markNamesakes finds the workloads that several namespaces have, such as those of staging and of production.
-func markNamesakes(all []change) {
+// deliverAll returns the error of each that has failed, or is left on purpose.
+func (c Config) deliverAll(ctx context.Context, all []change, deliver func(context.Context, change) error,
+) (problems []error) {
+	for _, r := range all {
+		if err := deliver(ctx, r); err != nil {
+			problems = append(problems, fmt.Errorf("%s is left as it was: %w", r, err))
+		}
+		if ctx.Err() != nil {
+			return append(problems, ctx.Err())
+		}
+	}
+	return problems
+}
+
+// markNamesakes finds the workloads that several namespaces have, such as those of staging and of production. It fails
+// if -n sends the values of two of them to one.
+func markNamesakes(all []change) error {
 	namespaces := map[string][]string{}
 	for _, c := range all {
 		for _, r := range c.results {
-			namespaces[r.want.String()] = lists.AppendNew(namespaces[r.want.String()], r.want.Namespace)
+			namespaces[r.want.String()] = lists.AppendNew(namespaces[r.want.String()], r.Report.File.Workload.Namespace)
 		}
 	}
 	for _, c := range all {
-		for i := range c.results {
-			want := &c.results[i].want
-			want.HasNamesakes = len(namespaces[want.String()]) > 1
+		for i, r := range c.results {
+			from := namespaces[r.want.String()]
+			if len(from) == 1 {
+				continue
+			}
+			if r.want.Namespace != r.Report.File.Workload.Namespace {
+				return fault.BadInput(fmt.Errorf("-n would give %s the values of the namespaces %s; name one report",
+					r.want, strings.Join(from, " and ")))
+			}
+			c.results[i].want.HasNamesakes = true
 		}
 	}
+	return nil
 }
 
 func (c *Config) resolve() (err error) {
@@ -153,6 +201,8 @@ func (c *Config) resolve() (err error) {
 type result struct {
 	apply.Result
 	want sources.Want
+	// records are set by plan.
+	records []record
 }
 
 func (c Config) resultOf(r apply.Result) result {
@@ -168,7 +218,8 @@ func (c Config) resultOf(r apply.Result) result {
 			want.Before, want.DeployedBy, want.Context = r.Report.Goal.Before, tested.DeployedBy, tested.Context
 		}
 	}
-	return result{r, want}
+	want.HasNamesakes = slices.Contains(c.Namesakes, want.String())
+	return result{Result: r, want: want}
 }
 
 // edit changes the files of the checkout.
@@ -194,55 +245,4 @@ func (c Config) edit(ctx context.Context, r change) error {
 	}
 	c.Say("Changed " + strings.Join(paths(e), ", ") + ". Review the change, and commit it.")
 	return nil
-}
-
-// plan refuses a result that does not fit what the checkout renders, and says what it has found.
-func (c Config) plan(ctx context.Context, r result, where sources.Where) (sources.Edit, error) {
-	e, err := sources.Plan(ctx, r.want, where)
-	if err != nil {
-		return e, err
-	}
-	fit := r.fit(e)
-	if words, why := fit.Refusal(); why != nil {
-		instead := "tune again, or"
-		if len(e.Unfollowed)+len(e.Derived) > 0 {
-			instead = "if that does no harm,"
-		}
-		if fault.KindOf(errors.Join(e.Unfollowed...)) == fault.Input {
-			why = fault.BadInput(why)
-		}
-		return e, fault.WithRemedy(fmt.Errorf("%s: %w", e.Place, why), fault.Allow(instead, words))
-	}
-	text := fmt.Sprintf("%s has these values already in %s", r.want, e.Place)
-	if len(e.Files) > 0 {
-		text = fmt.Sprintf("%s is set in %s:\n  %s\n%s", r.want, e.Place, strings.Join(changes(e), "\n  "), proof(e))
-	}
-	for _, warning := range e.Warnings {
-		fit.Warn("%s", warning)
-	}
-	c.Say(text + fit.Text())
-	e.Warnings = fit.Warnings()
-	return e, nil
-}
-
-func paths(e sources.Edit) []string {
-	return lists.Map(e.Files, func(f sources.File) string { return f.Path })
-}
-
-func changes(e sources.Edit) (all []string) {
-	for _, v := range e.Values {
-		all = append(all, reports.Clean(fmt.Sprintf("%s: %s → %s", v.Name, cmp.Or(v.From, "none"), cmp.Or(v.To, "none"))))
-	}
-	return all
-}
-
-func proof(e sources.Edit) string {
-	compared := "Rendered " + units.Count(e.Roots, "set") + " of manifests before and after the edit"
-	switch more := len(e.Shared) + len(e.Derived); {
-	case len(e.Unfollowed) > 0:
-		return compared + ". The effect on " + units.Count(len(e.Unfollowed), "reader") + " of the edited files is not known."
-	case more > 0:
-		return compared + ": the chart changes " + units.Count(more, "more field") + "."
-	}
-	return compared + ": nothing else differs."
 }

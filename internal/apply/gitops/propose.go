@@ -25,6 +25,7 @@ type proposer struct {
 	Config
 	repository repository
 	host       ci.Project
+	hasHost    bool
 	scratch    string
 	commit     string
 	inCopy     sources.Where
@@ -85,6 +86,7 @@ func (p *proposer) fetchBase(ctx context.Context) error {
 	if p.host, err = ci.ProjectOf(address, p.LookupEnv); err != nil && !p.DryRun {
 		return fault.BadInput(err)
 	}
+	p.hasHost = err == nil
 	if p.Base == "" {
 		if p.Base, err = p.repository.defaultBranch(ctx); err != nil {
 			return err
@@ -106,7 +108,21 @@ func (p *proposer) takeHead(ctx context.Context) (err error) {
 
 func (p *proposer) close() { _ = os.RemoveAll(p.scratch) } // the system cleans up what stays
 
+// branchOf is that of a pull request of its own.
+func (p *proposer) branchOf(r change) string {
+	w := r.results[0].want
+	if len(r.results) > 1 {
+		w.Kind = "application"
+	}
+	return fmt.Sprintf("%s/%s/%s-%s", p.BranchPrefix, cmp.Or(w.Namespace, "default"), strings.ToLower(w.Kind), w.Name)
+}
+
 func (p *proposer) propose(ctx context.Context, r change) error {
+	branch := p.branchOf(r)
+	before, err := p.recall(ctx, branch)
+	if err != nil {
+		return err
+	}
 	e, err := p.planAll(ctx, r.results, p.inCopy)
 	switch {
 	case err != nil:
@@ -121,12 +137,7 @@ func (p *proposer) propose(ctx context.Context, r change) error {
 		_, err = io.WriteString(p.Out, e.Diff())
 		return err
 	}
-	w := r.results[0].want
-	if len(r.results) > 1 {
-		w.Kind = "application"
-	}
-	request := ci.PullRequest{Base: p.Base, Branch: fmt.Sprintf("%s/%s/%s-%s", p.BranchPrefix, cmp.Or(w.Namespace, "default"), strings.ToLower(w.Kind), w.Name),
-		Title: r.title()}
+	request := ci.PullRequest{Base: p.Base, Branch: branch, Title: r.title()}
 	if request.Body, err = description(r, e); err != nil {
 		return err
 	}
@@ -135,11 +146,11 @@ func (p *proposer) propose(ctx context.Context, r change) error {
 	if err != nil {
 		return err
 	}
-	commit, err := p.repository.commit(ctx, p.commit, tree, r.message(e), place)
+	commit, err := p.repository.commit(ctx, p.commit, tree, r.message(e), place, r.records())
 	if err != nil {
 		return err
 	}
-	if err := p.repository.push(ctx, request.Branch, p.commit, commit, place, e.Files); err != nil {
+	if err := p.repository.push(ctx, p.moveOf(branch, before, commit, place), e.Files); err != nil {
 		return err
 	}
 	return p.open(ctx, request)

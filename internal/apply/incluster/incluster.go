@@ -131,11 +131,26 @@ func (a *applying) toGit() document.Step {
 		Text: "in your Git checkout, writes them to the manifests, or the next deploy reverts them"}
 }
 
+// checkOwners reads the annotations as they are now, which may be long after the test.
+func (a *applying) checkOwners(ctx context.Context, now trial.Settings) error {
+	decision, err := kube.ReadDecision(ctx, a.client, a.result.Target, a.Say)
+	if err == nil {
+		err = a.result.Respects(decision, now)
+	}
+	if err != nil {
+		return fmt.Errorf("%s was not changed: %w", a.result.Target, err)
+	}
+	return nil
+}
+
 // agree shows the changes and asks. Then it changes the autoscalers, before the workload: a VPA would change the new Pods.
 func (a *applying) agree(ctx context.Context, changed kube.Target, now trial.Settings, changes []string) error {
 	t, flags := a.result.Target, a.client.Context.Flags(a.result.Target.Namespace)
 	s, err := snapshot.Read(ctx, a.client, t.Namespace, t.String())
 	if err != nil {
+		return err
+	}
+	if err := a.checkOwners(ctx, now); err != nil {
 		return err
 	}
 	fit := a.result.Fit(s, now, time.Now())

@@ -56,6 +56,9 @@ func (a *applying) writeJob(ctx context.Context) error {
 		return fmt.Errorf("nothing was changed: the cluster would refuse it: %w", err)
 	}
 	template, _ := o.Template() // applied has read it
+	if err := a.checkOwners(ctx, settingsOf(template.Spec)); err != nil {
+		return err
+	}
 	fit := a.result.Fit(s, settingsOf(template.Spec), time.Now())
 	a.Say(fmt.Sprintf("%s in namespace %s of the cluster at %s\n%s\n  %s%s", t, t.Namespace, a.client.Server, change.what,
 		strings.Join(changes, "\n  "), fit.Text()))

@@ -53,6 +53,7 @@ func Rules(m Mode) []Rule {
 			{Group: "argoproj.io", Resources: []string{"rollouts"}, Verbs: look, Gives: "Argo Rollouts", Optional: true},
 			{Resources: []string{"pods"}, Verbs: look, Gives: "the settings of its Pods"},
 			{Resources: []string{"limitranges", "resourcequotas"}, Verbs: look, Gives: "the bounds of the namespace"},
+			namespaceRule(),
 			{Group: "autoscaling", Resources: []string{"horizontalpodautoscalers"}, Verbs: look, Gives: "conflicts with an HPA"},
 			{Group: "autoscaling.k8s.io", Resources: []string{"verticalpodautoscalers"}, Verbs: look, Gives: "conflicts with a VPA", Optional: true},
 			{Group: "keda.sh", Resources: []string{"scaledobjects"}, Verbs: look, Gives: "conflicts with KEDA", Optional: true},
@@ -110,6 +111,7 @@ func tuneRules(follow []string) []Rule {
 		{Resources: []string{"events"}, Verbs: []string{"list", "watch"}, Gives: "the reason if Pods are refused, killed or not scheduled"},
 		{Resources: []string{"services"}, Verbs: []string{"list"}, Gives: "a warning if a Service sends to the workload", Optional: true},
 		{Resources: []string{"limitranges", "resourcequotas"}, Verbs: []string{"list"}, Gives: "the bounds of the namespace", Optional: true},
+		namespaceRule(),
 		{Group: "networking.k8s.io", Resources: []string{"networkpolicies"}, Verbs: []string{"list"}, Gives: "the reason if a network policy stops the load", Optional: true},
 		{Group: "autoscaling", Resources: []string{"horizontalpodautoscalers"}, Verbs: []string{"get", "list", "patch"}, Gives: "an HPA that does not scale during the search"},
 		{Group: "autoscaling.k8s.io", Resources: []string{"verticalpodautoscalers"}, Verbs: []string{"get", "list", "patch"},
@@ -169,4 +171,9 @@ func agentRules(m Mode) []Rule {
 			Rule{Resources: []string{"pods", "secrets"}, Verbs: []string{"patch"}, Gives: "one Pod for all loads, instead of one for each", Optional: true})
 	}
 	return append(rules, Rule{Resources: []string{"serviceaccounts"}, Verbs: []string{"get"}, Gives: "whether the reader's ServiceAccount exists", Optional: true})
+}
+
+func namespaceRule() Rule {
+	return Rule{Resources: []string{"namespaces"}, Verbs: []string{"get"},
+		Gives: "the annotations of the namespace", Optional: true, Seldom: true}
 }

@@ -40,6 +40,14 @@ func (c Config) Choose(ctx context.Context, selector string, entry scenarios.Wor
 		return nil, nil, err
 	}
 	for _, t := range slices.DeleteFunc(targets, func(t kube.Target) bool { return t.String() == door.String() }) {
+		decision, err := kube.ReadDecision(ctx, client, t, func(string) {}) // the entry gets the same warning
+		if err != nil {
+			return nil, nil, err
+		}
+		if why := decision.Refusal(); why != nil {
+			shared = append(shared, fmt.Sprintf("%s: %v", t, why))
+			continue
+		}
 		does, served, err := kube.ConductOf(ctx, client, t)
 		if err != nil {
 			return nil, nil, err

@@ -85,7 +85,7 @@ func (c connection) openSubject(ctx context.Context, file scenarios.File) (i ins
 func (i *inspection) setGoal(ctx context.Context) (err error) {
 	i.goal, err = i.readGoal(ctx)
 	i.goal.LeastWindow, i.goal.Heaps, i.goal.FillsHeaps = i.counters.Traits().LeastWindow, i.workload.Heaps(), i.fillsHeaps
-	return fault.BadInput(err) // readGoal fails only if the bounds of the file leave no room
+	return err
 }
 
 // makesPods is true if the run starts Plimsoll's image.
@@ -102,7 +102,7 @@ func (i inspection) options(file scenarios.File) kube.Options {
 	return options
 }
 
-// readGoal is the goal of the file, within what the cluster allows.
+// readGoal is the goal of the file, within what the cluster and the owners allow.
 func (i inspection) readGoal(ctx context.Context) (trial.Goal, error) {
 	file := i.workload.File()
 	goal, err := trial.NewGoal(file).Within(i.workload.Ranges(ctx)...)
@@ -113,7 +113,18 @@ func (i inspection) readGoal(ctx context.Context) (trial.Goal, error) {
 	default:
 		goal.Before = i.workload.Made(ctx, goal.Before)
 	}
-	return goal, err
+	if err != nil || !i.Trials.Search {
+		return goal, fault.BadInput(err) // the bounds of the file leave no room
+	}
+	decision, err := kube.ReadDecision(ctx, i.client, i.workload.Original(), i.Tell.Notice)
+	if err != nil {
+		return goal, err
+	}
+	goal.Minimums = decision.Minimums(goal.Before)
+	if err := decision.Refusal(); err != nil {
+		return goal, fault.BadInput(fmt.Errorf(`%w; to tune it, set that annotation to "false" on the workload`, err))
+	}
+	return goal, nil
 }
 
 // settleWithin is the time for a workload to become Ready: it may have been rolled out just now.

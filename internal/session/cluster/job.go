@@ -91,7 +91,7 @@ func (j *Job) inspect(ctx context.Context, c connection, file scenarios.File) (e
 	}
 	w.ReserveForSidecars(nil)
 	if j.Goal, err = (inspection{connection: c, workload: w.Kube}).readGoal(ctx); err != nil {
-		return fault.BadInput(err)
+		return err
 	}
 	j.File, j.Build, j.Goal.Heaps = w.File(), w.Build(), w.Heaps()
 	for _, name := range w.Emptied() {

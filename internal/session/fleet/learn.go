@@ -43,7 +43,7 @@ func (r *batch) learnAll(ctx context.Context) error {
 	group.SetLimit(learnedAtOnce)
 	var unknown []*member
 	for i := range r.members {
-		if m := &r.members[i]; m.row.File == "" {
+		if m := &r.members[i]; m.row.File == "" && !m.isSkipped() {
 			unknown = append(unknown, m)
 		}
 	}

@@ -12,8 +12,6 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/labels"
-
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
@@ -62,8 +60,8 @@ func (m *member) refuse(mistake error) {
 
 // gather finds the members, puts them in order, and gives the report a row for each.
 func (r *batch) gather(ctx context.Context) (err error) {
-	if selector, err := labels.Parse(r.Selector); err != nil || r.Selector != "" && selector.Empty() {
-		return fault.BadInput(fmt.Errorf("--selector: %q given; write it as for kubectl, like team=shop or 'tier in (web,api)'", r.Selector))
+	if err := kube.CheckSelector(r.Selector); err != nil {
+		return err
 	}
 	if r.members, err = r.readFiles(); err != nil {
 		return fault.BadInput(err)

@@ -12,6 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/survey"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
+	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -53,7 +54,10 @@ func (r *batch) survey(ctx context.Context, client *kubernetes.Client) error {
 		proposals[objectID(p.Namespace, p.Kind, p.Name)] = &ranked.Proposals[i]
 	}
 	for i, m := range r.members {
-		r.members[i].row.Values = proposals[m.id()]
+		row := &r.members[i].row
+		if row.Values = proposals[m.id()]; r.members[i].isSkipped() {
+			row.State, row.Why = reports.FleetNotTested, row.Values.Missing
+		}
 	}
 	sortByWaste(r.members, ranked.Reading.Workloads)
 	urgency := func(m member) int { return cmp.Or(m.row.Values, &trial.Proposal{}).Urgency() }
@@ -62,6 +66,10 @@ func (r *batch) survey(ctx context.Context, client *kubernetes.Client) error {
 		return cmp.Or(urgency(b)-urgency(a), cmp.Compare(saving(b), saving(a)))
 	})
 	return nil
+}
+
+func (m member) isSkipped() bool {
+	return m.row.Values != nil && m.row.Values.Left == trial.LeftByOwners
 }
 
 // sortByWaste gives members the order of a scan, and what it found. Those of which no Pod runs come last.

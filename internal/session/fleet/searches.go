@@ -2,6 +2,7 @@ package fleet
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -26,6 +27,13 @@ type Results struct {
 	Untested []trial.Proposal
 	// InBulk: they come from a scan or from learned traffic, and so may be too many for a pull request each.
 	InBulk bool
+	// Judged are the workloads of scans that had enough evidence, or are left on purpose.
+	Judged []trial.Proposal
+
+	// seen are all workloads of the scans and fleets, also those without new values.
+	seen []trial.Proposal
+	// testedIn has the namespace of each report of a fleet.
+	testedIn map[string]string
 }
 
 // Searches reads what named stands for. Without names it takes the latest tune or envelope in d, of one workload or
@@ -43,6 +51,7 @@ func Searches(d reportdir.Dir, named []string, say func(string)) (all Results, e
 		say("the latest tune is that of " + path)
 		named = []string{path}
 	}
+	all.testedIn = map[string]string{}
 	for _, path := range named {
 		if err := all.add(path); err != nil {
 			return all, err
@@ -53,6 +62,9 @@ func Searches(d reportdir.Dir, named []string, say func(string)) (all Results, e
 
 // add takes a fleet or a scan by its file or its folder. Any other path is a report.
 func (all *Results) add(path string) error {
+	if err := reportdir.CheckLatestScan(path); err != nil {
+		return err
+	}
 	file := path
 	for _, name := range []string{ReportName, reportdir.ScanName} {
 		if _, err := os.Stat(filepath.Join(path, name)); err == nil {
@@ -70,7 +82,7 @@ func (all *Results) add(path string) error {
 	case noFleet == nil:
 		return all.addFleet(f, file)
 	case noScan == nil:
-		return all.addScan(proposals, file)
+		return all.addScan(proposals, text, file)
 	case name == ReportName || !errors.Is(noFleet, reports.ErrNoFleet):
 		return fault.BadInput(cmp.Or(unread, fmt.Errorf("%s: %w", file, noFleet)))
 	case name == reportdir.ScanName || !errors.Is(noScan, reports.ErrNoScan):
@@ -88,15 +100,33 @@ func (all *Results) addFleet(f reports.Fleet, path string) error {
 	}
 	all.Reports, all.Untested = append(all.Reports, confirmed...), append(all.Untested, untested...)
 	all.InBulk = all.InBulk || IsLearned(f)
+	for _, row := range f.Rows {
+		named := trial.Proposal{Namespace: row.Namespace, Kind: row.Kind, Name: row.Name}
+		all.seen = append(all.seen, *cmp.Or(row.Values, &named))
+		all.testedIn[filepath.Join(filepath.Dir(path), row.Runs, reportdir.ReportName)] = row.Namespace
+	}
 	return nil
 }
 
-func (all *Results) addScan(proposals []trial.Proposal, path string) error {
-	proposals = slices.DeleteFunc(proposals, func(p trial.Proposal) bool { return len(p.Changed()) == 0 })
-	if len(proposals) == 0 {
-		return fmt.Errorf("%s proposes no new values, so nothing is applied", path)
+func (all *Results) addScan(proposals []trial.Proposal, text []byte, path string) error {
+	var scan struct {
+		NoHistory  string `json:"no_history"`
+		Incomplete int    `json:"incomplete_histories"`
 	}
-	all.Untested, all.InBulk = append(all.Untested, proposals...), true
+	if err := json.Unmarshal(text, &scan); err != nil || scan.NoHistory != "" {
+		return cmp.Or(err, fmt.Errorf("nothing is applied, because the scan of %s failed: %s", path, scan.NoHistory))
+	}
+	if !trial.IsAnswer(proposals) {
+		return fmt.Errorf("%s has values for no workload, so nothing is applied; \"plimsoll scan\" says why", path)
+	}
+	all.seen = append(all.seen, proposals...)
+	for _, p := range proposals {
+		if p.Left != "" || p.Missing == "" && scan.Incomplete == 0 {
+			all.Judged = append(all.Judged, p)
+		}
+	}
+	changed := slices.DeleteFunc(proposals, func(p trial.Proposal) bool { return len(p.Changed()) == 0 })
+	all.Untested, all.InBulk = append(all.Untested, changed...), true
 	return nil
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/owners"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
@@ -55,6 +56,9 @@ func (r *batch) turn(ctx context.Context, i int) error {
 	}
 	conclude(row, result, err, cut, ctx.Err() != nil)
 	r.tell.Status(fmt.Sprintf("%s: %s", row.Workload(), row.Why))
+	if errors.Is(err, owners.ErrSkipped) {
+		return nil
+	}
 	return err
 }
 
@@ -152,6 +156,8 @@ func conclude(row *reports.FleetRow, result *session.Result, err error, cut, sto
 	}
 	restored := fault.KindOf(err) != fault.Restore
 	switch {
+	case errors.Is(err, owners.ErrSkipped):
+		row.State, row.Why = reports.FleetNotTested, err.Error()
 	case restored && stopped && (result == nil || result.Judgement == trial.Inconclusive):
 		row.State, row.Why = reports.FleetWaiting, "the run ended before its trials did"
 	case restored && short && result.Judgement == trial.Inconclusive:

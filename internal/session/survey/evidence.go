@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/owners"
 	"github.com/plimsoll/plimsoll/internal/production"
 	"github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
@@ -24,6 +25,9 @@ type workload struct {
 	// around is what acts on it, unless unread says why that is not known.
 	around autoscaling.Snapshot
 	unread error
+	// decision is that of its owners, unless an annotation has a mistake.
+	decision owners.Decision
+	mistake  error
 }
 
 // catTime limits all commands in the Pods of one workload.

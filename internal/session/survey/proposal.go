@@ -3,9 +3,11 @@ package survey
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"math"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/lists"
@@ -54,6 +56,16 @@ func (w workload) propose(ctx context.Context) (p trial.Proposal, past ranking.P
 	return p, past
 }
 
+// lastKill is zero if there was none.
+func lastKill(past ranking.Past, now time.Time) (last time.Time) {
+	for _, fact := range past.Facts {
+		if at := now.Add(-fact.Ago); fact.Kind == trial.LiveKilled && at.After(last) {
+			last = at
+		}
+	}
+	return last
+}
+
 func (w workload) withValues(p trial.Proposal, untested live.Untested, goal trial.Goal) trial.Proposal {
 	p.Values, p.Usage = withUntuned(untested.Values, goal), untested.Usage
 	for _, d := range w.history.Demands {
@@ -90,6 +102,7 @@ func (w workload) goal(s autoscaling.Snapshot) (trial.Goal, error) {
 		return goal, err
 	}
 	goal.Tuning.MemoryLimit = cmp.Or(w.from.MemoryLimit, goal.Tuning.MemoryLimit)
+	goal.Minimums = w.decision.Minimums(goal.Before)
 	return autoscaling.WithScalers(autoscaling.WithPod(goal, s), s).Within(s.Ranges()...)
 }
 
@@ -150,9 +163,16 @@ func unlisted(w ranking.Workload) trial.Proposal {
 		today = append(today, trial.ContainerSettings{Container: c.Name, Resources: c.Resources})
 	}
 	p.Values = trial.UnchangedValues(today, "")
-	p.Missing = "it is no Deployment, StatefulSet, DaemonSet or Rollout that you may list"
-	if ranking.Ends(w.Kind) {
+	switch {
+	case ranking.Ends(w.Kind):
 		p.Missing = `samples miss the peaks of a Job's runs; "plimsoll tune" measures them (docs/jobs.md)`
+	case w.Kind == "Node":
+		p.Missing, p.Left = "it is a static Pod, which a file on its node defines", trial.LeftToManager
+	case slices.Contains([]string{"Deployment", "StatefulSet", "DaemonSet", "Rollout", "ReplicaSet", "Pod"}, w.Kind):
+		p.Missing = "it is no Deployment, StatefulSet, DaemonSet or Rollout that you may list"
+	default:
+		p.Missing = fmt.Sprintf("%s %s owns these Pods, so set their requests there", w.Kind, w.Name)
+		p.Left = trial.LeftToManager
 	}
 	return p
 }

@@ -4,6 +4,7 @@
 //	past.go      the past of a workload, which "tune" shares
 //	evidence.go  the readings of one workload
 //	proposal.go  its values, its autoscalers and its saving
+//	owners.go    which workloads are left to others
 package survey
 
 import (
@@ -38,6 +39,8 @@ type Scope struct {
 	// Selector has labels of the workloads, and Only names one; both may be empty.
 	Selector string
 	Only     kube.Target
+	// WithManaged proposes values for system components, add-ons and what operators own too.
+	WithManaged bool
 }
 
 // Survey is what the API server says of the workloads in a scope.
@@ -47,12 +50,17 @@ type Survey struct {
 	scope     Scope
 	workloads []*kube.Listed
 	around    snapshot.Around
+	// namespaces are those of the workloads.
+	namespaces map[string]kube.Namespace
 	// copies are under test now. They get no row.
 	copies map[name]bool
 }
 
 // Read needs only the right to list Pods. Reading.Unread names what else is missing.
 func Read(ctx context.Context, c *kubernetes.Client, scope Scope) (*Survey, error) {
+	if err := kube.CheckSelector(scope.Selector); err != nil {
+		return nil, err
+	}
 	began := time.Now().UTC() // later samples may be of Pods that the list lacks
 	reading, pods, err := scan.Read(ctx, c, scope.Namespace)
 	if err != nil {
@@ -73,7 +81,7 @@ func Read(ctx context.Context, c *kubernetes.Client, scope Scope) (*Survey, erro
 		s.workloads = slices.DeleteFunc(s.workloads, func(w *kube.Listed) bool { return w.Original() != scope.Only })
 	}
 	s.around = snapshot.ReadAround(ctx, c, scope.Namespace)
-	return s, nil
+	return s, s.readNamespaces(ctx, c)
 }
 
 func (s *Survey) unread(what string, err error) {
@@ -130,11 +138,15 @@ func (s *Survey) Propose(ctx context.Context, from Sources) (ranking.Ranking, er
 	for i, w := range all {
 		group.Go(func() error {
 			proposals[i], w.scanned.Past = w.propose(ctx)
+			proposals[i].LastKill = lastKill(w.scanned.Past, s.Reading.At)
+			proposals[i] = s.leaveToOthers(w, proposals[i])
+			w.scanned.IsLeft = proposals[i].Left != ""
 			return nil
 		})
 	}
 	_ = group.Wait() // each proposal says what it lacks
-	ranked := ranking.Rank(s.Reading, scenarios.DefaultPrices())
+	ranked := ranking.Rank(s.selected(all), scenarios.DefaultPrices())
+	ranked.Mistakes = mistakesOf(all)
 	ranked.Proposals = s.complete(proposals, ranked)
 	ranked.Overcommit = ranking.OvercommitOf(s.Reading, ranked.Proposals)
 	for _, w := range all {
@@ -144,6 +156,21 @@ func (s *Survey) Propose(ctx context.Context, from Sources) (ranking.Ranking, er
 		ranked.NoHistory = whyNoHistory(all)
 	}
 	return ranked, ctx.Err()
+}
+
+// selected is the reading without the workloads that lack the labels of the scope.
+func (s *Survey) selected(all []workload) ranking.Reading {
+	reading := s.Reading
+	if s.scope.Selector == "" {
+		return reading
+	}
+	reading.Workloads = []ranking.Workload{}
+	for _, w := range all {
+		if w.scanned.Name != "" {
+			reading.Workloads = append(reading.Workloads, *w.scanned)
+		}
+	}
+	return reading
 }
 
 type name struct{ namespace, kind, name string }
@@ -158,6 +185,7 @@ func (s *Survey) withHistories(ctx context.Context, from Sources) ([]workload, e
 		t, w := listed.Original(), workload{Listed: listed, from: from}
 		w.scanned = cmp.Or(scanned[name{t.Namespace, t.Name, t.Object}], &ranking.Workload{})
 		w.around, w.unread = s.around.Of(w.Object(), w.NewestPod())
+		w.decision, w.mistake = w.Decision(s.namespaces[t.Namespace])
 		w.running = RunningOf(t, w.Pods, len(w.around.HPAs)+len(w.around.ScaledObjects) > 0)
 		return w
 	})
@@ -194,7 +222,7 @@ func (s *Survey) complete(proposals []trial.Proposal, ranked ranking.Ranking) []
 	for _, p := range proposals {
 		listed[name{p.Namespace, p.Kind, p.Name}] = true
 	}
-	if s.scope == (Scope{Namespace: s.scope.Namespace}) {
+	if s.scope.Selector == "" && s.scope.Only.Object == "" {
 		for _, w := range s.Reading.Workloads {
 			if !listed[name{w.Namespace, w.Kind, w.Name}] {
 				proposals = append(proposals, unlisted(w))
@@ -209,6 +237,9 @@ func (s *Survey) complete(proposals []trial.Proposal, ranked ranking.Ranking) []
 	for i := range proposals {
 		p := &proposals[i]
 		p.Made, p.Risks = s.Reading.At, risks[name{p.Namespace, p.Kind, p.Name}]
+		p.HasNamesakes = slices.ContainsFunc(s.Reading.Workloads, func(w ranking.Workload) bool {
+			return w.Name == p.Name && w.Kind == p.Kind && w.Namespace != p.Namespace
+		})
 	}
 	saving := func(p trial.Proposal) float64 { return *cmp.Or(p.Saving, new(math.Inf(-1))) }
 	slices.SortStableFunc(proposals, func(a, b trial.Proposal) int { return cmp.Compare(saving(b), saving(a)) })

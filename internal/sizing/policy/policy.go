@@ -120,6 +120,7 @@ func (s sizing) memoryLimit() Value {
 	l.addConfigured()
 	l.addProductionToLimit()
 	l.addPileUp()
+	l.addMinimum()
 	l.atLeast(s.Min)
 	if s.Heap != nil && l.top() < unlimited {
 		l.addHeap()
@@ -144,11 +145,11 @@ func (s sizing) tested() Figure {
 	return s.Need
 }
 
-// mostAllowed is above the bounds if today's value is, and has to stay.
+// mostAllowed is above the bounds if today's value is, and has to stay, or if the owners ask for more.
 func (l *floors) mostAllowed() int64 {
 	most := l.Max
 	for _, f := range l.all {
-		if f.Source == trial.FromToday {
+		if f.Source == trial.FromToday || f.Source == trial.FromOwners {
 			most = max(most, f.Amount)
 		}
 	}
@@ -285,6 +286,7 @@ func (s sizing) testedCPU() Value {
 	if s.Keep != "" {
 		l.keepRequest(s.Keep)
 	}
+	l.addMinimum()
 	l.atLeast(s.Min)
 	if today := MostForJob(s.goal, s.Limit); today > 0 && today < l.top() && today <= s.Max {
 		return l.largest(today, "; cut to today's value, as the Job has no deadline")
@@ -397,6 +399,7 @@ func WarmRequest(g trial.Goal, f Facts) int64 {
 // request adds the floors that every request has.
 func (l *floors) request(limit int64) Value {
 	l.addProductionToRequest(limit)
+	l.addMinimum()
 	if cache, has := l.live(trial.LiveCache); has {
 		size := float64(cache.Amount)
 		l.add(trial.FromConfigured, size*(1+l.headroom/2),

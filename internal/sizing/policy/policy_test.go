@@ -266,3 +266,15 @@ func TestUnknownUsageLowersNoCPULimit(t *testing.T) {
 		}
 	}
 }
+
+func TestNoRequestIsBelowWhatTheOwnersAskFor(t *testing.T) {
+	for _, request := range []scenarios.Bytes{1024 * mi, 2048 * mi} {
+		g, f := asking(scenarios.LowestLimit), uses100(nil)
+		g.Before[0].MemoryRequest, g.Before[0].MemoryLimit = request, 2048*mi
+		g.Minimums = []trial.Minimum{{Limit: memory.Limit, Amount: 700 * mi, Why: "an annotation"}}
+		got := Size(g, f)
+		if got.Request.Amount != 700*mi || got.Limit.Why() != "an annotation" || LeastSafe(g, f, 0).Least > 121*mi {
+			t.Errorf("from %v: %+v", request, got)
+		}
+	}
+}

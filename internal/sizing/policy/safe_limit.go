@@ -33,7 +33,7 @@ func (s sizing) neededLimit() (_ Value, testAlone bool) {
 		return unclear(use) || use.Kind == trial.LiveUnknown || use.Kind == trial.LiveScaled
 	})
 	s.Soak, s.PileUp, s.Earlier, s.Keep = SoakUse{}, nil, 0, ""
-	s.goal.Tuning.MemoryLimit = scenarios.LowestLimit
+	s.goal.Tuning.MemoryLimit, s.goal.Minimums = scenarios.LowestLimit, nil
 	return s.memoryLimit(), testAlone
 }
 

@@ -63,6 +63,7 @@ func (s sizing) lowestUntestedLimit() Value {
 	}
 	least := float64(leastUntestedLimit)
 	l.addUpToToday(least, "without a test, no limit falls below "+s.text(least), "")
+	l.addMinimum()
 	l.atLeast(s.Min)
 	switch {
 	case s.Heap == nil || l.top() == unlimited:

@@ -45,6 +45,15 @@ func (l *floors) atLeast(least int64) {
 	}
 }
 
+// addMinimum adds the least request that the owners allow. A limit needs room for it.
+func (l *floors) addMinimum() {
+	for _, m := range l.goal.Minimums {
+		if m.Limit == l.Limit {
+			l.exactly(trial.FromOwners, m.Amount, "%s", m.Why)
+		}
+	}
+}
+
 func (l *floors) top() (most int64) {
 	for _, floor := range l.all {
 		most = max(most, height(floor))

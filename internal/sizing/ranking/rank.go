@@ -76,6 +76,8 @@ type Ranking struct {
 	Incomplete int `json:"incomplete_histories,omitempty"`
 	// NoHistory says why a Prometheus that the user has named gave nothing; it is empty if it gave something.
 	NoHistory string `json:"no_history,omitempty"`
+	// Mistakes are the mistyped annotations. Their workloads have no values.
+	Mistakes []string `json:"mistyped_annotations,omitempty"`
 	// Saved is the path of its scan.json, and Flags are those of the scan that tune takes too, each after a
 	// space. Both are for the next command, and may be empty.
 	Saved string `json:"-"`

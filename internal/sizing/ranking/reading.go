@@ -37,6 +37,8 @@ type Workload struct {
 	LastRun  *time.Duration `json:"last_run_ns,omitempty"`
 	// Past is empty without a history.
 	Past Past `json:"-"`
+	// IsLeft: others size it, or its owners want it left alone.
+	IsLeft bool `json:"-"`
 }
 
 // Ends is true for the kinds whose Pods do not run all month.

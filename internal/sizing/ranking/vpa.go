@@ -38,7 +38,7 @@ func (r Reading) MissingVPAs() []VPA {
 	var all []VPA
 	for _, w := range r.Workloads {
 		v := VPA{Namespace: w.Namespace, Name: w.Name, TargetKind: w.Kind, TargetName: w.Name}
-		if v.TargetVersion() == "" || r.HasVPA(w) {
+		if v.TargetVersion() == "" || r.HasVPA(w) || w.IsLeft {
 			continue
 		}
 		for n := 2; taken[[2]string{v.Namespace, v.Name}]; n++ {

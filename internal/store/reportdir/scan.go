@@ -3,8 +3,12 @@ package reportdir
 import (
 	"bytes"
 	"errors"
+	"fmt"
+	"os"
 	"path/filepath"
+	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/reports"
 )
 
@@ -14,9 +18,29 @@ const (
 	ScanPageName = "scan.html"
 )
 
+const scansName = "scan"
+
+// ForgetLatestScan is for the start of a scan. If that one fails, apply must not find an older one under "latest".
+func (d Dir) ForgetLatestScan() error {
+	latest := filepath.Join(string(d), scansName, latestName)
+	if err := os.Remove(latest); err != nil && exists(latest) {
+		return fmt.Errorf("%s is still an older scan: %w", latest, err)
+	}
+	return nil
+}
+
+// CheckLatestScan fails if path stands for the latest scan, and that has saved nothing.
+func CheckLatestScan(path string) error {
+	folder := strings.TrimSuffix(filepath.ToSlash(filepath.Clean(path)), "/"+ScanName)
+	if !strings.HasSuffix(folder, "/"+scansName+"/"+latestName) || exists(folder) {
+		return nil
+	}
+	return fault.BadInput(fmt.Errorf(`%s does not exist: the last scan failed, or had no values; scan again`, path))
+}
+
 // SaveScan keeps a scan in a folder of its own, apart from the runs, and sets r.Saved.
 func (d Dir) SaveScan(r *reports.Ranking) (folder string, err error) {
-	if folder, err = Dir(filepath.Join(string(d), "scan")).New(); err != nil {
+	if folder, err = Dir(filepath.Join(string(d), scansName)).New(); err != nil {
 		return "", err
 	}
 	saved := *r

@@ -43,9 +43,9 @@ func ownerName(operation, subresource, manager any) string {
 	return fmt.Sprintf("%v %v", operation, manager)
 }
 
-// owners are the managers that own p. Writing a field takes it from them. Restoring returns it, so that their next
+// fieldOwners are the managers that own p. Writing a field takes it from them. Restoring returns it, so that their next
 // apply works as before.
-func owners(object map[string]any, p objects.Path) []string {
+func fieldOwners(object map[string]any, p objects.Path) []string {
 	var all []string
 	u := unstructured.Unstructured{Object: object}
 	for _, m := range u.GetManagedFields() {

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	core "k8s.io/api/core/v1"
-	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
@@ -106,16 +105,6 @@ func (k *Kube) liveStartup(ctx context.Context) (quickest time.Duration) {
 func looksLikeJVM(c core.Container) bool {
 	variables := lists.Map(c.Env, func(v core.EnvVar) string { return v.Name })
 	return runtimes.LooksLikeJVM(c.Image, slices.Concat(c.Command, c.Args, variables)...)
-}
-
-func system(t Target, template core.PodTemplateSpec) string {
-	if slices.Contains([]string{meta.NamespaceSystem, meta.NamespacePublic, core.NamespaceNodeLease}, t.Namespace) {
-		return "it is in namespace " + t.Namespace
-	}
-	if class := template.Spec.PriorityClassName; strings.HasPrefix(class, "system-") {
-		return "its priority is " + class
-	}
-	return ""
 }
 
 // tryBounds checks now, not after an hour, that the cluster accepts the largest limits of the search.

@@ -142,7 +142,7 @@ func (r *record) set(e *objects.Edit, p objects.Path, value any) error {
 		r.Fields[at].Set = value
 		return nil
 	}
-	f := field{At: p, Was: was, Set: value, Owners: owners(e.Object, p)}
+	f := field{At: p, Was: was, Set: value, Owners: fieldOwners(e.Object, p)}
 	if value == nil {
 		if err := e.Remove(p, 0); err != nil {
 			return err
@@ -161,7 +161,7 @@ func (r *record) set(e *objects.Edit, p objects.Path, value any) error {
 // note records the value at p before an autoscaler changes it because of Plimsoll.
 func (r *record) note(e *objects.Edit, p objects.Path, value any) {
 	if was := p.At(e.Object); !reflect.DeepEqual(was, value) {
-		r.Fields = append(r.Fields, field{At: p, Was: was, Set: value, Noted: true, Owners: owners(e.Object, p)})
+		r.Fields = append(r.Fields, field{At: p, Was: was, Set: value, Noted: true, Owners: fieldOwners(e.Object, p)})
 	}
 }
 
@@ -179,7 +179,7 @@ func (r *record) renew(e *objects.Edit, p objects.Path) {
 	}
 	f := &r.Fields[at]
 	if now := p.At(e.Object); !reflect.DeepEqual(now, f.Was) && !reflect.DeepEqual(now, f.Set) {
-		f.Was, f.Owners = now, owners(e.Object, p)
+		f.Was, f.Owners = now, fieldOwners(e.Object, p)
 	}
 }
 
@@ -193,7 +193,7 @@ func (r *record) free(e *objects.Edit, p objects.Path) {
 	at := r.find(p)
 	if at < 0 {
 		now := p.At(e.Object)
-		r.Fields = append(r.Fields, field{At: p, Was: now, Set: now, Owners: owners(e.Object, p)})
+		r.Fields = append(r.Fields, field{At: p, Was: now, Set: now, Owners: fieldOwners(e.Object, p)})
 		at = len(r.Fields) - 1
 	}
 	r.Fields[at].Free = true

@@ -8,7 +8,9 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 )
 
@@ -16,6 +18,15 @@ import (
 var ErrRolloutsUnseen = errors.New("the Rollouts are not known")
 
 func serviceKinds() []kind { return []kind{deployment, statefulSet, daemonSet, rollout} }
+
+// CheckSelector fails on a value of --selector that the API server would refuse, or that has only spaces.
+func CheckSelector(text string) error {
+	if selector, err := labels.Parse(text); err != nil || text != "" && selector.Empty() {
+		const remedy = "write it as for kubectl, like team=shop or 'tier in (web,api)'"
+		return fault.BadInput(fmt.Errorf("--selector: %q given; %s", text, remedy))
+	}
+	return nil
+}
 
 // Select lists the workloads of a namespace whose own labels match selector. Copies under test are left out. An empty
 // namespace stands for all, and an empty selector matches all.

@@ -63,8 +63,9 @@ func (s *search) confirm(o object) error {
 		return fmt.Errorf("nothing ties %s to %s of namespace %s; point --to at the file of values that it is installed with",
 			s.describe(r), s.want, s.want.Namespace)
 	case s.want.HasNamesakes && (o.namespace == "" || r.guessed()) && !s.marked(r):
-		return fmt.Errorf("several namespaces have %s, and %s names no namespace; scan or tune one of them with -n",
-			s.want, s.describe(r))
+		return fmt.Errorf("several namespaces have %s, and %s names no namespace; give each its own overlay or values. "+
+			"If only namespace %s is deployed from there, scan or tune that one alone",
+			s.want, s.describe(r), s.want.Namespace)
 	case !s.fitsMarks(o):
 		return fault.WithRemedy(fmt.Errorf("%s deploys the tested workload, but --to leads to %s", by, s.describe(r)),
 			fault.Allow("name another folder, or", "cluster"))
