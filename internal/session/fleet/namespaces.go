@@ -32,6 +32,10 @@ func (all Results) In(namespace string, allow []string) (Results, error) {
 		tested, ofFleet := all.testedIn[path]
 		return ofFleet && tested != namespace
 	})
+	if len(all.Reports) == 0 && !trial.IsAnswer(slices.DeleteFunc(slices.Clone(all.seen), elsewhere)) {
+		return all, fmt.Errorf("no workload of namespace %s has values, so nothing is applied; its report says why",
+			namespace)
+	}
 	return all, nil
 }
 
