@@ -21,7 +21,7 @@ func (a *app) applyCommand() *cobra.Command {
 	var to gitops.Config
 	c := &cobra.Command{
 		Use:   "apply [RUN...]",
-		Short: "Apply the result of tune to the cluster, or write it into Git",
+		Short: "Apply new requests and limits to the cluster, or write them into Git",
 		Long: `Shows how the requests and limits of the workload would change, asks, and changes them. Then it follows the
 rollout, and undoes it if the new Pods do not become Ready, are OOM-killed, or log that a heap ran out.
 
@@ -90,7 +90,8 @@ Exit codes: 0 changed, or nothing to change · 1 the new Pods failed, and it was
 			"heap (may outgrow the memory limit), untested (values from production alone). "+
 			"With --to: derived (the chart computes other fields from the resources), "+
 			"readers (a tool such as Jsonnet may read the edited file), generated (a build writes the edited file), "+
-			"declined (reverted before, or in a closed pull request), below-test (less than a load test has confirmed)")
+			"declined (reverted before, or in a closed pull request), below-test (less than a load test has confirmed), "+
+			"early (a request falls on less than a week of history, or within four weeks of a raise)")
 	c.Flags().BoolVar(&wait, "wait", true, "follow the rollout, and undo it if it fails")
 	c.Flags().DurationVar(&timeout, "timeout", incluster.DefaultRolloutTimeout, "how long the rollout may make no progress before it is undone")
 	registerApplyTo(c.Flags(), &to)

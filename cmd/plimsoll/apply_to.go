@@ -23,6 +23,8 @@ func registerApplyTo(flags *pflag.FlagSet, to *gitops.Config) {
 	flags.StringVar(&to.Base, "base", "", "the target `branch` of the pull request (default: the remote's default branch)")
 	flags.StringVar(&to.BranchPrefix, "branch-prefix", "plimsoll", "name the pull request's branch `prefix`/NAMESPACE/KIND-NAME")
 	flags.Float64Var(&to.Noise, "noise", gitops.DefaultNoise, "open no pull request if each value changes by less than this `percent`")
+	flags.Float64Var(&to.MinSaving, "min-saving", gitops.DefaultMinSaving,
+		"with --branch: commit untested values only if they save this `amount` a month, or remove a risk; 0 takes all")
 	flags.IntVar(&to.MaxChanges, "max-changes", 0,
 		"with --branch: change only this `number` of workloads, first those at risk, then those that save most")
 	flags.StringVar(&to.Chart, "chart", "", "with --to: the `folder` of the Helm chart, if the checkout does not have it")
@@ -42,6 +44,9 @@ func checkApplyTo(c *cobra.Command, to gitops.Config, args []string) error {
 		if c.Flags().Changed(name) && !to.PullRequest && !ofBranch {
 			return fmt.Errorf("--%s needs --pull-request", name)
 		}
+	}
+	if !(to.MinSaving >= 0) || c.Flags().Changed("min-saving") && !to.PullRequest && to.OneBranch == "" {
+		return errors.New("--min-saving needs an amount of 0 or more, and --branch or --pull-request")
 	}
 	if len(args) > 1 && to.Path == "" {
 		return fmt.Errorf("%d reports need --to; a cluster gets one at a time", len(args))

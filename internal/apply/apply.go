@@ -31,12 +31,13 @@ const (
 	AllowGenerated = "generated"
 	AllowDeclined  = "declined"
 	AllowBelowTest = "below-test"
+	AllowEarly     = "early"
 )
 
 // CheckAllowed refuses a word that is none of these.
 func CheckAllowed(words []string) error {
 	known := []string{AllowCluster, AllowImage, AllowAge, AllowResources, AllowAutoscalers, AllowHeap, AllowUntested,
-		AllowDerived, AllowReaders, AllowGenerated, AllowDeclined, AllowBelowTest}
+		AllowDerived, AllowReaders, AllowGenerated, AllowDeclined, AllowBelowTest, AllowEarly}
 	for _, word := range words {
 		if word != "" && !slices.Contains(known, word) {
 			return fault.BadInput(fmt.Errorf("--allow: %q given; allowed: %s", word, strings.Join(known, ", ")))

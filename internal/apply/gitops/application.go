@@ -18,6 +18,8 @@ import (
 type change struct {
 	report  reports.Run
 	results []result
+	// planned is nil unless planTogether has its answer.
+	planned *planned
 }
 
 func (c change) String() string {
@@ -72,21 +74,28 @@ func (c change) records() (all []record) {
 
 // planAll returns one edit for all workloads, or none if any is refused. They may share a file, so each is planned on the files as those
 // before it leave them. In the end the files are as they were.
-func (c Config) planAll(ctx context.Context, results []result, where sources.Where) (all sources.Edit, err error) {
+func (c Config) planAll(ctx context.Context, whole change) (all sources.Edit, err error) {
+	if p := whole.planned; p != nil {
+		for _, text := range p.said {
+			c.Say(text)
+		}
+		return p.edit, p.err
+	}
+	results := whole.results
 	if len(results) == 1 {
-		return c.plan(ctx, &results[0], where)
+		return c.plan(ctx, &results[0])
 	}
 	defer func() {
 		var undo sources.Edit
 		for _, f := range all.Files {
 			undo.Files = append(undo.Files, sources.File{Path: f.Path, Before: f.After, After: f.Before})
 		}
-		err = errors.Join(err, undo.Write(where.Root))
+		err = errors.Join(err, undo.Write(c.planner.Root()))
 	}()
 	for i, r := range results {
-		e, err := c.plan(ctx, &results[i], where)
+		e, err := c.plan(ctx, &results[i])
 		if err == nil {
-			err = e.Write(where.Root)
+			err = e.Write(c.planner.Root())
 		}
 		if err != nil {
 			return all, fmt.Errorf("%s: %w", r.want, err)

@@ -24,8 +24,9 @@ const severalPlaces = "several workloads"
 type branch struct {
 	*proposer
 	earlier earlier
-	// tip is the newest commit.
-	tip string
+	// steps become its commits, and tip the newest of them.
+	steps []step
+	tip   string
 	// values, records and files are those of its commits.
 	values  []trial.Proposal
 	records []record
@@ -33,8 +34,8 @@ type branch struct {
 	// left says why the other workloads have none. failed is true if an error is among these reasons.
 	left   []string
 	failed bool
-	// waiting is the number of workloads beyond MaxChanges.
-	waiting int
+	// waiting is the number of workloads beyond MaxChanges, and minor of those that are not worth a rollout.
+	waiting, minor int
 }
 
 func (p *proposer) newBranch(ctx context.Context) (b *branch, err error) {
@@ -51,22 +52,23 @@ func (b *branch) place() string {
 	return reports.Clean(severalPlaces + " in " + filepath.ToSlash(folder) + " on " + b.Base)
 }
 
-// add commits the change of one workload, or of one application.
+// add takes the change of one workload, or of one application.
 func (b *branch) add(ctx context.Context, r change) error {
 	if b.MaxChanges > 0 && len(b.values) >= b.MaxChanges {
 		b.waiting += len(r.results)
 		return nil
 	}
-	e, err := b.planAll(ctx, r.results, b.inCopy)
+	e, err := b.planAll(ctx, r)
 	switch {
 	case err != nil || len(e.Files) == 0:
 		return err
-	case withinNoise(e.Values, b.Noise):
+	case b.isNoise(e):
 		return apply.Left(fmt.Errorf("each value changes by less than %g%%, which is noise", b.Noise))
 	}
-	if err := b.commitEdit(ctx, r, e); err != nil {
+	if err := e.Write(b.planner.Root()); err != nil {
 		return err
 	}
+	b.steps = append(b.steps, step{r.String(), r.message(e), r.records(), e.Files})
 	for i, result := range r.results {
 		p := result.Proposal()
 		if i == 0 {
@@ -75,21 +77,24 @@ func (b *branch) add(ctx context.Context, r change) error {
 		b.values = append(b.values, p)
 	}
 	b.records, b.files = append(b.records, r.records()...), lists.AppendNew(b.files, paths(e)...)
-	return e.Write(b.inCopy.Root)
+	return nil
 }
 
-func (b *branch) commitEdit(ctx context.Context, r change, e sources.Edit) error {
+// step is a commit that is not yet made.
+type step struct {
+	workload, message string
+	records           []record
+	files             []sources.File
+}
+
+func (b *branch) commitStep(ctx context.Context, s step) error {
 	if b.DryRun {
-		_, err := io.WriteString(b.Out, e.Diff())
+		_, err := io.WriteString(b.Out, sources.Edit{Files: s.files}.Diff())
 		return err
 	}
-	tree, err := b.repository.tree(ctx, b.tip, e.Files)
-	if err != nil {
-		return err
-	}
-	commit, err := b.repository.commit(ctx, b.tip, tree, r.message(e), b.place(), r.records())
+	tree, err := b.repository.tree(ctx, b.tip, s.files)
 	if err == nil {
-		b.tip = commit
+		b.tip, err = b.repository.commit(ctx, b.tip, tree, s.message, b.place(), s.records)
 	}
 	return err
 }
@@ -102,6 +107,11 @@ func (b *branch) leave(why error) {
 
 // finish makes the branch in the checkout, or pushes it and opens its pull request.
 func (b *branch) finish(ctx context.Context) error {
+	for _, s := range setApart(b.steps) {
+		if err := b.commitStep(ctx, s); err != nil {
+			return err
+		}
+	}
 	count := units.Count(len(b.values), "workload")
 	switch {
 	case len(b.values) == 0:
@@ -183,9 +193,13 @@ func (b *branch) describe(w io.Writer) error {
 	if b.waiting > 0 {
 		left = append(left, units.Count(b.waiting, "more workload")+", because of --max-changes")
 	}
-	if len(left) == 0 {
-		return nil
+	if b.minor > 0 {
+		left = append(left, b.minorText())
 	}
-	_, err := fmt.Fprintf(w, "\n### Left as they were\n\n- %s\n", strings.Join(lists.Map(left, code), "\n- "))
+	text := "\nA day after the rollout, `plimsoll verify -A` in this repository says what holds, and what to undo.\n"
+	if len(left) > 0 {
+		text += "\n### Left as they were\n\n- " + strings.Join(lists.Map(left, code), "\n- ") + "\n"
+	}
+	_, err := io.WriteString(w, text)
 	return err
 }

@@ -39,6 +39,8 @@ type Config struct {
 	OneBranch string
 	// Noise in percent: no pull request is opened if all values change by less.
 	Noise float64
+	// MinSaving in a month is what untested values must save to get onto OneBranch, unless they remove a risk.
+	MinSaving float64
 	// MaxChanges is how many workloads OneBranch gets, those that matter most; 0: all.
 	MaxChanges int
 	// Namesakes are like "Deployment web": several namespaces have these, whether or not all get new values.
@@ -51,12 +53,15 @@ type Config struct {
 	Out io.Writer
 	Say func(string)
 
-	memory memory
+	memory  memory
+	planner *sources.Planner
+	// drafts: edits are only drafted, and proven together.
+	drafts bool
 }
 
 // Apply takes the search in each report, and the untested values, to the checkout. One that fails does not stop the
 // others.
-func Apply(ctx context.Context, c Config, paths []string, untested ...trial.Proposal) error {
+func Apply(ctx context.Context, c Config, paths []string, untested ...trial.Proposal) (err error) {
 	if err := errors.Join(c.resolve(), apply.CheckAllowed(c.Allow)); err != nil {
 		return fault.BadInput(err)
 	}
@@ -67,8 +72,14 @@ func Apply(ctx context.Context, c Config, paths []string, untested ...trial.Prop
 	}
 	all, unread := c.readAll(paths, untested)
 	if !c.PullRequest && c.OneBranch == "" {
-		c.memory, _ = checkout.remember(ctx, "HEAD") // a folder without commits has none
-		problems := append(unread, c.deliverAll(ctx, all, c.edit)...)
+		if c.memory, err = checkout.rememberHead(ctx); err != nil {
+			c.Say("warning: earlier tests and reverts are not known: " + err.Error())
+		}
+		if c.planner, err = sources.NewPlanner(c.Where); err != nil {
+			return err
+		}
+		defer c.planner.Close()
+		problems := append(unread, c.deliverAll(ctx, c.planTogether(ctx, all), c.edit)...)
 		if len(paths) == 1 && len(untested) == 0 { // the user has asked for this one workload
 			return errors.Join(problems...)
 		}
@@ -86,7 +97,7 @@ func Apply(ctx context.Context, c Config, paths []string, untested ...trial.Prop
 	if err != nil {
 		return err
 	}
-	problems := append(unread, c.deliverAll(ctx, all, b.add)...)
+	problems := append(unread, c.deliverAll(ctx, b.planTogether(ctx, b.worthIt(all)), b.add)...)
 	for _, err := range problems {
 		b.leave(err)
 	}
@@ -116,7 +127,7 @@ func (c Config) readAll(paths []string, untested []trial.Proposal) (all []change
 			failures = append(failures, err)
 			return
 		}
-		all = append(all, change{whole.Report, lists.Map(whole.Results, c.resultOf)})
+		all = append(all, change{report: whole.Report, results: lists.Map(whole.Results, c.resultOf)})
 	}
 	for _, path := range paths {
 		take(apply.Read(path, c.Namespace, c.Allow))
@@ -138,7 +149,10 @@ func (c Config) readAll(paths []string, untested []trial.Proposal) (all []change
 // deliverAll returns the error of each that has failed, or is left on purpose.
 func (c Config) deliverAll(ctx context.Context, all []change, deliver func(context.Context, change) error,
 ) (problems []error) {
-	for _, r := range all {
+	for i, r := range all {
+		if r.planned == nil && len(all) > 1 && (c.MaxChanges == 0 || i < c.MaxChanges) {
+			c.Say(fmt.Sprintf("[%d/%d] Rendering %s", i+1, len(all), r))
+		}
 		if err := deliver(ctx, r); err != nil {
 			problems = append(problems, fmt.Errorf("%s is left as it was: %w", r, err))
 		}
@@ -231,7 +245,7 @@ func (c Config) edit(ctx context.Context, r change) error {
 		}
 		return errors.Join(failures...)
 	}
-	e, err := c.planAll(ctx, r.results, c.Where)
+	e, err := c.planAll(ctx, r)
 	switch {
 	case err != nil || len(e.Files) == 0:
 		return err
@@ -244,5 +258,8 @@ func (c Config) edit(ctx context.Context, r change) error {
 		return err
 	}
 	c.Say("Changed " + strings.Join(paths(e), ", ") + ". Review the change, and commit it.")
+	if r.results[0].Untested() == nil {
+		c.Say("End its message with these lines, so that no later scan undoes the test:" + trailersOf(r.records()))
+	}
 	return nil
 }

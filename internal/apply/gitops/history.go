@@ -3,6 +3,8 @@ package gitops
 import (
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -45,6 +47,14 @@ func (r repository) remember(ctx context.Context, tips ...string) (memory, error
 		all = append(all, c.records()...)
 	}
 	return all, err
+}
+
+// rememberHead is empty for a folder without Git, or without commits.
+func (r repository) rememberHead(ctx context.Context) (memory, error) {
+	if _, missing := os.Stat(filepath.Join(r.root, ".git")); missing != nil {
+		return nil, nil
+	}
+	return r.remember(ctx, "--ignore-missing", "HEAD")
 }
 
 func (r repository) isShallow(ctx context.Context) bool {

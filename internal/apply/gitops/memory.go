@@ -1,6 +1,7 @@
 package gitops
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -25,7 +26,7 @@ func (m memory) objection(next record, allowed []string) error {
 	if next.from == next.to {
 		return nil
 	}
-	last, found := lists.Find(m, func(r record) bool { return r.slot == next.slot })
+	last, found := m.last(next.slot)
 	if found && next.repeats(last) && !slices.Contains(allowed, apply.AllowDeclined) {
 		why := fmt.Errorf("%s stays: commit %s set it to %s, and was undone or not merged",
 			next.slot, last.commit, last.Resource.Text(last.to))
@@ -38,6 +39,10 @@ func (m memory) objection(next record, allowed []string) error {
 		return fault.WithRemedy(why, fault.Allow("tune it again, or", apply.AllowBelowTest))
 	}
 	return nil
+}
+
+func (m memory) last(s slot) (_ record, found bool) {
+	return lists.Find(m, func(r record) bool { return r.slot == s })
 }
 
 // repeats is true if the checkout has gone back from the last proposal, and r proposes about the same again.
@@ -66,7 +71,7 @@ func (c Config) heed(r result) (_ result, objections []error, err error) {
 	var held []slot
 	otherRises := false
 	for _, next := range r.records {
-		if why := c.memory.objection(next, c.Allow); why != nil {
+		if why := cmp.Or(c.memory.objection(next, c.Allow), c.tooEarly(r, next)); why != nil {
 			held, objections = append(held, next.slot), append(objections, why)
 		} else if next.raises() {
 			otherRises = true

@@ -67,6 +67,7 @@ func TestARevertedChangeDoesNotComeAgain(t *testing.T) {
 
 func TestOurOwnRaiseIsNoRevert(t *testing.T) {
 	c := cloneOfThree(t)
+	c.Allow = append(c.Allow, apply.AllowEarly)
 	lower := proposalOf("api", 200)
 	for _, p := range []trial.Proposal{lower, from(200, proposalOf("api", 1000)), lower} {
 		c.week("of 1 workload", p)

@@ -17,8 +17,12 @@ import (
 )
 
 // planAsDecided takes the values out of r that go against a decision of the team, and warns of each.
-func (c Config) planAsDecided(ctx context.Context, r *result, where sources.Where) (sources.Edit, error) {
-	e, err := sources.Plan(ctx, r.want, where)
+func (c Config) planAsDecided(ctx context.Context, r *result) (sources.Edit, error) {
+	find := c.planner.Plan
+	if c.drafts {
+		find = c.planner.Draft
+	}
+	e, err := find(ctx, r.want)
 	if err != nil || len(e.Files) == 0 {
 		return e, err
 	}
@@ -30,18 +34,20 @@ func (c Config) planAsDecided(ctx context.Context, r *result, where sources.Wher
 	if err != nil || len(objections) == 0 {
 		return e, err
 	}
-	*r = heeded
-	e, err = sources.Plan(ctx, r.want, where)
+	if *r = heeded; !c.isWorthIt(heeded) {
+		return e, apply.Left(errors.Join(objections...))
+	}
+	e, err = find(ctx, r.want)
 	r.records = recordsOf(*r, e.Place, settingsBefore(e))
 	e.Warnings = append(e.Warnings, lists.Map(objections, fault.Message)...)
 	return e, err
 }
 
 // plan refuses a result that does not fit what the checkout renders, and says what it has found.
-func (c Config) plan(ctx context.Context, r *result, where sources.Where) (sources.Edit, error) {
-	e, err := c.planAsDecided(ctx, r, where)
+func (c Config) plan(ctx context.Context, r *result) (sources.Edit, error) {
+	e, err := c.planAsDecided(ctx, r)
 	if err == nil && !slices.Contains(c.Allow, apply.AllowGenerated) {
-		err = checkGenerated(where.Root, e)
+		err = checkGenerated(c.planner.Root(), e)
 	}
 	if err != nil {
 		return e, err

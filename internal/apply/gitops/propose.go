@@ -28,7 +28,6 @@ type proposer struct {
 	hasHost    bool
 	scratch    string
 	commit     string
-	inCopy     sources.Where
 }
 
 func newProposer(ctx context.Context, c Config) (_ *proposer, err error) {
@@ -69,10 +68,13 @@ func newProposer(ctx context.Context, c Config) (_ *proposer, err error) {
 		}
 		return path
 	}
-	p.inCopy = sources.Where{Root: root, Path: moved(c.Path), Chart: moved(c.Chart), Release: c.Release, Remotes: c.Remotes,
-		Branch: p.Base, IsBase: true}
+	inCopy := sources.Where{Root: root, Path: moved(c.Path), Chart: moved(c.Chart), Release: c.Release,
+		Remotes: c.Remotes, Branch: p.Base, IsBase: true}
 	for _, file := range c.Values {
-		p.inCopy.Values = append(p.inCopy.Values, moved(file))
+		inCopy.Values = append(inCopy.Values, moved(file))
+	}
+	if p.planner, err = sources.NewPlanner(inCopy); err != nil {
+		return nil, err
 	}
 	return p, p.repository.export(ctx, p.commit, root)
 }
@@ -106,7 +108,12 @@ func (p *proposer) takeHead(ctx context.Context) (err error) {
 	return nil
 }
 
-func (p *proposer) close() { _ = os.RemoveAll(p.scratch) } // the system cleans up what stays
+func (p *proposer) close() {
+	if p.planner != nil {
+		p.planner.Close()
+	}
+	_ = os.RemoveAll(p.scratch) // the system cleans up what stays
+}
 
 // branchOf is that of a pull request of its own.
 func (p *proposer) branchOf(r change) string {
@@ -123,7 +130,7 @@ func (p *proposer) propose(ctx context.Context, r change) error {
 	if err != nil {
 		return err
 	}
-	e, err := p.planAll(ctx, r.results, p.inCopy)
+	e, err := p.planAll(ctx, r)
 	switch {
 	case err != nil:
 		return fmt.Errorf("on %s/%s: %w", p.Remote, p.Base, err)

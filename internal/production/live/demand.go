@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/lists"
@@ -19,8 +18,6 @@ const (
 	programFiles = 0.05
 	// The CPU of now contradicts a history if it is aboveHistory times its highest, and by leastRise millicores.
 	aboveHistory, leastRise = 1.5, 50
-	// wholeWeek allows for the hours that the first and the last step lack.
-	wholeWeek = 7*24*time.Hour - 3*time.Hour
 )
 
 // need is what production asks of a request, with or without a test.
@@ -117,7 +114,8 @@ func (e *Evidence) warningsOfPast(values trial.Settings) []string {
 			continue
 		}
 		warn(past.coarse, "no history shows a week of its usage, so a weekly peak may be missing")
-		warn(!past.coarse && past.Covers < wholeWeek, "its history is shorter than a week, so a weekly peak may be missing")
+		warn(!past.coarse && past.Covers < policy.WholeWeek,
+			"its history is shorter than a week, so a weekly peak may be missing")
 		_, counted := e.throttled[l.Container] // an idle container has no periods to count
 		warn(!counted && e.Goal.Before.Limit(l) > 0 && past.Carried > leastRise,
 			"past throttling is not known: let Prometheus keep the series container_cpu_cfs_*")

@@ -15,6 +15,8 @@ import (
 const (
 	// EnoughPast holds the nightly task and the daily peak. A workload that is younger has no past.
 	EnoughPast = 24 * time.Hour
+	// WholeWeek holds the weekly peak. It allows for the hours that the first and the last step lack.
+	WholeWeek = 7*24*time.Hour - 3*time.Hour
 	// A limit at which a live Pod was OOM-killed is doubled, and rises by leastKillStep at least, as with a VPA. Nobody
 	// knows how much more the Pod wanted, and a limit costs nothing.
 	leastKillStep = int64(100 * scenarios.MiB)

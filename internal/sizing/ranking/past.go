@@ -16,7 +16,16 @@ type Past struct {
 }
 
 // A container is at risk if it needs aboveRequest times its request, and by more than an idle one uses.
-const aboveRequest, idleCPU, idleMemory = 1.25, 20, int64(16 * scenarios.MiB)
+const aboveRequest, idleCPU, idleMemory = 1.25, 50, int64(16 * scenarios.MiB)
+
+// IsAboveRequest is true if a container that uses so much is at risk.
+func IsAboveRequest(r trial.Resource, used, request int64) bool {
+	idle := idleMemory
+	if r == trial.CPU {
+		idle = idleCPU
+	}
+	return request > 0 && float64(used) >= aboveRequest*float64(request) && used > request+idle
+}
 
 // dangersOfUsage go by the history where there is one, and else by the one reading.
 func dangersOfUsage(c Container, past Past, add func(kind DangerKind, format string, args ...any)) {
@@ -38,14 +47,14 @@ func dangersOfUsage(c Container, past Past, add func(kind DangerKind, format str
 	} else if !known && c.Throttled != nil && *c.Throttled >= MuchThrottled {
 		add(Throttled, "%s was throttled in %.0f%% of its periods since its start", c.Name, 100**c.Throttled)
 	}
-	exceeds := func(r trial.Resource, request, idle int64) {
+	exceeds := func(r trial.Resource, request int64) {
 		used := past.fact(c, r, trial.LiveUsage).Amount
-		if times := float64(used) / float64(request); request > 0 && times >= aboveRequest && used > request+idle {
+		if times := float64(used) / float64(request); IsAboveRequest(r, used, request) {
 			add(AboveRequest, "%s needs %.1f times its %s request of %s", c.Name, times, r.Name(), r.Text(request))
 		}
 	}
-	exceeds(trial.CPU, int64(c.CPURequest), idleCPU)
-	exceeds(trial.Memory, int64(c.MemoryRequest), idleMemory)
+	exceeds(trial.CPU, int64(c.CPURequest))
+	exceeds(trial.Memory, int64(c.MemoryRequest))
 }
 
 // lastKill is the newest that no higher limit has answered since.

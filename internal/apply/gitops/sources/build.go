@@ -40,7 +40,8 @@ func (s *search) build(r *root, e edits) (made rendering) {
 	foreign := slices.ContainsFunc(r.overlay.parts, func(k *kustomization) bool { return k.foreign })
 	if made.doubt != nil || made.err != nil && foreign && len(e) == 0 {
 		if objects, err := s.buildWith(r, e, false); err == nil || made.doubt != nil {
-			made = rendering{objects, err, cmp.Or(made.doubt, fmt.Errorf("it renders only without its remote or missing parts: %w", made.err))}
+			partly := fmt.Errorf("it renders only without its remote or missing parts: %w", made.err)
+			made = rendering{objects: objects, err: err, doubt: cmp.Or(made.doubt, partly)}
 			s.offline[r.path] = made.doubt
 		}
 	}

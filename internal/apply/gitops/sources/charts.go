@@ -142,7 +142,7 @@ func (s *search) copyOf(c *release) *chartCopy {
 func (s *search) fetch(c *release, made *chartCopy, to string, depth int) error {
 	from := s.folderOf(c)
 	if from == "" {
-		if err := s.pull(c.remote, to); err != nil {
+		if err := s.pullOnce(c.remote, to); err != nil {
 			return fmt.Errorf("the chart %s: %w; give a copy of it with --chart", c.remote.name, err)
 		}
 		return nil
@@ -164,6 +164,26 @@ func (s *search) fetch(c *release, made *chartCopy, to string, depth int) error 
 		}
 	}
 	return nil
+}
+
+// pulledChart is the folder of a remote chart, or why there is none.
+type pulledChart struct {
+	folder string
+	err    error
+}
+
+// pullOnce is for a chart that many others depend on.
+func (s *search) pullOnce(c remoteChart, to string) error {
+	pulled, known := s.pulled[c]
+	if !known {
+		pulled.folder = filepath.Join(s.scratch, fmt.Sprint("remote-", len(s.pulled)))
+		pulled.err = s.pull(c, pulled.folder)
+		s.pulled[c] = pulled
+	}
+	if pulled.err != nil {
+		return pulled.err
+	}
+	return os.CopyFS(to, os.DirFS(pulled.folder))
 }
 
 func (s *search) pull(c remoteChart, to string) error {
@@ -194,7 +214,7 @@ func (s *search) pull(c remoteChart, to string) error {
 func (s *search) copyFiles(made *chartCopy, from, to string, depth int) error {
 	if isFile(from) {
 		made.originals[to] = s.real(from)
-		content, err := edits(nil).read(from)
+		content, err := s.originals.read(s.real(from)) // show adds what was written since
 		return cmp.Or(err, os.WriteFile(to, content, 0o600))
 	}
 	if depth > 20 {

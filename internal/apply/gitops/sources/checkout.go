@@ -43,6 +43,8 @@ type checkout struct {
 	ignores map[string]gitignore.IgnoreMatcher
 	// unread are files that may hold the workload, and opaque files that may deploy others, each with the reason.
 	unread, opaque map[string]error
+	// malformed are other files that are no YAML.
+	malformed map[string]error
 }
 
 var (
@@ -76,10 +78,11 @@ func overLimit(err error) error {
 	return err
 }
 
-func readCheckout(ctx context.Context, folder string, want Want) (*checkout, error) {
+func readCheckout(ctx context.Context, folder string) (*checkout, error) {
 	c := &checkout{folder: folder, positions: map[string]int{}, kustomizations: map[string]*kustomization{}, links: map[string]string{},
 		heads: map[string][]object{}, sources: map[id][]any{}, repositories: map[string]bool{}, values: map[string][]string{},
 		ignores: map[string]gitignore.IgnoreMatcher{}, unread: map[string]error{}, opaque: map[string]error{}}
+	c.malformed = map[string]error{}
 	err := filepath.WalkDir(folder, func(path string, entry fs.DirEntry, err error) error {
 		switch name := filepath.Base(path); {
 		case err != nil && path == folder:
@@ -93,7 +96,7 @@ func readCheckout(ctx context.Context, folder string, want Want) (*checkout, err
 			c.positions[path], c.paths = len(c.paths), append(c.paths, path)
 		case entry.Type()&fs.ModeSymlink != 0:
 			if c.addLink(path) && isKustomization(name) {
-				c.read(path, want)
+				c.read(path)
 			}
 		case !entry.Type().IsRegular():
 		case name == ".gitignore" || name == ".sourceignore":
@@ -106,7 +109,7 @@ func readCheckout(ctx context.Context, folder string, want Want) (*checkout, err
 			c.charts, c.paths, c.values[path] = append(c.charts, filepath.Dir(path)), append(c.paths, path), nil
 		case isYAML(name) || isKustomization(name) || strings.HasPrefix(strings.ToLower(filepath.Ext(name)), ".json"):
 			c.paths = append(c.paths, path)
-			c.read(path, want)
+			c.read(path)
 		}
 		return ctx.Err()
 	})
@@ -202,7 +205,7 @@ func RootOf(path string) string {
 	return path
 }
 
-func (c *checkout) read(path string, want Want) {
+func (c *checkout) read(path string) {
 	content, err := edits(nil).read(path)
 	if err == nil && !encrypted(content) {
 		content, err = input.Decode(content, input.MaxManifests)
@@ -225,8 +228,10 @@ func (c *checkout) read(path string, want Want) {
 		return
 	}
 	documents, err := yamledit.Read(content)
-	if err != nil && (isKustomization(name) || bytes.Contains(content, []byte(want.Name)) || errors.Is(err, yamledit.ErrOverLimit)) {
+	if err != nil && (isKustomization(name) || errors.Is(err, yamledit.ErrOverLimit)) {
 		c.unread[path] = cmp.Or(c.unread[path], overLimit(err))
+	} else if err != nil {
+		c.malformed[path] = overLimit(err)
 	}
 	if err != nil && (has(deploys) || isKustomization(name)) {
 		c.opaque[path] = overLimit(err)
@@ -246,6 +251,17 @@ func (c *checkout) read(path string, want Want) {
 			c.note(o)
 		}
 	}
+}
+
+// unreadWith are the unread files, and the malformed ones that have this name in them.
+func (c *checkout) unreadWith(name string) map[string]error {
+	all := maps.Clone(c.unread)
+	for path, err := range c.malformed {
+		if text, _ := input.ReadText(path, nil, input.MaxManifests); bytes.Contains(text, []byte(name)) { // it was read
+			all[path] = cmp.Or(all[path], err)
+		}
+	}
+	return all
 }
 
 func (c *checkout) note(o object) {

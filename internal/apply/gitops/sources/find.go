@@ -44,9 +44,10 @@ func (s *search) find() (object, error) {
 		return object{}, listed(f.broken,
 			"%s may be set in what can't be rendered; repair that, or name another folder or file with --to:", s.want)
 	case len(places) == 0:
-		for _, path := range slices.Sorted(maps.Keys(s.unread)) {
+		unread := s.unreadWith(s.want.Name)
+		for _, path := range slices.Sorted(maps.Keys(unread)) {
 			if within(s.where.Path, path) {
-				f.notes = append(f.notes, fmt.Errorf("%s: %w", s.name(path), s.unread[path]))
+				f.notes = append(f.notes, fmt.Errorf("%s: %w", s.name(path), unread[path]))
 			}
 		}
 		return object{}, listed(f.notes,

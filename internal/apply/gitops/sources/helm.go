@@ -119,8 +119,16 @@ var askedAPI = regexp.MustCompile(`APIVersions\.Has "([\w.-]+/v\d+(?:/\w+)?)"`)
 
 // template renders a release with edits, and returns its values too. markers, unless nil, override all resources.
 func (s *search) template(r *root, e edits, markers any) (objects []object, values any, err error) {
+	made := s.once(r, e, "template "+asJSON(markers), func(r *root, e edits) (made rendering) {
+		made.objects, made.values, made.err = s.templateAnew(r, e, markers)
+		return made
+	})
+	return made.objects, made.values, made.err
+}
+
+func (s *search) templateAnew(r *root, e edits, markers any) (objects []object, values any, err error) {
 	chart := s.copyOf(r.chart)
-	if err := cmp.Or(chart.err, chart.show(e)); err != nil {
+	if err := cmp.Or(chart.err, chart.show(s.sinceStart(e))); err != nil {
 		return nil, nil, err
 	}
 	args, err := s.valueFlags(r.chart, chart.folder, e, markers)

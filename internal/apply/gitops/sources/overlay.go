@@ -21,6 +21,14 @@ func (p piece) at(path ...any) piece {
 	return piece{steps.Get(p.value), func(rest yamledit.Path, value any) way { return p.set(steps.To(rest...), value) }}
 }
 
+// names returns the name and the namespace that it is written for. target is that of a patch, or nil.
+func (p piece) names(target any) id {
+	if target == nil {
+		target = get(p.value, "metadata")
+	}
+	return id{name: word(target, "name"), namespace: word(target, "namespace")}
+}
+
 // piecesOfFile has a piece for each document. A folder or an address has none.
 func (s *search) piecesOfFile(e edits, file string) (all []piece) {
 	documents, _ := e.documents(s.real(file))
@@ -69,7 +77,12 @@ func (s *search) piecesIn(k piece, folder string, e edits, of object) (all []pie
 			case !s.inBase(of.root, file) && (key != "resources" || s.holds(file, of.id)):
 				found = s.piecesOfFile(e, file)
 			}
-			all = append(all, slices.DeleteFunc(found, func(p piece) bool { return !about(p.value, get(entry, "target")) })...)
+			target := get(entry, "target")
+			for _, p := range found {
+				if about(p.value, target) && (!s.isDraft || s.isLikely(p.names(target), of)) {
+					all = append(all, p)
+				}
+			}
 		}
 	}
 	slices.Reverse(all)

@@ -16,6 +16,11 @@ type rendering struct {
 	err     error
 	// doubt says what is left out.
 	doubt error
+	// values are those of a chart.
+	values any
+	// One that expires is dropped once a search has not used it. usedBy is the number of the last that did.
+	expires bool
+	usedBy  int
 }
 
 // edited returns the edited files among reads.
@@ -48,9 +53,13 @@ func (s *search) inputs(r *root, e edits) digest {
 			all = append(all, l.file, l.key, l.asText, l.held())
 		}
 	}
-	if r.isSet() {
-		all = append(all, r.carrier.value)
+	if r.isSet() { // its rendering tells the root of each search what it may read
+		all = append(all, r.carrier.value, s.searches)
 	}
+	if slices.ContainsFunc(s.chartsOf(r), func(chart *root) bool { return chart.namespace == "" }) {
+		all = append(all, s.want.Namespace)
+	}
+	e = s.sinceStart(e)
 	for _, file := range s.edited(r.reads, e) {
 		all = append(all, file, string(e[file]))
 	}
@@ -62,18 +71,30 @@ func (s *search) render(r *root, e edits) ([]object, error) {
 	if err := cmp.Or(s.ctx.Err(), r.problem); err != nil {
 		return nil, err
 	}
-	key := s.inputs(r, e)
-	made, known := s.renderings[key]
-	if !known {
-		made = s.renderAnew(r, e)
-		s.renderings[key] = made
-	}
+	made := s.once(r, e, "objects", s.renderAnew)
 	r.doubt = cmp.Or(r.doubt, made.doubt)
 	objects := slices.Clone(made.objects)
 	for i := range objects {
 		objects[i].root = r
 	}
 	return objects, made.err
+}
+
+// once calls render unless the planner has what it gives for the same purpose. A draft gets r without edits.
+func (s *search) once(r *root, e edits, purpose string, render func(*root, edits) rendering) rendering {
+	if s.isDraft {
+		e = nil
+	}
+	inputs := s.inputs(r, e)
+	key := sha256.Sum256(append(inputs[:], purpose...))
+	made, known := s.renderings[key]
+	if !known {
+		made = render(r, e)
+		made.expires = r.isSet() || len(s.edited(r.reads, s.sinceStart(e))) > 0
+	}
+	made.usedBy = s.searches
+	s.renderings[key] = made
+	return made
 }
 
 func (s *search) renderAnew(r *root, e edits) (made rendering) {
@@ -88,7 +109,7 @@ func (s *search) renderAnew(r *root, e edits) (made rendering) {
 	case r.overlay != nil:
 		made = s.build(r, e)
 	case r.chart != nil:
-		if made.objects, _, made.err = s.template(r, e, nil); made.err == nil {
+		if made.objects, _, made.err = s.templateAnew(r, e, nil); made.err == nil {
 			made.objects, made.err = postRender(made.objects, r.chart.after)
 		}
 	}

@@ -202,7 +202,7 @@ func (r *root) cluster() (name string) {
 
 // now is r as the edits define it.
 func (s *search) now(r *root, e edits) (*root, error) {
-	if r.parent == nil {
+	if r.parent == nil || s.isDraft {
 		return r, nil
 	}
 	parent, err := s.now(r.parent, e)

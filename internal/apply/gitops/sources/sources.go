@@ -1,6 +1,7 @@
 // Package sources finds where a checkout sets the resources of a workload, edits them there, and proves the edit by rendering.
 // Start with Plan: roots.go finds all that the checkout deploys, find.go chooses the root of the workload, changes.go says what must
 // change in the rendered objects, write.go tries ways to write that, and proof.go accepts a way.
+// batch.go is the short way for many workloads.
 package sources
 
 import (
@@ -41,6 +42,8 @@ type Want struct {
 
 func (w Want) String() string { return w.Kind + " " + w.Name }
 
+func (w Want) id() id { return id{w.Kind, w.Namespace, w.Name} }
+
 // Where is the part of a checkout in which the workload is looked for.
 type Where struct {
 	// Root is the checkout, all of which the proof covers. Path is a folder or a file in it. Both are absolute, without links.
@@ -76,17 +79,23 @@ type Edit struct {
 	Containers []autoscaling.Container
 	// Unwritten says which autoscalers had to change too, and are not in the checkout.
 	Unwritten []string
+
+	// draft has made it; nil if it is proven.
+	draft *search
 }
 
 // Value is one that changes in the rendered objects. From or To is empty if it is not set.
 type Value struct{ Name, From, To string }
 
-// search is one call of Plan.
+// search is one call of Plan or Draft.
 type search struct {
+	*Planner
 	*checkout
-	ctx   context.Context
-	want  Want
-	where Where
+	ctx  context.Context
+	want Want
+	// isDraft: nothing is rendered with edits. drafted are then those of the batch, with its own.
+	isDraft bool
+	drafted edits
 
 	// roots are all of the checkout, each before those below it.
 	roots []*root
@@ -97,14 +106,11 @@ type search struct {
 	lookedUp  map[string]bool
 	missed    bool
 
-	renderings map[digest]rendering
-	// offline are the folders that build only without their remote parts; random the fields that differ without an edit.
-	offline map[string]error
-	random  map[string]bool
-	// scratch is the folder of the copies. givenChart is the name of Where.Chart, and standsFor another name that it replaces.
-	scratch, givenChart, standsFor string
-	copies                         map[string]*chartCopy
-	facts                          map[string]*chartFacts
+	// random are the fields that differ without an edit.
+	random map[string]bool
+	// givenChart is the name of Where.Chart, and standsFor another name that it replaces.
+	givenChart, standsFor string
+	facts                 map[string]*chartFacts
 
 	workload object
 	intended []change
@@ -113,19 +119,8 @@ type search struct {
 	warnings         []string
 }
 
-// Plan returns the edit that gives the workload what it wants, and changes no file.
-func Plan(ctx context.Context, want Want, where Where) (Edit, error) {
-	c, err := readCheckout(ctx, where.Root, want)
-	if err != nil {
-		return Edit{}, err
-	}
-	s := &search{checkout: c, ctx: ctx, want: want, where: where, holders: map[id][]*root{}, lookedUp: map[string]bool{},
-		renderings: map[digest]rendering{}, offline: map[string]error{}, random: map[string]bool{}, copies: map[string]*chartCopy{},
-		facts: map[string]*chartFacts{"": {}}} // a remote chart has no folder
-	if s.scratch, err = os.MkdirTemp("", "plimsoll-helm-"); err != nil {
-		return Edit{}, err
-	}
-	defer func() { _ = os.RemoveAll(s.scratch) }() // the system cleans up what stays
+func (s *search) run() (_ Edit, err error) {
+	where := s.where
 	if where.Chart != "" {
 		documents, err := edits(nil).documents(filepath.Join(where.Chart, "Chart.yaml"))
 		if s.givenChart = word(first(documents), "name"); err != nil {
@@ -136,10 +131,13 @@ func Plan(ctx context.Context, want Want, where Where) (Edit, error) {
 	if s.workload, err = s.find(); err != nil {
 		return Edit{}, err
 	}
+	if s.isDraft && s.isDrafted() {
+		return Edit{}, ErrNoDraft
+	}
 	s.standIn(s.workload.root)
 	edit := Edit{Place: s.describe(s.workload.root)}
 	if err := s.plan(&edit); err != nil {
-		return Edit{}, fmt.Errorf("%s: %w", edit.Place, cmp.Or(ctx.Err(), err))
+		return Edit{}, fmt.Errorf("%s: %w", edit.Place, cmp.Or(s.ctx.Err(), err))
 	}
 	if edit.Warnings = s.warnings; where.Branch == "" && !isCheckout(where.Root) {
 		edit.Warnings = append(edit.Warnings, where.Root+" is not in a Git checkout; check that nothing outside of it reads the edited files")
@@ -156,12 +154,11 @@ func (s *search) plan(edit *Edit) error {
 	if s.intended = slices.Concat(steps...); err != nil || len(steps) == 0 {
 		return err
 	}
-	s.lenient = s.workload.root.doubted() != nil
-	e, err := s.write(steps)
-	if err != nil && s.blocked { // the user may allow these readers
-		s.lenient = true
-		e, err = s.write(steps)
+	write := s.writeProven
+	if s.isDraft {
+		write = s.draft
 	}
+	e, err := write(edit, steps)
 	if err != nil {
 		return err
 	}
@@ -170,9 +167,12 @@ func (s *search) plan(edit *Edit) error {
 		edit.Values = append(edit.Values, Value{c.name, from, to})
 	}
 	for _, path := range slices.Sorted(maps.Keys(e)) {
-		before, err := edits(nil).read(path)
+		before, err := s.batch.edits.read(path)
 		if err != nil {
 			return err
+		}
+		if _, known := s.originals[path]; !known {
+			s.originals[path] = before
 		}
 		edit.Files = append(edit.Files, File{filepath.ToSlash(s.name(path)), before, e[path]})
 	}
@@ -181,7 +181,20 @@ func (s *search) plan(edit *Edit) error {
 			s.warnings = append(s.warnings, fmt.Sprintf("%s deploys the revision %s; take the edit there", r.carrier, r.revision))
 		}
 	}
-	return s.prove(edit, e)
+	return nil
+}
+
+func (s *search) writeProven(edit *Edit, steps [][]change) (edits, error) {
+	s.lenient = s.workload.root.doubted() != nil
+	e, err := s.write(nil, steps)
+	if err != nil && s.blocked { // the user may allow these readers
+		s.lenient = true
+		e, err = s.write(nil, steps)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return e, s.prove(edit, e)
 }
 
 // reaches is true if the edit will get to a revision. A branch that is only checked out is on its way into main or master.

@@ -116,6 +116,7 @@ func (x example) run(t *testing.T) {
 		where.Chart = filepath.Join(checkoutOf(t, x.chart), "chart")
 	}
 	e, err := Plan(t.Context(), want, where)
+	compareWithDraft(t, want, where, e)
 	switch {
 	case len(e.Unfollowed) > 0:
 		err = fmt.Errorf("readers: %v", e.Unfollowed)

@@ -9,8 +9,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/yamledit"
 )
 
-// write makes the edits for all steps. A value that an alias repeats waits until the others have replaced that alias.
-func (s *search) write(steps [][]change) (e edits, err error) {
+// write adds the edits for all steps. A value that an alias repeats waits until the others have replaced that alias.
+func (s *search) write(e edits, steps [][]change) (_ edits, err error) {
 	var waiting []change
 	for _, step := range steps {
 		var together error
@@ -56,8 +56,13 @@ func (s *search) setField(e edits, c change) (edits, error) {
 	if at < 0 {
 		return nil, cmp.Or(err, fmt.Errorf("%s is no longer rendered", c.of))
 	}
+	if !s.isDraft { // c.of has the earlier changes of a draft, and its rendering has not
+		c.of = rendered[at]
+	}
 	var ways []way
-	switch c.of = rendered[at]; {
+	switch {
+	case s.isDraft && isCarrier(c.of) && !c.isPlain():
+		return nil, ErrNoDraft
 	case c.of.root.isSet():
 		ways = s.setWays(e, c)
 	case c.of.root.overlay != nil:
@@ -78,6 +83,9 @@ func (s *search) setField(e edits, c change) (edits, error) {
 // firstProven returns the edits of the first way that makes the changes and leaves other roots alone. A way from which a chart
 // derives other fields is second best. It does not go around an encrypted file.
 func (s *search) firstProven(e edits, changes []change, ways []way) (second edits, failure error) {
+	if s.isDraft {
+		return s.firstLikely(e, changes[0].of.root, ways)
+	}
 	for _, try := range ways {
 		var derived []difference
 		next, err := try()

@@ -1,0 +1,46 @@
+package gitops
+
+import (
+	"testing"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/apply"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+const day = 24 * time.Hour
+
+// requestOf changes only the memory request of api, after two weeks of that usage.
+func requestOf(now, next int64, saving float64) trial.Proposal {
+	p := proposalOf("api", 1000)
+	p.Values[0].Now, p.Values[0].New, p.Saving = now<<20, next<<20, &saving
+	p.Usage = []trial.LiveUse{{Limit: p.Values[0].Limit, Kind: trial.LiveUsage, Amount: next << 20, Covers: 14 * day}}
+	return p
+}
+
+func TestAChangeIsWorthItsRollout(t *testing.T) {
+	const made, minor = "has the new values of 1 workload", "Not worth a rollout: 1 workload"
+	c := cloneOfThree(t)
+	c.MinSaving = DefaultMinSaving
+	c.week(minor, requestOf(1000, 200, 4))
+	young := requestOf(1000, 200, 6)
+	young.Usage[0].Covers = 3 * day
+	c.week("shorter than a week", young)
+	c.week(made, requestOf(1000, 200, 6))
+	c.run("merge -q sizes")
+
+	small := requestOf(200, 230, -1)
+	c.week(minor, small)
+	small.Values[0].Why = "plimsoll.dev/min-requests on namespace shop asks for 230Mi"
+	c.week(made, small)
+	c.week(made, requestOf(200, 600, -3))
+	c.run("merge -q sizes")
+
+	lower := requestOf(600, 200, 6)
+	lower.Made = time.Now().Add(21 * day)
+	c.week("raised it less than four weeks ago", lower)
+	lower.Made = time.Now().Add(28 * day)
+	c.week(made, lower)
+	c.Allow = append(c.Allow, apply.AllowEarly)
+	c.week(made, requestOf(600, 200, 6))
+}
