@@ -196,6 +196,11 @@ whole-cluster: build ## Values: scan is safe beside KRR's queries; TRACES=FOLDER
 	PLIMSOLL_BIN='$(CURDIR)/bin/plimsoll' $(GO) test -count=1 -v -timeout 2h -run 'BesideKRR|TenTimes' ./test/scan \
 	  -args -traces='$(abspath $(TRACES))' -skip-days=$(or $(SKIP_DAYS),0)
 
+weeks: build ## Values: eight weekly pull requests beside KRR's formula; TRACES=FOLDER; 25 minutes
+	@$(MAKE) cluster-needs && test/need.sh prometheus prometheus
+	PLIMSOLL_BIN='$(CURDIR)/bin/plimsoll' $(GO) test -count=1 -v -timeout 2h -run EightWeeks ./test/scan \
+	  -args -traces='$(abspath $(TRACES))'
+
 history: build ## Values: scan and tune read a real kubelet right, and real HPAs behave as before; 45 minutes
 	@$(MAKE) cluster-needs && test/need.sh prometheus prometheus
 	$(GO) test -count=1 -v -timeout 2h -run TestRealHistory ./test/scan -args -real

@@ -88,8 +88,12 @@ func (w workload) byKRR(ctx context.Context, metrics string) (_ scenarios.Resour
 	peak := largest(query("max_over_time(%s)", eachStep(memory)))
 	query("count_over_time(%s)", eachStep(cpu))
 	query("count_over_time(%s)", eachStep(memory))
+	return krrFormula(cores, peak), err
+}
 
+// krrFormula takes the p95 of the CPU, and the most memory.
+func krrFormula(cores, peak float64) scenarios.Resources {
 	limit := scenarios.Bytes(max(math.Ceil(peak*krrMargin/mib)*mib, krrLeastMemory))
 	request := scenarios.MilliCPU(max(math.Ceil(1000*cores), krrLeastCPU))
-	return scenarios.Resources{CPURequest: request, MemoryRequest: limit, MemoryLimit: limit}, err
+	return scenarios.Resources{CPURequest: request, MemoryRequest: limit, MemoryLimit: limit}
 }

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/plimsoll/plimsoll/test/past"
@@ -44,6 +45,12 @@ func (w workload) seriesOf(hash string, replica int, scrape time.Duration) []ser
 		}
 		return 0
 	}
+	limit := float64(w.today.MemoryLimit)
+	if w.limits != nil {
+		week := slices.Index(w.hashes(), hash)
+		limit = float64(w.limits[week])
+		memory, kills = underLimit(memory, limit, week)
+	}
 	all := []series{
 		{"container_cpu_usage_seconds_total", container, counter(func(i int) float64 { return share * w.cores[i] })},
 		{"container_cpu_cfs_periods_total", container, counter(constant(10))},
@@ -51,15 +58,15 @@ func (w workload) seriesOf(hash string, replica int, scrape time.Duration) []ser
 		{"container_memory_working_set_bytes", container, memory},
 		{"container_memory_rss", container, memory},
 		{"container_memory_max_usage_bytes", container, constant(0)},
-		{"kube_pod_container_resource_limits", with(container, "resource", "memory"),
-			constant(float64(w.today.MemoryLimit))},
+		{"kube_pod_container_resource_limits", with(container, "resource", "memory"), constant(limit)},
 		{"kube_pod_container_status_restarts_total", container, kills},
 		{"kube_pod_owner", with(pod, "owner_kind", "ReplicaSet", "owner_name", w.name+"-"+hash), constant(1)},
 		{"kube_pod_status_phase", with(pod, "phase", "Running"), constant(1)},
 	}
-	if w.killed {
+	if w.killed || kills(len(w.bytes)) > 0 {
+		wasKilled := func(step int) float64 { return min(kills(step), 1) }
 		labels := with(container, "reason", "OOMKilled")
-		all = append(all, series{"kube_pod_container_status_last_terminated_reason", labels, kills})
+		all = append(all, series{"kube_pod_container_status_last_terminated_reason", labels, wasKilled})
 	}
 	if replica == 0 {
 		labels := with(map[string]string{"namespace": w.namespace, "replicaset": w.name + "-" + hash},
@@ -69,11 +76,30 @@ func (w workload) seriesOf(hash string, replica int, scrape time.Duration) []ser
 	return all
 }
 
+// underLimit is for the Pod of one week. It is killed once in each step in which it wants more than its limit.
+func underLimit(wanted func(int) float64, limit float64, week int) (memory, kills func(step int) float64) {
+	var above []int
+	for step := week * stepsOfAWeek; step < (week+1)*stepsOfAWeek; step++ {
+		if wanted(step) > limit {
+			above = append(above, step)
+		}
+	}
+	memory = func(step int) float64 { return min(wanted(step), limit) }
+	return memory, func(step int) float64 { return float64(sort.SearchInts(above, step+1)) }
+}
+
+func (w workload) hashes() []string {
+	if w.limits != nil {
+		return templateHashes[1:]
+	}
+	return templateHashes
+}
+
 // record sends the history of the workload by remote write, a Pod at a time.
 func (w workload) record(ctx context.Context, metrics string, now time.Time, scrape time.Duration) error {
 	length := time.Duration(len(w.bytes)) * traceStep
-	life := length / time.Duration(len(templateHashes))
-	for i, hash := range templateHashes {
+	life := length / time.Duration(len(w.hashes()))
+	for i, hash := range w.hashes() {
 		for replica := 0; replica < w.replicas && life > 0; replica++ {
 			var all []*past.Series
 			for _, s := range w.seriesOf(hash, replica, scrape) {

@@ -18,7 +18,7 @@ import (
 )
 
 var (
-	traces      = flag.String("traces", "", "`folder` with a month of the Bitbrains trace GWA-T-12")
+	traces      = flag.String("traces", "", "`folder` with a month of the Bitbrains trace GWA-T-12, or with all three")
 	skippedDays = flag.Int("skip-days", 0, "days at the beginning of each trace that are left out")
 )
 
@@ -93,8 +93,13 @@ func (j judgement) String() string {
 		j.above, j.cost, j.limits)
 }
 
+// priceOf is that of one Pod for a month.
+func priceOf(v scenarios.Resources) float64 {
+	prices, request := scenarios.DefaultPrices(), float64(cmp.Or(v.MemoryRequest, v.MemoryLimit))
+	return cmp.Or(v.CPURequest, v.CPULimit).Cores()*prices.Core + request/(1<<30)*prices.GiB
+}
+
 func judged(all []recorded, values []scenarios.Resources) judgement {
-	prices := scenarios.DefaultPrices()
 	var above int
 	var cost, limits float64
 	for i, w := range all {
@@ -102,8 +107,7 @@ func judged(all []recorded, values []scenarios.Resources) judgement {
 		if slices.Max(w.lastDay) > float64(v.MemoryLimit) {
 			above++
 		}
-		request := float64(cmp.Or(v.MemoryRequest, v.MemoryLimit))
-		cost += pods * (cmp.Or(v.CPURequest, v.CPULimit).Cores()*prices.Core + request/(1<<30)*prices.GiB)
+		cost += pods * priceOf(v)
 		limits += pods * float64(v.MemoryLimit) / (1 << 30)
 	}
 	return judgement{above, cost, limits}

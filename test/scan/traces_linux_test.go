@@ -26,7 +26,7 @@ type recorded struct {
 }
 
 // readTraces makes count workloads of the virtual machines in a month of the Bitbrains trace GWA-T-12, in the order of
-// their numbers. It begins again if they run out. 150 workloads share 20 namespaces, and every third has two Pods.
+// their numbers. It begins again if they run out.
 func readTraces(t *testing.T, folder string, count int) (all []recorded) {
 	var machines []recorded
 	for number := 1; len(machines) < count; number++ {
@@ -45,23 +45,30 @@ func readTraces(t *testing.T, folder string, count int) (all []recorded) {
 	t.Logf("%d workloads follow %d machines", count, len(machines))
 	for i := range count {
 		w := machines[i%len(machines)]
-		w.namespace, w.name, w.replicas = fmt.Sprint("team-", i*20/150), fmt.Sprint("service-", i), 1
-		if i%3 == 0 {
-			w.replicas = 2
-		}
+		w.number(i)
 		all = append(all, w)
 	}
 	return all
 }
 
-// machineIn takes the size of the machine for today's limits, and half of it for the requests. ran is false unless the
-// machine was on for 15 days.
+// machineIn is false unless the machine was on for 15 days.
 func machineIn(text string) (w recorded, ran bool) {
-	const seconds, cores, hertz, usedHertz, kib, usedKiB = 0, 1, 2, 3, 5, 6
-	const steps = (sizedDays + 1) * stepsOfADay
-	var first float64
+	const sized, steps = sizedDays * stepsOfADay, (sizedDays + 1) * stepsOfADay
 	lines := strings.Split(text, "\n")
-	for _, line := range lines[min(1+*skippedDays*stepsOfADay, len(lines)):] {
+	if w.extend(lines[min(1+*skippedDays*stepsOfADay, len(lines)):], steps); len(w.cores) < steps {
+		return w, false
+	}
+	w.cores, w.bytes, w.lastDay = w.cores[:sized], w.bytes[:sized], w.bytes[sized:]
+	return w, slices.Max(w.bytes[:stepsOfADay]) > 0 && slices.Max(w.lastDay) > 0
+}
+
+// extend adds rows of a trace until w has so many steps, or the machine is off. It takes the size of the machine for
+// today's limits, and half of it for the requests.
+func (w *workload) extend(lines []string, steps int) {
+	const seconds, cores, hertz, usedHertz, kib, usedKiB = 0, 1, 2, 3, 5, 6
+	var first float64
+	earlier := len(w.cores)
+	for _, line := range lines {
 		row := lists.Map(strings.Split(line, ";"), func(field string) float64 {
 			number, _ := strconv.ParseFloat(strings.TrimSpace(field), 64)
 			return number
@@ -70,7 +77,7 @@ func machineIn(text string) (w recorded, ran bool) {
 			break
 		}
 		first = cmp.Or(first, row[seconds])
-		step := min(int(math.Round((row[seconds]-first)/traceStep.Seconds())), steps-1)
+		step := min(earlier+int(math.Round((row[seconds]-first)/traceStep.Seconds())), steps-1)
 		if step-len(w.cores) > stepsOfADay/4 {
 			break
 		}
@@ -81,11 +88,37 @@ func machineIn(text string) (w recorded, ran bool) {
 		w.today.CPULimit = max(w.today.CPULimit, scenarios.MilliCPU(1000*row[cores]))
 		w.today.MemoryLimit = max(w.today.MemoryLimit, scenarios.Bytes(math.Ceil(row[kib]/1024))*mib)
 	}
-	if len(w.cores) < steps {
-		return w, false
-	}
 	w.today.CPURequest, w.today.MemoryRequest = w.today.CPULimit/2, w.today.MemoryLimit/2
-	const sized = sizedDays * stepsOfADay
-	w.cores, w.bytes, w.lastDay = w.cores[:sized], w.bytes[:sized], w.bytes[sized:]
-	return w, slices.Max(w.bytes[:stepsOfADay]) > 0 && slices.Max(w.lastDay) > 0
+}
+
+// number names the workload at a position. 150 share 20 namespaces, and every third has two Pods.
+func (w *workload) number(i int) {
+	w.namespace, w.name, w.replicas = fmt.Sprint("team-", i*20/150), fmt.Sprint("service-", i), 1
+	if i%3 == 0 {
+		w.replicas = 2
+	}
+}
+
+// readWeeks joins the three months of each machine with an even number that ran in all weeks. The rules of apply were
+// chosen on the odd ones.
+func readWeeks(t *testing.T, folder string, weeks int) (all []workload) {
+	const machines, afterGap = 500, "1374098400" // the recording stops for a day in the middle of July
+	for number := 2; number <= machines; number += 2 {
+		var w workload
+		for _, month := range []string{"2013-7", "2013-8", "2013-9"} {
+			text, err := os.ReadFile(filepath.Join(folder, month, fmt.Sprint(number, ".csv")))
+			must(t, err)
+			lines := strings.Split(string(text), "\n")[1:]
+			w.extend(slices.DeleteFunc(lines, func(line string) bool { return line < afterGap }), weeks*stepsOfAWeek)
+		}
+		ran := len(w.bytes) == weeks*stepsOfAWeek
+		for week := range slices.Chunk(w.bytes, stepsOfAWeek) {
+			ran = ran && slices.Max(week) > 0
+		}
+		if ran {
+			w.number(len(all))
+			all = append(all, w)
+		}
+	}
+	return all
 }

@@ -31,8 +31,9 @@ const (
 	mib = 1 << 20
 	day = 24 * time.Hour
 	// traceStep is the time that one value of a trace stands for.
-	traceStep   = 5 * time.Minute
-	stepsOfADay = int(day / traceStep)
+	traceStep    = 5 * time.Minute
+	stepsOfADay  = int(day / traceStep)
+	stepsOfAWeek = 7 * stepsOfADay
 )
 
 // workload is a Deployment with one container, and what its busiest Pod has used until now.
@@ -46,6 +47,8 @@ type workload struct {
 	killed    bool
 	// injected is a container that its Pods have, and its template has not.
 	injected string
+	// limits of memory are those of its last two weeks, which each had their Pods. It was killed wherever it wanted more.
+	limits []scenarios.Bytes
 }
 
 // templateHashes name the ReplicaSets of a workload. Each runs for a third of its history.
@@ -102,6 +105,7 @@ type site struct {
 	clients clients.Interface
 	// program runs in dir, and reaches them by kubeconfig and metrics.
 	program, dir, kubeconfig, metrics string
+	env                               []string
 }
 
 func newSite(t *testing.T, metrics string, scrape time.Duration, all []workload) site {
@@ -140,6 +144,7 @@ func (s site) run(program string, args ...string) ran {
 	command.Dir = s.dir
 	command.Env = append(os.Environ(), "KUBECONFIG="+s.kubeconfig, "GIT_CONFIG_GLOBAL="+os.DevNull,
 		"KUBECACHEDIR="+filepath.Join(filepath.Dir(s.kubeconfig), "cache"))
+	command.Env = append(command.Env, s.env...)
 	var out, problems strings.Builder
 	command.Stdout, command.Stderr = &out, &problems
 	began := time.Now()
