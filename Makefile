@@ -44,7 +44,7 @@ kill check-noise check-versions restore e2e-v2 e2e-long oracle-pods hold days ev
 kill check-noise restore e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
 
 .PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-pods hold days evidence whole-cluster learned ordinary compare rollout oracle-soak oracle-capacity full-node kill check-noise check-versions screenshots restore test-v2 oracle-v2
-.PHONY: stall history
+.PHONY: stall history weeks
 .PHONY: site examples cluster cluster-down cluster-needs vm-needs e2e e2e-engine e2e-v2 e2e-kind e2e-long image image-push release release-tools release-dry-run clean
 
 # A target is listed under the group that its "##" comment begins with.

@@ -2,7 +2,7 @@
 # Who has the built-in role "edit" in a namespace needs none of this to test a copy there.
 # No role here grants pods/exec. Without it, tune lowers a memory limit only if Prometheus or a VPA knows the last day (docs/production.md).
 #
-#   plimsoll-read     compat and scan: look, change nothing
+#   plimsoll-read     compat, scan and verify: look, change nothing
 #   plimsoll-nodes    what plimsoll-read cannot see from within a namespace: nodes, webhooks, and what Argo CD and Flux do
 #   plimsoll-tune     tune by rollouts; it includes what restore needs
 #   plimsoll-copy     test a copy of a workload, beside plimsoll-tune
@@ -53,6 +53,7 @@ rules:
 - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, list]}
 - {apiGroups: [metrics.k8s.io], resources: [pods], verbs: [get, list]} # what scan compares requests with
 - {apiGroups: [batch], resources: [jobs, cronjobs], verbs: [list]} # for scan
+- {apiGroups: [apps], resources: [controllerrevisions], verbs: [list]} # for verify
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -22,7 +22,7 @@ func (a *app) initCommand() *cobra.Command {
 	var out, host, installFrom, worker string
 	var from recordedOptions
 	kubectl := kubernetes.Flags()
-	var job bool
+	var job, weekly bool
 	config := session.Config{Cluster: cluster.Config{Kubectl: kubectl}}
 	c := &cobra.Command{
 		Use:   "init deploy/NAME | URL | -- COMMAND [ARGUMENT ...] | --ci github|gitlab [-- BUILD COMMAND]",
@@ -43,6 +43,8 @@ With --ci it writes a pipeline that load-tests each pull request at the limits
 in scenarios.yaml, and comments what changed. After -- comes the command that
 builds the service. The pipeline downloads this release of Plimsoll. If you built
 Plimsoll yourself, the pipeline builds the same commit from --install-from.
+With --weekly too, the pipeline is for the repository of your manifests: each week it
+verifies the last change, scans the cluster or -n, and opens one pull request.
 
 With --prometheus-url it takes a workload's peak rate of the last two weeks,
 and its mix of routes if the metrics have one.
@@ -55,14 +57,22 @@ left out, guessed or changed.`,
   plimsoll init -o scenarios.yaml -- bin/myservice --listen '127.0.0.1:${PORT}'
   plimsoll init http://127.0.0.1:8080/ -o scenarios.yaml
   plimsoll init --from access.log http://127.0.0.1:8080 -o recorded.yaml
+  plimsoll init --ci github --weekly -o .github/workflows/sizes.yml
   plimsoll init --ci github --install-from tools/plimsoll.tar.gz -o .github/workflows/limits.yml -- make build`,
 		Args: func(c *cobra.Command, args []string) error {
-			if host != "" || len(from.files) > 0 || c.Flags().Changed("file") {
+			if host != "" || weekly || len(from.files) > 0 || c.Flags().Changed("file") {
 				return nil
 			}
 			return cobra.MinimumNArgs(1)(c, args)
 		},
 		RunE: func(c *cobra.Command, args []string) error {
+			if weekly {
+				text, err := a.initWeekly(host, installFrom, config, args)
+				if err != nil {
+					return err
+				}
+				return a.writeNew(out, text)
+			}
 			if job {
 				if c.ArgsLenAtDash() != 0 || host != "" || len(from.files) > 0 {
 					return usage(errors.New("--job needs -- and a command, without --ci and --from; job/NAME and cronjob/NAME need no flag"))
@@ -105,6 +115,8 @@ left out, guessed or changed.`,
 	}
 	c.Flags().StringVar(&host, "ci", "", "instead of a scenario file, write a CI pipeline for this `host`: "+strings.Join(ci.Stages(), ", "))
 	c.Flags().StringVar(&installFrom, "install-from", "", "with --ci: the pipeline gets Plimsoll from this Git `address`, or from a .tar.gz (a URL, or a path in your repository)")
+	c.Flags().BoolVar(&weekly, "weekly", false,
+		"with --ci: write the pipeline that verifies, scans and opens a pull request every week")
 	c.Flags().BoolVar(&job, "job", false, "treat COMMAND as a batch job, which runs to completion and gets no requests")
 	from.addFlags(c.Flags())
 	c.Flags().StringVarP(&out, "output", "o", "-", "`file` to write, never overwritten; - is standard output")
@@ -113,6 +125,9 @@ left out, guessed or changed.`,
 	c.Flags().StringVar(&worker, "worker", "", "send messages to a worker of this `kind`: "+strings.Join(scenarios.WorkerKinds(), ", "))
 	for _, other := range []string{"ci", "from", "job", "prometheus-url"} {
 		c.MarkFlagsMutuallyExclusive("worker", other)
+	}
+	for _, other := range []string{"from", "job", "rate-query", "request-histogram"} {
+		c.MarkFlagsMutuallyExclusive("weekly", other)
 	}
 	kubectl.AddFlags(c.Flags())
 	sameHelp(c.Flags())

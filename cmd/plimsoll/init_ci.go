@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"regexp"
 	"runtime/debug"
@@ -11,6 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/session"
 )
 
 // shellLine quotes words for a shell. A single word is a whole line already.
@@ -21,13 +23,36 @@ func shellLine(words []string) string {
 	return strings.Join(lists.Map(words, shell.Word), " ")
 }
 
-// initStage is a pipeline's file that installs this version of Plimsoll. from is --install-from, build the command that builds the service.
+// initWeekly is the pipeline of --weekly.
+func (a *app) initWeekly(host, from string, c session.Config, args []string) ([]byte, error) {
+	kubectl, flags := c.Cluster.Kubectl, c.Prometheus.Flags()
+	switch {
+	case host == "" || len(args) > 0:
+		return nil, usage(errors.New("--weekly needs --ci, and takes no workload and no command"))
+	case c.Prometheus.URL != "" && flags == "":
+		return nil, usage(errors.New("--weekly writes no password and no header into a file; add them there as secrets"))
+	case c.Prometheus.Partial:
+		flags += " --prometheus-allow-partial"
+	}
+	scan := ci.Scan{Namespace: *kubectl.Namespace, Flags: shell.Flag("--context", *kubectl.Context) + flags}
+	if err := cmp.Or(c.Prometheus.Validate(), scan.Check()); err != nil {
+		return nil, usage(err)
+	}
+	return a.initPipeline(host, from, func(i ci.Install) ([]byte, bool) { return ci.Weekly(host, i, scan) })
+}
+
+// initStage is the pipeline that load-tests each change. build is the command that builds the service.
 func (a *app) initStage(host, from string, build []string) ([]byte, error) {
+	return a.initPipeline(host, from, func(i ci.Install) ([]byte, bool) { return ci.Stage(host, i, shellLine(build)) })
+}
+
+// initPipeline is a pipeline's file that installs this version of Plimsoll. from is --install-from.
+func (a *app) initPipeline(host, from string, write func(ci.Install) ([]byte, bool)) ([]byte, error) {
 	install := ci.Install{From: from, Version: version()}
 	if !image.Released(version()) {
 		install = ci.Install{From: cmp.Or(from, ci.Repository), Version: cmp.Or(stampedCommit(), commitIn(version()))}
 	}
-	text, ok := ci.Stage(host, install, shellLine(build))
+	text, ok := write(install)
 	if !ok {
 		return nil, usage(fmt.Errorf("--ci: %q given; allowed: %s", host, strings.Join(ci.Stages(), ", ")))
 	}

@@ -96,7 +96,8 @@ func (o offer) files(t *testing.T) {
 	schemas := map[string][]byte{"scenario": scenarios.Schema(), "report": []byte(reports.Schema)}
 	for name, of := range map[string]any{
 		"scan": ranking.Ranking{}, "load": loadReport{}, "compat": reports.Compat{}, "fleet": reports.Fleet{}, "replay": reports.Replay{},
-		"verify": production.Verification{}, "preflight": preflightJSON{}, "compare": []reports.Difference{},
+		"verify -A": production.Batch{},
+		"verify":    production.Verification{}, "preflight": preflightJSON{}, "compare": []reports.Difference{},
 	} {
 		schemas[name], _ = json.Marshal((&jsonschema.Reflector{DoNotReference: true}).Reflect(of))
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"time"
@@ -8,18 +9,22 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/livepage"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 func (a *app) verifyCommand() *cobra.Command {
 	var config session.VerifyConfig
+	var batch session.BatchConfig
 	var since, format string
+	var all bool
 	c := &cobra.Command{
-		Use:   "verify [RUN | deploy/NAME]",
+		Use:   "verify [RUN | deploy/NAME | -A]",
 		Short: "Check how new requests and limits perform in production",
 		Long: `Compares production before and after the last change of a workload's requests and limits: OOM kills, restarts,
 heap errors in the logs, throttling, the SLOs, CPU per request, replicas and money.
@@ -29,8 +34,12 @@ It counts from the end of the rollout, and says "holds" only if it could judge e
 It takes the latest search, or the RUN that you name (its folder, report.json or run.plimsoll), and shows its predictions.
 With deploy/NAME it needs no search, and takes SLOs and prices from the scenario file if there is one.
 
+With -A, --all or -l it takes each workload whose requests or limits changed in the last two weeks, and prints one
+table. So it does for the workloads of a scan.json or a fleet.json. In your Git checkout, it names the commit to revert.
+
 Exit codes: 0 it holds · 1 undo it; the command is printed · 3 too early to tell, or not known.`,
 		Example: `  plimsoll verify --prometheus-url http://127.0.0.1:9090
+  plimsoll verify -A
   plimsoll verify deploy/web -n shop --prometheus-url http://127.0.0.1:9090 -o json`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) (err error) {
@@ -40,12 +49,9 @@ Exit codes: 0 it holds · 1 undo it; the command is printed · 3 too early to te
 			if config.Since, err = parseSince(since); err != nil {
 				return usage(err)
 			}
-			if err := a.whatToVerify(&config, args); err != nil {
-				return err
-			}
 			config.LookupEnv, config.Stdin, config.Prompt = a.lookupEnv, a.In, a.prompt
 			chooseSearchForPrometheus(&config.Config)
-			v, err := session.Verify(c.Context(), config, a.newView(&livepage.Servers{}).listen)
+			v, err := a.verify(c.Context(), config, batch, all, args)
 			if err != nil {
 				return err
 			}
@@ -64,11 +70,35 @@ Exit codes: 0 it holds · 1 undo it; the command is printed · 3 too early to te
 	f.StringVarP(&config.File, "file", "f", "", "with deploy/NAME: the scenario `file` (default NAME.plimsoll.yaml, if it exists)")
 	f.StringVar(&since, "since", "", "`time` when the new values were rolled out, such as 2026-12-17T11:47:00Z, or 26h for 26 hours ago (default: read from the workload's revisions)")
 	f.StringVarP(&format, "output", "o", "table", "`format`: table, json")
+	f.BoolVarP(&batch.AllNamespaces, "all-namespaces", "A", false, "verify each changed workload of the cluster")
+	f.BoolVar(&all, "all", false, "verify each changed workload of the namespace")
+	f.StringVarP(&batch.Selector, "selector", "l", "", "verify each changed workload with these `labels`")
 	registerHistory(f, &config.Config)
 	f.Lookup("prometheus-url").Usage += foundPrometheusHelp
 	registerKubectl(f, &config.Cluster)
 	config.Prometheus.Services = kubernetes.Services(config.Cluster.Kubectl)
 	return c
+}
+
+// verified is the answer for one workload, or for a batch.
+type verified interface {
+	Document() document.Document
+	Judgement() trial.Judgement
+}
+
+func (a *app) verify(ctx context.Context, one session.VerifyConfig, batch session.BatchConfig, all bool, args []string,
+) (verified, error) {
+	batch.Config, batch.Since = one.Config, one.Since
+	switch isBatch, err := a.chooseBatch(&batch, all, args); {
+	case err != nil:
+		return nil, err
+	case isBatch:
+		return a.verifyBatch(ctx, batch)
+	}
+	if err := a.whatToVerify(&one, args); err != nil {
+		return nil, err
+	}
+	return session.Verify(ctx, one, a.newView(&livepage.Servers{}).listen)
 }
 
 // registerHistory adds the flags that reach production's history.
@@ -92,6 +122,9 @@ func (a *app) whatToVerify(c *session.VerifyConfig, args []string) (err error) {
 		c.Report = args[0]
 	default:
 		c.Report, err = a.reports().LatestLog(a.notice, func(c runlog.Command) bool { return c == runlog.Tune })
+		if err != nil {
+			err = fmt.Errorf("%w; -A verifies all that has changed lately", err)
+		}
 	}
 	return err
 }

@@ -29,11 +29,8 @@ func Stage(host string, install Install, build string) (text []byte, ok bool) {
 		build = strings.ReplaceAll(build, "$", "$$") // which GitLab would expand itself
 	}
 	script, variables, image := install.steps()
-	template = marker.ReplaceAllStringFunc(template, func(line string) string {
-		indent, name, _ := strings.Cut(line, "@")
-		lines := map[string]string{"VARIABLES@": variables, "INSTALL@": script, "CHECK@": check, "BASELINE@": baseline}[name]
-		return indent + strings.ReplaceAll(strings.TrimSpace(lines), "\n", "\n"+indent)
-	})
+	template = withLines(template,
+		map[string]string{"VARIABLES": variables, "INSTALL": script, "CHECK": check, "BASELINE": baseline})
 	return []byte(strings.NewReplacer("@BUILD@", strconv.Quote(cmp.Or(build, "true")), "@IMAGE@", image).Replace(template)), ok
 }
 
@@ -41,4 +38,12 @@ func Stage(host string, install Install, build string) (text []byte, ok bool) {
 func Stages() []string { return []string{"github", "gitlab"} }
 
 // marker is a line that stands for several.
-var marker = regexp.MustCompile(`(?m)^ *@(VARIABLES|INSTALL|CHECK|BASELINE)@$`)
+var marker = regexp.MustCompile(`(?m)^ *@[A-Z]+@$`)
+
+// withLines replaces each marker by the lines of its name, and indents them alike.
+func withLines(template string, lines map[string]string) string {
+	return marker.ReplaceAllStringFunc(template, func(line string) string {
+		indent, name, _ := strings.Cut(strings.TrimSuffix(line, "@"), "@")
+		return indent + strings.ReplaceAll(strings.TrimSpace(lines[name]), "\n", "\n"+indent)
+	})
+}

@@ -20,6 +20,8 @@ type findings struct {
 	rising string
 	// gaps names a metric that is missing for too much of the time.
 	gaps string
+	// byTime: a day stands in for the peak of its requests.
+	byTime bool
 }
 
 // judge needs no time to say "undo". It says "holds" only if every SLO was judged.
@@ -42,9 +44,9 @@ func (v *Verification) judge(f findings) {
 		say(Unknown, addMetric, "Prometheus has no usage of these Pods since the rollout", "It has to scrape /metrics/cadvisor of the kubelets")
 	case f.rising != "":
 		say(Unknown, "run it again later, or raise the memory limit before the container reaches it", "memory is still rising towards the new limit", f.rising)
-	case f.noSource != nil:
+	case f.noSource != nil && !f.byTime:
 		say(Unknown, addMetric, "Prometheus has no metric of this workload's requests", f.noSource.Error())
-	case peak.After == nil || *peak.After == 0:
+	case (peak.After == nil || *peak.After == 0) && !f.byTime:
 		say(Unknown, "run it again when the workload has had traffic", "Prometheus has no requests since the rollout")
 	case len(unjudged) > 0:
 		say(Unknown, addMetric, strings.Join(unjudged, " and ")+" could not be judged", needs...)
@@ -53,6 +55,10 @@ func (v *Verification) judge(f findings) {
 	case v.unreadLog != "":
 		say(Unknown, "read the logs yourself, or run it again with the right to get pods/log",
 			"only the logs show a heap that runs out", v.unreadLog)
+	case f.byTime && f.since < day:
+		say(TooEarly, "", "no harm so far, but less than a day has passed")
+	case f.byTime:
+		say(Holds, "", "no rise in kills, restarts or throttling in "+lengthText(f.since))
 	case f.since >= week:
 		say(Holds, "", "a whole week has passed, with a peak of "+peak.text(peak.After))
 	case peak.Before == nil:

@@ -33,6 +33,8 @@ type Change struct {
 	Heaps runtimes.HeapChange
 	// Fargate: each Pod pays for a whole machine.
 	Fargate bool
+	// InBatch: many workloads have no requests to count, so one without SLOs is judged by a day that has passed.
+	InBatch bool
 }
 
 // Verdict is the answer of Verify.
@@ -77,10 +79,15 @@ type Verification struct {
 	noSLOs bool
 	// unreadLog is why a log of a new Pod could not be read, if the change has shrunk a heap.
 	unreadLog string
+	// log is that of the new Pods.
+	log runtimes.HeapLog
 }
 
 // schemaVersion is that of the JSON. Earlier releases wrote the same keys without a number.
 const schemaVersion = 1
+
+// These names of figures are in the JSON: never change them.
+const killsName, restartsName, heapErrorsName = "OOM kills", "restarts", "heap errors in the logs"
 
 // Figure is one row of the comparison. null is "not known".
 type Figure struct {
@@ -109,7 +116,7 @@ func (v Verification) Judgement() trial.Judgement {
 	switch v.Verdict {
 	case Holds:
 		return trial.Pass
-	case Undo:
+	case Undo, Raise:
 		return trial.Fail
 	}
 	return trial.Inconclusive
@@ -162,7 +169,10 @@ func Verify(ctx context.Context, m Metrics, live Live, c Change, file scenarios.
 		return v, err
 	}
 	v.Saved = saved(c, f.pods, file.Tuning.Prices, predicted, f.since)
-	v.judge(f)
+	f.byTime = c.InBatch && v.noSLOs && (missing != nil || *cmp.Or(f.peak.Before, new(0.0)) == 0)
+	if v.judge(f); c.InBatch && v.needsMoreMemory(c) {
+		v.Verdict = Raise
+	}
 	return v, nil
 }
 
@@ -250,11 +260,11 @@ func (v *Verification) addKills(ctx context.Context, before, after *period, c Ch
 	}
 	longer := max(1, float64(after.span.To.Sub(after.span.From))/float64(max(before.span.To.Sub(before.span.From), time.Minute)))
 	was, is := before.oomKills(ctx), larger(after.oomKills(ctx), float64(c.OOMKills))
-	if v.add("OOM kills", "count", was, is, none); is > larger(was, 0)*longer*notablyWorse {
+	if v.add(killsName, "count", was, is, none); is > larger(was, 0)*longer*notablyWorse {
 		v.blame()
 	}
 	was, is = before.restarts(ctx), larger(after.restarts(ctx), float64(c.Restarts))
-	if v.add("restarts", "count", was, is, none); is >= 2*larger(was, 0)*longer+2 { // one may have any cause
+	if v.add(restartsName, "count", was, is, none); is >= 2*larger(was, 0)*longer+2 { // one may have any cause
 		v.blame()
 	}
 }

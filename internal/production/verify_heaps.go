@@ -16,7 +16,8 @@ func (v *Verification) addHeapErrors(heaps runtimes.HeapChange) {
 		}
 		return math.NaN()
 	}
-	v.add("heap errors in the logs", "count", lines(heaps.LogBefore), lines(heaps.LogAfter), math.NaN())
+	v.log = heaps.LogAfter
+	v.add(heapErrorsName, "count", lines(heaps.LogBefore), lines(heaps.LogAfter), math.NaN())
 	if unread := heaps.LogAfter.Unread; heaps.Shrunk() {
 		v.unreadLog = unread
 	} else if unread != "" {

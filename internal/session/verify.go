@@ -33,10 +33,7 @@ type VerifyConfig struct {
 // Verify says whether the last change of a workload's requests and limits holds in production. It only reads.
 func Verify(ctx context.Context, c VerifyConfig, listen event.Listener) (v production.Verification, err error) {
 	now := time.Now()
-	if c.Since.After(now) {
-		return v, fault.BadInput(fmt.Errorf("--since: %s is in the future", c.Since.Format(time.RFC3339)))
-	}
-	if err := c.Prometheus.Validate(); err != nil {
+	if err := cmp.Or(checkSince(c.Since), c.Prometheus.Validate()); err != nil {
 		return v, err
 	}
 	report, err := c.searched(listen)
@@ -71,6 +68,13 @@ func Verify(ctx context.Context, c VerifyConfig, listen event.Listener) (v produ
 	v, err = production.Verify(ctx, c.metrics(), d.Live, change, report.File, predicted, now)
 	v.Notes = append(v.Notes, notes...)
 	return v, err
+}
+
+func checkSince(since time.Time) error {
+	if since.After(time.Now()) {
+		return fault.BadInput(fmt.Errorf("--since: %s is in the future", since.Format(time.RFC3339)))
+	}
+	return nil
 }
 
 // withPrometheus has the one that the user has named, or else the one that knows w.

@@ -36,15 +36,16 @@ func (c *Cluster) ScrapeKubelet(t *testing.T, namespace, account string) string 
 	return StartPrometheus(t, c.kubeletConfig(t, namespace, account))
 }
 
-// ScrapeWithState is ScrapeKubelet, with a real kube-state-metrics for the Pods of the namespace.
-func (c *Cluster) ScrapeWithState(t *testing.T, namespace, account string) string {
+// ScrapeWithState is ScrapeKubelet, with a real kube-state-metrics for the Pods of the namespace. earlier are samples as
+// for ServeSamples, and may be empty.
+func (c *Cluster) ScrapeWithState(t *testing.T, namespace, account, earlier string) string {
 	t.Helper()
 	config, port := c.kubeletConfig(t, namespace, account), freePort(t)
 	c.runBeside(t, namespace, filepath.Join(build(t, "kube-state-metrics"), "kube-state-metrics"),
 		"--kubeconfig="+c.Kubeconfig, "--namespaces="+namespace, "--resources=pods",
 		"--host=127.0.0.1", "--port="+port, "--telemetry-host=127.0.0.1", "--telemetry-port="+freePort(t))
 	const job = "- {job_name: kube-state-metrics, honor_labels: true, static_configs: [{targets: ['127.0.0.1:%s']}]}\n"
-	return StartPrometheus(t, config+fmt.Sprintf(job, port))
+	return startPrometheus(t, config+fmt.Sprintf(job, port), dataOf(t, earlier))
 }
 
 func (c *Cluster) kubeletConfig(t *testing.T, namespace, account string) string {
@@ -70,7 +71,16 @@ func StartPrometheus(t *testing.T, config string) string {
 // ServeSamples starts a Prometheus that scrapes nothing, and has the samples of a text in the format OpenMetrics.
 func ServeSamples(t *testing.T, samples string) string {
 	t.Helper()
+	return startPrometheus(t, "", dataOf(t, samples))
+}
+
+// dataOf is the folder of a Prometheus that has these samples.
+func dataOf(t *testing.T, samples string) string {
+	t.Helper()
 	file, data := filepath.Join(t.TempDir(), "samples"), filepath.Join(t.TempDir(), "data")
+	if samples == "" {
+		return data
+	}
 	if err := os.WriteFile(file, []byte(samples), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -79,7 +89,7 @@ func ServeSamples(t *testing.T, samples string) string {
 	if out, err := load.CombinedOutput(); err != nil {
 		t.Fatalf("promtool: %v\n%s", err, out)
 	}
-	return startPrometheus(t, "", data)
+	return data
 }
 
 func startPrometheus(t *testing.T, config, data string) string {

@@ -21,7 +21,7 @@ var mayImport = map[string][]string{
 	"remoteload":            {"remoteload/clock", "loadgen", "loadgen/wire"},
 	"kubernetes/image":      {},
 	"owners":                {"scenarios", "trial"},
-	"ci":                    {},
+	"ci":                    {"display/shell"},
 	"display/document":      {"display/printable"},
 	"display/shell":         {},
 	"sizing/ranking":        {"scenarios", "display/units", "trial"},

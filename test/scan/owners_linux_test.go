@@ -79,7 +79,7 @@ func checkDecisions(s site) {
 
 func (s site) applyLatest(code int, flags ...string) string {
 	s.t.Helper()
-	line := strings.Fields("apply plimsoll-report/scan/latest --to . --branch new --allow untested")
+	line := strings.Fields("apply plimsoll-report/scan/latest --to . --branch new --allow untested,early")
 	return s.plimsoll(code, append(line, flags...)...).printed
 }
 

@@ -92,7 +92,7 @@ func TestRealHistory(t *testing.T) {
 	c.Plimsoll(t, s.program)
 	s.kubectl("create", "clusterrolebinding", s.namespace, "--clusterrole=system:kubelet-api-admin",
 		"--serviceaccount="+s.namespace+":default")
-	scraping := c.ScrapeWithState(t, s.namespace, "default")
+	scraping := c.ScrapeWithState(t, s.namespace, "default", "")
 	s.rollOut(realObjects())
 
 	began := time.Now()
@@ -129,7 +129,8 @@ func (s realSite) rollOut(objects string) {
 func (s realSite) edited() string {
 	must(s.t, os.WriteFile(filepath.Join(s.dir, "shop.yaml"), []byte(realObjects()), 0o600))
 	s.commit()
-	s.plimsoll(0, "apply", "plimsoll-report/scan/latest", "--to", ".", "--branch", "new", "--allow", "untested")
+	s.plimsoll(0, "apply", "plimsoll-report/scan/latest", "--to", ".", "--branch", "new", "--allow", "untested,early",
+		"--min-saving", "0")
 	return s.git("show new:shop.yaml")
 }
 

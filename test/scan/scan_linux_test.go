@@ -187,7 +187,8 @@ func (s site) checkBranch(applied ran) {
 func checkOneBranch(s site) {
 	s.commitShop()
 	s.plimsoll(0, "scan", "-n", "shop", "--prometheus-url", s.metrics)
-	apply := []string{"apply", "plimsoll-report/scan/latest", "--to", ".", "--branch", "new"}
+	apply := []string{"apply", "plimsoll-report/scan/latest", "--to", ".", "--branch", "new", "--allow", "early",
+		"--min-saving", "0"}
 	s.expect(s.plimsoll(3, apply...).printed, "not tested", "--allow untested")
 	s.expect(s.git("branch --list"), "* main")
 	s.checkBranch(s.plimsoll(3, append(apply, "--allow", "untested")...))
@@ -215,7 +216,7 @@ func checkFleet(s site) {
 	tuned := s.plimsoll(3, "tune", "-n", "shop", "--prometheus-url", s.metrics).printed
 	s.expect(tuned, "one after the other: shop deployment/killed: left out: it has no port",
 		"Production gives values for 8 workloads", "--branch new-sizes --allow untested")
-	s.checkBranch(s.plimsoll(3, "apply", "--to", ".", "--branch", "new", "--allow", "untested"))
+	s.checkBranch(s.plimsoll(3, "apply", "--to", ".", "--branch", "new", "--allow", "untested,early", "--min-saving=0"))
 	s.expect(s.plimsoll(3, "tune", "-A", "-l", "app=web", "--prometheus-url", s.metrics).printed,
 		"2 workloads", "other deployment/web")
 }

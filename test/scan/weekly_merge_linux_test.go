@@ -26,7 +26,7 @@ import (
 func mergeOneWeek(t *testing.T, lives []life, history string) string {
 	workloads := lists.Map(lives, life.lately)
 	s := newSite(t, past.StartPrometheus(t), 2*time.Minute, workloads)
-	host := s.cloneOf(aWeekOlder(history), workloads)
+	host := s.cloneOf(forge.GitHub, aWeekOlder(history), workloads)
 	propose := func() (branches string, applied ran) {
 		s.plimsoll(0, "scan", "-A", "--prometheus-url", s.metrics)
 		applied = s.plimsoll(0, strings.Fields("apply plimsoll-report/scan/latest --to . --pull-request --allow untested")...)
@@ -65,9 +65,9 @@ func aWeekOlder(history string) string {
 }
 
 // cloneOf makes s.dir a checkout with that history, or else with a manifest for each workload.
-func (s *site) cloneOf(history string, workloads []workload) *forge.Forge {
+func (s *site) cloneOf(kind forge.Kind, history string, workloads []workload) *forge.Forge {
 	bare := s.t.TempDir()
-	host := forge.Start(s.t, forge.GitHub, bare)
+	host := forge.Start(s.t, kind, bare)
 	s.env = []string{"TZ=UTC"}
 	for name, value := range host.Env {
 		s.env = append(s.env, name+"="+value)

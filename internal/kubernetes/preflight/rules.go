@@ -61,6 +61,8 @@ func Rules(m Mode) []Rule {
 			{Group: "metrics.k8s.io", Resources: []string{"pods"}, Verbs: look, Gives: "what scan compares requests with", Optional: true},
 			{Group: "batch", Resources: []string{"jobs", "cronjobs"}, Verbs: []string{"list"},
 				Gives: "Jobs in a scan", Optional: true, Seldom: true},
+			{Group: "apps", Resources: []string{"controllerrevisions"}, Verbs: []string{"list"},
+				Gives: "the last change of a StatefulSet or DaemonSet, for verify", Optional: true, Seldom: true},
 		}
 	case Nodes:
 		return []Rule{

@@ -38,23 +38,31 @@ func (c Config) ReadDeployed(ctx context.Context, w scenarios.Workload) (d Deplo
 		return d, err
 	}
 	t, err := kube.ParseTarget(cmp.Or(w.Namespace, client.Namespace), w.Object)
-	if err == nil {
-		d.present, err = kube.ReadPresent(ctx, client, t)
-	}
 	if err != nil {
+		return d, err
+	}
+	if d, err = DeployedAt(ctx, client, t); err != nil {
+		return d, err
+	}
+	d.NodeKinds = nodeKinds(ctx, client)
+	if s, err := snapshot.Read(ctx, client, t.Namespace, t.String()); err == nil {
+		d.Autoscaled = len(s.HPAs) > 0 || len(s.ScaledObjects) > 0
+	}
+	return d, nil
+}
+
+// DeployedAt reads neither the nodes nor the autoscalers, which a verification does without.
+func DeployedAt(ctx context.Context, client *kubernetes.Client, t kube.Target) (d Deployed, err error) {
+	if d.present, err = kube.ReadPresent(ctx, client, t); err != nil {
 		return d, err
 	}
 	d.client, d.flags = client, client.Context.Flags(t.Namespace)
 	d.Workload = production.Workload{Namespace: t.Namespace, Kind: t.Name, Name: t.Object, Services: d.present.Services, PortNames: d.present.PortNames}
-	d.NodeKinds = nodeKinds(ctx, client)
 	for _, c := range kubernetes.LongRunning(d.present.Template.Spec) {
 		d.Images = append(d.Images, c.Image)
 	}
 	d.Probes = probedPaths(d.present.Template.Annotations, d.present.Template.Spec)
 	d.Pods = newestPods(d.present.Pods)
-	if s, err := snapshot.Read(ctx, client, t.Namespace, t.String()); err == nil {
-		d.Autoscaled = len(s.HPAs) > 0 || len(s.ScaledObjects) > 0
-	}
 	return d, nil
 }
 

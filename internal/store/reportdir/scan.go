@@ -29,6 +29,14 @@ func (d Dir) ForgetLatestScan() error {
 	return nil
 }
 
+// LatestScan is its folder; empty if there is none.
+func (d Dir) LatestScan() string {
+	if latest := filepath.Join(string(d), scansName, latestName); exists(latest) {
+		return latest
+	}
+	return ""
+}
+
 // CheckLatestScan fails if path stands for the latest scan, and that has saved nothing.
 func CheckLatestScan(path string) error {
 	folder := strings.TrimSuffix(filepath.ToSlash(filepath.Clean(path)), "/"+ScanName)

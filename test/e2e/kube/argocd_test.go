@@ -24,9 +24,7 @@ func TestArgoCD(t *testing.T) {
 	s.writeAll(t, map[string]string{"deploy/web.yaml": shopService("web", "shop", " {requests: {cpu: 10m, memory: 128Mi}, limits: {cpu: 500m, memory: 128Mi}}")})
 	const push = "git add . && git -c user.name=test -c user.email=test@example.com commit -m values && git push ../remote.git HEAD:refs/heads/main"
 	s.script(t, "git init --bare remote.git && cd deploy && git init && "+push)
-	s.Apply(t, argo, fmt.Sprintf(`{apiVersion: argoproj.io/v1alpha1, kind: Application, metadata: {name: shop}, spec: {project: default,
-  source: {repoURL: "file://%s/remote.git", targetRevision: main, path: .}, destination: {server: "https://kubernetes.default.svc", namespace: %s},
-  syncPolicy: {automated: {selfHeal: true, prune: true}}}}`, s.dir, s.ns))
+	s.deployByArgoCD(t, argo)
 	synced := func(limit string) {
 		t.Helper()
 		kube.Await(t, "a synced Pod with "+limit, func(context.Context) bool {
@@ -62,6 +60,15 @@ func TestArgoCD(t *testing.T) {
 	code, printed := s.run(t, append(live[:len(live)-2], s.swiftly(t)...)...)
 	s.shortSearch(t, 1, code, printed)
 	synced(limit.String())
+}
+
+// deployByArgoCD makes the Application shop for the branch main of remote.git.
+func (s site) deployByArgoCD(t *testing.T, argo string) {
+	t.Helper()
+	s.Apply(t, argo, fmt.Sprintf(`{apiVersion: argoproj.io/v1alpha1, kind: Application, metadata: {name: shop}, spec: {
+  project: default, source: {repoURL: "file://%s/remote.git", targetRevision: main, path: .},
+  destination: {server: "https://kubernetes.default.svc", namespace: %s},
+  syncPolicy: {automated: {selfHeal: true, prune: true}}}}`, s.dir, s.ns))
 }
 
 func (s site) script(t *testing.T, script string) {

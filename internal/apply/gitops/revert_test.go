@@ -1,0 +1,20 @@
+package gitops
+
+import "testing"
+
+func TestOnlyTheCommitOfAChangeIsReverted(t *testing.T) {
+	c := cloneOfThree(t)
+	revert := func(mebibytes int64) string {
+		p := proposalOf("api", mebibytes)
+		return MergedIn(t.Context(), c.Path).Revert("shop", "Deployment", "api", p.Today(), p.Settings())
+	}
+	c.week("of 3 workloads", scanOfThree()...)
+	c.run("merge -q --squash sizes", "commit -q --no-edit")
+	if got := revert(200); got != "" {
+		t.Errorf("%s would undo all three", got)
+	}
+	c.run("reset -q --hard sizes")
+	if want := "git revert " + c.git("rev-parse sizes~1")[:8]; revert(200) != want || revert(300) != "" {
+		t.Errorf("got %q, want %q; for other values: %q", revert(200), want, revert(300))
+	}
+}

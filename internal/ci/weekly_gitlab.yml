@@ -1,0 +1,30 @@
+# Every week: verifies the last change of requests and limits, scans the cluster, and opens one merge request.
+# It only reads the cluster. Written by "plimsoll init --ci gitlab --weekly"; see Plimsoll's docs/weekly.md
+#
+# Add a weekly pipeline schedule with "Plimsoll" in its description, and two protected CI/CD variables with the
+# environment scope plimsoll-weekly: PLIMSOLL_KUBECONFIG, and GITLAB_TOKEN, a project access token with the scope api.
+# It needs GitLab 17.8. For charts, the image needs helm too.
+weekly-sizes:
+  image: @IMAGE@
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule" && $CI_PIPELINE_SCHEDULE_DESCRIPTION =~ /plimsoll/i
+  resource_group: weekly-sizes
+  inherit: {default: [tags]}
+  environment: {name: plimsoll-weekly, action: prepare}
+  variables:
+    @VARIABLES@
+    GIT_DEPTH: 0 # the history has what was tested and reverted
+    GIT_STRATEGY: clone
+  script:
+    - |
+      mkdir -p .plimsoll
+      @INSTALL@
+    - |
+      # Git asks for the token, so that no file holds it.
+      git remote set-url origin "${CI_PROJECT_URL%%://*}://plimsoll@${CI_PROJECT_URL#*://}.git"
+      git config --replace-all credential.helper ''
+      git config --add credential.helper '!f() { echo "password=$GITLAB_TOKEN"; }; f'
+      @WEEKLY@
+  artifacts:
+    when: always
+    paths: [plimsoll-report/]

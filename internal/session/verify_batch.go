@@ -1,0 +1,160 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/production"
+	"github.com/plimsoll/plimsoll/internal/session/cluster"
+	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// BatchConfig chooses the workloads of VerifyBatch.
+type BatchConfig struct {
+	Config
+	// OfResult takes those of Reports and Untested. Otherwise it takes all that have changed lately.
+	OfResult bool
+	Reports  []string
+	Untested []trial.Proposal
+
+	AllNamespaces bool
+	Selector      string
+	// Since leaves out earlier changes; it may be zero.
+	Since time.Time
+	// Revert returns the command that undoes a change in Git, or "".
+	Revert func(namespace, kind, name string, before, after trial.Settings) string
+}
+
+// member is a workload of a batch.
+type member struct {
+	cluster.Changed
+	// file has its SLOs, if it was tested.
+	file scenarios.File
+}
+
+// verifiedAtOnce is gentle on Prometheus: each workload takes some thirty queries.
+const verifiedAtOnce = 4
+
+// VerifyBatch is Verify for many workloads. One that can't be judged does not stop the others.
+func VerifyBatch(ctx context.Context, c BatchConfig, listen event.Listener) (production.Batch, error) {
+	b := production.NewBatch()
+	if err := cmp.Or(checkSince(c.Since), c.Prometheus.Validate(), kube.CheckSelector(c.Selector)); err != nil {
+		return b, err
+	}
+	client, err := c.Cluster.Connect(ctx)
+	if err != nil {
+		return b, err
+	}
+	find := c.changedLately
+	if c.OfResult {
+		find = c.changedByResult
+	}
+	listing, cancel := context.WithTimeout(ctx, surveyTime)
+	defer cancel()
+	members, err := find(listing, client, &b)
+	if err != nil || len(members) == 0 {
+		return b, cmp.Or(err, ctx.Err())
+	}
+	oldest := slices.MinFunc(members, func(a, b member) int { return a.At.Compare(b.At) })
+	known := scenarios.Workload{Namespace: oldest.Namespace, Object: oldest.String()}
+	if c.Config, err = c.withPrometheus(ctx, known, listen); err != nil {
+		return b, err
+	}
+	listen.Notice("Reading the history of " + units.Count(len(members), "workload"))
+	verified := make([]production.Verified, len(members))
+	var group errgroup.Group
+	group.SetLimit(verifiedAtOnce)
+	for i, m := range members {
+		group.Go(func() error {
+			verified[i] = c.verify(ctx, client, m)
+			return nil
+		})
+	}
+	_ = group.Wait() // each verdict says what it lacks
+	for _, v := range verified {
+		b.Add(v)
+	}
+	return b, ctx.Err()
+}
+
+func (c BatchConfig) changedLately(ctx context.Context, client *kubernetes.Client, b *production.Batch,
+) (all []member, _ error) {
+	namespace, since := client.Namespace, cmp.Or(c.Since, time.Now().Add(-production.Lately))
+	if c.AllNamespaces {
+		namespace = ""
+	}
+	changed, unread := cluster.ListChanged(ctx, client, namespace, c.Selector)
+	b.Unread = append(b.Unread, unread...)
+	for _, w := range changed {
+		if !w.At.Before(since) {
+			all = append(all, member{Changed: w})
+		}
+	}
+	return all, nil
+}
+
+func (c BatchConfig) changedByResult(ctx context.Context, client *kubernetes.Client, b *production.Batch,
+) (all []member, err error) {
+	byNamespace := map[string][]cluster.Changed{}
+	take := func(file scenarios.File, made time.Time) error {
+		t, err := kube.ParseTarget(cmp.Or(file.Workload.Namespace, client.Namespace), file.Workload.Object)
+		if err != nil || t.Ends() {
+			return err
+		}
+		if _, listed := byNamespace[t.Namespace]; !listed {
+			changed, unread := cluster.ListChanged(ctx, client, t.Namespace, "")
+			byNamespace[t.Namespace], b.Unread = changed, append(b.Unread, unread...)
+		}
+		w, found := lists.Find(byNamespace[t.Namespace], func(w cluster.Changed) bool { return w.Target == t })
+		if !found || w.At.Before(cmp.Or(c.Since, made.Truncate(time.Second))) {
+			b.NotRolledOut = append(b.NotRolledOut, fmt.Sprint(t.Namespace, "/", t))
+		} else {
+			all = append(all, member{w, file})
+		}
+		return nil
+	}
+	for _, path := range c.Reports {
+		report, unread := VerifyConfig{Config: c.Config, Report: path}.searched(nil)
+		if unread != nil {
+			return nil, unread
+		}
+		err = cmp.Or(err, take(report.File, report.Started))
+	}
+	for _, p := range c.Untested {
+		w := scenarios.Workload{Namespace: p.Namespace, Object: p.Object()}
+		err = cmp.Or(err, take(scenarios.File{Workload: w}, p.Made))
+	}
+	return all, err
+}
+
+func (c BatchConfig) verify(ctx context.Context, client *kubernetes.Client, m member) production.Verified {
+	ctx, cancel := context.WithTimeout(ctx, historyTime)
+	defer cancel()
+	v := production.Verified{Namespace: m.Namespace, Object: m.String()}
+	var change production.Change
+	d, err := cluster.DeployedAt(ctx, client, m.Target)
+	if err == nil {
+		change, err = d.LastChange(ctx, time.Time{}, nil)
+	}
+	if err == nil {
+		change.InBatch, m.file.Tuning.Prices = true, scenarios.DefaultPrices() // a sum needs one currency
+		v.Revert = c.Revert(m.Namespace, m.Name, m.Object, change.Before, change.After)
+		v.Verification, err = production.Verify(ctx, c.metrics(), d.Live, change, m.file, nil, time.Now())
+	}
+	if err != nil {
+		v.Verification = production.Unverified(m.At, fault.Message(err))
+	}
+	return v
+}
