@@ -40,6 +40,8 @@ type Proposal struct {
 	Left LeftTo `json:"left,omitempty"`
 	// HasNamesakes: another namespace runs a workload of this kind and name.
 	HasNamesakes bool `json:"has_namesakes,omitempty"`
+	// BelowMinimum: one of its requests is below the minimum that its owners have set.
+	BelowMinimum bool `json:"below_minimum,omitempty"`
 	// Values are the CPU request and limit, and the memory request and limit of each container.
 	Values []ProposedValue `json:"values"`
 	// Autoscalers must change together with Values. Conflicts remain after that.

@@ -101,6 +101,3 @@ func (d Decision) minimumOf(l trial.Limit) int64 {
 	}
 	return 0
 }
-
-// IsMinimum is true of a value that an annotation has set.
-func IsMinimum(v trial.ProposedValue) bool { return strings.Contains(v.Why, minRequestsKey) }

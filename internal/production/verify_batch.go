@@ -3,8 +3,8 @@ package production
 import (
 	"cmp"
 	"slices"
-	"time"
 
+	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -34,6 +34,8 @@ type Verified struct {
 	Verification
 	// Revert is the command that undoes its commit; empty if the checkout has none for this change alone.
 	Revert string `json:"revert_command,omitempty"`
+	// Place is what that commit has edited.
+	Place string `json:"place,omitempty"`
 }
 
 // NewBatch has no workload yet.
@@ -42,8 +44,11 @@ func NewBatch() Batch {
 }
 
 // Unverified is for a change whose history could not be read.
-func Unverified(changed time.Time, why string) Verification {
-	return Verification{SchemaVersion: schemaVersion, Verdict: Unknown, Changed: changed.UTC(), Why: []string{why},
+func Unverified(c Change, why string) Verification {
+	if c.OOMKills > 0 {
+		why = "its Pods show " + units.Count(c.OOMKills, "OOM kill") + "; " + why
+	}
+	return Verification{SchemaVersion: schemaVersion, Verdict: Unknown, Changed: c.At.UTC(), Why: []string{why},
 		headline: why}
 }
 
@@ -89,7 +94,7 @@ func (v *Verification) needsMoreMemory(c Change) bool {
 	return ranOut && !slices.ContainsFunc(c.After, func(now trial.ContainerSettings) bool {
 		was, _ := c.Before.Of(now.Container)
 		if now.MemoryLimit == 0 { // its node has run out, and kills by the requests
-			return true
+			return now.MemoryRequest < was.MemoryRequest
 		}
 		return was.MemoryLimit == 0 || now.MemoryLimit < was.MemoryLimit
 	})

@@ -24,7 +24,7 @@ func TestBatch(t *testing.T) {
 	var pods []pod
 	for name, c := range cases {
 		pods = append(pods, pod{name: name + "-ccccc-bbbbb", from: 36 * time.Hour, to: c.changed, rate: load, perHit: 0.004},
-			pod{name: name + "-ddddd-bbbbb", from: c.changed, rate: load, perHit: 0.004, restart: c.killed})
+			pod{name: name + "-ddddd-bbbbb", from: c.changed, rate: load, throttled: 0.01, restart: c.killed})
 	}
 	settings := func(cpu scenarios.MilliCPU, limit scenarios.Bytes) trial.Settings {
 		values := scenarios.Resources{CPURequest: cpu, MemoryRequest: scenarios.GiB, MemoryLimit: limit}
@@ -42,7 +42,7 @@ func TestBatch(t *testing.T) {
 		}
 		b.Add(Verified{Namespace: "shop", Object: name, Verification: v, Revert: "git revert " + name})
 	}
-	b.Add(Verified{Namespace: "shop", Object: "mail", Verification: Unverified(end, "no answer")})
+	b.Add(Verified{Namespace: "shop", Object: "mail", Verification: Unverified(Change{At: end}, "no answer")})
 	text := b.Document().Text(nil)
 	t.Log(text)
 	rest := strings.Join(strings.Fields(text), " ")

@@ -26,13 +26,16 @@ func (b Batch) Document() document.Document {
 		}
 		t.Add(v.Namespace, v.Object, v.Verdict.words(), saves, v.headline)
 		t.Mark(2, tones[v.Judgement()])
-		d.Next = lists.AppendNew(d.Next, v.steps()...)
+		d.Next = append(d.Next, v.steps()...)
 	}
 	if len(b.Workloads) > 0 {
 		d.Tables, d.Facts = []document.Table{t}, b.facts()
 	}
 	if len(b.NotRolledOut) > 0 {
 		d.Facts = append(d.Facts, "Not changed since that result: "+units.Count(len(b.NotRolledOut), "workload")+".")
+	}
+	if len(b.Workloads) == 0 && len(b.NotRolledOut) > 0 {
+		d.Next = []document.Step{{Text: "run it again after the rollout; -A verifies earlier changes"}}
 	}
 	if unread, found := lists.Find(b.Workloads, func(v Verified) bool { return len(v.Warnings) > 0 }); found {
 		warnings = append(warnings, unread.Warnings...) // facts counts the others
@@ -87,6 +90,9 @@ func (b Batch) facts() []string {
 		const unjudged = "Response times and errors were not judged for %s without SLOs."
 		facts = append(facts, fmt.Sprintf(unjudged, units.Count(withoutSLOs, "workload")))
 	}
+	if logs == 0 {
+		return append(facts, "No log was read for heap errors.")
+	}
 	const read = "Heap errors were looked for in the logs of %d of %d workloads: %s, from the newest file of each log."
 	return append(facts, fmt.Sprintf(read, logs, len(b.Workloads), units.Count(lines, "line")))
 }
@@ -95,11 +101,11 @@ func (v Verified) steps() []document.Step {
 	name := v.Object + " in " + v.Namespace
 	switch {
 	case v.Verdict == Raise:
-		return []document.Step{{Text: "raise the memory limit of " + name + ": undoing its change would not help"}}
+		return []document.Step{{Text: "raise the memory limit of " + name + "; its change did not lower that"}}
 	case v.Verdict != Undo:
 		return nil
 	case v.Revert != "":
-		return []document.Step{{Command: v.Revert, Text: "undoes " + name}}
+		return []document.Step{{Command: v.Revert, Text: "undoes " + name + ", in " + v.Place}}
 	}
 	return []document.Step{{Command: v.Undo, Text: "undo it in the manifest and the autoscalers too"}}
 }

@@ -46,7 +46,7 @@ func Verify(ctx context.Context, c VerifyConfig, listen event.Listener) (v produ
 	if err != nil {
 		return v, err
 	}
-	if c.Config, err = c.withPrometheus(ctx, report.File.Workload, listen); err != nil {
+	if c.Config, err = c.withPrometheus(ctx, listen, d.Workload); err != nil {
 		return v, err
 	}
 	change, err := d.LastChange(ctx, c.Since, report.Goal.Before)
@@ -77,10 +77,10 @@ func checkSince(since time.Time) error {
 	return nil
 }
 
-// withPrometheus has the one that the user has named, or else the one that knows w.
-func (c Config) withPrometheus(ctx context.Context, w scenarios.Workload, listen event.Listener) (Config, error) {
+// withPrometheus has the one that the user has named, or else the one that knows any of the workloads.
+func (c Config) withPrometheus(ctx context.Context, listen event.Listener, all ...production.Workload) (Config, error) {
 	s := newSession(c, nil, listen)
-	if s.findPrometheus(ctx, w); s.Prometheus.URL == "" {
+	if s.findPrometheusOf(ctx, all...); s.Prometheus.URL == "" {
 		why := cmp.Or(s.noPrometheus, "none was looked for")
 		return c, fault.BadInput(errors.New("verify reads production's history, and needs --prometheus-url: " + why))
 	}

@@ -3,8 +3,7 @@ package session
 import (
 	"cmp"
 	"context"
-	"fmt"
-	"slices"
+	"errors"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -33,8 +32,8 @@ type BatchConfig struct {
 	Selector      string
 	// Since leaves out earlier changes; it may be zero.
 	Since time.Time
-	// Revert returns the command that undoes a change in Git, or "".
-	Revert func(namespace, kind, name string, before, after trial.Settings) string
+	// Revert returns the command that undoes a change in Git, and the place of that change; they may be empty.
+	Revert func(namespace, kind, name string, before, after trial.Settings) (command, place string)
 }
 
 // member is a workload of a batch.
@@ -67,9 +66,10 @@ func VerifyBatch(ctx context.Context, c BatchConfig, listen event.Listener) (pro
 	if err != nil || len(members) == 0 {
 		return b, cmp.Or(err, ctx.Err())
 	}
-	oldest := slices.MinFunc(members, func(a, b member) int { return a.At.Compare(b.At) })
-	known := scenarios.Workload{Namespace: oldest.Namespace, Object: oldest.String()}
-	if c.Config, err = c.withPrometheus(ctx, known, listen); err != nil {
+	some := lists.Map([]int{0, len(members) / 2, len(members) - 1}, func(i int) production.Workload {
+		return production.Workload{Namespace: members[i].Namespace, Kind: members[i].Name, Name: members[i].Object}
+	})
+	if c.Config, err = c.withPrometheus(ctx, listen, some...); err != nil {
 		return b, err
 	}
 	listen.Notice("Reading the history of " + units.Count(len(members), "workload"))
@@ -98,7 +98,7 @@ func (c BatchConfig) changedLately(ctx context.Context, client *kubernetes.Clien
 	changed, unread := cluster.ListChanged(ctx, client, namespace, c.Selector)
 	b.Unread = append(b.Unread, unread...)
 	for _, w := range changed {
-		if !w.At.Before(since) {
+		if !w.At.Before(since) && !w.IsLeft {
 			all = append(all, member{Changed: w})
 		}
 	}
@@ -107,6 +107,9 @@ func (c BatchConfig) changedLately(ctx context.Context, client *kubernetes.Clien
 
 func (c BatchConfig) changedByResult(ctx context.Context, client *kubernetes.Client, b *production.Batch,
 ) (all []member, err error) {
+	if len(c.Reports)+len(c.Untested) == 0 {
+		return nil, fault.BadInput(errors.New("that result has no new values; -A verifies all that has changed lately"))
+	}
 	byNamespace := map[string][]cluster.Changed{}
 	take := func(file scenarios.File, made time.Time) error {
 		t, err := kube.ParseTarget(cmp.Or(file.Workload.Namespace, client.Namespace), file.Workload.Object)
@@ -119,7 +122,7 @@ func (c BatchConfig) changedByResult(ctx context.Context, client *kubernetes.Cli
 		}
 		w, found := lists.Find(byNamespace[t.Namespace], func(w cluster.Changed) bool { return w.Target == t })
 		if !found || w.At.Before(cmp.Or(c.Since, made.Truncate(time.Second))) {
-			b.NotRolledOut = append(b.NotRolledOut, fmt.Sprint(t.Namespace, "/", t))
+			b.NotRolledOut = append(b.NotRolledOut, t.Namespace+"/"+objectOf(t))
 		} else {
 			all = append(all, member{w, file})
 		}
@@ -142,19 +145,22 @@ func (c BatchConfig) changedByResult(ctx context.Context, client *kubernetes.Cli
 func (c BatchConfig) verify(ctx context.Context, client *kubernetes.Client, m member) production.Verified {
 	ctx, cancel := context.WithTimeout(ctx, historyTime)
 	defer cancel()
-	v := production.Verified{Namespace: m.Namespace, Object: m.String()}
-	var change production.Change
+	v := production.Verified{Namespace: m.Namespace, Object: objectOf(m.Target)}
+	change := production.Change{At: m.At}
 	d, err := cluster.DeployedAt(ctx, client, m.Target)
 	if err == nil {
 		change, err = d.LastChange(ctx, time.Time{}, nil)
 	}
 	if err == nil {
 		change.InBatch, m.file.Tuning.Prices = true, scenarios.DefaultPrices() // a sum needs one currency
-		v.Revert = c.Revert(m.Namespace, m.Name, m.Object, change.Before, change.After)
+		v.Revert, v.Place = c.Revert(m.Namespace, m.Name, m.Object, change.Before, change.After)
 		v.Verification, err = production.Verify(ctx, c.metrics(), d.Live, change, m.file, nil, time.Now())
 	}
 	if err != nil {
-		v.Verification = production.Unverified(m.At, fault.Message(err))
+		v.Verification = production.Unverified(change, fault.Message(err))
 	}
 	return v
 }
+
+// objectOf names it as a scan does.
+func objectOf(t kube.Target) string { return trial.Proposal{Kind: t.Name, Name: t.Object}.Object() }

@@ -2,6 +2,7 @@ package gitops
 
 import (
 	"maps"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -13,7 +14,7 @@ import (
 
 const apartMessage = `Make room for new requests and limits
 
-This changes no object. It lets each of the following commits be reverted alone.`
+This changes no value. It lets each of the following commits be reverted alone.`
 
 // setApart lets each step be reverted alone. Git can't revert lines that touch those of a later commit, as appended
 // patches do. So a first step puts a comment where each of them will be.
@@ -31,7 +32,7 @@ func setApart(steps []step) []step {
 	for _, path := range slices.Sorted(maps.Keys(byPath)) {
 		versions := byPath[path]
 		lines, needed := weaveOf(versions).withKeyOfPatches().withComments(versions)
-		if !needed || !lines.means(versions) {
+		if !needed || strings.EqualFold(filepath.Ext(path), ".json") || !lines.means(versions) {
 			continue
 		}
 		first.files = append(first.files, sources.File{Path: path, Before: versions[0].Before, After: lines.text(0)})
@@ -150,14 +151,14 @@ func (w weave) text(version int) (text []byte) {
 func (w weave) means(versions []version) bool {
 	same := sameYAML(w.text(0), versions[0].Before)
 	for i, v := range versions {
-		same = same && sameYAML(w.text(i+1), v.After)
+		same = same && sameYAML(w.text(i+1), []byte(strings.Join(linesOf(v.After), "")))
 	}
 	return same
 }
 
 func sameYAML(a, b []byte) bool {
 	read := func(text []byte) []any {
-		documents, _ := yamledit.Read([]byte(strings.Join(linesOf(text), ""))) // then there are none
+		documents, _ := yamledit.Read(text) // then there are none
 		for _, document := range documents {
 			fields, _ := document.(map[string]any)
 			if patches, _ := fields["patches"].([]any); len(patches) == 0 {

@@ -39,9 +39,13 @@ func (r repository) log(ctx context.Context, args ...string) (all []commit, err 
 	return all, err
 }
 
+func (r repository) withRecords(ctx context.Context, tips ...string) ([]commit, error) {
+	return r.log(ctx, append([]string{"--fixed-strings", "--grep=" + workloadTrailer}, tips...)...)
+}
+
 // remember reads the records in these commits, and in all before them.
 func (r repository) remember(ctx context.Context, tips ...string) (memory, error) {
-	commits, err := r.log(ctx, append([]string{"--fixed-strings", "--grep=" + workloadTrailer}, tips...)...)
+	commits, err := r.withRecords(ctx, tips...)
 	var all memory
 	for _, c := range commits {
 		all = append(all, c.records()...)

@@ -9,34 +9,42 @@ import (
 )
 
 // Merged are our commits in the history of a checkout.
-type Merged struct{ records memory }
+type Merged struct{ commits []commit }
 
 // MergedIn is empty for a folder without Git.
 func MergedIn(ctx context.Context, folder string) Merged {
-	records, _ := repository{root: folder}.remember(ctx, "HEAD") // then verify prints a command for the cluster
-	return Merged{records}
+	commits, _ := repository{root: folder}.withRecords(ctx, "HEAD") // then verify prints a command for the cluster
+	return Merged{slices.DeleteFunc(commits, func(c commit) bool { return strings.HasPrefix(c.message, revertsTitle) })}
 }
 
-// Revert returns the command that undoes a change of a workload. It is empty unless one commit has made that change and
-// nothing else, and no other place has got the same: that may be another cluster.
-func (m Merged) Revert(namespace, kind, name string, before, after trial.Settings) string {
-	isOwn := func(r record) bool {
-		return strings.HasPrefix(r.workload, beforePlace(namespace, kind, name)) &&
-			r.from == r.in(before) && r.to == r.in(after)
-	}
-	var newest record
-	for _, r := range m.records {
-		doesMore := func(other record) bool { return other.commit == r.commit && !isOwn(other) }
+// Revert returns the command that undoes a change of a workload, and the place that it edits. They are empty unless
+// one commit has made exactly that change, and no other place has got the same: that may be another cluster.
+func (m Merged) Revert(namespace, kind, name string, before, after trial.Settings) (command, place string) {
+	own := beforePlace(namespace, kind, name)
+	for _, c := range m.commits {
+		if !strings.Contains(c.message, own) {
+			continue
+		}
+		changes := slices.DeleteFunc(c.records(), func(r record) bool { return r.from == r.to })
+		isOther := func(r record) bool {
+			return !strings.HasPrefix(r.workload, own) || r.from != r.in(before) || r.to != r.in(after)
+		}
 		switch {
-		case !isOwn(r) || r.from == r.to || slices.ContainsFunc(m.records, doesMore):
-		case newest.commit == "":
-			newest = r
-		case r.workload != newest.workload:
-			return ""
+		case len(changes) == 0 || len(changes) != countChanges(before, after) || slices.ContainsFunc(changes, isOther):
+		case command == "":
+			command, place = "git revert "+c.short(), strings.TrimPrefix(changes[0].workload, own)
+		case changes[0].workload != own+place:
+			return "", ""
 		}
 	}
-	if newest.commit == "" {
-		return ""
+	return command, place
+}
+
+func countChanges(before, after trial.Settings) (n int) {
+	for _, v := range trial.UnchangedValues(after, "") {
+		if s := (slot{Limit: v.Limit, setting: v.Setting}); s.in(before) != v.Now {
+			n++
+		}
 	}
-	return "git revert " + newest.commit
+	return n
 }

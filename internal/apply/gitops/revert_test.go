@@ -6,7 +6,8 @@ func TestOnlyTheCommitOfAChangeIsReverted(t *testing.T) {
 	c := cloneOfThree(t)
 	revert := func(mebibytes int64) string {
 		p := proposalOf("api", mebibytes)
-		return MergedIn(t.Context(), c.Path).Revert("shop", "Deployment", "api", p.Today(), p.Settings())
+		command, _ := MergedIn(t.Context(), c.Path).Revert("shop", "Deployment", "api", p.Today(), p.Settings())
+		return command
 	}
 	c.week("of 3 workloads", scanOfThree()...)
 	c.run("merge -q --squash sizes", "commit -q --no-edit")

@@ -10,7 +10,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/lists"
-	"github.com/plimsoll/plimsoll/internal/owners"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -54,6 +53,7 @@ func (c Config) isWorthIt(r result) bool {
 }
 
 // needsRequest is true if it raises a request that is missing, far below the usage, or below the owners' minimum.
+// So it is for memory that has run out, or nearly so.
 func needsRequest(p trial.Proposal) bool {
 	return slices.ContainsFunc(p.Values, func(v trial.ProposedValue) bool {
 		today := requestIn(p.Today(), v.Limit)
@@ -61,7 +61,10 @@ func needsRequest(p trial.Proposal) bool {
 			return false
 		}
 		used, _ := lists.Find(p.Usage, func(u trial.LiveUse) bool { return u.Limit == v.Limit })
-		return today == 0 || owners.IsMinimum(v) || ranking.IsAboveRequest(v.Resource, cmp.Or(used.Amount, v.New), today)
+		limit := p.Today().Limit(v.Limit)
+		isTight := v.Resource == trial.Memory && (limit == 0 && !p.LastKill.IsZero() || limit > 0 && v.New > limit)
+		isExceeded := ranking.IsAboveRequest(v.Resource, cmp.Or(used.Amount, v.New), today)
+		return today == 0 || p.BelowMinimum || isTight || isExceeded
 	})
 }
 
@@ -81,7 +84,9 @@ func (c Config) tooEarly(r result, next record) error {
 	}
 	var covers time.Duration
 	for _, used := range p.Usage {
-		covers = max(covers, used.Covers)
+		if used.Container == next.Container {
+			covers = max(covers, used.Covers)
+		}
 	}
 	var why string
 	switch last, _ := c.memory.last(next.slot); {

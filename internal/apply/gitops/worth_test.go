@@ -31,7 +31,7 @@ func TestAChangeIsWorthItsRollout(t *testing.T) {
 
 	small := requestOf(200, 230, -1)
 	c.week(minor, small)
-	small.Values[0].Why = "plimsoll.dev/min-requests on namespace shop asks for 230Mi"
+	small.BelowMinimum = true
 	c.week(made, small)
 	c.week(made, requestOf(200, 600, -3))
 	c.run("merge -q sizes")

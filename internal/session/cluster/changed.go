@@ -13,6 +13,8 @@ import (
 type Changed struct {
 	kube.Target
 	At time.Time
+	// IsLeft: a scan leaves it to its owners, or to what manages it.
+	IsLeft bool
 }
 
 // ListChanged looks in all namespaces if namespace is empty. unread says what it could not look at.
@@ -27,10 +29,10 @@ func ListChanged(ctx context.Context, c *kubernetes.Client, namespace, selector 
 		if o := w.Object(); o.GetGeneration() == 1 || w.OriginalReplicas() == 0 {
 			continue
 		}
-		at, changed, err := lastChangeOf(ctx, c, w.Original())
+		at, changed, err := w.Resized(ctx)
 		switch kind := w.Original().Name; {
 		case changed:
-			all = append(all, Changed{w.Original(), at})
+			all = append(all, Changed{w.Original(), at, isLeft(ctx, c, w)})
 		case err != nil && !failed[kind]: // a missing permission is the same for all
 			unread, failed[kind] = append(unread, "not all "+kind+"s are verified: "+fault.Message(err)), true
 		}
@@ -38,11 +40,8 @@ func ListChanged(ctx context.Context, c *kubernetes.Client, namespace, selector 
 	return all, unread
 }
 
-func lastChangeOf(ctx context.Context, c *kubernetes.Client, t kube.Target) (at time.Time, changed bool, err error) {
-	present, err := kube.ReadPresent(ctx, c, t)
-	if err != nil {
-		return at, false, err
-	}
-	at, before, err := present.LastChange(ctx)
-	return at, before != nil, err
+func isLeft(ctx context.Context, c *kubernetes.Client, w *kube.Listed) bool {
+	namespace, _ := kube.ReadNamespace(ctx, c, w.Original().Namespace) // to verify one more does no harm
+	decision, _ := w.Decision(namespace)                               // scan reports a mistyped annotation
+	return decision.SkippedBy != "" || w.Manager() != "" && !decision.Invited
 }

@@ -192,10 +192,10 @@ func later(d reportdir.Dir, search string) string {
 // AreOfMany is true of the results of a scan or a fleet.
 func (all Results) AreOfMany() bool { return len(all.seen) > 0 }
 
-// LatestOfMany names the latest fleet in d, or else its latest scan. It is empty if d has a tune of one workload.
+// LatestOfMany names the latest fleet or scan in d. It is empty if d has a tune of one workload.
 func LatestOfMany(d reportdir.Dir, say func(string)) []string {
 	_, noTune := d.LatestLogOf(runlog.Tune)
-	path := cmp.Or(later(d, ""), d.LatestScan())
+	path := cmp.Or(later(d, d.LatestScan()), d.LatestScan())
 	if noTune == nil || path == "" {
 		return nil
 	}

@@ -47,6 +47,10 @@ func (w workload) propose(ctx context.Context) (p trial.Proposal, past ranking.P
 		return p, past
 	}
 	p = w.withValues(p, untested, goal)
+	for _, m := range goal.Minimums {
+		today := cmp.Or(goal.Before.Request(m.Limit), goal.Before.Limit(m.Limit))
+		p.BelowMinimum = p.BelowMinimum || today < min(m.Amount, p.Settings().Request(m.Limit))
+	}
 	fitted := autoscaling.Fit(s, autoscaling.FromProposal(p))
 	p.Conflicts = fitted.Conflicts
 	if len(p.Changed()) > 0 {

@@ -61,6 +61,21 @@ func (p Present) Settings() trial.Settings { return SettingsIn(p.Template.Spec) 
 // LastChange finds among its revisions when it got its present requests and limits, and which it had before. before is nil if no
 // revision that is kept has others.
 func (p Present) LastChange(ctx context.Context) (at time.Time, before trial.Settings, err error) {
+	if at, before, err = p.lastRevision(ctx); before != nil && at.IsZero() {
+		at = p.oldestPod()
+	}
+	return at, before, err
+}
+
+// Resized is when it got its requests and limits. It is false after a rollback, whose time no revision tells.
+func (l *Listed) Resized(ctx context.Context) (at time.Time, resized bool, err error) {
+	p := Present{Target: l.original, Template: l.Template(), client: l.cluster, live: l.live}
+	at, before, err := p.lastRevision(ctx)
+	return at, before != nil && !at.IsZero(), err
+}
+
+// lastRevision has no time after a rollback.
+func (p Present) lastRevision(ctx context.Context) (at time.Time, before trial.Settings, err error) {
 	k := heldOf(p.client, p.Target, Options{})
 	all, err := k.revisions(ctx, p.live)
 	if err != nil {
@@ -81,7 +96,7 @@ func (p Present) LastChange(ctx context.Context) (at time.Time, before trial.Set
 		made := revision.GetCreationTimestamp().Time
 		if settings := SettingsIn(spec); !slices.Equal(settings, p.Settings()) {
 			if at.Before(made) { // a rollback uses an old revision again
-				at = p.oldestPod()
+				at = time.Time{}
 			}
 			return at, settings, nil
 		}

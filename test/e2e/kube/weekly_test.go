@@ -22,10 +22,10 @@ import (
 // team merges the weekly pull request, and the real Argo CD deploys it.
 type team struct {
 	site
-	t                *testing.T
-	argo, kubeconfig string
-	host             *forge.Forge
-	pipeline         []byte
+	t                         *testing.T
+	argo, kubeconfig, metrics string
+	host                      *forge.Forge
+	pipeline                  []byte
 }
 
 // TestLongWeeklyPipeline has a made-up history before its first round. From then on, Prometheus scrapes the real
@@ -54,7 +54,12 @@ func TestLongWeeklyPipeline(t *testing.T) {
 				t.Errorf("the pull request lacks the kill:\n%s", body)
 			}
 			m.merge("api 350m 128Mi, cart 30m 256Mi, mail 50m 128Mi, web 30m 128Mi")
-			m.round(0, "No branch is made")
+			kube.Await(t, "enough samples for the saving", func(context.Context) bool {
+				time.Sleep(10 * time.Second) // each look asks Prometheus a hundred times
+				_, table := m.run(t, "verify", "-l", "team=shop", "-n", m.ns, "--prometheus-url", m.metrics)
+				return regexp.MustCompile(`deployment/web +too early +\$\d`).MatchString(table)
+			})
+			m.round(0, "No branch is made", "The Pods that ran cost")
 		})
 	}
 }
@@ -74,11 +79,11 @@ func newTeam(t *testing.T, kind forge.Kind) team {
 
 	s.Kubectl(t, "create", "clusterrolebinding", s.ns, "--clusterrole=system:kubelet-api-admin",
 		"--serviceaccount="+s.ns+":default")
-	metrics := "http://" + s.ScrapeWithState(t, s.ns, "default", eightDays(s.ns, names))
+	m.metrics = "http://" + s.ScrapeWithState(t, s.ns, "default", eightDays(s.ns, names))
 	program := built.Program(t, "cmd/plimsoll")
 	s.script(t, fmt.Sprintf(`tar -I 'gzip -1' -chf plimsoll.tar.gz -C %s plimsoll &&
 		%s init --ci %s --weekly -n %s --prometheus-url %s --install-from "$PWD/plimsoll.tar.gz" -o weekly.yml`,
-		filepath.Dir(program), program, strings.ToLower(string(kind)), s.ns, metrics))
+		filepath.Dir(program), program, strings.ToLower(string(kind)), s.ns, m.metrics))
 	var err error
 	if m.pipeline, err = os.ReadFile(filepath.Join(s.dir, "weekly.yml")); err != nil {
 		t.Fatal(err)

@@ -3,11 +3,7 @@ package sources
 import (
 	"context"
 	"errors"
-	"maps"
 	"slices"
-	"strings"
-
-	"github.com/plimsoll/plimsoll/internal/apply/gitops/yamledit"
 )
 
 // batch has drafts: edits that take the likeliest way, without a rendering. One rendering then proves them all.
@@ -50,7 +46,8 @@ func (p *Planner) Prove() bool {
 		return true
 	}
 	whole, found := b.joined(), Edit{}
-	if whole.prove(&found, b.edits) == nil && len(found.Unfollowed)+len(found.Shared)+len(found.Derived) == 0 {
+	isProven := !slices.ContainsFunc(whole.intended, whole.lacks) && whole.prove(&found, b.edits) == nil
+	if isProven && len(found.Unfollowed)+len(found.Shared)+len(found.Derived) == 0 {
 		return true
 	}
 	for _, s := range whole.blame(b) {
@@ -72,6 +69,17 @@ func (b batch) joined() *search {
 		}
 	}
 	return &whole
+}
+
+// lacks is true if it does not render the object of a change, as when two releases have one file of values.
+func (s *search) lacks(c change) bool {
+	return !slices.ContainsFunc(s.roots, func(r *root) bool {
+		if r.address != c.of.root.address {
+			return false
+		}
+		rendered, _ := s.render(r, nil) // then it has no object
+		return slices.ContainsFunc(rendered, func(o object) bool { return o.id == c.of.id })
+	})
 }
 
 // blame returns the drafts whose objects render wrongly; or else those whose roots do; or else all.
@@ -103,100 +111,4 @@ func (s *search) blame(b batch) []*search {
 		return inRoot
 	}
 	return b.drafts
-}
-
-// draft is write without a proof. It returns the files that this workload changes.
-func (s *search) draft(edit *Edit, steps [][]change) (own edits, err error) {
-	if !s.fitsBatch() {
-		return nil, ErrNoDraft
-	}
-	if s.drafted, err = s.write(s.batch.edits, steps); err != nil {
-		return nil, ErrNoDraft
-	}
-	own, edit.draft = s.drafted.beyond(s.batch.edits), s
-	for _, r := range s.roots {
-		if r.only == "" && len(s.edited(r.reads, own))+len(s.changesIn(r)) > 0 {
-			edit.Roots++
-		}
-	}
-	return own, nil
-}
-
-// fitsBatch is false if the proof of this workload needs more than a joined search knows.
-func (s *search) fitsBatch() bool {
-	declaring := s.declaring()
-	mayDeployIt := func(r *root) bool {
-		return r.opaque() && !errors.Is(r.problem, errHelmfile) && len(s.edited(r.reads, declaring)) > 0
-	}
-	if s.workload.root.doubted() != nil || slices.ContainsFunc(s.roots, mayDeployIt) {
-		return false
-	}
-	if len(s.batch.drafts) == 0 {
-		return true
-	}
-	first := s.batch.drafts[0]
-	sameRoots := slices.EqualFunc(s.roots, first.roots, func(a, b *root) bool { return a.address == b.address })
-	return sameRoots && (s.where.Chart == "" || s.standsFor == first.standsFor)
-}
-
-// isDrafted is true if the batch changes the workload already.
-func (s *search) isDrafted() bool {
-	return slices.ContainsFunc(s.batch.drafts, func(other *search) bool {
-		return other.workload.id == s.workload.id && other.workload.root.address == s.workload.root.address
-	})
-}
-
-// isPlain is false if a template makes the object, or if the next change would have to find a new entry in it.
-func (c change) isPlain() bool {
-	return !c.of.root.isSet() && c.of.root.chart == nil && !slices.Contains(c.path, any(yamledit.Append{}))
-}
-
-// firstLikely returns the edits of the first way that changes no file which r shares with another root.
-func (s *search) firstLikely(e edits, r *root, ways []way) (edits, error) {
-	involved := append(r.chain(), s.workload.root.chain()...)
-	for _, try := range ways {
-		next, err := try()
-		if err != nil {
-			return nil, ErrNoDraft
-		}
-		changed := edits{}
-		for _, file := range s.edited(r.reads, next.beyond(e)) {
-			changed[file] = next[file]
-		}
-		readsToo := func(other *root) bool {
-			return other.only == "" && len(s.edited(other.reads, changed)) > 0 &&
-				!slices.ContainsFunc(involved, func(r *root) bool { return r.address == other.address })
-		}
-		if !slices.ContainsFunc(s.roots, readsToo) {
-			return next, nil
-		}
-		if r.chart != nil { // only a rendering tells whether the other root uses this key
-			break
-		}
-	}
-	return nil, ErrNoDraft
-}
-
-// isLikely is false if a manifest or a patch with this written name is more likely about another object, or about many.
-func (s *search) isLikely(written id, of object) bool {
-	if written.name == of.name && (written.namespace == "" || written.namespace == of.namespace) {
-		return true
-	}
-	rendered, _ := s.render(of.root, nil) // it was rendered
-	return !slices.ContainsFunc(rendered, func(other object) bool {
-		switch {
-		case other.kind != of.kind || other.id == of.id:
-			return false
-		case written.name == "" || strings.ContainsAny(written.name, "*|["):
-			return true
-		}
-		return mayBecome(written.name, other.name) && len(other.name) <= len(of.name)
-	})
-}
-
-// beyond returns the files in which e differs from earlier edits.
-func (e edits) beyond(earlier edits) edits {
-	own := maps.Clone(e)
-	maps.DeleteFunc(own, func(path string, text []byte) bool { return slices.Equal(text, earlier[path]) })
-	return own
 }

@@ -2,8 +2,12 @@ package sources
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"reflect"
 	"testing"
+
+	"github.com/plimsoll/plimsoll/test/chart"
 )
 
 // Plan has a planner of its own.
@@ -14,6 +18,29 @@ func Plan(ctx context.Context, want Want, where Where) (Edit, error) {
 	}
 	defer p.Close()
 	return p.Plan(ctx, want)
+}
+
+// The draft for the worker would hide that the one for web reaches it.
+func TestAKeyThatOthersFallBackOnGetsNoDraft(t *testing.T) {
+	chart.NeedHelm(t)
+	const deployment = `{apiVersion: apps/v1, kind: Deployment, metadata: {name: %s},
+  spec: {template: {spec: {containers: [{name: app, image: "web:1", resources: {{ toJson (%s) }} }]}}}}`
+	for resources, want := range map[string]error{"": nil, " | default .Values.resources": ErrNoDraft} {
+		root := checkoutOf(t, files{
+			"Chart.yaml":            "{apiVersion: v2, name: web, version: 1.0.0}",
+			"values.yaml":           "resources: {limits: {memory: 1Gi}}\nworker: {resources: {}}\n",
+			"templates/web.yaml":    fmt.Sprintf(deployment, "web", ".Values.resources"),
+			"templates/worker.yaml": fmt.Sprintf(deployment, "worker", ".Values.worker.resources"+resources),
+		})
+		p, err := NewPlanner(Where{Root: root, Path: root})
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(p.Close)
+		if _, err := p.Draft(t.Context(), memory()); !errors.Is(err, want) {
+			t.Errorf("got %v, want %v", err, want)
+		}
+	}
 }
 
 // compareWithDraft fails if a proven draft is not the edit that Plan has found.

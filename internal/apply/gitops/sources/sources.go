@@ -1,7 +1,7 @@
 // Package sources finds where a checkout sets the resources of a workload, edits them there, and proves the edit by rendering.
 // Start with Plan: roots.go finds all that the checkout deploys, find.go chooses the root of the workload, changes.go says what must
 // change in the rendered objects, write.go tries ways to write that, and proof.go accepts a way.
-// batch.go is the short way for many workloads.
+// The short way is draft.go, which takes the likeliest way, and batch.go, which proves many drafts at once.
 package sources
 
 import (

@@ -87,6 +87,9 @@ func (s *search) setResources(e edits, step []change) (edits, error) {
 	if err != nil {
 		return nil, err
 	}
+	if s.isDraft && s.reachesOthers(key, step[0]) {
+		return nil, ErrNoDraft
+	}
 	var few, all []assignment
 	for _, c := range step {
 		few = append(few, assignment{key.To(c.path[len(c.resources):]...), c.value})

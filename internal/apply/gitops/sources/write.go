@@ -19,7 +19,7 @@ func (s *search) write(e edits, steps [][]change) (_ edits, err error) {
 			if together = err; err == nil {
 				e = next
 				continue
-			} else if s.blocked && !s.lenient && chart.after == nil { // single values would go to the same files
+			} else if s.isDraft || s.blocked && !s.lenient && chart.after == nil { // single values go to the same files
 				return nil, err
 			}
 		}
