@@ -55,7 +55,7 @@ func (s *search) buildWith(r *root, e edits, remote bool) ([]object, error) {
 	d := disk{filesys.MakeFsOnDisk(), s.checkout, e, map[string][]byte{}}
 	own := s.kustomizations[s.real(r.path)]
 	if own == nil {
-		d.made[r.overlay.extra.file] = kustomizationText(withAdditions(nil, r.overlay.added))
+		d.made[r.overlay.extra.file] = kustomizationText(askingOrigins(withAdditions(nil, r.overlay.added)))
 	}
 	for _, k := range r.overlay.parts {
 		documents, err := e.documents(s.real(k.file))
@@ -64,7 +64,7 @@ func (s *search) buildWith(r *root, e edits, remote bool) ([]object, error) {
 		}
 		fields := s.withoutSecrets(k, merged(first(documents), map[string]any{"helmCharts": nil, "helmGlobals": nil}))
 		if k == own {
-			fields = withAdditions(fields, r.overlay.added)
+			fields = askingOrigins(withAdditions(fields, r.overlay.added))
 		}
 		if !remote {
 			keepLocal(k, fields)
@@ -79,7 +79,9 @@ func (s *search) buildWith(r *root, e edits, remote bool) ([]object, error) {
 		}
 		d.made[k.file] = kustomizationText(fields)
 	}
-	return runKustomize(d, r.path)
+	objects, err := runKustomize(d, r.path)
+	s.takeOrigins(r, objects)
+	return objects, err
 }
 
 // keepLocal drops the parts that the checkout lacks. A patch gets a target, because only then may its object be missing.

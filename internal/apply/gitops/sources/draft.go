@@ -52,7 +52,7 @@ func (s *search) isIncludedTwice() bool {
 	named := map[string]bool{}
 	for _, k := range cmp.Or(s.workload.root.overlay, &overlay{}).parts {
 		for _, path := range k.names {
-			if named[path] && s.leadsTo(path, s.workload.id) {
+			if named[path] && s.leadsTo(path, s.workload.id) && !s.passesBy(path, s.workload) {
 				return true
 			}
 			named[path] = true
@@ -87,12 +87,15 @@ func (c change) isPlain() bool {
 }
 
 // firstLikely returns the edits of the first way that changes no file which r shares with another root.
-func (s *search) firstLikely(e edits, r *root, ways []way) (edits, error) {
+func (s *search) firstLikely(e edits, r *root, ways []way) (_ edits, failure error) {
 	involved := append(r.chain(), s.workload.root.chain()...)
 	for _, try := range ways {
 		next, err := try()
-		if err != nil {
+		if errors.Is(err, ErrNoDraft) || errors.Is(err, errIsEncrypted) {
 			return nil, ErrNoDraft
+		}
+		if failure = cmp.Or(failure, err); err != nil {
+			continue
 		}
 		changed := edits{}
 		for _, file := range s.edited(r.reads, next.beyond(e)) {
@@ -106,18 +109,23 @@ func (s *search) firstLikely(e edits, r *root, ways []way) (edits, error) {
 			return next, nil
 		}
 		if r.chart != nil { // only a rendering tells whether the other root uses this key
-			break
+			return nil, ErrNoDraft
 		}
+		failure = cmp.Or(failure, ErrNoDraft)
 	}
-	return nil, ErrNoDraft
+	return nil, cmp.Or(failure, ErrNoDraft)
 }
 
 // isLikely is false if a manifest or a patch with this written name is more likely about another object, or about many.
-func (s *search) isLikely(written id, of object) bool {
+// folder is that of its kustomization.
+func (s *search) isLikely(written id, folder string, of object) bool {
 	if written.name == of.name && (written.namespace == "" || written.namespace == of.namespace) {
 		return true
 	}
-	rendered, _ := s.render(of.root, nil) // it was rendered
+	rendered, _ := s.render(of.root, nil)  // it was rendered
+	if len(s.comingFrom(folder, of)) > 0 { // a component reaches those of others
+		rendered = s.comingFrom(folder, rendered...)
+	}
 	return !slices.ContainsFunc(rendered, func(other object) bool {
 		switch {
 		case other.kind != of.kind || other.id == of.id:

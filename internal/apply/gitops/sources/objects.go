@@ -31,6 +31,8 @@ type object struct {
 	// at is known for an object that was read from a file, root for a rendered object.
 	at   spot
 	root *root
+	// origin is the file from which Kustomize has built it; empty if that is not known.
+	origin string
 }
 
 func objectsIn(file string, documents []any) (all []object) {

@@ -74,12 +74,12 @@ func (s *search) piecesIn(k piece, folder string, e edits, of object) (all []pie
 				found = []piece{k.at(key, i, yamledit.Inside{})}
 			case file == folder:
 				found = []piece{k.at(key, i, "patch", yamledit.Inside{})}
-			case !s.inBase(of.root, file) && (key != "resources" || s.holds(file, of.id)):
+			case !s.inBase(of.root, file) && (key != "resources" || s.holds(file, of.id) && !s.passesBy(file, of)):
 				found = s.piecesOfFile(e, file)
 			}
 			target := get(entry, "target")
 			for _, p := range found {
-				if about(p.value, target) && (!s.isDraft || s.isLikely(p.names(target), of)) {
+				if about(p.value, target) && (!s.isDraft || s.isLikely(p.names(target), folder, of)) {
 					all = append(all, p)
 				}
 			}
@@ -124,7 +124,7 @@ func (s *search) overlayWays(e edits, c change) (ways []way) {
 	for _, k := range v.parts {
 		folder := filepath.Dir(k.file)
 		foreign := slices.ContainsFunc(s.collect(folder, map[string]bool{}), func(k *kustomization) bool { return k.foreign })
-		has := foreign || folder == r.path || s.leadsTo(folder, c.of.id)
+		has := (foreign || folder == r.path || s.leadsTo(folder, c.of.id)) && !s.passesBy(folder, c.of)
 		if s.inBase(r, k.file) || !has && word(k.fields, "kind") != "Component" {
 			continue
 		}
