@@ -36,8 +36,8 @@ func (c *Cluster) ScrapeKubelet(t *testing.T, namespace, account string) string 
 	return StartPrometheus(t, c.kubeletConfig(t, namespace, account))
 }
 
-// ScrapeWithState is ScrapeKubelet, with a real kube-state-metrics for the Pods of the namespace. earlier are samples as
-// for ServeSamples, and may be empty.
+// ScrapeWithState is ScrapeKubelet, with a real kube-state-metrics for the Pods of the namespace.
+// earlier are samples as for ServeSamples, and may be empty.
 func (c *Cluster) ScrapeWithState(t *testing.T, namespace, account, earlier string) string {
 	t.Helper()
 	config, port := c.kubeletConfig(t, namespace, account), freePort(t)
