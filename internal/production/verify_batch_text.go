@@ -54,7 +54,7 @@ func (b Batch) headline() string {
 	case len(b.NotRolledOut) > 0:
 		return "Too early to tell: none of the new values is rolled out"
 	default:
-		return "Nothing to verify: no requests or limits have changed lately"
+		return "Nothing to verify: no workload's revisions show a recent change of requests or limits"
 	}
 	counts := map[Verdict]int{}
 	for _, v := range b.Workloads {
