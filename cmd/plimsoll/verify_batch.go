@@ -37,6 +37,7 @@ func (a *app) verifyBatch(ctx context.Context, b session.BatchConfig) (verified,
 	if b.File+b.RateQuery != "" {
 		return nil, usage(errors.New("--file and --rate-query are for one workload; name it, like deploy/web"))
 	}
-	b.Revert = gitops.MergedIn(ctx, ".").Revert
+	merged := gitops.MergedIn(ctx, ".")
+	b.Revert, b.Before = merged.Revert, merged.Before
 	return session.VerifyBatch(ctx, b, a.newView(&livepage.Servers{}).listen)
 }

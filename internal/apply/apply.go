@@ -25,12 +25,12 @@ const (
 	AllowAutoscalers = "autoscalers"
 	AllowHeap        = "heap"
 	AllowUntested    = "untested"
+	AllowBelowTest   = "below-test"
 	// These are only for a checkout.
 	AllowDerived   = "derived"
 	AllowReaders   = "readers"
 	AllowGenerated = "generated"
 	AllowDeclined  = "declined"
-	AllowBelowTest = "below-test"
 	AllowEarly     = "early"
 )
 

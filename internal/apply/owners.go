@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/owners"
 	"github.com/plimsoll/plimsoll/trial"
@@ -24,7 +25,11 @@ func (r Result) Respects(d owners.Decision, now trial.Settings) error {
 	if err := d.Refusal(); err != nil {
 		return Left(err)
 	}
-	for _, m := range d.Minimums(now) {
+	minimums := d.Minimums(now)
+	if r.Untested() != nil && !slices.Contains(r.Allow, AllowBelowTest) { // the test may be newer than the scan
+		minimums = append(minimums, d.ConfirmedRequests(now)...)
+	}
+	for _, m := range minimums {
 		request := func(s trial.Settings) int64 { return cmp.Or(s.Request(m.Limit), s.Limit(m.Limit)) }
 		if is := request(r.Settings); r.Report.Goal.Derives(m.Limit) && is < min(m.Amount, request(now)) {
 			return Left(fmt.Errorf("%s, and the new request of container %s is %s; scan or tune it again",

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // These keys are in users' manifests: never change them.
@@ -22,6 +23,7 @@ const (
 // ownKeys are the annotations that Plimsoll puts on a workload, on its copy, or on its own operator.
 var ownKeys = []string{
 	"plimsoll.dev/record", "plimsoll.dev/trial", "plimsoll.dev/copy-of", "plimsoll.dev/hook", "plimsoll.dev/pod-template",
+	ConfirmedKey,
 }
 
 // Place is the metadata of one object.
@@ -43,6 +45,8 @@ type Decision struct {
 	SkippedBy string
 	// Invited: the workload itself says that it is not to be skipped.
 	Invited bool
+	// Confirmed are the values that apply has taken from a load test. It may be empty.
+	Confirmed trial.Settings
 
 	minimums []minimum
 	// minimumsBy names their annotation.
@@ -69,7 +73,8 @@ func Read(w Workload) (d Decision, err error) {
 	if err := cmp.Or(d.read(w.PodTemplate, w.Containers), d.read(w.Object, w.Containers)); err != nil {
 		return Decision{}, err
 	}
-	return d, nil
+	d.Confirmed, err = confirmedOn(w.Object)
+	return d, err
 }
 
 // read replaces what an earlier place has said. Without containers, any name of a container is allowed.

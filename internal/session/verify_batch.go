@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -34,6 +36,8 @@ type BatchConfig struct {
 	Since time.Time
 	// Revert returns the command that undoes a change in Git, and the place of that change; they may be empty.
 	Revert func(namespace, kind, name string, before, after trial.Settings) (command, place string)
+	// Before returns what Git has of a change whose revisions are gone: the earlier values or nil, and its time.
+	Before func(namespace, kind, name string, now trial.Settings) (trial.Settings, time.Time)
 }
 
 // member is a workload of a batch.
@@ -41,6 +45,8 @@ type member struct {
 	cluster.Changed
 	// file has its SLOs, if it was tested.
 	file scenarios.File
+	// earlier are its values before a change that is not Shown.
+	earlier trial.Settings
 }
 
 // verifiedAtOnce is gentle on Prometheus: each workload takes some thirty queries.
@@ -77,6 +83,10 @@ func VerifyBatch(ctx context.Context, c BatchConfig, listen event.Listener) (pro
 	var group errgroup.Group
 	group.SetLimit(verifiedAtOnce)
 	for i, m := range members {
+		if !m.Shown {
+			const partly = "%s/%s is judged only from %s on, because its earlier revisions are gone"
+			b.Unread = append(b.Unread, fmt.Sprintf(partly, m.Namespace, objectOf(m.Target), units.Ago(time.Since(m.At))))
+		}
 		group.Go(func() error {
 			verified[i] = c.verify(ctx, client, m)
 			return nil
@@ -98,8 +108,12 @@ func (c BatchConfig) changedLately(ctx context.Context, client *kubernetes.Clien
 	changed, unread := cluster.ListChanged(ctx, client, namespace, c.Selector)
 	b.Unread = append(b.Unread, unread...)
 	for _, w := range changed {
-		if !w.At.Before(since) && !w.IsLeft {
-			all = append(all, member{Changed: w})
+		m, at := member{Changed: w}, w.At
+		if !w.Shown {
+			m.earlier, at = c.Before(w.Namespace, w.Name, w.Object, w.Now)
+		}
+		if !at.Before(since) && !w.At.Before(at) && !w.IsLeft {
+			all = append(all, m)
 		}
 	}
 	return all, nil
@@ -111,7 +125,7 @@ func (c BatchConfig) changedByResult(ctx context.Context, client *kubernetes.Cli
 		return nil, fault.BadInput(errors.New("that result has no new values; -A verifies all that has changed lately"))
 	}
 	byNamespace := map[string][]cluster.Changed{}
-	take := func(file scenarios.File, made time.Time) error {
+	take := func(file scenarios.File, made time.Time, earlier trial.Settings) error {
 		t, err := kube.ParseTarget(cmp.Or(file.Workload.Namespace, client.Namespace), file.Workload.Object)
 		if err != nil || t.Ends() {
 			return err
@@ -121,10 +135,10 @@ func (c BatchConfig) changedByResult(ctx context.Context, client *kubernetes.Cli
 			byNamespace[t.Namespace], b.Unread = changed, append(b.Unread, unread...)
 		}
 		w, found := lists.Find(byNamespace[t.Namespace], func(w cluster.Changed) bool { return w.Target == t })
-		if !found || w.At.Before(cmp.Or(c.Since, made.Truncate(time.Second))) {
+		if !found || !w.Shown && slices.Equal(earlier, w.Now) || w.At.Before(cmp.Or(c.Since, made.Truncate(time.Second))) {
 			b.NotRolledOut = append(b.NotRolledOut, t.Namespace+"/"+objectOf(t))
 		} else {
-			all = append(all, member{w, file})
+			all = append(all, member{w, file, earlier})
 		}
 		return nil
 	}
@@ -133,11 +147,11 @@ func (c BatchConfig) changedByResult(ctx context.Context, client *kubernetes.Cli
 		if unread != nil {
 			return nil, unread
 		}
-		err = cmp.Or(err, take(report.File, report.Started))
+		err = cmp.Or(err, take(report.File, report.Started, report.Goal.Before))
 	}
 	for _, p := range c.Untested {
 		w := scenarios.Workload{Namespace: p.Namespace, Object: p.Object()}
-		err = cmp.Or(err, take(scenarios.File{Workload: w}, p.Made))
+		err = cmp.Or(err, take(scenarios.File{Workload: w}, p.Made, p.Today()))
 	}
 	return all, err
 }
@@ -149,7 +163,7 @@ func (c BatchConfig) verify(ctx context.Context, client *kubernetes.Client, m me
 	change := production.Change{At: m.At}
 	d, err := cluster.DeployedAt(ctx, client, m.Target)
 	if err == nil {
-		change, err = d.LastChange(ctx, time.Time{}, nil)
+		change, err = d.LastChange(ctx, m.At, m.earlier)
 	}
 	if err == nil {
 		change.InBatch, m.file.Tuning.Prices = true, scenarios.DefaultPrices() // a sum needs one currency

@@ -50,6 +50,23 @@ func TestOwnersDecide(t *testing.T) {
 		"in namespace shop, plimsoll.dev/min-requests on Deployment least", "Production gives values for 2 workloads")
 }
 
+func TestAScanKeepsWhatATestHasConfirmed(t *testing.T) {
+	tier.CI(t)
+	s := newSite(t, past.StartPrometheus(t), time.Minute, []workload{usual("web"), usual("lowered")})
+	const record = `{"format": 1, "settings": [
+		{"container": "app", "cpu_request_millicores": %d, "memory_limit_bytes": 1073741824}]}`
+	for name, cpu := range map[string]int{"web": 400, "lowered": 9000} {
+		s.mark(name, fmt.Sprintf(`"annotations": {"plimsoll.dev/confirmed": %q}`, fmt.Sprintf(record, cpu)))
+	}
+	proposals, _ := s.scan("--memory-limit", "lowest")
+	for name, want := range map[string][3]int64{"shop/web": {400, 300, 1024}, "shop/lowered": {110, 300, 1024}} {
+		if got := requestsOf(proposals[name]); got != want {
+			t.Errorf("%s: got %v, want %v", name, got, want)
+		}
+	}
+	s.expect(s.plimsoll(0, "scan", "-A", "--prometheus-url", s.metrics).printed, "a load test confirmed 400m")
+}
+
 func checkDecisions(s site) {
 	proposals, _ := s.scan()
 	for name, want := range map[string][3]int64{

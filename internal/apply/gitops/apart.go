@@ -127,12 +127,14 @@ func (w weave) withComments(versions []version) (commented weave, needed bool) {
 	return commented, len(heads) > 0
 }
 
-// withKeyOfPatches has a kustomization's new key for its patches in version 0. Kustomize lets it be empty.
+// withKeyOfPatches has a kustomization's new key for its patches in version 0. Kustomize and Flux let it be empty.
 func (w weave) withKeyOfPatches() weave {
 	for i, l := range w {
-		if l.comes > 0 && strings.TrimRight(l.text, "\r\n") == "patches:" {
+		if l.comes > 0 && strings.TrimSpace(l.text) == "patches:" {
 			w[i].comes = 0
-			return slices.DeleteFunc(w, func(l line) bool { return l.goes > 0 && strings.HasPrefix(l.text, "patches:") })
+			return slices.DeleteFunc(w, func(old line) bool {
+				return old.goes == l.comes && strings.HasPrefix(old.text, l.margin()+"patches:")
+			})
 		}
 	}
 	return w
@@ -161,6 +163,9 @@ func sameYAML(a, b []byte) bool {
 		documents, _ := yamledit.Read(text) // then there are none
 		for _, document := range documents {
 			fields, _ := document.(map[string]any)
+			if spec, isOfFlux := fields["spec"].(map[string]any); isOfFlux && fields["kind"] == "Kustomization" {
+				fields = spec
+			}
 			if patches, _ := fields["patches"].([]any); len(patches) == 0 {
 				delete(fields, "patches")
 			}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
@@ -103,13 +102,7 @@ func (c Config) planAll(ctx context.Context, whole change) (all sources.Edit, er
 		if i == 0 {
 			all.Place = e.Place
 		}
-		for _, f := range e.Files {
-			if at := slices.IndexFunc(all.Files, func(known sources.File) bool { return known.Path == f.Path }); at >= 0 {
-				all.Files[at].After = f.After
-			} else {
-				all.Files = append(all.Files, f)
-			}
-		}
+		all.Files = withFiles(all.Files, e.Files)
 		for _, v := range e.Values {
 			all.Values = append(all.Values, sources.Value{Name: r.want.Name + ": " + v.Name, From: v.From, To: v.To})
 		}

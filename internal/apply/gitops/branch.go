@@ -107,7 +107,11 @@ func (b *branch) leave(why error) {
 
 // finish makes the branch in the checkout, or pushes it and opens its pull request.
 func (b *branch) finish(ctx context.Context) error {
-	for _, s := range setApart(b.steps) {
+	steps, err := joinEntangled(ctx, setApart(b.steps))
+	if err != nil {
+		return err
+	}
+	for _, s := range steps {
 		if err := b.commitStep(ctx, s); err != nil {
 			return err
 		}

@@ -39,7 +39,7 @@ type Config struct {
 	OneBranch string
 	// Noise in percent: no pull request is opened if all values change by less.
 	Noise float64
-	// MinSaving in a month is what untested values must save to get onto OneBranch, unless they remove a risk.
+	// MinSaving in a month is what values must save to get onto OneBranch, unless they remove a risk.
 	MinSaving float64
 	// MaxChanges is how many workloads OneBranch gets, those that matter most; 0: all.
 	MaxChanges int
@@ -258,8 +258,13 @@ func (c Config) edit(ctx context.Context, r change) error {
 		return err
 	}
 	c.Say("Changed " + strings.Join(paths(e), ", ") + ". Review the change, and commit it.")
-	if r.results[0].Untested() == nil {
-		c.Say("End its message with these lines, so that no later scan undoes the test:" + trailersOf(r.records()))
+	if r.results[0].Untested() != nil || !(repository{root: c.Root}).exists() {
+		return nil
+	}
+	if err := writeConfirmed(c.Root, r.records()); err != nil {
+		c.Say("warning: a later scan may undo this test: " + err.Error())
+	} else {
+		c.Say("Commit " + confirmedFile + " too. It keeps a later scan from undoing the test.")
 	}
 	return nil
 }

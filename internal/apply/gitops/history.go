@@ -53,9 +53,14 @@ func (r repository) remember(ctx context.Context, tips ...string) (memory, error
 	return all, err
 }
 
+func (r repository) exists() bool {
+	_, missing := os.Stat(filepath.Join(r.root, ".git"))
+	return missing == nil
+}
+
 // rememberHead is empty for a folder without Git, or without commits.
 func (r repository) rememberHead(ctx context.Context) (memory, error) {
-	if _, missing := os.Stat(filepath.Join(r.root, ".git")); missing != nil {
+	if !r.exists() {
 		return nil, nil
 	}
 	return r.remember(ctx, "--ignore-missing", "HEAD")

@@ -32,13 +32,22 @@ func (m memory) objection(next record, allowed []string) error {
 			next.slot, last.commit, last.Resource.Text(last.to))
 		return fault.WithRemedy(why, fault.Allow("to propose it again,", apply.AllowDeclined))
 	}
+	return m.belowTest(next, allowed)
+}
+
+// belowTest is nil unless a new value undoes a test.
+func (m memory) belowTest(next record, allowed []string) error {
 	test, found := lists.Find(m, next.standsOn)
-	if found && next.undoes(test) && !slices.Contains(allowed, apply.AllowBelowTest) {
-		why := fmt.Errorf("%s stays: a load test confirmed %s in commit %s, and production alone suggests %s",
-			next.slot, test.Resource.Text(test.to), test.commit, next.Resource.Text(next.to))
-		return fault.WithRemedy(why, fault.Allow("tune it again, or", apply.AllowBelowTest))
+	if !found || !next.undoes(test) || slices.Contains(allowed, apply.AllowBelowTest) {
+		return nil
 	}
-	return nil
+	source := confirmedFile
+	if test.commit != "" {
+		source = "commit " + test.commit
+	}
+	why := fmt.Errorf("%s stays: a load test confirmed %s (%s), and production alone suggests %s",
+		next.slot, test.Resource.Text(test.to), source, next.Resource.Text(next.to))
+	return fault.WithRemedy(why, fault.Allow("tune it again, or", apply.AllowBelowTest))
 }
 
 func (m memory) last(s slot) (_ record, found bool) {
@@ -68,10 +77,15 @@ func near(a, b int64, percent float64) bool { return 100*math.Abs(float64(b-a)) 
 // heed returns the result without the values that go against a decision, and why each of them stays. It fails with
 // apply.Left if nothing remains.
 func (c Config) heed(r result) (_ result, objections []error, err error) {
+	inFile, err := readConfirmed(c.planner.Root())
+	if err != nil {
+		return r, nil, fault.BadInput(err)
+	}
 	var held []slot
 	otherRises := false
 	for _, next := range r.records {
-		if why := cmp.Or(c.memory.objection(next, c.Allow), c.tooEarly(r, next)); why != nil {
+		why := cmp.Or(c.memory.objection(next, c.Allow), inFile.belowTest(next, c.Allow), c.tooEarly(r, next))
+		if why != nil {
 			held, objections = append(held, next.slot), append(objections, why)
 		} else if next.raises() {
 			otherRises = true

@@ -105,6 +105,21 @@ func TestAScanDoesNotUndoATest(t *testing.T) {
 	c.week("of 1 workload", lower)
 }
 
+func TestAScanDoesNotUndoATestThatTheUserHasCommitted(t *testing.T) {
+	c := cloneOfThree(t)
+	plain := c.Config
+	plain.OneBranch = ""
+	must(t, Apply(t.Context(), plain, []string{reportOf(t, "web", 720)}))
+	c.run("add .", "commit -qm launch")
+	lower := from(720, proposalOf("web", 240))
+	c.week("a load test confirmed 720Mi (.plimsoll-confirmed)", lower)
+
+	c.write(confirmedFile, "Plimsoll-Value: app memory")
+	if err := Apply(t.Context(), plain, nil, lower); err == nil || !strings.Contains(err.Error(), "damaged line") {
+		t.Error(err)
+	}
+}
+
 func TestARevertOnTheOpenBranchBlocksNobody(t *testing.T) {
 	c := cloneOfThree(t)
 	c.week("of 2 workloads", proposalOf("api", 200), proposalOf("mail", 200))

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -38,6 +39,29 @@ func (m Merged) Revert(namespace, kind, name string, before, after trial.Setting
 		}
 	}
 	return command, place
+}
+
+// Before returns what a workload had before the commit that gave it its present values, and when that was written.
+// It is nil if none of ours did.
+func (m Merged) Before(namespace, kind, name string, now trial.Settings) (trial.Settings, time.Time) {
+	own := beforePlace(namespace, kind, name)
+	for _, c := range m.commits {
+		if !strings.Contains(c.message, own) {
+			continue
+		}
+		changes := slices.DeleteFunc(c.records(), func(r record) bool { return !strings.HasPrefix(r.workload, own) })
+		if len(changes) == 0 || slices.ContainsFunc(changes, func(r record) bool { return r.to != r.in(now) }) {
+			continue // it may be for another cluster
+		}
+		values := trial.UnchangedValues(now, "")
+		for i, v := range values {
+			if r, changed := memory(changes).last(slot{changes[0].workload, v.Limit, v.Setting}); changed {
+				values[i].Now = r.from
+			}
+		}
+		return trial.Proposal{Values: values}.Today(), changes[0].at
+	}
+	return nil, time.Time{}
 }
 
 func countChanges(before, after trial.Settings) (n int) {

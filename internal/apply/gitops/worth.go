@@ -16,7 +16,7 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// Each commit restarts a workload, so untested values get onto a branch only if they are worth that.
+// Each commit restarts a workload, so values get onto a branch only if they are worth that.
 // docs/internals/scan.md says what these rules bring.
 const (
 	// DefaultMinSaving is for a month, at the prices of a scan.
@@ -27,7 +27,10 @@ const (
 
 // worthIt drops the changes that are not worth their rollout, and counts them.
 func (b *branch) worthIt(all []change) []change {
-	kept := slices.DeleteFunc(slices.Clone(all), func(c change) bool { return !b.isWorthIt(c.results[0]) })
+	kept := slices.DeleteFunc(slices.Clone(all), func(c change) bool {
+		isNamed := len(all) == 1 && len(b.Judged) == 0 && c.results[0].Untested() == nil // the user wants this one test
+		return !isNamed && !slices.ContainsFunc(c.results, b.isWorthIt)
+	})
 	if b.minor = len(all) - len(kept); b.minor > 0 {
 		b.Say("Not worth a rollout: " + b.minorText() + ".")
 	}
@@ -41,15 +44,24 @@ func (b *branch) minorText() string {
 }
 
 func (c Config) isWorthIt(r result) bool {
-	p := r.Untested()
-	if p == nil || c.OneBranch == "" || c.MinSaving == 0 || p.Saving == nil {
+	p := r.Proposal()
+	if c.OneBranch == "" || c.MinSaving == 0 || p.Saving == nil || *p.Saving >= c.MinSaving {
 		return true
+	}
+	if r.Untested() == nil {
+		isAskedFor := r.Report.Goal.Tuning.MemoryLimit == scenarios.LowestLimit || r.want.Replicas > 0
+		return isAskedFor || slices.ContainsFunc(p.Values, c.isNeeded)
 	}
 	// Without a test, a limit changes only for a risk, or because the user has asked for it.
 	changesLimit := slices.ContainsFunc(p.Values, func(v trial.ProposedValue) bool {
 		return v.Setting == trial.LimitSetting && v.New != v.Now
 	})
-	return *p.Saving >= c.MinSaving || changesLimit || needsRequest(*p)
+	return changesLimit || needsRequest(p)
+}
+
+// isNeeded is true of a tested value that is new, is removed, or rises by more than the noise.
+func (c Config) isNeeded(v trial.ProposedValue) bool {
+	return (v.New > v.Now || v.New == 0) && !near(v.Now, v.New, c.Noise)
 }
 
 // needsRequest is true if it raises a request that is missing, far below the usage, or below the owners' minimum.

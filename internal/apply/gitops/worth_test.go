@@ -1,10 +1,13 @@
 package gitops
 
 import (
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/apply"
+	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -43,4 +46,19 @@ func TestAChangeIsWorthItsRollout(t *testing.T) {
 	c.week(made, lower)
 	c.Allow = append(c.Allow, apply.AllowEarly)
 	c.week(made, requestOf(600, 200, 6))
+}
+
+func TestATestedChangeIsWorthItsRolloutToo(t *testing.T) {
+	c := cloneOfThree(t)
+	c.MinSaving = DefaultMinSaving
+	priced := func(r *reports.Run) { r.Goal.Tuning.Prices = scenarios.DefaultPrices() }
+	small := reportOf(t, "web", 800, priced)
+	must(t, Apply(t.Context(), c.Config, []string{small, reportOf(t, "api", 1400, priced)}))
+	if got := c.git("log --format=%s main..sizes"); strings.Contains(got, "web") || !strings.Contains(got, "api") {
+		t.Errorf("only the raise is worth a commit:\n%s", got)
+	}
+	must(t, Apply(t.Context(), c.Config, []string{small}))
+	if got := c.git("log --format=%s main..sizes"); !strings.Contains(got, "web") {
+		t.Errorf("the one test that the user has named is missing:\n%s", got)
+	}
 }

@@ -75,7 +75,7 @@ func (a *applying) write(ctx context.Context) error {
 	a.result.Target.Namespace = cmp.Or(a.result.Target.Namespace, a.client.Namespace)
 	report, t := a.result.Report, a.result.Target
 	err := workloadChange{client: a.client, target: t, settings: a.result.Settings, goal: report.Goal, replicas: report.Replicas(), patience: a.Patience, say: a.Say,
-		agree: a.agree, unfollowed: &a.unfollowed, doubts: &a.doubts}.write(ctx)
+		confirmed: a.result.Untested() == nil, agree: a.agree, unfollowed: &a.unfollowed, doubts: &a.doubts}.write(ctx)
 	if err == nil && a.undo == nil && len(report.Result.Result.Autoscalers) > 0 { // the workload has its values, its autoscalers may not
 		err = a.agree(ctx, t, report.Goal.Before, nil)
 	}

@@ -153,7 +153,7 @@ func (r *rollout) superseded(o objects.Object) bool {
 // undo writes the earlier resources back. A StatefulSet waits for a Pod that is not Ready forever, so those are deleted.
 func (r *rollout) undo(ctx context.Context) error {
 	was, _ := r.before.Template()
-	paths := []objects.Path{{"spec", "template", "spec", "resources"}}
+	paths := []objects.Path{{"spec", "template", "spec", "resources"}, confirmedPath()}
 	for _, s := range r.settings {
 		paths = append(paths, kube.ResourcesPath(was.Spec, s.Container))
 	}

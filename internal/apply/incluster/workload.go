@@ -15,6 +15,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/owners"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -32,6 +33,8 @@ type workloadChange struct {
 	// settings are written as far as goal derives them.
 	settings trial.Settings
 	goal     trial.Goal
+	// confirmed: a load test has passed at the settings.
+	confirmed bool
 	// replicas are written too; 0: they stay.
 	replicas int
 	// agree sees the object that changes, what its containers have now, and each change as text. It is not called if nothing would change.
@@ -45,6 +48,10 @@ type workloadChange struct {
 }
 
 func replicasPath() objects.Path { return objects.Path{"spec", "replicas"} }
+
+func confirmedPath() objects.Path {
+	return objects.Path{"metadata", "annotations", owners.ConfirmedKey}
+}
 
 // write holds the Lease of the workload, so it refuses one that a run works on.
 func (w workloadChange) write(ctx context.Context) error {
@@ -105,6 +112,10 @@ func (w workloadChange) patch(ctx context.Context, o objects.Object) error {
 	}
 	if len(changes) == 0 { // only the replicas may change, and that is no rollout
 		w.patience = 0
+	} else if w.confirmed {
+		if err := e.Put(confirmedPath(), owners.ConfirmedText(w.settings, w.goal), 0); err != nil {
+			return err
+		}
 	}
 	scaled, fewer, err := w.applyReplicas(o, e)
 	if err != nil {

@@ -7,12 +7,16 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
-// Changed is a workload whose revisions show a change of its requests or limits.
+// Changed is a workload whose requests or limits may have changed.
 type Changed struct {
 	kube.Target
-	At time.Time
+	At  time.Time
+	Now trial.Settings
+	// Shown: its revisions show the change. Otherwise all of them have the values of Now, since At.
+	Shown bool
 	// IsLeft: a scan leaves it to its owners, or to what manages it.
 	IsLeft bool
 }
@@ -24,15 +28,20 @@ func ListChanged(ctx context.Context, c *kubernetes.Client, namespace, selector 
 	if err != nil {
 		unread = append(unread, fault.Message(err))
 	}
-	failed := map[string]bool{}
+	failed, namespaces := map[string]bool{}, map[string]kube.Namespace{}
 	for _, w := range listed {
 		if o := w.Object(); o.GetGeneration() == 1 || w.OriginalReplicas() == 0 {
 			continue
 		}
 		at, changed, err := w.Resized(ctx)
 		switch kind := w.Original().Name; {
-		case changed:
-			all = append(all, Changed{w.Original(), at, isLeft(ctx, c, w)})
+		case err == nil && !at.IsZero():
+			name := w.Original().Namespace
+			if _, read := namespaces[name]; !read {
+				namespaces[name], _ = kube.ReadNamespace(ctx, c, name) // to verify one more does no harm
+			}
+			now := kube.SettingsIn(w.Template().Spec)
+			all = append(all, Changed{w.Original(), at, now, changed, isLeft(w, namespaces[name])})
 		case err != nil && !failed[kind]: // a missing permission is the same for all
 			unread, failed[kind] = append(unread, "not all "+kind+"s are verified: "+fault.Message(err)), true
 		}
@@ -40,8 +49,7 @@ func ListChanged(ctx context.Context, c *kubernetes.Client, namespace, selector 
 	return all, unread
 }
 
-func isLeft(ctx context.Context, c *kubernetes.Client, w *kube.Listed) bool {
-	namespace, _ := kube.ReadNamespace(ctx, c, w.Original().Namespace) // to verify one more does no harm
-	decision, _ := w.Decision(namespace)                               // scan reports a mistyped annotation
+func isLeft(w *kube.Listed, namespace kube.Namespace) bool {
+	decision, _ := w.Decision(namespace) // scan reports a mistyped annotation
 	return decision.SkippedBy != "" || w.Manager() != "" && !decision.Invited
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/owners"
 	"github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
@@ -35,6 +36,7 @@ func (w workload) propose(ctx context.Context) (p trial.Proposal, past ranking.P
 	p.Origin, p.Currency = s.Origin, goal.Tuning.Prices.Currency
 	evidence := w.readEvidence(ctx, goal, s)
 	keepLimitsOfRuntimes(evidence, s)
+	keepConfirmedLimits(evidence, w.decision.Confirmed)
 	if evidence.KnowsUsage() {
 		w.leaveWhatAddsPods(evidence, p)
 	}
@@ -106,7 +108,7 @@ func (w workload) goal(s autoscaling.Snapshot) (trial.Goal, error) {
 		return goal, err
 	}
 	goal.Tuning.MemoryLimit = cmp.Or(w.from.MemoryLimit, goal.Tuning.MemoryLimit)
-	goal.Minimums = w.decision.Minimums(goal.Before)
+	goal.Minimums = append(w.decision.Minimums(goal.Before), w.decision.ConfirmedRequests(goal.Before)...)
 	return autoscaling.WithScalers(autoscaling.WithPod(goal, s), s).Within(s.Ranges()...)
 }
 
@@ -118,6 +120,16 @@ func keepLimitsOfRuntimes(e *live.Evidence, s autoscaling.Snapshot) {
 		limits, _ := proposed.Of(c.Name)
 		for _, advice := range runtimes.Overflowing(limits, c.Env, c.Command) {
 			e.KeepLimit(c.Name, advice.Setting+" would not fit a lower limit")
+		}
+	}
+}
+
+// keepConfirmedLimits lets no memory limit fall below that of a load test.
+func keepConfirmedLimits(e *live.Evidence, confirmed trial.Settings) {
+	for _, v := range e.Untested().Values {
+		tested := confirmed.Limit(v.Limit)
+		if v.Resource == trial.Memory && v.Setting == trial.LimitSetting && v.New < tested && tested <= v.Now {
+			e.KeepLimit(v.Container, owners.WhyConfirmed(v.Resource, tested))
 		}
 	}
 }

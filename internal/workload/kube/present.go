@@ -67,11 +67,12 @@ func (p Present) LastChange(ctx context.Context) (at time.Time, before trial.Set
 	return at, before, err
 }
 
-// Resized is when it got its requests and limits. It is false after a rollback, whose time no revision tells.
+// Resized is when it got its requests and limits. That is zero after a rollback, whose time no revision tells.
+// If no revision has other values, resized is false, and at is the time of the oldest.
 func (l *Listed) Resized(ctx context.Context) (at time.Time, resized bool, err error) {
 	p := Present{Target: l.original, Template: l.Template(), client: l.cluster, live: l.live}
 	at, before, err := p.lastRevision(ctx)
-	return at, before != nil && !at.IsZero(), err
+	return at, before != nil, err
 }
 
 // lastRevision has no time after a rollback.

@@ -41,11 +41,18 @@ func TestApplyCommand(t *testing.T) {
 	if got := s.Kubectl(t, "-n", s.ns, "get", s.object, "-o", "jsonpath={.spec.template.spec.containers[0].resources}"); got != want {
 		t.Errorf("resources are %s, want %s", got, want)
 	}
+	if got := s.confirmedRecord(t); !strings.Contains(got, `"cpu_request_millicores":50`) {
+		t.Errorf("the test is recorded as %q", got)
+	}
 	s.apply(t, 0, "already", "--yes")
 	s.Kubectl(t, "-n", s.ns, "label", s.object, "argocd.argoproj.io/instance=shop")
 	s.apply(t, 3, "Argo CD manages deploy/web", "--yes")
 	s.Kubectl(t, "-n", s.ns, "annotate", s.object, `plimsoll.dev/record={"version":1,"run":"dead","fields":[]}`)
 	s.apply(t, 3, "plimsoll restore deploy/web", "--yes")
+}
+
+func (s site) confirmedRecord(t *testing.T) string {
+	return s.Kubectl(t, "-n", s.ns, "get", s.object, "-o", `jsonpath={.metadata.annotations.plimsoll\.dev/confirmed}`)
 }
 
 // found writes found.json: a confirmed search that gives the workload so many Mi.
@@ -84,7 +91,7 @@ func TestApplyIsUndone(t *testing.T) {
 			before := resources()
 			s.found(t, 1, func(*reports.Run) {})
 			s.apply(t, 1, "the change was undone, because", "--yes", "--timeout", "20s")
-			if got := resources(); got != before {
+			if got := resources() + s.confirmedRecord(t); got != before {
 				t.Errorf("resources are %s, want %s", got, before)
 			}
 			s.awaitReady(t)

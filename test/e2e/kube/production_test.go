@@ -46,6 +46,25 @@ func TestVerifySaysHowToUndo(t *testing.T) {
 	}
 }
 
+// Kubernetes keeps no revision from before the change, so only the commit tells of it.
+func TestVerifyFindsAChangeInGit(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, "deploy/web", workloadOf("Deployment", "-start-mib=60"))
+	s.script(t, "git init -q && git -c user.name=Test -c user.email=test@example.com commit -q --allow-empty "+
+		"-m 'Plimsoll-Workload: "+s.ns+"/Deployment/web in web.yaml' "+
+		"-m 'Plimsoll-Value: app memory limit 134217728 33554432 production'")
+	old := s.Kubectl(t, "-n", s.ns, "get", "replicasets", "-o", "name")
+	s.Kubectl(t, "-n", s.ns, "set", "resources", "deploy/web", "--limits=memory=32Mi")
+	s.Kubectl(t, "-n", s.ns, "delete", strings.TrimSpace(old))
+	kube.Await(t, "a kill for memory", func(context.Context) bool {
+		return strings.Contains(s.Kubectl(t, "-n", s.ns, "get", "pods", "-o", "jsonpath={..lastState}"), "OOMKilled")
+	})
+	code, printed := s.run(t, "verify", "--all", "-n", s.ns, "--prometheus-url", "http://"+s.prometheus(t))
+	if code != 1 || !strings.Contains(printed, "git revert") || !strings.Contains(printed, "is judged only from") {
+		t.Errorf("code %d\n%s", code, printed)
+	}
+}
+
 // The new Pod finds no node, so the old ones serve on.
 func TestVerifyKnowsNothingOfAStuckRollout(t *testing.T) {
 	t.Parallel()
