@@ -213,7 +213,7 @@ learned: build ## Values: traffic from logs, /metrics and Prometheus gives value
 
 # Stages that have ended are kept in .cache/oracle/ordinary/APP.json: remove a file to tune its application again.
 # up.sh gets only those that are not tuned yet, because it would undo what was applied. PROVE has more flags.
-ordinary: build ## Values: what twelve applications, or APPS=a,b, get with no flag; needs PLIMSOLL_CLUSTER
+ordinary: build ## Values: what twelve applications, or APPS=a,b, get by doing as tune says; needs PLIMSOLL_CLUSTER
 	@untuned=$$($(GO) run ./test/oracle/apps/prove $(PROVE) -list untuned $(subst $(comma), ,$(APPS))) || exit; \
 	if [ -n "$$untuned" ]; then test/oracle/apps/up.sh $$untuned; fi
 	test/oracle/apps/prove.sh -plimsoll bin/plimsoll $(PROVE) $(subst $(comma), ,$(APPS))

@@ -267,6 +267,37 @@ func elsewhere(t *testing.T) *httptest.Server {
 	return server
 }
 
+func TestARedirectLeaksNeitherLoadNorSecrets(t *testing.T) {
+	other := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		fmt.Fprintf(w, "the other got [%s%s]", r.Header.Get("X-Api-Key"), r.Header.Get("Authorization"))
+	}))
+	defer other.Close()
+	public := strings.Replace(other.URL, "http://127.0.0.1", "localhost", 1)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if to := map[string]string{"/own": "https://" + public, "/other": other.URL}[r.URL.Path]; to != "" {
+			http.Redirect(w, r, to+"/there", http.StatusFound)
+			return
+		}
+		fmt.Fprintf(w, "the copy got [%s%s]", r.Header.Get("X-Api-Key"), r.Header.Get("Authorization"))
+	}))
+	defer server.Close()
+	for path, want := range map[string]string{"/own": "the copy got [k3yt0ken]", "/other": "the other got []"} {
+		plan := planFor(server.URL, 50, 100*time.Millisecond)
+		plan.Traffic.FollowRedirects = true
+		hit := &plan.Traffic.Hits[0]
+		hit.Path, hit.BodyContains = path, want
+		for name, value := range map[string]string{"Host": public, "X-Api-Key": "k3y", "Authorization": "t0ken"} {
+			header := scenarios.Variable{Name: name, Value: scenarios.NewSecret(value), Marked: name != "Host"}
+			hit.Headers = append(hit.Headers, header)
+		}
+		wantAll(t, plan, OK, "")
+		plan.Once = true
+		if result, err := Run(t.Context(), plan); err != nil || !result.Answers[0].Expected {
+			t.Errorf("%s: %v, %v", path, result.Answers, err)
+		}
+	}
+}
+
 func TestRedirects(t *testing.T) {
 	away := elsewhere(t)
 	mux := http.NewServeMux()

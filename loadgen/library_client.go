@@ -61,6 +61,7 @@ func (c *libraryClient) call(ctx context.Context, w *worker, hit *hitState) (out
 	kind := &c.traffic.kinds[hit.kind]
 	request, body := c.request(hit)
 	home, search := request.URL, kind.search
+	first := origin{request, c.plan.Addresses[0], kind.secretHeaders}
 	search.restart()
 	for range maxRedirects + 1 {
 		pool := c.pools[hit.replica]
@@ -88,7 +89,7 @@ func (c *libraryClient) call(ctx context.Context, w *worker, hit *hitState) (out
 		if !c.plan.Traffic.FollowRedirects || !isRedirect(reply.StatusCode) || reply.Header.Get("Location") == "" {
 			return c.judgeReply(c.traffic, hit, reply.StatusCode, search.found(), []byte(reply.Header.Get("Location")), search.kept(w.start)), nil
 		}
-		if request, err = redirected(request, reply.StatusCode, reply.Header.Get("Location"), body); err != nil {
+		if request, err = first.redirected(request, reply.StatusCode, reply.Header.Get("Location"), body); err != nil {
 			return 0, err
 		}
 		if hit.visit != nil && sameHost(request.URL, home) { // the redirect may have set a cookie

@@ -140,6 +140,8 @@ type single struct {
 	home    *url.URL
 	client  *http.Client
 	secrets func() *redact.Filter
+	// dialed is the host and port behind home.
+	dialed string
 }
 
 func newSingle(plan Plan, secrets func() *redact.Filter) (*single, error) {
@@ -148,7 +150,7 @@ func newSingle(plan Plan, secrets func() *redact.Filter) (*single, error) {
 		return nil, err
 	}
 	client, err := onceClient(plan, home)
-	return &single{home, client, secrets}, err
+	return &single{home, client, secrets, plan.Addresses[0]}, err
 }
 
 func (s *single) close() { s.client.CloseIdleConnections() }
@@ -178,8 +180,12 @@ func (s *single) send(ctx context.Context, kind *hitKind, v values) (a Answer, r
 	}
 	request.RequestURI = ""
 	request.URL.Scheme, request.URL.Host = s.home.Scheme, s.home.Host
+	client := *s.client
+	if client.CheckRedirect == nil {
+		client.CheckRedirect = origin{request, s.dialed, kind.secretHeaders}.check
+	}
 	began := time.Now()
-	reply, err = s.client.Do(withBody(request.WithContext(ctx), body))
+	reply, err = client.Do(withBody(request.WithContext(ctx), body))
 	if err == nil {
 		defer reply.Body.Close()
 		text, err = io.ReadAll(io.LimitReader(reply.Body, longestBody))

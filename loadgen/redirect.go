@@ -21,9 +21,8 @@ func isRedirect(status int) bool {
 	return false
 }
 
-// redirected follows RFC 9110 15.4: the next hit is a GET without a body, except after 307 and 308. Credentials do not
-// go to another host.
-func redirected(from *http.Request, status int, location string, body []byte) (*http.Request, error) {
+// redirected follows RFC 9110 15.4: the next hit is a GET without a body, except after 307 and 308.
+func (o origin) redirected(from *http.Request, status int, location string, body []byte) (*http.Request, error) {
 	base := from.URL
 	if base.Opaque != "" { // which is no base for a relative location
 		path, _, _ := strings.Cut(strings.TrimPrefix(base.Opaque, "//"+base.Host), "?")
@@ -46,12 +45,48 @@ func redirected(from *http.Request, status int, location string, body []byte) (*
 		}
 		next.Header.Del("Content-Type")
 	}
-	if !sameHost(from.URL, to) {
-		for _, name := range []string{"Authorization", "Cookie", "Proxy-Authorization"} {
+	o.guard(next)
+	return next, nil
+}
+
+// origin is how a hit began.
+type origin struct {
+	first *http.Request
+	// dialed is the host and port of a replica.
+	dialed string
+	// secrets are names of headers.
+	secrets []string
+}
+
+// guard keeps a redirect to the service's own name on the replica: to dial that name would load the live service.
+// No secret goes to any other host.
+func (o origin) guard(next *http.Request) {
+	isTarget := func(host string) bool {
+		return strings.EqualFold((&url.URL{Host: host}).Hostname(), next.URL.Hostname())
+	}
+	isOwnName := isTarget(o.first.Host) || isTarget(o.first.Header.Get("X-Forwarded-Host"))
+	if isOwnName && !isTarget(o.dialed) {
+		next.URL.Scheme, next.URL.Host, next.Host = o.first.URL.Scheme, o.first.URL.Host, o.first.Host
+	}
+	if !sameHost(o.first.URL, next.URL) {
+		for _, name := range append([]string{"Authorization", "Cookie", "Proxy-Authorization"}, o.secrets...) {
 			next.Header.Del(name)
 		}
 	}
-	return next, nil
+}
+
+// check lets net/http follow a redirect by the same rules.
+func (o origin) check(next *http.Request, via []*http.Request) error {
+	if len(via) > maxRedirects {
+		return errRedirects
+	}
+	for _, name := range []string{"Authorization", "Cookie"} { // net/http drops them for the public name too
+		if values, had := via[len(via)-1].Header[name]; had && next.Header[name] == nil {
+			next.Header[name] = values
+		}
+	}
+	o.guard(next)
+	return nil
 }
 
 // otherOrigin is the scheme and host to which a reply redirects; empty if the request had both already.

@@ -174,6 +174,8 @@ type hitKind struct {
 	headers []headerTemplate
 	body    template
 	data    [][]string
+	// secretHeaders are the names of those that no other host may get.
+	secretHeaders []string
 	// cookie joins the Cookie headers of the file. If ofUsers is true, they are not among headers.
 	cookie  template
 	ofUsers bool
@@ -360,6 +362,9 @@ func (h *hitKind) addHeader(header scenarios.Variable, data *scenarios.Data, n *
 		h.cookie = h.cookie.withText("; ").with(value)
 	case name == "cookie":
 		h.cookie = slices.Clone(value)
+	}
+	if header.Marked {
+		h.secretHeaders = append(h.secretHeaders, header.Name)
 	}
 	h.headers = append(h.headers, headerTemplate{header.Name, value})
 	return checkHeaderValue(value, data, n.users)

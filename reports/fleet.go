@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
@@ -23,6 +24,9 @@ const fleetFormat = 1
 
 // Fleet is one check or tune of several workloads, finished or not.
 type Fleet struct {
+	// Resume is the command that goes on with this run. It may be empty, and is not saved.
+	Resume string `json:"-"`
+
 	// Version is that of the program. Command is "check" or "tune".
 	Version string    `json:"plimsoll"`
 	Command string    `json:"command"`
@@ -84,6 +88,10 @@ type FleetRow struct {
 	Simulated bool `json:"simulated"`
 	// Learned: the user has no scenario file for it, so the run has tried to learn its traffic.
 	Learned bool `json:"learned,omitempty"`
+	// Lacks is that of its own result.
+	Lacks trial.Lack `json:"lacks,omitempty"`
+	// Warnings are those of its own result.
+	Warnings []string `json:"warnings,omitempty"`
 	// Values are the confirmed ones, or else those of production; absent for a check, and outside a cluster.
 	Values *trial.Proposal `json:"values,omitempty"`
 }
@@ -155,6 +163,8 @@ func (r *FleetRow) SetRun(run Run) {
 	result, _ := run.ended()
 	r.Trials, r.Simulated, r.Why = len(run.Trials), run.Simulated, result.Why
 	r.setValues(run)
+	r.Lacks = result.Lacks
+	r.Warnings = lists.Map(documentOf(run).Warnings, func(w document.Warning) string { return w.Text })
 	var tested trial.Settings
 	switch {
 	case result.Verified:

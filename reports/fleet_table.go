@@ -34,7 +34,21 @@ func fleetDocument(f Fleet) document.Document {
 	if untestedSaving(f) != "" { // the command names the next step, which takes these values too
 		d.Next = nil
 	}
+	d.Next = append(afterLacks(f), d.Next...)
+	d.Warn(fleetWarnings(f)...)
 	return d
+}
+
+// fleetWarnings has each text once, after the workloads that have it.
+func fleetWarnings(f Fleet) []string {
+	var texts []string
+	workloads := map[string][]string{}
+	for _, r := range f.Rows {
+		for _, text := range r.Warnings {
+			texts, workloads[text] = lists.AppendNew(texts, text), append(workloads[text], r.Workload())
+		}
+	}
+	return lists.Map(texts, func(text string) string { return strings.Join(workloads[text], ", ") + ": " + text })
 }
 
 // fleetTable links to the report of each workload, from the fleet's folder.

@@ -18,6 +18,8 @@ import (
 func nextSteps(r Run) []document.Step {
 	last, _ := lastOf(r.Trials)
 	switch {
+	case afterLack(r) != nil:
+		return afterLack(r)
 	case trialsTone(r) == document.Doubt && last.OnBusyMachine():
 		if r.File.Workload.Kind == scenarios.Kubernetes {
 			return advice("run it again when the node is quiet, or test a copy on another node with --node-selector")

@@ -247,13 +247,15 @@ func addUntested(d *document.Document, r Run) {
 	}
 	t := valuesTable(*p)
 	t.Title, t.Head[3] = "From production alone", "Not tested"
-	d.Tables = []document.Table{t}
-	if total := totalSaving([]trial.Proposal{*p}); total != "" {
+	if d.Tables = []document.Table{t}; len(p.Changed()) == 0 {
+		d.Tables, d.Facts = nil, append(d.Facts, "Production alone changes no request and no limit.")
+		d.Detail(document.Section{Title: "Why they stay", Tables: []document.Table{t}})
+	} else if total := totalSaving([]trial.Proposal{*p}); total != "" {
 		d.Facts = append(d.Facts, "These CPU and memory requests would "+total+".")
 	}
 	d.Warn(warningTexts(*p)...)
 	if len(r.Trials) == 0 {
-		d.Next = nil
+		d.Next = afterLack(r)
 	}
 	if len(p.Changed()) > 0 {
 		d.Next = append(d.Next, applyUntested(r))

@@ -58,8 +58,8 @@ func Text(w io.Writer, r Run, style Style) error {
 	return write(w, documentOf(r).Text(style.inner()))
 }
 
-// briefLines leave one of 17 for the path of the report, which has all that they lack.
-const briefLines = 16
+// briefLines leave one of 20 for the path of the report, which has all that they lack.
+const briefLines = 19
 
 // Verbose writes what Text does, and the details.
 func Verbose(w io.Writer, r Run, style Style) error {

@@ -13,12 +13,12 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// trialColumns is the most that TrialSummary takes.
+// trialColumns is what TrialSummary keeps to, unless the first clause of the reason needs more.
 const trialColumns = 120
 
 // TrialSummary is one line with what a trial changed, its verdict, and as much of the reason as fits. A reason begins with the cause.
 func TrialSummary(goal trial.Goal, tr trial.Trial, style Style) string {
-	change := ansi.Truncate(what(goal, tr.Step), trialColumns/2, "…")
+	change := what(goal, tr.Step)
 	line := fmt.Sprintf("%3d  %-35s %s  ", tr.Number, change, style.apply(roleOf(tr.Verdict.Judgement), judgement(tr.Verdict.Judgement)))
 	why := Clean(tr.Verdict.Why)
 	if tr.Verdict.Mode == trial.Thrashing { // its evidence does not fit, and does not name it
@@ -49,12 +49,12 @@ func SoakNotes(goal trial.Goal, tr trial.Trial, next *trial.Step) (notes []strin
 	return notes
 }
 
-// shortened drops whole clauses from the end of a reason, and then words, until it fits.
+// shortened drops whole clauses from the end of a reason until it fits. The first stays.
 func shortened(reason string, columns int) string {
 	for ansi.StringWidth(reason) > columns {
-		end := strings.LastIndex(reason, "; ")
+		end := max(strings.LastIndex(reason, "; "), strings.LastIndex(reason, ". "))
 		if end < 0 {
-			return ansi.Truncate(reason, columns, "…")
+			return reason
 		}
 		reason = reason[:end]
 	}

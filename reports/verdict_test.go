@@ -102,7 +102,7 @@ func TestOnlyUsableValuesLeadToApply(t *testing.T) {
 func TestATrialHasOneShortLine(t *testing.T) {
 	for _, r := range []Run{fixtureRun(), hostileRun()} {
 		for _, tr := range r.Trials {
-			tr.Verdict.Why += strings.Repeat(" 試験", 100)
+			tr.Verdict.Why = "the cause;" + strings.Repeat(" 試験", 100)
 			wantFits(t, TrialSummary(r.Goal, tr, nil), 1, 120)
 		}
 	}

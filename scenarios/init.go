@@ -259,8 +259,10 @@ tuning:
 type Guess struct {
 	Protocol Protocol
 	// Path of an HTTP hit, or method of a gRPC call.
-	Path    string
-	Headers [][2]string
+	Path string
+	// MorePaths get as many requests each.
+	MorePaths []string
+	Headers   [][2]string
 	// HTTPS is true if the Pods expect TLS. Their certificate is not checked, as in a probe.
 	HTTPS bool
 	// Source of Path, such as "readiness probe"; empty: none.
@@ -324,9 +326,11 @@ func InitObject(w Workload, g Guess) []byte {
 	if g.Protocol == GRPCP {
 		hit = "method: " + strconv.Quote(g.Path)
 	}
+	own := ""
 	if headers.Len() > 0 {
-		hit += "\n      headers:" + headers.String()
+		own = "\n      headers:" + headers.String()
 	}
+	hit += own + g.moreHits(own)
 	base := ""
 	if g.HTTPS {
 		base = "\n  # The Pods expect TLS; the load is sent to their own addresses.\n  url: https://" + w.Object[strings.Index(w.Object, "/")+1:] +
@@ -340,6 +344,14 @@ func InitObject(w Workload, g Guess) []byte {
 		"PORT", port, "STARTUP", strconv.Itoa(min(max(2, int(math.Ceil(w.Startup.Minutes()))), 60)), "CONTAINERS", containers.String(), "BASE", base, "ASSUMED", assumption(g.Assumed), "PROTOCOL", string(cmp.Or(g.Protocol, HTTP1)),
 		"SOURCE", source, "HIT", hit+secrets.String(), "RATE", strconv.FormatFloat(g.Rate, 'f', -1, 64)+"/s",
 		"SLOS", slos, "TIMEOUT", timeout, "HEADERS", shared)
+}
+
+// moreHits follow the one named main. Each ends with rest.
+func (g Guess) moreHits(rest string) (text string) {
+	for i, path := range g.MorePaths {
+		text += fmt.Sprintf("\n    - name: main-%d\n      method: GET\n      path: %q%s", i+2, path, rest)
+	}
+	return text
 }
 
 const initObject = `

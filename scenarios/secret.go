@@ -116,11 +116,17 @@ func longestFirst(found []string) []string {
 // authScheme comes before the credentials in an Authorization header.
 var authScheme = regexp.MustCompile(`(?i)^(basic|bearer|digest|token|apikey|negotiate)\s+`)
 
+// afterAScheme finds them after any other word, like SSWS or Api-Key.
+var afterAScheme = regexp.MustCompile(`^[\w-]+ (\S{8,})$`)
+
 func secretParts(text string, data *Data) []string {
 	var parts []string
 	for _, literal := range literals(text) {
 		literal = strings.TrimSpace(literal)
 		parts = append(parts, literal, authScheme.ReplaceAllLiteralString(literal, ""))
+		if m := afterAScheme.FindStringSubmatch(literal); m != nil {
+			parts = append(parts, m[1])
+		}
 		for pair := range strings.SplitSeq(literal, ";") {
 			if _, value, isCookie := strings.Cut(pair, "="); isCookie {
 				parts = append(parts, strings.TrimSpace(value))

@@ -74,7 +74,8 @@ func forgiven(s scenarios.SLO) float64 {
 func Advice(status int) string {
 	switch {
 	case status == 401 || status == 403 || status == 7 || status == 16:
-		return "The service requires authentication. Give this request a header such as Authorization with a test user's token; traffic.login gets a fresh one."
+		return "The service requires authentication. Give it a test user's token: with --header-from in tune and check, " +
+			"or in traffic.headers. traffic.login gets a fresh one."
 	case status == 404 || status == 410 || status == 5:
 		return "There is no such page or object. Correct the path or the data of this request, or workload.port in the scenario file."
 	case status == 405 || status == 12 || status == 501:

@@ -70,6 +70,8 @@ type Result struct {
 	Advice []RuntimeAdvice `json:"advice,omitempty"`
 	// Untested has the values that production alone gives; absent unless a search has none that apply would take.
 	Untested *Proposal `json:"untested,omitempty"`
+	// Lacks is what the test needed to do the work of the live Pods; absent if that is not known.
+	Lacks Lack `json:"lacks,omitempty"`
 	// Parts has the result of each workload of an application.
 	Parts []Result `json:"parts,omitempty"`
 	// Warnings say what the user should do. Notes ask for nothing.
@@ -254,3 +256,12 @@ func (s Settings) SameLimits(other Settings) bool {
 		return !ok || o.CPULimit != c.CPULimit || o.MemoryLimit != c.MemoryLimit
 	})
 }
+
+// Lack is something that the user can give to a test.
+type Lack string
+
+// These values are in report.json and fleet.json: never change them.
+const (
+	LacksLogin Lack = "login" // the requests have no token
+	LacksData  Lack = "data"  // the copy has empty volumes in place of PVCs
+)

@@ -68,6 +68,8 @@ its noise · 3 it could not be measured or compared, memory is about to run out,
 		}
 		return nil
 	})
+	o.registerHeaders(c.Flags())
+	c.MarkFlagsMutuallyExclusive("header-from", "before")
 	shortenHelp(c, "file", "path", "rate", "slo", "output", "max-time", "baseline", "before", "dry-run", "yes")
 	a.oldClusterFlags(c, &config.Config)
 	return c

@@ -73,7 +73,7 @@ func (a *app) takeFleets(c *cobra.Command, o *sessionOptions, each *session.Conf
 		case len(named) == 1:
 			config.Folder = named[0]
 		}
-		for _, name := range []string{"path", "rate", "baseline", "before", "from", "apply"} {
+		for _, name := range []string{"path", "rate", "baseline", "before", "from", "apply", "clone-volumes"} {
 			if f.Changed(name) {
 				return usage(fmt.Errorf("--%s is for one workload; leave it out, or name one file", name))
 			}
@@ -114,6 +114,7 @@ func (a *app) runFleet(o *sessionOptions, each *session.Config, run func(event.L
 		return err
 	}
 	report := result.Report
+	report.Resume = a.resumeLine
 	accepted := each.Cluster.DryRun && report.Count(reports.FleetError) == 0
 	if j := report.Judgement(); j == trial.Fail || err == nil && !accepted {
 		err = errors.Join(judged(j), err)

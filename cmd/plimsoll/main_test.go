@@ -94,6 +94,7 @@ func TestHelpAndUsage(t *testing.T) {
 		{name: "resume-nothing", code: 2, args: []string{"tune", "-f", "testdata/simulated.yaml", "--report-dir", "testdata", "--resume"}},
 		{name: "resume-start", code: 2, args: []string{"tune", "-f", "testdata/simulated.yaml", "--resume", "--start", "current"}},
 		{name: "restore-cluster", code: 2, args: []string{"restore", "deploy/web", "--kubeconfig", "testdata/none"}},
+		{name: "repeated-flag", code: 2, args: []string{"init", "--ci", "github", "--ci=jenkins"}},
 		{name: "init-ci", code: 2, args: []string{"init", "--ci", "jenkins"}},
 		{name: "comment-nowhere", code: 2, args: []string{"comment", "testdata/none.md"}},
 		{name: "init-nothing", code: 2, args: []string{"init", "web"}},

@@ -6,6 +6,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/display/shell"
+	"github.com/plimsoll/plimsoll/internal/session"
 )
 
 // unrepeatable arguments may hold a secret, end the flags, or read standard input.
@@ -16,8 +17,9 @@ func resumeLine(args []string) string {
 	line := "plimsoll"
 	for i := 0; i < len(args); i++ {
 		arg := args[i]
+		_, noSource := session.ParseHeaderSource(strings.TrimPrefix(arg, "--header-from=")) // it only looks like a secret
 		switch name, _, hasValue := strings.Cut(arg, "="); {
-		case unrepeatable.MatchString(arg), redact.New(nil).Text(arg) != arg:
+		case unrepeatable.MatchString(arg), redact.New(nil).Text(arg) != arg && noSource != nil:
 			return ""
 		case name == "--resume":
 		case name == "--from", name == "--start": // they say how a search begins

@@ -13,6 +13,7 @@ func TestResumeLine(t *testing.T) {
 		"tune,--prometheus-url=http://me:pw@127.0.0.1:9": "",
 		"tune,--prometheus-header,X-Key: secret":         "",
 		"tune,--path,/orders?api_key=0123456789":         "",
+		"tune,--header-from,Token=Bearer env:T":          "plimsoll tune --header-from 'Token=Bearer env:T' --resume",
 		"tune,--token=secret":                            "",
 		"tune,-f,-":                                      "",
 		"tune,--file=-":                                  "",

@@ -20,6 +20,8 @@ type app struct {
 	settings  settings
 	// runDir is the folder of this run, with its log and reports.
 	runDir string
+	// args are as the user has typed them.
+	args []string
 	// resumeLine is the command that finishes this one; it may be empty.
 	resumeLine string
 }
@@ -27,7 +29,7 @@ type app struct {
 // run is the whole program: it runs the command in args and returns the exit code.
 func run(ctx context.Context, args []string, s streams, lookupEnv func(string) (string, bool)) int {
 	s = s.muted(lookupEnv)
-	a := &app{streams: s, lookupEnv: lookupEnv, resumeLine: resumeLine(args)}
+	a := &app{streams: s, lookupEnv: lookupEnv, args: args, resumeLine: resumeLine(args)}
 	root := a.rootCommand()
 	root.SetArgs(append([]string{}, args...)) // nil would mean os.Args
 	root.SetIn(s.In)
@@ -71,7 +73,11 @@ by testing it under load.`,
 	root.SetFlagErrorFunc(flagError)
 	root.CompletionOptions.HiddenDefaultCmd = true
 	a.settings.register(root)
-	root.PersistentPreRunE = func(c *cobra.Command, _ []string) error { return a.settings.load(c, a.lookupEnv) }
+	root.PersistentPreRunE = func(c *cobra.Command, _ []string) error {
+		err := a.settings.load(c, a.lookupEnv)
+		a.warnOfRepeats(c)
+		return err
+	}
 	add := func(title string, commands ...*cobra.Command) {
 		root.AddGroup(&cobra.Group{ID: title, Title: title})
 		for _, c := range commands {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -22,19 +23,27 @@ type sessionOptions struct {
 	cluster clusterOptions
 	servers livepage.Servers
 	outputs outputs
+	// headers are parsed late, because the error of a flag would print its value.
+	headers []string
 }
 
 // register binds the flags that say what to test to c.
 func (o *sessionOptions) register(command *cobra.Command, c *session.Config, formats []string) {
 	f := command.Flags()
 	registerFiles(f, c, "the scenario `file` (default scenarios.yaml, or NAME.plimsoll.yaml for deploy/NAME), or a Compose file; can be repeated for Compose files")
-	f.StringVar(&c.Path, "path", "", "URL `path` to request (default: from the scenario file, the live Pods or the readiness probe, or /)")
+	f.StringArrayVar(&c.Paths, "path", nil, "URL `path` to request; can be repeated "+
+		"(default: from the scenario file, the live Pods or the readiness probe, or /)")
 	f.StringVar(&c.Rate, "rate", "", "peak request `rate` over all replicas, such as 200/s; overrides the scenario file. --rate production reads the peak from Prometheus")
 	f.StringArrayVar(&c.SLOs, "slo", nil, "an `SLO` such as \"p99 < 200ms\"; replaces the file's top-level SLOs; can be repeated")
 	f.BoolVar(&o.servers.Serve, "serve", false, "serve a live HTML report on localhost, and print its address")
 	registerListen(f, &o.servers)
 	o.outputs.register(f, formats)
 	o.cluster.register(f, c)
+}
+
+func (o *sessionOptions) registerHeaders(f *pflag.FlagSet) {
+	f.StringArrayVar(&o.headers, "header-from", nil, "send a secret `header`: Authorization=env:VARIABLE, or "+
+		`"Authorization=Bearer secret:NAME/KEY". Among several workloads, begin with one's name and /. Can be repeated`)
 }
 
 func registerMaxDuration(f *pflag.FlagSet, c *session.Config) {
@@ -48,6 +57,14 @@ func registerListen(f *pflag.FlagSet, s *livepage.Servers) {
 // complete adds to c what the arguments and the flags without a field in it say.
 func (o *sessionOptions) complete(c *session.Config, args []string) error {
 	chooseSearchForPrometheus(c)
+	c.Paths = slices.DeleteFunc(c.Paths, func(path string) bool { return path == "" }) // an unset variable
+	for _, flag := range o.headers {
+		h, err := session.ParseHeaderSource(flag)
+		if err != nil {
+			return usage(err)
+		}
+		c.Headers = append(c.Headers, h)
+	}
 	if err := cmp.Or(o.outputs.validate(), o.cluster.complete(&c.Cluster)); err != nil || len(args) == 0 || c.Docker.Given() {
 		return err
 	}

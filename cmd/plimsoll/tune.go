@@ -48,6 +48,8 @@ Every trial is saved as it ends. After a crash or Ctrl-C, "plimsoll tune --resum
 	}
 	f := c.Flags()
 	registerSearch(f, &config)
+	o.registerHeaders(f)
+	f.BoolVar(&config.CloneVolumes, "clone-volumes", false, "give the copy a clone of each PVC, not an empty volume")
 	registerMaxDuration(f, &config.Config)
 	o.register(c, &config.Config, formatNames())
 	registerCoexistence(f, &config.Cluster.Coexistence)

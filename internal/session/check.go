@@ -205,8 +205,12 @@ func (c Config) tuneCommand(s subject, namespace string) string {
 	command += shell.Flag("--allow", strings.Join(c.Cluster.Allow, ","))
 	command += shell.Flag("--keep", strings.Join(c.Keep, ","))
 	command += c.Prometheus.Flags() + shell.Flag("--file", c.File)
+	command += c.GivenFlags()
 	if !s.unsaved {
-		command += shell.Flag("--path", c.Path) + shell.Flag("--rate", c.Rate)
+		for _, path := range c.Paths {
+			command += shell.Flag("--path", path)
+		}
+		command += shell.Flag("--rate", c.Rate)
 		if c.MaxDuration > 0 {
 			command += shell.Flag("--max-duration", c.MaxDuration.String())
 		}

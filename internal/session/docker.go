@@ -135,12 +135,14 @@ func InitDocker(ctx context.Context, c Config, path string, rate float64, say fu
 			paths[i] = filepath.ToSlash(cmp.Or(way, absolute(file)))
 		}
 	}
-	g := scenarios.Guess{Path: cmp.Or(c.Path, "/"), Rate: cmp.Or(rate, scenarios.PodRate), SLOs: c.SLOs}
+	g := scenarios.Guess{Path: "/", Rate: cmp.Or(rate, scenarios.PodRate), SLOs: c.SLOs}
 	if len(g.SLOs) == 0 {
 		g.SLOs = scenarios.GuessedSLOs()
 	}
-	if c.Path == "" {
+	if len(c.Paths) == 0 {
 		g.Assumed = append(g.Assumed, scenarios.AssumedPath)
+	} else {
+		g.Path, g.MorePaths = c.Paths[0], c.Paths[1:]
 	}
 	if rate == 0 {
 		g.Assumed = append(g.Assumed, scenarios.AssumedRate)

@@ -3,7 +3,6 @@ package session
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/display/units"
@@ -32,7 +31,7 @@ func (s *session) historyOf(ctx context.Context, w scenarios.Workload) live.Hist
 		t.Namespace = d.Namespace
 		running = survey.RunningOf(t, d.AllPods(), d.Autoscaled)
 	}
-	all, _ := s.histories.Of(ctx, s.metrics(), time.Now(), running) // the history has the error too
+	all, _ := s.histories.Of(ctx, s.metrics(), s.historyEnd(), running) // the history has the error too
 	return all[0]
 }
 

@@ -21,7 +21,7 @@ import (
 // overrideJob puts MaxDuration over the file of a Job, and refuses the flags that are for a load.
 func (c Config) overrideJob(s *subject) error {
 	switch job := s.file.Job; {
-	case c.Path+c.Rate+c.Selector != "" || len(c.SLOs) > 0:
+	case c.Rate+c.Selector != "" || len(c.Paths)+len(c.SLOs) > 0:
 		return errors.New("a Job takes no load: leave out --path, --rate, --slo and --entry; --max-duration says how long a run may take")
 	case !c.Cluster.ShortTrials() || c.Cluster.Setup:
 		return errors.New("a Job is tested only as a copy with a sidecar: leave out --live, --metrics and --setup")

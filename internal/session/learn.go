@@ -11,6 +11,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/production"
 	"github.com/plimsoll/plimsoll/internal/production/traffic"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // learned is the traffic of the live workload, in the run that has learned it. learn_peak.go chooses its rate,
@@ -32,11 +33,13 @@ type learned struct {
 	stale, fitted bool
 	// saved: an earlier run wrote the file, and the user may have edited it. The changes then hold for this run only.
 	saved bool
+	// lack is why routes were left out, if a flag can bring them back.
+	lack trial.Lack
 }
 
 // learns is true if the run looks at the requests of the live Pods. Nobody would see the plan of an unattended run.
 func (c Config) learns() bool {
-	return c.Object != "" && c.Path == "" && !c.Cluster.Live && (c.Learn || !c.Yes)
+	return c.Object != "" && len(c.Paths) == 0 && !c.Cluster.Live && (c.Learn || !c.Yes)
 }
 
 func (s *session) look(ctx context.Context, w scenarios.Workload, secure bool) (traffic.Seen, *production.Reader, error) {
@@ -82,6 +85,7 @@ func (s *session) learn(ctx context.Context, path string, w scenarios.Workload, 
 	if slices.Contains(g.Assumed, scenarios.AssumedRate) && seen.NoPeak == "" && seen.Peak != nil {
 		w.Replicas = history.Sharing(*seen.Peak, w.Replicas)
 	}
+	seen.Origin = originText(time.Now(), s.Cluster.Name())
 	return s.adopt(ctx, &learned{Seen: seen, workload: w, guess: g, path: path})
 }
 

@@ -24,23 +24,30 @@ func (s *session) choosePeak(ctx context.Context, seen traffic.Seen, g *scenario
 	}
 	s.tell.Notice(fmt.Sprintf("the highest rate that was seen is %s, but the peak may be far higher: %s",
 		units.Rate(seen.Highest), seen.NoPeak))
-	question := fmt.Sprintf("What is the peak rate of all replicas together? [%s] ", units.Rate(g.Rate))
+	accepted, err := s.askForPeak(ctx, g, units.Rate(g.Rate))
+	if accepted {
+		g.RateAccepted, g.Assumed = true, without(g.Assumed, scenarios.AssumedRate)
+	}
+	return err
+}
+
+// askForPeak gives g the user's answer. onlyEnter is true if that is the one in the brackets.
+func (s *session) askForPeak(ctx context.Context, g *scenarios.Guess, brackets string) (onlyEnter bool, _ error) {
 	for {
-		answer, err := s.prompt(ctx, question)
+		answer, err := s.prompt(ctx, "What is the peak rate of all replicas together? ["+brackets+"] ")
 		switch {
 		case errors.Is(err, ErrNobodyToAsk):
-			return nil
+			return false, nil
 		case err != nil:
-			return err
+			return false, err
 		case answer == "":
-			g.RateAccepted, g.Assumed = true, without(g.Assumed, scenarios.AssumedRate)
-			return nil
+			return true, nil
 		case !strings.Contains(answer, "/"):
 			answer += "/s"
 		}
 		if rate, err := scenarios.ParseRate(answer); err == nil && rate > 0 {
 			g.Rate, g.Assumed = rate, without(g.Assumed, scenarios.AssumedRate)
-			return nil
+			return false, nil
 		}
 		s.tell.Notice("write it like 200/s or 90/m")
 	}

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -44,6 +45,9 @@ func (f fitting) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 		l.fitted = o.Load != nil && len(o.Kills) == 0
 		return o, nil
 	}
+	if after.Covered() < l.Covered() {
+		l.lack = cmp.Or(l.lack, f.run.lackIn(o, true))
+	}
 	l.Seen, l.changes, l.attempts, l.stale = after, append(l.changes, changes...), l.attempts+1, true
 	if len(changes) > 1 {
 		f.run.tell.Detail(strings.Join(changes, "\n"))
@@ -51,7 +55,7 @@ func (f fitting) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 	}
 	f.run.tell.Notice(fmt.Sprintf("%s\nthe test starts over, with the routes of %s of production's requests",
 		strings.Join(changes, ""), units.Percent(l.Covered())))
-	if l.saved {
+	if l.keepsFile() {
 		return o, errRoutesChanged
 	}
 	if err := l.rewrite(); err != nil {
@@ -59,6 +63,9 @@ func (f fitting) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 	}
 	return o, errRoutesChanged
 }
+
+// keepsFile is true if the changes hold for this run only. A run with a token or with data needs all routes.
+func (l *learned) keepsFile() bool { return l.saved || l.lack != "" }
 
 // fitSaved lets a search fit the routes of a file that an earlier run has learned. Other commands don't: they are to
 // notice a release that refuses a route.
@@ -90,7 +97,7 @@ func (s *session) refit(subject *subject) error {
 	if l.stale {
 		l.stale, s.again = false, true
 	}
-	if l.saved {
+	if l.keepsFile() {
 		fitted := subject.file.Traffic
 		fitted.Hits = l.Fitted(fitted.Hits)
 		if l.Covered() < production.EnoughCovered {
@@ -110,6 +117,7 @@ func (s *session) refit(subject *subject) error {
 			file.Traffic.Hits[i].Data = was.Hits[at].Data
 		}
 	}
+	setHeaders(&file.Traffic, subject.headers)
 	subject.setTraffic(file.Traffic)
 	return err
 }

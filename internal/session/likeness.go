@@ -24,7 +24,8 @@ func (r *run) comparesCopy(p plan) bool {
 	t := r.bed.file.Traffic
 	probe := slices.Contains(t.Assumed, scenarios.AssumedPath) && !t.Learned
 	sendsHTTP := len(t.Hits) > 0 && t.Queue == nil && t.Protocol != scenarios.GRPCP
-	plainCopy := r.bed.replies != nil && len(r.bed.members) == 0 && r.bed.file.Workload.CopyPatch.Reveal() == ""
+	patched := r.bed.file.Workload.CopyPatch.Reveal() != "" && !r.CloneVolumes
+	plainCopy := r.bed.replies != nil && len(r.bed.members) == 0 && !patched
 	return p.Search && plainCopy && !r.Uncompared && sendsHTTP && !probe
 }
 
@@ -46,6 +47,9 @@ func (c *comparing) RunTrial(ctx context.Context, step trial.Step) (trial.Observ
 func (r *run) seenLive(ctx context.Context) traffic.Seen {
 	if l := r.learned; l != nil && !l.saved {
 		return l.Seen
+	}
+	if r.Untouched != nil {
+		return r.Untouched.traffic
 	}
 	seen, _, _ := r.look(ctx, r.bed.file.Workload, r.bed.file.Traffic.Scheme() == "https")
 	return seen

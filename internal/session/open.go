@@ -89,7 +89,8 @@ func (s *session) openURL(ctx context.Context, file scenarios.File, p plan) (*te
 func (s *session) request(p plan) cluster.Request {
 	p.Compared = recommends(p.command) && !s.Uncompared
 	r := cluster.Request{Config: s.Cluster, Version: s.Version, Trials: p.Trials, Unattended: s.Yes, Again: s.again, Confirm: s.confirm, Tell: s.tell}
-	if !s.foundPrometheus { // the trials rely only on one that the user has named
+	r.OnlyCopy = r.OnlyCopy || len(s.Headers) > 0 // the user has given the token for the test
+	if !s.foundPrometheus {                       // the trials rely only on one that the user has named
 		r.Prometheus = s.Prometheus
 	}
 	return r
@@ -110,6 +111,7 @@ func testbedOf(c *cluster.Testbed) *testbed {
 		warnings: c.Warnings, notes: slices.Concat(c.Notes, hiddenStalls(c.File().Traffic)), watchBusy: func() func(trial.Observation) *float64 { return c.Nodes.Busy },
 		boosts: c.Disposable, advise: c.Advise, coexist: c.Coexist, around: c.Snapshot, deployed: c, nodes: c.Nodes,
 		known: c.Configured, hasPast: c.Age() > policy.EnoughPast, replies: c.Replies, emptyVolumes: c.EmptyVolumes}
+	b.ownCalls = c.OwnCalls
 	if c.FollowAdvice != nil {
 		b.follow = func(_ context.Context, limits trial.Settings, soak func(*testbed) error) error {
 			c.FollowAdvice(c.Advise(limits))

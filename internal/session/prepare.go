@@ -20,10 +20,13 @@ type Prepared struct {
 	Plan []string
 }
 
+// ErrNoRequests means that only the user can say what to send.
+var ErrNoRequests = errors.New("its logs and metrics show no request that a test can send")
+
 // Prepare learns the traffic of c.Object into c.File, unless that file exists. It changes nothing in the cluster, and
 // asks nothing. The error says why an unattended search would not begin.
 func Prepare(ctx context.Context, c Config) (Prepared, error) {
-	c.Yes, c.Learn = true, true
+	c.Yes, c.Learn = true, len(c.Paths) == 0
 	s := newSession(c, nil, func(event.Event) error { return nil })
 	if _, err := os.Stat(c.File); err != nil { // the logs of a workload that is refused are not read
 		if err := s.previewGuess(ctx); err != nil {
@@ -35,7 +38,12 @@ func Prepare(ctx context.Context, c Config) (Prepared, error) {
 		return Prepared{}, err
 	}
 	if subject.unsaved && s.learned == nil {
-		return Prepared{}, errors.New("its logs and metrics show no request that a test can send")
+		if c.Learn {
+			return Prepared{}, ErrNoRequests
+		}
+		if err := WriteNew(c.File, subject.text); err != nil {
+			return Prepared{}, err
+		}
 	}
 	c.overrideMemory(subject.tunings())
 	lines, err := cluster.Preview(ctx, s.request((&search{pods: subject.pods}).plan()), subject.file.ForSearch())
@@ -44,6 +52,9 @@ func Prepare(ctx context.Context, c Config) (Prepared, error) {
 	}
 	if subject.file.Traffic.RateAccepted {
 		lines = append(lines, cluster.PlanLine("rate", "the highest that was seen; the real peak may be far higher"))
+	}
+	if subject.file.Traffic.Learned && !subject.unsaved {
+		lines = append(lines, cluster.PlanLine("learned", OriginOf(subject.path, subject.text, c.Cluster.Name())))
 	}
 	if s.learned != nil {
 		if busier := s.learned.Busier; busier != "" {

@@ -29,7 +29,7 @@ func (c Config) openHistory(ctx context.Context, w scenarios.Workload) (*product
 	if err != nil {
 		return nil, err
 	}
-	return production.Open(ctx, c.metrics(), d.Live, time.Now())
+	return production.Open(ctx, c.metrics(), d.Live, c.historyEnd())
 }
 
 func (c Config) metrics() production.Metrics {

@@ -1,16 +1,18 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
-// asUsers gives the requests of g the address by which users reach the workload. An Ingress or a route is the surest
-// source, then the log, and then the probe.
+// asUsers gives the requests of g the address by which users reach the workload. The log is the surest source, then an
+// Ingress or a route, and then the probe.
 func (s *session) asUsers(g scenarios.Guess, logged scenarios.PublicAddress) scenarios.Guess {
-	if g.Public.Host == "" || g.Public.Host == logged.Host && g.Public.Scheme == "" {
+	if logged.Host != "" && (logged.Host != g.Public.Host || logged.Scheme != "") {
+		logged.Scheme = cmp.Or(logged.Scheme, g.Public.Scheme)
 		g.Public = logged
 	}
 	if g = g.WithProbesHost(); g.Public.Host != "" && g.Protocol != scenarios.GRPCP {
@@ -20,11 +22,11 @@ func (s *session) asUsers(g scenarios.Guess, logged scenarios.PublicAddress) sce
 	return g
 }
 
-// loggedAddress reads the logs only if nothing else has named a host, and the user has named a path.
+// loggedAddress reads the logs only if the user has named a path.
 func (s *session) loggedAddress(ctx context.Context, w scenarios.Workload, g scenarios.Guess) scenarios.PublicAddress {
-	if g.Public.Host != "" || s.Path == "" {
+	if len(s.Paths) == 0 {
 		return scenarios.PublicAddress{}
 	}
-	seen, _, _ := s.look(ctx, w, g.HTTPS) // without logs, the probe decides
+	seen, _, _ := s.look(ctx, w, g.HTTPS) // without logs, the other sources decide
 	return seen.Public
 }

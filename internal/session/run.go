@@ -61,6 +61,7 @@ type run struct {
 }
 
 func (s *session) newRun(subject subject, bed *testbed) *run {
+	bed.deployed = s.Untouched.asItWas(bed.deployed)
 	evidence := live.New(live.Workload{
 		Goal:          bed.goal,
 		Deployed:      bed.deployed != nil,

@@ -40,9 +40,16 @@ type Config struct {
 	Docker Docker
 	// URL is a running service, instead of a file. It holds no password.
 	URL string
-	// Path, Rate and SLOs replace those of the file. They are written as in the file.
-	Path, Rate string
-	SLOs       []string
+	// Paths, Rate and SLOs replace those of the file. They are written as in the file.
+	Paths []string
+	Rate  string
+	SLOs  []string
+	// Headers go with each request, and into no file.
+	Headers []HeaderSource
+	// CloneVolumes gives the copy a clone of each PVC.
+	CloneVolumes bool
+	// Untouched is nil unless the tests of other workloads come first.
+	Untouched *Untouched
 	// RateQuery and Histogram find the hits of the live workload, as in production.Metrics.
 	RateQuery, Histogram string
 	// Stall replaces tuning.pile_up.stall, and PileUp says whether a search sends a pile-up. nil: the file decides.

@@ -33,13 +33,17 @@ type subject struct {
 	pods int
 	// raised is --rate over the highest rate of the file; 0: not given.
 	raised float64
+	// headers are those of Config.Headers, which file has too.
+	headers []scenarios.Variable
+	// given are the flags that change the test, but not text.
+	given string
 	// application is nil for one workload. others is like text, for the workloads behind the entry.
 	application *application
 	others      []byte
 }
 
 func (s subject) hash() string {
-	hash := sha256.Sum256(slices.Concat(s.text, s.others))
+	hash := sha256.Sum256(slices.Concat(s.text, s.others, []byte(s.given)))
 	return hex.EncodeToString(hash[:])
 }
 
@@ -51,7 +55,9 @@ func (s *session) readSubject(ctx context.Context) (subject, error) {
 	}
 	found, err := s.find(ctx, rate)
 	if err == nil && found.file.Traffic.Learned && s.Text == nil {
-		s.shown = snapshotOf(found)
+		if s.shown = snapshotOf(found); !found.unsaved && !s.Cluster.Planned {
+			s.tell.Notice("its traffic was learned " + OriginOf(found.path, found.text, s.Cluster.Name()))
+		}
 	}
 	if err == nil {
 		err = fault.BadInput(found.work().override(s.Config, &found))
@@ -73,6 +79,13 @@ func (s *session) readSubject(ctx context.Context) (subject, error) {
 	}
 	if s.Model != nil {
 		found.file.Workload.Kind, found.file.Workload.Simulated = scenarios.Simulated, s.Model
+	}
+	if err == nil {
+		found.headers, err = s.readHeaders(ctx, found.file)
+		setHeaders(&found.file.Traffic, found.headers)
+	}
+	if found.given = s.GivenFlags(); err == nil && s.CloneVolumes {
+		err = s.cloneVolumes(ctx, &found.file.Workload)
 	}
 	s.secrets, found.pods = redact.New(found.file.Secrets()), 1
 	if err == nil && s.Selector != "" {
@@ -134,10 +147,12 @@ func (c Config) defaultFile() string {
 }
 
 func (c Config) parse() (rate float64, slos []scenarios.SLO, err error) {
-	if c.Path != "" && !strings.HasPrefix(c.Path, "/") {
-		return 0, nil, fmt.Errorf("--path: %q given; write it like /orders?page=2", c.Path)
+	for _, path := range c.Paths {
+		if !strings.HasPrefix(path, "/") {
+			return 0, nil, fmt.Errorf("--path: %q given; write it like /orders?page=2", path)
+		}
 	}
-	if c.Learn && (c.Object == "" || c.Path != "" || c.Cluster.Live) {
+	if c.Learn && (c.Object == "" || len(c.Paths) > 0 || c.Cluster.Live) {
 		return 0, nil, errors.New("--learn replays the requests of a workload such as deploy/web to its copy: name one, and leave out --path and --live")
 	}
 	if c.Rate != "" && c.Rate != ProductionRate {
@@ -171,15 +186,11 @@ func (s *session) guess(ctx context.Context, path string, rate float64) ([]byte,
 	if g.MaxDuration = c.MaxDuration; w.IsJob() {
 		return scenarios.InitObject(w, g), nil
 	}
-	if c.Path != "" {
-		w.Port = cmp.Or(g.ServedPort, w.Port)
+	if len(c.Paths) > 0 {
+		usePaths(&w, &g, c.Paths)
 	}
 	if w.Port == 0 {
 		return nil, fault.Untestable(noPort(c.Object+c.Cluster.ContextFlags(w.Namespace), path, g.Worker))
-	}
-	if c.Path != "" {
-		g.Path, g.Protocol, g.Source = c.Path, scenarios.HTTP1, ""
-		g.Assumed = without(g.Assumed, scenarios.AssumedPath)
 	}
 	if c.Rate == ProductionRate {
 		if rate, w.Replicas, err = s.productionRate(ctx, w); err != nil {
@@ -196,6 +207,9 @@ func (s *session) guess(ctx context.Context, path string, rate float64) ([]byte,
 	if c.learns() {
 		if text, err := s.learn(ctx, path, w, g); text != nil || err != nil {
 			return text, err
+		}
+		if err := s.askForPaths(ctx, &w, &g); err != nil {
+			return nil, err
 		}
 	}
 	return scenarios.InitObject(w, s.asUsers(g, s.loggedAddress(ctx, w, g))), nil
@@ -245,8 +259,8 @@ func (c Config) belongs(s subject) error {
 	return err
 }
 
-// override puts Path, Rate and SLOs over the file. Only those that change it are added to the text, so that a file made by the
-// same flags is that of the same run, for --resume.
+// override puts Paths, Rate and SLOs over the file. Only those that change it are added to the text, so that a file
+// made by the same flags is that of the same run, for --resume.
 func (c Config) override(s *subject, rate float64, slos []scenarios.SLO) error {
 	was, t := s.file, &s.file.Traffic
 	note := func(flag string, value any) {
@@ -255,13 +269,12 @@ func (c Config) override(s *subject, rate float64, slos []scenarios.SLO) error {
 		}
 		was = s.file
 	}
-	if c.Path != "" {
-		if len(t.Hits) != 1 || t.Protocol == scenarios.GRPCP || t.Queue != nil {
+	if len(c.Paths) > 0 {
+		if !differOnlyInPath(t.Hits) || t.Protocol == scenarios.GRPCP || t.Queue != nil {
 			return fmt.Errorf("--path replaces the path of a single HTTP request, and %s has other traffic; change the path in the file", s.path)
 		}
-		t.Hits = slices.Clone(t.Hits)
-		t.Hits[0].Path, t.Assumed = c.Path, without(t.Assumed, scenarios.AssumedPath)
-		note("--path", c.Path)
+		t.Hits, t.Assumed = withPaths(t.Hits[0], c.Paths), without(t.Assumed, scenarios.AssumedPath)
+		note("--path", strings.Join(c.Paths, " "))
 	}
 	if rate > 0 {
 		s.raised = rate / s.file.PeakRate()
@@ -274,6 +287,24 @@ func (c Config) override(s *subject, rate float64, slos []scenarios.SLO) error {
 		note("--slo", c.SLOs)
 	}
 	return nil
+}
+
+// withPaths has a hit like the first for each path.
+func withPaths(first scenarios.Hit, paths []string) (all []scenarios.Hit) {
+	for i, path := range paths {
+		hit := first
+		if hit.Path = path; i > 0 {
+			hit.Name = fmt.Sprint(first.Name, "-", i+1)
+		}
+		all = append(all, hit)
+	}
+	return all
+}
+
+// differOnlyInPath is true of one hit, and of those that --path has written.
+func differOnlyInPath(hits []scenarios.Hit) bool {
+	paths := lists.Map(hits, func(h scenarios.Hit) string { return h.Path })
+	return len(hits) > 0 && reflect.DeepEqual(hits, withPaths(hits[0], paths))
 }
 
 // save writes the made file for the next run. Somebody may have written one since.

@@ -39,14 +39,14 @@ func TestSubject(t *testing.T) {
 		"another word for the kind":           {Config{Object: "deployment/web"}, false, "/healthz 50 path rate", ""},
 		"a file":                              {Config{File: "web.plimsoll.yaml"}, false, "/healthz 50 path rate", ""},
 		"a text":                              {Config{Text: text}, false, "/healthz 50 path rate", ""},
-		"the config wins":                     {Config{Object: "deploy/web", Path: "/orders", Rate: "300/s"}, false, "/orders 100 ", ""},
+		"the config wins":                     {Config{Object: "deploy/web", Paths: []string{"/orders"}, Rate: "300/s"}, false, "/orders 100 ", ""},
 		"the rate alone":                      {Config{Object: "deploy/web", Rate: "6/m"}, true, "/healthz 0.1 path", ""},
 		"another object's file":               {Config{Object: "sts/web"}, false, "", "is for deploy/web"},
 		"another namespace's file":            {Config{Object: "deploy/api"}, false, "", "is for namespace other"},
 		"the same, named":                     {Config{Object: "deploy/api", File: "api.plimsoll.yaml"}, false, "/healthz 50 path rate", ""},
 		"no file":                             {Config{}, false, "", "scenarios.yaml"},
 		"no file, in a folder":                {Config{File: "envs/web.yaml"}, false, "", "no such file"},
-		"a bad path":                          {Config{Object: "deploy/web", Path: "orders"}, false, "", "--path"},
+		"a bad path":                          {Config{Object: "deploy/web", Paths: []string{"orders"}}, false, "", "--path"},
 		"a bad rate":                          {Config{Object: "deploy/web", Rate: "fast"}, false, "", "--rate"},
 		"a bad SLO":                           {Config{Object: "deploy/web", SLOs: []string{"fast"}}, false, "", "--slo"},
 	} {
@@ -73,9 +73,9 @@ func TestSubject(t *testing.T) {
 // The same command with --resume finds the search that its first run began, also if that wrote the file.
 func TestSameFlagsSameText(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "web.plimsoll.yaml")
-	first := Config{File: path, Path: "/orders", Rate: "300/s", SLOs: []string{"p99 < 1s"}}
+	first := Config{File: path, Paths: []string{"/orders", "/cart"}, Rate: "300/s", SLOs: []string{"p99 < 1s"}}
 	text := scenarios.InitObject(scenarios.Workload{Object: "deploy/web", Namespace: "shop", Replicas: 3, Port: 8080, Containers: []scenarios.Container{{Name: "app"}}},
-		scenarios.Guess{Path: first.Path, Rate: 300, SLOs: first.SLOs})
+		scenarios.Guess{Path: "/orders", MorePaths: first.Paths[1:], Rate: 300, SLOs: first.SLOs})
 	if err := os.WriteFile(path, text, 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -57,6 +57,8 @@ type testbed struct {
 	// replies is nil unless a copy is tested. emptyVolumes are those of the copy that are claims in the live Pods.
 	replies      *cluster.Replies
 	emptyVolumes []string
+	// ownCalls is as in cluster.Abilities.
+	ownCalls *string
 	// members are the workloads of an application.
 	members []*testbed
 }

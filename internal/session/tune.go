@@ -155,7 +155,10 @@ func (c *search) runTrials(ctx context.Context, r *run) (Result, error) {
 		last = tuner.Abandon(goal, trials, err.Error())
 		last.Result.ByError = true
 	}
-	r.watched = r.watchedUsage()
+	r.watched, last.Result.Lacks = r.watchedUsage(), r.lackOf(*last.Result, trials)
+	if own := r.bed.ownCalls; own != nil && *own != "" {
+		last.Result.Warnings = append(last.Result.Warnings, *own)
+	}
 	r.finishMembers(ctx, last.Result)
 	if len(last.Result.Unsettled) > 0 {
 		last.Result.Why += c.howToGoOn(r, trials)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/session/survey"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
@@ -26,6 +27,10 @@ func (s *session) withProductionsValues(ctx context.Context, file *scenarios.Fil
 	if !s.couldNotTest(ctx, file, result, err) {
 		return result, err
 	}
+	var lack trial.Lack
+	if file != nil && needsLogin(file.Traffic, runner.Refusals(err)) {
+		lack = trial.LacksLogin
+	}
 	proposal, found := s.proposeFor(ctx, file)
 	switch {
 	case !found:
@@ -34,10 +39,10 @@ func (s *session) withProductionsValues(ctx context.Context, file *scenarios.Fil
 		return result, err
 	case result != nil:
 		return result, errors.Join(err, addUntested(result, proposal.After(result.Report.Trials)))
-	case proposal.Missing != "":
+	case proposal.Missing != "" && lack == "":
 		return nil, fmt.Errorf("%w\nProduction gives no values either: %s", err, proposal.Missing)
 	}
-	result, unsaved := s.runWithoutTrials(proposal, err)
+	result, unsaved := s.runWithoutTrials(proposal, err, lack)
 	return result, errors.Join(err, unsaved)
 }
 
@@ -72,6 +77,7 @@ func (s *session) proposeFor(ctx context.Context, file *scenarios.File) (_ trial
 		return trial.Proposal{}, false
 	}
 	from := survey.Sources{Exec: s.agreed && !s.Cluster.NoExec, File: file, Watched: s.watched, Tried: s.saidYes}
+	from.Exec = from.Exec && s.Untouched == nil // by now, the peaks may be those of another test
 	ranked, err := s.survey(ctx, survey.Scope{Namespace: namespace, Only: target}, from)
 	if err != nil || len(ranked.Proposals) == 0 {
 		return trial.Proposal{}, false
@@ -91,12 +97,13 @@ func addUntested(result *Result, proposal trial.Proposal) error {
 }
 
 // runWithoutTrials has no hash of a scenario file, so that --resume never takes it for a search to go on with.
-func (s *session) runWithoutTrials(proposal trial.Proposal, why error) (*Result, error) {
+func (s *session) runWithoutTrials(proposal trial.Proposal, why error, lack trial.Lack) (*Result, error) {
 	workload := scenarios.Workload{Kind: scenarios.Kubernetes, Name: proposal.Name, Replicas: proposal.Replicas}
 	workload.Namespace, workload.Object = proposal.Namespace, proposal.Object()
 	header := runlog.Header{Command: runlog.Tune, Plimsoll: s.Version, RunID: rand.Text()[:12], Started: proposal.Made}
 	header.File.Workload, header.Goal.Before = workload, proposal.Today()
 	step := trial.Step{Result: &trial.Result{Outcome: trial.NotMeasured, Why: causeOf(why), Untested: &proposal}}
+	step.Result.Lacks = lack
 	folder, err := s.Reports.New()
 	if err != nil {
 		return nil, err

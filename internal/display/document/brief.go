@@ -6,13 +6,16 @@ import (
 	"strings"
 
 	"github.com/charmbracelet/x/ansi"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // widest is the number of columns that a brief text keeps to.
 const widest = 120
 
 // Brief is Text in so many lines of 120 columns at most. It gives up what matters least, until the rest fits. The
-// verdict, its first reason, Safety, errors and the next command always stay, even if they need more.
+// verdict, its first reason, Safety, errors and the next command always stay, even if they need more. It cuts off
+// no sentence.
 func (d Document) Brief(style Style, most int) string {
 	fits := func(text string) bool { return strings.Count(text, "\n") <= most }
 	if text := d.Text(style); fits(text) && widthOf(text) <= widest {
@@ -39,14 +42,11 @@ func widthOf(text string) (most int) {
 // brief is a document that is being shortened.
 type brief struct {
 	Document
-	// cut counts the last warnings, which get one line each. folded counts those that only the report has.
-	cut, folded int
+	// folded counts the warnings that only the report has.
+	folded int
 	// foldedRows counts the rows of the last table that only the report has.
 	foldedRows int
 }
-
-// mainFacts outlast the second line of a warning. The first of them, the money, also outlasts the warnings.
-const mainFacts = 2
 
 // fewestRows are the values of one container.
 const fewestRows = 4
@@ -55,11 +55,7 @@ const fewestRows = 4
 func (b *brief) shorten() bool {
 	last := len(b.Warnings) - 1
 	switch {
-	case len(b.Facts) > mainFacts:
-		b.Facts = b.Facts[:len(b.Facts)-1]
-	case b.cut < len(b.Warnings):
-		b.cut++
-	case len(b.Facts) > 1:
+	case len(b.Facts) > 1: // the first, the money, outlasts the warnings
 		b.Facts = b.Facts[:len(b.Facts)-1]
 	case last >= 0 && b.Warnings[last].Level != Error:
 		b.Warnings, b.folded = b.Warnings[:last], b.folded+1
@@ -92,21 +88,35 @@ func (b brief) text(style Style) string {
 	text := line(style.apply(Doubt, b.Banner))
 	verdict := Document{Verdict: b.Verdict, Extent: b.Extent}.Text(style)
 	text += ansi.Wordwrap(verdict, widest, "") + wrapped(b.Why)
-	for row := range strings.Lines(tablesText(b.tables(), style)) {
-		text += line(ansi.Truncate(strings.TrimSuffix(row, "\n"), widest, "…"))
-	}
-	text += wrapped(b.Facts) + wrapped(b.Safety)
-	for i, w := range b.Warnings {
-		rows := w.wrapped(style, widest)
-		if first, rest, _ := strings.Cut(rows, "\n"); rest != "" && i >= len(b.Warnings)-b.cut && w.Level != Error {
-			rows = line(ansi.Truncate(first, widest-1, "") + "…")
-		}
-		text += rows
+	text += tablesText(lists.Map(b.tables(), narrowed), style) + wrapped(b.Facts) + wrapped(b.Safety)
+	for _, w := range b.Warnings {
+		text += w.wrapped(style, widest)
 	}
 	if b.folded > 0 {
 		text += Warning{Level: Warn, Text: fmt.Sprintf("the report has %d more", b.folded)}.Wrapped(style)
 	}
 	return text + stepsText(b.Next, style, widest)
+}
+
+// narrowest is the least width of a column that is wrapped.
+const narrowest = 30
+
+// narrowed wraps the last column of a table.
+func narrowed(t Table) Table {
+	if len(t.Head) == 0 {
+		return t
+	}
+	last, room := len(t.Head)-1, widest
+	for column, head := range t.Head[:last] {
+		cells := lists.Map(t.Rows, func(row []string) string { return row[column] })
+		room -= widthOf(strings.Join(append(cells, head), "\n")) + len("  ")
+	}
+	t.Rows = lists.Map(t.Rows, func(row []string) []string {
+		row = slices.Clone(row)
+		row[last] = strings.Join(wrap(row[last], max(room, narrowest)), "\n")
+		return row
+	})
+	return t
 }
 
 func wrapped(sentences []string) (text string) {

@@ -19,7 +19,7 @@ func TestBrief(t *testing.T) {
 			d.Warn(long)
 		}
 		text := d.Brief(nil, 14)
-		if lines := strings.Count(text, "\n"); lines > 14 || widthOf(text) > widest {
+		if lines := strings.Count(text, "\n"); lines > 14 || widthOf(text) > widest || strings.Contains(text, "…") {
 			t.Errorf("%d lines of %d columns:\n%s", lines, widthOf(text), text)
 		}
 		for _, kept := range []string{"Confirmed", "memory limit", "end of the error", "plimsoll apply"} {

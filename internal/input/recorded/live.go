@@ -18,6 +18,8 @@ type Live struct {
 	probes  []Probe
 	// own are the names of its Services.
 	own []string
+	// AsServed turns the target in a gateway's log into that of the Pod, or is false to drop the call. It may be nil.
+	AsServed func(host, target string) (string, bool)
 	// Since is when the shortest of the logs begins.
 	Since     time.Time
 	first     time.Time
@@ -96,6 +98,12 @@ func (l *Live) Doubts() []string {
 func (l *Live) takes(c *call, line string) bool {
 	if strings.Contains(line, `"plimsoll"`) {
 		return false
+	}
+	if l.AsServed != nil {
+		var known bool
+		if c.target, known = l.AsServed(c.host, c.target); !known {
+			return false
+		}
 	}
 	l.addresses.add(c)
 	c.host = ""

@@ -1,6 +1,7 @@
 package recorded
 
 import (
+	"net"
 	"slices"
 	"strings"
 )
@@ -34,7 +35,7 @@ func (l *Live) PublicAddress() (host, scheme string) {
 	for name, calls := range l.addresses.hosts {
 		labels := strings.Split(name, ".")
 		inCluster := len(labels) == 1 || slices.Contains(labels, "svc") || strings.HasSuffix(name, ".local") ||
-			strings.HasSuffix(name, ".internal")
+			strings.HasSuffix(name, ".internal") || net.ParseIP(name) != nil
 		if 2*calls > l.addresses.all && !inCluster {
 			host = name
 		}

@@ -13,13 +13,16 @@ import (
 )
 
 const logInHint = `    # If the service needs a log-in, add traffic.login (docs/load.md),
-    # or a test user's token to traffic.headers: {Authorization: {env: API_TOKEN}}
+    # or give a test user's token with --header-from Authorization=env:VARIABLE.
 `
 
 // File is the scenario file with these routes as its hits, and its data files, whose names begin with prefix. A route
 // that the copy has refused stays as a comment, with its data file.
 func (s Seen) File(w scenarios.Workload, g scenarios.Guess, prefix string) (text []byte, files map[string][]byte) {
 	var sent, unsent strings.Builder
+	if s.Origin != "" {
+		sent.WriteString("    # " + s.Origin + "\n")
+	}
 	fmt.Fprintf(&sent, "    # From %s: %s of production's requests. Each weight is a percentage of all.\n%s",
 		printable.Line(s.Source), units.Percent(s.Covered()), logInHint)
 	files = map[string][]byte{}

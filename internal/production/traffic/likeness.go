@@ -178,15 +178,14 @@ func (c Copy) remedy(status int) string {
 	for _, h := range c.Hits {
 		public = cmp.Or(public, c.Replies[h.Name].RedirectsTo)
 	}
-	logIn := "needs a log-in: add traffic.login to " + c.File + ", or a test user's token to traffic.headers there"
+	logIn := "needs a log-in: give a test user's token with --header-from, or add traffic.login to " + c.File
 	switch {
 	case public != "":
 		return trial.RedirectAdvice(public)
 	case status == 401, status == 403:
 		return "The service " + logIn
 	case len(c.EmptyVolumes) > 0:
-		return fmt.Sprintf("It probably lacks data, as its volume %s is empty: mount a clone with "+
-			"workload.copy_patch in %s (docs/safety.md)", strings.Join(c.EmptyVolumes, ", "), c.File)
+		return "It probably lacks data, as its volume " + strings.Join(c.EmptyVolumes, ", ") + " is empty"
 	case status == 400, status == 404, status == 421:
 		return "It may need a host name: set Host in traffic.headers of " + c.File
 	case status >= 500:

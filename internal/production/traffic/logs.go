@@ -20,6 +20,8 @@ type Pod struct {
 	Name       string
 	Started    time.Time
 	Containers []string
+	// Address is its IP with the served port.
+	Address string
 	// Serving is the container that owns the served port; empty: not known. Proxies pass requests on to it, and
 	// OtherServers own other ports.
 	Serving               string
@@ -43,6 +45,8 @@ type Workload struct {
 	// History is nil unless a Prometheus counts its requests; NoHistory says why.
 	History   *production.Reader
 	NoHistory string
+	// Gateway is asked if the Pods log no request. It may be nil.
+	Gateway func(context.Context) (Gateway, error)
 }
 
 // containerLog is what one container has logged in all Pods that are read.

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
@@ -29,6 +30,8 @@ type Seen struct {
 	Routes []recorded.Route
 	Source string
 	Over   time.Duration
+	// Origin is a sentence for the file: when and where this was seen. It may be empty.
+	Origin string
 	// Highest and Lately are requests per second of all Pods; 0: not known.
 	Highest, Lately float64
 	// NoPeak says why Highest may not be the peak of a day; empty: it is.
@@ -63,14 +66,10 @@ func (w Workload) Look(ctx context.Context) Seen {
 	all := float64(len(w.Ready)) / float64(max(len(pods), 1))
 
 	var logged, counted *rates
-	logs, container, doubts, err := w.readLogs(ctx, pods)
-	s.Doubts = doubts
-	if err != nil {
-		s.Looked = append(s.Looked, "logs: "+err.Error())
-	} else {
+	logs, container := s.findLogs(ctx, &w, pods)
+	if logs != nil {
 		s.Routes, s.Over = logs.Routes(), time.Since(logs.Since)
-		s.Source = fmt.Sprintf("the logs of %s in %s", container, units.Count(len(pods), "Pod"))
-		if host, scheme := logs.PublicAddress(); host != "" {
+		if host, scheme := logs.PublicAddress(); host != "" && !w.isOwnService(host) {
 			s.Public = scenarios.PublicAddress{Host: host, Scheme: scheme, Source: "the log of " + container}
 		}
 		highest, lately := logs.Rates(time.Now())
@@ -99,6 +98,31 @@ func (w Workload) Look(ctx context.Context) Seen {
 	}
 	s.chooseSent()
 	return s
+}
+
+// isOwnService is true of a name like web.shop, by which other namespaces call it.
+func (w Workload) isOwnService(host string) bool {
+	name, inNamespace := strings.CutSuffix(host, "."+w.Namespace)
+	return inNamespace && slices.Contains(w.Services, name)
+}
+
+// findLogs returns those of the Pods, or else those of their gateway, and who wrote them. They may be nil.
+func (s *Seen) findLogs(ctx context.Context, w *Workload, pods []Pod) (logs *recorded.Live, writer string) {
+	logs, writer, doubts, err := w.readLogs(ctx, pods)
+	if s.Doubts = doubts; err == nil {
+		s.Source = fmt.Sprintf("the logs of %s in %s", writer, units.Count(len(pods), "Pod"))
+		return logs, writer
+	}
+	if s.Looked = append(s.Looked, "logs: "+err.Error()); w.Gateway == nil || len(pods) == 0 {
+		return nil, ""
+	}
+	gateway, doubts, err := w.readGateway(ctx, pods)
+	if err != nil {
+		s.Looked = append(s.Looked, "gateway: "+err.Error())
+		return nil, ""
+	}
+	s.Source, s.Doubts = "the logs of "+gateway.name+", which sees no call from inside the cluster", doubts
+	return gateway.Live, gateway.name
 }
 
 // takeShares is false if the routes stay those of the logs.

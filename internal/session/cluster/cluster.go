@@ -97,6 +97,8 @@ type Abilities struct {
 	// Replies is nil unless a copy is tested. EmptyVolumes are those of the copy that are claims in the live Pods.
 	Replies      *Replies
 	EmptyVolumes []string
+	// OwnCalls becomes a warning once the copy has called the live Pods by their own address. It may be nil.
+	OwnCalls *string
 }
 
 // Open inspects the workload of file, shows the plan, asks, and takes the workload over. The caller calls Close, unless Open fails.

@@ -27,6 +27,8 @@ type Config struct {
 	InNamespace string
 	// DryRun lets the cluster check the first changes, and stops.
 	DryRun bool
+	// Planned: the user has seen the plan, among those of other workloads.
+	Planned bool
 	// Live changes the object itself, not a copy.
 	Live bool
 	// OnlyCopy sends no hit to the live Pods, not even a GET to try the load.

@@ -30,6 +30,15 @@ func (c Config) connectTo(ctx context.Context, file, namespace string) (*kuberne
 	return c.Connect(ctx)
 }
 
+// Name is that of the context, or else the address of the API server. No cluster is asked.
+func (c Config) Name() string {
+	client, err := kubernetes.New(c.kubectl())
+	if err != nil {
+		return "not known"
+	}
+	return cmp.Or(client.Context.Name, client.Server)
+}
+
 // Namespace is that of objects that are named without one. No cluster is asked.
 func (c Config) Namespace() (string, error) {
 	client, err := kubernetes.New(c.kubectl())

@@ -117,6 +117,7 @@ func (s *copied) trials(tools instruments) (trials, Abilities) {
 		tools.runner.Workload, t.alarms.onCopy = w, []runner.Alarm{w.awaitLiveBroker}
 	}
 	can := Abilities{FollowAdvice: s.workload.FollowAdvice, Disposable: true, Replies: tools.replies}
+	can.OwnCalls = &t.own.warning
 	if !isPatched(s.file) { // a patch may give it data
 		can.EmptyVolumes = s.workload.Claims()
 	}

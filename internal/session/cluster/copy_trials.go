@@ -18,6 +18,7 @@ type copyTrials struct {
 	// inMesh: the load comes from within a service mesh.
 	inMesh bool
 	peers  peerWatcher
+	own    ownCalls
 	// unreached are the last trials in a row whose load did not reach the copy.
 	unreached []trial.Doubt
 	sayUnseen sync.Once
@@ -45,6 +46,7 @@ func (t *copyTrials) RunTrial(ctx context.Context, step trial.Step) (trial.Obser
 	})
 	if err == nil {
 		t.checkReached(&o)
+		t.lookForOwnCalls(ctx)
 		t.peers.add(t.runner.Goal, step, o)
 	}
 	return o, err

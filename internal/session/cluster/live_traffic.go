@@ -24,12 +24,13 @@ const mostLogLines, mostLogBytes = 100_000, 64 << 20
 
 // Traffic has the live Pods as sources. They serve at port, with TLS if secure.
 func (d Deployed) Traffic(port int, secure bool) traffic.Workload {
-	w := traffic.Workload{Live: d.Live}
+	w := traffic.Workload{Live: d.Live, Gateway: d.gateway}
 	pods := slices.DeleteFunc(slices.Clone(d.present.Pods), func(p *core.Pod) bool { return !kubernetes.Serves(p) })
 	slices.SortFunc(pods, func(a, b *core.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
 	for _, pod := range pods {
 		p := traffic.Pod{Name: pod.Name, Started: pod.CreationTimestamp.Time, Metrics: metricsOf(pod, port)}
 		p.Serving, p.Proxies, p.OtherServers = rolesOf(pod.Spec, port)
+		p.Address = net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(port))
 		p.Probes = probesOf(pod.Annotations, pod.Spec)
 		for _, s := range kubernetes.ContainerStatuses(pod) {
 			if s.State.Running == nil {
@@ -42,8 +43,7 @@ func (d Deployed) Traffic(port int, secure bool) traffic.Workload {
 			}
 		}
 		p.Log = func(ctx context.Context, container string) (io.ReadCloser, error) {
-			options := &core.PodLogOptions{Container: container, Timestamps: true, TailLines: new(int64(mostLogLines)), LimitBytes: new(int64(mostLogBytes))}
-			return d.client.Typed.CoreV1().Pods(pod.Namespace).GetLogs(pod.Name, options).Stream(ctx)
+			return d.logOf(ctx, pod, container, new(int64(mostLogBytes)))
 		}
 		p.Get = func(ctx context.Context, where string) (io.ReadCloser, error) {
 			return d.get(ctx, pod, where, secure && strings.HasPrefix(where, strconv.Itoa(port)+"/"))
@@ -51,6 +51,13 @@ func (d Deployed) Traffic(port int, secure bool) traffic.Workload {
 		w.Ready = append(w.Ready, p)
 	}
 	return w
+}
+
+// logOf lacks the newest lines if they exceed mostBytes, which may be nil.
+func (d Deployed) logOf(ctx context.Context, pod *core.Pod, container string, mostBytes *int64) (io.ReadCloser, error) {
+	options := &core.PodLogOptions{Container: container, Timestamps: true}
+	options.TailLines, options.LimitBytes = new(int64(mostLogLines)), mostBytes
+	return d.client.Typed.CoreV1().Pods(pod.Namespace).GetLogs(pod.Name, options).Stream(ctx)
 }
 
 // metricsOf are the place that its annotations name, ports that are named for metrics, and the usual paths at the port that serves.

@@ -53,8 +53,11 @@ func (i inspection) agree(ctx context.Context, text *planLines) error {
 	if i.execs() {
 		text.line("runs", runsCat)
 	}
+	text.line("cluster", "%s", reports.Clean(i.Name()))
 	if i.DryRun { // which is for those who want to know all
 		i.Tell.Notice(text.short.String() + text.details.String())
+	} else if i.Planned {
+		i.Tell.Detail(text.short.String() + text.details.String())
 	} else if i.Tell.Notice(text.short.String()); text.details.Len() > 0 {
 		i.Tell.Detail(text.details.String())
 	}
@@ -118,6 +121,27 @@ func (b *planLines) sends(file scenarios.File, estimate Estimate) {
 			b.line("", "%s", line)
 		}
 	}
+	if headers := HeadersText(file.Traffic); headers != "" {
+		b.line("", "%s", headers)
+	}
+}
+
+// HeadersText names the host and the secret headers of the requests; empty if they have neither.
+func HeadersText(t scenarios.Traffic) string {
+	var all []string
+	for _, hit := range t.Hits {
+		for _, h := range hit.Headers {
+			if h.Marked {
+				all = lists.AppendNew(all, "the secret header "+h.Name)
+			} else if strings.EqualFold(h.Name, "Host") {
+				all = lists.AppendNew(all, "the host name "+h.Value.Reveal())
+			}
+		}
+	}
+	if len(all) == 0 {
+		return ""
+	}
+	return reports.Clean("with " + strings.Join(all, ", and "))
 }
 
 // repeats names the rare requests that a search sends again, and those that the file would have to allow.
@@ -202,7 +226,7 @@ func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estim
 	but := ""
 	if isPatched(file) {
 		but = ", unless the patch names others"
-		b.line("patches", "the copy's Pod as workload.copy_patch says")
+		b.line("patches", "the copy's Pod as workload.copy_patch or --clone-volumes says")
 		for _, text := range plan.Patched {
 			b.line("", "  %s", reports.Clean(text))
 		}

@@ -47,7 +47,7 @@ func (c Config) SharedPlan() []string {
 		PlanLine("creates", "a copy of one Pod that gets no live traffic, and Pods for the load; deleted at the end"),
 		PlanLine("shares", "the live databases, queues and mail server. What the requests do there is real"),
 		PlanLine("", alsoRun),
-		PlanLine("alerts", "may see the restarts, throttling and logs of the copy"),
+		PlanLine("alerts", `may see the restarts, throttling and logs of the copy: silence pod=~".*-plimsoll-.*"`),
 	}
 	if !c.NoExec {
 		lines = append(lines, PlanLine("runs", runsCat))

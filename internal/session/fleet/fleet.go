@@ -3,7 +3,9 @@
 //	members.go  which workloads there are, and which of them can be tested
 //	order.go    what a scan knows of them
 //	learn.go    the traffic of those without a scenario file
+//	headers.go  who gets which secret header
 //	plan.go     what the user agrees to, once
+//	untouched.go production before the first test
 //	fleet.go    the loop; one failure does not end it
 //	turn.go     the session of one workload, and its share of the time
 //	store.go    the folder of a fleet, from which a run resumes
@@ -112,6 +114,7 @@ func (r *batch) testAll(ctx context.Context) error {
 		ctx, cancel = context.WithTimeoutCause(ctx, r.MaxTime, fmt.Errorf("the time of the fleet ran out (--max-time %v)", r.MaxTime))
 		defer cancel()
 	}
+	r.readUntouched(ctx)
 	var all []error
 	var mistaken []string
 	for i, m := range r.members {

@@ -1,6 +1,7 @@
 package fleet
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,8 +14,10 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -38,7 +41,7 @@ func learnedFile(row reports.FleetRow) string {
 }
 
 // learnAll prepares the search of each member that has no file. The row of one that can't be tested gets the reason.
-func (r *batch) learnAll(ctx context.Context) error {
+func (r *batch) learnAll(ctx context.Context, notInBulk map[id]string) error {
 	var group errgroup.Group
 	group.SetLimit(learnedAtOnce)
 	var unknown []*member
@@ -52,11 +55,50 @@ func (r *batch) learnAll(ctx context.Context) error {
 	}
 	for _, m := range unknown {
 		group.Go(func() error {
-			r.learn(ctx, m)
+			r.learn(ctx, m, r.learning(m), notInBulk[m.id()])
 			return ctx.Err()
 		})
 	}
-	return errors.Join(group.Wait(), keepOutOfGit(learnedFolder))
+	err := group.Wait()
+	if err == nil && !r.each.Yes {
+		err = r.askForPaths(ctx, slices.DeleteFunc(unknown, func(m *member) bool { return !m.isSilent }))
+	}
+	return errors.Join(err, keepOutOfGit(learnedFolder))
+}
+
+// mostAsked workloads get a question: those that matter most. A cluster may have hundreds without a log.
+const mostAsked = 5
+
+func (r *batch) askForPaths(ctx context.Context, silent []*member) error {
+	for _, m := range silent[:min(len(silent), mostAsked)] {
+		config := r.learning(m)
+		answered, err := session.AskForPaths(ctx, &config, r.tell)
+		if err != nil {
+			return err
+		}
+		if answered {
+			r.learn(ctx, m, config, "")
+		}
+	}
+	return nil
+}
+
+// notInBulk says for each workload why it is copied only if the user names it; empty if nothing speaks against it.
+func (r *batch) notInBulk(ctx context.Context, client *kubernetes.Client) map[id]string {
+	all := map[id]string{}
+	listed, err := kube.List(ctx, client, r.namespace(client), r.Selector, nil)
+	for _, m := range r.members {
+		all[m.id()] = fmt.Sprint("it can't be read: ", cmp.Or(err, errors.New("it is gone")))
+	}
+	for _, w := range listed {
+		why := w.Manager()
+		if w.IsGateway() {
+			why = "it is a gateway, so its copy would send the load to live services"
+		}
+		t := w.Original()
+		all[objectID(t.Namespace, t.Name, t.Object)] = why
+	}
+	return all
 }
 
 // keepOutOfGit is for a folder whose files may name people. The run may be in a checkout.
@@ -67,12 +109,23 @@ func keepOutOfGit(folder string) error {
 	return os.WriteFile(filepath.Join(folder, ".gitignore"), []byte("*\n"), 0o644)
 }
 
-func (r *batch) learn(ctx context.Context, m *member) {
+// learning marks m as one without a file of its own, and returns the config that writes one.
+func (r *batch) learning(m *member) session.Config {
 	m.row.Learned = true
 	config := r.configOf(*m)
 	config.File, config.Object = learnedFile(m.row), strings.ToLower(m.row.Kind)+"/"+m.row.Name
-	prepared, err := session.Prepare(ctx, config)
+	return config
+}
+
+func (r *batch) learn(ctx context.Context, m *member, config session.Config, refusal string) {
 	alone := "plimsoll tune " + config.Object + config.Cluster.ContextFlags(m.row.Namespace) + config.MemoryFlags()
+	alone += config.GivenFlags()
+	if refusal != "" {
+		m.row.Why = refusal + ". Test it alone: " + alone
+		return
+	}
+	prepared, err := session.Prepare(ctx, config)
+	m.isSilent = errors.Is(err, session.ErrNoRequests)
 	switch assumed := prepared.File.Traffic.Assumed; {
 	case err != nil:
 		m.row.Why = fmt.Sprintf("%s. Test it alone: %s", whyLeftOut(err), alone)
@@ -100,11 +153,12 @@ func whyLeftOut(err error) string {
 // configOf gives no --allow and no --setup to a workload whose file the user has not written.
 func (r *batch) configOf(m member) session.Config {
 	config := r.each
-	config.File, config.Yes = m.row.File, true
+	config.File, config.Yes, config.Headers = m.row.File, true, r.headersOf(m)
+	config.Untouched = m.untouched
 	config.FindsPrometheus = config.FindsPrometheus && !r.learns() // the survey has looked for one
 	if m.row.Learned {
 		config.Cluster.InNamespace, config.Cluster.Allow, config.Cluster.Setup = m.row.Namespace, nil, false
-		config.AcceptsRate = !r.each.Yes
+		config.AcceptsRate, config.Cluster.Planned, config.Cluster.OnlyCopy = !r.each.Yes, true, true
 	}
 	return config
 }

@@ -31,6 +31,9 @@ type member struct {
 	text []byte
 	// plan has the lines of the plan for learned traffic.
 	plan []string
+	// isSilent: no source shows its requests.
+	isSilent  bool
+	untouched *session.Untouched
 	// mistake is what is wrong with its file.
 	mistake error
 }
@@ -80,11 +83,13 @@ func (r *batch) gather(ctx context.Context) (err error) {
 		if err := r.gatherInCluster(ctx, client); err != nil {
 			return err
 		}
+	} else if err := r.checkHeaders(); err != nil {
+		return err
 	}
 	for i := range r.members {
 		m := &r.members[i]
-		m.row.Digest = fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %q %q %q %v %v",
-			m.id(), m.text, server, r.each.SLOs, r.each.Cluster.Live, r.check.FailOnTooLarge)))
+		m.row.Digest = fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %q %q %q %v %v%s",
+			m.id(), m.text, server, r.each.SLOs, r.each.Cluster.Live, r.check.FailOnTooLarge, r.configOf(*m).GivenFlags())))
 		if m.file.Job != nil {
 			m.row.Digest = fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, m.row.Digest, r.each.MaxDuration)))
 		}
@@ -100,6 +105,9 @@ func (r *batch) gatherInCluster(ctx context.Context, client *kubernetes.Client) 
 			return err
 		}
 	}
+	if err := r.checkHeaders(); err != nil {
+		return err
+	}
 	if !r.selects() || r.command != runlog.Tune || r.each.Uncompared {
 		r.order(ctx, client)
 	} else if err := r.survey(ctx, client); err != nil { // the tests need no survey
@@ -109,7 +117,7 @@ func (r *batch) gatherInCluster(ctx context.Context, client *kubernetes.Client) 
 	if !r.learns() {
 		return nil
 	}
-	return r.learnAll(ctx)
+	return r.learnAll(ctx, r.notInBulk(ctx, client))
 }
 
 // namespace is where workloads are chosen; empty: everywhere.

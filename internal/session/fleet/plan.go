@@ -46,11 +46,15 @@ func (r *batch) confirm(ctx context.Context, ask session.Ask) error {
 		case m.inCluster():
 			inCluster = true
 			fmt.Fprintf(&b, "\n  %s: %s, %s", row.Workload(), row.File, how)
-			b.WriteString(learnedRoutes(m.file.Traffic) + indented(r.pileUp(m)))
+			b.WriteString(learnedRoutes(m.file.Traffic) + indented(append(r.hostAndOrigin(m), r.pileUp(m)...)))
 		default:
 			fmt.Fprintf(&b, "\n  %s: %s", row.Workload(), row.File)
 		}
 	}
+	if inCluster {
+		b.WriteString("\nThe cluster is " + reports.Clean(r.each.Cluster.Name()) + ".")
+	}
+	b.WriteString(r.headersText())
 	if learned {
 		b.WriteString("\nEach test:" + indented(r.each.Cluster.SharedPlan()))
 		fmt.Fprintf(&b, "\nThe learned traffic is in %s. Its paths and ids are real, and may name people.\n"+
@@ -95,6 +99,17 @@ func learnedRoutes(t scenarios.Traffic) (text string) {
 		text += "\n    " + line
 	}
 	return text
+}
+
+// hostAndOrigin are lines of the plan for a workload with a file of its own.
+func (r *batch) hostAndOrigin(m member) (lines []string) {
+	if headers := cluster.HeadersText(m.file.Traffic); headers != "" {
+		lines = append(lines, cluster.PlanLine("sends", headers))
+	}
+	if m.file.Traffic.Learned {
+		lines = append(lines, cluster.PlanLine("learned", session.OriginOf(m.row.File, m.text, r.each.Cluster.Name())))
+	}
+	return lines
 }
 
 // pileUp is the line of the plan for a workload with a file of its own, if it gets a pile-up.

@@ -119,6 +119,12 @@ type wrongAnswers struct {
 
 func (w wrongAnswers) Unwrap() error { return w.error }
 
+// Refusals are the replies behind an error of Hits. There are none for any other error.
+func Refusals(err error) []trial.KindLoad {
+	wrong, _ := errors.AsType[wrongAnswers](err)
+	return wrong.kinds
+}
+
 func advice(a loadgen.Answer) string {
 	if !a.Replied {
 		return "The service may still be starting, or this request ended it: see its log. If the request never arrived, check workload.port, network policies, and whether a service mesh allows only its own Pods."

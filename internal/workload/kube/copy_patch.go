@@ -46,7 +46,7 @@ func (k *Copy) patch(text string, sources settingSources) error {
 		}
 	}
 	k.unpatched, k.told = sources.of(before.Spec), sources.of(after.Spec)
-	k.file.Workload.Containers, k.patched = left, patchLines(k.unpatched, after.Spec)
+	k.file.Workload.Containers, k.patched = left, append(patchLines(k.unpatched, after.Spec), cloneLines(after.Spec)...)
 	return nil
 }
 

@@ -129,6 +129,9 @@ type httpRoute struct {
 		Hostnames  []string    `json:"hostnames"`
 		Rules      []struct {
 			BackendRefs []reference `json:"backendRefs"`
+			Filters     []struct {
+				Type string `json:"type"`
+			} `json:"filters"`
 		} `json:"rules"`
 	} `json:"spec"`
 }

@@ -121,6 +121,9 @@ type victim struct {
 }
 
 func (v *victim) handler() http.Handler {
+	if token := os.Getenv("TOKEN"); token != "" {
+		return privateAPI(token)
+	}
 	mux := http.NewServeMux()
 	mux.HandleFunc("/{$}", v.hit)
 	mux.HandleFunc("/ready", v.probe(func() bool { return !v.neverReady && time.Since(v.began) >= v.readyAfter }))

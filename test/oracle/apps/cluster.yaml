@@ -16,6 +16,7 @@ apiVersion: v1
 kind: PersistentVolume
 metadata: {name: apps-gitea}
 spec:
+  storageClassName: cloning
   capacity: {storage: 1Gi}
   accessModes: [ReadWriteOnce]
   hostPath: {path: /var/lib/apps/gitea}
@@ -34,6 +35,7 @@ apiVersion: v1
 kind: PersistentVolume
 metadata: {name: apps-meilisearch}
 spec:
+  storageClassName: cloning
   capacity: {storage: 1Gi}
   accessModes: [ReadWriteOnce]
   hostPath: {path: /var/lib/apps/meilisearch}

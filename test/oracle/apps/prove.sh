@@ -17,4 +17,5 @@ kubectl config view --minify --flatten -o json | token=$token jq '{
 }' >"$new"
 mv "$new" "$user"
 go build -o .cache/oracle/prove ./test/oracle/apps/prove
+test/oracle/apps/cloner.sh $$ &
 exec .cache/oracle/prove -kubeconfig "$user" "$@"

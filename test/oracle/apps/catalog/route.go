@@ -24,8 +24,22 @@ func (a App) Path() string {
 			drawn = r
 		}
 	}
+	return drawn.filled()
+}
+
+// UsualPaths has one for each route with a tenth of the visits or more, as its owner would name them.
+func (a App) UsualPaths() (all []string) {
+	for _, r := range a.routes {
+		if r.weight >= 10 {
+			all = append(all, r.filled())
+		}
+	}
+	return all
+}
+
+func (r route) filled() string {
 	var last string
-	return blank.ReplaceAllStringFunc(drawn.path, func(text string) string {
+	return blank.ReplaceAllStringFunc(r.path, func(text string) string {
 		text = strings.Trim(text, "{}")
 		if most, err := strconv.Atoi(text); err == nil {
 			last = strconv.Itoa(1 + rand.IntN(most))

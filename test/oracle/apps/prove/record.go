@@ -40,8 +40,10 @@ type tuned struct {
 	stage
 	ending
 	values
-	Lines  int `json:"result_lines"`
-	Widest int `json:"result_widest_line"`
+	// Remedy is the command that a first tune has named, and that gave these values.
+	Remedy string `json:"remedy,omitempty"`
+	Lines  int    `json:"result_lines"`
+	Widest int    `json:"result_widest_line"`
 	// Load is nil if the machine does not tell it.
 	Load *load `json:"load_average"`
 }

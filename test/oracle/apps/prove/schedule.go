@@ -39,11 +39,8 @@ func (o options) prove(ctx context.Context, records []*record) error {
 	var holds sync.WaitGroup
 	for i, j := range jobs {
 		err := j.tuneAndApply(ctx, func() {
-			for _, next := range jobs[i+1:] {
-				_ = next.start() // its own turn gets the error again
-				if next.app.Login == nil && !next.app.Claim {
-					break // the tunes of the others end at once, so the one after them needs its visitors now
-				}
+			if i+1 < len(jobs) {
+				_ = jobs[i+1].start() // its own turn gets the error again
 			}
 		})
 		holds.Go(func() {

@@ -84,7 +84,7 @@ func (j *job) runTune(ctx context.Context) error {
 	log.Printf("%s: tuning; see %s", j.app.Name, filepath.Join(j.folder, "tune.log"))
 	var t tuned
 	endLoad := sampleLoad()
-	t.ending, err = j.user.run(ctx, j.folder, j.limit, "tune", "deploy/"+j.app.Name)
+	t.ending, t.Remedy, err = j.tuneAsTold(ctx)
 	t.Load = endLoad()
 	if err := errors.Join(err, ctx.Err()); err != nil {
 		return err

@@ -33,6 +33,9 @@ func row(r *record) []string {
 		return []string{r.app.Name, r.app.Runtime, "not run"}
 	}
 	outcome, ratio, loads := t.Outcome, unknown, []string{unknown, unknown}
+	if t.Remedy != "" {
+		outcome += ", with its remedy"
+	}
 	if t.TimedOut {
 		outcome += ", timed out"
 	}

@@ -47,7 +47,7 @@ func (u user) run(ctx context.Context, folder string, limit time.Duration, args 
 		return ending{}, err
 	}
 	began := time.Now()
-	screen := &transcript{to: file, began: began, keys: keys}
+	screen := &transcript{to: file, began: began, keys: keys, app: u.app}
 	printed := &transcript{to: file, began: began, keys: io.Discard}
 	c.Stdout, c.Stderr = screen, io.MultiWriter(result, printed)
 	var e ending

@@ -4,7 +4,10 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"strings"
 	"time"
+
+	"github.com/plimsoll/plimsoll/test/oracle/apps/catalog"
 )
 
 // transcript writes each line with the seconds since the start, and answers the questions in it.
@@ -12,6 +15,7 @@ type transcript struct {
 	to, keys io.Writer
 	began    time.Time
 	line     []byte
+	app      catalog.App
 	// failed is the first error. Write hides it, because plimsoll would block if nobody read on.
 	failed error
 }
@@ -24,7 +28,7 @@ func (t *transcript) Write(text []byte) (int, error) {
 			t.endLine()
 		default:
 			t.line = append(t.line, b)
-			if keys := answer(t.line); keys != "" {
+			if keys := t.answer(t.line); keys != "" {
 				fmt.Fprint(t.keys, keys)
 			}
 		}
@@ -46,13 +50,17 @@ func (t *transcript) flush() error {
 	return t.failed
 }
 
-// answer is empty unless the line ends as one of the two questions that the user answers.
-func answer(line []byte) string {
+// answer is empty unless the line ends as one of the questions that the user answers.
+func (t *transcript) answer(line []byte) string {
 	switch {
 	case bytes.HasSuffix(line, []byte("[y/N] ")), bytes.HasSuffix(line, []byte("[Y/n] ")):
 		return "y\n"
+	case bytes.HasSuffix(line, []byte("together? [not known] ")):
+		return fmt.Sprintln(2 * t.app.Rate)
 	case bytes.HasSuffix(line, []byte("] ")) && bytes.Contains(line, []byte("What is the peak rate")):
 		return "\n"
+	case bytes.HasSuffix(line, []byte("] ")) && bytes.Contains(line, []byte("Which paths")):
+		return strings.Join(t.app.UsualPaths(), " ") + "\n"
 	}
 	return ""
 }

@@ -8,6 +8,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+
+	"github.com/plimsoll/plimsoll/test/oracle/apps/catalog"
 )
 
 // user has plimsoll installed, and nothing else of it.
@@ -15,6 +17,8 @@ type user struct {
 	// installed holds the program, and the configuration that "plimsoll image" has left.
 	installed                   string
 	kubeconfig, commit, version string
+	// app is the one whose paths, rate and log-in the user knows.
+	app catalog.App
 }
 
 // install does what the user of an unreleased build does once: make its image, and load it into the cluster.
@@ -69,6 +73,7 @@ func (u user) environment(folder string) []string {
 		"GIT_CEILING_DIRECTORIES=" + folder, // the user is not in our checkout
 		"TERM=dumb",                         // lines, not the full screen
 		"SHELL=/bin/sh",
+		"AUTHORIZATION=" + u.authorization(),
 	}
 }
 

@@ -42,6 +42,7 @@ kind: PersistentVolumeClaim
 metadata:
   name: gitea
 spec:
+  storageClassName: cloning # cloner.sh
   accessModes: [ReadWriteOnce]
   resources:
     requests: {storage: 1Gi}

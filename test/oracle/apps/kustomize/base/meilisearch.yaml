@@ -40,6 +40,7 @@ kind: PersistentVolumeClaim
 metadata:
   name: meilisearch
 spec:
+  storageClassName: cloning # cloner.sh
   accessModes: [ReadWriteOnce]
   resources:
     requests: {storage: 1Gi}

@@ -1,0 +1,45 @@
+package fleet
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/session"
+)
+
+// checkHeaders fails unless each secret header is for exactly one workload. No token may reach another team's service.
+func (r *batch) checkHeaders() error {
+	for _, h := range r.each.Headers {
+		named := slices.DeleteFunc(slices.Clone(r.members), func(m member) bool { return !m.gets(h) })
+		var why string
+		switch {
+		case h.Workload == "":
+			why = "among several workloads, begin it with the name of one, like api/" + h.Name()
+		case len(named) == 0:
+			why = "this run has no workload " + h.Workload
+		case len(named) > 1:
+			why = "several workloads are named " + h.Workload + "; put its namespace first, or test it alone"
+		default:
+			continue
+		}
+		return fault.BadInput(fmt.Errorf("--header-from, for %s: %s", h.Name(), why))
+	}
+	return nil
+}
+
+func (m member) gets(h session.HeaderSource) bool { return h.IsFor(m.row.Namespace, m.row.Name) }
+
+func (r *batch) headersOf(m member) []session.HeaderSource {
+	return slices.DeleteFunc(slices.Clone(r.each.Headers), func(h session.HeaderSource) bool { return !m.gets(h) })
+}
+
+// headersText has a line of the plan for each secret header.
+func (r *batch) headersText() (text string) {
+	for _, m := range r.members {
+		for _, h := range r.headersOf(m) {
+			text += fmt.Sprintf("\nThe secret header %s goes to %s.", h.Name(), m.row.Workload())
+		}
+	}
+	return text
+}

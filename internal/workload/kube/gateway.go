@@ -1,0 +1,28 @@
+package kube
+
+import (
+	"regexp"
+	"slices"
+)
+
+var (
+	// gatewayImage knows the usual ingress controllers and API gateways, whatever the registry.
+	gatewayImage = regexp.MustCompile(`(^|/)((mirrored-library-)?traefik|ingress-nginx/controller(-chroot)?|` +
+		`nginx-ingress(-controller)?|haproxy-ingress|kubernetes-ingress(-controller)?|contour|emissary|kong(-gateway)?|` +
+		`apisix|skipper|tyk-gateway|krakend|gloo-envoy-wrapper|nginx-gateway-fabric|cloudflared)([:@]|$)`)
+	// proxyImage is as often a sidecar, so it counts only for the first container.
+	proxyImage      = regexp.MustCompile(`(^|/)(envoy|proxyv2|haproxy|auto|oauth2-proxy|varnish)([:@]|$)`)
+	gatewayArgument = regexp.MustCompile(`(?i)^--?(ingress[-.]class|controller-class|providers\.kubernetes)`)
+)
+
+// IsGateway is true if it passes its requests on. Its copy would send the load to live services.
+func (l *Listed) IsGateway() bool {
+	template := l.Template()
+	for i, c := range template.Spec.Containers {
+		if gatewayImage.MatchString(c.Image) || i == 0 && proxyImage.MatchString(c.Image) ||
+			slices.ContainsFunc(slices.Concat(c.Command, c.Args), gatewayArgument.MatchString) {
+			return true
+		}
+	}
+	return template.Labels[gatewayAPI+"/gateway-name"]+template.Labels["gateway.envoyproxy.io/owning-gateway-name"] != ""
+}
