@@ -44,7 +44,7 @@ kill check-noise check-versions restore e2e-v2 e2e-long oracle-pods hold days ev
 kill check-noise restore e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
 
 .PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-pods hold days evidence whole-cluster learned ordinary compare rollout oracle-soak oracle-capacity full-node kill check-noise check-versions screenshots restore test-v2 oracle-v2
-.PHONY: stall history weeks
+.PHONY: stall history weeks starters
 .PHONY: site examples cluster cluster-down cluster-needs vm-needs e2e e2e-engine e2e-v2 e2e-kind e2e-long image image-push release release-tools release-dry-run clean
 
 # A target is listed under the group that its "##" comment begins with.
@@ -217,6 +217,11 @@ ordinary: build ## Values: what twelve applications, or APPS=a,b, get by doing a
 	@untuned=$$($(GO) run ./test/oracle/apps/prove $(PROVE) -list untuned $(subst $(comma), ,$(APPS))) || exit; \
 	if [ -n "$$untuned" ]; then test/oracle/apps/up.sh $$untuned; fi
 	test/oracle/apps/prove.sh -plimsoll bin/plimsoll $(PROVE) $(subst $(comma), ,$(APPS))
+
+# The transcript is kept in .cache/oracle/starters. prove.sh lists its variables.
+starters: build ## Values: one tune of services from framework starters, behind Traefik; needs PLIMSOLL_CLUSTER
+	test/oracle/starters/up.sh
+	test/oracle/starters/prove.sh
 
 # $(call install_apps,a b) installs these of test/oracle/apps.
 install_apps = for name in $(1); do test/oracle/apps/$$name/install.sh || exit 1; done

@@ -1,0 +1,2 @@
+#!/bin/sh
+exec /.cache/oracle/app-traefik/bin/traefik "$@"
