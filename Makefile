@@ -92,11 +92,12 @@ lint: ## Everyday: the linters of each language, apidiff, and the rules on impor
 	$$($(GO) tool -n -modfile=test/tools/go.mod ineffassign) ./...
 	$$($(GO) tool -n -modfile=test/tools/go.mod errcheck) -ignoretests -exclude test/tools/errcheck.txt ./...
 	@if test/need.sh shellcheck shellcheck; then shellcheck $(SCRIPTS) && shellcheck --shell=sh $(SCRIPT_PARTS); else [ "$$CI" != true ]; fi
-	@if test/need.sh pyflakes3 pyflakes3; then pyflakes3 test/grpc/testdata test/workers/apps test/oracle/apps; \
+	@if test/need.sh pyflakes3 pyflakes3; then pyflakes3 test/grpc/testdata test/workers/apps test/oracle; \
 	  else [ "$$CI" != true ]; fi
 	@if test/need.sh rubocop rubocop; then rubocop --lint --disable-pending-cops --format quiet test/workers/apps scenarios; else [ "$$CI" != true ]; fi
 	@if test/need.sh php php-cli; then git ls-files 'test/oracle/apps/*.php' | xargs -n1 php -l; else [ "$$CI" != true ]; fi
 	@if test/need.sh npx npm; then npx --yes --loglevel=error eslint@8.57.1 test/grpc/testdata; else [ "$$CI" != true ]; fi
+	@if test/need.sh npx npm; then npx --yes --loglevel=error eslint@8.57.1 test/oracle/starters; else [ "$$CI" != true ]; fi
 	@if test/need.sh npx npm; then $(LINT_PAGE); else [ "$$CI" != true ]; fi
 	$(GO) -C test/tools run ./apidiff ../..
 	$(GO) test -count=1 ./test/lint

@@ -10,6 +10,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -291,7 +292,8 @@ func TestARedirectLeaksNeitherLoadNorSecrets(t *testing.T) {
 			hit.Headers = append(hit.Headers, header)
 		}
 		wantAll(t, plan, OK, "")
-		plan.Once = true
+		hit.Headers = slices.DeleteFunc(hit.Headers, func(h scenarios.Variable) bool { return h.Name == "Host" })
+		plan.Once, plan.OwnHosts = true, []string{"localhost"}
 		if result, err := Run(t.Context(), plan); err != nil || !result.Answers[0].Expected {
 			t.Errorf("%s: %v, %v", path, result.Answers, err)
 		}

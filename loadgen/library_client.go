@@ -61,7 +61,7 @@ func (c *libraryClient) call(ctx context.Context, w *worker, hit *hitState) (out
 	kind := &c.traffic.kinds[hit.kind]
 	request, body := c.request(hit)
 	home, search := request.URL, kind.search
-	first := origin{request, c.plan.Addresses[0], kind.secretHeaders}
+	first := origin{request, serviceOf(&c.plan), kind.secretHeaders}
 	search.restart()
 	for range maxRedirects + 1 {
 		pool := c.pools[hit.replica]

@@ -140,8 +140,7 @@ type single struct {
 	home    *url.URL
 	client  *http.Client
 	secrets func() *redact.Filter
-	// dialed is the host and port behind home.
-	dialed string
+	service service
 }
 
 func newSingle(plan Plan, secrets func() *redact.Filter) (*single, error) {
@@ -150,7 +149,7 @@ func newSingle(plan Plan, secrets func() *redact.Filter) (*single, error) {
 		return nil, err
 	}
 	client, err := onceClient(plan, home)
-	return &single{home, client, secrets, plan.Addresses[0]}, err
+	return &single{home, client, secrets, serviceOf(&plan)}, err
 }
 
 func (s *single) close() { s.client.CloseIdleConnections() }
@@ -182,7 +181,7 @@ func (s *single) send(ctx context.Context, kind *hitKind, v values) (a Answer, r
 	request.URL.Scheme, request.URL.Host = s.home.Scheme, s.home.Host
 	client := *s.client
 	if client.CheckRedirect == nil {
-		client.CheckRedirect = origin{request, s.dialed, kind.secretHeaders}.check
+		client.CheckRedirect = origin{request, s.service, kind.secretHeaders}.check
 	}
 	began := time.Now()
 	reply, err = client.Do(withBody(request.WithContext(ctx), body))

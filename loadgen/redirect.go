@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 )
 
@@ -49,11 +50,18 @@ func (o origin) redirected(from *http.Request, status int, location string, body
 	return next, nil
 }
 
+// service has the host and port of a replica, and Plan.OwnHosts.
+type service struct {
+	dialed string
+	hosts  []string
+}
+
+func serviceOf(p *Plan) service { return service{p.Addresses[0], p.OwnHosts} }
+
 // origin is how a hit began.
 type origin struct {
 	first *http.Request
-	// dialed is the host and port of a replica.
-	dialed string
+	service
 	// secrets are names of headers.
 	secrets []string
 }
@@ -64,9 +72,10 @@ func (o origin) guard(next *http.Request) {
 	isTarget := func(host string) bool {
 		return strings.EqualFold((&url.URL{Host: host}).Hostname(), next.URL.Hostname())
 	}
-	isOwnName := isTarget(o.first.Host) || isTarget(o.first.Header.Get("X-Forwarded-Host"))
-	if isOwnName && !isTarget(o.dialed) {
-		next.URL.Scheme, next.URL.Host, next.Host = o.first.URL.Scheme, o.first.URL.Host, o.first.Host
+	own := append([]string{o.first.Host, o.first.Header.Get("X-Forwarded-Host")}, o.hosts...)
+	if slices.ContainsFunc(own, isTarget) && !isTarget(o.dialed) {
+		next.Host = next.URL.Host // or it would redirect again
+		next.URL.Scheme, next.URL.Host = o.first.URL.Scheme, o.first.URL.Host
 	}
 	if !sameHost(o.first.URL, next.URL) {
 		for _, name := range append([]string{"Authorization", "Cookie", "Proxy-Authorization"}, o.secrets...) {

@@ -31,6 +31,8 @@ type Plan struct {
 	Scenario scenarios.Scenario
 	// Addresses of the replicas, host:port. Empty: the address of Traffic.URL.
 	Addresses []string
+	// OwnHosts are public names of the service, beside that of its requests. A redirect to one stays on the replicas.
+	OwnHosts []string
 	// TightestSLO is the smallest response-time bound; it sets how much lag is allowed. 0: none.
 	TightestSLO time.Duration
 	// Uncounted: nothing is judged by hits, so that a command need not write any, and those it writes are not read.

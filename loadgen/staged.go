@@ -92,7 +92,7 @@ func (c *stagingClient) newHit(g *gate) *stagedHit { return &stagedHit{client: c
 
 func (h *stagedHit) send(ctx context.Context, kind *hitKind, v values) Answer {
 	client := &http.Client{Transport: h, CheckRedirect: h.client.checkRedirect}
-	a, _, _ := (&single{h.client.home, client, h.client.secrets, h.client.address}).send(ctx, kind, v)
+	a, _, _ := (&single{home: h.client.home, client: client, secrets: h.client.secrets}).send(ctx, kind, v)
 	return a
 }
 

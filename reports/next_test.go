@@ -31,7 +31,8 @@ func TestValuesThatStayAreNotRolledOut(t *testing.T) {
 	r := fixtures()["interrupted"]
 	r.Result.Result.Settings, r.Result.Result.Untested = nil, &p
 	text := string(render(t, textOnly, r))
-	if !strings.Contains(text, "From production alone") || strings.Contains(text, "plimsoll apply") {
+	if !strings.Contains(text, "your values stay") || strings.Contains(text, "SETTING") ||
+		strings.Contains(text, "plimsoll apply") {
 		t.Error(text)
 	}
 }

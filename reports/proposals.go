@@ -249,6 +249,7 @@ func addUntested(d *document.Document, r Run) {
 	t.Title, t.Head[3] = "From production alone", "Not tested"
 	if d.Tables = []document.Table{t}; len(p.Changed()) == 0 {
 		d.Tables, d.Facts = nil, append(d.Facts, "Production alone changes no request and no limit.")
+		d.Safety = nil
 		d.Detail(document.Section{Title: "Why they stay", Tables: []document.Table{t}})
 	} else if total := totalSaving([]trial.Proposal{*p}); total != "" {
 		d.Facts = append(d.Facts, "These CPU and memory requests would "+total+".")

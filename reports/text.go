@@ -2,6 +2,7 @@ package reports
 
 import (
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
@@ -53,9 +54,18 @@ const simulatedText = "SIMULATED: a model was measured, not a real service. Do n
 // terminal.
 func Text(w io.Writer, r Run, style Style) error {
 	if r.searches() && r.Envelope == nil && r.File.Workload.Kind == scenarios.Kubernetes && !r.work().several {
-		return write(w, documentOf(r).Brief(style.inner(), briefLines))
+		return write(w, withoutIdleTable(documentOf(r), r).Brief(style.inner(), briefLines))
 	}
 	return write(w, documentOf(r).Text(style.inner()))
+}
+
+// withoutIdleTable leaves out the table of a confirmed result that changes nothing.
+func withoutIdleTable(d document.Document, r Run) document.Document {
+	result, _ := r.ended()
+	if result.Verified && slices.Equal(result.Settings, r.Goal.Before) && len(result.Advice)+len(result.Autoscalers) == 0 {
+		d.Tables, d.Why = nil, append(d.Why, "Every request and limit stays as it is. The report says why.")
+	}
+	return d
 }
 
 // briefLines leave one of 20 for the path of the report, which has all that they lack.

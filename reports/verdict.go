@@ -52,6 +52,9 @@ func outcomeText(r Run) string {
 	case !ended:
 		return "The search has not ended"
 	case result.Untested != nil && result.Untested.Missing == "" && result.Settings == nil:
+		if len(result.Untested.Changed()) == 0 {
+			return text + ": your values stay"
+		}
 		return text + ": these values are from production, and not tested"
 	case result.Outcome == trial.Derived, result.Outcome == trial.NotConfirmed, result.Settings == nil:
 		return text

@@ -2,6 +2,7 @@ package main
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -16,17 +17,31 @@ func (a *app) warnOfRepeats(c *cobra.Command) {
 	again.AddFlagSet(c.Flags())
 	first, warned := map[string]string{}, map[string]bool{}
 	_ = again.ParseAll(a.args, func(f *pflag.Flag, value string) error { // they were parsed before
-		earlier, repeated := first[f.Name]
-		switch {
-		case !takesOne(f, value):
-		case !repeated:
-			first[f.Name] = value
-		case earlier != value && !warned[f.Name]:
-			a.notice("warning: --" + f.Name + " takes one value, so only the last counts")
-			warned[f.Name] = true
+		for name, value := range placesOf(f, value) {
+			switch earlier, repeated := first[name]; {
+			case !repeated:
+				first[name] = value
+			case earlier != value && !warned[name]:
+				a.notice("warning: --" + name + " takes one value, so only the last counts")
+				warned[name] = true
+			}
 		}
 		return nil
 	})
+}
+
+// placesOf are the flag or its keys, as far as a later value would replace this one.
+func placesOf(f *pflag.Flag, value string) map[string]string {
+	places := map[string]string{}
+	if takesOne(f, value) {
+		places[f.Name] = value
+	} else if f.Value.Type() == "stringToString" {
+		for pair := range strings.SplitSeq(value, ",") {
+			key, value, _ := strings.Cut(pair, "=")
+			places[f.Name+" "+key] = value
+		}
+	}
+	return places
 }
 
 func takesOne(f *pflag.Flag, value string) bool {
@@ -34,5 +49,5 @@ func takesOne(f *pflag.Flag, value string) bool {
 		_, isCompose := session.ParseDocker(value)
 		return !isCompose
 	}
-	return slices.Contains([]string{"string", "int", "int64", "uint16", "float64", "duration"}, f.Value.Type())
+	return slices.Contains([]string{"string", "int", "int64", "uint", "uint16", "float64", "duration"}, f.Value.Type())
 }

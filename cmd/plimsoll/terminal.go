@@ -53,7 +53,7 @@ func (t *terminal) live(now time.Time, line string) {
 	case t.beat.IsZero():
 		t.beat = now
 	case now.Sub(t.beat) >= heartbeat:
-		fmt.Fprintln(t.out, ansi.Wordwrap(line, logColumns, ""))
+		fmt.Fprintln(t.out, strings.ReplaceAll(ansi.Wordwrap(line, logColumns, ""), "\n", "\n     "))
 		t.beat = now
 	}
 }

@@ -19,10 +19,13 @@ func AskForPaths(ctx context.Context, c *Config, tell event.Listener) (answered 
 	g := scenarios.Guess{Assumed: []string{scenarios.AssumedPath, scenarios.AssumedRate}}
 	err := s.askForPaths(ctx, &scenarios.Workload{}, &g)
 	c.Paths, c.Rate = append([]string{g.Path}, g.MorePaths...), strconv.FormatFloat(g.Rate, 'f', -1, 64)+"/s"
+	if err == nil && len(g.Assumed) == 1 {
+		s.tell.Notice("without a peak rate, these paths are not tested")
+	}
 	return len(g.Assumed) == 0, err
 }
 
-// askForPaths is for a workload whose requests no source shows. Without an answer, the path stays a guess.
+// askForPaths is for a workload whose usual requests no source shows. Without an answer, the path stays a guess.
 func (s *session) askForPaths(ctx context.Context, w *scenarios.Workload, g *scenarios.Guess) error {
 	name := strings.TrimSpace(s.Cluster.InNamespace + " " + s.Object)
 	question := "Which paths of " + name + " do users GET, like / /items?page=2 ? [none: no tested values] "
@@ -39,6 +42,7 @@ func (s *session) askForPaths(ctx context.Context, w *scenarios.Workload, g *sce
 			continue
 		}
 		usePaths(w, g, paths)
+		s.gavePaths = true
 		if !slices.Contains(g.Assumed, scenarios.AssumedRate) {
 			return nil
 		}

@@ -118,7 +118,8 @@ func TestFirstAnswerIsQuick(t *testing.T) {
 
 // The search that a first answer suggests reaches the same cluster, and sends the same hits.
 func TestTuneCommand(t *testing.T) {
-	c := Config{Object: "deploy/web", Paths: []string{"/a?b='c'"}, SLOs: []string{"p99 < 1s"}, Cluster: cluster.Config{Kubectl: kubernetes.Flags()}}
+	c := Config{Object: "deploy/web", Paths: []string{"/a?b='c'"}, SLOs: []string{"p99 < 1s"}}
+	c.Cluster = cluster.Config{Kubectl: kubernetes.Flags()}
 	*c.Cluster.Kubectl.Context = "prod"
 	inCluster := subject{file: scenarios.File{Workload: scenarios.Workload{Kind: scenarios.Kubernetes}}}
 	want := `plimsoll tune deploy/web -n shop --context 'prod' --path '/a?b='\''c'\''' --slo 'p99 < 1s'`

@@ -51,14 +51,20 @@ func (h HeaderSource) Name() string { return h.name }
 // longestHeader is in bytes. Most servers refuse far less.
 const longestHeader = 64 << 10
 
-// readHeaders gets the values of Config.Headers for the workload of a file.
-func (s *session) readHeaders(ctx context.Context, file scenarios.File) (all []scenarios.Variable, err error) {
+// CheckHeaders fails unless each of c.Headers has a value for that workload.
+func CheckHeaders(ctx context.Context, c Config, w scenarios.Workload) error {
+	_, err := newSession(c, nil, nil).readHeaders(ctx, w)
+	return err
+}
+
+// readHeaders gets the values of Config.Headers for a workload.
+func (s *session) readHeaders(ctx context.Context, w scenarios.Workload) (all []scenarios.Variable, err error) {
 	for _, h := range s.Headers {
-		value, err := s.valueOf(ctx, h, file)
+		value, err := s.valueOf(ctx, h, w)
 		switch value = strings.TrimSpace(value); { // a Secret from a file ends with a line break
 		case err != nil:
 		case value == "":
-			err = errors.New("that is empty or not set")
+			err = errors.New("its variable or key is empty, or not set")
 		case len(value) > longestHeader || !httpguts.ValidHeaderFieldValue(value):
 			err = errors.New("its value has to be one line, of 64 KiB at most")
 		case slices.ContainsFunc(all, func(v scenarios.Variable) bool { return strings.EqualFold(v.Name, h.name) }):
@@ -73,8 +79,7 @@ func (s *session) readHeaders(ctx context.Context, file scenarios.File) (all []s
 	return all, nil
 }
 
-func (s *session) valueOf(ctx context.Context, h HeaderSource, file scenarios.File) (value string, err error) {
-	w := file.Workload
+func (s *session) valueOf(ctx context.Context, h HeaderSource, w scenarios.Workload) (value string, err error) {
 	inCluster := w.Kind == scenarios.Kubernetes
 	if _, name, _ := strings.Cut(w.Object, "/"); inCluster {
 		if w.Name = name; w.Namespace == "" {
@@ -86,8 +91,6 @@ func (s *session) valueOf(ctx context.Context, h HeaderSource, file scenarios.Fi
 		return "", err
 	case h.Workload != "" && !h.IsFor(w.Namespace, w.Name):
 		return "", fmt.Errorf("it names the workload %s, and this run tests %s", h.Workload, w.Name)
-	case len(file.Traffic.Hits) == 0 || file.Traffic.Queue != nil:
-		return "", errors.New("this workload gets no requests from plimsoll itself")
 	case h.variable != "":
 		value, _ = s.LookupEnv(h.variable)
 		return value, nil

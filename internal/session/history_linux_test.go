@@ -90,7 +90,7 @@ func tuneWhileQuiet(t *testing.T, c Config, w history.Workload, quiet history.Us
 			t.Fatal(err)
 		}
 	}
-	c.Object, c.Path, c.Rate, c.Yes = "deploy/"+w.Name, "/", "100/s", true
+	c.Object, c.Paths, c.Rate, c.Yes = "deploy/"+w.Name, []string{"/"}, "100/s", true
 	c.File, c.Reports = filepath.Join(t.TempDir(), "web.yaml"), reportdir.Dir(t.TempDir())
 	s := newSession(c, nil, func(event.Event) error { return nil })
 	subject, err := s.readSubject(t.Context())

@@ -56,6 +56,22 @@ func needsLogin(t scenarios.Traffic, kinds []trial.KindLoad) bool {
 	return false
 }
 
+// give adds the headers and the data that the flags name.
+func (s *session) give(ctx context.Context, to *subject) (err error) {
+	t := &to.file.Traffic
+	if len(s.Headers) > 0 && (len(t.Hits) == 0 || t.Queue != nil) {
+		return fault.BadInput(errors.New("--header-from: this workload gets no requests from plimsoll; leave it out"))
+	}
+	if to.headers, err = s.readHeaders(ctx, to.file.Workload); err != nil {
+		return err
+	}
+	setHeaders(t, to.headers)
+	if to.given = s.GivenFlags(); s.CloneVolumes {
+		return s.cloneVolumes(ctx, &to.file.Workload)
+	}
+	return nil
+}
+
 // cloneVolumes gives the copy the data that it lacks.
 func (c Config) cloneVolumes(ctx context.Context, w *scenarios.Workload) error {
 	const byHand = "; workload.copy_patch can give the copy a volume (docs/safety.md)"

@@ -100,7 +100,14 @@ func (s *session) adopt(ctx context.Context, l *learned) ([]byte, error) {
 	if l.Covered() == 0 {
 		const none = "no request was found that a test can send, so give one with --path"
 		s.tell.Notice(strings.Join(append([]string{none}, l.Looked...), "\n  "))
-		return nil, nil
+	}
+	if l.Covered() < production.EnoughCovered { // apply would refuse the result
+		switch err := s.askForPaths(ctx, &l.workload, &l.guess); {
+		case err == nil && s.gavePaths:
+			return scenarios.InitObject(l.workload, s.asUsers(l.guess, l.Public)), nil
+		case err != nil, l.Covered() == 0:
+			return nil, err
+		}
 	}
 	l.guess.Protocol = scenarios.HTTP1 // even if the probe is gRPC
 	l.guess = s.asUsers(l.guess, l.Public)

@@ -45,7 +45,7 @@ func (f fitting) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 		l.fitted = o.Load != nil && len(o.Kills) == 0
 		return o, nil
 	}
-	if after.Covered() < l.Covered() {
+	if after.Covered() < min(l.Covered(), production.EnoughCovered) {
 		l.lack = cmp.Or(l.lack, f.run.lackIn(o, true))
 	}
 	l.Seen, l.changes, l.attempts, l.stale = after, append(l.changes, changes...), l.attempts+1, true

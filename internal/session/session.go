@@ -124,6 +124,8 @@ type session struct {
 	shown fileSnapshot
 	// agreed: the user has agreed to the plan. declined: the user has ended the run at a question.
 	agreed, declined bool
+	// gavePaths: the user has typed them at a question.
+	gavePaths bool
 	// saidYes comes before agreed: it is also true if the copy then failed to start or to answer.
 	saidYes bool
 	// watched is what the live Pods have used during the last search.

@@ -81,11 +81,7 @@ func (s *session) readSubject(ctx context.Context) (subject, error) {
 		found.file.Workload.Kind, found.file.Workload.Simulated = scenarios.Simulated, s.Model
 	}
 	if err == nil {
-		found.headers, err = s.readHeaders(ctx, found.file)
-		setHeaders(&found.file.Traffic, found.headers)
-	}
-	if found.given = s.GivenFlags(); err == nil && s.CloneVolumes {
-		err = s.cloneVolumes(ctx, &found.file.Workload)
+		err = s.give(ctx, &found)
 	}
 	s.secrets, found.pods = redact.New(found.file.Secrets()), 1
 	if err == nil && s.Selector != "" {
@@ -107,7 +103,10 @@ func (s *session) find(ctx context.Context, rate float64) (found subject, err er
 		if found.text, err = s.guess(ctx, found.path, rate); err != nil {
 			return found, err
 		}
-		found.unsaved = true
+		if found.unsaved = true; s.gavePaths { // nobody wants to type them again
+			found.save(s.tell)
+			found.unsaved = false
+		}
 	default:
 		if found.file, found.text, err = s.files().Read(found.path); err != nil || !s.named() {
 			return found, err
@@ -207,9 +206,6 @@ func (s *session) guess(ctx context.Context, path string, rate float64) ([]byte,
 	if c.learns() {
 		if text, err := s.learn(ctx, path, w, g); text != nil || err != nil {
 			return text, err
-		}
-		if err := s.askForPaths(ctx, &w, &g); err != nil {
-			return nil, err
 		}
 	}
 	return scenarios.InitObject(w, s.asUsers(g, s.loggedAddress(ctx, w, g))), nil

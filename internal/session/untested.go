@@ -77,7 +77,9 @@ func (s *session) proposeFor(ctx context.Context, file *scenarios.File) (_ trial
 		return trial.Proposal{}, false
 	}
 	from := survey.Sources{Exec: s.agreed && !s.Cluster.NoExec, File: file, Watched: s.watched, Tried: s.saidYes}
-	from.Exec = from.Exec && s.Untouched == nil // by now, the peaks may be those of another test
+	if s.Untouched != nil {
+		from.Earlier = s.Untouched.pods
+	}
 	ranked, err := s.survey(ctx, survey.Scope{Namespace: namespace, Only: target}, from)
 	if err != nil || len(ranked.Proposals) == 0 {
 		return trial.Proposal{}, false

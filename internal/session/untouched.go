@@ -32,7 +32,7 @@ func ReadUntouched(ctx context.Context, c Config, file scenarios.File) *Untouche
 	if err != nil { // its own turn reports that
 		return nil
 	}
-	u := &Untouched{at: time.Now(), pods: d.ReadPods(ctx, c.WithMemoryFlags(file), !c.Cluster.NoExec)}
+	u := &Untouched{at: time.Now(), pods: d.ReadPods(ctx, file, !c.Cluster.NoExec)}
 	if len(file.Traffic.Hits) > 0 && file.Traffic.Queue == nil {
 		u.traffic, _, _ = s.look(ctx, w, file.Traffic.Scheme() == "https") // without it, less is compared
 	}

@@ -108,11 +108,13 @@ func (c BatchConfig) changedLately(ctx context.Context, client *kubernetes.Clien
 	changed, unread := cluster.ListChanged(ctx, client, namespace, c.Selector)
 	b.Unread = append(b.Unread, unread...)
 	for _, w := range changed {
-		m, at := member{Changed: w}, w.At
+		m, written := member{Changed: w}, w.At
 		if !w.Shown {
-			m.earlier, at = c.Before(w.Namespace, w.Name, w.Object, w.Now)
+			m.earlier, written = c.Before(w.Namespace, w.Name, w.Object, w.Now)
 		}
-		if !at.Before(since) && !w.At.Before(at) && !w.IsLeft {
+		// A commit may have waited for its merge.
+		mayBeRecent := !w.At.Before(since) && !w.At.Before(written) && written.After(since.Add(-production.Lately))
+		if mayBeRecent && !w.IsLeft {
 			all = append(all, m)
 		}
 	}

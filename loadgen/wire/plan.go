@@ -31,6 +31,7 @@ type plan struct {
 	Hits        []hit              `json:"hits"`
 	Scenario    scenarios.Scenario `json:"scenario"`
 	Addresses   []string           `json:"addresses"`
+	OwnHosts    []string           `json:"own_hosts,omitempty"`
 	TightestSLO time.Duration      `json:"tightest_slo_ns"`
 	Closed      bool               `json:"closed"`
 	Connections int                `json:"connections"`
@@ -92,6 +93,7 @@ func EncodePlan(p loadgen.Plan, version string) ([]byte, error) {
 		Format: formatOf(p.PileUp), Plimsoll: version, Traffic: p.Traffic, Scenario: p.Scenario, Addresses: p.Addresses,
 		TightestSLO: p.TightestSLO, Closed: p.Closed, Connections: p.Connections, Streams: p.Streams, Once: p.Once, Volley: p.Volley, Grace: p.Grace, Finish: p.Finish,
 		Uncounted: p.Uncounted, Env: revealed(p.Traffic.Env), Part: p.Part, Of: p.Of, Run: p.Run, PileUp: p.PileUp,
+		OwnHosts: p.OwnHosts,
 	}
 	if q := p.Traffic.Queue; q != nil {
 		out.Queue, out.Password = p.Queue, q.Password.Reveal()
@@ -130,7 +132,7 @@ func DecodePlan(b []byte, version, dir string) (loadgen.Plan, error) {
 	p := loadgen.Plan{
 		Traffic: in.Traffic, Scenario: in.Scenario, Addresses: in.Addresses, TightestSLO: in.TightestSLO,
 		Closed: in.Closed, Connections: in.Connections, Streams: in.Streams, Once: in.Once, Volley: in.Volley, Grace: in.Grace, Finish: in.Finish,
-		Uncounted: in.Uncounted, Part: in.Part, Of: in.Of, Run: in.Run, PileUp: in.PileUp,
+		Uncounted: in.Uncounted, Part: in.Part, Of: in.Of, Run: in.Run, PileUp: in.PileUp, OwnHosts: in.OwnHosts,
 	}
 	p.Traffic.Env = hidden(in.Env)
 	if q := p.Traffic.Queue; q != nil {

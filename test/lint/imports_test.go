@@ -11,21 +11,22 @@ import (
 // mayImport lists what each package may import of ours, without "internal/". A folder inside it may import the same, unless it has
 // a row of its own, and always the packages that it lies in.
 var mayImport = map[string][]string{
-	"fault":                 {},
-	"sleep":                 {}, // all may import it that are not pure
-	"lists":                 {}, // all may import it
-	"input/packed":          {},
-	"input":                 {},
-	"remoteload/clock":      {},
-	"display/printable":     {},
-	"remoteload":            {"remoteload/clock", "loadgen", "loadgen/wire"},
-	"kubernetes/image":      {},
-	"owners":                {"scenarios", "trial"},
-	"ci":                    {"display/shell"},
-	"display/document":      {"display/printable"},
-	"display/shell":         {},
-	"sizing/ranking":        {"scenarios", "display/units", "trial"},
-	"apply/incluster":       {"sizing/runtimes", "display/units", "fault", "display/document", "display/shell", "trial", "kubernetes", "kubernetes/objects", "kubernetes/snapshot", "workload/kube", "reports"},
+	"fault":             {},
+	"sleep":             {}, // all may import it that are not pure
+	"lists":             {}, // all may import it
+	"input/packed":      {},
+	"input":             {},
+	"remoteload/clock":  {},
+	"display/printable": {},
+	"remoteload":        {"remoteload/clock", "loadgen", "loadgen/wire"},
+	"kubernetes/image":  {},
+	"owners":            {"scenarios", "trial"},
+	"ci":                {"display/shell"},
+	"display/document":  {"display/printable"},
+	"display/shell":     {},
+	"sizing/ranking":    {"scenarios", "display/units", "trial"},
+	"apply/incluster": {"sizing/runtimes", "display/units", "fault", "display/document", "display/shell",
+		"owners", "trial", "kubernetes", "kubernetes/objects", "kubernetes/snapshot", "workload/kube", "reports"},
 	"session/cluster/load":  {"fault", "scenarios", "loadgen", "kubernetes", "kubernetes/agent", "session/runner"}, // no workload: one load may serve several
 	"apply/gitops/yamledit": {"input"},
 	"apply/gitops/sources":  {"fault", "input", "trial", "sizing/runtimes", "apply/gitops/yamledit", "autoscaling", "scenarios"},

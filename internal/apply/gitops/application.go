@@ -19,6 +19,8 @@ type change struct {
 	results []result
 	// planned is nil unless planTogether has its answer.
 	planned *planned
+	// isMinor: it is not worth a rollout.
+	isMinor bool
 }
 
 func (c change) String() string {

@@ -1,6 +1,7 @@
 package gitops
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -31,6 +32,8 @@ type branch struct {
 	values  []trial.Proposal
 	records []record
 	files   []string
+	// unchanged are the records of the workloads that need no commit.
+	unchanged memory
 	// left says why the other workloads have none. failed is true if an error is among these reasons.
 	left   []string
 	failed bool
@@ -54,15 +57,19 @@ func (b *branch) place() string {
 
 // add takes the change of one workload, or of one application.
 func (b *branch) add(ctx context.Context, r change) error {
-	if b.MaxChanges > 0 && len(b.values) >= b.MaxChanges {
+	if b.MaxChanges > 0 && len(b.values) >= b.MaxChanges && !r.isMinor {
 		b.waiting += len(r.results)
 		return nil
 	}
 	e, err := b.planAll(ctx, r)
 	switch {
-	case err != nil || len(e.Files) == 0:
+	case err != nil:
 		return err
+	case len(e.Files) == 0, r.isMinor:
+		b.recordOnly(r)
+		return nil
 	case b.isNoise(e):
+		b.recordOnly(r)
 		return apply.Left(fmt.Errorf("each value changes by less than %g%%, which is noise", b.Noise))
 	}
 	if err := e.Write(b.planner.Root()); err != nil {
@@ -105,26 +112,43 @@ func (b *branch) leave(why error) {
 	b.failed = b.failed || !apply.IsLeft(why)
 }
 
-// finish makes the branch in the checkout, or pushes it and opens its pull request.
-func (b *branch) finish(ctx context.Context) error {
+// commitAll is true if its last commit records the tests that change nothing.
+func (b *branch) commitAll(ctx context.Context) (recordsTests bool, _ error) {
 	steps, err := joinEntangled(ctx, setApart(b.steps))
-	if err != nil {
-		return err
+	file, unread := b.withConfirmed(b.unchanged)
+	if err := cmp.Or(err, unread); err != nil {
+		return false, err
+	}
+	if file.After != nil {
+		steps = append(steps, step{message: recordTitle + "\n\n" + recordText, files: []sources.File{file}})
 	}
 	for _, s := range steps {
 		if err := b.commitStep(ctx, s); err != nil {
-			return err
+			return false, err
 		}
 	}
+	return file.After != nil, nil
+}
+
+// finish makes the branch in the checkout, or pushes it and opens its pull request.
+func (b *branch) finish(ctx context.Context) error {
+	recordsTests, err := b.commitAll(ctx)
+	if err != nil {
+		return err
+	}
 	count := units.Count(len(b.values), "workload")
+	title, holds := "Set the requests and limits of "+count, "has the new values of "+count
+	if len(b.values) == 0 {
+		title, holds = recordTitle, "only records the tests"
+	}
 	switch {
-	case len(b.values) == 0:
+	case len(b.values) == 0 && !recordsTests:
 		b.Say("No branch is made, because no workload gets a commit.")
 		return b.closeOutdated(ctx)
 	case b.DryRun:
 		b.Say(fmt.Sprintf("No branch is made, because of --dry-run. It would change %s.", count))
 		return nil
-	case b.isUpToDate(ctx):
+	case !recordsTests && b.isUpToDate(ctx):
 		b.Say(fmt.Sprintf("The pull request stays as it is: it has these values to within %g%%.", b.Noise))
 		_, err := fmt.Fprintln(b.Out, reports.Clean(b.earlier.open.Page))
 		return err
@@ -132,7 +156,7 @@ func (b *branch) finish(ctx context.Context) error {
 		if err := b.repository.makeBranch(ctx, b.move()); err != nil {
 			return err
 		}
-		b.Say(fmt.Sprintf("The branch %s has the new values of %s. Review it, and push it:", b.OneBranch, count))
+		b.Say(fmt.Sprintf("The branch %s %s. Review it, and push it:", b.OneBranch, holds))
 		return b.describe(b.Out)
 	}
 	var body strings.Builder
@@ -143,7 +167,6 @@ func (b *branch) finish(ctx context.Context) error {
 	if err := b.repository.push(ctx, b.move(), nil); err != nil {
 		return err
 	}
-	title := "Set the requests and limits of " + count
 	return b.open(ctx, ci.PullRequest{Base: b.Base, Branch: b.OneBranch, Title: title, Body: body.String()})
 }
 
@@ -190,7 +213,10 @@ func (b *branch) closeOutdated(ctx context.Context) error {
 
 // describe writes the text of the pull request.
 func (b *branch) describe(w io.Writer) error {
-	if err := reports.ProposalsPullRequest(w, b.values); err != nil {
+	text := "\nA day after the rollout, `plimsoll verify -A` in this repository says what holds, and what to undo.\n"
+	if len(b.values) == 0 {
+		text = recordText + "\n"
+	} else if err := reports.ProposalsPullRequest(w, b.values); err != nil {
 		return err
 	}
 	left := b.left
@@ -200,7 +226,6 @@ func (b *branch) describe(w io.Writer) error {
 	if b.minor > 0 {
 		left = append(left, b.minorText())
 	}
-	text := "\nA day after the rollout, `plimsoll verify -A` in this repository says what holds, and what to undo.\n"
 	if len(left) > 0 {
 		text += "\n### Left as they were\n\n- " + strings.Join(lists.Map(left, code), "\n- ") + "\n"
 	}

@@ -99,6 +99,9 @@ func (r repository) tree(ctx context.Context, commit string, files []sources.Fil
 	}
 	for _, f := range files {
 		entry, err := r.git(ctx, nil, "ls-files", "--stage", "--", ":(literal)"+f.Path)
+		if f.Path == confirmedFile { // it may be new
+			entry = "100644"
+		}
 		if entry == "" {
 			return "", cmp.Or(err, fmt.Errorf("%s is not committed", f.Path))
 		}
@@ -106,7 +109,8 @@ func (r repository) tree(ctx context.Context, commit string, files []sources.Fil
 		if err != nil {
 			return "", err
 		}
-		if _, err := r.git(ctx, nil, "update-index", "--cacheinfo", strings.Fields(entry)[0]+","+blob+","+f.Path); err != nil {
+		info := strings.Fields(entry)[0] + "," + blob + "," + f.Path
+		if _, err := r.git(ctx, nil, "update-index", "--add", "--cacheinfo", info); err != nil {
 			return "", err
 		}
 	}

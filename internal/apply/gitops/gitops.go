@@ -247,8 +247,11 @@ func (c Config) edit(ctx context.Context, r change) error {
 	}
 	e, err := c.planAll(ctx, r)
 	switch {
-	case err != nil || len(e.Files) == 0:
+	case err != nil:
 		return err
+	case len(e.Files) == 0:
+		c.recordInCheckout(r.records())
+		return nil
 	case c.DryRun:
 		_, err = io.WriteString(c.Out, e.Diff())
 		c.Say("No file was changed, because of --dry-run.")
@@ -258,13 +261,6 @@ func (c Config) edit(ctx context.Context, r change) error {
 		return err
 	}
 	c.Say("Changed " + strings.Join(paths(e), ", ") + ". Review the change, and commit it.")
-	if r.results[0].Untested() != nil || !(repository{root: c.Root}).exists() {
-		return nil
-	}
-	if err := writeConfirmed(c.Root, r.records()); err != nil {
-		c.Say("warning: a later scan may undo this test: " + err.Error())
-	} else {
-		c.Say("Commit " + confirmedFile + " too. It keeps a later scan from undoing the test.")
-	}
+	c.recordInCheckout(r.records())
 	return nil
 }

@@ -23,13 +23,15 @@ func (c Config) planAsDecided(ctx context.Context, r *result) (sources.Edit, err
 		find = c.planner.Draft
 	}
 	e, err := find(ctx, r.want)
-	if err != nil || len(e.Files) == 0 {
+	if err != nil {
 		return e, err
+	}
+	if r.records = recordsOf(*r, e.Place, settingsBefore(e)); len(e.Files) == 0 {
+		return e, nil
 	}
 	if err := r.checkOwners(e); err != nil {
 		return e, err
 	}
-	r.records = recordsOf(*r, e.Place, settingsBefore(e))
 	heeded, objections, err := c.heed(*r)
 	if err != nil || len(objections) == 0 {
 		return e, err

@@ -138,7 +138,7 @@ func (p *proposer) propose(ctx context.Context, r change) error {
 		return nil
 	case withinNoise(e.Values, p.Noise):
 		p.Say(fmt.Sprintf("No pull request: each value changes by less than %g%%, which is within the noise of a search. "+
-			"One that is open stays as it is.", p.Noise))
+			"One that is open stays as it is. With --branch, the test is recorded for later scans.", p.Noise))
 		return nil
 	case p.DryRun:
 		_, err = io.WriteString(p.Out, e.Diff())

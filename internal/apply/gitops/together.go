@@ -59,7 +59,8 @@ func (c Config) draftAll(ctx context.Context, all []change) (drafted, others []c
 			others = append(others, r)
 			continue
 		}
-		if drafted = append(drafted, draft); p.err == nil && len(p.edit.Files) > 0 && !c.isNoise(p.edit) {
+		drafted = append(drafted, draft)
+		if p.err == nil && len(p.edit.Files) > 0 && !c.isNoise(p.edit) && !r.isMinor {
 			c.planner.Keep(p.edit)
 			edits++
 		}

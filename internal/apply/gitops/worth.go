@@ -25,13 +25,19 @@ const (
 	afterARaise = 27 * 24 * time.Hour
 )
 
-// worthIt drops the changes that are not worth their rollout, and counts them.
-func (b *branch) worthIt(all []change) []change {
-	kept := slices.DeleteFunc(slices.Clone(all), func(c change) bool {
-		isNamed := len(all) == 1 && len(b.Judged) == 0 && c.results[0].Untested() == nil // the user wants this one test
-		return !isNamed && !slices.ContainsFunc(c.results, b.isWorthIt)
-	})
-	if b.minor = len(all) - len(kept); b.minor > 0 {
+// worthIt counts the changes that are not worth their rollout. It drops them, but keeps a test for the record.
+func (b *branch) worthIt(all []change) (kept []change) {
+	for _, c := range all {
+		isTested := c.results[0].Untested() == nil
+		isNamed := isTested && len(all) == 1 && len(b.Judged) == 0 // the user wants this one test
+		if c.isMinor = !isNamed && !slices.ContainsFunc(c.results, b.isWorthIt); c.isMinor {
+			b.minor++
+		}
+		if isTested || !c.isMinor {
+			kept = append(kept, c)
+		}
+	}
+	if b.minor > 0 {
 		b.Say("Not worth a rollout: " + b.minorText() + ".")
 	}
 	return kept

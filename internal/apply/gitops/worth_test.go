@@ -51,14 +51,31 @@ func TestAChangeIsWorthItsRollout(t *testing.T) {
 func TestATestedChangeIsWorthItsRolloutToo(t *testing.T) {
 	c := cloneOfThree(t)
 	c.MinSaving = DefaultMinSaving
-	priced := func(r *reports.Run) { r.Goal.Tuning.Prices = scenarios.DefaultPrices() }
+	c.Allow = append(c.Allow, apply.AllowResources) // a price needs a CPU request, which the manifests lack
+	priced := func(r *reports.Run) {
+		r.Goal.Tuning.Prices = scenarios.DefaultPrices()
+		r.Goal.Before[0].CPURequest, r.Result.Result.Settings[0].CPURequest = 100, 100
+	}
 	small := reportOf(t, "web", 800, priced)
 	must(t, Apply(t.Context(), c.Config, []string{small, reportOf(t, "api", 1400, priced)}))
 	if got := c.git("log --format=%s main..sizes"); strings.Contains(got, "web") || !strings.Contains(got, "api") {
 		t.Errorf("only the raise is worth a commit:\n%s", got)
 	}
+	c.run("merge -q sizes")
+	c.week("a load test confirmed 800Mi", proposalOf("web", 200))
 	must(t, Apply(t.Context(), c.Config, []string{small}))
 	if got := c.git("log --format=%s main..sizes"); !strings.Contains(got, "web") {
 		t.Errorf("the one test that the user has named is missing:\n%s", got)
 	}
+}
+
+func TestATestThatChangesNothingIsRecordedOnce(t *testing.T) {
+	c := cloneOfThree(t)
+	same := []string{reportOf(t, "web", 1000)}
+	must(t, Apply(t.Context(), c.Config, same))
+	c.run("merge -q sizes", "branch -d sizes")
+	if must(t, Apply(t.Context(), c.Config, same)); c.git("branch --list sizes") != "" {
+		t.Error("it was recorded again")
+	}
+	c.week("a load test confirmed 1000Mi", proposalOf("web", 200))
 }

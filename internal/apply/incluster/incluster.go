@@ -18,6 +18,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
+	"github.com/plimsoll/plimsoll/internal/owners"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
@@ -64,6 +65,9 @@ func Apply(ctx context.Context, c Config, path string) error {
 		return err
 	case len(a.undo) == 0:
 		c.Say(fmt.Sprintf("%s already has these requests and limits", a.result.Target))
+		if a.result.Untested() == nil {
+			c.Say("Its annotation " + owners.ConfirmedKey + " records the test, so that no scan lowers them.")
+		}
 	default:
 		c.Say(a.outcome(fmt.Sprintf("Changed: %s has the new values", a.result.Target), reports.Cost(a.result.Report)).Text(nil))
 	}

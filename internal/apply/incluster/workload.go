@@ -37,7 +37,7 @@ type workloadChange struct {
 	confirmed bool
 	// replicas are written too; 0: they stay.
 	replicas int
-	// agree sees the object that changes, what its containers have now, and each change as text. It is not called if nothing would change.
+	// agree sees the object that changes, what its containers have now, and each change as text. There may be none.
 	agree    func(ctx context.Context, t kube.Target, now trial.Settings, changes []string) error
 	patience time.Duration
 	say      func(string)
@@ -112,7 +112,8 @@ func (w workloadChange) patch(ctx context.Context, o objects.Object) error {
 	}
 	if len(changes) == 0 { // only the replicas may change, and that is no rollout
 		w.patience = 0
-	} else if w.confirmed {
+	}
+	if w.confirmed {
 		if err := e.Put(confirmedPath(), owners.ConfirmedText(w.settings, w.goal), 0); err != nil {
 			return err
 		}

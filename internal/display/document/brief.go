@@ -88,7 +88,10 @@ func (b brief) text(style Style) string {
 	text := line(style.apply(Doubt, b.Banner))
 	verdict := Document{Verdict: b.Verdict, Extent: b.Extent}.Text(style)
 	text += ansi.Wordwrap(verdict, widest, "") + wrapped(b.Why)
-	text += tablesText(lists.Map(b.tables(), narrowed), style) + wrapped(b.Facts) + wrapped(b.Safety)
+	for _, t := range withRows(b.tables()) {
+		text += narrowed(t).Text(style)
+	}
+	text += wrapped(b.Facts) + wrapped(b.Safety)
 	for _, w := range b.Warnings {
 		text += w.wrapped(style, widest)
 	}

@@ -185,7 +185,8 @@ func (c Copy) remedy(status int) string {
 	case status == 401, status == 403:
 		return "The service " + logIn
 	case len(c.EmptyVolumes) > 0:
-		return "It probably lacks data, as its volume " + strings.Join(c.EmptyVolumes, ", ") + " is empty"
+		return fmt.Sprintf("It probably lacks data, as its volume %s is empty: add --clone-volumes",
+			strings.Join(c.EmptyVolumes, ", "))
 	case status == 400, status == 404, status == 421:
 		return "It may need a host name: set Host in traffic.headers of " + c.File
 	case status >= 500:

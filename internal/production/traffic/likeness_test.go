@@ -47,7 +47,7 @@ func TestUnlike(t *testing.T) {
 		"one page is smaller":         {changes: []func(*Copy){answering(9000, 900, 4000)}},
 		"the user's own requests":     {changes: []func(*Copy){answering(900, 950, 4000), byHand}},
 		"small error pages":           {[]func(*Copy){answering(900, 950, 4000)}, "GET /news gets 900 bytes"},
-		"one large log-in page":       {[]func(*Copy){answering(40000, 40010, 40020)}, "log-in: add traffic.login"},
+		"one large log-in page":       {[]func(*Copy){answering(40000, 40010, 40020)}, "probably needs a log-in"},
 		"a seventh of the CPU":        {[]func(*Copy){cheap}, "of CPU in the copy"},
 		"a cheap path":                {changes: []func(*Copy){onePath, cheap}},
 		"a cheap path without data":   {[]func(*Copy){onePath, cheap, noData}, "its volume data is empty"},

@@ -75,17 +75,14 @@ func (d Deployed) ClonePatch(ctx context.Context) (string, error) { return d.pre
 // ReadPods reads what the search of that file would. Only with exec does it run cat in them.
 func (d Deployed) ReadPods(ctx context.Context, file scenarios.File, exec bool) kube.Reading {
 	var goal trial.Goal
-	today := d.present.Settings()
-	for _, c := range today {
+	for _, c := range d.present.Settings() {
 		isLeftOut := func(own scenarios.Container) bool { return own.Name == c.Container && !own.Tune }
 		if exec && !slices.ContainsFunc(file.Workload.Containers, isLeftOut) {
 			memory := trial.Limit{Container: c.Container, Resource: trial.Memory}
 			goal.Limits = append(goal.Limits, trial.Searched{Limit: memory})
 		}
 	}
-	return d.present.Read(ctx, goal, func(l trial.Limit) bool {
-		return file.Tuning.MemoryLimit == scenarios.LowestLimit || cmp.Or(today.Request(l), today.Limit(l)) >= today.Limit(l)
-	})
+	return d.present.Read(ctx, goal)
 }
 
 // newestPods run the same images as the newest. Those of the template may differ from all: a webhook can name a mirror or a digest.

@@ -6,7 +6,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // ownCalls are those of a copy to its own public address, as in server-side rendering. They reach the live Pods.
@@ -23,7 +23,7 @@ func (t *copyTrials) lookForOwnCalls(ctx context.Context) {
 		return
 	}
 	if t.own.addresses == nil {
-		t.own.addresses = t.copy.OwnAddresses(ctx, hostOf(t.copy.File().Traffic))
+		t.own.addresses = t.copy.OwnAddresses(ctx, t.publicHosts(ctx))
 	}
 	peers, _ := t.counters.Contacts(t.copy.Instances())
 	for _, peer := range peers {
@@ -38,14 +38,14 @@ func (t *copyTrials) lookForOwnCalls(ctx context.Context) {
 	}
 }
 
-// hostOf the requests is empty if they have no Host header.
-func hostOf(t scenarios.Traffic) string {
-	for _, hit := range t.Hits {
+// publicHosts begin with those that the requests carry.
+func (t *copyTrials) publicHosts(ctx context.Context) (hosts []string) {
+	for _, hit := range t.copy.File().Traffic.Hits {
 		for _, h := range hit.Headers {
 			if strings.EqualFold(h.Name, "Host") && !h.Marked {
-				return (&url.URL{Host: h.Value.Reveal()}).Hostname()
+				hosts = lists.AppendNew(hosts, (&url.URL{Host: h.Value.Reveal()}).Hostname())
 			}
 		}
 	}
-	return ""
+	return lists.AppendNew(hosts, t.copy.PublicHosts(ctx)...)
 }

@@ -56,7 +56,7 @@ func (i inspection) agree(ctx context.Context, text *planLines) error {
 	text.line("cluster", "%s", reports.Clean(i.Name()))
 	if i.DryRun { // which is for those who want to know all
 		i.Tell.Notice(text.short.String() + text.details.String())
-	} else if i.Planned {
+	} else if i.Planned || i.Again {
 		i.Tell.Detail(text.short.String() + text.details.String())
 	} else if i.Tell.Notice(text.short.String()); text.details.Len() > 0 {
 		i.Tell.Detail(text.details.String())
@@ -226,7 +226,7 @@ func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estim
 	but := ""
 	if isPatched(file) {
 		but = ", unless the patch names others"
-		b.line("patches", "the copy's Pod as workload.copy_patch or --clone-volumes says")
+		b.line("patches", "the copy's Pod as workload.copy_patch says")
 		for _, text := range plan.Patched {
 			b.line("", "  %s", reports.Clean(text))
 		}

@@ -21,6 +21,9 @@ import (
 // unless a mesh needs the Service: then there are many connections.
 func (t *copyTrials) throughService(load runner.LoadFunc) runner.LoadFunc {
 	return func(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
+		if plan.Traffic.FollowRedirects {
+			plan.OwnHosts = t.publicHosts(ctx)
+		}
 		pods := len(plan.Addresses)
 		if q := plan.Traffic.Queue; q != nil && (pods > 1 || q.Management != "") { // each Pod has its broker, and the Service has one port
 			return load(ctx, plan)

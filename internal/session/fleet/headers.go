@@ -1,15 +1,17 @@
 package fleet
 
 import (
+	"context"
 	"fmt"
 	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/scenarios"
 )
 
 // checkHeaders fails unless each secret header is for exactly one workload. No token may reach another team's service.
-func (r *batch) checkHeaders() error {
+func (r *batch) checkHeaders(ctx context.Context) error {
 	for _, h := range r.each.Headers {
 		named := slices.DeleteFunc(slices.Clone(r.members), func(m member) bool { return !m.gets(h) })
 		var why string
@@ -24,6 +26,15 @@ func (r *batch) checkHeaders() error {
 			continue
 		}
 		return fault.BadInput(fmt.Errorf("--header-from, for %s: %s", h.Name(), why))
+	}
+	for _, m := range r.members {
+		w := scenarios.Workload{Name: m.row.Name, Namespace: m.row.Namespace, Object: m.row.Kind + "/" + m.row.Name}
+		if w.Namespace != "" {
+			w.Kind = scenarios.Kubernetes
+		}
+		if err := session.CheckHeaders(ctx, r.configOf(m), w); err != nil {
+			return fmt.Errorf("%s: %w", m.row.Workload(), err)
+		}
 	}
 	return nil
 }

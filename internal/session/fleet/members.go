@@ -83,7 +83,7 @@ func (r *batch) gather(ctx context.Context) (err error) {
 		if err := r.gatherInCluster(ctx, client); err != nil {
 			return err
 		}
-	} else if err := r.checkHeaders(); err != nil {
+	} else if err := r.checkHeaders(ctx); err != nil {
 		return err
 	}
 	for i := range r.members {
@@ -105,7 +105,7 @@ func (r *batch) gatherInCluster(ctx context.Context, client *kubernetes.Client) 
 			return err
 		}
 	}
-	if err := r.checkHeaders(); err != nil {
+	if err := r.checkHeaders(ctx); err != nil {
 		return err
 	}
 	if !r.selects() || r.command != runlog.Tune || r.each.Uncompared {

@@ -63,8 +63,16 @@ func (w workload) watched() []trial.LiveUse {
 	return w.from.Watched
 }
 
-// workingSets are those of now. The CPU of one instant says too little to size a request.
+// workingSets are those of now, or of Earlier. The CPU of one instant says too little to size a request.
 func (w workload) workingSets() (all []trial.LiveUse) {
+	for _, use := range w.from.Earlier.Use {
+		if use.Kind == trial.LiveUsage && use.Resource == trial.Memory && w.from.Earlier.Build == w.Build() {
+			all = append(all, trial.LiveUse{Limit: use.Limit, Kind: use.Kind, Amount: use.Amount, Source: use.Source})
+		}
+	}
+	if len(all) > 0 {
+		return all
+	}
 	for _, c := range w.scanned.Containers {
 		if c.UsedMemory != nil {
 			l := trial.Limit{Container: c.Name, Resource: trial.Memory}
@@ -75,16 +83,16 @@ func (w workload) workingSets() (all []trial.LiveUse) {
 	return all
 }
 
-// readKernel asks every container for a JVM's counters, because an image need not show that it has one.
 func (w workload) readKernel(ctx context.Context, e *live.Evidence) {
 	ctx, cancel := context.WithTimeout(ctx, catTime)
 	defer cancel()
-	e.AddKernel(w.LivePeaks(ctx, e.Goal))
+	read := w.from.Earlier
+	if len(read.Peaks) == 0 || read.Build != w.Build() {
+		read = w.ReadKernel(ctx, e.Goal)
+	}
+	e.AddKernel(read.Peaks, read.NoPeaks)
 	for _, l := range e.Goal.Limits {
-		if l.Resource != trial.Memory || !e.ReadsKernel() {
-			continue
-		}
-		if heaps, err := w.LiveHeaps(ctx, l.Container); err == nil {
+		if heaps := read.Heaps[l.Container]; l.Resource == trial.Memory && len(heaps) > 0 {
 			e.AddJVM(l.Container)
 			e.AddHeaps(heaps, nil)
 		}

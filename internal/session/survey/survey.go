@@ -107,6 +107,8 @@ type Sources struct {
 	Named bool
 	// Exec allows cat in the live Pods.
 	Exec bool
+	// Earlier is a reading of Scope.Only from before the tests of other workloads; it may be zero.
+	Earlier kube.Reading
 	// File has the user's settings for Scope.Only; nil: the defaults.
 	File *scenarios.File
 	// MemoryLimit replaces tuning.memory_limit, unless it is empty.

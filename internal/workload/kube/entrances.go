@@ -199,14 +199,28 @@ type middleware struct {
 	} `json:"spec"`
 }
 
-// rewritesOf are those of Traefik's middlewares in the workload's namespace.
+// middlewareOf looks in each namespace that the name may begin with.
+func (k *deployed) middlewareOf(ctx context.Context, name string) (_ middleware, found bool) {
+	for i, letter := range name {
+		if letter != '-' || i == 0 {
+			continue
+		}
+		there := &deployed{cluster: k.cluster, original: Target{Namespace: name[:i]}}
+		for _, m := range objectsOf[middleware](ctx, there, ofTraefik("middlewares")) {
+			if there.middlewareName(reference{Name: m.Metadata.Name}) == name {
+				return m, true
+			}
+		}
+	}
+	return middleware{}, false
+}
+
+// rewritesOf are those of Traefik's middlewares.
 func (k *deployed) rewritesOf(ctx context.Context, names []string) (all []rewrite, _ error) {
 	for _, name := range names {
-		m, found := lists.Find(objectsOf[middleware](ctx, k, ofTraefik("middlewares")), func(m middleware) bool {
-			return k.middlewareName(reference{Name: m.Metadata.Name}) == name
-		})
+		m, found := k.middlewareOf(ctx, name)
 		if !found {
-			return nil, fmt.Errorf("its middleware %s may rewrite paths, and can't be read in this namespace", name)
+			return nil, fmt.Errorf("its middleware %s may rewrite paths, and is not among those that you may list", name)
 		}
 		for kind, options := range m.Spec {
 			switch kind {

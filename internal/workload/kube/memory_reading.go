@@ -17,14 +17,20 @@ type Reading struct {
 	Heaps map[string][]live.Heap
 }
 
-// Read runs cat in the live Pods, for the memory limits of the goal. It looks for JVMs only where a limit may fall.
-func (p Present) Read(ctx context.Context, goal trial.Goal, mayFall func(trial.Limit) bool) Reading {
+// Read runs cat in the live Pods, for the memory limits of the goal.
+func (p Present) Read(ctx context.Context, goal trial.Goal) Reading {
 	k := &deployed{cluster: p.client, original: p.Target, live: p.live}
-	r := Reading{Build: BuildOf(p.live), Heaps: map[string][]live.Heap{}}
+	r := k.ReadKernel(ctx, goal)
 	r.Use, _ = k.LiveUse(ctx) // the run asks again, and reports a failure
+	return r
+}
+
+// ReadKernel leaves out Use. It asks every container for a JVM's counters, because an image need not show its JVM.
+func (k *deployed) ReadKernel(ctx context.Context, goal trial.Goal) Reading {
+	r := Reading{Build: k.Build(), Heaps: map[string][]live.Heap{}}
 	r.Peaks, r.NoPeaks = k.LivePeaks(ctx, goal)
 	for _, l := range goal.Limits {
-		if r.NoPeaks == nil && mayFall(l.Limit) {
+		if l.Resource == trial.Memory && (r.NoPeaks == nil || len(r.Peaks) > 0) {
 			r.Heaps[l.Container], _ = k.LiveHeaps(ctx, l.Container) // most have no JVM
 		}
 	}

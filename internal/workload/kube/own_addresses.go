@@ -6,14 +6,29 @@ import (
 	"slices"
 	"time"
 
+	core "k8s.io/api/core/v1"
 	networking "k8s.io/api/networking/v1"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
-const lookupTime = 2 * time.Second
+const mostLookups, lookupTime = 5, 2 * time.Second
 
-// OwnAddresses are the IPs that lead to the live Pods, each with its name: the public host or a Service. host may be
-// empty. What can't be read or resolved is missing.
-func (k *Copy) OwnAddresses(ctx context.Context, host string) map[string]string {
+// PublicHosts are those of the Ingresses and routes that lead to the live Pods.
+func (k *Copy) PublicHosts(ctx context.Context) (hosts []string) {
+	services, _ := k.servicesOf(ctx, k.Template()) // then none is known
+	names := lists.Map(services, func(s core.Service) string { return s.Name })
+	for _, a := range slices.Concat(k.ingressesTo(ctx, names), k.httpRoutesTo(ctx, names), k.routesTo(ctx, names)) {
+		if namesOneHost(a) {
+			hosts = lists.AppendNew(hosts, a.Host)
+		}
+	}
+	return hosts
+}
+
+// OwnAddresses are the IPs that lead to the live Pods, each with its name: one of the hosts, or a Service.
+// What can't be read or resolved is missing.
+func (k *Copy) OwnAddresses(ctx context.Context, hosts []string) map[string]string {
 	all := map[string]string{}
 	services, _ := k.servicesOf(ctx, k.Template())
 	for _, s := range services {
@@ -21,7 +36,7 @@ func (k *Copy) OwnAddresses(ctx context.Context, host string) map[string]string 
 			all[ip] = "its Service " + s.Name
 		}
 	}
-	if host != "" {
+	for _, host := range hosts[:min(len(hosts), mostLookups)] {
 		for _, ip := range k.addressesOf(ctx, host) {
 			all[ip] = host
 		}

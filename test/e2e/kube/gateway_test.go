@@ -87,7 +87,8 @@ func TestSilentServicesBehindTraefik(t *testing.T) {
 		return nil
 	}
 	yes := func(context.Context) error { return nil }
-	result, err := fleet.Tune(t.Context(), fleet.Config{WholeNamespace: true, MaxTime: 15 * time.Minute}, each, yes, listen)
+	all := fleet.Config{WholeNamespace: true, MaxTime: 15 * time.Minute}
+	result, err := fleet.Tune(t.Context(), all, each, yes, listen)
 	if err == nil {
 		err = reports.FleetText(&said, result.Report, nil)
 	}

@@ -8,8 +8,8 @@ rm -rf $own/app
 mkdir $own/app
 cd $own/app
 django-admin startproject people .
-cp "$here/urls.py" people
-cat "$here/settings.py" >>people/settings.py
+mv people/settings.py people/generated.py
+cp "$here"/{urls,settings}.py people
 python manage.py migrate --verbosity 0
 python manage.py shell --verbosity 0 --command "
 User.objects.bulk_create(User(username=f'user{i}', email=f'user{i}@example.test') for i in range(1, 101))

@@ -1,7 +1,10 @@
-# install.sh adds this to the generated settings.
+from . import generated
+
+globals().update({name: value for name, value in vars(generated).items() if name.isupper()})
+
 DEBUG: bool = False
 ALLOWED_HOSTS: list[str] = ["*"]  # the kubelet probes the Pod's address
-INSTALLED_APPS += ["rest_framework", "rest_framework.authtoken"]
+INSTALLED_APPS: list[str] = [*generated.INSTALLED_APPS, "rest_framework", "rest_framework.authtoken"]
 REST_FRAMEWORK: dict[str, object] = {
     "DEFAULT_AUTHENTICATION_CLASSES": ["rest_framework.authentication.TokenAuthentication"],
     "DEFAULT_PERMISSION_CLASSES": ["rest_framework.permissions.IsAuthenticated"],
