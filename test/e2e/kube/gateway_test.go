@@ -116,13 +116,13 @@ func TestSilentServicesBehindTraefik(t *testing.T) {
 // startTraefik returns its address. The CRDs have no schema.
 func (s site) startTraefik(t *testing.T) string {
 	layer := filepath.Join(t.TempDir(), "traefik.tar")
-	install := exec.CommandContext(t.Context(), "sh", "-c", "test/oracle/services/conda-install.sh .cache/traefik "+
-		"traefik=3.7.1 && tar -C .cache/traefik/bin -cf "+layer+" traefik")
+	const pack = `"$0/install.sh" && test/oracle/pods/image.sh app-traefik "$1" "$0"`
+	install := exec.CommandContext(t.Context(), "sh", "-c", pack, "test/oracle/starters/traefik", layer)
 	install.Dir = "../../.."
 	if out, err := install.CombinedOutput(); err != nil {
 		t.Skipf("no Traefik: %s", out)
 	}
-	s.LoadFiles(t, "localhost/traefik:1", layer, "1000", "/traefik")
+	s.LoadFiles(t, "localhost/traefik:1", layer, "1000", "/test/oracle/starters/traefik/start.sh")
 	for _, kind := range []string{"IngressRoute", "IngressRouteTCP", "IngressRouteUDP", "Middleware", "MiddlewareTCP",
 		"ServersTransport", "ServersTransportTCP", "TLSOption", "TLSStore", "TraefikService"} {
 		plural := strings.ToLower(kind) + "s"
