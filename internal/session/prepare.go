@@ -9,6 +9,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -57,6 +58,7 @@ func Prepare(ctx context.Context, c Config) (Prepared, error) {
 		lines = append(lines, cluster.PlanLine("learned", OriginOf(subject.path, subject.text, c.Cluster.Name())))
 	}
 	if s.learned != nil {
+		lines = append(lines, cluster.PlanLine("learned", "now, from "+reports.Clean(s.learned.Source)))
 		if busier := s.learned.Busier; busier != "" {
 			lines = append(lines, cluster.PlanLine("peak", busier))
 		}

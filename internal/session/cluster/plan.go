@@ -245,6 +245,9 @@ func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estim
 	if plan.Unseen != "" {
 		b.detail("unknown", "whether %s treat the copy, which has other labels, like the live Pods: you may not list them", plan.Unseen)
 	}
+	if plan.Forwards != "" {
+		b.line("WARNING", "%s", plan.Forwards)
+	}
 	b.risks(t, plan)
 	return b
 }

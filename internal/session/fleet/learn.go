@@ -91,12 +91,8 @@ func (r *batch) notInBulk(ctx context.Context, client *kubernetes.Client) map[id
 		all[m.id()] = fmt.Sprint("it can't be read: ", cmp.Or(err, errors.New("it is gone")))
 	}
 	for _, w := range listed {
-		why := w.Manager()
-		if w.IsGateway() {
-			why = "it is a gateway, so its copy would send the load to live services"
-		}
 		t := w.Original()
-		all[objectID(t.Namespace, t.Name, t.Object)] = why
+		all[objectID(t.Namespace, t.Name, t.Object)] = cmp.Or(kube.Forwards(w.Template()), w.Manager())
 	}
 	return all
 }

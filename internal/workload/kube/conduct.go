@@ -22,6 +22,8 @@ type Conduct struct {
 	Consumer, Scheduler, Broker string
 	// Peers: a second instance may join the live ones, or act as the only one.
 	Peers string
+	// Forwards: it passes its requests on.
+	Forwards string
 }
 
 // command matches whole words of a command line, with or without their folders.
@@ -110,6 +112,9 @@ var callersPort = regexp.MustCompile(`grpc|metrics|prom`)
 
 // conductOf is that of the Pod p in place of those of o, to which these Services send.
 func conductOf(o objects.Object, p podSettings, services []core.Service) (c Conduct) {
+	if template, err := o.Template(); err == nil {
+		c.Forwards = Forwards(template)
+	}
 	named := ""
 	for _, container := range p.longRunning() {
 		if what, _ := container.consumes(); what != "" {

@@ -3,6 +3,8 @@ package kube
 import (
 	"regexp"
 	"slices"
+
+	core "k8s.io/api/core/v1"
 )
 
 var (
@@ -15,9 +17,15 @@ var (
 	gatewayArgument = regexp.MustCompile(`(?i)^--?(ingress[-.]class|controller-class|providers\.kubernetes)`)
 )
 
-// IsGateway is true if it passes its requests on. Its copy would send the load to live services.
-func (l *Listed) IsGateway() bool {
-	template := l.Template()
+// Forwards is a warning if these Pods pass their requests on, and else empty.
+func Forwards(template core.PodTemplateSpec) string {
+	if !isGateway(template) {
+		return ""
+	}
+	return "it is a gateway, so its copy would send the load to live services"
+}
+
+func isGateway(template core.PodTemplateSpec) bool {
 	for i, c := range template.Spec.Containers {
 		if gatewayImage.MatchString(c.Image) || i == 0 && proxyImage.MatchString(c.Image) ||
 			slices.ContainsFunc(slices.Concat(c.Command, c.Args), gatewayArgument.MatchString) {

@@ -79,6 +79,8 @@ func TestSilentServicesBehindTraefik(t *testing.T) {
 	each.Reports, each.SLOs, each.Headers = "plimsoll-report", []string{"p90 < 4s"}, []session.HeaderSource{header}
 	each.Cluster = cluster.Config{Kubectl: kubernetes.Flags(), Image: kube.PlimsollImage}
 	each.Cluster.Kubectl.KubeConfig, each.Cluster.Kubectl.Namespace = &s.Kubeconfig, &s.ns
+	_, version := s.run(t, "version") // the load Pod takes only plans of its own version
+	each.Version = strings.Trim(strings.Fields(version)[1], ",")
 	var said strings.Builder
 	listen := func(e event.Event) error {
 		if notice, is := e.(event.Notice); is {
