@@ -1,6 +1,9 @@
 package traffic
 
 import (
+	"context"
+	"io"
+	"strings"
 	"testing"
 	"time"
 )
@@ -20,5 +23,22 @@ func TestOnlyTheLinesOfAPodAreTaken(t *testing.T) {
 		if pod.hasServed(line) != want {
 			t.Errorf("want %v for %s", want, line)
 		}
+	}
+}
+
+func TestAListOfRoutesIsNoAccessLog(t *testing.T) {
+	stamp := time.Now().Add(-time.Minute).Format(time.RFC3339) + " "
+	pod := Pod{Address: "10.0.0.2:80", Containers: []string{"app"}, Serving: "app"}
+	pod.Log = func(context.Context, string) (io.ReadCloser, error) {
+		return io.NopCloser(strings.NewReader(stamp + "LOG [RouterExplorer] Mapped {/ships, GET} route +1ms\n")), nil
+	}
+	log := func(context.Context) (io.ReadCloser, error) {
+		const line = `{"RequestMethod":"GET","RequestPath":"/ships","DownstreamStatus":200,"ServiceAddr":"10.0.0.2:80"}`
+		return io.NopCloser(strings.NewReader(strings.Repeat(stamp+line+"\n", 100))), nil
+	}
+	g := Gateway{[]GatewayPod{{"traefik", log}}, func(_, target string) (string, bool) { return target, true }}
+	w := Workload{Ready: []Pod{pod}, Gateway: func(context.Context) (Gateway, error) { return g, nil }}
+	if seen := w.Look(t.Context()); seen.Covered() != 1 || !strings.Contains(seen.Source, "traefik") {
+		t.Errorf("%+v", seen)
 	}
 }

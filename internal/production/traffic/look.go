@@ -111,15 +111,18 @@ func (s *Seen) findLogs(ctx context.Context, w *Workload, pods []Pod) (logs *rec
 	logs, writer, doubts, err := w.readLogs(ctx, pods)
 	if s.Doubts = doubts; err == nil {
 		s.Source = fmt.Sprintf("the logs of %s in %s", writer, units.Count(len(pods), "Pod"))
-		return logs, writer
+	} else {
+		s.Looked = append(s.Looked, "logs: "+err.Error())
 	}
-	if s.Looked = append(s.Looked, "logs: "+err.Error()); w.Gateway == nil || len(pods) == 0 {
-		return nil, ""
+	isSent := func(r recorded.Route) bool { return r.Unsent == "" }
+	// A few lines are no access log: many frameworks list their routes as they start.
+	if logs != nil && slices.ContainsFunc(logs.Routes(), isSent) || w.Gateway == nil || len(pods) == 0 {
+		return logs, writer
 	}
 	gateway, doubts, err := w.readGateway(ctx, pods)
 	if err != nil {
 		s.Looked = append(s.Looked, "gateway: "+err.Error())
-		return nil, ""
+		return logs, writer
 	}
 	s.Source, s.Doubts = "the logs of "+gateway.name+", which sees no call from inside the cluster", doubts
 	return gateway.Live, gateway.name

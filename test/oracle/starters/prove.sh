@@ -46,13 +46,14 @@ echo "visitors browse for $WAIT seconds"
 sleep "$WAIT"
 if grep -m 5 . "$out/visitors.log"; then exit 1; fi # hours with a broken service would prove nothing
 
-# keys prints what the user types, and notes the load meanwhile. A second question is a fault, so it gets Ctrl-C.
+# keys prints what the user types, and notes the load meanwhile. Any question but the plan's gets Ctrl-C.
 keys() {
   local asked answered='' ending='' interrupted=''
   trap 'interrupted=yes' INT
   while [ ! -e "$tools/exit" ] && [ -d "$tools" ]; do
     cut -d' ' -f1 /proc/loadavg >>"$out/load.txt"
     asked=$(grep -aciF '[y/n] ' "$out/tune.log" || true)
+    if grep -aq 'Which paths' "$out/tune.log"; then answered=yes interrupted=yes; fi
     if [[ $asked -gt 0 && -z $answered ]]; then
       answered=yes
       echo "$ANSWER"
