@@ -53,13 +53,26 @@ func (t *terminal) live(now time.Time, line string) {
 	case t.beat.IsZero():
 		t.beat = now
 	case now.Sub(t.beat) >= heartbeat:
-		fmt.Fprintln(t.out, strings.ReplaceAll(ansi.Wordwrap(line, logColumns, ""), "\n", "\n     "))
+		fmt.Fprintln(t.out, folded(line))
 		t.beat = now
 	}
 }
 
 // logColumns is the width of a progress line in a log.
 const logColumns = 120
+
+// folded breaks a progress line between its parts.
+func folded(line string) string {
+	if ansi.StringWidth(line) <= logColumns {
+		return line
+	}
+	const indent = "     "
+	at := strings.LastIndex(line[:logColumns], "  ")
+	if at <= len(indent) {
+		return ansi.Wordwrap(line, logColumns, "")
+	}
+	return line[:at] + "\n" + folded(indent+strings.TrimLeft(line[at:], " "))
+}
 
 // keep writes lines that stay.
 func (t *terminal) keep(lines ...string) {
