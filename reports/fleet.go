@@ -164,7 +164,9 @@ func (r *FleetRow) SetRun(run Run) {
 	r.Trials, r.Simulated, r.Why = len(run.Trials), run.Simulated, result.Why
 	r.setValues(run)
 	r.Lacks = result.Lacks
-	r.Warnings = lists.Map(documentOf(run).Warnings, func(w document.Warning) string { return w.Text })
+	r.Warnings = slices.Concat(slowGrowth(run), lists.Map(caveats(run), func(c caveat) string { return c.more }),
+		lists.Map(documentOf(run).Warnings, func(w document.Warning) string { return w.Text }))
+	r.Warnings = slices.DeleteFunc(r.Warnings, func(text string) bool { return text == "" })
 	var tested trial.Settings
 	switch {
 	case result.Verified:

@@ -87,7 +87,7 @@ var mayImport = map[string][]string{
 		"workload/kube", "store/reportdir", "reports"},
 	"apply/gitops": {"owners", "scenarios", "fault", "display/units", "ci", "apply/gitops/sources", "reports",
 		"apply/gitops/yamledit", "autoscaling", "kubernetes/manifest", "kubernetes/snapshot", "trial",
-		"sizing/policy", "sizing/ranking"},
+		"sizing/policy", "sizing/ranking", "input"},
 	"workload/kube": {"owners", "fault", "scenarios", "trial", "trial/metric", "autoscaling", "sizing/runtimes",
 		"observer", "observer/kube", "kubernetes", "kubernetes/objects", "queue/brokers", "process",
 		"production/live"},

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
+	"github.com/plimsoll/plimsoll/internal/input"
 )
 
 // confirmedFile remembers the tests that get no commit of ours. It is at the top of the checkout, and has the lines of
@@ -26,13 +27,13 @@ func readConfirmed(root string) (memory, error) {
 	switch info, err := os.Lstat(path); {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil, nil
-	case err == nil && (!info.Mode().IsRegular() || info.Size() > largestConfirmed):
-		return nil, fmt.Errorf("%s has to be a plain file of 4 MiB at most; restore it, or remove it", confirmedFile)
+	case err == nil && !info.Mode().IsRegular():
+		return nil, fmt.Errorf("%s has to be a plain file; restore it, or remove it", confirmedFile)
 	}
-	text, err := os.ReadFile(path)
-	var all memory = commit{message: strings.TrimPrefix(string(text), "\ufeff")}.records()
-	if strings.Count(strings.ReplaceAll(string(text), "\x00", ""), "Plimsoll-Value") != len(all) {
-		return nil, fmt.Errorf("%s has a damaged line, or is not UTF-8; restore it, or remove it", confirmedFile)
+	text, err := input.ReadText(path, nil, largestConfirmed)
+	all := commit{message: string(text)}.records()
+	if strings.Count(string(text), "Plimsoll-Value") != len(all) {
+		return nil, fmt.Errorf("%s has a damaged line; restore it, or remove it", confirmedFile)
 	}
 	return all, err
 }
@@ -63,6 +64,7 @@ func (c Config) recordInCheckout(tested memory) {
 	if c.DryRun || !(repository{root: c.Root}).exists() {
 		return
 	}
+	c.Noise = 0 // the user commits anyway
 	file, err := c.withConfirmed(tested)
 	if file.After != nil {
 		err = os.WriteFile(filepath.Join(c.Root, confirmedFile), file.After, 0o644)
