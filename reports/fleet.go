@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
@@ -164,9 +163,7 @@ func (r *FleetRow) SetRun(run Run) {
 	r.Trials, r.Simulated, r.Why = len(run.Trials), run.Simulated, result.Why
 	r.setValues(run)
 	r.Lacks = result.Lacks
-	r.Warnings = slices.Concat(slowGrowth(run), lists.Map(caveats(run), func(c caveat) string { return c.more }),
-		lists.Map(documentOf(run).Warnings, func(w document.Warning) string { return w.Text }))
-	r.Warnings = slices.DeleteFunc(r.Warnings, func(text string) bool { return text == "" })
+	r.Warnings = warningsOfRun(run)
 	var tested trial.Settings
 	switch {
 	case result.Verified:

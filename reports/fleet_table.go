@@ -39,6 +39,17 @@ func fleetDocument(f Fleet) document.Document {
 	return d
 }
 
+// warningsOfRun are what the result of one workload would warn of.
+func warningsOfRun(r Run) []string {
+	all := slowGrowth(r)
+	for _, c := range caveats(r) {
+		if c.more != "" {
+			all = append(all, c.more)
+		}
+	}
+	return append(all, lists.Map(documentOf(r).Warnings, func(w document.Warning) string { return w.Text })...)
+}
+
 // fleetWarnings has each text once, after the workloads that have it.
 func fleetWarnings(f Fleet) []string {
 	var texts []string

@@ -18,6 +18,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/fleet"
 	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/test/built"
 	"github.com/plimsoll/plimsoll/test/kube"
 )
 
@@ -79,7 +80,7 @@ func TestSilentServicesBehindTraefik(t *testing.T) {
 	each.Reports, each.SLOs, each.Headers = "plimsoll-report", []string{"p90 < 4s"}, []session.HeaderSource{header}
 	each.Cluster = cluster.Config{Kubectl: kubernetes.Flags(), Image: kube.PlimsollImage}
 	each.Cluster.Kubectl.KubeConfig, each.Cluster.Kubectl.Namespace = &s.Kubeconfig, &s.ns
-	_, version := s.run(t, "version") // the load Pod takes only plans of its own version
+	version := s.inFolder(t, built.Program(t, "cmd/plimsoll"), "version") // the load Pod takes no plan of another
 	each.Version = strings.Trim(strings.Fields(version)[1], ",")
 	var said strings.Builder
 	listen := func(e event.Event) error {
