@@ -56,7 +56,7 @@ func checkApplyTo(c *cobra.Command, to gitops.Config, args []string) error {
 
 func (a *app) applyTo(c *cobra.Command, to gitops.Config, results fleet.Results) error {
 	to.Namespace = c.Flags().Lookup("namespace").Value.String()
-	to.Namesakes, to.Judged = results.Namesakes(), results.Judged
+	to.Namesakes, to.Judged, to.OfMany = results.Namesakes(), results.Judged, results.AreOfMany()
 	if results.InBulk && to.PullRequest {
 		to.OneBranch = cmp.Or(to.OneBranch, results.Branch(to.BranchPrefix, to.Namespace))
 	}

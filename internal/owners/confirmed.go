@@ -18,12 +18,14 @@ type confirmedRecord struct {
 	Settings trial.Settings `json:"settings"`
 }
 
-// ConfirmedText is the value of that annotation. It has 0 for what the goal has not searched.
-func ConfirmedText(s trial.Settings, goal trial.Goal) string {
-	values := trial.UnchangedValues(s, "")
-	for i, v := range values {
-		if !goal.Derives(v.Limit) {
-			values[i].New = 0
+// ConfirmedText is the new value of that annotation, after a test of s. What the goal has not searched stays as an
+// earlier test has left it, or is 0.
+func ConfirmedText(annotations map[string]string, s trial.Settings, goal trial.Goal) string {
+	earlier, _ := confirmedOn(Place{Annotations: annotations}) // Read refuses a damaged one
+	values := trial.UnchangedValues(earlier, "")
+	for _, v := range trial.UnchangedValues(s, "") {
+		if goal.Derives(v.Limit) {
+			values = append(values, v) // the later one counts
 		}
 	}
 	text, _ := json.Marshal(confirmedRecord{confirmedFormat, trial.Proposal{Values: values}.Settings()}) // plain data

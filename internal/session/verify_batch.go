@@ -84,7 +84,7 @@ func VerifyBatch(ctx context.Context, c BatchConfig, listen event.Listener) (pro
 	group.SetLimit(verifiedAtOnce)
 	for i, m := range members {
 		if !m.Shown {
-			const partly = "%s/%s is judged only from %s on, because its earlier revisions are gone"
+			const partly = "%s/%s is judged only from its oldest revision, made %s, because the earlier ones are gone"
 			b.Unread = append(b.Unread, fmt.Sprintf(partly, m.Namespace, objectOf(m.Target), units.Ago(time.Since(m.At))))
 		}
 		group.Go(func() error {

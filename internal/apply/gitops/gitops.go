@@ -45,6 +45,8 @@ type Config struct {
 	MaxChanges int
 	// Namesakes are like "Deployment web": several namespaces have these, whether or not all get new values.
 	Namesakes []string
+	// OfMany: the results are those of a scan or a fleet, however few.
+	OfMany bool
 	// Judged are the workloads that had enough evidence, whether or not they get new values.
 	Judged []trial.Proposal
 

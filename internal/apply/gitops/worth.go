@@ -29,7 +29,7 @@ const (
 func (b *branch) worthIt(all []change) (kept []change) {
 	for _, c := range all {
 		isTested := c.results[0].Untested() == nil
-		isNamed := isTested && len(all) == 1 && len(b.Judged) == 0 // the user wants this one test
+		isNamed := isTested && len(all) == 1 && !b.OfMany // the user wants this one test
 		if c.isMinor = !isNamed && !slices.ContainsFunc(c.results, b.isWorthIt); c.isMinor {
 			b.minor++
 		}

@@ -63,6 +63,11 @@ func TestATestedChangeIsWorthItsRolloutToo(t *testing.T) {
 	}
 	c.run("merge -q sizes")
 	c.week("a load test confirmed 800Mi", proposalOf("web", 200))
+	fleet := c.Config
+	fleet.OfMany = true
+	if must(t, Apply(t.Context(), fleet, []string{small})); c.git("log --format=%s main..sizes") != "" {
+		t.Error("the only test of a fleet got a commit")
+	}
 	must(t, Apply(t.Context(), c.Config, []string{small}))
 	if got := c.git("log --format=%s main..sizes"); !strings.Contains(got, "web") {
 		t.Errorf("the one test that the user has named is missing:\n%s", got)

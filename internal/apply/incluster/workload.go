@@ -114,7 +114,7 @@ func (w workloadChange) patch(ctx context.Context, o objects.Object) error {
 		w.patience = 0
 	}
 	if w.confirmed {
-		if err := e.Put(confirmedPath(), owners.ConfirmedText(w.settings, w.goal), 0); err != nil {
+		if err := e.Put(confirmedPath(), owners.ConfirmedText(o.GetAnnotations(), w.settings, w.goal), 0); err != nil {
 			return err
 		}
 	}
