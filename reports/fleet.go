@@ -162,7 +162,7 @@ func (r *FleetRow) SetRun(run Run) {
 	result, _ := run.ended()
 	r.Trials, r.Simulated, r.Why = len(run.Trials), run.Simulated, result.Why
 	r.setValues(run)
-	r.Lacks = result.Lacks
+	r.Lacks = run.lacks()
 	r.Warnings = warningsOfRun(run)
 	var tested trial.Settings
 	switch {

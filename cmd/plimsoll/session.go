@@ -16,6 +16,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
+	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/internal/fault"
 )
 
 // sessionOptions are the flags of every command that runs trials.
@@ -99,6 +101,9 @@ func (a *app) runSession(o *sessionOptions, c *session.Config, run func(event.Li
 	view.end()
 	if result == nil {
 		o.servers.Close(nil)
+		if next := (reports.Saved{Resume: a.resumeLine}).NextText(session.LackOf(err)); next != "" {
+			return fault.WithRemedy(err, fault.Remedy{Text: "\n" + next})
+		}
 		return err
 	}
 	a.runDir, result.Report.Saved.Cluster = result.Folder, c.Cluster.ContextFlags("")+c.Cluster.UserFlags()

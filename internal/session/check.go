@@ -51,7 +51,8 @@ func Check(ctx context.Context, c CheckConfig, ask Ask, listen event.Listener) (
 	if err := check.prepare(s, subject.file); err != nil {
 		return nil, err
 	}
-	return s.run(ctx, subject, check)
+	result, err := s.run(ctx, subject, check)
+	return result, withLack(err, subject.file.Traffic)
 }
 
 type check struct {
@@ -171,6 +172,9 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 	}
 	report := reportdir.ReportOf(r.contents)
 	report.Check = new(baseline.Conclude(goal, trials, err))
+	if lack := r.lackOf(report.Check.Judgement == trial.Pass, trials); lack != trial.LacksData { // only tune clones
+		report.Check.Lacks = lack
+	}
 	report.Warnings = slices.Concat(r.bed.warnings, trial.Warnings(trials...))
 	report.Check.Notes = slices.Concat(report.Check.Notes, r.bed.warnings, r.bed.notes)
 	if c.nodesUnknown(r.bed) {

@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 )
 
 // lackIn is what a flag could give to a copy that has answered so. differs: it does not act like the live Pods.
@@ -19,41 +19,52 @@ func (r *run) lackIn(o trial.Observation, differs bool) trial.Lack {
 	if o.Load != nil {
 		kinds = o.Load.Kinds
 	}
+	login := loginLack(r.bed.file.Traffic, kinds)
 	switch {
-	case needsLogin(r.bed.file.Traffic, kinds):
-		return trial.LacksLogin
-	case differs && len(r.bed.emptyVolumes) > 0:
+	case login != "", !differs:
+		return login
+	case len(r.bed.emptyVolumes) > 0:
 		return trial.LacksData
 	}
-	return ""
+	return r.loggedLack(r.bed.file.Traffic)
 }
 
-// lackOf a search is empty if its values can be applied.
-func (r *run) lackOf(result trial.Result, trials []trial.Trial) trial.Lack {
-	if len(trials) == 0 || result.Verified && !slices.Contains(r.bed.file.Traffic.Assumed, scenarios.AssumedPath) {
+// lackOf is empty if the trials have passed with real paths.
+func (r *run) lackOf(passed bool, trials []trial.Trial) trial.Lack {
+	if len(trials) == 0 || passed && !slices.Contains(r.bed.file.Traffic.Assumed, scenarios.AssumedPath) {
 		return ""
 	}
 	last := trials[len(trials)-1].Observation
 	lack := r.lackIn(last, last.Has(trial.UnlikeLive) || last.Has(trial.HitsRefused))
-	if lack == "" && result.Verified && r.learned != nil {
+	if lack != "" || !passed {
+		return lack
+	}
+	if r.learned != nil && r.learned.lack != "" {
 		return r.learned.lack
 	}
-	return lack
+	return r.loggedLack(r.bed.file.Traffic)
 }
 
-// needsLogin is true if a request that carries no secret is mostly refused for that.
-func needsLogin(t scenarios.Traffic, kinds []trial.KindLoad) bool {
-	for _, hit := range t.Hits {
-		hasSecret := t.Login != nil || slices.ContainsFunc(hit.Headers, func(h scenarios.Variable) bool { return h.Marked })
-		isRefused := slices.ContainsFunc(kinds, func(k trial.KindLoad) bool {
-			refused := k.Statuses[http.StatusUnauthorized] + k.Statuses[http.StatusForbidden]
-			return k.Name == hit.Name && 2*min(refused, k.Hits-k.OK) > k.Hits
-		})
-		if isRefused && !hasSecret {
-			return true
-		}
+// lackingError has ended a run before its first trial.
+type lackingError struct {
+	error
+	lack trial.Lack
+}
+
+func (e lackingError) Unwrap() error { return e.error }
+
+// LackOf is what a flag could give to a run that has ended with err; empty: nothing.
+func LackOf(err error) trial.Lack {
+	e, _ := errors.AsType[lackingError](err)
+	return e.lack
+}
+
+// withLack marks the error of first requests that were refused for lack of a log-in.
+func withLack(err error, t scenarios.Traffic) error {
+	if lack := loginLack(t, runner.Refusals(err)); lack != "" {
+		return lackingError{err, lack}
 	}
-	return false
+	return err
 }
 
 // give adds the headers and the data that the flags name.

@@ -97,6 +97,9 @@ func (s *session) adopt(ctx context.Context, l *learned) ([]byte, error) {
 	for _, doubt := range l.Doubts {
 		s.tell.Notice("warning: " + doubt)
 	}
+	if s.logsShowLogin = l.AsksForLogin; l.AsksForLogin && len(s.Headers) == 0 {
+		s.tell.Notice("the logs have replies with 401, so the test may need a token: --header-from gives it one")
+	}
 	if l.Covered() == 0 {
 		const none = "no request was found that a test can send, so give one with --path"
 		s.tell.Notice(strings.Join(append([]string{none}, l.Looked...), "\n  "))

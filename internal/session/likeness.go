@@ -60,6 +60,7 @@ func (r *run) copyIn(o trial.Observation) traffic.Copy {
 	b := r.bed
 	c := traffic.Copy{Hits: b.file.Traffic.Hits, EmptyVolumes: b.emptyVolumes, File: r.subject.path}
 	c.Learned = b.file.Traffic.Learned
+	c.NeedsLogin = r.lackIn(o, false) != ""
 	if b.replies != nil {
 		c.Replies, c.LiveReplies = repliesOf(b.replies.Copy), repliesOf(b.replies.Live)
 	}

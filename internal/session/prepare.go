@@ -40,7 +40,7 @@ func Prepare(ctx context.Context, c Config) (Prepared, error) {
 	}
 	if subject.unsaved && s.learned == nil {
 		if c.Learn {
-			return Prepared{}, ErrNoRequests
+			return Prepared{}, lackingError{ErrNoRequests, s.loggedLack(subject.file.Traffic)}
 		}
 		if err := WriteNew(c.File, subject.text); err != nil {
 			return Prepared{}, err

@@ -126,6 +126,8 @@ type session struct {
 	agreed, declined bool
 	// gavePaths: the user has typed them at a question.
 	gavePaths bool
+	// logsShowLogin: the live Pods have refused requests for lack of one.
+	logsShowLogin bool
 	// saidYes comes before agreed: it is also true if the copy then failed to start or to answer.
 	saidYes bool
 	// watched is what the live Pods have used during the last search.

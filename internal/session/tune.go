@@ -49,7 +49,7 @@ func Tune(ctx context.Context, c TuneConfig, ask Ask, listen event.Listener) (*R
 	}
 	c.overrideMemory(subject.tunings())
 	result, err := s.tune(ctx, c, subject)
-	return s.withProductionsValues(ctx, &subject.file, result, err)
+	return s.withProductionsValues(ctx, &subject.file, result, withLack(err, subject.file.Traffic))
 }
 
 func (s *session) tune(ctx context.Context, c TuneConfig, subject subject) (_ *Result, err error) {
@@ -155,7 +155,7 @@ func (c *search) runTrials(ctx context.Context, r *run) (Result, error) {
 		last = tuner.Abandon(goal, trials, err.Error())
 		last.Result.ByError = true
 	}
-	r.watched, last.Result.Lacks = r.watchedUsage(), r.lackOf(*last.Result, trials)
+	r.watched, last.Result.Lacks = r.watchedUsage(), r.lackOf(last.Result.Verified, trials)
 	if own := r.bed.ownCalls; own != nil && *own != "" {
 		last.Result.Warnings = append(last.Result.Warnings, *own)
 	}

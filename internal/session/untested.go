@@ -11,7 +11,6 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/session/survey"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
@@ -27,10 +26,7 @@ func (s *session) withProductionsValues(ctx context.Context, file *scenarios.Fil
 	if !s.couldNotTest(ctx, file, result, err) {
 		return result, err
 	}
-	var lack trial.Lack
-	if file != nil && needsLogin(file.Traffic, runner.Refusals(err)) {
-		lack = trial.LacksLogin
-	}
+	lack := LackOf(err)
 	proposal, found := s.proposeFor(ctx, file)
 	switch {
 	case !found:

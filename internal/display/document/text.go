@@ -114,6 +114,9 @@ func wrap(text string, width int) (all []string) {
 	return all
 }
 
+// NextText is the end of a document alone.
+func NextText(all []Step) string { return stepsText(all, nil, widest) }
+
 func stepsText(all []Step, style Style, width int) (text string) {
 	word := "Next: "
 	for _, s := range all {

@@ -48,6 +48,17 @@ func (l *Live) Routes() []Route {
 	return RoutesOf(requests, float64(len(requests)))
 }
 
+// AsksForLogin is true if more than a few calls, and one in a hundred, got the status 401.
+func (l *Live) AsksForLogin() bool {
+	requests, refused := l.traffic.live.requests, 0
+	for _, r := range requests {
+		if r.Status == http.StatusUnauthorized {
+			refused++
+		}
+	}
+	return refused >= max(LeastCalls, len(requests)/100)
+}
+
 // Rates are the highest, and the mean of the last five minutes that all logs have, in calls per second.
 func (l *Live) Rates(now time.Time) (highest, lately float64) {
 	line := l.timeline()

@@ -27,10 +27,31 @@ func TestOnlyTheLinesOfAPodAreTaken(t *testing.T) {
 }
 
 func TestAListOfRoutesIsNoAccessLog(t *testing.T) {
+	seen := lookBehindGateway(t, "LOG [RouterExplorer] Mapped {/ships, GET} route +1ms", 1)
+	if seen.Covered() != 1 || !strings.Contains(seen.Source, "traefik") || seen.AsksForLogin {
+		t.Errorf("%+v", seen)
+	}
+}
+
+func TestTheGatewayDoesNotHideTheWritesOfAPod(t *testing.T) {
+	seen := lookBehindGateway(t, `{"method":"POST","path":"/ships","status":201}`, 900)
+	if seen.Covered() != 0 || strings.Contains(seen.Source, "traefik") {
+		t.Errorf("%+v", seen)
+	}
+}
+
+func TestTheLogOfAPodShowsALogin(t *testing.T) {
+	if seen := lookBehindGateway(t, `{"method":"GET","path":"/ships","status":401}`, 20); !seen.AsksForLogin {
+		t.Errorf("%+v", seen)
+	}
+}
+
+// lookBehindGateway sees a Pod that has logged a line so many times. Its gateway has logged 100 reads.
+func lookBehindGateway(t *testing.T, line string, times int) Seen {
 	stamp := time.Now().Add(-time.Minute).Format(time.RFC3339) + " "
 	pod := Pod{Address: "10.0.0.2:80", Containers: []string{"app"}, Serving: "app"}
 	pod.Log = func(context.Context, string) (io.ReadCloser, error) {
-		return io.NopCloser(strings.NewReader(stamp + "LOG [RouterExplorer] Mapped {/ships, GET} route +1ms\n")), nil
+		return io.NopCloser(strings.NewReader(strings.Repeat(stamp+line+"\n", times))), nil
 	}
 	log := func(context.Context) (io.ReadCloser, error) {
 		const line = `{"RequestMethod":"GET","RequestPath":"/ships","DownstreamStatus":200,"ServiceAddr":"10.0.0.2:80"}`
@@ -38,7 +59,5 @@ func TestAListOfRoutesIsNoAccessLog(t *testing.T) {
 	}
 	g := Gateway{[]GatewayPod{{"traefik", log}}, func(_, target string) (string, bool) { return target, true }}
 	w := Workload{Ready: []Pod{pod}, Gateway: func(context.Context) (Gateway, error) { return g, nil }}
-	if seen := w.Look(t.Context()); seen.Covered() != 1 || !strings.Contains(seen.Source, "traefik") {
-		t.Errorf("%+v", seen)
-	}
+	return w.Look(t.Context())
 }

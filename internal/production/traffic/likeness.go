@@ -35,6 +35,8 @@ type Copy struct {
 	Cores, Rate, LiveCores float64
 	// EmptyVolumes are claims in the live Pods.
 	EmptyVolumes []string
+	// NeedsLogin: its replies ask for one.
+	NeedsLogin bool
 	// File is the path of the scenario file.
 	File string
 }
@@ -182,7 +184,7 @@ func (c Copy) remedy(status int) string {
 	switch {
 	case public != "":
 		return trial.RedirectAdvice(public)
-	case status == 401, status == 403:
+	case c.NeedsLogin, status == 401, status == 403:
 		return "The service " + logIn
 	case len(c.EmptyVolumes) > 0:
 		return fmt.Sprintf("It probably lacks data, as its volume %s is empty: add --clone-volumes",

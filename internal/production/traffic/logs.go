@@ -45,7 +45,7 @@ type Workload struct {
 	// History is nil unless a Prometheus counts its requests; NoHistory says why.
 	History   *production.Reader
 	NoHistory string
-	// Gateway is asked if the Pods log no request that can be sent. It may be nil.
+	// Gateway is asked if the Pods have no access log. It may be nil.
 	Gateway func(context.Context) (Gateway, error)
 }
 

@@ -43,6 +43,8 @@ type Seen struct {
 	Peak *production.Peak
 	// Public is zero unless the logs name a host.
 	Public scenarios.PublicAddress
+	// AsksForLogin: the logs have replies with 401.
+	AsksForLogin bool
 	// Looked has a line for each source that had nothing.
 	Looked []string
 	// Doubts are sentences about what may have been misread, or was guessed.
@@ -69,6 +71,7 @@ func (w Workload) Look(ctx context.Context) Seen {
 	logs, container := s.findLogs(ctx, &w, pods)
 	if logs != nil {
 		s.Routes, s.Over = logs.Routes(), time.Since(logs.Since)
+		s.AsksForLogin = s.AsksForLogin || logs.AsksForLogin()
 		if host, scheme := logs.PublicAddress(); host != "" && !w.isOwnService(host) {
 			s.Public = scenarios.PublicAddress{Host: host, Scheme: scheme, Source: "the log of " + container}
 		}
@@ -111,12 +114,13 @@ func (s *Seen) findLogs(ctx context.Context, w *Workload, pods []Pod) (logs *rec
 	logs, writer, doubts, err := w.readLogs(ctx, pods)
 	if s.Doubts = doubts; err == nil {
 		s.Source = fmt.Sprintf("the logs of %s in %s", writer, units.Count(len(pods), "Pod"))
+		s.AsksForLogin = logs.AsksForLogin() // it may log only its refusals
 	} else {
 		s.Looked = append(s.Looked, "logs: "+err.Error())
 	}
-	isSent := func(r recorded.Route) bool { return r.Unsent == "" }
+	isFrequent := func(r recorded.Route) bool { return r.Unsent != recorded.Seldom }
 	// A few lines are no access log: many frameworks list their routes as they start.
-	if logs != nil && slices.ContainsFunc(logs.Routes(), isSent) || w.Gateway == nil || len(pods) == 0 {
+	if logs != nil && slices.ContainsFunc(logs.Routes(), isFrequent) || w.Gateway == nil || len(pods) == 0 {
 		return logs, writer
 	}
 	gateway, doubts, err := w.readGateway(ctx, pods)

@@ -3,6 +3,7 @@ package cluster
 import (
 	"cmp"
 	"context"
+	"net/url"
 	"errors"
 	"fmt"
 
@@ -30,13 +31,20 @@ func (c Config) connectTo(ctx context.Context, file, namespace string) (*kuberne
 	return c.Connect(ctx)
 }
 
-// Name is that of the context, or else the address of the API server. No cluster is asked.
+// Name is the context with its API server, as many kubeconfigs call theirs "default". No cluster is asked.
 func (c Config) Name() string {
 	client, err := kubernetes.New(c.kubectl())
 	if err != nil {
 		return "not known"
 	}
-	return cmp.Or(client.Context.Name, client.Server)
+	server := client.Server
+	if u, err := url.Parse(server); err == nil && u.Host != "" {
+		server = u.Host + u.Path // without a password
+	}
+	if client.Context.Name == "" {
+		return server
+	}
+	return client.Context.Name + " at " + server
 }
 
 // Namespace is that of objects that are named without one. No cluster is asked.

@@ -77,7 +77,7 @@ func (d Deployed) ReadPods(ctx context.Context, file scenarios.File, exec bool) 
 	var goal trial.Goal
 	for _, c := range d.present.Settings() {
 		isLeftOut := func(own scenarios.Container) bool { return own.Name == c.Container && !own.Tune }
-		if exec && !slices.ContainsFunc(file.Workload.Containers, isLeftOut) {
+		if exec && file.Tuning.Memory && !slices.ContainsFunc(file.Workload.Containers, isLeftOut) {
 			memory := trial.Limit{Container: c.Container, Resource: trial.Memory}
 			goal.Limits = append(goal.Limits, trial.Searched{Limit: memory})
 		}

@@ -49,8 +49,13 @@ func (c Config) SharedPlan() []string {
 		PlanLine("", alsoRun),
 		PlanLine("alerts", `may see the restarts, throttling and logs of the copy: silence pod=~".*-plimsoll-.*"`),
 	}
-	if !c.NoExec {
-		lines = append(lines, PlanLine("runs", runsCat))
+	return append(lines, c.ExecPlan()...)
+}
+
+// ExecPlan is the line of the plan about what a search of memory runs in the live Pods, if anything.
+func (c Config) ExecPlan() []string {
+	if c.NoExec {
+		return nil
 	}
-	return lines
+	return []string{PlanLine("runs", runsCat)}
 }

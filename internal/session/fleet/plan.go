@@ -60,6 +60,8 @@ func (r *batch) confirm(ctx context.Context, ask session.Ask) error {
 		fmt.Fprintf(&b, "\nThe learned traffic is in %s. Its paths and ids are real, and may name people.\n"+
 			"To change what is sent, answer no, edit those files, and run the same command again. "+
 			"To learn anew, delete them", learnedFolder)
+	} else if runs := r.execPlan(); runs != nil {
+		b.WriteString("\nEach test of memory:" + indented(runs))
 	}
 	r.tell.Notice(b.String())
 	switch {
@@ -69,6 +71,15 @@ func (r *batch) confirm(ctx context.Context, ask session.Ask) error {
 		return session.ErrNobodyToAsk
 	}
 	return ask(ctx)
+}
+
+// execPlan is nil unless a search reads the memory of live Pods.
+func (r *batch) execPlan() []string {
+	readsPods := func(m member) bool { return m.inCluster() && m.file.Job == nil && m.file.Tuning.Memory }
+	if r.command != runlog.Tune || r.each.Uncompared || !slices.ContainsFunc(r.members, readsPods) {
+		return nil
+	}
+	return r.each.Cluster.ExecPlan()
 }
 
 func indented(lines []string) (text string) {

@@ -1,6 +1,7 @@
 package fleet
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -154,6 +155,7 @@ func conclude(row *reports.FleetRow, result *session.Result, err error, cut, sto
 		step := result.Report.Result
 		short = cut && (step != nil && step.Result != nil && step.Result.Outcome == trial.BudgetSpent || result.Report.Check != nil && result.Judgement == trial.Inconclusive)
 	}
+	row.Lacks = cmp.Or(row.Lacks, session.LackOf(err))
 	restored := fault.KindOf(err) != fault.Restore
 	switch {
 	case errors.Is(err, owners.ErrSkipped):

@@ -102,7 +102,8 @@ func Hits(ctx context.Context, load LoadFunc, traffic scenarios.Traffic, address
 			wrong += "\n    " + advice(a)
 		}
 		if a.Replied && (a.Again || !a.Failing()) {
-			cause, kinds = ErrUnexpected, append(kinds, trial.KindLoad{Name: a.Hit, Hits: 1, Statuses: map[int]int64{a.Status: 1}})
+			refused := trial.KindLoad{Name: a.Hit, Hits: 1, Statuses: map[int]int64{a.Status: 1}, Unexpected: a.Got}
+			cause, kinds = ErrUnexpected, append(kinds, refused)
 		}
 	}
 	if wrong != "" {

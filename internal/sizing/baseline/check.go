@@ -24,6 +24,8 @@ type Check struct {
 	Filling bool `json:"memory_about_to_fill,omitempty"`
 	// Unseen names the regressions that a check which passed can't rule out.
 	Unseen string `json:"could_not_see,omitempty"`
+	// Lacks is what a flag can give to the next check; empty: nothing.
+	Lacks trial.Lack `json:"lacks,omitempty"`
 	// Findings, errors first.
 	Findings []Finding `json:"findings"`
 	// Differences from the baseline; null if there was none.

@@ -70,14 +70,34 @@ func TestSilentServicesBehindTraefik(t *testing.T) {
 	s := newUnreadySite(t, "deploy/api", private("api")+private("stock"))
 	s.loadPlimsoll(t)
 	s.visitWithToken(t, s.startTraefik(t), "/api/items/new", "/items/sold")
-	t.Chdir(s.dir)
 
 	header, err := session.ParseHeaderSource("api/Authorization=Bearer secret:tester/token")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var each session.TuneConfig
-	each.Reports, each.SLOs, each.Headers = "plimsoll-report", []string{"p90 < 4s"}, []session.HeaderSource{header}
+	report, said := s.tuneNamespace(t, session.Config{Headers: []session.HeaderSource{header}})
+	for _, part := range []string{"GET /items/new", "GET /items/sold", "the host name shop.example", "it is a gateway",
+		"/stock/Authorization=env:"} {
+		if !strings.Contains(said, part) {
+			t.Errorf("%q is missing", part)
+		}
+	}
+	for _, row := range report.Rows {
+		if (row.State == reports.FleetPassed) != (row.Name == "api") || (row.Lacks == "login") != (row.Name == "stock") {
+			t.Errorf("%s is %s: %s", row.Name, row.State, row.Why)
+		}
+	}
+	s.writeAll(t, map[string]string{"said.txt": said})
+	s.script(t, "! grep -r "+testToken+" . && ! grep /items/sold plimsoll-learned/*/deployment-api*")
+	if strings.Contains(s.Kubectl(t, "-n", s.ns, "logs", "deploy/traefik"), "GET /items/new") {
+		t.Error("a request of the test has reached the gateway")
+	}
+}
+
+// tuneNamespace is "tune -n" at a terminal, in the folder of s. It also returns what was said.
+func (s site) tuneNamespace(t *testing.T, each session.Config) (reports.Fleet, string) {
+	t.Chdir(s.dir)
+	each.Reports, each.SLOs = "plimsoll-report", []string{"p90 < 4s"}
 	each.Cluster = cluster.Config{Kubectl: kubernetes.Flags(), Image: kube.PlimsollImage}
 	each.Cluster.Kubectl.KubeConfig, each.Cluster.Kubectl.Namespace = &s.Kubeconfig, &s.ns
 	version := s.inFolder(t, built.Program(t, "cmd/plimsoll"), "version") // the load Pod takes no plan of another
@@ -91,29 +111,14 @@ func TestSilentServicesBehindTraefik(t *testing.T) {
 	}
 	yes := func(context.Context) error { return nil }
 	all := fleet.Config{WholeNamespace: true, MaxTime: 15 * time.Minute}
-	result, err := fleet.Tune(t.Context(), all, each, yes, listen)
+	result, err := fleet.Tune(t.Context(), all, session.TuneConfig{Config: each}, yes, listen)
 	if err == nil {
 		err = reports.FleetText(&said, result.Report, nil)
 	}
 	if t.Log("\n" + said.String()); err != nil {
 		t.Fatal(err)
 	}
-	for _, part := range []string{"GET /items/new", "GET /items/sold", "the host name shop.example", "it is a gateway",
-		"/stock/Authorization=env:"} {
-		if !strings.Contains(said.String(), part) {
-			t.Errorf("%q is missing", part)
-		}
-	}
-	for _, row := range result.Report.Rows {
-		if (row.State == reports.FleetPassed) != (row.Name == "api") || (row.Lacks == "login") != (row.Name == "stock") {
-			t.Errorf("%s is %s: %s", row.Name, row.State, row.Why)
-		}
-	}
-	s.writeAll(t, map[string]string{"said.txt": said.String()})
-	s.script(t, "! grep -r "+testToken+" . && ! grep /items/sold plimsoll-learned/*/deployment-api*")
-	if strings.Contains(s.Kubectl(t, "-n", s.ns, "logs", "deploy/traefik"), "GET /items/new") {
-		t.Error("a request of the test has reached the gateway")
-	}
+	return result.Report, said.String()
 }
 
 // startTraefik returns its address. The CRDs have no schema.
