@@ -6,7 +6,7 @@ import (
 )
 
 // hideLearned takes the values of real URLs out of r. A reply may repeat them in any form, or tell more of the same
-// user, so only its status stays.
+// user, so only its status stays, and whether it leads to a log-in.
 func (r *Result) hideLearned(hits []scenarios.Hit) {
 	routes := map[string]string{} // of the hits that have such values
 	for _, h := range hits {
@@ -23,9 +23,10 @@ func (r *Result) hideLearned(hits []scenarios.Hit) {
 		if routes[a.Hit] == "" {
 			continue
 		}
+		kept := Reply{Status: a.Status, Location: redact.LoginPageIn(a.Got)}
 		a.Sent, a.Got = routes[a.Hit], values.Hide(a.Got)
 		if a.Replied {
-			a.Got = scenarios.StatusText(a.Status)
+			a.Got = kept.String()
 		}
 	}
 	for outcome, text := range r.Errors {
@@ -37,7 +38,7 @@ func (r *Result) hideLearned(hits []scenarios.Hit) {
 		k := &r.Kinds[i]
 		k.FirstError = values.Hide(k.FirstError)
 		if k.Unexpected != nil && routes[k.Name] != "" {
-			k.Unexpected = &Reply{Status: k.Unexpected.Status}
+			k.Unexpected = &Reply{Status: k.Unexpected.Status, Location: redact.LoginPageIn(k.Unexpected.String())}
 		}
 	}
 }

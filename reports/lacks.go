@@ -6,9 +6,9 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/shell"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
-	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 const (
@@ -47,7 +47,7 @@ func (r Run) lacks() trial.Lack {
 func afterLack(r Run) []document.Step {
 	steps := r.Saved.afterLack(r.lacks())
 	if t := r.File.Traffic; steps != nil && !t.Learned && slices.Contains(t.Assumed, scenarios.AssumedPath) {
-		steps[0].Text += "; name real paths with --path"
+		steps[0].Text += "; also add --path"
 	}
 	return steps
 }
@@ -55,7 +55,7 @@ func afterLack(r Run) []document.Step {
 func (s Saved) afterLack(lack trial.Lack) []document.Step {
 	line := strings.TrimSuffix(s.Resume, " --resume")
 	if name, value := loginHeader(lack); name != "" {
-		flag := shell.Flag("--header-from", name+"=env:"+strings.ToUpper(name))
+		flag := " --header-from " + name + "=env:" + strings.ToUpper(name)
 		return withFlags(line, flag, "logs in, if you set that variable to a test user's "+value)
 	}
 	if lack == trial.LacksData {

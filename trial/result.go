@@ -262,7 +262,7 @@ type Lack string
 
 // These values are in report.json and fleet.json: never change them.
 const (
-	LacksLogin Lack = "login" // the requests have no token
+	LacksLogin   Lack = "login"   // the requests have no token
 	LacksSession Lack = "session" // the requests have no cookie, and are sent to a log-in page
-	LacksData  Lack = "data"  // the copy has empty volumes in place of PVCs
+	LacksData    Lack = "data"    // the copy has empty volumes in place of PVCs
 )

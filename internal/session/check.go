@@ -52,6 +52,9 @@ func Check(ctx context.Context, c CheckConfig, ask Ask, listen event.Listener) (
 		return nil, err
 	}
 	result, err := s.run(ctx, subject, check)
+	if c.Before != "" { // which takes no --header-from
+		return result, err
+	}
 	return result, withLack(err, subject.file.Traffic)
 }
 
@@ -172,13 +175,16 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 	}
 	report := reportdir.ReportOf(r.contents)
 	report.Check = new(baseline.Conclude(goal, trials, err))
-	if lack := r.lackOf(report.Check.Judgement == trial.Pass, trials); lack != trial.LacksData { // only tune clones
+	lack := r.lackOf(report.Check.Judgement == trial.Pass, trials)
+	if lack != trial.LacksData && c.Before == "" { // else check has no flag for it
 		report.Check.Lacks = lack
 	}
 	report.Warnings = slices.Concat(r.bed.warnings, trial.Warnings(trials...))
 	report.Check.Notes = slices.Concat(report.Check.Notes, r.bed.warnings, r.bed.notes)
 	if c.nodesUnknown(r.bed) {
-		report.Check.Notes = append(report.Check.Notes, "whether the baseline ran on the same kind of node is unknown, without the right to read nodes; --node-selector chooses one kind")
+		report.Check.Notes = append(report.Check.Notes,
+			"whether the baseline ran on the same kind of node is unknown, "+
+				"without the RBAC permission to read nodes; --node-selector chooses one kind")
 	}
 	tune := c.tuneCommand(r.subject, r.bed.file.Workload.Namespace)
 	if c.first {

@@ -8,9 +8,9 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
-	"github.com/plimsoll/plimsoll/internal/session/runner"
 )
 
 // lackIn is what a flag could give to a copy that has answered so. differs: it does not act like the live Pods.
@@ -25,6 +25,8 @@ func (r *run) lackIn(o trial.Observation, differs bool) trial.Lack {
 		return login
 	case len(r.bed.emptyVolumes) > 0:
 		return trial.LacksData
+	case slices.ContainsFunc(kinds, func(k trial.KindLoad) bool { return k.OK < k.Hits }):
+		return "" // these replies have another cause
 	}
 	return r.loggedLack(r.bed.file.Traffic)
 }

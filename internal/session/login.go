@@ -2,16 +2,12 @@ package session
 
 import (
 	"net/http"
-	"regexp"
 	"slices"
 
-	"github.com/plimsoll/plimsoll/internal/input/recorded"
+	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
-
-// toLoginPage matches a reply such as "302 to /users/sign_in?next=/".
-var toLoginPage = regexp.MustCompile(`(?i)^3\d\d to \S*(log[-_]?[io]n|sign[-_]?in|o?auth(2|orize)?|\bsso)\b`)
 
 // loginLack is empty unless a request that carries no secret is mostly refused for that.
 func loginLack(t scenarios.Traffic, kinds []trial.KindLoad) trial.Lack {
@@ -23,7 +19,7 @@ func loginLack(t scenarios.Traffic, kinds []trial.KindLoad) trial.Lack {
 		if failsMostlyWith(k, isDenial) {
 			return trial.LacksLogin
 		}
-		if failsMostlyWith(k, recorded.IsRedirect) && toLoginPage.MatchString(k.Unexpected) {
+		if failsMostlyWith(k, isRedirect) && redact.LoginPageIn(k.Unexpected) != "" {
 			return trial.LacksSession
 		}
 	}
@@ -42,7 +38,11 @@ func hasSecret(hit scenarios.Hit) bool {
 	return slices.ContainsFunc(hit.Headers, func(h scenarios.Variable) bool { return h.Marked })
 }
 
-func isDenial(status int) bool { return status == http.StatusUnauthorized || status == http.StatusForbidden }
+func isDenial(status int) bool {
+	return status == http.StatusUnauthorized || status == http.StatusForbidden
+}
+
+func isRedirect(status int) bool { return status/100 == 3 }
 
 func failsMostlyWith(k trial.KindLoad, matches func(status int) bool) bool {
 	var replies int64

@@ -3,9 +3,9 @@ package cluster
 import (
 	"cmp"
 	"context"
-	"net/url"
 	"errors"
 	"fmt"
+	"net/url"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"

@@ -122,7 +122,9 @@ func (r *batch) learn(ctx context.Context, m *member, config session.Config, ref
 	}
 	prepared, err := session.Prepare(ctx, config)
 	m.isSilent = errors.Is(err, session.ErrNoRequests)
-	m.row.Lacks = session.LackOf(err)
+	if !r.each.Yes { // a token helps only if the next run can ask for paths
+		m.row.Lacks = session.LackOf(err)
+	}
 	switch assumed := prepared.File.Traffic.Assumed; {
 	case err != nil:
 		m.row.Why = fmt.Sprintf("%s. Test it alone: %s", whyLeftOut(err), alone)

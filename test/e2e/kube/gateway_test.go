@@ -83,7 +83,8 @@ func TestSilentServicesBehindTraefik(t *testing.T) {
 		}
 	}
 	for _, row := range report.Rows {
-		if (row.State == reports.FleetPassed) != (row.Name == "api") || (row.Lacks == "login") != (row.Name == "stock") {
+		if (row.State == reports.FleetPassed) != (row.Name == "api") ||
+			(row.Lacks == "login") != (row.Name == "stock") {
 			t.Errorf("%s is %s: %s", row.Name, row.State, row.Why)
 		}
 	}
