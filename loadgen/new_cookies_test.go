@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/tier"
 )
 
 // forHTTPClients runs test for each engine with each protocol. Its plan is a closed loop of one hit at a time, so that none is late
@@ -40,7 +41,7 @@ func TestNewCookiesAreCounted(t *testing.T) {
 			w.Header()["Set-Cookie"] = []string{"broken", fmt.Sprintf("JSESSIONID=planted%d; Path=/; HttpOnly", n.Add(1)), "lang=en"}
 		}), OK, "")
 		if r.Hits < 3 {
-			t.Skipf("the machine is too busy: %d requests", r.Hits)
+			tier.SkipBusy(t, fmt.Sprintf("%d requests", r.Hits))
 		}
 		// The first value might be the only one. That of lang is new again when another has taken its slot.
 		if c := r.NewCookies; c == nil || *c != (NewCookies{Replies: r.Hits - 1, Cookie: "JSESSIONID"}) {

@@ -8,7 +8,6 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
 	"maps"
@@ -31,7 +30,8 @@ import (
 	"github.com/plimsoll/plimsoll/test/tier"
 )
 
-var unchanged = flag.Int("unchanged", 2, "how many pull requests that change nothing the tests of the stage check")
+// unchanged pull requests are checked in each test of the stage.
+const unchanged = 2
 
 // forge stands in for GitHub and GitLab: it serves a release of Plimsoll, and keeps the comments on one change.
 type forge struct {
@@ -531,7 +531,7 @@ func TestStageStaysGreen(t *testing.T) {
 			if j := run(r, t, f, "push"); j.code != 0 {
 				t.Fatalf("no baseline: exit code %d\n%s", j.code, j.printed)
 			}
-			for i := range *unchanged {
+			for i := range unchanged {
 				r.change(t, "scenarios.yaml", noisy(i+1))
 				j := run(r, t, f, map[string]string{"github": "pull_request", "gitlab": "merge_request_event"}[host])
 				if j.code != 0 || !strings.Contains(f.comments[0], "the limits hold") {
@@ -564,7 +564,7 @@ func TestStageOfARealService(t *testing.T) {
 		t.Fatalf("no baseline; exit code %d\n%s", first.code, first.printed)
 	}
 	green, notMeasured := 0, 0
-	for i := range *unchanged {
+	for i := range unchanged {
 		r.change(t, "README.md", fmt.Sprint("Change ", i))
 		j := r.github(t, f, "pull_request")
 		switch {
@@ -579,7 +579,11 @@ func TestStageOfARealService(t *testing.T) {
 		}
 		t.Logf("unchanged, pull request %d: exit code %d, the version before was measured too: %v", i+1, j.code, strings.Contains(j.printed, "now the version before"))
 	}
-	t.Logf("of %d pull requests that change nothing, %d were green and %d could not be measured", *unchanged, green, notMeasured)
+	t.Logf("of %d pull requests that change nothing, %d were green and %d could not be measured",
+		unchanged, green, notMeasured)
+	if notMeasured > 0 {
+		tier.SkipBusy(t, "an unchanged version was not measured")
+	}
 
 	r.change(t, "main.go", strings.Replace(files["main.go"], "10_000", "30_000", 1))
 	j := r.github(t, f, "pull_request")

@@ -3,6 +3,7 @@ package features
 import (
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/plimsoll/plimsoll/reports"
@@ -22,9 +23,14 @@ type Outcome struct {
 
 const refusedCode, unconfirmedCode = 2, 3
 
+func (o Outcome) blamesMachine() bool {
+	return o.Code == unconfirmedCode && tier.Busy(o.Printed) && !strings.Contains(o.Printed, "can't be judged")
+}
+
 // Try tests each cell of a place. The refusals come first and alone, so that all that is created is theirs.
 func Try(t *testing.T, place Place, run func(*testing.T, Feature) Outcome) {
 	t.Helper()
+	var machine sync.RWMutex
 	for _, f := range table() {
 		cell := f.cells[place]
 		if cell.notOffered || cell.testedBy != "" {
@@ -39,7 +45,17 @@ func Try(t *testing.T, place Place, run func(*testing.T, Feature) Outcome) {
 				tier.E2E(t)
 			}
 			t.Parallel()
-			checkRan(t, f, run(t, f))
+			try := func(turn sync.Locker) Outcome {
+				turn.Lock()
+				defer turn.Unlock()
+				return run(t, f)
+			}
+			o := try(machine.RLocker())
+			if !f.isJudged(o) && o.blamesMachine() {
+				t.Log("the other cells may have been the cause, so it runs again alone")
+				o = try(&machine)
+			}
+			checkRan(t, f, o)
 		})
 	}
 }
@@ -55,7 +71,6 @@ func checkRefused(t *testing.T, o Outcome, refusal string) {
 	}
 }
 
-// checkRan needs no quiet machine: the replies of picky show that a feature works, whatever the verdict is.
 func checkRan(t *testing.T, f Feature, o Outcome) {
 	t.Helper()
 	t.Log(o.Printed)
@@ -69,14 +84,18 @@ func checkRan(t *testing.T, f Feature, o Outcome) {
 	if f.resumes && o.Report.Goal.ResumedAt == 0 {
 		t.Error("the search began anew")
 	}
-	passed := slices.ContainsFunc(trials, hasPassed)
 	switch {
-	case o.Code == 0 && passed:
-	case o.Code == unconfirmedCode && tier.Busy(o.Printed) && !strings.Contains(o.Printed, "can't be judged"):
-	case o.Code == unconfirmedCode && passed && f.Command != "": // a search has too small a budget to end
+	case f.isJudged(o):
+	case o.blamesMachine():
+		tier.SkipBusy(t, "the requests succeeded, but the run has no verdict")
 	default:
-		t.Errorf("exit code %d; a trial passed: %t", o.Code, passed)
+		t.Errorf("exit code %d; a trial passed: %t", o.Code, slices.ContainsFunc(trials, hasPassed))
 	}
+}
+
+func (f Feature) isJudged(o Outcome) bool {
+	outOfBudget := o.Code == unconfirmedCode && f.Command != "" // a search has too small a one to end
+	return (o.Code == 0 || outOfBudget) && slices.ContainsFunc(o.Report.Trials, hasPassed)
 }
 
 func (f Feature) worked(o trial.Observation) bool {

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/tier"
 )
 
 // commonPolicies ask each Pod for two labels, a probe, and an image from one registry.
@@ -61,7 +62,10 @@ func TestPreflightPrintsAPodTemplateThatWorks(t *testing.T) {
 		return strings.Contains(s.Kubectl(t, "-n", s.ns, "get", "pods", "-l", "app=plimsoll",
 			"-o", "jsonpath={.items[*].status.containerStatuses[*].ready}"), "true")
 	})
-	if err := check.Wait(); err != nil && !tooBusy(s.report(t, out.String())) {
+	if err := check.Wait(); err != nil {
+		if tooBusy(s.report(t, out.String())) {
+			tier.SkipBusy(t, out.String())
+		}
 		t.Errorf("%v:\n%s", err, out)
 	}
 }

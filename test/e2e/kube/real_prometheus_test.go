@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/plimsoll/plimsoll/test/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -44,11 +45,12 @@ func TestRealPrometheus(t *testing.T) {
 	if len(r.Trials) == 0 || asked == 0 {
 		t.Fatalf("code %d, %d trials, asked %d times\n%s", code, len(r.Trials), asked, printed)
 	}
-	// A busy machine may make the load late, which is not what this test is about.
 	doubts := r.Trials[0].Observation.Invalid
 	others := slices.DeleteFunc(slices.Clone(doubts), func(d trial.Doubt) bool { return d.Kind == trial.GeneratorBound })
 	if len(others) > 0 || len(doubts) == 0 && r.Trials[0].Verdict.Judgement != trial.Pass {
 		t.Errorf("code %d: %+v; doubts %+v\n%s", code, r.Trials[0].Verdict, others, printed)
+	} else if len(doubts) > 0 {
+		defer tier.SkipBusy(t, doubts[0].Text) // the secrets are still looked for
 	}
 	if err := filepath.WalkDir(s.dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || !d.Type().IsRegular() {

@@ -1,6 +1,9 @@
 package tier
 
-import "testing"
+import (
+	"runtime"
+	"testing"
+)
 
 func TestOnlyABusyMachineExcusesACheck(t *testing.T) {
 	for printed, want := range map[string]bool{
@@ -17,5 +20,22 @@ func TestOnlyABusyMachineExcusesACheck(t *testing.T) {
 		if Busy(printed) != want {
 			t.Errorf("%q excuses: %v, want %v", printed, !want, want)
 		}
+	}
+}
+
+func TestTheKernelHasToAgree(t *testing.T) {
+	start := machine{ticks: 1000, stolen: 500}
+	for now, want := range map[machine]bool{
+		{load: 0.8, ticks: 2000, stolen: 505}: false,
+		{load: 3.0, ticks: 2000, stolen: 505}: true,
+		{load: 0.8, ticks: 2000, stolen: 600}: true,
+		{}:                                    false,
+	} {
+		if seen, busy := now.busySince(start, 2); busy != want {
+			t.Errorf("%s: busy is %v", seen, busy)
+		}
+	}
+	if runtime.GOOS == "linux" && atStart.ticks == 0 {
+		t.Error("the kernel's figures were not read")
 	}
 }
