@@ -3,14 +3,12 @@ package loadgen
 import (
 	"bytes"
 	"encoding/json"
-	"flag"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/golden"
 )
 
 func lagOf(at time.Duration) Distribution {
@@ -65,29 +63,6 @@ func TestDoubts(t *testing.T) {
 				t.Errorf("%q, want %q", got, tt.want)
 			}
 		})
-	}
-}
-
-var update = flag.Bool("update", false, "rewrite the golden files")
-
-// golden compares got with testdata/golden/name, or rewrites that with -update.
-func golden(t *testing.T, name string, got []byte) {
-	t.Helper()
-	file := filepath.Join("testdata", "golden", name)
-	if *update {
-		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(file, got, 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !bytes.Equal(got, want) {
-		t.Errorf("%s is now\n%s\nwas\n%s\n(-update rewrites it)", file, got, want)
 	}
 }
 
@@ -164,7 +139,7 @@ func TestWriteText(t *testing.T) {
 			if err := WriteText(&out, result); err != nil {
 				t.Fatal(err)
 			}
-			golden(t, name+".txt", out.Bytes())
+			golden.Check(t, "testdata/golden/"+name+".txt", out.Bytes())
 		})
 	}
 }
@@ -175,7 +150,7 @@ func TestResultJSON(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	golden(t, "failed.json", append(text, '\n'))
+	golden.Check(t, "testdata/golden/failed.json", append(text, '\n'))
 	var back Result
 	if err := json.Unmarshal(text, &back); err != nil {
 		t.Fatal(err)

@@ -11,6 +11,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/sizing/capacity"
 	"github.com/plimsoll/plimsoll/internal/workload/sim"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/golden"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
@@ -42,8 +43,8 @@ func capacityRun(t *testing.T) Run {
 
 func TestCapacityReports(t *testing.T) {
 	r := capacityRun(t)
-	golden(t, "capacity.txt", render(t, func(w io.Writer, r Run) error { return Text(w, r, nil) }, r))
-	golden(t, "capacity.md", render(t, Markdown, r))
+	golden.Check(t, "testdata/capacity.txt", render(t, func(w io.Writer, r Run) error { return Text(w, r, nil) }, r))
+	golden.Check(t, "testdata/capacity.md", render(t, Markdown, r))
 	page := string(render(t, HTML, r))
 	for _, part := range []string{`data-kind="ramp-throughput"`, "One Pod handles", "kind: ScaledObject", "startupBoost"} {
 		if !strings.Contains(page, part) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/golden"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -33,8 +34,8 @@ func textOnly(w io.Writer, r Run) error { return Text(w, r, nil) }
 
 func TestFirstAnswer(t *testing.T) {
 	holds := render(t, textOnly, firstRun(t, 512<<20))
-	golden(t, "first-holds.txt", holds)
-	golden(t, "first-fails.txt", render(t, textOnly, firstRun(t, 24<<20)))
+	golden.Check(t, "testdata/first-holds.txt", holds)
+	golden.Check(t, "testdata/first-fails.txt", render(t, textOnly, firstRun(t, 24<<20)))
 	live := render(t, textOnly, firstRun(t, 512<<20, trial.Range{Container: "app", Resource: trial.Memory, Min: 300 << 20}))
 	if text := "about 300Mi"; !strings.Contains(string(live), text) || strings.Contains(string(holds), text) {
 		t.Errorf("the guess is below what the live Pods use:\n%s", live)
@@ -57,7 +58,7 @@ func TestFirstAnswerWithoutTheStart(t *testing.T) {
 func TestAssumedTraffic(t *testing.T) {
 	first := firstRun(t, 512<<20)
 	first.File.Traffic.Assumed = []string{scenarios.AssumedPath, scenarios.AssumedRate}
-	golden(t, "first-assumed.txt", render(t, textOnly, first))
+	golden.Check(t, "testdata/first-assumed.txt", render(t, textOnly, first))
 	search := fixtureRun()
 	search.File.Traffic.Assumed = []string{scenarios.AssumedRate}
 	for name, format := range map[string]func(io.Writer, Run) error{"table": textOnly, "markdown": Markdown, "html": HTML, "json": JSON, "junit": JUnit,

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/golden"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -47,7 +48,7 @@ func TestFleet(t *testing.T) {
 			t.Fatal(err)
 		}
 		if suffix != "html" { // its styles are no news
-			golden(t, "fleet."+suffix, b.Bytes())
+			golden.Check(t, "testdata/fleet."+suffix, b.Bytes())
 			continue
 		}
 		for _, part := range []string{`href="./web-1/report.html"`, "700m 256Mi", "200m 128Mi", "271m 250Mi", "300m 192Mi", "$278", "no real traffic"} {

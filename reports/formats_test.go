@@ -14,6 +14,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/golden"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -117,7 +118,9 @@ func patch(w io.Writer, r Run) error {
 func TestFormats(t *testing.T) {
 	for suffix, format := range formats {
 		for name, r := range fixtures() {
-			t.Run(name+"."+suffix, func(t *testing.T) { golden(t, name+"."+suffix, render(t, format, r)) })
+			t.Run(name+"."+suffix, func(t *testing.T) {
+				golden.Check(t, "testdata/"+name+"."+suffix, render(t, format, r))
+			})
 		}
 	}
 }

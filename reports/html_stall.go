@@ -142,7 +142,7 @@ func (d *drawing) stallLimits(c safeContainer, x, y axis) {
 func stallSentence(c safeContainer) string {
 	s := c.Stall
 	first, last := s.Line[0], s.Line[len(s.Line)-1]
-	text := fmt.Sprintf("It held %s with one request in flight, and %s with %d.",
+	text := fmt.Sprintf("It used %s with one request in flight, and %s with %d.",
 		units.Memory(first.Memory), units.Memory(last.Memory), last.InFlight)
 	if s.LevelsOff {
 		text += " The line levels off."

@@ -20,6 +20,7 @@ import (
 	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
 
+	"github.com/plimsoll/plimsoll/test/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -35,6 +36,7 @@ type tab struct {
 // browser starts headless Chromium, or skips.
 func browser(t *testing.T) context.Context {
 	t.Helper()
+	tier.Slow(t)
 	path := ""
 	for _, name := range []string{"chromium", "chromium-browser", "google-chrome"} {
 		if found, err := exec.LookPath(name); err == nil {

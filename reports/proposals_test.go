@@ -14,6 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/golden"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -87,8 +88,8 @@ func written(t *testing.T, format func(io.Writer, ranking.Ranking) error, r rank
 
 func TestProposalsOfAScan(t *testing.T) {
 	r := scannedWith(70, 3, 100)
-	golden(t, "proposals.txt", written(t, scanFormats()["txt"], r))
-	golden(t, "proposals.csv", written(t, ScanCSV, r))
+	golden.Check(t, "testdata/proposals.txt", written(t, scanFormats()["txt"], r))
+	golden.Check(t, "testdata/proposals.csv", written(t, ScanCSV, r))
 	if read, err := ReadScan(written(t, ScanJSON, r)); err != nil || !reflect.DeepEqual(read, r.Proposals) {
 		t.Errorf("scan.json gives %+v: %v", read, err)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/golden"
 )
 
 // scanned is a ranking of a workload with much to spare, one that was killed, and one that is not known.
@@ -49,7 +50,7 @@ func TestScan(t *testing.T) {
 			}
 		}
 		if suffix != "html" { // its styles are no news
-			golden(t, "scan."+suffix, b.Bytes())
+			golden.Check(t, "testdata/scan."+suffix, b.Bytes())
 		}
 		if suffix == "json" && !json.Valid(b.Bytes()) {
 			t.Error("no JSON")

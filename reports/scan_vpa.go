@@ -60,7 +60,8 @@ func ScanVPAs(w io.Writer, r Ranking) error {
 	case r.Reading.VPANotInstalled:
 		b.WriteString("# This cluster has no VerticalPodAutoscaler. Install it before you apply these.\n")
 	case r.Reading.VPAs == nil:
-		return errors.New("it is not known which workloads have a VPA: that takes the right to list verticalpodautoscalers. \"plimsoll scan\" says what failed")
+		return errors.New("it is not known which workloads have a VPA: " +
+			"that takes the RBAC permission to list verticalpodautoscalers. \"plimsoll scan\" says what failed")
 	case len(missing) == 0:
 		b.WriteString("# No running workload lacks a VPA.\n")
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/internal/store/oldkeys"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/golden"
 )
 
 // generated is the JSON Schema of report.json, made from the types and their comments.
@@ -115,12 +116,12 @@ func fields(t reflect.Type) func(func(reflect.StructField) bool) {
 
 func TestSchemaIsCurrent(t *testing.T) {
 	got := generated(t)
-	if *update {
+	if *golden.Update {
 		if err := os.WriteFile("schema.json", got, 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if !bytes.Equal(got, []byte(Schema)) && !*update {
+	if !bytes.Equal(got, []byte(Schema)) && !*golden.Update {
 		t.Error("schema.json is not what the types say; run go test ./reports -update and read the diff")
 	}
 }
@@ -160,6 +161,6 @@ func TestJSON(t *testing.T) {
 				r.Trials[i].Observation.Seconds = s[:2]
 			}
 		}
-		golden(t, name+".json", render(t, JSON, r))
+		golden.Check(t, "testdata/"+name+".json", render(t, JSON, r))
 	}
 }

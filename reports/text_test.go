@@ -3,11 +3,8 @@ package reports
 import (
 	"bytes"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -16,32 +13,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/plimsoll/plimsoll/internal/display/printable"
+	"github.com/plimsoll/plimsoll/test/golden"
 	"github.com/plimsoll/plimsoll/trial"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files of reports/testdata and reports/schema.json")
-
-// golden compares got with the file testdata/name, or rewrites it.
-func golden(t *testing.T, name string, got []byte) {
-	t.Helper()
-	path := filepath.Join("testdata", name)
-	if *update {
-		if err := os.MkdirAll("testdata", 0o755); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(path, got, 0o644); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	want, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(string(want), string(got)); diff != "" {
-		t.Errorf("%s (-want +got; -update rewrites it):\n%s", path, diff)
-	}
-}
 
 // render is what a renderer writes of r.
 func render(t testing.TB, renderer func(io.Writer, Run) error, r Run) []byte {
@@ -102,12 +76,13 @@ func TestUnconfirmedLimitsAreSaidToBe(t *testing.T) {
 
 func TestText(t *testing.T) {
 	for name, r := range fixtures() {
-		t.Run(name, func(t *testing.T) { golden(t, name+".txt", render(t, screen, r)) })
+		t.Run(name, func(t *testing.T) { golden.Check(t, "testdata/"+name+".txt", render(t, screen, r)) })
 	}
 }
 
 func TestWide(t *testing.T) {
-	golden(t, "beside-wide.txt", render(t, func(w io.Writer, r Run) error { return Wide(w, r, nil) }, besideRun()))
+	golden.Check(t, "testdata/beside-wide.txt",
+		render(t, func(w io.Writer, r Run) error { return Wide(w, r, nil) }, besideRun()))
 }
 
 func TestLiveLine(t *testing.T) {

@@ -2,34 +2,15 @@ package scenarios
 
 import (
 	"errors"
-	"flag"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/plimsoll/plimsoll/test/golden"
 )
-
-var update = flag.Bool("update", false, "rewrite golden files, the schema and the reference; read the difference")
-
-// golden compares got with the file, or rewrites the file.
-func golden(t *testing.T, path string, got []byte) {
-	t.Helper()
-	if *update {
-		if err := os.WriteFile(path, got, 0o644); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	want, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(string(want), string(got)); diff != "" {
-		t.Errorf("%s differs (-want +got); -update rewrites it:\n%s", path, diff)
-	}
-}
 
 // badFiles are the malformed files of testdata, at least 30.
 func badFiles(t *testing.T) []string {
@@ -69,7 +50,7 @@ func TestMalformedFiles(t *testing.T) {
 			if strings.Contains(err.Error(), "planted-secret") {
 				t.Errorf("a secret stands in the message:\n%s", err)
 			}
-			golden(t, strings.TrimSuffix(path, ".yaml")+".golden", []byte(err.Error()+"\n"))
+			golden.Check(t, strings.TrimSuffix(path, ".yaml")+".golden", []byte(err.Error()+"\n"))
 		})
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/vmihailenco/msgpack/v5"
 
+	"github.com/plimsoll/plimsoll/test/golden"
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
 
@@ -43,7 +44,8 @@ func TestGoodFilesAreRead(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			golden(t, filepath.Join("testdata", "good", strings.TrimSuffix(filepath.Base(path), ".yaml")+".golden.json"), append(text, '\n'))
+			name := strings.TrimSuffix(filepath.Base(path), ".yaml")
+			golden.Check(t, "testdata/good/"+name+".golden.json", append(text, '\n'))
 		})
 	}
 }
@@ -221,7 +223,7 @@ func TestInitTextsAreRead(t *testing.T) {
 	if diff := cmp.Diff([]string{"./@NAME@", `"quoted" \ back`, "tab\tline\nend", "# no comment", "é", "\x7f", ""}, odd.Workload.Containers[0].Command); diff != "" {
 		t.Error(diff)
 	}
-	golden(t, "testdata/init_url.yaml", texts["url"])
-	golden(t, "testdata/init_command.yaml", texts["command"])
-	golden(t, "testdata/init_object.yaml", texts["object"])
+	golden.Check(t, "testdata/init_url.yaml", texts["url"])
+	golden.Check(t, "testdata/init_command.yaml", texts["command"])
+	golden.Check(t, "testdata/init_object.yaml", texts["object"])
 }

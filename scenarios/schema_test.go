@@ -10,10 +10,12 @@ import (
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 	"go.yaml.in/yaml/v4"
+
+	"github.com/plimsoll/plimsoll/test/golden"
 )
 
-func TestSchemaIsUpToDate(t *testing.T)    { golden(t, "schema.json", Schema()) }
-func TestReferenceIsUpToDate(t *testing.T) { golden(t, "../docs/scenario-file.md", Reference()) }
+func TestSchemaIsUpToDate(t *testing.T)    { golden.Check(t, "schema.json", Schema()) }
+func TestReferenceIsUpToDate(t *testing.T) { golden.Check(t, "../docs/scenario-file.md", Reference()) }
 
 // compiledSchema is the schema in the repository, as an editor would use it.
 func compiledSchema(t testing.TB) *jsonschema.Schema {

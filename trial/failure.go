@@ -268,6 +268,6 @@ func throttledWhenSlow(o Observation, container int, slow time.Duration) *float6
 func atLeast(value *float64, least float64) bool { return value != nil && *value >= least }
 
 func heldText(c ContainerUse) string {
-	return fmt.Sprintf("%s held %s of its memory limit of %s",
+	return fmt.Sprintf("%s used %s of its memory limit of %s",
 		c.Container, units.Percent(*memoryOfLimit(c)), Memory.Text(int64(c.MemoryLimit)))
 }

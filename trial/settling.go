@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
@@ -255,9 +256,9 @@ func (c course) slope() (perHour, doubt float64) {
 	times, levels := make([]float64, n), make([]float64, n)
 	for b := range n {
 		from, to := b*len(c.at)/n, (b+1)*len(c.at)/n
-		times[b], levels[b] = mean(c.at[from:to]), mean(c.values[from:to])
+		times[b], levels[b] = lists.Mean(c.at[from:to]), lists.Mean(c.values[from:to])
 	}
-	meanTime, meanLevel := mean(times), mean(levels)
+	meanTime, meanLevel := lists.Mean(times), lists.Mean(levels)
 	var tt, tl, ll float64
 	for b := range n {
 		t, l := times[b]-meanTime, levels[b]-meanLevel
@@ -265,11 +266,4 @@ func (c course) slope() (perHour, doubt float64) {
 	}
 	perHour = tl / tt
 	return perHour, 2 * math.Sqrt(max(ll-perHour*tl, 0)/float64(n-2)/tt)
-}
-
-func mean(x []float64) (sum float64) {
-	for _, v := range x {
-		sum += v
-	}
-	return sum / float64(len(x))
 }

@@ -56,7 +56,7 @@ func oomEvidence(goal Goal, step Step, o Observation, k Kill) string {
 		return ""
 	}
 	if held := memoryOfLimit(o.Containers[at]); atLeast(held, nearMemory) {
-		return fmt.Sprintf("it held %s of that limit", units.Percent(*held))
+		return fmt.Sprintf("it used %s of that limit", units.Percent(*held))
 	}
 	if limit == goal.Before.Limit(l) || !slices.ContainsFunc(goal.Limits, func(s Searched) bool { return s.Limit == l && limit < s.Max }) { // not lowered
 		return ""

@@ -28,8 +28,9 @@ func TestSIGKILLWithoutAReason(t *testing.T) {
 		want   Mode // empty: inconclusive
 		says   string
 	}{
-		"once, far from the limit":       {1, func(*Goal, *Observation) {}, "", "unknown reason"},
-		"once, near the limit":           {1, func(_ *Goal, o *Observation) { o.Containers[0].WorkingSet = new(93 * scenarios.MiB) }, OOM, "it held 97% of that limit"},
+		"once, far from the limit": {1, func(*Goal, *Observation) {}, "", "unknown reason"},
+		"once, near the limit": {1, func(_ *Goal, o *Observation) { o.Containers[0].WorkingSet = new(93 * scenarios.MiB) },
+			OOM, "it used 97% of that limit"},
 		"twice":                          {2, func(*Goal, *Observation) {}, OOM, "only exit code 137, and it was killed 2 times"},
 		"at every start":                 {3, func(_ *Goal, o *Observation) { o.NeverReady, o.Load = true, nil }, OOMStart, "killed 3 times"},
 		"twice with generous memory":     {2, func(g *Goal, _ *Observation) { g.Limits[0].Max = 96 << 20 }, "", "unknown reason"},

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // WarmUse is the CPU that a container used at the end of a trial, in cores.
@@ -54,7 +55,7 @@ func WarmUseOf(goal Goal, t Trial, container string, peak float64) (busiest *War
 			}
 			windows := cpu.means(max(use.Window, usageWindow))
 			slices.Sort(windows)
-			use.Mean, use.P95 = mean(cpu.values), windows[int(math.Ceil(0.95*float64(len(windows))))-1]
+			use.Mean, use.P95 = lists.Mean(cpu.values), windows[int(math.Ceil(0.95*float64(len(windows))))-1]
 		}
 		if use.AtPeak = use.P95; use.Rate > 0 && peak > sameRate*use.Rate {
 			use.AtPeak *= peak / use.Rate
@@ -106,7 +107,7 @@ func offered(o Observation, from, to float64) float64 {
 			rates = append(rates, s.Offered)
 		}
 	}
-	return mean(rates)
+	return lists.Mean(rates)
 }
 
 // means divides the course into equal parts of window or a little more; one part if it is shorter.
@@ -114,7 +115,7 @@ func (c course) means(window time.Duration) []float64 {
 	n := min(max(int(math.Round(c.hours()*3600)/window.Seconds()), 1), len(c.at))
 	all := make([]float64, n)
 	for b := range all {
-		all[b] = mean(c.values[b*len(c.at)/n : (b+1)*len(c.at)/n])
+		all[b] = lists.Mean(c.values[b*len(c.at)/n : (b+1)*len(c.at)/n])
 	}
 	return all
 }

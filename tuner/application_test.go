@@ -11,6 +11,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/workload/sim"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/tier"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/tuner"
 )
@@ -134,6 +135,7 @@ func TestAnUnreachedWorkloadKeepsItsValues(t *testing.T) {
 }
 
 func TestAWorkloadWithoutValuesIsNamed(t *testing.T) {
+	tier.Slow(t)
 	for name, spoil := range map[string]func(*sim.Container){
 		"too large": func(c *sim.Container) { c.Anon = 8 * scenarios.GiB },
 		"a leak":    func(c *sim.Container) { c.Leak = 2048 },

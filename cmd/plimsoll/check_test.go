@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/test/golden"
 )
 
 // changedModel writes the simulated scenario file with something replaced.
@@ -59,14 +60,15 @@ func TestCheckSimulated(t *testing.T) {
 		t.Errorf("another load: %+v", got)
 	}
 	compared := plimsoll(t, nil, "compare", baseline, filepath.Join(dir, "more", "latest", "report.json"))
-	golden(t, "compare.txt", compared.Out)
+	golden.Check(t, "testdata/compare.txt", compared.Out)
 	if compared.Code != 1 {
 		t.Errorf("compare: exit code %d", compared.Code)
 	}
 	if same := plimsoll(t, nil, "compare", baseline, baseline, "-o", "json"); same.Code != 0 || !json.Valid([]byte(same.Out)) {
 		t.Errorf("compare with itself: %+v", same)
 	}
-	golden(t, "compare.md", plimsoll(t, nil, "compare", baseline, filepath.Join(dir, "more", "latest", "report.json"), "-o", "markdown").Out)
+	golden.Check(t, "testdata/compare.md",
+		plimsoll(t, nil, "compare", baseline, filepath.Join(dir, "more", "latest", "report.json"), "-o", "markdown").Out)
 	if same := plimsoll(t, nil, "compare", baseline, baseline, "-o", "json"); same.Code != 0 || !strings.Contains(same.Out, `"metric": "p50 response time"`) {
 		t.Errorf("compare with itself: %+v", same)
 	}

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/plimsoll/plimsoll/test/golden"
 )
 
 // Every manifest set of testdata/compat: what is found, and the exit code. Those named bad-… are bad files, clean-… have
@@ -19,7 +21,7 @@ func TestCompatManifests(t *testing.T) {
 		name := strings.TrimSuffix(filepath.Base(path), ".yaml")
 		t.Run(name, func(t *testing.T) {
 			got := plimsoll(t, nil, "compat", "-f", path)
-			golden(t, "compat/"+name+".txt", fmt.Sprintf("exit %d\n%s%s", got.Code, got.Out, got.Err))
+			golden.Check(t, "testdata/compat/"+name+".txt", fmt.Sprintf("exit %d\n%s%s", got.Code, got.Out, got.Err))
 			switch {
 			case strings.HasPrefix(name, "bad-") && (got.Code != 2 || got.Out != "" || !strings.Contains(got.Err, path)):
 				t.Errorf("a bad file: exit code %d, want 2 and the name of the file: %s", got.Code, got.Err)
@@ -42,7 +44,7 @@ func TestCompatFormats(t *testing.T) {
 			if got.Code != 1 || got.Err != "" {
 				t.Errorf("exit code %d, %q; the format must not change them", got.Code, got.Err)
 			}
-			golden(t, "compat-"+format+".txt", got.Out)
+			golden.Check(t, "testdata/compat-"+format+".txt", got.Out)
 		})
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/golden"
 )
 
 func inComposeFolder(t *testing.T) {
@@ -62,5 +63,5 @@ func TestComposeMistakes(t *testing.T) {
 		}
 	}
 	t.Chdir(sourceFolder)
-	golden(t, "compose-mistakes.txt", all.String())
+	golden.Check(t, "testdata/compose-mistakes.txt", all.String())
 }

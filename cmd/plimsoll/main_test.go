@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"flag"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -13,10 +12,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
+	"github.com/plimsoll/plimsoll/test/golden"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files")
 
 // ran is what one run of the program came to.
 type ran struct {
@@ -38,24 +35,6 @@ func plimsoll(t *testing.T, env []string, args ...string) ran {
 	}
 	code := run(context.Background(), args, streams{In: strings.NewReader(""), Out: &out, Err: &errOut}, lookup)
 	return ran{code, out.String(), errOut.String()}
-}
-
-// golden compares text with testdata/name, or rewrites it.
-func golden(t *testing.T, name, text string) {
-	t.Helper()
-	path := filepath.Join("testdata", name)
-	if *update {
-		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(string(want), text); diff != "" {
-		t.Errorf("%s differs (-want +got); -update rewrites it:\n%s", path, diff)
-	}
 }
 
 func TestHelpAndUsage(t *testing.T) {
@@ -112,7 +91,7 @@ func TestHelpAndUsage(t *testing.T) {
 			if got.Code != c.code {
 				t.Errorf("exit code %d, want %d", got.Code, c.code)
 			}
-			golden(t, c.name+".txt", got.Out+got.Err)
+			golden.Check(t, "testdata/"+c.name+".txt", got.Out+got.Err)
 		})
 	}
 }
@@ -249,16 +228,12 @@ func TestLoad(t *testing.T) {
 	load := func(path string, more ...string) ran {
 		return plimsoll(t, nil, append([]string{"load", "--rate", "200", "--duration", "1s", server.URL + path}, more...)...)
 	}
-	// On a busy machine the generator may be late, and then nothing is judged; a verdict is never the wrong one.
-	judged := func(got ran, code int, line string) {
-		t.Helper()
-		doubtful := got.Code == 3 && regexp.MustCompile(`(?m)^(INVALID|unknown)`).MatchString(got.Out)
-		if got.Code != code && !doubtful || !regexp.MustCompile(line).MatchString(got.Out) {
-			t.Errorf("exit code %d, want %d and a line like %s\n%s%s", got.Code, code, line, got.Out, got.Err)
+	// Its verdicts need a quiet machine, so test/e2e has them.
+	for path, outcome := range map[string]string{"/": "ok", "/fail": "unexpected status"} {
+		if got := load(path); !regexp.MustCompile(`(?m)^` + outcome + ` +[1-9][0-9]* `).MatchString(got.Out) {
+			t.Errorf("%s: no request counts as %s\n%s%s", path, outcome, got.Out, got.Err)
 		}
 	}
-	judged(load("/", "--slo", "errors < 10%"), 0, `(?m)^ok +[1-9][0-9]* `)
-	judged(load("/fail", "--slo", "errors < 10%"), 1, `(?m)^unexpected status +[1-9][0-9]* `)
 	if got := load("/", "-o", "-"); !json.Valid([]byte(got.Out)) {
 		t.Errorf("-o - is not JSON: %.200s", got.Out)
 	}

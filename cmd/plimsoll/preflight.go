@@ -31,7 +31,7 @@ func (a *app) preflightCommand() *cobra.Command {
 		Use:   "preflight [deploy/NAME | FILE]",
 		Short: "Check the permissions, metrics and quotas that a run needs in a cluster",
 		Long: `Asks the cluster whether a run can do what it needs. It changes nothing, unless you
-add --setup. It checks rights, metrics, nodes, quotas and LimitRanges, and looks for
+add --setup. It checks RBAC, metrics, nodes, quotas and LimitRanges, and looks for
 autoscalers, GitOps controllers and webhooks that act on the workload.
 
 If something is missing, it says what the result will lack, and which rule of

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
+	"github.com/plimsoll/plimsoll/test/golden"
 )
 
 func TestPreflightTable(t *testing.T) {
@@ -30,7 +31,7 @@ func TestPreflightTable(t *testing.T) {
 	if err := writePreflight(&out, report); err != nil {
 		t.Fatal(err)
 	}
-	golden(t, "preflight.txt", out.String())
+	golden.Check(t, "testdata/preflight.txt", out.String())
 	if code := codeOf(preflightError(report)); code != exitMissed {
 		t.Errorf("a run that lacks what it needs exits %d", code)
 	}

@@ -26,6 +26,7 @@ import (
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/earlier"
+	"github.com/plimsoll/plimsoll/test/golden"
 )
 
 const promisedList = "testdata/promised.txt"
@@ -50,7 +51,7 @@ func TestNothingLeavesThePromisedList(t *testing.T) {
 			t.Errorf("%q is gone; keep it, and deprecate it", line)
 		}
 	}
-	if *update && !t.Failed() {
+	if *golden.Update && !t.Failed() {
 		if err := os.WriteFile(promisedList, []byte(strings.Join(slices.Sorted(maps.Keys(today)), "\n")+"\n"), 0o644); err != nil {
 			t.Fatal(err)
 		}

@@ -10,6 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/plimsoll/plimsoll/test/golden"
 )
 
 // The page is written from the commands themselves: "make golden" rewrites it.
@@ -35,7 +37,7 @@ func TestReferenceOfFlags(t *testing.T) {
 		fmt.Fprintf(&b, "%s`%s`|%s|\n", flagRow(f), variableOf(f.Name), key)
 	})
 	b.WriteString(referenceEnd)
-	golden(t, "../../../docs/flags.md", b.String())
+	golden.Check(t, "../../docs/flags.md", b.String())
 }
 
 const (
@@ -111,7 +113,7 @@ func flagRow(f *pflag.Flag) string {
 	}
 	markdown := strings.NewReplacer("kubernetes: ", "Kubernetes: ", "autoscalers: ", "[autoscaler trial](compat.md#a-trial-with-the-autoscalers): ",
 		"FORMAT to print, or FORMAT=FILE to save; can be repeated. Formats: ", "", "can be repeated", "repeatable",
-		"without a file: ", "without --file: ", "restricted features", "[restricted features](operator.md#rights)",
+		"without a file: ", "without --file: ", "restricted features", "[restricted features](operator.md#permissions)",
 		"|", `\|`, "<", "&lt;", "*", `\*`, `\`, `\\`)
 	return fmt.Sprintf("|`%s`|%s|", strings.TrimSpace(spelled(f)+" "+value), markdown.Replace(text))
 }

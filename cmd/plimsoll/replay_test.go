@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling/replay"
+	"github.com/plimsoll/plimsoll/test/golden"
 )
 
 const replayedScaledObject = `apiVersion: keda.sh/v1alpha1
@@ -49,9 +50,10 @@ func TestReplay(t *testing.T) {
 	}
 	manifest := write("suggested.yaml", "")
 	got := replayed("-o", "manifest="+manifest)
-	golden(t, "replay.txt", fmt.Sprintf("exit %d\n%s", got.Code, strings.ReplaceAll(got.Out, args[4], "rate.csv")))
+	golden.Check(t, "testdata/replay.txt",
+		fmt.Sprintf("exit %d\n%s", got.Code, strings.ReplaceAll(got.Out, args[4], "rate.csv")))
 	patch, _ := os.ReadFile(manifest)
-	golden(t, "replay-manifest.yaml", string(patch))
+	golden.Check(t, "testdata/replay-manifest.yaml", string(patch))
 	page, _ := os.ReadFile(filepath.Join(args[2], "replay.html"))
 	if strings.Count(string(page), `data-kind="replay-`) != 5 || strings.Contains(string(page), "hunter2") || !strings.Contains(string(page), "name: reader") {
 		t.Errorf("the page lacks charts or the manifest, or has a password: %s", got.Err)

@@ -51,9 +51,9 @@ func (a *app) rootCommand() *cobra.Command {
 		Use:         "plimsoll",
 		Annotations: map[string]string{cobra.CommandDisplayNameAnnotation: calledAs(os.Args[0])},
 		Version:     versionLine(),
-		Short:       "Find CPU and memory requests and limits by testing them under load",
-		Long: `Plimsoll finds the CPU and memory requests and limits that a service needs,
-by testing it under load.`,
+		Short:       "Find CPU and memory requests and limits, from history and by load tests",
+		Long: `Plimsoll finds the CPU and memory requests and limits that workloads need:
+from their history, and by load-testing a copy.`,
 		Example: `  plimsoll demo                      see it work, on this machine
   plimsoll scan -n shop              find waste and risks; changes nothing
   plimsoll check deploy/web -n shop  a first answer, from a copy of web

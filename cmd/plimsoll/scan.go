@@ -51,7 +51,7 @@ Owners decide with two annotations, on a workload or its namespace:
 It shows what VPAs recommend beside usage. -o vpa prints a VPA in mode Off for each
 workload that has none: such a VPA gathers data, and changes no Pod.
 
-It needs the right to list Pods, and for values their workloads. Usage comes from
+It needs permission to list Pods, and for values their workloads. Usage comes from
 metrics-server, throttling from the kubelets. If a permission is missing, scan says which.`,
 		Example: `  plimsoll scan -n shop              one namespace
   plimsoll scan -A                   the whole cluster

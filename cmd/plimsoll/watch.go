@@ -33,7 +33,7 @@ func (a *app) watchCommand() *cobra.Command {
 throttled, and restarts and OOM kills as they happen. Containers at risk come first.
 
 It reads a workload, a namespace (-n), a cluster (-A), or the cgroup of a local
-process and those below it. In a cluster it needs the right to list and watch
+process and those below it. In a cluster it needs permission to list and watch
 Pods. Throttling and pressure come from the kubelets or from Prometheus; without
 them, usage comes from metrics-server. What is not known is shown as "?".
 

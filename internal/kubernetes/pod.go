@@ -114,7 +114,8 @@ func Uncopied(t corev1.PodTemplateSpec) string {
 		}
 		for _, d := range c.VolumeDevices {
 			if !slices.ContainsFunc(spec.Volumes, func(v corev1.Volume) bool { return v.Name == d.Name && v.Ephemeral != nil }) {
-				return fmt.Sprintf("container %s uses claim %s as a block device (volumeDevices), which an empty volume can't replace", c.Name, d.Name)
+				return fmt.Sprintf("container %s uses the PVC %s as a block device (volumeDevices), "+
+					"which an empty volume can't replace", c.Name, d.Name)
 			}
 		}
 		for _, m := range c.VolumeMounts {

@@ -28,3 +28,12 @@ func Find[T any](all []T, matches func(T) bool) (first T, found bool) {
 	}
 	return first, false
 }
+
+// Mean is NaN for an empty list.
+func Mean(all []float64) float64 {
+	sum := 0.0
+	for _, v := range all {
+		sum += v
+	}
+	return sum / float64(len(all))
+}

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 )
 
@@ -176,11 +177,5 @@ func quantile(values []float64, q float64) float64 {
 
 // mean leaves out what is not known; NaN if that is everything.
 func mean(values []float64) float64 {
-	sum, n := 0.0, 0.0
-	for _, v := range values {
-		if !math.IsNaN(v) {
-			sum, n = sum+v, n+1
-		}
-	}
-	return sum / n
+	return lists.Mean(slices.DeleteFunc(slices.Clone(values), math.IsNaN))
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
+	"github.com/plimsoll/plimsoll/test/tier"
 )
 
 // pod is the life of one Pod in a made-up history. Times are before the end of the history.
@@ -112,6 +113,7 @@ func serve(t testing.TB, end time.Time, scrape time.Duration, pods ...pod) Metri
 
 func needPrometheus(t testing.TB) {
 	t.Helper()
+	tier.Slow(t)
 	for _, program := range []string{"prometheus", "promtool"} {
 		if _, err := exec.LookPath(program); err != nil {
 			t.Skipf("there is no %s: apt-get install prometheus", program)

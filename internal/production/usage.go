@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 )
 
@@ -29,9 +30,6 @@ type Group struct {
 // sample is one container of one Pod at one instant. memory may be NaN.
 type sample struct{ rate, cores, memory float64 }
 
-// starting is how long a container counts as starting: it compiles and fills its caches.
-const starting = 3 * time.Minute
-
 // Usage reads the history of each Pod. It has no groups if Prometheus does not scrape the kubelets, or the Pods are too young.
 func (r *Reader) Usage(ctx context.Context) (Usage, error) {
 	window := Window(r.span.Step)
@@ -47,7 +45,7 @@ func (r *Reader) Usage(ctx context.Context) (Usage, error) {
 	// "max" takes a container once that two jobs scrape. A series without an image is the kubelet's second copy.
 	cpu, err := r.history(ctx, fmt.Sprintf(`max by (pod,container,image,node,instance,%s) (rate(container_cpu_usage_seconds_total{%s,image!=""}[%s]))`+
 		` unless on (pod) (time() - container_start_time_seconds{%[2]s} < %[4]d)`,
-		typeLabel, r.containers(), prometheus.Range(window), int((window+starting).Seconds())), r.span)
+		typeLabel, r.containers(), prometheus.Range(window), int((window+live.Starting).Seconds())), r.span)
 	if err != nil {
 		return u, err
 	}

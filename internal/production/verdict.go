@@ -53,7 +53,7 @@ func (v *Verification) judge(f findings) {
 	case f.gaps != "":
 		say(Unknown, "check the scrapes and run it again later, or begin after the gap with --since", "the metrics have gaps", f.gaps)
 	case v.unreadLog != "":
-		say(Unknown, "read the logs yourself, or run it again with the right to get pods/log",
+		say(Unknown, "read the logs yourself, or run it again with the RBAC permission to get pods/log",
 			"only the logs show a heap that runs out", v.unreadLog)
 	case f.byTime && f.since < day:
 		say(TooEarly, "", "no harm so far, but less than a day has passed")

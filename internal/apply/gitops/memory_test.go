@@ -7,6 +7,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/apply"
 	"github.com/plimsoll/plimsoll/test/forge"
+	"github.com/plimsoll/plimsoll/test/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -156,6 +157,7 @@ func TestARevertOfLastWeeksChangeIsKept(t *testing.T) {
 }
 
 func TestTheWeeksOfAPullRequest(t *testing.T) {
+	tier.Slow(t)
 	for _, kind := range []forge.Kind{forge.GitHub, forge.GitLab} {
 		t.Run(string(kind), func(t *testing.T) {
 			c := cloneOfThree(t)

@@ -20,6 +20,7 @@ import (
 
 // servePrometheus starts a real one that holds these metrics.
 func servePrometheus(t *testing.T, metrics string) prometheus.Config {
+	tier.Slow(t)
 	for _, program := range []string{"prometheus", "promtool"} {
 		if _, err := exec.LookPath(program); err != nil {
 			t.Skipf("there is no %s: apt-get install prometheus", program)

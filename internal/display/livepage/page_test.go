@@ -19,6 +19,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -80,6 +81,7 @@ type tab struct {
 
 func browser(t *testing.T) context.Context {
 	t.Helper()
+	tier.Slow(t)
 	for _, name := range []string{"chromium", "chromium-browser", "google-chrome"} {
 		path, err := exec.LookPath(name)
 		if err != nil {

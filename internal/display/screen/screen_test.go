@@ -2,10 +2,7 @@ package screen
 
 import (
 	"bytes"
-	"flag"
 	"fmt"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -13,15 +10,13 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/colorprofile"
 	"github.com/charmbracelet/x/ansi"
-	"github.com/google/go-cmp/cmp"
 
 	"github.com/plimsoll/plimsoll/internal/display/watch"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/golden"
 	"github.com/plimsoll/plimsoll/trial"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden frames")
 
 // frames compares what a model shows, at every size and with and without colour, after events.
 func frames(t *testing.T, name string, model tea.Model, events ...tea.Msg) {
@@ -41,7 +36,7 @@ func frames(t *testing.T, name string, model tea.Model, events ...tea.Msg) {
 				text = ansi.Strip(text) // bold and faint stay on the terminal
 			}
 			fits(t, text, size)
-			golden(t, fmt.Sprintf("%s-%dx%d%s.txt", name, size.Width, size.Height, suffix), text+"\n")
+			golden.Check(t, fmt.Sprintf("testdata/%s-%dx%d%s.txt", name, size.Width, size.Height, suffix), text+"\n")
 		}
 	}
 }
@@ -56,23 +51,6 @@ func fits(t *testing.T, text string, size tea.WindowSizeMsg) {
 		if width := ansi.StringWidth(line); width > size.Width {
 			t.Errorf("%d columns on a terminal of %d: %q", width, size.Width, line)
 		}
-	}
-}
-
-func golden(t *testing.T, name, text string) {
-	t.Helper()
-	path := filepath.Join("testdata", name)
-	if *update {
-		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(string(want), text); diff != "" {
-		t.Errorf("%s differs (-want +got); -update rewrites it:\n%s", path, diff)
 	}
 }
 

@@ -208,14 +208,14 @@ func (e *Evidence) Most(l trial.Limit, kind trial.LiveKind) trial.LiveUse {
 // usages are readings of usage, by limit.
 type usages map[trial.Limit][]trial.LiveUse
 
-// starting is how long the CPU usage of a container says more about its start than about its traffic.
-const starting = 3 * time.Minute
+// Starting is how long the CPU usage of a container says more about its start than about its traffic.
+const Starting = 3 * time.Minute
 
 // add keeps the busiest Pod of one reading.
 func (u usages) add(seen []trial.LiveUse) {
 	busiest := map[trial.Limit]trial.LiveUse{}
 	for _, use := range seen {
-		starts := use.Resource == trial.CPU && use.Covers > 0 && use.Covers <= starting
+		starts := use.Resource == trial.CPU && use.Covers > 0 && use.Covers <= Starting
 		if use.Kind == trial.LiveUsage && !starts && use.Amount > busiest[use.Limit].Amount {
 			busiest[use.Limit] = use
 		}

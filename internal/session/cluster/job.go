@@ -145,7 +145,7 @@ func (j *Job) confirm(ctx context.Context, c connection) error {
 
 // ConfirmCommand is for a local command that ends: it gets the plan and the question of a Job.
 func (r Request) ConfirmCommand(ctx context.Context, name string, g trial.Goal) error {
-	return r.agreeToJob(ctx, r.jobPlan(name+" runs on this machine, with your files and your rights", g))
+	return r.agreeToJob(ctx, r.jobPlan(name+" runs on this machine, with your files and permissions", g))
 }
 
 func (r Request) jobPlan(title string, g trial.Goal) *planLines {

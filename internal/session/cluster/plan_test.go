@@ -1,40 +1,16 @@
 package cluster
 
 import (
-	"flag"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/golden"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files")
-
-// golden compares text with testdata/name, or rewrites it.
-func golden(t *testing.T, name, text string) {
-	t.Helper()
-	path := filepath.Join("testdata", name)
-	if *update {
-		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(string(want), text); diff != "" {
-		t.Errorf("%s differs (-want +got); -update rewrites it:\n%s", path, diff)
-	}
-}
 
 // guessed is a file as check and tune make it for deploy/web with three replicas.
 func guessed(t *testing.T) scenarios.File {
@@ -55,10 +31,12 @@ func TestCopyPlan(t *testing.T) {
 		t.Fatal(err)
 	}
 	served, alone := kube.Plan{Copy: "deploy/web-plimsoll", Services: []string{"Service web"}}, kube.Plan{Copy: "deploy/web-plimsoll"}
-	golden(t, "plan-check.txt", copyPlan(target, served, file, Estimate{Trials: 1, Time: 4 * time.Minute}, nil, true).short.String())
+	golden.Check(t, "testdata/plan-check.txt",
+		copyPlan(target, served, file, Estimate{Trials: 1, Time: 4 * time.Minute}, nil, true).short.String())
 	file.Traffic.Assumed = nil
 	file.Traffic.Hits = append(file.Traffic.Hits, scenarios.Hit{Method: "POST", Path: "/orders"})
-	golden(t, "plan-tune.txt", copyPlan(target, alone, file, Estimate{Trials: 10, Time: 36 * time.Minute}, nil, false).short.String())
+	golden.Check(t, "testdata/plan-tune.txt",
+		copyPlan(target, alone, file, Estimate{Trials: 10, Time: 36 * time.Minute}, nil, false).short.String())
 }
 
 func TestPlanOfAWorker(t *testing.T) {
@@ -70,7 +48,8 @@ func TestPlanOfAWorker(t *testing.T) {
 	queue.Name, file.Traffic.Queue, file.Workload.CopyPatch = "default", &queue, scenarios.NewSecret("{}")
 	plan := kube.Plan{Copy: "deploy/worker-plimsoll", Worker: true, Unread: []string{"Secret shop"}, Conduct: kube.Conduct{Consumer: "container w runs Sidekiq"},
 		Patched: []string{"replaces variable REDIS_URL of container w", "adds variable DATABSE_URL to container w"}}
-	golden(t, "plan-worker.txt", copyPlan(target, plan, file, Estimate{Trials: 1, Time: 4 * time.Minute}, nil, true).short.String())
+	golden.Check(t, "testdata/plan-worker.txt",
+		copyPlan(target, plan, file, Estimate{Trials: 1, Time: 4 * time.Minute}, nil, true).short.String())
 }
 
 func TestAUsualPlanIsShort(t *testing.T) {
@@ -116,7 +95,7 @@ func TestPlanNamesTheRareRequests(t *testing.T) {
 		{Method: "GET", Path: "/export/{{.id}}{{.query}}", Weight: 1}, {Method: "POST", Path: "/orders", Weight: 1}}
 	text := &planLines{}
 	text.repeats(file)
-	golden(t, "plan-rare.txt", text.short.String())
+	golden.Check(t, "testdata/plan-rare.txt", text.short.String())
 	file.Traffic.RepeatRare, text = scenarios.RepeatNone, &planLines{}
 	if text.repeats(file); text.short.Len() > 0 {
 		t.Errorf("nothing is repeated, and the plan says %q", text.short.String())

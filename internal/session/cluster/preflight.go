@@ -33,7 +33,8 @@ func Preflight(ctx context.Context, request Request, file scenarios.File) (prefl
 	if !report.Ready() {
 		if narrow, err := preflight.Run(ctx, c.client, onCopy(q, kube.CopyName(q.Name))); err == nil && narrow.Ready() {
 			report = narrow
-			c.Tell.Notice("your rights are enough to test a copy, and not for --live on " + cmp.Or(w.Object, "every kind of workload"))
+			c.Tell.Notice("your RBAC permissions are enough to test a copy, and not for --live on " +
+				cmp.Or(w.Object, "every kind of workload"))
 		}
 	}
 	if w.Object != "" {

@@ -45,7 +45,7 @@ func (r rightsCheck) run(ctx context.Context) ([]preflight.Missing, error) {
 		}
 	}
 	if len(blocks) > 0 {
-		return nil, fmt.Errorf("you lack rights in namespace %s; nothing was changed\n  %s\n"+
+		return nil, fmt.Errorf("you lack RBAC permissions in namespace %s; nothing was changed\n  %s\n"+
 			"  plimsoll preflight %s%s shows all of them", r.namespace, strings.Join(blocks, "\n  "), r.object, r.client.Context.Flags(r.namespace))
 	}
 	if asked && r.counters.Rights == preflight.Reader && !report.Answers(preflight.Reader) {

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"time"
 
-	"gonum.org/v1/gonum/floats"
 	"gonum.org/v1/gonum/mathext"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -215,19 +215,17 @@ func shiftOf(r reading, before, after, bounds map[string][]float64) shift {
 		}
 		for _, group := range [][]float64{x, after[scenario]} {
 			for _, v := range group {
-				s.squares += math.Pow(v-mean(group), 2)
+				s.squares += math.Pow(v-lists.Mean(group), 2)
 			}
 			s.freedom += float64(max(0, len(group)-1))
 		}
 		w := 1 / (1/float64(len(x)) + 1/float64(len(y)))
-		s.weight, s.before, s.after = s.weight+w, s.before+w*mean(x), s.after+w*mean(y)
+		s.weight, s.before, s.after = s.weight+w, s.before+w*lists.Mean(x), s.after+w*lists.Mean(y)
 		s.n, s.m, s.atLeast = s.n+len(x), s.m+len(y), s.atLeast || len(bounds[scenario]) > 0
 	}
 	s.before, s.after = s.before/s.weight, s.after/s.weight
 	return s
 }
-
-func mean(all []float64) float64 { return floats.Sum(all) / float64(len(all)) }
 
 // difference judges the shift; alpha is the probability of a false alarm in each direction.
 func (s shift) difference(alpha float64) Difference {

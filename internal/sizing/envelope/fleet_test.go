@@ -9,7 +9,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -76,19 +78,13 @@ func quantile(all []float64, q float64) float64 {
 	return slices.Sorted(slices.Values(all))[int(q*float64(len(all)-1))]
 }
 
-func mean(all []float64) (mean float64) {
-	for _, x := range all {
-		mean += x / float64(len(all))
-	}
-	return mean
-}
-
 func above(all []float64, bound float64) int {
 	return len(slices.DeleteFunc(slices.Clone(all), func(x float64) bool { return x <= bound }))
 }
 
 // TestFleet prints the figures of docs/internals/envelope.md with -services 1000 -v. A service without an answer counts as not held.
 func TestFleet(t *testing.T) {
+	tier.Slow(t)
 	byKind := make([]outcomes, len(kinds)+1)
 	for i := range *fleetSize {
 		r := rand.New(rand.NewPCG(*fleetSeed, uint64(i)))
@@ -119,11 +115,13 @@ func TestFleet(t *testing.T) {
 	for i, name := range append(slices.Clone(kinds), "all") {
 		o := byKind[i]
 		t.Logf("%-20s %4d services, %4d answered, %4d held; cost %+.1f%%, p90 %+.0f%%; trials %.0f, most %.0f, %d above a fifth; minutes %.1f, %d above the budget", name, len(o.trials),
-			o.answered, o.held, 100*quantile(o.cost, 0.5), 100*quantile(o.cost, 0.9), mean(o.trials), quantile(o.trials, 1),
+			o.answered, o.held, 100*quantile(o.cost, 0.5), 100*quantile(o.cost, 0.9),
+			lists.Mean(o.trials), quantile(o.trials, 1),
 			above(o.trials, gridTrials/5), quantile(o.minutes, 0.5), above(o.minutes, fleetTime.Minutes()))
 	}
 	all := byKind[len(kinds)]
-	if float64(all.held) < 0.98*float64(*fleetSize) || quantile(all.cost, 0.5) > 0.15 || mean(all.trials) > gridTrials/5 {
+	if float64(all.held) < 0.98*float64(*fleetSize) || quantile(all.cost, 0.5) > 0.15 ||
+		lists.Mean(all.trials) > gridTrials/5 {
 		t.Error("wanted: 98% held, a median cost of 15% above the grid at most, and a fifth of its trials on average")
 	}
 }

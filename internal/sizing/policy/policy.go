@@ -111,7 +111,8 @@ func (s sizing) memoryLimit() Value {
 	switch more := s.Files + s.Shared; {
 	case s.LiveData.Amount > 0: // what a JVM holds depends on its limit, so the heap's floors replace this one
 	case s.levelCounts():
-		l.add(trial.FromTest, s.Level.Amount*(1+s.headroom)+more, "it held %s in the soak of trial %d%s", s.text(s.Level.Amount), s.Level.Trial, s.onTop())
+		l.add(trial.FromTest, s.Level.Amount*(1+s.headroom)+more, "it used %s in the soak of trial %d%s",
+			s.text(s.Level.Amount), s.Level.Trial, s.onTop())
 	case s.Earlier == 0:
 		l.add(trial.FromTest, s.Need.Amount*(1+s.headroom)+more, "%s%s", s.needText(), s.onTop())
 	}
@@ -177,7 +178,7 @@ func (s sizing) configured() (size float64, names string) {
 // addHeap comes after the other floors, because a larger limit may have less room: a JVM takes half of a small limit, whatever its share of
 // a larger one is. Unless a JVM's live data was read, all that the container held may be in the heap, or beside it.
 func (l *floors) addHeap() {
-	data, why := max(l.Need.Amount, l.Level.Amount), "all that it held"
+	data, why := max(l.Need.Amount, l.Level.Amount), "all that it used"
 	if l.Unread {
 		data, why = heapPerLiveData*data, "live data that is not known yet"
 	} else if l.LiveData.Amount > 0 {
@@ -458,7 +459,7 @@ func (s sizing) needText() string {
 	case s.Passed:
 		return need + " passed " + inTrial(s.Need)
 	case s.Measured:
-		return "it held " + need + " " + inTrial(s.Need)
+		return "it used " + need + " " + inTrial(s.Need)
 	default:
 		return need + " is a guess from its usage"
 	}

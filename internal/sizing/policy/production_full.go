@@ -34,12 +34,12 @@ func (l *floors) addUnreclaimable(use trial.LiveUse) {
 		held = min(held, most) // use may be of a larger heap, under an earlier limit
 	}
 	headroom := l.headroom + betweenSamples
-	why := fmt.Sprintf("%s held %s that can't be reclaimed", use.Source, l.text(used)+Since(use))
+	why := fmt.Sprintf("%s used %s that can't be reclaimed", use.Source, l.text(used)+Since(use))
 	switch {
 	case !IsNearlyFull(l.goal, held, room), hasHeap && l.restIsFixed():
 	case hasHeap:
 		l.add(trial.FromProduction, float64(l.roomForHeap(today, held*(1+headroom))),
-			"nearly full: %s held %s beside a full heap%s", use.Source, l.text(held), plus(headroom))
+			"nearly full: %s used %s beside a full heap%s", use.Source, l.text(held), plus(headroom))
 	default:
 		l.add(trial.FromProduction, held*(1+headroom), "nearly full: %s%s", why, plus(headroom))
 	}

@@ -143,7 +143,8 @@ func (i isolation) unredirected(c containerSettings) string {
 	case i.isOverridden(c):
 		return ""
 	case len(c.unreadEnv) > 0 && !slices.ContainsFunc(c.settings, func(s podSetting) bool { return slices.Contains(final, s.name) }):
-		return fmt.Sprintf("container %s has envFrom %s, which is missing or which you may not read; ask for the right to get it", c.Name, c.unreadEnv[0])
+		return fmt.Sprintf("container %s has envFrom %s, which is missing or which you may not read; "+
+			"ask for the RBAC permission to get it", c.Name, c.unreadEnv[0])
 	case i.Framework == "" && other != "" && i.InPod:
 		return other + " names another broker, which the worker may read too; replace it in copy_patch"
 	case i.ownBroker() && !slices.ContainsFunc(c.settings, func(s podSetting) bool { return i.redirects(c, s) }):

@@ -8,6 +8,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/tier"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/trial/metric"
 	"github.com/plimsoll/plimsoll/tuner"
@@ -53,6 +54,7 @@ func TestASoakGoesOnBeforeItsBaselineIsMeasured(t *testing.T) {
 }
 
 func TestNoDoubledP99IsPlainlyGreen(t *testing.T) {
+	tier.Slow(t)
 	random, blind := rand.New(rand.NewPCG(3, 5)), 0
 	for i := range uint64(200) {
 		s, goal := checkedService(random)

@@ -60,7 +60,7 @@ func TestRoleForCopiesOnly(t *testing.T) {
 	if r := s.shortSearch(t, 1, code, printed); r.Trials[0].Observation.Load == nil || strings.Contains(printed, "no Job with a deadline") {
 		t.Error("the trial had no load, or no deadline")
 	}
-	if code, printed := s.tune(t); code != 3 || !strings.Contains(printed, "you lack rights") {
+	if code, printed := s.tune(t); code != 3 || !strings.Contains(printed, "you lack RBAC permissions") {
 		t.Errorf("--live: code %d\n%s", code, printed)
 	}
 	if code, printed := s.run(t, "restore", "deploy/web", "-n", s.ns); code != 0 {
