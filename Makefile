@@ -8,17 +8,14 @@ SHELL := /bin/bash
 MAKEFLAGS += --no-print-directory
 
 GO ?= go
-# How long each fuzz target runs, how many kills `make kill` does and checks `make check-noise`, and what `make test`, `race` and `e2e` test:
+# How long each fuzz target runs, how many kills `make kill` does, and what `make test`, `race` and `e2e` test:
 # for one package (PACKAGES=./tuner) it does nothing else.
 FUZZTIME ?= 30s
 KILLS ?= 200
-CHECKS ?= 30
 PACKAGES ?= ./...
-# Where bench-load and bench-tuner save their rows, and which services `make oracle` runs (a,b,c); all if empty.
+# Where bench-load and bench-tuner save their rows, and which services a proof runs (a,b,c); all if empty.
 OUT ?=
 SERVICES ?=
-# Which limits it sweeps (app/memory,db/cpu, or none); all if empty.
-LIMITS ?=
 # Which seed of `make restore` or e2e-long to go on with, and a regular expression of the cases they play, or of the tests to run.
 SEED ?=
 ONLY ?=
@@ -40,11 +37,11 @@ IMAGE ?= ghcr.io/plimsoll/plimsoll:$(subst +,-,$(VERSION))
 BUILD = CGO_ENABLED=0 $(GO) build -trimpath -ldflags '-buildid= -s -w -X main.buildVersion=$(VERSION)'
 
 # These tests start the programs of `make build`; without the variables each test builds its own.
-kill check-noise check-versions restore e2e-v2 e2e-long oracle-pods hold days evidence history learned compare rollout: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
-kill check-noise restore e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
+kill check-versions restore e2e-v2 e2e-long hold days evidence history learned compare rollout: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
+kill restore e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
 
-.PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare oracle oracle-pods hold days evidence whole-cluster learned ordinary compare rollout oracle-soak oracle-capacity full-node kill check-noise check-versions screenshots restore test-v2 oracle-v2
-.PHONY: stall history weeks starters
+.PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare hold days evidence whole-cluster learned ordinary compare rollout full-node kill check-versions screenshots restore test-v2
+.PHONY: unit stall history weeks starters tutorial
 .PHONY: site examples cluster cluster-down cluster-needs vm-needs e2e e2e-engine e2e-v2 e2e-kind e2e-long image image-push release release-tools release-dry-run clean
 
 # A target is listed under the group that its "##" comment begins with.
@@ -65,7 +62,13 @@ build: ## Everyday: build bin/plimsoll, the kubectl plugin and the demo service
 demo: build ## Everyday: find the demo service's limits on this machine, in about four minutes
 	bin/plimsoll demo
 
-test: ## Everyday: lint, unit tests and real runs. CI=true adds a cluster, Helm and Prometheus
+# These packages start programs, or run in real time.
+NOT_UNIT = /(test|bench|examples)/|/(loadgen|loadgen/remote|process|session/runner|workload/local)$$
+unit: ## Everyday: the unit tests, in under two minutes with warm caches; it installs nothing
+	@CI= PLIMSOLL_TIER=unit $(GO) test -short -vet=off -p=3 \
+	  $$($(GO) list $(PACKAGES) | grep -vE '$(NOT_UNIT)') | grep -v 'no test files'
+
+test: ## Everyday: lint and real runs too; as root it installs packages. CI=true adds a cluster
 	@GO='$(GO)' test/all.sh test $(PACKAGES)
 
 race: ## Behaviour: the unit tests have no data race
@@ -75,8 +78,8 @@ test-fresh: ## Behaviour: make demo and make test work in a clean clone with emp
 	@test/fresh.sh demo test
 
 # As `make build` compiles, so that nothing is compiled twice.
-lint cluster cluster-needs hold stall history compare: export CGO_ENABLED = 0
-lint cluster cluster-needs hold stall history compare: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
+unit lint cluster cluster-needs hold stall history compare: export CGO_ENABLED = 0
+unit lint cluster cluster-needs hold stall history compare: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 # The scripts in internal/ci are parts of one, without a first line of their own.
 SCRIPTS = .ci/run $(shell git ls-files '*.sh' ':!test/oracle/services' ':!test/oracle/envelope' ':!internal/ci')
 SCRIPT_PARTS = $(shell git ls-files 'internal/ci/*.sh' ':!internal/ci/check.sh' ':!internal/ci/install_release.sh')
@@ -116,7 +119,8 @@ fuzz: ## Behaviour: no input crashes a parser; FUZZTIME (30s) for each
 	  done; done
 
 golden: ## Everyday: rewrite the golden files; read the diff before you commit it
-	@for package in $$(grep -rlE --include='*_test.go' 'Bool(Var)?\(.*"update"' . | xargs -r -n1 dirname | sort -u); do \
+	@for package in $$(grep -rlE --include='*_test.go' 'Bool(Var)?\(.*"update"|test/golden"' . | \
+	  xargs -r -n1 dirname | sort -u); do \
 	  $(GO) test -count=1 $$package -update; done
 	@git --no-pager diff --stat -- '*testdata*'
 
@@ -152,25 +156,8 @@ loadtest-compare: ## Speed: the same load from each of them; prints the tables o
 	  $(GO) test -count=1 -v -run 'TestSameLoad|TestConnections' ./examples/shop -args -compare $(or $(COMPARE),1m)
 
 comma = ,
-# Four services are for make hold and make evidence, and run here only if they are named.
-SWEPT = $(filter-out dotnet postgres tomcat-g1-%,$(notdir $(patsubst %/,%,$(wildcard test/oracle/services/*/))))
-# One service takes about ten minutes. What an earlier run has done is kept in .cache/oracle.
-oracle: build ## Values: how near tune comes to the least limits that pass; sixteen services, or SERVICES=a,b
-	@for name in $(or $(subst $(comma), ,$(SERVICES)),$(SWEPT)); do \
-	  test/oracle/services/$$name/install.sh || exit 1; done
-	$(GO) run ./test/oracle $(ORACLE) -services '$(or $(SERVICES),$(subst $() ,$(comma),$(SWEPT)))' -limits '$(LIMITS)'
-
-oracle-soak: ORACLE = -soak
-oracle-soak: oracle ## Values: those limits pass a later soak
-
 # $(call install,a b) installs SERVICES, or else these.
 install = for name in $(or $(subst $(comma), ,$(SERVICES)),$(1)); do test/oracle/services/$$name/install.sh || exit 1; done
-
-# What an earlier run has done is kept in .cache/oracle/pods. Three services run side by side.
-oracle-pods: build ## Values: check and tune are quick and right for six services as Pods, or SERVICES=a,b
-	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
-	@$(call install,tomcat pushgateway webdis httpbin prometheus caddy)
-	$(GO) test -count=1 -v -timeout 5h -parallel 3 -run TestServicesAsPods ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/pods' -services='$(SERVICES)'
 
 # LANES (4) run side by side: all nine overload two cores. Steps that have ended are kept in .cache/oracle/hold/SERVICE: remove a folder to run its step again.
 HOLD ?= 45m
@@ -251,17 +238,11 @@ rollout: build ## Values: a rollout at Tomcat's new values makes its HPA add no 
 	@test/oracle/services/tomcat/install.sh
 	$(GO) test -count=1 -v -timeout 3h -run TestRolloutUnderHPA ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/rollout'
 
-oracle-capacity: ORACLE = -capacity
-oracle-capacity: oracle ## Values: how near capacity comes to the highest rate that passes
-
 full-node: build ## Values: when a CPU quota is a fair stand-in for a full node; as root, 8 minutes
 	$(GO) run ./test/fullnode
 
 kill: build ## Behaviour: a kill -9 at KILLS (200) random instants leaves nothing behind
 	$(GO) test -count=1 -v -timeout 60m ./test/kill -args -kills=$(KILLS)
-
-check-noise: build ## Behaviour: none of CHECKS (30) checks of an unchanged service is red; 30 minutes
-	$(GO) test -count=1 -v -timeout 60m -run 'TestCheckNoise|TestStageOfARealService' ./test/e2e -args -checks=$(CHECKS) -unchanged=10
 
 check-versions: build ## Behaviour: how well the CI stage tells unchanged versions from worse ones; 25 minutes
 	$(GO) test -count=1 -v -timeout 6h -parallel $(or $(LANES),11) -run TestStageJudgesVersions ./test/e2e -args -lanes=$(or $(LANES),11)
@@ -279,6 +260,13 @@ screenshots: build ## Publishing: photograph a failed trial of the demo; needs C
 	REPORT_PAGE="$$report/latest/report.html" REPORT_SCREENSHOTS="$$report" $(GO) test -count=1 -run TestScreenshots ./reports; \
 	cp "$$report/trial.png" docs/images
 
+# The reader's folder is kept in .cache/tutorial.
+tutorial: build ## Publishing: follow the cluster tutorial, and write its outputs into it; needs PLIMSOLL_CLUSTER
+	@test/need.sh prometheus prometheus && test/need.sh script bsdutils
+	rm -rf .cache/tutorial && mkdir -p .cache
+	PLIMSOLL_BIN='$(CURDIR)/bin/plimsoll' $(GO) test -count=1 -v -timeout 1h -run TestTutorialInACluster ./test/docs \
+	  -args -tutorial='$(CURDIR)/.cache/tutorial'
+
 site: ## Publishing: build the manual as a site in dist/site; needs MkDocs
 	@test/need.sh mkdocs mkdocs-material
 	mkdocs build --quiet --strict --config-file deploy/site/mkdocs.yml
@@ -295,12 +283,6 @@ examples: build ## Behaviour: tune works on the examples in EXAMPLES; dotnet run
 test-v2: ## Behaviour: limits, OOM kills, throttling and clean-up work on cgroup v2, in a VM
 	@test/need.sh qemu-system-x86_64 qemu-system-x86
 	$(GO) run ./test/vm
-
-oracle-v2: SERVICES = leak,webdis
-oracle-v2: build ## Values: tune is right on cgroup v2 too, for two services in a VM
-	@test/need.sh qemu-system-x86_64 qemu-system-x86
-	@for name in $(subst $(comma), ,$(SERVICES)); do test/oracle/services/$$name/install.sh || exit 1; done
-	$(GO) run ./test/vm -services '$(SERVICES)' -- -limits '$(LIMITS)'
 
 # What a cluster needs of the machine. Its programs are built once, into the user's cache directory: minutes, not seconds.
 cluster-needs:

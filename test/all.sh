@@ -56,6 +56,18 @@ wants_cluster() {
     { [ "$PLIMSOLL_TIER" = e2e ] || { [ -n "$ci" ] && [ "$(uname) $(id -u)" = 'Linux 0' ]; }; }
 }
 
+announce() {
+  cat <<'TEXT'
+make test takes about 25 minutes on two cores, and 45 with CI=true and empty caches. make unit takes under two.
+As root on Debian or Ubuntu, it installs what is missing of these:
+  for the tests    Chromium, tmux, Redis, RabbitMQ, Celery, Sidekiq and Active Job
+  for the linters  ShellCheck, Pyflakes, RuboCop, PHP and npm
+  with CI=true     Prometheus, gcc, iptables, iproute2, the CNI plugins, pkg-config and libseccomp
+Your caches get Go tools, ESLint and TypeScript, and with CI=true Helm and the programs of a cluster.
+TEXT
+}
+
+if [ -n "$whole" ] && [ "$PLIMSOLL_TIER" = test ]; then announce; fi
 if [ -n "$whole" ]; then install_needs & fi
 if [ -n "$whole" ] || grep -qE '/test/(docs|e2e|e2e/kube|engine|kill|operator|restore|workers)$' <<<"$PACKAGES"; then
   make build # once for all tests that start them
@@ -89,9 +101,9 @@ fi
 if [ -n "$whole" ] && [ "$PLIMSOLL_TIER" = test ]; then
   echo '=== Not run here'
   if [ -z "$ci" ]; then echo 'CI=true make test  as root, it also builds a cluster for the tests that need one, and installs Helm and Prometheus'; fi
-  echo 'make e2e           every test on a cluster, the tutorials, and the runs that take minutes'
+  echo 'make e2e           every test on a cluster, and the runs that take minutes'
   echo 'make race          all unit tests with the race detector'
-  echo 'make help          lists the long proofs: e2e-long, e2e-v2, restore, kill, fuzz, oracle and others'
+  echo 'make help          lists the long proofs: e2e-long, e2e-v2, restore, kill, fuzz, compare and others'
 fi
 busy=$(grep -cE '"Output":" *[a-z0-9_]+\.go:[0-9]+: the machine was too busy to measure:' "$work/events") || true
 if ((busy > most_busy)); then failures+=("$busy tests skipped because the machine was too busy; $most_busy may"); fi

@@ -386,45 +386,6 @@ func TestTutorial(t *testing.T) {
 	}
 }
 
-// The tutorial in a cluster, up to its first answer.
-func TestTutorialInACluster(t *testing.T) {
-	tier.E2E(t)
-	c := cluster(t)
-	if c == nil {
-		t.Skip("needs the test cluster: PLIMSOLL_CLUSTER names one, and make e2e starts one")
-	}
-	text, err := os.ReadFile("../../docs/tutorial-cluster.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	text, _, _ = bytes.Cut(text, []byte("    plimsoll tune "))
-	// This cluster has the metrics-server that kind lacks.
-	text = regexp.MustCompile(`warning: this result lacks usage .*\n( .*\n)*`).ReplaceAll(text, nil)
-	r := newReader(t, c)
-	r.dir = t.TempDir()
-	began, all := time.Now(), ""
-	for _, b := range blocks(string(text)) {
-		for _, line := range b.commands {
-			if !strings.HasPrefix(line, "plimsoll preflight") && !strings.HasPrefix(line, "plimsoll check") {
-				continue // makes the cluster, or takes much longer
-			}
-			flags := " --yes"
-			if strings.HasPrefix(line, "plimsoll check") {
-				flags += " --image " + kube.PlimsollImage // this cluster can't pull ours
-			}
-			code, printed := r.sh(t, line+flags)
-			t.Logf("%v: %s\n%s", time.Since(began).Round(time.Second), line, printed)
-			if code != 0 {
-				t.Errorf("%s: exit code %d", line, code)
-			}
-			all += printed
-		}
-	}
-	for _, output := range regexp.MustCompile("(?s)\n```text\n(.*?)\n```").FindAllStringSubmatch(string(text), -1) {
-		shows(t, all, strings.Split(output[1], "\n"))
-	}
-}
-
 func TestEveryCommandRuns(t *testing.T) {
 	serve(t)
 	r := newReader(t, cluster(t))
@@ -442,7 +403,7 @@ func TestEveryCommandRuns(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if len(blocks(string(text))) == 0 {
+		if len(blocks(string(text))) == 0 || name == clusterTutorial { // that has its own test
 			continue
 		}
 		t.Run(filepath.Base(name), func(t *testing.T) {

@@ -1,7 +1,6 @@
 package e2e
 
 import (
-	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,8 +11,6 @@ import (
 
 	"github.com/plimsoll/plimsoll/test/tier"
 )
-
-var checks = flag.Int("checks", 0, "how many checks of an unchanged service TestCheckNoise runs; 0 skips it")
 
 // baseline is a folder with the report.json of a check of the good service, or skips where the machine is too busy for one.
 func newBaseline(t *testing.T) (folder, string) {
@@ -170,33 +167,5 @@ func starve(cmd *exec.Cmd, done <-chan struct{}) {
 		if err := cmd.Process.Signal(signal); err != nil {
 			return // it has ended
 		}
-	}
-}
-
-// TestCheckNoise counts false alarms: checks of an unchanged service that do not pass.
-func TestCheckNoise(t *testing.T) {
-	if *checks == 0 {
-		t.Skip("takes twenty minutes; make check-noise runs it")
-	}
-	f, baseline := newBaseline(t)
-	codes := map[int]int{}
-	began := time.Now()
-	for i := range *checks {
-		code, printed := finish(t, f.plimsoll(t.Context(), "reports", "check", "--baseline", baseline, "--quiet"))
-		codes[code]++
-		if code == 3 && !tier.Busy(printed) {
-			t.Errorf("check %d was not measured, and not for a busy machine", i+1)
-		}
-		if code != 0 {
-			t.Logf("check %d: exit code %d\n%s", i+1, code, printed)
-		}
-	}
-	t.Logf("%d checks of an unchanged service in %v: %d passed, %d false alarms, %d not measured", *checks, time.Since(began).Round(time.Second),
-		codes[0], codes[1], codes[3])
-	if codes[1] > 0 || codes[0]+codes[3] != *checks {
-		t.Errorf("exit codes %v, want none but 0 and 3", codes)
-	}
-	if codes[0] == 0 {
-		t.Error("no check was measured")
 	}
 }

@@ -13,9 +13,9 @@ import (
 	"github.com/prometheus/common/model"
 )
 
-// Repeat copies what one Prometheus has recorded since began into another, again and again until it fills Length.
+// Repeat copies what one Prometheus has recorded since began into another, again and again until it fills length.
 // A series that lasted throughout goes on. Any other comes and goes, as that of a new container each time.
-func Repeat(t *testing.T, from, to, selector string, began time.Time) {
+func Repeat(t *testing.T, from, to, selector string, began time.Time, length time.Duration) {
 	now := time.Now()
 	period := now.Sub(began).Truncate(time.Second)
 	query := url.Values{"query": {fmt.Sprintf("%s[%.0fs]", selector, period.Seconds())}}
@@ -24,17 +24,17 @@ func Repeat(t *testing.T, from, to, selector string, began time.Time) {
 	var answer struct{ Data struct{ Result model.Matrix } }
 	must(t, json.Unmarshal(text, &answer))
 	for _, recorded := range answer.Data.Result {
-		must(t, Write(t.Context(), to, repeated(recorded, period)))
+		must(t, Write(t.Context(), to, repeated(recorded, period, length)))
 	}
 }
 
-func repeated(recorded *model.SampleStream, period time.Duration) (all []*Series) {
+func repeated(recorded *model.SampleStream, period, length time.Duration) (all []*Series) {
 	const scrapes = 2 * time.Minute // that its two ends may lack
 	first, last := recorded.Values[0], recorded.Values[len(recorded.Values)-1]
 	name := string(recorded.Metric[model.MetricNameLabel])
 	goesOn := last.Timestamp.Sub(first.Timestamp) > period-scrapes || recorded.Metric["name"] == ""
 	countsOn, counted := goesOn && strings.HasSuffix(name, "_total"), 0.0
-	for round := Length / period; round >= 0; round-- {
+	for round := length / period; round >= 0; round-- {
 		if len(all) == 0 || !goesOn {
 			all = append(all, &Series{Name: name, Labels: labelsOf(recorded.Metric, int(round))})
 		}

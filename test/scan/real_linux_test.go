@@ -98,7 +98,7 @@ func TestRealHistory(t *testing.T) {
 	began := time.Now()
 	before := s.phases(s.accidents)
 	series := fmt.Sprintf(`{namespace=%q,__name__=~"container_(cpu|memory)_.*|kube_pod_container_.*"}`, s.namespace)
-	past.Repeat(t, "http://"+scraping, s.metrics, series, began)
+	past.Repeat(t, "http://"+scraping, s.metrics, series, began, past.Length)
 	t.Log(s.plimsoll(0, "scan", "-n", s.namespace, "--prometheus-url", s.metrics).printed)
 	proposals, _ := s.scan()
 	s.checkRealValues(proposals)

@@ -14,29 +14,14 @@ import (
 	"github.com/plimsoll/plimsoll/test/vm/qemu"
 )
 
-// system is what the kernel starts.
-type system struct {
-	devices []string // arguments of qemu
-	options string   // of the kernel
-	longest time.Duration
-}
-
-// inMemory starts an initramfs.
-func inMemory(image string) system {
-	return system{[]string{"-m", "1024", "-initrd", image}, "", 30 * time.Minute}
-}
-
-// onDisk starts a file system.
-func onDisk(disk string, services int) system {
-	devices, options := qemu.RootDisk(disk)
-	return system{append(devices, "-m", "3072"), options + " init=/init", time.Duration(services) * tuneTimeout}
-}
+const longest = 30 * time.Minute
 
 // boot runs the guest, under KVM if that works. It prints the jobs' output and saves the whole console in the cache.
-func boot(ctx context.Context, kernel string, s system) (results, error) {
-	ctx, cancel := context.WithTimeout(ctx, s.longest)
+func boot(ctx context.Context, kernel, initramfs string) (results, error) {
+	ctx, cancel := context.WithTimeout(ctx, longest)
 	defer cancel()
-	machine := qemu.Machine{Kernel: kernel, Options: s.options, Devices: s.devices, KVM: qemu.KVMWorks(ctx, kernel)}
+	devices := []string{"-m", "1024", "-initrd", initramfs}
+	machine := qemu.Machine{Kernel: kernel, Devices: devices, KVM: qemu.KVMWorks(ctx, kernel)}
 	if !machine.KVM {
 		fmt.Println("no KVM that works here: emulating")
 		machine.Options += " PLIMSOLL_TEST_SLOW=1"

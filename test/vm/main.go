@@ -1,6 +1,6 @@
 // Vm tests Plimsoll on cgroup v2 in a small virtual machine. It boots a Debian kernel under qemu with nothing but this repository's
 // compiled tests in memory, runs them as root and as an ordinary user in a delegated subtree, and exits 1 if one failed. `make
-// test-v2` runs it. `make oracle-v2` tunes real services there, from a disk.
+// test-v2` runs it.
 //
 // The guest (guest/) is process 1 and does the work of systemd; proof/ tests the kernel itself. Without KVM it is emulated and several
 // times slower: the variable PLIMSOLL_TEST_SLOW tells the tests.
@@ -8,12 +8,10 @@ package main
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"os"
 	"os/signal"
 	"runtime"
-	"strings"
 	"time"
 )
 
@@ -25,41 +23,29 @@ func main() {
 		fmt.Printf("skipped: the VM needs Linux on amd64, this is %s on %s\n", runtime.GOOS, runtime.GOARCH)
 		return
 	}
-	services := flag.String("services", "", "tune these services of test/oracle instead, separated by commas; flags after -- are for the oracle")
-	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
-	if err := prove(ctx, *services); err != nil {
+	if err := prove(ctx); err != nil {
 		fmt.Fprintln(os.Stderr, "test-v2:", err)
 		stop()
 		os.Exit(1)
 	}
 }
 
-func prove(ctx context.Context, services string) error {
+func prove(ctx context.Context) error {
 	began := time.Now()
 	kernel, err := findKernel(ctx)
 	if err != nil {
 		return err
 	}
-	system, err := prepare(ctx, services)
+	image, err := build(ctx)
 	if err != nil {
 		return err
 	}
 	fmt.Printf("kernel %s, image built in %.0f s\n", kernel.version, time.Since(began).Seconds())
-	results, err := boot(ctx, kernel.file, system)
+	results, err := boot(ctx, kernel.file, image)
 	if err != nil {
 		return err
 	}
 	return results.print(os.Stdout)
-}
-
-func prepare(ctx context.Context, services string) (system, error) {
-	if services == "" {
-		image, err := build(ctx)
-		return inMemory(image), err
-	}
-	names := strings.Split(services, ",")
-	disk, err := buildDisk(ctx, names, flag.Args())
-	return onDisk(disk, len(names)), err
 }

@@ -30,7 +30,7 @@ type bench struct {
 	slos   []scenarios.SLO
 }
 
-// agree is how many trials have to pass where limits are enough, as in test/oracle.
+// agree is how many trials have to pass where limits are enough.
 const agree = 3
 
 // bench takes the workload of s over, with the scenario file that its search had, and gives it back after the test.

@@ -5,6 +5,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 here=test/oracle/apps
+overlay=${OVERLAY:-$here/kustomize/overlays/prod}
 # shellcheck source=test/oracle/apps/cluster.sh
 . $here/cluster.sh
 # shellcheck source=test/oracle/apps/load.sh
@@ -15,7 +16,7 @@ trap 'rm -rf "$work"' EXIT
 
 # manifests prints the objects of the named workloads. Settings may be shared, and new ones restart nothing.
 manifests() {
-  kubectl create --dry-run=client -k $here/kustomize/overlays/prod -o json | jq '.items[]? // . | select(
+  kubectl create --dry-run=client -k "$overlay" -o json | jq '.items[]? // . | select(
     (.kind | IN("ConfigMap", "Secret")) or (.metadata.name + "-" | startswith($ARGS.positional[] + "-"))
   )' --args "$@"
 }

@@ -1,5 +1,6 @@
 #!/bin/bash
-# The envelope of a service that others wrote: httpbin, pushgateway or webdis. Run it from the top folder, with the rights for cgroups.
+# The envelope of a service that others wrote: pushgateway or webdis.
+# Run it from the top folder, with the rights for cgroups.
 #   test/oracle/envelope/run.sh webdis --peak 200/s --cpu 100m,200m --max-replicas 4
 set -euo pipefail
 service=$1

@@ -33,6 +33,7 @@ var tools = []valueSet{
 	{"scan", func(_ *testing.T, r *result) trial.Settings { return r.Scan.Settings() }},
 	{"KRR", func(_ *testing.T, r *result) trial.Settings { return r.KRR }},
 	{"VPA", func(_ *testing.T, r *result) trial.Settings { return r.VPA }},
+	{"unchanged", func(_ *testing.T, r *result) trial.Settings { return r.Goal.Before }},
 }
 
 // headroomSets are what the tuner makes of the same trials with each headroom. No trial depends on a warm CPU request.
@@ -54,7 +55,7 @@ func headroomSets() (sets []valueSet) {
 type pass struct {
 	name string
 	sets []valueSet
-	// neighbour adds a busy Pod. Four sets are each other's neighbours, and one more would overload two cores.
+	// neighbour adds a busy Pod, for a set that runs alone.
 	neighbour bool
 }
 
@@ -72,7 +73,7 @@ const (
 	apart = 10 * time.Second
 )
 
-// TestCompare sizes each of hardDays in four ways, and lets all four live through the day side by side.
+// TestCompare sizes each of hardDays in four ways. These values and the owner's live through the day side by side.
 func TestCompare(t *testing.T) {
 	if *state == "" || !*compares {
 		t.Skip("it takes two hours: make compare")

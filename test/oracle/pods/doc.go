@@ -1,5 +1,4 @@
-// Package pods runs some of the oracle's services as Pods, and measures how long "plimsoll check" and "plimsoll tune" take there and how
-// good the values are. `make oracle-pods` runs it.
+// Package pods runs real services as Pods, and shows whether their values hold.
 //
 // `make hold` tunes services, applies the values, and shows whether the live Pods then carry the tested load for long.
 // `make compare` sets the values beside those of KRR and the VPA, on the days of compare_days_test.go.

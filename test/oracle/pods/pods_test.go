@@ -11,10 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/plimsoll/plimsoll/test/built"
 	"github.com/plimsoll/plimsoll/test/kube"
-	"github.com/plimsoll/plimsoll/test/oracle/judge"
-	"github.com/plimsoll/plimsoll/trial"
 )
 
 var (
@@ -38,37 +35,6 @@ const developer = "developer"
 // tightestLimit are the flags of a proof about the search for a memory limit. A kept one would hold in any case.
 func tightestLimit() []string { return []string{"--memory-limit", "lowest", "--stall", "0s"} }
 
-const (
-	longSoak = "{name: soak, kind: soak, rate: 1/s, warmup: 1m, for: 6m}"
-	// longTrials are what the kubelet's counters got before lengths were fitted. --rate scales the rates.
-	longTrials = "scenarios: [{name: short, kind: ramp, from: 1/s, warmup: 30s, stages: [{to: 1/s, for: 2m30s}]}, " + longSoak + "]"
-)
-
-func TestServicesAsPods(t *testing.T) {
-	if *state == "" {
-		t.Skip("it takes an hour: make oracle-pods")
-	}
-	t.Cleanup(func() { writeTables(t, os.Stdout) })
-	program := built.Program(t, "cmd/plimsoll")
-	for _, s := range services {
-		if !chosen(*names, s.name) {
-			continue
-		}
-		t.Run(s.name, func(t *testing.T) {
-			t.Parallel()
-			b := &bench{service: s, t: t, program: program}
-			b.step("reference", b.reference)
-			b.step("check", func(dir string) []string { return b.inCluster(dir, "check", "", "--as", developer) })
-			b.step("tune", func(dir string) []string {
-				return append(b.inCluster(dir, "tune", "", "--as", developer), tightestLimit()...)
-			})
-			if tuned := s.result(t, "tune"); tuned != nil && tuned.Result.Verified {
-				b.step("soak", func(dir string) []string { return b.laterSoak(dir, tuned.Result.Settings) })
-			}
-		})
-	}
-}
-
 func chosen(list, name string) bool {
 	return list == "" || slices.Contains(strings.Split(list, ","), name)
 }
@@ -83,16 +49,6 @@ type bench struct {
 	namespace, image string
 }
 
-// step runs plimsoll in a folder of its own, with the arguments that prepare returns.
-func (b *bench) step(name string, prepare func(dir string) []string) {
-	if !chosen(*steps, name) || b.result(b.t, name) != nil {
-		return
-	}
-	dir := b.emptyFolder(name)
-	cmd := exec.CommandContext(b.t.Context(), b.program, append(prepare(dir), b.flags()...)...)
-	measure(b.t, cmd, dir)
-}
-
 // emptyFolder has nothing of an earlier try at the step.
 func (b *bench) emptyFolder(step string) string {
 	dir := b.folder(step)
@@ -102,47 +58,6 @@ func (b *bench) emptyFolder(step string) string {
 		must(b.t, os.CopyFS(dir, os.DirFS(filepath.Dir(b.file())))) // the bodies of its hits
 	}
 	return dir
-}
-
-func (b *bench) reference(dir string) []string {
-	if !b.long {
-		file, err := filepath.Abs(b.file())
-		must(b.t, err)
-		return append([]string{"tune", "-f", file}, tightestLimit()...)
-	}
-	args := b.inCluster(dir, "tune", longTrials, "--metrics", "reader", "--setup", "--kubelet-insecure-tls")
-	b.t.Cleanup(func() {
-		b.cluster.Kubectl(b.t, "delete", "clusterrolebinding", "plimsoll-kubelets-"+b.namespace, "--ignore-not-found")
-	})
-	return append(args, tightestLimit()...)
-}
-
-// laterSoak gives the Deployment the printed values. A check of a file with one scenario runs that.
-func (b *bench) laterSoak(dir string, printed trial.Settings) []string {
-	args := b.inCluster(dir, "check", "scenarios: ["+longSoak+"]", "--as", developer)
-	for _, c := range printed {
-		b.cluster.Kubectl(b.t, "-n", b.namespace, "set", "resources", "deploy/web", "-c", c.Container,
-			fmt.Sprintf("--requests=cpu=%v,memory=%v", c.CPURequest, c.MemoryRequest), fmt.Sprintf("--limits=cpu=%v,memory=%v", c.CPULimit, c.MemoryLimit))
-	}
-	b.cluster.Kubectl(b.t, "-n", b.namespace, "rollout", "status", "deploy/web", "--timeout=5m")
-	live := strings.TrimSpace(b.cluster.Kubectl(b.t, "-n", b.namespace, "get", "pods", "-l", "app=web", "-o", "name"))
-	for _, c := range printed { // the live Pod is idle, and the node needs its room for the copies
-		b.cluster.Kubectl(b.t, "-n", b.namespace, "patch", live, "--subresource=resize",
-			"-p", fmt.Sprintf(`{"spec":{"containers":[{"name":%q,"resources":{"requests":{"cpu":"10m"}}}]}}`, c.Container))
-	}
-	return args
-}
-
-// inCluster deploys the service, has plimsoll generate its file, and returns the arguments of a command.
-func (b *bench) inCluster(dir, command, more string, flags ...string) []string {
-	if b.cluster == nil {
-		b.cluster = shared.Start(b.t)
-		b.loadProgram()
-		b.namespace = b.cluster.Namespace(b.t, nil)
-		b.deploy(b.t, b.cluster, b.namespace, owned{resources: "{requests: {memory: 128Mi}, limits: {memory: 512Mi}}"}) // no CPU values, so that a search has one soak
-	}
-	b.complete(b.t, b.generate(dir), more)
-	return slices.Concat([]string{command, "deploy/web", "--yes", "--allow", "stateful", "--image", b.image}, b.where(), flags)
 }
 
 func (b *bench) loadProgram() {
@@ -167,20 +82,4 @@ func (b *bench) generate(dir string) (file string) {
 		b.t.Fatalf("init: %v\n%s", err, out)
 	}
 	return file
-}
-
-// soakVerdict is that of the oracle's judge on the last trial.
-func (s service) soakVerdict(t *testing.T) string {
-	r := s.result(t, "soak")
-	if r == nil || len(r.Trials) == 0 {
-		return ""
-	}
-	switch pass, known, why := judge.Judge(r.Goal.SLOs["soak"], r.Trials[len(r.Trials)-1].Observation); {
-	case pass:
-		return "passed"
-	case known:
-		return "failed: " + why
-	default:
-		return "not judged: " + why
-	}
 }

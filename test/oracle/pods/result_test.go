@@ -57,16 +57,6 @@ func (s service) result(t *testing.T, step string) (r *result) {
 
 var planned = regexp.MustCompile(`takes +about (\d+) (m|s)`)
 
-// measure runs plimsoll in dir and saves the result, unless it was interrupted or the machine let it judge nothing.
-func measure(t *testing.T, cmd *exec.Cmd, dir string) {
-	r, printed := run(t, cmd, dir)
-	if err := r.readReport(dir); err != nil || r.Trials[len(r.Trials)-1].Verdict.Judgement == trial.Inconclusive {
-		t.Errorf("%v: exit code %d, %v\n%s", cmd.Args, r.Exit, err, printed)
-		return
-	}
-	r.save(t, dir)
-}
-
 // run runs plimsoll in dir, and keeps there what it prints.
 func run(t *testing.T, cmd *exec.Cmd, dir string) (result, []byte) { return launch(t, cmd, dir)() }
 

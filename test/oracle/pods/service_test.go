@@ -28,22 +28,6 @@ type service struct {
 	rate int
 	// slo on response times leaves time to wait for a CPU beside the others. The lowest rates have too few hits for p99.
 	slo string
-	// long: the reference is a search with the kubelet's counters and long trials. Otherwise it is a search on this machine.
-	long bool
-}
-
-var services = []service{
-	{"tomcat", 100, "p99 < 200ms", true},
-	{"pushgateway", 20, "p95 < 500ms", true},
-	{"webdis", 300, "p99 < 500ms", false},
-	{"httpbin", 75, "p99 < 500ms", false},
-	{"prometheus", 20, "p95 < 500ms", false},
-	{"caddy", 15, "p95 < 500ms", false},
-}
-
-// flags replace the rate and the SLOs of a file.
-func (s service) flags() []string {
-	return []string{"--rate", fmt.Sprintf("%d/s", s.rate), "--slo", s.slo, "--slo", "errors < 0.1%"}
 }
 
 func (s service) file() string {
@@ -150,14 +134,6 @@ spec:
       containers:`+containers.String())
 	c.Kubectl(t, "-n", namespace, "create", "rolebinding", developer, "--clusterrole=edit", "--user="+developer)
 	c.Kubectl(t, "-n", namespace, "rollout", "status", "deploy/web", "--timeout=5m")
-}
-
-// complete gives a generated file the service's traffic and bounds, as its owner would, and then the keys of more.
-func (s service) complete(t *testing.T, path, more string) {
-	file, own := readKeys(t, path), readKeys(t, s.file())
-	file["traffic"] = own["traffic"]
-	file["tuning"].(map[string]any)["bounds"] = own["tuning"].(map[string]any)["bounds"]
-	writeKeys(t, path, file, more)
 }
 
 func readKeys(t *testing.T, path string) map[string]any {

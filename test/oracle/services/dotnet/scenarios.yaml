@@ -7,7 +7,7 @@ workload:
   containers:
     - name: app
       command: [./start.sh]
-      resources: {limits: {cpu: 500m, memory: 512Mi}} # what `make oracle-capacity` tests
+      resources: {limits: {cpu: 500m, memory: 512Mi}}
   readiness: {http: /healthz}
   startup: 60s
 traffic:

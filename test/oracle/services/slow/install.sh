@@ -1,3 +1,0 @@
-#!/bin/bash
-set -euo pipefail
-PATH=$PATH:/usr/sbin test/oracle/services/quiet-install.sh haproxy haproxy
