@@ -27,6 +27,10 @@ func TestTutorialInACluster(t *testing.T) {
 	must(t, os.Mkdir(*tutorialFolder, 0o755))
 	r, team := newReader(t, nil), newTeam(t)
 	r.dir = *tutorialFolder
+	const identity = "git config --global user.name a && git config --global user.email a@example.com"
+	if code, printed := r.sh(t, identity); code != 0 {
+		t.Fatal(printed)
+	}
 	page, err := os.ReadFile(clusterTutorial)
 	must(t, err)
 	var result string
