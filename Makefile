@@ -227,7 +227,7 @@ stall: $(if $(PROGRAM),,build) ## Values: memory limits survive a stalled databa
 	  $(if $(VM),-vm) $(STALL)
 
 # Steps that have ended are kept in .cache/oracle/compare/SERVICE: remove a folder to run its step again.
-compare: build ## Values: whose values survive nine hard days, or DAYS=2,5: ours, KRR's or the VPA's; 2 hours
+compare: build ## Values: whose values survive nine test cases, or DAYS=2,5: ours, KRR's or the VPA's; 2 hours
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
 	@$(call install,$(if $(filter 9,$(DAYS)),,nodejs httpbin caddy radicale tomcat-g1-17 webdis))
 	@test/oracle/services/quiet-install.sh prometheus prometheus && $(call install_apps,mariadb wordpress)

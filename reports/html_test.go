@@ -384,7 +384,7 @@ func BenchmarkHTML200Trials(b *testing.B) {
 	}
 }
 
-// TestScreenshots makes the pictures of README from the report of a real run.
+// TestScreenshots makes the picture of docs/troubleshooting.md from the report of a real run.
 func TestScreenshots(t *testing.T) {
 	path := os.Getenv("REPORT_PAGE")
 	if path == "" {
@@ -403,16 +403,6 @@ func TestScreenshots(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-	}
-	for name, dark := range map[string]bool{"answer.png": false, "answer-dark.png": true} {
-		p := open(t, ctx, html, 1100, dark)
-		if eval[int](t, p, `document.querySelectorAll(".banner, h1:not(.good)").length`) > 0 {
-			t.Fatal("the run was simulated, or did not end well: that is no picture for README")
-		}
-		bottom := eval[float64](t, p, `document.querySelector(".answer").getBoundingClientRect().bottom`)
-		call(t, p.ctx, emulation.SetDeviceMetricsOverride, emulation.SetDeviceMetricsOverrideParams{Width: 1100, Height: int64(bottom) + 20, DeviceScaleFactor: 1})
-		eval[any](t, p, `new Promise((r) => setTimeout(r, 300))`) // the charts on the screen are drawn
-		picture(p, name)
 	}
 	p := open(t, ctx, html, 1280, false)
 	killed := eval[string](t, p, `[...document.querySelectorAll("details.trial .kill, #trial-1 .body")].pop().closest("details.trial").id`)
