@@ -62,10 +62,10 @@ build: ## Everyday: build bin/plimsoll, the kubectl plugin and the demo service
 demo: build ## Everyday: find the demo service's limits on this machine, in about four minutes
 	bin/plimsoll demo
 
-# These packages start programs, or run in real time.
-NOT_UNIT = /(test|bench|examples)/|/(loadgen|loadgen/remote|process|session/runner|workload/local)$$
+# These packages run whole commands, start programs, or run in real time.
+NOT_UNIT = /(test|bench|examples|cmd)/|/(gitops|loadgen|loadgen/remote|process|session/runner|workload/local)$$
 unit: ## Everyday: the unit tests, in under two minutes with warm caches; it installs nothing
-	@CI= PLIMSOLL_TIER=unit $(GO) test -short -vet=off -p=3 \
+	@CI= GOGC=400 PLIMSOLL_TIER=unit $(GO) test -short -vet=off -p=3 \
 	  $$($(GO) list $(PACKAGES) | grep -vE '$(NOT_UNIT)') | grep -v 'no test files'
 
 test: ## Everyday: lint and real runs too; as root it installs packages. CI=true adds a cluster

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/plimsoll/plimsoll/test/tier"
 )
 
 // generated is a file that is never in memory: head, then what piece returns until size bytes are reached, then tail.
@@ -59,6 +61,7 @@ func tooMuch() map[string]io.Reader {
 }
 
 func TestTooMuchIsRefusedInLittleMemory(t *testing.T) {
+	tier.Slow(t)
 	for says, file := range tooMuch() {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
