@@ -16,7 +16,8 @@ func TestVerdictsOfLoad(t *testing.T) {
 		answer := func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(status) }
 		server := httptest.NewServer(http.HandlerFunc(answer))
 		t.Cleanup(server.Close)
-		args := []string{"load", "--rate", "200", "--duration", "2s", "--slo", "errors < 10%", server.URL}
+		// Without an SLO on the response time, a lag of 1 ms would already spoil the load.
+		args := []string{"load", "--rate=200", "--duration=2s", "--slo=errors < 10%", "--slo=p90 < 2s", server.URL}
 		code, printed := 3, ""
 		for try := 0; try < 5 && code == 3; try++ { // one hiccup spoils so short a load
 			code, printed = finish(t, exec.CommandContext(t.Context(), program, args...))
