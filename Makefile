@@ -64,7 +64,7 @@ demo: build ## Everyday: find the demo service's limits on this machine, in abou
 
 # These packages run whole commands, start programs, or run in real time.
 NOT_UNIT = /(test|bench|examples|cmd)/|/(gitops|loadgen|loadgen/remote|process|session/runner|workload/local)$$
-unit: ## Everyday: the unit tests, in under two minutes with warm caches; it installs nothing
+unit: ## Everyday: the unit tests, in about two minutes at most with warm caches; it installs nothing
 	@CI= GOGC=400 PLIMSOLL_TIER=unit $(GO) test -short -vet=off -p=3 \
 	  $$($(GO) list $(PACKAGES) | grep -vE '$(NOT_UNIT)') | grep -v 'no test files'
 
