@@ -66,7 +66,7 @@ demo: build ## Everyday: find the demo service's limits on this machine, in abou
 NOT_UNIT = /(test|bench|examples|cmd)/|/(gitops|loadgen|loadgen/remote|process|session/runner|workload/local)$$
 unit: ## Everyday: the unit tests, in about two minutes at most with warm caches; it installs nothing
 	@CI= GOGC=400 PLIMSOLL_TIER=unit $(GO) test -short -vet=off -p=3 \
-	  $$($(GO) list $(PACKAGES) | grep -vE '$(NOT_UNIT)') | grep -v 'no test files'
+	  $$($(GO) list ./... | grep -vE '$(NOT_UNIT)') | grep -v 'no test files'
 
 test: ## Everyday: lint and real runs too; as root it installs packages. CI=true adds a cluster
 	@GO='$(GO)' test/all.sh test $(PACKAGES)
