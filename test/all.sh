@@ -58,7 +58,7 @@ wants_cluster() {
 
 announce() {
   cat <<'TEXT'
-make test takes about 45 minutes on two cores with CI=true, and less without. make unit gives a quick answer.
+make test takes about 50 minutes on two cores with CI=true, and less without. make unit gives a quick answer.
 As root on Debian or Ubuntu, it installs what is missing of these:
   for the tests    Chromium, tmux, Redis, RabbitMQ, Celery, Sidekiq and Active Job
   for the linters  ShellCheck, Pyflakes, RuboCop, PHP and npm
