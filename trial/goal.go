@@ -62,6 +62,10 @@ type Goal struct {
 	Application *Application `json:"application,omitempty"`
 	// Earlier is an earlier result for this workload, where this search begins.
 	Earlier *Result `json:"earlier,omitempty"`
+	// Release is absent if the deployed version is tested.
+	Release *Release `json:"release,omitempty"`
+	// Launch is absent unless the load is a multiple of production's peak.
+	Launch *Launch `json:"launch,omitempty"`
 }
 
 // Scaler is a target of an HPA on CPU.

@@ -56,6 +56,8 @@ type Result struct {
 	Cold []ColdUse `json:"cold_usage,omitempty"`
 	// Kept is absent without an HPA on CPU.
 	Kept *KeptPods `json:"pods_at_stated_load,omitempty"`
+	// Launch is absent unless values were confirmed for a launch.
+	Launch *LaunchResult `json:"launch,omitempty"`
 	// Job is absent for a service.
 	Job *JobResult `json:"job,omitempty"`
 	// Production compares the result with the live workload; absent without a Prometheus.

@@ -3,6 +3,7 @@ package snapshot
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -41,6 +42,14 @@ func Read(ctx context.Context, c *kubernetes.Client, namespace, object string) (
 	if err != nil {
 		return autoscaling.Snapshot{}, err
 	}
+	return ReadAsDeployed(ctx, c, w, nil)
+}
+
+// ReadAsDeployed takes the snapshot of w, which need not be deployed. The objects in brought replace those of the cluster
+// that have the same kind and name, as a deploy would.
+func ReadAsDeployed(ctx context.Context, c *kubernetes.Client, w unstructured.Unstructured,
+	brought []unstructured.Unstructured) (autoscaling.Snapshot, error) {
+	namespace := w.GetNamespace()
 	var objects []unstructured.Unstructured
 	var unread []autoscaling.Unread
 	for _, l := range listed {
@@ -53,6 +62,16 @@ func Read(ctx context.Context, c *kubernetes.Client, namespace, object string) (
 			unread = append(unread, autoscaling.Unread{Kind: l.kind, Why: err.Error()})
 		}
 		objects = append(objects, items...)
+	}
+	for _, o := range brought {
+		if converter(o) == nil || o.GetKind() == "Pod" { // a Pod among manifests is a test or a hook
+			continue
+		}
+		o = *o.DeepCopy()
+		o.SetNamespace(namespace)
+		objects = append(slices.DeleteFunc(objects, func(live unstructured.Unstructured) bool {
+			return live.GetKind() == o.GetKind() && live.GetName() == o.GetName()
+		}), o)
 	}
 	s, err := build(w, objects)
 	if err != nil {

@@ -18,7 +18,6 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
-	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	evidence "github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/session/event"
@@ -125,8 +124,7 @@ func (i inspection) begin(ctx context.Context, plan kube.Plan) (_ *Testbed, err 
 		return nil, err
 	}
 	b.trials, b.Abilities = i.subject.trials(b.instruments)
-	t := i.workload.Original()
-	if s, err := snapshot.Read(ctx, i.client, t.Namespace, t.String()); err != nil {
+	if s, err := i.readSnapshot(ctx); err != nil {
 		i.Tell.Notice("autoscalers, budgets and quotas are not checked: " + err.Error())
 	} else {
 		b.Snapshot, b.Nodes.candidates = &s, s.Nodes

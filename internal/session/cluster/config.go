@@ -17,6 +17,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
 	"github.com/plimsoll/plimsoll/internal/session/cluster/load"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
 )
 
 // Config says how a run uses a cluster. The zero value tests a copy, in the cluster that kubectl would use.
@@ -31,6 +32,8 @@ type Config struct {
 	Planned bool
 	// Live changes the object itself, not a copy.
 	Live bool
+	// Next is tested in place of the deployed version, unless it is nil.
+	Next *kube.NextVersion
 	// OnlyCopy sends no hit to the live Pods, not even a GET to try the load.
 	OnlyCopy bool
 	// NoExec runs no command in the live Pods, so the kernel's record of their peak is not read.
@@ -80,7 +83,8 @@ func (c Config) validate(p prometheus.Config) error {
 	}
 	for _, word := range c.Allow {
 		all = append(all, oneOf("--allow", word,
-			allowConsumer, allowStateful, allowSystem, allowGitOps, allowVolumes, allowRegistry, allowScaleDown, allowRepeat, allowScheduler, allowBroker))
+			allowConsumer, allowStateful, allowSystem, allowGitOps, allowVolumes, allowRegistry, allowScaleDown, allowRepeat, allowScheduler, allowBroker,
+			AllowMigration))
 	}
 	if c.Counters == counters.Prometheus && p.URL == "" {
 		all = append(all, errors.New("--metrics prometheus needs --prometheus-url"))

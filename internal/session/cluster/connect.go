@@ -69,7 +69,7 @@ func (c Config) DescribeWorker(ctx context.Context, object, kind string) (w scen
 	}
 	target, err := kube.ParseTarget(client.Namespace, object)
 	if err == nil {
-		w, g, err = kube.Describe(ctx, client, target, kind)
+		w, g, err = kube.Describe(ctx, client, target, kind, c.Next)
 	}
 	return w, g, err
 }

@@ -26,12 +26,12 @@ type copied struct {
 
 func newCopy(c connection, file scenarios.File) (subject, error) {
 	t, err := kube.ParseTarget(c.namespace, file.Workload.Object)
-	return &copied{connection: c, file: file, name: kube.CopyName(t.Object)}, err
+	return &copied{connection: c, file: file, name: c.Next.CopyName(t.Object)}, err
 }
 
 func (s *copied) traits() traits {
 	t := traits{fillsHeaps: true, ownNodes: true, replicas: s.Trials.Replicas, rehearsed: s.file.Traffic,
-		unrehearsed: s.killed}
+		unrehearsed: s.ignoresLivePods()}
 	if image.Choose(s.Image, s.Version).Missing != nil && s.Prometheus.URL != "" { // which may need no image at all
 		t.noSidecar = `it needs plimsoll's image, which "plimsoll image" makes`
 	}
@@ -41,13 +41,17 @@ func (s *copied) traits() traits {
 	return t
 }
 
+// ignoresLivePods reports whether the run neither waits for the live Pods nor tries its requests on them. The next
+// version may have other routes, and may be the remedy for live Pods that fail.
+func (s *copied) ignoresLivePods() bool { return s.killed || s.Next != nil }
+
 // harmless splits the hits into those that may go to Pods that serve users, and the others. One GET is no more to live Pods than a
 // readiness probe; what may write waits for the copy. So does all that comes from within a mesh, which may refuse a hit to the
 // address of a Pod, and all that is meant for a patched copy, whose database is not the live one.
 func (s *copied) harmless() (now, later []scenarios.Hit) {
 	traffic := s.file.Traffic
 	around := traffic.Login != nil || len(traffic.Setup)+len(traffic.Teardown) > 0 // these may write too
-	none := s.OnlyCopy || s.killed || traffic.Learned || around || isPatched(s.file) || s.template.InMesh() ||
+	none := s.OnlyCopy || s.ignoresLivePods() || traffic.Learned || around || isPatched(s.file) || s.template.InMesh() ||
 		traffic.Protocol == scenarios.GRPCP
 	for _, h := range traffic.Hits {
 		if !none && slices.Contains([]string{"", "GET", "HEAD"}, h.Method) {
@@ -75,6 +79,9 @@ func (s *copied) open(ctx context.Context, options kube.Options, c *counters.Cou
 	if err := s.uncopyable(s.workload.Original(), s.workload.Pod(), s.workload.LiveClaims(ctx)...); err != nil {
 		return nil, err
 	}
+	if err := s.checkOwnImage(s.workload.Pod().Spec); err != nil {
+		return nil, err
+	}
 	if err := s.checkIsolated(); err != nil {
 		return nil, err
 	}
@@ -85,10 +92,10 @@ func (s *copied) open(ctx context.Context, options kube.Options, c *counters.Cou
 }
 
 func (s *copied) awaitLive(ctx context.Context) (err error) {
-	if s.Trials.Search {
+	if s.Trials.Search && s.Next == nil {
 		s.killed, err = s.workload.KeepsBeingKilled(ctx)
 	}
-	if err != nil || s.killed {
+	if err != nil || s.ignoresLivePods() {
 		return err
 	}
 	return s.awaitReady(ctx, s.workload.Kube)

@@ -95,7 +95,7 @@ func (i inspection) makesPods() bool {
 
 func (i inspection) options(file scenarios.File) kube.Options {
 	options := kube.Options{Paused: slices.Contains(i.Allow, allowGitOps), Patience: i.restoreTimeout(), Notice: i.Tell.Notice,
-		FromInside: i.route.FromPods || i.client.Inside()}
+		FromInside: i.route.FromPods || i.client.Inside(), Next: i.Next}
 	if i.Load.In(i.namespace) == i.namespace {
 		options.OtherPods = agent.AtMost(i.Load.Size(file))
 	}
@@ -116,7 +116,7 @@ func (i inspection) readGoal(ctx context.Context) (trial.Goal, error) {
 	if err != nil || !i.Trials.Search {
 		return goal, fault.BadInput(err) // the bounds of the file leave no room
 	}
-	decision, err := kube.ReadDecision(ctx, i.client, i.workload.Original(), i.Tell.Notice)
+	decision, err := i.workload.ReadDecision(ctx, i.Tell.Notice)
 	if err != nil {
 		return goal, err
 	}

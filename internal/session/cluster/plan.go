@@ -200,7 +200,7 @@ func (b *planLines) monitoring(plan kube.Plan) {
 
 func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estimate, missing []preflight.Missing, expires bool) *planLines {
 	b := &planLines{}
-	fmt.Fprintf(&b.short, "%s in namespace %s is not changed: plimsoll tests a copy of it\n", t, t.Namespace)
+	b.headline(t, plan.Version)
 	pods := "one Pod"
 	if estimate.Pods > 1 {
 		pods = fmt.Sprintf("up to %d Pods", estimate.Pods)
@@ -209,6 +209,7 @@ func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estim
 		pods += ", no live traffic"
 	}
 	b.line("creates", "%s (%s) and Pods for the load; deleted at the end", plan.Copy, pods)
+	b.version(plan.Version)
 	b.detail("adds", "empty volumes to the copy, and a sidecar or a Pod that reads its metrics")
 	if plan.CopyService != "" {
 		b.detail("", "Service %s, through which the copy gets the load", plan.CopyService)
@@ -261,7 +262,9 @@ func (b *planLines) risks(t kube.Target, plan kube.Plan) {
 		b.line("", "the copy has the label plimsoll.dev/copy; a policy can name it by that (docs/safety.md)")
 	}
 	for _, r := range risksOf(plan, len(plan.Services) > 0) {
-		b.line("WARNING", "%s: %s: %s", t, r.why, r.remedy)
+		if r.word != AllowMigration { // the plan begins with that risk
+			b.line("WARNING", "%s: %s: %s", t, r.why, r.remedy)
+		}
 	}
 	if plan.Worker && len(plan.Unread) > 0 {
 		b.line("unknown", "what is in %s: it is missing, or you may not read it", strings.Join(plan.Unread, ", "))

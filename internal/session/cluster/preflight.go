@@ -62,7 +62,7 @@ func (c connection) tryCopy(ctx context.Context, file scenarios.File, report *pr
 	}
 	target, err := kube.ParseTarget(c.namespace, file.Workload.Object)
 	if err == nil && len(file.Workload.Containers) == 0 {
-		file.Workload, _, err = kube.Describe(ctx, c.client, target, "")
+		file.Workload, _, err = kube.Describe(ctx, c.client, target, "", nil)
 	}
 	if err != nil {
 		return err

@@ -29,6 +29,8 @@ const (
 	allowBroker    = "broker"
 	// allowScaleDown lets a Live run have fewer Pods than the workload has.
 	allowScaleDown = "scale-down"
+	// AllowMigration lets a version that is not deployed start beside the live database.
+	AllowMigration = "migration"
 )
 
 // AllowsConsumer is true if the user accepts that the tested workload may take real messages.
@@ -48,6 +50,7 @@ func risksOf(plan kube.Plan, served bool) (all []risk) {
 		}
 	}
 	const testQueue = `give it a test queue with "plimsoll init --worker" (docs/workers.md)`
+	add(plan.Version != nil, risk{AllowMigration, migrationRisk(plan.Version), ownDatabase, true})
 	add(plan.Stateful, risk{allowStateful, "the Pods of a StatefulSet may form a cluster, as those of a database do, and a copy may join the live one",
 		"keep it apart with workload.copy_patch", true})
 	add(plan.Consumer != "" && !plan.Worker, risk{allowConsumer, plan.Consumer + ", so a copy would take real messages", testQueue, false})

@@ -51,6 +51,9 @@ func BuildOf(o objects.Object) string {
 // Redeployed returns ErrDeployed with what has changed since Open. An object that can't be read has not: the next trial
 // will tell.
 func (k *deployed) Redeployed(ctx context.Context) error {
+	if k.next != nil { // the copy runs the next version, whatever is deployed
+		return nil
+	}
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	o, err := k.read(ctx)

@@ -43,6 +43,11 @@ type Copy struct {
 	patched []string
 	// told are the settings of its Pod, and unpatched those without workload.copy_patch.
 	told, unpatched podSettings
+	// temporary are the copies of the manifests' ConfigMaps and Secrets, and temporaryNames name their originals.
+	temporary      []objects.Object
+	temporaryNames []string
+	// absentAccount is the ServiceAccount that only the manifests have; it may be empty.
+	absentAccount string
 }
 
 // OpenCopy plans a Deployment with this name, which CopyName makes. It changes nothing.
@@ -67,6 +72,9 @@ func OpenCopy(ctx context.Context, client *kubernetes.Client, file scenarios.Fil
 			return nil, fault.BadInput(fmt.Errorf("workload.copy_patch: %w", err))
 		}
 	}
+	if err := c.bringSources(ctx); err != nil {
+		return nil, err
+	}
 	if k.options.FromInside && k.file.Workload.Port > 0 {
 		c.service = "plimsoll-copy-" + strings.ToLower(k.run)
 	}
@@ -88,6 +96,7 @@ func (k *Copy) room(free, pod int64) int64 { return free - pod }
 func (k *Copy) plan(ctx context.Context, p *Plan, _ bool) error {
 	p.Copy, p.Stateful = k.target.String(), k.original.Name == statefulSet.Name
 	p.Patched, p.Policies, p.Unseen = k.patched, k.Policies(), k.policies.unseen
+	p.Version = k.versionPlan()
 	p.Monitored, p.SharedNames = k.monitored(), k.sharedNames()
 	services, _ := k.servicesOf(ctx, k.Template()) // none if this user may not see them
 	p.Worker, p.Conduct = k.file.Traffic.Queue != nil, conductOf(k.live, k.told, services)
@@ -124,10 +133,10 @@ func (k *Copy) Owner() []meta.OwnerReference { return []meta.OwnerReference{k.le
 func (k *Copy) begin(ctx context.Context) error {
 	k.manifest.SetOwnerReferences(k.Owner())
 	o, err := k.create(ctx)
+	k.made = o.GetUID()
 	if err != nil {
 		return err
 	}
-	k.made = o.GetUID()
 	return k.follow(ctx, o)
 }
 
@@ -137,7 +146,7 @@ func (k *Copy) create(ctx context.Context, dryRun ...string) (objects.Object, er
 		return o, fmt.Errorf("create %s: %w", k.target, err)
 	}
 	k.createService(ctx, o, dryRun...)
-	return o, nil
+	return o, k.createTemporary(ctx, o, dryRun...)
 }
 
 // await lowers the CPU request if no node has room for it. The limits stay: on a busy node the live Pods go first, and
@@ -209,7 +218,7 @@ func (k *Copy) fails() error {
 	text := ""
 	for _, p := range of(k.watch.now().pods, k.mark) {
 		if ReadySince(p).IsZero() {
-			if wasOOMKilled(p) {
+			if wasOOMKilled(p) || (k.next != nil && hasEnded(p)) { // the trial judges why a new version ends
 				return nil
 			}
 			text += fmt.Sprintf("\n  Pod %s: %s", p.Name, whyUnready(p))
@@ -222,6 +231,10 @@ func (k *Copy) fails() error {
 		text += fmt.Sprintf("\n  If it can't reach a dependency: it lacks the labels %s, which a network policy or a SecurityGroupPolicy of EKS may need. "+
 			"Let that policy select %s=%s too", changed, copyLabel, k.target.Object)
 	}
+	if k.next != nil {
+		return fmt.Errorf("%s %w: it may need longer (workload.startup is %v), a dependency, or the data of its volumes%s",
+			k.target, ErrCopyUnready, k.file.Workload.Startup, text)
+	}
 	cause := fault.WithRemedy(fmt.Errorf("%s %w, although %s is: it may need longer (workload.startup is %v), the data of its volumes, or a name of its own",
 		k.target, ErrCopyUnready, k.original, k.file.Workload.Startup), fault.Remedy{Flag: "--live", Text: fmt.Sprintf("; --live tests %s itself", k.original)})
 	return fmt.Errorf("%w%s", cause, text)
@@ -232,6 +245,14 @@ func wasOOMKilled(p *core.Pod) bool {
 	return slices.ContainsFunc(kubernetes.ContainerStatuses(p), func(s core.ContainerStatus) bool {
 		ended := cmp.Or(s.State.Terminated, s.LastTerminationState.Terminated)
 		return !s.Ready && ended != nil && ended.Reason == "OOMKilled"
+	})
+}
+
+// hasEnded reports whether a container that is not Ready has ended with an error.
+func hasEnded(p *core.Pod) bool {
+	return slices.ContainsFunc(kubernetes.ContainerStatuses(p), func(s core.ContainerStatus) bool {
+		ended := cmp.Or(s.State.Terminated, s.LastTerminationState.Terminated)
+		return !s.Ready && ended != nil && ended.ExitCode != 0
 	})
 }
 

@@ -136,10 +136,10 @@ func emptied(pod map[string]any, claims []string) []any {
 // live Pods off its node. There are none if the selectors can't be read.
 func (k *Copy) unselected(ctx context.Context, o objects.Object, t core.PodTemplateSpec) map[string]string {
 	own, err := kubernetes.PodSelector(o.Unstructured)
-	var services *core.ServiceList
+	var services []core.Service
 	var budgets *policy.PodDisruptionBudgetList
 	if err == nil {
-		services, err = objects.ListAll(ctx, k.client.Typed.CoreV1().Services(k.original.Namespace).List)
+		services, err = k.services(ctx)
 	}
 	if err == nil {
 		budgets, err = objects.ListAll(ctx, k.client.Typed.PolicyV1().PodDisruptionBudgets(k.original.Namespace).List)
@@ -149,7 +149,7 @@ func (k *Copy) unselected(ctx context.Context, o objects.Object, t core.PodTempl
 		return nil
 	}
 	selectors := []labels.Selector{own}
-	for _, s := range services.Items {
+	for _, s := range services {
 		if len(s.Spec.Selector) > 0 {
 			selectors = append(selectors, labels.SelectorFromSet(s.Spec.Selector))
 		}

@@ -23,8 +23,13 @@ func serviceOf(owner objects.Object, name string, port int) objects.Object {
 	}})
 	s.SetName(name)
 	s.SetLabels(map[string]string{copyLabel: owner.GetName()})
-	s.SetOwnerReferences([]meta.OwnerReference{{APIVersion: apps.String(), Kind: deployment.Name, Name: owner.GetName(), UID: owner.GetUID()}})
+	s.SetOwnerReferences([]meta.OwnerReference{ownedByCopy(owner)})
 	return s
+}
+
+// ownedByCopy returns the reference by which the cluster deletes an object together with the copy's Deployment.
+func ownedByCopy(owner objects.Object) meta.OwnerReference {
+	return meta.OwnerReference{APIVersion: apps.String(), Kind: deployment.Name, Name: owner.GetName(), UID: owner.GetUID()}
 }
 
 // createService goes on without one if the cluster refuses it: outside a mesh the Pod's address does as well.

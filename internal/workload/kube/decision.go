@@ -42,17 +42,22 @@ func placeOf(name string, o meta.Object) owners.Place {
 }
 
 // ReadDecision reads what the owners of a workload have decided.
-func ReadDecision(ctx context.Context, c *kubernetes.Client, t Target, say func(string)) (owners.Decision, error) {
-	namespace, err := ReadNamespace(ctx, c, t.Namespace)
+func ReadDecision(ctx context.Context, c *kubernetes.Client, t Target, say func(string)) (_ owners.Decision, err error) {
+	k := &deployed{cluster: c, original: t}
+	if k.live, err = k.read(ctx); err != nil {
+		return owners.Decision{}, err
+	}
+	return k.ReadDecision(ctx, say)
+}
+
+// ReadDecision returns what the owners have decided on the tested object, and on its namespace.
+func (k *deployed) ReadDecision(ctx context.Context, say func(string)) (owners.Decision, error) {
+	namespace, err := ReadNamespace(ctx, k.cluster, k.original.Namespace)
 	if err != nil {
 		return owners.Decision{}, err
 	}
 	if namespace.Forbidden {
 		say("warning: " + NamespacesForbidden)
-	}
-	k := &deployed{cluster: c, original: t}
-	if k.live, err = k.read(ctx); err != nil {
-		return owners.Decision{}, err
 	}
 	return k.Decision(namespace)
 }

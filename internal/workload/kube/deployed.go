@@ -22,9 +22,14 @@ import (
 type deployed struct {
 	cluster  *kubernetes.Client
 	original Target
-	// live is its state when the run began.
+	// live is its state when the run began, or else the next version in its place.
 	live objects.Object
 	file scenarios.File
+	// next is nil if the deployed version is tested. replaced are the images that the next version has replaced.
+	next     *NextVersion
+	replaced map[string]string
+	// undeployed is true if only the manifests have the workload.
+	undeployed bool
 }
 
 // read returns the user's object with its Pod template, which may be that of another object.
@@ -88,7 +93,7 @@ func names(containers []core.Container) []string {
 // livePods are the Pods of the user's own object, whether it or a copy is tested.
 func (k *deployed) livePods(ctx context.Context) ([]*core.Pod, error) {
 	selector, err := k.live.Selector()
-	if err != nil {
+	if err != nil || k.undeployed {
 		return nil, err
 	}
 	list, err := k.podsOf(ctx, selector)

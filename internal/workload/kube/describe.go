@@ -14,18 +14,17 @@ import (
 )
 
 // Describe returns the workload section of a scenario file for t, native sidecars first, and a guess at its traffic. A
-// port of 0 is unknown. worker is one of scenarios.WorkerKinds, or empty.
-func Describe(ctx context.Context, c *kubernetes.Client, t Target, worker string) (scenarios.Workload, scenarios.Guess, error) {
+// port of 0 is unknown. worker is one of scenarios.WorkerKinds, or empty. next may be nil.
+func Describe(ctx context.Context, c *kubernetes.Client, t Target, worker string, next *NextVersion,
+) (scenarios.Workload, scenarios.Guess, error) {
 	k := &deployed{cluster: c, original: t}
-	o, err := k.read(ctx)
+	if err := k.readVersion(ctx, next); err != nil {
+		return scenarios.Workload{}, scenarios.Guess{}, err
+	}
+	template, err := k.live.Template()
 	if err != nil {
 		return scenarios.Workload{}, scenarios.Guess{}, err
 	}
-	template, err := o.Template()
-	if err != nil {
-		return scenarios.Workload{}, scenarios.Guess{}, err
-	}
-	k.live = o
 	w, g := k.describe(template)
 	services, _ := k.servicesOf(ctx, template) // without the right to see them the probe decides
 	g.ServedPort, g.Public = servedPort(template.Spec, services), k.publicAddress(ctx, services)
@@ -52,7 +51,8 @@ func (k *deployed) describe(template core.PodTemplateSpec) (w scenarios.Workload
 func longestStart(spec core.PodSpec) (longest time.Duration) {
 	for _, c := range kubernetes.LongRunning(spec) {
 		if p := c.StartupProbe; p != nil {
-			longest = max(longest, time.Duration(p.InitialDelaySeconds+p.FailureThreshold*p.PeriodSeconds)*time.Second)
+			probing := cmp.Or(p.FailureThreshold, 3) * cmp.Or(p.PeriodSeconds, 10) // a manifest may lack the defaults
+			longest = max(longest, time.Duration(p.InitialDelaySeconds+probing)*time.Second)
 		}
 	}
 	return longest

@@ -33,6 +33,8 @@ type Options struct {
 	OtherPods core.ResourceList
 	// Patience limits Begin and Apply, e.g. if the API server does not answer. 0: no limit.
 	Patience time.Duration
+	// Next is tested in place of the deployed version, unless it is nil.
+	Next *NextVersion
 }
 
 // Kube implements workload.Workload: it runs trials on its subject.
@@ -97,7 +99,7 @@ func open(ctx context.Context, client *kubernetes.Client, file scenarios.File, o
 	}
 	k := &Kube{held: heldOf(client, target, options), deployed: deployed{cluster: client, original: target},
 		undisturbed: client.Undisturbed(ctx, target.Namespace)}
-	if k.live, err = k.read(ctx); err != nil {
+	if err := k.readVersion(ctx, options.Next); err != nil {
 		return nil, before, err
 	}
 	if before, err = original(k.live); err != nil {

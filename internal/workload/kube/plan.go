@@ -42,6 +42,8 @@ type Plan struct {
 	// Monitored: an SLO is a query, so the copy is scraped as the live Pods are. SharedNames are labels that name both as one service.
 	Monitored   bool
 	SharedNames []string
+	// Version is nil if the copy runs the deployed version.
+	Version *VersionPlan
 	// Stateful: the copy is of a StatefulSet, whose Pods may form a cluster of their own.
 	Stateful bool
 	// System says why the cluster itself needs the workload; empty if it does not.

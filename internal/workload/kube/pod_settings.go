@@ -87,6 +87,9 @@ func (k *deployed) settingSources(ctx context.Context, secrets bool) settingSour
 	data, errs := map[string]map[string]string{}, map[string]error{}
 	sources := settingSources{get: func(secret bool, name string) (map[string]string, error) {
 		key := sourceName(secret, name)
+		if o, brought := k.next.source(sourceKind(secret), name); brought {
+			return dataOf(o), nil
+		}
 		switch {
 		case data[key] != nil || errs[key] != nil:
 		case !secret:
@@ -112,8 +115,13 @@ func (k *deployed) settingSources(ctx context.Context, secrets bool) settingSour
 	return sources
 }
 
-func sourceName(secret bool, name string) string {
-	return map[bool]string{true: "Secret ", false: "ConfigMap "}[secret] + name
+func sourceName(secret bool, name string) string { return sourceKind(secret) + " " + name }
+
+func sourceKind(secret bool) string {
+	if secret {
+		return secretKind
+	}
+	return configMapKind
 }
 
 // of resolves the settings as the kubelet does: a later source of envFrom wins, and env wins over all of them.

@@ -45,6 +45,9 @@ type served struct {
 func (k *Kube) Production(ctx context.Context) (*Production, error) { return k.subject.production(ctx) }
 
 func (k *Copy) production(ctx context.Context) (*Production, error) {
+	if k.undeployed {
+		return k.othersOf(ctx, &Production{})
+	}
 	selector, err := k.live.Selector()
 	if err != nil {
 		return nil, err

@@ -48,20 +48,14 @@ func schemeOf(secure bool) string {
 	return "http"
 }
 
-// objectsOf a kind are those in the workload's namespace.
-// There are none if the cluster lacks the kind, or if the user may not list it.
-func objectsOf[T any](ctx context.Context, k *deployed, resource schema.GroupVersionResource) (all []T) {
-	list, err := objects.ListAll(ctx, objects.StoreOf(k.cluster, resource, k.original.Namespace).List)
-	if err != nil {
-		return nil
+// objectsOf returns the objects of one resource from the manifests, and then those in the workload's namespace.
+// The namespace has none if the cluster lacks the kind, or if the user may not list it.
+func objectsOf[T any](ctx context.Context, k *deployed, resource schema.GroupVersionResource) []T {
+	items := k.next.ofResource(resource)
+	if list, err := objects.ListAll(ctx, objects.StoreOf(k.cluster, resource, k.original.Namespace).List); err == nil {
+		items = append(items, list.Items...)
 	}
-	for _, item := range list.Items {
-		var one T
-		if kubernetes.Convert(item.Object, &one) == nil {
-			all = append(all, one)
-		}
-	}
-	return all
+	return converted[T](items)
 }
 
 func (k *deployed) ingressesTo(ctx context.Context, services []string) (all []scenarios.PublicAddress) {

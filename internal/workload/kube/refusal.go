@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -46,7 +47,8 @@ func (k *Kube) dryPod(ctx context.Context, o objects.Object) (asked, made *core.
 		t.Spec.Volumes = append(slices.DeleteFunc(t.Spec.Volumes, func(v core.Volume) bool { return v.Name == claim }), core.Volume{Name: claim,
 			VolumeSource: core.VolumeSource{PersistentVolumeClaim: &core.PersistentVolumeClaimVolumeSource{ClaimName: claim + "-" + k.target.Object + "-0"}}})
 	}
-	owner := meta.OwnerReference{APIVersion: "apps/v1", Kind: "ReplicaSet", Name: name, UID: k.live.GetUID(), Controller: new(true)}
+	owner := meta.OwnerReference{APIVersion: "apps/v1", Kind: "ReplicaSet", Name: name, Controller: new(true)}
+	owner.UID = cmp.Or(k.live.GetUID(), "not-deployed") // a reference needs one
 	asked = &core.Pod{Spec: t.Spec, ObjectMeta: meta.ObjectMeta{GenerateName: name + "-", Labels: t.Labels, Annotations: t.Annotations,
 		OwnerReferences: []meta.OwnerReference{owner}}}
 	err = kubernetes.Retry(ctx, func(ctx context.Context) (err error) {

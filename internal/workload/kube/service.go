@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
 // ServiceAddress returns a Service that sends to the tested port, and its host:port.
@@ -60,12 +59,12 @@ func servedPort(spec core.PodSpec, services []core.Service) (port int) {
 
 // servicesOf returns those that select Pods of t.
 func (k *deployed) servicesOf(ctx context.Context, t core.PodTemplateSpec) ([]core.Service, error) {
-	list, err := objects.ListAll(ctx, k.cluster.Typed.CoreV1().Services(k.original.Namespace).List)
+	services, err := k.services(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("list services in namespace %s: %w", k.original.Namespace, err)
+		return nil, err
 	}
 	var all []core.Service
-	for _, s := range list.Items {
+	for _, s := range services {
 		delete(s.Spec.Selector, "rollouts-pod-template-hash") // Argo Rollouts adds it, and no template has it
 		if len(s.Spec.Selector) > 0 && labels.SelectorFromSet(s.Spec.Selector).Matches(labels.Set(t.Labels)) {
 			all = append(all, s)

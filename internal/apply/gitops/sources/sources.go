@@ -7,6 +7,7 @@ package sources
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -17,6 +18,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/yamledit"
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -57,6 +59,27 @@ type Where struct {
 	Branch  string
 	// IsBase: a pull request goes into Branch, so the edit ends there.
 	IsBase bool
+}
+
+// Resolved returns w with absolute paths that have no links, and with its Root.
+func (w Where) Resolved() (Where, error) {
+	var missing []error
+	resolve := func(path string) string {
+		if path == "" {
+			return ""
+		}
+		absolute, err := filepath.Abs(path)
+		if err == nil {
+			absolute, err = filepath.EvalSymlinks(absolute)
+		}
+		missing = append(missing, err)
+		return absolute
+	}
+	w.Path = resolve(w.Path)
+	w.Chart = resolve(w.Chart)
+	w.Values = lists.Map(w.Values, resolve)
+	w.Root = RootOf(w.Path)
+	return w, errors.Join(missing...)
 }
 
 // Edit is a proven change that is not yet written.

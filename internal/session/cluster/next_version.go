@@ -1,0 +1,100 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	core "k8s.io/api/core/v1"
+
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/reports"
+)
+
+const ownDatabase = "test it in staging, or give the copy a database of its own (docs/safety.md)"
+
+// migrationRisk says what a version that is not deployed may do to the database. It returns "" for nil.
+func migrationRisk(v *kube.VersionPlan) string {
+	if v == nil {
+		return ""
+	}
+	text := "this version is not deployed, and may migrate the database as it starts"
+	if len(v.InitContainers) > 0 {
+		text += " (init containers: " + reports.Clean(strings.Join(v.InitContainers, ", ")) + ")"
+	}
+	return text
+}
+
+// headline begins the plan of a copy. The risk of a migration comes first, because nothing can undo a migration.
+func (b *planLines) headline(t kube.Target, v *kube.VersionPlan) {
+	if v != nil {
+		fmt.Fprintf(&b.short, "WARNING: %s: %s\n", migrationRisk(v), ownDatabase)
+	}
+	text := "%s in namespace %s is not changed: plimsoll tests a copy of it\n"
+	if v != nil && v.Deployed {
+		text = "%s in namespace %s is not changed: plimsoll tests a copy with the new version\n"
+	} else if v != nil {
+		text = "%s is not deployed in namespace %s: plimsoll tests a temporary copy there\n"
+	}
+	fmt.Fprintf(&b.short, text, t, t.Namespace)
+}
+
+// version adds what the copy gets from the manifests and from --set-image. It adds nothing for nil.
+func (b *planLines) version(v *kube.VersionPlan) {
+	if v == nil {
+		return
+	}
+	if len(v.Temporary) > 0 {
+		b.line("", "and copies of %s; nothing else is applied", reports.Clean(strings.Join(v.Temporary, ", ")))
+	}
+	if len(v.Images) > 0 {
+		b.line("images", "%s", reports.Clean(strings.Join(v.Images, ", ")))
+	}
+	if v.AbsentAccount != "" {
+		b.line("account", "the namespace has no ServiceAccount %s yet, so the copy runs as the default account",
+			reports.Clean(v.AbsentAccount))
+	}
+}
+
+// readSnapshot returns what acts on the workload, or what will act on it once the manifests are deployed.
+func (i inspection) readSnapshot(ctx context.Context) (autoscaling.Snapshot, error) {
+	if i.Next != nil {
+		return snapshot.ReadAsDeployed(ctx, i.client, i.workload.Tested(), i.Next.Others)
+	}
+	t := i.workload.Original()
+	return snapshot.Read(ctx, i.client, t.Namespace, t.String())
+}
+
+// IsDeployed reports whether the namespace has the workload, in whatever version.
+func (b *Testbed) IsDeployed() bool { return b.workload.IsDeployed() }
+
+// ReplacedImages returns the images that --set-image has replaced, by the names of their containers.
+func (b *Testbed) ReplacedImages() map[string]string { return b.workload.ReplacedImages() }
+
+// checkOwnImage refuses an --image that is one of the application's images, and warns of any other that is not named
+// after Plimsoll. The run would fail only when the container runtime finds no plimsoll in that image.
+func (r Request) checkOwnImage(pod core.PodSpec) error {
+	if r.Image == "" || strings.Contains(strings.ToLower(r.Image), "plimsoll") {
+		return nil
+	}
+	const text = "--image names Plimsoll's own image, which sends the load. " +
+		"To test another image of the application, use --set-image %s=%s"
+	for _, c := range slices.Concat(pod.Containers, pod.InitContainers) {
+		if programIn(c.Image) == programIn(r.Image) {
+			return fault.BadInput(fmt.Errorf(text, c.Name, r.Image))
+		}
+	}
+	r.Tell.Notice("warning: " + fmt.Sprintf(text, "CONTAINER", r.Image))
+	return nil
+}
+
+// programIn returns the name of an image without its registry, folders, tag and digest.
+func programIn(image string) string {
+	name, _, _ := strings.Cut(image, "@")
+	name, _, _ = strings.Cut(name[strings.LastIndexByte(name, '/')+1:], ":")
+	return name
+}

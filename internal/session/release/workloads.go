@@ -1,0 +1,109 @@
+package release
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+)
+
+// nameOf returns a name such as deploy/web, or "" if o is not a workload that can be tested before it is deployed.
+func nameOf(o unstructured.Unstructured) string {
+	annotations := o.GetAnnotations()
+	isHook := annotations["helm.sh/hook"] != "" || annotations["argocd.argoproj.io/hook"] != ""
+	target, err := kube.ParseTarget("", o.GetKind()+"/"+o.GetName())
+	if err != nil || isHook || !kubernetes.IsWorkload(o) {
+		return ""
+	}
+	return target.String()
+}
+
+// choose returns the workload with that name, or the only workload if the name is empty.
+func choose(objects []unstructured.Unstructured, name string) (unstructured.Unstructured, error) {
+	var none unstructured.Unstructured
+	workloads := slices.DeleteFunc(slices.Clone(objects), func(o unstructured.Unstructured) bool {
+		return nameOf(o) == ""
+	})
+	names := lists.AppendNew(nil, lists.Map(workloads, nameOf)...)
+	if len(names) == 0 {
+		return none, errors.New("there is no Deployment, StatefulSet, DaemonSet or Rollout; " +
+			"a Job can be tested only after it is deployed")
+	}
+	if name == "" && len(names) > 1 {
+		return none, fmt.Errorf("there are %d workloads; add one of these to the command: %s",
+			len(names), strings.Join(names, ", "))
+	}
+	if name != "" {
+		target, err := kube.ParseTarget("", name)
+		if err != nil {
+			return none, err
+		}
+		workloads = slices.DeleteFunc(workloads, func(o unstructured.Unstructured) bool {
+			return nameOf(o) != target.String()
+		})
+	}
+	switch len(workloads) {
+	case 0:
+		return none, fmt.Errorf("there is no %s, only %s", name, strings.Join(names, ", "))
+	case 1:
+		return *workloads[0].DeepCopy(), nil
+	}
+	return none, fmt.Errorf("%s is there %d times; name the file or the folder of one environment",
+		nameOf(workloads[0]), len(workloads))
+}
+
+// completeTemplate gives a Rollout the Pod template of its workloadRef, and makes texts of amounts such as "cpu: 1",
+// as the API server would.
+func completeTemplate(workload *unstructured.Unstructured, others []unstructured.Unstructured) error {
+	if kind, name := kubernetes.WorkloadRef(*workload); kind != "" {
+		holder, found := lists.Find(others, func(o unstructured.Unstructured) bool {
+			return o.GetKind() == kind && o.GetName() == name
+		})
+		if !found {
+			return fmt.Errorf("its Pod template is in %s %s (spec.workloadRef); add that manifest", kind, name)
+		}
+		for _, field := range []string{"template", "selector"} {
+			if value, has, _ := unstructured.NestedFieldCopy(holder.Object, "spec", field); has {
+				workload.Object["spec"].(map[string]any)[field] = value // spec holds the workloadRef
+			}
+		}
+	}
+	template, err := kubernetes.PodTemplate(*workload)
+	if err != nil {
+		return err
+	}
+	for _, c := range slices.Concat(template.Spec.InitContainers, template.Spec.Containers) {
+		if c.Image == "" {
+			return fmt.Errorf("container %s has no image, so this may be a patch; name its overlay", c.Name)
+		}
+	}
+	amountsToText(workload.Object["spec"])
+	return nil
+}
+
+// amountsToText replaces each number below the keys "requests" and "limits" by its text.
+func amountsToText(value any) {
+	switch value := value.(type) {
+	case []any:
+		for _, entry := range value {
+			amountsToText(entry)
+		}
+	case map[string]any:
+		for key, below := range value {
+			amounts, isMap := below.(map[string]any)
+			if !isMap || (key != "requests" && key != "limits") {
+				amountsToText(below)
+				continue
+			}
+			for name, amount := range amounts {
+				amounts[name] = fmt.Sprint(amount)
+			}
+		}
+	}
+}

@@ -1,0 +1,27 @@
+package trial
+
+// Release describes a version that was tested before it was deployed: a workload from manifests, a workload with
+// other images, or both.
+type Release struct {
+	// Manifests is the file or folder as the user named it, or "-". It is absent if only the images were replaced.
+	Manifests string `json:"manifests,omitempty"`
+	// Values and HelmRelease are the files of values and the name with which a chart was rendered.
+	Values      []string `json:"values,omitempty"`
+	HelmRelease string   `json:"helm_release,omitempty"`
+	// Namespace is the namespace that the manifests name, if the test ran in another one.
+	Namespace string `json:"namespace,omitempty"`
+	// Replaced has the images that --set-image replaced, by the names of their containers.
+	Replaced map[string]string `json:"replaced_images,omitempty"`
+	// Deployed is true if an earlier version ran in the namespace of the test.
+	Deployed bool `json:"deployed"`
+	// New is true if neither the cluster nor a Prometheus knew an earlier version.
+	New bool `json:"new_service"`
+	// ProductionHistory is true if the test read a day of production's history.
+	ProductionHistory bool `json:"production_history"`
+}
+
+// MayLower reports whether the test knows enough of production to lower the values in the manifests. The cluster of
+// the test may be a staging cluster, whose Pods say nothing about what production needs.
+func (r Release) MayLower() bool {
+	return r.Manifests == "" || r.New || r.ProductionHistory
+}
