@@ -3,7 +3,6 @@ package reports
 import (
 	"fmt"
 
-	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -26,17 +25,6 @@ func coldLines(r Run) (all []string) {
 			fmt.Sprintf("  kube-startup-cpu-boost: percentageIncrease: {value: %d}, %s", 100*(b.Factor-1), boostDuration(c)))
 	}
 	return all
-}
-
-// coldFact points to coldLines; empty if they have nothing.
-func coldFact(r Run) string {
-	result, _ := r.ended()
-	for _, c := range result.Cold {
-		if c.Boost != nil && c.WarmRequest == 0 {
-			return fmt.Sprintf("At its start, %s uses %s. For full nodes, the report has a startup probe and a boost.", c.Container, units.Cores(max(c.Starting, c.Warming)))
-		}
-	}
-	return ""
 }
 
 // boostDuration counts from the time at which the Pod is scheduled.

@@ -25,6 +25,9 @@ const fleetFormat = 1
 type Fleet struct {
 	// Resume is the command that goes on with this run. It may be empty, and is not saved.
 	Resume string `json:"-"`
+	// Apply is the command that applies the values, and ApplyDoes says what it does. Both may be empty, and are not saved.
+	Apply     string `json:"-"`
+	ApplyDoes string `json:"-"`
 
 	// Version is that of the program. Command is "check" or "tune".
 	Version string    `json:"plimsoll"`

@@ -24,19 +24,28 @@ func fleetDocument(f Fleet) document.Document {
 	if slices.ContainsFunc(f.Rows, func(r FleetRow) bool { return r.Simulated }) {
 		d.Banner = simulatedText
 	}
-	d.Safety = fleetSafeLimits(f)
-	for _, u := range f.Unread {
-		d.Facts = append(d.Facts, "Not read: "+u)
-	}
 	for _, reason := range fleetReasons(f) {
-		d.Facts, d.Next = append(d.Facts, strings.TrimSuffix(reason, ".")+"."), advice("keep the present values of the workloads that did not pass, and test each alone")
+		d.Facts = append(d.Facts, strings.TrimSuffix(reason, ".")+".")
 	}
-	if untestedSaving(f) != "" { // the command names the next step, which takes these values too
-		d.Next = nil
-	}
-	d.Next = append(afterLacks(f), d.Next...)
+	d.Next = fleetSteps(f)
 	d.Warn(fleetWarnings(f)...)
+	d.Detail(document.Section{Title: "The table", Lines: []string{fleetLegend}})
+	d.Detail(document.Section{Title: safeLimitsTitle, Lines: fleetSafeLimits(f)})
+	d.Detail(document.Section{Title: "Not read", Lines: f.Unread})
 	return d
+}
+
+// fleetSteps returns what to do next, in order. The command that applies the values comes last.
+func fleetSteps(f Fleet) []document.Step {
+	steps := afterLacks(f)
+	triedInVain := f.Count(FleetFailed)+f.Count(FleetNotConfirmed)+f.Count(FleetError) > 0
+	if triedInVain && untestedSaving(f) == "" { // otherwise apply takes the values of production for them
+		steps = append(steps, advice("keep the present values of the workloads that did not pass, and test each alone")...)
+	}
+	if f.Apply != "" {
+		steps = append(steps, command(f.Apply, f.ApplyDoes)...)
+	}
+	return steps
 }
 
 // warningsOfRun are what the result of one workload would warn of.
@@ -64,7 +73,7 @@ func fleetWarnings(f Fleet) []string {
 
 // fleetTable links to the report of each workload, from the fleet's folder.
 func fleetTable(f Fleet) document.Table {
-	t := document.Table{Head: []string{"Workload", "Replicas", "Requested", "Used", "VPA", "New", "Not used", "Saves", "Result"}, Amounts: true, Note: fleetLegend}
+	t := document.Table{Head: []string{"Workload", "Replicas", "Requested", "Used", "VPA", "New", "Not used", "Saves", "Result"}, Amounts: true}
 	for _, r := range f.Rows {
 		requested, tested := r.settings()
 		if !slices.ContainsFunc(r.Containers, func(c FleetContainer) bool { return c.Tested != nil }) {
@@ -230,7 +239,12 @@ func fleetReasons(f Fleet) []string {
 
 // FleetText writes a fleet for a terminal.
 func FleetText(w io.Writer, f Fleet, style Style) error {
-	return write(w, fleetDocument(f).Text(style.inner()))
+	return write(w, fleetDocument(f).Compact(style.inner()))
+}
+
+// FleetVerbose writes what FleetText does, and the details.
+func FleetVerbose(w io.Writer, f Fleet, style Style) error {
+	return write(w, fleetDocument(f).Verbose(style.inner()))
 }
 
 // FleetMarkdown writes a fleet for an issue, or the summary of a pipeline.

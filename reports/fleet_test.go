@@ -97,6 +97,7 @@ func TestReadFleet(t *testing.T) {
 func TestHostileFleetStaysText(t *testing.T) {
 	f := fixtureFleet()
 	spoil(reflect.ValueOf(&f).Elem())
+	f.Apply = "" // it is a command of plimsoll, which Markdown shows as code
 	for suffix, format := range fleetFormats() {
 		var b bytes.Buffer
 		if err := format(&b, f); err != nil {

@@ -45,12 +45,35 @@ func safeContainers(r Run) (all []safeContainer) {
 // measured is true if it has a line.
 func (c safeContainer) measured() bool { return c.Stall != nil && len(c.Stall.Line) > 0 }
 
+// tooLow reports whether the printed limit is below the least safe one.
+func (c safeContainer) tooLow() bool { return c.limit > 0 && c.limit < c.Least }
+
+const safeLimitsTitle = "The least safe memory limit"
+
+// urgentSafeLimits returns the sentences about stalls that the user may act on. A limit that covers a stall has none.
+func urgentSafeLimits(r Run) (sentences []string) {
+	for _, c := range safeContainers(r) {
+		if c.tooLow() {
+			sentences = lists.AppendNew(sentences, lists.Map(c.Sentences(c.of(r), c.limit), Clean)...)
+		}
+	}
+	return sentences
+}
+
+// of returns words like " of app". They are empty if the run has only one container.
+func (c safeContainer) of(r Run) string {
+	if len(r.Goal.Before) == 1 {
+		return ""
+	}
+	return " of " + c.name
+}
+
 // Memory has grown in a pile-up if it rose by a tenth, and by leastGrowth.
 const leastGrowth = 4 * scenarios.MiB
 
 // notable is true if the container's memory follows the requests in flight, or if its limit is too low.
 func (c safeContainer) notable() bool {
-	if c.limit > 0 && c.limit < c.Least {
+	if c.tooLow() {
 		return true
 	}
 	if !c.measured() {
@@ -81,11 +104,7 @@ func safeLimits(r Run) (sentences []string) {
 	}
 	notable, others := splitNotable(all)
 	for _, c := range notable {
-		of := " of " + c.name
-		if len(r.Goal.Before) == 1 {
-			of = ""
-		}
-		for _, text := range c.Sentences(of, c.limit) {
+		for _, text := range c.Sentences(c.of(r), c.limit) {
 			if c.measured() {
 				sentences = append(sentences, Clean(text))
 			} else { // all have the same reason

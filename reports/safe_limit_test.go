@@ -71,8 +71,10 @@ func TestSafeLimits(t *testing.T) {
 	}
 }
 
-func TestEveryFormatNamesTheSafeLimit(t *testing.T) {
-	r := withSafeLimits(forking())
+func TestEveryFormatNamesALimitThatIsTooLow(t *testing.T) {
+	safe := forking()
+	safe.Least = 2 * scenarios.GiB
+	r := withSafeLimits(safe)
 	for i := range 20 {
 		r.Result.Result.Warnings = append(r.Result.Result.Warnings, fmt.Sprint("a warning that fills the screen, ", i))
 	}
@@ -83,7 +85,7 @@ func TestEveryFormatNamesTheSafeLimit(t *testing.T) {
 		}
 	}
 	for _, out := range []string{text.String(), markdown.String(), page.String()} {
-		for _, want := range forking().Sentences("", scenarios.GiB) {
+		for _, want := range safe.Sentences("", scenarios.GiB) {
 			if !strings.Contains(out, want) {
 				t.Errorf("%q is missing in\n%.2000s", want, out)
 			}

@@ -15,10 +15,18 @@ import (
 // addSearch adds the result of tune.
 func addSearch(d *document.Document, r Run) {
 	result, _ := r.ended()
-	d.Why, d.Tables = append([]string{whyFound(r)}, derivedSLOs(r)...), []document.Table{changesTable(r)}
-	d.Facts = []string{Cost(r), basisFact(r), whyDearer(r), coldFact(r), reservedFact(r)}
-	d.Safety = safeLimits(r)
+	d.Why = []string{whyFound(r)}
+	d.Tables = []document.Table{changesTable(r)}
+	d.Facts = []string{Cost(r), whyDearer(r), reservedFact(r)}
+	d.Safety = urgentSafeLimits(r)
+	basis := append(derivedSLOs(r), basisFact(r)...)
+	if !result.Verified { // the SLOs may be the reason
+		d.Why = append(d.Why, derivedSLOs(r)...)
+		basis = nil
+	}
 	addUntested(d, r)
+	d.Detail(document.Section{Title: "What the values rest on", Lines: basis})
+	d.Detail(document.Section{Title: safeLimitsTitle, Lines: safeLimits(r)})
 	if result.Covered != "" {
 		d.Detail(document.Section{Title: "What was tested", Lines: append([]string{"Tested with: " + result.Covered + ".", "Not tested: " + result.NotCovered + "."}, confirmingLines(r)...)})
 	}
@@ -31,9 +39,9 @@ func addSearch(d *document.Document, r Run) {
 }
 
 // basisFact says which values of a live workload rest on production too.
-func basisFact(r Run) string {
+func basisFact(r Run) []string {
 	if result, _ := r.ended(); !result.Verified || r.Origin == nil {
-		return ""
+		return nil
 	}
 	var both []string
 	p := ProposalOf(r, Proposal{})
@@ -43,9 +51,9 @@ func basisFact(r Run) string {
 		}
 	}
 	if len(both) == 0 {
-		return "All values rest on the test alone."
+		return []string{"All values rest on the test alone."}
 	}
-	return "All values rest on the test, and these on production too: " + strings.Join(both, ", ") + "."
+	return []string{"All values rest on the test, and these on production too: " + strings.Join(both, ", ") + "."}
 }
 
 // whyFound is the sentence below the verdict.

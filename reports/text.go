@@ -53,19 +53,28 @@ const simulatedText = "SIMULATED: a model was measured, not a real service. Do n
 // Text writes the result for a terminal: the verdict, a table, the money, warnings and the next command. Nothing in it acts on the
 // terminal.
 func Text(w io.Writer, r Run, style Style) error {
-	if r.searches() && r.Envelope == nil && r.File.Workload.Kind == scenarios.Kubernetes && !r.work().several {
-		return write(w, withoutIdleTable(documentOf(r), r).Brief(style.inner(), briefLines))
+	d := documentOf(r)
+	if !r.searches() || r.work().several {
+		return write(w, d.Text(style.inner()))
 	}
-	return write(w, documentOf(r).Text(style.inner()))
+	inCluster := r.File.Workload.Kind == scenarios.Kubernetes
+	if inCluster && changesNothing(r) {
+		d.Tables = nil
+	}
+	if text, ok := d.Short(style.inner()); ok {
+		return write(w, text)
+	}
+	if inCluster {
+		return write(w, d.Brief(style.inner(), briefLines))
+	}
+	return write(w, d.Text(style.inner()))
 }
 
-// withoutIdleTable leaves out the table of a confirmed result that changes nothing.
-func withoutIdleTable(d document.Document, r Run) document.Document {
+// changesNothing reports whether a search has confirmed today's values, with no advice on runtimes or autoscalers.
+func changesNothing(r Run) bool {
 	result, _ := r.ended()
-	if result.Verified && slices.Equal(result.Settings, r.Goal.Before) && len(result.Advice)+len(result.Autoscalers) == 0 {
-		d.Tables, d.Why = nil, append(d.Why, "Every request and limit stays as it is. The report says why.")
-	}
-	return d
+	return result.Verified && slices.Equal(result.Settings, r.Goal.Before) &&
+		len(result.Advice)+len(result.Autoscalers) == 0
 }
 
 // briefLines leave one of 20 for the path of the report, which has all that they lack.

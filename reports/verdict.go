@@ -15,8 +15,8 @@ import (
 )
 
 var outcomes = map[trial.Outcome]string{
-	trial.Derived:      "Limits found and confirmed",
-	trial.NotConfirmed: "Limits found, not confirmed",
+	trial.Derived:      "Values found and confirmed",
+	trial.NotConfirmed: "Values found, not confirmed",
 	trial.BudgetSpent:  "The budget ended early",
 	trial.Infeasible:   "No allowed limit passes",
 	trial.Unexplained:  "Limits are not the cause",
@@ -40,7 +40,7 @@ func outcomeText(r Run) string {
 	case result.ByError && !result.Verified:
 		return "Stopped by an error"
 	case result.Verified && result.Breaks():
-		return "Limits found, but they conflict with the cluster's settings: do not apply them yet"
+		return "Values found, but they conflict with the cluster's settings: do not apply them yet"
 	case r.Check != nil && r.Check.Filling && r.Check.Judgement == trial.Inconclusive:
 		return "Memory keeps growing towards its limit"
 	case r.Check != nil:
@@ -56,12 +56,33 @@ func outcomeText(r Run) string {
 			return text + ": your values stay"
 		}
 		return text + ": these values are from production, and not tested"
+	case result.Outcome == trial.Derived && result.Settings != nil:
+		return whatChanged(r)
 	case result.Outcome == trial.Derived, result.Outcome == trial.NotConfirmed, result.Settings == nil:
 		return text
 	case result.Verified:
-		return text + ": these limits hold"
+		return text + ": these values hold"
 	}
-	return text + ": these limits are not confirmed"
+	return text + ": these values are not confirmed"
+}
+
+// whatChanged returns the headline of a confirmed search. It names what differs from today's values.
+func whatChanged(r Run) string {
+	changed := map[string]bool{}
+	for _, a := range Answers(r) {
+		if a.Recommended != nil && *a.Recommended != a.Before {
+			changed[a.Setting] = true
+		}
+	}
+	switch requests, limits := changed[trial.RequestSetting], changed[trial.LimitSetting]; {
+	case requests && limits:
+		return "New requests and limits confirmed"
+	case requests:
+		return "New requests confirmed, at today's limits"
+	case limits:
+		return "New limits confirmed, at today's requests"
+	}
+	return "Today's requests and limits confirmed"
 }
 
 // trialsTone is Good if the trials gave an answer that can be used, Bad if none can pass, and Doubt if that is not known.

@@ -95,8 +95,12 @@ func isFolder(path string) bool {
 }
 
 func (a *app) fleetFormats() map[string]func(io.Writer, reports.Fleet) error {
+	text := reports.FleetText
+	if a.settings.Verbose {
+		text = reports.FleetVerbose
+	}
 	return map[string]func(io.Writer, reports.Fleet) error{
-		"table": func(w io.Writer, f reports.Fleet) error { return printed(a, w, f, reports.FleetText) },
+		"table": func(w io.Writer, f reports.Fleet) error { return printed(a, w, f, text) },
 		"json":  reports.FleetJSON, "yaml": reports.AsYAML(reports.FleetJSON), "markdown": reports.FleetMarkdown, "html": reports.FleetHTML,
 		"csv": reports.FleetCSV,
 	}
@@ -115,6 +119,11 @@ func (a *app) runFleet(o *sessionOptions, each *session.Config, run func(event.L
 	}
 	report := result.Report
 	report.Resume = a.resumeLine
+	apply, does := howToApply(*result)
+	if o.outputs.stdout() == "table" {
+		report.Apply = apply
+		report.ApplyDoes = does
+	}
 	accepted := each.Cluster.DryRun && report.Count(reports.FleetError) == 0
 	if j := report.Judgement(); j == trial.Fail || err == nil && !accepted {
 		err = errors.Join(judged(j), err)
@@ -126,23 +135,29 @@ func (a *app) runFleet(o *sessionOptions, each *session.Config, run func(event.L
 		return err
 	}
 	a.notice("Report: " + filepath.Join(result.Dir, fleet.PageName))
-	a.sayHowToApply(*result)
+	if apply != report.Apply {
+		a.notice("Next: " + apply + "   # " + does)
+	}
 	if fleet.Unfinished(report) {
 		a.notice("The same command with --resume goes on with the workloads that are not finished.")
 	}
 	return err
 }
 
-func (a *app) sayHowToApply(result fleet.Result) {
-	apply := "Next: plimsoll apply" + shell.Flag("", filepath.Join(result.Dir, fleet.ReportName))[1:] + " --to ."
+// howToApply returns the command that applies the values of a fleet, and what it does. Both are empty without values.
+func howToApply(result fleet.Result) (command, does string) {
+	if result.Dir == "" {
+		return "", ""
+	}
+	apply := "plimsoll apply" + shell.Flag("", filepath.Join(result.Dir, fleet.ReportName))[1:] + " --to ."
 	switch confirmed := fleet.Confirmed(result.Report, result.Dir); {
 	case len(fleet.Untested(result.Report)) > 0:
-		a.notice(apply + " --branch new-sizes --allow untested\n" +
-			"      # in your Git checkout, commits each workload; without --allow, only the confirmed ones")
+		return apply + " --branch new-sizes --allow untested",
+			"in your Git checkout, commits each workload; without --allow, only the confirmed ones"
 	case len(confirmed) == 0:
+		return "", ""
 	case fleet.IsLearned(result.Report):
-		a.notice(apply + " --branch new-sizes   # in your Git checkout, commits each workload")
-	default:
-		a.notice(apply + " --pull-request   # in your Git checkout, opens a pull request for each workload")
+		return apply + " --branch new-sizes", "in your Git checkout, commits each workload"
 	}
+	return apply + " --pull-request", "in your Git checkout, opens a pull request for each workload"
 }

@@ -1,4 +1,4 @@
-# Plimsoll v0.1.0, 11 trials: Limits found and confirmed, but the trial with the autoscalers failed, and a memory leak is not ruled out.
+# Plimsoll v0.1.0, 11 trials: New requests and limits confirmed, but the trial with the autoscalers failed, and a memory leak is not ruled out.
 spec:
   template:
     spec:

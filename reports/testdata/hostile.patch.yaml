@@ -1,4 +1,4 @@
-# Plimsoll v0.1.0</script><img src=x onerror=alert(1)>\x1b[31m|`\x0a::error::=1+1\u202e'"\x0d, 5 trials: Limits found and confirmed, but one limit has no headroom.
+# Plimsoll v0.1.0</script><img src=x onerror=alert(1)>\x1b[31m|`\x0a::error::=1+1\u202e'"\x0d, 5 trials: New requests and limits confirmed, but one limit has no headroom.
 spec:
   template:
     spec:

@@ -2,7 +2,7 @@
 <testsuites name="plimsoll harbour" tests="12" failures="0" skipped="2" time="441.000">
   <testsuite name="plimsoll harbour outcome" tests="5" failures="0" skipped="1" time="441.000" timestamp="2026-03-14T09:26:53">
     <testcase classname="plimsoll.harbour" name="outcome" time="0.000">
-      <skipped message="Interrupted: these limits are not confirmed"></skipped>
+      <skipped message="Interrupted: these values are not confirmed"></skipped>
       <system-out>it was interrupted</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.slo" name="p99 &lt; 200ms" time="63.000">

@@ -1,4 +1,4 @@
-# Plimsoll v0.1.0, 7 trials: Interrupted: these limits are not confirmed.
+# Plimsoll v0.1.0, 7 trials: Interrupted: these values are not confirmed.
 spec:
   template:
     spec:

@@ -1,5 +1,5 @@
 # SIMULATED: a model was measured, not a real service. Do not use these limits.
-# Plimsoll v0.1.0, 11 trials: Limits found and confirmed, but a memory leak is not ruled out.
+# Plimsoll v0.1.0, 11 trials: New requests and limits confirmed, but a memory leak is not ruled out.
 charts:
   app:
     resources:

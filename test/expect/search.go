@@ -54,15 +54,18 @@ func KeptLimit(t testing.TB, result trial.Result, request, limit scenarios.Bytes
 	return e
 }
 
-// MeasuredStall fails unless a pile-up has given each memory limit its line, and the printed result says so.
+// MeasuredStall fails unless a pile-up has given each memory limit its line, or has found that line flat.
 func MeasuredStall(t testing.TB, result trial.Result, printed string) {
 	t.Helper()
 	for _, e := range result.Evidence {
-		if e.Resource == trial.Memory && (e.Safe == nil || e.Safe.Stall == nil || len(e.Safe.Stall.Line) < 2) {
-			t.Errorf("no pile-up of %s was measured:\n%s", e.Container, printed)
+		if e.Resource != trial.Memory {
+			continue
 		}
-	}
-	if !strings.Contains(strings.Join(strings.Fields(printed), " "), "computed for a dependency that stalls") {
-		t.Errorf("the result does not name the stall:\n%s", printed)
+		if e.Safe == nil || e.Safe.Stall == nil {
+			t.Fatalf("no stall of %s was considered:\n%s", e.Container, printed)
+		}
+		if stall := e.Safe.Stall; len(stall.Line) < 2 && !strings.Contains(stall.Unmeasured, "hardly rose") {
+			t.Errorf("no pile-up of %s was measured: %s\n%s", e.Container, stall.Unmeasured, printed)
+		}
 	}
 }
