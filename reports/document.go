@@ -24,6 +24,8 @@ func documentOf(r Run) document.Document {
 		addSearch(&d, r)
 	}
 	d.Why = append(d.Why, defaultSLOs(r)...)
+	d.Facts = slices.Concat(releaseFacts(r), launchFacts(r), d.Facts)
+	d.Warnings = append(d.Warnings, launchObstacles(r)...)
 	r.work().add(&d, r)
 	if r.inEngine() {
 		addDocker(&d, r)

@@ -328,5 +328,5 @@ func (r Run) Replicas() int {
 	if result, _ := r.ended(); r.Envelope != nil && r.Envelope.ScaledBy == "" {
 		return result.Replicas
 	}
-	return 0
+	return launchReplicas(r)
 }

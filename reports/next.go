@@ -89,6 +89,9 @@ func beforeUse(r Run) (all []document.Step) {
 }
 
 func use(r Run) document.Step {
+	if r.Goal.Release != nil {
+		return writeBack(r)
+	}
 	step := document.Step{Command: r.Saved.report("patch"), Text: "prints these values for your manifest"}
 	if r.File.Workload.Kind == scenarios.Kubernetes {
 		step = document.Step{Command: r.Saved.line("apply") + cmp.Or(r.Saved.Cluster, whereFlags(r)), Text: "rolls these values out"}
@@ -148,10 +151,12 @@ func afterCheck(r Run) []document.Step {
 		return advice("run it again when the cause above is gone")
 	case r.Next != nil:
 		return command(r.Next.Command, fmt.Sprintf("finds requests and limits in about %.0f min or more", max(1, r.Next.Time.Minutes())))
-	case found(baseline.Failed) && !slices.ContainsFunc(r.Trials, func(t trial.Trial) bool { return t.Verdict.Culprit != nil || len(t.Verdict.Suspects) > 0 }):
+	case found(baseline.Failed) && !blamesALimit(r):
 		return advice("find out why it failed before you ship this version")
 	case found(baseline.Failed):
 		return r.tune("do not ship this version with these limits", "looks for limits that hold")
+	case isTooSmall(r):
+		return r.tune("do not ship this version with these values", "looks for values that fit")
 	case found(baseline.Regression):
 		return advice("find out what made this version worse. If that is intended, make this run the new baseline")
 	case found(baseline.Growth):

@@ -17,7 +17,7 @@ func addSearch(d *document.Document, r Run) {
 	result, _ := r.ended()
 	d.Why = []string{whyFound(r)}
 	d.Tables = []document.Table{changesTable(r)}
-	d.Facts = []string{Cost(r), whyDearer(r), reservedFact(r)}
+	d.Facts = []string{Cost(r), whyDearer(r), reservedFact(r), spareCPUFact(r)}
 	d.Safety = urgentSafeLimits(r)
 	basis := append(derivedSLOs(r), basisFact(r)...)
 	if !result.Verified { // the SLOs may be the reason

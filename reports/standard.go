@@ -25,10 +25,11 @@ func defaultSLOs(r Run) []string {
 	if !r.File.AutoSLOs || len(r.File.SLOs) == 0 {
 		return nil
 	}
-	said := []string{"You gave no SLO, so these are defaults: " + strings.Join(scenarios.GuessedSLOs(), ", ") + "."}
+	defaults := lists.Map(r.File.SLOs, func(s scenarios.SLO) string { return s.Text })
+	said := []string{"You gave no SLO, so these are defaults: " + strings.Join(defaults, ", ") + "."}
 	last, _ := lastOf(r.Trials)
 	fitting := trial.SLOsThatFit(last.Observation.Load)
-	if r.Check == nil || fitting == nil {
+	if r.Check == nil || fitting == nil || r.Goal.Release != nil {
 		return said
 	}
 	flags := lists.Map(fitting, func(s scenarios.SLO) string { return shell.Flag("--slo", s.Text) })

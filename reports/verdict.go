@@ -44,7 +44,7 @@ func outcomeText(r Run) string {
 	case r.Check != nil && r.Check.Filling && r.Check.Judgement == trial.Inconclusive:
 		return "Memory keeps growing towards its limit"
 	case r.Check != nil:
-		return named(checked, r.Check.Judgement)
+		return checkHeadline(r)
 	case r.Envelope != nil:
 		return envelopeHeadline(*r.Envelope)
 	case r.Capacity != nil:
@@ -108,6 +108,8 @@ func outcomeTone(r Run) document.Role {
 		return tone
 	case together(r) != trial.Pass:
 		return toneOf(together(r))
+	case launchOf(r) != nil && launchOf(r).Verdict() != trial.Pass:
+		return toneOf(launchOf(r).Verdict())
 	case assumed(r) != "":
 		return document.Doubt
 	}
@@ -148,6 +150,7 @@ func caveats(r Run) (all []caveat) {
 	if all = r.work().caveats(r); r.work().several && r.searches() {
 		return append(all, partCaveats(r)...)
 	}
+	all = append(all, launchCaveats(r)...)
 	if len(r.File.Workload.Emulated) > 0 {
 		all = append(all, emulationCaveat(r))
 	}

@@ -17,7 +17,7 @@ func (a *app) checkCommand() *cobra.Command {
 	var config session.CheckConfig
 	var failOn []string
 	c := &cobra.Command{
-		Use:   "check [deploy/NAME | FILE | FOLDER]",
+		Use:   "check [MANIFESTS] [deploy/NAME] | FILE | FOLDER",
 		Short: "Test whether a workload meets its SLOs at its current limits",
 		Long: `Tests whether a workload holds its load at the requests and limits that it has. It changes none of them.
 
@@ -34,10 +34,11 @@ Exit codes: 0 passed · 1 an SLO was missed, a limit was used up, a container wa
 its noise · 3 it could not be measured or compared, memory is about to run out, or production needs more than the test.`,
 		Example: `  plimsoll check deploy/web                                          a first answer
   plimsoll check deploy/web --path /orders --rate 300/s              with a realistic path
+  plimsoll check k8s/ --set-image app=shop/web:2                     does the next release fit its values?
   plimsoll check -f scenarios.yaml                                   make a baseline
   plimsoll check -f scenarios.yaml --baseline baseline.json          the stage before production
   plimsoll check -f scenarios.yaml --before ../main/scenarios.yaml   is my branch slower than main?`,
-		Args: cobra.MaximumNArgs(1),
+		Args: cobra.MaximumNArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := o.complete(&config.Config, args); err != nil {
 				return err
@@ -60,6 +61,7 @@ its noise · 3 it could not be measured or compared, memory is about to run out,
 	})
 	c.Long += dockerHelp
 	takeDocker(c, &config.Config)
+	takeRelease(c, &config.Config)
 	before(c, func() error {
 		for _, rule := range failOn {
 			if config.FailOnTooLarge = true; rule != string(baseline.TooLarge) {
@@ -70,7 +72,7 @@ its noise · 3 it could not be measured or compared, memory is about to run out,
 	})
 	o.registerHeaders(c.Flags())
 	c.MarkFlagsMutuallyExclusive("header-from", "before")
-	shortenHelp(c, "file", "path", "rate", "slo", "output", "max-time", "baseline", "before", "dry-run", "yes")
+	shortenHelp(c, "file", "path", "rate", "slo", "output", "max-time", "set-image", "baseline", "before", "dry-run", "yes")
 	a.oldClusterFlags(c, &config.Config)
 	return c
 }

@@ -54,6 +54,12 @@ func (a *app) takeFleets(c *cobra.Command, o *sessionOptions, each *session.Conf
 		if each.Docker.Given() {
 			return single(c, nil)
 		}
+		if each.Release.Given() && !f.Changed("entry") {
+			if f.Changed("selector") || config.AllNamespaces || slices.ContainsFunc(named, isFolder) {
+				return usage(errors.New("manifests and --set-image are for one workload; leave out -l, -A and folders"))
+			}
+			return single(c, args)
+		}
 		if f.Changed("entry") || f.Changed("keep") {
 			if err := chooseApplication(f, args, config.Selector, each); err != nil {
 				return err

@@ -35,7 +35,8 @@ func (o *sessionOptions) register(command *cobra.Command, c *session.Config, for
 	registerFiles(f, c, "the scenario `file` (default scenarios.yaml, or NAME.plimsoll.yaml for deploy/NAME), or a Compose file; can be repeated for Compose files")
 	f.StringArrayVar(&c.Paths, "path", nil, "URL `path` to request; can be repeated "+
 		"(default: from the scenario file, the live Pods or the readiness probe, or /)")
-	f.StringVar(&c.Rate, "rate", "", "peak request `rate` over all replicas, such as 200/s; overrides the scenario file. --rate production reads the peak from Prometheus")
+	f.StringVar(&c.Rate, "rate", "", "peak request `rate` over all replicas, such as 200/s; overrides the scenario file. "+
+		"--rate production reads the peak from Prometheus, and --rate 5x is five times production's peak")
 	f.StringArrayVar(&c.SLOs, "slo", nil, "an `SLO` such as \"p99 < 200ms\"; replaces the file's top-level SLOs; can be repeated")
 	f.BoolVar(&o.servers.Serve, "serve", false, "serve a live HTML report on localhost, and print its address")
 	registerListen(f, &o.servers)

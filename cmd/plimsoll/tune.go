@@ -15,7 +15,7 @@ func (a *app) tuneCommand() *cobra.Command {
 	var o sessionOptions
 	config := session.TuneConfig{Config: session.Config{FallsBack: true}}
 	c := &cobra.Command{
-		Use:   "tune [deploy/NAME | docker://IMAGE | FILE | FOLDER]",
+		Use:   "tune [MANIFESTS] [deploy/NAME] | docker://IMAGE | FILE | FOLDER",
 		Short: "Find the CPU and memory requests and limits for a workload",
 		Long: `Finds the memory limit that a workload needs, and computes its CPU and memory requests from its usage. A CPU limit
 is searched only if it equals the CPU request. Each value has headroom, and covers what the live Pods need.
@@ -33,12 +33,15 @@ With -n, -l or -A and no workload, it learns the traffic of each workload there,
 Every trial is saved as it ends. After a crash or Ctrl-C, "plimsoll tune --resume" continues where it stopped.`,
 		Example: `  plimsoll tune deploy/web                             on a copy, which gets no live traffic
   plimsoll tune deploy/web --path /orders --rate 300/s
+  plimsoll tune k8s/ --path /orders --rate 50/s        a service that is not deployed yet
+  plimsoll tune deploy/web --set-image app=shop/web:2  the next release
+  plimsoll tune deploy/web --rate 5x                   a launch at five times production's peak
   plimsoll tune -f scenarios.yaml
   plimsoll tune -f scenarios.yaml --resume             continue after a crash
   plimsoll tune -f scenarios.yaml --from old.json      is an earlier result still right?
   plimsoll tune -n shop --max-time 6h                  a whole namespace, in one night
   plimsoll tune -l part-of=shop --entry deploy/web     a whole application, under one load`,
-		Args: cobra.MaximumNArgs(1),
+		Args: cobra.MaximumNArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := o.complete(&config.Config, args); err != nil {
 				return err
@@ -50,6 +53,10 @@ Every trial is saved as it ends. After a crash or Ctrl-C, "plimsoll tune --resum
 	registerSearch(f, &config)
 	o.registerHeaders(f)
 	f.BoolVar(&config.CloneVolumes, "clone-volumes", false, "give the copy a clone of each PVC, not an empty volume")
+	f.BoolVar(&config.RaiseOnly, "raise-only", false, "lower no request and no limit; only raise those that are too low")
+	f.StringVar((*string)(&config.CPURequest), "cpu-request", "",
+		"`way` to size a CPU request: warm computes it from the usage, and full-node tests it, for a node without "+
+			"spare CPU (default: from the scenario file; full-node for a launch)")
 	registerMaxDuration(f, &config.Config)
 	o.register(c, &config.Config, formatNames())
 	registerCoexistence(f, &config.Cluster.Coexistence)
@@ -59,8 +66,9 @@ Every trial is saved as it ends. After a crash or Ctrl-C, "plimsoll tune --resum
 	takeMemoryFlags(c, &config.Config)
 	c.Long += dockerHelp
 	takeDocker(c, &config.Config)
+	takeRelease(c, &config.Config)
 	shortenHelp(c, "file", "path", "rate", "slo", "output", "max-time", "all-namespaces", "resume",
-		"from", "entry", "memory-limit", "dry-run", "yes")
+		"set-image", "from", "entry", "memory-limit", "dry-run", "yes")
 	a.oldApplyFlag(c, &config)
 	a.oldSearchFlags(c, &config)
 	a.oldClusterFlags(c, &config.Config)

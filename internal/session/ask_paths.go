@@ -51,6 +51,17 @@ func (s *session) askForPaths(ctx context.Context, w *scenarios.Workload, g *sce
 	}
 }
 
+// askForTraffic asks what a new service will get, because no live Pod can show that.
+func (s *session) askForTraffic(ctx context.Context, w *scenarios.Workload, g *scenarios.Guess) error {
+	if len(s.Paths) > 0 {
+		return nil
+	}
+	s.tell.Notice(w.Object + " is not deployed, so its traffic can't be learned. Give --path and --rate, " +
+		"or write a scenario file from OpenAPI or HAR: plimsoll init" + s.Release.Arguments() + " --from FILE -o " +
+		s.defaultFile())
+	return s.askForPaths(ctx, w, g)
+}
+
 // usePaths replaces the request of a probe.
 func usePaths(w *scenarios.Workload, g *scenarios.Guess, paths []string) {
 	w.Port = cmp.Or(g.ServedPort, w.Port)

@@ -44,7 +44,11 @@ func Check(ctx context.Context, c CheckConfig, ask Ask, listen event.Listener) (
 	if err != nil {
 		return nil, err
 	}
-	check := &check{CheckConfig: c, pods: subject.pods, first: c.named() && c.Baseline == ""}
+	if s.next != nil {
+		c.Config = s.Config // which names the workload of the manifests
+		subject.file = withoutGuessedLatency(subject.file)
+	}
+	check := &check{CheckConfig: c, pods: subject.pods, first: c.named() && c.Baseline == "" && s.next == nil}
 	if check.before, err = s.readBefore(ctx, c.Before, subject.file); err != nil {
 		return nil, err
 	}
@@ -134,6 +138,9 @@ func (c *check) nodesUnknown(b *testbed) bool {
 }
 
 func (c *check) goal(g trial.Goal) baseline.Goal {
+	if c.next != nil && g.Release == nil { // the plan is made before the run describes the release
+		g.Release = &trial.Release{}
+	}
 	goal := baseline.Goal{Goal: g, FailOnTooLarge: c.FailOnTooLarge, MaxTime: c.MaxTime, First: c.first, BaselineFollows: c.before != nil}
 	if c.earlier != nil {
 		goal.Baseline = reportdir.Comparable(*c.earlier)
@@ -175,6 +182,9 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 	}
 	report := reportdir.ReportOf(r.contents)
 	report.Check = new(baseline.Conclude(goal, trials, err))
+	if goal.Release != nil {
+		addMisfits(report.Check, goal.Goal, trials)
+	}
 	lack := r.lackOf(report.Check.Judgement == trial.Pass, trials)
 	if lack != trial.LacksData && c.Before == "" { // else check has no flag for it
 		report.Check.Lacks = lack
@@ -189,7 +199,7 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 	tune := c.tuneCommand(r.subject, r.bed.file.Workload.Namespace)
 	if c.first {
 		report.Next = &reports.Next{Command: tune, Time: expectSearch(r.bed.goal.Fitted(trials)).Time}
-	} else if c.File != "-" { // standard input can't be read again
+	} else if c.File != "-" && c.Release.Manifests != "-" { // standard input can't be read again
 		report.TuneCommand = tune
 	}
 	if err == nil && c.before != nil && needsBefore(*report.Check) && r.bed.close() == nil {
@@ -202,7 +212,7 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 
 // tuneCommand is the search after a check: the same object, and the flags that its file lacks.
 func (c Config) tuneCommand(s subject, namespace string) string {
-	command := "plimsoll tune"
+	command := "plimsoll tune" + c.Release.Arguments()
 	if c.Selector != "" {
 		command += " -l " + shell.Word(c.Selector) + " --entry"
 	}
@@ -216,6 +226,9 @@ func (c Config) tuneCommand(s subject, namespace string) string {
 	command += shell.Flag("--keep", strings.Join(c.Keep, ","))
 	command += c.Prometheus.Flags() + shell.Flag("--file", c.File)
 	command += c.GivenFlags()
+	if s.unsaved && s.launch != nil { // the new file has production's peak
+		command += shell.Flag("--rate", c.Rate)
+	}
 	if !s.unsaved {
 		for _, path := range c.Paths {
 			command += shell.Flag("--path", path)

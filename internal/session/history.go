@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -23,7 +24,14 @@ func (s *session) historyOf(ctx context.Context, w scenarios.Workload) live.Hist
 	ctx, cancel := context.WithTimeout(ctx, historyTime)
 	defer cancel()
 	running := survey.RunningOf(t, nil, false)
-	if !t.Ends() {
+	// Manifests may be tested in staging. The Pods there are not those of production's history.
+	ofManifests := s.Release.Manifests != "" && (!s.foundPrometheus || s.productionNamespace(w) != "")
+	if ofManifests {
+		running.Namespace = cmp.Or(s.productionNamespace(w), running.Namespace)
+		running.Autoscaled = true
+	} else if s.isUndeployed(ctx, w) {
+		return live.History{}
+	} else if !t.Ends() {
 		d, err := s.Cluster.ReadDeployed(ctx, w)
 		if err != nil {
 			return live.Unread(err.Error())
@@ -39,7 +47,10 @@ func (s *session) historyOf(ctx context.Context, w scenarios.Workload) live.Hist
 func (r *run) readHistory(ctx context.Context, command runlog.Command) {
 	r.history = r.historyOf(ctx, r.bed.file.Workload)
 	past := survey.PastOf(r.history, r.bed.snapshot())
-	if command != runlog.Tune || r.bed.goal.Job != nil {
+	if r.next != nil && len(r.history.Demands) > 0 {
+		r.live.HasPast = true
+	}
+	if (command != runlog.Tune && r.next == nil) || r.bed.goal.Job != nil {
 		r.live.AddPeaks(past)
 		return
 	}

@@ -79,7 +79,17 @@ func (s *session) give(ctx context.Context, to *subject) (err error) {
 		return err
 	}
 	setHeaders(t, to.headers)
-	if to.given = s.GivenFlags(); s.CloneVolumes {
+	to.given = s.GivenFlags()
+	if s.next != nil {
+		to.given += " " + s.next.ID
+	}
+	if to.launch != nil {
+		to.given += fmt.Sprintf(" --rate %vx", to.launch.Factor)
+	}
+	if s.RaiseOnly {
+		to.given += " --raise-only"
+	}
+	if s.CloneVolumes {
 		return s.cloneVolumes(ctx, &to.file.Workload)
 	}
 	return nil

@@ -61,7 +61,7 @@ func (r *run) readKernel(ctx context.Context) {
 // values, if its traffic is assumed.
 func (r *run) watchLive(ctx context.Context, p plan) (err error) {
 	assumed := len(r.bed.file.Traffic.Assumed) > 0
-	if recommends(p.command) && len(r.bed.members) == 0 {
+	if r.comparesWithProduction(p) && len(r.bed.members) == 0 {
 		r.readProduction(ctx, p.command)
 	} else if assumed {
 		r.readLiveUse(ctx)
@@ -78,6 +78,9 @@ func (r *run) watchLive(ctx context.Context, p plan) (err error) {
 	r.bed.goal, err = r.bed.goal.Within(least...)
 	return err
 }
+
+// comparesWithProduction reports whether the run holds its values against what the live Pods have needed.
+func (r *run) comparesWithProduction(p plan) bool { return recommends(p.command) || r.next != nil }
 
 func recommends(command runlog.Command) bool {
 	return command == runlog.Tune || command == runlog.Envelope
@@ -170,12 +173,15 @@ func (r *run) addTrial(o trial.Observation) {
 
 // liveFacts include those of the workloads of an application.
 func (r *run) liveFacts() (all []trial.LiveUse) {
+	if len(r.members) == 0 && r.RaiseOnly {
+		return r.keepingToday(r.live.Facts())
+	}
 	if len(r.members) == 0 {
 		return r.live.Facts()
 	}
 	for i, m := range r.members {
 		w := r.contents.Header.Goal.Application.Workloads[i]
-		all = append(all, trial.QualifiedIn(w, m.live.Facts(), containerOf)...)
+		all = append(all, trial.QualifiedIn(w, m.liveFacts(), containerOf)...)
 	}
 	return all
 }

@@ -112,6 +112,8 @@ func testbedOf(c *cluster.Testbed) *testbed {
 		boosts: c.Disposable, advise: c.Advise, coexist: c.Coexist, around: c.Snapshot, deployed: c, nodes: c.Nodes,
 		known: c.Configured, hasPast: c.Age() > policy.EnoughPast, replies: c.Replies, emptyVolumes: c.EmptyVolumes}
 	b.ownCalls = c.OwnCalls
+	b.undeployed = !c.IsDeployed()
+	b.replacedImages = c.ReplacedImages()
 	if c.FollowAdvice != nil {
 		b.follow = func(_ context.Context, limits trial.Settings, soak func(*testbed) error) error {
 			c.FollowAdvice(c.Advise(limits))

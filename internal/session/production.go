@@ -81,7 +81,7 @@ type past struct {
 // It stops only for flags that are wrong or missing, as they are if Prometheus holds several clusters.
 func (r *run) readPast(ctx context.Context, p plan) error {
 	b := r.bed
-	if b.deployed == nil || r.Prometheus.URL == "" || r.Uncompared || p.before {
+	if b.deployed == nil || b.undeployed || r.Prometheus.URL == "" || r.Uncompared || p.before {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, historyTime)

@@ -64,9 +64,9 @@ func (s *session) newRun(subject subject, bed *testbed) *run {
 	bed.deployed = s.Untouched.asItWas(bed.deployed)
 	evidence := live.New(live.Workload{
 		Goal:          bed.goal,
-		Deployed:      bed.deployed != nil,
+		Deployed:      bed.deployed != nil && !bed.undeployed,
 		HasPast:       bed.hasPast,
-		Assumed:       len(bed.file.Traffic.Assumed) > 0 && bed.deployed != nil,
+		Assumed:       len(bed.file.Traffic.Assumed) > 0 && bed.deployed != nil && !bed.undeployed,
 		Ignored:       s.Uncompared,
 		HasPrometheus: s.Prometheus.URL != "",
 	})
@@ -129,14 +129,19 @@ func (s *session) runOn(ctx context.Context, bed *testbed, subject subject, c co
 	if err := r.watchLive(ctx, p); err != nil {
 		return nil, fault.BadInput(err)
 	}
+	bed.goal.Release = r.describeRelease(ctx)
+	bed.goal.Launch = p.Launch
 	r.contents.Header = r.newHeader(p.command)
 	r.contents.Header.File = redact.Value(s.secrets, r.contents.Header.File)
 	r.openMembers(ctx)
-	if recommends(p.command) {
+	if r.comparesWithProduction(p) {
 		bed.runner = withLive{bed.runner, r}
 	}
 	if r.comparesCopy(p) {
 		bed.runner = &comparing{Runner: bed.runner, run: r}
+	}
+	if p.Launch != nil {
+		bed.runner = sizingLaunch{bed.runner, r}
 	}
 	if err := c.openLog(r); err != nil {
 		return nil, err

@@ -18,6 +18,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/release"
 	"github.com/plimsoll/plimsoll/internal/session/survey"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
@@ -32,6 +33,11 @@ type Config struct {
 	Text []byte
 	// Object is a workload in a cluster, such as deploy/web. If it has no scenario file yet, the run writes one.
 	Object string
+	// Release names a version of it that is not deployed. next is that version, once it has been read.
+	Release release.Config
+	next    *release.Release
+	// RaiseOnly keeps a search from lowering any request or limit.
+	RaiseOnly bool
 	// Selector, if given, chooses the workloads that are tested together with Object, which is their entry.
 	Selector string
 	// Keep names those of them that are copied, and keep their values.

@@ -37,6 +37,8 @@ type subject struct {
 	headers []scenarios.Variable
 	// given are the flags that change the test, but not text.
 	given string
+	// launch is nil unless --rate multiplies production's peak.
+	launch *launch
 	// application is nil for one workload. others is like text, for the workloads behind the entry.
 	application *application
 	others      []byte
@@ -53,7 +55,13 @@ func (s *session) readSubject(ctx context.Context) (subject, error) {
 	if err != nil {
 		return subject{}, fault.BadInput(err)
 	}
+	if err := s.readRelease(ctx); err != nil {
+		return subject{}, err
+	}
 	found, err := s.find(ctx, rate)
+	if err == nil && s.next != nil && found.file.Workload.Kind != scenarios.Kubernetes {
+		err = fault.BadInput(errOneWorkload)
+	}
 	if err == nil && found.file.Traffic.Learned && s.Text == nil {
 		if s.shown = snapshotOf(found); !found.unsaved && !s.Cluster.Planned {
 			s.tell.Notice("its traffic was learned " + OriginOf(found.path, found.text, s.Cluster.Name()))
@@ -65,14 +73,17 @@ func (s *session) readSubject(ctx context.Context) (subject, error) {
 	if err == nil && s.Docker.Given() {
 		err = s.overrideDocker(ctx, &found, s.tell.Notice)
 	}
-	if err == nil && !found.unsaved && s.Rate == ProductionRate {
-		rate, found.file.Workload.Replicas, err = s.productionRate(ctx, found.file.Workload)
+	if err == nil && !found.unsaved && s.asksForPeak() {
+		rate, found.file.Workload.Replicas, err = s.peakOrNone(ctx, found.file.Workload)
 	}
 	if err == nil && !found.unsaved {
 		err = fault.BadInput(s.override(&found, rate, slos))
 	}
 	if t := &found.file.Traffic; s.AcceptsRate && t.Learned && slices.Contains(t.Assumed, scenarios.AssumedRate) {
 		t.Assumed, t.RateAccepted = without(t.Assumed, scenarios.AssumedRate), true
+	}
+	if err == nil {
+		err = s.multiply(&found)
 	}
 	if err == nil && s.demoInEngine {
 		moveIntoEngine(&found.file.Workload)
@@ -134,13 +145,16 @@ func (c Config) named() bool { return c.Object != "" || c.Docker.Given() }
 // DefaultFile is the scenario file of a command that names no file and no workload.
 const DefaultFile = "scenarios.yaml"
 
+// ScenarioFile returns the path of the scenario file that a run reads or writes.
+func (c Config) ScenarioFile() string { return c.defaultFile() }
+
 // defaultFile is File, or the one that is meant without it.
 func (c Config) defaultFile() string {
 	if c.Docker.Given() { // the same service in a cluster has a file of its own
 		return cmp.Or(c.File, c.Docker.name()+".docker.plimsoll.yaml")
 	}
 	if _, name, _ := strings.Cut(c.Object, "/"); name != "" {
-		return cmp.Or(c.File, name+".plimsoll.yaml")
+		return cmp.Or(c.File, c.besideManifests(name+".plimsoll.yaml"))
 	}
 	return cmp.Or(c.File, DefaultFile)
 }
@@ -151,12 +165,13 @@ func (c Config) parse() (rate float64, slos []scenarios.SLO, err error) {
 			return 0, nil, fmt.Errorf("--path: %q given; write it like /orders?page=2", path)
 		}
 	}
-	if c.Learn && (c.Object == "" || len(c.Paths) > 0 || c.Cluster.Live) {
+	if c.Learn && (c.Object+c.Release.Manifests == "" || len(c.Paths) > 0 || c.Cluster.Live) {
 		return 0, nil, errors.New("--learn replays the requests of a workload such as deploy/web to its copy: name one, and leave out --path and --live")
 	}
-	if c.Rate != "" && c.Rate != ProductionRate {
-		if rate, err = scenarios.ParseRate(c.Rate); err != nil || rate <= 0 {
-			return 0, nil, fmt.Errorf("--rate: %q given; write it like 200/s or 90/m, or \"production\"", c.Rate)
+	if _, given := c.splitRate(); given != "" && given != ProductionRate {
+		if rate, err = scenarios.ParseRate(given); err != nil || rate <= 0 {
+			return 0, nil, fmt.Errorf("--rate: %q given; write it like 200/s or 90/m, as \"production\", "+
+				"or as a multiple of production's peak from 1x to %dx", c.Rate, largestFactor)
 		}
 	}
 	if c.RateQuery+c.Histogram != "" && c.Prometheus.URL == "" {
@@ -191,8 +206,8 @@ func (s *session) guess(ctx context.Context, path string, rate float64) ([]byte,
 	if w.Port == 0 {
 		return nil, fault.Untestable(noPort(c.Object+c.Cluster.ContextFlags(w.Namespace), path, g.Worker))
 	}
-	if c.Rate == ProductionRate {
-		if rate, w.Replicas, err = s.productionRate(ctx, w); err != nil {
+	if c.asksForPeak() {
+		if rate, w.Replicas, err = s.peakOrNone(ctx, w); err != nil {
 			return nil, err
 		}
 	}
@@ -203,9 +218,18 @@ func (s *session) guess(ctx context.Context, path string, rate float64) ([]byte,
 	if len(c.SLOs) > 0 {
 		g.SLOs = c.SLOs
 	}
-	if c.learns() {
+	if c.isUndeployed(ctx, w) {
+		if err := s.askForTraffic(ctx, &w, &g); err != nil {
+			return nil, err
+		}
+	} else if c.learns() {
 		if text, err := s.learn(ctx, path, w, g); text != nil || err != nil {
 			return text, err
+		}
+	}
+	if factor, _ := c.splitRate(); factor > 0 && !s.gavePaths && slices.Contains(g.Assumed, scenarios.AssumedRate) {
+		if _, err := s.askForPeak(ctx, &g, "not known"); err != nil {
+			return nil, err
 		}
 	}
 	return scenarios.InitObject(w, s.asUsers(g, s.loggedAddress(ctx, w, g))), nil

@@ -52,6 +52,9 @@ type testbed struct {
 	nodes    nodes
 	// known is what its settings, or the last runs of a Job, say of its memory.
 	known []trial.LiveUse
+	// undeployed is true if only manifests have it. replacedImages are those that --set-image has replaced.
+	undeployed     bool
+	replacedImages map[string]string
 	// hasPast: it is older than a day, or it is a Job that has run.
 	hasPast bool
 	// replies is nil unless a copy is tested. emptyVolumes are those of the copy that are claims in the live Pods.

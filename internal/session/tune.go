@@ -6,11 +6,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
@@ -28,6 +30,8 @@ type TuneConfig struct {
 	// Resume continues the newest unfinished search of the same file.
 	Resume bool
 	Start  scenarios.Start
+	// CPURequest replaces tuning.cpu_request, unless it is empty.
+	CPURequest scenarios.CPURequest
 	// From is a saved search, whose result is tested first.
 	From      string
 	MaxTrials int
@@ -53,20 +57,22 @@ func Tune(ctx context.Context, c TuneConfig, ask Ask, listen event.Listener) (*R
 }
 
 func (s *session) tune(ctx context.Context, c TuneConfig, subject subject) (_ *Result, err error) {
-	if err := c.override(&subject.file.Tuning); err != nil {
+	c.planLaunch(&subject)
+	if err := errors.Join(c.override(&subject.file.Tuning), c.overrideCPURequest(&subject)); err != nil {
 		return nil, fault.BadInput(err)
 	}
 	if subject.work().runsToEnd && (c.Start != "" || c.From != "") {
 		return nil, fault.BadInput(errors.New("the search for a Job begins with generous limits: leave out --start and --from"))
 	}
 	subject.forSearch()
-	search := &search{TuneConfig: c, pods: subject.pods}
+	search := &search{TuneConfig: c, pods: subject.pods, launch: subject.launch}
 	if c.Resume {
 		if search.resumed, err = c.Reports.Unfinished(subject.hash()); err != nil {
 			return nil, err
 		}
 		if log, err := runlog.Open(filepath.Join(search.resumed, reportdir.LogName)); err == nil { // resuming reports the error
 			subject.application.resume(log.Header.Goal.Application)
+			subject.launch.resume(&subject, log.Header.Goal)
 			if err := c.resumeMemory(&subject, log.Header.Goal); err != nil {
 				return nil, err
 			}
@@ -78,6 +84,15 @@ func (s *session) tune(ctx context.Context, c TuneConfig, subject subject) (_ *R
 	var last *Result
 	for searches := 1; ; searches++ {
 		result, err := s.run(ctx, subject, search)
+		for errors.Is(err, errOtherShare) && fault.KindOf(err) != fault.Restore {
+			if err := os.RemoveAll(result.Folder); err != nil {
+				return nil, err
+			}
+			s.again = true
+			subject.unsaved = false
+			subject.launch.share(&subject)
+			result, err = s.run(ctx, subject, search)
+		}
 		last = cmp.Or(result, last) // what was measured is reported, also if the next search can't begin
 		if !errors.Is(err, kube.ErrDeployed) || fault.KindOf(err) == fault.Restore || searches == mostSearches {
 			return last, err
@@ -101,16 +116,34 @@ func (c TuneConfig) override(t *scenarios.Tuning) error {
 	return nil
 }
 
+// overrideCPURequest puts c.CPURequest over the tuning of each workload.
+func (c TuneConfig) overrideCPURequest(s *subject) error {
+	if !slices.Contains([]scenarios.CPURequest{"", scenarios.WarmUsage, scenarios.FullNode}, c.CPURequest) {
+		return fmt.Errorf("--cpu-request: %q given; allowed: warm, full-node", c.CPURequest)
+	}
+	for _, t := range s.tunings() {
+		t.CPURequest = cmp.Or(c.CPURequest, t.CPURequest)
+	}
+	s.given += shell.Flag("--cpu-request", string(c.CPURequest))
+	return nil
+}
+
 type search struct {
 	TuneConfig
 	// resumed is the folder of the search that goes on; empty: a new one begins.
 	resumed string
 	// pods share the load of the file.
 	pods int
+	// launch is nil unless the load is a multiple of production's peak.
+	launch *launch
 }
 
 func (c *search) plan() plan {
-	return plan{command: runlog.Tune, Trials: cluster.Trials{Search: true, Replicas: c.pods, Expect: expectSearch}}
+	trials := cluster.Trials{Search: true, Replicas: c.pods, Expect: expectSearch, Launch: c.launch.planned()}
+	if c.launch != nil {
+		trials.Replicas = c.launch.today
+	}
+	return plan{command: runlog.Tune, Trials: trials}
 }
 
 func expectSearch(g trial.Goal) cluster.Estimate {
@@ -171,6 +204,9 @@ func (c *search) runTrials(ctx context.Context, r *run) (Result, error) {
 		unconfirm(last.Result, "a setting of the runtime contradicts these limits, and the soak with another setting did not finish")
 		err = errors.Join(err, untested)
 	}
+	if err == nil {
+		err = r.tryLaunch(ctx, last.Result)
+	}
 	err = errors.Join(err, r.record(event.TrialsEnded{Result: &last}))
 	r.contents.Header.Machine = r.bed.machine()
 	judgement := judgeSearch(*last.Result)
@@ -224,6 +260,8 @@ func judgeSearch(r trial.Result) trial.Judgement {
 	switch {
 	case r.Verified && r.Breaks():
 		return trial.Fail
+	case r.Verified && r.Launch != nil:
+		return r.Launch.Verdict()
 	case r.Verified:
 		return trial.Pass
 	case r.Outcome == trial.Infeasible, r.Outcome == trial.Unexplained:

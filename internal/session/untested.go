@@ -46,6 +46,9 @@ func (s *session) withProductionsValues(ctx context.Context, file *scenarios.Fil
 func (s *session) couldNotTest(ctx context.Context, file *scenarios.File, result *Result, err error) bool {
 	wanted := s.FallsBack && !s.Uncompared && !s.Cluster.Live && !s.Cluster.DryRun && s.Selector == ""
 	inCluster := file == nil && s.Object != "" || file != nil && s.kindOf(file.Workload).deployed
+	if s.Release.Given() { // what production has needed says nothing about another version
+		return false
+	}
 	if !wanted || !inCluster || s.declined || ctx.Err() != nil || fault.KindOf(err) == fault.Restore {
 		return false
 	}

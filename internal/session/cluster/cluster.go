@@ -56,6 +56,8 @@ type Trials struct {
 	Replicas int
 	// Expect estimates the trials of a goal, for the plan.
 	Expect func(trial.Goal) Estimate
+	// Launch is nil unless several Pods get the load of a launch after the search.
+	Launch *trial.Launch
 	// Stretch: the command chose the lengths by Config.ShortTrials. They grow if the counters come from elsewhere after all.
 	Stretch bool
 	// Compared: the result has to cover what production has needed.

@@ -56,6 +56,18 @@ func (c Config) Namespace() (string, error) {
 	return cmp.Or(c.InNamespace, client.Namespace), nil
 }
 
+// NamesNamespace reports whether the user has chosen the namespace, and has not left it to the kubeconfig.
+func (c Config) NamesNamespace() bool { return c.InNamespace != "" || *c.kubectl().Namespace != "" }
+
+// Has reports whether the cluster has the workload in w.Namespace. It returns false if the user may not look there.
+func (c Config) Has(ctx context.Context, w scenarios.Workload) bool {
+	client, err := c.Connect(ctx)
+	if err == nil {
+		_, err = client.Workload(ctx, w.Namespace, w.Object)
+	}
+	return err == nil
+}
+
 // Describe reads what a scenario file needs from an object, such as deploy/web.
 func (c Config) Describe(ctx context.Context, object string) (scenarios.Workload, scenarios.Guess, error) {
 	return c.DescribeWorker(ctx, object, "")

@@ -56,6 +56,11 @@ func (i inspection) estimate(plan kube.Plan) Estimate {
 			e.Most = i.goal.Tuning.MaxTime
 		}
 		e.Bursts = i.goal.Shaped
+		if l := i.Trials.Launch; l != nil {
+			e.Pods = l.Pods
+			e.Dependencies = fmt.Sprintf("at the end, several Pods get up to %s together for a few minutes, "+
+				"which is %s times production's peak", units.Rate(l.Rate), units.Number(l.Factor))
+		}
 	} else {
 		e.Time += plan.Startup
 	}

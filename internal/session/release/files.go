@@ -22,17 +22,12 @@ import (
 
 var (
 	apiVersionKey = regexp.MustCompile(`(?m)(^[ \t-]*|[{,]\s*)["']?apiVersion["']?[ \t]*:`)
-	workloadKey   = regexp.MustCompile(`(?m)(^|\{\s*)["']?workload["']?[ \t]*:`)
+	workloadKey   = regexp.MustCompile(`(?m)^["']?workload["']?[ \t]*:`)
 )
 
 // IsManifestText reports whether text holds Kubernetes objects, and not a scenario file or the values of a chart.
 func IsManifestText(text []byte) bool {
-	return apiVersionKey.Match(text) && !isScenarioText(text)
-}
-
-// isScenarioText reports whether text has the key that each scenario file has.
-func isScenarioText(text []byte) bool {
-	return workloadKey.Match(text) && !strings.Contains(string(text), "metadata")
+	return apiVersionKey.Match(text) && !workloadKey.Match(text)
 }
 
 // IsManifests reports whether path is a manifest, an overlay, a chart, or a folder with such files in or below it.

@@ -41,6 +41,7 @@ const (
 	Regression Rule = "regression" // worse than the baseline, beyond the noise
 	Growth     Rule = "growth"     // through a soak; a warning, unless it is new; see also Check.Filling
 	TooLarge   Rule = "too-large"  // more than twice what was used
+	TooSmall   Rule = "too-small"  // a release needs more than a request or a limit
 )
 
 // Finding fails the check if Error is true.
@@ -100,7 +101,24 @@ func (loaded) next(g Goal, trials []trial.Trial, elapsed time.Duration) (trial.S
 	if step.Soak() && (g.Baseline != nil || g.BaselineFollows) {
 		step.GrowthAllowed = g.growthAllowed()
 	}
+	if g.onlyFits() && step.Purpose == trial.Validate {
+		step = g.withFullHeaps(step)
+	}
 	return g.settling(g.Timed(step), elapsed), ok
+}
+
+// onlyFits reports whether the check only asks if a release fits its values, and so needs no figures for the noise.
+func (g Goal) onlyFits() bool { return g.Release != nil && g.Baseline == nil }
+
+// withFullHeaps makes each JVM touch its whole heap at the start of step, because a heap fills sooner or later.
+func (g Goal) withFullHeaps(step trial.Step) trial.Step {
+	for _, l := range g.Limits {
+		if l.Resource == trial.Memory && g.FillsHeaps {
+			step.FullHeaps = append(step.FullHeaps, l.Container)
+			step.Fresh = true
+		}
+	}
+	return step
 }
 
 const (
@@ -210,7 +228,8 @@ func nextOfTwo(g Goal, trials []trial.Trial, elapsed time.Duration) (step trial.
 	}
 	compared := n >= 2 && g.Baseline != nil && !singleRepeat(g.Baseline, trials) && undecided(g, trials) == ""
 	growing := n >= 2 && (g.filling(trials) != "" || g.leaks(trials))
-	enough := settled(trials) || growing || (n >= mostTrials || compared) && !g.wantsMore(trials)
+	fits := n >= 2 && g.onlyFits() && undecided(g, trials) == ""
+	enough := settled(trials) || growing || fits || (n >= mostTrials || compared) && !g.wantsMore(trials)
 	if enough || n >= 2 && elapsed+trials[n-2].Elapsed > g.MaxTime {
 		return trial.Step{}, false
 	}
@@ -322,7 +341,7 @@ func (loaded) conclude(g Goal, trials []trial.Trial, stopped error) Check {
 	}
 	if g.Baseline != nil {
 		doubts = append(doubts, c.compareGrowth(g, trials), c.compare(g, trials))
-	} else if stopped == nil && !g.First && len(trials) < mostTrials && !settled(trials) && !c.Filling {
+	} else if stopped == nil && !g.First && !g.onlyFits() && len(trials) < mostTrials && !settled(trials) && !c.Filling {
 		c.note("there was time for only %s; as a baseline they will show only larger changes", units.Count(len(trials), "trial"))
 	}
 	c.findGrowth(trials)
@@ -336,7 +355,7 @@ func (loaded) conclude(g Goal, trials []trial.Trial, stopped error) Check {
 		c.Judgement, c.Why = trial.Fail, c.Findings[0].Text
 	case doubt != "":
 		c.Judgement, c.Why = trial.Inconclusive, doubt
-	case g.First:
+	case g.First, g.onlyFits():
 		c.Judgement, c.Why = trial.Pass, "every SLO held"
 	case g.Baseline == nil:
 		c.Judgement, c.Why = trial.Pass, "every SLO held; there is no baseline to compare with"

@@ -10,6 +10,9 @@ func (loaded) expect(g Goal) (int, time.Duration) {
 	if g.First {
 		return 1, LeastTime(g)
 	}
+	if g.onlyFits() {
+		return 2 + len(g.Further()), LeastTime(g)
+	}
 	repeated := g.Scenario(g.Tuning.Probe).Duration() + g.Scenario(g.Tuning.Confirm).Duration()
 	return mostTrials + len(g.Further()), LeastTime(g) + repeated
 }

@@ -1,0 +1,171 @@
+package session
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/production/live"
+	"github.com/plimsoll/plimsoll/internal/session/release"
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// ReadRelease returns c with the version that c.Release names, so that c.Cluster describes and copies that version.
+// say gets the warnings about the manifests.
+func (c Config) ReadRelease(ctx context.Context, say func(string)) (Config, error) {
+	if !c.Release.Given() {
+		return c, nil
+	}
+	namespace, err := c.Cluster.Namespace()
+	if err != nil {
+		return c, err
+	}
+	request := release.Request{Object: cmp.Or(c.Object, c.objectOfFile()), Namespace: namespace, Stdin: c.Stdin}
+	read, err := c.Release.Read(ctx, request)
+	if err != nil {
+		return c, err
+	}
+	for _, warning := range read.Warnings {
+		say("warning: " + warning)
+	}
+	if c.Release.Manifests != "" {
+		c.Object = read.Object
+	}
+	if !c.Cluster.NamesNamespace() {
+		c.Cluster.InNamespace = read.Namespace
+	}
+	c.next = &read
+	c.Cluster.Next = &read.NextVersion
+	return c, nil
+}
+
+// objectOfFile returns the workload that the user's scenario file names, or "" if there is none to read.
+func (c Config) objectOfFile() string {
+	if c.File == "" || c.File == input.Stdin {
+		return ""
+	}
+	file, _, _ := Files{LookupEnv: c.LookupEnv, Warn: func(string) {}, Lenient: true}.Read(c.File) // the run reports it
+	return file.Workload.Object
+}
+
+// readRelease reads the version that is not deployed, if the user has named one. Manifests may also come as the
+// scenario file, because kubectl takes them with -f.
+func (s *session) readRelease(ctx context.Context) (err error) {
+	if s.Release.Manifests == "" && s.Text == nil && s.fileIsManifests() {
+		s.Release.Manifests = s.File
+		s.File = ""
+	}
+	switch {
+	case !s.Release.Given():
+		return nil
+	case s.Cluster.Live:
+		return fault.BadInput(errors.New("a version that is not deployed is tested in a copy; leave out --live"))
+	case s.Selector != "" || s.URL != "" || s.Docker.Given():
+		return fault.BadInput(errOneWorkload)
+	}
+	s.Config, err = s.ReadRelease(ctx, s.tell.Notice)
+	return err
+}
+
+var errOneWorkload = errors.New("manifests and --set-image are for one workload in a cluster, such as deploy/web")
+
+// fileIsManifests reports whether s.File holds Kubernetes objects. Standard input can still be read afterwards.
+func (s *session) fileIsManifests() bool {
+	if s.File != input.Stdin {
+		return s.File != "" && release.IsManifests(s.File)
+	}
+	text, err := input.ReadBytes(s.File, s.Stdin, input.MaxManifests)
+	s.Stdin = bytes.NewReader(text)
+	return err == nil && release.IsManifestText(text)
+}
+
+// besideManifests returns the path for a scenario file of this name. If the current folder is the folder of the
+// manifests, the file goes into a hidden folder, because "kubectl apply -f ." would stumble over it.
+func (c Config) besideManifests(name string) string {
+	here, _ := os.Stat(".") // SameFile is false for nil
+	there, _ := os.Stat(c.Release.Manifests)
+	if os.SameFile(here, there) {
+		return filepath.Join(".plimsoll.d", name)
+	}
+	return name
+}
+
+// isUndeployed reports whether only the manifests have the workload.
+func (c Config) isUndeployed(ctx context.Context, w scenarios.Workload) bool {
+	if c.Release.Manifests == "" {
+		return false
+	}
+	_, err := c.Cluster.ReadDeployed(ctx, w)
+	return apierrors.IsNotFound(err)
+}
+
+// productionNamespace returns the namespace that the manifests name if the test runs in another one, and else "".
+func (c Config) productionNamespace(w scenarios.Workload) string {
+	if c.next == nil || c.next.Namespace == w.Namespace {
+		return ""
+	}
+	return c.next.Namespace
+}
+
+// runsElsewhere reports whether the namespace that the manifests name has the workload, as far as the user may look.
+func (c Config) runsElsewhere(ctx context.Context, w scenarios.Workload) bool {
+	if w.Namespace = c.productionNamespace(w); w.Namespace == "" {
+		return false
+	}
+	return c.Cluster.Has(ctx, w)
+}
+
+// describeRelease returns what the result has to know of the tested version, or nil if the deployed one is tested.
+func (r *run) describeRelease(ctx context.Context) *trial.Release {
+	if r.next == nil {
+		return nil
+	}
+	w := r.bed.file.Workload
+	described := &trial.Release{
+		Manifests: r.Release.Manifests, Values: r.Release.Values, HelmRelease: r.next.HelmRelease,
+		Namespace: r.productionNamespace(w), Replaced: r.bed.replacedImages, Deployed: !r.bed.undeployed,
+	}
+	described.New = r.bed.undeployed && len(r.history.Demands) == 0 && !r.runsElsewhere(ctx, w)
+	// A Prometheus that was only found in this cluster may hold the history of a staging cluster.
+	ofProduction := !r.foundPrometheus || described.Namespace != ""
+	described.ProductionHistory = ofProduction && slices.ContainsFunc(r.history.Demands, func(d live.Demand) bool {
+		return d.Covers >= policy.EnoughPast
+	})
+	return described
+}
+
+// keepingToday returns the facts of production with those added that keep each of today's values from falling. A new
+// service may still get a value that it lacks.
+func (r *run) keepingToday(facts []trial.LiveUse) []trial.LiveUse {
+	goal := r.bed.goal
+	for _, l := range goal.Limits {
+		if r.bed.undeployed && goal.Before.Request(l.Limit)+goal.Before.Limit(l.Limit) == 0 {
+			continue
+		}
+		for _, kind := range []trial.LiveKind{trial.LiveUnknown, trial.LiveUnseen} {
+			known := slices.ContainsFunc(facts, func(f trial.LiveUse) bool { return f.Limit == l.Limit && f.Kind == kind })
+			if !known {
+				facts = append(facts, trial.LiveUse{Limit: l.Limit, Kind: kind, Source: "--raise-only"})
+			}
+		}
+	}
+	return facts
+}
+
+// IsWorkloadName reports whether text is the name of a workload in a cluster, such as deploy/web.
+func IsWorkloadName(text string) bool {
+	target, err := kube.ParseTarget("", text)
+	return err == nil && len(validation.IsDNS1123Subdomain(target.Object)) == 0
+}

@@ -1,0 +1,105 @@
+package reports
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/display/document"
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// launchOf returns what a search has found of a launch, or nil if it has confirmed no values for one.
+func launchOf(r Run) *trial.LaunchResult {
+	if result, _ := r.ended(); result.Verified && r.Goal.Launch != nil {
+		return result.Launch
+	}
+	return nil
+}
+
+// launchFacts returns the sentences on the number of Pods and on what caps that number.
+func launchFacts(r Run) []string {
+	found := launchOf(r)
+	if found == nil {
+		return nil
+	}
+	planned := r.Goal.Launch
+	needs := fmt.Sprintf("%s times production's peak is %s, which needs %s",
+		units.Number(planned.Factor), units.Rate(planned.Rate), units.Count(found.Pods, "Pod"))
+	if found.Judgement == trial.Pass {
+		needs += "; that load passed"
+	}
+	return []string{needs + ".", capsFact(*found)}
+}
+
+// capsFact returns the sentence that says what allows the Pods of a launch. A cap that is too low gets a warning instead.
+func capsFact(l trial.LaunchResult) string {
+	var allowing []string
+	for _, c := range l.Caps {
+		if !slices.ContainsFunc(l.TooLow(), func(low trial.PodCap) bool { return low.Object == c.Object }) {
+			allowing = lists.AppendNew(allowing, Clean(shortKind(c.Object)))
+		}
+	}
+	var clauses []string
+	if len(allowing) > 0 {
+		clauses = append(clauses, "That is allowed by "+strings.Join(allowing, " and ")+".")
+	}
+	if len(l.Unread) > 0 {
+		clauses = append(clauses, "Not checked, because you may not list them: "+strings.Join(l.Unread, ", ")+".")
+	} else if len(l.Caps) == 0 {
+		clauses = append(clauses, "No HPA and no quota caps the number of Pods.")
+	}
+	return strings.Join(clauses, " ")
+}
+
+// launchObstacles returns a warning for each thing that keeps the workload from carrying its launch.
+func launchObstacles(r Run) (all []document.Warning) {
+	found := launchOf(r)
+	if found == nil {
+		return nil
+	}
+	for _, c := range found.TooLow() {
+		text := fmt.Sprintf("%s allows %s, and the launch needs %d: raise its %s to %s",
+			shortKind(c.Object), units.Count(c.Pods, "Pod"), found.Pods, c.Field, c.Needed)
+		all = append(all, document.Warning{Level: document.Error, Text: text})
+	}
+	if found.Judgement != trial.Pass {
+		text := fmt.Sprintf("the highest rate that passed is %s: %s", units.Rate(found.Passed), found.Why)
+		all = append(all, document.Warning{Level: document.Error, Text: text})
+	}
+	return all
+}
+
+// launchCaveats returns what the headline has to admit of a launch.
+func launchCaveats(r Run) []caveat {
+	switch found := launchOf(r); {
+	case found == nil:
+		return nil
+	case found.Judgement == trial.Fail:
+		return []caveat{{but: "the launch fails above " + units.Rate(found.Passed)}}
+	case len(found.TooLow()) > 0:
+		return []caveat{{but: "the launch needs more Pods than are allowed"}}
+	case found.Judgement != trial.Pass:
+		return []caveat{{but: "the whole launch was not tested"}}
+	}
+	return nil
+}
+
+// launchReplicas returns the replicas that apply sets for a launch, or 0 if it leaves them as they are.
+func launchReplicas(r Run) int {
+	if found := launchOf(r); found != nil && found.ScaledBy == "" && found.Judgement == trial.Pass {
+		return found.Pods
+	}
+	return 0
+}
+
+// spareCPUFact says that a CPU request counts on spare CPU. It is empty if no confirmed request was computed.
+func spareCPUFact(r Run) string {
+	result, _ := r.ended()
+	if !result.Verified || !slices.ContainsFunc(result.Evidence, func(e trial.Evidence) bool { return e.Warm != nil }) {
+		return ""
+	}
+	return "The CPU request needs spare CPU on the node; --cpu-request full-node tests one that does not."
+}

@@ -1,0 +1,115 @@
+package reports
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/display/document"
+	"github.com/plimsoll/plimsoll/internal/display/shell"
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// checkHeadline returns the verdict of a check. That of a release says whether the release fits its values.
+func checkHeadline(r Run) string {
+	switch {
+	case r.Goal.Release != nil && r.Check.Judgement == trial.Pass:
+		return "This version fits its requests and limits"
+	case r.Goal.Release != nil && r.Check.Judgement == trial.Fail && (isTooSmall(r) || blamesALimit(r)):
+		return "This version does not fit its requests and limits"
+	}
+	return named(checked, r.Check.Judgement)
+}
+
+// isTooSmall reports whether a check has found a request or a limit that is below the need.
+func isTooSmall(r Run) bool {
+	return slices.ContainsFunc(r.Check.Findings, func(f baseline.Finding) bool { return f.Rule == baseline.TooSmall })
+}
+
+// blamesALimit reports whether a trial has failed at or near a limit.
+func blamesALimit(r Run) bool {
+	return slices.ContainsFunc(r.Trials, func(t trial.Trial) bool {
+		return t.Verdict.Culprit != nil || len(t.Verdict.Suspects) > 0
+	})
+}
+
+// releaseFacts returns what a version that is not deployed needs beside the deployed one, and whether it fits today's
+// values. It returns nothing if the deployed version was tested.
+func releaseFacts(r Run) []string {
+	if r.Goal.Release == nil {
+		return nil
+	}
+	facts := besideDeployed(r)
+	if result, _ := r.ended(); result.Verified && !r.Goal.Release.New {
+		facts = append(facts, fitsToday(r))
+	}
+	return facts
+}
+
+// besideDeployed returns a sentence for each container of which both the test and the live Pods show the usage.
+func besideDeployed(r Run) (sentences []string) {
+	tested, found := lastOf(r.Trials, func(t trial.Trial) bool { return t.Step.Soak() && passed(t) })
+	if !found {
+		return nil
+	}
+	last, _ := lastOf(r.Trials)
+	for _, c := range r.Goal.Before {
+		var next, deployed []string
+		for _, resource := range []trial.Resource{trial.CPU, trial.Memory} {
+			l := trial.Limit{Container: c.Container, Resource: resource}
+			live, known := lists.Find(last.Observation.Live, func(use trial.LiveUse) bool {
+				return use.Limit == l && use.Kind == trial.LiveUsage
+			})
+			if used := policy.UsedIn(r.Goal, tested, l); known && used > 0 {
+				next = append(next, policy.AmountText(resource, used))
+				deployed = append(deployed, policy.AmountText(resource, float64(live.Amount)))
+			}
+		}
+		if len(next) > 0 {
+			sentences = append(sentences, fmt.Sprintf("The new version of %s used %s in the test; the deployed one uses %s.",
+				Clean(c.Container), strings.Join(next, " and "), strings.Join(deployed, " and ")))
+		}
+	}
+	return sentences
+}
+
+// fitsToday returns the sentence that names the values which a confirmed search has raised.
+func fitsToday(r Run) string {
+	var raised []string
+	for _, a := range Answers(r) {
+		isMissingRequest := a.Before == 0 && a.Setting == trial.RequestSetting
+		if a.Recommended != nil && *a.Recommended > a.Before && (a.Before > 0 || isMissingRequest) {
+			raised = lists.AppendNew(raised, a.name())
+		}
+	}
+	if len(raised) == 0 {
+		return "This version fits today's requests and limits."
+	}
+	return "This version needs more than today's " + strings.Join(raised, " and ") + "."
+}
+
+// writeBack returns the step that puts the values of a release into its manifests.
+func writeBack(r Run) document.Step {
+	release := r.Goal.Release
+	folder := release.Manifests
+	if folder == "" || folder == "-" {
+		folder = "."
+	}
+	step := document.Step{Command: r.Saved.line("apply") + " --to " + shell.Word(folder)}
+	step.Text = "writes these values into the manifests"
+	if !release.MayLower() && lowersAValue(r) {
+		step.Text = "raises values there; without production's history, only --allow cluster lowers them"
+	}
+	return step
+}
+
+// lowersAValue reports whether a search recommends less than today's value, or a limit where there is none.
+func lowersAValue(r Run) bool {
+	return slices.ContainsFunc(Answers(r), func(a Answer) bool {
+		addsLimit := a.Before == 0 && a.Setting == trial.LimitSetting
+		return a.Recommended != nil && *a.Recommended > 0 && (*a.Recommended < a.Before || addsLimit)
+	})
+}
