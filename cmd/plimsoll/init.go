@@ -25,7 +25,7 @@ func (a *app) initCommand() *cobra.Command {
 	var job, weekly bool
 	config := session.Config{Cluster: cluster.Config{Kubectl: kubectl}}
 	c := &cobra.Command{
-		Use:   "init deploy/NAME | URL | -- COMMAND [ARGUMENT ...] | --ci github|gitlab [-- BUILD COMMAND]",
+		Use:   "init deploy/NAME | MANIFESTS | URL | -- COMMAND [ARGUMENT ...] | --ci github|gitlab [MANIFESTS] [-- BUILD]",
 		Short: "Write a scenario file for a workload, a command or a URL",
 		Long: `Writes a scenario file to start from, with every choice explained beside it.
 Name what to test:
@@ -39,9 +39,11 @@ Name what to test:
   URL           a service that runs somewhere; "plimsoll load" sends load to it,
                 and its limits can't be changed
 
-With --ci it writes a pipeline that load-tests each pull request at the limits
-in scenarios.yaml, and comments what changed. After -- comes the command that
-builds the service. The pipeline downloads this release of Plimsoll. If you built
+With --ci it writes a pipeline that load-tests each pull request, and comments on it.
+With MANIFESTS or deploy/NAME, the pipeline tests the release in a cluster, and shows
+the diff to commit if the release does not fit its values. Without them, it tests the
+local service of scenarios.yaml. After -- comes the command that builds the service.
+The pipeline downloads this release of Plimsoll. If you built
 Plimsoll yourself, the pipeline builds the same commit from --install-from.
 With --weekly too, the pipeline is for the repository of your manifests: each week it
 verifies the last change, scans the cluster or -n, and opens one pull request.
@@ -57,6 +59,8 @@ left out, guessed or changed.`,
   plimsoll init -o scenarios.yaml -- bin/myservice --listen '127.0.0.1:${PORT}'
   plimsoll init http://127.0.0.1:8080/ -o scenarios.yaml
   plimsoll init --from access.log http://127.0.0.1:8080 -o recorded.yaml
+  plimsoll init k8s/ --from openapi.yaml -o web.plimsoll.yaml
+  plimsoll init --ci github k8s/ --set-image app=registry.example.com/web -o .github/workflows/limits.yml -- make push
   plimsoll init --ci github --weekly -o .github/workflows/sizes.yml
   plimsoll init --ci github --install-from tools/plimsoll.tar.gz -o .github/workflows/limits.yml -- make build`,
 		Args: func(c *cobra.Command, args []string) error {
@@ -66,6 +70,9 @@ left out, guessed or changed.`,
 			return cobra.MinimumNArgs(1)(c, args)
 		},
 		RunE: func(c *cobra.Command, args []string) error {
+			if config.Release.Given() && (weekly || job || config.Docker.Given()) {
+				return usage(errors.New("manifests and --set-image do not go with --weekly, --job or Docker"))
+			}
 			if weekly {
 				text, err := a.initWeekly(host, installFrom, config, args)
 				if err != nil {
@@ -82,6 +89,12 @@ left out, guessed or changed.`,
 			if err := from.check(c.Flags()); err != nil {
 				return err
 			}
+			if config.Release.Given() && host == "" {
+				var err error
+				if config, args, err = a.describeRelease(c.Context(), config, args); err != nil {
+					return err
+				}
+			}
 			if err := checkHistory(config, !config.Docker.Given() && len(args) == 1 && c.ArgsLenAtDash() != 0 && !strings.Contains(args[0], "://") && host == "" && len(from.files) == 0); err != nil {
 				return err
 			}
@@ -89,7 +102,7 @@ left out, guessed or changed.`,
 				return a.initWorker(c.Context(), config, worker, c.ArgsLenAtDash() == 0, args, out)
 			}
 			if host != "" {
-				text, err := a.initStage(host, installFrom, args)
+				text, err := a.initAnyStage(c.Context(), host, installFrom, config, args, afterDash(c))
 				if err != nil {
 					return err
 				}
@@ -115,6 +128,7 @@ left out, guessed or changed.`,
 	}
 	c.Flags().StringVar(&host, "ci", "", "instead of a scenario file, write a CI pipeline for this `host`: "+strings.Join(ci.Stages(), ", "))
 	c.Flags().StringVar(&installFrom, "install-from", "", "with --ci: the pipeline gets Plimsoll from this Git `address`, or from a .tar.gz (a URL, or a path in your repository)")
+	c.Flags().StringVar(&config.Cluster.Image, "image", "", "with --ci for a cluster: Plimsoll's own `image`")
 	c.Flags().BoolVar(&weekly, "weekly", false,
 		"with --ci: write the pipeline that verifies, scans and opens a pull request every week")
 	c.Flags().BoolVar(&job, "job", false, "treat COMMAND as a batch job, which runs to completion and gets no requests")
@@ -132,6 +146,7 @@ left out, guessed or changed.`,
 	kubectl.AddFlags(c.Flags())
 	sameHelp(c.Flags())
 	takeDocker(c, &config)
+	takeRelease(c, &config)
 	return c
 }
 
