@@ -29,6 +29,7 @@ func newFormat(name, mark, pattern string) format {
 
 const (
 	commonFormat   = "nginx or Apache"
+	ingressNginx   = "ingress-nginx"
 	bareCloudFront = "CloudFront without #Fields"
 )
 
@@ -36,7 +37,7 @@ const (
 // They are tried in order. A line may have any prefix, unless the pattern begins with ^.
 var formats = []format{
 	newFormat("Envoy or Istio", `Z] "`, `^[TIME] REQUEST (?P<status>\d+) [A-Z,-]+ (?:.*" "(?P<host>[^"]*)" "(?:-|[^" ]*[:/][^" ]*)"(?: (?P<upstream>[^" ]+)[^"]*)?$)?`),
-	newFormat("ingress-nginx", `] [`, `[TIME] REQUEST STATUS \S+ "[^"]*" "[^"]*" \d+ [\d.]+ \[(?P<host>[^\]]*)\] \[`),
+	newFormat(ingressNginx, `] [`, `[TIME] REQUEST STATUS \S+ "[^"]*" "[^"]*" \d+ [\d.]+ \[(?P<host>[^\]]*)\] \[`),
 	newFormat(commonFormat, `] "`,
 		`^(?P<host>[\d.-]*[A-Za-z][\w-]*[.:][\w.:-]+) [\da-fA-F:.]+(?: \S+){2,3} [TIME] REQUEST STATUSSIZE`),
 	newFormat(commonFormat, `] "`, `[TIME] REQUEST (?P<status>\d+)\bSIZE`),

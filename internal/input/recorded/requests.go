@@ -70,6 +70,11 @@ func settleUnanswered(all []*mention) (messages int) {
 // add gives a request to the traffic. A recording also counts what it leaves out, so that it can say so.
 func (l *log) add(m *mention) {
 	t, c := l.traffic, m.call
+	if l.live != nil && m.voice.format == ingressNginx {
+		// Its lines name the upstream, such as shop-web-80. That tells the services in a saved log apart, but it is not the
+		// host that an Ingress names.
+		c.host = ""
+	}
 	switch {
 	case m.role == ending || m.role == repeated, l.live != nil && m.role != byUser:
 		return

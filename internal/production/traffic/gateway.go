@@ -14,6 +14,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/input/recorded"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // Gateway is what passes the requests of users on to the Pods.
@@ -63,7 +64,7 @@ func (w Workload) readGateway(ctx context.Context, pods []Pod) (c containerLog, 
 		}
 	}
 	if c.Calls() == 0 {
-		return c, nil, cmp.Or(c.err, errors.New("no request for these Pods was read in its log; is its access log on?"))
+		return c, nil, cmp.Or(c.err, g.whyNoCalls(unclear))
 	}
 	if doubts = c.doubts(); unread > 0 {
 		const partly = "the logs of %d of the gateway's %d Pods were not read, so the rate may be higher"
@@ -73,6 +74,19 @@ func (w Workload) readGateway(ctx context.Context, pods []Pod) (c containerLog, 
 		doubts = append(doubts, "it is not clear which path the Pods got for "+units.Count(unclear, "logged request"))
 	}
 	return c, doubts, nil
+}
+
+// whyNoCalls explains logs that gave no request. The Pods' path was not clear for so many of their lines.
+func (g Gateway) whyNoCalls(unclear int) error {
+	if unclear > 0 {
+		return errors.New("it is not clear which path the Pods got for " + units.Count(unclear, "logged request"))
+	}
+	var programs []string
+	for _, pod := range g.Pods {
+		programs = lists.AppendNew(programs, pod.Program)
+	}
+	return fmt.Errorf("no request for these Pods was read in the log of %s; its access log may be off, "+
+		"or another gateway may serve them", strings.Join(programs, " or "))
 }
 
 // These limit a gateway's log, in bytes.

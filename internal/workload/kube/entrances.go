@@ -22,6 +22,8 @@ type Entrances []entrance
 type entrance struct {
 	// host is empty for all, and may be like *.example.
 	host string
+	// class is that of an Ingress; empty: not known.
+	class string
 	// takes matches the paths that go this way.
 	takes    *regexp.Regexp
 	rewrites []rewrite
@@ -38,7 +40,7 @@ type rewrite struct {
 func (all Entrances) AsServed(host, target string) (served string, ok bool) {
 	logged, _, _ := strings.Cut(target, "?")
 	open := slices.DeleteFunc(slices.Clone(all), func(e entrance) bool {
-		return host != "" && e.host != "" && !coversHost(e.host, host) || !e.takes.MatchString(logged)
+		return host != "" && e.host != "" && !coversHost(e.host, strings.ToLower(host)) || !e.takes.MatchString(logged)
 	})
 	var paths []string
 	for _, e := range open {
@@ -50,6 +52,17 @@ func (all Entrances) AsServed(host, target string) (served string, ok bool) {
 		return "", false
 	}
 	return paths[0] + target[len(logged):], true
+}
+
+// Classes returns the classes that the Ingresses name, such as nginx or alb.
+func (all Entrances) Classes() []string {
+	var classes []string
+	for _, e := range all {
+		if e.class != "" {
+			classes = lists.AppendNew(classes, e.class)
+		}
+	}
+	return classes
 }
 
 // yieldsTo a longer rule, as in both gateways.
@@ -78,7 +91,7 @@ func (p Present) Entrances(ctx context.Context) (Entrances, error) {
 		all = append(all, found...)
 	}
 	if len(all) == 0 {
-		return nil, errors.New("no Ingress, IngressRoute or HTTPRoute that you may list leads to it")
+		return nil, errors.New("no Ingress, IngressRoute or HTTPRoute was found that leads to it")
 	}
 	return all, nil
 }
@@ -98,6 +111,10 @@ func (k *deployed) byIngresses(ctx context.Context, services []string) (all Entr
 				return nil, fmt.Errorf("the Ingress %s: %w", in.Name, err)
 			}
 			e.host = path.host
+			e.class = in.Annotations["kubernetes.io/ingress.class"]
+			if in.Spec.IngressClassName != nil {
+				e.class = *in.Spec.IngressClassName
+			}
 			all = append(all, e)
 		}
 	}
@@ -137,7 +154,8 @@ func (k *deployed) entranceOf(ctx context.Context, path string, annotations map[
 		e.rewrites, err = k.rewritesOf(ctx, strings.Fields(names))
 		return e, err
 	}
-	if e.takes, err = regexp.Compile("(?i)^" + path + ".*"); target != "" {
+	e.takes, err = regexp.Compile("(?i)^" + path + ".*")
+	if target != "" && target != cmp.Or(path, "/") { // ingress-nginx rewrites nothing if both are equal
 		e.rewrites = []rewrite{{e.takes, target}}
 	}
 	return e, err

@@ -29,3 +29,18 @@ func TestPathsAsThePodGetsThem(t *testing.T) {
 		t.Error("a variable of nginx was taken for text")
 	}
 }
+
+func TestARewriteToTheSamePathChangesNothing(t *testing.T) {
+	const key = "nginx.ingress.kubernetes.io/rewrite-target"
+	for _, c := range []struct{ path, target, want string }{
+		{"/", "/", "/shop/items?page=2"},
+		{"", "/", "/shop/items?page=2"},
+		{"/shop", "/shop", "/shop/items?page=2"},
+		{"/shop", "/", "/?page=2"},
+	} {
+		e, err := (&deployed{}).entranceOf(t.Context(), c.path, map[string]string{key: c.target})
+		if got, _ := (Entrances{e}).AsServed("", "/shop/items?page=2"); got != c.want || err != nil {
+			t.Errorf("%+v: got %q, %v", c, got, err)
+		}
+	}
+}
