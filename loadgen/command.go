@@ -247,7 +247,8 @@ func (h *hitRows) record(hit external.Hit) {
 	switch {
 	case outcome == outcomeOK:
 	case outcome.replied():
-		h.failures.noteReply(kind, outcome, status, nil, replyBody{bytes: []byte(hit.Error)})
+		reply := &received{status: status, body: replyBody{bytes: []byte(hit.Error)}}
+		h.failures.noteReply(&hitState{kind: kind}, reply, verdict{outcome: outcome}, true)
 	default:
 		h.failures.note(kind, outcome, errors.New(cmp.Or(hit.Error, "no reason was written")))
 	}

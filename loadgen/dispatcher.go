@@ -23,6 +23,8 @@ type dispatcher struct {
 	stages       stageClock
 	// crowds by replica; nil: there are no users.
 	crowds []crowd
+	// waiting has the next step of each visit that is under way and has no hit in flight.
+	waiting waitingSteps
 }
 
 // replicaLoad: share is the replica's part of maxInFlight, which it has whatever the others do.
@@ -40,9 +42,10 @@ const interruptedGrace = time.Second
 func newDispatcher(run *runState, t *traffic, r *recorder, part int) dispatcher {
 	s, replicas, most := run.plan.Scenario, len(run.endpoints), run.plan.Traffic.MaxInFlight
 	number, of := run.place(part)
+	visits := scheduleOfVisits(s, run.plan.Traffic)
 	d := dispatcher{
 		runState: run, recorder: r, traffic: t, nextReplica: number, maxInFlight: share(most, part, run.loops),
-		schedule: newSchedule(s, run.plan.Traffic.Arrivals, run.plan.Traffic.Seed).share(number, of),
+		schedule: newSchedule(visits, run.plan.Traffic.Arrivals, run.plan.Traffic.Seed).share(number, of),
 		end:      s.Duration(), deadline: s.Duration() + run.plan.Grace,
 		number: int64(number), step: int64(of), stages: newStageClock(s.Stages),
 	}
@@ -67,7 +70,10 @@ func (d *dispatcher) advance() {
 
 func (d *dispatcher) newHit(number int64, stage int, planned time.Duration) hitState {
 	kind, row := d.traffic.pick(number)
-	return hitState{number: number, kind: kind, row: row, stage: stage, planned: planned, firstByte: notSent}
+	return hitState{
+		number: number, kind: kind, row: row, stage: stage, planned: planned, firstByte: notSent,
+		reusesRow: d.traffic.reusesRow(kind),
+	}
 }
 
 // turn returns the replicas one after the other.
@@ -76,16 +82,26 @@ func (d *dispatcher) turn() int {
 	return (d.nextReplica - 1) % len(d.loads)
 }
 
-// due returns a hit of the schedule that is to be sent now. It records those before it that are late or over the cap.
+// stepIsNext reports whether a step of a visit is due before the next hit of the schedule.
+func (d *dispatcher) stepIsNext() bool {
+	return len(d.waiting) > 0 && !d.plan.Closed && (!d.more || d.waiting[0].planned <= d.next.planned)
+}
+
+// due returns a hit of the schedule, or a step, that is to be sent now. It records those before it that are late or over the cap.
 func (d *dispatcher) due() (hit hitState, ok bool) {
-	for d.more {
+	for d.more || d.stepIsNext() {
 		now := d.now()
-		if now < d.next.planned {
+		if now < d.nextPlanned() {
 			break
 		}
-		hit = d.next
-		d.advance()
-		hit.replica, hit.sent = d.turn(), now
+		if d.stepIsNext() {
+			hit = d.takeStep()
+		} else {
+			hit = d.next
+			d.advance()
+			hit.replica = d.turn()
+		}
+		hit.sent = now
 		d.recorder.plan(hit.planned, hit.stage)
 		switch load := d.loads[hit.replica]; {
 		case now-hit.planned > maxLateness(d.plan.TightestSLO):
@@ -101,14 +117,28 @@ func (d *dispatcher) due() (hit hitState, ok bool) {
 	return hit, false
 }
 
+// nextPlanned returns the instant of the next hit or step. There has to be one.
+func (d *dispatcher) nextPlanned() time.Duration {
+	if d.stepIsNext() {
+		return d.waiting[0].planned
+	}
+	return d.next.planned
+}
+
 // follow returns the next hit of a closed loop, which is to be sent now; false: there is none.
 func (d *dispatcher) follow(replica int, now time.Duration) (hit hitState, ok bool) {
 	if !d.plan.Closed || now >= d.end {
 		return hit, false
 	}
-	hit = d.newHit(d.number, d.stages.at(now), now)
-	hit.replica, hit.sent = replica, now
-	d.number += d.step
+	if len(d.waiting) > 0 {
+		hit = d.takeStep()
+		hit.planned = now
+	} else {
+		hit = d.newHit(d.number, d.stages.at(now), now)
+		hit.replica = replica
+		d.number += d.step
+	}
+	hit.sent = now
 	d.recorder.plan(now, hit.stage)
 	d.start(&hit)
 	return hit, true
@@ -118,7 +148,11 @@ func (d *dispatcher) start(hit *hitState) {
 	d.inFlight++
 	d.loads[hit.replica].inFlight++
 	d.recorder.start(hit.planned)
-	if d.crowds != nil {
+	switch {
+	case hit.visit != nil: // a later step
+	case d.traffic.kinds[hit.kind].isStep:
+		hit.visit = &visit{user: hit.number, room: d.cookieRoom}
+	case d.crowds != nil:
 		hit.visit = d.crowds[hit.replica].take()
 	}
 }
@@ -127,6 +161,9 @@ func (d *dispatcher) record(hit *hitState, outcome outcomeIndex, done time.Durat
 	d.inFlight--
 	d.loads[hit.replica].inFlight--
 	d.recorder.record(hit.ended(outcome, done))
+	if outcome == outcomeOK && d.traffic.kinds[hit.kind].stepsLeft > 0 {
+		d.planNextStep(hit)
+	}
 }
 
 // recordError records a hit that got no valid reply.
@@ -140,8 +177,8 @@ func (d *dispatcher) recordError(hit *hitState, err error, done time.Duration) {
 func (d *dispatcher) nextInstant(now time.Duration) time.Duration {
 	tick := (now/time.Second + 1) * time.Second
 	switch {
-	case d.more:
-		return min(tick, d.next.planned)
+	case d.more || d.stepIsNext():
+		return min(tick, d.nextPlanned())
 	case now < d.end:
 		return min(tick, d.end)
 	}
@@ -159,6 +196,7 @@ func (d *dispatcher) interrupt(now time.Duration) {
 	d.deadline = min(d.deadline, now+min(d.plan.Grace, max(interruptedGrace, d.plan.Finish)))
 	if now < d.end {
 		d.more, d.end = false, now
+		d.waiting = nil
 		d.recorder.stopAt(now)
 	}
 }

@@ -1,6 +1,7 @@
 package loadgen
 
 import (
+	"net/url"
 	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -42,7 +43,7 @@ type runState struct {
 	failures   failures
 	login      *login // nil: none
 	cookies    *cookieWatch
-	cookieRoom *cookieRoom // nil: there are no users
+	cookieRoom *cookieRoom
 }
 
 // never is later than every instant of a run.
@@ -57,17 +58,26 @@ func (run *runState) scheme() string {
 
 func (run *runState) now() time.Duration { return time.Since(run.began) }
 
-// judgeReply notes an unexpected reply. It keeps neither location nor body.
-func (run *runState) judgeReply(t *traffic, hit *hitState, status int, found bool, location []byte, body replyBody) outcomeIndex {
-	hit.status = status
-	if hit.newCookie != "" && hit.planned >= run.plan.Scenario.Warmup {
+// judgeReply notes an unexpected reply. It keeps nothing of r.
+func (run *runState) judgeReply(t *traffic, hit *hitState, r *received) outcomeIndex {
+	hit.status = r.status
+	counts := hit.planned >= run.plan.Scenario.Warmup
+	if hit.newCookie != "" && counts {
 		run.cookies.count(hit.newCookie)
 	}
-	outcome := t.kinds[hit.kind].judge(status, found)
-	if outcome != outcomeOK {
-		run.failures.noteReply(hit.kind, outcome, status, location, body)
+	kind := &t.kinds[hit.kind]
+	var v values
+	if kind.inspects() {
+		v = t.templateValues(kind, hit.number, hit.row, hit.visit)
 	}
-	return outcome
+	judged := kind.judge(r, v)
+	if judged.outcome != outcomeOK {
+		run.failures.noteReply(hit, r, judged, counts)
+	}
+	if r.redirectedTo != nil && counts {
+		run.failures.noteRedirect(hit, r.redirectedTo)
+	}
+	return judged.outcome
 }
 
 type hitState struct {
@@ -78,11 +88,15 @@ type hitState struct {
 	// Times since the run began. sent is when the kernel got the first byte, or the order to connect: what comes after
 	// is the server's time.
 	planned, sent, firstByte time.Duration
-	// visit is nil if there are no users. Else cookie is the Cookie header that was sent.
+	// visit is nil unless the hit belongs to a user, or is a step. cookie is the Cookie header that was sent for it.
 	visit  *visit
 	cookie string
 	// newCookie is the name of the first new one in the reply; empty: none.
 	newCookie string
+	// redirectedTo is the address of the latest redirect that was followed; nil: there was none.
+	redirectedTo *url.URL
+	// reusesRow is true if an earlier hit had the same data row.
+	reusesRow bool
 }
 
 // place is the number of an engine and how many there are, over all generators of the load.

@@ -61,6 +61,8 @@ type replica struct {
 	usable list[conn]
 	// open counts its connections, without those that are on their way out.
 	open int
+	// idleLimit is how long a connection of HTTP/1.1 may be idle, as the latest reply said; 0: there is no limit.
+	idleLimit time.Duration
 	// sockets are the addresses in resolved for the kernel.
 	resolved   *resolved
 	sockets    []unix.Sockaddr

@@ -180,7 +180,7 @@ func (run *runState) judgeCall(t *traffic, hit *hitState, method *grpcMethod, re
 	if plain, err := url.PathUnescape(reply.message); err == nil {
 		reply.message = plain
 	}
-	return run.judgeReply(t, hit, status, found, nil, replyBody{bytes: []byte(reply.message)}), nil
+	return run.judgeReply(t, hit, &received{status: status, found: found, body: replyBody{bytes: []byte(reply.message)}}), nil
 }
 
 func (c *grpcClient) request(hit *hitState) (*http.Request, error) {

@@ -52,7 +52,7 @@ func (l *http1Loop) openAll(ctx context.Context) {
 func (l *http1Loop) begin(hit hitState) {
 	r := &l.replicas[hit.replica]
 	for c := r.usable.first(); c != nil; c = r.usable.first() {
-		if connectionExpired(&l.plan.Traffic, c.hits, hit.sent-c.opened) {
+		if connectionExpired(&l.plan.Traffic, c.hits, hit.sent-c.opened) || idleTooLong(hit.sent-c.idleSince, r.idleLimit) {
 			l.drop(c)
 			continue
 		}
@@ -82,7 +82,8 @@ func (l *http1Loop) carry(c *conn, hit hitState) {
 	kind := &l.traffic.kinds[hit.kind]
 	c.hit = hit
 	c.reply.reset(kind.headOnly)
-	c.reply.body.lookFor(kind.search.text)
+	c.reply.keepsHeaders = kind.readsHeaders
+	c.reply.body.begin(kind.search.text, kind.keep)
 	l.busy.push(&c.link, c)
 }
 
@@ -129,7 +130,11 @@ func (l *http1Loop) take(c *conn, b []byte, gone bool) bool {
 
 func (l *http1Loop) finish(c *conn, now time.Duration, gone bool) {
 	l.takeCookies(l.traffic, &c.hit, string(c.reply.cookies))
-	outcome := l.judgeReply(l.traffic, &c.hit, c.reply.status, c.reply.body.found(), c.reply.location, c.reply.body.kept(c.reply.start))
+	outcome := l.judgeReply(l.traffic, &c.hit, &received{
+		status: c.reply.status, found: c.reply.body.found(), location: c.reply.location, headers: c.reply.headers,
+		body: c.reply.body.kept(c.reply.start),
+	})
+	c.replica.idleLimit = c.reply.idleLimit
 	l.record(&c.hit, outcome, now)
 	next, follows := l.follow(c.hit.replica, now)
 	c.idleSince = now
@@ -187,6 +192,9 @@ func (l *http1Loop) oldest() *hitState {
 // giveUp closes the connection, since the reply may still come.
 func (l *http1Loop) giveUp(err error, now time.Duration) {
 	c := l.busy.first()
+	if c.reply.state > inHeader {
+		err = whileSending(err, c.reply.status, c.reply.length)
+	}
 	l.fail(&c.hit, err, now)
 	l.drop(c)
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"time"
 )
 
 // maxHead limits a reply's heads and trailers together, in bytes.
@@ -41,6 +42,11 @@ type replyReader struct {
 	location              []byte
 	// cookies holds the values of Set-Cookie, one a line.
 	cookies []byte
+	// headers holds all header lines if keepsHeaders is true.
+	headers      []byte
+	keepsHeaders bool
+	// idleLimit is what idleLimitOf makes of the header Keep-Alive.
+	idleLimit time.Duration
 
 	body textSearch
 	// start is what a Reply keeps of the body.
@@ -70,7 +76,8 @@ func (r *replyReader) reset(headOnly bool) {
 	if cap(cookies) > 4<<10 {
 		cookies = nil
 	}
-	*r = replyReader{line: line, location: r.location[:0], cookies: cookies, headOnly: headOnly, length: -1, body: r.body, start: r.start[:0]}
+	*r = replyReader{line: line, location: r.location[:0], cookies: cookies, headOnly: headOnly, length: -1, body: r.body, start: r.start[:0],
+		headers: r.headers[:0]}
 	r.body.restart()
 }
 
@@ -199,7 +206,8 @@ func (r *replyReader) endHead() error {
 	switch {
 	case r.status < 200 && r.status != 101:
 		size := r.headBytes // counts on, so that endless interim replies fail
-		*r = replyReader{line: r.line, location: r.location[:0], headOnly: r.headOnly, length: -1, body: r.body, start: r.start, headBytes: size}
+		*r = replyReader{line: r.line, location: r.location[:0], headOnly: r.headOnly, length: -1, body: r.body, start: r.start, headBytes: size,
+			keepsHeaders: r.keepsHeaders}
 	case r.headOnly || r.status == 204 || r.status == 304:
 		r.state = replyDone
 	case r.status == 101: // nobody asked for another protocol; what follows is not HTTP
@@ -245,6 +253,9 @@ func (r *replyReader) readField(line []byte) error {
 		return fmt.Errorf("not a header field: %q", line[:min(len(line), 40)])
 	}
 	name, value := line[:colon], line[colon+1:]
+	if r.keepsHeaders {
+		r.headers = append(append(r.headers, line...), '\n')
+	}
 	switch {
 	case isField(name, "content-length"):
 		return r.readLength(bytes.TrimSpace(value))
@@ -259,6 +270,8 @@ func (r *replyReader) readField(line []byte) error {
 			r.closes = r.closes || isField(item, "close")
 			r.alive = r.alive || isField(item, "keep-alive")
 		}
+	case isField(name, "keep-alive"):
+		r.idleLimit = idleLimitOf(value)
 	case isField(name, "content-encoding"):
 		r.body.coding = codingOf(value)
 	case isField(name, "set-cookie"):

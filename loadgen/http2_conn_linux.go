@@ -127,7 +127,7 @@ func (c *http2Conn) room() int {
 func (c *http2Conn) start(s *stream) {
 	s.id, s.window, s.unsent = c.nextID, c.streamWindow, s.body
 	s.head, s.received, s.unreturned, s.start = replyHead{}, 0, 0, s.start[:0]
-	s.search.lookFor(s.request.text)
+	s.search.begin(s.request.text, s.request.keep)
 	c.nextID += 2
 	c.streams = append(c.streams, s)
 	block := c.encoder.encode(s)

@@ -205,6 +205,9 @@ type replyHead struct {
 	location, grpcStatus, grpcMessage string
 	// cookies holds the values of set-cookie, one a line: as many as fit into a head of HTTP/1.1.
 	cookies string
+	// headers has a line for each field if keepsHeaders is true.
+	headers      []byte
+	keepsHeaders bool
 	// malformed is why the reply is not valid (RFC 9113 8.1.1).
 	malformed error
 	size      uint32
@@ -245,6 +248,9 @@ func (h *replyHead) add(f hpack.HeaderField) {
 		h.grpcStatus = cmp.Or(h.grpcStatus, f.Value)
 	case f.Name == "grpc-message":
 		h.grpcMessage = cmp.Or(h.grpcMessage, f.Value)
+	}
+	if h.keepsHeaders && h.malformed == nil {
+		h.headers = fmt.Appendf(h.headers, "%s: %s\n", f.Name, f.Value)
 	}
 	h.regular = h.regular || !f.IsPseudo()
 }
@@ -297,7 +303,7 @@ func (d *headDecoder) decode(block []byte) (*replyHead, error) {
 		d.catchUp()
 		decoder = d.table
 	}
-	d.head = replyHead{length: -1}
+	d.head = replyHead{length: -1, keepsHeaders: d.head.keepsHeaders}
 	if _, err := decoder.Write(block); errors.Join(err, decoder.Close()) != nil {
 		return nil, http2.ConnectionError(http2.ErrCodeCompression)
 	}

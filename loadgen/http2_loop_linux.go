@@ -126,6 +126,8 @@ func (l *http2Loop) place(s *stream, c *sharedConn, first bool) {
 		}
 		c = &sharedConn{socket: socket}
 		c.http2Conn = newHTTP2Conn(len(l.requests), pool.limit, func(s *stream, err error, now time.Duration) { l.ended(c, s, err, now) })
+		// The decoder reads a head before it knows the stream, and uses it again for others.
+		c.decoder.head.keepsHeaders = slices.ContainsFunc(l.requests, func(r http2Request) bool { return r.readsHeaders })
 		socket.shared = c
 		r.usable.push(&socket.link, socket)
 		pool.opening++
@@ -230,7 +232,10 @@ func (l *http2Loop) judge(s *stream) (outcomeIndex, error) {
 	r := s.request
 	if r.method == nil {
 		l.takeCookies(l.traffic, &s.hit, s.head.cookies)
-		return l.judgeReply(l.traffic, &s.hit, s.head.status, s.search.found(), []byte(s.head.location), s.search.kept(s.start)), nil
+		return l.judgeReply(l.traffic, &s.hit, &received{
+			status: s.head.status, found: s.search.found(), location: []byte(s.head.location), headers: s.head.headers,
+			body: s.search.kept(s.start),
+		}), nil
 	}
 	method := *r.method
 	if len(r.passed) > 0 && bytes.Equal(s.start, r.passed) { // to decode it again would cost more than the rest of the hit
@@ -277,12 +282,16 @@ func (l *http2Loop) oldest() *hitState {
 func (l *http2Loop) giveUp(err error, now time.Duration) {
 	s := l.streams.first()
 	c := s.conn
+	cause := err
 	if i := slices.Index(c.waiting, s); i >= 0 {
 		c.waiting = slices.Delete(c.waiting, i, i+1)
 	} else {
 		c.cancel(s)
+		if s.head.status != 0 && s.request.method == nil {
+			cause = whileSending(err, s.head.status, s.head.length)
+		}
 	}
-	l.failStream(s, err, now)
+	l.failStream(s, cause, now)
 	l.change(c)
 	switch {
 	case c.socket.phase == connecting: // the kernel tries again ever more rarely, so the other hits get a new one

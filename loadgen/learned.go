@@ -37,6 +37,7 @@ func (r *Result) hideLearned(hits []scenarios.Hit) {
 	for i := range r.Kinds {
 		k := &r.Kinds[i]
 		k.FirstError = values.Hide(k.FirstError)
+		k.RedirectedTo = values.Hide(k.RedirectedTo)
 		if k.Unexpected != nil && routes[k.Name] != "" {
 			k.Unexpected = &Reply{Status: k.Unexpected.Status, Location: redact.LoginPageIn(k.Unexpected.String())}
 		}

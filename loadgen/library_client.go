@@ -12,7 +12,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"time"
 
 	"golang.org/x/net/http2"
 )
@@ -62,7 +61,7 @@ func (c *libraryClient) call(ctx context.Context, w *worker, hit *hitState) (out
 	request, body := c.request(hit)
 	home, search := request.URL, kind.search
 	first := origin{request, serviceOf(&c.plan), kind.secretHeaders}
-	search.restart()
+	search.begin(kind.search.text, kind.keep)
 	for range maxRedirects + 1 {
 		pool := c.pools[hit.replica]
 		if !sameHost(request.URL, home) {
@@ -80,6 +79,9 @@ func (c *libraryClient) call(ctx context.Context, w *worker, hit *hitState) (out
 			search.scan(piece)
 			w.start = append(w.start, piece[:min(len(piece), keptBody-len(w.start))]...)
 		})
+		if err != nil && reply != nil && ctx.Err() != nil {
+			return 0, whileSending(context.Cause(ctx), reply.StatusCode, reply.ContentLength)
+		}
 		if err != nil {
 			return 0, causeOr(ctx, err)
 		}
@@ -87,18 +89,32 @@ func (c *libraryClient) call(ctx context.Context, w *worker, hit *hitState) (out
 			c.takeCookies(c.traffic, hit, strings.Join(reply.Header["Set-Cookie"], "\n"))
 		}
 		if !c.plan.Traffic.FollowRedirects || !isRedirect(reply.StatusCode) || reply.Header.Get("Location") == "" {
-			return c.judgeReply(c.traffic, hit, reply.StatusCode, search.found(), []byte(reply.Header.Get("Location")), search.kept(w.start)), nil
+			r := kind.receive(reply, search.found(), search.kept(w.start))
+			r.redirectedTo = hit.redirectedTo
+			return c.judgeReply(c.traffic, hit, r), nil
 		}
 		if request, err = first.redirected(request, reply.StatusCode, reply.Header.Get("Location"), body); err != nil {
 			return 0, err
 		}
-		if hit.visit != nil && sameHost(request.URL, home) { // the redirect may have set a cookie
-			hit.cookie = hit.visit.header(kind.cookie.text(c.traffic.valuesOf(hit)), cmp.Or(request.URL.EscapedPath(), "/"), time.Now())
+		hit.redirectedTo = request.URL
+		if kind.ofUsers && sameHost(request.URL, home) { // the redirect may have set a cookie
+			hit.cookie = c.traffic.cookieFor(kind, c.traffic.valuesOf(hit), cmp.Or(request.URL.EscapedPath(), "/"))
 			request.Header = withCookie(request.Header, hit.cookie)
 		}
-		search.restart()
+		search.begin(kind.search.text, max(kind.keep, longestPage)) // it may be a log-in page
 	}
 	return 0, errRedirects
+}
+
+// receive returns what judge needs of a reply from net/http.
+func (h *hitKind) receive(reply *http.Response, found bool, body replyBody) *received {
+	r := &received{status: reply.StatusCode, found: found, location: []byte(reply.Header.Get("Location")), body: body}
+	if h.readsHeaders {
+		var lines bytes.Buffer
+		_ = reply.Header.Write(&lines) // to memory
+		r.headers = lines.Bytes()
+	}
+	return r
 }
 
 // withCookie returns a copy of header with that Cookie, or with none if it is empty.
@@ -155,6 +171,7 @@ func (c *libraryClient) exchange(ctx context.Context, w *worker, pool *connPool,
 		again := false
 		switch {
 		case err == nil:
+			pool.idleLimit.Store(int64(idleLimitOf([]byte(reply.Header.Get("Keep-Alive")))))
 		case shared:
 			again = reply == nil && unprocessed(err)
 		default:

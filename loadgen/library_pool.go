@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -19,6 +20,8 @@ type connPool struct {
 	replica   int
 	scheme    string
 	transport *http.Transport
+	// idleLimit is the time.Duration for which a connection may be idle, as the latest reply said; 0: there is no limit.
+	idleLimit atomic.Int64
 
 	mu sync.Mutex // guards what follows
 	// usable connections; the one that was not used for longest comes first. Over HTTP/1.1 only idle ones are here.
@@ -113,8 +116,10 @@ func (p *connPool) reserve(fresh bool) (*pooledConn, *opening) {
 	shared, now := multiplexed(p.plan.Traffic), p.now()
 	for i := 0; i < len(p.usable) && (shared || !fresh); {
 		conn := p.usable[i]
+		expired := connectionExpired(&p.plan.Traffic, conn.hits, now-conn.opened) ||
+			idleTooLong(now-conn.used, time.Duration(p.idleLimit.Load()))
 		// Without hits in flight and without room, it is being closed after a GOAWAY.
-		if conn.Err() != nil || conn.inFlight == 0 && conn.Available() == 0 || connectionExpired(&p.plan.Traffic, conn.hits, now-conn.opened) {
+		if conn.Err() != nil || (conn.inFlight == 0 && conn.Available() == 0) || expired {
 			p.usable = slices.Delete(p.usable, i, i+1)
 			p.retire(conn)
 			continue

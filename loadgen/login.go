@@ -5,19 +5,16 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"maps"
 	"net"
 	"net/http"
 	"net/url"
 	"slices"
-	"strconv"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -26,12 +23,18 @@ import (
 // login keeps the values that log-ins gave: one user for each row of its data. Hits take the users in turn.
 type login struct {
 	*single
-	kind  hitKind
-	save  []scenarios.Saved
-	every time.Duration
-	users []atomic.Pointer[user]
+	steps []hitKind
+	// rows is the data of the log-in, and saves how many values it saves.
+	rows  [][]string
+	saves int
+	// keepsCookies is true if hits send the cookies of the log-in.
+	keepsCookies bool
+	every        time.Duration
+	users        []atomic.Pointer[user]
 	// late is how the first log-in failed or came too late since the load began; nil: none did.
 	late atomic.Pointer[string]
+	// refusal is the first answer by which the service refused a log-in since then; nil: it refused none.
+	refusal atomic.Pointer[Answer]
 }
 
 // user has the values of its newest log-in, in the order of scenarios.Login.Names.
@@ -40,8 +43,8 @@ type user struct {
 	// since is when the log-in was sent. lifetime is 0 if the reply gives none.
 	since    time.Time
 	lifetime time.Duration
-	// before holds the values that values replaced.
-	before []string
+	// visit has the cookies and the secrets of the log-in, and before has those of the log-in that it replaced.
+	visit, before *visit
 }
 
 // LoginName is Answer.Hit of a log-in.
@@ -69,15 +72,38 @@ func newLogin(plan Plan, t *traffic) (*login, error) {
 		plan.Addresses = []string{net.JoinHostPort(u.Hostname(), port)}
 	}
 	plan.Traffic.FollowRedirects = false // the reply may be a redirect with the cookie
-	hit := l.Hit
-	hit.Name, hit.Weight = LoginName, 1
-	kinds, err := newKinds(plan.Traffic, []scenarios.Hit{hit}, &vocabulary{run: t.vocabulary.run, unique: t.vocabulary.unique, seed: t.vocabulary.seed})
+	steps, err := newLoginSteps(plan.Traffic, &vocabulary{run: t.vocabulary.run, unique: t.vocabulary.unique, seed: t.vocabulary.seed})
 	if err != nil {
 		return nil, err
 	}
-	made := &login{kind: kinds[0], save: l.Save, every: l.Every, users: make([]atomic.Pointer[user], max(1, len(kinds[0].data)))}
+	made := &login{steps: steps, rows: steps[0].data, keepsCookies: l.KeepsCookies(), every: l.Every}
+	made.saves = len(l.Names()) - len(made.row(0))
+	made.users = make([]atomic.Pointer[user], max(1, len(made.rows)))
 	made.single, err = newSingle(plan, t.secrets)
 	return made, err
+}
+
+// newLoginSteps compiles the log-in of the traffic as one visit.
+func newLoginSteps(t scenarios.Traffic, n *vocabulary) ([]hitKind, error) {
+	steps := t.Login.Steps()
+	for i := range steps {
+		steps[i].Name = LoginName
+		steps[i].Visit = LoginName
+		steps[i].Weight = 1
+	}
+	t.Login = nil
+	return newKinds(t, steps, n)
+}
+
+// cookiesOf returns the visit with the cookies that hit k sends; nil if hits send none of the log-in.
+func (l *login) cookiesOf(k int64) *visit {
+	if l == nil || !l.keepsCookies {
+		return nil
+	}
+	if u := l.users[k%int64(len(l.users))].Load(); u != nil {
+		return u.visit
+	}
+	return nil
 }
 
 // of returns the values for hit k; nil without a log-in.
@@ -88,14 +114,14 @@ func (l *login) of(k int64) []string {
 	if u := l.users[k%int64(len(l.users))].Load(); u != nil {
 		return u.values
 	}
-	return make([]string, len(l.save)+len(l.row(0))) // only for sizes, before the first log-in
+	return make([]string, l.saves+len(l.row(0))) // only for sizes, before the first log-in
 }
 
 func (l *login) row(i int) []string {
-	if len(l.kind.data) == 0 {
+	if len(l.rows) == 0 {
 		return nil
 	}
-	return l.kind.data[i]
+	return l.rows[i]
 }
 
 // taken are the values of the newest replies and those before.
@@ -106,7 +132,7 @@ func (l *login) taken() []string {
 	}
 	for i := range l.users {
 		if u := l.users[i].Load(); u != nil {
-			all = append(append(all, u.values[len(l.row(i)):]...), u.before...)
+			all = append(append(all, u.visit.hidden()...), u.before.hidden()...)
 		}
 	}
 	return slices.DeleteFunc(all, func(s string) bool { return len(s) < 4 })
@@ -141,7 +167,7 @@ func (l *login) logInPatiently(ctx context.Context, i int) Answer {
 	var last Answer
 	for {
 		a := l.logIn(within, i)
-		if a.Expected || a.refused() {
+		if a.Expected || (a.refused() && a.Status != http.StatusTooManyRequests) {
 			return a
 		}
 		if last.Sent == "" || within.Err() == nil { // an attempt that is cut off says nothing
@@ -183,10 +209,12 @@ func (l *login) keep(ctx context.Context) {
 	}
 }
 
-// renew notes if the values of user i expired before there were new ones. Hits show a refusal of the log-in by their own status.
+// renew notes if the values of user i expired before there were new ones, or if the service refused the log-in.
 func (l *login) renew(ctx context.Context, i int) {
 	old := l.users[i].Load()
-	l.logInPatiently(ctx, i)
+	if a := l.logInPatiently(ctx, i); a.refused() {
+		l.refusal.CompareAndSwap(nil, &a)
+	}
 	if age := time.Since(old.since); old.lifetime > 0 && age > max(old.lifetime, 2*l.every) { // the file may ask for log-ins too seldom
 		l.noteLate(fmt.Sprintf("a log-in was valid for %s, and the next one came after %s", units.Time(old.lifetime), units.Time(age)))
 	}
@@ -194,122 +222,68 @@ func (l *login) renew(ctx context.Context, i int) {
 
 func (l *login) noteLate(why string) { l.late.CompareAndSwap(nil, &why) }
 
-func (l *login) logIn(ctx context.Context, i int) Answer {
-	since := time.Now()
-	a, reply, body := l.send(ctx, &l.kind, values{number: int64(i), row: l.row(i)})
-	if !a.Expected {
-		return a
+// logIn sends the steps for user i. It returns the answer to the last step, or to the step that failed.
+func (l *login) logIn(ctx context.Context, i int) (a Answer) {
+	u := &user{since: time.Now(), visit: newVisit(int64(i))}
+	var lives lifetimes
+	for s := range l.steps {
+		step := &l.steps[s]
+		v := values{number: int64(i), row: l.row(i), visit: u.visit}
+		v.cookie = u.visit.header(step.cookie.text(v), step.path.text(v), time.Now())
+		var reply *http.Response
+		var body []byte
+		if a, reply, body = l.send(ctx, step, v); !a.Expected {
+			return a
+		}
+		// Only the last reply counts: an earlier one may tell the lifetime of a one-time code.
+		if step.stepsLeft == 0 {
+			var document any
+			in := json.NewDecoder(bytes.NewReader(body))
+			in.UseNumber()
+			_ = in.Decode(&document) // a body that is no JSON tells no lifetime
+			lives.now = serverTime(reply)
+			lives.addJSON(document)
+		}
 	}
-	saved, lives, err := l.read(reply, body)
-	if err != nil {
-		a.Expected = false
-		a.Got += ", but " + err.Error()
-		return a
+	for _, value := range u.visit.saved {
+		lives.addToken(value)
 	}
-	u := &user{values: append(slices.Clone(l.row(i)), saved...), since: since, lifetime: lives}
+	lives.addCookies(u.visit, l.steps, l.keepsCookies)
+	u.lifetime = lives.least
+	u.values = slices.Concat(l.row(i), u.visit.saved)
 	if old := l.users[i].Load(); old != nil {
-		u.before = old.values[len(l.row(i)):]
+		u.before = old.visit
 	}
 	l.users[i].Store(u)
 	return a
 }
 
-// read finds the values to save in a reply, and how long they live; 0: not known.
-func (l *login) read(reply *http.Response, body []byte) (saved []string, lives time.Duration, err error) {
-	var document any
-	in := json.NewDecoder(bytes.NewReader(body))
-	in.UseNumber()
-	_ = in.Decode(&document) // find tells if there is none
-	for _, s := range l.save {
-		value, err := find(s, reply, document)
-		switch {
-		case err != nil:
-			return nil, 0, err
-		case value == "":
-			return nil, 0, errors.New("with an empty " + s.Name)
-		case strings.ContainsFunc(value, breaksTarget):
-			return nil, 0, errors.New("white space in " + s.Name + ", which can't be sent")
-		}
-		saved = append(saved, value)
+// addTo tells in the result of a load what went wrong with log-ins. l may be nil.
+func (l *login) addTo(r *Result) {
+	if l == nil {
+		return
 	}
-	return saved, lifetime(reply, document, l.save), nil
+	if late := l.late.Load(); late != nil {
+		r.LateLogin = *late
+	}
+	if a := l.refusal.Load(); a != nil {
+		r.Notes = append(r.Notes, "a log-in during the load was refused: "+a.String())
+	}
+	loggedInOnce := l.every == 0 && l.users[0].Load().lifetime == 0
+	if loggedInOnce && slices.ContainsFunc(r.Kinds, lostItsSession) {
+		r.Notes = append(r.Notes, "each user logged in only once, because the reply states no lifetime; "+
+			"if the session expired, set traffic.login.every")
+	}
 }
 
-// find quotes no value: it may be another secret.
-func find(s scenarios.Saved, reply *http.Response, document any) (string, error) {
-	switch {
-	case s.Header != "":
-		if value := reply.Header.Get(s.Header); value != "" {
-			return value, nil
-		}
-		return "", fmt.Errorf("without a header %s", s.Header)
-	case s.Cookie != "":
-		var others []string
-		for _, c := range slices.Backward(keptCookies(reply)) {
-			if c.Name == s.Cookie {
-				return c.Value, nil
-			}
-			others = slices.Insert(others, 0, c.Name)
-		}
-		return "", fmt.Errorf("without a cookie %s (its cookies: %s)", s.Cookie, strings.Join(others, ", "))
+// lostItsSession reports whether some hits of a kind were ok, and others were answered as if nobody had logged in.
+func lostItsSession(k KindResult) bool {
+	if k.Outcomes[OK] == 0 || k.Unexpected == nil {
+		return false
 	}
-	at := document
-	for key := range strings.SplitSeq(s.JSON, ".") {
-		switch parent := at.(type) {
-		case map[string]any:
-			if at = parent[key]; at == nil {
-				return "", fmt.Errorf("without %s in its JSON (its keys: %s)", s.JSON, strings.Join(slices.Sorted(maps.Keys(parent)), ", "))
-			}
-		case []any:
-			i, err := strconv.Atoi(key)
-			if err != nil || i < 0 || i >= len(parent) {
-				return "", fmt.Errorf("without %s in its JSON (a list of %d)", s.JSON, len(parent))
-			}
-			at = parent[i]
-		default:
-			return "", fmt.Errorf("without %s: its body is not a JSON object", s.JSON)
-		}
-	}
-	switch value := at.(type) {
-	case string:
-		return value, nil
-	case json.Number, bool:
-		return fmt.Sprint(value), nil
-	}
-	return "", fmt.Errorf("%s in its JSON is neither text nor a number", s.JSON)
-}
-
-// keptCookies are those of the reply that a browser keeps: a later one replaces or deletes one of the same name, domain and
-// path (RFC 6265 5.3).
-func keptCookies(reply *http.Response) (kept []*http.Cookie) {
-	now, err := http.ParseTime(reply.Header.Get("Date")) // the clocks may differ
-	if err != nil {
-		now = time.Now()
-	}
-	for _, c := range reply.Cookies() {
-		kept = slices.DeleteFunc(kept, func(old *http.Cookie) bool { return old.Name == c.Name && old.Domain == c.Domain && old.Path == c.Path })
-		if c.MaxAge > 0 || c.MaxAge == 0 && (c.Expires.IsZero() || c.Expires.After(now)) {
-			kept = append(kept, c)
-		}
-	}
-	return kept
-}
-
-// lifetime is expires_in of OAuth 2.0 (RFC 6749 5.1) or the least Max-Age of the saved cookies; 0: neither.
-func lifetime(reply *http.Response, document any, save []scenarios.Saved) time.Duration {
-	least := time.Duration(0)
-	if object, ok := document.(map[string]any); ok {
-		if seconds, err := strconv.ParseFloat(fmt.Sprint(object["expires_in"]), 64); err == nil && seconds > 0 && seconds < 1e9 {
-			least = time.Duration(seconds * float64(time.Second))
-		}
-	}
-	for _, c := range keptCookies(reply) {
-		saved := slices.ContainsFunc(save, func(s scenarios.Saved) bool { return s.Cookie == c.Name })
-		if age := time.Duration(c.MaxAge) * time.Second; saved && age > 0 && (least == 0 || age < least) {
-			least = age
-		}
-	}
-	return least
+	status := k.Unexpected.Status
+	isDenied := status == http.StatusUnauthorized || status == http.StatusForbidden
+	return isDenied || k.ErrorPages[scenarios.LoginPage] > 0 || redact.LoginPageIn(k.Unexpected.String()) != ""
 }
 
 // begin logs in and sends the setup. It returns the answers that end the run there.

@@ -161,15 +161,17 @@ func FuzzSavedJSON(f *testing.F) {
 	f.Add([]byte(`"abc"`), "")
 	f.Fuzz(func(t *testing.T, body []byte, path string) {
 		read := func(body []byte, path string) ([]string, error) {
-			l := login{save: []scenarios.Saved{{Name: "token", JSON: path}}}
-			saved, lives, err := l.read(&http.Response{}, body)
-			if lives < 0 || err == nil && (len(saved) != 1 || saved[0] == "" || strings.ContainsFunc(saved[0], breaksTarget)) {
-				t.Errorf("%q, which lives for %v", saved, lives)
+			s := saver{Saved: scenarios.Saved{Name: "token", JSON: path}, path: newJSONPath(path), oneLine: true}
+			own := newVisit(0)
+			err := s.save(&received{body: replyBody{bytes: body}}, own)
+			saved := own.saved
+			if err == nil && (len(saved) != 1 || saved[0] == "" || strings.ContainsAny(saved[0], "\r\n")) {
+				t.Errorf("%q was saved", saved)
 			}
 			return saved, err
 		}
 		saved, err := read(body, path)
-		if err != nil {
+		if err != nil || path == "" || strings.ContainsAny(path[:1], "$.[") || body[0] == 0xef { // these begin a path, or a file
 			return
 		}
 		var document json.RawMessage

@@ -73,6 +73,9 @@ func (r *Result) mergeKind(other KindResult) error {
 	k.Statuses = joined(k.Statuses, other.Statuses, plus)
 	k.Unexpected = cmp.Or(k.Unexpected, other.Unexpected)
 	k.FirstError = cmp.Or(k.FirstError, other.FirstError)
+	k.ErrorPages = joined(k.ErrorPages, other.ErrorPages, plus)
+	k.Redirected += other.Redirected
+	k.RedirectedTo = cmp.Or(k.RedirectedTo, other.RedirectedTo)
 	return k.Response.Merge(other.Response)
 }
 

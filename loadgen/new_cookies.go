@@ -102,22 +102,32 @@ func (w *cookieWatch) result(sentBack bool) *NewCookies {
 	return &NewCookies{Replies: w.replies, Cookie: most.name, SentBack: sentBack}
 }
 
-// takeCookies gets the values of a reply's Set-Cookie headers, one a line. It skips those that net/http can't read.
+// takeCookies gets the values of a reply's Set-Cookie headers, one a line.
 func (run *runState) takeCookies(t *traffic, hit *hitState, lines string) {
 	if lines == "" {
 		return
 	}
-	now, sent := time.Now(), hit.cookie
-	if hit.visit == nil {
-		sent = t.kinds[hit.kind].cookie.text(t.valuesOf(hit))
+	now := time.Now()
+	kind := &t.kinds[hit.kind]
+	v := t.templateValues(kind, hit.number, hit.row, hit.visit)
+	sent := hit.cookie
+	if !kind.ofUsers {
+		sent = kind.cookie.text(v)
+	}
+	target := kind.path.text(v)
+	if hit.redirectedTo != nil {
+		target = hit.redirectedTo.EscapedPath()
 	}
 	for line := range strings.SplitSeq(lines, "\n") {
-		c, err := http.ParseSetCookie(line)
-		if err != nil {
+		c := parseSetCookie(line, target)
+		if c == nil {
 			continue
 		}
 		if hit.visit != nil {
 			hit.visit.keep(c, now)
+		}
+		if kind.isStep { // each visit is meant to have a session of its own
+			continue
 		}
 		if c.Value != "" && !expired(expiry(c, now), now) && !holds(sent, c) && run.cookies.isNew(c) {
 			hit.newCookie = cmp.Or(hit.newCookie, c.Name)

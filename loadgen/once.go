@@ -18,6 +18,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -38,6 +39,8 @@ type Answer struct {
 	RedirectsTo string `json:"redirects_to,omitempty"`
 	// Expected is true if the file counts it as ok.
 	Expected bool `json:"expected"`
+	// ErrorPage is scenarios.LoginPage or scenarios.GraphQLErrors if the reply failed as one of these.
+	ErrorPage string `json:"error_page,omitempty"`
 	// Again: the same hit was ok before, in an earlier run.
 	Again bool `json:"again,omitempty"`
 }
@@ -111,24 +114,54 @@ func rehearse(ctx context.Context, plan Plan, again bool) ([]Answer, error) {
 	}
 	defer s.close()
 	var answers []Answer
-	for i := range t.kinds {
-		kind := &t.kinds[i]
-		if again && !kind.writes() {
+	pauseUntil := time.Now().Add(pausesOutsideALoad)
+	for _, i := range firstSteps(t.kinds) {
+		steps := stepsFrom(t.kinds, i)
+		if again && !slices.ContainsFunc(steps, func(k hitKind) bool { return k.writes() }) {
 			continue
 		}
-		var a Answer
-		if plan.Traffic.Protocol == scenarios.GRPCP {
-			a, err = callOnce(ctx, plan, i)
-		} else {
-			a, _, _ = s.send(ctx, kind, t.values(i, 0, 0))
-		}
+		sent, err := s.sendOnce(ctx, plan, t, drawnOnce{first: i, pauseUntil: pauseUntil})
 		if err != nil {
 			return nil, err
 		}
-		answers = append(answers, a)
+		answers = append(answers, sent...)
 	}
 	return append(answers, s.sendAll(ctx, t, t.teardown)...), nil
 }
+
+// drawnOnce is a request or a visit that is sent outside of a load.
+type drawnOnce struct {
+	// first indexes traffic.kinds.
+	first, row int
+	number     int64
+	// No pause of the visit lasts beyond pauseUntil.
+	pauseUntil time.Time
+}
+
+// sendOnce returns the answers up to the first unexpected one. Its error is for a plan that can't be run.
+func (s *single) sendOnce(ctx context.Context, plan Plan, t *traffic, d drawnOnce) ([]Answer, error) {
+	if plan.Traffic.Protocol == scenarios.GRPCP {
+		a, err := callOnce(ctx, plan, d.first)
+		return []Answer{a}, err
+	}
+	var own *visit
+	if t.kinds[d.first].isStep {
+		own = newVisit(d.number)
+	}
+	var answers []Answer
+	for i := d.first; ; i++ {
+		kind := &t.kinds[i]
+		a, _, _ := s.send(ctx, kind, t.valuesFor(kind, d.number, d.row, own))
+		if answers = append(answers, a); !a.Expected || kind.stepsLeft == 0 {
+			return answers, nil
+		}
+		sleep.For(ctx, min(kind.pause, time.Until(d.pauseUntil)))
+	}
+}
+
+// pausesOutsideALoad is the time that the pauses of a rehearsal may take in all: a load Pod that is silent for a minute
+// counts as lost. A pause may be needed, say until a job is done.
+const pausesOutsideALoad = 15 * time.Second
 
 // writes is true if the hit may change what the service holds.
 func (h *hitKind) writes() bool {
@@ -158,23 +191,20 @@ func (s *single) close() { s.client.CloseIdleConnections() }
 func (s *single) sendAll(ctx context.Context, t *traffic, kinds []hitKind) []Answer {
 	var unexpected []Answer
 	for i := range kinds {
-		v := values{login: t.login.of(0)}
-		if len(kinds[i].data) > 0 {
-			v.row = kinds[i].data[0]
-		}
-		if a, _, _ := s.send(ctx, &kinds[i], v); !a.Expected {
+		if a, _, _ := s.send(ctx, &kinds[i], t.valuesFor(&kinds[i], 0, 0, nil)); !a.Expected {
 			unexpected = append(unexpected, a)
 		}
 	}
 	return unexpected
 }
 
-// send returns no reply if none came.
+// send returns no reply if none came. If v has a visit, that gets the cookies and the saved values.
 func (s *single) send(ctx context.Context, kind *hitKind, v values) (a Answer, reply *http.Response, text []byte) {
-	a = Answer{Hit: kind.name, Sent: without(s.secrets(), kind.method+" "+string(kind.path.append(nil, v)))}
+	secrets := func() *redact.Filter { return s.secrets().With(v.visit.hidden()) }
+	a = Answer{Hit: kind.name, Sent: without(secrets(), kind.method+" "+string(kind.path.append(nil, v)))}
 	request, body, err := parseHit(kind.append(nil, v))
 	if err != nil {
-		a.Got = s.secrets().Foreign(err.Error())
+		a.Got = secrets().Foreign(err.Error())
 		return a, nil, nil
 	}
 	request.RequestURI = ""
@@ -183,26 +213,42 @@ func (s *single) send(ctx context.Context, kind *hitKind, v values) (a Answer, r
 	if client.CheckRedirect == nil {
 		client.CheckRedirect = origin{request, s.service, kind.secretHeaders}.check
 	}
+	trail := redirectTrail{check: client.CheckRedirect, home: s.home, visit: v.visit}
+	client.CheckRedirect = trail.follow
 	began := time.Now()
 	reply, err = client.Do(withBody(request.WithContext(ctx), body))
-	if err == nil {
-		defer reply.Body.Close()
-		text, err = io.ReadAll(io.LimitReader(reply.Body, longestBody))
-	}
 	if err != nil {
-		a.Got = s.secrets().Foreign(whyNoReply(err, time.Since(began)))
+		a.Got = secrets().Foreign(whyNoReply(err, time.Since(began)))
 		return a, nil, nil
 	}
-	came := replyBody{text, codingOf([]byte(reply.Header.Get("Content-Encoding")))}
-	text, _ = came.coding.unpacked(text, longestBody)
-	outcome := kind.judge(reply.StatusCode, bytes.Contains(text, []byte(kind.search.text)))
-	a.Replied, a.Status, a.Got, a.Expected = true, reply.StatusCode, strconv.Itoa(reply.StatusCode), outcome == outcomeOK
-	a.BodyBytes = len(text)
-	if !a.Expected {
-		a.RedirectsTo = without(s.secrets(), otherOrigin(request, reply))
-		a.Got = newReply(s.secrets(), reply.StatusCode, reply.Header.Get("Location"), came).String()
+	text, err = io.ReadAll(io.LimitReader(reply.Body, longestBody))
+	_ = reply.Body.Close() // nothing more is read
+	if err != nil {
+		a.Got = secrets().Foreign(whyNoEnd(err, time.Since(began), reply))
+		return a, nil, nil
 	}
-	if outcome == outcomeUnexpectedBody {
+	trail.keepCookies(reply)
+	came := replyBody{text, codingOf([]byte(reply.Header.Get("Content-Encoding")))}
+	if plain, unpacked := came.coding.unpacked(text, longestBody); unpacked {
+		came = replyBody{bytes: plain}
+	}
+	text = came.bytes
+	r := kind.receive(reply, bytes.Contains(text, []byte(kind.search.text)), came)
+	r.redirectedTo = trail.last
+	judged := kind.judge(r, v)
+	a.Replied, a.Status, a.Got, a.Expected = true, reply.StatusCode, strconv.Itoa(reply.StatusCode), judged.outcome == outcomeOK
+	a.BodyBytes = len(text)
+	if a.Expected {
+		return a, reply, text
+	}
+	described := describe(secrets(), r, judged)
+	if kind.name == LoginName && judged.why != "" { // the body may hold a token that was not saved
+		described.Body = ""
+	}
+	a.RedirectsTo = without(secrets(), otherOrigin(request, reply))
+	a.Got = described.String()
+	a.ErrorPage = judged.errorPage
+	if judged.outcome == outcomeUnexpectedBody && judged.why == "" {
 		a.Got += fmt.Sprintf(", without %q in its body", kind.search.text)
 	}
 	return a, reply, text
@@ -228,6 +274,15 @@ func whyNoReply(err error, after time.Duration) string {
 		err = cause.Err
 	}
 	return err.Error()
+}
+
+// whyNoEnd is whyNoReply for a reply whose body could not be read to its end.
+func whyNoEnd(err error, after time.Duration, reply *http.Response) string {
+	why := whyNoReply(err, after)
+	if late, is := errors.AsType[net.Error](err); is && late.Timeout() {
+		return whileSending(errors.New(why), reply.StatusCode, reply.ContentLength).Error()
+	}
+	return why
 }
 
 func onceClient(plan Plan, home *url.URL) (*http.Client, error) {

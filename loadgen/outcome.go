@@ -2,10 +2,12 @@ package loadgen
 
 import (
 	"errors"
+	"fmt"
 	"net"
 	"syscall"
 
 	"github.com/plimsoll/plimsoll/internal/queue"
+	"github.com/plimsoll/plimsoll/scenarios"
 )
 
 // Outcome is what became of a hit.
@@ -66,6 +68,16 @@ var (
 	errGone      = errors.New("the connection was closed without a reply")
 	errGraceOver = errors.New("no reply by the end of the load")
 )
+
+// whileSending adds to the error of a hit that was given up that its reply had begun. length is that of the body, and
+// negative if the reply states none.
+func whileSending(err error, status int, length int64) error {
+	err = fmt.Errorf("%w; status %d had come, and the body had not ended", err, status)
+	if length < 0 {
+		return fmt.Errorf("%w. %s", err, scenarios.NoStreams)
+	}
+	return err
+}
 
 func outcomeOf(err error) outcomeIndex {
 	var number syscall.Errno

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 )
 
 const maxRedirects = 10
@@ -96,6 +97,36 @@ func (o origin) check(next *http.Request, via []*http.Request) error {
 	}
 	o.guard(next)
 	return nil
+}
+
+// redirectTrail watches the redirects that net/http follows for one hit.
+type redirectTrail struct {
+	check func(next *http.Request, via []*http.Request) error
+	home  *url.URL
+	// visit gets the cookies of each reply; nil: they are ignored.
+	visit *visit
+	// last is the address of the latest redirect that was followed; nil: there was none.
+	last *url.URL
+}
+
+// follow is an http.Client.CheckRedirect.
+func (t *redirectTrail) follow(next *http.Request, via []*http.Request) error {
+	if err := t.check(next, via); err != nil {
+		return err
+	}
+	t.last = next.URL
+	t.keepCookies(next.Response)
+	if t.visit != nil && sameHost(next.URL, t.home) {
+		cookie := t.visit.header(via[0].Header.Get("Cookie"), cmp.Or(next.URL.EscapedPath(), "/"), time.Now())
+		next.Header = withCookie(next.Header, cookie)
+	}
+	return nil
+}
+
+func (t *redirectTrail) keepCookies(reply *http.Response) {
+	if t.visit != nil && sameHost(reply.Request.URL, t.home) {
+		t.visit.keepFrom(reply, reply.Request.URL.EscapedPath())
+	}
 }
 
 // otherOrigin is the scheme and host to which a reply redirects; empty if the request had both already.

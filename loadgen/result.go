@@ -53,7 +53,8 @@ type Result struct {
 	Blamed []int `json:"-"`
 	// Notes are warnings that leave the run valid.
 	Notes []string `json:"notes,omitempty"`
-	// TooLittle says that a command sent fewer hits than planned, which the service may have slowed down. Empty: it did not.
+	// TooLittle says that a command or visits sent fewer hits than planned, which the service may have slowed down.
+	// Empty: they did not.
 	TooLittle string `json:"too_little_load,omitempty"`
 	// Command is the program that sent the hits; empty: Plimsoll did. It measures from the actual start of a hit.
 	Command string `json:"command,omitempty"`
@@ -119,7 +120,9 @@ type StageResult struct {
 
 // KindResult covers the hits of one kind.
 type KindResult struct {
-	Name     string            `json:"name"`
+	Name string `json:"name"`
+	// Visit is the name of the visit that this kind is a step of. Each hit that is not ok has ended its visit.
+	Visit    string            `json:"visit,omitempty"`
 	Outcomes map[Outcome]int64 `json:"outcomes"`
 	// Statuses counts the replies by status of HTTP or gRPC.
 	Statuses map[int]int64 `json:"statuses"`
@@ -128,6 +131,11 @@ type KindResult struct {
 	Unexpected *Reply       `json:"first_unexpected_reply,omitempty"`
 	FirstError string       `json:"first_error,omitempty"`
 	Response   Distribution `json:"response"`
+	// ErrorPages counts the replies that failed as scenarios.LoginPage or scenarios.GraphQLErrors.
+	ErrorPages map[string]int64 `json:"error_pages,omitempty"`
+	// Redirected counts the hits whose redirects were followed. RedirectedTo is the path at which the first one ended.
+	Redirected   int64  `json:"redirected,omitempty"`
+	RedirectedTo string `json:"redirected_to,omitempty"`
 }
 
 type runStats struct {
@@ -280,7 +288,9 @@ func kindResults(plan Plan, sum *recorder) []KindResult {
 	var all []KindResult
 	for i, hit := range plan.Traffic.Hits {
 		t := &sum.kinds[i]
-		all = append(all, KindResult{Name: hit.Name, Outcomes: t.counts(), Statuses: sum.statuses[i], Response: t.responses()})
+		all = append(all, KindResult{
+			Name: hit.Name, Visit: hit.Visit, Outcomes: t.counts(), Statuses: sum.statuses[i], Response: t.responses(),
+		})
 	}
 	return all
 }

@@ -145,9 +145,9 @@ func runLoad(ctx context.Context, plan Plan, secrets *redact.Filter) (Result, er
 	run.failures.addTo(&r)
 	r.NewCookies = run.cookies.result(plan.Traffic.Users != nil)
 	r.Notes = append(r.Notes, run.cookieRoom.notes()...)
-	if run.login != nil && run.login.late.Load() != nil {
-		r.LateLogin = *run.login.late.Load()
-	}
+	r.Notes = append(r.Notes, run.failures.notesOnRows(plan.Traffic.Hits)...)
+	run.login.addTo(&r)
+	judgeVisits(plan, &r)
 	if ran.late > max(maxLateness(plan.TightestSLO), time.Duration(maxLateRatio*float64(plan.Scenario.Duration()))) {
 		r.Invalid = append(r.Invalid, "it began "+units.Time(ran.late)+" later than planned")
 	}
@@ -206,6 +206,8 @@ func completePlan(plan Plan) (Plan, error) {
 		return plan, fmt.Errorf("%d connections; a closed loop needs at least 1", plan.Connections)
 	case plan.Streams < 0 || plan.Streams > 1 && !(plan.Closed && multiplexed(plan.Traffic)):
 		return plan, fmt.Errorf("%d streams; only a closed loop over HTTP/2 or gRPC can have more than 1", plan.Streams)
+	case plan.Closed && plan.Traffic.LongestVisit() > 0:
+		return plan, errors.New("a closed loop sends each request at once, so a visit can't pause; remove the pauses")
 	case plan.Traffic.URL == "" && len(plan.Addresses) == 0:
 		return plan, errors.New("neither a URL nor an address to send to")
 	}

@@ -159,8 +159,14 @@ func TestLoginTakesTheCookieThatABrowserKeeps(t *testing.T) {
 		{[]string{"sid=fresh1234; Max-Age=60" + past}, "fresh1234", time.Minute},
 		{[]string{"sid=fresh1234", "sid=deleted" + past}, "", 0},
 	} {
-		l := login{save: []scenarios.Saved{{Name: "sid", Cookie: "sid"}}}
-		saved, lives, err := l.read(&http.Response{Header: http.Header{"Set-Cookie": test.lines}}, nil)
+		own := newVisit(0)
+		own.keepFrom(&http.Response{Header: http.Header{"Set-Cookie": test.lines}}, "/login")
+		step := hitKind{replyChecks: replyChecks{saves: []saver{{Saved: scenarios.Saved{Name: "sid", Cookie: "sid"}}}}}
+		err := step.saves[0].save(&received{}, own)
+		var found lifetimes
+		found.addCookies(own, []hitKind{step}, false)
+		saved := own.saved
+		lives := found.least
 		if strings.Join(saved, "") != test.want || lives != test.lives || (err != nil) != (test.want == "") {
 			t.Errorf("%q: %q for %s, %v", test.lines, saved, lives, err)
 		}

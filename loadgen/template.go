@@ -20,7 +20,7 @@ type segment struct {
 	kind segmentKind
 	// text of a literal.
 	text string
-	// column of the data row, or of the log-in.
+	// column of the data row, of the log-in, or of the saved values.
 	column   int
 	function scenarios.Function
 	// seed of a random value, low the least number, and span how many there are.
@@ -37,6 +37,7 @@ const (
 	hitNumber
 	dataColumn
 	loginValue
+	savedValue
 	uniqueID
 	currentTime
 	randomNumber
@@ -51,12 +52,24 @@ type values struct {
 	row, login []string
 	// cookie is the Cookie header of a user; empty: none.
 	cookie string
+	// visit is nil unless the hit belongs to a user, or is a step.
+	visit *visit
+}
+
+// user returns the number that chooses the log-in. The cookies and the log-in of a visit are of the same person.
+func (v values) user() int64 {
+	if v.visit != nil {
+		return v.visit.user
+	}
+	return v.number
 }
 
 // vocabulary is what templates may refer to.
 type vocabulary struct {
 	// columns of the hit's data.
 	columns, login []string
+	// saved are the names that the earlier steps of the visit save.
+	saved []string
 	// users is the data of the log-in; nil: none.
 	users *scenarios.Data
 	// run is {{.run}}; unique makes UUIDs differ between runs.
@@ -112,6 +125,8 @@ func (n *vocabulary) compile(pieces []scenarios.Piece, err error) (template, err
 			for _, choice := range p.Choices {
 				s.choices = append(s.choices, string(p.Function.Append(nil, choice)))
 			}
+		case slices.Contains(n.saved, p.Name):
+			s = segment{kind: savedValue, column: slices.Index(n.saved, p.Name), function: p.Function}
 		case isColumn:
 			s = segment{kind: dataColumn, column: column, function: p.Function}
 		case isLogin:
@@ -186,6 +201,8 @@ func (t template) append(dst []byte, v values) []byte {
 			dst = s.function.Append(dst, v.row[s.column])
 		case loginValue:
 			dst = s.function.Append(dst, v.login[s.column])
+		case savedValue:
+			dst = s.function.Append(dst, v.visit.value(s.column))
 		case uniqueID:
 			dst = appendUUID(dst, s.random(v), splitMix64(s.random(v)))
 		case currentTime:
@@ -244,6 +261,8 @@ func (t template) length(v values) int {
 			n += s.function.Length(v.row[s.column])
 		case loginValue:
 			n += s.function.Length(v.login[s.column])
+		case savedValue:
+			n += s.function.Length(v.visit.value(s.column))
 		case uniqueID:
 			n += uuidLength
 		case currentTime:

@@ -37,6 +37,9 @@ func WriteText(w io.Writer, r Result) error {
 			fmt.Fprintf(&b, "note: %s\n", printable.Line(text))
 		}
 	}
+	if r.LateLogin != "" {
+		fmt.Fprintf(&b, "note: a log-in failed or was late: %s\n", printable.Line(r.LateLogin))
+	}
 	for _, note := range r.Notes {
 		fmt.Fprintf(&b, "note: %s\n", printable.Line(note))
 	}
@@ -141,6 +144,7 @@ func writeReplies(b *strings.Builder, r Result) {
 		if text := scenarios.StatusCounts(k.Statuses); text != "" {
 			fmt.Fprintf(b, "%s: %s\n", printable.Line(k.Name), text)
 		}
+		writeCounts(b, k)
 		if len(r.Kinds) < 2 {
 			return // the outcomes have its first errors
 		}
@@ -150,6 +154,19 @@ func writeReplies(b *strings.Builder, r Result) {
 		if k.FirstError != "" {
 			fmt.Fprintf(b, "  first error: %s\n", printable.Line(k.FirstError))
 		}
+	}
+}
+
+// writeCounts writes what the statuses of a kind do not show.
+func writeCounts(b *strings.Builder, k KindResult) {
+	if k.Redirected > 0 {
+		fmt.Fprintf(b, "  %s redirected, the first to %s\n", formatCount(k.Redirected), printable.Line(k.RedirectedTo))
+	}
+	if text := scenarios.ErrorPageCounts(k.ErrorPages); text != "" {
+		fmt.Fprintf(b, "  %s\n", printable.Line(text))
+	}
+	if failed := failedIn([]KindResult{k}); failed > 0 && k.Visit != "" {
+		fmt.Fprintf(b, "  the visit %s failed %s at this step\n", printable.Line(k.Visit), units.Count(failed, "time"))
 	}
 }
 

@@ -19,6 +19,10 @@ type textSearch struct {
 	coding   coding
 	packed   []byte
 	unpacker *gzip.Reader
+	// keep is set before the first byte if the body itself is needed. Then packed holds so many bytes of any body, and
+	// plain is the memory for their text.
+	keep  int
+	plain bytes.Buffer
 }
 
 // newTextSearch has found an empty text at once.
@@ -28,6 +32,15 @@ func newTextSearch(text string) textSearch { return textSearch{text: text, seen:
 func (s *textSearch) lookFor(text string) {
 	s.text, s.seen, s.begun, s.tail, s.packed = text, text == "", false, s.tail[:0], s.packed[:0]
 	s.coding = ""
+	s.keep = 0
+}
+
+// begin makes s ready for a reply to a hit that needs keep bytes of the body.
+func (s *textSearch) begin(text string, keep int) {
+	s.lookFor(text)
+	if s.keep = keep; keep > 0 && text != "" { // the text may come later
+		s.keep = longestBody
+	}
 }
 
 func (s *textSearch) restart() { s.lookFor(s.text) }
@@ -37,6 +50,8 @@ const gzipStart = 0x1f
 
 func (s *textSearch) scan(piece []byte) {
 	switch {
+	case s.keep > 0:
+		s.packed = append(s.packed, piece[:min(len(piece), s.keep-len(s.packed))]...)
 	case s.seen || len(piece) == 0:
 	case len(s.packed) > 0 || !s.begun && (piece[0] == gzipStart || s.coding != ""):
 		s.packed = append(s.packed, piece...)
@@ -67,10 +82,19 @@ func (s *textSearch) found() bool {
 
 // kept is the most that is known of the body, of which start is the beginning.
 func (s *textSearch) kept(start []byte) replyBody {
-	if len(s.packed) > 0 {
-		start = s.packed
+	if len(s.packed) == 0 {
+		return replyBody{start, s.coding}
 	}
-	return replyBody{start, s.coding}
+	var text io.Reader
+	if s.keep > 0 && (s.coding != "" || s.packed[0] == gzipStart) {
+		text = s.reader()
+	}
+	if text == nil {
+		return replyBody{s.packed, s.coding}
+	}
+	s.plain.Reset()
+	_, _ = s.plain.ReadFrom(io.LimitReader(text, int64(s.keep))) // a beginning ends with an error
+	return replyBody{bytes: s.plain.Bytes()}
 }
 
 // reader returns nil if the body can't be unpacked. It reuses that of gzip, the usual one.

@@ -11,6 +11,7 @@ import (
 	"sort"
 	"strconv"
 	"strings"
+	"time"
 
 	"golang.org/x/net/http/httpguts"
 
@@ -30,8 +31,9 @@ type traffic struct {
 	// escaped adds what templates make of secrets.
 	escaped func([]string) []string
 	seed    uint64
-	// cumulative[i] is the share of kinds 0 to i in all weights.
+	// cumulative[i] is the share of kinds 0 to i in all weights. Of a visit, only the first step has a weight.
 	cumulative []float64
+	hasVisits  bool
 	// rows counts data rows by kind, earlier the hits below next by kind. Kinds cycle through their rows over all
 	// engines, so the row must depend on k alone.
 	rows    []int
@@ -51,9 +53,8 @@ func Check(t scenarios.Traffic) error {
 	}
 	_, err := newTraffic(t)
 	if err == nil && t.Login != nil {
-		hit := t.Login.Hit
-		hit.Name, hit.Weight, t.Protocol = LoginName, 1, scenarios.HTTP1
-		_, err = newKinds(t, []scenarios.Hit{hit}, &vocabulary{})
+		t.Protocol = scenarios.HTTP1
+		_, err = newLoginSteps(t, &vocabulary{})
 	}
 	return err
 }
@@ -67,11 +68,6 @@ func newTrafficOf(t scenarios.Traffic, run RunID) (*traffic, error) {
 	if err != nil {
 		return nil, err
 	}
-	if t.Users != nil {
-		for i := range kinds {
-			kinds[i].leaveCookiesToUsers()
-		}
-	}
 	made := &traffic{kinds: kinds, vocabulary: n, known: redact.New(t.Secrets()), escaped: t.Escaper(), seed: t.Seed, earlier: make([]int, len(kinds))}
 	if len(t.Setup) > 0 {
 		made.setup, err = newKinds(t, t.Setup, n)
@@ -82,13 +78,16 @@ func newTrafficOf(t scenarios.Traffic, run RunID) (*traffic, error) {
 	if err != nil {
 		return nil, fmt.Errorf("setup or teardown: %w", err)
 	}
+	made.hasVisits = t.HasVisits()
+	weights := make([]float64, len(kinds))
 	sum := 0.0
-	for _, hit := range t.Hits {
-		sum += hit.Weight
+	for _, i := range firstSteps(kinds) {
+		weights[i] = t.Hits[i].Weight
+		sum += weights[i]
 	}
 	below := 0.0
-	for _, hit := range t.Hits {
-		below += hit.Weight
+	for i, hit := range t.Hits {
+		below += weights[i]
 		made.cumulative = append(made.cumulative, below/sum)
 		rows := 0
 		if hit.Data != nil {
@@ -125,11 +124,22 @@ func (t *traffic) pick(k int64) (kind, row int) {
 	return kind, t.earlier[kind] % t.rows[kind]
 }
 
+// reusesRow reports whether the hit that pick returned last has a row that an earlier hit had.
+func (t *traffic) reusesRow(kind int) bool {
+	return t.rows[kind] > 0 && t.earlier[kind] >= t.rows[kind]
+}
+
 func (t *traffic) kindOf(k int64) int {
 	if len(t.kinds) == 1 {
 		return 0
 	}
-	u := float64(splitMix64(t.seed+uint64(k)*0x9e3779b97f4a7c15)>>11) / (1 << 53)
+	// Multiples of the golden ratio are spread evenly. Visits differ in length, so with a random choice the number of
+	// requests would stray from the rate.
+	draw := t.seed + uint64(k)*0x9e3779b97f4a7c15
+	if !t.hasVisits {
+		draw = splitMix64(draw)
+	}
+	u := float64(draw>>11) / (1 << 53)
 	i := sort.SearchFloat64s(t.cumulative, math.Nextafter(u, 2))
 	return min(i, len(t.kinds)-1)
 }
@@ -141,17 +151,28 @@ func splitMix64(x uint64) uint64 {
 	return x ^ x>>31
 }
 
-// row returns nil if kind has no data.
-func (t *traffic) row(kind, row int) []string {
-	if t.rows[kind] == 0 {
-		return nil
-	}
-	return t.kinds[kind].data[row]
-}
-
 // values of hit k, which is of that kind and has that row.
 func (t *traffic) values(kind, row int, k int64) values {
-	return values{number: k, row: t.row(kind, row), login: t.login.of(k)}
+	return t.valuesFor(&t.kinds[kind], k, row, nil)
+}
+
+// valuesFor returns the values of hit k with that data row. own is nil unless the hit belongs to a user or a visit.
+func (t *traffic) valuesFor(kind *hitKind, k int64, row int, own *visit) values {
+	v := t.templateValues(kind, k, row, own)
+	if kind.ofUsers {
+		v.cookie = t.cookieFor(kind, v, kind.path.text(v))
+	}
+	return v
+}
+
+// templateValues is valuesFor without the Cookie header, which only a hit that is about to be sent needs.
+func (t *traffic) templateValues(kind *hitKind, k int64, row int, own *visit) values {
+	v := values{number: k, visit: own}
+	v.login = t.login.of(v.user())
+	if len(kind.data) > 0 {
+		v.row = kind.data[row]
+	}
+	return v
 }
 
 // secrets are to be removed from replies.
@@ -191,6 +212,11 @@ type hitKind struct {
 	headOnly bool
 	// repeatable is true if sending the hit twice does no more than sending it once (RFC 9110 9.2.2).
 	repeatable bool
+	replyChecks
+	// isStep is true for a step of a visit. So many kinds after it are the later steps, which begin after pause.
+	isStep    bool
+	stepsLeft int
+	pause     time.Duration
 }
 
 type headerTemplate struct {
@@ -219,15 +245,10 @@ func newKinds(t scenarios.Traffic, hits []scenarios.Hit, n *vocabulary) ([]hitKi
 	}
 	var kinds []hitKind
 	var problems []error
-	for _, hit := range hits {
-		kind, err := newKind(hit, base, t.Protocol, n)
-		if err == nil && hit.Path != "" && base.RawQuery != "" {
-			err = fmt.Errorf("has path %q while the url has a query; put the query into the path", hit.Path)
-		}
-		if err != nil {
-			problems = append(problems, fmt.Errorf("request %q: %w", hit.Name, err))
-		}
-		kinds = append(kinds, kind)
+	for _, steps := range scenarios.Visits(hits) {
+		compiled, err := newSteps(t, steps, base, n)
+		kinds = append(kinds, compiled...)
+		problems = append(problems, err)
 	}
 	return kinds, errors.Join(problems...)
 }
@@ -257,6 +278,9 @@ func newKind(hit scenarios.Hit, base *url.URL, protocol scenarios.Protocol, n *v
 		}
 	}
 	if err := kind.parseTemplates(hit, base, n); err != nil {
+		return kind, err
+	}
+	if err := errors.Join(kind.compileChecks(hit, n), kind.compileSaves(hit, n)); err != nil {
 		return kind, err
 	}
 	kind.headers = slices.DeleteFunc(kind.headers, func(h headerTemplate) bool { // RFC 9113 8.2.2
@@ -306,8 +330,8 @@ func (h *hitKind) parseTemplates(hit scenarios.Hit, base *url.URL, n *vocabulary
 		return fmt.Errorf("body: %w", err)
 	}
 	for _, header := range hit.Headers {
-		if header.Value.Reveal() == "" && strings.EqualFold(header.Name, "Content-Type") {
-			continue // as with curl, this sends none
+		if strings.EqualFold(header.Name, "Content-Type") && (header.Value.Reveal() == "" || hit.BodyType != "") {
+			continue // as with curl, an empty one sends none
 		}
 		if err := h.addHeader(header, hit.Data, n); err != nil {
 			return fmt.Errorf("header %q: %w", header.Name, err)
@@ -429,14 +453,4 @@ func (h *hitKind) append(dst []byte, v values) []byte {
 	}
 	dst = append(dst, "\r\n"...)
 	return h.body.append(dst, v)
-}
-
-func (h *hitKind) judge(status int, found bool) outcomeIndex {
-	switch {
-	case !h.expected.has(status):
-		return outcomeUnexpectedStatus
-	case !found:
-		return outcomeUnexpectedBody
-	}
-	return outcomeOK
 }

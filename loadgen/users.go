@@ -41,20 +41,19 @@ type cookieRoom struct {
 	exceeded atomic.Bool
 }
 
-// newCookieRoom returns nil if there are no users.
 func newCookieRoom(plan Plan) *cookieRoom {
 	if plan.Traffic.Users == nil {
-		return nil
+		return &cookieRoom{bytes: cookiesOfOne}
 	}
 	here := share(plan.Traffic.Users.Count, 0, max(plan.Of, 1))
 	return &cookieRoom{bytes: min(cookiesOfOne, cookiesOfAll/here)}
 }
 
 func (r *cookieRoom) notes() []string {
-	if r == nil || !r.exceeded.Load() {
+	if !r.exceeded.Load() {
 		return nil
 	}
-	return []string{fmt.Sprintf("some cookies were not sent back: each of traffic.users keeps at most %s bytes of them", formatCount(int64(r.bytes)))}
+	return []string{fmt.Sprintf("some cookies were not sent back: each user or visit keeps at most %s bytes of them", formatCount(int64(r.bytes)))}
 }
 
 // crowd holds the users that one engine sends to one replica. They stay with it, as behind a balancer with sticky sessions: another
@@ -99,7 +98,7 @@ func (c *crowd) take() *visit {
 	return u.visit
 }
 
-// visit holds the cookies that a user was given. A reply that comes after its end does not reach the next one.
+// visit holds the cookies that a user was given, and the values that steps have saved. A reply that comes after its end does not reach the next one.
 //
 // net/http/cookiejar has no limit, and follows Domain and Secure. Those are meant for the public address, not for that of a replica.
 type visit struct {
@@ -109,12 +108,70 @@ type visit struct {
 	mu sync.Mutex // the library client has a goroutine for each hit
 	// cookies with the latest last.
 	cookies []cookie
+
+	// saved has the values by the columns of vocabulary.saved, and secrets those that no output may show. The steps of a
+	// visit follow each other, so these need no lock.
+	saved, secrets []string
+}
+
+// newVisit returns a visit outside of a load. A log-in may set larger cookies than the users of a load have room for.
+func newVisit(user int64) *visit { return &visit{user: user, room: &cookieRoom{bytes: maxHead}} }
+
+func (v *visit) remember(column int, value string, secret bool) {
+	for len(v.saved) <= column {
+		v.saved = append(v.saved, "")
+	}
+	v.saved[column] = value
+	if secret {
+		v.secrets = append(v.secrets, value)
+	}
+}
+
+// value returns a saved value. It is empty for a step that is rendered without its visit.
+func (v *visit) value(column int) string {
+	if v == nil || column >= len(v.saved) {
+		return ""
+	}
+	return v.saved[column]
+}
+
+// hidden returns the secret values and the session cookies of the visit, which may be nil.
+func (v *visit) hidden() []string {
+	if v == nil {
+		return nil
+	}
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	all := slices.Clone(v.secrets)
+	for _, c := range v.cookies {
+		if name, value, _ := strings.Cut(c.pair, "="); scenarios.SecretName(name) {
+			all = append(all, value)
+		}
+	}
+	return all
+}
+
+// cookieValue returns the latest cookie of that name, without quotes. Its error completes "200, but …".
+func (v *visit) cookieValue(wanted string) ([]byte, error) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	var others []string
+	for _, c := range slices.Backward(v.cookies) {
+		name, value, _ := strings.Cut(c.pair, "=")
+		if name == wanted {
+			return []byte(strings.Trim(value, `"`)), nil
+		}
+		others = slices.Insert(others, 0, name)
+	}
+	return nil, fmt.Errorf("without a cookie %s (its cookies: %s)", wanted, strings.Join(others, ", "))
 }
 
 type cookie struct {
 	// pair is "name=value".
 	pair, path string
-	expires    time.Time
+	// domain only tells two cookies of one name apart.
+	domain  string
+	expires time.Time
 }
 
 func nameOfPair(pair string) string {
@@ -122,7 +179,7 @@ func nameOfPair(pair string) string {
 	return name
 }
 
-func (c cookie) size() int { return len(c.pair) + len(c.path) + cookieOverhead }
+func (c cookie) size() int { return len(c.pair) + len(c.path) + len(c.domain) + cookieOverhead }
 
 // goesTo follows RFC 6265 5.1.4. An empty c.path is every path.
 func (c cookie) goesTo(path string) bool {
@@ -132,7 +189,7 @@ func (c cookie) goesTo(path string) bool {
 
 // keep adds, replaces or deletes a cookie. If there is no room, the oldest go.
 func (v *visit) keep(given *http.Cookie, now time.Time) {
-	c := cookie{pair: given.Name + "=" + given.Value, expires: expiry(given, now)}
+	c := cookie{pair: given.Name + "=" + given.Value, domain: strings.Clone(given.Domain), expires: expiry(given, now)}
 	if given.Quoted {
 		c.pair = given.Name + `="` + given.Value + `"`
 	}
@@ -142,7 +199,8 @@ func (v *visit) keep(given *http.Cookie, now time.Time) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.cookies = slices.DeleteFunc(v.cookies, func(old cookie) bool {
-		return nameOfPair(old.pair) == given.Name && old.path == c.path || expired(old.expires, now)
+		isSame := nameOfPair(old.pair) == given.Name && old.path == c.path && old.domain == c.domain
+		return isSame || expired(old.expires, now)
 	})
 	if expired(c.expires, now) {
 		return
@@ -166,14 +224,19 @@ func (v *visit) keep(given *http.Cookie, now time.Time) {
 // of the file whose names the service has not set.
 func (v *visit) header(file, target string, now time.Time) string {
 	path, _, _ := strings.Cut(target, "?")
-	pairs := make([]string, 0, 16)
+	matching := make([]cookie, 0, 16)
 	v.mu.Lock()
 	for _, c := range v.cookies {
 		if c.goesTo(path) && !expired(c.expires, now) {
-			pairs = append(pairs, c.pair)
+			matching = append(matching, c)
 		}
 	}
 	v.mu.Unlock()
+	slices.SortStableFunc(matching, func(a, b cookie) int { return len(b.path) - len(a.path) }) // RFC 6265 5.4
+	pairs := make([]string, 0, 16)
+	for _, c := range matching {
+		pairs = append(pairs, c.pair)
+	}
 	given := len(pairs)
 	for pair := range strings.SplitSeq(file, ";") {
 		pair = strings.TrimSpace(pair)
@@ -193,12 +256,19 @@ func (h *hitKind) leaveCookiesToUsers() {
 
 // valuesOf hit, which is about to be sent. It notes in hit the cookies of its user.
 func (t *traffic) valuesOf(hit *hitState) values {
-	v := t.values(hit.kind, hit.row, hit.number)
-	if hit.visit != nil {
-		kind := &t.kinds[hit.kind]
-		v.login = t.login.of(hit.visit.user) // cookies and log-in are of the same person
-		hit.cookie = hit.visit.header(kind.cookie.text(v), kind.path.text(v), time.Now())
-		v.cookie = hit.cookie
-	}
+	v := t.valuesFor(&t.kinds[hit.kind], hit.number, hit.row, hit.visit)
+	hit.cookie = v.cookie
 	return v
+}
+
+// cookieFor returns the Cookie header of a hit to target. A cookie of the visit wins over one of the log-in, and that
+// wins over one of the file.
+func (t *traffic) cookieFor(kind *hitKind, v values, target string) string {
+	header := kind.cookie.text(v)
+	for _, from := range []*visit{t.login.cookiesOf(v.user()), v.visit} {
+		if from != nil {
+			header = from.header(header, target, time.Now())
+		}
+	}
+	return header
 }

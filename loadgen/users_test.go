@@ -185,7 +185,7 @@ func TestUsersKeepTheirLogin(t *testing.T) {
 func visitWith(room int, now time.Time, lines ...string) *visit {
 	v := &visit{room: &cookieRoom{bytes: room}}
 	for _, line := range lines {
-		if c, err := http.ParseSetCookie(line); err == nil {
+		if c := parseSetCookie(line, "/"); c != nil {
 			v.keep(c, now)
 		}
 	}
@@ -202,7 +202,7 @@ func TestCookieHeaderOfAVisit(t *testing.T) {
 		{"a=1\na=; Max-Age=0", "", ""},
 		{"a=1\na=2; Path=/; Expires=Thu, 01 Jan 1970 00:00:00 GMT", "", ""},
 		{"a=1; Max-Age=59\nb=2; Max-Age=61\nc=3; Max-Age=99999999999", "", "b=2; c=3"},
-		{"a=1; Path=/shop\nb=2; Path=/sho\nc=3; Path=/shop/\nd=4; Path=/shop/cart\na=5; Path=/other", "", "a=1; c=3; d=4"},
+		{"a=1; Path=/shop\nb=2; Path=/sho\nc=3; Path=/shop/\nd=4; Path=/shop/cart\na=5; Path=/other", "", "d=4; c=3; a=1"},
 	} {
 		v := visitWith(cookiesOfOne, now, strings.Split(c.set, "\n")...)
 		if got := v.header(c.file, "/shop/cart?n=1", now.Add(time.Minute)); got != c.want {
@@ -229,7 +229,7 @@ func FuzzVisit(f *testing.F) {
 	f.Add("a=1\r\nX: 2\n=\n;", "")
 	f.Fuzz(func(t *testing.T, lines, target string) {
 		run, hit := &runState{cookies: newCookieWatch()}, &hitState{visit: visitWith(300, time.Time{})}
-		run.takeCookies(nil, hit, lines)
+		run.takeCookies(&traffic{kinds: make([]hitKind, 1)}, hit, lines)
 		size := 0
 		for _, c := range hit.visit.cookies {
 			size += c.size()

@@ -6,8 +6,6 @@ import (
 	"errors"
 	"sync"
 	"time"
-
-	"github.com/plimsoll/plimsoll/scenarios"
 )
 
 // A volley has VolleyRounds rounds. Each sends VolleyAtOnce hits of one kind at the same time, and then those of the next.
@@ -32,26 +30,26 @@ func runVolley(ctx context.Context, plan Plan, r Result) (Result, error) {
 	}
 	hits, cancel := context.WithDeadline(ctx, r.Started.Add(volleyDeadline))
 	defer cancel()
-	for turn := 0; turn < VolleyRounds*len(t.kinds) && time.Since(r.Started) < longestVolley && ctx.Err() == nil; turn++ {
-		i, round := turn%len(t.kinds), turn/len(t.kinds)
-		var answers [VolleyAtOnce]Answer
+	firsts := firstSteps(t.kinds)
+	for turn := 0; turn < VolleyRounds*len(firsts) && time.Since(r.Started) < longestVolley && ctx.Err() == nil; turn++ {
+		i, round := firsts[turn%len(firsts)], turn/len(firsts)
+		var answers [VolleyAtOnce][]Answer
 		var errs [VolleyAtOnce]error
 		var sending sync.WaitGroup
 		for n := range answers {
-			row := (round*VolleyAtOnce + n) % cmp.Or(t.rows[i], 1)
-			sending.Go(func() {
-				if plan.Traffic.Protocol == scenarios.GRPCP {
-					answers[n], errs[n] = callOnce(hits, plan, i)
-				} else {
-					answers[n], _, _ = s.send(hits, &t.kinds[i], t.values(i, row, int64(turn*VolleyAtOnce+n)))
-				}
-			})
+			drawn := drawnOnce{
+				first: i, row: (round*VolleyAtOnce + n) % cmp.Or(t.rows[i], 1), number: int64(turn*VolleyAtOnce + n),
+				pauseUntil: r.Started.Add(longestVolley),
+			}
+			sending.Go(func() { answers[n], errs[n] = s.sendOnce(hits, plan, t, drawn) })
 		}
 		if sending.Wait(); errors.Join(errs[:]...) != nil {
 			return Result{}, errors.Join(errs[:]...)
 		}
-		for _, a := range answers {
-			r.Kinds[i].Outcomes[map[bool]Outcome{true: OK, false: UnexpectedStatus}[a.Expected]]++
+		for _, ofVisit := range answers {
+			for step, a := range ofVisit {
+				r.Kinds[i+step].Outcomes[map[bool]Outcome{true: OK, false: UnexpectedStatus}[a.Expected]]++
+			}
 		}
 	}
 	r.Answers = s.sendAll(ctx, t, t.teardown)

@@ -187,7 +187,7 @@ func (c *workerPool) perform(ctx context.Context, w *worker, hit *hitState) erro
 	} else {
 		c.record(hit, outcome, done)
 	}
-	if c.finished(c.now()) {
+	if c.finished(c.now()) || c.stepIsNext() {
 		c.pacer.interrupt()
 	}
 	return err

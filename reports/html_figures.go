@@ -79,7 +79,7 @@ func responseSentence(r Run, t trial.Trial) string {
 		text += " (a failed request counts as a timeout, and an unfinished one as the time that it waited)"
 	}
 	for _, slo := range r.Goal.SLOs[t.Step.Scenario] {
-		if slo.Metric == metric.ResponseTime && slo.Quantile == 0.99 {
+		if slo.IsOverall(0.99) {
 			text += fmt.Sprintf("; the SLO is %s", slo.Text)
 		}
 	}

@@ -240,7 +240,7 @@ func rampLatency(t trial.Trial) string {
 func responseBounds(r Run, scenario string) []boundData {
 	var all []boundData
 	for _, slo := range r.Goal.SLOs[scenario] {
-		if slo.Metric == metric.ResponseTime {
+		if slo.Metric == metric.ResponseTime && slo.Request == "" {
 			all = append(all, boundData{Clean(slo.Text), slo.Time.Seconds() * 1e3})
 		}
 	}

@@ -16,6 +16,9 @@ var formShape = regexp.MustCompile(`^[A-Za-z0-9_.~%+\[\]-]+=`)
 // ContentType is that of the hit's header. Without the header it is that of JSON or of a form if the first body begins like one,
 // and else empty.
 func (h Hit) ContentType() string {
+	if h.BodyType != "" {
+		return h.BodyType
+	}
 	for _, header := range h.Headers {
 		if strings.EqualFold(header.Name, "Content-Type") {
 			return header.Value.Reveal()
@@ -29,6 +32,21 @@ func (h Hit) ContentType() string {
 	}
 	return ""
 }
+
+// bodyValue reads the key body, unless form or multipart has given the request a body already.
+func bodyValue(h *Hit) value {
+	v := source(&h.Body, &h.BodyMarked, forBody)
+	read := v.read
+	v.read = func(r *reader, n node) bool {
+		if r.given(&h.Body) {
+			return r.problem(n, secondBody)
+		}
+		return read(r, n)
+	}
+	return v
+}
+
+const secondBody = "a request has one of body, form and multipart; remove the others"
 
 func looksLikeJSON(text []byte) bool {
 	text = bytes.TrimSpace(text)

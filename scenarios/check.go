@@ -23,6 +23,7 @@ func (r *reader) finish(d *draft) {
 	r.checkSteady(d)
 	unique(r, "scenario", d.shapes, func(s *shapeDraft) *string { return &s.scenario.Name })
 	r.checkSLOs(d.SLOs)
+	r.finishRequestSLOs(d)
 	r.finishAutoSLOs(d)
 	r.shareHeaders(d)
 	r.finishTuning(d)
@@ -121,18 +122,9 @@ func (r *reader) finishTraffic(d *draft) {
 	r.checkCommand(d)
 	r.checkUsers(t)
 	r.readAllData(t)
-	unique(r, "request", t.Hits, func(h *Hit) *string { return &h.Name })
-	for i := range t.Hits {
-		r.finishHit(&t.Hits[i], t, t.Login.Names())
-	}
+	r.finishHits(t)
+	r.finishAround(t)
 	r.finishLogin(t)
-	for _, h := range t.AllHits()[len(t.Hits):] {
-		names, sent := t.Login.Names(), *t
-		if t.Login != nil && h == &t.Login.Hit {
-			names, sent.Protocol = nil, HTTP1
-		}
-		r.finishHit(h, &sent, names)
-	}
 }
 
 // checkCommand refuses what the command can't follow: it is handed one URL and one rate.
@@ -206,6 +198,7 @@ func (r *reader) checkSLOs(slos []SLO) {
 		metric   metric.Name
 		quantile float64
 		query    string
+		request  string
 	}
 	first := map[bound]int{}
 	for i := range slos {
@@ -213,7 +206,7 @@ func (r *reader) checkSLOs(slos []SLO) {
 		if !r.sound(s) {
 			continue
 		}
-		key := bound{s.Metric, s.Quantile, s.Query}
+		key := bound{s.Metric, s.Quantile, s.Query, s.Request}
 		if line, double := first[key]; double {
 			r.problem(r.at(s), "%q bounds the same metric as line %d; remove one of the two", s.Text, line)
 			continue

@@ -58,22 +58,33 @@ func dataValue(to **Data) value {
 
 // readAllData begins with the log-in, whose columns every hit may use.
 func (r *reader) readAllData(t *Traffic) {
-	all := t.AllHits()
-	var saved []string
+	login := t.Login.Names()
 	if t.Login != nil {
-		saved = t.Login.Names()
-		wanted := namesIn(saved, &t.Login.Hit)
-		for _, h := range all {
-			if !r.given(&h.Data) {
-				wanted = append(wanted, namesIn(saved, h)...)
+		wanted := namesInSteps(login, t.Login.Steps())
+		for _, steps := range slices.Concat(Visits(t.Hits), Visits(t.Setup), Visits(t.Teardown)) {
+			if !r.given(&steps[0].Data) {
+				wanted = append(wanted, namesInSteps(login, steps)...)
 			}
 		}
 		r.readData(&t.Login.Hit, wanted)
-		all, saved = all[:len(all)-1], t.Login.Names()
+		login = t.Login.Names()
 	}
-	for _, h := range all {
-		r.readData(h, namesIn(saved, h))
+	for _, steps := range slices.Concat(Visits(t.Hits), Visits(t.Setup), Visits(t.Teardown)) {
+		r.readData(&steps[0], namesInSteps(login, steps))
+		for i := range steps {
+			steps[i].Data = steps[0].Data
+		}
 	}
+}
+
+// namesInSteps returns the names in the templates of the steps that are neither built in, nor known, nor saved.
+func namesInSteps(known []string, steps []Hit) []string {
+	var all []string
+	for i := range steps {
+		all = append(all, namesIn(known, &steps[i])...)
+		known = slices.Concat(known, namesOf(steps[i].Save))
+	}
+	return all
 }
 
 // namesIn the templates of h that are neither built in nor known.

@@ -3,6 +3,7 @@ package scenarios
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -77,7 +78,7 @@ func listed(names []string) string {
 }
 
 // Nearest finds the allowed word that takes the fewest edits: at most one per three letters of given, and one for
-// shorter words.
+// shorter words. It never returns a word that means the opposite.
 func Nearest(given string, allowed []string) (string, bool) {
 	if len(given) > 40 {
 		return "", false
@@ -90,11 +91,26 @@ func Nearest(given string, allowed []string) (string, bool) {
 		if len(a) > 2*len(given)+1 {
 			continue // too many edits, and they take long to count
 		}
-		if d := edits(strings.ToLower(given), a); d < best && d < len(a) {
+		if d := edits(strings.ToLower(given), a); d < best && d < len(a) && (d == 1 || !opposites(given, a)) {
 			best, word = d, a
 		}
 	}
 	return word, word != ""
+}
+
+// negation finds a part of a name that turns its meaning around.
+var negation = regexp.MustCompile(`not|(do|does|is)n_?t|(^|_)(no|un|dis|never|without|skip|ignore|exclu|lack|forbid|deny)`)
+
+// opposites reports whether two names that look alike mean the opposite, as body_not_contains and body_contains do.
+func opposites(a, b string) bool {
+	wordsOfA := nameWords(a)
+	wordsOfB := nameWords(b)
+	for _, pair := range [][2]string{{"min", "max"}, {"max", "min"}} {
+		if slices.Contains(wordsOfA, pair[0]) && slices.Contains(wordsOfB, pair[1]) {
+			return true
+		}
+	}
+	return negation.MatchString(strings.Join(wordsOfA, "_")) != negation.MatchString(strings.Join(wordsOfB, "_"))
 }
 
 // edits is the optimal string alignment distance: letters to insert, delete, replace or swap with their neighbour.

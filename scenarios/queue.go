@@ -194,7 +194,7 @@ func (r *reader) finishMessage(h *Hit, t *Traffic) {
 		r.readSample(h, q, r.at(&h.Path))
 	}
 	h.Method = "POST" // its templates are checked as those of a request
-	r.finishHit(h, t, nil)
+	r.finishHit(h, t, nil, nil)
 	h.Method, h.Path = "", ""
 }
 

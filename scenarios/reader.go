@@ -146,7 +146,7 @@ func (r *reader) mapping(n node, fields []field) bool {
 		case double:
 			ok = r.problem(key, "given twice, first in line %d", line)
 		case !known:
-			ok = r.problem(node{key.Node, n.path}, "unknown key %q; %s", key.Value, suggest(key.Value, keys(fields)))
+			ok = r.problem(node{key.Node, n.path}, "unknown key %q; %s", key.Value, adviceForKey(key, fields))
 			if meant, found := Nearest(key.Value, keys(fields)); found {
 				misspelt[meant] = true
 			}
@@ -161,6 +161,14 @@ func (r *reader) mapping(n node, fields []field) bool {
 		}
 	}
 	return ok
+}
+
+// adviceForKey says what to write in place of an unknown key.
+func adviceForKey(key node, fields []field) string {
+	if advice := wayOut(key.Value); advice != "" && strings.HasPrefix(key.path, "traffic.") {
+		return advice
+	}
+	return suggest(key.Value, keys(fields))
 }
 
 func (r *reader) key(n node) bool {

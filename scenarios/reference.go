@@ -243,7 +243,7 @@ CPU is rounded up to whole millicores, and memory to whole bytes.
 | memory | ` + "`64Ki`, `96Mi`, `1Gi`, `512M`" + ` (1Mi is 1024² bytes, 1M is 1000²) | ` + "`96MB`" + ` |
 | duration | ` + "`200ms`, `30s`, `5m`, `1h30m`" + ` | ` + "`30`" + ` |
 | rate | ` + "`200/s`, `90/min`, `200`" + ` (per second, over all replicas) | ` + "`200rps`" + ` |
-| SLO | ` + "`p99 < 200ms`, `errors < 0.1%`, `throughput >= 99%`, `restarts <= 1`" + ` | ` + "`p99 < 200`, `errors < 0.001`" + ` |
+| SLO | ` + "`p99 < 200ms`, `errors < 0.1%`, `throughput >= 99%`, `restarts <= 1`, `checkout p95 < 1s`" + ` | ` + "`p99 < 200`, `errors < 0.001`" + ` |
 | [source](#a-source) | text, ` + "`{env: NAME}`, `{file: PATH}`" + ` | |
 
 | SLO metric | meaning | operators |

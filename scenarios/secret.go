@@ -72,7 +72,7 @@ func (t Traffic) Secrets() []string {
 				found = append(found, secretParts(v.Value.Reveal(), h.Data)...)
 			}
 		}
-		if h.BodyMarked {
+		if h.BodyMarked && !h.isMultipart() { // an uploaded file is too large to look for
 			found = append(found, secretParts(h.Body.Reveal(), h.Data)...)
 		}
 	}

@@ -46,7 +46,7 @@ func (r *reader) shareHeaders(d *draft) {
 		}
 	}
 	for _, h := range t.AllHits() {
-		if t.Login != nil && h == &t.Login.Hit && t.Login.URL != "" {
+		if t.Login.SendsElsewhere(h) {
 			continue
 		}
 		for _, shared := range d.headers {

@@ -28,7 +28,11 @@ type SLO struct {
 	Value float64       `json:"value,omitempty"`
 	// Query is PromQL whose values all have to keep the bound; empty for other metrics.
 	Query string `json:"query,omitempty"`
-	Text  string `json:"text"`
+	// Request is the name of the only request that the SLO bounds; empty: it bounds all. Share is the part of all
+	// requests, 0–1, that has this name; 0: not known.
+	Request string  `json:"request,omitempty"`
+	Share   float64 `json:"request_share,omitempty"`
+	Text    string  `json:"text"`
 	// Derived from a trial, and not given by the user. It is judged on as many requests as there are.
 	Derived bool `json:"derived,omitempty"`
 }
@@ -57,7 +61,7 @@ func sloPattern() string {
 		}
 		all = append(all, m.Key+`\s*`+compare+`\s*`+bound)
 	}
-	return `^\s*(` + strings.Join(all, "|") + `)\s*$`
+	return `^\s*([A-Za-z0-9._-]+:?\s+)?(` + strings.Join(all, "|") + `)\s*$`
 }
 
 var sloLine = regexp.MustCompile(`^([A-Za-z_]+[0-9.]*)\s*(<=|>=|<|>)\s*(\S+)$`)
@@ -116,8 +120,12 @@ func sloLineValue(s *SLO) value {
 	})
 }
 
-// ParseSLO reads a line such as "p99 < 200ms", "errors < 0.1%", "throughput >= 99%" or "restarts <= 0".
+// ParseSLO reads a line such as "p99 < 200ms", "errors < 0.1%", "throughput >= 99%" or "restarts <= 0". With the name
+// of a request in front, as in "checkout p99 < 1s", the SLO bounds only that request.
 func ParseSLO(line string) (SLO, error) {
+	if m := requestSLOLine.FindStringSubmatch(line); m != nil {
+		return parseRequestSLO(m[1], m[2])
+	}
 	m := sloLine.FindStringSubmatch(joined(strings.Trim(line, " \t")))
 	if m == nil {
 		return SLO{}, fmt.Errorf(`%q is not an SLO; write it like "p99 < 200ms" or "errors < 0.1%%"`, line)

@@ -119,8 +119,9 @@ func templateNames(text string) ([]string, error) {
 
 func literals(text string) []string { return action.Split(text, -1) }
 
-// checkTemplate takes the names of the values that a log-in gives.
-func (r *reader) checkTemplate(text string, data *Data, t *Traffic, login []string) error {
+// checkTemplate takes the names of the values that a log-in gives, and the values that earlier steps save.
+func (r *reader) checkTemplate(text string, h *Hit, t *Traffic, login []string, earlier []Saved) error {
+	data := h.Data
 	names, err := templateNames(text)
 	if err != nil {
 		return err
@@ -128,7 +129,10 @@ func (r *reader) checkTemplate(text string, data *Data, t *Traffic, login []stri
 	columns, saved := data.columnIndex(), setOf(login)
 	for _, n := range names {
 		switch _, isColumn := columns[n]; {
-		case isColumn || saved[n] || slices.Contains(builtins, n):
+		case isColumn || saved[n] || isSaved(earlier, n) || slices.Contains(builtins, n):
+		case data == nil && (h.Visit != "" || len(earlier) > 0):
+			known := slices.Concat(namesOf(earlier), login, builtins)
+			return fmt.Errorf("{{.%s}} is not saved by an earlier step; %s", n, suggest(n, known))
 		case data == nil && login == nil:
 			return fmt.Errorf("{{.%s}} needs data; this request has none. The built-in names are %s", n, strings.Join(builtins, ", "))
 		case data == nil && r.doubtfulHeaders[t.Login.Hit.Data]:

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/lists"
@@ -59,6 +60,20 @@ func (r *reader) warnOfValues(h *Hit, t *Traffic, login []string) {
 	case strings.HasPrefix(kind, FormType):
 		eachInForm(h.Body.Reveal(), func(p Piece, s spot) { check(&h.Body, p, s) })
 	}
+}
+
+// warnOfSaved warns of a saved field of an HTML form that is sent back unescaped. Many CSRF tokens are base64, so only
+// the requests whose token happens to hold a + would fail.
+func (r *reader) warnOfSaved(h *Hit, saved []Saved) {
+	if !strings.HasPrefix(strings.ToLower(h.ContentType()), FormType) {
+		return
+	}
+	eachInForm(h.Body.Reveal(), func(p Piece, _ spot) {
+		if p.Function == "" && slices.ContainsFunc(saved, func(s Saved) bool { return s.Name == p.Name && s.Form != "" }) {
+			const advice = "{{.%s}} may need escaping for a form; write {{form .%[1]s}}, or list the fields under the key form"
+			r.warn(r.at(&h.Body), advice, p.Name)
+		}
+	})
 }
 
 // warning is empty if all values of the column arrive whole.

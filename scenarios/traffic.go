@@ -59,7 +59,8 @@ type Traffic struct {
 	Directory string `json:"-" msgpack:"-"`
 	// Image holds the Command in a cluster.
 	Image string `json:"image,omitempty"`
-	// Hits are the kinds of hit, chosen with probability weight / sum of weights; none with a Command.
+	// Hits are the kinds of hit, each with the share weight / sum of weights; none with a Command. The steps of a visit
+	// follow each other: see Visits.
 	Hits []Hit `json:"hits"`
 	// Queue is nil unless Hits are messages for a worker.
 	Queue *Queue `json:"queue,omitempty"`
@@ -121,9 +122,12 @@ type GRPC struct {
 	ImportPaths []string `json:"import_paths,omitempty"`
 }
 
-// Decodes is true if hits over HTTP/2 or gRPC may cost much more than their sending: a reply is unpacked to look into it, or a message
-// is encoded for each call.
+// Decodes is true if hits may cost much more than their sending: a reply is unpacked to look into it, or a message is
+// encoded for each call.
 func (t Traffic) Decodes() bool {
+	if t.HasVisits() || t.Login.KeepsCookies() || slices.ContainsFunc(t.Hits, Hit.ChecksBody) {
+		return true
+	}
 	return (t.Protocol == HTTP2 || t.Protocol == GRPCP) && slices.ContainsFunc(t.Hits, func(h Hit) bool {
 		return h.BodyContains != "" || t.Protocol == GRPCP && strings.Contains(h.Body.Reveal(), "{{")
 	})
@@ -141,19 +145,36 @@ type Hit struct {
 	Body    Secret     `json:"-" msgpack:"-"`
 	// BodyMarked is Variable.Marked for the body.
 	BodyMarked bool `json:"-" msgpack:"-"`
+	// BodyType is the Content-Type of a body that was written as fields. It wins over a header.
+	BodyType string `json:"body_type,omitempty"`
 	// Data rows, used in order and then again from the first; nil: none.
 	Data *Data `json:"-" msgpack:"-"`
 	// Status codes that count as ok; empty: 2xx and 304, or 0 (OK) for gRPC.
 	Status []int `json:"expected_status,omitempty"`
 	// BodyContains is text that an ok reply contains; empty: not checked.
 	BodyContains string `json:"expected_body_contains,omitempty"`
+	// BodyNotContains is text that an ok reply does not contain; empty: not checked.
+	BodyNotContains string `json:"expected_body_not_contains,omitempty"`
+	// JSON has the fields that the body of an ok reply has.
+	JSON []ExpectedField `json:"expected_json,omitempty"`
+	// AllowLoginPage and AllowGraphQLErrors count such replies as ok.
+	AllowLoginPage     bool `json:"allow_login_page,omitempty"`
+	AllowGraphQLErrors bool `json:"allow_graphql_errors,omitempty"`
+	// Visit is the name of the visit that this hit is a step of; empty: it is sent alone.
+	Visit string `json:"visit,omitempty"`
+	// Save has the values that the later steps get from the reply, and Pause is the time until the next step.
+	Save  []Saved       `json:"save,omitempty"`
+	Pause time.Duration `json:"pause_ns,omitempty"`
 }
 
-// templates are its path, its body and the values of its headers.
+// templates are its path, its body, the values of its headers, and the values that it expects.
 func (h *Hit) templates() []string {
 	all := []string{h.Path, h.Body.Reveal()}
 	for _, header := range h.Headers {
 		all = append(all, header.Value.Reveal())
+	}
+	for _, expected := range h.JSON {
+		all = append(all, expected.Value)
 	}
 	return all
 }
@@ -188,7 +209,7 @@ func trafficFields(d *draft) []field {
 		{key: "repeat_rare", value: scalar(&t.RepeatRare, choice(RepeatReads, RepeatAll, RepeatNone)),
 			doc: "Which [rare requests](rate-and-slos.md#rare-requests) `tune` repeats after each trial. " +
 				"Default: reads, so no write is repeated."},
-		{key: "protocol", value: scalar(&t.Protocol, choice(HTTP1, HTTP2, GRPCP)),
+		{key: "protocol", value: scalar(&t.Protocol, protocols()),
 			doc: "How requests are sent. http/2 and grpc use TLS for https URLs, and cleartext HTTP/2 (h2c) otherwise."},
 		{key: "timeout", value: scalar(&t.Timeout, duration(time.Millisecond, time.Hour)), doc: "How long a request may take once it is sent."},
 		{key: "connections", value: scalar(&t.Connections, whole(1, 100_000)),
@@ -205,7 +226,7 @@ func trafficFields(d *draft) []field {
 		{key: "headers", value: variables(&d.headers, headerNames),
 			doc: "Headers for every request to the workload, such as Host or Authorization. " +
 				"A request's own header of the same name wins."},
-		{key: "hits", value: list(&t.Hits, 1, hitValue), doc: "The requests to send, mixed according to their `weight`. Required unless you set `traffic.command` or `traffic.queue`."},
+		{key: "hits", value: hitsValue(&t.Hits), doc: "The requests and visits to send, mixed according to their `weight`. Required unless you set `traffic.command` or `traffic.queue`."},
 		{key: "queue", value: optional(&t.Queue, func(q *Queue) value { return queueValue(q, messages) }),
 			doc: "Sends messages to a [worker](workers.md), in place of requests."},
 		{key: "login", value: optional(&t.Login, loginValue),
@@ -219,6 +240,19 @@ func trafficFields(d *draft) []field {
 		{key: "env", value: variables(&t.Env, environmentNames), doc: "Environment variables for `traffic.command`."},
 		{key: "image", value: scalar(&t.Image, text()), doc: "The image that runs `traffic.command` in a cluster. It must contain the load tool and its scripts."},
 	}
+}
+
+// protocols names the way out for a protocol that Plimsoll does not send.
+func protocols() form[Protocol] {
+	f := choice(HTTP1, HTTP2, GRPCP)
+	plain := f.parse
+	f.parse = func(n *yaml.Node) (Protocol, error) {
+		if advice := wayOut(n.Value); advice != "" {
+			return "", errors.New(advice)
+		}
+		return plain(n)
+	}
+	return f
 }
 
 func baseURL() form[string] {
@@ -268,24 +302,25 @@ func hitValue(h *Hit) value {
 	})
 }
 
-// callFields say what is sent, and what counts as ok.
-func callFields(h *Hit) []field {
-	h.Weight, h.Method, h.Path = 1, "GET", "/"
-	return []field{
-		{key: "method", value: scalar(&h.Method, text()), doc: "The HTTP method. For gRPC, you must give `package.Service/Method`."},
-		{key: "path", value: scalar(&h.Path, text()), doc: "Path and query, which may contain [templates](#templates). Not for grpc."},
-		{key: "headers", value: variables(&h.Headers, headerNames), doc: "HTTP headers or gRPC metadata. Values may contain templates."},
-		{key: "body", value: source(&h.Body, &h.BodyMarked, forBody), doc: "The request body, or the gRPC message as JSON. Plimsoll expands templates unless you set `raw: true`, and adds a Content-Type for JSON and forms."},
-		{key: "data", value: dataValue(&h.Data), doc: "A [data file](files.md#data-files) with values for `{{.column}}` templates, one row per request."},
-		{key: "expect", value: object(nil, "expect of a request", func() []field { return expectFields(h) }), doc: "Which replies count as success."},
-	}
+func (h *Hit) setDefaults() {
+	h.Weight = 1
+	h.Method = "GET"
+	h.Path = "/"
 }
 
-func expectFields(h *Hit) []field {
-	code := func(c *int) value { return scalar(c, whole(0, 599)) }
+// callFields say what is sent, and what counts as ok.
+func callFields(h *Hit) []field {
+	h.setDefaults()
 	return []field{
-		{key: "status", value: list(&h.Status, 1, code), doc: "Status codes that count as ok. Default: 2xx and 304, or 0 (OK) for grpc."},
-		{key: "body_contains", value: scalar(&h.BodyContains, text()), doc: "Text that the reply's body must contain."},
+		{key: "method", value: scalar(&h.Method, text()), doc: "The HTTP method; POST with `form` or `multipart`. For gRPC, you must give `package.Service/Method`."},
+		{key: "path", value: scalar(&h.Path, text()), doc: "Path and query, which may contain [templates](#templates). Not for grpc."},
+		{key: "headers", value: variables(&h.Headers, headerNames), doc: "HTTP headers or gRPC metadata. Values may contain templates."},
+		{key: "body", value: bodyValue(h), doc: "The request body, or the gRPC message as JSON. Plimsoll expands templates unless you set `raw: true`, and adds a Content-Type for JSON and forms."},
+		{key: "form", value: formValue(h, false),
+			doc: "The fields of an HTML form, in place of `body`. Each value is a [source](#a-source), and Plimsoll escapes it."},
+		{key: "multipart", value: formValue(h, true), doc: "The fields and files of an [upload](load.md#uploads), in place of `body`."},
+		{key: "data", value: dataValue(&h.Data), doc: "A [data file](files.md#data-files) with values for `{{.column}}` templates, one row per request."},
+		{key: "expect", value: object(nil, "expect of a request", func() []field { return expectFields(h) }), doc: "Which replies count as success."},
 	}
 }
 
@@ -295,6 +330,8 @@ func CheckURL(text string) error {
 	switch {
 	case err != nil:
 		return fmt.Errorf("is not a URL")
+	case u.Scheme == "ws" || u.Scheme == "wss":
+		return errors.New(NoWebSockets)
 	case !strings.HasPrefix(text, "http://") && !strings.HasPrefix(text, "https://"):
 		return fmt.Errorf("%q does not begin with http:// or https://", text)
 	case u.User != nil:
@@ -325,8 +362,8 @@ func PathOf(address string) string {
 
 var grpcMethod = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_.]*/[A-Za-z_][A-Za-z0-9_]*$`)
 
-// finishHit takes the names of the values that a log-in gives.
-func (r *reader) finishHit(h *Hit, t *Traffic, login []string) {
+// finishHit takes the names of the values that a log-in gives, and the values that earlier steps save.
+func (r *reader) finishHit(h *Hit, t *Traffic, login []string, saved []Saved) {
 	if !r.sound(&h.Data, &t.Protocol) {
 		return
 	}
@@ -339,7 +376,7 @@ func (r *reader) finishHit(h *Hit, t *Traffic, login []string) {
 		return // its columns are not known
 	}
 	template := func(to any, text string) {
-		err := r.checkTemplate(text, h.Data, t, login)
+		err := r.checkTemplate(text, h, t, login, saved)
 		if to == &h.Body && errors.Is(err, ErrTemplate) {
 			err = fmt.Errorf("%w, and {file: NAME, raw: true} sends a body as it is", err)
 		}
@@ -352,7 +389,14 @@ func (r *reader) finishHit(h *Hit, t *Traffic, login []string) {
 	for i := range h.Headers {
 		template(&h.Headers[i].Value, h.Headers[i].Value.Reveal())
 	}
+	for i := range h.JSON {
+		template(&h.JSON[i].Value, h.JSON[i].Value)
+	}
 	r.warnOfValues(h, t, login)
+	r.warnOfSaved(h, saved)
+	for _, text := range h.Warnings() {
+		r.warn(r.at(&h.Body, h), "%s", text)
+	}
 }
 
 func (r *reader) checkGRPCHit(h *Hit) {
@@ -366,6 +410,12 @@ func (r *reader) checkGRPCHit(h *Hit) {
 		r.problem(r.at(&h.Path), "a gRPC call has no path; remove it")
 	}
 	h.Path = ""
+	if h.BodyType != "" {
+		r.problem(r.at(&h.Body), "a gRPC call has no form; write its message as JSON under body")
+	}
+	if r.given(&h.BodyNotContains) || r.given(&h.JSON) {
+		r.problem(r.at(&h.BodyNotContains, &h.JSON), "this key is for HTTP; a gRPC call has status and body_contains")
+	}
 	for i := range h.Status {
 		if at := &h.Status[i]; *at > 16 && r.sound(at) {
 			r.problem(r.at(at), "%d is not a gRPC status; allowed: 0 to 16", *at)
@@ -374,6 +424,9 @@ func (r *reader) checkGRPCHit(h *Hit) {
 }
 
 func (r *reader) checkHTTPHit(h *Hit) {
+	if h.BodyType != "" && !r.given(&h.Method) {
+		h.Method = "POST"
+	}
 	switch method := strings.ToUpper(h.Method); {
 	case !r.sound(&h.Method):
 	case !httpguts.ValidHeaderFieldName(h.Method):

@@ -48,7 +48,7 @@ func RecoveryOf(goal Goal, t Trial) *Recovery {
 	began, ended := stages[0].For, stages[0].For+stages[1].For
 	allowed, tail := time.Duration(0), true
 	for _, slo := range goal.SLOs[t.Step.Scenario] {
-		if slo.Metric == metric.ResponseTime && (allowed == 0 || slo.Time < allowed) {
+		if slo.Metric == metric.ResponseTime && slo.Request == "" && (allowed == 0 || slo.Time < allowed) {
 			allowed, tail = slo.Time, slo.Quantile >= 0.99
 		}
 	}

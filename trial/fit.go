@@ -75,7 +75,7 @@ func (g Goal) lasting(warmup, window time.Duration, hits float64) Goal {
 		if s.Kind == scenarios.Soak {
 			judged = max(judged, scenarios.SoakWindow)
 		}
-		g.Scenarios[i] = s.Lasting(warm, judged)
+		g.Scenarios[i] = s.Lasting(max(warm, g.LeastWarmup), judged)
 	}
 	return g
 }

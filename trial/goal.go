@@ -54,6 +54,8 @@ type Goal struct {
 	Scenarios []scenarios.Scenario `json:"scenarios"`
 	// LeastWindow is the judged time that the source of the counters needs; 0: any.
 	LeastWindow time.Duration `json:"least_window_ns,omitempty"`
+	// LeastWarmup is how long the visits of the traffic pause. Only after that time does a load have its rate.
+	LeastWarmup time.Duration `json:"least_warmup_ns,omitempty"`
 	// Traffic is the digest of what is sent.
 	Traffic string `json:"traffic_sha256,omitempty"`
 	// Job is nil for a service.
@@ -102,6 +104,7 @@ func NewGoal(f scenarios.File) Goal {
 		Startup:   f.Workload.Startup,
 		Shaped:    len(f.Traffic.Command) == 0,
 	}
+	g.LeastWarmup = f.Traffic.LongestVisit()
 	if f.Job != nil || f.Traffic.Queue != nil { // no requests wait in a Job, and messages wait in their broker
 		g.Tuning.PileUp = scenarios.PileUp{}
 	}

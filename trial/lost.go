@@ -31,6 +31,9 @@ func (j *judging) lost() (slo scenarios.SLO, why string) {
 	}
 	hits := mostHits(plan)
 	for _, slo := range j.goal.slos(j.step) {
+		if slo.Request != "" { // the seconds of a trial do not tell requests apart
+			continue
+		}
 		count, forgiven, what := int64(0), math.Inf(1), ""
 		switch slo.Metric {
 		case metric.ErrorRatio:

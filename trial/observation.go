@@ -197,6 +197,11 @@ type KindLoad struct {
 	// is that of the first hit without a reply. Either may be empty.
 	Unexpected string `json:"first_unexpected_reply,omitempty"`
 	FirstError string `json:"first_error,omitempty"`
+	// ErrorPages counts the replies that failed as "a log-in page" or with "GraphQL errors".
+	ErrorPages map[string]int64 `json:"error_pages,omitempty"`
+	// Outcomes and Response are as for the whole load. They are absent unless an SLO names this kind.
+	Outcomes map[string]int64 `json:"outcomes,omitempty"`
+	Response []Quantile       `json:"response,omitempty"`
 }
 
 // StageLoad is Load for one stage.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
@@ -90,6 +91,13 @@ func readQuery(slo scenarios.SLO, all []QueryResult) reading {
 }
 
 func readHits(slo scenarios.SLO, load *Load) reading {
+	if slo.Request != "" && load != nil {
+		k, _ := lists.Find(load.Kinds, func(k KindLoad) bool { return k.Name == slo.Request })
+		if k.Hits == 0 {
+			return reading{unknown: fmt.Sprintf("no request called %q was sent in the judged time", slo.Request)}
+		}
+		load = &Load{Offered: load.Offered, Hits: k.Hits, Outcomes: k.Outcomes, Response: k.Response}
+	}
 	hits, good, ok := counted(load)
 	if !ok {
 		return reading{unknown: "the outcome of its requests is not known"}
@@ -264,9 +272,14 @@ func hasCause(k KillKind) bool      { return endsContainer(k) && k != UnknownKil
 func EnoughHits(slos []scenarios.SLO) float64 {
 	hits := float64(ratioHits)
 	for _, slo := range slos {
+		needed := float64(ratioHits)
 		if slo.Metric == metric.ResponseTime {
-			hits = max(hits, tailHits/(1-slo.Quantile))
+			needed = tailHits / (1 - slo.Quantile)
 		}
+		if slo.Share > 0 { // requests are drawn at random, so a kind may get less than its share
+			needed = (needed + 3*math.Sqrt(needed)) / slo.Share
+		}
+		hits = max(hits, needed)
 	}
 	return hits
 }

@@ -1,7 +1,10 @@
 package trial
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -27,6 +30,10 @@ func (j *judging) refused(forgiven float64) (why, fix string) {
 				r.most, r.of = status, n
 			}
 		}
+		if pages := k.ErrorPages[scenarios.LoginPage]; pages > r.of {
+			r.sum += pages
+			r.errorPage = scenarios.LoginPage
+		}
 		r.sum = min(r.sum, k.Hits-k.OK) // the file may expect a 404
 		all += r.sum
 		if r.sum > worst.sum {
@@ -36,7 +43,8 @@ func (j *judging) refused(forgiven float64) (why, fix string) {
 	if all == 0 || float64(all) <= forgiven*float64(l.Hits) || 2*all <= l.Hits-l.Outcomes["ok"] {
 		return "", ""
 	}
-	return fmt.Sprintf("no limit explains the replies to %s", worst.kind), Advice(worst.most)
+	fix = cmp.Or(ErrorPageAdvice(worst.errorPage), Advice(worst.most))
+	return fmt.Sprintf("no limit explains the replies to %s", worst.kind), fix
 }
 
 // refusals of one kind of hit: their sum, and the most frequent status.
@@ -44,6 +52,8 @@ type refusals struct {
 	kind    KindLoad
 	sum, of int64
 	most    int
+	// errorPage is set if more replies were that page than had any one refusing status.
+	errorPage string
 }
 
 // refusal is a status by which a service with any amount of CPU and memory would refuse the same hit.
@@ -59,13 +69,14 @@ func refusal(status int) bool {
 
 // forgiven is the ratio of hits that may fail before the SLO is missed; 1 if it does not count them.
 func forgiven(s scenarios.SLO) float64 {
+	share := cmp.Or(s.Share, 1)
 	switch s.Metric {
 	case metric.ErrorRatio:
-		return s.Value
+		return s.Value * share
 	case metric.ThroughputRate:
 		return 1 - s.Value
 	case metric.ResponseTime:
-		return 1 - s.Quantile
+		return (1 - s.Quantile) * share
 	}
 	return 1
 }
@@ -91,11 +102,48 @@ func Advice(status int) string {
 	case status >= 300 && status < 400:
 		return "A load test would measure the redirect. Send what the page needs (headers of this request, traffic.login), use another path, or expect it (expect.status)."
 	case status >= 200 && status < 300:
-		return "This is not what the file expects. Correct expect.status or expect.body_contains of this request."
+		return "This is not what the file expects. Correct expect or save of this request."
 	case status < 500:
 		return "The service refuses this request. Correct its method, path, headers, body or data."
 	}
 	return "The service fails without any load. Look at its log first."
+}
+
+// ErrorPageAdvice says what to change if hits are answered with scenarios.LoginPage or scenarios.GraphQLErrors.
+// It is empty for any other text.
+func ErrorPageAdvice(page string) string {
+	switch page {
+	case scenarios.LoginPage:
+		return "The service shows its log-in page, so the user is not logged in. Add or correct the log-in, and check " +
+			"its password. If you mean to load that page, set expect.login_page to true."
+	case scenarios.GraphQLErrors:
+		return "The reply has GraphQL errors. Correct the query or its variables, or look at the service's log. " +
+			"If such errors are normal, set expect.graphql_errors to true."
+	}
+	return ""
+}
+
+// LoadAdvice says what to change about the kind of hit that was refused most often. It is empty if none was refused.
+func LoadAdvice(l Load) string {
+	advice := ""
+	most := int64(0)
+	for _, k := range l.Kinds {
+		for _, status := range slices.Sorted(maps.Keys(k.Statuses)) {
+			// The file may expect a 404, so the first unexpected reply has to have this status.
+			isUnexpected := strings.HasPrefix(k.Unexpected, scenarios.StatusText(status))
+			if n := min(k.Statuses[status], k.Hits-k.OK); refusal(status) && isUnexpected && n > most {
+				advice = k.Name + ": " + Advice(status)
+				most = n
+			}
+		}
+		for _, page := range slices.Sorted(maps.Keys(k.ErrorPages)) {
+			if n := k.ErrorPages[page]; n >= most {
+				advice = k.Name + ": " + ErrorPageAdvice(page)
+				most = n
+			}
+		}
+	}
+	return advice
 }
 
 // RedirectAdvice is for a service that sends its callers to an address such as https://shop.example.
@@ -132,5 +180,6 @@ func (k KindLoad) String() string {
 	} else if len(k.Statuses) == 0 {
 		text += "no reply"
 	}
+	text += prefixed("; ", scenarios.ErrorPageCounts(k.ErrorPages))
 	return text + prefixed("; first unexpected reply: ", k.Unexpected) + prefixed("; first error: ", k.FirstError)
 }

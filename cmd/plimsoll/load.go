@@ -98,7 +98,11 @@ func (a *app) load(ctx context.Context, o loadOptions, args []string) error {
 	if err != nil {
 		return err
 	}
-	margins, rest := trial.LoadMargins(slos, *runner.LoadOf(result, slos))
+	load := *runner.LoadOf(result, slos)
+	if advice := trial.LoadAdvice(load); advice != "" {
+		result.Notes = append(result.Notes, advice)
+	}
+	margins, rest := trial.LoadMargins(slos, load)
 	if err := errors.Join(a.writeLoad(o.Output, result, margins, rest), writeHDRLog(o.HDRLog, result)); err != nil {
 		return err
 	}
@@ -126,6 +130,9 @@ func (a *app) loadPlan(o loadOptions, args []string) (loadgen.Plan, []scenarios.
 	slos := append(append([]scenarios.SLO{}, file.SLOs...), scenario.SLOs...)
 	for _, line := range o.SLOs {
 		slo, err := scenarios.ParseSLO(line)
+		if err == nil {
+			slo, err = file.Traffic.Resolve(slo)
+		}
 		if err != nil {
 			return loadgen.Plan{}, nil, fmt.Errorf("--slo: %w", err)
 		}
@@ -161,6 +168,7 @@ func (a *app) loadFile(o loadOptions, args []string) (scenarios.File, error) {
 		return file, errors.New("load: give a URL or a scenario file")
 	default:
 		o.Quick.stdin = a.In
+		o.Quick.warn = a.notice
 		return o.Quick.file(args[0])
 	}
 	if len(args) == 1 {

@@ -24,10 +24,13 @@ type quickHit struct {
 	Protocol, Method  string
 	Headers           []string
 	// Body has the values of -d and --data-binary in their order.
-	Body     []bodyPart
+	Body []bodyPart
+	// Form has the values of -F.
+	Form     []string
 	Insecure bool
 	// stdin is for -d @-.
 	stdin io.Reader
+	warn  func(text string)
 }
 
 // bodyPart is text, or @ and the name of a file.
@@ -48,12 +51,14 @@ func (q *quickHit) register(f *pflag.FlagSet) {
 	}
 	f.FuncP("data", "d", "without a file: the request `body` or @FILE, which may contain templates; repeated values are joined by &", add(false))
 	f.Func("data-binary", "without a file: like --data, but the `body` is sent as it is", add(true))
+	f.StringArrayVarP(&q.Form, "form", "F", nil,
+		"without a file: a multipart field as `NAME=VALUE`, or a file to upload as NAME=@FILE; can be repeated")
 	f.BoolVar(&q.Insecure, "insecure", false, "without a file: accept any certificate")
 }
 
 // given returns a flag of q that was set; empty: none.
 func (q *quickHit) given(f *pflag.FlagSet) string {
-	name, _ := lists.Find([]string{"rate", "duration", "timeout", "protocol", "method", "header", "data", "data-binary", "insecure"}, f.Changed)
+	name, _ := lists.Find([]string{"rate", "duration", "timeout", "protocol", "method", "header", "data", "data-binary", "form", "insecure"}, f.Changed)
 	return name
 }
 
@@ -76,6 +81,9 @@ func (q *quickHit) file(address string) (scenarios.File, error) {
 	if err != nil {
 		return scenarios.File{}, err
 	}
+	for _, text := range hit.Warnings() {
+		q.warn("warning: " + text)
+	}
 	t := scenarios.Traffic{
 		URL: u.Scheme + "://" + u.Host, Protocol: scenarios.Protocol(q.Protocol), Timeout: q.Timeout, MaxInFlight: 10_000,
 		Arrivals: scenarios.Uniform, TLS: scenarios.TLS{SkipVerify: q.Insecure}, Hits: []scenarios.Hit{hit},
@@ -92,6 +100,11 @@ func (q *quickHit) hit(u *url.URL, path string) (scenarios.Hit, error) {
 		return hit, err
 	}
 	hit.Body = scenarios.NewSecret(body)
+	if len(q.Form) > 0 {
+		if err := q.setForm(&hit); err != nil {
+			return hit, fmt.Errorf("--form: %w", err)
+		}
+	}
 	for _, line := range q.Headers {
 		name, value, ok := strings.Cut(line, ":")
 		if !ok { // the rest may be secret
@@ -112,7 +125,7 @@ func (q *quickHit) hit(u *url.URL, path string) (scenarios.Hit, error) {
 	default:
 		return hit, fmt.Errorf("--protocol: %q given; allowed: http/1.1, http/2, grpc", q.Protocol)
 	}
-	if q.Method == "" && body != "" {
+	if q.Method == "" && hit.Body.Reveal() != "" {
 		hit.Method = "POST"
 	}
 	isType := func(v scenarios.Variable) bool { return strings.EqualFold(v.Name, "Content-Type") }

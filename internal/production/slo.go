@@ -15,6 +15,9 @@ import (
 
 // slo is the value that an SLO bounds. needs says what Prometheus lacks to judge it; "": nothing.
 func (p *period) slo(ctx context.Context, slo scenarios.SLO) (value float64, needs string) {
+	if slo.Request != "" {
+		return math.NaN(), "an SLO that is a query for the request " + slo.Request + " alone"
+	}
 	switch slo.Metric {
 	case metric.ResponseTime:
 		return p.responseTime(ctx, slo)

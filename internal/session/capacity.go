@@ -16,7 +16,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
-	"github.com/plimsoll/plimsoll/trial/metric"
 )
 
 // CapacityConfig is for the search for the highest rate. Config.Rate is the first rate that is tried.
@@ -96,7 +95,7 @@ func steadySLOs(file scenarios.File) []scenarios.SLO {
 	return file.SLOsOf(file.Tuning.Probe, file.Tuning.Confirm)
 }
 
-func isP99(slo scenarios.SLO) bool { return slo.Metric == metric.ResponseTime && slo.Quantile == 0.99 }
+func isP99(slo scenarios.SLO) bool { return slo.IsOverall(0.99) }
 
 func (c *climb) plan() plan {
 	return plan{command: runlog.Capacity, url: true, Trials: cluster.Trials{Budget: c.MaxTime, Stretch: true, Expect: func(g trial.Goal) cluster.Estimate {

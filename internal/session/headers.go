@@ -103,7 +103,7 @@ func (s *session) valueOf(ctx context.Context, h HeaderSource, w scenarios.Workl
 // setHeaders gives them to each request that goes to the workload, in place of its own of the same name.
 func setHeaders(t *scenarios.Traffic, headers []scenarios.Variable) {
 	for _, hit := range t.AllHits() {
-		if t.Login != nil && hit == &t.Login.Hit && t.Login.URL != "" { // that is another service
+		if t.Login.SendsElsewhere(hit) {
 			continue
 		}
 		for _, h := range headers {

@@ -302,6 +302,12 @@ func (c Config) override(s *subject, rate float64, slos []scenarios.SLO) error {
 		confirmRate(t)
 		note("--rate", c.Rate)
 	}
+	for i := range slos {
+		var err error
+		if slos[i], err = t.Resolve(slos[i]); err != nil {
+			return fmt.Errorf("--slo: %w", err)
+		}
+	}
 	if len(slos) > 0 {
 		s.file.SLOs, s.file.AutoSLOs, s.file.AutoTimeout = slos, false, false
 		note("--slo", c.SLOs)
@@ -324,7 +330,7 @@ func withPaths(first scenarios.Hit, paths []string) (all []scenarios.Hit) {
 // differOnlyInPath is true of one hit, and of those that --path has written.
 func differOnlyInPath(hits []scenarios.Hit) bool {
 	paths := lists.Map(hits, func(h scenarios.Hit) string { return h.Path })
-	return len(hits) > 0 && reflect.DeepEqual(hits, withPaths(hits[0], paths))
+	return len(hits) > 0 && hits[0].Visit == "" && reflect.DeepEqual(hits, withPaths(hits[0], paths))
 }
 
 // save writes the made file for the next run. Somebody may have written one since.

@@ -57,6 +57,8 @@ type hit struct {
 	Body       string          `json:"body"`
 	BodyMarked bool            `json:"body_secret"`
 	Data       *scenarios.Data `json:"data"`
+	// SameData is true if the hit has the data of the hit before, as the steps of a visit do.
+	SameData bool `json:"same_data,omitempty"`
 }
 
 type header struct {
@@ -98,8 +100,14 @@ func EncodePlan(p loadgen.Plan, version string) ([]byte, error) {
 	if q := p.Traffic.Queue; q != nil {
 		out.Queue, out.Password = p.Queue, q.Password.Reveal()
 	}
-	for _, h := range p.Traffic.AllHits() {
-		out.Hits = append(out.Hits, hit{revealed(h.Headers), h.Body.Reveal(), h.BodyMarked, h.Data})
+	all := p.Traffic.AllHits()
+	for i, h := range all {
+		shown := hit{Headers: revealed(h.Headers), Body: h.Body.Reveal(), BodyMarked: h.BodyMarked, Data: h.Data}
+		if i > 0 && h.Data != nil && h.Data == all[i-1].Data {
+			shown.Data = nil
+			shown.SameData = true
+		}
+		out.Hits = append(out.Hits, shown)
 	}
 	var err error
 	if out.Files, err = readFiles(p.Traffic); err != nil {
@@ -142,6 +150,9 @@ func DecodePlan(b []byte, version, dir string) (loadgen.Plan, error) {
 	for i, shown := range in.Hits {
 		h := all[i]
 		h.Body, h.BodyMarked, h.Data, h.Headers = scenarios.NewSecret(shown.Body), shown.BodyMarked, shown.Data, hidden(shown.Headers)
+		if shown.SameData && i > 0 {
+			h.Data = all[i-1].Data
+		}
 	}
 	if err := writeFiles(in.Files, dir, &p.Traffic); err != nil {
 		return loadgen.Plan{}, err

@@ -32,6 +32,7 @@ func examplePlan(t testing.TB) loadgen.Plan {
 		return path
 	}
 	imported := write("protos/shop/v1/types.proto", "syntax = \"proto3\"; // types")
+	ofVisit := &scenarios.Data{File: "titles.csv", Columns: []string{"title"}, Rows: [][]string{{"a"}}}
 	return loadgen.Plan{
 		Traffic: scenarios.Traffic{
 			URL: "https://shop.example", Protocol: scenarios.HTTP1, Timeout: time.Second, MaxInFlight: 9, Seed: 1 << 63,
@@ -45,9 +46,19 @@ func examplePlan(t testing.TB) loadgen.Plan {
 					Status:  []int{201}, BodyContains: "ok",
 				},
 				{Name: "look", Weight: 1, Path: "/"},
+				{
+					Name: "upload", Visit: "writer", Weight: 1, Path: "/", Data: ofVisit, Pause: time.Second,
+					Body: scenarios.NewSecret("\xff\x00"), BodyType: "multipart/form-data; boundary=b",
+					Save: []scenarios.Saved{{Name: "id", Form: "id", Match: `\d+`}}, AllowLoginPage: true,
+				},
+				{
+					Name: "read", Visit: "writer", Weight: 1, Path: "/{{.id}}", Data: ofVisit, BodyNotContains: "error",
+					JSON: []scenarios.ExpectedField{{Path: "state", Value: "done"}}, AllowGraphQLErrors: true,
+				},
 			},
 			Login: &scenarios.Login{URL: "https://id.example", Every: time.Minute, Save: []scenarios.Saved{{Name: "token", JSON: "access_token"}},
-				Hit: scenarios.Hit{Method: "POST", Path: "/token", Body: scenarios.NewSecret("pin=1"), BodyMarked: true}},
+				Before: []scenarios.Hit{{Path: "/form", Body: scenarios.NewSecret("user=1")}},
+				Hit:    scenarios.Hit{Method: "POST", Path: "/token", Body: scenarios.NewSecret("pin=1"), BodyMarked: true}},
 			Users:    &scenarios.Users{Count: 200, HitsPerVisit: 20},
 			Setup:    []scenarios.Hit{{Method: "PUT", Path: "/cart", Body: scenarios.NewSecret("{}")}},
 			Teardown: []scenarios.Hit{{Method: "DELETE", Path: "/cart"}},

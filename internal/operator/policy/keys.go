@@ -15,8 +15,8 @@ type rule struct {
 }
 
 const (
-	hit    = `traffic\.(hits|setup|teardown|login|queue\.messages)`
-	source = `(` + hit + `\.(body|headers\.\*)|(traffic|workload\.containers)\.env\.\*|` +
+	hit    = `traffic\.((hits|login)(\.steps)?|setup|teardown|queue\.messages)`
+	source = `(` + hit + `\.(body|(headers|form|multipart)\.\*)|(traffic|workload\.containers)\.env\.\*|` +
 		`traffic\.headers\.\*|traffic\.queue\.password)`
 	bounds = `(tuning|workload\.containers)\.bounds`
 	slos   = `(scenarios\.)?slos`
@@ -48,12 +48,15 @@ func rules() []rule {
 		{`traffic\.tls`, "ca_file cert_file key_file", Files},
 		{`traffic\.grpc`, "proto_files import_paths", Files},
 		{`traffic\.users`, "count hits_per_visit", ""},
-		{`traffic\.login`, "save every", ""},
+		{`traffic\.login`, "save every steps", ""},
+		{`traffic\.hits`, "steps", ""},
+		{`traffic\.(hits|login)\.steps`, "save pause", ""},
 		{`traffic\.login`, "url", Addresses},
-		{`traffic\.login\.save`, "name json header cookie", ""},
-		{hit, "name weight method path headers body expect", ""},
+		{hit + `\.save`, "name json header cookie form match", ""},
+		{hit, "name weight method path headers body form multipart expect", ""},
 		{hit, "data sample", Files},
-		{hit + `\.expect`, "status body_contains", ""},
+		{hit + `\.expect`, "status body_contains body_not_contains json login_page graphql_errors", ""},
+		{hit + `\.multipart\.\*`, "filename type", ""},
 		{source, "value secret raw", ""},
 		{source, "file", Files},
 		{source, "env", Environment},
@@ -72,12 +75,14 @@ func rules() []rule {
 	}
 }
 
-// judge returns the word that a key needs, and the path of its value. The names of headers and variables are the user's own.
+// judge returns the word that a key needs, and the path of its value. The names of headers, variables and fields are the user's own.
 func judge(in, key string) (needs, path string, known bool) {
 	switch {
 	case strings.HasSuffix(in, ".headers") && strings.EqualFold(key, "Host"): // a mesh routes by it
 		return Addresses, in + ".*", true
 	case strings.HasSuffix(in, ".headers"), in == "traffic.env", in == "workload.containers.env":
+		return "", in + ".*", true
+	case regexp.MustCompile(`^` + hit + `\.(form|multipart|expect\.json)$`).MatchString(in):
 		return "", in + ".*", true
 	}
 	path = strings.TrimPrefix(in+"."+key, ".")

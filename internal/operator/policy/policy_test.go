@@ -46,6 +46,9 @@ func TestRefusedUnlessAllowed(t *testing.T) {
 		{Files, traffic, traffic + "tls: {ca_file: ca.pem}, "},
 		{Environment, hit, hit + ", headers: {Authorization: {env: TOKEN}}"},
 		{Environment, traffic, traffic + "teardown: [{headers: {file: {env: TOKEN}}}], "},
+		{Files, hit, "steps: [{multipart: {doc: {file: users.csv}}, expect: {json: {file: a}}}]"},
+		{Environment, traffic, traffic + "login: {steps: [{form: {file: a, password: {env: TOKEN}}}]}, "},
+		{Addresses, hit, "steps: [{headers: {Host: other.example}, pause: 1s, save: [{name: a, form: a}]}]"},
 		{HighRates, "20/s", "30000/s"},
 		{Patches, port, port + ", copy_patch: {spec: {serviceAccountName: other}}"},
 	} {

@@ -54,7 +54,7 @@ func (s *copied) harmless() (now, later []scenarios.Hit) {
 	none := s.OnlyCopy || s.ignoresLivePods() || traffic.Learned || around || isPatched(s.file) || s.template.InMesh() ||
 		traffic.Protocol == scenarios.GRPCP
 	for _, h := range traffic.Hits {
-		if !none && slices.Contains([]string{"", "GET", "HEAD"}, h.Method) {
+		if !none && h.Visit == "" && slices.Contains([]string{"", "GET", "HEAD"}, h.Method) {
 			now = append(now, h)
 		} else {
 			later = append(later, h)

@@ -26,18 +26,13 @@ func LoadOf(r loadgen.Result, slos []scenarios.SLO) *trial.Load {
 	q := recordedQuantiles(slos)
 	load := &trial.Load{
 		Offered: r.Offered, Achieved: r.Achieved, Throughput: r.Throughput,
-		Outcomes: map[string]int64{}, Hits: r.Hits - r.Outcomes[loadgen.Late], Late: r.Outcomes[loadgen.Late],
+		Outcomes: outcomesOf(r.Outcomes), Hits: r.Hits - r.Outcomes[loadgen.Late], Late: r.Outcomes[loadgen.Late],
 		Response: quantiles(r.Response, q), Service: quantiles(r.Service, q), Lag: quantiles(r.Lag, q),
 		LateLogin: r.LateLogin, MaxInFlight: r.MaxInFlight, Replicas: r.ReplicaOK, Histogram: r.Response.HDR(),
 		NewCookies: (*trial.NewCookies)(r.NewCookies),
 	}
 	if r.Remote != nil {
 		load.From = &trial.Place{Where: r.Remote.Place, ClockOffset: r.Remote.ClockOffset, ClockWithin: r.Remote.ClockWithin}
-	}
-	for outcome, n := range r.Outcomes {
-		if outcome != loadgen.Late {
-			load.Outcomes[string(outcome)] = n
-		}
 	}
 	for _, k := range r.Kinds {
 		kind := trial.KindLoad{Name: k.Name, OK: k.Outcomes[loadgen.OK], Statuses: k.Statuses, FirstError: k.FirstError}
@@ -49,12 +44,28 @@ func LoadOf(r loadgen.Result, slos []scenarios.SLO) *trial.Load {
 		if k.Unexpected != nil {
 			kind.Unexpected = k.Unexpected.String()
 		}
+		kind.ErrorPages = k.ErrorPages
+		if slices.ContainsFunc(slos, func(s scenarios.SLO) bool { return s.Request != "" && s.Request == k.Name }) {
+			kind.Outcomes = outcomesOf(k.Outcomes)
+			kind.Response = quantiles(k.Response, q)
+		}
 		load.Kinds = append(load.Kinds, kind)
 	}
 	for _, s := range r.Stages {
 		load.Stages = append(load.Stages, trial.StageLoad{Offered: s.Offered, Throughput: s.Throughput, Response: quantiles(s.Response, q)})
 	}
 	return load
+}
+
+// outcomesOf leaves out the late hits, which say nothing about the service.
+func outcomesOf(counts map[loadgen.Outcome]int64) map[string]int64 {
+	outcomes := map[string]int64{}
+	for outcome, n := range counts {
+		if outcome != loadgen.Late {
+			outcomes[string(outcome)] = n
+		}
+	}
+	return outcomes
 }
 
 func quantiles(d loadgen.Distribution, at []float64) []trial.Quantile {

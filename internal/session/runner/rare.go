@@ -54,9 +54,10 @@ func leastHits(all []scenarios.Scenario) float64 {
 	return least
 }
 
-// reads is false for a call of gRPC, which may write.
+// reads is false for a call of gRPC, which may write. It is false for each step of a visit, because a step can't be sent
+// without the others.
 func reads(h scenarios.Hit) bool {
-	return slices.Contains([]string{"", http.MethodGet, http.MethodHead, http.MethodOptions}, h.Method)
+	return h.Visit == "" && slices.Contains([]string{"", http.MethodGet, http.MethodHead, http.MethodOptions}, h.Method)
 }
 
 // writesAround is true if the log-in, the setup or the teardown writes. Each volley sends them once more.

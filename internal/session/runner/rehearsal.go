@@ -103,6 +103,9 @@ func Hits(ctx context.Context, load LoadFunc, traffic scenarios.Traffic, address
 		}
 		if a.Replied && (a.Again || !a.Failing()) {
 			refused := trial.KindLoad{Name: a.Hit, Hits: 1, Statuses: map[int]int64{a.Status: 1}, Unexpected: a.Got}
+			if a.ErrorPage != "" {
+				refused.ErrorPages = map[string]int64{a.ErrorPage: 1}
+			}
 			cause, kinds = ErrUnexpected, append(kinds, refused)
 		}
 	}
@@ -127,10 +130,15 @@ func Refusals(err error) []trial.KindLoad {
 }
 
 func advice(a loadgen.Answer) string {
+	if strings.Contains(a.Got, scenarios.NoStreams) {
+		return "Remove this request, unless its reply ends by itself."
+	}
 	if !a.Replied {
 		return "The service may still be starting, or this request ended it: see its log. If the request never arrived, check workload.port, network policies, and whether a service mesh allows only its own Pods."
 	}
 	switch {
+	case a.ErrorPage != "":
+		return trial.ErrorPageAdvice(a.ErrorPage)
 	case a.Again:
 		return "The same request was ok a moment ago, so it works in one trial only. Send values that never repeat: {{.uuid}}, or {{.run}} with {{.hit}}."
 	case a.RedirectsTo != "":

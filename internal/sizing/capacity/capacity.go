@@ -12,7 +12,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
-	"github.com/plimsoll/plimsoll/trial/metric"
 )
 
 // Capacity is the most hits that one Pod handles within its SLOs, at the requests and limits that it has.
@@ -240,7 +239,7 @@ func (c Capacity) Measured(file scenarios.File, trials []trial.Trial, slow bool)
 	}
 	m.HitsPerPod, m.Knee, m.KneeTrial = c.Hits, c.Hits, c.Trial
 	for _, slo := range file.SLOs {
-		if slow && slo.Metric == metric.ResponseTime && slo.Quantile == 0.99 && m.P99 != nil {
+		if slow && slo.IsOverall(0.99) && m.P99 != nil {
 			m.Slow = &autoscaling.Slow{SLO: slo.Time, Held: *m.P99}
 		}
 	}
