@@ -20,6 +20,9 @@ import (
 // maxAge is that of a result: traffic and data change, also if the image does not.
 const maxAge = 30 * 24 * time.Hour
 
+// UntestedWarning is said of values that no load test has run at.
+const UntestedWarning = "these values rest on production alone: no load test has confirmed them"
+
 // Fit is what speaks against a result on a workload.
 type Fit struct {
 	// Autoscalers are the changes that the autoscalers need, as they are now.
@@ -51,13 +54,13 @@ func (f *Fit) Refuse(word, format string, args ...any) {
 // as the search did. What a report lacks is only a warning. A new refusal is one more check here.
 func (r Result) Fit(s autoscaling.Snapshot, now trial.Settings, today time.Time) Fit {
 	f := Fit{allowed: r.Allow, ofSearch: r.Report.Result.Result.Warnings}
-	if r.Untested() != nil {
-		f.ofSearch = []string{"these values rest on production alone: no load test has confirmed them"}
+	if r.Untested() != nil && s.Origin != nil { // for a checkout, the caller says it once for all workloads
+		f.ofSearch = []string{UntestedWarning}
 	}
 	f.checkAge(r.Report.Started, today)
-	f.checkImages(r.Report.Origin, s)
+	f.checkImages(r, s)
 	if f.checkCluster(r, s) {
-		f.checkResources(r, now)
+		f.checkResources(r, s, now)
 	}
 	if !r.Target.Ends() {
 		f.checkAutoscalers(r.Report, r.measured(), s)
@@ -76,14 +79,26 @@ func (f *Fit) checkAge(started, today time.Time) {
 	}
 }
 
-func (f *Fit) checkImages(tested *trial.Origin, s autoscaling.Snapshot) {
+// checkImages refuses a result for another image. Untested values fit any image of a checkout: they rest on all
+// releases of the last weeks, and many teams set the tag outside Git.
+func (f *Fit) checkImages(r Result, s autoscaling.Snapshot) {
+	tested := r.Report.Origin
 	if tested == nil {
 		f.Warn("the report does not say which cluster and image were tested; check that they are the same, or tune again")
 		return
 	}
+	difference := "container %s was tested with %s, and runs %s"
+	switch inCheckout := s.Origin == nil; {
+	case r.Untested() != nil && inCheckout:
+		return
+	case r.Untested() != nil:
+		difference = "container %s ran %s when its usage was read, and runs %s"
+	case inCheckout:
+		difference = "container %s was tested with %s, and the checkout has %s"
+	}
 	for _, c := range s.Workload.Containers {
 		if was, known := tested.Images[c.Name]; known && was != c.Image {
-			f.Refuse(AllowImage, "container %s was tested with %s, and runs %s", c.Name, was, c.Image)
+			f.Refuse(AllowImage, difference, c.Name, was, c.Image)
 		}
 	}
 }
@@ -101,8 +116,12 @@ func (f *Fit) checkCluster(r Result, s autoscaling.Snapshot) (same bool) {
 }
 
 // checkResources refuses a value that is neither the one before the search nor its result: somebody has set it since.
-func (f *Fit) checkResources(r Result, now trial.Settings) {
+func (f *Fit) checkResources(r Result, s autoscaling.Snapshot, now trial.Settings) {
 	before := r.Report.Goal.Before
+	difference := "%s %s was %s when the search began, and is %s now"
+	if r.Untested() != nil && s.Origin == nil {
+		difference = "%s %s is %s in the cluster, and %s in Git"
+	}
 	for _, c := range r.Settings {
 		if _, known := before.Of(c.Container); !known {
 			continue
@@ -111,7 +130,7 @@ func (f *Fit) checkResources(r Result, now trial.Settings) {
 			l := trial.Limit{Container: c.Container, Resource: resource}
 			compare := func(bound string, value func(trial.Settings) int64) {
 				if is := value(now); is != value(before) && is != value(r.Settings) {
-					f.Refuse(AllowResources, "%s %s was %s when the search began, and is %s now", l, bound, resource.Text(value(before)), resource.Text(is))
+					f.Refuse(AllowResources, difference, l, bound, resource.Text(value(before)), resource.Text(is))
 				}
 			}
 			compare("request", func(s trial.Settings) int64 { return cmp.Or(s.Request(l), s.Limit(l)) }) // as the cluster fills it in
@@ -191,6 +210,13 @@ func (f *Fit) Refusal() (words string, why error) {
 		return "", nil
 	}
 	return strings.Join(slices.Compact(slices.Sorted(slices.Values(needed))), ","), errors.New(strings.Join(reasons, "; "))
+}
+
+// NeedsOnly reports whether allowing this one word would end every refusal.
+func (f *Fit) NeedsOnly(word string) bool {
+	return !slices.ContainsFunc(f.mismatches, func(m mismatch) bool {
+		return m.word != word && !slices.Contains(f.allowed, m.word)
+	})
 }
 
 // Text has each warning and mismatch, and begins with a line break.

@@ -22,7 +22,8 @@ func applyApplication(ctx context.Context, c Config, client *kubernetes.Client, 
 	show.Confirm = func(context.Context) error { return errShown }
 	var changing []apply.Result
 	for _, result := range slices.Backward(whole.Results) {
-		switch err := (&applying{Config: show, client: client, path: path, result: result}).write(ctx); {
+		a := applying{Config: show, client: client, path: path, result: result, confirmRecord: c.Confirm}
+		switch err := a.write(ctx); {
 		case errors.Is(err, errShown):
 			changing = append(changing, result)
 		case err != nil:
@@ -39,7 +40,7 @@ func applyApplication(ctx context.Context, c Config, client *kubernetes.Client, 
 	c.Confirm = func(context.Context) error { return nil }
 	all := applying{Config: c, client: client, path: path, result: whole.Results[0]}
 	for _, result := range changing {
-		a := applying{Config: c, client: client, path: path, result: result, agreed: true}
+		a := applying{Config: c, client: client, path: path, result: result, agreed: true, confirmRecord: c.Confirm}
 		if err := a.write(ctx); err != nil && len(all.undo) > 0 {
 			return fmt.Errorf("%s: %w\n  The workloads before it keep their new values. To undo them: %s", result.Target, err, strings.Join(all.undo, "\n  and: "))
 		} else if err != nil {

@@ -18,7 +18,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
-	"github.com/plimsoll/plimsoll/internal/owners"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
@@ -56,7 +55,7 @@ func Apply(ctx context.Context, c Config, path string) error {
 	if len(whole.Results) > 1 {
 		return applyApplication(ctx, c, client, path, whole)
 	}
-	a := applying{Config: c, client: client, path: path, result: whole.Results[0]}
+	a := applying{Config: c, client: client, path: path, result: whole.Results[0], confirmRecord: c.Confirm}
 	if a.result.Target.Ends() {
 		return a.writeJob(ctx)
 	}
@@ -65,9 +64,6 @@ func Apply(ctx context.Context, c Config, path string) error {
 		return err
 	case len(a.undo) == 0:
 		c.Say(fmt.Sprintf("%s already has these requests and limits", a.result.Target))
-		if a.result.Untested() == nil {
-			c.Say("Its annotation " + owners.ConfirmedKey + " records the test, so that no scan lowers them.")
-		}
 	default:
 		c.Say(a.outcome(fmt.Sprintf("Changed: %s has the new values", a.result.Target), reports.Cost(a.result.Report)).Text(nil))
 	}
@@ -79,7 +75,8 @@ func (a *applying) write(ctx context.Context) error {
 	a.result.Target.Namespace = cmp.Or(a.result.Target.Namespace, a.client.Namespace)
 	report, t := a.result.Report, a.result.Target
 	err := workloadChange{client: a.client, target: t, settings: a.result.Settings, goal: report.Goal, replicas: report.Replicas(), patience: a.Patience, say: a.Say,
-		confirmed: a.result.Untested() == nil, agree: a.agree, unfollowed: &a.unfollowed, doubts: &a.doubts}.write(ctx)
+		confirmed: a.result.Untested() == nil, agree: a.agree, confirm: a.confirmRecord,
+		unfollowed: &a.unfollowed, doubts: &a.doubts}.write(ctx)
 	if err == nil && a.undo == nil && len(report.Result.Result.Autoscalers) > 0 { // the workload has its values, its autoscalers may not
 		err = a.agree(ctx, t, report.Goal.Before, nil)
 	}
@@ -107,6 +104,8 @@ type applying struct {
 	doubts []string
 	// agreed: the user has seen the changes, and said yes.
 	agreed bool
+	// confirmRecord asks before a test is recorded on a workload that has its values already.
+	confirmRecord func(context.Context) error
 }
 
 // outcome is the result of a change that stays.

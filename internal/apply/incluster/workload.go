@@ -13,6 +13,7 @@ import (
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/owners"
@@ -41,6 +42,8 @@ type workloadChange struct {
 	agree    func(ctx context.Context, t kube.Target, now trial.Settings, changes []string) error
 	patience time.Duration
 	say      func(string)
+	// confirm asks the user before a test is recorded on a workload that has its values already.
+	confirm func(context.Context) error
 	// unfollowed is set if the rollout can't be followed.
 	unfollowed *bool
 	// doubts are set if the rollout has ended, and may not be fine.
@@ -134,6 +137,10 @@ func (w workloadChange) patch(ctx context.Context, o objects.Object) error {
 		}
 		return err
 	}
+	if len(changes) == 0 && w.confirmed {
+		w.recordTest(ctx, send)
+		return nil
+	}
 	if err := send(meta.DryRunAll); err != nil {
 		return fmt.Errorf("the cluster would refuse to change %s: %w", t, err)
 	}
@@ -156,6 +163,23 @@ func (w workloadChange) patch(ctx context.Context, o objects.Object) error {
 		return err
 	}
 	return w.scaleDown(ctx)
+}
+
+// recordTest sends a patch that only sets the annotation. A failure is only a warning, because the workload already
+// has the values that the user wants.
+func (w workloadChange) recordTest(ctx context.Context, send func(dryRun ...string) error) {
+	err := send(meta.DryRunAll)
+	if err == nil {
+		w.say(fmt.Sprintf("%s gets the annotation %s, so that no scan lowers the tested values. No Pod restarts.",
+			w.target, owners.ConfirmedKey))
+		err = w.confirm(ctx)
+	}
+	if err == nil {
+		err = send()
+	}
+	if err != nil {
+		w.say("warning: the test is not recorded, so a later scan may propose lower values: " + fault.Message(err))
+	}
 }
 
 // applyReplicas adds the replicas of a result to e, and returns the change as text. fewer is true if it left them for later: a followed
