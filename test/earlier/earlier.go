@@ -14,7 +14,7 @@ import (
 	"testing"
 )
 
-//go:embed testdata
+//go:embed all:testdata
 var files embed.FS
 
 // RunsWith are the runs that have a file of this name, such as "c28e9f3/tune".

@@ -35,6 +35,7 @@ func TestEarlierSearchesGoOn(t *testing.T) {
 	for _, name := range []string{
 		"c28e9f3/tune", "c28e9f3/failed-soak", "9e34f44/tune", "a5042d0a/tune", "1aff9347/tune", "f89d3560/tune",
 		"1ce321eb/tune",
+		"aa55a5f1/tune",
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := open(t, name)
