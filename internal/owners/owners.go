@@ -37,6 +37,8 @@ type Place struct {
 type Workload struct {
 	Object, PodTemplate, Namespace Place
 	Containers                     []string
+	// Today are the requests and limits of the containers.
+	Today trial.Settings
 }
 
 // Decision is what the annotations of a workload say.
@@ -73,6 +75,9 @@ func Read(w Workload) (d Decision, err error) {
 	if err := cmp.Or(d.read(w.PodTemplate, w.Containers), d.read(w.Object, w.Containers)); err != nil {
 		return Decision{}, err
 	}
+	if err := d.checkCores(w.Today); err != nil {
+		return Decision{}, err
+	}
 	d.Confirmed, err = confirmedOn(w.Object)
 	return d, err
 }
@@ -83,10 +88,10 @@ func (d *Decision) read(p Place, containers []string) (err error) {
 		return err
 	}
 	if text, has := p.Annotations[skipKey]; has {
-		switch by := skipKey + " on " + p.Name; strings.ToLower(strings.TrimSpace(text)) {
-		case "true":
+		switch by := skipKey + " on " + p.Name; strings.ToLower(strings.Trim(text, " \t\r\n\"'")) {
+		case "true", "yes", "on", "1":
 			d.SkippedBy, d.Invited = by, false
-		case "false":
+		case "false", "no", "off", "0":
 			d.SkippedBy, d.Invited = "", true
 		default:
 			return fmt.Errorf(`%s: %.40q given; write "true" or "false"`, by, text)
@@ -118,10 +123,12 @@ func (p Place) checkKeys() error {
 	return nil
 }
 
-// isForPlimsoll is true also of a key such as plimsol.io/skip.
+// isForPlimsoll is true also of a key such as plimsol.io/skip. A team's own key, such as plimsoll.example.com/owner, has
+// a longer domain and another name.
 func isForPlimsoll(key string) bool {
-	prefix, _, _ := strings.Cut(key, "/")
-	product, _, _ := strings.Cut(prefix, ".")
-	_, near := scenarios.Nearest(product, []string{"plimsoll"})
-	return near
+	prefix, name, _ := strings.Cut(key, "/")
+	product, domain, _ := strings.Cut(prefix, ".")
+	_, isNearProduct := scenarios.Nearest(product, []string{"plimsoll"})
+	_, isNearName := scenarios.Nearest(name, []string{"skip", "min-requests"})
+	return isNearProduct && (isNearName || !strings.Contains(domain, "."))
 }

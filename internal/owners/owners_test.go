@@ -8,6 +8,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/earlier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -24,11 +25,12 @@ func web(own, ofNamespace annotations) Workload {
 var today = trial.Settings{{Container: "app", Resources: scenarios.Resources{CPULimit: 1000}}, {Container: "proxy"}}
 
 func TestAWorkloadOverrulesItsNamespace(t *testing.T) {
-	skips := annotations{skipKey: "True", minRequestsKey: "db/cpu=1"}
+	skips := annotations{skipKey: "Yes", minRequestsKey: "db/cpu=1"}
 	if d, err := Read(web(nil, skips)); err != nil || !errors.Is(d.Refusal(), ErrSkipped) {
 		t.Errorf("%+v, %v", d, err)
 	}
-	own := annotations{skipKey: "false", "plimsoll.dev/record": "{}", "example.com/plimsoll": "yes"}
+	own := annotations{skipKey: "false", "plimsoll.dev/record": "{}", "example.com/plimsoll": "yes",
+		"plimsoll.example.com/owner": "shop"}
 	if d, err := Read(web(own, skips)); err != nil || d.Refusal() != nil || !d.Invited {
 		t.Errorf("%+v, %v", d, err)
 	}
@@ -40,12 +42,23 @@ func TestMinimums(t *testing.T) {
 		"proxy/cpu=20m, CPU = 0.5,":       {500, 20},
 		"app/memory=1Mi\r\napp/cpu=1\r\n": {1000, 1 << 20},
 		"cpu=2, proxy/cpu=0":              {1000},
+		"App/cpu: 500m; app/memory: 1Mi":  {500, 1 << 20},
+		"app/cpu=500 m app/memory=1Mi":    {500, 1 << 20},
+		`{"app/cpu": "0.5"}`:              {500},
 	} {
 		d, err := Read(web(annotations{minRequestsKey: text}, annotations{minRequestsKey: "memory=1Gi"}))
 		got := lists.Map(d.Minimums(today), func(m trial.Minimum) int64 { return m.Amount })
 		if err != nil || !slices.Equal(got, want) {
 			t.Errorf("%q: %v, %v; want %v", text, got, err, want)
 		}
+	}
+}
+
+func TestALargeWorkloadMayNameItsCores(t *testing.T) {
+	w := web(annotations{minRequestsKey: "cpu=16"}, nil)
+	w.Today = trial.Settings{{Container: "app", Resources: scenarios.Resources{CPURequest: 12000}}}
+	if _, err := Read(w); err != nil {
+		t.Error(err)
 	}
 }
 
@@ -56,8 +69,7 @@ func TestAMistakeNamesItsPlace(t *testing.T) {
 		{"plimsol.io/skip", "true", "not known"},
 		{minRequestsKey, "", "empty"},
 		{minRequestsKey, "512Mi", "write it like"},
-		{minRequestsKey, "cpu: 200m", "write it like"},
-		{minRequestsKey, "cpu=200", "millicores"},
+		{minRequestsKey, "cpu=50", "like 50m or 50000m"},
 		{minRequestsKey, "memory=512", "unit"},
 		{minRequestsKey, "memory=512MB", "512Mi"},
 		{minRequestsKey, "ap/cpu=1", "it has app, proxy"},
@@ -70,6 +82,13 @@ func TestAMistakeNamesItsPlace(t *testing.T) {
 	}
 	if _, err := Read(Workload{Object: Place{Labels: annotations{skipKey: "true"}}}); err == nil {
 		t.Error("a label has no effect, and is no error")
+	}
+}
+
+func TestTheAnnotationOfAnEarlierReleaseIsRead(t *testing.T) {
+	d, err := Read(web(annotations{ConfirmedKey: string(earlier.Read(t, "aa55a5f1/confirmed", "annotation.json"))}, nil))
+	if err != nil || len(d.Confirmed) != 1 || d.Confirmed[0].MemoryRequest != 660*scenarios.MiB {
+		t.Errorf("%+v, %v", d, err)
 	}
 }
 
