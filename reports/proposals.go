@@ -95,22 +95,43 @@ func proposalsTable(all []trial.Proposal, workloads int, onlyChanges bool) docum
 	}
 	for _, p := range all[:min(len(all), workloads)] {
 		title := proposalName(p)
-		add := func(cells ...string) {
-			t.Add(lists.Map(append([]string{title}, cells...), Clean)...)
+		for _, row := range valueRows(p, onlyChanges) {
+			t.Add(append([]string{title}, row...)...)
 			title = ""
-		}
-		for _, v := range p.Values {
-			if v.New != v.Now || !onlyChanges {
-				add(qualifiedName(p, v), amountText(v, v.Now), amountText(v, v.New), v.Why)
-			}
-		}
-		for _, c := range p.Autoscalers {
-			for _, v := range c.Values {
-				add(shortKind(c.Kind)+" "+v.Name, cmp.Or(v.From, notSet), v.To, fitsRequests)
-			}
 		}
 	}
 	return t
+}
+
+// valueRows returns the name, today's amount, the new amount and the reason of each value, and then those of the
+// autoscalers.
+func valueRows(p trial.Proposal, onlyChanges bool) (rows [][]string) {
+	add := func(cells ...string) { rows = append(rows, lists.Map(cells, Clean)) }
+	for _, v := range p.Values {
+		if v.New != v.Now || !onlyChanges {
+			add(qualifiedName(p, v), amountText(v, v.Now), amountText(v, v.New), v.Why)
+		}
+	}
+	for _, c := range p.Autoscalers {
+		for _, v := range c.Values {
+			add(shortKind(c.Kind)+" "+v.Name, cmp.Or(v.From, notSet), v.To, whyAutoscalerChanges(p, v))
+		}
+	}
+	return rows
+}
+
+// whyAutoscalerChanges explains a target such as 249%, which looks like a mistake beside a lower request.
+func whyAutoscalerChanges(p trial.Proposal, v trial.ChangedValue) string {
+	lowersLimit := slices.ContainsFunc(p.Values, func(v trial.ProposedValue) bool {
+		return v.Setting == trial.LimitSetting && v.New > 0 && (v.New < v.Now || v.Now == 0)
+	})
+	switch {
+	case !strings.HasSuffix(v.Field, "averageUtilization"):
+		return fitsRequests
+	case p.Confirmed || lowersLimit: // then the HPA may have to act earlier
+		return "a percentage of the new request; apply sets it too"
+	}
+	return "a percentage of the new request, so it scales at the same load as today"
 }
 
 // qualifiedName names the container too, if the workload has several.

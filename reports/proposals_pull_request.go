@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"path"
 	"slices"
 	"strings"
 
@@ -13,46 +14,92 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
+// ProposalsTitle returns the title of a pull request for several workloads. It names the cluster and the risks that
+// the new values remove, because a reviewer sees only the title in a list.
+func ProposalsTitle(all []Proposal) string {
+	var killed, atRisk []string
+	for _, p := range all {
+		switch {
+		case !p.RemovesRisk():
+		case p.LastKill.IsZero():
+			atRisk = append(atRisk, p.Name)
+		default:
+			killed = append(killed, p.Name)
+		}
+	}
+	title := "Set the requests and limits of " + units.Count(len(all), "workload")
+	if clusters := clustersOf(all); len(clusters) > 0 {
+		title += " in cluster " + firstAndMore(lists.Map(clusters, path.Base)) // the context of EKS is a long ARN
+	}
+	var risks []string
+	if len(killed) > 0 {
+		risks = append(risks, "OOM kills in "+firstAndMore(killed))
+	}
+	if len(atRisk) > 0 {
+		risks = append(risks, firstAndMore(atRisk)+" at risk")
+	}
+	if len(risks) > 0 {
+		title += ": " + strings.Join(risks, ", ")
+	}
+	return Clean(title)
+}
+
 // ProposalsPullRequest writes the text of a pull request for several workloads. A host cuts a long text at its end, so
 // the total and the risks come first.
 func ProposalsPullRequest(w io.Writer, all []Proposal) error {
 	all = slices.SortedStableFunc(slices.Values(all), trial.ByWeight)
-	parts := []string{pullRequestHead(all).Markdown()}
-	list := func(title string, items []string) {
-		if len(items) > 0 {
-			parts = append(parts, "### "+title+"\n", "- "+strings.Join(lists.Map(items, document.Escape), "\n- ")+"\n")
-		}
+	risks := byText(all, func(p Proposal) []string { return p.Risks })
+	warnings := byText(all, func(p Proposal) []string { return append(rolloutOf(p), warningTexts(p)...) })
+	return write(w, pullRequestHead(all).Markdown()+
+		MarkdownList("Risks today", risks)+
+		MarkdownList("Before you merge", warnings)+
+		"\n### New values\n\n"+newValuesTable(all).Markdown())
+}
+
+// MarkdownList returns a section of a pull request, after an empty line. It is empty without items.
+func MarkdownList(title string, items []string) string {
+	if len(items) == 0 {
+		return ""
 	}
-	list("Risks today", byText(all, func(p Proposal) []string { return p.Risks }))
-	list("Before you merge", byText(all, func(p Proposal) []string { return append(rolloutOf(p), warningTexts(p)...) }))
-	parts = append(parts, "### New values\n", newValuesTable(all).Markdown())
-	list("Autoscalers", byText(all, func(p Proposal) []string { return lists.Map(p.Autoscalers, ChangeText) }))
-	reasons := proposalsTable(all, len(all), true)
-	reasons.Title = ""
-	parts = append(parts, "### Why\n", reasons.Markdown())
-	return write(w, strings.Join(parts, "\n"))
+	return "\n### " + title + "\n\n- " + strings.Join(lists.Map(items, document.Escape), "\n- ") + "\n"
 }
 
 func pullRequestHead(all []Proposal) document.Document {
-	untested := len(slices.DeleteFunc(slices.Clone(all), func(p Proposal) bool { return p.Confirmed }))
 	d := document.Document{Verdict: "New requests and limits for " + units.Count(len(all), "workload")}
 	if total := totalSaving(all); total != "" {
 		d.Why = append(d.Why, "In total, the new CPU and memory requests "+total+".")
 	}
-	d.Why = append(d.Why, fmt.Sprintf("Confirmed by a load test: %d. From production alone, not tested: %d.",
-		len(all)-untested, untested))
+	switch tested := countTested(all); tested {
+	case 0:
+		d.Why = append(d.Why, "The values rest on production alone. No load test has confirmed them.")
+	case len(all):
+		d.Why = append(d.Why, "Load tests have confirmed the values.")
+	default:
+		const mixed = "Confirmed by a load test: %d. From production alone, not tested: %d."
+		d.Why = append(d.Why, fmt.Sprintf(mixed, tested, len(all)-tested))
+	}
 	d.Facts = EvidenceOf(all...)
 	return d
+}
+
+func countTested(all []Proposal) int {
+	return len(slices.DeleteFunc(slices.Clone(all), func(p Proposal) bool { return !p.Confirmed }))
+}
+
+func clustersOf(all []Proposal) (clusters []string) {
+	for _, p := range all {
+		if p.Origin != nil && p.Origin.Context+p.Origin.Server != "" {
+			clusters = lists.AppendNew(clusters, Clean(cmp.Or(p.Origin.Context, p.Origin.Server)))
+		}
+	}
+	return clusters
 }
 
 // EvidenceOf says in which clusters and on which days the usage was seen; it is empty if that is not known.
 func EvidenceOf(all ...Proposal) (sentences []string) {
 	const date = "2006-01-02"
-	var clusters, days []string
+	var days []string
 	for _, p := range all {
-		if p.Origin != nil {
-			clusters = lists.AppendNew(clusters, Clean(cmp.Or(p.Origin.Context, p.Origin.Server)))
-		}
 		if p.Made.IsZero() {
 			continue
 		}
@@ -61,7 +108,7 @@ func EvidenceOf(all ...Proposal) (sentences []string) {
 			days = append(days, p.Made.Add(-use.Covers).UTC().Format(date))
 		}
 	}
-	if len(clusters) > 0 {
+	if clusters := clustersOf(all); len(clusters) > 0 {
 		sentences = append(sentences, "Cluster: "+strings.Join(clusters, ", ")+".")
 	}
 	if len(days) > 0 {
@@ -95,15 +142,23 @@ func rolloutOf(p Proposal) []string {
 	return nil
 }
 
+// newValuesTable has one row for each value that changes. A workload's name and saving are in its first row.
 func newValuesTable(all []Proposal) document.Table {
-	t := document.Table{Head: slices.Concat([]string{"Workload"}, valueColumns(), []string{"Rests on", "Saves"})}
-	t.Amounts, t.Words = true, []int{5}
+	t := document.Table{Head: []string{"Workload", "Setting", "Now", "New", "Why", "Saves a month"}}
+	t.Amounts = true
+	t.Words = []int{1, 4}
+	someAreUntested := countTested(all) < len(all)
 	for _, p := range all {
 		name := proposalName(p)
-		if containers := containersOf(p); len(containers) > 1 {
-			name += Clean(" (" + strings.Join(containers, ", ") + ")")
+		if p.Confirmed && someAreUntested {
+			name += " (tested)"
 		}
-		t.Add(slices.Concat([]string{name}, valueCells(p), []string{proposalBasis(p), savingText(p)})...)
+		saving := savingText(p)
+		for _, row := range valueRows(p, true) {
+			t.Add(slices.Concat([]string{name}, row, []string{saving})...)
+			name = ""
+			saving = ""
+		}
 	}
 	return t
 }

@@ -200,6 +200,9 @@ func ByWeight(a, b Proposal) int {
 	return cmp.Or(b.removedRisk()-a.removedRisk(), cmp.Compare(saving(b), saving(a)))
 }
 
+// RemovesRisk reports whether a value rises in a workload that is at risk today.
+func (p Proposal) RemovesRisk() bool { return len(p.Risks) > 0 && p.removedRisk() > 0 }
+
 // removedRisk is 0 unless a value rises because of a risk or a test.
 func (p Proposal) removedRisk() int {
 	rises := slices.ContainsFunc(p.Values, func(v ProposedValue) bool { return v.New > v.Now })

@@ -112,9 +112,12 @@ func Count[N int | int64](n N, noun string) string {
 
 // Money writes "$390" or "$26.50", and "390 EUR" for a code.
 func Money(amount float64, currency string) string {
-	text := strconv.FormatFloat(amount, 'f', 2, 64)
+	if amount <= -0.005 {
+		return "−" + Money(-amount, currency)
+	}
+	text := strconv.FormatFloat(math.Abs(amount), 'f', 2, 64)
 	if amount >= 100 || strings.HasSuffix(text, ".00") {
-		text = strconv.FormatFloat(amount, 'f', 0, 64)
+		text = strconv.FormatFloat(math.Abs(amount), 'f', 0, 64)
 	}
 	if len(currency) == 3 && currency[0] < 0x80 {
 		return text + " " + currency
