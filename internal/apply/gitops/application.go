@@ -33,6 +33,18 @@ func (c change) String() string {
 	return c.results[0].want.String()
 }
 
+// shortName is like "shop deployment/web", as in the tables of a pull request.
+func (c change) shortName() string {
+	if len(c.results) > 1 {
+		return c.String()
+	}
+	return shortNameOf(c.results[0].want)
+}
+
+func shortNameOf(w sources.Want) string {
+	return strings.TrimSpace(w.Namespace + " " + strings.ToLower(w.Kind) + "/" + w.Name)
+}
+
 // title is that of its commit, and of a pull request of its own.
 func (c change) title() string {
 	first := c.results[0].want

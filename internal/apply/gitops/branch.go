@@ -3,16 +3,17 @@ package gitops
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/apply"
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/ci"
 	"github.com/plimsoll/plimsoll/internal/display/units"
-	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
@@ -34,11 +35,12 @@ type branch struct {
 	files   []string
 	// unchanged are the records of the workloads that need no commit.
 	unchanged memory
-	// left says why the other workloads have none. failed is true if an error is among these reasons.
-	left   []string
-	failed bool
-	// waiting is the number of workloads beyond MaxChanges, and minor of those that are not worth a rollout.
-	waiting, minor int
+	// left says why the other workloads have none.
+	left []leftOut
+	// waiting is the number of workloads beyond MaxChanges.
+	waiting int
+	// minor are the workloads that are not worth a rollout.
+	minor []string
 }
 
 func (p *proposer) newBranch(ctx context.Context) (b *branch, err error) {
@@ -106,12 +108,6 @@ func (b *branch) commitStep(ctx context.Context, s step) error {
 	return err
 }
 
-// leave lists a workload that gets no commit.
-func (b *branch) leave(why error) {
-	b.left = append(b.left, strings.ReplaceAll(fault.Message(why), "\n", "; "))
-	b.failed = b.failed || !apply.IsLeft(why)
-}
-
 // commitAll is true if its last commit records the tests that change nothing.
 func (b *branch) commitAll(ctx context.Context) (recordsTests bool, _ error) {
 	steps, err := joinEntangled(ctx, setApart(b.steps))
@@ -137,7 +133,7 @@ func (b *branch) finish(ctx context.Context) error {
 		return err
 	}
 	count := units.Count(len(b.values), "workload")
-	title, holds := "Set the requests and limits of "+count, "has the new values of "+count
+	title, holds := reports.ProposalsTitle(b.values), "has the new values of "+count
 	if len(b.values) == 0 {
 		title, holds = recordTitle, "only records the tests"
 	}
@@ -159,8 +155,12 @@ func (b *branch) finish(ctx context.Context) error {
 		b.Say(fmt.Sprintf("The branch %s %s. Review it, and push it:", b.OneBranch, holds))
 		return b.describe(b.Out)
 	}
+	tip, err := b.repository.commitAt(ctx, b.tip)
+	if err != nil {
+		return err
+	}
 	var body strings.Builder
-	body.WriteString(b.markOf(ctx, b.tip) + "\n\n")
+	body.WriteString(markOf(tip.tree) + "\n\n")
 	if err := b.describe(&body); err != nil {
 		return err
 	}
@@ -172,17 +172,14 @@ func (b *branch) finish(ctx context.Context) error {
 
 func (b *branch) move() move { return b.moveOf(b.OneBranch, b.earlier, b.tip, b.place()) }
 
-// markOf is hidden in the text of a pull request, and says which files that text describes.
-func (b *branch) markOf(ctx context.Context, tip string) string {
-	tree, _ := b.repository.git(ctx, nil, "rev-parse", tip+"^{tree}") // a wrong mark costs one more update
-	return "<!-- plimsoll tree " + tree + " -->"
-}
+// markOf returns what is hidden in the text of a pull request, and says which files that text describes.
+func markOf(tree string) string { return "<!-- plimsoll tree " + tree + " -->" }
 
 // isUpToDate is true if a push would only cost the reviewers their approvals. If the base has changed the edited
 // files, the branch may conflict with it.
 func (b *branch) isUpToDate(ctx context.Context) bool {
 	open := b.earlier.open
-	if open == nil || !b.earlier.has(b.records, b.Noise) || !strings.Contains(open.Body, b.markOf(ctx, b.earlier.tip)) {
+	if open == nil || !b.earlier.has(b.records, b.Noise) || !strings.Contains(open.Body, markOf(b.earlier.tree)) {
 		return false
 	}
 	if _, err := b.repository.mayMove(ctx, b.move(), nil); err != nil {
@@ -193,42 +190,18 @@ func (b *branch) isUpToDate(ctx context.Context) bool {
 	return changed == nil
 }
 
-// closeOutdated closes our pull request when nothing is left to change.
-// That is not known after an error, or if this run has not judged all its workloads.
-func (b *branch) closeOutdated(ctx context.Context) error {
-	open := b.earlier.open
-	if open == nil || !b.earlier.isWithin(b.Judged) || b.failed || b.DryRun {
+// checkFolder fails if the folder has none of the scanned workloads. Each alone may come from another repository.
+func (b *branch) checkFolder(ctx context.Context, all []change) error {
+	absent := slices.DeleteFunc(slices.Clone(b.left), func(l leftOut) bool { return l.isFailure() || !sources.IsAbsent(l) })
+	if len(absent) == 0 || len(absent) < len(all) {
 		return nil
 	}
-	if _, err := b.repository.mayMove(ctx, b.move(), nil); err != nil {
-		b.Say(reports.Clean(fmt.Sprintf("%s stays open: %v", open.Page, err)))
-		return nil
+	for _, p := range b.Judged {
+		_, err := b.planner.Plan(ctx, sources.Want{Kind: p.Kind, Namespace: p.Namespace, Name: p.Name})
+		if !sources.IsAbsent(err) {
+			return nil
+		}
 	}
-	if err := b.host.Close(ctx, *open, open.Title+outdatedMark); err != nil {
-		return err
-	}
-	b.Say("Closed the pull request, whose values are outdated: " + reports.Clean(open.Page))
-	return nil
-}
-
-// describe writes the text of the pull request.
-func (b *branch) describe(w io.Writer) error {
-	text := "\nA day after the rollout, `plimsoll verify -A` in this repository says what holds, and what to undo.\n"
-	if len(b.values) == 0 {
-		text = recordText + "\n"
-	} else if err := reports.ProposalsPullRequest(w, b.values); err != nil {
-		return err
-	}
-	left := b.left
-	if b.waiting > 0 {
-		left = append(left, units.Count(b.waiting, "more workload")+", because of --max-changes")
-	}
-	if b.minor > 0 {
-		left = append(left, b.minorText())
-	}
-	if len(left) > 0 {
-		text += "\n### Left as they were\n\n- " + strings.Join(lists.Map(left, code), "\n- ") + "\n"
-	}
-	_, err := io.WriteString(w, text)
-	return err
+	return errors.New("no scanned workload has its manifest below --to, which is MANIFESTS in the weekly pipeline; " +
+		"name the folder from which this cluster is deployed")
 }

@@ -47,7 +47,8 @@ func TestOnePullRequestForAll(t *testing.T) {
 	}
 	for _, part := range []string{
 		"for 2 workloads", "Confirmed by a load test: 1. From production alone, not tested: 1.", "In total",
-		"| 1000Mi → 96Mi | test |", "| 1000Mi → 200Mi | production |", "Left as they were", "Deployment absent",
+		"web (tested) | memory request | 1000Mi | 96Mi |", "api | memory request | 1000Mi | 200Mi |",
+		"Left as they were", "deployment/absent: it could not be edited",
 	} {
 		if body := f.Pulls()[0].Body; !strings.Contains(body, part) {
 			t.Errorf("%q is missing from:\n%s", part, body)
@@ -119,9 +120,9 @@ func TestRisksComeFirst(t *testing.T) {
 	large, raised := proposalOf("api", 100), killed(proposalOf("mail", 2000))
 	large.Saving, raised.Origin = new(9.0), &trial.Origin{Context: "production"}
 	raised.Values[1].Why = "twice the limit of its kill"
-	c.week("1 more workload, because of --max-changes", proposalOf("web", 200), large, raised)
+	c.week("1 more workload will follow", proposalOf("web", 200), large, raised)
 	rest := c.out.String()
-	for _, part := range []string{"Cluster: production", "OOM-killed", "→ 2000Mi", "→ 100Mi", "of its kill"} {
+	for _, part := range []string{"Cluster: production", "OOM-killed", "| 2000Mi", "of its kill", "| 100Mi"} {
 		var found bool
 		if _, rest, found = strings.Cut(rest, part); !found {
 			t.Fatalf("%q is missing or too early in:\n%s", part, &c.out)

@@ -1,16 +1,19 @@
 package gitops
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // confirmedFile remembers the tests that get no commit of ours. It is at the top of the checkout, and has the lines of
@@ -19,7 +22,10 @@ const confirmedFile = ".plimsoll-confirmed"
 
 const confirmedHead = `# Load tests have confirmed these values, so "plimsoll apply" takes no lower ones from a scan.`
 
-// largestConfirmed is in bytes, and has room for 10,000 workloads.
+// confirmedFormat is the version of the file. Earlier releases wrote the same format without this line.
+const confirmedFormat = "Plimsoll-Format: 2"
+
+// largestConfirmed is in bytes, and has room for 5,000 workloads.
 const largestConfirmed = 4 << 20
 
 func readConfirmed(root string) (memory, error) {
@@ -31,11 +37,80 @@ func readConfirmed(root string) (memory, error) {
 		return nil, fmt.Errorf("%s has to be a plain file; restore it, or remove it", confirmedFile)
 	}
 	text, err := input.ReadText(path, nil, largestConfirmed)
-	all := commit{message: string(text)}.records()
-	if strings.Count(string(text), "Plimsoll-Value") != len(all) {
-		return nil, fmt.Errorf("%s has a damaged line; restore it, or remove it", confirmedFile)
+	if err != nil {
+		return nil, err
 	}
-	return all, err
+	return parseConfirmed(string(text))
+}
+
+// parseConfirmed reads both sides of a conflict that a merge has left, so that no test is lost. If the sides differ in a
+// value, the higher one comes first, and so counts.
+func parseConfirmed(text string) (all memory, err error) {
+	for _, side := range []string{"<<<<<<<", "======="} {
+		records, err := parseSide(text, side)
+		if err != nil {
+			return nil, err
+		}
+		all = lists.AppendNew(all, records...)
+	}
+	slices.SortStableFunc(all, func(a, b record) int {
+		return cmp.Or(strings.Compare(a.workload, b.workload), strings.Compare(a.Container, b.Container),
+			cmp.Compare(a.Resource, b.Resource), strings.Compare(b.setting, a.setting), cmp.Compare(b.to, a.to))
+	})
+	return all, nil
+}
+
+var (
+	conflictMarker  = regexp.MustCompile(`^(<{7}|\|{7}|={7}|>{7})`)
+	trailingComment = regexp.MustCompile(`(^|\s)#.*`)
+)
+
+// parseSide reads what is outside of conflicts, and the side of each that follows this marker. Workloads that follow
+// each other share the values below them: a merge leaves that of equal tests.
+func parseSide(text, side string) (all []record, err error) {
+	var workloads []string
+	hasValues := false
+	isOtherSide := false
+	for i, line := range strings.Split(text, "\n") {
+		line = strings.TrimSpace(trailingComment.ReplaceAllString(line, ""))
+		workload, isWorkload := strings.CutPrefix(line, workloadTrailer)
+		var r record
+		switch marker := conflictMarker.FindString(line); {
+		case marker != "":
+			isOtherSide = marker != side && marker != ">>>>>>>"
+		case line == "" || isOtherSide || line == confirmedFormat:
+		case strings.HasPrefix(line, "Plimsoll-Format:"):
+			return nil, fmt.Errorf("%s has %.30q, and this version reads %q; upgrade plimsoll",
+				confirmedFile, line, confirmedFormat)
+		case isWorkload && strings.Contains(workload, " in "):
+			if hasValues {
+				workloads = nil
+			}
+			workloads = append(workloads, strings.TrimSpace(workload))
+			hasValues = false
+		case r.readValue(line) && r.evidence == ofTest && len(workloads) > 0:
+			for _, r.workload = range workloads {
+				all = append(all, r)
+			}
+			hasValues = true
+		default:
+			return nil, fmt.Errorf("%s:%d is a damaged line; restore it from Git, or remove it", confirmedFile, i+1)
+		}
+	}
+	return all, nil
+}
+
+// confirmedText returns the file. Each value names its workload in a comment, so that Git never takes the equal values
+// of two workloads for one line.
+func confirmedText(all []record) []byte {
+	text := []byte(confirmedHead + "\n" + confirmedFormat + "\n")
+	for i, r := range all {
+		if i == 0 || r.workload != all[i-1].workload {
+			text = fmt.Appendln(text, workloadTrailer+r.workload)
+		}
+		text = fmt.Appendln(text, r.valueLine(), "#", r.workload)
+	}
+	return text
 }
 
 // withConfirmed is the edit by which the file gets these tests. Its After is nil if all are known already.
@@ -55,7 +130,7 @@ func (c Config) withConfirmed(tested memory) (sources.File, error) {
 	}), tested...)
 	slices.SortStableFunc(all, func(a, b record) int { return strings.Compare(a.workload, b.workload) })
 	file.Before, _ = os.ReadFile(filepath.Join(c.planner.Root(), confirmedFile)) // it may be new
-	file.After = []byte(confirmedHead + trailersOf(all) + "\n")
+	file.After = confirmedText(all)
 	return file, nil
 }
 

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/ci"
-	"github.com/plimsoll/plimsoll/trial"
 )
 
 // earlier is what runs before this one have left on a branch.
@@ -18,8 +17,10 @@ type earlier struct {
 	proposed, reverted []record
 	// open is its pull request; nil if none is open.
 	open *ci.Pull
-	// merged: a pull request was merged at tip.
-	merged bool
+	// ended: a pull request was merged or closed at tip.
+	ended bool
+	// tree is that of our last commit as it was pushed. It is empty if a commit was reverted since.
+	tree string
 }
 
 const (
@@ -43,22 +44,33 @@ func (p *proposer) recall(ctx context.Context, branch string) (e earlier, err er
 		}
 	}
 	decided := []string{p.commit}
+	var undecided []record
 	for _, pull := range pulls[:min(len(pulls), rememberedPulls)] {
+		e.ended = e.ended || (!pull.Open && pull.Commit != "" && pull.Commit == e.tip)
 		switch {
 		case pull.Open:
 			e.open = &pull
 		case pull.Commit == "" || strings.HasSuffix(pull.Title, outdatedMark):
 		case p.repository.obtain(ctx, pull.Commit) != nil:
 			p.Say(fmt.Sprintf("warning: the commits of %s can't be fetched, so its values may come again", pull.Page))
-		default:
+		case pull.Merged:
 			decided = append(decided, pull.Commit)
-			e.merged = e.merged || pull.Merged && pull.Commit == e.tip
+			if pull.Commit == e.tip {
+				e.proposed = nil
+				e.reverted = nil
+			}
+		default:
+			// Bots close idle pull requests, so closing one does not decline what prevents an OOM kill.
+			closed, err := p.readCommits(ctx, pull.Commit)
+			if err != nil {
+				return e, err
+			}
+			decided = append(decided, pull.Commit)
+			undecided = append(undecided, closed.proposed...)
 		}
 	}
-	if e.merged {
-		e.proposed, e.reverted = nil, nil
-	}
 	known, err := p.repository.remember(ctx, decided...)
+	known = slices.DeleteFunc(known, func(r record) bool { return r.raisesMemory() && slices.Contains(undecided, r) })
 	p.memory = slices.Concat(e.reverted, known)
 	return e, err
 }
@@ -72,11 +84,20 @@ func (p *proposer) readBranch(ctx context.Context, branch string) (e earlier, er
 	if e.tip == "" || err != nil {
 		return e, err
 	}
-	_, reverted, err := p.repository.belowReverts(ctx, p.commit, e.tip)
+	return p.readCommits(ctx, e.tip)
+}
+
+// readCommits reads the commits up to tip that the base lacks.
+func (p *proposer) readCommits(ctx context.Context, tip string) (earlier, error) {
+	e := earlier{tip: tip}
+	last, reverted, err := p.repository.belowReverts(ctx, p.commit, tip)
 	if err != nil {
 		return e, err
 	}
-	unmerged, err := p.repository.log(ctx, p.commit+".."+e.tip)
+	if len(reverted) == 0 {
+		e.tree = last.trailer(treeTrailer)
+	}
+	unmerged, err := p.repository.log(ctx, p.commit+".."+tip)
 	for _, c := range unmerged {
 		if slices.Contains(reverted, c) || strings.HasPrefix(c.message, revertsTitle) {
 			e.reverted = append(e.reverted, c.records()...)
@@ -101,12 +122,6 @@ func (e earlier) has(records []record, percent float64) bool {
 	return len(e.proposed) > 0 && covers(records, e.proposed) && covers(e.proposed, records)
 }
 
-// isWithin is true if all values of the branch are for these workloads. An older release's branch names none.
-func (e earlier) isWithin(workloads []trial.Proposal) bool {
-	beyond := func(r record) bool { return !slices.ContainsFunc(workloads, r.isOf) }
-	return len(e.proposed)+len(e.reverted) > 0 && !slices.ContainsFunc(e.proposed, beyond)
-}
-
 // firstParent is the commit on which the new values of a branch build: the base, and then what was reverted.
 func (p *proposer) firstParent(ctx context.Context, e earlier, place string) (string, error) {
 	if len(e.reverted) == 0 || p.DryRun {
@@ -122,6 +137,7 @@ func (p *proposer) firstParent(ctx context.Context, e earlier, place string) (st
 // moveOf takes a branch to tip.
 func (p *proposer) moveOf(branch string, e earlier, tip, place string) move {
 	m := move{branch: branch, old: e.tip, base: p.commit, tip: tip, place: place}
-	m.spent = e.merged && e.open == nil && strings.HasPrefix(branch, p.BranchPrefix+"/")
+	m.hasOurName = p.PullRequest && strings.HasPrefix(branch, p.BranchPrefix+"/")
+	m.spent = m.hasOurName && e.ended && e.open == nil
 	return m
 }

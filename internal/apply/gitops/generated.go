@@ -1,6 +1,7 @@
 package gitops
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path"
@@ -13,10 +14,10 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 )
 
-// checkGenerated leaves a file that the next build would overwrite. root is the checkout.
-func checkGenerated(root string, e sources.Edit) error {
+// checkGenerated leaves a file that the next build would overwrite.
+func (c Config) checkGenerated(want sources.Want, e sources.Edit) error {
 	for _, f := range e.Files {
-		if sign := signOfGenerator(root, f); sign != "" {
+		if sign := cmp.Or(signOfGenerator(c.planner.Root(), f), c.builds().signOf(want, f.Path)); sign != "" {
 			why := fmt.Errorf("%s is generated: %s", f.Path, sign)
 			return apply.Left(fault.WithRemedy(why, fault.Allow("set the values in its source, or", apply.AllowGenerated)))
 		}

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -20,6 +21,8 @@ const (
 	// rootsTrailer says that the place names a root.
 	rootsTrailer = "\nPlimsoll-Format: 2"
 	treeTrailer  = "\nPlimsoll-Tree: "
+	// patchTrailer shows the same after a rebase, which changes the tree.
+	patchTrailer = "\nPlimsoll-Patch: "
 )
 
 // repository runs the user's git. It never changes their index, files or HEAD, and no branch but one that they name.
@@ -124,7 +127,8 @@ func (r repository) commit(ctx context.Context, parent, tree, message, place str
 	if signs, _ := r.git(ctx, nil, "config", "--bool", "commit.gpgSign"); signs == "true" { // not set is an error
 		args = append(args, "-S")
 	}
-	trailers := trailersOf(records) + placeTrailer + place + treeTrailer + tree + rootsTrailer
+	trailers := trailersOf(records) + placeTrailer + place + treeTrailer + tree +
+		patchTrailer + r.patchOf(ctx, parent, tree) + rootsTrailer
 	return r.git(ctx, []byte(message+"\n"+trailers+"\n"), args...)
 }
 
@@ -157,7 +161,9 @@ func (r repository) tipOf(ctx context.Context, branch string) string {
 // move takes a branch from the commit old, which is empty for a new one, to tip. That builds on base.
 type move struct {
 	branch, old, base, tip, place string
-	// spent: the branch has one of our names, and all its commits were merged, if only by a squash.
+	// hasOurName: the branch is that of a pull request, and its name begins with --branch-prefix.
+	hasOurName bool
+	// spent: it has our name, and a pull request that was merged or closed keeps all its commits.
 	spent bool
 }
 
@@ -171,7 +177,6 @@ func (r repository) mayMove(ctx context.Context, m move, files []sources.File) (
 	if err != nil {
 		return false, err
 	}
-	// Our last commit names its tree, so it tells of the whole branch; a shallow clone knows no more.
 	ours, reverted, err := r.belowReverts(ctx, m.base, m.old)
 	merged := r.isMerged(ctx, m.old, m.base)
 	was, tree, _ := strings.Cut(trees, "\n")
@@ -179,20 +184,40 @@ func (r repository) mayMove(ctx context.Context, m move, files []sources.File) (
 		return false, err
 	}
 	last := ours.message
-	remedy, flag := "merge or delete it", "--branch-prefix"
-	if namedByUser(m.place) {
-		remedy, flag = "name a new one with --branch", "--branch"
+	remedy := "merge or delete it"
+	flag := "--branch-prefix"
+	switch {
+	case m.hasOurName:
+		remedy = "merge or close its pull request, or delete the branch"
+		flag += ", which is BRANCH_PREFIX in the weekly pipeline"
+	case namedByUser(m.place):
+		remedy = "delete it, or name a new one with --branch"
+		flag = "--branch"
 	}
 	switch {
 	case merged && !namedByUser(m.place):
-	case !ours.isOurs():
-		return false, fmt.Errorf("the branch %s has commits of others; %s", m.branch, remedy)
+	case !r.areAllOurs(ctx, m.base, ours):
+		return false, fmt.Errorf("nothing is committed, because the branch %s has commits of others; %s", m.branch, remedy)
 	case merged && strings.Contains(last, placeTrailer+severalPlaces):
+	case r.hasMoved(ctx, m, ours.trailer(placeTrailer)):
 	case !strings.Contains(last, placeTrailer+m.place+"\n") && !r.earlierFor(ctx, m.old, last, m.place, files):
 		return false, fmt.Errorf("the branch %s is for another environment or base; give this one its own %s",
 			m.branch, flag)
 	}
 	return true, nil
+}
+
+var placeOfBranch = regexp.MustCompile("^" + severalPlaces + ` in (.+) on (\S+)$`)
+
+// hasMoved reports whether a branch was made for a folder that its base no longer has.
+func (r repository) hasMoved(ctx context.Context, m move, earlierPlace string) bool {
+	was := placeOfBranch.FindStringSubmatch(earlierPlace)
+	is := placeOfBranch.FindStringSubmatch(m.place)
+	if was == nil || is == nil || was[2] != is[2] {
+		return false
+	}
+	listed, err := r.git(ctx, nil, "--literal-pathspecs", "ls-tree", m.base, "--", was[1])
+	return err == nil && listed == ""
 }
 
 // namedByUser is true for the place of a branch that --branch names. One that is merged may be in use, like

@@ -57,6 +57,10 @@ type Config struct {
 
 	memory  memory
 	planner *sources.Planner
+	// past is nil unless the edits become commits.
+	past *past
+	// builds returns the paths that the checkout's scripts write with Jsonnet.
+	builds func() jsonnetBuilds
 	// drafts: edits are only drafted, and proven together.
 	drafts bool
 }
@@ -73,6 +77,9 @@ func Apply(ctx context.Context, c Config, paths []string, untested ...trial.Prop
 		c.Say(`warning: this shallow clone may lack earlier tests and reverts; "git fetch --unshallow" gets them`)
 	}
 	all, unread := c.readAll(paths, untested)
+	if slices.ContainsFunc(all, func(one change) bool { return one.results[0].Untested() != nil }) {
+		c.Say("warning: " + apply.UntestedWarning)
+	}
 	if !c.PullRequest && c.OneBranch == "" {
 		if c.memory, err = checkout.rememberHead(ctx); err != nil {
 			c.Say("warning: earlier tests and reverts are not known: " + err.Error())
@@ -81,6 +88,7 @@ func Apply(ctx context.Context, c Config, paths []string, untested ...trial.Prop
 			return err
 		}
 		defer c.planner.Close()
+		c.builds = findJsonnetBuilds(c.Root)
 		problems := append(unread, c.deliverAll(ctx, c.planTogether(ctx, all), c.edit)...)
 		if len(paths) == 1 && len(untested) == 0 { // the user has asked for this one workload
 			return errors.Join(problems...)
@@ -99,12 +107,19 @@ func Apply(ctx context.Context, c Config, paths []string, untested ...trial.Prop
 	if err != nil {
 		return err
 	}
-	problems := append(unread, c.deliverAll(ctx, b.planTogether(ctx, b.worthIt(all)), b.add)...)
+	all = b.worthIt(all)
+	problems := append(unread, c.deliverAll(ctx, b.planTogether(ctx, all), b.add)...)
 	for _, err := range problems {
 		b.leave(err)
 	}
 	if err = c.failuresAmong(problems); ctx.Err() != nil {
 		return err
+	}
+	if wrongFolder := b.checkFolder(ctx, all); wrongFolder != nil {
+		return errors.Join(err, wrongFolder)
+	}
+	if err != nil && c.OfMany {
+		err = errors.Join(err, errors.New(`to leave a workload out for good, annotate it with plimsoll.dev/skip: "true"`))
 	}
 	return errors.Join(err, b.finish(ctx))
 }
@@ -156,7 +171,7 @@ func (c Config) deliverAll(ctx context.Context, all []change, deliver func(conte
 			c.Say(fmt.Sprintf("[%d/%d] Rendering %s", i+1, len(all), r))
 		}
 		if err := deliver(ctx, r); err != nil {
-			problems = append(problems, fmt.Errorf("%s is left as it was: %w", r, err))
+			problems = append(problems, leftOut{r.String(), r.shortName(), err})
 		}
 		if ctx.Err() != nil {
 			return append(problems, ctx.Err())
@@ -219,6 +234,8 @@ type result struct {
 	want sources.Want
 	// records are set by plan.
 	records []record
+	// held says why some of its values stay as they are. It is nil if all change.
+	held error
 }
 
 func (c Config) resultOf(r apply.Result) result {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -13,26 +12,32 @@ import (
 // commit is one that the repository has.
 type commit struct {
 	id, tree, message string
+	// parent is the first one, and merged the second one of a merge. Both may be empty.
+	parent, merged string
 	// seconds since 1970 say when it was written.
 	seconds int64
 }
 
 func (c commit) short() string { return fmt.Sprintf("%.8s", c.id) }
 
-// isOurs is false once somebody has amended it.
-func (c commit) isOurs() bool { return strings.Contains(c.message, treeTrailer+c.tree) }
+// trailer returns the value of one of our trailers, or "" if the commit lacks it.
+func (c commit) trailer(name string) string {
+	_, rest, _ := strings.Cut(c.message, name)
+	value, _, _ := strings.Cut(rest, "\n")
+	return strings.TrimSpace(value)
+}
 
 // mostCommits are read of a history.
 const mostCommits = 20_000
 
 // log has the newest commit first.
 func (r repository) log(ctx context.Context, args ...string) (all []commit, err error) {
-	command := []string{"log", "-z", "--date-order", "--no-show-signature", "--format=%H %T %at%n%B"}
+	command := []string{"log", "-z", "--date-order", "--no-show-signature", "--format=%H %T %at %P%n%B"}
 	text, err := r.git(ctx, nil, slices.Concat(command, []string{fmt.Sprint(-mostCommits)}, args, []string{"--"})...)
 	for entry := range strings.SplitSeq(text, "\x00") {
 		head, message, _ := strings.Cut(entry, "\n")
 		c := commit{message: message}
-		if _, unread := fmt.Sscan(head, &c.id, &c.tree, &c.seconds); unread == nil {
+		if fields, _ := fmt.Sscan(head, &c.id, &c.tree, &c.seconds, &c.parent, &c.merged); fields >= 3 {
 			all = append(all, c)
 		}
 	}
@@ -83,45 +88,4 @@ func (r repository) obtain(ctx context.Context, id string) error {
 	}
 	_, err := r.git(ctx, nil, "fetch", "--quiet", "--no-tags", "--no-recurse-submodules", "--", r.remote, id)
 	return err
-}
-
-var revertLine = regexp.MustCompile(`This reverts commit ([0-9a-f]{7,64})`)
-
-// undone returns our commit that c reverts. found is false if c does anything else too: that work must not be lost.
-func (r repository) undone(ctx context.Context, c commit) (ours commit, found bool) {
-	match := revertLine.FindStringSubmatch(c.message)
-	if match == nil {
-		return ours, false
-	}
-	named, err := r.log(ctx, "-1", match[1])
-	if err != nil || len(named) == 0 || !named[0].isOurs() {
-		return ours, false
-	}
-	changes := r.changedLines(ctx, c.id+"^", c.id)
-	return named[0], len(changes) > 0 && slices.Equal(changes, r.changedLines(ctx, match[1], match[1]+"^"))
-}
-
-// changedLines are sorted, and name their files. It is empty if Git fails.
-func (r repository) changedLines(ctx context.Context, from, to string) []string {
-	diff, _ := r.git(ctx, nil, "diff-tree", "-r", "--unified=0", from, to)
-	return slices.DeleteFunc(slices.Sorted(strings.SplitSeq(diff, "\n")), func(line string) bool {
-		return line == "" || strings.HasPrefix(line, "@@") || strings.HasPrefix(line, "index ")
-	})
-}
-
-// belowReverts returns the newest commit of a branch that does more than revert one of ours, and those reverted.
-// To revert what the base has already is a change of its own.
-func (r repository) belowReverts(ctx context.Context, base, tip string) (last commit, reverted []commit, err error) {
-	for ; ; tip = last.id + "^" {
-		found, err := r.log(ctx, "-1", tip)
-		if err != nil || len(found) == 0 {
-			return last, reverted, err
-		}
-		last = found[0]
-		ours, isRevert := r.undone(ctx, last)
-		if !isRevert || r.isMerged(ctx, ours.id, base) && !r.isMerged(ctx, last.id, base) {
-			return last, reverted, nil
-		}
-		reverted = append(reverted, ours)
-	}
 }

@@ -2,10 +2,12 @@ package gitops
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/apply"
 	"github.com/plimsoll/plimsoll/internal/fault"
@@ -21,22 +23,48 @@ type memory []record
 // sameEvidence is how many percent two proposals may differ, and still be the same to a team that has said no.
 const sameEvidence = 25
 
-// objection is nil unless a new value goes against a decision. allowed are the words of --allow.
-func (m memory) objection(next record, allowed []string) error {
-	if next.from == next.to {
+// objection says why a value stays as it is, and what lifts that.
+type objection struct {
+	slot
+	why    string
+	remedy fault.Remedy
+}
+
+// errorOf returns one error for each reason, with all values that stay for that reason.
+func errorOf(all []objection) error {
+	var reasons []error
+	for len(all) > 0 {
+		first := all[0]
+		isAlike := func(o objection) bool { return o.Container == first.Container && o.why == first.why }
+		var values []string
+		for _, o := range all {
+			if isAlike(o) {
+				values = append(values, "the "+o.Resource.Name()+" "+o.setting)
+			}
+		}
+		verb := "stay"
+		if len(values) == 1 {
+			verb = "stays"
+		}
+		why := fmt.Errorf("%s of container %s %s: %s", strings.Join(values, " and "), first.Container, verb, first.why)
+		reasons = append(reasons, fault.WithRemedy(why, first.remedy))
+		all = slices.DeleteFunc(slices.Clone(all), isAlike)
+	}
+	return errors.Join(reasons...)
+}
+
+// declined is nil unless the team has said no to about the same value. allowed are the words of --allow.
+func (m memory) declined(next record, allowed []string) *objection {
+	last, found := lists.Find(m.latest(next.slot), next.repeats)
+	if !found || slices.Contains(allowed, apply.AllowDeclined) {
 		return nil
 	}
-	last, found := m.last(next.slot)
-	if found && next.repeats(last) && !slices.Contains(allowed, apply.AllowDeclined) {
-		why := fmt.Errorf("%s stays: commit %s set it to %s, and was undone or not merged",
-			next.slot, last.commit, last.Resource.Text(last.to))
-		return fault.WithRemedy(why, fault.Allow("to propose it again,", apply.AllowDeclined))
-	}
-	return m.belowTest(next, allowed)
+	why := "commit " + last.commit + " had about the same change, and was undone or not merged"
+	return &objection{next.slot, why, fault.Allow("to propose it again,", apply.AllowDeclined)}
 }
 
 // belowTest is nil unless a new value undoes a test.
-func (m memory) belowTest(next record, allowed []string) error {
+func (m memory) belowTest(next record, allowed []string) *objection {
 	test, found := lists.Find(m, next.standsOn)
 	if !found || !next.undoes(test) || slices.Contains(allowed, apply.AllowBelowTest) {
 		return nil
@@ -45,9 +73,9 @@ func (m memory) belowTest(next record, allowed []string) error {
 	if test.commit != "" {
 		source = "commit " + test.commit
 	}
-	why := fmt.Errorf("%s stays: a load test confirmed %s (%s), and production alone suggests %s",
-		next.slot, test.Resource.Text(test.to), source, next.Resource.Text(next.to))
-	return fault.WithRemedy(why, fault.Allow("tune it again, or", apply.AllowBelowTest))
+	why := fmt.Sprintf("a load test confirmed %s (%s), and production alone suggests %s",
+		test.Resource.Text(test.to), source, next.Resource.Text(next.to))
+	return &objection{next.slot, why, fault.Allow("tune it again, or", apply.AllowBelowTest)}
 }
 
 func (m memory) last(s slot) (_ record, found bool) {
@@ -74,39 +102,50 @@ func (r record) undoes(test record) bool {
 
 func near(a, b int64, percent float64) bool { return 100*math.Abs(float64(b-a)) <= percent*float64(a) }
 
-// heed returns the result without the values that go against a decision, and why each of them stays. It fails with
-// apply.Left if nothing remains.
-func (c Config) heed(r result) (_ result, objections []error, err error) {
+// heed returns the result without the values that go against a decision, and says in its field held why they stay. It
+// fails with apply.Left if nothing remains.
+func (c Config) heed(ctx context.Context, r result) (result, error) {
 	inFile, err := readConfirmed(c.planner.Root())
 	if err != nil {
-		return r, nil, fault.BadInput(err)
+		return r, fault.BadInput(err)
 	}
-	var held []slot
+	ownAmong := c.followMoves(ctx, r)
+	inCommits := ownAmong(c.memory)
+	inFile = ownAmong(inFile)
+	var held []objection
 	otherRises := false
 	for _, next := range r.records {
-		why := cmp.Or(c.memory.objection(next, c.Allow), inFile.belowTest(next, c.Allow), c.tooEarly(r, next))
+		if next.from == next.to {
+			continue
+		}
+		why := cmp.Or(inCommits.declined(next, c.Allow), inCommits.belowTest(next, c.Allow), inFile.belowTest(next, c.Allow))
+		if why == nil {
+			why = c.tooEarly(ctx, r, next, inCommits)
+		}
 		if why != nil {
-			held, objections = append(held, next.slot), append(objections, why)
+			held = append(held, *why)
 		} else if next.raises() {
 			otherRises = true
 		}
 	}
 	p := r.Untested()
 	if len(held) == 0 || p == nil && otherRises { // tested values hold only together, and a higher need is news
-		return r, nil, nil
+		return r, nil
 	}
 	if p == nil || len(keeping(*p, held).Changed()) == 0 {
-		return r, nil, apply.Left(errors.Join(objections...))
+		return r, apply.Left(errorOf(held))
 	}
 	whole, err := apply.FromProposal(keeping(*p, held), c.Namespace, c.Allow)
 	if err != nil {
-		return r, nil, err
+		return r, err
 	}
-	return c.resultOf(whole.Results[0]), objections, nil
+	r = c.resultOf(whole.Results[0])
+	r.held = errorOf(held)
+	return r, nil
 }
 
 // keeping returns the proposal with today's values in these slots, and wherever a new one counts on them.
-func keeping(p trial.Proposal, held []slot) trial.Proposal {
+func keeping(p trial.Proposal, held []objection) trial.Proposal {
 	// The new targets of autoscalers fit only all new requests together.
 	hasTargets, today := len(p.Autoscalers) > 0, p.Today()
 	p.Values, p.Autoscalers = slices.Clone(p.Values), nil
@@ -116,7 +155,7 @@ func keeping(p trial.Proposal, held []slot) trial.Proposal {
 		if v.Setting == trial.RequestSetting {
 			risesAlone = v.New > v.Now && !hasTargets && (limit == 0 || v.New < limit)
 		}
-		stays := slices.ContainsFunc(held, func(s slot) bool {
+		stays := slices.ContainsFunc(held, func(s objection) bool {
 			if risesAlone {
 				return s.Limit == v.Limit && s.setting == v.Setting
 			}

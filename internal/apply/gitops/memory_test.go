@@ -98,7 +98,7 @@ func TestAScanDoesNotUndoATest(t *testing.T) {
 
 	mixed := killed(from(720, proposalOf("web", 240)))
 	mixed.Values[1].New = 1440 << 20
-	c.week("| 720Mi | 720Mi → 1440Mi |", mixed)
+	c.week("| memory limit | 720Mi | 1440Mi |", mixed)
 	if file := c.git("show sizes:web.yaml"); !strings.Contains(file, "{memory: 720Mi}, limits: {memory: 1440Mi}") {
 		t.Errorf("only the limit may change:\n%s", file)
 	}

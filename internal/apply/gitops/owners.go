@@ -19,6 +19,7 @@ func (r result) checkOwners(e sources.Edit) error {
 	w := owners.Workload{
 		Object:      placeOf(r.want.String(), object),
 		PodTemplate: placeOf("the Pod template of "+r.want.String(), template),
+		Today:       r.Report.Goal.Before,
 	}
 	for _, key := range []string{"spec.containers", "spec.initContainers"} {
 		containers, _ := field(template, key).([]any)

@@ -23,6 +23,9 @@ func (c Config) planAsDecided(ctx context.Context, r *result) (sources.Edit, err
 		find = c.planner.Draft
 	}
 	e, err := find(ctx, r.want)
+	if sources.IsAbsent(err) && fault.KindOf(err) != fault.Input && c.isRoutine(*r) {
+		return e, apply.Left(fmt.Errorf("it has no manifest here, so another repository may deploy it; %w", err))
+	}
 	if err != nil {
 		return e, err
 	}
@@ -32,49 +35,80 @@ func (c Config) planAsDecided(ctx context.Context, r *result) (sources.Edit, err
 	if err := r.checkOwners(e); err != nil {
 		return e, err
 	}
-	heeded, objections, err := c.heed(*r)
-	if err != nil || len(objections) == 0 {
+	heeded, err := c.heed(ctx, *r)
+	if err != nil || heeded.held == nil {
 		return e, err
 	}
 	if *r = heeded; !c.isWorthIt(heeded) {
-		return e, apply.Left(errors.Join(objections...))
+		return e, apply.Left(r.held)
 	}
 	e, err = find(ctx, r.want)
 	r.records = recordsOf(*r, e.Place, settingsBefore(e))
-	e.Warnings = append(e.Warnings, lists.Map(objections, fault.Message)...)
 	return e, err
 }
+
+// isRoutine reports whether r is one of a scan's many workloads on their way to a branch. Nobody has asked for this
+// workload in particular, so what is ordinary in a cluster does not fail the run.
+func (c Config) isRoutine(r result) bool { return c.OfMany && c.OneBranch != "" && r.Untested() != nil }
 
 // plan refuses a result that does not fit what the checkout renders, and says what it has found.
 func (c Config) plan(ctx context.Context, r *result) (sources.Edit, error) {
 	e, err := c.planAsDecided(ctx, r)
 	if err == nil && !slices.Contains(c.Allow, apply.AllowGenerated) {
-		err = checkGenerated(c.planner.Root(), e)
+		err = c.checkGenerated(r.want, e)
 	}
 	if err != nil {
 		return e, err
 	}
 	fit := r.fit(e)
-	if words, why := fit.Refusal(); why != nil {
-		instead := "tune again, or"
-		if len(e.Unfollowed)+len(e.Derived) > 0 {
-			instead = "if that does no harm,"
-		}
-		if fault.KindOf(errors.Join(e.Unfollowed...)) == fault.Input {
-			why = fault.BadInput(why)
-		}
-		return e, fault.WithRemedy(fmt.Errorf("%s: %w", e.Place, why), fault.Allow(instead, words))
+	if err := c.refusalOf(*r, e, fit); err != nil {
+		return e, err
 	}
 	text := fmt.Sprintf("%s has these values already in %s", r.want, e.Place)
 	if len(e.Files) > 0 {
-		text = fmt.Sprintf("%s is set in %s:\n  %s\n%s", r.want, e.Place, strings.Join(changes(e), "\n  "), proof(e))
+		text = fmt.Sprintf("%s is set in %s:\n  %s", r.want, e.Place, strings.Join(changes(e), "\n  "))
+	}
+	hasSideEffects := len(e.Unfollowed)+len(e.Shared)+len(e.Derived) > 0
+	if len(e.Files) > 0 && (hasSideEffects || !c.isRoutine(*r)) {
+		text += "\n" + proof(e)
 	}
 	for _, warning := range e.Warnings {
 		fit.Warn("%s", warning)
 	}
-	c.Say(text + fit.Text())
 	e.Warnings = fit.Warnings()
+	if r.held != nil { // reviewers can't pass the flags that the remedies name
+		e.Warnings = append(e.Warnings, strings.Split(r.held.Error(), "\n")...)
+		for line := range strings.SplitSeq(fault.Message(r.held), "\n") {
+			fit.Warn("%s", line)
+		}
+	}
+	c.Say(text + fit.Text())
 	return e, nil
+}
+
+// refusalOf is nil if the result fits the checkout.
+func (c Config) refusalOf(r result, e sources.Edit, fit apply.Fit) error {
+	words, why := fit.Refusal()
+	if why == nil {
+		return nil
+	}
+	if fault.KindOf(errors.Join(e.Unfollowed...)) == fault.Input {
+		why = fault.BadInput(why)
+	}
+	why = fmt.Errorf("%s: %w", e.Place, why)
+	switch {
+	case len(e.Unfollowed)+len(e.Derived) > 0:
+		return fault.WithRemedy(why, fault.Allow("if that does no harm,", words))
+	case r.Untested() == nil:
+		return fault.WithRemedy(why, fault.Allow("tune again, or", words))
+	case !fit.NeedsOnly(apply.AllowResources):
+		return fault.WithRemedy(why, fault.Allow("correct that and scan again, or", words))
+	}
+	why = fault.WithRemedy(why, fault.Allow("scan again when the cluster has the values of Git, or", words))
+	if c.isRoutine(r) && r.Untested().LastKill.IsZero() { // the remedy for a kill must not wait in silence
+		return apply.Left(why)
+	}
+	return why
 }
 
 func paths(e sources.Edit) []string {

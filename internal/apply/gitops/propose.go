@@ -62,17 +62,11 @@ func newProposer(ctx context.Context, c Config) (_ *proposer, err error) {
 		return nil, fault.BadInput(fmt.Errorf("--branch: the commits build on %s; name a new branch", p.Base))
 	}
 	root := filepath.Join(scratch, "checkout")
-	moved := func(path string) string {
-		if below, err := filepath.Rel(c.Root, path); err == nil && filepath.IsLocal(below) {
-			return filepath.Join(root, below)
-		}
-		return path
-	}
-	inCopy := sources.Where{Root: root, Path: moved(c.Path), Chart: moved(c.Chart), Release: c.Release,
-		Remotes: c.Remotes, Branch: p.Base, IsBase: true}
-	for _, file := range c.Values {
-		inCopy.Values = append(inCopy.Values, moved(file))
-	}
+	inCopy := movedTo(root, c.Where)
+	inCopy.Branch = p.Base
+	inCopy.IsBase = true
+	p.past = newPast(p.repository, p.commit, inCopy, scratch)
+	p.builds = findJsonnetBuilds(root)
 	if p.planner, err = sources.NewPlanner(inCopy); err != nil {
 		return nil, err
 	}
@@ -111,6 +105,7 @@ func (p *proposer) takeHead(ctx context.Context) (err error) {
 func (p *proposer) close() {
 	if p.planner != nil {
 		p.planner.Close()
+		p.past.close()
 	}
 	_ = os.RemoveAll(p.scratch) // the system cleans up what stays
 }

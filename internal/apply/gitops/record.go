@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -37,8 +38,18 @@ type slot struct {
 	setting string
 }
 
-func (s slot) String() string {
-	return fmt.Sprintf("the %s %s of container %s", s.Resource.Name(), s.setting, s.Container)
+// want returns the workload of the slot, without values.
+func (s slot) want() (w sources.Want) {
+	name, _, _ := strings.Cut(s.workload, " in ")
+	w.Namespace, name, _ = strings.Cut(name, "/")
+	w.Kind, w.Name, _ = strings.Cut(name, "/")
+	return w
+}
+
+// place is like "the manifest web.yaml".
+func (s slot) place() string {
+	_, place, _ := strings.Cut(s.workload, " in ")
+	return place
 }
 
 // beforePlace is how the workload of a slot begins.
@@ -76,11 +87,15 @@ type record struct {
 	commit string
 	// at is the time of that commit. Without one, it is that of the kill.
 	at time.Time
+	// movedFrom is the place that the record names, if the workload has left that place since.
+	movedFrom string
 }
 
 func (r record) lowers() bool { return r.height(r.to) < r.height(r.from) }
 
 func (r record) raises() bool { return r.height(r.to) > r.height(r.from) }
+
+func (r record) raisesMemory() bool { return r.Resource == trial.Memory && r.raises() }
 
 // recordsOf are the values that change in a place, and those that a test has confirmed as they are.
 func recordsOf(r result, place string, before trial.Settings) (all []record) {
@@ -120,9 +135,19 @@ func trailersOf(records []record) string {
 		if i == 0 || r.workload != records[i-1].workload {
 			text.WriteString("\n" + workloadTrailer + r.workload)
 		}
-		fmt.Fprintf(&text, "\n"+valueTrailer, r.Container, r.Resource, r.setting, r.from, r.to, r.evidence)
+		text.WriteString("\n" + r.valueLine())
 	}
 	return text.String()
+}
+
+func (r record) valueLine() string {
+	return fmt.Sprintf(valueTrailer, r.Container, r.Resource, r.setting, r.from, r.to, r.evidence)
+}
+
+// readValue sets the fields that valueLine writes, and reports whether the line has them.
+func (r *record) readValue(line string) bool {
+	_, err := fmt.Sscanf(line, valueTrailer, &r.Container, &r.Resource, &r.setting, &r.from, &r.to, &r.evidence)
+	return err == nil
 }
 
 // records reads the trailers anywhere in the message: a squash joins those of many commits, and may indent them.
@@ -133,8 +158,7 @@ func (c commit) records() (all []record) {
 		if workload, found := strings.CutPrefix(line, workloadTrailer); found {
 			r.workload = workload
 		}
-		_, err := fmt.Sscanf(line, valueTrailer, &r.Container, &r.Resource, &r.setting, &r.from, &r.to, &r.evidence)
-		if err == nil && r.workload != "" {
+		if r.readValue(line) && r.workload != "" {
 			all = append(all, r)
 		}
 	}

@@ -2,6 +2,7 @@ package gitops
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"time"
@@ -31,22 +32,21 @@ func (b *branch) worthIt(all []change) (kept []change) {
 		isTested := c.results[0].Untested() == nil
 		isNamed := isTested && len(all) == 1 && !b.OfMany // the user wants this one test
 		if c.isMinor = !isNamed && !slices.ContainsFunc(c.results, b.isWorthIt); c.isMinor {
-			b.minor++
+			b.minor = append(b.minor, c.shortName())
 		}
 		if isTested || !c.isMinor {
 			kept = append(kept, c)
 		}
 	}
-	if b.minor > 0 {
-		b.Say("Not worth a rollout: " + b.minorText() + ".")
+	if len(b.minor) > 0 {
+		b.Say(fmt.Sprintf("Not worth a rollout: %s; %s (--min-saving).", units.Count(len(b.minor), "workload"), b.whyMinor()))
 	}
 	return kept
 }
 
-func (b *branch) minorText() string {
+func (b *branch) whyMinor() string {
 	least := units.Money(b.MinSaving, scenarios.DefaultPrices().Currency)
-	return fmt.Sprintf("%s that would save less than %s a month, and remove no risk (--min-saving)",
-		units.Count(b.minor, "workload"), least)
+	return "new values would save less than " + least + " a month, and remove no risk"
 }
 
 func (c Config) isWorthIt(r result) bool {
@@ -89,8 +89,8 @@ func needsRequest(p trial.Proposal) bool {
 // requestIn is the limit if the request is missing, as in Kubernetes.
 func requestIn(s trial.Settings, l trial.Limit) int64 { return cmp.Or(s.Request(l), s.Limit(l)) }
 
-// tooEarly is nil unless a request falls before the lower usage has lasted.
-func (c Config) tooEarly(r result, next record) error {
+// tooEarly is nil unless a request falls before the lower usage has lasted. decided are the records of its workload.
+func (c Config) tooEarly(ctx context.Context, r result, next record, decided memory) *objection {
 	p := r.Untested()
 	if p == nil || c.OneBranch == "" || slices.Contains(c.Allow, apply.AllowEarly) {
 		return nil
@@ -106,14 +106,30 @@ func (c Config) tooEarly(r result, next record) error {
 			covers = max(covers, used.Covers)
 		}
 	}
-	var why string
-	switch last, _ := c.memory.last(next.slot); {
-	case covers > 0 && covers < policy.WholeWeek:
-		why = "its history is shorter than a week"
-	case last.from > 0 && last.raises() && last.to == next.from && p.Made.Sub(last.at) < afterARaise:
-		why = "commit " + last.commit + " raised it less than four weeks ago"
-	default:
-		return nil
+	if covers > 0 && covers < policy.WholeWeek {
+		remedy := fault.Allow("wait, and check that Prometheus keeps more than a week, or", apply.AllowEarly)
+		return &objection{next.slot, "its history is shorter than a week", remedy}
 	}
-	return fault.WithRemedy(fmt.Errorf("%s stays: %s", next.slot, why), fault.Allow("wait, or", apply.AllowEarly))
+	if c.wasRaised(ctx, r, next, decided) {
+		return &objection{next.slot, "a commit raised it less than four weeks ago", fault.Allow("wait, or", apply.AllowEarly)}
+	}
+	return nil
+}
+
+// wasRaised reports whether Plimsoll or the team has raised a request within afterARaise. A revert of our own change
+// does not count, because memory.declined judges that.
+func (c Config) wasRaised(ctx context.Context, r result, next record, decided memory) bool {
+	since := r.Untested().Made.Add(-afterARaise)
+	switch last, _ := decided.last(next.slot); {
+	case last.from > 0 && last.raises() && last.to == next.from:
+		return last.at.After(since)
+	case last.lowers() && last.from == next.from:
+		return false
+	}
+	for _, earlier := range c.past.settingsSince(ctx, since, r.want, next.place()) {
+		if was := requestIn(earlier, next.Limit); was > 0 && was < next.from {
+			return true
+		}
+	}
+	return false
 }

@@ -50,9 +50,9 @@ func (s *search) find() (object, error) {
 				f.notes = append(f.notes, fmt.Errorf("%s: %w", s.name(path), unread[path]))
 			}
 		}
-		return object{}, listed(f.notes,
+		return object{}, absentError{listed(f.notes,
 			"nothing in %s renders %s of namespace %s; for a chart, --chart, --values and --release say how it is installed",
-			s.name(s.where.Path), s.want, s.want.Namespace)
+			s.name(s.where.Path), s.want, s.want.Namespace)}
 	}
 	return f.matches[0], s.confirm(f.matches[0])
 }
