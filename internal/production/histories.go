@@ -46,6 +46,7 @@ const batchesAtOnce = 4
 //	history_cpu.go     CPU, and history_demand.go its statistic
 //	history_memory.go  memory and heaps
 //	history_kills.go   OOM kills
+//	history_month.go   higher usage before the two weeks
 func (m Metrics) Histories(ctx context.Context, all []Running, now time.Time) ([]live.History, error) {
 	members := lists.Map(all, newMember)
 	batches := batchesOf(members)
@@ -102,6 +103,7 @@ func (r historyReader) read(ctx context.Context, b batch) error {
 	b = b.where(func(w *member) bool { return len(w.Demands)+len(w.Failed) > 0 })
 	r.readKills(ctx, b)
 	r.readHeaps(ctx, b)
+	r.readMonth(ctx, b)
 	return err
 }
 

@@ -60,6 +60,9 @@ func (r historyReader) readCPU(ctx context.Context, b batch, scrape time.Duratio
 }
 
 func (w *member) addCPU(a answer, span prometheus.Span) {
+	for _, pod := range byPod(a.series) {
+		w.MeanPods += float64(knownSteps(pod.Values)) / float64(span.Len())
+	}
 	if w.Autoscaled && len(a.series) > 0 {
 		w.Load = live.Load{Step: span.Step, Mean: map[trial.Limit][]float64{}}
 		w.Load.Pods = prometheus.Count(byPod(a.series), span)

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/production/live"
@@ -87,7 +86,7 @@ func (w *member) addWorkingSet(container string, pods []prometheus.Series, own i
 		return
 	}
 	d := live.Demand{LiveUse: peak, Own: own, Smallest: w.smallest(pods, 1)}
-	d.Kind, d.Source = trial.LiveUsage, fmt.Sprintf("at the peak of %s, %s, a Pod", lengthText(d.Covers), units.Ago(d.Ago))
+	d.Kind, d.Source = trial.LiveUsage, "at the peak of "+lengthText(d.Covers)+", a Pod"
 	w.Peaks, w.Demands = append(w.Peaks, peak), append(w.Demands, d)
 	w.Charts = append(w.Charts, chart(peak.Limit, busiest, hours))
 	means := prometheus.Mean(pods, hours)

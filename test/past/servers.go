@@ -21,7 +21,7 @@ func StartPrometheus(t *testing.T, flags ...string) string {
 	must(t, os.WriteFile(config, nil, 0o600))
 	flags = append(flags, "--config.file", config, "--web.listen-address", address,
 		"--storage.tsdb.path", filepath.Join(dir, "data"), "--web.enable-remote-write-receiver",
-		"--storage.tsdb.min-block-duration=1000h", "--storage.tsdb.max-block-duration=1000h",
+		"--storage.tsdb.min-block-duration=2000h", "--storage.tsdb.max-block-duration=2000h",
 		"--storage.tsdb.retention.time=1y")
 	return serve(t, address, "/-/ready", "prometheus", flags...)
 }

@@ -98,6 +98,9 @@ func (w workload) hashes() []string {
 // record sends the history of the workload by remote write, a Pod at a time.
 func (w workload) record(ctx context.Context, metrics string, now time.Time, scrape time.Duration) error {
 	length := time.Duration(len(w.bytes)) * traceStep
+	if err := w.recordOlder(ctx, metrics, now.Add(-length)); err != nil {
+		return err
+	}
 	life := length / time.Duration(len(w.hashes()))
 	for i, hash := range w.hashes() {
 		for replica := 0; replica < w.replicas && life > 0; replica++ {
@@ -115,4 +118,22 @@ func (w workload) record(ctx context.Context, metrics string, now time.Time, scr
 		}
 	}
 	return nil
+}
+
+// recordOlder sends the usage of one Pod that ran until end.
+func (w workload) recordOlder(ctx context.Context, metrics string, end time.Time) error {
+	if len(w.olderBytes) == 0 {
+		return nil
+	}
+	labels := map[string]string{"namespace": w.namespace, "pod": w.podName(templateHashes[0], 0), "container": "app"}
+	cpu := &past.Series{Name: "container_cpu_usage_seconds_total", Labels: labels}
+	memory := &past.Series{Name: "container_memory_working_set_bytes", Labels: labels}
+	seconds := 0.0
+	for step, bytes := range w.olderBytes {
+		at := end.Add(time.Duration(step-len(w.olderBytes)) * traceStep)
+		seconds += w.olderCores[step] * traceStep.Seconds()
+		cpu.Add(seconds, at)
+		memory.Add(math.Round(bytes), at)
+	}
+	return past.Write(ctx, metrics, []*past.Series{cpu, memory})
 }

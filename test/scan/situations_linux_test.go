@@ -97,6 +97,9 @@ func uneven() map[string]situation {
 			want: [3]int64{740, 300, 1024}},
 		"cured": {Workload: release(12*day, using(100, 800), using(100, 300)),
 			want: [3]int64{110, 800, 1024}, says: []string{"12 days ago"}},
+		"monthly": {Workload: past.Workload{Today: requesting(2000, 3072, 4096), Pods: []past.Pod{
+			{From: 20 * day, Until: 18 * day, Use: using(1000, 2800)}, {Use: using(100, 400)}}},
+			want: [3]int64{1050, 2800, 4096}, says: []string{"18 days ago"}},
 		"agent": {Workload: past.Workload{Kind: "DaemonSet", Today: requesting(100, 256, 6144),
 			Pods: append(pods(2, using(40, 150)), pods(3, using(2100, 3600))...)},
 			want: [3]int64{100, 256, 6144}, says: []string{"its Pods differ"}},
@@ -116,6 +119,10 @@ func incomplete() map[string]situation {
 		}
 		return true
 	}
+	asSidecar := func(s *past.Series) bool {
+		s.Name = strings.Replace(s.Name, "kube_pod_container_", "kube_pod_init_container_", 1)
+		return true
+	}
 	files := func(dropped string) past.Workload {
 		return past.Workload{Today: requesting(1000, 128, 4096), Relabel: dropping(dropped),
 			Pods: pods(1, past.Steady(past.Use{CPU: 200, Memory: 200, Cache: 3500}))}
@@ -126,7 +133,11 @@ func incomplete() map[string]situation {
 	}
 	return map[string]situation{
 		"exported": {Workload: past.Workload{Pods: killed, Relabel: export},
-			want: [3]int64{210, 300, 2050}, says: []string{"app was OOM-killed 39 h ago"}},
+			want: [3]int64{210, 300, 2048}, says: []string{"app was OOM-killed 39 h ago"}},
+		"sidecar": {Workload: past.Workload{Pods: killed, Relabel: asSidecar},
+			want: [3]int64{210, 300, 2048}, says: []string{"app was OOM-killed 39 h ago"}},
+		"killed-asleep": {Workload: past.Workload{Pods: killed[:1]},
+			want: [3]int64{210, 300, 2048}, says: []string{`"risks":["app was OOM-killed 39 h ago"`}},
 		"no-state":  unseen("^kube_", "kills are not known"),
 		"no-reason": unseen("reason$", "last_terminated_reason"),
 		"no-limits": unseen("limits$", "resource_limits"),

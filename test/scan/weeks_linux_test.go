@@ -13,6 +13,9 @@ import (
 // seenWeeks lie before each scan, and judgedWeeks follow the first.
 const seenWeeks, judgedWeeks = 2, 8
 
+// keptWeeks are in Prometheus, as far as the trace reaches back.
+const keptWeeks = 5
+
 // life is the whole trace of a workload, and the values that it has had in each week so far.
 type life struct {
 	workload
@@ -30,6 +33,10 @@ func livesOf(all []workload, start func(workload) scenarios.Resources) []life {
 func (l life) lately() workload {
 	w, now := l.workload, len(l.values)
 	from, to := (now-seenWeeks)*stepsOfAWeek, now*stepsOfAWeek
+	for step := max(now-keptWeeks, 0) * stepsOfAWeek; step < from; step++ {
+		w.olderCores = append(w.olderCores, w.cores[step])
+		w.olderBytes = append(w.olderBytes, min(w.bytes[step], float64(l.values[step/stepsOfAWeek].MemoryLimit)))
+	}
 	w.cores, w.bytes, w.today = w.cores[from:to], w.bytes[from:to], l.values[now-1]
 	w.limits = lists.Map(l.values[now-seenWeeks:], func(v scenarios.Resources) scenarios.Bytes { return v.MemoryLimit })
 	return w

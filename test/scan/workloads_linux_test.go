@@ -49,6 +49,8 @@ type workload struct {
 	injected string
 	// limits of memory are those of its last two weeks, which each had their Pods. It was killed wherever it wanted more.
 	limits []scenarios.Bytes
+	// olderCores and olderBytes are what it has used before those two weeks. They may be empty.
+	olderCores, olderBytes []float64
 }
 
 // templateHashes name the ReplicaSets of a workload. Each runs for a third of its history.

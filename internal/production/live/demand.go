@@ -41,7 +41,11 @@ func (e *Evidence) needOf(l trial.Limit) need {
 		n.use.Amount, n.use.Source = past.Smallest, "its smallest Pods"
 	}
 	if busy := past.Busy; busy.Amount > n.use.Amount {
-		if float64(busy.Amount)*(1+e.Goal.Tuning.Headroom.CPU) < float64(e.todaysRequest(l)) {
+		request := float64(busy.Amount)
+		if l.Resource == trial.CPU {
+			request *= 1 + e.Goal.Tuning.Headroom.CPU
+		}
+		if request < float64(e.todaysRequest(l)) {
 			n.use.Amount, n.use.Source = busy.Amount, busy.Source
 		} else {
 			n.whyKept = busy.Source + " used " + text(l, busy.Amount)

@@ -131,7 +131,8 @@ func (e *Evidence) isOutlived(harm trial.LiveUse) bool {
 // worstHarm is zero if none of that kind counts.
 func (e *Evidence) worstHarm(l trial.Limit, kind trial.LiveKind) (worst trial.LiveUse) {
 	for _, harm := range e.harms {
-		if harm.Limit == l && harm.Kind == kind && harm.Amount > worst.Amount && !e.isOutlived(harm) {
+		isWorse := harm.Amount > worst.Amount || (harm.Amount == worst.Amount && harm.Ago < worst.Ago)
+		if harm.Limit == l && harm.Kind == kind && isWorse && !e.isOutlived(harm) {
 			worst = harm
 		}
 	}

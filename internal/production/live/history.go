@@ -25,6 +25,8 @@ type History struct {
 	// Throttled is the share of its periods, by container.
 	Throttled map[string]float64
 	Charts    []trial.UsageHistory
+	// MeanPods is how many Pods ran on average, over the whole two weeks.
+	MeanPods float64
 	// Load is empty unless the workload is autoscaled.
 	Load Load
 	// BusiestHour has the mean CPU of all Pods together. Highs go back from now, and each exceeds all later CPU.
@@ -47,7 +49,8 @@ type Demand struct {
 	// Carried is the highest mean of the warm Pods. Earlier is the highest of any, before the last hours. Both are CPU,
 	// and 0 with less than a day.
 	Carried, Earlier int64
-	// Busy is CPU that lasts, but is too rare for a p95. It keeps a request from falling, and raises none.
+	// Busy is CPU that lasts but is too rare for a p95, or usage from before the two weeks. It keeps a request from
+	// falling, and raises none.
 	Busy trial.LiveUse
 	// Brief: its runs are too short for a rate of CPU, which then reads too low.
 	Brief bool

@@ -156,7 +156,8 @@ func (l *floors) addKill(use trial.LiveUse) {
 	maybeAtToday := l.has(trial.LiveLimit)
 	switch today := l.todaysLimit(); {
 	case today > 0 && use.Amount >= today:
-		l.add(trial.FromProduction, raised, "today's limit is too low: %s; plus %s", killed, more)
+		amount := l.goal.Steps.Up(l.Resource, use.Amount+step) // twice 512Mi is round enough
+		l.exactly(trial.FromProduction, amount, "today's limit is too low: %s; plus %s", killed, more)
 	case today == 0 || use.Amount+step < today && !maybeAtToday:
 		l.add(trial.FromProduction, raised, "%s; plus %s", killed, more)
 	default: // the user has raised it since
@@ -166,8 +167,8 @@ func (l *floors) addKill(use trial.LiveUse) {
 
 // Since is like " 3 days ago". It is empty within the first two days, and if the time is not known.
 func Since(use trial.LiveUse) string {
-	if days := int(use.Ago.Hours() / 24); days >= 2 {
-		return fmt.Sprintf(" %d days ago", days)
+	if use.Ago >= 48*time.Hour {
+		return " " + units.Ago(use.Ago)
 	}
 	return ""
 }

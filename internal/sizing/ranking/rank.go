@@ -72,6 +72,8 @@ type Ranking struct {
 	Proposals []trial.Proposal `json:"proposals,omitempty"`
 	// Overcommit is absent if no Pod runs. Rank makes none.
 	Overcommit *Overcommit `json:"memory_overcommit,omitempty"`
+	// Rules is the version of the rules that gave the Proposals. Earlier releases wrote none. Rank sets none.
+	Rules int `json:"rules_version,omitempty"`
 	// Incomplete is the number of workloads for whose requests a query has failed.
 	Incomplete int `json:"incomplete_histories,omitempty"`
 	// NoHistory says why a Prometheus that the user has named gave nothing; it is empty if it gave something.
@@ -82,7 +84,12 @@ type Ranking struct {
 	// space. Both are for the next command, and may be empty.
 	Saved string `json:"-"`
 	Flags string `json:"-"`
+	// BeforeApply: a pipeline runs apply next, so the result names no next step.
+	BeforeApply bool `json:"-"`
 }
+
+// CurrentRules rises with each release whose scan avoids values that did harm before.
+const CurrentRules = 1
 
 // HasValues is true if production gives values for a workload.
 func (r Ranking) HasValues() bool {
@@ -157,7 +164,7 @@ func dangers(c Container, w Workload, at time.Time) []Danger {
 		if Ends(w.Kind) {
 			add(OOMKilled, "%s was OOM-killed in %d of its Pods%s", c.Name, c.OOMKills, ago(c.LastOOMKill, at))
 		} else {
-			add(OOMKilled, "%s was OOM-killed when it last ended in %d of %d replicas%s; %d restarts",
+			add(OOMKilled, "%s was OOM-killed in %d of %d replicas%s; %d restarts",
 				c.Name, c.OOMKills, w.Replicas, ago(c.LastOOMKill, at), c.Restarts)
 		}
 	} else if kill, killed := w.Past.lastKill(c); killed {
