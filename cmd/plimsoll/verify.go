@@ -27,7 +27,7 @@ func (a *app) verifyCommand() *cobra.Command {
 		Use:   "verify [RUN | deploy/NAME | -A]",
 		Short: "Check how new requests and limits perform in production",
 		Long: `Compares production before and after the last change of a workload's requests and limits: OOM kills, restarts,
-heap errors in the logs, throttling, the SLOs, CPU per request, replicas and money.
+evictions, heap errors in the logs, throttling, the SLOs, CPU per request, replicas and money.
 It reads the cluster and Prometheus, and changes nothing.
 
 It counts from the end of the rollout, and says "holds" only if it could judge every SLO.

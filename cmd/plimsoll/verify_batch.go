@@ -38,6 +38,7 @@ func (a *app) verifyBatch(ctx context.Context, b session.BatchConfig) (verified,
 		return nil, usage(errors.New("--file and --rate-query are for one workload; name it, like deploy/web"))
 	}
 	merged := gitops.MergedIn(ctx, ".")
+	defer merged.Close()
 	b.Revert, b.Before = merged.Revert, merged.Before
 	return session.VerifyBatch(ctx, b, a.newView(&livepage.Servers{}).listen)
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
@@ -16,7 +15,9 @@ type period struct {
 	*Reader
 	span     prometheus.Span
 	settings trial.Settings
-	err      error
+	// otherRevisions are left out of kills, restarts and evictions.
+	otherRevisions []string
+	err            error
 }
 
 func (p *period) window() string { return prometheus.Range(Window(p.span.Step)) }
@@ -84,41 +85,6 @@ func increase(all []prometheus.Series) float64 {
 
 // larger is the larger of what is known.
 func larger(a, b float64) float64 { return quantile([]float64{a, b}, 1) }
-
-// restarts are counted by kube-state-metrics. Without it, a container that started again has another start time. The Pods of a
-// StatefulSet keep their names, so only the UID in the path of the cgroup tells a new Pod from a restart.
-func (p *period) restarts(ctx context.Context) float64 {
-	starts := p.series(ctx, `max by (pod,uid,container) (label_replace(container_start_time_seconds{`+p.containers()+`}, "uid", "$1", "id", ".*pod([0-9a-f_-]{36}).*"))`)
-	seen := math.NaN()
-	for _, s := range starts {
-		if s.Labels["uid"] == "" && strings.EqualFold(p.Kind, "StatefulSet") {
-			continue
-		}
-		seen = larger(seen, 0)
-		last := s.Values[0]
-		for _, v := range s.Values {
-			if v > last+1 {
-				seen, last = seen+1, v
-			}
-		}
-	}
-	return larger(seen, increase(p.series(ctx, "max by (pod,container) (kube_pod_container_status_restarts_total{"+p.Workload.Pods()+"})")))
-}
-
-// oomKills has two sources: the kubelet's counter mostly ends with its container, and kube-state-metrics sees no child process.
-func (p *period) oomKills(ctx context.Context) float64 {
-	counted := increase(p.series(ctx, "max by (pod,container) (container_oom_events_total{"+p.containers()+"})"))
-	step := prometheus.Range(p.span.Step)
-	killed := p.values(ctx, fmt.Sprintf(`sum(max by (pod,container) (kube_pod_container_status_restarts_total{%[1]s} - kube_pod_container_status_restarts_total{%[1]s} offset %[2]s > 0)`+
-		` and on (pod,container) (kube_pod_container_status_last_terminated_reason{%[1]s,reason="OOMKilled"} == 1))`, p.Workload.Pods(), step))
-	sum := math.NaN()
-	for _, n := range killed {
-		if n > 0 {
-			sum = larger(sum, 0) + n
-		}
-	}
-	return larger(counted, sum)
-}
 
 // worst is what an expression stayed within at 99% of the instants: the busiest hour of a day counts, and one bad scrape in a week does not.
 func (p *period) worst(ctx context.Context, query string, smallest bool) float64 {

@@ -1,6 +1,7 @@
 package production
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"slices"
@@ -31,7 +32,7 @@ func (r *Reader) rolledOut(ctx context.Context, c Change, now time.Time) (time.T
 			}
 		}
 	}
-	if replaced := p.span.At(last).Add(leastAfter); replaced.Before(c.Ready) {
+	if replaced := p.span.At(last).Add(leastAfter); replaced.Before(cmp.Or(c.Ready, now)) {
 		return replaced, nil
 	}
 	return later(c.At, c.Ready), nil

@@ -35,6 +35,8 @@ func (v *Verification) judge(f findings) {
 	switch {
 	case len(v.Why) > 0:
 		v.Verdict, v.headline = Undo, strings.Join(v.Why, "; ")
+	case v.unexplained != "":
+		say(Unknown, "read the logs and the events of its Pods; undoing the change will probably not help", v.unexplained)
 	case f.pending != "":
 		say(Unknown, "find out what holds up the rollout, and run it again when that has ended", "the rollout has not ended", f.pending)
 	case f.since < leastAfter:
@@ -58,7 +60,7 @@ func (v *Verification) judge(f findings) {
 	case f.byTime && f.since < day:
 		say(TooEarly, "", "no harm so far, but less than a day has passed")
 	case f.byTime:
-		say(Holds, "", "no rise in kills, restarts or throttling in "+lengthText(f.since))
+		say(Holds, "", "no rise in kills, restarts, evictions or throttling in "+lengthText(f.since))
 	case f.since >= week:
 		say(Holds, "", "a whole week has passed, with a peak of "+peak.text(peak.After))
 	case peak.Before == nil:
@@ -67,6 +69,14 @@ func (v *Verification) judge(f findings) {
 		say(TooEarly, wait, fmt.Sprintf("the peak has not come yet: %s so far, and %s before the change", peak.text(peak.After), peak.text(peak.Before)))
 	default:
 		say(Holds, "", fmt.Sprintf("it has carried %s, and the peak before the change was %s", peak.text(peak.After), peak.text(peak.Before)))
+	}
+	if v.ofRelease != "" {
+		v.Notes = append(v.Notes, "Since the change, "+v.ofRelease+".")
+		if v.Verdict == Undo {
+			v.headline += "; " + v.ofRelease
+		} else {
+			v.headline = v.ofRelease + "; otherwise, " + v.headline
+		}
 	}
 }
 

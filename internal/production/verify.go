@@ -23,12 +23,21 @@ type Change struct {
 	At            time.Time
 	Before, After trial.Settings
 	// Pending says why not all Pods have the new values and are Ready. If it is empty, the present Pods have been so since Ready.
+	// Both are zero if the workload is scaled to zero.
 	Pending string
 	Ready   time.Time
 	// Undo is the command that brings Before back.
 	Undo string
 	// Restarts and OOMKills since then are what the present Pods show. Prometheus misses a container that dies between two scrapes.
 	Restarts, OOMKills int
+	// Killed are the containers of these OOM kills.
+	Killed []string
+	// Evictions are the listed Pods that their nodes have evicted for memory, and OtherEvictions for another cause.
+	Evictions, OtherEvictions int
+	// OtherRevisions are the names of the ReplicaSets with other values, whose Pods say nothing about the change.
+	OtherRevisions []string
+	// Releases are the revisions with the new values, the oldest first.
+	Releases []Release
 	// Heaps is what the logs of the present Pods say.
 	Heaps runtimes.HeapChange
 	// Fargate: each Pod pays for a whole machine.
@@ -75,6 +84,12 @@ type Verification struct {
 	headline, next string
 	// missed are the SLOs that were missed before the change too.
 	missed []string
+	// killed are the containers that were OOM-killed since the change.
+	killed []string
+	// unexplained is harm for which the change is probably not to blame, and which goes on.
+	unexplained string
+	// ofRelease says what a later release has done, if the verdict does not rest on it.
+	ofRelease string
 	// noSLOs: nobody has said what the service owes.
 	noSLOs bool
 	// unreadLog is why a log of a new Pod could not be read, if the change has shrunk a heap.
@@ -87,7 +102,12 @@ type Verification struct {
 const schemaVersion = 1
 
 // These names of figures are in the JSON: never change them.
-const killsName, restartsName, heapErrorsName = "OOM kills", "restarts", "heap errors in the logs"
+const (
+	killsName      = "OOM kills"
+	restartsName   = "restarts"
+	evictionsName  = "evictions"
+	heapErrorsName = "heap errors in the logs"
+)
 
 // Figure is one row of the comparison. null is "not known".
 type Figure struct {
@@ -164,7 +184,10 @@ func Verify(ctx context.Context, m Metrics, live Live, c Change, file scenarios.
 	v.addBounds(ctx, p.before, p.after, file, predicted)
 	f := findings{pending: c.Pending, since: now.Sub(serving), noSource: missing, pods: v.addUse(ctx, p.before, p.after, predicted), rising: p.after.rising(ctx),
 		peak: v.add("peak rate", "hits_per_second", quantile(p.earlier.rates(ctx), 1), quantile(p.alike.rates(ctx), 1), predicted.peak())}
-	f.gaps = p.after.gaps(ctx, slosOf(file))
+	v.addEvictions(ctx, p.before, p.whole, c)
+	if isAsleep := c.Pending == "" && c.Ready.IsZero(); !isAsleep { // a workload that scales to zero has gaps of its own
+		f.gaps = p.after.gaps(ctx, slosOf(file))
+	}
 	if err := cmp.Or(p.earlier.err, p.before.err, p.whole.err, p.after.err, p.alike.err); err != nil {
 		return v, err
 	}
@@ -200,6 +223,7 @@ func (r *Reader) periodsOf(ctx context.Context, c Change, serving, now time.Time
 	changed, from := later(c.At, now.Add(-lookBack)), later(serving, now.Add(-lookBack))
 	// A rate looks back, so the first ones are of the Pods before.
 	p.after, p.whole = r.between(from.Add(Window(stepFor(now.Sub(from)))), now, c.After), r.between(changed, now, c.After)
+	p.whole.otherRevisions = c.OtherRevisions
 	p.earlier = r.between(c.At.Add(-lookBack), c.At, c.Before)
 	began := c.At
 	if first := slices.IndexFunc(p.earlier.values(ctx, r.PodsQuery()), func(n float64) bool { return n > 0 }); first >= 0 {
@@ -250,23 +274,6 @@ func (v *Verification) add(name, unit string, before, after, predicted float64) 
 func (v *Verification) blame() {
 	f := &v.Figures[len(v.Figures)-1]
 	f.Worse, v.Why = true, append(v.Why, fmt.Sprintf("%s: %s, before %s", f.Name, f.text(f.After), f.text(f.Before)))
-}
-
-// addKills counts from the change on: a Pod may be killed as it starts.
-func (v *Verification) addKills(ctx context.Context, before, after *period, c Change, predicted *Prediction) {
-	none := math.NaN()
-	if predicted != nil {
-		none = 0
-	}
-	longer := max(1, float64(after.span.To.Sub(after.span.From))/float64(max(before.span.To.Sub(before.span.From), time.Minute)))
-	was, is := before.oomKills(ctx), larger(after.oomKills(ctx), float64(c.OOMKills))
-	if v.add(killsName, "count", was, is, none); is > larger(was, 0)*longer*notablyWorse {
-		v.blame()
-	}
-	was, is = before.restarts(ctx), larger(after.restarts(ctx), float64(c.Restarts))
-	if v.add(restartsName, "count", was, is, none); is >= 2*larger(was, 0)*longer+2 { // one may have any cause
-		v.blame()
-	}
 }
 
 // defaultThrottled bounds throttling if no SLO does. It is that of a generated file.

@@ -22,6 +22,8 @@ type Batch struct {
 	NotRolledOut []string `json:"not_rolled_out"`
 	// Unread says which workloads could not be looked at.
 	Unread []string `json:"unread"`
+	// Untraced are named like NotRolledOut: neither their revisions nor Git show whether they have changed lately.
+	Untraced []string `json:"untraced,omitempty"`
 	// Saved is the sum of all savings that are known; null if none is.
 	Saved *Saved `json:"saved"`
 }
@@ -79,19 +81,25 @@ func (b Batch) Judgement() trial.Judgement {
 	return worst
 }
 
-// needsMoreMemory is true if only memory has run out, and undoing the change would bring no higher limit back.
+// needsMoreMemory is true if only memory has run out, and undoing the change would bring no higher limit back
+// for the containers that were killed.
 func (v *Verification) needsMoreMemory(c Change) bool {
 	ranOut := false
+	heapRanOut := false
 	for _, f := range v.Figures {
 		switch {
 		case !f.Worse, f.Name == restartsName:
 		case f.Name == killsName, f.Name == heapErrorsName:
 			ranOut = true
+			heapRanOut = heapRanOut || f.Name == heapErrorsName
 		default:
 			return false
 		}
 	}
 	return ranOut && !slices.ContainsFunc(c.After, func(now trial.ContainerSettings) bool {
+		if len(v.killed) > 0 && !heapRanOut && !slices.Contains(v.killed, now.Container) {
+			return false
+		}
 		was, _ := c.Before.Of(now.Container)
 		if now.MemoryLimit == 0 { // its node has run out, and kills by the requests
 			return now.MemoryRequest < was.MemoryRequest

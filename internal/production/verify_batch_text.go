@@ -34,6 +34,10 @@ func (b Batch) Document() document.Document {
 	if len(b.NotRolledOut) > 0 {
 		d.Facts = append(d.Facts, "Not changed since that result: "+units.Count(len(b.NotRolledOut), "workload")+".")
 	}
+	if len(b.Untraced) > 0 {
+		d.Facts = append(d.Facts, "Not known whether they have changed, because their older revisions are gone: "+
+			strings.Join(b.Untraced, ", ")+". Run verify in the Git checkout that has their manifests.")
+	}
 	if len(b.Workloads) == 0 && len(b.NotRolledOut) > 0 {
 		d.Next = []document.Step{{Text: "run it again after the rollout; -A verifies earlier changes"}}
 	}
@@ -101,6 +105,9 @@ func (v Verified) steps() []document.Step {
 	name := v.Object + " in " + v.Namespace
 	switch {
 	case v.Verdict == Raise:
+		if len(v.killed) > 0 { // it may be an injected proxy
+			name += ", container " + strings.Join(v.killed, " and ")
+		}
 		return []document.Step{{Text: "raise the memory limit of " + name + "; its change did not lower that"}}
 	case v.Verdict != Undo:
 		return nil

@@ -33,10 +33,14 @@ func (s *session) historyOf(ctx context.Context, w scenarios.Workload) live.Hist
 		return live.History{}
 	} else if !t.Ends() {
 		d, err := s.Cluster.ReadDeployed(ctx, w)
+		if err == nil {
+			d, err = d.Serving(ctx)
+		}
 		if err != nil {
 			return live.Unread(err.Error())
 		}
 		t.Namespace = d.Namespace
+		t.Object = d.Name
 		running = survey.RunningOf(t, d.AllPods(), d.Autoscaled)
 	}
 	all, _ := s.histories.Of(ctx, s.metrics(), s.historyEnd(), running) // the history has the error too

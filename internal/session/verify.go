@@ -43,6 +43,9 @@ func Verify(ctx context.Context, c VerifyConfig, listen event.Listener) (v produ
 	ctx, cancel := context.WithTimeout(ctx, historyTime)
 	defer cancel()
 	d, err := c.Cluster.ReadDeployed(ctx, report.File.Workload)
+	if err == nil {
+		d, err = d.Serving(ctx)
+	}
 	if err != nil {
 		return v, err
 	}

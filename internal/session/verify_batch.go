@@ -37,7 +37,9 @@ type BatchConfig struct {
 	// Revert returns the command that undoes a change in Git, and the place of that change; they may be empty.
 	Revert func(namespace, kind, name string, before, after trial.Settings) (command, place string)
 	// Before returns what Git has of a change whose revisions are gone: the earlier values or nil, and its time.
-	Before func(namespace, kind, name string, now trial.Settings) (trial.Settings, time.Time)
+	// known is false if Git can't tell whether there was a change after since.
+	Before func(ctx context.Context, since time.Time, namespace, kind, name string, now trial.Settings,
+	) (before trial.Settings, at time.Time, known bool)
 }
 
 // member is a workload of a batch.
@@ -108,14 +110,20 @@ func (c BatchConfig) changedLately(ctx context.Context, client *kubernetes.Clien
 	changed, unread := cluster.ListChanged(ctx, client, namespace, c.Selector)
 	b.Unread = append(b.Unread, unread...)
 	for _, w := range changed {
-		m, written := member{Changed: w}, w.At
-		if !w.Shown {
-			m.earlier, written = c.Before(w.Namespace, w.Name, w.Object, w.Now)
+		if w.At.Before(since) || w.IsLeft {
+			continue
+		}
+		if w.Shown {
+			all = append(all, member{Changed: w})
+			continue
 		}
 		// A commit may have waited for its merge.
-		mayBeRecent := !w.At.Before(since) && !w.At.Before(written) && written.After(since.Add(-production.Lately))
-		if mayBeRecent && !w.IsLeft {
-			all = append(all, m)
+		earlier, written, known := c.Before(ctx, since.Add(-production.Lately), w.Namespace, w.Name, w.Object, w.Now)
+		switch {
+		case earlier != nil && !w.At.Before(written):
+			all = append(all, member{Changed: w, earlier: earlier})
+		case !known && w.LostRevisions:
+			b.Untraced = append(b.Untraced, w.Namespace+"/"+objectOf(w.Target))
 		}
 	}
 	return all, nil
@@ -164,6 +172,9 @@ func (c BatchConfig) verify(ctx context.Context, client *kubernetes.Client, m me
 	v := production.Verified{Namespace: m.Namespace, Object: objectOf(m.Target)}
 	change := production.Change{At: m.At}
 	d, err := cluster.DeployedAt(ctx, client, m.Target)
+	if err == nil {
+		d, err = d.Serving(ctx)
+	}
 	if err == nil {
 		change, err = d.LastChange(ctx, m.At, m.earlier)
 	}

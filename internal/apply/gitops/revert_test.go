@@ -3,13 +3,18 @@ package gitops
 import (
 	"slices"
 	"testing"
+	"time"
+
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 func TestOnlyTheCommitOfAChangeIsReverted(t *testing.T) {
 	c := cloneOfThree(t)
 	revert := func(mebibytes int64) string {
 		p := proposalOf("api", mebibytes)
-		command, _ := MergedIn(t.Context(), c.Path).Revert("shop", "Deployment", "api", p.Today(), p.Settings())
+		merged := MergedIn(t.Context(), c.Path)
+		defer merged.Close()
+		command, _ := merged.Revert("shop", "Deployment", "api", p.Today(), p.Settings())
 		return command
 	}
 	c.week("of 3 workloads", scanOfThree()...)
@@ -23,15 +28,31 @@ func TestOnlyTheCommitOfAChangeIsReverted(t *testing.T) {
 	}
 }
 
-func TestACommitKnowsTheEarlierValues(t *testing.T) {
-	c := cloneOfThree(t)
-	c.week("of 3 workloads", scanOfThree()...)
-	c.run("merge -q --squash sizes", "commit -q --no-edit")
-	merged, p := MergedIn(t.Context(), c.Path), proposalOf("api", 200)
-	if got, at := merged.Before("shop", "Deployment", "api", p.Settings()); !slices.Equal(got, p.Today()) || at.IsZero() {
-		t.Errorf("got %v at %v", got, at)
-	}
-	if got, _ := merged.Before("shop", "Deployment", "api", p.Today()); got != nil {
-		t.Errorf("got %v for a change that was not rolled out", got)
+func TestGitKnowsTheEarlierValues(t *testing.T) {
+	for name, commit := range map[string]string{
+		"with the messages":    "commit -q --no-edit",
+		"with the title alone": "commit -qm sizes",
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := cloneOfThree(t)
+			c.week("of 2 workloads", proposalOf("api", 200), proposalOf("mail", 200))
+			c.run("merge -q --squash sizes", commit, "mv web.yaml all.yaml", "commit -qm move")
+			merged := MergedIn(t.Context(), c.Path)
+			defer merged.Close()
+			p := proposalOf("api", 200)
+			before := func(name string, now trial.Settings) (trial.Settings, bool) {
+				got, _, known := merged.Before(t.Context(), time.Now().Add(-day), "shop", "Deployment", name, now)
+				return got, known
+			}
+			if got, known := before("api", p.Settings()); !slices.Equal(got, p.Today()) || !known {
+				t.Errorf("got %v, %v", got, known)
+			}
+			if got, known := before("web", p.Today()); got != nil || !known {
+				t.Errorf("got %v, %v for a workload that has not changed", got, known)
+			}
+			if got, known := before("api", p.Today()); got != nil || known {
+				t.Errorf("got %v, %v for a change that was not rolled out", got, known)
+			}
+		})
 	}
 }

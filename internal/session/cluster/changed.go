@@ -2,6 +2,8 @@ package cluster
 
 import (
 	"context"
+	"fmt"
+	"slices"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
@@ -17,6 +19,8 @@ type Changed struct {
 	Now trial.Settings
 	// Shown: its revisions show the change. Otherwise all of them have the values of Now, since At.
 	Shown bool
+	// LostRevisions: its first revisions are gone, and a change may have gone with them.
+	LostRevisions bool
 	// IsLeft: a scan leaves it to its owners, or to what manages it.
 	IsLeft bool
 }
@@ -30,18 +34,18 @@ func ListChanged(ctx context.Context, c *kubernetes.Client, namespace, selector 
 	}
 	failed, namespaces := map[string]bool{}, map[string]kube.Namespace{}
 	for _, w := range listed {
-		if o := w.Object(); o.GetGeneration() == 1 || w.OriginalReplicas() == 0 {
-			continue
+		t := w.Original()
+		resize, err := w.Serving().Resized(ctx)
+		now := kube.SettingsIn(w.Serving().Template().Spec)
+		if !slices.Equal(now, kube.SettingsIn(w.Template().Spec)) {
+			unread = append(unread, fmt.Sprintf("Flagger has not promoted the new values of %s in %s", t, t.Namespace))
 		}
-		at, changed, err := w.Resized(ctx)
-		switch kind := w.Original().Name; {
-		case err == nil && !at.IsZero():
-			name := w.Original().Namespace
-			if _, read := namespaces[name]; !read {
-				namespaces[name], _ = kube.ReadNamespace(ctx, c, name) // to verify one more does no harm
+		switch kind := t.Name; {
+		case err == nil && !resize.At.IsZero():
+			if _, read := namespaces[t.Namespace]; !read {
+				namespaces[t.Namespace], _ = kube.ReadNamespace(ctx, c, t.Namespace) // to verify one more does no harm
 			}
-			now := kube.SettingsIn(w.Template().Spec)
-			all = append(all, Changed{w.Original(), at, now, changed, isLeft(w, namespaces[name])})
+			all = append(all, Changed{t, resize.At, now, resize.Before != nil, resize.Lost, isLeft(w, namespaces[t.Namespace])})
 		case err != nil && !failed[kind]: // a missing permission is the same for all
 			unread, failed[kind] = append(unread, "not all "+kind+"s are verified: "+fault.Message(err)), true
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/production"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
@@ -29,6 +30,8 @@ type Deployed struct {
 	client  *kubernetes.Client
 	// flags reach its cluster and namespace.
 	flags string
+	// source is the workload to change. It differs from present only for Flagger's primary.
+	source kube.Target
 }
 
 // ReadDeployed reads the object of a scenario file.
@@ -57,6 +60,7 @@ func DeployedAt(ctx context.Context, client *kubernetes.Client, t kube.Target) (
 		return d, err
 	}
 	d.client, d.flags = client, client.Context.Flags(t.Namespace)
+	d.source = t
 	d.Workload = production.Workload{Namespace: t.Namespace, Kind: t.Name, Name: t.Object, Services: d.present.Services, PortNames: d.present.PortNames}
 	for _, c := range kubernetes.LongRunning(d.present.Template.Spec) {
 		d.Images = append(d.Images, c.Image)
@@ -64,6 +68,19 @@ func DeployedAt(ctx context.Context, client *kubernetes.Client, t kube.Target) (
 	d.Probes = probedPaths(d.present.Template.Annotations, d.present.Template.Spec)
 	d.Pods = newestPods(d.present.Pods)
 	return d, nil
+}
+
+// Serving returns the workload whose Pods serve the users of d: Flagger's copy if there is one, and else d.
+func (d Deployed) Serving(ctx context.Context) (Deployed, error) {
+	t, found := kube.PrimaryOf(ctx, d.client, d.source)
+	if !found {
+		return d, nil
+	}
+	primary, err := DeployedAt(ctx, d.client, t)
+	primary.source = d.source
+	primary.NodeKinds = d.NodeKinds
+	primary.Autoscaled = d.Autoscaled
+	return primary, err
 }
 
 // AllPods are those of every image.
@@ -102,10 +119,14 @@ func newestPods(pods []*core.Pod) (names []string) {
 // LastChange is the latest change of its requests or limits. since, unless it is zero, replaces the time that its revisions tell.
 // earlier, which may be nil, are the settings before it if no revision has them.
 func (d Deployed) LastChange(ctx context.Context, since time.Time, earlier trial.Settings) (c production.Change, err error) {
-	if c.At, c.Before, err = d.present.LastChange(ctx); err != nil {
+	resize, err := d.present.LastChange(ctx)
+	if err != nil {
 		return c, err
 	}
-	c.After = d.present.Settings()
+	c = production.Change{At: resize.At, Before: resize.Before, After: d.present.Settings(), OtherRevisions: resize.Other}
+	for _, r := range resize.Since {
+		c.Releases = append(c.Releases, production.Release{Name: r.Name, At: r.Made, Images: r.Images, Runs: r.IsCurrent})
+	}
 	if !since.IsZero() {
 		c.At = since
 	}
@@ -117,23 +138,34 @@ func (d Deployed) LastChange(ctx context.Context, since time.Time, earlier trial
 			"if its revisions are gone, name the report of the search and the time of the change, with --since", d.present.Target)
 	}
 	for _, pod := range d.present.Pods {
-		if pod.CreationTimestamp.Time.Before(c.At) {
-			continue
-		}
-		for _, s := range kubernetes.ContainerStatuses(pod) {
-			c.Restarts += int(s.RestartCount)
-			for _, ended := range []*core.ContainerStateTerminated{s.State.Terminated, s.LastTerminationState.Terminated} {
-				if ended != nil && ended.Reason == "OOMKilled" {
-					c.OOMKills++
-					break
-				}
-			}
+		if !pod.CreationTimestamp.Time.Before(c.At) {
+			addHarmOf(pod, &c)
 		}
 	}
 	c.Ready, c.Pending = d.present.RolledOut(c.Before)
 	c.Undo = d.undoCommand(c.Before)
 	c.Heaps, c.Fargate = d.readHeaps(ctx, c), d.present.OnFargate()
 	return c, nil
+}
+
+// addHarmOf counts the restarts, the OOM kills and the eviction that the status of a Pod shows.
+func addHarmOf(pod *core.Pod, c *production.Change) {
+	if len(kubernetes.MemoryEvictions(pod)) > 0 {
+		c.Evictions++
+		return
+	}
+	if pod.Status.Reason == "Evicted" {
+		c.OtherEvictions++
+		return
+	}
+	isKill := func(ended *core.ContainerStateTerminated) bool { return ended != nil && ended.Reason == "OOMKilled" }
+	for _, s := range kubernetes.ContainerStatuses(pod) {
+		c.Restarts += int(s.RestartCount)
+		if isKill(s.State.Terminated) || isKill(s.LastTerminationState.Terminated) {
+			c.OOMKills++
+			c.Killed = lists.AppendNew(c.Killed, s.Name)
+		}
+	}
 }
 
 // readHeaps can read the logs from before a change only while its rollout has left old Pods.
@@ -163,7 +195,7 @@ func (d Deployed) undoCommand(before trial.Settings) string {
 		}
 	}
 	text, _ := json.Marshal(patch) // maps and texts
-	return fmt.Sprintf("kubectl patch %s%s --type=json%s", d.present.Target, d.flags, shell.Flag("-p", string(text)))
+	return fmt.Sprintf("kubectl patch %s%s --type=json%s", d.source, d.flags, shell.Flag("-p", string(text)))
 }
 
 // withAmounts leaves other resources as they are. 0 is "not set".

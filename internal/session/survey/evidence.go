@@ -88,7 +88,7 @@ func (w workload) readKernel(ctx context.Context, e *live.Evidence) {
 	defer cancel()
 	read := w.from.Earlier
 	if len(read.Peaks) == 0 || read.Build != w.Build() {
-		read = w.ReadKernel(ctx, e.Goal)
+		read = w.Serving().ReadKernel(ctx, e.Goal)
 	}
 	e.AddKernel(read.Peaks, read.NoPeaks)
 	for _, l := range e.Goal.Limits {

@@ -24,7 +24,7 @@ import (
 // propose says in Missing what keeps the workload from getting values.
 func (w workload) propose(ctx context.Context) (p trial.Proposal, past ranking.Past) {
 	t, s := w.Original(), w.around
-	p = trial.Proposal{Namespace: t.Namespace, Kind: t.Name, Name: t.Object, Replicas: w.OriginalReplicas()}
+	p = trial.Proposal{Namespace: t.Namespace, Kind: t.Name, Name: t.Object, Replicas: w.Serving().OriginalReplicas()}
 	p.Injected, p.InjectedRequests = w.Injected()
 	p.History = w.history.Charts
 	p.Values = trial.UnchangedValues(kube.SettingsIn(w.Template().Spec), "")
@@ -149,6 +149,9 @@ func withUntuned(tuned []trial.ProposedValue, goal trial.Goal) []trial.ProposedV
 // addSaving counts what the scheduler reserves, for as many Pods as an autoscaler has run on average.
 func (w workload) addSaving(p *trial.Proposal, goal trial.Goal, hopedRequests map[string]int64) {
 	pods := cmp.Or(Replay(w.history, w.around, autoscaling.FromProposal(*p)).Before, float64(goal.Pods))
+	if p.Replicas == 0 { // it is asleep at this hour
+		pods = w.history.MeanPods
+	}
 	saved := func(before, after trial.Settings) (cpu, memory float64) {
 		cpuBefore, memoryBefore := policy.Scheduled(goal.Reserved, w.around.Admitted(before)).Requested()
 		cpuAfter, memoryAfter := policy.Scheduled(goal.Reserved, w.around.Admitted(after)).Requested()

@@ -135,19 +135,25 @@ func (s *Survey) Propose(ctx context.Context, from Sources) (ranking.Ranking, er
 		}
 	}
 	proposals := make([]trial.Proposal, len(all))
+	pasts := make([]ranking.Past, len(all))
 	var group errgroup.Group
 	group.SetLimit(workloadsAtOnce)
 	for i, w := range all {
 		group.Go(func() error {
-			proposals[i], w.scanned.Past = w.propose(ctx)
-			proposals[i].LastKill = lastKill(w.scanned.Past, s.Reading.At)
+			proposals[i], pasts[i] = w.propose(ctx)
+			proposals[i].LastKill = lastKill(pasts[i], s.Reading.At)
 			proposals[i] = s.leaveToOthers(w, proposals[i])
-			w.scanned.IsLeft = proposals[i].Left != ""
 			return nil
 		})
 	}
-	_ = group.Wait() // each proposal says what it lacks
+	_ = group.Wait()        // each proposal says what it lacks
+	for i, w := range all { // a workload shares its row of the reading with Flagger's copy
+		w.scanned.Past = pasts[i]
+		w.scanned.IsLeft = proposals[i].Left != ""
+	}
+	s.addAsleep(all)
 	ranked := ranking.Rank(s.selected(all), scenarios.DefaultPrices())
+	ranked.Rules = ranking.CurrentRules
 	ranked.Mistakes = mistakesOf(all)
 	ranked.Proposals = s.complete(proposals, ranked)
 	ranked.Overcommit = ranking.OvercommitOf(s.Reading, ranked.Proposals)
@@ -160,6 +166,23 @@ func (s *Survey) Propose(ctx context.Context, from Sources) (ranking.Ranking, er
 	return ranked, ctx.Err()
 }
 
+// addAsleep adds the workloads to the reading that have no Pod now, but a history. That history may show risks.
+func (s *Survey) addAsleep(all []workload) {
+	for _, w := range all {
+		if w.scanned.Name != "" || len(w.history.Demands) == 0 || w.Serving() != w.Listed {
+			continue
+		}
+		t := w.Original()
+		w.scanned.Namespace = t.Namespace
+		w.scanned.Kind = t.Name
+		w.scanned.Name = t.Object
+		for _, c := range kube.SettingsIn(w.Template().Spec) {
+			w.scanned.Containers = append(w.scanned.Containers, ranking.Container{Name: c.Container, Resources: c.Resources})
+		}
+		s.Reading.Workloads = append(s.Reading.Workloads, *w.scanned)
+	}
+}
+
 // selected is the reading without the workloads that lack the labels of the scope.
 func (s *Survey) selected(all []workload) ranking.Reading {
 	reading := s.Reading
@@ -167,15 +190,17 @@ func (s *Survey) selected(all []workload) ranking.Reading {
 		return reading
 	}
 	reading.Workloads = []ranking.Workload{}
-	for _, w := range all {
-		if w.scanned.Name != "" {
-			reading.Workloads = append(reading.Workloads, *w.scanned)
+	for _, scanned := range lists.AppendNew(nil, lists.Map(all, func(w workload) *ranking.Workload { return w.scanned })...) {
+		if scanned.Name != "" {
+			reading.Workloads = append(reading.Workloads, *scanned)
 		}
 	}
 	return reading
 }
 
 type name struct{ namespace, kind, name string }
+
+func nameOf(t kube.Target) name { return name{t.Namespace, t.Name, t.Object} }
 
 // withHistories joins all that was read of each workload. The error is that of production.Metrics.Histories.
 func (s *Survey) withHistories(ctx context.Context, from Sources) ([]workload, error) {
@@ -184,11 +209,12 @@ func (s *Survey) withHistories(ctx context.Context, from Sources) ([]workload, e
 		scanned[name{w.Namespace, w.Kind, w.Name}] = &s.Reading.Workloads[i]
 	}
 	all := lists.Map(s.workloads, func(listed *kube.Listed) workload {
-		t, w := listed.Original(), workload{Listed: listed, from: from}
-		w.scanned = cmp.Or(scanned[name{t.Namespace, t.Name, t.Object}], &ranking.Workload{})
-		w.around, w.unread = s.around.Of(w.Object(), w.NewestPod())
+		serving := listed.Serving()
+		t, w := serving.Original(), workload{Listed: listed, from: from}
+		w.scanned = cmp.Or(scanned[nameOf(t)], &ranking.Workload{})
+		w.around, w.unread = s.around.Of(w.Object(), serving.NewestPod())
 		w.decision, w.mistake = w.Decision(s.namespaces[t.Namespace])
-		w.running = RunningOf(t, w.Pods, len(w.around.HPAs)+len(w.around.ScaledObjects) > 0)
+		w.running = RunningOf(t, serving.Pods, len(w.around.HPAs)+len(w.around.ScaledObjects) > 0)
 		return w
 	})
 	ctx, cancel := context.WithTimeout(ctx, historiesTime)
@@ -235,6 +261,9 @@ func (s *Survey) complete(proposals []trial.Proposal, ranked ranking.Ranking) []
 	for _, row := range ranked.ByDanger {
 		texts := lists.Map(row.Dangers, func(d ranking.Danger) string { return d.Text })
 		risks[name{row.Namespace, row.Kind, row.Name}] = texts
+	}
+	for _, w := range s.workloads {
+		risks[nameOf(w.Original())] = risks[nameOf(w.Serving().Original())]
 	}
 	for i := range proposals {
 		p := &proposals[i]

@@ -70,12 +70,17 @@ func (k *deployed) Decision(namespace Namespace) (owners.Decision, error) {
 		PodTemplate: placeOf("the Pod template of "+name, &template),
 		Namespace:   namespace.Place,
 		Containers:  names(slices.Concat(template.Spec.Containers, template.Spec.InitContainers)),
+		Today:       SettingsIn(template.Spec),
 	})
 	return d, fault.BadInput(err)
 }
 
 // Manager says who sizes the workload, if that is not its team; else it is empty.
 func (l *Listed) Manager() string {
+	if isPrimary(&l.live) {
+		return fmt.Sprintf("Flagger copies it from %s %s, which gets the values for it",
+			l.original.Name, strings.TrimSuffix(l.original.Object, primarySuffix))
+	}
 	for _, owner := range l.live.GetOwnerReferences() {
 		// The Operator Lifecycle Manager resets its Deployments without being their controller.
 		if owner.Controller != nil && *owner.Controller || owner.Kind == "ClusterServiceVersion" {

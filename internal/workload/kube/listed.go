@@ -20,11 +20,24 @@ type Listed struct {
 	deployed
 	// Pods are its own, as they were listed.
 	Pods []*core.Pod
+	// primary is nil unless Flagger has copied the workload.
+	primary *Listed
 }
 
 // List reads the workloads whose own labels match selector, in all namespaces if namespace is empty. pods are those
 // of the same namespaces. The error says which kinds or workloads are missing.
 func List(ctx context.Context, c *kubernetes.Client, namespace, selector string, pods []core.Pod) ([]*Listed, error) {
+	all, err := listSelected(ctx, c, namespace, selector, pods)
+	candidates := all
+	if selector != "" { // Flagger does not copy all labels to a primary
+		candidates, _ = listSelected(ctx, c, namespace, "", pods) // err says what can't be listed
+	}
+	linkPrimaries(all, candidates)
+	return all, err
+}
+
+func listSelected(ctx context.Context, c *kubernetes.Client, namespace, selector string, pods []core.Pod,
+) ([]*Listed, error) {
 	owned := map[[3]string][]*core.Pod{}
 	for i := range pods {
 		kind, name := kubernetes.Owner(&pods[i])
@@ -44,7 +57,7 @@ func List(ctx context.Context, c *kubernetes.Client, namespace, selector string,
 			}
 			item.SetManagedFields(nil) // they are half of its size
 			w := deployed{cluster: c, original: t, live: objects.Object{Unstructured: item}}
-			all = append(all, &Listed{w, owned[[3]string{t.Namespace, k.Name, t.Object}]})
+			all = append(all, &Listed{deployed: w, Pods: owned[[3]string{t.Namespace, k.Name, t.Object}]})
 		}
 	}
 	return all, errors.Join(missing...)
@@ -92,7 +105,7 @@ func (l *Listed) Goal(file *scenarios.File) (trial.Goal, error) {
 		l.file.Workload.Containers[i].Bounds.MemoryMax = unbounded
 	}
 	goal := trial.NewGoal(l.file)
-	goal.Pods, goal.Heaps = l.OriginalReplicas(), l.Heaps()
+	goal.Pods, goal.Heaps = l.Serving().OriginalReplicas(), l.Heaps()
 	return goal.Within(withinPod(l.Template().Spec, int64(len(goal.Before)))...)
 }
 
@@ -104,7 +117,7 @@ func (l *Listed) Known(ctx context.Context) []trial.LiveUse {
 	if slices.ContainsFunc(kubernetes.LongRunning(l.Template().Spec), isCache) {
 		sources = l.settingSources(ctx, false)
 	}
-	return append(l.statusOfPods(l.Pods), l.configuredBy(sources)...)
+	return append(l.statusOfPods(l.Serving().Pods), l.configuredBy(sources)...)
 }
 
 // JVMs are the containers whose image, command or variables suggest one.
@@ -119,7 +132,7 @@ func (l *Listed) JVMs() (containers []string) {
 
 // Injected are the containers of its newest Pod that its template lacks, and their requests together.
 func (l *Listed) Injected() (containers []string, requests scenarios.Resources) {
-	pod, own := l.NewestPod(), names(kubernetes.LongRunning(l.Template().Spec))
+	pod, own := l.Serving().NewestPod(), names(kubernetes.LongRunning(l.Template().Spec))
 	if pod == nil {
 		return nil, requests
 	}

@@ -1,11 +1,9 @@
 package kube
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
-	"strconv"
 	"time"
 
 	core "k8s.io/api/core/v1"
@@ -58,56 +56,8 @@ func ReadPresent(ctx context.Context, c *kubernetes.Client, t Target) (p Present
 // Settings are the requests and limits of its Pod template.
 func (p Present) Settings() trial.Settings { return SettingsIn(p.Template.Spec) }
 
-// LastChange finds among its revisions when it got its present requests and limits, and which it had before. before is nil if no
-// revision that is kept has others.
-func (p Present) LastChange(ctx context.Context) (at time.Time, before trial.Settings, err error) {
-	if at, before, err = p.lastRevision(ctx); before != nil && at.IsZero() {
-		at = p.oldestPod()
-	}
-	return at, before, err
-}
-
-// Resized is when it got its requests and limits. That is zero after a rollback, whose time no revision tells.
-// If no revision has other values, resized is false, and at is the time of the oldest.
-func (l *Listed) Resized(ctx context.Context) (at time.Time, resized bool, err error) {
-	p := Present{Target: l.original, Template: l.Template(), client: l.cluster, live: l.live}
-	at, before, err := p.lastRevision(ctx)
-	return at, before != nil, err
-}
-
-// lastRevision has no time after a rollback.
-func (p Present) lastRevision(ctx context.Context) (at time.Time, before trial.Settings, err error) {
-	k := heldOf(p.client, p.Target, Options{})
-	all, err := k.revisions(ctx, p.live)
-	if err != nil {
-		return at, nil, fmt.Errorf("%s: %w", p.Target, err)
-	}
-	all = slices.DeleteFunc(all, ofTrial)
-	slices.SortFunc(all, func(a, b objects.Object) int { return cmp.Compare(revisionNumber(b), revisionNumber(a)) })
-	for _, revision := range all {
-		template := revision
-		if data, ok := revision.Object["data"].(map[string]any); ok { // a ControllerRevision
-			template = objects.Of(data)
-		}
-		var spec core.PodSpec
-		raw, _ := objects.Path{"spec", "template", "spec"}.At(template.Object).(map[string]any)
-		if err := kubernetes.Convert(raw, &spec); err != nil {
-			return at, nil, fmt.Errorf("%s %s: %w", revision.GetKind(), revision.GetName(), err)
-		}
-		made := revision.GetCreationTimestamp().Time
-		if settings := SettingsIn(spec); !slices.Equal(settings, p.Settings()) {
-			if at.Before(made) { // a rollback uses an old revision again
-				at = time.Time{}
-			}
-			return at, settings, nil
-		}
-		at = made
-	}
-	return at, nil, nil
-}
-
 // RolledOut is since when its present Pods have all been Ready. pending is not empty if they are not, or if some lack the requests and limits
-// of the template, which had those of before.
+// of the template, which had those of before. Both are zero for a workload that is scaled to zero.
 func (p Present) RolledOut(before trial.Settings) (ready time.Time, pending string) {
 	running := Running(p.Pods)
 	fresh, _ := p.Split(before)
@@ -118,7 +68,8 @@ func (p Present) RolledOut(before trial.Settings) (ready time.Time, pending stri
 	}
 	progress := ProgressOf(p.Target, p.live, fresh, "")
 	old := len(running) - len(fresh)
-	if old == 0 && !ready.IsZero() && progress.Ready >= progress.Want {
+	isAsleep := len(running) == 0 && progress.Want == 0
+	if isAsleep || (old == 0 && !ready.IsZero() && progress.Ready >= progress.Want) {
 		return ready, ""
 	}
 	pending = fmt.Sprintf("%d of %d Pods have the new values and are Ready; %d have other values", progress.Ready, progress.Want, old)
@@ -173,12 +124,4 @@ func (p Present) oldestPod() time.Time {
 		}
 	}
 	return oldest
-}
-
-func revisionNumber(o objects.Object) int64 {
-	notes := o.GetAnnotations()
-	if n, err := strconv.ParseInt(cmp.Or(notes["deployment.kubernetes.io/revision"], notes["rollout.argoproj.io/revision"]), 10, 64); err == nil {
-		return n
-	}
-	return o.Number(0, "revision")
 }
