@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"os"
@@ -20,7 +21,7 @@ var wholeReleases = []string{"a5042d0a", "1aff9347", "f89d3560"}
 func TestEarlierFlagsAreTaken(t *testing.T) {
 	root := (&app{}).rootCommand()
 	var flags []byte
-	for _, release := range append([]string{"1ce321eb"}, wholeReleases...) {
+	for _, release := range append([]string{"1ce321eb", "aa55a5f1"}, wholeReleases...) {
 		flags = append(flags, earlier.Read(t, release, "flags.txt")...)
 	}
 	for line := range strings.Lines(string(flags)) {
@@ -141,7 +142,7 @@ func TestAnEarlierScanIsApplied(t *testing.T) {
 	earlier.Copy(t, "1ce321eb/scan", ".", "scan.json")
 	earlier.Copy(t, "1ce321eb/scan/deploy", "deploy", "shop-cart.yaml", "shop-web.yaml")
 	got := plimsoll(t, nil, "apply", "scan.json", "--to", "deploy", "--yes", "--allow", "untested,age")
-	if got.Code != 0 {
+	if got.Code != 0 || !strings.Contains(got.Err, "an earlier release of plimsoll wrote scan.json") {
 		t.Fatalf("%+v", got)
 	}
 	for name, values := range map[string][]string{
@@ -154,6 +155,19 @@ func TestAnEarlierScanIsApplied(t *testing.T) {
 				t.Errorf("%s lacks %q: %v\n%s", name, value, err, now)
 			}
 		}
+	}
+}
+
+func TestAnEarlierScanGoesToAnotherNamespace(t *testing.T) {
+	t.Chdir(t.TempDir())
+	earlier.Copy(t, "aa55a5f1/scan", ".", "scan.json")
+	manifest := bytes.ReplaceAll(earlier.Read(t, "aa55a5f1/scan/deploy", "shop-web.yaml"), []byte("shop"), []byte("shop-eu"))
+	if err := os.WriteFile("web.yaml", manifest, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	got := plimsoll(t, nil, "apply", "scan.json", "--to", ".", "-n", "shop-eu", "--allow", "untested,age,cluster")
+	if now, err := os.ReadFile("web.yaml"); err != nil || bytes.Equal(now, manifest) {
+		t.Errorf("%v: %+v", err, got)
 	}
 }
 

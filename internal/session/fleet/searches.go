@@ -13,6 +13,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/reports"
@@ -34,6 +35,8 @@ type Results struct {
 	seen []trial.Proposal
 	// testedIn has the namespace of each report of a fleet.
 	testedIn map[string]string
+	// oldScans are the paths of the scans whose values come from the rules of an earlier release.
+	oldScans []string
 }
 
 // Searches reads what named stands for. Without names it takes the latest tune or envelope in d, of one workload or
@@ -112,12 +115,16 @@ func (all *Results) addScan(proposals []trial.Proposal, text []byte, path string
 	var scan struct {
 		NoHistory  string `json:"no_history"`
 		Incomplete int    `json:"incomplete_histories"`
+		Rules      int    `json:"rules_version"`
 	}
 	if err := json.Unmarshal(text, &scan); err != nil || scan.NoHistory != "" {
 		return cmp.Or(err, fmt.Errorf("nothing is applied, because the scan of %s failed: %s", path, scan.NoHistory))
 	}
 	if !trial.IsAnswer(proposals) {
 		return fmt.Errorf("%s has values for no workload, so nothing is applied; \"plimsoll scan\" says why", path)
+	}
+	if scan.Rules < ranking.CurrentRules {
+		all.oldScans = append(all.oldScans, path)
 	}
 	all.seen = append(all.seen, proposals...)
 	for _, p := range proposals {
@@ -131,7 +138,11 @@ func (all *Results) addScan(proposals []trial.Proposal, text []byte, path string
 }
 
 // Allowed leaves out the untested values unless allow has their word, and says so. It fails if nothing else is left.
+// It also warns of old scans.
 func (all Results) Allowed(allow []string, say func(string)) (Results, error) {
+	for _, path := range all.oldScans {
+		say("warning: an earlier release of plimsoll wrote " + path + ", and its values may be too low; scan again")
+	}
 	if len(all.Untested) == 0 || slices.Contains(allow, apply.AllowUntested) {
 		return all, nil
 	}
