@@ -65,6 +65,10 @@ func addProposals(d *document.Document, r ranking.Ranking, rows int) {
 	d.Facts = slices.Concat([]string{lead}, testSavingFacts(valued),
 		proposalFacts(r.Proposals), d.Facts[len(scanUnknown()):])
 	d.Next = afterProposals(r)
+	if r.BeforeApply {
+		d.Next = nil
+		d.Facts = append(d.Facts, "scan does not read Git. apply leaves out what your team has declined, and so may save less.")
+	}
 }
 
 // sharedWarnings has each warning once, behind the first workload that it is about.
@@ -100,6 +104,9 @@ func savedAndAdded(r ranking.Ranking) string {
 	text := "nothing to save"
 	if saved > 0 {
 		text = money(saved, r.Prices) + " a month to save"
+	}
+	if saved > 0 && r.BeforeApply {
+		text = "up to " + text
 	}
 	if added > 0 {
 		text += " · " + money(added, r.Prices) + " a month to add"

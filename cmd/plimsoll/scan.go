@@ -26,6 +26,7 @@ import (
 type scanOptions struct {
 	session.Config
 	AllNamespaces, Exec bool
+	BeforeApply         bool
 	Output              string
 	Scope               survey.Scope
 }
@@ -36,7 +37,8 @@ func (a *app) scanCommand() *cobra.Command {
 		Use:   "scan [-n NAMESPACE | -A]",
 		Short: "Propose requests and limits from production, and find waste and risk; changes nothing",
 		Long: `Proposes requests and limits for the workloads of a namespace or a cluster, from what they
-have used: two weeks in Prometheus, or a VPA's figures. It needs a day of evidence. These
+have used: two weeks in Prometheus, or a VPA's figures. It needs a day of evidence. A far
+higher peak in the last five weeks, such as a monthly run, keeps a request from falling. These
 values are not tested, so no memory limit is lowered or added unless you ask for that. It
 also says where a load test is worth its time, and what it could save.
 
@@ -72,6 +74,7 @@ metrics-server, throttling from the kubelets. If a permission is missing, scan s
 	f.StringVarP(&o.Scope.Selector, "selector", "l", "", "scan only the workloads with these `labels`, such as team=shop")
 	f.BoolVar(&o.Scope.WithManaged, "include-managed", false,
 		"also propose values for system components, managed add-ons, and workloads that an operator owns")
+	f.BoolVar(&o.BeforeApply, "before-apply", false, "name no next step, because a pipeline runs apply next")
 	formats := strings.Join(slices.Sorted(maps.Keys(a.scanFormats())), ", ")
 	f.StringVarP(&o.Output, "output", "o", "table", "`format`: "+formats)
 	return c
@@ -121,6 +124,7 @@ func (a *app) scan(ctx context.Context, o scanOptions) error {
 		return err
 	}
 	ranked.Flags = flags
+	ranked.BeforeApply = o.BeforeApply
 	if !forPeople || !trial.IsAnswer(ranked.Proposals) {
 		return cmp.Or(write(a.Out, ranked), session.ScanFailure(ranked))
 	}

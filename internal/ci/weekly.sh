@@ -12,10 +12,11 @@ git config user.email plimsoll@localhost
 # Each command runs, whatever the one before has found. After a scan that failed, apply changes nothing.
 failed=
 .plimsoll/plimsoll verify @VERIFY@ || [ $? = 3 ] || failed=" verify" # 3: too early to tell, or not known
-.plimsoll/plimsoll scan @SCAN@ || failed="$failed scan"
+.plimsoll/plimsoll scan @SCAN@ --before-apply || failed="$failed scan"
 .plimsoll/plimsoll apply plimsoll-report/scan/latest --to "$MANIFESTS" --allow untested \
   --pull-request --branch-prefix "$BRANCH_PREFIX" --max-changes "$MAX_CHANGES" || failed="$failed apply"
 if [ -n "$failed" ]; then
   echo "Read the output of:$failed"
+  case $failed in *apply) echo "Add the flags that apply names to its line in this pipeline. --to is MANIFESTS there." ;; esac
   exit 1
 fi

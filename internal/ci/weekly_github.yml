@@ -2,6 +2,7 @@
 # It only reads the cluster. Written by "plimsoll init --ci github --weekly"; see Plimsoll's docs/weekly.md
 #
 # Add the secret PLIMSOLL_KUBECONFIG, and allow Actions to create pull requests in the repository's settings.
+# For your checks to start on the pull request, replace github.token by a token of your own, in both places below.
 name: weekly-sizes
 on:
   schedule:
@@ -22,6 +23,7 @@ jobs:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
           fetch-depth: 0 # the history has what was tested and reverted
+          token: ${{ github.token }} # pushes the branch
       - name: Install Plimsoll
         run: |
           rm -rf .plimsoll # of an earlier job, on a runner of your own

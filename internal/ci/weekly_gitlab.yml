@@ -1,9 +1,14 @@
 # Every week: verifies the last change of requests and limits, scans the cluster, and opens one merge request.
 # It only reads the cluster. Written by "plimsoll init --ci gitlab --weekly"; see Plimsoll's docs/weekly.md
 #
-# Add a weekly pipeline schedule with "Plimsoll" in its description, and two protected CI/CD variables with the
-# environment scope plimsoll-weekly: PLIMSOLL_KUBECONFIG, and GITLAB_TOKEN, a project access token with the scope api.
-# It needs GitLab 17.8. For charts, the image needs helm too.
+# A schedule starts every job of its branch, also those that deploy. So do not add this job to your pipeline:
+# 1. Commit this file as .gitlab-ci.yml to a protected branch of its own, which you never merge:
+#      git switch --orphan plimsoll-weekly
+# 2. Add a weekly pipeline schedule for that branch, with "Plimsoll" in its description.
+# 3. Add two protected CI/CD variables with the environment scope plimsoll-weekly: PLIMSOLL_KUBECONFIG, and GITLAB_TOKEN,
+#    a project access token with the role Developer and the scope api. On GitLab.com, such a token needs Premium;
+#    without that, use the personal access token of a user who has that role.
+# The job works on your default branch. It needs GitLab 17.8. For charts, the image needs helm too.
 weekly-sizes:
   image: @IMAGE@
   rules:
@@ -17,6 +22,8 @@ weekly-sizes:
     GIT_STRATEGY: clone
   script:
     - |
+      git fetch --quiet origin HEAD
+      git checkout --quiet --detach FETCH_HEAD
       mkdir -p .plimsoll
       @INSTALL@
     - |
