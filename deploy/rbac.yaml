@@ -118,6 +118,10 @@ rules:
 - {apiGroups: [gateway.networking.k8s.io], resources: [httproutes], verbs: [list]}
 - {apiGroups: [gateway.networking.k8s.io], resources: [gateways], verbs: [get]}
 - {apiGroups: [route.openshift.io], resources: [routes], verbs: [list]}
+# The paths in a gateway's log are followed through Traefik's rewrites; may be left out.
+- {apiGroups: [traefik.io], resources: [ingressroutes, middlewares], verbs: [list]}
+# For --clone-volumes; may be left out.
+- {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get]}
 # The copy's Pod keeps the labels by which no budget selects it.
 - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list]}
 # If no limit explains why the copy fails, a container of Plimsoll's in its Pod sees for whom it waits; may be left out.

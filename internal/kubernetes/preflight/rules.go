@@ -86,6 +86,10 @@ func Rules(m Mode) []Rule {
 			{Group: "policy", Resources: []string{"poddisruptionbudgets"}, Verbs: []string{"list"}, Gives: "the labels by which network policies select the copy's Pod", Optional: true},
 			{Resources: []string{"pods/ephemeralcontainers"}, Verbs: []string{"patch"}, Gives: "the name of a slow dependency", Optional: true, Seldom: true},
 			{Resources: []string{"pods/log"}, Verbs: []string{"get"}, Gives: "the name of a slow dependency", Optional: true, Seldom: true},
+			{Group: "traefik.io", Resources: []string{"ingressroutes", "middlewares"}, Verbs: []string{"list"},
+				Gives: "the paths in Traefik's log as the Pods get them", Optional: true, Seldom: true},
+			{Resources: []string{"persistentvolumeclaims"}, Verbs: []string{"get"},
+				Gives: "a clone of each PVC, with --clone-volumes", Optional: true, Seldom: true},
 		}, hostNameRules()...)
 	case VPA:
 		return []Rule{{Group: "autoscaling.k8s.io", Resources: []string{"verticalpodautoscalers"}, Verbs: []string{"create", "delete"},
