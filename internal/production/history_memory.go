@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/production/live"
@@ -87,6 +88,9 @@ func (w *member) addWorkingSet(container string, pods []prometheus.Series, own i
 	}
 	d := live.Demand{LiveUse: peak, Own: own, Smallest: w.smallest(pods, 1)}
 	d.Kind, d.Source = trial.LiveUsage, "at the peak of "+lengthText(d.Covers)+", a Pod"
+	if d.Ago >= 2*oneDay {
+		d.Source = "at its peak " + units.Ago(d.Ago) + ", a Pod"
+	}
 	w.Peaks, w.Demands = append(w.Peaks, peak), append(w.Demands, d)
 	w.Charts = append(w.Charts, chart(peak.Limit, busiest, hours))
 	means := prometheus.Mean(pods, hours)
