@@ -28,7 +28,7 @@ type HeaderSource struct {
 }
 
 var headerSource = regexp.MustCompile(
-	`^(?:((?:[a-z0-9-]+/)?[a-z0-9.-]+)/)?([\w-]+)=([\w-]+ )?(?:env:(\w+)|secret:([a-z0-9.-]+)/([\w.-]+))$`)
+	`^(?:((?:[a-z0-9-]+/)?[a-z0-9.-]+)/)?([\w-]+)(?:=|: *)([\w-]+ )?(?:env:(\w+)|secret:([a-z0-9.-]+)/([\w.-]+))$`)
 
 // ParseHeaderSource reads a value of --header-from. Its error does not repeat that, which may be a token by mistake.
 func ParseHeaderSource(flag string) (HeaderSource, error) {
@@ -61,7 +61,7 @@ func CheckHeaders(ctx context.Context, c Config, w scenarios.Workload) error {
 func (s *session) readHeaders(ctx context.Context, w scenarios.Workload) (all []scenarios.Variable, err error) {
 	for _, h := range s.Headers {
 		value, err := s.valueOf(ctx, h, w)
-		switch value = strings.TrimSpace(value); { // a Secret from a file ends with a line break
+		switch value = strings.TrimSpace(strings.TrimPrefix(value, "\ufeff")); { // a Secret from a file ends with a line break
 		case err != nil:
 		case value == "":
 			err = errors.New("its variable or key is empty, or not set")
