@@ -48,6 +48,8 @@ type LiveUse struct {
 	Source string `json:"source"`
 	// Covers is for how long the source has watched.
 	Covers time.Duration `json:"covers_ns,omitempty"`
+	// Age is how long the oldest live container has run. Only LiveHeld has it; 0: not known.
+	Age time.Duration `json:"age_ns,omitempty"`
 	// Ago is the time since a kill, an eviction or a peak; 0: not known, or less than an hour.
 	Ago time.Duration `json:"ago_ns,omitempty"`
 	// Rate is how many requests a second a live Pod got while it used that CPU; 0: not known.

@@ -67,7 +67,7 @@ func TestGrowthOfMemory(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			o := memorySoak(c.length, c.every, c.memory, c.limit)
-			g := judgeMemory(Goal{}, Step{}, o, 0).growth(Step{}, o, 0)
+			g := judgeMemory(Goal{}, Step{}, o, 0).growth(Goal{}, Step{}, o, 0)
 			t.Log(g.Trend, g.Why)
 			if g.Trend != c.trend || !strings.Contains(g.Why, c.why) {
 				t.Errorf("%s: %s; want %s: %s", g.Trend, g.Why, c.trend, c.why)

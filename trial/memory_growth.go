@@ -203,7 +203,7 @@ func (c course) staysWithin(room float64) bool {
 }
 
 // growth puts the trend of the container at that index into the words of a verdict.
-func (m memoryTrend) growth(step Step, o Observation, i int) Growth {
+func (m memoryTrend) growth(goal Goal, step Step, o Observation, i int) Growth {
 	g, hours := Growth{Metric: metric.MemoryUse, Container: m.Container, Replica: o.Containers[i].Replica, Trend: Unclear, PerHour: m.overall}, o.Window.Hours()
 	if m.Level > 0 {
 		hours = m.hours()
@@ -212,7 +212,7 @@ func (m memoryTrend) growth(step Step, o Observation, i int) Growth {
 	switch {
 	case step.PlateauIn > 0:
 		g.Why = fmt.Sprintf("trial %d has shown where %s settles", step.PlateauIn, m.name())
-	case step.sizes() && o.Complete && (m.settled || o.Settled) && m.sloped:
+	case step.sizes() && o.Complete && (m.settled || o.Settled) && m.deservesForecast(goal, o, i):
 		m.Steady = true
 		g.Trend, g.PerHour, g.Why = Slow, &m.PerHour, m.String()
 	case step.sizes() && o.Complete && (m.settled || o.Settled):

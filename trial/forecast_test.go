@@ -1,0 +1,51 @@
+package trial
+
+import (
+	"testing"
+	"time"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+func TestWhichGrowthGetsAForecast(t *testing.T) {
+	leak := line(70, 80) // 120Mi an hour
+	oneStep := func(u float64) float64 {
+		if u < 0.7 {
+			return 70 + u/2
+		}
+		return 76 + u/2
+	}
+	live := func(age time.Duration, mib, millicores int64) []LiveUse {
+		return []LiveUse{
+			{Limit: Limit{"app", Memory}, Kind: LiveHeld, Amount: mib << 20, Age: age},
+			{Limit: Limit{"app", CPU}, Kind: LiveUsage, Amount: millicores},
+		}
+	}
+	for name, c := range map[string]struct {
+		memory  shape
+		live    []LiveUse
+		release *Release
+		want    Trend
+	}{
+		"a leak":                       {memory: leak, want: Slow},
+		"one step":                     {memory: oneStep, want: Flat},
+		"old live Pods hold no more":   {memory: leak, live: live(3*time.Hour, 85, 50), want: Flat},
+		"old live Pods have grown too": {memory: leak, live: live(3*time.Hour, 250, 50), want: Slow},
+		"the live Pods are new":        {memory: leak, live: live(6*time.Minute, 75, 100), want: Slow},
+		"the live Pods are idle":       {memory: leak, live: live(3*time.Hour, 70, 1), want: Slow},
+		"they run another version":     {memory: leak, live: live(3*time.Hour, 85, 50), release: &Release{}, want: Slow},
+	} {
+		o := memorySoak(5*time.Minute, time.Second, c.memory, 1024)
+		o.Complete = true
+		o.Settled = true
+		o.Live = c.live
+		o.Containers[0].CPU = new(0.1)
+		o.Containers[0].WorkingSet = new(80 * scenarios.MiB)
+		goal := Goal{Release: c.release, Limits: []Searched{{Limit: Limit{"app", Memory}}}}
+		step := Step{Settle: &Settle{Sizing: true}, KeptLimits: []string{"app"}, KnownLevels: []string{"app"}}
+		m := judgeMemory(goal, step, o, 0)
+		if got := m.growth(goal, step, o, 0); !m.sloped || got.Trend != c.want {
+			t.Errorf("%s: %s (%s), want %s; its end rises: %v", name, got.Trend, got.Why, c.want, m.sloped)
+		}
+	}
+}
