@@ -114,6 +114,12 @@ func (s *session) openAndRun(ctx context.Context, subject subject, c command) (*
 func (s *session) runOn(ctx context.Context, bed *testbed, subject subject, c command) (_ *Result, err error) {
 	defer func() { err = errors.Join(err, bed.close()) }()
 	r, p := s.newRun(subject, bed), c.plan()
+	switch err := bed.goal.CheckEnoughHits(); { // a copy may get only a share of the file's load
+	case err != nil && p.command == runlog.Tune:
+		return nil, fault.BadInput(err)
+	case err != nil && p.command == runlog.Check: // a check can still fail, as by a kill
+		s.tell.Notice("This check can't pass: " + err.Error())
+	}
 	if l := s.learned; l != nil {
 		bed.runner, bed.warnings = fitting{bed.runner, r}, append(bed.warnings, l.warnings()...)
 		if len(l.changes) > 1 {

@@ -65,6 +65,9 @@ func (s *session) tune(ctx context.Context, c TuneConfig, subject subject) (_ *R
 		return nil, fault.BadInput(errors.New("the search for a Job begins with generous limits: leave out --start and --from"))
 	}
 	subject.forSearch()
+	if err := trial.NewGoal(subject.file).CheckEnoughHits(); err != nil {
+		return nil, fault.BadInput(err)
+	}
 	search := &search{TuneConfig: c, pods: subject.pods, launch: subject.launch}
 	if c.Resume {
 		if search.resumed, err = c.Reports.Unfinished(subject.hash()); err != nil {
