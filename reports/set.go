@@ -17,13 +17,24 @@ import (
 func ChangeText(c trial.AutoscalerChange) string {
 	var values []string
 	for _, v := range c.Values {
+		text := v.Name + " " + v.From + " → " + v.To
 		if v.From == "" {
-			values = append(values, v.Name+" "+v.To)
-		} else {
-			values = append(values, v.Name+" "+v.From+" → "+v.To)
+			text = v.Name + " " + v.To
 		}
+		if v.SameLoad {
+			text += " (it acts at the same load as today)"
+		}
+		values = append(values, text)
 	}
 	return Clean(c.Kind + " " + c.Name + ": " + strings.Join(values, ", "))
+}
+
+// whyChanged returns the reason for a new value of an autoscaler, for a table.
+func whyChanged(v trial.ChangedValue) string {
+	if v.SameLoad {
+		return "acts at the same load as today; apply sets it too"
+	}
+	return fitsRequests
 }
 
 // confirmingLines are what the confirming trials showed, a sentence each.

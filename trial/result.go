@@ -2,6 +2,7 @@ package trial
 
 import (
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -103,6 +104,22 @@ type ChangedValue struct {
 	// From and To as in YAML: "79", "250m", "[memory]". From is empty if the field is not set.
 	From string `json:"from,omitempty"`
 	To   string `json:"to"`
+	// Percent is set if To is an absolute target that replaces a percentage; From is then like "80%". It is the same
+	// target as a percentage of the new request, for a manifest that can hold no absolute one.
+	Percent string `json:"percent,omitempty"`
+	// SameLoad is true if the new target of an HPA acts at the same usage of a Pod as today's.
+	SameLoad bool `json:"same_load,omitempty"`
+}
+
+// AsPercentage returns the change for a manifest that can hold no absolute target.
+func (v ChangedValue) AsPercentage() ChangedValue {
+	if v.Percent == "" {
+		return v
+	}
+	return ChangedValue{
+		Name: v.Name + " in %", Field: strings.Replace(v.Field, ".averageValue", ".averageUtilization", 1),
+		From: strings.TrimSuffix(v.From, "%"), To: v.Percent, SameLoad: v.SameLoad,
+	}
 }
 
 // Conflict is an error that the values of a result do not cure.

@@ -1,6 +1,7 @@
 package autoscaling
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -40,5 +41,24 @@ func TestAHalfAppliedResultGetsItsTarget(t *testing.T) {
 		if target := fittedTarget(c.now, m); target != c.want {
 			t.Errorf("%s: a target of %d%%", name, target)
 		}
+	}
+}
+
+func TestARaisedTargetBecomesAbsolute(t *testing.T) {
+	change := Fit(requesting(1000, 80), keepingPoint(530)).Changes[0]
+	want := trial.ChangedValue{
+		Name: "CPU target", Field: "spec.metrics[0].resource.target.averageValue",
+		From: "80%", To: "800m", Percent: "151", SameLoad: true,
+	}
+	if change.Values[0] != want || !strings.Contains(change.Patch, "type: AverageValue") ||
+		strings.Contains(change.Patch, "tilization") {
+		t.Errorf("%+v", change)
+	}
+}
+
+func TestALoweredTargetStaysAPercentage(t *testing.T) {
+	got := Fit(requesting(500, 240), keepingPoint(1000)).Changes[0].Values[0]
+	if got.To != "120" || got.Percent != "" || !got.SameLoad {
+		t.Errorf("%+v", got)
 	}
 }

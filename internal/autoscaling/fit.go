@@ -96,12 +96,20 @@ func (v view) fitHPA(h HPA) (HPA, trial.AutoscalerChange) {
 		fitted := v.fitMetric(h, m)
 		actsEarlier = actsEarlier || v.pointOf(v.after, fitted)+1 < v.pointOf(v.before, m)
 		if fitted.Utilization != m.Utilization || fitted.Average != m.Average {
-			name := m.Resource.Name() + " target"
-			if m.Target == Utilization {
-				name += " in %"
+			value := trial.ChangedValue{Name: m.Resource.Name() + " target", From: m.value()}
+			value.SameLoad = v.actsAsToday(m, fitted)
+			if v.wouldScaleIn(h, m, fitted) {
+				value.From += "%"
+				value.Percent = fitted.value()
+				fitted = v.absolute(h, m, fitted)
+			} else if m.Target == Utilization {
+				value.Name += " in %"
 			}
 			fitted.Written = fitted.write(h.Kind)
-			h.Metrics[i], values = fitted, append(values, trial.ChangedValue{Name: name, Field: h.fieldOf(i), From: m.value(), To: fitted.value()})
+			h.Metrics[i] = fitted
+			value.Field = h.fieldOf(i)
+			value.To = fitted.value()
+			values = append(values, value)
 		}
 	}
 	spec := object{}

@@ -247,7 +247,9 @@ func (v view) freeFor(a VPA, c Container) (controlled, free []trial.Resource) {
 // scaledOn is true if an HPA divides by this request.
 func (v view) scaledOn(c Container, r trial.Resource) bool {
 	return slices.ContainsFunc(v.scalers, func(h HPA) bool {
-		return slices.ContainsFunc(h.Metrics, func(m Metric) bool { return m.counts(c.Name) && m.Resource == r && m.Target == Utilization })
+		return slices.ContainsFunc(h.Metrics, func(m Metric) bool {
+			return m.counts(c.Name) && m.Resource == r && (m.Target == Utilization || m.MadeAbsolute)
+		})
 	})
 }
 

@@ -77,6 +77,7 @@ type Workload struct {
 	Untunable        []string // why `plimsoll tune --live` refuses it
 	Uncopied         string   // why no copy of it can be tested; empty if one can
 	MaxSurge         IntOrPercent
+	Handover         Handover `json:"-"`
 	PriorityClass    string
 	Containers       []Container          // init and sidecar containers first
 	PodLevel         *scenarios.Resources // spec.resources
@@ -297,6 +298,9 @@ type Metric struct {
 	Utilization int            // percent of the request
 	Average     int64          // in millicores or bytes per Pod
 	Written     map[string]any // the metric or KEDA trigger, which a patch has to repeat
+
+	// MadeAbsolute is true if Fit has replaced a percentage, which a chart will keep.
+	MadeAbsolute bool `json:"-"`
 }
 
 func (m Metric) onResource() bool {

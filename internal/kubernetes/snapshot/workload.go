@@ -1,6 +1,7 @@
 package snapshot
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -31,6 +32,7 @@ func workload(w unstructured.Unstructured, t corev1.PodTemplateSpec) (autoscalin
 	if found {
 		out.Replicas = new(int(n))
 	}
+	out.Handover = handover(w, t.Spec, *cmp.Or(out.Replicas, new(1)))
 	out.MaxSurge, err = surge(w)
 	return out, err
 }

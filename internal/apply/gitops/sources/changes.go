@@ -85,7 +85,8 @@ func containerPath(workload any, name string) yamledit.Path {
 // changer collects the changes to one object, each on top of those before.
 type changer struct {
 	object
-	steps [][]change
+	steps    [][]change
+	warnings []string
 }
 
 func (c *changer) set(name string, p yamledit.Path, value any, resources yamledit.Path) {
@@ -133,6 +134,7 @@ func (s *search) changes(edit *Edit, workload object, rendered []object) ([][]ch
 			return nil, err
 		}
 		steps = append(steps, c.steps...)
+		s.warnings = lists.AppendNew(s.warnings, c.warnings...)
 	}
 	for _, c := range slices.Concat(steps...) {
 		if old := text(c.old); c.resources != nil && strings.ContainsAny(old, "${<") {
@@ -254,6 +256,9 @@ func (c *changer) changeAutoscaler(scaler trial.AutoscalerChange) error {
 		return fmt.Errorf("the report has no valid patch for %s %s", scaler.Kind, scaler.Name)
 	}
 	for _, v := range scaler.Values {
+		if v.Percent != "" {
+			v = c.makeAbsolute(scaler, v, patch[0])
+		}
 		name := scaler.Kind + " " + scaler.Name + " " + v.Name
 		to, err := yamledit.Read([]byte(v.To))
 		if err != nil || len(to) == 0 {
