@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/sleep"
@@ -26,6 +27,13 @@ type PileUpStep struct {
 	// Sent counts the requests of the step, Answered those whose reply was as expected.
 	Sent     int `json:"sent"`
 	Answered int `json:"answered"`
+	// KeptBusy marks a step that repeats the one before it, because those requests were not in the server together.
+	// It keeps them in flight for some seconds, so that the server starts more workers if it can.
+	KeptBusy bool `json:"kept_busy,omitempty"`
+	// Queued is true if some requests still seemed to wait outside the server after that, and InTurns if identical
+	// requests were clearly answered a few at a time.
+	Queued  bool `json:"queued,omitempty"`
+	InTurns bool `json:"in_turns,omitempty"`
 	// From and To are its beginning and end since Result.Started.
 	From time.Duration `json:"from_ns"`
 	To   time.Duration `json:"to_ns"`
@@ -37,6 +45,10 @@ type pileUpPace struct {
 	timing, control time.Duration
 	// Staged hits wait for wait, and for waitEach times their number, but never longer than longestWait.
 	wait, waitEach, longestWait time.Duration
+	// connect is the wait of staged hits if the server has started its workers already.
+	connect time.Duration
+	// A server is kept busy for the time of busy. Each sender then begins one hit per repeat at most.
+	busy, repeat time.Duration
 	// quiet is the time without a reply after which the server seems to wait for our idle connections.
 	quiet time.Duration
 	// still is the time after the last reply of a step, in which memory is sampled.
@@ -54,6 +66,9 @@ func usualPileUpPace() pileUpPace {
 		wait:        1100 * time.Millisecond,
 		waitEach:    250 * time.Millisecond,
 		longestWait: 7900 * time.Millisecond,
+		connect:     200 * time.Millisecond,
+		busy:        scenarios.KeptBusyFor,
+		repeat:      10 * time.Millisecond,
 		quiet:       500 * time.Millisecond,
 		still:       1200 * time.Millisecond,
 		// With the teardown, this makes 50 seconds: a load Pod that is silent for a minute counts as lost.
@@ -87,7 +102,7 @@ type pileUpRun struct {
 	// timeout is for a hit once it is complete.
 	timeout time.Duration
 	// sent numbers the hits for their templates.
-	sent int64
+	sent atomic.Int64
 }
 
 func runPileUp(ctx context.Context, plan Plan, r Result, pace pileUpPace) (Result, error) {
@@ -113,7 +128,7 @@ func runPileUp(ctx context.Context, plan Plan, r Result, pace pileUpPace) (Resul
 
 	p := &pileUpRun{pace: pace, started: r.Started, traffic: t, replica: replica}
 	p.timeout = max(plan.Traffic.Timeout, onceWithin)
-	mix := withoutQuick(p.timeKinds(steps, readingKinds(t, plan.Traffic.Hits)))
+	mix := withoutStaticFiles(p.timeKinds(steps, readingKinds(t, plan.Traffic.Hits)))
 	r.PileUp = &PileUp{Share: shareOf(mix, plan.Traffic.Hits)}
 	if len(mix) > 0 {
 		r.PileUp.Steps = p.steps(steps, drawSmoothly(mix, plan.PileUp, t.rows))
@@ -143,9 +158,16 @@ func (p *pileUpRun) steps(ctx context.Context, hits []drawnHit) []PileUpStep {
 			step = p.together(ctx, hits[:atOnce])
 		}
 		if ctx.Err() != nil {
-			break
+			return finished
 		}
 		finished = append(finished, step)
+	}
+	last := len(finished) - 1
+	if last > 0 && p.leastSpread(ctx, hits[0], len(hits)) >= spreadOfAQueue {
+		finished = append(finished, p.keptBusy(ctx, hits))
+	}
+	if ctx.Err() != nil { // the largest step proves nothing without the check
+		return finished[:last]
 	}
 	return finished
 }
@@ -177,64 +199,93 @@ func (p *pileUpRun) sendAlone(ctx context.Context, hit drawnHit) (Answer, time.D
 	return a, time.Since(staged.completed)
 }
 
-// together repeats the step once if the server drops hits that wait. Later steps keep the shorter wait.
+// together has the hits in flight at once, after a wait in which a server that sees them can start its workers.
 func (p *pileUpRun) together(ctx context.Context, hits []drawnHit) PileUpStep {
-	step, droppedAfter := p.stage(ctx, hits)
-	if droppedAfter == nil || ctx.Err() != nil {
-		return step
-	}
-	p.pace.longestWait = *droppedAfter / 2
-	step, _ = p.stage(ctx, hits)
+	step := PileUpStep{AtOnce: len(hits), Sent: len(hits), From: p.now()}
+	step.Answered = p.stageForSample(ctx, hits, p.pace.wait+time.Duration(len(hits))*p.pace.waitEach)
+	step.To = p.now()
 	return step
 }
 
-// stage sends the hits once. droppedAfter is how long the server let them wait; nil if it dropped none.
-func (p *pileUpRun) stage(ctx context.Context, hits []drawnHit) (step PileUpStep, droppedAfter *time.Duration) {
-	step = PileUpStep{AtOnce: len(hits), Sent: len(hits), From: p.now()}
-	wait := min(p.pace.wait+time.Duration(len(hits))*p.pace.waitEach, p.pace.longestWait)
+// stageForSample stages the hits, leaves time for a sample of the memory, and returns how many were answered.
+// It tries once more if the server drops hits that wait. Later steps keep the shorter wait.
+func (p *pileUpRun) stageForSample(ctx context.Context, hits []drawnHit, wait time.Duration) int {
+	sent := p.stage(ctx, hits, min(wait, p.pace.longestWait))
+	if sent.droppedAfter != nil && ctx.Err() == nil {
+		sent.close()
+		p.pace.longestWait = *sent.droppedAfter / 2
+		sent = p.stage(ctx, hits, min(wait, p.pace.longestWait))
+	}
+	sleep.For(ctx, p.pace.still)
+	sent.close()
+	return len(sent.took)
+}
+
+// stagedHits are what came of hits that were completed together.
+type stagedHits struct {
+	// took has the response time of each hit whose reply was as expected.
+	took []time.Duration
+	// idle are the hits whose connections stay open until close.
+	idle   []*stagedHit
+	cancel context.CancelFunc
+	// droppedAfter is how long the server let the hits wait; nil if it dropped none.
+	droppedAfter *time.Duration
+}
+
+func (s stagedHits) close() {
+	closeHits(s.idle)
+	s.cancel()
+}
+
+// stage holds back the ends of the hits for the time of wait, and then completes all of them.
+func (p *pileUpRun) stage(ctx context.Context, hits []drawnHit, wait time.Duration) stagedHits {
 	sending, cancel := context.WithTimeout(ctx, wait+p.timeout)
-	defer cancel()
 	gate := newGate(wait)
 	defer gate.open()
 	ended := make(chan endedHit)
 	for _, hit := range hits {
-		staged, v := p.replica.newHit(gate), p.nextValues(hit)
-		go func() { ended <- endedHit{staged, staged.send(sending, &p.traffic.kinds[hit.kind], v)} }()
+		staged := p.replica.newHit(gate)
+		v := p.nextValues(hit)
+		go func() {
+			answer := staged.send(sending, &p.traffic.kinds[hit.kind], v)
+			ended <- endedHit{staged, answer, time.Since(staged.completed)}
+		}()
 	}
-	idle, answered := p.collect(ended, len(hits))
-	sleep.For(ctx, p.pace.still)
-	closeHits(idle)
-	step.Answered, step.To = answered, p.now()
-	return step, gate.droppedAfter.Load()
+	sent := p.collect(ended, len(hits))
+	sent.cancel = cancel
+	sent.droppedAfter = gate.droppedAfter.Load()
+	return sent
 }
 
 type endedHit struct {
 	hit    *stagedHit
 	answer Answer
+	took   time.Duration
 }
 
-// collect waits for n hits, and returns those whose connections it has left open. An open connection keeps its
+// collect waits for n hits, and leaves their connections open. An open connection keeps its
 // worker alive until memory is sampled. But a fixed pool needs that worker for the next hit: so when the replies
 // stop, collect closes the idle connections, and from then on each after its reply.
-func (p *pileUpRun) collect(ended <-chan endedHit, n int) (idle []*stagedHit, answered int) {
+func (p *pileUpRun) collect(ended <-chan endedHit, n int) (sent stagedHits) {
 	var quiet <-chan time.Time
 	for starved := false; n > 0; {
 		select {
 		case e := <-ended:
 			n--
-			idle, quiet = append(idle, e.hit), time.After(p.pace.quiet)
+			sent.idle = append(sent.idle, e.hit)
+			quiet = time.After(p.pace.quiet)
 			if e.answer.Expected {
-				answered++
+				sent.took = append(sent.took, e.took)
 			}
 		case <-quiet:
 			starved = true
 		}
 		if starved {
-			closeHits(idle)
-			idle = nil
+			closeHits(sent.idle)
+			sent.idle = nil
 		}
 	}
-	return idle, answered
+	return sent
 }
 
 func closeHits(all []*stagedHit) {
@@ -244,8 +295,7 @@ func closeHits(all []*stagedHit) {
 }
 
 func (p *pileUpRun) nextValues(hit drawnHit) values {
-	p.sent++
-	return p.traffic.values(hit.kind, hit.row, p.sent-1)
+	return p.traffic.values(hit.kind, hit.row, p.sent.Add(1)-1)
 }
 
 func (p *pileUpRun) now() time.Duration { return time.Since(p.started) }

@@ -3,7 +3,9 @@ package loadgen
 import (
 	"cmp"
 	"context"
+	"path"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -15,6 +17,8 @@ type weighedKind struct {
 	weight float64
 	// took is nil if the kind was not timed, or not answered as expected.
 	took *time.Duration
+	// isFile is true if its path names a style sheet, a script, an image or a font.
+	isFile bool
 }
 
 // drawnHit is a kind with one of its data rows.
@@ -25,7 +29,7 @@ func readingKinds(t *traffic, hits []scenarios.Hit) []weighedKind {
 	var reading []weighedKind
 	for i := range t.kinds {
 		if !t.kinds[i].writes() {
-			reading = append(reading, weighedKind{kind: i, weight: hits[i].Weight})
+			reading = append(reading, weighedKind{kind: i, weight: hits[i].Weight, isFile: namesFile(hits[i].Path)})
 		}
 	}
 	slices.SortStableFunc(reading, func(a, b weighedKind) int { return cmp.Compare(b.weight, a.weight) })
@@ -54,10 +58,24 @@ func (p *pileUpRun) timeKinds(ctx context.Context, kinds []weighedKind) []weighe
 // A kind is quick if the typical one takes over quickRatio times as long.
 const quickRatio = 10
 
-// withoutQuick leaves out static files and the like, which don't wait for a database. A kind without a time stays.
-func withoutQuick(kinds []weighedKind) []weighedKind {
+// withoutStaticFiles leaves out the files that are answered quickly, because they don't wait for a database. Any other
+// request stays: a quick query waits for a stalled database as long as a slow one.
+func withoutStaticFiles(kinds []weighedKind) []weighedKind {
 	typical := typicalTime(kinds)
-	return slices.DeleteFunc(kinds, func(k weighedKind) bool { return k.took != nil && *k.took*quickRatio < typical })
+	return slices.DeleteFunc(kinds, func(k weighedKind) bool {
+		return k.isFile && k.took != nil && *k.took*quickRatio < typical
+	})
+}
+
+// namesFile reports whether a path, which may have a query, ends like that of a static file.
+func namesFile(target string) bool {
+	name, _, _ := strings.Cut(target, "?")
+	switch strings.ToLower(path.Ext(name)) {
+	case ".css", ".js", ".mjs", ".map", ".png", ".jpg", ".jpeg", ".gif", ".svg", ".webp", ".avif", ".ico",
+		".woff", ".woff2", ".ttf":
+		return true
+	}
+	return false
 }
 
 // typicalTime is the median, weighted by the time that the service spends on each kind. It is 0 if none was timed.

@@ -27,10 +27,12 @@ func fleetDocument(f Fleet) document.Document {
 	for _, reason := range fleetReasons(f) {
 		d.Facts = append(d.Facts, strings.TrimSuffix(reason, ".")+".")
 	}
+	safeLimits, urgent := fleetSafeLimits(f)
+	d.Safety = urgent
 	d.Next = fleetSteps(f)
 	d.Warn(fleetWarnings(f)...)
 	d.Detail(document.Section{Title: "The table", Lines: []string{fleetLegend}})
-	d.Detail(document.Section{Title: safeLimitsTitle, Lines: fleetSafeLimits(f)})
+	d.Detail(document.Section{Title: safeLimitsTitle, Lines: safeLimits})
 	d.Detail(document.Section{Title: "Not read", Lines: f.Unread})
 	return d
 }

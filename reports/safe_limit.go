@@ -45,15 +45,17 @@ func safeContainers(r Run) (all []safeContainer) {
 // measured is true if it has a line.
 func (c safeContainer) measured() bool { return c.Stall != nil && len(c.Stall.Line) > 0 }
 
-// tooLow reports whether the printed limit is below the least safe one.
-func (c safeContainer) tooLow() bool { return c.limit > 0 && c.limit < c.Least }
+// urgent reports whether the printed limit is too low for a stall, or stays only because the stall was not measured.
+func (c safeContainer) urgent() bool {
+	return c.Exceeds(c.limit) || (c.Stall != nil && c.Stall.KeepsLimit)
+}
 
 const safeLimitsTitle = "The least safe memory limit"
 
 // urgentSafeLimits returns the sentences about stalls that the user may act on. A limit that covers a stall has none.
 func urgentSafeLimits(r Run) (sentences []string) {
 	for _, c := range safeContainers(r) {
-		if c.tooLow() {
+		if c.urgent() {
 			sentences = lists.AppendNew(sentences, lists.Map(c.Sentences(c.of(r), c.limit), Clean)...)
 		}
 	}
@@ -71,13 +73,13 @@ func (c safeContainer) of(r Run) string {
 // Memory has grown in a pile-up if it rose by a tenth, and by leastGrowth.
 const leastGrowth = 4 * scenarios.MiB
 
-// notable is true if the container's memory follows the requests in flight, or if its limit is too low.
+// notable is true if the container's memory follows the requests in flight, if that is not known, or if it is urgent.
 func (c safeContainer) notable() bool {
-	if c.tooLow() {
+	if c.urgent() {
 		return true
 	}
 	if !c.measured() {
-		return false
+		return c.Stall != nil // it has no figure to list
 	}
 	idle := c.Stall.Line[0].Memory
 	return c.Stall.Computed-idle >= max(idle/10, leastGrowth)
@@ -147,8 +149,9 @@ func noSafeLimit(r Run) []string {
 	return nil
 }
 
-// fleetSafeLimits has the sentences of each container whose memory a search has confirmed.
-func fleetSafeLimits(f Fleet) (sentences []string) {
+// fleetSafeLimits has the sentences of each container whose memory a search has confirmed, and those of them
+// that the user may act on.
+func fleetSafeLimits(f Fleet) (all, urgent []string) {
 	for _, r := range f.Rows {
 		for _, c := range r.Containers {
 			if c.Safe == nil || c.Tested == nil {
@@ -158,8 +161,12 @@ func fleetSafeLimits(f Fleet) (sentences []string) {
 			if len(r.Containers) > 1 {
 				of = " of " + Clean(c.Name) + " in " + r.Workload()
 			}
-			sentences = append(sentences, lists.Map(c.Safe.Sentences(of, c.Tested.MemoryLimit), Clean)...)
+			sentences := lists.Map(c.Safe.Sentences(of, c.Tested.MemoryLimit), Clean)
+			all = append(all, sentences...)
+			if c.Safe.Stall != nil && c.Safe.Stall.KeepsLimit { // a limit that is too low has a warning
+				urgent = lists.AppendNew(urgent, sentences...)
+			}
 		}
 	}
-	return sentences
+	return all, urgent
 }

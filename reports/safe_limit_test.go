@@ -61,9 +61,9 @@ func TestSafeLimits(t *testing.T) {
 			"The least safe memory limit of c1" + computed, covers,
 			"The least safe limit is 32Mi for c0, whose memory hardly grew; its limit covers that stall.",
 		}},
-		"not measured": {[]trial.SafeLimit{unmeasured, unmeasured}, append(
-			unmeasured.Sentences(" of c0", scenarios.GiB), "The least safe limit is 300Mi for c1.",
-		)},
+		"not measured": {[]trial.SafeLimit{unmeasured, unmeasured}, []string{
+			"What a stall needs was not measured: no request reads.",
+		}},
 	} {
 		if got := safeLimits(withSafeLimits(c.safe...)); !slices.Equal(got, c.want) {
 			t.Errorf("%s: %q, want %q", name, got, c.want)

@@ -108,3 +108,21 @@ func TestAFleetWithoutAProblemIsShort(t *testing.T) {
 		}
 	}
 }
+
+func TestALimitThatStaysForLackOfAPileUpNamesTheFlag(t *testing.T) {
+	for _, keeps := range []bool{true, false} {
+		r := withoutProblem(1)
+		r.Result.Result.Evidence[0].Safe.Stall = &trial.Stall{Unmeasured: "every request may write", KeepsLimit: keeps}
+		row := FleetRow{State: FleetPassed, Done: true}
+		row.SetRun(r)
+		var fleet bytes.Buffer
+		if err := FleetText(&fleet, Fleet{Rows: []FleetRow{row}}, nil); err != nil {
+			t.Fatal(err)
+		}
+		for _, text := range []string{string(render(t, plainText, r)), fleet.String()} {
+			if strings.Contains(text, "--stall 0s") != keeps || strings.Contains(text, "may write") != keeps {
+				t.Errorf("the limit stays for that reason: %v\n%s", keeps, text)
+			}
+		}
+	}
+}

@@ -8,9 +8,11 @@ import (
 
 // PileUp is what requests that were sent at once did to the memory of the first replica.
 type PileUp struct {
-	// Share of the traffic is slow enough to wait for a dependency, 0–1. The rest is like static files.
+	// Share of the traffic may wait for a dependency, 0–1. The rest is static files.
 	Share float64      `json:"waiting_ratio,omitempty"`
 	Lines []PileUpLine `json:"lines,omitempty"`
+	// InTurns is true if the replies came a few at a time, even after the server had time to start more workers.
+	InTurns bool `json:"in_turns,omitempty"`
 	// Unmeasured says why no line has points.
 	Unmeasured string        `json:"unmeasured,omitempty"`
 	Took       time.Duration `json:"took_ns,omitempty"`
@@ -25,6 +27,11 @@ type PileUpLine struct {
 	OOMKilled bool `json:"oom_killed,omitempty"`
 	// Garbage is what each request left behind when they came one after the other.
 	Garbage scenarios.Bytes `json:"garbage_per_hit_bytes,omitempty"`
+	// Spare is how far the first point lies above the least memory of the trial before it. Requests may reuse that
+	// memory, as they do idle workers, and then the line does not show them.
+	Spare scenarios.Bytes `json:"spare_bytes,omitempty"`
+	// Busy is the part of the last point that came while the server was kept busy, because requests had queued.
+	Busy scenarios.Bytes `json:"busy_bytes,omitempty"`
 }
 
 // PileUpPoint is the most that a container held with so many requests in flight.

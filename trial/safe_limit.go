@@ -26,8 +26,12 @@ type Stall struct {
 	// Rate is how many requests a second begin to wait in one Pod. InFlight of them wait at the end.
 	Rate     float64 `json:"hits_per_second"`
 	InFlight int     `json:"in_flight"`
-	// Unmeasured says why there is no Line. The least safe limit then has a wide margin, and nothing below is set.
+	// Unmeasured says why there is no Line. The least safe limit is then only a guess with a wide margin.
 	Unmeasured string `json:"unmeasured,omitempty"`
+	// KeepsLimit is true if today's limit stays only because the stall was not measured.
+	KeepsLimit bool `json:"keeps_limit,omitempty"`
+	// Killed is true if the stall was not measured because the pile-up ran the container out of memory.
+	Killed bool `json:"killed,omitempty"`
 	// Line is what the container held with more and more requests at once.
 	Line []PileUpPoint `json:"line,omitempty"`
 	// Computed is where the line ends if it is extended to InFlight, before any headroom.
@@ -41,6 +45,12 @@ type Stall struct {
 	CoversAny bool `json:"covers_any,omitempty"`
 }
 
+// Exceeds reports whether limit is known to be below the least safe one. A limit of 0 is not set.
+func (s SafeLimit) Exceeds(limit scenarios.Bytes) bool {
+	guessed := s.Stall != nil && s.Stall.Unmeasured != "" && !s.Stall.Killed
+	return limit > 0 && limit < s.Least && !guessed
+}
+
 // Sentences name the least safe limit, and the stall that the recommended limit covers. A limit of 0 is not set.
 // Each sentence fits a line. of is like " of app", or empty if the container is clear.
 func (s SafeLimit) Sentences(of string, limit scenarios.Bytes) []string {
@@ -52,10 +62,11 @@ func (s SafeLimit) Sentences(of string, limit scenarios.Bytes) []string {
 	case stall == nil:
 		return []string{least + "."}
 	case stall.Unmeasured != "":
-		return []string{
-			least + ", with a wide margin for a stalled dependency.",
-			"What a stall needs was not measured: " + stall.Unmeasured + ".",
+		said := []string{"What a stall needs was not measured: " + stall.Unmeasured + "."}
+		if stall.KeepsLimit {
+			said = append(said, "So the memory limit"+of+" stays. --stall 0s lowers it, and leaves no room for a stall.")
 		}
+		return said
 	}
 	least += fmt.Sprintf(", computed for a dependency that stalls for %s.", units.Time(s.Stall.Length))
 	if limit == 0 {

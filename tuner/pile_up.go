@@ -7,6 +7,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -54,7 +55,7 @@ func (s *search) pileUpIn(container string) *policy.PileUp {
 	if len(line.Points) < 2 {
 		return &policy.PileUp{Rate: rate, Unmeasured: cmp.Or(seen.Unmeasured, "its memory could not be read")}
 	}
-	return &policy.PileUp{Rate: rate * seen.Share, Line: line}
+	return &policy.PileUp{Rate: rate * seen.Share, Line: line, InTurns: seen.InTurns}
 }
 
 // safeLimit is nil for CPU, in the search of an earlier version, and if no trial has shown where memory settles.
@@ -69,7 +70,7 @@ func (s *search) safeLimit(l *limit) *trial.SafeLimit {
 
 // tooLowForStall is a warning if the recommended limit is below the least safe one; "" if it is not.
 func tooLowForStall(e trial.Evidence) string {
-	if e.Safe == nil || e.Safe.Stall == nil || e.Recommended == 0 || e.Recommended >= int64(e.Safe.Least) {
+	if e.Safe == nil || e.Safe.Stall == nil || !e.Safe.Exceeds(scenarios.Bytes(e.Recommended)) {
 		return ""
 	}
 	stall, least := e.Safe.Stall, trial.Memory.Text(int64(e.Safe.Least))

@@ -176,7 +176,7 @@ func PileUpText(file scenarios.File) string {
 	if hits, _ := runner.PileUpHits(file.Traffic); most == 0 || len(hits) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("once, up to %d reads at the same time, to see what a stall needs; "+
+	return fmt.Sprintf("once, up to %d reads at the same time for some seconds, to see what a stall needs; "+
 		"--pile-up=false turns that off", most)
 }
 

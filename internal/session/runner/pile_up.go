@@ -69,7 +69,8 @@ func (t *activeTrial) observationWithPileUp(ctx context.Context) (trial.Observat
 		o.PileUp.Unmeasured = fmt.Sprintf("it was killed with up to %d requests at once", t.step.PileUp)
 	} else if o.PileUp.Unmeasured = whyUnanswered(sent, t.step.PileUp); o.PileUp.Unmeasured == "" {
 		o.PileUp.Share = 1 - (1-sent.PileUp.Share)*weightOf(hits)/weightOf(t.File.Traffic.Hits)
-		o.PileUp.Lines = linesOf(series, sent)
+		o.PileUp.Lines = linesOf(series, sent, o.Start)
+		o.PileUp.InTurns = sent.PileUp.Steps[len(sent.PileUp.Steps)-1].InTurns
 	}
 	return o, nil
 }
@@ -81,7 +82,8 @@ func weightOf(hits []scenarios.Hit) (sum float64) {
 	return sum
 }
 
-// whyUnanswered is empty if the service did the work of every step. A refusal takes less memory than a page.
+// whyUnanswered is empty if the service did the work of every step, together or in turns.
+// A refusal takes less memory than a page.
 func whyUnanswered(sent loadgen.Result, most int) string {
 	if sent.PileUp == nil {
 		return "the requests could not be sent"
@@ -89,6 +91,9 @@ func whyUnanswered(sent loadgen.Result, most int) string {
 	for _, step := range sent.PileUp.Steps {
 		if 4*step.Answered < 3*step.Sent {
 			return fmt.Sprintf("%d of %d requests failed, with %d at once", step.Sent-step.Answered, step.Sent, step.AtOnce)
+		}
+		if step.Queued && !step.InTurns {
+			return "the requests were not in the server together, and no fixed pool of workers explains that"
 		}
 	}
 	if steps := sent.PileUp.Steps; len(steps) == 0 || steps[len(steps)-1].AtOnce < most {

@@ -21,6 +21,8 @@ type piling struct {
 	// refusedFrom so many requests at once; 0: never.
 	refusedFrom int
 	sent        []scenarios.Hit
+	// keptBusy is a further step, in which the service takes 20Mi more; nil: there is none.
+	keptBusy *loadgen.PileUpStep
 }
 
 func (p *piling) load(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
@@ -38,6 +40,13 @@ func (p *piling) load(ctx context.Context, plan loadgen.Plan) (loadgen.Result, e
 		time.Sleep(1200 * time.Millisecond)
 		step.To = time.Since(r.Started)
 		r.PileUp.Steps = append(r.PileUp.Steps, step)
+	}
+	if step := p.keptBusy; step != nil {
+		step.From = time.Since(r.Started)
+		p.mostAtOnce.Add(10)
+		time.Sleep(2 * time.Second)
+		step.To = time.Since(r.Started)
+		r.PileUp.Steps = append(r.PileUp.Steps, *step)
 	}
 	return r, nil
 }
@@ -97,6 +106,28 @@ func TestAPileUpThatShowsNothingSaysWhy(t *testing.T) {
 			killed := len(o.PileUp.Lines) == 1 && o.PileUp.Lines[0].OOMKilled
 			if o.PileUp.Unmeasured != want || killed != c.killed || len(o.Kills)+len(o.Invalid) > 0 {
 				t.Errorf("%s: %+v, kills %v, doubts %v", want, o.PileUp, o.Kills, o.Invalid)
+			}
+		})
+	}
+}
+
+func TestAServerThatWasKeptBusy(t *testing.T) {
+	cases := []struct{ queued, inTurns, measured bool }{{false, false, true}, {true, true, true}, {true, false, false}}
+	for _, c := range cases {
+		synctest.Test(t, func(t *testing.T) {
+			step := loadgen.PileUpStep{AtOnce: 16, Sent: 16, Answered: 16, KeptBusy: true}
+			step.Queued = c.queued
+			step.InTurns = c.inTurns
+			got := (&piling{keptBusy: &step}).run(t, func(*Runner) {}).PileUp
+			if got.InTurns != c.inTurns || (got.Unmeasured == "") != c.measured {
+				t.Fatalf("%+v: %+v", c, got)
+			}
+			if !c.measured {
+				return
+			}
+			line := got.Lines[0]
+			if fmt.Sprint(line.Points[3:], line.Busy, line.Spare) != "[{16 84Mi}] 20Mi 2Mi" {
+				t.Errorf("%+v", line)
 			}
 		})
 	}

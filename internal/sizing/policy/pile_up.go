@@ -22,7 +22,8 @@ const (
 	onePiece = 4 * scenarios.MiB
 	// linesDiffer by that factor from run to run. A limit is not lowered by less, or each run would change it.
 	linesDiffer = 1.1
-	// Without a line, a stall gets as much again as the container holds, and wideMargin at least.
+	// If a Pod needs a limit, has none today and has no line, a stall gets as much again as the container holds, and
+	// wideMargin at least.
 	wideMargin = float64(256 * scenarios.MiB)
 )
 
@@ -33,6 +34,8 @@ type PileUp struct {
 	// Line has two points at least, unless Unmeasured says why not.
 	Line       trial.PileUpLine
 	Unmeasured string
+	// InTurns is true if the replies came a few at a time, as they do from a fixed pool of workers.
+	InTurns bool
 	// KilledAt is the limit at which the pile-up was OOM-killed; 0: it was not.
 	KilledAt int64
 }
@@ -43,23 +46,43 @@ func (s sizing) inFlight() int {
 	return min(int(math.Ceil(s.PileUp.Rate*asked.Stall.Seconds())), asked.MaxInFlight)
 }
 
+// unmeasured returns why it is not known what a stall needs, or "" if it is known. A flat line shows a fixed pool only
+// if the replies came in turns. Otherwise the requests may have reused spare memory, or never reached the server.
+func (s sizing) unmeasured() string {
+	if s.PileUp.Unmeasured != "" || s.PileUp.InTurns {
+		return s.PileUp.Unmeasured
+	}
+	if _, levelsOff := s.perRequest(); levelsOff {
+		return "memory hardly rose with the requests, and no fixed pool of workers explains that"
+	}
+	return ""
+}
+
 // perRequest is the slope at which the line goes on. Spare workers and spare memory hide the first requests, so the
-// last step counts if it is the steepest.
+// last step counts if it is the steepest, unless a busy server has started all its new workers in that step.
 func (s sizing) perRequest() (bytes float64, levelsOff bool) {
-	points := s.PileUp.Line.Points
-	before, last := points[len(points)-2], points[len(points)-1]
+	line := s.PileUp.Line
+	points := line.Points
+	first, before, last := points[0], points[len(points)-2], points[len(points)-1]
+	if s.PileUp.InTurns {
+		last.Memory -= line.Busy // onLine extends that part by time, and not by requests
+	} else {
+		first.Memory -= line.Spare // the requests may have filled it too
+	}
 	slopeFrom := func(p trial.PileUpPoint) float64 {
 		grown := float64(last.Memory - p.Memory)
 		if s.Heap != nil { // under a generous limit, a heap grows by garbage that it would otherwise collect
-			grown -= float64(s.PileUp.Line.Garbage) * float64(requestsAfter(points, p))
+			grown -= float64(line.Garbage) * float64(requestsAfter(points, p))
 		}
 		return max(grown, 0) / float64(last.InFlight-p.InFlight)
 	}
-	whole, end := slopeFrom(points[0]), slopeFrom(before)
-	if levelsOffBy*end <= whole {
+	whole, end := slopeFrom(first), slopeFrom(before)
+	switch small := last.Memory-before.Memory < onePiece; {
+	case levelsOffBy*end <= whole:
 		return end, true
-	}
-	if last.Memory-before.Memory < onePiece {
+	case small:
+		return whole, !s.PileUp.InTurns
+	case line.Busy >= onePiece && !s.PileUp.InTurns:
 		return whole, false
 	}
 	return max(whole, end), false
@@ -85,13 +108,23 @@ func (s sizing) onLine(n int) float64 {
 	}
 	last := points[len(points)-1]
 	slope, _ := s.perRequest()
-	return float64(last.Memory-points[0].Memory) + slope*float64(n-last.InFlight)
+	return float64(last.Memory-points[0].Memory) + slope*float64(n-last.InFlight) + s.slowGrowth()
+}
+
+// slowGrowth returns what a pool adds in the rest of a stall if it goes on growing as it did while it was kept busy.
+// Its replies still came in turns then, so the pool is either full or starts its workers slowly.
+func (s sizing) slowGrowth() float64 {
+	if !s.PileUp.InTurns {
+		return 0
+	}
+	rest := max(s.goal.Tuning.PileUp.Stall-scenarios.KeptBusyFor, 0)
+	return float64(s.PileUp.Line.Busy) * rest.Seconds() / scenarios.KeptBusyFor.Seconds()
 }
 
 // piledUp is the memory that n requests in flight add in a real stall.
 func (s sizing) piledUp(n int) float64 {
 	least := float64(n) * leastPerRequest
-	if s.PileUp.Unmeasured != "" {
+	if s.unmeasured() != "" {
 		return max(s.usual(), wideMargin, least, realStall*float64(s.PileUp.KilledAt))
 	}
 	return max(realStall*s.onLine(n), least)
@@ -151,7 +184,7 @@ func (s sizing) limitForStall() int64 {
 const beyondAnyNode = int64(16 * 1024 * scenarios.GiB)
 
 func (s sizing) pileUpText() string {
-	if s.PileUp.Unmeasured != "" {
+	if s.unmeasured() != "" {
 		return "a wide margin for a stall, which was not measured"
 	}
 	return fmt.Sprintf("computed for the %s that wait in a stall of %s",
@@ -159,12 +192,14 @@ func (s sizing) pileUpText() string {
 }
 
 // addPileUp never raises today's limit, because no trial has run the figure. If the bounds do not allow it, today's
-// limit stays too, unless the Pod is to become Guaranteed.
+// limit stays too, unless the Pod is to become Guaranteed. A pile-up that was not measured lowers nothing.
 func (l *floors) addPileUp() {
 	if l.PileUp == nil {
 		return
 	}
 	switch need, today := l.limitForStall(), l.todaysLimit(); {
+	case l.unmeasured() != "" && (today > 0 || !guaranteed(l.goal)):
+		l.keepLimit("what a stall needs was not measured")
 	case today > 0 && float64(need)*linesDiffer >= float64(today), today > 0 && need > l.Max:
 		l.keepLimit("a stall may need %s", l.text(float64(need)))
 	case today == 0 && l.goal.Reserved.Fargate && l.todaysRequest() > 0 && need > l.todaysRequest():

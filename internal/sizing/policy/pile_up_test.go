@@ -16,13 +16,56 @@ func asking(limit scenarios.MemoryLimit) trial.Goal {
 	return g
 }
 
-// lineAt has the memory in Mi with 1, 4, 8 and 16 requests at once.
+// lineAt has the memory in Mi with 1, 4, 8 and 16 requests at once. The replies came in turns.
 func lineAt(rate float64, mib ...float64) *PileUp {
-	p := &PileUp{Rate: rate}
+	p := &PileUp{Rate: rate, InTurns: true}
 	for i, n := range []int{1, 4, 8, 16} {
 		p.Line.Points = append(p.Line.Points, trial.PileUpPoint{InFlight: n, Memory: scenarios.Bytes(mib[i] * mi)})
 	}
 	return p
+}
+
+// together makes the replies come at the same time, after a trial that has left so many Mi of spare memory.
+func together(p *PileUp, spare scenarios.Bytes) *PileUp {
+	p.InTurns = false
+	p.Line.Spare = spare * mi
+	return p
+}
+
+// keptBusy makes so many Mi of the last point come while the server was kept busy.
+func keptBusy(p *PileUp, grown scenarios.Bytes) *PileUp {
+	p.Line.Busy = grown * mi
+	return p
+}
+
+func TestAStallThatWasNotMeasuredLowersNoLimit(t *testing.T) {
+	for name, p := range map[string]*PileUp{
+		"switched off":               {Rate: 2, Unmeasured: "it is switched off"},
+		"flat, and not in turns":     together(lineAt(2, 108, 108, 108, 108), 0),
+		"one piece":                  together(lineAt(2, 50, 50, 50, 53), 0),
+		"little beside spare memory": together(lineAt(2, 150, 150, 150, 156), 120),
+	} {
+		for _, today := range []scenarios.Bytes{0, 128 * mi, 2048 * mi} {
+			g := asking(scenarios.LowestLimit)
+			g.Before[0].MemoryRequest = today
+			g.Before[0].MemoryLimit = today
+			limit := Size(g, uses100(p)).Limit.Amount
+			safe := LeastSafe(g, uses100(p), limit)
+			if limit != int64(today) || safe.Stall.Unmeasured == "" || !safe.Stall.KeepsLimit || safe.Exceeds(today) {
+				t.Errorf("%s: %v became %dMi: %+v", name, today, limit/mi, safe.Stall)
+			}
+		}
+	}
+}
+
+func TestAGuaranteedPodWithoutALimitGetsAWideMargin(t *testing.T) {
+	g := asking(scenarios.KeepLimit)
+	g.Tuning.QoS = scenarios.Guaranteed
+	g.Before[0].MemoryLimit = 0
+	got := Size(g, uses100(&PileUp{Rate: 2, Unmeasured: "it is switched off"})).Limit
+	if !roundsUpTo(got.Amount, 428) { // (100 + 256) × 1.2
+		t.Errorf("%dMi: %s", got.Amount/mi, got.Why())
+	}
 }
 
 // uses100 needs and uses 100Mi.
@@ -50,8 +93,12 @@ func TestWhatAStallNeeds(t *testing.T) {
 		"noise at a high rate": {lineAt(5000, 50, 50, 50, 51), 243},
 		// 900 requests: (100 + 1.5 × (3 + 884 × 3 / 15)) × 1.2
 		"one piece in the last step is no bend": {lineAt(30, 50, 50, 50, 53), 444},
-		// (100 + 256) × 1.2
-		"not measured": {&PileUp{Rate: 2, Unmeasured: "it is switched off"}, 428},
+		// 10Mi in 5 s are 60Mi in 30 s: (100 + 1.5 × 60) × 1.2
+		"a pool that grows slowly": {keptBusy(lineAt(2, 50, 50, 50, 60), 10), 228},
+		// (15 + 60) / 15 for each of 44 more: (100 + 1.5 × (15 + 220)) × 1.2
+		"idle workers hide most requests": {together(lineAt(2, 110, 110, 110, 125), 60), 543},
+		// 90 / 15 for each of 44 more: (100 + 1.5 × (90 + 264)) × 1.2
+		"behind a proxy, all workers start in the last step": {keptBusy(together(lineAt(2, 50, 50, 50, 140), 0), 90), 758},
 	} {
 		g, f := asking(scenarios.LowestLimit), uses100(c.pileUp)
 		got, least := Size(g, f).Limit, LeastSafe(g, f, 0).Least

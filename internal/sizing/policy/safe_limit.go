@@ -39,8 +39,12 @@ func (s sizing) neededLimit() (_ Value, testAlone bool) {
 
 func (s sizing) stall(limit int64) *trial.Stall {
 	p, asked := s.PileUp, s.goal.Tuning.PileUp
-	stall := &trial.Stall{Length: asked.Stall, Rate: p.Rate, InFlight: s.inFlight(), Unmeasured: p.Unmeasured}
-	if p.Unmeasured != "" {
+	stall := &trial.Stall{Length: asked.Stall, Rate: p.Rate, InFlight: s.inFlight(), Unmeasured: s.unmeasured()}
+	if stall.Unmeasured != "" {
+		s.PileUp = nil
+		withoutStall := s.memoryLimit().Amount
+		stall.KeepsLimit = withoutStall > 0 && (limit == 0 || withoutStall < limit) && limit == s.todaysLimit()
+		stall.Killed = p.KilledAt > 0
 		return stall
 	}
 	stall.Line = p.Line.Points
