@@ -28,8 +28,9 @@ rollout, and undoes it if the new Pods do not become Ready, are OOM-killed, or l
 It takes the latest tune or envelope, or RUN: a folder, report.json or run.plimsoll. It refuses a result that:
   - is not confirmed, or was tested with a path or rate that plimsoll assumed
   - rests on production alone, unless you add --allow untested
-  - comes from another cluster or image, or is older than 30 days
+  - comes from another image, or is older than 30 days
   - conflicts with an autoscaler or a heap size
+A result from another cluster or namespace, or from manifests, only raises values (docs/releases.md).
 
 With --to it edits a Git checkout instead, and needs no cluster: plain manifests, a Kustomize overlay, Helm values, a Flux
 HelmRelease or an Argo CD Application. It renders the manifests before and after the edit, and refuses
@@ -42,7 +43,7 @@ Exit codes: 0 changed, or nothing to change · 1 the new Pods failed, and it was
 3 refused, or the end of the rollout is not known · 4 it could not be undone.`,
 		Example: `  plimsoll apply
   plimsoll apply plimsoll-report/2026-12-17-114700/report.json --yes
-  plimsoll apply --context production --allow cluster     what was tested in staging
+  plimsoll apply --context production                     raise what staging has shown to be too low
   plimsoll apply --to ../deploy/overlays/prod --dry-run
   plimsoll apply --to ../deploy --pull-request
   plimsoll apply plimsoll-report/scan/latest --to ../deploy --branch new-sizes --allow untested`,
@@ -85,7 +86,7 @@ Exit codes: 0 changed, or nothing to change · 1 the new Pods failed, and it was
 	}
 	c.Flags().BoolVarP(&yes, "yes", "y", false, "apply without asking for confirmation")
 	c.Flags().StringSliceVar(&config.Allow, "allow", nil,
-		"skip these safety `checks`: cluster (tested in another cluster or namespace), image (tested with another image), "+
+		"skip these safety `checks`: cluster (lower what was tested in another cluster or namespace), image (tested with another image), "+
 			"age (result older than 30 days), resources (changed since the test), autoscalers (conflict with an autoscaler), "+
 			"heap (may outgrow the memory limit), untested (values from production alone). "+
 			"With --to: derived (the chart computes other fields from the resources), "+

@@ -1,14 +1,11 @@
 package main
 
 import (
-	"fmt"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/plimsoll/plimsoll/reports"
 )
 
 // Every command that talks to a cluster ends at once, and says why, if nothing listens there.
@@ -37,13 +34,10 @@ func TestClusterIsGone(t *testing.T) {
 	}
 }
 
-// A workload of one namespace is never changed by a command that names another.
+// A workload of one namespace is never tested by a command that names another.
 func TestOtherNamespace(t *testing.T) {
 	t.Chdir(t.TempDir())
-	const report = `{"schema_version": %d, "run_id": "a", "scenario_file": {"workload": {"kind": "kubernetes", "object": "deploy/web", "namespace": "shop"}},
-  "goal": {}, "result": {"verified": true}}`
 	for path, text := range map[string]string{
-		"report.json": fmt.Sprintf(report, reports.SchemaVersion),
 		"scenarios.yaml": `{workload: {kind: kubernetes, object: deploy/web, namespace: shop, port: 80, containers: [{name: web}]}, traffic: {hits: [{name: home, path: /}]},
   scenarios: [{name: soak, kind: soak, rate: 10/s, for: 1m}], slos: [p99 < 1s]}`,
 	} {
@@ -51,7 +45,7 @@ func TestOtherNamespace(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for _, command := range []string{"apply report.json", "tune -f scenarios.yaml", "check -f scenarios.yaml", "preflight -f scenarios.yaml"} {
+	for _, command := range []string{"tune -f scenarios.yaml", "check -f scenarios.yaml", "preflight -f scenarios.yaml"} {
 		got := plimsoll(t, nil, append(strings.Fields(command), "-n", "staging")...)
 		if got.Code != int(exitUsage) || !strings.Contains(got.Err, "-n staging given") || !strings.Contains(got.Err, "namespace shop") {
 			t.Errorf("%s: %+v", command, got)

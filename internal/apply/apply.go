@@ -54,6 +54,9 @@ type Result struct {
 	Target kube.Target
 	// Allow are the words for what need not fit.
 	Allow []string
+
+	// fromStaging is true if ForProduction has accepted the result for another workload than the tested one.
+	fromStaging bool
 }
 
 // Whole is a report, with a result for each workload that gets new values: one, unless it is about an application.
@@ -100,7 +103,8 @@ func resultOf(run reports.Run, path, namespace string, allow []string) (r Result
 // setTarget takes the workload of the report, which source names in errors.
 func (r *Result) setTarget(source, namespace string) (err error) {
 	w := r.Report.File.Workload
-	if namespace != "" && w.Namespace != "" && namespace != w.Namespace && !slices.Contains(r.Allow, AllowCluster) {
+	isOther := namespace != "" && w.Namespace != "" && namespace != w.Namespace
+	if isOther && r.Untested() != nil && !slices.Contains(r.Allow, AllowCluster) { // ForProduction guards tested values
 		other := fmt.Errorf("-n %s given, but %s is for namespace %s", namespace, source, w.Namespace)
 		return fault.WithRemedy(fault.BadInput(other), fault.Allow("leave out -n, or", AllowCluster))
 	}

@@ -59,7 +59,7 @@ func (r Result) Fit(s autoscaling.Snapshot, now trial.Settings, today time.Time)
 	}
 	f.checkAge(r.Report.Started, today)
 	f.checkImages(r, s)
-	if f.checkCluster(r, s) {
+	if !r.fromStaging && f.checkCluster(r, s) {
 		f.checkResources(r, s, now)
 	}
 	if !r.Target.Ends() {
@@ -97,6 +97,9 @@ func (f *Fit) checkImages(r Result, s autoscaling.Snapshot) {
 		difference = "container %s was tested with %s, and the checkout has %s"
 	}
 	for _, c := range s.Workload.Containers {
+		if release := r.Report.Goal.Release; release != nil && s.Origin == nil && release.Replaced[c.Name] == c.Image {
+			continue // a pipeline sets the image when it deploys the manifests
+		}
 		if was, known := tested.Images[c.Name]; known && was != c.Image {
 			f.Refuse(AllowImage, difference, c.Name, was, c.Image)
 		}

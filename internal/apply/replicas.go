@@ -1,17 +1,20 @@
 package apply
 
 import (
+	"cmp"
+
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/reports"
 )
 
 // checkReplicas is for a result whose Pods carry the peak only if there are enough of them.
 func (f *Fit) checkReplicas(report reports.Run, s autoscaling.Snapshot) {
-	needed, by := report.Result.Result.Replicas, autoscaling.ScaledBy(s)
+	needed := cmp.Or(report.Result.Result.Replicas, report.Replicas())
+	by := autoscaling.ScaledBy(s)
 	switch {
 	case needed == 0:
 	case by == "" && report.Replicas() > 0:
-		if report.Envelope.NoSparePod() {
+		if report.Envelope != nil && report.Envelope.NoSparePod() {
 			f.Warn("if one Pod fails or is drained, the others can't carry the peak: add a replica")
 		}
 	case by == "":

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -25,7 +24,7 @@ const DefaultNoise = 10
 type Config struct {
 	// Where is as the user typed it, without Root, Remotes and Branch.
 	sources.Where
-	// Namespace replaces that of the reports; it needs the word "cluster" in Allow.
+	// Namespace replaces that of the reports. Without the word "cluster" in Allow, values there only rise.
 	Namespace string
 	Allow     []string
 	DryRun    bool
@@ -79,6 +78,9 @@ func Apply(ctx context.Context, c Config, paths []string, untested ...trial.Prop
 	all, unread := c.readAll(paths, untested)
 	if slices.ContainsFunc(all, func(one change) bool { return one.results[0].Untested() != nil }) {
 		c.Say("warning: " + apply.UntestedWarning)
+	}
+	if len(all) == 1 {
+		c.Where = narrowed(c.Where, all[0].report.Goal.Release)
 	}
 	if !c.PullRequest && c.OneBranch == "" {
 		if c.memory, err = checkout.rememberHead(ctx); err != nil {
@@ -206,25 +208,7 @@ func markNamesakes(all []change) error {
 }
 
 func (c *Config) resolve() (err error) {
-	resolve := func(flag string, path *string) {
-		if *path == "" {
-			return
-		}
-		absolute, problem := filepath.Abs(*path)
-		if problem == nil {
-			absolute, problem = filepath.EvalSymlinks(absolute)
-		}
-		if *path = absolute; problem != nil {
-			err = errors.Join(err, fmt.Errorf("%s: %w", flag, problem))
-		}
-	}
-	resolve("--to", &c.Path)
-	resolve("--chart", &c.Chart)
-	c.Values = slices.Clone(c.Values)
-	for i := range c.Values {
-		resolve("--values", &c.Values[i])
-	}
-	c.Root = sources.RootOf(c.Path)
+	c.Where, err = c.Resolved()
 	return err
 }
 
@@ -239,6 +223,9 @@ type result struct {
 }
 
 func (c Config) resultOf(r apply.Result) result {
+	if release := r.Report.Goal.Release; release != nil && release.Namespace != "" && c.Namespace == "" {
+		r.Target.Namespace = release.Namespace
+	}
 	t, found := r.Target, r.Report.Result.Result
 	want := sources.Want{Kind: t.Name, Namespace: t.Namespace, Name: t.Object, Settings: r.Settings, Advice: found.Advice,
 		Autoscalers: found.Autoscalers, Replicas: r.Report.Replicas()}
@@ -247,7 +234,8 @@ func (c Config) resultOf(r apply.Result) result {
 	}
 	if tested := r.Report.Origin; tested != nil {
 		want.Images = tested.Images
-		if !slices.Contains(c.Allow, apply.AllowCluster) { // else the result is for another object than the tested one
+		isForTested := !slices.Contains(c.Allow, apply.AllowCluster) && !r.TestedElsewhere(nil)
+		if isForTested {
 			want.Before, want.DeployedBy, want.Context = r.Report.Goal.Before, tested.DeployedBy, tested.Context
 		}
 	}

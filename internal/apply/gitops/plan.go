@@ -22,6 +22,7 @@ func (c Config) planAsDecided(ctx context.Context, r *result) (sources.Edit, err
 	if c.drafts {
 		find = c.planner.Draft
 	}
+	find = c.forProduction(r, find)
 	e, err := find(ctx, r.want)
 	if sources.IsAbsent(err) && fault.KindOf(err) != fault.Input && c.isRoutine(*r) {
 		return e, apply.Left(fmt.Errorf("it has no manifest here, so another repository may deploy it; %w", err))

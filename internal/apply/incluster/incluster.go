@@ -73,6 +73,9 @@ func Apply(ctx context.Context, c Config, path string) error {
 // write changes the workload and its autoscalers.
 func (a *applying) write(ctx context.Context) error {
 	a.result.Target.Namespace = cmp.Or(a.result.Target.Namespace, a.client.Namespace)
+	if err := a.forProduction(ctx); err != nil {
+		return err
+	}
 	report, t := a.result.Report, a.result.Target
 	err := workloadChange{client: a.client, target: t, settings: a.result.Settings, goal: report.Goal, replicas: report.Replicas(), patience: a.Patience, say: a.Say,
 		confirmed: a.result.Untested() == nil, agree: a.agree, confirm: a.confirmRecord,

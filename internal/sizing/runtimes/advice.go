@@ -43,6 +43,16 @@ func Overflowing(c trial.ContainerSettings, env map[string]string, command []str
 	})
 }
 
+// ResourceOf returns the resource whose limit the advice was chosen for: memory for a heap, and CPU for a number of
+// threads or workers.
+func ResourceOf(a trial.RuntimeAdvice) trial.Resource {
+	switch a.Setting {
+	case "GOMEMLIMIT", "-Xms", "-Xmx", "-XX:MaxRAMPercentage", "-XX:MinRAMPercentage", "--max-old-space-size":
+		return trial.Memory
+	}
+	return trial.CPU
+}
+
 // goSize reads 512MiB.
 func goSize(s string) (bytes float64, ok bool) {
 	return sizeIn(strings.TrimSuffix(strings.TrimSuffix(s, "B"), "i"))

@@ -22,16 +22,26 @@ type Rendered struct {
 	HelmRelease string
 }
 
+// InChart returns w with the chart at w.Path as its chart, installed with w.Values or else with the chart's own values.
+// If w.Path is no chart, it returns w.
+func (w Where) InChart() Where {
+	if filepath.Base(w.Path) == "Chart.yaml" {
+		w.Path = filepath.Dir(w.Path)
+	}
+	if !isChart(w.Path) {
+		return w
+	}
+	w.Chart = w.Path
+	if len(w.Values) == 0 {
+		w.Path = filepath.Join(w.Path, "values.yaml")
+	}
+	return w
+}
+
 // Render returns what the places at where.Path deploy, as "apply --to" sees them. If want names a workload, it returns
 // only the places that have that workload. A chart is rendered with its own values, unless where names others.
 func Render(ctx context.Context, where Where, want Want) ([]Rendered, error) {
-	if isChart(where.Path) {
-		where.Chart = where.Path
-		if len(where.Values) == 0 {
-			where.Path = filepath.Join(where.Path, "values.yaml")
-		}
-	}
-	planner, err := NewPlanner(where)
+	planner, err := NewPlanner(where.InChart())
 	if err != nil {
 		return nil, err
 	}

@@ -64,7 +64,7 @@ type Where struct {
 // Resolved returns w with absolute paths that have no links, and with its Root.
 func (w Where) Resolved() (Where, error) {
 	var missing []error
-	resolve := func(path string) string {
+	resolve := func(flag, path string) string {
 		if path == "" {
 			return ""
 		}
@@ -72,12 +72,14 @@ func (w Where) Resolved() (Where, error) {
 		if err == nil {
 			absolute, err = filepath.EvalSymlinks(absolute)
 		}
-		missing = append(missing, err)
+		if err != nil {
+			missing = append(missing, fmt.Errorf("%s: %w", flag, err))
+		}
 		return absolute
 	}
-	w.Path = resolve(w.Path)
-	w.Chart = resolve(w.Chart)
-	w.Values = lists.Map(w.Values, resolve)
+	w.Path = resolve("--to", w.Path)
+	w.Chart = resolve("--chart", w.Chart)
+	w.Values = lists.Map(w.Values, func(path string) string { return resolve("--values", path) })
 	w.Root = RootOf(w.Path)
 	return w, errors.Join(missing...)
 }

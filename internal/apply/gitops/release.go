@@ -1,0 +1,61 @@
+package gitops
+
+import (
+	"context"
+	"path/filepath"
+	"slices"
+
+	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// narrowed returns the place that was tested, if the release came from manifests below where.Path. The values then go
+// back into the same files, although the checkout may have the workload in other overlays too.
+func narrowed(where sources.Where, release *trial.Release) sources.Where {
+	if release == nil || release.Manifests == "" || where.Chart != "" || len(where.Values) > 0 {
+		return where
+	}
+	tested, err := sources.Where{Path: release.Manifests, Values: release.Values}.Resolved()
+	if err != nil { // the test ran in another folder
+		return where
+	}
+	namesValues := slices.Contains(tested.Values, where.Path)
+	if below, err := filepath.Rel(where.Path, tested.Path); !namesValues && (err != nil || !filepath.IsLocal(below)) {
+		return where
+	}
+	where.Path = tested.Path
+	where.Values = tested.Values
+	if where.Release == "" {
+		where.Release = release.HelmRelease
+	}
+	return where.InChart()
+}
+
+// findEdit returns the edit that gives a workload its values.
+type findEdit func(context.Context, sources.Want) (sources.Edit, error)
+
+// forProduction returns a findEdit that lowers nothing which the test of r may only raise. Only a first edit shows the
+// values that the checkout has, so r changes when the function is called.
+func (c Config) forProduction(r *result, find findEdit) findEdit {
+	return func(ctx context.Context, want sources.Want) (sources.Edit, error) {
+		e, err := find(ctx, want)
+		if err != nil {
+			return e, err
+		}
+		s, _ := snapshotOf(e.Rendered) // fit reports what can't be read
+		limited, err := r.ForProduction(s, settingsBefore(e))
+		if err != nil {
+			return e, err
+		}
+		isChanged := limited.Report.Result != r.Report.Result
+		*r = c.resultOf(limited)
+		if isChanged {
+			return find(ctx, r.want)
+		}
+		if r.LowersAsNew(settingsBefore(e)) {
+			e.Warnings = append(e.Warnings, "the test found no earlier version, so values fall as for a new service; "+
+				"if production runs one, tune again with --prometheus-url or --raise-only")
+		}
+		return e, nil
+	}
+}

@@ -1,0 +1,88 @@
+package apply
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// values returns the settings of the container "app", without a CPU limit. Memory is in MiB.
+func values(cpu scenarios.MilliCPU, request, limit scenarios.Bytes) trial.Settings {
+	return trial.Settings{{Container: "app", Resources: scenarios.Resources{
+		CPURequest: cpu, MemoryRequest: request * scenarios.MiB, MemoryLimit: limit * scenarios.MiB,
+	}}}
+}
+
+// testedInStaging returns the result of a test in the namespace "shop" of a staging cluster.
+func testedInStaging(found trial.Settings, release *trial.Release) Result {
+	run := reports.Run{Started: time.Now(), Origin: &trial.Origin{Server: "https://staging", UID: "1"}}
+	run.Result = &trial.Step{Result: &trial.Result{Verified: true, Settings: found}}
+	run.File.Workload.Namespace = "shop"
+	run.Goal = trial.Goal{Before: values(10, 10, 10), Release: release, Limits: []trial.Searched{
+		{Limit: trial.Limit{Container: "app", Resource: trial.CPU}},
+		{Limit: trial.Limit{Container: "app", Resource: trial.Memory}},
+	}}
+	r := Result{Report: run, Settings: found}
+	r.Target.Namespace = "shop"
+	return r
+}
+
+func TestForProduction(t *testing.T) {
+	production := &trial.Origin{Server: "https://production", UID: "2"}
+	now := values(200, 256, 512)
+	lower := values(50, 64, 128)
+	mixed := values(50, 600, 700)
+	for name, c := range map[string]struct {
+		found   trial.Settings
+		release *trial.Release
+		to      *trial.Origin
+		allow   []string
+		want    trial.Settings
+	}{
+		"another cluster gets only what rises": {found: mixed, to: production, want: values(200, 600, 700)},
+		"nothing rises there":                  {found: lower, to: production},
+		"the user allows the cluster":          {found: lower, to: production, allow: []string{AllowCluster}, want: lower},
+		"the tested workload itself":           {found: lower, to: &trial.Origin{Server: "https://staging"}, want: lower},
+		"the test read production's history": {
+			found: lower, to: production, release: &trial.Release{ProductionHistory: true}, want: lower,
+		},
+		"the manifests of a release": {
+			found: mixed, release: &trial.Release{Manifests: "k8s", Deployed: true}, want: values(200, 600, 700),
+		},
+		"the manifests of a new service": {found: lower, release: &trial.Release{Manifests: "k8s", New: true}, want: lower},
+		"a service that is new only to staging": {
+			found: lower, to: production, release: &trial.Release{Manifests: "k8s", New: true},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := testedInStaging(c.found, c.release)
+			r.Allow = c.allow
+			got, err := r.ForProduction(autoscaling.Snapshot{Origin: c.to}, now)
+			switch {
+			case c.want == nil && (err == nil || !strings.Contains(fault.Message(err), "--allow cluster")):
+				t.Errorf("got %v and the error %v, want a refusal that names --allow cluster", got.Settings, err)
+			case c.want != nil && (err != nil || got.Settings[0] != c.want[0]):
+				t.Errorf("got %v and the error %v, want %v", got.Settings, err, c.want)
+			}
+		})
+	}
+}
+
+func TestStagingAddsNoLimit(t *testing.T) {
+	s := autoscaling.Snapshot{Origin: &trial.Origin{Server: "https://production", UID: "2"}}
+	now := values(10, 64, 0)
+	got, err := testedInStaging(values(50, 128, 256), nil).ForProduction(s, now)
+	if want := values(50, 128, 0); err != nil || got.Settings[0] != want[0] {
+		t.Fatalf("got %v and the error %v, want %v", got.Settings, err, want)
+	}
+	fit := got.Fit(s, now, time.Now())
+	if _, refusal := fit.Refusal(); refusal != nil || !strings.Contains(fit.Text(), "only raises values") {
+		t.Errorf("the raise is refused with %v, or lacks its warning:%s", refusal, fit.Text())
+	}
+}
