@@ -77,10 +77,9 @@ tuning:
     memory: {min: 16Mi, max: 1Gi}
   # Added to the least limits that passed, and to the CPU that the warm service uses.
   headroom: {cpu: 20%, memory: 20%, cpu_request: 5%}
-  # A CPU limit above the request stays. guaranteed makes the requests equal to the limits.
-  qos: keep
-  # By default a memory limit above its request stays too, as lowering it saves nothing. The demo asks for the least safe one.
-  memory_limit: lowest
+  # The demo asks for requests that equal the limits, so that both limits are searched, one in each trial.
+  # The default is keep: a limit above its request stays, because lowering it saves nothing.
+  qos: guaranteed
   budget:
     trials: 24
     time: 20m
