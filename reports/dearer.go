@@ -15,9 +15,10 @@ func whyDearer(r Run) string {
 	return ""
 }
 
-// dearerBecause names what adds most to the price. It is empty unless the recommended values cost more.
+// dearerBecause names what adds most to the price. It is empty unless the recommended values cost more, and for a
+// launch, whose higher price needs no reason.
 func dearerBecause(r Run, s savingField) string {
-	if s.Before.Month == nil || s.After.Month == nil || *s.After.Month <= *s.Before.Month {
+	if r.Goal.Launch != nil || s.Before.Month == nil || s.After.Month == nil || *s.After.Month <= *s.Before.Month {
 		return ""
 	}
 	result, _ := r.ended()

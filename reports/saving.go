@@ -12,6 +12,8 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
+const keptByHPA = "that the HPA will keep"
+
 // saving is nil if nothing is recommended.
 func saving(r Run) *savingField {
 	result, _ := r.ended()
@@ -27,6 +29,9 @@ func savingOfOne(r Run) *savingField {
 	before := policy.Scheduled(r.Goal.Reserved, r.Goal.Before)
 	after := policy.Scheduled(r.Goal.Reserved, result.Settings)
 	s := save(before, after, *cmp.Or(result.Kept, &trial.KeptPods{Before: pods, After: pods}), pricesOf(r.Goal))
+	if result.Launch != nil {
+		s.Text = strings.Replace(s.Text, keptByHPA, "that the launch needs", 1)
+	}
 	s.all, s.Text = s.Text, strings.TrimSpace(s.Text+" "+dearerBecause(r, s))
 	return &s
 }
@@ -71,13 +76,26 @@ func costText(r Run, s savingField) string {
 	}
 	switch {
 	case before == nil || after == nil:
-		return s.all
+		return cmp.Or(costOfNewService(r, s.Replicas), s.all)
 	case *after == *before:
 		return fmt.Sprintf("The CPU and memory requests cost %s a month, for %s.", money(*after, p), pods)
 	case *after < *before:
 		return fmt.Sprintf("%s save %s a month: %s instead of %s, for %s.", these, money(*before-*after, p), money(*after, p), money(*before, p), pods)
 	}
 	return fmt.Sprintf("%s cost %s a month more: %s instead of %s, for %s.", these, money(*after-*before, p), money(*after, p), money(*before, p), pods)
+}
+
+// costOfNewService returns the price of confirmed requests for a release or a launch that had none to compare with. It
+// returns "" for other runs, and if the price is not known.
+func costOfNewService(r Run, replicas int) string {
+	result, _ := r.ended()
+	after := policy.Scheduled(r.Goal.Reserved, result.Settings)
+	month := save(after, after, trial.KeptPods{Before: replicas, After: replicas}, pricesOf(r.Goal)).After.Month
+	if month == nil || !result.Verified || (r.Goal.Release == nil && r.Goal.Launch == nil) {
+		return ""
+	}
+	return fmt.Sprintf("The new CPU and memory requests cost %s a month, for %s.",
+		money(*month, r.Goal.Tuning.Prices), units.Count(replicas, "replica"))
 }
 
 // advised is like "app: GOMEMLIMIT 1GiB → 230MiB: …".
@@ -178,7 +196,7 @@ func save(before, after trial.Settings, pods trial.KeptPods, p scenarios.Prices)
 		}
 		over := units.Count(pods.After, "replica")
 		if pods.Before != pods.After {
-			over = fmt.Sprintf("the %s that the HPA will keep instead of %d", over, pods.Before)
+			over = fmt.Sprintf("the %s %s instead of %d", over, keptByHPA, pods.Before)
 		}
 		s.Text = "In requests, this " + change + " over " + over + s.priceText(p) + s.nodesText() + "."
 	}

@@ -76,6 +76,8 @@ func StepText(g trial.Goal, s trial.Step) string { return what(g, s) }
 func what(g trial.Goal, s trial.Step) string {
 	c := s.Change
 	switch {
+	case s.Replicas > 0 && s.Rate > 0 && g.Launch != nil:
+		return units.Count(s.Replicas, "Pod") + " at " + units.Rate(s.Rate)
 	case s.Replicas > 0 && s.Rate > 0:
 		return envelopeStep(g, s)
 	case s.Purpose == trial.Begin && s.Whole:
