@@ -69,9 +69,13 @@ func (a *app) releaseOfStage(ctx context.Context, c session.Config) (ci.Release,
 	if c.Release.Manifests == "" && c.Object == "" {
 		return r, usage(errors.New("--set-image needs the manifests, or a workload such as deploy/web"))
 	}
+	c.Release.Manifests = r.Manifests
 	c, err := c.ReadRelease(ctx, a.notice) // a mistake shows now, and not in the first pull request
+	if err != nil {
+		return r, fmt.Errorf("the pipeline needs the workload's manifests, so name their file or folder: %w", err)
+	}
 	r.File = c.ScenarioFile()
-	return r, err
+	return r, nil
 }
 
 // sayWhatStageLacks tells the user what to do before the pipeline can pass.

@@ -17,16 +17,15 @@ import (
 
 const releaseHelp = `
 
-MANIFESTS is a version that is not deployed yet: a file, a folder, a Kustomize overlay, a Helm chart, or - for standard
-input. If it has several workloads, add the name of one. --set-image gives a container the next release's image. Only a
-temporary copy is created, and nothing is applied (docs/releases.md).`
+MANIFESTS is a version that is not deployed yet: a file, a folder, a Kustomize overlay, a Helm chart, or - for
+standard input. Only a temporary copy is created, and nothing is applied (docs/releases.md).`
 
 // takeRelease lets c take manifests and --set-image. It moves the manifests from the arguments into config.Release.
 func takeRelease(c *cobra.Command, config *session.Config) {
 	next := &config.Release
 	f := c.Flags()
 	f.StringArrayVar(&next.Images, "set-image", nil,
-		"test another image of the application, as `CONTAINER=IMAGE`; can be repeated")
+		"test another `image` of the application, written as CONTAINER=IMAGE; can be repeated")
 	f.StringArrayVar(&next.Values, "values", nil, "with a Helm chart: a `file` of values; can be repeated")
 	f.StringVar(&next.HelmRelease, "release", "",
 		"with a Helm chart: the `name` of its release (default: the name of its folder)")

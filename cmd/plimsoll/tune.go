@@ -28,19 +28,13 @@ The copy uses the workload's real database (docs/safety.md). It runs cat in the 
 With job/NAME or cronjob/NAME each trial is one run of a copy, which does the work again (docs/jobs.md).
 If it can't test a workload, it prints the values that production alone gives, and exits with code 3.
 
-With -n, -l or -A and no workload, it learns the traffic of each workload there, shows one plan, and asks once.
-
-Every trial is saved as it ends. After a crash or Ctrl-C, "plimsoll tune --resume" continues where it stopped.`,
+With -n, -l or -A and no workload, it learns the traffic of each workload there, shows one plan, and asks once.`,
 		Example: `  plimsoll tune deploy/web                             on a copy, which gets no live traffic
-  plimsoll tune deploy/web --path /orders --rate 300/s
   plimsoll tune k8s/ --path /orders --rate 50/s        a service that is not deployed yet
   plimsoll tune deploy/web --set-image app=shop/web:2  the next release
   plimsoll tune deploy/web --rate 5x                   a launch at five times production's peak
-  plimsoll tune -f scenarios.yaml
-  plimsoll tune -f scenarios.yaml --resume             continue after a crash
-  plimsoll tune -f scenarios.yaml --from old.json      is an earlier result still right?
-  plimsoll tune -n shop --max-time 6h                  a whole namespace, in one night
-  plimsoll tune -l part-of=shop --entry deploy/web     a whole application, under one load`,
+  plimsoll tune -f scenarios.yaml --resume             continue after a crash or Ctrl-C
+  plimsoll tune -n shop --max-time 6h                  a whole namespace, in one night`,
 		Args: cobra.MaximumNArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := o.complete(&config.Config, args); err != nil {
@@ -68,7 +62,7 @@ Every trial is saved as it ends. After a crash or Ctrl-C, "plimsoll tune --resum
 	takeDocker(c, &config.Config)
 	takeRelease(c, &config.Config)
 	shortenHelp(c, "file", "path", "rate", "slo", "output", "max-time", "all-namespaces", "resume",
-		"set-image", "from", "entry", "memory-limit", "dry-run", "yes")
+		"set-image", "from", "memory-limit", "dry-run", "yes")
 	a.oldApplyFlag(c, &config)
 	a.oldSearchFlags(c, &config)
 	a.oldClusterFlags(c, &config.Config)

@@ -434,6 +434,19 @@ func TestActionlintAcceptsTheWorkflow(t *testing.T) {
 	}
 }
 
+func TestActionlintAcceptsTheWorkflowForACluster(t *testing.T) {
+	install := ci.Install{From: ci.Repository + ".git"}
+	release := ci.Release{Manifests: "k8s", File: "web.plimsoll.yaml", Container: "app", Image: "registry.test/web"}
+	workflow, _ := ci.ClusterStage("github", install, release)
+	path := filepath.Join(t.TempDir(), "limits.yml")
+	if err := os.WriteFile(path, workflow, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if code, printed := finish(t, exec.Command("go", "tool", "-modfile=../tools/go.mod", "actionlint", path)); code != 0 {
+		t.Errorf("exit code %d\n%s", code, printed)
+	}
+}
+
 // A build that is no release has nothing to download. Its stage measures a baseline all the same.
 func TestStageWithoutARelease(t *testing.T) {
 	model, err := os.ReadFile("../../cmd/plimsoll/testdata/simulated.yaml")

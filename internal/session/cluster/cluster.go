@@ -168,6 +168,9 @@ func (b *Testbed) LiveUse(ctx context.Context) ([]trial.LiveUse, error) {
 
 // execs is true if the run reads the peaks of the live containers, which takes a command in each.
 func (i inspection) execs() bool {
+	if !i.workload.IsDeployed() {
+		return false
+	}
 	return i.Trials.Compared && !i.NoExec && slices.ContainsFunc(i.goal.Limits, func(l trial.Searched) bool { return l.Resource == trial.Memory })
 }
 

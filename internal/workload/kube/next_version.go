@@ -85,6 +85,8 @@ func (k *deployed) readVersion(ctx context.Context, next *NextVersion) error {
 			"deployed; deploy it suspended, and test it without manifests and --set-image", k.original))
 	case next.Workload != nil && apierrors.IsNotFound(err):
 		k.undeployed = true
+	case next.Workload != nil && apierrors.IsForbidden(err):
+		return fault.WithRemedy(err, fault.Remedy{Flag: "--namespace", Text: "; name a namespace for the test with -n"})
 	case err != nil:
 		return withManifestsHint(err)
 	}

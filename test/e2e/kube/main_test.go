@@ -25,7 +25,7 @@ var firstTier = []func(*testing.T){
 	TestTunedOnCopyThenApplied, TestSetup, TestOutOfMemory, TestRefusedOnCopy, TestDryRunChangesNothing,
 	TestTunedAndRestored, TestKilledRunIsRestored, TestNextRunRestores, TestGuardRestores, TestForeignChangeIsNamedAndLeft,
 	TestKindServiceWithALivePeak, TestKindApplication, TestKindJob, TestKindJVM, TestKindWorker,
-	TestFeaturesOnACopy,
+	TestFeaturesOnACopy, TestManifestsAreTestedWithoutADeploy,
 }
 
 // pattern matches these tests and no others.

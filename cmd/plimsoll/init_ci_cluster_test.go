@@ -1,0 +1,60 @@
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"go.yaml.in/yaml/v4"
+)
+
+const undeployedManifest = `apiVersion: apps/v1
+kind: Deployment
+metadata: {name: api}
+spec:
+  selector: {matchLabels: {app: api}}
+  template:
+    metadata: {labels: {app: api}}
+    spec: {containers: [{name: app, image: "api:1"}]}
+`
+
+// inServiceFolder runs the test in a folder with the manifest api.yaml, and with a kubeconfig whose cluster nobody asks.
+func inServiceFolder(t *testing.T) {
+	t.Helper()
+	t.Chdir(t.TempDir())
+	saveFile(t, "api.yaml", undeployedManifest)
+	t.Setenv("KUBECONFIG", saveFile(t, "kubeconfig", `{apiVersion: v1, kind: Config, current-context: own,
+  contexts: [{name: own, context: {cluster: own}}], clusters: [{name: own, cluster: {server: "http://127.0.0.1:1"}}]}`))
+}
+
+func TestInitWritesTheStageForACluster(t *testing.T) {
+	inServiceFolder(t)
+	for host, want := range map[string][]string{
+		"github": {"registry.test/api:${{ github.sha }}", "head.repo.full_name == github.repository"},
+		"gitlab": {"registry.test/api:$CI_COMMIT_SHA", "$CI_MERGE_REQUEST_SOURCE_PROJECT_ID == $CI_MERGE_REQUEST_PROJECT_ID"},
+	} {
+		got := plimsoll(t, nil, "init", "--ci", host, "deploy/api", "--set-image", "app=registry.test/api", "--", "make", "push")
+		var pipeline map[string]any
+		if err := yaml.Unmarshal([]byte(got.Out), &pipeline); got.Code != 0 || err != nil {
+			t.Fatalf("%s: %v, %+v", host, err, got)
+		}
+		for _, part := range append(want, `BUILD: "make push"`, "set -- . deploy/api", "--allow migration", "own image") {
+			if !strings.Contains(got.Out, part) {
+				t.Errorf("%s: the pipeline lacks %q", host, part)
+			}
+		}
+	}
+}
+
+func TestInitRefusesAStageThatCannotWork(t *testing.T) {
+	inServiceFolder(t)
+	for want, args := range map[string][]string{
+		"is a workload, and not a build command":  {"--", "deploy/api"},
+		"there is no deploy/web, only deploy/api": {"deploy/web"},
+		"write the build command after --":        {"api.yaml", "make"},
+	} {
+		got := plimsoll(t, nil, append([]string{"init", "--ci", "github"}, args...)...)
+		if got.Code != 2 || !strings.Contains(got.Err, want) {
+			t.Errorf("%q: got %+v, want exit code 2 and %q", args, got, want)
+		}
+	}
+}

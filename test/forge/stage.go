@@ -1,0 +1,75 @@
+package forge
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"go.yaml.in/yaml/v4"
+)
+
+// clusterStage is the file of "init --ci MANIFESTS" for either host, as far as the scripts of its test need it.
+type clusterStage struct {
+	Env  map[string]string
+	Jobs map[string]struct {
+		Steps []struct {
+			Name, Run string
+			Env       map[string]string
+		}
+	}
+	GitLab struct {
+		Variables map[string]string
+		Script    []string
+	} `yaml:"limits"`
+}
+
+// Runner stands in for the runner of a pull request.
+type Runner struct {
+	// Checkout is the folder of the pull request, and Program is the plimsoll that the runner has installed.
+	Checkout, Program string
+	// Kubeconfig is the path of the file that the repository holds as its secret.
+	Kubeconfig string
+	// Commit is what the host calls the pull request's commit.
+	Commit string
+}
+
+// Command returns the command that runs the job "limits" of a pipeline for a cluster, with the job's variables. It
+// leaves out the step that installs Plimsoll.
+func (r Runner) Command(t *testing.T, pipeline []byte) *exec.Cmd {
+	t.Helper()
+	var stage clusterStage
+	if err := yaml.Unmarshal(pipeline, &stage); err != nil {
+		t.Fatal(err)
+	}
+	secret, err := os.ReadFile(r.Kubeconfig)
+	if err != nil {
+		t.Fatal(err)
+	}
+	command := exec.CommandContext(t.Context(), "bash", "-e", "-o", "pipefail", "-c")
+	command.Dir = r.Checkout
+	command.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + t.TempDir(), "PROGRAM=" + r.Program}
+	expressions := strings.NewReplacer("${{ github.sha }}", r.Commit, "$CI_COMMIT_SHA", r.Commit,
+		"${{ secrets.KUBECONFIG }}", string(secret))
+	set := func(variables map[string]string) {
+		for name, value := range variables {
+			command.Env = append(command.Env, name+"="+expressions.Replace(value))
+		}
+	}
+	script := []string{`mkdir -p .plimsoll && ln -sf "$PROGRAM" ` + filepath.Join(".plimsoll", "plimsoll")}
+	if len(stage.GitLab.Script) > 0 {
+		set(map[string]string{"KUBECONFIG": r.Kubeconfig})
+		set(stage.GitLab.Variables)
+		script = append(script, stage.GitLab.Script...)
+	}
+	set(stage.Env)
+	for _, step := range stage.Jobs["limits"].Steps {
+		if step.Name != "Install Plimsoll" {
+			set(step.Env)
+			script = append(script, step.Run)
+		}
+	}
+	command.Args = append(command.Args, strings.Join(script, "\n"))
+	return command
+}
