@@ -78,8 +78,8 @@ test-fresh: ## Behaviour: make demo and make test work in a clean clone with emp
 	@test/fresh.sh demo test
 
 # As `make build` compiles, so that nothing is compiled twice.
-unit lint cluster cluster-needs hold stall history compare: export CGO_ENABLED = 0
-unit lint cluster cluster-needs hold stall history compare: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
+unit lint cluster cluster-needs hold stall history compare releases: export CGO_ENABLED = 0
+unit lint cluster cluster-needs hold stall history compare releases: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 # The scripts in internal/ci are parts of one, without a first line of their own.
 SCRIPTS = .ci/run $(shell git ls-files '*.sh' ':!test/oracle/services' ':!test/oracle/envelope' ':!internal/ci')
 SCRIPT_PARTS = $(shell git ls-files 'internal/ci/*.sh' ':!internal/ci/check.sh' ':!internal/ci/install_release.sh')
@@ -232,6 +232,14 @@ compare: build ## Values: whose values survive nine test cases, or DAYS=2,5: our
 	@$(call install,$(if $(filter 9,$(DAYS)),,nodejs httpbin caddy radicale tomcat-g1-17 webdis))
 	@test/oracle/services/quiet-install.sh prometheus prometheus && $(call install_apps,mariadb wordpress)
 	$(GO) test -count=1 -v -timeout 12h -parallel 25 -run TestCompare ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/compare' -compare -days='$(DAYS)' -hold=3m
+
+# Steps that have ended are kept in .cache/oracle/releases/SERVICE: remove a folder to run its step again.
+releases: build ## Values: new services, releases and launches are tested before a deploy, or CASES=N1,R2; hours
+	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
+	@$(call install,radicale httpbin caddy tomcat-g1-17 tomcat-g1-25 webdis)
+	@test/oracle/services/quiet-install.sh prometheus prometheus
+	$(GO) test -count=1 -v -timeout 24h -run TestReleases ./test/oracle/pods -args -releases -hold=10m \
+	  -state='$(CURDIR)/.cache/oracle/releases' -days='$(CASES)'
 
 rollout: build ## Values: a rollout at Tomcat's new values makes its HPA add no Pod; 30 minutes
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi

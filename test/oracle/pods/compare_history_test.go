@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -64,12 +65,19 @@ func (d hardDay) sized(t *testing.T) *result {
 	return nil
 }
 
-func (d hardDay) size(p *proof, prometheus string) {
+// today returns the owner's values for each container.
+func (d hardDay) today() trial.Settings {
 	before := trial.Settings{{Container: "app", Resources: d.before}}
 	if d.redis != "" {
 		before = append(before, trial.ContainerSettings{Container: "redis", Resources: d.before})
 	}
-	d.deploy(p, before, d.env)
+	return before
+}
+
+// beginHistory deploys the service with the owner's values, and returns when it has had visitors for historyLength.
+// They go on until the test ends, or until stop is called.
+func (d hardDay) beginHistory(p *proof, prometheus string) (_ history, stop func()) {
+	d.deploy(p, d.today(), d.env)
 	p.loadProgram()
 	p.cluster.Kubectl(p.t, "-n", p.namespace, "create", "rolebinding", developer, "--clusterrole=edit", "--user="+developer)
 	p.awaitService()
@@ -79,7 +87,8 @@ func (d hardDay) size(p *proof, prometheus string) {
 	var end context.CancelFunc
 	live.ctx, end = context.WithCancel(p.ctx)
 	loaded := d.startLoad(&live, p.begin(d.step("history")), fmt.Sprintf("kind: soak, rate: %d/s, for: 2h", d.rate), d.throttled)
-	defer func() { end(); loaded() }()
+	stop = sync.OnceFunc(func() { end(); loaded() })
+	p.t.Cleanup(stop)
 	v := p.visitor()
 	for at := time.Minute; at < historyLength && d.event != nil; at += 3 * time.Minute {
 		p.wait(time.Until(h.began.Add(at)))
@@ -92,10 +101,14 @@ func (d hardDay) size(p *proof, prometheus string) {
 	if d.throttled && h.throttled() < 0.5 {
 		p.t.Fatalf("only %.0f%% of the history was throttled: this machine needs a higher rate", 100*h.throttled())
 	}
+	return h, stop
+}
 
+func (d hardDay) size(p *proof, prometheus string) {
+	h, _ := d.beginHistory(p, prometheus)
 	dir := p.begin(d.step("tune"))
 	r := d.tune(p, dir)
-	r.addFormulas(h, before)
+	r.addFormulas(h, d.today())
 	r.Scan = p.scan(p.begin(d.step("scan")), h)
 	r.save(p.t, dir)
 }

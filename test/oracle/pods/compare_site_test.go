@@ -21,6 +21,11 @@ func (d hardDay) step(name string) string { return "day" + d.id + "-" + name }
 func (d hardDay) deploy(p *proof, settings trial.Settings, env string) {
 	p.cluster = shared.Start(p.t)
 	p.namespace = p.cluster.Namespace(p.t, nil)
+	p.cluster.Apply(p.t, p.namespace, d.manifests(p, settings, env))
+}
+
+// manifests returns the Service and the Deployment, and gives the node their image.
+func (d hardDay) manifests(p *proof, settings trial.Settings, env string) string {
 	var containers []string
 	for _, c := range settings {
 		own := "command: [" + d.redis + "]"
@@ -32,14 +37,17 @@ func (d hardDay) deploy(p *proof, settings trial.Settings, env string) {
     env: [{name: PORT, value: "8080"}, {name: ADDRESS, valueFrom: {fieldRef: {fieldPath: status.podIP}}}, %s]}`,
 			c.Container, own, d.loadImage(p.t, p.cluster), d.name, resourcesText(c.Resources), env))
 	}
-	p.cluster.Apply(p.t, p.namespace, `
+	return `
 {apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{port: 80, targetPort: 8080}]}}
 ---
 {apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {selector: {matchLabels: {app: web}},
-  template: {metadata: {labels: {app: web}}, spec: {terminationGracePeriodSeconds: 5, containers: [`+strings.Join(containers, ", ")+`]}}}}`)
+  template: {metadata: {labels: {app: web}}, spec: {terminationGracePeriodSeconds: 5, containers: [` + strings.Join(containers, ", ") + `]}}}}`
 }
 
 func resourcesText(r scenarios.Resources) string {
+	if r == (scenarios.Resources{}) {
+		return "{}"
+	}
 	limit := ""
 	if r.CPULimit > 0 {
 		limit = fmt.Sprintf("cpu: %dm, ", r.CPULimit)

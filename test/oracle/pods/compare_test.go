@@ -127,7 +127,7 @@ func (s pass) isDue(t *testing.T, d hardDay) bool {
 
 func (s pass) run(t *testing.T, start starter, days []hardDay) {
 	if s.neighbour {
-		addNeighbour(t, days[0].service)
+		addNeighbour(t, days[0].service, 250*runtime.NumCPU())
 	}
 	for i, d := range days {
 		for j, set := range s.sets {
@@ -141,9 +141,9 @@ func (s pass) run(t *testing.T, start starter, days []hardDay) {
 	}
 }
 
-// addNeighbour starts a Pod that requests a quarter of the node, and does not give way to a start or a burst.
-func addNeighbour(t *testing.T, withShell service) {
-	c, cpu := shared.Start(t), 250*runtime.NumCPU()
+// addNeighbour starts a Pod that requests and uses so many millicores, and does not give way to a start or a burst.
+func addNeighbour(t *testing.T, withShell service, cpu int) {
+	c := shared.Start(t)
 	namespace := c.Namespace(t, nil)
 	c.Apply(t, namespace, fmt.Sprintf(`{apiVersion: v1, kind: Pod, metadata: {name: neighbour}, spec: {terminationGracePeriodSeconds: 0, activeDeadlineSeconds: %.0f,
   containers: [{name: spin, image: %q, command: [sh, -c, '%swait'], resources: {limits: {cpu: %dm}}}]}}`,
@@ -151,13 +151,19 @@ func addNeighbour(t *testing.T, withShell service) {
 	c.Kubectl(t, "-n", namespace, "wait", "pod/neighbour", "--for=condition=Ready", "--timeout=2m")
 }
 
-// live runs the day with one set of values. It ends at the first kill: a Pod that restarts all the time would disturb the others.
+// live runs the day with one set of values.
 func (d hardDay) live(p *proof, step string, settings trial.Settings) {
+	d.deploy(p, settings, cmp.Or(d.release, d.env))
+	d.carry(p, step, settings)
+}
+
+// carry sends the visitors of the day to the deployed Pod, which must have the settings. It ends at the first kill,
+// because a Pod that restarts all the time would disturb the others.
+func (d hardDay) carry(p *proof, step string, settings trial.Settings) {
 	t, alive := p.t, *p
 	var end context.CancelFunc
 	alive.ctx, end = context.WithCancel(p.ctx)
 	defer end()
-	d.deploy(&alive, settings, cmp.Or(d.release, d.env))
 	dir, pod, busy := alive.begin(step), alive.livePod(), watchBusy(t)
 	watch := func(pod, file string) *liveWatch {
 		w := watchLive(t, alive.cluster, pod, settings, filepath.Join(dir, file))
