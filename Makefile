@@ -41,7 +41,7 @@ kill check-versions restore e2e-v2 e2e-long hold days evidence history learned c
 kill restore e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
 
 .PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare hold days evidence whole-cluster learned ordinary compare rollout full-node kill check-versions screenshots restore test-v2
-.PHONY: unit stall history weeks starters tutorial
+.PHONY: unit stall history weeks visits starters tutorial
 .PHONY: site examples cluster cluster-down cluster-needs vm-needs e2e e2e-engine e2e-v2 e2e-kind e2e-long image image-push release release-tools release-dry-run clean
 
 # A target is listed under the group that its "##" comment begins with.
@@ -100,7 +100,7 @@ lint: ## Everyday: the linters of each language, apidiff, and the rules on impor
 	@if test/need.sh rubocop rubocop; then rubocop --lint --disable-pending-cops --format quiet test/workers/apps scenarios; else [ "$$CI" != true ]; fi
 	@if test/need.sh php php-cli; then git ls-files 'test/oracle/apps/*.php' | xargs -n1 php -l; else [ "$$CI" != true ]; fi
 	@if test/need.sh npx npm; then npx --yes --loglevel=error eslint@8.57.1 test/grpc/testdata; else [ "$$CI" != true ]; fi
-	@if test/need.sh npx npm; then npx --yes --loglevel=error eslint@8.57.1 test/oracle/starters; else [ "$$CI" != true ]; fi
+	@if test/need.sh npx npm; then npx --yes --loglevel=error eslint@8.57.1 test/oracle/starters test/oracle/visits; else [ "$$CI" != true ]; fi
 	@if test/need.sh npx npm; then $(LINT_PAGE); else [ "$$CI" != true ]; fi
 	$(GO) -C test/tools run ./apidiff ../..
 	$(GO) test -count=1 ./test/lint
@@ -127,11 +127,11 @@ golden: ## Everyday: rewrite the golden files; read the diff before you commit i
 bench: ## Speed: all Go benchmarks
 	$(GO) test -run '^$$' -bench . -benchmem ./...
 
-bench-load: build $(PEERS:%=.cache/bin/%) ## Speed: our load generator beside five others; rows to OUT
+bench-load: build $(PEERS:%=.cache/bin/%) ## Speed: our load generator beside five others, and the program EARLIER; rows to OUT
 	@test/need.sh nginx nginx || true
 	@test/need.sh wrk wrk || true
 	@test/need.sh h2load nghttp2-client || true
-	$(GO) run ./bench/load $(if $(OUT),-out '$(OUT)')
+	$(GO) run ./bench/load $(if $(OUT),-out '$(OUT)') $(if $(EARLIER),-earlier '$(EARLIER)')
 
 # A peer that can't be built costs its own rows only.
 .cache/bin/%:
@@ -207,6 +207,11 @@ ordinary: build ## Values: what twelve applications, or APPS=a,b, get by doing a
 	test/oracle/apps/prove.sh -plimsoll bin/plimsoll $(PROVE) $(subst $(comma), ,$(APPS))
 
 # The transcript is kept in .cache/oracle/starters. prove.sh lists its variables.
+visits: build ## Values: tune with visits that log in, create and upload, and k6 beside them; needs PLIMSOLL_CLUSTER
+	test/oracle/visits/up.sh
+	test/oracle/visits/prove.sh
+	test/oracle/visits/k6.sh
+
 starters: build ## Values: one tune of services from framework starters, behind Traefik; needs PLIMSOLL_CLUSTER
 	test/oracle/starters/up.sh
 	test/oracle/starters/prove.sh

@@ -20,6 +20,8 @@ type bench struct {
 	url, urlHTTP2 string
 	scratch       string
 	runs          int
+	// earlier is the path of an earlier build of plimsoll; empty: none.
+	earlier string
 	// length of a run at a given rate, and of one as fast as it goes.
 	length, closedLength time.Duration
 }
@@ -27,7 +29,8 @@ type bench struct {
 func main() {
 	var b bench
 	out := flag.String("out", "", "write the rows as JSON to this file")
-	only := flag.String("only", "", "measure only these, separated by commas: closed, streams, open, lag, rate, highest, https, http2, grpc, frozen, memory, connections, allocations, agents, merge")
+	only := flag.String("only", "", "measure only these, separated by commas: earlier, closed, streams, open, lag, rate, highest, https, http2, grpc, frozen, memory, connections, allocations, agents, merge")
+	flag.StringVar(&b.earlier, "earlier", "", "compare the CPU cost with that of this earlier build of plimsoll")
 	flag.IntVar(&b.runs, "runs", 5, "runs of each tool, of which the median counts")
 	flag.DurationVar(&b.length, "length", 5*time.Second, "length of a run for CPU cost and lag")
 	flag.DurationVar(&b.closedLength, "closed-length", 5*time.Second, "the same in a closed loop")
@@ -72,6 +75,7 @@ func (b bench) measure(ctx context.Context, only string) ([]row, error) {
 		name string
 		rows func(context.Context) []row
 	}{
+		{"earlier", b.earlierRows},
 		{"closed", b.closedRows}, {"streams", b.streamRows}, {"open", b.openRows}, {"lag", b.lagRows}, {"rate", b.rateRows}, {"highest", b.highestRows},
 		{"https", b.httpsRows}, {"http2", b.http2Rows}, {"grpc", b.grpcRows},
 		{"frozen", b.frozenRows}, {"memory", b.memoryRows}, {"connections", b.connectionRows}, {"allocations", b.allocationRows},

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"path/filepath"
@@ -34,7 +35,7 @@ func runPlimsoll(ctx context.Context, scratch string, j job) (used, loadgen.Resu
 		args = append(args, "--on", j.hosts)
 	}
 	var result loadgen.Result
-	u, err := run(ctx, []int{notMeasured}, filepath.Join("bin", "plimsoll"), append(args, url)...)
+	u, err := run(ctx, []int{notMeasured}, cmp.Or(j.program, filepath.Join("bin", "plimsoll")), append(args, url)...)
 	if err != nil {
 		return u, result, err
 	}

@@ -30,6 +30,8 @@ type job struct {
 	inFlight int
 	// hosts that send the load together; empty: this process does. Only for plimsoll.
 	hosts string
+	// program is the build of plimsoll to run; empty: bin/plimsoll.
+	program string
 }
 
 // cost is what a tool needed for the hits it made.
