@@ -87,7 +87,8 @@ func (d *dispatcher) stepIsNext() bool {
 	return len(d.waiting) > 0 && !d.plan.Closed && (!d.more || d.waiting[0].planned <= d.next.planned)
 }
 
-// due returns a hit of the schedule, or a step, that is to be sent now. It records those before it that are late or over the cap.
+// due returns a hit of the schedule, or a step, that is to be sent now.
+// It records those before it that are late or over the cap.
 func (d *dispatcher) due() (hit hitState, ok bool) {
 	for d.more || d.stepIsNext() {
 		now := d.now()

@@ -180,7 +180,8 @@ func (run *runState) judgeCall(t *traffic, hit *hitState, method *grpcMethod, re
 	if plain, err := url.PathUnescape(reply.message); err == nil {
 		reply.message = plain
 	}
-	return run.judgeReply(t, hit, &received{status: status, found: found, body: replyBody{bytes: []byte(reply.message)}}), nil
+	r := received{status: status, found: found, body: replyBody{bytes: []byte(reply.message)}}
+	return run.judgeReply(t, hit, &r), nil
 }
 
 func (c *grpcClient) request(hit *hitState) (*http.Request, error) {

@@ -136,7 +136,8 @@ func (s *grpcSchema) method(ctx context.Context, full string) (protoreflect.Meth
 	case method == nil:
 		return nil, fmt.Errorf("%s has no method %s", serviceName, name)
 	case method.IsStreamingClient() || method.IsStreamingServer():
-		return nil, fmt.Errorf("%s streams; only unary methods can be called, so run your own load tool with traffic.command", full)
+		return nil, fmt.Errorf("%s streams; only unary methods can be called, "+
+			"so run your own load tool with traffic.command", full)
 	}
 	return method, nil
 }

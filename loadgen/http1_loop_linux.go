@@ -52,7 +52,8 @@ func (l *http1Loop) openAll(ctx context.Context) {
 func (l *http1Loop) begin(hit hitState) {
 	r := &l.replicas[hit.replica]
 	for c := r.usable.first(); c != nil; c = r.usable.first() {
-		if connectionExpired(&l.plan.Traffic, c.hits, hit.sent-c.opened) || idleTooLong(hit.sent-c.idleSince, r.idleLimit) {
+		if connectionExpired(&l.plan.Traffic, c.hits, hit.sent-c.opened) ||
+			idleTooLong(hit.sent-c.idleSince, r.idleLimit) {
 			l.drop(c)
 			continue
 		}

@@ -76,8 +76,8 @@ func (r *replyReader) reset(headOnly bool) {
 	if cap(cookies) > 4<<10 {
 		cookies = nil
 	}
-	*r = replyReader{line: line, location: r.location[:0], cookies: cookies, headOnly: headOnly, length: -1, body: r.body, start: r.start[:0],
-		headers: r.headers[:0]}
+	*r = replyReader{line: line, location: r.location[:0], cookies: cookies, headOnly: headOnly, length: -1,
+		body: r.body, start: r.start[:0], headers: r.headers[:0]}
 	r.body.restart()
 }
 
@@ -206,8 +206,8 @@ func (r *replyReader) endHead() error {
 	switch {
 	case r.status < 200 && r.status != 101:
 		size := r.headBytes // counts on, so that endless interim replies fail
-		*r = replyReader{line: r.line, location: r.location[:0], headOnly: r.headOnly, length: -1, body: r.body, start: r.start, headBytes: size,
-			keepsHeaders: r.keepsHeaders}
+		*r = replyReader{line: r.line, location: r.location[:0], headOnly: r.headOnly, length: -1,
+			body: r.body, start: r.start, headBytes: size, keepsHeaders: r.keepsHeaders}
 	case r.headOnly || r.status == 204 || r.status == 304:
 		r.state = replyDone
 	case r.status == 101: // nobody asked for another protocol; what follows is not HTTP

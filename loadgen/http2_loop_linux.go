@@ -127,7 +127,8 @@ func (l *http2Loop) place(s *stream, c *sharedConn, first bool) {
 		c = &sharedConn{socket: socket}
 		c.http2Conn = newHTTP2Conn(len(l.requests), pool.limit, func(s *stream, err error, now time.Duration) { l.ended(c, s, err, now) })
 		// The decoder reads a head before it knows the stream, and uses it again for others.
-		c.decoder.head.keepsHeaders = slices.ContainsFunc(l.requests, func(r http2Request) bool { return r.readsHeaders })
+		readsHeaders := func(r http2Request) bool { return r.readsHeaders }
+		c.decoder.head.keepsHeaders = slices.ContainsFunc(l.requests, readsHeaders)
 		socket.shared = c
 		r.usable.push(&socket.link, socket)
 		pool.opening++

@@ -59,7 +59,8 @@ type jsonElement struct {
 
 func elementsOf(list []byte) []jsonElement {
 	var all []jsonElement
-	_, _ = jsonparser.ArrayEach(list, func(value []byte, kind jsonparser.ValueType, _ int, _ error) { // the list is valid
+	// The list is valid, so there is no error.
+	_, _ = jsonparser.ArrayEach(list, func(value []byte, kind jsonparser.ValueType, _ int, _ error) {
 		all = append(all, jsonElement{value, kind})
 	})
 	return all

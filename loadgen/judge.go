@@ -108,7 +108,7 @@ func (h *hitKind) checkBody(body replyBody, v values) error {
 		return nil
 	case len(h.forbidden) > 0 && bytes.Contains(body.bytes, h.forbidden):
 		return fmt.Errorf("with %q in its body", h.forbidden)
-	case body.coding != "" || len(body.bytes) >= longestBody:
+	case (body.coding != "" && len(body.bytes) > 0) || len(body.bytes) >= longestBody:
 		return fmt.Errorf("its body can't be checked: it is packed in an unknown way, or over %d MiB", longestBody>>20)
 	case len(h.fields) > 0 && !json.Valid(body.bytes):
 		return fmt.Errorf("without %s: its body is not JSON", h.fields[0].path.text)

@@ -118,7 +118,8 @@ func TestRowsThatStartOverAreNamed(t *testing.T) {
 		plan := withTraffic(t, planFor(url, 20, 500*time.Millisecond), `
 	hits: [{name: use, path: "/{{.code}}", data: coupons.csv}]`, map[string]string{"coupons.csv": "code\n" + rows})
 		r := mustRun(t, plan)
-		if text := textOf(t, r); strings.Contains(text, "2 rows of coupons.csv had started over") != isNamed && r.Outcomes[Late] == 0 {
+		text := textOf(t, r)
+		if strings.Contains(text, "2 rows of coupons.csv had started over") != isNamed && r.Outcomes[Late] == 0 {
 			t.Errorf("%q:\n%s", rows, text)
 		}
 	}
@@ -152,7 +153,8 @@ func FuzzFormValue(f *testing.F) {
 	f.Fuzz(func(t *testing.T, page string) {
 		asksForPassword([]byte(page))
 		page = strings.NewReplacer(`"`, "", "'", "").Replace(page) // an open quote would swallow the field
-		if _, found := formValue([]byte(page+`><input name="token" value="7">`), "token"); !found && !strings.Contains(page, "<!") {
+		_, found := formValue([]byte(page+`><input name="token" value="7">`), "token")
+		if !found && !strings.Contains(page, "<!") {
 			t.Errorf("no field after %q", page)
 		}
 	})

@@ -20,7 +20,7 @@ type connPool struct {
 	replica   int
 	scheme    string
 	transport *http.Transport
-	// idleLimit is the time.Duration for which a connection may be idle, as the latest reply said; 0: there is no limit.
+	// idleLimit is the time.Duration for which a connection may be idle, as the latest reply said; 0: any.
 	idleLimit atomic.Int64
 
 	mu sync.Mutex // guards what follows

@@ -30,7 +30,8 @@ func (l *lifetimes) add(d time.Duration) {
 // lifetimeKey finds expires_in of OAuth 2.0 (RFC 6749 5.1) and its relatives, such as expiresAt and token_ttl.
 // The lifetime of a refresh token or a password does not match.
 var lifetimeKey = regexp.MustCompile(
-	`(?i)^(access_?)?(token_?|session_?)?(exp|(expir(es?|y|ation))_?(in|at|on|time|date)?(_?seconds)?|ttl|valid_?until)$`)
+	`(?i)^(access_?)?(token_?|session_?)?` +
+		`(exp|(expir(es?|y|ation))_?(in|at|on|time|date)?(_?seconds)?|ttl|valid_?until)$`)
 
 // addJSON looks at the fields of a reply, and at those of the objects in it.
 func (l *lifetimes) addJSON(document any) {

@@ -88,7 +88,9 @@ func TestASessionThatEndsWithoutALifetimeIsExplained(t *testing.T) {
 			w.WriteHeader(http.StatusUnauthorized)
 		}
 	})
-	plan := withTraffic(t, planFor(url, 20, 500*time.Millisecond), "\n  login: {path: /session}\n  hits: [{name: page}]", nil)
+	plan := withTraffic(t, planFor(url, 20, 500*time.Millisecond), `
+	login: {path: /session}
+	hits: [{name: page}]`, nil)
 	wantText(t, mustRun(t, plan), "logged in only once", "traffic.login.every")
 }
 
@@ -97,7 +99,8 @@ func TestAConnectionIsRetiredBeforeItsAnnouncedTimeout(t *testing.T) {
 		var used sync.Map
 		server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			w.Header().Set("Keep-Alive", "max=5, timeout=1")
-			if at, again := used.Swap(r.RemoteAddr, time.Now()); again && time.Since(at.(time.Time)) > 850*time.Millisecond {
+			at, again := used.Swap(r.RemoteAddr, time.Now())
+			if again && time.Since(at.(time.Time)) > 850*time.Millisecond {
 				w.WriteHeader(http.StatusRequestTimeout) // in place of a close that crosses the request
 			}
 		}))

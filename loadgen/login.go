@@ -72,7 +72,8 @@ func newLogin(plan Plan, t *traffic) (*login, error) {
 		plan.Addresses = []string{net.JoinHostPort(u.Hostname(), port)}
 	}
 	plan.Traffic.FollowRedirects = false // the reply may be a redirect with the cookie
-	steps, err := newLoginSteps(plan.Traffic, &vocabulary{run: t.vocabulary.run, unique: t.vocabulary.unique, seed: t.vocabulary.seed})
+	own := vocabulary{run: t.vocabulary.run, unique: t.vocabulary.unique, seed: t.vocabulary.seed}
+	steps, err := newLoginSteps(plan.Traffic, &own)
 	if err != nil {
 		return nil, err
 	}

@@ -16,7 +16,8 @@ var (
 		`(?i)(^|/)((\w+[-_])?(log[-_]?[io]n|sign[-_]?in)|sso|authorize|auth|sessions?/new)(\.\w+)?/?(;.*)?$`)
 	// loginRequest finds the paths that take a password to log in, and accountRequest the other paths that lead to a
 	// log-in page when all is well.
-	loginRequest   = regexp.MustCompile(`(?i)log[-_]?[io]n|sign[-_]?in|session|\bo?auth(2|enticate|orize)?\b|\bsso\b|_check\b`)
+	loginRequest = regexp.MustCompile(
+		`(?i)log[-_]?[io]n|sign[-_]?in|session|\bo?auth(2|enticate|orize)?\b|\bsso\b|_check\b`)
 	accountRequest = regexp.MustCompile(`(?i)sign[-_]?up|regist(er|ration)|password`)
 	logoutRequest  = regexp.MustCompile(`(?i)(log|sign)[-_]?(out|off)`)
 	passwordField  = regexp.MustCompile(`(?i)(pass(w(or)?d)?|pwd)(\]|%5D)?("|=)`)

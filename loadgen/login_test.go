@@ -171,7 +171,8 @@ func FuzzSavedJSON(f *testing.F) {
 			return saved, err
 		}
 		saved, err := read(body, path)
-		if err != nil || path == "" || strings.ContainsAny(path[:1], "$.[") || body[0] == 0xef { // these begin a path, or a file
+		// "$." and a byte order mark mean something only at the beginning.
+		if err != nil || path == "" || strings.ContainsAny(path[:1], "$.[") || body[0] == 0xef {
 			return
 		}
 		var document json.RawMessage

@@ -236,7 +236,10 @@ func (s *single) send(ctx context.Context, kind *hitKind, v values) (a Answer, r
 	r := kind.receive(reply, bytes.Contains(text, []byte(kind.search.text)), came)
 	r.redirectedTo = trail.last
 	judged := kind.judge(r, v)
-	a.Replied, a.Status, a.Got, a.Expected = true, reply.StatusCode, strconv.Itoa(reply.StatusCode), judged.outcome == outcomeOK
+	a.Replied = true
+	a.Status = reply.StatusCode
+	a.Got = strconv.Itoa(reply.StatusCode)
+	a.Expected = judged.outcome == outcomeOK
 	a.BodyBytes = len(text)
 	if a.Expected {
 		return a, reply, text

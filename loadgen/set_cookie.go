@@ -65,7 +65,8 @@ func parseCookieDate(text string) time.Time {
 	if _, afterWeekday, found := strings.Cut(text, ","); found {
 		text = strings.TrimSpace(strings.ReplaceAll(afterWeekday, "-", " "))
 	}
-	for _, layout := range []string{"2 Jan 2006 15:04:05 MST", "2 Jan 06 15:04:05 MST", "2 Jan 2006 15:04:05 -0700", time.ANSIC} {
+	layouts := []string{"2 Jan 2006 15:04:05 MST", "2 Jan 06 15:04:05 MST", "2 Jan 2006 15:04:05 -0700", time.ANSIC}
+	for _, layout := range layouts {
 		if at, err := time.Parse(layout, text); err == nil {
 			return at.Add(time.Nanosecond) // some servers delete a cookie with the year 1, which is the zero time
 		}

@@ -53,7 +53,8 @@ func (r *cookieRoom) notes() []string {
 	if !r.exceeded.Load() {
 		return nil
 	}
-	return []string{fmt.Sprintf("some cookies were not sent back: each user or visit keeps at most %s bytes of them", formatCount(int64(r.bytes)))}
+	return []string{fmt.Sprintf("some cookies were not sent back: each user or visit keeps at most %s bytes of them",
+		formatCount(int64(r.bytes)))}
 }
 
 // crowd holds the users that one engine sends to one replica. They stay with it, as behind a balancer with sticky sessions: another
@@ -98,7 +99,8 @@ func (c *crowd) take() *visit {
 	return u.visit
 }
 
-// visit holds the cookies that a user was given, and the values that steps have saved. A reply that comes after its end does not reach the next one.
+// visit holds the cookies that a user was given, and the values that steps have saved.
+// A reply that comes after its end does not reach the next one.
 //
 // net/http/cookiejar has no limit, and follows Domain and Secure. Those are meant for the public address, not for that of a replica.
 type visit struct {
@@ -109,8 +111,8 @@ type visit struct {
 	// cookies with the latest last.
 	cookies []cookie
 
-	// saved has the values by the columns of vocabulary.saved, and secrets those that no output may show. The steps of a
-	// visit follow each other, so these need no lock.
+	// saved has the values by the columns of vocabulary.saved, and secrets those that no output may show. The steps
+	// of a visit follow each other, so these need no lock.
 	saved, secrets []string
 }
 

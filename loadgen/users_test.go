@@ -202,7 +202,8 @@ func TestCookieHeaderOfAVisit(t *testing.T) {
 		{"a=1\na=; Max-Age=0", "", ""},
 		{"a=1\na=2; Path=/; Expires=Thu, 01 Jan 1970 00:00:00 GMT", "", ""},
 		{"a=1; Max-Age=59\nb=2; Max-Age=61\nc=3; Max-Age=99999999999", "", "b=2; c=3"},
-		{"a=1; Path=/shop\nb=2; Path=/sho\nc=3; Path=/shop/\nd=4; Path=/shop/cart\na=5; Path=/other", "", "d=4; c=3; a=1"},
+		{"a=1; Path=/shop\nb=2; Path=/sho\nc=3; Path=/shop/\nd=4; Path=/shop/cart\na=5; Path=/other", "",
+			"d=4; c=3; a=1"},
 	} {
 		v := visitWith(cookiesOfOne, now, strings.Split(c.set, "\n")...)
 		if got := v.header(c.file, "/shop/cart?n=1", now.Add(time.Minute)); got != c.want {

@@ -119,7 +119,8 @@ func (n *notebook) serve(w http.ResponseWriter, r *http.Request) {
 			w.WriteHeader(http.StatusFound)
 			return
 		}
-		const form = `<p>csrf</p><form><input value='%s+/&amp;=' name=csrf><input type="password" name="password"></form>`
+		const form = `<p>csrf</p><form><input value='%s+/&amp;=' name=csrf>` +
+			`<input type="password" name="password"></form>`
 		answer(w, form, session)
 	case n.users[session] == "":
 		http.Redirect(w, r, "/enter?next="+r.URL.Path, http.StatusFound)
@@ -173,7 +174,8 @@ const visitOfNotebook = `
 					multipart: {csrf: "{{.csrf}}", note: "{{.id}}", caption: "{{.title}}", photo: {file: a.png}}`
 
 func notebookFiles(password string) map[string]string {
-	return map[string]string{"a.png": upload, "users.csv": "user,password\nann," + password + "\nbob," + password + "\n"}
+	users := "user,password\nann," + password + "\nbob," + password + "\n"
+	return map[string]string{"a.png": upload, "users.csv": users}
 }
 
 func TestAVisitLogsInCreatesReadsAndUploads(t *testing.T) {
@@ -217,7 +219,8 @@ func TestAFailedStepEndsItsVisit(t *testing.T) {
 		plan := withTraffic(t, serve(newNotebook().serve), visitOfNotebook, notebookFiles("wrong-password"))
 		plan.Scenario.Stages[0].For = 500 * time.Millisecond
 		r := mustRun(t, plan)
-		if k := r.Kinds[1]; k.Outcomes[OK] > 0 || k.ErrorPages[scenarios.LoginPage] == 0 || sumOf(r.Kinds[2].Outcomes) > 0 {
+		k := r.Kinds[1]
+		if k.Outcomes[OK] > 0 || k.ErrorPages[scenarios.LoginPage] == 0 || sumOf(r.Kinds[2].Outcomes) > 0 {
 			t.Errorf("%+v", r.Kinds)
 		}
 		wantText(t, r, "log-in: 200", "the visit writer failed", "200, but it is a log-in page")
@@ -252,7 +255,8 @@ func TestAUserPausesBetweenSteps(t *testing.T) {
 	forHTTPClients(t, func(t *testing.T, serve func(http.HandlerFunc) Plan) {
 		var began sync.Map
 		plan := withTraffic(t, serve(func(w http.ResponseWriter, r *http.Request) {
-			if at, isLater := began.LoadOrStore(r.URL.RawQuery, time.Now()); isLater && time.Since(at.(time.Time)) < pause {
+			at, isLater := began.LoadOrStore(r.URL.RawQuery, time.Now())
+			if isLater && time.Since(at.(time.Time)) < pause {
 				w.WriteHeader(http.StatusTooEarly)
 			}
 		}), `
@@ -266,7 +270,7 @@ func TestAUserPausesBetweenSteps(t *testing.T) {
 }
 
 func TestALoadThatIsShorterThanItsVisitsCannotPass(t *testing.T) {
-	plan := withTraffic(t, planFor(testServer(t, func(http.ResponseWriter, *http.Request) {}), 200, 200*time.Millisecond), `
+	plan := withTraffic(t, planFor("http://shop.test", 200, 200*time.Millisecond), `
 	hits: [{name: reader, steps: [{path: /a, pause: 1m}, {path: /b}]}]`, nil)
 	r := Result{Complete: true, Hits: 20, Kinds: []KindResult{{Outcomes: map[Outcome]int64{OK: 20}}, {}}}
 	if judgeVisits(plan, &r); !strings.Contains(r.TooLittle, "only 50% of the planned requests") {
@@ -311,7 +315,9 @@ func TestASavedValueCannotBreakARequestOrBeShown(t *testing.T) {
 		}
 		answer(w, `{"lines": "a\r\nX-Admin: 1", "token": "planted-secret"}`)
 	})
-	for field, want := range map[string]string{"lines": "a line break", "token": "400 unknown (secret)", "id": "its keys: lines"} {
+	for field, want := range map[string]string{
+		"lines": "a line break", "token": "400 unknown (secret)", "id": "its keys: lines",
+	} {
 		plan := withTraffic(t, planFor(url, 1, time.Second), `
 	hits: [{name: v, steps: [{save: [{name: v, json: `+field+`}]}, {path: /b, headers: {X-Key: "{{.v}}"}}]}]`, nil)
 		plan.Once = true

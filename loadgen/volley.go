@@ -31,7 +31,8 @@ func runVolley(ctx context.Context, plan Plan, r Result) (Result, error) {
 	hits, cancel := context.WithDeadline(ctx, r.Started.Add(volleyDeadline))
 	defer cancel()
 	firsts := firstSteps(t.kinds)
-	for turn := 0; turn < VolleyRounds*len(firsts) && time.Since(r.Started) < longestVolley && ctx.Err() == nil; turn++ {
+	turns := VolleyRounds * len(firsts)
+	for turn := 0; turn < turns && time.Since(r.Started) < longestVolley && ctx.Err() == nil; turn++ {
 		i, round := firsts[turn%len(firsts)], turn/len(firsts)
 		var answers [VolleyAtOnce][]Answer
 		var errs [VolleyAtOnce]error

@@ -68,7 +68,8 @@ func expectedFieldsValue(to *[]ExpectedField) value {
 			ok := true
 			for i := range *to {
 				key := n.Content[2*i]
-				ok = r.key(node{key, n.path}) && r.expectedField(&(*to)[i], key.Value, child(n, key.Value, n.Content[2*i+1])) && ok
+				at := child(n, key.Value, n.Content[2*i+1])
+				ok = r.key(node{key, n.path}) && r.expectedField(&(*to)[i], key.Value, at) && ok
 			}
 			return ok
 		},
@@ -97,7 +98,8 @@ func JSONPath(path string) []string {
 
 var (
 	// graphQLBody finds a query, a mutation or a persisted query in JSON. The "query" of a search engine has no braces.
-	graphQLBody = regexp.MustCompile(`"query"\s*:\s*"(\s|\\[nrt])*(\{|#|(query|mutation|fragment)\b[^"]*\{)|"persistedQuery"`)
+	graphQLBody = regexp.MustCompile(
+		`"query"\s*:\s*"(\s|\\[nrt])*(\{|#|(query|mutation|fragment)\b[^"]*\{)|"persistedQuery"`)
 	graphQLPath = regexp.MustCompile(`(?i)^[^?]*/(graphql|gql)(\.json)?(/|\?|$)`)
 )
 

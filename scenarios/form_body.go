@@ -31,7 +31,8 @@ type FormField struct {
 func FileField(name, path string, content []byte) FormField {
 	// mime.TypeByExtension reads the tables of the machine, so the same file would send other requests elsewhere.
 	types := map[string]string{
-		".csv": "text/csv", ".json": "application/json", ".svg": "image/svg+xml", ".txt": "text/plain", ".xml": "text/xml",
+		".csv": "text/csv", ".json": "application/json", ".svg": "image/svg+xml",
+		".txt": "text/plain", ".xml": "text/xml",
 	}
 	return FormField{
 		Name: name, Value: Literal(string(content)), Filename: Literal(filepath.Base(path)),

@@ -89,7 +89,8 @@ func loginValue(l *Login) value {
 	}
 	steps := func() field {
 		return field{key: "steps", value: stepsValue(len(l.Before)+1, l.stepValue),
-			doc: "Several requests in place of one, for example to [log in through a form](load.md#log-ins-and-unique-values). " +
+			doc: "Several requests in place of one, for example to " +
+				"[log in through a form](load.md#log-ins-and-unique-values). " +
 				"Each has the keys of a request, and `save`."}
 	}
 	l.Hit.setDefaults()

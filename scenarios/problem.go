@@ -99,7 +99,8 @@ func Nearest(given string, allowed []string) (string, bool) {
 }
 
 // negation finds a part of a name that turns its meaning around.
-var negation = regexp.MustCompile(`not|(do|does|is)n_?t|(^|_)(no|un|dis|never|without|skip|ignore|exclu|lack|forbid|deny)`)
+var negation = regexp.MustCompile(
+	`not|(do|does|is)n_?t|(^|_)(no|un|dis|never|without|skip|ignore|exclu|lack|forbid|deny)`)
 
 // opposites reports whether two names that look alike mean the opposite, as body_not_contains and body_contains do.
 func opposites(a, b string) bool {

@@ -33,9 +33,11 @@ func savedValue(s *Saved) value {
 			{key: "header", value: scalar(&s.Header, text()), doc: "Saves this header of the reply."},
 			{key: "cookie", value: scalar(&s.Cookie, text()), doc: "Saves this cookie."},
 			{key: "form", value: scalar(&s.Form, text()),
-				doc: "Saves the value of the HTML `input`, `textarea` or `meta` element of this name, such as a CSRF token."},
+				doc: "Saves the value of the HTML `input`, `textarea` or `meta` element of this name, " +
+					"such as a CSRF token."},
 			{key: "match", value: scalar(&s.Match, text()),
-				doc: "Saves only the first group of this regular expression. Without another key, it searches the body."},
+				doc: "Saves only the first group of this regular expression. " +
+					"Without another key, it searches the body."},
 		}
 	})
 }

@@ -69,8 +69,10 @@ func (r *reader) warnOfSaved(h *Hit, saved []Saved) {
 		return
 	}
 	eachInForm(h.Body.Reveal(), func(p Piece, _ spot) {
-		if p.Function == "" && slices.ContainsFunc(saved, func(s Saved) bool { return s.Name == p.Name && s.Form != "" }) {
-			const advice = "{{.%s}} may need escaping for a form; write {{form .%[1]s}}, or list the fields under the key form"
+		isFormField := func(s Saved) bool { return s.Name == p.Name && s.Form != "" }
+		if p.Function == "" && slices.ContainsFunc(saved, isFormField) {
+			const advice = "{{.%s}} may need escaping for a form; " +
+				"write {{form .%[1]s}}, or list the fields under the key form"
 			r.warn(r.at(&h.Body), advice, p.Name)
 		}
 	})

@@ -317,8 +317,10 @@ func callFields(h *Hit) []field {
 		{key: "headers", value: variables(&h.Headers, headerNames), doc: "HTTP headers or gRPC metadata. Values may contain templates."},
 		{key: "body", value: bodyValue(h), doc: "The request body, or the gRPC message as JSON. Plimsoll expands templates unless you set `raw: true`, and adds a Content-Type for JSON and forms."},
 		{key: "form", value: formValue(h, false),
-			doc: "The fields of an HTML form, in place of `body`. Each value is a [source](#a-source), and Plimsoll escapes it."},
-		{key: "multipart", value: formValue(h, true), doc: "The fields and files of an [upload](load.md#uploads), in place of `body`."},
+			doc: "The fields of an HTML form, in place of `body`. " +
+				"Each value is a [source](#a-source), and Plimsoll escapes it."},
+		{key: "multipart", value: formValue(h, true),
+			doc: "The fields and files of an [upload](load.md#uploads), in place of `body`."},
 		{key: "data", value: dataValue(&h.Data), doc: "A [data file](files.md#data-files) with values for `{{.column}}` templates, one row per request."},
 		{key: "expect", value: object(nil, "expect of a request", func() []field { return expectFields(h) }), doc: "Which replies count as success."},
 	}

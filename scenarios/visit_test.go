@@ -44,7 +44,8 @@ func TestStepsShareTheWeightAndDataOfTheirVisit(t *testing.T) {
 }
 
 func TestASecretFieldOfAnUploadIsHidden(t *testing.T) {
-	file, said := readKeys(shopURL+`hits: [{name: up, multipart: {password: hunter22, doc: {file: a.csv}}}]`, "errors < 1%")
+	file, said := readKeys(shopURL+`hits: [{name: up, multipart: {password: hunter22, doc: {file: a.csv}}}]`,
+		"errors < 1%")
 	if said != "" || !slices.Equal(file.Secrets(), []string{"hunter22"}) {
 		t.Errorf("secrets %q; %s", file.Secrets(), said)
 	}
@@ -53,13 +54,13 @@ func TestASecretFieldOfAnUploadIsHidden(t *testing.T) {
 func TestMistakesInTrafficNameTheWayOut(t *testing.T) {
 	for keys, want := range map[string]string{
 		`hits: [{name: a, save: [{name: id, json: id}]}]`:                                "steps: [REQUEST",
-		`hits: [{name: a, steps: [{path: "/{{.id}}"}, {save: [{name: id, json: id}]}]}]`: "{{.id}} is not saved by an earlier step",
+		`hits: [{name: a, steps: [{path: "/{{.id}}"}, {save: [{name: id, json: id}]}]}]`: "an earlier step",
 		`hits: [{name: a, steps: []}]`:                                                   "at least 1 is needed",
 		`hits: [{name: a, steps: {path: /}}]`:                                            "a list is needed",
 		`hits: [{name: a, steps: [{}]}, {name: a, steps: [{name: b}]}]`:                  "a second visit is called",
 		`hits: [{name: a, steps: [{save: [{name: id, match: "("}]}]}]`:                   "missing closing )",
 		`hits: [{name: a, steps: [{save: [{name: t, form: t}]}, {body: "t={{.t}}"}]}]`:   "write {{form .t}}",
-		`hits: [{name: a, form: {a: b}, body: c}]`:                                       "one of body, form and multipart",
+		`hits: [{name: a, form: {a: b}, body: c}]`:                                       "one of body, form",
 		`hits: [{name: a, form: {a: "{{.b}}"}}]`:                                         "{{.b}} needs data",
 		`hits: [{name: a, expect: {json: {a: {b: c}}}}]`:                                 "the path of one field",
 		`hits: [{name: a, headers: {Content-Type: multipart/mixed}, body: "--a\nb"}]`:    "CRLF",
@@ -79,7 +80,8 @@ func TestMistakesInTrafficNameTheWayOut(t *testing.T) {
 func TestTheOppositeIsNeverSuggested(t *testing.T) {
 	allowed := []string{"body_contains", "body_not_contains", "follow_redirects", "skip_verify", "max_in_flight"}
 	for given, want := range map[string]string{
-		"body_not_contain": "body_not_contains", "bodyNotContains": "body_not_contains", "body_contain": "body_contains",
+		"body_not_contain": "body_not_contains", "bodyNotContains": "body_not_contains",
+		"body_contain":      "body_contains",
 		"body_contains_not": "", "not_body_contains": "", "no_follow_redirects": "", "unfollow_redirects": "",
 		"ssl_verify": "", "min_in_flight": "", "skp_verify": "skip_verify",
 	} {

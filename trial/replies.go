@@ -114,8 +114,8 @@ func Advice(status int) string {
 func ErrorPageAdvice(page string) string {
 	switch page {
 	case scenarios.LoginPage:
-		return "The service shows its log-in page, so the user is not logged in. Add or correct the log-in, and check " +
-			"its password. If you mean to load that page, set expect.login_page to true."
+		return "The service shows its log-in page, so the user is not logged in. Add or correct the log-in, " +
+			"and check its password. If you mean to load that page, set expect.login_page to true."
 	case scenarios.GraphQLErrors:
 		return "The reply has GraphQL errors. Correct the query or its variables, or look at the service's log. " +
 			"If such errors are normal, set expect.graphql_errors to true."

@@ -36,7 +36,8 @@ func TestAnSLOBoundsOneRequest(t *testing.T) {
 
 func TestNoLimitIsBlamedForLoginPages(t *testing.T) {
 	load := Load{Hits: 120, Outcomes: map[string]int64{"unexpected_body": 120}, Kinds: []KindLoad{{
-		Name: "account", Hits: 120, Statuses: map[int]int64{200: 120}, ErrorPages: map[string]int64{scenarios.LoginPage: 120},
+		Name: "account", Hits: 120, Statuses: map[int]int64{200: 120},
+		ErrorPages: map[string]int64{scenarios.LoginPage: 120},
 	}}}
 	why, fix := (&judging{o: Observation{Load: &load}}).refused(0.01)
 	if !strings.Contains(why, "120 answered with a log-in page") || LoadAdvice(load) != "account: "+fix {

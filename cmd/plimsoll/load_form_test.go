@@ -42,7 +42,8 @@ func TestLoadUploadsAForm(t *testing.T) {
 		"no request is called": {"--slo", "checkout p99 < 1s", server.URL},
 		"traffic.command":      {strings.Replace(server.URL, "http", "ws", 1)},
 	} {
-		if got := plimsoll(t, nil, append([]string{"load"}, args...)...); got.Code != 2 || !strings.Contains(got.Err, want) {
+		got := plimsoll(t, nil, append([]string{"load"}, args...)...)
+		if got.Code != 2 || !strings.Contains(got.Err, want) {
 			t.Errorf("%v: %+v, want %q", args, got, want)
 		}
 	}

@@ -58,7 +58,8 @@ func (q *quickHit) register(f *pflag.FlagSet) {
 
 // given returns a flag of q that was set; empty: none.
 func (q *quickHit) given(f *pflag.FlagSet) string {
-	name, _ := lists.Find([]string{"rate", "duration", "timeout", "protocol", "method", "header", "data", "data-binary", "form", "insecure"}, f.Changed)
+	name, _ := lists.Find([]string{"rate", "duration", "timeout", "protocol", "method", "header",
+		"data", "data-binary", "form", "insecure"}, f.Changed)
 	return name
 }
 

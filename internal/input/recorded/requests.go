@@ -71,8 +71,8 @@ func settleUnanswered(all []*mention) (messages int) {
 func (l *log) add(m *mention) {
 	t, c := l.traffic, m.call
 	if l.live != nil && m.voice.format == ingressNginx {
-		// Its lines name the upstream, such as shop-web-80. That tells the services in a saved log apart, but it is not the
-		// host that an Ingress names.
+		// Its lines name the upstream, such as shop-web-80. That tells the services in a saved log apart, but it is
+		// not the host that an Ingress names.
 		c.host = ""
 	}
 	switch {

@@ -75,7 +75,8 @@ func rules() []rule {
 	}
 }
 
-// judge returns the word that a key needs, and the path of its value. The names of headers, variables and fields are the user's own.
+// judge returns the word that a key needs, and the path of its value.
+// The names of headers, variables and fields are the user's own.
 func judge(in, key string) (needs, path string, known bool) {
 	switch {
 	case strings.HasSuffix(in, ".headers") && strings.EqualFold(key, "Host"): // a mesh routes by it

@@ -50,15 +50,18 @@ func TestTheLogOfAPodShowsALogin(t *testing.T) {
 func TestTheDefaultLogsOfGatewaysAreLearned(t *testing.T) {
 	stamp := time.Now().Add(-time.Minute).Format(time.RFC3339) + " "
 	for program, line := range map[string]string{
-		"ingress-nginx": `203.0.113.7 - - [02/Mar/2026:10:00:00 +0000] "GET /ships HTTP/1.1" 200 512 "-" "Mozilla/5.0" ` +
+		"ingress-nginx": `203.0.113.7 - - [02/Mar/2026:10:00:00 +0000] "GET /ships HTTP/1.1" 200 512 ` +
+			`"-" "Mozilla/5.0" ` +
 			`87 0.004 [shop-web-80] [] 10.0.0.2:80 512 0.004 200 ID`,
 		"Envoy Gateway": `{":authority":"shop.example:8443","bytes_received":0,"bytes_sent":512,` +
 			`"connection_termination_details":null,"downstream_local_address":"10.0.0.9:10080",` +
 			`"downstream_remote_address":"203.0.113.7:51234","duration":4,"method":"GET","protocol":"HTTP/1.1",` +
-			`"requested_server_name":null,"response_code":200,"response_code_details":"via_upstream","response_flags":"-",` +
+			`"requested_server_name":null,"response_code":200,"response_code_details":"via_upstream",` +
+			`"response_flags":"-",` +
 			`"route_name":"httproute/shop/web/rule/0/match/0/shop_example","start_time":"2026-03-02T10:00:00.000Z",` +
 			`"upstream_cluster":"httproute/shop/web/rule/0","upstream_host":"10.0.0.2:80",` +
-			`"upstream_local_address":"10.0.0.9:40000","upstream_transport_failure_reason":null,"user-agent":"Mozilla/5.0",` +
+			`"upstream_local_address":"10.0.0.9:40000","upstream_transport_failure_reason":null,` +
+			`"user-agent":"Mozilla/5.0",` +
 			`"x-envoy-origin-path":"/ships","x-envoy-upstream-service-time":null,"x-forwarded-for":"203.0.113.7",` +
 			`"x-request-id":"ID"}`,
 	} {

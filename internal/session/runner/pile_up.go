@@ -22,6 +22,8 @@ func PileUpHits(traffic scenarios.Traffic) (hits []scenarios.Hit, whyNone string
 		return nil, "another program sends the load"
 	case traffic.Protocol == scenarios.GRPCP:
 		return nil, "a call of gRPC may write"
+	case len(hits) == 0 && traffic.HasVisits():
+		return nil, "a step can't be sent without its visit, and any other request may write"
 	case len(hits) == 0:
 		return nil, "every request may write"
 	case writesAround(traffic) && traffic.RepeatRare != scenarios.RepeatAll:

@@ -54,8 +54,8 @@ func leastHits(all []scenarios.Scenario) float64 {
 	return least
 }
 
-// reads is false for a call of gRPC, which may write. It is false for each step of a visit, because a step can't be sent
-// without the others.
+// reads is false for a call of gRPC, which may write. It is false for each step of a visit, because a step can't be
+// sent without the others.
 func reads(h scenarios.Hit) bool {
 	return h.Visit == "" && slices.Contains([]string{"", http.MethodGet, http.MethodHead, http.MethodOptions}, h.Method)
 }
