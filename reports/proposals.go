@@ -76,7 +76,7 @@ func valuesTable(p trial.Proposal) document.Table {
 	}
 	for _, c := range p.Autoscalers {
 		for _, v := range c.Values {
-			add(shortKind(c.Kind)+" "+c.Name, v.Name, cmp.Or(v.From, notSet), v.To, basisText(p.RestsOn()), fitsRequests)
+			add(shortKind(c.Kind)+" "+c.Name, v.Name, cmp.Or(v.From, notSet), v.To, basisText(p.RestsOn()), whyChanged(v))
 			t.Essential()
 		}
 	}
@@ -114,24 +114,10 @@ func valueRows(p trial.Proposal, onlyChanges bool) (rows [][]string) {
 	}
 	for _, c := range p.Autoscalers {
 		for _, v := range c.Values {
-			add(shortKind(c.Kind)+" "+v.Name, cmp.Or(v.From, notSet), v.To, whyAutoscalerChanges(p, v))
+			add(shortKind(c.Kind)+" "+v.Name, cmp.Or(v.From, notSet), v.To, whyChanged(v))
 		}
 	}
 	return rows
-}
-
-// whyAutoscalerChanges explains a target such as 249%, which looks like a mistake beside a lower request.
-func whyAutoscalerChanges(p trial.Proposal, v trial.ChangedValue) string {
-	lowersLimit := slices.ContainsFunc(p.Values, func(v trial.ProposedValue) bool {
-		return v.Setting == trial.LimitSetting && v.New > 0 && (v.New < v.Now || v.Now == 0)
-	})
-	switch {
-	case !strings.HasSuffix(v.Field, "averageUtilization"):
-		return fitsRequests
-	case p.Confirmed || lowersLimit: // then the HPA may have to act earlier
-		return "a percentage of the new request; apply sets it too"
-	}
-	return "a percentage of the new request, so it scales at the same load as today"
 }
 
 // qualifiedName names the container too, if the workload has several.

@@ -22,7 +22,7 @@ func ChangeText(c trial.AutoscalerChange) string {
 			text = v.Name + " " + v.To
 		}
 		if v.SameLoad {
-			text += " (it acts at the same load as today)"
+			text += " (it scales at the same load as today)"
 		}
 		values = append(values, text)
 	}
@@ -31,8 +31,11 @@ func ChangeText(c trial.AutoscalerChange) string {
 
 // whyChanged returns the reason for a new value of an autoscaler, for a table.
 func whyChanged(v trial.ChangedValue) string {
-	if v.SameLoad {
-		return "acts at the same load as today; apply sets it too"
+	switch {
+	case v.SameLoad:
+		return "it scales at the same load as today; apply sets it too"
+	case strings.HasSuffix(v.Field, "averageUtilization"):
+		return "a percentage of the new request; apply sets it too"
 	}
 	return fitsRequests
 }

@@ -67,6 +67,7 @@ func (r Result) Fit(s autoscaling.Snapshot, now trial.Settings, today time.Time)
 	}
 	f.checkReplicas(r.Report, s)
 	f.checkHeaps(r, s)
+	f.checkRollout(r, s.Workload, now)
 	return f
 }
 
@@ -228,7 +229,9 @@ func (f *Fit) Text() (text string) {
 		text = "\nNot checked, because they could not be read: " + strings.Join(f.unread, ", ")
 	}
 	for _, warning := range slices.Concat(f.ofSearch, f.warnings) {
-		text += "\n" + strings.TrimSuffix(document.Warning{Level: document.Warn, Text: warning}.Wrapped(nil), "\n")
+		lines := strings.Split(warning, "\n")
+		shown := document.Warning{Level: document.Warn, Text: lines[0], More: lines[1:]}
+		text += "\n" + strings.TrimSuffix(shown.Wrapped(nil), "\n")
 	}
 	for _, m := range f.mismatches {
 		if slices.Contains(f.allowed, m.word) {
@@ -242,7 +245,7 @@ func (f *Fit) Text() (text string) {
 
 // Warnings are those that the report lacks, and what does not fit although the user has allowed it.
 func (f *Fit) Warnings() []string {
-	all := slices.Clone(f.warnings)
+	all := lists.Map(f.warnings, func(text string) string { return strings.ReplaceAll(text, "\n", " ") })
 	for _, m := range f.mismatches {
 		if slices.Contains(f.allowed, m.word) {
 			all = append(all, m.why)

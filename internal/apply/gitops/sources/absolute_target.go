@@ -37,7 +37,7 @@ func percentageWarning(scaler trial.AutoscalerChange, percent trial.ChangedValue
 	text := fmt.Sprintf("%s %s gets a target of %s%%, because its manifest can hold no absolute one. ",
 		scaler.Kind, scaler.Name, percent.To)
 	if percent.SameLoad {
-		text += "With the new Pods, it acts at the same load as today. "
+		text += "With the new Pods, it scales at the same load as today. "
 	}
 	return text + "It may remove old Pods if the rollout takes over five minutes: " +
 		"for a slow or paused rollout, raise its minimum to today's number of Pods meanwhile"
