@@ -38,6 +38,7 @@ func (e *Evidence) factsOf(l trial.Limit) (all []trial.LiveUse) {
 		return all
 	}
 	held := e.Most(l, trial.LiveUsage)
+	held.Age = held.Covers
 	held.Kind, held.Covers = trial.LiveHeld, 0
 	add(held)
 	add(e.peaks(l)...)
