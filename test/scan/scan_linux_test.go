@@ -127,8 +127,8 @@ func checkValues(s site) {
 		"--memory-limit 'lowest' # load-tests copies")
 	table := s.plimsoll(0, "scan", "-n", "shop", "--prometheus-url", s.metrics).printed
 	s.expect(table, "1000m 110m at the p95 of 3 days, a Pod used 100m, plus 5%",
-		// The HPA keeps its point, which counts the proxy: 60% of 1100m is 91% of 730m.
-		"HPA CPU target in % 60 91",
+		// The HPA keeps its point, which counts the proxy: 60% of 1100m is 660m.
+		"HPA CPU target 60% 660m",
 		"600Mi 870Mi nearly full", "Load tests could save up to", "of their requests today",
 		"without values: istio-proxy", "No values for shop deployment/young", "Next: plimsoll tune -n shop")
 }
@@ -180,7 +180,7 @@ func (s site) checkBranch(applied ran) {
 	s.expect(applied.out, "New requests and limits for 6 workloads", "In total, the new CPU and memory requests save",
 		"Left as they were - `Deployment slow of namespace shop")
 	s.expect(s.git("rev-list --count main..new"), "6")
-	s.expect(s.git("diff main new"), "+ averageUtilization: 91", "+ memory: 300Mi", "+ memory: 870Mi", `+ cpu: "110m"`)
+	s.expect(s.git("diff main new"), "+ averageValue: 660m", "+ memory: 300Mi", "+ memory: 870Mi", `+ cpu: "110m"`)
 	s.git("diff --exit-code HEAD")
 }
 

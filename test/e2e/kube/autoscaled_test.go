@@ -54,7 +54,8 @@ func TestTheHPAFollowsADoubledLoadAfterApply(t *testing.T) {
 	get := func(object, path string) string {
 		return s.Kubectl(t, "-n", s.ns, "get", object, "-o", "jsonpath={"+path+"}")
 	}
-	if target, want := get("hpa/web", ".spec.metrics[0].resource.target.averageUtilization"), r.Result.Autoscalers[0].Values[0].To; code != 0 || target != want {
+	changed := r.Result.Autoscalers[0].Values[0]
+	if target, want := get("hpa/web", "."+changed.Field), changed.To; code != 0 || target != want {
 		t.Fatalf("apply: code %d, the target is %s, want %s", code, target, want)
 	}
 	s.awaitReady(t)

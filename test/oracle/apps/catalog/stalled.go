@@ -35,7 +35,16 @@ func AllStalled() []Stalled {
 		{Kind: "a fixed pool", Table: "django_flatpage", App: App{
 			Name: "django", Database: "postgresql", Rate: 10, routes: []route{{1, "/cranes/{100}/"}},
 		}},
+		holdsMemory("php-fpm", "forks, behind nginx"),
+		holdsMemory("lighttpd", "a process for each request"),
+		holdsMemory("uwsgi", "forks slowly, behind its router"),
 	}
+}
+
+// holdsMemory returns a server of php-fpm/page.php, which holds 5 MB while it asks Redis.
+func holdsMemory(name, kind string) Stalled {
+	app := App{Name: name, Database: "redis", Rate: 3, routes: []route{{1, "/page.php"}}}
+	return Stalled{App: app, Kind: kind, TunedPath: "/page.php"}
 }
 
 func named(name string) App {

@@ -24,7 +24,7 @@ import (
 
 type options struct {
 	plimsoll, kubeconfig, results string
-	before, limit, hold           time.Duration
+	before, limit, hold, further  time.Duration
 	apply, visitors, table        bool
 	list                          string
 }
@@ -37,6 +37,7 @@ func main() {
 	flag.DurationVar(&o.before, "before", 5*time.Minute, "least time of visits before a tune")
 	flag.DurationVar(&o.limit, "limit", 20*time.Minute, "interrupt a tune after this time")
 	flag.DurationVar(&o.hold, "hold", 15*time.Minute, "time of visits after apply")
+	flag.DurationVar(&o.further, "further", 30*time.Minute, "time of visits after that, if tune has forecast growth")
 	flag.BoolVar(&o.apply, "apply", true, "false: end after the tune")
 	flag.BoolVar(&o.visitors, "visitors", true, "false: start no visitors, and tune at once")
 	flag.BoolVar(&o.table, "table", false, "only print the table")

@@ -22,6 +22,8 @@ type record struct {
 	Tune       *tuned   `json:"tune"`
 	Apply      *applied `json:"apply"`
 	Hold       *stage   `json:"hold"`
+	// Forecast is nil unless tune has made one, and it was checked.
+	Forecast *forecast `json:"forecast"`
 }
 
 // stage has what happened to the live application in one stretch of time.

@@ -21,6 +21,8 @@ type values struct {
 	// Rate and SoakCPU are of the confirming soak.
 	Rate    *float64 `json:"tested_hits_per_second"`
 	SoakCPU *float64 `json:"soak_cpu_millicores"`
+	// Forecast is the growth of memory that the result has printed, in bytes per hour.
+	Forecast *float64 `json:"forecast_bytes_per_hour"`
 }
 
 type resources struct {
@@ -41,10 +43,18 @@ type report struct {
 		Untested *proposal
 	}
 	Trials []struct {
-		Step        struct{ Purpose string }
-		Verdict     struct{ Judgement string }
+		Step    struct{ Purpose string }
+		Verdict struct {
+			Judgement string
+			Growth    []growth
+		}
 		Observation observation
 	}
+}
+
+type growth struct {
+	Container, Trend string
+	PerHour          *float64 `json:"per_hour"`
 }
 
 type proposal struct {
@@ -86,6 +96,11 @@ func readValues(work, container string) (values, error) {
 		for _, t := range r.Trials {
 			if t.Step.Purpose == "confirm" && t.Verdict.Judgement == "pass" {
 				v.Rate, v.SoakCPU = t.Observation.Load.Offered, t.Observation.meanMilliCPU(container)
+			}
+			for _, g := range t.Verdict.Growth {
+				if g.Container == container && g.Trend == "slow" {
+					v.Forecast = g.PerHour
+				}
 			}
 		}
 	}

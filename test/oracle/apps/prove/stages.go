@@ -48,7 +48,7 @@ func (j *job) watch() error {
 	}
 	if j.visitors {
 		// They also wait for the application before this one. The bound ends them if this program is killed.
-		j.crowd, err = startCrowd(j.app.Name, j.folder, j.before+2*(j.limit+applyLimit+2*grace)+j.hold)
+		j.crowd, err = startCrowd(j.app.Name, j.folder, j.before+2*(j.limit+applyLimit+2*grace)+j.hold+j.further+lookFor)
 	}
 	j.since = time.Now()
 	return err
@@ -138,6 +138,9 @@ func (j *job) runApply(ctx context.Context) error {
 func (j *job) runHold(ctx context.Context) error {
 	log.Printf("%s: holding for %s", j.app.Name, j.hold)
 	if err := sleep(ctx, j.hold); err != nil {
+		return err
+	}
+	if err := j.checkForecast(ctx); err != nil {
 		return err
 	}
 	s, err := j.endStage()

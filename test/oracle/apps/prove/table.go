@@ -14,7 +14,8 @@ const unknown = "-"
 func table(records []*record) string {
 	rows := [][]string{{"Application", "Runtime", "Outcome", "Exit", "Time", "Lines", "Widest", "Rate",
 		"CPU request", "Soak CPU", "Ratio", "Memory request", "Memory limit", "Load median", "Load highest",
-		"Apply exit", "Failed before", "Failed in rollout", "Kills in rollout", "Failed after", "Kills after"}}
+		"Apply exit", "Failed before", "Failed in rollout", "Kills in rollout", "Failed after", "Kills after",
+		"Forecast of growth"}}
 	for _, r := range records {
 		rows = append(rows, row(r))
 	}
@@ -57,7 +58,7 @@ func row(r *record) []string {
 		strconv.Itoa(t.Lines), strconv.Itoa(t.Widest), figure("%.1f/s", t.Rate, 1),
 		figure("%.0fm", t.CPURequest, 1), figure("%.0fm", t.SoakCPU, 1), ratio,
 		figure("%.0fMi", t.MemoryRequest, 1<<20), figure("%.0fMi", t.MemoryLimit, 1<<20), loads[0], loads[1],
-		exit, failed(r.Before), failed(rollout), killed(rollout), failed(r.Hold), killed(r.Hold)}
+		exit, failed(r.Before), failed(rollout), killed(rollout), failed(r.Hold), killed(r.Hold), forecastCell(r)}
 }
 
 // totals count only what has been tuned.

@@ -5,8 +5,11 @@ namespace: apps
 resources:
   - ../prod
   - django.yaml
+  - lighttpd.yaml
+  - php-fpm.yaml
   - redis.yaml
   - redis-commander.yaml
   - tracker.yaml
+  - uwsgi.yaml
 patches:
   - path: changes.yaml

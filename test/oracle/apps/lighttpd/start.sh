@@ -1,0 +1,2 @@
+#!/bin/sh
+exec /usr/sbin/lighttpd -D -f lighttpd.conf
