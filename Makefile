@@ -37,11 +37,11 @@ IMAGE ?= ghcr.io/plimsoll/plimsoll:$(subst +,-,$(VERSION))
 BUILD = CGO_ENABLED=0 $(GO) build -trimpath -ldflags '-buildid= -s -w -X main.buildVersion=$(VERSION)'
 
 # These tests start the programs of `make build`; without the variables each test builds its own.
-kill check-versions restore e2e-v2 e2e-long hold days evidence history learned compare rollout: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
+kill check-versions restore e2e-v2 e2e-long hold days evidence history learned compare rollout paused-rollout: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
 kill restore e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
 
 .PHONY: help build demo test race test-fresh lint platforms fuzz golden bench bench-files bench-load bench-tuner loadtest-tools loadtest-compare hold days evidence whole-cluster learned ordinary compare rollout full-node kill check-versions screenshots restore test-v2
-.PHONY: unit stall history weeks visits starters tutorial
+.PHONY: unit stall paused-rollout history weeks visits starters tutorial
 .PHONY: site examples cluster cluster-down cluster-needs vm-needs e2e e2e-engine e2e-v2 e2e-kind e2e-long image image-push release release-tools release-dry-run clean
 
 # A target is listed under the group that its "##" comment begins with.
@@ -218,7 +218,7 @@ starters: build ## Values: one tune of services from framework starters, behind 
 
 # $(call install_apps,a b) installs these of test/oracle/apps.
 install_apps = for name in $(1); do test/oracle/apps/$$name/install.sh || exit 1; done
-STALLED = $(or $(SERVICES),$(if $(VM),wordpress,wordpress,tracker,redis-commander,mediawiki,redmine,django))
+STALLED = $(or $(SERVICES),$(if $(VM),wordpress,wordpress,tracker,redis-commander,mediawiki,redmine,django,php-fpm,lighttpd,uwsgi))
 
 # Steps that have ended are kept in STATE/SERVICE: remove a folder to run its step again. LANES (1) run side by side: two
 # overload two cores.
@@ -250,6 +250,12 @@ rollout: build ## Values: a rollout at Tomcat's new values makes its HPA add no 
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
 	@test/oracle/services/tomcat/install.sh
 	$(GO) test -count=1 -v -timeout 3h -run TestRolloutUnderHPA ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/rollout'
+
+paused-rollout: build ## Values: an HPA keeps its Pods while the rollout of new values is paused; 20 minutes
+	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
+	@test/oracle/services/caddy/install.sh
+	$(GO) test -count=1 -v -timeout 2h -run TestPausedRollout ./test/oracle/pods \
+	  -args -state='$(CURDIR)/.cache/oracle/paused' -paused=10m
 
 full-node: build ## Values: when a CPU quota is a fair stand-in for a full node; as root, 8 minutes
 	$(GO) run ./test/fullnode

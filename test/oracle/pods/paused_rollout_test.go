@@ -33,7 +33,7 @@ func TestPausedRollout(t *testing.T) {
 	h := heldServices[slices.IndexFunc(heldServices, func(h held) bool { return h.name == "caddy" })]
 	h.rate *= pods
 	h.rolling = true
-	h.resources = "{requests: {cpu: 200m, memory: 128Mi}, limits: {memory: 512Mi}}"
+	h.resources = "{requests: {cpu: 100m, memory: 128Mi}, limits: {memory: 512Mi}}"
 	p := newProofs(t)(t, h, "paused")
 	dir := p.begin("paused")
 	kubectl := func(args ...string) string {
