@@ -2,7 +2,7 @@
 def ok($name): .observation.load.kinds[] | select(.name == $name) | .ok_hits;
 def seconds: sub("\\.[0-9]+"; "") | fromdate;
 
-.trials[] | select(.observation.load.hits > 0)
+.trials[]? | select(.observation.load.hits > 0)
 | (.observation.start | seconds) as $start
 | ($start + .observation.window_ns / 1e9) as $stop
 # A rehearsal just before the trial has created one object.

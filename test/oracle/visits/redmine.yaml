@@ -1,4 +1,5 @@
-workload: {kind: kubernetes, object: deploy/redmine, namespace: visits, port: 8080, containers: [{name: redmine}]}
+workload: {kind: kubernetes, object: deploy/redmine, namespace: visits, port: 8080, startup: 5m,
+  containers: [{name: redmine}]}
 traffic:
   hits:
     - name: reporter

@@ -1,4 +1,5 @@
-workload: {kind: kubernetes, object: deploy/wordpress, namespace: visits, port: 8080, containers: [{name: wordpress}]}
+workload: {kind: kubernetes, object: deploy/wordpress, namespace: visits, port: 8080, startup: 5m,
+  containers: [{name: wordpress}]}
 traffic:
   headers: {Host: blog.example.test}
   hits:
