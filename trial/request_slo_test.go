@@ -24,7 +24,9 @@ func TestAnSLOBoundsOneRequest(t *testing.T) {
 		"search p90 < 2s":   Inconclusive,
 	} {
 		slo, err := scenarios.ParseSLO(line)
-		if got, why := JudgeLoad([]scenarios.SLO{slo}, load); got != want || err != nil {
+		bounded, _, _ := strings.Cut(line, " <")
+		got, why := JudgeLoad([]scenarios.SLO{slo}, load)
+		if got != want || err != nil || !strings.Contains(why, bounded) {
 			t.Errorf("%s: %s, %s, %v", line, got, why, err)
 		}
 	}

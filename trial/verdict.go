@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
 
@@ -101,6 +102,9 @@ func marginText(m Margin) string {
 		name = m.Container + " " + string(m.Metric)
 	}
 	name = strings.ReplaceAll(name, "_", " ")
+	if slo, err := scenarios.ParseSLO(m.Name); err == nil && slo.Request != "" { // "checkout p99"
+		name, _, _ = strings.Cut(m.Name, " <")
+	}
 	if m.AtLeast {
 		name += " ≥"
 	}
