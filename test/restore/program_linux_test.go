@@ -124,7 +124,7 @@ traffic:
 scenarios:
   - {name: ramp, kind: ramp, stages: [{to: 100/s, for: 300ms}]}
   - {name: soak, kind: soak, rate: 100/s, for: 300ms}
-slos: [p99 < 1s, errors < 50%%]
+slos: [p50 < 1s]
 tuning:
   start: conservative
   memory_limit: lowest

@@ -17,7 +17,7 @@ func TestSleepingRun(t *testing.T) {
 	loads.ns = s.Namespace(t, nil)
 	loads.asEditor(t)
 	s.loadPlimsoll(t)
-	s.write(t, file{Trials: 3, Start: "current", Rate: 2, Replicas: 2})
+	s.write(t, file{Trials: 3, Start: "current", Rate: 2, Replicas: 2, SLOs: "[restarts <= 0]"})
 	before := s.snapshot(t)
 	cmd, out := s.command(t, append([]string{"tune", "deploy/web", "-f", "scenarios.yaml", "--yes", "--load-from", "job", "--load-namespace", loads.ns,
 		"--image", kube.PlimsollImage}, s.smallAgents(t)...)...)

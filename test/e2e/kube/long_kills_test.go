@@ -60,7 +60,7 @@ func killInTurn(t *testing.T, chance *rand.Rand, editor bool, args []string) {
 	} else if editor {
 		s = s.asEditor(t)
 	}
-	s.write(t, file{Trials: 2, Rate: 2, Start: "current", Startup: time.Minute})
+	s.write(t, file{Trials: 2, Rate: 2, Start: "current", Startup: time.Minute, SLOs: "[restarts <= 0]"})
 	args = slices.Concat(args, s.smallAgents(t))
 	before := s.snapshot(t)
 	began := time.Now()

@@ -28,7 +28,7 @@ scenarios:
       - {to: 40/s, for: 200ms}
       - {to: 40/s, for: 1s}
 slos:
-  - errors < 50%
+  - p50 < 10s
 tuning:
   start: ample
   # A pile-up would outlast every run, so no trial would ever be saved.
