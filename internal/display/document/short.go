@@ -18,6 +18,9 @@ func (d Document) Short(style Style) (text string, ok bool) {
 	if text = (brief{Document: d}).text(style); fits(text) {
 		return text, true
 	}
+	if len(d.Safety)+len(d.Warnings) > 0 { // they may be about a value that stays
+		return "", false
+	}
 	d.Tables = slices.Clone(d.Tables)
 	for i, t := range d.Tables {
 		d.Tables[i] = t.only(len(t.Rows) - len(t.minor))
