@@ -21,10 +21,10 @@ func ProposalsTitle(all []Proposal) string {
 	for _, p := range all {
 		switch {
 		case !p.RemovesRisk():
-		case p.LastKill.IsZero():
-			atRisk = append(atRisk, p.Name)
-		default:
+		case slices.ContainsFunc(p.Risks, func(risk string) bool { return strings.Contains(risk, "OOM-killed") }):
 			killed = append(killed, p.Name)
+		default:
+			atRisk = append(atRisk, p.Name)
 		}
 	}
 	title := "Set the requests and limits of " + units.Count(len(all), "workload")

@@ -67,7 +67,8 @@ func addProposals(d *document.Document, r ranking.Ranking, rows int) {
 	d.Next = afterProposals(r)
 	if r.BeforeApply {
 		d.Next = nil
-		d.Facts = append(d.Facts, "scan does not read Git. apply leaves out what your team has declined, and so may save less.")
+		d.Facts = append(d.Facts,
+			"scan does not read Git. apply leaves out what your team has declined, and so may save less.")
 	}
 }
 

@@ -161,7 +161,8 @@ func TestAnEarlierScanIsApplied(t *testing.T) {
 func TestAnEarlierScanGoesToAnotherNamespace(t *testing.T) {
 	t.Chdir(t.TempDir())
 	earlier.Copy(t, "aa55a5f1/scan", ".", "scan.json")
-	manifest := bytes.ReplaceAll(earlier.Read(t, "aa55a5f1/scan/deploy", "shop-web.yaml"), []byte("shop"), []byte("shop-eu"))
+	manifest := earlier.Read(t, "aa55a5f1/scan/deploy", "shop-web.yaml")
+	manifest = bytes.ReplaceAll(manifest, []byte("shop"), []byte("shop-eu"))
 	if err := os.WriteFile("web.yaml", manifest, 0o644); err != nil {
 		t.Fatal(err)
 	}

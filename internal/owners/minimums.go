@@ -35,7 +35,9 @@ var assigns = regexp.MustCompile(`["']?[ \t]*[=:][ \t]*["']?`)
 
 // entriesOf splits a text into entries like "cpu=200m". It takes YAML and JSON too.
 func entriesOf(text string) []string {
-	return strings.FieldsFunc(spacedUnit.ReplaceAllString(assigns.ReplaceAllString(text, "="), "$1$2$3"), func(r rune) bool {
+	text = assigns.ReplaceAllString(text, "=")
+	text = spacedUnit.ReplaceAllString(text, "$1$2$3")
+	return strings.FieldsFunc(text, func(r rune) bool {
 		return unicode.IsSpace(r) || strings.ContainsRune(`,;{}"'`, r)
 	})
 }

@@ -123,8 +123,8 @@ func (p Place) checkKeys() error {
 	return nil
 }
 
-// isForPlimsoll is true also of a key such as plimsol.io/skip. A team's own key, such as plimsoll.example.com/owner, has
-// a longer domain and another name.
+// isForPlimsoll is true also of a key such as plimsol.io/skip. A team's own key, such as plimsoll.example.com/owner,
+// has a longer domain and another name.
 func isForPlimsoll(key string) bool {
 	prefix, name, _ := strings.Cut(key, "/")
 	product, domain, _ := strings.Cut(prefix, ".")

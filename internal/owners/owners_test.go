@@ -86,7 +86,8 @@ func TestAMistakeNamesItsPlace(t *testing.T) {
 }
 
 func TestTheAnnotationOfAnEarlierReleaseIsRead(t *testing.T) {
-	d, err := Read(web(annotations{ConfirmedKey: string(earlier.Read(t, "aa55a5f1/confirmed", "annotation.json"))}, nil))
+	text := earlier.Read(t, "aa55a5f1/confirmed", "annotation.json")
+	d, err := Read(web(annotations{ConfirmedKey: string(text)}, nil))
 	if err != nil || len(d.Confirmed) != 1 || d.Confirmed[0].MemoryRequest != 660*scenarios.MiB {
 		t.Errorf("%+v, %v", d, err)
 	}

@@ -95,7 +95,8 @@ func (w *member) addKills(killed, limit prometheus.Series, hours prometheus.Span
 		if kill.Ago = hours.To.Sub(hours.At(i)); isBytes(limit.At(i)) {
 			kill.Amount = int64(limit.At(i))
 		} else {
-			w.Blind = cmp.Or(w.Blind, "it was OOM-killed without a limit, or Prometheus lacks "+ofContainer+limitsMetric)
+			w.Blind = cmp.Or(w.Blind,
+				"it was OOM-killed without a limit, or Prometheus lacks "+ofContainer+limitsMetric)
 		}
 		w.Peaks = append(w.Peaks, kill)
 	}

@@ -43,7 +43,8 @@ func (r historyReader) readMonth(ctx context.Context, b batch) {
 // enough for a p95 of two weeks. Its Amount is 0 if too few hours are known.
 func olderUse(l trial.Limit, hours []float64) trial.LiveUse {
 	use := trial.LiveUse{Limit: l, Kind: trial.LiveSampled, Source: inPrometheus}
-	sorted := slices.DeleteFunc(slices.Sorted(slices.Values(hours)), func(amount float64) bool { return !isBytes(amount) })
+	isUnknown := func(amount float64) bool { return !isBytes(amount) }
+	sorted := slices.DeleteFunc(slices.Sorted(slices.Values(hours)), isUnknown)
 	rank := 1
 	if l.Resource == trial.CPU {
 		rank = int(math.Ceil((1 - usualShare) * lookBack.Hours()))

@@ -27,7 +27,8 @@ func (p *period) ownPods() string {
 func (p *period) ofSidecarsToo(query string) string {
 	names := lists.Map(p.settings, func(c trial.ContainerSettings) string { return regexp.QuoteMeta(c.Container) })
 	sidecars := p.ownPods() + "," + prometheus.Matches("container", strings.Join(names, "|"))
-	return "(" + fmt.Sprintf(query, ofContainer, p.ownPods()) + ") or (" + fmt.Sprintf(query, ofInitContainer, sidecars) + ")"
+	return fmt.Sprintf("(%s) or (%s)",
+		fmt.Sprintf(query, ofContainer, p.ownPods()), fmt.Sprintf(query, ofInitContainer, sidecars))
 }
 
 // restartSeries has two sources of restarts, with a series for each container of each Pod.
@@ -67,7 +68,9 @@ func (r restartSeries) count() float64 {
 // where returns the series for which keep is true.
 func (r restartSeries) where(keep func(prometheus.Series) bool) restartSeries {
 	drop := func(s prometheus.Series) bool { return !keep(s) }
-	return restartSeries{slices.DeleteFunc(slices.Clone(r.starts), drop), slices.DeleteFunc(slices.Clone(r.counters), drop)}
+	r.starts = slices.DeleteFunc(slices.Clone(r.starts), drop)
+	r.counters = slices.DeleteFunc(slices.Clone(r.counters), drop)
+	return r
 }
 
 // oomKills returns their number, and the names of the killed containers. It has two sources: the kubelet's counter
@@ -80,7 +83,8 @@ func (p *period) oomKills(ctx context.Context) (kills float64, containers []stri
 		}
 	}
 	const restarts = "%[1]s" + restartsMetric + "{%[2]s}"
-	query := "max by (pod,container) (" + restarts + " - " + restarts + " offset " + prometheus.Range(p.span.Step) + " > 0)" +
+	inStep := restarts + " - " + restarts + " offset " + prometheus.Range(p.span.Step)
+	query := "max by (pod,container) (" + inStep + " > 0)" +
 		" and on (pod,container) (%[1]s" + lastEndMetric + `{%[2]s,reason="OOMKilled"} == 1)`
 	ended := math.NaN()
 	for _, s := range p.series(ctx, p.ofSidecarsToo(query)) {

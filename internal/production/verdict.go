@@ -36,7 +36,7 @@ func (v *Verification) judge(f findings) {
 	case len(v.Why) > 0:
 		v.Verdict, v.headline = Undo, strings.Join(v.Why, "; ")
 	case v.unexplained != "":
-		say(Unknown, "read the logs and the events of its Pods; undoing the change will probably not help", v.unexplained)
+		say(Unknown, "find the cause in the logs and the events of its Pods, before you undo the change", v.unexplained)
 	case f.pending != "":
 		say(Unknown, "find out what holds up the rollout, and run it again when that has ended", "the rollout has not ended", f.pending)
 	case f.since < leastAfter:

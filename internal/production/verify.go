@@ -22,6 +22,8 @@ import (
 type Change struct {
 	At            time.Time
 	Before, After trial.Settings
+	// Committed is set if At is only the time of the oldest revision. The change was made between the two.
+	Committed time.Time
 	// Pending says why not all Pods have the new values and are Ready. If it is empty, the present Pods have been so since Ready.
 	// Both are zero if the workload is scaled to zero.
 	Pending string
@@ -86,7 +88,7 @@ type Verification struct {
 	missed []string
 	// killed are the containers that were OOM-killed since the change.
 	killed []string
-	// unexplained is harm for which the change is probably not to blame, and which goes on.
+	// unexplained is harm that can't be put down to the change, and keeps it from holding.
 	unexplained string
 	// ofRelease says what a later release has done, if the verdict does not rest on it.
 	ofRelease string
@@ -185,10 +187,14 @@ func Verify(ctx context.Context, m Metrics, live Live, c Change, file scenarios.
 	f := findings{pending: c.Pending, since: now.Sub(serving), noSource: missing, pods: v.addUse(ctx, p.before, p.after, predicted), rising: p.after.rising(ctx),
 		peak: v.add("peak rate", "hits_per_second", quantile(p.earlier.rates(ctx), 1), quantile(p.alike.rates(ctx), 1), predicted.peak())}
 	v.addEvictions(ctx, p.before, p.whole, c)
-	if isAsleep := c.Pending == "" && c.Ready.IsZero(); !isAsleep { // a workload that scales to zero has gaps of its own
+	isAsleep := c.Pending == "" && c.Ready.IsZero()
+	if !isAsleep { // a workload that scales to zero has gaps of its own
 		f.gaps = p.after.gaps(ctx, slosOf(file))
 	}
 	if err := cmp.Or(p.earlier.err, p.before.err, p.whole.err, p.after.err, p.alike.err); err != nil {
+		return v, err
+	}
+	if err := v.addUntraced(ctx, r, c); err != nil {
 		return v, err
 	}
 	v.Saved = saved(c, f.pods, file.Tuning.Prices, predicted, f.since)

@@ -51,7 +51,7 @@ func (v *Verification) addKills(ctx context.Context, before, after *period, c Ch
 	was = before.restarts(ctx).count()
 	is = larger(restarts.count(), float64(c.Restarts))
 	figure := v.add(restartsName, "count", was, is, none)
-	if !(is >= 2*larger(was, 0)*longer+2) { // one may have any cause
+	if is < 2*larger(was, 0)*longer+2 { // one may have any cause
 		return
 	}
 	count := figure.text(figure.After) + " restarts"
@@ -73,23 +73,29 @@ func (v *Verification) addKills(ctx context.Context, before, after *period, c Ch
 	}
 }
 
-// releasesWithAll returns the releases that explain all restarts, or nil. They do if they came after the change and
-// directly after each other, and if the new values have run for a day without a restart in the others.
+// releasesWithAll returns the releases that explain all restarts, or nil. They do if they came after the change, and if
+// the new values have run for a day without a restart in the others. Several releases have to follow each other, and
+// to have run for less time than the others.
 func (c Change) releasesWithAll(restarts restartSeries, span prometheus.Span) []Release {
 	var harmed []int
-	var cleanPods []prometheus.Series
+	var harmedPods, cleanPods []prometheus.Series
 	for i, release := range c.Releases {
 		own := restarts.where(func(s prometheus.Series) bool { return c.releaseOf(s, span) == i })
-		if own.count() > 0 {
+		if own.count() > 0 || (release.Runs && c.Restarts > 0) {
 			harmed = append(harmed, i)
-		} else if release.Runs && c.Restarts > 0 && !(restarts.count() >= float64(c.Restarts)) {
-			harmed = append(harmed, i) // only the status of its Pods shows them
+			harmedPods = slices.Concat(harmedPods, own.starts, own.counters)
 		} else {
 			cleanPods = slices.Concat(cleanPods, own.starts, own.counters)
 		}
 	}
-	cleanTime := time.Duration(knownSteps(prometheus.Max(cleanPods, span))) * span.Step
-	if len(harmed) == 0 || harmed[0] == 0 || harmed[len(harmed)-1]-harmed[0] >= len(harmed) || cleanTime < day {
+	timeOf := func(pods []prometheus.Series) time.Duration {
+		return time.Duration(knownSteps(prometheus.Max(pods, span))) * span.Step
+	}
+	if len(harmed) == 0 || harmed[0] == 0 || timeOf(cleanPods) < day {
+		return nil
+	}
+	followEachOther := harmed[len(harmed)-1]-harmed[0] < len(harmed)
+	if len(harmed) > 1 && (!followEachOther || timeOf(harmedPods) > timeOf(cleanPods)) {
 		return nil
 	}
 	return c.Releases[harmed[0]:][:len(harmed)]
@@ -138,6 +144,20 @@ func (v *Verification) addEvictions(ctx context.Context, before, after *period, 
 	default:
 		v.unexplained = "evictions rose to " + figure.text(figure.After) + ", but the change lowered no memory request"
 	}
+}
+
+// addUntraced looks at the time between the commit of a change and its oldest revision. Nothing shows which values or
+// which release the Pods had then, so harm in that time is not blamed on the change, but keeps it from holding.
+func (v *Verification) addUntraced(ctx context.Context, r *Reader, c Change) error {
+	if c.Committed.IsZero() || c.At.Sub(c.Committed) < leastAfter {
+		return nil
+	}
+	p := r.between(later(c.Committed, r.span.From), later(c.At, r.span.From), c.After)
+	kills, _ := p.oomKills(ctx)
+	if p.restarts(ctx).count() > 1 || kills > 0 || p.evictions(ctx) > 0 {
+		v.unexplained = "Pods restarted or were evicted after its commit, in revisions that are gone"
+	}
+	return p.err
 }
 
 // lowersRequest reports whether a container requests less of a resource than before. A missing request is the limit.

@@ -15,7 +15,9 @@ type harmCase struct {
 	gauges [3]gauges
 	old    gauges
 	// raises: the change has raised the requests instead of lowering them.
-	raises  bool
+	raises bool
+	// lost: the revision of the old Pod is gone, and the change was committed before that Pod was made.
+	lost    bool
 	verdict Verdict
 	says    string
 }
@@ -57,6 +59,7 @@ func harmCases() map[string]harmCase {
 		"evicted":  {gauges: evicted, verdict: Undo, says: "evictions: 1"},
 		"crowded":  {gauges: evicted, raises: true, verdict: Unknown, says: "lowered no memory request"},
 		"before":   {old: killAt(40*time.Hour-10*time.Minute, ofContainer, "app"), verdict: Holds},
+		"lost":     {old: crashesAt(42 * time.Hour), lost: true, verdict: Unknown, says: "revisions that are gone"},
 		"sidecar":  {gauges: [3]gauges{killAt(first, ofInitContainer, "app")}, verdict: Undo, says: "OOM kills: 1"},
 		"proxy":    {gauges: [3]gauges{killAt(first, ofContainer, "proxy")}, verdict: Raise, says: "container proxy"},
 	}
@@ -73,20 +76,30 @@ func TestHarmIsPutDownToItsCause(t *testing.T) {
 		old.gauges = c.old
 		pods = append(pods, old)
 		for i, hash := range hashes {
-			pods = append(pods, pod{name: name + hash + "-bbbbb", from: starts[i], to: starts[i+1], rate: load, gauges: c.gauges[i]})
+			pods = append(pods,
+				pod{name: name + hash + "-bbbbb", from: starts[i], to: starts[i+1], rate: load, gauges: c.gauges[i]})
 		}
 	}
 	m := serve(t, end, 2*time.Minute, pods...)
-	large := trial.Settings{{Container: "app", Resources: scenarios.Resources{MemoryRequest: 1 << 30, MemoryLimit: 2 << 30}}}
-	small := trial.Settings{{Container: "app", Resources: scenarios.Resources{MemoryRequest: 1 << 29, MemoryLimit: 1 << 30}}}
+	withLimit := func(limit scenarios.Bytes) trial.Settings {
+		values := scenarios.Resources{MemoryRequest: limit / 2, MemoryLimit: limit}
+		return trial.Settings{{Container: "app", Resources: values}}
+	}
+	large := withLimit(2 * scenarios.GiB)
+	small := withLimit(scenarios.GiB)
 	for name, c := range harmCases() {
-		change := Change{At: end.Add(-starts[0]), Ready: end.Add(-starts[2]), Before: large, After: small, InBatch: true}
+		change := Change{At: end.Add(-starts[0]), Ready: end.Add(-starts[2]), Before: large, After: small}
+		change.InBatch = true
 		if c.raises {
 			change.Before, change.After = small, large
 		}
+		if c.lost {
+			change.Committed = end.Add(-45 * time.Hour)
+		}
 		change.OtherRevisions = []string{name + "-ccccc"}
 		for i, image := range []string{"web:1", "web:2", "web:3"} {
-			change.Releases = append(change.Releases, Release{name + hashes[i], end.Add(-starts[i]), []string{image}, i == 2})
+			change.Releases = append(change.Releases,
+				Release{name + hashes[i], end.Add(-starts[i]), []string{image}, i == 2})
 		}
 		live := Live{Workload: Workload{Namespace: "shop", Kind: "Deployment", Name: name}}
 		v, err := Verify(t.Context(), m, live, change, scenarios.File{}, nil, end)

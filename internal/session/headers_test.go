@@ -15,10 +15,11 @@ func TestASecretHeaderGoesWithEachPath(t *testing.T) {
 	w.Containers = []scenarios.Container{{Name: "app"}}
 	c := Config{Text: scenarios.InitObject(w, scenarios.Guess{Path: "/", Rate: 5}), Paths: []string{"/a", "/b"}}
 	c.LookupEnv = func(name string) (string, bool) {
-		return map[string]string{"TOKEN": token + "\r\n", "TWO": token + "\nX: y"}[name], true
+		return map[string]string{"TOKEN": "\ufeff" + token + "\r\n", "TWO": token + "\nX: y"}[name], true
 	}
 	for flag, refusal := range map[string]string{
 		"shop/web/Authorization=ApiKey2 env:TOKEN": "",
+		"Authorization: ApiKey2 env:TOKEN":         "",
 		"Authorization=Bearer " + token:            "not the value itself",
 		"api/Authorization=env:TOKEN":              "this run tests web",
 		"staging/web/Authorization=env:TOKEN":      "this run tests web",

@@ -49,6 +49,8 @@ type member struct {
 	file scenarios.File
 	// earlier are its values before a change that is not Shown.
 	earlier trial.Settings
+	// committed is when Git got that change. It is zero if that is not known.
+	committed time.Time
 }
 
 // verifiedAtOnce is gentle on Prometheus: each workload takes some thirty queries.
@@ -121,7 +123,7 @@ func (c BatchConfig) changedLately(ctx context.Context, client *kubernetes.Clien
 		earlier, written, known := c.Before(ctx, since.Add(-production.Lately), w.Namespace, w.Name, w.Object, w.Now)
 		switch {
 		case earlier != nil && !w.At.Before(written):
-			all = append(all, member{Changed: w, earlier: earlier})
+			all = append(all, member{Changed: w, earlier: earlier, committed: written})
 		case !known && w.LostRevisions:
 			b.Untraced = append(b.Untraced, w.Namespace+"/"+objectOf(w.Target))
 		}
@@ -148,7 +150,7 @@ func (c BatchConfig) changedByResult(ctx context.Context, client *kubernetes.Cli
 		if !found || !w.Shown && slices.Equal(earlier, w.Now) || w.At.Before(cmp.Or(c.Since, made.Truncate(time.Second))) {
 			b.NotRolledOut = append(b.NotRolledOut, t.Namespace+"/"+objectOf(t))
 		} else {
-			all = append(all, member{w, file, earlier})
+			all = append(all, member{Changed: w, file: file, earlier: earlier})
 		}
 		return nil
 	}
@@ -180,6 +182,7 @@ func (c BatchConfig) verify(ctx context.Context, client *kubernetes.Client, m me
 	}
 	if err == nil {
 		change.InBatch, m.file.Tuning.Prices = true, scenarios.DefaultPrices() // a sum needs one currency
+		change.Committed = m.committed
 		v.Revert, v.Place = c.Revert(m.Namespace, m.Name, m.Object, change.Before, change.After)
 		v.Verification, err = production.Verify(ctx, c.metrics(), d.Live, change, m.file, nil, time.Now())
 	}

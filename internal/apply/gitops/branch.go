@@ -192,7 +192,8 @@ func (b *branch) isUpToDate(ctx context.Context) bool {
 
 // checkFolder fails if the folder has none of the scanned workloads. Each alone may come from another repository.
 func (b *branch) checkFolder(ctx context.Context, all []change) error {
-	absent := slices.DeleteFunc(slices.Clone(b.left), func(l leftOut) bool { return l.isFailure() || !sources.IsAbsent(l) })
+	hasOtherCause := func(l leftOut) bool { return l.isFailure() || !sources.IsAbsent(l) }
+	absent := slices.DeleteFunc(slices.Clone(b.left), hasOtherCause)
 	if len(absent) == 0 || len(absent) < len(all) {
 		return nil
 	}

@@ -51,13 +51,11 @@ func (b *branch) leave(why error) {
 	b.left = append(b.left, left)
 }
 
-const whatToDo = `
-### What you can do
-
-- **Merge it.** Each workload restarts. A day later, ` + "`plimsoll verify -A`" + ` in this repository says what to undo.
-- **Decline one workload** by reverting its commit on this branch. Its values then do not come again.
-- **Close it** to decline all of them. Only a raise of memory comes again, because it prevents OOM kills.
-`
+const whatToDo = "\n### What you can do\n\n" +
+	"- **Merge it.** Each workload restarts. " +
+	"A day later, `plimsoll verify -A` in this repository says what to undo.\n" +
+	"- **Decline one workload** by reverting its commit on this branch. Its values then do not come again.\n" +
+	"- **Close it** to decline all of them. Only a raise of memory comes again, because it prevents OOM kills.\n"
 
 // describe writes the text of the pull request.
 func (b *branch) describe(w io.Writer) error {

@@ -43,8 +43,8 @@ func readConfirmed(root string) (memory, error) {
 	return parseConfirmed(string(text))
 }
 
-// parseConfirmed reads both sides of a conflict that a merge has left, so that no test is lost. If the sides differ in a
-// value, the higher one comes first, and so counts.
+// parseConfirmed reads both sides of a conflict that a merge has left, so that no test is lost. If the sides differ in
+// a value, the higher one comes first, and so counts.
 func parseConfirmed(text string) (all memory, err error) {
 	for _, side := range []string{"<<<<<<<", "======="} {
 		records, err := parseSide(text, side)

@@ -197,7 +197,8 @@ func (r repository) mayMove(ctx context.Context, m move, files []sources.File) (
 	switch {
 	case merged && !namedByUser(m.place):
 	case !r.areAllOurs(ctx, m.base, ours):
-		return false, fmt.Errorf("nothing is committed, because the branch %s has commits of others; %s", m.branch, remedy)
+		const ofOthers = "nothing is committed, because the branch %s has commits of others; %s"
+		return false, fmt.Errorf(ofOthers, m.branch, remedy)
 	case merged && strings.Contains(last, placeTrailer+severalPlaces):
 	case r.hasMoved(ctx, m, ours.trailer(placeTrailer)):
 	case !strings.Contains(last, placeTrailer+m.place+"\n") && !r.earlierFor(ctx, m.old, last, m.place, files):

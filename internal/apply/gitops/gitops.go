@@ -121,7 +121,8 @@ func Apply(ctx context.Context, c Config, paths []string, untested ...trial.Prop
 		return errors.Join(err, wrongFolder)
 	}
 	if err != nil && c.OfMany {
-		err = errors.Join(err, errors.New(`to leave a workload out for good, annotate it with plimsoll.dev/skip: "true"`))
+		const howToSkip = `to leave a workload out for good, annotate it with plimsoll.dev/skip: "true"`
+		err = errors.Join(err, errors.New(howToSkip))
 	}
 	return errors.Join(err, b.finish(ctx))
 }

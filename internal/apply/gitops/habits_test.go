@@ -38,7 +38,8 @@ func TestADecisionFollowsItsWorkload(t *testing.T) {
 			must(t, Apply(t.Context(), c.Config, []string{reportOf(t, "web", 720)}, proposalOf("api", 200)))
 			c.run("merge -q sizes", "revert --no-edit HEAD")
 			move(c)
-			c.week(noBranch, from(720, proposalOf("web", 120)), from(660, proposalOf("mail", 120)), proposalOf("api", 200))
+			c.week(noBranch, from(720, proposalOf("web", 120)), from(660, proposalOf("mail", 120)),
+				proposalOf("api", 200))
 		})
 	}
 }

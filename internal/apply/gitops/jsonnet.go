@@ -29,13 +29,14 @@ type pathAndText struct{ path, text string }
 const largestScript = 1 << 20
 
 var (
-	scriptName = regexp.MustCompile(`(?i)(^|/)(makefile|justfile|taskfile\.ya?ml|\.gitlab-ci\.yml|[^/]+\.(sh|bash|mk)|` +
-		`\.github/workflows/[^/]+)$`)
+	scriptName = regexp.MustCompile(`(?i)(^|/)(makefile|justfile|taskfile\.ya?ml|\.gitlab-ci\.yml|` +
+		`[^/]+\.(sh|bash|mk)|\.github/workflows/[^/]+)$`)
 	jsonnetCall   = regexp.MustCompile(`(?im)^[^#\n]*?\b((jsonnet|jrsonnet)\)?\s|kubecfg show|tk (show|export)).*`)
-	jsonnetOutput = regexp.MustCompile(`(?:\s(?:-m|--multi|-o|--output-file|--export-dir)[ =]|>|tk export)\s*["']?([\w./-]+)`)
-	assignment    = regexp.MustCompile(`(?m)^\s*(?:export )?(\w+) *[:?]?= *["']?([\w./-]+)["']?\s*$`)
-	variable      = regexp.MustCompile(`\$[({]?(\w+)[)}]?`)
-	workloadKind  = regexp.MustCompile(`(?i)deployment|statefulset|daemonset|rollout|cronjob`)
+	jsonnetOutput = regexp.MustCompile(`(?:\s(?:-m|--multi|-o|--output-file|--export-dir)[ =]|>|tk export)` +
+		`\s*["']?([\w./-]+)`)
+	assignment   = regexp.MustCompile(`(?m)^\s*(?:export )?(\w+) *[:?]?= *["']?([\w./-]+)["']?\s*$`)
+	variable     = regexp.MustCompile(`\$[({]?(\w+)[)}]?`)
+	workloadKind = regexp.MustCompile(`(?i)deployment|statefulset|daemonset|rollout|cronjob`)
 )
 
 // findJsonnetBuilds returns a function that reads the checkout at its first call.
@@ -43,7 +44,8 @@ func findJsonnetBuilds(root string) func() jsonnetBuilds {
 	return sync.OnceValue(func() (b jsonnetBuilds) {
 		// What can't be read shows no build.
 		_ = fs.WalkDir(os.DirFS(root), ".", func(name string, entry fs.DirEntry, err error) error {
-			if err != nil || (entry.IsDir() && slices.Contains([]string{".git", "vendor", "node_modules"}, entry.Name())) {
+			isOfOthers := slices.Contains([]string{".git", "vendor", "node_modules"}, path.Base(name))
+			if err != nil || (entry.IsDir() && isOfOthers) {
 				return fs.SkipDir
 			}
 			isProgram := path.Ext(name) == ".jsonnet" || path.Ext(name) == ".libsonnet"

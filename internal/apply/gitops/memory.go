@@ -118,7 +118,8 @@ func (c Config) heed(ctx context.Context, r result) (result, error) {
 		if next.from == next.to {
 			continue
 		}
-		why := cmp.Or(inCommits.declined(next, c.Allow), inCommits.belowTest(next, c.Allow), inFile.belowTest(next, c.Allow))
+		why := cmp.Or(inCommits.declined(next, c.Allow), inCommits.belowTest(next, c.Allow),
+			inFile.belowTest(next, c.Allow))
 		if why == nil {
 			why = c.tooEarly(ctx, r, next, inCommits)
 		}

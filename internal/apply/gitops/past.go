@@ -75,7 +75,8 @@ func (p *past) statesSince(ctx context.Context, since time.Time) []state {
 func (p *past) statesBefore(ctx context.Context, since time.Time, options ...string) (all []state) {
 	command := []string{"log", "--first-parent", "--no-show-signature", "--format=%ct %P", fmt.Sprint(-mostCommits),
 		"--since=" + since.Format(time.RFC3339)}
-	listed, _ := p.repository.git(ctx, nil, slices.Concat(command, options, []string{p.tip, "--"})...) // then there are none
+	command = slices.Concat(command, options, []string{p.tip, "--"})
+	listed, _ := p.repository.git(ctx, nil, command...) // then there are none
 	for line := range strings.Lines(listed) {
 		var seconds int64
 		var parent string

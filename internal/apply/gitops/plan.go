@@ -14,6 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // planAsDecided takes the values out of r that go against a decision of the team, and warns of each.
@@ -106,7 +107,10 @@ func (c Config) refusalOf(r result, e sources.Edit, fit apply.Fit) error {
 		return fault.WithRemedy(why, fault.Allow("correct that and scan again, or", words))
 	}
 	why = fault.WithRemedy(why, fault.Allow("scan again when the cluster has the values of Git, or", words))
-	if c.isRoutine(r) && r.Untested().LastKill.IsZero() { // the remedy for a kill must not wait in silence
+	answersKill := func(one record) bool {
+		return one.evidence == ofKill && one.setting == trial.LimitSetting && one.raises()
+	}
+	if c.isRoutine(r) && !slices.ContainsFunc(r.records, answersKill) { // that remedy must not wait in silence
 		return apply.Left(why)
 	}
 	return why

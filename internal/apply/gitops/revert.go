@@ -90,9 +90,12 @@ func (m Merged) Before(ctx context.Context, since time.Time, namespace, kind, na
 		if known && !slices.Equal(earlier, before) {
 			return nil, time.Time{}, false
 		}
-		before, at, known = earlier, until, true
+		before = earlier
+		at = until
+		known = true
 	}
-	if !known || (before == nil && m.isShallow) {
+	sawAll := !m.isShallow && ctx.Err() == nil
+	if !known || (before == nil && !sawAll) {
 		return nil, time.Time{}, false
 	}
 	return before, at, true

@@ -39,7 +39,8 @@ func (b *branch) worthIt(all []change) (kept []change) {
 		}
 	}
 	if len(b.minor) > 0 {
-		b.Say(fmt.Sprintf("Not worth a rollout: %s; %s (--min-saving).", units.Count(len(b.minor), "workload"), b.whyMinor()))
+		count := units.Count(len(b.minor), "workload")
+		b.Say(fmt.Sprintf("Not worth a rollout: %s, whose %s (--min-saving).", count, b.whyMinor()))
 	}
 	return kept
 }
@@ -111,7 +112,8 @@ func (c Config) tooEarly(ctx context.Context, r result, next record, decided mem
 		return &objection{next.slot, "its history is shorter than a week", remedy}
 	}
 	if c.wasRaised(ctx, r, next, decided) {
-		return &objection{next.slot, "a commit raised it less than four weeks ago", fault.Allow("wait, or", apply.AllowEarly)}
+		const why = "a commit raised it less than four weeks ago"
+		return &objection{next.slot, why, fault.Allow("wait, or", apply.AllowEarly)}
 	}
 	return nil
 }

@@ -45,7 +45,8 @@ func ListChanged(ctx context.Context, c *kubernetes.Client, namespace, selector 
 			if _, read := namespaces[t.Namespace]; !read {
 				namespaces[t.Namespace], _ = kube.ReadNamespace(ctx, c, t.Namespace) // to verify one more does no harm
 			}
-			all = append(all, Changed{t, resize.At, now, resize.Before != nil, resize.Lost, isLeft(w, namespaces[t.Namespace])})
+			all = append(all, Changed{Target: t, At: resize.At, Now: now, Shown: resize.Before != nil,
+				LostRevisions: resize.Lost, IsLeft: isLeft(w, namespaces[t.Namespace])})
 		case err != nil && !failed[kind]: // a missing permission is the same for all
 			unread, failed[kind] = append(unread, "not all "+kind+"s are verified: "+fault.Message(err)), true
 		}

@@ -123,9 +123,11 @@ func (d Deployed) LastChange(ctx context.Context, since time.Time, earlier trial
 	if err != nil {
 		return c, err
 	}
-	c = production.Change{At: resize.At, Before: resize.Before, After: d.present.Settings(), OtherRevisions: resize.Other}
+	c = production.Change{At: resize.At, Before: resize.Before, After: d.present.Settings()}
+	c.OtherRevisions = resize.Other
 	for _, r := range resize.Since {
-		c.Releases = append(c.Releases, production.Release{Name: r.Name, At: r.Made, Images: r.Images, Runs: r.IsCurrent})
+		release := production.Release{Name: r.Name, At: r.Made, Images: r.Images, Runs: r.IsCurrent}
+		c.Releases = append(c.Releases, release)
 	}
 	if !since.IsZero() {
 		c.At = since

@@ -29,7 +29,8 @@ func (all Results) In(namespace string, allow []string) (Results, error) {
 	}
 	if !slices.Contains(namespaces, namespace) {
 		return all, fault.BadInput(fmt.Errorf("-n %s selects nothing: the result has workloads only in %s. "+
-			"The values of one single namespace go to another with --allow cluster", namespace, strings.Join(namespaces, ", ")))
+			"The values of one single namespace go to another with --allow cluster",
+			namespace, strings.Join(namespaces, ", ")))
 	}
 	all.Reports = slices.DeleteFunc(slices.Clone(all.Reports), func(path string) bool {
 		tested, ofFleet := all.testedIn[path]

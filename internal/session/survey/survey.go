@@ -177,7 +177,8 @@ func (s *Survey) addAsleep(all []workload) {
 		w.scanned.Kind = t.Name
 		w.scanned.Name = t.Object
 		for _, c := range kube.SettingsIn(w.Template().Spec) {
-			w.scanned.Containers = append(w.scanned.Containers, ranking.Container{Name: c.Container, Resources: c.Resources})
+			container := ranking.Container{Name: c.Container, Resources: c.Resources}
+			w.scanned.Containers = append(w.scanned.Containers, container)
 		}
 		s.Reading.Workloads = append(s.Reading.Workloads, *w.scanned)
 	}
@@ -190,9 +191,11 @@ func (s *Survey) selected(all []workload) ranking.Reading {
 		return reading
 	}
 	reading.Workloads = []ranking.Workload{}
-	for _, scanned := range lists.AppendNew(nil, lists.Map(all, func(w workload) *ranking.Workload { return w.scanned })...) {
-		if scanned.Name != "" {
-			reading.Workloads = append(reading.Workloads, *scanned)
+	isAdded := map[*ranking.Workload]bool{} // a workload shares its row with Flagger's copy
+	for _, w := range all {
+		if w.scanned.Name != "" && !isAdded[w.scanned] {
+			reading.Workloads = append(reading.Workloads, *w.scanned)
+			isAdded[w.scanned] = true
 		}
 	}
 	return reading

@@ -11,7 +11,7 @@ import (
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// ClonePatch is the copy_patch that gives a copy a clone of each PVC of a live Pod. The PVC of a clone goes with its Pod.
+// ClonePatch is the copy_patch that gives a copy a clone of each PVC of a live Pod. Its PVC goes with its Pod.
 func (p Present) ClonePatch(ctx context.Context) (string, error) {
 	pod := p.Template.Spec
 	if running := Running(p.Pods); p.Name == "StatefulSet" && len(running) > 0 { // only its Pods name their PVCs
@@ -30,9 +30,10 @@ func (p Present) ClonePatch(ctx context.Context) (string, error) {
 		if class := live.Spec.StorageClassName; class == nil || *class == "" {
 			return "", fmt.Errorf("the PVC %s has no storage class, so no driver can clone it", name)
 		}
-		// The name of a CSI driver has no slash. Other provisioners, such as that of k3s and kind, ignore a data source.
+		// The name of a CSI driver has no slash. Other provisioners, like that of k3s, ignore a data source.
 		if by := live.Annotations["volume.kubernetes.io/storage-provisioner"]; strings.Contains(by, "/") {
-			return "", fmt.Errorf("the PVC %s comes from %s, which is no CSI driver, so its clone would be empty", name, by)
+			const empty = "the PVC %s comes from %s, which is no CSI driver, so its clone would be empty"
+			return "", fmt.Errorf(empty, name, by)
 		}
 		clones = append(clones, core.Volume{Name: v.Name, VolumeSource: cloneOf(live)})
 	}

@@ -23,11 +23,14 @@ type Resize struct {
 	Before trial.Settings
 	// Lost: the first revisions are gone.
 	Lost bool
-	// Other are the names of the revisions with other requests or limits.
+	// Other are the names of the newest revisions with other requests or limits.
 	Other []string
 	// Since are the revisions from At on, the oldest first.
 	Since []Revision
 }
+
+// mostOthers keeps a query that names them short.
+const mostOthers = 10
 
 // Revision is a ReplicaSet or a ControllerRevision.
 type Revision struct {
@@ -74,7 +77,7 @@ func (p Present) lastResize(ctx context.Context) (r Resize, err error) {
 		case r.Before == nil:
 			r.Since = append(r.Since, revision)
 		}
-		if isOther {
+		if isOther && len(r.Other) < mostOthers {
 			r.Other = append(r.Other, revision.Name)
 		}
 	}

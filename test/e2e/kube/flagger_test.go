@@ -47,7 +47,8 @@ func TestLongCanary(t *testing.T) {
 	await("Initialized")
 	m.Kubectl(t, "create", "clusterrolebinding", m.ns, "--clusterrole=system:kubelet-api-admin",
 		"--serviceaccount="+m.ns+":default")
-	metrics := "--prometheus-url=http://" + m.ScrapeWithState(t, m.ns, "default", eightDays(m.ns, []string{"web-primary"}))
+	history := eightDays(m.ns, []string{"web-primary"})
+	metrics := "--prometheus-url=http://" + m.ScrapeWithState(t, m.ns, "default", history)
 
 	run(0, "at the peak of 8 days, a Pod used 40Mi", "scan", "-l", "team=shop", metrics)
 	m.writeAll(t, map[string]string{"deploy/web.yaml": web})
