@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"os"
@@ -155,20 +154,6 @@ func TestAnEarlierScanIsApplied(t *testing.T) {
 				t.Errorf("%s lacks %q: %v\n%s", name, value, err, now)
 			}
 		}
-	}
-}
-
-func TestAnEarlierScanGoesToAnotherNamespace(t *testing.T) {
-	t.Chdir(t.TempDir())
-	earlier.Copy(t, "aa55a5f1/scan", ".", "scan.json")
-	manifest := earlier.Read(t, "aa55a5f1/scan/deploy", "shop-web.yaml")
-	manifest = bytes.ReplaceAll(manifest, []byte("shop"), []byte("shop-eu"))
-	if err := os.WriteFile("web.yaml", manifest, 0o644); err != nil {
-		t.Fatal(err)
-	}
-	got := plimsoll(t, nil, "apply", "scan.json", "--to", ".", "-n", "shop-eu", "--allow", "untested,age,cluster")
-	if now, err := os.ReadFile("web.yaml"); err != nil || bytes.Equal(now, manifest) {
-		t.Errorf("%v: %+v", err, got)
 	}
 }
 

@@ -107,7 +107,7 @@ func checkValues(s site) {
 		"shop/open":    {[4]int64{110, 2000, 300, 0}, [2]int64{300, 600}, ""},
 		"shop/jvm":     {[4]int64{110, 2000, 512, 1024}, [2]int64{512, 1024}, trial.ForHeap},
 		"shop/fixed":   {[4]int64{1000, 1000, 1024, 1024}, [2]int64{450, 450}, trial.ForGuaranteed},
-		"shop/killed":  {[4]int64{110, 2000, 300, 2050}, [2]int64{300, 2050}, trial.ForKills}, // twice 1024Mi
+		"shop/killed":  {[4]int64{110, 2000, 300, 2048}, [2]int64{300, 2048}, trial.ForKills}, // twice 1024Mi
 		"shop/slow":    {[4]int64{1000, 2000, 300, 1024}, [2]int64{300, 600}, trial.ForThrottling},
 		"shop/young":   {[4]int64{1000, 2000, 512, 1024}, [2]int64{512, 1024}, trial.ForEvidence},
 	} {
@@ -178,7 +178,7 @@ func (s site) git(line string) string {
 func (s site) checkBranch(applied ran) {
 	s.t.Helper()
 	s.expect(applied.out, "New requests and limits for 6 workloads", "In total, the new CPU and memory requests save",
-		"Left as they were - `Deployment slow of namespace shop")
+		"Left as they were - shop deployment/slow: it could not be edited")
 	s.expect(s.git("rev-list --count main..new"), "6")
 	s.expect(s.git("diff main new"), "+ averageValue: 660m", "+ memory: 300Mi", "+ memory: 870Mi", `+ cpu: "110m"`)
 	s.git("diff --exit-code HEAD")

@@ -84,8 +84,12 @@ func TestUntestedValuesFitAnyTag(t *testing.T) {
 func TestWhatIsOrdinaryInAClusterFailsNoScan(t *testing.T) {
 	c := cloneOfThree(t)
 	c.OfMany = true
+	host := c.on(forge.GitHub)
 	ingress := proposalOf("ingress", 200)
-	c.week("deployment/ingress: it has no manifest here", ingress, proposalOf("web", 200))
+	c.week("Opened", ingress, proposalOf("web", 200))
+	if body := host.Pulls()[0].Body; !strings.Contains(body, "deployment/ingress: it has no manifest here") {
+		t.Error(body)
+	}
 	c.week("is 500Mi in the cluster, and 1000Mi in Git", from(500, proposalOf("web", 200)))
 	c.Judged = []trial.Proposal{ingress, proposalOf("web", 1000)}
 	c.week(noBranch, ingress)

@@ -49,9 +49,11 @@ func (c Config) planAsDecided(ctx context.Context, r *result) (sources.Edit, err
 	return e, err
 }
 
-// isRoutine reports whether r is one of a scan's many workloads on their way to a branch. Nobody has asked for this
-// workload in particular, so what is ordinary in a cluster does not fail the run.
-func (c Config) isRoutine(r result) bool { return c.OfMany && c.OneBranch != "" && r.Untested() != nil }
+// isRoutine reports whether r is one of a scan's many workloads on their way to one pull request. Nobody has asked for
+// this workload in particular, so what is ordinary in a cluster does not fail the run.
+func (c Config) isRoutine(r result) bool {
+	return c.OfMany && c.PullRequest && c.OneBranch != "" && r.Untested() != nil
+}
 
 // plan refuses a result that does not fit what the checkout renders, and says what it has found.
 func (c Config) plan(ctx context.Context, r *result) (sources.Edit, error) {

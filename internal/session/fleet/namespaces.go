@@ -11,25 +11,22 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// In keeps those results of scans and fleets that are of a namespace, unless that is empty. The results of one
-// single namespace can be allowed to go to another. A fleet then gives only its tests.
+// In keeps those results of scans and fleets that are of a namespace, unless that is empty. Only the tests of one
+// single namespace can be allowed to go to another: what one has used says nothing about another.
 func (all Results) In(namespace string, allow []string) (Results, error) {
 	namespaces := all.namespaces()
 	if namespace == "" || len(namespaces) == 0 {
 		return all, nil
 	}
 	elsewhere := func(p trial.Proposal) bool { return p.Namespace != namespace }
+	all.Untested = slices.DeleteFunc(slices.Clone(all.Untested), elsewhere)
 	all.Judged = slices.DeleteFunc(slices.Clone(all.Judged), elsewhere)
-	moves := len(namespaces) == 1 && slices.Contains(allow, apply.AllowCluster)
-	if !moves || len(all.Reports) > 0 {
-		all.Untested = slices.DeleteFunc(slices.Clone(all.Untested), elsewhere)
-	}
-	if moves {
+	if len(namespaces) == 1 && len(all.Reports) > 0 && slices.Contains(allow, apply.AllowCluster) {
 		return all, nil
 	}
 	if !slices.Contains(namespaces, namespace) {
-		return all, fault.BadInput(fmt.Errorf("-n %s selects nothing: the result has workloads only in %s. "+
-			"The values of one single namespace go to another with --allow cluster",
+		return all, fault.BadInput(fmt.Errorf("-n %s selects nothing: the result has workloads only in %s; "+
+			"scan that namespace, or move a tested result with --allow cluster",
 			namespace, strings.Join(namespaces, ", ")))
 	}
 	all.Reports = slices.DeleteFunc(slices.Clone(all.Reports), func(path string) bool {
