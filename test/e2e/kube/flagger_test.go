@@ -42,13 +42,13 @@ func TestLongCanary(t *testing.T) {
 			t.Fatalf("exit code %d; want %d, and %q", code, wantCode, says)
 		}
 	}
-	m.Flagger(t, m.ns)
-	m.Apply(t, m.ns, canaryOfWeb)
-	await("Initialized")
 	m.Kubectl(t, "create", "clusterrolebinding", m.ns, "--clusterrole=system:kubelet-api-admin",
 		"--serviceaccount="+m.ns+":default")
 	history := eightDays(m.ns, []string{"web-primary"})
 	metrics := "--prometheus-url=http://" + m.ScrapeWithState(t, m.ns, "default", history)
+	m.Flagger(t, m.ns)
+	m.Apply(t, m.ns, canaryOfWeb)
+	await("Initialized")
 
 	run(0, "at the peak of 8 days, a Pod used 40Mi", "scan", "-l", "team=shop", metrics)
 	m.writeAll(t, map[string]string{"deploy/web.yaml": web})
