@@ -25,7 +25,7 @@ const fleetFormat = 1
 type Fleet struct {
 	// Resume is the command that goes on with this run. It may be empty, and is not saved.
 	Resume string `json:"-"`
-	// Apply is the command that applies the values, and ApplyDoes says what it does. Both may be empty, and are not saved.
+	// Apply is the command that applies the values, and ApplyDoes says what it does. They may be empty.
 	Apply     string `json:"-"`
 	ApplyDoes string `json:"-"`
 

@@ -42,7 +42,8 @@ func fleetSteps(f Fleet) []document.Step {
 	steps := afterLacks(f)
 	triedInVain := f.Count(FleetFailed)+f.Count(FleetNotConfirmed)+f.Count(FleetError) > 0
 	if triedInVain && untestedSaving(f) == "" { // otherwise apply takes the values of production for them
-		steps = append(steps, advice("keep the present values of the workloads that did not pass, and test each alone")...)
+		const keep = "keep the present values of the workloads that did not pass, and test each alone"
+		steps = append(steps, advice(keep)...)
 	}
 	if f.Apply != "" {
 		steps = append(steps, command(f.Apply, f.ApplyDoes)...)

@@ -76,7 +76,8 @@ func valuesTable(p trial.Proposal) document.Table {
 	}
 	for _, c := range p.Autoscalers {
 		for _, v := range c.Values {
-			add(shortKind(c.Kind)+" "+c.Name, v.Name, cmp.Or(v.From, notSet), v.To, basisText(p.RestsOn()), whyChanged(v))
+			owner := shortKind(c.Kind) + " " + c.Name
+			add(owner, v.Name, cmp.Or(v.From, notSet), v.To, basisText(p.RestsOn()), whyChanged(v))
 			t.Essential()
 		}
 	}

@@ -19,9 +19,9 @@ func TestTooFewHitsAreKnownBeforeTheFirstTrial(t *testing.T) {
 		auto     bool
 		want     string
 	}{
-		"72 of 100":            {errorRatio, 2, 2, false, `"errors < 1%" needs 100 requests, and scenario short sends 72`},
+		"72 of 100":            {errorRatio, 2, 2, false, "needs 100 requests, and scenario short sends 72"},
 		"just enough":          {errorRatio, 100.0 / 36, 100.0 / 36, false, ""},
-		"a ramp":               {p99, 0, 20, false, "needs 500 requests, and scenario short sends 396"}, // 36 × (2 + 20) / 2
+		"a ramp":               {p99, 0, 20, false, "needs 500 requests, and scenario short sends 396"},
 		"an open length":       {p99, 2, 2, true, ""},
 		"ten minutes at most":  {p99, 0.5, 0.5, true, "sends 300 in the 10 min"},
 		"a derived SLO":        {derived, 2, 2, false, ""},

@@ -40,8 +40,8 @@ func (f *Fit) checkRollout(r Result, w autoscaling.Workload, now trial.Settings)
 		lines = append(lines, hooks...)
 	}
 	if len(causes) > 0 {
-		f.Warn("the rollout may lose requests, so choose a quiet time: %s. These lines prevent that in later rollouts:\n%s",
-			strings.Join(causes, "; "), strings.Join(lines, "\n"))
+		f.Warn("the rollout may lose requests, so choose a quiet time: %s. "+
+			"These lines prevent that in later rollouts:\n%s", strings.Join(causes, "; "), strings.Join(lines, "\n"))
 	}
 }
 
@@ -54,7 +54,8 @@ func preStopLines(w autoscaling.Workload) (lines []string) {
 		}
 	}
 	if grace := w.Handover.GraceSeconds; len(lines) > 0 && grace < 2*preStopSeconds {
-		lines = append(lines, fmt.Sprintf("- in the Pod's spec: terminationGracePeriodSeconds: %d", grace+preStopSeconds))
+		const period = "- in the Pod's spec: terminationGracePeriodSeconds: %d"
+		lines = append(lines, fmt.Sprintf(period, grace+preStopSeconds))
 	}
 	return lines
 }

@@ -54,7 +54,8 @@ func stopsAll(w unstructured.Unstructured, replicas int) bool {
 // podsOfStrategy returns a field of a Deployment's rolling update as a number of Pods. The default is 25%.
 func podsOfStrategy(w unstructured.Unstructured, field string, replicas int, roundUp bool) int {
 	value := intstr.FromString("25%")
-	if given, _, _ := unstructured.NestedFieldNoCopy(w.Object, "spec", "strategy", "rollingUpdate", field); given != nil {
+	given, _, _ := unstructured.NestedFieldNoCopy(w.Object, "spec", "strategy", "rollingUpdate", field)
+	if given != nil {
 		value = intstr.Parse(fmt.Sprint(given))
 	}
 	pods, _ := intstr.GetScaledValueFromIntOrPercent(&value, replicas, roundUp) // the API server refuses other values

@@ -98,7 +98,7 @@ func TestWhatAStallNeeds(t *testing.T) {
 		// (15 + 60) / 15 for each of 44 more: (100 + 1.5 × (15 + 220)) × 1.2
 		"idle workers hide most requests": {together(lineAt(2, 110, 110, 110, 125), 60), 543},
 		// 90 / 15 for each of 44 more: (100 + 1.5 × (90 + 264)) × 1.2
-		"behind a proxy, all workers start in the last step": {keptBusy(together(lineAt(2, 50, 50, 50, 140), 0), 90), 758},
+		"all workers start in the last step": {keptBusy(together(lineAt(2, 50, 50, 50, 140), 0), 90), 758},
 	} {
 		g, f := asking(scenarios.LowestLimit), uses100(c.pileUp)
 		got, least := Size(g, f).Limit, LeastSafe(g, f, 0).Least

@@ -47,7 +47,8 @@ func TestPausedRollout(t *testing.T) {
 	}
 
 	length := untilMetrics + *pauseLength + time.Minute
-	p.writeLoad(dir, "paused-tune", "uniform", fmt.Sprintf("{name: hold, kind: soak, rate: %d/s, for: %v}", h.rate, length))
+	soak := fmt.Sprintf("{name: hold, kind: soak, rate: %d/s, for: %v}", h.rate, length)
+	p.writeLoad(dir, "paused-tune", "uniform", soak)
 	loaded := p.startLoad(dir, p.serviceURL())
 	p.wait(untilMetrics)
 	kubectl("patch", "hpa/web", "--type=merge", "-p", `{"spec":{"minReplicas":1}}`)

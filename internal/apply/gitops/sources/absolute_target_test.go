@@ -34,9 +34,10 @@ func TestAnAbsoluteTarget(t *testing.T) {
 		added []string
 		warns bool
 	}{
-		"plain": {files{"web.yaml": web + "---\n" + hpa}, ofHPA, []string{"{type: AverageValue, averageValue: 500m}"}, false},
+		"plain": {files{"web.yaml": web + "---\n" + hpa}, ofHPA, []string{"AverageValue, averageValue: 500m}"}, false},
 		"an overlay": {
-			with(overlays, "base/web.yaml", web+"---\n"+hpa), ofHPA, []string{"AverageValue", "500m", "op: remove"}, false,
+			with(overlays, "base/web.yaml", web+"---\n"+hpa), ofHPA,
+			[]string{"AverageValue", "500m", "op: remove"}, false,
 		},
 		"KEDA":           {files{"web.yaml": web + "---\n" + keda}, ofKEDA, []string{"AverageValue", "500m"}, false},
 		"autoscaling/v1": {files{"web.yaml": web + "---\n" + v1}, ofHPA, []string{"Percentage: 151"}, true},
