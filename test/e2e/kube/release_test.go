@@ -139,7 +139,8 @@ func TestStagingOnlyRaisesProduction(t *testing.T) {
 	production := newSite(t, "deploy/web", cacheOf(8)+rest+cachingService).asEditor(t)
 	roomy := strings.ReplaceAll(cachingService, "48Mi", "200Mi")
 	larger := newSite(t, "deploy/web", cacheOf(8)+rest+roomy).asEditor(t)
-	staging := newSite(t, "deploy/web", cacheOf(64)+rest+strings.ReplaceAll(cachingService, "48Mi", "128Mi")).asEditor(t)
+	staging := newSite(t, "deploy/web", cacheOf(64)+rest+strings.ReplaceAll(cachingService, "48Mi", "128Mi")+withService).
+		asEditor(t)
 	staging.loadPlimsoll(t)
 	staging.write(t, shortTraffic())
 	code, printed := staging.run(t, "tune", "deploy/web", "-f", "scenarios.yaml", "--yes",
