@@ -380,7 +380,8 @@ func TestPileUpLeavesOutStaticFiles(t *testing.T) {
 		want  []int
 	}{
 		// 20 × 1 + 1 × 100: the page has most of the time
-		"static files":   {[]weighedKind{{0, 20, ms(1), true}, {1, 1, ms(100), false}, {2, 1, ms(10), true}}, []int{1, 2}},
+		"static files": {[]weighedKind{{0, 20, ms(1), true}, {1, 1, ms(100), false}, {2, 1, ms(10), true}},
+			[]int{1, 2}},
 		"one slow route": {[]weighedKind{{0, 9, ms(30), false}, {1, 1, ms(600), false}}, []int{0, 1}},
 		"not timed":      {[]weighedKind{{0, 1, ms(100), false}, {1, 1, nil, true}}, []int{0, 1}},
 		"none timed":     {[]weighedKind{{0, 1, nil, true}}, []int{0}},

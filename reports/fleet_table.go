@@ -76,7 +76,8 @@ func fleetWarnings(f Fleet) []string {
 
 // fleetTable links to the report of each workload, from the fleet's folder.
 func fleetTable(f Fleet) document.Table {
-	t := document.Table{Head: []string{"Workload", "Replicas", "Requested", "Used", "VPA", "New", "Not used", "Saves", "Result"}, Amounts: true}
+	t := document.Table{Head: []string{"Workload", "Replicas", "Requested", "Used", "VPA", "New", "Not used", "Saves",
+		"Result"}, Amounts: true}
 	for _, r := range f.Rows {
 		requested, tested := r.settings()
 		if !slices.ContainsFunc(r.Containers, func(c FleetContainer) bool { return c.Tested != nil }) {

@@ -34,7 +34,8 @@ func launchFacts(r Run) []string {
 	return []string{needs + ".", capsFact(*found)}
 }
 
-// capsFact returns the sentence that says what allows the Pods of a launch. A cap that is too low gets a warning instead.
+// capsFact returns the sentence that says what allows the Pods of a launch. A cap that is too low gets a
+// warning instead.
 func capsFact(l trial.LaunchResult) string {
 	var allowing []string
 	for _, c := range l.Caps {

@@ -18,7 +18,8 @@ func TestTextOfALaunch(t *testing.T) {
 	}{
 		"it passes": {
 			found: trial.LaunchResult{Judgement: trial.Pass}, replicas: 8,
-			want: []string{"5 times production's peak is 400/s, which needs 8 Pods; that load passed.", "No HPA and no quota"},
+			want: []string{"5 times production's peak is 400/s, which needs 8 Pods; that load passed.",
+				"No HPA and no quota"},
 		},
 		"the HPA allows it": {
 			found: trial.LaunchResult{Judgement: trial.Pass, ScaledBy: "HPA web", Caps: hpa(10)},

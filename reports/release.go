@@ -69,7 +69,8 @@ func besideDeployed(r Run) (sentences []string) {
 			}
 		}
 		if len(next) > 0 {
-			sentences = append(sentences, fmt.Sprintf("The new version of %s used %s in the test; the deployed one uses %s.",
+			const both = "The new version of %s used %s in the test; the deployed one uses %s."
+			sentences = append(sentences, fmt.Sprintf(both,
 				Clean(c.Container), strings.Join(next, " and "), strings.Join(deployed, " and ")))
 		}
 	}

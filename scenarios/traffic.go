@@ -312,7 +312,8 @@ func (h *Hit) setDefaults() {
 func callFields(h *Hit) []field {
 	h.setDefaults()
 	return []field{
-		{key: "method", value: scalar(&h.Method, text()), doc: "The HTTP method; POST with `form` or `multipart`. For gRPC, you must give `package.Service/Method`."},
+		{key: "method", value: scalar(&h.Method, text()),
+			doc: "The HTTP method; POST with `form` or `multipart`. For gRPC, you must give `package.Service/Method`."},
 		{key: "path", value: scalar(&h.Path, text()), doc: "Path and query, which may contain [templates](#templates). Not for grpc."},
 		{key: "headers", value: variables(&h.Headers, headerNames), doc: "HTTP headers or gRPC metadata. Values may contain templates."},
 		{key: "body", value: bodyValue(h), doc: "The request body, or the gRPC message as JSON. Plimsoll expands templates unless you set `raw: true`, and adds a Content-Type for JSON and forms."},

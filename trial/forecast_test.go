@@ -33,7 +33,8 @@ func TestWhichGrowthGetsAForecast(t *testing.T) {
 		"old live Pods have grown too": {memory: leak, live: live(3*time.Hour, 250, 50), want: Slow},
 		"the live Pods are new":        {memory: leak, live: live(6*time.Minute, 75, 100), want: Slow},
 		"the live Pods are idle":       {memory: leak, live: live(3*time.Hour, 70, 1), want: Slow},
-		"they run another version":     {memory: leak, live: live(3*time.Hour, 85, 50), release: &Release{}, want: Slow},
+		"they run another version": {memory: leak, live: live(3*time.Hour, 85, 50), release: &Release{},
+			want: Slow},
 	} {
 		o := memorySoak(5*time.Minute, time.Second, c.memory, 1024)
 		o.Complete = true

@@ -64,7 +64,8 @@ func (s SafeLimit) Sentences(of string, limit scenarios.Bytes) []string {
 	case stall.Unmeasured != "":
 		said := []string{"What a stall needs was not measured: " + stall.Unmeasured + "."}
 		if stall.KeepsLimit {
-			said = append(said, "So the memory limit"+of+" stays. --stall 0s lowers it, and leaves no room for a stall.")
+			said = append(said, "So the memory limit"+of+" stays. "+
+				"--stall 0s lowers it, and leaves no room for a stall.")
 		}
 		return said
 	}

@@ -23,7 +23,8 @@ func (b bench) earlierRows(ctx context.Context) []row {
 	}{
 		{"closed loop", job{url: b.url, length: b.closedLength, connections: 32}},
 		{"open loop, 5,000/s", job{url: b.url, rate: 5000, length: b.length, connections: 32}},
-		{"HTTP/2, closed loop", job{url: b.urlHTTP2, length: b.closedLength, connections: 32, streams: 32, protocol: http2}},
+		{"HTTP/2, closed loop", job{url: b.urlHTTP2, length: b.closedLength, connections: 32, streams: 32,
+			protocol: http2}},
 	} {
 		costs := b.alternate(ctx, c.job, plimsoll, earlier)
 		rows = append(rows, compared("CPU per hit, "+c.name+", 32 connections", costs[0], costs[1], most))

@@ -72,7 +72,8 @@ its noise · 3 it could not be measured or compared, memory is about to run out,
 	})
 	o.registerHeaders(c.Flags())
 	c.MarkFlagsMutuallyExclusive("header-from", "before")
-	shortenHelp(c, "file", "path", "rate", "slo", "output", "max-time", "set-image", "baseline", "before", "dry-run", "yes")
+	shortenHelp(c, "file", "path", "rate", "slo", "output", "max-time", "set-image", "baseline", "before", "dry-run",
+		"yes")
 	a.oldClusterFlags(c, &config.Config)
 	return c
 }

@@ -168,7 +168,8 @@ func TestOutputs(t *testing.T) {
 			t.Errorf("in GitHub Actions: %+v", got)
 		}
 	}
-	if text, err := os.ReadFile(summary); err != nil || strings.Count(string(text), "## New requests and limits confirmed") != 2 {
+	if text, err := os.ReadFile(summary); err != nil ||
+		strings.Count(string(text), "## New requests and limits confirmed") != 2 {
 		t.Errorf("the summary is not appended to: %v\n%s", err, text)
 	}
 }

@@ -45,7 +45,8 @@ func TestOtherNamespace(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for _, command := range []string{"tune -f scenarios.yaml", "check -f scenarios.yaml", "preflight -f scenarios.yaml"} {
+	for _, command := range []string{"tune -f scenarios.yaml", "check -f scenarios.yaml",
+		"preflight -f scenarios.yaml"} {
 		got := plimsoll(t, nil, append(strings.Fields(command), "-n", "staging")...)
 		if got.Code != int(exitUsage) || !strings.Contains(got.Err, "-n staging given") || !strings.Contains(got.Err, "namespace shop") {
 			t.Errorf("%s: %+v", command, got)

@@ -125,7 +125,8 @@ func TestResumeInAnEarlierFolder(t *testing.T) {
 	if err := os.WriteFile("plimsoll-report/run.plimsoll", log[:len(log)/2], 0o644); err != nil { // killed in the middle
 		t.Fatal(err)
 	}
-	if got := typed(t, "tune -f scenarios.yaml --resume"); !strings.Contains(got.Out, "New requests and limits confirmed") {
+	if got := typed(t, "tune -f scenarios.yaml --resume"); !strings.Contains(got.Out,
+		"New requests and limits confirmed") {
 		t.Errorf("%+v", got)
 	}
 	if now := stored(t, reportdir.LogName); !bytes.HasPrefix(now, log[:len(log)/3]) || !bytes.Equal(now, stored(t, "latest/"+reportdir.LogName)) {

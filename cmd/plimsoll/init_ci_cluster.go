@@ -82,7 +82,8 @@ func (a *app) releaseOfStage(ctx context.Context, c session.Config) (ci.Release,
 func (a *app) sayWhatStageLacks(r ci.Release) {
 	if _, err := os.Stat(r.File); err != nil {
 		a.notice(fmt.Sprintf("The pipeline needs the traffic in %s. This writes that file, which you then commit:\n"+
-			"  plimsoll check %s%s --path / --rate 20/s", r.File, strings.TrimSpace(shell.Word(r.Manifests)+" "+r.Object),
+			"  plimsoll check %s%s --path / --rate 20/s", r.File,
+			strings.TrimSpace(shell.Word(r.Manifests)+" "+r.Object),
 			r.Flags))
 	}
 	if r.Image == "" {

@@ -17,7 +17,8 @@ spec:
     spec: {containers: [{name: app, image: "api:1"}]}
 `
 
-// inServiceFolder runs the test in a folder with the manifest api.yaml, and with a kubeconfig whose cluster nobody asks.
+// inServiceFolder runs the test in a folder with the manifest api.yaml, and with a kubeconfig whose cluster
+// nobody asks.
 func inServiceFolder(t *testing.T) {
 	t.Helper()
 	t.Chdir(t.TempDir())
@@ -30,14 +31,17 @@ func TestInitWritesTheStageForACluster(t *testing.T) {
 	inServiceFolder(t)
 	for host, want := range map[string][]string{
 		"github": {"registry.test/api:${{ github.sha }}", "head.repo.full_name == github.repository"},
-		"gitlab": {"registry.test/api:$CI_COMMIT_SHA", "$CI_MERGE_REQUEST_SOURCE_PROJECT_ID == $CI_MERGE_REQUEST_PROJECT_ID"},
+		"gitlab": {"registry.test/api:$CI_COMMIT_SHA",
+			"$CI_MERGE_REQUEST_SOURCE_PROJECT_ID == $CI_MERGE_REQUEST_PROJECT_ID"},
 	} {
-		got := plimsoll(t, nil, "init", "--ci", host, "deploy/api", "--set-image", "app=registry.test/api", "--", "make", "push")
+		got := plimsoll(t, nil, "init", "--ci", host, "deploy/api", "--set-image", "app=registry.test/api", "--",
+			"make", "push")
 		var pipeline map[string]any
 		if err := yaml.Unmarshal([]byte(got.Out), &pipeline); got.Code != 0 || err != nil {
 			t.Fatalf("%s: %v, %+v", host, err, got)
 		}
-		for _, part := range append(want, `BUILD: "make push"`, "set -- . deploy/api", "--allow migration", "own image") {
+		for _, part := range append(want, `BUILD: "make push"`, "set -- . deploy/api", "--allow migration",
+			"own image") {
 			if !strings.Contains(got.Out, part) {
 				t.Errorf("%s: the pipeline lacks %q", host, part)
 			}

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/fleet"
 	"github.com/plimsoll/plimsoll/internal/session/release"
@@ -46,6 +47,9 @@ func takeRelease(c *cobra.Command, config *session.Config) {
 			next.Manifests = config.File
 			config.File = ""
 		}
+		if missing, found := lists.Find(own, isMissingFolder); found && missing == own[0] {
+			return usage(fmt.Errorf("there is no folder %s; name manifests, or a workload such as deploy/web", missing))
+		}
 		if next.Manifests == input.Stdin && config.File == input.Stdin {
 			return usage(errors.New("standard input can hold the manifests or the scenario file, but not both"))
 		}
@@ -55,6 +59,13 @@ func takeRelease(c *cobra.Command, config *session.Config) {
 		}
 		return run(c, args)
 	}
+}
+
+// isMissingFolder reports whether an argument is written like a folder that does not exist. "deploy/" is a workload
+// without its name, and has an error of its own.
+func isMissingFolder(arg string) bool {
+	isKindOrURL := session.IsWorkloadName(arg+"name") || strings.Contains(arg, "://")
+	return strings.HasSuffix(arg, "/") && !isKindOrURL && !isFolder(arg)
 }
 
 // afterDash returns the arguments that follow "--".
@@ -69,7 +80,8 @@ func afterDash(c *cobra.Command) []string {
 func (a *app) describeRelease(ctx context.Context, config session.Config, args []string,
 ) (session.Config, []string, error) {
 	if len(args) > 1 || (len(args) == 1 && !session.IsWorkloadName(args[0])) {
-		return config, nil, usage(fmt.Errorf("%s given; name one workload, such as deploy/web", strings.Join(args, " ")))
+		return config, nil, usage(fmt.Errorf("%s given; name one workload, such as deploy/web",
+			strings.Join(args, " ")))
 	}
 	if len(args) == 1 {
 		config.Object = args[0]

@@ -47,7 +47,8 @@ With -n, -l or -A and no workload, it learns the traffic of each workload there,
 	registerSearch(f, &config)
 	o.registerHeaders(f)
 	f.BoolVar(&config.CloneVolumes, "clone-volumes", false, "give the copy a clone of each PVC, not an empty volume")
-	f.BoolVar(&config.RaiseOnly, "raise-only", false, "lower no request and no limit; only raise those that are too low")
+	f.BoolVar(&config.RaiseOnly, "raise-only", false,
+		"lower no request and no limit; only raise those that are too low")
 	f.StringVar((*string)(&config.CPURequest), "cpu-request", "",
 		"`way` to size a CPU request: warm computes it from the usage, and full-node tests it, for a node without "+
 			"spare CPU (default: from the scenario file; full-node for a launch)")

@@ -33,7 +33,8 @@ func (f *Fit) checkRollout(r Result, w autoscaling.Workload, now trial.Settings)
 	if !slices.ContainsFunc(h.Servers, func(s autoscaling.Server) bool { return s.HasProbe }) {
 		causes = append(causes, "new Pods get requests before they listen")
 		port := cmp.Or(h.Servers[0].Port, r.Report.File.Workload.Port)
-		lines = append(lines, fmt.Sprintf("- %s: readinessProbe: {tcpSocket: {port: %d}}", place(w, h.Servers[0]), port))
+		lines = append(lines, fmt.Sprintf("- %s: readinessProbe: {tcpSocket: {port: %d}}", place(w, h.Servers[0]),
+			port))
 	}
 	if hooks := preStopLines(w); len(hooks) > 0 {
 		causes = append(causes, "old Pods still get requests while they stop")

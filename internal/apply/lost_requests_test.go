@@ -31,16 +31,17 @@ func TestWhichRolloutsLoseRequests(t *testing.T) {
 		// line is what the warning has to print; empty: there is no warning.
 		line string
 	}{
-		"safe":                {"Deployment", "", safe, false, ""},
-		"no hook":             {"Deployment", "", port + probe, false, hook},
-		"no probe":            {"Deployment", "", port + hook, false, "readinessProbe: {tcpSocket: {port: 8080}}"},
-		"Recreate":            {"Deployment", "replicas: 3, strategy: {type: Recreate},", safe, false, surge},
-		"no surge, one Pod":   {"Deployment", "strategy: {rollingUpdate: {maxSurge: 0}},", safe, false, surge},
-		"no surge, four Pods": {"Deployment", "replicas: 4, strategy: {rollingUpdate: {maxSurge: 0}},", safe, false, ""},
-		"a lone StatefulSet":  {"StatefulSet", "", safe, false, "replicas: 2"},
-		"a worker":            {"Deployment", "", "ports: [{name: metrics, containerPort: 9090}]", false, ""},
-		"no Pods":             {"Deployment", "replicas: 0,", port, false, ""},
-		"no rollout":          {"Deployment", "", port, true, ""},
+		"safe":              {"Deployment", "", safe, false, ""},
+		"no hook":           {"Deployment", "", port + probe, false, hook},
+		"no probe":          {"Deployment", "", port + hook, false, "readinessProbe: {tcpSocket: {port: 8080}}"},
+		"Recreate":          {"Deployment", "replicas: 3, strategy: {type: Recreate},", safe, false, surge},
+		"no surge, one Pod": {"Deployment", "strategy: {rollingUpdate: {maxSurge: 0}},", safe, false, surge},
+		"no surge, four Pods": {"Deployment", "replicas: 4, strategy: {rollingUpdate: {maxSurge: 0}},", safe, false,
+			""},
+		"a lone StatefulSet": {"StatefulSet", "", safe, false, "replicas: 2"},
+		"a worker":           {"Deployment", "", "ports: [{name: metrics, containerPort: 9090}]", false, ""},
+		"no Pods":            {"Deployment", "replicas: 0,", port, false, ""},
+		"no rollout":         {"Deployment", "", port, true, ""},
 	} {
 		set, err := manifest.Parse(name, fmt.Appendf(nil, rolledOut, c.kind, c.spec, c.container))
 		if err != nil {

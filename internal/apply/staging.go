@@ -68,7 +68,8 @@ func (r Result) ForProduction(s autoscaling.Snapshot, now trial.Settings) (Resul
 		const why = "the test did not read production's history, so it only raises values"
 		if len(rising) == 0 {
 			refusal := fmt.Errorf("nothing is applied: %s, and none is too low", why)
-			return r, fault.WithRemedy(refusal, fault.Allow("if production is like the test, to lower them", AllowCluster))
+			return r, fault.WithRemedy(refusal, fault.Allow("if production is like the test, to lower them",
+				AllowCluster))
 		}
 		found = withoutWhatCountsOn(kept, found)
 		found.Warnings = append(slices.Clone(found.Warnings), fmt.Sprintf("%s; --allow %s also sets %s as tested",

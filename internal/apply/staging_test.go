@@ -47,15 +47,18 @@ func TestForProduction(t *testing.T) {
 	}{
 		"another cluster gets only what rises": {found: mixed, to: production, want: values(200, 600, 700)},
 		"nothing rises there":                  {found: lower, to: production},
-		"the user allows the cluster":          {found: lower, to: production, allow: []string{AllowCluster}, want: lower},
-		"the tested workload itself":           {found: lower, to: &trial.Origin{Server: "https://staging"}, want: lower},
+		"the user allows the cluster": {found: lower, to: production, allow: []string{AllowCluster},
+			want: lower},
+		"the tested workload itself": {found: lower, to: &trial.Origin{Server: "https://staging"},
+			want: lower},
 		"the test read production's history": {
 			found: lower, to: production, release: &trial.Release{ProductionHistory: true}, want: lower,
 		},
 		"the manifests of a release": {
 			found: mixed, release: &trial.Release{Manifests: "k8s", Deployed: true}, want: values(200, 600, 700),
 		},
-		"the manifests of a new service": {found: lower, release: &trial.Release{Manifests: "k8s", New: true}, want: lower},
+		"the manifests of a new service": {found: lower, release: &trial.Release{Manifests: "k8s", New: true},
+			want: lower},
 		"a service that is new only to staging": {
 			found: lower, to: production, release: &trial.Release{Manifests: "k8s", New: true},
 		},

@@ -42,7 +42,7 @@ func (r Release) Check() error {
 	case r.Manifests == "-":
 		return errors.New("a pipeline can't read manifests from standard input; name their file or folder")
 	case strings.Contains(written, "${{") || strings.ContainsAny(written, "\r\n"):
-		return errors.New("a pipeline can't hold a line break or ${{ in its arguments; write them into the file yourself")
+		return errors.New("a pipeline can't hold a line break or ${{ in its arguments; edit the file yourself")
 	}
 	return nil
 }

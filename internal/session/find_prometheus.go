@@ -21,7 +21,8 @@ const noneAmongServices = "none is among the Services that you may see"
 // findPrometheus chooses the one that knows w, unless the user has named one. A run goes on without.
 func (s *session) findPrometheus(ctx context.Context, w scenarios.Workload) {
 	namespace, _ := s.Cluster.Namespace() // the next step reports what is wrong
-	if t, err := kube.ParseTarget(cmp.Or(s.productionNamespace(w), w.Namespace, namespace), w.Object); err == nil && t.Namespace != "" {
+	if t, err := kube.ParseTarget(cmp.Or(s.productionNamespace(w), w.Namespace, namespace), w.Object); err == nil &&
+		t.Namespace != "" {
 		s.findPrometheusOf(ctx, production.Workload{Namespace: t.Namespace, Kind: t.Name, Name: t.Object})
 	}
 }

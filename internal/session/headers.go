@@ -61,7 +61,8 @@ func CheckHeaders(ctx context.Context, c Config, w scenarios.Workload) error {
 func (s *session) readHeaders(ctx context.Context, w scenarios.Workload) (all []scenarios.Variable, err error) {
 	for _, h := range s.Headers {
 		value, err := s.valueOf(ctx, h, w)
-		switch value = strings.TrimSpace(strings.TrimPrefix(value, "\ufeff")); { // a Secret from a file ends with a line break
+		value = strings.TrimPrefix(value, "\ufeff")
+		switch value = strings.TrimSpace(value); { // a Secret from a file ends with a line break
 		case err != nil:
 		case value == "":
 			err = errors.New("its variable or key is empty, or not set")

@@ -155,8 +155,8 @@ func (r *run) keepingToday(facts []trial.LiveUse) []trial.LiveUse {
 			continue
 		}
 		for _, kind := range []trial.LiveKind{trial.LiveUnknown, trial.LiveUnseen} {
-			known := slices.ContainsFunc(facts, func(f trial.LiveUse) bool { return f.Limit == l.Limit && f.Kind == kind })
-			if !known {
+			isSame := func(f trial.LiveUse) bool { return f.Limit == l.Limit && f.Kind == kind }
+			if !slices.ContainsFunc(facts, isSame) {
 				facts = append(facts, trial.LiveUse{Limit: l.Limit, Kind: kind, Source: "--raise-only"})
 			}
 		}

@@ -40,6 +40,7 @@ var left = []struct {
 	{regexp.MustCompile(`image --push|kind load`), "needs a registry or kind; internal/kubernetes/image and test/e2e/kube have such runs"},
 	{regexp.MustCompile(`plimsoll (apply|(check|tune|capacity|envelope) deploy/)`), "takes many minutes in a cluster; test/e2e/kube has such runs"},
 	{regexp.MustCompile(`plimsoll (check|tune) (-l |load-tests/)`), "needs several workloads and their files; internal/session/fleet and test/e2e/kube have such runs"},
+	{regexp.MustCompile(`plimsoll (check|tune|init) (k8s|charts)/`), "needs a cluster; test/e2e/kube has such runs"},
 	{regexp.MustCompile(`plimsoll tune -[nA] `), "tests whole namespaces; test/scan and test/e2e/kube have such runs"},
 	{regexp.MustCompile(`plimsoll tune (cron)?job/`), "needs a Job; test/e2e/kube has such runs"},
 	{regexp.MustCompile(`plimsoll (verify|init) .*--prometheus-url`), "needs the history of a Prometheus; internal/production and test/e2e/kube have one"},
@@ -200,6 +201,7 @@ func (r *reader) settle(t *testing.T, text string) {
 	for _, line := range []string{"git init -q -b main", "git -c user.name=a -c user.email=a@example.com commit -qm first --allow-empty",
 		"git add scenarios.yaml", "git -c user.name=a -c user.email=a@example.com commit -qm second", "git switch -qC change", "plimsoll check -o json=baseline.json",
 		"cp scenarios.yaml web.yaml; for name in plimsoll-baseline monday tuesday; do cp baseline.json $name.json; done",
+		"mkdir k8s && cp " + filepath.Join(repository(t), "examples", "web.yaml") + " k8s",
 		"cp " + recorded + "/nginx.log access.log; cp " + recorded + "/browser.har traffic.har", "plimsoll tune -o json=old.json"} {
 		if code, printed := r.sh(t, line); code != 0 {
 			t.Fatalf("%s: exit code %d\n%s", line, code, printed)

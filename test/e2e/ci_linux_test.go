@@ -442,7 +442,8 @@ func TestActionlintAcceptsTheWorkflowForACluster(t *testing.T) {
 	if err := os.WriteFile(path, workflow, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if code, printed := finish(t, exec.Command("go", "tool", "-modfile=../tools/go.mod", "actionlint", path)); code != 0 {
+	if code, printed := finish(t, exec.Command("go", "tool", "-modfile=../tools/go.mod", "actionlint",
+		path)); code != 0 {
 		t.Errorf("exit code %d\n%s", code, printed)
 	}
 }

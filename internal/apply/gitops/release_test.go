@@ -43,7 +43,8 @@ func TestValuesGoToTheNamespaceOfTheManifests(t *testing.T) {
 	c.write("web.yaml", strings.Replace(webManifest, "{name: web}", "{name: web, namespace: prod}", 1))
 	release := ofRelease(trial.Release{Manifests: c.Path, Namespace: "prod", New: true})
 	must(t, Apply(t.Context(), c.Config, []string{reportOf(t, "web", 96, release)}))
-	if diff := c.git("diff"); !strings.Contains(diff, "96Mi") || !strings.Contains(c.said.String(), "as for a new service") {
+	if diff := c.git("diff"); !strings.Contains(diff, "96Mi") ||
+		!strings.Contains(c.said.String(), "as for a new service") {
 		t.Errorf("apply said:\n%s\nand changed:\n%s", c.said.String(), diff)
 	}
 }

@@ -36,7 +36,8 @@ func TestAWorkloadThatHasItsValuesNeedsNoPermissionAndNoAnswer(t *testing.T) {
 		cluster := dynamicfake.NewSimpleDynamicClient(runtime.NewScheme())
 		cluster.PrependReactor("patch", "*", func(action clienttesting.Action) (bool, runtime.Object, error) {
 			if c.forbidden {
-				return true, nil, apierrors.NewForbidden(action.GetResource().GroupResource(), "web", errors.New("no role"))
+				return true, nil, apierrors.NewForbidden(action.GetResource().GroupResource(), "web",
+					errors.New("no role"))
 			}
 			recorded = len(action.(clienttesting.PatchActionImpl).PatchOptions.DryRun) == 0
 			return true, web.DeepCopy(), nil
@@ -45,9 +46,10 @@ func TestAWorkloadThatHasItsValuesNeedsNoPermissionAndNoAnswer(t *testing.T) {
 		err = workloadChange{
 			client: &kubernetes.Client{Dynamic: cluster}, target: target, confirmed: true,
 			settings: trial.Settings{{Container: "app", Resources: scenarios.Resources{MemoryLimit: scenarios.GiB}}},
-			goal:     trial.Goal{Limits: []trial.Searched{{Limit: trial.Limit{Container: "app", Resource: trial.Memory}}}},
-			confirm:  func(context.Context) error { return c.answer },
-			say:      func(text string) { said.WriteString(text) },
+			goal: trial.Goal{Limits: []trial.Searched{{Limit: trial.Limit{Container: "app",
+				Resource: trial.Memory}}}},
+			confirm: func(context.Context) error { return c.answer },
+			say:     func(text string) { said.WriteString(text) },
 		}.patch(t.Context(), web)
 		if err != nil || recorded != c.recorded || strings.Contains(said.String(), "is not recorded") == c.recorded {
 			t.Errorf("%s: %v, recorded: %v, %s", name, err, recorded, &said)

@@ -45,8 +45,8 @@ func Read(ctx context.Context, c *kubernetes.Client, namespace, object string) (
 	return ReadAsDeployed(ctx, c, w, nil)
 }
 
-// ReadAsDeployed takes the snapshot of w, which need not be deployed. The objects in brought replace those of the cluster
-// that have the same kind and name, as a deploy would.
+// ReadAsDeployed takes the snapshot of w, which need not be deployed. The objects in brought replace those
+// of the cluster that have the same kind and name, as a deploy would.
 func ReadAsDeployed(ctx context.Context, c *kubernetes.Client, w unstructured.Unstructured,
 	brought []unstructured.Unstructured) (autoscaling.Snapshot, error) {
 	namespace := w.GetNamespace()

@@ -83,7 +83,8 @@ func (c Config) validate(p prometheus.Config) error {
 	}
 	for _, word := range c.Allow {
 		all = append(all, oneOf("--allow", word,
-			allowConsumer, allowStateful, allowSystem, allowGitOps, allowVolumes, allowRegistry, allowScaleDown, allowRepeat, allowScheduler, allowBroker,
+			allowConsumer, allowStateful, allowSystem, allowGitOps, allowVolumes, allowRegistry, allowScaleDown,
+			allowRepeat, allowScheduler, allowBroker,
 			AllowMigration))
 	}
 	if c.Counters == counters.Prometheus && p.URL == "" {

@@ -51,7 +51,8 @@ func (s *copied) ignoresLivePods() bool { return s.killed || s.Next != nil }
 func (s *copied) harmless() (now, later []scenarios.Hit) {
 	traffic := s.file.Traffic
 	around := traffic.Login != nil || len(traffic.Setup)+len(traffic.Teardown) > 0 // these may write too
-	none := s.OnlyCopy || s.ignoresLivePods() || traffic.Learned || around || isPatched(s.file) || s.template.InMesh() ||
+	none := s.OnlyCopy || s.ignoresLivePods() || traffic.Learned || around || isPatched(s.file) ||
+		s.template.InMesh() ||
 		traffic.Protocol == scenarios.GRPCP
 	for _, h := range traffic.Hits {
 		if !none && h.Visit == "" && slices.Contains([]string{"", "GET", "HEAD"}, h.Method) {

@@ -86,7 +86,8 @@ func (c Config) objects(ctx context.Context, request Request) (contents, error) 
 		return checked(manifest.Read([]string{c.Manifests}, request.Stdin))
 	}
 	found, err := readFolder(c.Manifests)
-	if err != nil || slices.ContainsFunc(found.objects, func(o unstructured.Unstructured) bool { return nameOf(o) != "" }) {
+	isWorkload := func(o unstructured.Unstructured) bool { return nameOf(o) != "" }
+	if err != nil || slices.ContainsFunc(found.objects, isWorkload) {
 		return found, err
 	}
 	return c.render(ctx, request)

@@ -85,7 +85,8 @@ func TestRead(t *testing.T) {
 			t.Errorf("%s: %v", c.manifests, err)
 			continue
 		}
-		if r.Object != c.name || imageOf(t, r) != c.image || r.Namespace != c.inNamespace || len(r.Others) != c.objects {
+		if r.Object != c.name || imageOf(t, r) != c.image || r.Namespace != c.inNamespace ||
+			len(r.Others) != c.objects {
 			t.Errorf("%s: got %s with %s in namespace %q, and %d objects",
 				c.manifests, r.Object, imageOf(t, r), r.Namespace, len(r.Others))
 		}
@@ -115,11 +116,12 @@ func TestReadChart(t *testing.T) {
 	chart.NeedHelm(t)
 	template := strings.NewReplacer(`"web:1"`, `"{{ .Values.image }}"`, "{name: web}", `{name: "{{ .Release.Name }}"}`)
 	inFolderWith(t, map[string]string{
-		"shop/Chart.yaml":          "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
-		"shop/values.yaml":         "image: web:1\n",
-		"shop/prod.yaml":           "image: web:2\n",
-		"shop/templates/web.yaml":  template.Replace(web),
-		"shop/templates/hook.yaml": strings.Replace(web, "{name: web}", "{name: migrate, annotations: {helm.sh/hook: pre-install}}", 1),
+		"shop/Chart.yaml":         "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
+		"shop/values.yaml":        "image: web:1\n",
+		"shop/prod.yaml":          "image: web:2\n",
+		"shop/templates/web.yaml": template.Replace(web),
+		"shop/templates/hook.yaml": strings.Replace(web, "{name: web}",
+			"{name: migrate, annotations: {helm.sh/hook: pre-install}}", 1),
 	})
 	for want, c := range map[string]Config{
 		"deploy/shop web:1": {Manifests: "shop"},

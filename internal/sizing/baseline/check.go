@@ -341,7 +341,8 @@ func (loaded) conclude(g Goal, trials []trial.Trial, stopped error) Check {
 	}
 	if g.Baseline != nil {
 		doubts = append(doubts, c.compareGrowth(g, trials), c.compare(g, trials))
-	} else if stopped == nil && !g.First && !g.onlyFits() && len(trials) < mostTrials && !settled(trials) && !c.Filling {
+	} else if stopped == nil && !g.First && !g.onlyFits() && len(trials) < mostTrials && !settled(trials) &&
+		!c.Filling {
 		c.note("there was time for only %s; as a baseline they will show only larger changes", units.Count(len(trials), "trial"))
 	}
 	c.findGrowth(trials)

@@ -24,7 +24,8 @@ func TestMisfits(t *testing.T) {
 		"above its request":            {used: 700, want: "the memory request of app is 512Mi, but it used 700Mi"},
 		"a heap above the limit":       {used: 400, programs: heap(3000), want: "its heap may grow to 3000Mi"},
 		"a cache above the limit":      {used: 400, live: live(trial.LiveCache, 3000), want: "its settings allow"},
-		"the live Pods use more":       {used: 400, live: live(trial.LiveUsage, 900), want: "live Pod web-1 used 900Mi"},
+		"the live Pods use more": {used: 400, live: live(trial.LiveUsage, 900),
+			want: "live Pod web-1 used 900Mi"},
 	} {
 		goal := today()
 		goal.Limits = []trial.Searched{memory}

@@ -29,7 +29,8 @@ func serviceOf(owner objects.Object, name string, port int) objects.Object {
 
 // ownedByCopy returns the reference by which the cluster deletes an object together with the copy's Deployment.
 func ownedByCopy(owner objects.Object) meta.OwnerReference {
-	return meta.OwnerReference{APIVersion: apps.String(), Kind: deployment.Name, Name: owner.GetName(), UID: owner.GetUID()}
+	return meta.OwnerReference{APIVersion: apps.String(), Kind: deployment.Name, Name: owner.GetName(),
+		UID: owner.GetUID()}
 }
 
 // createService goes on without one if the cluster refuses it: outside a mesh the Pod's address does as well.

@@ -111,7 +111,8 @@ func (k *Copy) bringSources(ctx context.Context) error {
 	namespace := k.original.Namespace
 	_, err := k.client.Typed.CoreV1().Namespaces().Get(ctx, namespace, meta.GetOptions{})
 	if apierrors.IsNotFound(err) {
-		return fault.BadInput(fmt.Errorf("the cluster has no namespace %s; create it, or name another with -n", namespace))
+		return fault.BadInput(fmt.Errorf("the cluster has no namespace %s; create it, or name another with -n",
+			namespace))
 	}
 	spec, _ := objects.Path{"spec", "template", "spec"}.At(k.manifest.Object).(map[string]any)
 	missing := k.chooseAccount(ctx, spec)

@@ -13,7 +13,8 @@ import (
 // smallDatabase can answer ten requests a second that each take 10 ms of its CPU.
 const smallDatabase = `
 ---
-{apiVersion: v1, kind: Service, metadata: {name: db}, spec: {selector: {app: db}, ports: [{port: 5432, targetPort: 8080}]}}
+{apiVersion: v1, kind: Service, metadata: {name: db},
+  spec: {selector: {app: db}, ports: [{port: 5432, targetPort: 8080}]}}
 ---
 {apiVersion: apps/v1, kind: Deployment, metadata: {name: db}, spec: {selector: {matchLabels: {app: db}}, template: {
   metadata: {labels: {app: db}}, spec: {terminationGracePeriodSeconds: 1, containers: [{
@@ -36,7 +37,8 @@ func TestLaunchNamesTheDependencyThatGivesOut(t *testing.T) {
 		tier.SkipBusy(t, printed)
 	}
 	if code != 1 || launch == nil || launch.Passed < 4 || launch.Passed > 12 || !strings.Contains(launch.Why, "db") {
-		t.Fatalf("exit code %d and the launch %+v, want 1, and that db gives out at about 10/s:\n%s", code, launch, printed)
+		t.Fatalf("exit code %d and the launch %+v, want 1, and that db gives out at about 10/s:\n%s", code, launch,
+			printed)
 	}
 	t.Log(printed)
 }

@@ -41,7 +41,7 @@ spec:
 `
 
 const (
-	databaseSecret = "{apiVersion: v1, kind: Secret, metadata: {name: database}, stringData: {PASSWORD: only-for-tests}}"
+	databaseSecret = "{apiVersion: v1, kind: Secret, metadata: {name: database}, stringData: {PASSWORD: for-tests}}"
 	// neverApplied are objects of a release that a test must not create.
 	neverApplied = `{apiVersion: batch/v1, kind: Job, metadata: {name: hook}, spec: {template: {spec: {
   restartPolicy: Never, containers: [{name: hook, image: ` + kube.VictimImage + `}]}}}}
@@ -52,7 +52,8 @@ const (
 
 // cacheOf returns the ConfigMap that gives cachingService a cache of this size.
 func cacheOf(mebibytes int) string {
-	return fmt.Sprintf("{apiVersion: v1, kind: ConfigMap, metadata: {name: web}, data: {CACHE_MIB: \"%d\"}}\n", mebibytes)
+	return fmt.Sprintf("{apiVersion: v1, kind: ConfigMap, metadata: {name: web}, data: {CACHE_MIB: \"%d\"}}\n",
+		mebibytes)
 }
 
 // shortTraffic is a scenario file with the shortest trials that confirm a memory limit.
@@ -100,7 +101,8 @@ func TestManifestsAreTestedWithoutADeploy(t *testing.T) {
 func TestPipelineStopsAReleaseUntilItHasItsValues(t *testing.T) {
 	for _, host := range []string{"github", "gitlab"} {
 		t.Run(host, func(t *testing.T) {
-			s := newSite(t, "deploy/web", cacheOf(8)+"---\n"+databaseSecret+"\n---\n"+cachingService+withService).asEditor(t)
+			deployed := cacheOf(8) + "---\n" + databaseSecret + "\n---\n" + cachingService + withService
+			s := newSite(t, "deploy/web", deployed).asEditor(t)
 			s.loadPlimsoll(t)
 			s.write(t, shortTraffic())
 			s.writeAll(t, map[string]string{"k8s/web.yaml": cachingService, "k8s/cache.yaml": cacheOf(64)})
@@ -139,8 +141,8 @@ func TestStagingOnlyRaisesProduction(t *testing.T) {
 	production := newSite(t, "deploy/web", cacheOf(8)+rest+cachingService).asEditor(t)
 	roomy := strings.ReplaceAll(cachingService, "48Mi", "200Mi")
 	larger := newSite(t, "deploy/web", cacheOf(8)+rest+roomy).asEditor(t)
-	staging := newSite(t, "deploy/web", cacheOf(64)+rest+strings.ReplaceAll(cachingService, "48Mi", "128Mi")+withService).
-		asEditor(t)
+	tested := strings.ReplaceAll(cachingService, "48Mi", "128Mi") + withService
+	staging := newSite(t, "deploy/web", cacheOf(64)+rest+tested).asEditor(t)
 	staging.loadPlimsoll(t)
 	staging.write(t, shortTraffic())
 	code, printed := staging.run(t, "tune", "deploy/web", "-f", "scenarios.yaml", "--yes",

@@ -68,7 +68,8 @@ func (r pullRequest) next() hardDay {
 
 const (
 	helloServlet = "/examples/servlets/servlet/HelloWorldExample"
-	redisCache   = `redis-server, --bind, 127.0.0.2, --port, "8080", --save, "", --maxmemory-policy, allkeys-lru, --maxmemory, `
+	redisCache   = `redis-server, --bind, 127.0.0.2, --port, "8080", --save, "", ` +
+		`--maxmemory-policy, allkeys-lru, --maxmemory, `
 )
 
 // fillCache writes 30 MB of pages in the history, and 400 MB once the release is deployed.

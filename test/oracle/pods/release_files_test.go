@@ -54,7 +54,7 @@ func (p *proof) writeRepository(dir string, l layout, manifests string) {
 		must(p.t, os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o755))
 		must(p.t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644))
 	}
-	p.shell(dir, "git init -q && git add -A && git -c user.name=test -c user.email=test@example.test commit -qm release")
+	p.shell(dir, "git init -q && git add -A && git -c user.name=test -c user.email=test@example.test commit -qm new")
 }
 
 // writeTraffic writes the scenario file of the deployed service into dir, with the day's path and rate. The SLOs stay

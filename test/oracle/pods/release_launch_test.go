@@ -27,7 +27,8 @@ func (l plannedLaunch) prove(p *proof) {
 	dir := p.begin(l.step("tune"))
 	l.writeTraffic(p, dir)
 	aged := []string{"--yes", "--kubeconfig", p.developerConfig(p.cluster.Aged(t, 2*24*time.Hour))}
-	tuned := p.succeed(dir, append(aged, "tune", "deploy/web", "--rate", fmt.Sprint(launchFactor, "x"), "--image", p.image)...)
+	tuned := p.succeed(dir, append(aged, "tune", "deploy/web", "--rate", fmt.Sprint(launchFactor, "x"), "--image",
+		p.image)...)
 	must(t, tuned.readReport(dir))
 	tuned.Scan = scanned
 	tuned.save(t, dir)

@@ -48,7 +48,8 @@ func TestReleases(t *testing.T) {
 func (p *proof) emptyNamespace() {
 	p.cluster = shared.Start(p.t)
 	p.namespace = p.cluster.Namespace(p.t, nil)
-	p.cluster.Kubectl(p.t, "-n", p.namespace, "create", "rolebinding", developer, "--clusterrole=edit", "--user="+developer)
+	p.cluster.Kubectl(p.t, "-n", p.namespace, "create", "rolebinding", developer, "--clusterrole=edit",
+		"--user="+developer)
 }
 
 // developerConfig returns a kubeconfig that acts as the developer, in the proof's namespace.
@@ -71,8 +72,8 @@ func (n newService) prove(p *proof) {
 	p.loadProgram()
 	dir := p.begin(n.step("tune"))
 	p.writeRepository(dir, n.layout, n.manifests(p, n.today(), n.env))
-	tuned := p.succeed(dir, p.asDeveloper("tune", n.layout.folder, "--path", n.path, "--rate", fmt.Sprintf("%d/s", n.rate),
-		"--allow", "migration", "--image", p.image)...)
+	tuned := p.succeed(dir, p.asDeveloper("tune", n.layout.folder, "--path", n.path,
+		"--rate", fmt.Sprintf("%d/s", n.rate), "--allow", "migration", "--image", p.image)...)
 	must(p.t, tuned.readReport(dir))
 	tuned.save(p.t, dir)
 	p.shell(dir, p.program+" apply --to "+n.layout.folder+" && "+n.layout.deploy)

@@ -48,7 +48,8 @@ func (j *job) watch() error {
 	}
 	if j.visitors {
 		// They also wait for the application before this one. The bound ends them if this program is killed.
-		j.crowd, err = startCrowd(j.app.Name, j.folder, j.before+2*(j.limit+applyLimit+2*grace)+j.hold+j.further+lookFor)
+		j.crowd, err = startCrowd(j.app.Name, j.folder,
+			j.before+2*(j.limit+applyLimit+2*grace)+j.hold+j.further+lookFor)
 	}
 	j.since = time.Now()
 	return err
