@@ -124,7 +124,7 @@ traffic:
 scenarios:
   - {name: ramp, kind: ramp, stages: [{to: 100/s, for: 300ms}]}
   - {name: soak, kind: soak, rate: 100/s, for: 300ms}
-slos: [p50 < 1s]
+slos: [p50 < 0.01ms] # no trial passes, so the search ends with its budget
 tuning:
   start: conservative
   memory_limit: lowest
