@@ -122,7 +122,7 @@ func TestMistakes(t *testing.T) {
 		{"missing data column", "{{.user}}", "{{.name}}", "{{.name}} is not a column"},
 		{"missing data file", "data: users.csv", "data: people.csv", "people.csv"},
 		{"unknown template", "{{.session}}", "{{.sesion}}", `did you mean "session"?`},
-		{"wrong expected status", "status: [201]", "status: [200]", "expect.status"},
+		{"wrong expected status", "status: [201]", "status: [200]", "Correct expect"},
 		{"wrong expected body", "body_contains: Your account", "body_contains: Welcome", `without "Welcome"`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
