@@ -16,7 +16,7 @@ import (
 )
 
 // Version of the format. Both sides must have the same one.
-const Version = 3
+const Version = 2
 
 // Message is one message of a generator. Exactly one of the pointers is set.
 type Message struct {

@@ -83,10 +83,14 @@ func formatOf(pileUp int) int {
 	if pileUp != 0 {
 		return pileUpFormat
 	}
-	return Version
+	return planFormat
 }
 
-const pileUpFormat = 1000 + Version
+const (
+	// planFormat is above Version, because a program that does not know visits would send their steps as single hits.
+	planFormat   = 3
+	pileUpFormat = 1000 + planFormat
+)
 
 // EncodePlan returns p as bytes for the plimsoll of that version, with its secrets and the files it names readable. It
 // leaves out Begin, OnStart and OnSecond. The limit is 64 MiB.
@@ -135,7 +139,7 @@ func DecodePlan(b []byte, version, dir string) (loadgen.Plan, error) {
 	}
 	if in.Format != formatOf(in.PileUp) || in.Plimsoll != version {
 		return loadgen.Plan{}, fmt.Errorf("the plan is of plimsoll %q (format %d), this is plimsoll %q (format %d): use the image of the same version",
-			in.Plimsoll, in.Format, version, Version)
+			in.Plimsoll, in.Format, version, planFormat)
 	}
 	p := loadgen.Plan{
 		Traffic: in.Traffic, Scenario: in.Scenario, Addresses: in.Addresses, TightestSLO: in.TightestSLO,

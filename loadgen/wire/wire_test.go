@@ -114,14 +114,14 @@ func TestPlanOfAnotherVersionIsRefused(t *testing.T) {
 	}
 }
 
-// Programs from before the pile-up take only plans whose format is Version.
+// A program that does not know the pile-up must not take its plan for an ordinary one.
 func TestPileUpHasAFormatOfItsOwn(t *testing.T) {
 	for pileUp, taken := range map[int]bool{0: true, 16: false} {
 		b, err := EncodePlan(loadgen.Plan{Once: true, PileUp: pileUp}, "v1")
 		if err != nil {
 			t.Fatal(err)
 		}
-		if in, err := readPlan(b); err != nil || (in.Format == Version) != taken {
+		if in, err := readPlan(b); err != nil || (in.Format == planFormat) != taken {
 			t.Errorf("a pile-up of %d has format %d: %v", pileUp, in.Format, err)
 		}
 	}
