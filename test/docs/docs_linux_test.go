@@ -269,6 +269,9 @@ func (r *reader) follow(t *testing.T, line string) (printed string, ran bool) {
 	if file != nil {
 		os.Remove(filepath.Join(r.dir, file[1])) //nolint:errcheck // a reader has none yet
 	}
+	if strings.Contains(line, "init --ci") {
+		os.RemoveAll(filepath.Join(r.dir, ".github")) //nolint:errcheck // a reader chooses one of the pipelines
+	}
 	if run := read.FindStringSubmatch(line); run != nil && !strings.Contains(line, "--dry-run") {
 		if err := os.WriteFile(filepath.Join(r.dir, run[1]), r.model, 0o644); err != nil {
 			t.Fatal(err)
