@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/plimsoll/plimsoll/test/chart"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -44,6 +45,9 @@ func TestAnAbsoluteTarget(t *testing.T) {
 		"a chart":        {aChart, ofHPA, []string{"target: 151"}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name == "a chart" {
+				chart.NeedHelm(t)
+			}
 			root := checkoutOf(t, c.files)
 			want := memory()
 			c.want(&want)
