@@ -342,6 +342,7 @@ func TestRequestsAlike(t *testing.T) {
 }
 
 func TestGRPCServerAlike(t *testing.T) {
+	tier.E2E(t)
 	certificates := secureServer(t, nil, nil)
 	large := strings.Repeat("x", 1<<20)
 	for name, test := range map[string]struct {

@@ -23,6 +23,7 @@ import (
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/loadgen/wire"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/tier"
 )
 
 // fakeSSH runs this very program as the agent of a host, with the fault that a file of the host's name holds, and in its
@@ -251,6 +252,7 @@ func planFor(url string) loadgen.Plan {
 // Three processes send one load. What happens to one of them either changes nothing, or makes the load invalid and is
 // told of by name.
 func TestFaultsOfHosts(t *testing.T) {
+	tier.E2E(t)
 	network := newNetwork(t, "a", "b", "c")
 	for name, c := range map[string]struct {
 		fault  string                      // of host b

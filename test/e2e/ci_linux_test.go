@@ -450,6 +450,7 @@ func TestActionlintAcceptsTheWorkflowForACluster(t *testing.T) {
 
 // A build that is no release has nothing to download. Its stage measures a baseline all the same.
 func TestStageWithoutARelease(t *testing.T) {
+	tier.E2E(t)
 	model, err := os.ReadFile("../../cmd/plimsoll/testdata/simulated.yaml")
 	if err != nil {
 		t.Fatal(err)

@@ -14,7 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// These are short runs for the first tier, each of another kind of workload.
+// These are short runs, each of another kind of workload.
 
 // confirmed runs a search, which must end with exit code 0.
 func (s site) confirmed(t *testing.T, args ...string) saved {

@@ -24,7 +24,7 @@ var shared kube.Shared
 var firstTier = []func(*testing.T){
 	TestTunedOnCopyThenApplied, TestSetup, TestOutOfMemory, TestRefusedOnCopy, TestDryRunChangesNothing,
 	TestTunedAndRestored, TestKilledRunIsRestored, TestNextRunRestores, TestGuardRestores, TestForeignChangeIsNamedAndLeft,
-	TestKindServiceWithALivePeak, TestKindApplication, TestKindJob, TestKindJVM, TestKindWorker,
+	TestKindServiceWithALivePeak, TestKindApplication, TestKindJob,
 	TestFeaturesOnACopy, TestManifestsAreTestedWithoutADeploy,
 }
 
