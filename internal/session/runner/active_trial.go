@@ -72,7 +72,7 @@ func (t *activeTrial) load(ctx context.Context) error {
 		Scenario:    t.step.Longest(t.scenario),
 		Addresses:   addresses(t.Workload.Instances()),
 		Queue:       t.queuePlan(""),
-		TightestSLO: max(scenarios.TightestSLO(slos), t.step.Standard.LagScale()),
+		TightestSLO: lagScale(t.File, slos, t.step.Standard),
 		Uncounted:   !judgesHits && t.step.Standard == nil,
 		Grace:       t.File.Traffic.Timeout + drain,
 		Finish:      t.finish(),
@@ -373,4 +373,14 @@ func ends(exits []workload.Exit) []observer.End {
 
 func interrupted(ctx context.Context) trial.Observation {
 	return trial.Observation{Start: time.Now(), Invalid: []trial.Doubt{{Kind: trial.StoppedByUser, Text: trial.Interruption(ctx)}}}
+}
+
+// lagScale returns the response time by which the delays of the load generator are judged. The check of a release
+// judges no response time unless the user has given an SLO, so a few milliseconds of delay do not spoil that check.
+func lagScale(file scenarios.File, slos []scenarios.SLO, standard *trial.Standard) time.Duration {
+	tightest := scenarios.TightestSLO(slos)
+	if file.AutoSLOs && tightest == 0 && standard == nil {
+		standard = trial.OpenStandard()
+	}
+	return max(tightest, standard.LagScale())
 }
