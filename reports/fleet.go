@@ -92,6 +92,8 @@ type FleetRow struct {
 	Learned bool `json:"learned,omitempty"`
 	// Lacks is that of its own result.
 	Lacks trial.Lack `json:"lacks,omitempty"`
+	// NeedsSpareCPU is true if a confirmed CPU request was computed, and not tested as on a full node.
+	NeedsSpareCPU bool `json:"needs_spare_cpu,omitempty"`
 	// Warnings are those of its own result.
 	Warnings []string `json:"warnings,omitempty"`
 	// Values are the confirmed ones, or else those of production; absent for a check, and outside a cluster.
@@ -166,6 +168,7 @@ func (r *FleetRow) SetRun(run Run) {
 	r.Trials, r.Simulated, r.Why = len(run.Trials), run.Simulated, result.Why
 	r.setValues(run)
 	r.Lacks = run.lacks()
+	r.NeedsSpareCPU = spareCPUFact(run) != ""
 	r.Warnings = warningsOfRun(run)
 	var tested trial.Settings
 	switch {

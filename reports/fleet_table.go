@@ -24,6 +24,9 @@ func fleetDocument(f Fleet) document.Document {
 	if slices.ContainsFunc(f.Rows, func(r FleetRow) bool { return r.Simulated }) {
 		d.Banner = simulatedText
 	}
+	if slices.ContainsFunc(f.Rows, func(r FleetRow) bool { return r.NeedsSpareCPU }) {
+		d.Facts = append(d.Facts, spareCPUText)
+	}
 	for _, reason := range fleetReasons(f) {
 		d.Facts = append(d.Facts, strings.TrimSuffix(reason, ".")+".")
 	}

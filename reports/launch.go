@@ -102,5 +102,7 @@ func spareCPUFact(r Run) string {
 	if !result.Verified || !slices.ContainsFunc(result.Evidence, func(e trial.Evidence) bool { return e.Warm != nil }) {
 		return ""
 	}
-	return "The CPU request needs spare CPU on the node; --cpu-request full-node tests one that does not."
+	return spareCPUText
 }
+
+const spareCPUText = "The CPU request needs spare CPU on the node; --cpu-request full-node tests one that does not."

@@ -22,6 +22,7 @@ func withoutProblem(containers int) Run {
 	}
 	result := r.Result.Result
 	result.Advice = nil
+	result.Evidence[0].Warm = &trial.WarmUse{}
 	result.Standard = &trial.Standard{Trial: 1}
 	r.Goal.Limits = nil
 	for i := range result.Settings {
@@ -98,6 +99,9 @@ func TestAFleetWithoutAProblemIsShort(t *testing.T) {
 	text := short.String()
 	if strings.Count(text, "\n") > mostLines || !strings.Contains(text, "Next: "+f.Apply) {
 		t.Errorf("the result:\n%s", text)
+	}
+	if strings.Count(text, "needs spare CPU") != 1 {
+		t.Errorf("want one line on spare CPU:\n%s", text)
 	}
 	for _, remark := range []string{"forbidden", "covers a stall"} {
 		if strings.Contains(text, remark) {
