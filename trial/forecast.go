@@ -13,7 +13,18 @@ import (
 // The live Pods say nothing about a version that they do not run.
 func (m memoryTrend) deservesForecast(goal Goal, o Observation, i int) bool {
 	refuted := goal.Release == nil && m.refutedByLivePods(o, o.Containers[i])
-	return m.sloped && !m.isOneStep() && !refuted
+	return m.sloped && !m.isOneStep() && !m.hasSlowedDown() && !refuted
+}
+
+// hasSlowedDown reports whether memory surely rose at less than half the pace in the last third of the course. The
+// pace comes from the last two minutes, which in a short soak still include the start of workers.
+func (m memoryTrend) hasSlowedDown() bool {
+	from := 2 * len(m.at) / 3
+	if len(m.at)-from < leastSamples {
+		return false
+	}
+	slope, doubt := course{m.at[from:], m.values[from:]}.slope()
+	return slope+wholeDoubts*doubt < m.PerHour/2
 }
 
 // isOneStep reports whether the rise comes from a single step: half of it came within a few samples, and memory was

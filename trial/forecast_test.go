@@ -7,6 +7,25 @@ import (
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
+func TestWorkersThatHaveAllStartedAreNoLeak(t *testing.T) {
+	// The memory of Apache with WordPress in Mi, every five seconds of a real soak.
+	recorded := []float64{
+		17.1, 16.9, 19.5, 19.5, 27.5, 27.5, 30.1, 30.8, 30.8, 30.8, 30.9, 30.9, 30.9, 30.9, 30.9, 31.0, 31.0, 33.7,
+		33.8, 33.8, 33.8, 36.6, 36.6, 36.6, 37.7, 37.7, 37.7, 37.7, 37.7, 37.7, 37.7, 37.8, 37.8, 37.8, 37.8, 37.8,
+		37.8, 37.8, 37.8, 37.8,
+	}
+	memory := func(u float64) float64 { return recorded[int(u*float64(len(recorded)-1))] }
+	o := memorySoak(200*time.Second, time.Second, memory, 1024)
+	o.Complete = true
+	o.Settled = true
+	goal := Goal{Limits: []Searched{{Limit: Limit{"app", Memory}}}}
+	step := Step{Settle: &Settle{Sizing: true}, KeptLimits: []string{"app"}, KnownLevels: []string{"app"}}
+	m := judgeMemory(goal, step, o, 0)
+	if got := m.growth(goal, step, o, 0); !m.sloped || got.Trend != Flat {
+		t.Errorf("%s (%s), want flat; its end rises: %v", got.Trend, got.Why, m.sloped)
+	}
+}
+
 func TestWhichGrowthGetsAForecast(t *testing.T) {
 	leak := line(70, 80) // 120Mi an hour
 	oneStep := func(u float64) float64 {
