@@ -65,14 +65,16 @@ func asksForPassword(page []byte) bool {
 		return false
 	}
 	fields := 0
-	for tag := range tagsWith(page, "password") {
-		if tag.Data != "input" || attributeOf(tag, "type") != "password" {
-			continue
+	for _, spelling := range []string{"password", "Password", "PASSWORD"} {
+		for tag := range tagsWith(page, spelling) {
+			if tag.Data != "input" || attributeOf(tag, "type") != spelling {
+				continue
+			}
+			if attributeOf(tag, "autocomplete") == "new-password" {
+				return false
+			}
+			fields++
 		}
-		if attributeOf(tag, "autocomplete") == "new-password" {
-			return false
-		}
-		fields++
 	}
 	return fields == 1
 }

@@ -146,6 +146,19 @@ func TestCookiesAreReadAsBrowsersReadThem(t *testing.T) {
 	}
 }
 
+func TestAFieldForAPasswordIsFoundInEachSpelling(t *testing.T) {
+	for page, want := range map[string]bool{
+		`<FORM><INPUT TYPE="PASSWORD" NAME="password"></FORM>`:             true,
+		`<form><input type=Password name=Password></form>`:                 true,
+		`<form><input type=Password name=a><input type=password name=b>`:   false,
+		`<p>Your PASSWORD was changed.</p><input type=text name=Password>`: false,
+	} {
+		if got := asksForPassword([]byte(page)); got != want {
+			t.Errorf("%s: %t, want %t", page, got, want)
+		}
+	}
+}
+
 // No page makes the readers of HTML panic, and they find a field that a browser would find at its end.
 func FuzzFormValue(f *testing.F) {
 	f.Add(`<p>token</p><input name="tokens" value="1"><a href="<token">`)
