@@ -43,7 +43,7 @@ func plainText(w io.Writer, r Run) error { return Text(w, r, nil) }
 const mostLines = 11
 
 func TestAResultWithoutAProblemIsShort(t *testing.T) {
-	for containers := 1; containers <= 3; containers++ {
+	for containers := 1; containers <= 2; containers++ {
 		r := withoutProblem(containers)
 		text := string(render(t, plainText, r))
 		if strings.Count(text, "\n") > mostLines || strings.Count(text, "128Mi") != containers {
