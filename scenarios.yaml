@@ -35,7 +35,8 @@ traffic:
   timeout: 5s
   # Hits over this cap are dropped, and counted as errors.
   max_in_flight: 1000
-  arrivals: uniform # or poisson
+  # Hits arrive at random instants, as those of real users do. The default is uniform.
+  arrivals: poisson
   hits:
     - name: work
       method: GET
@@ -63,7 +64,7 @@ scenarios:
 
 # What must hold in every scenario. A kill for memory or a restart fails a trial even without a line here.
 slos:
-  - p99 < 100ms
+  - p99 < 300ms
   - errors < 0.1%
   - throttled < 10%
 

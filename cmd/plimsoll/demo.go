@@ -15,7 +15,7 @@ func (a *app) demoCommand() *cobra.Command {
 	var config session.TuneConfig
 	c := &cobra.Command{
 		Use:   "demo",
-		Short: "Tune a bundled example service, in about four minutes",
+		Short: "Tune a bundled example service, in about five minutes",
 		Long: `Starts a small HTTP service on this machine, tests it under load, and ends with
 its requests and limits. It needs no cluster and no file.
 
