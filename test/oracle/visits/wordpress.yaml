@@ -18,5 +18,6 @@ traffic:
           path: /wp-json/wp/v2/media
           multipart: {post: "{{.id}}", file: {file: manual.txt, filename: "{{.uuid}}.txt"}, _wpnonce: "{{.nonce}}"}
 # Without a warm-up, the report counts every request that the database can count.
-scenarios: [{name: soak, kind: soak, rate: 6/s, warmup: 0s, for: 70s}]
+scenarios: [{name: soak, kind: soak, rate: 6/s, warmup: 0s, for: auto}]
 slos: [errors < 1%, create p90 < 3s]
+tuning: {qos: keep, cpu_request: warm}
