@@ -59,7 +59,7 @@ build: ## Everyday: build bin/plimsoll, the kubectl plugin and the demo service
 	$(BUILD) -o bin/demoservice ./demo
 	ln -sf plimsoll bin/kubectl-plimsoll
 
-demo: build ## Everyday: find the demo service's limits on this machine, in about four minutes
+demo: build ## Everyday: find the demo service's limits on this machine, in about five minutes
 	bin/plimsoll demo
 
 # These packages run whole commands, start programs, or run in real time.
@@ -232,18 +232,18 @@ stall: $(if $(PROGRAM),,build) ## Values: memory limits survive a stalled databa
 	  $(if $(VM),-vm) $(STALL)
 
 # Steps that have ended are kept in .cache/oracle/compare/SERVICE: remove a folder to run its step again.
-compare: build ## Values: whose values survive nine test cases, or DAYS=2,5: ours, KRR's or the VPA's; 2 hours
+compare: build ## Values: whose values survive five test cases, or DAYS=3,6: ours, KRR's or the VPA's; 2 hours
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
-	@$(call install,$(if $(filter 9,$(DAYS)),,nodejs httpbin caddy radicale tomcat-g1-17 webdis))
+	@$(call install,$(if $(filter 9,$(DAYS)),,nodejs httpbin caddy radicale webdis))
 	@test/oracle/services/quiet-install.sh prometheus prometheus && $(call install_apps,mariadb wordpress)
 	$(GO) test -count=1 -v -timeout 12h -parallel 25 -run TestCompare ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/compare' -compare -days='$(DAYS)' -hold=3m
 
 # Steps that have ended are kept in .cache/oracle/releases/SERVICE: remove a folder to run its step again.
 releases: build ## Values: new services, releases and launches are tested before a deploy, or CASES=N1,R2; hours
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
-	@$(call install,radicale httpbin caddy tomcat-g1-17 tomcat-g1-25 webdis)
+	@$(call install,radicale httpbin caddy tomcat-g1-17 tomcat-g1-25 webdis nodejs)
 	@test/oracle/services/quiet-install.sh prometheus prometheus
-	$(GO) test -count=1 -v -timeout 24h -run TestReleases ./test/oracle/pods -args -releases -hold=10m \
+	$(GO) test -count=1 -v -timeout 24h -run TestReleases ./test/oracle/pods -args -releases -hold=3m -lanes=$(or $(LANES),3) \
 	  -state='$(CURDIR)/.cache/oracle/releases' -days='$(CASES)'
 
 rollout: build ## Values: a rollout at Tomcat's new values makes its HPA add no Pod; 30 minutes

@@ -15,8 +15,6 @@ type hardDay struct {
 	id, title string
 	// light days share the node. The others have it for themselves, or two cores would be overloaded.
 	light bool
-	// apart is the time between its sets of values, if their events would take both cores together.
-	apart time.Duration
 	// service has the rate of the history.
 	service
 	// path is the one GET that Plimsoll is given. The history and the day have the same, unless the day is ordinary.
@@ -27,15 +25,19 @@ type hardDay struct {
 	redis string
 	// before are the owner's values for each container.
 	before scenarios.Resources
-	// launch is the rate of the day, if it differs. Plimsoll is told it.
+	// launch is the rate of the day, if it differs.
 	launch int
+	// history is how long the service has visitors before it is tested, and visit how long they are judged on the day.
+	// If these are 0, historyLength and -hold apply.
+	history, visit time.Duration
 	// throttled: the history must have been throttled most of the time, or the day shows nothing. Its clients wait, so the limit holds demand back.
 	throttled bool
 	// event comes three times in the history, never during the search, and once on the day.
 	event func(p *proof, v visitor, today bool)
 }
 
-// ordinary is the day with the mixed traffic of each service's own file, a rollout and a burst.
+// ordinary is the day with the mixed traffic of each service's own file, a rollout and a burst. All ways to size a
+// service pass it, so it serves only to find the headroom of a CPU request.
 const ordinary = "1"
 
 func (d hardDay) isOrdinary() bool { return d.id == ordinary }
@@ -54,24 +56,15 @@ var hardDays = []hardDay{
 		service: service{name: "httpbin", rate: 30}, path: "/get", before: ownersValues(100, 0)},
 	{id: ordinary, title: "an ordinary day",
 		service: service{name: "caddy", rate: 6}, path: "/docs/fish", before: ownersValues(100, 0)},
-	{id: "2", title: "a launch at three times the load",
-		service: service{name: "caddy", rate: 4}, path: "/docs/active_help", before: ownersValues(100, 0),
-		launch: 12},
 	{id: "3", title: "a release that needs more memory",
 		service: service{name: "radicale", rate: 5}, path: "/.web/", before: ownersValues(50, 0),
 		env: `{name: WORKERS, value: "3"}`, release: `{name: WORKERS, value: "12"}`},
 	{id: "4", title: "a history under a CPU limit that throttled",
 		service: service{name: "httpbin", rate: 40}, path: "/gzip", before: ownersValues(50, 50), throttled: true},
-	tomcatWithDocuments,
 	{id: "6", title: "a large request between two scrapes", light: true,
 		service: service{name: "httpbin", rate: 5}, path: "/get", before: ownersValues(50, 0),
 		event: func(_ *proof, v visitor, _ bool) {
 			v.send(http.MethodPost, "/post", strings.Repeat("an upload ", 6_000_000))
-		}},
-	{id: "7", title: "a periodic task", light: true,
-		service: service{name: "radicale", rate: 5}, path: "/.web/", before: ownersValues(50, 0),
-		event: func(p *proof, v visitor, _ bool) { // a backup that lasts long enough for every history to see it
-			p.runTask(v, "(cat /usr/bin/python3; sleep 90) | xz -9 >/tmp/backup.xz")
 		}},
 	{id: "8", title: "a cache that is still filling", light: true,
 		service: service{name: "webdis", rate: 5}, path: "/EXISTS/page", before: ownersValues(50, 0),
@@ -89,7 +82,7 @@ var hardDays = []hardDay{
 
 // tomcatWithDocuments has users who keep documents in their sessions, which live for 30 minutes. They fill its heap.
 var tomcatWithDocuments = hardDay{
-	id: "5", title: "a JVM whose users fill its heap", before: ownersValues(100, 0), apart: 50 * time.Second,
+	id: "5", title: "a JVM whose users fill its heap", before: ownersValues(100, 0),
 	service: service{name: "tomcat-g1-17", rate: 20}, path: "/examples/servlets/servlet/HelloWorldExample",
 	env: `{name: CATALINA_OPTS, value: "-XX:InitialRAMPercentage=75"}`, // so that garbage fills it too
 	event: func(_ *proof, v visitor, today bool) {

@@ -74,7 +74,7 @@ func (d hardDay) today() trial.Settings {
 	return before
 }
 
-// beginHistory deploys the service with the owner's values, and returns when it has had visitors for historyLength.
+// beginHistory deploys the service with the owner's values, and returns when it has had visitors for d.history.
 // They go on until the test ends, or until stop is called.
 func (d hardDay) beginHistory(p *proof, prometheus string) (_ history, stop func()) {
 	d.deploy(p, d.today(), d.env)
@@ -90,11 +90,12 @@ func (d hardDay) beginHistory(p *proof, prometheus string) (_ history, stop func
 	stop = sync.OnceFunc(func() { end(); loaded() })
 	p.t.Cleanup(stop)
 	v := p.visitor()
-	for at := time.Minute; at < historyLength && d.event != nil; at += 3 * time.Minute {
+	length := cmp.Or(d.history, historyLength)
+	for at := time.Minute; at < length && d.event != nil; at += 3 * time.Minute {
 		p.wait(time.Until(h.began.Add(at)))
 		d.event(p, v, false)
 	}
-	p.wait(time.Until(h.began.Add(historyLength)))
+	p.wait(time.Until(h.began.Add(length)))
 	if len(v.failures) > 0 {
 		p.t.Fatalf("in the history: %v", <-v.failures)
 	}
@@ -131,7 +132,7 @@ func (d hardDay) tune(p *proof, dir string, more ...string) result {
 		file["workload"].(map[string]any)["copy_patch"] = parseKeys(p.t, "spec: {containers: [{name: app, env: ["+d.release+"]}]}")
 		writeKeys(p.t, path, file, "traffic: {hits: [{name: page, path: "+d.path+"}]}")
 	}
-	args := []string{"tune", "deploy/web", "--path", d.path, "--rate", fmt.Sprintf("%d/s", cmp.Or(d.launch, d.rate)),
+	args := []string{"tune", "deploy/web", "--path", d.path, "--rate", fmt.Sprintf("%d/s", d.rate),
 		"--slo", daySLOs[0], "--slo", daySLOs[1], "--slo", "throttled < 10%", "--yes", "--as", developer,
 		"-n", p.namespace, "--kubeconfig", p.cluster.Aged(p.t, 2*24*time.Hour), "--image", p.image, "--load-from", "here"}
 	r, printed := p.plimsoll(dir, append(args, more...)...)

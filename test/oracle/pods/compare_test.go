@@ -88,7 +88,7 @@ func TestCompare(t *testing.T) {
 	for _, d := range days {
 		if d.light {
 			light = append(light, d)
-		} else {
+		} else if !d.isOrdinary() {
 			comparison.runDue(t, start, []hardDay{d})
 		}
 	}
@@ -134,7 +134,7 @@ func (s pass) run(t *testing.T, start starter, days []hardDay) {
 			t.Run(s.step(d, set)+"-"+d.name, func(t *testing.T) {
 				t.Parallel()
 				p := start(t, held{service: d.service}, s.name)
-				p.wait(time.Duration(i*len(s.sets)+j) * cmp.Or(d.apart, apart))
+				p.wait(time.Duration(i*len(s.sets)+j) * apart)
 				d.live(p, s.step(d, set), set.values(t, d.sized(t)))
 			})
 		}
@@ -209,7 +209,8 @@ func (d hardDay) scenario() string {
 	if d.isOrdinary() {
 		return fmt.Sprintf("kind: spike, base: %d/s, peak: %d/s, warmup: %v, at: %v, for: 15s, total: %v", d.rate, 2*d.rate, dayWarmup, dayWarmup+*length*3/4, dayWarmup+*length)
 	}
-	return fmt.Sprintf("kind: soak, rate: %d/s, warmup: %v, for: %v", cmp.Or(d.launch, d.rate), dayWarmup, dayWarmup+*length)
+	total := dayWarmup + cmp.Or(d.visit, *length)
+	return fmt.Sprintf("kind: soak, rate: %d/s, warmup: %v, for: %v", cmp.Or(d.launch, d.rate), dayWarmup, total)
 }
 
 // watchBusy returns the share of the machine's CPU time that has been in use since.

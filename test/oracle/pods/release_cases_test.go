@@ -114,6 +114,37 @@ var pullRequests = []pullRequest{
 		service: service{name: "httpbin", rate: 20}, path: "/get", before: teamValues(100, 160, 256),
 		release: variable("PYTHONOPTIMIZE", "1"),
 	}},
+	{later: true, harmful: true, hardDay: hardDay{
+		id: "R7", title: "Go collects garbage only at 400MiB",
+		service: service{name: "caddy", rate: 4}, path: "/docs/fish", before: teamValues(100, 64, 128),
+		release: variable("GOGC", "off") + ", " + variable("GOMEMLIMIT", "400MiB"),
+	}},
+	{later: true, harmful: true, hardDay: hardDay{
+		id: "R8", title: "Python traces its allocations",
+		service: service{name: "httpbin", rate: 20}, path: "/get", before: teamValues(70, 160, 256),
+		release: variable("PYTHONTRACEMALLOC", "3"),
+	}},
+	{later: true, harmful: true, hardDay: hardDay{
+		id: "R9", title: "7 workers in place of 2",
+		service: service{name: "nodejs", rate: 3}, path: "/usage/creating-pages", before: teamValues(150, 192, 256),
+		env: variable("WORKERS", "2"), release: variable("WORKERS", "7"),
+	}},
+	{later: true, hardDay: hardDay{
+		id: "R10", title: "GOGC=200",
+		service: service{name: "caddy", rate: 4}, path: "/docs/fish", before: teamValues(100, 64, 128),
+		release: variable("GOGC", "200"),
+	}},
+	{later: true, redis: redisCache + "64mb", hardDay: hardDay{
+		id: "R11", title: "a cache of 64mb in place of 48mb",
+		service: service{name: "webdis", rate: 5}, path: "/EXISTS/page", before: teamValues(50, 96, 128),
+		redis: redisCache + "48mb", event: fillCache,
+	}},
+	{later: true, hardDay: hardDay{
+		id: "R12", title: "Node.js with source maps",
+		service: service{name: "nodejs", rate: 3}, path: "/usage/creating-pages", before: teamValues(150, 192, 512),
+		env:     variable("WORKERS", "2"),
+		release: variable("WORKERS", "2") + ", " + variable("NODE_OPTIONS", "--enable-source-maps"),
+	}},
 }
 
 // launchFactor is how many times its peak a launch brings.

@@ -89,7 +89,7 @@ func (r pullRequest) afterRedJob(t *testing.T, job *result) []string {
 
 func writeLaunches(t *testing.T, w io.Writer) {
 	writeHead(w, "launch", "`tune` took", "Pods", "tested values", "`scan`'s values",
-		"quiet node", "80% requested", "80% requested, `scan`")
+		"quiet node", "80% requested", "80% requested, `scan`", "p95 ÷ quiet", "p95 ÷ quiet, `scan`")
 	for _, l := range plannedLaunches {
 		tuned := l.result(t, l.step("tune"))
 		if tuned == nil {
@@ -104,6 +104,26 @@ func writeLaunches(t *testing.T, w io.Writer) {
 			}
 			cells = append(cells, text)
 		}
-		writeRow(w, cells...)
+		writeRow(w, append(cells, l.slowdown(t, onFullNode), l.slowdown(t, scanOnFullNode))...)
 	}
+}
+
+// slowdown returns the p95 of a step divided by that on the quiet node, or "" if one of them is not known.
+func (l plannedLaunch) slowdown(t *testing.T, step string) string {
+	p95 := func(step string) float64 {
+		r := l.result(t, l.step(step))
+		if r == nil {
+			return 0
+		}
+		for _, m := range r.Hold.Load.Margins {
+			if strings.HasPrefix(m.Name, "p95") && m.Value != nil {
+				return *m.Value
+			}
+		}
+		return 0
+	}
+	if p95(step) == 0 || p95(onQuietNode) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%.2f", p95(step)/p95(onQuietNode))
 }

@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -18,6 +19,23 @@ import (
 
 var releases = flag.Bool("releases", false, "run TestReleases; visitors stay for as long as -hold says")
 
+const (
+	// releaseHistory is how long a deployed version has visitors before its release or its launch is tested.
+	releaseHistory = 5 * time.Minute
+	// newServiceVisit is how long the visitors of a new service are judged.
+	newServiceVisit = 10 * time.Minute
+)
+
+// freeLanes has room for as many runs of check or tune as the machine may carry at once.
+var freeLanes = sync.OnceValue(func() chan struct{} { return make(chan struct{}, *lanes) })
+
+// inLane calls test as soon as a lane is free.
+func inLane(test func()) {
+	freeLanes() <- struct{}{}
+	defer func() { <-freeLanes() }()
+	test()
+}
+
 // TestReleases tests each case of release_cases_test.go before it is deployed. It then deploys the case with the tested
 // values, and sends visitors. -days chooses cases by their IDs.
 func TestReleases(t *testing.T) {
@@ -27,21 +45,52 @@ func TestReleases(t *testing.T) {
 	t.Cleanup(func() { writeReleaseTables(t, os.Stdout) })
 	chart.NeedHelm(t)
 	start := newProofs(t)
+	// Most cases wait for their history or their visitors, so twice as many run as there are lanes.
+	together(t, 2**lanes, sharingCases(t, start), func(c sharingCase) string { return c.id },
+		func(t *testing.T, c sharingCase) { c.prove(t) })
+	for _, l := range plannedLaunches {
+		tuned := l.result(t, l.step("tune"))
+		for _, step := range launchSteps { // each needs the node for itself
+			if chosen(*dayIDs, l.id) && chosen(*steps, step) && tuned != nil && l.result(t, l.step(step)) == nil {
+				t.Run(l.id+"-"+step, func(t *testing.T) {
+					l.sendLaunch(start(t, held{service: l.service}, "launch"), step, tuned)
+				})
+			}
+		}
+	}
+}
+
+// sharingCase is a case that may share the node with others.
+type sharingCase struct {
+	id    string
+	prove func(*testing.T)
+}
+
+// sharingCases returns the new services, the searches for launches and the releases that -days has chosen. It gives
+// the node their images now, because that would disturb a test later.
+func sharingCases(t *testing.T, start starter) (all []sharingCase) {
 	for _, n := range newServices {
 		if chosen(*dayIDs, n.id) && n.result(t, n.step("visitors")) == nil {
-			t.Run(n.id, func(t *testing.T) { n.prove(start(t, held{service: n.service}, "new")) })
+			n.loadImage(t, shared.Start(t))
+			prove := func(t *testing.T) { n.prove(start(t, held{service: n.service}, "new")) }
+			all = append(all, sharingCase{n.id, prove})
+		}
+	}
+	for _, l := range plannedLaunches {
+		if chosen(*dayIDs, l.id) && l.result(t, l.step("tune")) == nil {
+			l.loadImage(t, shared.Start(t))
+			tune := func(t *testing.T) { l.tuneAndApply(start(t, held{service: l.service}, "launch")) }
+			all = append(all, sharingCase{l.id, tune})
 		}
 	}
 	for _, r := range pullRequests {
 		if chosen(*dayIDs, r.id) {
-			t.Run(r.id, func(t *testing.T) { r.prove(t, start) })
+			r.loadImage(t, shared.Start(t))
+			r.next().loadImage(t, shared.Start(t))
+			all = append(all, sharingCase{r.id, func(t *testing.T) { r.prove(t, start) }})
 		}
 	}
-	for _, l := range plannedLaunches {
-		if chosen(*dayIDs, l.id) && l.result(t, l.step(launchSteps[len(launchSteps)-1])) == nil {
-			t.Run(l.id, func(t *testing.T) { l.prove(start(t, held{service: l.service}, "launch")) })
-		}
-	}
+	return all
 }
 
 // emptyNamespace gives the proof a new namespace, in which the developer has the role edit.
@@ -72,11 +121,14 @@ func (n newService) prove(p *proof) {
 	p.loadProgram()
 	dir := p.begin(n.step("tune"))
 	p.writeRepository(dir, n.layout, n.manifests(p, n.today(), n.env))
-	tuned := p.succeed(dir, p.asDeveloper("tune", n.layout.folder, "--path", n.path,
-		"--rate", fmt.Sprintf("%d/s", n.rate), "--allow", "migration", "--image", p.image)...)
+	args := p.asDeveloper("tune", n.layout.folder, "--path", n.path,
+		"--rate", fmt.Sprintf("%d/s", n.rate), "--allow", "migration", "--image", p.image)
+	var tuned result
+	inLane(func() { tuned = p.succeed(dir, args...) })
 	must(p.t, tuned.readReport(dir))
 	tuned.save(p.t, dir)
 	p.shell(dir, p.program+" apply --to "+n.layout.folder+" && "+n.layout.deploy)
+	n.visit = newServiceVisit
 	n.carry(p, n.step("visitors"), tuned.Result.Settings)
 }
 
@@ -97,17 +149,19 @@ func (r pullRequest) prove(t *testing.T, start starter) {
 	if job == nil || job.Exit == 0 || !job.Result.Verified {
 		return
 	}
-	for i, set := range releaseSets {
-		if next.result(t, next.step(set.name)) != nil {
-			continue
+	var due []valueSet
+	for _, set := range releaseSets {
+		if next.result(t, next.step(set.name)) == nil {
+			due = append(due, set)
 		}
-		t.Run(set.name, func(t *testing.T) {
-			t.Parallel()
-			p := start(t, held{service: next.service}, "release")
-			p.wait(time.Duration(i) * apart)
-			next.live(p, next.step(set.name), set.values(t, job))
-		})
 	}
+	name := func(set valueSet) string { return set.name }
+	together(t, len(due), due, name, func(t *testing.T, set valueSet) {
+		p := start(t, held{service: next.service}, "release")
+		place := slices.IndexFunc(due, func(other valueSet) bool { return other.name == set.name })
+		p.wait(time.Duration(place) * apart)
+		next.live(p, next.step(set.name), set.values(t, job))
+	})
 }
 
 // runPipeline runs the job that "init --ci" writes, beside the deployed version and its visitors. If the job is red,
@@ -116,6 +170,7 @@ func (r pullRequest) runPipeline(p *proof) {
 	t := p.t
 	next := r.next()
 	image := next.loadImage(t, shared.Start(t))
+	r.history = releaseHistory
 	h, _ := r.beginHistory(p, startPrometheus(t, shared.Start(t)))
 	scanned := p.scan(p.begin(r.step("scan")), h)
 	dir := p.begin(r.step("pipeline"))
@@ -130,7 +185,9 @@ func (r pullRequest) runPipeline(p *proof) {
 	pipeline, err := write.Output()
 	must(t, err)
 
-	job, printed := run(t, runner.Command(t, pipeline), dir)
+	var job result
+	var printed []byte
+	inLane(func() { job, printed = run(t, runner.Command(t, pipeline), dir) })
 	must(t, p.ctx.Err())
 	if err := job.readReport(dir); err != nil {
 		t.Fatalf("the job ended with exit code %d: %v\n%s", job.Exit, err, printed)
@@ -139,7 +196,8 @@ func (r pullRequest) runPipeline(p *proof) {
 	if job.Exit == 1 && job.Result.Verified {
 		must(t, os.Rename(filepath.Join(dir, "printed.txt"), filepath.Join(dir, "red.txt")))
 		p.shell(dir, "cp plimsoll-report/comment.md red.md && git apply plimsoll-report/values.diff")
-		again, _ := run(t, runner.Command(t, pipeline), dir)
+		var again result
+		inLane(func() { again, _ = run(t, runner.Command(t, pipeline), dir) })
 		must(t, p.ctx.Err())
 		again.save(t, p.emptyFolder(r.step("again")))
 	}

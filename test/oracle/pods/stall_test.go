@@ -18,7 +18,7 @@ import (
 var (
 	stallLength = flag.Duration("stall", 0, "how long a database waits; 0: TestStall does not run")
 	withLowest  = flag.Bool("lowest", true, "false: TestStall leaves out \"tune --memory-limit lowest\"")
-	lanes       = flag.Int("lanes", 1, "how many services of TestStall run side by side")
+	lanes       = flag.Int("lanes", 1, "how many services of TestStall, or tests of TestReleases, run side by side")
 	visitsFirst = flag.Duration("before", 3*time.Minute, "how long a live Pod of TestStall has visitors before tune")
 	tuneFlags   = flag.String("tune-flags", "", "more flags for tune in TestStall, such as --max-time=15m")
 )

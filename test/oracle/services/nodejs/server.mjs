@@ -1,9 +1,9 @@
-// Raneto with its own manual as content, in three processes behind one port.
+// Raneto with its own manual as content, in WORKERS (3) processes behind one port.
 import cluster from "node:cluster";
 import { createRequire } from "node:module";
 
 if (cluster.isPrimary) {
-  for (let i = 0; i < 3; i++) cluster.fork();
+  for (let i = 0; i < Number(process.env.WORKERS ?? 3); i++) cluster.fork();
   cluster.on("exit", () => cluster.fork());
 } else {
   const require = createRequire(new URL("../../../../.cache/oracle/nodejs/", import.meta.url));
