@@ -92,6 +92,9 @@ func (v view) overriding(a VPA, c Container, movable []string) Finding {
 
 // overridden has one finding for each container.
 func (v view) overridden() []Finding {
+	if v.NextVersion {
+		return nil
+	}
 	var all []Finding
 	for _, c := range v.now {
 		for _, p := range v.Pods {

@@ -70,6 +70,8 @@ func TestR8Overrides(t *testing.T) {
 	drifted := app().running(1)
 	drifted.Pods[0].ByVPA = true
 	drifted.Pods[0].Containers = []Container{{Name: "app", Role: App, Resources: scenarios.Resources{CPURequest: 25, CPULimit: 25, MemoryRequest: 256 * mi, MemoryLimit: 256 * mi}}}
+	next := drifted
+	next.NextVersion = true
 	hooked := app()
 	hooked.Webhooks = []string{"cert-manager-webhook", "castai-pod-mutator"}
 	same := derived(500, 500, 256*mi, 256*mi)
@@ -82,6 +84,7 @@ func TestR8Overrides(t *testing.T) {
 		{name: "off", snapshot: app().vpa(Off), measured: same},
 		{name: "off for the container", snapshot: app().vpa(Recreate, Policy{Container: "*", Off: true}), measured: same},
 		{name: "a Pod differs", snapshot: drifted, severity: Warning, why: []string{"the template has 500m, the Pod has 25m", "VPA left its annotation"}},
+		{name: "the Pods run the version before", snapshot: next},
 		{name: "a webhook", snapshot: hooked, severity: Warning, why: []string{"castai"}},
 	})
 }

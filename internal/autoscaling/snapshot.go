@@ -27,6 +27,8 @@ type Snapshot struct {
 	Server        int      // minor version of Kubernetes 1.x; 0: not known
 	Offline       bool     // from manifests, which lack what only a cluster has
 	Unread        []Unread // each kind at most once
+	// NextVersion is true if Workload is a version that the Pods do not run yet.
+	NextVersion bool `json:",omitempty"`
 }
 
 // Ref names one object. Namespace may be empty in a manifest.

@@ -63,7 +63,9 @@ func (b *planLines) version(v *kube.VersionPlan) {
 // readSnapshot returns what acts on the workload, or what will act on it once the manifests are deployed.
 func (i inspection) readSnapshot(ctx context.Context) (autoscaling.Snapshot, error) {
 	if i.Next != nil {
-		return snapshot.ReadAsDeployed(ctx, i.client, i.workload.Tested(), i.Next.Others)
+		s, err := snapshot.ReadAsDeployed(ctx, i.client, i.workload.Tested(), i.Next.Others)
+		s.NextVersion = true
+		return s, err
 	}
 	t := i.workload.Original()
 	return snapshot.Read(ctx, i.client, t.Namespace, t.String())

@@ -131,7 +131,7 @@ func TestPipelineStopsAReleaseUntilItHasItsValues(t *testing.T) {
 			}
 			wantJob(1, "does not fit", "-            limits: {memory: 48Mi}", "needs more than today's")
 			s.script(t, "git apply plimsoll-report/values.diff")
-			wantJob(0, "This version fits")
+			wantJob(0, "this version fits")
 		})
 	}
 }
