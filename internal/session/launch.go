@@ -74,7 +74,8 @@ func (c Config) multiply(s *subject) error {
 //
 // The first trial gives one Pod the load that a Pod has at today's peak, and so shows what a request costs. The search
 // then starts over with the share of each of the Pods that the launch needs. If a Pod can't carry that share as well as
-// it carried today's load, the launch gets twice as many Pods.
+// it carried today's load, the launch gets twice as many Pods. If no limit of the Pod is the cause, each Pod gets
+// today's load again, and the trials with several Pods find what gives out.
 type launch struct {
 	trial.Launch
 	// today is the number of Pods that share production's peak.
@@ -146,12 +147,16 @@ func (s sizingLaunch) RunTrial(ctx context.Context, step trial.Step) (trial.Obse
 		return o, err
 	}
 	before := l.Pods
+	wasMeasured := l.measured
 	l.learnFrom(s.run.contents.Header.Goal, trial.Trial{Number: 1, Step: step, Observation: o}, s.run.bed.snapshot())
 	if l.Pods == before {
 		return o, nil
 	}
-	s.run.tell.Notice(fmt.Sprintf("%s share the launch, so the search starts over with %s for one Pod",
+	s.run.tell.Notice(fmt.Sprintf("the launch is shared among %s, so the search starts over with %s for one Pod",
 		units.Count(l.Pods, "Pod"), units.Rate(l.Rate/float64(l.Pods))))
+	if overloaded := wasMeasured && l.Pods > before; overloaded {
+		s.run.letDependenciesRecover(ctx)
+	}
 	return o, errOtherShare
 }
 
@@ -165,6 +170,8 @@ func (l *launch) learnFrom(goal trial.Goal, t trial.Trial, around autoscaling.Sn
 	switch {
 	case t.Verdict.Judgement == trial.Inconclusive:
 		return
+	case t.Verdict.Judgement == trial.Fail && l.measured && t.Verdict.Culprit == nil:
+		l.Pods = max(l.atTodaysLoad(), l.Pods)
 	case t.Verdict.Judgement == trial.Fail && l.measured:
 		l.Pods = max(min(2*l.Pods, l.atTodaysLoad()), l.Pods)
 	case t.Verdict.Judgement == trial.Pass && !l.measured:

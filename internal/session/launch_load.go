@@ -23,6 +23,8 @@ const (
 	launchAttempts = 2
 	// launchRefinements is how many rates are tried between the highest that passed and the lowest that failed.
 	launchRefinements = 2
+	// launchRecovery is the pause after a trial whose load was too high.
+	launchRecovery = 30 * time.Second
 )
 
 // tryLaunch adds to a confirmed result what the whole launch needs, and whether several Pods carry it. One Pod can't
@@ -109,8 +111,19 @@ func (w wholeLoad) try(ctx context.Context, rate float64) (t trial.Trial, err er
 		if t.Verdict.Judgement == trial.Pass {
 			break
 		}
+		r.letDependenciesRecover(ctx)
 	}
 	return t, nil
+}
+
+// letDependenciesRecover pauses after a trial whose load was too high. A database goes on with the requests that have
+// queued up, and the next trial would fail because of them.
+func (r *run) letDependenciesRecover(ctx context.Context) {
+	r.tell.Status(fmt.Sprintf("     waiting %s for the dependencies to recover", units.Time(launchRecovery)))
+	select {
+	case <-ctx.Done():
+	case <-time.After(launchRecovery):
+	}
 }
 
 // whatGaveOut says why several Pods failed with a share that one Pod alone has carried.

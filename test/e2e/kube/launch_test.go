@@ -33,7 +33,7 @@ func TestLaunchNamesTheDependencyThatGivesOut(t *testing.T) {
 		"--metrics", "sidecar", "--image", kube.PlimsollImage)
 	r := s.report(t, printed)
 	launch := r.Result.Launch
-	if (launch == nil && tooBusy(r)) || (launch != nil && launch.Judgement == trial.Inconclusive) {
+	if (launch == nil && len(r.Trials) > 0 && tooBusy(r)) || (launch != nil && launch.Judgement == trial.Inconclusive) {
 		tier.SkipBusy(t, printed)
 	}
 	if code != 1 || launch == nil || launch.Passed < 4 || launch.Passed > 12 || !strings.Contains(launch.Why, "db") {
