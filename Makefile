@@ -243,7 +243,7 @@ releases: build ## Values: new services, releases and launches are tested before
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
 	@$(call install,radicale httpbin caddy tomcat-g1-17 tomcat-g1-25 webdis nodejs)
 	@test/oracle/services/quiet-install.sh prometheus prometheus
-	$(GO) test -count=1 -v -timeout 24h -run TestReleases ./test/oracle/pods -args -releases -hold=3m -lanes=$(or $(LANES),3) \
+	$(GO) test -count=1 -v -timeout 24h -run TestReleases ./test/oracle/pods -args -releases -hold=3m -lanes=$(or $(LANES),2) \
 	  -state='$(CURDIR)/.cache/oracle/releases' -days='$(CASES)'
 
 rollout: build ## Values: a rollout at Tomcat's new values makes its HPA add no Pod; 30 minutes
@@ -271,7 +271,7 @@ restore: build ## Behaviour: a workload is restored after a kill or a fault at e
 	$(GO) test -count=1 -v -timeout 60m ./test/restore -args -all \
 	  -state='$(CURDIR)/.cache/restore' -seed=$(or $(SEED),0) $(if $(OUT),-out='$(abspath $(OUT))') $(if $(ONLY),-only='$(ONLY)')
 
-# With room for a stall, no trial of the demo fails.
+# Without room for a stall, the demo also searches its memory limit.
 screenshots: build ## Publishing: photograph a failed trial of the demo; needs Chromium and a cgroup
 	@test/need.sh chromium chromium
 	@report=$$(mktemp -d); trap 'rm -rf "$$report"' EXIT; \
