@@ -191,9 +191,8 @@ func (s sizing) pileUpText() string {
 		units.Count(s.inFlight(), "request"), units.Time(s.goal.Tuning.PileUp.Stall))
 }
 
-// addPileUp adds the floor for a stall. No trial has run that figure, so it is no reason to raise today's limit. But
-// a release that needs a new limit anyway gets one that covers the stall. If the bounds do not allow the figure,
-// today's limit stays, unless the Pod is to become Guaranteed. A pile-up that was not measured lowers nothing.
+// addPileUp never raises today's limit, because no trial has run the figure. If the bounds do not allow it, today's
+// limit stays too, unless the Pod is to become Guaranteed. A pile-up that was not measured lowers nothing.
 func (l *floors) addPileUp() {
 	if l.PileUp == nil {
 		return
@@ -201,8 +200,6 @@ func (l *floors) addPileUp() {
 	switch need, today := l.limitForStall(), l.todaysLimit(); {
 	case l.unmeasured() != "" && (today > 0 || !guaranteed(l.goal)):
 		l.keepLimit("what a stall needs was not measured")
-	case l.goal.Release != nil && today > 0 && l.top() > today && need <= l.Max:
-		l.exactly(trial.FromPileUp, need, "%s", l.pileUpText())
 	case today > 0 && float64(need)*linesDiffer >= float64(today), today > 0 && need > l.Max:
 		l.keepLimit("a stall may need %s", l.text(float64(need)))
 	case today == 0 && l.goal.Reserved.Fargate && l.todaysRequest() > 0 && need > l.todaysRequest():

@@ -131,18 +131,6 @@ func TestAStallNeverRaisesTodaysLimit(t *testing.T) {
 	}
 }
 
-func TestAReleaseThatNeedsANewLimitGetsOneThatCoversAStall(t *testing.T) {
-	for today, want := range map[scenarios.Bytes]int64{64: 333, 128: 128} {
-		g := asking(scenarios.KeepLimit)
-		g.Release = &trial.Release{}
-		g.Before[0].MemoryRequest = today * mi
-		g.Before[0].MemoryLimit = today * mi
-		if got := Size(g, uses100(lineAt(2, 50, 56, 64, 80))).Limit; !roundsUpTo(got.Amount, want) {
-			t.Errorf("%dMi became %dMi, want %dMi: %s", today, got.Amount/mi, want, got.Why())
-		}
-	}
-}
-
 func TestWhenAMemoryLimitStays(t *testing.T) {
 	has := func(request, limit scenarios.Bytes) func(*trial.Goal, *Facts) {
 		return func(g *trial.Goal, _ *Facts) {
