@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sync"
 	"testing"
 	"time"
 
@@ -75,8 +74,8 @@ func (d hardDay) today() trial.Settings {
 }
 
 // beginHistory deploys the service with the owner's values, and returns when it has had visitors for d.history.
-// They go on until the test ends, or until stop is called.
-func (d hardDay) beginHistory(p *proof, prometheus string) (_ history, stop func()) {
+// The visitors go on until the test ends.
+func (d hardDay) beginHistory(p *proof, prometheus string) history {
 	d.deploy(p, d.today(), d.env)
 	p.loadProgram()
 	p.cluster.Kubectl(p.t, "-n", p.namespace, "create", "rolebinding", developer, "--clusterrole=edit", "--user="+developer)
@@ -87,8 +86,10 @@ func (d hardDay) beginHistory(p *proof, prometheus string) (_ history, stop func
 	var end context.CancelFunc
 	live.ctx, end = context.WithCancel(p.ctx)
 	loaded := d.startLoad(&live, p.begin(d.step("history")), fmt.Sprintf("kind: soak, rate: %d/s, for: 2h", d.rate), d.throttled)
-	stop = sync.OnceFunc(func() { end(); loaded() })
-	p.t.Cleanup(stop)
+	p.t.Cleanup(func() {
+		end()
+		loaded()
+	})
 	v := p.visitor()
 	length := cmp.Or(d.history, historyLength)
 	for at := time.Minute; at < length && d.event != nil; at += 3 * time.Minute {
@@ -102,11 +103,11 @@ func (d hardDay) beginHistory(p *proof, prometheus string) (_ history, stop func
 	if d.throttled && h.throttled() < 0.5 {
 		p.t.Fatalf("only %.0f%% of the history was throttled: this machine needs a higher rate", 100*h.throttled())
 	}
-	return h, stop
+	return h
 }
 
 func (d hardDay) size(p *proof, prometheus string) {
-	h, _ := d.beginHistory(p, prometheus)
+	h := d.beginHistory(p, prometheus)
 	dir := p.begin(d.step("tune"))
 	r := d.tune(p, dir)
 	r.addFormulas(h, d.today())

@@ -34,7 +34,7 @@ const (
 func (l plannedLaunch) tuneAndApply(p *proof) {
 	t := p.t
 	l.history = releaseHistory
-	h, _ := l.beginHistory(p, startPrometheus(t, shared.Start(t)))
+	h := l.beginHistory(p, startPrometheus(t, shared.Start(t)))
 	if l.hpa != "" {
 		p.cluster.Apply(t, p.namespace, l.hpa)
 	}

@@ -171,7 +171,7 @@ func (r pullRequest) runPipeline(p *proof) {
 	next := r.next()
 	image := next.loadImage(t, shared.Start(t))
 	r.history = releaseHistory
-	h, _ := r.beginHistory(p, startPrometheus(t, shared.Start(t)))
+	h := r.beginHistory(p, startPrometheus(t, shared.Start(t)))
 	scanned := p.scan(p.begin(r.step("scan")), h)
 	dir := p.begin(r.step("pipeline"))
 	r.writeTraffic(p, dir)
