@@ -2,18 +2,35 @@ package trial
 
 import (
 	"slices"
+	"time"
 
 	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // This file decides whether a rise of memory at the end of a settled soak deserves a forecast. Most healthy services
-// still rise a little in their first minutes.
+// still rise a little in their first minutes, so a soak goes on for leastSoak before such a rise is believed.
+
+// forecastHorizon is how far a soak of some minutes can look ahead.
+const forecastHorizon = 24 * time.Hour
 
 // deservesForecast reports whether the memory of the container at index i is likely to go on rising.
 // The live Pods say nothing about a version that they do not run.
 func (m memoryTrend) deservesForecast(goal Goal, o Observation, i int) bool {
 	refuted := goal.Release == nil && m.refutedByLivePods(o, o.Containers[i])
-	return m.sloped && !m.isOneStep() && !m.hasSlowedDown() && !refuted
+	return m.keepsRising() && !refuted
+}
+
+// keepsRising reports whether memory still rose at the end of the course, and fast enough to matter.
+func (m memoryTrend) keepsRising() bool {
+	matters := m.lasting || m.PerHour*forecastHorizon.Hours() > m.room
+	return m.sloped && matters && !m.isOneStep() && !m.hasSlowedDown()
+}
+
+// needsLongerLook reports whether the soak should go on to show if a rise lasts. A soak whose budget is too short for
+// that ends with its forecast instead, because an unsettled soak would confirm nothing.
+func (m memoryTrend) needsLongerLook(step Step) bool {
+	mayGoOn := step.PlateauIn == 0 && step.Settle.Most >= 2*leastSoak
+	return mayGoOn && m.keepsRising() && m.hours() < leastSoak.Hours()
 }
 
 // hasSlowedDown reports whether memory surely rose at less than half the pace in the last third of the course. The

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial/metric"
 )
 
 func TestWorkersThatHaveAllStartedAreNoLeak(t *testing.T) {
@@ -66,6 +67,47 @@ func TestWhichGrowthGetsAForecast(t *testing.T) {
 		m := judgeMemory(goal, step, o, 0)
 		if got := m.growth(goal, step, o, 0); !m.sloped || got.Trend != c.want {
 			t.Errorf("%s: %s (%s), want %s; its end rises: %v", name, got.Trend, got.Why, c.want, m.sloped)
+		}
+	}
+}
+
+func TestARiseMustLastFiveMinutesForAForecast(t *testing.T) {
+	for name, c := range map[string]struct {
+		length, budget time.Duration
+		perHour        float64
+		goesOn         bool
+		want           Trend
+	}{
+		"two minutes":                     {length: 2 * time.Minute, budget: time.Hour, perHour: 120, goesOn: true},
+		"more than five minutes":          {length: 310 * time.Second, budget: time.Hour, perHour: 120, want: Slow},
+		"no time to go on":                {length: 2 * time.Minute, budget: 4 * time.Minute, perHour: 120, want: Slow},
+		"the limit has room for two days": {length: 2 * time.Minute, budget: time.Hour, perHour: 19, want: Flat},
+	} {
+		o := memorySoak(c.length, time.Second, line(70, 70+c.perHour*c.length.Hours()), 1024)
+		o.Complete = true
+		goal := Goal{Limits: []Searched{{Limit: Limit{"app", Memory}}}}
+		step := Step{Settle: &Settle{Sizing: true, Most: c.budget}}
+		step.KeptLimits = []string{"app"}
+		step.KnownLevels = []string{"app"}
+		why, _ := GoesOn(goal, step, o)
+		if (why != "") != c.goesOn {
+			t.Errorf("%s: the soak goes on because %q, want that to be %v", name, why, c.goesOn)
+		}
+		if got := judgeMemory(goal, step, o, 0).growth(goal, step, o, 0); !c.goesOn && got.Trend != c.want {
+			t.Errorf("%s: %s (%s), want %s", name, got.Trend, got.Why, c.want)
+		}
+	}
+}
+
+func TestAMillisecondMoreIsNoLeak(t *testing.T) {
+	for more, want := range map[time.Duration]bool{1500 * time.Microsecond: false, 15 * time.Millisecond: true} {
+		var o Observation
+		for second := range 300 {
+			median := 2*time.Millisecond + more*time.Duration(second)/300
+			o.Seconds = append(o.Seconds, Second{At: time.Duration(second) * time.Second, P50: &median})
+		}
+		if got := judgeTime(Growth{Metric: metric.ResponseTime}, o, -1, nil); (got.Trend == Grows) != want {
+			t.Errorf("%v more in five minutes: %s (%s)", more, got.Trend, got.Why)
 		}
 	}
 }

@@ -48,6 +48,9 @@ const (
 	growthSamples            = 16
 )
 
+// responseTimeNoise is how much the neighbours on a node move the median response time of any service.
+const responseTimeNoise = 2 * time.Millisecond
+
 // Growing returns the first figure of that metric that grows; nil if none does.
 func (v Verdict) Growing(of metric.Name) *Growth {
 	for i, g := range v.Growth {
@@ -98,6 +101,9 @@ func judgeTime(g Growth, o Observation, i int, margins []sloMargin) Growth {
 		grown = *g.PerHour * hours
 	}
 	least := c.leastGrowth(timeGrowth, 0)
+	if g.Metric == metric.ResponseTime {
+		least = c.leastGrowth(timeGrowth, responseTimeNoise.Seconds())
+	}
 	if steady && grown > least {
 		g.Trend, g.Why = Grows, fmt.Sprintf("%s grows by %s an hour", g.name(), g.amount(*g.PerHour))
 		g.reach(o, i, margins, median(c.values), grown)

@@ -36,6 +36,8 @@ type memoryTrend struct {
 	// lasting: it grew steadily through the whole course, by more than a heap or a cache does that still fills. sloped: its end rises
 	// beyond doubt, however little.
 	lasting, sloped, settled bool
+	// room is how much memory may grow before a value is too low. Only a soak that sizes memory knows it.
+	room float64
 }
 
 // judgeMemory is the one judge of memory growth in a trial, for every command; i is the index of a container.
@@ -46,6 +48,7 @@ type memoryTrend struct {
 //     or stay below the memory request. Growth that is certain must leave the headroom for three hours.
 //   - If its limit stays, the room below that limit replaces the headroom. See Step.KeptLimits.
 //   - Noise is not excused while it may hide a leak: the soak goes on for up to leastSoak to tell.
+//     So it does before a rise gets a forecast.
 //   - The heap of a JVM that is made to collect is full from the start. Its live data and the memory beside it must both have settled.
 func judgeMemory(goal Goal, step Step, o Observation, i int) memoryTrend {
 	c := o.Containers[i]
@@ -98,6 +101,8 @@ func judgeMemory(goal Goal, step Step, o Observation, i int) memoryTrend {
 	default:
 		m.settled = m.sloped || m.hours() >= leastSoak.Hours()
 	}
+	m.room = forNoise
+	m.settled = m.settled && !m.needsLongerLook(step)
 	return m
 }
 
