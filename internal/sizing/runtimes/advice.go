@@ -81,7 +81,7 @@ func (a *adviser) goMemory() {
 	switch {
 	case ok && bytes > 0.95*a.memory:
 		a.add("GOMEMLIMIT", now, suggest, "the heap may grow past the memory limit of %s before the garbage collector runs")
-	case ok && bytes < 0.5*a.memory:
+	case ok && bytes < 0.5*a.memory && a.env["GOGC"] != "off": // with GOGC=off, garbage would fill a higher value
 		a.add("GOMEMLIMIT", now, suggest, "the collector works hard to stay below it, while the memory limit is %s; "+
 			"right only if the rest is used outside of Go's heap")
 	case !ok && a.env["GOGC"] == "off":

@@ -28,6 +28,7 @@ func TestAdvise(t *testing.T) {
 		{"GOMEMLIMIT too large for a number", 500, 256, variables{"GOMEMLIMIT": "9000000000TiB"}, nil, ""},
 		{"nothing collects", 500, 256, variables{"GOGC": "off"}, nil, "GOMEMLIMIT →230MiB"},
 		{"GOMEMLIMIT collects", 500, 256, variables{"GOGC": "off", "GOMEMLIMIT": "220MiB"}, nil, ""},
+		{"garbage would fill more", 500, 1024, variables{"GOGC": "off", "GOMEMLIMIT": "220MiB"}, nil, ""},
 		{"GOMAXPROCS of the node", 500, 256, variables{"GOMAXPROCS": "8"}, nil, "GOMAXPROCS 8→2"},
 		{"GOMAXPROCS as Go sets it", 500, 256, variables{"GOMAXPROCS": "2"}, nil, ""},
 		{"GOMAXPROCS rounded up", 2500, 256, variables{"GOMAXPROCS": "3"}, nil, ""},
