@@ -42,12 +42,12 @@ func (l plannedLaunch) tuneAndApply(p *proof) {
 	dir := p.begin(l.step("tune"))
 	l.writeTraffic(p, dir)
 	aged := []string{"--yes", "--kubeconfig", p.developerConfig(p.cluster.Aged(t, 2*24*time.Hour))}
-	tune := append(aged, "tune", "deploy/web", "--rate", fmt.Sprint(launchFactor, "x"), "--image", p.image)
+	tune := append([]string{"tune", "deploy/web", "--rate", fmt.Sprint(launchFactor, "x"), "--image", p.image}, aged...)
 	var tuned result
 	inLane(func() { tuned = p.succeed(dir, tune...) })
 	must(t, tuned.readReport(dir))
 	tuned.Scan = scanned
-	p.succeed(p.begin(l.step("apply")), append(aged, "apply", reportIn(dir))...)
+	p.succeed(p.begin(l.step("apply")), append([]string{"apply", reportIn(dir)}, aged...)...)
 	if l.hpa != "" {
 		spec := p.cluster.Kubectl(t, "-n", p.namespace, "get", "hpa/web", "-o", "jsonpath={.spec}")
 		hpa := "{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: web}, spec: " + spec + "}"
