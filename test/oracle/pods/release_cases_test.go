@@ -85,9 +85,9 @@ func fillCache(_ *proof, v visitor, today bool) {
 
 var pullRequests = []pullRequest{
 	{harmful: true, hardDay: hardDay{
-		id: "R1", title: "12 workers in place of 3",
-		service: service{name: "radicale", rate: 5}, path: "/.web/", before: teamValues(50, 128, 192),
-		env: variable("WORKERS", "3"), release: variable("WORKERS", "12"),
+		id: "R1", title: "Go collects garbage only at 400MiB",
+		service: service{name: "caddy", rate: 4}, path: "/docs/fish", before: teamValues(100, 64, 128),
+		release: variable("GOGC", "off") + ", " + variable("GOMEMLIMIT", "400MiB"),
 	}},
 	{harmful: true, hardDay: hardDay{
 		id: "R2", title: "a heap of 512m in place of 96m",
@@ -115,9 +115,10 @@ var pullRequests = []pullRequest{
 		release: variable("PYTHONOPTIMIZE", "1"),
 	}},
 	{later: true, harmful: true, hardDay: hardDay{
-		id: "R7", title: "Go collects garbage only at 400MiB",
-		service: service{name: "caddy", rate: 4}, path: "/docs/fish", before: teamValues(100, 64, 128),
-		release: variable("GOGC", "off") + ", " + variable("GOMEMLIMIT", "400MiB"),
+		id: "R7", title: "a heap of 85% of the limit in place of 96m",
+		service: service{name: "tomcat-g1-25", rate: 20}, path: helloServlet, before: teamValues(150, 288, 384),
+		env:     variable("CATALINA_OPTS", "-Xms96m -Xmx96m"),
+		release: variable("CATALINA_OPTS", "-XX:MaxRAMPercentage=85 -XX:InitialRAMPercentage=85 -XX:+AlwaysPreTouch"),
 	}},
 	{later: true, harmful: true, hardDay: hardDay{
 		id: "R8", title: "Python traces its allocations",
