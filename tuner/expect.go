@@ -42,7 +42,7 @@ func expectWith(g trial.Goal, probes int) (trials int, load time.Duration) {
 func expectedProbes(g trial.Goal) (n int) {
 	for _, l := range g.Limits {
 		switch {
-		case policy.IsWarm(g, l.Limit), policy.LimitStays(g, policy.Facts{Searched: l}):
+		case policy.IsWarm(g, l.Limit), policy.LimitStays(g, policy.Evidence{Searched: l}):
 		case l.Resource == trial.Memory:
 			n++
 		default:

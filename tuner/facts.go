@@ -12,9 +12,10 @@ import (
 // limit is all that a search knows of one limit. It collects facts, and the policy makes sizes of them.
 type limit struct {
 	bracket
-	facts policy.Facts
-	// sizes are set once all trials are read.
-	sizes policy.Sizes
+	facts policy.Evidence
+	// sizes are the values for the next trials, and recommended are those of the result. Both are set once all trials
+	// are read.
+	sizes, recommended policy.Sizes
 	// warm: this CPU limit is not searched, and the request follows usage.
 	warm bool
 	// ranOut: memory has grown into its limit in a soak. hadAmple: a soak has had ample memory since.
@@ -29,7 +30,8 @@ func (s *search) newLimit(searched trial.Searched) limit {
 	l.facts.Searched = searched
 	if l.Resource == trial.Memory {
 		l.facts.Shared = sharedOf(s.firstPass, l.Container)
-		l.facts.Live, l.facts.PileUp = s.liveUses(l.Limit), s.pileUpIn(l.Container)
+		l.facts.Production = policy.ProductionOf(l.Limit, s.liveUses(l.Limit))
+		l.facts.PileUp = s.pileUpIn(l.Container)
 		s.findHeap(&l)
 		if policy.StaysUnlimited(s.goal, l.facts) { // without a limit, a full heap is a share of the node
 			l.jvm, l.facts.Heap = jvm{unlimitedHeap: l.facts.Heap}, nil
@@ -57,14 +59,16 @@ func (s *search) size() {
 	for i := range s.limits {
 		l := &s.limits[i]
 		f, shownBy := &l.facts, cmp.Or(l.passed, s.firstPass)
-		f.Need, f.Measured, f.Live = figureOf(shownBy, float64(l.high)), l.measured, s.liveUses(l.Limit)
+		f.Need = figureOf(shownBy, float64(l.high))
+		f.Measured = l.measured
+		f.Production = policy.ProductionOf(l.Limit, s.liveUses(l.Limit))
 		f.Soak = policy.LightestSoak(s.trials, l.Limit)
 		f.Passed = l.passed != nil && l.passed.Step.Settings.Limit(l.Limit) == l.high
 		if stepDown*float64(l.high) <= float64(l.earlierNeed) {
 			f.Earlier = 0
 		}
 		if l.Resource == trial.Memory {
-			f.Unread = l.collects && l.filled == nil
+			f.LiveDataUnread = l.collects && l.filled == nil
 			f.FillsLimit = f.FillsLimit || f.Passed && float64(l.high) < l.held && l.earlierNeed == 0
 			f.Used, f.Files = s.memoryUsed(l.Container), s.filesBeyond(l, cmp.Or(l.filled, shownBy))
 			if soak := s.soaks.passed; soak != nil {
@@ -73,8 +77,14 @@ func (s *search) size() {
 		} else if f.Warm = s.warmUse(l.Container); l.warm {
 			f.Need.Amount, _ = usageOf(s.firstPass, l.Container)
 		}
-		l.sizes = policy.Size(s.goal, *f)
+		l.decide(s.goal, *f)
 	}
+}
+
+// decide sets the values that the policy gives for the evidence.
+func (l *limit) decide(goal trial.Goal, e policy.Evidence) {
+	l.sizes = policy.SizeForTrials(goal, e)
+	l.recommended = policy.Size(goal, e)
 }
 
 func figureOf(t *trial.Trial, amount float64) policy.Figure {

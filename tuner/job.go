@@ -61,7 +61,7 @@ func (s *jobSearch) guess(l trial.Searched) limit {
 	b, took := s.newLimit(l), s.firstPass.Observation.Window
 	b.facts.Shared = 0 // a whole run has copied all that its forks ever copy
 	if l.Resource == trial.CPU {
-		b.facts.Keep = policy.LighterRun(s.goal, *s.firstPass)
+		b.facts.WhyKept = policy.LighterRun(s.goal, *s.firstPass)
 	}
 	switch cpu, memory := usageOf(s.firstPass, l.Container); {
 	case memory == 0: // too brief to be measured

@@ -103,11 +103,15 @@ func (s *search) keepMemory(why string, applies func(today trial.ContainerSettin
 		if today, _ := s.goal.Before.Of(l.Container); l.Resource == trial.Memory && applies(today) {
 			f := l.facts
 			if s.soaks.growing || s.soaks.filling != nil {
-				f = policy.Facts{Searched: f.Searched, Need: f.Need, Passed: f.Passed, Measured: f.Measured, Live: f.Live}
+				f = policy.Evidence{
+					Searched: f.Searched, Need: f.Need, Passed: f.Passed, Measured: f.Measured, Production: f.Production,
+				}
 				f.Used = figureOf(s.firstPass, workingSetOf(s.firstPass, l.Container))
 			}
-			f.Keep, f.Unread, l.unsettled = why, false, true
-			l.sizes = policy.Size(s.goal, f)
+			f.WhyKept = why
+			f.LiveDataUnread = false
+			l.unsettled = true
+			l.decide(s.goal, f)
 		}
 	}
 }
@@ -181,7 +185,7 @@ func (s *search) abandon(why string) trial.Step {
 }
 
 func (s *search) evidence(l *limit, printed trial.Settings) trial.Evidence {
-	v := policy.Recommended(s.goal, l.facts, l.sizes)
+	v := l.recommended
 	e := trial.Evidence{Limit: l.Limit, Recommended: v.Limit.Amount, Request: printed.Request(l.Limit), Floors: v.Limit.Floors, RequestFloors: v.Request.Floors,
 		LimitReason: v.Limit.Why(), Files: int64(l.facts.Files)}
 	e.RequestReason = l.Resource.Text(e.Request) + ": " + v.Request.Why()
@@ -197,8 +201,8 @@ func (s *search) evidence(l *limit, printed trial.Settings) trial.Evidence {
 	case l.measured || l.earlierNeed > 0:
 		e.Need = l.high
 	}
-	if v.Tested.Amount != e.Recommended {
-		e.LeastSafe = v.Tested.Amount
+	if tested := l.sizes.Tested.Amount; tested != e.Recommended {
+		e.LeastSafe = tested
 	}
 	for _, t := range s.trials {
 		if value := t.Step.Settings.Limit(l.Limit); l.warm && t.Verdict.Judgement == trial.Pass && value > 0 && (e.LeastSafe == 0 || value < e.LeastSafe) {

@@ -179,7 +179,7 @@ func (s *search) printed() trial.Settings {
 func (s *search) recommended() trial.Settings {
 	settings := s.printed()
 	for _, l := range s.limits {
-		sizes := policy.Recommended(s.goal, l.facts, l.sizes)
+		sizes := l.recommended
 		if sizes.Limit.Amount != settings.Limit(l.Limit) || sizes.Request.Amount != l.sizes.Request.Amount {
 			settings = withRequest(withLimit(settings, l.Limit, sizes.Limit.Amount), l.Limit, sizes.Request.Amount)
 		}

@@ -95,11 +95,11 @@ func earlierSettings(g trial.Goal) trial.Settings {
 	}
 	for _, l := range g.Limits {
 		if policy.IsWarm(g, l.Limit) {
-			settings = withLimit(settings, l.Limit, policy.Size(g, policy.Facts{Searched: l, Earlier: g.Earlier.Settings.Limit(l.Limit)}).Limit.Amount)
+			settings = withLimit(settings, l.Limit, policy.SizeForTrials(g, policy.Evidence{Searched: l, Earlier: g.Earlier.Settings.Limit(l.Limit)}).Limit.Amount)
 			continue
 		}
-		if facts := (policy.Facts{Searched: l}); policy.LimitStays(g, facts) {
-			settings = withLimit(settings, l.Limit, policy.Size(g, facts).Limit.Amount)
+		if facts := (policy.Evidence{Searched: l}); policy.LimitStays(g, facts) {
+			settings = withLimit(settings, l.Limit, policy.SizeForTrials(g, facts).Limit.Amount)
 			continue
 		}
 		value := g.Steps.Up(l.Resource, g.Earlier.Under().Limit(l.Limit))

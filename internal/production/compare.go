@@ -53,7 +53,7 @@ func (u Usage) Compare(t Test) *trial.Production {
 	}
 	dearer := slices.ContainsFunc(p.Costs, t.uncovered)
 	if t.Result != nil && t.Result.Settings != nil {
-		if scaled := t.scaled(p.Costs); dearer || !slices.Equal(scaled, t.Result.Settings) {
+		if scaled := t.sizedForProduction(p.Costs); dearer || !slices.Equal(scaled, t.Result.Settings) {
 			p.Computed, dearer = scaled, true
 		}
 	}
@@ -146,70 +146,6 @@ func (t Test) cause(costs []trial.Cost) (trial.Difference, string) {
 		return trial.ByTraffic, "the nodes differ too, but routes are missing. " + mix
 	}
 	return trial.ByNode, "no live Pod ran on the kind that was tested. Test on " + strings.Join(others, " or ") + " with --node-selector"
-}
-
-// burstRoom is how much more than its mean use a container needs, where the search could not find that out.
-const burstRoom = 1.25
-
-// scaled gives production the room over its use that the test had, for CPU where it is dearer. Memory gets its headroom where production
-// holds more than the noise explains. No value falls.
-func (t Test) scaled(costs []trial.Cost) trial.Settings {
-	out, headroom := slices.Clone(t.Result.Settings), t.Goal.Tuning.Headroom
-	for _, c := range costs {
-		at := slices.IndexFunc(out, func(s trial.ContainerSettings) bool { return s.Container == c.Container })
-		if at < 0 {
-			continue
-		}
-		was, now := t.Result.Settings[at], &out[at]
-		if l := (trial.Limit{Container: c.Container, Resource: trial.CPU}); t.uncovered(c) {
-			scale := func(value scenarios.MilliCPU) scenarios.MilliCPU {
-				room := float64(value) / c.TestCPU
-				if t.atFloor(l) { // then the value does not follow from the test's use
-					room = min(room, 1000*burstRoom*(1+headroom.CPU))
-				}
-				return scenarios.MilliCPU(t.Goal.Steps.RoundUp(trial.CPU, room*c.CPU))
-			}
-			if was.CPURequest > 0 {
-				now.CPURequest = max(now.CPURequest, scale(was.CPURequest))
-			}
-			if was.CPULimit > 0 {
-				now.CPULimit = max(now.CPULimit, scale(was.CPULimit))
-			}
-		}
-		memory := trial.Limit{Container: c.Container, Resource: trial.Memory}
-		if c.Memory == nil || c.TestMemory == nil || !t.Goal.Derives(memory) || t.hasProductionsFloors(memory) {
-			continue
-		}
-		wanted := float64(*c.Memory) * (1 + headroom.Memory)
-		if float64(*c.Memory) > float64(*c.TestMemory)*(1+leastNoise) && was.MemoryLimit > 0 && wanted > float64(was.MemoryLimit)*1.05 {
-			now.MemoryLimit = max(now.MemoryLimit, scenarios.Bytes(t.Goal.Steps.RoundUp(trial.Memory, wanted)))
-			if was.MemoryRequest == was.MemoryLimit {
-				now.MemoryRequest = now.MemoryLimit
-			}
-		}
-	}
-	return out
-}
-
-// hasProductionsFloors is true if the policy has already judged what production holds. It knows of page cache and of
-// garbage, which a working set does not tell.
-func (t Test) hasProductionsFloors(l trial.Limit) bool {
-	ofProduction := func(f trial.Floor) bool { return f.Source == trial.FromProduction || f.Source == trial.FromToday }
-	return slices.ContainsFunc(t.Result.Evidence, func(e trial.Evidence) bool {
-		return e.Limit == l && slices.ContainsFunc(e.Floors, ofProduction)
-	})
-}
-
-// atFloor is true if the search ended at the least value that it may try.
-func (t Test) atFloor(l trial.Limit) bool {
-	for _, e := range t.Result.Evidence {
-		for _, s := range t.Goal.Limits {
-			if e.Limit == l && s.Limit == l {
-				return float64(e.Need) <= 1.15*float64(s.Min) || len(e.Floors) > 0 && e.Floors[0].Source == trial.FromProduction
-			}
-		}
-	}
-	return true
 }
 
 func seconds(s float64) string { return units.Time(time.Duration(s * float64(time.Second))) }

@@ -9,6 +9,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -24,8 +25,6 @@ const (
 	lastHours = 2 * time.Hour
 	// What lasts for dailyWork on most days counts if it is idleBy times the p95.
 	dailyWork, idleBy = 40 * time.Minute, 4
-	// The Pods of a DaemonSet are alike up to alikeBy times the smallest.
-	alikeBy = 1.5
 	// A workload that has run leastRuns times has been watched in between too.
 	leastRuns = 3
 	oneDay    = 24 * time.Hour
@@ -122,7 +121,7 @@ func (w *member) smallest(pods []prometheus.Series, share float64) int64 {
 		}
 	}
 	slices.Sort(used)
-	if at := slices.IndexFunc(used, func(u float64) bool { return u > alikeBy*used[0] }); at > 0 {
+	if at := slices.IndexFunc(used, func(u float64) bool { return u > policy.ClearlyMore*used[0] }); at > 0 {
 		return int64(used[at-1])
 	}
 	return 0

@@ -5,27 +5,25 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 const (
-	// muchThrottled is the share of its periods from which a container's usage may be less than it wanted.
-	muchThrottled = 0.1
 	// programFiles is the share by which a working set exceeds a container's own memory even without a cache of data.
 	programFiles = 0.05
-	// The CPU of now contradicts a history if it is aboveHistory times its highest, and by leastRise millicores.
-	aboveHistory, leastRise = 1.5, 50
+	// leastRise is by how many millicores the CPU of now must also exceed a history to contradict that history.
+	leastRise = 50
 )
 
 // need is what production asks of a request, with or without a test.
 type need struct {
 	// use is zero if no amount is certain. largest is more if the Pods of a DaemonSet differ.
 	use, largest trial.LiveUse
-	// whyKept says why the request is not lowered, and warning what the user can do about that.
-	whyKept, warning string
+	// gaps are what the history leaves open, and warning says what the user can do about them.
+	gaps    policy.Gaps
+	warning string
 }
 
 func (e *Evidence) needOf(l trial.Limit) need {
@@ -35,7 +33,7 @@ func (e *Evidence) needOf(l trial.Limit) need {
 	}
 	n.largest = n.use
 	if past.Smallest > 0 && n.use.Amount > max(past.Smallest, e.todaysRequest(l)) {
-		n.whyKept = "its Pods differ from node to node"
+		n.gaps.PodsDiffer = true
 		n.warning = fmt.Sprintf("its Pods differ: %s uses %s on some nodes and %s on others, which may not fit "+
 			"every node. Give each kind of node its own DaemonSet", l.Container, text(l, past.Smallest), text(l, n.use.Amount))
 		n.use.Amount, n.use.Source = past.Smallest, "its smallest Pods"
@@ -48,19 +46,22 @@ func (e *Evidence) needOf(l trial.Limit) need {
 		if request < float64(e.todaysRequest(l)) {
 			n.use.Amount, n.use.Source = busy.Amount, busy.Source
 		} else {
-			n.whyKept = busy.Source + " used " + text(l, busy.Amount)
+			n.gaps.Busy = policy.Reading{Amount: busy.Amount, Source: busy.Source}
 		}
 	}
-	now, highest := cmp.Or(e.Median(l).Amount, e.cpuNow[l]), float64(max(past.Earlier, past.Amount))
-	switch share := e.throttled[l.Container]; {
-	case e.failed[l.Resource] != "" && e.HasPast:
-		n.whyKept, n.warning = "its history could not be read", e.failed[l.Resource]
-	case l.Resource == trial.CPU && share >= muchThrottled:
-		n.whyKept = "it was throttled in " + units.Percent(share) + " of its periods"
-	case past.Brief && e.isRecorded(l):
-		n.whyKept = "its Pods run for only minutes, so its history shows too little CPU"
-	case l.Resource == trial.CPU && e.isRecorded(l) && float64(now) > aboveHistory*highest+leastRise:
-		n.whyKept = "it uses " + text(l, now) + " now, far more than its history shows"
+	if e.failed[l.Resource] != "" && e.HasPast {
+		n.gaps.UnreadHistory = true
+		n.warning = e.failed[l.Resource]
+	}
+	n.gaps.BriefPods = past.Brief && e.isRecorded(l)
+	if l.Resource != trial.CPU {
+		return n
+	}
+	n.gaps.Throttled = e.throttled[l.Container]
+	now := cmp.Or(e.Median(l).Amount, e.cpuNow[l])
+	highest := float64(max(past.Earlier, past.Amount))
+	if e.isRecorded(l) && float64(now) > policy.ClearlyMore*highest+leastRise {
+		n.gaps.RisenCPU = now
 	}
 	return n
 }
@@ -84,7 +85,8 @@ func (e *Evidence) withoutPageCache(n need) need {
 			l.Container, text(l, n.use.Amount), e.howToTellPageCache())
 	}
 	if own > 0 || today > 0 && e.isRecorded(l) {
-		n.use.Amount, n.whyKept = own, "its working set of "+text(l, n.use.Amount)+" may include page cache"
+		n.gaps.MayBePageCache = n.use.Amount
+		n.use.Amount = own
 	}
 	return n
 }

@@ -1,7 +1,6 @@
 package live
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -32,7 +31,8 @@ func (e *Evidence) factsOf(l trial.Limit) (all []trial.LiveUse) {
 	}
 	needed := e.needOf(l)
 	add(needed.use)
-	unknown(trial.LiveUnknown, cmp.Or(e.whyRequestStays(l), needed.whyKept))
+	requestGap, limitGap := e.withGapsOfReadings(l, needed.gaps).Sentences(l.Resource)
+	unknown(trial.LiveUnknown, requestGap)
 	all = append(all, e.ofAutoscalers(l)...)
 	if e.Ignored || l.Resource != trial.Memory {
 		return all
@@ -51,7 +51,7 @@ func (e *Evidence) factsOf(l trial.Limit) (all []trial.LiveUse) {
 	if e.heapIsMeasured(l) {
 		add(e.Most(l, trial.LiveHeapData), e.Most(l, trial.LiveHeapSize), e.Most(l, trial.LiveBesideHeap))
 	}
-	unknown(trial.LiveUnseen, e.whyLimitStays(l))
+	unknown(trial.LiveUnseen, limitGap)
 	return all
 }
 
@@ -141,51 +141,41 @@ func (e *Evidence) worstHarm(l trial.Limit, kind trial.LiveKind) (worst trial.Li
 	return worst
 }
 
-// whyLimitStays says why nothing shows how much memory production may need; "" if something does, or if there is no
-// production yet.
-func (e *Evidence) whyLimitStays(l trial.Limit) string {
-	unsizedKill := func(harm trial.LiveUse) bool { return harm.Limit == l && harm.Amount == 0 }
-	switch {
-	case e.cacheIsUnsized(l):
-		return e.unsized[l.Container]
-	case e.PastIsUnknown(l) && e.Goal.Job != nil:
-		return unmeasuredRuns
-	case e.PastIsUnknown(l):
-		return "its last day is not known"
-	case e.heapIsUnknown(l):
-		return unmeasuredHeap
-	case e.blind != "" && slices.ContainsFunc(e.harms, unsizedKill):
-		return "it was OOM-killed, at a limit that is not known"
+// withGapsOfReadings returns the gaps with those added that the live Pods and the settings leave. A workload without
+// production has none. With --ignore-production, only assumed traffic is a gap.
+func (e *Evidence) withGapsOfReadings(l trial.Limit, gaps policy.Gaps) policy.Gaps {
+	unread := e.Deployed && e.Usage(l).Amount == 0
+	gaps.AssumedTraffic = e.Assumed && unread
+	if e.Ignored {
+		return gaps
 	}
-	return ""
+	gaps.UnmeasuredRuns = e.Goal.Job != nil && e.PastIsUnknown(l)
+	gaps.UnknownUsage = e.HasPast && unread
+	if l.Resource != trial.Memory {
+		return gaps
+	}
+	if e.cacheIsUnsized(l) {
+		gaps.UnsizedCache = e.unsized[l.Container]
+	}
+	gaps.UnknownDay = e.PastIsUnknown(l)
+	gaps.NewPods = e.HasPast && e.podsAreNew(l)
+	gaps.UnknownLiveData = e.heapIsUnknown(l)
+	gaps.UnsizedKill = e.blind != "" && slices.ContainsFunc(e.harms, func(harm trial.LiveUse) bool {
+		return harm.Limit == l && harm.Amount == 0
+	})
+	return gaps
 }
 
-const (
-	unmeasuredRuns = "its real runs were not measured"
-	unmeasuredHeap = "the live data in its heap is not known"
-)
+// whyLimitStays returns why nothing shows how much memory production may need, or "" if something does.
+func (e *Evidence) whyLimitStays(l trial.Limit) string {
+	_, why := e.withGapsOfReadings(l, policy.Gaps{}).Sentences(l.Resource)
+	return why
+}
 
-// whyRequestStays says why nothing shows what production usually needs; "" if something does, or if there is no
-// production yet.
+// whyRequestStays returns why nothing shows what production usually needs, or "" if something does.
 func (e *Evidence) whyRequestStays(l trial.Limit) string {
-	unread := e.Deployed && e.Usage(l).Amount == 0
-	switch {
-	case e.Assumed && unread:
-		return "the traffic is assumed, and the live Pods' usage is not known"
-	case e.Ignored:
-		return ""
-	case l.Resource == trial.Memory && e.cacheIsUnsized(l):
-		return e.unsized[l.Container]
-	case e.Goal.Job != nil && e.PastIsUnknown(l):
-		return unmeasuredRuns
-	case e.HasPast && unread:
-		return "the live Pods' usage is not known"
-	case e.HasPast && l.Resource == trial.Memory && e.podsAreNew(l):
-		return "its live Pods are less than an hour old"
-	case l.Resource == trial.Memory && e.heapIsUnknown(l):
-		return unmeasuredHeap
-	}
-	return ""
+	why, _ := e.withGapsOfReadings(l, policy.Gaps{}).Sentences(l.Resource)
+	return why
 }
 
 // podsAreNew: their memory may still grow to what the Pods before them held, and no history shows that.
@@ -200,8 +190,9 @@ func (e *Evidence) cacheIsUnsized(l trial.Limit) bool {
 }
 
 // policyFacts are those of one limit, for the questions that the policy answers after the trials.
-func (e *Evidence) policyFacts(l trial.Searched, trials []trial.Trial) policy.Facts {
-	f := policy.Facts{Searched: l, Live: e.factsOf(l.Limit), Soak: policy.LightestSoak(trials, l.Limit)}
+func (e *Evidence) policyFacts(l trial.Searched, trials []trial.Trial) policy.Evidence {
+	f := policy.Evidence{Searched: l, Soak: policy.LightestSoak(trials, l.Limit)}
+	f.Production = policy.ProductionOf(l.Limit, e.factsOf(l.Limit))
 	if l.Resource == trial.Memory {
 		f.Heap = e.heaps[l.Container].ceiling
 	}

@@ -3,6 +3,7 @@ package live
 import (
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -74,14 +75,14 @@ type Moment struct {
 
 // BusierThan is how many times the busiest hour exceeds all CPU of the last so long. It is 0 unless that is clear.
 func (h History) BusierThan(last time.Duration) float64 {
-	const clearly, idle = 1.5, 20
+	const idle = 20
 	var seen float64
 	for i, high := range h.Highs {
 		if i == 0 || high.Ago <= last {
 			seen = high.Millicores
 		}
 	}
-	if seen == 0 || h.BusiestHour.Millicores < max(clearly*seen, seen+idle) {
+	if seen == 0 || h.BusiestHour.Millicores < max(policy.ClearlyMore*seen, seen+idle) {
 		return 0
 	}
 	return h.BusiestHour.Millicores / seen

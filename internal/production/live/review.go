@@ -65,7 +65,7 @@ func (e *Evidence) Review(t Tested) (r Review) {
 }
 
 // staysAnyway is true of a memory limit that no evidence of production would lower.
-func (e *Evidence) staysAnyway(f policy.Facts) bool {
+func (e *Evidence) staysAnyway(f policy.Evidence) bool {
 	f.FillsLimit = f.Heap != nil && f.Heap.Fillable && f.Heap.Share > 0
 	return policy.LimitStays(e.Goal, f)
 }
@@ -76,7 +76,7 @@ func (r *Review) warn(text string) {
 	}
 }
 
-func (e *Evidence) lighterWarning(f policy.Facts, t Tested) string {
+func (e *Evidence) lighterWarning(f policy.Evidence, t Tested) string {
 	live := e.needOf(f.Limit).use
 	tested, used := policy.AmountText(f.Resource, f.Soak.Amount), policy.AmountText(f.Resource, float64(live.Amount))
 	if live.Rate > 0 && f.Soak.Rate > 0 {
@@ -122,7 +122,7 @@ func (e *Evidence) limitWarning(l trial.Limit, limit int64, stays bool) string {
 	case today > 0 && killed.Amount >= today:
 		return fmt.Sprintf("today's memory limit of %s is too low: %s was OOM-killed at %s%s. "+
 			"Nobody knows how much it wanted, so watch for kills after you apply the result",
-			l.Container, killed.Source, policy.AmountText(l.Resource, float64(killed.Amount)), policy.Since(killed))
+			l.Container, killed.Source, policy.AmountText(l.Resource, float64(killed.Amount)), policy.Since(killed.Ago))
 	case e.Ignored && limit > 0 && used.Amount > limit:
 		return fmt.Sprintf("%s uses %s in %s, more than the new memory limit of %s; that does not count, "+
 			"because of --ignore-production. Watch for OOM kills after you apply it",
@@ -205,7 +205,7 @@ func (e *Evidence) outlivedNotes(l trial.Limit) (notes []string) {
 			what = "eviction"
 		}
 		notes = append(notes, fmt.Sprintf("the %s of %s%s does not count: its peak since then is %s",
-			what, l.Container, policy.Since(harm), policy.AmountText(l.Resource, float64(e.peak(l).Amount))))
+			what, l.Container, policy.Since(harm.Ago), policy.AmountText(l.Resource, float64(e.peak(l).Amount))))
 	}
 	return notes
 }

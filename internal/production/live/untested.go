@@ -81,21 +81,23 @@ func (e *Evidence) Untested() Untested {
 	u := Untested{HopedRequests: map[string]int64{}}
 	for _, l := range e.Goal.Limits {
 		facts := e.policyFacts(l, nil)
-		if facts.Keep = e.needOf(l.Limit).whyKept; !e.isRecorded(l.Limit) {
-			facts.Keep = cmp.Or(facts.Keep, "its usage over a day is not known")
+		facts.Untested = true
+		facts.WhyKept, _ = e.needOf(l.Limit).gaps.Sentences(l.Resource)
+		if !e.isRecorded(l.Limit) {
+			facts.WhyKept = cmp.Or(facts.WhyKept, "its usage over a day is not known")
 		}
 		var sizes policy.Sizes
 		if l.Resource == trial.Memory {
 			sizes = e.untestedMemory(&u, facts)
 		} else {
-			sizes = policy.SizeUntested(e.Goal, facts)
+			sizes = policy.Size(e.Goal, facts)
 		}
 		u.Values = append(u.Values, e.proposed(l.Limit, sizes)...)
 		if use := e.Usage(l.Limit); use.Amount > 0 {
 			u.Usage = append(u.Usage, use)
 		}
 		if e.isRecorded(l.Limit) {
-			u.Facts = append(append(u.Facts, e.needOf(l.Limit).largest), facts.Live...)
+			u.Facts = append(append(u.Facts, e.needOf(l.Limit).largest), e.factsOf(l.Limit)...)
 		}
 	}
 	u.WorthATest = e.reasonsToTest(u.HopedRequests)
@@ -106,23 +108,18 @@ func (e *Evidence) Untested() Untested {
 	return u
 }
 
-// worthATest is the share of a request from which a saving is more than runs differ.
-const worthATest = 0.1
-
 // untestedMemory also adds to u what a test could save, and what the readings leave open.
-func (e *Evidence) untestedMemory(u *Untested, facts policy.Facts) policy.Sizes {
+func (e *Evidence) untestedMemory(u *Untested, facts policy.Evidence) policy.Sizes {
 	l := facts.Limit
 	hoped := policy.HopedRequest(e.Goal, facts)
 	why := e.keptLimits[l.Container]
 	if e.blind != "" {
 		why = cmp.Or(why, "its history may lack OOM kills or peaks")
 	}
-	if why != "" {
-		facts.Live = append(facts.Live, trial.LiveUse{Limit: l, Kind: trial.LiveUnseen, Source: why})
-	}
-	sizes := policy.SizeUntested(e.Goal, facts)
+	facts.Production.LimitGap = cmp.Or(facts.Production.LimitGap, why)
+	sizes := policy.Size(e.Goal, facts)
 	request := cmp.Or(sizes.Request.Amount, sizes.Limit.Amount)
-	if hoped > 0 && e.isRecorded(l) && float64(hoped) < (1-worthATest)*float64(request) {
+	if hoped > 0 && e.isRecorded(l) && policy.Noise*float64(hoped) < float64(request) {
 		u.HopedRequests[l.Container] = hoped
 	}
 	if text := e.nearlyFullWarning(l); text != "" && sizes.Limit.Amount == e.Goal.Before.Limit(l) {
@@ -142,6 +139,9 @@ func (e *Evidence) proposed(l trial.Limit, sizes policy.Sizes) []trial.ProposedV
 	}
 	request := value(trial.RequestSetting, e.Goal.Before.Request(l), sizes.Request)
 	limit := value(trial.LimitSetting, e.Goal.Before.Limit(l), sizes.Limit)
+	if request.Now == 0 && request.New == limit.New { // Kubernetes takes a missing request for the limit already
+		request.New = 0
+	}
 	if sizes.Request.Floors[0].Source == trial.FromLimit {
 		request.RestsOn = limit.RestsOn
 	}
@@ -157,7 +157,7 @@ func (e *Evidence) reasonsToTest(hopedRequests map[string]int64) (all []trial.Te
 	for _, searched := range e.Goal.Limits {
 		l, name := searched.Limit, searched.Container
 		if l.Resource == trial.CPU {
-			if share := e.throttled[name]; share >= muchThrottled {
+			if share := e.throttled[name]; share >= policy.MuchThrottled {
 				add(trial.ForThrottling, "%s was throttled in %s of its periods, so it may want more CPU than it used",
 					name, units.Percent(share))
 			}

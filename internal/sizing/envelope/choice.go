@@ -3,7 +3,6 @@ package envelope
 import (
 	"fmt"
 	"math"
-	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
@@ -70,7 +69,7 @@ func (w *walk) memoryFor(held *scenarios.Bytes) scenarios.Bytes {
 	if !derived || held == nil {
 		return w.memory
 	}
-	tested := policy.Facts{Searched: bounds, Need: policy.Figure{Amount: max(float64(*held)*w.found.MemoryFactor, 1)}}
+	tested := policy.Evidence{Searched: bounds, Need: policy.Figure{Amount: max(float64(*held)*w.found.MemoryFactor, 1)}}
 	limit := max(policy.Size(w.sizingGoal(), tested).Limit.Amount, w.productionNeeds(bounds, *held).Amount)
 	if w.keepsMemory {
 		limit = max(limit, int64(float64(w.memory)*w.found.MemoryFactor))
@@ -80,8 +79,9 @@ func (w *walk) memoryFor(held *scenarios.Bytes) scenarios.Bytes {
 
 // productionNeeds is the memory limit with the floors of production and of configured sizes.
 func (w *walk) productionNeeds(bounds trial.Searched, held scenarios.Bytes) policy.Value {
-	f := policy.Facts{Searched: bounds, Need: policy.Figure{Amount: float64(held)}, Live: slices.DeleteFunc(slices.Clone(w.live), func(u trial.LiveUse) bool { return u.Limit != bounds.Limit })}
-	if len(f.Live) == 0 {
+	f := policy.Evidence{Searched: bounds, Need: policy.Figure{Amount: float64(held)}}
+	f.Production = policy.ProductionOf(bounds.Limit, w.live)
+	if f.Production == (policy.Production{}) {
 		return policy.Value{}
 	}
 	return policy.Size(w.sizingGoal(), f).Limit

@@ -1,40 +1,35 @@
 package policy
 
 import (
-	"fmt"
-	"slices"
-	"time"
-
-	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
+// This file says whether a test was lighter than production.
+
 const (
-	// A test is clearly lighter than production if production takes lighterBy times as much.
-	lighterBy = 1.5
-	// Starts and idle threads explain a difference below these: millicores, bytes, and the time of a Job.
-	idleCPU, idleMemory, idleRun = 20, float64(16 * scenarios.MiB), 5 * time.Second
-	// Below idleRate of the tested rate, the CPU of a live Pod says more about its idle work than about its requests.
+	// idleCPU and idleMemory are differences that starts and idle threads explain, in millicores and bytes.
+	idleCPU    = 20
+	idleMemory = float64(16 * scenarios.MiB)
+	// idleRate is the share of the tested rate below which the CPU of a live Pod is mostly idle work.
 	idleRate = 0.25
-	// The copy of a Job did other work if a real run takes otherWorkBy times as long.
-	otherWorkBy = 3
 )
 
-const lighterTest = "the test is lighter than production"
-
-// SoakUse is what a container used in a soak, in millicores or bytes; 0: no soak has passed.
+// SoakUse is what a container used in a soak.
 type SoakUse struct {
+	// Amount is in millicores or bytes. It is 0 if no soak has passed.
 	Amount float64
-	// Rate is the requests a second of one Pod; 0: not known.
+	// Rate is the requests a second of one Pod. It is 0 if that is not known.
 	Rate float64
-	// Unpaid is memory that an older Pod holds for the same work: the pages that its forked workers have copied by now,
-	// and the program files that it was the first on its node to read.
+	// Unpaid is the further memory that an older Pod holds for the same work: the pages that its forked workers have
+	// copied by now, and the program files that the Pod was the first on its node to read.
 	Unpaid float64
 }
 
-// LightestSoak takes the least of the soaks that passed, so that a later soak can't take back what it has shown.
-func LightestSoak(trials []trial.Trial, l trial.Limit) (least SoakUse) {
+// LightestSoak returns the least usage among the soaks that passed, so that a later soak can't take back the finding
+// that the test is lighter than production.
+func LightestSoak(trials []trial.Trial, l trial.Limit) SoakUse {
+	var least SoakUse
 	for _, t := range trials {
 		if !t.Step.Soak() || t.Verdict.Judgement != trial.Pass {
 			continue
@@ -48,7 +43,9 @@ func LightestSoak(trials []trial.Trial, l trial.Limit) (least SoakUse) {
 	return least
 }
 
-func busiestReplica(t trial.Trial, l trial.Limit) (most float64) {
+// busiestReplica returns the highest mean CPU or working set of any replica in the trial, or 0 if none is known.
+func busiestReplica(t trial.Trial, l trial.Limit) float64 {
+	var most float64
 	for _, c := range t.Observation.Containers {
 		switch {
 		case c.Container != l.Container:
@@ -61,7 +58,9 @@ func busiestReplica(t trial.Trial, l trial.Limit) (most float64) {
 	return most
 }
 
-func unpaidMemory(t trial.Trial, l trial.Limit) (most float64) {
+// unpaidMemory returns the highest SoakUse.Unpaid of any replica in the trial.
+func unpaidMemory(t trial.Trial, l trial.Limit) float64 {
+	var most float64
 	for _, c := range t.Observation.Containers {
 		if c.Container != l.Container || l.Resource != trial.Memory {
 			continue
@@ -78,58 +77,24 @@ func unpaidMemory(t trial.Trial, l trial.Limit) (most float64) {
 	return most
 }
 
-// TestIsLighter is true if the live Pods use clearly more than the soak did, or would at the soak's rate. A JVM whose
-// heap was measured is compared by its live data instead, which is a floor of its own.
-func (f Facts) TestIsLighter() bool {
-	live, _ := f.live(trial.LiveUsage)
-	if f.hasLiveData() || f.Soak.Amount == 0 {
+// TestIsLighter reports whether the live Pods use clearly more than the soak did, or would use that at the soak's rate.
+// It is false for a JVM whose live data was measured, because that live data is a need of its own.
+func (e Evidence) TestIsLighter() bool {
+	if e.hasLiveData() || e.Soak.Amount == 0 {
 		return false
 	}
-	tested, idle := f.Soak.Amount, idleMemory
-	if f.Resource == trial.CPU {
+	live := e.Production.Usage
+	tested := e.Soak.Amount
+	if live.Rate < e.Soak.Rate && live.Rate >= idleRate*e.Soak.Rate {
+		tested *= live.Rate / e.Soak.Rate
+	}
+	idle := idleMemory
+	if e.Resource == trial.CPU {
 		idle = idleCPU
 	}
-	if live.Rate < f.Soak.Rate && live.Rate >= idleRate*f.Soak.Rate {
-		tested *= live.Rate / f.Soak.Rate
-	}
-	return float64(live.Amount)-f.Soak.Unpaid > max(lighterBy*tested, tested+idle)
+	return float64(live.Amount)-e.Soak.Unpaid > max(ClearlyMore*tested, tested+idle)
 }
 
-// lowersNothing is true if the test is lighter, and production was not watched for long enough to stand in for it.
-func (f Facts) lowersNothing() bool {
-	watchedADay := slices.ContainsFunc(f.Live, func(use trial.LiveUse) bool {
-		return IsUsed(use.Kind) && use.Covers >= EnoughPast
-	})
-	return f.TestIsLighter() && !watchedADay
-}
-
-// LighterRun says that the real runs of a Job do clearly more work than its generous run; "" if they do not.
-func LighterRun(g trial.Goal, generous trial.Trial) string {
-	if !realRunIsLonger(g, generous, lighterBy) {
-		return ""
-	}
-	return fmt.Sprintf("the copy ended after %s, but a real run took %s",
-		units.Time(generous.Observation.Window), units.Time(g.Job.LastRun))
-}
-
-// ShorterRun says why the generous run of a Job did not do the work of its real runs; "" if it may have.
-func ShorterRun(g trial.Goal, generous trial.Trial) string {
-	if !realRunIsLonger(g, generous, otherWorkBy) {
-		return ""
-	}
-	return LighterRun(g, generous) + ", so the copy did not do the same work. " +
-		"Give it data in workload.copy_patch (docs/jobs.md), or pass --ignore-production"
-}
-
-// realRunIsLonger counts the copy's CPU time at today's limit, because a real run is slower if it has less CPU.
-func realRunIsLonger(g trial.Goal, generous trial.Trial, factor float64) bool {
-	o := generous.Observation
-	took := o.Window
-	for _, c := range o.Containers {
-		if today, _ := g.Before.Of(c.Container); c.CPU != nil && today.CPULimit > 0 {
-			took = max(took, time.Duration(*c.CPU/today.CPULimit.Cores()*float64(o.Window)))
-		}
-	}
-	allowed := max(time.Duration(factor*float64(took)), took+idleRun)
-	return g.Job.LastRun > allowed+o.Job.Overhead // the time of a real run may include its start
-}
+// testProvesTooLittle reports whether the test is lighter than production, and production was not watched for long
+// enough to stand in for the test.
+func (e Evidence) testProvesTooLittle() bool { return e.TestIsLighter() && !e.Production.coversADay() }

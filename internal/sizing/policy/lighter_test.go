@@ -26,7 +26,7 @@ func TestMemoryThatAnOlderPodPaysForMakesNoTestLighter(t *testing.T) {
 			Verdict:     trial.Verdict{Judgement: trial.Pass},
 			Observation: trial.Observation{Containers: []trial.ContainerUse{c.use}},
 		}
-		f := Facts{Searched: memory, Live: live(trial.LiveUsage, 105)}
+		f := Evidence{Searched: memory, Production: seen(live(trial.LiveUsage, 105))}
 		f.Soak = LightestSoak([]trial.Trial{soak}, memory.Limit)
 		if f.Soak.Amount != 60*mi || f.TestIsLighter() != c.lighter {
 			t.Errorf("%s: lighter is %t, with %+v", name, f.TestIsLighter(), f.Soak)

@@ -69,8 +69,8 @@ func TestAGuaranteedPodWithoutALimitGetsAWideMargin(t *testing.T) {
 }
 
 // uses100 needs and uses 100Mi.
-func uses100(p *PileUp) Facts {
-	return Facts{Searched: memory, Need: figure(100), Used: figure(100), Measured: true, PileUp: p}
+func uses100(p *PileUp) Evidence {
+	return Evidence{Searched: memory, Need: figure(100), Used: figure(100), Measured: true, PileUp: p}
 }
 
 func TestWhatAStallNeeds(t *testing.T) {
@@ -132,18 +132,18 @@ func TestAStallNeverRaisesTodaysLimit(t *testing.T) {
 }
 
 func TestWhenAMemoryLimitStays(t *testing.T) {
-	has := func(request, limit scenarios.Bytes) func(*trial.Goal, *Facts) {
-		return func(g *trial.Goal, _ *Facts) {
+	has := func(request, limit scenarios.Bytes) func(*trial.Goal, *Evidence) {
+		return func(g *trial.Goal, _ *Evidence) {
 			g.Before[0].MemoryRequest, g.Before[0].MemoryLimit = request*mi, limit*mi
 		}
 	}
-	within := func(r trial.Range) func(*trial.Goal, *Facts) {
+	within := func(r trial.Range) func(*trial.Goal, *Evidence) {
 		r.Resource = trial.Memory
-		return func(g *trial.Goal, _ *Facts) { g.Ranges = []trial.Range{r} }
+		return func(g *trial.Goal, _ *Evidence) { g.Ranges = []trial.Range{r} }
 	}
 	// It uses 100Mi, and the least safe limit is 174Mi.
 	for name, c := range map[string]struct {
-		change         func(*trial.Goal, *Facts)
+		change         func(*trial.Goal, *Evidence)
 		request, limit int64
 	}{
 		"above its request":           {has(512, 2048), 110, 2048},
@@ -154,27 +154,28 @@ func TestWhenAMemoryLimitStays(t *testing.T) {
 		"equal to its request":        {has(2048, 2048), 174, 174},
 		"without a request":           {has(0, 2048), 174, 174},
 		"neither a request nor limit": {has(0, 0), 110, 174},
-		"a heap fills it":             {func(_ *trial.Goal, f *Facts) { f.FillsLimit = true }, 110, 174},
-		"its usage is not known":      {func(_ *trial.Goal, f *Facts) { f.Used = Figure{} }, 512, 2048},
+		"a heap fills it":             {func(_ *trial.Goal, f *Evidence) { f.FillsLimit = true }, 110, 174},
+		"its usage is not known":      {func(_ *trial.Goal, f *Evidence) { f.Used = Figure{} }, 512, 2048},
 		"a LimitRange's maximum":      {within(trial.Range{Max: 1024 * mi}), 110, 1024},
 		"a LimitRange's ratio":        {within(trial.Range{MaxRatio: 4}), 110, 440},
 		"and its minimum":             {within(trial.Range{MaxRatio: 4, Min: 512 * mi}), 512, 2048},
 		"a ratio that a stall breaks": {within(trial.Range{MaxRatio: 1.2}), 145, 174},
-		"a LimitRange's default": {func(g *trial.Goal, _ *Facts) {
+		"a LimitRange's default": {func(g *trial.Goal, _ *Evidence) {
 			g.Before[0].MemoryLimit, g.DefaultMemoryLimit = 0, 1024*mi
 		}, 110, 1024},
-		"and its default request": {func(g *trial.Goal, _ *Facts) {
+		"and its default request": {func(g *trial.Goal, _ *Evidence) {
 			g.Before[0].Resources, g.DefaultMemoryRequest, g.DefaultMemoryLimit = scenarios.Resources{}, 128*mi, 1024*mi
 		}, 110, 1024},
 		"within the noise of a line": {has(185, 185), 185, 185},
-		"a pile-up was killed at it": {func(g *trial.Goal, f *Facts) {
+		"a pile-up was killed at it": {func(g *trial.Goal, f *Evidence) {
 			g.Before[0].MemoryRequest, f.PileUp = 2048*mi, &PileUp{Unmeasured: "a kill", KilledAt: 2048 * mi}
 		}, 2048, 2048},
-		"page cache raises no request of a Job": {func(g *trial.Goal, f *Facts) {
+		"page cache raises no request of a Job": {func(g *trial.Goal, f *Evidence) {
 			g.Job, g.Before[0].MemoryLimit = &scenarios.Job{}, 0
-			f.PileUp, f.Live = nil, live(trial.LivePeak, 20000)
+			f.PileUp = nil
+			f.Production = seen(live(trial.LivePeak, 20000))
 		}, 120, 0},
-		"a Job requests its peak": {func(g *trial.Goal, f *Facts) {
+		"a Job requests its peak": {func(g *trial.Goal, f *Evidence) {
 			g.Job, f.PileUp = &scenarios.Job{}, nil
 		}, 120, 2048},
 	} {
@@ -197,7 +198,7 @@ func TestNoLimitIsLoweredOrAddedBelowTheLeastSafeOne(t *testing.T) {
 		step := r.Float64() * r.Float64() * 10
 		f := uses100(lineAt(1+r.Float64()*r.Float64()*500, 50, 50+3*step, 50+7*step, 50+(7+8*r.Float64())*step))
 		f.Heap = []*trial.Heap{nil, {Share: 0.5, Least: 259 * mi}, {Least: 200 * mi, Most: 200 * mi}}[r.IntN(3)]
-		f.Live = live([]trial.LiveKind{trial.LivePeak, trial.LiveUsage, trial.LiveUnseen}[r.IntN(3)], r.Int64N(500)+1)
+		f.Production = seen(live([]trial.LiveKind{trial.LivePeak, trial.LiveUsage, trial.LiveUnseen}[r.IntN(3)], r.Int64N(500)+1))
 
 		limit, today := Size(g, f).Limit.Amount, int64(now.MemoryLimit)
 		least := int64(LeastSafe(g, f, limit).Least)
@@ -215,8 +216,9 @@ func TestNoLimitIsLoweredOrAddedBelowTheLeastSafeOne(t *testing.T) {
 func TestNoLimitRisesForAFixedRest(t *testing.T) {
 	g := asking(scenarios.KeepLimit)
 	g.Before[0].MemoryLimit = 1024 * mi
-	f := Facts{Searched: memory, LiveData: figure(50), Rest: figure(490), PileUp: lineAt(500, 50, 50, 50, 50)}
-	f.Heap, f.Live = &trial.Heap{Share: 1, Less: 600 * mi, Fillable: true}, live(trial.LiveUnreclaimable, 990)
+	f := Evidence{Searched: memory, LiveData: figure(50), Rest: figure(490), PileUp: lineAt(500, 50, 50, 50, 50)}
+	f.Heap = &trial.Heap{Share: 1, Less: 600 * mi, Fillable: true}
+	f.Production = seen(live(trial.LiveUnreclaimable, 990))
 	limit := Size(g, f).Limit
 	if least := LeastSafe(g, f, limit.Amount).Least; limit.Amount != 1024*mi || least > 1024*mi {
 		t.Errorf("a limit of %dMi (%s), and %v is safe", limit.Amount/mi, limit.Why(), least)

@@ -18,6 +18,9 @@ func live(kind trial.LiveKind, mib int64) []trial.LiveUse {
 	return []trial.LiveUse{{Kind: kind, Amount: mib * mi, Source: "live Pod web-1"}}
 }
 
+// seen returns the production that facts without a container stand for.
+func seen(facts []trial.LiveUse) Production { return ProductionOf(trial.Limit{}, facts) }
+
 // today has a request of 512Mi, and a limit of 2Gi.
 func today() trial.Goal {
 	return trial.Goal{Tuning: scenarios.Tuning{Headroom: scenarios.Headroom{CPU: 0.2, Memory: 0.2}},
@@ -31,8 +34,8 @@ func TestTheLargestFloorWins(t *testing.T) {
 		return &trial.Heap{Share: share, SmallShare: 0.5, Fillable: true, Lean: lean}
 	}
 	node := &trial.Heap{Share: 0.5, Least: 259 * mi}
-	ofJVM := func(facts ...[]trial.LiveUse) Facts {
-		return Facts{Heap: jvm(0.75, false), LiveData: figure(20), Rest: figure(125), Live: slices.Concat(facts...)}
+	ofJVM := func(facts ...[]trial.LiveUse) Evidence {
+		return Evidence{Heap: jvm(0.75, false), LiveData: figure(20), Rest: figure(125), Production: seen(slices.Concat(facts...))}
 	}
 	measured := func(data, beside int64) []trial.LiveUse {
 		return slices.Concat(live(trial.LiveHeapData, data), live(trial.LiveHeapSize, 1400),
@@ -42,44 +45,44 @@ func TestTheLargestFloorWins(t *testing.T) {
 	aDay := trial.LiveUse{Kind: trial.LivePeak, Amount: 250 * mi, Covers: EnoughPast}
 	// The container needs and uses 100Mi, unless a row says otherwise.
 	for name, c := range map[string]struct {
-		facts          Facts
+		facts          Evidence
 		request, limit int64
 		source         trial.FloorSource
 	}{
-		"tested":                     {Facts{}, 110, 120, trial.FromTest},
-		"files and forks":            {Facts{Files: 25 * mi, Shared: 8 * mi}, 118, 153, trial.FromTest},
-		"a soak within the headroom": {Facts{Level: figure(108)}, 110, 120, trial.FromTest},
-		"a soak above it":            {Facts{Level: figure(150)}, 110, 180, trial.FromTest},
-		"two failures":               {Facts{Failures: []Failure{{Value: 120 * mi}, {Value: 150 * mi}}}, 110, 235, trial.FromFailure}, // 150 × 1.25²
-		"the least allowed":          {Facts{Need: figure(5), Used: figure(5)}, 9, 16, trial.FromBounds},
-		"the most allowed":           {Facts{Need: figure(4000)}, 110, 4096, trial.FromTest},
-		"an earlier result":          {Facts{Earlier: 118 * mi}, 110, 118, trial.FromEarlier},
-		"memory has not settled":     {Facts{Keep: "a leak"}, 512, 2048, trial.FromToday},
+		"tested":                     {Evidence{}, 110, 120, trial.FromTest},
+		"files and forks":            {Evidence{Files: 25 * mi, Shared: 8 * mi}, 118, 153, trial.FromTest},
+		"a soak within the headroom": {Evidence{Level: figure(108)}, 110, 120, trial.FromTest},
+		"a soak above it":            {Evidence{Level: figure(150)}, 110, 180, trial.FromTest},
+		"two failures":               {Evidence{Failures: []Failure{{Value: 120 * mi}, {Value: 150 * mi}}}, 110, 235, trial.FromFailure}, // 150 × 1.25²
+		"the least allowed":          {Evidence{Need: figure(5), Used: figure(5)}, 9, 16, trial.FromBounds},
+		"the most allowed":           {Evidence{Need: figure(4000)}, 110, 4096, trial.FromTest},
+		"an earlier result":          {Evidence{Earlier: 118 * mi}, 110, 118, trial.FromEarlier},
+		"memory has not settled":     {Evidence{WhyKept: "a leak"}, 512, 2048, trial.FromToday},
 
-		"a live Pod holds more":      {Facts{Live: live(trial.LiveHeld, 150)}, 110, 180, trial.FromProduction},
-		"the traffic is assumed":     {Facts{Live: live(trial.LiveUsage, 150)}, 150, 180, trial.FromProduction},
-		"and the usage is not known": {Facts{Live: live(trial.LiveUnknown, 0)}, 512, 512, trial.FromProduction},
-		"a peak":                     {Facts{Live: live(trial.LivePeak, 300)}, 110, 360, trial.FromProduction},
-		"page cache raises nothing":  {Facts{Live: live(trial.LivePeak, 2048)}, 110, 2048, trial.FromToday},
-		"a kill at today's limit":    {Facts{Live: live(trial.LiveKilled, 2048)}, 110, 4096, trial.FromProduction},
-		"at a much lower limit":      {Facts{Live: live(trial.LiveKilled, 64)}, 110, 164, trial.FromProduction},
-		"or resized in place": {Facts{Live: append(live(trial.LiveKilled, 64), live(trial.LiveLimit, 3000)...)},
+		"a live Pod holds more":      {Evidence{Production: seen(live(trial.LiveHeld, 150))}, 110, 180, trial.FromProduction},
+		"the traffic is assumed":     {Evidence{Production: seen(live(trial.LiveUsage, 150))}, 150, 180, trial.FromProduction},
+		"and the usage is not known": {Evidence{Production: seen(live(trial.LiveUnknown, 0))}, 512, 512, trial.FromProduction},
+		"a peak":                     {Evidence{Production: seen(live(trial.LivePeak, 300))}, 110, 360, trial.FromProduction},
+		"page cache raises nothing":  {Evidence{Production: seen(live(trial.LivePeak, 2048))}, 110, 2048, trial.FromToday},
+		"a kill at today's limit":    {Evidence{Production: seen(live(trial.LiveKilled, 2048))}, 110, 4096, trial.FromProduction},
+		"at a much lower limit":      {Evidence{Production: seen(live(trial.LiveKilled, 64))}, 110, 164, trial.FromProduction},
+		"or resized in place": {Evidence{Production: seen(append(live(trial.LiveKilled, 64), live(trial.LiveLimit, 3000)...))},
 			110, 3000, trial.FromToday},
-		"which was raised since": {Facts{Live: live(trial.LiveKilled, 1500)}, 110, 2048, trial.FromToday},
-		"the past is unknown":    {Facts{Live: live(trial.LiveUnseen, 0)}, 110, 2048, trial.FromToday},
-		"a cache": {Facts{Live: live(trial.LiveCache, 200)},
+		"which was raised since": {Evidence{Production: seen(live(trial.LiveKilled, 1500))}, 110, 2048, trial.FromToday},
+		"the past is unknown":    {Evidence{Production: seen(live(trial.LiveUnseen, 0))}, 110, 2048, trial.FromToday},
+		"a cache": {Evidence{Production: seen(live(trial.LiveCache, 200))},
 			220, 360, trial.FromConfigured}, // (200 + 100) × 1.2
-		"a tmpfs": {Facts{Live: live(trial.LiveTmpfs, 200)}, 110, 360, trial.FromConfigured},
+		"a tmpfs": {Evidence{Production: seen(live(trial.LiveTmpfs, 200))}, 110, 360, trial.FromConfigured},
 
-		"a working set raises nothing": {Facts{Live: live(trial.LiveHeld, 1990)}, 110, 2048, trial.FromToday},
-		"samples get more room":        {Facts{Live: live(trial.LiveSampled, 300)}, 110, 450, trial.FromProduction},
-		"an eviction":                  {Facts{Live: live(trial.LiveEvicted, 1000)}, 512, 1200, trial.FromProduction},
-		"the test is lighter": {Facts{Soak: soak, Live: live(trial.LiveUsage, 200)},
+		"a working set raises nothing": {Evidence{Production: seen(live(trial.LiveHeld, 1990))}, 110, 2048, trial.FromToday},
+		"samples get more room":        {Evidence{Production: seen(live(trial.LiveSampled, 300))}, 110, 450, trial.FromProduction},
+		"an eviction":                  {Evidence{Production: seen(live(trial.LiveEvicted, 1000))}, 512, 1200, trial.FromProduction},
+		"the test is lighter": {Evidence{Soak: soak, Production: seen(live(trial.LiveUsage, 200))},
 			512, 2048, trial.FromToday},
-		"but a day is known": {Facts{Soak: soak, Live: append(live(trial.LiveUsage, 200), aDay)},
+		"but a day is known": {Evidence{Soak: soak, Production: seen(append(live(trial.LiveUsage, 200), aDay))},
 			200, 300, trial.FromProduction},
 
-		"the heap of Node.js holds all": {Facts{Heap: node, Live: live(trial.LivePeak, 700)},
+		"the heap of Node.js holds all": {Evidence{Heap: node, Production: seen(live(trial.LivePeak, 700))},
 			110, 1400, trial.FromProduction},
 		"an unmeasured JVM": {ofJVM(live(trial.LiveUsage, 1500)),
 			1640, 2000, trial.FromProduction}, // 1500 / 0.75
@@ -92,14 +95,14 @@ func TestTheLargestFloorWins(t *testing.T) {
 		"which does not enlarge the heap": {ofJVM(live(trial.LivePeak, 1600), measured(1400, 100)),
 			1675, 2048, trial.FromToday},
 		"a heap above its known share is not excused": {
-			Facts{Heap: jvm(0.25, false), Live: append(live(trial.LiveUsage, 1500), measured(30, 100)...)},
+			Evidence{Heap: jvm(0.25, false), Production: seen(append(live(trial.LiveUsage, 1500), measured(30, 100)...))},
 			1500, 2048, trial.FromToday},
 
-		"G1":                      {Facts{Heap: jvm(0.75, false), LiveData: figure(20), Rest: figure(125)}, 588, 600, trial.FromHeap}, // 150 / 0.25; 450 + 137.5
-		"a lean heap":             {Facts{Heap: jvm(0.75, true), LiveData: figure(20), Rest: figure(125)}, 188, 600, trial.FromHeap},  // 50 + 137.5
-		"much live data":          {Facts{Heap: jvm(0.25, false), LiveData: figure(100), Rest: figure(100)}, 360, 1000, trial.FromHeap},
-		"a small JVM":             {Facts{Heap: jvm(0.75, false), LiveData: figure(20), Rest: figure(100)}, 230, 240, trial.FromHeap}, // it takes half
-		"more may have less room": {Facts{Heap: jvm(0.75, false), LiveData: figure(20), Rest: figure(100), Failures: []Failure{{Value: 240 * mi}}}, 470, 480, trial.FromHeap},
+		"G1":                      {Evidence{Heap: jvm(0.75, false), LiveData: figure(20), Rest: figure(125)}, 588, 600, trial.FromHeap}, // 150 / 0.25; 450 + 137.5
+		"a lean heap":             {Evidence{Heap: jvm(0.75, true), LiveData: figure(20), Rest: figure(125)}, 188, 600, trial.FromHeap},  // 50 + 137.5
+		"much live data":          {Evidence{Heap: jvm(0.25, false), LiveData: figure(100), Rest: figure(100)}, 360, 1000, trial.FromHeap},
+		"a small JVM":             {Evidence{Heap: jvm(0.75, false), LiveData: figure(20), Rest: figure(100)}, 230, 240, trial.FromHeap}, // it takes half
+		"more may have less room": {Evidence{Heap: jvm(0.75, false), LiveData: figure(20), Rest: figure(100), Failures: []Failure{{Value: 240 * mi}}}, 470, 480, trial.FromHeap},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := c.facts
@@ -121,7 +124,7 @@ func TestProductionAboveTheBoundsIsUnmet(t *testing.T) {
 	for mib, unmet := range map[int64]bool{4000: false, 4200: true} {
 		goal := today()
 		goal.Before[0].MemoryLimit = 0
-		limit := Size(goal, Facts{Searched: memory, Need: figure(100), Live: live(trial.LiveUsage, mib)}).Limit
+		limit := Size(goal, Evidence{Searched: memory, Need: figure(100), Production: seen(live(trial.LiveUsage, mib))}).Limit
 		if why := Unmet(goal, memory, limit); (why != "") != unmet {
 			t.Errorf("%dMi: %q", mib, why)
 		}
@@ -140,7 +143,7 @@ func TestAContainerWithoutALimitGetsNoneWithoutEvidence(t *testing.T) {
 		"a peak":                          {live(trial.LivePeak, 300), 360},
 		"a peak above the bounds":         {live(trial.LivePeak, 9000), 0},
 	} {
-		f := Facts{Searched: memory, Need: figure(100), Used: figure(100), Live: c.live}
+		f := Evidence{Searched: memory, Need: figure(100), Used: figure(100), Production: seen(c.live)}
 		if got := Size(goal, f); got.Limit.Amount != c.limit*mi || got.Request.Amount != cmp.Or(c.limit, 110)*mi || StaysUnlimited(goal, f) != (c.limit == 0) {
 			t.Errorf("%s: %+v", name, got)
 		}
@@ -179,7 +182,7 @@ func TestASlowStartDoesNotHideAnIdleJob(t *testing.T) {
 func TestAJobWithoutADeadlineKeepsItsCPUAndAllFloors(t *testing.T) {
 	goal, cpu := today(), trial.Searched{Limit: trial.Limit{Container: "app", Resource: trial.CPU}, Min: 50, Max: 4000}
 	goal.Job, goal.Before[0].CPURequest, goal.Before[0].CPULimit = &scenarios.Job{}, 200, 200
-	got := Size(goal, Facts{Searched: cpu, Need: Figure{Amount: 500}, Live: []trial.LiveUse{{Kind: trial.LiveUsage, Amount: 400}}}).Tested
+	got := Size(goal, Evidence{Searched: cpu, Need: Figure{Amount: 500}, Production: seen([]trial.LiveUse{{Kind: trial.LiveUsage, Amount: 400}})}).Tested
 	if got.Amount != 200 || len(got.Floors) != 2 || got.Floors[0].Amount != 600 || Unmet(goal, cpu, got) != "" {
 		t.Errorf("%+v; unmet: %q", got, Unmet(goal, cpu, got))
 	}
@@ -199,7 +202,7 @@ func TestAWarmCPURequestHasItsOwnHeadroom(t *testing.T) {
 		goal.Limits = []trial.Searched{{Limit: trial.Limit{Container: "app", Resource: trial.CPU}, Min: 50, Max: 4000}}
 		goal.Before[0].CPURequest, goal.Before[0].CPULimit = 1000, 2000
 		goal.Tuning.QoS, goal.Tuning.CPURequest, goal.Tuning.Headroom.CPURequest = scenarios.Keep, scenarios.WarmUsage, c.headroom
-		got := Size(goal, Facts{Searched: goal.Limits[0], Warm: &trial.WarmUse{P95: 0.4, AtPeak: 0.4}, Live: []trial.LiveUse{{Kind: trial.LiveUsage, Amount: c.live}}})
+		got := Size(goal, Evidence{Searched: goal.Limits[0], Warm: &trial.WarmUse{P95: 0.4, AtPeak: 0.4}, Production: seen([]trial.LiveUse{{Kind: trial.LiveUsage, Amount: c.live}})})
 		if got.Request.Amount != c.request || got.Limit.Amount != 2000 {
 			t.Errorf("%s: %+v", name, got)
 		}
@@ -227,7 +230,7 @@ func TestALighterTestLowersNoCPURequest(t *testing.T) {
 		"nearly idle":                     {trial.LiveUse{Amount: 50, Rate: 5}, 120},
 	} {
 		c.live.Kind = trial.LiveUsage
-		f := Facts{Searched: goal.Limits[0], Live: []trial.LiveUse{c.live}}
+		f := Evidence{Searched: goal.Limits[0], Production: seen([]trial.LiveUse{c.live})}
 		f.Warm, f.Soak = &trial.WarmUse{P95: 0.1, AtPeak: 0.1}, SoakUse{Amount: 100, Rate: 100}
 		if got := Size(goal, f).Request; got.Amount != c.request {
 			t.Errorf("%s: %+v, want %dm", name, got, c.request)
@@ -239,7 +242,7 @@ func TestAJobWhoseRunsWereNotMeasuredKeepsItsMemory(t *testing.T) {
 	goal := today()
 	goal.Job = &scenarios.Job{}
 	unmeasured := append(live(trial.LiveUnseen, 0), live(trial.LiveUnknown, 0)...)
-	got := Size(goal, Facts{Searched: memory, Need: figure(100), Used: figure(100), Live: unmeasured})
+	got := Size(goal, Evidence{Searched: memory, Need: figure(100), Used: figure(100), Production: seen(unmeasured)})
 	if got.Request.Amount != 512*mi || got.Limit.Amount != 2048*mi {
 		t.Errorf("%+v", got)
 	}
@@ -260,7 +263,7 @@ func TestUnknownUsageLowersNoCPULimit(t *testing.T) {
 		goal := today()
 		goal.Limits, goal.Tuning.QoS = []trial.Searched{cpu}, scenarios.Burstable
 		goal.Before[0].CPULimit = limit
-		got := Size(goal, Facts{Searched: cpu, Need: Figure{Amount: 15, Trial: 1}, Live: live(trial.LiveUnknown, 0)})
+		got := Size(goal, Evidence{Searched: cpu, Need: Figure{Amount: 15, Trial: 1}, Production: seen(live(trial.LiveUnknown, 0))})
 		if got.Limit.Amount != int64(limit) {
 			t.Errorf("today %v: %+v", limit, got)
 		}

@@ -8,75 +8,67 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// guaranteed: every request is to equal its limit.
-func guaranteed(g trial.Goal) bool {
+// This file says how the requests of a Pod relate to its limits.
+
+// IsGuaranteed reports whether every request of the Pod is to equal its limit.
+func IsGuaranteed(g trial.Goal) bool {
 	switch {
 	case g.Reserved.Fargate, g.Tuning.QoS == scenarios.Guaranteed:
 		return true
 	case g.Tuning.QoS != scenarios.Keep:
 		return false
 	}
-	return g.GuaranteedPod || !slices.ContainsFunc(g.Before, burstable)
+	return g.GuaranteedPod || !slices.ContainsFunc(g.Before, isBurstable)
 }
 
-// burstable: it lacks a limit, or requests less. A missing request is the limit, as in Kubernetes.
-func burstable(c trial.ContainerSettings) bool {
+// isBurstable reports whether a container lacks a limit, or requests less than a limit. A missing request equals the
+// limit, as in Kubernetes.
+func isBurstable(c trial.ContainerSettings) bool {
 	if c.CPULimit == 0 || c.MemoryLimit == 0 {
 		return true
 	}
 	return cmp.Or(c.CPURequest, c.CPULimit) != c.CPULimit || cmp.Or(c.MemoryRequest, c.MemoryLimit) != c.MemoryLimit
 }
 
-// memoryIsEqual is true if the memory request of a container is to equal its limit, as it may today.
+// memoryIsEqual reports whether the memory request of a container is to equal its limit, because the Pod is Guaranteed
+// or because the two are equal today. The search of an earlier version has no Tuning.MemoryLimit, and parts the two.
 func memoryIsEqual(g trial.Goal, container string) bool {
 	c, _ := g.Before.Of(container)
 	equalToday := c.MemoryLimit > 0 && cmp.Or(c.MemoryRequest, c.MemoryLimit) == c.MemoryLimit
-	return guaranteed(g) || equalToday && g.Tuning.MemoryLimit != ""
+	return IsGuaranteed(g) || (equalToday && g.Tuning.MemoryLimit != "")
 }
 
-// hasRoom: the CPU limit of the container is to be above its request, or not set.
-func hasRoom(g trial.Goal, container string) bool {
-	if guaranteed(g) {
+// cpuMayBurst reports whether the CPU limit of a container is to be above its request, or unset.
+func cpuMayBurst(g trial.Goal, container string) bool {
+	if IsGuaranteed(g) || !g.Derives(trial.Limit{Container: container, Resource: trial.CPU}) {
 		return false
 	}
 	c, _ := g.Before.Of(container)
-	return g.Derives(trial.Limit{Container: container, Resource: trial.CPU}) &&
-		(g.Tuning.QoS == scenarios.NoCPULimit || g.Tuning.QoS == scenarios.Keep && c.CPURequest > 0 && (c.CPULimit == 0 || c.CPULimit > c.CPURequest))
+	burstsToday := c.CPURequest > 0 && (c.CPULimit == 0 || c.CPULimit > c.CPURequest)
+	return g.Tuning.QoS == scenarios.NoCPULimit || (g.Tuning.QoS == scenarios.Keep && burstsToday)
 }
 
-// NeedsQuota is true if the CPU request of a container is below its limit, and is found by testing it as a limit.
+// NeedsQuota reports whether the CPU request of a container is below its limit, and is found by testing it as a limit.
 func NeedsQuota(g trial.Goal, container string) bool {
-	return hasRoom(g, container) && g.Tuning.CPURequest != scenarios.WarmUsage
+	return cpuMayBurst(g, container) && g.Tuning.CPURequest != scenarios.WarmUsage
 }
 
-// IsWarm is true of a CPU limit that is not searched, because the request follows what the warm container uses.
+// IsWarm reports whether l is a CPU limit that is not searched, because the request follows the warm usage.
 func IsWarm(g trial.Goal, l trial.Limit) bool {
-	return l.Resource == trial.CPU && hasRoom(g, l.Container) && !NeedsQuota(g, l.Container)
+	return l.Resource == trial.CPU && cpuMayBurst(g, l.Container) && !NeedsQuota(g, l.Container)
 }
 
-// onFargate makes the request cover all that the limit does, whatever tuning.qos says: the requests choose the Pod's
-// machine, so there is nothing to burst into.
-func (s sizing) onFargate() Sizes {
-	var limit Value
-	if s.Resource == trial.Memory {
-		limit = s.memoryLimit()
-	} else {
-		limit = s.testedCPU()
+// CPUNeedsTest reports whether the CPU request of a container is also the most that the container gets. Only a test can
+// find such a request: a history shows means over minutes, and a limit throttles within milliseconds.
+func CPUNeedsTest(g trial.Goal, container string) bool {
+	hasLimit := g.Before.Limit(trial.Limit{Container: container, Resource: trial.CPU}) > 0
+	return IsGuaranteed(g) || NeedsQuota(g, container) || (hasLimit && !cpuMayBurst(g, container))
+}
+
+// MayRequestLess reports whether l is a memory limit whose request a search may put below that limit.
+func MayRequestLess(g trial.Goal, l trial.Searched) bool {
+	if g.Job != nil {
+		return LimitStays(g, Evidence{Searched: l})
 	}
-	if limit.Amount > 0 {
-		request := s.sameAsLimit(limit.Amount, "the same as the limit: on Fargate, a Pod gets only what it requests")
-		return Sizes{request, limit, limit}
-	}
-	// The limit stays unset for lack of evidence. Today's request is then the ceiling that nothing justifies lowering.
-	l := floors{sizing: s}
-	for _, floor := range limit.Floors {
-		if floor.Amount > 0 {
-			l.exactly(floor.Source, floor.Amount, "%s; on Fargate, a Pod gets only what it requests", floor.Why)
-		}
-	}
-	if today := s.goal.Before.Request(s.Limit); today > 0 {
-		l.exactly(trial.FromToday, today, "not lowered: on Fargate, a Pod gets only what it requests")
-	}
-	l.atLeast(max(s.Min, 1))
-	return Sizes{l.largest(0, ""), limit, limit}
+	return l.Resource == trial.Memory && !memoryIsEqual(g, l.Container)
 }

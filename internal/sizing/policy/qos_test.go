@@ -9,7 +9,7 @@ import (
 )
 
 // bursting has requests below its limits, and derives both resources.
-func bursting(qos scenarios.QoS) (g trial.Goal, cpu, memory Facts) {
+func bursting(qos scenarios.QoS) (g trial.Goal, cpu, memory Evidence) {
 	cpu.Searched = trial.Searched{Limit: trial.Limit{Container: "app", Resource: trial.CPU}, Min: 10, Max: 4000}
 	cpu.Need, cpu.Warm = Figure{Amount: 300}, &trial.WarmUse{Mean: 0.1, P95: 0.1, AtPeak: 0.1}
 	memory.Searched = trial.Searched{Limit: trial.Limit{Container: "app", Resource: trial.Memory}, Max: 4096 * mi}
@@ -25,12 +25,12 @@ func bursting(qos scenarios.QoS) (g trial.Goal, cpu, memory Facts) {
 func TestOnFargateTheRequestCoversWhatTheLimitDoes(t *testing.T) {
 	for _, qos := range []scenarios.QoS{scenarios.Keep, scenarios.Burstable, scenarios.NoCPULimit} {
 		g, cpu, memory := bursting(qos)
-		memory.Live = []trial.LiveUse{{Kind: trial.LivePeak, Amount: 1250 * mi}}
+		memory.Production = seen([]trial.LiveUse{{Kind: trial.LivePeak, Amount: 1250 * mi}})
 		if onNodes := Size(g, memory); onNodes.Request.Amount >= 1250*mi {
 			t.Errorf("%s on ordinary nodes: %+v", qos, onNodes)
 		}
 		g.Reserved.Fargate = true
-		for _, f := range []Facts{cpu, memory} {
+		for _, f := range []Evidence{cpu, memory} {
 			got := Size(g, f)
 			if got.Request.Amount != got.Limit.Amount || !strings.Contains(got.Request.Why(), "Fargate") {
 				t.Errorf("%s, %s: %+v", qos, f.Resource, got)
@@ -48,7 +48,7 @@ func TestOnFargateTheRequestCoversWhatTheLimitDoes(t *testing.T) {
 func TestOnFargateAnUnknownPastKeepsTheRequest(t *testing.T) {
 	g, _, memory := bursting(scenarios.Keep)
 	g.Reserved.Fargate, g.Before[0].MemoryLimit = true, 0
-	memory.Live = []trial.LiveUse{{Kind: trial.LiveUnseen}}
+	memory.Production = seen([]trial.LiveUse{{Kind: trial.LiveUnseen, Source: "its last day is not known"}})
 	if got := Size(g, memory); got.Limit.Amount != 0 || got.Request.Amount != 1024*mi {
 		t.Errorf("%+v", got)
 	}
@@ -58,7 +58,7 @@ func TestAGuaranteedPodGetsGuaranteedContainers(t *testing.T) {
 	for qos, equal := range map[scenarios.QoS]bool{scenarios.Keep: true, scenarios.NoCPULimit: false} {
 		g, cpu, memory := bursting(qos)
 		g.GuaranteedPod = true
-		for _, f := range []Facts{cpu, memory} {
+		for _, f := range []Evidence{cpu, memory} {
 			if got := Size(g, f); (got.Request.Amount == got.Limit.Amount) != equal {
 				t.Errorf("%s, %s: %+v", qos, f.Resource, got)
 			}

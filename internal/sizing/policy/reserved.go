@@ -7,10 +7,11 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// Scheduled adds a container without a name, so that the requests add up to what the scheduler reserves.
-// On Fargate that is a whole machine.
+// Scheduled returns the settings with one more container, which has no name, so that all requests add up to what the
+// scheduler reserves for the Pod. On Fargate, the scheduler reserves a whole machine.
 func Scheduled(x trial.Reserved, s trial.Settings) trial.Settings {
-	cpu, memory := slices.DeleteFunc(slices.Clone(s), func(c trial.ContainerSettings) bool { return slices.Contains(x.Sidecars, c.Container) }).Requested()
+	isSidecar := func(c trial.ContainerSettings) bool { return slices.Contains(x.Sidecars, c.Container) }
+	cpu, memory := slices.DeleteFunc(slices.Clone(s), isSidecar).Requested()
 	allCPU, allMemory := s.Requested()
 	rest := scenarios.Resources{
 		CPURequest:    max(x.Beside.CPURequest, x.Least.CPURequest-cpu, x.Own.CPURequest-allCPU),
@@ -23,10 +24,13 @@ func Scheduled(x trial.Reserved, s trial.Settings) trial.Settings {
 	return append(slices.Clone(s), trial.ContainerSettings{Resources: rest})
 }
 
-// fargateMachine is the smallest that holds these requests, or the requests themselves if none does.
-// Source: Amazon EKS User Guide, "Understand Fargate Pod configuration details".
+// fargateMachine returns the smallest Fargate machine that holds these requests, or the requests themselves if no
+// machine does. The sizes are from the Amazon EKS User Guide, "Understand Fargate Pod configuration details".
 func fargateMachine(cpu scenarios.MilliCPU, memory scenarios.Bytes) (scenarios.MilliCPU, scenarios.Bytes) {
-	const gib, forKubelet = scenarios.GiB, 256 * scenarios.MiB
+	const (
+		gib        = scenarios.GiB
+		forKubelet = 256 * scenarios.MiB
+	)
 	for _, size := range []struct {
 		cpu               scenarios.MilliCPU
 		least, most, step scenarios.Bytes

@@ -1,7 +1,6 @@
 package policy
 
 import (
-	"slices"
 	"sort"
 	"time"
 
@@ -9,55 +8,79 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// LeastSafe is the memory limit that the floors give if today's does not count. limit is the recommended one; 0: none.
-func LeastSafe(g trial.Goal, f Facts, limit int64) *trial.SafeLimit {
-	s := sizing{f, g, g.Tuning.Headroom.Memory}
-	needed, testAlone := s.neededLimit()
+// LeastSafe returns the memory limit that the needs give if today's limit does not count, and what the recommended
+// limit covers of a stall. A recommended limit of 0 is not set.
+func LeastSafe(g trial.Goal, e Evidence, recommended int64) *trial.SafeLimit {
+	c := newContainer(g, e).withoutOwner()
+	needed, testAlone := c.neededLimit()
 	safe := &trial.SafeLimit{Least: scenarios.Bytes(needed.Amount), Why: needed.Why(), TestAlone: testAlone}
-	if s.PileUp == nil {
+	if c.PileUp == nil {
 		return safe
 	}
-	if need := s.limitForStall(); need > needed.Amount {
-		safe.Least, safe.Why = scenarios.Bytes(need), s.pileUpText()
+	if forStall := c.limitForStall(); forStall > needed.Amount {
+		safe.Least = scenarios.Bytes(forStall)
+		safe.Why = c.pileUpText()
 	}
-	safe.Stall = s.stall(limit)
+	safe.Stall = c.describeStall(recommended)
 	return safe
 }
 
-// neededLimit has the floors that say what the container needs without a stall. testAlone is true if today's limit
-// would stay for lack of evidence.
-func (s sizing) neededLimit() (_ Value, testAlone bool) {
-	unclear := func(use trial.LiveUse) bool { return use.Kind == trial.LiveUnseen || s.outgrowsAnyLimit(use) }
-	testAlone = slices.ContainsFunc(s.Live, unclear) || s.lowersNothing()
-	s.Live = slices.DeleteFunc(slices.Clone(s.Live), func(use trial.LiveUse) bool {
-		return unclear(use) || use.Kind == trial.LiveUnknown || use.Kind == trial.LiveScaled
-	})
-	s.Soak, s.PileUp, s.Earlier, s.Keep = SoakUse{}, nil, 0, ""
-	s.goal.Tuning.MemoryLimit, s.goal.Minimums = scenarios.LowestLimit, nil
-	return s.memoryLimit(), testAlone
+// neededLimit returns the lowest memory limit that the container needs without a stall. It leaves out whatever only
+// keeps today's limit for lack of evidence, and testAlone is true if it had to leave out something like that.
+func (c container) neededLimit() (limit Value, testAlone bool) {
+	testAlone = c.Production.LimitGap != "" || c.testProvesTooLittle()
+	for _, use := range c.usages() {
+		if c.outgrowsAnyLimit(use) {
+			testAlone = true
+			c.Production.forget(use.Reading)
+		}
+	}
+	c.Production.RequestGap = ""
+	c.Production.LimitGap = ""
+	c.Production.HPAAim = Reading{}
+	c.Soak = SoakUse{}
+	c.PileUp = nil
+	c.Earlier = 0
+	c.WhyKept = ""
+	c.goal.Tuning.MemoryLimit = scenarios.LowestLimit
+	c.goal.Minimums = nil
+	return c.withoutOwner().memoryLimit(), testAlone
 }
 
-func (s sizing) stall(limit int64) *trial.Stall {
-	p, asked := s.PileUp, s.goal.Tuning.PileUp
-	stall := &trial.Stall{Length: asked.Stall, Rate: p.Rate, InFlight: s.inFlight(), Unmeasured: s.unmeasured()}
+// forget removes a reading that may be page cache. The usual usage stays, even if it has the same figures.
+func (p *Production) forget(unwanted Reading) {
+	for _, r := range p.usages() {
+		if *r == unwanted && r != &p.Usage {
+			*r = Reading{}
+		}
+	}
+}
+
+// describeStall returns what the report says about a stall under that memory limit.
+func (c container) describeStall(limit int64) *trial.Stall {
+	p := c.PileUp
+	asked := c.goal.Tuning.PileUp
+	stall := &trial.Stall{Length: asked.Stall, Rate: p.Rate, InFlight: c.requestsInStall(), Unmeasured: c.whyUnmeasured()}
 	if stall.Unmeasured != "" {
-		s.PileUp = nil
-		withoutStall := s.memoryLimit().Amount
-		stall.KeepsLimit = withoutStall > 0 && (limit == 0 || withoutStall < limit) && limit == s.todaysLimit()
+		c.PileUp = nil
+		withoutStall := c.memoryLimit().Amount
+		wouldBeLower := withoutStall > 0 && (limit == 0 || withoutStall < limit)
+		stall.KeepsLimit = wouldBeLower && limit == c.todaysLimit()
 		stall.Killed = p.KilledAt > 0
 		return stall
 	}
 	stall.Line = p.Line.Points
-	stall.Computed = stall.Line[0].Memory + scenarios.Bytes(s.onLine(stall.InFlight))
-	_, stall.LevelsOff = s.perRequest()
+	stall.Computed = stall.Line[0].Memory + scenarios.Bytes(c.addedOnLine(stall.InFlight))
+	_, stall.LevelsOff = c.slopeOfLine()
 	stall.Fits = asked.MaxInFlight
 	if limit > 0 {
-		stall.Fits = sort.Search(asked.MaxInFlight, func(n int) bool { return s.limitForPileUp(n+1) > limit })
+		stall.Fits = sort.Search(asked.MaxInFlight, func(n int) bool { return c.limitForRequests(n+1) > limit })
 	}
-	if limit >= s.limitForStall() {
+	if limit >= c.limitForStall() {
 		stall.Fits = max(stall.Fits, stall.InFlight)
 	}
-	if stall.CoversAny = stall.Fits == asked.MaxInFlight; !stall.CoversAny {
+	stall.CoversAny = stall.Fits == asked.MaxInFlight
+	if !stall.CoversAny {
 		stall.Covers = time.Duration(float64(stall.Fits)/p.Rate) * time.Second
 	}
 	return stall

@@ -9,9 +9,9 @@ import (
 
 func TestRoomForASaveIsOnlyInTheLimit(t *testing.T) {
 	g, _, memory := bursting(scenarios.Keep)
-	memory.Live = []trial.LiveUse{{Kind: trial.LiveCache, Amount: 500 * mi}}
+	memory.Production = seen([]trial.LiveUse{{Kind: trial.LiveCache, Amount: 500 * mi}})
 	without := Size(g, memory)
-	memory.Live = append(memory.Live, trial.LiveUse{Kind: trial.LiveSaving, Amount: 500 * mi})
+	memory.Production.Saving = Reading{Amount: 500 * mi}
 	with := Size(g, memory)
 	// (500 + 500 + 150) × 1.2
 	if with.Limit.Amount != 1380*mi || with.Request.Amount != without.Request.Amount {

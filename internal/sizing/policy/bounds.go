@@ -1,0 +1,132 @@
+package policy
+
+import (
+	"math"
+	"slices"
+
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// This file is the second step: the bounds of each value.
+
+// bounds are what the scenario file, the cluster and the owners of a workload allow. An amount of 0 is no bound.
+type bounds struct {
+	// owners are the least requests that annotations ask for.
+	owners      []trial.Floor
+	least, most int64
+	// whyCut ends the sentence of a floor that is cut to most.
+	whyCut string
+	// mostYields is true if today's value and the owners' minimum may exceed most.
+	mostYields bool
+}
+
+const cutToBounds = "; cut to the most that is allowed"
+
+// upperBound returns the amount to which a value with these floors is cut, or 0 if the value is not cut.
+func (b bounds) upperBound(floors []trial.Floor) int64 {
+	most := b.most
+	for _, f := range floors {
+		if b.mostYields && (f.Source == trial.FromToday || f.Source == trial.FromOwners) {
+			most = max(most, f.Amount)
+		}
+	}
+	return most
+}
+
+// searchBounds returns the bounds of a limit that trials search for.
+func (c container) searchBounds() bounds {
+	return bounds{owners: c.ownersMinimums(), least: c.Min, most: c.Max, whyCut: cutToBounds, mostYields: true}
+}
+
+// memoryLimitBounds returns the bounds of a memory limit. Without a test, a lower bound never raises a limit that stays.
+func (c container) memoryLimitBounds() bounds {
+	b := c.searchBounds()
+	if c.Untested && !c.asksForLowestLimit() {
+		b.owners = nil
+		b.least = 0
+	}
+	return b
+}
+
+// testedCPUBounds returns the bounds of CPU that is tested as a limit. A Job without a deadline gets no more CPU than
+// today, because nobody has asked for the Job to be faster.
+func (c container) testedCPUBounds() bounds {
+	b := c.searchBounds()
+	if today := MostForJob(c.goal, c.Limit); today > 0 && today <= c.Max {
+		b.most = today
+		b.mostYields = false
+		b.whyCut = "; cut to today's value, as the Job has no deadline"
+	}
+	return b
+}
+
+// burstLimitBounds returns the bounds of a CPU limit above a request of that amount.
+func (c container) burstLimitBounds(request float64) bounds {
+	warm := IsWarm(c.goal, c.Limit)
+	most := int64(math.MaxInt64)
+	if warm {
+		most = max(c.Max, c.todaysBurstLimit())
+	}
+	for _, r := range c.ranges() {
+		if r.Max > 0 {
+			most = min(most, r.Max)
+		}
+		if r.MaxRatio > 0 && !warm { // requestBounds raises a warm request instead
+			most = min(most, int64(r.MaxRatio*request))
+		}
+	}
+	return bounds{most: c.goal.Steps.Down(trial.CPU, most), whyCut: cutToBounds}
+}
+
+// requestBounds returns the bounds of a request under the new limit, which is 0 if there is none.
+func (c container) requestBounds(least, limit int64) bounds {
+	for _, r := range c.ranges() {
+		ofRange := r.Min
+		if r.MaxRatio > 0 {
+			ofRange = max(ofRange, int64(math.Ceil(float64(limit)/r.MaxRatio)))
+		}
+		least = max(least, c.goal.Steps.Up(c.Resource, ofRange))
+	}
+	return bounds{owners: c.ownersMinimums(), least: least, most: limit, whyCut: "; cut to the limit"}
+}
+
+// ownersMinimums returns the least requests that the owners of the workload allow. A limit needs room for them too.
+func (c container) ownersMinimums() []trial.Floor {
+	var floors []trial.Floor
+	for _, m := range c.goal.Minimums {
+		if m.Limit == c.Limit {
+			floors = append(floors, trial.Floor{Source: trial.FromOwners, Amount: m.Amount, Why: m.Why})
+		}
+	}
+	return floors
+}
+
+// ranges returns what the cluster allows the recommended values. If a quota or the nodes have no room to test today's
+// limit, that lowers no recommended limit.
+func (c container) ranges() []trial.Range {
+	all := rangesOf(c.goal, c.Limit)
+	for i, r := range all {
+		if r.Spare && r.Max > 0 {
+			all[i].Max = max(r.Max, c.todaysLimit())
+		}
+	}
+	return all
+}
+
+// rangesOf returns a copy of the goal's ranges that apply to one resource of a container.
+func rangesOf(g trial.Goal, l trial.Limit) []trial.Range {
+	return slices.DeleteFunc(slices.Clone(g.Ranges), func(r trial.Range) bool {
+		ofAnother := r.Container != "" && r.Container != l.Container
+		return r.Resource != l.Resource || ofAnother
+	})
+}
+
+// Testable returns as much of a limit as a quota and the nodes have room for in a trial.
+func Testable(g trial.Goal, l trial.Limit, limit int64) int64 {
+	for _, r := range rangesOf(g, l) {
+		if r.Spare && r.Max > 0 && r.Max < limit {
+			limit = g.Steps.Down(l.Resource, r.Max)
+		}
+	}
+	return limit
+}

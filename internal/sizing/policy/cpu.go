@@ -1,0 +1,171 @@
+package policy
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// This file is the first step for the CPU request and the CPU limit.
+
+const (
+	// mostBurstRoom is how many times its request a CPU limit becomes at most, if the request has outgrown the limit.
+	mostBurstRoom = 2
+	// leastCPURequest is the lowest request that follows usage, in millicores.
+	leastCPURequest = 10
+	// A CPU request below smallRequest is rounded to smallSteps. Steps of 10m would double a request of 9m.
+	smallRequest = 100
+	smallSteps   = 5
+)
+
+// cpuSizes decides the CPU request and the CPU limit. A request either follows the usage, or is tested as a limit.
+func (c container) cpuSizes() Sizes {
+	switch {
+	case c.Untested:
+		limit := c.decide(cpuLimit, nil, bounds{})
+		return Sizes{Request: c.cpuRequestFromUsage(cmp.Or(limit.Amount, int64(c.goal.DefaultCPULimit))), Limit: limit}
+	case c.goal.Reserved.Fargate:
+		return c.equalCPUSizes("the same as the limit: " + onFargate)
+	case IsWarm(c.goal, c.Limit):
+		limit := c.burstLimit(c.Need.Amount * (1 + c.headroom))
+		return Sizes{Request: c.cpuRequestFromUsage(limit.Amount), Limit: limit, Tested: limit}
+	case NeedsQuota(c.goal, c.Container) || c.staysWithoutCPULimit():
+		tested := c.withoutOwner().testedCPU(cpuRequest)
+		return Sizes{Request: c.testedCPU(cpuRequest), Limit: c.burstLimit(float64(tested.Amount)), Tested: tested}
+	}
+	return c.equalCPUSizes("the same as the limit")
+}
+
+// equalCPUSizes decides a CPU limit by the trials, and a request of the same amount.
+func (c container) equalCPUSizes(why string) Sizes {
+	limit := c.testedCPU(cpuRequestAndLimit)
+	return Sizes{Request: c.sameAsLimit(limit.Amount, why), Limit: limit, Tested: limit}
+}
+
+// staysWithoutCPULimit reports whether the container has no CPU limit, and nothing shows which limit production could
+// bear.
+func (c container) staysWithoutCPULimit() bool {
+	unknown := c.Production.RequestGap != "" || c.testProvesTooLittle() || c.WhyKept != ""
+	return unknown && c.goal.Before.Limit(c.Limit) == 0 && !IsGuaranteed(c.goal)
+}
+
+// testedCPU decides CPU that the trials have tested as a limit: the least that passed plus headroom, a step above each
+// failure, and what production uses.
+func (c container) testedCPU(s setting) Value {
+	passed := c.earlierResult()
+	if c.Earlier == 0 {
+		passed = c.roundedUp(trial.FromTest, c.Need.Amount*(1+c.headroom), "%s%s", c.needText(), c.marginsText())
+	}
+	failures := slices.DeleteFunc(slices.Clone(c.Failures), func(f Failure) bool { return f.AboveRequest })
+	needs := slices.Concat([]need{passed}, c.stepsAboveFailures(failures), c.productionsCPUNeeds())
+	return c.decide(s, needs, c.testedCPUBounds())
+}
+
+// cpuRequestFromUsage decides a CPU request that covers the warm service at its peak rate, and what production uses.
+// Such a request has a smaller headroom than a limit, because a Pod that exceeds its request is not throttled.
+func (c container) cpuRequestFromUsage(limit int64) Value {
+	c.requestFollowsUsage = true
+	c.headroom = requestHeadroom(c.goal)
+	if c.Warm == nil && !c.Untested {
+		return c.decide(cpuRequest, c.productionsCPUNeeds(), c.requestBounds(0, limit))
+	}
+	var warm float64
+	if c.Warm != nil {
+		warm = 1000 * c.Warm.AtPeak
+	}
+	highest := max(warm, float64(c.Production.Usage.Amount), float64(c.Production.HPAAim.Amount))
+	if highest*(1+c.headroom) < smallRequest {
+		c.goal.Steps.CPU = smallSteps
+	}
+	why := "it used %s when warm%s"
+	if c.Warm != nil && c.Warm.AtPeak > c.Warm.P95 {
+		why = "it would use %s at the peak rate%s"
+	}
+	tested := c.roundedUp(trial.FromUsage, warm*(1+c.headroom), why, c.text(warm), c.marginsText())
+	needs := append([]need{tested}, c.productionsCPUNeeds()...)
+	return c.decide(cpuRequest, needs, c.requestBounds(leastCPURequest, limit))
+}
+
+// requestHeadroom returns the margin of a CPU request that follows the usage, as a ratio.
+func requestHeadroom(g trial.Goal) float64 {
+	return *cmp.Or(g.Tuning.Headroom.CPURequest, &g.Tuning.Headroom.CPU)
+}
+
+// productionsCPUNeeds returns the needs for what the live Pods usually use, and for what their HPA lets them use.
+func (c container) productionsCPUNeeds() []need {
+	use := c.Production.Usage
+	used := float64(use.Amount)
+	return []need{
+		c.roundedUp(trial.FromProduction, used*(1+c.headroom), "%s used %s%s", use.Source, c.text(used), plus(c.headroom)),
+		c.loadThatHPAAllows(),
+	}
+}
+
+// loadThatHPAAllows returns the need for the load at which the HPA has added no Pod. On a busy node, a Pod with a lower
+// request would never reach the HPA's target. This need never raises today's request.
+func (c container) loadThatHPAAllows() need {
+	aim := c.Production.HPAAim
+	peakIsRecorded := aim.Covers >= EnoughPast
+	testShowsPeak := c.Warm != nil && IsWarm(c.goal, c.Limit)
+	if !aim.isKnown() || (testShowsPeak && !peakIsRecorded) {
+		return need{}
+	}
+	factor := 1 + c.headroom
+	if !cpuMayBurst(c.goal, c.Container) {
+		factor = max(factor, limitOverAim)
+	}
+	carried := float64(aim.Amount)
+	why := fmt.Sprintf("no history shows its peak, and its HPA aims at %s", c.text(carried))
+	if peakIsRecorded {
+		why = fmt.Sprintf("its HPA lets a Pod use %s at the peak", c.text(carried))
+	}
+	if c.roundUp(carried*factor) >= c.todaysRequest() {
+		return aboveToday(why)
+	}
+	return c.roundedUp(trial.FromProduction, carried*factor, "%s%s", why, plus(factor-1))
+}
+
+// keepsOwnCPULimit reports whether the container has a CPU limit today, and the scenario file asks to keep that limit.
+func (c container) keepsOwnCPULimit() bool {
+	return c.goal.Tuning.QoS == scenarios.Keep && c.goal.Before.Limit(c.Limit) > 0
+}
+
+// todaysBurstLimit returns the CPU limit that stays above the request: the container's own limit, or the default of a
+// LimitRange. It returns 0 if the container gets no CPU limit.
+func (c container) todaysBurstLimit() int64 {
+	if c.keepsOwnCPULimit() {
+		return c.goal.Before.Limit(c.Limit)
+	}
+	return int64(c.goal.DefaultCPULimit)
+}
+
+// burstLimit decides a CPU limit above a request of that amount, or no limit. The limit rises if it leaves less room
+// above the request than today, or if a trial has failed at it.
+func (c container) burstLimit(request float64) Value {
+	today := c.todaysBurstLimit()
+	if today == 0 {
+		return c.decide(cpuLimit, nil, bounds{})
+	}
+	var needs []need
+	if !c.keepsOwnCPULimit() {
+		byDefault := c.goal.Steps.Down(trial.CPU, today)
+		needs = append(needs, exactly(trial.FromBounds, byDefault, "a LimitRange gives every container a CPU limit"))
+	}
+	room := float64(mostBurstRoom)
+	if todaysRequest := c.goal.Before.Request(c.Limit); todaysRequest > 0 && today > todaysRequest {
+		room = min(room, float64(today)/float64(todaysRequest))
+	}
+	warm := IsWarm(c.goal, c.Limit)
+	if !warm || request > float64(today) {
+		needs = append(needs, c.roundedUp(trial.FromTest, room*request, "leaves room for bursts above %s", c.text(request)))
+	}
+	failures := slices.DeleteFunc(slices.Clone(c.Failures), func(f Failure) bool { return !warm && !f.AboveRequest })
+	needs = append(needs, c.stepsAboveFailures(failures)...)
+	if warm {
+		needs = append(needs, c.earlierResult())
+	}
+	return c.decide(cpuLimit, needs, c.burstLimitBounds(request))
+}

@@ -1,0 +1,53 @@
+package policy
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// This file says when values can't be confirmed because production needs more.
+
+// Unmet returns a sentence if the bounds hold a limit below what production has used or will fill, and "" otherwise.
+func Unmet(g trial.Goal, l trial.Searched, limit Value) string {
+	if limit.Amount == 0 || limit.Amount == MostForJob(g, l.Limit) {
+		return ""
+	}
+	withHeadroom := float64(limit.Amount) * (1 + headroomOf(g, l.Resource))
+	for _, f := range limit.Floors {
+		ofProduction := f.Source == trial.FromProduction || f.Source == trial.FromConfigured
+		if ofProduction && float64(f.Amount) > withHeadroom {
+			return fmt.Sprintf("%s may be %s at most, and production needs more (%s). "+
+				"Raise tuning.bounds, or pass --ignore-production",
+				l.Limit, l.Resource.Text(l.Max), strings.TrimSuffix(f.Why, cutToBounds))
+		}
+	}
+	return ""
+}
+
+// Outgrown returns a sentence if production does not fit into a memory limit that was decided before this evidence was
+// known, and "" otherwise. It adds no headroom, because a search does not begin again for a figure that grew a little.
+func Outgrown(g trial.Goal, e Evidence, limit int64) string {
+	if limit == 0 {
+		return ""
+	}
+	g.Tuning.MemoryLimit = scenarios.LowestLimit // that a lower limit saves nothing is no danger
+	c := newContainer(g, e).withoutOwner()
+	c.headroom = 0
+	size, names := c.configured()
+	needs := []need{c.roundedUp(trial.FromConfigured, size, "%s", names)}
+	needs = append(needs, c.productionsLimitNeeds()...)
+	needs = append(needs, c.roomBesideProductionsHeap(limit))
+	floors, _ := draft{container: c, setting: memoryLimit, needs: needs}.floors()
+	for _, floor := range floors {
+		isForUnmet := limit >= e.Max && floor.Source != trial.FromToday
+		if height(floor) > limit && !isForUnmet {
+			return fmt.Sprintf("the trials passed, but the new memory limit of %s in %s may be too low: %s. "+
+				"Run it again, or pass --ignore-production",
+				c.Resource.Text(limit), e.Container, strings.TrimPrefix(floor.Why, notLowered))
+		}
+	}
+	return ""
+}

@@ -1,0 +1,30 @@
+package policy
+
+import (
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// This file has the needs that CPU and memory share.
+
+// failureStep is the raise after the first failure. The second raise is its square, and so on, because a database may
+// need three times as much in a soak as in a short trial.
+const failureStep = 1.25
+
+// earlierResult returns the need for the limit of an earlier search, or the zero need if there was none.
+func (c container) earlierResult() need {
+	return exactly(trial.FromEarlier, c.Earlier, "an earlier search found it, and it still holds")
+}
+
+// stepsAboveFailures returns a need above each limit that has failed. Each step is larger than the step before it.
+func (c container) stepsAboveFailures(failures []Failure) []need {
+	var needs []need
+	step := 1.0
+	for _, f := range failures {
+		step *= failureStep
+		factor := max(step, f.Heavier)
+		needs = append(needs, c.roundedUp(trial.FromFailure, factor*float64(f.Value),
+			"%s failed in trial %d, plus %s", c.Resource.Text(f.Value), f.Trial, units.Percent(factor-1)))
+	}
+	return needs
+}

@@ -1,0 +1,187 @@
+package policy
+
+import (
+	"cmp"
+	"fmt"
+	"sort"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// This file has what a heap asks of a memory limit.
+
+const (
+	// heapPerLiveData leaves the old generation of the serial collector 60% full, at which it stops growing. G1 starts
+	// to mark at 45%.
+	heapPerLiveData = 2.5
+	// heapRounding allows for a JVM that rounds its heap up to whole regions.
+	heapRounding = 1.1
+)
+
+// DefaultJVM returns the heap of a JVM that only names itself in its log. The JVM's default gives the smallest heap
+// for a limit, so the limit errs on the large side.
+func DefaultJVM(container string) *trial.Heap {
+	return &trial.Heap{Container: container, Source: "a JVM", Share: 0.25, Fillable: true}
+}
+
+// Ceiling returns the size to which the heap may grow under a memory limit. The heap must be known.
+func (e Evidence) Ceiling(limit int64) float64 {
+	return float64(e.Heap.Ceiling(scenarios.Bytes(limit)))
+}
+
+// heapFollowsLimit reports whether a smaller limit makes the heap smaller.
+func (e Evidence) heapFollowsLimit() bool { return e.Heap != nil && e.Heap.Share > 0 }
+
+// isShrinkingJVM reports whether the container is a JVM whose heap gets smaller with its limit.
+func (e Evidence) isShrinkingJVM() bool { return e.heapFollowsLimit() && e.Heap.Fillable }
+
+// restIsFixed reports whether the heap takes all that a higher limit adds, as under Paketo's launcher.
+func (e Evidence) restIsFixed() bool { return e.Heap != nil && e.Heap.Share >= 1 }
+
+// hasLiveData reports whether production has shown the live data of a JVM whose heap shrinks with the limit.
+func (e Evidence) hasLiveData() bool {
+	return e.heapFollowsLimit() && e.Production.HeapData.isKnown() && e.Production.BesideHeap.isKnown()
+}
+
+// heapIsMeasured reports whether production's live data is known, so that the rest of the heap counts as garbage.
+// That is false if the live heap is larger than its known options allow, as when a start script sets other options:
+// then nobody knows what heap another limit would give.
+func (c container) heapIsMeasured() bool {
+	if !c.hasLiveData() {
+		return false
+	}
+	today := c.todaysLimit()
+	return today == 0 || float64(c.Production.HeapSize.Amount) <= heapRounding*c.Ceiling(today)
+}
+
+// besideHeap returns the most that the tested container holds beside its heap. Unless that was measured, all that the
+// container needed may lie beside the heap.
+func (c container) besideHeap() float64 { return cmp.Or(c.Rest.Amount, c.Need.Amount) }
+
+// limitForHeap returns the least limit that gives a heap of that size. The result is above Max if no allowed limit does.
+func (c container) limitForHeap(size float64) float64 {
+	const mi = int(scenarios.MiB)
+	return float64(mi * sort.Search(int(c.Max)/mi+1, func(n int) bool { return c.Ceiling(int64(n*mi)) >= size }))
+}
+
+// limitWithRoomForHeap returns the lowest limit from least upwards that holds its full heap and the rest. The result is
+// above Max if no allowed limit does.
+func (c container) limitWithRoomForHeap(least int64, rest float64) int64 {
+	for least <= c.Max && c.Ceiling(least)+rest > float64(least) {
+		least = c.roundUp(c.Ceiling(least) + rest)
+	}
+	return least
+}
+
+// limitSoFar returns the memory limit that these needs, the lower bounds and the reasons to keep today's limit give.
+// The needs of a heap depend on that limit, because a larger limit may have less room: a JVM takes half of a small
+// limit, whatever its share of a larger limit is.
+func (c container) limitSoFar(needs []need) int64 {
+	d := draft{container: c.withoutOwner(), setting: memoryLimit, needs: needs, bounds: c.memoryLimitBounds()}
+	floors, _ := d.floors()
+	if len(floors) == 0 {
+		return 0
+	}
+	return height(floors[0])
+}
+
+// testedHeapNeeds returns the needs of a tested heap, given the other needs: a heap with room for its data, and a limit
+// with room for that heap when it is full.
+func (c container) testedHeapNeeds(others []need) []need {
+	if c.Heap == nil {
+		return nil
+	}
+	limit := c.limitSoFar(others)
+	if limit == unlimited {
+		return nil
+	}
+	forData := c.heapForTestedData()
+	limit = max(limit, forData.Amount)
+	forFullHeap := c.roomForFullHeap(limit)
+	limit = max(limit, forFullHeap.Amount)
+	return []need{forData, forFullHeap, c.roomBesideProductionsHeap(limit)}
+}
+
+// heapForTestedData returns the need for a limit whose heap holds the data of the test. Unless the live data of a JVM
+// was read, all that the container held may be in the heap.
+func (c container) heapForTestedData() need {
+	if !c.heapFollowsLimit() {
+		return need{}
+	}
+	heap := max(c.Need.Amount, c.Level.Amount)
+	why := "all that it used"
+	switch {
+	case c.LiveDataUnread:
+		heap *= heapPerLiveData
+		why = "live data that is not known yet"
+	case c.LiveData.Amount > 0:
+		heap = heapPerLiveData * c.LiveData.Amount
+		why = fmt.Sprintf("%v times its %s of live data %s",
+			heapPerLiveData, c.text(c.LiveData.Amount), inTrial(c.LiveData))
+	}
+	return c.roundedUp(trial.FromHeap, c.limitForHeap(heap), "a heap of %s (%s) for %s", c.text(heap), c.Heap.Source, why)
+}
+
+// roomForFullHeap returns the need for a full heap, and beside it the rest with headroom, program files and caches.
+func (c container) roomForFullHeap(limitSoFar int64) need {
+	configured, _ := c.configured()
+	rest := c.besideHeap()*(1+c.headroom) + c.Files + configured
+	limit := c.limitWithRoomForHeap(0, rest)
+	if higher := c.limitWithRoomForHeap(limitSoFar, rest); higher > limitSoFar {
+		limit = higher
+	}
+	return exactly(trial.FromHeap, limit, "a full heap of %s (%s), and %s beside it%s",
+		c.text(c.Ceiling(limit)), c.Heap.Source, c.text(c.besideHeap()+configured), c.headroomAndFilesText())
+}
+
+// untestedHeapNeed returns the need for a full heap beside what production has held, given the other needs.
+func (c container) untestedHeapNeed(others []need) need {
+	if c.Heap == nil {
+		return need{}
+	}
+	limit := c.limitSoFar(others)
+	if limit == unlimited || c.heapIsMeasured() {
+		return c.roomBesideProductionsHeap(limit)
+	}
+	held := float64(c.mostUsed().Amount)
+	withRoom := c.limitWithRoomForHeap(limit, held*(1+c.headroom))
+	why := fmt.Sprintf("a full heap (%s), and up to %s beside it", c.Heap.Source, c.text(held))
+	return c.upToTodaysLimit(float64(withRoom), why, plus(c.headroom))
+}
+
+// heapForProductionsData returns the need for a heap that holds the data of the live Pods. A heap that shrinks with the
+// limit can run out without a kill. Unless its live data was measured, all that the container held may be in the heap.
+func (c container) heapForProductionsData() need {
+	most := c.mostUsed()
+	heap := float64(most.Amount)
+	why := fmt.Sprintf("%s may hold %s of live data", most.Source, c.text(heap))
+	if data := c.Production.HeapData; c.heapIsMeasured() {
+		heap = heapPerLiveData * float64(data.Amount)
+		why = fmt.Sprintf("%s has up to %s of live data", data.Source, c.text(float64(data.Amount)))
+	}
+	heap *= (1 + c.headroom) / (1 + c.goal.Tuning.Headroom.Memory) // this is 1, unless Outgrown asks without headroom
+	if today := c.todaysLimit(); today > 0 && heap > c.Ceiling(today) {
+		return aboveToday(why)
+	}
+	return c.upToTodaysLimit(c.limitForHeap(heap), why, ", which needs a heap of "+c.text(heap))
+}
+
+// roomBesideProductionsHeap returns the need for a full heap, and for what a measured JVM held beside its heap in
+// production. It returns the zero need if limitSoFar has that room.
+func (c container) roomBesideProductionsHeap(limitSoFar int64) need {
+	if !c.heapIsMeasured() || limitSoFar == unlimited {
+		return need{}
+	}
+	headroom := c.headroom
+	if c.Production.Sampled.isKnown() {
+		headroom += betweenSamples
+	}
+	beside := c.Production.BesideHeap
+	limit := c.limitWithRoomForHeap(limitSoFar, float64(beside.Amount)*(1+headroom))
+	if limit <= limitSoFar {
+		return need{}
+	}
+	why := fmt.Sprintf("%s used %s beside a heap that may fill", beside.Source, c.text(float64(beside.Amount)))
+	return c.upToTodaysLimit(float64(limit), why, plus(headroom))
+}

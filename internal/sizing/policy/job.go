@@ -1,0 +1,75 @@
+package policy
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+const (
+	// idleRun is the difference between two runs of a Job that their starts explain.
+	idleRun = 5 * time.Second
+	// otherWorkBy is how many times as long a real run takes if the copy of the Job did other work.
+	otherWorkBy = 3
+)
+
+// MostForJob returns the most CPU that a Job without a deadline gets: today's request, or today's limit if the request
+// is to equal the limit. It returns 0 for a Job with a deadline, for memory and for a service.
+func MostForJob(g trial.Goal, l trial.Limit) int64 {
+	if g.Job == nil || g.Job.MaxDuration+g.Job.Deadline > 0 || l.Resource != trial.CPU {
+		return 0
+	}
+	if NeedsQuota(g, l.Container) {
+		return g.Steps.Down(trial.CPU, cmp.Or(g.Before.Request(l), g.Before.Limit(l)))
+	}
+	today := g.Steps.Down(trial.CPU, g.Before.Limit(l))
+	searched, found := lists.Find(g.Limits, func(s trial.Searched) bool { return s.Limit == l })
+	if found && today > 0 {
+		return max(today, searched.Min)
+	}
+	return today
+}
+
+// StaysAsToday reports whether a Job that needs more CPU than tooLittle keeps today's CPU, whatever further runs show.
+func StaysAsToday(g trial.Goal, l trial.Limit, tooLittle int64) bool {
+	today := MostForJob(g, l)
+	return today > 0 && float64(tooLittle)*(1+g.Tuning.Headroom.CPU) >= float64(today)
+}
+
+// LighterRun returns a sentence if the real runs of a Job take clearly longer than its trial with generous limits, and
+// "" otherwise.
+func LighterRun(g trial.Goal, generous trial.Trial) string {
+	if !realRunIsLonger(g, generous, ClearlyMore) {
+		return ""
+	}
+	return fmt.Sprintf("the copy ended after %s, but a real run took %s",
+		units.Time(generous.Observation.Window), units.Time(g.Job.LastRun))
+}
+
+// ShorterRun returns a sentence if the trial with generous limits ended too soon to have done the work of a real run,
+// and "" otherwise.
+func ShorterRun(g trial.Goal, generous trial.Trial) string {
+	if !realRunIsLonger(g, generous, otherWorkBy) {
+		return ""
+	}
+	return LighterRun(g, generous) + ", so the copy did not do the same work. " +
+		"Give it data in workload.copy_patch (docs/jobs.md), or pass --ignore-production"
+}
+
+// realRunIsLonger reports whether the last real run took more than factor times as long as the trial. It allows for
+// today's CPU limit, because a real run is slower if it has less CPU than the trial.
+func realRunIsLonger(g trial.Goal, generous trial.Trial, factor float64) bool {
+	o := generous.Observation
+	took := o.Window
+	for _, c := range o.Containers {
+		if today, _ := g.Before.Of(c.Container); c.CPU != nil && today.CPULimit > 0 {
+			took = max(took, time.Duration(*c.CPU/today.CPULimit.Cores()*float64(o.Window)))
+		}
+	}
+	allowed := max(time.Duration(factor*float64(took)), took+idleRun)
+	return g.Job.LastRun > allowed+o.Job.Overhead // the time of a real run may include its start
+}

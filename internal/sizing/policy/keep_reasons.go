@@ -1,0 +1,269 @@
+package policy
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// This file has the rows of the table in keep.go, in the same order. The row for a stall is in pile_up.go. The function
+// of a row returns the sentence for the user if its reason holds, and "" if the reason does not hold.
+
+const (
+	notLowered    = "not lowered: "
+	savesNothing  = "kept: a lower limit would save nothing"
+	burstsAreFree = "without a limit, bursts may use spare CPU"
+	usageUnknown  = "its usage is not known"
+	alsoALimit    = "only a test can find a request that is also a limit"
+)
+
+// when returns the sentence if the condition is true, and "" otherwise.
+func when(condition bool, sentence string) string {
+	if condition {
+		return sentence
+	}
+	return ""
+}
+
+// limitHasAnOwner returns a reason if somebody else sets the values, unless today's limit is too low.
+func (d draft) limitHasAnOwner() string {
+	owner := d.Production.LeftTo
+	return when(owner != "" && !d.limitMustRise, "left as it is: "+owner)
+}
+
+// requestHasAnOwner returns a reason if somebody else sets the request, unless the request equals a limit that rises.
+func (d draft) requestHasAnOwner() string {
+	owner := d.Production.LeftTo
+	risesWithLimit := d.limitMustRise && d.requestIsLimit()
+	return when(owner != "" && !risesWithLimit, "left as it is: "+owner)
+}
+
+// outgrowsItsOwnersLimit reports whether the container needs more than today's limit. If the owner sets the limit too,
+// only the needs of a test count, because the owner reacts to production by itself.
+func (c container) outgrowsItsOwnersLimit() bool {
+	needed := c.withoutOwner().sizes().Limit
+	today := c.todaysLimit()
+	if c.goal.Before.Limit(c.Limit) == 0 || needed.Amount <= today {
+		return false
+	}
+	testNeedsMore := c.Need.Amount > 0 && slices.ContainsFunc(needed.Floors, func(f trial.Floor) bool {
+		return f.Source != trial.FromProduction && f.Amount > today
+	})
+	return testNeedsMore || !c.Production.LimitIsLeft
+}
+
+// untestedCPUIsAlsoALimit returns a reason if no test has run, and the CPU request is also the most that a Pod gets.
+func (d draft) untestedCPUIsAlsoALimit() string {
+	return when(d.Untested && CPUNeedsTest(d.goal, d.Container), notLowered+alsoALimit)
+}
+
+// cpuLimitIsUntested returns a reason if no test has run, because a history can't show when a CPU limit throttles.
+func (d draft) cpuLimitIsUntested() string {
+	if d.goal.Before.Limit(d.Limit) == 0 {
+		return when(d.Untested, burstsAreFree)
+	}
+	return when(d.Untested, savesNothing)
+}
+
+// memoryLimitIsUntested returns a reason if no test has run, unless the user has asked for the lowest limit.
+func (d draft) memoryLimitIsUntested() string {
+	switch {
+	case !d.Untested || d.asksForLowestLimit():
+		return ""
+	case d.todaysLimit() == 0:
+		return "none, as today: a first limit is a new way to be killed"
+	case d.requestIsLimit() || d.isShrinkingJVM():
+		return notLowered + "only a test can show that a lower one is safe"
+	}
+	return savesNothing
+}
+
+// historyIsOfALargerHeap returns a reason if a JVM has used more than today's limit, which happened under an earlier
+// limit. That usage says nothing about the request.
+func (d draft) historyIsOfALargerHeap() string {
+	limit := d.bounds.most
+	limitStays := limit > 0 && limit <= d.todaysLimit() && limit >= d.goal.Before.Limit(d.Limit)
+	usedMore := d.hasLiveData() && d.Production.Usage.Amount > d.todaysLimit()
+	applies := d.Untested && !IsGuaranteed(d.goal)
+	return when(applies && limitStays && usedMore, notLowered+"its history is of a larger heap")
+}
+
+// memoryLimitIsFree returns a reason if a lower memory limit would not lower the request, which is what costs money.
+func (d draft) memoryLimitIsFree() string {
+	if d.Untested || !LimitStays(d.goal, d.Evidence) {
+		return ""
+	}
+	_, why := d.todaysLimitWithinRanges()
+	return why
+}
+
+// freeMemoryLimit returns the amount that memoryLimitIsFree keeps.
+func (d draft) freeMemoryLimit() int64 {
+	amount, _ := d.todaysLimitWithinRanges()
+	return amount
+}
+
+// todaysLimitWithinRanges returns today's memory limit as far as the LimitRanges allow, and why it has that amount.
+func (c container) todaysLimitWithinRanges() (amount int64, why string) {
+	today := cmp.Or(c.todaysLimit(), int64(c.goal.DefaultMemoryLimit))
+	if today == 0 {
+		return 0, "none, as today: a limit would save nothing"
+	}
+	amount = today
+	why = savesNothing
+	for _, r := range c.ranges() {
+		if r.Max > 0 && r.Max < amount {
+			amount = c.goal.Steps.Down(trial.Memory, r.Max)
+			why = "the most that the cluster allows"
+		}
+		if r.MaxRatio == 0 {
+			continue
+		}
+		tied := c.goal.Steps.Down(trial.Memory, int64(r.MaxRatio*c.requestWithoutRatio(today)))
+		if tied > 0 && tied < amount {
+			amount = tied
+			why = "a LimitRange ties the request to the limit, so a higher limit would raise it"
+		}
+	}
+	return amount, why
+}
+
+// requestWithoutRatio returns the memory request under the limit if no LimitRange had a maximum ratio. It ignores the
+// usage in the soak, because that usage changes with each soak, and each new limit would need another soak.
+func (c container) requestWithoutRatio(limit int64) float64 {
+	c.Used = c.testedMemory()
+	c.goal.Ranges = lists.Map(c.goal.Ranges, func(r trial.Range) trial.Range {
+		r.MaxRatio = 0
+		return r
+	})
+	return float64(c.withoutOwner().testedMemoryRequest(limit).Amount)
+}
+
+// cpuLimitIsFree returns a reason for a tested CPU limit above the request, or for none. If only a LimitRange gives
+// the container a CPU limit, that limit is a need instead.
+func (d draft) cpuLimitIsFree() string {
+	switch {
+	case d.Untested:
+		return ""
+	case d.keepsOwnCPULimit():
+		return savesNothing
+	}
+	return when(d.goal.DefaultCPULimit == 0, burstsAreFree)
+}
+
+// freeCPULimit returns the amount that cpuLimitIsFree keeps, which is 0 for no limit.
+func (d draft) freeCPULimit() int64 { return d.goal.Steps.Down(trial.CPU, d.todaysBurstLimit()) }
+
+// historyShowsNoUsage returns a reason if no test has run, and production's usage is not known either.
+func (d draft) historyShowsNoUsage() string {
+	if !d.Untested || d.Production.Usage.isKnown() {
+		return ""
+	}
+	wouldBeALimit := d.Resource == trial.Memory && IsGuaranteed(d.goal)
+	return notLowered + cmp.Or(d.WhyKept, when(wouldBeALimit, alsoALimit), usageUnknown)
+}
+
+// nothingShowsAFirstRequest returns a reason if a service has no memory request today, and its test shows none.
+func (d draft) nothingShowsAFirstRequest() string {
+	getsOneAnyway := d.Untested || d.requestCoversAJobsPeak() || d.goal.Reserved.Fargate
+	if getsOneAnyway || d.todaysRequest() > 0 {
+		return ""
+	}
+	return cmp.Or(d.callerKeepsRequest(), d.testShowsNoMemoryUsage())
+}
+
+// testShowsNoCPUUsage returns a reason if the request follows the warm usage, and no soak has shown that usage yet.
+func (d draft) testShowsNoCPUUsage() string {
+	return when(!d.Untested && d.requestFollowsUsage && d.Warm == nil, "kept: "+usageUnknown)
+}
+
+// cpuRequestWithoutUsage returns the amount that testShowsNoCPUUsage keeps.
+func (d draft) cpuRequestWithoutUsage() int64 {
+	return cmp.Or(d.goal.Before.Request(d.Limit), d.limitInManifest(), int64(scenarios.ConservativeCPU))
+}
+
+// callerKeepsRequest returns the caller's own reason, if there is one.
+func (d draft) callerKeepsRequest() string { return when(d.WhyKept != "", notLowered+d.WhyKept) }
+
+// testShowsNoMemoryUsage returns a reason if no trial has measured what the memory request has to cover.
+func (d draft) testShowsNoMemoryUsage() string {
+	measured := d.Used.Amount > 0 || d.heapWillFill(d.bounds.most)
+	if d.requestCoversAJobsPeak() {
+		measured = d.Measured || d.Passed
+	}
+	return when(!d.Untested && !d.goal.Reserved.Fargate && !measured, notLowered+usageUnknown)
+}
+
+// untestedRequestWouldBeALimit returns a reason if a Pod is to become Guaranteed without a test. A request for all of
+// a limit that stays would only cost more.
+func (d draft) untestedRequestWouldBeALimit() string {
+	return when(d.Untested && IsGuaranteed(d.goal), notLowered+alsoALimit)
+}
+
+// fargateHasNoOtherLimit returns a reason on Fargate, where the request of a container without a limit is its limit.
+func (d draft) fargateHasNoOtherLimit() string {
+	return when(!d.Untested && d.goal.Reserved.Fargate, notLowered+onFargate)
+}
+
+// requestLacksEvidence returns a reason if the evidence of production's usage has a gap.
+func (d draft) requestLacksEvidence() string {
+	return when(d.Production.RequestGap != "", notLowered+d.Production.RequestGap)
+}
+
+// noLimitIsLargeEnough returns a reason if a container without a limit has used more than any limit may be.
+func (d draft) noLimitIsLargeEnough() string {
+	use, found := lists.Find(d.countedUsages(), d.outgrowsAnyLimit)
+	return when(found, "none, as today: "+use.text)
+}
+
+// needExceedsToday returns a reason if an uncertain need of the first step is above today's value.
+func (d draft) needExceedsToday() string {
+	n, found := lists.Find(d.needs, func(n need) bool { return n.aboveToday })
+	return when(found, notLowered+n.Why)
+}
+
+// limitIsCloseToUnreclaimable returns a reason if today's limit is about what nearlyFull would raise a limit to. So
+// no run takes back the raise of an earlier run.
+func (d draft) limitIsCloseToUnreclaimable() string {
+	if !d.Production.Unreclaimable.isKnown() || d.todaysLimit() == 0 {
+		return ""
+	}
+	f := d.fullness()
+	return when(f.room <= f.most*(1+d.headroom+betweenSamples)*Noise, notLowered+d.unreclaimableText())
+}
+
+// limitWasRaisedAfterAKill returns a reason if a Pod was OOM-killed at a lower limit, and today's limit may be the
+// user's answer to that kill.
+func (d draft) limitWasRaisedAfterAKill() string {
+	return when(d.Production.Killed.isKnown() && d.afterKill().Amount == 0, notLowered+d.killText())
+}
+
+// podWasEvicted returns a reason after an eviction, because a node first evicts the Pods that exceed their requests.
+func (d draft) podWasEvicted() string {
+	evicted := d.Production.Evicted
+	return when(evicted.isKnown(), notLowered+evicted.Source+" was evicted for memory"+Since(evicted.Ago))
+}
+
+// limitLacksEvidence returns a reason if the evidence of production's peaks has a gap.
+func (d draft) limitLacksEvidence() string {
+	return when(d.Production.LimitGap != "", notLowered+d.Production.LimitGap)
+}
+
+// testIsLighterThanProduction returns a reason if the live Pods use clearly more than the test, for less than a day.
+func (d draft) testIsLighterThanProduction() string {
+	return when(d.testProvesTooLittle(), notLowered+"the test is lighter than production")
+}
+
+// historyShowsNoMemory returns a reason if the lowest limit is asked for without a test, and no usage is known.
+func (d draft) historyShowsNoMemory() string {
+	return when(d.Untested && d.asksForLowestLimit() && !d.mostUsed().isKnown(), notLowered+usageUnknown)
+}
+
+// callerKeepsLimit returns the caller's own reason after a test. Without a test, that reason is about the request.
+func (d draft) callerKeepsLimit() string { return when(!d.Untested, d.callerKeepsRequest()) }
+
+// limitInManifest returns today's limit without what a LimitRange or a VPA has added, or 0 if there is none.
+func (d draft) limitInManifest() int64 { return d.goal.Before.Limit(d.Limit) }

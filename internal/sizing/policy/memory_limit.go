@@ -1,0 +1,129 @@
+package policy
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// This file is the first step for the memory limit. memory_production.go, heap.go and pile_up.go have more needs.
+
+// No test has measured what a stall needs, so a limit that falls without a test keeps wide margins.
+const (
+	// overPeak is how many times its peak such a limit is, if a higher limit costs nothing.
+	overPeak = 2
+	// leastUntestedLimit protects small services, in which a few waiting requests may take more than all the rest.
+	leastUntestedLimit = int64(128 * scenarios.MiB)
+)
+
+// memoryLimit decides the memory limit.
+func (c container) memoryLimit() Value {
+	return c.decide(memoryLimit, c.memoryLimitNeeds(), c.memoryLimitBounds())
+}
+
+// memoryLimitNeeds returns all that the memory limit has to cover.
+func (c container) memoryLimitNeeds() []need {
+	switch {
+	case c.Untested && c.asksForLowestLimit():
+		return c.lowestUntestedLimitNeeds()
+	case c.Untested:
+		return c.productionsLimitNeeds()
+	}
+	needs := slices.Concat(
+		[]need{c.heldInTrials(), c.earlierResult()},
+		c.stepsAboveFailures(c.Failures),
+		[]need{c.cachesBesideNeed()},
+		c.productionsLimitNeeds(),
+		[]need{c.roomForStall()},
+	)
+	return append(needs, c.testedHeapNeeds(needs)...)
+}
+
+// asksForLowestLimit reports whether the user wants a lower memory limit even if that saves no money.
+func (c container) asksForLowestLimit() bool {
+	return c.goal.Tuning.MemoryLimit == scenarios.LowestLimit
+}
+
+// LimitStays reports whether a memory limit is above its request, or is unset beside a request. Only the request costs
+// money, so a lower limit would be a risk that saves nothing. The limit still rises if a need is above it.
+func LimitStays(g trial.Goal, e Evidence) bool {
+	if e.Resource != trial.Memory || g.Tuning.MemoryLimit != scenarios.KeepLimit {
+		return false
+	}
+	requestByDefault := g.DefaultMemoryRequest > 0 && g.DefaultMemoryRequest != g.DefaultMemoryLimit
+	hasRequest := g.Before.Request(e.Limit) > 0 || requestByDefault
+	return hasRequest && !memoryIsEqual(g, e.Container) && !e.FillsLimit
+}
+
+// heldInTrials returns the need for what the trials held: that amount plus headroom, plus program files, plus what
+// forked workers will copy. A JVM with known live data has no such need, because what it holds depends on its limit.
+func (c container) heldInTrials() need {
+	amount := c.testedMemory().Amount*(1+c.headroom) + c.Files + c.Shared
+	switch {
+	case c.LiveData.Amount > 0:
+		return need{}
+	case c.soakSettledHigher():
+		return c.roundedUp(trial.FromTest, amount, "it used %s in the soak of trial %d%s",
+			c.text(c.Level.Amount), c.Level.Trial, c.marginsText())
+	case c.Earlier > 0:
+		return need{}
+	}
+	return c.roundedUp(trial.FromTest, amount, "%s%s", c.needText(), c.marginsText())
+}
+
+// soakSettledHigher reports whether a long soak has settled clearly above what the short trials needed.
+func (c container) soakSettledHigher() bool {
+	sizedFor := max(c.Need.Amount, float64(c.Earlier)/(1+c.headroom))
+	return Outgrew(c.goal, trial.Memory, sizedFor, c.Level.Amount)
+}
+
+// testedMemory returns the memory that the trials have needed.
+func (c container) testedMemory() Figure {
+	if c.soakSettledHigher() {
+		return c.Level
+	}
+	return c.Need
+}
+
+// cachesBesideNeed returns the need for the configured caches and volumes when they are full, beside the tested need.
+func (c container) cachesBesideNeed() need {
+	size, names := c.configured()
+	if size == 0 {
+		return need{}
+	}
+	return c.roundedUp(trial.FromConfigured, (size+c.Need.Amount)*(1+c.headroom)+c.Files,
+		"%s, and %s beside that%s", names, c.text(c.Need.Amount), c.headroomAndFilesText())
+}
+
+// configured returns the sum of the sizes that the user has set for caches and volumes in memory, and their names.
+func (c container) configured() (size float64, names string) {
+	var all []string
+	for _, r := range []Reading{c.Production.Cache, c.Production.Saving, c.Production.Tmpfs} {
+		if r.isKnown() {
+			size += float64(r.Amount)
+			all = append(all, c.text(float64(r.Amount))+" for "+r.Source)
+		}
+	}
+	return size, strings.Join(all, ", ")
+}
+
+// lowestUntestedLimitNeeds returns the needs of a limit that may fall without a test. What production has held stands
+// in for the need of a trial. That may count a cache or a heap twice, so none of these needs raises today's limit.
+func (c container) lowestUntestedLimitNeeds() []need {
+	needs := c.productionsLimitNeeds()
+	most := c.mostUsed()
+	held := float64(most.Amount)
+	if !c.heapIsMeasured() && !memoryIsEqual(c.goal, c.Container) {
+		needs = append(needs, c.upToTodaysLimit(overPeak*held, most.text, plus(overPeak-1)))
+	}
+	if size, names := c.configured(); size > 0 {
+		why := fmt.Sprintf("%s, and up to %s beside that", names, c.text(held))
+		needs = append(needs, c.upToTodaysLimit((size+held)*(1+c.headroom), why, plus(c.headroom)))
+	}
+	least := float64(leastUntestedLimit)
+	needs = append(needs, c.upToTodaysLimit(least, "without a test, no limit falls below "+c.text(least), ""))
+	return append(needs, c.untestedHeapNeed(needs))
+}

@@ -1,0 +1,194 @@
+package policy
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// This file is the first step for the memory request.
+
+const (
+	// leastMargin is the least that a memory request adds to the usage. It is one step of Go's heap.
+	leastMargin = float64(4 * scenarios.MiB)
+
+	onFargate = "on Fargate, a Pod gets only what it requests"
+)
+
+// memoryRequest decides the memory request under the new limit.
+func (c container) memoryRequest(limit Value) Value {
+	switch {
+	case c.Untested:
+		return c.untestedMemoryRequest(limit)
+	case c.goal.Reserved.Fargate:
+		return c.fargateMemoryRequest(limit)
+	}
+	return c.testedMemoryRequest(limit.Amount)
+}
+
+// testedMemoryRequest decides the memory request after a test. A limit of 0 is not set.
+func (c container) testedMemoryRequest(limit int64) Value {
+	if why := c.whyRequestEqualsLimit(limit); why != "" {
+		return c.sameAsLimit(limit, why)
+	}
+	needs := []need{c.usedInTrials(), c.testedHeapWhenFull(limit)}
+	if c.requestCoversAJobsPeak() {
+		needs = []need{c.peakOfJob()}
+	}
+	needs = append(needs, c.usedInProduction(limit), c.cacheWhenFull())
+	return c.decide(memoryRequest, needs, c.requestBounds(0, limit))
+}
+
+// whyRequestEqualsLimit returns why a tested memory request has to equal its limit, or "" if it may be lower.
+func (c container) whyRequestEqualsLimit(limit int64) string {
+	isJob := c.goal.Job != nil
+	isTodaysLimit := limit == c.goal.Before.Limit(c.Limit)
+	limitWasKept := c.WhyKept != "" && isTodaysLimit
+	jobIsUnmeasured := isJob && c.Production.RequestGap != "" && isTodaysLimit
+	switch {
+	case limit == 0, c.requestCoversAJobsPeak(), limitWasKept, jobIsUnmeasured:
+		return ""
+	case isJob:
+		return "the same as the limit: an evicted Job loses its work"
+	case memoryIsEqual(c.goal, c.Container):
+		return c.equalText()
+	case c.Used.Amount == 0 && !LimitStays(c.goal, c.Evidence):
+		return "the same as the limit: " + usageUnknown
+	}
+	return ""
+}
+
+// equalText returns the sentence of a memory request that equals its limit because of the Pod's QoS class, or as today.
+func (c container) equalText() string {
+	if IsGuaranteed(c.goal) {
+		return "the same as the limit (Guaranteed)"
+	}
+	return "the same as the limit, as today"
+}
+
+// usedInTrials returns the need for the working set at the stated load, plus half the headroom and what forked workers
+// will copy. The margin is there because another Pod may settle a little higher.
+func (c container) usedInTrials() need {
+	if c.Used.Amount == 0 {
+		return need{}
+	}
+	margin := max(c.Used.Amount*c.headroom/2, leastMargin)
+	return c.roundedUp(trial.FromUsage, c.Used.Amount+margin+c.Shared,
+		"it used %s %s, plus %s%s", c.text(c.Used.Amount), inTrial(c.Used), c.text(margin), c.workersText())
+}
+
+// heapWillFill reports whether garbage will fill a heap whose size is known under that limit.
+func (c container) heapWillFill(limit int64) bool {
+	return c.Heap != nil && c.Heap.Fillable && (limit > 0 || !c.heapFollowsLimit())
+}
+
+// testedHeapWhenFull returns the need for the heap of a JVM and for the rest. Garbage fills the whole heap sooner or
+// later, unless the collector keeps the heap as small as its live data allows.
+func (c container) testedHeapWhenFull(limit int64) need {
+	if !c.heapWillFill(limit) {
+		return need{}
+	}
+	heap := c.Ceiling(limit)
+	why := "its heap of %s will fill"
+	if lean := heapPerLiveData * c.LiveData.Amount; c.Heap.Lean && lean > 0 && lean < heap {
+		heap = lean
+		why = "its heap will grow to %s"
+	}
+	return c.roundedUp(trial.FromHeap, heap+c.besideHeap()*(1+c.headroom/2), why+", and %s is beside it, plus %s",
+		c.text(heap), c.text(c.besideHeap()), units.Percent(c.headroom/2))
+}
+
+// requestCoversAJobsPeak reports whether the container is that of a Job whose limit stays. Its request then covers the
+// peak, as a limit would, because an evicted Job loses its work.
+func (c container) requestCoversAJobsPeak() bool {
+	return c.goal.Job != nil && LimitStays(c.goal, c.Evidence)
+}
+
+// peakOfJob returns the need for the lowest memory limit that the Job could have.
+func (c container) peakOfJob() need {
+	if !c.Measured && !c.Passed {
+		return need{}
+	}
+	limit, _ := c.neededLimit()
+	return exactly(limit.Floors[0].Source, limit.Amount, "%s", limit.Why())
+}
+
+// usedInProduction returns the need for what the live Pods usually hold. For a measured JVM, it replaces today's heap
+// with the heap that the JVM will have under the new limit.
+func (c container) usedInProduction(limit int64) need {
+	use := c.Production.Usage
+	used := float64(use.Amount)
+	if !use.isKnown() || !c.heapIsMeasured() || limit == 0 {
+		return c.roundedUp(trial.FromProduction, used, "%s used %s", use.Source, c.text(used))
+	}
+	todaysHeap := float64(c.Production.HeapSize.Amount)
+	heap := c.Ceiling(limit)
+	if c.Heap.Lean {
+		heap = min(heap, todaysHeap, used)
+	}
+	rest := max(used-todaysHeap, 0)
+	return c.roundedUp(trial.FromProduction, heap+rest,
+		"%s used %s beside its heap, which will take %s", use.Source, c.text(rest), c.text(heap))
+}
+
+// cacheWhenFull returns the need for a configured cache, plus half the headroom.
+func (c container) cacheWhenFull() need {
+	cache := c.Production.Cache
+	size := float64(cache.Amount)
+	return c.roundedUp(trial.FromConfigured, size*(1+c.headroom/2),
+		"%s will fill its %s, plus %s", cache.Source, c.text(size), units.Percent(c.headroom/2))
+}
+
+// fargateMemoryRequest decides a request that covers all that the limit does. The requests choose the machine of a
+// Fargate Pod, so there is no spare memory to use.
+func (c container) fargateMemoryRequest(limit Value) Value {
+	if limit.Amount > 0 {
+		return c.sameAsLimit(limit.Amount, "the same as the limit: "+onFargate)
+	}
+	var needs []need
+	for _, floor := range limit.Floors {
+		needs = append(needs, exactly(floor.Source, floor.Amount, "%s; %s", floor.Why, onFargate))
+	}
+	return c.decide(memoryRequest, needs, bounds{least: max(c.Min, 1)})
+}
+
+// untestedMemoryRequest decides the memory request from production alone.
+func (c container) untestedMemoryRequest(limit Value) Value {
+	inForce := limit.Amount // a limit that stays may be higher in the live Pods than in the manifest
+	if limit.Floors[0].Source == trial.FromToday {
+		inForce = c.todaysLimit()
+	}
+	most := cmp.Or(limit.Amount, inForce)
+	movesWithLimit := c.requestIsLimit() || inForce != c.todaysLimit()
+	if inForce > 0 && memoryIsEqual(c.goal, c.Container) && movesWithLimit {
+		return c.sameAsLimit(most, c.equalText())
+	}
+	needs := []need{c.unmeasuredHeapWhenFull(inForce), c.usedInProduction(inForce), c.cacheWhenFull()}
+	allowed := c.requestBounds(1, inForce)
+	allowed.most = most
+	return c.decide(memoryRequest, needs, allowed)
+}
+
+// unmeasuredHeapWhenFull returns the need of an untested JVM whose heap will hold more garbage than its usage shows.
+func (c container) unmeasuredHeapWhenFull(limit int64) need {
+	if c.Heap == nil || !c.Heap.Fillable || c.Heap.Lean || c.heapIsMeasured() {
+		return need{}
+	}
+	heap := c.Ceiling(limit)
+	today := c.todaysLimit()
+	growth := heap - c.Ceiling(today)
+	switch {
+	case today > 0 && growth > 0:
+		use := c.Production.Usage
+		return c.roundedUp(trial.FromHeap, float64(use.Amount)+growth,
+			"%s used %s, and its heap grows by %s with the limit", use.Source, c.text(float64(use.Amount)), c.text(growth))
+	case c.heapFollowsLimit(): // its live data is not known, and that gap keeps the request
+		return need{}
+	case c.roundUp(heap) < c.todaysRequest():
+		return c.roundedUp(trial.FromHeap, heap, "its heap of %s will fill (%s)", c.text(heap), c.Heap.Source)
+	}
+	return aboveToday(fmt.Sprintf("its heap of %s will fill", c.text(heap)))
+}

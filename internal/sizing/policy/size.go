@@ -1,0 +1,218 @@
+package policy
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// Sizes are the values of one resource of a container.
+type Sizes struct {
+	Request, Limit Value
+	// Tested is the limit under search. It differs from Limit only if a CPU request is tested as a limit.
+	Tested Value
+}
+
+// Value is a request or a limit, in millicores or bytes. An Amount of 0 means that the value is not set.
+type Value struct {
+	Amount int64
+	// Floors begin with the floor that has decided the value.
+	Floors []trial.Floor
+}
+
+// Why returns the sentence of the floor that has decided the value.
+func (v Value) Why() string { return v.Floors[0].Why }
+
+// Size returns the request and the limit that Plimsoll recommends.
+func Size(g trial.Goal, e Evidence) Sizes {
+	c := newContainer(g, e)
+	if e.Production.LeftTo != "" {
+		c.limitMustRise = c.outgrowsItsOwnersLimit()
+	}
+	return c.sizes()
+}
+
+// SizeForTrials returns the values at which trials run. They differ from the recommended values only if somebody else
+// sets those, such as an active VPA: a test still has to show what the container needs.
+func SizeForTrials(g trial.Goal, e Evidence) Sizes { return newContainer(g, e).withoutOwner().sizes() }
+
+// container is one resource of a container, with all that its values depend on.
+type container struct {
+	Evidence
+	goal     trial.Goal
+	headroom float64
+	// limitMustRise is true if somebody else sets the values, and today's limit is too low nevertheless.
+	limitMustRise bool
+	// requestFollowsUsage is true while a CPU request is decided by the usage, and not by a tested limit.
+	requestFollowsUsage bool
+}
+
+func newContainer(g trial.Goal, e Evidence) container {
+	return container{Evidence: e, goal: g, headroom: headroomOf(g, e.Resource)}
+}
+
+// headroomOf returns the margin that the scenario file adds to a limit, as a ratio.
+func headroomOf(g trial.Goal, r trial.Resource) float64 {
+	if r == trial.CPU {
+		return g.Tuning.Headroom.CPU
+	}
+	return g.Tuning.Headroom.Memory
+}
+
+// withoutOwner returns the container as if nobody else set its values.
+func (c container) withoutOwner() container {
+	c.Production.LeftTo = ""
+	return c
+}
+
+// sizes decides the request and the limit.
+func (c container) sizes() Sizes {
+	if c.Resource == trial.CPU {
+		return c.cpuSizes()
+	}
+	limit := c.memoryLimit()
+	return Sizes{Request: c.memoryRequest(limit), Limit: limit, Tested: limit}
+}
+
+// setting says which value is being decided. A reason to keep today's value may apply to several settings.
+type setting int
+
+const (
+	cpuRequest setting = 1 << iota
+	cpuLimit
+	// cpuRequestAndLimit is a CPU limit that the request will equal.
+	cpuRequestAndLimit
+	memoryRequest
+	memoryLimit
+	// requestAsLimit is a request that takes the amount of its limit.
+	requestAsLimit
+)
+
+// draft is a value after the first two steps.
+type draft struct {
+	container
+	setting setting
+	needs   []need
+	bounds  bounds
+}
+
+// decide returns the largest floor of the three steps, cut to the upper bound.
+func (c container) decide(s setting, needs []need, allowed bounds) Value {
+	d := draft{container: c, setting: s, needs: needs, bounds: allowed}
+	floors, unchanged := d.floors()
+	value := Value{Amount: floors[0].Amount, Floors: floors}
+
+	// Without a test, a higher limit that a LimitRange or a VPA gives the live Pods is not copied into the manifest.
+	if c.Untested && s == memoryLimit && floors[0].Source == trial.FromToday {
+		value.Amount = c.goal.Before.Limit(c.Limit)
+	}
+	isLimit := s&(memoryLimit|cpuLimit|cpuRequestAndLimit) != 0
+	if most := allowed.upperBound(floors); most > 0 && value.Amount > most && !(unchanged && isLimit) {
+		value.Amount = most
+		floors[0].Why += allowed.whyCut
+	}
+	return value
+}
+
+// floors returns the floors of the three steps, with the largest first. Today's value wins a tie. If a reason leaves
+// the value unchanged, that reason comes first whatever its amount is, and unchanged is true.
+func (d draft) floors() (all []trial.Floor, unchanged bool) {
+	needed := floorsOf(d.needs)
+	required := d.bounds.owners
+	kept, left := d.reasonsToKeep()
+
+	all = slices.Concat(kept, needed, required)
+	slices.SortStableFunc(all, func(a, b trial.Floor) int { return cmp.Compare(height(b), height(a)) })
+	if least := d.bounds.least; least > 0 && (len(all) == 0 || least > height(all[0])) {
+		lowerBound := trial.Floor{Source: trial.FromBounds, Amount: least, Why: "the least that is allowed"}
+		all = slices.Insert(all, 0, lowerBound)
+	}
+	if left != nil {
+		return slices.Insert(all, 0, *left), true
+	}
+	return all, false
+}
+
+// unlimited is the height of a limit that is not set.
+const unlimited = math.MaxInt64
+
+// height returns the amount by which a floor is compared with others. A limit that stays unset is above every amount.
+func height(f trial.Floor) int64 { return cmp.Or(f.Amount, unlimited) }
+
+// need is one amount that a value has to cover. The zero need asks for nothing.
+type need struct {
+	trial.Floor
+	// aboveToday is true if the amount is too uncertain to raise today's value, and exceeds that value. The need is
+	// then no floor, but a reason to keep today's value.
+	aboveToday bool
+}
+
+// floorsOf returns the floors of those needs that ask for an amount.
+func floorsOf(needs []need) []trial.Floor {
+	var floors []trial.Floor
+	for _, n := range needs {
+		if n.Amount > 0 && !n.aboveToday {
+			floors = append(floors, n.Floor)
+		}
+	}
+	return floors
+}
+
+// exactly returns a need for an amount that is already rounded.
+func exactly(source trial.FloorSource, amount int64, why string, args ...any) need {
+	return need{Floor: trial.Floor{Source: source, Amount: amount, Why: fmt.Sprintf(why, args...)}}
+}
+
+// roundedUp returns a need for the amount, rounded up. It returns the zero need if the amount is not known.
+func (c container) roundedUp(source trial.FloorSource, amount float64, why string, args ...any) need {
+	if amount <= 0 {
+		return need{}
+	}
+	return exactly(source, c.roundUp(amount), why, args...)
+}
+
+// aboveToday returns a need that keeps today's value from falling, and does not raise that value.
+func aboveToday(why string) need { return need{Floor: trial.Floor{Why: why}, aboveToday: true} }
+
+// upToTodaysLimit returns a need of production that never raises today's limit. Page cache and garbage fill any limit,
+// so otherwise each run would raise the limit again. margin ends the sentence if the need becomes a floor.
+func (c container) upToTodaysLimit(amount float64, why, margin string) need {
+	if today := c.todaysLimit(); today > 0 && c.roundUp(amount) > today {
+		return aboveToday(why)
+	}
+	return c.roundedUp(trial.FromProduction, amount, "%s%s", why, margin)
+}
+
+// roundUp returns the next amount that Plimsoll may recommend.
+func (c container) roundUp(amount float64) int64 { return c.goal.Steps.RoundUp(c.Resource, amount) }
+
+// sameAsLimit decides a request that has to equal its limit.
+func (c container) sameAsLimit(limit int64, why string) Value {
+	return c.decide(requestAsLimit, []need{exactly(trial.FromLimit, limit, "%s", why)}, bounds{})
+}
+
+// todaysLimit returns the limit of the manifest, or a higher limit that the live Pods were given. It returns 0 if
+// there is no limit.
+func (c container) todaysLimit() int64 {
+	return max(c.goal.Before.Limit(c.Limit), c.Production.GivenLimit)
+}
+
+// todaysRequest returns today's request, or the limit if the request is missing, as in Kubernetes. For a CPU request
+// that will equal its limit, it prefers today's limit.
+func (c container) todaysRequest() int64 {
+	request := c.goal.Before.Request(c.Limit)
+	limit := c.goal.Before.Limit(c.Limit)
+	if c.Resource == trial.CPU && !cpuMayBurst(c.goal, c.Container) {
+		return cmp.Or(limit, request)
+	}
+	return cmp.Or(request, limit)
+}
+
+// requestIsLimit reports whether today's request equals today's limit.
+func (c container) requestIsLimit() bool {
+	limit := c.goal.Before.Limit(c.Limit)
+	return limit > 0 && c.todaysRequest() == limit
+}

@@ -1,0 +1,70 @@
+package policy
+
+import (
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// AmountText returns an amount in whole millicores or Mi, such as "250m" or "64Mi".
+func AmountText(r trial.Resource, amount float64) string {
+	unit := float64(r.RoundUp(1))
+	return r.Text(int64(max(math.Round(amount/unit), 1) * unit))
+}
+
+// text returns AmountText for the container's resource.
+func (c container) text(amount float64) string { return AmountText(c.Resource, amount) }
+
+// Since returns the end of a sentence about a past event, such as " 3 days ago". It returns "" for less than two days.
+func Since(ago time.Duration) string {
+	if ago >= 48*time.Hour {
+		return " " + units.Ago(ago)
+	}
+	return ""
+}
+
+// inTrial returns the words that name the trial of a figure.
+func inTrial(f Figure) string { return fmt.Sprintf("in trial %d", f.Trial) }
+
+// plus returns the words for a headroom, such as ", plus 20%". It returns "" for no headroom.
+func plus(headroom float64) string {
+	if headroom == 0 {
+		return ""
+	}
+	return ", plus " + units.Percent(headroom)
+}
+
+// needText returns the sentence that says where the tested need comes from.
+func (c container) needText() string {
+	amount := c.text(c.Need.Amount)
+	switch {
+	case c.Passed:
+		return amount + " passed " + inTrial(c.Need)
+	case c.Measured:
+		return "it used " + amount + " " + inTrial(c.Need)
+	}
+	return amount + " is a guess from its usage"
+}
+
+// marginsText returns the words for all that is added to the tested need: headroom, program files and workers' copies.
+func (c container) marginsText() string { return c.headroomAndFilesText() + c.workersText() }
+
+// headroomAndFilesText returns words such as ", plus 20%, and 25Mi for program files".
+func (c container) headroomAndFilesText() string {
+	text := ", plus " + units.Percent(c.headroom)
+	if c.Files > 0 {
+		text += ", and " + c.text(c.Files) + " for program files"
+	}
+	return text
+}
+
+// workersText returns the words for the memory that forked workers will copy, or "" if they share none.
+func (c container) workersText() string {
+	if c.Shared == 0 {
+		return ""
+	}
+	return ", and " + c.text(c.Shared) + " that its workers will copy"
+}

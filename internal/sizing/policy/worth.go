@@ -1,0 +1,68 @@
+package policy
+
+import (
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// This file tells a search and a scan whether more evidence could change a value.
+
+// WorthATrial reports whether the limit would be lower by more than noise with the evidence that a trial might bring.
+func WorthATrial(g trial.Goal, now, hoped Evidence) bool {
+	return float64(SizeForTrials(g, now).Limit.Amount) > Noise*float64(SizeForTrials(g, hoped).Limit.Amount)
+}
+
+// Outgrew reports whether a figure has used up half the headroom since a value was sized for that figure. Less growth
+// is not worth new confirming trials.
+func Outgrew(g trial.Goal, r trial.Resource, sizedFor, now float64) bool {
+	headroom := headroomOf(g, r)
+	return now*(1+headroom/2) > sizedFor*(1+headroom)
+}
+
+// ExceedsRequest reports whether a warm container uses more cores than its CPU request was sized for, by more than the
+// headroom of a limit.
+func ExceedsRequest(g trial.Goal, request scenarios.MilliCPU, cores float64) bool {
+	tolerance := max((1+g.Tuning.Headroom.CPU)/(1+requestHeadroom(g)), 1)
+	return request > 0 && cores > request.Cores()*tolerance
+}
+
+// WarmRequest returns the CPU request that the container would get if its request followed the warm usage.
+func WarmRequest(g trial.Goal, e Evidence) int64 {
+	return newContainer(g, e).withoutOwner().cpuRequestFromUsage(0).Amount
+}
+
+// StaysUnlimited reports whether a container without a memory limit gets none, whatever the trials show.
+func StaysUnlimited(g trial.Goal, e Evidence) bool {
+	least := Evidence{Searched: e.Searched, Need: Figure{Amount: 1}, Production: e.Production, FillsLimit: e.FillsLimit}
+	return newContainer(g, least).withoutOwner().memoryLimit().Amount == 0
+}
+
+// ProductionShowsLevel reports whether a longer soak would add little to the memory request. That is so if today's
+// request stays anyway, or unless the tested Pod held clearly more than the live Pods. tested is without page cache.
+func ProductionShowsLevel(e Evidence, tested float64) bool {
+	if e.Production.RequestGap != "" {
+		return true
+	}
+	return tested > 0 && tested <= ClearlyMore*float64(e.Production.Usage.Amount)
+}
+
+// HopedRequest returns the least memory request that a test could give by lowering the limit of an untested container.
+// It returns 0 if a lower limit would not lower the request.
+func HopedRequest(g trial.Goal, e Evidence) int64 {
+	g.Tuning.MemoryLimit = scenarios.LowestLimit
+	c := newContainer(g, e)
+	requestFollowsLimit := c.isShrinkingJVM() || memoryIsEqual(g, e.Container)
+	if e.Production.LeftTo != "" || !requestFollowsLimit {
+		return 0
+	}
+	sizes := c.sizes()
+	today := c.todaysLimit()
+	if !c.isShrinkingJVM() || c.hasLiveData() || sizes.Limit.Amount > today {
+		return sizes.Request.Amount
+	}
+	var rest float64 // all that fits into the heap may be garbage
+	if today > 0 {
+		rest = max(float64(e.Production.Usage.Amount)-c.Ceiling(today), 0)
+	}
+	return c.limitWithRoomForHeap(leastUntestedLimit, rest*(1+c.headroom))
+}
