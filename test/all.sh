@@ -103,7 +103,7 @@ if [ -n "$whole" ] && [ "$PLIMSOLL_TIER" = test ]; then
   if [ -z "$ci" ]; then echo 'CI=true make test  as root, it also builds a cluster for the tests that need one, and installs Helm and Prometheus'; fi
   echo 'make e2e           every test on a cluster, and the runs that take minutes'
   echo 'make race          all unit tests with the race detector'
-  echo 'make help          lists the long proofs: e2e-long, e2e-v2, restore, kill, fuzz, compare and others'
+  echo 'make proofs        lists the long proofs: e2e-long, e2e-v2, restore, kill, fuzz, compare and others'
 fi
 busy=$(grep -cE '"Output":" *[a-z0-9_]+\.go:[0-9]+: the machine was too busy to measure:' "$work/events") || true
 if ((busy > most_busy)); then failures+=("$busy tests skipped because the machine was too busy; $most_busy may"); fi

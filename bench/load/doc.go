@@ -2,7 +2,7 @@
 //
 //	go run ./bench/load -out file.json
 //
-// It expects bin/plimsoll, nginx, wrk and h2load, and vegeta, bombardier and ghz in .cache/bin (the Makefile sees to all of
+// It expects bin/plimsoll, nginx, wrk and h2load, and vegeta, bombardier and ghz in .cache/bin (make installs all of
 // them); a tool that is not there costs its own rows only, with the reason. nginx is the server, on loopback; its
 // settings and every command line are printed. Each figure is the median of -runs runs, in which the tools take turns,
 // so that a machine that warms up or is shared favours none. CPU is what wait4 reports of the whole process, start-up
