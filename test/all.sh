@@ -1,6 +1,7 @@
 #!/bin/bash
-# all.sh TIER PACKAGE...: what `make test`, `make race` and `make e2e` do; CONTRIBUTING.md says what each holds. For ./... it installs
-# what the tests need. GO is the go command, ONLY a regular expression of tests, and MINUTES the time after which no test goes on.
+# all.sh TIER PACKAGE...: what `make test`, `make race` and `make e2e` do; docs/internals/testing.md says what each
+# holds. For ./... it installs what the tests need. GO is the go command, ONLY a regular expression of tests, and
+# MINUTES the time after which no test goes on.
 # With RESUME=yes, `make e2e` leaves out the slow tests that have passed at this commit.
 set -euo pipefail
 export GO=${GO:-go} ONLY=${ONLY:-} PLIMSOLL_TIER=$1

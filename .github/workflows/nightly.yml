@@ -1,4 +1,5 @@
-# All three tiers of the tests (CONTRIBUTING.md), and the tests on a cluster with each Kubernetes that kind has.
+# All three tiers of the tests (docs/internals/testing.md), and the tests on a cluster with each Kubernetes that
+# kind has.
 # This workflow has never run, because the repository is not on GitHub yet.
 name: nightly
 on:

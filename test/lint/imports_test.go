@@ -162,7 +162,8 @@ func TestImports(t *testing.T) {
 		}
 		allowed, known := nearestRow(mayImport, f.dir)
 		if !known {
-			t.Errorf("%s: %q is a new folder; add it to CONTRIBUTING.md, and to mayImport in test/lint/imports_test.go", f.path, f.dir)
+			t.Errorf("%s: %q is a new folder; add it to docs/internals/architecture.md, "+
+				"and to mayImport in test/lint/imports_test.go", f.path, f.dir)
 			continue
 		}
 		ours, others := f.imports()
