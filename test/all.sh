@@ -1,6 +1,7 @@
 #!/bin/bash
-# all.sh TIER PACKAGE...: what `make test`, `make race` and `make e2e` do; CONTRIBUTING.md says what each holds. For ./... it installs
-# what the tests need. GO is the go command, ONLY a regular expression of tests, and MINUTES the time after which no test goes on.
+# all.sh TIER PACKAGE...: what `make test`, `make race` and `make e2e` do; docs/internals/testing.md says what each
+# holds. For ./... it installs what the tests need. GO is the go command, ONLY a regular expression of tests, and
+# MINUTES the time after which no test goes on.
 # With RESUME=yes, `make e2e` leaves out the slow tests that have passed at this commit.
 set -euo pipefail
 export GO=${GO:-go} ONLY=${ONLY:-} PLIMSOLL_TIER=$1
@@ -103,7 +104,7 @@ if [ -n "$whole" ] && [ "$PLIMSOLL_TIER" = test ]; then
   if [ -z "$ci" ]; then echo 'CI=true make test  as root, it also builds a cluster for the tests that need one, and installs Helm and Prometheus'; fi
   echo 'make e2e           every test on a cluster, and the runs that take minutes'
   echo 'make race          all unit tests with the race detector'
-  echo 'make help          lists the long proofs: e2e-long, e2e-v2, restore, kill, fuzz, compare and others'
+  echo 'make proofs        lists the long proofs: e2e-long, e2e-v2, restore, kill, fuzz, compare and others'
 fi
 busy=$(grep -cE '"Output":" *[a-z0-9_]+\.go:[0-9]+: the machine was too busy to measure:' "$work/events") || true
 if ((busy > most_busy)); then failures+=("$busy tests skipped because the machine was too busy; $most_busy may"); fi
