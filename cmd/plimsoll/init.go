@@ -15,6 +15,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
+	"github.com/plimsoll/plimsoll/internal/store/newfile"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -193,7 +194,7 @@ func (a *app) initText(ctx context.Context, config session.Config, isCommand boo
 		if g.Path = clean(g.Path); err != nil || config.Prometheus.URL == "" {
 			return scenarios.InitObject(w, g), err
 		}
-		text, notes, err := session.InitFromProduction(ctx, config, w, g)
+		text, notes, err := config.Production().GenerateScenarioFile(ctx, w, g)
 		for _, note := range notes {
 			a.notice(note)
 		}
@@ -208,5 +209,5 @@ func (a *app) writeNew(path string, text []byte) error {
 		_, err := a.Out.Write(text)
 		return err
 	}
-	return session.WriteNew(path, text)
+	return newfile.Write(path, text)
 }

@@ -13,14 +13,16 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/livepage"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/verify"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 func (a *app) verifyCommand() *cobra.Command {
-	var config session.VerifyConfig
-	var batch session.BatchConfig
+	var flags session.Config
+	var config verify.Config
+	var batch verify.BatchConfig
 	var since, format string
 	var all bool
 	c := &cobra.Command{
@@ -50,7 +52,8 @@ Exit codes: 0 it holds · 1 undo it; the command is printed · 3 too early to te
 				return usage(err)
 			}
 			config.LookupEnv, config.Stdin, config.Prompt = a.lookupEnv, a.In, a.prompt
-			chooseSearchForPrometheus(&config.Config)
+			chooseSearchForPrometheus(&flags)
+			config.Production = flags.Production()
 			v, err := a.verify(c.Context(), config, batch, all, args)
 			if err != nil {
 				return err
@@ -73,10 +76,10 @@ Exit codes: 0 it holds · 1 undo it; the command is printed · 3 too early to te
 	f.BoolVarP(&batch.AllNamespaces, "all-namespaces", "A", false, "verify each changed workload of the cluster")
 	f.BoolVar(&all, "all", false, "verify each changed workload of the namespace")
 	f.StringVarP(&batch.Selector, "selector", "l", "", "verify each changed workload with these `labels`")
-	registerHistory(f, &config.Config)
+	registerHistory(f, &flags)
 	f.Lookup("prometheus-url").Usage += foundPrometheusHelp
-	registerKubectl(f, &config.Cluster)
-	config.Prometheus.Services = kubernetes.Services(config.Cluster.Kubectl)
+	registerKubectl(f, &flags.Cluster)
+	flags.Prometheus.Services = kubernetes.Services(flags.Cluster.Kubectl)
 	return c
 }
 
@@ -86,19 +89,23 @@ type verified interface {
 	Judgement() trial.Judgement
 }
 
-func (a *app) verify(ctx context.Context, one session.VerifyConfig, batch session.BatchConfig, all bool, args []string,
+func (a *app) verify(ctx context.Context, one verify.Config, batch verify.BatchConfig, all bool, args []string,
 ) (verified, error) {
-	batch.Config, batch.Since = one.Config, one.Since
+	batch.Production = one.Production
+	batch.Prompt = one.Prompt
+	batch.Since = one.Since
 	switch isBatch, err := a.chooseBatch(&batch, all, args); {
 	case err != nil:
 		return nil, err
+	case isBatch && one.File+one.Production.Metrics.RateQuery != "":
+		return nil, usage(errors.New("--file and --rate-query are for one workload; name it, like deploy/web"))
 	case isBatch:
 		return a.verifyBatch(ctx, batch)
 	}
 	if err := a.whatToVerify(&one, args); err != nil {
 		return nil, err
 	}
-	return session.Verify(ctx, one, a.newView(&livepage.Servers{}).listen)
+	return verify.One(ctx, one, a.newView(&livepage.Servers{}).listen)
 }
 
 // registerHistory adds the flags that reach production's history.
@@ -112,7 +119,7 @@ func registerHistogram(f *pflag.FlagSet, name *string) {
 	f.StringVar(name, "request-histogram", "", "`name` of the workload's histogram of response times, such as api_latency_seconds, if plimsoll finds none. You can append label matchers in braces")
 }
 
-func (a *app) whatToVerify(c *session.VerifyConfig, args []string) (err error) {
+func (a *app) whatToVerify(c *verify.Config, args []string) (err error) {
 	switch {
 	case len(args) == 1 && !isFile(args[0]) && !reportdir.NamesRun(args[0]):
 		c.Object = args[0]

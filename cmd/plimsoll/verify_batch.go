@@ -6,12 +6,12 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops"
 	"github.com/plimsoll/plimsoll/internal/display/livepage"
-	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/fleet"
+	"github.com/plimsoll/plimsoll/internal/session/verify"
 )
 
 // chooseBatch is false if the command line is about one workload.
-func (a *app) chooseBatch(b *session.BatchConfig, all bool, args []string) (isBatch bool, err error) {
+func (a *app) chooseBatch(b *verify.BatchConfig, all bool, args []string) (isBatch bool, err error) {
 	if all || b.AllNamespaces || b.Selector != "" {
 		if len(args) > 0 {
 			return false, usage(errors.New("--all, -A and -l find the workloads themselves; leave out " + args[0]))
@@ -28,17 +28,14 @@ func (a *app) chooseBatch(b *session.BatchConfig, all bool, args []string) (isBa
 	if err != nil || !results.AreOfMany() {
 		return false, err
 	}
-	results, err = results.In(*b.Cluster.Kubectl.Namespace, nil)
+	results, err = results.In(*b.Production.Cluster.Kubectl.Namespace, nil)
 	b.OfResult, b.Reports, b.Untested = true, results.Reports, results.Untested
 	return true, err
 }
 
-func (a *app) verifyBatch(ctx context.Context, b session.BatchConfig) (verified, error) {
-	if b.File+b.RateQuery != "" {
-		return nil, usage(errors.New("--file and --rate-query are for one workload; name it, like deploy/web"))
-	}
+func (a *app) verifyBatch(ctx context.Context, b verify.BatchConfig) (verified, error) {
 	merged := gitops.MergedIn(ctx, ".")
 	defer merged.Close()
 	b.Revert, b.Before = merged.Revert, merged.Before
-	return session.VerifyBatch(ctx, b, a.newView(&livepage.Servers{}).listen)
+	return verify.Batch(ctx, b, a.newView(&livepage.Servers{}).listen)
 }

@@ -116,7 +116,7 @@ func (s *session) readInner(ctx context.Context, object string, entry scenarios.
 	t := &own.file.Tuning
 	t.Probe, t.Confirm, t.Prices = entry.Tuning.Probe, entry.Tuning.Confirm, entry.Tuning.Prices
 	entry.Workload, entry.Tuning = own.file.Workload, *t
-	return entry, text, fault.BadInput(c.belongs(own))
+	return entry, text, fault.BadInput(c.CheckScenarioFile(own.path, own.file))
 }
 
 // mostOverload is how much more load than a live Pod the Pod of a copy may get. A search knows a need to about so much.

@@ -73,14 +73,14 @@ func (r *run) openMembers(ctx context.Context) {
 	a := *h.Goal.Application
 	a.Workloads = slices.Clone(a.Workloads)
 	for i, bed := range r.bed.members {
-		m := r.newRun(r.subject, bed)
 		if i > 0 {
 			bed.nodes = nil // each would start a Pod to ask for the processor
 		}
+		m := r.newRun(r.subject, bed)
 		own := m.newHeader(h.Command)
 		m.contents.Header, a.Workloads[i].Goal = own, own.Goal
 		if recommends(h.Command) {
-			m.readProduction(ctx, h.Command)
+			m.history = m.evidence.ReadBeforeTrials(ctx, h.Command)
 		}
 		r.members, h.Build = append(r.members, m), h.Build+own.Build
 		h.Members = append(h.Members, runlog.Member{Workload: redact.Value(r.secrets, bed.file.Workload), Around: own.Around})

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
 	"path/filepath"
 
 	"github.com/plimsoll/plimsoll/internal/display/shell"
@@ -65,19 +64,4 @@ func (f Files) parse(path string, text []byte) (scenarios.File, error) {
 		}
 	}
 	return file, fault.BadInput(err)
-}
-
-// WriteNew writes a file, with its folder. It refuses to overwrite one.
-func WriteNew(path string, text []byte) error { return writeNew(path, text, 0o644) }
-
-func writeNew(path string, text []byte, mode fs.FileMode) error {
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		return fault.BadInput(fmt.Errorf("write the file: %w", err))
-	}
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
-	if err != nil {
-		return fault.BadInput(fmt.Errorf("write the file: %w", err))
-	}
-	_, err = f.Write(text)
-	return errors.Join(err, f.Close())
 }

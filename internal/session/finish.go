@@ -36,7 +36,7 @@ func (r *run) finish(ctx context.Context, trials []trial.Trial, a answer) {
 		addDrift(r.contents.Header.Goal, trials, values)
 	}
 	if values != nil && !b.simulated {
-		r.finishLive(trials, a)
+		r.reviewAgainstProduction(trials, a)
 		if at := slices.IndexFunc(trials, func(t trial.Trial) bool { return t.Verdict.Judgement == trial.Pass }); at >= 0 {
 			if why := runner.RareFailure(trials[at], values.At(trials)); why != "" {
 				a.doubt(why)
@@ -74,9 +74,8 @@ func (r *run) surroundings(ctx context.Context, trials []trial.Trial, values *tr
 			s.warnings = append(s.warnings, text)
 		}
 	}
-	if r.past != nil {
-		s.production = r.past.usage.Compare(production.Test{Goal: r.contents.Header.Goal, Trials: trials, Result: values, NodeKinds: kinds, Covered: r.past.covered})
-	}
+	test := production.Test{Goal: r.contents.Header.Goal, Trials: trials, Result: values, NodeKinds: kinds}
+	s.production = r.evidence.CompareRequestCost(test)
 	return s
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/evidence"
 	"github.com/plimsoll/plimsoll/internal/session/survey"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
@@ -65,7 +66,7 @@ func generated(seed uint64) (w history.Workload, quiet history.Use) {
 
 // quietPods show their usage of now, and have no cat.
 type quietPods struct {
-	deployed
+	evidence.Deployed
 	use history.Use
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/session/learn"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -19,7 +20,7 @@ func (r *run) lackIn(o trial.Observation, differs bool) trial.Lack {
 	if o.Load != nil {
 		kinds = o.Load.Kinds
 	}
-	login := loginLack(r.bed.file.Traffic, kinds)
+	login := learn.MissingLogin(r.bed.file.Traffic, kinds)
 	switch {
 	case login != "", !differs:
 		return login
@@ -41,10 +42,19 @@ func (r *run) lackOf(passed bool, trials []trial.Trial) trial.Lack {
 	if lack != "" || !passed {
 		return lack
 	}
-	if r.learned != nil && r.learned.lack != "" {
-		return r.learned.lack
+	if r.learned != nil && r.learned.Lack != "" {
+		return r.learned.Lack
 	}
 	return r.loggedLack(r.bed.file.Traffic)
+}
+
+// loggedLack returns trial.LacksLogin if the logs of the live Pods show refusals for lack of a log-in, and t has no
+// credentials. Otherwise it returns "".
+func (s *session) loggedLack(t scenarios.Traffic) trial.Lack {
+	if s.logsShowLogin && !learn.HasCredentials(t) {
+		return trial.LacksLogin
+	}
+	return ""
 }
 
 // lackingError has ended a run before its first trial.
@@ -63,7 +73,7 @@ func LackOf(err error) trial.Lack {
 
 // withLack marks the error of first requests that were refused for lack of a log-in.
 func withLack(err error, t scenarios.Traffic) error {
-	if lack := loginLack(t, runner.Refusals(err)); lack != "" {
+	if lack := learn.MissingLogin(t, runner.Refusals(err)); lack != "" {
 		return lackingError{err, lack}
 	}
 	return err

@@ -44,9 +44,10 @@ func (c Config) asksForPeak() bool {
 // peakOrNone returns production's peak and the Pods that share it. Unless the user has asked for Prometheus, a launch
 // does without: it then returns a rate of 0, and the scenario file or the logs have to know the peak.
 func (s *session) peakOrNone(ctx context.Context, w scenarios.Workload) (rate float64, replicas int, err error) {
-	rate, replicas, err = s.productionRate(ctx, w)
+	s.findPrometheus(ctx, w)
+	rate, replicas, err = s.Production().ReadPeakRate(ctx, w, s.kindOf(w).onePod, s.tell)
 	_, given := s.splitRate()
-	namedPrometheus := s.Prometheus.URL != "" && !s.foundPrometheus
+	namedPrometheus := s.Prometheus.URL != "" && !s.discovery.Found
 	if err != nil && given != ProductionRate && !namedPrometheus {
 		return 0, w.Replicas, nil
 	}

@@ -1,127 +1,102 @@
 package session
 
 import (
-	"cmp"
 	"context"
-	"slices"
+	"errors"
+	"strconv"
 	"strings"
-	"time"
 
-	"github.com/plimsoll/plimsoll/internal/fault"
-	"github.com/plimsoll/plimsoll/internal/production"
-	"github.com/plimsoll/plimsoll/internal/production/traffic"
+	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/learn"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/trial"
 )
 
-// learned is the traffic of the live workload, in the run that has learned it. learn_peak.go chooses its rate,
-// learn_files.go writes it, and learn_refit.go fits it to the copy.
-type learned struct {
-	traffic.Seen
-	workload scenarios.Workload
-	guess    scenarios.Guess
-	// path is that of the scenario file, and text what the run last made of it.
-	// prefix begins the names of its data files.
-	path, prefix string
-	text         []byte
-	// changes are what the copy has shown of the routes, in so many attempts.
-	changes  []string
-	attempts int
-	// atFirst is the share of production's requests that the test had before these changes.
-	atFirst float64
-	// stale: the run has to start over with these changes. fitted: a load has shown no more.
-	stale, fitted bool
-	// saved: an earlier run wrote the file, and the user may have edited it. The changes then hold for this run only.
-	saved bool
-	// lack is why routes were left out, if a flag can bring them back.
-	lack trial.Lack
-}
-
-// learns is true if the run looks at the requests of the live Pods. Nobody would see the plan of an unattended run.
+// learns reports whether the run learns its traffic from the requests of the live Pods. An unattended run does so only
+// with --learn, because nobody would see its plan.
 func (c Config) learns() bool {
-	return c.Object != "" && len(c.Paths) == 0 && !c.Cluster.Live && (c.Learn || !c.Yes)
+	canLearn := c.Object != "" && len(c.Paths) == 0 && !c.Cluster.Live
+	isWanted := c.Learn || !c.Yes
+	return canLearn && isWanted
 }
 
-func (s *session) look(ctx context.Context, w scenarios.Workload, secure bool) (traffic.Seen, *production.Reader, error) {
-	ctx, cancel := context.WithTimeout(ctx, historyTime)
-	defer cancel()
-	d, err := s.Cluster.ReadDeployed(ctx, w)
-	if err != nil {
-		return traffic.Seen{}, nil, err
+// learner returns a learner that talks to the user of this session.
+func (s *session) learner() learn.Learner {
+	return learn.Learner{
+		Name:         strings.TrimSpace(s.Cluster.InNamespace + " " + s.Object),
+		Prompt:       s.promptIfPossible,
+		Tell:         s.tell,
+		HasHeaders:   len(s.Headers) > 0,
+		ConfirmsPlan: !s.Yes && !s.Cluster.DryRun,
 	}
-	live := d.Traffic(w.Port, secure)
-	for i := range live.Ready {
-		if !s.learns() { // only the plan of learned traffic says that the live Pods are asked for their metrics
-			live.Ready[i].Metrics = nil
-		}
-	}
-	if live.NoHistory = cmp.Or(s.noPrometheus, "not asked"); s.Prometheus.URL != "" {
-		if live.History, err = production.Open(ctx, s.metrics(), d.Live, time.Now()); fault.KindOf(err) == fault.Input && !s.foundPrometheus {
-			return traffic.Seen{}, nil, err
-		} else if err != nil {
-			live.History, live.NoHistory = nil, err.Error()
-		}
-	}
-	seen := live.Look(ctx)
-	if cores, err := d.Cores(ctx); err == nil { // the usage can only cast doubt on a peak, and is no evidence for one
-		seen.CheckUsage(cores)
-	}
-	return seen, live.History, nil
 }
 
-// learn writes the file at path from the live traffic. It returns no text if no source has a request that can be sent.
-func (s *session) learn(ctx context.Context, path string, w scenarios.Workload, g scenarios.Guess) ([]byte, error) {
-	w.Port = cmp.Or(g.ServedPort, w.Port)
+// promptIfPossible asks the user a question. If there is nobody to ask, asked is false, which is not an error.
+func (s *session) promptIfPossible(ctx context.Context, question string) (answer string, asked bool, err error) {
+	answer, err = s.prompt(ctx, question)
+	if errors.Is(err, ErrNobodyToAsk) {
+		return "", false, nil
+	}
+	return answer, true, err
+}
+
+// learnTraffic makes the scenario file at path from the requests of the live Pods, and returns its text. The text is
+// nil if no source has a request that can be sent.
+func (s *session) learnTraffic(ctx context.Context, path string, w scenarios.Workload, g scenarios.Guess,
+) ([]byte, error) {
 	s.tell.Notice("looking at the requests that " + w.Object + " gets")
 	s.findPrometheus(ctx, w)
-	seen, history, err := s.look(ctx, w, g.HTTPS)
+	observed, err := learn.Observe(ctx, s.Production(), w, g)
 	if err != nil {
 		return nil, err
 	}
-	if slices.Contains(g.Assumed, scenarios.AssumedRate) && !s.Uncompared {
-		past := s.historyOf(ctx, w)
-		seen.CheckBusiestHour(past.BusierThan(seen.Over), past.BusiestHour.Ago)
-	}
-	if slices.Contains(g.Assumed, scenarios.AssumedRate) && seen.NoPeak == "" && seen.Peak != nil {
-		w.Replicas = history.Sharing(*seen.Peak, w.Replicas)
-	}
-	seen.Origin = originText(time.Now(), s.Cluster.Name())
-	return s.adopt(ctx, &learned{Seen: seen, workload: w, guess: g, path: path})
+	return s.adoptTraffic(ctx, path, observed)
 }
 
-// adopt tells what was seen, and makes it the traffic of the run unless nothing of it can be sent.
-func (s *session) adopt(ctx context.Context, l *learned) ([]byte, error) {
-	if len(l.Routes) > 0 {
-		s.tell.Notice(l.Text(l.workload.Object))
+// adoptTraffic makes the observed requests the traffic of the session, and returns the text of the scenario file. The
+// text is nil if none of the requests can be sent.
+func (s *session) adoptTraffic(ctx context.Context, path string, observed learn.Observed) ([]byte, error) {
+	s.logsShowLogin = observed.Seen.AsksForLogin
+	outcome, err := s.learner().Adopt(ctx, path, observed)
+	s.learned = outcome.Traffic
+	s.gavePaths = outcome.GavePaths
+	return outcome.Text, err
+}
+
+// readLoggedAddress returns the public address that the logs of the live Pods name. It reads the logs only if the user
+// has given a path, and otherwise returns the zero address.
+func (s *session) readLoggedAddress(ctx context.Context, w scenarios.Workload, g scenarios.Guess,
+) scenarios.PublicAddress {
+	if len(s.Paths) == 0 {
+		return scenarios.PublicAddress{}
 	}
-	for _, doubt := range l.Doubts {
-		s.tell.Notice("warning: " + doubt)
+	seen, _, _ := s.Production().ReadTraffic(ctx, w, g.HTTPS) // without logs, the other sources decide
+	return seen.Public
+}
+
+// AskForPaths asks the user for the paths and the peak rate of a workload that Prepare has left out, and puts them
+// into c. answered is true if the user has given both.
+func AskForPaths(ctx context.Context, c *Config, tell event.Listener) (answered bool, _ error) {
+	s := newSession(*c, nil, tell)
+	s.Yes = false // only the plan is agreed to elsewhere
+	g := scenarios.Guess{Assumed: []string{scenarios.AssumedPath, scenarios.AssumedRate}}
+	_, err := s.learner().AskForPaths(ctx, &scenarios.Workload{}, &g)
+	c.Paths = append([]string{g.Path}, g.MorePaths...)
+	c.Rate = strconv.FormatFloat(g.Rate, 'f', -1, 64) + "/s"
+	if err == nil && len(g.Assumed) == 1 {
+		s.tell.Notice("without a peak rate, these paths are not tested")
 	}
-	if s.logsShowLogin = l.AsksForLogin; l.AsksForLogin && len(s.Headers) == 0 {
-		s.tell.Notice("the logs have replies with 401, so the test may need a token: --header-from gives it one")
+	return len(g.Assumed) == 0, err
+}
+
+// askForTraffic asks the user which requests a new service will get, because no live Pod can show them. It asks
+// nothing if the user has given paths.
+func (s *session) askForTraffic(ctx context.Context, w *scenarios.Workload, g *scenarios.Guess) (err error) {
+	if len(s.Paths) > 0 {
+		return nil
 	}
-	if l.Covered() == 0 {
-		const none = "no request was found that a test can send, so give one with --path"
-		s.tell.Notice(strings.Join(append([]string{none}, l.Looked...), "\n  "))
-	}
-	if l.Covered() < production.EnoughCovered { // apply would refuse the result
-		switch err := s.askForPaths(ctx, &l.workload, &l.guess); {
-		case err == nil && s.gavePaths:
-			return scenarios.InitObject(l.workload, s.asUsers(l.guess, l.Public)), nil
-		case err != nil, l.Covered() == 0:
-			return nil, err
-		}
-	}
-	l.guess.Protocol = scenarios.HTTP1 // even if the probe is gRPC
-	l.guess = s.asUsers(l.guess, l.Public)
-	if slices.Contains(l.guess.Assumed, scenarios.AssumedRate) {
-		if err := s.choosePeak(ctx, l.Seen, &l.guess); err != nil {
-			return nil, err
-		}
-	}
-	if err := l.write(s.tell, !s.Yes && !s.Cluster.DryRun); err != nil {
-		return nil, err
-	}
-	s.learned = l
-	return l.text, nil
+	s.tell.Notice(w.Object + " is not deployed, so its traffic can't be learned. Give --path and --rate, " +
+		"or write a scenario file from OpenAPI or HAR: plimsoll init" + s.Release.Arguments() + " --from FILE -o " +
+		s.defaultFile())
+	s.gavePaths, err = s.learner().AskForPaths(ctx, w, g)
+	return err
 }

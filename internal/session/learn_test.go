@@ -22,6 +22,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/production/traffic"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/learn"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/internal/workload"
@@ -74,7 +75,8 @@ func learnFrom(t *testing.T, lines []logged, peak string) learner {
 		Containers: []scenarios.Container{{Name: "app"}}}
 	g := scenarios.Guess{Path: "/ready", Rate: 50, SLOs: []string{"errors < 0.1%"},
 		Assumed: []string{scenarios.AssumedPath, scenarios.AssumedRate}}
-	text, err := l.adopt(t.Context(), &learned{Seen: live.Look(t.Context()), workload: w, guess: g, path: config.File})
+	observed := learn.Observed{Seen: live.Look(t.Context()), Workload: w, Guess: g}
+	text, err := l.adoptTraffic(t.Context(), config.File, observed)
 	if err != nil || text == nil {
 		t.Fatalf("%v\n%s", err, l.told)
 	}
@@ -144,7 +146,7 @@ func (l learner) test(t *testing.T, c *loggingCopy, answer http.HandlerFunc) *Re
 		unseen := func(observer.Target) (observer.Sample, error) { return observer.Sample{}, nil }
 		bed := l.loadedFromHere(file, trial.NewGoal(file), c, unseen, plan{Trials: cluster.Trials{Search: true}})
 		result, err := l.runOn(t.Context(), bed, l.subject, command)
-		if errors.Is(err, errRoutesChanged) {
+		if errors.Is(err, learn.ErrRoutesChanged) {
 			continue
 		}
 		if err != nil {

@@ -45,13 +45,13 @@ func (c *comparing) RunTrial(ctx context.Context, step trial.Step) (trial.Observ
 
 // seenLive is zero if nothing shows the requests of the live Pods.
 func (r *run) seenLive(ctx context.Context) traffic.Seen {
-	if l := r.learned; l != nil && !l.saved {
+	if l := r.learned; l != nil && !l.FromEarlierRun {
 		return l.Seen
 	}
 	if r.Untouched != nil {
-		return r.Untouched.traffic
+		return r.Untouched.Traffic
 	}
-	seen, _, _ := r.look(ctx, r.bed.file.Workload, r.bed.file.Traffic.Scheme() == "https")
+	seen, _ := r.Production().ReadTrafficOfFile(ctx, r.bed.file)
 	return seen
 }
 
@@ -70,7 +70,7 @@ func (r *run) copyIn(o trial.Observation) traffic.Copy {
 	for _, use := range o.Containers {
 		if l := (trial.Limit{Container: use.Container, Resource: trial.CPU}); use.CPU != nil && b.goal.Derives(l) {
 			c.Cores += *use.CPU
-			c.LiveCores += float64(r.live.Median(l).Amount) / 1000
+			c.LiveCores += float64(r.evidence.Live.Median(l).Amount) / 1000
 		}
 	}
 	return c

@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
@@ -102,26 +101,9 @@ func (c Config) besideManifests(name string) string {
 	return name
 }
 
-// isUndeployed reports whether only the manifests have the workload.
-func (c Config) isUndeployed(ctx context.Context, w scenarios.Workload) bool {
-	if c.Release.Manifests == "" {
-		return false
-	}
-	_, err := c.Cluster.ReadDeployed(ctx, w)
-	return apierrors.IsNotFound(err)
-}
-
-// productionNamespace returns the namespace that the manifests name if the test runs in another one, and else "".
-func (c Config) productionNamespace(w scenarios.Workload) string {
-	if c.next == nil || c.next.Namespace == w.Namespace {
-		return ""
-	}
-	return c.next.Namespace
-}
-
 // runsElsewhere reports whether the namespace that the manifests name has the workload, as far as the user may look.
 func (c Config) runsElsewhere(ctx context.Context, w scenarios.Workload) bool {
-	if w.Namespace = c.productionNamespace(w); w.Namespace == "" {
+	if w.Namespace = c.Production().ProductionNamespace(w); w.Namespace == "" {
 		return false
 	}
 	return c.Cluster.Has(ctx, w)
@@ -135,11 +117,11 @@ func (r *run) describeRelease(ctx context.Context) *trial.Release {
 	w := r.bed.file.Workload
 	described := &trial.Release{
 		Manifests: r.Release.Manifests, Values: r.Release.Values, HelmRelease: r.next.HelmRelease,
-		Namespace: r.productionNamespace(w), Replaced: r.bed.replacedImages, Deployed: !r.bed.undeployed,
+		Namespace: r.Production().ProductionNamespace(w), Replaced: r.bed.replacedImages, Deployed: !r.bed.undeployed,
 	}
 	described.New = r.bed.undeployed && len(r.history.Demands) == 0 && !r.runsElsewhere(ctx, w)
 	// A Prometheus that was only found in this cluster may hold the history of a staging cluster.
-	ofProduction := !r.foundPrometheus || described.Namespace != ""
+	ofProduction := !r.discovery.Found || described.Namespace != ""
 	described.ProductionHistory = ofProduction && slices.ContainsFunc(r.history.Demands, func(d live.Demand) bool {
 		return d.Covers >= policy.EnoughPast
 	})

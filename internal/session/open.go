@@ -90,7 +90,7 @@ func (s *session) request(p plan) cluster.Request {
 	p.Compared = recommends(p.command) && !s.Uncompared
 	r := cluster.Request{Config: s.Cluster, Version: s.Version, Trials: p.Trials, Unattended: s.Yes, Again: s.again, Confirm: s.confirm, Tell: s.tell}
 	r.OnlyCopy = r.OnlyCopy || len(s.Headers) > 0 // the user has given the token for the test
-	if !s.foundPrometheus {                       // the trials rely only on one that the user has named
+	if !s.discovery.Found {                       // the trials rely only on one that the user has named
 		r.Prometheus = s.Prometheus
 	}
 	return r

@@ -9,6 +9,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/learn"
+	"github.com/plimsoll/plimsoll/internal/store/newfile"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -42,7 +44,7 @@ func Prepare(ctx context.Context, c Config) (Prepared, error) {
 		if c.Learn {
 			return Prepared{}, lackingError{ErrNoRequests, s.loggedLack(subject.file.Traffic)}
 		}
-		if err := WriteNew(c.File, subject.text); err != nil {
+		if err := newfile.Write(c.File, subject.text); err != nil {
 			return Prepared{}, err
 		}
 	}
@@ -55,14 +57,15 @@ func Prepare(ctx context.Context, c Config) (Prepared, error) {
 		lines = append(lines, cluster.PlanLine("rate", "the highest that was seen; the real peak may be far higher"))
 	}
 	if subject.file.Traffic.Learned && !subject.unsaved {
-		lines = append(lines, cluster.PlanLine("learned", OriginOf(subject.path, subject.text, c.Cluster.Name())))
+		origin := learn.DescribeOrigin(subject.path, subject.text, c.Cluster.Name())
+		lines = append(lines, cluster.PlanLine("learned", origin))
 	}
 	if s.learned != nil {
-		lines = append(lines, cluster.PlanLine("learned", "now, from "+reports.Clean(s.learned.Source)))
-		if busier := s.learned.Busier; busier != "" {
+		lines = append(lines, cluster.PlanLine("learned", "now, from "+reports.Clean(s.learned.Seen.Source)))
+		if busier := s.learned.Seen.Busier; busier != "" {
 			lines = append(lines, cluster.PlanLine("peak", busier))
 		}
-		for _, doubt := range s.learned.Doubts {
+		for _, doubt := range s.learned.Seen.Doubts {
 			lines = append(lines, cluster.PlanLine("WARNING", doubt))
 		}
 	}

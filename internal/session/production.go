@@ -1,119 +1,131 @@
 package session
 
 import (
+	"cmp"
 	"context"
-	"errors"
-	"fmt"
-	"strings"
-	"time"
+	"slices"
 
-	"github.com/plimsoll/plimsoll/internal/display/units"
-	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/production"
+	"github.com/plimsoll/plimsoll/internal/session/evidence"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
-// ProductionRate as Config.Rate takes the peak of the live workload.
+// ProductionRate is the value of Config.Rate that asks for the peak rate of the live workload.
 const ProductionRate = "production"
 
-// historyTime limits all queries for the history of a workload.
-const historyTime = 5 * time.Minute
-
-// openHistory is for a workload in a cluster, and needs a Prometheus.
-func (c Config) openHistory(ctx context.Context, w scenarios.Workload) (*production.Reader, error) {
-	if err := c.Prometheus.Validate(); err != nil {
-		return nil, err
+// Production returns the source from which a command with this config reads production. The source is a copy, so it
+// does not know of a Prometheus that the session finds later.
+func (c Config) Production() evidence.Source {
+	// Most pipelines don't look for a Prometheus, because their verdict must not change when somebody installs one.
+	wantsPrometheus := !c.Yes || c.Learn || c.asksForPeak()
+	source := evidence.Source{
+		Cluster:       c.Cluster,
+		Metrics:       production.Metrics{Prometheus: c.Prometheus, RateQuery: c.RateQuery, Histogram: c.Histogram},
+		MayDiscover:   c.FindsPrometheus && wantsPrometheus,
+		Discovery:     c.discovery,
+		Histories:     c.histories,
+		Untouched:     c.Untouched,
+		Ignored:       c.Uncompared,
+		MayScrapePods: c.learns(),
+		FromManifests: c.Release.Manifests != "",
 	}
-	d, err := c.Cluster.ReadDeployed(ctx, w)
-	if err != nil {
-		return nil, err
+	if c.next != nil {
+		source.ReleaseNamespace = c.next.Namespace
 	}
-	return production.Open(ctx, c.metrics(), d.Live, c.historyEnd())
+	return source
 }
 
-func (c Config) metrics() production.Metrics {
-	return production.Metrics{Prometheus: c.Prometheus, RateQuery: c.RateQuery, Histogram: c.Histogram}
+// findPrometheus gives the session the Prometheus that has metrics of w, unless the user has named one. If none is
+// found, the run goes on without.
+func (s *session) findPrometheus(ctx context.Context, w scenarios.Workload) {
+	namespace, _ := s.Cluster.Namespace() // the next step reports what is wrong
+	t, err := kube.ParseTarget(cmp.Or(s.Production().ProductionNamespace(w), w.Namespace, namespace), w.Object)
+	if err == nil && t.Namespace != "" {
+		s.findPrometheusOf(ctx, production.Workload{Namespace: t.Namespace, Kind: t.Name, Name: t.Object})
+	}
 }
 
-// InitFromProduction writes the scenario file of an object with the peak rate and the routes that Prometheus knows. The notes are
-// for the user.
-func InitFromProduction(ctx context.Context, c Config, w scenarios.Workload, g scenarios.Guess) (text []byte, notes []string, err error) {
-	ctx, cancel := context.WithTimeout(ctx, historyTime)
-	defer cancel()
-	history, err := c.openHistory(ctx, w)
-	if err != nil {
-		return nil, nil, err
-	}
-	return history.ScenarioFile(ctx, w, g)
+// findPrometheusOf gives the session the Prometheus that has metrics of one of the workloads. The session keeps the
+// outcome, so that it searches only once.
+func (s *session) findPrometheusOf(ctx context.Context, workloads ...production.Workload) {
+	source := s.Production().DiscoverPrometheus(ctx, s.prompt, s.tell, workloads...)
+	s.Prometheus = source.Metrics.Prometheus
+	s.discovery = source.Discovery
 }
 
-// productionRate is the peak of w, and the number of Pods that share it.
-func (s *session) productionRate(ctx context.Context, w scenarios.Workload) (rate float64, replicas int, err error) {
-	if s.findPrometheus(ctx, w); !s.kindOf(w).deployed || s.Prometheus.URL == "" {
-		return 0, 0, fault.BadInput(errors.New(strings.TrimSuffix("--rate production needs a workload in a cluster, and --prometheus-url: "+s.noPrometheus, ": ")))
-	}
-	ctx, cancel := context.WithTimeout(ctx, historyTime)
-	defer cancel()
-	history, err := s.openHistory(ctx, w)
-	if err != nil {
-		return 0, 0, fmt.Errorf("--rate production: %w", err)
-	}
-	peak, err := history.Peak(ctx)
-	if err != nil {
-		return 0, 0, fmt.Errorf("--rate production: %w", err)
-	}
-	if replicas = w.Replicas; s.kindOf(w).onePod {
-		replicas = history.Sharing(peak, replicas)
-	}
-	s.tell.Notice(fmt.Sprintf("%s: this run tests %s for %s", peak, units.Rate(peak.Tested()), units.Count(max(replicas, 1), "replica")))
-	return peak.Tested(), replicas, nil
+// newCollector returns the collector that reads production for the workload of bed.
+func (s *session) newCollector(subject subject, bed *testbed) *evidence.Collector {
+	return evidence.NewCollector(s.Production(), evidence.Tested{
+		File:               bed.file,
+		FilePath:           subject.path,
+		Pods:               subject.pods,
+		Goal:               bed.goal,
+		Deployed:           bed.deployed,
+		Undeployed:         bed.undeployed,
+		IsRelease:          s.next != nil,
+		IsEntry:            bed.nodes != nil,
+		HasPast:            bed.hasPast,
+		Known:              bed.known,
+		Autoscalers:        bed.snapshot(),
+		CanTestAutoscalers: bed.coexist != nil,
+	})
 }
 
-// past is what production has done until the run began.
-type past struct {
-	usage production.Usage
-	// covered is the share of its hits whose routes the run sends to; nil: not known.
-	covered *float64
-}
-
-// readPast reads it before the first trial, whose load would be part of the history with --live. If it can't, the run goes on, and says so.
-// It stops only for flags that are wrong or missing, as they are if Prometheus holds several clusters.
-func (r *run) readPast(ctx context.Context, p plan) error {
-	b := r.bed
-	if b.deployed == nil || b.undeployed || r.Prometheus.URL == "" || r.Uncompared || p.before {
+// readRequestCost reads what a request costs in production, and adds the remarks of that reading to the testbed. The
+// run of the version before reads nothing.
+func (r *run) readRequestCost(ctx context.Context, p plan) error {
+	if p.before {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, historyTime)
-	defer cancel()
-	found := &past{}
-	history, err := r.openHistory(ctx, b.file.Workload)
-	if err == nil {
-		found.usage, err = history.Usage(ctx)
+	remarks, err := r.evidence.ReadRequestCost(ctx, p.command, p.Search)
+	r.bed.warnings = append(r.bed.warnings, remarks.Warnings...)
+	r.bed.notes = append(r.bed.notes, remarks.Notes...)
+	return err
+}
+
+// readLiveUsage reads the CPU and memory usage of production before the first trial changes anything. If the traffic
+// is assumed, a command that is not a search takes the usage of the live Pods as the minimum of each limit.
+func (r *run) readLiveUsage(ctx context.Context, p plan) (err error) {
+	assumed := len(r.bed.file.Traffic.Assumed) > 0
+	if r.comparesWithProduction(p) && len(r.bed.members) == 0 {
+		r.history = r.evidence.ReadBeforeTrials(ctx, p.command)
+	} else if assumed {
+		r.evidence.ReadCurrentUsage(ctx)
 	}
-	if err == nil && r.foundPrometheus && len(found.usage.Groups) == 0 {
-		err = errors.New("it has no CPU usage of the present image")
+	needsMinimums := r.bed.deployed != nil && !p.Search && assumed
+	if needsMinimums {
+		r.bed.goal, err = r.evidence.RaiseMinimums(r.bed.goal)
 	}
-	onlyUsage := errors.Is(err, production.ErrNoSource) && p.Search && r.Histogram == ""
-	if err != nil && (r.foundPrometheus || onlyUsage) { // the history of its usage still counts
-		b.notes = append(b.notes, "the cost of a request was not compared with Prometheus: "+err.Error())
-		return nil
+	return err
+}
+
+// comparesWithProduction reports whether the run holds its values against what the live Pods have needed.
+func (r *run) comparesWithProduction(p plan) bool { return recommends(p.command) || r.next != nil }
+
+// recommends reports whether the command ends with recommended requests and limits.
+func recommends(command runlog.Command) bool {
+	return command == runlog.Tune || command == runlog.Envelope
+}
+
+// reviewAgainstProduction adds to an answer what production means for its values: warnings, notes, and perhaps a doubt
+// that takes back the confirmation.
+func (r *run) reviewAgainstProduction(trials []trial.Trial, a answer) {
+	values := a.values()
+	values.OnlyTested = slices.ContainsFunc(values.Parts, func(p trial.Result) bool { return p.OnlyTested })
+	if len(r.members) > 0 || values.Settings == nil {
+		return
 	}
-	if fault.KindOf(err) == fault.Input {
-		return err
+	review := r.evidence.Review(trials, *values)
+	if review.Doubt != "" {
+		a.doubt(review.Doubt)
 	}
-	if err != nil {
-		b.warnings = append(b.warnings, "not compared with production: "+err.Error()+"; correct that, or pass --ignore-production")
-		return nil
+	values.OnlyTested = review.OnlyTested
+	values.Warnings = append(values.Warnings, review.Warnings...)
+	values.Notes = append(values.Notes, review.Notes...)
+	if note := r.evidence.DescribeCPUPerRequest(r.bed.goal, trials); note != "" && values.Verified {
+		values.Notes = append(values.Notes, note)
 	}
-	if mix, err := history.Mix(ctx); err == nil && mix != nil && len(b.file.Traffic.Hits) > 0 {
-		found.covered = new(mix.Covered(b.file.Traffic.Hits))
-	}
-	r.past = found
-	rate, peak := b.file.PeakRate(), found.usage.Peak
-	if all := rate * float64(r.subject.pods); (p.command == runlog.Tune || p.command == runlog.Check) && all < 0.9*peak.Rate {
-		text := fmt.Sprintf("%s, and this run sends %s at most; --rate production tests the peak", peak, units.Rate(all))
-		b.warnings = append(b.warnings, text)
-	}
-	return nil
 }

@@ -9,12 +9,11 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/redact"
-	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/production/live"
-	"github.com/plimsoll/plimsoll/internal/production/traffic"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/evidence"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/trial"
@@ -48,29 +47,16 @@ type run struct {
 	log     *runlog.Log
 	// contents are what the log holds so far.
 	contents runlog.Contents
-	// past is nil unless a Prometheus knows the live workload.
-	past    *past
-	live    *live.Evidence
+	// evidence reads production, and keeps the readings.
+	evidence *evidence.Collector
+	// history is the usage that Prometheus has recorded. It is empty unless the run compares with production.
 	history live.History
-	// heapsRead are the containers whose live JVMs have been asked.
-	heapsRead []string
-	// liveTraffic is nil until a soak has been compared with the requests of the live Pods.
-	liveTraffic *traffic.Seen
 	// members has a run for each workload of an application.
 	members []*run
 }
 
 func (s *session) newRun(subject subject, bed *testbed) *run {
-	bed.deployed = s.Untouched.asItWas(bed.deployed)
-	evidence := live.New(live.Workload{
-		Goal:          bed.goal,
-		Deployed:      bed.deployed != nil && !bed.undeployed,
-		HasPast:       bed.hasPast,
-		Assumed:       len(bed.file.Traffic.Assumed) > 0 && bed.deployed != nil && !bed.undeployed,
-		Ignored:       s.Uncompared,
-		HasPrometheus: s.Prometheus.URL != "",
-	})
-	return &run{session: s, subject: subject, bed: bed, live: evidence}
+	return &run{session: s, subject: subject, bed: bed, evidence: s.newCollector(subject, bed)}
 }
 
 // run has no result if it ended before its first trial could begin.
@@ -82,7 +68,7 @@ func (s *session) run(ctx context.Context, subject subject, c command) (result *
 			return nil, err
 		}
 		result, err = s.openAndRun(ctx, subject, c)
-		if s.learned == nil || !s.learned.stale || result == nil || fault.KindOf(err) == fault.Restore {
+		if s.learned == nil || !s.learned.NeedsRestart || result == nil || fault.KindOf(err) == fault.Restore {
 			return result, err
 		}
 		if len(result.Report.Trials) > 0 { // a resumed search goes on in its log
@@ -120,19 +106,17 @@ func (s *session) runOn(ctx context.Context, bed *testbed, subject subject, c co
 	case err != nil && p.command == runlog.Check: // a check can still fail, as by a kill
 		s.tell.Notice("This check can't pass: " + err.Error())
 	}
-	if l := s.learned; l != nil {
-		bed.runner, bed.warnings = fitting{bed.runner, r}, append(bed.warnings, l.warnings()...)
-		if len(l.changes) > 1 {
-			bed.notes = append(bed.notes, l.changes...)
-		}
-		bed.notes = append(bed.notes, fmt.Sprintf("the test has the routes of %s of production's requests, by %s", units.Percent(l.Covered()), l.Source))
+	if s.learned != nil {
+		bed.runner = fitting{bed.runner, r}
+		bed.warnings = append(bed.warnings, s.learned.Warnings()...)
+		bed.notes = append(bed.notes, s.learned.Notes()...)
 	} else {
 		subject.save(s.tell)
 	}
-	if err := r.readPast(ctx, p); err != nil {
+	if err := r.readRequestCost(ctx, p); err != nil {
 		return nil, err
 	}
-	if err := r.watchLive(ctx, p); err != nil {
+	if err := r.readLiveUsage(ctx, p); err != nil {
 		return nil, fault.BadInput(err)
 	}
 	bed.goal.Release = r.describeRelease(ctx)
@@ -141,7 +125,7 @@ func (s *session) runOn(ctx context.Context, bed *testbed, subject subject, c co
 	r.contents.Header.File = redact.Value(s.secrets, r.contents.Header.File)
 	r.openMembers(ctx)
 	if r.comparesWithProduction(p) {
-		bed.runner = withLive{bed.runner, r}
+		bed.runner = withLiveFacts{bed.runner, r}
 	}
 	if r.comparesCopy(p) {
 		bed.runner = &comparing{Runner: bed.runner, run: r}

@@ -1,8 +1,11 @@
-// Package session runs a whole command: Tune, Check or Capacity. Each takes a config, a way to ask the user and a listener for events,
-// and returns a result, or an error of a kind that package fault knows.
+// Package session runs the trials of a command: Tune, Check, Capacity or Envelope. Each takes a config, a way to ask
+// the user and a listener for events, and returns a result, or an error of a kind that package fault knows.
 //
 // All go through run.go: open the workload, begin a run log, run trials, restore. To add a command that runs trials, add a file like
 // check.go.
+//
+// Package learn makes the traffic of a run from the live Pods; learn.go and refit.go call it. Package evidence reads
+// what production has used; production.go and live_facts.go call it.
 package session
 
 import (
@@ -18,6 +21,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/evidence"
+	"github.com/plimsoll/plimsoll/internal/session/learn"
 	"github.com/plimsoll/plimsoll/internal/session/release"
 	"github.com/plimsoll/plimsoll/internal/session/survey"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
@@ -55,7 +60,7 @@ type Config struct {
 	// CloneVolumes gives the copy a clone of each PVC.
 	CloneVolumes bool
 	// Untouched is nil unless the tests of other workloads come first.
-	Untouched *Untouched
+	Untouched *evidence.Untouched
 	// RateQuery and Histogram find the hits of the live workload, as in production.Metrics.
 	RateQuery, Histogram string
 	// Stall replaces tuning.pile_up.stall, and PileUp says whether a search sends a pile-up. nil: the file decides.
@@ -88,10 +93,9 @@ type Config struct {
 	Prometheus prometheus.Config
 	// FindsPrometheus looks for one among the cluster's Services, if Prometheus has no URL.
 	FindsPrometheus bool
-	// foundPrometheus: the user has not named it. noPrometheus is why a search for one has none.
-	foundPrometheus bool
-	noPrometheus    string
-	// histories has what it has answered.
+	// discovery is the outcome of that search. It is zero if no search was made.
+	discovery evidence.Discovery
+	// histories caches the answers of Prometheus.
 	histories *survey.Histories
 	Cluster   cluster.Config
 	// FallsBack gives a search that finds no values those of production.
@@ -125,9 +129,9 @@ type session struct {
 	// again: the run starts over, and the user has agreed already.
 	again bool
 	// learned is nil unless the traffic comes from the live Pods.
-	learned *learned
+	learned *learn.Traffic
 	// shown are the files of learned traffic, as the plan describes them.
-	shown fileSnapshot
+	shown learn.Digests
 	// agreed: the user has agreed to the plan. declined: the user has ended the run at a question.
 	agreed, declined bool
 	// gavePaths: the user has typed them at a question.
@@ -165,7 +169,7 @@ func (s *session) confirm(ctx context.Context) (err error) {
 	if err := s.ask(ctx); err != nil {
 		return err
 	}
-	return s.shown.unchanged()
+	return s.shown.CheckUnchanged()
 }
 
 func (s *session) prompt(ctx context.Context, question string) (string, error) {

@@ -17,6 +17,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/learn"
+	"github.com/plimsoll/plimsoll/internal/store/newfile"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -63,8 +65,9 @@ func (s *session) readSubject(ctx context.Context) (subject, error) {
 		err = fault.BadInput(errOneWorkload)
 	}
 	if err == nil && found.file.Traffic.Learned && s.Text == nil {
-		if s.shown = snapshotOf(found); !found.unsaved && !s.Cluster.Planned {
-			s.tell.Notice("its traffic was learned " + OriginOf(found.path, found.text, s.Cluster.Name()))
+		s.shown = learn.DigestFiles(found.path, found.file.Traffic.Hits)
+		if !found.unsaved && !s.Cluster.Planned {
+			s.tell.Notice("its traffic was learned " + learn.DescribeOrigin(found.path, found.text, s.Cluster.Name()))
 		}
 	}
 	if err == nil {
@@ -122,7 +125,7 @@ func (s *session) find(ctx context.Context, rate float64) (found subject, err er
 		if found.file, found.text, err = s.files().Read(found.path); err != nil || !s.named() {
 			return found, err
 		}
-		if err := s.belongs(found); err != nil {
+		if err := s.CheckScenarioFile(found.path, found.file); err != nil {
 			return found, fault.BadInput(err)
 		}
 		used := "its traffic is used"
@@ -201,7 +204,7 @@ func (s *session) guess(ctx context.Context, path string, rate float64) ([]byte,
 		return scenarios.InitObject(w, g), nil
 	}
 	if len(c.Paths) > 0 {
-		usePaths(&w, &g, c.Paths)
+		learn.UsePaths(&w, &g, c.Paths)
 	}
 	if w.Port == 0 {
 		return nil, fault.Untestable(noPort(c.Object+c.Cluster.ContextFlags(w.Namespace), path, g.Worker))
@@ -218,21 +221,22 @@ func (s *session) guess(ctx context.Context, path string, rate float64) ([]byte,
 	if len(c.SLOs) > 0 {
 		g.SLOs = c.SLOs
 	}
-	if c.isUndeployed(ctx, w) {
+	if c.Production().IsUndeployed(ctx, w) {
 		if err := s.askForTraffic(ctx, &w, &g); err != nil {
 			return nil, err
 		}
 	} else if c.learns() {
-		if text, err := s.learn(ctx, path, w, g); text != nil || err != nil {
+		if text, err := s.learnTraffic(ctx, path, w, g); text != nil || err != nil {
 			return text, err
 		}
 	}
 	if factor, _ := c.splitRate(); factor > 0 && !s.gavePaths && slices.Contains(g.Assumed, scenarios.AssumedRate) {
-		if _, err := s.askForPeak(ctx, &g, "not known"); err != nil {
+		if err := s.learner().AskForUnknownPeak(ctx, &g); err != nil {
 			return nil, err
 		}
 	}
-	return scenarios.InitObject(w, s.asUsers(g, s.loggedAddress(ctx, w, g))), nil
+	g = learn.WithPublicAddress(g, s.readLoggedAddress(ctx, w, g), s.tell)
+	return scenarios.InitObject(w, g), nil
 }
 
 // forSearch drops the SLOs that nobody gave.
@@ -252,29 +256,31 @@ func without(all []string, some ...string) []string {
 	return slices.DeleteFunc(slices.Clone(all), func(s string) bool { return slices.Contains(some, s) })
 }
 
-// belongs refuses the file of another object. A file that was found by name may be of another namespace.
-func (c Config) belongs(s subject) error {
+// CheckScenarioFile returns an error if the scenario file at path is for another workload than c names. It also checks
+// the namespace of a file that was found by the workload's name, because another namespace may use the same name.
+func (c Config) CheckScenarioFile(path string, file scenarios.File) error {
 	if c.Docker.Given() {
-		return c.Docker.belongs(s)
+		return c.Docker.belongs(subject{path: path, file: file})
 	}
-	w := s.file.Workload
+	w := file.Workload
 	named, err := kube.ParseTarget("", c.Object)
 	if err != nil {
 		return err
 	}
 	if w.Kind != scenarios.Kubernetes {
 		return fmt.Errorf("%s is for a workload of kind %s, and %s is in a cluster; choose another file with --file",
-			s.path, w.Kind, c.Object)
+			path, w.Kind, c.Object)
 	}
 	if in, err := kube.ParseTarget("", w.Object); err != nil || in.String() != named.String() {
-		return fmt.Errorf("%s already exists, and is for %s; choose another file with --file", s.path, w.Object)
+		return fmt.Errorf("%s already exists, and is for %s; choose another file with --file", path, w.Object)
 	}
 	if c.File != "" || w.Namespace == "" {
 		return nil
 	}
 	namespace, err := c.Cluster.Namespace()
 	if err == nil && w.Namespace != namespace {
-		err = fmt.Errorf("%s already exists, and is for namespace %s, not %s; choose another file with --file", s.path, w.Namespace, namespace)
+		err = fmt.Errorf("%s already exists, and is for namespace %s, not %s; choose another file with --file",
+			path, w.Namespace, namespace)
 	}
 	return err
 }
@@ -338,7 +344,7 @@ func (s subject) save(tell event.Listener) {
 	if !s.unsaved {
 		return
 	}
-	if err := WriteNew(s.path, s.text); err != nil {
+	if err := newfile.Write(s.path, s.text); err != nil {
 		tell.Notice(err.Error())
 		return
 	}

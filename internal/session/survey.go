@@ -23,7 +23,8 @@ func Survey(ctx context.Context, c *Config, scope survey.Scope, exec bool, tell 
 ) (ranking.Ranking, error) {
 	s := newSession(*c, nil, tell)
 	ranked, err := s.survey(ctx, scope, survey.Sources{Exec: exec})
-	c.Prometheus, c.foundPrometheus, c.noPrometheus = s.Prometheus, s.foundPrometheus, s.noPrometheus
+	c.Prometheus = s.Prometheus
+	c.discovery = s.discovery
 	c.histories = s.histories
 	return ranked, err
 }
@@ -46,10 +47,10 @@ func (s *session) survey(ctx context.Context, scope survey.Scope, from survey.So
 		return ranking.Ranking{}, err
 	}
 	s.findPrometheusOf(ctx, read.Oldest()...)
-	if s.Prometheus.URL == "" && s.noPrometheus != "" && s.noPrometheus != noneAmongServices {
-		read.Reading.Unread = append(read.Reading.Unread, "history: "+s.noPrometheus)
+	if s.Prometheus.URL == "" && s.discovery.PassedOver() {
+		read.Reading.Unread = append(read.Reading.Unread, "history: "+s.discovery.WhyNone)
 	}
-	from.Metrics, from.Named, from.MemoryLimit = s.metrics(), !s.foundPrometheus, s.MemoryLimit
+	from.Metrics, from.Named, from.MemoryLimit = s.Production().Metrics, !s.discovery.Found, s.MemoryLimit
 	from.Histories = s.histories
 	ctx, cancel = context.WithTimeout(ctx, surveyTime)
 	defer cancel()

@@ -8,9 +8,9 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/fault"
-	"github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
+	"github.com/plimsoll/plimsoll/internal/session/evidence"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -48,7 +48,7 @@ type testbed struct {
 	// around is what may act on the workload, before the first change.
 	around *autoscaling.Snapshot
 	// deployed is the workload that serves users, and nodes are the machines under the trials.
-	deployed deployed
+	deployed evidence.Deployed
 	nodes    nodes
 	// known is what its settings, or the last runs of a Job, say of its memory.
 	known []trial.LiveUse
@@ -66,17 +66,6 @@ type testbed struct {
 	members []*testbed
 }
 
-// deployed is a workload that runs without Plimsoll, and may know more than a trial does.
-type deployed interface {
-	// Build identifies what it runs, and Replicas counts them, as they were when the run began.
-	Build() string
-	Replicas() int
-	// LiveUse is what its Pods use now, and their OOM kills. LivePeaks and LiveHeaps run a command in them.
-	LiveUse(context.Context) ([]trial.LiveUse, error)
-	LivePeaks(context.Context) ([]trial.LiveUse, error)
-	LiveHeaps(ctx context.Context, container string) ([]live.Heap, error)
-}
-
 // nodes are other machines than this one.
 type nodes interface {
 	TestedKinds() []string
@@ -89,7 +78,7 @@ func (s *session) open(ctx context.Context, subject subject, p plan) (_ *testbed
 	if p.QueryExtreme, err = s.queryExtreme(subject.file); err != nil {
 		return nil, fault.BadInput(err)
 	}
-	if err := s.oneCluster(ctx, subject.file); err != nil {
+	if err := s.Production().CheckOneCluster(ctx, subject.file); err != nil {
 		return nil, err
 	}
 	return subject.work().open(s, ctx, subject, p)

@@ -13,9 +13,11 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/display/shell"
+	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/survey"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
@@ -256,6 +258,14 @@ func (r *run) fitAutoscalers(result *trial.Result, pods int) {
 			result.Kept = autoscaling.KeptPods(around, measured, pods)
 			r.replayHistory(result, around, measured)
 		}
+	}
+}
+
+// replayHistory confirms no values with which the HPA would run more Pods than it did.
+func (r *run) replayHistory(result *trial.Result, around autoscaling.Snapshot, values *autoscaling.Measured) {
+	if added := survey.Replay(r.history, around, values).Added; added > 0 {
+		const why = "the trials passed, but on the usage in its history the HPA would run up to %s more than it did"
+		unconfirm(result, fmt.Sprintf(why, units.Count(added, "Pod")))
 	}
 }
 

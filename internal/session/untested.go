@@ -77,7 +77,7 @@ func (s *session) proposeFor(ctx context.Context, file *scenarios.File) (_ trial
 	}
 	from := survey.Sources{Exec: s.agreed && !s.Cluster.NoExec, File: file, Watched: s.watched, Tried: s.saidYes}
 	if s.Untouched != nil {
-		from.Earlier = s.Untouched.pods
+		from.Earlier = s.Untouched.Pods
 	}
 	ranked, err := s.survey(ctx, survey.Scope{Namespace: namespace, Only: target}, from)
 	if err != nil || len(ranked.Proposals) == 0 {
@@ -130,7 +130,7 @@ func causeOf(err error) string {
 // watchedUsage is what the live Pods have used during the trials.
 func (r *run) watchedUsage() (all []trial.LiveUse) {
 	for _, l := range r.bed.goal.Limits {
-		if use := r.live.Usage(l.Limit); use.Amount > 0 {
+		if use := r.evidence.Live.Usage(l.Limit); use.Amount > 0 {
 			all = append(all, use)
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/evidence"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/reports"
@@ -33,7 +34,7 @@ type member struct {
 	plan []string
 	// isSilent: no source shows its requests.
 	isSilent  bool
-	untouched *session.Untouched
+	untouched *evidence.Untouched
 	// mistake is what is wrong with its file.
 	mistake error
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/production/traffic"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
+	"github.com/plimsoll/plimsoll/internal/session/learn"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -118,7 +119,8 @@ func (r *batch) hostAndOrigin(m member) (lines []string) {
 		lines = append(lines, cluster.PlanLine("sends", headers))
 	}
 	if m.file.Traffic.Learned {
-		lines = append(lines, cluster.PlanLine("learned", session.OriginOf(m.row.File, m.text, r.each.Cluster.Name())))
+		origin := learn.DescribeOrigin(m.row.File, m.text, r.each.Cluster.Name())
+		lines = append(lines, cluster.PlanLine("learned", origin))
 	}
 	return lines
 }

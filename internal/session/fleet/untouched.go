@@ -5,7 +5,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 )
 
@@ -20,7 +19,7 @@ func (r *batch) readUntouched(ctx context.Context) {
 		}
 		if m := &r.members[i]; !isFirst {
 			group.Go(func() error {
-				m.untouched = session.ReadUntouched(ctx, r.configOf(*m), m.file)
+				m.untouched = r.configOf(*m).Production().ReadUntouched(ctx, m.file)
 				return nil
 			})
 		}

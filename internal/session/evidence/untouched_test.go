@@ -1,4 +1,4 @@
-package session
+package evidence
 
 import (
 	"context"
@@ -21,15 +21,14 @@ func (p killedPods) LivePeaks(ctx context.Context) ([]trial.LiveUse, error) {
 func TestAnEarlierTestRaisesNoFloor(t *testing.T) {
 	for build, want := range map[string][2]int64{"1": {100, 120}, "another": {400, 420}} {
 		before := kube.Reading{Build: build, Use: memoryUse(trial.LiveUsage, 100), Peaks: memoryUse(trial.LivePeak, 120)}
-		s := newSession(Config{Untouched: &Untouched{pods: before}}, nil, nil)
-		r := s.newRun(subject{}, &testbed{deployed: killedPods{&livePods{}}})
-		r.readProduction(t.Context(), runlog.Tune)
+		c := NewCollector(Source{Untouched: &Untouched{Pods: before}}, Tested{Deployed: killedPods{&livePods{}}})
+		c.ReadBeforeTrials(t.Context(), runlog.Tune)
 		for i, kind := range []trial.LiveKind{trial.LiveUsage, trial.LivePeak} {
-			if got := r.live.Most(appMemory, kind).Amount / mib; got != want[i] {
+			if got := c.Live.Most(appMemory, kind).Amount / mib; got != want[i] {
 				t.Errorf("build %s: its %s is %dMi, want %dMi", build, kind, got, want[i])
 			}
 		}
-		if peaks, _ := r.bed.deployed.LivePeaks(t.Context()); len(peaks) != 2 {
+		if peaks, _ := c.tested.Deployed.LivePeaks(t.Context()); len(peaks) != 2 {
 			t.Errorf("the kill is lost: %+v", peaks)
 		}
 	}

@@ -1,4 +1,4 @@
-package session
+package learn
 
 import (
 	"testing"
@@ -20,20 +20,8 @@ func TestWhichRedirectsAskForALogin(t *testing.T) {
 		"/en/ <a href=/login>":                    "",
 	} {
 		got := trial.KindLoad{Name: "page", Hits: 1, Statuses: map[int]int64{302: 1}, Unexpected: "302 to " + location}
-		if lack := loginLack(traffic, []trial.KindLoad{got}); lack != want {
+		if lack := MissingLogin(traffic, []trial.KindLoad{got}); lack != want {
 			t.Errorf("%s: %q, want %q", location, lack, want)
 		}
-	}
-}
-
-func TestOnlyTheLogsShowALogin(t *testing.T) {
-	r := &run{session: &session{logsShowLogin: true}, bed: &testbed{}}
-	passed := []trial.Trial{{}}
-	if lack := r.lackOf(true, passed); lack != "" {
-		t.Errorf("real paths have passed, yet it lacks %q", lack)
-	}
-	r.bed.file.Traffic.Assumed = []string{scenarios.AssumedPath}
-	if lack := r.lackOf(true, passed); lack != trial.LacksLogin {
-		t.Errorf("only the probe was tested, and it lacks %q", lack)
 	}
 }

@@ -1,4 +1,4 @@
-package session
+package evidence
 
 import (
 	"context"
@@ -19,9 +19,9 @@ func memoryUse(kind trial.LiveKind, amount int64) []trial.LiveUse {
 	return []trial.LiveUse{{Limit: appMemory, Kind: kind, Amount: amount * mib, Covers: week, Source: "it"}}
 }
 
-// livePods use 400Mi, and count the commands that run in them.
+// livePods is a fake workload whose Pods use 400Mi. It counts the commands that run in the Pods.
 type livePods struct {
-	deployed
+	Deployed
 	peaksRead, heapsRead int
 }
 
@@ -39,41 +39,19 @@ func (p *livePods) LiveHeaps(_ context.Context, container string) ([]live.Heap, 
 	return []live.Heap{{Container: container, Covers: week, Data: 30 * mib, Size: 300 * mib}}, nil
 }
 
-// liveRun has read production once. Today's memory limit is 1Gi.
-func liveRun(t *testing.T, pods *livePods, ignored bool) *run {
-	today := trial.Settings{{Container: "app", Resources: scenarios.Resources{MemoryLimit: scenarios.GiB}}}
-	goal := trial.Goal{Before: today, Limits: []trial.Searched{{Limit: appMemory}}}
-	s := &session{}
-	s.Uncompared = ignored
-	r := s.newRun(subject{}, &testbed{goal: goal, deployed: pods})
-	r.readProduction(t.Context(), runlog.Tune)
-	return r
-}
-
-func TestAResumedSearchLearnsOfTheLivePods(t *testing.T) {
-	for ignored, want := range map[bool]int{false: 3, true: 0} { // usage, held, and the peak of a Pod that is gone
-		r := liveRun(t, &livePods{}, ignored)
-		r.contents.Trials = []trial.Trial{{Observation: trial.Observation{Live: memoryUse(trial.LivePeak, 500)}}}
-		got := r.resumedTrials(t.Context())[0].Observation.Live
-		if len(got) != want || want > 0 && (got[0].Amount != 400*mib || got[2].Amount != 500*mib) {
-			t.Errorf("ignored %v: the search sees %+v", ignored, got)
-		}
-		if logged := r.contents.Trials[0].Observation.Live; len(logged) != 1 {
-			t.Errorf("ignored %v: the log has %+v", ignored, logged)
-		}
-	}
-}
-
 func TestALiveJVMIsAskedOnceATrialHasFoundIt(t *testing.T) {
 	pods := &livePods{}
-	r := liveRun(t, pods, false)
+	today := trial.Settings{{Container: "app", Resources: scenarios.Resources{MemoryLimit: scenarios.GiB}}}
+	goal := trial.Goal{Before: today, Limits: []trial.Searched{{Limit: appMemory}}}
+	collector := NewCollector(Source{}, Tested{Goal: goal, Deployed: pods})
+	collector.ReadBeforeTrials(t.Context(), runlog.Tune)
 	heap := &trial.Heap{Share: 0.75, Fillable: true}
-	r.addTrial(trial.Observation{Programs: []trial.Program{{Container: "app", Heap: heap}}})
+	collector.Live.AddTrial(trial.Observation{Programs: []trial.Program{{Container: "app", Heap: heap}}})
 	for _, c := range []struct {
 		purpose      trial.Purpose
 		peaks, heaps int
 	}{{trial.Begin, 2, 1}, {trial.Probe, 2, 1}, {trial.Confirm, 3, 2}} {
-		r.readAfter(t.Context(), trial.Step{Purpose: c.purpose})
+		collector.ReadAfterTrial(t.Context(), trial.Step{Purpose: c.purpose})
 		if pods.peaksRead != c.peaks || pods.heapsRead != c.heaps {
 			t.Errorf("after the %s: %+v", c.purpose, pods)
 		}

@@ -1,0 +1,121 @@
+package evidence
+
+import (
+	"context"
+
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/production/live"
+	"github.com/plimsoll/plimsoll/internal/production/traffic"
+	"github.com/plimsoll/plimsoll/internal/store/runlog"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// Deployed is a workload that runs without Plimsoll. Its Pods may show more than a trial does.
+type Deployed interface {
+	// Build identifies what the workload ran when the run began.
+	Build() string
+	// Replicas returns the number of Pods that the workload had when the run began.
+	Replicas() int
+	// LiveUse returns what the Pods use now, and their OOM kills.
+	LiveUse(context.Context) ([]trial.LiveUse, error)
+	// LivePeaks returns the memory peaks that the kernel has recorded. It runs a command in the Pods.
+	LivePeaks(context.Context) ([]trial.LiveUse, error)
+	// LiveHeaps returns the heaps of the JVMs in one container. It runs a command in the Pods.
+	LiveHeaps(ctx context.Context, container string) ([]live.Heap, error)
+}
+
+// Tested describes the workload under test to a Collector.
+type Tested struct {
+	// File is the scenario file, and FilePath is its path.
+	File     scenarios.File
+	FilePath string
+	// Pods is the number of Pods that each get the load of File in production.
+	Pods int
+	// Goal is the goal of the run, as it is before production is read.
+	Goal trial.Goal
+	// Deployed reads the live Pods. It is nil for a workload outside a cluster.
+	Deployed Deployed
+	// Undeployed is true if the workload exists only in manifests.
+	Undeployed bool
+	// IsRelease is true if the run tests another version than the deployed one.
+	IsRelease bool
+	// IsEntry is true if the workload is in a cluster, and the load goes straight to it. In an application, that is
+	// true of one workload only.
+	IsEntry bool
+	// HasPast is true if the workload is older than a day, or is a Job that has run.
+	HasPast bool
+	// Known is what the workload's settings, or the last runs of a Job, say about its memory.
+	Known []trial.LiveUse
+	// Autoscalers has the HPA and the other objects that act on the workload.
+	Autoscalers autoscaling.Snapshot
+	// CanTestAutoscalers is true if the run can end with a trial in which the autoscalers act.
+	CanTestAutoscalers bool
+}
+
+// isLive reports whether the workload has live Pods in a cluster.
+func (t Tested) isLive() bool { return t.Deployed != nil && !t.Undeployed }
+
+// Collector reads production for one workload during one run, and keeps the readings.
+type Collector struct {
+	// Live has the readings of CPU and memory so far.
+	Live *live.Evidence
+
+	source Source
+	tested Tested
+	// cost is nil unless Prometheus has request metrics of the live workload.
+	cost *requestCost
+	// heapsRead names the containers whose live JVMs have been read.
+	heapsRead []string
+	// traffic is nil until a soak has been compared with the requests of the live Pods.
+	traffic *traffic.Seen
+}
+
+// NewCollector returns a Collector that has not read anything yet.
+func NewCollector(source Source, tested Tested) *Collector {
+	tested.Deployed = source.Untouched.overlay(tested.Deployed)
+	readings := live.New(live.Workload{
+		Goal:          tested.Goal,
+		Deployed:      tested.isLive(),
+		HasPast:       tested.HasPast,
+		Assumed:       len(tested.File.Traffic.Assumed) > 0 && tested.isLive(),
+		Ignored:       source.Ignored,
+		HasPrometheus: source.HasPrometheus(),
+	})
+	return &Collector{Live: readings, source: source, tested: tested}
+}
+
+// ReadBeforeTrials reads the current usage of the live Pods, their memory peaks, and their history in Prometheus. It
+// returns the history. If production is ignored, it reads only the current usage, and returns an empty history.
+//
+// With --live this is the only reading, because the trials replace the live Pods.
+func (c *Collector) ReadBeforeTrials(ctx context.Context, command runlog.Command) live.History {
+	c.ReadCurrentUsage(ctx)
+	if c.source.Ignored {
+		return live.History{}
+	}
+	c.Live.Add(c.tested.Known...)
+	c.readPeaksAndHeaps(ctx)
+	history := c.source.ReadHistory(ctx, c.tested.File.Workload)
+	c.addHistory(history, command)
+	return history
+}
+
+// ReadAfterTrial reads the current usage of the live Pods again, and after a soak also their requests. It runs
+// commands in the Pods only after a soak, or when a trial has found a JVM, because each command shows in the audit log.
+func (c *Collector) ReadAfterTrial(ctx context.Context, step trial.Step) {
+	c.ReadCurrentUsage(ctx)
+	if step.Soak() || c.hasUnreadHeaps() {
+		c.readPeaksAndHeaps(ctx)
+	}
+	if step.Soak() {
+		c.readTrafficOnce(ctx)
+	}
+}
+
+// ReadAfterResume reads the peaks and heaps of the live Pods again if the trials of a resumed search have found a JVM.
+func (c *Collector) ReadAfterResume(ctx context.Context) {
+	if c.hasUnreadHeaps() {
+		c.readPeaksAndHeaps(ctx)
+	}
+}
