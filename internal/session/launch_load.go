@@ -107,7 +107,7 @@ func (w wholeLoad) try(ctx context.Context, rate float64) (t trial.Trial, err er
 		if err != nil {
 			return t, fmt.Errorf("%s: %w", step.Reason, err)
 		}
-		r.tell.Status(fmt.Sprintf("     %s: %s", step.Reason, t.Verdict.Judgement))
+		r.tell.Status(fmt.Sprintf("     %s: %s; %s", step.Reason, t.Verdict.Judgement, t.Verdict.Why))
 		if t.Verdict.Judgement == trial.Pass {
 			break
 		}

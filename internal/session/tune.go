@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -263,8 +264,9 @@ func (r *run) fitAutoscalers(result *trial.Result, pods int) {
 
 // replayHistory confirms no values with which the HPA would run more Pods than it did.
 func (r *run) replayHistory(result *trial.Result, around autoscaling.Snapshot, values *autoscaling.Measured) {
-	if added := survey.Replay(r.history, around, values).Added; added > 0 {
+	if played := survey.Replay(r.history, around, values); played.AddsPods() {
 		const why = "the trials passed, but on the usage in its history the HPA would run up to %s more than it did"
+		added := max(played.Added, int(math.Ceil(played.After-played.Before)))
 		unconfirm(result, fmt.Sprintf(why, units.Count(added, "Pod")))
 	}
 }

@@ -25,6 +25,10 @@ type Compared struct {
 	Added int
 }
 
+// AddsPods reports whether the HPA would run more Pods with the new values: at some moment, or on average because it
+// would scale in later. scan and tune both refuse such values.
+func (c Compared) AddsPods() bool { return c.Added > 0 || c.After > c.Before }
+
 // Compare plays the usage through the controller twice. More Pods share the CPU, but each holds as much memory.
 func Compare(h autoscaling.HPA, moves []autoscaling.Move, u Usage) (c Compared) {
 	before := u.play(h, moves, func(m autoscaling.Move) float64 { return m.Before })
@@ -45,7 +49,8 @@ func Compare(h autoscaling.HPA, moves []autoscaling.Move, u Usage) (c Compared) 
 		}
 	}
 	if playedBefore > 0 {
-		c.Before, c.After = real/steps, real/steps*playedAfter/playedBefore
+		c.Before = real / steps
+		c.After = c.Before * (playedAfter / playedBefore) // in this order, equal plays give exactly equal means
 	}
 	return c
 }

@@ -28,7 +28,7 @@ func TestCompareFindsAddedPodsAndAnHPAThatCannotScaleIn(t *testing.T) {
 		metric := autoscaling.Metric{Type: autoscaling.ResourceMetric, Resource: c.resource}
 		moves := []autoscaling.Move{{Metric: metric, Before: 800, After: c.point}}
 		got := Compare(autoscaling.HPA{Min: 2, Max: 50}, moves, usage)
-		if got.Added != c.added || got.After > got.Before != c.more {
+		if got.Added != c.added || got.After > got.Before != c.more || got.AddsPods() != (c.added > 0 || c.more) {
 			t.Errorf("%+v: %+v", c, got)
 		}
 	}

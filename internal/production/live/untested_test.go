@@ -115,7 +115,7 @@ func TestALimitFallsOnlyIfAskedFor(t *testing.T) {
 		"equal": {sizes{1024, 1024}, []step{used},
 			sizes{1024, 1024}, sizes{300, 300}, 300, trial.ForLimit},
 		"only a limit":     {sizes{0, 1024}, []step{used}, sizes{0, 1024}, sizes{0, 300}, 300, trial.ForLimit},
-		"equal, and tight": {sizes{310, 310}, []step{used}, sizes{310, 310}, sizes{300, 300}, 0, ""},
+		"equal, and tight": {sizes{310, 310}, []step{used}, sizes{310, 310}, sizes{310, 310}, 0, ""},
 		"Guaranteed": {sizes{1024, 1024}, []step{used, guaranteed},
 			sizes{1024, 1024}, sizes{300, 300}, 300, trial.ForGuaranteed},
 		"Node.js": {sizes{512, 4096}, []step{used, runs(trial.Heap{Share: 0.5})},

@@ -85,8 +85,7 @@ func (w workload) withValues(p trial.Proposal, untested live.Untested, goal tria
 // leaveWhatAddsPods keeps the values by which the HPA would act earlier, if it then runs more Pods than it did.
 func (w workload) leaveWhatAddsPods(e *live.Evidence, p trial.Proposal) {
 	values := autoscaling.FromProposal(w.withValues(p, e.Untested(), e.Goal))
-	played := Replay(w.history, w.around, values)
-	addsPods := played.Added > 0 || played.After > played.Before
+	addsPods := Replay(w.history, w.around, values).AddsPods()
 	_, moves := autoscaling.Moves(w.around, values)
 	for _, m := range moves {
 		for _, l := range e.Goal.Limits {
