@@ -79,7 +79,7 @@ lint: ## Everyday: the linters of each language, apidiff, and the rules on impor
 	@$(GO) mod tidy -diff >/dev/null || { echo "go.mod is not tidy, run: go mod tidy"; exit 1; }
 
 golden: ## Everyday: rewrite the golden files; read the diff before you commit it
-	@for package in $$(grep -rlE --include='*_test.go' 'Bool(Var)?\(.*"update"|test/golden"' . | \
+	@for package in $$(grep -rlE --include='*_test.go' 'Bool(Var)?\(.*"update"|test/support/golden"' . | \
 	  xargs -r -n1 dirname | sort -u); do \
 	  $(GO) test -count=1 $$package -update; done
 	@git --no-pager diff --stat -- '*testdata*'

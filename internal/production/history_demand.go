@@ -17,8 +17,6 @@ import (
 const (
 	// A CPU request covers the busiest replica in usualShare of all steps. For the rest, a Pod may exceed it.
 	usualShare = 0.95
-	// The last day has a p95 of its own, which counts if it is so many times that of the two weeks.
-	risenBy = 1.25
 	// startTime is left out of each run. The first step may have begun before the run did.
 	startTime = 15 * time.Minute
 	// A rise within the lastHours is too short for the p95 of a day.
@@ -46,7 +44,7 @@ func cpuDemand(warm []prometheus.Series, span prometheus.Span, covers time.Durat
 	}
 	var d live.Demand
 	d.Kind, d.Covers, d.Source = trial.LiveUsage, covers, "at the p95 of "+lengthText(covers)+", a Pod"
-	if lately > risenBy*usual {
+	if lately > policy.Noise*usual { // two weeks would hide a rise for 17 hours
 		usual, d.Source = lately, "at the p95 of the last day, a Pod"
 	}
 	d.Amount = max(int64(usual), 1)
@@ -72,7 +70,7 @@ func busyBeyond(usual float64, ofAll []float64, span prometheus.Span) (busy tria
 	if daily := quantile(days, 0.5); daily > idleBy*usual {
 		busy.Amount, busy.Source = int64(daily), "in its daily busy time, a Pod"
 	}
-	if now := slices.Min(lastOf(ofAll, startTime, span)); now > max(risenBy*usual, float64(busy.Amount)) {
+	if now := slices.Min(lastOf(ofAll, startTime, span)); now > max(policy.Noise*usual, float64(busy.Amount)) {
 		busy.Amount, busy.Source = int64(now), "for the last 15 minutes, a Pod"
 	}
 	return busy
