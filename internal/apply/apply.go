@@ -10,7 +10,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -51,7 +51,7 @@ type Result struct {
 	Report   reports.Run
 	Settings trial.Settings
 	// Target gets the values. Its namespace is empty if neither the report nor the user names one.
-	Target kube.Target
+	Target deployed.Target
 	// Allow are the words for what need not fit.
 	Allow []string
 
@@ -108,7 +108,7 @@ func (r *Result) setTarget(source, namespace string) (err error) {
 		other := fmt.Errorf("-n %s given, but %s is for namespace %s", namespace, source, w.Namespace)
 		return fault.WithRemedy(fault.BadInput(other), fault.Allow("leave out -n, or", AllowCluster))
 	}
-	r.Target, err = kube.ParseTarget(cmp.Or(namespace, w.Namespace), w.Object)
+	r.Target, err = deployed.ParseTarget(cmp.Or(namespace, w.Namespace), w.Object)
 	return err
 }
 

@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/plimsoll/plimsoll/internal/operator/api"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // callerCheck returns an empty answer if the test is about the workload and revision that the caller rolls out. Otherwise a copied
@@ -40,7 +40,7 @@ func (o *operator) checkRollout(_ context.Context, q question, test *api.LoadTes
 // checkCanary needs no right to read Canaries: a Canary owns the workload that has the name of its target plus "-primary". The revision
 // is the target's present Pod template, which is also what Flagger promotes.
 func (o *operator) checkCanary(ctx context.Context, q question, test *api.LoadTest, _ api.Deployed) (answer, error) {
-	t, err := kube.ParseTarget(test.Namespace, test.Spec.Workload)
+	t, err := deployed.ParseTarget(test.Namespace, test.Spec.Workload)
 	if err != nil {
 		return answer{}, err
 	}

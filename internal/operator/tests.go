@@ -19,7 +19,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/operator/api"
 	"github.com/plimsoll/plimsoll/internal/operator/policy"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -107,7 +107,7 @@ func (o *operator) inspect(ctx context.Context, test *api.LoadTest) (deployed ap
 
 // watchWorkloads watches a kind from the first test that names it: not every cluster has Rollouts.
 func (o *operator) watchWorkloads(workload string) error {
-	t, err := kube.ParseTarget("", workload)
+	t, err := deployed.ParseTarget("", workload)
 	if _, watched := o.watched.Load(t.Name); watched || err != nil {
 		return err
 	}

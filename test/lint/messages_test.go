@@ -12,7 +12,7 @@ import (
 func foreignWords() []string {
 	return []string{
 		"internal/kubernetes/errors.go",           // the API server
-		"internal/workload/kube/copy_patch.go",    // strategicpatch
+		"internal/kubernetes/objects/merge.go",    // strategicpatch
 		"internal/production/prometheus/retry.go", // Prometheus and its kin
 		"loadgen/library_client.go",               // net/http
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // logsEvery is how often the logs of the new Pods are read during a rollout.
@@ -29,7 +29,7 @@ func (r *rollout) watchHeaps(ctx context.Context, old []*core.Pod) *heapWatch {
 	after, _ := r.after.Template()
 	w := &heapWatch{client: r.client}
 	w.Before, w.After = settingsOf(before.Spec), settingsOf(after.Spec)
-	w.LogBefore = r.client.HeapErrors(ctx, kube.Running(old), w.Containers(), time.Time{})
+	w.LogBefore = r.client.HeapErrors(ctx, deployed.Running(old), w.Containers(), time.Time{})
 	return w
 }
 
@@ -47,7 +47,7 @@ func (w *heapWatch) ranOut(ctx context.Context, fresh []*core.Pod, last bool) st
 }
 
 // doubts are what the user has to know of a change that stays.
-func (w *heapWatch) doubts(t kube.Target) (all []string) {
+func (w *heapWatch) doubts(t deployed.Target) (all []string) {
 	if text := w.Text(); text != "" {
 		all = append(all, fmt.Sprintf("A heap of %s runs out: %s. The change stays, because it did not lower the "+
 			"memory limit. Raise that limit or the size of the heap.", t, text))

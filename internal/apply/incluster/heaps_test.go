@@ -20,7 +20,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -88,7 +88,7 @@ func rollOut(t *testing.T, pods *loggingPods, memory string) (limit, said string
 	t.Helper()
 	before, after := deploymentWith(t, "1Gi"), deploymentWith(t, memory)
 	clientset, err := typed.NewForConfig(&rest.Config{Host: "http://127.0.0.1", Transport: pods, QPS: -1})
-	target, targetErr := kube.ParseTarget("shop", "deploy/web")
+	target, targetErr := deployed.ParseTarget("shop", "deploy/web")
 	if err := errors.Join(err, targetErr); err != nil {
 		t.Fatal(err)
 	}

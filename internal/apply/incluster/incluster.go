@@ -18,7 +18,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -139,7 +139,7 @@ func (a *applying) toGit() document.Step {
 
 // checkOwners reads the annotations as they are now, which may be long after the test.
 func (a *applying) checkOwners(ctx context.Context, now trial.Settings) error {
-	decision, err := kube.ReadDecision(ctx, a.client, a.result.Target, a.Say)
+	decision, err := deployed.ReadDecision(ctx, a.client, a.result.Target, a.Say)
 	if err == nil {
 		err = a.result.Respects(decision, now)
 	}
@@ -150,7 +150,7 @@ func (a *applying) checkOwners(ctx context.Context, now trial.Settings) error {
 }
 
 // agree shows the changes and asks. Then it changes the autoscalers, before the workload: a VPA would change the new Pods.
-func (a *applying) agree(ctx context.Context, changed kube.Target, now trial.Settings, changes []string) error {
+func (a *applying) agree(ctx context.Context, changed deployed.Target, now trial.Settings, changes []string) error {
 	t, flags := a.result.Target, a.client.Context.Flags(a.result.Target.Namespace)
 	s, err := snapshot.Read(ctx, a.client, t.Namespace, t.String())
 	if err != nil {

@@ -20,6 +20,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/reports"
 )
 
@@ -28,7 +30,7 @@ import (
 func (a *applying) writeJob(ctx context.Context) error {
 	a.result.Target.Namespace = cmp.Or(a.result.Target.Namespace, a.client.Namespace)
 	t := a.result.Target
-	o, err := kube.ReadJob(ctx, a.client, t)
+	o, err := deployed.ReadJob(ctx, a.client, t)
 	if err != nil {
 		return err
 	}
@@ -91,7 +93,7 @@ func (a *applying) newJob(changed objects.Object) jobChange {
 		done: fmt.Sprintf("Created: %s has the new values, and waits until you start it", t), undo: "kubectl delete " + t.String(),
 		next: []document.Step{{Command: start, Text: "runs it"}},
 		send: func(ctx context.Context, dryRun ...string) error {
-			next := kube.SuspendedJob(changed, t.Object)
+			next := copies.SuspendedJob(changed, t.Object)
 			_, err := t.Store(a.client).ResourceInterface.Create(ctx, &next.Unstructured,
 				meta.CreateOptions{FieldManager: appliedBy, DryRun: dryRun})
 			if apierrors.IsAlreadyExists(err) {

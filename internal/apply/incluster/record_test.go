@@ -12,7 +12,7 @@ import (
 	clienttesting "k8s.io/client-go/testing"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -28,7 +28,7 @@ func TestAWorkloadThatHasItsValuesNeedsNoPermissionAndNoAnswer(t *testing.T) {
 		"forbidden":     {forbidden: true},
 	} {
 		web := deploymentWith(t, "1Gi")
-		target, err := kube.ParseTarget("shop", "deploy/web")
+		target, err := deployed.ParseTarget("shop", "deploy/web")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // ErrUndone means that the new Pods did not become Ready or ran out of memory, and that the workload has its
@@ -33,7 +34,7 @@ type rollout struct {
 
 // follow calls send, waits until the new Pods are Ready, and undoes the change if they fail. An interrupt leaves the change in place.
 func (r *rollout) follow(ctx context.Context, send func() error) error {
-	pods, unread := kube.PodsOf(ctx, r.client, r.target, r.before)
+	pods, unread := deployed.PodsOf(ctx, r.client, r.target, r.before)
 	r.heaps = r.watchHeaps(ctx, pods)
 	if err := send(); err != nil {
 		return err
@@ -71,7 +72,7 @@ const (
 
 // await says why the rollout failed; "" if it did not. The error says why its end is not known.
 func (r *rollout) await(ctx context.Context) (why string, err error) {
-	var best kube.Progress
+	var best deployed.Progress
 	moved, unsteady := time.Now(), time.Now()
 	for next := time.Tick(time.Second); ; {
 		select {
@@ -90,9 +91,9 @@ func (r *rollout) await(ctx context.Context) (why string, err error) {
 			r.say(fmt.Sprintf("somebody else changed %s; that rollout is not followed", r.target))
 			return "", nil
 		}
-		running := kube.Running(pods) // a Pod that takes long to end is not the fault of the change
+		running := deployed.Running(pods) // a Pod that takes long to end is not the fault of the change
 		fresh := slices.DeleteFunc(slices.Clone(running), func(p *core.Pod) bool { return r.old[revisionOf(p)] })
-		now := kube.ProgressOf(r.target, o, fresh, "")
+		now := deployed.ProgressOf(r.target, o, fresh, "")
 		now.Old = len(running) - len(fresh)
 		if now.Ready > best.Ready {
 			best, moved = now, time.Now()
@@ -139,7 +140,7 @@ func (r *rollout) look(ctx context.Context) (objects.Object, []*core.Pod, error)
 	if err != nil {
 		return o, nil, err
 	}
-	pods, err := kube.PodsOf(ctx, r.client, r.target, r.before)
+	pods, err := deployed.PodsOf(ctx, r.client, r.target, r.before)
 	return o, pods, err
 }
 
@@ -147,7 +148,7 @@ func (r *rollout) look(ctx context.Context) (objects.Object, []*core.Pod, error)
 func (r *rollout) superseded(o objects.Object) bool {
 	now, err := o.Template()
 	wrote, _ := r.after.Template() // applied has read it
-	return err != nil || kube.BuildOf(o) != kube.BuildOf(r.after) || !slices.Equal(kube.SettingsIn(now.Spec), kube.SettingsIn(wrote.Spec))
+	return err != nil || deployed.BuildOf(o) != deployed.BuildOf(r.after) || !slices.Equal(deployed.SettingsIn(now.Spec), deployed.SettingsIn(wrote.Spec))
 }
 
 // undo writes the earlier resources back. A StatefulSet waits for a Pod that is not Ready forever, so those are deleted.
@@ -170,12 +171,12 @@ func (r *rollout) undo(ctx context.Context) error {
 		return err
 	}
 	o, pods, err := r.look(ctx)
-	for err == nil && !kube.ProgressOf(r.target, o, nil, "").Observed { // or a Pod would come back as it is
+	for err == nil && !deployed.ProgressOf(r.target, o, nil, "").Observed { // or a Pod would come back as it is
 		sleep.For(ctx, time.Second)
 		o, pods, err = r.look(ctx)
 	}
-	for _, p := range kube.Running(pods) {
-		if !r.old[revisionOf(p)] && kube.ReadySince(p).IsZero() {
+	for _, p := range deployed.Running(pods) {
+		if !r.old[revisionOf(p)] && deployed.ReadySince(p).IsZero() {
 			err = errors.Join(err, kube.DeletePod(ctx, r.client, p))
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/owners"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -30,7 +31,7 @@ var errUnchanged = errors.New("the workload was not changed")
 // workloadChange is a result on its way to a workload.
 type workloadChange struct {
 	client *kubernetes.Client
-	target kube.Target
+	target deployed.Target
 	// settings are written as far as goal derives them.
 	settings trial.Settings
 	goal     trial.Goal
@@ -39,7 +40,7 @@ type workloadChange struct {
 	// replicas are written too; 0: they stay.
 	replicas int
 	// agree sees the object that changes, what its containers have now, and each change as text. There may be none.
-	agree    func(ctx context.Context, t kube.Target, now trial.Settings, changes []string) error
+	agree    func(ctx context.Context, t deployed.Target, now trial.Settings, changes []string) error
 	patience time.Duration
 	say      func(string)
 	// confirm asks the user before a test is recorded on a workload that has its values already.
@@ -87,7 +88,7 @@ func (w workloadChange) write(ctx context.Context) error {
 // writeToRef is for a Rollout that takes its Pod template from another object.
 func (w workloadChange) writeToRef(ctx context.Context, kind, name string) error {
 	t := w.target
-	holder, err := kube.ParseTarget(t.Namespace, "deploy/"+name)
+	holder, err := deployed.ParseTarget(t.Namespace, "deploy/"+name)
 	if kind != "Deployment" || err != nil {
 		return fmt.Errorf("%s takes its Pod template from %s %s (spec.workloadRef); write the values there", t, kind, name)
 	}
@@ -213,7 +214,7 @@ func applied(o objects.Object, e *objects.Edit, settings trial.Settings, goal tr
 	if err != nil {
 		return nil, err
 	}
-	now := kube.SettingsIn(template.Spec)
+	now := deployed.SettingsIn(template.Spec)
 	var changes []string
 	settings = slices.Clone(settings)
 	for i := range settings {
@@ -252,7 +253,7 @@ func applied(o objects.Object, e *objects.Edit, settings trial.Settings, goal tr
 // settingsOf counts requests and limits as a search does.
 func settingsOf(spec core.PodSpec) (now trial.Settings) {
 	for _, container := range kubernetes.LongRunning(spec) {
-		now = append(now, trial.ContainerSettings{Container: container.Name, Resources: kube.Inherited(spec, container)})
+		now = append(now, trial.ContainerSettings{Container: container.Name, Resources: deployed.Inherited(spec, container)})
 	}
 	return now
 }

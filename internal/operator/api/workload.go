@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // Deployed is a workload as it is now.
@@ -28,7 +28,7 @@ type Deployed struct {
 
 // ReadWorkload reads the workload of a test.
 func (s TestSpec) ReadWorkload(ctx context.Context, c *kubernetes.Client, namespace string) (d Deployed, err error) {
-	t, err := kube.ParseTarget(namespace, s.Workload)
+	t, err := deployed.ParseTarget(namespace, s.Workload)
 	if err != nil {
 		return d, err
 	}

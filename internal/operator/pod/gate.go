@@ -14,7 +14,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/operator/api"
 	"github.com/plimsoll/plimsoll/internal/session"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -29,7 +30,7 @@ func (p *Pod) gateVerdict(ctx context.Context, r api.Result, found *session.Resu
 	}
 	now, err := p.workload(ctx)
 	switch {
-	case errors.Is(err, errSuperseded) || errors.Is(ended, kube.ErrDeployed):
+	case errors.Is(err, errSuperseded) || errors.Is(ended, deployed.ErrDeployed):
 		return api.Result{Phase: api.Refused, Message: api.Superseded}, nil
 	case r.Phase == api.Failed || r.Phase == api.Refused:
 		return r, nil
@@ -52,7 +53,7 @@ func (p *Pod) gateVerdict(ctx context.Context, r api.Result, found *session.Resu
 
 // broken is true if the copy did not start, answered wrongly, or was about to fill its memory.
 func broken(found *session.Result, ended error) bool {
-	return errors.Is(ended, kube.ErrCopyUnready) ||
+	return errors.Is(ended, copies.ErrCopyUnready) ||
 		found != nil && (found.Report.Check != nil && found.Report.Check.Filling || slices.ContainsFunc(found.Report.Trials, answeredWrongly))
 }
 

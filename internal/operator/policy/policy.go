@@ -18,7 +18,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/operator/api"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -181,8 +181,8 @@ func (a Allowed) workload(namespace, named string, w scenarios.Workload) error {
 	if w.Namespace != "" && w.Namespace != namespace {
 		return fmt.Errorf("%s: workload.namespace is %s, and a test stays in its own namespace, %s; delete the key", FileName, w.Namespace, namespace)
 	}
-	want, err := kube.ParseTarget("", named)
-	if in, other := kube.ParseTarget("", w.Object); err != nil || other != nil || in.String() != want.String() {
+	want, err := deployed.ParseTarget("", named)
+	if in, other := deployed.ParseTarget("", w.Object); err != nil || other != nil || in.String() != want.String() {
 		return fmt.Errorf("%s: workload.object is %s, and spec.workload is %s; make them the same", FileName, w.Object, named)
 	}
 	return nil

@@ -13,7 +13,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // agentMargin is how long a forgotten Pod of Plimsoll's outlives the budget: the last trial may end later.
@@ -37,7 +37,7 @@ func readPodTemplate(path string) (agent.PodTemplate, error) {
 // labelWorkload names the workload of a Job.
 const labelWorkload = "plimsoll.dev/workload"
 
-func agentLabels(t kube.Target) map[string]string {
+func agentLabels(t deployed.Target) map[string]string {
 	name := t.Short + "-" + t.Object
 	return map[string]string{labelWorkload: strings.TrimRight(name[:min(len(name), 63)], "-."), agent.LabelNamespace: t.Namespace}
 }
@@ -46,7 +46,7 @@ func agentLabels(t kube.Target) map[string]string {
 const noRun = "none"
 
 // removeAgents deletes the Jobs of a dead run on t, and spares those of run. Without the right to, it says that they end by their deadline.
-func (c Config) removeAgents(ctx context.Context, client *kubernetes.Client, t kube.Target, run string, say func(string)) error {
+func (c Config) removeAgents(ctx context.Context, client *kubernetes.Client, t deployed.Target, run string, say func(string)) error {
 	err := agent.RemoveJobs(ctx, client, t.Namespace, agentLabels(t), run)
 	if c.Load.In(t.Namespace) != t.Namespace {
 		err = errors.Join(err, agent.RemoveJobs(ctx, client, c.Load.In(t.Namespace), agentLabels(t), run))

@@ -14,6 +14,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/workload/group"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -27,20 +29,20 @@ func (c Config) Choose(ctx context.Context, selector string, entry scenarios.Wor
 	if err != nil {
 		return nil, nil, err
 	}
-	door, err := kube.ParseTarget(client.Namespace, entry.Object)
+	door, err := deployed.ParseTarget(client.Namespace, entry.Object)
 	if err != nil {
 		return nil, nil, err
 	}
 	if entry.Namespace != "" && entry.Namespace != client.Namespace {
 		return nil, nil, fault.BadInput(fmt.Errorf("the scenario file is for namespace %s: add -n %[1]s", entry.Namespace))
 	}
-	targets, err := kube.Select(ctx, client, client.Namespace, selector)
-	unseen := errors.Is(err, kube.ErrRolloutsUnseen)
+	targets, err := deployed.Select(ctx, client, client.Namespace, selector)
+	unseen := errors.Is(err, deployed.ErrRolloutsUnseen)
 	if err != nil && !unseen {
 		return nil, nil, err
 	}
-	for _, t := range slices.DeleteFunc(targets, func(t kube.Target) bool { return t.String() == door.String() }) {
-		decision, err := kube.ReadDecision(ctx, client, t, func(string) {}) // the entry gets the same warning
+	for _, t := range slices.DeleteFunc(targets, func(t deployed.Target) bool { return t.String() == door.String() }) {
+		decision, err := deployed.ReadDecision(ctx, client, t, func(string) {}) // the entry gets the same warning
 		if err != nil {
 			return nil, nil, err
 		}
@@ -48,7 +50,7 @@ func (c Config) Choose(ctx context.Context, selector string, entry scenarios.Wor
 			shared = append(shared, fmt.Sprintf("%s: %v", t, why))
 			continue
 		}
-		does, served, err := kube.ConductOf(ctx, client, t)
+		does, served, err := deployed.ConductOf(ctx, client, t)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -78,7 +80,7 @@ type Application struct {
 	trial.Application
 
 	group  group.Group
-	copies *kube.Application
+	copies *copies.Application
 	// idle is what the Pods of each member received under the light load, in bytes a second; nil until that has run.
 	idle []float64
 }
@@ -115,12 +117,12 @@ func OpenApplication(ctx context.Context, request Request, of trial.Application,
 	return a, nil
 }
 
-func copyOf(i inspection) *kube.Copy { return i.subject.(*copied).workload }
+func copyOf(i inspection) *copies.Copy { return i.subject.(*copied).workload }
 
 // inspect changes nothing, apart from a set-up that the user asked for.
 func (a *Application) inspect(ctx context.Context, request Request, files []scenarios.File) (found []inspection, err error) {
 	request.Counters, request.OnlyCopy = counters.Sidecar, request.OnlyCopy || slices.ContainsFunc(files, isPatched)
-	var copies []*kube.Copy
+	var opened []*copies.Copy
 	for _, file := range files {
 		c, err := request.connect(ctx, &file)
 		if err != nil {
@@ -130,12 +132,13 @@ func (a *Application) inspect(ctx context.Context, request Request, files []scen
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", file.Workload.Object, err)
 		}
-		found, copies = append(found, i), append(copies, copyOf(i))
+		found = append(found, i)
+		opened = append(opened, copyOf(i))
 		// Only the entry gets the load.
 		request.Load, request.OnlyCopy, request.inner = load.Config{From: load.Here}, true, true
 		request.Setup, request.AbortWhen = false, ""
 	}
-	if a.copies, err = kube.NewApplication(ctx, copies); err != nil {
+	if a.copies, err = copies.NewApplication(ctx, opened); err != nil {
 		return nil, err
 	}
 	loadPods := 0

@@ -13,7 +13,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/sleep"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -26,14 +27,14 @@ type calls struct {
 
 	mu sync.Mutex
 	// hosts has each address as it was when a copy first used it.
-	hosts map[netip.AddrPort]kube.Host
+	hosts map[netip.AddrPort]copies.Host
 	seen  []trial.Call
 }
 
 // strayCall is a connection between a copy and a live workload that has a copy too.
 type strayCall struct {
-	from    kube.Target
-	host    kube.Host
+	from    deployed.Target
+	host    copies.Host
 	address string
 }
 
@@ -53,9 +54,9 @@ func (c *calls) look(ctx context.Context) (blind string, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.hosts == nil {
-		c.hosts = map[netip.AddrPort]kube.Host{}
+		c.hosts = map[netip.AddrPort]copies.Host{}
 	}
-	read := sync.OnceValues(func() (map[string]kube.Host, error) { return c.copies.Hosts(ctx) })
+	read := sync.OnceValues(func() (map[string]copies.Host, error) { return c.copies.Hosts(ctx) })
 	for i, m := range c.group {
 		peers, known := c.Members[i].counters.Contacts(m.Instances())
 		if !known {

@@ -8,13 +8,13 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 // Changed is a workload whose requests or limits may have changed.
 type Changed struct {
-	kube.Target
+	deployed.Target
 	At  time.Time
 	Now trial.Settings
 	// Shown: its revisions show the change. Otherwise all of them have the values of Now, since At.
@@ -28,22 +28,22 @@ type Changed struct {
 // ListChanged looks in all namespaces if namespace is empty. unread says what it could not look at.
 func ListChanged(ctx context.Context, c *kubernetes.Client, namespace, selector string,
 ) (all []Changed, unread []string) {
-	listed, err := kube.List(ctx, c, namespace, selector, nil)
+	listed, err := deployed.List(ctx, c, namespace, selector, nil)
 	if err != nil {
 		unread = append(unread, fault.Message(err))
 	}
-	failed, namespaces := map[string]bool{}, map[string]kube.Namespace{}
+	failed, namespaces := map[string]bool{}, map[string]deployed.Namespace{}
 	for _, w := range listed {
 		t := w.Original()
 		resize, err := w.Serving().Resized(ctx)
-		now := kube.SettingsIn(w.Serving().Template().Spec)
-		if !slices.Equal(now, kube.SettingsIn(w.Template().Spec)) {
+		now := deployed.SettingsIn(w.Serving().Template().Spec)
+		if !slices.Equal(now, deployed.SettingsIn(w.Template().Spec)) {
 			unread = append(unread, fmt.Sprintf("Flagger has not promoted the new values of %s in %s", t, t.Namespace))
 		}
 		switch kind := t.Name; {
 		case err == nil && !resize.At.IsZero():
 			if _, read := namespaces[t.Namespace]; !read {
-				namespaces[t.Namespace], _ = kube.ReadNamespace(ctx, c, t.Namespace) // to verify one more does no harm
+				namespaces[t.Namespace], _ = deployed.ReadNamespace(ctx, c, t.Namespace) // to verify one more does no harm
 			}
 			all = append(all, Changed{Target: t, At: resize.At, Now: now, Shown: resize.Before != nil,
 				LostRevisions: resize.Lost, IsLeft: isLeft(w, namespaces[t.Namespace])})
@@ -54,7 +54,7 @@ func ListChanged(ctx context.Context, c *kubernetes.Client, namespace, selector 
 	return all, unread
 }
 
-func isLeft(w *kube.Listed, namespace kube.Namespace) bool {
+func isLeft(w *deployed.Listed, namespace deployed.Namespace) bool {
 	decision, _ := w.Decision(namespace) // scan reports a mistyped annotation
 	return decision.SkippedBy != "" || w.Manager() != "" && !decision.Invited
 }

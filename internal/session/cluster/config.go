@@ -17,7 +17,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
 	"github.com/plimsoll/plimsoll/internal/session/cluster/load"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // Config says how a run uses a cluster. The zero value tests a copy, in the cluster that kubectl would use.
@@ -33,7 +33,7 @@ type Config struct {
 	// Live changes the object itself, not a copy.
 	Live bool
 	// Next is tested in place of the deployed version, unless it is nil.
-	Next *kube.NextVersion
+	Next *deployed.NextVersion
 	// OnlyCopy sends no hit to the live Pods, not even a GET to try the load.
 	OnlyCopy bool
 	// NoExec runs no command in the live Pods, so the kernel's record of their peak is not read.

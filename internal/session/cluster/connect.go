@@ -10,7 +10,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -79,9 +79,9 @@ func (c Config) DescribeWorker(ctx context.Context, object, kind string) (w scen
 	if err != nil {
 		return w, g, err
 	}
-	target, err := kube.ParseTarget(client.Namespace, object)
+	target, err := deployed.ParseTarget(client.Namespace, object)
 	if err == nil {
-		w, g, err = kube.Describe(ctx, client, target, kind, c.Next)
+		w, g, err = deployed.Describe(ctx, client, target, kind, c.Next)
 	}
 	return w, g, err
 }

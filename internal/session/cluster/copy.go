@@ -10,6 +10,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -19,13 +21,13 @@ type copied struct {
 	file scenarios.File
 	name string
 	// workload is nil before open.
-	workload *kube.Copy
+	workload *copies.Copy
 	// killed: the live Pods run out of memory at every start. A search needs none of them, as it begins generously.
 	killed bool
 }
 
 func newCopy(c connection, file scenarios.File) (subject, error) {
-	t, err := kube.ParseTarget(c.namespace, file.Workload.Object)
+	t, err := deployed.ParseTarget(c.namespace, file.Workload.Object)
 	return &copied{connection: c, file: file, name: c.Next.CopyName(t.Object)}, err
 }
 
@@ -73,7 +75,7 @@ func (s *copied) checkRights(ctx context.Context, check rightsCheck) ([]prefligh
 }
 
 func (s *copied) open(ctx context.Context, options kube.Options, c *counters.Counters) (_ *kube.Kube, err error) {
-	if s.workload, err = kube.OpenCopy(ctx, s.client, s.file, s.name, options); err != nil {
+	if s.workload, err = copies.OpenCopy(ctx, s.client, s.file, s.name, options); err != nil {
 		return nil, err
 	}
 	s.workload.OnNodes(s.NodeSelector)

@@ -7,14 +7,14 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 // copyTrials check around each trial that the copy gets our load, and no other.
 type copyTrials struct {
 	instruments
-	copy *kube.Copy
+	copy *copies.Copy
 	// inMesh: the load comes from within a service mesh.
 	inMesh bool
 	peers  peerWatcher
@@ -56,7 +56,7 @@ func (t *copyTrials) end() { t.peers.agent.Close() }
 
 // counted is the copy as the runner sees it: its sidecars have a say in when Pods are replaced, and when they are Ready.
 type counted struct {
-	*kube.Copy
+	*copies.Copy
 	counters *counters.Counters
 }
 

@@ -9,13 +9,13 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
 	"github.com/plimsoll/plimsoll/internal/session/cluster/load"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
 )
 
 // expiring is the lifecycle of a copy. Its Lease owns all that the run makes and has a deadline, so the cluster itself cleans up
 // after a run that died.
 type expiring struct {
-	*kube.Copy
+	*copies.Copy
 	run  connection
 	load load.Generator
 }

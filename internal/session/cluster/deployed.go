@@ -18,7 +18,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/production"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -26,12 +26,12 @@ import (
 // Deployed is a live workload, which is only read.
 type Deployed struct {
 	production.Live
-	present kube.Present
+	present deployed.Present
 	client  *kubernetes.Client
 	// flags reach its cluster and namespace.
 	flags string
 	// source is the workload to change. It differs from present only for Flagger's primary.
-	source kube.Target
+	source deployed.Target
 }
 
 // ReadDeployed reads the object of a scenario file.
@@ -40,7 +40,7 @@ func (c Config) ReadDeployed(ctx context.Context, w scenarios.Workload) (d Deplo
 	if err != nil {
 		return d, err
 	}
-	t, err := kube.ParseTarget(cmp.Or(w.Namespace, client.Namespace), w.Object)
+	t, err := deployed.ParseTarget(cmp.Or(w.Namespace, client.Namespace), w.Object)
 	if err != nil {
 		return d, err
 	}
@@ -55,8 +55,8 @@ func (c Config) ReadDeployed(ctx context.Context, w scenarios.Workload) (d Deplo
 }
 
 // DeployedAt reads neither the nodes nor the autoscalers, which a verification does without.
-func DeployedAt(ctx context.Context, client *kubernetes.Client, t kube.Target) (d Deployed, err error) {
-	if d.present, err = kube.ReadPresent(ctx, client, t); err != nil {
+func DeployedAt(ctx context.Context, client *kubernetes.Client, t deployed.Target) (d Deployed, err error) {
+	if d.present, err = deployed.ReadPresent(ctx, client, t); err != nil {
 		return d, err
 	}
 	d.client, d.flags = client, client.Context.Flags(t.Namespace)
@@ -72,7 +72,7 @@ func DeployedAt(ctx context.Context, client *kubernetes.Client, t kube.Target) (
 
 // Serving returns the workload whose Pods serve the users of d: Flagger's copy if there is one, and else d.
 func (d Deployed) Serving(ctx context.Context) (Deployed, error) {
-	t, found := kube.PrimaryOf(ctx, d.client, d.source)
+	t, found := deployed.PrimaryOf(ctx, d.client, d.source)
 	if !found {
 		return d, nil
 	}
@@ -90,7 +90,7 @@ func (d Deployed) AllPods() []*core.Pod { return d.present.Pods }
 func (d Deployed) ClonePatch(ctx context.Context) (string, error) { return d.present.ClonePatch(ctx) }
 
 // ReadPods reads what the search of that file would. Only with exec does it run cat in them.
-func (d Deployed) ReadPods(ctx context.Context, file scenarios.File, exec bool) kube.Reading {
+func (d Deployed) ReadPods(ctx context.Context, file scenarios.File, exec bool) deployed.Reading {
 	var goal trial.Goal
 	for _, c := range d.present.Settings() {
 		isLeftOut := func(own scenarios.Container) bool { return own.Name == c.Container && !own.Tune }

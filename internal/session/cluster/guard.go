@@ -8,6 +8,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 func (c connection) sayNoGuard(why string) {
@@ -20,13 +21,13 @@ func (c Config) Guard(ctx context.Context, object, run string, watching func() e
 	if err != nil {
 		return err
 	}
-	target, err := kube.ParseTarget(client.Namespace, object)
+	target, err := deployed.ParseTarget(client.Namespace, object)
 	if err != nil {
 		return err
 	}
 	guard := kube.Guard{
 		Client: client, Target: target, Run: run, Say: say, Watching: watching,
-		Also: func(ctx context.Context, t kube.Target) error { return c.removeAgents(ctx, client, t, noRun, say) },
+		Also: func(ctx context.Context, t deployed.Target) error { return c.removeAgents(ctx, client, t, noRun, say) },
 	}
 	if err := guard.Watch(ctx); !errors.Is(err, context.Canceled) {
 		return fault.NotRestored(err)

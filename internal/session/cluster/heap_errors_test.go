@@ -14,7 +14,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/production"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 func TestTheLogsOfOldAndNewPodsAreToldApart(t *testing.T) {
@@ -39,9 +39,9 @@ func TestTheLogsOfOldAndNewPodsAreToldApart(t *testing.T) {
 	old, fresh := podWith("web-old", "1Gi"), podWith("web-new", "608Mi")
 	d := Deployed{
 		client:  &kubernetes.Client{Typed: clientset},
-		present: kube.Present{Template: core.PodTemplateSpec{Spec: fresh.Spec}, Pods: []*core.Pod{old, fresh}},
+		present: deployed.Present{Template: core.PodTemplateSpec{Spec: fresh.Spec}, Pods: []*core.Pod{old, fresh}},
 	}
-	change := production.Change{Before: kube.SettingsIn(old.Spec), After: kube.SettingsIn(fresh.Spec)}
+	change := production.Change{Before: deployed.SettingsIn(old.Spec), After: deployed.SettingsIn(fresh.Spec)}
 	heaps := d.readHeaps(t.Context(), change)
 	if got := heaps.Text(); !strings.HasSuffix(got, "java.lang.OutOfMemoryError once (the old Pods did not log it)") {
 		t.Error(got)

@@ -16,6 +16,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -37,7 +38,7 @@ type Job struct {
 	// HasRun: the real Job has begun a run, which the values have to cover.
 	HasRun bool
 
-	copy     *kube.JobCopy
+	copy     *copies.JobCopy
 	counters counters.Job
 	alarms   alarms
 	takeover takeover
@@ -74,7 +75,7 @@ type expiringJob struct{ expiring }
 func (expiringJob) Begin(context.Context) error { return nil }
 
 func (j *Job) inspect(ctx context.Context, c connection, file scenarios.File) (err error) {
-	if j.copy, err = kube.OpenJob(ctx, c.client, file, kube.Options{Patience: c.restoreTimeout(), Notice: c.Tell.Notice}); err != nil {
+	if j.copy, err = copies.OpenJob(ctx, c.client, file, kube.Options{Patience: c.restoreTimeout(), Notice: c.Tell.Notice}); err != nil {
 		return err
 	}
 	w := j.copy

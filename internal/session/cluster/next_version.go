@@ -12,6 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/reports"
 )
 
@@ -30,7 +31,7 @@ func migrationRisk(v *kube.VersionPlan) string {
 }
 
 // headline begins the plan of a copy. The risk of a migration comes first, because nothing can undo a migration.
-func (b *planLines) headline(t kube.Target, v *kube.VersionPlan) {
+func (b *planLines) headline(t deployed.Target, v *kube.VersionPlan) {
 	if v != nil {
 		fmt.Fprintf(&b.short, "WARNING: %s: %s\n", migrationRisk(v), ownDatabase)
 	}

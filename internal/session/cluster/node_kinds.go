@@ -13,7 +13,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/lists"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // kindOf is the instance type of a node. Few clusters on own hardware have one.
@@ -49,7 +49,7 @@ func (all *Nodes) UntestedKinds(ctx context.Context) string {
 	if len(tested) == 0 || !all.apart {
 		return ""
 	}
-	present, err := kube.ReadPresent(ctx, all.client, all.workload.Original())
+	present, err := deployed.ReadPresent(ctx, all.client, all.workload.Original())
 	if err != nil {
 		return ""
 	}

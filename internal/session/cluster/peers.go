@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -17,7 +17,7 @@ type peerWatcher struct {
 }
 
 // watchFor is nil if nobody looks during this step. Other trials than these lower a limit, which the container that looks would disturb.
-func (w *peerWatcher) watchFor(step trial.Step) kube.PeerWatch {
+func (w *peerWatcher) watchFor(step trial.Step) copies.PeerWatch {
 	if w.unexplained && slices.Contains([]trial.Purpose{trial.Begin, trial.Room, trial.Rate, trial.Hold}, step.Purpose) {
 		return w.agent.Watch
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/production/traffic"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -198,7 +199,7 @@ func (b *planLines) monitoring(plan kube.Plan) {
 	}
 }
 
-func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estimate, missing []preflight.Missing, expires bool) *planLines {
+func copyPlan(t deployed.Target, plan kube.Plan, file scenarios.File, estimate Estimate, missing []preflight.Missing, expires bool) *planLines {
 	b := &planLines{}
 	b.headline(t, plan.Version)
 	pods := "one Pod"
@@ -254,7 +255,7 @@ func copyPlan(t kube.Target, plan kube.Plan, file scenarios.File, estimate Estim
 }
 
 // risks warns of what may keep the copy of t from being isolated.
-func (b *planLines) risks(t kube.Target, plan kube.Plan) {
+func (b *planLines) risks(t deployed.Target, plan kube.Plan) {
 	for _, policy := range plan.Policies {
 		b.line("WARNING", "%s", policy)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/golden"
 )
@@ -26,7 +27,7 @@ func guessed(t *testing.T) scenarios.File {
 
 func TestCopyPlan(t *testing.T) {
 	file := guessed(t)
-	target, err := kube.ParseTarget("shop", "deploy/web")
+	target, err := deployed.ParseTarget("shop", "deploy/web")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,20 +41,20 @@ func TestCopyPlan(t *testing.T) {
 }
 
 func TestPlanOfAWorker(t *testing.T) {
-	target, err := kube.ParseTarget("shop", "deploy/worker")
+	target, err := deployed.ParseTarget("shop", "deploy/worker")
 	if err != nil {
 		t.Fatal(err)
 	}
 	file, queue := guessed(t), scenarios.WorkerQueue("sidekiq")
 	queue.Name, file.Traffic.Queue, file.Workload.CopyPatch = "default", &queue, scenarios.NewSecret("{}")
-	plan := kube.Plan{Copy: "deploy/worker-plimsoll", Worker: true, Unread: []string{"Secret shop"}, Conduct: kube.Conduct{Consumer: "container w runs Sidekiq"},
+	plan := kube.Plan{Copy: "deploy/worker-plimsoll", Worker: true, Unread: []string{"Secret shop"}, Conduct: deployed.Conduct{Consumer: "container w runs Sidekiq"},
 		Patched: []string{"replaces variable REDIS_URL of container w", "adds variable DATABSE_URL to container w"}}
 	golden.Check(t, "testdata/plan-worker.txt",
 		copyPlan(target, plan, file, Estimate{Trials: 1, Time: 4 * time.Minute}, nil, true).short.String())
 }
 
 func TestAUsualPlanIsShort(t *testing.T) {
-	target, err := kube.ParseTarget("shop", "deploy/web")
+	target, err := deployed.ParseTarget("shop", "deploy/web")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,6 +9,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -31,7 +33,7 @@ func Preflight(ctx context.Context, request Request, file scenarios.File) (prefl
 		return report, err
 	}
 	if !report.Ready() {
-		if narrow, err := preflight.Run(ctx, c.client, onCopy(q, kube.CopyName(q.Name))); err == nil && narrow.Ready() {
+		if narrow, err := preflight.Run(ctx, c.client, onCopy(q, deployed.CopyName(q.Name))); err == nil && narrow.Ready() {
 			report = narrow
 			c.Tell.Notice("your RBAC permissions are enough to test a copy, and not for --live on " +
 				cmp.Or(w.Object, "every kind of workload"))
@@ -60,14 +62,14 @@ func (c connection) tryCopy(ctx context.Context, file scenarios.File, report *pr
 	if report.Uncopied != "" {
 		return nil
 	}
-	target, err := kube.ParseTarget(c.namespace, file.Workload.Object)
+	target, err := deployed.ParseTarget(c.namespace, file.Workload.Object)
 	if err == nil && len(file.Workload.Containers) == 0 {
-		file.Workload, _, err = kube.Describe(ctx, c.client, target, "", nil)
+		file.Workload, _, err = deployed.Describe(ctx, c.client, target, "", nil)
 	}
 	if err != nil {
 		return err
 	}
-	tested, err := kube.OpenCopy(ctx, c.client, file, kube.CopyName(target.Object), kube.Options{Notice: c.Tell.Notice})
+	tested, err := copies.OpenCopy(ctx, c.client, file, deployed.CopyName(target.Object), kube.Options{Notice: c.Tell.Notice})
 	if err != nil {
 		return err
 	}

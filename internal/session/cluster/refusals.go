@@ -14,6 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // The words of Config.Allow.
@@ -67,7 +68,7 @@ func (c Config) allows(r risk) bool {
 }
 
 // uncopyable says why a workload with such Pods may not be copied; nil if it may. It warns of what the user has allowed.
-func (r Request) uncopyable(t kube.Target, pod corev1.PodTemplateSpec, liveClaims ...string) error {
+func (r Request) uncopyable(t deployed.Target, pod corev1.PodTemplateSpec, liveClaims ...string) error {
 	if why := kubernetes.Uncopied(pod); why != "" { // preflight reports the same
 		return fault.WithRemedy(fault.BadInput(fault.Untestable(fmt.Errorf("a copy of %s would not work: %s", t, why))),
 			fault.Remedy{Flag: "--live", Text: "; --live tests the object itself"})

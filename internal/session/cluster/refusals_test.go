@@ -9,17 +9,18 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 func TestRefusal(t *testing.T) {
 	served, alone := kube.Plan{Copy: "x", Services: []string{"Service web"}}, kube.Plan{Copy: "x"}
 	system := kube.Plan{Copy: "x", Services: served.Services, System: "it is in namespace kube-system"}
 	stateful := kube.Plan{Copy: "x", Services: served.Services, Stateful: true}
-	does := func(c kube.Conduct, worker bool) kube.Plan {
+	does := func(c deployed.Conduct, worker bool) kube.Plan {
 		return kube.Plan{Copy: "x", Services: served.Services, Conduct: c, Worker: worker}
 	}
 	allowed := func(word string) Request { return Request{Unattended: true, Config: Config{Allow: []string{word}}} }
-	consumer, scheduler, peers := kube.Conduct{Consumer: "it does"}, kube.Conduct{Consumer: "it does", Scheduler: "it does"}, kube.Conduct{Peers: "it has"}
+	consumer, scheduler, peers := deployed.Conduct{Consumer: "it does"}, deployed.Conduct{Consumer: "it does", Scheduler: "it does"}, deployed.Conduct{Peers: "it has"}
 	for _, c := range []struct {
 		name string
 		Request
@@ -54,7 +55,7 @@ func TestRefusal(t *testing.T) {
 }
 
 func TestUncopyable(t *testing.T) {
-	err := Request{}.uncopyable(kube.Target{}, corev1.PodTemplateSpec{Spec: corev1.PodSpec{HostNetwork: true}})
+	err := Request{}.uncopyable(deployed.Target{}, corev1.PodTemplateSpec{Spec: corev1.PodSpec{HostNetwork: true}})
 	if fault.KindOf(err) != fault.Input || !strings.Contains(fault.Message(err), "--live") {
 		t.Errorf("%v, want bad input with --live as its remedy", err)
 	}
@@ -88,12 +89,12 @@ func TestCopyIsIsolated(t *testing.T) {
 	} {
 		said := ""
 		r := Request{Tell: func(e event.Event) error { said += e.(event.Notice).Text; return nil }}
-		err := r.uncopyable(kube.Target{}, corev1.PodTemplateSpec{Spec: c.spec}, "live")
+		err := r.uncopyable(deployed.Target{}, corev1.PodTemplateSpec{Spec: c.spec}, "live")
 		if (err == nil) != (c.needs == "") || err != nil && (!strings.HasSuffix(fault.Message(err), "--allow "+c.needs) || strings.Contains(fault.Message(err), "FAKE")) {
 			t.Errorf("%s: %v, want it to need %q", name, err, c.needs)
 		}
 		r.Allow = []string{c.needs}
-		if err := r.uncopyable(kube.Target{}, corev1.PodTemplateSpec{Spec: c.spec}, "live"); err != nil || (said == "") != (c.needs == "") {
+		if err := r.uncopyable(deployed.Target{}, corev1.PodTemplateSpec{Spec: c.spec}, "live"); err != nil || (said == "") != (c.needs == "") {
 			t.Errorf("%s, allowed: %v, and it says %q", name, err, said)
 		}
 	}

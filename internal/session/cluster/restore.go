@@ -9,6 +9,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // Restore restores what killed runs left of objects; without any, of all in the namespace, or everywhere.
@@ -26,9 +27,9 @@ func (c Config) Restore(ctx context.Context, objects []string, everywhere bool, 
 	if everywhere {
 		namespace, where, again = "", "any namespace", " -A"+again
 	}
-	var targets []kube.Target
+	var targets []deployed.Target
 	for _, name := range objects {
-		t, err := kube.ParseTarget(client.Namespace, name)
+		t, err := deployed.ParseTarget(client.Namespace, name)
 		if err != nil {
 			return err
 		}
@@ -42,7 +43,7 @@ func (c Config) Restore(ctx context.Context, objects []string, everywhere bool, 
 	if len(targets) == 0 {
 		say(fmt.Sprintf("nothing to restore in %s of the cluster at %s", where, client.Server))
 	}
-	also := func(ctx context.Context, t kube.Target) error { return c.removeAgents(ctx, client, t, noRun, say) }
+	also := func(ctx context.Context, t deployed.Target) error { return c.removeAgents(ctx, client, t, noRun, say) }
 	if err := kube.RestoreAll(ctx, client, targets, say, also); err != nil {
 		return fault.NotRestored(fmt.Errorf("not restored in the cluster at %s: %w\n  run again: %s%s", client.Server, err, strings.Join(append([]string{"plimsoll restore"}, objects...), " "), again))
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
 	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
 	"github.com/plimsoll/plimsoll/internal/session/cluster/load"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -88,7 +88,7 @@ func withUnknown(all []preflight.Missing) (rest []preflight.Missing) {
 // onCopy asks for the rights to change the copy, and not the workload.
 func onCopy(q preflight.Question, name string) preflight.Question {
 	q.Needed = append(slices.Clone(q.Needed), preflight.Copy)
-	q.Resource, q.Name, q.CopyLease = "deployments", name, kube.CopyLease(name)
+	q.Resource, q.Name, q.CopyLease = "deployments", name, deployed.CopyLease(name)
 	return q
 }
 

@@ -8,13 +8,13 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // takeover is the safe order in which a run begins and ends.
 type takeover struct {
 	workload lifecycle
-	target   kube.Target
+	target   deployed.Target
 	config   Config
 	image    string
 	notice   func(string)

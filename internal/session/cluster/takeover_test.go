@@ -10,7 +10,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // steps notes what a takeover does, and lets some of it fail.
@@ -32,7 +32,7 @@ func (s *steps) Close(ctx context.Context) error { return cmp.Or(ctx.Err(), s.do
 
 func (s *steps) takeover(t *testing.T, live bool) *takeover {
 	t.Helper()
-	target, err := kube.ParseTarget("shop", "deploy/web")
+	target, err := deployed.ParseTarget("shop", "deploy/web")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // vpaLook is how often to look for a recommendation; a recommender writes one a minute.
@@ -27,7 +28,7 @@ func (c Config) CompareWithVPA(ctx context.Context, object string, s autoscaling
 	if err != nil {
 		return nil, err
 	}
-	target, err := kube.ParseTarget(client.Namespace, object)
+	target, err := deployed.ParseTarget(client.Namespace, object)
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +49,7 @@ func (c Config) CompareWithVPA(ctx context.Context, object string, s autoscaling
 	return compared, err
 }
 
-func awaitRecommendation(ctx context.Context, client *kubernetes.Client, t kube.Target, m *autoscaling.Measured, wait time.Duration, say func(string)) ([]autoscaling.Comparison, error) {
+func awaitRecommendation(ctx context.Context, client *kubernetes.Client, t deployed.Target, m *autoscaling.Measured, wait time.Duration, say func(string)) ([]autoscaling.Comparison, error) {
 	say(fmt.Sprintf("made a VPA in Off mode for %s; waiting for its recommendation, %v at most", t, wait))
 	over := time.After(wait)
 	next := time.Tick(vpaLook)

@@ -17,7 +17,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/manifest"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/lists"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 var (
@@ -118,7 +118,7 @@ func (c Config) render(ctx context.Context, request Request) (contents, error) {
 		return contents{}, err
 	}
 	want := sources.Want{Namespace: request.Namespace}
-	if target, err := kube.ParseTarget("", request.Object); err == nil { // choose reports a wrong name
+	if target, err := deployed.ParseTarget("", request.Object); err == nil { // choose reports a wrong name
 		want.Kind = target.Name
 		want.Name = target.Object
 	}

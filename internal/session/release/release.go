@@ -16,7 +16,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/fault"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // Config names a version that is not deployed. The zero value names none.
@@ -62,7 +62,7 @@ type Request struct {
 
 // Release is a version that has been read.
 type Release struct {
-	kube.NextVersion
+	deployed.NextVersion
 	// Object is like deploy/web, and Namespace is the one that the manifests name. Both may be empty without manifests.
 	Object, Namespace string
 	// HelmRelease is the name under which a chart was rendered; it may be empty.

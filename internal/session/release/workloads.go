@@ -10,14 +10,14 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/lists"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // nameOf returns a name such as deploy/web, or "" if o is not a workload that can be tested before it is deployed.
 func nameOf(o unstructured.Unstructured) string {
 	annotations := o.GetAnnotations()
 	isHook := annotations["helm.sh/hook"] != "" || annotations["argocd.argoproj.io/hook"] != ""
-	target, err := kube.ParseTarget("", o.GetKind()+"/"+o.GetName())
+	target, err := deployed.ParseTarget("", o.GetKind()+"/"+o.GetName())
 	if err != nil || isHook || !kubernetes.IsWorkload(o) {
 		return ""
 	}
@@ -40,7 +40,7 @@ func choose(objects []unstructured.Unstructured, name string) (unstructured.Unst
 			len(names), strings.Join(names, ", "))
 	}
 	if name != "" {
-		target, err := kube.ParseTarget("", name)
+		target, err := deployed.ParseTarget("", name)
 		if err != nil {
 			return none, err
 		}

@@ -11,13 +11,13 @@ import (
 	"github.com/plimsoll/plimsoll/internal/production"
 	"github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 // workload is one of a survey, with what was read for all.
 type workload struct {
-	*kube.Listed
+	*deployed.Listed
 	from    Sources
 	scanned *ranking.Workload
 	running production.Running

@@ -7,19 +7,19 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/lists"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 // readNamespaces gets them one by one, which a role in each of them allows.
 func (s *Survey) readNamespaces(ctx context.Context, c *kubernetes.Client) (err error) {
-	s.namespaces = map[string]kube.Namespace{}
+	s.namespaces = map[string]deployed.Namespace{}
 	for _, w := range s.workloads {
 		name := w.Original().Namespace
 		if _, read := s.namespaces[name]; read {
 			continue
 		}
-		if s.namespaces[name], err = kube.ReadNamespace(ctx, c, name); err != nil {
+		if s.namespaces[name], err = deployed.ReadNamespace(ctx, c, name); err != nil {
 			return err
 		}
 	}
@@ -39,7 +39,7 @@ func (s *Survey) leaveToOthers(w workload, p trial.Proposal) trial.Proposal {
 		p = p.Without(manager)
 		p.Left = trial.LeftToManager
 	case s.namespaces[p.Namespace].Forbidden && len(p.Changed()) > 0:
-		p.Warnings = append(p.Warnings, kube.NamespacesForbidden)
+		p.Warnings = append(p.Warnings, deployed.NamespacesForbidden)
 	}
 	return p
 }

@@ -27,7 +27,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/production"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -38,7 +38,7 @@ type Scope struct {
 	Namespace string
 	// Selector has labels of the workloads, and Only names one; both may be empty.
 	Selector string
-	Only     kube.Target
+	Only     deployed.Target
 	// WithManaged proposes values for system components, add-ons and what operators own too.
 	WithManaged bool
 }
@@ -48,17 +48,17 @@ type Survey struct {
 	// Reading has all workloads of the namespaces, also those that the scope leaves out.
 	Reading   ranking.Reading
 	scope     Scope
-	workloads []*kube.Listed
+	workloads []*deployed.Listed
 	around    snapshot.Around
 	// namespaces are those of the workloads.
-	namespaces map[string]kube.Namespace
+	namespaces map[string]deployed.Namespace
 	// copies are under test now. They get no row.
 	copies map[name]bool
 }
 
 // Read needs only the right to list Pods. Reading.Unread names what else is missing.
 func Read(ctx context.Context, c *kubernetes.Client, scope Scope) (*Survey, error) {
-	if err := kube.CheckSelector(scope.Selector); err != nil {
+	if err := deployed.CheckSelector(scope.Selector); err != nil {
 		return nil, err
 	}
 	began := time.Now().UTC() // later samples may be of Pods that the list lacks
@@ -69,16 +69,16 @@ func Read(ctx context.Context, c *kubernetes.Client, scope Scope) (*Survey, erro
 	s := &Survey{Reading: reading, scope: scope, copies: map[name]bool{}}
 	s.Reading.At = began
 	for i := range pods {
-		if pod := &pods[i]; kube.IsOfACopy(pod) {
+		if pod := &pods[i]; deployed.IsOfACopy(pod) {
 			kind, owner := kubernetes.Owner(pod)
 			s.copies[name{pod.Namespace, kind, owner}] = true
 		}
 	}
-	if s.workloads, err = kube.List(ctx, c, scope.Namespace, scope.Selector, pods); err != nil {
+	if s.workloads, err = deployed.List(ctx, c, scope.Namespace, scope.Selector, pods); err != nil {
 		s.unread("workloads, which get no values", err)
 	}
 	if scope.Only.Object != "" {
-		s.workloads = slices.DeleteFunc(s.workloads, func(w *kube.Listed) bool { return w.Original() != scope.Only })
+		s.workloads = slices.DeleteFunc(s.workloads, func(w *deployed.Listed) bool { return w.Original() != scope.Only })
 	}
 	s.around = snapshot.ReadAround(ctx, c, scope.Namespace)
 	return s, s.readNamespaces(ctx, c)
@@ -91,9 +91,9 @@ func (s *Survey) unread(what string, err error) {
 // Oldest are a few workloads with running Pods. A Prometheus of this cluster should know one of them.
 func (s *Survey) Oldest() []production.Workload {
 	const few = 3
-	running := slices.DeleteFunc(slices.Clone(s.workloads), func(w *kube.Listed) bool { return len(w.Pods) == 0 })
-	slices.SortStableFunc(running, func(a, b *kube.Listed) int { return cmp.Compare(b.Age(), a.Age()) })
-	return lists.Map(running[:min(len(running), few)], func(w *kube.Listed) production.Workload {
+	running := slices.DeleteFunc(slices.Clone(s.workloads), func(w *deployed.Listed) bool { return len(w.Pods) == 0 })
+	slices.SortStableFunc(running, func(a, b *deployed.Listed) int { return cmp.Compare(b.Age(), a.Age()) })
+	return lists.Map(running[:min(len(running), few)], func(w *deployed.Listed) production.Workload {
 		return inMetrics(w.Original())
 	})
 }
@@ -108,7 +108,7 @@ type Sources struct {
 	// Exec allows cat in the live Pods.
 	Exec bool
 	// Earlier is a reading of Scope.Only from before the tests of other workloads; it may be zero.
-	Earlier kube.Reading
+	Earlier deployed.Reading
 	// File has the user's settings for Scope.Only; nil: the defaults.
 	File *scenarios.File
 	// MemoryLimit replaces tuning.memory_limit, unless it is empty.
@@ -176,7 +176,7 @@ func (s *Survey) addAsleep(all []workload) {
 		w.scanned.Namespace = t.Namespace
 		w.scanned.Kind = t.Name
 		w.scanned.Name = t.Object
-		for _, c := range kube.SettingsIn(w.Template().Spec) {
+		for _, c := range deployed.SettingsIn(w.Template().Spec) {
 			container := ranking.Container{Name: c.Container, Resources: c.Resources}
 			w.scanned.Containers = append(w.scanned.Containers, container)
 		}
@@ -203,7 +203,7 @@ func (s *Survey) selected(all []workload) ranking.Reading {
 
 type name struct{ namespace, kind, name string }
 
-func nameOf(t kube.Target) name { return name{t.Namespace, t.Name, t.Object} }
+func nameOf(t deployed.Target) name { return name{t.Namespace, t.Name, t.Object} }
 
 // withHistories joins all that was read of each workload. The error is that of production.Metrics.Histories.
 func (s *Survey) withHistories(ctx context.Context, from Sources) ([]workload, error) {
@@ -211,7 +211,7 @@ func (s *Survey) withHistories(ctx context.Context, from Sources) ([]workload, e
 	for i, w := range s.Reading.Workloads {
 		scanned[name{w.Namespace, w.Kind, w.Name}] = &s.Reading.Workloads[i]
 	}
-	all := lists.Map(s.workloads, func(listed *kube.Listed) workload {
+	all := lists.Map(s.workloads, func(listed *deployed.Listed) workload {
 		serving := listed.Serving()
 		t, w := serving.Original(), workload{Listed: listed, from: from}
 		w.scanned = cmp.Or(scanned[nameOf(t)], &ranking.Workload{})

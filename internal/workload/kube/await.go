@@ -13,6 +13,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/trial/metric"
@@ -21,11 +22,11 @@ import (
 const (
 	// stalledAfter limits a rollout without progress.
 	stalledAfter = 2 * time.Minute
-	// scheduledWithin is for a node, an image or a volume: a new node takes minutes. After waitToldAfter the user is told.
-	scheduledWithin = 5 * time.Minute
-	waitToldAfter   = 10 * time.Second
-	// refusalCountsAfter is how long a cluster may refuse Pods before that counts: webhooks and kubelets' caches have their moments.
-	refusalCountsAfter = 30 * time.Second
+	// ScheduledWithin is for a node, an image or a volume: a new node takes minutes. After WaitToldAfter the user is told.
+	ScheduledWithin = 5 * time.Minute
+	WaitToldAfter   = 10 * time.Second
+	// RefusalCountsAfter is how long a cluster may refuse Pods before that counts: webhooks and kubelets' caches have their moments.
+	RefusalCountsAfter = 30 * time.Second
 	// pollInterval is how often to look at what no watch shows.
 	pollInterval = 2 * time.Second
 )
@@ -38,7 +39,7 @@ var errNotPlaced = errors.New("not scheduled")
 // cluster refuses whatever its limits are is an error.
 func (k *Kube) AwaitReady(ctx context.Context) (took time.Duration, ready bool, err error) {
 	if !k.kept {
-		ready, err = k.subject.await(ctx)
+		ready, err = k.subject.AwaitPods(ctx)
 		if errors.Is(err, errNotPlaced) && !k.unplaced { // the next trial may have more luck
 			k.unplaced = true
 			k.doubts = []trial.Doubt{{Kind: trial.NodeDisturbed, Text: err.Error()}}
@@ -48,29 +49,29 @@ func (k *Kube) AwaitReady(ctx context.Context) (took time.Duration, ready bool, 
 			return 0, false, err
 		}
 	}
-	pods := of(k.watch.now().pods, k.mark)
+	pods := deployed.PodsWithMark(k.watch.now().pods, k.mark)
 	k.replicas.Store(new(lists.Map(pods, func(p *core.Pod) types.UID { return p.UID })))
 	k.unplaced = false
-	k.doubts = k.readBack(pods)
+	k.doubts = k.ReadBack(pods)
 	if k.kept {
 		return 0, true, nil
 	}
 	return startup(pods), true, nil
 }
 
-// awaitRollout waits until the newest Pods are Ready and all others are gone. While they have no place to run, giveUp may
+// AwaitRollout waits until the newest Pods are Ready and all others are gone. While they have no place to run, giveUp may
 // end that early: it gets all Pods, why the cluster refuses one, if it does, and the error for having waited in vain.
-func (k *Kube) awaitRollout(ctx context.Context, giveUp func(pods []*core.Pod, why string, inVain error) error) (ready bool, err error) {
+func (k *Kube) AwaitRollout(ctx context.Context, giveUp func(pods []*core.Pod, why string, inVain error) error) (ready bool, err error) {
 	began, moved, unplaced := time.Now(), time.Now(), time.Now()
 	refusedSince, told := time.Now(), false
-	var before Progress
+	var before deployed.Progress
 	for {
 		now := k.watch.now()
 		if now.object.GetGeneration() < k.changed.GetGeneration() {
 			now.object = k.changed // a copy has no Pods before, and would be complete without any
 		}
-		s := ProgressOf(k.target, now.object, now.pods, k.mark)
-		mine := of(now.pods, k.mark)
+		s := deployed.ProgressOf(k.target, now.object, now.pods, k.mark)
+		mine := deployed.PodsWithMark(now.pods, k.mark)
 		if now.gone {
 			return false, fmt.Errorf("%s was deleted", k.target)
 		}
@@ -83,7 +84,7 @@ func (k *Kube) awaitRollout(ctx context.Context, giveUp func(pods []*core.Pod, w
 		if creating(mine) != "" && k.watch.unstartable(mine) {
 			return false, nil
 		}
-		why, hard := refused(mine)
+		why, hard := WhyPodsCannotRun(mine)
 		waits := cmp.Or(why, creating(mine))
 		if waits == "" {
 			unplaced = time.Now()
@@ -92,17 +93,17 @@ func (k *Kube) awaitRollout(ctx context.Context, giveUp func(pods []*core.Pod, w
 		}
 		waited := time.Since(unplaced)
 		inVain := fmt.Errorf("%w after %v: %s", errNotPlaced, waited.Round(time.Second), waits)
-		if err := giveUp(now.pods, why, inVain); err != nil && waited > waitToldAfter {
+		if err := giveUp(now.pods, why, inVain); err != nil && waited > WaitToldAfter {
 			return false, err
 		}
-		if waited > scheduledWithin {
+		if waited > ScheduledWithin {
 			return false, inVain
 		}
-		if waited > waitToldAfter && !told {
+		if waited > WaitToldAfter && !told {
 			told = true
-			k.say(fmt.Sprintf("%s waits, for up to %v: %s", k.target, scheduledWithin, waits))
+			k.Say(fmt.Sprintf("%s waits, for up to %v: %s", k.target, ScheduledWithin, waits))
 		}
-		if failing(mine, now.started, k.file.Workload.Startup, time.Now()) != "" || hopeless(mine) && !k.mayRestart() {
+		if failing(mine, now.started, k.File().Workload.Startup, time.Now()) != "" || hopeless(mine) && !k.mayRestart() {
 			if why != "" { // the limits are not the cause
 				return false, fmt.Errorf("%s can't run: %s", k.target, why)
 			}
@@ -116,10 +117,10 @@ func (k *Kube) awaitRollout(ctx context.Context, giveUp func(pods []*core.Pod, w
 		}
 		if refusal == nil {
 			refusedSince = time.Now()
-		} else if time.Since(refusedSince) > refusalCountsAfter {
+		} else if time.Since(refusedSince) > RefusalCountsAfter {
 			return false, refusal
 		}
-		if time.Since(moved) > stalledAfter+k.file.Workload.Startup {
+		if time.Since(moved) > stalledAfter+k.File().Workload.Startup {
 			if i := slices.IndexFunc(now.pods, func(p *core.Pod) bool { return p.DeletionTimestamp != nil }); i >= 0 {
 				return false, fmt.Errorf("%w: Pod %s is deleted, but its node does not end it", errNotPlaced, now.pods[i].Name)
 			}
@@ -133,7 +134,7 @@ func (k *Kube) awaitRollout(ctx context.Context, giveUp func(pods []*core.Pod, w
 
 // mayRestart is true if an SLO allows restarts or OOM kills.
 func (k *Kube) mayRestart() bool {
-	for _, slos := range trial.NewGoal(k.file).SLOs {
+	for _, slos := range trial.NewGoal(k.File()).SLOs {
 		if slices.ContainsFunc(slos, func(s scenarios.SLO) bool {
 			return (s.Metric == metric.Restarts || s.Metric == metric.OOMKills) && s.Value >= 1
 		}) {
@@ -154,12 +155,12 @@ func (s scene) wait(ctx context.Context, limit time.Duration) error {
 	return nil
 }
 
-// readBack returns a doubt for each running Pod with other resources.
-func (k *Kube) readBack(pods []*core.Pod) []trial.Doubt {
+// ReadBack returns a doubt for each running Pod with other resources.
+func (k *Kube) ReadBack(pods []*core.Pod) []trial.Doubt {
 	var all []trial.Doubt
 	for _, p := range pods {
-		for _, c := range k.file.Workload.Containers {
-			want, ok := k.settings.Of(c.Name)
+		for _, c := range k.File().Workload.Containers {
+			want, ok := k.TrialSettings.Of(c.Name)
 			if !ok || !c.Tune {
 				continue
 			}
@@ -174,7 +175,7 @@ func (k *Kube) readBack(pods []*core.Pod) []trial.Doubt {
 
 // podDiffers says how the container's resources differ from want; "" if they do not.
 func (k *Kube) podDiffers(p *core.Pod, container string, want trial.ContainerSettings) string {
-	goal := trial.NewGoal(k.file)
+	goal := trial.NewGoal(k.File())
 	for _, c := range kubernetes.LongRunning(p.Spec) {
 		if c.Name != container {
 			continue
@@ -186,7 +187,7 @@ func (k *Kube) podDiffers(p *core.Pod, container string, want trial.ContainerSet
 		if goal.Open(trial.Settings{want}, trial.Limit{Container: container, Resource: trial.Memory}) {
 			want.MemoryRequest, want.MemoryLimit = got.MemoryRequest, got.MemoryLimit
 		}
-		return differs(want.Resources, c.Resources, statusOf(p, container).Resources)
+		return differs(want.Resources, c.Resources, deployed.ContainerStatus(p, container).Resources)
 	}
 	return "is not there"
 }

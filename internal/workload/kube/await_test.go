@@ -13,7 +13,9 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/workload"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/observer/kube"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -26,10 +28,10 @@ func TestWaitForANode(t *testing.T) {
 		old         string // Pods
 		want        time.Duration
 	}{
-		{"a copy", "Insufficient memory", true, "", scheduledWithin},
-		{"a copy with much CPU", "Insufficient cpu", true, "", waitToldAfter},
-		{"the object itself", "Insufficient cpu", false, "o", scheduledWithin},
-		{"the object itself, which has no other Pods", "Insufficient cpu", false, "", waitToldAfter},
+		{"a copy", "Insufficient memory", true, "", ScheduledWithin},
+		{"a copy with much CPU", "Insufficient cpu", true, "", WaitToldAfter},
+		{"the object itself", "Insufficient cpu", false, "o", ScheduledWithin},
+		{"the object itself, which has no other Pods", "Insufficient cpu", false, "", WaitToldAfter},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -37,22 +39,26 @@ func TestWaitForANode(t *testing.T) {
 				pod.Status.Conditions = []core.PodCondition{{Type: core.PodScheduled, Status: core.ConditionFalse, Message: c.lacks}}
 				o := objects.Of(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":1},"status":{"observedGeneration":1}}`))
 				said := ""
-				k := &Kube{mark: "R-2", held: held{target: Target{kind: deployment, Object: "web"}, options: Options{Notice: func(text string) { said += text }},
+				k := &Kube{mark: "R-2", held: held{target: deployed.Target{Kind: deployed.Deployment, Object: "web"}, options: Options{Notice: func(text string) { said += text }},
 					watch: &watch{object: o, pods: map[types.UID]*core.Pod{"": pod}, changed: make(chan struct{})}}}
 				for _, p := range pods(c.old) {
 					k.watch.pods["old"] = p
 				}
 				began := time.Now()
-				await := (&Live{k}).await
+				await := (&Live{k}).AwaitPods
 				if c.copy {
-					await = func(ctx context.Context) (bool, error) { return k.awaitRollout(ctx, (&Copy{Kube: k}).giveUp) }
+					giveUp := neverGiveUp
+					if c.lacks == "Insufficient cpu" { // as TestCopyGivesUpOnlyForCPU in package copies shows
+						giveUp = func(_ []*core.Pod, _ string, inVain error) error { return inVain }
+					}
+					await = func(ctx context.Context) (bool, error) { return k.AwaitRollout(ctx, giveUp) }
 				}
 				ready, err := await(t.Context())
 				ends := !c.copy && c.old == "" // at once, and not after another trial
 				if waited := time.Since(began); ready || errors.Is(err, errNotPlaced) == ends || !strings.Contains(err.Error(), c.lacks) || waited < c.want || waited > c.want+2*pollInterval {
 					t.Errorf("after %v: ready %v, %v", waited, ready, err)
 				}
-				if told := strings.Contains(said, c.lacks); told != (c.want == scheduledWithin) {
+				if told := strings.Contains(said, c.lacks); told != (c.want == ScheduledWithin) {
 					t.Errorf("it said %q", said)
 				}
 			})
@@ -71,12 +77,12 @@ func TestWaitForAnImage(t *testing.T) {
 				pod.Status.ContainerStatuses = []core.ContainerStatus{{Name: "app", State: core.ContainerState{Waiting: &core.ContainerStateWaiting{Reason: "ContainerCreating"}}}}
 				o := objects.Of(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":1},"status":{"observedGeneration":1}}`))
 				w := &watch{object: o, pods: map[types.UID]*core.Pod{"": pod}, changed: make(chan struct{}), tracker: kube.NewTracker()}
-				k := &Kube{held: held{target: Target{kind: deployment, Object: "web"}, watch: w}, mark: "R-2"}
+				k := &Kube{held: held{target: deployed.Target{Kind: deployed.Deployment, Object: "web"}, watch: w}, mark: "R-2"}
 				k.subject = &Live{k}
-				k.file.Workload.Startup = 10 * time.Second
+				k.SetFile(scenarios.File{Workload: scenarios.Workload{Startup: 10 * time.Second}})
 				began := time.Now()
 				if comes {
-					time.AfterFunc(scheduledWithin-time.Minute, func() {
+					time.AfterFunc(ScheduledWithin-time.Minute, func() {
 						running := pod.DeepCopy()
 						running.Status.ContainerStatuses[0].State = core.ContainerState{Running: &core.ContainerStateRunning{}}
 						running.Status.Conditions = []core.PodCondition{{Type: core.PodReady, Status: core.ConditionTrue}}
@@ -94,7 +100,7 @@ func TestWaitForAnImage(t *testing.T) {
 					})
 				}
 				_, ready, err := k.AwaitReady(t.Context())
-				if err != nil || ready != comes || time.Since(began) < scheduledWithin-time.Minute {
+				if err != nil || ready != comes || time.Since(began) < ScheduledWithin-time.Minute {
 					t.Fatalf("after %v: ready %v, %v", time.Since(began), ready, err)
 				}
 				if !comes && (len(k.doubts) != 1 || k.doubts[0].Kind != trial.NodeDisturbed) {
@@ -115,7 +121,7 @@ func TestOldPodThatDoesNotEnd(t *testing.T) {
 		old.Name, old.DeletionTimestamp = "web-1", new(old.CreationTimestamp)
 		o := objects.Of(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":0},"status":{"observedGeneration":1}}`))
 		w := &watch{object: o, pods: map[types.UID]*core.Pod{"": old}, changed: make(chan struct{}), tracker: kube.NewTracker()}
-		k := &Kube{held: held{target: Target{kind: deployment, Object: "web"}, watch: w}, mark: "R-2"}
+		k := &Kube{held: held{target: deployed.Target{Kind: deployed.Deployment, Object: "web"}, watch: w}, mark: "R-2"}
 		k.subject = &Live{k}
 		_, ready, err := k.AwaitReady(t.Context())
 		if err != nil || ready || len(k.doubts) != 1 || !strings.Contains(k.doubts[0].Text, "Pod web-1 is deleted") {
@@ -138,12 +144,25 @@ func TestSandboxWithoutMemory(t *testing.T) {
 		w.tracker.Pod(time.Now(), pod)
 		w.seeEvent(&core.Event{Reason: "FailedCreatePodSandBox", Message: "container init was OOM-killed (memory limit too low?)",
 			InvolvedObject: core.ObjectReference{Kind: "Pod", UID: "u"}}, false, false)
-		k := &Kube{held: held{target: Target{kind: deployment, Object: "web"}, watch: w}, mark: "R-2"}
+		k := &Kube{held: held{target: deployed.Target{Kind: deployed.Deployment, Object: "web"}, watch: w}, mark: "R-2"}
 		k.subject = &Live{k}
 		began := time.Now()
 		_, ready, err := k.AwaitReady(t.Context())
-		if exits := k.Exits(); ready || err != nil || time.Since(began) > waitToldAfter || len(exits) != 1 || exits[0].Reason != workload.OOMKilled {
+		if exits := k.Exits(); ready || err != nil || time.Since(began) > WaitToldAfter || len(exits) != 1 || exits[0].Reason != workload.OOMKilled {
 			t.Errorf("after %v: ready %v, exits %+v, %v", time.Since(began), ready, exits, err)
 		}
 	})
+}
+
+// A copy has no Pods at first. That is no rollout that is complete, although the watch still shows the object as it was made.
+func TestCopyIsNotReadyWithoutPods(t *testing.T) {
+	made := objects.Of(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":0},"status":{"observedGeneration":1}}`))
+	changed := objects.Of(parse(t, `{"metadata":{"generation":2},"spec":{"replicas":1},"status":{"observedGeneration":1}}`))
+	k := copyIn(nil, deployed.Target{Kind: deployed.Deployment, Object: "web"})
+	k.mark, k.changed, k.watch = "R-1", changed, &watch{object: made, changed: make(chan struct{})}
+	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
+	defer cancel()
+	if ready, err := k.AwaitRollout(ctx, neverGiveUp); ready || err == nil {
+		t.Errorf("ready %v (%v)", ready, err)
+	}
 }

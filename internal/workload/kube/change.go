@@ -8,15 +8,16 @@ import (
 	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// replace writes settings and a new mark into the Pod template, so that the Pods are replaced.
-func (k *Kube) replace(ctx context.Context, settings trial.Settings) error {
+// ReplacePods writes settings and a new mark into the Pod template, so that the controller replaces the Pods.
+func (k *Kube) ReplacePods(ctx context.Context, settings trial.Settings) error {
 	k.trials++
 	mark := fmt.Sprintf("%s-%d", k.run, k.trials)
 	o, err := k.objects.Change(ctx, k.target.Object, func(o objects.Object, e *objects.Edit) error {
-		if markPath.At(o.Object) == mark {
+		if deployed.MarkPath.At(o.Object) == mark {
 			return nil // the reply to an earlier try was lost
 		}
 		return k.writeTried(ctx, o, e, settings, mark)
@@ -24,11 +25,9 @@ func (k *Kube) replace(ctx context.Context, settings trial.Settings) error {
 	if err != nil {
 		return fmt.Errorf("change %s: %w", k.target, err)
 	}
-	k.mark, k.changed, k.settings, k.heaps = mark, o, slices.Clone(settings), k.nextHeaps
+	k.mark, k.changed, k.TrialSettings, k.HeapChanges = mark, o, slices.Clone(settings), k.NextHeapChanges
 	return k.replaceStuck(ctx, o)
 }
-
-var markPath = objects.Path{"spec", "template", "metadata", "annotations", trialAnnotation}
 
 // keptRevisions more are kept during a search, so that the user's revisions survive.
 const keptRevisions = 1000
@@ -67,16 +66,16 @@ func (k *Kube) write(o objects.Object, e *objects.Edit, settings trial.Settings,
 	if err != nil {
 		return err
 	}
-	if err := write(r, e, t.Spec, k.file.Workload.Containers, settings); err != nil {
+	if err := write(r, e, t.Spec, k.File().Workload.Containers, settings); err != nil {
 		return err
 	}
 	if err := k.writeScale(r, e); err != nil {
 		return err
 	}
-	if err := k.subject.adapt(e); err != nil {
+	if err := k.subject.AdaptTemplate(e); err != nil {
 		return err
 	}
-	if err := r.set(e, markPath, mark); err != nil {
+	if err := r.set(e, deployed.MarkPath, mark); err != nil {
 		return err
 	}
 	return r.save(e)
@@ -91,7 +90,7 @@ func (k *Kube) first(o objects.Object, e *objects.Edit, noted *record) (*record,
 	}
 	if !k.target.OnEveryNode && !r.freed(replicasPath) {
 		r.renew(e, replicasPath)
-		if err := r.set(e, replicasPath, int64(k.file.Workload.Replicas)); err != nil {
+		if err := r.set(e, replicasPath, int64(k.File().Workload.Replicas)); err != nil {
 			return nil, err
 		}
 	}
@@ -107,7 +106,7 @@ func (k *Kube) first(o objects.Object, e *objects.Edit, noted *record) (*record,
 func (k *held) newRecord(o objects.Object) *record {
 	r := &record{Version: recordVersion, Run: k.run}
 	if k.watch != nil {
-		r.Unready = !ProgressOf(k.target, o, k.watch.now().pods, "").Done()
+		r.Unready = !deployed.ProgressOf(k.target, o, k.watch.now().pods, "").Done()
 	}
 	return r
 }

@@ -9,19 +9,20 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // Guard restores a workload if the run that works on it dies.
 type Guard struct {
 	Client *kubernetes.Client
-	Target Target
+	Target deployed.Target
 	// Run is the run to wait for. It starts its guard before its first change. Empty: whoever holds the Lease.
 	Run string
 	// Watching is called once the guard can do its work.
 	Watching func() error
 	Say      func(string)
 	// Also is as for Restore.
-	Also func(context.Context, Target) error
+	Also func(context.Context, deployed.Target) error
 }
 
 // A run may first have to take its Lease from a dead one, which takes 30 s. If it died before that, the guard has to be

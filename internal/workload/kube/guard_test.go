@@ -12,18 +12,18 @@ import (
 	typed "k8s.io/client-go/kubernetes/fake"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // A guard that is restarted after it took the Lease of its dead run goes on restoring.
 func TestRestartedGuardResumes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		web := Target{kind: deployment, Namespace: "n", Object: "web"}
-		made := copyOf(web, CopyName(web.Object), objects.Of(parse(t, database)), nil, false)
+		web := deployed.Target{Kind: deployed.Deployment, Namespace: "n", Object: "web"}
+		made := copyObject(web)
 		c := &kubernetes.Client{Typed: typed.NewSimpleClientset(),
 			Dynamic: dynamic.NewSimpleDynamicClientWithCustomListKinds(runtime.NewScheme(), map[schema.GroupVersionResource]string{}, &made.Unstructured)}
-		g := Guard{Client: c, Target: Target{kind: deployment, Namespace: "n", Object: made.GetName()}, Run: "R",
-			Watching: func() error { return nil }, Say: func(string) {}, Also: func(context.Context, Target) error { return nil }}
+		g := Guard{Client: c, Target: deployed.Target{Kind: deployed.Deployment, Namespace: "n", Object: made.GetName()}, Run: "R",
+			Watching: func() error { return nil }, Say: func(string) {}, Also: func(context.Context, deployed.Target) error { return nil }}
 		dead, err := kubernetes.Acquire(t.Context(), c, "n", g.Target.Lease(), g.Run, nil)
 		if err != nil {
 			t.Fatal(err)

@@ -18,6 +18,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -34,14 +35,14 @@ type Options struct {
 	// Patience limits Begin and Apply, e.g. if the API server does not answer. 0: no limit.
 	Patience time.Duration
 	// Next is tested in place of the deployed version, unless it is nil.
-	Next *NextVersion
+	Next *deployed.NextVersion
 }
 
 // Kube implements workload.Workload: it runs trials on its subject.
 type Kube struct {
 	held
-	deployed
-	subject subject
+	deployed.Reader
+	subject Subject
 	// undisturbed are annotations for the Pods under test.
 	undisturbed map[string]string
 
@@ -49,16 +50,17 @@ type Kube struct {
 	trials int
 	mark   string
 	// changed is the object after the newest change; the watch may not have seen it yet.
-	changed  objects.Object
-	settings trial.Settings
-	kept     bool // the Pods are those of the trial before
+	changed objects.Object
+	// TrialSettings are the requests and limits of the newest change.
+	TrialSettings trial.Settings
+	kept          bool // the Pods are those of the trial before
 	// replicas are the Pods of the trial; nil until all are Ready. Atomic because Instances is called while AwaitReady
 	// waits.
 	replicas atomic.Pointer[[]types.UID]
-	// scaled is the number of Pods that the next trials want; 0: that of the file.
-	scaled int
-	// nextHeaps are those of the next Pods, heaps those of the newest change.
-	nextHeaps, heaps runtimes.HeapChanges
+	// ScaledTo is the number of Pods that the next trials want. If it is 0, the scenario file decides.
+	ScaledTo int
+	// NextHeapChanges apply to the next Pods, and HeapChanges to the Pods of the newest change.
+	NextHeapChanges, HeapChanges runtimes.HeapChanges
 	// doubts are about this trial, lasting about all from now on.
 	doubts, lasting []trial.Doubt
 	// unplaced: the last trial's Pods got no node, image or volume.
@@ -69,62 +71,49 @@ type Kube struct {
 
 var _ workload.Workload = (*Kube)(nil)
 
-// subject is a *Copy of the user's object, or the *Live object itself. It does what differs between the two.
-type subject interface {
-	// planned is the object as the first trial will find it.
-	planned(ctx context.Context) (objects.Object, error)
-	// plan adds what begin will do. With check, the cluster validates it.
-	plan(ctx context.Context, p *Plan, check bool) error
-	// room is how much a Pod may grow if a quota has so much free.
-	room(free, pod int64) int64
-	// reclaim removes what an earlier run left.
-	reclaim(ctx context.Context) error
-	begin(ctx context.Context) error
-	// fitting returns the settings that the Pods get, and adapt adds what else they get.
-	fitting(trial.Settings) trial.Settings
-	adapt(*objects.Edit) error
-	// await waits for the Pods of the newest change.
-	await(ctx context.Context) (ready bool, err error)
-	// selected are the objects whose Pods are under test or serve users.
-	selected() []objects.Object
-	production(ctx context.Context) (*Production, error)
-	peers(ctx context.Context) func(from, to time.Time) []trial.Peer
+// New returns a Kube for the target, without calling the cluster. The Kube has no subject yet.
+func New(client *kubernetes.Client, target deployed.Target, options Options) *Kube {
+	return &Kube{held: heldOf(client, target, options), Reader: *deployed.NewReader(client, target)}
 }
 
-// open reads the workload of file. before is that object without what a dead run has left on it.
-func open(ctx context.Context, client *kubernetes.Client, file scenarios.File, options Options) (_ *Kube, before objects.Object, err error) {
-	target, err := ParseTarget(cmp.Or(file.Workload.Namespace, client.Namespace), file.Workload.Object)
+// Open reads the workload that the file names, and changes nothing. before is that workload without the changes that a
+// dead run has left on it. The caller has to call SetSubject.
+func Open(
+	ctx context.Context, client *kubernetes.Client, file scenarios.File, options Options,
+) (_ *Kube, before objects.Object, err error) {
+	target, err := deployed.ParseTarget(cmp.Or(file.Workload.Namespace, client.Namespace), file.Workload.Object)
 	if err != nil {
 		return nil, before, err
 	}
-	k := &Kube{held: heldOf(client, target, options), deployed: deployed{cluster: client, original: target},
-		undisturbed: client.Undisturbed(ctx, target.Namespace)}
-	if err := k.readVersion(ctx, options.Next); err != nil {
+	k := New(client, target, options)
+	k.undisturbed = client.Undisturbed(ctx, target.Namespace)
+	if err := k.ReadVersion(ctx, options.Next); err != nil {
 		return nil, before, err
 	}
-	if before, err = original(k.live); err != nil {
+	if before, err = original(k.Initial); err != nil {
 		return nil, before, fault.BadInput(fmt.Errorf("%s: %w", target, err))
 	}
-	k.file, err = complete(file, before)
+	file, err = deployed.CompleteFile(file, before)
+	k.SetFile(file)
 	return k, before, err
 }
 
 // Reserve takes the Lease and restores what an earlier run left changed. Call Close even if it fails.
 func (k *Kube) Reserve(ctx context.Context) error {
-	return k.patiently(ctx, func(ctx context.Context) error {
+	return k.Patiently(ctx, func(ctx context.Context) error {
 		if err := k.acquire(ctx, k.reserve); err != nil {
 			return err
 		}
-		return k.subject.reclaim(ctx)
+		return k.subject.Reclaim(ctx)
 	})
 }
 
 // Begin makes the copy or pins the autoscalers, and starts to watch. Call Reserve before.
-func (k *Kube) Begin(ctx context.Context) error { return k.patiently(ctx, k.subject.begin) }
+func (k *Kube) Begin(ctx context.Context) error { return k.Patiently(ctx, k.subject.Prepare) }
 
 // PodSelectors find the Pods under test, then those of a copy's original.
 func (k *Kube) PodSelectors() (all []*meta.LabelSelector) {
-	for _, o := range k.subject.selected() {
+	for _, o := range k.subject.SelectedObjects() {
 		if s, _ := kubernetes.LabelSelector(o.Unstructured); s != nil {
 			all = append(all, s)
 		}
@@ -133,21 +122,21 @@ func (k *Kube) PodSelectors() (all []*meta.LabelSelector) {
 }
 
 func (k *Kube) WatchPeers(ctx context.Context) func(from, to time.Time) []trial.Peer {
-	return k.subject.peers(ctx)
+	return k.subject.RecordPeers(ctx)
 }
 
 // Apply replaces the Pods, unless they already have these settings and need not be fresh.
 func (k *Kube) Apply(ctx context.Context, settings trial.Settings, fresh bool) (restarted bool, err error) {
-	err = k.patiently(ctx, func(ctx context.Context) error {
-		settings = k.admitted(ctx, k.subject.fitting(settings))
-		k.kept = !fresh && k.heaps.Equal(k.nextHeaps) && k.keeps(settings)
+	err = k.Patiently(ctx, func(ctx context.Context) error {
+		settings = k.AdmittedSettings(ctx, k.subject.FitSettings(settings))
+		k.kept = !fresh && k.HeapChanges.Equal(k.NextHeapChanges) && k.keeps(settings)
 		k.doubts = nil
 		k.replicas.Store(nil)
-		k.watch.forget(func(p *core.Pod) bool { return p.Annotations[trialAnnotation] == k.mark })
+		k.watch.forget(func(p *core.Pod) bool { return p.Annotations[deployed.TrialAnnotation] == k.mark })
 		if k.kept {
 			return nil
 		}
-		return k.replace(ctx, settings)
+		return k.ReplacePods(ctx, settings)
 	})
 	return err == nil && !k.kept, err
 }
@@ -155,18 +144,18 @@ func (k *Kube) Apply(ctx context.Context, settings trial.Settings, fresh bool) (
 // keeps is true if the Pods of the last trial have these settings, are Ready and were never restarted, and nobody has changed anything.
 func (k *Kube) keeps(settings trial.Settings) bool {
 	now, before := k.watch.now(), k.replicas.Load()
-	pods := of(now.pods, k.mark)
-	return before != nil && len(pods) == len(*before) && len(pods) == cmp.Or(k.scaled, len(pods)) && slices.Equal(k.settings, settings) &&
+	pods := deployed.PodsWithMark(now.pods, k.mark)
+	return before != nil && len(pods) == len(*before) && len(pods) == cmp.Or(k.ScaledTo, len(pods)) && slices.Equal(k.TrialSettings, settings) &&
 		!slices.ContainsFunc(pods, func(p *core.Pod) bool { return restartsOf(p) > 0 || !slices.Contains(*before, p.UID) }) &&
-		ProgressOf(k.target, now.object, now.pods, k.mark).Done() && len(foreign(now.object, now.gone)) == 0 && len(k.readBack(pods)) == 0
+		deployed.ProgressOf(k.target, now.object, now.pods, k.mark).Done() && len(foreign(now.object, now.gone)) == 0 && len(k.ReadBack(pods)) == 0
 }
 
 // Instances orders replicas by the names of their Pods when they became Ready; a Pod that is gone keeps its place.
 func (k *Kube) Instances() []workload.Instance {
 	var all []workload.Instance
-	for i, p := range k.current() {
-		for _, c := range k.file.Workload.Containers {
-			x := k.running(i, p, c.Name)
+	for i, p := range k.CurrentPods() {
+		for _, c := range k.File().Workload.Containers {
+			x := k.InstanceOf(i, p, c.Name)
 			x.Restarts = k.watch.tracker.Restarts(string(p.UID), c.Name)
 			all = append(all, x)
 		}
@@ -174,13 +163,13 @@ func (k *Kube) Instances() []workload.Instance {
 	return all
 }
 
-// current are the Pods of this trial, also while they start.
-func (k *Kube) current() []*core.Pod {
+// CurrentPods returns the Pods of this trial, also while they start.
+func (k *Kube) CurrentPods() []*core.Pod {
 	now := k.watch.now()
 	if all := k.replicasIn(now); all != nil {
 		return all
 	}
-	return of(now.pods, k.mark)
+	return deployed.PodsWithMark(now.pods, k.mark)
 }
 
 // replicasIn is nil until the Pods of this trial are Ready. It has only the UID of a Pod that is gone.
@@ -203,7 +192,7 @@ func (k *Kube) replicasIn(now scene) []*core.Pod {
 // Exits are the unexpected ends of containers since the last Apply.
 func (k *Kube) Exits() []workload.Exit {
 	replicas := map[types.UID]int{}
-	for i, p := range k.current() {
+	for i, p := range k.CurrentPods() {
 		replicas[p.UID] = i
 	}
 	var all []workload.Exit
@@ -231,7 +220,7 @@ func (k *Kube) Doubts() []trial.Doubt {
 		all = append(all, trial.Doubt{Kind: trial.SettingsDiffer, Text: text})
 	}
 	if k.replicas.Load() != nil {
-		all = append(all, podDoubts(k.current())...)
+		all = append(all, podDoubts(k.CurrentPods())...)
 	}
 	all = append(all, k.watch.tracker.Doubts()...)
 	if err := k.lease.Lost(); err != nil {

@@ -11,20 +11,21 @@ import (
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // Leftovers finds workloads with a record (on them or on their autoscalers) or a Lease of a run. An empty namespace
 // means all.
-func Leftovers(ctx context.Context, c *kubernetes.Client, namespace string) ([]Target, error) {
-	var all []Target
+func Leftovers(ctx context.Context, c *kubernetes.Client, namespace string) ([]deployed.Target, error) {
+	var all []deployed.Target
 	add := func(namespace, name string) {
-		if t, err := ParseTarget(namespace, name); err == nil && !slices.Contains(all, t) {
+		if t, err := deployed.ParseTarget(namespace, name); err == nil && !slices.Contains(all, t) {
 			all = append(all, t)
 		}
 	}
-	for _, k := range []kind{deployment, statefulSet, daemonSet, rollout} {
+	for _, k := range []deployed.Kind{deployed.Deployment, deployed.StatefulSet, deployed.DaemonSet, deployed.Rollout} {
 		found, err := scaler{Name: k.Name, Resource: k.Resource}.list(ctx, c, namespace)
-		if err != nil && (k.Name != rollout.Name || !apierrors.IsForbidden(err)) { // the role edit may lack Rollouts; a Lease still shows a run on one
+		if err != nil && (k.Name != deployed.Rollout.Name || !apierrors.IsForbidden(err)) { // the role edit may lack Rollouts; a Lease still shows a run on one
 			return nil, err
 		}
 		for _, o := range found {
@@ -58,7 +59,7 @@ func Leftovers(ctx context.Context, c *kubernetes.Client, namespace string) ([]T
 
 // restoreBy first waits to see whether the run is alive. If so, the error wraps kubernetes.ErrHeld and nothing changes.
 // If not, also removes what else the run left.
-func restoreBy(ctx context.Context, by acquirer, c *kubernetes.Client, t Target, say func(string), also func(context.Context, Target) error) error {
+func restoreBy(ctx context.Context, by Acquirer, c *kubernetes.Client, t deployed.Target, say func(string), also func(context.Context, deployed.Target) error) error {
 	k := heldOf(c, t, Options{Notice: say})
 	err := k.acquire(ctx, by)
 	if err == nil {
@@ -71,7 +72,7 @@ func restoreBy(ctx context.Context, by acquirer, c *kubernetes.Client, t Target,
 }
 
 // RestoreAll goes on if some fail, and includes copies that a killed run left.
-func RestoreAll(ctx context.Context, c *kubernetes.Client, targets []Target, say func(string), also func(context.Context, Target) error) error {
+func RestoreAll(ctx context.Context, c *kubernetes.Client, targets []deployed.Target, say func(string), also func(context.Context, deployed.Target) error) error {
 	targets, err := withCopies(ctx, c, targets)
 	errs := []error{err}
 	for _, t := range targets {
@@ -84,19 +85,19 @@ func RestoreAll(ctx context.Context, c *kubernetes.Client, targets []Target, say
 	return errors.Join(errs...)
 }
 
-func withCopies(ctx context.Context, c *kubernetes.Client, targets []Target) (all []Target, err error) {
+func withCopies(ctx context.Context, c *kubernetes.Client, targets []deployed.Target) (all []deployed.Target, err error) {
 	all = slices.Clone(targets)
 	for _, t := range targets {
-		made := Target{kind: deployment, Namespace: t.Namespace, Object: CopyName(t.Object)}
+		made := deployed.Target{Kind: deployed.Deployment, Namespace: t.Namespace, Object: deployed.CopyName(t.Object)}
 		if t.Ends() {
-			made.kind = job
+			made.Kind = deployed.Job
 		}
 		o, readErr := made.Store(c).Read(ctx, made.Object)
 		switch {
 		case apierrors.IsNotFound(readErr):
 		case readErr != nil:
 			err = errors.Join(err, fmt.Errorf("look for a copy of %s: %w", t, readErr))
-		case o.GetAnnotations()[copyAnnotation] == t.String() && !slices.Contains(all, made):
+		case o.GetAnnotations()[deployed.CopyAnnotation] == t.String() && !slices.Contains(all, made):
 			all = append(all, made)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -19,9 +20,11 @@ import (
 // Live is the user's own object under test: its autoscalers are pinned, and it is restored at the end.
 type Live struct{ *Kube }
 
+var _ Subject = (*Live)(nil)
+
 // OpenLive checks that the limits of the object itself can be tuned. It changes nothing.
 func OpenLive(ctx context.Context, client *kubernetes.Client, file scenarios.File, options Options) (*Live, error) {
-	k, o, err := open(ctx, client, file, options)
+	k, o, err := Open(ctx, client, file, options)
 	if err != nil {
 		return nil, err
 	}
@@ -36,22 +39,26 @@ func OpenLive(ctx context.Context, client *kubernetes.Client, file scenarios.Fil
 	return live, fault.BadInput(err)
 }
 
-func (k *Live) planned(ctx context.Context) (objects.Object, error) {
+func (k *Live) PlannedObject(ctx context.Context) (objects.Object, error) {
 	return k.objects.Read(ctx, k.target.Object)
 }
-func (k *Live) reclaim(ctx context.Context) error              { return k.recoverEarlier(ctx) }
-func (k *Live) selected() []objects.Object                     { return []objects.Object{k.live} }
-func (k *Live) fitting(settings trial.Settings) trial.Settings { return settings }
 
-// Neither the environment nor the containers of Pods that serve users are ever changed.
-func (k *Live) adapt(*objects.Edit) error                                   { return nil }
-func (k *Live) peers(context.Context) func(from, to time.Time) []trial.Peer { return nil }
+func (k *Live) Reclaim(ctx context.Context) error { return k.RecoverEarlier(ctx) }
 
-func (k *Live) production(ctx context.Context) (*Production, error) {
+func (k *Live) SelectedObjects() []objects.Object { return []objects.Object{k.Initial} }
+
+func (k *Live) FitSettings(settings trial.Settings) trial.Settings { return settings }
+
+// AdaptTemplate does nothing: neither the environment nor the containers of Pods that serve users are ever changed.
+func (k *Live) AdaptTemplate(*objects.Edit) error { return nil }
+
+func (k *Live) RecordPeers(context.Context) func(from, to time.Time) []trial.Peer { return nil }
+
+func (k *Live) ReadProduction(ctx context.Context) (*Production, error) {
 	return k.othersOf(ctx, &Production{})
 }
 
-func (k *Live) plan(ctx context.Context, p *Plan, check bool) error {
+func (k *Live) AddToPlan(ctx context.Context, p *Plan, check bool) error {
 	hidden, err := k.pinned(ctx, func(s scaler, scaled objects.Object) error {
 		scaled, err := original(scaled)
 		if err != nil {
@@ -64,23 +71,24 @@ func (k *Live) plan(ctx context.Context, p *Plan, check bool) error {
 		return p.add(ctx, s.Name+" "+scaled.GetName(), objects.StoreOf(k.client, s.Resource, k.target.Namespace), scaled, e, check)
 	})
 	for _, name := range hidden {
-		k.say(fmt.Sprintf("this user may not see a %s: if %s has one, it may change the Pods during a trial", name, k.target))
+		k.Say(fmt.Sprintf("this user may not see a %s: if %s has one, it may change the Pods during a trial", name, k.target))
 	}
 	return err
 }
 
-// room: the new Pods replace the old ones, and may have what these have. A rollout needs one more Pod.
+// RoomInQuota returns by how much each Pod may grow if a quota has this much free. The new Pods replace the old ones,
+// and may have what those have. A rollout needs one more Pod.
 //
 // Example: 1 core is free beside 2 replicas of 1 core: (1 + 2)/3 = 1000m for a Pod, so no more.
-func (k *Live) room(free, pod int64) int64 {
-	replicas := int64(max(k.file.Workload.Replicas, 1))
+func (k *Live) RoomInQuota(free, pod int64) int64 {
+	replicas := int64(max(k.File().Workload.Replicas, 1))
 	return max((free+replicas*pod)/(replicas+1)-pod, 0)
 }
 
-func (k *Live) begin(ctx context.Context) error {
-	o, err := k.planned(ctx)
+func (k *Live) Prepare(ctx context.Context) error {
+	o, err := k.PlannedObject(ctx)
 	if err == nil {
-		err = k.follow(ctx, o)
+		err = k.StartWatch(ctx, o)
 	}
 	if err != nil {
 		return err
@@ -88,9 +96,9 @@ func (k *Live) begin(ctx context.Context) error {
 	return k.pin(ctx)
 }
 
-func (k *Live) await(ctx context.Context) (bool, error) {
-	return k.awaitRollout(ctx, func(pods []*core.Pod, why string, _ error) error {
-		if why == "" || slices.ContainsFunc(pods, func(p *core.Pod) bool { return !ReadySince(p).IsZero() }) {
+func (k *Live) AwaitPods(ctx context.Context) (bool, error) {
+	return k.AwaitRollout(ctx, func(pods []*core.Pod, why string, _ error) error {
+		if why == "" || slices.ContainsFunc(pods, func(p *core.Pod) bool { return !deployed.ReadySince(p).IsZero() }) {
 			return nil
 		}
 		return fmt.Errorf("%s serves no traffic, because its new Pods can't run: %s", k.target, why)

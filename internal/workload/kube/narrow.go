@@ -9,6 +9,7 @@ import (
 	core "k8s.io/api/core/v1"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -33,7 +34,7 @@ func (k *Kube) Narrowed(ctx context.Context, goal trial.Goal) (trial.Goal, error
 		for _, r := range raised {
 			texts = append(texts, fmt.Sprintf("%s %s", trial.Limit{Container: r.Container, Resource: r.Resource}, r.Resource.Text(r.Min)))
 		}
-		k.say(fmt.Sprintf("the cluster raises the resources of small Pods, so nothing below this is tried: %s; %s%s",
+		k.Say(fmt.Sprintf("the cluster raises the resources of small Pods, so nothing below this is tried: %s; %s%s",
 			strings.Join(texts, ", "), suspect(made), k.webhooks(ctx)))
 		if goal, err = goal.Within(raised...); err != nil {
 			return goal, err
@@ -51,19 +52,20 @@ func (k *Kube) Made(ctx context.Context, settings trial.Settings) trial.Settings
 	}
 	settings = slices.Clone(settings)
 	for i, s := range settings {
-		if got, ok := SettingsIn(pod.Spec).Of(s.Container); ok && got.Resources != requested(s.Resources) {
+		if got, ok := deployed.SettingsIn(pod.Spec).Of(s.Container); ok && got.Resources != deployed.WithDefaultRequests(s.Resources) {
 			settings[i] = got
 		}
 	}
 	return settings
 }
 
-// admitted returns settings with requests at which the cluster leaves the limits as they are. GKE Autopilot raises requests
-// to keep CPU and memory in a ratio, and with them a limit that is lower. If there are no such requests, tryPod says why.
-func (k *Kube) admitted(ctx context.Context, settings trial.Settings) trial.Settings {
+// AdmittedSettings returns settings with requests at which the cluster leaves the limits as they are. GKE Autopilot
+// raises requests to keep CPU and memory in a ratio, and with them a limit that is lower. If there are no such
+// requests, it returns settings unchanged, and tryPod says why.
+func (k *Kube) AdmittedSettings(ctx context.Context, settings trial.Settings) trial.Settings {
 	least := slices.Clone(settings)
 	for i, s := range least {
-		least[i].CPURequest, least[i].MemoryRequest = min(requested(s.Resources).CPURequest, 1), min(requested(s.Resources).MemoryRequest, scenarios.MiB)
+		least[i].CPURequest, least[i].MemoryRequest = min(deployed.WithDefaultRequests(s.Resources).CPURequest, 1), min(deployed.WithDefaultRequests(s.Resources).MemoryRequest, scenarios.MiB)
 	}
 	for _, asked := range []trial.Settings{settings, least} {
 		made, err := k.madeOf(ctx, asked)
@@ -73,7 +75,7 @@ func (k *Kube) admitted(ctx context.Context, settings trial.Settings) trial.Sett
 		got, ok := k.withRequestsOf(made, asked)
 		if ok && !slices.Equal(got, settings) && !k.toldRaised {
 			k.toldRaised = true
-			k.say(fmt.Sprintf("the cluster changes the CPU or memory requests of Pods, so trials run with requests that it allows; their limits are those under test; %s%s",
+			k.Say(fmt.Sprintf("the cluster changes the CPU or memory requests of Pods, so trials run with requests that it allows; their limits are those under test; %s%s",
 				suspect(made), k.webhooks(ctx)))
 		}
 		if ok {
@@ -87,12 +89,12 @@ func (k *Kube) admitted(ctx context.Context, settings trial.Settings) trial.Sett
 func (k *Kube) withRequestsOf(made *core.Pod, asked trial.Settings) (_ trial.Settings, ok bool) {
 	asked = slices.Clone(asked)
 	for i, s := range asked {
-		if !slices.ContainsFunc(k.file.Workload.Containers, func(c scenarios.Container) bool { return c.Name == s.Container && c.Tune }) ||
+		if !slices.ContainsFunc(k.File().Workload.Containers, func(c scenarios.Container) bool { return c.Name == s.Container && c.Tune }) ||
 			k.podDiffers(made, s.Container, s) == "" {
 			continue
 		}
-		got, _ := SettingsIn(made.Spec).Of(s.Container)
-		want := requested(s.Resources)
+		got, _ := deployed.SettingsIn(made.Spec).Of(s.Container)
+		want := deployed.WithDefaultRequests(s.Resources)
 		asked[i].CPURequest, asked[i].MemoryRequest = max(want.CPURequest, got.CPURequest), max(want.MemoryRequest, got.MemoryRequest)
 		if k.podDiffers(made, s.Container, asked[i]) != "" {
 			return nil, false
@@ -103,7 +105,7 @@ func (k *Kube) withRequestsOf(made *core.Pod, asked trial.Settings) (_ trial.Set
 
 // madeOf is the Pod that the cluster makes of settings, in a dry run.
 func (k *Kube) madeOf(ctx context.Context, settings trial.Settings) (*core.Pod, error) {
-	o, err := k.subject.planned(ctx)
+	o, err := k.subject.PlannedObject(ctx)
 	if err == nil {
 		o, err = original(o)
 	}
@@ -117,12 +119,12 @@ func (k *Kube) madeOf(ctx context.Context, settings trial.Settings) (*core.Pod, 
 	}
 	t, err := o.Template()
 	if err == nil {
-		err = write(r, e, t.Spec, k.file.Workload.Containers, settings)
+		err = write(r, e, t.Spec, k.File().Workload.Containers, settings)
 	}
 	if err != nil {
 		return nil, err
 	}
-	_, made, err := k.dryPod(ctx, objects.Of(e.Object))
+	_, made, err := k.DryRunPod(ctx, objects.Of(e.Object))
 	return made, err
 }
 
@@ -145,7 +147,7 @@ func smallest(goal trial.Goal) trial.Settings {
 
 // raisedBy compares a Pod with what was asked for.
 func raisedBy(made *core.Pod, goal trial.Goal, asked trial.Settings) []trial.Range {
-	got := SettingsIn(made.Spec)
+	got := deployed.SettingsIn(made.Spec)
 	var all []trial.Range
 	for _, c := range asked {
 		for _, r := range []trial.Resource{trial.CPU, trial.Memory} {

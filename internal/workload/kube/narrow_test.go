@@ -12,6 +12,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -58,9 +59,9 @@ func TestMade(t *testing.T) {
 		r.Requests = core.ResourceList{core.ResourceCPU: quantity(250), core.ResourceMemory: r.Limits[core.ResourceMemory]}
 		return true, pod, nil
 	})
-	k := copyIn(&kubernetes.Client{Typed: client}, Target{kind: deployment, Object: "web"})
+	k := copyIn(&kubernetes.Client{Typed: client}, deployed.Target{Kind: deployed.Deployment, Object: "web"})
 	k.manifest = objects.Of(parse(t, befores["all there"]))
-	k.file.Workload.Containers = []scenarios.Container{{Name: "app", Tune: true}}
+	k.SetFile(scenarios.File{Workload: scenarios.Workload{Containers: []scenarios.Container{{Name: "app", Tune: true}}}})
 	of := func(request scenarios.MilliCPU) trial.Settings {
 		return trial.Settings{{Container: "app", Resources: scenarios.Resources{CPURequest: request, CPULimit: 500, MemoryRequest: 1 << 30, MemoryLimit: 1 << 30}}}
 	}
@@ -79,9 +80,9 @@ func TestRequestsOutsideARatio(t *testing.T) {
 		r.Requests[core.ResourceCPU], r.Limits[core.ResourceCPU] = quantity(cpu), quantity(max(cpu, kubernetes.CPU(r.Limits)))
 		return true, pod, nil
 	})
-	k := copyIn(&kubernetes.Client{Typed: client}, Target{kind: deployment, Object: "web"})
+	k := copyIn(&kubernetes.Client{Typed: client}, deployed.Target{Kind: deployed.Deployment, Object: "web"})
 	k.manifest = objects.Of(parse(t, befores["all there"]))
-	k.file.Workload.Containers = []scenarios.Container{{Name: "app", Tune: true}}
+	k.SetFile(scenarios.File{Workload: scenarios.Workload{Containers: []scenarios.Container{{Name: "app", Tune: true}}}})
 	of := func(request, limit scenarios.MilliCPU, mib scenarios.Bytes) trial.Settings {
 		return settingsOf("app", scenarios.Resources{CPURequest: request, CPULimit: limit, MemoryRequest: mib << 20, MemoryLimit: 4 << 30})
 	}
@@ -91,7 +92,7 @@ func TestRequestsOutsideARatio(t *testing.T) {
 		"the limit would be too": {of(100, 100, 1664), of(50, 100, 1)},
 		"no request helps":       {of(20, 20, 1664), of(20, 20, 1664)},
 	} {
-		if got := k.admitted(t.Context(), c.asked); !slices.Equal(got, c.want) {
+		if got := k.AdmittedSettings(t.Context(), c.asked); !slices.Equal(got, c.want) {
 			t.Errorf("%s: %+v, want %+v", name, got, c.want)
 		}
 	}

@@ -111,7 +111,7 @@ func returnOwnership(e *objects.Edit, r record) {
 			lost[owner] = append(lost[owner], f.At)
 		}
 	}
-	for i, m := range entries(e.Object, "metadata", "managedFields") {
+	for i, m := range objects.MapsAt(e.Object, "metadata", "managedFields") {
 		owner := ownerName(m["operation"], m["subresource"], m["manager"])
 		fields, ok := m["fieldsV1"].(map[string]any)
 		if !ok || lost[owner] == nil {
@@ -156,7 +156,7 @@ func appendOwners(e *objects.Edit, lost map[string][]objects.Path) {
 // disown removes Plimsoll from the managed fields.
 func disown(e *objects.Edit) {
 	removed := 0
-	for i, m := range entries(e.Object, "metadata", "managedFields") {
+	for i, m := range objects.MapsAt(e.Object, "metadata", "managedFields") {
 		if m["manager"] != kubernetes.FieldManager {
 			continue
 		}

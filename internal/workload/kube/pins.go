@@ -15,6 +15,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 type scaler struct {
@@ -103,7 +104,7 @@ func (k *Live) pinned(ctx context.Context, each func(scaler, objects.Object) err
 		}
 		for _, o := range all {
 			owner := meta.GetControllerOf(&o)
-			if kubernetes.Targets(o.Unstructured, k.target.group(), k.target.Name, k.target.Object) && (owner == nil || owner.Kind != "ScaledObject") {
+			if kubernetes.Targets(o.Unstructured, k.target.Group(), k.target.Name, k.target.Object) && (owner == nil || owner.Kind != "ScaledObject") {
 				if err := each(s, o); err != nil {
 					return hidden, err
 				}
@@ -141,7 +142,7 @@ func (k *Live) noteReplicas(ctx context.Context) error {
 			return err // this run's own: an earlier one's has been restored
 		}
 		r = k.newRecord(o)
-		if r.note(e, replicasPath, int64(k.file.Workload.Replicas)); len(r.Fields) == 0 {
+		if r.note(e, replicasPath, int64(k.File().Workload.Replicas)); len(r.Fields) == 0 {
 			return nil
 		}
 		return r.save(e)
@@ -166,14 +167,14 @@ func (k *Live) still(s scaler, o objects.Object, e *objects.Edit) error {
 	if err != nil || len(r.Fields) > 0 { // pinned already
 		return err
 	}
-	if err := s.pin(r, e, k.file.Workload.Replicas); err != nil || len(r.Fields) == 0 {
+	if err := s.pin(r, e, k.File().Workload.Replicas); err != nil || len(r.Fields) == 0 {
 		return err
 	}
 	return r.save(e)
 }
 
 // unpin restores the autoscalers that were changed for t.
-func unpin(ctx context.Context, c *kubernetes.Client, t Target, say func(string)) error {
+func unpin(ctx context.Context, c *kubernetes.Client, t deployed.Target, say func(string)) error {
 	for _, s := range scalers() {
 		all, err := s.list(ctx, c, t.Namespace)
 		if apierrors.IsForbidden(err) {
@@ -191,7 +192,7 @@ func unpin(ctx context.Context, c *kubernetes.Client, t Target, say func(string)
 	return nil
 }
 
-func (s scaler) release(ctx context.Context, c *kubernetes.Client, o objects.Object, t Target, say func(string)) error {
+func (s scaler) release(ctx context.Context, c *kubernetes.Client, o objects.Object, t deployed.Target, say func(string)) error {
 	r, err := recordOf(o.Object)
 	if err != nil || r == nil || r.For != t.String() {
 		return err

@@ -12,8 +12,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
-	"github.com/plimsoll/plimsoll/internal/lists"
-	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -22,7 +21,7 @@ type Plan struct {
 	// Worker: the file gives the copy a test queue.
 	Worker bool
 	// Conduct is that of a copy. Unread are the ConfigMaps and Secrets of a worker that could not be read.
-	Conduct
+	deployed.Conduct
 	Unread []string
 	// Changes are in the order in which they are made.
 	Changes []PlannedChange
@@ -60,16 +59,16 @@ type PlannedChange struct{ Object, Text string }
 // change in a dry run. Without limits in the goal only settings are tried.
 func (k *Kube) Plan(ctx context.Context, goal trial.Goal, settings trial.Settings, check bool) (Plan, error) {
 	var plan Plan
-	o, err := k.subject.planned(ctx)
+	o, err := k.subject.PlannedObject(ctx)
 	if err != nil {
 		return plan, err
 	}
 	template := k.Template()
-	plan.System, plan.Startup, plan.JVM = system(k.original, template), k.liveStartup(ctx), slices.ContainsFunc(template.Spec.Containers, looksLikeJVM)
+	plan.System, plan.Startup, plan.JVM = deployed.WhyClusterNeeds(k.Original(), template), k.liveStartup(ctx), slices.ContainsFunc(template.Spec.Containers, deployed.LooksLikeJVM)
 	for _, why := range slices.Concat(kubernetes.Unmeasurable(template.Spec), podLevelNotes(template.Spec)) {
-		k.say(fmt.Sprintf("%s: %s", k.original, why))
+		k.Say(fmt.Sprintf("%s: %s", k.Original(), why))
 	}
-	services, _ := k.servicesOf(ctx, template) // none if this user may not see them
+	services, _ := k.ServicesSelecting(ctx, template) // none if this user may not see them
 	for _, s := range services {
 		plan.Services = append(plan.Services, "Service "+s.Name)
 	}
@@ -79,11 +78,11 @@ func (k *Kube) Plan(ctx context.Context, goal trial.Goal, settings trial.Setting
 	if o, err = original(o); err != nil {
 		return plan, err
 	}
-	if err := k.subject.plan(ctx, &plan, check); err != nil {
+	if err := k.subject.AddToPlan(ctx, &plan, check); err != nil {
 		return plan, err
 	}
 	e := objects.NewEdit(o.Object)
-	if err := k.writeTried(ctx, o, e, k.admitted(ctx, settings), k.run+"-1"); err != nil {
+	if err := k.writeTried(ctx, o, e, k.AdmittedSettings(ctx, settings), k.run+"-1"); err != nil {
 		return plan, err
 	}
 	// Only what exists can be patched.
@@ -95,18 +94,13 @@ func (k *Kube) Plan(ctx context.Context, goal trial.Goal, settings trial.Setting
 
 // liveStartup takes the quickest Pod: one that has failed a probe since became Ready again much later. So may that one have.
 func (k *Kube) liveStartup(ctx context.Context) (quickest time.Duration) {
-	pods, _ := k.livePods(ctx) // the estimate can do without
+	pods, _ := k.LivePods(ctx) // the estimate can do without
 	for _, p := range pods {
-		if took := startup([]*core.Pod{p}); took > 0 && took <= k.file.Workload.Startup && (quickest == 0 || took < quickest) {
+		if took := startup([]*core.Pod{p}); took > 0 && took <= k.File().Workload.Startup && (quickest == 0 || took < quickest) {
 			quickest = took
 		}
 	}
 	return quickest
-}
-
-func looksLikeJVM(c core.Container) bool {
-	variables := lists.Map(c.Env, func(v core.EnvVar) string { return v.Name })
-	return runtimes.LooksLikeJVM(c.Image, slices.Concat(c.Command, c.Args, variables)...)
 }
 
 // tryBounds checks now, not after an hour, that the cluster accepts the largest limits of the search.
@@ -114,7 +108,7 @@ func (k *Kube) tryBounds(ctx context.Context, o objects.Object, goal trial.Goal)
 	if len(goal.Limits) == 0 {
 		return nil
 	}
-	if err := k.writeTried(ctx, o, objects.NewEdit(o.Object), k.admitted(ctx, largest(goal)), k.run+"-0"); err != nil {
+	if err := k.writeTried(ctx, o, objects.NewEdit(o.Object), k.AdmittedSettings(ctx, largest(goal)), k.run+"-0"); err != nil {
 		return fmt.Errorf("with the largest limits of the search: %w", err)
 	}
 	return nil
@@ -161,4 +155,18 @@ func changesText(e *objects.Edit) string {
 		}
 	}
 	return b.String()
+}
+
+// VersionPlan is what the user has to know before a version runs that is not deployed.
+type VersionPlan struct {
+	// Deployed is false if the namespace has no earlier version.
+	Deployed bool
+	// InitContainers run before each trial, and are the usual place of a migration.
+	InitContainers []string
+	// Images has a line such as "app runs shop/web:2" for each container that gets another image.
+	Images []string
+	// Temporary are like "ConfigMap web".
+	Temporary []string
+	// AbsentAccount is the ServiceAccount of the manifests that the copy does without; it may be empty.
+	AbsentAccount string
 }

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // lookEvery is short: the load has to stop within 5 seconds, and its Pod needs one or two to end.
@@ -23,7 +24,7 @@ type Production struct {
 	workload  *Kube
 	selectors []string
 	// progress counts the Pods of a copy's original. nil: Pods may go.
-	progress func(context.Context) (Progress, error)
+	progress func(context.Context) (deployed.Progress, error)
 	// missing is how many of them were not Ready when the run began. short is true from an eviction until no more are missing.
 	missing int
 	short   bool
@@ -42,27 +43,31 @@ type served struct {
 }
 
 // Production knows only the original's Pods if this user may not see Services.
-func (k *Kube) Production(ctx context.Context) (*Production, error) { return k.subject.production(ctx) }
+func (k *Kube) Production(ctx context.Context) (*Production, error) {
+	return k.subject.ReadProduction(ctx)
+}
 
-func (k *Copy) production(ctx context.Context) (*Production, error) {
-	if k.undeployed {
+// ProductionWithOriginal returns the Pods of a copy's original, and the other Pods of its Services.
+func (k *Kube) ProductionWithOriginal(ctx context.Context) (*Production, error) {
+	if !k.IsDeployed() {
 		return k.othersOf(ctx, &Production{})
 	}
-	selector, err := k.live.Selector()
+	selector, err := k.Initial.Selector()
 	if err != nil {
 		return nil, err
 	}
-	now, err := k.liveProgress(ctx)
+	now, err := k.ReadProgress(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return k.othersOf(ctx, &Production{selectors: []string{selector}, progress: k.liveProgress, missing: max(now.Want-now.Ready, 0)})
+	missing := max(now.Want-now.Ready, 0)
+	return k.othersOf(ctx, &Production{selectors: []string{selector}, progress: k.ReadProgress, missing: missing})
 }
 
 // othersOf adds the Pods of the workload's Services to p.
 func (k *Kube) othersOf(ctx context.Context, p *Production) (*Production, error) {
 	p.workload = k
-	services, _ := k.servicesOf(ctx, k.Template()) // none if this user may not see them
+	services, _ := k.ServicesSelecting(ctx, k.Template()) // none if this user may not see them
 	for _, s := range services {
 		p.selectors = append(p.selectors, labels.SelectorFromSet(s.Spec.Selector).String())
 	}
@@ -93,7 +98,7 @@ func (p *Production) AwaitReplaced(ctx context.Context) error {
 	if !p.short {
 		return nil
 	}
-	limit := scheduledWithin + p.workload.file.Workload.Startup
+	limit := ScheduledWithin + p.workload.File().Workload.Startup
 	for began, told := time.Now(), false; ; told = true {
 		if why, err := p.look(ctx); err != nil || why != nil && !errors.As(why, new(kubernetes.Evicted)) {
 			return cmp.Or(err, why)
@@ -105,7 +110,7 @@ func (p *Production) AwaitReplaced(ctx context.Context) error {
 		case time.Since(began) > limit:
 			return fmt.Errorf("%s, %v after an eviction", few, limit)
 		case !told:
-			p.workload.say(fmt.Sprintf("the load pauses for up to %v: %s", limit, few))
+			p.workload.Say(fmt.Sprintf("the load pauses for up to %v: %s", limit, few))
 		}
 		if err := pause(ctx); err != nil {
 			return err
@@ -117,19 +122,19 @@ func (p *Production) AwaitReplaced(ctx context.Context) error {
 func (p *Production) look(ctx context.Context) (why, err error) {
 	now := map[types.UID]*core.Pod{}
 	for _, selector := range p.selectors {
-		pods, err := p.workload.podsOf(ctx, selector)
+		pods, err := p.workload.ListPods(ctx, selector)
 		if err != nil {
 			return nil, err
 		}
 		for _, pod := range pods {
-			if !p.workload.target.owns(pod) {
+			if !p.workload.target.Owns(pod) {
 				now[pod.UID] = pod
 			}
 		}
 	}
 	for _, pod := range now {
 		if p.seen == nil && p.progress != nil {
-			for _, kill := range oomKills(pod) {
+			for _, kill := range deployed.OOMKills(pod) {
 				p.killed = append(p.killed, kill.Container)
 			}
 		}
@@ -155,7 +160,7 @@ func (p *Production) look(ctx context.Context) (why, err error) {
 	p.seen, p.short = map[types.UID]served{}, p.short || why != nil
 	for uid, pod := range now {
 		if !kubernetes.Leaving(pod) {
-			p.seen[uid] = served{pod.Name, !ReadySince(pod).IsZero(), restartsOf(pod)}
+			p.seen[uid] = served{pod.Name, !deployed.ReadySince(pod).IsZero(), restartsOf(pod)}
 		}
 	}
 	return why, nil
@@ -177,7 +182,7 @@ func (was served) worse(pod *core.Pod) string {
 		return ""
 	case restartsOf(pod) > was.restarts:
 		return fmt.Sprintf("live Pod %s restarted", pod.Name)
-	case ReadySince(pod).IsZero():
+	case deployed.ReadySince(pod).IsZero():
 		return fmt.Sprintf("live Pod %s is no longer Ready", pod.Name)
 	}
 	return ""
@@ -209,14 +214,5 @@ func (p *Production) fewer(ctx context.Context) (string, error) {
 	if err != nil || now.Ready+p.missing >= now.Want {
 		return "", err
 	}
-	return fmt.Sprintf("only %d of %d Pods of %s are Ready", now.Ready, now.Want, p.workload.original), nil
-}
-
-func (k *deployed) liveProgress(ctx context.Context) (Progress, error) {
-	o, err := k.original.Store(k.cluster).Read(ctx, k.original.Object)
-	if err != nil {
-		return Progress{}, err
-	}
-	pods, err := k.livePods(ctx)
-	return ProgressOf(k.original, o, pods, ""), err
+	return fmt.Sprintf("only %d of %d Pods of %s are Ready", now.Ready, now.Want, p.workload.Original()), nil
 }

@@ -15,14 +15,15 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // A Service that selects what the original does asks for no second list.
 func TestEachSelectorIsListedOnce(t *testing.T) {
 	service := &core.Service{ObjectMeta: meta.ObjectMeta{Name: "web", Namespace: "shop"}, Spec: core.ServiceSpec{Selector: map[string]string{"app": "web"}}}
-	target := Target{kind: deployment, Namespace: "shop", Object: "web"}
+	target := deployed.Target{Kind: deployed.Deployment, Namespace: "shop", Object: "web"}
 	k := copyIn(&kubernetes.Client{Typed: fake.NewSimpleClientset(service)}, target)
-	k.live = objects.Of(parse(t, `{"spec":{"selector":{"matchLabels":{"app":"web"}},"template":{"metadata":{"labels":{"app":"web"}}}}}`))
+	k.Initial = objects.Of(parse(t, `{"spec":{"selector":{"matchLabels":{"app":"web"}},"template":{"metadata":{"labels":{"app":"web"}}}}}`))
 	p, err := k.othersOf(t.Context(), &Production{selectors: []string{"app=web"}})
 	if err != nil || !slices.Equal(p.selectors, []string{"app=web"}) {
 		t.Errorf("selectors %v (%v)", p.selectors, err)
@@ -71,8 +72,8 @@ func TestWorse(t *testing.T) {
 func TestASilentNodeIsExcusedOnce(t *testing.T) {
 	pod := &core.Pod{ObjectMeta: meta.ObjectMeta{Name: "web-1", Namespace: "shop", UID: "1"}, Status: core.PodStatus{
 		Conditions: []core.PodCondition{{Type: core.PodReady, Status: core.ConditionFalse}, {Type: core.ContainersReady, Status: core.ConditionTrue}}}}
-	k := copyIn(&kubernetes.Client{Typed: fake.NewSimpleClientset(pod)}, Target{kind: deployment, Namespace: "shop", Object: "web"})
-	p := Production{workload: k.Kube, selectors: []string{""}, progress: k.liveProgress}
+	k := copyIn(&kubernetes.Client{Typed: fake.NewSimpleClientset(pod)}, deployed.Target{Kind: deployed.Deployment, Namespace: "shop", Object: "web"})
+	p := Production{workload: k.Kube, selectors: []string{""}, progress: k.ReadProgress}
 	for _, excused := range []bool{true, false} {
 		p.seen = map[types.UID]served{"1": {"web-1", true, 0}}
 		if why, err := p.look(t.Context()); err != nil || why == nil || errors.As(why, new(kubernetes.Evicted)) != excused {
@@ -94,8 +95,8 @@ func TestOnlyPodsThatWereKilledBeforeTheRunMayBeKilledAgain(t *testing.T) {
 		goesOn         bool
 	}{{"OOMKilled", "OOMKilled", true}, {"Error", "OOMKilled", false}, {"OOMKilled", "Error", false}} {
 		cluster := fake.NewSimpleClientset(pod(1, c.before))
-		k := copyIn(&kubernetes.Client{Typed: cluster}, Target{kind: deployment, Namespace: "shop", Object: "web"})
-		p := Production{workload: k.Kube, selectors: []string{""}, progress: k.liveProgress}
+		k := copyIn(&kubernetes.Client{Typed: cluster}, deployed.Target{Kind: deployed.Deployment, Namespace: "shop", Object: "web"})
+		p := Production{workload: k.Kube, selectors: []string{""}, progress: k.ReadProgress}
 		if why, err := p.look(t.Context()); why != nil || err != nil {
 			t.Fatal(why, err)
 		}
@@ -109,7 +110,7 @@ func TestOnlyPodsThatWereKilledBeforeTheRunMayBeKilledAgain(t *testing.T) {
 }
 
 func TestThePauseEndsWithAsManyPodsAsBefore(t *testing.T) {
-	k := copyIn(&kubernetes.Client{}, Target{kind: deployment, Object: "web"})
+	k := copyIn(&kubernetes.Client{}, deployed.Target{Kind: deployed.Deployment, Object: "web"})
 	for _, c := range []struct {
 		name          string
 		ready         int
@@ -117,7 +118,9 @@ func TestThePauseEndsWithAsManyPodsAsBefore(t *testing.T) {
 	}{{"replaced", 9, true, true}, {"never replaced", 8, true, false}, {"only the load was evicted", 8, false, true}} {
 		synctest.Test(t, func(t *testing.T) {
 			p := Production{workload: k.Kube, missing: 1, short: c.short,
-				progress: func(context.Context) (Progress, error) { return Progress{Want: 10, Ready: c.ready}, nil }}
+				progress: func(context.Context) (deployed.Progress, error) {
+					return deployed.Progress{Want: 10, Ready: c.ready}, nil
+				}}
 			if err := p.AwaitReplaced(t.Context()); (err == nil) != c.goesOn {
 				t.Errorf("%s: %v", c.name, err)
 			}

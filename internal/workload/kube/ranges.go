@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -16,8 +17,8 @@ import (
 // left out; the API server refuses what exceeds it.
 func (k *Kube) Ranges(ctx context.Context) []trial.Range {
 	t := k.Template()
-	tuned := slices.DeleteFunc(slices.Clone(k.file.Workload.Containers), func(c scenarios.Container) bool { return !c.Tune })
-	all := withinPod(t.Spec, int64(len(tuned)))
+	tuned := slices.DeleteFunc(slices.Clone(k.File().Workload.Containers), func(c scenarios.Container) bool { return !c.Tune })
+	all := deployed.RangesWithinPod(t.Spec, int64(len(tuned)))
 	if list, err := objects.ListAll(ctx, k.client.Typed.CoreV1().LimitRanges(k.target.Namespace).List); err == nil {
 		for _, l := range list.Items {
 			for _, item := range l.Spec.Limits {
@@ -60,7 +61,7 @@ func largestNode(nodes []core.Node) []trial.Range {
 // underQuota divides what a quota on limits leaves for each Pod among its tuned containers. A quota with scopes may not
 // count these Pods and is ignored.
 func (k *Kube) underQuota(q core.ResourceQuota) []trial.Range {
-	w, o := k.file.Workload, k.options
+	w, o := k.File().Workload, k.options
 	if len(q.Spec.Scopes) > 0 || q.Spec.ScopeSelector != nil {
 		return nil
 	}
@@ -86,7 +87,7 @@ func (k *Kube) underQuota(q core.ResourceQuota) []trial.Range {
 				tuned++
 			}
 		}
-		more := k.subject.room(of.value(hard)-of.value(q.Status.Used[of.name])-of.value(of.own), pod)
+		more := k.subject.RoomInQuota(of.value(hard)-of.value(q.Status.Used[of.name])-of.value(of.own), pod)
 		for _, c := range w.Containers {
 			if most := of.limit(c.Resources) + more/max(tuned, 1); c.Tune && most > 0 {
 				all = append(all, trial.Range{Container: c.Name, Resource: of.r, Max: most, Spare: true})

@@ -46,9 +46,10 @@ func TestUnderQuota(t *testing.T) {
 			if c.want > 0 {
 				want = []trial.Range{{Container: "app", Resource: trial.CPU, Max: c.want, Spare: true}}
 			}
-			k := &Kube{held: held{options: c.options}, deployed: deployed{file: scenarios.File{Workload: w}}}
+			k := &Kube{held: held{options: c.options}}
+			k.SetFile(scenarios.File{Workload: w})
 			if k.subject = (&Live{k}); c.onCopy {
-				k.subject = &Copy{Kube: k}
+				k.subject = &fakeCopy{}
 			}
 			if diff := cmp.Diff(want, k.underQuota(c.quota)); diff != "" {
 				t.Error(diff)

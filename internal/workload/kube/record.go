@@ -13,11 +13,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
-// trialAnnotation marks the Pods, ReplicaSets and ControllerRevisions of a trial.
-const (
-	recordAnnotation = "plimsoll.dev/record"
-	trialAnnotation  = "plimsoll.dev/trial"
-)
+const recordAnnotation = "plimsoll.dev/record"
 
 const recordVersion = 1
 
@@ -259,25 +255,4 @@ func (r record) restore(e *objects.Edit, keep func(objects.Path) bool) ([]Differ
 	}
 	slices.Reverse(foreign)
 	return foreign, errors.Join(errs...)
-}
-
-// original returns the object without the changes of a run that did not restore it.
-func original(o objects.Object) (objects.Object, error) {
-	r, err := recordOf(o.Object)
-	if err != nil || r == nil {
-		return o, err
-	}
-	e := objects.NewEdit(o.Object)
-	_, err = r.restore(e, func(objects.Path) bool { return false })
-	if err == nil {
-		err = e.Remove(objects.Path{"metadata", "annotations", recordAnnotation}, 0)
-	}
-	o.Object = e.Object
-	return o, err
-}
-
-// LeftChanged is true if o has the record of a run that did not restore it.
-func LeftChanged(o objects.Object) (bool, error) {
-	r, err := recordOf(o.Object)
-	return r != nil, err
 }

@@ -10,6 +10,7 @@ import (
 	apijson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // parse reads an object as a client does: whole numbers are int64.
@@ -44,7 +45,7 @@ func changeAll(t *testing.T, object map[string]any) (record, *objects.Edit) {
 		value any
 	}{
 		{objects.Path{"spec", "replicas"}, int64(2)}, {at("limits", "cpu"), "100m"}, {at("limits", "memory"), "50Mi"},
-		{at("requests", "cpu"), nil}, {at("requests", "memory"), "50Mi"}, {markPath, "R-1"},
+		{at("requests", "cpu"), nil}, {at("requests", "memory"), "50Mi"}, {deployed.MarkPath, "R-1"},
 	} {
 		if err := r.set(e, c.at, c.value); err != nil {
 			t.Fatal(err)

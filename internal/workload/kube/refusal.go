@@ -15,13 +15,14 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // tryPod asks whether the cluster accepts a Pod of o's template: LimitRanges, Pod Security and webhooks refuse Pods, not
 // templates, and the rollout would just hang. Quotas are ignored: old Pods may make room first. A Pod that would get other
 // resources is refused too: no trial could test its limits.
 func (k *Kube) tryPod(ctx context.Context, o objects.Object) error {
-	asked, made, err := k.dryPod(ctx, o)
+	asked, made, err := k.DryRunPod(ctx, o)
 	switch {
 	case err == nil:
 		return k.changedPod(ctx, asked.Spec, made)
@@ -36,19 +37,20 @@ func (k *Kube) tryPod(ctx context.Context, o objects.Object) error {
 	return fmt.Errorf("try to create a Pod: %w", err)
 }
 
-// dryPod creates a Pod of o's template in a dry run. It has an owner, because policies may refuse Pods without one.
-func (k *Kube) dryPod(ctx context.Context, o objects.Object) (asked, made *core.Pod, err error) {
+// DryRunPod creates a Pod of the template of o in a dry run, and returns the Pod as it was asked for and as the cluster
+// made it. The Pod has an owner, because policies may refuse Pods without one.
+func (k *Kube) DryRunPod(ctx context.Context, o objects.Object) (asked, made *core.Pod, err error) {
 	t, err := o.Template()
 	if err != nil {
 		return nil, nil, err
 	}
 	name := k.target.Object + "-try"
-	for _, claim := range claimsOf(o) { // the controller of a StatefulSet adds these
+	for _, claim := range deployed.ClaimTemplateNames(o) { // the controller of a StatefulSet adds these
 		t.Spec.Volumes = append(slices.DeleteFunc(t.Spec.Volumes, func(v core.Volume) bool { return v.Name == claim }), core.Volume{Name: claim,
 			VolumeSource: core.VolumeSource{PersistentVolumeClaim: &core.PersistentVolumeClaimVolumeSource{ClaimName: claim + "-" + k.target.Object + "-0"}}})
 	}
 	owner := meta.OwnerReference{APIVersion: "apps/v1", Kind: "ReplicaSet", Name: name, Controller: new(true)}
-	owner.UID = cmp.Or(k.live.GetUID(), "not-deployed") // a reference needs one
+	owner.UID = cmp.Or(k.Initial.GetUID(), "not-deployed") // a reference needs one
 	asked = &core.Pod{Spec: t.Spec, ObjectMeta: meta.ObjectMeta{GenerateName: name + "-", Labels: t.Labels, Annotations: t.Annotations,
 		OwnerReferences: []meta.OwnerReference{owner}}}
 	err = kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
@@ -61,8 +63,8 @@ func (k *Kube) dryPod(ctx context.Context, o objects.Object) (asked, made *core.
 
 // changedPod says how the cluster changes the tuned containers of a new Pod, and who may do that.
 func (k *Kube) changedPod(ctx context.Context, asked core.PodSpec, made *core.Pod) error {
-	for _, c := range k.file.Workload.Containers {
-		if want, ok := SettingsIn(asked).Of(c.Name); ok && c.Tune {
+	for _, c := range k.File().Workload.Containers {
+		if want, ok := deployed.SettingsIn(asked).Of(c.Name); ok && c.Tune {
 			if text := k.podDiffers(made, c.Name, want); text != "" {
 				return fmt.Errorf("the cluster would change its Pods: container %s %s; %s%s. Exempt it from that, or set tuning.bounds to what is left as it is",
 					c.Name, text, suspect(made), k.webhooks(ctx))
@@ -104,7 +106,7 @@ func (k *Kube) refusal(ctx context.Context, since time.Time) error {
 		return nil // without the right to read events the rollout runs into its time limit
 	}
 	since = k.templateWritten(o, since)
-	for _, p := range of(k.watch.now().pods, k.mark) { // a Pod made later shows that the cause is gone
+	for _, p := range deployed.PodsWithMark(k.watch.now().pods, k.mark) { // a Pod made later shows that the cause is gone
 		if p.CreationTimestamp.After(since) {
 			since = p.CreationTimestamp.Time
 		}
@@ -131,12 +133,12 @@ func (k *Kube) templateWritten(o objects.Object, since time.Time) time.Time {
 // replaceStuck deletes Pods of older templates that are not Ready: a StatefulSet's controller waits for them forever
 // (https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/#forced-rollback).
 func (k *held) replaceStuck(ctx context.Context, o objects.Object) error {
-	if k.target.Name != statefulSet.Name || k.watch == nil {
+	if k.target.Name != deployed.StatefulSet.Name || k.watch == nil {
 		return nil
 	}
-	mark, _ := markPath.At(o.Object).(string)
+	mark, _ := deployed.MarkPath.At(o.Object).(string)
 	for _, p := range k.watch.now().pods {
-		if p.Annotations[trialAnnotation] == mark || !ReadySince(p).IsZero() || p.DeletionTimestamp != nil {
+		if p.Annotations[deployed.TrialAnnotation] == mark || !deployed.ReadySince(p).IsZero() || p.DeletionTimestamp != nil {
 			continue
 		}
 		if err := DeletePod(ctx, k.client, p); err != nil {

@@ -23,13 +23,13 @@ var replicasPath = objects.Path{"spec", "replicas"}
 // ReleaseAutoscalers lets the autoscalers change the replicas from now on. Close restores the rest, and the replicas
 // too.
 func (k *Live) ReleaseAutoscalers(ctx context.Context) error {
-	return k.patiently(ctx, func(ctx context.Context) error {
+	return k.Patiently(ctx, func(ctx context.Context) error {
 		if !k.target.OnEveryNode {
 			if _, err := k.objects.Change(ctx, k.target.Object, k.freeReplicas); err != nil {
 				return fmt.Errorf("leave the replicas of %s to its autoscalers: %w", k.target, err)
 			}
 		}
-		return unpin(ctx, k.client, k.target, k.say)
+		return unpin(ctx, k.client, k.target, k.Say)
 	})
 }
 
@@ -50,7 +50,7 @@ func (k *Live) freeReplicas(o objects.Object, e *objects.Edit) error {
 
 // PatchAutoscalers changes autoscalers after ReleaseAutoscalers, until Close. It fails if one does not exist.
 func (k *Live) PatchAutoscalers(ctx context.Context, all []AutoscalerPatch) error {
-	return k.patiently(ctx, func(ctx context.Context) error {
+	return k.Patiently(ctx, func(ctx context.Context) error {
 		for _, a := range all {
 			found := false
 			_, err := k.pinned(ctx, func(s scaler, o objects.Object) error {

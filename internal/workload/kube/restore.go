@@ -11,6 +11,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // rolesRead is how long an API server may take to read the roles after its start.
@@ -53,7 +54,8 @@ func (k *held) endWatch() {
 	}
 }
 
-func (k *held) recoverEarlier(ctx context.Context) error {
+// RecoverEarlier restores the target, or deletes it if it is a copy, in case an earlier run has left it changed.
+func (k *held) RecoverEarlier(ctx context.Context) error {
 	o, err := k.objects.Read(ctx, k.target.Object)
 	if err != nil {
 		return err
@@ -61,22 +63,22 @@ func (k *held) recoverEarlier(ctx context.Context) error {
 	if r, err := recordOf(o.Object); err != nil {
 		return err
 	} else if r != nil {
-		k.say(fmt.Sprintf("%s: run %s left it changed; restoring it first", k.target, r.Run))
+		k.Say(fmt.Sprintf("%s: run %s left it changed; restoring it first", k.target, r.Run))
 	}
 	return k.restore(ctx)
 }
 
 // restore works from any state that a run can leave. Each step can be repeated, and the record goes last.
 func (k *held) restore(ctx context.Context) error {
-	if done, err := k.deleteCopy(ctx); done || err != nil || k.target.Ends() {
+	if done, err := k.DeleteCopy(ctx); done || err != nil || k.target.Ends() {
 		return err
 	}
 	o, err := k.restoreFields(ctx)
 	gone := apierrors.IsNotFound(err)
 	if err != nil && !gone {
-		return errors.Join(fmt.Errorf("restore %s: %w", k.target, err), unpin(ctx, k.client, k.target, k.say))
+		return errors.Join(fmt.Errorf("restore %s: %w", k.target, err), unpin(ctx, k.client, k.target, k.Say))
 	}
-	if err := unpin(ctx, k.client, k.target, k.say); err != nil {
+	if err := unpin(ctx, k.client, k.target, k.Say); err != nil {
 		return err
 	}
 	if !gone {
@@ -87,7 +89,7 @@ func (k *held) restore(ctx context.Context) error {
 		}
 	}
 	if gone {
-		k.say(fmt.Sprintf("%s is gone; there is nothing to restore", k.target))
+		k.Say(fmt.Sprintf("%s is gone; there is nothing to restore", k.target))
 		return nil
 	}
 	r, err := recordOf(o.Object)
@@ -107,7 +109,7 @@ func (k *held) restore(ctx context.Context) error {
 	}
 	waited := k.awaitReplicas(ctx, o, r.Unready)
 	if k.watch != nil && k.watch.now().gone {
-		k.say(fmt.Sprintf("%s is gone; there is nothing to restore", k.target))
+		k.Say(fmt.Sprintf("%s is gone; there is nothing to restore", k.target))
 		return nil
 	}
 	if err := k.deleteRevisions(ctx, o); err != nil {
@@ -134,7 +136,7 @@ func undo(ctx context.Context, s objects.Store, name string, which func(record, 
 func (k *held) restoreFields(ctx context.Context) (objects.Object, error) {
 	o, left, err := undo(ctx, k.objects, k.target.Object, func(_ record, p objects.Path) bool { return !history(p) })
 	for _, d := range left {
-		k.say(fmt.Sprintf("%s: left as it is: %s", k.target, d))
+		k.Say(fmt.Sprintf("%s: left as it is: %s", k.target, d))
 	}
 	return o, err
 }
@@ -182,12 +184,12 @@ func (k *held) finishRestore(ctx context.Context) error {
 
 // awaitObserved waits until the workload's controller has seen o.
 func (k *held) awaitObserved(ctx context.Context, o objects.Object) error {
-	if err := k.follow(ctx, o); err != nil {
+	if err := k.StartWatch(ctx, o); err != nil {
 		return err
 	}
 	for {
 		now := k.watch.now()
-		if now.gone || now.object.GetGeneration() >= o.GetGeneration() && ProgressOf(k.target, now.object, now.pods, "").Observed {
+		if now.gone || now.object.GetGeneration() >= o.GetGeneration() && deployed.ProgressOf(k.target, now.object, now.pods, "").Observed {
 			return nil
 		}
 		if err := now.wait(ctx, pollInterval); err != nil {
@@ -196,7 +198,9 @@ func (k *held) awaitObserved(ctx context.Context, o objects.Object) error {
 	}
 }
 
-func (k *held) follow(ctx context.Context, o objects.Object) (err error) {
+// StartWatch starts to watch the target, whose present state is o, and its Pods. It does nothing if the watch already
+// runs.
+func (k *held) StartWatch(ctx context.Context, o objects.Object) (err error) {
 	if k.watch == nil {
 		k.watch, err = startWatch(ctx, k.client, o, k.target)
 	}
@@ -205,7 +209,7 @@ func (k *held) follow(ctx context.Context, o objects.Object) (err error) {
 
 // awaitOriginal waits until no Pod of a trial is left and, unless unready is true, the workload is Ready.
 func (k *held) awaitOriginal(ctx context.Context, o objects.Object, unready bool) error {
-	if err := k.follow(ctx, o); err != nil {
+	if err := k.StartWatch(ctx, o); err != nil {
 		return err
 	}
 	for {
@@ -213,7 +217,7 @@ func (k *held) awaitOriginal(ctx context.Context, o objects.Object, unready bool
 		if now.object.GetGeneration() < o.GetGeneration() {
 			now.object = o // the watch has not seen the change yet
 		}
-		s := ProgressOf(k.target, now.object, now.pods, "")
+		s := deployed.ProgressOf(k.target, now.object, now.pods, "")
 		if now.gone || s.Done() || unready && s.Observed && s.Old == 0 {
 			return nil
 		}

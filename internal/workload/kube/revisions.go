@@ -9,40 +9,18 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
-
-// revisions returns the ReplicaSets or ControllerRevisions of o.
-func (k *held) revisions(ctx context.Context, o objects.Object) ([]objects.Object, error) {
-	selector, err := o.Selector()
-	if err != nil {
-		return nil, err
-	}
-	list, err := objects.ListSome(ctx, objects.StoreOf(k.client, k.target.Revisions, k.target.Namespace).List, selector)
-	if err != nil {
-		return nil, fmt.Errorf("list %s: %w", k.target.Revisions.Resource, err)
-	}
-	var all []objects.Object
-	for _, u := range list.Items {
-		if owner := meta.GetControllerOf(&u); owner != nil && owner.UID == o.GetUID() {
-			all = append(all, objects.Of(u.Object))
-		}
-	}
-	return all, nil
-}
-
-func ofTrial(revision objects.Object) bool {
-	return markPath.At(revision.Object) != nil || append(objects.Path{"data"}, markPath...).At(revision.Object) != nil
-}
 
 // deleteRevisions waits until the last Pods of Plimsoll's revisions are gone.
 func (k *held) deleteRevisions(ctx context.Context, o objects.Object) error {
-	all, err := k.revisions(ctx, o)
+	all, err := deployed.ListRevisions(ctx, k.client, k.target, o)
 	if err != nil {
 		return err
 	}
 	store := objects.StoreOf(k.client, k.target.Revisions, k.target.Namespace)
 	for _, revision := range all {
-		if !ofTrial(revision) {
+		if !deployed.IsTrialRevision(revision) {
 			continue
 		}
 		err := kubernetes.Retry(ctx, func(ctx context.Context) error {
@@ -69,18 +47,18 @@ func (k *held) deleteRevisions(ctx context.Context, o objects.Object) error {
 // emptyTrials scales down the ReplicaSets of trials. A Deployment whose original Pods do not become Ready would keep
 // them forever (kubernetes pkg/controller/deployment/rolling.go).
 func (k *held) emptyTrials(ctx context.Context, o objects.Object) error {
-	if k.target.Name != deployment.Name {
+	if k.target.Name != deployed.Deployment.Name {
 		return nil
 	}
 	if err := k.awaitObserved(ctx, o); err != nil {
 		return err
 	}
-	all, err := k.revisions(ctx, o)
+	all, err := deployed.ListRevisions(ctx, k.client, k.target, o)
 	if err != nil {
 		return err
 	}
 	for _, revision := range all {
-		if !ofTrial(revision) || revision.Number(0, "spec", "replicas") == 0 {
+		if !deployed.IsTrialRevision(revision) || revision.Number(0, "spec", "replicas") == 0 {
 			continue
 		}
 		_, err := objects.StoreOf(k.client, k.target.Revisions, k.target.Namespace).Change(ctx, revision.GetName(), func(_ objects.Object, e *objects.Edit) error {
@@ -100,7 +78,7 @@ func (k *held) cleanRevisions(ctx context.Context, o objects.Object) error {
 	if err := k.awaitObserved(ctx, o); err != nil {
 		return err
 	}
-	all, err := k.revisions(ctx, o)
+	all, err := deployed.ListRevisions(ctx, k.client, k.target, o)
 	if err != nil {
 		return err
 	}

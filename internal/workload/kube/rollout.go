@@ -4,81 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"time"
 
 	core "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
-
-// Progress is how far a rollout has come.
-type Progress struct {
-	// Observed: the controller has seen the newest template.
-	Observed bool
-	// Want is the wanted number of Pods; New and Ready count those of the newest template.
-	Want, New, Ready int
-	// Old counts Pods of other templates and those being deleted.
-	Old int
-}
-
-// Done is true once only the new Pods are left, and all are Ready.
-func (s Progress) Done() bool {
-	return s.Observed && s.Old == 0 && s.New == s.Want && s.Ready == s.Want
-}
-
-func (s Progress) String() string {
-	text := fmt.Sprintf("%d of %d new Pods are Ready", s.Ready, s.Want)
-	if s.Old > 0 {
-		text += fmt.Sprintf(", %d old ones are still there", s.Old)
-	}
-	if !s.Observed {
-		text += ", the controller has not seen the change yet"
-	}
-	return text
-}
-
-// ProgressOf counts Pods for the template with mark, "" for the original one. A Deployment's own status is complete
-// while old Pods still run and use the node.
-func ProgressOf(t Target, o objects.Object, pods []*core.Pod, mark string) Progress {
-	s := Progress{Want: int(o.Number(1, "spec", "replicas"))}
-	if t.OnEveryNode {
-		s.Want = int(o.Number(0, "status", "desiredNumberScheduled"))
-	}
-	observed := o.Number(0, "status", "observedGeneration")
-	if text := o.Text("status", "observedGeneration"); text != "" { // an Argo Rollout's is text
-		observed, _ = strconv.ParseInt(text, 10, 64)
-	}
-	s.Observed = observed >= o.GetGeneration()
-	for _, p := range pods {
-		switch {
-		case p.Status.Phase == core.PodFailed || p.Status.Phase == core.PodSucceeded:
-			// evicted Pods stay in the list
-		case p.DeletionTimestamp != nil || p.Annotations[trialAnnotation] != mark:
-			s.Old++
-		default:
-			s.New++
-			if !ReadySince(p).IsZero() {
-				s.Ready++
-			}
-		}
-	}
-	return s
-}
-
-// of returns the running Pods with mark.
-func of(pods []*core.Pod, mark string) []*core.Pod {
-	var all []*core.Pod
-	for _, p := range pods {
-		if p.DeletionTimestamp == nil && p.Annotations[trialAnnotation] == mark &&
-			p.Status.Phase != core.PodFailed && p.Status.Phase != core.PodSucceeded {
-			all = append(all, p)
-		}
-	}
-	return all
-}
 
 // MostCrashes is how often a container may end before its Pod is Ready.
 const MostCrashes = 3
@@ -101,9 +34,9 @@ func hopeless(pods []*core.Pod) bool {
 	return false
 }
 
-// created is true once no container waits for its node or its image. Before the Pod is initialized one that runs is
-// enough: the others wait for it.
-func created(p *core.Pod) bool {
+// ContainersCreated reports whether no container of the Pod waits for a node or an image any more. Before the Pod is
+// initialized, one running container is enough, because the others wait for it.
+func ContainersCreated(p *core.Pod) bool {
 	some, all := false, true
 	for _, s := range kubernetes.ContainerStatuses(p) {
 		waits := false
@@ -118,7 +51,7 @@ func created(p *core.Pod) bool {
 // failing says why a Pod will not become Ready in time; "" if it still may.
 func failing(pods []*core.Pod, started map[types.UID]time.Time, limit time.Duration, now time.Time) string {
 	for _, p := range pods {
-		if !ReadySince(p).IsZero() {
+		if !deployed.ReadySince(p).IsZero() {
 			continue
 		}
 		for _, s := range kubernetes.ContainerStatuses(p) {
@@ -144,15 +77,16 @@ func startup(pods []*core.Pod) time.Duration {
 				began = r.StartedAt.Time
 			}
 		}
-		if ready := ReadySince(p); !ready.IsZero() && !began.IsZero() {
+		if ready := deployed.ReadySince(p); !ready.IsZero() && !began.IsZero() {
 			slowest = max(slowest, ready.Sub(began))
 		}
 	}
 	return slowest
 }
 
-// refused says why a Pod can't run whatever its limits are: its image, or no room. hard is false if that may pass.
-func refused(pods []*core.Pod) (why string, hard bool) {
+// WhyPodsCannotRun returns why one of the Pods can't run whatever its limits are, such as a bad image or no room on a
+// node, or "" if there is no such reason. hard is false if the cause may pass.
+func WhyPodsCannotRun(pods []*core.Pod) (why string, hard bool) {
 	for _, p := range pods {
 		for _, s := range kubernetes.ContainerStatuses(p) {
 			if w := s.State.Waiting; w != nil {
@@ -174,29 +108,9 @@ func refused(pods []*core.Pod) (why string, hard bool) {
 // creating names a Pod whose containers wait for an image or a volume; "" if there is none.
 func creating(pods []*core.Pod) string {
 	for _, p := range pods {
-		if p.Spec.NodeName != "" && !created(p) {
+		if p.Spec.NodeName != "" && !ContainersCreated(p) {
 			return fmt.Sprintf("Pod %s waits on node %s for an image or a volume", p.Name, p.Spec.NodeName)
 		}
 	}
 	return ""
 }
-
-// ReadySince returns when pod became Ready; zero if it is not.
-func ReadySince(pod *core.Pod) time.Time {
-	if c := kubernetes.Condition(pod, core.PodReady, core.ConditionTrue); c != nil {
-		return c.LastTransitionTime.Time
-	}
-	return time.Time{}
-}
-
-// statusOf is empty until the kubelet reports one.
-func statusOf(pod *core.Pod, container string) (s core.ContainerStatus) {
-	all := kubernetes.ContainerStatuses(pod)
-	if at := slices.IndexFunc(all, func(s core.ContainerStatus) bool { return s.Name == container }); at >= 0 {
-		s = all[at]
-	}
-	return s
-}
-
-// Running are the Pods that no trial has made, and that have not ended.
-func Running(pods []*core.Pod) []*core.Pod { return of(pods, "") }

@@ -10,7 +10,7 @@ import (
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -19,7 +19,7 @@ import (
 func pods(words string) []*core.Pod {
 	var all []*core.Pod
 	for i, w := range words {
-		p := &core.Pod{ObjectMeta: meta.ObjectMeta{Name: "p" + string(rune('0'+i)), Annotations: map[string]string{trialAnnotation: "R-2"}}}
+		p := &core.Pod{ObjectMeta: meta.ObjectMeta{Name: "p" + string(rune('0'+i)), Annotations: map[string]string{deployed.TrialAnnotation: "R-2"}}}
 		switch w {
 		case 'R', 'o', 'x':
 			p.Status.Conditions = []core.PodCondition{{Type: core.PodReady, Status: core.ConditionTrue, LastTransitionTime: meta.Unix(1000, 0)}}
@@ -27,7 +27,7 @@ func pods(words string) []*core.Pod {
 			p.Status.Phase = core.PodFailed
 		}
 		if w == 'o' {
-			p.Annotations[trialAnnotation] = "R-1"
+			p.Annotations[deployed.TrialAnnotation] = "R-1"
 		}
 		if w == 'x' {
 			p.DeletionTimestamp = &meta.Time{}
@@ -35,34 +35,6 @@ func pods(words string) []*core.Pod {
 		all = append(all, p)
 	}
 	return all
-}
-
-func TestRolloutIsDone(t *testing.T) {
-	deploy := `{"metadata":{"generation":4},"spec":{"replicas":2},"status":{"observedGeneration":4}}`
-	for _, c := range []struct {
-		name, object, pods string
-		kind               kind
-		done               bool
-	}{
-		{"all Ready", deploy, "RR", deployment, true},
-		{"one is missing", deploy, "R", deployment, false},
-		{"one is not Ready", deploy, "Rn", deployment, false},
-		{"an old one is left", deploy, "RRo", deployment, false},
-		{"an old one is going", deploy, "RRx", deployment, false},
-		{"one too many", deploy, "RRR", deployment, false},
-		{"what was evicted stays in the list", deploy, "RRf", deployment, true},
-		{"not looked at yet", `{"metadata":{"generation":5},"spec":{"replicas":2},"status":{"observedGeneration":4}}`, "RR", deployment, false},
-		{"no replicas given are one", `{"metadata":{"generation":1},"spec":{},"status":{"observedGeneration":1}}`, "R", statefulSet, true},
-		{"a Rollout observes in text", `{"metadata":{"generation":7},"spec":{"replicas":1},"status":{"observedGeneration":"7"}}`, "R", rollout, true},
-		{"a Rollout has not looked", `{"metadata":{"generation":7},"spec":{"replicas":1},"status":{"observedGeneration":"6"}}`, "R", rollout, false},
-		{"the nodes decide", `{"metadata":{"generation":1},"spec":{},"status":{"observedGeneration":1,"desiredNumberScheduled":3}}`, "RRR", daemonSet, true},
-		{"a node is without", `{"metadata":{"generation":1},"spec":{},"status":{"observedGeneration":1,"desiredNumberScheduled":3}}`, "RR", daemonSet, false},
-	} {
-		o := objects.Of(parse(t, c.object))
-		if s := ProgressOf(Target{kind: c.kind}, o, pods(c.pods), "R-2"); s.Done() != c.done {
-			t.Errorf("%s: done %v, want %v (%s)", c.name, s.Done(), c.done, s)
-		}
-	}
 }
 
 func TestFailing(t *testing.T) {
@@ -116,7 +88,7 @@ func TestCreated(t *testing.T) {
 		{"crashed", core.PodStatus{Conditions: initialized, ContainerStatuses: []core.ContainerStatus{crashed}}, true},
 		{"its limits let it not be created", core.PodStatus{Conditions: initialized, ContainerStatuses: []core.ContainerStatus{waiting("CreateContainerError")}}, true},
 	} {
-		if got := created(&core.Pod{Status: c.status}); got != c.want {
+		if got := ContainersCreated(&core.Pod{Status: c.status}); got != c.want {
 			t.Errorf("%s: %v, want %v", c.name, got, c.want)
 		}
 	}
@@ -137,7 +109,7 @@ func TestRefused(t *testing.T) {
 	}{
 		"image": {image, "no such image", true}, "image, for now": {pulling, "no route", false}, "room": {room, "Insufficient memory", false}, "crash loop": {starting, "", false},
 	} {
-		why, hard := refused([]*core.Pod{c.pod})
+		why, hard := WhyPodsCannotRun([]*core.Pod{c.pod})
 		if !strings.Contains(why, c.says) || (c.says == "") != (why == "") || hard != c.hard {
 			t.Errorf("%s: %q %v, want %q %v", name, why, hard, c.says, c.hard)
 		}
@@ -178,4 +150,30 @@ func TestDiffers(t *testing.T) {
 
 func settingsOf(container string, r scenarios.Resources) trial.Settings {
 	return trial.Settings{{Container: container, Resources: r}}
+}
+
+func TestHopeless(t *testing.T) {
+	ended := func(code int32, reason string) core.ContainerState {
+		return core.ContainerState{Terminated: &core.ContainerStateTerminated{ExitCode: code, Reason: reason}}
+	}
+	running := core.ContainerState{Running: &core.ContainerStateRunning{}}
+	backOff := core.ContainerState{Waiting: &core.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}
+	for name, c := range map[string]struct {
+		status core.ContainerStatus
+		want   bool
+	}{
+		"it starts":                        {core.ContainerStatus{State: running}, false},
+		"OOM-killed":                       {core.ContainerStatus{State: ended(137, "OOMKilled")}, true},
+		"OOM-killed, and started again":    {core.ContainerStatus{State: running, LastTerminationState: ended(137, "OOMKilled"), RestartCount: 1}, true},
+		"one crash":                        {core.ContainerStatus{State: ended(1, "Error")}, false},
+		"the second try runs":              {core.ContainerStatus{State: running, LastTerminationState: ended(1, "Error"), RestartCount: 1}, false},
+		"the second try ends as it should": {core.ContainerStatus{State: ended(0, "Completed"), LastTerminationState: ended(1, "Error"), RestartCount: 1}, false},
+		"two crashes":                      {core.ContainerStatus{State: backOff, LastTerminationState: ended(1, "Error"), RestartCount: 1}, true},
+		"Ready at last":                    {core.ContainerStatus{State: running, Ready: true, RestartCount: 2}, false},
+	} {
+		c.status.Name = "app"
+		if got := hopeless([]*core.Pod{{Status: core.PodStatus{ContainerStatuses: []core.ContainerStatus{c.status}}}}); got != c.want {
+			t.Errorf("%s: %v", name, got)
+		}
+	}
 }

@@ -3,9 +3,7 @@ package kube
 import (
 	"cmp"
 	"fmt"
-	"net"
 	"slices"
-	"strconv"
 	"strings"
 
 	core "k8s.io/api/core/v1"
@@ -14,8 +12,6 @@ import (
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/trial"
 )
-
-func hostPort(ip string, port int) string { return net.JoinHostPort(ip, strconv.Itoa(port)) }
 
 func (w *watch) foreignChanges() []string {
 	w.mu.Lock()
@@ -26,7 +22,7 @@ func (w *watch) foreignChanges() []string {
 // unstartable is true if the memory limit of one of the Pods is too small for its sandbox: the kubelet would try forever.
 func (w *watch) unstartable(pods []*core.Pod) bool {
 	for _, e := range w.tracker.Ends() {
-		if e.Reason == observer.OOMKilled && slices.ContainsFunc(pods, func(p *core.Pod) bool { return string(p.UID) == e.Pod.UID && !created(p) }) {
+		if e.Reason == observer.OOMKilled && slices.ContainsFunc(pods, func(p *core.Pod) bool { return string(p.UID) == e.Pod.UID && !ContainersCreated(p) }) {
 			return true
 		}
 	}

@@ -1,7 +1,6 @@
 package kube
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -11,6 +10,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -30,7 +30,9 @@ func bytesOf(b scenarios.Bytes) any {
 	return resource.NewQuantity(int64(b), resource.BinarySI).String()
 }
 
-func listOf(spec core.PodSpec, name string) string {
+// ContainerListOf returns the name of the list in spec that holds the named container: "initContainers" or
+// "containers".
+func ContainerListOf(spec core.PodSpec, name string) string {
 	if slices.ContainsFunc(spec.InitContainers, func(c core.Container) bool { return c.Name == name }) {
 		return "initContainers"
 	}
@@ -77,22 +79,9 @@ func writeContainers(
 	return nil
 }
 
-// SettingsIn are the requests and limits of the containers that run as long as the Pod.
-func SettingsIn(spec core.PodSpec) trial.Settings {
-	return lists.Map(kubernetes.LongRunning(spec), func(c core.Container) trial.ContainerSettings {
-		return trial.ContainerSettings{Container: c.Name, Resources: kubernetes.Resources(c.Resources)}
-	})
-}
-
-// requested takes the limit for a request that is not set, as the API server does.
-func requested(r scenarios.Resources) scenarios.Resources {
-	r.CPURequest, r.MemoryRequest = cmp.Or(r.CPURequest, r.CPULimit), cmp.Or(r.MemoryRequest, r.MemoryLimit)
-	return r
-}
-
 // differs also compares with what the kubelet reports as in force; "" if all agree.
 func differs(want scenarios.Resources, spec core.ResourceRequirements, status *core.ResourceRequirements) string {
-	want = requested(want)
+	want = deployed.WithDefaultRequests(want)
 	if got := kubernetes.Resources(spec); got != want {
 		return fmt.Sprintf("has %s, under test are %s", inWords(got), inWords(want))
 	}
@@ -119,7 +108,13 @@ func WriteSettings(e *objects.Edit, spec core.PodSpec, settings trial.Settings) 
 	return writeContainers(&record{}, e, spec, containers, settings)
 }
 
+// WriteTrialSettings changes the tuned containers as a trial does, but keeps no record. It is for an object that is
+// deleted after the trial.
+func WriteTrialSettings(e *objects.Edit, spec core.PodSpec, tuned []scenarios.Container, s trial.Settings) error {
+	return write(&record{}, e, spec, tuned, s)
+}
+
 // ResourcesPath leads to the requests and limits of a container in the Pod template.
 func ResourcesPath(spec core.PodSpec, container string) objects.Path {
-	return objects.Path{"spec", "template", "spec", listOf(spec, container), "[" + container + "]", "resources"}
+	return objects.Path{"spec", "template", "spec", ContainerListOf(spec, container), "[" + container + "]", "resources"}
 }

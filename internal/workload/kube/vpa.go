@@ -11,16 +11,17 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // MakeVPA holds the Lease of t until end, which deletes the VPA; after a crash, Restore and the next run do. The error
 // wraps kubernetes.ErrHeld if another run works on t. Always call end.
-func MakeVPA(ctx context.Context, c *kubernetes.Client, t Target, manifest unstructured.Unstructured, say func(string)) (end func(context.Context) error, err error) {
+func MakeVPA(ctx context.Context, c *kubernetes.Client, t deployed.Target, manifest unstructured.Unstructured, say func(string)) (end func(context.Context) error, err error) {
 	k := new(heldOf(c, t, Options{Notice: say}))
 	if err := k.acquire(ctx, kubernetes.Acquire); err != nil {
 		return k.Close, err
 	}
-	if err := k.recoverEarlier(ctx); err != nil {
+	if err := k.RecoverEarlier(ctx); err != nil {
 		return k.Close, err
 	}
 	text, err := record{Version: recordVersion, Run: k.run, For: t.String(), Whole: true}.encode()
@@ -41,10 +42,10 @@ func MakeVPA(ctx context.Context, c *kubernetes.Client, t Target, manifest unstr
 	return k.Close, nil
 }
 
-func madeName(t Target) string { return t.Object + copySuffix }
+func madeName(t deployed.Target) string { return t.Object + deployed.CopySuffix }
 
 // made is true if Plimsoll created o for t: a forged annotation must not get another VPA deleted.
-func (s scaler) made(o objects.Object, r record, t Target) bool {
+func (s scaler) made(o objects.Object, r record, t deployed.Target) bool {
 	return r.Whole && s.Name == verticalPodAutoscaler().Name && o.GetName() == madeName(t)
 }
 

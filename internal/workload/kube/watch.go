@@ -9,7 +9,6 @@ import (
 	"time"
 
 	core "k8s.io/api/core/v1"
-	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/cache"
@@ -17,11 +16,12 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/observer/kube"
 )
 
 type watch struct {
-	target  Target
+	target  deployed.Target
 	stop    context.CancelFunc
 	group   sync.WaitGroup
 	tracker *kube.Tracker
@@ -52,7 +52,7 @@ type scene struct {
 }
 
 // startWatch returns after the first read of the object and its Pods. The caller calls end.
-func startWatch(ctx context.Context, c *kubernetes.Client, o objects.Object, target Target) (*watch, error) {
+func startWatch(ctx context.Context, c *kubernetes.Client, o objects.Object, target deployed.Target) (*watch, error) {
 	selector, err := o.Selector()
 	if err != nil {
 		return nil, err
@@ -102,7 +102,7 @@ func (w *watch) tell() {
 
 func (w *watch) seePod(x any, gone, stale bool) {
 	pod, ok := x.(*core.Pod)
-	if !ok || !w.target.owns(pod) {
+	if !ok || !w.target.Owns(pod) {
 		return
 	}
 	if gone {
@@ -116,7 +116,7 @@ func (w *watch) seePod(x any, gone, stale bool) {
 		w.addressed = time.Now()
 	}
 	w.pods[pod.UID] = pod
-	if _, known := w.started[pod.UID]; !created(pod) {
+	if _, known := w.started[pod.UID]; !ContainersCreated(pod) {
 		delete(w.started, pod.UID)
 	} else if !known {
 		w.started[pod.UID] = time.Now()
@@ -182,19 +182,4 @@ func (w *watch) forget(belongs func(*core.Pod) bool) {
 	w.foreign = nil
 	w.mu.Unlock()
 	w.tracker.Begin(belongs)
-}
-
-// owns checks the owner too: selectors of other workloads may overlap.
-func (t Target) owns(pod *core.Pod) bool {
-	owner := meta.GetControllerOf(pod)
-	if owner == nil {
-		return false
-	}
-	switch t.Name {
-	case deployment.Name:
-		return owner.Kind == "ReplicaSet" && owner.Name == t.Object+"-"+pod.Labels["pod-template-hash"]
-	case rollout.Name:
-		return owner.Kind == "ReplicaSet" && owner.Name == t.Object+"-"+pod.Labels["rollouts-pod-template-hash"]
-	}
-	return owner.Kind == t.Name && owner.Name == t.Object
 }

@@ -6,6 +6,8 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	workload "github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -19,7 +21,7 @@ func TestFullHeapsKeepOptionsFromElsewhere(t *testing.T) {
 				strings.Replace(workloadOf("Deployment", ""), "name: app,", "name: app, envFrom: [{secretRef: {name: options}}],", 1))
 			file := s.twoReplicas()
 			file.Workload.Replicas = 1
-			k, err := workload.OpenCopy(t.Context(), s.client(t), file, workload.CopyName("web"), workload.Options{})
+			k, err := copies.OpenCopy(t.Context(), s.client(t), file, deployed.CopyName("web"), workload.Options{})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -17,7 +17,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/workload"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -119,7 +119,7 @@ func (c *Counters) Join(ctx context.Context, pods Copy, raised bool) error {
 	}
 	s, why := newSidecars(ctx, c.Config, pods, raised)
 	if why != "" {
-		pods.SetSidecars(kube.Sidecars{})
+		pods.SetSidecars(copies.Sidecars{})
 		return c.withoutSidecar(ctx, why)
 	}
 	pods.ReserveForSidecars(agent.ReaderLimits())
@@ -190,7 +190,7 @@ func (c *Counters) Review(ctx context.Context, step trial.Step, o trial.Observat
 
 // dropSidecars changes to another source in the middle of a run, and tries it on the live Pods.
 func (c *Counters) dropSidecars(ctx context.Context, why string) error {
-	c.sidecars.pods.SetSidecars(kube.Sidecars{})
+	c.sidecars.pods.SetSidecars(copies.Sidecars{})
 	c.Close()
 	if err := c.withoutSidecar(ctx, why); err != nil {
 		return err
@@ -221,7 +221,7 @@ func (c *Counters) AwaitReady(ctx context.Context, pods Copy) (time.Duration, bo
 }
 
 // Peers is nil unless the source sees the connections of the Pods.
-func (c *Counters) Peers() kube.PeerWatch {
+func (c *Counters) Peers() copies.PeerWatch {
 	if c.sidecars == nil {
 		return nil
 	}

@@ -21,7 +21,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/workload"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -86,7 +86,7 @@ func (s fakeSource) Series() []observer.Series {
 // fakeCopy has one container. Its Pods have the sidecars of their last Apply.
 type fakeCopy struct {
 	workload.Workload
-	next, running    kube.Sidecars
+	next, running    copies.Sidecars
 	refused, trouble string
 	// crashes says whether the container ends by itself.
 	crashes func(withSidecars bool) bool
@@ -103,7 +103,7 @@ func (f *fakeCopy) Pod() core.PodTemplateSpec {
 func (f *fakeCopy) LivePod(context.Context) *core.Pod      { return nil }
 func (f *fakeCopy) Exposed(context.Context) error          { return nil }
 func (f *fakeCopy) SharesPodLimit(bool) bool               { return false }
-func (f *fakeCopy) SetSidecars(s kube.Sidecars)            { f.next = s }
+func (f *fakeCopy) SetSidecars(s copies.Sidecars)          { f.next = s }
 func (f *fakeCopy) ReserveForSidecars(core.ResourceList)   {}
 func (f *fakeCopy) SidecarsRefused(context.Context) string { return f.refused }
 func (f *fakeCopy) SidecarTrouble() string                 { return f.trouble }

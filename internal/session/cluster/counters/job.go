@@ -12,18 +12,18 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
 	"github.com/plimsoll/plimsoll/internal/workload"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 // Job measures the runs of a Job's copy. Only sidecars see the end of a run, so it has no other source. It is a workload.Job.
 type Job struct {
 	*sidecars
-	copy *kube.JobCopy
+	copy *copies.JobCopy
 }
 
 // ForJob adds sidecars to the copy. With raised, trials may raise its limits. The caller calls Close.
-func ForJob(ctx context.Context, c Config, copied *kube.JobCopy, raised bool) (Job, error) {
+func ForJob(ctx context.Context, c Config, copied *copies.JobCopy, raised bool) (Job, error) {
 	s, why := newSidecars(ctx, c, copied, raised)
 	if why != "" {
 		return Job{}, fmt.Errorf("%s can't be measured, because no sidecar can read its copy: %s", copied.Original(), why)
@@ -33,7 +33,7 @@ func ForJob(ctx context.Context, c Config, copied *kube.JobCopy, raised bool) (J
 
 // RunOnce takes the duration from the samples: a Pod's status has only whole seconds.
 func (j Job) RunOnce(ctx context.Context, settings trial.Settings, longest time.Duration) (workload.JobRun, error) {
-	j.copy.SetSidecars(kube.Sidecars{Containers: agent.ForJob(j.inPod.Containers), PullSecrets: j.inPod.PullSecrets})
+	j.copy.SetSidecars(copies.Sidecars{Containers: agent.ForJob(j.inPod.Containers), PullSecrets: j.inPod.PullSecrets})
 	watch := j.logs.Watch(j.copy.Targets)
 	created := time.Now()
 	run, err := j.copy.Start(ctx, settings, longest)

@@ -15,7 +15,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/workload"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
 	"github.com/plimsoll/plimsoll/observer"
 	kubelets "github.com/plimsoll/plimsoll/observer/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -30,7 +30,7 @@ type Copy interface {
 	LivePod(context.Context) *core.Pod
 	Exposed(context.Context) error
 	SharesPodLimit(raised bool) bool
-	SetSidecars(kube.Sidecars)
+	SetSidecars(copies.Sidecars)
 	ReserveForSidecars(unused core.ResourceList)
 	SidecarsRefused(context.Context) string
 	SidecarTrouble() string
@@ -45,7 +45,7 @@ type sidecars struct {
 	// live is a Pod of the original, or nil. users are those of the containers.
 	live  *core.Pod
 	users map[string]sidecar.User
-	inPod kube.Sidecars
+	inPod copies.Sidecars
 	// harmless: the service has started beside them, or failed without them too.
 	harmless bool
 	// worked: they have read a Pod.
@@ -95,7 +95,7 @@ func (s *sidecars) addToPods(ctx context.Context) (why string) {
 	if err != nil {
 		return err.Error()
 	}
-	s.inPod, s.logs.SidecarOf = kube.Sidecars{Containers: set.Containers}, func(container string) string { return set.Of[container] }
+	s.inPod, s.logs.SidecarOf = copies.Sidecars{Containers: set.Containers}, func(container string) string { return set.Of[container] }
 	if len(set.PullSecrets) > 0 {
 		own := spec.ImagePullSecrets
 		if len(own) == 0 && s.live != nil { // only a Pod without any gets those of its ServiceAccount

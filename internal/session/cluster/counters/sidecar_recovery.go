@@ -7,7 +7,7 @@ import (
 	"maps"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/sidecar"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -79,7 +79,7 @@ func (s *sidecars) crashed() string {
 func (s *sidecars) startsOnlyAlone(ctx context.Context, step trial.Step) (why string) {
 	crashed := s.crashed()
 	s.notice(crashed + "; the copy starts once without the sidecar, to see whether that is the cause")
-	s.pods.SetSidecars(kube.Sidecars{})
+	s.pods.SetSidecars(copies.Sidecars{})
 	defer s.pods.SetSidecars(s.inPod)
 	s.harmless = true
 	if _, err := s.pods.Apply(ctx, step.Settings, true); err != nil {

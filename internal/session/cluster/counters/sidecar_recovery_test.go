@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/sidecar"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -64,7 +64,7 @@ func TestSidecarRecovery(t *testing.T) {
 	}
 }
 
-func describe(s kube.Sidecars, fresh bool) (text string) {
+func describe(s copies.Sidecars, fresh bool) (text string) {
 	if fresh {
 		text = "+"
 	}

@@ -1,0 +1,175 @@
+package copies
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	core "k8s.io/api/core/v1"
+	networking "k8s.io/api/networking/v1"
+	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
+)
+
+// Exposed returns an error if a Service other than Plimsoll's own selects the copy's Pod, because the copy would then
+// get live traffic. Somebody may create or change a Service at any time, so an earlier check is not enough.
+func (k *Copy) Exposed(ctx context.Context) error {
+	pod := k.Pod()
+	if len(pod.Labels) == 1 {
+		return nil // only its own
+	}
+	services, err := k.ServicesSelecting(ctx, pod)
+	if err != nil {
+		return fmt.Errorf("can't tell whether the copy gets live traffic: %w", err)
+	}
+	for _, s := range services {
+		if s.Spec.Selector[deployed.CopyLabel] == "" && s.Labels[deployed.CopyLabel] == "" {
+			return fmt.Errorf("the copy would get live traffic: Service %s selects it by %s. "+
+				"The next run gives it other labels, unless workload.copy_patch sets these",
+				s.Name, labels.Set(s.Spec.Selector))
+		}
+	}
+	return nil
+}
+
+// policies holds the network policies that may concern the Pods of one namespace.
+type policies struct {
+	namespace string
+	all       []networking.NetworkPolicy
+	// securityGroups choose the security groups of Pods on EKS.
+	securityGroups []securityGroupPolicy
+	// unseen says which could not be read; "" if all could.
+	unseen string
+}
+
+// readPolicies returns the NetworkPolicies of all namespaces, because a database often is in another one. If those
+// can't be listed, it falls back to the workload's namespace. The field unseen of the result says what could not be
+// read.
+func (k *Copy) readPolicies(ctx context.Context) policies {
+	p := policies{namespace: k.Original().Namespace}
+	api := k.Client().Typed.NetworkingV1()
+	list, err := objects.ListAll(ctx, api.NetworkPolicies(meta.NamespaceAll).List)
+	if err != nil {
+		p.unseen = "NetworkPolicies of other namespaces"
+		list, err = objects.ListAll(ctx, api.NetworkPolicies(p.namespace).List)
+	}
+	if err != nil {
+		p.unseen = "NetworkPolicies"
+		return p
+	}
+	p.all = list.Items
+	return p
+}
+
+// securityGroupPolicy holds the fields that Plimsoll reads of a SecurityGroupPolicy, which chooses the security groups
+// of Pods on EKS.
+type securityGroupPolicy struct {
+	meta.ObjectMeta `json:"metadata"`
+	Spec            struct {
+		PodSelector *meta.LabelSelector `json:"podSelector"`
+	} `json:"spec"`
+}
+
+// readSecurityGroups returns the SecurityGroupPolicies of the workload's namespace. It returns none outside of EKS, or
+// if the user may not list them; the error of a copy that does not start then mentions them as a possible cause.
+func (k *Copy) readSecurityGroups(ctx context.Context) []securityGroupPolicy {
+	resource := schema.GroupVersionResource{
+		Group: "vpcresources.k8s.aws", Version: "v1beta1", Resource: "securitygrouppolicies",
+	}
+	return deployed.ListObjects[securityGroupPolicy](ctx, &k.Reader, resource)
+}
+
+// differences returns a sentence for each policy that treats a Pod with the labels original differently from a Pod with
+// the labels copied.
+func (p policies) differences(original, copied labels.Set) (all []string) {
+	for _, policy := range p.securityGroups {
+		if s := policy.Spec.PodSelector; selects(s, original) && !selects(s, copied) {
+			all = append(all, fmt.Sprintf("SecurityGroupPolicy %s/%s applies to the live Pods, and not the copy",
+				p.namespace, policy.Name))
+		}
+	}
+	for _, policy := range p.all {
+		var how []string
+		differ := func(matches func(labels.Set) bool, what string) {
+			text := what + " the live Pods, and not the copy"
+			if matches(copied) {
+				text = what + " the copy, and not the live Pods"
+			}
+			if matches(original) != matches(copied) && !slices.Contains(how, text) {
+				how = append(how, text)
+			}
+		}
+		differ(func(pod labels.Set) bool {
+			return policy.Namespace == p.namespace && selects(&policy.Spec.PodSelector, pod)
+		}, "applies to")
+		for _, rule := range policy.Spec.Ingress {
+			differ(p.peerMatcher(policy, rule.From), "allows connections from")
+		}
+		for _, rule := range policy.Spec.Egress {
+			differ(p.peerMatcher(policy, rule.To), "allows connections to")
+		}
+		if len(how) > 0 {
+			all = append(all, fmt.Sprintf("NetworkPolicy %s/%s %s",
+				policy.Namespace, policy.Name, strings.Join(how, "; it ")))
+		}
+	}
+	return all
+}
+
+// peerMatcher returns a function that reports whether a Pod with the given labels, in the namespace p.namespace, is one
+// of these peers of the policy.
+func (p policies) peerMatcher(
+	policy networking.NetworkPolicy, peers []networking.NetworkPolicyPeer,
+) func(labels.Set) bool {
+	return func(pod labels.Set) bool {
+		return slices.ContainsFunc(peers, func(peer networking.NetworkPolicyPeer) bool {
+			if peer.PodSelector == nil { // all Pods of a namespace, or addresses
+				return peer.NamespaceSelector != nil &&
+					selects(peer.NamespaceSelector, labels.Set{core.LabelMetadataName: p.namespace})
+			}
+			if peer.NamespaceSelector == nil {
+				return policy.Namespace == p.namespace && selects(peer.PodSelector, pod)
+			}
+			// Of the namespace's labels only its name is known: any other may match.
+			name, named := peer.NamespaceSelector.MatchLabels[core.LabelMetadataName]
+			return (!named || name == p.namespace) && selects(peer.PodSelector, pod)
+		})
+	}
+}
+
+// selects reports whether the selector matches the labels of a Pod. A nil or invalid selector matches nothing.
+func selects(s *meta.LabelSelector, pod labels.Set) bool {
+	selector, err := meta.LabelSelectorAsSelector(s)
+	return err == nil && selector.Matches(pod)
+}
+
+// neededLabels returns, for the key of each label of the Pod, whether a policy would treat the Pod differently if that
+// label had another value.
+func (p policies) neededLabels(pod labels.Set) map[string]bool {
+	keys := map[string]bool{}
+	for key := range pod {
+		changed := maps.Clone(pod)
+		changed[key] += deployed.CopySuffix
+		keys[key] = len(p.differences(pod, changed)) > 0
+	}
+	return keys
+}
+
+// changedLabels returns the labels of the live Pods that the copy's Pod lacks, or has with another value.
+func (k *Copy) changedLabels() labels.Set {
+	live := maps.Clone(k.Template().Labels)
+	own := k.Pod().Labels
+	maps.DeleteFunc(live, func(key, value string) bool { return own[key] == value })
+	return live
+}
+
+// Policies returns a sentence for each network policy that treats the copy's Pod differently from the live Pods.
+func (k *Copy) Policies() []string {
+	return k.policies.differences(k.Template().Labels, k.Pod().Labels)
+}

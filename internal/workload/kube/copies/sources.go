@@ -1,0 +1,224 @@
+package copies
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	core "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
+)
+
+// sourceReference is a place where a Pod names a ConfigMap or a Secret.
+type sourceReference struct {
+	kind string
+	// fields is the mapping that holds the name, and nameKey is the key of the name in that mapping.
+	fields  map[string]any
+	nameKey string
+	// optional is true if the Pod starts without the source.
+	optional bool
+}
+
+// name returns the name of the ConfigMap or Secret.
+func (r sourceReference) name() string { return objects.Of(r.fields).Text(r.nameKey) }
+
+// keys returns the keys that the Pod needs from the source.
+func (r sourceReference) keys() []string {
+	var keys []string
+	for _, entry := range append(objects.MapsAt(r.fields, "items"), r.fields) {
+		if key := objects.Of(entry).Text("key"); key != "" {
+			keys = append(keys, key)
+		}
+	}
+	return keys
+}
+
+// sourceReferences returns the references in a Pod's spec, in a fixed order. It goes by the names of the fields, and
+// not by Go's types, so that the fields of a newer Kubernetes survive. field is the key under which value stands.
+func sourceReferences(field string, value any) []sourceReference {
+	var all []sourceReference
+	switch value := value.(type) {
+	case []any:
+		for _, entry := range value {
+			all = append(all, sourceReferences(field, entry)...)
+		}
+	case map[string]any:
+		r := sourceReference{fields: value, nameKey: "name"}
+		r.optional = value["optional"] == true || field == "imagePullSecrets"
+		switch field {
+		case "configMap", "configMapRef", "configMapKeyRef":
+			r.kind = deployed.ConfigMapKind
+		case "secret", "secretRef", "secretKeyRef", "imagePullSecrets", "nodePublishSecretRef":
+			r.kind = deployed.SecretKind
+		}
+		if value["secretName"] != nil {
+			r.nameKey = "secretName"
+		}
+		if r.kind != "" {
+			return []sourceReference{r}
+		}
+		for _, key := range slices.Sorted(maps.Keys(value)) {
+			all = append(all, sourceReferences(key, value[key])...)
+		}
+	}
+	return all
+}
+
+// bringSources makes the copy's Pod use temporary copies of the ConfigMaps and Secrets in the manifests. It fails with
+// a list of everything that the Pod needs and that neither the manifests nor the namespace has.
+func (k *Copy) bringSources(ctx context.Context) error {
+	if k.Next() == nil || k.Next().Workload == nil {
+		return nil
+	}
+	namespace := k.Original().Namespace
+	_, err := k.Client().Typed.CoreV1().Namespaces().Get(ctx, namespace, meta.GetOptions{})
+	if apierrors.IsNotFound(err) {
+		return fault.BadInput(fmt.Errorf("the cluster has no namespace %s; create it, or name another with -n",
+			namespace))
+	}
+	spec, _ := objects.Path{"spec", "template", "spec"}.At(k.manifest.Object).(map[string]any)
+	missing := k.chooseAccount(ctx, spec)
+	for _, r := range sourceReferences("spec", spec) {
+		missing = lists.AppendNew(missing, k.bringSource(ctx, r)...)
+	}
+	missing = append(missing, k.missingServices(ctx)...)
+	if len(missing) == 0 {
+		return nil
+	}
+	return fault.BadInput(fmt.Errorf("nothing was created, because %s needs what namespace %s lacks:\n  %s\n"+
+		"Create these, name another namespace with -n, or give the copy others with workload.copy_patch",
+		k.Original(), namespace, strings.Join(missing, "\n  ")))
+}
+
+// bringSource points the reference r at a temporary copy if the manifests contain its ConfigMap or Secret. It returns
+// what is missing: the whole source, or some of its keys. A source that the user may not read counts as present, and
+// the kubelet will report it if it is not.
+func (k *Copy) bringSource(ctx context.Context, r sourceReference) (missing []string) {
+	name := r.name()
+	o, brought := k.Next().FindSource(r.kind, name)
+	var err error
+	if brought {
+		r.fields[r.nameKey] = k.addTemporary(o)
+	} else if !r.optional {
+		o, err = k.sourceStore(r.kind).Read(ctx, name)
+	}
+	switch {
+	case r.optional:
+	case apierrors.IsNotFound(err):
+		missing = append(missing, r.kind+" "+name)
+	case err == nil:
+		data := deployed.DataOf(o)
+		for _, key := range r.keys() {
+			if _, has := data[key]; !has {
+				missing = append(missing, fmt.Sprintf("the key %s in %s %s", key, r.kind, name))
+			}
+		}
+	}
+	return missing
+}
+
+// sourceStore returns the ConfigMaps or the Secrets of the namespace.
+func (k *Copy) sourceStore(kind string) objects.Store {
+	resource := core.SchemeGroupVersion.WithResource(strings.ToLower(kind) + "s")
+	return objects.StoreOf(k.Client(), resource, k.Original().Namespace)
+}
+
+// addTemporary plans a copy of a ConfigMap or a Secret, and returns the name of that copy. The copy has none of the
+// labels and annotations of o, so that no deployer, reloader or dashboard takes it for the original.
+func (k *Copy) addTemporary(o objects.Object) string {
+	original := o.GetKind() + " " + o.GetName()
+	if !slices.Contains(k.temporaryNames, original) {
+		k.temporaryNames = append(k.temporaryNames, original)
+		k.temporary = append(k.temporary, o)
+		name := deployed.CopyName(o.GetName()) + "-" + strings.ToLower(k.Run())
+		o.Object["metadata"] = map[string]any{
+			"name":   name,
+			"labels": map[string]any{deployed.CopyLabel: k.Target().Object},
+		}
+	}
+	return k.temporary[slices.Index(k.temporaryNames, original)].GetName()
+}
+
+// createTemporary creates the copies of the ConfigMaps and Secrets. The cluster deletes them with their owner.
+func (k *Copy) createTemporary(ctx context.Context, owner objects.Object, dryRun ...string) error {
+	isOurs := func(objects.Object) bool { return true } // the name has the ID of the run
+	for i, o := range k.temporary {
+		o.SetOwnerReferences([]meta.OwnerReference{ownedByCopy(owner)})
+		if _, err := k.sourceStore(o.GetKind()).Create(ctx, o, isOurs, dryRun...); err != nil {
+			return fmt.Errorf("create a temporary copy of %s: %w", k.temporaryNames[i], err)
+		}
+	}
+	return nil
+}
+
+// chooseAccount checks that the Pod's ServiceAccount exists, and returns it as missing if neither the namespace nor the
+// manifests have it. If only the manifests have the account, it changes spec to use the namespace's default account,
+// because a test creates no account and grants no rights.
+func (k *Copy) chooseAccount(ctx context.Context, spec map[string]any) (missing []string) {
+	name := objects.Of(spec).Text("serviceAccountName")
+	if name == "" {
+		return nil
+	}
+	_, err := k.Client().Typed.CoreV1().ServiceAccounts(k.Original().Namespace).Get(ctx, name, meta.GetOptions{})
+	if !apierrors.IsNotFound(err) {
+		return nil
+	}
+	account, brought := k.Next().Find("ServiceAccount", name)
+	if !brought {
+		return []string{"ServiceAccount " + name}
+	}
+	k.absentAccount = name
+	delete(spec, "serviceAccountName")
+	delete(spec, "serviceAccount")
+	for _, field := range []string{"automountServiceAccountToken", "imagePullSecrets"} {
+		if spec[field] == nil && account.Object[field] != nil {
+			spec[field] = account.Object[field]
+		}
+	}
+	return nil
+}
+
+// missingServices returns the Services of the manifests that the Pod's settings name as a host, and that the namespace
+// lacks. A chart may bring its own database, which a test does not start.
+func (k *Copy) missingServices(ctx context.Context) (missing []string) {
+	own, err := k.ServicesSelecting(ctx, k.Template())
+	if err != nil {
+		return nil // the user may not list Services, so none is known to be missing
+	}
+	for _, s := range k.Next().Services() {
+		hasName := func(other core.Service) bool { return other.Name == s.Name }
+		if slices.ContainsFunc(own, hasName) || slices.ContainsFunc(k.podSettings.Services, hasName) {
+			continue
+		}
+		if setting, found := k.podSettings.SettingWithHost(s.Name); found {
+			missing = append(missing, fmt.Sprintf("Service %s, which %s names", s.Name, setting))
+		}
+	}
+	return missing
+}
+
+// versionPlan returns what the user has to know before the copy runs a version that is not deployed. It returns nil if
+// the copy runs the deployed version.
+func (k *Copy) versionPlan() *kube.VersionPlan {
+	if k.Next() == nil {
+		return nil
+	}
+	p := &kube.VersionPlan{Deployed: k.IsDeployed(), Temporary: k.temporaryNames, AbsentAccount: k.absentAccount}
+	spec := k.Pod().Spec
+	p.InitContainers = deployed.ContainerNames(spec.InitContainers)
+	for _, c := range slices.Concat(spec.Containers, spec.InitContainers) {
+		if _, replaced := k.ReplacedImages()[c.Name]; replaced {
+			p.Images = append(p.Images, c.Name+" runs "+c.Image)
+		}
+	}
+	return p
+}
