@@ -34,7 +34,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // wantAlike sends plan through the event loop and through the library, which follow_redirects chooses. All hits must have the outcome want, with the same

@@ -9,7 +9,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/golden"
+	"github.com/plimsoll/plimsoll/test/support/golden"
 	"github.com/plimsoll/plimsoll/trial"
 )
 

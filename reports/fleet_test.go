@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/golden"
+	"github.com/plimsoll/plimsoll/test/support/golden"
 	"github.com/plimsoll/plimsoll/trial"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/golden"
+	"github.com/plimsoll/plimsoll/test/support/golden"
 )
 
 // scanned is a ranking of a workload with much to spare, one that was killed, and one that is not known.

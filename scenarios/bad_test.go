@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/plimsoll/plimsoll/test/golden"
+	"github.com/plimsoll/plimsoll/test/support/golden"
 )
 
 // badFiles are the malformed files of testdata, at least 30.

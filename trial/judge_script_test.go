@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/script"
+	"github.com/plimsoll/plimsoll/test/support/script"
 )
 
 var update = flag.Bool("update", false, "rewrite the answers in testdata")

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/reports"
-	"github.com/plimsoll/plimsoll/test/golden"
+	"github.com/plimsoll/plimsoll/test/support/golden"
 )
 
 // changedModel writes the simulated scenario file with something replaced.

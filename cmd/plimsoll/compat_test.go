@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/plimsoll/plimsoll/test/golden"
+	"github.com/plimsoll/plimsoll/test/support/golden"
 )
 
 // Every manifest set of testdata/compat: what is found, and the exit code. Those named bad-… are bad files, clean-… have

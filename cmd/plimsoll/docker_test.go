@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/golden"
+	"github.com/plimsoll/plimsoll/test/support/golden"
 )
 
 func inComposeFolder(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling/replay"
-	"github.com/plimsoll/plimsoll/test/golden"
+	"github.com/plimsoll/plimsoll/test/support/golden"
 )
 
 const replayedScaledObject = `apiVersion: keda.sh/v1alpha1

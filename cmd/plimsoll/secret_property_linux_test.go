@@ -18,7 +18,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // garden plants secrets. Each has characters that get escaped, between runs of letters that no escape changes.

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // pod is the life of one Pod in a made-up history. Times are before the end of the history.

@@ -13,7 +13,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/lists"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -59,9 +59,9 @@ func (s *session) readApplication(ctx context.Context, entry *subject) error {
 // keep tunes no container of these objects.
 func (a *application) keep(objects []string) error {
 	for _, object := range objects {
-		named, err := kube.ParseTarget("", object)
+		named, err := deployed.ParseTarget("", object)
 		at := slices.IndexFunc(a.files, func(f scenarios.File) bool {
-			t, _ := kube.ParseTarget("", f.Workload.Object) // it has been read
+			t, _ := deployed.ParseTarget("", f.Workload.Object) // it has been read
 			return t == named
 		})
 		if err != nil || at < 0 {

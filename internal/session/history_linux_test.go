@@ -21,11 +21,11 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/evidence"
 	"github.com/plimsoll/plimsoll/internal/session/survey"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/controlplane"
-	history "github.com/plimsoll/plimsoll/test/past"
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/controlplane"
+	history "github.com/plimsoll/plimsoll/test/support/past"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -126,7 +126,7 @@ func TestATestDoesNotOverruleTheHistory(t *testing.T) {
 		w, quiet := generated(seed)
 		w.Create(t, clients.NewForConfigOrDie(admin))
 		w.Record(t, c.Prometheus.URL, time.Now())
-		target, _ := kube.ParseTarget(w.Namespace, "deploy/"+w.Name)
+		target, _ := deployed.ParseTarget(w.Namespace, "deploy/"+w.Name)
 		scope := survey.Scope{Namespace: w.Namespace, Only: target}
 		ranked, err := Survey(t.Context(), new(c), scope, false, func(event.Event) error { return nil })
 		if err != nil || !ranked.HasValues() {

@@ -16,7 +16,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/session/release"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -148,6 +148,6 @@ func (r *run) keepingToday(facts []trial.LiveUse) []trial.LiveUse {
 
 // IsWorkloadName reports whether text is the name of a workload in a cluster, such as deploy/web.
 func IsWorkloadName(text string) bool {
-	target, err := kube.ParseTarget("", text)
+	target, err := deployed.ParseTarget("", text)
 	return err == nil && len(validation.IsDNS1123Subdomain(target.Object)) == 0
 }

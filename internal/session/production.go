@@ -8,7 +8,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/production"
 	"github.com/plimsoll/plimsoll/internal/session/evidence"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -42,7 +42,7 @@ func (c Config) Production() evidence.Source {
 // found, the run goes on without.
 func (s *session) findPrometheus(ctx context.Context, w scenarios.Workload) {
 	namespace, _ := s.Cluster.Namespace() // the next step reports what is wrong
-	t, err := kube.ParseTarget(cmp.Or(s.Production().ProductionNamespace(w), w.Namespace, namespace), w.Object)
+	t, err := deployed.ParseTarget(cmp.Or(s.Production().ProductionNamespace(w), w.Namespace, namespace), w.Object)
 	if err == nil && t.Namespace != "" {
 		s.findPrometheusOf(ctx, production.Workload{Namespace: t.Namespace, Kind: t.Name, Name: t.Object})
 	}

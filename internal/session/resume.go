@@ -10,7 +10,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // resume continues the log of an earlier search. It keeps the log's budget, unless the config gives another.
@@ -65,7 +65,7 @@ func sameSearch(path string, was, is runlog.Header) error {
 	case was.Simulated != is.Simulated:
 		return refuse("one of %s and this run is simulated and the other is not; leave out --resume to start over", path)
 	case was.Build != "" && was.Build != is.Build:
-		return fmt.Errorf("--resume: %w since %s was begun; the search starts over", kube.ErrDeployed, path)
+		return fmt.Errorf("--resume: %w since %s was begun; the search starts over", deployed.ErrDeployed, path)
 	case was.Goal.Replicas != is.Goal.Replicas:
 		return refuse("%s was begun over %d replicas, and this run has %d; use --live as you did then, or leave out --resume to start over",
 			path, was.Goal.Replicas, is.Goal.Replicas)

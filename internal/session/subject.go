@@ -19,7 +19,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/learn"
 	"github.com/plimsoll/plimsoll/internal/store/newfile"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -263,7 +263,7 @@ func (c Config) CheckScenarioFile(path string, file scenarios.File) error {
 		return c.Docker.belongs(subject{path: path, file: file})
 	}
 	w := file.Workload
-	named, err := kube.ParseTarget("", c.Object)
+	named, err := deployed.ParseTarget("", c.Object)
 	if err != nil {
 		return err
 	}
@@ -271,7 +271,7 @@ func (c Config) CheckScenarioFile(path string, file scenarios.File) error {
 		return fmt.Errorf("%s is for a workload of kind %s, and %s is in a cluster; choose another file with --file",
 			path, w.Kind, c.Object)
 	}
-	if in, err := kube.ParseTarget("", w.Object); err != nil || in.String() != named.String() {
+	if in, err := deployed.ParseTarget("", w.Object); err != nil || in.String() != named.String() {
 		return fmt.Errorf("%s already exists, and is for %s; choose another file with --file", path, w.Object)
 	}
 	if c.File != "" || w.Namespace == "" {

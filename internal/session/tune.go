@@ -21,7 +21,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/survey"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/tuner"
@@ -100,7 +100,7 @@ func (s *session) tune(ctx context.Context, c TuneConfig, subject subject) (_ *R
 			result, err = s.run(ctx, subject, search)
 		}
 		last = cmp.Or(result, last) // what was measured is reported, also if the next search can't begin
-		if !errors.Is(err, kube.ErrDeployed) || fault.KindOf(err) == fault.Restore || searches == mostSearches {
+		if !errors.Is(err, deployed.ErrDeployed) || fault.KindOf(err) == fault.Restore || searches == mostSearches {
 			return last, err
 		}
 		s.tell.Notice(fmt.Sprintf("%v\nThe search starts over: the earlier trials tested another version", err))
@@ -164,7 +164,7 @@ func (c *search) openLog(r *run) (err error) {
 		}
 	}
 	if c.resumed != "" {
-		if err = c.resume(r); !errors.Is(err, kube.ErrDeployed) {
+		if err = c.resume(r); !errors.Is(err, deployed.ErrDeployed) {
 			return err
 		}
 		r.tell.Notice(err.Error())

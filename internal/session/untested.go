@@ -14,7 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/survey"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -71,7 +71,7 @@ func (s *session) proposeFor(ctx context.Context, file *scenarios.File) (_ trial
 	if file != nil {
 		namespace, object = cmp.Or(file.Workload.Namespace, namespace), file.Workload.Object
 	}
-	target, err := kube.ParseTarget(namespace, object)
+	target, err := deployed.ParseTarget(namespace, object)
 	if err != nil || namespace == "" || target.Ends() {
 		return trial.Proposal{}, false
 	}

@@ -15,9 +15,9 @@ import (
 
 	"github.com/google/go-containerregistry/pkg/registry"
 
-	"github.com/plimsoll/plimsoll/test/forge"
 	"github.com/plimsoll/plimsoll/test/kube"
-	"github.com/plimsoll/plimsoll/test/past"
+	"github.com/plimsoll/plimsoll/test/support/forge"
+	"github.com/plimsoll/plimsoll/test/support/past"
 )
 
 // teamApps are of test/oracle/apps. WordPress brings MariaDB.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // The service of check.yaml has 600m and needs 2.6 ms for each hit, so it breaks below 231 hits/s.

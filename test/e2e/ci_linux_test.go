@@ -26,8 +26,8 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/plimsoll/plimsoll/internal/ci"
-	"github.com/plimsoll/plimsoll/test/built"
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // unchanged pull requests are checked in each test of the stage.

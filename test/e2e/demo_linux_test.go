@@ -8,8 +8,8 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/plimsoll/plimsoll/test/built"
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // nobody is a user without rights on every Linux.

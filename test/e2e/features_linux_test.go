@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/plimsoll/plimsoll/test/built"
 	"github.com/plimsoll/plimsoll/test/features"
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 const localPicky = `kind: local, name: web, containers: [{name: app, command: [%q, %s],

@@ -10,8 +10,8 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/plimsoll/plimsoll/test/built"
 	"github.com/plimsoll/plimsoll/test/chart"
+	"github.com/plimsoll/plimsoll/test/support/built"
 )
 
 // podOf is the part of a Deployment, and of a patch of one, that has resources.

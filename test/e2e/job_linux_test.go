@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/built"
+	"github.com/plimsoll/plimsoll/test/support/built"
 )
 
 // The command takes 60Mi in its last instant, and counts its runs in a file.

@@ -18,7 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/plimsoll/plimsoll/test/built"
+	"github.com/plimsoll/plimsoll/test/support/built"
 )
 
 // terminal is a real one, with a shell in it.

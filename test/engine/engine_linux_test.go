@@ -16,7 +16,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/workload/container/compose"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 

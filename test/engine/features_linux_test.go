@@ -13,9 +13,9 @@ import (
 
 	"github.com/moby/moby/client"
 
-	"github.com/plimsoll/plimsoll/test/built"
 	"github.com/plimsoll/plimsoll/test/features"
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 const dockerPicky = `kind: docker, image: localhost/picky, port: 8080, containers: [{name: app, command: [/picky, %s],

@@ -18,7 +18,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
-	"github.com/plimsoll/plimsoll/test/built"
+	"github.com/plimsoll/plimsoll/test/support/built"
 )
 
 // engineFolder is set beside an engine of engine.sh. The tests use no other.

@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/plimsoll/plimsoll/test/expect"
+	"github.com/plimsoll/plimsoll/test/support/expect"
 )
 
 // secretShop has a secret in every place that takes a text.

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/test/kube"
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // keyPair is a certificate with its key, as PEM. It serves as authority, server and client.

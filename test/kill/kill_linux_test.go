@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
-	"github.com/plimsoll/plimsoll/test/expect"
+	"github.com/plimsoll/plimsoll/test/support/expect"
 	"github.com/plimsoll/plimsoll/trial"
 )
 

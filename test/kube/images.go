@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/plimsoll/plimsoll/test/built"
+	"github.com/plimsoll/plimsoll/test/support/built"
 )
 
 const (

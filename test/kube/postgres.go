@@ -15,7 +15,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
-	"github.com/plimsoll/plimsoll/test/built"
+	"github.com/plimsoll/plimsoll/test/support/built"
 )
 
 // PostgresImage starts an empty PostgreSQL, or with the command /orders the service of test/kube/orders.

@@ -19,8 +19,8 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/plimsoll/plimsoll/internal/operator/api"
-	"github.com/plimsoll/plimsoll/test/controlplane"
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/controlplane"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 var seed = flag.Uint64("seed", 0, "of the instants at which the operator is killed; 0: one by the clock")

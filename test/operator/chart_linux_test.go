@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/test/chart"
-	"github.com/plimsoll/plimsoll/test/controlplane"
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/controlplane"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 func TestChartKeepsTestsWithoutTheOperator(t *testing.T) {

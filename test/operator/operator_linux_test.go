@@ -21,8 +21,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/plimsoll/plimsoll/internal/operator/api"
-	"github.com/plimsoll/plimsoll/test/controlplane"
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/controlplane"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // The parts share one API server, and each has an operator of its own.

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/plimsoll/plimsoll/test/built"
+	"github.com/plimsoll/plimsoll/test/support/built"
 )
 
 var (

@@ -18,7 +18,7 @@ import (
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/kubernetes"
 
-	"github.com/plimsoll/plimsoll/test/controlplane"
+	"github.com/plimsoll/plimsoll/test/support/controlplane"
 )
 
 const userToken = controlplane.UserToken

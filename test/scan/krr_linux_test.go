@@ -16,7 +16,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/past"
+	"github.com/plimsoll/plimsoll/test/support/past"
 )
 
 // KRR's simple strategy with its defaults, as of July 2026: two weeks in steps of 75 s, and ten workers.

@@ -8,7 +8,7 @@ import (
 	"sort"
 	"time"
 
-	"github.com/plimsoll/plimsoll/test/past"
+	"github.com/plimsoll/plimsoll/test/support/past"
 )
 
 // series is one of a Pod. value gets the position in the trace, and is called in the order of time.

@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/plimsoll/plimsoll/test/forge"
-	"github.com/plimsoll/plimsoll/test/past"
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/forge"
+	"github.com/plimsoll/plimsoll/test/support/past"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // TestLongWeeklyPipeline in test/e2e/kube has the rounds that need real Pods.

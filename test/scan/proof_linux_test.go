@@ -13,7 +13,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/past"
+	"github.com/plimsoll/plimsoll/test/support/past"
 	"github.com/plimsoll/plimsoll/trial"
 )
 

@@ -17,8 +17,8 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/lists"
-	"github.com/plimsoll/plimsoll/test/forge"
-	"github.com/plimsoll/plimsoll/test/past"
+	"github.com/plimsoll/plimsoll/test/support/forge"
+	"github.com/plimsoll/plimsoll/test/support/past"
 )
 
 // mergeOneWeek gives each life its next values. The clock can't be moved, so the past is: each week has a Prometheus

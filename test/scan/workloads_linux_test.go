@@ -21,9 +21,9 @@ import (
 
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/built"
-	"github.com/plimsoll/plimsoll/test/controlplane"
-	"github.com/plimsoll/plimsoll/test/past"
+	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/controlplane"
+	"github.com/plimsoll/plimsoll/test/support/past"
 	"github.com/plimsoll/plimsoll/trial"
 )
 

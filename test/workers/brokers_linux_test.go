@@ -20,7 +20,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // work is how long the workers of this file hold a message. They take it at once, as with a large prefetch.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/workload/local"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/built"
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 const localWorker = `

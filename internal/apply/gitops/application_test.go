@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/reports"
-	"github.com/plimsoll/plimsoll/test/forge"
+	"github.com/plimsoll/plimsoll/test/support/forge"
 	"github.com/plimsoll/plimsoll/trial"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/apply"
 	"github.com/plimsoll/plimsoll/internal/fault"
-	"github.com/plimsoll/plimsoll/test/forge"
+	"github.com/plimsoll/plimsoll/test/support/forge"
 	"github.com/plimsoll/plimsoll/trial"
 )
 

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/plimsoll/plimsoll/test/forge"
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/forge"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/apply"
-	"github.com/plimsoll/plimsoll/test/forge"
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/forge"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 

@@ -15,7 +15,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/autoscaling/replay"
 	"github.com/plimsoll/plimsoll/internal/production/history"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // servePrometheus starts a real one that holds these metrics.

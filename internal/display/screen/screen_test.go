@@ -14,7 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/watch"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/golden"
+	"github.com/plimsoll/plimsoll/test/support/golden"
 	"github.com/plimsoll/plimsoll/trial"
 )
 

@@ -13,7 +13,7 @@ import (
 	"time"
 	"unicode/utf16"
 
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 var start = time.Date(2026, 3, 2, 10, 0, 0, 0, time.UTC)

@@ -9,7 +9,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
-	"github.com/plimsoll/plimsoll/test/expect"
+	"github.com/plimsoll/plimsoll/test/support/expect"
 )
 
 // The run log holds the snapshot.

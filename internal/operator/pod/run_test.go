@@ -23,8 +23,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/workload/local"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/built"
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // realRun is a real session of a Pod. Only the API server is a stand-in.

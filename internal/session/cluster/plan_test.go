@@ -10,7 +10,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/golden"
+	"github.com/plimsoll/plimsoll/test/support/golden"
 )
 
 // guessed is a file as check and tune make it for deploy/web with three replicas.

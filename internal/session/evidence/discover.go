@@ -12,7 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/production"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/session/event"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 const (
@@ -47,7 +47,7 @@ func (s Source) DiscoverPrometheus(ctx context.Context, prompt Prompt, tell even
 		return s
 	}
 	first := workloads[0]
-	target, _ := kube.ParseTarget(first.Namespace, first.Kind+"/"+first.Name) // the workload was made from a target
+	target, _ := deployed.ParseTarget(first.Namespace, first.Kind+"/"+first.Name) // the workload was made from a target
 	limited, cancel := context.WithTimeout(ctx, discoveryTimeout)
 	defer cancel()
 	// If the cluster can't be reached, the next step reports that.

@@ -8,14 +8,14 @@ import (
 	"github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/session/survey"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
 // ReadHistory returns the CPU and memory usage that Prometheus has recorded for w. The history is empty without a
 // Prometheus, and for a workload that is not deployed. If a reading fails, the history has the reason.
 func (s Source) ReadHistory(ctx context.Context, w scenarios.Workload) live.History {
-	target, err := kube.ParseTarget(w.Namespace, w.Object)
+	target, err := deployed.ParseTarget(w.Namespace, w.Object)
 	canHaveHistory := s.HasPrometheus() && inCluster(w)
 	if err != nil || !canHaveHistory {
 		return live.History{}

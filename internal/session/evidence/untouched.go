@@ -7,7 +7,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/production/traffic"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -19,7 +19,7 @@ const cpuMetricsLag = 90 * time.Second
 // the other workloads may call this workload, and their load must not count as production's.
 type Untouched struct {
 	// Pods has the usage, the peaks and the heaps of the live Pods.
-	Pods kube.Reading
+	Pods deployed.Reading
 	// Traffic has the requests of the live Pods. It is zero if they were not read.
 	Traffic traffic.Seen
 	// at is the time of the reading.
@@ -64,7 +64,7 @@ func (u *Untouched) overlay(d Deployed) Deployed {
 // An OOM kill always counts, whenever it happened.
 type untouchedPods struct {
 	Deployed
-	earlier kube.Reading
+	earlier deployed.Reading
 	// began is when the run of this workload began, which is after the test of the previous workload.
 	began time.Time
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -86,13 +86,13 @@ func (r *batch) askForPaths(ctx context.Context, silent []*member) error {
 // notInBulk says for each workload why it is copied only if the user names it; empty if nothing speaks against it.
 func (r *batch) notInBulk(ctx context.Context, client *kubernetes.Client) map[id]string {
 	all := map[id]string{}
-	listed, err := kube.List(ctx, client, r.namespace(client), r.Selector, nil)
+	listed, err := deployed.List(ctx, client, r.namespace(client), r.Selector, nil)
 	for _, m := range r.members {
 		all[m.id()] = fmt.Sprint("it can't be read: ", cmp.Or(err, errors.New("it is gone")))
 	}
 	for _, w := range listed {
 		t := w.Original()
-		all[objectID(t.Namespace, t.Name, t.Object)] = cmp.Or(kube.Forwards(w.Template()), w.Manager())
+		all[objectID(t.Namespace, t.Name, t.Object)] = cmp.Or(deployed.Forwards(w.Template()), w.Manager())
 	}
 	return all
 }

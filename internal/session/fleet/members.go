@@ -19,7 +19,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/evidence"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -64,7 +64,7 @@ func (m *member) refuse(mistake error) {
 
 // gather finds the members, puts them in order, and gives the report a row for each.
 func (r *batch) gather(ctx context.Context) (err error) {
-	if err := kube.CheckSelector(r.Selector); err != nil {
+	if err := deployed.CheckSelector(r.Selector); err != nil {
 		return err
 	}
 	if r.members, err = r.readFiles(); err != nil {
@@ -183,7 +183,7 @@ func (r *batch) nameObjects(namespace string) {
 	var all []member
 	for _, m := range r.members {
 		if w := m.file.Workload; m.inCluster() {
-			t, err := kube.ParseTarget(cmp.Or(w.Namespace, namespace), w.Object)
+			t, err := deployed.ParseTarget(cmp.Or(w.Namespace, namespace), w.Object)
 			if err != nil {
 				m.refuse(fmt.Errorf("%s: %w", m.row.File, err))
 			} else {
@@ -202,8 +202,8 @@ func (r *batch) nameObjects(namespace string) {
 // choose makes the workloads that the selector matches the members. A file with a mistake stays: it may be that of any of them.
 func (r *batch) choose(ctx context.Context, client *kubernetes.Client) error {
 	r.Report.Namespace = cmp.Or(r.namespace(client), "*")
-	targets, err := kube.Select(ctx, client, r.namespace(client), r.Selector)
-	if errors.Is(err, kube.ErrRolloutsUnseen) && r.Selector == "" { // most who may not list them have none
+	targets, err := deployed.Select(ctx, client, r.namespace(client), r.Selector)
+	if errors.Is(err, deployed.ErrRolloutsUnseen) && r.Selector == "" { // most who may not list them have none
 		err = nil
 	}
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/production"
 	"github.com/plimsoll/plimsoll/internal/production/live"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // PastOf is what "scan" and "tune" both know of a workload's past.
@@ -36,7 +36,7 @@ func vpaOf(vpa autoscaling.VPA) live.VPA {
 }
 
 // RunningOf is a workload as the reader of histories takes it.
-func RunningOf(t kube.Target, pods []*core.Pod, autoscaled bool) production.Running {
+func RunningOf(t deployed.Target, pods []*core.Pod, autoscaled bool) production.Running {
 	w := production.Running{Workload: inMetrics(t), Autoscaled: autoscaled}
 	for _, pod := range pods {
 		if pod.Status.Phase == core.PodFailed || pod.Status.Phase == core.PodSucceeded {
@@ -54,7 +54,7 @@ func RunningOf(t kube.Target, pods []*core.Pod, autoscaled bool) production.Runn
 	return w
 }
 
-func inMetrics(t kube.Target) production.Workload {
+func inMetrics(t deployed.Target) production.Workload {
 	return production.Workload{Namespace: t.Namespace, Kind: t.Name, Name: t.Object}
 }
 

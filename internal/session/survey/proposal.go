@@ -17,6 +17,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -27,7 +28,7 @@ func (w workload) propose(ctx context.Context) (p trial.Proposal, past ranking.P
 	p = trial.Proposal{Namespace: t.Namespace, Kind: t.Name, Name: t.Object, Replicas: w.Serving().OriginalReplicas()}
 	p.Injected, p.InjectedRequests = w.Injected()
 	p.History = w.history.Charts
-	p.Values = trial.UnchangedValues(kube.SettingsIn(w.Template().Spec), "")
+	p.Values = trial.UnchangedValues(deployed.SettingsIn(w.Template().Spec), "")
 	goal, err := w.goal(s)
 	if err := cmp.Or(w.unread, err); err != nil {
 		p.Missing = err.Error()
@@ -102,7 +103,7 @@ func (w workload) leaveWhatAddsPods(e *live.Evidence, p trial.Proposal) {
 
 // goal is within the LimitRanges. A quota that the new values would exceed shows as a conflict.
 func (w workload) goal(s autoscaling.Snapshot) (trial.Goal, error) {
-	goal, err := w.Goal(w.from.File)
+	goal, err := kube.GoalOf(w.Listed, w.from.File)
 	if err != nil {
 		return goal, err
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/evidence"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -60,7 +60,7 @@ type BatchConfig struct {
 // does not stop the others.
 func Batch(ctx context.Context, c BatchConfig, listen event.Listener) (production.Batch, error) {
 	batch := production.NewBatch()
-	err := cmp.Or(checkSince(c.Since), c.Production.Metrics.Prometheus.Validate(), kube.CheckSelector(c.Selector))
+	err := cmp.Or(checkSince(c.Since), c.Production.Metrics.Prometheus.Validate(), deployed.CheckSelector(c.Selector))
 	if err != nil {
 		return batch, err
 	}
@@ -140,4 +140,6 @@ func (c BatchConfig) verifyMember(ctx context.Context, client *kubernetes.Client
 }
 
 // objectName returns the kind and the name of a workload, written as "plimsoll scan" writes them.
-func objectName(t kube.Target) string { return trial.Proposal{Kind: t.Name, Name: t.Object}.Object() }
+func objectName(t deployed.Target) string {
+	return trial.Proposal{Kind: t.Name, Name: t.Object}.Object()
+}

@@ -12,7 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/production"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -70,7 +70,7 @@ func (c BatchConfig) findChangedByResult(ctx context.Context, client *kubernetes
 	}
 	byNamespace := map[string][]cluster.Changed{}
 	add := func(file scenarios.File, recommendedAt time.Time, earlier trial.Settings) error {
-		t, err := kube.ParseTarget(cmp.Or(file.Workload.Namespace, client.Namespace), file.Workload.Object)
+		t, err := deployed.ParseTarget(cmp.Or(file.Workload.Namespace, client.Namespace), file.Workload.Object)
 		if err != nil || t.Ends() {
 			return err
 		}

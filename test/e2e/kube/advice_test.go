@@ -7,7 +7,7 @@ import (
 
 	core "k8s.io/api/core/v1"
 
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // A GOMEMLIMIT that fits the new limit is advised after a Pod of the copy has run with it.

@@ -16,9 +16,9 @@ import (
 	"github.com/plimsoll/plimsoll/observer"
 	observerkube "github.com/plimsoll/plimsoll/observer/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/built"
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/oracle/judge"
+	"github.com/plimsoll/plimsoll/test/support/built"
 	"github.com/plimsoll/plimsoll/trial"
 )
 

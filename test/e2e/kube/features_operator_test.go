@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
-	"github.com/plimsoll/plimsoll/test/built"
 	"github.com/plimsoll/plimsoll/test/features"
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/built"
 )
 
 // featureTest takes the workload and the mode.

@@ -20,9 +20,9 @@ import (
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/test/chart"
-	"github.com/plimsoll/plimsoll/test/forge"
 	"github.com/plimsoll/plimsoll/test/kube"
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/forge"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // shopService is a Deployment and its Service. resources follows the key, and may have lines of its own.

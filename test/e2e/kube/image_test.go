@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/plimsoll/plimsoll/test/built"
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/built"
 )
 
 // A build that is no release creates nothing until it has packed itself. After that a run needs no flag.

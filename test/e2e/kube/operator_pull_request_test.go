@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/test/chart"
-	"github.com/plimsoll/plimsoll/test/forge"
+	"github.com/plimsoll/plimsoll/test/support/forge"
 )
 
 const gitImage = "localhost/git-helm:1"

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/test/kube"
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // commonPolicies ask each Pod for two labels, a probe, and an image from one registry.

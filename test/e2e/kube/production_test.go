@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/production"
-	"github.com/plimsoll/plimsoll/test/built"
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/built"
 )
 
 // A memory limit that kills the new Pods needs no peak to be judged, and the printed command brings the old one back.

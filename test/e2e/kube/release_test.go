@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/plimsoll/plimsoll/test/built"
-	"github.com/plimsoll/plimsoll/test/forge"
 	"github.com/plimsoll/plimsoll/test/kube"
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/forge"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // cachingService takes as many MiB at its start as the ConfigMap "web" says, and has a memory limit of 48Mi.

@@ -13,10 +13,10 @@ import (
 
 	"k8s.io/client-go/tools/clientcmd"
 
-	"github.com/plimsoll/plimsoll/test/built"
-	"github.com/plimsoll/plimsoll/test/forge"
 	"github.com/plimsoll/plimsoll/test/kube"
-	"github.com/plimsoll/plimsoll/test/past"
+	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/forge"
+	"github.com/plimsoll/plimsoll/test/support/past"
 )
 
 // team merges the weekly pull request, and the real Argo CD deploys it.

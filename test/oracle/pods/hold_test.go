@@ -15,8 +15,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/plimsoll/plimsoll/test/built"
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/built"
 	"github.com/plimsoll/plimsoll/trial"
 )
 

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/test/chart"
-	"github.com/plimsoll/plimsoll/test/forge"
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/forge"
 	"github.com/plimsoll/plimsoll/trial"
 )
 

@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/yamledit"
-	"github.com/plimsoll/plimsoll/test/tier"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // randomTree has clusters that deploy overlays, their parent folders and shared bases. Cluster N is declared in clusters/cN.yaml.
