@@ -38,7 +38,7 @@ func (c container) searchBounds() bounds {
 	return bounds{owners: c.ownersMinimums(), least: c.Min, most: c.Max, whyCut: cutToBounds, mostYields: true}
 }
 
-// memoryLimitBounds returns the bounds of a memory limit. Without a test, a lower bound never raises a limit that stays.
+// memoryLimitBounds returns the bounds of a memory limit. Without a test, no lower bound raises a limit that stays.
 func (c container) memoryLimitBounds() bounds {
 	b := c.searchBounds()
 	if c.Untested && !c.asksForLowestLimit() {

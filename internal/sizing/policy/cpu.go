@@ -98,10 +98,9 @@ func requestHeadroom(g trial.Goal) float64 {
 func (c container) productionsCPUNeeds() []need {
 	use := c.Production.Usage
 	used := float64(use.Amount)
-	return []need{
-		c.roundedUp(trial.FromProduction, used*(1+c.headroom), "%s used %s%s", use.Source, c.text(used), plus(c.headroom)),
-		c.loadThatHPAAllows(),
-	}
+	usual := c.roundedUp(trial.FromProduction, used*(1+c.headroom),
+		"%s used %s%s", use.Source, c.text(used), plus(c.headroom))
+	return []need{usual, c.loadThatHPAAllows()}
 }
 
 // loadThatHPAAllows returns the need for the load at which the HPA has added no Pod. On a busy node, a Pod with a lower
@@ -160,7 +159,8 @@ func (c container) burstLimit(request float64) Value {
 	}
 	warm := IsWarm(c.goal, c.Limit)
 	if !warm || request > float64(today) {
-		needs = append(needs, c.roundedUp(trial.FromTest, room*request, "leaves room for bursts above %s", c.text(request)))
+		forBursts := c.roundedUp(trial.FromTest, room*request, "leaves room for bursts above %s", c.text(request))
+		needs = append(needs, forBursts)
 	}
 	failures := slices.DeleteFunc(slices.Clone(c.Failures), func(f Failure) bool { return !warm && !f.AboveRequest })
 	needs = append(needs, c.stepsAboveFailures(failures)...)

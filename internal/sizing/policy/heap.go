@@ -59,7 +59,8 @@ func (c container) heapIsMeasured() bool {
 // container needed may lie beside the heap.
 func (c container) besideHeap() float64 { return cmp.Or(c.Rest.Amount, c.Need.Amount) }
 
-// limitForHeap returns the least limit that gives a heap of that size. The result is above Max if no allowed limit does.
+// limitForHeap returns the least limit that gives a heap of that size. The result is above Max if no allowed
+// limit does.
 func (c container) limitForHeap(size float64) float64 {
 	const mi = int(scenarios.MiB)
 	return float64(mi * sort.Search(int(c.Max)/mi+1, func(n int) bool { return c.Ceiling(int64(n*mi)) >= size }))
@@ -120,7 +121,8 @@ func (c container) heapForTestedData() need {
 		why = fmt.Sprintf("%v times its %s of live data %s",
 			heapPerLiveData, c.text(c.LiveData.Amount), inTrial(c.LiveData))
 	}
-	return c.roundedUp(trial.FromHeap, c.limitForHeap(heap), "a heap of %s (%s) for %s", c.text(heap), c.Heap.Source, why)
+	return c.roundedUp(trial.FromHeap, c.limitForHeap(heap),
+		"a heap of %s (%s) for %s", c.text(heap), c.Heap.Source, why)
 }
 
 // roomForFullHeap returns the need for a full heap, and beside it the rest with headroom, program files and caches.

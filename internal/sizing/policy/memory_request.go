@@ -183,8 +183,9 @@ func (c container) unmeasuredHeapWhenFull(limit int64) need {
 	switch {
 	case today > 0 && growth > 0:
 		use := c.Production.Usage
-		return c.roundedUp(trial.FromHeap, float64(use.Amount)+growth,
-			"%s used %s, and its heap grows by %s with the limit", use.Source, c.text(float64(use.Amount)), c.text(growth))
+		used := float64(use.Amount)
+		return c.roundedUp(trial.FromHeap, used+growth,
+			"%s used %s, and its heap grows by %s with the limit", use.Source, c.text(used), c.text(growth))
 	case c.heapFollowsLimit(): // its live data is not known, and that gap keeps the request
 		return need{}
 	case c.roundUp(heap) < c.todaysRequest():

@@ -60,7 +60,8 @@ func (p *Production) forget(unwanted Reading) {
 func (c container) describeStall(limit int64) *trial.Stall {
 	p := c.PileUp
 	asked := c.goal.Tuning.PileUp
-	stall := &trial.Stall{Length: asked.Stall, Rate: p.Rate, InFlight: c.requestsInStall(), Unmeasured: c.whyUnmeasured()}
+	stall := &trial.Stall{Length: asked.Stall, Rate: p.Rate, InFlight: c.requestsInStall()}
+	stall.Unmeasured = c.whyUnmeasured()
 	if stall.Unmeasured != "" {
 		c.PileUp = nil
 		withoutStall := c.memoryLimit().Amount
