@@ -141,9 +141,9 @@ func (c container) todaysBurstLimit() int64 {
 	return int64(c.goal.DefaultCPULimit)
 }
 
-// burstLimit decides a CPU limit above a request of that amount, or no limit. The limit rises if it leaves less room
-// above the request than today, or if a trial has failed at it.
-func (c container) burstLimit(request float64) Value {
+// burstLimit decides a CPU limit that lies above the request, or no limit. needed is the CPU of the test plus headroom.
+// The limit rises if it leaves too little room for bursts above that amount, or if a trial has failed at the limit.
+func (c container) burstLimit(needed float64) Value {
 	today := c.todaysBurstLimit()
 	if today == 0 {
 		return c.decide(cpuLimit, nil, bounds{})
@@ -158,8 +158,8 @@ func (c container) burstLimit(request float64) Value {
 		room = min(room, float64(today)/float64(todaysRequest))
 	}
 	warm := IsWarm(c.goal, c.Limit)
-	if !warm || request > float64(today) {
-		forBursts := c.roundedUp(trial.FromTest, room*request, "leaves room for bursts above %s", c.text(request))
+	if !warm || needed > float64(today) {
+		forBursts := c.roundedUp(trial.FromTest, room*needed, "leaves room for bursts above %s", c.text(needed))
 		needs = append(needs, forBursts)
 	}
 	failures := slices.DeleteFunc(slices.Clone(c.Failures), func(f Failure) bool { return !warm && !f.AboveRequest })
@@ -167,5 +167,5 @@ func (c container) burstLimit(request float64) Value {
 	if warm {
 		needs = append(needs, c.earlierResult())
 	}
-	return c.decide(cpuLimit, needs, c.burstLimitBounds(request))
+	return c.decide(cpuLimit, needs, c.burstLimitBounds(needed))
 }

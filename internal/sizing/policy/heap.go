@@ -39,8 +39,8 @@ func (e Evidence) isShrinkingJVM() bool { return e.heapFollowsLimit() && e.Heap.
 // restIsFixed reports whether the heap takes all that a higher limit adds, as under Paketo's launcher.
 func (e Evidence) restIsFixed() bool { return e.Heap != nil && e.Heap.Share >= 1 }
 
-// hasLiveData reports whether production has shown the live data of a JVM whose heap shrinks with the limit.
-func (e Evidence) hasLiveData() bool {
+// hasProductionsLiveData reports whether production has shown the live data of a JVM whose heap follows the limit.
+func (e Evidence) hasProductionsLiveData() bool {
 	return e.heapFollowsLimit() && e.Production.HeapData.isKnown() && e.Production.BesideHeap.isKnown()
 }
 
@@ -48,7 +48,7 @@ func (e Evidence) hasLiveData() bool {
 // That is false if the live heap is larger than its known options allow, as when a start script sets other options:
 // then nobody knows what heap another limit would give.
 func (c container) heapIsMeasured() bool {
-	if !c.hasLiveData() {
+	if !c.hasProductionsLiveData() {
 		return false
 	}
 	today := c.todaysLimit()

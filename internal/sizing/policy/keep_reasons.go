@@ -86,7 +86,7 @@ func (d draft) memoryLimitIsUntested() string {
 func (d draft) historyIsOfALargerHeap() string {
 	limit := d.bounds.most
 	limitStays := limit > 0 && limit <= d.todaysLimit() && limit >= d.goal.Before.Limit(d.Limit)
-	usedMore := d.hasLiveData() && d.Production.Usage.Amount > d.todaysLimit()
+	usedMore := d.hasProductionsLiveData() && d.Production.Usage.Amount > d.todaysLimit()
 	applies := d.Untested && !IsGuaranteed(d.goal)
 	return when(applies && limitStays && usedMore, notLowered+"its history is of a larger heap")
 }

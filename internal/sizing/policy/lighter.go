@@ -80,7 +80,7 @@ func unpaidMemory(t trial.Trial, l trial.Limit) float64 {
 // TestIsLighter reports whether the live Pods use clearly more than the soak did, or would use that at the soak's rate.
 // It is false for a JVM whose live data was measured, because that live data is a need of its own.
 func (e Evidence) TestIsLighter() bool {
-	if e.hasLiveData() || e.Soak.Amount == 0 {
+	if e.hasProductionsLiveData() || e.Soak.Amount == 0 {
 		return false
 	}
 	live := e.Production.Usage

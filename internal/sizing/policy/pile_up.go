@@ -87,7 +87,8 @@ func (c container) pileUpText() string {
 // the stall has outgrown that limit: a few Mi more of an estimate are not worth another soak.
 func (c container) limitForStall() int64 {
 	limit := c.limitForRequests(c.requestsInStall())
-	if c.Soaked != c.todaysLimit() && !Outgrew(c.goal, trial.Memory, float64(c.Soaked), float64(limit)) {
+	soakedAtNewLimit := c.Soaked > 0 && c.Soaked != c.todaysLimit()
+	if soakedAtNewLimit && !Outgrew(c.goal, trial.Memory, float64(c.Soaked), float64(limit)) {
 		return min(limit, c.Soaked)
 	}
 	return limit

@@ -57,7 +57,7 @@ func HopedRequest(g trial.Goal, e Evidence) int64 {
 	}
 	sizes := c.sizes()
 	today := c.todaysLimit()
-	if !c.isShrinkingJVM() || c.hasLiveData() || sizes.Limit.Amount > today {
+	if !c.isShrinkingJVM() || c.hasProductionsLiveData() || sizes.Limit.Amount > today {
 		return sizes.Request.Amount
 	}
 	var rest float64 // all that fits into the heap may be garbage
