@@ -22,21 +22,24 @@ import (
 const (
 	// stalledAfter limits a rollout without progress.
 	stalledAfter = 2 * time.Minute
-	// ScheduledWithin is for a node, an image or a volume: a new node takes minutes. After WaitToldAfter the user is told.
+	// ScheduledWithin is how long a Pod may wait for a node, an image or a volume; a new node takes minutes. The user
+	// is told about the wait after WaitToldAfter.
 	ScheduledWithin = 5 * time.Minute
 	WaitToldAfter   = 10 * time.Second
-	// RefusalCountsAfter is how long a cluster may refuse Pods before that counts: webhooks and kubelets' caches have their moments.
+	// RefusalCountsAfter is how long a cluster may refuse Pods before the refusal counts, because webhooks and the
+	// caches of kubelets can fail for a moment.
 	RefusalCountsAfter = 30 * time.Second
 	// pollInterval is how often to look at what no watch shows.
 	pollInterval = 2 * time.Second
 )
 
-// errNotPlaced: a Pod got no node, image or volume in time, or the one before it did not end. That says
-// nothing of its limits.
+// errNotPlaced means that a Pod got no node, image or volume in time, or that the previous Pod did not terminate. Such
+// a failure says nothing about the Pod's limits.
 var errNotPlaced = errors.New("not scheduled")
 
-// AwaitReady also checks the resources of the running Pods. ready is false if a Pod took too long. A Pod that the
-// cluster refuses whatever its limits are is an error.
+// AwaitReady waits until the Pods of the trial are Ready, and returns the startup time of the slowest Pod, or 0 if the
+// Pods of the previous trial were kept. It also checks that the running Pods have the resources under test. ready is
+// false if a Pod took too long. AwaitReady returns an error if the cluster refuses a Pod whatever the Pod's limits are.
 func (k *Kube) AwaitReady(ctx context.Context) (took time.Duration, ready bool, err error) {
 	if !k.kept {
 		ready, err = k.subject.AwaitPods(ctx)
@@ -59,11 +62,18 @@ func (k *Kube) AwaitReady(ctx context.Context) (took time.Duration, ready bool, 
 	return startup(pods), true, nil
 }
 
-// AwaitRollout waits until the newest Pods are Ready and all others are gone. While they have no place to run, giveUp may
-// end that early: it gets all Pods, why the cluster refuses one, if it does, and the error for having waited in vain.
-func (k *Kube) AwaitRollout(ctx context.Context, giveUp func(pods []*core.Pod, why string, inVain error) error) (ready bool, err error) {
-	began, moved, unplaced := time.Now(), time.Now(), time.Now()
-	refusedSince, told := time.Now(), false
+// AwaitRollout waits until the Pods of the newest template are Ready and all other Pods are gone. ready is false if a
+// new Pod crashes or takes too long to start. While the new Pods wait for a node, an image or a volume, giveUp can end
+// the wait early by returning an error. giveUp receives all Pods, the reason why a new Pod can't run ("" if there is
+// none), and the error that reports a wait in vain.
+func (k *Kube) AwaitRollout(
+	ctx context.Context, giveUp func(pods []*core.Pod, why string, inVain error) error,
+) (ready bool, err error) {
+	began := time.Now()
+	moved := time.Now()
+	unplaced := time.Now()
+	refusedSince := time.Now()
+	told := false
 	var before deployed.Progress
 	for {
 		now := k.watch.now()
@@ -79,7 +89,8 @@ func (k *Kube) AwaitRollout(ctx context.Context, giveUp func(pods []*core.Pod, w
 			return true, nil
 		}
 		if s != before {
-			before, moved = s, time.Now()
+			before = s
+			moved = time.Now()
 		}
 		if creating(mine) != "" && k.watch.unstartable(mine) {
 			return false, nil
@@ -103,7 +114,8 @@ func (k *Kube) AwaitRollout(ctx context.Context, giveUp func(pods []*core.Pod, w
 			told = true
 			k.Say(fmt.Sprintf("%s waits, for up to %v: %s", k.target, ScheduledWithin, waits))
 		}
-		if failing(mine, now.started, k.File().Workload.Startup, time.Now()) != "" || hopeless(mine) && !k.mayRestart() {
+		if failing(mine, now.started, k.File().Workload.Startup, time.Now()) != "" ||
+			(hopeless(mine) && !k.mayRestart()) {
 			if why != "" { // the limits are not the cause
 				return false, fmt.Errorf("%s can't run: %s", k.target, why)
 			}
@@ -122,7 +134,8 @@ func (k *Kube) AwaitRollout(ctx context.Context, giveUp func(pods []*core.Pod, w
 		}
 		if time.Since(moved) > stalledAfter+k.File().Workload.Startup {
 			if i := slices.IndexFunc(now.pods, func(p *core.Pod) bool { return p.DeletionTimestamp != nil }); i >= 0 {
-				return false, fmt.Errorf("%w: Pod %s is deleted, but its node does not end it", errNotPlaced, now.pods[i].Name)
+				return false, fmt.Errorf("%w: Pod %s is deleted, but its node does not end it", errNotPlaced,
+					now.pods[i].Name)
 			}
 			return false, fmt.Errorf("the rollout of %s makes no progress: %s", k.target, s)
 		}
@@ -132,7 +145,7 @@ func (k *Kube) AwaitRollout(ctx context.Context, giveUp func(pods []*core.Pod, w
 	}
 }
 
-// mayRestart is true if an SLO allows restarts or OOM kills.
+// mayRestart reports whether an SLO allows restarts or OOM kills.
 func (k *Kube) mayRestart() bool {
 	for _, slos := range trial.NewGoal(k.File()).SLOs {
 		if slices.ContainsFunc(slos, func(s scenarios.SLO) bool {
@@ -144,7 +157,8 @@ func (k *Kube) mayRestart() bool {
 	return false
 }
 
-// wait returns at the next change, after limit at the latest.
+// wait blocks until the watch sees the next change, or until limit has passed. It returns an error only if ctx is done
+// first.
 func (s scene) wait(ctx context.Context, limit time.Duration) error {
 	select {
 	case <-s.changed:
@@ -155,7 +169,8 @@ func (s scene) wait(ctx context.Context, limit time.Duration) error {
 	return nil
 }
 
-// ReadBack returns a doubt for each running Pod with other resources.
+// ReadBack compares the resources of the running Pods with the settings of the trial, and returns a doubt for each
+// tuned container that has other resources.
 func (k *Kube) ReadBack(pods []*core.Pod) []trial.Doubt {
 	var all []trial.Doubt
 	for _, p := range pods {
@@ -173,7 +188,8 @@ func (k *Kube) ReadBack(pods []*core.Pod) []trial.Doubt {
 	return all
 }
 
-// podDiffers says how the container's resources differ from want; "" if they do not.
+// podDiffers describes how the resources of the named container of p differ from want. It returns "" if they do not
+// differ.
 func (k *Kube) podDiffers(p *core.Pod, container string, want trial.ContainerSettings) string {
 	goal := trial.NewGoal(k.File())
 	for _, c := range kubernetes.LongRunning(p.Spec) {
@@ -182,17 +198,19 @@ func (k *Kube) podDiffers(p *core.Pod, container string, want trial.ContainerSet
 		}
 		got := kubernetes.Resources(c.Resources)
 		if goal.Open(trial.Settings{want}, trial.Limit{Container: container, Resource: trial.CPU}) {
-			want.CPURequest, want.CPULimit = got.CPURequest, got.CPULimit
+			want.CPURequest = got.CPURequest
+			want.CPULimit = got.CPULimit
 		}
 		if goal.Open(trial.Settings{want}, trial.Limit{Container: container, Resource: trial.Memory}) {
-			want.MemoryRequest, want.MemoryLimit = got.MemoryRequest, got.MemoryLimit
+			want.MemoryRequest = got.MemoryRequest
+			want.MemoryLimit = got.MemoryLimit
 		}
 		return differs(want.Resources, c.Resources, deployed.ContainerStatus(p, container).Resources)
 	}
 	return "is not there"
 }
 
-// suspect guesses from annotations who changed the Pod's resources.
+// suspect returns a phrase that says who probably changed the Pod's resources, judged by the Pod's annotations.
 func suspect(p *core.Pod) string {
 	for annotation, who := range map[string]string{
 		"vpaUpdates": "a VerticalPodAutoscaler", "vpaInPlaceUpdated": "a VerticalPodAutoscaler",

@@ -12,7 +12,8 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// ReplacePods writes settings and a new mark into the Pod template, so that the controller replaces the Pods.
+// ReplacePods writes settings into the Pod template, together with a new value of the annotation that marks the Pods of
+// a trial, so that the controller replaces the Pods.
 func (k *Kube) ReplacePods(ctx context.Context, settings trial.Settings) error {
 	k.trials++
 	mark := fmt.Sprintf("%s-%d", k.run, k.trials)
@@ -25,18 +26,24 @@ func (k *Kube) ReplacePods(ctx context.Context, settings trial.Settings) error {
 	if err != nil {
 		return fmt.Errorf("change %s: %w", k.target, err)
 	}
-	k.mark, k.changed, k.TrialSettings, k.HeapChanges = mark, o, slices.Clone(settings), k.NextHeapChanges
+	k.mark = mark
+	k.changed = o
+	k.TrialSettings = slices.Clone(settings)
+	k.HeapChanges = k.NextHeapChanges
 	return k.replaceStuck(ctx, o)
 }
 
-// keptRevisions more are kept during a search, so that the user's revisions survive.
+// keptRevisions is added to the workload's revisionHistoryLimit during a search, so that the user's revisions survive.
 const keptRevisions = 1000
 
-// defaultRevisions: k8s.io/kubernetes, pkg/apis/apps/v1/defaults.go
+// defaultRevisions is the default of revisionHistoryLimit (k8s.io/kubernetes, pkg/apis/apps/v1/defaults.go).
 const defaultRevisions = 10
 
-// writeTried also asks whether the cluster accepts the Pods.
-func (k *Kube) writeTried(ctx context.Context, o objects.Object, e *objects.Edit, settings trial.Settings, mark string) error {
+// writeTried adds the settings and the mark of a trial to the edit e, and then checks in a dry run that the cluster
+// accepts a Pod of the edited template.
+func (k *Kube) writeTried(
+	ctx context.Context, o objects.Object, e *objects.Edit, settings trial.Settings, mark string,
+) error {
 	if err := k.write(o, e, settings, mark); err != nil {
 		return err
 	}
@@ -52,7 +59,8 @@ func (k *Kube) write(o objects.Object, e *objects.Edit, settings trial.Settings,
 	case r == nil && k.mark != "":
 		return errors.New("somebody removed plimsoll's record from it; its original values are lost")
 	case r != nil && r.Run != k.run:
-		return fmt.Errorf("run %s changed it; end that run, or \"plimsoll restore %s%s\" restores it", r.Run, k.target, k.client.Context.Flags(k.target.Namespace))
+		return fmt.Errorf("run %s changed it; end that run, or \"plimsoll restore %s%s\" restores it", r.Run, k.target,
+			k.client.Context.Flags(k.target.Namespace))
 	case k.mark == "":
 		if r, err = k.first(o, e, r); err != nil {
 			return err
@@ -81,8 +89,9 @@ func (k *Kube) write(o objects.Object, e *objects.Edit, settings trial.Settings,
 	return r.save(e)
 }
 
-// first records the object and makes the changes that last for the whole search. noted is the record from before the
-// autoscalers were pinned, or nil.
+// first adds to e the changes that last for the whole search: the replicas, the annotations against evictions, and a
+// longer revision history. It returns the record of the original values. noted is the record that was saved before the
+// autoscalers were pinned, or nil if there is none.
 func (k *Kube) first(o objects.Object, e *objects.Edit, noted *record) (*record, error) {
 	r := noted
 	if r == nil {
@@ -95,7 +104,8 @@ func (k *Kube) first(o objects.Object, e *objects.Edit, noted *record) (*record,
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(k.undisturbed)) {
-		if err := r.set(e, objects.Path{"spec", "template", "metadata", "annotations", key}, k.undisturbed[key]); err != nil {
+		if err := r.set(e, objects.Path{"spec", "template", "metadata", "annotations", key},
+			k.undisturbed[key]); err != nil {
 			return nil, err
 		}
 	}

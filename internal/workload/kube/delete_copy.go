@@ -52,7 +52,7 @@ func (k *held) DeleteCopy(ctx context.Context) (done bool, err error) {
 	return true, fmt.Errorf("%s is deleted, but whether its Pods have ended can't be read: %w", k.target, err)
 }
 
-// lingering returns the names of the Pods that are still there, as far as the watch knows them, for a message.
+// lingering returns the names and nodes of the Pods that still exist, as far as the watch knows, for use in a message.
 func (k *held) lingering() string {
 	var names []string
 	if k.watch != nil {
@@ -63,8 +63,8 @@ func (k *held) lingering() string {
 	return cmp.Or(strings.Join(names, ", "), "all that belongs to it")
 }
 
-// DeleteFirst deletes the copy that this run has made and waits until its Pods are gone, while the Lease and the Pod of
-// the load stay. The caller still has to call Close.
+// DeleteFirst deletes the copy that this run has made and waits until the copy's Pods are gone. The Lease and the Pod
+// that generates the load stay, so the caller still has to call Close.
 func (k *held) DeleteFirst(ctx context.Context) (err error) {
 	if k.CopyUID != "" {
 		k.deleted, err = k.DeleteCopy(ctx)

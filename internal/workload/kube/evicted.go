@@ -9,7 +9,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 )
 
-// Evicted returns kubernetes.Evicted if a Pod of this trial has left, unless somebody's change of the workload has replaced it.
+// Evicted returns a kubernetes.Evicted error if a Pod of this trial is gone or is being removed. It returns nil if
+// somebody else has changed the workload, because that change has then replaced the Pod.
 func (k *Kube) Evicted() error {
 	left := func(p *core.Pod) bool { return p.Name == "" || kubernetes.Leaving(p) }
 	if slices.ContainsFunc(k.replicasIn(k.watch.now()), left) && len(k.watch.foreignChanges()) == 0 {
@@ -18,7 +19,8 @@ func (k *Kube) Evicted() error {
 	return nil
 }
 
-// AwaitEvicted is an alarm: without it, a soak would go on for half an hour without its Pod.
+// AwaitEvicted blocks until a Pod of the next trial is evicted, and returns the error of Evicted. It returns nil once
+// ctx is done. Without this check, a soak would go on for half an hour without its Pod.
 func (k *Kube) AwaitEvicted(ctx context.Context) error {
 	for earlier := k.replicas.Load(); pause(ctx) == nil; {
 		if k.replicas.Load() == earlier { // those of the trial before

@@ -25,8 +25,11 @@ type feed struct {
 	fresh bool
 }
 
-// run feeds w until follow is done. synced is true once the initial list was seen.
-func (f feed) run(w *watch, follow context.Context) (informer cache.SharedIndexInformer, synced cache.InformerSynced, err error) {
+// run starts an informer that passes objects to f.seen until follow is done. The informer runs in the wait group of w.
+// synced reports whether the initial list has been passed on.
+func (f feed) run(
+	w *watch, follow context.Context,
+) (informer cache.SharedIndexInformer, synced cache.InformerSynced, err error) {
 	informer = cache.NewSharedIndexInformer(&f.source, f.example, 0, cache.Indexers{})
 	registration, err := informer.AddEventHandler(cache.ResourceEventHandlerDetailedFuncs{
 		AddFunc: func(x any, first bool) {
@@ -55,7 +58,8 @@ func (f feed) run(w *watch, follow context.Context) (informer cache.SharedIndexI
 	return informer, registration.HasSynced, nil
 }
 
-// replaced finds a new object of the same name: informers merge a deletion and a creation in a gap of the watch.
+// replaced reports whether x is a new object that only has the same name as was. An informer reports a deletion and a
+// creation as one update if both happen while the watch is interrupted.
 func replaced(was, x any) bool {
 	a, errA := apimeta.Accessor(was)
 	b, errB := apimeta.Accessor(x)
@@ -88,23 +92,34 @@ func source[L runtime.Object](filter func(*meta.ListOptions), list func(context.
 	}
 }
 
-// feeds are the required watches.
+// feeds returns the two feeds that every watch needs: one for the workload object, and one for the Pods that match
+// selector.
 func (w *watch) feeds(c *kubernetes.Client, selector string) (object, pods feed) {
 	named := fields.OneTermEqualSelector("metadata.name", w.target.Object).String()
-	store, api := objects.StoreOf(c, w.target.Resource, w.target.Namespace), c.Typed.CoreV1().Pods(w.target.Namespace)
-	return feed{source(func(o *meta.ListOptions) { o.FieldSelector = named }, store.List, store.Watch), &unstructured.Unstructured{}, w.seeObject, false},
-		feed{source(func(o *meta.ListOptions) { o.LabelSelector = selector }, api.List, api.Watch), &core.Pod{}, w.seePod, false}
+	store := objects.StoreOf(c, w.target.Resource, w.target.Namespace)
+	api := c.Typed.CoreV1().Pods(w.target.Namespace)
+	return feed{
+			source(func(o *meta.ListOptions) { o.FieldSelector = named }, store.List, store.Watch),
+			&unstructured.Unstructured{}, w.seeObject, false,
+		}, feed{
+			source(func(o *meta.ListOptions) { o.LabelSelector = selector }, api.List, api.Watch),
+			&core.Pod{}, w.seePod, false,
+		}
 }
 
-// extras explain why containers ended: Events of kills and of sandboxes that do not start, and nodes short of memory.
+// extras returns the optional feeds that explain why containers ended. They watch the Events about kills and about
+// sandboxes that do not start, and the nodes, which may be short of memory.
 func (w *watch) extras(c *kubernetes.Client) []feed {
 	api := c.Typed.CoreV1()
 	events := func(namespace, reason string) feed {
 		filter := func(o *meta.ListOptions) { o.FieldSelector = fields.OneTermEqualSelector("reason", reason).String() }
-		return feed{source(filter, api.Events(namespace).List, api.Events(namespace).Watch), &core.Event{}, w.seeEvent, true}
+		return feed{
+			source(filter, api.Events(namespace).List, api.Events(namespace).Watch), &core.Event{}, w.seeEvent, true,
+		}
 	}
 	return []feed{
-		events(w.target.Namespace, "Killing"), events(w.target.Namespace, "FailedCreatePodSandBox"), events(meta.NamespaceDefault, "SystemOOM"),
+		events(w.target.Namespace, "Killing"), events(w.target.Namespace, "FailedCreatePodSandBox"),
+		events(meta.NamespaceDefault, "SystemOOM"),
 		{source(func(*meta.ListOptions) {}, api.Nodes().List, api.Nodes().Watch), &core.Node{}, w.seeNode, false},
 	}
 }

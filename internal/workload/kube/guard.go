@@ -12,7 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
-// Guard restores a workload if the run that works on it dies.
+// Guard restores a workload if the run that is changing the workload dies.
 type Guard struct {
 	Client *kubernetes.Client
 	Target deployed.Target
@@ -21,7 +21,7 @@ type Guard struct {
 	// Watching is called once the guard can do its work.
 	Watching func() error
 	Say      func(string)
-	// Also is as for Restore.
+	// Also removes whatever else the dead run left, as in RestoreAll.
 	Also func(context.Context, deployed.Target) error
 }
 
@@ -32,8 +32,9 @@ const (
 	grantedWithin = 20 * time.Second
 )
 
-// Watch returns once nobody holds the Lease any more. It can safely try again and again: Restore does nothing while any
-// run renews the Lease.
+// Watch waits for the run to end, and restores the workload if the run dies. It returns once nobody holds the Lease any
+// more. Watch can safely try to restore again and again, because an attempt changes nothing while any run renews the
+// Lease.
 func (g Guard) Watch(ctx context.Context) error {
 	ctx = kubernetes.Persistent(ctx) // after a long outage the workload still has to be restored
 	held, err := g.await(ctx)
@@ -56,17 +57,21 @@ func (g Guard) Watch(ctx context.Context) error {
 	return err
 }
 
-// heir is the name under which the guard holds the Lease. If its Pod is restarted, the next one knows the Lease by it.
+// heir returns the name under which the guard holds the Lease. If the guard's Pod is restarted, the next guard
+// recognizes the Lease by this name.
 func (g Guard) heir() string { return "guard-of-" + g.Run }
 
-func (g Guard) inherit(ctx context.Context, c *kubernetes.Client, namespace, name, run string, waiting func(kubernetes.Holder)) (*kubernetes.Lease, error) {
+func (g Guard) inherit(
+	ctx context.Context, c *kubernetes.Client, namespace, name, run string, waiting func(kubernetes.Holder),
+) (*kubernetes.Lease, error) {
 	if g.Run != "" {
 		run = g.heir()
 	}
 	return kubernetes.Inherit(ctx, c, namespace, name, run, waiting)
 }
 
-// await waits until the run holds the Lease; held is false if it never does.
+// await waits until the guarded run holds the Lease. held is false if the run does not take the Lease within
+// leasedWithin. If g.Run is empty, await only reports whether anybody holds the Lease.
 func (g Guard) await(ctx context.Context) (held bool, err error) {
 	told := false
 	for began := time.Now(); time.Since(began) < leasedWithin; {
@@ -80,7 +85,7 @@ func (g Guard) await(ctx context.Context) (held bool, err error) {
 				return false, err
 			}
 		}
-		if held && (g.Run == "" || h.Run == g.Run || h.Run == g.heir()) || told && g.Run == "" {
+		if (held && (g.Run == "" || h.Run == g.Run || h.Run == g.heir())) || (told && g.Run == "") {
 			return held, nil
 		}
 		if err := pause(ctx); err != nil {

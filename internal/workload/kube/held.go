@@ -13,7 +13,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
-// held is an object that a run may change while it holds its Lease, and that it restores.
+// held is a workload object that a run may change while the run holds the object's Lease. The run restores the object
+// at the end.
 type held struct {
 	client  *kubernetes.Client
 	target  deployed.Target
@@ -31,16 +32,20 @@ type held struct {
 }
 
 func heldOf(c *kubernetes.Client, t deployed.Target, options Options) held {
-	return held{client: c, target: t, objects: t.Store(c), options: options, run: rand.Text()[:12], reserve: kubernetes.Acquire}
+	return held{
+		client: c, target: t, objects: t.Store(c), options: options, run: rand.Text()[:12], reserve: kubernetes.Acquire,
+	}
 }
 
 func (k *held) Run() string { return k.run }
 
-// Target is the object under test.
+// Target returns the object under test.
 func (k *held) Target() deployed.Target { return k.target }
 
 // Acquirer is a function that takes a Lease, such as kubernetes.Acquire or kubernetes.Inherit.
-type Acquirer func(ctx context.Context, c *kubernetes.Client, namespace, name, run string, waiting func(kubernetes.Holder)) (*kubernetes.Lease, error)
+type Acquirer func(
+	ctx context.Context, c *kubernetes.Client, namespace, name, run string, waiting func(kubernetes.Holder),
+) (*kubernetes.Lease, error)
 
 func (k *held) acquire(ctx context.Context, by Acquirer) (err error) {
 	k.lease, err = by(ctx, k.client, k.target.Namespace, k.target.Lease(), k.run, func(h kubernetes.Holder) {
@@ -49,7 +54,8 @@ func (k *held) acquire(ctx context.Context, by Acquirer) (err error) {
 	return err
 }
 
-// Explained is err, unless the cluster has taken this run for dead, which is then the cause.
+// Explained returns the cause of err. If the Lease has lapsed, the cluster has taken this run for dead, and Explained
+// returns the error about the lapse. Otherwise it returns err, which may be nil.
 func (k *held) Explained(err error) error {
 	if err == nil || k.lease == nil {
 		return err
@@ -57,7 +63,8 @@ func (k *held) Explained(err error) error {
 	return cmp.Or(k.lease.Lapsed(), err)
 }
 
-// AwaitLapse is an alarm: without it, a run that wakes up would wait for Pods that the cluster has removed.
+// AwaitLapse blocks until the run's Lease lapses or ctx is done, and returns an error if the Lease has lapsed. Without
+// this check, a run that wakes up from a suspension would wait for Pods that the cluster has removed.
 func (k *held) AwaitLapse(ctx context.Context) error { return k.lease.AwaitLapse(ctx) }
 
 // Say passes a message for the user to Options.Notice, if that is set.
@@ -67,8 +74,8 @@ func (k *held) Say(text string) {
 	}
 }
 
-// Patiently calls do with Options.Patience as its time limit. If the Lease is lost, it returns that error and does not
-// call do.
+// Patiently calls do with Options.Patience as the time limit. If the Lease is lost, Patiently returns the error about
+// the loss and does not call do.
 func (k *held) Patiently(ctx context.Context, do func(context.Context) error) error {
 	if k.lease != nil && k.lease.Lost() != nil {
 		return k.lease.Lost()

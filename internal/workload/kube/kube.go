@@ -38,7 +38,8 @@ type Options struct {
 	Next *deployed.NextVersion
 }
 
-// Kube implements workload.Workload: it runs trials on its subject.
+// Kube implements workload.Workload for Kubernetes. It runs trials on a Subject, which is either the user's workload or
+// a copy of the workload.
 type Kube struct {
 	held
 	deployed.Reader
@@ -98,7 +99,7 @@ func Open(
 	return k, before, err
 }
 
-// Reserve takes the Lease and restores what an earlier run left changed. Call Close even if it fails.
+// Reserve takes the Lease and restores what an earlier run left changed. Call Close even if Reserve fails.
 func (k *Kube) Reserve(ctx context.Context) error {
 	return k.Patiently(ctx, func(ctx context.Context) error {
 		if err := k.acquire(ctx, k.reserve); err != nil {
@@ -108,10 +109,11 @@ func (k *Kube) Reserve(ctx context.Context) error {
 	})
 }
 
-// Begin makes the copy or pins the autoscalers, and starts to watch. Call Reserve before.
+// Begin creates the copy or pins the autoscalers, and starts to watch the Pods. Call Reserve first.
 func (k *Kube) Begin(ctx context.Context) error { return k.Patiently(ctx, k.subject.Prepare) }
 
-// PodSelectors find the Pods under test, then those of a copy's original.
+// PodSelectors returns the label selector of the Pods under test. If a copy is tested, the selector of the original
+// workload follows.
 func (k *Kube) PodSelectors() (all []*meta.LabelSelector) {
 	for _, o := range k.subject.SelectedObjects() {
 		if s, _ := kubernetes.LabelSelector(o.Unstructured); s != nil {
@@ -125,7 +127,8 @@ func (k *Kube) WatchPeers(ctx context.Context) func(from, to time.Time) []trial.
 	return k.subject.RecordPeers(ctx)
 }
 
-// Apply replaces the Pods, unless they already have these settings and need not be fresh.
+// Apply replaces the Pods with Pods that have the given settings. It keeps the present Pods if they already have these
+// settings and fresh is false. restarted reports whether the Pods were replaced.
 func (k *Kube) Apply(ctx context.Context, settings trial.Settings, fresh bool) (restarted bool, err error) {
 	err = k.Patiently(ctx, func(ctx context.Context) error {
 		settings = k.AdmittedSettings(ctx, k.subject.FitSettings(settings))
@@ -141,16 +144,23 @@ func (k *Kube) Apply(ctx context.Context, settings trial.Settings, fresh bool) (
 	return err == nil && !k.kept, err
 }
 
-// keeps is true if the Pods of the last trial have these settings, are Ready and were never restarted, and nobody has changed anything.
+// keeps reports whether the Pods of the last trial can be used again: the Pods have these settings, are Ready and were
+// never restarted, and nobody else has changed the Pods or the workload.
 func (k *Kube) keeps(settings trial.Settings) bool {
-	now, before := k.watch.now(), k.replicas.Load()
+	now := k.watch.now()
+	before := k.replicas.Load()
 	pods := deployed.PodsWithMark(now.pods, k.mark)
-	return before != nil && len(pods) == len(*before) && len(pods) == cmp.Or(k.ScaledTo, len(pods)) && slices.Equal(k.TrialSettings, settings) &&
-		!slices.ContainsFunc(pods, func(p *core.Pod) bool { return restartsOf(p) > 0 || !slices.Contains(*before, p.UID) }) &&
-		deployed.ProgressOf(k.target, now.object, now.pods, k.mark).Done() && len(foreign(now.object, now.gone)) == 0 && len(k.ReadBack(pods)) == 0
+	return before != nil && len(pods) == len(*before) && len(pods) == cmp.Or(k.ScaledTo, len(pods)) &&
+		slices.Equal(k.TrialSettings, settings) &&
+		!slices.ContainsFunc(pods, func(p *core.Pod) bool {
+			return restartsOf(p) > 0 || !slices.Contains(*before, p.UID)
+		}) &&
+		deployed.ProgressOf(k.target, now.object, now.pods, k.mark).Done() && len(foreign(now.object, now.gone)) == 0 &&
+		len(k.ReadBack(pods)) == 0
 }
 
-// Instances orders replicas by the names of their Pods when they became Ready; a Pod that is gone keeps its place.
+// Instances returns an instance for each container of each replica. The replicas are ordered by the names that their
+// Pods had on becoming Ready. A Pod that is gone keeps its position.
 func (k *Kube) Instances() []workload.Instance {
 	var all []workload.Instance
 	for i, p := range k.CurrentPods() {
@@ -163,7 +173,7 @@ func (k *Kube) Instances() []workload.Instance {
 	return all
 }
 
-// CurrentPods returns the Pods of this trial, also while they start.
+// CurrentPods returns the Pods of this trial, even while they are still starting.
 func (k *Kube) CurrentPods() []*core.Pod {
 	now := k.watch.now()
 	if all := k.replicasIn(now); all != nil {
@@ -172,7 +182,8 @@ func (k *Kube) CurrentPods() []*core.Pod {
 	return deployed.PodsWithMark(now.pods, k.mark)
 }
 
-// replicasIn is nil until the Pods of this trial are Ready. It has only the UID of a Pod that is gone.
+// replicasIn returns the Pods of this trial as the snapshot now shows them, or nil until all of the Pods have become
+// Ready. A Pod that is gone is returned with only its UID set.
 func (k *Kube) replicasIn(now scene) []*core.Pod {
 	replicas := k.replicas.Load()
 	if replicas == nil {
@@ -189,7 +200,7 @@ func (k *Kube) replicasIn(now scene) []*core.Pod {
 	return all
 }
 
-// Exits are the unexpected ends of containers since the last Apply.
+// Exits returns the unexpected terminations of containers since the last call of Apply.
 func (k *Kube) Exits() []workload.Exit {
 	replicas := map[types.UID]int{}
 	for i, p := range k.CurrentPods() {
@@ -201,7 +212,9 @@ func (k *Kube) Exits() []workload.Exit {
 		if !ok {
 			continue // Instances does not show this Pod; Doubts reports it
 		}
-		x := workload.Exit{Container: e.Container, Replica: replica, At: e.At, Reason: e.Reason, BeforeReady: e.BeforeReady}
+		x := workload.Exit{
+			Container: e.Container, Replica: replica, At: e.At, Reason: e.Reason, BeforeReady: e.BeforeReady,
+		}
 		if e.Code != nil {
 			x.Code = *e.Code
 		}
@@ -213,7 +226,8 @@ func (k *Kube) Exits() []workload.Exit {
 	return all
 }
 
-// Doubts are reasons why the trial says nothing about its settings.
+// Doubts returns the reasons why the trial says nothing about the settings under test, such as a disturbed node or
+// somebody else's change of the workload.
 func (k *Kube) Doubts() []trial.Doubt {
 	all := slices.Concat(k.doubts, k.lasting)
 	for _, text := range k.watch.foreignChanges() {

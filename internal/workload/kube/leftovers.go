@@ -14,8 +14,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
-// Leftovers finds workloads with a record (on them or on their autoscalers) or a Lease of a run. An empty namespace
-// means all.
+// Leftovers returns the workloads that a run may have left changed. Such a workload has the Lease of a run, or a record
+// of original values on itself or on one of its autoscalers. An empty namespace means all namespaces.
 func Leftovers(ctx context.Context, c *kubernetes.Client, namespace string) ([]deployed.Target, error) {
 	var all []deployed.Target
 	add := func(namespace, name string) {
@@ -25,7 +25,8 @@ func Leftovers(ctx context.Context, c *kubernetes.Client, namespace string) ([]d
 	}
 	for _, k := range []deployed.Kind{deployed.Deployment, deployed.StatefulSet, deployed.DaemonSet, deployed.Rollout} {
 		found, err := scaler{Name: k.Name, Resource: k.Resource}.list(ctx, c, namespace)
-		if err != nil && (k.Name != deployed.Rollout.Name || !apierrors.IsForbidden(err)) { // the role edit may lack Rollouts; a Lease still shows a run on one
+		// the role edit may lack Rollouts; a Lease still shows a run on one
+		if err != nil && (k.Name != deployed.Rollout.Name || !apierrors.IsForbidden(err)) {
 			return nil, err
 		}
 		for _, o := range found {
@@ -57,9 +58,13 @@ func Leftovers(ctx context.Context, c *kubernetes.Client, namespace string) ([]d
 	return all, nil
 }
 
-// restoreBy first waits to see whether the run is alive. If so, the error wraps kubernetes.ErrHeld and nothing changes.
-// If not, also removes what else the run left.
-func restoreBy(ctx context.Context, by Acquirer, c *kubernetes.Client, t deployed.Target, say func(string), also func(context.Context, deployed.Target) error) error {
+// restoreBy takes the Lease of t by calling by, and restores t. It first waits to see whether the run that holds the
+// Lease is alive. If that run is alive, the error wraps kubernetes.ErrHeld and nothing changes. Otherwise restoreBy
+// calls the function also, which removes whatever else the run left.
+func restoreBy(
+	ctx context.Context, by Acquirer, c *kubernetes.Client, t deployed.Target, say func(string),
+	also func(context.Context, deployed.Target) error,
+) error {
 	k := heldOf(c, t, Options{Notice: say})
 	err := k.acquire(ctx, by)
 	if err == nil {
@@ -71,8 +76,12 @@ func restoreBy(ctx context.Context, by Acquirer, c *kubernetes.Client, t deploye
 	return nil
 }
 
-// RestoreAll goes on if some fail, and includes copies that a killed run left.
-func RestoreAll(ctx context.Context, c *kubernetes.Client, targets []deployed.Target, say func(string), also func(context.Context, deployed.Target) error) error {
+// RestoreAll restores the targets, and deletes the copies of them that a killed run left. If a target fails, RestoreAll
+// goes on with the others and returns all errors together.
+func RestoreAll(
+	ctx context.Context, c *kubernetes.Client, targets []deployed.Target, say func(string),
+	also func(context.Context, deployed.Target) error,
+) error {
 	targets, err := withCopies(ctx, c, targets)
 	errs := []error{err}
 	for _, t := range targets {
@@ -85,7 +94,9 @@ func RestoreAll(ctx context.Context, c *kubernetes.Client, targets []deployed.Ta
 	return errors.Join(errs...)
 }
 
-func withCopies(ctx context.Context, c *kubernetes.Client, targets []deployed.Target) (all []deployed.Target, err error) {
+func withCopies(
+	ctx context.Context, c *kubernetes.Client, targets []deployed.Target,
+) (all []deployed.Target, err error) {
 	all = slices.Clone(targets)
 	for _, t := range targets {
 		made := deployed.Target{Kind: deployed.Deployment, Namespace: t.Namespace, Object: deployed.CopyName(t.Object)}

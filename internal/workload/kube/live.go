@@ -17,12 +17,14 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// Live is the user's own object under test: its autoscalers are pinned, and it is restored at the end.
+// Live is the Subject for trials on the user's own workload. The workload's autoscalers are pinned during the trials,
+// and the workload is restored at the end.
 type Live struct{ *Kube }
 
 var _ Subject = (*Live)(nil)
 
-// OpenLive checks that the limits of the object itself can be tuned. It changes nothing.
+// OpenLive reads the workload that the file names, and checks that the limits can be tuned on the workload itself
+// rather than on a copy. It changes nothing.
 func OpenLive(ctx context.Context, client *kubernetes.Client, file scenarios.File, options Options) (*Live, error) {
 	k, o, err := Open(ctx, client, file, options)
 	if err != nil {
@@ -68,18 +70,21 @@ func (k *Live) AddToPlan(ctx context.Context, p *Plan, check bool) error {
 		if err := k.still(s, scaled, e); err != nil {
 			return err
 		}
-		return p.add(ctx, s.Name+" "+scaled.GetName(), objects.StoreOf(k.client, s.Resource, k.target.Namespace), scaled, e, check)
+		return p.add(ctx, s.Name+" "+scaled.GetName(), objects.StoreOf(k.client, s.Resource, k.target.Namespace),
+			scaled, e, check)
 	})
 	for _, name := range hidden {
-		k.Say(fmt.Sprintf("this user may not see a %s: if %s has one, it may change the Pods during a trial", name, k.target))
+		k.Say(fmt.Sprintf("this user may not see a %s: if %s has one, it may change the Pods during a trial", name,
+			k.target))
 	}
 	return err
 }
 
-// RoomInQuota returns by how much each Pod may grow if a quota has this much free. The new Pods replace the old ones,
-// and may have what those have. A rollout needs one more Pod.
+// RoomInQuota returns by how much the limit of each Pod may grow, if a Pod now has the limit pod and a ResourceQuota
+// has the amount free left. The new Pods replace the old Pods, so they may also use the old Pods' share of the quota. A
+// rollout needs room for one more Pod.
 //
-// Example: 1 core is free beside 2 replicas of 1 core: (1 + 2)/3 = 1000m for a Pod, so no more.
+// Example: 1 core is free beside 2 replicas of 1 core. A Pod may have (1 + 2)/3 = 1000m, so it can't grow.
 func (k *Live) RoomInQuota(free, pod int64) int64 {
 	replicas := int64(max(k.File().Workload.Replicas, 1))
 	return max((free+replicas*pod)/(replicas+1)-pod, 0)

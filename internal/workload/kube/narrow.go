@@ -14,11 +14,13 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// narrowings limits the dry runs: what a cluster makes of memory may depend on the CPU, which it has raised before.
+// narrowings limits the dry runs of Narrowed. One is not enough, because the memory that a cluster gives a Pod may
+// depend on the CPU, which the cluster raised in the previous dry run.
 const narrowings = 4
 
-// Narrowed raises the least values of the search to what the cluster makes of them: GKE Autopilot, for one, has a webhook
-// that raises small requests. What can't be tried now is left to Plan.
+// Narrowed returns goal with the lower bounds of the search raised to the smallest values that the cluster gives a Pod.
+// GKE Autopilot, for example, has a webhook that raises small requests. If a dry run fails, Narrowed stops without an
+// error and leaves the failure for Plan to report.
 func (k *Kube) Narrowed(ctx context.Context, goal trial.Goal) (trial.Goal, error) {
 	for range narrowings {
 		asked := smallest(goal)
@@ -32,7 +34,8 @@ func (k *Kube) Narrowed(ctx context.Context, goal trial.Goal) (trial.Goal, error
 		}
 		var texts []string
 		for _, r := range raised {
-			texts = append(texts, fmt.Sprintf("%s %s", trial.Limit{Container: r.Container, Resource: r.Resource}, r.Resource.Text(r.Min)))
+			texts = append(texts, fmt.Sprintf("%s %s", trial.Limit{Container: r.Container, Resource: r.Resource},
+				r.Resource.Text(r.Min)))
 		}
 		k.Say(fmt.Sprintf("the cluster raises the resources of small Pods, so nothing below this is tried: %s; %s%s",
 			strings.Join(texts, ", "), suspect(made), k.webhooks(ctx)))
@@ -43,8 +46,9 @@ func (k *Kube) Narrowed(ctx context.Context, goal trial.Goal) (trial.Goal, error
 	return goal, nil
 }
 
-// Made returns settings as new Pods get them: a webhook may raise them, and a LimitRange has defaults. What can't be tried
-// now is left to Plan.
+// Made returns the settings that new Pods really get when they ask for the given settings: a webhook may raise values,
+// and a LimitRange adds defaults. If the dry run fails, Made returns settings unchanged and leaves the failure for Plan
+// to report.
 func (k *Kube) Made(ctx context.Context, settings trial.Settings) trial.Settings {
 	pod, err := k.madeOf(ctx, settings)
 	if err != nil {
@@ -52,7 +56,8 @@ func (k *Kube) Made(ctx context.Context, settings trial.Settings) trial.Settings
 	}
 	settings = slices.Clone(settings)
 	for i, s := range settings {
-		if got, ok := deployed.SettingsIn(pod.Spec).Of(s.Container); ok && got.Resources != deployed.WithDefaultRequests(s.Resources) {
+		if got, ok := deployed.SettingsIn(pod.Spec).Of(s.Container); ok &&
+			got.Resources != deployed.WithDefaultRequests(s.Resources) {
 			settings[i] = got
 		}
 	}
@@ -60,12 +65,13 @@ func (k *Kube) Made(ctx context.Context, settings trial.Settings) trial.Settings
 }
 
 // AdmittedSettings returns settings with requests at which the cluster leaves the limits as they are. GKE Autopilot
-// raises requests to keep CPU and memory in a ratio, and with them a limit that is lower. If there are no such
-// requests, it returns settings unchanged, and tryPod says why.
+// raises requests to keep CPU and memory in a ratio, and also raises a limit that is below the new request. If there
+// are no such requests, AdmittedSettings returns settings unchanged, and tryPod later says why.
 func (k *Kube) AdmittedSettings(ctx context.Context, settings trial.Settings) trial.Settings {
 	least := slices.Clone(settings)
 	for i, s := range least {
-		least[i].CPURequest, least[i].MemoryRequest = min(deployed.WithDefaultRequests(s.Resources).CPURequest, 1), min(deployed.WithDefaultRequests(s.Resources).MemoryRequest, scenarios.MiB)
+		least[i].CPURequest = min(deployed.WithDefaultRequests(s.Resources).CPURequest, 1)
+		least[i].MemoryRequest = min(deployed.WithDefaultRequests(s.Resources).MemoryRequest, scenarios.MiB)
 	}
 	for _, asked := range []trial.Settings{settings, least} {
 		made, err := k.madeOf(ctx, asked)
@@ -75,7 +81,8 @@ func (k *Kube) AdmittedSettings(ctx context.Context, settings trial.Settings) tr
 		got, ok := k.withRequestsOf(made, asked)
 		if ok && !slices.Equal(got, settings) && !k.toldRaised {
 			k.toldRaised = true
-			k.Say(fmt.Sprintf("the cluster changes the CPU or memory requests of Pods, so trials run with requests that it allows; their limits are those under test; %s%s",
+			k.Say(fmt.Sprintf("the cluster changes the CPU or memory requests of Pods, "+
+				"so trials run with requests that it allows; their limits are those under test; %s%s",
 				suspect(made), k.webhooks(ctx)))
 		}
 		if ok {
@@ -85,17 +92,20 @@ func (k *Kube) AdmittedSettings(ctx context.Context, settings trial.Settings) tr
 	return settings
 }
 
-// withRequestsOf takes over the requests that the cluster has raised. ok is false if it has changed more than that.
+// withRequestsOf returns asked with each request raised to the value that the cluster gave to the Pod made. ok is false
+// if the cluster has done more to a tuned container than raise its requests.
 func (k *Kube) withRequestsOf(made *core.Pod, asked trial.Settings) (_ trial.Settings, ok bool) {
 	asked = slices.Clone(asked)
 	for i, s := range asked {
-		if !slices.ContainsFunc(k.File().Workload.Containers, func(c scenarios.Container) bool { return c.Name == s.Container && c.Tune }) ||
+		if !slices.ContainsFunc(k.File().Workload.Containers,
+			func(c scenarios.Container) bool { return c.Name == s.Container && c.Tune }) ||
 			k.podDiffers(made, s.Container, s) == "" {
 			continue
 		}
 		got, _ := deployed.SettingsIn(made.Spec).Of(s.Container)
 		want := deployed.WithDefaultRequests(s.Resources)
-		asked[i].CPURequest, asked[i].MemoryRequest = max(want.CPURequest, got.CPURequest), max(want.MemoryRequest, got.MemoryRequest)
+		asked[i].CPURequest = max(want.CPURequest, got.CPURequest)
+		asked[i].MemoryRequest = max(want.MemoryRequest, got.MemoryRequest)
 		if k.podDiffers(made, s.Container, asked[i]) != "" {
 			return nil, false
 		}
@@ -103,7 +113,7 @@ func (k *Kube) withRequestsOf(made *core.Pod, asked trial.Settings) (_ trial.Set
 	return asked, true
 }
 
-// madeOf is the Pod that the cluster makes of settings, in a dry run.
+// madeOf creates a Pod with the given settings in a dry run, and returns the Pod as the cluster admitted it.
 func (k *Kube) madeOf(ctx context.Context, settings trial.Settings) (*core.Pod, error) {
 	o, err := k.subject.PlannedObject(ctx)
 	if err == nil {
@@ -128,7 +138,8 @@ func (k *Kube) madeOf(ctx context.Context, settings trial.Settings) (*core.Pod, 
 	return made, err
 }
 
-// smallest has the least values of the search, as limits and requests.
+// smallest returns the settings in which each searched limit, and the request of the same resource, is at the lower
+// bound of the search.
 func smallest(goal trial.Goal) trial.Settings {
 	all := slices.Clone(goal.Before)
 	for _, l := range goal.Limits {
@@ -136,16 +147,19 @@ func smallest(goal trial.Goal) trial.Settings {
 			switch c := &all[i]; {
 			case c.Container != l.Container:
 			case l.Resource == trial.CPU:
-				c.CPULimit, c.CPURequest = scenarios.MilliCPU(l.Min), scenarios.MilliCPU(l.Min)
+				c.CPULimit = scenarios.MilliCPU(l.Min)
+				c.CPURequest = scenarios.MilliCPU(l.Min)
 			default:
-				c.MemoryLimit, c.MemoryRequest = scenarios.Bytes(l.Min), scenarios.Bytes(l.Min)
+				c.MemoryLimit = scenarios.Bytes(l.Min)
+				c.MemoryRequest = scenarios.Bytes(l.Min)
 			}
 		}
 	}
 	return goal.Allowed(all)
 }
 
-// raisedBy compares a Pod with what was asked for.
+// raisedBy compares the Pod made, as the cluster admitted it, with the settings that were asked for. It returns a range
+// for each resource of the search that the cluster has raised, with the raised value as the minimum.
 func raisedBy(made *core.Pod, goal trial.Goal, asked trial.Settings) []trial.Range {
 	got := deployed.SettingsIn(made.Spec)
 	var all []trial.Range

@@ -15,7 +15,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
-// changedBy returns who wrote the value at p last; "" if unknown.
+// changedBy returns the field manager other than Plimsoll that last wrote the value at p, and the time of the write if
+// that is known. It returns "" if the manager is unknown.
 func changedBy(object map[string]any, p objects.Path) string {
 	u := unstructured.Unstructured{Object: object}
 	for _, m := range u.GetManagedFields() {
@@ -35,7 +36,8 @@ func changedBy(object map[string]any, p objects.Path) string {
 	return ""
 }
 
-// ownerName is e.g. "Update kubectl-create" or "Update/scale kubectl".
+// ownerName returns the name under which an entry of managedFields is recorded, such as "Update kubectl-create" or
+// "Update/scale kubectl".
 func ownerName(operation, subresource, manager any) string {
 	if subresource != nil && subresource != "" {
 		return fmt.Sprintf("%v/%v %v", operation, subresource, manager)
@@ -43,8 +45,8 @@ func ownerName(operation, subresource, manager any) string {
 	return fmt.Sprintf("%v %v", operation, manager)
 }
 
-// fieldOwners are the managers that own p. Writing a field takes it from them. Restoring returns it, so that their next
-// apply works as before.
+// fieldOwners returns the field managers, other than Plimsoll, that own the field at p. Writing a field takes the
+// ownership away from these managers. Restoring gives the ownership back, so that their next apply works as before.
 func fieldOwners(object map[string]any, p objects.Path) []string {
 	var all []string
 	u := unstructured.Unstructured{Object: object}
@@ -60,7 +62,8 @@ func fieldOwners(object map[string]any, p objects.Path) []string {
 	return all
 }
 
-// fieldNames is p as in managed fields (structured-merge-diff, fieldpath/serialize-pe.go).
+// fieldNames returns the elements of p in the notation of managedFields (structured-merge-diff,
+// fieldpath/serialize-pe.go).
 func fieldNames(p objects.Path) []string {
 	var all []string
 	for _, k := range p {
@@ -85,7 +88,8 @@ func owns(fields map[string]any, p objects.Path) bool {
 	return true
 }
 
-// own adds p to fields. An owned field without children gets "." for itself when it gets some.
+// own adds the path p to fields, which is the set of fields that one manager owns. When an owned field gets its first
+// child, the field also gets the key ".", which says that the field itself is still owned.
 func own(fields map[string]any, p objects.Path) {
 	there := true
 	for i, name := range fieldNames(p) {
@@ -95,7 +99,8 @@ func own(fields map[string]any, p objects.Path) {
 		next, ok := fields[name].(map[string]any)
 		if !ok {
 			next = map[string]any{}
-			fields[name], there = next, false
+			fields[name] = next
+			there = false
 		}
 		fields = next
 	}
@@ -122,8 +127,10 @@ func returnOwnership(e *objects.Edit, r record) {
 		e.Add("test", path+"/fieldsV1", fields)
 		fields = runtime.DeepCopyJSON(fields)
 		for _, p := range lost[owner] {
-			// The API server drops a map that has lost its last key. Whoever wrote it by an update owned the map itself too.
-			if in := p[:len(p)-1]; m["operation"] == "Update" && slices.Equal(in, podRequestsPath) && !owns(fields, in) {
+			// The API server drops a map that has lost its last key. A manager that wrote the key by an update
+			// owned the map itself too.
+			if in := p[:len(p)-1]; m["operation"] == "Update" && slices.Equal(in, podRequestsPath) &&
+				!owns(fields, in) {
 				own(fields, in)
 			}
 			own(fields, p)
@@ -134,7 +141,8 @@ func returnOwnership(e *objects.Edit, r record) {
 	appendOwners(e, lost)
 }
 
-// appendOwners recreates the entries of managers that owned nothing but what Plimsoll changed.
+// appendOwners recreates the managedFields entries of the managers that owned only fields that Plimsoll changed. lost
+// maps each of these managers to the fields that it owned.
 func appendOwners(e *objects.Edit, lost map[string][]objects.Path) {
 	for _, owner := range slices.Sorted(maps.Keys(lost)) {
 		operation, manager, _ := strings.Cut(owner, " ")
@@ -146,14 +154,15 @@ func appendOwners(e *objects.Edit, lost map[string][]objects.Path) {
 			"manager": manager, "apiVersion": e.Object["apiVersion"], "fieldsType": "FieldsV1", "fieldsV1": fields,
 		}
 		if how, subresource, ok := strings.Cut(operation, "/"); ok {
-			operation, added["subresource"] = how, subresource
+			operation = how
+			added["subresource"] = subresource
 		}
 		added["operation"] = operation
 		e.Add("add", "/metadata/managedFields/-", added)
 	}
 }
 
-// disown removes Plimsoll from the managed fields.
+// disown removes Plimsoll's entries from the managedFields of the edited object.
 func disown(e *objects.Edit) {
 	removed := 0
 	for i, m := range objects.MapsAt(e.Object, "metadata", "managedFields") {

@@ -51,8 +51,9 @@ func verticalPodAutoscaler() scaler {
 		}}
 }
 
-// unboost keeps a VPA from giving Pods more CPU while they start, which it does in mode Off too. The boost is made neutral, not
-// removed: with its feature gate off, the VPA's webhook would refuse to take it back.
+// unboost keeps a VPA from giving Pods more CPU while they start, which a VPA does even in mode Off. The startup boost
+// is set to a neutral value rather than removed: if the feature gate is off, the VPA's webhook would refuse to let the
+// boost be added again.
 func unboost(r *record, e *objects.Edit) (err error) {
 	list := objects.Path{"spec", "resourcePolicy", "containerPolicies"}
 	policies, _ := list.At(runtime.DeepCopyJSON(e.Object)).([]any)
@@ -74,7 +75,8 @@ func unboost(r *record, e *objects.Edit) (err error) {
 	return err
 }
 
-// list returns none if the cluster lacks the kind. The API server calls that forbidden if no role grants it.
+// list returns the objects of this kind in the namespace, or nil if the cluster does not have the kind. The API server
+// answers Forbidden for a missing kind if no role grants access to the kind, so list then asks the discovery API.
 func (s scaler) list(ctx context.Context, c *kubernetes.Client, namespace string) ([]objects.Object, error) {
 	found, err := objects.ListAll(ctx, objects.StoreOf(c, s.Resource, namespace).List)
 	absent := err
@@ -90,8 +92,9 @@ func (s scaler) list(ctx context.Context, c *kubernetes.Client, namespace string
 	return lists.Map(found.Items, func(u unstructured.Unstructured) objects.Object { return objects.Of(u.Object) }), nil
 }
 
-// pinned calls each for the autoscalers of the workload. hidden are the kinds that this user may not
-// see. HPAs must be visible.
+// pinned calls the function each for every autoscaler of the workload, except for an HPA that a ScaledObject controls.
+// hidden lists the kinds of autoscaler that this user may not list. If the user may not list HPAs, pinned returns an
+// error.
 func (k *Live) pinned(ctx context.Context, each func(scaler, objects.Object) error) (hidden []string, err error) {
 	for _, s := range scalers() {
 		all, err := s.list(ctx, k.client, k.target.Namespace)
@@ -104,7 +107,8 @@ func (k *Live) pinned(ctx context.Context, each func(scaler, objects.Object) err
 		}
 		for _, o := range all {
 			owner := meta.GetControllerOf(&o)
-			if kubernetes.Targets(o.Unstructured, k.target.Group(), k.target.Name, k.target.Object) && (owner == nil || owner.Kind != "ScaledObject") {
+			if kubernetes.Targets(o.Unstructured, k.target.Group(), k.target.Name, k.target.Object) &&
+				(owner == nil || owner.Kind != "ScaledObject") {
 				if err := each(s, o); err != nil {
 					return hidden, err
 				}
@@ -114,8 +118,8 @@ func (k *Live) pinned(ctx context.Context, each func(scaler, objects.Object) err
 	return hidden, nil
 }
 
-// pin stops every autoscaler of the workload. An HPA pinned at other replicas may change the workload before Plimsoll
-// does, so these are recorded first.
+// pin stops every autoscaler of the workload from changing anything. An HPA that is pinned at another number of
+// replicas may scale the workload before Plimsoll does, so pin records the workload's replicas first.
 func (k *Live) pin(ctx context.Context) error {
 	_, err := k.pinned(ctx, func(s scaler, o objects.Object) error {
 		if s.scales && !k.target.OnEveryNode {
@@ -123,9 +127,10 @@ func (k *Live) pin(ctx context.Context) error {
 				return err
 			}
 		}
-		_, err := objects.StoreOf(k.client, s.Resource, k.target.Namespace).Change(ctx, o.GetName(), func(o objects.Object, e *objects.Edit) error {
-			return k.still(s, o, e)
-		})
+		_, err := objects.StoreOf(k.client, s.Resource, k.target.Namespace).Change(ctx, o.GetName(),
+			func(o objects.Object, e *objects.Edit) error {
+				return k.still(s, o, e)
+			})
 		if err != nil && !apierrors.IsNotFound(err) {
 			return fmt.Errorf("pin %s %s: %w", s.Name, o.GetName(), err)
 		}
@@ -134,7 +139,8 @@ func (k *Live) pin(ctx context.Context) error {
 	return err
 }
 
-// noteReplicas records the replicas of the workload, now and wanted.
+// noteReplicas saves the present and the wanted number of replicas in the workload's record, without scaling the
+// workload.
 func (k *Live) noteReplicas(ctx context.Context) error {
 	_, err := k.objects.Change(ctx, k.target.Object, func(o objects.Object, e *objects.Edit) error {
 		r, err := recordOf(o.Object)
@@ -153,7 +159,8 @@ func (k *Live) noteReplicas(ctx context.Context) error {
 	return nil
 }
 
-// recordOn returns this run's record of an autoscaler, or a new one.
+// recordOn returns the record that this run has saved on the autoscaler, or a new record if there is none. It returns
+// an error if another run has changed the autoscaler.
 func (k *Live) recordOn(autoscaler objects.Object) (*record, error) {
 	r, err := recordOf(autoscaler.Object)
 	if r != nil && r.Run != k.run {
@@ -173,7 +180,7 @@ func (k *Live) still(s scaler, o objects.Object, e *objects.Edit) error {
 	return r.save(e)
 }
 
-// unpin restores the autoscalers that were changed for t.
+// unpin restores the autoscalers that Plimsoll changed for the workload t.
 func unpin(ctx context.Context, c *kubernetes.Client, t deployed.Target, say func(string)) error {
 	for _, s := range scalers() {
 		all, err := s.list(ctx, c, t.Namespace)
@@ -192,7 +199,9 @@ func unpin(ctx context.Context, c *kubernetes.Client, t deployed.Target, say fun
 	return nil
 }
 
-func (s scaler) release(ctx context.Context, c *kubernetes.Client, o objects.Object, t deployed.Target, say func(string)) error {
+func (s scaler) release(
+	ctx context.Context, c *kubernetes.Client, o objects.Object, t deployed.Target, say func(string),
+) error {
 	r, err := recordOf(o.Object)
 	if err != nil || r == nil || r.For != t.String() {
 		return err
@@ -217,8 +226,8 @@ func (s scaler) release(ctx context.Context, c *kubernetes.Client, o objects.Obj
 	return nil
 }
 
-// forget removes the record and Plimsoll's field ownership. That needs its own patch: the sender of a patch owns the
-// values it changes.
+// forget removes the record annotation and Plimsoll's field ownership from o. This needs a separate patch after the
+// values are restored, because the sender of a patch becomes the owner of the values that the patch changes.
 func forget(o objects.Object, e *objects.Edit) error {
 	r, err := recordOf(o.Object)
 	if err != nil || r == nil {
@@ -232,7 +241,8 @@ func forget(o objects.Object, e *objects.Edit) error {
 	return nil
 }
 
-// AutoscalerResource is false for a kind that is no autoscaler.
+// AutoscalerResource returns the API resource of a kind of autoscaler. The second result is false if the kind is not an
+// autoscaler.
 func AutoscalerResource(kind string) (schema.GroupVersionResource, bool) {
 	found, known := lists.Find(scalers(), func(s scaler) bool { return s.Name == kind })
 	return found.Resource, known

@@ -16,7 +16,7 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// Plan is what a search changes in the cluster when it begins.
+// Plan describes what a search will change in the cluster when the search begins.
 type Plan struct {
 	// Worker: the file gives the copy a test queue.
 	Worker bool
@@ -38,7 +38,8 @@ type Plan struct {
 	// Policies are the NetworkPolicies that treat the copy differently, and Unseen says which could not be read.
 	Policies []string
 	Unseen   string
-	// Monitored: an SLO is a query, so the copy is scraped as the live Pods are. SharedNames are labels that name both as one service.
+	// Monitored: an SLO is a query, so the copy is scraped as the live Pods are.
+	// SharedNames are labels that name the copy and the live Pods as one service.
 	Monitored   bool
 	SharedNames []string
 	// Version is nil if the copy runs the deployed version.
@@ -52,11 +53,12 @@ type Plan struct {
 	JVM     bool
 }
 
-// PlannedChange has one line for each field.
+// PlannedChange describes the change of one object. Text has one line for each changed field.
 type PlannedChange struct{ Object, Text string }
 
-// Plan returns what a search with settings as its first trial will change. With check, the cluster validates each
-// change in a dry run. Without limits in the goal only settings are tried.
+// Plan returns what a search will change if its first trial uses settings. If check is true, the cluster validates each
+// change in a dry run. Plan also tries the largest limits of the search; if the goal has no limits to search, only
+// settings are tried.
 func (k *Kube) Plan(ctx context.Context, goal trial.Goal, settings trial.Settings, check bool) (Plan, error) {
 	var plan Plan
 	o, err := k.subject.PlannedObject(ctx)
@@ -64,7 +66,9 @@ func (k *Kube) Plan(ctx context.Context, goal trial.Goal, settings trial.Setting
 		return plan, err
 	}
 	template := k.Template()
-	plan.System, plan.Startup, plan.JVM = deployed.WhyClusterNeeds(k.Original(), template), k.liveStartup(ctx), slices.ContainsFunc(template.Spec.Containers, deployed.LooksLikeJVM)
+	plan.System = deployed.WhyClusterNeeds(k.Original(), template)
+	plan.Startup = k.liveStartup(ctx)
+	plan.JVM = slices.ContainsFunc(template.Spec.Containers, deployed.LooksLikeJVM)
 	for _, why := range slices.Concat(kubernetes.Unmeasurable(template.Spec), podLevelNotes(template.Spec)) {
 		k.Say(fmt.Sprintf("%s: %s", k.Original(), why))
 	}
@@ -73,7 +77,8 @@ func (k *Kube) Plan(ctx context.Context, goal trial.Goal, settings trial.Setting
 		plan.Services = append(plan.Services, "Service "+s.Name)
 	}
 	if r, err := recordOf(o.Object); err == nil && r != nil {
-		plan.Leftover, check = r.Run, false
+		plan.Leftover = r.Run
+		check = false
 	}
 	if o, err = original(o); err != nil {
 		return plan, err
@@ -92,29 +97,35 @@ func (k *Kube) Plan(ctx context.Context, goal trial.Goal, settings trial.Setting
 	return plan, k.tryBounds(ctx, o, goal)
 }
 
-// liveStartup takes the quickest Pod: one that has failed a probe since became Ready again much later. So may that one have.
+// liveStartup returns the shortest time that a live Pod took to become Ready, or 0 if that is not known. It takes the
+// shortest time because a Pod that has failed a probe since its start became Ready again much later. Even the quickest
+// Pod may have done so, so times above the workload's startup limit are ignored.
 func (k *Kube) liveStartup(ctx context.Context) (quickest time.Duration) {
 	pods, _ := k.LivePods(ctx) // the estimate can do without
 	for _, p := range pods {
-		if took := startup([]*core.Pod{p}); took > 0 && took <= k.File().Workload.Startup && (quickest == 0 || took < quickest) {
+		if took := startup([]*core.Pod{p}); took > 0 && took <= k.File().Workload.Startup &&
+			(quickest == 0 || took < quickest) {
 			quickest = took
 		}
 	}
 	return quickest
 }
 
-// tryBounds checks now, not after an hour, that the cluster accepts the largest limits of the search.
+// tryBounds checks in a dry run that the cluster accepts the largest limits of the search, so that a refusal comes now
+// and not after an hour.
 func (k *Kube) tryBounds(ctx context.Context, o objects.Object, goal trial.Goal) error {
 	if len(goal.Limits) == 0 {
 		return nil
 	}
-	if err := k.writeTried(ctx, o, objects.NewEdit(o.Object), k.AdmittedSettings(ctx, largest(goal)), k.run+"-0"); err != nil {
+	if err := k.writeTried(ctx, o, objects.NewEdit(o.Object), k.AdmittedSettings(ctx, largest(goal)),
+		k.run+"-0"); err != nil {
 		return fmt.Errorf("with the largest limits of the search: %w", err)
 	}
 	return nil
 }
 
-// largest has the largest limits, and requests that the namespace allows with them.
+// largest returns the settings with the largest limits of the search, and with requests that the namespace allows for
+// these limits.
 func largest(goal trial.Goal) trial.Settings {
 	most := goal.Before
 	for _, l := range goal.Limits {
@@ -123,7 +134,9 @@ func largest(goal trial.Goal) trial.Settings {
 	return goal.Allowed(most)
 }
 
-func (p *Plan) add(ctx context.Context, name string, in objects.Store, o objects.Object, e *objects.Edit, check bool) error {
+func (p *Plan) add(
+	ctx context.Context, name string, in objects.Store, o objects.Object, e *objects.Edit, check bool,
+) error {
 	patch, err := e.Patch()
 	if err != nil || patch == nil {
 		return err
@@ -138,13 +151,14 @@ func (p *Plan) add(ctx context.Context, name string, in objects.Store, o objects
 	return nil
 }
 
-// changesText has one change per line.
+// changesText describes the operations of the edit for the user, one change per line.
 func changesText(e *objects.Edit) string {
 	var b strings.Builder
 	for _, o := range e.Ops {
 		switch o.Op {
 		case "add":
-			if o.Path == (objects.Path{"metadata", "annotations", recordAnnotation}).String() || o.Path == "/metadata/annotations" {
+			if o.Path == (objects.Path{"metadata", "annotations", recordAnnotation}).String() ||
+				o.Path == "/metadata/annotations" {
 				fmt.Fprintf(&b, "record the original values in annotation %s\n", recordAnnotation)
 				continue
 			}
@@ -157,7 +171,7 @@ func changesText(e *objects.Edit) string {
 	return b.String()
 }
 
-// VersionPlan is what the user has to know before a version runs that is not deployed.
+// VersionPlan holds what the user has to know before a copy runs a version of the workload that is not deployed.
 type VersionPlan struct {
 	// Deployed is false if the namespace has no earlier version.
 	Deployed bool

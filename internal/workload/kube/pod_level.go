@@ -21,9 +21,11 @@ import (
 
 var podRequestsPath = objects.Path{"spec", "template", "spec", "resources", "requests"}
 
-// overriding are the Pod's requests that would hide those of settings.
+// overriding returns the resources whose Pod-level request would override the container requests in settings. These are
+// the resources for which spec has a Pod-level request and settings change the request of a tuned container.
 func overriding(spec core.PodSpec, tuned []scenarios.Container, settings trial.Settings) (all []trial.Resource) {
-	pod, now := trial.Settings{{Resources: deployed.PodLevelResources(spec)}}, deployed.SettingsIn(spec)
+	pod := trial.Settings{{Resources: deployed.PodLevelResources(spec)}}
+	now := deployed.SettingsIn(spec)
 	for _, r := range []trial.Resource{trial.CPU, trial.Memory} {
 		if pod.Request(trial.Limit{Resource: r}) > 0 && slices.ContainsFunc(tuned, func(c scenarios.Container) bool {
 			l := trial.Limit{Container: c.Name, Resource: r}
@@ -35,8 +37,8 @@ func overriding(spec core.PodSpec, tuned []scenarios.Container, settings trial.S
 	return all
 }
 
-// WritePodLevel makes the Pod's own values fit the new settings of its containers, and returns each change as text.
-// injected says that its Pods get containers that spec lacks.
+// WritePodLevel adjusts the Pod-level requests and limits to the new settings of the containers, and returns each
+// change as text. injected says that the Pods get injected containers that spec does not list.
 func WritePodLevel(e *objects.Edit, spec core.PodSpec, settings trial.Settings, injected bool) ([]string, error) {
 	change := autoscaling.PodChange{Own: deployed.PodLevelResources(spec), Injected: injected}
 	for i, c := range slices.Concat(spec.InitContainers, spec.Containers) {
@@ -61,14 +63,15 @@ func WritePodLevel(e *objects.Edit, spec core.PodSpec, settings trial.Settings, 
 	return changes, nil
 }
 
-// PodLevelField is a change of one request or limit of the Pod as a whole.
+// PodLevelField is a change of one Pod-level request or limit.
 type PodLevelField struct {
 	kind     string
 	resource trial.Resource
 	was, is  int64
 }
 
-// PodLevelFields are those that differ.
+// PodLevelFields returns a change for each Pod-level request or limit that differs between the old resources, was, and
+// the new resources, is.
 func PodLevelFields(was, is scenarios.Resources) []PodLevelField {
 	return slices.DeleteFunc([]PodLevelField{
 		{"request", trial.CPU, int64(was.CPURequest), int64(is.CPURequest)},
@@ -99,8 +102,9 @@ func podLevelNotes(spec core.PodSpec) (all []string) {
 		all = append(all, "its Pods have limits of their own (spec.resources), so nothing above these is tried")
 	}
 	if pod.CPURequest > 0 || pod.MemoryRequest > 0 {
-		all = append(all, "its Pods have requests of their own (spec.resources), which count instead of those of their containers. "+
-			"The trials remove them, and so does \"plimsoll apply\", unless the Pod needs them to stay Guaranteed")
+		all = append(all,
+			"its Pods have requests of their own (spec.resources), which count instead of those of their containers. "+
+				"The trials remove them, and so does \"plimsoll apply\", unless the Pod needs them to stay Guaranteed")
 	}
 	return all
 }

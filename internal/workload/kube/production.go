@@ -16,16 +16,19 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
-// lookEvery is short: the load has to stop within 5 seconds, and its Pod needs one or two to end.
+// lookEvery is how often the Pods that serve users are checked. The interval is short because the load has to stop
+// within 5 seconds, and the Pod that generates the load needs one or two seconds to end.
 const lookEvery = time.Second
 
-// Production are the Pods that serve users and are not under test: a copy's original, and other Pods of its Services.
+// Production watches the Pods that serve users and are not under test. These are the Pods of the workload that was
+// copied, and the other Pods behind the workload's Services.
 type Production struct {
 	workload  *Kube
 	selectors []string
 	// progress counts the Pods of a copy's original. nil: Pods may go.
 	progress func(context.Context) (deployed.Progress, error)
-	// missing is how many of them were not Ready when the run began. short is true from an eviction until no more are missing.
+	// missing is how many Pods of the original were not Ready when the run began. short is true from an eviction
+	// until no more Pods than that are missing.
 	missing int
 	short   bool
 	seen    map[types.UID]served
@@ -35,19 +38,21 @@ type Production struct {
 	killed []string
 }
 
-// served is how a Pod was when it was last seen well.
+// served is the state of a Pod at the last check that found no harm.
 type served struct {
 	name     string
 	ready    bool
 	restarts int32
 }
 
-// Production knows only the original's Pods if this user may not see Services.
+// Production returns the Pods that serve users and are not under test. If this user may not list Services, the result
+// covers only the Pods of the workload that was copied.
 func (k *Kube) Production(ctx context.Context) (*Production, error) {
 	return k.subject.ReadProduction(ctx)
 }
 
-// ProductionWithOriginal returns the Pods of a copy's original, and the other Pods of its Services.
+// ProductionWithOriginal returns the Pods of the workload that was copied, and the other Pods behind that workload's
+// Services.
 func (k *Kube) ProductionWithOriginal(ctx context.Context) (*Production, error) {
 	if !k.IsDeployed() {
 		return k.othersOf(ctx, &Production{})
@@ -64,7 +69,7 @@ func (k *Kube) ProductionWithOriginal(ctx context.Context) (*Production, error) 
 	return k.othersOf(ctx, &Production{selectors: []string{selector}, progress: k.ReadProgress, missing: missing})
 }
 
-// othersOf adds the Pods of the workload's Services to p.
+// othersOf adds the Pods behind the workload's Services to p, notes the present state of all Pods of p, and returns p.
 func (k *Kube) othersOf(ctx context.Context, p *Production) (*Production, error) {
 	p.workload = k
 	services, _ := k.ServicesSelecting(ctx, k.Template()) // none if this user may not see them
@@ -77,8 +82,9 @@ func (k *Kube) othersOf(ctx context.Context, p *Production) (*Production, error)
 	return p, err
 }
 
-// Disturbed returns an error when one of the Pods restarts or is no longer Ready, or nil once ctx is done. The error is
-// kubernetes.Evicted if a Pod has left, and the others have to carry its traffic.
+// Disturbed blocks until one of the Pods restarts or is no longer Ready, and returns an error that says so. It returns
+// nil once ctx is done. The error is a kubernetes.Evicted if a Pod has been removed and the other Pods have to carry
+// its traffic.
 func (p *Production) Disturbed(ctx context.Context) error {
 	next := time.Tick(lookEvery)
 	for ctx.Err() == nil {
@@ -93,14 +99,15 @@ func (p *Production) Disturbed(ctx context.Context) error {
 	return nil
 }
 
-// AwaitReplaced waits until the live Pods that left are replaced. It fails if that takes too long, or if a Pod is harmed meanwhile.
+// AwaitReplaced waits until the evicted live Pods have been replaced. It returns an error if the replacement takes too
+// long, or if a Pod restarts or stops being Ready in the meantime.
 func (p *Production) AwaitReplaced(ctx context.Context) error {
 	if !p.short {
 		return nil
 	}
 	limit := ScheduledWithin + p.workload.File().Workload.Startup
 	for began, told := time.Now(), false; ; told = true {
-		if why, err := p.look(ctx); err != nil || why != nil && !errors.As(why, new(kubernetes.Evicted)) {
+		if why, err := p.look(ctx); err != nil || (why != nil && !errors.As(why, new(kubernetes.Evicted))) {
 			return cmp.Or(err, why)
 		}
 		switch few, err := p.fewer(ctx); {
@@ -118,7 +125,9 @@ func (p *Production) AwaitReplaced(ctx context.Context) error {
 	}
 }
 
-// look asks for the newest state: an older list from another API server's cache could show a Pod that is not Ready yet.
+// look lists the Pods and compares them with their state at the previous call. why says how a Pod was disturbed, and is
+// nil if none was. err is a failure to read the cluster. look asks for the newest state, because an older list from
+// another API server's cache could show a Pod as not yet Ready.
 func (p *Production) look(ctx context.Context) (why, err error) {
 	now := map[types.UID]*core.Pod{}
 	for _, selector := range p.selectors {
@@ -148,7 +157,7 @@ func (p *Production) look(ctx context.Context) (why, err error) {
 	}
 	for uid, was := range p.seen {
 		pod := now[uid]
-		if p.progress == nil || !was.ready || pod != nil && !kubernetes.Leaving(pod) {
+		if p.progress == nil || !was.ready || (pod != nil && !kubernetes.Leaving(pod)) {
 			continue
 		}
 		if few, err := p.fewer(ctx); err != nil {
@@ -157,7 +166,8 @@ func (p *Production) look(ctx context.Context) (why, err error) {
 			why = kubernetes.Evicted{Who: "live Pod " + was.name}
 		}
 	}
-	p.seen, p.short = map[types.UID]served{}, p.short || why != nil
+	p.seen = map[types.UID]served{}
+	p.short = p.short || why != nil
 	for uid, pod := range now {
 		if !kubernetes.Leaving(pod) {
 			p.seen[uid] = served{pod.Name, !deployed.ReadySince(pod).IsZero(), restartsOf(pod)}
@@ -166,8 +176,9 @@ func (p *Production) look(ctx context.Context) (why, err error) {
 	return why, nil
 }
 
-// firstSilence is true during the first minute in which nodes stop reporting. A lost Spot node or an outage of the API server explains
-// that once. If it happens again, the load may be the cause.
+// firstSilence reports whether less than a minute has passed since a node of these Pods first stopped reporting. The
+// first call starts the minute. A lost Spot node or an outage of the API server explains one such event. If nodes stop
+// reporting again, the load may be the cause.
 func (p *Production) firstSilence() bool {
 	if p.silentAt.IsZero() {
 		p.silentAt = time.Now()
@@ -175,7 +186,8 @@ func (p *Production) firstSilence() bool {
 	return time.Since(p.silentAt) < time.Minute
 }
 
-// worse ignores Pods that leave for a routine reason.
+// worse returns a message if the Pod was Ready and has since restarted or stopped being Ready, and "" otherwise. It
+// ignores a Pod that is being removed for a routine reason.
 func (was served) worse(pod *core.Pod) string {
 	switch {
 	case kubernetes.Leaving(pod) || !was.ready:
@@ -188,12 +200,16 @@ func (was served) worse(pod *core.Pod) string {
 	return ""
 }
 
-// killedSince is the container whose OOM kill explains why the Pod is worse than it was; "" if none does.
+// killedSince returns the name of the container whose OOM kill explains why the Pod has restarted or is no longer
+// Ready. It returns "" if no OOM kill explains the change.
 func (was served) killedSince(pod *core.Pod) (container string) {
 	var newest time.Time
 	for _, s := range kubernetes.ContainerStatuses(pod) {
-		if end := cmp.Or(s.State.Terminated, s.LastTerminationState.Terminated); end != nil && !end.FinishedAt.Time.Before(newest) {
-			if newest, container = end.FinishedAt.Time, s.Name; end.Reason != "OOMKilled" || s.State.Running != nil && restartsOf(pod) == was.restarts {
+		if end := cmp.Or(s.State.Terminated, s.LastTerminationState.Terminated); end != nil &&
+			!end.FinishedAt.Time.Before(newest) {
+			newest = end.FinishedAt.Time
+			container = s.Name
+			if end.Reason != "OOMKilled" || (s.State.Running != nil && restartsOf(pod) == was.restarts) {
 				container = ""
 			}
 		}
@@ -208,7 +224,8 @@ func restartsOf(pod *core.Pod) (n int32) {
 	return n
 }
 
-// fewer says how many Pods are Ready if more are missing than at the start; "" if the original was only scaled down.
+// fewer returns a message with the number of Ready Pods if the original workload lacks more Pods than at the start of
+// the run. Otherwise it returns "", as it does if the workload was only scaled down.
 func (p *Production) fewer(ctx context.Context) (string, error) {
 	now, err := p.progress(ctx)
 	if err != nil || now.Ready+p.missing >= now.Want {

@@ -13,11 +13,14 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// Ranges come from the Pod's own limits, LimitRanges, ResourceQuotas and the largest node. What this user may not read is
-// left out; the API server refuses what exceeds it.
+// Ranges returns the bounds that the cluster puts on the resources of the containers. The bounds come from the
+// Pod-level limits, LimitRanges, ResourceQuotas and the largest node. Objects that this user may not read are left out;
+// the API server still refuses values that exceed their bounds.
 func (k *Kube) Ranges(ctx context.Context) []trial.Range {
 	t := k.Template()
-	tuned := slices.DeleteFunc(slices.Clone(k.File().Workload.Containers), func(c scenarios.Container) bool { return !c.Tune })
+	tuned := slices.DeleteFunc(slices.Clone(k.File().Workload.Containers), func(c scenarios.Container) bool {
+		return !c.Tune
+	})
 	all := deployed.RangesWithinPod(t.Spec, int64(len(tuned)))
 	if list, err := objects.ListAll(ctx, k.client.Typed.CoreV1().LimitRanges(k.target.Namespace).List); err == nil {
 		for _, l := range list.Items {
@@ -39,7 +42,7 @@ func (k *Kube) Ranges(ctx context.Context) []trial.Range {
 	return all
 }
 
-// rangesOf returns CPU in millicores and memory in bytes.
+// rangesOf returns the bounds that an item of a LimitRange sets, with CPU in millicores and memory in bytes.
 func rangesOf(item core.LimitRangeItem) []trial.Range {
 	return []trial.Range{
 		{Resource: trial.CPU, Min: item.Min.Cpu().MilliValue(), Max: item.Max.Cpu().MilliValue(),
@@ -50,7 +53,8 @@ func rangesOf(item core.LimitRangeItem) []trial.Range {
 }
 
 func largestNode(nodes []core.Node) []trial.Range {
-	cpu, memory := trial.Range{Resource: trial.CPU, Spare: true}, trial.Range{Resource: trial.Memory, Spare: true}
+	cpu := trial.Range{Resource: trial.CPU, Spare: true}
+	memory := trial.Range{Resource: trial.Memory, Spare: true}
 	for _, n := range nodes {
 		cpu.Max = max(cpu.Max, n.Status.Allocatable.Cpu().MilliValue())
 		memory.Max = max(memory.Max, n.Status.Allocatable.Memory().Value())
@@ -58,10 +62,12 @@ func largestNode(nodes []core.Node) []trial.Range {
 	return []trial.Range{cpu, memory}
 }
 
-// underQuota divides what a quota on limits leaves for each Pod among its tuned containers. A quota with scopes may not
-// count these Pods and is ignored.
+// underQuota returns the largest limits that the ResourceQuota q allows for the tuned containers. The room that q
+// leaves for each Pod is divided evenly among these containers. For a quota with scopes underQuota returns nil, because
+// such a quota may not count these Pods.
 func (k *Kube) underQuota(q core.ResourceQuota) []trial.Range {
-	w, o := k.File().Workload, k.options
+	w := k.File().Workload
+	o := k.options
 	if len(q.Spec.Scopes) > 0 || q.Spec.ScopeSelector != nil {
 		return nil
 	}
@@ -73,8 +79,12 @@ func (k *Kube) underQuota(q core.ResourceQuota) []trial.Range {
 		value func(resource.Quantity) int64
 		limit func(scenarios.Resources) int64
 	}{
-		{core.ResourceLimitsCPU, o.OtherPods[core.ResourceCPU], trial.CPU, func(q resource.Quantity) int64 { return q.MilliValue() }, func(r scenarios.Resources) int64 { return int64(r.CPULimit) }},
-		{core.ResourceLimitsMemory, o.OtherPods[core.ResourceMemory], trial.Memory, func(q resource.Quantity) int64 { return q.Value() }, func(r scenarios.Resources) int64 { return int64(r.MemoryLimit) }},
+		{core.ResourceLimitsCPU, o.OtherPods[core.ResourceCPU], trial.CPU,
+			func(q resource.Quantity) int64 { return q.MilliValue() },
+			func(r scenarios.Resources) int64 { return int64(r.CPULimit) }},
+		{core.ResourceLimitsMemory, o.OtherPods[core.ResourceMemory], trial.Memory,
+			func(q resource.Quantity) int64 { return q.Value() },
+			func(r scenarios.Resources) int64 { return int64(r.MemoryLimit) }},
 	} {
 		hard, ok := q.Status.Hard[of.name]
 		if !ok {

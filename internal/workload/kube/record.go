@@ -17,8 +17,8 @@ const recordAnnotation = "plimsoll.dev/record"
 
 const recordVersion = 1
 
-// record has the values from before Plimsoll's changes and those that it wrote. It is an annotation of the object until
-// all changes are undone.
+// record holds the values that an object had before Plimsoll changed it, and the values that Plimsoll wrote. The record
+// is kept in an annotation of the object until all changes are undone.
 type record struct {
 	Version int    `json:"version"`
 	Run     string `json:"run"`
@@ -32,7 +32,7 @@ type record struct {
 	Fields []field `json:"fields"`
 }
 
-// field is a changed value; nil means absent.
+// field is the entry of a record for one changed value. A nil Was or Set means that the value is absent.
 type field struct {
 	At  objects.Path `json:"at"`
 	Was any          `json:"was,omitempty"`
@@ -43,12 +43,12 @@ type field struct {
 	Free bool `json:"free,omitempty"`
 	// Made is the number of maps created around it.
 	Made int `json:"made,omitempty"`
-	// Owners are its earlier field managers, see owners.
+	// Owners are its earlier field managers, see fieldOwners.
 	Owners []string `json:"owners,omitempty"`
 }
 
-// decodeRecord accepts only fields that Plimsoll changes: the annotation's author may have fewer rights than whoever
-// restores.
+// decodeRecord parses the text of a record annotation. It accepts only fields that Plimsoll changes, because the author
+// of the annotation may have fewer rights than the user who restores the object.
 func decodeRecord(text string) (record, error) {
 	var r record
 	if err := apijson.Unmarshal([]byte(text), &r); err != nil {
@@ -56,7 +56,8 @@ func decodeRecord(text string) (record, error) {
 	}
 	switch {
 	case r.Version != recordVersion:
-		return record{}, fmt.Errorf("annotation %s has version %d; this plimsoll reads version %d", recordAnnotation, r.Version, recordVersion)
+		return record{}, fmt.Errorf("annotation %s has version %d; this plimsoll reads version %d", recordAnnotation,
+			r.Version, recordVersion)
 	case r.Run == "":
 		return record{}, fmt.Errorf("annotation %s has no run", recordAnnotation)
 	}
@@ -71,12 +72,16 @@ func decodeRecord(text string) (record, error) {
 	return r, nil
 }
 
-var recorded = regexp.MustCompile(`^(/spec/(replicas|revisionHistoryLimit|minReplicas|maxReplicas|minReplicaCount|maxReplicaCount` +
-	`|updatePolicy/updateMode|metrics|triggers|resourcePolicy/containerPolicies|startupBoost/cpu/(factor|quantity)|template/spec/resources/requests/(cpu|memory)` +
-	`|template/spec/(containers|initContainers)/\[[a-z0-9-]+\]/resources/(limits|requests)/(cpu|memory)` +
-	`|template/metadata/annotations/(plimsoll\.dev~1trial|karpenter\.sh~1do-not-disrupt|cluster-autoscaler\.kubernetes\.io~1safe-to-evict))|/metadata/annotations/autoscaling\.keda\.sh~1paused)$`)
+var recorded = regexp.MustCompile(
+	`^(/spec/(replicas|revisionHistoryLimit|minReplicas|maxReplicas|minReplicaCount|maxReplicaCount` +
+		`|updatePolicy/updateMode|metrics|triggers|resourcePolicy/containerPolicies` +
+		`|startupBoost/cpu/(factor|quantity)|template/spec/resources/requests/(cpu|memory)` +
+		`|template/spec/(containers|initContainers)/\[[a-z0-9-]+\]/resources/(limits|requests)/(cpu|memory)` +
+		`|template/metadata/annotations/(plimsoll\.dev~1trial|karpenter\.sh~1do-not-disrupt` +
+		`|cluster-autoscaler\.kubernetes\.io~1safe-to-evict))` +
+		`|/metadata/annotations/autoscaling\.keda\.sh~1paused)$`)
 
-// listed are those that hold lists.
+// listed matches the paths of the recorded fields that hold lists.
 var listed = regexp.MustCompile(`^/spec/(metrics|triggers|resourcePolicy/containerPolicies)$`)
 
 func (f field) check() error {
@@ -108,7 +113,7 @@ func (r record) encode() (string, error) {
 	return string(text), err
 }
 
-// recordOf returns nil if there is none.
+// recordOf returns the record in the object's annotation, or nil if the object has no record.
 func recordOf(object map[string]any) (*record, error) {
 	text, _ := objects.Path{"metadata", "annotations", recordAnnotation}.At(object).(string)
 	if text == "" {
@@ -121,7 +126,7 @@ func recordOf(object map[string]any) (*record, error) {
 	return &r, nil
 }
 
-// set changes the value at p (nil removes it) and records the original one.
+// set changes the value at p and records the original value. A nil value removes the field.
 func (r *record) set(e *objects.Edit, p objects.Path, value any) error {
 	was := p.At(e.Object)
 	at := r.find(p)
@@ -154,20 +159,22 @@ func (r *record) set(e *objects.Edit, p objects.Path, value any) error {
 	return nil
 }
 
-// note records the value at p before an autoscaler changes it because of Plimsoll.
+// note records the original value at p, and the value that an autoscaler is about to write there because Plimsoll pins
+// the autoscaler. It does not change the object.
 func (r *record) note(e *objects.Edit, p objects.Path, value any) {
 	if was := p.At(e.Object); !reflect.DeepEqual(was, value) {
 		r.Fields = append(r.Fields, field{At: p, Was: was, Set: value, Noted: true, Owners: fieldOwners(e.Object, p)})
 	}
 }
 
-// freed is true if others may change the value at p.
+// freed reports whether the record allows others to change the value at p.
 func (r record) freed(p objects.Path) bool {
 	at := r.find(p)
 	return at >= 0 && r.Fields[at].Free
 }
 
-// renew updates the recorded original if somebody has changed the value since.
+// renew takes the present value at p as the original value, if somebody else has changed the value since it was
+// recorded.
 func (r *record) renew(e *objects.Edit, p objects.Path) {
 	at := r.find(p)
 	if at < 0 {
@@ -175,16 +182,17 @@ func (r *record) renew(e *objects.Edit, p objects.Path) {
 	}
 	f := &r.Fields[at]
 	if now := p.At(e.Object); !reflect.DeepEqual(now, f.Was) && !reflect.DeepEqual(now, f.Set) {
-		f.Was, f.Owners = now, fieldOwners(e.Object, p)
+		f.Was = now
+		f.Owners = fieldOwners(e.Object, p)
 	}
 }
 
-// find returns −1 if there is none.
+// find returns the index in r.Fields of the field at p, or −1 if that field is not recorded.
 func (r record) find(p objects.Path) int {
 	return slices.IndexFunc(r.Fields, func(f field) bool { return slices.Equal(f.At, p) })
 }
 
-// free lets others change the value at p.
+// free notes in the record that others may change the value at p, so that such a change is not a conflict.
 func (r *record) free(e *objects.Edit, p objects.Path) {
 	at := r.find(p)
 	if at < 0 {
@@ -204,7 +212,8 @@ func (r record) save(e *objects.Edit) error {
 	return err
 }
 
-// Difference is a field that somebody else has changed after Plimsoll; nil means absent.
+// Difference describes a field that somebody else has changed after Plimsoll did. A nil value means that the field is
+// absent.
 type Difference struct {
 	At            string
 	Set, Now, Was any
@@ -226,18 +235,22 @@ func shown(v any) string {
 	return fmt.Sprint(v)
 }
 
-// differences are the fields that no longer hold what Plimsoll wrote.
+// differences returns the recorded fields that no longer hold the value that Plimsoll wrote. It skips the fields that
+// others may change.
 func (r record) differences(object map[string]any) []Difference {
 	var all []Difference
 	for _, f := range r.Fields {
 		if now := f.At.At(object); !f.Free && !f.Noted && !reflect.DeepEqual(now, f.Set) {
-			all = append(all, Difference{At: f.At.String(), Set: f.Set, Now: now, Was: f.Was, By: changedBy(object, f.At)})
+			all = append(all, Difference{
+				At: f.At.String(), Set: f.Set, Now: now, Was: f.Was, By: changedBy(object, f.At),
+			})
 		}
 	}
 	return all
 }
 
-// restore leaves out what keep selects, and returns what somebody else has changed.
+// restore adds to e the changes that put the original values back, except at the paths for which keep returns true.
+// Fields that somebody else has changed are left as they are, and are returned.
 func (r record) restore(e *objects.Edit, keep func(objects.Path) bool) ([]Difference, error) {
 	var foreign []Difference
 	var errs []error
@@ -250,7 +263,9 @@ func (r record) restore(e *objects.Edit, keep func(objects.Path) bool) ([]Differ
 			errs = append(errs, e.Put(f.At, f.Was, f.Made))
 		case f.Noted: // somebody's, and never Plimsoll's
 		default:
-			foreign = append(foreign, Difference{At: f.At.String(), Set: f.Set, Now: now, Was: f.Was, By: changedBy(e.Object, f.At)})
+			foreign = append(foreign, Difference{
+				At: f.At.String(), Set: f.Set, Now: now, Was: f.Was, By: changedBy(e.Object, f.At),
+			})
 		}
 	}
 	slices.Reverse(foreign)

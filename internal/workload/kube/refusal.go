@@ -18,9 +18,10 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
-// tryPod asks whether the cluster accepts a Pod of o's template: LimitRanges, Pod Security and webhooks refuse Pods, not
-// templates, and the rollout would just hang. Quotas are ignored: old Pods may make room first. A Pod that would get other
-// resources is refused too: no trial could test its limits.
+// tryPod checks in a dry run that the cluster accepts a Pod of the template of o. LimitRanges, Pod Security and
+// webhooks refuse Pods, not templates, so the rollout would just hang. Quotas are ignored, because old Pods may make
+// room first. tryPod also returns an error if the Pod would get other resources than it asks for, because no trial
+// could then test the limits.
 func (k *Kube) tryPod(ctx context.Context, o objects.Object) error {
 	asked, made, err := k.DryRunPod(ctx, o)
 	switch {
@@ -46,13 +47,17 @@ func (k *Kube) DryRunPod(ctx context.Context, o objects.Object) (asked, made *co
 	}
 	name := k.target.Object + "-try"
 	for _, claim := range deployed.ClaimTemplateNames(o) { // the controller of a StatefulSet adds these
-		t.Spec.Volumes = append(slices.DeleteFunc(t.Spec.Volumes, func(v core.Volume) bool { return v.Name == claim }), core.Volume{Name: claim,
-			VolumeSource: core.VolumeSource{PersistentVolumeClaim: &core.PersistentVolumeClaimVolumeSource{ClaimName: claim + "-" + k.target.Object + "-0"}}})
+		t.Spec.Volumes = append(slices.DeleteFunc(t.Spec.Volumes, func(v core.Volume) bool { return v.Name == claim }),
+			core.Volume{Name: claim,
+				VolumeSource: core.VolumeSource{PersistentVolumeClaim: &core.PersistentVolumeClaimVolumeSource{
+					ClaimName: claim + "-" + k.target.Object + "-0",
+				}}})
 	}
 	owner := meta.OwnerReference{APIVersion: "apps/v1", Kind: "ReplicaSet", Name: name, Controller: new(true)}
 	owner.UID = cmp.Or(k.Initial.GetUID(), "not-deployed") // a reference needs one
-	asked = &core.Pod{Spec: t.Spec, ObjectMeta: meta.ObjectMeta{GenerateName: name + "-", Labels: t.Labels, Annotations: t.Annotations,
-		OwnerReferences: []meta.OwnerReference{owner}}}
+	asked = &core.Pod{Spec: t.Spec,
+		ObjectMeta: meta.ObjectMeta{GenerateName: name + "-", Labels: t.Labels, Annotations: t.Annotations,
+			OwnerReferences: []meta.OwnerReference{owner}}}
 	err = kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
 		made, err = k.client.Typed.CoreV1().Pods(k.target.Namespace).Create(ctx, asked,
 			meta.CreateOptions{DryRun: []string{meta.DryRunAll}, FieldManager: kubernetes.FieldManager})
@@ -61,12 +66,14 @@ func (k *Kube) DryRunPod(ctx context.Context, o objects.Object) (asked, made *co
 	return asked, made, err
 }
 
-// changedPod says how the cluster changes the tuned containers of a new Pod, and who may do that.
+// changedPod returns an error if the cluster gave a tuned container of the Pod made other resources than the spec asked
+// for. The error says what changed, and who may have changed it.
 func (k *Kube) changedPod(ctx context.Context, asked core.PodSpec, made *core.Pod) error {
 	for _, c := range k.File().Workload.Containers {
 		if want, ok := deployed.SettingsIn(asked).Of(c.Name); ok && c.Tune {
 			if text := k.podDiffers(made, c.Name, want); text != "" {
-				return fmt.Errorf("the cluster would change its Pods: container %s %s; %s%s. Exempt it from that, or set tuning.bounds to what is left as it is",
+				return fmt.Errorf("the cluster would change its Pods: container %s %s; %s%s. Exempt it from that, "+
+					"or set tuning.bounds to what is left as it is",
 					c.Name, text, suspect(made), k.webhooks(ctx))
 			}
 		}
@@ -74,7 +81,8 @@ func (k *Kube) changedPod(ctx context.Context, asked core.PodSpec, made *core.Po
 	return nil
 }
 
-// webhooks names those that may change Pods; "" if none is visible.
+// webhooks returns the names of the mutating webhooks that may change Pods, in brackets for the end of a message. It
+// returns "" if this user can see no such webhook.
 func (k *Kube) webhooks(ctx context.Context) string {
 	list, err := k.client.Typed.AdmissionregistrationV1().MutatingWebhookConfigurations().List(ctx, meta.ListOptions{})
 	if err != nil {
@@ -92,7 +100,8 @@ func (k *Kube) webhooks(ctx context.Context) string {
 	return " (webhooks: " + strings.Join(names, ", ") + ")"
 }
 
-// refusal is the cluster's reason why the newest template gets no Pods; nil if there is none.
+// refusal returns an error with the cluster's reason for refusing the Pods of the newest template, or nil if no refusal
+// is known.
 func (k *Kube) refusal(ctx context.Context, since time.Time) error {
 	refused := func(why string) error { return fmt.Errorf("the cluster refuses the Pods of %s: %s", k.target, why) }
 	o := k.watch.now().object
@@ -101,12 +110,15 @@ func (k *Kube) refusal(ctx context.Context, since time.Time) error {
 	}
 	// StatefulSets and DaemonSets have no condition for it, only Events.
 	events, err := k.client.Typed.CoreV1().Events(k.target.Namespace).List(ctx, meta.ListOptions{
-		FieldSelector: fields.Set{"reason": "FailedCreate", "involvedObject.name": k.target.Object}.AsSelector().String()})
+		FieldSelector: fields.Set{
+			"reason": "FailedCreate", "involvedObject.name": k.target.Object,
+		}.AsSelector().String()})
 	if err != nil {
 		return nil // without the right to read events the rollout runs into its time limit
 	}
 	since = k.templateWritten(o, since)
-	for _, p := range deployed.PodsWithMark(k.watch.now().pods, k.mark) { // a Pod made later shows that the cause is gone
+	// a Pod made later shows that the cause is gone
+	for _, p := range deployed.PodsWithMark(k.watch.now().pods, k.mark) {
 		if p.CreationTimestamp.After(since) {
 			since = p.CreationTimestamp.Time
 		}
@@ -119,8 +131,9 @@ func (k *Kube) refusal(ctx context.Context, since time.Time) error {
 	return nil
 }
 
-// templateWritten is by the API server's clock like Events; one second earlier, because they count whole seconds. since
-// is the fallback.
+// templateWritten returns when Plimsoll wrote the template of o, by the API server's clock, so that the time can be
+// compared with Events. The result is one second early, because Events count whole seconds. If managedFields does not
+// have the time, templateWritten returns since.
 func (k *Kube) templateWritten(o objects.Object, since time.Time) time.Time {
 	for _, m := range o.GetManagedFields() {
 		if m.Manager == kubernetes.FieldManager && m.Time != nil {
@@ -130,7 +143,8 @@ func (k *Kube) templateWritten(o objects.Object, since time.Time) time.Time {
 	return since
 }
 
-// replaceStuck deletes Pods of older templates that are not Ready: a StatefulSet's controller waits for them forever
+// replaceStuck deletes the Pods of a StatefulSet that come from older templates and are not Ready, because the
+// controller would wait for these Pods forever
 // (https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/#forced-rollback).
 func (k *held) replaceStuck(ctx context.Context, o objects.Object) error {
 	if k.target.Name != deployed.StatefulSet.Name || k.watch == nil {
@@ -138,7 +152,8 @@ func (k *held) replaceStuck(ctx context.Context, o objects.Object) error {
 	}
 	mark, _ := deployed.MarkPath.At(o.Object).(string)
 	for _, p := range k.watch.now().pods {
-		if p.Annotations[deployed.TrialAnnotation] == mark || !deployed.ReadySince(p).IsZero() || p.DeletionTimestamp != nil {
+		if p.Annotations[deployed.TrialAnnotation] == mark || !deployed.ReadySince(p).IsZero() ||
+			p.DeletionTimestamp != nil {
 			continue
 		}
 		if err := DeletePod(ctx, k.client, p); err != nil {
@@ -148,10 +163,12 @@ func (k *held) replaceStuck(ctx context.Context, o objects.Object) error {
 	return nil
 }
 
-// DeletePod takes one that is gone or replaced for deleted.
+// DeletePod deletes the Pod p. It also returns nil if the Pod is already gone, or has been replaced by another Pod of
+// the same name.
 func DeletePod(ctx context.Context, c *kubernetes.Client, p *core.Pod) error {
 	err := kubernetes.Retry(ctx, func(ctx context.Context) error {
-		return c.Typed.CoreV1().Pods(p.Namespace).Delete(ctx, p.Name, meta.DeleteOptions{Preconditions: &meta.Preconditions{UID: &p.UID}})
+		return c.Typed.CoreV1().Pods(p.Namespace).Delete(ctx, p.Name,
+			meta.DeleteOptions{Preconditions: &meta.Preconditions{UID: &p.UID}})
 	})
 	if apierrors.IsNotFound(err) || apierrors.IsConflict(err) {
 		return nil

@@ -20,8 +20,8 @@ type AutoscalerPatch struct {
 
 var replicasPath = objects.Path{"spec", "replicas"}
 
-// ReleaseAutoscalers lets the autoscalers change the replicas from now on. Close restores the rest, and the replicas
-// too.
+// ReleaseAutoscalers restores the pinned autoscalers and lets them change the workload's replicas from now on. Close
+// later restores the rest of the workload, including the replicas.
 func (k *Live) ReleaseAutoscalers(ctx context.Context) error {
 	return k.Patiently(ctx, func(ctx context.Context) error {
 		if !k.target.OnEveryNode {
@@ -48,7 +48,8 @@ func (k *Live) freeReplicas(o objects.Object, e *objects.Edit) error {
 	return r.save(e)
 }
 
-// PatchAutoscalers changes autoscalers after ReleaseAutoscalers, until Close. It fails if one does not exist.
+// PatchAutoscalers applies the patches to the workload's autoscalers, until Close restores them. Call
+// ReleaseAutoscalers first. PatchAutoscalers returns an error if one of the autoscalers does not exist.
 func (k *Live) PatchAutoscalers(ctx context.Context, all []AutoscalerPatch) error {
 	return k.Patiently(ctx, func(ctx context.Context) error {
 		for _, a := range all {
@@ -59,7 +60,9 @@ func (k *Live) PatchAutoscalers(ctx context.Context, all []AutoscalerPatch) erro
 				}
 				found = true
 				in := objects.StoreOf(k.client, s.Resource, k.target.Namespace)
-				_, err := in.Change(ctx, a.Name, func(o objects.Object, e *objects.Edit) error { return k.patchAutoscaler(ctx, in, o, e, a.Spec) })
+				_, err := in.Change(ctx, a.Name, func(o objects.Object, e *objects.Edit) error {
+					return k.patchAutoscaler(ctx, in, o, e, a.Spec)
+				})
 				return err
 			})
 			if err == nil && !found {
@@ -73,13 +76,17 @@ func (k *Live) PatchAutoscalers(ctx context.Context, all []AutoscalerPatch) erro
 	})
 }
 
-// patchAutoscaler uses a dry run to record the values as the API server normalizes them.
-func (k *Live) patchAutoscaler(ctx context.Context, in objects.Store, o objects.Object, e *objects.Edit, spec map[string]any) error {
+// patchAutoscaler adds the merge patch spec to the edit of the autoscaler o, and records the original values. It uses a
+// dry run to record the new values as the API server normalizes them.
+func (k *Live) patchAutoscaler(
+	ctx context.Context, in objects.Store, o objects.Object, e *objects.Edit, spec map[string]any,
+) error {
 	r, err := k.recordOn(o)
 	if err != nil {
 		return err
 	}
-	if err := leaves(objects.Path{"spec"}, spec, func(p objects.Path, value any) error { return r.set(e, p, value) }); err != nil {
+	if err := leaves(objects.Path{"spec"}, spec,
+		func(p objects.Path, value any) error { return r.set(e, p, value) }); err != nil {
 		return err
 	}
 	patch, err := e.Patch()
@@ -99,7 +106,8 @@ func (k *Live) patchAutoscaler(ctx context.Context, in objects.Store, o objects.
 	return r.save(e)
 }
 
-// CheckUnchanged fails if somebody else has changed the workload since the last Apply; its replicas may change.
+// CheckUnchanged returns an error if somebody else has changed the workload since the last call of Apply, or if the
+// Lease is lost. After ReleaseAutoscalers, a change of the replicas does not count.
 func (k *Kube) CheckUnchanged() error {
 	if all := k.watch.foreignChanges(); len(all) > 0 {
 		return fmt.Errorf("somebody else changed %s: %s", k.target, strings.Join(all, "; "))
@@ -107,7 +115,8 @@ func (k *Kube) CheckUnchanged() error {
 	return k.lease.Lost()
 }
 
-// leaves calls each for the values of a merge patch that are not maps.
+// leaves walks the merge patch value, and calls the function each with the path and the value of every entry that is
+// not a map.
 func leaves(at objects.Path, value any, each func(objects.Path, any) error) error {
 	m, ok := value.(map[string]any)
 	if !ok {

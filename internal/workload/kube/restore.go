@@ -17,8 +17,8 @@ import (
 // rolesRead is how long an API server may take to read the roles after its start.
 const rolesRead = 10 * time.Second
 
-// Close reports what others have changed, and leaves that as it is. An error means that the restored state is not
-// confirmed.
+// Close restores the workload, or deletes the copy, and releases the Lease. Fields that others have changed are
+// reported and left as they are. An error means that the restored state is not confirmed.
 func (k *held) Close(ctx context.Context) error {
 	if k.lease == nil {
 		return nil
@@ -35,7 +35,8 @@ func (k *held) Close(ctx context.Context) error {
 	}
 	err := k.restore(ctx)
 	// This run had the rights: an API server that has just started refuses everything until it has read the roles.
-	for until := time.Now().Add(rolesRead); apierrors.IsForbidden(err) && time.Now().Before(until) && pause(ctx) == nil; {
+	for until := time.Now().Add(rolesRead); apierrors.IsForbidden(err) && time.Now().Before(until) &&
+		pause(ctx) == nil; {
 		err = k.restore(ctx)
 	}
 	k.endWatch()
@@ -43,7 +44,8 @@ func (k *held) Close(ctx context.Context) error {
 		k.lease.Stop()
 		return err
 	}
-	err, k.lease = k.lease.Release(ctx), nil
+	err = k.lease.Release(ctx)
+	k.lease = nil
 	return err
 }
 
@@ -54,7 +56,8 @@ func (k *held) endWatch() {
 	}
 }
 
-// RecoverEarlier restores the target, or deletes it if it is a copy, in case an earlier run has left it changed.
+// RecoverEarlier restores the target in case an earlier run has left the target changed. If the target is a copy,
+// RecoverEarlier deletes the copy.
 func (k *held) RecoverEarlier(ctx context.Context) error {
 	o, err := k.objects.Read(ctx, k.target.Object)
 	if err != nil {
@@ -68,7 +71,8 @@ func (k *held) RecoverEarlier(ctx context.Context) error {
 	return k.restore(ctx)
 }
 
-// restore works from any state that a run can leave. Each step can be repeated, and the record goes last.
+// restore undoes a run's changes to the workload and its autoscalers, or deletes the target if it is a copy. It works
+// from any state that a run can leave: each step can be repeated, and the record is removed last.
 func (k *held) restore(ctx context.Context) error {
 	if done, err := k.DeleteCopy(ctx); done || err != nil || k.target.Ends() {
 		return err
@@ -118,11 +122,15 @@ func (k *held) restore(ctx context.Context) error {
 	return errors.Join(waited, k.finishRestore(ctx))
 }
 
-// history is restored last: the controller cuts the revisions immediately.
+// history reports whether p is the path of revisionHistoryLimit. This field is restored last, because the controller
+// immediately deletes the revisions above the limit.
 func history(p objects.Path) bool { return p.String() == "/spec/revisionHistoryLimit" }
 
-// undo restores the recorded fields that which selects, and returns those that somebody else has changed.
-func undo(ctx context.Context, s objects.Store, name string, which func(record, objects.Path) bool) (after objects.Object, left []Difference, err error) {
+// undo restores those recorded fields of the named object for which the function which returns true. It returns the
+// object after the change, and the fields that were left as they are because somebody else has changed them.
+func undo(
+	ctx context.Context, s objects.Store, name string, which func(record, objects.Path) bool,
+) (after objects.Object, left []Difference, err error) {
 	after, err = s.Change(ctx, name, func(o objects.Object, e *objects.Edit) error {
 		r, err := recordOf(o.Object)
 		if err == nil && r != nil {
@@ -143,15 +151,16 @@ func (k *held) restoreFields(ctx context.Context) (objects.Object, error) {
 
 const replicaChecks = 3
 
-// awaitReplicas repeats awaitOriginal if the replicas change: after an outage of the API server an HPA's controller may
-// still act on the pinned HPA for a while.
+// awaitReplicas waits for the original Pods as awaitOriginal does. If the replicas have changed in the meantime, it
+// restores them and waits again. After an outage of the API server, the HPA controller may still act on the pinned HPA
+// for a while.
 func (k *held) awaitReplicas(ctx context.Context, o objects.Object, unready bool) error {
 	for range replicaChecks {
 		if err := k.awaitOriginal(ctx, o, unready); err != nil {
 			return err
 		}
 		again, err := k.restoreReplicas(ctx)
-		if apierrors.IsNotFound(err) || err == nil && again.GetGeneration() == o.GetGeneration() {
+		if apierrors.IsNotFound(err) || (err == nil && again.GetGeneration() == o.GetGeneration()) {
 			return nil
 		}
 		if err != nil {
@@ -162,9 +171,12 @@ func (k *held) awaitReplicas(ctx context.Context, o objects.Object, unready bool
 	return k.awaitOriginal(ctx, o, unready)
 }
 
-// restoreReplicas undoes what the pinned HPA did after restoreFields. Freed replicas stay as the autoscalers want them.
+// restoreReplicas restores the workload's replicas again, in case the pinned HPA has changed them after restoreFields.
+// Replicas that ReleaseAutoscalers has left to the autoscalers stay as the autoscalers want them.
 func (k *held) restoreReplicas(ctx context.Context) (objects.Object, error) {
-	o, _, err := undo(ctx, k.objects, k.target.Object, func(r record, p objects.Path) bool { return slices.Equal(p, replicasPath) && !r.freed(p) })
+	o, _, err := undo(ctx, k.objects, k.target.Object, func(r record, p objects.Path) bool {
+		return slices.Equal(p, replicasPath) && !r.freed(p)
+	})
 	return o, err
 }
 
@@ -182,14 +194,16 @@ func (k *held) finishRestore(ctx context.Context) error {
 	return err
 }
 
-// awaitObserved waits until the workload's controller has seen o.
+// awaitObserved waits until the workload's controller has observed the generation of o, or until the workload is gone.
 func (k *held) awaitObserved(ctx context.Context, o objects.Object) error {
 	if err := k.StartWatch(ctx, o); err != nil {
 		return err
 	}
 	for {
 		now := k.watch.now()
-		if now.gone || now.object.GetGeneration() >= o.GetGeneration() && deployed.ProgressOf(k.target, now.object, now.pods, "").Observed {
+		if now.gone ||
+			(now.object.GetGeneration() >= o.GetGeneration() &&
+				deployed.ProgressOf(k.target, now.object, now.pods, "").Observed) {
 			return nil
 		}
 		if err := now.wait(ctx, pollInterval); err != nil {
@@ -218,7 +232,7 @@ func (k *held) awaitOriginal(ctx context.Context, o objects.Object, unready bool
 			now.object = o // the watch has not seen the change yet
 		}
 		s := deployed.ProgressOf(k.target, now.object, now.pods, "")
-		if now.gone || s.Done() || unready && s.Observed && s.Old == 0 {
+		if now.gone || s.Done() || (unready && s.Observed && s.Old == 0) {
 			return nil
 		}
 		if err := now.wait(ctx, pollInterval); err != nil {

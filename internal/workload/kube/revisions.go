@@ -12,7 +12,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
-// deleteRevisions waits until the last Pods of Plimsoll's revisions are gone.
+// deleteRevisions deletes the revisions of o, such as ReplicaSets, that Plimsoll's trials have created. Before it
+// deletes a revision, it waits until the last Pods of the revision are gone.
 func (k *held) deleteRevisions(ctx context.Context, o objects.Object) error {
 	all, err := deployed.ListRevisions(ctx, k.client, k.target, o)
 	if err != nil {
@@ -44,8 +45,8 @@ func (k *held) deleteRevisions(ctx context.Context, o objects.Object) error {
 	return nil
 }
 
-// emptyTrials scales down the ReplicaSets of trials. A Deployment whose original Pods do not become Ready would keep
-// them forever (kubernetes pkg/controller/deployment/rolling.go).
+// emptyTrials scales the ReplicaSets of trials down to zero. A Deployment whose original Pods do not become Ready would
+// keep the Pods of these ReplicaSets forever (kubernetes pkg/controller/deployment/rolling.go).
 func (k *held) emptyTrials(ctx context.Context, o objects.Object) error {
 	if k.target.Name != deployed.Deployment.Name {
 		return nil
@@ -61,9 +62,10 @@ func (k *held) emptyTrials(ctx context.Context, o objects.Object) error {
 		if !deployed.IsTrialRevision(revision) || revision.Number(0, "spec", "replicas") == 0 {
 			continue
 		}
-		_, err := objects.StoreOf(k.client, k.target.Revisions, k.target.Namespace).Change(ctx, revision.GetName(), func(_ objects.Object, e *objects.Edit) error {
-			return e.Put(replicasPath, int64(0), 0)
-		})
+		_, err := objects.StoreOf(k.client, k.target.Revisions, k.target.Namespace).Change(ctx, revision.GetName(),
+			func(_ objects.Object, e *objects.Edit) error {
+				return e.Put(replicasPath, int64(0), 0)
+			})
 		if err != nil && !apierrors.IsNotFound(err) {
 			return fmt.Errorf("scale down %s %s: %w", revision.GetKind(), revision.GetName(), err)
 		}
@@ -71,9 +73,9 @@ func (k *held) emptyTrials(ctx context.Context, o objects.Object) error {
 	return nil
 }
 
-// cleanRevisions removes the record from the ReplicaSets, after the controller has seen o without it. Deployments copy
-// their annotations there and never remove them (copyDeploymentAnnotationsToReplicaSet), and `kubectl rollout undo`
-// copies them back.
+// cleanRevisions removes the record annotation from the workload's ReplicaSets, after the controller has seen o without
+// the annotation. A Deployment copies its annotations to its ReplicaSets and never removes them
+// (copyDeploymentAnnotationsToReplicaSet), and `kubectl rollout undo` copies the annotations back.
 func (k *held) cleanRevisions(ctx context.Context, o objects.Object) error {
 	if err := k.awaitObserved(ctx, o); err != nil {
 		return err

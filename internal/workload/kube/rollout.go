@@ -13,20 +13,21 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
-// MostCrashes is how often a container may end before its Pod is Ready.
+// MostCrashes is the number of restarts of a container at which a Pod that is not yet Ready counts as failed.
 const MostCrashes = 3
 
-// hopeless is true once a container that is not Ready was OOM-killed, or has ended twice. The trial is lost then, and the kubelet
-// would wait 10 and 20 seconds before the next starts.
+// hopeless reports whether one of the Pods has a container that is not Ready and was OOM-killed or has terminated
+// twice. The trial has failed by then, and the kubelet would wait 10 and 20 seconds before the next restarts.
 func hopeless(pods []*core.Pod) bool {
 	for _, p := range pods {
 		for _, s := range kubernetes.ContainerStatuses(p) {
-			end, last := s.State.Terminated, s.LastTerminationState.Terminated
+			end := s.State.Terminated
+			last := s.LastTerminationState.Terminated
 			if s.State.Waiting != nil {
 				end = last
 			}
-			killed := end != nil && end.Reason == "OOMKilled" || last != nil && last.Reason == "OOMKilled"
-			if !s.Ready && (killed || s.RestartCount > 1 || s.RestartCount == 1 && end != nil && end.ExitCode != 0) {
+			killed := (end != nil && end.Reason == "OOMKilled") || (last != nil && last.Reason == "OOMKilled")
+			if !s.Ready && (killed || s.RestartCount > 1 || (s.RestartCount == 1 && end != nil && end.ExitCode != 0)) {
 				return true
 			}
 		}
@@ -37,18 +38,22 @@ func hopeless(pods []*core.Pod) bool {
 // ContainersCreated reports whether no container of the Pod waits for a node or an image any more. Before the Pod is
 // initialized, one running container is enough, because the others wait for it.
 func ContainersCreated(p *core.Pod) bool {
-	some, all := false, true
+	some := false
+	all := true
 	for _, s := range kubernetes.ContainerStatuses(p) {
 		waits := false
 		if w := s.State.Waiting; w != nil && s.LastTerminationState.Terminated == nil {
-			waits = slices.Contains([]string{"ContainerCreating", "PodInitializing", "ErrImagePull", "ImagePullBackOff"}, w.Reason)
+			waits = slices.Contains(
+				[]string{"ContainerCreating", "PodInitializing", "ErrImagePull", "ImagePullBackOff"}, w.Reason)
 		}
-		some, all = some || !waits, all && !waits
+		some = some || !waits
+		all = all && !waits
 	}
 	return some && (all || kubernetes.Condition(p, core.PodInitialized, core.ConditionTrue) == nil)
 }
 
-// failing says why a Pod will not become Ready in time; "" if it still may.
+// failing returns why one of the Pods will not become Ready in time: a container keeps crashing, or more than limit has
+// passed since the Pod started. It returns "" if all Pods may still become Ready.
 func failing(pods []*core.Pod, started map[types.UID]time.Time, limit time.Duration, now time.Time) string {
 	for _, p := range pods {
 		if !deployed.ReadySince(p).IsZero() {
@@ -66,8 +71,8 @@ func failing(pods []*core.Pod, started map[types.UID]time.Time, limit time.Durat
 	return ""
 }
 
-// startup returns the slowest Pod's time from its first container's start to Ready. The node's clock counts whole
-// seconds.
+// startup returns the longest time that one of the Pods took from the start of its first container to Ready. The times
+// come from the node's clock and count whole seconds.
 func startup(pods []*core.Pod) time.Duration {
 	slowest := time.Duration(0)
 	for _, p := range pods {
@@ -99,13 +104,15 @@ func WhyPodsCannotRun(pods []*core.Pod) (why string, hard bool) {
 			}
 		}
 		if c := kubernetes.Condition(p, core.PodScheduled, core.ConditionFalse); c != nil {
-			return fmt.Sprintf("Pod %s: %s", p.Name, kubernetes.Reason(cmp.Or(c.Reason, "not scheduled"), c.Message)), false
+			return fmt.Sprintf("Pod %s: %s", p.Name,
+				kubernetes.Reason(cmp.Or(c.Reason, "not scheduled"), c.Message)), false
 		}
 	}
 	return "", false
 }
 
-// creating names a Pod whose containers wait for an image or a volume; "" if there is none.
+// creating returns a message that names a scheduled Pod whose containers wait for an image or a volume, or "" if there
+// is no such Pod.
 func creating(pods []*core.Pod) string {
 	for _, p := range pods {
 		if p.Spec.NodeName != "" && !ContainersCreated(p) {

@@ -19,24 +19,29 @@ func (w *watch) foreignChanges() []string {
 	return slices.Clone(w.foreign)
 }
 
-// unstartable is true if the memory limit of one of the Pods is too small for its sandbox: the kubelet would try forever.
+// unstartable reports whether the memory limit of one of the Pods is too small for the Pod's sandbox. The kubelet would
+// try forever to start such a Pod.
 func (w *watch) unstartable(pods []*core.Pod) bool {
 	for _, e := range w.tracker.Ends() {
-		if e.Reason == observer.OOMKilled && slices.ContainsFunc(pods, func(p *core.Pod) bool { return string(p.UID) == e.Pod.UID && !ContainersCreated(p) }) {
+		if e.Reason == observer.OOMKilled && slices.ContainsFunc(pods,
+			func(p *core.Pod) bool { return string(p.UID) == e.Pod.UID && !ContainersCreated(p) }) {
 			return true
 		}
 	}
 	return false
 }
 
-// podDoubts returns a doubt for each Pod that ended for another reason than its containers.
+// podDoubts returns a doubt for each Pod that ended for a reason other than its containers, such as a deletion or an
+// eviction.
 func podDoubts(pods []*core.Pod) []trial.Doubt {
 	var all []trial.Doubt
 	for i, p := range pods {
-		name, why := "Pod "+p.Name, ""
+		name := "Pod " + p.Name
+		why := ""
 		switch {
 		case p.Name == "":
-			name, why = "the Pod", "is gone"
+			name = "the Pod"
+			why = "is gone"
 		case p.Status.Phase == core.PodFailed:
 			why = "has failed: " + cmp.Or(p.Status.Reason, "no reason given") + " " + p.Status.Message
 		case p.DeletionTimestamp != nil:
@@ -46,7 +51,9 @@ func podDoubts(pods []*core.Pod) []trial.Doubt {
 			why = cmp.Or(why, "is disturbed") + ": " + reason
 		}
 		if why != "" {
-			all = append(all, trial.Doubt{Kind: trial.NodeDisturbed, Text: strings.TrimSpace(fmt.Sprintf("%s of replica %d %s", name, i, why))})
+			all = append(all, trial.Doubt{
+				Kind: trial.NodeDisturbed, Text: strings.TrimSpace(fmt.Sprintf("%s of replica %d %s", name, i, why)),
+			})
 		}
 	}
 	return all

@@ -10,7 +10,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
-// ServiceAddress returns a Service that sends to the tested port, and its host:port.
+// ServiceAddress returns the name and the host:port of a Service that sends traffic to the tested port of the Pods. It
+// returns an error if no such Service has a cluster IP.
 func (k *Kube) ServiceAddress(ctx context.Context) (name, address string, err error) {
 	o, err := k.objects.Read(ctx, k.target.Object)
 	if err != nil {
@@ -29,10 +30,12 @@ func (k *Kube) ServiceAddress(ctx context.Context) (name, address string, err er
 			continue
 		}
 		for _, p := range s.Spec.Ports {
-			if to := kubernetes.PortOf(t.Spec, p.TargetPort); (p.Protocol == "" || p.Protocol == core.ProtocolTCP) && to == k.File().Workload.Port {
+			if to := kubernetes.PortOf(t.Spec, p.TargetPort); (p.Protocol == "" || p.Protocol == core.ProtocolTCP) &&
+				to == k.File().Workload.Port {
 				return s.Name, deployed.HostPort(s.Spec.ClusterIP, int(p.Port)), nil
 			}
 		}
 	}
-	return "", "", fmt.Errorf("no Service with an address of its own sends to port %d of its Pods", k.File().Workload.Port)
+	return "", "", fmt.Errorf("no Service with an address of its own sends to port %d of its Pods",
+		k.File().Workload.Port)
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// milliOf and bytesOf return the API server's notation; nil if not set.
+// milliOf returns an amount of CPU as a string in the API server's notation, or nil for 0, which means not set.
 func milliOf(m scenarios.MilliCPU) any {
 	if m == 0 {
 		return nil
@@ -23,6 +23,7 @@ func milliOf(m scenarios.MilliCPU) any {
 	return resource.NewMilliQuantity(int64(m), resource.DecimalSI).String()
 }
 
+// bytesOf returns an amount of memory as a string in the API server's notation, or nil for 0, which means not set.
 func bytesOf(b scenarios.Bytes) any {
 	if b == 0 {
 		return nil
@@ -39,7 +40,8 @@ func ContainerListOf(spec core.PodSpec, name string) string {
 	return "containers"
 }
 
-// write changes the tuned containers in the template for a trial, and records that in r.
+// write sets the requests and limits of the tuned containers in the Pod template for a trial, and removes the Pod-level
+// requests that would override them. The original values are recorded in r.
 func write(r *record, e *objects.Edit, spec core.PodSpec, tuned []scenarios.Container, settings trial.Settings) error {
 	if err := writeContainers(r, e, spec, tuned, settings); err != nil {
 		return err
@@ -79,7 +81,8 @@ func writeContainers(
 	return nil
 }
 
-// differs also compares with what the kubelet reports as in force; "" if all agree.
+// differs describes how a container's resources differ from want. It compares want with the container's spec, and also
+// with the limits that the kubelet reports as in force, unless status is nil. It returns "" if all agree.
 func differs(want scenarios.Resources, spec core.ResourceRequirements, status *core.ResourceRequirements) string {
 	want = deployed.WithDefaultRequests(want)
 	if got := kubernetes.Resources(spec); got != want {
@@ -90,17 +93,19 @@ func differs(want scenarios.Resources, spec core.ResourceRequirements, status *c
 	}
 	got := kubernetes.Resources(*status)
 	// The smallest quota is 10m (kubelet/cm, MilliCPUToQuota).
-	if want.CPULimit > 10 && got.CPULimit != want.CPULimit || got.MemoryLimit != want.MemoryLimit {
+	if (want.CPULimit > 10 && got.CPULimit != want.CPULimit) || got.MemoryLimit != want.MemoryLimit {
 		return fmt.Sprintf("runs with %s, under test are %s", inWords(got), inWords(want))
 	}
 	return ""
 }
 
 func inWords(r scenarios.Resources) string {
-	return fmt.Sprintf("CPU %v/%v and memory %v/%v (request/limit)", r.CPURequest, r.CPULimit, r.MemoryRequest, r.MemoryLimit)
+	return fmt.Sprintf("CPU %v/%v and memory %v/%v (request/limit)", r.CPURequest, r.CPULimit, r.MemoryRequest,
+		r.MemoryLimit)
 }
 
-// WriteSettings changes these containers without a record.
+// WriteSettings writes the requests and limits of each container in settings into the Pod template. It keeps no record
+// of the original values.
 func WriteSettings(e *objects.Edit, spec core.PodSpec, settings trial.Settings) error {
 	containers := lists.Map(settings, func(s trial.ContainerSettings) scenarios.Container {
 		return scenarios.Container{Name: s.Container, Tune: true}
@@ -114,7 +119,9 @@ func WriteTrialSettings(e *objects.Edit, spec core.PodSpec, tuned []scenarios.Co
 	return write(&record{}, e, spec, tuned, s)
 }
 
-// ResourcesPath leads to the requests and limits of a container in the Pod template.
+// ResourcesPath returns the path to the requests and limits of the named container in the Pod template.
 func ResourcesPath(spec core.PodSpec, container string) objects.Path {
-	return objects.Path{"spec", "template", "spec", ContainerListOf(spec, container), "[" + container + "]", "resources"}
+	return objects.Path{
+		"spec", "template", "spec", ContainerListOf(spec, container), "[" + container + "]", "resources",
+	}
 }

@@ -14,9 +14,12 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
-// MakeVPA holds the Lease of t until end, which deletes the VPA; after a crash, Restore and the next run do. The error
-// wraps kubernetes.ErrHeld if another run works on t. Always call end.
-func MakeVPA(ctx context.Context, c *kubernetes.Client, t deployed.Target, manifest unstructured.Unstructured, say func(string)) (end func(context.Context) error, err error) {
+// MakeVPA takes the Lease of t and creates a VerticalPodAutoscaler for t from the manifest. The returned function end
+// deletes the VPA and releases the Lease; always call end, even after an error. After a crash, "plimsoll restore" or
+// the next run deletes the VPA. The error wraps kubernetes.ErrHeld if another run works on t.
+func MakeVPA(
+	ctx context.Context, c *kubernetes.Client, t deployed.Target, manifest unstructured.Unstructured, say func(string),
+) (end func(context.Context) error, err error) {
 	k := new(heldOf(c, t, Options{Notice: say}))
 	if err := k.acquire(ctx, kubernetes.Acquire); err != nil {
 		return k.Close, err
@@ -33,7 +36,8 @@ func MakeVPA(ctx context.Context, c *kubernetes.Client, t deployed.Target, manif
 	o.SetNamespace(t.Namespace)
 	o.SetAnnotations(map[string]string{recordAnnotation: text})
 	ours := func(there objects.Object) bool { return there.GetAnnotations()[recordAnnotation] == text }
-	if _, err = objects.StoreOf(c, kubernetes.VPAs, t.Namespace).Create(ctx, objects.Of(o.Object), ours); apierrors.IsNotFound(err) {
+	if _, err = objects.StoreOf(c, kubernetes.VPAs, t.Namespace).
+		Create(ctx, objects.Of(o.Object), ours); apierrors.IsNotFound(err) {
 		err = errors.New("the cluster has no VPA")
 	}
 	if err != nil {
@@ -44,13 +48,15 @@ func MakeVPA(ctx context.Context, c *kubernetes.Client, t deployed.Target, manif
 
 func madeName(t deployed.Target) string { return t.Object + deployed.CopySuffix }
 
-// made is true if Plimsoll created o for t: a forged annotation must not get another VPA deleted.
+// made reports whether o is the VPA that Plimsoll created for t. It checks the kind and the name as well as the record,
+// because a forged annotation must not get another VPA deleted.
 func (s scaler) made(o objects.Object, r record, t deployed.Target) bool {
 	return r.Whole && s.Name == verticalPodAutoscaler().Name && o.GetName() == madeName(t)
 }
 
 func (s scaler) drop(ctx context.Context, c *kubernetes.Client, o objects.Object) error {
-	if err := objects.StoreOf(c, s.Resource, o.GetNamespace()).Delete(ctx, o, meta.DeletePropagationBackground); err != nil {
+	if err := objects.StoreOf(c, s.Resource, o.GetNamespace()).
+		Delete(ctx, o, meta.DeletePropagationBackground); err != nil {
 		return fmt.Errorf("delete %s %s: %w", s.Name, o.GetName(), err)
 	}
 	return nil

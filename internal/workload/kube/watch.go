@@ -39,7 +39,7 @@ type watch struct {
 	changed chan struct{}
 }
 
-// scene is the state at one instant; pods are ordered by name.
+// scene is a snapshot of the watched workload and its Pods at one instant. The Pods are ordered by name.
 type scene struct {
 	object objects.Object
 	// gone: the object was deleted; object is its last state.
@@ -51,15 +51,16 @@ type scene struct {
 	changed <-chan struct{}
 }
 
-// startWatch returns after the first read of the object and its Pods. The caller calls end.
+// startWatch starts to watch the workload o and its Pods, and returns after both have been read for the first time. The
+// caller has to call the watch's end method.
 func startWatch(ctx context.Context, c *kubernetes.Client, o objects.Object, target deployed.Target) (*watch, error) {
 	selector, err := o.Selector()
 	if err != nil {
 		return nil, err
 	}
 	follow, stop := context.WithCancel(context.WithoutCancel(ctx))
-	w := &watch{target: target, stop: stop, object: o, pods: map[types.UID]*core.Pod{}, started: map[types.UID]time.Time{},
-		tracker: kube.NewTracker(), changed: make(chan struct{})}
+	w := &watch{target: target, stop: stop, object: o, pods: map[types.UID]*core.Pod{},
+		started: map[types.UID]time.Time{}, tracker: kube.NewTracker(), changed: make(chan struct{})}
 	object, pods := w.feeds(c, selector)
 	all := []feed{object, pods}
 	for _, f := range w.extras(c) {
@@ -135,7 +136,8 @@ func (w *watch) seeObject(x any, gone, _ bool) {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.object, w.gone = objects.Of(u.Object), gone
+	w.object = objects.Of(u.Object)
+	w.gone = gone
 	w.foreign = lists.AppendNew(w.foreign, foreign(w.object, gone)...)
 	w.tell()
 }
@@ -152,7 +154,8 @@ func (w *watch) seeNode(x any, gone, _ bool) {
 	}
 }
 
-// foreign finds in the record what somebody else did to the object.
+// foreign returns a message for each change that somebody else has made to the object, judged by the record on the
+// object. If gone is true, the only message says that the object was deleted.
 func foreign(o objects.Object, gone bool) []string {
 	if gone {
 		return []string{o.GetName() + " was deleted"}
@@ -173,10 +176,12 @@ func (w *watch) now() scene {
 	pods := slices.SortedFunc(maps.Values(w.pods), func(a, b *core.Pod) int {
 		return cmp.Or(cmp.Compare(len(a.Name), len(b.Name)), cmp.Compare(a.Name, b.Name))
 	})
-	return scene{object: w.object, gone: w.gone, pods: pods, started: maps.Clone(w.started), addressed: w.addressed, changed: w.changed}
+	return scene{object: w.object, gone: w.gone, pods: pods, started: maps.Clone(w.started), addressed: w.addressed,
+		changed: w.changed}
 }
 
-// forget starts a new trial with the Pods for which belongs is true.
+// forget discards the changes by others and the container terminations that the watch has seen so far, and so starts a
+// new trial. The trial's Pods are those for which belongs returns true.
 func (w *watch) forget(belongs func(*core.Pod) bool) {
 	w.mu.Lock()
 	w.foreign = nil
