@@ -26,7 +26,8 @@ func TestAndBesideOrHasBrackets(t *testing.T) {
 		for _, pos := range found {
 			places = append(places, f.at(pos))
 		}
-		t.Errorf("%s has %d conditions with && beside || and without brackets, and may have %d; write a || (b && c) at %s",
+		t.Errorf("%s has %d conditions with && beside || and without brackets, and may have %d; "+
+			"write a || (b && c) at %s",
 			f.path, len(found), allowed[f.path], strings.Join(places, ", "))
 	}
 }

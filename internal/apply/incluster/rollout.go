@@ -148,7 +148,8 @@ func (r *rollout) look(ctx context.Context) (objects.Object, []*core.Pod, error)
 func (r *rollout) superseded(o objects.Object) bool {
 	now, err := o.Template()
 	wrote, _ := r.after.Template() // applied has read it
-	return err != nil || deployed.BuildOf(o) != deployed.BuildOf(r.after) || !slices.Equal(deployed.SettingsIn(now.Spec), deployed.SettingsIn(wrote.Spec))
+	return err != nil || deployed.BuildOf(o) != deployed.BuildOf(r.after) ||
+		!slices.Equal(deployed.SettingsIn(now.Spec), deployed.SettingsIn(wrote.Spec))
 }
 
 // undo writes the earlier resources back. A StatefulSet waits for a Pod that is not Ready forever, so those are deleted.

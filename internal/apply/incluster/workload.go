@@ -253,7 +253,9 @@ func applied(o objects.Object, e *objects.Edit, settings trial.Settings, goal tr
 // settingsOf counts requests and limits as a search does.
 func settingsOf(spec core.PodSpec) (now trial.Settings) {
 	for _, container := range kubernetes.LongRunning(spec) {
-		now = append(now, trial.ContainerSettings{Container: container.Name, Resources: deployed.Inherited(spec, container)})
+		now = append(now, trial.ContainerSettings{
+			Container: container.Name, Resources: deployed.Inherited(spec, container),
+		})
 	}
 	return now
 }

@@ -46,7 +46,9 @@ func agentLabels(t deployed.Target) map[string]string {
 const noRun = "none"
 
 // removeAgents deletes the Jobs of a dead run on t, and spares those of run. Without the right to, it says that they end by their deadline.
-func (c Config) removeAgents(ctx context.Context, client *kubernetes.Client, t deployed.Target, run string, say func(string)) error {
+func (c Config) removeAgents(
+	ctx context.Context, client *kubernetes.Client, t deployed.Target, run string, say func(string),
+) error {
 	err := agent.RemoveJobs(ctx, client, t.Namespace, agentLabels(t), run)
 	if c.Load.In(t.Namespace) != t.Namespace {
 		err = errors.Join(err, agent.RemoveJobs(ctx, client, c.Load.In(t.Namespace), agentLabels(t), run))

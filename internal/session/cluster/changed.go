@@ -43,7 +43,8 @@ func ListChanged(ctx context.Context, c *kubernetes.Client, namespace, selector 
 		switch kind := t.Name; {
 		case err == nil && !resize.At.IsZero():
 			if _, read := namespaces[t.Namespace]; !read {
-				namespaces[t.Namespace], _ = deployed.ReadNamespace(ctx, c, t.Namespace) // to verify one more does no harm
+				// to verify one more does no harm
+				namespaces[t.Namespace], _ = deployed.ReadNamespace(ctx, c, t.Namespace)
 			}
 			all = append(all, Changed{Target: t, At: resize.At, Now: now, Shown: resize.Before != nil,
 				LostRevisions: resize.Lost, IsLeft: isLeft(w, namespaces[t.Namespace])})

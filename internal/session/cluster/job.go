@@ -75,7 +75,8 @@ type expiringJob struct{ expiring }
 func (expiringJob) Begin(context.Context) error { return nil }
 
 func (j *Job) inspect(ctx context.Context, c connection, file scenarios.File) (err error) {
-	if j.copy, err = copies.OpenJob(ctx, c.client, file, kube.Options{Patience: c.restoreTimeout(), Notice: c.Tell.Notice}); err != nil {
+	if j.copy, err = copies.OpenJob(ctx, c.client, file,
+		kube.Options{Patience: c.restoreTimeout(), Notice: c.Tell.Notice}); err != nil {
 		return err
 	}
 	w := j.copy

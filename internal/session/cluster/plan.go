@@ -199,7 +199,10 @@ func (b *planLines) monitoring(plan kube.Plan) {
 	}
 }
 
-func copyPlan(t deployed.Target, plan kube.Plan, file scenarios.File, estimate Estimate, missing []preflight.Missing, expires bool) *planLines {
+func copyPlan(
+	t deployed.Target, plan kube.Plan, file scenarios.File, estimate Estimate, missing []preflight.Missing,
+	expires bool,
+) *planLines {
 	b := &planLines{}
 	b.headline(t, plan.Version)
 	pods := "one Pod"

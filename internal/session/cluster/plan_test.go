@@ -47,7 +47,8 @@ func TestPlanOfAWorker(t *testing.T) {
 	}
 	file, queue := guessed(t), scenarios.WorkerQueue("sidekiq")
 	queue.Name, file.Traffic.Queue, file.Workload.CopyPatch = "default", &queue, scenarios.NewSecret("{}")
-	plan := kube.Plan{Copy: "deploy/worker-plimsoll", Worker: true, Unread: []string{"Secret shop"}, Conduct: deployed.Conduct{Consumer: "container w runs Sidekiq"},
+	plan := kube.Plan{Copy: "deploy/worker-plimsoll", Worker: true, Unread: []string{"Secret shop"},
+		Conduct: deployed.Conduct{Consumer: "container w runs Sidekiq"},
 		Patched: []string{"replaces variable REDIS_URL of container w", "adds variable DATABSE_URL to container w"}}
 	golden.Check(t, "testdata/plan-worker.txt",
 		copyPlan(target, plan, file, Estimate{Trials: 1, Time: 4 * time.Minute}, nil, true).short.String())

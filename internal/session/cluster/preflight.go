@@ -33,7 +33,8 @@ func Preflight(ctx context.Context, request Request, file scenarios.File) (prefl
 		return report, err
 	}
 	if !report.Ready() {
-		if narrow, err := preflight.Run(ctx, c.client, onCopy(q, deployed.CopyName(q.Name))); err == nil && narrow.Ready() {
+		if narrow, err := preflight.Run(ctx, c.client, onCopy(q, deployed.CopyName(q.Name))); err == nil &&
+			narrow.Ready() {
 			report = narrow
 			c.Tell.Notice("your RBAC permissions are enough to test a copy, and not for --live on " +
 				cmp.Or(w.Object, "every kind of workload"))
@@ -69,7 +70,8 @@ func (c connection) tryCopy(ctx context.Context, file scenarios.File, report *pr
 	if err != nil {
 		return err
 	}
-	tested, err := copies.OpenCopy(ctx, c.client, file, deployed.CopyName(target.Object), kube.Options{Notice: c.Tell.Notice})
+	tested, err := copies.OpenCopy(ctx, c.client, file, deployed.CopyName(target.Object),
+		kube.Options{Notice: c.Tell.Notice})
 	if err != nil {
 		return err
 	}

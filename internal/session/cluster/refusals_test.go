@@ -20,7 +20,8 @@ func TestRefusal(t *testing.T) {
 		return kube.Plan{Copy: "x", Services: served.Services, Conduct: c, Worker: worker}
 	}
 	allowed := func(word string) Request { return Request{Unattended: true, Config: Config{Allow: []string{word}}} }
-	consumer, scheduler, peers := deployed.Conduct{Consumer: "it does"}, deployed.Conduct{Consumer: "it does", Scheduler: "it does"}, deployed.Conduct{Peers: "it has"}
+	consumer, scheduler, peers := deployed.Conduct{Consumer: "it does"},
+		deployed.Conduct{Consumer: "it does", Scheduler: "it does"}, deployed.Conduct{Peers: "it has"}
 	for _, c := range []struct {
 		name string
 		Request
@@ -94,7 +95,8 @@ func TestCopyIsIsolated(t *testing.T) {
 			t.Errorf("%s: %v, want it to need %q", name, err, c.needs)
 		}
 		r.Allow = []string{c.needs}
-		if err := r.uncopyable(deployed.Target{}, corev1.PodTemplateSpec{Spec: c.spec}, "live"); err != nil || (said == "") != (c.needs == "") {
+		if err := r.uncopyable(deployed.Target{}, corev1.PodTemplateSpec{Spec: c.spec}, "live"); err != nil ||
+			(said == "") != (c.needs == "") {
 			t.Errorf("%s, allowed: %v, and it says %q", name, err, said)
 		}
 	}

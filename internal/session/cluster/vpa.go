@@ -49,7 +49,10 @@ func (c Config) CompareWithVPA(ctx context.Context, object string, s autoscaling
 	return compared, err
 }
 
-func awaitRecommendation(ctx context.Context, client *kubernetes.Client, t deployed.Target, m *autoscaling.Measured, wait time.Duration, say func(string)) ([]autoscaling.Comparison, error) {
+func awaitRecommendation(
+	ctx context.Context, client *kubernetes.Client, t deployed.Target, m *autoscaling.Measured, wait time.Duration,
+	say func(string),
+) ([]autoscaling.Comparison, error) {
 	say(fmt.Sprintf("made a VPA in Off mode for %s; waiting for its recommendation, %v at most", t, wait))
 	over := time.After(wait)
 	next := time.Tick(vpaLook)

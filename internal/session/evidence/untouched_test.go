@@ -20,7 +20,9 @@ func (p killedPods) LivePeaks(ctx context.Context) ([]trial.LiveUse, error) {
 
 func TestAnEarlierTestRaisesNoFloor(t *testing.T) {
 	for build, want := range map[string][2]int64{"1": {100, 120}, "another": {400, 420}} {
-		before := deployed.Reading{Build: build, Use: memoryUse(trial.LiveUsage, 100), Peaks: memoryUse(trial.LivePeak, 120)}
+		before := deployed.Reading{
+			Build: build, Use: memoryUse(trial.LiveUsage, 100), Peaks: memoryUse(trial.LivePeak, 120),
+		}
 		c := NewCollector(Source{Untouched: &Untouched{Pods: before}}, Tested{Deployed: killedPods{&livePods{}}})
 		c.ReadBeforeTrials(t.Context(), runlog.Tune)
 		for i, kind := range []trial.LiveKind{trial.LiveUsage, trial.LivePeak} {

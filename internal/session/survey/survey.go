@@ -78,7 +78,9 @@ func Read(ctx context.Context, c *kubernetes.Client, scope Scope) (*Survey, erro
 		s.unread("workloads, which get no values", err)
 	}
 	if scope.Only.Object != "" {
-		s.workloads = slices.DeleteFunc(s.workloads, func(w *deployed.Listed) bool { return w.Original() != scope.Only })
+		s.workloads = slices.DeleteFunc(s.workloads, func(w *deployed.Listed) bool {
+			return w.Original() != scope.Only
+		})
 	}
 	s.around = snapshot.ReadAround(ctx, c, scope.Namespace)
 	return s, s.readNamespaces(ctx, c)

@@ -69,7 +69,9 @@ func (w *walk) memoryFor(held *scenarios.Bytes) scenarios.Bytes {
 	if !derived || held == nil {
 		return w.memory
 	}
-	tested := policy.Evidence{Searched: bounds, Need: policy.Figure{Amount: max(float64(*held)*w.found.MemoryFactor, 1)}}
+	tested := policy.Evidence{
+		Searched: bounds, Need: policy.Figure{Amount: max(float64(*held)*w.found.MemoryFactor, 1)},
+	}
 	limit := max(policy.Size(w.sizingGoal(), tested).Limit.Amount, w.productionNeeds(bounds, *held).Amount)
 	if w.keepsMemory {
 		limit = max(limit, int64(float64(w.memory)*w.found.MemoryFactor))

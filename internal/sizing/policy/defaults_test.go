@@ -26,7 +26,9 @@ var (
 	appMemory = trial.Limit{Container: "app", Resource: trial.Memory}
 
 	burstable  = scenarios.Resources{CPURequest: 500, MemoryRequest: 512 * mib, MemoryLimit: 1024 * mib}
-	guaranteed = scenarios.Resources{CPURequest: 1000, CPULimit: 1000, MemoryRequest: 1024 * mib, MemoryLimit: 1024 * mib}
+	guaranteed = scenarios.Resources{
+		CPURequest: 1000, CPULimit: 1000, MemoryRequest: 1024 * mib, MemoryLimit: 1024 * mib,
+	}
 )
 
 // example is a workload with two weeks of history. It uses 200m of CPU and 150Mi, unless change says otherwise.
@@ -47,7 +49,8 @@ var examples = []example{
 		app.BesideHeap = 120 * mib
 		*past = pastWith(420 * mib)
 		past.Heaps = []live.Heap{{
-			Container: "app", Source: "a Pod", Covers: fortnight, Data: int64(70 * mib), Size: int64(320 * mib), Recorded: true,
+			Container: "app", Source: "a Pod", Covers: fortnight, Data: int64(70 * mib), Size: int64(320 * mib),
+			Recorded: true,
 		}}
 	}},
 	{name: "hpa", today: burstable, change: func(_ *trial.Goal, _ *sim.Container, past *live.Past) {

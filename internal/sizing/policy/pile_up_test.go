@@ -198,7 +198,8 @@ func TestNoLimitIsLoweredOrAddedBelowTheLeastSafeOne(t *testing.T) {
 		step := r.Float64() * r.Float64() * 10
 		f := uses100(lineAt(1+r.Float64()*r.Float64()*500, 50, 50+3*step, 50+7*step, 50+(7+8*r.Float64())*step))
 		f.Heap = []*trial.Heap{nil, {Share: 0.5, Least: 259 * mi}, {Least: 200 * mi, Most: 200 * mi}}[r.IntN(3)]
-		f.Production = seen(live([]trial.LiveKind{trial.LivePeak, trial.LiveUsage, trial.LiveUnseen}[r.IntN(3)], r.Int64N(500)+1))
+		f.Production = seen(live([]trial.LiveKind{trial.LivePeak, trial.LiveUsage, trial.LiveUnseen}[r.IntN(3)],
+			r.Int64N(500)+1))
 
 		limit, today := Size(g, f).Limit.Amount, int64(now.MemoryLimit)
 		least := int64(LeastSafe(g, f, limit).Least)

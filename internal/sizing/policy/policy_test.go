@@ -35,7 +35,9 @@ func TestTheLargestFloorWins(t *testing.T) {
 	}
 	node := &trial.Heap{Share: 0.5, Least: 259 * mi}
 	ofJVM := func(facts ...[]trial.LiveUse) Evidence {
-		return Evidence{Heap: jvm(0.75, false), LiveData: figure(20), Rest: figure(125), Production: seen(slices.Concat(facts...))}
+		return Evidence{
+			Heap: jvm(0.75, false), LiveData: figure(20), Rest: figure(125), Production: seen(slices.Concat(facts...)),
+		}
 	}
 	measured := func(data, beside int64) []trial.LiveUse {
 		return slices.Concat(live(trial.LiveHeapData, data), live(trial.LiveHeapSize, 1400),
@@ -53,30 +55,44 @@ func TestTheLargestFloorWins(t *testing.T) {
 		"files and forks":            {Evidence{Files: 25 * mi, Shared: 8 * mi}, 118, 153, trial.FromTest},
 		"a soak within the headroom": {Evidence{Level: figure(108)}, 110, 120, trial.FromTest},
 		"a soak above it":            {Evidence{Level: figure(150)}, 110, 180, trial.FromTest},
-		"two failures":               {Evidence{Failures: []Failure{{Value: 120 * mi}, {Value: 150 * mi}}}, 110, 235, trial.FromFailure}, // 150 × 1.25²
-		"the least allowed":          {Evidence{Need: figure(5), Used: figure(5)}, 9, 16, trial.FromBounds},
-		"the most allowed":           {Evidence{Need: figure(4000)}, 110, 4096, trial.FromTest},
-		"an earlier result":          {Evidence{Earlier: 118 * mi}, 110, 118, trial.FromEarlier},
-		"memory has not settled":     {Evidence{WhyKept: "a leak"}, 512, 2048, trial.FromToday},
+		// 150 × 1.25²
+		"two failures": {
+			Evidence{Failures: []Failure{{Value: 120 * mi}, {Value: 150 * mi}}}, 110, 235, trial.FromFailure},
+		"the least allowed":      {Evidence{Need: figure(5), Used: figure(5)}, 9, 16, trial.FromBounds},
+		"the most allowed":       {Evidence{Need: figure(4000)}, 110, 4096, trial.FromTest},
+		"an earlier result":      {Evidence{Earlier: 118 * mi}, 110, 118, trial.FromEarlier},
+		"memory has not settled": {Evidence{WhyKept: "a leak"}, 512, 2048, trial.FromToday},
 
-		"a live Pod holds more":      {Evidence{Production: seen(live(trial.LiveHeld, 150))}, 110, 180, trial.FromProduction},
-		"the traffic is assumed":     {Evidence{Production: seen(live(trial.LiveUsage, 150))}, 150, 180, trial.FromProduction},
-		"and the usage is not known": {Evidence{Production: seen(live(trial.LiveUnknown, 0))}, 512, 512, trial.FromProduction},
-		"a peak":                     {Evidence{Production: seen(live(trial.LivePeak, 300))}, 110, 360, trial.FromProduction},
-		"page cache raises nothing":  {Evidence{Production: seen(live(trial.LivePeak, 2048))}, 110, 2048, trial.FromToday},
-		"a kill at today's limit":    {Evidence{Production: seen(live(trial.LiveKilled, 2048))}, 110, 4096, trial.FromProduction},
-		"at a much lower limit":      {Evidence{Production: seen(live(trial.LiveKilled, 64))}, 110, 164, trial.FromProduction},
-		"or resized in place": {Evidence{Production: seen(append(live(trial.LiveKilled, 64), live(trial.LiveLimit, 3000)...))},
+		"a live Pod holds more": {
+			Evidence{Production: seen(live(trial.LiveHeld, 150))}, 110, 180, trial.FromProduction},
+		"the traffic is assumed": {
+			Evidence{Production: seen(live(trial.LiveUsage, 150))}, 150, 180, trial.FromProduction},
+		"and the usage is not known": {
+			Evidence{Production: seen(live(trial.LiveUnknown, 0))}, 512, 512, trial.FromProduction},
+		"a peak": {
+			Evidence{Production: seen(live(trial.LivePeak, 300))}, 110, 360, trial.FromProduction},
+		"page cache raises nothing": {
+			Evidence{Production: seen(live(trial.LivePeak, 2048))}, 110, 2048, trial.FromToday},
+		"a kill at today's limit": {
+			Evidence{Production: seen(live(trial.LiveKilled, 2048))}, 110, 4096, trial.FromProduction},
+		"at a much lower limit": {
+			Evidence{Production: seen(live(trial.LiveKilled, 64))}, 110, 164, trial.FromProduction},
+		"or resized in place": {
+			Evidence{Production: seen(append(live(trial.LiveKilled, 64), live(trial.LiveLimit, 3000)...))},
 			110, 3000, trial.FromToday},
-		"which was raised since": {Evidence{Production: seen(live(trial.LiveKilled, 1500))}, 110, 2048, trial.FromToday},
-		"the past is unknown":    {Evidence{Production: seen(live(trial.LiveUnseen, 0))}, 110, 2048, trial.FromToday},
+		"which was raised since": {
+			Evidence{Production: seen(live(trial.LiveKilled, 1500))}, 110, 2048, trial.FromToday},
+		"the past is unknown": {Evidence{Production: seen(live(trial.LiveUnseen, 0))}, 110, 2048, trial.FromToday},
 		"a cache": {Evidence{Production: seen(live(trial.LiveCache, 200))},
 			220, 360, trial.FromConfigured}, // (200 + 100) × 1.2
 		"a tmpfs": {Evidence{Production: seen(live(trial.LiveTmpfs, 200))}, 110, 360, trial.FromConfigured},
 
-		"a working set raises nothing": {Evidence{Production: seen(live(trial.LiveHeld, 1990))}, 110, 2048, trial.FromToday},
-		"samples get more room":        {Evidence{Production: seen(live(trial.LiveSampled, 300))}, 110, 450, trial.FromProduction},
-		"an eviction":                  {Evidence{Production: seen(live(trial.LiveEvicted, 1000))}, 512, 1200, trial.FromProduction},
+		"a working set raises nothing": {
+			Evidence{Production: seen(live(trial.LiveHeld, 1990))}, 110, 2048, trial.FromToday},
+		"samples get more room": {
+			Evidence{Production: seen(live(trial.LiveSampled, 300))}, 110, 450, trial.FromProduction},
+		"an eviction": {
+			Evidence{Production: seen(live(trial.LiveEvicted, 1000))}, 512, 1200, trial.FromProduction},
 		"the test is lighter": {Evidence{Soak: soak, Production: seen(live(trial.LiveUsage, 200))},
 			512, 2048, trial.FromToday},
 		"but a day is known": {Evidence{Soak: soak, Production: seen(append(live(trial.LiveUsage, 200), aDay))},
@@ -95,14 +111,23 @@ func TestTheLargestFloorWins(t *testing.T) {
 		"which does not enlarge the heap": {ofJVM(live(trial.LivePeak, 1600), measured(1400, 100)),
 			1675, 2048, trial.FromToday},
 		"a heap above its known share is not excused": {
-			Evidence{Heap: jvm(0.25, false), Production: seen(append(live(trial.LiveUsage, 1500), measured(30, 100)...))},
+			Evidence{
+				Heap: jvm(0.25, false), Production: seen(append(live(trial.LiveUsage, 1500), measured(30, 100)...)),
+			},
 			1500, 2048, trial.FromToday},
 
-		"G1":                      {Evidence{Heap: jvm(0.75, false), LiveData: figure(20), Rest: figure(125)}, 588, 600, trial.FromHeap}, // 150 / 0.25; 450 + 137.5
-		"a lean heap":             {Evidence{Heap: jvm(0.75, true), LiveData: figure(20), Rest: figure(125)}, 188, 600, trial.FromHeap},  // 50 + 137.5
-		"much live data":          {Evidence{Heap: jvm(0.25, false), LiveData: figure(100), Rest: figure(100)}, 360, 1000, trial.FromHeap},
-		"a small JVM":             {Evidence{Heap: jvm(0.75, false), LiveData: figure(20), Rest: figure(100)}, 230, 240, trial.FromHeap}, // it takes half
-		"more may have less room": {Evidence{Heap: jvm(0.75, false), LiveData: figure(20), Rest: figure(100), Failures: []Failure{{Value: 240 * mi}}}, 470, 480, trial.FromHeap},
+		// 150 / 0.25; 450 + 137.5
+		"G1": {Evidence{Heap: jvm(0.75, false), LiveData: figure(20), Rest: figure(125)}, 588, 600, trial.FromHeap},
+		// 50 + 137.5
+		"a lean heap": {
+			Evidence{Heap: jvm(0.75, true), LiveData: figure(20), Rest: figure(125)}, 188, 600, trial.FromHeap},
+		"much live data": {
+			Evidence{Heap: jvm(0.25, false), LiveData: figure(100), Rest: figure(100)}, 360, 1000, trial.FromHeap},
+		// it takes half
+		"a small JVM": {
+			Evidence{Heap: jvm(0.75, false), LiveData: figure(20), Rest: figure(100)}, 230, 240, trial.FromHeap},
+		"more may have less room": {Evidence{Heap: jvm(0.75, false), LiveData: figure(20), Rest: figure(100),
+			Failures: []Failure{{Value: 240 * mi}}}, 470, 480, trial.FromHeap},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := c.facts
@@ -124,7 +149,8 @@ func TestProductionAboveTheBoundsIsUnmet(t *testing.T) {
 	for mib, unmet := range map[int64]bool{4000: false, 4200: true} {
 		goal := today()
 		goal.Before[0].MemoryLimit = 0
-		limit := Size(goal, Evidence{Searched: memory, Need: figure(100), Production: seen(live(trial.LiveUsage, mib))}).Limit
+		limit := Size(goal,
+			Evidence{Searched: memory, Need: figure(100), Production: seen(live(trial.LiveUsage, mib))}).Limit
 		if why := Unmet(goal, memory, limit); (why != "") != unmet {
 			t.Errorf("%dMi: %q", mib, why)
 		}
@@ -182,7 +208,8 @@ func TestASlowStartDoesNotHideAnIdleJob(t *testing.T) {
 func TestAJobWithoutADeadlineKeepsItsCPUAndAllFloors(t *testing.T) {
 	goal, cpu := today(), trial.Searched{Limit: trial.Limit{Container: "app", Resource: trial.CPU}, Min: 50, Max: 4000}
 	goal.Job, goal.Before[0].CPURequest, goal.Before[0].CPULimit = &scenarios.Job{}, 200, 200
-	got := Size(goal, Evidence{Searched: cpu, Need: Figure{Amount: 500}, Production: seen([]trial.LiveUse{{Kind: trial.LiveUsage, Amount: 400}})}).Tested
+	got := Size(goal, Evidence{Searched: cpu, Need: Figure{Amount: 500},
+		Production: seen([]trial.LiveUse{{Kind: trial.LiveUsage, Amount: 400}})}).Tested
 	if got.Amount != 200 || len(got.Floors) != 2 || got.Floors[0].Amount != 600 || Unmet(goal, cpu, got) != "" {
 		t.Errorf("%+v; unmet: %q", got, Unmet(goal, cpu, got))
 	}
@@ -202,7 +229,8 @@ func TestAWarmCPURequestHasItsOwnHeadroom(t *testing.T) {
 		goal.Limits = []trial.Searched{{Limit: trial.Limit{Container: "app", Resource: trial.CPU}, Min: 50, Max: 4000}}
 		goal.Before[0].CPURequest, goal.Before[0].CPULimit = 1000, 2000
 		goal.Tuning.QoS, goal.Tuning.CPURequest, goal.Tuning.Headroom.CPURequest = scenarios.Keep, scenarios.WarmUsage, c.headroom
-		got := Size(goal, Evidence{Searched: goal.Limits[0], Warm: &trial.WarmUse{P95: 0.4, AtPeak: 0.4}, Production: seen([]trial.LiveUse{{Kind: trial.LiveUsage, Amount: c.live}})})
+		got := Size(goal, Evidence{Searched: goal.Limits[0], Warm: &trial.WarmUse{P95: 0.4, AtPeak: 0.4},
+			Production: seen([]trial.LiveUse{{Kind: trial.LiveUsage, Amount: c.live}})})
 		if got.Request.Amount != c.request || got.Limit.Amount != 2000 {
 			t.Errorf("%s: %+v", name, got)
 		}
@@ -263,7 +291,9 @@ func TestUnknownUsageLowersNoCPULimit(t *testing.T) {
 		goal := today()
 		goal.Limits, goal.Tuning.QoS = []trial.Searched{cpu}, scenarios.Burstable
 		goal.Before[0].CPULimit = limit
-		got := Size(goal, Evidence{Searched: cpu, Need: Figure{Amount: 15, Trial: 1}, Production: seen(live(trial.LiveUnknown, 0))})
+		got := Size(goal, Evidence{
+			Searched: cpu, Need: Figure{Amount: 15, Trial: 1}, Production: seen(live(trial.LiveUnknown, 0)),
+		})
 		if got.Limit.Amount != int64(limit) {
 			t.Errorf("today %v: %+v", limit, got)
 		}

@@ -39,8 +39,9 @@ func TestWaitForANode(t *testing.T) {
 				pod.Status.Conditions = []core.PodCondition{{Type: core.PodScheduled, Status: core.ConditionFalse, Message: c.lacks}}
 				o := objects.Of(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":1},"status":{"observedGeneration":1}}`))
 				said := ""
-				k := &Kube{mark: "R-2", held: held{target: deployed.Target{Kind: deployed.Deployment, Object: "web"}, options: Options{Notice: func(text string) { said += text }},
-					watch: &watch{object: o, pods: map[types.UID]*core.Pod{"": pod}, changed: make(chan struct{})}}}
+				k := &Kube{mark: "R-2", held: held{target: deployed.Target{Kind: deployed.Deployment, Object: "web"},
+					options: Options{Notice: func(text string) { said += text }},
+					watch:   &watch{object: o, pods: map[types.UID]*core.Pod{"": pod}, changed: make(chan struct{})}}}
 				for _, p := range pods(c.old) {
 					k.watch.pods["old"] = p
 				}
@@ -77,7 +78,8 @@ func TestWaitForAnImage(t *testing.T) {
 				pod.Status.ContainerStatuses = []core.ContainerStatus{{Name: "app", State: core.ContainerState{Waiting: &core.ContainerStateWaiting{Reason: "ContainerCreating"}}}}
 				o := objects.Of(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":1},"status":{"observedGeneration":1}}`))
 				w := &watch{object: o, pods: map[types.UID]*core.Pod{"": pod}, changed: make(chan struct{}), tracker: kube.NewTracker()}
-				k := &Kube{held: held{target: deployed.Target{Kind: deployed.Deployment, Object: "web"}, watch: w}, mark: "R-2"}
+				k := &Kube{held: held{target: deployed.Target{Kind: deployed.Deployment, Object: "web"}, watch: w},
+					mark: "R-2"}
 				k.subject = &Live{k}
 				k.SetFile(scenarios.File{Workload: scenarios.Workload{Startup: 10 * time.Second}})
 				began := time.Now()
@@ -148,16 +150,20 @@ func TestSandboxWithoutMemory(t *testing.T) {
 		k.subject = &Live{k}
 		began := time.Now()
 		_, ready, err := k.AwaitReady(t.Context())
-		if exits := k.Exits(); ready || err != nil || time.Since(began) > WaitToldAfter || len(exits) != 1 || exits[0].Reason != workload.OOMKilled {
+		if exits := k.Exits(); ready || err != nil || time.Since(began) > WaitToldAfter || len(exits) != 1 ||
+			exits[0].Reason != workload.OOMKilled {
 			t.Errorf("after %v: ready %v, exits %+v, %v", time.Since(began), ready, exits, err)
 		}
 	})
 }
 
-// A copy has no Pods at first. That is no rollout that is complete, although the watch still shows the object as it was made.
+// A copy has no Pods at first. That is no rollout that is complete, although the watch still shows the object as it was
+// made.
 func TestCopyIsNotReadyWithoutPods(t *testing.T) {
-	made := objects.Of(parse(t, `{"metadata":{"generation":1},"spec":{"replicas":0},"status":{"observedGeneration":1}}`))
-	changed := objects.Of(parse(t, `{"metadata":{"generation":2},"spec":{"replicas":1},"status":{"observedGeneration":1}}`))
+	made := objects.Of(parse(t,
+		`{"metadata":{"generation":1},"spec":{"replicas":0},"status":{"observedGeneration":1}}`))
+	changed := objects.Of(parse(t,
+		`{"metadata":{"generation":2},"spec":{"replicas":1},"status":{"observedGeneration":1}}`))
 	k := copyIn(nil, deployed.Target{Kind: deployed.Deployment, Object: "web"})
 	k.mark, k.changed, k.watch = "R-1", changed, &watch{object: made, changed: make(chan struct{})}
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)

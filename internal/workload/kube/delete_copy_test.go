@@ -47,9 +47,13 @@ func TestSlowDeletionNamesThePod(t *testing.T) {
 			}
 			return a.GetVerb() == "delete", nil, nil
 		})
-		k := heldOf(&kubernetes.Client{Dynamic: cluster}, deployed.Target{Kind: deployed.Deployment, Namespace: "shop", Object: made.GetName()}, Options{})
-		k.watch = &watch{pods: map[types.UID]*core.Pod{"": {ObjectMeta: meta.ObjectMeta{Name: "web-plimsoll-1"}, Spec: core.PodSpec{NodeName: "slow"}}}}
-		const want = "deploy/web-plimsoll is deleted, but after 1m0s the cluster has not yet ended Pod web-plimsoll-1 on node slow;"
+		k := heldOf(&kubernetes.Client{Dynamic: cluster},
+			deployed.Target{Kind: deployed.Deployment, Namespace: "shop", Object: made.GetName()}, Options{})
+		k.watch = &watch{pods: map[types.UID]*core.Pod{
+			"": {ObjectMeta: meta.ObjectMeta{Name: "web-plimsoll-1"}, Spec: core.PodSpec{NodeName: "slow"}},
+		}}
+		const want = "deploy/web-plimsoll is deleted, " +
+			"but after 1m0s the cluster has not yet ended Pod web-plimsoll-1 on node slow;"
 		if _, err := k.DeleteCopy(ctx); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%v\nwant %s", err, want)
 		}

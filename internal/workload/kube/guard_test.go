@@ -22,8 +22,11 @@ func TestRestartedGuardResumes(t *testing.T) {
 		made := copyObject(web)
 		c := &kubernetes.Client{Typed: typed.NewSimpleClientset(),
 			Dynamic: dynamic.NewSimpleDynamicClientWithCustomListKinds(runtime.NewScheme(), map[schema.GroupVersionResource]string{}, &made.Unstructured)}
-		g := Guard{Client: c, Target: deployed.Target{Kind: deployed.Deployment, Namespace: "n", Object: made.GetName()}, Run: "R",
-			Watching: func() error { return nil }, Say: func(string) {}, Also: func(context.Context, deployed.Target) error { return nil }}
+		g := Guard{Client: c,
+			Target: deployed.Target{Kind: deployed.Deployment, Namespace: "n", Object: made.GetName()}, Run: "R",
+			Watching: func() error {
+				return nil
+			}, Say: func(string) {}, Also: func(context.Context, deployed.Target) error { return nil }}
 		dead, err := kubernetes.Acquire(t.Context(), c, "n", g.Target.Lease(), g.Run, nil)
 		if err != nil {
 			t.Fatal(err)

@@ -13,7 +13,8 @@ import (
 
 // Who names a workload means the copy of it too, and each is restored once.
 func TestCopiesAreRestoredWithTheirOriginals(t *testing.T) {
-	web, db := deployed.Target{Kind: deployed.Deployment, Namespace: "shop", Object: "web"}, deployed.Target{Kind: deployed.StatefulSet, Namespace: "shop", Object: "db"}
+	web, db := deployed.Target{Kind: deployed.Deployment, Namespace: "shop", Object: "web"},
+		deployed.Target{Kind: deployed.StatefulSet, Namespace: "shop", Object: "db"}
 	made := copyObject(web)
 	c := &kubernetes.Client{Dynamic: fake.NewSimpleDynamicClient(runtime.NewScheme(), &made.Unstructured)}
 	copied := deployed.Target{Kind: deployed.Deployment, Namespace: "shop", Object: "web-plimsoll"}

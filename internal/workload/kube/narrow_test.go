@@ -61,7 +61,9 @@ func TestMade(t *testing.T) {
 	})
 	k := copyIn(&kubernetes.Client{Typed: client}, deployed.Target{Kind: deployed.Deployment, Object: "web"})
 	k.manifest = objects.Of(parse(t, befores["all there"]))
-	k.SetFile(scenarios.File{Workload: scenarios.Workload{Containers: []scenarios.Container{{Name: "app", Tune: true}}}})
+	k.SetFile(scenarios.File{
+		Workload: scenarios.Workload{Containers: []scenarios.Container{{Name: "app", Tune: true}}},
+	})
 	of := func(request scenarios.MilliCPU) trial.Settings {
 		return trial.Settings{{Container: "app", Resources: scenarios.Resources{CPURequest: request, CPULimit: 500, MemoryRequest: 1 << 30, MemoryLimit: 1 << 30}}}
 	}
@@ -82,7 +84,9 @@ func TestRequestsOutsideARatio(t *testing.T) {
 	})
 	k := copyIn(&kubernetes.Client{Typed: client}, deployed.Target{Kind: deployed.Deployment, Object: "web"})
 	k.manifest = objects.Of(parse(t, befores["all there"]))
-	k.SetFile(scenarios.File{Workload: scenarios.Workload{Containers: []scenarios.Container{{Name: "app", Tune: true}}}})
+	k.SetFile(scenarios.File{
+		Workload: scenarios.Workload{Containers: []scenarios.Container{{Name: "app", Tune: true}}},
+	})
 	of := func(request, limit scenarios.MilliCPU, mib scenarios.Bytes) trial.Settings {
 		return settingsOf("app", scenarios.Resources{CPURequest: request, CPULimit: limit, MemoryRequest: mib << 20, MemoryLimit: 4 << 30})
 	}

@@ -28,7 +28,10 @@ func TestAutoscalersThatNobodyMaySee(t *testing.T) {
 		return what != kubernetes.HPAs.GroupResource(), nil, apierrors.NewForbidden(what, "", nil)
 	})
 	served := &discovery.FakeDiscovery{Fake: &clienttesting.Fake{Resources: []*meta.APIResourceList{{GroupVersion: kubernetes.VPAs.GroupVersion().String()}}}}
-	k := &Live{&Kube{held: held{client: &kubernetes.Client{Dynamic: dynamic, Discovery: served}, target: deployed.Target{Kind: deployed.Deployment, Namespace: "shop", Object: "web"}}}}
+	k := &Live{
+		&Kube{held: held{client: &kubernetes.Client{Dynamic: dynamic, Discovery: served},
+			target: deployed.Target{Kind: deployed.Deployment, Namespace: "shop", Object: "web"}}},
+	}
 	hidden, err := k.pinned(t.Context(), nil)
 	if err != nil || !slices.Equal(hidden, []string{"VerticalPodAutoscaler"}) {
 		t.Errorf("hidden are %v (%v), want the kind that the cluster has", hidden, err)

@@ -22,7 +22,8 @@ func TestPodLevelRequestGoesAndReturns(t *testing.T) {
 	err := write(r, e, template.Spec, []scenarios.Container{{Name: "app", Tune: true}}, settingsOf("app", scenarios.Resources{CPURequest: 700, CPULimit: 700}))
 	changed := objects.Of(e.Object)
 	after, _ := changed.Template()
-	if got := deployed.PodLevelResources(after.Spec); err != nil || got != (scenarios.Resources{CPULimit: 1000, MemoryRequest: 200 << 20, MemoryLimit: 256 << 20}) {
+	if got := deployed.PodLevelResources(after.Spec); err != nil ||
+		got != (scenarios.Resources{CPULimit: 1000, MemoryRequest: 200 << 20, MemoryLimit: 256 << 20}) {
 		t.Errorf("the Pod has %+v (%v)", got, err)
 	}
 	err = r.save(e)

@@ -23,7 +23,8 @@ func TestEachSelectorIsListedOnce(t *testing.T) {
 	service := &core.Service{ObjectMeta: meta.ObjectMeta{Name: "web", Namespace: "shop"}, Spec: core.ServiceSpec{Selector: map[string]string{"app": "web"}}}
 	target := deployed.Target{Kind: deployed.Deployment, Namespace: "shop", Object: "web"}
 	k := copyIn(&kubernetes.Client{Typed: fake.NewSimpleClientset(service)}, target)
-	k.Initial = objects.Of(parse(t, `{"spec":{"selector":{"matchLabels":{"app":"web"}},"template":{"metadata":{"labels":{"app":"web"}}}}}`))
+	k.Initial = objects.Of(parse(t,
+		`{"spec":{"selector":{"matchLabels":{"app":"web"}},"template":{"metadata":{"labels":{"app":"web"}}}}}`))
 	p, err := k.othersOf(t.Context(), &Production{selectors: []string{"app=web"}})
 	if err != nil || !slices.Equal(p.selectors, []string{"app=web"}) {
 		t.Errorf("selectors %v (%v)", p.selectors, err)
@@ -72,7 +73,8 @@ func TestWorse(t *testing.T) {
 func TestASilentNodeIsExcusedOnce(t *testing.T) {
 	pod := &core.Pod{ObjectMeta: meta.ObjectMeta{Name: "web-1", Namespace: "shop", UID: "1"}, Status: core.PodStatus{
 		Conditions: []core.PodCondition{{Type: core.PodReady, Status: core.ConditionFalse}, {Type: core.ContainersReady, Status: core.ConditionTrue}}}}
-	k := copyIn(&kubernetes.Client{Typed: fake.NewSimpleClientset(pod)}, deployed.Target{Kind: deployed.Deployment, Namespace: "shop", Object: "web"})
+	k := copyIn(&kubernetes.Client{Typed: fake.NewSimpleClientset(pod)},
+		deployed.Target{Kind: deployed.Deployment, Namespace: "shop", Object: "web"})
 	p := Production{workload: k.Kube, selectors: []string{""}, progress: k.ReadProgress}
 	for _, excused := range []bool{true, false} {
 		p.seen = map[types.UID]served{"1": {"web-1", true, 0}}
@@ -95,7 +97,9 @@ func TestOnlyPodsThatWereKilledBeforeTheRunMayBeKilledAgain(t *testing.T) {
 		goesOn         bool
 	}{{"OOMKilled", "OOMKilled", true}, {"Error", "OOMKilled", false}, {"OOMKilled", "Error", false}} {
 		cluster := fake.NewSimpleClientset(pod(1, c.before))
-		k := copyIn(&kubernetes.Client{Typed: cluster}, deployed.Target{Kind: deployed.Deployment, Namespace: "shop", Object: "web"})
+		k := copyIn(&kubernetes.Client{Typed: cluster}, deployed.Target{
+			Kind: deployed.Deployment, Namespace: "shop", Object: "web",
+		})
 		p := Production{workload: k.Kube, selectors: []string{""}, progress: k.ReadProgress}
 		if why, err := p.look(t.Context()); why != nil || err != nil {
 			t.Fatal(why, err)

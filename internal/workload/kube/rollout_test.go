@@ -19,7 +19,9 @@ import (
 func pods(words string) []*core.Pod {
 	var all []*core.Pod
 	for i, w := range words {
-		p := &core.Pod{ObjectMeta: meta.ObjectMeta{Name: "p" + string(rune('0'+i)), Annotations: map[string]string{deployed.TrialAnnotation: "R-2"}}}
+		p := &core.Pod{ObjectMeta: meta.ObjectMeta{
+			Name: "p" + string(rune('0'+i)), Annotations: map[string]string{deployed.TrialAnnotation: "R-2"},
+		}}
 		switch w {
 		case 'R', 'o', 'x':
 			p.Status.Conditions = []core.PodCondition{{Type: core.PodReady, Status: core.ConditionTrue, LastTransitionTime: meta.Unix(1000, 0)}}
@@ -162,17 +164,22 @@ func TestHopeless(t *testing.T) {
 		status core.ContainerStatus
 		want   bool
 	}{
-		"it starts":                        {core.ContainerStatus{State: running}, false},
-		"OOM-killed":                       {core.ContainerStatus{State: ended(137, "OOMKilled")}, true},
-		"OOM-killed, and started again":    {core.ContainerStatus{State: running, LastTerminationState: ended(137, "OOMKilled"), RestartCount: 1}, true},
-		"one crash":                        {core.ContainerStatus{State: ended(1, "Error")}, false},
-		"the second try runs":              {core.ContainerStatus{State: running, LastTerminationState: ended(1, "Error"), RestartCount: 1}, false},
-		"the second try ends as it should": {core.ContainerStatus{State: ended(0, "Completed"), LastTerminationState: ended(1, "Error"), RestartCount: 1}, false},
-		"two crashes":                      {core.ContainerStatus{State: backOff, LastTerminationState: ended(1, "Error"), RestartCount: 1}, true},
-		"Ready at last":                    {core.ContainerStatus{State: running, Ready: true, RestartCount: 2}, false},
+		"it starts":  {core.ContainerStatus{State: running}, false},
+		"OOM-killed": {core.ContainerStatus{State: ended(137, "OOMKilled")}, true},
+		"OOM-killed, and started again": {core.ContainerStatus{State: running,
+			LastTerminationState: ended(137, "OOMKilled"), RestartCount: 1}, true},
+		"one crash": {core.ContainerStatus{State: ended(1, "Error")}, false},
+		"the second try runs": {
+			core.ContainerStatus{State: running, LastTerminationState: ended(1, "Error"), RestartCount: 1}, false},
+		"the second try ends as it should": {core.ContainerStatus{State: ended(0, "Completed"),
+			LastTerminationState: ended(1, "Error"), RestartCount: 1}, false},
+		"two crashes": {core.ContainerStatus{State: backOff,
+			LastTerminationState: ended(1, "Error"), RestartCount: 1}, true},
+		"Ready at last": {core.ContainerStatus{State: running, Ready: true, RestartCount: 2}, false},
 	} {
 		c.status.Name = "app"
-		if got := hopeless([]*core.Pod{{Status: core.PodStatus{ContainerStatuses: []core.ContainerStatus{c.status}}}}); got != c.want {
+		if got := hopeless(
+			[]*core.Pod{{Status: core.PodStatus{ContainerStatuses: []core.ContainerStatus{c.status}}}}); got != c.want {
 			t.Errorf("%s: %v", name, got)
 		}
 	}

@@ -95,7 +95,9 @@ func (s *sidecars) addToPods(ctx context.Context) (why string) {
 	if err != nil {
 		return err.Error()
 	}
-	s.inPod, s.logs.SidecarOf = copies.Sidecars{Containers: set.Containers}, func(container string) string { return set.Of[container] }
+	s.inPod, s.logs.SidecarOf = copies.Sidecars{Containers: set.Containers}, func(container string) string {
+		return set.Of[container]
+	}
 	if len(set.PullSecrets) > 0 {
 		own := spec.ImagePullSecrets
 		if len(own) == 0 && s.live != nil { // only a Pod without any gets those of its ServiceAccount

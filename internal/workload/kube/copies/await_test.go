@@ -17,8 +17,9 @@ import (
 // A copy that does not start with the limits of the live Pods is no finding about limits, unless it ran out of memory.
 func TestCopyFails(t *testing.T) {
 	crashed := func(reason string) core.PodStatus {
-		return core.PodStatus{ContainerStatuses: []core.ContainerStatus{{Name: "app", LastTerminationState: core.ContainerState{
-			Terminated: &core.ContainerStateTerminated{ExitCode: 1, Reason: reason}}}}}
+		return core.PodStatus{ContainerStatuses: []core.ContainerStatus{{Name: "app",
+			LastTerminationState: core.ContainerState{
+				Terminated: &core.ContainerStateTerminated{ExitCode: 1, Reason: reason}}}}}
 	}
 	live := scenarios.Resources{CPULimit: 500, MemoryLimit: 100 << 20}
 	for _, c := range []struct {
@@ -37,8 +38,12 @@ func TestCopyFails(t *testing.T) {
 			pod.Status = crashed(c.reason)
 			k := copyIn(nil, deployed.Target{Kind: deployed.Deployment, Object: "web"})
 			k.TrialSettings = trial.Settings{{Container: "app", Resources: c.now}}
-			k.SetFile(scenarios.File{Workload: scenarios.Workload{Containers: []scenarios.Container{{Name: "app", Resources: live}}}})
-			if err := k.startError([]*core.Pod{pod}); (err != nil) != c.fails || err != nil && !strings.Contains(err.Error(), "Pod p0: container app: its readiness probe fails; it ended with exit code 1 (Error)") {
+			k.SetFile(scenarios.File{
+				Workload: scenarios.Workload{Containers: []scenarios.Container{{Name: "app", Resources: live}}},
+			})
+			if err := k.startError([]*core.Pod{pod}); (err != nil) != c.fails ||
+				err != nil && !strings.Contains(err.Error(),
+					"Pod p0: container app: its readiness probe fails; it ended with exit code 1 (Error)") {
 				t.Errorf("%v", err)
 			}
 		})

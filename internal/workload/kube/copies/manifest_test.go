@@ -26,13 +26,15 @@ const database = `{"apiVersion":"apps/v1","kind":"StatefulSet","metadata":{"name
 
 func TestCopyOf(t *testing.T) {
 	o := objects.Of(parse(t, database))
-	got := newManifest(deployed.Target{Kind: deployed.StatefulSet, Namespace: "n", Object: "db"}, deployed.CopyName("db"), o, map[string]string{"team": "a"}, false)
+	got := newManifest(deployed.Target{Kind: deployed.StatefulSet, Namespace: "n", Object: "db"},
+		deployed.CopyName("db"), o, map[string]string{"team": "a"}, false)
 	selector, err := got.Selector()
 	if err != nil || selector != deployed.CopyLabel+"=db-plimsoll" {
 		t.Errorf("selector %s (%v)", selector, err)
 	}
 	template, err := got.Template()
-	if err != nil || !maps.Equal(template.Labels, map[string]string{deployed.CopyLabel: "db-plimsoll", "team": "a"}) || template.Annotations["x"] != "y" {
+	if err != nil || !maps.Equal(template.Labels, map[string]string{deployed.CopyLabel: "db-plimsoll", "team": "a"}) ||
+		template.Annotations["x"] != "y" {
 		t.Errorf("labels %v, annotations %v (%v)", template.Labels, template.Annotations, err)
 	}
 	if got.GetKind() != "Deployment" || got.GetName() != "db-plimsoll" || kubernetes.ManagedBy(&got) != "" ||
@@ -65,8 +67,10 @@ func TestCopyOfWhatGoesFirst(t *testing.T) {
 	o := objects.Of(parse(t, database))
 	for priority, keeps := range map[int32]bool{-100: true, 0: false, 1000: false} {
 		pod := &core.Pod{ObjectMeta: meta.ObjectMeta{Name: "db-0", Namespace: "n", Labels: map[string]string{"app": "db"}}, Spec: core.PodSpec{Priority: &priority}}
-		k := copyIn(&kubernetes.Client{Typed: typed.NewSimpleClientset(pod)}, deployed.Target{Kind: deployed.StatefulSet, Namespace: "n", Object: "db"})
-		made := newManifest(k.Original(), deployed.CopyName(k.Original().Object), o, nil, k.hasLowPriority(t.Context(), o))
+		k := copyIn(&kubernetes.Client{Typed: typed.NewSimpleClientset(pod)},
+			deployed.Target{Kind: deployed.StatefulSet, Namespace: "n", Object: "db"})
+		made := newManifest(k.Original(), deployed.CopyName(k.Original().Object), o, nil,
+			k.hasLowPriority(t.Context(), o))
 		if class := made.Text("spec", "template", "spec", "priorityClassName"); (class == "high") != keeps {
 			t.Errorf("priority %d: the copy has class %q", priority, class)
 		}
@@ -96,7 +100,8 @@ func TestRenamedLabels(t *testing.T) {
 				}
 				selectors = append(selectors, s)
 			}
-			got := renameUntilUnmatched(map[string]string{"app": "web", "instance": "shop", "team": "a"}, selectors, nil, "COPY")
+			got := renameUntilUnmatched(map[string]string{"app": "web", "instance": "shop", "team": "a"}, selectors,
+				nil, "COPY")
 			if got.String() != c.want {
 				t.Errorf("%s, want %s", got, c.want)
 			}
@@ -116,8 +121,10 @@ func TestCopyKeepsNoLivePodAway(t *testing.T) {
 	}}
 	for value, keeps := range map[string]bool{"web": false, "zone": false, "shop": true} {
 		apart.Labels = map[string]string{"app": "web", "name": value, "by": value}
-		k := copyIn(&kubernetes.Client{Typed: typed.NewSimpleClientset()}, deployed.Target{Kind: deployed.Deployment, Namespace: "n", Object: "web"})
-		got := k.unselectedLabels(t.Context(), objects.Of(parse(t, `{"spec":{"selector":{"matchLabels":{"app":"web"}}}}`)), apart)
+		k := copyIn(&kubernetes.Client{Typed: typed.NewSimpleClientset()},
+			deployed.Target{Kind: deployed.Deployment, Namespace: "n", Object: "web"})
+		got := k.unselectedLabels(t.Context(),
+			objects.Of(parse(t, `{"spec":{"selector":{"matchLabels":{"app":"web"}}}}`)), apart)
 		if got["app"] != "web-plimsoll" || (got["name"] == value && got["by"] == value) != keeps {
 			t.Errorf("%s: labels %v", value, got)
 		}
@@ -150,7 +157,8 @@ func TestCopyKeepsEphemeralDevices(t *testing.T) {
 	o := objects.Of(parse(t, `{"spec":{"template":{"spec":{"volumes":[{"name":"raw","ephemeral":{}},{"name":"tmp","ephemeral":{}}],
  "containers":[{"name":"app","volumeDevices":[{"name":"raw","devicePath":"/dev/raw"}]}]}}}}`))
 	before, _ := o.Template()
-	got, err := newManifest(deployed.Target{Kind: deployed.Deployment, Object: "web"}, deployed.CopyName("web"), o, nil, false).Template()
+	got, err := newManifest(deployed.Target{Kind: deployed.Deployment, Object: "web"}, deployed.CopyName("web"), o, nil,
+		false).Template()
 	if why := kubernetes.Uncopied(before); why != "" || err != nil || got.Spec.Volumes[0].Ephemeral == nil || got.Spec.Volumes[1].EmptyDir == nil {
 		t.Errorf("volumes %+v (%s, %v)", got.Spec.Volumes, why, err)
 	}
@@ -159,11 +167,14 @@ func TestCopyKeepsEphemeralDevices(t *testing.T) {
 // Two copies of one workload need two names. Only its own Lease shows that an object with such a name is not the user's.
 func TestCopyWithANameOfItsOwn(t *testing.T) {
 	name := deployed.CopyName("db-2")
-	made := newManifest(deployed.Target{Kind: deployed.StatefulSet, Object: "db"}, name, objects.Of(parse(t, database)), nil, false)
+	made := newManifest(deployed.Target{Kind: deployed.StatefulSet, Object: "db"}, name, objects.Of(parse(t, database)),
+		nil, false)
 	if made.GetName() != name || deployed.IsCopy(made) {
 		t.Errorf("%s, which no Lease owns, counts as a copy: %v", made.GetName(), deployed.IsCopy(made))
 	}
-	if made.SetOwnerReferences([]meta.OwnerReference{{Kind: "Lease", Name: deployed.CopyLease(name)}}); !deployed.IsCopy(made) {
+	if made.SetOwnerReferences([]meta.OwnerReference{
+		{Kind: "Lease", Name: deployed.CopyLease(name)},
+	}); !deployed.IsCopy(made) {
 		t.Error("its Lease owns it, and it is no copy")
 	}
 }

@@ -23,10 +23,12 @@ const fromAChart = `{"spec":{"selector":{"matchLabels":{"app.kubernetes.io/name"
 
 func TestTheCopyHasANameOfItsOwn(t *testing.T) {
 	planned := func(change func(*Copy)) *Copy {
-		k := copyIn(&kubernetes.Client{Typed: fake.NewSimpleClientset()}, deployed.Target{Kind: deployed.Deployment, Namespace: "shop", Object: "web"})
+		k := copyIn(&kubernetes.Client{Typed: fake.NewSimpleClientset()},
+			deployed.Target{Kind: deployed.Deployment, Namespace: "shop", Object: "web"})
 		k.Initial = objects.Of(parse(t, fromAChart))
 		change(k)
-		k.manifest = newManifest(k.Original(), k.Target().Object, k.Initial, k.unselectedLabels(t.Context(), k.Initial, k.Template()), false)
+		k.manifest = newManifest(k.Original(), k.Target().Object, k.Initial,
+			k.unselectedLabels(t.Context(), k.Initial, k.Template()), false)
 		return k
 	}
 	k := planned(func(*Copy) {})
@@ -34,7 +36,8 @@ func TestTheCopyHasANameOfItsOwn(t *testing.T) {
 	const own = "web-plimsoll"
 	want := core.PodTemplateSpec{
 		ObjectMeta: meta.ObjectMeta{Annotations: map[string]string{"prometheus.io/scrape": "false", "vault.hashicorp.com/role": "web"},
-			Labels: map[string]string{"app.kubernetes.io/name": own, "app.kubernetes.io/instance": own, istioName: own, deployed.CopyLabel: own, "team": "a"}},
+			Labels: map[string]string{"app.kubernetes.io/name": own, "app.kubernetes.io/instance": own, istioName: own,
+				deployed.CopyLabel: own, "team": "a"}},
 		Spec: core.PodSpec{Containers: []core.Container{{Name: "app", Env: []core.EnvVar{{Name: "OTEL_SERVICE_NAME", Value: own}, {Name: "DB", Value: "web"}}}}},
 	}
 	if diff := cmp.Diff(want, k.Pod()); diff != "" || k.sharedNames() != nil {

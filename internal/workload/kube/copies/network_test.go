@@ -31,7 +31,8 @@ func TestPoliciesThatDiffer(t *testing.T) {
 		if strings.TrimPrefix(got, "NetworkPolicy "+c.namespace+"/p ") != c.want {
 			t.Errorf("%s in %s: %q, want %q", c.spec, c.namespace, got, c.want)
 		}
-		if kept := renameUntilUnmatched(live, []labels.Selector{labels.SelectorFromSet(live)}, p.neededLabels(live), "web-plimsoll"); len(p.differences(live, kept)) > 0 {
+		if kept := renameUntilUnmatched(live, []labels.Selector{labels.SelectorFromSet(live)}, p.neededLabels(live),
+			"web-plimsoll"); len(p.differences(live, kept)) > 0 {
 			t.Errorf("%s: the copy got %v, although another label would have done", c.spec, kept)
 		}
 	}

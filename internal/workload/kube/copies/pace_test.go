@@ -10,10 +10,12 @@ import (
 )
 
 func TestCopyEndsAtOnceAndKeepsItsProbes(t *testing.T) {
-	const hooks = `lifecycle: {preStop: {sleep: {seconds: 20}}, postStart: {sleep: {seconds: 1}}}, startupProbe: {tcpSocket: {port: 80}, periodSeconds: 7}`
+	const hooks = `lifecycle: {preStop: {sleep: {seconds: 20}}, postStart: {sleep: {seconds: 1}}}, ` +
+		`startupProbe: {tcpSocket: {port: 80}, periodSeconds: 7}`
 	var manifest map[string]any
 	err := yaml.Unmarshal([]byte(`{kind: Deployment, spec: {template: {spec: {terminationGracePeriodSeconds: 60,
-  initContainers: [{name: proxy, restartPolicy: Always, `+hooks+`}], containers: [{name: app, `+hooks+`}]}}}}`), &manifest)
+  initContainers: [{name: proxy, restartPolicy: Always, `+hooks+`}], `+
+		`containers: [{name: app, `+hooks+`}]}}}}`), &manifest)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -33,7 +35,9 @@ func TestCopyEndsAtOnceAndKeepsItsProbes(t *testing.T) {
 func TestOnlySimpleProbesAreHastened(t *testing.T) {
 	for threshold, want := range map[int32]bool{1: true, 3: false} {
 		p := &core.Pod{
-			Spec:   core.PodSpec{Containers: []core.Container{{Name: "app", ReadinessProbe: &core.Probe{PeriodSeconds: 10, SuccessThreshold: threshold}}}},
+			Spec: core.PodSpec{Containers: []core.Container{
+				{Name: "app", ReadinessProbe: &core.Probe{PeriodSeconds: 10, SuccessThreshold: threshold}},
+			}},
 			Status: core.PodStatus{ContainerStatuses: []core.ContainerStatus{{Name: "app", Started: new(true)}}},
 		}
 		if got := awaitsProbe(p); got != want {

@@ -24,9 +24,11 @@ slos: [p99 < 1s]`), scenarios.Environment{})
 	if err != nil {
 		return nil, err
 	}
-	k := copyIn(&kubernetes.Client{Typed: typed.NewSimpleClientset()}, deployed.Target{Kind: deployed.Deployment, Object: "web"})
+	k := copyIn(&kubernetes.Client{Typed: typed.NewSimpleClientset()},
+		deployed.Target{Kind: deployed.Deployment, Object: "web"})
 	k.SetFile(file)
-	k.Initial = objects.Of(parse(t, `{"spec":{"template":{"spec":{"volumes":[{"name":"files","nfs":{"server":"s","path":"/"}}],
+	k.Initial = objects.Of(
+		parse(t, `{"spec":{"template":{"spec":{"volumes":[{"name":"files","nfs":{"server":"s","path":"/"}}],
 	 "initContainers":[{"name":"migrate"}],
 	 "containers":[{"name":"app","image":"web","env":[{"name":"URL","valueFrom":{"secretKeyRef":{"name":"live","key":"url"}}},{"name":"KEY","value":"live"}]},{"name":"proxy"}]}}}}`))
 	k.manifest = newManifest(k.Original(), deployed.CopyName(k.Original().Object), k.Initial, nil, false)
@@ -43,7 +45,8 @@ func TestPatchedCopy(t *testing.T) {
 	if env := spec.Containers[0].Env; env[0] != (core.EnvVar{Name: "URL", Value: "own"}) || env[1].Value != "" || env[1].ValueFrom.SecretKeyRef.Name != "test" {
 		t.Errorf("variables: %+v", env)
 	}
-	if spec.Volumes[0].NFS != nil || spec.Volumes[0].EmptyDir == nil || spec.InitContainers[0].Name != "db" || len(k.File().Workload.Containers) != 1 {
+	if spec.Volumes[0].NFS != nil || spec.Volumes[0].EmptyDir == nil || spec.InitContainers[0].Name != "db" ||
+		len(k.File().Workload.Containers) != 1 {
 		t.Errorf("the Pod: %+v\nthe file: %+v", spec, k.File().Workload.Containers)
 	}
 	want := []string{"adds container db, which is not tuned", "replaces variable URL of container app", "replaces variable KEY of container app",

@@ -46,7 +46,8 @@ func TestCopyService(t *testing.T) {
 		if told := strings.Count(said, "the address of the copy's Pod"); k.Address() != address || (told == 1) == allowed {
 			t.Errorf("allowed %v: address %q, and it said %q", allowed, k.Address(), said)
 		}
-		if allowed && (made.OwnerReferences[0].UID != "7" || made.Spec.Selector[deployed.CopyLabel] != "web-plimsoll" || made.Spec.Ports[0].Name != "") {
+		if allowed && (made.OwnerReferences[0].UID != "7" || made.Spec.Selector[deployed.CopyLabel] != "web-plimsoll" ||
+			made.Spec.Ports[0].Name != "") {
 			t.Errorf("the Service is %+v", made)
 		}
 	}

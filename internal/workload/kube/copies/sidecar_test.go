@@ -54,7 +54,8 @@ func TestSidecarsComeAndGo(t *testing.T) {
 			}
 		}
 		got, _ := objects.Of(e.Object).Template()
-		if pod := got.Spec; kubernetes.QoS(pod) != want.class || deployed.PodLevelResources(pod) != want.pod || !*pod.ShareProcessNamespace || len(pod.ImagePullSecrets) != 1 ||
+		if pod := got.Spec; kubernetes.QoS(pod) != want.class || deployed.PodLevelResources(pod) != want.pod ||
+			!*pod.ShareProcessNamespace || len(pod.ImagePullSecrets) != 1 ||
 			len(pod.InitContainers) != len(k.Pod().Spec.InitContainers)+1 || !isCountersSidecar(pod.InitContainers[0]) || len(kubernetes.LongRunning(pod)) != 1 {
 			t.Errorf("%s became %v", spec, e.Object)
 		}
@@ -84,7 +85,9 @@ func TestSharesPodLimitInASearch(t *testing.T) {
 	for request, want := range map[string]bool{"16Mi": true, "64Mi": false} {
 		k := copyWithPod(t, "{resources: {limits: {memory: 256Mi}}, containers: [{name: a, resources: {limits: {memory: 64Mi}}},"+
 			"{name: b, resources: {requests: {memory: "+request+"}, limits: {memory: 64Mi}}}]}")
-		k.SetFile(scenarios.File{Workload: scenarios.Workload{Containers: []scenarios.Container{{Name: "a", Tune: true}, {Name: "b"}}}})
+		k.SetFile(scenarios.File{
+			Workload: scenarios.Workload{Containers: []scenarios.Container{{Name: "a", Tune: true}, {Name: "b"}}},
+		})
 		if k.SharesPodLimit(false) || k.SharesPodLimit(true) != want {
 			t.Errorf("b requests %s: shared in a search: %v", request, k.SharesPodLimit(true))
 		}

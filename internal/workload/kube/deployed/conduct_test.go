@@ -22,7 +22,8 @@ func TestConductOfACommand(t *testing.T) {
 			"puma -C config/puma.rb", "nginx -g worker_processes 2", "uvicorn app --worker-class sync", "java -jar coworker.jar", "filebeat", "mvn -B verify"},
 	} {
 		for _, line := range lines {
-			c := InferConduct(objects.Of(map[string]any{}), sourcesOf(t, "").Resolve(workerPod(t, fmt.Sprintf("command: [sh, -c, %q]", line))), nil)
+			c := InferConduct(objects.Of(map[string]any{}),
+				sourcesOf(t, "").Resolve(workerPod(t, fmt.Sprintf("command: [sh, -c, %q]", line))), nil)
 			if got := strings.TrimSpace(map[bool]string{true: "consumer"}[c.Consumer != ""] + map[bool]string{true: " scheduler"}[c.Scheduler != ""]); got != want {
 				t.Errorf("%s: got %q, want %q", line, got, want)
 			}
@@ -53,7 +54,8 @@ func TestConductOfAWorkload(t *testing.T) {
 		if n, is := o.Object["spec"].(map[string]any)["replicas"].(float64); is {
 			o.Object["spec"].(map[string]any)["replicas"] = int64(n)
 		}
-		does, got := InferConduct(o, sourcesOf(t, "s: {RUN: celery worker}").Resolve(workerPod(t, c.pod)), fromYAML[[]core.Service](t, c.services)), ""
+		does, got := InferConduct(o, sourcesOf(t, "s: {RUN: celery worker}").Resolve(workerPod(t, c.pod)),
+			fromYAML[[]core.Service](t, c.services)), ""
 		for word, why := range map[string]string{"consumer": does.Consumer, "scheduler": does.Scheduler, "broker": does.Broker, "peers": does.Peers} {
 			got += map[bool]string{true: word}[why != ""]
 		}

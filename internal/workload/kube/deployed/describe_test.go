@@ -67,7 +67,9 @@ func TestLongestStart(t *testing.T) {
 func TestServicesOfARollout(t *testing.T) {
 	service := &core.Service{ObjectMeta: meta.ObjectMeta{Name: "web", Namespace: "n"},
 		Spec: core.ServiceSpec{Selector: map[string]string{"app": "web", "rollouts-pod-template-hash": "687d76d795"}}}
-	k := &Reader{cluster: &kubernetes.Client{Typed: typed.NewSimpleClientset(service)}, original: Target{Namespace: "n"}}
+	k := &Reader{
+		cluster: &kubernetes.Client{Typed: typed.NewSimpleClientset(service)}, original: Target{Namespace: "n"},
+	}
 	for label, want := range map[string]int{"web": 1, "other": 0} {
 		var template core.PodTemplateSpec
 		template.Labels = map[string]string{"app": label}

@@ -23,10 +23,14 @@ func parse(t *testing.T, text string) map[string]any {
 func pods(words string) []*core.Pod {
 	var all []*core.Pod
 	for i, w := range words {
-		p := &core.Pod{ObjectMeta: meta.ObjectMeta{Name: "p" + string(rune('0'+i)), Annotations: map[string]string{TrialAnnotation: "R-2"}}}
+		p := &core.Pod{ObjectMeta: meta.ObjectMeta{
+			Name: "p" + string(rune('0'+i)), Annotations: map[string]string{TrialAnnotation: "R-2"},
+		}}
 		switch w {
 		case 'R', 'o', 'x':
-			p.Status.Conditions = []core.PodCondition{{Type: core.PodReady, Status: core.ConditionTrue, LastTransitionTime: meta.Unix(1000, 0)}}
+			p.Status.Conditions = []core.PodCondition{
+				{Type: core.PodReady, Status: core.ConditionTrue, LastTransitionTime: meta.Unix(1000, 0)},
+			}
 		case 'f':
 			p.Status.Phase = core.PodFailed
 		}

@@ -178,7 +178,8 @@ func TestInitLeadsEverySettingToTheTestBroker(t *testing.T) {
 					t.Errorf("want %s, got %q in %s", want, got.value, w.line)
 				}
 			}
-			if doubt, err := i.Check(); (doubt == "" && err == nil) != c.accepted || strings.Contains(text+doubt, "hunter2") {
+			if doubt, err := i.Check(); (doubt == "" && err == nil) != c.accepted ||
+				strings.Contains(text+doubt, "hunter2") {
 				t.Errorf("accepted: want %v, got %q, %v\n%s", c.accepted, doubt, err, text)
 			}
 		})
@@ -233,8 +234,9 @@ func TestKindOfAWorker(t *testing.T) {
 
 func TestKafkaFileFollowsTheWorker(t *testing.T) {
 	from := sourcesOf(t, "")
-	text, i := initOf(t, "kafka", from.Resolve(workerPod(t, env("KAFKA_BROKERS=k:9092", "KAFKA_CONSUMER_GROUP=g", "SPRING_KAFKA_LISTENER_CONCURRENCY=6",
-		"KAFKA_AUTO_COMMIT_INTERVAL_MS=20000"))), from)
+	text, i := initOf(t, "kafka", from.Resolve(workerPod(t,
+		env("KAFKA_BROKERS=k:9092", "KAFKA_CONSUMER_GROUP=g", "SPRING_KAFKA_LISTENER_CONCURRENCY=6",
+			"KAFKA_AUTO_COMMIT_INTERVAL_MS=20000"))), from)
 	if i.Group != "g" || i.Partitions != 6 || !strings.Contains(i.copied.container("test-broker").line, "num.partitions=6\n") ||
 		!strings.Contains(text, "- p99 < 25s") || strings.Contains(text, "- backlog") {
 		t.Errorf("want group g, 6 partitions, and no SLO that the commit interval breaks:\n%s", text)
@@ -282,7 +284,8 @@ func TestIsolation(t *testing.T) {
 		"topic and group":    {kafka, "args: [--topic, a, --group, g]", "args: [--topic, plimsoll, --group, plimsoll-g]", "whether its code also reads"},
 	} {
 		from := sourcesOf(t, "s: {BROKER_URL: 'amqp://u:hunter2@mq'}")
-		got, err := NewIsolation(c.queue, from.Resolve(workerPod(t, c.live)), from.Resolve(workerPod(t, c.copied))).Check()
+		got, err := NewIsolation(c.queue, from.Resolve(workerPod(t, c.live)),
+			from.Resolve(workerPod(t, c.copied))).Check()
 		if err != nil {
 			got = "error: " + err.Error()
 		}
@@ -313,7 +316,8 @@ func TestLiveBrokerIsKnownByItsAddress(t *testing.T) {
 		{shared, env("A=redis://test-store/1"), env("A=redis://test-store/9"), "10.0.0.2:6379", false},
 	} {
 		peer := netip.MustParseAddrPort(c.peer)
-		got := NewIsolation(c.queue, from.Resolve(workerPod(t, c.live)), from.Resolve(workerPod(t, c.copied))).LiveBroker()(peer)
+		got := NewIsolation(c.queue, from.Resolve(workerPod(t, c.live)),
+			from.Resolve(workerPod(t, c.copied))).LiveBroker()(peer)
 		if strings.Contains(got, peer.Addr().String()) != c.is {
 			t.Errorf("%s with %s: got %q", c.peer, c.live, got)
 		}

@@ -19,7 +19,9 @@ func limitedTo(memory string) core.ResourceRequirements {
 func TestAKillIsBlamedOnTheLimitOfItsTime(t *testing.T) {
 	app := map[string]any{"name": "app", "resources": map[string]any{"limits": map[string]any{"memory": "512Mi"}}}
 	template := map[string]any{"spec": map[string]any{"containers": []any{app}}}
-	k := &Reader{Initial: objects.Of(map[string]any{"kind": "Deployment", "spec": map[string]any{"template": template}})}
+	k := &Reader{
+		Initial: objects.Of(map[string]any{"kind": "Deployment", "spec": map[string]any{"template": template}}),
+	}
 	for name, c := range map[string]struct {
 		generation    int64
 		spec, inForce string

@@ -31,9 +31,11 @@ func TestIsCopy(t *testing.T) {
 // A Pod of the copy has a name that begins with all of the copy's: generated names keep 58 characters.
 func TestCopyName(t *testing.T) {
 	seen := map[string]bool{}
-	for _, name := range []string{"web", strings.Repeat("a", 48), strings.Repeat("a", 49), strings.Repeat("a", 50), strings.Repeat("b.", 126) + "b"} {
+	for _, name := range []string{"web", strings.Repeat("a", 48), strings.Repeat("a", 49), strings.Repeat("a", 50),
+		strings.Repeat("b.", 126) + "b"} {
 		got := CopyName(name)
-		if len(got)+len("-") > podPrefix || !strings.HasSuffix(got, "-plimsoll") || strings.Contains(got, ".-") || seen[got] {
+		if len(got)+len("-") > podPrefix || !strings.HasSuffix(got, "-plimsoll") || strings.Contains(got, ".-") ||
+			seen[got] {
 			t.Errorf("the copy of %s is %s", name, got)
 		}
 		seen[got] = true

@@ -27,7 +27,8 @@ func TestRolledOut(t *testing.T) {
 		{"a VPA sets other values", "RR", []core.PodSpec{changed, spec("memory", "90Mi")}, "1 of 2 Pods"},
 		{"the new ones are not Ready", "nn", []core.PodSpec{changed, changed}, "0 of 2 Pods"},
 	} {
-		p := Present{Target: Target{Kind: Deployment, Object: "web"}, Template: core.PodTemplateSpec{Spec: changed}, Pods: pods(c.pods),
+		p := Present{Target: Target{Kind: Deployment, Object: "web"}, Template: core.PodTemplateSpec{Spec: changed},
+			Pods: pods(c.pods),
 			live: objects.Of(parse(t, `{"spec":{"replicas":2}}`))}
 		for i, pod := range p.Pods {
 			pod.Annotations, pod.Spec = nil, c.specs[i]
