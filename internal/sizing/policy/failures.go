@@ -16,7 +16,8 @@ func (c container) earlierResult() need {
 	return exactly(trial.FromEarlier, c.Earlier, "an earlier search found it, and it still holds")
 }
 
-// stepsAboveFailures returns a need above each limit that has failed. Each step is larger than the step before it.
+// stepsAboveFailures returns one need for each limit that has failed: that limit plus a margin. The margin is 25% for
+// the first failure, and grows with each further failure.
 func (c container) stepsAboveFailures(failures []Failure) []need {
 	var needs []need
 	step := 1.0

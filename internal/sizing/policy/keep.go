@@ -66,8 +66,9 @@ func reasons() []reason {
 	}
 }
 
-// reasonsToKeep returns a floor for each reason that holds. The first reason that leaves the value unchanged is
-// returned apart, and is nil if there is none.
+// reasonsToKeep evaluates the table for the setting of d. Most reasons only keep the value from falling, and each of
+// those becomes one of the floors. Some reasons also keep the value from rising. The first of those is returned as
+// unchanged, and is not among the floors; unchanged is nil if no such reason holds.
 func (d draft) reasonsToKeep() (floors []trial.Floor, unchanged *trial.Floor) {
 	for _, r := range reasons() {
 		if r.of&d.setting == 0 {
@@ -88,7 +89,8 @@ func (d draft) reasonsToKeep() (floors []trial.Floor, unchanged *trial.Floor) {
 	return floors, unchanged
 }
 
-// amountToKeep returns today's value of the setting. A value that stays unchanged is exactly that of the manifest.
+// amountToKeep returns the amount that the reason r keeps. That is today's request or limit, unless the row has an
+// amount of its own. A value that may not rise either is exactly the value in the manifest.
 func (d draft) amountToKeep(r reason) int64 {
 	isRequest := d.setting&(cpuRequest|memoryRequest|requestAsLimit) != 0
 	switch {

@@ -28,21 +28,25 @@ func when(condition bool, sentence string) string {
 	return ""
 }
 
-// limitHasAnOwner returns a reason if somebody else sets the values, unless today's limit is too low.
+// limitHasAnOwner returns a reason to leave the limit unchanged if another controller, such as an active VPA, sets the
+// container's values. It returns "" if the container needs more than today's limit, because that limit has to rise.
 func (d draft) limitHasAnOwner() string {
 	owner := d.Production.LeftTo
 	return when(owner != "" && !d.limitMustRise, "left as it is: "+owner)
 }
 
-// requestHasAnOwner returns a reason if somebody else sets the request, unless the request equals a limit that rises.
+// requestHasAnOwner returns a reason to leave the request unchanged if another controller, such as an active VPA, sets
+// the request. It returns "" if the request equals the limit today and the limit has to rise, so that the two stay
+// equal.
 func (d draft) requestHasAnOwner() string {
 	owner := d.Production.LeftTo
 	risesWithLimit := d.limitMustRise && d.requestIsLimit()
 	return when(owner != "" && !risesWithLimit, "left as it is: "+owner)
 }
 
-// outgrowsItsOwnersLimit reports whether the container needs more than today's limit. If the owner sets the limit too,
-// only the needs of a test count, because the owner reacts to production by itself.
+// outgrowsItsOwnersLimit reports whether a container whose values another controller sets needs more than today's
+// limit. If that controller sets the limit too, only the needs of a test count, because the controller reacts to
+// production by itself.
 func (c container) outgrowsItsOwnersLimit() bool {
 	needed := c.withoutOwner().sizes().Limit
 	today := c.todaysLimit()
@@ -55,12 +59,14 @@ func (c container) outgrowsItsOwnersLimit() bool {
 	return testNeedsMore || !c.Production.LimitIsLeft
 }
 
-// untestedCPUIsAlsoALimit returns a reason if no test has run, and the CPU request is also the most that a Pod gets.
+// untestedCPUIsAlsoALimit returns a reason to leave the CPU values unchanged if no test has run, and the CPU request is
+// also the most that a Pod gets. Only a test can show when such a Pod is throttled.
 func (d draft) untestedCPUIsAlsoALimit() string {
 	return when(d.Untested && CPUNeedsTest(d.goal, d.Container), notLowered+alsoALimit)
 }
 
-// cpuLimitIsUntested returns a reason if no test has run, because a history can't show when a CPU limit throttles.
+// cpuLimitIsUntested returns a reason to leave the CPU limit unchanged if no test has run, because a history can't show
+// at which limit a container is throttled.
 func (d draft) cpuLimitIsUntested() string {
 	if d.goal.Before.Limit(d.Limit) == 0 {
 		return when(d.Untested, burstsAreFree)
@@ -68,7 +74,8 @@ func (d draft) cpuLimitIsUntested() string {
 	return when(d.Untested, savesNothing)
 }
 
-// memoryLimitIsUntested returns a reason if no test has run, unless the user has asked for the lowest limit.
+// memoryLimitIsUntested returns a reason to keep today's memory limit if no test has run. It returns "" if the user has
+// passed --memory-limit lowest.
 func (d draft) memoryLimitIsUntested() string {
 	switch {
 	case !d.Untested || d.asksForLowestLimit():
@@ -81,8 +88,9 @@ func (d draft) memoryLimitIsUntested() string {
 	return savesNothing
 }
 
-// historyIsOfALargerHeap returns a reason if a JVM has used more than today's limit, which happened under an earlier
-// limit. That usage says nothing about the request.
+// historyIsOfALargerHeap returns a reason to leave the memory request of an untested JVM unchanged if its history shows
+// more usage than today's limit allows. That usage is from a time with a higher limit, and says nothing about today's
+// request.
 func (d draft) historyIsOfALargerHeap() string {
 	limit := d.bounds.most
 	limitStays := limit > 0 && limit <= d.todaysLimit() && limit >= d.goal.Before.Limit(d.Limit)
@@ -91,7 +99,8 @@ func (d draft) historyIsOfALargerHeap() string {
 	return when(applies && limitStays && usedMore, notLowered+"its history is of a larger heap")
 }
 
-// memoryLimitIsFree returns a reason if a lower memory limit would not lower the request, which is what costs money.
+// memoryLimitIsFree returns a reason to keep today's memory limit after a test, if a lower limit would not lower the
+// request. Only the request costs money.
 func (d draft) memoryLimitIsFree() string {
 	if d.Untested || !LimitStays(d.goal, d.Evidence) {
 		return ""
@@ -100,7 +109,7 @@ func (d draft) memoryLimitIsFree() string {
 	return why
 }
 
-// freeMemoryLimit returns the amount that memoryLimitIsFree keeps.
+// freeMemoryLimit returns the memory limit that stays if memoryLimitIsFree gives a reason.
 func (d draft) freeMemoryLimit() int64 {
 	amount, _ := d.todaysLimitWithinRanges()
 	return amount
@@ -142,8 +151,9 @@ func (c container) requestWithoutRatio(limit int64) float64 {
 	return float64(c.withoutOwner().testedMemoryRequest(limit).Amount)
 }
 
-// cpuLimitIsFree returns a reason for a tested CPU limit above the request, or for none. If only a LimitRange gives
-// the container a CPU limit, that limit is a need instead.
+// cpuLimitIsFree returns a reason to keep today's CPU limit after a test, if that limit is above the request or is not
+// set. It returns "" if only the default of a LimitRange gives the container a CPU limit: burstLimit adds that default
+// as a need.
 func (d draft) cpuLimitIsFree() string {
 	switch {
 	case d.Untested:
@@ -154,10 +164,11 @@ func (d draft) cpuLimitIsFree() string {
 	return when(d.goal.DefaultCPULimit == 0, burstsAreFree)
 }
 
-// freeCPULimit returns the amount that cpuLimitIsFree keeps, which is 0 for no limit.
+// freeCPULimit returns the CPU limit that stays if cpuLimitIsFree gives a reason. It returns 0 for no limit.
 func (d draft) freeCPULimit() int64 { return d.goal.Steps.Down(trial.CPU, d.todaysBurstLimit()) }
 
-// historyShowsNoUsage returns a reason if no test has run, and production's usage is not known either.
+// historyShowsNoUsage returns a reason to leave a request unchanged if no test has run, and production's usage is not
+// known either.
 func (d draft) historyShowsNoUsage() string {
 	if !d.Untested || d.Production.Usage.isKnown() {
 		return ""
@@ -166,7 +177,8 @@ func (d draft) historyShowsNoUsage() string {
 	return notLowered + cmp.Or(d.WhyKept, when(wouldBeALimit, alsoALimit), usageUnknown)
 }
 
-// nothingShowsAFirstRequest returns a reason if a service has no memory request today, and its test shows none.
+// nothingShowsAFirstRequest returns a reason to leave the memory request unset if a service has no request today, and
+// its test has measured no usage or has not settled.
 func (d draft) nothingShowsAFirstRequest() string {
 	getsOneAnyway := d.Untested || d.requestCoversAJobsPeak() || d.goal.Reserved.Fargate
 	if getsOneAnyway || d.todaysRequest() > 0 {
@@ -175,20 +187,23 @@ func (d draft) nothingShowsAFirstRequest() string {
 	return cmp.Or(d.callerKeepsRequest(), d.testShowsNoMemoryUsage())
 }
 
-// testShowsNoCPUUsage returns a reason if the request follows the warm usage, and no soak has shown that usage yet.
+// testShowsNoCPUUsage returns a reason to keep today's CPU request if that request is computed from the usage after the
+// warm-up, and no soak has measured that usage yet.
 func (d draft) testShowsNoCPUUsage() string {
 	return when(!d.Untested && d.requestFollowsUsage && d.Warm == nil, "kept: "+usageUnknown)
 }
 
-// cpuRequestWithoutUsage returns the amount that testShowsNoCPUUsage keeps.
+// cpuRequestWithoutUsage returns the CPU request that stays if testShowsNoCPUUsage gives a reason: today's request, or
+// else today's limit, or else a cautious default.
 func (d draft) cpuRequestWithoutUsage() int64 {
 	return cmp.Or(d.goal.Before.Request(d.Limit), d.limitInManifest(), int64(scenarios.ConservativeCPU))
 }
 
-// callerKeepsRequest returns the caller's own reason, if there is one.
+// callerKeepsRequest returns Evidence.WhyKept as a reason to keep today's request, or "" if that field is empty.
 func (d draft) callerKeepsRequest() string { return when(d.WhyKept != "", notLowered+d.WhyKept) }
 
-// testShowsNoMemoryUsage returns a reason if no trial has measured what the memory request has to cover.
+// testShowsNoMemoryUsage returns a reason to keep today's memory request if no trial has measured what the request has
+// to cover.
 func (d draft) testShowsNoMemoryUsage() string {
 	measured := d.Used.Amount > 0 || d.heapWillFill(d.bounds.most)
 	if d.requestCoversAJobsPeak() {
@@ -197,36 +212,41 @@ func (d draft) testShowsNoMemoryUsage() string {
 	return when(!d.Untested && !d.goal.Reserved.Fargate && !measured, notLowered+usageUnknown)
 }
 
-// untestedRequestWouldBeALimit returns a reason if a Pod is to become Guaranteed without a test. A request for all of
-// a limit that stays would only cost more.
+// untestedRequestWouldBeALimit returns a reason to keep today's memory request if the scenario file asks for a
+// Guaranteed Pod, and no test has run. Raising the request to a limit that stays high would only cost more.
 func (d draft) untestedRequestWouldBeALimit() string {
 	return when(d.Untested && IsGuaranteed(d.goal), notLowered+alsoALimit)
 }
 
-// fargateHasNoOtherLimit returns a reason on Fargate, where the request of a container without a limit is its limit.
+// fargateHasNoOtherLimit returns a reason to keep today's memory request on Fargate. A Pod there gets only what it
+// requests, so the request of a container without a limit acts as its limit.
 func (d draft) fargateHasNoOtherLimit() string {
 	return when(!d.Untested && d.goal.Reserved.Fargate, notLowered+onFargate)
 }
 
-// requestLacksEvidence returns a reason if the evidence of production's usage has a gap.
+// requestLacksEvidence returns a reason to keep today's request if production's usage is not known well enough. Gaps
+// lists the cases.
 func (d draft) requestLacksEvidence() string {
 	return when(d.Production.RequestGap != "", notLowered+d.Production.RequestGap)
 }
 
-// noLimitIsLargeEnough returns a reason if a container without a limit has used more than any limit may be.
+// noLimitIsLargeEnough returns a reason to leave the memory limit unset if a container without a limit has used more
+// than the upper bound for limits.
 func (d draft) noLimitIsLargeEnough() string {
 	use, found := lists.Find(d.countedUsages(), d.outgrowsAnyLimit)
 	return when(found, "none, as today: "+use.text)
 }
 
-// needExceedsToday returns a reason if an uncertain need of the first step is above today's value.
+// needExceedsToday returns a reason to keep today's value if one of the needs is above that value, but is too uncertain
+// to raise the value.
 func (d draft) needExceedsToday() string {
 	n, found := lists.Find(d.needs, func(n need) bool { return n.aboveToday })
 	return when(found, notLowered+n.Why)
 }
 
-// limitIsCloseToUnreclaimable returns a reason if today's limit is about what nearlyFull would raise a limit to. So
-// no run takes back the raise of an earlier run.
+// limitIsCloseToUnreclaimable returns a reason to keep today's memory limit if the limit is no higher than the memory
+// that can't be reclaimed, plus a wide margin. An earlier run may have raised the limit to that amount, and this run
+// must not take the raise back.
 func (d draft) limitIsCloseToUnreclaimable() string {
 	if !d.Production.Unreclaimable.isKnown() || d.todaysLimit() == 0 {
 		return ""
@@ -235,34 +255,39 @@ func (d draft) limitIsCloseToUnreclaimable() string {
 	return when(f.room <= f.most*(1+d.headroom+betweenSamples)*Noise, notLowered+d.unreclaimableText())
 }
 
-// limitWasRaisedAfterAKill returns a reason if a Pod was OOM-killed at a lower limit, and today's limit may be the
-// user's answer to that kill.
+// limitWasRaisedAfterAKill returns a reason to keep today's memory limit if a Pod was OOM-killed at a somewhat lower
+// limit. The user has probably raised the limit because of that kill.
 func (d draft) limitWasRaisedAfterAKill() string {
 	return when(d.Production.Killed.isKnown() && d.afterKill().Amount == 0, notLowered+d.killText())
 }
 
-// podWasEvicted returns a reason after an eviction, because a node first evicts the Pods that exceed their requests.
+// podWasEvicted returns a reason to keep today's memory request if a node has evicted a Pod for memory. A node first
+// evicts the Pods that exceed their requests the most.
 func (d draft) podWasEvicted() string {
 	evicted := d.Production.Evicted
 	return when(evicted.isKnown(), notLowered+evicted.Source+" was evicted for memory"+Since(evicted.Ago))
 }
 
-// limitLacksEvidence returns a reason if the evidence of production's peaks has a gap.
+// limitLacksEvidence returns a reason to keep today's memory limit if production's peaks are not known well enough.
+// Gaps lists the cases.
 func (d draft) limitLacksEvidence() string {
 	return when(d.Production.LimitGap != "", notLowered+d.Production.LimitGap)
 }
 
-// testIsLighterThanProduction returns a reason if the live Pods use clearly more than the test, for less than a day.
+// testIsLighterThanProduction returns a reason to keep today's value if the live Pods use clearly more than the tested
+// Pod did, and less than a day of their usage is known.
 func (d draft) testIsLighterThanProduction() string {
 	return when(d.testProvesTooLittle(), notLowered+"the test is lighter than production")
 }
 
-// historyShowsNoMemory returns a reason if the lowest limit is asked for without a test, and no usage is known.
+// historyShowsNoMemory returns a reason to keep today's memory limit if the user has passed --memory-limit lowest, but
+// no test has run and the history shows no memory usage either.
 func (d draft) historyShowsNoMemory() string {
 	return when(d.Untested && d.asksForLowestLimit() && !d.mostUsed().isKnown(), notLowered+usageUnknown)
 }
 
-// callerKeepsLimit returns the caller's own reason after a test. Without a test, that reason is about the request.
+// callerKeepsLimit returns Evidence.WhyKept as a reason to keep today's memory limit after a test. Without a test it
+// returns "", because WhyKept is then about the request alone.
 func (d draft) callerKeepsLimit() string { return when(!d.Untested, d.callerKeepsRequest()) }
 
 // limitInManifest returns today's limit without what a LimitRange or a VPA has added, or 0 if there is none.

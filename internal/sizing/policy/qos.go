@@ -53,7 +53,8 @@ func NeedsQuota(g trial.Goal, container string) bool {
 	return cpuMayBurst(g, container) && g.Tuning.CPURequest != scenarios.WarmUsage
 }
 
-// IsWarm reports whether l is a CPU limit that is not searched, because the request follows the warm usage.
+// IsWarm reports whether l is a CPU limit that no trial searches for. The CPU request of its container is then computed
+// from the usage after the warm-up.
 func IsWarm(g trial.Goal, l trial.Limit) bool {
 	return l.Resource == trial.CPU && cpuMayBurst(g, l.Container) && !NeedsQuota(g, l.Container)
 }

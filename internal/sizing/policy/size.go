@@ -62,13 +62,13 @@ func headroomOf(g trial.Goal, r trial.Resource) float64 {
 	return g.Tuning.Headroom.Memory
 }
 
-// withoutOwner returns the container as if nobody else set its values.
+// withoutOwner returns the container as if no other controller, such as a VPA, set its values.
 func (c container) withoutOwner() container {
 	c.Production.LeftTo = ""
 	return c
 }
 
-// sizes decides the request and the limit.
+// sizes returns the request and the limit of the container's resource.
 func (c container) sizes() Sizes {
 	if c.Resource == trial.CPU {
 		return c.cpuSizes()
@@ -99,7 +99,8 @@ type draft struct {
 	bounds  bounds
 }
 
-// decide returns the largest floor of the three steps, cut to the upper bound.
+// decide returns one value from its needs, its bounds and the reasons to keep today's value. The value is the largest
+// of their floors, cut to the upper bound.
 func (c container) decide(s setting, needs []need, allowed bounds) Value {
 	d := draft{container: c, setting: s, needs: needs, bounds: allowed}
 	floors, unchanged := d.floors()
@@ -189,7 +190,8 @@ func (c container) upToTodaysLimit(amount float64, why, margin string) need {
 // roundUp returns the next amount that Plimsoll may recommend.
 func (c container) roundUp(amount float64) int64 { return c.goal.Steps.RoundUp(c.Resource, amount) }
 
-// sameAsLimit decides a request that has to equal its limit.
+// sameAsLimit returns a request of the same amount as limit, with why as its explanation. If another controller sets
+// the request, it returns today's request instead.
 func (c container) sameAsLimit(limit int64, why string) Value {
 	return c.decide(requestAsLimit, []need{exactly(trial.FromLimit, limit, "%s", why)}, bounds{})
 }

@@ -26,7 +26,8 @@ func ExceedsRequest(g trial.Goal, request scenarios.MilliCPU, cores float64) boo
 	return request > 0 && cores > request.Cores()*tolerance
 }
 
-// WarmRequest returns the CPU request that the container would get if its request followed the warm usage.
+// WarmRequest returns the CPU request, in millicores, that the container would get if the request were computed from
+// its usage after the warm-up.
 func WarmRequest(g trial.Goal, e Evidence) int64 {
 	return newContainer(g, e).withoutOwner().cpuRequestFromUsage(0).Amount
 }
